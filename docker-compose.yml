@@ -7,7 +7,7 @@ x-service: &service
   build:
     context: .
     target: evictrank
-  image: evictrank:0.1.0
+  image: evictrank:0.2.0
   restart: unless-stopped
   read_only: true
   cap_drop: [ALL]
@@ -28,7 +28,7 @@ x-demo: &demo
   build:
     context: .
     target: demo
-  image: evictrank-demo:0.1.0
+  image: evictrank-demo:0.2.0
   read_only: true
   cap_drop: [ALL]
   security_opt: ["no-new-privileges:true"]

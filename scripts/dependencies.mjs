@@ -22,7 +22,12 @@ export function installDependencies() {
   console.error('Installing the npm packages of package-lock.json');
   const npm = process.env.npm_execpath;
   const [command, ...before] = npm === undefined ? ['npm'] : [process.execPath, npm];
-  const { status } = spawnSync(command, [...before, 'ci'], { cwd: root, stdio: ['ignore', 2, 2] });
+  // The npm that runs this script passes its own options on, such as --global. Scripts would run this one again.
+  const options = ['--ignore-scripts', '--include=dev', '--no-global', '--location=project', '--no-dry-run'];
+  const { status } = spawnSync(command, [...before, 'ci', ...options], {
+    cwd: root,
+    stdio: ['ignore', 2, 2],
+  });
   if (status !== 0) {
     console.error('npm ci failed: see above');
     process.exit(1);

@@ -9,6 +9,7 @@ import {
   type Settings,
 } from './load.ts';
 import * as schema from './schemas.ts';
+import { tenantHeaderName } from './tenant.ts';
 
 const exporters = {
   ksm: 'kube-state-metrics',
@@ -120,6 +121,13 @@ export const options = {
     help: 'Extra header sent with every query, such as the tenant: "X-Scope-OrgID: team-a" for Mimir, "THANOS-TENANT: team-a" for Thanos. Can be repeated. Put secrets in the settings file or the environment.',
     isList: true,
   }),
+  prometheusTenant: option({
+    flag: 'prometheus.tenant',
+    value: 'ID',
+    default: '',
+    schema: schema.optionalHeaderValue,
+    help: 'Tenant, sent as X-Scope-OrgID with the dialect mimir and as THANOS-TENANT with thanos. For VictoriaMetrics, the tenant is part of the URL.',
+  }),
   prometheusCaFile: textOption({
     flag: 'prometheus.ca-file',
     value: 'FILE',
@@ -191,7 +199,7 @@ export const options = {
   windowFile: textOption({
     flag: 'window.file',
     value: 'FILE',
-    help: 'Ignored, and removed in the next release. Peaks are read from Prometheus at every start.',
+    help: 'File that keeps the peaks across restarts. Without it, they are read from Prometheus at every start.',
   }),
   reviewMargin: option({
     flag: 'review.margin',
@@ -212,6 +220,27 @@ export const options = {
     value: 'FILE',
     help: 'YAML file that turns on TLS, client certificates, basic auth and bearer tokens. Changes apply without a restart. See docs/security.md.',
   }),
+  webMaxConnections: option({
+    flag: 'web.max-connections',
+    value: 'N',
+    default: '512',
+    schema: schema.wholeNumber({ min: 1, max: 65_535 }),
+    help: 'Maximum open connections. Further ones are closed.',
+  }),
+  webResponseTimeoutMs: option({
+    flag: 'web.response-timeout',
+    value: 'DURATION',
+    default: '2m',
+    schema: schema.duration({ min: '1s', max: '1h' }),
+    help: 'Maximum time from a request to the last byte of its response. Raise it for scrapers on slow connections.',
+  }),
+  metricsDisable: option({
+    flag: 'metrics.disable',
+    value: 'NAME,…',
+    schema: schema.nameList,
+    help: 'Metrics not to export, for very large clusters. Can be repeated.',
+    isList: true,
+  }),
   metricsMaxRank: option({
     flag: 'metrics.max-rank',
     value: 'N',
@@ -228,6 +257,13 @@ export const options = {
       'must be debug, info, warn, error or silent',
     ),
     help: 'Lowest level to log.',
+  }),
+  logFormat: option({
+    flag: 'log.format',
+    value: 'FORMAT',
+    default: 'json',
+    schema: z.enum(['json', 'logfmt'], 'must be json or logfmt'),
+    help: 'Format of log lines: json, or logfmt (key=value).',
   }),
 } as const satisfies OptionTable;
 
@@ -251,6 +287,19 @@ const combinations: readonly Combination<typeof options>[] = [
       ].filter(Boolean).length > 1,
     problem:
       'only one of --prometheus.username, --prometheus.bearer-token-file and an Authorization header can be used',
+  },
+  {
+    isBroken: (c) => c.prometheusTenant !== undefined && tenantHeaderName(c.prometheusDialect) === undefined,
+    problem:
+      '--prometheus.tenant needs --prometheus.dialect=mimir or thanos. For other backends, put the tenant in the URL or in --prometheus.header',
+  },
+  {
+    isBroken: ({ prometheusHeaders = {}, ...c }) =>
+      c.prometheusTenant !== undefined &&
+      Object.keys(prometheusHeaders).some(
+        (name) => name.toLowerCase() === tenantHeaderName(c.prometheusDialect),
+      ),
+    problem: 'set the tenant with --prometheus.tenant or with --prometheus.header, not both',
   },
   {
     isBroken: (c) => c.kubernetesKubeletThresholds === true && c.clusterLabel !== undefined,

@@ -151,3 +151,16 @@ export const memoryThreshold = z.array(z.string()).transform((entries, context):
   const assumed = { ...readThreshold(DEFAULT_EVICTION_HARD['memory.available']), isAssumed: true };
   return { ...(given ?? assumed), exceptions };
 });
+
+export const optionalHeaderValue = z
+  .string()
+  .regex(headerValue, 'must have only characters that HTTP allows in a header')
+  .pipe(optionalText);
+
+/** Names, repeated or separated by commas. */
+export const nameList = z.array(z.string()).transform((entries): readonly string[] =>
+  entries
+    .flatMap((list) => list.split(','))
+    .map((name) => name.trim())
+    .filter((name) => name !== ''),
+);

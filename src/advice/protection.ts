@@ -145,7 +145,7 @@ function withPastPeaks(node: RankedNode, isChosen: (pod: Pod) => boolean, summar
   const pods = node.pods.map((ranked) => {
     if (!isChosen(ranked.pod)) return ranked;
     const { peakBytes = 0, hourly } = summaries.get(ownerText(ranked.pod)) ?? {};
-    if (ranked.observedHours >= Math.min(24, hourly?.observedHours ?? 0)) return ranked;
+    if ((ranked.observedHours ?? 0) >= Math.min(24, hourly?.observedHours ?? 0)) return ranked;
     const { usageBytes = Number.POSITIVE_INFINITY } = ranked.peak;
     return usageBytes >= peakBytes ? ranked : { ...ranked, peak: { ...ranked.peak, usageBytes: peakBytes } };
   });

@@ -7,6 +7,7 @@ import { EvictrankError } from '../foundation/errors.ts';
 import { readFileOrInput } from '../foundation/files.ts';
 import type { Snapshot } from '../ranking/snapshot.ts';
 import { nullForUnknown } from '../service/answers/schema.ts';
+import { snapshotOfFormat1 } from './snapshot-format-1.ts';
 
 const formatName = 'evictrank-snapshot';
 /** Increased whenever the format changes. */
@@ -39,15 +40,25 @@ export async function readSnapshotFile(file: string): Promise<Snapshot> {
     });
   }
   const { version, digest, snapshot } = data;
+  if (version === 1) return migrateFormat1(snapshot, file);
   if (version !== formatVersion) {
     throw new SnapshotFileError(
-      `${file}: has format version ${version}; this evictrank reads version ${formatVersion}`,
+      `${file}: has format version ${version}; this evictrank reads versions 1 and ${formatVersion}`,
       { remedy: 'use the evictrank version that wrote it, or create it again' },
     );
   }
   if (digest === digestOf(snapshot)) return Object.freeze(snapshot as Snapshot);
   throw new SnapshotFileError(`${file}: has been changed since it was written`, {
     remedy: 'create it again',
+  });
+}
+
+function migrateFormat1(stored: unknown, file: string): Snapshot {
+  const { data, error } = snapshotOfFormat1.safeParse(stored);
+  if (data !== undefined) return Object.freeze(data);
+  const { path = [], message = 'cannot be read' } = error?.issues[0] ?? {};
+  throw new SnapshotFileError(`${file}: ${['snapshot', ...path].join('.')}: ${message}`, {
+    remedy: 'correct this field, or create the snapshot again',
   });
 }
 

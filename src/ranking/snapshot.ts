@@ -33,7 +33,7 @@ export interface RankedPod {
   readonly distanceAtMostBytes: number | undefined;
   readonly timeOverRequestRatio: number | undefined;
   /** Hours of the window with memory usage of the pod. */
-  readonly observedHours: number;
+  readonly observedHours: number | undefined;
 }
 
 /** Pod counts of a node (basis now), so that listing nodes doesn't scan every pod of the cluster. */

@@ -7,19 +7,22 @@ WORKDIR /app
 COPY package.json package-lock.json .npmrc ./
 RUN npm ci --ignore-scripts
 COPY . .
-RUN npm run build
+RUN npm run build && mkdir /empty
 
 FROM build AS demo
 USER 65532:65532
 ENTRYPOINT ["node", "scripts/run.mjs", "demo/fill.ts"]
 
 FROM gcr.io/distroless/nodejs24-debian13:nonroot AS evictrank
-ENV NODE_ENV=production
+ENV NODE_ENV=production PATH="/nodejs/bin:$PATH"
 WORKDIR /app
 COPY package.json LICENSE ./
 COPY --from=build /app/dist ./dist
+# For --window.file. A new volume mounted here gets this owner.
+COPY --from=build --chown=65532:65532 /empty /var/lib/evictrank
 # A number, because runAsNonRoot does not accept names.
 USER 65532:65532
 EXPOSE 9896
+HEALTHCHECK --interval=15s --timeout=5s --start-period=60s CMD ["/nodejs/bin/node", "-e", "fetch('http://127.0.0.1:9896/-/healthy').then(({ ok }) => process.exit(ok ? 0 : 1), () => process.exit(1))"]
 ENTRYPOINT ["/nodejs/bin/node", "/app/dist/main.js"]
 CMD ["serve", "--web.listen-address=:9896"]

@@ -71,7 +71,7 @@ async function runDemo(): Promise<void> {
     ...['rank', '--node', caseNodes.seed],
     ...[`--prometheus.url=${prometheus.url}`, priorityClassesFlag(cluster)],
   ];
-  say(`\n$ npx evictrank ${rank.join(' ')}`);
+  say(`\n$ node dist/main.js ${rank.join(' ')}`);
   const [status] = await once(spawn(process.execPath, [program, ...rank], { stdio: 'inherit' }), 'exit');
   if (status !== 0) throw new ChildServerError('evictrank rank failed');
   if (options.exit) return;
@@ -83,7 +83,7 @@ alerts      ${prometheus.url}/alerts
 
 For commands in another terminal, in this folder:
 export EVICTRANK_PROMETHEUS_URL=${prometheus.url} EVICTRANK_PRIORITY_CLASSES=${priorityClassesFlag(cluster).split('=').slice(1).join('=')}
-npx evictrank
+node dist/main.js
 `);
   say('\nCtrl-C stops everything.');
   await Promise.race([endOf('Prometheus', prometheus), endOf('evictrank', service)]);

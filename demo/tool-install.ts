@@ -33,6 +33,23 @@ read -r answer && [ "$answer" = y ]
 const succeeds = (program: string, args: readonly string[], cwd?: string): boolean =>
   spawnSync(program, args, { stdio: ['inherit', 2, 2], ...(cwd !== undefined && { cwd }) }).status === 0;
 
+interface Invocation {
+  readonly isRoot: boolean;
+  readonly isTerminal: boolean;
+  /** Value of the variable CI. */
+  readonly ci: string | undefined;
+  readonly args: readonly string[];
+}
+
+type Permission = 'granted' | 'ask' | 'denied';
+
+/** Whether system packages may be installed. Outside CI, sudo needs the user's consent. */
+export function installPermission({ isRoot, isTerminal, ci = '', args }: Invocation): Permission {
+  if (args.includes('--yes') || !['', '0', 'false'].includes(ci)) return 'granted';
+  if (isTerminal) return 'ask';
+  return isRoot ? 'granted' : 'denied';
+}
+
 /**
  * Ensures that the tools are available. Reports missing packages, asks on a terminal unless the program was started
  * with `--yes`, and installs them or unpacks them into the project. Returns the tools that are still missing.
@@ -46,14 +63,21 @@ export function obtainTools(
     ...new Set(wanted.map((name) => tools[name].aptPackage)),
   ];
   const absent = names.filter(isMissing);
-  if (absent.length === 0 || !succeeds('sh', ['-c', 'command -v apt-get >&2'])) return absent;
+  if (absent.length === 0 || !succeeds('sh', ['-c', 'command -v apt-get >/dev/null'])) return absent;
 
   const packages = packagesOf(absent);
   report(`Missing system packages: ${packages.join(', ')}`);
-  const mustAsk = process.stdin.isTTY && !process.env.CI && !process.argv.includes('--yes');
-  if (!mustAsk || succeeds('sh', ['-c', question])) {
+  const isRoot = process.getuid?.() === 0;
+  const permission = installPermission({
+    isRoot,
+    isTerminal: process.stdin.isTTY === true,
+    ci: process.env.CI,
+    args: process.argv,
+  });
+  const mustAsk = permission === 'ask';
+  if (permission === 'denied') report('To install them with sudo, run the command again with `-- --yes`');
+  if (permission === 'granted' || (mustAsk && succeeds('sh', ['-c', question]))) {
     const install = ['sh', '-c', installScript, 'install', ...packages];
-    const isRoot = process.getuid?.() === 0;
     if (
       isRoot ? succeeds('sh', install.slice(1)) : succeeds('sudo', mustAsk ? install : ['-n', ...install])
     ) {

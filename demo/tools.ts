@@ -82,8 +82,14 @@ export function findTool(
       remedy: `correct or unset ${environmentVariable}`,
     });
   }
-  const folders = (environment.PATH ?? '').split(delimiter).filter((folder) => folder !== '');
-  return [...folders, join(unpackedFolder, 'usr/bin')]
+  return findInPath(programs, environment.PATH) ?? findInPath(programs, join(unpackedFolder, 'usr/bin'));
+}
+
+/** The first of the programs in a list of folders such as PATH. */
+export function findInPath(programs: readonly string[], path = ''): string | undefined {
+  return path
+    .split(delimiter)
+    .filter((folder) => folder !== '')
     .flatMap((folder) => programs.map((program) => join(folder, program)))
     .find(isExecutable);
 }

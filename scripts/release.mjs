@@ -41,7 +41,7 @@ if (!process.argv.includes('--only-executable')) {
     rmSync(folder, { recursive: true, force: true });
     mkdirSync(folder);
   }
-  run('npm', 'pack', '--silent', '--pack-destination', npm);
+  run('npm', 'pack', '--ignore-scripts', '--silent', '--pack-destination', npm);
   run('helm', 'lint', '--strict', '--set=prometheus.url=http://prometheus:9090', 'deploy/helm/evictrank');
   run('helm', 'package', 'deploy/helm/evictrank', '--destination', chart);
   copyFileSync('dist/packages.cdx.json', join(files, 'packages.cdx.json'));

@@ -36,4 +36,9 @@ await run('types of the page', 'node_modules/typescript/bin/tsc', ['-p', 'src/we
 await run('build', 'scripts/build.mjs');
 const args = process.argv.slice(2);
 await run('programs that the tests run', 'scripts/obtain-test-programs.mjs', args);
-await run('tests', 'node_modules/vitest/vitest.mjs', ['run', ...args.filter((arg) => arg !== '--yes')]);
+const reporters = ['--reporter=default', '--reporter=./scripts/skipped-reporter.mjs'];
+await run('tests', 'node_modules/vitest/vitest.mjs', [
+  'run',
+  ...reporters,
+  ...args.filter((arg) => arg !== '--yes'),
+]);

@@ -15,7 +15,8 @@ import { missingBuild } from '../support/build.ts';
 import { clusterOf } from '../support/cluster.ts';
 import { runProcess } from '../support/process.ts';
 import { startPrometheusWith } from '../support/prometheus.ts';
-import { missingGo, missingPip } from '../support/tool-cache.ts';
+import { missingProgram } from '../support/test-programs.ts';
+import { missingPip } from '../support/tool-cache.ts';
 import { startWireBackend } from '../support/wire-backend.ts';
 import { json } from '../support/wire-cluster.ts';
 import { everything, minimum, otherValues, valueAt, withValue } from './chart-values.ts';
@@ -32,6 +33,7 @@ import {
 } from './helm.ts';
 import { KubernetesSchemas } from './kubernetes-schemas.ts';
 
+const missing = missingProgram('helm');
 const cases: readonly (readonly [string, Values])[] = [
   ['only the required values', requiredValues],
   ['every option', everything],
@@ -62,7 +64,7 @@ it('the schema of the chart has exactly the values of values.yaml', () => {
   check(readYaml(`${chart}/values.yaml`), schema, 'values');
 });
 
-describe.skipIf(missingGo !== '')(`the Helm chart${missingGo}`, () => {
+describe.skipIf(missing !== '')(`the Helm chart${missing}`, () => {
   let helm: Helm;
   beforeAll(async () => {
     helm = await Helm.obtain();

@@ -5,10 +5,10 @@ import { parse } from 'yaml';
 import { demoPriorityClasses } from '../../demo/cluster/priority-classes.ts';
 import { dockerImage } from '../../demo/prometheus-binary.ts';
 import { prometheusConfig } from '../../demo/prometheus-server.ts';
-import { goPrograms } from '../support/test-programs.ts';
-import { missingGo, obtainGoProgram } from '../support/tool-cache.ts';
+import { missingProgram, obtainProgram } from '../support/test-programs.ts';
 import { mountsOf, portOf, readComposeFile, servicesOf } from './compose-file.ts';
 
+const missing = missingProgram('composeLoader');
 const file = readComposeFile();
 const services = Object.entries(file.services);
 const readYaml = (path: string) => parse(readFileSync(path, 'utf8'));
@@ -61,9 +61,9 @@ describe('docker-compose.yml', () => {
     expect(existsSync(home.replace(path, 'dashboards')), home).toBe(true);
   });
 
-  it.skipIf(missingGo !== '')(`is read the same by the loader of docker compose${missingGo}`, async () => {
+  it.skipIf(missing !== '')(`is read the same by the loader of docker compose${missing}`, async () => {
     // The loader's command fills in defaults, but no environment variables.
-    const loader = await obtainGoProgram(goPrograms.composeLoader);
+    const loader = await obtainProgram('composeLoader');
     const loaded = parse(execFileSync(loader, ['docker-compose.yml'], { encoding: 'utf8', stdio: 'pipe' }));
     for (const [name, { command, environment }] of services) {
       expect(loaded.services[name].command, name).toEqual(command);

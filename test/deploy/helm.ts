@@ -1,7 +1,6 @@
 import { execFileSync, spawnSync } from 'node:child_process';
 import { parseAllDocuments, stringify } from 'yaml';
-import { goPrograms } from '../support/test-programs.ts';
-import { obtainGoProgram } from '../support/tool-cache.ts';
+import { obtainProgram } from '../support/test-programs.ts';
 
 /** A Kubernetes object, with the fields that the tests read. */
 export interface KubernetesObject {
@@ -34,7 +33,7 @@ export class Helm {
   }
 
   static async obtain(): Promise<Helm> {
-    return new Helm(await obtainGoProgram(goPrograms.helm));
+    return new Helm(await obtainProgram('helm'));
   }
 
   /** Runs helm with values from standard input. Throws its output if it fails. */

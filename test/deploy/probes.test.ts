@@ -9,9 +9,10 @@ import { beforeAll, describe, expect, it, onTestFinished } from 'vitest';
 import { findFreePort } from '../../demo/loopback.ts';
 import { createAuthority, issueCertificate } from '../prometheus/certificates.ts';
 import { startProcess } from '../support/process.ts';
-import { missingGo } from '../support/tool-cache.ts';
+import { missingProgram } from '../support/test-programs.ts';
 import { Helm, only, settingsOf, type Values } from './helm.ts';
 
+const missing = missingProgram('helm');
 interface Probe {
   readonly httpGet?: { readonly path: string; readonly scheme?: string };
   readonly tcpSocket?: object;
@@ -41,7 +42,7 @@ function probe({ httpGet, tcpSocket }: Probe, port: number): Promise<number> {
   });
 }
 
-describe.skipIf(missingGo !== '')(`the probes of the Helm chart${missingGo}`, () => {
+describe.skipIf(missing !== '')(`the probes of the Helm chart${missing}`, () => {
   let helm: Helm;
   const files: Record<string, string> = {};
   beforeAll(async () => {

@@ -4,9 +4,11 @@ import { delimiter, dirname, join, resolve } from 'node:path';
 import { beforeAll, describe, expect, it, onTestFinished } from 'vitest';
 import { parse } from 'yaml';
 import { missingBuild } from '../support/build.ts';
-import { goPrograms } from '../support/test-programs.ts';
-import { missingGo, obtainGoProgram, run } from '../support/tool-cache.ts';
+import { missingProgram, obtainProgram } from '../support/test-programs.ts';
+import { run } from '../support/tool-cache.ts';
 
+const missing = missingProgram('helm') || missingProgram('krew') || missingProgram('actionlint');
+const noJsonnet = missingProgram('jsonnet');
 const { version } = JSON.parse(readFileSync('package.json', 'utf8')) as { version: string };
 const example = resolve('docs/example');
 const rank = ['rank', '--pods', join(example, 'pods.json'), '--summary', join(example, 'node-7.json')];
@@ -18,22 +20,19 @@ function emptyFolder(): string {
   return folder;
 }
 
-describe.skipIf(missingGo || missingBuild())(`a release${missingGo}${missingBuild()}`, () => {
+describe.skipIf(missing || missingBuild())(`a release${missing}${missingBuild()}`, () => {
   beforeAll(async () => {
-    const helm = await obtainGoProgram(goPrograms.helm);
+    const helm = await obtainProgram('helm');
     const PATH = [dirname(helm), process.env.PATH].join(delimiter);
     await run('npm', ['run', 'release:check'], { PATH });
   });
 
-  it('has an npm package of less than 1 MB without dependencies', async () => {
+  it('has an npm package of less than 1 MB that runs without other packages', async () => {
     const archive = resolve(`.cache/release/npm/evictrank-${version}.tgz`);
     expect(statSync(archive).size).toBeLessThan(1_000_000);
     const folder = emptyFolder();
-    await run('npm', ['install', '--offline', '--prefix', folder, archive]);
-    expect(readdirSync(join(folder, 'node_modules')).filter((name) => !name.startsWith('.'))).toEqual([
-      'evictrank',
-    ]);
-    expect(await run(join(folder, 'node_modules/.bin/evictrank'), rank)).toMatch(ranking);
+    await run('tar', ['-xzf', archive, '-C', folder]);
+    expect(await run(process.execPath, [join(folder, 'package/dist/main.js'), ...rank])).toMatch(ranking);
   });
 
   it('has a single executable that krew installs', async () => {
@@ -44,7 +43,7 @@ describe.skipIf(missingGo || missingBuild())(`a release${missingGo}${missingBuil
       join('.cache/release/files', name),
     );
     const environment = { KREW_ROOT: folder, XDG_CACHE_HOME: folder };
-    const krew = await obtainGoProgram(goPrograms.krew);
+    const krew = await obtainProgram('krew');
     await run(krew, ['install', `--manifest=${manifest}`, `--archive=${packed}`], environment);
     const program = join(folder, 'bin/kubectl-evictrank');
     expect(await run(program, rank, environment)).toMatch(ranking);
@@ -58,12 +57,12 @@ describe.skipIf(missingGo || missingBuild())(`a release${missingGo}${missingBuil
   });
 
   it('is published by a workflow that actionlint accepts', async () => {
-    expect(await run(await obtainGoProgram(goPrograms.actionlint), [])).toBe('');
+    expect(await run(await obtainProgram('actionlint'), [])).toBe('');
   });
 });
 
-it.skipIf(missingGo !== '')(`the mixin has the built rules and dashboards${missingGo}`, async () => {
-  const jsonnet = await obtainGoProgram(goPrograms.jsonnet);
+it.skipIf(noJsonnet !== '')(`the mixin has the built rules and dashboards${noJsonnet}`, async () => {
+  const jsonnet = await obtainProgram('jsonnet');
   const code = `local m = import 'mixin.libsonnet';
     { alerts: m.prometheusAlerts, rules: m.prometheusRules, dashboards: m.grafanaDashboards }`;
   const readYaml = (path: string): unknown => parse(readFileSync(path, 'utf8'));

@@ -1,7 +1,9 @@
+import { execFileSync } from 'node:child_process';
 import { readFileSync } from 'node:fs';
 import type { RequestListener } from 'node:http';
 import { gzipSync } from 'node:zlib';
 import { describe, expect, it, onTestFinished } from 'vitest';
+import { hasProc } from '../support/proc.ts';
 import { startTestService } from '../support/service.ts';
 import { startWireBackend } from '../support/wire-backend.ts';
 import { json, smallCluster, vector } from '../support/wire-cluster.ts';
@@ -32,8 +34,9 @@ const endlessRow: RequestListener = (_request, response) => {
   write();
 };
 
-/** Peak resident memory of the process. */
+/** Peak resident memory of the process. Without /proc, only the current value is known. */
 function peakMebibytes(pid: number): number {
+  if (!hasProc) return Number(execFileSync('ps', ['-o', 'rss=', '-p', `${pid}`])) / 1024;
   const [, kibibytes] = /^VmHWM:\s+(\d+) kB/m.exec(readFileSync(`/proc/${pid}/status`, 'utf8')) ?? [];
   return Number(kibibytes) / 1024;
 }

@@ -1,3 +1,4 @@
+import { execFileSync } from 'node:child_process';
 import { readFileSync, writeFileSync } from 'node:fs';
 import type { IncomingMessage, ServerResponse } from 'node:http';
 import { createServer } from 'node:https';
@@ -7,6 +8,7 @@ import { hashSync } from 'bcryptjs';
 import { describe, expect, it, onTestFinished } from 'vitest';
 import { findFreePort } from '../../demo/loopback.ts';
 import { createAuthority, issueCertificate } from '../prometheus/certificates.ts';
+import { hasProc } from '../support/proc.ts';
 import { runProcess, startProcess } from '../support/process.ts';
 import { smallCluster } from '../support/wire-cluster.ts';
 import { folderWith } from './api/access/web-config-files.ts';
@@ -137,7 +139,10 @@ async function seenWith({ flags, environment, query = '', sent }: Case, at: (nam
   const web = [`--web.listen-address=127.0.0.1:${port}`, `--web.config.file=${at('web.yaml')}`];
   const service = startProcess(['serve', ...settings, ...own, ...web], surroundings);
   await service.outputWhen(/"msg":"refreshed"/);
-  const seen = [readFileSync(`/proc/${service.pid}/cmdline`, 'utf8'), await everything(url)];
+  const commandLine = hasProc
+    ? readFileSync(`/proc/${service.pid}/cmdline`, 'utf8')
+    : execFileSync('ps', ['-ww', '-o', 'args=', '-p', `${service.pid}`], { encoding: 'utf8' });
+  const seen = [commandLine, await everything(url)];
   // The backend received and repeated the secrets, so they must be replaced in the output.
   for (const secret of sent) expect([...echo.heard].join('\n')).toContain(secret);
   expect(seen.join('\n')).toContain('[redacted]');

@@ -4,6 +4,7 @@ import { createServer } from 'node:net';
 import { getPriority } from 'node:os';
 import { fileURLToPath } from 'node:url';
 import { describe, expect, it } from 'vitest';
+import { hasProc } from '../support/proc.ts';
 import { startProcess } from '../support/process.ts';
 import { startWireBackend } from '../support/wire-backend.ts';
 import { smallCluster } from '../support/wire-cluster.ts';
@@ -40,7 +41,8 @@ describe('the service as a process', () => {
     expect(stderr).toContain(`cannot listen on 127.0.0.1:${port} (EADDRINUSE)`);
   });
 
-  it.runIf(process.platform === 'linux')('gives scrapes priority over the refresh', async () => {
+  it('gives scrapes priority over the refresh', async ({ skip }) => {
+    skip(!hasProc, '/proc is missing');
     const backend = await startWireBackend(smallCluster());
     const args = ['serve', `--prometheus.url=${backend.url}`, '--web.listen-address=127.0.0.1:0'];
     const { pid, outputWhen } = startProcess(args);

@@ -8,13 +8,13 @@ import { promisify } from 'node:util';
 import { isRunning } from './processes.ts';
 
 /**
- * Programs that only tests use. Go and pip install each version once, in the user's cache. If Go or pip is missing, the
- * tests that need it are skipped.
+ * Programs that only tests use. Each version is installed once, in the user's cache, which all clones share.
  */
 const cache = join(process.env.XDG_CACHE_HOME ?? join(homedir(), '.cache'), 'evictrank', 'test-tools');
 
 /** In PATH, or in the folder from Go's installation instructions. */
 export const goCommand = ['go', '/usr/local/go/bin/go'].find((command) => runs(command, ['version']));
+export const condaCommand = ['micromamba', 'mamba', 'conda'].find((command) => runs(command, ['--version']));
 const hasPip = runs('python3', ['-m', 'pip', '--version']);
 
 /** For the titles of tests that need Go: why they are skipped, or empty if they can run. */
@@ -64,6 +64,22 @@ function buildFlags({ tags = '', linkerFlags = '', isOptimized = false }: GoProg
   const flags = ['-trimpath', `-tags=${tags}`, `-ldflags=-s -w ${linkerFlags}`];
   // Without optimization, the build takes a third less time.
   return isOptimized ? flags : [...flags, '-gcflags=all=-N -l'];
+}
+
+/** Path of a program in a package of conda-forge, given as `NAME=VERSION`. Installs it if it is not in the cache. */
+export async function obtainCondaProgram(name: string, pinned: string): Promise<string> {
+  const folder = await obtain(`conda-${pinned.replace('=', '-')}`, async (into) => {
+    const channel = ['--override-channels', '--channel', 'conda-forge'];
+    await run(condaCommand ?? 'micromamba', [
+      'create',
+      '--yes',
+      '--prefix',
+      join(into, 'env'),
+      ...channel,
+      pinned,
+    ]);
+  });
+  return join(folder, 'env/bin', name);
 }
 
 /** Folder with a PyPI package and its dependencies. Installs them if they are not in the cache. */

@@ -90,6 +90,12 @@ const helpLayout: HelpConfiguration = {
 /** By name, so that their files need not be loaded. */
 const badUsage: readonly string[] = ['ConfigError', 'UsageError'];
 
+/** Loads the settings only if there is a variable to check. */
+async function variableWarnings({ environment }: Terminal): Promise<readonly string[]> {
+  if (!Object.keys(environment).some((name) => name.startsWith('EVICTRANK_'))) return [];
+  return (await import('../config/unknown-variables.ts')).unknownVariableWarnings(environment);
+}
+
 /** Runs the command line. Resolves to its exit code: 0 done, 1 failed, 2 bad usage. */
 export async function runProgram(
   given: readonly string[],
@@ -142,6 +148,10 @@ Examples:
 
 Exit codes: 0 done, 1 failed, 2 bad usage.`,
     );
+  program.hook('preAction', async (_program, command) => {
+    // The service writes them to its log.
+    if (command.name() !== 'serve') notes.push(...(await variableWarnings(terminal)));
+  });
   program.hook('preAction', (_program, command) => {
     const { at } = command.opts<{ at?: string }>();
     if (at === undefined) return;

@@ -1,6 +1,7 @@
 import type { Command } from 'commander';
 import packageFile from '../../package.json' with { type: 'json' };
 import { type Config, loadConfig, options } from '../config/options.ts';
+import { unknownVariableWarnings } from '../config/unknown-variables.ts';
 import { createLogger } from '../foundation/logger.ts';
 import { startApp } from '../service/app.ts';
 import { addExamples } from './command-context.ts';
@@ -17,10 +18,8 @@ export function define(command: Command): void {
 }
 
 async function serve(config: Config): Promise<void> {
-  const logger = createLogger(config.logLevel);
-  if (config.windowFile !== undefined) {
-    logger.warn('--window.file is ignored: peaks are read from Prometheus at each start. Remove the option.');
-  }
+  const logger = createLogger(config.logLevel, config.logFormat);
+  for (const warning of unknownVariableWarnings(process.env)) logger.warn(warning);
   const stopped = new Promise<NodeJS.Signals>((resolve) => {
     for (const name of ['SIGTERM', 'SIGINT'] as const) process.once(name, resolve);
   });

@@ -12,6 +12,8 @@ export const problemKinds = [
   'huge_pages_uncounted',
   'label_missing',
   'window_query_failed',
+  'window_not_saved',
+  'window_set_aside',
   'facts_of_today',
 ] as const;
 

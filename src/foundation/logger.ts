@@ -1,9 +1,14 @@
 import { destination, type Logger as PinoLogger, pino } from 'pino';
+import { formatLogfmt } from './logfmt.ts';
 
 export type Logger = Pick<PinoLogger, 'debug' | 'info' | 'warn' | 'error'>;
 
-/** Writes one line of JSON per event to standard error: standard output is for data. */
-export function createLogger(level: 'debug' | 'info' | 'warn' | 'error' | 'silent'): Logger {
+/** Writes one line per event to standard error: standard output is for data. */
+export function createLogger(
+  level: 'debug' | 'info' | 'warn' | 'error' | 'silent',
+  format: 'json' | 'logfmt' = 'json',
+): Logger {
+  const standardError = destination({ fd: 2, sync: true });
   return pino(
     {
       level,
@@ -11,7 +16,9 @@ export function createLogger(level: 'debug' | 'info' | 'warn' | 'error' | 'silen
       timestamp: pino.stdTimeFunctions.isoTime,
       formatters: { level: (label) => ({ level: label }) },
     },
-    destination({ fd: 2, sync: true }),
+    format === 'json'
+      ? standardError
+      : { write: (line) => standardError.write(`${formatLogfmt(JSON.parse(line))}\n`) },
   );
 }
 

@@ -3,6 +3,7 @@ import { Agent as HttpAgent } from 'node:http';
 import { Agent as HttpsAgent } from 'node:https';
 import { isDeepStrictEqual } from 'node:util';
 import type { Config } from '../config/options.ts';
+import { headersWithTenant } from '../config/tenant.ts';
 import { QueryFailure } from './failures.ts';
 
 export type PrometheusSettings = Pick<Config, Extract<keyof Config, `prometheus${string}`>>;
@@ -51,7 +52,7 @@ async function readHeaders(settings: PrometheusSettings): Promise<Record<string,
   const token = await readOptional(settings.prometheusBearerTokenFile, 'bearer token file');
   const password = await readOptional(settings.prometheusPasswordFile, 'password file');
   return {
-    ...settings.prometheusHeaders,
+    ...headersWithTenant(settings),
     ...(token !== undefined && { Authorization: `Bearer ${token}` }),
     ...(password !== undefined && {
       Authorization: `Basic ${Buffer.from(`${settings.prometheusUsername}:${password}`).toString('base64')}`,

@@ -24,6 +24,8 @@ export async function startApp(
   try {
     web = await listen((request, response) => app(request, response), {
       ...config.listen,
+      maxConnections: config.webMaxConnections,
+      responseTimeoutMs: config.webResponseTimeoutMs,
       tls: access.current().tls,
     });
   } catch (error) {

@@ -18,6 +18,7 @@ import { snapshotSettings } from '../ranking/build-snapshot.ts';
 import { createSizingKeeper } from '../ranking/sizing-keeper.ts';
 import { isHistoryKnown, type Snapshot } from '../ranking/snapshot.ts';
 import { createHourlyWindow, createPodsWindow } from '../window/hourly-window.ts';
+import { withWindowFile } from '../window/saved-window.ts';
 import { type ApiRequest, answerApi } from './api.ts';
 import { createEvictionWatch } from './eviction-watch.ts';
 import { type PackedText, packText } from './metrics/metrics-page.ts';
@@ -50,9 +51,12 @@ export interface RefreshMessage {
   readonly packed: PackedText | undefined;
 }
 
+/** Less than the serving thread waits for this one to end. If it is not enough, the previous window file stays. */
+const lastSaveMs = 4_000;
+
 /** The refreshing thread: owns the snapshot and answers requests about it. */
 async function runWorker(port: MessagePort, { config, version }: WorkerData): Promise<never> {
-  const logger = createLogger(config.logLevel);
+  const logger = createLogger(config.logLevel, config.logFormat);
   letServingThreadGoFirst();
   const queries: QueryEvent[] = [];
   const refresh = createRefresh(config, { logger, queries });
@@ -74,7 +78,10 @@ async function runWorker(port: MessagePort, { config, version }: WorkerData): Pr
   };
   port.on('message', async (question: ApiQuestion | null) => {
     // The service is stopping.
-    if (question === null) process.exit();
+    if (question === null) {
+      await Promise.race([window.save(), delay(lastSaveMs)]);
+      process.exit();
+    }
     const { request, port: asking } = question;
     const answer = await answerApi(request, api);
     asking.postMessage(answer, [answer.body.buffer]);
@@ -142,7 +149,11 @@ function createRefresh(
   const scope = queryScope(config);
   const { windowMs, refreshIntervalMs } = config;
   const historyMs = { first: 0, later: refreshIntervalMs };
-  const window = createHourlyWindow({ client, scope, windowMs, historyMs, followMs, logger });
+  const window = withWindowFile(
+    createHourlyWindow({ client, scope, windowMs, historyMs, followMs, logger }),
+    config,
+    logger,
+  );
   const sizing = createSizingKeeper({ client, scope, windowMs });
   const kept = { collect: createInputCollector(), knownPods: createKnownPods() };
   const api = serviceAccountApi(process.env);

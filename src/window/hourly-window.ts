@@ -1,28 +1,27 @@
 import { setImmediate as nextTurn } from 'node:timers/promises';
-import { clusterOf, joinKey, podKey } from '../cluster/keys.ts';
+import { joinKey, podKey } from '../cluster/keys.ts';
 import type { OwnedPod } from '../cluster/pod.ts';
 import { type InputProblem, problem } from '../cluster/problem.ts';
-import { workloadLookup, workloadText } from '../cluster/workload.ts';
 import { describeError } from '../foundation/errors.ts';
 import { type Logger, silentLogger } from '../foundation/logger.ts';
 import { formatDuration } from '../foundation/time.ts';
-import { type Backend, mostByName } from '../inputs/ask-in-parts.ts';
+import type { Backend } from '../inputs/ask-in-parts.ts';
 import { askHours, type HourRange, hourMs } from '../inputs/hours.ts';
-import { collectOwners, valuesOf } from '../inputs/owner-inputs.ts';
+import { valuesOf } from '../inputs/owner-inputs.ts';
 import { narrow } from '../inputs/scope.ts';
 import { podUsageSources, recordedPeaks, type UsageSource } from '../inputs/usage-sources.ts';
-import type { Series } from '../prometheus/client.ts';
 import { PrometheusError } from '../prometheus/failures.ts';
 import { oneOf } from '../prometheus/promql.ts';
-import { createPeakRows, type PeakRow } from './peak-rows.ts';
+import { askPastPeaks, askPastPods } from './past-hours.ts';
+import { createPeakRows, type PeakRow, type WindowState } from './peak-rows.ts';
 import {
   type HourlyWindowKeeper,
   noWindowKeeper,
   type PeakWindow,
   type PeakWindowKeeper,
-  type PodPeak,
   type WindowRefresh,
 } from './peak-window.ts';
+import { viewWindow } from './window-view.ts';
 
 export interface HourlyWindowDeps extends Backend {
   /** Rounded up to whole hours. */
@@ -32,6 +31,13 @@ export interface HourlyWindowDeps extends Backend {
   /** How often the peaks since the last query are read; omitted = at every refresh. */
   readonly followMs?: number;
   readonly logger?: Logger;
+}
+
+export interface RestorableWindowKeeper extends HourlyWindowKeeper {
+  /** Not a copy: the next update changes it. */
+  state(): WindowState;
+  /** Continues from a saved state. Call it before the first update. */
+  restore(state: WindowState): void;
 }
 
 /** Pods processed in one step of about 50 ms. */
@@ -44,7 +50,7 @@ const lateMs = 2 * 60_000;
  * Keeps hourly peaks in memory. Refreshes query the time since the last query. Completed hours are then read in full, and
  * so is the history before the start, newest hours first.
  */
-export function createHourlyWindow(deps: HourlyWindowDeps): HourlyWindowKeeper {
+export function createHourlyWindow(deps: HourlyWindowDeps): RestorableWindowKeeper {
   const { client, scope, historyMs, followMs = 0, logger = silentLogger } = deps;
   /** Completed hours and the current one. */
   const hoursKept = Math.max(1, Math.ceil(deps.windowMs / hourMs)) + 1;
@@ -91,7 +97,7 @@ export function createHourlyWindow(deps: HourlyWindowDeps): HourlyWindowKeeper {
     isFirst = false;
     const isComplete = newestMissing(over) === undefined;
     rows.retire(new Set(living.values()), isComplete ? over.last : 0);
-    return view(living, problems, over);
+    return { ...viewWindow({ rows, readHours }, living, over), problems };
   }
 
   /** Adds the peaks since it was last called. */
@@ -132,14 +138,15 @@ export function createHourlyWindow(deps: HourlyWindowDeps): HourlyWindowKeeper {
         (hours, matchers) => askPastPeaks({ client, scope: narrow(scope, matchers) }, sources, hours),
       );
       for await (const { hours, rows: found } of pieces) {
-        const gone = found.filter((peaks) => !rows.pods.has(podKey(peaks, cadvisor) ?? ''));
+        const gone = found.filter((peaks) => !rows.pods.get(podKey(peaks, cadvisor) ?? '')?.workload);
         const goneNames = valuesOf(gone, cadvisor.pod);
         const pastPods =
           gone.length === 0 ? undefined : await askPastPods({ client, scope }, hours, goneNames);
         for (const peaks of found) {
           const key = podKey(peaks, cadvisor) ?? '';
           const pod = pastPods?.get(key);
-          const row = rows.pods.get(key) ?? (pod && rows.goneRow(pod));
+          const known = rows.pods.get(key);
+          const row = known?.workload || pod === undefined ? known : rows.goneRow(pod);
           if (row === undefined) continue;
           for (const [i, timeMs] of peaks.timesMs.entries()) {
             // Some backends round times to the step, which is one hour.
@@ -162,30 +169,13 @@ export function createHourlyWindow(deps: HourlyWindowDeps): HourlyWindowKeeper {
     return newest < first ? undefined : { first: oldest, last: newest };
   }
 
-  /** Reads the current rows, so it is valid only until the next update. */
-  function view(
-    living: ReadonlyMap<object, PeakRow>,
-    problems: readonly InputProblem[],
-    { first, last }: HourRange,
-  ): PeakWindow {
-    const read = [...readHours].filter((hour) => hour >= first && hour <= last).length;
-    const unread = last - first + 1 - read;
-    const podRow = (pod: Pick<OwnedPod, 'cluster' | 'namespace' | 'name'>): PeakRow | undefined =>
-      living.get(pod) ?? rows.pods.get(joinKey(pod.cluster, pod.namespace, pod.name));
-    return {
-      coverageRatio: (hoursKept - 1 - unread) / (hoursKept - 1),
-      problems,
-      podPeak(pod) {
-        const row = podRow(pod);
-        return row && summarize(row.hours, pod.requestBytes);
-      },
-      workloadHours: (workload) => listHours(rows.workloads.get(workloadText(workload))),
-      podHours: (pod) => listHours(podRow(pod)),
-    };
-  }
-
   return {
     update,
+    state: () => ({ rows, readHours }),
+    restore(state) {
+      ({ rows, readHours } = state);
+      evaluatedAtMs = (rows.runningHour() - 1) * hourMs;
+    },
     podHours({ cluster, namespace, name }) {
       const row = rows.pods.get(joinKey(cluster, namespace, name));
       const oldestHour = Math.floor(evaluatedAtMs / hourMs) + 2 - hoursKept;
@@ -200,14 +190,6 @@ export function createHourlyWindow(deps: HourlyWindowDeps): HourlyWindowKeeper {
   };
 }
 
-/** `Array.from` takes ten times as long for typed arrays. */
-function listHours(row: PeakRow | undefined): number[] | undefined {
-  if (row === undefined) return undefined;
-  const hours = new Array<number>(row.hours.length);
-  for (let i = 0; i < hours.length; i++) hours[i] = row.hours[i] ?? Number.NaN;
-  return hours;
-}
-
 /** Reads the whole window at once, but only for the pods of the refresh. Fast enough for one node. */
 export function createPodsWindow(deps: Omit<HourlyWindowDeps, 'historyMs'>): PeakWindowKeeper {
   const historyMs = { first: Number.POSITIVE_INFINITY, later: 0 };
@@ -219,66 +201,4 @@ export function createPodsWindow(deps: Omit<HourlyWindowDeps, 'historyMs'>): Pea
       return createHourlyWindow({ ...deps, scope, historyMs }).update(refresh);
     },
   };
-}
-
-/** A peak that equals the request is not above it. */
-function summarize(hours: Float32Array, requestBytes: number | undefined): PodPeak | undefined {
-  let peakBytes = Number.NEGATIVE_INFINITY;
-  let observed = 0;
-  let above = 0;
-  for (const bytes of hours) {
-    if (Number.isNaN(bytes)) continue;
-    observed++;
-    if (bytes > peakBytes) peakBytes = bytes;
-    if (requestBytes !== undefined && bytes > requestBytes) above++;
-  }
-  if (observed === 0) return undefined;
-  const timeOverRequestRatio = requestBytes === undefined ? undefined : above / observed;
-  return { peakBytes, timeOverRequestRatio, observedHours: observed };
-}
-
-/** Highest usage of pods in each hour. @param sources in order of preference. @throws PrometheusError */
-async function askPastPeaks(
-  { client, scope }: Backend,
-  sources: readonly UsageSource[],
-  { first, last }: HourRange,
-): Promise<readonly Series[]> {
-  const found: Series[][] = [];
-  // If a source started later, the hours before come from the others.
-  let missingUntil = last;
-  for (const source of sources) {
-    if (missingUntil < first) break;
-    const { rows } = await client.range({
-      id: 'pod_peak_history',
-      query: source.peakQuery(scope, '1h'),
-      startMs: first * hourMs,
-      endMs: missingUntil * hourMs,
-      stepMs: hourMs,
-    });
-    found.push([...rows]);
-    for (const { timesMs } of rows) {
-      missingUntil = Math.min(missingUntil, Math.round((timesMs[0] ?? 0) / hourMs) - 1);
-    }
-  }
-  return found.flat();
-}
-
-/** Pods that existed in these hours, by key. @throws PrometheusError */
-async function askPastPods(
-  { client, scope }: Backend,
-  { first, last }: HourRange,
-  podNames: readonly string[],
-): Promise<ReadonlyMap<string, OwnedPod>> {
-  const keys = scope.labels.ksm;
-  const range = formatDuration((last - first + 1) * hourMs);
-  const question = { client, scope, range, timeMs: last * hourMs };
-  const owners = await collectOwners(podNames.length > mostByName ? question : { ...question, podNames });
-  const workloadOf = workloadLookup(owners);
-  const pods = new Map<string, OwnedPod>();
-  for (const sample of owners.rows.pods.samples) {
-    const cluster = clusterOf(sample, keys);
-    const { [keys.namespace]: namespace = '', [keys.pod]: name = '' } = sample.labels;
-    pods.set(joinKey(cluster, namespace, name), { cluster, namespace, name, workload: workloadOf(sample) });
-  }
-  return pods;
 }

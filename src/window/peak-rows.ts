@@ -12,6 +12,15 @@ export interface PeakRow {
   readonly mayReturn: boolean;
 }
 
+export type PeakRows = ReturnType<typeof createPeakRows>;
+
+/** Everything that a window knows. */
+export interface WindowState {
+  readonly rows: PeakRows;
+  /** Completed hours that have been read in full. */
+  readonly readHours: Set<number>;
+}
+
 /**
  * Controllers that use random pod names (`generateName`, in pkg/controller/controller_utils.go), which don't return. Other
  * pods may be recreated with the same name. Then their peaks include those of the old pod, as in Prometheus.
@@ -44,8 +53,7 @@ export function createPeakRows(hoursKept: number) {
     return { hours: free.pop() ?? new Float32Array(hoursKept), lastHour: 0, mayReturn };
   }
 
-  function workloadRow(pod: OwnedPod): PeakRow {
-    const key = ownerText(pod);
+  function workloadRow(key: string): PeakRow {
     const row = workloads.get(key) ?? createRow(true);
     workloads.set(key, row);
     return row;
@@ -57,7 +65,7 @@ export function createPeakRows(hoursKept: number) {
     // `before` is undefined outside the window. `!(a >= b)` also replaces NaN.
     if (before === undefined) return;
     // Rounded down where 32 bits are not enough, so that a full pod doesn't seem to exceed its request.
-    const kept = bytes > 2 ** 36 ? bytes * (1 - 2 ** -24) : bytes;
+    const kept = bytes > 2 ** 36 && Math.fround(bytes) !== bytes ? bytes * (1 - 2 ** -24) : bytes;
     if (!(before >= kept)) row.hours[at] = kept;
     row.lastHour = Math.max(row.lastHour, hour);
     if (row.workload !== undefined) raise(row.workload, hour, bytes);
@@ -78,7 +86,17 @@ export function createPeakRows(hoursKept: number) {
   return {
     pods,
     workloads,
+    hoursKept,
+    runningHour: (): number => runningHour,
     raise,
+    workloadRow,
+    /** An empty row for a pod of a saved window, not yet linked to its workload. */
+    savedPodRow(key: string, workloadKey: string | undefined): PeakRow {
+      const [, , kind = ''] = workloadKey?.split('\0') ?? [];
+      const row = createRow(!randomNameKinds.has(kind));
+      pods.set(key, row);
+      return row;
+    },
     /** Starts a new hour, and drops the oldest ones. */
     moveTo(hour: number): void {
       const distance = hour - runningHour;
@@ -93,12 +111,12 @@ export function createPeakRows(hoursKept: number) {
       const key = joinKey(pod.cluster, pod.namespace, pod.name);
       const row = pods.get(key) ?? createRow(!randomNameKinds.has(pod.workload.kind));
       pods.set(key, row);
-      row.workload = workloadRow(pod);
+      row.workload = workloadRow(ownerText(pod));
       return row;
     },
     /** The row of a deleted pod. If its name can't return, this is the row of its workload. */
     goneRow(pod: OwnedPod): PeakRow {
-      return randomNameKinds.has(pod.workload.kind) ? workloadRow(pod) : this.livingRow(pod);
+      return randomNameKinds.has(pod.workload.kind) ? workloadRow(ownerText(pod)) : this.livingRow(pod);
     },
     /** @param readUntil hours up to here have been read, and won't be read again. */
     retire(living: ReadonlySet<PeakRow>, readUntil: number): void {

@@ -39,7 +39,7 @@ describe('the docs', () => {
     const files = execFileSync('git', ['grep', '-lE', addressPattern], { encoding: 'utf8' })
       .trim()
       .split('\n');
-    expect(files).toEqual(expect.arrayContaining(['README.md', 'deploy/helm/evictrank/values.yaml']));
+    expect(files).toEqual(expect.arrayContaining(['CONTRIBUTING.md', 'deploy/helm/evictrank/values.yaml']));
     for (const file of files) {
       const text = readFileSync(file, 'utf8');
       expect(fillAddresses(text), file).toBe(text);

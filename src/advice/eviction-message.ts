@@ -32,7 +32,7 @@ const loggedPods = [
 ];
 
 /** The line in pkg/kubelet/eviction/eviction_manager.go that lists pods in eviction order. */
-function explainRankedPods(text: string) {
+export function explainRankedPods(text: string) {
   const [, list = ''] = /pods ranked for eviction(.*)/i.exec(text) ?? [];
   const pods = loggedPods
     .map((format) => [...list.matchAll(format)].map(({ groups }) => `${groups?.namespace}/${groups?.pod}`))
@@ -57,6 +57,7 @@ function explainStorageLimit(message: string) {
     resource: undefined,
     threshold: undefined,
     group: undefined,
+    decidedBy: undefined,
     named: [],
     reasons: [],
     remedies: [`Raise the limit of ${name}, or write less.`],
@@ -128,6 +129,9 @@ function quantityText(text: string): string {
   return formatQuantity(parseQuantity(text));
 }
 
+/** What selects a pod of each group. */
+const deciders = { exceeds_request: 'exceeds_request', within_request: 'priority' } as const;
+
 interface NamedUsage {
   readonly what: 'pod' | 'container';
   readonly name: string;
@@ -153,6 +157,7 @@ function explainChoice(resource: string, named: readonly NamedUsage[]) {
       : undefined;
   return {
     group,
+    decidedBy: group && deciders[group],
     reasons: sentences(
       ...above.map(
         ({ what, name, usage, request }) =>

@@ -39,6 +39,7 @@ export function explainResources(
       lastTerminatedReason: detail.lastTerminations.find((one) => one.container === container.name)?.reason,
       oomScoreAdj: scoreOf(container, kind),
     })),
+    restartPolicy: detail.restartPolicy,
     qos: {
       ...derived,
       reported,

@@ -108,14 +108,17 @@ function unknownNode({ node }: SimulatedNode, why: string): ScenarioError {
   return new ScenarioError('node_incomplete', `node ${node.name} cannot be simulated: ${why}`);
 }
 
+/** memory.available when the simulated node has this headroom. */
+export function availableAt({ availableBytes, nearest }: SimulatedRun, headroomBytes: number): number | null {
+  return subtract(availableBytes, nearest.bytes - headroomBytes) ?? null;
+}
+
 export type Simulation = ReturnType<typeof simulateScenario>;
 
 /** The answer of the API and of `evictrank simulate`. @throws ScenarioError, UsageError */
 export function simulateScenario(node: SimulatedNode, scenario: Scenario) {
   const run = simulateEvictions(node, scenario);
   const { nearest, headroomBytes, thresholdBytes, underPressure } = run;
-  const availableAt = (headroom: number): number | null =>
-    subtract(run.availableBytes, nearest.bytes - headroom) ?? null;
   const unplaced = run.unplaced.flatMap((index) => node.pods[index]?.pod ?? []);
   const evictable = run.survivors.filter(({ standing }) => standing.rank !== undefined).length;
   return {
@@ -124,8 +127,8 @@ export function simulateScenario(node: SimulatedNode, scenario: Scenario) {
       isCertain: eviction.isCertain,
       headroomBeforeBytes: eviction.headroomBeforeBytes,
       headroomAfterBytes: eviction.headroomAfterBytes,
-      availableBeforeBytes: availableAt(eviction.headroomBeforeBytes),
-      availableAfterBytes: availableAt(eviction.headroomAfterBytes),
+      availableBeforeBytes: availableAt(run, eviction.headroomBeforeBytes),
+      availableAfterBytes: availableAt(run, eviction.headroomAfterBytes),
     })),
     survivors: run.survivors
       .map(simulatedPod)
@@ -136,11 +139,11 @@ export function simulateScenario(node: SimulatedNode, scenario: Scenario) {
       ),
     headroomBytes,
     limitedBy: nearest.signal,
-    availableBytes: availableAt(headroomBytes),
+    availableBytes: availableAt(run, headroomBytes),
     thresholdBytes,
     underPressure,
     oomLikely: missingMemory(run) > 0,
-    notes: [...notesOn(run), ...softNotes(node, availableAt(headroomBytes), headroomBytes)],
+    notes: [...notesOn(run), ...softNotes(node, availableAt(run, headroomBytes), headroomBytes)],
   };
 }
 

@@ -1,5 +1,5 @@
 import type { Command } from 'commander';
-import { type Counterfactual, placeText } from '../advice/counterfactuals.ts';
+import { placeText } from '../advice/counterfactuals.ts';
 import type { BasisExplanation } from '../advice/pod-explanation.ts';
 import type { ResourceExplanation } from '../advice/resources.ts';
 import { enumerate } from '../advice/wording.ts';
@@ -90,6 +90,7 @@ async function detailOf(
     spec: own.object.spec,
     isQosClassReported: own.object.qosClass !== undefined,
     lastTerminations: [],
+    restartPolicy: own.object.restartPolicy,
     gaps: [],
   };
 }
@@ -154,6 +155,8 @@ function reasonsOf({ neighbors, tiedWith }: BasisExplanation): readonly string[]
   if (tiedWith.length === 0) return reasons;
   return [...reasons, `Tied with ${enumerate(tiedWith)}: the kubelet may evict any of them first.`];
 }
+
+type Counterfactual = ExplainedPod['explanation']['counterfactuals'][number];
 
 const priorityColumns: readonly Column<Counterfactual>[] = [
   { title: 'WITH PRIORITY CLASS', text: ({ priorityClass }) => priorityClass ?? '(none)' },

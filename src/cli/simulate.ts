@@ -1,15 +1,22 @@
 import { type Command, Option } from 'commander';
 import { type Scenario, ScenarioError, scenarioOf } from '../advice/scenario.ts';
-import { missingMemory, type Simulation, simulateEvictions, simulateScenario } from '../advice/simulate.ts';
+import {
+  availableAt,
+  missingMemory,
+  type Simulation,
+  simulateEvictions,
+  simulateScenario,
+} from '../advice/simulate.ts';
 import { count, enumerate, groupNames, limitNames, sentences } from '../advice/wording.ts';
 import { formatMebibytes, readableBytes } from '../foundation/byte-text.ts';
 import type { RankedNode, RankedPod } from '../ranking/snapshot.ts';
+import { ladderPodFields } from '../service/answers/ladder.ts';
 import { addExamples, bareName, type CommandContext, chooseNodes, choosePod } from './command-context.ts';
 import { load, noteProblems } from './load-source.ts';
 import { nodeColumn } from './nodes.ts';
 import { addSelection, noteNamespace, podFormats, podRow, type Selection, selectPods } from './pods.ts';
 import { addSourceOptions, chooseSource, type Given, listOf, repeatable } from './source-options.ts';
-import { dataFormats, outputOption, print } from './terminal/output.ts';
+import { csvText, dataFormats, outputOption, print } from './terminal/output.ts';
 import { type Column, table, wrap } from './terminal/table.ts';
 import { type Layout, printable } from './terminal/terminal.ts';
 
@@ -59,7 +66,11 @@ BEFORE and AFTER show the headroom, which is negative while the kubelet evicts.`
     const simulated = simulateNodes(nodes, scenario, given);
     const place = nodes.length === 1 ? `${nodes[0]?.node.name}` : 'each node, one node at a time,';
     print(context.terminal, given.output, {
-      ...podFormats(simulated.evictions),
+      csv: () =>
+        csvText(
+          snapshot.hasClusterLabel ? ['cluster', ...csvColumns] : csvColumns,
+          simulated.evictions.map((pod) => ({ ...pod, outcome: 'evicted' })),
+        ),
       ...dataFormats(single ?? simulated),
       table: (layout) =>
         [
@@ -71,6 +82,15 @@ BEFORE and AFTER show the headroom, which is negative while the kubelet evicts.`
     noteProblems(snapshot, nodes, context);
   });
 }
+
+const csvColumns: readonly string[] = [
+  'node',
+  'limitedBy',
+  ...Object.keys(ladderPodFields),
+  'outcome',
+  'availableBeforeBytes',
+  'availableAfterBytes',
+];
 
 /** The first line, such as `If the pods of node-7 use 2Gi more:` */
 function assumptionOf(given: Given, place: string): string {
@@ -96,10 +116,12 @@ function simulateNodes(nodes: readonly RankedNode[], scenario: Scenario, selecti
     try {
       const run = simulateEvictions(node, scenario);
       if (missingMemory(run) > 0) oomLikely.push(placeOf(node));
-      return run.evictions.map(({ candidate }, i) => ({
+      return run.evictions.map(({ candidate, headroomBeforeBytes, headroomAfterBytes }, i) => ({
         ...podRow(node, node.pods[candidate.index] as RankedPod),
         priority: candidate.priority,
         rank: i + 1,
+        availableBeforeBytes: availableAt(run, headroomBeforeBytes),
+        availableAfterBytes: availableAt(run, headroomAfterBytes),
       }));
     } catch (error) {
       if (!(error instanceof ScenarioError)) throw error;

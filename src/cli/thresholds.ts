@@ -85,7 +85,16 @@ function factsOf(threshold: Threshold, capacity: number | undefined) {
     threshold: amountOf(value, capacity),
     gracePeriodSeconds: gracePeriodMs / 1000,
     minimumReclaim: minimumReclaim === undefined ? null : amountOf(minimumReclaim, capacity),
+    stopsAtUnits: stopsAt(threshold, capacity),
   };
+}
+
+/** What must be available for evictions to stop: threshold plus minimum reclaim, rounded up after adding. */
+function stopsAt({ value, minimumReclaim }: Threshold, capacity: number | undefined): number | null {
+  const parts = minimumReclaim === undefined ? [value] : [value, minimumReclaim];
+  if (parts.some((part) => amountOf(part, capacity).units === null)) return null;
+  const nanos = parts.reduce((sum, part) => sum + thresholdQuantity(part, capacity ?? 0).nanos, 0n);
+  return Number(wholeValue({ nanos, format: 'DecimalSI' }));
 }
 
 /** Either a quantity or a fraction. The fraction is null for `NaN%` and `Inf%`, too. */

@@ -28,6 +28,8 @@ export interface Pod {
    * pod, and evicting it frees nothing.
    */
   readonly isRunning: boolean;
+  /** From kube-state-metrics. Only for display, because a pod in a crash loop is Running too. */
+  readonly phase?: 'Running' | 'Pending' | undefined;
   readonly qosClass: QosClass | undefined;
   /** spec.priority, 0 if unset. An unknown PriorityClass counts as 0 and is reported. */
   readonly priority: number;

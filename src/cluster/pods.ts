@@ -79,6 +79,7 @@ export function createPodMaker({ rows }: CollectedInputs, priorityClasses: Reado
         uid: series.uid || undefined,
         node: labels[keys.node] ?? '',
         isRunning: !series.isStopped && (series.phase === 'Running' || usageBytes !== undefined),
+        phase: series.phase === 'Running' ? 'Running' : 'Pending',
         qosClass: qosClasses.find((name) => name === series.qosClass),
         priority: series.priority ?? classes.priorityOf(priorityClass),
         priorityClass,

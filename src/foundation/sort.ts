@@ -8,9 +8,16 @@ export function sortBy<Row>(
 ): Row[] {
   return rows
     .map((row) => ({ row, value: keyOf(row) ?? undefined }))
-    .sort(({ value: a }, { value: b }) => {
-      if (a === undefined || b === undefined) return Number(a === undefined) - Number(b === undefined);
-      return a === b ? 0 : a < b === isDescending ? 1 : -1;
-    })
+    .sort((a, b) => compareValues(a.value, b.value, isDescending))
     .map(({ row }) => row);
+}
+
+/** The order of `sortBy`. */
+export function compareValues(
+  a: Exclude<SortValue, null>,
+  b: Exclude<SortValue, null>,
+  isDescending: boolean,
+): number {
+  if (a === undefined || b === undefined) return Number(a === undefined) - Number(b === undefined);
+  return a === b ? 0 : a < b === isDescending ? 1 : -1;
 }

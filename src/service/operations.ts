@@ -1,3 +1,4 @@
+import { explainMessage } from './answers/eviction-message.ts';
 import { getNode, listNodes } from './answers/nodes.ts';
 import type { Operation } from './answers/operation.ts';
 import { getEviction, getNodeMemory, listEvictions } from './answers/past.ts';
@@ -22,4 +23,5 @@ export const operations: readonly Operation[] = [
   simulate,
   listEvictions,
   getEviction,
+  explainMessage,
 ];

@@ -3,8 +3,10 @@ import { count, windowName } from '../advice/wording.ts';
 import { historyProgress, isHistoryKnown } from '../ranking/snapshot.ts';
 import type { Status } from '../service/answers/status.ts';
 import { type Address, useAddress } from './address.ts';
+import { currentAddress } from './older-addresses.ts';
 import { DataPage } from './pages/data.tsx';
 import { EvictionPage, EvictionsPage } from './pages/evictions.tsx';
+import { MessagePage } from './pages/message.tsx';
 import { NodePage } from './pages/node.tsx';
 import { NodesPage } from './pages/nodes.tsx';
 import { PodPage } from './pages/pod.tsx';
@@ -29,12 +31,13 @@ const pages = new Map<string, ComponentType<{ readonly address: Address }>>([
   ['protect', ProtectPage],
   ['evictions', EvictionsPage],
   ['evictions/*/*', EvictionPage],
+  ['message', MessagePage],
   ['data', DataPage],
 ]);
 const NoPage = () => <PageHead title="Page not found" />;
 
 function App() {
-  const address = useAddress();
+  const address = currentAddress(useAddress());
   const [view = 'nodes', ...names] = address.path;
   const Page = pages.get([view, ...names.map(() => '*')].join('/')) ?? NoPage;
   return (

@@ -414,6 +414,7 @@ test('omits the containers of a pod with pod-level resources', () => {
     spec: { containers: [{ name: 'app' }], initContainers: [] },
     isQosClassReported: true,
     lastTerminations: [],
+    restartPolicy: undefined,
     gaps: [],
   };
   const { resources, cautions } = explainPod(snapshot, { ranked, node }, { detail });

@@ -15,6 +15,7 @@ describe('a pod', () => {
       }),
     ).toEqual({
       cluster: undefined,
+      phase: 'Running',
       namespace: 'prod',
       name: 'api',
       uid: 'u-1',

@@ -40,6 +40,7 @@ const views = {
     'Protect Deployment/ingress',
   ],
   'the evictions': ['#/evictions', 'Replaced by'],
+  'a message': ['#/message', 'Message of an evicted pod'],
   'the data': ['#/data', 'History read'],
 } as const;
 
@@ -72,6 +73,34 @@ describe('every view', () => {
 
 /** Names of the rows, top to bottom. */
 const names = (page: Page) => page.locator('tbody th a').allTextContents();
+
+describe('a pasted message', () => {
+  it.each([
+    ['The node was low on resource: memory.', 'What would have helped'],
+    ['pods ranked for eviction prod/api-7d9f logging/log-shipper', 'The kubelet ranked prod/api-7d9f 1st'],
+  ])('is explained: %s', async (message, text) => {
+    const page = await open(...views['a message']);
+    await page.getByRole('textbox').fill(message);
+    await page.getByRole('button', { name: 'Explain' }).click();
+    expect(await page.getByRole('region', { name: 'Explanation' }).textContent()).toContain(text);
+  });
+});
+
+describe('an address of an earlier release', () => {
+  it('opens its scenario', async () => {
+    const [hash, text] = views['a scenario'];
+    const page = await open(hash.replace('/simulate', ''), text);
+    expect(await page.getByLabel('More memory used outside pods').inputValue()).toBe('2088Mi');
+  });
+
+  it.each([
+    ['#/nodes?sort=-headroom', 'Headroom'],
+    ['#/workloads?sort=-effect', 'Total change'],
+  ])('keeps its order: %s', async (hash, heading) => {
+    const page = await open(hash, heading);
+    expect(await page.locator('[aria-sort=descending]').textContent()).toBe(heading);
+  });
+});
 
 describe('the nodes', () => {
   it('start with those that need attention, and are sorted by headroom', async () => {

@@ -100,7 +100,15 @@ export function nodeListOf({ nodes, evaluatedAtMs }: Snapshot, cluster?: string)
 }
 
 const nodePod = z
-  .object({ ...ladderPodFields, priorityClass: z.string().nullable(), workload, usageNowBytes: bytesOrNull })
+  .object({
+    ...ladderPodFields,
+    priorityClass: z.string().nullable(),
+    workload,
+    usageNowBytes: bytesOrNull,
+    usagePeakBytes: bytesOrNull,
+    phase: z.enum(['Running', 'Pending']).nullable(),
+    isStatic: z.boolean().describe('Static and mirror pods are never evicted.'),
+  })
   .register(answerSchemas, { id: 'NodePod' });
 
 const nodeDetail = z
@@ -150,6 +158,9 @@ export const getNode = operation({
         priorityClass: one.pod.priorityClass,
         workload: one.pod.workload,
         usageNowBytes: one.now.usageBytes,
+        usagePeakBytes: one.peak.usageBytes,
+        phase: one.pod.phase,
+        isStatic: one.pod.isStatic,
       })),
     };
   },

@@ -2,6 +2,7 @@ import { z } from 'zod';
 import { type ExplanationExtras, explainPod } from '../../advice/pod-explanation.ts';
 import type { FoundPod, Snapshot } from '../../ranking/snapshot.ts';
 import { actions, ladderPod, ladderPodOf } from './ladder.ts';
+import { olderKinds, withOlderFields } from './older-explanation.ts';
 import { findPod, operation, snapshotAt } from './operation.ts';
 import {
   answerSchemas,
@@ -25,6 +26,19 @@ const comparedValues = z
   .describe('What the kubelet compares, in this order; null = no stats.')
   .register(answerSchemas, { id: 'ComparedValues' });
 
+const neighbors = z.array(
+  z.object({
+    other: z.enum(['before', 'after']),
+    namespace: z.string(),
+    pod: z.string(),
+    rank: z.int().nullable(),
+    decidedBy: decidedBy.exclude(['tie']),
+    own: comparedValues,
+    others: comparedValues,
+    sentence: z.string(),
+  }),
+);
+
 const basisExplanation = z
   .object({
     basis,
@@ -33,18 +47,8 @@ const basisExplanation = z
     rankedPods: z.int().nullable(),
     usageBytes: bytesOrNull,
     values: comparedValues.nullable(),
-    neighbors: z.array(
-      z.object({
-        other: z.enum(['before', 'after']),
-        namespace: z.string(),
-        pod: z.string(),
-        rank: z.int().nullable(),
-        decidedBy: decidedBy.exclude(['tie']),
-        own: comparedValues,
-        others: comparedValues,
-        sentence: z.string(),
-      }),
-    ),
+    neighbors,
+    neighbours: neighbors.describe('The same as neighbors.'),
     tiedWith: z.array(z.string()),
   })
   .register(answerSchemas, { id: 'BasisExplanation' });
@@ -55,8 +59,16 @@ const place = z
 
 const counterfactual = z
   .object({
-    kind: z.enum(['request', 'priority']),
-    change: z.object({ requestBytes: bytes.optional(), priority: z.int().optional() }),
+    kind: z
+      .enum(['request', 'priority', ...olderKinds])
+      .describe(
+        'request is the recommended request; request_covers_now and request_covers_peak have no margin. own_peak: only this pod is at its peak.',
+      ),
+    change: z.object({
+      requestBytes: bytes.optional(),
+      priority: z.int().optional(),
+      usageBytes: bytes.optional(),
+    }),
     priorityClass: z.string().nullable(),
     now: place,
     peak: place.nullable(),
@@ -86,6 +98,7 @@ const resources = z
         oomScoreAdj: z.int().nullable(),
       }),
     ),
+    restartPolicy: z.string().nullable(),
     qos: z.object({
       qosClass,
       summary: z.string(),
@@ -108,7 +121,7 @@ const resources = z
           reservationPolicy: z.enum(['None', 'TieredReservation']),
         }),
         pod: cgroupMemory,
-        containers: z.array(z.object({ ...cgroupFields, container: z.string() })),
+        containers: z.array(z.object({ ...cgroupFields, container: z.string(), isInit: z.boolean() })),
         ancestors: z.object({ kubepods: cgroupMemory, burstable: cgroupMemory }).nullable(),
       })
       .describe('What a kubelet with the MemoryQoS feature and these settings writes.'),
@@ -158,7 +171,7 @@ export function explainedPod(snapshot: Snapshot, found: FoundPod, extras: Explan
     timeOverRequestRatio,
     now: ladderPodOf(found.ranked, 'now'),
     peak: ladderPodOf(found.ranked, 'peak'),
-    explanation: explainPod(snapshot, found, extras),
+    explanation: withOlderFields(explainPod(snapshot, found, extras), found),
   } satisfies Unwritten<PodExplanation>;
 }
 export type ExplainedPod = ReturnType<typeof explainedPod>;

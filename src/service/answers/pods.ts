@@ -1,9 +1,11 @@
 import { z } from 'zod';
 import { sortBy } from '../../foundation/sort.ts';
 import { isCriticalPod } from '../../kubelet/critical.ts';
-import type { Basis, RankedPod } from '../../ranking/snapshot.ts';
+import { nearestThreshold } from '../../kubelet/headroom.ts';
+import type { Basis, RankedNode, RankedPod } from '../../ranking/snapshot.ts';
 import { ladderPodFields, ladderPodOf } from './ladder.ts';
 import { findPod, operation, snapshotOf } from './operation.ts';
+import { indexAfter, type PodCursor, readCursor, type SortKey, writeCursor } from './pod-cursor.ts';
 import {
   answerSchemas,
   basis,
@@ -19,7 +21,7 @@ import {
 } from './schema.ts';
 
 const groups = group.options;
-type SortValue = (ranked: RankedPod, basis: Basis) => number | string | undefined;
+type SortValue = (ranked: RankedPod, basis: Basis) => SortKey;
 
 /** Pods can be sorted by every column of the list. */
 const orders = {
@@ -35,7 +37,7 @@ const orders = {
   qos_class: ({ pod }) => pod.qosClass,
 } satisfies Readonly<Record<string, SortValue>>;
 type Order = keyof typeof orders;
-const orderNames = Object.keys(orders) as Order[];
+const orderNames = [...(Object.keys(orders) as Order[]), 'headroom' as const];
 
 const parameters = z.strictObject({
   cluster: name.optional(),
@@ -50,11 +52,18 @@ const parameters = z.strictObject({
     .enum([...orderNames, ...orderNames.map((order) => `-${order}` as const)])
     .default('node')
     .describe(
-      'distance lists the pods that are evicted first at the top. A leading minus sorts in descending order.',
+      'distance lists the pods that are evicted first at the top, headroom the pods of the node with the least headroom. A leading minus sorts in descending order.',
     ),
   search: name.optional().describe('Part of namespace/name.'),
   limit: z.coerce.number().int().min(1).max(1000).default(100),
-  offset: z.coerce.number().int().min(0).max(10_000_000).default(0).describe('Pods to skip.'),
+  offset: z.coerce
+    .number()
+    .int()
+    .min(0)
+    .max(10_000_000)
+    .default(0)
+    .describe('Pods to skip, after the cursor if there is one.'),
+  cursor: z.string().max(4096).optional().describe('nextCursor of the previous page.'),
 });
 export type PodListParameters = z.input<typeof parameters>;
 
@@ -62,6 +71,7 @@ const priorityFields = { priority: z.int(), priorityClass: z.string().nullable()
 const podList = z
   .object({
     pods: z.array(z.object({ cluster, node: z.string(), ...ladderPodFields, ...priorityFields })),
+    nextCursor: z.string().nullable().describe('The cursor of the next page; null on the last page.'),
     total: z.int().describe('Matching pods on all pages.'),
     priorities: z
       .array(z.object(priorityFields))
@@ -80,8 +90,11 @@ export const listPods = operation({
   query: parameters,
   answer: podList,
   isOfSnapshotAlone: true,
-  answerTo({ sort, limit, offset, min_priority = Number.NEGATIVE_INFINITY, ...wanted }, deps) {
+  answerTo({ sort, limit, offset, cursor, min_priority = Number.NEGATIVE_INFINITY, ...wanted }, deps) {
     const { nodes, evaluatedAtMs } = snapshotOf(deps);
+    const after = cursor === undefined ? undefined : readCursor(cursor, sort);
+    const sortValue = sortValueOf(sort, nodes, after);
+    const keyOf = (ranked: RankedPod): SortKey => sortValue(ranked, wanted.basis);
     const fitting = nodes
       .filter(({ node }) => wanted.node === undefined || node.name === wanted.node)
       .flatMap(({ pods }) => pods.filter((ranked) => fits(ranked, wanted)));
@@ -89,27 +102,41 @@ export const listPods = operation({
     const never = fitting.filter(({ pod }) => isCriticalPod(pod));
     const sorted = (pods: readonly RankedPod[]): readonly RankedPod[] => {
       const important = pods.filter(({ pod }) => pod.priority >= min_priority);
-      const keyOf: SortValue = orders[sort.replace('-', '') as Order];
       // Already sorted by node.
       if (sort === 'node') return important;
-      return sortBy(important, (ranked) => keyOf(ranked, wanted.basis), {
-        isDescending: sort.startsWith('-'),
-      });
+      return sortBy(important, keyOf, { isDescending: sort.startsWith('-') });
     };
     const pods = [...sorted(evictable), ...sorted(never)];
+    const start = offset + (after === undefined ? 0 : indexAfter(after, pods, keyOf));
+    const end = start + limit;
+    const last = end < pods.length ? pods[end - 1] : undefined;
     return {
-      pods: pods.slice(offset, offset + limit).map((ranked) => ({
+      pods: pods.slice(start, end).map((ranked) => ({
         ...clusterField(ranked.pod.cluster),
         node: ranked.pod.node,
         ...ladderPodOf(ranked, wanted.basis),
         priorityClass: ranked.pod.priorityClass,
       })),
+      nextCursor: last && writeCursor(last.pod, sort, keyOf(last)),
       total: pods.length,
       priorities: prioritiesOf(evictable),
       evaluatedAt: new Date(evaluatedAtMs).toISOString(),
     };
   },
 });
+
+function sortValueOf(sort: string, nodes: readonly RankedNode[], after: PodCursor | undefined): SortValue {
+  // Equal values keep the order of the snapshot: by cluster, then by node.
+  if (sort === 'node') return () => undefined;
+  const order = sort.replace('-', '');
+  if (order !== 'headroom') return orders[order as Order];
+  const byNode = new Map<string, SortKey>(
+    nodes.map(({ node, headroom }) => [`${node.cluster}/${node.name}`, nearestThreshold(headroom)?.bytes]),
+  );
+  // Headroom changes with every refresh. The cursor's node keeps its place, so that the rest of its pods follow.
+  if (after !== undefined) byNode.set(`${after.cluster}/${after.node}`, after.key);
+  return ({ pod }) => byNode.get(`${pod.cluster}/${pod.node}`);
+}
 
 function prioritiesOf(pods: readonly RankedPod[]) {
   const classes = new Map<number, string | undefined>();

@@ -17,6 +17,9 @@ export function EvictionsPage({ address }: { readonly address: Address }) {
   return (
     <>
       <PageHead title="Evictions">
+        <a class="button" href="#/message">
+          Explain a message
+        </a>
         <SelectField
           label="Time"
           value={since}

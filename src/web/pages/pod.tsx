@@ -176,7 +176,9 @@ function OverRequest({ ratio }: { readonly ratio: number | null }) {
 
 /** Omits changes that don't affect the rank. */
 function changes({ counterfactuals, now }: PodExplanation['explanation']): readonly Counterfactual[] {
-  return counterfactuals.filter(({ now: then }) => then.rank !== now.rank || then.group !== now.group);
+  return counterfactuals
+    .filter(({ kind }) => kind === 'request' || kind === 'priority')
+    .filter(({ now: then }) => then.rank !== now.rank || then.group !== now.group);
 }
 
 /** @param simulator path of the simulator of its node. */

@@ -5,7 +5,7 @@ import type { Simulation, SimulationRequest } from '../../service/answers/simula
 import { type Address, apiPath, formatAddress, replaceParameters } from '../address.ts';
 import { bytesText } from '../parts/amount.tsx';
 import { CopyButton } from '../parts/fields.tsx';
-import { Absent, Card, PageHead, Result } from '../parts/layout.tsx';
+import { Absent, Card, Notice, PageHead, Result } from '../parts/layout.tsx';
 import { GroupChip, PodLink } from '../parts/names.tsx';
 import { bytesColumn, type Column, Table } from '../parts/table.tsx';
 import { TimePicker } from '../parts/time.tsx';
@@ -38,6 +38,12 @@ export function SimulatePage({ address }: { readonly address: Address }) {
       >
         <TimePicker address={address} />
       </PageHead>
+      {parameters.get('basis') === 'peak' && (
+        <Notice tone="warning">
+          This simulation starts from current usage, not from peaks. To simulate a peak, set the usage of the
+          pod below.
+        </Notice>
+      )}
       {data === undefined && <Absent error={error} what="simulation" />}
       {shown !== undefined && (
         <>

@@ -86,6 +86,41 @@ const calls: readonly (readonly [id: string, status: number, path: string, body?
   ['simulate', 409, 'simulations', { node: 'n2' }],
   ['simulate', 413, 'simulations', large],
   ['simulate', 415, 'simulations', plainText],
+  ['explainEvictionMessage', 200, 'eviction-messages', { message: 'hello' }],
+  ['explainEvictionMessage', 200, 'eviction-messages', { message: 'The node was low on resource: memory.' }],
+  [
+    'explainEvictionMessage',
+    200,
+    'eviction-messages',
+    { message: 'The node had condition: [DiskPressure].' },
+  ],
+  [
+    'explainEvictionMessage',
+    200,
+    'eviction-messages',
+    { message: 'Usage of EmptyDir volume "a" exceeds the limit "1Gi".' },
+  ],
+  [
+    'explainEvictionMessage',
+    200,
+    'eviction-messages',
+    { message: 'pods ranked for eviction default/api default/batch' },
+  ],
+  [
+    'explainEvictionMessage',
+    200,
+    'eviction-messages',
+    { message: 'pods ranked for eviction default/batch default/api' },
+  ],
+  [
+    'explainEvictionMessage',
+    400,
+    'eviction-messages',
+    { message: 'Usage of EmptyDir volume "a" exceeds the limit "x".' },
+  ],
+  ['explainEvictionMessage', 404, 'eviction-messages', { message: 'hello', node: 'n9' }],
+  ['explainEvictionMessage', 413, 'eviction-messages', large],
+  ['explainEvictionMessage', 415, 'eviction-messages', plainText],
 ];
 
 function operationOf(id: string): Operation {
@@ -110,7 +145,9 @@ describe('answers match /openapi.json', () => {
       const refused = await (body === undefined
         ? early.get(`/api/v1/${path}`)
         : early.post(`/api/v1/${path}`, body));
-      expect(refused.status, 'before the first refresh').toBe(id === 'getStatus' ? 200 : 503);
+      expect(refused.status, 'before the first refresh').toBe(
+        ['getStatus', 'explainEvictionMessage'].includes(id) ? 200 : 503,
+      );
       expect(problemsOf(operationOf(id), refused)).toEqual([]);
     });
   }

@@ -95,6 +95,7 @@ describe('with a real Prometheus', () => {
             { name: 'mesh', kind: 'sidecar', requests: { memory: '44Mi' } },
             { name: 'setup', kind: 'init' },
           ],
+          memoryQos: { containers: [false, false, true, true].map((isInit) => ({ isInit })) },
           qos: { qosClass: 'Burstable', reported: 'Burstable', difference: null },
         },
       },

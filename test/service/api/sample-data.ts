@@ -54,6 +54,7 @@ export const sampleDetail: PodDetail = {
       { name: 'setup', isSidecar: false },
     ],
   },
+  restartPolicy: 'Always',
   lastTerminations: [{ container: 'api', reason: 'OOMKilled' }],
   gaps: ['Something is not visible.'],
 };

@@ -1,0 +1,67 @@
+import type { JSX } from 'preact';
+import { useState } from 'preact/hooks';
+import type { EvictionMessage } from '../../service/answers/eviction-message.ts';
+import { apiPath } from '../address.ts';
+import { Absent, Card, PageHead, Sentences } from '../parts/layout.tsx';
+import { useResource } from '../service.tsx';
+
+/** Explains a pasted text of the kubelet. The text is not kept in the address, because it can be very long. */
+export function MessagePage(): JSX.Element {
+  const [message, setMessage] = useState('');
+  const { data, error } = useResource<EvictionMessage>(
+    message === '' ? undefined : apiPath(['eviction-messages']),
+    JSON.stringify({ message }),
+  );
+  return (
+    <>
+      <PageHead title="Explain a message" trail={[['Evictions', '#/evictions']]} />
+      <form
+        class="card"
+        onSubmit={(event) => {
+          event.preventDefault();
+          setMessage(String(new FormData(event.currentTarget).get('message')));
+        }}
+      >
+        <label class="field">
+          Message of an evicted pod, or the line "pods ranked for eviction" of a kubelet
+          <textarea
+            name="message"
+            rows={5}
+            required
+            spellcheck={false}
+            placeholder="The node was low on resource: memory. …"
+          />
+        </label>
+        <div class="toolbar">
+          <button type="submit" class="button button--main">
+            Explain
+          </button>
+        </div>
+      </form>
+      {message !== '' &&
+        (data === undefined ? <Absent error={error} what="explanation" /> : <Meaning meaning={data} />)}
+    </>
+  );
+}
+
+function Meaning({ meaning }: { readonly meaning: EvictionMessage }): JSX.Element {
+  return (
+    <Card title="Explanation">
+      <p role="status">{meaning.summary}</p>
+      {meaning.kind === 'ranked_pods' && (
+        <ol>
+          {meaning.pods.map(({ namespace, pod }) => (
+            <li key={`${namespace}/${pod}`}>{`${namespace}/${pod}`}</li>
+          ))}
+        </ol>
+      )}
+      {'reasons' in meaning && (
+        <>
+          <Sentences title="Why this pod" sentences={meaning.reasons} />
+          <Sentences title="What would have helped" sentences={meaning.remedies} />
+          <Sentences title="Caveats" sentences={meaning.caveats} />
+        </>
+      )}
+    </Card>
+  );
+}

@@ -10,6 +10,7 @@ import { noteProblems, requireHistory } from './load-source.ts';
 import { noteNamespace } from './pods.ts';
 import { loadReview } from './review/facts.ts';
 import { reviewHtml } from './review/html.tsx';
+import { floorOf, olderSortKeys } from './review/older-names.ts';
 import { reviewPatches } from './review/patch.ts';
 import { nameOf, reviewMarkdown, reviewTable } from './review/text.ts';
 import {
@@ -31,8 +32,12 @@ export function define(command: Command, context: CommandContext): void {
     .option('--patch', 'print patches for kustomize')
     .option('--limits', 'also change limits if a new request needs it')
     .addOption(
-      new Option('--sort <KEY>', 'order of the workloads').choices(Object.keys(sortKeys)).default('danger'),
+      new Option('--sort <KEY>', 'order of the workloads')
+        .choices(Object.keys(mainSortKeys))
+        .argParser(sortKey)
+        .default('danger'),
     )
+    .addOption(new Option('--include-memory-autoscaled').hideHelp())
     .option('--top <N>', 'only the first N; sorted by danger, N in danger and N others', wholeNumber)
     .addOption(repeatable('-n, --namespace <NAME>', 'only this namespace; may be repeated'))
     .addOption(repeatable('--kind <KIND>', 'only this kind of workload, such as Deployment; may be repeated'))
@@ -48,6 +53,13 @@ export function define(command: Command, context: CommandContext): void {
     'evictrank review --prometheus.url=http://localhost:9090 --output html > review.html',
     'evictrank review --prometheus.url=http://localhost:9090 --namespace shop --patch > patches.yaml',
   ]);
+  command.addHelpText(
+    'after',
+    `
+More options:
+  --sort ${Object.keys(olderSortKeys).join('|')}
+  --include-memory-autoscaled  also size workloads that are scaled on memory`,
+  );
   command.action(async (given: Given) => {
     const source = chooseSource(given, context.terminal.environment);
     if (isOfNow(source)) throw new UsageError(noPrometheus);
@@ -58,6 +70,7 @@ export function define(command: Command, context: CommandContext): void {
       margin: snapshot.requestMargin,
       windowHours: snapshot.windowSeconds / 3600,
       changesLimits: given.limits === true,
+      includesMemoryAutoscaled: given.includeMemoryAutoscaled === true,
     });
     const chosen = chooseWorkloads(review, choice);
     const { evaluatedAtMs, hasClusterLabel } = snapshot;
@@ -94,6 +107,12 @@ export function choiceOf(given: Given) {
   };
 }
 
+/** Accepts more keys than the help lists next to the option. */
+function sortKey(text: string): string {
+  if (Object.hasOwn(sortKeys, text)) return text;
+  throw new InvalidArgumentError(`Allowed choices are ${Object.keys(sortKeys).join(', ')}.`);
+}
+
 function wholeNumber(text: string): number {
   const value = Number(text);
   if (Number.isInteger(value) && value >= 1) return value;
@@ -101,12 +120,14 @@ function wholeNumber(text: string): number {
 }
 
 /** Largest first, unknown values last, ties by name. */
-const sortKeys = {
+const mainSortKeys = {
   danger: dangerOf,
   freed: ({ effect }) => effect && -effect.changeBytes,
   added: ({ effect }) => effect?.changeBytes,
   name: () => 0,
 } as const satisfies Record<string, (review: WorkloadReview) => number | undefined>;
+
+const sortKeys = { ...mainSortKeys, ...olderSortKeys };
 
 export type SortKey = keyof typeof sortKeys;
 
@@ -181,6 +202,8 @@ export function reviewDocument(review: Review, evaluatedAtMs: number) {
     })),
     workloads: workloads.map((one) => ({
       ...reviewRow(one),
+      floor: floorOf(one),
+      patchedRequestBytes: one.patchedRequestBytes ?? null,
       containers: one.containers,
       findings: one.findings,
     })),
@@ -190,11 +213,12 @@ export function reviewDocument(review: Review, evaluatedAtMs: number) {
 /** Every line has the source, because it shows which data is missing. */
 function reviewCsv({ source, workloads }: Review, hasClusterLabel: boolean): string {
   return csvText(
-    ['source', ...(hasClusterLabel ? ['cluster'] : []), ...Object.keys(fields), 'findings'],
+    ['source', ...(hasClusterLabel ? ['cluster'] : []), ...Object.keys(fields), 'findings', 'floor'],
     workloads.map((one) => ({
       source,
       ...reviewRow(one),
       findings: one.findings.map(({ id }) => id).join(' '),
+      floor: floorOf(one),
     })),
   );
 }

@@ -33,8 +33,11 @@ export function joinWorkloadFacts(collected: CollectedReview) {
   const keyOf = (sample: Sample, label: string): string =>
     joinKey(clusterOf(sample, keys), sample.labels[label]);
   const cpu = new Map(rows.node_cpu.samples.map((sample) => [keyOf(sample, keys.node), sample.value]));
+  const defaults = groupBy(rows.limit_ranges.samples, (sample) => keyOf(sample, keys.namespace));
   return {
     specOf: specLookup(collected),
+    defaultRequestsBytes: ({ cluster, namespace }: WorkloadKey): readonly number[] =>
+      (defaults.get(joinKey(cluster, namespace)) ?? []).map(({ value }) => value),
     nodeCpuCores: ({ cluster, name }: Pick<Node, 'cluster' | 'name'>) => cpu.get(joinKey(cluster, name)),
     waitingPods: rows.waiting_requests.samples.map(
       (sample): WaitingPod => ({

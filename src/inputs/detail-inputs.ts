@@ -52,6 +52,19 @@ export const detailInputs = inputTable(
         },
       ],
     },
+    limit_ranges: {
+      identity: ['namespace'],
+      cost: 'Requests that match the default of a LimitRange are not reported.',
+      sources: [
+        ksm(
+          'kube_limitrange',
+          ['cluster', 'namespace', 'limitrange'],
+          'resource="memory"',
+          'type="Container"',
+          'constraint="defaultRequest"',
+        ),
+      ],
+    },
     node_cpu: {
       identity: ['node'],
       cost: 'The number of nodes needed is not estimated.',

@@ -53,6 +53,7 @@ export function reviewCapacity(
       outlivedBy: new Set(pods.flatMap(({ pod }) => outliversOf(pod))).size,
       nodeSizes: needsByNodeSize(pods, ({ cluster, node }) => capacities.get(joinKey(cluster, node))),
       margin: settings.margin,
+      defaultRequestsBytes: facts.defaultRequestsBytes(summary.workload),
     };
     const findings = summary.isStatic ? [] : findAll(workloadFindings, subject);
     const canEnd = (sized.oomKills ?? 0) > 0 || pods.some(({ pod }) => !isCriticalPod(pod));

@@ -4,6 +4,7 @@ import { groupBy } from '../../foundation/maps.ts';
 import { coversDay, roundUp } from '../../ranking/recommendation.ts';
 import type { RankedPod } from '../../ranking/snapshot.ts';
 import { count } from '../wording.ts';
+import { type ClassSubject, classFindings } from './class-findings.ts';
 import {
   type clusterFindings,
   type Finding,
@@ -13,7 +14,7 @@ import {
 } from './findings.ts';
 import type { SizedWorkload } from './workload-sizing.ts';
 
-interface WorkloadSubject extends SizedWorkload {
+interface WorkloadSubject extends SizedWorkload, Pick<ClassSubject, 'defaultRequestsBytes'> {
   /** Pods of a lower QoS class on its nodes that are within their request and yet evicted later. */
   readonly outlivedBy: number;
   readonly nodeSizes: ReturnType<typeof needsByNodeSize>;
@@ -26,6 +27,8 @@ const overRequestedRatio = 1.5;
 const worthwhileBytes = 64 * 2 ** 20;
 /** Exceeding the request less often than this is a spike, which the recommendation covers anyway. */
 const overRequestTimeRatio = 0.05;
+/** If half of all hours stay below this share of the peak, an average misses the need. */
+const spikyRatio = 0.5;
 
 /** Every finding about a workload, one row each. Static pods have none: they are sized on their node. */
 export const workloadFindings = {
@@ -132,6 +135,26 @@ export const workloadFindings = {
         remedy: 'the QoS class does not protect it: raise its priority if these pods must survive',
       },
   },
+  spiky: {
+    title: 'spiky',
+    find: ({ hourly }) =>
+      hourly !== undefined &&
+      hourly.medianBytes < hourly.peakBytes * spikyRatio && {
+        numbers: `half of the hours peak at ${readableBytes(hourly.medianBytes)} or less, the highest at ${readableBytes(hourly.peakBytes)}`,
+        remedy: 'size it by its peak: an average or a low percentile misses its need',
+      },
+    explainedBy: ['leak_trend', 'oom_killed', 'one_spike', 'short_history'],
+  },
+  short_history: {
+    title: 'short history',
+    find: ({ hourly }) =>
+      hourly !== undefined &&
+      !coversDay(hourly) && {
+        numbers: `${count(hourly.observedHours, 'hour')} with data`,
+        remedy: 'do not lower its request until 24 hours have data',
+      },
+  },
+  ...classFindings,
 } as const satisfies Record<string, FindingRule<WorkloadSubject>>;
 
 function sizeOf(bytes: number | undefined): string {
@@ -162,6 +185,10 @@ const mostUrgentFirst = {
   fills_limit: 'note',
   priority_inflation: 'note',
   one_spike: 'note',
+  injected_class: 'note',
+  limit_range_class: 'note',
+  spiky: 'note',
+  short_history: 'note',
 } as const satisfies Record<FindingId, 'danger' | 'waste' | 'note'>;
 
 const places = Object.keys(mostUrgentFirst);

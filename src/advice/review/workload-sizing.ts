@@ -23,6 +23,7 @@ export const noFacts: ReviewFacts = {
   source: 'snapshot',
   specOf: () => undefined,
   nodeCpuCores: () => undefined,
+  defaultRequestsBytes: () => [],
   waitingPods: [],
   restingWorkloads: [],
   gaps: [
@@ -40,6 +41,8 @@ export type SummarizedWorkload = Omit<
 export interface SizingSettings extends SizingRule {
   /** If false, a container never requests more than its current limit. */
   readonly changesLimits: boolean;
+  /** If true, workloads that an autoscaler scales on memory get a recommendation, too. */
+  readonly includesMemoryAutoscaled?: boolean;
 }
 
 export type SizedWorkload = ReturnType<typeof sizeWorkload>;
@@ -51,7 +54,12 @@ export function sizeWorkload(
   settings: SizingSettings,
 ) {
   const { workload, requestBytes } = summary;
-  const recommendation = recommendRequest({ ...summary, ...settings, isLeaking: summary.leak !== undefined });
+  const recommendation = recommendRequest({
+    ...summary,
+    ...settings,
+    isLeaking: summary.leak !== undefined,
+    hasMemoryAutoscaler: summary.hasMemoryAutoscaler && !settings.includesMemoryAutoscaled,
+  });
   const observedHours = summary.hourly?.observedHours ?? 0;
   const { changesLimits } = settings;
   const need =
@@ -64,7 +72,10 @@ export function sizeWorkload(
   return {
     ...summary,
     pods,
+    spec,
     containers,
+    /** The request of one pod with the recommended containers. Limits can make it differ from the recommendation. */
+    patchedRequestBytes: need && patched && quantityToNumber(podRequest(patched, 'memory')),
     recommendation,
     confidence: recommendation.confidence,
     /** How much more memory the pods of a node can use, at least, before the first pod of this workload is evicted. */

@@ -20,7 +20,8 @@ let review: ReviewJson;
 beforeAll(async () => {
   // A little over a day, the minimum for all recommendations.
   prometheus = await startPrometheusWith(
-    seriesOf(cluster, { startMs: nowMs - 27 * hourMs, endMs: nowMs, usageStepMs: 4 * 60_000 }),
+[...seriesOf(cluster, { startMs: nowMs - 27 * hourMs, endMs: nowMs, usageStepMs: 4 * 60_000 }),
+{ labels: { __name__: 'kube_limitrange', namespace: 'sandbox', limitrange: 'defaults', resource: 'memory', type: 'Container', constraint: 'defaultRequest' }, timesMs: [nowMs], values: [mi(256)] }]
   );
   review = await runReview(cluster, prometheus.url);
 });
@@ -39,6 +40,10 @@ describe('the review of the demo cluster', () => {
     ['over-requested on one node', 'analytics/warehouse', 'over_requested'],
     ['under-requested', 'shop/checkout', 'under_requested'],
     ['over its request despite its priority', 'payments/fraud-scorer', 'under_requested'],
+    ['new', 'ci/preview-412', 'short_history'],
+    ['spiky', 'analytics/cube-refresh', 'spiky'],
+    ['meshed', 'shop/cart', 'injected_class'],
+    ['defaulted', 'sandbox/notebook', 'limit_range_class'],
     ['leaking', 'search/indexer', 'leak_trend'],
     ['OOM-killed', 'media/transcoder', 'oom_killed'],
     ['Guaranteed of low priority', 'batch/model-scorer', 'guaranteed_low_priority'],
@@ -61,14 +66,10 @@ describe('the review of the demo cluster', () => {
       'batch/hourly-etl',
       'batch/cleanup',
       'platform/session-store',
-      'ci/preview-412',
       'tools/legacy-proxy',
       'sandbox/untrusted-runner',
       'shop/storefront',
       'logging/vector',
-      'analytics/cube-refresh',
-      'shop/cart',
-      'sandbox/notebook',
     ];
     expect(calm.flatMap((name) => idsOf(name).map((id) => `${name}: ${id}`))).toEqual([]);
   });
@@ -151,6 +152,36 @@ describe('the review of the demo cluster', () => {
     expect(addedBytes - freedBytes).toBe(changes.reduce((sum, bytes) => sum + bytes, 0));
     expect(nodesNeeded?.recommended.nodes).toBeLessThanOrEqual(nodesNeeded?.now.nodes ?? 0);
     expect(nodesNeeded?.now.nodes).toBeLessThan(review.cluster.nodes);
+  });
+
+  test('sizes a workload that is scaled on memory if asked to', async () => {
+    const flags = ['--include-memory-autoscaled', '--sort=peak', '--output=json'];
+    const { workloads } = JSON.parse(await reviewOutput(cluster, prometheus.url, flags)) as ReviewJson;
+    const scaled = workloads.find(({ workload }) => workload === 'recommendations');
+    expect(scaled?.recommendedRequestBytes).toBe(mi(Math.ceil(((scaled?.peakBytes ?? 0) * 1.15) / mi(1))));
+    const peaks = workloads.map(({ peakBytes }) => peakBytes ?? -1);
+    expect(peaks).toEqual(peaks.toSorted((a, b) => b - a));
+  });
+
+  test.each<[string, (row: ReviewJson['workloads'][number]) => number | null]>([
+    ['change', ({ changeBytes }) => changeBytes && Math.abs(changeBytes)],
+    ['request', ({ requestBytes, replicas }) => requestBytes && requestBytes * replicas],
+    ['time-over-request', (row) => row.timeOverRequestRatio],
+    ['oom-kills', (row) => row.oomKills],
+  ])('sorts by %s, largest first and unknown last', async (key, read) => {
+    const text = await reviewOutput(cluster, prometheus.url, [`--sort=${key}`, '--output=json']);
+    const values = ({ workloads }: ReviewJson) => workloads.map((row) => read(row) ?? -1);
+    expect(values(JSON.parse(text))).toEqual(values(review).sort((a, b) => b - a));
+  });
+
+  test('names only lower bounds as floor', () => {
+    expect(named('payments/ledger').floor).toBe('init_container');
+    expect(named('search/indexer').floor).toBeNull();
+  });
+
+  test('has the request after the patch, which a limit can hold back', () => {
+    expect(named('media/transcoder').patchedRequestBytes).toBe(mi(512));
+    expect(named('shop/recommendations').patchedRequestBytes).toBeNull();
   });
 
   test('doubles the margin after OOM kills', () => {

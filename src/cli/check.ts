@@ -8,13 +8,13 @@ import { addExamples, type CommandContext } from './command-context.ts';
 import { describeFailures, readLive } from './load-source.ts';
 import { priorityClassesOf, withBackend } from './prometheus-source.ts';
 import { addSourceOptions, chooseSource, type Given, prometheusSource } from './source-options.ts';
-import { dataFormats, outputOption, print } from './terminal/output.ts';
+import { csvText, dataFormats, outputOption, print } from './terminal/output.ts';
 import { type Column, table, wrap } from './terminal/table.ts';
 import type { Layout } from './terminal/terminal.ts';
 
 /** `evictrank check`: whether the cluster, or a Prometheus, provides everything that ranking needs. */
 export function define(command: Command, context: CommandContext): void {
-  addSourceOptions(command.addOption(outputOption()));
+  addSourceOptions(command.addOption(outputOption('csv')));
   command.addHelpText(
     'after',
     `
@@ -32,7 +32,11 @@ Exit codes: 0 ranks are right, 1 they may be wrong or the source does not answer
     print(context.terminal, given.output, {
       table: (layout) => reportText(report, layout),
       ...dataFormats(report),
+      csv: () => reportCsv(report),
     });
+    // CSV has no place for the reason of exit code 1.
+    if (given.output === 'csv')
+      for (const { message } of report.findings.filter(isProblem)) context.note(message);
     if (report.findings.some(isProblem)) context.markFailed();
   });
 }
@@ -41,7 +45,11 @@ async function checkMetrics(given: Given, { terminal, clock }: CommandContext): 
   const source = prometheusSource(given, terminal.environment);
   const priorityClasses = await priorityClassesOf(source);
   return withBackend(source.config, terminal, (backend) =>
-    checkInputs({ ...backend, evaluatedAtMs: clock() }, priorityClasses),
+    checkInputs(
+      { ...backend, evaluatedAtMs: clock() },
+      priorityClasses,
+      given.output === 'json' || given.output === 'yaml',
+    ),
   );
 }
 
@@ -63,7 +71,9 @@ async function checkCluster(flags: readonly string[], context: CommandContext): 
           ? 'failed'
           : 'empty',
     coverage:
-      isOfNodes && nodes.length > 0 ? { of: 'nodes', covered: series, total: nodes.length } : undefined,
+      isOfNodes && nodes.length > 0
+        ? { of: 'nodes', covered: series, total: nodes.length, isExpectedFull: true }
+        : undefined,
   });
   const thresholds = [...kubelets.failures].map(([file, error]) => ({ file, message: describeError(error) }));
   return {
@@ -105,6 +115,13 @@ const columns: readonly Column<Row>[] = [
         : outcome,
   },
 ];
+
+function reportCsv({ inputs }: Report): string {
+  return csvText(
+    ['input', 'outcome', 'source', 'series', 'coverageOf', 'covered', 'total', 'cost', 'remedy'],
+    inputs.map(({ id, coverage, ...row }) => ({ ...row, ...coverage, input: id, coverageOf: coverage?.of })),
+  );
+}
 
 function reportText(report: Report, layout: Layout): string {
   const { inputs, findings, runningPods, nodes, collector, settings } = report;

@@ -2,6 +2,7 @@ import { finishAtOnce, type Steps } from '../foundation/steps.ts';
 import { compareText } from '../foundation/text.ts';
 import { type InputId, inputCatalogue, inputIds } from '../inputs/catalogue.ts';
 import type { CollectedInput, CollectedInputs } from '../inputs/collect.ts';
+import { clockProblems } from './clock-problems.ts';
 import type { Cluster } from './cluster.ts';
 import { clustersOf } from './keys.ts';
 import { buildNodes, hasNoPods, hugePageProblems, nodeProblems } from './nodes.ts';
@@ -43,6 +44,7 @@ export function* joinCluster(inputs: CollectedInputs, settings: JoinSettings): S
     problems: [
       ...inputProblems(inputs).filter(({ kind, subject }) => kind !== 'input_empty' || !natural.has(subject)),
       ...priorityClassProblems(settings.priorityClassFailure),
+      ...clockProblems(inputs),
       ...maker.problems(),
       ...nodes.flatMap(nodeProblems),
       ...hugePageProblems(nodes),

@@ -23,6 +23,8 @@ export class PodSeries {
   /** True: no container is running. Memory series are then old, or of the sandbox only. */
   isStopped = false;
   isStatic = false;
+  /** Another generation has not finished either, according to its series. */
+  isOverlapping = false;
   hasPodLevelResources = false;
   priority: number | undefined;
   usageBytes: number | undefined;
@@ -179,12 +181,16 @@ export function createKnownPods() {
       const found: PodSeries[] = [];
       for (const last of latest()) {
         let current: PodSeries | undefined;
+        let isOverlapping = false;
         for (let pod: PodSeries | undefined = last; pod; pod = pod.earlier) {
           const isBetter =
             pod.phase !== undefined && (current === undefined || newestFirst(pod, current) < 0);
+          isOverlapping ||= pod.phase !== undefined && current !== undefined && pod.uid !== current.uid;
           if (isBetter) current = pod;
         }
-        if (current !== undefined) found.push(current);
+        if (current === undefined) continue;
+        current.isOverlapping = isOverlapping;
+        found.push(current);
       }
       return found;
     },

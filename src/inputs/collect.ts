@@ -28,6 +28,8 @@ export interface CollectedInput<Id extends AnyInputId = InputId> {
   readonly keys: LabelKeys;
   /** Warnings and infos of the backend. */
   readonly notices: readonly string[];
+  /** From the last answer. */
+  readonly clockAheadMs?: number | undefined;
   readonly error: PrometheusError | undefined;
 }
 
@@ -78,6 +80,7 @@ async function collectInput<Id extends AnyInputId>(id: Id, given: Collection): P
   const spec = allInputs[id];
   const { client, scope, timeMs, signal, names, isOptional = false } = given;
   const notices: string[] = [];
+  let clockAheadMs: number | undefined;
   const keys = scope.labels[spec.sources[0].exporter];
   const row = { id, samples: [], keys, notices, error: undefined };
   const answers: { readonly source: InputSource; readonly samples: readonly Sample[] }[] = [];
@@ -87,6 +90,7 @@ async function collectInput<Id extends AnyInputId>(id: Id, given: Collection): P
         const query = source.query(narrow(scope, matchers));
         const answer = await client.instant({ id, query, timeMs, signal });
         notices.push(...answer.notices);
+        clockAheadMs = answer.clockAheadMs;
         if (names !== undefined) shareNames(answer.rows, scope.labels[source.exporter], names);
         return answer.rows;
       };
@@ -96,9 +100,10 @@ async function collectInput<Id extends AnyInputId>(id: Id, given: Collection): P
       if (spec.combinesSources !== true) break;
     }
     const [first] = answers;
-    if (first === undefined) return { ...row, outcome: 'empty', source: undefined };
+    if (first === undefined) return { ...row, clockAheadMs, outcome: 'empty', source: undefined };
     return {
       ...row,
+      clockAheadMs,
       outcome: 'ok',
       source: { ...first.source, metric: answers.map(({ source }) => source.metric).join(', ') },
       samples: answers.length === 1 ? first.samples : answers.flatMap(({ samples }) => samples),

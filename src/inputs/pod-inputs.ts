@@ -22,14 +22,18 @@ export function containerRequests(scope: QueryScope, ...matchers: readonly strin
  * kube-scheduler's series of pods. Without honor_labels, as in kube-prometheus-stack, `pod` is the scheduler itself. Such
  * series are excluded, so the next source is used instead of a request of 0 for every pod.
  */
+function schedulerSeries(scope: QueryScope, matcher: string): string {
+  const own = scope.labels.scheduler.pod === 'pod' ? ['exported_pod=""'] : [];
+  return series(scope, schedulerMetric, matcher, ...own);
+}
+
 const schedulerRequests: InputSource = {
   metric: schedulerMetric,
   exporter: 'scheduler',
   query(scope) {
     const { cluster, namespace, pod } = scope.labels.scheduler;
-    const own = pod === 'pod' ? ['exported_pod=""'] : [];
     const requestsOf = (resource: string): string =>
-      maxBy([cluster, namespace, pod, 'priority'], series(scope, schedulerMetric, resource, ...own));
+      maxBy([cluster, namespace, pod, 'priority'], schedulerSeries(scope, resource));
     // Pods that request other resources have a priority, too.
     return `${requestsOf('resource="memory"')} or 0 * ${requestsOf('resource!="memory"')}`;
   },
@@ -203,6 +207,21 @@ export const podInputs = inputTable(aboutPods, {
     onFailure: 'abort',
     cost: 'RuntimeClass overhead counts as 0.',
     sources: [ksm('kube_pod_overhead_memory_bytes', ofPod)],
+  },
+  // Shows whether kube-scheduler reports priorities, with one series for each. That of a pod comes with pod_request.
+  pod_priority: {
+    identity: [],
+    whenEmpty: 'good',
+    cost: 'Priorities that kube-scheduler does not report come from the names of PriorityClasses.',
+    remedy: "let Prometheus scrape kube-scheduler's /metrics/resources, or set --priority-classes",
+    sources: [
+      {
+        metric: schedulerMetric,
+        exporter: 'scheduler',
+        query: (scope) =>
+          countBy([scope.labels.scheduler.cluster, 'priority'], schedulerSeries(scope, 'priority!=""')),
+      },
+    ],
   },
   static_pods: {
     onFailure: 'abort',

@@ -1,4 +1,4 @@
-import type { Labels, Sample, Series } from './client.ts';
+import type { Answer, Labels, Sample, Series } from './client.ts';
 import { QueryFailure } from './failures.ts';
 
 /** One series in a response; a point is `[<seconds>, "<value>"]`. */
@@ -8,7 +8,7 @@ interface JsonRow {
   readonly values: readonly (readonly [number, string])[];
 }
 
-export type RowReader<Row> = (row: JsonRow, rows: Row[]) => void;
+export type RowReader<Row> = (row: JsonRow, rows: Row[], drop: (timeMs: number) => void) => void;
 
 export interface Envelope {
   readonly status: 'success' | 'error';
@@ -36,12 +36,15 @@ export const readSample: RowReader<Sample> = ({ metric, value: [, text] }, rows)
 };
 
 /** NaN means no data. */
-export const readSeries: RowReader<Series> = ({ metric, values: points }, rows) => {
+export const readSeries: RowReader<Series> = ({ metric, values: points }, rows, drop) => {
   const timesMs: number[] = [];
   const values: number[] = [];
   for (const [seconds, text] of points) {
     const value = Number(text);
-    if (!isAmount(value)) continue;
+    if (!isAmount(value)) {
+      drop(Math.round(seconds * 1000));
+      continue;
+    }
     timesMs.push(Math.round(seconds * 1000));
     values.push(value);
   }
@@ -68,6 +71,11 @@ export function createAnswerReader<Row>(readRow: RowReader<Row>, pieceLength = d
   let head = '';
   let text = '';
   let readAt = pieceLength;
+  let lastDroppedAtMs: number | undefined;
+
+  function drop(timeMs: number): void {
+    lastDroppedAtMs = Math.max(lastDroppedAtMs ?? timeMs, timeMs);
+  }
 
   function readPiece(): void {
     if (head === '') {
@@ -78,7 +86,7 @@ export function createAnswerReader<Row>(readRow: RowReader<Row>, pieceLength = d
     // Searching one long row again after each piece would take too long.
     readAt = end < 0 ? 2 * text.length : pieceLength;
     if (end < 0) return;
-    for (const row of JSON.parse(`[${text.slice(0, end + 1)}]`) as JsonRow[]) readRow(row, rows);
+    for (const row of JSON.parse(`[${text.slice(0, end + 1)}]`) as JsonRow[]) readRow(row, rows, drop);
     text = text.slice(end + 2);
   }
 
@@ -87,10 +95,10 @@ export function createAnswerReader<Row>(readRow: RowReader<Row>, pieceLength = d
       text += piece;
       if (text.length >= readAt) readPiece();
     },
-    end(): { readonly rows: readonly Row[]; readonly envelope: Envelope } {
+    end(): Pick<Answer<Row>, 'rows' | 'lastDroppedAtMs'> & { readonly envelope: Envelope } {
       const envelope = JSON.parse(head + text) as Envelope;
-      if (envelope.status !== 'error') for (const row of envelope.data.result) readRow(row, rows);
-      return { rows, envelope };
+      if (envelope.status !== 'error') for (const row of envelope.data.result) readRow(row, rows, drop);
+      return { rows, envelope, lastDroppedAtMs };
     },
   };
 }

@@ -18,6 +18,10 @@ export interface Answer<Row> {
   readonly notices: readonly string[];
   /** Undefined if the backend doesn't report them (`stats=all`). */
   readonly samplesRead?: number | undefined;
+  /** How far the local clock is ahead of the backend's at least; negative = behind, undefined = unknown. */
+  readonly clockAheadMs?: number | undefined;
+  /** Time of the newest point of a range that was dropped because its value is invalid. */
+  readonly lastDroppedAtMs?: number | undefined;
 }
 
 export interface InstantQuery {

@@ -6,6 +6,7 @@ import pLimit from 'p-limit';
 import { type Logger, silentLogger } from '../foundation/logger.ts';
 import { createAnswerReader, type RowReader, readSample, readSeries } from './answer-reader.ts';
 import type { Answer, PrometheusClient, QueryObserver } from './client.ts';
+import { clockAhead } from './clock-difference.ts';
 import { createConnection, type PrometheusSettings } from './connection.ts';
 import { answerFailure, isRetryable, PrometheusError, QueryFailure, requestFailure } from './failures.ts';
 
@@ -100,6 +101,7 @@ export function createPrometheusClient(
   async function request<Row>(call: Call<Row>, signal: AbortSignal): Promise<Answer<Row>> {
     const { headers, ...agents } = await connection.requestParts();
     const clear = redaction([...Object.values(headers), ...base.searchParams.values()]);
+    const sentMs = Date.now();
     const response: AxiosResponse<Readable> = await http.request({
       url: `${prefix}/api/v1/${call.path}${base.search}`,
       // The backend also cancels the query if the connection closes.
@@ -109,6 +111,7 @@ export function createPrometheusClient(
       ...agents,
     });
     const { status, headers: answered, data } = response;
+    const clockAheadMs = clockAhead(answered.date, sentMs, Date.now());
     const body =
       answered['content-encoding'] === 'gzip'
         ? pipeline(data, createGunzip({ chunkSize: 1 << 16 }), () => undefined)
@@ -122,7 +125,7 @@ export function createPrometheusClient(
     if (status !== 200) throw answerFailure(status, clear(explanationIn(await readErrorBody(body))));
     const reader = createAnswerReader(call.readRow);
     await readBody(body, longestBody, reader.write);
-    const { rows, envelope } = reader.end();
+    const { rows, envelope, lastDroppedAtMs } = reader.end();
     if (envelope.status === 'error') throw answerFailure(status, clear(envelope.error ?? ''));
     const warnings = envelope.warnings ?? [];
     const missing = envelope.isPartial
@@ -131,6 +134,8 @@ export function createPrometheusClient(
     if (missing !== undefined) throw new QueryFailure('partial', `the answer is partial: ${clear(missing)}`);
     return {
       rows,
+      clockAheadMs,
+      lastDroppedAtMs,
       notices: [...warnings, ...(envelope.infos ?? [])].map(clear),
       samplesRead: envelope.data.stats?.samples?.totalQueryableSamples,
     };

@@ -1,3 +1,4 @@
+import type { InputProblem } from '../cluster/problem.ts';
 import type { Clock } from '../foundation/time.ts';
 import type { Snapshot } from '../ranking/snapshot.ts';
 
@@ -7,6 +8,8 @@ export interface RefreshState<Data = Snapshot> {
   readonly lastOutcome?: 'ok' | 'failed';
   /** Why it failed, without secrets. */
   readonly lastError?: string;
+  /** The problems with the inputs that made it fail. */
+  readonly lastProblems?: readonly InputProblem[];
   readonly lastDurationSeconds?: number;
   readonly lastFinishedAtMs?: number;
 }
@@ -33,4 +36,14 @@ export function freshnessOf(
   if (snapshot === undefined) return { ageMs: undefined, isStale: true };
   const ageMs = Math.max(0, clock() - snapshot.evaluatedAtMs);
   return { ageMs, isStale: ageMs > staleAfterIntervals * intervalMs };
+}
+
+/** The problems that made the last refresh fail, then the others of the last good snapshot. */
+export function currentProblems({
+  snapshot,
+  lastProblems = [],
+}: RefreshState<SnapshotFacts>): InputProblem[] {
+  const isReplaced = (old: InputProblem): boolean =>
+    lastProblems.some(({ kind, subject }) => kind === old.kind && subject === old.subject);
+  return [...lastProblems, ...(snapshot?.problems ?? []).filter((old) => !isReplaced(old))];
 }

@@ -25,7 +25,13 @@ import { type PackedText, packText } from './metrics/metrics-page.ts';
 import { renderSnapshot } from './metrics/render.ts';
 import { createPastReader } from './past.ts';
 import { createPodDetailReader } from './pod-detail.ts';
-import { createStageTimes, type RefreshParts, refreshOnce, type StageTimes } from './refresh.ts';
+import {
+  createStageTimes,
+  problemsBehind,
+  type RefreshParts,
+  refreshOnce,
+  type StageTimes,
+} from './refresh.ts';
 import { countsOf, type RefreshState, type SnapshotFacts } from './refresh-state.ts';
 
 export interface WorkerData {
@@ -105,7 +111,12 @@ async function runWorker(port: MessagePort, { config, version }: WorkerData): Pr
       const durationSeconds = elapsedSeconds();
       logger.info({ durationSeconds, ...figures, stageSeconds: stages.seconds }, 'refreshed');
     } catch (error) {
-      state = { ...state, lastOutcome: 'failed', lastError: describeError(error) };
+      state = {
+        ...state,
+        lastOutcome: 'failed',
+        lastError: describeError(error),
+        lastProblems: problemsBehind(error),
+      };
       logger.error({ durationSeconds: elapsedSeconds(), error: state.lastError }, 'refresh failed');
     }
     state = { ...state, lastDurationSeconds: elapsedSeconds(), lastFinishedAtMs: Date.now() };

@@ -1,8 +1,10 @@
 import { setImmediate as nextTurn } from 'node:timers/promises';
 import { joinCluster } from '../cluster/build.ts';
+import { clockProblems } from '../cluster/clock-problems.ts';
 import type { Cluster } from '../cluster/cluster.ts';
 import { hasNoPods } from '../cluster/nodes.ts';
 import type { createKnownPods } from '../cluster/pod-series.ts';
+import { type InputProblem, problem } from '../cluster/problem.ts';
 import { EvictrankError } from '../foundation/errors.ts';
 import { finishInTurns } from '../foundation/steps.ts';
 import type { Backend } from '../inputs/ask-in-parts.ts';
@@ -10,6 +12,7 @@ import { inputCatalogue, inputIds } from '../inputs/catalogue.ts';
 import { type CollectedInputs, collectInputs, collectNodeInputs } from '../inputs/collect.ts';
 import type { createInputCollector } from '../inputs/refresh-inputs.ts';
 import type { KubeletThresholdReader } from '../kubernetes/kubelet-thresholds.ts';
+import { PrometheusError } from '../prometheus/failures.ts';
 import { inputStates, rankCluster, type SnapshotSettings } from '../ranking/build-snapshot.ts';
 import type { SizingKeeper } from '../ranking/sizing-keeper.ts';
 import type { InputState, Snapshot } from '../ranking/snapshot.ts';
@@ -111,26 +114,44 @@ async function collectAndJoin(
 /** The inputs must be wrong. The last snapshot is kept, because an empty cluster would look safe. */
 export class UnusableInputsError extends EvictrankError {
   override readonly name = 'UnusableInputsError';
+  readonly problems: readonly InputProblem[];
+
+  constructor(message: string, { remedy, problems }: { remedy: string; problems: readonly InputProblem[] }) {
+    super(message, { remedy });
+    this.problems = problems;
+  }
+}
+
+/** The problems with the inputs that made a refresh fail. */
+export function problemsBehind(error: unknown): readonly InputProblem[] {
+  if (error instanceof UnusableInputsError) return error.problems;
+  if (!(error instanceof PrometheusError) || error.kind !== 'invalid_value') return [];
+  const message = `${error.message}. All samples of this refresh were dropped`;
+  return [problem('samples_dropped', { subject: 'refresh', message, remedy: error.remedy ?? 'see the log' })];
 }
 
 function requirePods(inputs: CollectedInputs, matchers: string | undefined): void {
   if (hasNoPods(inputs)) return;
   const { rows } = inputs;
   if (rows.renamed_labels.outcome === 'ok' && rows.pods.keys.pod === 'pod') {
-    throw new UnusableInputsError(
-      'kube-state-metrics is scraped without honor_labels: the labels of the pods are renamed to exported_…',
-      {
-        remedy:
-          'set honor_labels: true for that job, or --labels.ksm.namespace=exported_namespace --labels.ksm.pod=exported_pod --labels.ksm.container=exported_container',
-      },
-    );
+    const renamed = problem('labels_renamed', {
+      subject: 'pods',
+      message:
+        'kube-state-metrics is scraped without honor_labels: the labels of the pods are renamed to exported_…',
+      remedy:
+        'set honor_labels: true for that job, or --labels.ksm.namespace=exported_namespace --labels.ksm.pod=exported_pod --labels.ksm.container=exported_container',
+    });
+    throw new UnusableInputsError(renamed.message, { remedy: renamed.remedy, problems: [renamed] });
   }
   for (const id of ['pods', 'pod_phase'] as const) {
     if (rows[id].outcome === 'ok') continue;
     const { cost, remedy, sources } = inputCatalogue[id];
     throw new UnusableInputsError(
       `no series of ${sources[0].metric}${matchers === undefined ? '' : `{${matchers}}`}. ${cost}`,
-      { remedy: matchers === undefined ? remedy : `check --prometheus.selector, or ${remedy}` },
+      {
+        remedy: matchers === undefined ? remedy : `check --prometheus.selector, or ${remedy}`,
+        problems: clockProblems(inputs),
+      },
     );
   }
 }

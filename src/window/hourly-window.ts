@@ -12,6 +12,7 @@ import { narrow } from '../inputs/scope.ts';
 import { podUsageSources, recordedPeaks, type UsageSource } from '../inputs/usage-sources.ts';
 import { PrometheusError } from '../prometheus/failures.ts';
 import { oneOf } from '../prometheus/promql.ts';
+import { watchDroppedPeaks } from './dropped-peaks.ts';
 import { askPastPeaks, askPastPods } from './past-hours.ts';
 import { createPeakRows, type PeakRow, type WindowState } from './peak-rows.ts';
 import {
@@ -55,6 +56,7 @@ export function createHourlyWindow(deps: HourlyWindowDeps): RestorableWindowKeep
   /** Completed hours and the current one. */
   const hoursKept = Math.max(1, Math.ceil(deps.windowMs / hourMs)) + 1;
   let rows = createPeakRows(hoursKept);
+  const dropped = watchDroppedPeaks(client);
   let readHours = new Set<number>();
   let followedUntilMs = 0;
   let evaluatedAtMs = 0;
@@ -94,6 +96,7 @@ export function createHourlyWindow(deps: HourlyWindowDeps): RestorableWindowKeep
         }),
       );
     }
+    problems.push(...dropped.problemsSince(over.first * hourMs));
     isFirst = false;
     const isComplete = newestMissing(over) === undefined;
     rows.retire(new Set(living.values()), isComplete ? over.last : 0);
@@ -135,7 +138,8 @@ export function createHourlyWindow(deps: HourlyWindowDeps): RestorableWindowKeep
       const pieces = askHours(
         isRecorded ? missing : { ...missing, first: Math.max(missing.first, firstRaw) },
         { seriesAtOnce: pods.length * usage.hourCost, podLabel: cadvisor.pod },
-        (hours, matchers) => askPastPeaks({ client, scope: narrow(scope, matchers) }, sources, hours),
+        (hours, matchers) =>
+          askPastPeaks({ client: dropped.client, scope: narrow(scope, matchers) }, sources, hours),
       );
       for await (const { hours, rows: found } of pieces) {
         const gone = found.filter((peaks) => !rows.pods.get(podKey(peaks, cadvisor) ?? '')?.workload);

@@ -20,6 +20,12 @@ const faults: Readonly<
     silent: [/\b\d{1,2}% of pods/],
     status: 0,
   },
+  scheduler: {
+    name: 'priorities from kube-scheduler',
+    scrape: { scheduler: 'honored' },
+    says: [/^pod_priority +kube_pod_resource_request .* ok$/m],
+    status: 0,
+  },
   renamed: {
     name: 'renamed labels, with the setting that fixes it',
     scrape: { honorsStateLabels: false },
@@ -107,6 +113,36 @@ describe('check', () => {
       runningPods: 3,
       findings: expect.arrayContaining([expect.objectContaining({ severity: 'problem' })]),
     });
+  });
+
+  test('lists unused sources in JSON, too', async () => {
+    const { stdout } = await live(
+      `--prometheus.url=${prometheus.url}`,
+      '--prometheus.selector=scenario="scheduler"',
+      '-o',
+      'json',
+    );
+    const input = (id: string) => JSON.parse(stdout).inputs.find((one: { id: string }) => one.id === id);
+    expect(input('pods').coverage).toEqual({ of: 'pods', covered: 3, total: 3, isExpectedFull: true });
+    expect(input('pod_request').sources).toEqual([
+      { metric: 'kube_pod_resource_request', series: 2, coveredPods: 2, error: null },
+      { metric: 'kube_pod_container_resource_requests', series: 2, coveredPods: 2, error: null },
+    ]);
+    expect(input('pod_priority').sources).toMatchObject([{ coveredPods: 2 }]);
+  });
+
+  test('prints the inputs as CSV, and problems to standard error', async () => {
+    const { stdout, stderr, status } = await live(
+      `--prometheus.url=${prometheus.url}`,
+      '--prometheus.selector=scenario="unmapped"',
+      '-o',
+      'csv',
+    );
+    expect(stdout).toMatch(
+      /^input,outcome,source,series,coverageOf,covered,total,cost,remedy\npods,ok,kube_pod_info,3,pods,3,3,Nothing/,
+    );
+    expect(stderr).toContain('PriorityClass gold');
+    expect(status).toBe(1);
   });
 
   test('names a selector that matches nothing', async () => {

@@ -45,6 +45,7 @@ describe.concurrent('a clock that is set', () => {
     const failed = await service.statusWhen((status) => status.lastRefresh.outcome === 'failed');
     expect(failed.lastRefresh.error).toContain('no series of kube_pod_info');
     expect((await service.get('/metrics')).body).toContain('evictrank_source_up 0');
+    expect(failed.data?.problems[0]?.message).toMatch(/clock is 86\d{3} s ahead/);
     setClock(0);
     await service.statusWhen((status) => status.ready && status.lastRefresh.outcome === 'ok');
     expect((await service.get('/-/ready')).status).toBe(200);
@@ -58,6 +59,9 @@ describe.concurrent('a clock that is set', () => {
       ({ data }) => data !== null && Date.parse(data.evaluatedAt) < Date.parse(before),
     );
     expect(after).toMatchObject({ ready: true, lastRefresh: { outcome: 'ok' } });
+    expect(after.data?.problems.find(({ kind }) => kind === 'clock_differs')?.message).toMatch(
+      /1\d\d s behind/,
+    );
     setClock(0);
     await service.statusWhen(
       ({ data }) => data !== null && Date.parse(data.evaluatedAt) > Date.parse(before),

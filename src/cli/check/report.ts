@@ -1,6 +1,6 @@
 import { buildCluster } from '../../cluster/build.ts';
+import { clockProblems } from '../../cluster/clock-problems.ts';
 import type { Cluster, Node } from '../../cluster/cluster.ts';
-import { joinKey, podKey } from '../../cluster/keys.ts';
 import type { Pod } from '../../cluster/pod.ts';
 import type { InputProblem, ProblemKind } from '../../cluster/problem.ts';
 import { type InputId, inputCatalogue, inputIds } from '../../inputs/catalogue.ts';
@@ -17,16 +17,28 @@ import {
   metricsOf,
   type Probing,
 } from './findings.ts';
+import { countCovered, reportSources } from './sources.ts';
 
 export type CheckReport = Awaited<ReturnType<typeof checkInputs>>;
 export type InputReport = CheckReport['inputs'][number];
 
-/** Reads every input and lists what is missing, and the remedies. @throws PrometheusError */
-export async function checkInputs(probing: Probing, priorityClasses: ReadonlyMap<string, number>) {
+/**
+ * Reads every input and lists what is missing, and the remedies.
+ * @param listsSources also queries the sources that are not used.
+ * @throws PrometheusError
+ */
+export async function checkInputs(
+  probing: Probing,
+  priorityClasses: ReadonlyMap<string, number>,
+  listsSources = false,
+) {
   const collected = await collectInputs(inputIds, { ...probing, timeMs: probing.evaluatedAtMs });
   const cluster = buildCluster(collected, { priorityClasses });
   const running = cluster.nodes.flatMap(({ pods }) => pods.filter(({ isRunning }) => isRunning));
-  const inputs = inputIds.map((id) => {
+  const sources = listsSources
+    ? await Promise.all(inputIds.map((id) => reportSources(id, collected, running, probing)))
+    : [];
+  const inputs = inputIds.map((id, i) => {
     const { outcome, source, samples } = collected.rows[id];
     const { cost, remedy, whenEmpty } = inputCatalogue[id];
     return {
@@ -36,6 +48,7 @@ export async function checkInputs(probing: Probing, priorityClasses: ReadonlyMap
       series: samples.length,
       /** Undefined for inputs that only some pods or nodes have. */
       coverage: coverageOf(collected.rows[id], running, cluster),
+      sources: sources[i],
       /** Whether every cluster has it. */
       isRequired: whenEmpty === 'problem',
       cost,
@@ -48,7 +61,7 @@ export async function checkInputs(probing: Probing, priorityClasses: ReadonlyMap
     findMissingJobs(probing, collected),
     findMixedClusters(probing),
   ]);
-  // If one of these is found, the other findings are only consequences.
+  // If one of these is found, the other findings are only consequences, except for a wrong clock.
   const causes = [...renamed, ...missingJobs].filter(isProblem);
   const consequences = [
     ...cluster.problems.map(problemFinding),
@@ -56,7 +69,12 @@ export async function checkInputs(probing: Probing, priorityClasses: ReadonlyMap
   ];
   const canBring = ({ missingMetrics = [] }: Finding): boolean =>
     missingMetrics.some((metric) => collector?.leavesOut.test(metric));
-  const found = [...(causes.length > 0 ? [] : consequences), ...renamed, ...missingJobs, ...mixed];
+  const found = [
+    ...(causes.length > 0 ? clockProblems(collected).map(problemFinding) : consequences),
+    ...renamed,
+    ...missingJobs,
+    ...mixed,
+  ];
   const findings = found.map((finding) =>
     canBring(finding) ? { ...finding, remedy: 'add the settings below' } : finding,
   );
@@ -86,18 +104,16 @@ const nodeInputs: Partial<Record<InputId, keyof Node>> = {
 function coverageOf({ id, samples, keys }: CollectedInput, running: readonly Pod[], { nodes }: Cluster) {
   const fact = nodeInputs[id];
   if (fact === undefined && !podInputs.has(id)) return undefined;
-  const known = new Set(samples.map((sample) => podKey(sample, keys) ?? sample.labels[keys.uid]));
-  const all =
-    fact === undefined
-      ? running.map(({ cluster, namespace, name, uid = '' }) =>
-          [uid, joinKey(cluster, namespace, name)].some((id) => known.has(id)),
-        )
-      : nodes.map((node) => node[fact] !== undefined);
-  if (all.length === 0) return undefined;
+  const total = fact === undefined ? running.length : nodes.length;
+  if (total === 0) return undefined;
   return {
     of: fact === undefined ? 'pods' : 'nodes',
-    covered: all.filter(Boolean).length,
-    total: all.length,
+    covered:
+      fact === undefined
+        ? countCovered(samples, keys, running)
+        : nodes.filter((node) => node[fact] !== undefined).length,
+    total,
+    isExpectedFull: true,
   };
 }
 

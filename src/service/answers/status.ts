@@ -1,6 +1,6 @@
 import { z } from 'zod';
 import { problemKinds } from '../../cluster/problem.ts';
-import { countsOf, freshnessOf } from '../refresh-state.ts';
+import { countsOf, currentProblems, freshnessOf } from '../refresh-state.ts';
 import { operation } from './operation.ts';
 import { answerSchemas, time } from './schema.ts';
 
@@ -75,7 +75,7 @@ export const getStatus = operation({
         windowCoverageRatio: snapshot.windowCoverageRatio,
         ...countsOf(snapshot),
         inputs: snapshot.inputs,
-        problems: snapshot.problems.map(({ nodes: _nodes, cluster: _cluster, ...problem }) => problem),
+        problems: currentProblems(state).map(({ nodes: _nodes, cluster: _cluster, ...problem }) => problem),
       },
     };
   },

@@ -19,10 +19,21 @@ let review: ReviewJson;
 
 beforeAll(async () => {
   // A little over a day, the minimum for all recommendations.
-  prometheus = await startPrometheusWith(
-[...seriesOf(cluster, { startMs: nowMs - 27 * hourMs, endMs: nowMs, usageStepMs: 4 * 60_000 }),
-{ labels: { __name__: 'kube_limitrange', namespace: 'sandbox', limitrange: 'defaults', resource: 'memory', type: 'Container', constraint: 'defaultRequest' }, timesMs: [nowMs], values: [mi(256)] }]
-  );
+  prometheus = await startPrometheusWith([
+    ...seriesOf(cluster, { startMs: nowMs - 27 * hourMs, endMs: nowMs, usageStepMs: 4 * 60_000 }),
+    {
+      labels: {
+        __name__: 'kube_limitrange',
+        namespace: 'sandbox',
+        limitrange: 'defaults',
+        resource: 'memory',
+        type: 'Container',
+        constraint: 'defaultRequest',
+      },
+      timesMs: [nowMs],
+      values: [mi(256)],
+    },
+  ]);
   review = await runReview(cluster, prometheus.url);
 });
 afterAll(() => prometheus.stop());
@@ -53,17 +64,22 @@ describe('the review of the demo cluster', () => {
     expect(idsOf(name)).toEqual([id]);
   });
 
+  test.each(['shop/gateway', 'data/postgres', 'batch/hourly-etl'])(
+    'notes only the short history of %s',
+    (name) => {
+      expect(named(name).observedHours).toBeLessThan(24);
+      expect(idsOf(name)).toEqual(['short_history']);
+    },
+  );
+
   test('finds nothing in well-configured workloads', () => {
     const calm = [
       'shop/catalog',
-      'shop/gateway',
       'payments/authorizer',
       'payments/ledger',
       'search/query',
-      'data/postgres',
       'media/captions',
       'media/waveforms',
-      'batch/hourly-etl',
       'batch/cleanup',
       'platform/session-store',
       'tools/legacy-proxy',

@@ -131,9 +131,15 @@ describe('the review of common workloads', () => {
     ],
     ['recommends the limit for a leak', 'leak', 2048, 'high', ['leak_trend']],
     ['recommends the limit for a JVM', 'java', 1024, 'high', ['under_requested', 'fills_limit']],
-    ['sizes a new workload over its request at once', 'new', 346, 'low', ['under_requested']],
+    [
+      'sizes a new workload over its request at once',
+      'new',
+      346,
+      'low',
+      ['under_requested', 'short_history'],
+    ],
     ['sizes a workload that runs in office hours', 'office', 231, 'medium', ['under_requested']],
-    ['does not take a peak of all replaced pods for a spike of one', 'weekly', 1036, 'high', []],
+    ['does not take a peak of all replaced pods for a spike of one', 'weekly', 1036, 'high', ['spiky']],
     ['sizes a workload without current pods', 'asleep', 116, 'low', []],
     ['finds differences between node pools', 'agent', 691, 'high', ['differs_by_node']],
   ])('%s', (_what, name, recommendedMi, confidence, findings) => {

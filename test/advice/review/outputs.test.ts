@@ -185,7 +185,14 @@ test.each<[string, PodSpec, RegExp, boolean]>([
   ['an unknown cause', { containers: [], initContainers: [] }, /^killed once; /, false],
 ])('an OOM kill is explained by %s', (_what, spec, numbers, raisesLimit) => {
   const [one] = reviewOf(pod, spec).workloads;
-  const subject = { ...(one as WorkloadReview), oomKills: 1, outlivedBy: 0, nodeSizes: [], margin: 0 };
+  const subject = {
+    ...(one as WorkloadReview),
+    oomKills: 1,
+    outlivedBy: 0,
+    nodeSizes: [],
+    defaultRequestsBytes: [],
+    margin: 0,
+  };
   const found = workloadFindings.oom_killed.find(subject);
   expect(found?.numbers).toMatch(numbers);
   expect(found?.remedy.includes('raise the limit')).toBe(raisesLimit);

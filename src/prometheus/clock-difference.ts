@@ -1,0 +1,12 @@
+/** The header `Date` has whole seconds. */
+const resolutionMs = 1_000;
+
+/**
+ * How far the local clock is ahead of the backend's at least; negative if it is behind. The backend wrote the header at some
+ * time during the request, so a slow query is no difference. Undefined without a valid header.
+ */
+export function clockAhead(dateHeader: unknown, sentMs: number, receivedMs: number): number | undefined {
+  const dateMs = Date.parse(String(dateHeader));
+  if (Number.isNaN(dateMs)) return undefined;
+  return dateMs > receivedMs ? receivedMs - dateMs : Math.max(0, sentMs - dateMs - resolutionMs);
+}

@@ -54,8 +54,7 @@ export async function obtainGoProgram(program: GoProgram): Promise<string> {
       await run(go, ['mod', 'download', '-json', `${module}@${version}`], environment),
     ) as { Dir: string };
     const build = ['build', '-C', Dir, '-o', join(into, file), ...buildFlags(program), `./${path}`];
-    // With `nice`, because other tests run at the same time.
-    await run('nice', [go, ...build], environment);
+    await run(go, build, environment);
   });
   return join(folder, file);
 }

@@ -60,13 +60,13 @@ groups:
             (
               max by (cluster, namespace, pod, node) (evictrank_pod_memory_peak_bytes{namespace!="kube-system"}) - max by (cluster, namespace, pod, node) (evictrank_pod_memory_request_bytes{namespace!="kube-system"})
               and (
-                max by (cluster, namespace, pod, node) (evictrank_pod_memory_usage_request_ratio{namespace!="kube-system"}) > 1.1
+                max by (cluster, namespace, pod, node) (evictrank_pod_memory_usage_request_ratio{basis="peak",namespace!="kube-system"}) > 1.1
                 and max by (cluster, namespace, pod, node) (evictrank_pod_time_over_request_ratio{namespace!="kube-system"}) > 0.25
                 or
                 max by (cluster, namespace, pod, node) (evictrank_pod_priority{namespace!="kube-system"}) >= 1000
-                and max by (cluster, namespace, pod, node) (evictrank_pod_comparator_group{group="exceeds_request",namespace!="kube-system"})
+                and max by (cluster, namespace, pod, node) (evictrank_pod_comparator_group{basis="now",group="exceeds_request",namespace!="kube-system"})
               )
-              unless max by (cluster, namespace, pod, node) (evictrank_pod_comparator_group{group="protected",namespace!="kube-system"})
+              unless max by (cluster, namespace, pod, node) (evictrank_pod_comparator_group{basis="now",group="protected",namespace!="kube-system"})
             )
           )
         for: 30m

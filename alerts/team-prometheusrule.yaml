@@ -71,13 +71,13 @@ spec:
               (
                 max by (cluster, namespace, pod, node) (evictrank_pod_memory_peak_bytes{namespace=~"TEAM|NAMESPACES"}) - max by (cluster, namespace, pod, node) (evictrank_pod_memory_request_bytes{namespace=~"TEAM|NAMESPACES"})
                 and (
-                  max by (cluster, namespace, pod, node) (evictrank_pod_memory_usage_request_ratio{namespace=~"TEAM|NAMESPACES"}) > 1.1
+                  max by (cluster, namespace, pod, node) (evictrank_pod_memory_usage_request_ratio{basis="peak",namespace=~"TEAM|NAMESPACES"}) > 1.1
                   and max by (cluster, namespace, pod, node) (evictrank_pod_time_over_request_ratio{namespace=~"TEAM|NAMESPACES"}) > 0.25
                   or
                   max by (cluster, namespace, pod, node) (evictrank_pod_priority{namespace=~"TEAM|NAMESPACES"}) >= 1000
-                  and max by (cluster, namespace, pod, node) (evictrank_pod_comparator_group{group="exceeds_request",namespace=~"TEAM|NAMESPACES"})
+                  and max by (cluster, namespace, pod, node) (evictrank_pod_comparator_group{basis="now",group="exceeds_request",namespace=~"TEAM|NAMESPACES"})
                 )
-                unless max by (cluster, namespace, pod, node) (evictrank_pod_comparator_group{group="protected",namespace=~"TEAM|NAMESPACES"})
+                unless max by (cluster, namespace, pod, node) (evictrank_pod_comparator_group{basis="now",group="protected",namespace=~"TEAM|NAMESPACES"})
               )
             )
           for: 30m

@@ -1,19 +1,74 @@
-// Writes alerts/*.yaml with the built command line.
+// Writes the rule files in alerts/. Exit codes: 0 done, 1 a file differs or can't be written, 2 bad usage.
 import { execFileSync } from 'node:child_process';
-import { writeFileSync } from 'node:fs';
+import { existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { dirname, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
+import { Command } from 'commander';
+import { runnerImport } from 'vite';
 
 const root = fileURLToPath(new URL('..', import.meta.url));
-const files = {
-  'evictrank.rules.yaml': [],
-  'recording.rules.yaml': ['--output=recording'],
-  'prometheusrule.yaml': ['--output=prometheusrule'],
-  // The chart replaces both names with the namespaces from its values.
-  'team-prometheusrule.yaml': ['--output=prometheusrule', '--namespace=TEAM', '--namespace=NAMESPACES'],
-};
-for (const [file, args] of Object.entries(files)) {
-  writeFileSync(
-    `${root}alerts/${file}`,
-    execFileSync(process.execPath, [`${root}dist/main.js`, 'alerts', ...args]),
-  );
+const load = async (file) =>
+  (await runnerImport(join(root, file), { configFile: false, logLevel: 'warn' })).module;
+
+const command = new Command('build:alerts')
+  .description('Write the rule files and the PrometheusRule manifests.')
+  .option(
+    '--set <NAME=VALUE>',
+    'write only the classic rules, with this parameter (see docs/classic-alerts.md); may be repeated',
+    (setting, settings = []) => [...settings, setting],
+  )
+  .option('--out <DIRECTORY>', 'directory to write to', join(root, 'alerts'))
+  .option('--check', 'write nothing; fail if a file differs')
+  .exitOverride(({ exitCode }) => process.exit(exitCode === 0 ? 0 : 2));
+const { set, out, check } = command.parse().opts();
+
+const files = set === undefined ? await allFiles() : await classicFiles(set);
+for (const { name, text } of files) (check ? compare : write)(join(out, name), text);
+if (set !== undefined && !check) console.log(`Wrote the classic rules to ${out}.`);
+
+async function classicFiles(settings) {
+  const { ParameterError, readParameters } = await load('src/alerts/classic/parameters.ts');
+  const { buildRuleFiles } = await load('src/alerts/classic/rule-files.ts');
+  try {
+    return buildRuleFiles(readParameters(settings));
+  } catch (error) {
+    if (error instanceof ParameterError) command.error(`${error.message} (${error.remedy})`);
+    throw error;
+  }
+}
+
+async function allFiles() {
+  const classic = new Map((await classicFiles([])).map(({ name, text }) => [name, text]));
+  const printed = (...args) =>
+    execFileSync(process.execPath, [join(root, 'dist/main.js'), 'alerts', ...args], { encoding: 'utf8' });
+  return Object.entries({
+    'evictrank.rules.yaml': printed(),
+    'recording.rules.yaml': printed('--output=recording'),
+    'prometheusrule.yaml': printed('--output=prometheusrule'),
+    // The chart replaces both names with the namespaces from its values.
+    'team-prometheusrule.yaml': printed(
+      '--output=prometheusrule',
+      '--namespace=TEAM',
+      '--namespace=NAMESPACES',
+    ),
+    'standalone.rules.yaml': classic.get('standalone.rules.yaml'),
+    'classic/evictrank.rules.yaml': classic.get('evictrank.rules.yaml'),
+    'classic/prometheusrule.yaml': classic.get('prometheusrule.yaml'),
+  }).map(([name, text]) => ({ name, text }));
+}
+
+function compare(path, text) {
+  if (existsSync(path) && readFileSync(path, 'utf8') === text) return;
+  console.error(`${path} differs from what src/alerts builds: run the command without --check`);
+  process.exitCode = 1;
+}
+
+function write(path, text) {
+  try {
+    mkdirSync(dirname(path), { recursive: true });
+    writeFileSync(path, text);
+  } catch (error) {
+    console.error(`Cannot write ${path}: ${error.message} (choose another directory with --out)`);
+    process.exit(1);
+  }
 }

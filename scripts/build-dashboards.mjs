@@ -1,4 +1,4 @@
-// Writes dashboards/**/*.json from dashboards/source. With --check, only compares them and fails if a file differs.
+// Writes dashboards/*.json from dashboards/source. With --check, only compares them and fails if a file differs.
 import { mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
@@ -12,7 +12,7 @@ const { module } = await runnerImport(join(root, 'dashboards/source/generation.t
 });
 const wanted = module.generateFiles();
 mkdirSync(folder, { recursive: true });
-const present = readdirSync(folder, { recursive: true }).filter((name) => name.endsWith('.json'));
+const present = readdirSync(folder).filter((name) => name.endsWith('.json'));
 const stale = present.filter((name) => !wanted.has(name));
 const differing = [...wanted].filter(
   ([name, text]) => !present.includes(name) || readFileSync(join(folder, name), 'utf8') !== text,

@@ -110,13 +110,13 @@ export function workloadAlerts(settings: RuleSettings): readonly Alert[] {
   (
     ${pods(metrics.podMemoryPeak)} - ${pods(metrics.podMemoryRequest)}
     and (
-      ${pods(metrics.podMemoryUsageRequestRatio)} > 1.1
+      ${pods(metrics.podMemoryUsageRequestRatio, 'basis="peak"')} > 1.1
       and ${pods(metrics.podTimeOverRequest)} > 0.25
       or
       ${pods(metrics.podPriority)} >= ${settings.importantPriority}
-      and ${pods(metrics.podComparatorGroup, 'group="exceeds_request"')}
+      and ${pods(metrics.podComparatorGroup, 'basis="now"', 'group="exceeds_request"')}
     )
-    unless ${pods(metrics.podComparatorGroup, 'group="protected"')}
+    unless ${pods(metrics.podComparatorGroup, 'basis="now"', 'group="protected"')}
   )
 `,
       )}`,

@@ -2,10 +2,12 @@ import { stringify } from 'yaml';
 import type { QueryScope } from '../inputs/scope.ts';
 import { podUsageSources, recordedPeaks } from '../inputs/usage-sources.ts';
 import { type Alert, nodeAlerts, serviceAlerts, workloadAlerts } from './alerts.ts';
+import { readParameters } from './classic/parameters.ts';
+import { recordingGroup } from './classic/recording-rules.ts';
 import type { RuleSettings } from './promql.ts';
 import { pages } from './wording.ts';
 
-/** The alerts, the recording rule, or both as an object of the Prometheus operator. */
+/** The alerts, the recording rules, or both as an object of the Prometheus operator. */
 export const ruleFormats = ['alerts', 'recording', 'prometheusrule'] as const;
 export type RuleFormat = (typeof ruleFormats)[number];
 
@@ -23,7 +25,10 @@ export function ruleFile(settings: RuleSettings, format: RuleFormat): string {
     group('workloads', workloadAlerts(settings), { interval: '5m' }),
     ...(isForTeam ? [] : [group('service', serviceAlerts())]),
   ];
-  const recording = [{ name: 'evictrank-hourly', interval: '1h', rules: [hourlyRule(settings)] }];
+  const recording = [
+    { name: 'evictrank-hourly', interval: '1h', rules: [hourlyRule(settings)] },
+    recordingGroup(readParameters([])),
+  ];
   if (format === 'alerts') return toYaml({ groups: alerts });
   if (format === 'recording') return toYaml({ groups: recording });
   return toYaml({

@@ -28,7 +28,7 @@ describe('the committed dashboards', () => {
   });
 
   test('show every exported metric', () => {
-    const text = JSON.stringify([...boards.values()]);
+    const text = JSON.stringify([...boards.values(), ...readBoards('classic').values()]);
     expect(Object.values(metrics).filter(({ name }) => !text.includes(name))).toEqual([]);
   });
 

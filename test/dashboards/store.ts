@@ -1,4 +1,5 @@
 import { readdirSync, readFileSync } from 'node:fs';
+import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { seriesOf } from '../../demo/cluster/cluster-series.ts';
 import { buildDemoCluster } from '../../demo/cluster/demo-cluster.ts';
@@ -49,9 +50,11 @@ export interface Board {
 const folder = fileURLToPath(new URL('../../dashboards/', import.meta.url));
 
 /** The committed dashboards by file name. */
-export function readBoards(): ReadonlyMap<string, Board> {
-  const files = readdirSync(folder).filter((name) => name.endsWith('.json'));
-  return new Map(files.map((file) => [file, JSON.parse(readFileSync(`${folder}${file}`, 'utf8')) as Board]));
+export function readBoards(subfolder = ''): ReadonlyMap<string, Board> {
+  const files = readdirSync(join(folder, subfolder)).filter((name) => name.endsWith('.json'));
+  return new Map(
+    files.map((file) => [file, JSON.parse(readFileSync(join(folder, subfolder, file), 'utf8')) as Board]),
+  );
 }
 
 /** One series of an answer: its labels and its samples. */

@@ -113,7 +113,7 @@ const podPanels = [
     sortBy: 'Distance',
     columns: {
       Distance: {
-        expr: withLabels(closest, 'group', metrics.podComparatorGroup, inNamespaces),
+        expr: withLabels(closest, 'group', metrics.podComparatorGroup, `basis="now",${inNamespaces}`),
         unit: 'bytes',
         level: 'headroom',
       },

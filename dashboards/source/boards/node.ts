@@ -76,7 +76,7 @@ const order = table({
   columns: {
     Rank: {
       expr: withLabels(
-        withLabels(rank, 'group', metrics.podComparatorGroup, onNode),
+        withLabels(rank, 'group', metrics.podComparatorGroup, `basis="now",${onNode}`),
         'qos_class',
         metrics.podInfo,
         onNode,

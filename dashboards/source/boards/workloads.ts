@@ -22,7 +22,7 @@ const podUsage = podValue(metrics.podMemoryUsage, inNamespaces);
 const podRequest = podValue(metrics.podMemoryRequest, inNamespaces);
 const bytes = { unit: 'bytes' } as const;
 
-const highestPeaks = `topk(50, ${podOfWorkload(podValue(metrics.podMemoryUsageRequestRatio, inNamespaces))})`;
+const highestPeaks = `topk(50, ${podOfWorkload(podValue(metrics.podMemoryUsageRequestRatio, `basis="peak",${inNamespaces}`))})`;
 
 /** A table of the workloads that `first` finds. */
 const sizing = (

@@ -1,13 +1,14 @@
 import { countSpareNodes } from '../../advice/node-loss.ts';
 import { problemKinds } from '../../cluster/problem.ts';
-import type { RankedNode, RankedPod, WorkloadSummary } from '../../ranking/snapshot.ts';
+import { countQosInversions } from '../../ranking/qos-classes.ts';
+import type { RankedNode, RankedPod, Snapshot, WorkloadSummary } from '../../ranking/snapshot.ts';
 import type { RefreshState, SnapshotFacts } from '../refresh-state.ts';
 
 export interface MetricFamily {
   /** Full exposed name, so that one grep finds it. */
   readonly name: string;
   readonly type: 'gauge' | 'counter' | 'histogram';
-  /** Without `cluster`. If a cluster label is configured, all metrics except the service's own have it. */
+  /** Without `cluster`. If a cluster label is configured, all metrics except totals and the service's own have it. */
   readonly labels: readonly string[];
   readonly help: string;
 }
@@ -19,9 +20,13 @@ export interface Gauge<Subject> extends MetricFamily {
   /** Labels that come after those that name the subject. */
   readonly ownLabels: readonly string[];
   readonly samples: (subject: Subject, add: Add) => void;
+  /** `--metrics.disable=classic` omits the whole gauge. */
+  readonly isClassic?: boolean;
+  /** What remains of the gauge with `--metrics.disable=classic`, if that is only a part. */
+  readonly withoutClassic?: Partial<Pick<Gauge<Subject>, 'ownLabels' | 'samples'>>;
 }
 
-type Row<Subject> = Pick<Gauge<Subject>, 'name' | 'help' | 'samples'> & {
+type Row<Subject> = Pick<Gauge<Subject>, 'name' | 'help' | 'samples' | 'isClassic' | 'withoutClassic'> & {
   readonly labels?: readonly string[];
 };
 
@@ -39,15 +44,13 @@ const pod = gaugesOf<RankedPod>('namespace', 'pod', 'node');
 const node = gaugesOf<RankedNode>('node');
 const workload = gaugesOf<WorkloadSummary>('namespace', 'workload_kind', 'workload');
 const cluster = gaugesOf<readonly RankedNode[]>();
+const total = gaugesOf<Snapshot>();
 const service = gaugesOf<ServiceFacts>();
 
 /** Four digits are precise enough; more would add megabytes in large clusters. */
 const shortened = (ratio: number | undefined): number | undefined => ratio && Number(ratio.toPrecision(4));
 
-/**
- * Values that PromQL can compute from these by one subtraction or division are not exported: large clusters have
- * 150,000 pods.
- */
+/** Prefer new series per node or workload to new series here: large clusters have 150,000 pods. */
 export const podGauges = {
   podEvictionRiskRank: pod({
     name: 'evictrank_pod_eviction_risk_rank',
@@ -62,7 +65,11 @@ export const podGauges = {
     name: 'evictrank_pod_comparator_group',
     labels: ['basis', 'group'],
     help: 'Always 1. The label group is no_stats, exceeds_request, within_request or protected.',
-    samples: ({ now: { group } }, add) => group !== undefined && add(1, 'now', group),
+    samples({ now, peak }, add) {
+      if (now.group !== undefined) add(1, 'now', now.group);
+      if (peak.group !== undefined) add(1, 'peak', peak.group);
+    },
+    withoutClassic: { samples: ({ now: { group } }, add) => group !== undefined && add(1, 'now', group) },
   }),
   podEvictionDistance: pod({
     name: 'evictrank_pod_eviction_distance_bytes',
@@ -84,11 +91,25 @@ export const podGauges = {
     help: 'Effective memory request of the pod, as the kubelet computes it.',
     samples: ({ pod: { requestBytes } }, add) => add(requestBytes),
   }),
+  podMemoryOverRequest: pod({
+    name: 'evictrank_pod_memory_over_request_bytes',
+    labels: ['basis'],
+    help: 'Working set or peak minus request; negative below the request.',
+    isClassic: true,
+    samples({ now, peak }, add) {
+      add(now.overRequestBytes, 'now');
+      add(peak.overRequestBytes, 'peak');
+    },
+  }),
   podMemoryUsageRequestRatio: pod({
     name: 'evictrank_pod_memory_usage_request_ratio',
     labels: ['basis'],
-    help: 'Peak divided by request. Absent if the request is 0.',
-    samples: ({ peak }, add) => add(shortened(peak.usageRequestRatio), 'peak'),
+    help: 'Working set or peak divided by request. Absent if the request is 0.',
+    samples({ now, peak }, add) {
+      add(shortened(now.usageRequestRatio), 'now');
+      add(shortened(peak.usageRequestRatio), 'peak');
+    },
+    withoutClassic: { samples: ({ peak }, add) => add(shortened(peak.usageRequestRatio), 'peak') },
   }),
   podTimeOverRequest: pod({
     name: 'evictrank_pod_time_over_request_ratio',
@@ -102,10 +123,11 @@ export const podGauges = {
   }),
   podInfo: pod({
     name: 'evictrank_pod_info',
-    labels: ['qos_class', 'priority_class', 'workload_kind', 'workload'],
+    labels: ['qos_class', 'priority_class', 'workload_kind', 'workload', 'uid', 'priority'],
     help: 'Always 1. The labels describe the pod.',
-    samples: ({ pod: { qosClass = '', priorityClass = '', workload } }, add) =>
-      add(1, qosClass, priorityClass, workload.kind, workload.name),
+    samples: ({ pod: { qosClass = '', priorityClass = '', workload, uid = '', priority } }, add) =>
+      add(1, qosClass, priorityClass, workload.kind, workload.name, uid, String(priority)),
+    withoutClassic: { ownLabels: ['qos_class', 'priority_class', 'workload_kind', 'workload'] },
   }),
 } as const;
 
@@ -138,6 +160,24 @@ export const nodeGauges = {
     name: 'evictrank_node_memory_requests_bytes',
     help: 'Sum of the effective memory requests of the pods on the node. Absent if one of them is unknown.',
     samples: ({ requestsBytes }, add) => add(requestsBytes),
+  }),
+  nodeMemoryPeak: node({
+    name: 'evictrank_node_memory_peak_bytes',
+    help: 'Sum of the peaks of the pods on the node.',
+    isClassic: true,
+    samples: ({ peakBytes }, add) => add(peakBytes),
+  }),
+  nodeEvictionThreshold: node({
+    name: 'evictrank_node_eviction_threshold_bytes',
+    help: 'Hard eviction threshold of memory.available.',
+    isClassic: true,
+    samples: ({ thresholdBytes }, add) => add(thresholdBytes),
+  }),
+  nodeQosOrderInversions: node({
+    name: 'evictrank_node_qos_order_inversions',
+    help: 'Pods that the kubelet evicts before a pod of a lower QoS class. Absent if the order or a class is unknown.',
+    isClassic: true,
+    samples: (ranked, add) => add(countQosInversions(ranked)),
   }),
   nodePods: node({
     name: 'evictrank_node_pods',
@@ -195,6 +235,20 @@ export const clusterGauges = {
     name: 'evictrank_spare_nodes',
     help: 'Nodes that the cluster can lose at once before a pod with a priority above 0 is evicted or fits on no node, if the fullest are lost first. At most 10. Absent if there are no such pods.',
     samples: (nodes, add) => add(countSpareNodes(nodes)),
+  }),
+} as const;
+
+/** Totals over all clusters. */
+export const totalGauges = {
+  priorityPods: total({
+    name: 'evictrank_priority_pods',
+    labels: ['priority', 'priority_class'],
+    help: 'Pods by priority and priority class, in all clusters together.',
+    isClassic: true,
+    samples({ priorities }, add) {
+      for (const { pods, priority, priorityClass = '' } of priorities)
+        add(pods, String(priority), priorityClass);
+    },
   }),
 } as const;
 
@@ -281,6 +335,7 @@ export const metrics = {
   ...nodeGauges,
   ...workloadGauges,
   ...clusterGauges,
+  ...totalGauges,
   ...serviceGauges,
   ...serviceEvents,
 } as const;

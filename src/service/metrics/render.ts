@@ -1,38 +1,52 @@
 import { groupBy, valueAt } from '../../foundation/maps.ts';
 import type { RankedPod, Snapshot } from '../../ranking/snapshot.ts';
-import { clusterGauges, type Gauge, nodeGauges, podGauges, workloadGauges } from './catalogue.ts';
+import {
+  clusterGauges,
+  type Gauge,
+  nodeGauges,
+  podGauges,
+  totalGauges,
+  workloadGauges,
+} from './catalogue.ts';
+import { enabledGauges } from './disabled.ts';
 
-/** Pieces are about this long, so that the whole text, 300 MB on the largest clusters, is never held. */
+/** Pieces are about this long, so that the whole text, hundreds of MB on the largest clusters, is never held. */
 const pieceLength = 1 << 18;
 
 /**
  * Everything about pods, nodes and workloads in the text format, piece by piece. prom-client takes many times as long.
  * @param maxRank only pods within this rank on either basis; 0 = all.
+ * @param disabled the value of `--metrics.disable`.
  */
-export function* renderSnapshot(snapshot: Snapshot, maxRank = 0): Generator<Buffer, void> {
+export function* renderSnapshot(
+  snapshot: Snapshot,
+  maxRank = 0,
+  disabled: readonly string[] = [],
+): Generator<Buffer, void> {
   const { nodes, workloads, hasClusterLabel } = snapshot;
   const within = (cluster: string | undefined, ...labels: readonly string[]): string =>
     (hasClusterLabel ? [label('cluster', cluster ?? ''), ...labels] : labels).join(',');
   yield* renderGauges(
-    Object.values(podGauges),
+    enabledGauges(podGauges, disabled),
     nodes.flatMap((node) => node.pods).filter((pod) => isExported(pod, maxRank)),
     ({ pod: { cluster, namespace, name, node } }) =>
       within(cluster, label('namespace', namespace), label('pod', name), label('node', node)),
   );
-  yield* renderGauges(Object.values(nodeGauges), nodes, ({ node: { cluster, name } }) =>
+  yield* renderGauges(enabledGauges(nodeGauges, disabled), nodes, ({ node: { cluster, name } }) =>
     within(cluster, label('node', name)),
   );
   yield* renderGauges(
-    Object.values(workloadGauges),
+    enabledGauges(workloadGauges, disabled),
     workloads,
     ({ workload: { cluster, namespace, kind, name } }) =>
       within(cluster, label('namespace', namespace), label('workload_kind', kind), label('workload', name)),
   );
   yield* renderGauges(
-    Object.values(clusterGauges),
+    enabledGauges(clusterGauges, disabled),
     [...groupBy(nodes, ({ node }) => node.cluster ?? '').values()],
     ([first]) => within(first?.node.cluster),
   );
+  yield* renderGauges(enabledGauges(totalGauges, disabled), [snapshot], () => '');
 }
 
 /**

@@ -110,6 +110,7 @@ evictrank_pod_comparator_group{${pod},basis="now",group="exceeds_request"} 1`,
     firesAt: 30,
     labels: workload,
     silentIf: {
+      'only its peak exceeds its request': ['basis="now"', 'basis="peak"'],
       'the pod is not important': ['} 1000', '} 999'],
       'it is within its request now': ['exceeds_request', 'within_request'],
     },

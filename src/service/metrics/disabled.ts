@@ -1,4 +1,3 @@
-import { UsageError } from '../../foundation/errors.ts';
 import {
   clusterGauges,
   type Gauge,
@@ -21,13 +20,9 @@ export function enabledGauges<Subject>(
   return named.filter(({ isClassic }) => !isClassic).map((gauge) => ({ ...gauge, ...gauge.withoutClassic }));
 }
 
-/** @throws UsageError if a name would have no effect. */
-export function checkDisabledMetrics(disabled: readonly string[] = []): void {
+/** A warning for each name in `--metrics.disable` that has no effect. */
+export function disabledMetricWarnings(disabled: readonly string[] = []): readonly string[] {
   const gauges = { ...podGauges, ...nodeGauges, ...workloadGauges, ...clusterGauges, ...totalGauges };
   const known = [classic, ...Object.values(gauges).map(({ name }) => name)];
-  const unknown = disabled.filter((name) => !known.includes(name));
-  if (unknown.length === 0) return;
-  throw new UsageError(`--metrics.disable: ${unknown.join(', ')} is not a metric that can be disabled`, {
-    remedy: `choose from ${known.join(', ')}`,
-  });
+  return disabled.filter((name) => !known.includes(name)).map((name) => `--metrics.disable=${name} has no effect. Use "${classic}" or the full name of a pod, node or workload metric.`);
 }

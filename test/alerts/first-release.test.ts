@@ -1,0 +1,75 @@
+// first-release/ has the rule files and dashboard queries of commit d30709b. Don't edit them: users still run them.
+import { readdirSync, readFileSync } from 'node:fs';
+import { afterAll, beforeAll, expect, test } from 'vitest';
+import { parse } from 'yaml';
+import { ask, choices, type Store, startStore } from '../dashboards/store.ts';
+
+const released = 'test/alerts/first-release';
+
+interface Query {
+  readonly expr: string;
+  readonly alert?: string;
+  readonly record?: string;
+}
+
+/** All rules of a rule file, or all queries of a dashboard. */
+function queriesIn(file: string): Query[] {
+  const within = (value: unknown): Query[] => {
+    if (typeof value !== 'object' || value === null) return [];
+    return 'expr' in value ? [value as Query] : Object.values(value).flatMap(within);
+  };
+  const text = readFileSync(file, 'utf8');
+  return within(file.endsWith('.json') ? JSON.parse(text) : parse(text));
+}
+
+let store: Store;
+beforeAll(async () => {
+  store = await startStore();
+});
+afterAll(() => store?.prometheus.stop());
+
+const now = (expr: string) => ask(store, { expr, instant: true });
+
+async function rulesWithData(file: string) {
+  const names = [];
+  for (const { expr, alert, record } of queriesIn(file)) {
+    if ((await now(expr)).length > 0) names.push(alert ?? record);
+  }
+  return names;
+}
+
+test.each([`${released}/recording.rules.yaml`, 'alerts/recording.rules.yaml'])('every rule of %s has data', async (file) => {
+  expect(await rulesWithData(file)).toEqual(queriesIn(file).map(({ record }) => record));
+});
+
+test('the standalone rules evaluate, and those that read raw series have data', async () => {
+  expect(await rulesWithData(`${released}/standalone.rules.yaml`)).toEqual([
+    'namespace_pod:memory_request_bytes:sum',
+    'namespace_pod:memory_working_set_bytes:max1h',
+  ]);
+});
+
+test('the released alerts find the cases of the demo cluster', async () => {
+  expect(await rulesWithData(`${released}/evictrank.rules.yaml`)).toMatchInlineSnapshot();
+});
+
+test('the classic alerts have the released names, and find the cases of the demo cluster', async () => {
+  const [before, classic] = [released, 'alerts/classic'].map((folder) => queriesIn(`${folder}/evictrank.rules.yaml`).map(({ alert }) => alert));
+  expect(classic).toEqual(before);
+  expect(await rulesWithData('alerts/classic/evictrank.rules.yaml')).toMatchInlineSnapshot();
+});
+
+test.each([
+  `${released}/dashboard-queries.json`,
+  ...readdirSync('dashboards/classic').map((name) => `dashboards/classic/${name}`),
+])('every query of %s has data', async (file) => {
+  // A pod with restarts, and a node with evictions.
+  const [restarted] = await now('evictrank_pod_info{workload="transcoder"}');
+  const views = [{ ...choices, ...restarted?.metric }, { ...choices, pod: '' }, { ...choices, node: '.*', pod: '' }];
+  const empty = [];
+  for (const { expr } of queriesIn(file)) {
+    const answers = await Promise.all(views.map((view) => ask(store, { expr }, view)));
+    if (answers.flat().length === 0) empty.push(expr);
+  }
+  expect(empty).toEqual([]);
+});

@@ -50,7 +50,10 @@ export async function measureRefreshes(
   try {
     const service = await startMeasuredService(backend.url, {
       refreshIntervalSeconds: size.pods > 50_000 ? 15 : 5,
-      flags: ['--priority-classes=batch-preemptible=-1000,business-critical=100000', '--metrics.disable=classic'],
+      flags: [
+        '--priority-classes=batch-preemptible=-1000,business-critical=100000',
+        '--metrics.disable=classic',
+      ],
     });
     try {
       return { ...size, ...(await measure(service, options)) };

@@ -1,7 +1,7 @@
+import { parameterTable } from '../../src/alerts/classic/parameters.ts';
 import { type Collector, collectors } from '../../src/cli/check/collectors.ts';
 import type { Option } from '../../src/config/load.ts';
 import { options } from '../../src/config/options.ts';
-import { parameterTable } from '../../src/alerts/classic/parameters.ts';
 import { inputCatalogue } from '../../src/inputs/catalogue.ts';
 import type { InputSpec } from '../../src/inputs/source.ts';
 import { type MetricFamily, metrics } from '../../src/service/metrics/catalogue.ts';
@@ -48,7 +48,11 @@ export const docTables: Readonly<Record<string, () => string>> = {
   classic_parameters: () =>
     markdownTable(
       ['Parameter', 'Default', 'Meaning'],
-      Object.entries(parameterTable).map(([name, { fallback, help }]) => [`\`${name}\``, fallback === '' ? 'none' : `\`${fallback}\``, help]),
+      Object.entries(parameterTable).map(([name, { fallback, help }]) => [
+        `\`${name}\``,
+        fallback === '' ? 'none' : `\`${fallback}\``,
+        help,
+      ]),
     ),
   review_inputs: () => markdownTable(['Input', 'Read by', 'Series', 'Without it'], reviewInputRows()),
   values: () =>

@@ -4,6 +4,7 @@ import { type Config, loadConfig, options } from '../config/options.ts';
 import { unknownVariableWarnings } from '../config/unknown-variables.ts';
 import { createLogger } from '../foundation/logger.ts';
 import { startApp } from '../service/app.ts';
+import { disabledMetricWarnings } from '../service/metrics/disabled.ts';
 import { addExamples } from './command-context.ts';
 import { type Given, settingOptions, settingSources, settingsHelp } from './source-options.ts';
 
@@ -20,6 +21,7 @@ export function define(command: Command): void {
 async function serve(config: Config): Promise<void> {
   const logger = createLogger(config.logLevel, config.logFormat);
   for (const warning of unknownVariableWarnings(process.env)) logger.warn(warning);
+  for (const warning of disabledMetricWarnings(config.metricsDisable)) logger.warn(warning);
   const stopped = new Promise<NodeJS.Signals>((resolve) => {
     for (const name of ['SIGTERM', 'SIGINT'] as const) process.once(name, resolve);
   });

@@ -238,7 +238,7 @@ export const options = {
     flag: 'metrics.disable',
     value: 'NAME,…',
     schema: schema.nameList,
-    help: 'Metrics not to export, for very large clusters. Can be repeated.',
+    help: 'Metrics not to export, for very large clusters: full names, or "classic" for all that the default alerts and dashboards do not read. Can be repeated.',
     isList: true,
   }),
   metricsMaxRank: option({

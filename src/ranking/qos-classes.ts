@@ -1,4 +1,4 @@
-import type { QosClass } from '../kubelet/qos-class.ts';
+import type { QosClass } from '../kubelet/qos.ts';
 import type { RankedNode } from './snapshot.ts';
 
 export type QosCounts = Partial<Record<QosClass, number>>;

@@ -38,9 +38,12 @@ async function rulesWithData(file: string) {
   return names;
 }
 
-test.each([`${released}/recording.rules.yaml`, 'alerts/recording.rules.yaml'])('every rule of %s has data', async (file) => {
-  expect(await rulesWithData(file)).toEqual(queriesIn(file).map(({ record }) => record));
-});
+test.each([`${released}/recording.rules.yaml`, 'alerts/recording.rules.yaml'])(
+  'every rule of %s has data',
+  async (file) => {
+    expect(await rulesWithData(file)).toEqual(queriesIn(file).map(({ record }) => record));
+  },
+);
 
 test('the standalone rules evaluate, and those that read raw series have data', async () => {
   expect(await rulesWithData(`${released}/standalone.rules.yaml`)).toEqual([
@@ -49,23 +52,56 @@ test('the standalone rules evaluate, and those that read raw series have data', 
   ]);
 });
 
-test('the released alerts find the cases of the demo cluster', async () => {
-  expect(await rulesWithData(`${released}/evictrank.rules.yaml`)).toMatchInlineSnapshot();
+// They take the larger of the two headroom signals: see docs/classic-alerts.md.
+test('the released alerts evaluate, and find the cases that do not depend on low headroom', async () => {
+  expect(await rulesWithData(`${released}/evictrank.rules.yaml`)).toMatchInlineSnapshot(`
+    [
+      "EvictrankPodOverRequest",
+      "EvictrankGuaranteedPodRankedFirst",
+      "EvictrankImportantPodExceedsRequest",
+      "EvictrankPodsEvicted",
+      "EvictrankPodOomKilledWithoutPressure",
+      "EvictrankWorkloadRequestWaste",
+      "EvictrankInputsIncomplete",
+      "EvictrankNodeWithoutUsageData",
+    ]
+  `);
 });
 
 test('the classic alerts have the released names, and find the cases of the demo cluster', async () => {
-  const [before, classic] = [released, 'alerts/classic'].map((folder) => queriesIn(`${folder}/evictrank.rules.yaml`).map(({ alert }) => alert));
+  const [before, classic] = [released, 'alerts/classic'].map((folder) =>
+    queriesIn(`${folder}/evictrank.rules.yaml`).map(({ alert }) => alert),
+  );
   expect(classic).toEqual(before);
-  expect(await rulesWithData('alerts/classic/evictrank.rules.yaml')).toMatchInlineSnapshot();
+  expect(await rulesWithData('alerts/classic/evictrank.rules.yaml')).toMatchInlineSnapshot(`
+    [
+      "EvictrankPodOverRequest",
+      "EvictrankPodNextToGo",
+      "EvictrankGuaranteedPodRankedFirst",
+      "EvictrankImportantPodExceedsRequest",
+      "EvictrankNodeThresholdPredicted",
+      "EvictrankNodeUnderMemoryPressure",
+      "EvictrankPodsEvicted",
+      "EvictrankPodOomKilledWithoutPressure",
+      "EvictrankWorkloadRequestWaste",
+      "EvictrankInputsIncomplete",
+      "EvictrankNodeWithoutUsageData",
+    ]
+  `);
 });
 
 test.each([
   `${released}/dashboard-queries.json`,
   ...readdirSync('dashboards/classic').map((name) => `dashboards/classic/${name}`),
 ])('every query of %s has data', async (file) => {
-  // A pod with restarts, and a node with evictions.
+  // A pod with restarts, an evicted pod, and the whole cluster.
   const [restarted] = await now('evictrank_pod_info{workload="transcoder"}');
-  const views = [{ ...choices, ...restarted?.metric }, { ...choices, pod: '' }, { ...choices, node: '.*', pod: '' }];
+  const [evicted] = await now('kube_pod_status_reason{reason="Evicted"} == 1');
+  const views = [
+    { ...choices, ...restarted?.metric },
+    { ...choices, ...evicted?.metric },
+    { ...choices, node: '.*', pod: '' },
+  ];
   const empty = [];
   for (const { expr } of queriesIn(file)) {
     const answers = await Promise.all(views.map((view) => ask(store, { expr }, view)));

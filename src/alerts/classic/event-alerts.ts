@@ -36,7 +36,7 @@ function podsEvicted(parameters: Parameters): AlertDefinition {
 )) >= ${parameters.evictions}`,
     keepFiringFor: '10m',
     summary: 'The kubelet evicted pods because a node ran out of memory.',
-    description: `${theNode} evicted ${value.number} pods for memory in the last 15 minutes. Gone: ${evictedPods(parameters)}. See who is next with ${rankNode} and raise the requests of the pods that exceed them; \`evictrank explain-message\` reads the message an evicted pod leaves behind.`,
+    description: `${theNode} evicted ${value.number} pods for memory in the last 15 minutes. Gone: ${evictedPods(parameters)}. See who is next with ${rankNode} and raise the requests of the pods that exceed them; \`evictrank message\` reads the message an evicted pod leaves behind.`,
   };
 }
 

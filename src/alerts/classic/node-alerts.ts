@@ -38,7 +38,7 @@ ${headroom} / ${allocatable} < ${trendHeadroomShare}`,
     for: '15m',
     keepFiringFor: '10m',
     summary: 'A node will cross its eviction threshold soon if its memory use keeps growing.',
-    description: `${theNode} reaches its eviction threshold in ${value.duration} if memory goes on falling as in the last hour. Find the pods that grow with ${rankNode} and move or restart one before the kubelet chooses.`,
+    description: `${theNode} reaches its eviction threshold in ${value.duration} if memory keeps falling as in the last hour. Find the pods that grow with ${rankNode} and move or restart one before the kubelet chooses.`,
   };
 }
 

@@ -74,7 +74,11 @@ export const parameterTable = {
     z.coerce.number().gt(0),
     'Window peak divided by request above which a pod is reported.',
   ),
-  timeOverShare: row('0.25', share, 'Share of the observed hours in which that pod must also exceed its request.'),
+  timeOverShare: row(
+    '0.25',
+    share,
+    'Share of the observed hours in which that pod must also exceed its request.',
+  ),
   minimumHours: row('24', count, 'Hours observed before the standalone rules judge a pod.'),
   distanceBytes: row('512Mi', bytes, 'Eviction distance below which `EvictrankPodNextToGo` fires.'),
   headroomShare: row(
@@ -95,14 +99,14 @@ export const parameterTable = {
   ),
   guaranteedRank: row('3', count, 'Highest rank at which a Guaranteed pod is reported.'),
   highPriority: row('1000', count, 'Priority from which a pod counts as important.'),
-  highPriorityShare: row('0.5', share, 'Share of the evictable pods with such a priority above which `EvictrankPriorityInflation` fires.'),
+  highPriorityShare: row(
+    '0.5',
+    share,
+    'Share of the evictable pods with such a priority above which `EvictrankPriorityInflation` fires.',
+  ),
   evictions: row('1', count, 'Memory evictions on a node in 15 minutes that are reported.'),
   oomKills: row('1', count, 'OOM kills of a container in 15 minutes that are reported.'),
-  wasteBytes: row(
-    '4Gi',
-    bytes,
-    'Unneeded requests of all pods of a workload above which it is reported.',
-  ),
+  wasteBytes: row('4Gi', bytes, 'Unneeded requests of all pods of a workload above which it is reported.'),
   wasteShare: row('0.5', share, 'Share of the request that must also be unneeded.'),
   staleSeconds: row('900', seconds, 'Age of the data above which the service is stale.'),
   coverageRatio: row('0.9', share, 'Share of the window that must have been read.'),

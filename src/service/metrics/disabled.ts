@@ -24,5 +24,10 @@ export function enabledGauges<Subject>(
 export function disabledMetricWarnings(disabled: readonly string[] = []): readonly string[] {
   const gauges = { ...podGauges, ...nodeGauges, ...workloadGauges, ...clusterGauges, ...totalGauges };
   const known = [classic, ...Object.values(gauges).map(({ name }) => name)];
-  return disabled.filter((name) => !known.includes(name)).map((name) => `--metrics.disable=${name} has no effect. Use "${classic}" or the full name of a pod, node or workload metric.`);
+  return disabled
+    .filter((name) => !known.includes(name))
+    .map(
+      (name) =>
+        `--metrics.disable=${name} has no effect. Use "${classic}" or the full name of a pod, node or workload metric.`,
+    );
 }

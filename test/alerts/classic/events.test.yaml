@@ -38,7 +38,7 @@ tests:
           - exp_labels: { severity: warning, node: n1 }
             exp_annotations:
               summary: "The kubelet evicted pods because a node ran out of memory."
-              description: "Node n1 evicted 1 pods for memory in the last 15 minutes. Gone: no pod known so far. See who is next with `evictrank rank --node n1` and raise the requests of the pods that exceed them; `evictrank explain-message` reads the message an evicted pod leaves behind."
+              description: "Node n1 evicted 1 pods for memory in the last 15 minutes. Gone: no pod known so far. See who is next with `evictrank rank --node n1` and raise the requests of the pods that exceed them; `evictrank message` reads the message an evicted pod leaves behind."
               runbook_url: "https://evictrank.example/alerts/RUNBOOK.md#evictrankpodsevicted"
       - eval_time: 31m
         alertname: EvictrankPodsEvicted
@@ -46,7 +46,7 @@ tests:
           - exp_labels: { severity: warning, node: n1 }
             exp_annotations:
               summary: "The kubelet evicted pods because a node ran out of memory."
-              description: "Node n1 evicted 1 pods for memory in the last 15 minutes. Gone: shop/api-1 (Burstable). See who is next with `evictrank rank --node n1` and raise the requests of the pods that exceed them; `evictrank explain-message` reads the message an evicted pod leaves behind."
+              description: "Node n1 evicted 1 pods for memory in the last 15 minutes. Gone: shop/api-1 (Burstable). See who is next with `evictrank rank --node n1` and raise the requests of the pods that exceed them; `evictrank message` reads the message an evicted pod leaves behind."
               runbook_url: "https://evictrank.example/alerts/RUNBOOK.md#evictrankpodsevicted"
       - eval_time: 36m
         alertname: EvictrankPodsEvicted
@@ -54,7 +54,7 @@ tests:
           - exp_labels: { severity: warning, node: n1 }
             exp_annotations:
               summary: "The kubelet evicted pods because a node ran out of memory."
-              description: "Node n1 evicted 2 pods for memory in the last 15 minutes. Gone: ops/agent-1 (BestEffort), shop/api-1 (Burstable). See who is next with `evictrank rank --node n1` and raise the requests of the pods that exceed them; `evictrank explain-message` reads the message an evicted pod leaves behind."
+              description: "Node n1 evicted 2 pods for memory in the last 15 minutes. Gone: ops/agent-1 (BestEffort), shop/api-1 (Burstable). See who is next with `evictrank rank --node n1` and raise the requests of the pods that exceed them; `evictrank message` reads the message an evicted pod leaves behind."
               runbook_url: "https://evictrank.example/alerts/RUNBOOK.md#evictrankpodsevicted"
       - eval_time: 59m
         alertname: EvictrankPodsEvicted
@@ -62,7 +62,7 @@ tests:
           - exp_labels: { severity: warning, node: n1 }
             exp_annotations:
               summary: "The kubelet evicted pods because a node ran out of memory."
-              description: "Node n1 evicted 1 pods for memory in the last 15 minutes. Gone: ops/agent-1 (BestEffort). See who is next with `evictrank rank --node n1` and raise the requests of the pods that exceed them; `evictrank explain-message` reads the message an evicted pod leaves behind."
+              description: "Node n1 evicted 1 pods for memory in the last 15 minutes. Gone: ops/agent-1 (BestEffort). See who is next with `evictrank rank --node n1` and raise the requests of the pods that exceed them; `evictrank message` reads the message an evicted pod leaves behind."
               runbook_url: "https://evictrank.example/alerts/RUNBOOK.md#evictrankpodsevicted"
       - eval_time: 90m
         alertname: EvictrankPodsEvicted
@@ -139,12 +139,12 @@ tests:
           - exp_labels: { severity: warning, cluster: c1, node: n1 }
             exp_annotations:
               summary: "The kubelet evicted pods because a node ran out of memory."
-              description: "Node n1 of cluster c1 evicted 2 pods for memory in the last 15 minutes. Gone: shop/api-1 (Burstable). See who is next with `evictrank rank --node n1` and raise the requests of the pods that exceed them; `evictrank explain-message` reads the message an evicted pod leaves behind."
+              description: "Node n1 of cluster c1 evicted 2 pods for memory in the last 15 minutes. Gone: shop/api-1 (Burstable). See who is next with `evictrank rank --node n1` and raise the requests of the pods that exceed them; `evictrank message` reads the message an evicted pod leaves behind."
               runbook_url: "https://evictrank.example/alerts/RUNBOOK.md#evictrankpodsevicted"
           - exp_labels: { severity: warning, cluster: c2, node: n1 }
             exp_annotations:
               summary: "The kubelet evicted pods because a node ran out of memory."
-              description: "Node n1 of cluster c2 evicted 1 pods for memory in the last 15 minutes. Gone: shop/api-1 (Burstable). See who is next with `evictrank rank --node n1` and raise the requests of the pods that exceed them; `evictrank explain-message` reads the message an evicted pod leaves behind."
+              description: "Node n1 of cluster c2 evicted 1 pods for memory in the last 15 minutes. Gone: shop/api-1 (Burstable). See who is next with `evictrank rank --node n1` and raise the requests of the pods that exceed them; `evictrank message` reads the message an evicted pod leaves behind."
               runbook_url: "https://evictrank.example/alerts/RUNBOOK.md#evictrankpodsevicted"
   - name: "EvictrankPodOomKilledWithoutPressure: fires, just before, gone"
     interval: 1m

@@ -20,7 +20,7 @@ tests:
           - exp_labels: { severity: warning, node: n1 }
             exp_annotations:
               summary: "A node will cross its eviction threshold soon if its memory use keeps growing."
-              description: "Node n1 reaches its eviction threshold in 44m 30s if memory goes on falling as in the last hour. Find the pods that grow with `evictrank rank --node n1` and move or restart one before the kubelet chooses."
+              description: "Node n1 reaches its eviction threshold in 44m 30s if memory keeps falling as in the last hour. Find the pods that grow with `evictrank rank --node n1` and move or restart one before the kubelet chooses."
               runbook_url: "https://evictrank.example/alerts/RUNBOOK.md#evictranknodethresholdpredicted"
       - eval_time: 70m
         alertname: EvictrankNodeThresholdPredicted
@@ -28,7 +28,7 @@ tests:
           - exp_labels: { severity: warning, node: n1 }
             exp_annotations:
               summary: "A node will cross its eviction threshold soon if its memory use keeps growing."
-              description: "Node n1 reaches its eviction threshold in 30m 30s if memory goes on falling as in the last hour. Find the pods that grow with `evictrank rank --node n1` and move or restart one before the kubelet chooses."
+              description: "Node n1 reaches its eviction threshold in 30m 30s if memory keeps falling as in the last hour. Find the pods that grow with `evictrank rank --node n1` and move or restart one before the kubelet chooses."
               runbook_url: "https://evictrank.example/alerts/RUNBOOK.md#evictranknodethresholdpredicted"
       - eval_time: 72m
         alertname: EvictrankNodeThresholdPredicted
@@ -134,12 +134,12 @@ tests:
           - exp_labels: { severity: warning, cluster: c1, node: n1 }
             exp_annotations:
               summary: "A node will cross its eviction threshold soon if its memory use keeps growing."
-              description: "Node n1 of cluster c1 reaches its eviction threshold in 44m 30s if memory goes on falling as in the last hour. Find the pods that grow with `evictrank rank --node n1` and move or restart one before the kubelet chooses."
+              description: "Node n1 of cluster c1 reaches its eviction threshold in 44m 30s if memory keeps falling as in the last hour. Find the pods that grow with `evictrank rank --node n1` and move or restart one before the kubelet chooses."
               runbook_url: "https://evictrank.example/alerts/RUNBOOK.md#evictranknodethresholdpredicted"
           - exp_labels: { severity: warning, cluster: c2, node: n1 }
             exp_annotations:
               summary: "A node will cross its eviction threshold soon if its memory use keeps growing."
-              description: "Node n1 of cluster c2 reaches its eviction threshold in 44m 30s if memory goes on falling as in the last hour. Find the pods that grow with `evictrank rank --node n1` and move or restart one before the kubelet chooses."
+              description: "Node n1 of cluster c2 reaches its eviction threshold in 44m 30s if memory keeps falling as in the last hour. Find the pods that grow with `evictrank rank --node n1` and move or restart one before the kubelet chooses."
               runbook_url: "https://evictrank.example/alerts/RUNBOOK.md#evictranknodethresholdpredicted"
   - name: "EvictrankNodeUnderMemoryPressure: fires, just before, gone"
     interval: 1m

@@ -9,10 +9,13 @@ import { buildRuleFiles } from '../../../src/alerts/classic/rule-files.ts';
 const run = (command: string, ...args: string[]) => spawnSync(command, args, { encoding: 'utf8' });
 const built = buildRuleFiles(readParameters([]));
 
-test.each(readdirSync('test/alerts/classic').filter((name) => name.endsWith('.yaml')))('promtool passes %s', (name) => {
-  const { status, stdout, stderr } = run('promtool', 'test', 'rules', `test/alerts/classic/${name}`);
-  expect(status, stdout + stderr).toBe(0);
-});
+test.each(readdirSync('test/alerts/classic').filter((name) => name.endsWith('.yaml')))(
+  'promtool passes %s',
+  (name) => {
+    const { status, stdout, stderr } = run('promtool', 'test', 'rules', `test/alerts/classic/${name}`);
+    expect(status, stdout + stderr).toBe(0);
+  },
+);
 
 test.each(['classic/evictrank.rules.yaml', 'classic/prometheusrule.yaml', 'standalone.rules.yaml'])(
   'alerts/%s matches its source (npm run build:alerts) and the runbook',
@@ -25,7 +28,9 @@ test.each(['classic/evictrank.rules.yaml', 'classic/prometheusrule.yaml', 'stand
 );
 
 test.each(Object.entries(parameterTable))('the parameter %s changes the rules', (name, { schema }) => {
-  const value = ['777', '0.77', 'other', 'a="b"', 'https://wiki.example'].find((text) => schema.safeParse(text).success);
+  const value = ['777', '0.77', 'other', 'a="b"', 'https://wiki.example'].find(
+    (text) => schema.safeParse(text).success,
+  );
   expect(buildRuleFiles(readParameters([`${name}=${value}`]))).not.toEqual(built);
 });
 

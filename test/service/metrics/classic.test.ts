@@ -7,12 +7,27 @@ import { nodeOf, podOf, snapshotOf } from '../../ranking/sample-snapshot.ts';
 describe('--metrics.disable', () => {
   const pods = [podOf({ name: 'a', uid: 'u1', priority: 7, usageBytes: 100, requestBytes: 400 })];
   const snapshot = snapshotOf([nodeOf({ pods })], { peaks: { a: 700 } });
-  const series = (...disabled: string[]) =>
-    [...renderSnapshot(snapshot, 0, disabled)].join('').replaceAll('namespace="default",pod="a",node="n1",', '').match(/^evictrank_.*/gm) ?? [];
+  const series = (...disabled: string[]): string[] =>
+    [...renderSnapshot(snapshot, 0, disabled)]
+      .join('')
+      .replaceAll('namespace="default",pod="a",node="n1",', '')
+      .match(/^evictrank_.*/gm) ?? [];
   const omittedBy = (name: string) => series().filter((line) => !series(name).includes(line));
 
   it('omits the classic series and labels, which are exported by default', () => {
-    expect(omittedBy('classic')).toMatchInlineSnapshot();
+    expect(omittedBy('classic')).toMatchInlineSnapshot(`
+      [
+        "evictrank_pod_comparator_group{basis="peak",group="exceeds_request"} 1",
+        "evictrank_pod_memory_over_request_bytes{basis="now"} -300",
+        "evictrank_pod_memory_over_request_bytes{basis="peak"} 300",
+        "evictrank_pod_memory_usage_request_ratio{basis="now"} 0.25",
+        "evictrank_pod_info{qos_class="Burstable",priority_class="",workload_kind="Deployment",workload="a",uid="u1",priority="7"} 1",
+        "evictrank_node_memory_peak_bytes{node="n1"} 700",
+        "evictrank_node_eviction_threshold_bytes{node="n1"} 100",
+        "evictrank_node_qos_order_inversions{node="n1"} 0",
+        "evictrank_priority_pods{priority="7",priority_class=""} 1",
+      ]
+    `);
     expect(series('classic').join('\n')).toMatch(/^evictrank_pod_info\{.*workload="\w*"\} 1$/m);
   });
 
@@ -30,7 +45,10 @@ describe('--metrics.disable', () => {
 describe('QoS classes in the list of nodes', () => {
   const rowWith = (change: Partial<Parameters<typeof podOf>[0]>) => {
     const same = { usageBytes: 100, requestBytes: 400, priority: 0 };
-    const pods = [podOf({ name: 'a', qosClass: 'Guaranteed', ...same }), podOf({ name: 'b', qosClass: 'Burstable', ...same, ...change })];
+    const pods = [
+      podOf({ name: 'a', qosClass: 'Guaranteed', ...same }),
+      podOf({ name: 'b', qosClass: 'Burstable', ...same, ...change }),
+    ];
     return nodeListOf(snapshotOf([nodeOf({ pods })])).nodes[0];
   };
 

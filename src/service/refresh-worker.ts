@@ -204,7 +204,7 @@ function createRefresh(
         evaluatedAtMs,
       );
       const packed = await stages.measure('render', () =>
-        packText(renderSnapshot(snapshot, config.metricsMaxRank)),
+        packText(renderSnapshot(snapshot, config.metricsMaxRank, config.metricsDisable)),
       );
       return { snapshot, packed };
     },

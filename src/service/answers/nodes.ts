@@ -2,6 +2,7 @@ import { z } from 'zod';
 import { nodeActions } from '../../advice/actions.ts';
 import { pageCacheNote } from '../../advice/distance.ts';
 import { describeNode, findOutsideUse, nodeStates } from '../../advice/node-state.ts';
+import { countQosClasses, countQosInversions } from '../../ranking/qos-classes.ts';
 import type { RankedNode, Snapshot } from '../../ranking/snapshot.ts';
 import {
   actions,
@@ -23,6 +24,7 @@ import {
   clusterParameter,
   group,
   name,
+  qosClass,
   sentences,
   time,
   type Unwritten,
@@ -61,6 +63,11 @@ const nodeList = z
         groupUsageBytes: z
           .partialRecord(group, bytes)
           .describe('Current memory usage of the pods in each group.'),
+        qosClasses: z.partialRecord(qosClass, z.int()).describe('Pods by QoS class.'),
+        qosOrderInversions: z
+          .int()
+          .nullable()
+          .describe('Pods that are evicted before a pod of a lower QoS class.'),
         firstToGo: z.object({ namespace: z.string(), pod: z.string() }).nullable(),
       }),
     ),
@@ -94,6 +101,8 @@ export function nodeListOf({ nodes, evaluatedAtMs }: Snapshot, cluster?: string)
         requestsBytes: ranked.requestsBytes,
         peakBytes: ranked.peakBytes,
         ...ranked.podCounts,
+        qosClasses: countQosClasses(ranked),
+        qosOrderInversions: countQosInversions(ranked),
       })),
     evaluatedAt: new Date(evaluatedAtMs).toISOString(),
   };

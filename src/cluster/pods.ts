@@ -3,6 +3,7 @@ import type { QosClass } from '../kubelet/qos.ts';
 import { effectiveRequest, type InitRequest } from '../kubelet/request.ts';
 import { clusterOf, clustersOf } from './keys.ts';
 import type { Pod } from './pod.ts';
+import { assumptionProblems } from './pod-assumptions.ts';
 import type { PodSeries } from './pod-series.ts';
 import { classPriorities } from './priority.ts';
 import { firstFew, type InputProblem, problem } from './problem.ts';
@@ -22,6 +23,8 @@ export function createPodMaker({ rows }: CollectedInputs, priorityClasses: Reado
   const classes = classPriorities(priorityClasses);
   const initNeedBytes = new Map<string, number>();
   const withPodLevelResources: PodSeries['labels'][] = [];
+  const withUnknownOrder: PodSeries['labels'][] = [];
+  const overlapping: PodSeries['labels'][] = [];
 
   /** The request as computed by the kubelet; undefined = unknown. */
   function requestOf(series: PodSeries, inits: readonly InitRequest[]): number | undefined {
@@ -36,7 +39,12 @@ export function createPodMaker({ rows }: CollectedInputs, priorityClasses: Reado
     // kube-scheduler reports the same sum as the kubelet, except that it adds overhead to a request of 0
     // (GetResourceRequestQuantity in pkg/api/v1/resource/helpers.go). It doesn't export zeros.
     if (isSchedulers) return requestBytes === overhead ? 0 : (requestBytes ?? 0);
-    return effectiveRequest({ containers: [requestBytes], initContainers: inits, overhead });
+    const parts = { containers: [requestBytes], initContainers: inits, overhead };
+    const bytes = effectiveRequest(parts);
+    if (inits.length > 1 && bytes !== effectiveRequest({ ...parts, initContainers: inits.toReversed() })) {
+      withUnknownOrder.push(labels);
+    }
+    return bytes;
   }
 
   function podLevelProblems(): InputProblem[] {
@@ -69,6 +77,7 @@ export function createPodMaker({ rows }: CollectedInputs, priorityClasses: Reado
         const key = ownerText({ cluster, namespace, workload });
         initNeedBytes.set(key, Math.max(need, initNeedBytes.get(key) ?? 0));
       }
+      if (series.isOverlapping) overlapping.push(labels);
       const usageBytes = usageOf(series);
       const priorityClass = labels.priority_class || undefined;
       return {
@@ -92,7 +101,12 @@ export function createPodMaker({ rows }: CollectedInputs, priorityClasses: Reado
     },
     /** The largest request due to init containers alone among a workload's pods, by `workloadText`. */
     initNeedBytes,
-    problems: (): InputProblem[] => [...classes.problems(), ...podLevelProblems()],
+    problems: (): InputProblem[] => [
+      ...classes.problems(),
+      ...podLevelProblems(),
+      ...assumptionProblems('sidecar_order_unknown', withUnknownOrder, keys),
+      ...assumptionProblems('pod_generations_overlap', overlapping, keys),
+    ],
   };
 }
 

@@ -46,3 +46,31 @@ describe('a store with several clusters', () => {
     expect(join({ ...rows, node_working_set: stray }, options).problems).toEqual([]);
   });
 });
+
+describe('assumptions about pods', () => {
+  it.each([
+    [100, true],
+    [10, false],
+  ])('include the order of sidecars only if it matters (init container of %i)', (bytes, isReported) => {
+    const proxy = { ...api, container: 'proxy' };
+    const cluster = join({
+      init_request: [
+        [proxy, 5],
+        [{ ...api, container: 'migrate' }, bytes],
+      ],
+      sidecars: [[proxy]],
+    });
+    expect(kindsOf(cluster).includes('sidecar_order_unknown init_request')).toBe(isReported);
+  });
+
+  it.each([
+    [['old', 'new'], true],
+    [['new'], false],
+  ])('include an overlap only if two generations look alive (%j)', (alive, isReported) => {
+    const cluster = join({
+      pods: ['old', 'new'].map((uid) => [{ ...api, uid, node: 'n1' }]),
+      pod_phase: alive.map((uid) => [{ ...api, uid, phase: 'Running' }]),
+    });
+    expect(kindsOf(cluster).includes('pod_generations_overlap pods')).toBe(isReported);
+  });
+});

@@ -1,0 +1,33 @@
+import type { LabelKeys } from '../inputs/scope.ts';
+import type { Labels } from '../prometheus/client.ts';
+import { firstFew, type InputProblem, problem } from './problem.ts';
+
+/** What is assumed about a pod if its series are ambiguous. */
+const assumptions = {
+  sidecar_order_unknown: {
+    subject: 'init_request',
+    text: (pods: string) =>
+      `the request of ${pods} depends on the order of init containers, which no metric shows. Sidecars are assumed to start first, so it may be too high`,
+    remedy: "scrape kube-scheduler's /metrics/resources, which has the exact request",
+  },
+  pod_generations_overlap: {
+    subject: 'pods',
+    text: (pods: string) =>
+      `old and new series overlap for ${pods} recreated with the same name. The newest is shown, and a running one before a pending one`,
+    remedy: 'wait: the old series expire within five minutes',
+  },
+} as const;
+
+/** One problem for all the pods that an assumption applies to. */
+export function assumptionProblems(
+  kind: keyof typeof assumptions,
+  pods: readonly Labels[],
+  keys: LabelKeys,
+): InputProblem[] {
+  if (pods.length === 0) return [];
+  const { subject, text, remedy } = assumptions[kind];
+  const names = firstFew(pods.map((labels) => `${labels[keys.namespace]}/${labels[keys.pod]}`));
+  const nodes = [...new Set(pods.map((labels) => labels[keys.node] ?? ''))];
+  const message = `${text(pods.length === 1 ? '1 pod' : `${pods.length} pods`)}: ${names}`;
+  return [problem(kind, { subject, nodes, message, remedy })];
+}

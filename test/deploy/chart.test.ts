@@ -53,7 +53,7 @@ it('the schema of the chart has exactly the values of values.yaml', () => {
   const schema = JSON.parse(readText(`${chart}/values.schema.json`));
   delete schema.properties.global;
   const check = (values: Values, { properties, additionalProperties }: typeof schema, path: string): void => {
-    const used = Object.keys(properties).filter((key) => !properties[key].description?.startsWith('Ignored'));
+    const used = Object.keys(properties);
     expect(used, path).toEqual(Object.keys(values));
     expect(additionalProperties, path).toBe(false);
     for (const key of used) {
@@ -109,6 +109,13 @@ describe.skipIf(missing !== '')(`the Helm chart${missing}`, () => {
 
   it.each<[string, Values, RegExp]>([
     ['a missing Prometheus URL', {}, /set prometheus\.url to the base URL of your Prometheus/],
+    ['two replicas on one volume', { ...everything, replicas: 2 }, /only one replica/],
+    [
+      'a manifest without rules',
+      withValue(everything, 'prometheusRule.manifest', 'rules.yaml'),
+      /no spec\.groups/,
+    ],
+    ['classic alerts for a team', withValue(everything, 'prometheusRule.classic', true), /whole cluster/],
     ['an unknown value', { ...requiredValues, replica: 1 }, /additional properties 'replica' not allowed/],
     [
       'a setting that has its own value',
@@ -167,7 +174,14 @@ describe.skipIf(missing !== '')(`the Helm chart${missing}`, () => {
   });
 
   it('renders without the values that helm upgrade --reuse-values omits after an earlier version', () => {
-    const missing = { kubeletThresholds: null, externalUrl: null, prometheusRule: { namespaces: null } };
+    const missing = {
+      window: null,
+      podDisruptionBudget: null,
+      dashboards: { classic: null, severalClusters: null },
+      kubeletThresholds: null,
+      externalUrl: null,
+      prometheusRule: { namespaces: null },
+    };
     expect(helm.template({ ...requiredValues, ...missing }, withOperator)).toBe(
       helm.template(requiredValues, withOperator),
     );
@@ -197,7 +211,11 @@ describe.skipIf(missing !== '')(`the Helm chart${missing}`, () => {
       ruleSelector: { matchLabels: labels },
     };
     const resource = { name: 'prometheuses', kind: 'Prometheus', namespaced: true, verbs: ['list'] };
+    const version = { groupVersion: 'monitoring.coreos.com/v1', version: 'v1' };
     const answers: Record<string, object> = {
+      // Helm 4 asks the server, and ignores --kube-version and --api-versions.
+      '/version': { gitVersion: `v${newestKubernetes}` },
+      '/apis': { groups: [{ name: 'monitoring.coreos.com', versions: [version] }] },
       [group]: { kind: 'APIResourceList', groupVersion: 'monitoring.coreos.com/v1', resources: [resource] },
       [`${group}/namespaces/monitoring/prometheuses`]: {
         apiVersion: 'monitoring.coreos.com/v1',
@@ -223,7 +241,7 @@ describe.skipIf(missing !== '')(`the Helm chart${missing}`, () => {
   it('installs the rules and dashboards of this repository, with links to the page', async () => {
     const { externalUrl } = everything;
     const linked = (file: string): string => readText(file).replaceAll('http://127.0.0.1:9896', externalUrl);
-    const values = { ...requiredValues, externalUrl };
+    const values = { ...requiredValues, externalUrl, dashboards: { classic: false } };
     const rules = only(helm.objects(values, withOperator), 'PrometheusRule').spec;
     expect(rules).toEqual(parse(linked('alerts/prometheusrule.yaml')).spec);
     const found = helm.objects(values).filter(({ metadata }) => metadata.labels?.grafana_dashboard === '1');
@@ -241,6 +259,50 @@ describe.skipIf(missing !== '')(`the Helm chart${missing}`, () => {
     session.end();
     expect(only(helm.objects(everything), 'PrometheusRule').spec).toEqual(parse(stdout).spec);
   });
+
+  it('keeps the window on a claim that only the service mounts', () => {
+    const objects = objectsOf(helm.template(everything));
+    expect(only(objects, 'PersistentVolumeClaim').metadata.name).toBe('evictrank-window');
+    expect(only(objects, 'Deployment').spec.strategy).toEqual({ type: 'Recreate' });
+    expect(settingsOf(objects)).toContain('window.file: /var/lib/evictrank/window\n');
+    const volume = { name: 'window', persistentVolumeClaim: { claimName: 'evictrank-window' } };
+    const { volumes, containers } = podOf(everything);
+    expect(volumes).toContainEqual(volume);
+    expect(containers[0].volumeMounts).toContainEqual({ name: 'window', mountPath: '/var/lib/evictrank' });
+    expect(only(objects, 'Pod').spec.volumes).not.toContainEqual(volume);
+  });
+
+  const rulesOf = (prometheusRule: Values) =>
+    only(helm.objects({ ...minimum, prometheusRule }, withOperator), 'PrometheusRule').spec;
+
+  it('installs the rules of a manifest instead of its own', () => {
+    const spec = { groups: [{ name: 'own', rules: [{ alert: 'Own', expr: 'up == 0' }] }] };
+    expect(rulesOf({ manifest: JSON.stringify({ spec }) })).toEqual(spec);
+  });
+
+  it.each([
+    ['EvictrankNodeNearEviction', false],
+    ['EvictrankPodNextToGo', true],
+  ])('links %s to its section of runbookUrl', (alert, classic) => {
+    const rules = JSON.stringify(rulesOf({ classic, runbookUrl: 'https://wiki.example/Book' }));
+    expect(rules).toContain(`"https://wiki.example/Book#${alert.toLowerCase()}"`);
+    expect(rules).not.toMatch(/"runbook_url":"(?!https:\/\/wiki)/);
+  });
+
+  it.each([false, true])(
+    'hides only the cluster picker of classic dashboards, unless severalClusters (%s)',
+    (severalClusters) => {
+      const objects = helm.objects({ ...requiredValues, dashboards: { severalClusters } });
+      const files = Object.assign({}, ...objects.map(({ data }) => data));
+      for (const name of readdirSync('dashboards/classic').filter((one) => one.endsWith('.json'))) {
+        const board = JSON.parse(readText(`dashboards/classic/${name}`));
+        for (const variable of board.templating.list) {
+          if (variable.name === 'cluster') variable.hide = severalClusters ? 0 : 2;
+        }
+        expect(JSON.parse(files[name]), name).toEqual(board);
+      }
+    },
+  );
 
   it('fits into the Secret that Helm stores a release in', () => {
     // The chart and what it rendered, as gzipped JSON in base64 (helm `pkg/storage/driver/util.go`); a Secret holds 1 MiB.

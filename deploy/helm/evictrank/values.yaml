@@ -30,6 +30,17 @@ kubeletThresholds:
   # Read the eviction threshold of each node from its kubelet. Creates a ClusterRole that may `get` `nodes/proxy`, which also allows running commands in every pod. Setting `config.kubelet.memory-threshold` avoids that.
   read: false
 
+window:
+  persistence:
+    # Keep the peaks on a volume, so that a restart doesn't read them from Prometheus again. Allows only one replica.
+    enabled: false
+    # Name of an existing PersistentVolumeClaim; empty = create one.
+    existingClaim: ""
+    # StorageClass of the claim; empty = the default of the cluster.
+    storageClass: ""
+    # Size of the claim.
+    size: 1Gi
+
 # Replicas of the Deployment. One is enough. The alert rules handle the duplicate series of several.
 replicas: 1
 
@@ -87,6 +98,12 @@ prometheusRule:
   labels: {}
   # Limit alerts to the pods in these namespaces and their nodes. Empty = the whole cluster.
   namespaces: []
+  # Address of your copy of the runbook. Alerts link to its sections. Empty = the runbook at `externalUrl`. With `classic`, set it to a copy of alerts/classic/RUNBOOK.md.
+  runbookUrl: ""
+  # Text of your own PrometheusRule, which replaces the chart's rules, so `namespaces` and `classic` don't apply: `--set-file prometheusRule.manifest=FILE`.
+  manifest: ""
+  # Install the alerts of alerts/classic/ instead of the default ones, if routes or silences use their names. Can't be combined with `namespaces`.
+  classic: false
 
 dashboards:
   # Create a ConfigMap for each dashboard, for Grafana's sidecar.
@@ -98,6 +115,10 @@ dashboards:
     grafana_dashboard: "1"
   # Annotations of the ConfigMaps, such as `grafana_folder: evictrank`.
   annotations: {}
+  # Show the cluster picker in the classic dashboards. The others always have it.
+  severalClusters: false
+  # Also install the dashboards of dashboards/classic/.
+  classic: true
 
 networkPolicy:
   # Restrict who may connect to the pods.
@@ -106,6 +127,12 @@ networkPolicy:
   ingressFrom: []
   # Egress rules; empty = unrestricted. Allow DNS, Prometheus and the API server.
   egress: []
+
+podDisruptionBudget:
+  # Create a PodDisruptionBudget. Useful with several replicas.
+  enabled: false
+  # Pods that may be unavailable at once. At least 1, so that a single pod can't block a drain.
+  maxUnavailable: 1
 
 # Replaces the chart's name in the names of objects.
 nameOverride: ""

@@ -3,6 +3,7 @@
 {{- $root := index . 0 -}}
 {{- $command := index . 1 -}}
 {{- with $root -}}
+{{- $hasWindow := and (eq $command "serve") ((.Values.window).persistence).enabled -}}
 serviceAccountName: {{ include "evictrank.serviceAccountName" . }}
 automountServiceAccountToken: {{ or .Values.priorityClasses.read (.Values.kubeletThresholds).read .Values.serviceAccount.mountToken }}
 # Otherwise, a Service named evictrank adds EVICTRANK_… variables, which are read as settings.
@@ -61,6 +62,10 @@ containers:
       - name: settings
         mountPath: /etc/evictrank
         readOnly: true
+      {{- if $hasWindow }}
+      - name: window
+        mountPath: /var/lib/evictrank
+      {{- end }}
       {{- with .Values.extraVolumeMounts }}
       {{- toYaml . | nindent 6 }}
       {{- end }}
@@ -68,6 +73,11 @@ volumes:
   - name: settings
     configMap:
       name: {{ include "evictrank.fullname" . }}
+  {{- if $hasWindow }}
+  - name: window
+    persistentVolumeClaim:
+      claimName: {{ default (printf "%s-window" (include "evictrank.fullname" .)) .Values.window.persistence.existingClaim }}
+  {{- end }}
   {{- with .Values.extraVolumes }}
   {{- toYaml . | nindent 2 }}
   {{- end }}

@@ -1,7 +1,13 @@
 {{- with .Values.dashboards }}
 {{- if .enabled }}
 {{- $settings := . }}
-{{- range $path, $_ := $.Files.Glob "files/dashboards/*.json" }}
+{{- /* `helm upgrade --reuse-values` omits `classic`, which must not remove dashboards. */}}
+{{- $pattern := ternary "files/dashboards/*.json" "files/dashboards/**.json" (eq (toString .classic) "false") }}
+{{- range $path, $_ := $.Files.Glob $pattern }}
+{{- $board := $.Files.Get $path }}
+{{- if and (contains "/classic/" $path) (not $settings.severalClusters) }}
+{{- $board = replace `"hide": 0` `"hide": 2` $board }}
+{{- end }}
 ---
 apiVersion: v1
 kind: ConfigMap
@@ -19,7 +25,7 @@ metadata:
   {{- end }}
 data:
   {{ base $path }}: |
-    {{- $.Files.Get $path | replace "http://127.0.0.1:9896" (include "evictrank.externalUrl" $) | nindent 4 }}
+    {{- $board | replace "http://127.0.0.1:9896" (include "evictrank.externalUrl" $) | nindent 4 }}
 {{- end }}
 {{- end }}
 {{- end }}

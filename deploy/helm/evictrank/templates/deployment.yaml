@@ -1,3 +1,7 @@
+{{- $hasWindow := ((.Values.window).persistence).enabled -}}
+{{- if and $hasWindow (gt (int .Values.replicas) 1) -}}
+{{- fail "window.persistence.enabled allows only one replica, because each would write the same file: set replicas to 1, or turn it off" -}}
+{{- end -}}
 apiVersion: apps/v1
 kind: Deployment
 metadata:
@@ -7,6 +11,11 @@ metadata:
     {{- include "evictrank.labels" . | nindent 4 }}
 spec:
   replicas: {{ .Values.replicas }}
+  {{- if $hasWindow }}
+  strategy:
+    # The old pod must release the volume first.
+    type: Recreate
+  {{- end }}
   selector:
     matchLabels:
       {{- include "evictrank.selectorLabels" . | nindent 6 }}

@@ -90,7 +90,7 @@ function partingAt(place: number, kubelet: EvictionCandidate, ours: EvictionCand
     kubelet: { namespace: kubelet.namespace, pod: kubelet.name },
     ours: { namespace: ours.namespace, pod: ours.name },
     decidedBy,
-    sentence: `The kubelet ranked ${nameOf(kubelet)} ${ordinal(place)}. In the prediction, ${sentence}`,
+    sentence: `The kubelet ranked ${nameOf(kubelet)} ${ordinal(place)} of these. In the prediction, ${sentence}`,
   };
 }
 

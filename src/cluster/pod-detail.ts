@@ -40,7 +40,7 @@ export function buildPodDetail({ rows, missingMetrics }: CollectedPodDetail) {
     lastTerminations: rows.last_terminated.samples
       .filter(({ value }) => value === 1)
       .map(({ labels }) => ({ container: labels[container] ?? '', reason: labels.reason ?? '' })),
-    restartPolicy: undefined as string | undefined,
+    restartPolicy: rows.restart_policy.samples.find(({ value }) => value === 1)?.labels.type,
     /** Data that the source doesn't have, one sentence each. */
     gaps: [notVisible, ...failures],
   };

@@ -26,7 +26,7 @@ export const containerInputIds = [
 ] as const satisfies readonly AnyInputId[];
 
 /** Queried for one pod when a user opens it. */
-export const podDetailInputIds = [...containerInputIds, 'last_terminated'] as const;
+export const podDetailInputIds = [...containerInputIds, 'last_terminated', 'restart_policy'] as const;
 
 /** Queried for the whole cluster by a capacity review. */
 export const reviewInputIds = [...containerInputIds, 'waiting_requests', 'node_cpu', 'limit_ranges'] as const;

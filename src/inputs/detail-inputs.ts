@@ -1,5 +1,5 @@
 import { containerRequests } from './pod-inputs.ts';
-import { aboutPods, inputTable, ksm, ofContainer, ofNode } from './source.ts';
+import { aboutPods, inputTable, ksm, ofContainer, ofNode, ofPod } from './source.ts';
 
 const noClasses = 'QoS classes, patches and the node estimate are missing.';
 const noInits = 'Init containers are ignored.';
@@ -40,6 +40,11 @@ export const detailInputs = inputTable(
       onFailure: 'degrade',
       cost: 'The last termination reason of containers is missing.',
       sources: [ksm('kube_pod_container_status_last_terminated_reason', [...ofContainer, 'reason'])],
+    },
+    restart_policy: {
+      onFailure: 'degrade',
+      cost: 'The restart policy of a pod is missing.',
+      sources: [ksm('kube_pod_restart_policy', [...ofPod, 'type'])],
     },
     waiting_requests: {
       whenEmpty: 'good',

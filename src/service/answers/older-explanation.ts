@@ -13,6 +13,7 @@ interface OlderCounterfactual extends Omit<ReturnType<typeof placesAfter>, 'fits
   readonly sentence: string;
 }
 
+// cspell:ignore neighbours
 type OlderBasis = BasisExplanation & { readonly neighbours: BasisExplanation['neighbors'] };
 type MemoryQos = ResourceExplanation['memoryQos'];
 

@@ -48,6 +48,7 @@ const basisExplanation = z
     usageBytes: bytesOrNull,
     values: comparedValues.nullable(),
     neighbors,
+    // cspell:ignore neighbours
     neighbours: neighbors.describe('The same as neighbors.'),
     tiedWith: z.array(z.string()),
   })

@@ -60,6 +60,7 @@ describe('with a real Prometheus', () => {
       request('api', 'memory', 256 * MIB),
       limit('api', 'cpu', 1),
       limit('api', 'memory', 256 * MIB),
+      of('kube_pod_restart_policy', { type: 'OnFailure' }, 1),
       // An earlier pod of the same name.
       of('kube_pod_container_info', { container: 'old', container_id: 'o' }, 1, 'uid-old'),
       request('old', 'memory', 999, 'uid-old'),
@@ -95,6 +96,7 @@ describe('with a real Prometheus', () => {
             { name: 'mesh', kind: 'sidecar', requests: { memory: '44Mi' } },
             { name: 'setup', kind: 'init' },
           ],
+          restartPolicy: 'OnFailure',
           memoryQos: { containers: [false, false, true, true].map((isInit) => ({ isInit })) },
           qos: { qosClass: 'Burstable', reported: 'Burstable', difference: null },
         },

@@ -157,7 +157,10 @@ export function workloadAlerts(settings: RuleSettings): readonly Alert[] {
 /** Alerts that teams don't get: about the whole cluster, and about evictrank itself, which the others depend on. */
 export function serviceAlerts(): readonly Alert[] {
   const complete = (matcher = '') => maxBy(nodeKey, select(metrics.nodeComplete.name, matcher));
-  const problems = select(metrics.inputProblems.name, 'kind!="node_without_usage"');
+  const problems = select(
+    metrics.inputProblems.name,
+    'kind!~"node_without_usage|pod_generations_overlap|sidecar_order_unknown"',
+  );
   return [
     {
       alert: 'EvictrankNoSpareNode',

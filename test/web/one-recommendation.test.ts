@@ -179,7 +179,11 @@ async function rowOf(page: Page, name: string): Promise<string> {
 }
 
 /** Findings that need data about containers, CPU or pending pods. */
-const unknownToSnapshots: ReadonlySet<string> = new Set(['request_above_any_node']);
+const unknownToSnapshots: ReadonlySet<string> = new Set([
+  'injected_class',
+  'limit_range_class',
+  'request_above_any_node',
+]);
 
 describe('the review of a snapshot', () => {
   test.each([

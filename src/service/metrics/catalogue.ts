@@ -2,7 +2,7 @@ import { countSpareNodes } from '../../advice/node-loss.ts';
 import { problemKinds } from '../../cluster/problem.ts';
 import { countQosInversions } from '../../ranking/qos-classes.ts';
 import type { RankedNode, RankedPod, Snapshot, WorkloadSummary } from '../../ranking/snapshot.ts';
-import type { RefreshState, SnapshotFacts } from '../refresh-state.ts';
+import { currentProblems, type RefreshState, type SnapshotFacts } from '../refresh-state.ts';
 
 export interface MetricFamily {
   /** Full exposed name, so that one grep finds it. */
@@ -278,9 +278,12 @@ export const serviceGauges = {
     name: 'evictrank_input_problems',
     labels: ['kind'],
     help: 'Problems with the input data at the last refresh, by kind.',
-    samples({ state: { snapshot } }, add) {
+    samples({ state }, add) {
+      const problems = currentProblems(state);
       for (const kind of problemKinds) {
-        add(snapshot?.problems.filter((problem) => problem.kind === kind).length, kind);
+        const { length } = problems.filter((problem) => problem.kind === kind);
+        // Without a snapshot, other kinds have not been looked for.
+        if (length > 0 || state.snapshot !== undefined) add(length, kind);
       }
     },
   }),

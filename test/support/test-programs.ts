@@ -50,7 +50,7 @@ const programs = {
   },
   jsonnet: {
     name: 'jsonnet',
-    conda: 'jsonnet=0.22.0',
+    // The package in conda-forge has only the Python library.
     module: 'github.com/google/go-jsonnet',
     path: 'cmd/jsonnet',
     version: 'v0.22.0',

@@ -41,7 +41,7 @@ export function define(command: Command, { terminal }: CommandContext): void {
     .addOption(
       new Option(
         '--output <FORMAT>',
-        'alerts, the recording rule, or both as a PrometheusRule for the Prometheus operator',
+        'alerts, the recording rules, or both as a PrometheusRule for the Prometheus operator',
       )
         .choices(ruleFormats)
         .default('alerts'),

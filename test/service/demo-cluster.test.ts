@@ -82,6 +82,19 @@ describe('the service on the demo cluster', () => {
     expect(silent).toEqual([]);
   });
 
+  it('omits the metrics named by --metrics.disable', async ({ onTestFinished }) => {
+    const lean = await startTestService(prometheus.url, {
+      flags: [...flags, '--metrics.disable=classic,evictrank_pod_priority'],
+    });
+    onTestFinished(async () => {
+      await lean.stop();
+    });
+    await lean.statusWhen(({ data }) => data?.windowCoverageRatio === 1);
+    const { body } = await lean.get('/metrics');
+    expect(body).toContain('evictrank_pod_info{');
+    expect(body).not.toMatch(/evictrank_pod_priority|evictrank_pod_memory_over_request_bytes|uid=/);
+  });
+
   it('passes promtool check metrics', () => {
     expect(execFileSync('promtool', ['check', 'metrics'], { input: metricsText, encoding: 'utf8' })).toBe('');
   });

@@ -94,18 +94,20 @@ test.each([
   `${released}/dashboard-queries.json`,
   ...readdirSync('dashboards/classic').map((name) => `dashboards/classic/${name}`),
 ])('every query of %s has data', async (file) => {
-  // A pod with restarts, an evicted pod, and the whole cluster.
+  // A pod with restarts, a namespace with evictions, and the whole cluster.
   const [restarted] = await now('evictrank_pod_info{workload="transcoder"}');
-  const [evicted] = await now('kube_pod_status_reason{reason="Evicted"} == 1');
   const views = [
     { ...choices, ...restarted?.metric },
-    { ...choices, ...evicted?.metric },
+    { ...choices, namespace: 'media', pod: '' },
     { ...choices, node: '.*', pod: '' },
   ];
   const empty = [];
   for (const { expr } of queriesIn(file)) {
-    const answers = await Promise.all(views.map((view) => ask(store, { expr }, view)));
-    if (answers.flat().length === 0) empty.push(expr);
+    // A mark for an eviction lasts two minutes.
+    const query = { expr, stepSeconds: expr.includes('offset 2m') ? 60 : 300 };
+    let hasData = false;
+    for (const view of views) hasData ||= (await ask(store, query, view)).length > 0;
+    if (!hasData) empty.push(expr);
   }
   expect(empty).toEqual([]);
 });

@@ -120,10 +120,13 @@ function interpolate(expr: string, values: Readonly<Record<string, string>>): st
 /** Runs a query like Grafana does for a dashboard that was just opened. */
 export async function ask(
   { prometheus, endSeconds }: Store,
-  { expr, instant = false }: Pick<Target, 'expr' | 'instant'>,
+  {
+    expr,
+    instant = false,
+    stepSeconds = 300,
+  }: Pick<Target, 'expr' | 'instant'> & { readonly stepSeconds?: number },
   chosen: Readonly<Record<string, string>> = choices,
 ): Promise<readonly Series[]> {
-  const stepSeconds = 300;
   // Within the history, so that growth can be computed.
   const startSeconds = endSeconds - historyHours * 3600 + 600;
   const query = interpolate(expr, {

@@ -12,6 +12,7 @@ const homes: Readonly<Record<string, string>> = {
   inputs: 'docs/inputs.md',
   collectors: 'docs/inputs.md',
   review_inputs: 'docs/inputs.md',
+  classic_parameters: 'docs/classic-alerts.md',
   values: 'deploy/helm/evictrank/README.md',
   operations: 'docs/api.md',
 };

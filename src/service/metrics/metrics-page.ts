@@ -33,7 +33,7 @@ export async function packText(pieces: Iterable<Uint8Array>): Promise<PackedText
   let sizeBytes = 0;
   let packing: Promise<void> | undefined;
   for (const piece of pieces) {
-    crc = crc32(piece, crc);
+    crc = extendCrc(piece, crc);
     sizeBytes += piece.length;
     await packing;
     packing = new Promise<void>((resolve) => deflate.write(piece, () => resolve()));
@@ -48,11 +48,16 @@ export async function packText(pieces: Iterable<Uint8Array>): Promise<PackedText
 /** RFC 1952: magic, deflate, no flags, no time, no hints, unknown system. */
 const gzipHeader = Buffer.from([0x1f, 0x8b, 8, 0, 0, 0, 0, 0, 0, 0xff]);
 
+/** zlib resets the checksum if it gets an empty buffer without memory. */
+function extendCrc(bytes: Uint8Array, crc: number): number {
+  return bytes.length === 0 ? crc : crc32(bytes, crc);
+}
+
 /** One gzip file of the packed text followed by `tail`, as buffers to be sent one after another. */
 export function gzipWithTail(packed: PackedText, tail: string): readonly Uint8Array[] {
   const bytes = Buffer.from(tail);
   const trailer = Buffer.alloc(8);
-  trailer.writeUInt32LE(crc32(bytes, packed.crc), 0);
+  trailer.writeUInt32LE(extendCrc(bytes, packed.crc), 0);
   // The format keeps the size modulo 2^32.
   trailer.writeUInt32LE((packed.sizeBytes + bytes.length) % 2 ** 32, 4);
   return [gzipHeader, packed.deflated, deflateRawSync(bytes, { level: deflateLevel }), trailer];

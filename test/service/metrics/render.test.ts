@@ -99,6 +99,11 @@ describe('the exposition', () => {
 });
 
 describe('the packed page', () => {
+  it('has the right checksum after an empty piece', async () => {
+    const packed = await packText([Buffer.from('a'), Buffer.alloc(0).subarray(0, 0)]);
+    expect(gunzipSync(Buffer.concat(gzipWithTail(packed, 'b'))).toString()).toBe('ab');
+  });
+
   it('unpacks to the text and its tail, for any content', async () => {
     await fc.assert(
       fc.asyncProperty(fc.array(fc.string({ unit: 'binary' })), fc.string(), async (pieces, tail) => {

@@ -20,6 +20,7 @@ import { missingPip } from '../support/tool-cache.ts';
 import { startWireBackend } from '../support/wire-backend.ts';
 import { json } from '../support/wire-cluster.ts';
 import { everything, minimum, otherValues, valueAt, withValue } from './chart-values.ts';
+import { discoveryAnswers } from './discovery.ts';
 import {
   chart,
   Helm,
@@ -210,13 +211,8 @@ describe.skipIf(missing !== '')(`the Helm chart${missing}`, () => {
       serviceMonitorSelector: { matchLabels: labels },
       ruleSelector: { matchLabels: labels },
     };
-    const resource = { name: 'prometheuses', kind: 'Prometheus', namespaced: true, verbs: ['list'] };
-    const version = { groupVersion: 'monitoring.coreos.com/v1', version: 'v1' };
     const answers: Record<string, object> = {
-      // Helm 4 asks the server, and ignores --kube-version and --api-versions.
-      '/version': { gitVersion: `v${newestKubernetes}` },
-      '/apis': { groups: [{ name: 'monitoring.coreos.com', versions: [version] }] },
-      [group]: { kind: 'APIResourceList', groupVersion: 'monitoring.coreos.com/v1', resources: [resource] },
+      ...discoveryAnswers(),
       [`${group}/namespaces/monitoring/prometheuses`]: {
         apiVersion: 'monitoring.coreos.com/v1',
         kind: 'PrometheusList',
@@ -225,12 +221,15 @@ describe.skipIf(missing !== '')(`the Helm chart${missing}`, () => {
         ],
       },
     };
-    const api = await startWireBackend((request, response) =>
-      json(answers[request.url?.split('?')[0] ?? ''] ?? {})(request, response),
-    );
+    const api = await startWireBackend((request, response) => {
+      const answer = answers[request.url?.split('?')[0] ?? ''];
+      if (answer === undefined) response.writeHead(404).end();
+      else json(answer)(request, response);
+    });
     const { stdout } = await promisify(execFile)(helm.program, [
       ...['template', 'evictrank', chart, '--namespace=monitoring', `--kube-version=${newestKubernetes}`],
       ...['--dry-run=server', `--kube-apiserver=${api.url}`, withOperator, '--set=dashboards.enabled=false'],
+      '--disable-openapi-validation',
     ]);
     const objects = objectsOf(stdout);
     expect(settingsOf(objects)).toContain('prometheus.url: "http://prometheus-operated.monitoring:9090"\n');

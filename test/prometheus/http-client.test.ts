@@ -14,6 +14,7 @@ test('sends an instant query as a POST form, with the path prefix', async () => 
   expect(await client.instant({ ...QUERY, query: 'a{b="c&d=ü"}' })).toEqual({
     rows: [{ labels: { pod: 'a' }, value: 1 }],
     notices: [],
+    clockAheadMs: 0,
   });
   const [request] = server.requests;
   expect(request).toMatchObject({

@@ -14,7 +14,7 @@ interface OlderCounterfactual extends Omit<ReturnType<typeof placesAfter>, 'fits
 }
 
 // cspell:ignore neighbours
-type OlderBasis = BasisExplanation & { readonly neighbours: BasisExplanation['neighbors'] };
+type OlderBasis = BasisExplanation & { readonly neighbours: BasisExplanation['neighbors'] | undefined };
 type MemoryQos = ResourceExplanation['memoryQos'];
 
 interface OlderResources extends ResourceExplanation {
@@ -37,7 +37,7 @@ export function withOlderFields(explanation: PodExplanation, found: FoundPod): W
   return {
     ...explanation,
     now: { ...now, neighbours: now.neighbors },
-    peak: { ...peak, neighbours: peak.neighbors },
+    peak: { ...peak, neighbours: peak.group === undefined ? undefined : peak.neighbors },
     counterfactuals: [...counterfactuals, ...older.filter((one) => one !== undefined)],
     resources: resources && withInitFlags(resources),
   };

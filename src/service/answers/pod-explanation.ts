@@ -49,7 +49,7 @@ const basisExplanation = z
     values: comparedValues.nullable(),
     neighbors,
     // cspell:ignore neighbours
-    neighbours: neighbors.describe('The same as neighbors.'),
+    neighbours: neighbors.nullable().describe('The same as neighbors; null if peaks are unknown.'),
     tiedWith: z.array(z.string()),
   })
   .register(answerSchemas, { id: 'BasisExplanation' });

@@ -20,8 +20,8 @@ it('an explanation has exact requests, the peak of the pod alone, and both spell
     { kind: 'request_covers_peak', change: { requestBytes: 500 }, peak: { rank: 3 } },
     { kind: 'own_peak', change: { usageBytes: 500 }, now: { rank: 1 } },
   ]);
-  expect(now.neighbours.map(({ pod }) => pod)).toEqual(['a', 'c']);
-  expect(peak.neighbours.map(({ pod }) => pod)).toEqual(['a']);
+  expect(now.neighbours?.map(({ pod }) => pod)).toEqual(['a', 'c']);
+  expect(peak.neighbours?.map(({ pod }) => pod)).toEqual(['a']);
 });
 
 it('the pods of a node have their phase, their peak, and whether they are static', async () => {

@@ -1,0 +1,92 @@
+import { Command } from 'commander';
+import { afterAll, describe, expect, it, vi } from 'vitest';
+import { environmentName } from '../../src/config/load.ts';
+import { options } from '../../src/config/options.ts';
+import { startSession } from '../cli/session.ts';
+import { missing, recorded, releases } from './releases.ts';
+
+const session = startSession();
+afterAll(() => session.end());
+
+/** The command as the program defines it, with the options that its help hides. */
+async function commandNamed(name: string) {
+  const parse = vi.spyOn(Command.prototype, 'parseAsync');
+  await session.run(name, '--help');
+  const program = parse.mock.contexts[0] as Command | undefined;
+  parse.mockRestore();
+  return program?.commands.find((one) => [one.name(), ...one.aliases()].includes(name));
+}
+
+function* fieldsOf(value: unknown, path = ''): Generator<[path: string, isKnown: boolean]> {
+  yield [path, value !== null];
+  if (typeof value !== 'object' || value === null) return;
+  for (const [key, one] of Object.entries(value)) {
+    yield* fieldsOf(one, Array.isArray(value) ? `${path}[]` : `${path}.${key}`);
+  }
+}
+
+const isBelow = (path: string, parent: string) =>
+  path.startsWith(`${parent}.`) || path.startsWith(`${parent}[`);
+
+/** null means unknown, so what it would contain is not missing. */
+function missingFields(fields: readonly string[], answer: unknown) {
+  const found = [...fieldsOf(answer)];
+  const paths = [...new Set(found.map(([path]) => path))];
+  const known = new Set(found.filter(([, isKnown]) => isKnown).map(([path]) => path));
+  return missing(fields, paths).filter(
+    (field) => !paths.some((one) => !known.has(one) && isBelow(field, one)),
+  );
+}
+
+/** The releases give these fields different shapes: see docs/upgrading.md. */
+const conflicts: Record<string, string[]> = { 'explain-message': ['.pods[].namespace', '.pods[].pod'] };
+
+describe.each(releases)('the command line of $commit', ({ commit, surface, cases }) => {
+  it.each(Object.entries(surface.commands))(
+    '%s keeps its names, flags and choices',
+    async (name, released) => {
+      const command = await commandNamed(name);
+      expect(missing([name, ...released.aliases], [command?.name(), ...(command?.aliases() ?? [])])).toEqual(
+        [],
+      );
+      const lost = Object.entries(released.flags).flatMap(([flag, { short, choices = [] }]) => {
+        const option = command?.options.find(({ long }) => long === flag);
+        if (option === undefined || (short !== undefined && option.short !== short)) return [flag];
+        const isRefused = (choice: string) => {
+          try {
+            option.parseArg?.(choice, undefined);
+            return false;
+          } catch {
+            return true;
+          }
+        };
+        return choices.filter(isRefused).map((choice) => `${flag}=${choice}`);
+      });
+      expect(lost).toEqual([]);
+    },
+  );
+
+  it('keeps its settings as keys and variables', () => {
+    const keys = Object.values(options).map(({ flag }) => flag);
+    expect(missing(surface.configKeys, keys)).toEqual([]);
+    expect(missing(surface.environment, [...keys, 'config.file'].map(environmentName))).toEqual([]);
+  });
+
+  it.each(cases)('keeps the exit code, fields and columns of $name', async (released) => {
+    const args = released.args
+      .map((word) => (word === 'PEAKS' ? `${commit}/snapshot-peaks.json.gz` : word))
+      .map((word) =>
+        word.startsWith('inputs/') || word.startsWith(`${commit}/`) ? `${recorded}/${word}` : word,
+      );
+    const { status, stdout, stderr } = await session.run(...args);
+    expect(status, stderr).toBe(released.exit);
+    expect(stderr).toContain(released.stderr ?? '');
+    const fields = missing(released.fields ?? [], conflicts[args[0] ?? ''] ?? []);
+    if (fields.length > 0) expect(missingFields(fields, JSON.parse(stdout))).toEqual([]);
+    expect(missing(released.columns ?? [], stdout.split(/\r?\n/)[0]?.split(',') ?? [])).toEqual([]);
+  });
+});
+
+it('notices a lost field, but not one below an unknown value', () => {
+  expect(missingFields(['.a[].b', '.a[].c', '.d.e'], { a: [{ b: 1 }], d: null })).toEqual(['.a[].c']);
+});

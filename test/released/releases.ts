@@ -1,0 +1,41 @@
+import { readFileSync } from 'node:fs';
+
+/** What each release offered, and files that it wrote. Never edited: a new release adds a folder. */
+export const recorded = 'test/released/recorded';
+
+const read = (path: string) => JSON.parse(readFileSync(`${recorded}/${path}`, 'utf8'));
+
+interface Surface {
+  commands: Record<
+    string,
+    { aliases: string[]; flags: Record<string, { short?: string; choices?: string[] }> }
+  >;
+  configKeys: string[];
+  environment: string[];
+  routes: Record<string, string[]>;
+  metrics: Record<string, string[]>;
+  rules: Record<string, { name: string }[]>;
+  dashboards: Record<string, { uid: string; variables: string[] }>;
+  helmSchemaKeys: string[];
+  package: { bin: Record<string, string>; files: string[] };
+}
+
+interface Case {
+  name: string;
+  args: string[];
+  exit: number;
+  stderr?: string;
+  fields?: string[];
+  columns?: string[];
+}
+
+export const releases = ['d30709b', '6876542'].map((commit) => ({
+  commit,
+  surface: read(`${commit}/surface.json`) as Surface,
+  cases: read(`${commit}/cases.json`) as Case[],
+  openapi: read(`${commit}/openapi.json`),
+}));
+
+export function missing(released: readonly string[], current: readonly unknown[]) {
+  return released.filter((name) => !current.includes(name));
+}

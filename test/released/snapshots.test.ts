@@ -1,0 +1,77 @@
+import { readFileSync } from 'node:fs';
+import { gunzipSync } from 'node:zlib';
+import { afterAll, describe, expect, it } from 'vitest';
+import { readSnapshotFile } from '../../src/cli/snapshot-file.ts';
+import { startSession } from '../cli/session.ts';
+import { recorded, releases } from './releases.ts';
+
+const session = startSession();
+afterAll(() => session.end());
+
+function contentOf(file: string) {
+  const bytes = readFileSync(file);
+  return JSON.parse(String(file.endsWith('.gz') ? gunzipSync(bytes) : bytes));
+}
+const withNulls = (value: unknown) => JSON.parse(JSON.stringify(value, (_key, one) => one ?? null));
+const names = ['snapshot.json', 'snapshot.json.gz', 'snapshot-redacted.json', 'snapshot-peaks.json.gz'];
+
+describe.each(releases)('a snapshot of $commit', ({ commit }) => {
+  it.each(names)('%s keeps every measurement and rank', async (name) => {
+    const file = `${recorded}/${commit}/${name}`;
+    const { nodes, workloads, ...rest } = contentOf(file).snapshot;
+    const opened = withNulls(await readSnapshotFile(file));
+    expect(opened).toMatchObject(rest);
+    expect([opened.nodes.length, opened.workloads.length]).toEqual([nodes.length, workloads.length]);
+    for (const [i, { recommendedRequestBytes, abstention, ...measured }] of workloads.entries()) {
+      expect(opened.workloads[i]).toMatchObject(measured);
+    }
+    for (const [i, { node, pods, complete, thresholdBytes, requestsBytes }] of nodes.entries()) {
+      const { podsWithLostSamples, ...facts } = node;
+      expect(opened.nodes[i]).toMatchObject({ node: facts, complete, thresholdBytes, requestsBytes });
+      expect(opened.nodes[i].pods).toHaveLength(pods.length);
+      for (const [j, { pod, now, peak, timeOverRequestRatio }] of pods.entries()) {
+        const history = rest.windowCoverageRatio === 1 ? { peak, timeOverRequestRatio } : {};
+        expect(opened.nodes[i].pods[j]).toMatchObject({ pod, now, ...history });
+      }
+    }
+  });
+
+  it.each(['nodes', 'pods', 'review', 'simulate 2Gi', 'protect -n prod', 'pod prod/api-7d9f'])(
+    'answers `%s` the same after it is written again',
+    async (command) => {
+      const [file, copy] = [`${recorded}/${commit}/snapshot-peaks.json.gz`, session.file('copy.json', '')];
+      await session.run('snapshot', copy, '--snapshot', file);
+      const answer = await session.run(...command.split(' '), '--snapshot', file, '-o', 'json');
+      expect(answer.status).toBe(0);
+      expect(await session.run(...command.split(' '), '--snapshot', copy, '-o', 'json')).toEqual(answer);
+    },
+  );
+});
+
+describe('format 1', () => {
+  const file = `${recorded}/d30709b/snapshot.json`;
+
+  it('counts distances to the nearer signal, and has no peak without history', async () => {
+    const first = (await readSnapshotFile(file)).nodes[0]?.pods[0];
+    expect(first?.distanceBytes).toBe(778 * 2 ** 20);
+    expect([first?.peak.usageBytes, first?.pod.rssBytes, first?.observedHours]).toEqual(
+      Array(3).fill(undefined),
+    );
+  });
+
+  it('keeps the order of a node with missing pods, without distances', async () => {
+    const content = contentOf(file);
+    Object.assign(content.snapshot.nodes[0], { complete: false, requestsBytes: null });
+    const [node] = (await readSnapshotFile(session.file('partial.json', content))).nodes;
+    expect(node).toMatchObject({ complete: false, requestsBytes: undefined });
+    expect(node?.pods[0]).toMatchObject({ now: { rank: 1 }, distanceBytes: undefined });
+  });
+
+  it('names a damaged field', async () => {
+    const content = contentOf(file);
+    content.snapshot.nodes[0].pods[1].pod.priority = 'high';
+    const { status, stderr } = await session.run('nodes', '--snapshot', session.file('bad.json', content));
+    expect(status).toBe(1);
+    expect(stderr).toContain('bad.json: snapshot.nodes.0.pods.1.pod.priority: ');
+  });
+});

@@ -8,6 +8,7 @@ import { fillTables } from './tables.ts';
 const files = [
   'README.md',
   'docs/metrics.md',
+  'docs/classic-alerts.md',
   'docs/configuration.md',
   'docs/inputs.md',
   'deploy/helm/evictrank/README.md',

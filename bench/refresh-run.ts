@@ -1,5 +1,5 @@
 import { setTimeout as delay } from 'node:timers/promises';
-import type { RefreshStage } from '../src/service/refresh.ts';
+import type { RefreshStage } from '../src/sources/refresh.ts';
 import { type MeasuredService, type RefreshLine, startMeasuredService } from './measured-service.ts';
 import { spread } from './percentile.ts';
 import { type Scrape, scrape, scrapeWhile } from './scrape.ts';

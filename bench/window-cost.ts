@@ -7,7 +7,7 @@ import type { QueryObserver } from '../src/prometheus/client.ts';
 import { createPrometheusClient } from '../src/prometheus/http-client.ts';
 import { createSizingKeeper } from '../src/ranking/sizing-keeper.ts';
 import type { Snapshot } from '../src/ranking/snapshot.ts';
-import { refreshOnce } from '../src/service/refresh.ts';
+import { refreshOnce } from '../src/sources/refresh.ts';
 import { createHourlyWindow } from '../src/window/hourly-window.ts';
 import { noWindow } from '../src/window/peak-window.ts';
 import { plainScope as scope } from '../test/support/plain-scope.ts';

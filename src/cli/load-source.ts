@@ -16,11 +16,11 @@ import { type LiveScope, readLiveCluster } from '../kubernetes/live-cluster.ts';
 import { buildSnapshot, snapshotSettings } from '../ranking/build-snapshot.ts';
 import { noSizingKnowledge } from '../ranking/sizing-keeper.ts';
 import { isHistoryKnown, type RankedNode, type Snapshot } from '../ranking/snapshot.ts';
-import { UnusableInputsError } from '../service/refresh.ts';
+import { UnusableInputsError } from '../sources/refresh.ts';
+import { readSnapshotFile } from '../sources/snapshot-file.ts';
 import { noWindow } from '../window/peak-window.ts';
 import { type CommandContext, CommandError } from './command-context.ts';
 import { refresh, withBackend } from './prometheus-source.ts';
-import { readSnapshotFile } from './snapshot-file.ts';
 import type { Source, SourceOfNow } from './source-options.ts';
 import { withProgress } from './terminal/terminal.ts';
 

@@ -1,3 +1,5 @@
+import { type Ladder, type LadderPod, ladderOf } from '../answers/ladder.ts';
+import { written } from '../answers/schema.ts';
 import type { KubernetesCluster, PodResources } from '../cluster/kubernetes-cluster.ts';
 import { memoryCandidates } from '../cluster/memory-candidates.ts';
 import { UsageError } from '../foundation/errors.ts';
@@ -9,8 +11,6 @@ import { podRequest } from '../kubelet/request.ts';
 import { SIGNALS, type Signal } from '../kubelet/threshold.ts';
 import { filesystemLayout } from '../kubernetes/stats-summary.ts';
 import type { RankedNode, Snapshot } from '../ranking/snapshot.ts';
-import { type Ladder, type LadderPod, ladderOf } from '../service/answers/ladder.ts';
-import { written } from '../service/answers/schema.ts';
 
 /** A pod as in the API, with usage in units other than bytes. */
 export interface RankRow extends LadderPod {

@@ -19,24 +19,31 @@ interface CommandFile {
 const commands: Readonly<
   Record<string, readonly [summary: string, load: () => Promise<CommandFile>, alias?: string]>
 > = {
-  nodes: ['Show how close each node is to an eviction (default)', () => import('./nodes.ts')],
-  node: ['Show the pods of a node in eviction order', () => import('./rank.ts'), 'rank'],
-  pods: ['Show the pods of all nodes, next to be evicted first', () => import('./pods.ts')],
-  pod: ['Explain when and why a pod is evicted, and what helps', () => import('./explain.ts'), 'explain'],
-  simulate: ['Show which pods are evicted if more memory is used', () => import('./simulate.ts')],
-  protect: ['Find the smallest changes that keep important pods', () => import('./protect.ts')],
-  'lose-node': ['Show what is evicted if a node is lost', () => import('./lose-node.ts')],
-  admit: ['Show what is evicted if a manifest is applied', () => import('./admit.ts')],
-  review: ['Recommend a memory request for every workload', () => import('./review.ts')],
-  evictions: ['List past evictions, or explain one', () => import('./evictions.ts')],
-  backtest: ['Check whether past evictions were predicted', () => import('./backtest.ts')],
-  check: ['Check permissions, or the metrics in a Prometheus', () => import('./check.ts')],
-  message: ['Explain an eviction message', () => import('./message.ts'), 'explain-message'],
-  thresholds: ["Check the eviction thresholds in a kubelet's configuration", () => import('./thresholds.ts')],
-  snapshot: ['Save everything known about a cluster to a file', () => import('./snapshot.ts')],
-  alerts: ['Print Prometheus alert rules', () => import('./alerts.ts')],
-  serve: ['Run the service: metrics, API and page', () => import('./serve.ts')],
-  completion: ['Print a completion script for a shell', () => import('./completion.ts')],
+  nodes: ['Show how close each node is to an eviction (default)', () => import('./commands/nodes.ts')],
+  node: ['Show the pods of a node in eviction order', () => import('./commands/node.ts'), 'rank'],
+  pods: ['Show the pods of all nodes, next to be evicted first', () => import('./commands/pods.ts')],
+  pod: [
+    'Explain when and why a pod is evicted, and what helps',
+    () => import('./commands/pod.ts'),
+    'explain',
+  ],
+  simulate: ['Show which pods are evicted if more memory is used', () => import('./commands/simulate.ts')],
+  protect: ['Find the smallest changes that keep important pods', () => import('./commands/protect.ts')],
+  'lose-node': ['Show what is evicted if a node is lost', () => import('./commands/lose-node.ts')],
+  admit: ['Show what is evicted if a manifest is applied', () => import('./commands/admit.ts')],
+  review: ['Recommend a memory request for every workload', () => import('./commands/review.ts')],
+  evictions: ['List past evictions, or explain one', () => import('./commands/evictions.ts')],
+  backtest: ['Check whether past evictions were predicted', () => import('./commands/backtest.ts')],
+  check: ['Check permissions, or the metrics in a Prometheus', () => import('./commands/check.ts')],
+  message: ['Explain an eviction message', () => import('./commands/message.ts'), 'explain-message'],
+  thresholds: [
+    "Check the eviction thresholds in a kubelet's configuration",
+    () => import('./commands/thresholds.ts'),
+  ],
+  snapshot: ['Save everything known about a cluster to a file', () => import('./commands/snapshot.ts')],
+  alerts: ['Print Prometheus alert rules', () => import('./commands/alerts.ts')],
+  serve: ['Run the service: metrics, API and page', () => import('./commands/serve.ts')],
+  completion: ['Print a completion script for a shell', () => import('./commands/completion.ts')],
   options: ['List connection options and other sources', () => import('./source-options.ts')],
 };
 
@@ -168,7 +175,7 @@ Exit codes: 0 done, 1 failed, 2 bad usage.`,
       }
     }
     if (words[0] === '__complete') {
-      const { complete } = await import('./completion.ts');
+      const { complete } = await import('./commands/completion.ts');
       terminal.write(await complete(program, words.slice(1), terminal.environment));
     } else {
       checkCommand(program, words);

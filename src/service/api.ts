@@ -1,11 +1,11 @@
 import { parse as parseQuery } from 'node:querystring';
 import type { z } from 'zod';
+import { nullForUnknown } from '../answers/schema.ts';
 import type { Logger } from '../foundation/logger.ts';
 import { valueAt } from '../foundation/maps.ts';
-import type { ApiDeps, Operation } from './answers/operation.ts';
-import { nullForUnknown } from './answers/schema.ts';
 import { operations } from './operations.ts';
 import { HttpProblem, notFound, problemOf } from './problem-details.ts';
+import type { ApiDeps, Operation } from './routes/operation.ts';
 
 /** A request below `/api/v1`, as the serving thread passes it on. */
 export interface ApiRequest {

@@ -1,7 +1,7 @@
 import { z } from 'zod';
-import type { Operation } from './answers/operation.ts';
-import { answerSchemas, problem, requestSchemas } from './answers/schema.ts';
+import { answerSchemas, problem, requestSchemas } from '../answers/schema.ts';
 import { operations } from './operations.ts';
+import type { Operation } from './routes/operation.ts';
 
 const statusTexts: Readonly<Record<number, string>> = {
   400: 'Invalid request. The detail names each wrong field.',

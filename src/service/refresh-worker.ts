@@ -17,21 +17,21 @@ import { createPrometheusClient } from '../prometheus/http-client.ts';
 import { snapshotSettings } from '../ranking/build-snapshot.ts';
 import { createSizingKeeper } from '../ranking/sizing-keeper.ts';
 import { isHistoryKnown, type Snapshot } from '../ranking/snapshot.ts';
-import { createHourlyWindow, createPodsWindow } from '../window/hourly-window.ts';
-import { withWindowFile } from '../window/saved-window.ts';
-import { type ApiRequest, answerApi } from './api.ts';
-import { createEvictionWatch } from './eviction-watch.ts';
-import { type PackedText, packText } from './metrics/metrics-page.ts';
-import { renderSnapshot } from './metrics/render.ts';
-import { createPastReader } from './past.ts';
-import { createPodDetailReader } from './pod-detail.ts';
+import { createPastReader } from '../sources/past.ts';
+import { createPodDetailReader } from '../sources/pod-detail.ts';
 import {
   createStageTimes,
   problemsBehind,
   type RefreshParts,
   refreshOnce,
   type StageTimes,
-} from './refresh.ts';
+} from '../sources/refresh.ts';
+import { createHourlyWindow, createPodsWindow } from '../window/hourly-window.ts';
+import { withWindowFile } from '../window/saved-window.ts';
+import { type ApiRequest, answerApi } from './api.ts';
+import { createEvictionWatch } from './eviction-watch.ts';
+import { type PackedText, packText } from './metrics/metrics-page.ts';
+import { renderSnapshot } from './metrics/render.ts';
 import { countsOf, type RefreshState, type SnapshotFacts } from './refresh-state.ts';
 
 export interface WorkerData {

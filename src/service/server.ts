@@ -6,7 +6,6 @@ import type { Logger } from '../foundation/logger.ts';
 import { authentication, requiresLogin } from './access/authentication.ts';
 import type { ComparePassword } from './access/passwords.ts';
 import { openAccess, type WebConfig } from './access/web-config.ts';
-import type { ApiDeps } from './answers/operation.ts';
 import type { ApiAnswer, ApiRequest } from './api.ts';
 import { createHeldAnswers, type HoldAnswer } from './held-answers.ts';
 import { metricsRoute, type PackedText } from './metrics/metrics-page.ts';
@@ -14,6 +13,7 @@ import type { ServiceMetrics } from './metrics/service-metrics.ts';
 import { openApiDocument } from './openapi.ts';
 import { notFound, problemHandler } from './problem-details.ts';
 import { freshnessOf, type RefreshState, type SnapshotFacts } from './refresh-state.ts';
+import type { ApiDeps } from './routes/operation.ts';
 
 export interface WebDeps extends Pick<ApiDeps, 'clock' | 'version' | 'intervalMs'> {
   readonly state: () => RefreshState<SnapshotFacts>;

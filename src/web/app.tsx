@@ -1,7 +1,7 @@
 import { type ComponentType, render } from 'preact';
 import { count, windowName } from '../advice/wording.ts';
+import type { Status } from '../answers/status.ts';
 import { historyProgress, isHistoryKnown } from '../ranking/snapshot.ts';
-import type { Status } from '../service/answers/status.ts';
 import { type Address, useAddress } from './address.ts';
 import { currentAddress } from './older-addresses.ts';
 import { DataPage } from './pages/data.tsx';

@@ -1,7 +1,7 @@
 import { afterAll, describe, expect, test } from 'vitest';
 import { z } from 'zod';
+import type { Ladder } from '../../src/answers/ladder.ts';
 import { SYSTEM_CRITICAL_PRIORITY } from '../../src/kubelet/critical.ts';
-import type { Ladder } from '../../src/service/answers/ladder.ts';
 import {
   caseHead,
   caseName,

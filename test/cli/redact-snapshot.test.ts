@@ -1,12 +1,12 @@
 import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
-import { redactSnapshot } from '../../src/cli/redact.ts';
-import { serializeSnapshot } from '../../src/cli/snapshot-file.ts';
+import { written } from '../../src/answers/schema.ts';
 import { problem } from '../../src/cluster/problem.ts';
 import { compareText } from '../../src/foundation/text.ts';
 import { abstentions } from '../../src/ranking/recommendation.ts';
 import type { Snapshot } from '../../src/ranking/snapshot.ts';
-import { written } from '../../src/service/answers/schema.ts';
+import { redactSnapshot } from '../../src/sources/redact.ts';
+import { serializeSnapshot } from '../../src/sources/snapshot-file.ts';
 import { assertProperty } from '../property.ts';
 import { nodeOf, podOf, snapshotOf } from '../ranking/sample-snapshot.ts';
 

@@ -8,7 +8,7 @@ import type { Snapshot } from '../../src/ranking/snapshot.ts';
 import { createEvictionWatch } from '../../src/service/eviction-watch.ts';
 import { renderSnapshot } from '../../src/service/metrics/render.ts';
 import { createServiceMetrics } from '../../src/service/metrics/service-metrics.ts';
-import { refreshOnce } from '../../src/service/refresh.ts';
+import { refreshOnce } from '../../src/sources/refresh.ts';
 import { createHourlyWindow } from '../../src/window/hourly-window.ts';
 
 /**

@@ -4,8 +4,8 @@ import { collectEvictions, type EvictionInputs } from '../../src/inputs/eviction
 import { collectNodeHour } from '../../src/inputs/node-hour.ts';
 import { collectOomKills } from '../../src/inputs/sizing-inputs.ts';
 import type { PrometheusClient } from '../../src/prometheus/client.ts';
-import { createPastReader } from '../../src/service/past.ts';
-import type { RefreshParts } from '../../src/service/refresh.ts';
+import { createPastReader } from '../../src/sources/past.ts';
+import type { RefreshParts } from '../../src/sources/refresh.ts';
 import { fixedMoment } from '../support/moment.ts';
 import { plainScope } from '../support/plain-scope.ts';
 

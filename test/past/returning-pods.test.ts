@@ -1,6 +1,6 @@
 import { afterAll, beforeAll, expect, it } from 'vitest';
 import { counterStepMs } from '../../src/inputs/eviction-inputs.ts';
-import { findEvictions } from '../../src/service/past.ts';
+import { findEvictions } from '../../src/sources/past.ts';
 import { clientFor } from '../prometheus/settings.ts';
 import { plainScope as scope } from '../support/plain-scope.ts';
 import { startPrometheusWith, type TestPrometheus } from '../support/prometheus.ts';

@@ -1,6 +1,6 @@
 import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vitest';
 import { findFreePort } from '../../demo/loopback.ts';
-import type { Ladder } from '../../src/service/answers/ladder.ts';
+import type { Ladder } from '../../src/answers/ladder.ts';
 import { startHoldingProxy } from '../support/holding-proxy.ts';
 import { startPrometheusWith, type TestPrometheus } from '../support/prometheus.ts';
 import type { ServiceClient } from '../support/service.ts';

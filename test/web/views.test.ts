@@ -3,10 +3,10 @@ import { createRequire } from 'node:module';
 import type { Page } from 'playwright-core';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { caseNodes } from '../../demo/cluster/demo-nodes.ts';
-import type { NodeDetail, NodeList } from '../../src/service/answers/nodes.ts';
-import type { PodList } from '../../src/service/answers/pods.ts';
-import type { Protection } from '../../src/service/answers/protection.ts';
-import type { Simulation } from '../../src/service/answers/simulation.ts';
+import type { NodeDetail, NodeList } from '../../src/answers/nodes.ts';
+import type { PodList } from '../../src/answers/pods.ts';
+import type { Protection } from '../../src/answers/protection.ts';
+import type { Simulation } from '../../src/answers/simulation.ts';
 import { tabTo } from './browser.ts';
 import { startDemoPage } from './demo-page.ts';
 

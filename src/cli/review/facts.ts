@@ -11,9 +11,9 @@ import type { QueryScope } from '../../inputs/scope.ts';
 import type { Sample } from '../../prometheus/client.ts';
 import { isCanceled, PrometheusError } from '../../prometheus/failures.ts';
 import type { Snapshot } from '../../ranking/snapshot.ts';
+import { readSnapshotFile } from '../../sources/snapshot-file.ts';
 import type { CommandContext } from '../command-context.ts';
 import { refresh, withBackend } from '../prometheus-source.ts';
-import { readSnapshotFile } from '../snapshot-file.ts';
 import type { Source, SourceOfNow } from '../source-options.ts';
 
 /**

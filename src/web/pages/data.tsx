@@ -1,4 +1,4 @@
-import type { Status } from '../../service/answers/status.ts';
+import type { Status } from '../../answers/status.ts';
 import { durationText } from '../parts/amount.tsx';
 import { Absent, Card, Facts, PageHead, sentence } from '../parts/layout.tsx';
 import { useService } from '../service.tsx';

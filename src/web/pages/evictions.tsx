@@ -1,5 +1,5 @@
 import { count, noEvictions, periodText } from '../../advice/wording.ts';
-import type { EvictionRow, PastEviction } from '../../service/answers/past.ts';
+import type { EvictionRow, PastEviction } from '../../answers/past.ts';
 import { type Address, apiPath, formatAddress, replaceParameters } from '../address.ts';
 import { Unknown } from '../parts/amount.tsx';
 import { SelectField } from '../parts/fields.tsx';

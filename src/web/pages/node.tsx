@@ -1,6 +1,6 @@
 import { thresholdNames, windowName } from '../../advice/wording.ts';
-import type { NodeDetail, NodeRow } from '../../service/answers/nodes.ts';
-import type { NodeMemory } from '../../service/answers/past.ts';
+import type { NodeDetail, NodeRow } from '../../answers/nodes.ts';
+import type { NodeMemory } from '../../answers/past.ts';
 import { type Address, apiPath, formatAddress, replaceParameters } from '../address.ts';
 import { Actions } from '../parts/actions.tsx';
 import { Bytes } from '../parts/amount.tsx';

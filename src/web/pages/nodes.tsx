@@ -1,5 +1,5 @@
 import { count } from '../../advice/wording.ts';
-import type { NodeList, NodeRow } from '../../service/answers/nodes.ts';
+import type { NodeList, NodeRow } from '../../answers/nodes.ts';
 import { type Address, apiPath, replaceParameters } from '../address.ts';
 import { Bytes, Unknown, wholeText } from '../parts/amount.tsx';
 import { MemoryBar, MemoryLegend, memoryParts } from '../parts/bars.tsx';

@@ -1,5 +1,5 @@
 import { comparatorNames } from '../../advice/wording.ts';
-import type { PodList } from '../../service/answers/pods.ts';
+import type { PodList } from '../../answers/pods.ts';
 import type { Scope } from '../address.ts';
 import { Bytes, differenceText, Unknown } from '../parts/amount.tsx';
 import { GroupChip, NodeLink, PodLink } from '../parts/names.tsx';

@@ -1,8 +1,8 @@
 import type { ComponentChildren } from 'preact';
 import { requestText, windowName } from '../../advice/wording.ts';
-import type { NodeDetail } from '../../service/answers/nodes.ts';
-import type { PodExplanation } from '../../service/answers/pod-explanation.ts';
-import type { PodPeaks } from '../../service/answers/pods.ts';
+import type { NodeDetail } from '../../answers/nodes.ts';
+import type { PodExplanation } from '../../answers/pod-explanation.ts';
+import type { PodPeaks } from '../../answers/pods.ts';
 import { type Address, apiPath, formatAddress, type Scope } from '../address.ts';
 import { Actions } from '../parts/actions.tsx';
 import { Bytes, differenceText, priorityText, Unknown } from '../parts/amount.tsx';

@@ -1,6 +1,6 @@
 import { useRef, useState } from 'preact/hooks';
 import { groupNames } from '../../advice/wording.ts';
-import type { PodList, PodListParameters } from '../../service/answers/pods.ts';
+import type { PodList, PodListParameters } from '../../answers/pods.ts';
 import { type Address, apiPath, replaceParameters } from '../address.ts';
 import { priorityText, wholeText } from '../parts/amount.tsx';
 import { ClosestPod } from '../parts/closest-pod.tsx';

@@ -1,7 +1,7 @@
+import type { PodList } from '../../answers/pods.ts';
+import type { Protection } from '../../answers/protection.ts';
+import type { WorkloadList } from '../../answers/workloads.ts';
 import { formatMebibytes } from '../../foundation/byte-text.ts';
-import type { PodList } from '../../service/answers/pods.ts';
-import type { Protection } from '../../service/answers/protection.ts';
-import type { WorkloadList } from '../../service/answers/workloads.ts';
 import { type Address, apiPath, replaceParameters } from '../address.ts';
 import { differenceText } from '../parts/amount.tsx';
 import { CopyButton, SelectField } from '../parts/fields.tsx';

@@ -1,7 +1,7 @@
 import { useRef } from 'preact/hooks';
 import { count } from '../../advice/wording.ts';
-import type { NodeDetail } from '../../service/answers/nodes.ts';
-import type { Simulation, SimulationRequest } from '../../service/answers/simulation.ts';
+import type { NodeDetail } from '../../answers/nodes.ts';
+import type { Simulation, SimulationRequest } from '../../answers/simulation.ts';
 import { type Address, apiPath, formatAddress, replaceParameters } from '../address.ts';
 import { bytesText } from '../parts/amount.tsx';
 import { CopyButton } from '../parts/fields.tsx';

@@ -1,8 +1,8 @@
 import { count } from '../../advice/wording.ts';
+import type { WorkloadList, WorkloadRow } from '../../answers/workloads.ts';
 import { formatMebibytes } from '../../foundation/byte-text.ts';
 import { groupBy } from '../../foundation/maps.ts';
 import { compareText } from '../../foundation/text.ts';
-import type { WorkloadList, WorkloadRow } from '../../service/answers/workloads.ts';
 import { type Address, apiPath, formatAddress, replaceParameters } from '../address.ts';
 import { Bytes, differenceText, Unknown } from '../parts/amount.tsx';
 import { SearchField, SelectField } from '../parts/fields.tsx';

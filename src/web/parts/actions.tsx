@@ -1,5 +1,5 @@
 import { Fragment } from 'preact';
-import type { NodeDetail } from '../../service/answers/nodes.ts';
+import type { NodeDetail } from '../../answers/nodes.ts';
 import { CopyButton } from './fields.tsx';
 import { Card } from './layout.tsx';
 import { type Column, Table } from './table.tsx';

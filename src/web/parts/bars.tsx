@@ -1,6 +1,6 @@
 import { groupNames } from '../../advice/wording.ts';
+import type { NodeRow } from '../../answers/nodes.ts';
 import type { ComparatorGroup } from '../../kubelet/rank.ts';
-import type { NodeRow } from '../../service/answers/nodes.ts';
 import { type Amount, Bytes, bytesText, Unknown } from './amount.tsx';
 
 interface MemoryPart {

@@ -1,5 +1,5 @@
 import { importantPriority } from '../../advice/node-state.ts';
-import type { PodList } from '../../service/answers/pods.ts';
+import type { PodList } from '../../answers/pods.ts';
 import { apiPath } from '../address.ts';
 import { useResource } from '../service.tsx';
 import { bytesText, priorityText, wholeText } from './amount.tsx';

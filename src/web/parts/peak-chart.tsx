@@ -1,4 +1,4 @@
-import type { PodPeaks } from '../../service/answers/pods.ts';
+import type { PodPeaks } from '../../answers/pods.ts';
 import { bytesText } from './amount.tsx';
 import { BarChart } from './bar-chart.tsx';
 

@@ -7,11 +7,11 @@ import { answerApi } from '../../../src/service/api.ts';
 import { type ListenSettings, listen } from '../../../src/service/listen.ts';
 import type { PackedText } from '../../../src/service/metrics/metrics-page.ts';
 import { createServiceMetrics } from '../../../src/service/metrics/service-metrics.ts';
-import type { PastReader } from '../../../src/service/past.ts';
-import type { PodDetailReader } from '../../../src/service/pod-detail.ts';
 import { HttpProblem } from '../../../src/service/problem-details.ts';
 import type { RefreshState } from '../../../src/service/refresh-state.ts';
 import { createWebApp } from '../../../src/service/server.ts';
+import type { PastReader } from '../../../src/sources/past.ts';
+import type { PodDetailReader } from '../../../src/sources/pod-detail.ts';
 
 export interface Reply {
   readonly status: number;

@@ -1,11 +1,11 @@
 import { explainNodeHour } from '../../../src/advice/node-memory.ts';
 import { explainEviction } from '../../../src/advice/past-eviction.ts';
+import { pastEvictionOf } from '../../../src/answers/past.ts';
 import type { Eviction } from '../../../src/cluster/evictions.ts';
 import type { PodDetail } from '../../../src/cluster/pod-detail.ts';
 import { problem } from '../../../src/cluster/problem.ts';
 import type { Snapshot } from '../../../src/ranking/snapshot.ts';
-import { pastEvictionOf } from '../../../src/service/answers/past.ts';
-import type { PastReader } from '../../../src/service/past.ts';
+import type { PastReader } from '../../../src/sources/past.ts';
 import { nodeOf, podOf, snapshotOf } from '../../ranking/sample-snapshot.ts';
 import { plainScope } from '../../support/plain-scope.ts';
 import { parseResourceList } from '../../support/resource-list.ts';

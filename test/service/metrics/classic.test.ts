@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { nodeListOf } from '../../../src/service/answers/nodes.ts';
+import { nodeListOf } from '../../../src/answers/nodes.ts';
 import { disabledMetricWarnings } from '../../../src/service/metrics/disabled.ts';
 import { renderSnapshot } from '../../../src/service/metrics/render.ts';
 import { nodeOf, podOf, snapshotOf } from '../../ranking/sample-snapshot.ts';

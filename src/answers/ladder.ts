@@ -1,0 +1,164 @@
+/** The pods of a node in eviction order, as the API and `evictrank rank` show them. */
+import { z } from 'zod';
+import { nodeActions } from '../advice/actions.ts';
+import { pageCacheNote } from '../advice/distance.ts';
+import { isHeadroomUpperBound } from '../advice/node-state.ts';
+import { compareText } from '../foundation/text.ts';
+import { nearestThreshold } from '../kubelet/headroom.ts';
+import { thresholdSources } from '../ranking/node-thresholds.ts';
+import type { Basis, RankedNode, RankedPod, Snapshot } from '../ranking/snapshot.ts';
+import {
+  answerSchemas,
+  bytes,
+  bytesOrNull,
+  cluster,
+  clusterField,
+  decidedBy,
+  group,
+  memorySignal,
+  qosClass,
+  type Unwritten,
+  written,
+} from './schema.ts';
+
+export const ladderPodFields = {
+  rank: z
+    .int()
+    .nullable()
+    .describe('1 is evicted first; null for protected pods and on nodes that are not ranked.'),
+  namespace: z.string(),
+  pod: z.string(),
+  group: group.nullable(),
+  decidedBy: decidedBy.nullable().describe('What puts this pod before the next one.'),
+  tied: z.boolean(),
+  priority: z.int(),
+  qosClass: qosClass.nullable(),
+  usageBytes: bytesOrNull,
+  requestBytes: bytesOrNull,
+  overRequestBytes: bytesOrNull,
+  distanceBytes: bytesOrNull.describe(
+    "How much more memory the node's pods can use, at least, before this pod is evicted. Null with peaks.",
+  ),
+  distanceAtMostBytes: bytesOrNull.describe(
+    'The upper bound of distanceBytes, if evicted pods also free their page cache.',
+  ),
+};
+export const ladderPod = z.object(ladderPodFields).register(answerSchemas, { id: 'LadderPod' });
+export type LadderPod = z.infer<typeof ladderPod>;
+
+export function ladderPodOf(ranked: RankedPod, basis: Basis): Unwritten<LadderPod> {
+  const { pod } = ranked;
+  const { distanceBytes, distanceAtMostBytes } = basis === 'now' ? ranked : {};
+  const { rank, group, decidedBy, tied, usageBytes, overRequestBytes } = ranked[basis];
+  return {
+    rank,
+    namespace: pod.namespace,
+    pod: pod.name,
+    group,
+    decidedBy,
+    tied,
+    priority: pod.priority,
+    qosClass: pod.qosClass,
+    usageBytes,
+    requestBytes: pod.requestBytes,
+    overRequestBytes,
+    distanceBytes,
+    distanceAtMostBytes,
+  };
+}
+
+const headroomSchema = {
+  headroomBytes: bytesOrNull.describe(
+    'How much more memory the pods can use before the first eviction: the smaller headroom of the two memory signals.',
+  ),
+  limitedBy: memorySignal.nullable().describe('The memory signal that meets its threshold first.'),
+  headroomIsUpperBound: z
+    .boolean()
+    .describe('True if memory data of the node or its pods is missing, so evictions may start earlier.'),
+  nodeHeadroomBytes: bytesOrNull.describe('Headroom of memory.available.'),
+  podsHeadroomBytes: bytesOrNull.describe('Headroom of allocatableMemory.available.'),
+};
+
+/** Fields of every answer about a node. */
+export const nodeFields = {
+  cluster,
+  node: z.string(),
+  complete: z.boolean(),
+  availableBytes: bytesOrNull,
+  thresholdBytes: bytesOrNull,
+  ...headroomSchema,
+  softThreshold: z
+    .object({ headroomBytes: bytes, gracePeriod: z.string() })
+    .nullable()
+    .describe('Soft threshold of memory.available, if it is met before the hard one.'),
+  thresholdSource: z
+    .enum(thresholdSources)
+    .nullable()
+    .describe(
+      "Source of the hard threshold: the node's kubelet, --kubelet.memory-threshold, or the kubelet's default.",
+    ),
+};
+
+export function nodeFacts(ranked: RankedNode) {
+  const { node, headroom } = ranked;
+  const nearest = nearestThreshold(headroom);
+  return {
+    ...clusterField(node.cluster),
+    node: node.name,
+    complete: ranked.complete,
+    availableBytes: node.availableBytes,
+    thresholdBytes: ranked.thresholdBytes,
+    headroomBytes: nearest?.bytes,
+    limitedBy: nearest?.signal,
+    headroomIsUpperBound: isHeadroomUpperBound(ranked),
+    nodeHeadroomBytes: headroom.nodeBytes,
+    podsHeadroomBytes: headroom.podsBytes,
+    softThreshold: ranked.softThreshold,
+    thresholdSource: ranked.thresholdSource,
+  };
+}
+
+/** Least headroom first, unknown last. */
+export function byHeadroom(nodes: readonly RankedNode[]): readonly RankedNode[] {
+  const headroomOf = ({ headroom }: RankedNode): number =>
+    nearestThreshold(headroom)?.bytes ?? Number.MAX_VALUE;
+  return nodes.toSorted((a, b) => headroomOf(a) - headroomOf(b));
+}
+
+export const actions = z
+  .array(z.object({ command: z.string(), effect: z.string() }))
+  .describe('Commands that help now. Empty if nothing is in danger.');
+
+const ladder = z.object({
+  ...nodeFields,
+  pageCacheNote: z
+    .string()
+    .nullable()
+    .describe('Set if most memory in use is page cache, which the kubelet counts and the kernel can free.'),
+  actions,
+  pods: z.array(ladderPod),
+});
+export const { pageCacheNote: pageCacheField } = ladder.shape;
+export type Ladder = z.infer<typeof ladder>;
+
+/** One node with its pods in eviction order, protected ones last. */
+export function ladderOf(ranked: RankedNode, basis: Basis, snapshot: Snapshot): Ladder {
+  return written<Ladder>({
+    ...nodeFacts(ranked),
+    pageCacheNote: pageCacheNote(ranked),
+    actions: nodeActions(ranked, snapshot),
+    pods: podsInOrder(ranked, basis).map((pod) => ladderPodOf(pod, basis)),
+  });
+}
+
+export function podsInOrder({ pods }: RankedNode, basis: Basis): readonly RankedPod[] {
+  if (basis === 'now') return pods;
+  // Infinity minus itself is NaN, so pods without a rank get the largest safe integer.
+  const rankOf = ({ peak }: RankedPod): number => peak.rank ?? Number.MAX_SAFE_INTEGER;
+  return pods.toSorted(
+    (a, b) =>
+      rankOf(a) - rankOf(b) ||
+      compareText(a.pod.namespace, b.pod.namespace) ||
+      compareText(a.pod.name, b.pod.name),
+  );
+}

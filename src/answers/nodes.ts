@@ -1,0 +1,176 @@
+import { z } from 'zod';
+import { nodeActions } from '../advice/actions.ts';
+import { pageCacheNote } from '../advice/distance.ts';
+import { describeNode, findOutsideUse, nodeStates } from '../advice/node-state.ts';
+import { countQosClasses, countQosInversions } from '../ranking/qos-classes.ts';
+import type { RankedNode, Snapshot } from '../ranking/snapshot.ts';
+import { findNode, operation, snapshotAt, snapshotOf } from '../service/routes/operation.ts';
+import {
+  actions,
+  byHeadroom,
+  ladderPodFields,
+  ladderPodOf,
+  nodeFacts,
+  nodeFields,
+  pageCacheField,
+  podsInOrder,
+} from './ladder.ts';
+import {
+  answerSchemas,
+  at,
+  basis,
+  bytes,
+  bytesOrNull,
+  clusterParameter,
+  group,
+  name,
+  qosClass,
+  sentences,
+  time,
+  type Unwritten,
+  workload,
+} from './schema.ts';
+
+const verdictFields = {
+  state: z
+    .enum(nodeStates)
+    .describe('evicting: a threshold is met. tight: less than 5% of its memory is left until then.'),
+  sentence: z.string().describe('How much is left, and which pod is evicted next.'),
+  outsideUse: z
+    .string()
+    .nullable()
+    .describe('Set if a node in danger uses far more memory outside pods than other nodes.'),
+};
+
+/** @param nodes all nodes, to compare with. */
+function verdictsOn(nodes: readonly RankedNode[]) {
+  const outsideUseOf = findOutsideUse(nodes);
+  return (ranked: RankedNode) => ({ ...describeNode(ranked), outsideUse: outsideUseOf(ranked) });
+}
+
+const nodeList = z
+  .object({
+    nodes: z.array(
+      z.object({
+        ...nodeFields,
+        ...verdictFields,
+        capacityBytes: bytesOrNull,
+        allocatableBytes: bytesOrNull,
+        requestsBytes: bytesOrNull,
+        peakBytes: bytesOrNull,
+        pods: z.int(),
+        groups: z.partialRecord(group, z.int()),
+        groupUsageBytes: z
+          .partialRecord(group, bytes)
+          .describe('Current memory usage of the pods in each group.'),
+        qosClasses: z.partialRecord(qosClass, z.int()).describe('Pods by QoS class.'),
+        qosOrderInversions: z
+          .int()
+          .nullable()
+          .describe('Pods that are evicted before a pod of a lower QoS class.'),
+        firstToGo: z.object({ namespace: z.string(), pod: z.string() }).nullable(),
+      }),
+    ),
+    evaluatedAt: time,
+  })
+  .register(answerSchemas, { id: 'NodeList' });
+export type NodeList = z.infer<typeof nodeList>;
+export type NodeRow = NodeList['nodes'][number];
+
+export const listNodes = operation({
+  id: 'listNodes',
+  method: 'get',
+  path: '/api/v1/nodes',
+  summary: 'All nodes, least headroom first',
+  query: clusterParameter,
+  answer: nodeList,
+  isOfSnapshotAlone: true,
+  answerTo: ({ cluster }, deps) => nodeListOf(snapshotOf(deps), cluster),
+});
+
+export function nodeListOf({ nodes, evaluatedAtMs }: Snapshot, cluster?: string): Unwritten<NodeList> {
+  const verdictOn = verdictsOn(nodes);
+  return {
+    nodes: byHeadroom(nodes)
+      .filter(({ node }) => cluster === undefined || node.cluster === cluster)
+      .map((ranked) => ({
+        ...nodeFacts(ranked),
+        ...verdictOn(ranked),
+        capacityBytes: ranked.node.capacityBytes,
+        allocatableBytes: ranked.node.allocatableBytes,
+        requestsBytes: ranked.requestsBytes,
+        peakBytes: ranked.peakBytes,
+        ...ranked.podCounts,
+        qosClasses: countQosClasses(ranked),
+        qosOrderInversions: countQosInversions(ranked),
+      })),
+    evaluatedAt: new Date(evaluatedAtMs).toISOString(),
+  };
+}
+
+const nodePod = z
+  .object({
+    ...ladderPodFields,
+    priorityClass: z.string().nullable(),
+    workload,
+    usageNowBytes: bytesOrNull,
+    usagePeakBytes: bytesOrNull,
+    phase: z.enum(['Running', 'Pending']).nullable(),
+    isStatic: z.boolean().describe('Static and mirror pods are never evicted.'),
+  })
+  .register(answerSchemas, { id: 'NodePod' });
+
+const nodeDetail = z
+  .object({
+    ...nodeFields,
+    ...verdictFields,
+    pageCacheNote: pageCacheField,
+    actions,
+    capacityBytes: bytesOrNull,
+    allocatableBytes: bytesOrNull,
+    windowSeconds: z.number(),
+    evaluatedAt: time,
+    notes: sentences.describe('Notes on the data, such as current settings used for a past time.'),
+    pods: z.array(nodePod).describe('In eviction order, then pods without a rank, protected pods last.'),
+  })
+  .register(answerSchemas, { id: 'NodeDetail' });
+export type NodeDetail = z.infer<typeof nodeDetail>;
+
+export const getNode = operation({
+  id: 'getNode',
+  method: 'get',
+  path: '/api/v1/nodes/{node}',
+  summary: 'Pods of a node in eviction order',
+  // Node names are only looked up in the data, so any label value is allowed.
+  pathParameters: z.strictObject({ node: name }),
+  query: z.strictObject({ basis: basis.default('now'), cluster: name.optional(), at }),
+  answer: nodeDetail,
+  problems: [404],
+  isOfSnapshotAlone: true,
+  async answerTo({ node: name, cluster, basis, at }, deps) {
+    const snapshot = await snapshotAt(deps, at, { node: name, cluster });
+    const ranked = findNode(snapshot, name, cluster);
+    return {
+      ...nodeFacts(ranked),
+      ...verdictsOn(snapshot.nodes)(ranked),
+      pageCacheNote: pageCacheNote(ranked),
+      actions: nodeActions(ranked, snapshot),
+      capacityBytes: ranked.node.capacityBytes,
+      allocatableBytes: ranked.node.allocatableBytes,
+      windowSeconds: snapshot.windowSeconds,
+      evaluatedAt: new Date(snapshot.evaluatedAtMs).toISOString(),
+      notes: snapshot.problems
+        .filter((one) => one.subject === name && (one.cluster ?? ranked.node.cluster) === ranked.node.cluster)
+        .map(({ message }) => message),
+      pods: podsInOrder(ranked, basis).map((one) => ({
+        ...ladderPodOf(one, basis),
+        priorityClass: one.pod.priorityClass,
+        workload: one.pod.workload,
+        usageNowBytes: one.now.usageBytes,
+        usagePeakBytes: one.peak.usageBytes,
+        phase: one.pod.phase,
+        isStatic: one.pod.isStatic,
+      })),
+    };
+  },
+});

@@ -1,0 +1,195 @@
+import { z } from 'zod';
+import { type ExplanationExtras, explainPod } from '../advice/pod-explanation.ts';
+import type { FoundPod, Snapshot } from '../ranking/snapshot.ts';
+import { findPod, operation, snapshotAt } from '../service/routes/operation.ts';
+import { actions, ladderPod, ladderPodOf } from './ladder.ts';
+import { olderKinds, withOlderFields } from './older-explanation.ts';
+import {
+  answerSchemas,
+  basis,
+  bytes,
+  bytesOrNull,
+  cluster,
+  clusterAndTime,
+  clusterField,
+  decidedBy,
+  group,
+  podPath,
+  qosClass,
+  sentences,
+  type Unwritten,
+  workload,
+} from './schema.ts';
+
+const comparedValues = z
+  .object({ exceedsRequest: z.boolean().nullable(), priority: z.int(), overRequestBytes: bytesOrNull })
+  .describe('What the kubelet compares, in this order; null = no stats.')
+  .register(answerSchemas, { id: 'ComparedValues' });
+
+const neighbors = z.array(
+  z.object({
+    other: z.enum(['before', 'after']),
+    namespace: z.string(),
+    pod: z.string(),
+    rank: z.int().nullable(),
+    decidedBy: decidedBy.exclude(['tie']),
+    own: comparedValues,
+    others: comparedValues,
+    sentence: z.string(),
+  }),
+);
+
+const basisExplanation = z
+  .object({
+    basis,
+    group: group.nullable(),
+    rank: z.int().nullable(),
+    rankedPods: z.int().nullable(),
+    usageBytes: bytesOrNull,
+    values: comparedValues.nullable(),
+    neighbors,
+    // cspell:ignore neighbours
+    neighbours: neighbors.nullable().describe('The same as neighbors; null if peaks are unknown.'),
+    tiedWith: z.array(z.string()),
+  })
+  .register(answerSchemas, { id: 'BasisExplanation' });
+
+const place = z
+  .object({ group, rank: z.int().nullable(), tied: z.boolean(), rankedPods: z.int() })
+  .register(answerSchemas, { id: 'Place' });
+
+const counterfactual = z
+  .object({
+    kind: z
+      .enum(['request', 'priority', ...olderKinds])
+      .describe(
+        'request is the recommended request; request_covers_now and request_covers_peak have no margin. own_peak: only this pod is at its peak.',
+      ),
+    change: z.object({
+      requestBytes: bytes.optional(),
+      priority: z.int().optional(),
+      usageBytes: bytes.optional(),
+    }),
+    priorityClass: z.string().nullable(),
+    now: place,
+    peak: place.nullable(),
+    fitsOnNode: z.boolean().nullable(),
+    sentence: z.string(),
+  })
+  .describe('One change to this pod, and its rank then.')
+  .register(answerSchemas, { id: 'Counterfactual' });
+
+const cgroupFields = { minBytes: bytesOrNull, lowBytes: bytesOrNull, highBytes: bytesOrNull };
+const cgroupMemory = z
+  .object(cgroupFields)
+  .describe('memory.min, memory.low and memory.high; null = not written.')
+  .register(answerSchemas, { id: 'CgroupMemory' });
+
+const quantities = z.record(z.string(), z.string());
+
+const resources = z
+  .object({
+    containers: z.array(
+      z.object({
+        name: z.string(),
+        kind: z.enum(['main', 'init', 'sidecar']),
+        requests: quantities,
+        limits: quantities,
+        lastTerminatedReason: z.string().nullable(),
+        oomScoreAdj: z.int().nullable(),
+      }),
+    ),
+    restartPolicy: z.string().nullable(),
+    qos: z.object({
+      qosClass,
+      summary: z.string(),
+      findings: z.array(
+        z.object({
+          container: z.string().nullable(),
+          resource: z.enum(['cpu', 'memory']).nullable(),
+          reason: z.string(),
+          remedy: z.string(),
+        }),
+      ),
+      reported: qosClass.nullable(),
+      difference: z.string().nullable(),
+    }),
+    oomSentence: z.string(),
+    memoryQos: z
+      .object({
+        settings: z.object({
+          throttlingFactor: z.number().nullable(),
+          reservationPolicy: z.enum(['None', 'TieredReservation']),
+        }),
+        pod: cgroupMemory,
+        containers: z.array(z.object({ ...cgroupFields, container: z.string(), isInit: z.boolean() })),
+        ancestors: z.object({ kubepods: cgroupMemory, burstable: cgroupMemory }).nullable(),
+      })
+      .describe('What a kubelet with the MemoryQoS feature and these settings writes.'),
+    cautions: sentences,
+  })
+  .register(answerSchemas, { id: 'ResourceExplanation' });
+
+const podExplanation = z
+  .object({
+    cluster,
+    namespace: z.string(),
+    pod: z.string(),
+    uid: z.string().nullable(),
+    node: z.string(),
+    priorityClass: z.string().nullable(),
+    workload,
+    rankedPodsOnNode: z.int().describe('Pods on the node that have a rank.'),
+    timeOverRequestRatio: z.number().nullable(),
+    now: ladderPod,
+    peak: ladderPod,
+    explanation: z.object({
+      summary: z.string().describe('One plain sentence.'),
+      now: basisExplanation,
+      peak: basisExplanation,
+      distance: z.object({ bytes: bytesOrNull, atMostBytes: bytesOrNull, sentence: z.string() }),
+      actions,
+      counterfactuals: z.array(counterfactual),
+      resources: resources.nullable(),
+      cautions: sentences,
+    }),
+  })
+  .register(answerSchemas, { id: 'PodExplanation' });
+export type PodExplanation = z.infer<typeof podExplanation>;
+
+/** A pod with the reasons for its rank. */
+export function explainedPod(snapshot: Snapshot, found: FoundPod, extras: ExplanationExtras) {
+  const { pod, timeOverRequestRatio } = found.ranked;
+  return {
+    ...clusterField(pod.cluster),
+    namespace: pod.namespace,
+    pod: pod.name,
+    uid: pod.uid,
+    node: pod.node,
+    priorityClass: pod.priorityClass,
+    workload: pod.workload,
+    rankedPodsOnNode: found.node.pods.filter(({ now }) => now.rank !== undefined).length,
+    timeOverRequestRatio,
+    now: ladderPodOf(found.ranked, 'now'),
+    peak: ladderPodOf(found.ranked, 'peak'),
+    explanation: withOlderFields(explainPod(snapshot, found, extras), found),
+  } satisfies Unwritten<PodExplanation>;
+}
+export type ExplainedPod = ReturnType<typeof explainedPod>;
+
+export const getPod = operation({
+  id: 'explainPod',
+  method: 'get',
+  path: '/api/v1/pods/{namespace}/{pod}',
+  summary: 'Why a pod has its rank, and what would change it',
+  pathParameters: podPath,
+  query: clusterAndTime,
+  answer: podExplanation,
+  problems: [404],
+  async answerTo({ at, ...given }, deps) {
+    const snapshot = await snapshotAt(deps, at, given);
+    const found = findPod(snapshot, given);
+    const atMs = at === undefined ? undefined : snapshot.evaluatedAtMs;
+    return explainedPod(snapshot, found, { detail: await deps.readPodDetail?.(found.ranked.pod, atMs) });
+  },
+});

@@ -1,0 +1,203 @@
+import { z } from 'zod';
+import { sortBy } from '../foundation/sort.ts';
+import { isCriticalPod } from '../kubelet/critical.ts';
+import { nearestThreshold } from '../kubelet/headroom.ts';
+import type { Basis, RankedNode, RankedPod } from '../ranking/snapshot.ts';
+import { findPod, operation, snapshotOf } from '../service/routes/operation.ts';
+import { ladderPodFields, ladderPodOf } from './ladder.ts';
+import { indexAfter, type PodCursor, readCursor, type SortKey, writeCursor } from './pod-cursor.ts';
+import {
+  answerSchemas,
+  basis,
+  bytesOrNull,
+  cluster,
+  clusterField,
+  clusterParameter,
+  group,
+  name,
+  podPath,
+  qosClass,
+  time,
+} from './schema.ts';
+
+const groups = group.options;
+type SortValue = (ranked: RankedPod, basis: Basis) => SortKey;
+
+/** Pods can be sorted by every column of the list. */
+const orders = {
+  node: ({ pod }) => pod.node,
+  pod: ({ pod }) => `${pod.namespace}/${pod.name}`,
+  rank: (ranked, basis) => ranked[basis].rank,
+  distance: ({ distanceBytes, distanceAtMostBytes }) => distanceBytes ?? distanceAtMostBytes,
+  group: (ranked, basis) => groups.indexOf(ranked[basis].group ?? 'protected'),
+  priority: ({ pod }) => pod.priority,
+  usage: (ranked, basis) => ranked[basis].usageBytes,
+  request: ({ pod }) => pod.requestBytes,
+  over_request: (ranked, basis) => ranked[basis].overRequestBytes,
+  qos_class: ({ pod }) => pod.qosClass,
+} satisfies Readonly<Record<string, SortValue>>;
+type Order = keyof typeof orders;
+const orderNames = [...(Object.keys(orders) as Order[]), 'headroom' as const];
+
+const parameters = z.strictObject({
+  cluster: name.optional(),
+  namespace: name.optional(),
+  workload: name.optional().describe('Name of the owner, such as that of a Deployment.'),
+  node: name.optional(),
+  qos_class: qosClass.optional(),
+  group: group.optional(),
+  min_priority: z.coerce.number().int().optional(),
+  basis: basis.default('now'),
+  sort: z
+    .enum([...orderNames, ...orderNames.map((order) => `-${order}` as const)])
+    .default('node')
+    .describe(
+      'distance lists the pods that are evicted first at the top, headroom the pods of the node with the least headroom. A leading minus sorts in descending order.',
+    ),
+  search: name.optional().describe('Part of namespace/name.'),
+  limit: z.coerce.number().int().min(1).max(1000).default(100),
+  offset: z.coerce
+    .number()
+    .int()
+    .min(0)
+    .max(10_000_000)
+    .default(0)
+    .describe('Pods to skip, after the cursor if there is one.'),
+  cursor: z.string().max(4096).optional().describe('nextCursor of the previous page.'),
+});
+export type PodListParameters = z.input<typeof parameters>;
+
+const priorityFields = { priority: z.int(), priorityClass: z.string().nullable() };
+const podList = z
+  .object({
+    pods: z.array(z.object({ cluster, node: z.string(), ...ladderPodFields, ...priorityFields })),
+    nextCursor: z.string().nullable().describe('The cursor of the next page; null on the last page.'),
+    total: z.int().describe('Matching pods on all pages.'),
+    priorities: z
+      .array(z.object(priorityFields))
+      .describe('Priorities of the pods that can be evicted, highest first, ignoring min_priority.'),
+    evaluatedAt: time.describe('Pages with the same time belong to one list.'),
+  })
+  .register(answerSchemas, { id: 'PodList' });
+export type PodList = z.infer<typeof podList>;
+
+/** Pods with equal values are listed by node in eviction order. Pods that are never evicted come last. */
+export const listPods = operation({
+  id: 'listPods',
+  method: 'get',
+  path: '/api/v1/pods',
+  summary: 'Pods matching the filters, paginated',
+  query: parameters,
+  answer: podList,
+  isOfSnapshotAlone: true,
+  answerTo({ sort, limit, offset, cursor, min_priority = Number.NEGATIVE_INFINITY, ...wanted }, deps) {
+    const { nodes, evaluatedAtMs } = snapshotOf(deps);
+    const after = cursor === undefined ? undefined : readCursor(cursor, sort);
+    const sortValue = sortValueOf(sort, nodes, after);
+    const keyOf = (ranked: RankedPod): SortKey => sortValue(ranked, wanted.basis);
+    const fitting = nodes
+      .filter(({ node }) => wanted.node === undefined || node.name === wanted.node)
+      .flatMap(({ pods }) => pods.filter((ranked) => fits(ranked, wanted)));
+    const evictable = fitting.filter(({ pod }) => !isCriticalPod(pod));
+    const never = fitting.filter(({ pod }) => isCriticalPod(pod));
+    const sorted = (pods: readonly RankedPod[]): readonly RankedPod[] => {
+      const important = pods.filter(({ pod }) => pod.priority >= min_priority);
+      // Already sorted by node.
+      if (sort === 'node') return important;
+      return sortBy(important, keyOf, { isDescending: sort.startsWith('-') });
+    };
+    const pods = [...sorted(evictable), ...sorted(never)];
+    const start = offset + (after === undefined ? 0 : indexAfter(after, pods, keyOf));
+    const end = start + limit;
+    const last = end < pods.length ? pods[end - 1] : undefined;
+    return {
+      pods: pods.slice(start, end).map((ranked) => ({
+        ...clusterField(ranked.pod.cluster),
+        node: ranked.pod.node,
+        ...ladderPodOf(ranked, wanted.basis),
+        priorityClass: ranked.pod.priorityClass,
+      })),
+      nextCursor: last && writeCursor(last.pod, sort, keyOf(last)),
+      total: pods.length,
+      priorities: prioritiesOf(evictable),
+      evaluatedAt: new Date(evaluatedAtMs).toISOString(),
+    };
+  },
+});
+
+function sortValueOf(sort: string, nodes: readonly RankedNode[], after: PodCursor | undefined): SortValue {
+  // Equal values keep the order of the snapshot: by cluster, then by node.
+  if (sort === 'node') return () => undefined;
+  const order = sort.replace('-', '');
+  if (order !== 'headroom') return orders[order as Order];
+  const byNode = new Map<string, SortKey>(
+    nodes.map(({ node, headroom }) => [`${node.cluster}/${node.name}`, nearestThreshold(headroom)?.bytes]),
+  );
+  // Headroom changes with every refresh. The cursor's node keeps its place, so that the rest of its pods follow.
+  if (after !== undefined) byNode.set(`${after.cluster}/${after.node}`, after.key);
+  return ({ pod }) => byNode.get(`${pod.cluster}/${pod.node}`);
+}
+
+function prioritiesOf(pods: readonly RankedPod[]) {
+  const classes = new Map<number, string | undefined>();
+  for (const { pod } of pods) if (!classes.has(pod.priority)) classes.set(pod.priority, pod.priorityClass);
+  const priorities = [...classes].map(([priority, priorityClass]) => ({ priority, priorityClass }));
+  return sortBy(priorities, ({ priority }) => priority, { isDescending: true });
+}
+
+function fits(
+  ranked: RankedPod,
+  wanted: Omit<z.output<typeof parameters>, 'sort' | 'limit' | 'offset' | 'min_priority'>,
+): boolean {
+  const { pod } = ranked;
+  return (
+    (wanted.cluster === undefined || pod.cluster === wanted.cluster) &&
+    (wanted.namespace === undefined || pod.namespace === wanted.namespace) &&
+    (wanted.workload === undefined || pod.workload.name === wanted.workload) &&
+    (wanted.qos_class === undefined || pod.qosClass === wanted.qos_class) &&
+    (wanted.group === undefined || ranked[wanted.basis].group === wanted.group) &&
+    (wanted.search === undefined || `${pod.namespace}/${pod.name}`.includes(wanted.search.toLowerCase()))
+  );
+}
+
+const podPeaks = z
+  .object({
+    namespace: z.string(),
+    pod: z.string(),
+    requestBytes: bytesOrNull,
+    hours: z
+      .array(
+        z.object({
+          endsAt: time,
+          peakBytes: bytesOrNull.describe(
+            'Highest working set in the hour; null = no data, or not read yet.',
+          ),
+        }),
+      )
+      .describe('Oldest first; the last hour is not over yet. Empty if the pod is not in the window.'),
+  })
+  .register(answerSchemas, { id: 'PodPeaks' });
+export type PodPeaks = z.infer<typeof podPeaks>;
+
+export const getPodPeaks = operation({
+  id: 'getPodPeaks',
+  method: 'get',
+  path: '/api/v1/pods/{namespace}/{pod}/peaks',
+  summary: 'Hourly memory peaks of a pod in the window',
+  pathParameters: podPath,
+  query: clusterParameter,
+  answer: podPeaks,
+  problems: [404],
+  answerTo(given, deps) {
+    const { pod } = findPod(snapshotOf(deps), given).ranked;
+    return {
+      namespace: pod.namespace,
+      pod: pod.name,
+      requestBytes: pod.requestBytes,
+      hours: (deps.podHours(pod) ?? []).map(({ endsAtMs, peakBytes }) => ({
+        endsAt: new Date(endsAtMs).toISOString(),
+        peakBytes,
+      })),
+    };
+  },
+});

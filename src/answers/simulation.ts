@@ -1,0 +1,106 @@
+import { z } from 'zod';
+import { ScenarioError } from '../advice/scenario.ts';
+import { simulateScenario } from '../advice/simulate.ts';
+import { UsageError } from '../foundation/errors.ts';
+import { HttpProblem } from '../service/problem-details.ts';
+import { findNode, operation, snapshotAt } from '../service/routes/operation.ts';
+import {
+  answerSchemas,
+  at,
+  bytes,
+  bytesInput,
+  bytesOrNull,
+  decidedBy,
+  group,
+  memorySignal,
+  name,
+  requestSchemas,
+  sentences,
+} from './schema.ts';
+
+const thresholdText = z.string().min(1).max(64);
+
+const simulationRequest = z
+  .strictObject({
+    node: name,
+    cluster: name.optional(),
+    extraNodeUsageBytes: bytesInput({ min: Number.MIN_SAFE_INTEGER })
+      .optional()
+      .describe('Additional memory used outside pods; negative for less.'),
+    extraPodUsageBytes: bytesInput({ min: Number.MIN_SAFE_INTEGER })
+      .optional()
+      .describe('Additional memory used by pods.'),
+    threshold: thresholdText.optional().describe('Hard threshold of memory.available, such as 100Mi or 5%.'),
+    minimumReclaim: thresholdText.optional().describe('evictionMinimumReclaim of memory.available.'),
+    pods: z
+      .array(
+        z.strictObject({
+          namespace: name,
+          pod: name,
+          priority: z.int().min(-2_147_483_648).max(2_147_483_647).optional(),
+          requestBytes: bytesInput({ min: 0 }).optional(),
+          usageBytes: bytesInput({ min: 0 }).optional(),
+        }),
+      )
+      .max(1000)
+      .optional(),
+  })
+  .describe('Changes to simulate. Everything else stays as measured.')
+  .register(requestSchemas, { id: 'SimulationRequest' });
+export type SimulationRequest = z.input<typeof simulationRequest>;
+
+const simulatedPodFields = {
+  namespace: z.string(),
+  pod: z.string(),
+  group: group.nullable().describe('null if the rank of the pod is unknown.'),
+  decidedBy: decidedBy.nullable(),
+};
+
+const simulation = z
+  .object({
+    evictions: z.array(
+      z.object({
+        ...simulatedPodFields,
+        isCertain: z
+          .boolean()
+          .describe('False if the pod survives when earlier evictions also free page cache.'),
+        headroomBeforeBytes: bytes,
+        headroomAfterBytes: bytes,
+        availableBeforeBytes: bytesOrNull,
+        availableAfterBytes: bytesOrNull,
+      }),
+    ),
+    survivors: z.array(z.object(simulatedPodFields)),
+    headroomBytes: bytes,
+    limitedBy: memorySignal,
+    availableBytes: bytesOrNull,
+    thresholdBytes: bytes,
+    underPressure: z.boolean(),
+    oomLikely: z.boolean(),
+    notes: sentences,
+  })
+  .register(answerSchemas, { id: 'Simulation' });
+export type Simulation = z.infer<typeof simulation>;
+
+export const simulate = operation({
+  id: 'simulate',
+  method: 'post',
+  path: '/api/v1/simulations',
+  summary: 'Simulate evictions on a node with changes',
+  query: z.strictObject({ at }),
+  body: simulationRequest,
+  answer: simulation,
+  problems: [404, 409],
+  async answerTo({ node, cluster, at, ...scenario }, deps) {
+    const ranked = findNode(await snapshotAt(deps, at, { node, cluster }), node, cluster);
+    try {
+      return simulateScenario(ranked, scenario);
+    } catch (error) {
+      if (error instanceof UsageError) throw new HttpProblem(400, 'Bad body', error.message);
+      if (!(error instanceof ScenarioError)) throw error;
+      throw error.kind === 'unknown_pod'
+        ? new HttpProblem(404, 'Not found', error.message)
+        : new HttpProblem(409, 'Node data is missing', error.message);
+    }
+  },
+});

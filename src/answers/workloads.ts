@@ -1,0 +1,142 @@
+import { stringify } from 'csv-stringify/sync';
+import { z } from 'zod';
+import { dangerOf, reviewCapacity } from '../advice/review/review.ts';
+import { urgencyOf } from '../advice/review/workload-findings.ts';
+import { noFacts } from '../advice/review/workload-sizing.ts';
+import { sortBy } from '../foundation/sort.ts';
+import { abstentions, confidences } from '../ranking/recommendation.ts';
+import { historyProgress, isHistoryKnown, type Snapshot, type WorkloadSummary } from '../ranking/snapshot.ts';
+import { operation, snapshotOf } from '../service/routes/operation.ts';
+import { answerSchemas, bytesOrNull, cluster, clusterField, name, time, type Unwritten } from './schema.ts';
+
+const findingFields = { id: z.string(), title: z.string(), numbers: z.string(), remedy: z.string() };
+const workloadRow = z.object({
+  cluster,
+  namespace: z.string(),
+  workloadKind: z.string(),
+  workload: z.string(),
+  replicas: z.int(),
+  requestBytes: bytesOrNull,
+  peakBytes: bytesOrNull,
+  recommendedRequestBytes: bytesOrNull,
+  p99Bytes: bytesOrNull,
+  p95Bytes: bytesOrNull,
+  timeOverRequestRatio: z.number().nullable(),
+  observedHours: z.int().nullable(),
+  oomKills: z.number().nullable().describe('In the window.'),
+  noRecommendation: z.string().nullable(),
+  confidence: z.enum(confidences).nullable().describe('How much of the window has data.'),
+  findings: z.array(z.object(findingFields)).describe('What is worth acting on, the most urgent first.'),
+});
+export type WorkloadRow = z.infer<typeof workloadRow>;
+
+const workloadList = z
+  .object({
+    workloads: z.array(workloadRow).describe('The most dangerous first.'),
+    nodeFindings: z.array(z.object({ cluster, node: z.string(), ...findingFields })),
+    evaluatedAt: time,
+  })
+  .register(answerSchemas, { id: 'WorkloadList' });
+export type WorkloadList = z.infer<typeof workloadList>;
+
+export const listWorkloads = operation({
+  id: 'listWorkloads',
+  method: 'get',
+  path: '/api/v1/workloads',
+  summary: 'Peak, request, recommended request and findings of each workload',
+  query: z.strictObject({
+    cluster: name.optional(),
+    namespace: name.optional(),
+    kind: name.optional().describe('Kind of the owner, such as Deployment; case-insensitive.'),
+    format: z.enum(['json', 'csv']).default('json'),
+  }),
+  answer: workloadList,
+  otherMediaTypes: ['text/csv'],
+  isOfSnapshotAlone: true,
+  answerTo({ format, cluster, namespace, kind }, deps) {
+    const snapshot = snapshotOf(deps);
+    const { workloads: reviewed, nodes } = reviewOf(snapshot);
+    const workloads = reviewed
+      .filter(
+        ({ summary: { workload } }) =>
+          (cluster === undefined || workload.cluster === cluster) &&
+          (namespace === undefined || workload.namespace === namespace) &&
+          (kind === undefined || workload.kind.toLowerCase() === kind.toLowerCase()),
+      )
+      .map(({ summary, findings }) => ({ ...rowOf(summary, snapshot), findings }));
+    if (format === 'csv')
+      return new File([csvOf(workloads, snapshot)], 'workloads.csv', { type: 'text/csv' });
+    const nodeFindings = nodes
+      .filter((node) => cluster === undefined || node.cluster === cluster)
+      .flatMap((node) =>
+        node.findings.map((finding) => ({ ...clusterField(node.cluster), node: node.name, ...finding })),
+      );
+    return {
+      workloads,
+      nodeFindings: sortBy(nodeFindings, urgencyOf),
+      evaluatedAt: new Date(snapshot.evaluatedAtMs).toISOString(),
+    };
+  },
+});
+
+type ReviewedSnapshot = ReturnType<typeof reviewSnapshot>;
+const reviews = new WeakMap<Snapshot, ReviewedSnapshot>();
+
+/** Computed once per snapshot, on the first request. */
+function reviewOf(snapshot: Snapshot): ReviewedSnapshot {
+  const known = reviews.get(snapshot) ?? reviewSnapshot(snapshot);
+  reviews.set(snapshot, known);
+  return known;
+}
+
+function reviewSnapshot(snapshot: Snapshot) {
+  const { workloads, nodes } = reviewCapacity(snapshot, noFacts, {
+    margin: snapshot.requestMargin,
+    windowHours: snapshot.windowSeconds / 3600,
+    changesLimits: false,
+  });
+  const reviewed = snapshot.workloads.map((summary, i) => {
+    const review = workloads[i];
+    return {
+      summary,
+      findings: sortBy(review?.findings ?? [], urgencyOf),
+      danger: review && dangerOf(review),
+    };
+  });
+  return { workloads: sortBy(reviewed, ({ danger }) => danger, { isDescending: true }), nodes };
+}
+
+/** With a header. Unknown numbers are empty; `cluster` is a column only if a cluster label is configured. */
+function csvOf(rows: readonly Unwritten<WorkloadRow>[], { hasClusterLabel }: Snapshot): string {
+  const columns = Object.keys(workloadRow.shape).filter((column) => hasClusterLabel || column !== 'cluster');
+  // Spreadsheets would run names that start with = or @ as formulas.
+  const texts = rows.map((row) => ({ ...row, findings: row.findings.map(({ title }) => title).join('; ') }));
+  return stringify(texts, { header: true, columns, escape_formulas: true });
+}
+
+function rowOf(
+  summary: WorkloadSummary,
+  { windowCoverageRatio }: Snapshot,
+): Omit<Unwritten<WorkloadRow>, 'findings'> {
+  const { workload, hourly, abstention } = summary;
+  return {
+    ...clusterField(workload.cluster),
+    namespace: workload.namespace,
+    workloadKind: workload.kind,
+    workload: workload.name,
+    replicas: summary.replicas,
+    requestBytes: summary.requestBytes,
+    peakBytes: summary.peakBytes,
+    recommendedRequestBytes: summary.recommendedRequestBytes,
+    p99Bytes: hourly?.p99Bytes,
+    p95Bytes: hourly?.p95Bytes,
+    timeOverRequestRatio: hourly?.timeOverRequestRatio,
+    observedHours: isHistoryKnown(windowCoverageRatio) ? (hourly?.observedHours ?? 0) : undefined,
+    oomKills: summary.oomKills,
+    noRecommendation:
+      abstention === 'history_unread'
+        ? historyProgress(windowCoverageRatio)
+        : abstention && abstentions[abstention],
+    confidence: summary.confidence,
+  };
+}

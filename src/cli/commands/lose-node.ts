@@ -1,0 +1,77 @@
+import type { Command } from 'commander';
+import { loseNodes } from '../../advice/node-loss.ts';
+import { count, enumerate, sentences } from '../../advice/wording.ts';
+import {
+  addExamples,
+  bareName,
+  type CommandContext,
+  chooseNodes,
+  requireOneCluster,
+} from '../command-context.ts';
+import { load, noteProblems } from '../load-source.ts';
+import { addSourceOptions, chooseSource, type Given } from '../source-options.ts';
+import { type Answer, dataFormats, findingFormats, outputOption, print } from '../terminal/output.ts';
+import { type Column, mebibytes } from '../terminal/table.ts';
+
+/** `evictrank lose-node`: where the pods of a lost node start again, and which pods are evicted for them. */
+export function define(command: Command, context: CommandContext): void {
+  command
+    .argument('<NODE...>', 'nodes lost at the same time, such as those of a zone')
+    .addOption(outputOption('markdown'));
+  addSourceOptions(command);
+  addExamples(command, [
+    'evictrank lose-node node-7',
+    'evictrank lose-node $(kubectl get nodes -l topology.kubernetes.io/zone=eu-1a -o name)',
+  ]);
+  command.action(async (names: readonly string[], given: Given) => {
+    const { snapshot } = await load(chooseSource(given, context.terminal.environment), context);
+    requireOneCluster(snapshot);
+    const lost = names.flatMap((name) => chooseNodes(snapshot, bareName(name)));
+    const result = loseNodes(snapshot.nodes, lost);
+    print(context.terminal, given.output, { ...findingOf(result), ...dataFormats(result) });
+    noteProblems(snapshot, snapshot.nodes, context);
+  });
+}
+
+type Loss = ReturnType<typeof loseNodes>;
+
+const namesOf = (pods: Loss['pending']): string =>
+  enumerate(pods.map(({ namespace, pod, priority }) => `${namespace}/${pod} (${priority})`));
+
+/** Of the nodes on which pods start. */
+export const hostColumns: readonly Column<Loss['hosts'][number]>[] = [
+  { title: 'NODE', text: ({ node }) => node },
+  { title: 'NEW PODS', align: 'right', text: ({ arrived }) => String(arrived) },
+  { title: 'FIRST RANK', align: 'right', text: ({ rank }) => String(rank ?? 'never evicted') },
+  { title: 'HEADROOM', align: 'right', text: ({ headroomBytes }) => mebibytes(headroomBytes) },
+  { title: 'EVICTED (PRIORITY)', text: ({ evicted }) => namesOf(evicted) },
+];
+
+/** Limits of the estimate. */
+export function estimateNotes({ unknownNodes, leftOut }: Pick<Loss, 'unknownNodes' | 'leftOut'>) {
+  return sentences(
+    unknownNodes.length > 0 &&
+      `No pods are placed on ${enumerate(unknownNodes)}, because memory data is missing there.`,
+    leftOut,
+  );
+}
+
+function findingOf(loss: Loss): Answer {
+  const { lost, moved, pending, ended, hosts } = loss;
+  const evicted = hosts.reduce((sum, host) => sum + host.evicted.length, 0);
+  const elsewhere =
+    moved === 0
+      ? 'no pod starts on another node'
+      : `${count(moved, 'pod')} would start on ${count(hosts.length, 'other node')}, and ${evicted === 0 ? 'no pod' : count(evicted, 'pod')} would be evicted there`;
+  return findingFormats({
+    head: `Without ${enumerate(lost)}, ${elsewhere}.`,
+    notes: sentences(
+      pending.length > 0 &&
+        `${count(pending.length, 'pod')} would fit on no node (priority): ${namesOf(pending)}.`,
+      ended.length > 0 && `Lost, because no controller recreates them: ${namesOf(ended)}.`,
+      ...estimateNotes(loss),
+    ),
+    columns: hostColumns,
+    rows: hosts,
+  });
+}

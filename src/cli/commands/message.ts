@@ -1,0 +1,103 @@
+import type { Command } from 'commander';
+import {
+  type EvictionMeaning,
+  explainEvictionMessage,
+  explainRankedPods,
+} from '../../advice/eviction-message.ts';
+import { compareLoggedOrder } from '../../advice/logged-order.ts';
+import { UsageError } from '../../foundation/errors.ts';
+import type { RankedNode } from '../../ranking/snapshot.ts';
+import { addExamples, bareName, type CommandContext, CommandError, chooseNodes } from '../command-context.ts';
+import { load, readText } from '../load-source.ts';
+import { addSourceOptions, chooseSource, type Given, kubectlFlags } from '../source-options.ts';
+import { dataFormats, outputOption, print } from '../terminal/output.ts';
+import { bullets, wrap } from '../terminal/table.ts';
+import type { Layout } from '../terminal/terminal.ts';
+
+/** `evictrank message`: explains the message of an evicted pod, or the order in the kubelet's log. */
+export function define(command: Command, context: CommandContext): void {
+  command
+    .argument(
+      '[TEXT]',
+      'message of an evicted pod, or the line "pods ranked for eviction" of a kubelet; default: standard input',
+    )
+    .option('--node <NAME>', 'compare a logged order with the predicted order of this node', bareName)
+    .addOption(outputOption());
+  addSourceOptions(command);
+  addExamples(command, [
+    `evictrank message "$(kubectl get pod api-7d9f -o jsonpath='{.status.message}')"`,
+    "journalctl -u kubelet | grep 'ranked for eviction' | tail -1 | evictrank message --node node-7",
+  ]);
+  command.action(async (text: string | undefined, given: Given) => {
+    if (text === undefined && process.stdin.isTTY)
+      throw new UsageError('no message: pass it as an argument or on standard input');
+    const message = text === undefined || text === '-' ? await readText('-') : text;
+    const nodes = await nodesToCompare(given, context);
+    printMeaning(message, { context, output: given.output, nodes });
+  });
+}
+
+const comparingOptions = [
+  'node',
+  'at',
+  'pods',
+  'nodes',
+  'summary',
+  'snapshot',
+  'prometheus.url',
+  'config.file',
+];
+
+/** Undefined unless an option asks for them, so that a message alone never waits for a cluster. */
+async function nodesToCompare(
+  given: Given,
+  context: CommandContext,
+): Promise<readonly RankedNode[] | undefined> {
+  const isWanted =
+    comparingOptions.some((name) => given[name] !== undefined) || kubectlFlags(given).length > 0;
+  if (!isWanted) return undefined;
+  const node = given.node as string | undefined;
+  const source = chooseSource(given, context.terminal.environment);
+  const { snapshot } = await load(source, context, { scope: { node } });
+  return chooseNodes(snapshot, node);
+}
+
+interface MeaningOptions {
+  readonly context: CommandContext;
+  readonly output: unknown;
+  /** A line above the explanation. */
+  readonly title?: string;
+  /** Nodes to compare a logged order with. */
+  readonly nodes?: readonly RankedNode[] | undefined;
+}
+
+/** @throws CommandError */
+export function printMeaning(message: string, { context, output, title, nodes }: MeaningOptions): void {
+  const meaning = (nodes && explainRankedPods(message)) ?? explainEvictionMessage(message);
+  if (meaning === undefined)
+    throw new CommandError('not an eviction message ("The node was low on resource: …")');
+  const isOrder = meaning.kind === 'ranked_pods';
+  const { comparison, notes = [] } = isOrder && nodes ? compareLoggedOrder(meaning.pods, nodes) : {};
+  print(context.terminal, output, {
+    table: (layout) =>
+      [
+        ...(title === undefined ? [] : [layout.colors.bold(title)]),
+        meaningText(meaning, layout),
+        ...(notes.length === 0 ? [] : [...notes.flatMap((note) => wrap(note, layout)), '']),
+      ].join('\n'),
+    ...dataFormats(isOrder ? { ...meaning, comparison, notes } : meaning),
+  });
+}
+
+function meaningText(meaning: EvictionMeaning, layout: Layout): string {
+  if (meaning.kind === 'ranked_pods') {
+    const order = meaning.pods.map((pod, i) => `${i + 1}. ${pod}`);
+    return `${[meaning.summary, ...order, 'It skips static and critical pods.'].join('\n')}\n`;
+  }
+  const { summary, reasons, remedies, caveats } = meaning;
+  const sections = { 'Why this pod': reasons, 'What would have helped': remedies, Caveats: caveats };
+  const lines = Object.entries(sections).flatMap(([title, texts]) =>
+    texts.length === 0 ? [] : ['', layout.colors.bold(title), ...bullets(texts, layout)],
+  );
+  return `${[...wrap(summary, layout), ...lines].join('\n')}\n`;
+}

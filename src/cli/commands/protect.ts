@@ -1,0 +1,190 @@
+import type { Command } from 'commander';
+import { raiseContainer } from '../../advice/actions.ts';
+import { type Protection, planProtection } from '../../advice/protection.ts';
+import { estimateNodes } from '../../advice/review/nodes-needed.ts';
+import { groupPods } from '../../advice/review/review.ts';
+import { noFacts, type ReviewFacts } from '../../advice/review/workload-sizing.ts';
+import { asUsage, bytesOf } from '../../advice/scenario.ts';
+import { enumerate, sentences } from '../../advice/wording.ts';
+import { joinKey, podKey } from '../../cluster/keys.ts';
+import { type Pod, podFilter } from '../../cluster/pod.ts';
+import { workloadText } from '../../cluster/workload.ts';
+import { UsageError } from '../../foundation/errors.ts';
+import { groupBy } from '../../foundation/maps.ts';
+import { collectLabeledPods } from '../../inputs/pod-labels.ts';
+import type { Snapshot } from '../../ranking/snapshot.ts';
+import { addExamples, type CommandContext, CommandError, requireOneCluster } from '../command-context.ts';
+import { load, noteProblems } from '../load-source.ts';
+import { withBackend } from '../prometheus-source.ts';
+import { loadReview } from '../review/facts.ts';
+import { comment, patchDocument } from '../review/patch.ts';
+import { nameOf } from '../review/text.ts';
+import { addSourceOptions, chooseSource, type Given, isOfNow, type Source } from '../source-options.ts';
+import { dataFormats, findingFormats, outputOption, print } from '../terminal/output.ts';
+import { type Column, mebibytes } from '../terminal/table.ts';
+import { addSelection, type Selection } from './pods.ts';
+
+/** `evictrank protect`: the smallest changes that keep important pods when a node runs short of memory. */
+export function define(command: Command, context: CommandContext): void {
+  addSelection(command, 'pods')
+    .option('--workload <NAME>', 'only pods of this workload, such as api or Deployment/api')
+    .option('-l, --selector <LABELS>', 'only pods with these labels, such as app=payments,tier=web')
+    .option(
+      '--loss <QUANTITY>',
+      'memory that any one node loses, such as 4Gi; default: its headroom and 20% of its allocatable memory',
+    )
+    .addOption(outputOption('markdown', 'patch'));
+  addSourceOptions(command);
+  command.addHelpText(
+    'after',
+    `
+First it raises requests to cover the peak. If that is not enough, it chooses a higher priority class that is \
+already in use. If neither is enough, it says how much memory other pods must \
+free by moving to other nodes. The simulator checks the result.`,
+  );
+  addExamples(command, [
+    'evictrank protect -n payments --prometheus.url=http://localhost:9090',
+    'evictrank protect -l app=payments --loss 4Gi',
+    'evictrank protect -n payments -o patch > patches.yaml',
+  ]);
+  command.action(async (given: Given & Selection) => {
+    const { namespace, minPriority } = given;
+    const [workload, selector] = [given.workload, given.selector] as readonly (string | undefined)[];
+    if ([namespace, minPriority, workload, selector].every((part) => part === undefined)) {
+      throw new UsageError(
+        'choose the pods to protect with --namespace, --workload, --selector or --min-priority',
+      );
+    }
+    const labels = readSelector(selector);
+    const lossBytes = given.loss ? asUsage('--loss', () => bytesOf(String(given.loss))) : undefined;
+    const source = chooseSource(given, context.terminal.environment);
+    const { snapshot, facts, labelsOf } = await loadFacts(source, context);
+    requireOneCluster(snapshot);
+    const hasLabels = await labelFilter(labels, { source, context, labelsOf });
+    const isNamed = podFilter({ namespace, workload, minPriority });
+    const plan = planProtection(snapshot, (pod) => isNamed(pod) && hasLabels(pod), lossBytes);
+    const notes = describe(plan, nodesNeeded(plan, snapshot, facts));
+    print(context.terminal, given.output, {
+      ...findingFormats({ head: plan.summary, notes, columns, rows: plan.changes }),
+      ...dataFormats(plan),
+      patch: () => patches(plan, notes, snapshot, facts),
+    });
+    noteProblems(snapshot, snapshot.nodes, context);
+  });
+}
+
+/** `app=payments,tier=web`. @throws UsageError */
+function readSelector(text = ''): ReadonlyMap<string, string> {
+  const parts = text === '' ? [] : text.split(',').map((part) => /^([^=!\s]+)==?([^=\s]*)$/.exec(part));
+  if (parts.includes(null)) throw new UsageError(`--selector ${text} must be written KEY=VALUE,KEY=VALUE`);
+  return new Map(parts.map((part) => [part?.[1] ?? '', part?.[2] ?? '']));
+}
+
+type Labels = Readonly<Record<string, string>>;
+
+/** @throws CommandError if the source has no such labels */
+async function labelFilter(
+  wanted: ReadonlyMap<string, string>,
+  {
+    source,
+    context,
+    labelsOf,
+  }: { source: Source; context: CommandContext; labelsOf: ((pod: Pod) => Labels) | undefined },
+): Promise<(pod: Pod) => boolean> {
+  if (wanted.size === 0) return () => true;
+  if (labelsOf) return (pod) => [...wanted].every(([name, value]) => labelsOf(pod)[name] === value);
+  const remedy = 'use --namespace, --workload or --min-priority';
+  if (source.kind !== 'prometheus') throw new CommandError('a snapshot has no labels of pods', { remedy });
+  const { samples, keys } = await withBackend(source.config, context.terminal, async (backend) => ({
+    samples: await collectLabeledPods(wanted, { ...backend, timeMs: context.clock() }),
+    keys: backend.scope.labels.ksm,
+  }));
+  if (samples === undefined) {
+    const names = [...wanted.keys()].join(',');
+    throw new CommandError(`Prometheus has no pods with the labels ${names}`, {
+      remedy: `start kube-state-metrics with --metric-labels-allowlist=pods=[${names}], or ${remedy}`,
+    });
+  }
+  const found = new Set(samples.map((sample) => podKey(sample, keys)));
+  return ({ cluster, namespace, name }) => found.has(joinKey(cluster, namespace, name));
+}
+
+/** A running cluster and files have containers and labels, but not the CPU of nodes. */
+async function loadFacts(source: Source, context: CommandContext) {
+  if (!isOfNow(source)) return { ...(await loadReview(source, context)), labelsOf: undefined };
+  const { snapshot, kubernetes } = await load(source, context);
+  const resources = [...(kubernetes?.resources.values() ?? [])].flat();
+  const objects = new Map(resources.map(({ pod, object }) => [pod, object]));
+  const facts: ReviewFacts = { ...noFacts, specOf: (pod) => objects.get(pod)?.spec };
+  return { snapshot, facts, labelsOf: (pod: Pod): Labels => objects.get(pod)?.labels ?? {} };
+}
+
+/** `20`, or `20 instead of 19`; undefined if it cannot be estimated. */
+function nodesNeeded({ changes }: Protection, { nodes }: Snapshot, facts: ReviewFacts): string | undefined {
+  const podsOf = groupPods(nodes);
+  const workloads = changes.map((change) => ({
+    pods: podsOf.get(workloadText(change)) ?? [],
+    recommendation: { requestBytes: change.newRequestBytes },
+  }));
+  const estimate = estimateNodes(nodes, workloads, facts);
+  if ('unknown' in estimate) return undefined;
+  const { now, recommended } = estimate;
+  return now.nodes === recommended.nodes
+    ? `${now.nodes}, as before`
+    : `${recommended.nodes} instead of ${now.nodes}`;
+}
+
+function describe({ unprotected, notes }: Protection, nodes: string | undefined): readonly string[] {
+  return sentences(
+    ...[...groupBy(unprotected, ({ reason }) => reason)].map(
+      ([reason, pods]) =>
+        `Not protected: ${enumerate(pods.map(({ namespace, pod }) => `${namespace}/${pod}`))}. Reason: ${reason}.`,
+    ),
+    ...notes,
+    nodes !== undefined && `Nodes needed: ${nodes}.`,
+  );
+}
+
+type Change = Protection['changes'][number];
+
+const columns: readonly Column<Change>[] = [
+  { title: 'Workload', text: (workload) => nameOf({ workload }) },
+  { title: 'Pods', align: 'right', dropOrder: 2, text: ({ replicas }) => String(replicas) },
+  { title: 'Request', align: 'right', dropOrder: 3, text: ({ requestBytes }) => mebibytes(requestBytes) },
+  {
+    title: 'New request',
+    align: 'right',
+    text: ({ newRequestBytes: bytes }) => (bytes === undefined ? 'same' : mebibytes(bytes)),
+  },
+  { title: 'New class', text: ({ newPriorityClass }) => newPriorityClass ?? 'same' },
+  { title: 'Added', align: 'right', dropOrder: 1, text: ({ addedBytes }) => mebibytes(addedBytes) },
+];
+
+/** One document for each workload, with what cannot be patched in comments. */
+function patches(
+  { summary, changes }: Protection,
+  lines: readonly string[],
+  { nodes }: Snapshot,
+  facts: ReviewFacts,
+): string {
+  const podsOf = groupPods(nodes);
+  const documents = changes.map((change) => {
+    const { newRequestBytes, newPriorityClass } = change;
+    const spec = podsOf
+      .get(workloadText(change))
+      ?.map(({ pod }) => facts.specOf(pod))
+      .find(Boolean);
+    const raised = newRequestBytes && spec ? raiseContainer(spec, newRequestBytes) : undefined;
+    const text = patchDocument(change, {
+      ...(newPriorityClass === undefined ? {} : { priorityClassName: newPriorityClass }),
+      ...(raised && {
+        containers: [{ name: raised.container, resources: { requests: { memory: raised.memory } } }],
+      }),
+    });
+    const isByHand = text === undefined || (newRequestBytes !== undefined && raised === undefined);
+    const request =
+      newRequestBytes === undefined ? '' : `: request ${mebibytes(newRequestBytes)} for each pod`;
+    return `${comment([`${nameOf({ workload: change })}${request}${isByHand ? ', to be set by hand' : ''}`])}${text ?? ''}`;
+  });
+  return `${comment([summary, ...lines])}${documents.join('---\n')}`;
+}

@@ -1,0 +1,31 @@
+import type { Command } from 'commander';
+import packageFile from '../../../package.json' with { type: 'json' };
+import { type Config, loadConfig, options } from '../../config/options.ts';
+import { unknownVariableWarnings } from '../../config/unknown-variables.ts';
+import { createLogger } from '../../foundation/logger.ts';
+import { startApp } from '../../service/app.ts';
+import { disabledMetricWarnings } from '../../service/metrics/disabled.ts';
+import { addExamples } from '../command-context.ts';
+import { type Given, settingOptions, settingSources, settingsHelp } from '../source-options.ts';
+
+/** `evictrank serve`: runs the service until SIGTERM or SIGINT. */
+export function define(command: Command): void {
+  for (const option of settingOptions(Object.values(options))) command.addOption(option);
+  command.addHelpText('after', `${settingsHelp}`);
+  addExamples(command, [
+    'evictrank serve --prometheus.url=http://localhost:9090 --priority-classes=high=1000,low=-10',
+  ]);
+  command.action((given: Given) => serve(loadConfig(settingSources(given, process.env))));
+}
+
+async function serve(config: Config): Promise<void> {
+  const logger = createLogger(config.logLevel, config.logFormat);
+  for (const warning of unknownVariableWarnings(process.env)) logger.warn(warning);
+  for (const warning of disabledMetricWarnings(config.metricsDisable)) logger.warn(warning);
+  const stopped = new Promise<NodeJS.Signals>((resolve) => {
+    for (const name of ['SIGTERM', 'SIGINT'] as const) process.once(name, resolve);
+  });
+  const app = await startApp(config, { version: packageFile.version, logger });
+  logger.info({ signal: await stopped }, 'stopping');
+  await app.stop();
+}

@@ -1,0 +1,35 @@
+import type { Command } from 'commander';
+import packageFile from '../../../package.json' with { type: 'json' };
+import { count } from '../../advice/wording.ts';
+import { redactSnapshot } from '../../sources/redact.ts';
+import { serializeSnapshot, writeSnapshotFile } from '../../sources/snapshot-file.ts';
+import { addExamples, type CommandContext } from '../command-context.ts';
+import { load, noteProblems } from '../load-source.ts';
+import { addSourceOptions, chooseSource, type Given } from '../source-options.ts';
+
+/** `evictrank snapshot`: saves a cluster to a file that other commands read. */
+export function define(command: Command, context: CommandContext): void {
+  command
+    .argument('<FILE>', 'compressed if it ends in .gz; - is standard output')
+    .option('--redact', 'replace all names, for a bug report');
+  addSourceOptions(command);
+  addExamples(command, [
+    'evictrank snapshot cluster.json.gz --prometheus.url=http://localhost:9090',
+    'evictrank node node-7 --snapshot cluster.json.gz',
+    'evictrank snapshot for-a-bug-report.json --snapshot cluster.json.gz --redact',
+  ]);
+  command.action(async (file: string, given: Given) => {
+    const source = chooseSource(given, context.terminal.environment);
+    const { snapshot } = await load(source, context, { needsWindow: true });
+    noteProblems(snapshot, snapshot.nodes, context);
+    const written = given.redact === true ? redactSnapshot(snapshot) : snapshot;
+    const text = serializeSnapshot(written, packageFile.version);
+    if (file === '-') {
+      context.terminal.write(text);
+      return;
+    }
+    await writeSnapshotFile(file, text);
+    const pods = snapshot.nodes.reduce((sum, node) => sum + node.pods.length, 0);
+    context.note(`wrote ${file}: ${count(snapshot.nodes.length, 'node')}, ${count(pods, 'pod')}`);
+  });
+}

@@ -1,0 +1,106 @@
+import { createHash } from 'node:crypto';
+import { writeFile } from 'node:fs/promises';
+import { promisify } from 'node:util';
+import { gunzip, gzip } from 'node:zlib';
+import { z } from 'zod';
+import { nullForUnknown } from '../answers/schema.ts';
+import { EvictrankError } from '../foundation/errors.ts';
+import { readFileOrInput } from '../foundation/files.ts';
+import type { Snapshot } from '../ranking/snapshot.ts';
+import { snapshotOfFormat1 } from './snapshot-format-1.ts';
+
+const formatName = 'evictrank-snapshot';
+/** Increased whenever the format changes. */
+const formatVersion = 4;
+const document = z.object({
+  format: z.literal(formatName),
+  version: z.int(),
+  digest: z.string().optional(),
+  snapshot: z.unknown(),
+});
+
+/** Replaces a check of every field: if it matches, evictrank wrote the file. */
+function digestOf(snapshot: unknown): string {
+  return createHash('sha256').update(JSON.stringify(snapshot, nullForUnknown)).digest('hex');
+}
+
+/** Larger texts don't fit into a JavaScript string. */
+const maxUnpackedBytes = 500 * 2 ** 20;
+
+export class SnapshotFileError extends EvictrankError {
+  override readonly name = 'SnapshotFileError';
+}
+
+/** @throws SnapshotFileError naming the file. */
+export async function readSnapshotFile(file: string): Promise<Snapshot> {
+  const { data } = document.safeParse(parseJson(await readText(file), file));
+  if (data === undefined) {
+    throw new SnapshotFileError(`${file}: is not a snapshot`, {
+      remedy: 'create one with evictrank snapshot, or pass files of kubectl with --pods and --summary',
+    });
+  }
+  const { version, digest, snapshot } = data;
+  if (version === 1) return migrateFormat1(snapshot, file);
+  if (version !== formatVersion) {
+    throw new SnapshotFileError(
+      `${file}: has format version ${version}; this evictrank reads versions 1 and ${formatVersion}`,
+      { remedy: 'use the evictrank version that wrote it, or create it again' },
+    );
+  }
+  if (digest === digestOf(snapshot)) return Object.freeze(snapshot as Snapshot);
+  throw new SnapshotFileError(`${file}: has been changed since it was written`, {
+    remedy: 'create it again',
+  });
+}
+
+function migrateFormat1(stored: unknown, file: string): Snapshot {
+  const { data, error } = snapshotOfFormat1.safeParse(stored);
+  if (data !== undefined) return Object.freeze(data);
+  const { path = [], message = 'cannot be read' } = error?.issues[0] ?? {};
+  throw new SnapshotFileError(`${file}: ${['snapshot', ...path].join('.')}: ${message}`, {
+    remedy: 'correct this field, or create the snapshot again',
+  });
+}
+
+async function readText(file: string): Promise<string> {
+  try {
+    const bytes = await readFileOrInput(file);
+    const isPacked = bytes[0] === 0x1f && bytes[1] === 0x8b;
+    const plain = isPacked ? await promisify(gunzip)(bytes, { maxOutputLength: maxUnpackedBytes }) : bytes;
+    return plain.toString('utf8');
+  } catch (cause) {
+    const { code = 'unknown error' } = cause as NodeJS.ErrnoException;
+    throw new SnapshotFileError(`${file}: cannot be read (${code})`, { cause });
+  }
+}
+
+/** Unknown values are null in the file. If their keys were missing, answers would miss them too. */
+function unknownForNull(_key: string, value: Record<string, unknown> | null): unknown {
+  if (typeof value === 'object') for (const key in value) value[key] ??= undefined;
+  return value;
+}
+
+function parseJson(text: string, file: string): unknown {
+  try {
+    return JSON.parse(text, unknownForNull);
+  } catch (cause) {
+    throw new SnapshotFileError(`${file}: is not JSON, or was cut off`, { cause });
+  }
+}
+
+/** The text of a snapshot file. `writtenBy`: version of evictrank, for people. */
+export function serializeSnapshot(snapshot: Snapshot, writtenBy: string): string {
+  const head = { format: formatName, version: formatVersion, writtenBy, digest: digestOf(snapshot) };
+  return `${JSON.stringify({ ...head, snapshot }, nullForUnknown)}\n`;
+}
+
+/** Compressed if the name ends in .gz. @throws SnapshotFileError */
+export async function writeSnapshotFile(file: string, text: string): Promise<void> {
+  const bytes = file.endsWith('.gz') ? await promisify(gzip)(text) : Buffer.from(text);
+  try {
+    await writeFile(file, bytes);
+  } catch (error) {
+    const { code = 'unknown error' } = error as NodeJS.ErrnoException;
+    throw new SnapshotFileError(`${file}: cannot be written (${code})`, { cause: error });
+  }
+}

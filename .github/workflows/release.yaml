@@ -1,10 +1,9 @@
-# Tests every change. A tag such as v0.1.0 also publishes that version: image, chart, npm package and executables.
+# Tests main. A tag such as v0.1.0 also publishes that version: image, chart, npm package and executables.
 name: release
 on:
   push:
     branches: [main]
     tags: ["v*"]
-  pull_request:
 permissions:
   contents: read
 

@@ -25,6 +25,13 @@ function standings(
 }
 
 describe('standing', () => {
+  test('a pod that uses exactly its request is within it, and one byte more is over it', () => {
+    expect(standings([pod('exact', { usage: 5 }), pod('over', { usage: 6, priority: 7 })])).toMatchObject({
+      over: { rank: 1, group: 'exceeds_request' },
+      exact: { rank: 2, group: 'within_request' },
+    });
+  });
+
   test('each pod has the comparator that puts it before the next one', () => {
     const ranked = rankCandidates(
       [

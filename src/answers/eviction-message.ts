@@ -1,20 +1,22 @@
 import { z } from 'zod';
-import {
-  type EvictionMeaning,
-  explainEvictionMessage,
-  explainRankedPods,
-} from '../advice/eviction-message.ts';
+import type { EvictionMeaning } from '../advice/eviction-message.ts';
 import { compareLoggedOrder, type PodName } from '../advice/logged-order.ts';
 import { count } from '../advice/wording.ts';
-import { QuantityError } from '../foundation/quantity.ts';
-import { HttpProblem } from '../service/problem-details.ts';
-import { findNode, operation } from '../service/routes/operation.ts';
-import { answerSchemas, decidedBy, group, name, requestSchemas, sentences } from './schema.ts';
+import type { RankedNode } from '../ranking/snapshot.ts';
+import {
+  answerSchemas,
+  decidedBy,
+  group,
+  name,
+  requestSchemas,
+  sentences,
+  type Unwritten,
+} from './schema.ts';
 
 /** A log line names up to 250 pods of 64 + 253 characters. */
 const longestText = 100_000;
 
-const request = z
+export const evictionMessageRequest = z
   .strictObject({
     message: z.string().min(1).max(longestText),
     node: name.optional().describe('Node of a logged order; default: the node with most of its pods.'),
@@ -45,7 +47,7 @@ const comparison = z.object({
   onlyRanked: z.array(z.string()),
 });
 
-const evictionMessage = z
+export const evictionMessage = z
   .discriminatedUnion('kind', [
     z.object({
       kind: z.enum(['node_pressure', 'storage_limit']),
@@ -81,42 +83,21 @@ const unknownText = {
     'This is neither an eviction message ("The node was low on resource: …") nor the line "pods ranked for eviction" of a kubelet.',
 } as const;
 
-/** Also answers before the first refresh, because only the comparison needs data. */
-export const explainMessage = operation({
-  id: 'explainEvictionMessage',
-  method: 'post',
-  path: '/api/v1/eviction-messages',
-  summary: 'Explain an eviction message, or compare a logged order with the predicted one',
-  body: request,
-  answer: evictionMessage,
-  problems: [404],
-  answerTo({ message, node, cluster }, deps) {
-    const { snapshot } = deps.state();
-    const nodes =
-      snapshot !== undefined && node !== undefined
-        ? [findNode(snapshot, node, cluster)]
-        : snapshot?.nodes.filter((one) => cluster === undefined || one.node.cluster === cluster);
-    const meaning = meaningOf(message) ?? unknownText;
-    if (meaning.kind !== 'ranked_pods') return meaning;
-    const verdict = nodes && compareLoggedOrder(meaning.pods, nodes);
-    const head = `The kubelet listed ${count(meaning.pods.length, 'pod')} in eviction order.`;
-    return {
-      kind: meaning.kind,
-      summary: [head, ...(verdict?.notes ?? [])].join(' '),
-      pods: meaning.pods.map(splitName),
-      comparison: verdict?.comparison,
-    };
-  },
-});
-
-/** @throws HttpProblem 400 */
-function meaningOf(message: string): EvictionMeaning | undefined {
-  try {
-    return explainRankedPods(message) ?? explainEvictionMessage(message);
-  } catch (error) {
-    if (!(error instanceof QuantityError)) throw error;
-    throw new HttpProblem(400, 'Bad body', `message: an amount in it is not a quantity (${error.message})`);
-  }
+/** @param nodes those to compare a logged order with; undefined if there is no data. */
+export function evictionMessageOf(
+  meaning: EvictionMeaning | undefined,
+  nodes: readonly RankedNode[] | undefined,
+): Unwritten<EvictionMessage> {
+  if (meaning === undefined) return unknownText;
+  if (meaning.kind !== 'ranked_pods') return meaning;
+  const verdict = nodes && compareLoggedOrder(meaning.pods, nodes);
+  const head = `The kubelet listed ${count(meaning.pods.length, 'pod')} in eviction order.`;
+  return {
+    kind: meaning.kind,
+    summary: [head, ...(verdict?.notes ?? [])].join(' '),
+    pods: meaning.pods.map(splitName),
+    comparison: verdict?.comparison,
+  };
 }
 
 function splitName(text: string): PodName {

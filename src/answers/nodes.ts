@@ -3,8 +3,7 @@ import { nodeActions } from '../advice/actions.ts';
 import { pageCacheNote } from '../advice/distance.ts';
 import { describeNode, findOutsideUse, nodeStates } from '../advice/node-state.ts';
 import { countQosClasses, countQosInversions } from '../ranking/qos-classes.ts';
-import type { RankedNode, Snapshot } from '../ranking/snapshot.ts';
-import { findNode, operation, snapshotAt, snapshotOf } from '../service/routes/operation.ts';
+import type { Basis, RankedNode, Snapshot } from '../ranking/snapshot.ts';
 import {
   actions,
   byHeadroom,
@@ -17,13 +16,9 @@ import {
 } from './ladder.ts';
 import {
   answerSchemas,
-  at,
-  basis,
   bytes,
   bytesOrNull,
-  clusterParameter,
   group,
-  name,
   qosClass,
   sentences,
   time,
@@ -42,13 +37,15 @@ const verdictFields = {
     .describe('Set if a node in danger uses far more memory outside pods than other nodes.'),
 };
 
+type Verdict = Unwritten<Pick<NodeRow, keyof typeof verdictFields>>;
+
 /** @param nodes all nodes, to compare with. */
-function verdictsOn(nodes: readonly RankedNode[]) {
+function verdictsOn(nodes: readonly RankedNode[]): (ranked: RankedNode) => Verdict {
   const outsideUseOf = findOutsideUse(nodes);
   return (ranked: RankedNode) => ({ ...describeNode(ranked), outsideUse: outsideUseOf(ranked) });
 }
 
-const nodeList = z
+export const nodeList = z
   .object({
     nodes: z.array(
       z.object({
@@ -76,17 +73,6 @@ const nodeList = z
   .register(answerSchemas, { id: 'NodeList' });
 export type NodeList = z.infer<typeof nodeList>;
 export type NodeRow = NodeList['nodes'][number];
-
-export const listNodes = operation({
-  id: 'listNodes',
-  method: 'get',
-  path: '/api/v1/nodes',
-  summary: 'All nodes, least headroom first',
-  query: clusterParameter,
-  answer: nodeList,
-  isOfSnapshotAlone: true,
-  answerTo: ({ cluster }, deps) => nodeListOf(snapshotOf(deps), cluster),
-});
 
 export function nodeListOf({ nodes, evaluatedAtMs }: Snapshot, cluster?: string): Unwritten<NodeList> {
   const verdictOn = verdictsOn(nodes);
@@ -120,7 +106,7 @@ const nodePod = z
   })
   .register(answerSchemas, { id: 'NodePod' });
 
-const nodeDetail = z
+export const nodeDetail = z
   .object({
     ...nodeFields,
     ...verdictFields,
@@ -136,41 +122,28 @@ const nodeDetail = z
   .register(answerSchemas, { id: 'NodeDetail' });
 export type NodeDetail = z.infer<typeof nodeDetail>;
 
-export const getNode = operation({
-  id: 'getNode',
-  method: 'get',
-  path: '/api/v1/nodes/{node}',
-  summary: 'Pods of a node in eviction order',
-  // Node names are only looked up in the data, so any label value is allowed.
-  pathParameters: z.strictObject({ node: name }),
-  query: z.strictObject({ basis: basis.default('now'), cluster: name.optional(), at }),
-  answer: nodeDetail,
-  problems: [404],
-  isOfSnapshotAlone: true,
-  async answerTo({ node: name, cluster, basis, at }, deps) {
-    const snapshot = await snapshotAt(deps, at, { node: name, cluster });
-    const ranked = findNode(snapshot, name, cluster);
-    return {
-      ...nodeFacts(ranked),
-      ...verdictsOn(snapshot.nodes)(ranked),
-      pageCacheNote: pageCacheNote(ranked),
-      actions: nodeActions(ranked, snapshot),
-      capacityBytes: ranked.node.capacityBytes,
-      allocatableBytes: ranked.node.allocatableBytes,
-      windowSeconds: snapshot.windowSeconds,
-      evaluatedAt: new Date(snapshot.evaluatedAtMs).toISOString(),
-      notes: snapshot.problems
-        .filter((one) => one.subject === name && (one.cluster ?? ranked.node.cluster) === ranked.node.cluster)
-        .map(({ message }) => message),
-      pods: podsInOrder(ranked, basis).map((one) => ({
-        ...ladderPodOf(one, basis),
-        priorityClass: one.pod.priorityClass,
-        workload: one.pod.workload,
-        usageNowBytes: one.now.usageBytes,
-        usagePeakBytes: one.peak.usageBytes,
-        phase: one.pod.phase,
-        isStatic: one.pod.isStatic,
-      })),
-    };
-  },
-});
+export function nodeDetailOf(ranked: RankedNode, basis: Basis, snapshot: Snapshot): Unwritten<NodeDetail> {
+  const { name, cluster } = ranked.node;
+  return {
+    ...nodeFacts(ranked),
+    ...verdictsOn(snapshot.nodes)(ranked),
+    pageCacheNote: pageCacheNote(ranked),
+    actions: nodeActions(ranked, snapshot),
+    capacityBytes: ranked.node.capacityBytes,
+    allocatableBytes: ranked.node.allocatableBytes,
+    windowSeconds: snapshot.windowSeconds,
+    evaluatedAt: new Date(snapshot.evaluatedAtMs).toISOString(),
+    notes: snapshot.problems
+      .filter((one) => one.subject === name && (one.cluster ?? cluster) === cluster)
+      .map(({ message }) => message),
+    pods: podsInOrder(ranked, basis).map((one) => ({
+      ...ladderPodOf(one, basis),
+      priorityClass: one.pod.priorityClass,
+      workload: one.pod.workload,
+      usageNowBytes: one.now.usageBytes,
+      usagePeakBytes: one.peak.usageBytes,
+      phase: one.pod.phase,
+      isStatic: one.pod.isStatic,
+    })),
+  };
+}

@@ -1,28 +1,22 @@
 import { z } from 'zod';
-import { explainNodeHour } from '../advice/node-memory.ts';
 import type { Eviction } from '../cluster/evictions.ts';
 import { NotFoundError, UsageError } from '../foundation/errors.ts';
 import { parseDurationMs } from '../foundation/time.ts';
-import { collectNodeHour } from '../inputs/node-hour.ts';
-import { type ApiDeps, findNode, operation, snapshotAt } from '../service/routes/operation.ts';
-import { explainPastEviction, findEvictions } from '../sources/past.ts';
+import type { RankedNode } from '../ranking/snapshot.ts';
 import { ladderPod, ladderPodOf } from './ladder.ts';
 import {
   answerSchemas,
-  at,
   bytes,
   bytesOrNull,
   cluster,
   clusterField,
-  name,
-  podPath,
   sentences,
   time,
   type Unwritten,
   workload,
 } from './schema.ts';
 
-const nodeMemory = z
+export const nodeMemory = z
   .object({
     points: z
       .array(
@@ -54,25 +48,6 @@ const nodeMemory = z
   .register(answerSchemas, { id: 'NodeMemory' });
 export type NodeMemory = z.infer<typeof nodeMemory>;
 
-export const getNodeMemory = operation({
-  id: 'getNodeMemory',
-  method: 'get',
-  path: '/api/v1/nodes/{node}/memory',
-  summary: 'Memory usage of a node in the last hour, and what grew',
-  pathParameters: z.strictObject({ node: name }),
-  query: z.strictObject({ cluster: name.optional(), at }),
-  answer: nodeMemory,
-  problems: [404],
-  async answerTo({ node, cluster, at }, deps) {
-    const snapshot = await snapshotAt(deps, at, { node, cluster });
-    const ranked = findNode(snapshot, node, cluster);
-    const timeMs = snapshot.evaluatedAtMs;
-    return deps.past.ask(`memory ${ranked.node.cluster} ${node} ${timeMs}`, async ({ client, scope }) =>
-      explainNodeHour(await collectNodeHour(ranked.node, { client, scope, timeMs }), ranked),
-    );
-  },
-});
-
 const evictionFields = {
   cluster,
   namespace: z.string(),
@@ -84,7 +59,7 @@ const evictionFields = {
   signal: z.string().nullable().describe('The eviction signal, such as memory.available.'),
   replacement: z.string().nullable().describe('The pod that replaced it.'),
 };
-const evictionList = z
+export const evictionList = z
   .object({ evictions: z.array(z.object(evictionFields)).describe('Newest first.') })
   .register(answerSchemas, { id: 'EvictionList' });
 export type EvictionRow = z.infer<typeof evictionList>['evictions'][number];
@@ -95,7 +70,6 @@ export function evictionRow(eviction: Eviction): Unwritten<EvictionRow> {
   return { ...clusterField(cluster), namespace, pod, workload, node, after, before, signal, replacement };
 }
 
-const since = z.string().max(20).default('7d').describe('How far back, such as 12h or 7d; at most 31d.');
 const longestMs = 31 * 86_400_000;
 
 /** The start of the time to search for evictions. @throws UsageError */
@@ -105,35 +79,7 @@ export function sinceOf(text: string, nowMs: number): number {
   throw new UsageError(`"${text}" must be a duration up to 31d, such as 12h or 7d`);
 }
 
-function evictionsSince(text: string, { past, clock }: ApiDeps): Promise<readonly Eviction[]> {
-  const nowMs = clock();
-  const sinceMs = sinceOf(text, nowMs);
-  return past.ask(`evictions ${text} ${Math.floor(nowMs / 60_000)}`, (parts) =>
-    findEvictions(parts, { sinceMs, nowMs }),
-  );
-}
-
-export const listEvictions = operation({
-  id: 'listEvictions',
-  method: 'get',
-  path: '/api/v1/evictions',
-  summary: 'Evicted pods',
-  query: z.strictObject({
-    since,
-    cluster: name.optional(),
-    namespace: name.optional(),
-    node: name.optional(),
-  }),
-  answer: evictionList,
-  async answerTo({ since, ...wanted }, deps) {
-    const found = await evictionsSince(since, deps);
-    const keys = ['cluster', 'namespace', 'node'] as const;
-    const fitting = found.filter((one) => keys.every((key) => (wanted[key] ?? one[key]) === one[key]));
-    return { evictions: fitting.map(evictionRow) };
-  },
-});
-
-const pastEviction = z
+export const pastEviction = z
   .object({
     ...evictionFields,
     rank: z
@@ -153,22 +99,29 @@ const pastEviction = z
   .register(answerSchemas, { id: 'PastEviction' });
 export type PastEviction = z.infer<typeof pastEviction>;
 
-export function pastEvictionOf(
-  explained: Awaited<ReturnType<typeof explainPastEviction>>,
-): Unwritten<PastEviction> {
+interface EvictionWithReasons extends Unwritten<Omit<PastEviction, keyof EvictionRow | 'order'>> {
+  readonly eviction: Eviction;
+  /** As it was when the pod was last seen running. */
+  readonly node: RankedNode;
+}
+
+export function pastEvictionOf(explained: EvictionWithReasons): Unwritten<PastEviction> {
   const { eviction, node, ...rest } = explained;
   return { ...evictionRow(eviction), ...rest, order: node.pods.map((pod) => ladderPodOf(pod, 'now')) };
+}
+
+export interface WantedEviction {
+  readonly namespace: string;
+  /** Of the pod or its workload. */
+  readonly name: string;
+  readonly cluster?: string | undefined;
+  readonly before?: string | undefined;
 }
 
 /** The last eviction of a pod or workload, in any cluster and at any time if these are not given. @throws NotFoundError */
 export function findEviction(
   evictions: readonly Eviction[],
-  {
-    namespace,
-    name,
-    cluster,
-    before,
-  }: Record<'namespace' | 'name', string> & Partial<z.output<typeof which>>,
+  { namespace, name, cluster, before }: WantedEviction,
 ): Eviction {
   const found = evictions.find(
     (one) =>
@@ -182,28 +135,3 @@ export function findEviction(
     remedy: 'if "evictrank check" misses kube_pod_status_reason, most evictions are not found',
   });
 }
-
-const which = z.strictObject({
-  since,
-  cluster: name.optional(),
-  before: time.optional().describe('`before` of the eviction, if it is not the last one.'),
-});
-
-export const getEviction = operation({
-  id: 'explainEviction',
-  method: 'get',
-  path: '/api/v1/evictions/{namespace}/{pod}',
-  summary: 'Why a pod, or the last one of a workload, was evicted, and what would have prevented it',
-  pathParameters: podPath,
-  query: which,
-  answer: pastEviction,
-  problems: [404],
-  async answerTo({ pod: name, ...wanted }, deps) {
-    const evictions = await evictionsSince(wanted.since, deps);
-    const eviction = findEviction(evictions, { name, ...wanted });
-    const { cluster, namespace, beforeMs } = eviction;
-    return deps.past.ask(`eviction ${cluster} ${namespace}/${name} ${beforeMs}`, async (parts) =>
-      pastEvictionOf(await explainPastEviction(eviction, evictions, parts, deps.clock())),
-    );
-  },
-});

@@ -1,11 +1,11 @@
 /** A cursor names the last pod of a page and its sort value, so that it stays valid when pods come and go. */
 import { z } from 'zod';
 import type { Pod } from '../cluster/pod.ts';
+import { UsageError } from '../foundation/errors.ts';
 import { compareValues } from '../foundation/sort.ts';
 import { compareText } from '../foundation/text.ts';
 import { isCriticalPod } from '../kubelet/critical.ts';
 import type { RankedPod } from '../ranking/snapshot.ts';
-import { HttpProblem } from '../service/problem-details.ts';
 
 /** Undefined = unknown, which is sorted last. */
 export type SortKey = number | string | undefined;
@@ -31,15 +31,11 @@ export function writeCursor(pod: Pod, sort: string, key: SortKey): string {
   return Buffer.from(JSON.stringify(parts)).toString('base64url');
 }
 
-/** @throws HttpProblem 400 if it is not a cursor of a list with this order. */
+/** @throws UsageError if it is not a cursor of a list with this order. */
 export function readCursor(text: string, wantedSort: string): PodCursor {
   const [sort, isProtected, key, cluster, node, namespace, name] = partsOf(text);
   if (sort !== wantedSort) {
-    throw new HttpProblem(
-      400,
-      'Bad parameters',
-      'cursor: is for another order; use the same sort on every page',
-    );
+    throw new UsageError('cursor: is for another order; use the same sort on every page');
   }
   return { sort, isProtected, key: key ?? undefined, cluster: cluster ?? undefined, node, namespace, name };
 }
@@ -48,7 +44,7 @@ function partsOf(text: string): z.output<typeof cursorParts> {
   try {
     return cursorParts.parse(JSON.parse(Buffer.from(text, 'base64url').toString()));
   } catch {
-    throw new HttpProblem(400, 'Bad parameters', 'cursor: is not valid; use nextCursor of the previous page');
+    throw new UsageError('cursor: is not valid; use nextCursor of the previous page');
   }
 }
 

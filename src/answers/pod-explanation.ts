@@ -1,20 +1,17 @@
 import { z } from 'zod';
 import { type ExplanationExtras, explainPod } from '../advice/pod-explanation.ts';
 import type { FoundPod, Snapshot } from '../ranking/snapshot.ts';
-import { findPod, operation, snapshotAt } from '../service/routes/operation.ts';
 import { actions, ladderPod, ladderPodOf } from './ladder.ts';
-import { olderKinds, withOlderFields } from './older-explanation.ts';
+import { olderKinds, type WithOlderFields, withOlderFields } from './older-explanation.ts';
 import {
   answerSchemas,
   basis,
   bytes,
   bytesOrNull,
   cluster,
-  clusterAndTime,
   clusterField,
   decidedBy,
   group,
-  podPath,
   qosClass,
   sentences,
   type Unwritten,
@@ -130,7 +127,7 @@ const resources = z
   })
   .register(answerSchemas, { id: 'ResourceExplanation' });
 
-const podExplanation = z
+export const podExplanation = z
   .object({
     cluster,
     namespace: z.string(),
@@ -158,7 +155,11 @@ const podExplanation = z
 export type PodExplanation = z.infer<typeof podExplanation>;
 
 /** A pod with the reasons for its rank. */
-export function explainedPod(snapshot: Snapshot, found: FoundPod, extras: ExplanationExtras) {
+export interface ExplainedPod extends Unwritten<Omit<PodExplanation, 'explanation'>> {
+  readonly explanation: WithOlderFields;
+}
+
+export function explainedPod(snapshot: Snapshot, found: FoundPod, extras: ExplanationExtras): ExplainedPod {
   const { pod, timeOverRequestRatio } = found.ranked;
   return {
     ...clusterField(pod.cluster),
@@ -173,23 +174,5 @@ export function explainedPod(snapshot: Snapshot, found: FoundPod, extras: Explan
     now: ladderPodOf(found.ranked, 'now'),
     peak: ladderPodOf(found.ranked, 'peak'),
     explanation: withOlderFields(explainPod(snapshot, found, extras), found),
-  } satisfies Unwritten<PodExplanation>;
+  };
 }
-export type ExplainedPod = ReturnType<typeof explainedPod>;
-
-export const getPod = operation({
-  id: 'explainPod',
-  method: 'get',
-  path: '/api/v1/pods/{namespace}/{pod}',
-  summary: 'Why a pod has its rank, and what would change it',
-  pathParameters: podPath,
-  query: clusterAndTime,
-  answer: podExplanation,
-  problems: [404],
-  async answerTo({ at, ...given }, deps) {
-    const snapshot = await snapshotAt(deps, at, given);
-    const found = findPod(snapshot, given);
-    const atMs = at === undefined ? undefined : snapshot.evaluatedAtMs;
-    return explainedPod(snapshot, found, { detail: await deps.readPodDetail?.(found.ranked.pod, atMs) });
-  },
-});

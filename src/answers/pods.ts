@@ -1,9 +1,9 @@
 import { z } from 'zod';
+import { podFilter } from '../cluster/pod.ts';
 import { sortBy } from '../foundation/sort.ts';
 import { isCriticalPod } from '../kubelet/critical.ts';
 import { nearestThreshold } from '../kubelet/headroom.ts';
-import type { Basis, RankedNode, RankedPod } from '../ranking/snapshot.ts';
-import { findPod, operation, snapshotOf } from '../service/routes/operation.ts';
+import type { Basis, RankedNode, RankedPod, Snapshot } from '../ranking/snapshot.ts';
 import { ladderPodFields, ladderPodOf } from './ladder.ts';
 import { indexAfter, type PodCursor, readCursor, type SortKey, writeCursor } from './pod-cursor.ts';
 import {
@@ -12,12 +12,11 @@ import {
   bytesOrNull,
   cluster,
   clusterField,
-  clusterParameter,
   group,
   name,
-  podPath,
   qosClass,
   time,
+  type Unwritten,
 } from './schema.ts';
 
 const groups = group.options;
@@ -39,10 +38,10 @@ const orders = {
 type Order = keyof typeof orders;
 const orderNames = [...(Object.keys(orders) as Order[]), 'headroom' as const];
 
-const parameters = z.strictObject({
+export const podListParameters = z.strictObject({
   cluster: name.optional(),
   namespace: name.optional(),
-  workload: name.optional().describe('Name of the owner, such as that of a Deployment.'),
+  workload: name.optional().describe('Such as api or Deployment/api.'),
   node: name.optional(),
   qos_class: qosClass.optional(),
   group: group.optional(),
@@ -65,10 +64,11 @@ const parameters = z.strictObject({
     .describe('Pods to skip, after the cursor if there is one.'),
   cursor: z.string().max(4096).optional().describe('nextCursor of the previous page.'),
 });
-export type PodListParameters = z.input<typeof parameters>;
+export type PodListQuery = z.output<typeof podListParameters>;
+export type PodListParameters = z.input<typeof podListParameters>;
 
 const priorityFields = { priority: z.int(), priorityClass: z.string().nullable() };
-const podList = z
+export const podList = z
   .object({
     pods: z.array(z.object({ cluster, node: z.string(), ...ladderPodFields, ...priorityFields })),
     nextCursor: z.string().nullable().describe('The cursor of the next page; null on the last page.'),
@@ -81,49 +81,45 @@ const podList = z
   .register(answerSchemas, { id: 'PodList' });
 export type PodList = z.infer<typeof podList>;
 
-/** Pods with equal values are listed by node in eviction order. Pods that are never evicted come last. */
-export const listPods = operation({
-  id: 'listPods',
-  method: 'get',
-  path: '/api/v1/pods',
-  summary: 'Pods matching the filters, paginated',
-  query: parameters,
-  answer: podList,
-  isOfSnapshotAlone: true,
-  answerTo({ sort, limit, offset, cursor, min_priority = Number.NEGATIVE_INFINITY, ...wanted }, deps) {
-    const { nodes, evaluatedAtMs } = snapshotOf(deps);
-    const after = cursor === undefined ? undefined : readCursor(cursor, sort);
-    const sortValue = sortValueOf(sort, nodes, after);
-    const keyOf = (ranked: RankedPod): SortKey => sortValue(ranked, wanted.basis);
-    const fitting = nodes
-      .filter(({ node }) => wanted.node === undefined || node.name === wanted.node)
-      .flatMap(({ pods }) => pods.filter((ranked) => fits(ranked, wanted)));
-    const evictable = fitting.filter(({ pod }) => !isCriticalPod(pod));
-    const never = fitting.filter(({ pod }) => isCriticalPod(pod));
-    const sorted = (pods: readonly RankedPod[]): readonly RankedPod[] => {
-      const important = pods.filter(({ pod }) => pod.priority >= min_priority);
-      // Already sorted by node.
-      if (sort === 'node') return important;
-      return sortBy(important, keyOf, { isDescending: sort.startsWith('-') });
-    };
-    const pods = [...sorted(evictable), ...sorted(never)];
-    const start = offset + (after === undefined ? 0 : indexAfter(after, pods, keyOf));
-    const end = start + limit;
-    const last = end < pods.length ? pods[end - 1] : undefined;
-    return {
-      pods: pods.slice(start, end).map((ranked) => ({
-        ...clusterField(ranked.pod.cluster),
-        node: ranked.pod.node,
-        ...ladderPodOf(ranked, wanted.basis),
-        priorityClass: ranked.pod.priorityClass,
-      })),
-      nextCursor: last && writeCursor(last.pod, sort, keyOf(last)),
-      total: pods.length,
-      priorities: prioritiesOf(evictable),
-      evaluatedAt: new Date(evaluatedAtMs).toISOString(),
-    };
-  },
-});
+/**
+ * Pods with equal values are listed by node in eviction order. Pods that are never evicted come last.
+ * @throws UsageError if the cursor is not one of this list.
+ */
+export function podListOf({ nodes, evaluatedAtMs }: Snapshot, query: PodListQuery): Unwritten<PodList> {
+  const { sort, limit, offset, cursor, min_priority: minPriority, ...wanted } = query;
+  const isChosen = podFilter({ namespace: wanted.namespace, workload: wanted.workload });
+  const hasPriority = podFilter({ minPriority });
+  const after = cursor === undefined ? undefined : readCursor(cursor, sort);
+  const sortValue = sortValueOf(sort, nodes, after);
+  const keyOf = (ranked: RankedPod): SortKey => sortValue(ranked, wanted.basis);
+  const fitting = nodes
+    .filter(({ node }) => wanted.node === undefined || node.name === wanted.node)
+    .flatMap(({ pods }) => pods.filter((ranked) => isChosen(ranked.pod) && fits(ranked, wanted)));
+  const evictable = fitting.filter(({ pod }) => !isCriticalPod(pod));
+  const never = fitting.filter(({ pod }) => isCriticalPod(pod));
+  const sorted = (pods: readonly RankedPod[]): readonly RankedPod[] => {
+    const important = pods.filter(({ pod }) => hasPriority(pod));
+    // Already sorted by node.
+    if (sort === 'node') return important;
+    return sortBy(important, keyOf, { isDescending: sort.startsWith('-') });
+  };
+  const pods = [...sorted(evictable), ...sorted(never)];
+  const start = offset + (after === undefined ? 0 : indexAfter(after, pods, keyOf));
+  const end = start + limit;
+  const last = end < pods.length ? pods[end - 1] : undefined;
+  return {
+    pods: pods.slice(start, end).map((ranked) => ({
+      ...clusterField(ranked.pod.cluster),
+      node: ranked.pod.node,
+      ...ladderPodOf(ranked, wanted.basis),
+      priorityClass: ranked.pod.priorityClass,
+    })),
+    nextCursor: last && writeCursor(last.pod, sort, keyOf(last)),
+    total: pods.length,
+    priorities: prioritiesOf(evictable),
+    evaluatedAt: new Date(evaluatedAtMs).toISOString(),
+  };
+}
 
 function sortValueOf(sort: string, nodes: readonly RankedNode[], after: PodCursor | undefined): SortValue {
   // Equal values keep the order of the snapshot: by cluster, then by node.
@@ -138,7 +134,7 @@ function sortValueOf(sort: string, nodes: readonly RankedNode[], after: PodCurso
   return ({ pod }) => byNode.get(`${pod.cluster}/${pod.node}`);
 }
 
-function prioritiesOf(pods: readonly RankedPod[]) {
+function prioritiesOf(pods: readonly RankedPod[]): Unwritten<PodList['priorities']> {
   const classes = new Map<number, string | undefined>();
   for (const { pod } of pods) if (!classes.has(pod.priority)) classes.set(pod.priority, pod.priorityClass);
   const priorities = [...classes].map(([priority, priorityClass]) => ({ priority, priorityClass }));
@@ -147,20 +143,18 @@ function prioritiesOf(pods: readonly RankedPod[]) {
 
 function fits(
   ranked: RankedPod,
-  wanted: Omit<z.output<typeof parameters>, 'sort' | 'limit' | 'offset' | 'min_priority'>,
+  wanted: Omit<PodListQuery, 'sort' | 'limit' | 'offset' | 'min_priority'>,
 ): boolean {
   const { pod } = ranked;
   return (
     (wanted.cluster === undefined || pod.cluster === wanted.cluster) &&
-    (wanted.namespace === undefined || pod.namespace === wanted.namespace) &&
-    (wanted.workload === undefined || pod.workload.name === wanted.workload) &&
     (wanted.qos_class === undefined || pod.qosClass === wanted.qos_class) &&
     (wanted.group === undefined || ranked[wanted.basis].group === wanted.group) &&
     (wanted.search === undefined || `${pod.namespace}/${pod.name}`.includes(wanted.search.toLowerCase()))
   );
 }
 
-const podPeaks = z
+export const podPeaks = z
   .object({
     namespace: z.string(),
     pod: z.string(),
@@ -178,26 +172,3 @@ const podPeaks = z
   })
   .register(answerSchemas, { id: 'PodPeaks' });
 export type PodPeaks = z.infer<typeof podPeaks>;
-
-export const getPodPeaks = operation({
-  id: 'getPodPeaks',
-  method: 'get',
-  path: '/api/v1/pods/{namespace}/{pod}/peaks',
-  summary: 'Hourly memory peaks of a pod in the window',
-  pathParameters: podPath,
-  query: clusterParameter,
-  answer: podPeaks,
-  problems: [404],
-  answerTo(given, deps) {
-    const { pod } = findPod(snapshotOf(deps), given).ranked;
-    return {
-      namespace: pod.namespace,
-      pod: pod.name,
-      requestBytes: pod.requestBytes,
-      hours: (deps.podHours(pod) ?? []).map(({ endsAtMs, peakBytes }) => ({
-        endsAt: new Date(endsAtMs).toISOString(),
-        peakBytes,
-      })),
-    };
-  },
-});

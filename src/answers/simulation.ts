@@ -1,12 +1,6 @@
 import { z } from 'zod';
-import { ScenarioError } from '../advice/scenario.ts';
-import { simulateScenario } from '../advice/simulate.ts';
-import { UsageError } from '../foundation/errors.ts';
-import { HttpProblem } from '../service/problem-details.ts';
-import { findNode, operation, snapshotAt } from '../service/routes/operation.ts';
 import {
   answerSchemas,
-  at,
   bytes,
   bytesInput,
   bytesOrNull,
@@ -20,7 +14,7 @@ import {
 
 const thresholdText = z.string().min(1).max(64);
 
-const simulationRequest = z
+export const simulationRequest = z
   .strictObject({
     node: name,
     cluster: name.optional(),
@@ -56,7 +50,7 @@ const simulatedPodFields = {
   decidedBy: decidedBy.nullable(),
 };
 
-const simulation = z
+export const simulation = z
   .object({
     evictions: z.array(
       z.object({
@@ -81,26 +75,3 @@ const simulation = z
   })
   .register(answerSchemas, { id: 'Simulation' });
 export type Simulation = z.infer<typeof simulation>;
-
-export const simulate = operation({
-  id: 'simulate',
-  method: 'post',
-  path: '/api/v1/simulations',
-  summary: 'Simulate evictions on a node with changes',
-  query: z.strictObject({ at }),
-  body: simulationRequest,
-  answer: simulation,
-  problems: [404, 409],
-  async answerTo({ node, cluster, at, ...scenario }, deps) {
-    const ranked = findNode(await snapshotAt(deps, at, { node, cluster }), node, cluster);
-    try {
-      return simulateScenario(ranked, scenario);
-    } catch (error) {
-      if (error instanceof UsageError) throw new HttpProblem(400, 'Bad body', error.message);
-      if (!(error instanceof ScenarioError)) throw error;
-      throw error.kind === 'unknown_pod'
-        ? new HttpProblem(404, 'Not found', error.message)
-        : new HttpProblem(409, 'Node data is missing', error.message);
-    }
-  },
-});

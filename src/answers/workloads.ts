@@ -6,8 +6,7 @@ import { noFacts } from '../advice/review/workload-sizing.ts';
 import { sortBy } from '../foundation/sort.ts';
 import { abstentions, confidences } from '../ranking/recommendation.ts';
 import { historyProgress, isHistoryKnown, type Snapshot, type WorkloadSummary } from '../ranking/snapshot.ts';
-import { operation, snapshotOf } from '../service/routes/operation.ts';
-import { answerSchemas, bytesOrNull, cluster, clusterField, name, time, type Unwritten } from './schema.ts';
+import { answerSchemas, bytesOrNull, cluster, clusterField, time, type Unwritten } from './schema.ts';
 
 const findingFields = { id: z.string(), title: z.string(), numbers: z.string(), remedy: z.string() };
 const workloadRow = z.object({
@@ -30,7 +29,7 @@ const workloadRow = z.object({
 });
 export type WorkloadRow = z.infer<typeof workloadRow>;
 
-const workloadList = z
+export const workloadList = z
   .object({
     workloads: z.array(workloadRow).describe('The most dangerous first.'),
     nodeFindings: z.array(z.object({ cluster, node: z.string(), ...findingFields })),
@@ -39,45 +38,36 @@ const workloadList = z
   .register(answerSchemas, { id: 'WorkloadList' });
 export type WorkloadList = z.infer<typeof workloadList>;
 
-export const listWorkloads = operation({
-  id: 'listWorkloads',
-  method: 'get',
-  path: '/api/v1/workloads',
-  summary: 'Peak, request, recommended request and findings of each workload',
-  query: z.strictObject({
-    cluster: name.optional(),
-    namespace: name.optional(),
-    kind: name.optional().describe('Kind of the owner, such as Deployment; case-insensitive.'),
-    format: z.enum(['json', 'csv']).default('json'),
-  }),
-  answer: workloadList,
-  otherMediaTypes: ['text/csv'],
-  isOfSnapshotAlone: true,
-  answerTo({ format, cluster, namespace, kind }, deps) {
-    const snapshot = snapshotOf(deps);
-    const { workloads: reviewed, nodes } = reviewOf(snapshot);
-    const workloads = reviewed
-      .filter(
-        ({ summary: { workload } }) =>
-          (cluster === undefined || workload.cluster === cluster) &&
-          (namespace === undefined || workload.namespace === namespace) &&
-          (kind === undefined || workload.kind.toLowerCase() === kind.toLowerCase()),
-      )
-      .map(({ summary, findings }) => ({ ...rowOf(summary, snapshot), findings }));
-    if (format === 'csv')
-      return new File([csvOf(workloads, snapshot)], 'workloads.csv', { type: 'text/csv' });
-    const nodeFindings = nodes
-      .filter((node) => cluster === undefined || node.cluster === cluster)
-      .flatMap((node) =>
-        node.findings.map((finding) => ({ ...clusterField(node.cluster), node: node.name, ...finding })),
-      );
-    return {
-      workloads,
-      nodeFindings: sortBy(nodeFindings, urgencyOf),
-      evaluatedAt: new Date(snapshot.evaluatedAtMs).toISOString(),
-    };
-  },
-});
+export interface WorkloadChoice {
+  readonly cluster?: string | undefined;
+  readonly namespace?: string | undefined;
+  readonly kind?: string | undefined;
+}
+
+export function workloadListOf(
+  snapshot: Snapshot,
+  { cluster, namespace, kind }: WorkloadChoice,
+): Unwritten<WorkloadList> {
+  const { workloads: reviewed, nodes } = reviewOf(snapshot);
+  const workloads = reviewed
+    .filter(
+      ({ summary: { workload } }) =>
+        (cluster === undefined || workload.cluster === cluster) &&
+        (namespace === undefined || workload.namespace === namespace) &&
+        (kind === undefined || workload.kind.toLowerCase() === kind.toLowerCase()),
+    )
+    .map(({ summary, findings }) => ({ ...rowOf(summary, snapshot), findings }));
+  const nodeFindings = nodes
+    .filter((node) => cluster === undefined || node.cluster === cluster)
+    .flatMap((node) =>
+      node.findings.map((finding) => ({ ...clusterField(node.cluster), node: node.name, ...finding })),
+    );
+  return {
+    workloads,
+    nodeFindings: sortBy(nodeFindings, urgencyOf),
+    evaluatedAt: new Date(snapshot.evaluatedAtMs).toISOString(),
+  };
+}
 
 type ReviewedSnapshot = ReturnType<typeof reviewSnapshot>;
 const reviews = new WeakMap<Snapshot, ReviewedSnapshot>();
@@ -107,7 +97,7 @@ function reviewSnapshot(snapshot: Snapshot) {
 }
 
 /** With a header. Unknown numbers are empty; `cluster` is a column only if a cluster label is configured. */
-function csvOf(rows: readonly Unwritten<WorkloadRow>[], { hasClusterLabel }: Snapshot): string {
+export function workloadsCsv(rows: readonly Unwritten<WorkloadRow>[], { hasClusterLabel }: Snapshot): string {
   const columns = Object.keys(workloadRow.shape).filter((column) => hasClusterLabel || column !== 'cluster');
   // Spreadsheets would run names that start with = or @ as formulas.
   const texts = rows.map((row) => ({ ...row, findings: row.findings.map(({ title }) => title).join('; ') }));

@@ -1,13 +1,13 @@
-import { explainMessage } from '../answers/eviction-message.ts';
-import { getNode, listNodes } from '../answers/nodes.ts';
-import { getEviction, getNodeMemory, listEvictions } from '../answers/past.ts';
-import { getPod } from '../answers/pod-explanation.ts';
-import { getPodPeaks, listPods } from '../answers/pods.ts';
-import { getProtection } from '../answers/protection.ts';
-import { simulate } from '../answers/simulation.ts';
-import { getStatus } from '../answers/status.ts';
-import { listWorkloads } from '../answers/workloads.ts';
+import { explainMessage } from './routes/eviction-message.ts';
+import { getNode, listNodes } from './routes/nodes.ts';
 import type { Operation } from './routes/operation.ts';
+import { getEviction, getNodeMemory, listEvictions } from './routes/past.ts';
+import { getPod } from './routes/pod-explanation.ts';
+import { getPodPeaks, listPods } from './routes/pods.ts';
+import { getProtection } from './routes/protection.ts';
+import { simulate } from './routes/simulation.ts';
+import { getStatus } from './routes/status.ts';
+import { listWorkloads } from './routes/workloads.ts';
 
 /** Every route below `/api/v1`. */
 export const operations: readonly Operation[] = [

@@ -1,0 +1,90 @@
+import { z } from 'zod';
+import { explainNodeHour } from '../../advice/node-memory.ts';
+import {
+  evictionList,
+  evictionRow,
+  findEviction,
+  nodeMemory,
+  pastEviction,
+  pastEvictionOf,
+  sinceOf,
+} from '../../answers/past.ts';
+import { at, name, podPath, time } from '../../answers/schema.ts';
+import type { Eviction } from '../../cluster/evictions.ts';
+import { collectNodeHour } from '../../inputs/node-hour.ts';
+import { explainPastEviction, findEvictions } from '../../sources/past.ts';
+import { type ApiDeps, findNode, operation, snapshotAt } from './operation.ts';
+
+export const getNodeMemory = operation({
+  id: 'getNodeMemory',
+  method: 'get',
+  path: '/api/v1/nodes/{node}/memory',
+  summary: 'Memory usage of a node in the last hour, and what grew',
+  pathParameters: z.strictObject({ node: name }),
+  query: z.strictObject({ cluster: name.optional(), at }),
+  answer: nodeMemory,
+  problems: [404],
+  async answerTo({ node, cluster, at }, deps) {
+    const snapshot = await snapshotAt(deps, at, { node, cluster });
+    const ranked = findNode(snapshot, node, cluster);
+    const timeMs = snapshot.evaluatedAtMs;
+    return deps.past.ask(`memory ${ranked.node.cluster} ${node} ${timeMs}`, async ({ client, scope }) =>
+      explainNodeHour(await collectNodeHour(ranked.node, { client, scope, timeMs }), ranked),
+    );
+  },
+});
+
+const since = z.string().max(20).default('7d').describe('How far back, such as 12h or 7d; at most 31d.');
+
+function evictionsSince(text: string, { past, clock }: ApiDeps): Promise<readonly Eviction[]> {
+  const nowMs = clock();
+  const sinceMs = sinceOf(text, nowMs);
+  return past.ask(`evictions ${text} ${Math.floor(nowMs / 60_000)}`, (parts) =>
+    findEvictions(parts, { sinceMs, nowMs }),
+  );
+}
+
+export const listEvictions = operation({
+  id: 'listEvictions',
+  method: 'get',
+  path: '/api/v1/evictions',
+  summary: 'Evicted pods',
+  query: z.strictObject({
+    since,
+    cluster: name.optional(),
+    namespace: name.optional(),
+    node: name.optional(),
+  }),
+  answer: evictionList,
+  async answerTo({ since, ...wanted }, deps) {
+    const found = await evictionsSince(since, deps);
+    const keys = ['cluster', 'namespace', 'node'] as const;
+    const fitting = found.filter((one) => keys.every((key) => (wanted[key] ?? one[key]) === one[key]));
+    return { evictions: fitting.map(evictionRow) };
+  },
+});
+
+const which = z.strictObject({
+  since,
+  cluster: name.optional(),
+  before: time.optional().describe('`before` of the eviction, if it is not the last one.'),
+});
+
+export const getEviction = operation({
+  id: 'explainEviction',
+  method: 'get',
+  path: '/api/v1/evictions/{namespace}/{pod}',
+  summary: 'Why a pod, or the last one of a workload, was evicted, and what would have prevented it',
+  pathParameters: podPath,
+  query: which,
+  answer: pastEviction,
+  problems: [404],
+  async answerTo({ pod: name, ...wanted }, deps) {
+    const evictions = await evictionsSince(wanted.since, deps);
+    const eviction = findEviction(evictions, { name, ...wanted });
+    const { cluster, namespace, beforeMs } = eviction;
+    return deps.past.ask(`eviction ${cluster} ${namespace}/${name} ${beforeMs}`, async (parts) =>
+      pastEvictionOf(await explainPastEviction(eviction, evictions, parts, deps.clock())),
+    );
+  },
+});

@@ -1,0 +1,42 @@
+import { z } from 'zod';
+import { planInSteps } from '../../advice/protection.ts';
+import { protection } from '../../answers/protection.ts';
+import { bytesInput, name } from '../../answers/schema.ts';
+import { podFilter } from '../../cluster/pod.ts';
+import { UsageError } from '../../foundation/errors.ts';
+import { finishInTurns } from '../../foundation/steps.ts';
+import { operation, snapshotOf } from './operation.ts';
+
+/** More would slow down the refreshes for a minute. */
+const mostPods = 20_000;
+
+export const getProtection = operation({
+  id: 'getProtection',
+  method: 'get',
+  path: '/api/v1/protection',
+  summary: 'Smallest changes that keep the chosen pods if a node loses memory',
+  query: z.strictObject({
+    namespace: name.optional(),
+    workload: name.optional().describe('Such as api or Deployment/api.'),
+    min_priority: z.coerce.number().int().optional(),
+    loss: bytesInput({ min: 0 })
+      .optional()
+      .describe('Memory that any one node loses; default: its headroom and 20% of its allocatable memory.'),
+  }),
+  answer: protection,
+  problems: [404],
+  isOfSnapshotAlone: true,
+  answerTo({ namespace, workload, min_priority: minPriority, loss }, deps) {
+    if (namespace === undefined && workload === undefined && minPriority === undefined) {
+      throw new UsageError('choose the pods to protect with namespace, workload or min_priority');
+    }
+    const snapshot = snapshotOf(deps);
+    const isChosen = podFilter({ namespace, workload, minPriority });
+    const concerned = snapshot.nodes.filter(({ pods }) => pods.some(({ pod }) => isChosen(pod)));
+    if (concerned.reduce((sum, { pods }) => sum + pods.length, 0) > mostPods) {
+      const remedy = 'choose fewer pods, or run evictrank protect';
+      throw new UsageError(`the nodes of these pods have more than ${mostPods} pods`, { remedy });
+    }
+    return finishInTurns(planInSteps(snapshot, isChosen, loss));
+  },
+});

@@ -1,0 +1,31 @@
+import { z } from 'zod';
+import { ScenarioError } from '../../advice/scenario.ts';
+import { simulateScenario } from '../../advice/simulate.ts';
+import { at } from '../../answers/schema.ts';
+import { simulation, simulationRequest } from '../../answers/simulation.ts';
+import { UsageError } from '../../foundation/errors.ts';
+import { HttpProblem } from '../problem-details.ts';
+import { findNode, operation, snapshotAt } from './operation.ts';
+
+export const simulate = operation({
+  id: 'simulate',
+  method: 'post',
+  path: '/api/v1/simulations',
+  summary: 'Simulate evictions on a node with changes',
+  query: z.strictObject({ at }),
+  body: simulationRequest,
+  answer: simulation,
+  problems: [404, 409],
+  async answerTo({ node, cluster, at, ...scenario }, deps) {
+    const ranked = findNode(await snapshotAt(deps, at, { node, cluster }), node, cluster);
+    try {
+      return simulateScenario(ranked, scenario);
+    } catch (error) {
+      if (error instanceof UsageError) throw new HttpProblem(400, 'Bad body', error.message);
+      if (!(error instanceof ScenarioError)) throw error;
+      throw error.kind === 'unknown_pod'
+        ? new HttpProblem(404, 'Not found', error.message)
+        : new HttpProblem(409, 'Node data is missing', error.message);
+    }
+  },
+});

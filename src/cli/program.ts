@@ -44,7 +44,7 @@ const commands: Readonly<
   alerts: ['Print Prometheus alert rules', () => import('./commands/alerts.ts')],
   serve: ['Run the service: metrics, API and page', () => import('./commands/serve.ts')],
   completion: ['Print a completion script for a shell', () => import('./commands/completion.ts')],
-  options: ['List connection options and other sources', () => import('./source-options.ts')],
+  options: ['List connection options and other sources', () => import('./commands/options.ts')],
 };
 
 /** Options without a value, or with their value in the same word. */

@@ -5,8 +5,22 @@ import { type Config, loadConfig, options } from '../config/options.ts';
 import { UsageError } from '../foundation/errors.ts';
 import type { DocumentNames } from '../kubernetes/cluster-objects.ts';
 
-/** Options of a command as commander returns them, by attribute name. */
-export type Given = Readonly<Record<string, unknown>>;
+/** Settings, under the names that commander gives them. `loadConfig` checks their values. */
+export interface SettingOptions {
+  readonly 'prometheus.url'?: string;
+  readonly 'config.file'?: string;
+  readonly priorityClasses?: readonly string[];
+}
+
+/** What `addSourceOptions` adds, apart from the options that are only passed on to kubectl. */
+export interface SourceOptions extends SettingOptions {
+  readonly at?: string;
+  readonly pods?: readonly string[];
+  readonly nodes?: readonly string[];
+  readonly summary?: readonly string[];
+  readonly snapshot?: string;
+}
+
 type Environment = SettingSources['environment'];
 
 export interface PrometheusSource {
@@ -59,20 +73,13 @@ const readingSettings: readonly Row[] = Object.values<Row>(options).filter(({ fl
   /^(?:prometheus\.|labels\.|kubelet\.|window\.duration$|review\.)/.test(flag),
 );
 
-/** `evictrank options`: lists the options that other commands hide from their help. */
-export function define(command: Command): void {
-  const groups = {
+/** The options that commands hide from their help, by heading. */
+export function hiddenOptionGroups(): Readonly<Record<string, readonly Option[]>> {
+  return {
     'Running cluster (default), as in kubectl:': kubectlOptions,
     'Files instead of a running cluster:': fileOptions,
     'Prometheus:': [priorityClassOption, ...settingOptions(readingSettings)],
   };
-  for (const [title, group] of Object.entries(groups)) {
-    for (const option of group) command.addOption(option.hideHelp(false).helpGroup(title));
-  }
-  command
-    .helpOption(false)
-    .addHelpText('after', settingsHelp)
-    .action(() => command.outputHelp());
 }
 
 export function addSourceOptions(command: Command): void {
@@ -118,9 +125,9 @@ export function repeatable(flags: string, help: string): Option {
   return new Option(flags, help).argParser(append);
 }
 
-export function kubectlFlags(given: Given): readonly string[] {
+export function kubectlFlags(given: SourceOptions): readonly string[] {
   return kubectlOptions.flatMap((option) =>
-    [given[option.attributeName()] ?? []].flat().map((value) => `${option.long}=${value}`),
+    [optionValue(given, option) ?? []].flat().map((value) => `${option.long}=${value}`),
   );
 }
 
@@ -128,8 +135,8 @@ export function kubectlFlags(given: Given): readonly string[] {
  * Returns the source given by the options, else the Prometheus in the environment, else the running cluster.
  * @throws UsageError, ConfigError
  */
-export function chooseSource(given: Given, environment: Environment): Source {
-  const [pods, nodes, summaries] = [listOf(given.pods), listOf(given.nodes), listOf(given.summary)];
+export function chooseSource(given: SourceOptions, environment: Environment): Source {
+  const { pods = [], nodes = [], summary: summaries = [] } = given;
   const hasFiles = pods.length + nodes.length + summaries.length > 0;
   const flags = kubectlFlags(given);
   const named = [
@@ -144,7 +151,7 @@ export function chooseSource(given: Given, environment: Environment): Source {
       return prometheusSource(given, environment);
     throw new UsageError(`--at needs --prometheus.url: ${named[0]} has no history`);
   }
-  if (given.snapshot !== undefined) return { kind: 'snapshot', file: String(given.snapshot) };
+  if (given.snapshot !== undefined) return { kind: 'snapshot', file: given.snapshot };
   const { sources, priorityClassFiles } = splitPriorityClasses(given, environment);
   if (!hasFiles && flags.length === 0 && isPrometheusNamed(sources))
     return prometheusSource(given, environment);
@@ -174,16 +181,16 @@ export const noPrometheus =
   'this needs the history in a Prometheus: run "kubectl port-forward -n NAMESPACE service/prometheus-operated 9090" and add --prometheus.url=http://localhost:9090';
 
 /** For commands that need history. @throws UsageError if no Prometheus is named, ConfigError */
-export function prometheusSource(given: Given, environment: Environment): PrometheusSource {
+export function prometheusSource(given: SettingOptions, environment: Environment): PrometheusSource {
   const { sources, priorityClassFiles } = splitPriorityClasses(given, environment);
   if (!isPrometheusNamed(sources)) throw new UsageError(noPrometheus);
   return { kind: 'prometheus', config: loadConfig(sources), priorityClassFiles };
 }
 
 /** An entry without "=" is a file. The others are the setting of the same name. */
-function splitPriorityClasses(given: Given, environment: Environment) {
+function splitPriorityClasses(given: SettingOptions, environment: Environment) {
   const sources = settingSources(given, environment);
-  const entries = listOf(given.priorityClasses);
+  const entries = given.priorityClasses ?? [];
   const { 'priority-classes': _all, ...flags } = sources.flags;
   const mappings = entries.filter((entry) => entry.includes('='));
   return {
@@ -192,17 +199,18 @@ function splitPriorityClasses(given: Given, environment: Environment) {
   };
 }
 
-export function listOf(value: unknown): readonly string[] {
-  return Array.isArray(value) ? value.map(String) : [];
+/** For options that come from a table, so that no type lists their names. */
+function optionValue(given: SettingOptions, option: Option): string | string[] | undefined {
+  return Reflect.get(given, option.attributeName());
 }
 
 /** Where the settings of one run come from. @throws ConfigError if the settings file cannot be read. */
-export function settingSources(given: Given, environment: Environment): SettingSources {
+export function settingSources(given: SettingOptions, environment: Environment): SettingSources {
   const flags: Record<string, string | string[]> = {};
   for (const { flag } of Object.values<Row>(options)) {
     // commander camel-cases at dashes and leaves dots alone: prometheus.ca-file → prometheus.caFile.
-    const value = given[new Option(`--${flag} <x>`).attributeName()];
-    if (value !== undefined) flags[flag] = value as string | string[];
+    const value = optionValue(given, new Option(`--${flag} <x>`));
+    if (value !== undefined) flags[flag] = value;
   }
   const file = given['config.file'] ?? environment[environmentName('config.file')];
   if (typeof file !== 'string') return { flags, environment };

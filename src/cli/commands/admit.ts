@@ -13,16 +13,22 @@ import { parseObject } from '../../kubernetes/documents.ts';
 import { kinds } from '../../kubernetes/objects.ts';
 import { addExamples, type CommandContext, CommandError, requireOneCluster } from '../command-context.ts';
 import { load, noteProblems, readText } from '../load-source.ts';
-import { addSourceOptions, chooseSource, type Given } from '../source-options.ts';
+import { addSourceOptions, chooseSource, type SourceOptions } from '../source-options.ts';
 import {
   type Answer,
   dataFormats,
   findingFormats,
   joinFindings,
+  type OutputOptions,
   outputOption,
   print,
 } from '../terminal/output.ts';
 import { estimateNotes, hostColumns } from './lose-node.ts';
+
+interface AdmitOptions extends SourceOptions, OutputOptions {
+  readonly filename: string;
+  readonly namespace: string;
+}
 
 /** `evictrank admit`: where the pods of a manifest would start, how they would rank, and which pods they would evict. */
 export function define(command: Command, context: CommandContext): void {
@@ -40,15 +46,15 @@ Exit code 1: a pod would be evicted, a new one fits on no node, or its memory us
     'evictrank admit -f deploy.yaml',
     'kustomize build . | evictrank admit -f - -o markdown --prometheus.url=http://localhost:9090 > comment.md',
   ]);
-  command.action(async (given: Given) => {
-    const file = String(given.filename);
+  command.action(async (given: AdmitOptions) => {
+    const file = given.filename;
     const objects = readObjects(file, await readText(file));
     const source = chooseSource(given, context.terminal.environment);
     const { snapshot, priorityClasses } = await load(source, context, { needsWindow: true });
     requireOneCluster(snapshot);
     const ofPods = snapshot.priorities.map((one) => [one.priorityClass ?? '', one.priority] as const);
     const classes = new Map([...ofPods, ...priorityClasses]);
-    const wanted = readWorkloads(objects, String(given.namespace), classes, context);
+    const wanted = readWorkloads(objects, given.namespace, classes, context);
     const kindNames = supported.shape.kind.options.join(', ');
     if (wanted.length === 0) throw new CommandError(`${file} has none of the kinds ${kindNames}`);
     const results = wanted.map((one) => admitWorkload(snapshot.nodes, one));

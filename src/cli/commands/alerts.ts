@@ -8,7 +8,7 @@ import { UsageError } from '../../foundation/errors.ts';
 import { addExamples, type CommandContext } from '../command-context.ts';
 import { repeatable } from '../source-options.ts';
 
-interface Given {
+interface AlertsOptions {
   readonly namespace?: readonly string[];
   readonly label?: readonly string[];
   readonly 'web.externalUrl': string;
@@ -50,7 +50,7 @@ export function define(command: Command, { terminal }: CommandContext): void {
     'evictrank alerts --web.external-url=https://evictrank.example.com > evictrank.rules.yaml',
     'evictrank alerts --namespace=payments --label=team=payments --output=prometheusrule | kubectl apply -f -',
   ]);
-  command.action((given: Given) => {
+  command.action((given: AlertsOptions) => {
     const { namespace: namespaces = [], label = [], output } = given;
     const settings = {
       namespaces: namespaces.map((name) => checked('--namespace', namespaceName, name)),

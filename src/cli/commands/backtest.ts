@@ -19,10 +19,14 @@ import { findEvictions, nodeBefore } from '../../sources/past.ts';
 import { refreshOnce } from '../../sources/refresh.ts';
 import type { CommandContext } from '../command-context.ts';
 import { refreshParts, withBackend } from '../prometheus-source.ts';
-import { addPrometheusOptions, type Given, prometheusSource } from '../source-options.ts';
-import { dataFormats, outputOption, print } from '../terminal/output.ts';
+import { addPrometheusOptions, prometheusSource, type SettingOptions } from '../source-options.ts';
+import { dataFormats, type OutputOptions, outputOption, print } from '../terminal/output.ts';
 import { type Column, table, wrap } from '../terminal/table.ts';
 import { evictionColumns } from './evictions.ts';
+
+interface BacktestOptions extends SettingOptions, OutputOptions {
+  readonly since: string;
+}
 
 /**
  * `evictrank backtest`: whether evicted pods were ranked first, whether the alert fired before, and how often it was
@@ -31,10 +35,10 @@ import { evictionColumns } from './evictions.ts';
 export function define(command: Command, { terminal, clock }: CommandContext): void {
   command.option('--since <DURATION>', 'how far back, at most 31d', '7d').addOption(outputOption());
   addPrometheusOptions(command);
-  command.action(async (given: Given) => {
+  command.action(async (given: BacktestOptions) => {
     const source = prometheusSource(given, terminal.environment);
     const nowMs = clock();
-    const range = { sinceMs: sinceOf(String(given.since), nowMs), nowMs };
+    const range = { sinceMs: sinceOf(given.since, nowMs), nowMs };
     const { rows, alerts, falseAlerts } = await withBackend(source.config, terminal, async (backend) => {
       const parts = await refreshParts(source, backend);
       const evictions = await findEvictions(backend, range);

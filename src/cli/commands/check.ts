@@ -7,10 +7,12 @@ import { type CheckReport, checkInputs, type InputReport } from '../check/report
 import { addExamples, type CommandContext } from '../command-context.ts';
 import { describeFailures, readLive } from '../load-source.ts';
 import { priorityClassesOf, withBackend } from '../prometheus-source.ts';
-import { addSourceOptions, chooseSource, type Given, prometheusSource } from '../source-options.ts';
-import { csvText, dataFormats, outputOption, print } from '../terminal/output.ts';
+import { addSourceOptions, chooseSource, prometheusSource, type SourceOptions } from '../source-options.ts';
+import { csvText, dataFormats, type OutputOptions, outputOption, print } from '../terminal/output.ts';
 import { type Column, table, wrap } from '../terminal/table.ts';
 import type { Layout } from '../terminal/terminal.ts';
+
+type CheckOptions = SourceOptions & OutputOptions;
 
 /** `evictrank check`: whether the cluster, or a Prometheus, provides everything that ranking needs. */
 export function define(command: Command, context: CommandContext): void {
@@ -25,7 +27,7 @@ Exit codes: 0 ranks are right, 1 they may be wrong or the source does not answer
     'evictrank check --prometheus.url=http://localhost:9090',
     'evictrank check --prometheus.url=http://localhost:9090 --labels.ksm.pod=exported_pod',
   ]);
-  command.action(async (given: Given) => {
+  command.action(async (given: CheckOptions) => {
     const source = chooseSource(given, context.terminal.environment);
     const report =
       source.kind === 'live' ? await checkCluster(source.flags, context) : await checkMetrics(given, context);
@@ -41,7 +43,7 @@ Exit codes: 0 ranks are right, 1 they may be wrong or the source does not answer
   });
 }
 
-async function checkMetrics(given: Given, { terminal, clock }: CommandContext): Promise<CheckReport> {
+async function checkMetrics(given: CheckOptions, { terminal, clock }: CommandContext): Promise<CheckReport> {
   const source = prometheusSource(given, terminal.environment);
   const priorityClasses = await priorityClassesOf(source);
   return withBackend(source.config, terminal, (backend) =>

@@ -13,19 +13,25 @@ import { UsageError } from '../../foundation/errors.ts';
 import { explainPastEviction, findEvictions } from '../../sources/past.ts';
 import { addExamples, type CommandContext } from '../command-context.ts';
 import { refreshParts, withBackend } from '../prometheus-source.ts';
-import { addPrometheusOptions, type Given, prometheusSource } from '../source-options.ts';
+import { addPrometheusOptions, prometheusSource, type SettingOptions } from '../source-options.ts';
 import {
   type Answer,
   csvText,
   dataFormats,
   findingFormats,
   joinFindings,
+  type OutputOptions,
   outputOption,
   print,
 } from '../terminal/output.ts';
 import { type Column, markdownTable, mebibytes, table } from '../terminal/table.ts';
 import { nodeColumn } from './nodes.ts';
 import { podColumns } from './pods.ts';
+
+interface EvictionsOptions extends SettingOptions, OutputOptions {
+  readonly namespace?: string;
+  readonly since: string;
+}
 
 /** `evictrank evictions`: which pods were evicted, and why one of them was. */
 export function define(command: Command, { terminal, clock, note }: CommandContext): void {
@@ -39,10 +45,10 @@ export function define(command: Command, { terminal, clock, note }: CommandConte
     'evictrank evictions --since 12h --prometheus.url=http://localhost:9090',
     'evictrank evictions shop/api-7d9f --output markdown --prometheus.url=http://localhost:9090 > postmortem.md',
   ]);
-  command.action(async (wanted: string | undefined, given: Given) => {
+  command.action(async (wanted: string | undefined, given: EvictionsOptions) => {
     const source = prometheusSource(given, terminal.environment);
     const nowMs = clock();
-    const sinceMs = sinceOf(String(given.since), nowMs);
+    const sinceMs = sinceOf(given.since, nowMs);
     // Other commands print workloads as NAMESPACE/KIND/NAME.
     const [name, ...parents] = wanted?.split('/').reverse() ?? [];
     const namespace = parents.at(-1) ?? given.namespace;

@@ -9,9 +9,18 @@ import {
   requireOneCluster,
 } from '../command-context.ts';
 import { load, noteProblems } from '../load-source.ts';
-import { addSourceOptions, chooseSource, type Given } from '../source-options.ts';
-import { type Answer, dataFormats, findingFormats, outputOption, print } from '../terminal/output.ts';
+import { addSourceOptions, chooseSource, type SourceOptions } from '../source-options.ts';
+import {
+  type Answer,
+  dataFormats,
+  findingFormats,
+  type OutputOptions,
+  outputOption,
+  print,
+} from '../terminal/output.ts';
 import { type Column, mebibytes } from '../terminal/table.ts';
+
+type LoseNodeOptions = SourceOptions & OutputOptions;
 
 /** `evictrank lose-node`: where the pods of a lost node start again, and which pods are evicted for them. */
 export function define(command: Command, context: CommandContext): void {
@@ -23,7 +32,7 @@ export function define(command: Command, context: CommandContext): void {
     'evictrank lose-node node-7',
     'evictrank lose-node $(kubectl get nodes -l topology.kubernetes.io/zone=eu-1a -o name)',
   ]);
-  command.action(async (names: readonly string[], given: Given) => {
+  command.action(async (names: readonly string[], given: LoseNodeOptions) => {
     const { snapshot } = await load(chooseSource(given, context.terminal.environment), context);
     requireOneCluster(snapshot);
     const lost = names.flatMap((name) => chooseNodes(snapshot, bareName(name)));

@@ -9,10 +9,14 @@ import { UsageError } from '../../foundation/errors.ts';
 import type { RankedNode } from '../../ranking/snapshot.ts';
 import { addExamples, bareName, type CommandContext, CommandError, chooseNodes } from '../command-context.ts';
 import { load, readText } from '../load-source.ts';
-import { addSourceOptions, chooseSource, type Given, kubectlFlags } from '../source-options.ts';
-import { dataFormats, outputOption, print } from '../terminal/output.ts';
+import { addSourceOptions, chooseSource, kubectlFlags, type SourceOptions } from '../source-options.ts';
+import { dataFormats, type OutputOptions, outputOption, print } from '../terminal/output.ts';
 import { bullets, wrap } from '../terminal/table.ts';
 import type { Layout } from '../terminal/terminal.ts';
+
+interface MessageOptions extends SourceOptions, OutputOptions {
+  readonly node?: string;
+}
 
 /** `evictrank message`: explains the message of an evicted pod, or the order in the kubelet's log. */
 export function define(command: Command, context: CommandContext): void {
@@ -28,7 +32,7 @@ export function define(command: Command, context: CommandContext): void {
     `evictrank message "$(kubectl get pod api-7d9f -o jsonpath='{.status.message}')"`,
     "journalctl -u kubelet | grep 'ranked for eviction' | tail -1 | evictrank message --node node-7",
   ]);
-  command.action(async (text: string | undefined, given: Given) => {
+  command.action(async (text: string | undefined, given: MessageOptions) => {
     if (text === undefined && process.stdin.isTTY)
       throw new UsageError('no message: pass it as an argument or on standard input');
     const message = text === undefined || text === '-' ? await readText('-') : text;
@@ -46,17 +50,17 @@ const comparingOptions = [
   'snapshot',
   'prometheus.url',
   'config.file',
-];
+] as const;
 
 /** Undefined unless an option asks for them, so that a message alone never waits for a cluster. */
 async function nodesToCompare(
-  given: Given,
+  given: MessageOptions,
   context: CommandContext,
 ): Promise<readonly RankedNode[] | undefined> {
   const isWanted =
     comparingOptions.some((name) => given[name] !== undefined) || kubectlFlags(given).length > 0;
   if (!isWanted) return undefined;
-  const node = given.node as string | undefined;
+  const node = given.node;
   const source = chooseSource(given, context.terminal.environment);
   const { snapshot } = await load(source, context, { scope: { node } });
   return chooseNodes(snapshot, node);
@@ -64,7 +68,7 @@ async function nodesToCompare(
 
 interface MeaningOptions {
   readonly context: CommandContext;
-  readonly output: unknown;
+  readonly output: string;
   /** A line above the explanation. */
   readonly title?: string;
   /** Nodes to compare a logged order with. */

@@ -7,23 +7,38 @@ import { formatBounds, formatMebibyteDifference, readableBytes } from '../../fou
 import { UsageError } from '../../foundation/errors.ts';
 import type { FilesystemLayout } from '../../kubelet/disk-usage.ts';
 import type { ComparatorGroup } from '../../kubelet/rank.ts';
-import { SIGNALS, type Signal, type StarvedResource } from '../../kubelet/threshold.ts';
+import { isSignal, SIGNALS, type Signal, type StarvedResource } from '../../kubelet/threshold.ts';
 import type { Basis } from '../../ranking/snapshot.ts';
 import { addExamples, bareName, type CommandContext, chooseNodes } from '../command-context.ts';
 import { load, noteProblems, requireHistory } from '../load-source.ts';
 import { pressureLadder, type RankedLadder, type RankRow } from '../pressure-ladder.ts';
-import { addSourceOptions, chooseSource, type Given, isOfNow, noPrometheus } from '../source-options.ts';
-import { addTableOptions, dataFormats, print } from '../terminal/output.ts';
+import {
+  addSourceOptions,
+  chooseSource,
+  isOfNow,
+  noPrometheus,
+  type SourceOptions,
+} from '../source-options.ts';
+import { addTableOptions, dataFormats, print, type TableOptions } from '../terminal/output.ts';
 import { actionLines, type Column, table, wrap } from '../terminal/table.ts';
 import type { Layout } from '../terminal/terminal.ts';
 import { limitHelp, nodeColumn } from './nodes.ts';
 import { distanceHelp, podColumns, podFormats } from './pods.ts';
 
-const shortNames: Readonly<Record<string, Signal>> = {
+type ShortName = 'memory' | 'disk' | 'pid';
+
+const shortNames: Readonly<Record<ShortName, Signal>> = {
   memory: 'memory.available',
   disk: 'nodefs.available',
   pid: 'pid.available',
 };
+
+interface NodeOptions extends SourceOptions, TableOptions {
+  readonly node?: string;
+  readonly signal: Signal | ShortName;
+  readonly basis: Basis;
+  readonly imageFilesystem: 'auto' | FilesystemLayout;
+}
 
 /** `evictrank node`: the order in which the kubelet evicts the pods of each node. */
 export function define(command: Command, context: CommandContext): void {
@@ -63,16 +78,15 @@ ${limitHelp}`,
     'evictrank node node-7 --signal disk',
     'evictrank node --prometheus.url=http://localhost:9090 --basis peak --output json',
   ]);
-  command.action(async (name: string | undefined, given: Given) => {
-    const signal = shortNames[String(given.signal)] ?? (given.signal as Signal);
-    const basis = given.basis as Basis;
-    const layout = given.imageFilesystem as 'auto' | FilesystemLayout;
+  command.action(async (name: string | undefined, given: NodeOptions) => {
+    const signal = isSignal(given.signal) ? given.signal : shortNames[given.signal];
+    const { basis, imageFilesystem: layout } = given;
     const source = chooseSource(given, context.terminal.environment);
     if (SIGNALS[signal].resource !== 'memory' && !isOfNow(source)) {
       throw new UsageError(`only the running cluster, or files of it, have data for ${signal}`);
     }
     if (basis === 'peak' && isOfNow(source)) throw new UsageError(noPrometheus);
-    const node = name ?? (given.node as string | undefined);
+    const node = name ?? given.node;
     const wanted = { needsWindow: basis === 'peak', scope: { node } };
     const { snapshot, kubernetes } = await load(source, context, wanted);
     if (basis === 'peak') requireHistory(snapshot);
@@ -85,7 +99,7 @@ ${limitHelp}`,
     const pods = ladders.flatMap(({ cluster, node, complete, limitedBy, pods }) =>
       pods.map((pod) => ({ ...clusterField(cluster), node, complete, ...pod, limitedBy })),
     );
-    const isBare = given.headers === false;
+    const isBare = !given.headers;
     const formats = {
       ...podFormats(pods),
       table: (text: Layout) => ladders.map((one) => rankTable(one, text, basis)).join(isBare ? '' : '\n'),

@@ -2,17 +2,18 @@ import { setTimeout as delay } from 'node:timers/promises';
 import type { Command } from 'commander';
 import { nodeActions } from '../../advice/actions.ts';
 import { stateNames } from '../../advice/node-state.ts';
-import { count, enumerate, limitNames } from '../../advice/wording.ts';
+import { count, enumerate } from '../../advice/wording.ts';
 import { byHeadroom } from '../../answers/ladder.ts';
 import { type NodeList, type NodeRow, nodeListOf } from '../../answers/nodes.ts';
 import { written } from '../../answers/schema.ts';
 import { formatBounds, formatMebibytes } from '../../foundation/byte-text.ts';
 import { describeError, UsageError } from '../../foundation/errors.ts';
+import type { MemorySignal } from '../../kubelet/headroom.ts';
 import type { KubernetesPod } from '../../kubernetes/objects.ts';
 import { addExamples, type CommandContext } from '../command-context.ts';
 import { type Loaded, load, noteProblems } from '../load-source.ts';
-import { addSourceOptions, chooseSource, type Given } from '../source-options.ts';
-import { addTableOptions, csvText, dataFormats, print } from '../terminal/output.ts';
+import { addSourceOptions, chooseSource, type SourceOptions } from '../source-options.ts';
+import { addTableOptions, csvText, dataFormats, print, type TableOptions } from '../terminal/output.ts';
 import { actionLines, type Column, mebibytes, table, wrap } from '../terminal/table.ts';
 import type { Layout } from '../terminal/terminal.ts';
 
@@ -21,6 +22,11 @@ export const limitHelp =
 
 const watchMs = 10_000;
 const clearScreen = '\u001B[H\u001B[2J';
+
+interface NodesOptions extends SourceOptions, TableOptions {
+  readonly selector?: string;
+  readonly watch?: true;
+}
 
 /** `evictrank nodes`, and `evictrank` alone: how close each node is to an eviction, and which pod is next. */
 export function define(command: Command, context: CommandContext): void {
@@ -35,10 +41,10 @@ HEADROOM is how much more memory the pods of the node can use before the first e
 ${limitHelp}`,
   );
   addExamples(command, ['evictrank nodes -l pool=web --watch', 'evictrank nodes -o name | head -3']);
-  command.action(async (given: Given) => {
+  command.action(async (given: NodesOptions) => {
     const { terminal } = context;
     const source = chooseSource(given, terminal.environment);
-    const scope = { nodeLabels: given.selector as string | undefined };
+    const scope = { nodeLabels: given.selector };
     if (scope.nodeLabels !== undefined && source.kind !== 'live') {
       throw new UsageError('--selector works only with the running cluster: no other source has node labels');
     }
@@ -66,7 +72,7 @@ ${limitHelp}`,
         ...dataFormats({ nodes, ...list }),
         csv: () => csvText(csvFields, rows),
       };
-      print(terminal, given.output, formats, given.headers === false);
+      print(terminal, given.output, formats, !given.headers);
       if (rows.length === 0) context.note('no nodes found');
       noteProblems(snapshot, snapshot.nodes, context);
       context.tellNotes();
@@ -108,11 +114,16 @@ export const nodeColumn: Column<Pick<NodeRow, 'cluster' | 'node'>> = {
   title: 'NODE',
   text: ({ cluster, node }) => (cluster === undefined ? node : `${cluster}/${node}`),
 };
+
+const limitCells: Readonly<Record<MemorySignal, string>> = {
+  'memory.available': 'node',
+  'allocatableMemory.available': 'pods',
+};
+
 export const limitColumn: Column<Pick<NodeRow, 'limitedBy'>> = {
   title: 'LIMITED BY',
   dropOrder: 1,
-  text: ({ limitedBy }) =>
-    limitedBy === null ? '' : limitNames[limitedBy].replace(/limited by (the )?/, ''),
+  text: ({ limitedBy }) => (limitedBy === null ? '' : limitCells[limitedBy]),
 };
 
 const columns: readonly Column<NodeRow>[] = [

@@ -11,11 +11,17 @@ import { askForPodDetail, type PodDetailOutcome } from '../../sources/pod-detail
 import { addExamples, bareName, type CommandContext, choosePod } from '../command-context.ts';
 import { type Loaded, load, readKubeletConfig } from '../load-source.ts';
 import { withBackend } from '../prometheus-source.ts';
-import { addSourceOptions, chooseSource, type Given, type Source } from '../source-options.ts';
-import { dataFormats, outputOption, print } from '../terminal/output.ts';
+import { addSourceOptions, chooseSource, type Source, type SourceOptions } from '../source-options.ts';
+import { dataFormats, type OutputOptions, outputOption, print } from '../terminal/output.ts';
 import { actionLines, bullets, type Column, table, wrap } from '../terminal/table.ts';
 import { type Layout, printable } from '../terminal/terminal.ts';
 import { printMeaning } from './message.ts';
+
+interface PodOptions extends SourceOptions, OutputOptions {
+  readonly namespace?: string;
+  readonly kubeletConfig?: string;
+  readonly verbose?: true;
+}
 
 /** `evictrank pod`: when and why a pod is evicted, and what would change that. */
 export function define(command: Command, context: CommandContext): void {
@@ -30,7 +36,7 @@ export function define(command: Command, context: CommandContext): void {
     'evictrank pod -n prod api-7d9f',
     'evictrank pod prod/api-7d9f --prometheus.url=http://localhost:9090',
   ]);
-  command.action(async (name: string, given: Given) => {
+  command.action(async (name: string, given: PodOptions) => {
     const wanted = given.namespace === undefined ? name : `${given.namespace}/${name}`;
     const source = chooseSource(given, context.terminal.environment);
     const loaded = await load(source, context, { needsWindow: true, scope: { pod: wanted } });
@@ -49,7 +55,7 @@ export function define(command: Command, context: CommandContext): void {
     const settings =
       given.kubeletConfig === undefined
         ? undefined
-        : await readKubeletConfig(String(given.kubeletConfig), rules, context);
+        : await readKubeletConfig(given.kubeletConfig, rules, context);
     const explained = explainedPod(loaded.snapshot, found, {
       detail: await detailOf(found, { source, loaded, context }),
       memoryQos: settings && {

@@ -8,13 +8,22 @@ import { isCriticalPod } from '../../kubelet/critical.ts';
 import type { RankedNode, RankedPod, Snapshot } from '../../ranking/snapshot.ts';
 import { addExamples, type CommandContext } from '../command-context.ts';
 import { load, noteProblems } from '../load-source.ts';
-import { addSourceOptions, chooseSource, type Given } from '../source-options.ts';
-import { type Answer, addTableOptions, csvText, dataFormats, print } from '../terminal/output.ts';
+import { addSourceOptions, chooseSource, type SourceOptions } from '../source-options.ts';
+import {
+  type Answer,
+  addTableOptions,
+  csvText,
+  dataFormats,
+  print,
+  type TableOptions,
+} from '../terminal/output.ts';
 import { type Column, mebibytes, table } from '../terminal/table.ts';
 import { limitColumn, limitHelp, nodeColumn } from './nodes.ts';
 
 export const distanceHelp =
   "DISTANCE is how much more memory the node's pods can use before the kubelet evicts the pod.";
+
+type PodsOptions = SourceOptions & TableOptions & Selection;
 
 /** `evictrank pods`, and `evictrank -n NAMESPACE`: pods of all nodes, the next to be evicted first. */
 export function define(command: Command, context: CommandContext): void {
@@ -27,15 +36,15 @@ ${distanceHelp}
 ${limitHelp}`,
   );
   addExamples(command, ['evictrank pods -n prod', 'evictrank pods --min-priority 1000 | head']);
-  command.action(async (given: Given) => {
-    const { namespace }: Selection = given;
+  command.action(async (given: PodsOptions) => {
+    const { namespace } = given;
     const scope = { pod: namespace && `${namespace}/` };
     const { snapshot } = await load(chooseSource(given, context.terminal.environment), context, { scope });
     const nodes = snapshot.nodes.filter(({ pods }) => pods.length > 0);
     const pods = nodes.flatMap((node) =>
       node.pods.filter(({ pod }) => !isCriticalPod(pod)).map((ranked) => podRow(node, ranked)),
     );
-    print(context.terminal, given.output, podFormats(selectPods(pods, given)), given.headers === false);
+    print(context.terminal, given.output, podFormats(selectPods(pods, given)), !given.headers);
     noteNamespace(snapshot, given, context);
     noteProblems(snapshot, nodes, context);
   });

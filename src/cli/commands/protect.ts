@@ -19,10 +19,22 @@ import { withBackend } from '../prometheus-source.ts';
 import { loadReview } from '../review/facts.ts';
 import { comment, patchDocument } from '../review/patch.ts';
 import { nameOf } from '../review/text.ts';
-import { addSourceOptions, chooseSource, type Given, isOfNow, type Source } from '../source-options.ts';
-import { dataFormats, findingFormats, outputOption, print } from '../terminal/output.ts';
+import {
+  addSourceOptions,
+  chooseSource,
+  isOfNow,
+  type Source,
+  type SourceOptions,
+} from '../source-options.ts';
+import { dataFormats, findingFormats, type OutputOptions, outputOption, print } from '../terminal/output.ts';
 import { type Column, mebibytes } from '../terminal/table.ts';
 import { addSelection, type Selection } from './pods.ts';
+
+interface ProtectOptions extends SourceOptions, OutputOptions, Selection {
+  readonly workload?: string;
+  readonly selector?: string;
+  readonly loss?: string;
+}
 
 /** `evictrank protect`: the smallest changes that keep important pods when a node runs short of memory. */
 export function define(command: Command, context: CommandContext): void {
@@ -47,16 +59,15 @@ free by moving to other nodes. The simulator checks the result.`,
     'evictrank protect -l app=payments --loss 4Gi',
     'evictrank protect -n payments -o patch > patches.yaml',
   ]);
-  command.action(async (given: Given & Selection) => {
-    const { namespace, minPriority } = given;
-    const [workload, selector] = [given.workload, given.selector] as readonly (string | undefined)[];
+  command.action(async (given: ProtectOptions) => {
+    const { namespace, minPriority, workload, selector, loss } = given;
     if ([namespace, minPriority, workload, selector].every((part) => part === undefined)) {
       throw new UsageError(
         'choose the pods to protect with --namespace, --workload, --selector or --min-priority',
       );
     }
     const labels = readSelector(selector);
-    const lossBytes = given.loss ? asUsage('--loss', () => bytesOf(String(given.loss))) : undefined;
+    const lossBytes = loss ? asUsage('--loss', () => bytesOf(loss)) : undefined;
     const source = chooseSource(given, context.terminal.environment);
     const { snapshot, facts, labelsOf } = await loadFacts(source, context);
     requireOneCluster(snapshot);

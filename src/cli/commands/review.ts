@@ -15,14 +15,28 @@ import { nameOf, reviewMarkdown, reviewTable } from '../review/text.ts';
 import {
   addSourceOptions,
   chooseSource,
-  type Given,
   isOfNow,
-  listOf,
   noPrometheus,
   repeatable,
+  type SourceOptions,
 } from '../source-options.ts';
-import { csvText, dataFormats, outputOption, print } from '../terminal/output.ts';
+import { csvText, dataFormats, type OutputOptions, outputOption, print } from '../terminal/output.ts';
 import { noteNamespace } from './pods.ts';
+
+/** Which workloads are shown, and in which order. */
+interface ChoiceOptions {
+  readonly namespace?: readonly string[];
+  readonly kind?: readonly string[];
+  readonly finding?: readonly string[];
+  readonly sort?: SortKey;
+  readonly top?: number;
+}
+
+interface ReviewOptions extends SourceOptions, OutputOptions, ChoiceOptions {
+  readonly patch?: true;
+  readonly limits?: true;
+  readonly includeMemoryAutoscaled?: true;
+}
 
 /** `evictrank review`: what each workload should request. */
 export function define(command: Command, context: CommandContext): void {
@@ -60,7 +74,7 @@ More options:
   --sort ${Object.keys(olderSortKeys).join('|')}
   --include-memory-autoscaled  also size workloads that are scaled on memory`,
   );
-  command.action(async (given: Given) => {
+  command.action(async (given: ReviewOptions) => {
     const source = chooseSource(given, context.terminal.environment);
     if (isOfNow(source)) throw new UsageError(noPrometheus);
     const choice = choiceOf(given);
@@ -90,20 +104,20 @@ More options:
 type ReviewChoice = ReturnType<typeof choiceOf>;
 
 /** @throws UsageError */
-export function choiceOf(given: Given) {
+export function choiceOf(given: ChoiceOptions) {
   const plain = (name: string): string => name.toLowerCase().replaceAll(/[ -]/g, '_');
-  const findings: readonly string[] = listOf(given.finding).map((name) => {
+  const findings: readonly string[] = (given.finding ?? []).map((name) => {
     const titles = Object.entries(workloadFindings).map(([id, { title }]) => [id, plain(title)] as const);
     const found = titles.find((names) => names.includes(plain(name)));
     if (found === undefined) throw new UsageError(`unknown finding ${name} (see --help)`);
     return found[0];
   });
   return {
-    namespaces: listOf(given.namespace),
-    kinds: listOf(given.kind),
+    namespaces: given.namespace ?? [],
+    kinds: given.kind ?? [],
     findings,
-    sort: given.sort as SortKey,
-    top: given.top as number | undefined,
+    sort: given.sort ?? 'danger',
+    top: given.top,
   };
 }
 

@@ -6,7 +6,7 @@ import { createLogger } from '../../foundation/logger.ts';
 import { startApp } from '../../service/app.ts';
 import { disabledMetricWarnings } from '../../service/metrics/disabled.ts';
 import { addExamples } from '../command-context.ts';
-import { type Given, settingOptions, settingSources, settingsHelp } from '../source-options.ts';
+import { type SettingOptions, settingOptions, settingSources, settingsHelp } from '../source-options.ts';
 
 /** `evictrank serve`: runs the service until SIGTERM or SIGINT. */
 export function define(command: Command): void {
@@ -15,7 +15,7 @@ export function define(command: Command): void {
   addExamples(command, [
     'evictrank serve --prometheus.url=http://localhost:9090 --priority-classes=high=1000,low=-10',
   ]);
-  command.action((given: Given) => serve(loadConfig(settingSources(given, process.env))));
+  command.action((given: SettingOptions) => serve(loadConfig(settingSources(given, process.env))));
 }
 
 async function serve(config: Config): Promise<void> {

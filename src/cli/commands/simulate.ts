@@ -13,12 +13,21 @@ import { formatMebibytes, readableBytes } from '../../foundation/byte-text.ts';
 import type { RankedNode, RankedPod } from '../../ranking/snapshot.ts';
 import { addExamples, bareName, type CommandContext, chooseNodes, choosePod } from '../command-context.ts';
 import { load, noteProblems } from '../load-source.ts';
-import { addSourceOptions, chooseSource, type Given, listOf, repeatable } from '../source-options.ts';
-import { csvText, dataFormats, outputOption, print } from '../terminal/output.ts';
+import { addSourceOptions, chooseSource, repeatable, type SourceOptions } from '../source-options.ts';
+import { csvText, dataFormats, type OutputOptions, outputOption, print } from '../terminal/output.ts';
 import { type Column, table, wrap } from '../terminal/table.ts';
 import { type Layout, printable } from '../terminal/terminal.ts';
 import { nodeColumn } from './nodes.ts';
 import { addSelection, noteNamespace, podFormats, podRow, type Selection, selectPods } from './pods.ts';
+
+interface SimulateOptions extends SourceOptions, OutputOptions, Selection {
+  readonly node?: string;
+  readonly extraPodUsage?: string | undefined;
+  readonly extraNodeUsage?: string;
+  readonly threshold?: string;
+  readonly minimumReclaim?: string;
+  readonly pod?: readonly string[];
+}
 
 /** `evictrank simulate`: what the kubelet evicts if more memory is used or settings change, on one node or on each. */
 export function define(command: Command, context: CommandContext): void {
@@ -48,11 +57,11 @@ BEFORE and AFTER show the headroom, which is negative while the kubelet evicts.`
     'evictrank simulate 888Mi --node node-7',
     'evictrank simulate --pod prod/api-7d9f,request=2Gi,usage=3Gi',
   ]);
-  command.action(async (extraPodUsage: string | undefined, options: Given) => {
-    const given: Given = { extraPodUsage, ...options };
+  command.action(async (extraPodUsage: string | undefined, options: SimulateOptions) => {
+    const given: SimulateOptions = { extraPodUsage, ...options };
     const scenario = scenarioOf(given);
     const source = chooseSource(given, context.terminal.environment);
-    const name = given.node as string | undefined;
+    const name = given.node;
     const [changed] = scenario.pods ?? [];
     const podName = changed && `${changed.namespace}/${changed.pod}`;
     const { snapshot } = await load(source, context, { scope: { node: name, pod: podName } });
@@ -93,15 +102,16 @@ const csvColumns: readonly string[] = [
 ];
 
 /** The first line, such as `If the pods of node-7 use 2Gi more:` */
-function assumptionOf(given: Given, place: string): string {
+function assumptionOf(given: SimulateOptions, place: string): string {
   const { extraPodUsage, extraNodeUsage, threshold, minimumReclaim } = given;
-  const more = (amount: unknown): string => `${amount} more`.replace(/^-(.*) more$/, '$1 less');
+  const more = (amount: string): string =>
+    amount.startsWith('-') ? `${amount.slice(1)} less` : `${amount} more`;
   const parts = sentences(
     extraPodUsage !== undefined && `the pods of ${place} use ${more(extraPodUsage)}`,
     extraNodeUsage !== undefined && `${more(extraNodeUsage)} is used outside the pods of ${place}`,
     threshold !== undefined && `the hard threshold is ${threshold}`,
     minimumReclaim !== undefined && `the minimum reclaim is ${minimumReclaim}`,
-    ...listOf(given.pod).map((change) => change.replace(',', ' has ')),
+    ...(given.pod ?? []).map((change) => change.replace(',', ' has ')),
   );
   return `If ${enumerate(parts).replace(/,$/, '') || 'nothing changes'}:`;
 }

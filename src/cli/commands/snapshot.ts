@@ -5,7 +5,11 @@ import { redactSnapshot } from '../../sources/redact.ts';
 import { serializeSnapshot, writeSnapshotFile } from '../../sources/snapshot-file.ts';
 import { addExamples, type CommandContext } from '../command-context.ts';
 import { load, noteProblems } from '../load-source.ts';
-import { addSourceOptions, chooseSource, type Given } from '../source-options.ts';
+import { addSourceOptions, chooseSource, type SourceOptions } from '../source-options.ts';
+
+interface SnapshotOptions extends SourceOptions {
+  readonly redact?: true;
+}
 
 /** `evictrank snapshot`: saves a cluster to a file that other commands read. */
 export function define(command: Command, context: CommandContext): void {
@@ -18,7 +22,7 @@ export function define(command: Command, context: CommandContext): void {
     'evictrank node node-7 --snapshot cluster.json.gz',
     'evictrank snapshot for-a-bug-report.json --snapshot cluster.json.gz --redact',
   ]);
-  command.action(async (file: string, given: Given) => {
+  command.action(async (file: string, given: SnapshotOptions) => {
     const source = chooseSource(given, context.terminal.environment);
     const { snapshot } = await load(source, context, { needsWindow: true });
     noteProblems(snapshot, snapshot.nodes, context);

@@ -16,10 +16,15 @@ import {
 } from '../../kubelet/threshold.ts';
 import { addExamples, type CommandContext } from '../command-context.ts';
 import { readKubeletConfig } from '../load-source.ts';
-import { type Given, listOf, repeatable } from '../source-options.ts';
-import { dataFormats, outputOption, print } from '../terminal/output.ts';
+import { repeatable } from '../source-options.ts';
+import { dataFormats, type OutputOptions, outputOption, print } from '../terminal/output.ts';
 import { type Column, table } from '../terminal/table.ts';
 import type { Layout } from '../terminal/terminal.ts';
+
+interface ThresholdsOptions extends OutputOptions {
+  readonly capacity?: readonly string[];
+  readonly kubeletVersion?: string;
+}
 
 /** `evictrank thresholds`: the thresholds that a KubeletConfiguration sets, and its errors. */
 export function define(command: Command, context: CommandContext): void {
@@ -37,9 +42,9 @@ export function define(command: Command, context: CommandContext): void {
     'evictrank thresholds /var/lib/kubelet/config.yaml --capacity memory.available=16Gi',
     'kubectl get --raw /api/v1/nodes/node-7/proxy/configz | evictrank thresholds -',
   ]);
-  command.action(async (file: string, given: Given) => {
-    const capacities = new Map(listOf(given.capacity).map(capacityOf));
-    const rules = rulesOfKubelet(checkedVersion(given.kubeletVersion as string | undefined));
+  command.action(async (file: string, given: ThresholdsOptions) => {
+    const capacities = new Map((given.capacity ?? []).map(capacityOf));
+    const rules = rulesOfKubelet(checkedVersion(given.kubeletVersion));
     const config = await readKubeletConfig(file, rules, context);
     const thresholds = config.thresholds.map((one) => factsOf(one, capacities.get(one.signal)));
     print(context.terminal, given.output, {

@@ -8,6 +8,15 @@ import { type Layout, layoutOf, type Terminal } from './terminal.ts';
 /** An answer in each format of its command. Only the requested one is made. */
 export type Answer = Readonly<Record<string, (layout: Layout) => string>>;
 
+export interface OutputOptions {
+  /** One of the formats of `outputOption`. */
+  readonly output: string;
+}
+
+export interface TableOptions extends OutputOptions {
+  readonly headers: boolean;
+}
+
 /** Every answer has a table for people and its data as JSON and YAML. */
 export function outputOption(...more: readonly string[]): Option {
   return new Option('-o, --output <FORMAT>', 'output format')
@@ -23,10 +32,10 @@ export function addTableOptions(command: Command): Command {
 }
 
 /** `wide` is the table with all its columns. */
-export function print(terminal: Terminal, format: unknown, answer: Answer, isBare = false): void {
+export function print(terminal: Terminal, format: string, answer: Answer, isBare = false): void {
   const isWide = format === 'wide';
   const layout = { ...layoutOf(terminal), isBare, isWide, ...(isWide && { width: undefined }) };
-  terminal.write(answer[isWide ? 'table' : String(format)]?.(layout) ?? '');
+  terminal.write(answer[isWide ? 'table' : format]?.(layout) ?? '');
 }
 
 /** The formats for programs. Unknown values are null. */

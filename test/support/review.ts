@@ -1,5 +1,5 @@
 import type { DemoCluster } from '../../demo/cluster/description.ts';
-import type { reviewDocument } from '../../src/cli/commands/review.ts';
+import type { reviewDocument } from '../../src/cli/review/document.ts';
 import { startSession } from '../cli/session.ts';
 
 export type ReviewJson = ReturnType<typeof reviewDocument>;

@@ -1,23 +1,24 @@
 import type { Command } from 'commander';
-import { raiseContainer } from '../../advice/actions.ts';
 import { type Protection, planProtection } from '../../advice/protection.ts';
-import { estimateNodes } from '../../advice/review/nodes-needed.ts';
-import { groupPods } from '../../advice/review/review.ts';
+import {
+  type NodesNeeded,
+  nodesNeeded,
+  type ProtectionPatch,
+  protectionPatches,
+} from '../../advice/protection-rollout.ts';
 import { noFacts, type ReviewFacts } from '../../advice/review/workload-sizing.ts';
 import { asUsage, bytesOf } from '../../advice/scenario.ts';
 import { enumerate, sentences } from '../../advice/wording.ts';
 import { joinKey, podKey } from '../../cluster/keys.ts';
 import { type Pod, podFilter } from '../../cluster/pod.ts';
-import { workloadText } from '../../cluster/workload.ts';
 import { UsageError } from '../../foundation/errors.ts';
 import { groupBy } from '../../foundation/maps.ts';
 import { collectLabeledPods } from '../../inputs/pod-labels.ts';
-import type { Snapshot } from '../../ranking/snapshot.ts';
 import { addExamples, type CommandContext, CommandError, requireOneCluster } from '../command-context.ts';
 import { load, noteProblems } from '../load-source.ts';
 import { withBackend } from '../prometheus-source.ts';
 import { loadReview } from '../review/facts.ts';
-import { comment, patchDocument } from '../review/patch.ts';
+import { comment, patchYaml } from '../review/patch.ts';
 import { nameOf } from '../review/text.ts';
 import {
   addSourceOptions,
@@ -78,7 +79,7 @@ free by moving to other nodes. The simulator checks the result.`,
     print(context.terminal, given.output, {
       ...findingFormats({ head: plan.summary, notes, columns, rows: plan.changes }),
       ...dataFormats(plan),
-      patch: () => patches(plan, notes, snapshot, facts),
+      patch: () => patchesText([plan.summary, ...notes], protectionPatches(plan, snapshot, facts)),
     });
     noteProblems(snapshot, snapshot.nodes, context);
   });
@@ -130,29 +131,18 @@ async function loadFacts(source: Source, context: CommandContext) {
   return { snapshot, facts, labelsOf: (pod: Pod): Labels => objects.get(pod)?.labels ?? {} };
 }
 
-/** `20`, or `20 instead of 19`; undefined if it cannot be estimated. */
-function nodesNeeded({ changes }: Protection, { nodes }: Snapshot, facts: ReviewFacts): string | undefined {
-  const podsOf = groupPods(nodes);
-  const workloads = changes.map((change) => ({
-    pods: podsOf.get(workloadText(change)) ?? [],
-    recommendation: { requestBytes: change.newRequestBytes },
-  }));
-  const estimate = estimateNodes(nodes, workloads, facts);
-  if ('unknown' in estimate) return undefined;
-  const { now, recommended } = estimate;
-  return now.nodes === recommended.nodes
-    ? `${now.nodes}, as before`
-    : `${recommended.nodes} instead of ${now.nodes}`;
+function nodesText({ now, planned }: NodesNeeded): string {
+  return now === planned ? `${now}, as before` : `${planned} instead of ${now}`;
 }
 
-function describe({ unprotected, notes }: Protection, nodes: string | undefined): readonly string[] {
+function describe({ unprotected, notes }: Protection, nodes: NodesNeeded | undefined): readonly string[] {
   return sentences(
     ...[...groupBy(unprotected, ({ reason }) => reason)].map(
       ([reason, pods]) =>
         `Not protected: ${enumerate(pods.map(({ namespace, pod }) => `${namespace}/${pod}`))}. Reason: ${reason}.`,
     ),
     ...notes,
-    nodes !== undefined && `Nodes needed: ${nodes}.`,
+    nodes !== undefined && `Nodes needed: ${nodesText(nodes)}.`,
   );
 }
 
@@ -172,30 +162,12 @@ const columns: readonly Column<Change>[] = [
 ];
 
 /** One document for each workload, with what cannot be patched in comments. */
-function patches(
-  { summary, changes }: Protection,
-  lines: readonly string[],
-  { nodes }: Snapshot,
-  facts: ReviewFacts,
-): string {
-  const podsOf = groupPods(nodes);
-  const documents = changes.map((change) => {
-    const { newRequestBytes, newPriorityClass } = change;
-    const spec = podsOf
-      .get(workloadText(change))
-      ?.map(({ pod }) => facts.specOf(pod))
-      .find(Boolean);
-    const raised = newRequestBytes && spec ? raiseContainer(spec, newRequestBytes) : undefined;
-    const text = patchDocument(change, {
-      ...(newPriorityClass === undefined ? {} : { priorityClassName: newPriorityClass }),
-      ...(raised && {
-        containers: [{ name: raised.container, resources: { requests: { memory: raised.memory } } }],
-      }),
-    });
-    const isByHand = text === undefined || (newRequestBytes !== undefined && raised === undefined);
+function patchesText(head: readonly string[], planned: readonly ProtectionPatch[]): string {
+  const documents = planned.map(({ change, patch, isByHand }) => {
+    const { newRequestBytes } = change;
     const request =
       newRequestBytes === undefined ? '' : `: request ${mebibytes(newRequestBytes)} for each pod`;
-    return `${comment([`${nameOf({ workload: change })}${request}${isByHand ? ', to be set by hand' : ''}`])}${text ?? ''}`;
+    return `${comment([`${nameOf({ workload: change })}${request}${isByHand ? ', to be set by hand' : ''}`])}${patchYaml(patch)}`;
   });
-  return `${comment([summary, ...lines])}${documents.join('---\n')}`;
+  return `${comment(head)}${documents.join('---\n')}`;
 }

@@ -1,25 +1,11 @@
 import { Document } from 'yaml';
-import type { Review, WorkloadReview } from '../../advice/review/review.ts';
+import { planReviewPatch, type ReviewPatch } from '../../advice/review/patch-plan.ts';
+import type { Review } from '../../advice/review/review.ts';
 import { type ContainerSizing, injectorOf } from '../../advice/review/workload-sizing.ts';
 import { count } from '../../advice/wording.ts';
-import type { WorkloadKey } from '../../cluster/pod.ts';
+import { isPatchable, type WorkloadPatch } from '../../advice/workload-patch.ts';
 import { formatMebibytes } from '../../foundation/byte-text.ts';
-import { formatQuantity, quantityOfBytes } from '../../foundation/quantity.ts';
-import { coversDay } from '../../ranking/recommendation.ts';
 import { nameOf, resizeText, sumsOf } from './text.ts';
-
-/** Where a kind has its pod template. Jobs and bare pods can't be changed. */
-const podTemplate = { apiVersion: 'apps/v1', path: ['spec', 'template', 'spec'] };
-const templates: Readonly<Record<string, typeof podTemplate>> = {
-  Deployment: podTemplate,
-  StatefulSet: podTemplate,
-  DaemonSet: podTemplate,
-  ReplicaSet: podTemplate,
-  CronJob: { apiVersion: 'batch/v1', path: ['spec', 'jobTemplate', 'spec', 'template', 'spec'] },
-};
-
-/** Smaller changes are not worth a rollout. */
-const WORTHWHILE_RATIO = 0.05;
 
 /** Strategic merge patches for kustomize, one document per workload. Comments say what is left out. */
 export function reviewPatches({ workloads, gaps }: Review): string {
@@ -30,49 +16,23 @@ export function reviewPatches({ workloads, gaps }: Review): string {
       ? []
       : [`Held back by their limits (--limits changes them): ${held.map(nameOf).join(', ')}`]),
   ];
-  const changed = workloads.flatMap((one) => {
-    const text = patchOf(one);
-    return text === undefined ? [] : [{ one, text }];
-  });
+  const changed = workloads.flatMap((one) => planReviewPatch(one) ?? []);
   if (changed.length === 0) return comment([...head, 'Nothing to change.']);
-  const isRaised = changed.some(({ one }) => (one.effect?.changeBytes ?? 0) > 0);
-  const total = comment([
-    totalsOf(changed.map(({ one }) => one)),
-    ...(isRaised ? [resizeText] : []),
-    ...head,
-  ]);
-  return `${total}${changed.map(({ text }) => text).join('---\n')}`;
+  const isRaised = changed.some(({ review }) => (review.effect?.changeBytes ?? 0) > 0);
+  const total = comment([totalsOf(changed), ...(isRaised ? [resizeText] : []), ...head]);
+  return `${total}${changed.map(patchText).join('---\n')}`;
 }
 
-function totalsOf(changed: readonly WorkloadReview[]): string {
-  const changes = changed.map(({ effect, containers, replicas }) =>
-    containers.length === 0
-      ? (effect?.changeBytes ?? 0)
-      : replicas *
-        containers.reduce(
-          (sum, one) => sum + (one.recommendedRequestBytes ?? 0) - (one.requestBytes ?? 0),
-          0,
-        ),
-  );
-  const { freed, added } = sumsOf(changes);
+function totalsOf(changed: readonly ReviewPatch[]): string {
+  const { freed, added } = sumsOf(changed.map(({ changeBytes }) => changeBytes));
   return `${count(changed.length, 'workload')}: together this frees ${freed} of requests and adds ${added}.`;
 }
 
-function patchOf(review: WorkloadReview): string | undefined {
-  const { recommendation, requestBytes, workload, effect } = review;
-  if (recommendation.abstention !== undefined || requestBytes === undefined) return undefined;
-  const after = recommendation.requestBytes;
-  if (Math.abs(after - requestBytes) < requestBytes * WORTHWHILE_RATIO) return undefined;
-  if (after < requestBytes && !coversDay(review.hourly)) return undefined;
-  const containers = review.containers.filter(
-    (one) => one.requestBytes !== one.recommendedRequestBytes || one.recommendedLimitBytes !== undefined,
-  );
-  if (containers.length === 0 && review.containers.length > 0) return undefined;
-  const template = templates[workload.kind];
-  const title = `${nameOf(review)}: ${formatMebibytes(requestBytes)} → ${formatMebibytes(after)} per pod`;
-  const own = containers.filter(({ name }) => injectorOf(name) === undefined);
-  const left = containers.filter((container) => !own.includes(container)).map(injectedNote);
-  if (template === undefined)
+function patchText({ review, requestBytes, newRequestBytes, own, injected, patch }: ReviewPatch): string {
+  const { workload, effect } = review;
+  const title = `${nameOf(review)}: ${formatMebibytes(requestBytes)} → ${formatMebibytes(newRequestBytes)} per pod`;
+  const left = injected.map(injectedNote);
+  if (!isPatchable(workload))
     return comment([title, `a ${workload.kind} can't be changed: change it at its source`]);
   if (own.length === 0)
     return comment([
@@ -88,38 +48,11 @@ function patchOf(review: WorkloadReview): string | undefined {
       ? []
       : [`class: ${effect?.qosBefore} → ${effect?.qosAfter}`]),
   ];
-  const [sidecars, others] = [true, false].map((wanted) =>
-    own.filter(({ isSidecar }) => isSidecar === wanted).map(resourcesOf),
-  );
-  const podSpec = {
-    ...(sidecars?.length && { initContainers: sidecars }),
-    ...(others?.length && { containers: others }),
-  };
-  return `${comment(lines)}${patchDocument(workload, podSpec)}`;
+  return `${comment(lines)}${patchYaml(patch)}`;
 }
 
-/** Undefined for a kind that can't be changed, or without a change. */
-export function patchDocument({ kind, name, namespace }: WorkloadKey, podSpec: object): string | undefined {
-  const template = templates[kind];
-  if (template === undefined || Object.keys(podSpec).length === 0) return undefined;
-  const document = new Document({
-    apiVersion: template.apiVersion,
-    kind,
-    metadata: { name, namespace },
-    ...template.path.reduceRight<object>((inner, key) => ({ [key]: inner }), podSpec),
-  });
-  return document.toString();
-}
-
-function resourcesOf({ name, recommendedRequestBytes, recommendedLimitBytes }: ContainerSizing) {
-  const memory = (bytes: number) => ({ memory: formatQuantity(quantityOfBytes(bytes)) });
-  return {
-    name,
-    resources: {
-      requests: memory(recommendedRequestBytes ?? 0),
-      ...(recommendedLimitBytes === undefined ? {} : { limits: memory(recommendedLimitBytes) }),
-    },
-  };
+export function patchYaml(patch: WorkloadPatch | undefined): string {
+  return patch === undefined ? '' : new Document(patch).toString();
 }
 
 function containerNote(container: ContainerSizing): string {

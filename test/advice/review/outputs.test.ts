@@ -3,7 +3,7 @@ import { parseAllDocuments } from 'yaml';
 import { dangerOf, reviewCapacity, type WorkloadReview } from '../../../src/advice/review/review.ts';
 import { workloadFindings } from '../../../src/advice/review/workload-findings.ts';
 import { noFacts } from '../../../src/advice/review/workload-sizing.ts';
-import { choiceOf, chooseWorkloads, type SortKey } from '../../../src/cli/commands/review.ts';
+import { choiceOf, chooseWorkloads, type SortKey } from '../../../src/cli/review/choice.ts';
 import { reviewHtml } from '../../../src/cli/review/html.tsx';
 import { reviewPatches } from '../../../src/cli/review/patch.ts';
 import { foundIn, reviewHead, reviewMarkdown } from '../../../src/cli/review/text.ts';

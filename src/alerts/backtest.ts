@@ -1,0 +1,75 @@
+import { rankBefore } from '../advice/past-eviction.ts';
+import { type EvictionRow, evictionRow } from '../answers/past.ts';
+import { written } from '../answers/schema.ts';
+import type { Eviction } from '../cluster/evictions.ts';
+import { joinKey } from '../cluster/keys.ts';
+import { hourMs } from '../inputs/hours.ts';
+import { findEvictions, nodeBefore } from '../sources/past.ts';
+import type { RefreshParts } from '../sources/refresh.ts';
+import { refreshOnce } from '../sources/refresh.ts';
+import { type FiredAlert, type ReplayRange, replayAlert } from './replay.ts';
+
+export type BacktestRow = EvictionRow & {
+  /** Just before the eviction. */
+  readonly rank: number | null;
+  /** Null if no alert would have fired before. */
+  readonly alertLeadSeconds: number | null;
+};
+
+export interface Backtest {
+  /** Those for lack of memory. */
+  readonly evictions: readonly BacktestRow[];
+  readonly rankedFirst: number;
+  readonly warnedOf: number;
+  readonly medianLeadSeconds: number | undefined;
+  /** How many alerts are old enough to be judged. */
+  readonly alerts: number;
+  readonly falseAlerts: readonly FiredAlert[];
+}
+
+/** Compares past evictions with the order just before them, and with the alerts that would have fired. */
+export async function backtest(parts: RefreshParts, range: ReplayRange): Promise<Backtest> {
+  const { nowMs } = range;
+  const evictions = await findEvictions(parts, range);
+  const ofMemory = evictions.filter(({ signal = 'memory' }) => /memory/i.test(signal));
+  const before = await Promise.all(
+    ofMemory.map(async (eviction) => ({
+      eviction,
+      timeMs: eviction.afterMs,
+      ranked: (await nodeBefore(eviction, parts, nowMs)).ranked,
+    })),
+  );
+  const { nodes } = await refreshOnce(parts, nowMs);
+  // Nodes that no longer exist are known only from their evictions.
+  const all = [...before, ...nodes.map((ranked) => ({ ranked, timeMs: nowMs }))];
+  const each = new Map(all.map((one) => [joinKey(one.ranked.node.cluster, one.ranked.node.name), one]));
+  const alerts = (await Promise.all([...each.values()].map((one) => replayAlert(one, parts, range)))).flat();
+  const rows = before.map(({ eviction, ranked }) => {
+    const alert = alerts.find((one) => precedes(one, eviction));
+    return written<BacktestRow>({
+      ...evictionRow(eviction),
+      rank: rankBefore(eviction, evictions, ranked),
+      alertLeadSeconds: alert && (eviction.afterMs - alert.fromMs) / 1000,
+    });
+  });
+  // An eviction may still follow an alert that has just begun.
+  const judged = alerts.filter(({ fromMs }) => fromMs < nowMs - alertedMs);
+  const falseAlerts = judged.filter((alert) => !ofMemory.some((eviction) => precedes(alert, eviction)));
+  const leads = rows.flatMap(({ alertLeadSeconds }) => alertLeadSeconds ?? []).toSorted((a, b) => a - b);
+  return {
+    evictions: rows,
+    rankedFirst: rows.filter(({ rank }) => rank === 1).length,
+    warnedOf: leads.length,
+    medianLeadSeconds: leads[leads.length >> 1],
+    alerts: judged.length,
+    falseAlerts,
+  };
+}
+
+/** The alert warns of evictions within an hour. */
+const alertedMs = hourMs;
+
+function precedes({ cluster, node, fromMs, untilMs }: FiredAlert, eviction: Eviction): boolean {
+  const isThere = eviction.node === node && eviction.cluster === cluster;
+  return isThere && fromMs <= eviction.afterMs && eviction.afterMs <= untilMs + alertedMs;
+}

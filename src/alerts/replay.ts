@@ -1,0 +1,97 @@
+import { formatDuration, parseDurationMs } from '../foundation/time.ts';
+import type { Backend } from '../inputs/ask-in-parts.ts';
+import { askSamples } from '../inputs/ask-in-parts.ts';
+import { hourMs } from '../inputs/hours.ts';
+import { nodeQueries } from '../inputs/node-hour.ts';
+import { add } from '../kubelet/headroom.ts';
+import type { RankedNode } from '../ranking/snapshot.ts';
+import { metrics } from '../service/metrics/catalogue.ts';
+import { type Alert, nearShare, nodeAlerts } from './alerts.ts';
+
+export interface ReplayRange {
+  readonly sinceMs: number;
+  readonly nowMs: number;
+}
+
+/** A time in which the alert would have fired. */
+export interface FiredAlert {
+  readonly cluster: string | undefined;
+  readonly node: string;
+  readonly fromMs: number;
+  untilMs: number;
+}
+
+const noSettings = {
+  namespaces: [],
+  externalUrl: '',
+  clusterLabel: 'cluster',
+  importantPriority: 0,
+  labels: {},
+};
+const [underPressure, nearEviction] = nodeAlerts(noSettings) as [Alert, Alert];
+const [pendingMs = 0, keepFiringMs = 0] = [nearEviction.for ?? '', nearEviction.keepFiringFor].map(
+  parseDurationMs,
+);
+
+export const replayedAlertName = nearEviction.alert;
+
+const minuteMs = 60_000;
+const dayMs = 24 * hourMs;
+
+/**
+ * Finds when the alert about a node would have fired. Evaluates its expression with the memory of the node instead of
+ * the service's metrics, because the service may not have run then.
+ */
+export async function replayAlert(
+  { ranked: { node, headroom }, timeMs }: { readonly ranked: RankedNode; readonly timeMs: number },
+  { client, scope }: Backend,
+  { sinceMs, nowMs }: ReplayRange,
+): Promise<readonly FiredAlert[]> {
+  const queriesOf = await nodeQueries(node, { client, scope, timeMs });
+  const range = formatDuration(nowMs - sinceMs);
+  /** What was left until a signal met its threshold, from the first source with data. */
+  async function left(id: 'node_working_set' | 'pods_working_set', limitBytes: number | undefined) {
+    for (const query of limitBytes === undefined ? [] : queriesOf(id)) {
+      const used = `max(${query})`;
+      const question = { client, scope, timeMs: nowMs };
+      const [most] = await askSamples('backtest', `max_over_time(${used}[${range}:5m])`, question);
+      if (most === undefined) continue;
+      const bytes = `label_replace(${limitBytes} - ${used}, "id", "${id}", "", "")`;
+      return [{ bytes, leastBytes: (limitBytes ?? 0) - most.value }];
+    }
+    return [];
+  }
+  const signals = [
+    ...(await left('node_working_set', add(node.workingSetBytes, headroom.nodeBytes))),
+    ...(await left('pods_working_set', add(node.podsWorkingSetBytes, headroom.podsBytes))),
+  ];
+  const { allocatableBytes = 0 } = node;
+  if (signals.every(({ leastBytes }) => leastBytes > nearShare * allocatableBytes)) return [];
+  const query = `(${nearEviction.expr}) or (${underPressure.expr})`
+    .replaceAll(metrics.nodeEvictionHeadroom.name, signals.map(({ bytes }) => bytes).join(' or '))
+    .replaceAll(metrics.nodeMemoryAllocatable.name, `vector(${allocatableBytes})`);
+  const firstMs = Math.ceil(sinceMs / minuteMs) * minuteMs;
+  // One query per day, because a whole week may take too long.
+  const days = Array.from({ length: Math.ceil((nowMs - firstMs) / dayMs) }, (_, day) => {
+    const startMs = firstMs + day * dayMs;
+    const endMs = Math.min(nowMs, startMs + dayMs - minuteMs);
+    return client.range({ id: 'backtest', query, startMs, endMs, stepMs: minuteMs });
+  });
+  const timesMs = (await Promise.all(days)).flatMap(({ rows }) => rows.flatMap(({ timesMs }) => timesMs));
+  return firingPeriods(node, timesMs);
+}
+
+/** Applies `for` and `keep_firing_for` to the minutes in which the expression was true. */
+function firingPeriods(node: RankedNode['node'], timesMs: readonly number[]): readonly FiredAlert[] {
+  const fired: FiredAlert[] = [];
+  let [pendingFromMs, lastMs] = [0, 0];
+  for (const atMs of [...new Set(timesMs)].toSorted((a, b) => a - b)) {
+    if (atMs - lastMs > minuteMs) pendingFromMs = atMs;
+    lastMs = atMs;
+    const last = fired.at(-1);
+    if (last !== undefined && atMs - last.untilMs <= keepFiringMs) last.untilMs = atMs;
+    else if (atMs - pendingFromMs >= pendingMs)
+      fired.push({ cluster: node.cluster, node: node.name, fromMs: atMs, untilMs: atMs });
+  }
+  return fired;
+}

@@ -1,0 +1,75 @@
+import { dangerOf, type Review, type WorkloadReview } from '../../advice/review/review.ts';
+import { workloadFindings } from '../../advice/review/workload-findings.ts';
+import { UsageError } from '../../foundation/errors.ts';
+import { sortBy } from '../../foundation/sort.ts';
+import { olderSortKeys } from './older-names.ts';
+import { nameOf } from './text.ts';
+
+/** Which workloads are shown, and in which order. */
+export interface ChoiceOptions {
+  readonly namespace?: readonly string[];
+  readonly kind?: readonly string[];
+  readonly finding?: readonly string[];
+  readonly sort?: SortKey;
+  readonly top?: number;
+}
+
+export interface ReviewChoice {
+  readonly namespaces: readonly string[];
+  readonly kinds: readonly string[];
+  readonly findings: readonly string[];
+  readonly sort: SortKey;
+  readonly top: number | undefined;
+}
+
+/** @throws UsageError */
+export function choiceOf(given: ChoiceOptions): ReviewChoice {
+  const plain = (name: string): string => name.toLowerCase().replaceAll(/[ -]/g, '_');
+  const findings: readonly string[] = (given.finding ?? []).map((name) => {
+    const titles = Object.entries(workloadFindings).map(([id, { title }]) => [id, plain(title)] as const);
+    const found = titles.find((names) => names.includes(plain(name)));
+    if (found === undefined) throw new UsageError(`unknown finding ${name} (see --help)`);
+    return found[0];
+  });
+  return {
+    namespaces: given.namespace ?? [],
+    kinds: given.kind ?? [],
+    findings,
+    sort: given.sort ?? 'danger',
+    top: given.top,
+  };
+}
+
+/** Largest first, unknown values last, ties by name. */
+export const mainSortKeys = {
+  danger: dangerOf,
+  freed: ({ effect }) => effect && -effect.changeBytes,
+  added: ({ effect }) => effect?.changeBytes,
+  name: () => 0,
+} as const satisfies Record<string, (review: WorkloadReview) => number | undefined>;
+
+export const sortKeys = { ...mainSortKeys, ...olderSortKeys };
+
+export type SortKey = keyof typeof sortKeys;
+
+/** Nodes and the cluster keep their data, which covers all workloads, but lose their findings if a filter is set. */
+export function chooseWorkloads(review: Review, choice: ReviewChoice): Review {
+  const isIn = (wanted: readonly string[], ...values: readonly string[]): boolean =>
+    wanted.length === 0 || wanted.some((one) => values.includes(one));
+  const kinds = choice.kinds.map((kind) => kind.toLowerCase());
+  const chosen = review.workloads.filter(
+    ({ workload, findings }) =>
+      isIn(choice.namespaces, workload.namespace) &&
+      isIn(kinds, workload.kind.toLowerCase()) &&
+      isIn(choice.findings, ...findings.map(({ id }) => id)),
+  );
+  const workloads = sortBy(sortBy(chosen, nameOf), sortKeys[choice.sort], { isDescending: true });
+  const parts =
+    choice.sort === 'danger'
+      ? [true, false].map((wanted) => workloads.filter(({ isInDanger }) => isInDanger === wanted))
+      : [workloads];
+  const selection = { ...review, workloads: parts.flatMap((part) => part.slice(0, choice.top)) };
+  if ([...choice.namespaces, ...kinds, ...choice.findings].length === 0) return selection;
+  const nodes = review.nodes.map((node) => ({ ...node, findings: [] }));
+  return { ...selection, nodes, cluster: { ...review.cluster, findings: [] } };
+}

@@ -1,0 +1,77 @@
+/** The review as JSON, YAML and CSV. */
+
+import type { Review, WorkloadReview } from '../../advice/review/review.ts';
+import { clusterField } from '../../answers/schema.ts';
+import { abstentions } from '../../ranking/recommendation.ts';
+import { csvText } from '../terminal/output.ts';
+import { floorOf } from './older-names.ts';
+
+/** A workload in JSON and CSV. */
+const fields = {
+  namespace: ({ workload }) => workload.namespace,
+  workloadKind: ({ workload }) => workload.kind,
+  workload: ({ workload }) => workload.name,
+  replicas: ({ replicas }) => replicas,
+  requestBytes: ({ requestBytes }) => requestBytes ?? null,
+  peakBytes: ({ hourly }) => hourly?.peakBytes ?? null,
+  p99Bytes: ({ hourly }) => hourly?.p99Bytes ?? null,
+  p95Bytes: ({ hourly }) => hourly?.p95Bytes ?? null,
+  timeOverRequestRatio: ({ hourly }) => hourly?.timeOverRequestRatio ?? null,
+  oomKills: ({ oomKills }) => oomKills ?? null,
+  recommendedRequestBytes: ({ recommendation }) => recommendation.requestBytes ?? null,
+  margin: ({ recommendation: one }) => (one.abstention === undefined ? one.margin : null),
+  setBy: ({ recommendation: one }) => (one.abstention === undefined ? (one.setBy ?? null) : null),
+  confidence: ({ confidence }) => confidence ?? null,
+  observedHours: ({ hourly }) => hourly?.observedHours ?? 0,
+  noRecommendation: ({ recommendation: { abstention } }) =>
+    abstention === undefined ? null : abstentions[abstention],
+  /** Of all replicas together; negative = freed. */
+  changeBytes: ({ effect }) => effect?.changeBytes ?? null,
+  evictedAfterBytes: ({ evictedAfterBytes }) => evictedAfterBytes ?? null,
+  podsLeavingFirstGroup: ({ effect }) => effect?.podsLeavingFirstGroup ?? null,
+  qosBefore: ({ effect, pods }) => effect?.qosBefore ?? pods[0]?.pod.qosClass ?? null,
+  qosAfter: ({ effect }) => effect?.qosAfter ?? null,
+} as const satisfies Record<string, (review: WorkloadReview) => string | number | null>;
+
+type ReviewRow = { readonly [Name in keyof typeof fields]: ReturnType<(typeof fields)[Name]> };
+
+function reviewRow(review: WorkloadReview): ReviewRow & { readonly cluster?: string } {
+  const row = Object.entries(fields).map(([name, read]) => [name, read(review)]);
+  return { ...clusterField(review.workload.cluster), ...(Object.fromEntries(row) as ReviewRow) };
+}
+
+export function reviewDocument(review: Review, evaluatedAtMs: number) {
+  const { source, workloads, nodes, cluster, gaps, findingGaps } = review;
+  const { memory, ...sums } = cluster;
+  return {
+    evaluatedAt: new Date(evaluatedAtMs).toISOString(),
+    source,
+    gaps: [...gaps, ...findingGaps],
+    cluster: { ...memory, ...sums },
+    nodes: nodes.map(({ cluster: ofNode, name, ...node }) => ({
+      ...clusterField(ofNode),
+      node: name,
+      ...node,
+    })),
+    workloads: workloads.map((one) => ({
+      ...reviewRow(one),
+      floor: floorOf(one),
+      patchedRequestBytes: one.patchedRequestBytes ?? null,
+      containers: one.containers,
+      findings: one.findings,
+    })),
+  };
+}
+
+/** Every line has the source, because it shows which data is missing. */
+export function reviewCsv({ source, workloads }: Review, hasClusterLabel: boolean): string {
+  return csvText(
+    ['source', ...(hasClusterLabel ? ['cluster'] : []), ...Object.keys(fields), 'findings', 'floor'],
+    workloads.map((one) => ({
+      source,
+      ...reviewRow(one),
+      findings: one.findings.map(({ id }) => id).join(' '),
+      floor: floorOf(one),
+    })),
+  );
+}

@@ -2,6 +2,7 @@
 
 import type { Pod } from '../cluster/pod.ts';
 import { readableBytes } from '../foundation/byte-text.ts';
+import { mebibyte } from '../foundation/byte-units.ts';
 import { formatQuantity, quantityOfBytes, quantityToNumber } from '../foundation/quantity.ts';
 import { leastFreed } from '../kubelet/headroom.ts';
 import { minorVersion } from '../kubelet/kubelet-version.ts';
@@ -10,10 +11,11 @@ import { computeQosClass } from '../kubelet/qos.ts';
 import { podRequest } from '../kubelet/request.ts';
 import { roundUp } from '../ranking/recommendation.ts';
 import type { FoundPod, RankedNode, Snapshot } from '../ranking/snapshot.ts';
-import { coveringRequest, fits, placesAfter, placeText } from './counterfactuals.ts';
+import { fits, placesAfter, placeText } from './counterfactuals.ts';
+import { coveringRequestOfPod, highestUsage } from './covering-request.ts';
 import { findOutsideUse, isInDanger, tightBytes } from './node-state.ts';
 import { injectorOf, memoryOf } from './review/workload-sizing.ts';
-import { simulateEvictions } from './simulate.ts';
+import { canSimulate, simulateEvictions } from './simulate.ts';
 import { count, ordinal } from './wording.ts';
 
 export interface Action {
@@ -67,7 +69,7 @@ const unmovableKinds: ReadonlySet<string> = new Set(['DaemonSet', 'Node', 'Pod']
 
 /** Finds the pod whose deletion saves the most others: a less important one, or one that would be evicted anyway. */
 function findRemoval(node: RankedNode) {
-  if (!node.complete || node.thresholdBytes === undefined) return undefined;
+  if (!canSimulate(node)) return undefined;
   const atRisk = podsAtRisk(node);
   const lowest = Math.min(...atRisk.map(({ priority }) => priority));
   const removals = node.pods.flatMap((ranked) => {
@@ -115,8 +117,7 @@ function isAmong(pods: readonly PodName[], { namespace, name }: PodName): boolea
 export function podActions(found: FoundPod, snapshot: Snapshot, spec?: PodSpec): readonly Action[] {
   const { ranked, node } = found;
   if (snapshot.isPast || ranked.now.rank === undefined) return [];
-  const canSimulate = node.complete && node.thresholdBytes !== undefined;
-  const isAtRisk = canSimulate && isInDanger(node) && isAmong(podsAtRisk(node), ranked.pod);
+  const isAtRisk = canSimulate(node) && isInDanger(node) && isAmong(podsAtRisk(node), ranked.pod);
   const removal = isAtRisk ? findRemoval(node) : undefined;
   const isSaved =
     removal !== undefined && removal.ranked !== ranked && !isAmong(removal.stillAtRisk, ranked.pod);
@@ -136,7 +137,9 @@ function raiseRequest({ ranked, node }: FoundPod, snapshot: Snapshot, spec: PodS
   const { pod, now, peak } = ranked;
   const isOver = now.group === 'exceeds_request' || peak.group === 'exceeds_request';
   if (!isOver || pod.requestBytes === undefined || hasPodLevelResources(spec)) return [];
-  const requestBytes = coveringRequest(ranked, snapshot);
+  // A limit may leave room for only part of the margin.
+  const requestBytes = Math.min(coveringRequestOfPod(ranked, snapshot), highestRequest(spec));
+  if (requestBytes < highestUsage(ranked)) return [];
   const raised = raiseContainer(spec, requestBytes);
   if (raised === undefined) return [];
   const place = placesAfter(ranked, node, { requestBytes }).now;
@@ -170,10 +173,26 @@ function raiseRequest({ ranked, node }: FoundPod, snapshot: Snapshot, spec: PodS
   ];
 }
 
+/** The request of a pod once its init containers have finished. */
+function runningRequest(spec: PodSpec): number {
+  const running = { ...spec, initContainers: spec.initContainers.filter(({ isSidecar }) => isSidecar) };
+  return quantityToNumber(podRequest(running, 'memory'));
+}
+
+/** The most that a pod can request if one of its own containers is raised to its limit, in whole MiB. */
+function highestRequest(spec: PodSpec): number {
+  const rooms = spec.containers
+    .filter(({ name }) => injectorOf(name) === undefined)
+    .map(({ requests, limits }) => {
+      const limitBytes = memoryOf(limits) ?? Number.POSITIVE_INFINITY;
+      return Math.floor(limitBytes / mebibyte) * mebibyte - (memoryOf(requests) ?? 0);
+    });
+  return runningRequest(spec) + Math.max(0, ...rooms);
+}
+
 /** Raises the largest container request that its limit allows, so that the pod requests `requestBytes`. */
 export function raiseContainer(spec: PodSpec, requestBytes: number) {
-  const running = { ...spec, initContainers: spec.initContainers.filter(({ isSidecar }) => isSidecar) };
-  const addedBytes = requestBytes - quantityToNumber(podRequest(running, 'memory'));
+  const addedBytes = requestBytes - runningRequest(spec);
   const [chosen] = spec.containers
     .map((container) => ({ container, bytes: (memoryOf(container.requests) ?? 0) + addedBytes }))
     .filter(({ container, bytes }) => bytes <= (memoryOf(container.limits) ?? Number.POSITIVE_INFINITY))

@@ -1,9 +1,8 @@
 /** What would change a pod's rank. Each change is tried by ranking its node again. */
 import type { PodFigures } from '../cluster/memory-candidates.ts';
-import { ownerText, workloadText } from '../cluster/workload.ts';
 import { SYSTEM_CRITICAL_PRIORITY } from '../kubelet/critical.ts';
-import { roundUp } from '../ranking/recommendation.ts';
 import type { Basis, RankedNode, RankedPod, Snapshot } from '../ranking/snapshot.ts';
+import { coveringRequestOfPod } from './covering-request.ts';
 import { evictableOf, findPod, isRanked, type Place, rankNodeAgain } from './node-order.ts';
 import { ordinal, requestText, windowName } from './wording.ts';
 
@@ -18,19 +17,11 @@ export function findCounterfactuals(ranked: RankedPod, node: RankedNode, snapsho
   ];
 }
 
-/** The request recommended for the workload of a pod, or more if this pod uses more. */
-export function coveringRequest({ pod, now, peak }: RankedPod, { workloads }: Snapshot): number {
-  const key = ownerText(pod);
-  const summary = workloads.find(({ workload }) => workloadText(workload) === key);
-  const usageBytes = Math.max(now.usageBytes ?? 0, peak.usageBytes ?? 0);
-  return Math.max(summary?.recommendedRequestBytes ?? 0, roundUp(usageBytes));
-}
-
 /** A request that covers the usage; if that is not enough, together with the lowest class that helps. */
 function coverUsage(ranked: RankedPod, node: RankedNode, snapshot: Snapshot) {
   const basis: Basis = ranked.peak.group === undefined ? 'now' : 'peak';
   if (ranked[basis].group !== 'exceeds_request') return [];
-  const requestBytes = coveringRequest(ranked, snapshot);
+  const requestBytes = coveringRequestOfPod(ranked, snapshot);
   const changes = [undefined, ...higherClasses(ranked, snapshot)].map((one) => ({
     ...placesAfter(ranked, node, { requestBytes, ...(one && { priority: one.priority }) }),
     priorityClass: one?.priorityClass,

@@ -1,9 +1,11 @@
 /** Where the pods of lost nodes start again, and which pods are evicted there. */
+
 import { comparePods, type Pod } from '../cluster/pod.ts';
 import { isCriticalPod } from '../kubelet/critical.ts';
+import { add } from '../kubelet/headroom.ts';
 import type { RankedNode } from '../ranking/snapshot.ts';
 import { isOfNode, memoryOf } from './review/nodes-needed.ts';
-import { simulateEvictions } from './simulate.ts';
+import { canSimulate, simulateEvictions } from './simulate.ts';
 
 export const leftOut =
   'This is an estimate by memory requests alone: CPU, node selectors, taints, affinity, topology, volumes and preemption are ignored. Nodes that run only DaemonSets and static pods get no other pods.';
@@ -55,12 +57,13 @@ export function startPods(
   const open = nodes.filter((node) => node.pods.some(({ pod }) => !isOfNode(pod)));
   const hosts = open.flatMap((node): Host[] => {
     const { allocatableBytes } = node.node;
-    if (allocatableBytes === undefined || node.thresholdBytes === undefined || !node.complete) return [];
+    if (allocatableBytes === undefined || !canSimulate(node)) return [];
     const remaining = isReplaced === undefined ? node : withoutPods(node, isReplaced);
     const requestedBytes = remaining.pods.reduce((sum, { pod }) => sum + (memoryOf(pod) ?? 0), 0);
     const freeBytes = allocatableBytes - requestedBytes;
     return [{ node, remaining, arrived: [], allocatableBytes, freeBytes }];
   });
+  const hosting = new Set(hosts.map(({ node }) => node));
   const pending: Pod[] = [];
   const firstToStart = pods.toSorted(
     (a, b) => b.priority - a.priority || (memoryOf(b) ?? 0) - (memoryOf(a) ?? 0) || comparePods(a, b),
@@ -90,7 +93,7 @@ export function startPods(
       .map(outcomeOf)
       .sort((a, b) => a.headroomBytes - b.headroomBytes),
     /** Nodes with incomplete data. No pod is placed there. */
-    unknownNodes: open.filter(({ complete }) => !complete).map(({ node }) => node.name),
+    unknownNodes: open.filter((node) => !hosting.has(node)).map(({ node }) => node.name),
     leftOut,
   };
 }
@@ -100,7 +103,7 @@ function withoutPods(node: RankedNode, isReplaced: (pod: Pod) => boolean): Ranke
   if (pods.length === node.pods.length) return node;
   const bytes = node.pods.reduce((sum, { pod }) => sum + (isReplaced(pod) ? (pod.usageBytes ?? 0) : 0), 0);
   const { nodeBytes, podsBytes } = node.headroom;
-  const headroom = { nodeBytes: nodeBytes && nodeBytes + bytes, podsBytes: podsBytes && podsBytes + bytes };
+  const headroom = { nodeBytes: add(nodeBytes, bytes), podsBytes: add(podsBytes, bytes) };
   return { ...node, pods, headroom };
 }
 
@@ -128,18 +131,23 @@ function outcomeOf({ node, remaining, arrived }: Host) {
   };
 }
 
+/** Above the default priority of 0. This includes more pods than `importantPriority` does. */
+function isPrioritized({ priority }: Pick<Pod, 'priority'>): boolean {
+  return priority > 0;
+}
+
 /** A higher count would not change what to do, and takes longer to simulate. */
 const mostSpareNodes = 10;
 
 /**
- * Counts how many nodes can be lost at once, up to ten, before an important pod is evicted or fits on no node. Nodes
+ * Counts how many nodes can be lost at once, up to ten, before a prioritized pod is evicted or fits on no node. Nodes
  * whose pods request the most are lost first.
  * @param nodes of one cluster.
- * @returns undefined if no pod is known to be important: PriorityClasses may be unknown.
+ * @returns undefined if no pod is known to be prioritized: PriorityClasses may be unknown.
  */
 export function countSpareNodes(nodes: readonly RankedNode[]): number | undefined {
-  const isImportant = (pod: Pod): boolean => pod.priority > 0 && !isCriticalPod(pod);
-  if (!nodes.some(({ pods }) => pods.some(({ pod }) => isImportant(pod)))) return undefined;
+  const isAtStake = (pod: Pod): boolean => isPrioritized(pod) && !isCriticalPod(pod);
+  if (!nodes.some(({ pods }) => pods.some(({ pod }) => isAtStake(pod)))) return undefined;
   const fullestFirst = nodes
     .map((node) => ({ node, bytes: movingPods(node).reduce((sum, pod) => sum + (memoryOf(pod) ?? 0), 0) }))
     .filter(({ bytes }) => bytes > 0)
@@ -147,7 +155,7 @@ export function countSpareNodes(nodes: readonly RankedNode[]): number | undefine
     .map(({ node }) => node);
   const isSafe = (count: number): boolean => {
     const { hosts, pending } = loseNodes(nodes, fullestFirst.slice(0, count));
-    return [...pending, ...hosts.flatMap(({ evicted }) => evicted)].every(({ priority }) => priority <= 0);
+    return [...pending, ...hosts.flatMap(({ evicted }) => evicted)].every((pod) => !isPrioritized(pod));
   };
   const most = Math.max(0, Math.min(mostSpareNodes, fullestFirst.length - 1));
   // Large clusters can nearly always lose that many, so one attempt is enough there.

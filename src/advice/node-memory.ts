@@ -1,4 +1,5 @@
 import { readableBytes } from '../foundation/byte-text.ts';
+import { mebibyte } from '../foundation/byte-units.ts';
 import { hourMs } from '../inputs/hours.ts';
 import type { NodeHour } from '../inputs/node-hour.ts';
 import { add, subtract } from '../kubelet/headroom.ts';
@@ -7,7 +8,7 @@ import type { RankedNode } from '../ranking/snapshot.ts';
 
 const minuteMs = 60_000;
 /** Smaller growth is not reported as a cause. */
-const notableBytes = 128 * 2 ** 20;
+const notableBytes = 128 * mebibyte;
 
 type Amount = number | undefined;
 
@@ -47,7 +48,7 @@ export function explainNodeHour(hour: NodeHour, { node, headroom, pods }: Ranked
     podsLimitBytes: add(node.podsWorkingSetBytes, headroom.podsBytes),
     grew: grew.filter(({ grownBytes }) => grownBytes > 0).slice(0, 5),
     usualOutsideBytes: hour.usualOutsideBytes,
-    cause: isPast ? cause?.replace(/ uses? /, ' used ') : cause,
+    cause: cause && causeText(cause, isPast),
   };
 }
 
@@ -56,22 +57,37 @@ type Growth = ReturnType<typeof growthOf> & {
   readonly pod: string | undefined;
 };
 
+interface Cause extends Growth {
+  /** Usage of system services on other nodes; undefined for a pod. */
+  readonly usualBytes: Amount;
+  readonly isMostlyCache: boolean;
+}
+
 /** What grew most, or system services if they exceed their usual usage by more than that. */
-function causeOf(grew: readonly Growth[], usualBytes: Amount, cacheGrownBytes: number): string | undefined {
+function causeOf(grew: readonly Growth[], usualBytes: Amount, cacheGrownBytes: number): Cause | undefined {
   const outside = grew.find(({ pod }) => pod === undefined);
   const excessBytes = (outside?.usedBytes ?? 0) - (usualBytes ?? Number.POSITIVE_INFINITY);
   const most = excessBytes > (grew[0]?.grownBytes ?? 0) ? outside : grew[0];
   const isOutside = most === outside;
   if (most === undefined || Math.max(most.grownBytes, isOutside ? excessBytes : 0) < notableBytes)
     return undefined;
-  const who = isOutside ? 'System services use' : `Pod ${most.namespace}/${most.pod} uses`;
-  const usual = isOutside && usualBytes !== undefined ? `, ${readableBytes(usualBytes)} on other nodes` : '';
-  const cache = cacheGrownBytes > most.grownBytes / 2 ? ', mostly page cache' : '';
+  return {
+    ...most,
+    usualBytes: isOutside ? usualBytes : undefined,
+    isMostlyCache: cacheGrownBytes > most.grownBytes / 2,
+  };
+}
+
+function causeText(cause: Cause, isPast: boolean): string {
+  const { namespace, pod, usedBytes, usualBytes, grownBytes, since } = cause;
+  const [who, uses] = pod === undefined ? ['System services', 'use'] : [`Pod ${namespace}/${pod}`, 'uses'];
+  const usual = usualBytes === undefined ? '' : `, ${readableBytes(usualBytes)} on other nodes`;
+  const cache = cause.isMostlyCache ? ', mostly page cache' : '';
   const growth =
-    most.grownBytes < notableBytes
+    grownBytes < notableBytes
       ? ''
-      : `; up ${readableBytes(most.grownBytes)} since ${most.since.slice(11, 16)} UTC${cache}`;
-  return `${who} ${readableBytes(most.usedBytes)}${usual}${growth}.`;
+      : `; up ${readableBytes(grownBytes)} since ${since.slice(11, 16)} UTC${cache}`;
+  return `${who} ${isPast ? 'used' : uses} ${readableBytes(usedBytes)}${usual}${growth}.`;
 }
 
 /** Growth from the last low to the end of the hour. */

@@ -1,15 +1,14 @@
 import type { Eviction } from '../cluster/evictions.ts';
 import { readableBytes } from '../foundation/byte-text.ts';
+import { mebibyte } from '../foundation/byte-units.ts';
 import type { NodeHour } from '../inputs/node-hour.ts';
 import type { RankedNode, RankedPod } from '../ranking/snapshot.ts';
 import { explainNodeHour } from './node-memory.ts';
 import { isRanked, rankNodeAgain } from './node-order.ts';
 import type { PodChange } from './scenario.ts';
-import { simulateScenario } from './simulate.ts';
+import { canSimulate, simulateScenario } from './simulate.ts';
 import { summarize } from './summary.ts';
 import { requestText, sentences } from './wording.ts';
-
-const mebibyte = 2 ** 20;
 
 /**
  * Rank of a pod just before its eviction, among the pods left: several may be evicted between two scrapes.
@@ -62,7 +61,7 @@ function remediesFor(ranked: RankedPod, node: RankedNode): readonly string[] {
   const { namespace, name: pod, requestBytes = 0, priority } = ranked.pod;
   const { distanceBytes } = ranked;
   const { capacityBytes, allocatableBytes, workingSetBytes, podsWorkingSetBytes } = node.node;
-  if (!node.complete || distanceBytes === undefined || node.thresholdBytes === undefined) return [];
+  if (!canSimulate(node) || distanceBytes === undefined) return [];
   /** Whether the change saves the pod if usage is just high enough to evict it otherwise. */
   const isKept = (change: Partial<PodChange>): boolean =>
     simulateScenario(node, {

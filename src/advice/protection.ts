@@ -1,6 +1,7 @@
 /** Finds the smallest changes that keep the chosen pods from being evicted when a node loses memory. */
+
 import type { PodCandidate } from '../cluster/memory-candidates.ts';
-import type { Pod } from '../cluster/pod.ts';
+import type { Pod, WorkloadKey } from '../cluster/pod.ts';
 import { ownerText, workloadText } from '../cluster/workload.ts';
 import { readableBytes } from '../foundation/byte-text.ts';
 import { NotFoundError, UsageError } from '../foundation/errors.ts';
@@ -19,11 +20,26 @@ import {
   type WorkloadSummary,
 } from '../ranking/snapshot.ts';
 import { higherClasses } from './counterfactuals.ts';
+import { coveringRequest } from './covering-request.ts';
 import { rankNodeAgain } from './node-order.ts';
-import { simulateEvictions } from './simulate.ts';
+import { canSimulate, simulateEvictions } from './simulate.ts';
 import { count, enumerate, sentences, windowName } from './wording.ts';
 
-type ShortNode = NonNullable<ReturnType<typeof takeMemory>>;
+/** A node that has lost memory. */
+interface ShortNode {
+  readonly node: RankedNode;
+  readonly basis: Basis;
+  /** Its chosen pods. */
+  readonly own: ReadonlySet<RankedPod | undefined>;
+  readonly headroomBytes: number;
+  /** Memory that is still missing if all other pods are evicted. */
+  reservedBytes: number;
+  /** Memory that evictions must free. */
+  readonly missingBytes: number;
+  readonly candidates: readonly PodCandidate[];
+  /** Candidates that are not chosen and can be evicted. */
+  readonly others: readonly PodCandidate[];
+}
 
 interface ChosenPod {
   readonly ranked: RankedPod;
@@ -41,9 +57,41 @@ interface Change {
 /** By default, a node loses its headroom and this share of its allocatable memory. */
 const lostRatio = 0.2;
 
-export type Protection = ReturnType<typeof planProtection>;
+export interface PodPlace extends Pick<Pod, 'cluster' | 'node' | 'namespace'> {
+  readonly pod: string;
+}
 
-export function planProtection(...given: Parameters<typeof planInSteps>) {
+export interface UnprotectedPod extends PodPlace {
+  readonly reason: string;
+}
+
+export interface WorkloadChange extends WorkloadKey {
+  readonly replicas: number;
+  readonly requestBytes: number | undefined;
+  /** Undefined = unchanged. */
+  readonly newRequestBytes: number | undefined;
+  /** Undefined = unchanged. */
+  readonly newPriorityClass: string | undefined;
+  /** For all replicas together. */
+  readonly addedBytes: number;
+}
+
+export interface Protection {
+  readonly summary: string;
+  /** Number of chosen pods that can be evicted. */
+  readonly pods: number;
+  readonly evictedBefore: number;
+  /** Chosen pods that are evicted without the changes, highest priority first. */
+  readonly evicted: PodPlace[];
+  readonly unprotected: UnprotectedPod[];
+  readonly changes: WorkloadChange[];
+  readonly addedBytes: number;
+  /** Memory to move away from nodes on which no request or priority is enough. */
+  readonly reservations: { readonly node: string; readonly bytes: number }[];
+  readonly notes: string[];
+}
+
+export function planProtection(...given: Parameters<typeof planInSteps>): Protection {
   return finishAtOnce(planInSteps(...given));
 }
 
@@ -52,7 +100,11 @@ export function planProtection(...given: Parameters<typeof planInSteps>) {
  * @param lossBytes memory that each node loses, one at a time.
  * @throws NotFoundError if no pod is chosen, UsageError if no node is as large as the loss
  */
-export function* planInSteps(snapshot: Snapshot, isChosen: (pod: Pod) => boolean, lossBytes?: number) {
+export function* planInSteps(
+  snapshot: Snapshot,
+  isChosen: (pod: Pod) => boolean,
+  lossBytes?: number,
+): Generator<undefined, Protection> {
   const basis: Basis = isHistoryKnown(snapshot.windowCoverageRatio) ? 'peak' : 'now';
   const largestBytes = Math.max(...snapshot.nodes.map(({ node }) => node.capacityBytes ?? 0));
   if (lossBytes !== undefined && lossBytes > largestBytes) {
@@ -132,11 +184,11 @@ export function* planInSteps(snapshot: Snapshot, isChosen: (pod: Pod) => boolean
   };
 }
 
-function placeOf({ pod: { cluster, node, namespace, name: pod } }: RankedPod) {
+function placeOf({ pod: { cluster, node, namespace, name: pod } }: RankedPod): PodPlace {
   return { cluster, node, namespace, pod };
 }
 
-const named = (ranked: RankedPod, reason: string) => ({ ...placeOf(ranked), reason });
+const named = (ranked: RankedPod, reason: string): UnprotectedPod => ({ ...placeOf(ranked), reason });
 
 type Summaries = ReadonlyMap<string, WorkloadSummary>;
 
@@ -159,7 +211,7 @@ function* findChosen(
   given: Parameters<typeof takeMemory>[2] & { readonly summaries: Summaries },
 ) {
   const chosen: ChosenPod[] = [];
-  const unprotected: ReturnType<typeof named>[] = [];
+  const unprotected: UnprotectedPod[] = [];
   let pods = 0;
   for (const found of nodes) {
     const node = withPastPeaks(found, isChosen, given.summaries);
@@ -184,20 +236,17 @@ function takeMemory(
   node: RankedNode,
   own: ReadonlySet<RankedPod | undefined>,
   { basis, lossBytes }: { readonly basis: Basis; readonly lossBytes: number | undefined },
-) {
+): ShortNode | undefined {
   const { allocatableBytes = node.node.capacityBytes } = node.node;
   const nearest = nearestThreshold(node.headroom);
-  if (!node.complete || nearest === undefined) return undefined;
-  if (node.thresholdBytes === undefined || allocatableBytes === undefined) return undefined;
+  if (!canSimulate(node) || nearest === undefined || allocatableBytes === undefined) return undefined;
   const candidates = rankNodeAgain(node, basis).map(({ candidate }) => candidate);
   return {
     node,
     basis,
     own,
     headroomBytes: nearest.bytes,
-    /** Memory that is still missing if all other pods are evicted. */
     reservedBytes: 0,
-    /** Memory that evictions must free. */
     missingBytes:
       lossBytes === undefined
         ? Math.ceil(allocatableBytes * lostRatio)
@@ -217,7 +266,7 @@ function* planChanges(chosen: readonly ChosenPod[], snapshot: Snapshot, summarie
   const workloads = [...groups].flatMap(([key, own]) => {
     const summary = summaries.get(key);
     if (summary === undefined) return [];
-    return [{ own, summary, possible: possibleChanges(own, snapshot, summary.recommendedRequestBytes) }];
+    return [{ own, summary, possible: possibleChanges(own, snapshot, summary) }];
   });
   for (const { own, possible } of workloads) {
     for (const pod of own) {
@@ -244,13 +293,12 @@ function* planChanges(chosen: readonly ChosenPod[], snapshot: Snapshot, summarie
 function possibleChanges(
   own: readonly ChosenPod[],
   snapshot: Snapshot,
-  recommendedBytes = 0,
+  summary: WorkloadSummary,
 ): readonly Change[] {
   const isCovered = own.every(({ candidate: { usage = 0, request } }) => usage <= request);
   const peakBytes = Math.max(...own.map(({ candidate }) => candidate.usage ?? 0));
   const requestBytes = Math.max(
-    recommendedBytes,
-    roundUp(peakBytes * (1 + snapshot.requestMargin)),
+    coveringRequest(peakBytes, summary, snapshot.requestMargin),
     ...own.map(({ candidate }) => candidate.request),
   );
   const covering = isCovered ? {} : { requestBytes };

@@ -1,10 +1,12 @@
 import { memoryCandidates, type PodCandidate, type RankablePod } from '../cluster/memory-candidates.ts';
 import { readableBytes } from '../foundation/byte-text.ts';
 import { UsageError } from '../foundation/errors.ts';
-import { evictUntilRelieved } from '../kubelet/evictions.ts';
+import { type Eviction, evictUntilRelieved } from '../kubelet/evictions.ts';
 import {
   type Headroom,
+  type MemorySignal,
   memoryThreshold,
+  type NearestThreshold,
   type NodeMemory,
   nearestThreshold,
   subtract,
@@ -33,14 +35,38 @@ interface SimulatedNode
   readonly pods: readonly { readonly pod: RankablePod }[];
 }
 
-type SimulatedRun = ReturnType<typeof simulateEvictions>;
+/** `index` of a candidate is that of the pod on the node. */
+export interface SimulatedRun {
+  readonly evictions: readonly Eviction<PodCandidate>[];
+  /** In eviction order, protected pods last. */
+  readonly survivors: readonly RankedCandidate<PodCandidate>[];
+  /** Indexes of pods with an unknown rank. */
+  readonly unplaced: readonly number[];
+  /** After the last eviction. */
+  readonly headroomBytes: number;
+  /** All evictable pods were evicted, and the threshold is still met. */
+  readonly underPressure: boolean;
+  // The following are values before the first eviction.
+  readonly headroom: Headroom;
+  readonly nearest: NearestThreshold;
+  readonly availableBytes: number | undefined;
+  readonly thresholdBytes: number;
+}
+
+/** Whether enough is known about a node to simulate changes of its pods at its own threshold. */
+export function canSimulate<T extends SimulatedNode>(
+  node: T,
+): node is T & { readonly thresholdBytes: number } {
+  const { complete, thresholdBytes, headroom } = node;
+  return complete && thresholdBytes !== undefined && nearestThreshold(headroom) !== undefined;
+}
 
 /**
  * Simulates which pods the kubelet evicts from a node in a scenario. Fast enough for thousands of scenarios.
  * @throws ScenarioError for an unknown pod, or if data of the node is missing.
  * @throws UsageError for a threshold that the kubelet of the node refuses.
  */
-export function simulateEvictions(node: SimulatedNode, scenario: Scenario) {
+export function simulateEvictions(node: SimulatedNode, scenario: Scenario): SimulatedRun {
   if (!node.complete) throw unknownNode(node, 'usage or requests of its pods are unknown');
   const bytesOf = (value: ThresholdValue): number => {
     const bytes = memoryThreshold(node.node, value);
@@ -80,11 +106,8 @@ export function simulateEvictions(node: SimulatedNode, scenario: Scenario) {
   const reclaimBytes =
     scenario.minimumReclaim === undefined ? 0 : bytesOf(readMinimumReclaim(scenario.minimumReclaim));
   return {
-    /** `index` of a candidate is that of the pod on the node. */
     ...evictUntilRelieved(rankCandidates(placed, memoryPolicy), nearest.bytes, reclaimBytes),
-    /** Indexes of pods with an unknown rank. */
     unplaced,
-    // The following are values before the first eviction.
     headroom,
     nearest,
     availableBytes: subtract(node.node.availableBytes, nodeBytes),
@@ -113,10 +136,32 @@ export function availableAt({ availableBytes, nearest }: SimulatedRun, headroomB
   return subtract(availableBytes, nearest.bytes - headroomBytes) ?? null;
 }
 
-export type Simulation = ReturnType<typeof simulateScenario>;
+export interface SimulatedEviction extends SimulatedPod {
+  /** False if it is unnecessary when earlier evictions also free their page cache. */
+  readonly isCertain: boolean;
+  readonly headroomBeforeBytes: number;
+  readonly headroomAfterBytes: number;
+  readonly availableBeforeBytes: number | null;
+  readonly availableAfterBytes: number | null;
+}
+
+/** Amounts are those after the last eviction; null = unknown. */
+export interface Simulation {
+  readonly evictions: SimulatedEviction[];
+  /** In eviction order, then pods with an unknown rank, then protected pods. */
+  readonly survivors: SimulatedPod[];
+  readonly headroomBytes: number;
+  readonly limitedBy: MemorySignal;
+  readonly availableBytes: number | null;
+  readonly thresholdBytes: number;
+  readonly underPressure: boolean;
+  /** The kernel's OOM killer may act before the kubelet. */
+  readonly oomLikely: boolean;
+  readonly notes: string[];
+}
 
 /** The answer of the API and of `evictrank simulate`. @throws ScenarioError, UsageError */
-export function simulateScenario(node: SimulatedNode, scenario: Scenario) {
+export function simulateScenario(node: SimulatedNode, scenario: Scenario): Simulation {
   const run = simulateEvictions(node, scenario);
   const { nearest, headroomBytes, thresholdBytes, underPressure } = run;
   const unplaced = run.unplaced.flatMap((index) => node.pods[index]?.pod ?? []);

@@ -5,10 +5,11 @@ import type { RankedNode, RankedPod } from '../ranking/snapshot.ts';
 import { evictableOf, findPod, type NodeOrder } from './node-order.ts';
 import { count, enumerate, ordinalWord, sentences, size } from './wording.ts';
 
-/** Verbs of the clauses below, for a pod that is gone. */
-const past = new Map(
-  Object.entries({ uses: 'used', requests: 'requested', is: 'was', are: 'were', has: 'had', runs: 'ran' }),
-);
+type Verbs = Readonly<Record<'uses' | 'requests' | 'is' | 'are' | 'has' | 'runs', string>>;
+
+const present: Verbs = { uses: 'uses', requests: 'requests', is: 'is', are: 'are', has: 'has', runs: 'runs' };
+/** For a pod that is gone. */
+const past: Verbs = { uses: 'used', requests: 'requested', is: 'was', are: 'were', has: 'had', runs: 'ran' };
 
 /** @param order basis now; undefined if the node is not ranked. */
 export function summarize(
@@ -30,9 +31,9 @@ export function summarize(
     evictable.length === 1
       ? `The only pod on ${node.node.name} that the kubelet could evict`
       : `${place} of ${evictable.length} on ${node.node.name}${shared}`;
-  const why = rank === 1 ? (evictable.length === 1 ? '' : whyFirst[group]) : whoIsBefore(own, evictable);
-  const clauses = `${groupClause(ranked, group)}${why}`;
-  return `${head}: ${isGone ? clauses.replace(/\w+/g, (word) => past.get(word) ?? word) : clauses}.`;
+  const verbs = isGone ? past : present;
+  const why = rank === 1 ? whyFirst(group, verbs) : whoIsBefore(own, evictable);
+  return `${head}: ${groupClause(ranked, group, verbs)}${evictable.length === 1 ? '' : why}.`;
 }
 
 export function whyIncomplete({ node, pods }: RankedNode): string {
@@ -52,27 +53,30 @@ export function whyProtected({ pod }: RankedPod): string {
   return `its priority ${pod.priority}${name} is ${SYSTEM_CRITICAL_PRIORITY} or more, and the kubelet never evicts such pods`;
 }
 
-function groupClause({ pod, now }: RankedPod, group: ComparatorGroup): string {
+function groupClause({ pod, now }: RankedPod, group: ComparatorGroup, verbs: Verbs): string {
+  const { uses, requests, is, are, runs } = verbs;
   const { usageBytes = 0, overRequestBytes = 0 } = now;
   if (group === 'no_stats') {
-    const why = pod.isRunning ? 'there are' : 'none of its containers runs, so there are';
+    const why = pod.isRunning ? `there ${are}` : `none of its containers ${runs}, so there ${are}`;
     return `${why} no memory stats for it, and the kubelet evicts such pods first`;
   }
   if (group === 'within_request') {
-    return overRequestBytes === 0 ? 'it uses no more than its request' : 'it is under its request';
+    return overRequestBytes === 0 ? `it ${uses} no more than its request` : `it ${is} under its request`;
   }
   return pod.requestBytes === 0
-    ? `it requests no memory, so all of the ${size(usageBytes)} it uses is over its request`
-    : `it uses ${size(overRequestBytes)} more than the ${size(pod.requestBytes ?? 0)} it requests`;
+    ? `it ${requests} no memory, so all of the ${size(usageBytes)} it ${uses} ${is} over its request`
+    : `it ${uses} ${size(overRequestBytes)} more than the ${size(pod.requestBytes ?? 0)} it ${requests}`;
 }
 
 /** What sets a pod of rank 1 apart from the others. */
-const whyFirst: Readonly<Record<ComparatorGroup, string>> = {
-  no_stats: '',
-  exceeds_request: ', and no other pod over its request has a lower priority',
-  within_request: ', but no other pod is over its request or has a lower priority',
-  protected: '',
-};
+function whyFirst(group: ComparatorGroup, { is, has }: Verbs): string {
+  return {
+    no_stats: '',
+    exceeds_request: `, and no other pod over its request ${has} a lower priority`,
+    within_request: `, but no other pod ${is} over its request or ${has} a lower priority`,
+    protected: '',
+  }[group];
+}
 
 /** All pods that are evicted earlier, so that the numbers add up to its rank. */
 function whoIsBefore({ candidate, standing }: NodeOrder[number], evictable: NodeOrder): string {

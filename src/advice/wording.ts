@@ -1,11 +1,12 @@
 /** How sentences write numbers and names. */
+
 import { readableBytes } from '../foundation/byte-text.ts';
+import { mebibyte } from '../foundation/byte-units.ts';
 import type { MemorySignal } from '../kubelet/headroom.ts';
 import type { ComparatorGroup, DecidedBy } from '../kubelet/rank.ts';
 import type { ThresholdSource } from '../ranking/node-thresholds.ts';
 
 const ORDINALS = ['', ...'First Second Third Fourth Fifth Sixth Seventh Eighth Ninth Tenth'.split(' ')];
-const MIB = 2 ** 20;
 
 /** `First` … `Tenth`, then `11th`, `22nd`. */
 export function ordinalWord(rank: number): string {
@@ -36,7 +37,7 @@ export function size(bytes: number): string {
 
 /** A quantity for a manifest, rounded up to whole Mi. */
 export function requestText(bytes: number): string {
-  return `${Math.ceil(bytes / MIB)}Mi`;
+  return `${Math.ceil(bytes / mebibyte)}Mi`;
 }
 
 /** `7-day`, `36-hour`. */

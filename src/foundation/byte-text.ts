@@ -1,4 +1,5 @@
 /** Formats bytes for people. Use `formatMebibytes` or `formatQuantity` for values to paste into a manifest. */
+import { mebibyte } from './byte-units.ts';
 
 const SUFFIXES = ['', 'Ki', 'Mi', 'Gi', 'Ti', 'Pi', 'Ei'] as const;
 
@@ -12,10 +13,8 @@ export function readableBytes(bytes: number): string {
   return `${bytes < 0 ? '-' : ''}${Number(units.toFixed(digits))} ${SUFFIXES[power]}B`;
 }
 
-const MEBIBYTE = 2 ** 20;
-
 /** Bounds that differ by at most this, or a tenth, are shown as one amount. */
-const NOTABLE_BYTES = 64 * MEBIBYTE;
+const NOTABLE_BYTES = 64 * mebibyte;
 
 /**
  * Formats bounds: `822 MiB`, `≥ 822 MiB` if the amount may be notably higher, `≤ 822 MiB` if only the upper bound is
@@ -33,7 +32,7 @@ export function formatBounds(
 
 /** Always in Mi, so that columns are easy to compare: `1408Mi`, `36.3Mi`, `0.25Mi`. 0 has no unit. */
 export function formatMebibytes(bytes: number): string {
-  const units = bytes / MEBIBYTE;
+  const units = bytes / mebibyte;
   const size = Math.abs(units);
   if (size === 0) return '0';
   if (Number.isInteger(units) || size >= 100) return `${Math.round(units)}Mi`;

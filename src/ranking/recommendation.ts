@@ -1,3 +1,5 @@
+import { mebibyte } from '../foundation/byte-units.ts';
+
 /** The hourly peaks of a workload over the window. */
 export type HourlyPeaks = NonNullable<ReturnType<typeof summarizeHourlyPeaks>>;
 
@@ -34,12 +36,10 @@ function nearestRank(sorted: Float64Array, share: number): number {
   return sorted[Math.max(0, Math.ceil(share * sorted.length) - 1)] ?? Number.NaN;
 }
 
-const MEBIBYTE = 1_048_576;
-
 /** With less history, only workloads over their request get a recommendation. */
 const MINIMUM_OBSERVED_HOURS = 6;
 /** The container runtime alone uses part of this. */
-export const MINIMUM_REQUEST_BYTES = 16 * MEBIBYTE;
+export const MINIMUM_REQUEST_BYTES = 16 * mebibyte;
 /** After an OOM kill the need is unknown, because the limit cut off the peak: the margin is this many times larger. */
 const OOM_MARGIN_FACTOR = 2;
 /** A JVM or a cache stays this close to its limit and is never killed. */
@@ -156,8 +156,8 @@ function neededRequest(
   if (limitBytes !== undefined && (facts.isLeaking === true || isAtPlateau)) {
     return { bytes: limitBytes, setBy: 'limit' };
   }
-  const bytes = roundUp(peakBytes * (1 + margin));
-  const usualBytes = wasKilled(facts) ? bytes : roundUp(usualPeakBytes * (1 + margin));
+  const bytes = withMargin(peakBytes, margin);
+  const usualBytes = wasKilled(facts) ? bytes : withMargin(usualPeakBytes, margin);
   // One spike of one pod doesn't raise the request of all pods, and a request that covers it stays.
   const keptBytes = Math.max(usualBytes, requestBytes);
   return keptBytes < bytes ? { bytes: keptBytes, setBy: 'one_spike' } : { bytes, setBy: undefined };
@@ -170,7 +170,7 @@ function abstentionOf(facts: SizingFacts): Abstention | undefined {
     ['static_pods', facts.isStatic],
     ['history_unread', facts.isHistoryRead === false],
     // The sandbox of a pod that never started uses less than this.
-    ['no_data', (hourly?.peakBytes ?? 0) < MEBIBYTE],
+    ['no_data', (hourly?.peakBytes ?? 0) < mebibyte],
     ['short_history', isTooShort && (hourly?.peakBytes ?? 0) <= requestBytes],
     ['leak', facts.isLeaking === true && limitBytes === undefined],
     ['memory_autoscaler', facts.hasMemoryAutoscaler === true],
@@ -190,6 +190,11 @@ function confidenceOf({ replicas, seenReplicas, windowHours }: SizingFacts, hour
   return isSeenOverDays || observedHours * seenRatio >= 0.4 ? 'medium' : 'low';
 }
 
+/** @param margin share on top of the usage, 0.15 = 15%. */
+export function withMargin(usageBytes: number, margin: number): number {
+  return roundUp(usageBytes * (1 + margin));
+}
+
 export function roundUp(bytes: number): number {
-  return Math.ceil(bytes / MEBIBYTE) * MEBIBYTE;
+  return Math.ceil(bytes / mebibyte) * mebibyte;
 }

@@ -218,11 +218,11 @@ describe('the actions for a pod', () => {
   test('raise an exceeded request, in place and permanently', () => {
     expect(actionsFor('checkout-1', worldOf(2000, [thumbnailer, checkout, calm]))).toEqual([
       {
-        command: `kubectl patch pod -n shop checkout-1 --subresource resize --patch '{"spec":{"containers":[{"name":"app","resources":{"requests":{"memory":"420Mi"}}}]}}'`,
+        command: `kubectl patch pod -n shop checkout-1 --subresource resize --patch '{"spec":{"containers":[{"name":"app","resources":{"requests":{"memory":"483Mi"}}}]}}'`,
         effect: 'covers its usage: 3rd of 3 to be evicted instead of 2nd; without a restart by default',
       },
       {
-        command: 'kubectl set resources -n shop deployment checkout -c app --requests=memory=420Mi',
+        command: 'kubectl set resources -n shop deployment checkout -c app --requests=memory=483Mi',
         effect: 'changes all its pods permanently; restarts them',
       },
     ]);
@@ -248,6 +248,11 @@ describe('the actions for a pod', () => {
     const commands = actionsFor('checkout-1', snapshot, spec).map(({ command }) => command);
     expect(commands).toContainEqual(expect.stringContaining('set resources'));
     expect(commands).not.toContainEqual(expect.stringContaining('resize'));
+  });
+
+  test('raise a request to the limit if that covers the usage, but not the whole margin', () => {
+    const actions = actionsFor('checkout-1', worldOf(2000, [thumbnailer, checkout, calm]), app(192, 450));
+    expect(actions.at(-1)?.command).toMatch(/--requests=memory=450Mi$/);
   });
 
   test('do not raise a request above the limit', () => {

@@ -65,3 +65,24 @@ describe('a new workload', () => {
     expect(admitWorkload(nodes, { ...wanted(), replicas: undefined }).replicas).toBe(1);
   });
 });
+
+test('counts the memory of replaced pods as freed on a node with exactly no headroom', () => {
+  const replaced = { ...old, workload: { kind: 'Deployment', name: 'new' }, namespace: 'shop' };
+  const full = snapshotOf([node('n1', [replaced, small])]).nodes.map((one) => ({
+    ...one,
+    headroom: { nodeBytes: 0, podsBytes: 0 },
+  }));
+  expect(admitWorkload(full, { ...wanted(), replicas: 1 })).toMatchObject({
+    evicted: 0,
+    hosts: [{ arrived: 1, headroomBytes: 0 }],
+  });
+});
+
+test('names a node with unknown headroom, and starts no pod there', () => {
+  const headroom = { nodeBytes: undefined, podsBytes: undefined };
+  const partly = nodes.map((one) => (one.node.name === 'n1' ? { ...one, headroom } : one));
+  expect(admitWorkload(partly, wanted())).toMatchObject({
+    unknownNodes: ['n1'],
+    hosts: [{ node: 'n2', arrived: 2 }],
+  });
+});

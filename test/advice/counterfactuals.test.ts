@@ -76,7 +76,7 @@ describe('a counterfactual', () => {
 
   test.each([
     ['is recommended for the workload', { it: 400 * mebibyte }, 460],
-    ['covers what the pod uses now, if there is no history', {}, 300],
+    ['covers what the pod uses now, if there is no history', {}, 345],
   ])('suggests the request that %s', (_name, peaks, expectedMi) => {
     const pods = [
       podOf({ name: 'it', usageBytes: 300 * mebibyte, requestBytes: 0 }),

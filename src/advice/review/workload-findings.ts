@@ -1,7 +1,8 @@
 import type { Pod } from '../../cluster/pod.ts';
 import { formatMebibytes, readableBytes } from '../../foundation/byte-text.ts';
+import { mebibyte } from '../../foundation/byte-units.ts';
 import { groupBy } from '../../foundation/maps.ts';
-import { coversDay, roundUp } from '../../ranking/recommendation.ts';
+import { coversDay, withMargin } from '../../ranking/recommendation.ts';
 import type { RankedPod } from '../../ranking/snapshot.ts';
 import { count } from '../wording.ts';
 import { type ClassSubject, classFindings } from './class-findings.ts';
@@ -24,7 +25,7 @@ interface WorkloadSubject extends SizedWorkload, Pick<ClassSubject, 'defaultRequ
 /** A request this many times the recommended one is worth lowering… */
 const overRequestedRatio = 1.5;
 /** …if it frees as much as this. */
-const worthwhileBytes = 64 * 2 ** 20;
+const worthwhileBytes = 64 * mebibyte;
 /** Exceeding the request less often than this is a spike, which the recommendation covers anyway. */
 const overRequestTimeRatio = 0.05;
 /** If half of all hours stay below this share of the peak, an average misses the need. */
@@ -91,7 +92,7 @@ export const workloadFindings = {
   differs_by_node: {
     title: 'differs by node pool',
     find: ({ nodeSizes, margin }) => {
-      const needs = nodeSizes.map(({ peakBytes }) => roundUp(peakBytes * (1 + margin)));
+      const needs = nodeSizes.map(({ peakBytes }) => withMargin(peakBytes, margin));
       const spareBytes = nodeSizes.reduce(
         (sum, { pods }, i) => sum + ((needs[0] ?? 0) - (needs[i] ?? 0)) * pods,
         0,

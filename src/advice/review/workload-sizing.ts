@@ -5,7 +5,7 @@ import { quantityOfBytes, quantityToNumber } from '../../foundation/quantity.ts'
 import { type ContainerSpec, listContainers, type PodSpec } from '../../kubelet/pod-spec.ts';
 import { computeQosClass } from '../../kubelet/qos.ts';
 import { podRequest } from '../../kubelet/request.ts';
-import { recommendRequest, roundUp, summarizeHourlyPeaks } from '../../ranking/recommendation.ts';
+import { recommendRequest, roundUp, summarizeHourlyPeaks, withMargin } from '../../ranking/recommendation.ts';
 import type { RankedPod, WorkloadSummary } from '../../ranking/snapshot.ts';
 import type { SizingRule } from '../../ranking/workload-summary.ts';
 
@@ -176,7 +176,7 @@ export function sizeContainers(
       limit !== undefined &&
       limit !== limitBytes &&
       (!movesLimit || (limit < (limitBytes ?? 0) && !isKnown(one)));
-    const ownNeedBytes = roundUp((peakBytes ?? 0) * (1 + (need?.margin ?? 0)));
+    const ownNeedBytes = withMargin(peakBytes ?? 0, need?.margin ?? 0);
     const recommendedRequestBytes =
       sharedBytes === undefined || limit === undefined
         ? sharedBytes

@@ -1,7 +1,6 @@
 import type { ComponentChildren } from 'preact';
+import { mebibyte } from '../../foundation/byte-units.ts';
 import { bytesText } from './amount.tsx';
-
-const mebibyte = 2 ** 20;
 
 /** Start and end of a bar; Infinity = the top. */
 type Reach = readonly [fromBytes: number, toBytes: number];

@@ -7,7 +7,7 @@ import type { KubeletThresholds } from '../kubernetes/kubelet-thresholds.ts';
 import type { PeakWindow } from '../window/peak-window.ts';
 import { type ThresholdOf, thresholdLookup, thresholdProblems } from './node-thresholds.ts';
 import { rankNode } from './rank-node.ts';
-import { noSizingKnowledge, type SizingKnowledge } from './sizing-keeper.ts';
+import { noSizingKnowledge, type SizingKnowledge } from './sizing-knowledge.ts';
 import {
   type InputState,
   isHistoryKnown,

@@ -6,7 +6,7 @@ import type { Steps } from '../foundation/steps.ts';
 import { compareText } from '../foundation/text.ts';
 import type { PeakWindow } from '../window/peak-window.ts';
 import { type HourlyPeaks, recommendRequest, summarizeHourlyPeaks } from './recommendation.ts';
-import type { SizingKnowledge } from './sizing-keeper.ts';
+import type { SizingKnowledge } from './sizing-knowledge.ts';
 import { isHistoryKnown, type RankedNode, type RankedPod, type WorkloadSummary } from './snapshot.ts';
 
 interface Tally {

@@ -2,32 +2,18 @@ import { readdirSync } from 'node:fs';
 import { constants, setPriority } from 'node:os';
 import { setTimeout as delay } from 'node:timers/promises';
 import { type MessagePort, parentPort, workerData } from 'node:worker_threads';
-import { createKnownPods } from '../cluster/pod-series.ts';
 import type { Config } from '../config/options.ts';
 import { describeError } from '../foundation/errors.ts';
 import { createLogger } from '../foundation/logger.ts';
 import { systemClock } from '../foundation/time.ts';
-import { createInputCollector } from '../inputs/refresh-inputs.ts';
 import { queryScope } from '../inputs/scope.ts';
-import { serviceAccountApi } from '../kubernetes/api.ts';
-import { createKubeletThresholdReader, type KubeletThresholds } from '../kubernetes/kubelet-thresholds.ts';
-import { createPriorityClassReader } from '../kubernetes/priority-classes.ts';
 import type { PrometheusClient, QueryObserver } from '../prometheus/client.ts';
 import { createPrometheusClient } from '../prometheus/http-client.ts';
-import { snapshotSettings } from '../ranking/build-snapshot.ts';
-import { createSizingKeeper } from '../ranking/sizing-keeper.ts';
 import { isHistoryKnown, type Snapshot } from '../ranking/snapshot.ts';
 import { createPastReader } from '../sources/past.ts';
 import { createPodDetailReader } from '../sources/pod-detail.ts';
-import {
-  createStageTimes,
-  problemsBehind,
-  type RefreshParts,
-  refreshOnce,
-  type StageTimes,
-} from '../sources/refresh.ts';
-import { createHourlyWindow, createPodsWindow } from '../window/hourly-window.ts';
-import { withWindowFile } from '../window/saved-window.ts';
+import { createStageTimes, problemsBehind } from '../sources/refresh.ts';
+import { createRefresher } from '../sources/refresher.ts';
 import { type ApiRequest, answerApi } from './api.ts';
 import { createEvictionWatch } from './eviction-watch.ts';
 import { type PackedText, packText } from './metrics/metrics-page.ts';
@@ -65,8 +51,10 @@ async function runWorker(port: MessagePort, { config, version }: WorkerData): Pr
   const logger = createLogger(config.logLevel, config.logFormat);
   letServingThreadGoFirst();
   const queries: QueryEvent[] = [];
-  const refresh = createRefresh(config, { logger, queries });
-  const { scope, createClient, window, partsOf } = refresh;
+  const createClient = (): PrometheusClient =>
+    createPrometheusClient(config, { observer: { queryDone: (event) => queries.push(event) }, logger });
+  const scope = queryScope(config);
+  const { refresh, window, pastParts } = createRefresher(config, { client: createClient(), scope }, logger);
   // With its own client, so that requests about a pod don't wait for the queries of a refresh.
   const client = createClient();
 
@@ -79,7 +67,7 @@ async function runWorker(port: MessagePort, { config, version }: WorkerData): Pr
     intervalMs: config.refreshIntervalMs,
     readPodDetail: createPodDetailReader({ client, scope, clock: systemClock }),
     podHours: window.podHours,
-    past: createPastReader(() => partsOf(client), systemClock),
+    past: createPastReader(() => pastParts(client), systemClock),
     logger,
   };
   port.on('message', async (question: ApiQuestion | null) => {
@@ -101,9 +89,10 @@ async function runWorker(port: MessagePort, { config, version }: WorkerData): Pr
     let packed: PackedText | undefined;
     let evictedRanks: readonly string[] = [];
     try {
-      const made = await refresh.once(Date.now(), stages);
-      packed = made.packed;
-      const { snapshot } = made;
+      const snapshot = await refresh(Date.now(), stages);
+      packed = await stages.measure('render', () =>
+        packText(renderSnapshot(snapshot, config.metricsMaxRank, config.metricsDisable)),
+      );
       evictedRanks = await watchEvictions(state.snapshot, snapshot.evaluatedAtMs);
       state = { snapshot, lastOutcome: 'ok' };
       const { problems, windowCoverageRatio } = snapshot;
@@ -144,71 +133,6 @@ function letServingThreadGoFirst(): void {
   } catch {
     // Only Linux has a priority for each thread, and a container may not be allowed to set it.
   }
-}
-
-/** A short peak is seen this much later at most. Current usage counts at once. */
-const followMs = 5 * 60_000;
-
-/** State that is kept between refreshes. */
-function createRefresh(
-  config: Config,
-  { logger, queries }: { readonly logger: ReturnType<typeof createLogger>; readonly queries: QueryEvent[] },
-) {
-  const createClient = () =>
-    createPrometheusClient(config, { observer: { queryDone: (event) => queries.push(event) }, logger });
-  const client = createClient();
-  const scope = queryScope(config);
-  const { windowMs, refreshIntervalMs } = config;
-  const historyMs = { first: 0, later: refreshIntervalMs };
-  const window = withWindowFile(
-    createHourlyWindow({ client, scope, windowMs, historyMs, followMs, logger }),
-    config,
-    logger,
-  );
-  const sizing = createSizingKeeper({ client, scope, windowMs });
-  const kept = { collect: createInputCollector(), knownPods: createKnownPods() };
-  const api = serviceAccountApi(process.env);
-  const readPriorityClasses = createPriorityClassReader(
-    config.kubernetesPriorityClasses ? api : undefined,
-    config.priorityClasses,
-  );
-  const reader = config.kubernetesKubeletThresholds ? createKubeletThresholdReader(api) : undefined;
-  const kubeletThresholds = reader && {
-    async read(...asked: Parameters<typeof reader.read>) {
-      kubelets = await reader.read(...asked);
-      return kubelets;
-    },
-  };
-  const settings = snapshotSettings(config);
-  /** From the last refresh. */
-  let classes: Pick<RefreshParts, 'priorityClasses' | 'priorityClassFailure'> = {
-    priorityClasses: config.priorityClasses,
-  };
-  let kubelets: KubeletThresholds | undefined;
-  return {
-    createClient,
-    scope,
-    window,
-    /** The parts for a refresh of a few pods at another time. */
-    partsOf(client: PrometheusClient): RefreshParts {
-      const known = kubelets;
-      const kubeletThresholds = known && { read: () => Promise.resolve(known) };
-      const window = createPodsWindow({ client, scope, windowMs });
-      return { client, scope, settings, ...classes, kubeletThresholds, window };
-    },
-    async once(evaluatedAtMs: number, stages: StageTimes) {
-      const { values, failure } = await readPriorityClasses();
-      classes = { priorityClasses: values, priorityClassFailure: failure };
-      const snapshot = await refreshOnce(
-        { client, scope, ...kept, window, sizing, ...classes, kubeletThresholds, settings, stages },
-        evaluatedAtMs,
-      );
-      const packed = await stages.measure('render', () =>
-        packText(renderSnapshot(snapshot, config.metricsMaxRank, config.metricsDisable)),
-      );
-      return { snapshot, packed };
-    },
-  };
 }
 
 function factsOf({ evaluatedAtMs, windowCoverageRatio, problems }: Snapshot): SnapshotFacts {

@@ -14,9 +14,10 @@ import type { createInputCollector } from '../inputs/refresh-inputs.ts';
 import type { KubeletThresholdReader } from '../kubernetes/kubelet-thresholds.ts';
 import { PrometheusError } from '../prometheus/failures.ts';
 import { inputStates, rankCluster, type SnapshotSettings } from '../ranking/build-snapshot.ts';
-import type { SizingKeeper } from '../ranking/sizing-keeper.ts';
+import type { SizingKnowledge } from '../ranking/sizing-knowledge.ts';
 import type { InputState, Snapshot } from '../ranking/snapshot.ts';
-import type { PeakWindowKeeper } from '../window/peak-window.ts';
+import type { PeakWindow, PeakWindowKeeper } from '../window/peak-window.ts';
+import type { SizingKeeper } from './sizing-keeper.ts';
 
 /** Stages of a refresh, in order. */
 export const refreshStages = ['collect', 'join', 'window', 'size', 'rank', 'render'] as const;
@@ -65,6 +66,8 @@ export interface RefreshParts extends Backend {
   readonly settings: SnapshotSettings;
   /** Records how long each stage takes. */
   readonly stages?: StageTimes;
+  /** Receives the history behind the snapshot, which holds only a summary of it. */
+  onHistory?(window: PeakWindow, sizing: SizingKnowledge | undefined): void;
 }
 
 /**
@@ -81,6 +84,7 @@ export async function refreshOnce(parts: RefreshParts, evaluatedAtMs: number): P
   const sizing = await stages.measure('size', () =>
     parts.sizing?.update({ evaluatedAtMs, pods, window: view }),
   );
+  parts.onHistory?.(view, sizing);
   return stages.measure('rank', () =>
     finishInTurns(rankCluster({ cluster, window: view, sizing, inputs, kubelets }, settings)),
   );

@@ -3,12 +3,12 @@ import type { WrittenSeries } from '../../demo/remote-write.ts';
 import { loadConfig } from '../../src/config/options.ts';
 import { queryScope } from '../../src/inputs/scope.ts';
 import { createPrometheusClient } from '../../src/prometheus/http-client.ts';
-import { createSizingKeeper } from '../../src/ranking/sizing-keeper.ts';
 import type { Snapshot } from '../../src/ranking/snapshot.ts';
 import { createEvictionWatch } from '../../src/service/eviction-watch.ts';
 import { renderSnapshot } from '../../src/service/metrics/render.ts';
 import { createServiceMetrics } from '../../src/service/metrics/service-metrics.ts';
 import { refreshOnce } from '../../src/sources/refresh.ts';
+import { createSizingKeeper } from '../../src/sources/sizing-keeper.ts';
 import { createHourlyWindow } from '../../src/window/hourly-window.ts';
 
 /**

@@ -1,84 +1,12 @@
-import { noFacts, type ReviewFacts } from '../../advice/review/workload-sizing.ts';
-import { clusterOf } from '../../cluster/keys.ts';
-import { createContainerHours, workloadText } from '../../cluster/workload.ts';
-import { joinWorkloadFacts } from '../../cluster/workload-facts.ts';
-import { describeError } from '../../foundation/errors.ts';
-import type { Backend } from '../../inputs/ask-in-parts.ts';
-import { collectReviewInputs } from '../../inputs/collect.ts';
-import { stagedInputs } from '../../inputs/detail-inputs.ts';
-import { askContainerHours, hourMs } from '../../inputs/hours.ts';
-import type { QueryScope } from '../../inputs/scope.ts';
-import type { Sample } from '../../prometheus/client.ts';
-import { isCanceled, PrometheusError } from '../../prometheus/failures.ts';
-import type { Snapshot } from '../../ranking/snapshot.ts';
-import { readSnapshotFile } from '../../sources/snapshot-file.ts';
+import { type ReviewReading, readForReview } from '../../sources/review.ts';
+import type { Source, SourceOfNow } from '../../sources/source.ts';
 import type { CommandContext } from '../command-context.ts';
-import { refresh, withBackend } from '../prometheus-source.ts';
-import type { Source, SourceOfNow } from '../source-options.ts';
+import { sourceContext } from '../load-source.ts';
 
-/**
- * Loads a snapshot with the whole window, and the facts that only a review needs. @throws PrometheusError,
- * SnapshotFileError
- */
-export async function loadReview(source: Exclude<Source, SourceOfNow>, { terminal, clock }: CommandContext) {
-  if (source.kind === 'snapshot') return { snapshot: await readSnapshotFile(source.file), facts: noFacts };
-  return withBackend(source.config, terminal, async (backend) => {
-    const nowMs = clock();
-    const { snapshot, window, sizing } = await refresh(source, backend, { nowMs, needsWindow: true });
-    const pods = snapshot.nodes.flatMap((node) => node.pods.map(({ pod }) => pod));
-    const collected = await collectReviewInputs({
-      ...backend,
-      timeMs: nowMs,
-      windowMs: source.config.windowMs,
-      isRunning: runningLookup(snapshot, backend.scope),
-    });
-    const containers = await askContainers(snapshot, pods, backend);
-    const joined = joinWorkloadFacts(collected);
-    const facts: ReviewFacts = {
-      ...joined,
-      source: 'prometheus',
-      gaps: [...joined.gaps, ...containers.gaps],
-      oomKills: sizing.oomKills,
-      hasMemoryAutoscaler: sizing.hasMemoryAutoscaler,
-      limitBytes: sizing.limitBytes,
-      workloadHours: window.workloadHours,
-      containerHours: containers.hoursOf,
-    };
-    return { snapshot, facts };
-  });
-}
-
-function runningLookup({ workloads }: Snapshot, { labels }: QueryScope): (job: Sample) => boolean {
-  const keys = labels.ksm;
-  const running = new Set(workloads.map(({ workload }) => workloadText(workload)));
-  return (job) =>
-    running.has(
-      workloadText({
-        cluster: clusterOf(job, keys),
-        namespace: job.labels[keys.namespace] ?? '',
-        kind: job.labels.owner_kind ?? '',
-        name: job.labels.owner_name ?? '',
-      }),
-    );
-}
-
-/** Hourly peaks of the containers of all current pods. If the query fails, `gaps` has the consequences. */
-async function askContainers(
-  { evaluatedAtMs, windowSeconds }: Snapshot,
-  pods: Parameters<typeof createContainerHours>[0],
-  backend: Backend,
-): Promise<Pick<ReturnType<typeof createContainerHours>, 'hoursOf'> & { readonly gaps: readonly string[] }> {
-  const last = Math.floor(evaluatedAtMs / hourMs);
-  const hours = { first: Math.min(last, last - Math.round((windowSeconds * 1000) / hourMs) + 1), last };
-  const table = createContainerHours(pods, backend.scope.labels.cadvisor, hours);
-  try {
-    for await (const { rows } of askContainerHours(backend, pods.length, hours)) table.take(rows);
-    return { hoursOf: table.hoursOf, gaps: [] };
-  } catch (error) {
-    if (!(error instanceof PrometheusError) || isCanceled(error)) throw error;
-    return {
-      hoursOf: () => new Map(),
-      gaps: [`The query for containers failed. ${stagedInputs.container_hours.cost} ${describeError(error)}`],
-    };
-  }
+/** Reads what a review needs, with progress in the terminal. @throws PrometheusError, SnapshotFileError */
+export function loadReview(
+  source: Exclude<Source, SourceOfNow>,
+  context: CommandContext,
+): Promise<ReviewReading> {
+  return readForReview(source, sourceContext(context));
 }

@@ -5,14 +5,15 @@ import { hourMs, mi, minuteMs } from '../../demo/cluster/units.ts';
 import type { WrittenSeries } from '../../demo/remote-write.ts';
 import type { Answer, PrometheusClient, Sample } from '../../src/prometheus/client.ts';
 import { PrometheusError } from '../../src/prometheus/failures.ts';
-import { createSizingKeeper, type SizingKnowledge } from '../../src/ranking/sizing-keeper.ts';
+import type { SizingKnowledge } from '../../src/ranking/sizing-knowledge.ts';
+import { createSizingKeeper } from '../../src/sources/sizing-keeper.ts';
 import { noWindow, type PeakWindow } from '../../src/window/peak-window.ts';
 import { clientFor } from '../prometheus/settings.ts';
+import { podOf } from '../ranking/sample-snapshot.ts';
 import { clusterOf } from '../support/cluster.ts';
 import { fixedMoment } from '../support/moment.ts';
 import { plainScope as scope } from '../support/plain-scope.ts';
 import { startPrometheusWith, type TestPrometheus } from '../support/prometheus.ts';
-import { podOf } from './sample-snapshot.ts';
 
 const windowMs = 24 * hourMs;
 const nowMs = fixedMoment();

@@ -1,5 +1,5 @@
 import { joinKey, podKey } from '../cluster/keys.ts';
-import type { Pod, WorkloadKey } from '../cluster/pod.ts';
+import type { Pod } from '../cluster/pod.ts';
 import { type InputProblem, problem } from '../cluster/problem.ts';
 import {
   joinMemoryAutoscalers,
@@ -7,7 +7,6 @@ import {
   joinPodLimits,
   noSizingFacts,
   ownerText,
-  type SizingFacts,
   workloadText,
 } from '../cluster/workload.ts';
 import { describeError } from '../foundation/errors.ts';
@@ -20,20 +19,12 @@ import {
   type SizingInputQuery,
 } from '../inputs/sizing-inputs.ts';
 import { PrometheusError } from '../prometheus/failures.ts';
+import { findLeaks, type LeakTrend } from '../ranking/leaks.ts';
+import type { SizingKnowledge } from '../ranking/sizing-knowledge.ts';
+import { isHistoryKnown } from '../ranking/snapshot.ts';
 import type { PeakWindow } from '../window/peak-window.ts';
-import { findLeaks, type LeakTrend } from './leaks.ts';
-import { isHistoryKnown } from './snapshot.ts';
 
-/** What a recommended request depends on in addition to peaks. */
-export interface SizingKnowledge extends SizingFacts {
-  /** The worst leak of its pods; undefined if none was found. */
-  leakOf(workload: WorkloadKey): LeakTrend | undefined;
-  readonly problems: readonly InputProblem[];
-}
-
-export const noSizingKnowledge: SizingKnowledge = { ...noSizingFacts, leakOf: () => undefined, problems: [] };
-
-/** Updates this once an hour, because it covers the whole window. Don't call `update` concurrently. */
+/** Updates the knowledge once an hour, because it covers the whole window. Don't call `update` concurrently. */
 export interface SizingKeeper {
   /** If a query fails, the last answer is kept and a problem reported; the refresh doesn't fail. */
   update(refresh: {

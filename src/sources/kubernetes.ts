@@ -1,0 +1,101 @@
+import { count, enumerate, sentences } from '../advice/wording.ts';
+import { buildKubernetesCluster, type KubernetesCluster } from '../cluster/kubernetes-cluster.ts';
+import type { WorkloadKey } from '../cluster/pod.ts';
+import { ownerText, workloadText } from '../cluster/workload.ts';
+import { groupBy } from '../foundation/maps.ts';
+import { memoryLimit } from '../kubelet/request.ts';
+import type { KubernetesApi } from '../kubernetes/api.ts';
+import type { ClusterObjects } from '../kubernetes/cluster-objects.ts';
+import type { DocumentProblem } from '../kubernetes/documents.ts';
+import { withKubectl } from '../kubernetes/kubectl.ts';
+import type { KubeletThresholds } from '../kubernetes/kubelet-thresholds.ts';
+import { type LiveScope, readLiveCluster } from '../kubernetes/live-cluster.ts';
+import { buildSnapshot, snapshotSettings } from '../ranking/build-snapshot.ts';
+import { noSizingKnowledge } from '../ranking/sizing-knowledge.ts';
+import { noWindow } from '../window/peak-window.ts';
+import { type LoadOutcome, type SourceContext, SourceError, type SourceOfNow } from './source.ts';
+
+/** The objects of a running cluster, with the thresholds of its kubelets. */
+export interface LiveObjects extends ClusterObjects {
+  readonly kubelets: KubeletThresholds;
+}
+
+/** @throws KubernetesApiError */
+export function readThroughKubectl(
+  flags: readonly string[],
+  { environment, prompt, withProgress }: SourceContext,
+  scope: LiveScope = {},
+): Promise<LiveObjects> {
+  return withProgress((show) => {
+    // kubectl may ask for a login after this text.
+    show('waiting for the Kubernetes API: ');
+    return withKubectl({ flags, environment, show: prompt }, (api) => {
+      let answers = 0;
+      const counted: KubernetesApi = async (...request) => {
+        const answer = await api(...request);
+        show(`reading the cluster: ${++answers} answers`);
+        return answer;
+      };
+      return readLiveCluster(counted, scope);
+    });
+  });
+}
+
+/** Documents with the same failure share a line. */
+export function describeFailures(unusable: readonly DocumentProblem[]): string[] {
+  return [...groupBy(unusable, ({ message }) => message)].map(
+    ([message, documents]) => `${enumerate(documents.map(({ file }) => subjectOf(file)))}: ${message}`,
+  );
+}
+
+/** The node or list that a path of the API is about; else the name of the file. */
+function subjectOf(name: string): string {
+  const [, node, list] = /^\/api.*?\/(?:nodes\/([^/]+)\/proxy\/.*|(\w+)(?:\?.*)?)$/.exec(name) ?? [];
+  return node ?? list ?? name;
+}
+
+/**
+ * Ranks the objects of Kubernetes.
+ * @throws SourceError if there is no data to rank pods by.
+ */
+export function joinObjects(
+  { kind, config }: SourceOfNow,
+  objects: ClusterObjects & { readonly kubelets?: KubeletThresholds },
+  evaluatedAtMs: number,
+): LoadOutcome {
+  const { pods, summaries, unusable, kubelets } = objects;
+  const failures = describeFailures(unusable);
+  // A running node may have no pods.
+  const needsPods = kind === 'files' || unusable.some(({ file }) => subjectOf(file) === 'pods');
+  if (failures.length > 0 && ((needsPods && pods.length === 0) || summaries.length === 0)) {
+    throw new SourceError(failures.join('\n'));
+  }
+  // In a running cluster, a node may be down at any time. It is shown as unknown.
+  const hasUnusableFiles = kind === 'files' && failures.length > 0;
+  const classes = objects.priorityClasses.map(({ name, value }) => [name, value] as const);
+  const priorityClasses = new Map([...classes, ...config.priorityClasses]);
+  const kubernetes = buildKubernetesCluster(objects, { priorityClasses, evaluatedAtMs });
+  // In a running cluster, pods start and end between two answers.
+  const notes = kind === 'live' ? failures : [...failures, ...joinNotes(kubernetes)];
+  const objectsOfPods = [...kubernetes.resources.values()].flat();
+  const limits = new Map(objectsOfPods.map(({ pod, object }) => [ownerText(pod), memoryLimit(object.spec)]));
+  const sizing = { ...noSizingKnowledge, limitBytes: (one: WorkloadKey) => limits.get(workloadText(one)) };
+  const snapshot = buildSnapshot(
+    { cluster: kubernetes.cluster, window: noWindow, sizing, inputs: [], kubelets },
+    { ...snapshotSettings(config), hasClusterLabel: false },
+  );
+  return { snapshot, kubernetes, priorityClasses, notes, hasUnusableFiles };
+}
+
+/** Describes how the files don't match. */
+function joinNotes({ leftOut, unmentioned, strangers }: KubernetesCluster): string[] {
+  const total = [...leftOut.values()].flat().length;
+  return sentences(
+    unmentioned.length > 0 &&
+      `${count(unmentioned.length, 'pod')} in no summary. The kubelet has no stats either and evicts such pods first: ${enumerate(unmentioned)}`,
+    strangers.length > 0 &&
+      `${count(strangers.length, 'pod')} missing from --pods and so from the order: ${enumerate(strangers)}`,
+    total > 0 &&
+      `${count(total, 'pod')} left out: ${[...leftOut].map(([why, pods]) => `${pods.length} ${why}`).join(', ')}`,
+  );
+}

@@ -1,0 +1,55 @@
+import { readClusterFiles } from '../kubernetes/cluster-objects.ts';
+import { joinObjects, readThroughKubectl } from './kubernetes.ts';
+import { type PrometheusReading, readPrometheus, withPrometheus } from './prometheus.ts';
+import { UnusableInputsError } from './refresh.ts';
+import { readSnapshotFile } from './snapshot-file.ts';
+import type { LoadOutcome, Needs, PrometheusSource, Source, SourceContext } from './source.ts';
+
+const withoutObjects = { kubernetes: undefined, notes: [], hasUnusableFiles: false } as const;
+
+/**
+ * One snapshot from any source.
+ * @throws SourceError, KubernetesApiError, SnapshotFileError, PrometheusError, UnusableInputsError
+ */
+export async function loadSource(
+  source: Source,
+  context: SourceContext,
+  needs: Needs = {},
+): Promise<LoadOutcome> {
+  switch (source.kind) {
+    case 'live': {
+      const objects = await readThroughKubectl(source.flags, context, needs.scope);
+      return joinObjects(source, objects, context.clock());
+    }
+    case 'files': {
+      const objects = await context.withProgress((show) =>
+        readClusterFiles(source.files, (file) => show(`reading ${file}`)),
+      );
+      return joinObjects(source, objects, context.clock());
+    }
+    case 'snapshot':
+      return { ...withoutObjects, snapshot: await readSnapshotFile(source.file), priorityClasses: new Map() };
+    case 'prometheus': {
+      const { snapshot, priorityClasses } = await readNeededNodes(source, context, needs);
+      return { ...withoutObjects, snapshot, priorityClasses };
+    }
+  }
+}
+
+function readNeededNodes(
+  source: PrometheusSource,
+  { clock, presentMs, withProgress }: SourceContext,
+  { needsWindow = false, scope }: Needs,
+): Promise<PrometheusReading> {
+  const ask = (node?: string): Promise<PrometheusReading> =>
+    withPrometheus(source.config, withProgress, (backend) =>
+      readPrometheus(source, backend, { atMs: clock(), presentMs, needsWindow, node }),
+    );
+  // For the present, all nodes are read, because a node is compared with the others.
+  const node = presentMs === undefined ? undefined : scope?.node;
+  return ask(node).catch((error: unknown) => {
+    // If the node is unknown, all nodes are read, so that the error can suggest a name.
+    if (node !== undefined && error instanceof UnusableInputsError) return ask();
+    throw error;
+  });
+}

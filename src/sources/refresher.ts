@@ -1,0 +1,36 @@
+import { createKnownPods } from '../cluster/pod-series.ts';
+import type { Config } from '../config/options.ts';
+import type { Logger } from '../foundation/logger.ts';
+import type { Backend } from '../inputs/ask-in-parts.ts';
+import { createInputCollector } from '../inputs/refresh-inputs.ts';
+import type { Snapshot } from '../ranking/snapshot.ts';
+import { createHourlyWindow } from '../window/hourly-window.ts';
+import { type SavedWindowKeeper, withWindowFile } from '../window/saved-window.ts';
+import { createPipeline, type Pipeline } from './pipeline.ts';
+import { refreshOnce, type StageTimes } from './refresh.ts';
+
+/** Follows a Prometheus: each refresh builds on what the earlier ones read. */
+export interface Refresher extends Pick<Pipeline, 'pastParts'> {
+  readonly window: SavedWindowKeeper;
+  /** Don't call it concurrently. @throws PrometheusError, UnusableInputsError */
+  refresh(evaluatedAtMs: number, stages: StageTimes): Promise<Snapshot>;
+}
+
+/** A short peak is seen this much later at most. Current usage counts at once. */
+const followMs = 5 * 60_000;
+
+export function createRefresher(config: Config, backend: Backend, logger: Logger): Refresher {
+  const { windowMs, refreshIntervalMs } = config;
+  const historyMs = { first: 0, later: refreshIntervalMs };
+  const hours = createHourlyWindow({ ...backend, windowMs, historyMs, followMs, logger });
+  const window = withWindowFile(hours, config, logger);
+  const { nextParts, pastParts } = createPipeline(config, backend, window);
+  const kept = { collect: createInputCollector(), knownPods: createKnownPods() };
+  return {
+    window,
+    pastParts,
+    async refresh(evaluatedAtMs, stages) {
+      return refreshOnce({ ...(await nextParts()), ...kept, stages }, evaluatedAtMs);
+    },
+  };
+}

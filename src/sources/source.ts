@@ -1,0 +1,74 @@
+import type { KubernetesCluster } from '../cluster/kubernetes-cluster.ts';
+import type { Config } from '../config/options.ts';
+import { EvictrankError } from '../foundation/errors.ts';
+import type { Clock } from '../foundation/time.ts';
+import type { DocumentNames } from '../kubernetes/cluster-objects.ts';
+import type { LiveScope } from '../kubernetes/live-cluster.ts';
+import type { Snapshot } from '../ranking/snapshot.ts';
+
+export interface PrometheusSource {
+  readonly kind: 'prometheus';
+  readonly config: Config;
+  readonly priorityClassFiles: readonly string[];
+}
+
+/** Where a snapshot comes from. */
+export type Source =
+  | PrometheusSource
+  /** The running cluster, through kubectl with these options. */
+  | { readonly kind: 'live'; readonly config: Config; readonly flags: readonly string[] }
+  | { readonly kind: 'snapshot'; readonly file: string }
+  | { readonly kind: 'files'; readonly config: Config; readonly files: DocumentNames };
+
+/** Kubernetes itself, which has no history. */
+export type SourceOfNow = Extract<Source, { kind: 'live' | 'files' }>;
+
+export function isOfNow(source: Source): source is SourceOfNow {
+  return source.kind === 'live' || source.kind === 'files';
+}
+
+/** Runs a slow task, which reports what it is doing. */
+export type WithProgress = <Result>(
+  task: (show: (text: string) => void) => Promise<Result>,
+) => Promise<Result>;
+
+/** What a source needs from the program that reads it. */
+export interface SourceContext {
+  /** The time to read. */
+  readonly clock: Clock;
+  /** The current time, if `clock` is in the past. */
+  readonly presentMs?: number | undefined;
+  /** The environment of kubectl. */
+  readonly environment: NodeJS.ProcessEnv;
+  readonly withProgress: WithProgress;
+  /** Shows a login prompt of kubectl at once. */
+  prompt(text: string): void;
+}
+
+/** How much of a source is needed. */
+export interface Needs {
+  /** Whether to read peaks, which takes longer. */
+  readonly needsWindow?: boolean;
+  readonly scope?: LiveScope;
+}
+
+export interface Loaded {
+  readonly snapshot: Snapshot;
+  /** The objects of Kubernetes; undefined for a Prometheus or a snapshot. */
+  readonly kubernetes: KubernetesCluster | undefined;
+  /** Known values by name, also of classes that no pod uses. */
+  readonly priorityClasses: ReadonlyMap<string, number>;
+}
+
+/** What was loaded, and what was wrong with the documents behind it. */
+export interface LoadOutcome extends Loaded {
+  /** Documents that could not be read or don't match, one line each. */
+  readonly notes: readonly string[];
+  /** A file that the user named is missing from the snapshot. */
+  readonly hasUnusableFiles: boolean;
+}
+
+/** The documents that a snapshot depends on cannot be read. */
+export class SourceError extends EvictrankError {
+  override readonly name = 'SourceError';
+}

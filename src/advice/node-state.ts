@@ -1,10 +1,10 @@
 import { readableBytes } from '../foundation/byte-text.ts';
 import { nearestThreshold } from '../kubelet/headroom.ts';
+import { isHeadroomUpperBound, type NodeState } from '../ranking/signal-state.ts';
 import type { RankedNode } from '../ranking/snapshot.ts';
 import { nameOf } from './node-order.ts';
 
-export const nodeStates = ['evicting', 'tight', 'fine', 'unknown'] as const;
-export type NodeState = (typeof nodeStates)[number];
+export { type NodeState, nodeStates, tightBytes } from '../ranking/signal-state.ts';
 
 export const stateNames: Readonly<Record<NodeState, string>> = {
   evicting: 'evicting now',
@@ -16,27 +16,14 @@ export const stateNames: Readonly<Record<NodeState, string>> = {
 /** Pods of this priority and above are important, unless a setting says otherwise. */
 export const importantPriority = 1000;
 
-/** With less headroom than this share of its memory, one pod that grows is enough to start evictions. */
-const tightRatio = 0.05;
-
-/** Below this much headroom a node is tight. */
-export function tightBytes({ node }: Pick<RankedNode, 'node'>): number {
-  return Math.round(tightRatio * (node.capacityBytes ?? node.allocatableBytes ?? 0));
-}
-
-/** True if a signal with missing data may reach its threshold first. */
-export function isHeadroomUpperBound({ complete, headroom, node }: RankedNode): boolean {
-  const isPodsLimitKnown = complete && node.allocatableBytes !== undefined;
-  return headroom.nodeBytes === undefined || (!isPodsLimitKnown && headroom.podsBytes === undefined);
-}
-
 /** The state of a node, and two short sentences: how much memory is left, and which pod is evicted next. */
 export function describeNode(ranked: RankedNode): { readonly state: NodeState; readonly sentence: string } {
   const { node, headroom, thresholdBytes = 0, softThreshold } = ranked;
+  const { state } = ranked.signals['memory.available'];
   const next = describeNext(ranked);
   const nearest = nearestThreshold(headroom);
   if (nearest === undefined) {
-    return { state: 'unknown', sentence: `Its headroom is unknown: memory data is missing. ${next}` };
+    return { state, sentence: `Its headroom is unknown: memory data is missing. ${next}` };
   }
   const { bytes, signal } = nearest;
   if (bytes < 0) {
@@ -45,19 +32,14 @@ export function describeNode(ranked: RankedNode): { readonly state: NodeState; r
       signal === 'memory.available'
         ? `${readableBytes(bytes + thresholdBytes)} available, below the threshold of ${readableBytes(thresholdBytes)}`
         : `Its pods use ${readableBytes(podsBytes)}, more than the ${readableBytes(podsBytes + bytes)} that the node has for them`;
-    return { state: 'evicting', sentence: `${shortage}. ${next}` };
+    return { state, sentence: `${shortage}. ${next}` };
   }
   const start =
     softThreshold === undefined
       ? `Evictions start once its pods use another ${readableBytes(bytes)}`
       : softText(softThreshold);
-  const isTight = (softThreshold?.headroomBytes ?? bytes) < tightBytes(ranked);
-  return isHeadroomUpperBound(ranked)
-    ? {
-        state: isTight ? 'tight' : 'unknown',
-        sentence: `${start}, or earlier: memory data is missing. ${next}`,
-      }
-    : { state: isTight ? 'tight' : 'fine', sentence: `${start}. ${next}` };
+  const caveat = isHeadroomUpperBound(ranked) ? ', or earlier: memory data is missing' : '';
+  return { state, sentence: `${start}${caveat}. ${next}` };
 }
 
 export function softText({ headroomBytes, gracePeriod }: NonNullable<RankedNode['softThreshold']>): string {
@@ -102,7 +84,7 @@ export function findOutsideUse(nodes: readonly RankedNode[]): (ranked: RankedNod
 }
 
 export function isInDanger(ranked: RankedNode): boolean {
-  const { state } = describeNode(ranked);
+  const { state } = ranked.signals['memory.available'];
   return state === 'evicting' || state === 'tight';
 }
 

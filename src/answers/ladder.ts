@@ -2,10 +2,10 @@
 import { z } from 'zod';
 import { nodeActions } from '../advice/actions.ts';
 import { pageCacheNote } from '../advice/distance.ts';
-import { isHeadroomUpperBound } from '../advice/node-state.ts';
 import { compareText } from '../foundation/text.ts';
 import { nearestThreshold } from '../kubelet/headroom.ts';
 import { thresholdSources } from '../ranking/node-thresholds.ts';
+import { isHeadroomUpperBound } from '../ranking/signal-state.ts';
 import type { Basis, RankedNode, RankedPod, Snapshot } from '../ranking/snapshot.ts';
 import {
   answerSchemas,

@@ -1,5 +1,6 @@
 import type { NodeMemory } from '../kubelet/headroom.ts';
 import type { Pod } from './pod.ts';
+import type { NodePressure } from './pressure-facts.ts';
 import type { InputProblem } from './problem.ts';
 
 /** A node and its pods. Unknown values are `undefined`, never 0. */
@@ -17,6 +18,8 @@ export interface Node extends NodeMemory {
    * ranked.
    */
   readonly hasUsageData: boolean;
+  /** Undefined if the source knows only memory. */
+  readonly pressure?: NodePressure | undefined;
   /** Sorted by namespace, name. */
   readonly pods: readonly Pod[];
 }

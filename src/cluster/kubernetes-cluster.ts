@@ -9,9 +9,10 @@ import type { KubernetesNode, KubernetesPod } from '../kubernetes/objects.ts';
 import type { NodeStats, PodStats, StatsSummary } from '../kubernetes/stats-summary.ts';
 import type { Cluster, Node } from './cluster.ts';
 import { comparePods, type Pod, type WorkloadRef } from './pod.ts';
+import { nodePressure, podPressure } from './pressure-facts.ts';
 import { classPriorities } from './priority.ts';
 
-/** A pod with its exact data from Kubernetes, for ranking by any resource. */
+/** A pod with its exact data from Kubernetes. */
 export interface PodResources {
   readonly pod: Pod;
   readonly object: KubernetesPod;
@@ -71,7 +72,6 @@ export function buildKubernetesCluster(
     } satisfies Cluster,
     /** By node name, in the order of the node's pods. */
     resources,
-    nodeStats: new Map([...summaries].map(([name, { node }]) => [name, node])),
     /** Pods that are not ranked, as `namespace/name`, by reason. */
     leftOut,
     /** Running pods that are missing from their node's summary. They are ranked, because the kubelet has no stats either. */
@@ -131,6 +131,7 @@ function podOf(
     usageBytes: stats?.workingSetBytes,
     rssBytes: stats?.rssBytes,
     requestBytes: quantityToNumber(podRequest(object.spec, 'memory')),
+    pressure: podPressure(object, stats),
   };
 }
 
@@ -169,6 +170,7 @@ function nodeOf(
     kubeletVersion: object?.kubeletVersion,
     // If there is a summary, pods missing from it have no stats. If not, the usage of all pods is unknown.
     hasUsageData: resources.length === 0 || summary !== undefined,
+    pressure: summary && nodePressure(summary.node),
     pods: resources.map(({ pod }) => pod),
   };
 }

@@ -1,5 +1,6 @@
 import { compareText } from '../foundation/text.ts';
 import type { QosClass } from '../kubelet/qos.ts';
+import type { PodPressure } from './pressure-facts.ts';
 
 /** The top controller of a pod (ReplicaSet → Deployment, Job → CronJob), or the pod itself if it has none. */
 export interface WorkloadRef {
@@ -43,6 +44,8 @@ export interface Pod {
   readonly rssBytes: number | undefined;
   /** Memory request as computed by the kubelet; undefined = unknown, for example with pod-level resources. */
   readonly requestBytes: number | undefined;
+  /** Disk and processes; undefined if the source knows only memory. */
+  readonly pressure?: PodPressure | undefined;
 }
 
 /** By namespace and name. */

@@ -1,5 +1,5 @@
 /** The disk usage of a pod for each signal (pkg/kubelet/eviction/helpers.go: `podDiskUsage`, `buildSignalToRankFunc`). */
-import { SIGNALS, type Signal } from './threshold.ts';
+import type { Signal } from './threshold.ts';
 
 /** `rootfs` is the writable layers of containers. For local volumes, see `isLocalVolume`. */
 type FilesystemStat = 'rootfs' | 'logs' | 'localVolumes';
@@ -57,23 +57,30 @@ function isLocalVolume({ hostPath, configMap, gitRepo, emptyDir }: VolumeSpec): 
   );
 }
 
+type UsageByPart = Readonly<Record<FilesystemStat, number>>;
+
+export interface PodDiskUsage {
+  readonly bytes: UsageByPart;
+  readonly inodes: UsageByPart;
+}
+
 /**
- * A pod's usage in bytes or inodes. All container stats count, even those of removed containers. Volume stats count
+ * A pod's usage in bytes and inodes. All container stats count, even those of removed containers. Volume stats count
  * only if the spec has a local volume with that name.
  */
-export function podDiskUsage(
-  stats: PodDiskStats,
-  volumes: readonly VolumeSpec[],
-  { signal, layout }: { readonly signal: DiskSignal; readonly layout: FilesystemLayout },
-): number {
-  const measured = MEASURED[layout][signal.split('.')[0] ?? ''] ?? [];
-  const number = SIGNALS[signal].resource === 'inodes' ? 'inodesUsed' : 'usedBytes';
-  const counted = [
-    ...(measured.includes('rootfs') ? stats.containers.map(({ rootfs }) => rootfs) : []),
-    ...(measured.includes('logs') ? stats.containers.map(({ logs }) => logs) : []),
-    ...(measured.includes('localVolumes')
-      ? volumes.filter(isLocalVolume).map(({ name }) => stats.volumes.find((volume) => volume.name === name))
-      : []),
-  ];
-  return counted.reduce((sum, usage) => sum + (usage?.[number] ?? 0), 0);
+export function podDiskUsage(stats: PodDiskStats, volumes: readonly VolumeSpec[]): PodDiskUsage {
+  const local = volumes
+    .filter(isLocalVolume)
+    .map(({ name }) => stats.volumes.find((volume) => volume.name === name));
+  const sumsOf = (field: keyof FilesystemUsage): UsageByPart => ({
+    rootfs: stats.containers.reduce((sum, { rootfs }) => sum + (rootfs?.[field] ?? 0), 0),
+    logs: stats.containers.reduce((sum, { logs }) => sum + (logs?.[field] ?? 0), 0),
+    localVolumes: local.reduce((sum, volume) => sum + (volume?.[field] ?? 0), 0),
+  });
+  return { bytes: sumsOf('usedBytes'), inodes: sumsOf('inodesUsed') };
+}
+
+/** The parts of a pod's usage that count for a signal. */
+export function measuredParts(signal: DiskSignal, layout: FilesystemLayout): readonly FilesystemStat[] {
+  return MEASURED[layout][signal.split('.')[0] ?? ''] ?? [];
 }

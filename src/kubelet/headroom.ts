@@ -50,7 +50,7 @@ export function memoryThreshold(
 ): number | undefined {
   // The kubelet applies a percentage to available + working set (thresholdsMet in pkg/kubelet/eviction/helpers.go).
   const isObserved = availableBytes !== undefined && workingSetBytes !== undefined;
-  return inBytes(threshold, isObserved ? availableBytes + workingSetBytes : capacityBytes);
+  return thresholdAmount(threshold, isObserved ? availableBytes + workingSetBytes : capacityBytes);
 }
 
 /** @param limitsPods whether the kubelet watches allocatableMemory.available, which is the default. */
@@ -66,7 +66,7 @@ export function headroomOf(memory: NodeMemory, threshold?: ThresholdValue, limit
   // may only be assumed, so it is the second choice.
   const usableBytes =
     allocatableBytes === undefined
-      ? subtract(podsLimitBytes, inBytes(threshold, podsLimitBytes))
+      ? subtract(podsLimitBytes, thresholdAmount(threshold, podsLimitBytes))
       : allocatableBytes + hugePagesBytes;
   return {
     nodeBytes: subtract(availableBytes, memoryThreshold(memory, threshold)),
@@ -74,9 +74,10 @@ export function headroomOf(memory: NodeMemory, threshold?: ThresholdValue, limit
   };
 }
 
-function inBytes(threshold?: ThresholdValue, capacityBytes?: number): number | undefined {
-  if (threshold === undefined || (capacityBytes === undefined && 'percentage' in threshold)) return undefined;
-  return Number(wholeValue(thresholdQuantity(threshold, capacityBytes ?? 0)));
+/** A threshold in the unit of its signal; undefined if it or the capacity it depends on is unknown. */
+export function thresholdAmount(threshold?: ThresholdValue, capacity?: number): number | undefined {
+  if (threshold === undefined || (capacity === undefined && 'percentage' in threshold)) return undefined;
+  return Number(wholeValue(thresholdQuantity(threshold, capacity ?? 0)));
 }
 
 /** The signal that meets its threshold first. */

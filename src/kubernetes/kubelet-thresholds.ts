@@ -3,7 +3,12 @@ import { z } from 'zod';
 import { EvictrankError } from '../foundation/errors.ts';
 import { quantityOfBytes } from '../foundation/quantity.ts';
 import { OLDEST_RULES } from '../kubelet/kubelet-version.ts';
-import { DEFAULT_EVICTION_HARD, parseThresholdStatement, type ThresholdValue } from '../kubelet/threshold.ts';
+import {
+  DEFAULT_EVICTION_HARD,
+  type PressureSignal,
+  parseThresholdStatement,
+  type ThresholdValue,
+} from '../kubelet/threshold.ts';
 import { type KubernetesApi, KubernetesApiError } from './api.ts';
 
 export interface KubeletLimits {
@@ -13,6 +18,8 @@ export interface KubeletLimits {
   readonly limitsPods?: boolean;
   /** Soft threshold of memory.available and its grace period, such as `1m30s`. */
   readonly soft?: { readonly threshold: ThresholdValue; readonly gracePeriod: string } | undefined;
+  /** Hard thresholds of the other signals; a missing one is unknown. */
+  readonly pressure?: Readonly<Partial<Record<PressureSignal, ThresholdValue>>> | undefined;
 }
 
 export interface KubeletThresholds {

@@ -12,6 +12,7 @@ import {
 import { type ComparatorGroup, memoryPolicy, rankCandidates, type Standing } from '../kubelet/rank.ts';
 import type { KubeletLimits } from '../kubernetes/kubelet-thresholds.ts';
 import type { PodPeak } from '../window/peak-window.ts';
+import { thresholdAmounts, withSignalRows } from './signal-rows.ts';
 import type { PodCounts, PodOnBasis, RankedNode, RankedPod } from './snapshot.ts';
 
 /**
@@ -21,7 +22,7 @@ import type { PodCounts, PodOnBasis, RankedNode, RankedPod } from './snapshot.ts
 export function rankNode(
   node: Node,
   window: readonly (PodPeak | undefined)[] | undefined,
-  { threshold, limitsPods, soft }: KubeletLimits,
+  { threshold, limitsPods, soft, pressure }: KubeletLimits,
 ): RankedNode {
   const { pods, ...facts } = node;
   const peaks = window && pods.map((pod, i) => withUsageNow(window[i], pod));
@@ -34,8 +35,9 @@ export function rankNode(
   const ranked = complete
     ? rankOnBothBases(pods, peaks, headroom)
     : pods.map((pod, i) => rankedPod(pod, peaks?.[i], {}));
-  return {
+  return withSignalRows({
     node: facts,
+    ...(pressure && { pressureThresholds: thresholdAmounts(pressure, node.pressure) }),
     complete,
     thresholdBytes: memoryThreshold(node, threshold),
     headroom,
@@ -44,7 +46,7 @@ export function rankNode(
     peakBytes: peaks && sumKnown(peaks.map((peak) => peak?.peakBytes)),
     podCounts: countPods(ranked),
     pods: ranked,
-  };
+  });
 }
 
 function softThresholdOf(node: Node, headroom: Headroom, soft: KubeletLimits['soft']) {

@@ -6,6 +6,7 @@ import type { ComparatorGroup, Standing } from '../kubelet/rank.ts';
 import type { LeakTrend } from './leaks.ts';
 import type { ThresholdSource } from './node-thresholds.ts';
 import type { Abstention, Confidence, SizingFacts } from './recommendation.ts';
+import type { ByPressureSignal, SignalRows } from './signal-rows.ts';
 
 /** `now` = current working set; `peak` = highest of the window. */
 export type Basis = 'now' | 'peak';
@@ -49,6 +50,11 @@ export interface PodCounts {
 
 export interface RankedNode {
   readonly node: Omit<Node, 'pods'>;
+  /** Order, headroom and state by signal. Computed from the other fields by `withSignalRows`. */
+  readonly signals: SignalRows;
+  /** Hard thresholds of disk and process IDs, in the unit of the signal; a missing one is unknown. */
+  readonly pressureThresholds?: Readonly<ByPressureSignal<number>> | undefined;
+  // The remaining fields are about memory.
   /** True if usage and requests are known, so that the order can be trusted. */
   readonly complete: boolean;
   /** Hard threshold of both memory signals. */

@@ -3,6 +3,7 @@ import { valueAt } from '../foundation/maps.ts';
 import { inputCatalogue, inputIds } from '../inputs/catalogue.ts';
 import { minorVersion } from '../kubelet/kubelet-version.ts';
 import { countPods } from '../ranking/rank-node.ts';
+import { withSignalRows } from '../ranking/signal-rows.ts';
 import type { Snapshot } from '../ranking/snapshot.ts';
 
 type NameKind = 'cluster' | 'namespace' | 'node' | 'pod' | 'uid' | 'workload' | 'kind' | 'class';
@@ -90,7 +91,7 @@ function replaceNames(snapshot: Snapshot, replace: (kind: NameKind, name: string
         name: replace('node', node.name),
         kubeletVersion: node.kubeletVersion && publicVersion(node.kubeletVersion),
       };
-      return { ...ranked, node: { ...node, ...names }, pods, podCounts: countPods(pods) };
+      return withSignalRows({ ...ranked, node: { ...node, ...names }, pods, podCounts: countPods(pods) });
     }),
     workloads: snapshot.workloads.map((one) => ({
       ...one,

@@ -6,11 +6,12 @@ import { z } from 'zod';
 import { nullForUnknown } from '../answers/schema.ts';
 import { EvictrankError } from '../foundation/errors.ts';
 import { readFileOrInput } from '../foundation/files.ts';
+import { type NodeWithoutRows, withSignalRows } from '../ranking/signal-rows.ts';
 import type { Snapshot } from '../ranking/snapshot.ts';
 import { snapshotOfFormat1 } from './snapshot-format-1.ts';
 
 const formatName = 'evictrank-snapshot';
-/** Increased whenever the format changes. */
+/** Increased whenever older versions would misread a file. They ignore added fields. */
 const formatVersion = 4;
 const document = z.object({
   format: z.literal(formatName),
@@ -18,6 +19,19 @@ const document = z.object({
   digest: z.string().optional(),
   snapshot: z.unknown(),
 });
+
+/** The rows of the signals are not stored: they follow from the rest, and each would repeat every pod. */
+interface StoredSnapshot extends Omit<Snapshot, 'nodes'> {
+  readonly nodes: readonly NodeWithoutRows[];
+}
+
+function toStored(snapshot: Snapshot): StoredSnapshot {
+  return { ...snapshot, nodes: snapshot.nodes.map(({ signals: _rows, ...node }) => node) };
+}
+
+function fromStored(stored: StoredSnapshot): Snapshot {
+  return Object.freeze({ ...stored, nodes: stored.nodes.map(withSignalRows) });
+}
 
 /** Replaces a check of every field: if it matches, evictrank wrote the file. */
 function digestOf(snapshot: unknown): string {
@@ -47,7 +61,7 @@ export async function readSnapshotFile(file: string): Promise<Snapshot> {
       { remedy: 'use the evictrank version that wrote it, or create it again' },
     );
   }
-  if (digest === digestOf(snapshot)) return Object.freeze(snapshot as Snapshot);
+  if (digest === digestOf(snapshot)) return fromStored(snapshot as StoredSnapshot);
   throw new SnapshotFileError(`${file}: has been changed since it was written`, {
     remedy: 'create it again',
   });
@@ -90,8 +104,9 @@ function parseJson(text: string, file: string): unknown {
 
 /** The text of a snapshot file. `writtenBy`: version of evictrank, for people. */
 export function serializeSnapshot(snapshot: Snapshot, writtenBy: string): string {
-  const head = { format: formatName, version: formatVersion, writtenBy, digest: digestOf(snapshot) };
-  return `${JSON.stringify({ ...head, snapshot }, nullForUnknown)}\n`;
+  const stored = toStored(snapshot);
+  const head = { format: formatName, version: formatVersion, writtenBy, digest: digestOf(stored) };
+  return `${JSON.stringify({ ...head, snapshot: stored }, nullForUnknown)}\n`;
 }
 
 /** Compressed if the name ends in .gz. @throws SnapshotFileError */

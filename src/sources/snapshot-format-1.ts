@@ -9,6 +9,7 @@ import { problemKinds } from '../cluster/problem.ts';
 import { quantityOfBytes } from '../foundation/quantity.ts';
 import { countPods, rankNode } from '../ranking/rank-node.ts';
 import { recommendRequest } from '../ranking/recommendation.ts';
+import { withSignalRows } from '../ranking/signal-rows.ts';
 import {
   isHistoryKnown,
   type RankedNode,
@@ -141,14 +142,14 @@ function migrateNode(stored: StoredNode, hasPeaks: boolean): RankedNode {
   const threshold = thresholdBytes === undefined ? undefined : { quantity: quantityOfBytes(thresholdBytes) };
   const ranked = rankNode(nodeOf(stored), hasPeaks ? stored.pods.map(peakOf) : undefined, { threshold });
   const pods = ranked.pods.map((one): RankedPod => ({ ...one, observedHours: undefined }));
-  if (complete) return { ...ranked, pods };
+  if (complete) return withSignalRows({ ...ranked, pods });
   // Pods or samples were missing, which can't be seen in the rest. The stored order is kept, without distances.
   const placed = pods.map((one, i): RankedPod => {
     const { now, peak } = stored.pods[i] as StoredPod;
     return { ...one, now, peak: hasPeaks ? peak : one.peak };
   });
   const node = { ...ranked.node, hasUsageData: stored.node.hasUsageData };
-  return { ...ranked, node, requestsBytes, pods: placed, podCounts: countPods(placed) };
+  return withSignalRows({ ...ranked, node, requestsBytes, pods: placed, podCounts: countPods(placed) });
 }
 
 function nodeOf({ node, complete, availableBytes, pods }: StoredNode): Node {

@@ -1,5 +1,5 @@
 import { afterAll, describe, expect, test } from 'vitest';
-import type { RankedLadder } from '../../src/cli/pressure-ladder.ts';
+import type { RankedLadder } from '../../src/answers/signal-ladder.ts';
 import { startSession } from './session.ts';
 
 /** How pods, nodes, priority classes and stats of files are joined, tested through `rank`. */

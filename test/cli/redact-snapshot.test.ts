@@ -75,6 +75,7 @@ const allowed = [
   /^(Running|Pending)$/,
   /^(Guaranteed|Burstable|BestEffort)$/,
   /^(no_stats|exceeds_request|within_request|protected|priority|over_request|tie)$/,
+  /^(evicting|tight|fine|unknown)$/,
   /^(kubelet|setting|default)$/,
   /^(ok|failed|pods|kube_pod_info|node_without_usage|window_query_failed)$/,
   new RegExp(`^(${Object.keys(abstentions).join('|')})$`),
@@ -115,7 +116,8 @@ test('numbers, ranks and their order stay the same, even after reading the file 
       const redacted = redactSnapshot(snapshot);
       expect(withoutTexts(redacted)).toEqual(withoutTexts(snapshot));
       const text = serializeSnapshot(redacted, '1.2.3');
-      expect(JSON.parse(text).snapshot).toEqual(written(redacted));
+      const nodes = redacted.nodes.map(({ signals, ...stored }) => stored);
+      expect(JSON.parse(text).snapshot).toEqual(written({ ...redacted, nodes }));
     }),
   );
 });

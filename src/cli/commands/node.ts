@@ -1,8 +1,9 @@
 import { type Command, Option } from 'commander';
 import { softText } from '../../advice/node-state.ts';
 import { comparatorNames, limitNames } from '../../advice/wording.ts';
-import { byHeadroom, ladderOf } from '../../answers/ladder.ts';
+import { byHeadroom } from '../../answers/ladder.ts';
 import { clusterField } from '../../answers/schema.ts';
+import { type RankedLadder, type RankRow, signalLadder } from '../../answers/signal-ladder.ts';
 import { formatBounds, formatMebibyteDifference, readableBytes } from '../../foundation/byte-text.ts';
 import { UsageError } from '../../foundation/errors.ts';
 import type { FilesystemLayout } from '../../kubelet/disk-usage.ts';
@@ -11,7 +12,6 @@ import { isSignal, SIGNALS, type Signal, type StarvedResource } from '../../kube
 import type { Basis } from '../../ranking/snapshot.ts';
 import { addExamples, bareName, type CommandContext, chooseNodes } from '../command-context.ts';
 import { load, noteProblems, requireHistory } from '../load-source.ts';
-import { pressureLadder, type RankedLadder, type RankRow } from '../pressure-ladder.ts';
 import {
   addSourceOptions,
   chooseSource,
@@ -88,14 +88,10 @@ ${limitHelp}`,
     if (basis === 'peak' && isOfNow(source)) throw new UsageError(noPrometheus);
     const node = name ?? given.node;
     const wanted = { needsWindow: basis === 'peak', scope: { node } };
-    const { snapshot, kubernetes } = await load(source, context, wanted);
+    const { snapshot } = await load(source, context, wanted);
     if (basis === 'peak') requireHistory(snapshot);
     const nodes = byHeadroom(chooseNodes(snapshot, node));
-    const ladders = nodes.map((one) =>
-      kubernetes === undefined
-        ? ladderOf(one, basis, snapshot)
-        : pressureLadder(one, kubernetes, { signal, layout, snapshot }),
-    );
+    const ladders = nodes.map((one) => signalLadder(one, { signal, basis, layout }, snapshot));
     const pods = ladders.flatMap(({ cluster, node, complete, limitedBy, pods }) =>
       pods.map((pod) => ({ ...clusterField(cluster), node, complete, ...pod, limitedBy })),
     );

@@ -1,0 +1,102 @@
+/** Order, headroom and state of a node: one row for each signal. */
+import type { Pod } from '../cluster/pod.ts';
+import type { NodePressure } from '../cluster/pressure-facts.ts';
+import { valueAt } from '../foundation/maps.ts';
+import type { FilesystemLayout } from '../kubelet/disk-usage.ts';
+import { nearestThreshold, subtract, thresholdAmount } from '../kubelet/headroom.ts';
+import type { Standing } from '../kubelet/rank.ts';
+import { PRESSURE_SIGNALS, type PressureSignal, type ThresholdValue } from '../kubelet/threshold.ts';
+import { measureOf, type PressurePlace, pressureOrder } from './pressure-order.ts';
+import {
+  isHeadroomUpperBound,
+  type NodeState,
+  signalState,
+  tightAmount,
+  tightBytes,
+} from './signal-state.ts';
+import type { PodOnBasis, RankedNode, RankedPod } from './snapshot.ts';
+
+/** What the order of every signal tells about a pod. */
+export interface Place {
+  readonly pod: Pod;
+  readonly now: Pick<PodOnBasis, keyof Standing>;
+}
+
+export interface SignalRow<Placed extends Place = Place> {
+  /** Bytes, inodes or processes left until the hard threshold; negative = met, undefined = unknown. */
+  readonly headroom: number | undefined;
+  readonly state: NodeState;
+  /** In eviction order, protected pods last; undefined = unknown. */
+  readonly order: readonly Placed[] | undefined;
+}
+
+export type ByPressureSignal<Value> = Partial<Record<PressureSignal, Value>>;
+
+/** A source that knows only memory has only that row. */
+export type SignalRows = Readonly<ByPressureSignal<SignalRow<PressurePlace>>> & {
+  /** For both memory signals, which share one order: the headroom is the smaller one. */
+  readonly 'memory.available': SignalRow<RankedPod>;
+};
+
+/** Everything that the rows follow from. */
+export type NodeWithoutRows = Omit<RankedNode, 'signals'>;
+
+/** Computes the rows. They refer to the node's pods, so call it again after replacing those. */
+export function withSignalRows(ranked: NodeWithoutRows): RankedNode {
+  return { ...ranked, signals: { 'memory.available': memoryRow(ranked), ...pressureRows(ranked) } };
+}
+
+/** The node ranked for a given layout of its filesystems, instead of the detected one. */
+export function withLayout(ranked: RankedNode, layout: FilesystemLayout): RankedNode {
+  const pressure = { observations: {}, ...ranked.node.pressure, layout };
+  return withSignalRows({ ...ranked, node: { ...ranked.node, pressure } });
+}
+
+/** Thresholds in the unit of their signal. A percentage of an unknown capacity is left out. */
+export function thresholdAmounts(
+  thresholds: ByPressureSignal<ThresholdValue>,
+  pressure: NodePressure | undefined,
+): ByPressureSignal<number> {
+  const amounts: ByPressureSignal<number> = {};
+  for (const signal of PRESSURE_SIGNALS) {
+    const amount = thresholdAmount(thresholds[signal], pressure?.observations[signal]?.capacity);
+    if (amount !== undefined) amounts[signal] = amount;
+  }
+  return amounts;
+}
+
+function memoryRow(ranked: NodeWithoutRows): SignalRow<RankedPod> {
+  const headroom = nearestThreshold(ranked.headroom)?.bytes;
+  const state = signalState({
+    headroom,
+    softHeadroom: ranked.softThreshold?.headroomBytes,
+    isUpperBound: isHeadroomUpperBound(ranked),
+    tightBelow: tightBytes(ranked),
+  });
+  return { headroom, state, order: ranked.complete ? ranked.pods : undefined };
+}
+
+function pressureRows({
+  node: { pressure, hasUsageData },
+  pods,
+  pressureThresholds,
+}: NodeWithoutRows): ByPressureSignal<SignalRow<PressurePlace>> {
+  const rows: ByPressureSignal<SignalRow<PressurePlace>> = {};
+  if (pressure === undefined) return rows;
+  // With one filesystem, the six disk signals share two orders.
+  const orders = new Map<string, readonly PressurePlace[] | undefined>();
+  for (const signal of PRESSURE_SIGNALS) {
+    const { available, capacity } = pressure.observations[signal] ?? {};
+    const headroom = subtract(available, pressureThresholds?.[signal]);
+    const measure = hasUsageData ? measureOf(signal, pressure.layout) : undefined;
+    rows[signal] = {
+      headroom,
+      state: signalState({
+        headroom,
+        tightBelow: capacity === undefined ? undefined : tightAmount(capacity),
+      }),
+      order: measure && valueAt(orders, measure.key, () => pressureOrder(pods, measure)),
+    };
+  }
+  return rows;
+}

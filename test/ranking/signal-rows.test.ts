@@ -1,0 +1,96 @@
+import { afterAll, expect, it } from 'vitest';
+import { parseThresholdStatement } from '../../src/kubelet/threshold.ts';
+import { rankNode } from '../../src/ranking/rank-node.ts';
+import { type SignalRow, withLayout } from '../../src/ranking/signal-rows.ts';
+import { redactSnapshot } from '../../src/sources/redact.ts';
+import { readSnapshotFile, serializeSnapshot } from '../../src/sources/snapshot-file.ts';
+import { startSession } from '../cli/session.ts';
+import { nodeOf, podOf, settings, snapshotOf } from './sample-snapshot.ts';
+
+const session = startSession();
+afterAll(() => session.end());
+
+function user(name: string, { usageBytes = 1, rootfs = 0, logs = 0, files = 0, processes = 1 }) {
+  const disk = {
+    bytes: { rootfs, logs, localVolumes: 0 },
+    inodes: { rootfs: 0, logs: 0, localVolumes: files },
+  };
+  return podOf({ name, usageBytes, pressure: { diskRequestBytes: 0, disk, processes } });
+}
+
+const users = [
+  user('cache', { usageBytes: 500 }),
+  user('forker', { processes: 90 }),
+  user('logger', { logs: 50 }),
+  user('mailer', { files: 70 }),
+  user('writer', { rootfs: 80 }),
+];
+
+function ranked(available = 500, pods = users) {
+  const observed = { available, capacity: 1000 };
+  const observations = { 'nodefs.available': observed, 'imagefs.available': observed };
+  const value = parseThresholdStatement('nodefs.available', '20%')?.value;
+  return rankNode(nodeOf({ pods, pressure: { layout: 'single', observations } }), undefined, {
+    threshold: settings.threshold,
+    pressure: value && { 'nodefs.available': value },
+  });
+}
+
+const firstOf = (row: SignalRow | undefined) => row?.order?.find(({ now }) => now.rank === 1)?.pod.name;
+
+it.each([
+  ['memory.available', 'cache'],
+  ['nodefs.available', 'writer'],
+  ['nodefs.inodesFree', 'mailer'],
+  ['pid.available', 'forker'],
+] as const)('%s evicts %s first', (signal, name) => {
+  expect(firstOf(ranked().signals[signal])).toBe(name);
+});
+
+it('counts writable layers for the filesystem that holds them', () => {
+  const { signals } = withLayout(ranked(), 'dedicated');
+  expect(firstOf(signals['nodefs.available'])).toBe('logger');
+  expect(firstOf(signals['imagefs.available'])).toBe('writer');
+});
+
+it.each([
+  [250, 50, 'fine'],
+  [249, 49, 'tight'],
+  [200, 0, 'tight'],
+  [199, -1, 'evicting'],
+])('with %i bytes of disk available, the headroom is %i: %s', (available, headroom, state) => {
+  expect(ranked(available).signals).toMatchObject({
+    'nodefs.available': { headroom, state },
+    'imagefs.available': { headroom: undefined, state: 'unknown' },
+    'memory.available': { headroom: 400, state: 'fine' },
+  });
+});
+
+it('has a headroom but no order if the disk usage of a pod is unknown', () => {
+  const { signals } = ranked(500, [...users, podOf({ name: 'unmeasured' })]);
+  expect(signals['nodefs.available']).toEqual({ headroom: 300, state: 'fine', order: undefined });
+});
+
+it('has only the row of memory if nothing else is known', () => {
+  const { signals } = rankNode(nodeOf({}), undefined, { threshold: settings.threshold });
+  expect(Object.keys(signals)).toEqual(['memory.available']);
+});
+
+it('holds equal orders once', () => {
+  const { signals, pods } = ranked();
+  expect(signals['memory.available'].order).toBe(pods);
+  expect(new Set(Object.values(signals).map(({ order }) => order)).size).toBe(4);
+});
+
+it('gets the same rows from a snapshot file, which holds each pod once', async () => {
+  const snapshot = { ...snapshotOf([]), nodes: [ranked()] };
+  const text = serializeSnapshot(snapshot, '1.2.3');
+  expect(text.match(/uid-writer/g)).toHaveLength(1);
+  expect(await readSnapshotFile(session.file('rows.json', text))).toEqual(snapshot);
+});
+
+it('has no real name in a row after redaction', () => {
+  const { nodes } = redactSnapshot({ ...snapshotOf([]), nodes: [ranked()] });
+  expect(firstOf(nodes[0]?.signals['nodefs.available'])).toBe('pod_5');
+  expect(JSON.stringify(nodes)).not.toMatch(/cache|forker|logger|mailer|writer/);
+});

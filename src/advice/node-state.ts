@@ -4,8 +4,6 @@ import { isHeadroomUpperBound, type NodeState } from '../ranking/signal-state.ts
 import type { RankedNode } from '../ranking/snapshot.ts';
 import { nameOf } from './node-order.ts';
 
-export { type NodeState, nodeStates, tightBytes } from '../ranking/signal-state.ts';
-
 export const stateNames: Readonly<Record<NodeState, string>> = {
   evicting: 'evicting now',
   tight: 'tight',

@@ -1,8 +1,9 @@
 import { z } from 'zod';
 import { nodeActions } from '../advice/actions.ts';
 import { pageCacheNote } from '../advice/distance.ts';
-import { describeNode, findOutsideUse, nodeStates } from '../advice/node-state.ts';
+import { describeNode, findOutsideUse } from '../advice/node-state.ts';
 import { countQosClasses, countQosInversions } from '../ranking/qos-classes.ts';
+import { nodeStates } from '../ranking/signal-state.ts';
 import type { Basis, RankedNode, Snapshot } from '../ranking/snapshot.ts';
 import {
   actions,

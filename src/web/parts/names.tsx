@@ -1,7 +1,8 @@
 /** Names of nodes, pods, groups and states, the same on all views. */
-import { type NodeState, stateNames } from '../../advice/node-state.ts';
+import { stateNames } from '../../advice/node-state.ts';
 import { groupNames } from '../../advice/wording.ts';
 import type { ComparatorGroup } from '../../kubelet/rank.ts';
+import type { NodeState } from '../../ranking/signal-state.ts';
 import { formatAddress, type Scope } from '../address.ts';
 
 export function GroupChip({ group }: { readonly group: ComparatorGroup | null }) {

@@ -8,6 +8,7 @@ import type { ClusterObjects } from '../kubernetes/cluster-objects.ts';
 import type { KubernetesNode, KubernetesPod } from '../kubernetes/objects.ts';
 import type { NodeStats, PodStats, StatsSummary } from '../kubernetes/stats-summary.ts';
 import type { Cluster, Node } from './cluster.ts';
+import { objectWorkloadLookup } from './owner.ts';
 import { comparePods, type Pod, type WorkloadRef } from './pod.ts';
 import { nodePressure, podPressure } from './pressure-facts.ts';
 import { classPriorities } from './priority.ts';
@@ -20,17 +21,30 @@ export interface PodResources {
   readonly stats: PodStats | undefined;
 }
 
-export type KubernetesCluster = ReturnType<typeof buildKubernetesCluster>;
+export interface KubernetesCluster {
+  readonly cluster: Cluster;
+  /** Evicted pods that were not deleted yet. */
+  readonly evicted: readonly KubernetesPod[];
+  /** By node name, in the order of the node's pods. */
+  readonly resources: ReadonlyMap<string, readonly PodResources[]>;
+  /** Pods that are not ranked, as `namespace/name`, by reason. */
+  readonly leftOut: ReadonlyMap<string, readonly string[]>;
+  /** Running pods that are missing from their node's summary. They are ranked, because the kubelet has no stats either. */
+  readonly unmentioned: readonly string[];
+  /** Pods that have stats but are in no list of pods, so they are not ranked. */
+  readonly strangers: readonly string[];
+}
 
 /** Builds the same structure from Kubernetes objects as `buildCluster` does from series. */
 export function buildKubernetesCluster(
   objects: ClusterObjects,
   settings: { readonly priorityClasses: ReadonlyMap<string, number>; readonly evaluatedAtMs: number },
-) {
+): KubernetesCluster {
   // The last one counts if a node has two summaries, or a pod is listed twice.
   const summaries = new Map(objects.summaries.map((summary) => [summary.node.nodeName, summary]));
   const pods = new Map(objects.pods.map((pod) => [`${pod.namespace}/${pod.name}`, pod]));
   const priorities = classPriorities(settings.priorityClasses);
+  const workloadOf = objectWorkloadLookup(objects.jobs);
   const leftOut = new Map<string, string[]>();
   const unmentioned: string[] = [];
   const resources = new Map<string, PodResources[]>();
@@ -52,14 +66,13 @@ export function buildKubernetesCluster(
       }
       if (phase !== 'Pending') unmentioned.push(name);
     }
-    const pod = podOf(object, { node, stats, priorities });
+    const pod = podOf(object, { node, workload: workloadOf(object), stats, priorities });
     valueAt(resources, node, () => []).push({ pod, object, stats });
   }
   for (const there of resources.values()) there.sort((a, b) => comparePods(a.pod, b.pod));
   const nodes = new Map(objects.nodes.map((node) => [node.name, node]));
   const names = new Set([...nodes.keys(), ...summaries.keys(), ...resources.keys()]);
   return {
-    /** Evicted pods that were not deleted yet. */
     evicted: [...pods.values()].filter(({ evictionMessage }) => evictionMessage !== undefined),
     cluster: {
       evaluatedAtMs: settings.evaluatedAtMs,
@@ -69,14 +82,10 @@ export function buildKubernetesCluster(
       // Only recommendations need it, and they are not possible without history.
       initNeedBytes: new Map(),
       problems: priorities.problems(),
-    } satisfies Cluster,
-    /** By node name, in the order of the node's pods. */
+    },
     resources,
-    /** Pods that are not ranked, as `namespace/name`, by reason. */
     leftOut,
-    /** Running pods that are missing from their node's summary. They are ranked, because the kubelet has no stats either. */
     unmentioned,
-    /** Pods that have stats but are in no list of pods, so they are not ranked. */
     strangers: [...summaries.values()]
       .flatMap((summary) => summary.pods.map(({ namespace, name }) => `${namespace}/${name}`))
       .filter((name) => !pods.has(name)),
@@ -106,14 +115,14 @@ function statsOf(
   );
 }
 
-function podOf(
-  object: KubernetesPod,
-  {
-    node,
-    stats,
-    priorities,
-  }: { node: string; stats: PodStats | undefined; priorities: ReturnType<typeof classPriorities> },
-): Pod {
+interface PodFacts {
+  readonly node: string;
+  readonly workload: WorkloadRef;
+  readonly stats: PodStats | undefined;
+  readonly priorities: ReturnType<typeof classPriorities>;
+}
+
+function podOf(object: KubernetesPod, { node, workload, stats, priorities }: PodFacts): Pod {
   return {
     cluster: undefined,
     namespace: object.namespace,
@@ -127,22 +136,12 @@ function podOf(
     priority: object.priority ?? priorities.priorityOf(object.priorityClass),
     priorityClass: object.priorityClass,
     isStatic: isCriticalPod({ annotations: object.annotations, isStatic: object.isOwnedByNode }),
-    workload: workloadOf(object),
+    workload,
     usageBytes: stats?.workingSetBytes,
     rssBytes: stats?.rssBytes,
     requestBytes: quantityToNumber(podRequest(object.spec, 'memory')),
     pressure: podPressure(object, stats),
   };
-}
-
-/** The names of a Deployment's ReplicaSets end with a hash that is also a label of their pods. */
-function workloadOf({ name, owner, labels }: KubernetesPod): WorkloadRef {
-  if (owner === undefined) return { kind: 'Pod', name };
-  const hash = labels['pod-template-hash'];
-  const suffix = `-${hash ?? ''}`;
-  return owner.kind === 'ReplicaSet' && hash !== undefined && owner.name.endsWith(suffix)
-    ? { kind: 'Deployment', name: owner.name.slice(0, -suffix.length) }
-    : { kind: owner.kind, name: owner.name };
 }
 
 /** The cgroup of all pods in the summary (`SystemContainerPods` in pkg/kubelet/apis/stats/v1alpha1/types.go). */

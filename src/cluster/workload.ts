@@ -5,6 +5,7 @@ import type { LabelKeys } from '../inputs/scope.ts';
 import type { MemoryAutoscalerInputs, OomKillInputs } from '../inputs/sizing-inputs.ts';
 import type { Sample, Series } from '../prometheus/client.ts';
 import { clusterOf, joinKey, podKey } from './keys.ts';
+import { topController } from './owner.ts';
 import type { OwnedPod, WorkloadKey, WorkloadRef } from './pod.ts';
 
 export function workloadText({ cluster, namespace, kind, name }: WorkloadKey): string {
@@ -21,22 +22,21 @@ export function ownerText({ cluster, namespace, workload }: Omit<OwnedPod, 'name
  * fast.
  */
 export function workloadLookup({ rows }: OwnerInputs): (pod: Pick<Sample, 'labels'>) => WorkloadRef {
-  // Controllers that can have owners. A map, because an object would also find kinds such as `constructor`.
-  const owners = new Map([
-    ['ReplicaSet', ownersBy(rows.replicaset_owner, 'replicaset')],
-    ['Job', ownersBy(rows.job_owner, 'job_name')],
-  ]);
+  const owners = {
+    ReplicaSet: ownersBy(rows.replicaset_owner, 'replicaset'),
+    Job: ownersBy(rows.job_owner, 'job_name'),
+  };
   const keys = rows.pods.keys;
   const others = new Map<string, WorkloadRef>();
   return (pod) => {
     const kind = given(pod.labels.created_by_kind);
     const name = given(pod.labels.created_by_name);
-    if (kind === undefined || name === undefined) return { kind: 'Pod', name: pod.labels[keys.pod] ?? '' };
     const [cluster, namespace] = [clusterOf(pod, keys), pod.labels[keys.namespace]];
-    return (
-      owners.get(kind)?.get(joinKey(cluster, namespace, name)) ??
-      valueAt(others, joinKey(cluster, namespace, kind, name), () => ({ kind, name }))
+    const controller = kind === undefined || name === undefined ? undefined : { kind, name };
+    const top = topController(pod.labels[keys.pod] ?? '', controller, (ownedKind, owned) =>
+      owners[ownedKind].get(joinKey(cluster, namespace, owned)),
     );
+    return top === controller ? valueAt(others, joinKey(cluster, namespace, kind, name), () => top) : top;
   };
 }
 

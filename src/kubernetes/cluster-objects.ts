@@ -1,13 +1,15 @@
 import pLimit from 'p-limit';
 import { describeError, EvictrankError } from '../foundation/errors.ts';
 import { readFileOrInput } from '../foundation/files.ts';
-import { DocumentError, type DocumentProblem, parseList } from './documents.ts';
+import { DocumentError, type DocumentProblem, parseIncluded, parseList } from './documents.ts';
 import { kinds } from './objects.ts';
 import { parseStatsSummary } from './stats-summary.ts';
 
 /** Documents to read: files written by kubectl, or API paths. */
 export interface DocumentNames {
+  /** May include Jobs, as written by `kubectl get pods,jobs`. */
   readonly pods: readonly string[];
+  readonly jobs?: readonly string[];
   readonly nodes: readonly string[];
   readonly priorityClasses: readonly string[];
   readonly summaries: readonly string[];
@@ -49,8 +51,13 @@ export async function readClusterObjects(
     return (await limit.map(files, (file) => readOne(file, parse))).flat();
   }
 
+  const podLists = await readEach(names.pods, (content) => [
+    { pods: parseList(content, kinds.pods), jobs: parseIncluded(content, kinds.jobs) },
+  ]);
+  const listedJobs = await readEach(names.jobs, (content) => parseList(content, kinds.jobs));
   return {
-    pods: await readEach(names.pods, (content) => parseList(content, kinds.pods)),
+    pods: podLists.flatMap(({ pods }) => pods),
+    jobs: [...podLists.flatMap(({ jobs }) => jobs), ...listedJobs],
     nodes: await readEach(names.nodes, (content) => parseList(content, kinds.nodes)),
     priorityClasses: await readEach(names.priorityClasses, (content) =>
       parseList(content, kinds.priorityClasses),

@@ -44,6 +44,16 @@ export function parseList<Schema extends z.ZodType>(
   return objects;
 }
 
+/** Reads objects that a `List` may have in addition to the expected kind. @throws DocumentError for an invalid one. */
+export function parseIncluded<Schema extends z.ZodType>(
+  content: unknown,
+  { kind, schema }: ObjectKind<Schema>,
+): readonly z.output<Schema>[] {
+  return (list.safeParse(content).data?.items ?? []).flatMap((value, index) =>
+    (value as { kind?: unknown } | null)?.kind === kind ? [parseObject(value, schema, ['items', index])] : [],
+  );
+}
+
 /** @throws DocumentError with the location, such as `items[3].spec.priority`. */
 export function parseObject<Schema extends z.ZodType>(
   value: unknown,

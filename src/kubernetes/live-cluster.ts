@@ -2,7 +2,7 @@ import { z } from 'zod';
 import { type KubernetesApi, KubernetesApiError } from './api.ts';
 import { type ClusterObjects, type DocumentNames, readClusterObjects } from './cluster-objects.ts';
 import { createKubeletThresholdReader } from './kubelet-thresholds.ts';
-import { kinds } from './objects.ts';
+import { type KubernetesJob, type KubernetesPod, kinds } from './objects.ts';
 
 const pageSize = 500;
 const parallelRequests = 16;
@@ -42,15 +42,25 @@ export async function readLiveCluster(api: KubernetesApi, scope: LiveScope = {})
       summaries: peers.map(summaryPath),
     }),
   ]);
+  const pods = objects.pods.filter(({ node }) => node !== undefined && wanted.has(node));
   const parts = [listed, objects, measured];
   return {
     ...objects,
     nodes: listed.nodes,
-    pods: objects.pods.filter(({ node }) => node !== undefined && wanted.has(node)),
+    pods,
+    jobs: await readJobs(api, pods),
     summaries: [...measured.summaries, ...ofPeers.summaries],
     kubelets,
     unusable: parts.flatMap(({ unusable }) => unusable),
   };
+}
+
+/** Jobs name their CronJobs. A failure is no error: the order is the same, and the workload of these pods is their Job. */
+async function readJobs(api: KubernetesApi, pods: readonly KubernetesPod[]): Promise<KubernetesJob[]> {
+  const isNeeded = pods.some(
+    ({ owner, phase }) => owner?.kind === 'Job' && phase !== 'Succeeded' && phase !== 'Failed',
+  );
+  return isNeeded ? (await readFromApi(api, { jobs: [kinds.jobs.path] })).jobs : [];
 }
 
 const summaryPath = (name: string) => `/api/v1/nodes/${encodeURIComponent(name)}/proxy/stats/summary`;

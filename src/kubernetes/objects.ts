@@ -95,6 +95,7 @@ const volume = z.object({
   gitRepo: source,
   emptyDir: optional(z.object({ medium: optional(z.string()) })),
 });
+const namespace = z.string().min(1).default('default');
 const owner = z.object({ kind: name, name, controller: optional(z.boolean()) });
 
 /** The fields of a Pod that ranking needs, for all Kubernetes versions. */
@@ -102,7 +103,7 @@ const podObject = z
   .object({
     metadata: z.object({
       name,
-      namespace: z.string().min(1).default('default'),
+      namespace,
       uid: optional(z.string()),
       labels: optional(z.record(z.string(), z.string())),
       annotations: optional(z.record(z.string(), z.string())),
@@ -176,6 +177,16 @@ function containerSpec({ name, restartPolicy, resources }: z.output<typeof conta
   return { name, isSidecar: restartPolicy === 'Always', ...resources };
 }
 
+const jobObject = z
+  .object({ metadata: z.object({ name, namespace, ownerReferences: list(owner) }) })
+  .transform(({ metadata }) => ({
+    namespace: metadata.namespace,
+    name: metadata.name,
+    owner: metadata.ownerReferences.find(({ controller }) => controller === true),
+  }));
+
+export type KubernetesJob = z.output<typeof jobObject>;
+
 const priorityClassObject = z
   .object({ metadata: z.object({ name }), value: priority })
   .transform(({ metadata, value }) => ({ name: metadata.name, value }));
@@ -189,6 +200,12 @@ export interface ObjectKind<Schema extends z.ZodType> {
 
 export const kinds = {
   pods: { kind: 'Pod', command: 'kubectl get pods -A -o json', path: '/api/v1/pods', schema: podObject },
+  jobs: {
+    kind: 'Job',
+    command: 'kubectl get jobs -A -o json',
+    path: '/apis/batch/v1/jobs',
+    schema: jobObject,
+  },
   nodes: { kind: 'Node', command: 'kubectl get nodes -o json', path: '/api/v1/nodes', schema: nodeObject },
   priorityClasses: {
     kind: 'PriorityClass',

@@ -1,0 +1,38 @@
+/** Which workload a pod belongs to. Sources differ only in how they learn the owner of a controller. */
+import type { KubernetesJob, KubernetesPod } from '../kubernetes/objects.ts';
+import type { WorkloadRef } from './pod.ts';
+
+/** Controllers that are usually made by another one. */
+type OwnedKind = 'ReplicaSet' | 'Job';
+
+/**
+ * The owner of a pod's ReplicaSet or Job, else its controller, else the pod itself.
+ * @param ownerOf returns undefined if there is no owner, or if it is unknown.
+ */
+export function topController(
+  podName: string,
+  controller: WorkloadRef | undefined,
+  ownerOf: (kind: OwnedKind, name: string) => WorkloadRef | undefined,
+): WorkloadRef {
+  if (controller === undefined) return { kind: 'Pod', name: podName };
+  const { kind, name } = controller;
+  return (kind === 'ReplicaSet' || kind === 'Job' ? ownerOf(kind, name) : undefined) ?? controller;
+}
+
+/** Only the Job itself names its CronJob: any Job can have a name like `report-29000000`. */
+export function objectWorkloadLookup(jobs: readonly KubernetesJob[]): (pod: KubernetesPod) => WorkloadRef {
+  const jobOwners = new Map(jobs.map(({ namespace, name, owner }) => [`${namespace}/${name}`, owner]));
+  return (pod) => {
+    const { kind, name } = topController(pod.name, pod.owner, (ownedKind, owned) =>
+      ownedKind === 'Job' ? jobOwners.get(`${pod.namespace}/${owned}`) : deploymentOf(owned, pod),
+    );
+    return { kind, name };
+  };
+}
+
+/** The names of a Deployment's ReplicaSets end with a hash that is also a label of their pods. */
+function deploymentOf(replicaSet: string, { labels }: KubernetesPod): WorkloadRef | undefined {
+  const hash = labels['pod-template-hash'];
+  if (hash === undefined || !replicaSet.endsWith(`-${hash}`)) return undefined;
+  return { kind: 'Deployment', name: replicaSet.slice(0, -hash.length - 1) };
+}

@@ -1,6 +1,6 @@
 import { afterAll, describe, expect, test } from 'vitest';
 import { z } from 'zod';
-import type { ThresholdAmount, ThresholdFacts } from '../../src/cli/commands/thresholds.ts';
+import type { ThresholdAmount, ThresholdFacts } from '../../src/answers/thresholds.ts';
 import { formatQuantity, parseQuantity } from '../../src/foundation/quantity.ts';
 import { compareText } from '../../src/foundation/text.ts';
 import { caseHead, caseName, readOracleCases } from '../oracle-cases.ts';

@@ -16,7 +16,7 @@ import {
   outputOption,
   print,
 } from '../terminal/output.ts';
-import { estimateNotes, hostColumns } from './lose-node.ts';
+import { estimateNotes, hostColumns } from '../views/lose-node.ts';
 
 interface AdmitOptions extends SourceOptions, OutputOptions {
   readonly filename: string;

@@ -12,7 +12,7 @@ import { refreshParts, withBackend } from '../prometheus-source.ts';
 import { addPrometheusOptions, prometheusSource, type SettingOptions } from '../source-options.ts';
 import { dataFormats, type OutputOptions, outputOption, print } from '../terminal/output.ts';
 import { type Column, table, wrap } from '../terminal/table.ts';
-import { evictionColumns } from './evictions.ts';
+import { evictionColumns } from '../views/evictions.ts';
 
 interface BacktestOptions extends SettingOptions, OutputOptions {
   readonly since: string;

@@ -1,6 +1,5 @@
 import type { Command } from 'commander';
 import { loseNodes } from '../../advice/node-loss.ts';
-import { count, enumerate, sentences } from '../../advice/wording.ts';
 import {
   addExamples,
   bareName,
@@ -10,15 +9,8 @@ import {
 } from '../command-context.ts';
 import { load, noteProblems } from '../load-source.ts';
 import { addSourceOptions, chooseSource, type SourceOptions } from '../source-options.ts';
-import {
-  type Answer,
-  dataFormats,
-  findingFormats,
-  type OutputOptions,
-  outputOption,
-  print,
-} from '../terminal/output.ts';
-import { type Column, mebibytes } from '../terminal/table.ts';
+import { dataFormats, type OutputOptions, outputOption, print } from '../terminal/output.ts';
+import { lossFinding } from '../views/lose-node.ts';
 
 type LoseNodeOptions = SourceOptions & OutputOptions;
 
@@ -37,50 +29,7 @@ export function define(command: Command, context: CommandContext): void {
     requireOneCluster(snapshot);
     const lost = names.flatMap((name) => chooseNodes(snapshot, bareName(name)));
     const result = loseNodes(snapshot.nodes, lost);
-    print(context.terminal, given.output, { ...findingOf(result), ...dataFormats(result) });
+    print(context.terminal, given.output, { ...lossFinding(result), ...dataFormats(result) });
     noteProblems(snapshot, snapshot.nodes, context);
-  });
-}
-
-type Loss = ReturnType<typeof loseNodes>;
-
-const namesOf = (pods: Loss['pending']): string =>
-  enumerate(pods.map(({ namespace, pod, priority }) => `${namespace}/${pod} (${priority})`));
-
-/** Of the nodes on which pods start. */
-export const hostColumns: readonly Column<Loss['hosts'][number]>[] = [
-  { title: 'NODE', text: ({ node }) => node },
-  { title: 'NEW PODS', align: 'right', text: ({ arrived }) => String(arrived) },
-  { title: 'FIRST RANK', align: 'right', text: ({ rank }) => String(rank ?? 'never evicted') },
-  { title: 'HEADROOM', align: 'right', text: ({ headroomBytes }) => mebibytes(headroomBytes) },
-  { title: 'EVICTED (PRIORITY)', text: ({ evicted }) => namesOf(evicted) },
-];
-
-/** Limits of the estimate. */
-export function estimateNotes({ unknownNodes, leftOut }: Pick<Loss, 'unknownNodes' | 'leftOut'>) {
-  return sentences(
-    unknownNodes.length > 0 &&
-      `No pods are placed on ${enumerate(unknownNodes)}, because memory data is missing there.`,
-    leftOut,
-  );
-}
-
-function findingOf(loss: Loss): Answer {
-  const { lost, moved, pending, ended, hosts } = loss;
-  const evicted = hosts.reduce((sum, host) => sum + host.evicted.length, 0);
-  const elsewhere =
-    moved === 0
-      ? 'no pod starts on another node'
-      : `${count(moved, 'pod')} would start on ${count(hosts.length, 'other node')}, and ${evicted === 0 ? 'no pod' : count(evicted, 'pod')} would be evicted there`;
-  return findingFormats({
-    head: `Without ${enumerate(lost)}, ${elsewhere}.`,
-    notes: sentences(
-      pending.length > 0 &&
-        `${count(pending.length, 'pod')} would fit on no node (priority): ${namesOf(pending)}.`,
-      ended.length > 0 && `Lost, because no controller recreates them: ${namesOf(ended)}.`,
-      ...estimateNotes(loss),
-    ),
-    columns: hostColumns,
-    rows: hosts,
   });
 }

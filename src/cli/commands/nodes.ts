@@ -1,24 +1,11 @@
 import { setTimeout as delay } from 'node:timers/promises';
 import type { Command } from 'commander';
-import { nodeActions } from '../../advice/actions.ts';
-import { stateNames } from '../../advice/node-state.ts';
-import { count, enumerate } from '../../advice/wording.ts';
-import { byHeadroom } from '../../answers/ladder.ts';
-import { type NodeList, type NodeRow, nodeListOf } from '../../answers/nodes.ts';
-import { written } from '../../answers/schema.ts';
-import { formatBounds, formatMebibytes } from '../../foundation/byte-text.ts';
 import { describeError, UsageError } from '../../foundation/errors.ts';
-import type { MemorySignal } from '../../kubelet/headroom.ts';
-import type { KubernetesPod } from '../../kubernetes/objects.ts';
 import { addExamples, type CommandContext } from '../command-context.ts';
 import { type Loaded, load, noteProblems } from '../load-source.ts';
 import { addSourceOptions, chooseSource, type SourceOptions } from '../source-options.ts';
-import { addTableOptions, csvText, dataFormats, print, type TableOptions } from '../terminal/output.ts';
-import { actionLines, type Column, mebibytes, table, wrap } from '../terminal/table.ts';
-import type { Layout } from '../terminal/terminal.ts';
-
-export const limitHelp =
-  'LIMITED BY is what runs out first: the memory of the node, or the part of it that pods can use (allocatable).';
+import { addTableOptions, print, type TableOptions } from '../terminal/output.ts';
+import { limitHelp, nodeFormats } from '../views/nodes.ts';
 
 const watchMs = 10_000;
 const clearScreen = '\u001B[H\u001B[2J';
@@ -55,101 +42,13 @@ ${limitHelp}`,
         context.note(`${describeError(error)}; showing the last data received`);
         return loaded;
       });
-      const { snapshot, kubernetes } = loaded;
-      const { nodes: rows, ...list } = written<NodeList>(nodeListOf(snapshot));
-      const actions = byHeadroom(snapshot.nodes).map((node) => nodeActions(node, snapshot));
-      const nodes = rows.map((node, i) => ({ ...node, actions: actions[i] ?? [] }));
+      const { snapshot } = loaded;
+      const formats = nodeFormats(loaded);
       if (given.watch && terminal.isOutputTerminal) terminal.write(clearScreen);
-      const formats = {
-        table: (layout: Layout) =>
-          [
-            ...table(columns, rows, layout),
-            ...(layout.isBare ? [] : evictedLines(kubernetes?.evicted ?? [], layout)),
-            ...(layout.isBare ? [] : dangerLines(nodes, layout)),
-            '',
-          ].join('\n'),
-        name: () => rows.map(({ node }) => `node/${node}\n`).join(''),
-        ...dataFormats({ nodes, ...list }),
-        csv: () => csvText(csvFields, rows),
-      };
       print(terminal, given.output, formats, !given.headers);
-      if (rows.length === 0) context.note('no nodes found');
+      if (snapshot.nodes.length === 0) context.note('no nodes found');
       noteProblems(snapshot, snapshot.nodes, context);
       context.tellNotes();
     } while (given.watch && (await delay(watchMs, true)));
   });
 }
-
-/** After an eviction the node has memory again, so its state doesn't show what happened. */
-function evictedLines(evicted: readonly KubernetesPod[], layout: Layout): string[] {
-  const [first] = evicted;
-  if (first === undefined) return [];
-  const pods = evicted.map(({ namespace, name, node }) => `${namespace}/${name} from ${node}`);
-  return [
-    '',
-    ...wrap(`${count(evicted.length, 'evicted pod')}: ${enumerate(pods)}.`, layout).map(layout.colors.bold),
-    `To see why: kubectl evictrank pod ${first.namespace}/${first.name}`,
-  ];
-}
-
-/** More would push the table off the screen; `evictrank node` shows them for any node. */
-const mostDangers = 3;
-
-/** What happens next on the tightest nodes in danger, and what to do about it. */
-function dangerLines(
-  rows: readonly (NodeRow & { actions: ReturnType<typeof nodeActions> })[],
-  layout: Layout,
-): string[] {
-  return rows
-    .filter(({ state }) => state === 'evicting' || state === 'tight')
-    .slice(0, mostDangers)
-    .flatMap(({ node, sentence, actions }) => [
-      '',
-      ...wrap(`${node}: ${sentence}`, layout).map(layout.colors.bold),
-      ...actionLines(actions, layout),
-    ]);
-}
-
-export const nodeColumn: Column<Pick<NodeRow, 'cluster' | 'node'>> = {
-  title: 'NODE',
-  text: ({ cluster, node }) => (cluster === undefined ? node : `${cluster}/${node}`),
-};
-
-const limitCells: Readonly<Record<MemorySignal, string>> = {
-  'memory.available': 'node',
-  'allocatableMemory.available': 'pods',
-};
-
-export const limitColumn: Column<Pick<NodeRow, 'limitedBy'>> = {
-  title: 'LIMITED BY',
-  dropOrder: 1,
-  text: ({ limitedBy }) => (limitedBy === null ? '' : limitCells[limitedBy]),
-};
-
-const columns: readonly Column<NodeRow>[] = [
-  nodeColumn,
-  {
-    title: 'STATE',
-    text: ({ state }) => stateNames[state],
-    color: ({ state }) =>
-      (({ evicting: 'red', tight: 'yellow', fine: undefined, unknown: 'yellow' }) as const)[state],
-  },
-  {
-    title: 'HEADROOM',
-    align: 'right',
-    text: ({ headroomBytes: bytes, headroomIsUpperBound: isMost }) =>
-      formatBounds(isMost ? undefined : (bytes ?? undefined), bytes ?? undefined, formatMebibytes) ?? '?',
-  },
-  { title: 'NEXT POD', text: ({ firstToGo: pod }) => (pod === null ? '-' : `${pod.namespace}/${pod.pod}`) },
-  limitColumn,
-  wide('PODS', ({ pods }) => String(pods)),
-  wide('OVER REQUEST', ({ groups }) => String(groups.exceeds_request ?? 0)),
-  wide('REQUESTED', ({ requestsBytes }) => mebibytes(requestsBytes)),
-  wide('ALLOCATABLE', ({ allocatableBytes }) => mebibytes(allocatableBytes)),
-];
-
-function wide(title: string, text: (node: NodeRow) => string): Column<NodeRow> {
-  return { title, text, align: 'right', isWide: true };
-}
-
-const csvFields = ['node', 'state', 'headroomBytes', 'limitedBy', 'availableBytes', 'thresholdBytes', 'pods'];

@@ -1,25 +1,15 @@
 import type { Command } from 'commander';
-import { type Protection, planProtection } from '../../advice/protection.ts';
-import {
-  type NodesNeeded,
-  nodesNeeded,
-  type ProtectionPatch,
-  protectionPatches,
-} from '../../advice/protection-rollout.ts';
+import { planProtection } from '../../advice/protection.ts';
+import { nodesNeeded, protectionPatches } from '../../advice/protection-rollout.ts';
 import { noFacts, type ReviewFacts } from '../../advice/review/workload-sizing.ts';
 import { asUsage, bytesOf } from '../../advice/scenario.ts';
-import { enumerate, sentences } from '../../advice/wording.ts';
-import { joinKey, podKey } from '../../cluster/keys.ts';
 import { type Pod, podFilter } from '../../cluster/pod.ts';
 import { UsageError } from '../../foundation/errors.ts';
-import { groupBy } from '../../foundation/maps.ts';
-import { collectLabeledPods } from '../../inputs/pod-labels.ts';
-import { addExamples, type CommandContext, CommandError, requireOneCluster } from '../command-context.ts';
+import { addExamples, type CommandContext, requireOneCluster } from '../command-context.ts';
 import { load, noteProblems } from '../load-source.ts';
-import { withBackend } from '../prometheus-source.ts';
+import { type Labels, labelFilter, readSelector } from '../pod-labels.ts';
 import { loadReview } from '../review/facts.ts';
-import { comment, patchYaml } from '../review/patch.ts';
-import { nameOf } from '../review/text.ts';
+import { addSelection, type Selection } from '../selection.ts';
 import {
   addSourceOptions,
   chooseSource,
@@ -28,8 +18,7 @@ import {
   type SourceOptions,
 } from '../source-options.ts';
 import { dataFormats, findingFormats, type OutputOptions, outputOption, print } from '../terminal/output.ts';
-import { type Column, mebibytes } from '../terminal/table.ts';
-import { addSelection, type Selection } from './pods.ts';
+import { changeColumns, patchesText, protectionNotes } from '../views/protect.ts';
 
 interface ProtectOptions extends SourceOptions, OutputOptions, Selection {
   readonly workload?: string;
@@ -75,50 +64,14 @@ free by moving to other nodes. The simulator checks the result.`,
     const hasLabels = await labelFilter(labels, { source, context, labelsOf });
     const isNamed = podFilter({ namespace, workload, minPriority });
     const plan = planProtection(snapshot, (pod) => isNamed(pod) && hasLabels(pod), lossBytes);
-    const notes = describe(plan, nodesNeeded(plan, snapshot, facts));
+    const notes = protectionNotes(plan, nodesNeeded(plan, snapshot, facts));
     print(context.terminal, given.output, {
-      ...findingFormats({ head: plan.summary, notes, columns, rows: plan.changes }),
+      ...findingFormats({ head: plan.summary, notes, columns: changeColumns, rows: plan.changes }),
       ...dataFormats(plan),
       patch: () => patchesText([plan.summary, ...notes], protectionPatches(plan, snapshot, facts)),
     });
     noteProblems(snapshot, snapshot.nodes, context);
   });
-}
-
-/** `app=payments,tier=web`. @throws UsageError */
-function readSelector(text = ''): ReadonlyMap<string, string> {
-  const parts = text === '' ? [] : text.split(',').map((part) => /^([^=!\s]+)==?([^=\s]*)$/.exec(part));
-  if (parts.includes(null)) throw new UsageError(`--selector ${text} must be written KEY=VALUE,KEY=VALUE`);
-  return new Map(parts.map((part) => [part?.[1] ?? '', part?.[2] ?? '']));
-}
-
-type Labels = Readonly<Record<string, string>>;
-
-/** @throws CommandError if the source has no such labels */
-async function labelFilter(
-  wanted: ReadonlyMap<string, string>,
-  {
-    source,
-    context,
-    labelsOf,
-  }: { source: Source; context: CommandContext; labelsOf: ((pod: Pod) => Labels) | undefined },
-): Promise<(pod: Pod) => boolean> {
-  if (wanted.size === 0) return () => true;
-  if (labelsOf) return (pod) => [...wanted].every(([name, value]) => labelsOf(pod)[name] === value);
-  const remedy = 'use --namespace, --workload or --min-priority';
-  if (source.kind !== 'prometheus') throw new CommandError('a snapshot has no labels of pods', { remedy });
-  const { samples, keys } = await withBackend(source.config, context.terminal, async (backend) => ({
-    samples: await collectLabeledPods(wanted, { ...backend, timeMs: context.clock() }),
-    keys: backend.scope.labels.ksm,
-  }));
-  if (samples === undefined) {
-    const names = [...wanted.keys()].join(',');
-    throw new CommandError(`Prometheus has no pods with the labels ${names}`, {
-      remedy: `start kube-state-metrics with --metric-labels-allowlist=pods=[${names}], or ${remedy}`,
-    });
-  }
-  const found = new Set(samples.map((sample) => podKey(sample, keys)));
-  return ({ cluster, namespace, name }) => found.has(joinKey(cluster, namespace, name));
 }
 
 /** A running cluster and files have containers and labels, but not the CPU of nodes. */
@@ -129,45 +82,4 @@ async function loadFacts(source: Source, context: CommandContext) {
   const objects = new Map(resources.map(({ pod, object }) => [pod, object]));
   const facts: ReviewFacts = { ...noFacts, specOf: (pod) => objects.get(pod)?.spec };
   return { snapshot, facts, labelsOf: (pod: Pod): Labels => objects.get(pod)?.labels ?? {} };
-}
-
-function nodesText({ now, planned }: NodesNeeded): string {
-  return now === planned ? `${now}, as before` : `${planned} instead of ${now}`;
-}
-
-function describe({ unprotected, notes }: Protection, nodes: NodesNeeded | undefined): readonly string[] {
-  return sentences(
-    ...[...groupBy(unprotected, ({ reason }) => reason)].map(
-      ([reason, pods]) =>
-        `Not protected: ${enumerate(pods.map(({ namespace, pod }) => `${namespace}/${pod}`))}. Reason: ${reason}.`,
-    ),
-    ...notes,
-    nodes !== undefined && `Nodes needed: ${nodesText(nodes)}.`,
-  );
-}
-
-type Change = Protection['changes'][number];
-
-const columns: readonly Column<Change>[] = [
-  { title: 'Workload', text: (workload) => nameOf({ workload }) },
-  { title: 'Pods', align: 'right', dropOrder: 2, text: ({ replicas }) => String(replicas) },
-  { title: 'Request', align: 'right', dropOrder: 3, text: ({ requestBytes }) => mebibytes(requestBytes) },
-  {
-    title: 'New request',
-    align: 'right',
-    text: ({ newRequestBytes: bytes }) => (bytes === undefined ? 'same' : mebibytes(bytes)),
-  },
-  { title: 'New class', text: ({ newPriorityClass }) => newPriorityClass ?? 'same' },
-  { title: 'Added', align: 'right', dropOrder: 1, text: ({ addedBytes }) => mebibytes(addedBytes) },
-];
-
-/** One document for each workload, with what cannot be patched in comments. */
-function patchesText(head: readonly string[], planned: readonly ProtectionPatch[]): string {
-  const documents = planned.map(({ change, patch, isByHand }) => {
-    const { newRequestBytes } = change;
-    const request =
-      newRequestBytes === undefined ? '' : `: request ${mebibytes(newRequestBytes)} for each pod`;
-    return `${comment([`${nameOf({ workload: change })}${request}${isByHand ? ', to be set by hand' : ''}`])}${patchYaml(patch)}`;
-  });
-  return `${comment(head)}${documents.join('---\n')}`;
 }

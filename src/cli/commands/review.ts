@@ -11,6 +11,7 @@ import { reviewHtml } from '../review/html.tsx';
 import { olderSortKeys } from '../review/older-names.ts';
 import { reviewPatches } from '../review/patch.ts';
 import { reviewMarkdown, reviewTable } from '../review/text.ts';
+import { noteNamespace } from '../selection.ts';
 import {
   addSourceOptions,
   chooseSource,
@@ -20,7 +21,6 @@ import {
   type SourceOptions,
 } from '../source-options.ts';
 import { dataFormats, type OutputOptions, outputOption, print } from '../terminal/output.ts';
-import { noteNamespace } from './pods.ts';
 
 interface ReviewOptions extends SourceOptions, OutputOptions, ChoiceOptions {
   readonly patch?: true;

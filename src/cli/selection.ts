@@ -1,0 +1,24 @@
+import type { Command } from 'commander';
+import { asUsage, priorityOf } from '../advice/scenario.ts';
+import type { Snapshot } from '../ranking/snapshot.ts';
+import type { CommandContext } from './command-context.ts';
+
+/** Which pods are shown. */
+export interface Selection {
+  readonly namespace?: string;
+  readonly minPriority?: number;
+}
+
+export function addSelection(command: Command, pods: string): Command {
+  return command
+    .option('-n, --namespace <NAME>', `only ${pods} in this namespace`)
+    .option('--min-priority <N>', `only ${pods} with this priority or higher`, (text) =>
+      asUsage('--min-priority', () => priorityOf(text)),
+    );
+}
+
+/** As in kubectl, a namespace without pods is no error, but it may be mistyped. */
+export function noteNamespace({ nodes }: Snapshot, { namespace }: Selection, { note }: CommandContext): void {
+  const isEmpty = nodes.every(({ pods }) => pods.every(({ pod }) => pod.namespace !== namespace));
+  if (namespace !== undefined && isEmpty) note(`no pods found in namespace ${namespace}`);
+}

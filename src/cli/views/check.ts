@@ -1,0 +1,76 @@
+import { count } from '../../advice/wording.ts';
+import type { InputRow, SourceReport } from '../check/cluster.ts';
+import { type Finding, isProblem } from '../check/findings.ts';
+import { csvText } from '../terminal/output.ts';
+import { type Column, table, wrap } from '../terminal/table.ts';
+import type { Layout } from '../terminal/terminal.ts';
+
+const columns: readonly Column<InputRow>[] = [
+  { title: 'INPUT', text: ({ id }) => id },
+  { title: 'SOURCE', text: ({ source }) => source ?? '-' },
+  { title: 'FOUND', align: 'right', dropOrder: 1, text: ({ series }) => String(series) },
+  {
+    title: 'COVERAGE',
+    align: 'right',
+    // Rounded down, so that 100% means all.
+    text: ({ coverage }) =>
+      coverage === undefined
+        ? ''
+        : `${Math.floor((100 * coverage.covered) / coverage.total)}% of ${coverage.of}`,
+  },
+  {
+    title: 'STATE',
+    text: ({ outcome, coverage }) =>
+      outcome === 'ok' && coverage !== undefined && coverage.covered < coverage.total
+        ? 'incomplete'
+        : outcome,
+  },
+];
+
+export function reportCsv({ inputs }: SourceReport): string {
+  return csvText(
+    ['input', 'outcome', 'source', 'series', 'coverageOf', 'covered', 'total', 'cost', 'remedy'],
+    inputs.map(({ id, coverage, ...row }) => ({ ...row, ...coverage, input: id, coverageOf: coverage?.of })),
+  );
+}
+
+export function reportText(report: SourceReport, layout: Layout): string {
+  const { inputs, findings, runningPods, nodes, collector, settings } = report;
+  const { bold, red, yellow, green } = layout.colors;
+  const problems = findings.filter(isProblem);
+  const notes = findings.filter((finding) => !isProblem(finding));
+  const source = collector === undefined ? '' : `, collected by ${collector}`;
+  const lines = [
+    bold(`${count(runningPods, 'running pod')} on ${count(nodes, 'node')}${source}`),
+    // Not every cluster has series for every input.
+    ...table(
+      columns,
+      inputs.filter(({ outcome, isRequired }) => outcome !== 'empty' || isRequired),
+      layout,
+    ),
+    '',
+    ...section(red('Problems: ranks are wrong or missing'), problems, layout),
+    ...section(yellow('Notes'), notes, layout),
+    ...(settings === undefined ? [] : [...wrap(`${settings.place}:`, layout), '', settings.text]),
+    problems.length === 0
+      ? green('All required inputs are available.')
+      : red(`${count(problems.length, 'problem')} to fix.`),
+  ];
+  return `${lines.join('\n')}\n`;
+}
+
+/** Findings with the same remedy share it. */
+function section(title: string, findings: readonly Finding[], layout: Layout): string[] {
+  if (findings.length === 0) return [];
+  const remedies = new Set(findings.map(({ remedy }) => remedy));
+  return [
+    title,
+    ...[...remedies].flatMap((remedy) => [
+      ...findings
+        .filter((finding) => finding.remedy === remedy)
+        .flatMap(({ message }) => wrap(`- ${message}`, layout, { indent: 2, hang: 2 })),
+      ...(remedy === undefined ? [] : wrap(`→ ${remedy}`, layout, { indent: 4, hang: 2 })),
+    ]),
+    '',
+  ];
+}

@@ -1,0 +1,62 @@
+import { periodText, sentences } from '../../advice/wording.ts';
+import type { EvictionRow, PastEviction } from '../../answers/past.ts';
+import { type Answer, findingFormats, joinFindings } from '../terminal/output.ts';
+import { type Column, mebibytes } from '../terminal/table.ts';
+import { nodeColumn } from './nodes.ts';
+import { podColumns } from './pods.ts';
+
+export const csvColumns = ['after', 'before', 'namespace', 'pod', 'node', 'signal', 'replacement', 'cluster'];
+export const evictionColumns: readonly Column<EvictionRow>[] = [
+  { title: 'WHEN (UTC)', text: periodText },
+  { title: 'POD', text: ({ namespace, pod }) => `${namespace}/${pod}` },
+  nodeColumn,
+  { title: 'SIGNAL', dropOrder: 2, text: ({ signal }) => signal ?? '?' },
+  { title: 'REPLACED BY', dropOrder: 1, text: ({ replacement }) => replacement ?? '-' },
+];
+
+const orderColumns: readonly Column<PastEviction['order'][number]>[] = [
+  { title: '#', align: 'right', text: ({ rank }) => String(rank ?? '-') },
+  ...[podColumns.name, podColumns.priority, podColumns.used, podColumns.request],
+];
+const memoryColumns: readonly Column<PastEviction['memory']['points'][number]>[] = [
+  { title: 'TIME (UTC)', text: ({ at }) => at.slice(11, 16) },
+  { title: 'NODE', align: 'right', text: ({ nodeBytes }) => mebibytes(nodeBytes) },
+  { title: 'PODS', align: 'right', text: ({ podsBytes }) => mebibytes(podsBytes) },
+  { title: 'OUTSIDE PODS', align: 'right', text: ({ outsideBytes }) => mebibytes(outsideBytes) },
+];
+
+/** Rows shown of the eviction order, and minutes between rows of the memory table. */
+const shownPods = 6;
+const minutesApart = 10;
+
+/** For a terminal, or for a post-mortem. */
+export function evictionFormats(eviction: PastEviction): Answer {
+  const { namespace, pod, node, signal, replacement, why, order, memory, remedies } = eviction;
+  const facts = sentences(
+    `${periodText(eviction)} UTC`,
+    signal ?? false,
+    replacement !== null && `replaced by ${replacement}`,
+  );
+  const cause = memory.cause ?? 'Nothing on the node grew by much in the hour before.';
+  return joinFindings([
+    findingFormats({
+      head: `${namespace}/${pod} was evicted from ${node}`,
+      notes: [`${facts.join(', ')}. ${cause}`],
+    }),
+    findingFormats({
+      head: 'Why this pod',
+      notes: [why ?? 'Unknown: its data is missing, or it was not evicted for lack of memory.'],
+      columns: orderColumns,
+      rows: order.slice(0, shownPods),
+    }),
+    findingFormats({
+      head: `Memory in the hour before (the kubelet evicts above ${mebibytes(memory.nodeLimitBytes)})`,
+      columns: memoryColumns,
+      rows: memory.points.filter((_point, i) => i % minutesApart === 0),
+    }),
+    findingFormats({
+      head: 'What would have prevented it',
+      notes: remedies.length === 0 ? ['No single change to this pod or to the reserved memory.'] : remedies,
+    }),
+  ]);
+}

@@ -1,0 +1,98 @@
+import { softText } from '../../advice/node-state.ts';
+import { comparatorNames, limitNames } from '../../advice/wording.ts';
+import type { RankedLadder, RankRow } from '../../answers/signal-ladder.ts';
+import { formatBounds, formatMebibyteDifference, readableBytes } from '../../foundation/byte-text.ts';
+import type { ComparatorGroup } from '../../kubelet/rank.ts';
+import { SIGNALS, type StarvedResource } from '../../kubelet/threshold.ts';
+import type { Basis } from '../../ranking/snapshot.ts';
+import { actionLines, type Column, table, wrap } from '../terminal/table.ts';
+import type { Layout } from '../terminal/terminal.ts';
+import { nodeColumn } from './nodes.ts';
+import { podColumns } from './pods.ts';
+
+/** In display order. */
+const headings: Readonly<Record<ComparatorGroup | 'unknown', string>> = {
+  no_stats: 'No stats: evicted first',
+  exceeds_request: 'Over its request',
+  within_request: 'Within its request',
+  unknown: 'Not ranked: its memory request is unknown',
+  protected: 'Never evicted: static, mirror or critical',
+};
+
+const headingOf = ({ group }: RankRow): string => headings[group ?? 'unknown'];
+
+const { rank, name, priority, used, request, distance } = podColumns;
+const over: Column<RankRow> = {
+  title: 'OVER',
+  align: 'right',
+  dropOrder: 6,
+  text: ({ overRequestBytes }) =>
+    overRequestBytes === null ? '?' : formatMebibyteDifference(overRequestBytes),
+};
+
+/** What the kubelet compares, by the resource that runs short. */
+const amountColumns: Readonly<Record<StarvedResource, readonly Column<RankRow>[]>> = {
+  memory: [used, request, over, distance],
+  'ephemeral-storage': [used, request, over],
+  inodes: [
+    { title: 'INODES', align: 'right', text: ({ usageInodes }) => String(usageInodes ?? '?') },
+    request,
+  ],
+  pids: [{ title: 'PROCESSES', align: 'right', text: ({ processes }) => String(processes ?? '?') }],
+};
+
+export function rankTable(ladder: RankedLadder, layout: Layout, basis: Basis): string {
+  const { pods, pageCacheNote, actions, softThreshold, signal = 'memory.available' } = ladder;
+  const { resource } = SIGNALS[signal];
+  const columns: readonly Column<RankRow>[] = [
+    ...[rank, name, priority],
+    { title: 'QOS', dropOrder: 1, text: ({ qosClass }) => qosClass ?? '' },
+    // The distance is known for current use only.
+    ...amountColumns[resource].filter((one) => one !== distance || basis === 'now'),
+    {
+      title: 'AHEAD BY',
+      dropOrder: 2,
+      text: ({ decidedBy }) => (decidedBy === null ? '' : comparatorNames[decidedBy]),
+    },
+  ];
+  if (layout.isBare) return `${table(columns, pods, layout).join('\n')}\n`;
+  const lines = wrap(titleOf(ladder), layout, { hang: 2 }).map(layout.colors.bold);
+  if (softThreshold !== null) lines.push(...wrap(`${softText(softThreshold)}.`, layout));
+  if (pageCacheNote !== null) lines.push(...wrap(pageCacheNote, layout));
+  if (pods.length === 0) lines.push('  no pods');
+  else if (pods.every(({ group }) => group === null)) {
+    lines.push(`  not ranked: usage or requests of its ${pods.length} pods are unknown`);
+  } else if (resource === 'pids') {
+    // Processes can't be requested, so there are no groups.
+    lines.push(...table(columns, pods, layout));
+  } else {
+    const grouped = Object.values(headings).flatMap((heading) =>
+      pods.filter((pod) => headingOf(pod) === heading),
+    );
+    lines.push(...table(columns, grouped, layout, headingOf));
+  }
+  lines.push(...actionLines(actions, layout));
+  return `${lines.join('\n')}\n`;
+}
+
+function titleOf(ladder: RankedLadder): string {
+  const { signal, imageFilesystem, availableBytes, thresholdBytes } = ladder;
+  const { headroomBytes, headroomIsUpperBound, limitedBy, thresholdSource, complete } = ladder;
+  // If pods reach their own limit first, the memory of the node doesn't explain the headroom.
+  const isOfNode = limitedBy !== 'allocatableMemory.available';
+  const isDefault = thresholdSource === 'default' ? ' (default)' : '';
+  const facts = [
+    signal,
+    imageFilesystem && `image filesystem ${imageFilesystem}`,
+    isOfNode && availableBytes !== null && `${readableBytes(availableBytes)} available`,
+    isOfNode && thresholdBytes !== null && `hard threshold ${readableBytes(thresholdBytes)}${isDefault}`,
+    headroomBytes !== null &&
+      (headroomBytes < 0
+        ? 'threshold met'
+        : `headroom ${formatBounds(headroomIsUpperBound ? undefined : headroomBytes, headroomBytes)}`),
+    limitedBy && limitNames[limitedBy],
+    !complete && 'incomplete',
+  ].filter(Boolean);
+  const name = nodeColumn.text(ladder);
+  return facts.length === 0 ? name : `${name}: ${facts.join(', ')}`;
+}

@@ -1,0 +1,107 @@
+import { placeText } from '../../advice/counterfactuals.ts';
+import type { BasisExplanation } from '../../advice/pod-explanation.ts';
+import type { ResourceExplanation } from '../../advice/resources.ts';
+import { enumerate } from '../../advice/wording.ts';
+import type { ExplainedPod } from '../../answers/pod-explanation.ts';
+import { readableBytes } from '../../foundation/byte-text.ts';
+import { actionLines, bullets, type Column, table, wrap } from '../terminal/table.ts';
+import { type Layout, printable } from '../terminal/terminal.ts';
+
+/** `isWide` is `--verbose`. */
+export function explanationText({ namespace, pod, explanation }: ExplainedPod, layout: Layout): string {
+  const { summary, now, peak, distance, actions, counterfactuals, resources, cautions } = explanation;
+  const sections: readonly (readonly [title: string, lines: readonly string[]])[] = [
+    [
+      'Place',
+      bullets(
+        [
+          `Now: ${standing(now)}`,
+          ...(peak.usageBytes === undefined ? [] : [`With every pod at its peak: ${standing(peak)}`]),
+          `Distance: ${distance.sentence}`,
+        ],
+        layout,
+      ),
+    ],
+    ['Why this position', bullets(reasonsOf(now), layout)],
+    ['What to do', actionLines(actions, layout).slice(1)],
+    [
+      'What would change it',
+      [
+        ...bullets(
+          counterfactuals.filter(({ kind }) => kind === 'request').map(({ sentence }) => sentence),
+          layout,
+        ),
+        ...priorityTable(counterfactuals, layout),
+      ],
+    ],
+    ...(layout.isWide && resources !== undefined ? resourceSections(resources, layout) : []),
+    ['Caveats', bullets(cautions, layout)],
+  ];
+  const lines = [
+    layout.colors.bold(printable(`${namespace}/${pod}`)),
+    ...wrap(summary, layout),
+    ...sections
+      .filter(([, content]) => content.length > 0)
+      .flatMap(([title, content]) => ['', layout.colors.bold(title), ...content]),
+  ];
+  return `${lines.join('\n')}\n`;
+}
+
+function standing({ group, rank, rankedPods, usageBytes, values, tiedWith }: BasisExplanation): string {
+  const usage = usageBytes === undefined ? 'its usage is not known' : `it uses ${readableBytes(usageBytes)}`;
+  if (group === undefined || rankedPods === undefined) return `not ranked, ${usage}.`;
+  const place = placeText({ group, rank, rankedPods, tied: tiedWith.length > 0 });
+  const details =
+    values === undefined ? [] : [...aboveOrBelow(values.overRequestBytes), `priority ${values.priority}`];
+  return `${place}; ${[usage, ...details].join(', ')}.`;
+}
+
+function aboveOrBelow(bytes: number | undefined): readonly string[] {
+  if (bytes === undefined) return [];
+  if (bytes === 0) return ['exactly what it requests'];
+  return [`${readableBytes(Math.abs(bytes))} ${bytes > 0 ? 'above' : 'below'} its request`];
+}
+
+function reasonsOf({ neighbors, tiedWith }: BasisExplanation): readonly string[] {
+  const reasons = neighbors.map(({ sentence }) => sentence);
+  if (tiedWith.length === 0) return reasons;
+  return [...reasons, `Tied with ${enumerate(tiedWith)}: the kubelet may evict any of them first.`];
+}
+
+type Counterfactual = ExplainedPod['explanation']['counterfactuals'][number];
+
+const priorityColumns: readonly Column<Counterfactual>[] = [
+  { title: 'WITH PRIORITY CLASS', text: ({ priorityClass }) => priorityClass ?? '(none)' },
+  { title: 'PRIORITY', align: 'right', text: ({ change }) => String(change.priority) },
+  { title: 'PLACE NOW', text: ({ now }) => placeText(now) },
+  { title: 'ALL AT PEAK', text: ({ peak }) => placeText(peak) },
+];
+
+function priorityTable(counterfactuals: readonly Counterfactual[], layout: Layout): readonly string[] {
+  const rows = counterfactuals.filter(({ kind }) => kind === 'priority');
+  if (rows.length === 0) return [];
+  const isPeakKnown = rows.some(({ peak }) => peak !== undefined);
+  const columns = isPeakKnown ? priorityColumns : priorityColumns.slice(0, -1);
+  return ['', ...table(columns, rows, layout).map((line) => `  ${line}`)];
+}
+
+function resourceSections(
+  { qos, oomSentence, cautions }: ResourceExplanation,
+  layout: Layout,
+): readonly (readonly [title: string, lines: readonly string[]])[] {
+  return [
+    [
+      `QoS class ${qos.reported ?? qos.qosClass}`,
+      bullets(
+        [
+          ...(qos.difference === undefined ? [] : [qos.difference]),
+          qos.summary,
+          ...qos.findings.map(({ reason, remedy }) => `${reason}. To be Guaranteed: ${remedy}.`),
+        ],
+        layout,
+      ),
+    ],
+    ["The kernel's out-of-memory (OOM) killer", bullets([oomSentence], layout)],
+    ['Missing container data', bullets(cautions, layout)],
+  ];
+}

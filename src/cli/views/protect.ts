@@ -1,0 +1,51 @@
+import type { Protection } from '../../advice/protection.ts';
+import type { NodesNeeded, ProtectionPatch } from '../../advice/protection-rollout.ts';
+import { enumerate, sentences } from '../../advice/wording.ts';
+import { groupBy } from '../../foundation/maps.ts';
+import { comment, patchYaml } from '../review/patch.ts';
+import { nameOf } from '../review/text.ts';
+import { type Column, mebibytes } from '../terminal/table.ts';
+
+function nodesText({ now, planned }: NodesNeeded): string {
+  return now === planned ? `${now}, as before` : `${planned} instead of ${now}`;
+}
+
+export function protectionNotes(
+  { unprotected, notes }: Protection,
+  nodes: NodesNeeded | undefined,
+): readonly string[] {
+  return sentences(
+    ...[...groupBy(unprotected, ({ reason }) => reason)].map(
+      ([reason, pods]) =>
+        `Not protected: ${enumerate(pods.map(({ namespace, pod }) => `${namespace}/${pod}`))}. Reason: ${reason}.`,
+    ),
+    ...notes,
+    nodes !== undefined && `Nodes needed: ${nodesText(nodes)}.`,
+  );
+}
+
+type Change = Protection['changes'][number];
+
+export const changeColumns: readonly Column<Change>[] = [
+  { title: 'Workload', text: (workload) => nameOf({ workload }) },
+  { title: 'Pods', align: 'right', dropOrder: 2, text: ({ replicas }) => String(replicas) },
+  { title: 'Request', align: 'right', dropOrder: 3, text: ({ requestBytes }) => mebibytes(requestBytes) },
+  {
+    title: 'New request',
+    align: 'right',
+    text: ({ newRequestBytes: bytes }) => (bytes === undefined ? 'same' : mebibytes(bytes)),
+  },
+  { title: 'New class', text: ({ newPriorityClass }) => newPriorityClass ?? 'same' },
+  { title: 'Added', align: 'right', dropOrder: 1, text: ({ addedBytes }) => mebibytes(addedBytes) },
+];
+
+/** One document for each workload, with what cannot be patched in comments. */
+export function patchesText(head: readonly string[], planned: readonly ProtectionPatch[]): string {
+  const documents = planned.map(({ change, patch, isByHand }) => {
+    const { newRequestBytes } = change;
+    const request =
+      newRequestBytes === undefined ? '' : `: request ${mebibytes(newRequestBytes)} for each pod`;
+    return `${comment([`${nameOf({ workload: change })}${request}${isByHand ? ', to be set by hand' : ''}`])}${patchYaml(patch)}`;
+  });
+  return `${comment(head)}${documents.join('---\n')}`;
+}

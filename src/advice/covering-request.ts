@@ -15,10 +15,19 @@ export function coveringRequest(
   return Math.max(summary?.recommendedRequestBytes ?? 0, withMargin(usageBytes, margin));
 }
 
-export function coveringRequestOfPod(ranked: RankedPod, { workloads, requestMargin }: Snapshot): number {
+export function coveringRequestOfPod(
+  ranked: RankedPod,
+  { nodes, workloads, requestMargin }: Snapshot,
+): number {
   const key = ownerText(ranked.pod);
   const summary = workloads.find(({ workload }) => workloadText(workload) === key);
-  return coveringRequest(highestUsage(ranked), summary, requestMargin);
+  // Replicas share one request. With history, the recommendation takes the others into account.
+  const replicas =
+    ranked.peak.group === undefined
+      ? nodes.flatMap(({ pods }) => pods.filter(({ pod }) => ownerText(pod) === key))
+      : [];
+  const usageBytes = replicas.reduce((most, one) => Math.max(most, highestUsage(one)), highestUsage(ranked));
+  return coveringRequest(usageBytes, summary, requestMargin);
 }
 
 export function highestUsage({ now, peak }: RankedPod): number {

@@ -1,19 +1,15 @@
 import { setImmediate as nextTurn } from 'node:timers/promises';
-import { joinKey, podKey } from '../cluster/keys.ts';
-import type { OwnedPod } from '../cluster/pod.ts';
+import { joinKey } from '../cluster/keys.ts';
 import { type InputProblem, problem } from '../cluster/problem.ts';
 import { describeError } from '../foundation/errors.ts';
 import { type Logger, silentLogger } from '../foundation/logger.ts';
-import { formatDuration } from '../foundation/time.ts';
 import type { Backend } from '../inputs/ask-in-parts.ts';
-import { askHours, type HourRange, hourMs } from '../inputs/hours.ts';
-import { valuesOf } from '../inputs/owner-inputs.ts';
+import { type HourRange, hourMs } from '../inputs/hours.ts';
 import { narrow } from '../inputs/scope.ts';
-import { podUsageSources, recordedPeaks, type UsageSource } from '../inputs/usage-sources.ts';
+import { podUsageSources } from '../inputs/usage-sources.ts';
 import { PrometheusError } from '../prometheus/failures.ts';
 import { oneOf } from '../prometheus/promql.ts';
 import { watchDroppedPeaks } from './dropped-peaks.ts';
-import { askPastPeaks, askPastPods } from './past-hours.ts';
 import { createPeakRows, type PeakRow, type WindowState } from './peak-rows.ts';
 import {
   type HourlyWindowKeeper,
@@ -22,6 +18,7 @@ import {
   type PeakWindowKeeper,
   type WindowRefresh,
 } from './peak-window.ts';
+import { newestMissing, podsAtOnce, readHistory, readRecentPeaks } from './read-peaks.ts';
 import { viewWindow } from './window-view.ts';
 
 export interface HourlyWindowDeps extends Backend {
@@ -40,9 +37,6 @@ export interface RestorableWindowKeeper extends HourlyWindowKeeper {
   /** Continues from a saved state. Call it before the first update. */
   restore(state: WindowState): void;
 }
-
-/** Pods processed in one step of about 50 ms. */
-const podsAtOnce = 25_000;
 
 /** Samples may arrive this late (one scrape interval), so completed hours are read after this delay. */
 const lateMs = 2 * 60_000;
@@ -80,11 +74,7 @@ export function createHourlyWindow(deps: HourlyWindowDeps): RestorableWindowKeep
     const over = { first: runningHour - hoursKept + 1, last: Math.floor((evaluatedAtMs - lateMs) / hourMs) };
     const problems: InputProblem[] = [];
     try {
-      // Without current usage, sources may still have history.
-      const source =
-        podUsageSources.find(({ metric }) => metric === refresh.usageMetric) ?? podUsageSources[0];
-      if (evaluatedAtMs - followedUntilMs >= followMs) await follow(source, over.last * hourMs);
-      await readHistory(source, over, refresh.pods);
+      await readDuePeaks(refresh, over);
     } catch (error) {
       if (!(error instanceof PrometheusError)) throw error;
       logger.warn({ kind: error.kind }, describeError(error));
@@ -98,79 +88,28 @@ export function createHourlyWindow(deps: HourlyWindowDeps): RestorableWindowKeep
     }
     problems.push(...dropped.problemsSince(over.first * hourMs));
     isFirst = false;
-    const isComplete = newestMissing(over) === undefined;
+    const isComplete = newestMissing(readHours, over) === undefined;
     rows.retire(new Set(living.values()), isComplete ? over.last : 0);
     return { ...viewWindow({ rows, readHours }, living, over), problems };
   }
 
-  /** Adds the peaks since it was last called. */
-  async function follow(source: UsageSource, fromMs: number): Promise<void> {
-    let startMs = Math.max(fromMs, followedUntilMs - lateMs);
-    while (startMs < evaluatedAtMs) {
-      // Split at the hour, so that every sample counts for the right one.
-      const hour = Math.floor(startMs / hourMs) + 1;
-      const endMs = Math.min(evaluatedAtMs, hour * hourMs);
-      const query = source.peakQuery(scope, formatDuration(endMs - startMs));
-      const answer = await client.instant({ id: 'pod_peak', query, timeMs: endMs });
-      for (const [i, sample] of answer.rows.entries()) {
-        if (i % podsAtOnce === 0) await nextTurn();
-        const row = rows.pods.get(podKey(sample, scope.labels.cadvisor) ?? '');
-        // Pods that existed only between two refreshes are added when the full hour is read.
-        if (row !== undefined) rows.raise(row, hour, sample.value);
-      }
-      startMs = endMs;
+  /** Reads the peaks since the last query, if they are due, and then missing hours. */
+  async function readDuePeaks({ pods, usageMetric }: WindowRefresh, over: HourRange): Promise<void> {
+    // Without current usage, sources may still have history.
+    const usage = podUsageSources.find(({ metric }) => metric === usageMetric) ?? podUsageSources[0];
+    const reading = { client, scope, usage, rows, readHours };
+    if (evaluatedAtMs - followedUntilMs >= followMs) {
+      await readRecentPeaks(reading, Math.max(over.last * hourMs, followedUntilMs - lateMs), evaluatedAtMs);
+      followedUntilMs = evaluatedAtMs;
     }
-    followedUntilMs = evaluatedAtMs;
-  }
-
-  /** Reads completed hours, newest first, until none is missing or the time limit is reached. */
-  async function readHistory(usage: UsageSource, over: HourRange, pods: readonly OwnedPod[]): Promise<void> {
-    const untilMs = performance.now() + (isFirst ? historyMs.first : historyMs.later);
-    const raw = [usage, ...podUsageSources.filter((source) => source !== usage)];
-    let missing = newestMissing(over);
-    while (missing !== undefined && performance.now() < untilMs) {
-      // The recording rule runs once an hour, so the newest two hours may be missing.
-      const firstRaw = over.last - 1;
-      const isRecorded = missing.last < firstRaw;
-      const sources =
-        isRecorded && scope.labels.cadvisor.cluster === undefined ? [recordedPeaks, ...raw] : raw;
-      const { cadvisor } = scope.labels;
-      const pieces = askHours(
-        isRecorded ? missing : { ...missing, first: Math.max(missing.first, firstRaw) },
-        { seriesAtOnce: pods.length * usage.hourCost, podLabel: cadvisor.pod },
-        (hours, matchers) =>
-          askPastPeaks({ client: dropped.client, scope: narrow(scope, matchers) }, sources, hours),
-      );
-      for await (const { hours, rows: found } of pieces) {
-        const gone = found.filter((peaks) => !rows.pods.get(podKey(peaks, cadvisor) ?? '')?.workload);
-        const goneNames = valuesOf(gone, cadvisor.pod);
-        const pastPods =
-          gone.length === 0 ? undefined : await askPastPods({ client, scope }, hours, goneNames);
-        for (const peaks of found) {
-          const key = podKey(peaks, cadvisor) ?? '';
-          const pod = pastPods?.get(key);
-          const known = rows.pods.get(key);
-          const row = known?.workload || pod === undefined ? known : rows.goneRow(pod);
-          if (row === undefined) continue;
-          for (const [i, timeMs] of peaks.timesMs.entries()) {
-            // Some backends round times to the step, which is one hour.
-            rows.raise(row, Math.round(timeMs / hourMs), peaks.values[i] ?? Number.NaN);
-          }
-        }
-        for (let hour = hours.first; hour <= hours.last; hour++) readHours.add(hour);
-        if (performance.now() >= untilMs) break;
-      }
-      missing = newestMissing(over);
-      logger.info({ missingHours: missing ? missing.last - missing.first + 1 : 0 }, 'history read');
-    }
-  }
-
-  function newestMissing({ first, last }: HourRange): HourRange | undefined {
-    let newest = last;
-    while (newest >= first && readHours.has(newest)) newest--;
-    let oldest = newest;
-    while (oldest > first && !readHours.has(oldest - 1)) oldest--;
-    return newest < first ? undefined : { first: oldest, last: newest };
+    const timeLimitMs = isFirst ? historyMs.first : historyMs.later;
+    await readHistory(reading, {
+      over,
+      podCount: pods.length,
+      timeLimitMs,
+      peakClient: dropped.client,
+      logger,
+    });
   }
 
   return {

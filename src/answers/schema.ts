@@ -1,5 +1,6 @@
 /** Parts shared by several answers and requests. All of this appears in /openapi.json. */
 import { z } from 'zod';
+import { nullForUnknown } from '../foundation/json.ts';
 import { parseQuantity, wholeValue } from '../foundation/quantity.ts';
 
 /** Schemas with a name in the OpenAPI document. */
@@ -67,11 +68,6 @@ export type Unwritten<Answer> = Answer extends null
     : Answer extends object
       ? { readonly [Key in keyof Answer]: Unwritten<Answer[Key]> }
       : Answer;
-
-/** For JSON.stringify: writes unknown values as null, so that readers see the field. Absent keys stay absent. */
-export function nullForUnknown(_key: string, value: unknown): unknown {
-  return value === undefined ? null : value;
-}
 
 /** An answer as clients get it. */
 export function written<Answer>(answer: Unwritten<Answer>): Answer {

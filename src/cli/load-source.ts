@@ -10,9 +10,6 @@ import type { Loaded, Needs, Source, SourceContext } from '../sources/source.ts'
 import { type CommandContext, CommandError } from './command-context.ts';
 import { withProgress } from './terminal/terminal.ts';
 
-export { describeFailures } from '../sources/kubernetes.ts';
-export type { Loaded };
-
 /** Lets a source show its progress and prompts in the terminal. */
 export function sourceContext({ clock, presentMs, terminal }: CommandContext): SourceContext {
   const { environment, note } = terminal;

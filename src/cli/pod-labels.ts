@@ -2,9 +2,9 @@ import { joinKey, podKey } from '../cluster/keys.ts';
 import type { Pod } from '../cluster/pod.ts';
 import { UsageError } from '../foundation/errors.ts';
 import { collectLabeledPods } from '../inputs/pod-labels.ts';
+import type { Source } from '../sources/source.ts';
 import { type CommandContext, CommandError } from './command-context.ts';
 import { withBackend } from './prometheus-source.ts';
-import type { Source } from './source-options.ts';
 
 /** `app=payments,tier=web`. @throws UsageError */
 export function readSelector(text = ''): ReadonlyMap<string, string> {

@@ -3,8 +3,6 @@ import type { Backend } from '../inputs/ask-in-parts.ts';
 import { withPrometheus } from '../sources/prometheus.ts';
 import { type Terminal, withProgress } from './terminal/terminal.ts';
 
-export { priorityClassesOf, refreshParts } from '../sources/prometheus.ts';
-
 /** Runs `ask` with a client, and shows how many queries have been answered. */
 export function withBackend<T>(
   config: Config,

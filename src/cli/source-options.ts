@@ -1,9 +1,9 @@
 import { readFileSync } from 'node:fs';
 import { type Command, Option } from 'commander';
 import { ConfigError, environmentName, type Option as Row, type SettingSources } from '../config/load.ts';
-import { type Config, loadConfig, options } from '../config/options.ts';
+import { loadConfig, options } from '../config/options.ts';
 import { UsageError } from '../foundation/errors.ts';
-import type { DocumentNames } from '../kubernetes/cluster-objects.ts';
+import type { PrometheusSource, Source } from '../sources/source.ts';
 
 /** Settings, under the names that commander gives them. `loadConfig` checks their values. */
 export interface SettingOptions {
@@ -22,27 +22,6 @@ export interface SourceOptions extends SettingOptions {
 }
 
 type Environment = SettingSources['environment'];
-
-export interface PrometheusSource {
-  readonly kind: 'prometheus';
-  readonly config: Config;
-  readonly priorityClassFiles: readonly string[];
-}
-
-/** Where a command gets its data. */
-export type Source =
-  | PrometheusSource
-  /** The running cluster, through kubectl with these options. */
-  | { readonly kind: 'live'; readonly config: Config; readonly flags: readonly string[] }
-  | { readonly kind: 'snapshot'; readonly file: string }
-  | { readonly kind: 'files'; readonly config: Config; readonly files: DocumentNames };
-
-/** Kubernetes itself, which has no history. */
-export type SourceOfNow = Extract<Source, { kind: 'live' | 'files' }>;
-
-export function isOfNow(source: Source): source is SourceOfNow {
-  return source.kind === 'live' || source.kind === 'files';
-}
 
 /** Passed on to kubectl. */
 const kubectlOptions: readonly Option[] = [

@@ -1,6 +1,6 @@
 import { parse as parseQuery } from 'node:querystring';
 import type { z } from 'zod';
-import { nullForUnknown } from '../answers/schema.ts';
+import { nullForUnknown } from '../foundation/json.ts';
 import type { Logger } from '../foundation/logger.ts';
 import { valueAt } from '../foundation/maps.ts';
 import { operations } from './operations.ts';

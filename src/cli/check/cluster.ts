@@ -1,7 +1,8 @@
 import { describeError } from '../../foundation/errors.ts';
 import { permissionFor } from '../../kubernetes/api.ts';
+import { describeFailures } from '../../sources/kubernetes.ts';
 import type { CommandContext } from '../command-context.ts';
-import { describeFailures, readLive } from '../load-source.ts';
+import { readLive } from '../load-source.ts';
 import type { CheckReport, InputReport } from './report.ts';
 
 export type InputRow = Pick<InputReport, 'source' | 'series' | 'coverage' | 'outcome' | 'isRequired'> & {

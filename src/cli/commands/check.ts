@@ -1,9 +1,10 @@
 import type { Command } from 'commander';
+import { priorityClassesOf } from '../../sources/prometheus.ts';
 import { checkCluster } from '../check/cluster.ts';
 import { isProblem } from '../check/findings.ts';
 import { type CheckReport, checkInputs } from '../check/report.ts';
 import { addExamples, type CommandContext } from '../command-context.ts';
-import { priorityClassesOf, withBackend } from '../prometheus-source.ts';
+import { withBackend } from '../prometheus-source.ts';
 import { addSourceOptions, chooseSource, prometheusSource, type SourceOptions } from '../source-options.ts';
 import { dataFormats, type OutputOptions, outputOption, print } from '../terminal/output.ts';
 import { reportCsv, reportText } from '../views/check.ts';

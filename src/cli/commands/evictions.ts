@@ -11,8 +11,9 @@ import {
 import { written } from '../../answers/schema.ts';
 import { UsageError } from '../../foundation/errors.ts';
 import { explainPastEviction, findEvictions } from '../../sources/past.ts';
+import { refreshParts } from '../../sources/prometheus.ts';
 import { addExamples, type CommandContext } from '../command-context.ts';
-import { refreshParts, withBackend } from '../prometheus-source.ts';
+import { withBackend } from '../prometheus-source.ts';
 import { addPrometheusOptions, prometheusSource, type SettingOptions } from '../source-options.ts';
 import {
   type Answer,

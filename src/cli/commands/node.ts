@@ -6,15 +6,10 @@ import { UsageError } from '../../foundation/errors.ts';
 import type { FilesystemLayout } from '../../kubelet/disk-usage.ts';
 import { isSignal, SIGNALS, type Signal } from '../../kubelet/threshold.ts';
 import type { Basis } from '../../ranking/snapshot.ts';
+import { isOfNow } from '../../sources/source.ts';
 import { addExamples, bareName, type CommandContext, chooseNodes } from '../command-context.ts';
 import { load, noteProblems, requireHistory } from '../load-source.ts';
-import {
-  addSourceOptions,
-  chooseSource,
-  isOfNow,
-  noPrometheus,
-  type SourceOptions,
-} from '../source-options.ts';
+import { addSourceOptions, chooseSource, noPrometheus, type SourceOptions } from '../source-options.ts';
 import { addTableOptions, dataFormats, print, type TableOptions } from '../terminal/output.ts';
 import type { Layout } from '../terminal/terminal.ts';
 import { rankTable } from '../views/node.ts';

@@ -1,8 +1,9 @@
 import { setTimeout as delay } from 'node:timers/promises';
 import type { Command } from 'commander';
 import { describeError, UsageError } from '../../foundation/errors.ts';
+import type { Loaded } from '../../sources/source.ts';
 import { addExamples, type CommandContext } from '../command-context.ts';
-import { type Loaded, load, noteProblems } from '../load-source.ts';
+import { load, noteProblems } from '../load-source.ts';
 import { addSourceOptions, chooseSource, type SourceOptions } from '../source-options.ts';
 import { addTableOptions, print, type TableOptions } from '../terminal/output.ts';
 import { limitHelp, nodeFormats } from '../views/nodes.ts';

@@ -5,18 +5,13 @@ import { noFacts, type ReviewFacts } from '../../advice/review/workload-sizing.t
 import { asUsage, bytesOf } from '../../advice/scenario.ts';
 import { type Pod, podFilter } from '../../cluster/pod.ts';
 import { UsageError } from '../../foundation/errors.ts';
+import { isOfNow, type Source } from '../../sources/source.ts';
 import { addExamples, type CommandContext, requireOneCluster } from '../command-context.ts';
 import { load, noteProblems } from '../load-source.ts';
 import { type Labels, labelFilter, readSelector } from '../pod-labels.ts';
 import { loadReview } from '../review/facts.ts';
 import { addSelection, type Selection } from '../selection.ts';
-import {
-  addSourceOptions,
-  chooseSource,
-  isOfNow,
-  type Source,
-  type SourceOptions,
-} from '../source-options.ts';
+import { addSourceOptions, chooseSource, type SourceOptions } from '../source-options.ts';
 import { dataFormats, findingFormats, type OutputOptions, outputOption, print } from '../terminal/output.ts';
 import { changeColumns, patchesText, protectionNotes } from '../views/protect.ts';
 

@@ -2,6 +2,7 @@ import { type Command, InvalidArgumentError, Option } from 'commander';
 import { reviewCapacity } from '../../advice/review/review.ts';
 import { workloadFindings } from '../../advice/review/workload-findings.ts';
 import { UsageError } from '../../foundation/errors.ts';
+import { isOfNow } from '../../sources/source.ts';
 import { addExamples, type CommandContext } from '../command-context.ts';
 import { noteProblems, requireHistory } from '../load-source.ts';
 import { type ChoiceOptions, choiceOf, chooseWorkloads, mainSortKeys, sortKeys } from '../review/choice.ts';
@@ -15,7 +16,6 @@ import { noteNamespace } from '../selection.ts';
 import {
   addSourceOptions,
   chooseSource,
-  isOfNow,
   noPrometheus,
   repeatable,
   type SourceOptions,

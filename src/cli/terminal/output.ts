@@ -1,7 +1,7 @@
 import { type Command, Option } from 'commander';
 import { stringify as writeCsv } from 'csv-stringify/sync';
 import { stringify as writeYaml } from 'yaml';
-import { nullForUnknown } from '../../answers/schema.ts';
+import { nullForUnknown } from '../../foundation/json.ts';
 import { type Column, escapeMarkdown, markdownTable, table, wrap } from './table.ts';
 import { type Layout, layoutOf, type Terminal } from './terminal.ts';
 

@@ -7,7 +7,7 @@ import { written } from '../../answers/schema.ts';
 import { formatBounds, formatMebibytes } from '../../foundation/byte-text.ts';
 import type { MemorySignal } from '../../kubelet/headroom.ts';
 import type { KubernetesPod } from '../../kubernetes/objects.ts';
-import type { Loaded } from '../load-source.ts';
+import type { Loaded } from '../../sources/source.ts';
 import { type Answer, csvText, dataFormats } from '../terminal/output.ts';
 import { actionLines, type Column, mebibytes, table, wrap } from '../terminal/table.ts';
 import type { Layout } from '../terminal/terminal.ts';

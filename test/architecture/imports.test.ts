@@ -1,6 +1,7 @@
 import { readdirSync, readFileSync } from 'node:fs';
 import { dirname, join, normalize, relative } from 'node:path';
 import { describe, expect, it } from 'vitest';
+import { waysToEffects } from './effects.ts';
 
 /** Left to right; a folder imports only from folders to its left, and from itself. */
 const order = [
@@ -14,6 +15,8 @@ const order = [
   'window',
   'ranking',
   'advice',
+  'sources',
+  'answers',
   'service',
   'alerts',
   'web',
@@ -24,7 +27,7 @@ const order = [
 const onlyUsers: Readonly<Record<string, string>> = {
   axios: 'prometheus',
   'prom-client': 'service/metrics',
-  'node-cache': 'service',
+  'node-cache': 'service|sources',
   bcryptjs: 'service',
   express: 'service',
   helmet: 'service',
@@ -35,9 +38,7 @@ const onlyUsers: Readonly<Record<string, string>> = {
 };
 
 /** Folders without a clock, the network or files: everything between inputs and snapshot, and the rules. */
-const pureFolders = ['kubelet', 'cluster', 'ranking', 'advice'];
-const impure =
-  /\bDate\.now\(|\bnew Date\(\)|\bprocess\.|from 'node:(?:fs|net|http|https|child_process|os)|\bfetch\(/;
+const pureFolders = ['kubelet', 'cluster', 'ranking', 'advice', 'answers'];
 
 interface Import {
   readonly file: string;
@@ -97,16 +98,64 @@ describe('the structure', () => {
   });
 
   it('keeps clocks and I/O out of the pure folders', () => {
-    const dirty = files
-      .filter((file) => pureFolders.includes(folderOf(file)))
-      .filter((file) => impure.test(readFileSync(file, 'utf8')));
-    expect(dirty).toEqual([]);
+    const pure = files.filter((file) => pureFolders.includes(folderOf(file)));
+    expect(waysToEffects(pure, (file) => readFileSync(file, 'utf8'))).toEqual([]);
+  });
+
+  it('lets only serve import the service from the command line', () => {
+    const users = imports
+      .filter(
+        ({ file, target }) => folderOf(file) === 'cli' && folderOf(join(dirname(file), target)) === 'service',
+      )
+      .map(({ file }) => file);
+    expect([...new Set(users)]).toEqual(['src/cli/commands/serve.ts']);
+  });
+
+  it('assembles the parts of a refresh only in sources', () => {
+    const assembling = /(?<!function )\b(?:createSizingKeeper|createPriorityClassReader|createPipeline)\(/;
+    const folders = files.filter((file) => assembling.test(readFileSync(file, 'utf8'))).map(folderOf);
+    expect([...new Set(folders)]).toEqual(['sources']);
   });
 
   it('detects each kind of violation', () => {
     expect(brokenImports([{ file: 'src/kubelet/rank.ts', target: '../ranking/build.ts' }])).toHaveLength(1);
     expect(brokenImports([{ file: 'src/cluster/pod.ts', target: '../app.ts' }])).toHaveLength(1);
     expect(strayUsers([{ file: 'src/inputs/collect.ts', target: 'axios' }])).toHaveLength(1);
-    expect(impure.test('const now = Date.now();')).toBe(true);
+  });
+});
+
+describe('the search for clocks and I/O', () => {
+  const others: Record<string, string> = {
+    'inputs.ts': `import { readFileSync } from 'node:fs';
+      export const hourMs = 3_600_000;
+      const ask = (client) => client.instant({});
+      export const collect = (client) => ask(client);
+      export const read = () => readFileSync('file');`,
+    'between.ts': `export { collect as gather } from './inputs.ts';`,
+  };
+  const waysFrom = (code: string) => waysToEffects(['pure.ts'], (file) => others[file] ?? code);
+
+  it.each([
+    ['const now = Date.now();', 'pure.ts#now → Date.now'],
+    ['const now = new Date();', 'pure.ts#now → new Date()'],
+    ['const { env } = process;', 'pure.ts#env → process'],
+    ['export async function rank(ask) { await ask(); }', 'pure.ts#rank → async'],
+    [`import { read } from './inputs.ts';`, 'inputs.ts#read → inputs.ts#readFileSync → node:fs'],
+    [`import * as all from './inputs.ts';`, 'node:fs'],
+    [
+      `import { gather } from './between.ts';`,
+      'between.ts#gather → inputs.ts#collect → inputs.ts#ask → .instant()',
+    ],
+  ])('finds %s', (code, way) => {
+    expect(waysFrom(code)).toEqual([expect.stringContaining(way)]);
+  });
+
+  it.each([
+    `import { hourMs } from './inputs.ts';`,
+    `import type { collect } from './inputs.ts';`,
+    `const text = 'Date.now() ends the process.';`,
+    'const moment = (ms) => new Date(ms);',
+  ])('accepts %s', (code) => {
+    expect(waysFrom(code)).toEqual([]);
   });
 });

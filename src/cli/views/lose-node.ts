@@ -1,4 +1,4 @@
-import { loseNodes } from '../../advice/node-loss.ts';
+import type { loseNodes } from '../../advice/node-loss.ts';
 import { count, enumerate, sentences } from '../../advice/wording.ts';
 import { type Answer, findingFormats } from '../terminal/output.ts';
 import { type Column, mebibytes } from '../terminal/table.ts';
@@ -18,7 +18,10 @@ export const hostColumns: readonly Column<Loss['hosts'][number]>[] = [
 ];
 
 /** Limits of the estimate. */
-export function estimateNotes({ unknownNodes, leftOut }: Pick<Loss, 'unknownNodes' | 'leftOut'>) {
+export function estimateNotes({
+  unknownNodes,
+  leftOut,
+}: Pick<Loss, 'unknownNodes' | 'leftOut'>): readonly string[] {
   return sentences(
     unknownNodes.length > 0 &&
       `No pods are placed on ${enumerate(unknownNodes)}, because memory data is missing there.`,

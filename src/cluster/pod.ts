@@ -60,10 +60,18 @@ interface PodChoice {
   readonly minPriority?: number | undefined;
 }
 
-export function podFilter({ namespace, workload, minPriority = Number.NEGATIVE_INFINITY }: PodChoice) {
-  const wanted = workload === undefined ? '' : `/${workload.toLowerCase()}`;
-  return (pod: Pod): boolean =>
+/** A pod, or a row about one. Without a workload, it matches no choice of a workload. */
+type FilteredPod = Pick<Pod, 'namespace' | 'priority'> & Partial<Pick<Pod, 'workload'>>;
+
+/** Chooses pods for every route and command. */
+export function podFilter({ namespace, workload, minPriority }: PodChoice): (pod: FilteredPod) => boolean {
+  const wanted = workload === undefined ? undefined : `/${workload.toLowerCase()}`;
+  return (pod) =>
     pod.namespace === (namespace ?? pod.namespace) &&
-    pod.priority >= minPriority &&
-    `/${pod.namespace}/${pod.workload.kind}/${pod.workload.name}`.toLowerCase().endsWith(wanted);
+    pod.priority >= (minPriority ?? pod.priority) &&
+    (wanted === undefined || workloadPath(pod).endsWith(wanted));
+}
+
+function workloadPath({ namespace, workload }: FilteredPod): string {
+  return workload === undefined ? '' : `/${namespace}/${workload.kind}/${workload.name}`.toLowerCase();
 }

@@ -1,6 +1,7 @@
 import { type LadderPod, ladderPodOf, nodeFacts } from '../../answers/ladder.ts';
 import type { NodeRow } from '../../answers/nodes.ts';
 import { clusterField, written } from '../../answers/schema.ts';
+import { podFilter } from '../../cluster/pod.ts';
 import { formatBounds, formatMebibytes } from '../../foundation/byte-text.ts';
 import type { RankedNode, RankedPod } from '../../ranking/snapshot.ts';
 import type { Selection } from '../selection.ts';
@@ -25,8 +26,7 @@ export function selectPods(pods: readonly PodRow[], { namespace, minPriority }: 
   const distanceOf = ({ distanceBytes, distanceAtMostBytes }: PodRow): number =>
     distanceBytes ?? distanceAtMostBytes ?? Number.MAX_VALUE;
   return pods
-    .filter((pod) => pod.namespace === (namespace ?? pod.namespace))
-    .filter((pod) => pod.priority >= (minPriority ?? pod.priority))
+    .filter(podFilter({ namespace, minPriority }))
     .sort((a, b) => distanceOf(a) - distanceOf(b) || (a.rank ?? 0) - (b.rank ?? 0));
 }
 

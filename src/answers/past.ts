@@ -2,6 +2,7 @@ import { z } from 'zod';
 import type { Eviction } from '../cluster/evictions.ts';
 import { NotFoundError, UsageError } from '../foundation/errors.ts';
 import { parseDurationMs } from '../foundation/time.ts';
+import { evictionEvidences } from '../kubelet/eviction-evidence.ts';
 import type { RankedNode } from '../ranking/snapshot.ts';
 import { ladderPod, ladderPodOf } from './ladder.ts';
 import {
@@ -57,6 +58,11 @@ const evictionFields = {
   after: time.describe('Last time the pod was seen running.'),
   before: time.describe('First time the pod was seen evicted.'),
   signal: z.string().nullable().describe('The eviction signal, such as memory.available.'),
+  evidence: z
+    .enum(evictionEvidences)
+    .describe(
+      "What shows the eviction: the pod's status, its condition DisruptionTarget, or an event. probable = the pod only disappeared when its kubelet counted an eviction.",
+    ),
   replacement: z.string().nullable().describe('The pod that replaced it.'),
 };
 export const evictionList = z
@@ -67,7 +73,18 @@ export type EvictionRow = z.infer<typeof evictionList>['evictions'][number];
 export function evictionRow(eviction: Eviction): Unwritten<EvictionRow> {
   const { cluster, namespace, name: pod, workload, node, afterMs, beforeMs, signal, replacement } = eviction;
   const [after, before] = [afterMs, beforeMs].map((ms) => new Date(ms).toISOString()) as [string, string];
-  return { ...clusterField(cluster), namespace, pod, workload, node, after, before, signal, replacement };
+  return {
+    ...clusterField(cluster),
+    namespace,
+    pod,
+    workload,
+    node,
+    after,
+    before,
+    signal,
+    evidence: eviction.evidence,
+    replacement,
+  };
 }
 
 const longestMs = 31 * 86_400_000;

@@ -1,4 +1,5 @@
 import { counterStepMs, type EvictionInputs } from '../inputs/eviction-inputs.ts';
+import type { EvictionEvidence } from '../kubelet/eviction-evidence.ts';
 import type { Sample } from '../prometheus/client.ts';
 import { clusterOf, generationKey, joinKey } from './keys.ts';
 import type { OwnedPod } from './pod.ts';
@@ -12,6 +13,7 @@ export interface Eviction extends OwnedPod {
   readonly beforeMs: number;
   /** The eviction signal, such as `memory.available`; undefined if the kubelet's counter is missing. */
   readonly signal: string | undefined;
+  readonly evidence: EvictionEvidence;
   /** The pod that replaced it. */
   readonly replacement: string | undefined;
 }
@@ -54,6 +56,7 @@ export function joinEvictions(inputs: EvictionInputs): readonly Eviction[] {
     workload: workloadOf(pod),
     ...times,
     signal,
+    evidence: evictedMs.has(idOf(pod)) ? 'status' : 'probable',
     replacement: replacementOf(pod, times.afterMs, inputs),
   });
 

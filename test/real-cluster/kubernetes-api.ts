@@ -21,6 +21,8 @@ interface ContainerStatus {
 export interface KubernetesApi {
   get<T>(path: string): Promise<T>;
   create(path: string, object: object): Promise<void>;
+  /** A strategic merge patch. */
+  patch(path: string, patch: object): Promise<void>;
   remove(path: string): Promise<void>;
 }
 
@@ -36,7 +38,7 @@ export function kubernetesApi({ server, tls, token }: ApiAccess): KubernetesApi 
     httpsAgent: new Agent({ ...tls, keepAlive: true }),
     headers: token === undefined ? {} : { Authorization: `Bearer ${token}` },
     proxy: false,
-    timeout: 20_000,
+    timeout: 90_000,
   });
   // The API server explains errors in the body of its response.
   client.interceptors.response.use(undefined, (error: unknown) => {
@@ -49,6 +51,11 @@ export function kubernetesApi({ server, tls, token }: ApiAccess): KubernetesApi 
     get: async <T>(path: string) => (await client.get<T>(path)).data,
     create: async (path, object) => {
       await client.post(path, object);
+    },
+    patch: async (path, patch) => {
+      await client.patch(path, patch, {
+        headers: { 'Content-Type': 'application/strategic-merge-patch+json' },
+      });
     },
     remove: async (path) => {
       await client.delete(path, { data: { gracePeriodSeconds: 0 } });

@@ -6,7 +6,11 @@
 set -u
 folder=$1
 shift
-group=evictrank-cluster # node.sh creates it in every cgroup hierarchy
+group=evictrank-${folder##*/} # node.sh creates it in every cgroup hierarchy
+export CLUSTER_CGROUP="$group"
+mkdir -p "${folder%/*}"
+exec 4>"$folder.lock"
+flock --wait 10 4 || { echo "Another run is using $folder" >&2; exit 1; }
 
 remove_leftovers() { # remove_leftovers TRIES: fails if a process is still in one of the groups
   for _ in $(seq "$1"); do
@@ -21,10 +25,10 @@ remove_leftovers 50 || { echo "Another run is using the cgroup $group" >&2; exit
 mkdir -p "$folder"
 # If this shell is killed, unshare is killed, too, and with it every process in the namespaces.
 setpriv --pdeathsig KILL unshare --mount --net --pid --fork --kill-child --mount-proc --propagation private \
-  sh -c 'ip link set lo up && "$@" & wait $!' machine "$@" </dev/null &
+  sh -c 'ip link set lo up && "$@" & wait $!' machine "$@" </dev/null 4>&- &
 namespaces=$!
 exec 3<&0
-{ cat <&3 >/dev/null; kill -KILL $namespaces 2>/dev/null; } &
+{ cat <&3 >/dev/null; kill -KILL $namespaces 2>/dev/null; } 4>&- &
 caller=$!
 wait $namespaces
 status=$?

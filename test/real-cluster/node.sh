@@ -1,15 +1,17 @@
 #!/bin/sh
-# node.sh NAME MIB FOLDER: the first process of a node, in process and mount namespaces of its own.
+# node.sh NAME MIB FOLDER [KUBELET_FLAG...]: the first process of a node, in process and mount namespaces of its own.
 #
 # The kubelet sees a whole machine: the root cgroup contains only the node's pods and daemon, /proc/meminfo shows MIB, and
 # /var/lib, /var/log and /run are the node's own. PATH must contain the programs, and FOLDER the configuration.
 set -eu
 name=$1 mib=$2 folder=$3
+shift 3
+: "${CLUSTER_CGROUP:?A node runs only in the namespaces of machine.sh}"
 mkdir -p "$folder/cgroup" "$folder/lib" "$folder/log" "$folder/sysctl"
 
 mount -t tmpfs tmpfs "$folder/cgroup"
 grep ' cgroup rw' /proc/mounts | while read -r _ hierarchy _; do
-  group=$hierarchy/evictrank-cluster/$name
+  group=$hierarchy/$CLUSTER_CGROUP/$name
   mkdir -p "$group" "$folder/cgroup/${hierarchy##*/}"
   if [ -e "$hierarchy/cpuset.cpus" ]; then # empty in a new group, which then accepts no process
     for file in cpuset.cpus cpuset.mems; do
@@ -40,12 +42,12 @@ sh -c 'echo $$ >/sys/fs/cgroup/memory/system/cgroup.procs; exec hog hold "$0"' "
 
 ip address add "$NODE_IP/32" dev lo
 containerd --config "$folder/containerd.toml" >"$folder/containerd.log" 2>&1 &
-for _ in $(seq 100); do
+for _ in $(seq 1200); do
   [ ! -S /run/containerd/containerd.sock ] || break
   sleep 0.1
 done
 ctr --namespace k8s.io images import "$HOG_IMAGE" >/dev/null
 kubelet --config="$folder/kubelet.json" --kubeconfig="$folder/../../kubeconfig" --hostname-override="$name" \
-  --node-ip="$NODE_IP" --container-runtime=remote --container-runtime-endpoint=unix:///run/containerd/containerd.sock \
-  --kernel-memcg-notification --housekeeping-interval=1s --v=3 >"$folder/kubelet.log" 2>&1 &
+  --node-ip="$NODE_IP" --container-runtime-endpoint=unix:///run/containerd/containerd.sock \
+  --kernel-memcg-notification --housekeeping-interval=1s --v=3 "$@" >"$folder/kubelet.log" 2>&1 &
 wait

@@ -19,9 +19,21 @@ export interface ClusterNode {
   stop(): void;
 }
 
+export interface NodeSetup extends Pick<Scenario, 'name' | 'pods' | 'kubelet'> {
+  /** Default: `nodeMib`. */
+  readonly mib?: number;
+  /** They override those of node.sh. */
+  readonly kubeletFlags?: readonly string[];
+}
+
+/** The kubelet rejects 127.0.0.0/8 as the address of a node. node.sh adds this one to the loopback device. */
+export function nodeAddress(node: string, index: number): NodeAddress {
+  return { node, ip: `192.0.2.${index + 1}` };
+}
+
 /** Starts a containerd and a kubelet that see a machine of their own (node.sh), and waits until the node is ready. */
 export async function startNode(
-  scenario: Scenario,
+  scenario: NodeSetup,
   { node: name, ip }: NodeAddress,
   { root, image, api }: { root: string; image: string; api: KubernetesApi },
 ): Promise<ClusterNode> {
@@ -34,7 +46,15 @@ export async function startNode(
   const pid = start(
     join(folder, 'node.log'),
     'unshare',
-    [...namespaces, 'sh', script, name, String(nodeMib), folder],
+    [
+      ...namespaces,
+      'sh',
+      script,
+      name,
+      String(scenario.mib ?? nodeMib),
+      folder,
+      ...(scenario.kubeletFlags ?? []),
+    ],
     { HOG_IMAGE: image, NODE_IP: ip },
   );
   await untilReady(name, api);
@@ -46,7 +66,7 @@ export async function startNode(
 }
 
 /** Creates the folder with the files that the containers and the kubelet of a node read. */
-export function makeNodeFolder(root: string, { name, pods }: Scenario): string {
+export function makeNodeFolder(root: string, { name, pods }: NodeSetup): string {
   const folder = join(root, 'nodes', name);
   for (const part of ['memory', 'disk', 'network', 'static-pods']) {
     mkdirSync(join(folder, part), { recursive: true });
@@ -69,7 +89,7 @@ export function memorySetter(folder: string): ClusterNode['setMemory'] {
 }
 
 export async function untilReady(name: string, api: KubernetesApi): Promise<void> {
-  await until(`node ${name}`, 90, async () => {
+  await until(`node ${name}`, 600, async () => {
     const { status } = await api.get<{ status: { conditions: { type: string; status: string }[] } }>(
       `/api/v1/nodes/${name}`,
     );
@@ -77,7 +97,7 @@ export async function untilReady(name: string, api: KubernetesApi): Promise<void
   });
 }
 
-function containerdConfig(folder: string): string {
+export function containerdConfig(folder: string): string {
   return `version = 2
 disabled_plugins = ["io.containerd.internal.v1.opt", "io.containerd.snapshotter.v1.btrfs", "io.containerd.snapshotter.v1.zfs", "io.containerd.snapshotter.v1.aufs", "io.containerd.snapshotter.v1.devmapper"]
 [plugins."io.containerd.grpc.v1.cri"]
@@ -90,7 +110,7 @@ disabled_plugins = ["io.containerd.internal.v1.opt", "io.containerd.snapshotter.
 `;
 }
 
-function kubeletConfig(scenario: Scenario, address: string, folder: string): object {
+export function kubeletConfig(scenario: NodeSetup, address: string, folder: string): object {
   return {
     kind: 'KubeletConfiguration',
     apiVersion: 'kubelet.config.k8s.io/v1beta1',
@@ -107,10 +127,10 @@ function kubeletConfig(scenario: Scenario, address: string, folder: string): obj
 }
 
 /** Settings of the kubelet both here and on kind. */
-export function scenarioConfig({ kubelet }: Scenario, folder: string): object {
+export function scenarioConfig({ kubelet }: NodeSetup, folder: string): object {
   return {
     staticPodPath: join(folder, 'static-pods'),
-    fileCheckFrequency: '1s',
+    fileCheckFrequency: '5s',
     evictionHard: { 'memory.available': `${thresholdMib}Mi` },
     ...kubelet,
   };
@@ -127,6 +147,6 @@ export function followLog(path: string): () => readonly string[] {
     closeSync(file);
     const lines = (unfinished + buffer.toString()).split('\n');
     unfinished = lines.pop() ?? '';
-    return lines.filter((line) => /eviction.manager/i.test(line));
+    return lines.filter((line) => /eviction.manager|helpers\.go/i.test(line));
   };
 }

@@ -14,6 +14,9 @@ export interface ObserverOptions {
   readonly nodes: readonly NodeAddress[];
   /** Fields for the `tls_config` of Prometheus that the kubelets require. */
   readonly kubeletTls?: object;
+  /** More entries for the `scrape_configs` of Prometheus. */
+  readonly moreJobs?: readonly object[];
+  readonly ruleFiles?: readonly string[];
 }
 
 export const scrapeMs = 5_000;
@@ -22,8 +25,22 @@ export const prometheusUrl = 'http://127.0.0.1:9090';
 
 const evictrank = fileURLToPath(new URL('../../dist/main.js', import.meta.url));
 
-/** Starts kube-state-metrics, Prometheus and evictrank. The first two are in PATH. */
+/** Flags that describe the test's cluster to evictrank. */
+export const clusterFlags: readonly string[] = [
+  `--kubelet.memory-threshold=${thresholdMib}Mi`,
+  `--priority-classes=${Object.entries(priorityClasses)
+    .map(([name, value]) => `${name}=${value}`)
+    .join(',')}`,
+];
+
+/** Starts kube-state-metrics, Prometheus and evictrank. */
 export async function startObservers(folder: string, options: ObserverOptions): Promise<void> {
+  await startMonitoring(folder, options);
+  await startService(folder, clusterFlags);
+}
+
+/** Starts kube-state-metrics and Prometheus from PATH. */
+export async function startMonitoring(folder: string, options: ObserverOptions): Promise<void> {
   const file = (name: string): string => join(folder, name);
   const log = (name: string): string => file(`${name}.log`);
   const stateMetrics = [
@@ -35,8 +52,12 @@ export async function startObservers(folder: string, options: ObserverOptions): 
   start(
     log('kube-state-metrics'),
     'kube-state-metrics',
-    [`--kubeconfig=${options.kubeconfig}`, '--resources=pods,nodes,namespaces', ...stateMetrics],
-    // The old API server doesn't support WatchList.
+    [
+      `--kubeconfig=${options.kubeconfig}`,
+      '--resources=pods,nodes,namespaces,deployments,replicasets,statefulsets,daemonsets,jobs,poddisruptionbudgets,horizontalpodautoscalers',
+      ...stateMetrics,
+    ],
+    // WatchList needs a newer etcd.
     { KUBE_FEATURE_WatchListClient: 'false' },
   );
   mkdirSync(file('prometheus'));
@@ -47,19 +68,19 @@ export async function startObservers(folder: string, options: ObserverOptions): 
     '--web.listen-address=127.0.0.1:9090',
     '--log.level=warn',
   ]);
-  await until('Prometheus', 30, () => answers(`${prometheusUrl}/-/ready`));
-  start(log('evictrank'), process.execPath, [
+  await until('Prometheus', 300, () => answers(`${prometheusUrl}/-/ready`));
+}
+
+export async function startService(folder: string, flags: readonly string[]): Promise<void> {
+  start(join(folder, 'evictrank.log'), process.execPath, [
     ...[evictrank, 'serve', `--prometheus.url=${prometheusUrl}`, '--refresh.interval=5s'],
-    `--kubelet.memory-threshold=${thresholdMib}Mi`,
-    `--priority-classes=${Object.entries(priorityClasses)
-      .map(([name, value]) => `${name}=${value}`)
-      .join(',')}`,
+    ...flags,
   ]);
-  await until('evictrank', 30, () => answers(`${evictrankUrl}/-/healthy`));
+  await until('evictrank', 300, () => answers(`${evictrankUrl}/-/healthy`));
 }
 
 /** Uses the jobs and labels of kube-prometheus-stack. */
-function prometheusConfig({ nodes, kubeletTls }: ObserverOptions): object {
+function prometheusConfig({ nodes, kubeletTls, moreJobs = [], ruleFiles = [] }: ObserverOptions): object {
   const kubelet = (path: string): object => ({
     job_name: `kubelet${path}`,
     honor_labels: true,
@@ -75,8 +96,10 @@ function prometheusConfig({ nodes, kubeletTls }: ObserverOptions): object {
     })),
   });
   return {
-    global: { scrape_interval: `${scrapeMs}ms`, scrape_timeout: `${scrapeMs}ms` },
+    global: { scrape_interval: `${scrapeMs}ms`, scrape_timeout: `${scrapeMs}ms`, evaluation_interval: '15s' },
+    rule_files: ruleFiles,
     scrape_configs: [
+      ...moreJobs,
       ...['/metrics', '/metrics/cadvisor', '/metrics/resource'].map(kubelet),
       {
         job_name: 'kube-state-metrics',

@@ -25,7 +25,7 @@ export function start(
   return child.pid ?? -1;
 }
 
-/** Calls `ask` every 250 ms until it returns a value. After the timeout, rejects with an error that contains `what`. */
+/** Calls `ask` every second until it returns a value. After the timeout, rejects with an error that contains `what`. */
 export async function until<T>(what: string, seconds: number, ask: () => Promise<T | undefined>): Promise<T> {
   const deadlineMs = performance.now() + seconds * 1000;
   let last = '';
@@ -38,7 +38,7 @@ export async function until<T>(what: string, seconds: number, ask: () => Promise
     }
     if (performance.now() > deadlineMs)
       throw new Error(`Gave up after ${seconds} s waiting for ${what}${last}`);
-    await delay(250);
+    await delay(1000);
   }
 }
 

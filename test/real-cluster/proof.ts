@@ -1,6 +1,7 @@
 import { readFileSync, writeFileSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
 import { distanceText, missedBy } from './prediction.ts';
+import { withSection } from './proof-sections.ts';
 import { nodeMib, scenarios, thresholdMib } from './scenarios.ts';
 import type { Trial } from './trial.ts';
 import { type Run, summaryOf } from './verdict.ts';
@@ -13,7 +14,7 @@ const marked = /(<!-- proof -->\n)[\s\S]*?(<!-- end -->)/;
 export function proofTexts(run: Run): { readonly page: string; readonly readme: string } {
   const readme = readFileSync(readmeFile, 'utf8');
   return {
-    page: proofPage(run),
+    page: withSection(readFileSync(pageFile, 'utf8'), 'memory', proofPage(run)),
     readme: readme.replace(
       marked,
       (_all, start: string, end: string) => `${start}${readmeLines(run)}\n${end}`,
@@ -38,9 +39,7 @@ const example = 'mixed';
 
 function proofPage(run: Run): string {
   const { evictions, measured, exceptions, medianMib, worstMib } = summaryOf(run);
-  return `# Proof: a real kubelet evicts real pods
-
-<!-- Written by npm run test:cluster; do not edit. -->
+  return `## Evictions for memory
 
 \`npm run test:cluster\` runs a real kubelet, uses up the memory of its node until it has evicted every pod it can, and compares each
 eviction with what evictrank predicted. On ${run.date}:

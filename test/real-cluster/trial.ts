@@ -99,10 +99,10 @@ export async function runTrial(
   while (evictable.some(isLeft) && isLeft({ pod: scenario.growing ?? '' })) {
     await delay(tickMs);
     for (const line of node.evictionLog()) {
-      const [, chosen] = /ranked for eviction: ([^_]+)_/.exec(line) ?? [];
+      const [, chosen] = /ranked for eviction" pods=\["[^/]+\/([^"]+)"/.exec(line) ?? [];
       if (chosen !== undefined) {
         // A pod is gone once the kubelet has chosen it and no longer lists it.
-        const isGone = (pod: string): boolean => choices.has(pod) && !line.includes(` ${pod}_`);
+        const isGone = (pod: string): boolean => choices.has(pod) && !line.includes(`/${pod}"`);
         choice = { takenMib: taken, left: latest.filter((one) => isLeft(one) && !isGone(one.pod)) };
         choices.set(chosen, choice);
         pause(monitoringMs);

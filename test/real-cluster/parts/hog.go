@@ -4,10 +4,13 @@
 //	hog exit MIB                   uses MIB of memory and exits, as an init container
 //	hog hold FILE [CACHED MIB]     uses as many MiB of memory as the number in FILE; also writes MIB to the file CACHED and
 //	                               keeps reading it, so that it stays in the active page cache, which is in the working set
+//
+// With HOG_GRACEFUL=1, it exits with 0 on SIGTERM, as most servers do.
 package main
 
 import (
 	"os"
+	"os/signal"
 	"strconv"
 	"syscall"
 	"time"
@@ -87,6 +90,14 @@ func number(text string) int {
 }
 
 func main() {
+	if os.Getenv("HOG_GRACEFUL") == "1" {
+		terminated := make(chan os.Signal, 1)
+		signal.Notify(terminated, syscall.SIGTERM)
+		go func() {
+			<-terminated
+			os.Exit(0)
+		}()
+	}
 	args := os.Args[1:]
 	switch {
 	case len(args) == 2 && args[0] == "exit":

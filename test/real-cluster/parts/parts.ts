@@ -1,13 +1,15 @@
+import { execFileSync } from 'node:child_process';
 import { createHash } from 'node:crypto';
 import { readFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { obtainPrometheus } from '../../../demo/prometheus-binary.ts';
-import { goCommand, obtain, obtainGoProgram, run } from '../../support/tool-cache.ts';
+import { findInPath } from '../../../demo/tools.ts';
+import { condaCommand, goCommand, obtain, obtainGoProgram, run } from '../../support/tool-cache.ts';
 
-/** Versions for the proof. */
-export const versions = {
-  Kubernetes: '1.20.2',
+/** Versions that are installed if the programs are missing. */
+const versions = {
+  Kubernetes: '1.34.3',
   'kube-state-metrics': '2.19.1',
 } as const;
 
@@ -20,16 +22,66 @@ export interface Parts {
 
 const here = (name: string): string => fileURLToPath(new URL(name, import.meta.url));
 
-/** Builds or downloads missing programs into the user's cache. Only Prometheus may be installed on the system. */
+/** Builds or downloads missing programs into the user's cache. */
 export async function obtainParts(report: (line: string) => void): Promise<Parts> {
   report('Preparing the programs of the cluster. The first time takes several minutes');
-  const go = requireGo();
-  const kubernetes = await obtain(`kubernetes-${versions.Kubernetes}`, async (folder) => {
-    await run('sh', [here('kubernetes.sh'), folder, go]);
-  });
-  const packages = await obtain('cluster-packages-bookworm', unpackPackages);
+  const kubernetes = await obtainKubernetes();
+  const packages = await obtain('container-runtime-bookworm', unpackPackages);
   const { folders, image } = await obtainObservers(report);
-  return { folders: [kubernetes, join(packages, 'usr/bin'), join(packages, 'usr/sbin'), ...folders], image };
+  return {
+    folders: [...kubernetes, join(packages, 'usr/bin'), join(packages, 'usr/sbin'), ...folders],
+    image,
+  };
+}
+
+const kubernetesPrograms = [
+  'kubelet',
+  'kubectl',
+  'kube-apiserver',
+  'kube-scheduler',
+  'kube-controller-manager',
+  'etcd',
+];
+
+/** Folders to add to PATH: none if it already has the programs. */
+async function obtainKubernetes(): Promise<readonly string[]> {
+  const missing = kubernetesPrograms.filter((name) => findInPath([name], process.env.PATH) === undefined);
+  if (missing.length === 0) return [];
+  const folder = await obtain(`conda-kubernetes-${versions.Kubernetes}`, async (into) => {
+    if (condaCommand === undefined) {
+      throw new Error(
+        `Missing: ${missing.join(', ')}. Add them to PATH, or install micromamba to get them from conda-forge`,
+      );
+    }
+    await run(condaCommand, [
+      ...[
+        'create',
+        '--yes',
+        '--prefix',
+        join(into, 'env'),
+        '--override-channels',
+        '--channel',
+        'conda-forge',
+      ],
+      ...['server', 'node', 'client'].map((part) => `kubernetes-${part}=${versions.Kubernetes}`),
+      'etcd=3.4.16',
+    ]);
+  });
+  return [join(folder, 'env/bin')];
+}
+
+/** Versions of the programs in PATH, for the proof. */
+export function installedVersions(): Readonly<Record<string, string>> {
+  const versionOf = (program: string): string =>
+    /\d+\.\d+\.\d+/.exec(execFileSync(program, ['--version'], { encoding: 'utf8' }))?.[0] ?? 'unknown';
+  return {
+    Kubernetes: versionOf('kubelet'),
+    'kube-state-metrics': versions['kube-state-metrics'],
+    containerd: versionOf('containerd'),
+    runc: versionOf('runc'),
+    etcd: versionOf('etcd'),
+    Prometheus: versionOf('prometheus'),
+  };
 }
 
 /** The programs that are needed in addition to an existing cluster. */
@@ -56,13 +108,15 @@ export async function obtainObservers(report: (line: string) => void): Promise<P
 
 function requireGo(): string {
   if (goCommand !== undefined) return goCommand;
-  throw new Error('Go is missing. Install Go 1.24 or later: it builds the kubelet and kube-state-metrics');
+  throw new Error(
+    'Go is missing. Install Go 1.24 or later: it builds the pods’ program and kube-state-metrics',
+  );
 }
 
 /** Unpacks the packages, because installing them would start their services. */
 async function unpackPackages(folder: string): Promise<void> {
   const script = `cd "$0"
-    apt-get -o APT::Sandbox::User=root download containerd runc etcd-server
+    apt-get -o APT::Sandbox::User=root download containerd runc
     for package in *.deb; do dpkg-deb --extract "$package" .; rm "$package"; done
     rm -r usr/share etc lib`;
   await run('sh', ['-euc', script, folder]);

@@ -70,7 +70,8 @@ const unmovableKinds: ReadonlySet<string> = new Set(['DaemonSet', 'Node', 'Pod']
 
 /** Finds the pod whose deletion saves the most others: a less important one, or one that would be evicted anyway. */
 function findRemoval(node: RankedNode) {
-  if (!canSimulate(node)) return undefined;
+  // Without a hard threshold, there is no eviction that a deletion could prevent.
+  if (!canSimulate(node) || node.thresholdBytes === 0) return undefined;
   const atRisk = podsAtRisk(node);
   const lowest = Math.min(...atRisk.map(({ priority }) => priority));
   const removals = node.pods.flatMap((ranked) => {

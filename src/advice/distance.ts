@@ -1,4 +1,5 @@
 import { type NearestThreshold, nearestThreshold } from '../kubelet/headroom.ts';
+import { exceptionReasons, isEvictionOff } from '../ranking/memory-eviction.ts';
 import type { RankedNode, RankedPod } from '../ranking/snapshot.ts';
 import { evictableOf, type NodeOrder } from './node-order.ts';
 import { softText } from './node-state.ts';
@@ -18,6 +19,11 @@ function sentenceOf(ranked: RankedPod, node: RankedNode, order: NodeOrder | unde
   const { rank, group } = ranked.now;
   if (order === undefined) return `Unknown: ${whyIncomplete(node)}.`;
   if (group === 'protected') return `None: ${whyProtected(ranked)}.`;
+  if (node.node.platform !== undefined) return `Unknown: ${exceptionReasons[node.node.platform]}.`;
+  if (isEvictionOff(node)) return `None: ${exceptionReasons.threshold_off}.`;
+  if (node.thresholdBytes === 0 && node.softThreshold !== undefined) {
+    return `Unknown: the kubelet has no hard memory threshold. ${softText(node.softThreshold)}.`;
+  }
   if (rank === undefined) return `Unknown: ${whyUnplaced}.`;
   const nearest = nearestThreshold(node.headroom);
   if (nearest === undefined) {
@@ -62,7 +68,13 @@ function howFar(
 }
 
 /** Set if page cache is at least half of the memory in use, and more than the headroom. */
-export function pageCacheNote({ node, headroom }: Pick<RankedNode, 'node' | 'headroom'>): string | undefined {
+export function pageCacheNote({
+  node,
+  headroom,
+  thresholdBytes,
+  softThreshold,
+}: Pick<RankedNode, 'node' | 'headroom'> & Partial<RankedNode>): string | undefined {
+  if (isEvictionOff({ thresholdBytes, softThreshold })) return undefined;
   const { activeCacheBytes = 0, workingSetBytes, memoryWaitRatio } = node;
   const left = nearestThreshold(headroom)?.bytes;
   if (workingSetBytes === undefined || left === undefined || activeCacheBytes === 0) return undefined;

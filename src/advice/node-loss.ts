@@ -124,6 +124,8 @@ function outcomeOf({ node, remaining, arrived }: Host) {
     /** Of the first new pod, in the eviction order of the node. */
     rank: first?.standing.rank,
     headroomBytes: run.nearest.bytes,
+    /** Memory runs out on a node without a hard threshold, so the OOM killer acts instead of the kubelet. */
+    isOutOfMemory: run.thresholdBytes === 0 && run.nearest.bytes < 0,
     /** Without pods that the node evicts anyway. */
     evicted: run.evictions
       .filter(({ candidate }) => !evictedAnyway.has(remaining.pods[candidate.index]))
@@ -142,10 +144,12 @@ const mostSpareNodes = 10;
 /**
  * Counts how many nodes can be lost at once, up to ten, before a prioritized pod is evicted or fits on no node. Nodes
  * whose pods request the most are lost first.
- * @param nodes of one cluster.
+ * @param all the nodes of one cluster.
  * @returns undefined if no pod is known to be prioritized: PriorityClasses may be unknown.
  */
-export function countSpareNodes(nodes: readonly RankedNode[]): number | undefined {
+export function countSpareNodes(all: readonly RankedNode[]): number | undefined {
+  // Pods of Windows and virtual nodes don't compete for the Linux nodes.
+  const nodes = all.filter(({ node }) => node.platform === undefined);
   const isAtStake = (pod: Pod): boolean => isPrioritized(pod) && !isCriticalPod(pod);
   if (!nodes.some(({ pods }) => pods.some(({ pod }) => isAtStake(pod)))) return undefined;
   const fullestFirst = nodes
@@ -155,6 +159,7 @@ export function countSpareNodes(nodes: readonly RankedNode[]): number | undefine
     .map(({ node }) => node);
   const isSafe = (count: number): boolean => {
     const { hosts, pending } = loseNodes(nodes, fullestFirst.slice(0, count));
+    if (hosts.some(({ isOutOfMemory }) => isOutOfMemory)) return false;
     return [...pending, ...hosts.flatMap(({ evicted }) => evicted)].every((pod) => !isPrioritized(pod));
   };
   const most = Math.max(0, Math.min(mostSpareNodes, fullestFirst.length - 1));

@@ -1,5 +1,6 @@
 import { readableBytes } from '../foundation/byte-text.ts';
 import { nearestThreshold } from '../kubelet/headroom.ts';
+import { exceptionReasons, isEvictionOff } from '../ranking/memory-eviction.ts';
 import { isHeadroomUpperBound, type NodeState } from '../ranking/signal-state.ts';
 import type { RankedNode } from '../ranking/snapshot.ts';
 import { nameOf } from './node-order.ts';
@@ -20,6 +21,10 @@ export function describeNode(ranked: RankedNode): { readonly state: NodeState; r
   const { state } = ranked.signals['memory.available'];
   const next = describeNext(ranked);
   const nearest = nearestThreshold(headroom);
+  if (node.platform !== undefined) {
+    return { state, sentence: `Its headroom is unknown: ${exceptionReasons[node.platform]}.` };
+  }
+  if (isEvictionOff(ranked)) return { state, sentence: describeWithoutThreshold(ranked) };
   if (nearest === undefined) {
     return { state, sentence: `Its headroom is unknown: memory data is missing. ${next}` };
   }
@@ -38,6 +43,15 @@ export function describeNode(ranked: RankedNode): { readonly state: NodeState; r
       : softText(softThreshold);
   const caveat = isHeadroomUpperBound(ranked) ? ', or earlier: memory data is missing' : '';
   return { state, sentence: `${start}${caveat}. ${next}` };
+}
+
+function describeWithoutThreshold(ranked: RankedNode): string {
+  const bytes = nearestThreshold(ranked.headroom)?.bytes;
+  const off = 'Its kubelet has no memory threshold and evicts nothing for memory.';
+  if (bytes === undefined) return `${off} The OOM killer acts when memory runs out.`;
+  if (bytes <= 0) return `${off} No memory is left, so the OOM killer can act now.`;
+  const caveat = isHeadroomUpperBound(ranked) ? ', or earlier: memory data is missing' : '';
+  return `${off} The OOM killer can act once its pods use another ${readableBytes(bytes)}${caveat}.`;
 }
 
 export function softText({ headroomBytes, gracePeriod }: NonNullable<RankedNode['softThreshold']>): string {

@@ -10,6 +10,7 @@ import { finishAtOnce } from '../foundation/steps.ts';
 import { isCriticalPod } from '../kubelet/critical.ts';
 import { leastFreed, nearestThreshold } from '../kubelet/headroom.ts';
 import { compareByPolicy, memoryPolicy } from '../kubelet/rank.ts';
+import { exceptionReasons, memoryExceptionOf } from '../ranking/memory-eviction.ts';
 import { roundUp } from '../ranking/recommendation.ts';
 import {
   type Basis,
@@ -173,7 +174,7 @@ export function* planInSteps(
         `Would be evicted: ${enumerate(evicted.map(({ pod }) => `${pod.namespace}/${pod.name}`))}.`,
       leaking.length > 0 &&
         `Find the memory leak of ${enumerate(leaking)} first: until then, no request is enough for long.`,
-      rows.length + reserved.length === 0 && 'No request or priority needs to change.',
+      rows.length + reserved.length === 0 && chosen.length > 0 && 'No request or priority needs to change.',
       rows.length > 0 &&
         `Change ${count(rows.length, 'workload')}: then ${evictedWithChanges === 0 ? 'none would be evicted' : `${evictedWithChanges} would still be evicted, but less memory must move`}. Cost: ${readableBytes(addedBytes)} more requested.`,
       limited.length > 0 &&
@@ -220,7 +221,7 @@ function* findChosen(
     const on = own.length === 0 ? undefined : takeMemory(node, new Set(own), given);
     for (const ranked of own) {
       const candidate = on?.candidates.find(({ index }) => node.pods[index] === ranked);
-      if (on === undefined) unprotected.push(named(ranked, 'memory data of its node is missing'));
+      if (on === undefined) unprotected.push(named(ranked, whyNotSimulated(node)));
       else if (candidate === undefined) unprotected.push(named(ranked, 'its memory request is unknown'));
       else if (candidate.usage === undefined)
         unprotected.push(named(ranked, 'none of its containers runs, so it is evicted first'));
@@ -231,7 +232,15 @@ function* findChosen(
   return { pods, chosen, unprotected };
 }
 
-/** Undefined if memory data of the node is missing. */
+function whyNotSimulated(node: RankedNode): string {
+  const exception = memoryExceptionOf(node);
+  if (exception !== undefined) return exceptionReasons[exception];
+  return node.thresholdBytes === 0
+    ? 'its node has only a soft memory threshold, which is not simulated'
+    : 'memory data of its node is missing';
+}
+
+/** Undefined if memory data of the node is missing, or it has no hard threshold. */
 function takeMemory(
   node: RankedNode,
   own: ReadonlySet<RankedPod | undefined>,
@@ -240,6 +249,7 @@ function takeMemory(
   const { allocatableBytes = node.node.capacityBytes } = node.node;
   const nearest = nearestThreshold(node.headroom);
   if (!canSimulate(node) || nearest === undefined || allocatableBytes === undefined) return undefined;
+  if (node.thresholdBytes === 0) return undefined;
   const candidates = rankNodeAgain(node, basis).map(({ candidate }) => candidate);
   return {
     node,

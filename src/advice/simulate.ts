@@ -1,4 +1,5 @@
 import { memoryCandidates, type PodCandidate, type RankablePod } from '../cluster/memory-candidates.ts';
+import type { Platform } from '../cluster/platform.ts';
 import { readableBytes } from '../foundation/byte-text.ts';
 import { UsageError } from '../foundation/errors.ts';
 import { type Eviction, evictUntilRelieved } from '../kubelet/evictions.ts';
@@ -20,6 +21,7 @@ import {
   rankCandidates,
 } from '../kubelet/rank.ts';
 import { readMinimumReclaim, readThreshold, type ThresholdValue } from '../kubelet/threshold.ts';
+import { exceptionReasons } from '../ranking/memory-eviction.ts';
 import type { RankedNode } from '../ranking/snapshot.ts';
 import { softText } from './node-state.ts';
 import { type PodChange, type Scenario, ScenarioError } from './scenario.ts';
@@ -29,6 +31,7 @@ interface SimulatedNode
   extends Pick<RankedNode, 'complete' | 'thresholdBytes' | 'headroom' | 'softThreshold'> {
   readonly node: Pick<NodeMemory, 'capacityBytes' | 'availableBytes'> & {
     readonly name: string;
+    readonly platform?: Platform | undefined;
     readonly workingSetBytes?: number | undefined;
     readonly kubeletVersion?: string | undefined;
   };
@@ -67,6 +70,7 @@ export function canSimulate<T extends SimulatedNode>(
  * @throws UsageError for a threshold that the kubelet of the node refuses.
  */
 export function simulateEvictions(node: SimulatedNode, scenario: Scenario): SimulatedRun {
+  if (node.node.platform !== undefined) throw unknownNode(node, exceptionReasons[node.node.platform]);
   if (!node.complete) throw unknownNode(node, 'usage or requests of its pods are unknown');
   const bytesOf = (value: ThresholdValue): number => {
     const bytes = memoryThreshold(node.node, value);
@@ -105,8 +109,13 @@ export function simulateEvictions(node: SimulatedNode, scenario: Scenario): Simu
   );
   const reclaimBytes =
     scenario.minimumReclaim === undefined ? 0 : bytesOf(readMinimumReclaim(scenario.minimumReclaim));
+  const order = rankCandidates(placed, memoryPolicy);
+  const outcome =
+    thresholdBytes === 0
+      ? { evictions: [], survivors: order, headroomBytes: nearest.bytes, underPressure: false }
+      : evictUntilRelieved(order, nearest.bytes, reclaimBytes);
   return {
-    ...evictUntilRelieved(rankCandidates(placed, memoryPolicy), nearest.bytes, reclaimBytes),
+    ...outcome,
     unplaced,
     headroom,
     nearest,
@@ -222,6 +231,15 @@ function notesOn(run: SimulatedRun): string[] {
   const { nearest, unplaced, evictions, underPressure } = run;
   const missingBytes = missingMemory(run);
   const whose = nearest.signal === 'memory.available' ? 'The node would be' : 'The pods together would be';
+  if (run.thresholdBytes === 0) {
+    return sentences(
+      'The kubelet has no hard memory threshold, so no eviction is simulated.',
+      missingBytes > 0 &&
+        `${whose} ${readableBytes(missingBytes)} short of memory, so the kernel's OOM killer acts instead; it chooses by oom_score_adj and usage, not in the eviction order.`,
+      nearest.isUpperBound &&
+        'Only the memory of the pods is known, not that of the whole node, so memory may run out earlier.',
+    );
+  }
   const uncertain = evictions.filter(({ isCertain }) => !isCertain).length;
   const [are, they] = unplaced.length === 1 ? ['is', 'it'] : ['are', 'they'];
   return sentences(

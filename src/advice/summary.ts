@@ -1,6 +1,7 @@
 /** The first sentence of an explanation. */
 import { SYSTEM_CRITICAL_PRIORITY } from '../kubelet/critical.ts';
 import type { ComparatorGroup } from '../kubelet/rank.ts';
+import { exceptionReasons, isEvictionOff } from '../ranking/memory-eviction.ts';
 import type { RankedNode, RankedPod } from '../ranking/snapshot.ts';
 import { evictableOf, findPod, type NodeOrder } from './node-order.ts';
 import { count, enumerate, ordinalWord, sentences, size } from './wording.ts';
@@ -33,10 +34,15 @@ export function summarize(
       : `${place} of ${evictable.length} on ${node.node.name}${shared}`;
   const verbs = isGone ? past : present;
   const why = rank === 1 ? whyFirst(group, verbs) : whoIsBefore(own, evictable);
-  return `${head}: ${groupClause(ranked, group, verbs)}${evictable.length === 1 ? '' : why}.`;
+  const caveat =
+    isEvictionOff(node) && !isGone
+      ? ` This order does not apply now: ${exceptionReasons.threshold_off}.`
+      : '';
+  return `${head}: ${groupClause(ranked, group, verbs)}${evictable.length === 1 ? '' : why}.${caveat}`;
 }
 
 export function whyIncomplete({ node, pods }: RankedNode): string {
+  if (node.platform !== undefined) return exceptionReasons[node.platform];
   if (!node.hasUsageData) {
     return `no pod on ${node.name} has a known memory usage, so its pods cannot be ranked`;
   }

@@ -85,6 +85,7 @@ export const thresholdNames: Readonly<Record<ThresholdSource, string>> = {
   kubelet: 'from the kubelet',
   setting: 'from the settings',
   default: 'default',
+  allocatable: 'inferred from allocatable memory',
 };
 
 export const noEvictions =

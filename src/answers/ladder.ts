@@ -4,6 +4,7 @@ import { nodeActions } from '../advice/actions.ts';
 import { pageCacheNote } from '../advice/distance.ts';
 import { compareText } from '../foundation/text.ts';
 import { nearestThreshold } from '../kubelet/headroom.ts';
+import { memoryExceptionOf, memoryExceptions } from '../ranking/memory-eviction.ts';
 import { thresholdSources } from '../ranking/node-thresholds.ts';
 import { isHeadroomUpperBound } from '../ranking/signal-state.ts';
 import type { Basis, RankedNode, RankedPod, Snapshot } from '../ranking/snapshot.ts';
@@ -95,7 +96,13 @@ export const nodeFields = {
     .enum(thresholdSources)
     .nullable()
     .describe(
-      "Source of the hard threshold: the node's kubelet, --kubelet.memory-threshold, or the kubelet's default.",
+      "Source of the hard threshold: the node's kubelet, --kubelet.memory-threshold, the kubelet's default, or allocatable: all memory is allocatable, so there is no threshold.",
+    ),
+  memoryException: z
+    .enum(memoryExceptions)
+    .nullable()
+    .describe(
+      'threshold_off: the kubelet evicts nothing for memory, and the headroom is what is left until the OOM killer can act. windows, virtual: the headroom is unknown. Null on other nodes.',
     ),
 };
 
@@ -115,6 +122,7 @@ export function nodeFacts(ranked: RankedNode) {
     podsHeadroomBytes: headroom.podsBytes,
     softThreshold: ranked.softThreshold,
     thresholdSource: ranked.thresholdSource,
+    memoryException: memoryExceptionOf(ranked),
   };
 }
 

@@ -2,6 +2,7 @@ import { z } from 'zod';
 import { nodeActions } from '../advice/actions.ts';
 import { pageCacheNote } from '../advice/distance.ts';
 import { describeNode, findOutsideUse } from '../advice/node-state.ts';
+import { isEvictionOff } from '../ranking/memory-eviction.ts';
 import { countQosClasses, countQosInversions } from '../ranking/qos-classes.ts';
 import { nodeStates } from '../ranking/signal-state.ts';
 import type { Basis, RankedNode, Snapshot } from '../ranking/snapshot.ts';
@@ -88,6 +89,7 @@ export function nodeListOf({ nodes, evaluatedAtMs }: Snapshot, cluster?: string)
         requestsBytes: ranked.requestsBytes,
         peakBytes: ranked.peakBytes,
         ...ranked.podCounts,
+        firstToGo: isEvictionOff(ranked) ? undefined : ranked.podCounts.firstToGo,
         qosClasses: countQosClasses(ranked),
         qosOrderInversions: countQosInversions(ranked),
       })),

@@ -41,6 +41,7 @@ const noMemoryFacts = {
   availableBytes: null,
   thresholdBytes: null,
   thresholdSource: null,
+  memoryException: null,
   softThreshold: null,
   headroomBytes: null,
   limitedBy: null,

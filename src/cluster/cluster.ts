@@ -1,4 +1,5 @@
 import type { NodeMemory } from '../kubelet/headroom.ts';
+import type { Platform } from './platform.ts';
 import type { Pod } from './pod.ts';
 import type { NodePressure } from './pressure-facts.ts';
 import type { InputProblem } from './problem.ts';
@@ -11,6 +12,10 @@ export interface Node extends NodeMemory {
   readonly activeCacheBytes?: number | undefined;
   /** Share of the last five minutes in which a process waited for memory. */
   readonly memoryWaitRatio?: number | undefined;
+  /** Undefined for a Linux kubelet. */
+  readonly platform?: Platform | undefined;
+  /** Reservations and the hard threshold together, according to the node's status. */
+  readonly withheldBytes?: number | undefined;
   /** As reported by the node, such as `v1.30.1`. */
   readonly kubeletVersion: string | undefined;
   /**

@@ -2,6 +2,7 @@ import { valueAt } from '../foundation/maps.ts';
 import { quantityToNumber } from '../foundation/quantity.ts';
 import { compareText } from '../foundation/text.ts';
 import { isCriticalPod } from '../kubelet/critical.ts';
+import { withheldMemory } from '../kubelet/headroom.ts';
 import { computeQosClass } from '../kubelet/qos.ts';
 import { podRequest } from '../kubelet/request.ts';
 import type { ClusterObjects } from '../kubernetes/cluster-objects.ts';
@@ -9,6 +10,7 @@ import type { KubernetesNode, KubernetesPod } from '../kubernetes/objects.ts';
 import type { NodeStats, PodStats, StatsSummary } from '../kubernetes/stats-summary.ts';
 import type { Cluster, Node } from './cluster.ts';
 import { objectWorkloadLookup } from './owner.ts';
+import { platformOf } from './platform.ts';
 import { comparePods, type Pod, type WorkloadRef } from './pod.ts';
 import { nodePressure, podPressure } from './pressure-facts.ts';
 import { classPriorities } from './priority.ts';
@@ -146,6 +148,8 @@ function podOf(object: KubernetesPod, { node, workload, stats, priorities }: Pod
 
 /** The cgroup of all pods in the summary (`SystemContainerPods` in pkg/kubelet/apis/stats/v1alpha1/types.go). */
 const podsContainer = 'pods';
+/** Only in summaries of Windows nodes (`SystemContainerWindowsGlobalCommitMemory`). */
+const commitContainer = 'windows-global-commit-memory';
 
 function nodeOf(
   name: string,
@@ -155,6 +159,7 @@ function nodeOf(
 ): Node {
   const memory = nodeMemory(summary?.node);
   const ofPods = nodeMemory(summary?.node.systemContainers.find((one) => one.name === podsContainer));
+  const isWindows = summary?.node.systemContainers.some((one) => one.name === commitContainer);
   return {
     cluster: undefined,
     name,
@@ -167,6 +172,8 @@ function nodeOf(
       ofPods?.workingSetBytes ?? summary?.pods.reduce((sum, pod) => sum + pod.workingSetBytes, 0),
     podsLimitBytes: ofPods?.capacityBytes,
     kubeletVersion: object?.kubeletVersion,
+    platform: isWindows ? 'windows' : object && platformOf(object),
+    withheldBytes: object && withheldMemory(object),
     // If there is a summary, pods missing from it have no stats. If not, the usage of all pods is unknown.
     hasUsageData: resources.length === 0 || summary !== undefined,
     pressure: summary && nodePressure(summary.node),

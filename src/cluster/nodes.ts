@@ -3,11 +3,12 @@ import type { Steps } from '../foundation/steps.ts';
 import { compareText } from '../foundation/text.ts';
 import type { CollectedInput, CollectedInputs } from '../inputs/collect.ts';
 import type { LabelKeys } from '../inputs/scope.ts';
-import { availableMemory } from '../kubelet/headroom.ts';
+import { availableMemory, withheldMemory } from '../kubelet/headroom.ts';
 import { rulesOfKubelet } from '../kubelet/kubelet-version.ts';
 import type { Labels, Sample } from '../prometheus/client.ts';
 import type { Node } from './cluster.ts';
 import { clusterOf, clustersOf, joinKey } from './keys.ts';
+import { type Platform, platformOf } from './platform.ts';
 import { comparePods, type Pod } from './pod.ts';
 import type { PodSeries } from './pod-series.ts';
 import { firstFew, type InputProblem, problem } from './problem.ts';
@@ -43,6 +44,7 @@ export function* buildNodes(
   const activeCaches = valuesByNode(rows.node_active_cache, findNode);
   const memoryWaits = valuesByNode(rows.node_memory_waits, findNode);
   const versions = kubeletVersions(rows.node_info, findNode);
+  const platforms = platformsByNode(rows.node_info, findNode);
   const named = [versions, capacities, allocatables, seriesOf].flatMap((known) => [...known.keys()]);
   const withPods = clustersOf(rows.pods);
   const withPhases = clustersOf(rows.pod_phase);
@@ -78,6 +80,8 @@ export function* buildNodes(
       activeCacheBytes: activeCaches.get(key),
       memoryWaitRatio: memoryWaits.get(key),
       kubeletVersion,
+      platform: platforms.get(key),
+      withheldBytes: withheldMemory(memory),
       hasUsageData,
       pods,
     });
@@ -142,6 +146,17 @@ function kubeletVersions(info: CollectedInput, findNode: FindNode): ReadonlyMap<
   return versions;
 }
 
+function platformsByNode(info: CollectedInput, findNode: FindNode): ReadonlyMap<string, Platform> {
+  const found = new Map<string, Platform>();
+  for (const sample of info.samples) {
+    const { [info.keys.node]: name = '', kubelet_version: kubeletVersion, os_image: osImage } = sample.labels;
+    const key = findNode(sample, info.keys);
+    const platform = platformOf({ name, kubeletVersion, osImage });
+    if (key !== undefined && platform !== undefined) found.set(key, platform);
+  }
+  return found;
+}
+
 /** Before 1.37, kubelets count memory reserved for huge pages as available, and evict too late. */
 export function hugePageProblems(nodes: readonly Node[]): InputProblem[] {
   const late = nodes.filter(
@@ -162,6 +177,8 @@ export function hugePageProblems(nodes: readonly Node[]): InputProblem[] {
 export function nodeProblems(node: Node): InputProblem[] {
   // If the pods of the cluster are missing, that input is reported instead.
   if (node.hasUsageData || node.pods.length === 0) return [];
+  // Windows and virtual nodes have no cAdvisor to scrape.
+  if (node.platform !== undefined) return [];
   return [
     problem('node_without_usage', {
       subject: node.name,

@@ -7,6 +7,8 @@ export const problemKinds = [
   'priority_classes_unread',
   'kubelet_thresholds_unread',
   'threshold_off',
+  'threshold_doubtful',
+  'platform_unsupported',
   'pod_request_unknown',
   'node_without_usage',
   'huge_pages_uncounted',
@@ -23,6 +25,9 @@ export const problemKinds = [
 ] as const;
 
 export type ProblemKind = (typeof problemKinds)[number];
+
+/** Kinds that describe how nodes are built. No input is missing, so they raise no alert. */
+export const nodeTraitKinds: readonly ProblemKind[] = ['threshold_off', 'platform_unsupported'];
 
 /** An input problem, its effect, and how to fix it. */
 export interface InputProblem {

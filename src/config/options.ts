@@ -164,7 +164,7 @@ export const options = {
     flag: 'kubelet.memory-threshold',
     value: '[NODE=]THRESHOLD',
     schema: schema.memoryThreshold,
-    help: "Hard eviction threshold of memory.available (evictionHard in the kubelet configuration), such as 500Mi or 5%. If it is not set, the kubelet's default of 100Mi is assumed. If node pools differ, repeat it with a regular expression for node names: big-.*=500Mi.",
+    help: "Hard eviction threshold of memory.available (evictionHard in the kubelet configuration), such as 500Mi, 5% or off. If it is not set, the kubelet's default of 100Mi is assumed, or off if all memory of a node is allocatable. If node pools differ, repeat it with a regular expression for node names: big-.*=500Mi.",
     isList: true,
   }),
   priorityClasses: option({

@@ -37,6 +37,9 @@ function rootOrHost(
   ];
 }
 
+/** With the cgroupfs and the systemd driver, and the same below kind's cgroup root `/kubelet`. */
+const podsCgroups = '/kubepods([.]slice)?|/kubelet/kubepods|/kubelet[.]slice/kubelet-kubepods[.]slice';
+
 /** Inputs about nodes, by id. */
 export const nodeInputs = inputTable(
   { ...aboutPods, identity: [] },
@@ -45,7 +48,7 @@ export const nodeInputs = inputTable(
       identity: ['node'],
       whenEmpty: 'problem',
       cost: 'Usage that names its node by address cannot be matched. Kubelet versions are unknown, so OOM scores assume the newest.',
-      sources: [ksm('kube_node_info', [...ofNode, 'internal_ip', 'kubelet_version'])],
+      sources: [ksm('kube_node_info', [...ofNode, 'internal_ip', 'kubelet_version', 'os_image'])],
     },
     node_capacity: {
       identity: ['node'],
@@ -133,7 +136,7 @@ export const nodeInputs = inputTable(
       remedy: 'keep container_memory_working_set_bytes{id=~"/kubepods(.slice)?"} of cAdvisor',
       sources: [
         onNode('container_memory_working_set_bytes (cgroup of all pods)', (scope) =>
-          series(scope, 'container_memory_working_set_bytes', 'id=~"/kubepods([.]slice)?"'),
+          series(scope, 'container_memory_working_set_bytes', `id=~"${podsCgroups}"`),
         ),
       ],
     },

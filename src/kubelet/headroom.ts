@@ -43,6 +43,15 @@ export function availableMemory(
   return subtract(unusedBytes, subtractsHugePages ? hugePagesBytes : 0);
 }
 
+/** What the kubelet subtracts from the capacity for reservations and its hard threshold (`GetNodeAllocatableReservation`). */
+export function withheldMemory({
+  capacityBytes,
+  allocatableBytes,
+  hugePagesBytes = 0,
+}: Partial<NodeMemory>): number | undefined {
+  return subtract(capacityBytes, add(allocatableBytes, hugePagesBytes));
+}
+
 /** The hard threshold of memory.available in bytes; undefined if it or the capacity it depends on is unknown. */
 export function memoryThreshold(
   { capacityBytes, availableBytes, workingSetBytes }: Partial<NodeMemory>,

@@ -45,6 +45,9 @@ export const PRESSURE_SIGNALS: readonly PressureSignal[] = Object.keys(SIGNALS).
 /** A quantity, or a fraction of the capacity: a float32 as in the kubelet, so 10% is 0.10000000149011612. */
 export type ThresholdValue = { readonly quantity: Quantity } | { readonly percentage: number };
 
+/** A threshold that is never met. */
+export const switchedOff: ThresholdValue = { quantity: quantityOfBytes(0) };
+
 export interface Threshold {
   readonly signal: Signal;
   /** '' = never met: allocatableMemory.available on Kubernetes 1.20. */
@@ -160,11 +163,12 @@ function parseSignal(name: string): Signal {
 }
 
 /**
- * Parses a hard threshold of memory.available from a user: `100Mi` or `5%`.
+ * Parses a hard threshold of memory.available from a user: `100Mi`, `5%` or `off`.
  * @param rules of the kubelet it is for; defaults to the newest.
  * @throws UsageError
  */
 export function readThreshold(text: string, rules?: KubeletRules): ThresholdValue {
+  if (text === 'off') return switchedOff;
   return readGiven(text, () => parseThresholdStatement('memory.available', text, rules)?.value);
 }
 
@@ -184,7 +188,9 @@ function readGiven(text: string, parse: () => ThresholdValue | undefined): Thres
     throw new UsageError(`"${text}" is not an amount of memory. Write it like 100Mi or 5%.`, { cause });
   }
   if (value === undefined) {
-    throw new UsageError(`${text} disables the threshold, so no pod is ever evicted`);
+    throw new UsageError(
+      `${text} disables the threshold, so no pod is ever evicted. If you mean that, write off.`,
+    );
   }
   // The kubelet also accepts NaN and values outside of int64.
   const size = 'quantity' in value ? quantityToNumber(value.quantity) / 2 ** 63 : value.percentage / 100;

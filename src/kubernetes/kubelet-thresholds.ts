@@ -1,12 +1,11 @@
 import pLimit from 'p-limit';
 import { z } from 'zod';
 import { EvictrankError } from '../foundation/errors.ts';
-import { quantityOfBytes } from '../foundation/quantity.ts';
 import { OLDEST_RULES } from '../kubelet/kubelet-version.ts';
 import {
-  DEFAULT_EVICTION_HARD,
   type PressureSignal,
   parseThresholdStatement,
+  switchedOff,
   type ThresholdValue,
 } from '../kubelet/threshold.ts';
 import { type KubernetesApi, KubernetesApiError } from './api.ts';
@@ -28,9 +27,6 @@ export interface KubeletThresholds {
   readonly failures: ReadonlyMap<string, EvictrankError>;
 }
 
-/** A threshold that is never met. */
-export const switchedOff: ThresholdValue = { quantity: quantityOfBytes(0) };
-
 /** Kubelet configurations rarely change, and usually with a new node. */
 const rereadMs = 3_600_000;
 const retryMs = 600_000;
@@ -42,7 +38,8 @@ const texts = z.object({ 'memory.available': z.string().optional() });
 /** The response of `configz`: the active configuration, including defaults. */
 const configz = z.object({
   kubeletconfig: z.object({
-    evictionHard: texts.default(DEFAULT_EVICTION_HARD),
+    // The kubelet has already filled in its defaults, and omits an empty map.
+    evictionHard: texts.default({}),
     evictionSoft: texts.default({}),
     evictionSoftGracePeriod: texts.default({}),
     // The kubelet omits an empty list.

@@ -5,6 +5,7 @@ import { inputIds } from '../inputs/catalogue.ts';
 import type { CollectedInputs } from '../inputs/collect.ts';
 import type { KubeletThresholds } from '../kubernetes/kubelet-thresholds.ts';
 import type { PeakWindow } from '../window/peak-window.ts';
+import { evictionProblems } from './eviction-problems.ts';
 import { type ThresholdOf, thresholdLookup, thresholdProblems } from './node-thresholds.ts';
 import { rankNode } from './rank-node.ts';
 import { noSizingKnowledge, type SizingKnowledge } from './sizing-knowledge.ts';
@@ -48,13 +49,17 @@ export function* rankCluster(
   { cluster, window, sizing = noSizingKnowledge, inputs, kubelets }: SnapshotParts,
   { threshold, windowMs, requestMargin, hasClusterLabel }: SnapshotSettings,
 ): Steps<Snapshot> {
-  const nodes = yield* rankNodes(cluster, window, thresholdLookup(threshold, kubelets));
+  const thresholdOf = thresholdLookup(threshold, kubelets);
+  const nodes = yield* rankNodes(cluster, window, thresholdOf);
   const workloads = yield* summarizeWorkloads(
     nodes,
     { window, sizing, initNeedBytes: cluster.initNeedBytes },
     { margin: requestMargin, windowHours: windowMs / 3_600_000 },
   );
-  const ofThresholds = kubelets === undefined ? [] : thresholdProblems(kubelets);
+  const ofThresholds = [
+    ...(kubelets === undefined ? [] : thresholdProblems(kubelets)),
+    ...evictionProblems(cluster.nodes, thresholdOf),
+  ];
   return Object.freeze({
     evaluatedAtMs: cluster.evaluatedAtMs,
     windowSeconds: windowMs / 1000,

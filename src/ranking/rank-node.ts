@@ -15,6 +15,8 @@ import type { PodPeak } from '../window/peak-window.ts';
 import { thresholdAmounts, withSignalRows } from './signal-rows.ts';
 import type { PodCounts, PodOnBasis, RankedNode, RankedPod } from './snapshot.ts';
 
+const noHeadroom: Headroom = { nodeBytes: undefined, podsBytes: undefined };
+
 /**
  * Ranks the pods of one node on both bases. Without their usage or requests, the node is incomplete and no pod has a rank.
  * @param window the peaks of its pods, in their order; undefined until the history has been read.
@@ -26,20 +28,24 @@ export function rankNode(
 ): RankedNode {
   const { pods, ...facts } = node;
   const peaks = window && pods.map((pod, i) => withUsageNow(window[i], pod));
-  const headroom = headroomOf(node, threshold, limitsPods);
+  const headroom = node.platform === undefined ? headroomOf(node, threshold, limitsPods) : noHeadroom;
+  const thresholdBytes = memoryThreshold(node, threshold);
   const requests = pods.map((pod) => pod.requestBytes);
   const complete =
     node.hasUsageData &&
+    node.platform !== 'virtual' &&
     // BestEffort pods are known to request 0 even if no request is exported.
     (!requests.includes(undefined) || requests.some((bytes = 0) => bytes > 0));
+  // Without a hard threshold, no amount of memory is known to evict a pod.
+  const untilEviction = thresholdBytes === 0 ? noHeadroom : headroom;
   const ranked = complete
-    ? rankOnBothBases(pods, peaks, headroom)
+    ? rankOnBothBases(pods, peaks, untilEviction)
     : pods.map((pod, i) => rankedPod(pod, peaks?.[i], {}));
   return withSignalRows({
     node: facts,
     ...(pressure && { pressureThresholds: thresholdAmounts(pressure, node.pressure) }),
     complete,
-    thresholdBytes: memoryThreshold(node, threshold),
+    thresholdBytes,
     headroom,
     softThreshold: softThresholdOf(node, headroom, soft),
     requestsBytes: requests.includes(undefined) ? undefined : sumKnown(requests),

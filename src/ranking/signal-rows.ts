@@ -6,6 +6,7 @@ import type { FilesystemLayout } from '../kubelet/disk-usage.ts';
 import { nearestThreshold, subtract, thresholdAmount } from '../kubelet/headroom.ts';
 import type { Standing } from '../kubelet/rank.ts';
 import { PRESSURE_SIGNALS, type PressureSignal, type ThresholdValue } from '../kubelet/threshold.ts';
+import { isEvictionOff } from './memory-eviction.ts';
 import { measureOf, type PressurePlace, pressureOrder } from './pressure-order.ts';
 import {
   isHeadroomUpperBound,
@@ -68,7 +69,8 @@ export function thresholdAmounts(
 function memoryRow(ranked: NodeWithoutRows): SignalRow<RankedPod> {
   const headroom = nearestThreshold(ranked.headroom)?.bytes;
   const state = signalState({
-    headroom,
+    // A threshold that is off is never met.
+    headroom: headroom !== undefined && isEvictionOff(ranked) ? Math.max(0, headroom) : headroom,
     softHeadroom: ranked.softThreshold?.headroomBytes,
     isUpperBound: isHeadroomUpperBound(ranked),
     tightBelow: tightBytes(ranked),

@@ -5,7 +5,9 @@ import {
   createKubeletThresholdReader,
   type KubeletThresholds,
 } from '../../src/kubernetes/kubelet-thresholds.ts';
+import { evictionProblems } from '../../src/ranking/eviction-problems.ts';
 import { thresholdLookup, thresholdProblems } from '../../src/ranking/node-thresholds.ts';
+import { join } from '../cluster/collected.ts';
 import { type Answerer, sendJson } from '../prometheus/wire-server.ts';
 import { startApi, token } from './kubernetes-api.ts';
 
@@ -32,14 +34,14 @@ describe('the eviction thresholds of the kubelets', () => {
     const answers: Readonly<Record<string, unknown>> = {
       small: configz({ 'memory.available': '500Mi', 'nodefs.available': '10%' }),
       large: configz({ 'memory.available': '5%' }),
-      default: configz(),
+      omitted: configz(),
       off: configz({ 'nodefs.available': '10%' }),
     };
     const { api, wire } = await startApi((response, { path }) =>
       sendJson(response, answers[nodeOf(path) ?? '']),
     );
     const read = await createKubeletThresholdReader(api).read(Object.keys(answers), 0);
-    expect(textsOf(read)).toEqual({ small: '500Mi', large: '5%', default: '100Mi', off: '0' });
+    expect(textsOf(read)).toEqual({ small: '500Mi', large: '5%', omitted: '0', off: '0' });
     expect(read.failures.size).toBe(0);
     expect(wire.requests.every(({ headers }) => headers.authorization === `Bearer ${token}`)).toBe(true);
   });
@@ -61,7 +63,7 @@ describe('the eviction thresholds of the kubelets', () => {
   it('are kept if a kubelet does not answer, and read again after ten minutes', async () => {
     let isDown = false;
     const { api, wire } = await startApi((response) =>
-      sendJson(response, isDown ? {} : configz(), isDown ? 503 : 200),
+      sendJson(response, isDown ? {} : configz({ 'memory.available': '100Mi' }), isDown ? 503 : 200),
     );
     const reader = createKubeletThresholdReader(api);
     await reader.read(['a'], 0);
@@ -109,7 +111,10 @@ describe('a node', () => {
     const { api } = await startApi(answer);
     const kubelets = await createKubeletThresholdReader(api).read(['n1'], 0);
     const { thresholdSource } = thresholdLookup(setting, kubelets)({ cluster: undefined, name: 'n1' });
-    const kinds = thresholdProblems(kubelets).map(({ kind }) => kind);
+    const kinds = [
+      ...thresholdProblems(kubelets),
+      ...evictionProblems(join({}).nodes, thresholdLookup(setting, kubelets)),
+    ].map(({ kind }) => kind);
     expect([thresholdSource, ...kinds]).toEqual(expected);
   });
 });

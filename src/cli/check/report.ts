@@ -3,9 +3,12 @@ import { clockProblems } from '../../cluster/clock-problems.ts';
 import type { Cluster, Node } from '../../cluster/cluster.ts';
 import type { Pod } from '../../cluster/pod.ts';
 import type { InputProblem, ProblemKind } from '../../cluster/problem.ts';
+import type { MemoryThreshold } from '../../config/schemas.ts';
 import { type InputId, inputCatalogue, inputIds } from '../../inputs/catalogue.ts';
 import { type CollectedInput, collectInputs } from '../../inputs/collect.ts';
 import type { InputSpec } from '../../inputs/source.ts';
+import { evictionProblems } from '../../ranking/eviction-problems.ts';
+import { thresholdLookup } from '../../ranking/node-thresholds.ts';
 import {
   type Finding,
   findCollector,
@@ -30,6 +33,7 @@ export type InputReport = CheckReport['inputs'][number];
 export async function checkInputs(
   probing: Probing,
   priorityClasses: ReadonlyMap<string, number>,
+  threshold: MemoryThreshold,
   listsSources = false,
 ) {
   const collected = await collectInputs(inputIds, { ...probing, timeMs: probing.evaluatedAtMs });
@@ -65,6 +69,7 @@ export async function checkInputs(
   const causes = [...renamed, ...missingJobs].filter(isProblem);
   const consequences = [
     ...cluster.problems.map(problemFinding),
+    ...evictionProblems(cluster.nodes, thresholdLookup(threshold)).map(problemFinding),
     ...(running.length === 0 ? [] : await findMissingMetrics(probing, collected, collector)),
   ];
   const canBring = ({ missingMetrics = [] }: Finding): boolean =>
@@ -125,7 +130,7 @@ const wrongRanks: readonly ProblemKind[] = [
   'label_missing',
 ];
 
-function problemFinding({ kind, subject, message, remedy }: InputProblem): Finding {
+export function problemFinding({ kind, subject, message, remedy }: InputProblem): Finding {
   const spec: InputSpec | undefined = (inputCatalogue as Readonly<Record<string, InputSpec>>)[subject];
   const isInput = kind === 'input_empty' || kind === 'input_failed';
   const matters = isInput ? spec?.onFailure === 'abort' : wrongRanks.includes(kind);

@@ -33,7 +33,7 @@ export function define(command: Command, context: CommandContext): void {
   command.addHelpText(
     'after',
     `
-Exit code 1: a pod would be evicted, a new one fits on no node, or its memory usage is unknown.`,
+Exit code 1: a pod would be evicted or OOM-killed, a new one fits on no node, or its memory usage is unknown.`,
   );
   addExamples(command, [
     'evictrank admit -f deploy.yaml',
@@ -49,6 +49,7 @@ Exit code 1: a pod would be evicted, a new one fits on no node, or its memory us
     for (const { message, remedy } of problems) context.note(`${message} (${remedy})`);
     const results = wanted.map((one) => admitWorkload(snapshot.nodes, one));
     if (results.some(({ evicted = 1, pending }) => evicted + pending > 0)) context.markFailed();
+    if (results.some(({ hosts }) => hosts.some(({ isOutOfMemory }) => isOutOfMemory))) context.markFailed();
     print(context.terminal, given.output, {
       ...joinFindings([...results.map(findingOf), ...unsupported.map(uncheckedFinding)]),
       ...dataFormats(results),

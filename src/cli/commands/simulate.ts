@@ -26,7 +26,7 @@ export function define(command: Command, context: CommandContext): void {
     .option('--node <NAME>', 'only this node, step by step', bareName)
     .addOption(new Option('--extra-pod-usage <QUANTITY>').hideHelp())
     .option('--extra-node-usage <QUANTITY>', 'additional memory used outside pods')
-    .option('--threshold <THRESHOLD>', 'hard threshold of memory.available, such as 100Mi or 5%')
+    .option('--threshold <THRESHOLD>', 'hard threshold of memory.available, such as 100Mi, 5% or off')
     .option('--minimum-reclaim <QUANTITY>', 'evictionMinimumReclaim of memory.available, such as 500Mi')
     .addOption(
       repeatable(

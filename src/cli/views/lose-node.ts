@@ -21,8 +21,12 @@ export const hostColumns: readonly Column<Loss['hosts'][number]>[] = [
 export function estimateNotes({
   unknownNodes,
   leftOut,
-}: Pick<Loss, 'unknownNodes' | 'leftOut'>): readonly string[] {
+  hosts,
+}: Pick<Loss, 'unknownNodes' | 'leftOut' | 'hosts'>): readonly string[] {
+  const exhausted = hosts.filter(({ isOutOfMemory }) => isOutOfMemory).map(({ node }) => node);
   return sentences(
+    exhausted.length > 0 &&
+      `Memory would run out on ${enumerate(exhausted)}. Without a hard memory threshold, the OOM killer acts there instead of the kubelet.`,
     unknownNodes.length > 0 &&
       `No pods are placed on ${enumerate(unknownNodes)}, because memory data is missing there.`,
     leftOut,

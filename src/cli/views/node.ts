@@ -4,6 +4,7 @@ import type { RankedLadder, RankRow } from '../../answers/signal-ladder.ts';
 import { formatBounds, formatMebibyteDifference, readableBytes } from '../../foundation/byte-text.ts';
 import type { ComparatorGroup } from '../../kubelet/rank.ts';
 import { SIGNALS, type StarvedResource } from '../../kubelet/threshold.ts';
+import { exceptionNames, exceptionReasons } from '../../ranking/memory-eviction.ts';
 import type { Basis } from '../../ranking/snapshot.ts';
 import { actionLines, type Column, table, wrap } from '../terminal/table.ts';
 import type { Layout } from '../terminal/terminal.ts';
@@ -48,7 +49,9 @@ export function rankTable(ladder: RankedLadder, layout: Layout, basis: Basis): s
     ...[rank, name, priority],
     { title: 'QOS', dropOrder: 1, text: ({ qosClass }) => qosClass ?? '' },
     // The distance is known for current use only.
-    ...amountColumns[resource].filter((one) => one !== distance || basis === 'now'),
+    ...amountColumns[resource].filter(
+      (one) => one !== distance || (basis === 'now' && ladder.memoryException === null),
+    ),
     {
       title: 'AHEAD BY',
       dropOrder: 2,
@@ -58,10 +61,18 @@ export function rankTable(ladder: RankedLadder, layout: Layout, basis: Basis): s
   if (layout.isBare) return `${table(columns, pods, layout).join('\n')}\n`;
   const lines = wrap(titleOf(ladder), layout, { hang: 2 }).map(layout.colors.bold);
   if (softThreshold !== null) lines.push(...wrap(`${softText(softThreshold)}.`, layout));
+  if (ladder.memoryException === 'threshold_off') {
+    lines.push(...wrap('This order applies only once the kubelet has a memory threshold.', layout));
+  }
   if (pageCacheNote !== null) lines.push(...wrap(pageCacheNote, layout));
   if (pods.length === 0) lines.push('  no pods');
   else if (pods.every(({ group }) => group === null)) {
-    lines.push(`  not ranked: usage or requests of its ${pods.length} pods are unknown`);
+    const { memoryException: exception } = ladder;
+    const why =
+      exception === 'virtual'
+        ? exceptionReasons[exception]
+        : `usage or requests of its ${pods.length} pods are unknown`;
+    lines.push(`  not ranked: ${why}`);
   } else if (resource === 'pids') {
     // Processes can't be requested, so there are no groups.
     lines.push(...table(columns, pods, layout));
@@ -78,6 +89,10 @@ export function rankTable(ladder: RankedLadder, layout: Layout, basis: Basis): s
 function titleOf(ladder: RankedLadder): string {
   const { signal, imageFilesystem, availableBytes, thresholdBytes } = ladder;
   const { headroomBytes, headroomIsUpperBound, limitedBy, thresholdSource, complete } = ladder;
+  const { memoryException } = ladder;
+  if (memoryException === 'windows' || memoryException === 'virtual') {
+    return `${nodeColumn.text(ladder)}: ${exceptionNames[memoryException]}, headroom unknown`;
+  }
   // If pods reach their own limit first, the memory of the node doesn't explain the headroom.
   const isOfNode = limitedBy !== 'allocatableMemory.available';
   const isDefault = thresholdSource === 'default' ? ' (default)' : '';
@@ -85,9 +100,11 @@ function titleOf(ladder: RankedLadder): string {
     signal,
     imageFilesystem && `image filesystem ${imageFilesystem}`,
     isOfNode && availableBytes !== null && `${readableBytes(availableBytes)} available`,
-    isOfNode && thresholdBytes !== null && `hard threshold ${readableBytes(thresholdBytes)}${isDefault}`,
+    thresholdBytes === 0
+      ? 'no hard threshold'
+      : isOfNode && thresholdBytes !== null && `hard threshold ${readableBytes(thresholdBytes)}${isDefault}`,
     headroomBytes !== null &&
-      (headroomBytes < 0
+      (headroomBytes < 0 && thresholdBytes !== 0
         ? 'threshold met'
         : `headroom ${formatBounds(headroomIsUpperBound ? undefined : headroomBytes, headroomBytes)}`),
     limitedBy && limitNames[limitedBy],

@@ -7,6 +7,7 @@ import { written } from '../../answers/schema.ts';
 import { formatBounds, formatMebibytes } from '../../foundation/byte-text.ts';
 import type { MemorySignal } from '../../kubelet/headroom.ts';
 import type { KubernetesPod } from '../../kubernetes/objects.ts';
+import { exceptionNames } from '../../ranking/memory-eviction.ts';
 import type { Loaded } from '../../sources/source.ts';
 import { type Answer, csvText, dataFormats } from '../terminal/output.ts';
 import { actionLines, type Column, mebibytes, table, wrap } from '../terminal/table.ts';
@@ -93,13 +94,18 @@ const columns: readonly Column<NodeRow>[] = [
     text: ({ headroomBytes: bytes, headroomIsUpperBound: isMost }) =>
       formatBounds(isMost ? undefined : (bytes ?? undefined), bytes ?? undefined, formatMebibytes) ?? '?',
   },
-  { title: 'NEXT POD', text: ({ firstToGo: pod }) => (pod === null ? '-' : `${pod.namespace}/${pod.pod}`) },
+  { title: 'NEXT POD', text: nextPodText },
   limitColumn,
   wide('PODS', ({ pods }) => String(pods)),
   wide('OVER REQUEST', ({ groups }) => String(groups.exceeds_request ?? 0)),
   wide('REQUESTED', ({ requestsBytes }) => mebibytes(requestsBytes)),
   wide('ALLOCATABLE', ({ allocatableBytes }) => mebibytes(allocatableBytes)),
 ];
+
+function nextPodText({ firstToGo, memoryException }: NodeRow): string {
+  if (firstToGo !== null) return `${firstToGo.namespace}/${firstToGo.pod}`;
+  return memoryException === null ? '-' : `- (${exceptionNames[memoryException]})`;
+}
 
 function wide(title: string, text: (node: NodeRow) => string): Column<NodeRow> {
   return { title, text, align: 'right', isWide: true };

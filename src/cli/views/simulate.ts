@@ -61,7 +61,7 @@ export function evictedText(simulated: SimulatedNodes, layout: Layout): string {
   const affected = new Set(evictions.map(nodeColumn.text)).size;
   const unknown = notSimulated.length === 0 ? '' : `; unknown for ${enumerate(notSimulated)}`;
   const head = `${count(evictions.length, 'pod')} evicted, on ${affected} of ${count(nodes, 'node')}${unknown}`;
-  const oom = `Memory would run out on ${enumerate(oomLikely)}, so the kernel's OOM killer may also kill other pods there.`;
+  const oom = `Memory would run out on ${enumerate(oomLikely)}, so the kernel's OOM killer ${evictions.length === 0 ? 'may kill' : 'may also kill other'} pods there.`;
   return [
     layout.colors.bold(head),
     affected === 0 ? '' : podFormats(evictions).table?.(layout),
@@ -84,7 +84,10 @@ export function simulationText(node: string, simulation: Simulation, layout: Lay
   const { evictions, survivors, headroomBytes, limitedBy, thresholdBytes, underPressure, notes } = simulation;
   const { bold, red, green, yellow } = layout.colors;
   const startBytes = evictions[0]?.headroomBeforeBytes ?? headroomBytes;
-  const threshold = `hard threshold ${readableBytes(thresholdBytes)}${startBytes < 0 ? ' met' : ''}`;
+  const threshold =
+    thresholdBytes === 0
+      ? 'no hard threshold'
+      : `hard threshold ${readableBytes(thresholdBytes)}${startBytes < 0 ? ' met' : ''}`;
   const head = `${node}: headroom ${readableBytes(startBytes)}, ${limitNames[limitedBy]}, ${threshold}`;
   const lines = wrap(head, layout).map(bold);
   if (evictions.length === 0) {
@@ -98,7 +101,8 @@ export function simulationText(node: string, simulation: Simulation, layout: Lay
     );
   }
   const next = survivors.find(({ group }) => group !== null && group !== 'protected');
-  const after = next === undefined ? '' : `; ${printable(nameOf(next))} would be next`;
+  const after =
+    next === undefined || thresholdBytes === 0 ? '' : `; ${printable(nameOf(next))} would be next`;
   lines.push(`${count(survivors.length, 'pod')} left${after}.`);
   return `${[...lines, ...notes.flatMap((note) => wrap(note, layout).map(yellow))].join('\n')}\n`;
 }

@@ -1,5 +1,6 @@
 import { countSpareNodes } from '../../advice/node-loss.ts';
 import { problemKinds } from '../../cluster/problem.ts';
+import { memoryExceptionOf } from '../../ranking/memory-eviction.ts';
 import { countQosInversions } from '../../ranking/qos-classes.ts';
 import type { RankedNode, RankedPod, Snapshot, WorkloadSummary } from '../../ranking/snapshot.ts';
 import { currentProblems, type RefreshState, type SnapshotFacts } from '../refresh-state.ts';
@@ -144,7 +145,8 @@ export const nodeGauges = {
   nodeMemoryAvailable: node({
     name: 'evictrank_node_memory_available_bytes',
     help: 'The eviction signal memory.available: memory of the machine minus the working set of the whole node.',
-    samples: ({ node: { availableBytes } }, add) => add(availableBytes),
+    samples: ({ node: { availableBytes, platform } }, add) =>
+      add(platform === undefined ? availableBytes : undefined),
   }),
   nodeMemoryCapacity: node({
     name: 'evictrank_node_memory_capacity_bytes',
@@ -196,8 +198,18 @@ export const nodeGauges = {
   }),
   nodeComplete: node({
     name: 'evictrank_node_complete',
-    help: '1 if the pods of the node are ranked, 0 if the data needed for that are missing.',
-    samples: ({ complete }, add) => add(Number(complete)),
+    help: '1 if the pods of the node are ranked, 0 if the data needed for that are missing. Absent for Windows and virtual nodes that are not ranked.',
+    samples: ({ complete, node: { platform } }, add) =>
+      add(complete || platform === undefined ? Number(complete) : undefined),
+  }),
+  nodeMemoryException: node({
+    name: 'evictrank_node_memory_exception',
+    labels: ['reason'],
+    help: '1 for a node without the usual memory evictions. With reason threshold_off, its headroom is what is left until the OOM killer can act. With windows or virtual, it has no headroom.',
+    samples(ranked, add) {
+      const reason = memoryExceptionOf(ranked);
+      if (reason !== undefined) add(1, reason);
+    },
   }),
 } as const;
 

@@ -83,7 +83,7 @@ function Memory({ node }: { readonly node: NodeDetail }) {
       <MemoryLegend parts={memoryParts([{ ...node, groupUsageBytes }])} />
       <Facts
         facts={{
-          [threshold]: <Bytes value={node.thresholdBytes} />,
+          [threshold]: node.thresholdBytes === 0 ? 'Off' : <Bytes value={node.thresholdBytes} />,
           Capacity: <Bytes value={node.capacityBytes} />,
           Allocatable: <Bytes value={node.allocatableBytes} />,
         }}
@@ -118,13 +118,17 @@ function EvictionOrder({ node, address }: { readonly node: NodeDetail; readonly 
       <p class="minor">
         Pods over their request first, then the lowest priority, then the highest usage compared with the
         request.
+        {node.memoryException === 'threshold_off' &&
+          ' This order applies only once the kubelet has a memory threshold.'}
       </p>
       {shown === undefined ? (
         <Absent error={atPeaks.error} what="order" />
       ) : (
         <Table
           label="Eviction order"
-          columns={orderColumns.filter(({ order }) => basis === 'now' || order !== 'distance')}
+          columns={orderColumns.filter(
+            ({ order }) => (basis === 'now' && node.memoryException === null) || order !== 'distance',
+          )}
           rows={shown.pods.map((pod) => ({ ...pod, node: node.node, ...scope }))}
         />
       )}

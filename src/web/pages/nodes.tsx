@@ -1,5 +1,6 @@
 import { count } from '../../advice/wording.ts';
 import type { NodeList, NodeRow } from '../../answers/nodes.ts';
+import { exceptionNames } from '../../ranking/memory-eviction.ts';
 import { type Address, apiPath, replaceParameters } from '../address.ts';
 import { Bytes, Unknown, wholeText } from '../parts/amount.tsx';
 import { MemoryBar, MemoryLegend, memoryParts } from '../parts/bars.tsx';
@@ -103,9 +104,14 @@ const columns: readonly Column<NodeRow>[] = [
     kind: 'long',
     width: '22%',
     value: ({ firstToGo }) => firstToGo && `${firstToGo.namespace}/${firstToGo.pod}`,
-    cell: ({ firstToGo, cluster, complete }) =>
+    cell: ({ firstToGo, cluster, complete, memoryException }) =>
       firstToGo === null ? (
-        <Unknown text={complete ? 'none' : 'unknown: data is missing'} />
+        <Unknown
+          text={
+            (memoryException && exceptionNames[memoryException]) ??
+            (complete ? 'none' : 'unknown: data is missing')
+          }
+        />
       ) : (
         <PodLink {...firstToGo} cluster={cluster} />
       ),

@@ -1,0 +1,22 @@
+/** Nodes that don't run a Linux kubelet, so that its memory signals don't apply. */
+export const platforms = ['windows', 'virtual'] as const;
+export type Platform = (typeof platforms)[number];
+
+/** What a Node object or `kube_node_info` reports. */
+interface PlatformSigns {
+  readonly name: string;
+  readonly kubeletVersion?: string | undefined;
+  readonly operatingSystem?: string | undefined;
+  readonly osImage?: string | undefined;
+  /** The node's label `type`. */
+  readonly typeLabel?: string | undefined;
+}
+
+/** Undefined for a Linux kubelet, and if nothing indicates another platform. */
+export function platformOf(signs: PlatformSigns): Platform | undefined {
+  const { name, kubeletVersion = '', operatingSystem, osImage, typeLabel } = signs;
+  // A machine may have such a name too, but its kubelet reports an OS image.
+  const hasVirtualName = /^virtual-(kubelet|node)\b/.test(name) && !osImage;
+  if (typeLabel === 'virtual-kubelet' || kubeletVersion.includes('-vk-') || hasVirtualName) return 'virtual';
+  return /^windows/i.test(operatingSystem || osImage || '') ? 'windows' : undefined;
+}

@@ -1,0 +1,35 @@
+/** Nodes on which memory does not lead to evictions as it does on a usual Linux node. */
+import { type Platform, platforms } from '../cluster/platform.ts';
+
+export const memoryExceptions = ['threshold_off', ...platforms] as const;
+export type MemoryException = (typeof memoryExceptions)[number];
+
+interface EvictionFacts {
+  readonly node: { readonly platform?: Platform | undefined };
+  readonly thresholdBytes: number | undefined;
+  readonly softThreshold?: object | undefined;
+}
+
+/** True if memory runs out before any threshold is met. The headroom is then what is left until the OOM killer acts. */
+export function isEvictionOff({ thresholdBytes, softThreshold }: Omit<EvictionFacts, 'node'>): boolean {
+  return thresholdBytes === 0 && softThreshold === undefined;
+}
+
+export function memoryExceptionOf(ranked: EvictionFacts): MemoryException | undefined {
+  return ranked.node.platform ?? (isEvictionOff(ranked) ? 'threshold_off' : undefined);
+}
+
+/** Short labels for tables. */
+export const exceptionNames: Readonly<Record<MemoryException, string>> = {
+  threshold_off: 'no memory threshold',
+  windows: 'Windows node',
+  virtual: 'virtual node',
+};
+
+/** Clauses that follow a colon. */
+export const exceptionReasons: Readonly<Record<MemoryException, string>> = {
+  threshold_off:
+    'the kubelet has no memory threshold, so it evicts nothing for memory, and the OOM killer acts instead',
+  windows: 'Windows nodes evict by committed memory, which evictrank does not read',
+  virtual: 'virtual nodes have no kubelet that evicts pods for memory',
+};

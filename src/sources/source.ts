@@ -10,6 +10,8 @@ export interface PrometheusSource {
   readonly kind: 'prometheus';
   readonly config: Config;
   readonly priorityClassFiles: readonly string[];
+  /** The options of kubectl, for pod specs. */
+  readonly kubectlFlags?: readonly string[];
 }
 
 /** Where a snapshot comes from. */

@@ -132,6 +132,15 @@ function quantityText(text: string): string {
 /** What selects a pod of each group. */
 const deciders = { exceeds_request: 'exceeds_request', within_request: 'priority' } as const;
 
+/** Why the kubelet chose a pod. The group is undefined if the message doesn't prove it. */
+interface Choice {
+  readonly group: ComparatorGroup | undefined;
+  readonly decidedBy: (typeof deciders)[keyof typeof deciders] | undefined;
+  readonly reasons: readonly string[];
+  readonly remedies: readonly string[];
+  readonly caveats: readonly string[];
+}
+
 interface NamedUsage {
   readonly what: 'pod' | 'container';
   readonly name: string;
@@ -144,11 +153,13 @@ interface NamedUsage {
  * request may have a container above its own, so containers alone don't show the group. If the message is about the
  * pod, it names the request that ranks it.
  */
-function explainChoice(resource: string, named: readonly NamedUsage[]) {
+function explainChoice(resource: string, named: readonly NamedUsage[]): Choice {
+  const hasRequests = resource === 'memory' || resource === 'ephemeral-storage';
+  if (hasRequests && named.length === 0) return explainUnnamed(resource);
   const isPodNamed = named.some(({ what }) => what === 'pod');
   // Containers are named only if they exceed their request; pods are always named.
   const above = isPodNamed ? named.filter((one) => one.what === 'pod' && isAbove(one)) : named;
-  const isWithin = above.length === 0 && (resource === 'memory' || resource === 'ephemeral-storage');
+  const isWithin = above.length === 0 && hasRequests;
   const isProbablyOver = above.length > 0 && !isPodNamed;
   const group: ComparatorGroup | undefined = isWithin
     ? 'within_request'
@@ -159,10 +170,7 @@ function explainChoice(resource: string, named: readonly NamedUsage[]) {
     group,
     decidedBy: group && deciders[group],
     reasons: sentences(
-      ...above.map(
-        ({ what, name, usage, request }) =>
-          `${what === 'pod' ? 'Pod' : 'Container'} ${name} used ${usage} with a request of ${request}.`,
-      ),
+      ...above.map(usageSentence),
       above.length > 0 &&
         `The pod was ${isProbablyOver ? 'probably ' : ''}over its request, and the kubelet evicts such pods first.`,
       isWithin &&
@@ -175,13 +183,30 @@ function explainChoice(resource: string, named: readonly NamedUsage[]) {
             ({ name, usage }) => `Request at least ${usage} of ${resource} for ${name}, or make it use less.`,
           ),
     caveats: sentences(
-      isWithin &&
-        !isPodNamed &&
-        'A pod without stats gets the same message, but is evicted before all others.',
       isProbablyOver &&
         'The message compares each container with its own request, but the kubelet ranks whole pods. If the pod has other containers or init containers, it may have been within its request: then its priority decided.',
     ),
   };
+}
+
+/** A message without containers fits every group. */
+function explainUnnamed(resource: string): Choice {
+  return {
+    group: undefined,
+    decidedBy: undefined,
+    reasons: [
+      'The message names no container over its request, so it does not show why this pod was chosen.',
+    ],
+    remedies: [
+      'If its containers were not running, fix that: the kubelet evicts pods without stats first, whatever their priority.',
+      `If it was running within its request, give it a higher priority, or find which pods use most ${resource}.`,
+    ],
+    caveats: ['Data in emptyDir volumes can put a pod over its request without appearing in the message.'],
+  };
+}
+
+export function usageSentence({ what, name, usage, request }: NamedUsage): string {
+  return `${what === 'pod' ? 'Pod' : 'Container'} ${name} used ${usage} with a request of ${request}.`;
 }
 
 function isAbove({ usage, request }: NamedUsage): boolean {

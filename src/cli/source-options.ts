@@ -17,6 +17,7 @@ export interface SourceOptions extends SettingOptions {
   readonly at?: string;
   readonly pods?: readonly string[];
   readonly nodes?: readonly string[];
+  readonly events?: readonly string[];
   readonly summary?: readonly string[];
   readonly snapshot?: string;
 }
@@ -39,6 +40,7 @@ const fileOptions: readonly Option[] = [
   new Option('--pods <FILE...>', 'kubectl get pods -A -o json; - is standard input'),
   new Option('--summary <FILE...>', 'kubectl get --raw /api/v1/nodes/NODE/proxy/stats/summary, one per node'),
   new Option('--nodes <FILE...>', 'kubectl get nodes -o json; adds allocatable memory and empty nodes'),
+  new Option('--events <FILE...>', 'kubectl get events -A -o json; adds deleted pods to evictions and pod'),
   new Option('--snapshot <FILE>', 'file written by evictrank snapshot'),
 ];
 
@@ -114,9 +116,13 @@ export function kubectlFlags(given: SourceOptions): readonly string[] {
  * Returns the source given by the options, else the Prometheus in the environment, else the running cluster.
  * @throws UsageError, ConfigError
  */
-export function chooseSource(given: SourceOptions, environment: Environment): Source {
-  const { pods = [], nodes = [], summary: summaries = [] } = given;
-  const hasFiles = pods.length + nodes.length + summaries.length > 0;
+export function chooseSource(
+  given: SourceOptions,
+  environment: Environment,
+  { needsUsage = true } = {},
+): Source {
+  const { pods = [], nodes = [], events = [], summary: summaries = [] } = given;
+  const hasFiles = pods.length + nodes.length + events.length + summaries.length > 0;
   const flags = kubectlFlags(given);
   const named = [
     hasFiles ? '--pods' : undefined,
@@ -141,12 +147,16 @@ export function chooseSource(given: SourceOptions, environment: Environment): So
   });
   if (!hasFiles) return { kind: 'live', config, flags };
   if (pods.length === 0) throw new UsageError('--pods is missing (kubectl get pods -A -o json > pods.json)');
-  if (summaries.length === 0) {
+  if (needsUsage && summaries.length === 0) {
     throw new UsageError(
       '--summary with the memory usage is missing (kubectl get --raw /api/v1/nodes/NODE/proxy/stats/summary > NODE.json)',
     );
   }
-  return { kind: 'files', config, files: { pods, nodes, summaries, priorityClasses: priorityClassFiles } };
+  return {
+    kind: 'files',
+    config,
+    files: { pods, nodes, events, summaries, priorityClasses: priorityClassFiles },
+  };
 }
 
 function isPrometheusNamed({ flags, environment, fileText }: SettingSources): boolean {

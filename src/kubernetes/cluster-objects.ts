@@ -2,14 +2,16 @@ import pLimit from 'p-limit';
 import { describeError, EvictrankError } from '../foundation/errors.ts';
 import { readFileOrInput } from '../foundation/files.ts';
 import { DocumentError, type DocumentProblem, parseIncluded, parseList } from './documents.ts';
+import { eventKind } from './events.ts';
 import { kinds } from './objects.ts';
 import { parseStatsSummary } from './stats-summary.ts';
 
 /** Documents to read: files written by kubectl, or API paths. */
 export interface DocumentNames {
-  /** May include Jobs, as written by `kubectl get pods,jobs`. */
+  /** May include Jobs and events, as written by `kubectl get pods,jobs,events`. */
   readonly pods: readonly string[];
   readonly jobs?: readonly string[];
+  readonly events?: readonly string[];
   readonly nodes: readonly string[];
   readonly priorityClasses: readonly string[];
   readonly summaries: readonly string[];
@@ -52,12 +54,18 @@ export async function readClusterObjects(
   }
 
   const podLists = await readEach(names.pods, (content) => [
-    { pods: parseList(content, kinds.pods), jobs: parseIncluded(content, kinds.jobs) },
+    {
+      pods: parseList(content, kinds.pods),
+      jobs: parseIncluded(content, kinds.jobs),
+      events: parseIncluded(content, eventKind),
+    },
   ]);
   const listedJobs = await readEach(names.jobs, (content) => parseList(content, kinds.jobs));
+  const listedEvents = await readEach(names.events, (content) => parseList(content, eventKind));
   return {
     pods: podLists.flatMap(({ pods }) => pods),
     jobs: [...podLists.flatMap(({ jobs }) => jobs), ...listedJobs],
+    events: [...podLists.flatMap(({ events }) => events), ...listedEvents],
     nodes: await readEach(names.nodes, (content) => parseList(content, kinds.nodes)),
     priorityClasses: await readEach(names.priorityClasses, (content) =>
       parseList(content, kinds.priorityClasses),

@@ -11,6 +11,8 @@ const uses: Readonly<Record<string, string>> = {
   'list pods': 'without it, no pod can be ranked',
   'list nodes': 'without it, no pod can be ranked',
   'get nodes/proxy': 'without it, memory usage is missing; use --prometheus.url instead',
+  'list jobs': 'without it, ranks are right, but workloads are shown as Jobs instead of CronJobs',
+  'list events': 'without it, evictions of deleted pods are missing',
   'list priorityclasses': 'without it, ranks are right, but unused priority classes are not suggested',
 };
 

@@ -2,7 +2,7 @@ import { z } from 'zod';
 import { type KubernetesApi, KubernetesApiError } from './api.ts';
 import { type ClusterObjects, type DocumentNames, readClusterObjects } from './cluster-objects.ts';
 import { createKubeletThresholdReader } from './kubelet-thresholds.ts';
-import { type KubernetesJob, type KubernetesPod, kinds } from './objects.ts';
+import { type KubernetesPod, kinds } from './objects.ts';
 
 const pageSize = 500;
 const parallelRequests = 16;
@@ -43,24 +43,25 @@ export async function readLiveCluster(api: KubernetesApi, scope: LiveScope = {})
     }),
   ]);
   const pods = objects.pods.filter(({ node }) => node !== undefined && wanted.has(node));
-  const parts = [listed, objects, measured];
+  const owners = await readJobs(api, pods);
+  const parts = [listed, objects, measured, owners];
   return {
     ...objects,
     nodes: listed.nodes,
     pods,
-    jobs: await readJobs(api, pods),
+    jobs: owners.jobs,
     summaries: [...measured.summaries, ...ofPeers.summaries],
     kubelets,
     unusable: parts.flatMap(({ unusable }) => unusable),
   };
 }
 
-/** Jobs name their CronJobs. A failure is no error: the order is the same, and the workload of these pods is their Job. */
-async function readJobs(api: KubernetesApi, pods: readonly KubernetesPod[]): Promise<KubernetesJob[]> {
+/** Jobs name their CronJobs. Without them, the order is the same, and the workload of these pods is their Job. */
+function readJobs(api: KubernetesApi, pods: readonly KubernetesPod[]): Promise<ClusterObjects> {
   const isNeeded = pods.some(
     ({ owner, phase }) => owner?.kind === 'Job' && phase !== 'Succeeded' && phase !== 'Failed',
   );
-  return isNeeded ? (await readFromApi(api, { jobs: [kinds.jobs.path] })).jobs : [];
+  return readFromApi(api, { jobs: isNeeded ? [kinds.jobs.path] : [] });
 }
 
 const summaryPath = (name: string) => `/api/v1/nodes/${encodeURIComponent(name)}/proxy/stats/summary`;
@@ -104,7 +105,7 @@ async function chooseNodes(
   return found.length === 0 && name ? names : found;
 }
 
-function queryOf(path: string, parameters: Readonly<Record<string, string | undefined>>): string {
+export function queryOf(path: string, parameters: Readonly<Record<string, string | undefined>>): string {
   const given = Object.entries(parameters).filter(
     (entry): entry is [string, string] => entry[1] !== undefined,
   );

@@ -1,8 +1,10 @@
 import { z } from 'zod';
 import { describeError } from '../foundation/errors.ts';
 import { parseQuantity, type Quantity, quantityToNumber, wholeValue } from '../foundation/quantity.ts';
+import { evictionEvidence } from '../kubelet/eviction-evidence.ts';
 import { allocatedSpec, type ContainerSpec } from '../kubelet/pod-spec.ts';
 import { withApiDefaults } from '../kubelet/request.ts';
+import { lastTerminations, podEnd } from './pod-end.ts';
 
 /** In Kubernetes JSON, null means absent. */
 export function optional<S extends z.ZodType>(schema: S) {
@@ -85,8 +87,20 @@ export type KubernetesNode = z.output<typeof nodeObject>;
 const resources = optional(z.object({ requests: quantities, limits: quantities }));
 const container = z.object({ name, restartPolicy: optional(z.string()), resources });
 const reported = { allocatedResources: quantities, resources };
-const containerStatus = z.object({ name, ...reported });
-const condition = z.object({ type: z.string(), status: z.string() });
+const containerState = optional(
+  z.object({
+    running: optional(z.object({})),
+    terminated: optional(z.object({ reason: optional(z.string()), finishedAt: optional(time) })),
+  }),
+);
+const containerStatus = z.object({ name, state: containerState, lastState: containerState, ...reported });
+const condition = z.object({
+  type: z.string(),
+  status: z.string(),
+  reason: optional(z.string()),
+  message: optional(z.string()),
+  lastTransitionTime: optional(time),
+});
 const source = optional(z.looseObject({}));
 const volume = z.object({
   name,
@@ -134,7 +148,8 @@ const podObject = z
       }),
     ),
   })
-  .transform(({ metadata, spec, status }) => ({
+  .transform((pod) => ({ ...pod, end: pod.status && podEnd(pod.status) }))
+  .transform(({ metadata, spec, status, end }) => ({
     namespace: metadata.namespace,
     name: metadata.name,
     uid: metadata.uid,
@@ -147,7 +162,9 @@ const podObject = z
     priorityClass: spec.priorityClassName,
     phase: status?.phase,
     restartPolicy: spec.restartPolicy,
-    evictionMessage: status?.reason === 'Evicted' ? (status.message ?? '') : undefined,
+    end,
+    terminations: status === undefined ? [] : lastTerminations(status),
+    evictionMessage: end && evictionEvidence(end) ? (end.message ?? '') : undefined,
     qosClass: status?.qosClass,
     startedAtMs: status?.startTime,
     volumes: spec.volumes,

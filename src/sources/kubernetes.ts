@@ -23,9 +23,18 @@ export interface LiveObjects extends ClusterObjects {
 /** @throws KubernetesApiError */
 export function readThroughKubectl(
   flags: readonly string[],
-  { environment, prompt, withProgress }: SourceContext,
+  context: SourceContext,
   scope: LiveScope = {},
 ): Promise<LiveObjects> {
+  return withLiveApi(flags, context, (api) => readLiveCluster(api, scope));
+}
+
+/** Runs `read` with the API of the running cluster, and shows its progress. @throws KubernetesApiError */
+export function withLiveApi<Result>(
+  flags: readonly string[],
+  { environment, prompt, withProgress }: SourceContext,
+  read: (api: KubernetesApi) => Promise<Result>,
+): Promise<Result> {
   return withProgress((show) => {
     // kubectl may ask for a login after this text.
     show('waiting for the Kubernetes API: ');
@@ -36,7 +45,7 @@ export function readThroughKubectl(
         show(`reading the cluster: ${++answers} answers`);
         return answer;
       };
-      return readLiveCluster(counted, scope);
+      return read(counted);
     });
   });
 }
@@ -44,7 +53,8 @@ export function readThroughKubectl(
 /** Documents with the same failure share a line. */
 export function describeFailures(unusable: readonly DocumentProblem[]): string[] {
   return [...groupBy(unusable, ({ message }) => message)].map(
-    ([message, documents]) => `${enumerate(documents.map(({ file }) => subjectOf(file)))}: ${message}`,
+    ([message, documents]) =>
+      `${enumerate([...new Set(documents.map(({ file }) => subjectOf(file)))])}: ${message}`,
   );
 }
 

@@ -31,10 +31,10 @@ describe('an eviction message', () => {
       /^Container api used 1408Mi with a request of 1Gi\./,
     ],
     [
-      'without containers means the second group, or no stats',
+      'without containers proves no group',
       `${LOW}memory. Threshold quantity: 100Mi, available: 84Mi. `,
-      { group: 'within_request', caveats: [/without stats/] },
-      /no remaining pod had a lower one\.$/,
+      { group: undefined, decidedBy: undefined, caveats: [/emptyDir/] },
+      /does not show why/,
     ],
     [
       'about a pod within its pod-level request means the second group, whatever its containers use',

@@ -23,6 +23,8 @@ const lists: Readonly<Record<string, readonly Named[]>> = {
 const kinds: Readonly<Record<string, string>> = {
   pods: 'Pod',
   nodes: 'Node',
+  jobs: 'Job',
+  events: 'Event',
   priorityclasses: 'PriorityClass',
 };
 

@@ -1,8 +1,11 @@
 import { describeError } from '../../foundation/errors.ts';
 import { permissionFor } from '../../kubernetes/api.ts';
-import { describeFailures } from '../../sources/kubernetes.ts';
+import { readFromApi, readLiveCluster } from '../../kubernetes/live-cluster.ts';
+import { evictionEventsPath } from '../../kubernetes/live-endings.ts';
+import { kinds } from '../../kubernetes/objects.ts';
+import { describeFailures, withLiveApi } from '../../sources/kubernetes.ts';
 import type { CommandContext } from '../command-context.ts';
-import { readLive } from '../load-source.ts';
+import { sourceContext } from '../load-source.ts';
 import type { CheckReport, InputReport } from './report.ts';
 
 export type InputRow = Pick<InputReport, 'source' | 'series' | 'coverage' | 'outcome' | 'isRequired'> & {
@@ -13,19 +16,32 @@ export type SourceReport = Pick<CheckReport, 'runningPods' | 'nodes' | 'findings
 
 /** In a running cluster, the inputs depend on permissions, and on kubelets that answer. */
 export async function checkCluster(flags: readonly string[], context: CommandContext): Promise<SourceReport> {
-  const { nodes, pods, priorityClasses, summaries, kubelets, unusable } = await readLive(flags, context, {});
+  const [objects, extras] = await withLiveApi(
+    flags,
+    sourceContext(context),
+    async (api) =>
+      [
+        await readLiveCluster(api),
+        await readFromApi(api, { jobs: [kinds.jobs.path], events: [evictionEventsPath] }),
+      ] as const,
+  );
+  const { nodes, pods, priorityClasses, summaries, kubelets } = objects;
+  const unusable = [...objects.unusable, ...extras.unusable];
+  const hasFailed = (permission: string): boolean =>
+    unusable.some(({ file }) => permissionFor(file) === permission);
   const row = (id: string, permission: string, series: number, isOfNodes = false): InputRow => ({
     ...{ id, source: permission, series, isRequired: true },
-    outcome:
-      series > 0
-        ? 'ok'
-        : unusable.some(({ file }) => permissionFor(file) === permission)
-          ? 'failed'
-          : 'empty',
+    outcome: series > 0 ? 'ok' : hasFailed(permission) ? 'failed' : 'empty',
     coverage:
       isOfNodes && nodes.length > 0
         ? { of: 'nodes', covered: series, total: nodes.length, isExpectedFull: true }
         : undefined,
+  });
+  /** A healthy cluster may have none of these objects. */
+  const optionalRow = (id: string, permission: string, series: number): InputRow => ({
+    ...row(id, permission, series),
+    isRequired: false,
+    outcome: hasFailed(permission) ? 'failed' : 'ok',
   });
   const thresholds = [...kubelets.failures].map(([file, error]) => ({ file, message: describeError(error) }));
   return {
@@ -35,11 +51,13 @@ export async function checkCluster(flags: readonly string[], context: CommandCon
       row('nodes', 'list nodes', nodes.length),
       row('pods', 'list pods', pods.length),
       row('priority classes', 'list priorityclasses', priorityClasses.length),
+      optionalRow('jobs', 'list jobs', extras.jobs.length),
+      optionalRow('eviction events', 'list events', extras.events.length),
       row('memory usage', 'get nodes/proxy', summaries.length, true),
       row('thresholds', 'get nodes/proxy', summaries.length - kubelets.failures.size, true),
     ],
     findings: describeFailures([...unusable, ...thresholds]).map((message) => ({
-      severity: message.includes('priorityclasses') ? 'note' : 'problem',
+      severity: /^(?:(?:priorityclasses|jobs|events)(?:, | and )?)+:/.test(message) ? 'note' : 'problem',
       subject: 'cluster',
       message,
     })),

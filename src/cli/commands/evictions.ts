@@ -11,10 +11,13 @@ import {
 import { written } from '../../answers/schema.ts';
 import { UsageError } from '../../foundation/errors.ts';
 import { explainPastEviction, findEvictions } from '../../sources/past.ts';
+import { findPastEnding } from '../../sources/past-ending.ts';
 import { refreshParts } from '../../sources/prometheus.ts';
+import { isOfNow } from '../../sources/source.ts';
 import { addExamples, type CommandContext } from '../command-context.ts';
+import { evictionsFromObjects } from '../endings.ts';
 import { withBackend } from '../prometheus-source.ts';
-import { addPrometheusOptions, prometheusSource, type SettingOptions } from '../source-options.ts';
+import { addSourceOptions, chooseSource, type SourceOptions } from '../source-options.ts';
 import {
   type Answer,
   csvText,
@@ -24,33 +27,49 @@ import {
   print,
 } from '../terminal/output.ts';
 import { markdownTable, table } from '../terminal/table.ts';
+import { endingFormats } from '../views/endings.ts';
 import { csvColumns, evictionColumns, evictionFormats } from '../views/evictions.ts';
 
-interface EvictionsOptions extends SettingOptions, OutputOptions {
+interface EvictionsOptions extends SourceOptions, OutputOptions {
   readonly namespace?: string;
   readonly since: string;
 }
 
 /** `evictrank evictions`: which pods were evicted, and why one of them was. */
-export function define(command: Command, { terminal, clock, note }: CommandContext): void {
+export function define(command: Command, context: CommandContext): void {
+  const { terminal, note } = context;
   command
     .argument('[NAMESPACE/NAME]', 'explain the eviction of this pod, or the last one of this workload')
     .option('-n, --namespace <NAME>', 'only pods in this namespace')
     .option('--since <DURATION>', 'how far back, at most 31d', '7d')
     .addOption(outputOption('csv', 'markdown'));
-  addPrometheusOptions(command);
+  addSourceOptions(command);
   addExamples(command, [
+    'evictrank evictions -n shop',
     'evictrank evictions --since 12h --prometheus.url=http://localhost:9090',
     'evictrank evictions shop/api-7d9f --output markdown --prometheus.url=http://localhost:9090 > postmortem.md',
   ]);
   command.action(async (wanted: string | undefined, given: EvictionsOptions) => {
-    const source = prometheusSource(given, terminal.environment);
-    const nowMs = clock();
+    const source = chooseSource(given, terminal.environment, { needsUsage: false });
+    if (source.kind === 'snapshot') {
+      throw new UsageError('a snapshot has no evictions', {
+        remedy: 'use the running cluster, --pods with --events, or --prometheus.url',
+      });
+    }
+    const nowMs = context.clock();
     const sinceMs = sinceOf(given.since, nowMs);
     // Other commands print workloads as NAMESPACE/KIND/NAME.
     const [name, ...parents] = wanted?.split('/').reverse() ?? [];
     const namespace = parents.at(-1) ?? given.namespace;
     if (name && !namespace) throw new UsageError(`"${wanted}" must be written NAMESPACE/NAME`);
+    if (isOfNow(source)) {
+      print(
+        terminal,
+        given.output,
+        await evictionsFromObjects(source, { namespace, name, sinceMs }, context),
+      );
+      return;
+    }
     const answer = await withBackend(source.config, terminal, async (backend): Promise<Answer> => {
       const evictions = await findEvictions(backend, { sinceMs, nowMs });
       if (name === undefined) {
@@ -64,6 +83,12 @@ export function define(command: Command, { terminal, clock, note }: CommandConte
           csv: () => csvText(csvColumns, rows),
           markdown: () => `${markdownTable(evictionColumns, rows).join('\n')}\n`,
         };
+      }
+      if (
+        !evictions.some((one) => one.namespace === namespace && [one.name, one.workload.name].includes(name))
+      ) {
+        const ending = await findPastEnding(backend, { namespace, name }, { sinceMs, nowMs }, evictions);
+        if (ending !== undefined) return endingFormats(ending);
       }
       const eviction = findEviction(evictions, { namespace: String(namespace), name });
       const parts = await refreshParts(source, backend);

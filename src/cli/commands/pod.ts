@@ -5,11 +5,12 @@ import type { FoundPod } from '../../ranking/snapshot.ts';
 import { askForPodDetail, type PodDetailOutcome } from '../../sources/pod-detail.ts';
 import type { Loaded, Source } from '../../sources/source.ts';
 import { addExamples, bareName, type CommandContext, choosePod } from '../command-context.ts';
+import { findEndedPod } from '../endings.ts';
 import { load, readKubeletConfig } from '../load-source.ts';
 import { withBackend } from '../prometheus-source.ts';
 import { addSourceOptions, chooseSource, type SourceOptions } from '../source-options.ts';
 import { dataFormats, type OutputOptions, outputOption, print } from '../terminal/output.ts';
-import { printMeaning } from '../views/message.ts';
+import { endingFormats } from '../views/endings.ts';
 import { explanationText } from '../views/pod.ts';
 
 interface PodOptions extends SourceOptions, OutputOptions {
@@ -35,14 +36,9 @@ export function define(command: Command, context: CommandContext): void {
     const wanted = given.namespace === undefined ? name : `${given.namespace}/${name}`;
     const source = chooseSource(given, context.terminal.environment);
     const loaded = await load(source, context, { needsWindow: true, scope: { pod: wanted } });
-    const evicted = evictedPod(loaded, wanted);
-    if (evicted !== undefined) {
-      const { node, evictionMessage = '' } = evicted;
-      printMeaning(evictionMessage, {
-        context,
-        output: given.output,
-        title: `${wanted} was evicted from ${node}.`,
-      });
+    const ending = await findEndedPod(wanted, { source, loaded, context });
+    if (ending !== undefined) {
+      print(context.terminal, given.output, endingFormats(ending));
       return;
     }
     const found = choosePod(loaded.snapshot, wanted);
@@ -65,14 +61,6 @@ export function define(command: Command, context: CommandContext): void {
   });
 }
 
-/** The pod with this name, if it was evicted and no other pod has the name. */
-function evictedPod({ snapshot, kubernetes }: Loaded, wanted: string) {
-  const isWanted = (pod: { readonly namespace: string; readonly name: string }) =>
-    wanted === pod.name || wanted === `${pod.namespace}/${pod.name}`;
-  if (snapshot.nodes.some(({ pods }) => pods.some(({ pod }) => isWanted(pod)))) return undefined;
-  return kubernetes?.evicted.find(isWanted);
-}
-
 /** The spec comes from Kubernetes or Prometheus; a snapshot doesn't have it. */
 async function detailOf(
   { ranked, node }: FoundPod,
@@ -90,7 +78,7 @@ async function detailOf(
   return {
     spec: own.object.spec,
     isQosClassReported: own.object.qosClass !== undefined,
-    lastTerminations: [],
+    lastTerminations: own.object.terminations,
     restartPolicy: own.object.restartPolicy,
     gaps: [],
   };

@@ -1,3 +1,4 @@
+import type { EndingAdvice } from '../../advice/ending.ts';
 import {
   type EvictionMeaning,
   explainEvictionMessage,
@@ -13,14 +14,12 @@ import type { Layout } from '../terminal/terminal.ts';
 interface MeaningOptions {
   readonly context: CommandContext;
   readonly output: string;
-  /** A line above the explanation. */
-  readonly title?: string;
   /** Nodes to compare a logged order with. */
   readonly nodes?: readonly RankedNode[] | undefined;
 }
 
 /** @throws CommandError */
-export function printMeaning(message: string, { context, output, title, nodes }: MeaningOptions): void {
+export function printMeaning(message: string, { context, output, nodes }: MeaningOptions): void {
   const meaning = (nodes && explainRankedPods(message)) ?? explainEvictionMessage(message);
   if (meaning === undefined)
     throw new CommandError('not an eviction message ("The node was low on resource: …")');
@@ -29,7 +28,6 @@ export function printMeaning(message: string, { context, output, title, nodes }:
   print(context.terminal, output, {
     table: (layout) =>
       [
-        ...(title === undefined ? [] : [layout.colors.bold(title)]),
         meaningText(meaning, layout),
         ...(notes.length === 0 ? [] : [...notes.flatMap((note) => wrap(note, layout)), '']),
       ].join('\n'),
@@ -42,10 +40,31 @@ function meaningText(meaning: EvictionMeaning, layout: Layout): string {
     const order = meaning.pods.map((pod, i) => `${i + 1}. ${pod}`);
     return `${[meaning.summary, ...order, 'It skips static and critical pods.'].join('\n')}\n`;
   }
-  const { summary, reasons, remedies, caveats } = meaning;
-  const sections = { 'Why this pod': reasons, 'What would have helped': remedies, Caveats: caveats };
-  const lines = Object.entries(sections).flatMap(([title, texts]) =>
-    texts.length === 0 ? [] : ['', layout.colors.bold(title), ...bullets(texts, layout)],
-  );
-  return `${[...wrap(summary, layout), ...lines].join('\n')}\n`;
+  return adviceText(meaning, layout);
+}
+
+interface Section {
+  readonly head: string;
+  readonly notes: readonly string[];
+}
+
+export function adviceSections({ reasons, remedies, caveats }: EndingAdvice): Section[] {
+  return [
+    { head: 'Why this pod', notes: reasons },
+    { head: 'What would have helped', notes: remedies },
+    { head: 'Caveats', notes: caveats },
+  ].filter(({ notes }) => notes.length > 0);
+}
+
+export function adviceText(
+  advice: EndingAdvice,
+  layout: Layout,
+  lead: readonly string[] = [advice.summary],
+): string {
+  const lines = adviceSections(advice).flatMap(({ head, notes }) => [
+    '',
+    layout.colors.bold(head),
+    ...bullets(notes, layout),
+  ]);
+  return `${[...lead.flatMap((text) => wrap(text, layout)), ...lines].join('\n')}\n`;
 }

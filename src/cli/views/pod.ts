@@ -4,6 +4,7 @@ import type { ResourceExplanation } from '../../advice/resources.ts';
 import { enumerate } from '../../advice/wording.ts';
 import type { ExplainedPod } from '../../answers/pod-explanation.ts';
 import { readableBytes } from '../../foundation/byte-text.ts';
+import { oomKilledReason } from '../../kubelet/ending-cause.ts';
 import { actionLines, bullets, type Column, table, wrap } from '../terminal/table.ts';
 import { type Layout, printable } from '../terminal/terminal.ts';
 
@@ -39,12 +40,21 @@ export function explanationText({ namespace, pod, explanation }: ExplainedPod, l
   ];
   const lines = [
     layout.colors.bold(printable(`${namespace}/${pod}`)),
-    ...wrap(summary, layout),
+    ...[summary, ...oomKills(resources)].flatMap((text) => wrap(text, layout)),
     ...sections
       .filter(([, content]) => content.length > 0)
       .flatMap(([title, content]) => ['', layout.colors.bold(title), ...content]),
   ];
   return `${lines.join('\n')}\n`;
+}
+
+function oomKills(resources: ResourceExplanation | undefined): string[] {
+  return (resources?.containers ?? [])
+    .filter(({ lastTerminatedReason }) => lastTerminatedReason === oomKilledReason)
+    .map(
+      ({ name }) =>
+        `Container ${name} was OOM-killed by the kernel. That was not an eviction: check its memory limit.`,
+    );
 }
 
 function standing({ group, rank, rankedPods, usageBytes, values, tiedWith }: BasisExplanation): string {

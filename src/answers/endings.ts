@@ -1,0 +1,50 @@
+import { explainEvictedPod } from '../advice/evicted-pod.ts';
+import type { Ending } from '../cluster/endings.ts';
+
+/** Has the fields of an eviction from Prometheus, so that scripts can read both. */
+export interface EndingRow extends Omit<Ending, 'name' | 'atMs' | 'object'> {
+  readonly pod: string;
+  readonly after: string | undefined;
+  readonly before: string | undefined;
+  /** Unknown: a message names only the resource, which several signals share. */
+  readonly signal: undefined;
+  readonly replacement: undefined;
+  /** What the node was short of. */
+  readonly resource: string | undefined;
+  /** The pod exceeded its own storage limit. */
+  readonly isOwnLimit: boolean | undefined;
+}
+
+export function endingRow(ending: Ending): EndingRow {
+  const {
+    namespace,
+    name: pod,
+    workload,
+    node,
+    atMs,
+    cause,
+    evidence,
+    message,
+    container,
+    preemptor,
+  } = ending;
+  const at = atMs === undefined ? undefined : new Date(atMs).toISOString();
+  const meaning = explainEvictedPod(ending);
+  return {
+    namespace,
+    pod,
+    workload,
+    node,
+    after: at,
+    before: at,
+    signal: undefined,
+    replacement: undefined,
+    cause,
+    evidence,
+    resource: meaning?.kind === 'node_pressure' ? meaning.resource : undefined,
+    isOwnLimit: meaning && meaning.kind === 'storage_limit',
+    message,
+    container,
+    preemptor,
+  };
+}

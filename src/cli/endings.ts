@@ -1,0 +1,101 @@
+/** Answers of `pod` and `evictions` about pods that have ended. */
+
+import { endingTitle } from '../advice/ending.ts';
+import { count, enumerate, sentences } from '../advice/wording.ts';
+import { type Ending, joinEndings } from '../cluster/endings.ts';
+import { NotFoundError, UsageError } from '../foundation/errors.ts';
+import type { EndingScope } from '../kubernetes/live-endings.ts';
+import { readEndings } from '../sources/endings.ts';
+import { findPastEnding } from '../sources/past-ending.ts';
+import type { Loaded, Source, SourceOfNow } from '../sources/source.ts';
+import type { CommandContext } from './command-context.ts';
+import { sourceContext } from './load-source.ts';
+import { withBackend } from './prometheus-source.ts';
+import type { Answer } from './terminal/output.ts';
+import { endingFormats, endingListFormats } from './views/endings.ts';
+
+interface EvictionSearch extends EndingScope {
+  readonly sinceMs: number;
+}
+
+/** `evictions` from pods and events. @throws NotFoundError, SourceError, KubernetesApiError */
+export async function evictionsFromObjects(
+  source: SourceOfNow,
+  search: EvictionSearch,
+  context: CommandContext,
+): Promise<Answer> {
+  const { namespace, name, sinceMs } = search;
+  const { endings, failures, limit } = await readEndings(source, sourceContext(context), search);
+  if (source.kind === 'files' && failures.length > 0) context.markFailed();
+  const isEviction = ({ cause }: Ending): boolean => cause === 'evicted';
+  const wanted = endings.filter((one) =>
+    name === undefined ? isEviction(one) : [one.name, one.workload?.name].includes(name),
+  );
+  const recent = wanted.filter(({ atMs }) => atMs === undefined || atMs >= sinceMs);
+  const older = wanted.length - recent.length;
+  const gaps = sentences(
+    ...failures,
+    older > 0 && `${count(older, 'more pod')} ended before the period of --since`,
+  );
+  for (const gap of gaps) context.note(gap);
+  if (name === undefined) {
+    context.note(limit);
+    return endingListFormats(recent, [...gaps, limit]);
+  }
+  const found = recent.find(isEviction) ?? recent[0];
+  if (found !== undefined) return endingFormats(found);
+  throw new NotFoundError(`no eviction of ${namespace}/${name} found in this period`, { remedy: limit });
+}
+
+export interface PodSearch {
+  readonly source: Source;
+  readonly loaded: Loaded;
+  readonly context: CommandContext;
+}
+
+/** How far back `pod` searches Prometheus. */
+const searchedMs = 7 * 86_400_000;
+
+/**
+ * How a pod ended, unless a pod with its name is on a node now.
+ * @param wanted `namespace/name`, or a name that is unique.
+ */
+export async function findEndedPod(
+  wanted: string,
+  { source, loaded, context }: PodSearch,
+): Promise<Ending | undefined> {
+  const isWanted = (pod: Pick<Ending, 'namespace' | 'name'>): boolean =>
+    wanted === pod.name || wanted === `${pod.namespace}/${pod.name}`;
+  const known = joinEndings({
+    pods: loaded.kubernetes?.evicted.filter(isWanted) ?? [],
+    events: [],
+    jobs: [],
+  });
+  if (loaded.snapshot.nodes.some(({ pods }) => pods.some(({ pod }) => isWanted(pod)))) {
+    const stopping = known.find(({ cause, object }) => cause !== 'oom_killed' && object?.phase === 'Running');
+    if (stopping !== undefined) context.note(`${endingTitle(stopping)} Its status is still Running.`);
+    return undefined;
+  }
+  const [name, namespace] = wanted.split('/').reverse();
+  if (!name) return undefined;
+  if (source.kind === 'prometheus') {
+    const nowMs = context.clock();
+    const ending = await withBackend(source.config, context.terminal, (backend) =>
+      findPastEnding(backend, { namespace, name }, { sinceMs: nowMs - searchedMs, nowMs }),
+    );
+    if (ending?.cause === 'evicted' && ending.atMs !== undefined)
+      context.note(`to see why, run evictrank evictions ${ending.namespace}/${name}`);
+    return ending;
+  }
+  if (known.length > 0 || source.kind !== 'live') return newestOfOneName(known);
+  const { endings, failures } = await readEndings(source, sourceContext(context), { namespace, name });
+  for (const failure of failures) context.note(failure);
+  return newestOfOneName(endings.filter(isWanted));
+}
+
+/** @throws UsageError if the pods are in several namespaces. */
+function newestOfOneName(endings: readonly Ending[]): Ending | undefined {
+  const names = [...new Set(endings.map(({ namespace, name }) => `${namespace}/${name}`))];
+  if (names.length < 2) return endings[0];
+  throw new UsageError(`several pods had this name: ${enumerate(names)}`, { remedy: 'add -n NAMESPACE' });
+}

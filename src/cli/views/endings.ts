@@ -1,0 +1,52 @@
+import { endingTitle, explainEnding } from '../../advice/ending.ts';
+import { explainEvictedPod } from '../../advice/evicted-pod.ts';
+import { sentences } from '../../advice/wording.ts';
+import { type EndingRow, endingRow } from '../../answers/endings.ts';
+import type { Ending } from '../../cluster/endings.ts';
+import { formatMoment } from '../../foundation/time.ts';
+import { type Answer, csvText, dataFormats, findingFormats, joinFindings } from '../terminal/output.ts';
+import { type Column, markdownTable, table, wrap } from '../terminal/table.ts';
+import { csvColumns } from './evictions.ts';
+import { adviceSections, adviceText } from './message.ts';
+
+const csvHeader = [...new Set([...csvColumns, 'evidence', 'cause', 'resource', 'message'])];
+
+const columns: readonly Column<EndingRow>[] = [
+  { title: 'WHEN (UTC)', text: ({ before }) => before?.slice(0, 19).replace('T', ' ') ?? '?' },
+  { title: 'POD', text: ({ namespace, pod }) => `${namespace}/${pod}` },
+  { title: 'NODE', text: ({ node }) => node ?? '?' },
+  {
+    title: 'RESOURCE',
+    dropOrder: 2,
+    text: ({ resource, isOwnLimit }) => (isOwnLimit ? 'own storage limit' : (resource ?? '?')),
+  },
+  { title: 'EVIDENCE', dropOrder: 1, text: ({ evidence }) => evidence },
+];
+
+/** Evictions that are known from pods and events. */
+export function endingListFormats(evictions: readonly Ending[], caveats: readonly string[]): Answer {
+  const rows = evictions.map(endingRow);
+  return {
+    table: (layout) =>
+      rows.length === 0
+        ? 'No evictions found in this period.\n'
+        : `${table(columns, rows, layout).join('\n')}\n`,
+    markdown: () => `${markdownTable(columns, rows).join('\n')}\n`,
+    csv: () => csvText(csvHeader, rows),
+    ...dataFormats({ evictions: rows, caveats }),
+  };
+}
+
+/** How one pod ended. */
+export function endingFormats(ending: Ending): Answer {
+  const advice = explainEvictedPod(ending) ?? explainEnding(ending);
+  const [head, row] = [endingTitle(ending), endingRow(ending)];
+  const notes = sentences(advice.summary, ending.atMs !== undefined && `Time: ${formatMoment(ending.atMs)}.`);
+  return {
+    ...joinFindings([{ head, notes }, ...adviceSections(advice)].map((one) => findingFormats(one))),
+    table: (layout) =>
+      [...wrap(head, layout).map(layout.colors.bold), adviceText(advice, layout, notes)].join('\n'),
+    csv: () => csvText(csvHeader, [row]),
+    ...dataFormats({ ...row, ...advice }),
+  };
+}

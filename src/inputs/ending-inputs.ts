@@ -1,0 +1,91 @@
+import { formatDuration } from '../foundation/time.ts';
+import { oomKilledReason } from '../kubelet/ending-cause.ts';
+import type { Labels, Sample } from '../prometheus/client.ts';
+import { labelMatcher, maxBy, overRange } from '../prometheus/promql.ts';
+import { askSamples, type Backend } from './ask-in-parts.ts';
+import { inCluster, labelNames, series } from './scope.ts';
+
+export interface WantedPod {
+  readonly namespace?: string | undefined;
+  readonly name: string;
+}
+
+export interface Period {
+  readonly sinceMs: number;
+  readonly nowMs: number;
+}
+
+/** One of the pods that had a name. */
+export interface PodLife {
+  readonly labels: Labels;
+  readonly lastSeenMs: number;
+}
+
+export interface EndingInputs {
+  /** Of the status and of DisruptionTarget. */
+  readonly reasons: readonly string[];
+  readonly oomKilledContainer: string | undefined;
+  /** The pod was running on a cordoned node when it was last seen, and no longer exists. */
+  readonly hasLeftCordonedNode: boolean;
+}
+
+/** The pods with this name in the period, newest first. @throws PrometheusError */
+export async function collectPodLives(
+  backend: Backend,
+  { namespace, name }: WantedPod,
+  { sinceMs, nowMs }: Period,
+): Promise<PodLife[]> {
+  const keys = backend.scope.labels.ksm;
+  const inNamespace = namespace === undefined ? '' : labelMatcher(keys.namespace, '=', namespace);
+  const info = series(
+    backend.scope,
+    'kube_pod_info',
+    labelMatcher(keys.pod, '=', name),
+    inNamespace,
+    `${keys.node}!=""`,
+  );
+  const lastSeen = `timestamp(${info}) or max_over_time(timestamp(${info})[${formatDuration(nowMs - sinceMs)}:1m])`;
+  const query = maxBy(labelNames(keys, ['cluster', 'namespace', 'pod', 'uid', 'node']), lastSeen);
+  const samples = await askSamples('pod_ending', query, { ...backend, timeMs: nowMs });
+  return samples
+    .map(({ labels, value }) => ({ labels, lastSeenMs: Math.round(value * 1000) }))
+    .sort((a, b) => b.lastSeenMs - a.lastSeenMs);
+}
+
+/** `lastSeenMs` is up to one step of its query early. */
+const lastSeenErrorMs = 60_000;
+
+/** What the last samples of a pod say about its end. @throws PrometheusError */
+export async function collectEnding(
+  backend: Backend,
+  { labels, lastSeenMs }: PodLife,
+  nowMs: number,
+): Promise<EndingInputs> {
+  const keys = backend.scope.labels.ksm;
+  const scope = inCluster(backend.scope, keys.cluster && labels[keys.cluster]);
+  const same = (key: string): string => labelMatcher(key, '=', labels[key] ?? '');
+  const ofPod = (metric: string, ...more: string[]): string =>
+    series(scope, metric, ...[keys.namespace, keys.pod, keys.uid].map(same), ...more);
+  const timeMs = Math.min(nowMs, lastSeenMs + lastSeenErrorMs);
+  const askAtEnd = (...selectors: string[]): Promise<readonly Sample[]> =>
+    askSamples('pod_ending', selectors.map((one) => `${overRange(one, '2m')} == 1`).join(' or '), {
+      ...backend,
+      timeMs,
+    });
+  const isOom = labelMatcher('reason', '=', oomKilledReason);
+  const [reasons, kills, cordons, running, present] = await Promise.all([
+    askAtEnd(ofPod('kube_pod_status_reason'), ofPod('kube_pod_status_disruption_reason')),
+    askAtEnd(
+      ofPod('kube_pod_container_status_terminated_reason', isOom),
+      ofPod('kube_pod_container_status_last_terminated_reason', isOom),
+    ),
+    askAtEnd(series(scope, 'kube_node_spec_unschedulable', same(keys.node))),
+    askAtEnd(ofPod('kube_pod_status_phase', 'phase="Running"')),
+    askSamples('pod_ending', ofPod('kube_pod_info'), { ...backend, timeMs: nowMs }),
+  ]);
+  return {
+    reasons: reasons.flatMap((sample) => sample.labels.reason ?? []),
+    oomKilledContainer: kills[0]?.labels[keys.container],
+    hasLeftCordonedNode: cordons.length > 0 && running.length > 0 && present.length === 0,
+  };
+}

@@ -1,0 +1,43 @@
+import { evictedReason } from '../kubelet/eviction-evidence.ts';
+import type { KubernetesApi } from './api.ts';
+import type { ClusterObjects } from './cluster-objects.ts';
+import { eventKind } from './events.ts';
+import { queryOf, readFromApi } from './live-cluster.ts';
+
+export interface EndingScope {
+  readonly namespace?: string | undefined;
+  /** Of a pod or a workload. Without it, only the events of evictions are read. */
+  readonly name?: string | undefined;
+}
+
+export const evictionEventsPath = queryOf(eventKind.path, { fieldSelector: `reason=${evictedReason}` });
+
+/** Reads pods, and the events that say how pods ended. For one namespace, permissions in that namespace are enough. */
+export async function readLiveEndings(
+  api: KubernetesApi,
+  { namespace, name }: EndingScope,
+): Promise<ClusterObjects> {
+  const place = namespace === undefined ? '' : `/namespaces/${encodeURIComponent(namespace)}`;
+  const selectors = [`reason=${evictedReason}`];
+  if (name !== undefined)
+    selectors.push('reason=Preempted', `involvedObject.name=${name.replace(/[\\,=]/g, '\\$&')}`);
+  const objects = await readFromApi(api, {
+    pods: [`/api/v1${place}/pods`],
+    events: selectors.map((fieldSelector) => queryOf(`/api/v1${place}/events`, { fieldSelector })),
+  });
+  const hasJobs = objects.pods.some(({ owner, end }) => owner?.kind === 'Job' && end !== undefined);
+  const wasStopped = name !== undefined && objects.events.some(({ reason }) => reason === 'Killing');
+  const cordons = ['NodeNotSchedulable', 'NodeSchedulable'].map((reason) =>
+    queryOf(eventKind.path, { fieldSelector: `reason=${reason}` }),
+  );
+  const more = await readFromApi(api, {
+    jobs: hasJobs ? [`/apis/batch/v1${place}/jobs`] : [],
+    events: wasStopped ? cordons : [],
+  });
+  return {
+    ...objects,
+    jobs: more.jobs,
+    events: [...objects.events, ...more.events],
+    unusable: [...objects.unusable, ...more.unusable],
+  };
+}

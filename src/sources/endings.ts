@@ -1,0 +1,40 @@
+import { type Ending, joinEndings } from '../cluster/endings.ts';
+import { readClusterFiles } from '../kubernetes/cluster-objects.ts';
+import { type EndingScope, readLiveEndings } from '../kubernetes/live-endings.ts';
+import { describeFailures, withLiveApi } from './kubernetes.ts';
+import { type SourceContext, SourceError, type SourceOfNow } from './source.ts';
+
+export interface EndingRecord {
+  /** Newest first. */
+  readonly endings: readonly Ending[];
+  /** Documents that could not be read. */
+  readonly failures: readonly string[];
+  /** What this source can miss. */
+  readonly limit: string;
+}
+
+const eventsExpire =
+  'deleted pods are only known from events, which expire after an hour by default; for more history, use --prometheus.url';
+const eventsMissing = 'deleted pods are missing: add --events (kubectl get events -A -o json)';
+
+/** How pods ended, without Prometheus. @throws SourceError if nothing could be read, KubernetesApiError */
+export async function readEndings(
+  source: SourceOfNow,
+  context: SourceContext,
+  scope: EndingScope,
+): Promise<EndingRecord> {
+  const objects =
+    source.kind === 'live'
+      ? await withLiveApi(source.flags, context, (api) => readLiveEndings(api, scope))
+      : await readClusterFiles(source.files);
+  const failures = describeFailures(objects.unusable);
+  if (failures.length > 0 && objects.pods.length + objects.events.length === 0)
+    throw new SourceError(failures.join('\n'));
+  const hasEvents =
+    source.kind === 'live' || objects.events.length > 0 || Boolean(source.files.events?.length);
+  return {
+    endings: joinEndings(objects).filter(({ namespace }) => namespace === (scope.namespace ?? namespace)),
+    failures,
+    limit: hasEvents ? eventsExpire : eventsMissing,
+  };
+}

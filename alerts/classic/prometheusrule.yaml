@@ -220,7 +220,7 @@ spec:
             description: evictrank at {{ $labels.instance }}{{ with $labels.cluster }} of cluster {{ . }}{{ end }} got no data from its query backend at the last refresh. Check the backend and its limits; `evictrank check` shows which query fails and why.
             runbook_url: https://evictrank.example/alerts/RUNBOOK.md#evictranksourcedown
         - alert: EvictrankInputsIncomplete
-          expr: max by (cluster, instance, kind) (evictrank_input_problems) > 0
+          expr: max by (cluster, instance, kind) (evictrank_input_problems{kind!~"threshold_off|platform_unsupported"}) > 0
           for: 1h
           keep_firing_for: 15m
           labels:

@@ -57,7 +57,7 @@ export function* rankCluster(
     { margin: requestMargin, windowHours: windowMs / 3_600_000 },
   );
   const ofThresholds = [
-    ...(kubelets === undefined ? [] : thresholdProblems(kubelets)),
+    ...(kubelets === undefined ? [] : thresholdProblems(kubelets, cluster.nodes)),
     ...evictionProblems(cluster.nodes, thresholdOf),
   ];
   return Object.freeze({

@@ -33,7 +33,10 @@ export function thresholdLookup(setting: MemoryThreshold, kubelets?: KubeletThre
   };
 }
 
-export function thresholdProblems({ failures }: KubeletThresholds): InputProblem[] {
+export function thresholdProblems(kubelets: KubeletThresholds, nodes: readonly Node[]): InputProblem[] {
+  // Virtual nodes have no kubelet configuration to read.
+  const virtual = new Set(nodes.filter(({ platform }) => platform === 'virtual').map(({ name }) => name));
+  const failures = new Map([...kubelets.failures].filter(([name]) => !virtual.has(name)));
   const found: InputProblem[] = [];
   const [failure] = failures.values();
   if (failure !== undefined) {

@@ -112,7 +112,7 @@ describe('a node', () => {
     const kubelets = await createKubeletThresholdReader(api).read(['n1'], 0);
     const { thresholdSource } = thresholdLookup(setting, kubelets)({ cluster: undefined, name: 'n1' });
     const kinds = [
-      ...thresholdProblems(kubelets),
+      ...thresholdProblems(kubelets, join({}).nodes),
       ...evictionProblems(join({}).nodes, thresholdLookup(setting, kubelets)),
     ].map(({ kind }) => kind);
     expect([thresholdSource, ...kinds]).toEqual(expected);

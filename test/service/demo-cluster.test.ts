@@ -79,7 +79,8 @@ describe('the service on the demo cluster', () => {
     const silent = Object.values(metrics)
       .map(({ name }) => name)
       .filter((name) => !new RegExp(`^${name}(_count)?(\\{.*\\})? `, 'm').test(metricsText));
-    expect(silent).toEqual([]);
+    // All nodes of the demo run Linux and have a memory threshold.
+    expect(silent).toEqual([metrics.nodeMemoryException.name]);
   });
 
   it('omits the metrics named by --metrics.disable', async ({ onTestFinished }) => {

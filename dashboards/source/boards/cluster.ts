@@ -26,7 +26,7 @@ const nodePanels = [
     description:
       'Nodes without headroom: a memory signal is below its threshold, so the kubelet evicts pods.',
     noValue: noHeadroom,
-    width: 5,
+    width: 4,
     expr: `sum(${headroom} < bool 0)`,
     level: 'noneIsGoodElseBad',
   }),
@@ -34,7 +34,7 @@ const nodePanels = [
     title: 'Lowest headroom',
     description: 'How much more memory the pods of the fullest node can use before the first eviction.',
     noValue: noHeadroom,
-    width: 5,
+    width: 4,
     expr: `min(${headroom})`,
     unit: 'bytes',
     level: 'headroom',
@@ -43,16 +43,23 @@ const nodePanels = [
     title: 'Pods over request',
     description:
       'The kubelet evicts pods that use more than they request before all others, whatever their priority.',
-    width: 5,
+    width: 4,
     expr: `sum(${overRequest}) or 0 * sum(${pods()})`,
     level: 'noneIsGood',
   }),
   stat({
     title: 'Nodes without data',
     description: 'Nodes whose memory usage is missing. Nothing is ranked there, and no alert can fire.',
-    width: 5,
+    width: 4,
     expr: `sum(1 - ${nodeValue(metrics.nodeComplete, inClusters)})`,
     level: 'noneIsGoodElseBad',
+  }),
+  stat({
+    title: 'Nodes not predicted',
+    description:
+      'Windows nodes, virtual nodes, and nodes without a memory threshold. Without a threshold, the kubelet evicts nothing for memory: the OOM killer acts when the headroom is used up.',
+    width: 4,
+    expr: `sum(${nodeValue(metrics.nodeMemoryException, inClusters)}) or 0 * sum(${nodeValue(metrics.nodeComplete, inClusters)})`,
   }),
   stat({
     title: 'Spare nodes',

@@ -1,3 +1,4 @@
+import { nodeTraitKinds } from '../../cluster/problem.ts';
 import { maxBy } from '../../prometheus/promql.ts';
 import { metrics } from '../../service/metrics/catalogue.ts';
 import { nodeKey } from '../promql.ts';
@@ -49,7 +50,7 @@ export function serviceAlerts(parameters: Parameters): readonly AlertDefinition[
       alert: 'EvictrankInputsIncomplete',
       about: 'service',
       severity: 'info',
-      expr: `${maxBy(`${replicaKey}, kind`, series(metrics.inputProblems))} > 0`,
+      expr: `${maxBy(`${replicaKey}, kind`, series(metrics.inputProblems, `kind!~"${nodeTraitKinds.join('|')}"`))} > 0`,
       for: '1h',
       keepFiringFor: '15m',
       summary: 'Inputs of evictrank are missing or odd, so some ranks may be wrong.',

@@ -72,7 +72,7 @@ export function SimulatePage({ address }: { readonly address: Address }) {
 const amounts = [
   ['extra-pod-usage', 'More memory used by pods', '888Mi'],
   ['extra-node-usage', 'More memory used outside pods', '2Gi'],
-  ['threshold', 'Eviction threshold', '100Mi or 5%'],
+  ['threshold', 'Eviction threshold', '100Mi, 5% or off'],
   ['minimum-reclaim', 'Minimum reclaim', '500Mi'],
 ] as const;
 
@@ -228,7 +228,9 @@ function shellWord(text: string): string {
   return /^[\w./,=:%-]+$/.test(text) ? text : `'${text.replaceAll("'", `'\\''`)}'`;
 }
 
-function resultOf({ evictions, headroomBytes }: Simulation): string {
+function resultOf({ evictions, headroomBytes, thresholdBytes }: Simulation): string {
+  if (thresholdBytes === 0 && headroomBytes < 0)
+    return 'The kubelet evicts nothing. The node runs out of memory.';
   const evicted = evictions.length === 0 ? 'nothing' : count(evictions.length, 'pod');
   const end =
     headroomBytes < 0 ? 'still under pressure' : `left with ${bytesText(headroomBytes)} of headroom`;

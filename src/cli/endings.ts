@@ -2,7 +2,7 @@
 
 import { endingTitle } from '../advice/ending.ts';
 import { count, enumerate, sentences } from '../advice/wording.ts';
-import { type Ending, joinEndings } from '../cluster/endings.ts';
+import type { Ending } from '../cluster/endings.ts';
 import { NotFoundError, UsageError } from '../foundation/errors.ts';
 import type { EndingScope } from '../kubernetes/live-endings.ts';
 import { readEndings } from '../sources/endings.ts';
@@ -66,11 +66,7 @@ export async function findEndedPod(
 ): Promise<Ending | undefined> {
   const isWanted = (pod: Pick<Ending, 'namespace' | 'name'>): boolean =>
     wanted === pod.name || wanted === `${pod.namespace}/${pod.name}`;
-  const known = joinEndings({
-    pods: loaded.kubernetes?.evicted.filter(isWanted) ?? [],
-    events: [],
-    jobs: [],
-  });
+  const known = loaded.endings?.filter(isWanted) ?? [];
   if (loaded.snapshot.nodes.some(({ pods }) => pods.some(({ pod }) => isWanted(pod)))) {
     const stopping = known.find(({ cause, object }) => cause !== 'oom_killed' && object?.phase === 'Running');
     if (stopping !== undefined) context.note(`${endingTitle(stopping)} Its status is still Running.`);

@@ -2,9 +2,7 @@ import { count } from '../advice/wording.ts';
 import { readFileOrInput } from '../foundation/files.ts';
 import { parseKubeletConfig } from '../kubelet/kubelet-config.ts';
 import type { KubeletRules } from '../kubelet/kubelet-version.ts';
-import type { LiveScope } from '../kubernetes/live-cluster.ts';
 import { isHistoryKnown, type RankedNode, type Snapshot } from '../ranking/snapshot.ts';
-import { type LiveObjects, readThroughKubectl } from '../sources/kubernetes.ts';
 import { loadSource } from '../sources/load.ts';
 import type { Loaded, Needs, Source, SourceContext } from '../sources/source.ts';
 import { type CommandContext, CommandError } from './command-context.ts';
@@ -31,14 +29,6 @@ export async function load(source: Source, context: CommandContext, needs: Needs
   for (const note of notes) context.note(note);
   if (hasUnusableFiles) context.markFailed();
   return loaded;
-}
-
-export function readLive(
-  flags: readonly string[],
-  context: CommandContext,
-  scope: LiveScope,
-): Promise<LiveObjects> {
-  return readThroughKubectl(flags, sourceContext(context), scope);
 }
 
 const mostProblems = 5;

@@ -1,4 +1,5 @@
 import { count, enumerate, sentences } from '../advice/wording.ts';
+import { joinEndings } from '../cluster/endings.ts';
 import { buildKubernetesCluster, type KubernetesCluster } from '../cluster/kubernetes-cluster.ts';
 import type { WorkloadKey } from '../cluster/pod.ts';
 import { ownerText, workloadText } from '../cluster/workload.ts';
@@ -94,7 +95,7 @@ export function joinObjects(
     { cluster: kubernetes.cluster, window: noWindow, sizing, inputs: [], kubelets },
     { ...snapshotSettings(config), hasClusterLabel: false },
   );
-  return { snapshot, kubernetes, priorityClasses, notes, hasUnusableFiles };
+  return { snapshot, kubernetes, endings: joinEndings(objects), priorityClasses, notes, hasUnusableFiles };
 }
 
 /** Describes how the files don't match. */

@@ -1,3 +1,4 @@
+import type { Ending } from '../cluster/endings.ts';
 import type { KubernetesCluster } from '../cluster/kubernetes-cluster.ts';
 import type { Config } from '../config/options.ts';
 import { EvictrankError } from '../foundation/errors.ts';
@@ -58,6 +59,8 @@ export interface Loaded {
   readonly snapshot: Snapshot;
   /** The objects of Kubernetes; undefined for a Prometheus or a snapshot. */
   readonly kubernetes: KubernetesCluster | undefined;
+  /** How pods ended, according to these objects. */
+  readonly endings?: readonly Ending[];
   /** Known values by name, also of classes that no pod uses. */
   readonly priorityClasses: ReadonlyMap<string, number>;
 }

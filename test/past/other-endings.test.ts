@@ -1,0 +1,69 @@
+import { afterAll, beforeAll, expect, it } from 'vitest';
+import { startSession } from '../cli/session.ts';
+import { recordedText } from '../kubernetes-1.34/recordings.ts';
+import { startPrometheusWith, type TestPrometheus } from '../support/prometheus.ts';
+
+const nowMs = Math.floor(Date.now() / 60_000) * 60_000;
+const session = startSession({ nowMs });
+
+/** A sample every minute, from and until so many minutes ago. */
+function series(name: string, labels: Record<string, string>, [from, until]: [number, number], value = 1) {
+  const timesMs = Array.from({ length: from - until + 1 }, (_, i) => nowMs - (from - i) * 60_000);
+  return { labels: { __name__: name, ...labels }, timesMs, values: timesMs.map(() => value) };
+}
+
+function recorded(file: string, targetLabels = {}) {
+  return [...recordedText(`disk/after/${file}`).matchAll(/^(\w+)\{(.*)\} (\S+)/gm)].map(
+    ([, name = '', text = '', value]) => {
+      const labels = Object.fromEntries(
+        [...text.matchAll(/(\w+)="([^"]+)"/g)].map((match) => match.slice(1)),
+      );
+      return series(name, { ...labels, ...targetLabels }, [2, 0], Number(value));
+    },
+  );
+}
+
+const idOf = (pod: string) => ({ namespace: 'disk', pod, uid: pod });
+const deleted = (pod: string, node = 'n4') => [
+  series('kube_pod_info', { ...idOf(pod), node }, [40, 20]),
+  series('kube_pod_status_phase', { ...idOf(pod), phase: 'Running' }, [40, 20]),
+];
+
+let prometheus: TestPrometheus;
+beforeAll(async () => {
+  prometheus = await startPrometheusWith([
+    ...recorded('ksm.txt'),
+    ...recorded('cadvisor.txt', { node: 'n4' }),
+    ...['preempted', 'drained', 'stopped', 'replaced'].flatMap((pod) => deleted(pod)),
+    ...deleted('moved', 'cordoned'),
+    series('kube_node_spec_unschedulable', { node: 'cordoned' }, [21, 0]),
+    series('kube_pod_status_reason', { ...idOf('preempted'), reason: 'PreemptionByScheduler' }, [20, 20]),
+    series('kube_pod_status_reason', { ...idOf('stopped'), reason: 'TerminationByKubelet' }, [20, 20]),
+    series(
+      'kube_pod_status_disruption_reason',
+      { ...idOf('drained'), reason: 'EvictionByEvictionAPI' },
+      [20, 20],
+    ),
+  ]);
+});
+afterAll(() => prometheus?.stop());
+afterAll(session.end);
+
+it.each([
+  ['evictions', 'oom', 'disk/oom was OOM-killed on n4.'],
+  ['evictions', 'drained', 'disk/drained was drained from n4.'],
+  ['evictions', 'moved', 'disk/moved was probably drained from cordoned.'],
+  ['evictions', 'stopped', 'The reason is unknown'],
+  ['evictions', 'replaced', 'no eviction of disk/replaced found'],
+  ['pod', 'preempted', 'disk/preempted was preempted on n4.'],
+  ['pod', 'oom', 'Container main was OOM-killed'],
+  ['pod', 'innocent', 'evicted from n4.'],
+])('%s explains the pod "%s" from Prometheus', async (command, pod, expected) => {
+  const { stdout, stderr } = await session.run(
+    command,
+    `disk/${pod}`,
+    `--prometheus.url=${prometheus.url}`,
+    '--window.duration=1h',
+  );
+  expect(stdout + stderr).toContain(expected);
+});

@@ -158,7 +158,7 @@ spec:
             dashboard_url: http://127.0.0.1:9896/#/nodes
         - alert: EvictrankInputsIncomplete
           expr: |-
-            sum by (cluster) (max by (cluster, kind) (evictrank_input_problems{kind!~"node_without_usage|pod_generations_overlap|sidecar_order_unknown"})) > 0
+            sum by (cluster) (max by (cluster, kind) (evictrank_input_problems{kind!~"node_without_usage|pod_generations_overlap|sidecar_order_unknown|order_uncertain"})) > 0
             or min by (cluster) (evictrank_window_coverage_ratio) < 0.9
           for: 2h
           keep_firing_for: 30m

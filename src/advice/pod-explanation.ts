@@ -1,3 +1,4 @@
+import { orderWarning } from '../cluster/order-doubts.ts';
 import type { PodDetail } from '../cluster/pod-detail.ts';
 import { explainQosClass } from '../kubelet/qos.ts';
 import {
@@ -103,6 +104,7 @@ function cautionsFor(ranked: RankedPod, node: RankedNode, snapshot: Snapshot): r
     isRanked(node) &&
       !node.complete &&
       'Some pods of this node are missing from the data, so it may be evicted later than shown.',
+    orderWarning(node.node.orderDoubts),
     pageCacheNote(node),
     windowCoverageRatio < 1 && describeCoverage(windowCoverageRatio),
     ...problems

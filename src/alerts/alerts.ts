@@ -159,7 +159,7 @@ export function serviceAlerts(): readonly Alert[] {
   const complete = (matcher = '') => maxBy(nodeKey, select(metrics.nodeComplete.name, matcher));
   const problems = select(
     metrics.inputProblems.name,
-    'kind!~"node_without_usage|pod_generations_overlap|sidecar_order_unknown"',
+    'kind!~"node_without_usage|pod_generations_overlap|sidecar_order_unknown|order_uncertain"',
   );
   return [
     {

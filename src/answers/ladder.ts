@@ -1,7 +1,9 @@
 /** The pods of a node in eviction order, as the API and `evictrank rank` show them. */
+
 import { z } from 'zod';
 import { nodeActions } from '../advice/actions.ts';
 import { pageCacheNote } from '../advice/distance.ts';
+import { orderWarning } from '../cluster/order-doubts.ts';
 import { compareText } from '../foundation/text.ts';
 import { nearestThreshold } from '../kubelet/headroom.ts';
 import { memoryExceptionOf, memoryExceptions } from '../ranking/memory-eviction.ts';
@@ -85,6 +87,12 @@ export const nodeFields = {
   cluster,
   node: z.string(),
   complete: z.boolean(),
+  orderWarning: z
+    .string()
+    .nullable()
+    .describe(
+      'Set if the order is uncertain, because series suggest that the kubelet ranks with other requests.',
+    ),
   availableBytes: bytesOrNull,
   thresholdBytes: bytesOrNull,
   ...headroomSchema,
@@ -113,6 +121,7 @@ export function nodeFacts(ranked: RankedNode) {
     ...clusterField(node.cluster),
     node: node.name,
     complete: ranked.complete,
+    orderWarning: orderWarning(node.orderDoubts),
     availableBytes: node.availableBytes,
     thresholdBytes: ranked.thresholdBytes,
     headroomBytes: nearest?.bytes,

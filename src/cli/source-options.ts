@@ -1,7 +1,7 @@
 import { readFileSync } from 'node:fs';
 import { type Command, Option } from 'commander';
 import { ConfigError, environmentName, type Option as Row, type SettingSources } from '../config/load.ts';
-import { loadConfig, options } from '../config/options.ts';
+import { type Config, loadConfig, options } from '../config/options.ts';
 import { UsageError } from '../foundation/errors.ts';
 import type { PrometheusSource, Source } from '../sources/source.ts';
 
@@ -51,7 +51,7 @@ const priorityClassOption = repeatable(
 
 /** Settings for reading from Prometheus. */
 const readingSettings: readonly Row[] = Object.values<Row>(options).filter(({ flag }) =>
-  /^(?:prometheus\.|labels\.|kubelet\.|window\.duration$|review\.)/.test(flag),
+  /^(?:prometheus\.|labels\.|kubelet\.|kubernetes\.pod-specs$|window\.duration$|review\.)/.test(flag),
 );
 
 /** The options that commands hide from their help, by heading. */
@@ -124,6 +124,9 @@ export function chooseSource(
   const { pods = [], nodes = [], events = [], summary: summaries = [] } = given;
   const hasFiles = pods.length + nodes.length + events.length + summaries.length > 0;
   const flags = kubectlFlags(given);
+  if (flags.length > 0 && !hasFiles && given.snapshot === undefined && readsPodSpecs(given, environment)) {
+return prometheusSource(given, environment);
+}
   const named = [
     hasFiles ? '--pods' : undefined,
     given.snapshot === undefined ? undefined : '--snapshot',
@@ -140,11 +143,7 @@ export function chooseSource(
   const { sources, priorityClassFiles } = splitPriorityClasses(given, environment);
   if (!hasFiles && flags.length === 0 && isPrometheusNamed(sources))
     return prometheusSource(given, environment);
-  // The URL is a required setting, but not used here.
-  const config = loadConfig({
-    ...sources,
-    flags: { ...sources.flags, 'prometheus.url': 'http://localhost' },
-  });
+  const config = configWithoutUrl(sources);
   if (!hasFiles) return { kind: 'live', config, flags };
   if (pods.length === 0) throw new UsageError('--pods is missing (kubectl get pods -A -o json > pods.json)');
   if (needsUsage && summaries.length === 0) {
@@ -157,6 +156,17 @@ export function chooseSource(
     config,
     files: { pods, nodes, events, summaries, priorityClasses: priorityClassFiles },
   };
+}
+
+/** If so, the options of kubectl name the cluster of the specs, and not a second source. @throws ConfigError */
+function readsPodSpecs(given: SourceOptions, environment: Environment): boolean {
+  const { sources } = splitPriorityClasses(given, environment);
+  return isPrometheusNamed(sources) && configWithoutUrl(sources).kubernetesPodSpecs;
+}
+
+/** The URL is a required setting, but not every source uses it. */
+function configWithoutUrl(sources: SettingSources): Config {
+  return loadConfig({ ...sources, flags: { ...sources.flags, 'prometheus.url': 'http://localhost' } });
 }
 
 function isPrometheusNamed({ flags, environment, fileText }: SettingSources): boolean {
@@ -173,7 +183,7 @@ export const noPrometheus =
 export function prometheusSource(given: SettingOptions, environment: Environment): PrometheusSource {
   const { sources, priorityClassFiles } = splitPriorityClasses(given, environment);
   if (!isPrometheusNamed(sources)) throw new UsageError(noPrometheus);
-  return { kind: 'prometheus', config: loadConfig(sources), priorityClassFiles };
+  return { kind: 'prometheus', config: loadConfig(sources), priorityClassFiles, kubectlFlags: kubectlFlags(given) };
 }
 
 /** An entry without "=" is a file. The others are the setting of the same name. */

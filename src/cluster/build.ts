@@ -2,6 +2,7 @@ import { finishAtOnce, type Steps } from '../foundation/steps.ts';
 import { compareText } from '../foundation/text.ts';
 import { type InputId, inputCatalogue, inputIds } from '../inputs/catalogue.ts';
 import type { CollectedInput, CollectedInputs } from '../inputs/collect.ts';
+import type { PodSpecs } from '../kubernetes/pod-specs.ts';
 import { clockProblems } from './clock-problems.ts';
 import type { Cluster } from './cluster.ts';
 import { clustersOf } from './keys.ts';
@@ -11,8 +12,11 @@ import { type createKnownPods, gatherPods } from './pod-series.ts';
 import { createPodMaker } from './pods.ts';
 import { priorityClassProblems } from './priority.ts';
 import { type InputProblem, type ProblemKind, problem } from './problem.ts';
+import { markUncertainNodes } from './uncertain-nodes.ts';
 
-interface JoinSettings {
+export interface JoinSettings {
+  /** They take precedence over the series of the same pods. */
+  readonly podSpecs?: PodSpecs | undefined;
   /** Values of PriorityClasses by name. */
   readonly priorityClasses: ReadonlyMap<string, number>;
   /** Why the cluster's PriorityClasses could not be read. */
@@ -29,9 +33,10 @@ export function buildCluster(inputs: CollectedInputs, settings: JoinSettings): C
 /** The same in steps, because it takes a second on the largest clusters. */
 export function* joinCluster(inputs: CollectedInputs, settings: JoinSettings): Steps<Cluster> {
   const living = yield* gatherPods(inputs, settings.knownPods);
-  const maker = createPodMaker(inputs, settings.priorityClasses);
+  const maker = createPodMaker(inputs, settings.priorityClasses, settings.podSpecs);
   yield;
-  const nodes = yield* buildNodes(inputs, living, maker.podOf);
+  const built = yield* buildNodes(inputs, living, maker.podOf);
+  const { nodes, problems: uncertainties } = markUncertainNodes(built, maker.doubts, settings.podSpecs);
   yield;
   const natural = naturalGaps(
     inputs,
@@ -46,6 +51,7 @@ export function* joinCluster(inputs: CollectedInputs, settings: JoinSettings): S
       ...priorityClassProblems(settings.priorityClassFailure),
       ...clockProblems(inputs),
       ...maker.problems(),
+      ...uncertainties,
       ...nodes.flatMap(nodeProblems),
       ...hugePageProblems(nodes),
     ],

@@ -1,4 +1,5 @@
 import type { NodeMemory } from '../kubelet/headroom.ts';
+import type { OrderDoubt } from './order-doubts.ts';
 import type { Platform } from './platform.ts';
 import type { Pod } from './pod.ts';
 import type { NodePressure } from './pressure-facts.ts';
@@ -23,6 +24,8 @@ export interface Node extends NodeMemory {
    * ranked.
    */
   readonly hasUsageData: boolean;
+  /** Why the kubelet may rank with other requests; undefined = no sign of that. */
+  readonly orderDoubts?: readonly OrderDoubt[] | undefined;
   /** Undefined if the source knows only memory. */
   readonly pressure?: NodePressure | undefined;
   /** Sorted by namespace, name. */

@@ -1,5 +1,6 @@
 import type { LabelKeys } from '../inputs/scope.ts';
 import type { Labels } from '../prometheus/client.ts';
+import { podSpecsRemedy } from './order-doubts.ts';
 import { firstFew, type InputProblem, problem } from './problem.ts';
 
 /** What is assumed about a pod if its series are ambiguous. */
@@ -8,7 +9,7 @@ const assumptions = {
     subject: 'init_request',
     text: (pods: string) =>
       `the request of ${pods} depends on the order of init containers, which no metric shows. Sidecars are assumed to start first, so it may be too high`,
-    remedy: "scrape kube-scheduler's /metrics/resources, which has the exact request",
+    remedy: `scrape kube-scheduler's /metrics/resources, which has the exact request, or ${podSpecsRemedy}`,
   },
   pod_generations_overlap: {
     subject: 'pods',

@@ -26,6 +26,8 @@ export class PodSeries {
   /** Another generation has not finished either, according to its series. */
   isOverlapping = false;
   hasPodLevelResources = false;
+  differsFromScheduler = false;
+  differsFromCgroup = false;
   priority: number | undefined;
   usageBytes: number | undefined;
   rssBytes: number | undefined;
@@ -57,7 +59,9 @@ const highest =
   };
 
 const isTrue =
-  (field: 'isStopped' | 'isStatic' | 'hasPodLevelResources'): Take =>
+  (
+    field: 'isStopped' | 'isStatic' | 'hasPodLevelResources' | 'differsFromScheduler' | 'differsFromCgroup',
+  ): Take =>
   (pod) => {
     pod[field] = true;
   };
@@ -72,6 +76,8 @@ const takers: Partial<Record<InputId, Take>> = {
   pods_not_running: isTrue('isStopped'),
   static_pods: isTrue('isStatic'),
   pod_level_resources: isTrue('hasPodLevelResources'),
+  request_mismatch: isTrue('differsFromScheduler'),
+  limit_mismatch: isTrue('differsFromCgroup'),
   pod_qos(pod, { labels }) {
     pod.qosClass = labels.qos_class;
   },

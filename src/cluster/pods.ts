@@ -1,7 +1,9 @@
 import type { CollectedInputs } from '../inputs/collect.ts';
 import type { QosClass } from '../kubelet/qos.ts';
 import { effectiveRequest, type InitRequest } from '../kubelet/request.ts';
+import type { PodSpecs } from '../kubernetes/pod-specs.ts';
 import { clusterOf, clustersOf } from './keys.ts';
+import { type OrderDoubt, podSpecsRemedy } from './order-doubts.ts';
 import type { Pod } from './pod.ts';
 import { assumptionProblems } from './pod-assumptions.ts';
 import type { PodSeries } from './pod-series.ts';
@@ -10,7 +12,11 @@ import { firstFew, type InputProblem, problem } from './problem.ts';
 import { ownerText, workloadLookup } from './workload.ts';
 
 /** Builds pods from their series, and collects problems. */
-export function createPodMaker({ rows }: CollectedInputs, priorityClasses: ReadonlyMap<string, number>) {
+export function createPodMaker(
+  { rows }: CollectedInputs,
+  priorityClasses: ReadonlyMap<string, number>,
+  specs?: PodSpecs,
+) {
   const { keys } = rows.pods;
   const withRss = clustersOf(rows.pod_rss);
   // A pod without a series has no request if other pods have one. If none has, the metric is missing, and requests are
@@ -25,15 +31,23 @@ export function createPodMaker({ rows }: CollectedInputs, priorityClasses: Reado
   const withPodLevelResources: PodSeries['labels'][] = [];
   const withUnknownOrder: PodSeries['labels'][] = [];
   const overlapping: PodSeries['labels'][] = [];
+  const doubts = new Map<Pod, readonly OrderDoubt[]>();
 
-  /** The request as computed by the kubelet; undefined = unknown. */
-  function requestOf(series: PodSeries, inits: readonly InitRequest[]): number | undefined {
+  /** The request as computed by the kubelet; undefined = unknown. Adds reasons to doubt it to `signs`. */
+  function requestOf(
+    series: PodSeries,
+    inits: readonly InitRequest[],
+    signs: OrderDoubt[],
+  ): number | undefined {
     const { labels, requestBytes, overheadBytes: overhead } = series;
+    if (series.differsFromScheduler) signs.push('scheduler_differs');
+    if (series.differsFromCgroup) signs.push('limit_differs');
     if (!withRequests.has(clusterOf(series, keys))) {
       return isClassReported && series.qosClass === 'BestEffort' ? 0 : undefined;
     }
     if (series.hasPodLevelResources && !isSchedulers) {
       withPodLevelResources.push(labels);
+      signs.push('pod_level_resources');
       return undefined;
     }
     // kube-scheduler reports the same sum as the kubelet, except that it adds overhead to a request of 0
@@ -43,6 +57,7 @@ export function createPodMaker({ rows }: CollectedInputs, priorityClasses: Reado
     const bytes = effectiveRequest(parts);
     if (inits.length > 1 && bytes !== effectiveRequest({ ...parts, initContainers: inits.toReversed() })) {
       withUnknownOrder.push(labels);
+      signs.push('sidecar_order');
     }
     return bytes;
   }
@@ -55,8 +70,7 @@ export function createPodMaker({ rows }: CollectedInputs, priorityClasses: Reado
         subject: 'pod_level_resources',
         nodes: withPodLevelResources.map((labels) => labels[keys.node] ?? ''),
         message: `${pods.length === 1 ? '1 pod has' : `${pods.length} pods have`} pod-level resources (spec.resources), which kube-state-metrics does not export. Their memory requests are unknown: Guaranteed ones rank last among equals within their request, Burstable ones have no rank: ${firstFew(pods)}`,
-        remedy:
-          "scrape kube-scheduler's /metrics/resources, which includes them in kube_pod_resource_request",
+        remedy: `scrape kube-scheduler's /metrics/resources, which includes them in kube_pod_resource_request, or ${podSpecsRemedy}`,
       }),
     ];
   }
@@ -80,7 +94,9 @@ export function createPodMaker({ rows }: CollectedInputs, priorityClasses: Reado
       if (series.isOverlapping) overlapping.push(labels);
       const usageBytes = usageOf(series);
       const priorityClass = labels.priority_class || undefined;
-      return {
+      const spec = specs?.byUid.get(series.uid);
+      const signs: OrderDoubt[] = [];
+      const pod: Pod = {
         cluster,
         namespace,
         name: labels[keys.pod] ?? '',
@@ -90,15 +106,19 @@ export function createPodMaker({ rows }: CollectedInputs, priorityClasses: Reado
         isRunning: !series.isStopped && (series.phase === 'Running' || usageBytes !== undefined),
         phase: series.phase === 'Running' ? 'Running' : 'Pending',
         qosClass: qosClasses.find((name) => name === series.qosClass),
-        priority: series.priority ?? classes.priorityOf(priorityClass),
+        priority: spec?.priority ?? series.priority ?? classes.priorityOf(priorityClass),
         priorityClass,
         isStatic: series.isStatic || labels.created_by_kind === 'Node',
         usageBytes,
         // If other pods have this metric, nothing is certain to be freed for a pod without it.
         rssBytes: withRss.has(cluster) ? (series.rssBytes ?? 0) : undefined,
-        requestBytes: requestOf(series, inits),
+        requestBytes: spec?.requestBytes ?? requestOf(series, inits, signs),
       };
+      if (signs.length > 0) doubts.set(pod, signs);
+      return pod;
     },
+    /** Of the pods whose request may be wrong. */
+    doubts,
     /** The largest request due to init containers alone among a workload's pods, by `workloadText`. */
     initNeedBytes,
     problems: (): InputProblem[] => [

@@ -17,6 +17,8 @@ export const problemKinds = [
   'clock_differs',
   'samples_dropped',
   'sidecar_order_unknown',
+  'order_uncertain',
+  'pod_specs_unread',
   'pod_generations_overlap',
   'window_query_failed',
   'window_not_saved',

@@ -1,5 +1,6 @@
 import { countBy, labelList, maxBy, sumBy } from '../prometheus/promql.ts';
 import { ownerQuery } from './owner-inputs.ts';
+import { limitDisagreement, schedulerDisagreement } from './request-signs.ts';
 import { labelNames, type QueryScope, series } from './scope.ts';
 import { aboutPods, highest, type InputSource, inputTable, ksm, ofContainer, ofPod, only } from './source.ts';
 import { podCgroupSeries, podRssSources, podUsageSources, usageKeys } from './usage-sources.ts';
@@ -190,6 +191,28 @@ export const podInputs = inputTable(aboutPods, {
             highest(scope, `kube_pod_${kind}_resource_requests`, ofPod, 'resource=~"cpu|memory"');
           return `${highest(scope, 'kube_pod_status_qos_class', ofPod, classes)} == 1 unless ${requesting('container')} unless ${requesting('init_container')}`;
         },
+      },
+    ],
+  },
+  request_mismatch: {
+    whenEmpty: 'good',
+    cost: 'A pod-level request of CPU alone is not noticed.',
+    sources: [
+      {
+        metric: `${schedulerMetric}, ${requestMetric}`,
+        exporter: 'ksm',
+        query: (scope) => schedulerDisagreement(scope, (matcher) => schedulerSeries(scope, matcher)),
+      },
+    ],
+  },
+  limit_mismatch: {
+    whenEmpty: 'good',
+    cost: 'Pod-level limits and pending resizes of limits are not noticed.',
+    sources: [
+      {
+        metric: 'container_spec_memory_limit_bytes, kube_pod_container_resource_limits',
+        exporter: 'ksm',
+        query: limitDisagreement,
       },
     ],
   },

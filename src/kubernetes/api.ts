@@ -16,7 +16,7 @@ export class KubernetesApiError extends EvictrankError {
 /** Mount path of a pod's service account (kubernetes/kubernetes `staging/src/k8s.io/client-go/rest/config.go`). */
 const serviceAccountFolder = '/var/run/secrets/kubernetes.io/serviceaccount';
 
-interface Connection {
+export interface Connection {
   readonly place: string;
   readonly timeoutMs: number;
   /** Timeout of the first request, because the user may have to log in. */
@@ -54,13 +54,17 @@ export function apiOver(connection: Connection): KubernetesApi {
 }
 
 /** The API of the cluster in which this process runs as a pod. */
-export function serviceAccountApi(
+export function serviceAccountApi(...account: Parameters<typeof serviceAccountConnection>): KubernetesApi {
+  return apiOver(serviceAccountConnection(...account));
+}
+
+export function serviceAccountConnection(
   environment: Readonly<Record<string, string | undefined>>,
   { folder = serviceAccountFolder, timeoutMs = 5_000 } = {},
-): KubernetesApi {
+): Connection {
   const { KUBERNETES_SERVICE_HOST: host, KUBERNETES_SERVICE_PORT: port } = environment;
   const url = `https://${host?.includes(':') ? `[${host}]` : host}:${port}`;
-  return apiOver({
+  return {
     place: `the Kubernetes API at ${url}`,
     timeoutMs,
     whenUnreachable: 'allow egress to the API server',
@@ -72,7 +76,8 @@ export function serviceAccountApi(
     async open(path, signal) {
       if (!host || !port) {
         throw new KubernetesApiError('no Kubernetes API to query: this is not a pod', {
-          remedy: 'set --kubernetes.priority-classes=false and --kubernetes.kubelet-thresholds=false',
+          remedy:
+            'set --kubernetes.priority-classes=false and --kubernetes.kubelet-thresholds=false and --kubernetes.pod-specs=false',
         });
       }
       // The kubelet rotates the token.
@@ -83,7 +88,7 @@ export function serviceAccountApi(
       // Requests are rare, so connections are not kept open.
       return request(`${url}${path}`, { ca, signal, headers, agent: false });
     },
-  });
+  };
 }
 
 async function readAccount(path: string): Promise<string> {
@@ -109,10 +114,11 @@ async function answerOf(call: ClientRequest, keepsFailures: boolean) {
 
 /** In the words of `kubectl auth can-i`. */
 export function permissionFor(path: string): string {
-  return path.includes('/proxy/') ? 'get nodes/proxy' : `list ${/(\w+)(?:\?|$)/.exec(path)?.[1]}`;
+  const verb = path.includes('&watch=true') ? 'watch' : 'list';
+  return path.includes('/proxy/') ? 'get nodes/proxy' : `${verb} ${/(\w+)(?:\?|$)/.exec(path)?.[1]}`;
 }
 
-function refusal(
+export function refusal(
   { status, body }: Awaited<ReturnType<typeof answerOf>>,
   path: string,
   { place, remedyFor }: Connection,
@@ -134,6 +140,6 @@ function wordsOf(body: string): string {
 }
 
 /** Only the code, because messages of TLS and HTTP errors may contain request headers. */
-function codeOf(error: unknown): string {
+export function codeOf(error: unknown): string {
   return error instanceof Error && 'code' in error ? String(error.code) : 'unknown error';
 }

@@ -118,7 +118,7 @@ export function readFromApi(api: KubernetesApi, names: Partial<DocumentNames>): 
 
 const page = z.object({ metadata: z.object({ continue: z.string().min(1) }) });
 
-async function* pagesOf(api: KubernetesApi, path: string): AsyncIterable<unknown> {
+export async function* pagesOf(api: KubernetesApi, path: string): AsyncIterable<unknown> {
   const first = `${path}${path.includes('?') ? '&' : '?'}limit=${pageSize}`;
   let next = first;
   while (next !== '') {

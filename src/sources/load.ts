@@ -1,5 +1,6 @@
 import { readClusterFiles } from '../kubernetes/cluster-objects.ts';
 import { joinObjects, readThroughKubectl } from './kubernetes.ts';
+import { readPodSpecs } from './pod-specs.ts';
 import { type PrometheusReading, readPrometheus, withPrometheus } from './prometheus.ts';
 import { UnusableInputsError } from './refresh.ts';
 import { readSnapshotFile } from './snapshot-file.ts';
@@ -36,14 +37,16 @@ export async function loadSource(
   }
 }
 
-function readNeededNodes(
+async function readNeededNodes(
   source: PrometheusSource,
-  { clock, presentMs, withProgress }: SourceContext,
+  context: SourceContext,
   { needsWindow = false, scope }: Needs,
 ): Promise<PrometheusReading> {
+  const { clock, presentMs, withProgress } = context;
+  const podSpecs = await readPodSpecs(source, context);
   const ask = (node?: string): Promise<PrometheusReading> =>
     withPrometheus(source.config, withProgress, (backend) =>
-      readPrometheus(source, backend, { atMs: clock(), presentMs, needsWindow, node }),
+      readPrometheus(source, backend, { atMs: clock(), presentMs, needsWindow, node, podSpecs }),
     );
   // For the present, all nodes are read, because a node is compared with the others.
   const node = presentMs === undefined ? undefined : scope?.node;

@@ -3,6 +3,7 @@ import type { Backend } from '../inputs/ask-in-parts.ts';
 import { queryScope } from '../inputs/scope.ts';
 import { readClusterFiles } from '../kubernetes/cluster-objects.ts';
 import { describeProblem } from '../kubernetes/documents.ts';
+import type { PodSpecs } from '../kubernetes/pod-specs.ts';
 import { createPrometheusClient } from '../prometheus/http-client.ts';
 import { noSizingKnowledge, type SizingKnowledge } from '../ranking/sizing-knowledge.ts';
 import type { Snapshot } from '../ranking/snapshot.ts';
@@ -40,6 +41,7 @@ export interface PrometheusQuestion {
   /** The current time, if `atMs` is in the past. */
   readonly presentMs?: number | undefined;
   readonly needsWindow: boolean;
+  readonly podSpecs?: PodSpecs | undefined;
   /** Only this node; undefined = all. */
   readonly node?: string | undefined;
 }
@@ -56,7 +58,7 @@ export interface PrometheusReading {
 export async function readPrometheus(
   source: PrometheusSource,
   backend: Backend,
-  { atMs, presentMs, needsWindow, node }: PrometheusQuestion,
+  { atMs, presentMs, needsWindow, node, podSpecs }: PrometheusQuestion,
 ): Promise<PrometheusReading> {
   const options = { ...backend, windowMs: source.config.windowMs };
   const hours =
@@ -67,6 +69,7 @@ export async function readPrometheus(
   const parts: RefreshParts = {
     ...(await refreshParts(source, backend, needsWindow ? hours : undefined)),
     node,
+    podSpecs,
     onHistory(window, sizing = noSizingKnowledge) {
       history = { window, sizing };
     },

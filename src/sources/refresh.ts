@@ -12,6 +12,7 @@ import { inputCatalogue, inputIds } from '../inputs/catalogue.ts';
 import { type CollectedInputs, collectInputs, collectNodeInputs } from '../inputs/collect.ts';
 import type { createInputCollector } from '../inputs/refresh-inputs.ts';
 import type { KubeletThresholdReader } from '../kubernetes/kubelet-thresholds.ts';
+import type { PodSpecs } from '../kubernetes/pod-specs.ts';
 import { PrometheusError } from '../prometheus/failures.ts';
 import { inputStates, rankCluster, type SnapshotSettings } from '../ranking/build-snapshot.ts';
 import type { SizingKnowledge } from '../ranking/sizing-knowledge.ts';
@@ -59,6 +60,8 @@ export interface RefreshParts extends Backend {
   readonly priorityClasses: ReadonlyMap<string, number>;
   /** Why the PriorityClasses of the cluster could not be read; undefined if there was no failure. */
   readonly priorityClassFailure?: string | undefined;
+  /** Current specs; undefined = only series are used, as for a past time. */
+  readonly podSpecs?: PodSpecs | undefined;
   /** Reads thresholds from the kubelets; undefined = the settings are used. */
   readonly kubeletThresholds?: KubeletThresholdReader | undefined;
   /** What recommended requests depend on in addition to peaks; undefined if not needed. */
@@ -98,6 +101,7 @@ async function collectAndJoin(
     node,
     collect = (question) => collectInputs(inputIds, question),
     knownPods,
+    podSpecs,
     priorityClasses,
     priorityClassFailure,
     stages,
@@ -110,7 +114,7 @@ async function collectAndJoin(
   );
   requirePods(inputs, scope.matchers);
   const cluster = await stages.measure('join', () =>
-    finishInTurns(joinCluster(inputs, { priorityClasses, priorityClassFailure, knownPods })),
+    finishInTurns(joinCluster(inputs, { priorityClasses, priorityClassFailure, knownPods, podSpecs })),
   );
   return { cluster, inputs: inputStates(inputs), usageMetric: inputs.rows.pod_usage.source?.metric };
 }

@@ -3,6 +3,8 @@ import type { Config } from '../config/options.ts';
 import type { Logger } from '../foundation/logger.ts';
 import type { Backend } from '../inputs/ask-in-parts.ts';
 import { createInputCollector } from '../inputs/refresh-inputs.ts';
+import { serviceAccountConnection } from '../kubernetes/api.ts';
+import { createPodSpecWatch } from '../kubernetes/pod-spec-watch.ts';
 import type { Snapshot } from '../ranking/snapshot.ts';
 import { createHourlyWindow } from '../window/hourly-window.ts';
 import { type SavedWindowKeeper, withWindowFile } from '../window/saved-window.ts';
@@ -19,18 +21,25 @@ export interface Refresher extends Pick<Pipeline, 'pastParts'> {
 /** A short peak is seen this much later at most. Current usage counts at once. */
 const followMs = 5 * 60_000;
 
+/** A page of pods is much larger than the other answers of the Kubernetes API. */
+const podPageMs = 30_000;
+
 export function createRefresher(config: Config, backend: Backend, logger: Logger): Refresher {
   const { windowMs, refreshIntervalMs } = config;
   const historyMs = { first: 0, later: refreshIntervalMs };
   const hours = createHourlyWindow({ ...backend, windowMs, historyMs, followMs, logger });
   const window = withWindowFile(hours, config, logger);
   const { nextParts, pastParts } = createPipeline(config, backend, window);
+  const readPodSpecs = config.kubernetesPodSpecs
+    ? createPodSpecWatch(serviceAccountConnection(process.env, { timeoutMs: podPageMs }))
+    : undefined;
   const kept = { collect: createInputCollector(), knownPods: createKnownPods() };
   return {
     window,
     pastParts,
     async refresh(evaluatedAtMs, stages) {
-      return refreshOnce({ ...(await nextParts()), ...kept, stages }, evaluatedAtMs);
+      const podSpecs = await readPodSpecs?.();
+      return refreshOnce({ ...(await nextParts()), ...kept, podSpecs, stages }, evaluatedAtMs);
     },
   };
 }

@@ -11,6 +11,7 @@ import type { QueryScope } from '../inputs/scope.ts';
 import type { Sample } from '../prometheus/client.ts';
 import { isCanceled, PrometheusError } from '../prometheus/failures.ts';
 import type { Snapshot } from '../ranking/snapshot.ts';
+import { readPodSpecs } from './pod-specs.ts';
 import { readPrometheus, withPrometheus } from './prometheus.ts';
 import { readSnapshotFile } from './snapshot-file.ts';
 import type { Source, SourceContext, SourceOfNow } from './source.ts';
@@ -26,14 +27,17 @@ export interface ReviewReading {
  */
 export async function readForReview(
   source: Exclude<Source, SourceOfNow>,
-  { withProgress, clock }: SourceContext,
+  context: SourceContext,
 ): Promise<ReviewReading> {
   if (source.kind === 'snapshot') return { snapshot: await readSnapshotFile(source.file), facts: noFacts };
+  const { withProgress, clock } = context;
+  const podSpecs = await readPodSpecs(source, context);
   return withPrometheus(source.config, withProgress, async (backend) => {
     const nowMs = clock();
     const { snapshot, window, sizing } = await readPrometheus(source, backend, {
       atMs: nowMs,
       needsWindow: true,
+      podSpecs,
     });
     const pods = snapshot.nodes.flatMap((node) => node.pods.map(({ pod }) => pod));
     const collected = await collectReviewInputs({

@@ -69,6 +69,7 @@ export const otherValues: Readonly<
   'image.tag': { value: 'v9', required: { 'image.digest': '' } },
   'image.pullPolicy': { value: 'Always' },
   'priorityClasses.read': { value: false },
+  'podSpecs.read': { value: true },
   'kubeletThresholds.read': { value: true },
   replicas: { value: 2, required: { 'window.persistence.enabled': false } },
   'window.persistence.existingClaim': { value: 'own' },

@@ -30,6 +30,10 @@ kubeletThresholds:
   # Read the eviction threshold of each node from its kubelet. Creates a ClusterRole that may `get` `nodes/proxy`, which also allows running commands in every pod. Setting `config.kubelet.memory-threshold` avoids that.
   read: false
 
+podSpecs:
+  # Read the requests of pods from the Kubernetes API, for exact ranks with pod-level resources, pending resizes and sidecars. Creates a ClusterRole that may `list` and `watch` pods, which includes their environment variables.
+  read: false
+
 window:
   persistence:
     # Keep the peaks on a volume, so that a restart doesn't read them from Prometheus again. Allows only one replica.

@@ -1,6 +1,7 @@
-import { buildCluster } from '../../cluster/build.ts';
+import { buildCluster, type JoinSettings } from '../../cluster/build.ts';
 import { clockProblems } from '../../cluster/clock-problems.ts';
 import type { Cluster, Node } from '../../cluster/cluster.ts';
+import { podSpecsRemedy } from '../../cluster/order-doubts.ts';
 import type { Pod } from '../../cluster/pod.ts';
 import type { InputProblem, ProblemKind } from '../../cluster/problem.ts';
 import type { MemoryThreshold } from '../../config/schemas.ts';
@@ -32,12 +33,12 @@ export type InputReport = CheckReport['inputs'][number];
  */
 export async function checkInputs(
   probing: Probing,
-  priorityClasses: ReadonlyMap<string, number>,
+  settings: JoinSettings,
   threshold: MemoryThreshold,
   listsSources = false,
 ) {
   const collected = await collectInputs(inputIds, { ...probing, timeMs: probing.evaluatedAtMs });
-  const cluster = buildCluster(collected, { priorityClasses });
+  const cluster = buildCluster(collected, settings);
   const running = cluster.nodes.flatMap(({ pods }) => pods.filter(({ isRunning }) => isRunning));
   const sources = listsSources
     ? await Promise.all(inputIds.map((id) => reportSources(id, collected, running, probing)))
@@ -87,6 +88,8 @@ export async function checkInputs(
     runningPods: running.length,
     nodes: cluster.nodes.length,
     collector: collector?.name,
+    /** What even complete inputs cannot show. */
+    blindSpot: settings.podSpecs === undefined ? withoutPodSpecs : undefined,
     inputs,
     findings: [...findings.filter(isProblem), ...findings.filter((finding) => !isProblem(finding))],
     /** Settings for the collector that add missing metrics. */
@@ -96,6 +99,8 @@ export async function checkInputs(
         : undefined,
   };
 }
+
+const withoutPodSpecs = `Series do not show every pending resize or pod-level request, so the order can be wrong without a warning. If pods use them, ${podSpecsRemedy}.`;
 
 /** Inputs that every running pod has. */
 const podInputs: ReadonlySet<InputId> = new Set(['pods', 'pod_phase', 'pod_qos', 'pod_usage']);
@@ -126,6 +131,8 @@ function coverageOf({ id, samples, keys }: CollectedInput, running: readonly Pod
 const wrongRanks: readonly ProblemKind[] = [
   'priority_class_unmapped',
   'pod_request_unknown',
+  'order_uncertain',
+  'pod_specs_unread',
   'node_without_usage',
   'label_missing',
 ];

@@ -1,9 +1,11 @@
 import type { Command } from 'commander';
+import { readPodSpecs } from '../../sources/pod-specs.ts';
 import { priorityClassesOf } from '../../sources/prometheus.ts';
 import { checkCluster } from '../check/cluster.ts';
 import { isProblem } from '../check/findings.ts';
 import { type CheckReport, checkInputs } from '../check/report.ts';
 import { addExamples, type CommandContext } from '../command-context.ts';
+import { sourceContext } from '../load-source.ts';
 import { withBackend } from '../prometheus-source.ts';
 import { addSourceOptions, chooseSource, prometheusSource, type SourceOptions } from '../source-options.ts';
 import { dataFormats, type OutputOptions, outputOption, print } from '../terminal/output.ts';
@@ -27,9 +29,7 @@ Exit codes: 0 ranks are right, 1 they may be wrong or the source does not answer
   command.action(async (given: CheckOptions) => {
     const source = chooseSource(given, context.terminal.environment);
     const report =
-      source.kind === 'live'
-        ? await checkCluster(source.flags, context)
-        : await checkMetrics(given, context);
+      source.kind === 'live' ? await checkCluster(source.flags, context) : await checkMetrics(given, context);
     print(context.terminal, given.output, {
       table: (layout) => reportText(report, layout),
       ...dataFormats(report),
@@ -42,13 +42,15 @@ Exit codes: 0 ranks are right, 1 they may be wrong or the source does not answer
   });
 }
 
-async function checkMetrics(given: CheckOptions, { terminal, clock }: CommandContext): Promise<CheckReport> {
+async function checkMetrics(given: CheckOptions, context: CommandContext): Promise<CheckReport> {
+  const { terminal, clock } = context;
   const source = prometheusSource(given, terminal.environment);
   const priorityClasses = await priorityClassesOf(source);
+  const podSpecs = await readPodSpecs(source, sourceContext(context));
   return withBackend(source.config, terminal, (backend) =>
     checkInputs(
       { ...backend, evaluatedAtMs: clock() },
-      priorityClasses,
+      { priorityClasses, podSpecs },
       source.config.kubeletMemoryThreshold,
       given.output === 'json' || given.output === 'yaml',
     ),

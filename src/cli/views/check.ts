@@ -34,7 +34,10 @@ export function reportCsv({ inputs }: SourceReport): string {
   );
 }
 
-export function reportText(report: SourceReport, layout: Layout): string {
+export function reportText(
+  report: SourceReport & { readonly blindSpot?: string | undefined },
+  layout: Layout,
+): string {
   const { inputs, findings, runningPods, nodes, collector, settings } = report;
   const { bold, red, yellow, green } = layout.colors;
   const problems = findings.filter(isProblem);
@@ -52,6 +55,7 @@ export function reportText(report: SourceReport, layout: Layout): string {
     ...section(red('Problems: ranks are wrong or missing'), problems, layout),
     ...section(yellow('Notes'), notes, layout),
     ...(settings === undefined ? [] : [...wrap(`${settings.place}:`, layout), '', settings.text]),
+    ...(report.blindSpot === undefined ? [] : [...wrap(report.blindSpot, layout), '']),
     problems.length === 0
       ? green('All required inputs are available.')
       : red(`${count(problems.length, 'problem')} to fix.`),

@@ -64,6 +64,7 @@ export function rankTable(ladder: RankedLadder, layout: Layout, basis: Basis): s
   if (ladder.memoryException === 'threshold_off') {
     lines.push(...wrap('This order applies only once the kubelet has a memory threshold.', layout));
   }
+  if (ladder.orderWarning) lines.push(...wrap(ladder.orderWarning, layout).map(layout.colors.yellow));
   if (pageCacheNote !== null) lines.push(...wrap(pageCacheNote, layout));
   if (pods.length === 0) lines.push('  no pods');
   else if (pods.every(({ group }) => group === null)) {

@@ -94,7 +94,10 @@ const columns: readonly Column<NodeRow>[] = [
     text: ({ headroomBytes: bytes, headroomIsUpperBound: isMost }) =>
       formatBounds(isMost ? undefined : (bytes ?? undefined), bytes ?? undefined, formatMebibytes) ?? '?',
   },
-  { title: 'NEXT POD', text: nextPodText },
+  {
+    title: 'NEXT POD',
+    text: (row) => `${nextPodText(row)}${row.orderWarning === null ? '' : ' (uncertain)'}`,
+  },
   limitColumn,
   wide('PODS', ({ pods }) => String(pods)),
   wide('OVER REQUEST', ({ groups }) => String(groups.exceeds_request ?? 0)),

@@ -175,6 +175,11 @@ export const nodeGauges = {
     isClassic: true,
     samples: ({ thresholdBytes }, add) => add(thresholdBytes),
   }),
+  nodeOrderUncertain: node({
+    name: 'evictrank_node_order_uncertain',
+    help: '1 if series suggest that the kubelet ranks the pods of the node with other requests, 0 if there is no such sign.',
+    samples: (ranked, add) => add(Number(ranked.node.orderDoubts !== undefined)),
+  }),
   nodeQosOrderInversions: node({
     name: 'evictrank_node_qos_order_inversions',
     help: 'Pods that the kubelet evicts before a pod of a lower QoS class. Absent if the order or a class is unknown.',

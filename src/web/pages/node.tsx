@@ -55,6 +55,7 @@ function Verdict({ node, cause }: { readonly node: NodeDetail; readonly cause: s
       <p class="lead">
         <StateChip state={node.state} /> {node.sentence}
       </p>
+      {node.orderWarning !== null && <p>{node.orderWarning}</p>}
       {cause !== null && (
         <p>
           <strong>{node.state === 'evicting' || node.state === 'tight' ? 'Cause' : 'What grew'}:</strong>{' '}

@@ -104,7 +104,7 @@ const columns: readonly Column<NodeRow>[] = [
     kind: 'long',
     width: '22%',
     value: ({ firstToGo }) => firstToGo && `${firstToGo.namespace}/${firstToGo.pod}`,
-    cell: ({ firstToGo, cluster, complete, memoryException }) =>
+    cell: ({ firstToGo, cluster, complete, orderWarning, memoryException }) =>
       firstToGo === null ? (
         <Unknown
           text={
@@ -113,7 +113,14 @@ const columns: readonly Column<NodeRow>[] = [
           }
         />
       ) : (
-        <PodLink {...firstToGo} cluster={cluster} />
+        <>
+          {orderWarning !== null && (
+            <span class="minor" title={orderWarning}>
+              uncertain:{' '}
+            </span>
+          )}
+          <PodLink {...firstToGo} cluster={cluster} />
+        </>
       ),
   },
   { label: 'Memory', kind: 'long', cell: (row) => <MemoryBar node={row} /> },

@@ -85,6 +85,9 @@ prometheus.url: {{ include "evictrank.prometheusUrl" . | quote }}
 web.listen-address: ":9896"
 kubernetes.priority-classes: {{ .Values.priorityClasses.read }}
 kubernetes.kubelet-thresholds: {{ default false (.Values.kubeletThresholds).read }}
+{{- if (.Values.podSpecs).read }}
+kubernetes.pod-specs: true
+{{- end }}
 {{- if and ((.Values.window).persistence).enabled (not (hasKey (default dict .Values.config) "window.file")) }}
 window.file: /var/lib/evictrank/window
 {{- end }}

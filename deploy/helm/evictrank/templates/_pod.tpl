@@ -5,7 +5,7 @@
 {{- with $root -}}
 {{- $hasWindow := and (eq $command "serve") ((.Values.window).persistence).enabled -}}
 serviceAccountName: {{ include "evictrank.serviceAccountName" . }}
-automountServiceAccountToken: {{ or .Values.priorityClasses.read (.Values.kubeletThresholds).read .Values.serviceAccount.mountToken }}
+automountServiceAccountToken: {{ or .Values.priorityClasses.read (.Values.kubeletThresholds).read (.Values.podSpecs).read .Values.serviceAccount.mountToken }}
 # Otherwise, a Service named evictrank adds EVICTRANK_… variables, which are read as settings.
 enableServiceLinks: false
 terminationGracePeriodSeconds: 10

@@ -1,4 +1,4 @@
-{{- if or .Values.priorityClasses.read (.Values.kubeletThresholds).read }}
+{{- if or .Values.priorityClasses.read (.Values.kubeletThresholds).read (.Values.podSpecs).read }}
 apiVersion: rbac.authorization.k8s.io/v1
 kind: ClusterRole
 metadata:
@@ -15,6 +15,11 @@ rules:
   - apiGroups: [""]
     resources: [nodes/proxy]
     verbs: [get]
+  {{- end }}
+  {{- if (.Values.podSpecs).read }}
+  - apiGroups: [""]
+    resources: [pods]
+    verbs: [list, watch]
   {{- end }}
 ---
 apiVersion: rbac.authorization.k8s.io/v1

@@ -1,0 +1,78 @@
+/** Queries for pods whose series contradict each other, so that the kubelet may rank with another request. */
+import { labelList, maxBy, sumBy } from '../prometheus/promql.ts';
+import { type Exporter, labelNames, type QueryScope } from './scope.ts';
+import { highest } from './source.ts';
+import { podCgroupSeries } from './usage-sources.ts';
+
+const byName = ['cluster', 'namespace', 'pod'];
+/** Cgroup limits are rounded down to pages, which have at most 64 KiB. */
+const pageBytes = 65_536;
+/** Half of the smallest CPU request, because sums of fractions are not exact. */
+const rounding = 0.0005;
+
+/** One series for each pod, with the label names of kube-state-metrics. */
+function perPod(scope: QueryScope, exporter: Exporter, selector: string): string {
+  const { ksm, [exporter]: own } = scope.labels;
+  const renamed = (['namespace', 'pod'] as const)
+    .filter((label) => own[label] !== ksm[label])
+    .reduce(
+      (query, label) => `label_replace(${query}, "${ksm[label]}", "$1", "${own[label]}", "(.*)")`,
+      selector,
+    );
+  return maxBy(labelNames(ksm, byName), renamed);
+}
+
+interface Bounds {
+  /** The sum of the main containers. */
+  readonly least: string;
+  /** With all init containers and the overhead. */
+  readonly most: string;
+}
+
+/** What the containers of each pod can account for. */
+function containerBounds(scope: QueryScope, side: 'requests' | 'limits', resource: 'cpu' | 'memory'): Bounds {
+  const names = labelNames(scope.labels.ksm, byName);
+  const of = (kind: string): string =>
+    highest(scope, `kube_pod_${kind}_resource_${side}`, [...byName, 'container'], `resource="${resource}"`);
+  const overhead = highest(
+    scope,
+    `kube_pod_overhead_${resource === 'cpu' ? 'cpu_cores' : 'memory_bytes'}`,
+    byName,
+  );
+  return {
+    least: sumBy(names, of('container')),
+    most: sumBy(names, `${of('container')} or ${of('init_container')} or ${overhead}`),
+  };
+}
+
+/** Also true for pods without a series in `bound`. */
+function exceeds(value: string, bound: string, tolerance: number): string {
+  return `(${value} > 0 unless ${value} <= ${bound} + ${tolerance})`;
+}
+
+/** Without any series of this metric, every pod would differ from its containers. */
+function ifStored(scope: QueryScope, metric: string, resource: string): string {
+  const clusters = highest(scope, metric, ['cluster'], `resource="${resource}"`);
+  return `and on (${labelList([scope.labels.ksm.cluster])}) ${clusters}`;
+}
+
+/**
+ * Pods with a pod-level request of CPU but none of memory, for which the kubelet counts no memory request, and pods with
+ * less memory than their containers request. More memory is a pod-level request, which kube-scheduler reports exactly.
+ * @param requestsOf the selector of kube-scheduler's requests, for a matcher.
+ */
+export function schedulerDisagreement(scope: QueryScope, requestsOf: (matcher: string) => string): string {
+  const cpu = perPod(scope, 'scheduler', requestsOf('resource="cpu"'));
+  const memory = perPod(scope, 'scheduler', requestsOf('resource="memory"'));
+  const { least, most } = containerBounds(scope, 'requests', 'memory');
+  const hasPodLevelCpu = exceeds(cpu, containerBounds(scope, 'requests', 'cpu').most, rounding);
+  return `(${hasPodLevelCpu} and ${memory} <= ${most} + 1) or ${memory} < ${least} - 1`;
+}
+
+/** Pods whose cgroup has another limit than their containers: it is a pod-level limit, or a resize is pending. */
+export function limitDisagreement(scope: QueryScope): string {
+  const limit = perPod(scope, 'cadvisor', podCgroupSeries(scope, 'container_spec_memory_limit_bytes'));
+  const { least, most } = containerBounds(scope, 'limits', 'memory');
+  const differs = `${exceeds(limit, most, pageBytes)} or (${limit} > 0) < ${least} - ${pageBytes}`;
+  return `(${differs}) ${ifStored(scope, 'kube_pod_container_resource_limits', 'memory')}`;
+}

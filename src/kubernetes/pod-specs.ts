@@ -1,0 +1,56 @@
+import { z } from 'zod';
+import { quantityToNumber } from '../foundation/quantity.ts';
+import { podRequest } from '../kubelet/request.ts';
+import { type KubernetesApi, KubernetesApiError } from './api.ts';
+import { kinds, list } from './objects.ts';
+import { pagesOf } from './live-cluster.ts';
+
+/** All that is kept of a pod's object, which may hold secrets and is a hundred times larger. */
+export interface SpecFacts {
+  /** The memory request that the kubelet ranks with. */
+  readonly requestBytes: number;
+  readonly priority: number | undefined;
+}
+
+export interface PodSpecs {
+  readonly byUid: ReadonlyMap<string, SpecFacts>;
+  /** Why there are none. */
+  readonly failure?: { readonly message: string; readonly remedy?: string | undefined };
+}
+
+export interface PodSpecList {
+  readonly byUid: Map<string, SpecFacts>;
+  /** Where a watch continues. */
+  resourceVersion: string;
+}
+
+/** A watch of this path reports a pod as deleted when it finishes. */
+export const livingPodsPath = `${kinds.pods.path}?${new URLSearchParams({
+  fieldSelector: 'status.phase!=Succeeded,status.phase!=Failed',
+})}`;
+
+const podList = z.object({
+  kind: z.enum(['PodList', 'List']),
+  metadata: z.object({ resourceVersion: z.string().default('') }),
+  items: list(z.unknown()),
+});
+
+/** Lists the pods that have not finished, holding one page at a time. @throws KubernetesApiError */
+export async function listPodSpecs(api: KubernetesApi): Promise<PodSpecList> {
+  const specs: PodSpecList = { byUid: new Map(), resourceVersion: '' };
+  for await (const content of pagesOf(api, livingPodsPath)) {
+    const { data: page } = podList.safeParse(content);
+    if (page === undefined) throw new KubernetesApiError(`${kinds.pods.path} did not return a list of pods`);
+    for (const item of page.items) addPodSpec(specs, item);
+    specs.resourceVersion = page.metadata.resourceVersion;
+  }
+  return specs;
+}
+
+/** A pod that cannot be read is left out, so its series are used. */
+export function addPodSpec({ byUid }: PodSpecList, object: unknown): void {
+  const { data: pod } = kinds.pods.schema.safeParse(object);
+  if (pod?.uid === undefined) return;
+  const requestBytes = quantityToNumber(podRequest(pod.spec, 'memory'));
+  byUid.set(pod.uid, { requestBytes, priority: pod.priority });
+}

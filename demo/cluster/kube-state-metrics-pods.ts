@@ -77,13 +77,10 @@ const families: readonly Family[] = [
   },
   {
     metric: 'kube_pod_status_reason',
-    rows: (pod) =>
-      ['Evicted', 'NodeAffinity', 'NodeLost', 'Shutdown', 'UnexpectedAdmissionError'].map((reason) => ({
-        labels: { reason },
-        history: pod.end?.reason === reason ? 'week' : 'hours',
-        valueAt: (timeMs) =>
-          Number(pod.end?.reason === reason && pod.end !== undefined && timeMs >= pod.end.atMs),
-      })),
+    history: 'week',
+    // Only the reason that is set has a series.
+    rows: ({ end }) =>
+      end?.reason === undefined ? [] : [{ labels: { reason: end.reason }, fromMs: end.atMs, valueAt: one }],
   },
   {
     metric: 'kube_pod_status_scheduled',

@@ -1,4 +1,4 @@
-import type { Eviction } from '../cluster/evictions.ts';
+import { type Eviction, isForMemory } from '../cluster/evictions.ts';
 import { readableBytes } from '../foundation/byte-text.ts';
 import { mebibyte } from '../foundation/byte-units.ts';
 import type { NodeHour } from '../inputs/node-hour.ts';
@@ -43,9 +43,8 @@ export function explainEviction(
   evictions: readonly Eviction[],
   { node, hour }: { readonly node: RankedNode; readonly hour: NodeHour },
 ) {
-  const { signal = 'memory.available' } = eviction;
   // For disks and processes, the kubelet ranks by other values.
-  const ranked = /memory/i.test(signal) ? findEvicted(eviction, node) : undefined;
+  const ranked = isForMemory(eviction) ? findEvicted(eviction, node) : undefined;
   return {
     eviction,
     node,
@@ -62,6 +61,9 @@ function remediesFor(ranked: RankedPod, node: RankedNode): readonly string[] {
   const { distanceBytes } = ranked;
   const { capacityBytes, allocatableBytes, workingSetBytes, podsWorkingSetBytes } = node.node;
   if (!canSimulate(node) || distanceBytes === undefined) return [];
+  if (ranked.now.group === 'no_stats' && !ranked.pod.isRunning) {
+    return ['A running container. Pods without memory stats are evicted first, whatever their priority.'];
+  }
   /** Whether the change saves the pod if usage is just high enough to evict it otherwise. */
   const isKept = (change: Partial<PodChange>): boolean =>
     simulateScenario(node, {

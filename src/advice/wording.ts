@@ -48,8 +48,9 @@ export function windowName(seconds: number): string {
 
 /** `2026-12-17 03:30`, or `2026-12-17 03:26–03:30` if it is not known more exactly. In UTC. */
 export function periodText({ after, before }: { readonly after: string; readonly before: string }): string {
-  const [day, from, until] = [before.slice(0, 10), after.slice(11, 16), before.slice(11, 16)];
-  return Date.parse(before) - Date.parse(after) > 60_000 ? `${day} ${from}–${until}` : `${day} ${until}`;
+  const minuteOf = (time: string): string => time.slice(0, 16).replace('T', ' ');
+  const isRange = Date.parse(before) - Date.parse(after) > 60_000;
+  return isRange ? `${minuteOf(after)}–${before.slice(11, 16)}` : minuteOf(before);
 }
 
 /** `a, b and c`, or `a, b and 7 more`. */
@@ -88,5 +89,4 @@ export const thresholdNames: Readonly<Record<ThresholdSource, string>> = {
   allocatable: 'inferred from allocatable memory',
 };
 
-export const noEvictions =
-  'No evictions found in this period. Without the metric kube_pod_status_reason, most are not found.';
+export const noEvictions = 'No evictions found in this period.';

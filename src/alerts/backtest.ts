@@ -1,10 +1,10 @@
 import { rankBefore } from '../advice/past-eviction.ts';
-import { type EvictionRow, evictionRow } from '../answers/past.ts';
+import { type EvictionList, type EvictionRow, evictionListOf, evictionRow } from '../answers/past.ts';
 import { written } from '../answers/schema.ts';
-import type { Eviction } from '../cluster/evictions.ts';
+import { type Eviction, isForMemory } from '../cluster/evictions.ts';
 import { joinKey } from '../cluster/keys.ts';
 import { hourMs } from '../inputs/hours.ts';
-import { findEvictions, nodeBefore } from '../sources/past.ts';
+import { findEvictionHistory, nodeBefore } from '../sources/past.ts';
 import type { RefreshParts } from '../sources/refresh.ts';
 import { refreshOnce } from '../sources/refresh.ts';
 import { type FiredAlert, type ReplayRange, replayAlert } from './replay.ts';
@@ -16,7 +16,7 @@ export type BacktestRow = EvictionRow & {
   readonly alertLeadSeconds: number | null;
 };
 
-export interface Backtest {
+export interface Backtest extends Pick<EvictionList, 'unattributed' | 'caveats'> {
   /** Those for lack of memory. */
   readonly evictions: readonly BacktestRow[];
   readonly rankedFirst: number;
@@ -30,8 +30,13 @@ export interface Backtest {
 /** Compares past evictions with the order just before them, and with the alerts that would have fired. */
 export async function backtest(parts: RefreshParts, range: ReplayRange): Promise<Backtest> {
   const { nowMs } = range;
-  const evictions = await findEvictions(parts, range);
-  const ofMemory = evictions.filter(({ signal = 'memory' }) => /memory/i.test(signal));
+  const history = await findEvictionHistory(parts, range);
+  const { evictions } = history;
+  const ofMemory = evictions.filter(isForMemory);
+  const counted = history.unattributed.filter(isForMemory);
+  const { unattributed, caveats } = written<EvictionList>(
+    evictionListOf({ ...history, evictions: ofMemory, unattributed: counted }),
+  );
   const before = await Promise.all(
     ofMemory.map(async (eviction) => ({
       eviction,
@@ -54,7 +59,8 @@ export async function backtest(parts: RefreshParts, range: ReplayRange): Promise
   });
   // An eviction may still follow an alert that has just begun.
   const judged = alerts.filter(({ fromMs }) => fromMs < nowMs - alertedMs);
-  const falseAlerts = judged.filter((alert) => !ofMemory.some((eviction) => precedes(alert, eviction)));
+  const happened = [...ofMemory, ...counted.map((one) => ({ ...one, afterMs: one.afterMs ?? one.beforeMs }))];
+  const falseAlerts = judged.filter((alert) => !happened.some((eviction) => precedes(alert, eviction)));
   const leads = rows.flatMap(({ alertLeadSeconds }) => alertLeadSeconds ?? []).toSorted((a, b) => a - b);
   return {
     evictions: rows,
@@ -63,13 +69,18 @@ export async function backtest(parts: RefreshParts, range: ReplayRange): Promise
     medianLeadSeconds: leads[leads.length >> 1],
     alerts: judged.length,
     falseAlerts,
+    unattributed,
+    caveats,
   };
 }
 
 /** The alert warns of evictions within an hour. */
 const alertedMs = hourMs;
 
-function precedes({ cluster, node, fromMs, untilMs }: FiredAlert, eviction: Eviction): boolean {
+function precedes(
+  { cluster, node, fromMs, untilMs }: FiredAlert,
+  eviction: Pick<Eviction, 'cluster' | 'node' | 'afterMs'>,
+): boolean {
   const isThere = eviction.node === node && eviction.cluster === cluster;
   return isThere && fromMs <= eviction.afterMs && eviction.afterMs <= untilMs + alertedMs;
 }

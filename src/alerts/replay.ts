@@ -3,7 +3,9 @@ import type { Backend } from '../inputs/ask-in-parts.ts';
 import { askSamples } from '../inputs/ask-in-parts.ts';
 import { hourMs } from '../inputs/hours.ts';
 import { nodeQueries } from '../inputs/node-hour.ts';
+import { inCluster, series } from '../inputs/scope.ts';
 import { add } from '../kubelet/headroom.ts';
+import { labelMatcher } from '../prometheus/promql.ts';
 import type { RankedNode } from '../ranking/snapshot.ts';
 import { metrics } from '../service/metrics/catalogue.ts';
 import { type Alert, nearShare, nodeAlerts } from './alerts.ts';
@@ -49,11 +51,27 @@ export async function replayAlert(
 ): Promise<readonly FiredAlert[]> {
   const queriesOf = await nodeQueries(node, { client, scope, timeMs });
   const range = formatDuration(nowMs - sinceMs);
+  const question = { client, scope, timeMs: nowMs };
+  /** How much larger the node was at each time than at `timeMs`. A node may return under its name with another size. */
+  async function growth(size: 'capacity' | 'allocatable', bytes: number | undefined): Promise<string> {
+    if (bytes === undefined) return '0';
+    const own = labelMatcher(scope.labels.ksm.node, '=', node.name);
+    const difference = `max(${series(inCluster(scope, node.cluster), `kube_node_status_${size}`, own, 'resource="memory"')}) - ${bytes}`;
+    const changed = await askSamples(
+      'backtest',
+      `count_over_time((${difference} != 0)[${range}:5m])`,
+      question,
+    );
+    return changed.length === 0 ? '0' : `(${difference})`;
+  }
+  const grown = {
+    node_working_set: await growth('capacity', node.capacityBytes),
+    pods_working_set: await growth('allocatable', node.allocatableBytes),
+  };
   /** What was left until a signal met its threshold, from the first source with data. */
   async function left(id: 'node_working_set' | 'pods_working_set', limitBytes: number | undefined) {
     for (const query of limitBytes === undefined ? [] : queriesOf(id)) {
-      const used = `max(${query})`;
-      const question = { client, scope, timeMs: nowMs };
+      const used = `(max(${query}) - ${grown[id]})`;
       const [most] = await askSamples('backtest', `max_over_time(${used}[${range}:5m])`, question);
       if (most === undefined) continue;
       const bytes = `label_replace(${limitBytes} - ${used}, "id", "${id}", "", "")`;
@@ -66,10 +84,14 @@ export async function replayAlert(
     ...(await left('pods_working_set', add(node.podsWorkingSetBytes, headroom.podsBytes))),
   ];
   const { allocatableBytes = 0 } = node;
-  if (signals.every(({ leastBytes }) => leastBytes > nearShare * allocatableBytes)) return [];
+  const isResized = signals.length > 0 && grown.pods_working_set !== '0';
+  if (!isResized && signals.every(({ leastBytes }) => leastBytes > nearShare * allocatableBytes)) return [];
   const query = `(${nearEviction.expr}) or (${underPressure.expr})`
     .replaceAll(metrics.nodeEvictionHeadroom.name, signals.map(({ bytes }) => bytes).join(' or '))
-    .replaceAll(metrics.nodeMemoryAllocatable.name, `vector(${allocatableBytes})`);
+    .replaceAll(
+      metrics.nodeMemoryAllocatable.name,
+      `vector(${allocatableBytes}) + ${grown.pods_working_set}`,
+    );
   const firstMs = Math.ceil(sinceMs / minuteMs) * minuteMs;
   // One query per day, because a whole week may take too long.
   const days = Array.from({ length: Math.ceil((nowMs - firstMs) / dayMs) }, (_, day) => {

@@ -1,5 +1,6 @@
 import { z } from 'zod';
-import type { Eviction } from '../cluster/evictions.ts';
+import { gapCaveat, probableCaveat } from '../advice/history-wording.ts';
+import type { Eviction, EvictionHistory } from '../cluster/evictions.ts';
 import { NotFoundError, UsageError } from '../foundation/errors.ts';
 import { parseDurationMs } from '../foundation/time.ts';
 import { evictionEvidences } from '../kubelet/eviction-evidence.ts';
@@ -58,6 +59,10 @@ const evictionFields = {
   after: time.describe('Last time the pod was seen running.'),
   before: time.describe('First time the pod was seen evicted.'),
   signal: z.string().nullable().describe('The eviction signal, such as memory.available.'),
+  possibleSignals: z
+    .array(z.string())
+    .optional()
+    .describe('If signal is null because evictions with these signals were too close to tell apart.'),
   evidence: z
     .enum(evictionEvidences)
     .describe(
@@ -65,10 +70,29 @@ const evictionFields = {
     ),
   replacement: z.string().nullable().describe('The pod that replaced it.'),
 };
+const unattributedRow = z.object({
+  cluster,
+  node: z.string(),
+  signal: z.string(),
+  count: z.int(),
+  after: time
+    .nullable()
+    .describe('null for the first sample of a counter, which may include older evictions.'),
+  before: time,
+});
+export type UnattributedRow = z.infer<typeof unattributedRow>;
+
 export const evictionList = z
-  .object({ evictions: z.array(z.object(evictionFields)).describe('Newest first.') })
+  .object({
+    evictions: z.array(z.object(evictionFields)).describe('Newest first.'),
+    unattributed: z
+      .array(unattributedRow)
+      .describe('Evictions that a kubelet counted and no pod matches. They may be in any namespace.'),
+    caveats: sentences.describe('What can be missed or wrong.'),
+  })
   .register(answerSchemas, { id: 'EvictionList' });
-export type EvictionRow = z.infer<typeof evictionList>['evictions'][number];
+export type EvictionList = z.infer<typeof evictionList>;
+export type EvictionRow = EvictionList['evictions'][number];
 
 export function evictionRow(eviction: Eviction): Unwritten<EvictionRow> {
   const { cluster, namespace, name: pod, workload, node, afterMs, beforeMs, signal, replacement } = eviction;
@@ -82,8 +106,35 @@ export function evictionRow(eviction: Eviction): Unwritten<EvictionRow> {
     after,
     before,
     signal,
+    ...(eviction.possibleSignals && { possibleSignals: [...eviction.possibleSignals] }),
     evidence: eviction.evidence,
     replacement,
+  };
+}
+
+type EvictionFilter = Partial<Readonly<Record<'cluster' | 'namespace' | 'node', string | undefined>>>;
+
+export function evictionListOf(
+  history: EvictionHistory,
+  wanted: EvictionFilter = {},
+): Unwritten<EvictionList> {
+  const isThere = ({ cluster, node }: EvictionFilter): boolean =>
+    (wanted.cluster ?? cluster) === cluster && (wanted.node ?? node) === node;
+  const evictions = history.evictions.filter(
+    (one) => isThere(one) && (wanted.namespace ?? one.namespace) === one.namespace,
+  );
+  return {
+    evictions: evictions.map(evictionRow),
+    unattributed: history.unattributed.filter(isThere).map(({ cluster, afterMs, beforeMs, ...counted }) => ({
+      ...clusterField(cluster),
+      ...counted,
+      after: afterMs === undefined ? undefined : new Date(afterMs).toISOString(),
+      before: new Date(beforeMs).toISOString(),
+    })),
+    caveats: [
+      ...history.gaps.map(gapCaveat),
+      ...(evictions.some(({ evidence }) => evidence === 'probable') ? [probableCaveat] : []),
+    ],
   };
 }
 
@@ -149,6 +200,6 @@ export function findEviction(
   );
   if (found !== undefined) return found;
   throw new NotFoundError(`no eviction of ${namespace}/${name} found in this period`, {
-    remedy: 'if "evictrank check" misses kube_pod_status_reason, most evictions are not found',
+    remedy: '"evictrank evictions" lists evictions without a known pod, and says what can be missed',
   });
 }

@@ -1,7 +1,11 @@
-import { counterStepMs, type EvictionInputs } from '../inputs/eviction-inputs.ts';
-import type { EvictionEvidence } from '../kubelet/eviction-evidence.ts';
-import type { Sample } from '../prometheus/client.ts';
-import { clusterOf, generationKey, joinKey } from './keys.ts';
+import { groupBy } from '../foundation/maps.ts';
+import type { EvictionInputs } from '../inputs/eviction-inputs.ts';
+import type { HistoryGap } from '../inputs/eviction-series.ts';
+import { type EvictionEvidence, isMemorySignal } from '../kubelet/eviction-evidence.ts';
+import type { Series } from '../prometheus/client.ts';
+import { matchEvictions, type Rise } from './eviction-matching.ts';
+import { findSuspects, nodeKeyOf, type SuspectPod } from './eviction-suspects.ts';
+import { clusterOf } from './keys.ts';
 import type { OwnedPod } from './pod.ts';
 import { workloadLookup } from './workload.ts';
 
@@ -13,94 +17,119 @@ export interface Eviction extends OwnedPod {
   readonly beforeMs: number;
   /** The eviction signal, such as `memory.available`; undefined if the kubelet's counter is missing. */
   readonly signal: string | undefined;
+  /** Set instead of `signal` if evictions with these signals were too close to tell apart. */
+  readonly possibleSignals?: readonly string[];
   readonly evidence: EvictionEvidence;
   /** The pod that replaced it. */
   readonly replacement: string | undefined;
 }
 
-/** Prometheus returns a series for this long after its last sample, so changes may be seen this late. */
-const freshMs = 300_000;
-
-/** Newest first. Drained, preempted and OOM-killed pods are not included. */
-export function joinEvictions(inputs: EvictionInputs): readonly Eviction[] {
-  const { keys, sinceMs, untilMs, owners } = inputs;
-  const idOf = (sample: Pick<Sample, 'labels'>): string => generationKey(sample, keys);
-  const timesOf = (samples: readonly Sample[]) =>
-    new Map(samples.map((sample) => [idOf(sample), sample.value * 1000]));
-  const [evictedMs, aliveMs] = [timesOf(inputs.evicted), timesOf(inputs.alive)];
-  const workloadOf = workloadLookup(owners);
-  const nodeOf = (one: Pick<Sample, 'labels'>) => joinKey(clusterOf(one, keys), one.labels[keys.node]);
-  const rises = inputs.counters.flatMap(({ labels, timesMs, values }) =>
-    values.flatMap((value, i) => {
-      const before = values[i - 1] ?? (timesMs[i] === sinceMs ? value : 0);
-      // A restarted kubelet starts at 0.
-      const left = value < before ? value : value - before;
-      const node = nodeOf({ labels });
-      return left === 0 ? [] : [{ node, atMs: timesMs[i] ?? 0, left, signal: labels.eviction_signal }];
-    }),
-  );
-  const risesAt = (pod: Sample, timeMs: number) =>
-    rises.filter(({ node, atMs, left }) => {
-      const isThen = timeMs > atMs - counterStepMs - freshMs && timeMs < atMs + freshMs;
-      return left > 0 && isThen && node === nodeOf(pod);
-    });
-  const evictionOf = (
-    pod: Sample,
-    times: Pick<Eviction, 'afterMs' | 'beforeMs'>,
-    signal?: string,
-  ): Eviction => ({
-    cluster: clusterOf(pod, keys),
-    namespace: pod.labels[keys.namespace] ?? '',
-    name: pod.labels[keys.pod] ?? '',
-    node: pod.labels[keys.node] ?? '',
-    workload: workloadOf(pod),
-    ...times,
-    signal,
-    evidence: evictedMs.has(idOf(pod)) ? 'status' : 'probable',
-    replacement: replacementOf(pod, times.afterMs, inputs),
-  });
-
-  const found: Eviction[] = [];
-  for (const pod of inputs.lastSeen) {
-    const beforeMs = evictedMs.get(idOf(pod));
-    const afterMs = aliveMs.get(idOf(pod));
-    // Pods that were never seen running were evicted earlier.
-    if (beforeMs === undefined || afterMs === undefined) continue;
-    const [rise] = risesAt(pod, beforeMs);
-    if (rise !== undefined) rise.left--;
-    found.push(evictionOf(pod, { afterMs, beforeMs }, rise?.signal));
-  }
-  const vanished = inputs.lastSeen.filter(
-    (pod) => !evictedMs.has(idOf(pod)) && pod.value * 1000 < untilMs - freshMs,
-  );
-  for (const rise of rises) {
-    const candidates = vanished.filter((pod) => risesAt(pod, pod.value * 1000)[0] === rise);
-    // If more pods disappeared than were evicted, the evicted ones are unknown.
-    if (candidates.length > rise.left) continue;
-    rise.left -= candidates.length;
-    for (const pod of candidates) {
-      const afterMs = pod.value * 1000;
-      found.push(evictionOf(pod, { afterMs, beforeMs: Math.max(afterMs, rise.atMs) }, rise.signal));
-    }
-  }
-  return found.toSorted((a, b) => b.beforeMs - a.beforeMs || b.afterMs - a.afterMs);
+/** Evictions that a kubelet counted and that no pod matches. */
+export interface UnattributedEvictions {
+  readonly cluster: string | undefined;
+  readonly node: string;
+  readonly signal: string;
+  readonly count: number;
+  /** Undefined for the first sample of a counter, which may include older evictions. */
+  readonly afterMs: number | undefined;
+  readonly beforeMs: number;
 }
 
-/** The next pod created by the same controller. A DaemonSet creates it on the same node. */
-function replacementOf(pod: Sample, afterMs: number, { firstSeen, keys }: EvictionInputs) {
-  const { created_by_kind: kind, created_by_name: creator } = pod.labels;
-  if (!creator) return undefined;
-  const own = generationKey(pod, keys);
-  const same = ['created_by_kind', 'created_by_name', keys.namespace, keys.cluster ?? ''];
-  if (kind === 'DaemonSet') same.push(keys.node);
-  const [next] = firstSeen
-    .filter(
-      (other) =>
-        other.value * 1000 > afterMs &&
-        same.every((label) => other.labels[label] === pod.labels[label]) &&
-        // Due to different steps, a short-lived pod may be first seen after it was last seen running.
-        generationKey(other, keys) !== own,
-    )
-    .toSorted((a, b) => a.value - b.value);
-  return next?.labels[keys.pod];
+/** Newest first. */
+export interface EvictionHistory {
+  readonly evictions: readonly Eviction[];
+  readonly unattributed: readonly UnattributedEvictions[];
+  readonly gaps: readonly HistoryGap[];
+}
+
+/** False if the signal is, or may be, another one. Without any signal, memory is assumed. */
+export function isForMemory({
+  signal,
+  possibleSignals = [],
+}: Pick<Eviction, 'signal' | 'possibleSignals'>): boolean {
+  return [signal ?? 'memory', ...possibleSignals].every(isMemorySignal);
+}
+
+/** Drained, preempted and OOM-killed pods are not included. */
+export function joinEvictions(inputs: EvictionInputs): EvictionHistory {
+  const { keys, sinceMs } = inputs;
+  const workloadOf = workloadLookup(inputs.owners);
+  const suspects = groupBy(findSuspects(inputs), ({ pod }) => nodeKeyOf(pod, keys));
+  const counters = groupBy(inputs.counters, (counter) => nodeKeyOf(counter, keys));
+  const evictions: Eviction[] = [];
+  const unattributed: UnattributedEvictions[] = [];
+  const gaps = new Set(inputs.gaps);
+  for (const node of new Set([...suspects.keys(), ...counters.keys()])) {
+    const pods = suspects.get(node) ?? [];
+    const rises = (counters.get(node) ?? []).flatMap((counter) => risesOf(counter, inputs));
+    const matches = matchEvictions(pods, rises);
+    const matched = new Map<Rise, number>();
+    for (const { rise } of matches.values()) matched.set(rise, (matched.get(rise) ?? 0) + 1);
+    for (const suspect of pods) {
+      const { pod, afterMs, beforeMs, replacement } = suspect;
+      const signals = matches.get(suspect)?.signals ?? [];
+      const evidence = signals.length > 0 ? suspect.sign : uncountedEvidence(suspect, counters.has(node));
+      if (evidence === undefined || beforeMs <= sinceMs) continue;
+      if (counters.size === 0) gaps.add('counter');
+      evictions.push({
+        cluster: clusterOf(pod, keys),
+        namespace: pod.labels[keys.namespace] ?? '',
+        name: pod.labels[keys.pod] ?? '',
+        node: pod.labels[keys.node] ?? '',
+        workload: workloadOf(pod),
+        ...{ afterMs, beforeMs, evidence, replacement },
+        signal: signals.length === 1 ? signals[0] : undefined,
+        ...(signals.length > 1 && { possibleSignals: signals.toSorted() }),
+      });
+    }
+    for (const rise of rises) {
+      const { isFirst, ...counted } = rise;
+      const count = rise.count - (matched.get(rise) ?? 0);
+      if (count > 0 && rise.beforeMs > sinceMs)
+        unattributed.push({ ...counted, count, afterMs: isFirst ? undefined : rise.afterMs });
+    }
+  }
+  return {
+    evictions: evictions.toReversed().toSorted((a, b) => b.beforeMs - a.beforeMs || b.afterMs - a.afterMs),
+    unattributed: unattributed.toSorted((a, b) => b.beforeMs - a.beforeMs),
+    gaps: [...gaps],
+  };
+}
+
+/** Without a counter, only the node's pressure suggests why its kubelet ended a pod. */
+function uncountedEvidence(
+  { sign, wasUnderPressure }: SuspectPod,
+  hasCounter: boolean,
+): EvictionEvidence | undefined {
+  if (sign === 'status') return sign;
+  return sign === 'condition' && wasUnderPressure && !hasCounter ? 'probable' : undefined;
+}
+
+interface NodeRise extends Rise, Pick<Eviction, 'cluster' | 'node'> {
+  readonly isFirst: boolean;
+}
+
+/** Prometheus' default. */
+const assumedScrapeIntervalMs = 60_000;
+
+function risesOf(
+  { labels, timesMs, values }: Series,
+  { keys, sinceMs }: EvictionInputs,
+): readonly NodeRise[] {
+  const where = {
+    cluster: clusterOf({ labels }, keys),
+    node: labels[keys.node] ?? '',
+    signal: labels.eviction_signal ?? '',
+  };
+  return timesMs.flatMap((beforeMs, i) => {
+    const value = values[i] ?? 0;
+    // A kubelet exports a signal only after its first eviction, and starts at 0 again after a restart.
+    const previous = values[i - 1] ?? (beforeMs <= sinceMs ? value : 0);
+    const count = value < previous ? value : value - previous;
+    if (count === 0) return [];
+    const intervalMs = (timesMs[i + 1] ?? beforeMs + assumedScrapeIntervalMs) - beforeMs;
+    return [
+      { ...where, count, afterMs: timesMs[i - 1] ?? beforeMs - intervalMs, beforeMs, isFirst: i === 0 },
+    ];
+  });
 }

@@ -1,123 +1,178 @@
-import { groupBy as groupSamples } from '../foundation/maps.ts';
+import pLimit from 'p-limit';
+import { groupBy as groupItems } from '../foundation/maps.ts';
 import { formatDuration } from '../foundation/time.ts';
 import type { Sample, Series } from '../prometheus/client.ts';
-import { groupBy, maxBy, oneOf, overRange } from '../prometheus/promql.ts';
-import { askByName, askSamples, type Question } from './ask-in-parts.ts';
+import { groupBy, labelList, maxBy, oneOf, overRange } from '../prometheus/promql.ts';
+import { askByName, askInParts, askSamples, type Question } from './ask-in-parts.ts';
+import { collectPeriod, type Period, type PeriodInputs } from './eviction-period.ts';
+import {
+  counterQuery,
+  endedByKubelet,
+  findHistoryGaps,
+  type HistoryGap,
+  reasonMetric,
+} from './eviction-series.ts';
+import { hourMs } from './hours.ts';
 import { collectOwners, valuesOf } from './owner-inputs.ts';
-import { labelNames, series } from './scope.ts';
+import { type LabelKeys, labelNames, series } from './scope.ts';
 import { ofPod } from './source.ts';
 
-/** Evidence of evictions in Prometheus. Values are times in seconds. */
-export type EvictionInputs = Awaited<ReturnType<typeof collectEvictions>>;
+/** Evidence of evictions in Prometheus. */
+export interface EvictionInputs {
+  readonly keys: LabelKeys;
+  readonly sinceMs: number;
+  /** Evictions by node and signal, with the labels of kube-state-metrics. Every scrape around a change is included. */
+  readonly counters: readonly Series[];
+  readonly periods: readonly PeriodInputs[];
+  readonly owners: Awaited<ReturnType<typeof collectOwners>>;
+  readonly gaps: readonly HistoryGap[];
+}
 
-/** Resolution of the counters. */
+/** Resolution of the first search. */
 export const counterStepMs = 300_000;
-/** These controllers delete evicted pods immediately. */
-const quickControllers = 'created_by_kind=~"DaemonSet|StatefulSet"';
+const periodsAtOnce = 2;
 
-/** Searches hour by hour for evicted pods, then examines them and the nodes that evicted pods. @throws PrometheusError */
-export async function collectEvictions(question: Question & { readonly sinceMs: number }) {
+/** Searches for times at which a counter rose or a kubelet ended a pod, then examines them. @throws PrometheusError */
+export async function collectEvictions(
+  question: Question & { readonly sinceMs: number },
+): Promise<EvictionInputs> {
   const { client, scope, timeMs, signal } = question;
   // Always at the same times, so that a later search gives the same answer.
   const sinceMs = question.sinceMs - (question.sinceMs % counterStepMs);
   const keys = scope.labels.ksm;
-  const { cluster, node } = scope.labels.cadvisor;
-  const range = formatDuration(timeMs - sinceMs);
-  const podLabels = labelNames(keys, ofPod);
-  const infoLabels = [...podLabels, keys.node, 'created_by_kind', 'created_by_name'];
-  const record = (...matchers: readonly string[]) =>
-    series(scope, 'kube_pod_status_reason', 'reason="Evicted"', ...matchers);
-  const info = (...matchers: readonly string[]) =>
-    series(scope, 'kube_pod_info', `${keys.node}!=""`, ...matchers);
-  const ask = (query: string) => askSamples('evictions', query, question);
-  const lookFrom = async (query: string, startMs: number, endMs: number, stepMs: number) =>
-    (await client.range({ id: 'evictions', query, startMs, endMs, stepMs, signal })).rows;
-  const look = async (query: string) => {
-    const past = lookFrom(query, sinceMs, timeMs - 1, counterStepMs);
-    return withLatest(await past, await ask(query), timeMs);
-  };
-  const idOf = ({ labels }: Pick<Sample, 'labels'>): string =>
-    JSON.stringify(podLabels.map((label) => label && labels[label]));
-  /** Finds the scrape of each change. */
-  const lookCloser = async (changes: readonly Sample[], query: (pods: string) => string) => {
-    const together = [...groupSamples(changes, ({ value }) => String(value))].map(async ([atMs, some]) => {
-      const changed = new Set(some.map(idOf));
-      const rows = await askByName(valuesOf(some, keys.pod), (names) =>
-        lookFrom(query(oneOf(keys.pod, names)), Number(atMs) - counterStepMs, Number(atMs), 15_000),
-      );
-      // Pods in other namespaces may have the same name.
-      return rows.filter((row) => changed.has(idOf(row)));
+  const range = `${Math.ceil((timeMs - sinceMs) / 1000)}s`;
+  const step = formatDuration(counterStepMs);
+  const pod = labelNames(keys, ofPod);
+  const reason = (...matchers: readonly string[]): string =>
+    series(scope, reasonMetric, endedByKubelet, ...matchers);
+  const ask = (query: string): Promise<readonly Sample[]> => askSamples('evictions', query, question);
+  const look = async (query: string): Promise<readonly Series[]> => {
+    const past = await client.range({
+      id: 'evictions',
+      query,
+      startMs: sinceMs,
+      endMs: timeMs - 1,
+      stepMs: counterStepMs,
+      signal,
     });
-    return (await Promise.all(together)).flat();
+    return withLatest(past.rows, await ask(query), timeMs);
   };
 
-  const isListed = `${maxBy(podLabels, record())} == 1`;
-  const [listed, counted] = await Promise.all([
-    ask(`${isListed} or max_over_time((${isListed})[${range}:1h])`),
-    look(maxBy([cluster, node, 'eviction_signal'], series(scope, 'kubelet_evictions'))),
+  const [listed, counted, gapsNow] = await Promise.all([
+    askInParts(keys.pod, (part) => ask(`${maxBy([keys.pod], overRange(reason(...part), range))} == 1`)),
+    // A node may be deleted before the next step.
+    look(counterQuery(scope, (counter) => `last_over_time(${counter}[${step}])`)),
+    findHistoryGaps(question),
   ]);
-  const names = valuesOf(listed, keys.pod);
-  const nodes = valuesOf(counted, node).filter((name) => name !== '');
-  // Evictions by node and signal, with the labels of kube-state-metrics, to compare them with pods.
-  const counters = counted.map((one) => ({
-    ...one,
-    labels: { ...one.labels, [keys.node]: one.labels[node] ?? '' },
-  }));
-  const [records, seen, quick, owners] = await Promise.all([
-    askByName(names, (some) => look(maxBy(podLabels, record(oneOf(keys.pod, some))))),
-    askByName(names, (some) => ask(groupBy(infoLabels, overRange(info(oneOf(keys.pod, some)), range)))),
-    askByName(nodes, (some) => look(groupBy(infoLabels, info(oneOf(keys.node, some), quickControllers)))),
-    collectOwners({ ...question, podNames: names, range }),
-  ]);
-  // Pods that already had the status at the start were evicted earlier.
-  const newlyListed = edges(records, ({ timesMs, values }) => timesMs[values.indexOf(1)]).filter(
-    ({ value }) => value > sinceMs,
-  );
-  const vanished = edges(quick, ({ timesMs }) => timesMs.at(-1)).filter(({ value }) => value < timeMs);
-  // The pod of a StatefulSet may return on another node.
-  const movable = vanished.filter(({ labels }) => labels.created_by_kind === 'StatefulSet');
-  const creators = valuesOf([...seen, ...movable], 'created_by_name').filter(
-    (name) => !['', '<none>'].includes(name),
-  );
-  const [changes, lastSeen, siblings] = await Promise.all([
-    lookCloser(newlyListed, (pods) =>
-      maxBy(podLabels, `timestamp(${record(pods)}) * (2 * ${record(pods)} - 1)`),
+  const newlyListed = await askByName(valuesOf(listed, keys.pod), (some) => {
+    const [named, on] = [oneOf(keys.pod, some), `on (${labelList(pod)})`];
+    const info = overRange(series(scope, 'kube_pod_info', named, `${keys.node}!=""`), step);
+    return look(
+      groupBy(
+        [keys.node],
+        `${info} and ${on} ${overRange(reason(named), step)} == 1 unless ${on} ${reason(named)} offset ${step} == 1`,
+      ),
+    );
+  });
+  const nodeOf = await counterNodes(counted, range, question);
+  const nameOf = (counter: Series): string => nodeOf(counter) ?? counter.labels.instance ?? '';
+  const changes = [
+    ...newlyListed.flatMap(({ labels, timesMs }) =>
+      timesMs.map((atMs) => ({ node: labels[keys.node] ?? '', atMs })),
     ),
-    lookCloser(
-      vanished.map((pod) => ({ ...pod, value: pod.value + counterStepMs })),
-      (pods) => maxBy(infoLabels, `timestamp(${info(pods, quickControllers)})`),
+    ...counted.flatMap((one) =>
+      one.timesMs.flatMap((atMs, i) =>
+        one.values[i] === (one.values[i - 1] ?? 0) ? [] : [{ node: nameOf(one), atMs }],
+      ),
     ),
-    askByName(creators, (some) => look(groupBy(infoLabels, info(oneOf('created_by_name', some))))),
-  ]);
-  // Which pods started just after an eviction, not just before it?
-  const changeTimes = new Set([...newlyListed, ...vanished].map(({ value }) => value));
-  const firstSeen = edges([...siblings, ...quick], ({ timesMs: [first] }) => first);
-  const started = await lookCloser(
-    firstSeen.filter(({ value }) => changeTimes.has(value)),
-    (pods) => maxBy(infoLabels, `timestamp(${info(pods)})`),
+  ].filter(({ atMs }) => atMs > sinceMs);
+  const limit = pLimit(periodsAtOnce);
+  const periods = await Promise.all(
+    periodsAround(changes, timeMs).map((period) => limit(() => collectPeriod(period, question))),
+  );
+  const podNames = valuesOf(
+    periods.flatMap(({ pods }) => pods.lastSeen),
+    keys.pod,
+  );
+  const gaps = gapsNow.filter(
+    (gap) => !(gap === 'reason' && listed.length > 0) && !(gap === 'counter' && counted.length > 0),
   );
   return {
-    ...{ keys, sinceMs, untilMs: timeMs, counters, owners },
-    /** Pods with the status Evicted: the first sample with that status, and the last one without it. */
-    evicted: edges(changes, ({ values }) => values.find((time) => time > 0)),
-    alive: edges(changes, ({ values }) => Math.abs(values.findLast((time) => time < 0) ?? Number.NaN)),
-    /** Last samples of `kube_pod_info` for these pods, and for pods whose controllers delete evicted pods. */
-    lastSeen: [...seen, ...edges(lastSeen, ({ values }) => values.at(-1))],
-    /** First samples of pods created by the same controllers. */
-    firstSeen: [
-      ...firstSeen.flatMap(({ labels, value }) =>
-        changeTimes.has(value) ? [] : [{ labels, value: value / 1000 }],
-      ),
-      ...edges(started, ({ values: [first] }) => first),
-    ],
+    keys,
+    sinceMs,
+    periods,
+    counters: withScrapes(counted, periods).map((one) => ({
+      ...one,
+      labels: { ...one.labels, [keys.node]: nameOf(one) },
+    })),
+    owners: await collectOwners({ ...question, podNames, range }),
+    gaps: counted.every(nodeOf) ? gaps : [...gaps, 'counter_node'],
   };
 }
 
-/** One value per series, if any. */
-function edges(all: readonly Series[], pick: (one: Series) => number | undefined): readonly Sample[] {
-  return all.flatMap((one) => {
-    const value = pick(one);
-    return value === undefined || Number.isNaN(value) ? [] : [{ labels: one.labels, value }];
+/** Finds the node of a counter by its label, or by the name or address in `instance`. Includes deleted nodes. */
+async function counterNodes(
+  counters: readonly Series[],
+  range: string,
+  question: Question,
+): Promise<(counter: Series) => string | undefined> {
+  const { ksm, cadvisor } = question.scope.labels;
+  const labeled = ({ labels }: Series): string | undefined =>
+    cadvisor.node === 'instance' ? undefined : labels[cadvisor.node];
+  if (counters.every(labeled)) return labeled;
+  const info = overRange(series(question.scope, 'kube_node_info'), range);
+  const nodes = await askSamples(
+    'evictions',
+    groupBy([ksm.cluster, ksm.node, 'internal_ip'], info),
+    question,
+  );
+  const cluster = ksm.cluster ?? '';
+  return (counter) => {
+    const host = (counter.labels.instance ?? '').replace(/:[\w/-]+$/, '').replace(/^\[(.*)\]$/, '$1');
+    const fitting = nodes.filter(
+      ({ labels }) =>
+        labels[cluster] === counter.labels[cluster] && [labels[ksm.node], labels.internal_ip].includes(host),
+    );
+    const names = valuesOf(fitting, ksm.node);
+    // Several nodes may have had the same address.
+    return labeled(counter) ?? (names.length === 1 ? names[0] : undefined);
+  };
+}
+
+/** At most one period per hour, with time before and after the changes to see pods run and disappear. */
+function periodsAround(
+  changes: readonly { readonly node: string; readonly atMs: number }[],
+  nowMs: number,
+): readonly Period[] {
+  const hours = groupItems(
+    changes.toSorted((a, b) => a.atMs - b.atMs),
+    ({ atMs }) => String(Math.floor(atMs / hourMs)),
+  );
+  return [...hours.values()].map((some) => ({
+    startMs: (some[0]?.atMs ?? nowMs) - 2 * counterStepMs,
+    endMs: Math.min(nowMs, (some.at(-1)?.atMs ?? nowMs) + 2 * counterStepMs),
+    nodes: [...new Set(some.map(({ node }) => node))].filter(Boolean),
+  }));
+}
+
+/** Replaces the steps within the periods by the scrapes. */
+function withScrapes(counters: readonly Series[], periods: readonly PeriodInputs[]): readonly Series[] {
+  const scrapes = groupItems(
+    periods.flatMap((period) => period.counters),
+    ({ labels }) => JSON.stringify(labels),
+  );
+  const pointsOf = ({ timesMs, values }: Series) => timesMs.map((atMs, i) => [atMs, values[i] ?? 0] as const);
+  return counters.map((one) => {
+    const outside = pointsOf(one).filter(
+      ([atMs]) => !periods.some(({ startMs, endMs }) => startMs < atMs && atMs <= endMs),
+    );
+    const inside = (scrapes.get(JSON.stringify(one.labels)) ?? []).flatMap(pointsOf);
+    const points = [...new Map([...outside, ...inside])].toSorted(([a], [b]) => a - b);
+    return {
+      labels: one.labels,
+      timesMs: points.map(([atMs]) => atMs),
+      values: points.map(([, value]) => value),
+    };
   });
 }
 

@@ -46,3 +46,8 @@ export function evictionEvidence({
 export function isOwnLimitSignal(signal: string): boolean {
   return signal.endsWith('.limit');
 }
+
+/** Whether a value of `eviction_signal` is about the memory of the node or of all its pods. */
+export function isMemorySignal(signal: string): boolean {
+  return /memory/i.test(signal);
+}

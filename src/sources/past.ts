@@ -1,7 +1,8 @@
 import NodeCache from 'node-cache';
 import pLimit from 'p-limit';
+import { probableCaveat } from '../advice/history-wording.ts';
 import { explainEviction } from '../advice/past-eviction.ts';
-import { type Eviction, joinEvictions } from '../cluster/evictions.ts';
+import { type Eviction, type EvictionHistory, joinEvictions } from '../cluster/evictions.ts';
 import { clustersOf, joinKey } from '../cluster/keys.ts';
 import { problem } from '../cluster/problem.ts';
 import { NotFoundError, UsageError } from '../foundation/errors.ts';
@@ -46,11 +47,21 @@ export async function pastSnapshot(parts: RefreshParts, atMs: number, nowMs: num
   }
 }
 
+interface SearchRange {
+  readonly sinceMs: number;
+  readonly nowMs: number;
+}
+
 /** Evicted pods, newest first. @throws PrometheusError */
-export async function findEvictions(
+export async function findEvictions(parts: Backend, range: SearchRange): Promise<readonly Eviction[]> {
+  return (await findEvictionHistory(parts, range)).evictions;
+}
+
+/** Evicted pods, evictions without a known pod, and what can be missed. @throws PrometheusError */
+export async function findEvictionHistory(
   parts: Backend,
-  { sinceMs, nowMs }: { readonly sinceMs: number; readonly nowMs: number },
-): Promise<readonly Eviction[]> {
+  { sinceMs, nowMs }: SearchRange,
+): Promise<EvictionHistory> {
   const { client, scope } = parts;
   return joinEvictions(await collectEvictions({ client, scope, timeMs: nowMs, sinceMs }));
 }
@@ -77,6 +88,7 @@ export async function explainPastEviction(
     collectNodeHour({ ...eviction, name: eviction.node }, { client, scope, timeMs: eviction.afterMs }),
   ]);
   const caveats = problems.map(({ message, remedy }) => `${message} (${remedy})`);
+  if (eviction.evidence === 'probable') caveats.unshift(probableCaveat);
   return { ...explainEviction(eviction, evictions, { node, hour }), caveats };
 }
 

@@ -1,6 +1,5 @@
 import { expect, it } from 'vitest';
-import { joinEvictions } from '../../src/cluster/evictions.ts';
-import { collectEvictions, type EvictionInputs } from '../../src/inputs/eviction-inputs.ts';
+import { collectEvictions } from '../../src/inputs/eviction-inputs.ts';
 import { collectNodeHour } from '../../src/inputs/node-hour.ts';
 import { collectOomKills } from '../../src/inputs/sizing-inputs.ts';
 import type { PrometheusClient } from '../../src/prometheus/client.ts';
@@ -51,34 +50,6 @@ it('a pod of the past that was in several clusters needs the name of one', async
     () => timeMs,
   );
   await expect(reader.nodeAt({ namespace: 'shop', pod: 'api-1' }, timeMs)).rejects.toThrow(/east, west/);
-});
-
-it('an eviction counted in one cluster is not a pod that vanished from the same node of another', () => {
-  const clusters = ['east', 'west'];
-  const lastSeen = clusters.map((cluster) => ({
-    labels: { cluster, namespace: 'shop', pod: `agent-${cluster}`, uid: cluster, node: 'n1' },
-    value: timeMs / 1000 - 3600,
-  }));
-  const counters = clusters.map((cluster) => ({
-    labels: { cluster, node: 'n1', eviction_signal: 'memory.available' },
-    timesMs: [timeMs - 7_200_000, timeMs - 3_600_000],
-    values: [0, cluster === 'west' ? 1 : 0],
-  }));
-  const nothing = { samples: [], keys };
-  const inputs: EvictionInputs = {
-    ...{
-      keys,
-      sinceMs: timeMs - 7_200_000,
-      untilMs: timeMs,
-      evicted: [],
-      alive: [],
-      lastSeen,
-      firstSeen: [],
-    },
-    counters,
-    owners: { rows: { pods: nothing, replicaset_owner: nothing, job_owner: nothing } },
-  };
-  expect(joinEvictions(inputs).map(({ cluster, name }) => [cluster, name])).toEqual([['west', 'agent-west']]);
 });
 
 it('counters of the kubelets get the node label of kube-state-metrics', async () => {

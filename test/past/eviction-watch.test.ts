@@ -13,7 +13,10 @@ test('counts each evicted pod once, by its rank among the remaining pods', async
   const client: PrometheusClient = {
     instant: () =>
       Promise.resolve({
-        rows: listed.map((name) => ({ labels: { namespace: 'default', pod: name, uid: name }, value: 1 })),
+        rows: listed.map((name) => ({
+          labels: { namespace: 'default', pod: name, uid: name, reason: 'Evicted' },
+          value: 1,
+        })),
         notices: [],
       }),
     range: () => Promise.reject(new Error('not asked')),

@@ -1,4 +1,5 @@
 import type { Command } from 'commander';
+import { unattributedTitle } from '../../advice/history-wording.ts';
 import { count } from '../../advice/wording.ts';
 import { type BacktestRow, backtest } from '../../alerts/backtest.ts';
 import { type FiredAlert, replayedAlertName } from '../../alerts/replay.ts';
@@ -23,7 +24,7 @@ interface BacktestOptions extends SettingOptions, OutputOptions {
  * `evictrank backtest`: whether evicted pods were ranked first, whether the alert fired before, and how often it was
  * false.
  */
-export function define(command: Command, { terminal, clock }: CommandContext): void {
+export function define(command: Command, { terminal, clock, note }: CommandContext): void {
   command.option('--since <DURATION>', 'how far back, at most 31d', '7d').addOption(outputOption());
   addPrometheusOptions(command);
   command.action(async (given: BacktestOptions) => {
@@ -40,7 +41,9 @@ export function define(command: Command, { terminal, clock }: CommandContext): v
       `${rankedFirst} of ${count(rows.length, 'pod')} evicted for lack of memory had rank 1 just before.`,
       `The alert ${replayedAlertName} would have fired before ${warnedOf} of them${median === undefined ? '' : `, in the median ${minutesText(median)} earlier`}.`,
       `${falseAlerts.length} of ${count(alerts, 'alert')} would have been false: no eviction followed within an hour.`,
+      ...(result.unattributed.length === 0 ? [] : [`${unattributedTitle(result.unattributed)}.`]),
     ];
+    result.caveats.forEach(note);
     print(terminal, given.output, {
       table: (layout) =>
         [
@@ -72,6 +75,7 @@ const columns: readonly Column<BacktestRow>[] = [
     align: 'right',
     text: ({ alertLeadSeconds: seconds }) => (seconds === null ? 'no' : minutesText(seconds)),
   },
+  { title: 'EVIDENCE', dropOrder: 1, text: ({ evidence }) => evidence },
 ];
 
 const alertColumns: readonly Column<readonly FiredAlert[]>[] = [

@@ -1,8 +1,7 @@
 import type { Command } from 'commander';
-import { noEvictions } from '../../advice/wording.ts';
 import {
-  type EvictionRow,
-  evictionRow,
+  type EvictionList,
+  evictionListOf,
   findEviction,
   type PastEviction,
   pastEvictionOf,
@@ -10,7 +9,7 @@ import {
 } from '../../answers/past.ts';
 import { written } from '../../answers/schema.ts';
 import { UsageError } from '../../foundation/errors.ts';
-import { explainPastEviction, findEvictions } from '../../sources/past.ts';
+import { explainPastEviction, findEvictionHistory } from '../../sources/past.ts';
 import { findPastEnding } from '../../sources/past-ending.ts';
 import { refreshParts } from '../../sources/prometheus.ts';
 import { isOfNow } from '../../sources/source.ts';
@@ -26,9 +25,9 @@ import {
   outputOption,
   print,
 } from '../terminal/output.ts';
-import { markdownTable, table } from '../terminal/table.ts';
 import { endingFormats } from '../views/endings.ts';
-import { csvColumns, evictionColumns, evictionFormats } from '../views/evictions.ts';
+import { evictionListFormats } from '../views/eviction-list.ts';
+import { evictionFormats } from '../views/evictions.ts';
 
 interface EvictionsOptions extends SourceOptions, OutputOptions {
   readonly namespace?: string;
@@ -71,18 +70,12 @@ export function define(command: Command, context: CommandContext): void {
       return;
     }
     const answer = await withBackend(source.config, terminal, async (backend): Promise<Answer> => {
-      const evictions = await findEvictions(backend, { sinceMs, nowMs });
+      const history = await findEvictionHistory(backend, { sinceMs, nowMs });
+      const { evictions } = history;
       if (name === undefined) {
-        const rows = evictions
-          .filter((one) => one.namespace === (namespace ?? one.namespace))
-          .map((one) => written<EvictionRow>(evictionRow(one)));
-        return {
-          table: (layout) =>
-            `${(rows.length === 0 ? [noEvictions] : table(evictionColumns, rows, layout)).join('\n')}\n`,
-          ...dataFormats({ evictions: rows }),
-          csv: () => csvText(csvColumns, rows),
-          markdown: () => `${markdownTable(evictionColumns, rows).join('\n')}\n`,
-        };
+        const list = written<EvictionList>(evictionListOf(history, { namespace }));
+        list.caveats.forEach(note);
+        return evictionListFormats(list);
       }
       if (
         !evictions.some((one) => one.namespace === namespace && [one.name, one.workload.name].includes(name))

@@ -1,3 +1,4 @@
+import { otherCauseText, signalText } from '../../advice/history-wording.ts';
 import { periodText, sentences } from '../../advice/wording.ts';
 import type { EvictionRow, PastEviction } from '../../answers/past.ts';
 import { type Answer, findingFormats, joinFindings } from '../terminal/output.ts';
@@ -5,12 +6,23 @@ import { type Column, mebibytes } from '../terminal/table.ts';
 import { nodeColumn } from './nodes.ts';
 import { podColumns } from './pods.ts';
 
-export const csvColumns = ['after', 'before', 'namespace', 'pod', 'node', 'signal', 'replacement', 'cluster'];
+export const csvColumns = [
+  'after',
+  'before',
+  'namespace',
+  'pod',
+  'node',
+  'signal',
+  'replacement',
+  'cluster',
+  'evidence',
+];
 export const evictionColumns: readonly Column<EvictionRow>[] = [
   { title: 'WHEN (UTC)', text: periodText },
   { title: 'POD', text: ({ namespace, pod }) => `${namespace}/${pod}` },
   nodeColumn,
-  { title: 'SIGNAL', dropOrder: 2, text: ({ signal }) => signal ?? '?' },
+  { title: 'SIGNAL', dropOrder: 2, text: (row) => signalText(row) ?? '?' },
+  { title: 'EVIDENCE', text: ({ evidence }) => evidence },
   { title: 'REPLACED BY', dropOrder: 1, text: ({ replacement }) => replacement ?? '-' },
 ];
 
@@ -29,18 +41,31 @@ const memoryColumns: readonly Column<PastEviction['memory']['points'][number]>[]
 const shownPods = 6;
 const minutesApart = 10;
 
+/** The limit of the signal, or both if it is unknown. */
+function limitText({ signal, memory }: PastEviction): string {
+  return sentences(
+    signal !== 'allocatableMemory.available' && `above ${mebibytes(memory.nodeLimitBytes)}`,
+    signal !== 'memory.available' && `when pods use more than ${mebibytes(memory.podsLimitBytes)}`,
+  ).join(', or ');
+}
+
 /** For a terminal, or for a post-mortem. */
 export function evictionFormats(eviction: PastEviction): Answer {
-  const { namespace, pod, node, signal, replacement, why, order, memory, remedies } = eviction;
+  const { namespace, pod, node, evidence, replacement, why, order, memory, remedies } = eviction;
   const facts = sentences(
     `${periodText(eviction)} UTC`,
-    signal ?? false,
+    signalText(eviction) ?? false,
     replacement !== null && `replaced by ${replacement}`,
   );
+  const head = `${namespace}/${pod} was ${evidence === 'probable' ? 'probably ' : ''}evicted from ${node}`;
+  const otherCause = otherCauseText(eviction);
+  if (otherCause !== undefined)
+    return joinFindings([findingFormats({ head, notes: [`${facts.join(', ')}. ${otherCause}`] })]);
   const cause = memory.cause ?? 'Nothing on the node grew by much in the hour before.';
   return joinFindings([
     findingFormats({
-      head: `${namespace}/${pod} was evicted from ${node}`,
+      head,
+
       notes: [`${facts.join(', ')}. ${cause}`],
     }),
     findingFormats({
@@ -50,7 +75,7 @@ export function evictionFormats(eviction: PastEviction): Answer {
       rows: order.slice(0, shownPods),
     }),
     findingFormats({
-      head: `Memory in the hour before (the kubelet evicts above ${mebibytes(memory.nodeLimitBytes)})`,
+      head: `Memory in the hour before (the kubelet evicts ${limitText(eviction)})`,
       columns: memoryColumns,
       rows: memory.points.filter((_point, i) => i % minutesApart === 0),
     }),

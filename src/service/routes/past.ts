@@ -2,7 +2,7 @@ import { z } from 'zod';
 import { explainNodeHour } from '../../advice/node-memory.ts';
 import {
   evictionList,
-  evictionRow,
+  evictionListOf,
   findEviction,
   nodeMemory,
   pastEviction,
@@ -10,9 +10,9 @@ import {
   sinceOf,
 } from '../../answers/past.ts';
 import { at, name, podPath, time } from '../../answers/schema.ts';
-import type { Eviction } from '../../cluster/evictions.ts';
+import type { EvictionHistory } from '../../cluster/evictions.ts';
 import { collectNodeHour } from '../../inputs/node-hour.ts';
-import { explainPastEviction, findEvictions } from '../../sources/past.ts';
+import { explainPastEviction, findEvictionHistory } from '../../sources/past.ts';
 import { type ApiDeps, findNode, operation, snapshotAt } from './operation.ts';
 
 export const getNodeMemory = operation({
@@ -36,11 +36,11 @@ export const getNodeMemory = operation({
 
 const since = z.string().max(20).default('7d').describe('How far back, such as 12h or 7d; at most 31d.');
 
-function evictionsSince(text: string, { past, clock }: ApiDeps): Promise<readonly Eviction[]> {
+function evictionsSince(text: string, { past, clock }: ApiDeps): Promise<EvictionHistory> {
   const nowMs = clock();
   const sinceMs = sinceOf(text, nowMs);
   return past.ask(`evictions ${text} ${Math.floor(nowMs / 60_000)}`, (parts) =>
-    findEvictions(parts, { sinceMs, nowMs }),
+    findEvictionHistory(parts, { sinceMs, nowMs }),
   );
 }
 
@@ -57,10 +57,7 @@ export const listEvictions = operation({
   }),
   answer: evictionList,
   async answerTo({ since, ...wanted }, deps) {
-    const found = await evictionsSince(since, deps);
-    const keys = ['cluster', 'namespace', 'node'] as const;
-    const fitting = found.filter((one) => keys.every((key) => (wanted[key] ?? one[key]) === one[key]));
-    return { evictions: fitting.map(evictionRow) };
+    return evictionListOf(await evictionsSince(since, deps), wanted);
   },
 });
 
@@ -80,7 +77,7 @@ export const getEviction = operation({
   answer: pastEviction,
   problems: [404],
   async answerTo({ pod: name, ...wanted }, deps) {
-    const evictions = await evictionsSince(wanted.since, deps);
+    const { evictions } = await evictionsSince(wanted.since, deps);
     const eviction = findEviction(evictions, { name, ...wanted });
     const { cluster, namespace, beforeMs } = eviction;
     return deps.past.ask(`eviction ${cluster} ${namespace}/${name} ${beforeMs}`, async (parts) =>

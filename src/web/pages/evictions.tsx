@@ -1,5 +1,6 @@
+import { countedText, otherCauseText, signalText, unattributedTitle } from '../../advice/history-wording.ts';
 import { count, noEvictions, periodText } from '../../advice/wording.ts';
-import type { EvictionRow, PastEviction } from '../../answers/past.ts';
+import type { EvictionList, EvictionRow, PastEviction, UnattributedRow } from '../../answers/past.ts';
 import { type Address, apiPath, formatAddress, replaceParameters } from '../address.ts';
 import { Unknown } from '../parts/amount.tsx';
 import { SelectField } from '../parts/fields.tsx';
@@ -32,16 +33,27 @@ export function EvictionsPage({ address }: { readonly address: Address }) {
         />
       </PageHead>
       <Answer to={apiPath(['evictions'], { since })} what="evictions">
-        {({ evictions }: { readonly evictions: readonly EvictionRow[] }) =>
-          evictions.length === 0 ? (
-            <p role="status">{noEvictions}</p>
-          ) : (
-            <>
-              <p role="status">{count(evictions.length, 'eviction')}</p>
+        {({ evictions, unattributed, caveats }: EvictionList) => (
+          <>
+            <p role="status">
+              {evictions.length + unattributed.length === 0
+                ? noEvictions
+                : count(
+                    unattributed.reduce((sum, row) => sum + row.count, evictions.length),
+                    'eviction',
+                  )}
+            </p>
+            {evictions.length > 0 && (
               <SortedTable label="Evictions" address={address} columns={columnsOf(since)} rows={evictions} />
-            </>
-          )
-        }
+            )}
+            {unattributed.length > 0 && (
+              <Card title={unattributedTitle(unattributed)}>
+                <Table label="Unattributed" columns={unattributedColumns} rows={unattributed} />
+              </Card>
+            )}
+            <Sentences sentences={caveats} />
+          </>
+        )}
       </Answer>
     </>
   );
@@ -66,8 +78,23 @@ const columnsOf = (since: string): readonly Column<EvictionRow>[] => [
     value: ({ node }) => node,
     cell: ({ node, cluster, after }) => <NodeLink node={node} cluster={cluster} at={after} />,
   },
-  { label: 'Signal', kind: 'long', width: '220px', value: ({ signal }) => signal },
+  { label: 'Signal', kind: 'long', width: '220px', value: signalText },
+  { label: 'Evidence', kind: 'long', width: '110px', value: ({ evidence }) => evidence },
   { label: 'Replaced by', kind: 'long', value: ({ replacement }) => replacement ?? 'no other pod' },
+];
+
+const unattributedColumns: readonly Column<UnattributedRow>[] = [
+  {
+    label: 'Node',
+    kind: 'name',
+    value: ({ node }) => node,
+    cell: ({ node, cluster, after, before }) => (
+      <NodeLink node={node} cluster={cluster} at={after ?? before} />
+    ),
+  },
+  { label: 'Counted', kind: 'long', value: (row) => `${countedText(row)} UTC` },
+  { label: 'Signal', kind: 'long', value: ({ signal }) => signal },
+  { label: 'Evictions', kind: 'long', value: (row) => row.count },
 ];
 
 const timeText = (eviction: EvictionRow): string => `${periodText(eviction)} UTC`;
@@ -90,11 +117,17 @@ function Explained({ eviction }: { readonly eviction: PastEviction }) {
   const { namespace, cluster, node, after, signal, rank, replacement, why, memory, remedies, caveats } =
     eviction;
   const scope = { cluster, at: after };
+  const otherCause = otherCauseText(eviction);
   return (
     <>
       <section class="card verdict tone-evicting" aria-label="Summary">
         <p class="lead">
-          {node} was short of {/memory/i.test(signal ?? 'memory') ? 'memory' : signal}. {memory.cause}
+          {eviction.evidence === 'probable' && 'This pod was probably evicted. '}
+          {otherCause ??
+            (signalText(eviction) === null
+              ? 'The eviction signal is unknown.'
+              : `${node} was short of memory.`)}{' '}
+          {otherCause === undefined && memory.cause}
         </p>
         {why !== null && (
           <p>
@@ -106,7 +139,8 @@ function Explained({ eviction }: { readonly eviction: PastEviction }) {
         facts={{
           Evicted: timeText(eviction),
           Node: <NodeLink node={node} {...scope} />,
-          Signal: signal,
+          Signal: signalText(eviction),
+          Evidence: eviction.evidence,
           'Rank just before': rank,
           'Replaced by':
             replacement === null ? (
@@ -117,16 +151,18 @@ function Explained({ eviction }: { readonly eviction: PastEviction }) {
         }}
       />
       <div class="columns">
-        <Card title="The hour before (UTC)">
-          <LastHour memory={memory} scope={scope} />
-        </Card>
+        {otherCause === undefined && (
+          <Card title="The hour before (UTC)">
+            <LastHour memory={memory} scope={scope} signal={signal} />
+          </Card>
+        )}
         {remedies.length > 0 && (
           <Card title="What would have prevented it">
             <Sentences sentences={remedies} />
           </Card>
         )}
       </div>
-      <Card title="Eviction order just before">
+      <Card title={`${otherCause === undefined ? 'Eviction order' : 'Order for memory'} just before`}>
         <Table
           label="Eviction order"
           columns={orderColumns}

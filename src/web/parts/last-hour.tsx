@@ -11,14 +11,19 @@ const mostGrown = 3;
 export function LastHour({
   memory: { points, nodeLimitBytes, podsLimitBytes, grew },
   scope,
+  signal,
 }: {
   readonly memory: NodeMemory;
   readonly scope: Scope;
+  /** Whose limit to show; by default, the closer one. */
+  readonly signal?: string | null;
 }) {
   const last = points.findLast(({ nodeBytes }) => nodeBytes !== null);
   const left = (limitBytes: number | null, usedBytes: number | null = null) =>
     limitBytes === null || usedBytes === null ? Infinity : limitBytes - usedBytes;
-  const isLimitOfPods = left(podsLimitBytes, last?.podsBytes) < left(nodeLimitBytes, last?.nodeBytes);
+  const isLimitOfPods = signal
+    ? signal === 'allocatableMemory.available'
+    : left(podsLimitBytes, last?.podsBytes) < left(nodeLimitBytes, last?.nodeBytes);
   const limitBytes = isLimitOfPods ? podsLimitBytes : nodeLimitBytes;
   return (
     <>

@@ -1,0 +1,42 @@
+import { countedText, unattributedTitle } from '../../advice/history-wording.ts';
+import { noEvictions } from '../../advice/wording.ts';
+import type { EvictionList, UnattributedRow } from '../../answers/past.ts';
+import { type Answer, csvText, dataFormats } from '../terminal/output.ts';
+import { type Column, markdownTable, table } from '../terminal/table.ts';
+import { csvColumns, evictionColumns } from './evictions.ts';
+import { nodeColumn } from './nodes.ts';
+
+const unattributedColumns: readonly Column<UnattributedRow>[] = [
+  { title: 'WHEN (UTC)', text: countedText },
+  nodeColumn,
+  { title: 'SIGNAL', text: ({ signal }) => signal },
+  { title: 'EVICTIONS', align: 'right', text: ({ count }) => String(count) },
+];
+
+type Draw = <Row>(columns: readonly Column<Row>[], rows: readonly Row[]) => readonly string[];
+
+export function evictionListFormats(list: EvictionList): Answer {
+  const { evictions, unattributed } = list;
+  const text = (draw: Draw): string => {
+    const blocks = [
+      ...(evictions.length === 0 ? [] : [draw(evictionColumns, evictions)]),
+      ...(unattributed.length === 0
+        ? []
+        : [[unattributedTitle(unattributed)], draw(unattributedColumns, unattributed)]),
+    ];
+    return `${blocks.map((lines) => lines.join('\n')).join('\n\n') || noEvictions}\n`;
+  };
+  return {
+    table: (layout) => text((columns, rows) => table(columns, rows, layout)),
+    ...dataFormats(list),
+    csv: () =>
+      csvText(
+        [...csvColumns, 'count'],
+        [
+          ...evictions.map((row) => ({ ...row, count: 1 })),
+          ...unattributed.map((row) => ({ ...row, evidence: 'unattributed' })),
+        ],
+      ),
+    markdown: () => text(markdownTable),
+  };
+}

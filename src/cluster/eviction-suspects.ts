@@ -1,0 +1,139 @@
+import { groupBy } from '../foundation/maps.ts';
+import type { EvictionInputs } from '../inputs/eviction-inputs.ts';
+import { createdLabel, type PeriodInputs, type PodTimes } from '../inputs/eviction-period.ts';
+import type { LabelKeys } from '../inputs/scope.ts';
+import type { Sample, Series } from '../prometheus/client.ts';
+import type { Interval, Suspect } from './eviction-matching.ts';
+import { clusterOf, generationKey, joinKey } from './keys.ts';
+
+/** A pod whose end may have been an eviction. The interval is from its last scrape alive to the next one. */
+export interface SuspectPod extends Suspect, Interval {
+  readonly pod: Sample;
+  readonly replacement: string | undefined;
+  readonly wasUnderPressure: boolean;
+}
+
+/** These controllers delete evicted pods immediately. */
+const quickControllers = ['DaemonSet', 'StatefulSet'];
+/** A pod that ends because it is deleted disappears sooner than this. */
+const lingerMs = 30_000;
+/** The state of a node or controller may be reported this much later than that of its pod. */
+const reportDelayMs = 15_000;
+/** The kubelet counts an eviction this soon after the containers exit, whose time is cut to seconds. */
+const cleanupMs = 3000;
+
+export function nodeKeyOf(one: Pick<Sample, 'labels'>, keys: LabelKeys): string {
+  return joinKey(clusterOf(one, keys), one.labels[keys.node]);
+}
+
+function generationOf(pod: Sample, keys: LabelKeys): string {
+  return joinKey(generationKey(pod, keys), pod.labels[createdLabel]);
+}
+
+function idOf(pod: Sample, keys: LabelKeys): string {
+  return joinKey(generationOf(pod, keys), pod.labels[keys.node]);
+}
+
+/** Pods that ended, except those that a rollout, drain, preemption, deletion or shutdown explains. Oldest first. */
+export function findSuspects({ periods, keys }: EvictionInputs): readonly SuspectPod[] {
+  // Periods overlap. The later one knows more about what followed.
+  const all = new Map(
+    periods.flatMap((period) => suspectsIn(period, keys)).map((one) => [idOf(one.pod, keys), one]),
+  );
+  return [...all.values()].toSorted((a, b) => a.ended.beforeMs - b.ended.beforeMs);
+}
+
+function suspectsIn(period: PeriodInputs, keys: LabelKeys): readonly SuspectPod[] {
+  const facts = new Map(
+    (Object.keys(period.pods) as (keyof PodTimes)[]).map((fact) => [
+      fact,
+      groupBy(period.pods[fact], (pod) => idOf(pod, keys)),
+    ]),
+  );
+  return period.pods.lastSeen.flatMap((pod): SuspectPod[] => {
+    const timeOf = (fact: keyof PodTimes, pick = Math.min): number | undefined => {
+      const samples = facts.get(fact)?.get(idOf(pod, keys));
+      return samples && Math.round(pick(...samples.map(({ value }) => value)) * 1000);
+    };
+    const afterMs = timeOf('lastAlive', Math.max);
+    // It ended earlier, or the kubelet rejected it, which also gives the reason Evicted.
+    if (afterMs === undefined) return [];
+    const replacement = replacementOf(pod, afterMs, period, keys);
+    const ends = [timeOf('evicted'), timeOf('terminated'), timeOf('finished')].filter(
+      (atMs) => atMs !== undefined,
+    );
+    // A pod that disappears without a replacement was deleted with its controller or node.
+    const beforeMs = ends.length > 0 ? Math.min(...ends) : Math.round((replacement?.value ?? 0) * 1000);
+    if (beforeMs <= afterMs) return [];
+
+    const holdsThen = ({ timesMs }: Series): boolean =>
+      timesMs.some((atMs) => atMs >= afterMs && atMs <= beforeMs + reportDelayMs);
+    const nodeWas = (state: readonly Series[]): boolean =>
+      state.some((one) => nodeKeyOf(one, keys) === nodeKeyOf(pod, keys) && holdsThen(one));
+    const kind = pod.labels.created_by_kind ?? '';
+    const isExplained = (): boolean =>
+      timeOf('disrupted') !== undefined ||
+      (timeOf('deleted') ?? Infinity) <= afterMs ||
+      (kind === 'StatefulSet' && nodeWas(period.cordoned)) ||
+      period.rollouts.some((rollout) => controls(rollout, pod, keys) && holdsThen(rollout));
+    // Older versions of kube-state-metrics export no reason for a pod that exited with 0.
+    const staysListed = (): boolean =>
+      kind === 'ReplicaSet' &&
+      Math.min(timeOf('lastSeen', Math.max) ?? 0, timeOf('deleted') ?? Infinity) >= beforeMs + lingerMs;
+    const hasCondition = timeOf('terminated') !== undefined;
+    const signOf = (): Suspect['sign'] | undefined => {
+      if (timeOf('evicted') !== undefined) return 'status';
+      // A kubelet reports NotReady before it ends pods for a shutdown.
+      if (nodeWas(period.notReady)) return undefined;
+      if (hasCondition) return 'condition';
+      return (quickControllers.includes(kind) || staysListed()) && !isExplained() ? 'probable' : undefined;
+    };
+    const sign = signOf();
+    if (sign === undefined) return [];
+    const exitMs = timeOf('completed', Math.max) ?? 0;
+    const isExitKnown = exitMs > afterMs - cleanupMs && exitMs <= beforeMs;
+    const ended = isExitKnown ? { afterMs: exitMs, beforeMs: exitMs + cleanupMs } : { afterMs, beforeMs };
+    return [
+      {
+        pod,
+        sign,
+        hasCondition,
+        afterMs,
+        beforeMs,
+        ended,
+        replacement: replacement?.labels[keys.pod],
+        wasUnderPressure: nodeWas(period.underPressure),
+      },
+    ];
+  });
+}
+
+function controls(controller: Series, pod: Sample, keys: LabelKeys): boolean {
+  const { created_by_kind: kind = '', created_by_name: name } = pod.labels;
+  return (
+    controller.labels[kind.toLowerCase()] === name &&
+    controller.labels[keys.namespace] === pod.labels[keys.namespace] &&
+    clusterOf(controller, keys) === clusterOf(pod, keys)
+  );
+}
+
+/** The next pod created by the same controller. A DaemonSet keeps the node, and a StatefulSet the name. */
+function replacementOf(
+  pod: Sample,
+  afterMs: number,
+  { pods }: PeriodInputs,
+  keys: LabelKeys,
+): Sample | undefined {
+  const { created_by_kind: kind, created_by_name: creator } = pod.labels;
+  if (!creator || creator === '<none>') return undefined;
+  const same = ['created_by_kind', 'created_by_name', keys.namespace, keys.cluster ?? ''];
+  if (kind === 'DaemonSet') same.push(keys.node);
+  if (kind === 'StatefulSet') same.push(keys.pod);
+  const siblings = pods.firstSeen.filter((other) =>
+    same.every((label) => other.labels[label] === pod.labels[label]),
+  );
+  const older = new Set(
+    siblings.filter(({ value }) => Math.round(value * 1000) <= afterMs).map((one) => idOf(one, keys)),
+  );
+  return siblings.toSorted((a, b) => a.value - b.value).find((other) => !older.has(idOf(other, keys)));
+}

@@ -1,0 +1,196 @@
+import { evictedReason, terminatedByKubelet } from '../kubelet/eviction-evidence.ts';
+import type { Sample, Series } from '../prometheus/client.ts';
+import { groupBy, labelList, maxBy, oneOf, overRange } from '../prometheus/promql.ts';
+import { askByName, askSamples, type Question } from './ask-in-parts.ts';
+import { counterQuery, endedByKubelet, reasonMetric } from './eviction-series.ts';
+import { valuesOf } from './owner-inputs.ts';
+import { series } from './scope.ts';
+
+/** A time in which these nodes may have evicted pods. */
+export interface Period {
+  readonly startMs: number;
+  readonly endMs: number;
+  readonly nodes: readonly string[];
+}
+
+/** Times in seconds, with the labels of `kube_pod_info`. */
+export interface PodTimes {
+  /** Also of pods on other nodes that may be replacements. */
+  readonly firstSeen: readonly Sample[];
+  /** This and the following cover pods that ended or disappeared. */
+  readonly lastSeen: readonly Sample[];
+  readonly lastAlive: readonly Sample[];
+  /** First sample with the reason Evicted, with TerminationByKubelet, and with a final phase. */
+  readonly evicted: readonly Sample[];
+  readonly terminated: readonly Sample[];
+  readonly finished: readonly Sample[];
+  /** When the containers exited. */
+  readonly completed: readonly Sample[];
+  /** First sample with another reason, and with a request for deletion. */
+  readonly disrupted: readonly Sample[];
+  readonly deleted: readonly Sample[];
+}
+
+export interface PeriodInputs extends Period {
+  readonly pods: PodTimes;
+  /** At the times of their scrapes. */
+  readonly counters: readonly Series[];
+  /** These have points only while they hold. */
+  readonly rollouts: readonly Series[];
+  readonly cordoned: readonly Series[];
+  readonly underPressure: readonly Series[];
+  readonly notReady: readonly Series[];
+}
+
+/** Short enough to see every scrape. */
+const stepSeconds = 5;
+/** Tells pods of the same name apart by their creation time if the collector drops `uid`. */
+export const createdLabel = 'evictrank_created';
+
+/** What happened to the nodes and their pods, scrape by scrape. @throws PrometheusError */
+export async function collectPeriod(period: Period, question: Question): Promise<PeriodInputs> {
+  const { client, scope, signal } = question;
+  const keys = scope.labels.ksm;
+  const { endMs } = period;
+  const stepMs = stepSeconds * 1000;
+  const startMs = period.startMs + ((endMs - period.startMs) % stepMs);
+  const look = async (query: string): Promise<readonly Series[]> =>
+    (await client.range({ id: 'evictions', query, startMs, endMs, stepMs, signal })).rows;
+  const ofNodes = (metric: string, ...matchers: readonly string[]): Promise<readonly Series[]> =>
+    askByName(period.nodes, (some) =>
+      look(
+        `${maxBy([keys.cluster, keys.node], series(scope, metric, oneOf(keys.node, some), ...matchers))} == 1`,
+      ),
+    );
+  const rolloutsOf = (kind: string, updated: string, all: string): Promise<readonly Series[]> => {
+    const value = (name: string, offset = ''): string =>
+      maxBy([keys.cluster, keys.namespace, kind], series(scope, `kube_${kind}_${name}`) + offset);
+    return look(
+      `${value('metadata_generation')} != ${value('metadata_generation', ' offset 1m')} or ${value(updated)} < ${value(all)}`,
+    );
+  };
+  const [pods, counts, scrapes, cordoned, underPressure, notReady, ...rollouts] = await Promise.all([
+    collectPodTimes(period, { ...question, timeMs: endMs }),
+    look(counterQuery(scope, (counter) => counter)),
+    look(counterQuery(scope, (counter) => `timestamp(${counter})`)),
+    ofNodes('kube_node_spec_unschedulable'),
+    ofNodes('kube_node_status_condition', 'condition=~"(Memory|Disk|PID)Pressure"', 'status="true"'),
+    ofNodes('kube_node_status_condition', 'condition="Ready"', 'status="false"'),
+    rolloutsOf('statefulset', 'status_replicas_updated', 'status_replicas'),
+    rolloutsOf('daemonset', 'status_updated_number_scheduled', 'status_current_number_scheduled'),
+  ]);
+  return {
+    ...period,
+    pods,
+    counters: atScrapes(counts, scrapes),
+    cordoned,
+    underPressure,
+    notReady,
+    rollouts: rollouts.flat(),
+  };
+}
+
+/** One point per scrape instead of one per step. */
+function atScrapes(counts: readonly Series[], scrapes: readonly Series[]): readonly Series[] {
+  const scrapesOf = new Map(scrapes.map((one) => [JSON.stringify(one.labels), one]));
+  return counts.map(({ labels, timesMs, values }) => {
+    const own = scrapesOf.get(JSON.stringify(labels));
+    const scrapedMs = new Map(own?.values.map((seconds, i) => [own.timesMs[i], Math.round(seconds * 1000)]));
+    const points = new Map(timesMs.map((atMs, i) => [scrapedMs.get(atMs) ?? atMs, values[i] ?? 0]));
+    return { labels, timesMs: [...points.keys()], values: [...points.values()] };
+  });
+}
+
+/** A selector for the pods in question. */
+type Select = (metric: string, ...matchers: readonly string[]) => string;
+
+async function collectPodTimes({ startMs, endMs, nodes }: Period, question: Question): Promise<PodTimes> {
+  const { scope } = question;
+  const keys = scope.labels.ksm;
+  const range = `${Math.ceil((endMs - startMs) / 1000)}s`;
+  const ask = (query: string): Promise<readonly Sample[]> => askSamples('evictions', query, question);
+  const name = [keys.cluster, keys.namespace, keys.pod];
+  const details = [keys.node, 'created_by_kind', 'created_by_name'];
+  const podsWith = (label: string, values: readonly string[]): Promise<readonly Sample[]> =>
+    askByName(values, (some) =>
+      ask(
+        groupBy([keys.pod, keys.uid], overRange(series(scope, 'kube_pod_info', oneOf(label, some)), range)),
+      ),
+    );
+  const askAbout = (pods: readonly Sample[], query: (select: Select) => string): Promise<readonly Sample[]> =>
+    askByName(valuesOf(pods, keys.pod), (some) =>
+      ask(query((metric, ...matchers) => series(scope, metric, oneOf(keys.pod, some), ...matchers))),
+    );
+
+  const all = await podsWith(keys.node, nodes);
+  const withoutUid = all.filter(({ labels }) => !labels[keys.uid]);
+  const created = await askAbout(
+    withoutUid,
+    (select) => `group(${overRange(select('kube_pod_created'), range)})`,
+  );
+  const identity = created.length > 0 ? name : [...name, keys.uid];
+  const on = `on (${labelList(identity)})`;
+  const scraped = (select: Select): string => {
+    const time = maxBy([...identity, ...details], `timestamp(${select('kube_pod_info')})`);
+    if (created.length === 0) return time;
+    // With `by`, Prometheus 2.42 loses labels of count_values in a subquery.
+    return `${time} * ${on} group_left (${createdLabel}) count_values without () ("${createdLabel}", ${maxBy(name, select('kube_pod_created'))})`;
+  };
+  /** The first or last scrape of each pod that passes a filter. The steps of a subquery may miss the newest scrape. */
+  async function edge(
+    which: 'min' | 'max',
+    pods: readonly Sample[],
+    filter: (select: Select) => string = () => '',
+  ): Promise<readonly Sample[]> {
+    const time = (select: Select): string => `${scraped(select)} ${filter(select)}`;
+    const found = await Promise.all([
+      askAbout(pods, (select) => `${which}_over_time((${time(select)})[${range}:${stepSeconds}s])`),
+      endMs % (stepSeconds * 1000) === 0 ? [] : askAbout(pods, time),
+    ]);
+    return found.flat();
+  }
+  const finalPhase = ['kube_pod_status_phase', 'phase=~"Failed|Succeeded"'] as const;
+  const isAlive = (select: Select): string =>
+    `unless ${on} ${select(reasonMetric, endedByKubelet)} == 1 unless ${on} ${select(...finalPhase)} == 1`;
+  const [lastSeen, alive] = await Promise.all([
+    edge('max', all),
+    askAbout(all, (select) => `${scraped(select)} ${isAlive(select)}`),
+  ]);
+  const survivors = new Set(alive.map(({ labels }) => JSON.stringify(labels)));
+  const ended = lastSeen.filter(
+    ({ labels }) => nodes.includes(labels[keys.node] ?? '') && !survivors.has(JSON.stringify(labels)),
+  );
+  // Replacements from other controllers have the same node or the same name.
+  const movable = ended.filter(
+    ({ labels }) => !['', '<none>', 'DaemonSet', 'StatefulSet'].includes(labels.created_by_kind ?? ''),
+  );
+  const siblings = await podsWith('created_by_name', valuesOf(movable, 'created_by_name'));
+  const firstWith = (metric: string, ...matchers: readonly string[]): Promise<readonly Sample[]> =>
+    edge('min', ended, (select) => `and ${on} ${select(metric, ...matchers)} > 0`);
+  const [firstSeen, lastAlive, evicted, terminated, finished, completed, disrupted, deleted] =
+    await Promise.all([
+      edge('min', [...all, ...siblings]),
+      edge('max', ended, isAlive),
+      firstWith(reasonMetric, oneOf('reason', [evictedReason])),
+      firstWith(reasonMetric, oneOf('reason', [terminatedByKubelet])),
+      firstWith(...finalPhase),
+      edge(
+        'max',
+        ended,
+        (select) => `* 0 + ${on} group_left () ${maxBy(identity, select('kube_pod_completion_time'))}`,
+      ),
+      firstWith(reasonMetric, `reason!~"${evictedReason}|${terminatedByKubelet}|SchedulingGated"`),
+      firstWith('kube_pod_deletion_timestamp'),
+    ]);
+  return {
+    firstSeen,
+    lastSeen: ended,
+    lastAlive,
+    evicted,
+    terminated,
+    finished,
+    completed,
+    disrupted,
+    deleted,
+  };
+}

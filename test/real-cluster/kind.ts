@@ -59,7 +59,9 @@ export async function run(names: string[]): Promise<void> {
     const inside = (...command: string[]): string =>
       execFileSync('docker', ['exec', name, ...command], { encoding: 'utf8' });
     const kubeletFile = '/var/lib/kubelet/config.yaml';
-    const kubelet = { ...parse(inside('cat', kubeletFile)), ...scenarioConfig(scenario, folder) };
+    // The log names evicted pods from this level.
+    const logging = { verbosity: 3 };
+    const kubelet = { ...parse(inside('cat', kubeletFile)), ...scenarioConfig(scenario, folder), logging };
     writeFileSync(join(folder, 'kubelet.yaml'), stringify(kubelet));
     inside('cp', join(folder, 'kubelet.yaml'), kubeletFile);
     inside('systemctl', 'restart', 'kubelet');

@@ -17,15 +17,23 @@ export async function readObjects(
     nodes: await api.get<object>(`/api/v1/nodes?fieldSelector=metadata.name%3D${node}`),
     summary: await api.get<object>(`/api/v1/nodes/${node}/proxy/stats/summary`),
   };
-  return JSON.parse(JSON.stringify(everything), (key, value) => (leftOut.has(key) ? undefined : value));
+  return withoutDetails(everything);
 }
+
+export function withoutDetails<T>(objects: T): T {
+  return JSON.parse(JSON.stringify(objects), (key, value) =>
+    leftOut.has(key) || isCpuUsage(key, value) ? undefined : value,
+  );
+}
+
+/** CPU requests are text. They are kept, because they decide the QoS class. */
+const isCpuUsage = (key: string, value: unknown): boolean => key === 'cpu' && typeof value === 'object';
 
 /** Fields that are large, or describe the machine that the test ran on. */
 const leftOut = new Set([
   ...['managedFields', 'volumes', 'volumeMounts', 'images', 'volume', 'network'],
   ...['machineID', 'systemUUID', 'bootID', 'kernelVersion', 'osImage', 'containerID', 'imageID'],
   ...[
-    'cpu',
     'fs',
     'runtime',
     'rlimit',
@@ -37,6 +45,7 @@ const leftOut = new Set([
     'podIP',
     'podIPs',
     'addresses',
+    'staticPodPath',
     'tolerations',
     'userDefinedMetrics',
   ],

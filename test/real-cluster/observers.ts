@@ -16,6 +16,8 @@ export interface ObserverOptions {
   readonly kubeletTls?: object;
   /** More entries for the `scrape_configs` of Prometheus. */
   readonly moreJobs?: readonly object[];
+  /** Default: `scrapeMs`. */
+  readonly intervalMs?: number;
   readonly ruleFiles?: readonly string[];
 }
 
@@ -71,16 +73,28 @@ export async function startMonitoring(folder: string, options: ObserverOptions):
   await until('Prometheus', 300, () => answers(`${prometheusUrl}/-/ready`));
 }
 
-export async function startService(folder: string, flags: readonly string[]): Promise<void> {
-  start(join(folder, 'evictrank.log'), process.execPath, [
-    ...[evictrank, 'serve', `--prometheus.url=${prometheusUrl}`, '--refresh.interval=5s'],
-    ...flags,
-  ]);
+export async function startService(
+  folder: string,
+  flags: readonly string[],
+  environment: NodeJS.ProcessEnv = {},
+): Promise<void> {
+  start(
+    join(folder, 'evictrank.log'),
+    process.execPath,
+    [...[evictrank, 'serve', `--prometheus.url=${prometheusUrl}`, '--refresh.interval=5s'], ...flags],
+    environment,
+  );
   await until('evictrank', 300, () => answers(`${evictrankUrl}/-/healthy`));
 }
 
 /** Uses the jobs and labels of kube-prometheus-stack. */
-function prometheusConfig({ nodes, kubeletTls, moreJobs = [], ruleFiles = [] }: ObserverOptions): object {
+function prometheusConfig({
+  nodes,
+  kubeletTls,
+  moreJobs = [],
+  ruleFiles = [],
+  intervalMs = scrapeMs,
+}: ObserverOptions): object {
   const kubelet = (path: string): object => ({
     job_name: `kubelet${path}`,
     honor_labels: true,
@@ -96,7 +110,11 @@ function prometheusConfig({ nodes, kubeletTls, moreJobs = [], ruleFiles = [] }: 
     })),
   });
   return {
-    global: { scrape_interval: `${scrapeMs}ms`, scrape_timeout: `${scrapeMs}ms`, evaluation_interval: '15s' },
+    global: {
+      scrape_interval: `${intervalMs}ms`,
+      scrape_timeout: `${intervalMs}ms`,
+      evaluation_interval: '15s',
+    },
     rule_files: ruleFiles,
     scrape_configs: [
       ...moreJobs,

@@ -34,38 +34,15 @@ export function installPlugin(root: string, kubeconfig: string): Plugin {
   };
 }
 
-/** @throws Error if the plugin, with data from the kubelet, ranks pods differently from the service. */
-export async function compareWithPlugin(
+/** Undefined if the plugin does not rank the node. */
+export async function predictLive(
   plugin: Plugin,
   node: string,
-  predicted: readonly PredictedPod[],
-): Promise<void> {
+): Promise<readonly PredictedPod[] | undefined> {
   const answer = await plugin.run('evictrank', 'node', node, '-o', 'json');
-  const { nodes } = JSON.parse(answer) as { nodes: AnsweredNode[] };
-  const orderOf = (pods: readonly PredictedPod[] = []): string =>
-    pods.map(({ pod, rank }) => `${rank ?? '-'} ${pod}`).join(', ');
-  const [live, service] = [orderOf(nodes[0] && predictionIn(nodes[0])), orderOf(predicted)];
-  if (live !== service) throw new Error(`${node}: the plugin ranks ${live}, the service ${service}`);
-}
-
-/** Runs typical commands and prints them with their output, for people to read. */
-export async function showSession(plugin: Plugin, node: string, pod: string): Promise<void> {
-  const commands = [
-    'evictrank',
-    `evictrank node ${node}`,
-    `evictrank -n ${node} pod ${pod}`,
-    'evictrank simulate 1Gi --min-priority 500',
-    `evictrank simulate --node ${node} 256Mi`,
-    `evictrank node ${node} --signal pid`,
-    'evictrank -o wide',
-    'evictrank nodes -l kubernetes.io/os=windows',
-    'evictrank check',
-    'evictrank review',
-    'evictrank --as jane',
-    `__complete evictrank node ${node.slice(0, 2)}`,
-    `__complete evictrank pod -n ${node} ${pod.slice(0, 2)}`,
-  ];
-  for (const command of commands) {
-    console.log(`$ kubectl ${command}\n${await plugin.run(...command.split(' '))}`);
-  }
+  // Warnings follow the JSON.
+  const { nodes } = JSON.parse(/^\{(.*\}$|[\s\S]*?^\})/m.exec(answer)?.[0] ?? answer) as {
+    nodes: AnsweredNode[];
+  };
+  return nodes[0] && predictionIn(nodes[0]);
 }

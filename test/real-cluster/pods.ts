@@ -13,39 +13,80 @@ export const runtimeClass = (overhead: number): object => ({
 });
 
 /** Files in the node's memory folder, each with the MiB that a container uses. */
-export function memoryFiles({ name, use, more = [] }: PodRow): Readonly<Record<string, number>> {
-  return Object.fromEntries([[name, use], ...more.map((one, index) => [`${name}.${index}`, one.use])]);
+export function memoryFiles({ name, use, more = [], sidecar }: PodRow): Readonly<Record<string, number>> {
+  return Object.fromEntries([
+    [name, use],
+    ...(sidecar === undefined ? [] : [[`${name}.sidecar`, sidecar.use]]),
+    ...more.map((one, index) => [`${name}.${index}`, one.use]),
+  ]);
+}
+
+interface PodManifest {
+  readonly apiVersion: 'v1';
+  readonly kind: 'Pod';
+  readonly metadata: object;
+  readonly spec: object;
+}
+
+export function controllerManifest({ name, controller }: PodRow, { spec }: PodManifest): object {
+  const labels = { app: name };
+  return {
+    apiVersion: 'apps/v1',
+    kind: controller,
+    metadata: { name },
+    spec: { selector: { matchLabels: labels }, template: { metadata: { labels }, spec } },
+  };
+}
+
+function placement({ isStatic, controller, isScheduled }: PodRow, node: string): object {
+  if (isStatic) return {};
+  if (controller === undefined && !isScheduled) return { nodeName: node };
+  return {
+    nodeSelector: { 'kubernetes.io/hostname': node },
+    tolerations: [{ key: 'node.kubernetes.io/memory-pressure', operator: 'Exists' }],
+  };
 }
 
 export function manifest(
   row: PodRow,
   namespace: string,
   { name: node, folder }: Pick<ClusterNode, 'name' | 'folder'>,
-): object {
-  const { name, request, state, init, cache, overhead } = row;
+): PodManifest {
+  const { name, request, state, init, cache, overhead, sidecar } = row;
   const hold = (file: string): string[] => ['hold', `/memory/${file}`];
   const main = container('main', hold(name), request, row.isGuaranteed);
   if (cache !== undefined) main.args.push('/cache/file', String(cache.size));
   if (state === 'crashing') main.args = ['exit', '1'];
   if (state === 'without image') main.image = 'docker.io/library/missing:1';
   const initArgs = state === 'initializing' ? hold(name) : ['exit', String(init?.use)];
+  const env = row.exitsWithZero ? [{ name: 'HOG_GRACEFUL', value: '1' }] : [];
+  const initContainers = [
+    ...(init === undefined && state !== 'initializing'
+      ? []
+      : [container('init', initArgs, init?.request ?? request)]),
+    ...(sidecar === undefined
+      ? []
+      : [
+          { ...container('sidecar', hold(`${name}.sidecar`), sidecar.request), restartPolicy: 'Always', env },
+        ]),
+  ];
+  const emptyDir = cache?.volume === 'memory' ? { medium: 'Memory' } : {};
   return {
     apiVersion: 'v1',
     kind: 'Pod',
     metadata: { name, namespace },
     spec: {
-      ...(row.isStatic ? {} : { nodeName: node }),
+      ...placement(row, node),
+      ...(row.podRequests === undefined ? {} : { resources: { requests: row.podRequests } }),
       ...(row.priority === undefined ? {} : { priorityClassName: row.priority }),
       ...(overhead === undefined ? {} : { runtimeClassName: `overhead-${overhead}` }),
       hostNetwork: true,
       automountServiceAccountToken: false,
       enableServiceLinks: false,
       terminationGracePeriodSeconds: 1,
-      ...(init === undefined && state !== 'initializing'
-        ? {}
-        : { initContainers: [container('init', initArgs, init?.request ?? request)] }),
+      initContainers,
       containers: [
-        main,
+        { ...main, env },
         ...(row.more ?? []).map((one, index) =>
           container(`more-${index}`, hold(`${name}.${index}`), one.request),
         ),
@@ -54,7 +95,7 @@ export function manifest(
         { name: 'memory', hostPath: { path: `${folder}/memory` } },
         {
           name: 'cache',
-          ...(cache?.volume === 'hostPath' ? { hostPath: { path: `${folder}/disk` } } : { emptyDir: {} }),
+          ...(cache?.volume === 'hostPath' ? { hostPath: { path: `${folder}/disk` } } : { emptyDir }),
         },
       ],
     },

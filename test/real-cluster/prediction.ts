@@ -29,11 +29,11 @@ export interface AnsweredNode {
   }[];
 }
 
-/** Undefined as long as evictrank does not know the node. */
-export async function predict(node: string): Promise<readonly PredictedPod[] | undefined> {
+/** Undefined as long as evictrank does not know the node, or has not refreshed since `sinceMs`. */
+export async function predict(node: string, sinceMs = 0): Promise<readonly PredictedPod[] | undefined> {
   const response = await fetch(`${evictrankUrl}/api/v1/nodes/${node}`);
-  const answer = (await response.json()) as AnsweredNode;
-  return response.ok ? predictionIn(answer) : undefined;
+  const answer = (await response.json()) as AnsweredNode & { readonly evaluatedAt: string };
+  return response.ok && Date.parse(answer.evaluatedAt) >= sinceMs ? predictionIn(answer) : undefined;
 }
 
 export function predictionIn({ complete, pods }: AnsweredNode): readonly PredictedPod[] | undefined {

@@ -1,11 +1,9 @@
-/** A recorded run: its trials, Kubernetes objects, and series from Prometheus. recorded.test.ts replays it. */
-import { readFileSync, writeFileSync } from 'node:fs';
+/** The recorded run on Kubernetes 1.20: its trials, Kubernetes objects, and series from Prometheus. recorded.test.ts replays it. */
+import { readFileSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
-import { gunzipSync, gzipSync } from 'node:zlib';
+import { gunzipSync } from 'node:zlib';
 import type { Series } from '../../src/prometheus/client.ts';
-import { label } from '../../src/service/metrics/render.ts';
 import type { KubernetesObjects } from './objects.ts';
-import { prometheusUrl } from './observers.ts';
 import type { Run } from './verdict.ts';
 
 const file = (name: string): string => fileURLToPath(new URL(`recorded/${name}`, import.meta.url));
@@ -18,52 +16,6 @@ export const stepMs = 15_000;
 
 /** By scenario. */
 export type RecordedObjects = Readonly<Record<string, KubernetesObjects>>;
-
-/** Metrics that evictrank and its alerts read. */
-const metrics = [
-  'kube_pod_(info|created|owner|overhead_memory_bytes|status_(phase|qos_class|reason))',
-  'kube_pod_(init_)?container_(info|resource_requests|resource_limits|status_running)',
-  'kube_pod_container_status_(last_terminated_reason|restarts_total)',
-  'kube_node_(info|status_(capacity|allocatable))',
-  '(container|pod|node)_memory_(working_set_bytes|rss)',
-  'kubelet_evictions',
-].join('|');
-
-/** Labels that no query reads. Some describe the machine that the test ran on. */
-const leftOut =
-  /^(name|image(_id|_spec)?|container_id|(host|pod|internal)_ip|system_uuid|kernel_version|os_image|instance|endpoint|service)$/;
-
-export async function saveRecording(run: Run, objects: RecordedObjects, startMs: number): Promise<void> {
-  const response = await fetch(`${prometheusUrl}/api/v1/query_range`, {
-    method: 'POST',
-    body: new URLSearchParams({
-      query: `{__name__=~"${metrics}"}`,
-      start: String(startMs / 1000),
-      end: String(Date.now() / 1000),
-      step: String(stepMs / 1000),
-    }),
-  });
-  const { data } = (await response.json()) as {
-    data: { result: { metric: Record<string, string>; values: [number, string][] }[] };
-  };
-  // Without these labels, the series of a container before and after a restart are the same.
-  const samples = new Map<string, [number, string][]>();
-  for (const { metric, values } of data.result) {
-    const { __name__, ...labels } = metric;
-    const kept = Object.entries(labels).filter(([name]) => !leftOut.test(name));
-    const series = `${__name__}{${kept.map(([name, value]) => label(name, value)).join()}}`;
-    samples.set(
-      series,
-      [...(samples.get(series) ?? []), ...values].toSorted(([a], [b]) => a - b),
-    );
-  }
-  const lines = [...samples].flatMap(([series, values]) =>
-    values.map(([seconds, value]) => `${series} ${value} ${seconds}\n`),
-  );
-  writeFileSync(seriesFile, gzipSync(`${lines.join('')}# EOF\n`, { level: 9 }));
-  writeFileSync(objectsFile, gzipSync(JSON.stringify(objects), { level: 9 }));
-  writeFileSync(runFile, `${JSON.stringify(run, null, 2)}\n`);
-}
 
 export function readRun(): Run {
   return JSON.parse(readFileSync(runFile, 'utf8')) as Run;

@@ -18,10 +18,30 @@ export interface PodRow {
   /** RuntimeClass overhead. */
   readonly overhead?: number;
   /** A file that the pod keeps reading. With `hostPath`, it outlives the pod. */
-  readonly cache?: { readonly size: number; readonly volume: 'emptyDir' | 'hostPath' };
+  readonly cache?: { readonly size: number; readonly volume: 'emptyDir' | 'hostPath' | 'memory' };
+  /** It starts after the init container. */
+  readonly sidecar?: { readonly use: number; readonly request: number };
+  /** Pod-level requests, as in a manifest. */
+  readonly podRequests?: Readonly<Record<string, string>>;
+  /** The request after an in-place resize. */
+  readonly resizeTo?: number;
+  /** On SIGTERM. After an eviction, the pod's phase is then Succeeded. */
+  readonly exitsWithZero?: true;
+  readonly controller?: 'Deployment' | 'StatefulSet' | 'DaemonSet';
+  /** True if the scheduler places it, as it does all pods of a controller. */
+  readonly isScheduled?: true;
   readonly isStatic?: true;
   /** Default: running. */
   readonly state?: 'crashing' | 'without image' | 'initializing';
+}
+
+/** What else happens during one eviction. */
+export interface Disruption {
+  /** Arguments of kubectl. NODE stands for the name of the node. */
+  readonly kubectl?: string;
+  readonly create?: PodRow;
+  /** Number of running pods afterwards. */
+  readonly running: number;
 }
 
 export interface Scenario {
@@ -38,6 +58,10 @@ export interface Scenario {
   readonly reactsSlowly?: true;
   /** Why distances are expected to be wrong. The order must still be right. */
   readonly distancesDiffer?: string;
+  /** The test causes one eviction for each. Default: it continues until no pod can be evicted. */
+  readonly disruptions?: readonly Disruption[];
+  /** True if the node is deleted afterwards, as an autoscaler does. */
+  readonly isDeleted?: true;
 }
 
 export const nodeMib = 2048;
@@ -57,13 +81,115 @@ export const scenarios: readonly Scenario[] = [
     ],
   },
   {
+    name: 'controllers',
+    shows: 'A StatefulSet’s pod returns with the same name, and a DaemonSet’s pod with another one.',
+    pods: [
+      { name: 'db', use: 250, request: 50, controller: 'StatefulSet', exitsWithZero: true },
+      { name: 'agent', use: 150, request: 50, controller: 'DaemonSet' },
+      { name: 'within', use: 100, request: 200 },
+    ],
+    disruptions: [
+      { running: 3 },
+      { kubectl: 'set resources statefulset/db --requests=memory=300Mi', running: 3 },
+      { running: 3 },
+      { running: 3 },
+    ],
+  },
+  {
+    name: 'rollout',
+    shows: 'A StatefulSet, a Deployment and a DaemonSet are rolled out while other pods are evicted.',
+    pods: [
+      { name: 'filler', use: 300, exitsWithZero: true },
+      { name: 'worker', use: 250, request: 50, controller: 'Deployment', exitsWithZero: true },
+      { name: 'db', use: 150, request: 50, controller: 'StatefulSet' },
+      { name: 'web', use: 100, request: 50, controller: 'Deployment', exitsWithZero: true },
+      { name: 'agent', use: 75, request: 50, controller: 'DaemonSet' },
+    ],
+    disruptions: [
+      { kubectl: 'rollout restart statefulset/db', running: 4 },
+      { kubectl: 'rollout restart deployment/web', running: 4 },
+      { kubectl: 'rollout restart daemonset/agent', running: 4 },
+    ],
+  },
+  {
+    name: 'preemption',
+    shows: 'The scheduler preempts one pod while the kubelet evicts another.',
+    pods: [
+      { name: 'cache', use: 250, request: 50, controller: 'StatefulSet' },
+      { name: 'preempted', use: 100, request: 1000, priority: 'lowest', exitsWithZero: true },
+      { name: 'within', use: 100, request: 200 },
+    ],
+    disruptions: [
+      { create: { name: 'urgent', use: 100, request: 1000, priority: 'top', isScheduled: true }, running: 3 },
+    ],
+  },
+  {
+    name: 'drain',
+    shows: 'The node is drained during the second eviction, and then deleted.',
+    pods: [
+      { name: 'filler', use: 300 },
+      { name: 'worker', use: 250, request: 50, controller: 'Deployment' },
+      { name: 'web', use: 100, request: 50, controller: 'Deployment', exitsWithZero: true },
+      { name: 'db', use: 100, request: 200, controller: 'StatefulSet' },
+    ],
+    disruptions: [
+      { running: 3 },
+      { kubectl: 'drain NODE --force --delete-emptydir-data --timeout=3m', running: 0 },
+    ],
+    isDeleted: true,
+  },
+  {
+    name: 'pod-level',
+    shows: 'Pod-level requests replace those of the containers, even if they name only CPU.',
+    pods: [
+      { name: 'only-cpu', use: 160, request: 200, podRequests: { cpu: '10m' }, exitsWithZero: true },
+      { name: 'over', use: 180, podRequests: { memory: '100Mi' }, exitsWithZero: true },
+      { name: 'plain-over', use: 130, request: 100 },
+      { name: 'within', use: 150, podRequests: { memory: '300Mi' } },
+      { name: 'both', use: 200, request: 50, podRequests: { memory: '400Mi' }, exitsWithZero: true },
+    ],
+  },
+  {
+    name: 'resize',
+    shows: 'A resized request counts once the kubelet accepts it. A memory-backed emptyDir counts as usage.',
+    pods: [
+      { name: 'infeasible', use: 220, request: 100, resizeTo: 9000, exitsWithZero: true },
+      { name: 'down', use: 150, request: 300, resizeTo: 80 },
+      { name: 'shm', use: 100, request: 150, cache: { size: 80, volume: 'memory' } },
+      { name: 'plain-within', use: 100, request: 150, exitsWithZero: true },
+      { name: 'up', use: 200, request: 50, resizeTo: 400, exitsWithZero: true },
+    ],
+  },
+  {
+    name: 'sidecars',
+    shows: 'A sidecar’s request is added to the containers’, but not to that of an earlier init container.',
+    pods: [
+      { name: 'side-over', use: 100, request: 100, sidecar: { use: 150, request: 50 }, exitsWithZero: true },
+      {
+        name: 'init-then-side',
+        use: 160,
+        request: 50,
+        init: { use: 25, request: 200 },
+        sidecar: { use: 100, request: 100 },
+      },
+      { name: 'plain-over', use: 130, request: 100, exitsWithZero: true },
+      {
+        name: 'side-within',
+        use: 150,
+        request: 100,
+        sidecar: { use: 50, request: 200 },
+        exitsWithZero: true,
+      },
+    ],
+  },
+  {
     name: 'mixed',
     shows: 'Neither the QoS class nor the excess alone decides.',
     pods: [
-      { name: 'log-shipper', use: 150 },
+      { name: 'log-shipper', use: 150, exitsWithZero: true },
       { name: 'ingress', use: 250, request: 128, priority: 'high' },
       { name: 'batch', use: 275, request: 350, priority: 'low' },
-      { name: 'api', use: 225, request: 256, isGuaranteed: true },
+      { name: 'api', use: 225, exitsWithZero: true, request: 256, isGuaranteed: true },
       { name: 'agent', use: 150, request: 192, priority: 'mid' },
       { name: 'redis', use: 270, request: 300, priority: 'high' },
     ],
@@ -142,7 +268,7 @@ export const scenarios: readonly Scenario[] = [
     pods: [
       { name: 'grower', use: 150, priority: 'system-node-critical' },
       { name: 'besteffort', use: 125 },
-      { name: 'over-high', use: 175, request: 150, priority: 'high' },
+      { name: 'over-high', use: 175, exitsWithZero: true, request: 150, priority: 'high' },
       { name: 'within', use: 200, request: 250 },
     ],
   },

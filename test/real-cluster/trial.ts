@@ -1,28 +1,17 @@
-import { writeFileSync } from 'node:fs';
-import { join } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
-import type { KubernetesApi, PodObject } from './kubernetes-api.ts';
+import { evictionIn, killedIn } from './kubelet-log.ts';
 import type { ClusterNode } from './node.ts';
-import { type KubernetesObjects, readObjects } from './objects.ts';
-import { scrapeMs } from './observers.ts';
-import { compareWithPlugin, type Plugin, showSession } from './plugin.ts';
-import { manifest, runtimeClass } from './pods.ts';
-import {
-  type Distance,
-  distanceOf,
-  distanceText,
-  type PredictedPod,
-  predict,
-  unknownDistance,
-} from './prediction.ts';
-import { until } from './processes.ts';
-import { stepMs } from './recording.ts';
-import type { PodRow, Scenario } from './scenarios.ts';
+import type { KubernetesObjects } from './objects.ts';
+import { type Observation, observe, type Tools } from './observation.ts';
+import { type Distance, distanceOf, distanceText, type PredictedPod, unknownDistance } from './prediction.ts';
+import type { Scenario } from './scenarios.ts';
 
 export interface Eviction {
   readonly pod: string;
-  /** Whether evictrank ranked it first among the remaining pods just before. */
+  /** Whether evictrank ranked it first among the remaining pods. */
   readonly wasFirst: boolean;
+  /** The same for the service, if it was asked in addition to the plugin. */
+  readonly wasFirstInService?: boolean;
   /** How much memory the test had used up when the kubelet chose the pod. */
   readonly actualMib: number;
   /** Distance that evictrank predicted before the test used up memory. */
@@ -38,119 +27,116 @@ export interface Trial {
   readonly missing: readonly string[];
 }
 
+export interface TrialRecord {
+  readonly result: Trial;
+  /** At the time of the prediction. */
+  readonly objects: KubernetesObjects;
+}
+
 /** This close to a predicted bound, the test uses up memory slowly, to measure the error of the prediction. */
 const marginMib = 16;
+/** The test gives up this far beyond a predicted bound. */
+const overshootMib = 100;
 const tickMs = 250;
 /** The kubelet checks memory every 10 s (`evictionMonitoringPeriod`), or earlier if the kernel notifies it. */
-const monitoringMs = 12_000;
+const monitoringMs = 15_000;
 /** The kubelet waits this long for the cleanup of an evicted pod before it evicts another one (`podCleanupTimeout`). */
 const cleanUpMs = 30_000;
 
-/** Starts the pods, gets the prediction, then uses up the node's memory until the kubelet has evicted every pod it can. */
-export async function runTrial(
-  scenario: Scenario,
-  node: ClusterNode,
-  { api, plugin, say }: { api: KubernetesApi; plugin: Plugin; say: (line: string) => void },
-): Promise<{ readonly result: Trial; readonly objects: KubernetesObjects }> {
-  await createPods(scenario, node, api);
-  await until(`the pods of ${scenario.name}`, 300, async () => {
-    const { items } = await api.get<{ items: PodObject[] }>(`/api/v1/namespaces/${scenario.name}/pods`);
-    return scenario.pods.every((row) => items.some((pod) => hasState(pod, row))) || undefined;
-  });
-  const predicted = await settledPrediction(scenario, node);
-  // Waits for the time of the next sample in the recording, so that it contains the state of the prediction.
-  const predictedAtMs = Math.ceil(Date.now() / stepMs) * stepMs;
-  await delay(predictedAtMs - Date.now());
-  const objects = await readObjects(scenario.name, node.name, api);
-  const evictable = predicted.filter(({ rank }) => rank !== undefined);
-  await compareWithPlugin(plugin, node.name, predicted);
-  if (scenario.name === 'mixed') {
-    // Brings the node close to its first eviction, so that the output is more interesting.
-    node.setMemory('daemon', (predicted[0]?.distance.atLeast ?? 0) - 2 * marginMib);
-    await delay(2 * monitoringMs);
-    await showSession(plugin, node.name, 'api');
-    node.setMemory('daemon', 1);
-  }
-  say(`predicted: ${evictable.map(({ pod, distance }) => `${pod} ${distanceText(distance)}`).join(', ')}`);
+/** Gets the prediction, then uses up the node's memory until the kubelet has evicted every pod it can. */
+export async function runTrial(scenario: Scenario, node: ClusterNode, tools: Tools): Promise<TrialRecord> {
+  const growing = scenario.pods.find(({ name }) => name === scenario.growing);
+  // The rank of a growing pod changes once it exceeds its request, so the prediction is made after that.
+  const baseMib = growing?.request === undefined ? (growing?.use ?? 1) : growing.request + marginMib;
+  const take = (mib: number): void => node.setMemory(scenario.growing ?? 'daemon', baseMib + mib);
+  take(0);
+  const before = await observe(scenario.name, node.name, tools);
+  const evictable = before.live.filter(({ rank }) => rank !== undefined);
+  tools.say(
+    `predicted: ${evictable.map(({ pod, distance }) => `${pod} ${distanceText(distance)}`).join(', ')}`,
+  );
 
   const evictions: Eviction[] = [];
   const isLeft = ({ pod }: { pod: string }): boolean => !evictions.some((eviction) => eviction.pod === pod);
-  const growing = scenario.pods.find(({ name }) => name === scenario.growing);
-  const base = growing?.use ?? 1;
-  let latest = predicted;
-  let askedMs = 0;
-  let taken = 0;
-  // The state when the kubelet chose each pod. Killing it takes a while, and it may choose the next one before.
-  let choice = { takenMib: 0, left: predicted };
-  const choices = new Map<string, typeof choice>();
-  /** Past a predicted bound, memory use stays constant until then. Otherwise, the next eviction would seem late. */
-  let pausedUntilMs = performance.now();
-  const pause = (ms: number): void => {
-    pausedUntilMs = performance.now() + ms;
-  };
-  if (growing?.request !== undefined) {
-    // Its rank changes once it exceeds its request. evictrank sees that after the next scrapes.
-    taken = growing.request - base + marginMib;
-    node.setMemory(growing.name, base + taken);
-    await delay(2 * monitoringMs);
-  }
-  node.evictionLog();
   // The trial ends if the growing pod is evicted, because nothing else uses up memory.
-  while (evictable.some(isLeft) && isLeft({ pod: scenario.growing ?? '' })) {
+  const canGrow = (): boolean => isLeft({ pod: scenario.growing ?? '' });
+  const pace = startPace(scenario);
+  let takenMib = 0;
+  node.evictionLog();
+  while (evictable.some(isLeft) && canGrow()) {
     await delay(tickMs);
     for (const line of node.evictionLog()) {
-      const [, chosen] = /ranked for eviction" pods=\["[^/]+\/([^"]+)"/.exec(line) ?? [];
-      if (chosen !== undefined) {
-        // A pod is gone once the kubelet has chosen it and no longer lists it.
-        const isGone = (pod: string): boolean => choices.has(pod) && !line.includes(`/${pod}"`);
-        choice = { takenMib: taken, left: latest.filter((one) => isLeft(one) && !isGone(one.pod)) };
-        choices.set(chosen, choice);
-        pause(monitoringMs);
-      }
-      if (/waiting for pod to be cleaned up/.test(line)) pause(cleanUpMs);
-      if (/successfully cleaned up/.test(line)) pause(monitoringMs);
-      const pod = evictedIn(line);
-      if (pod === undefined || !isLeft({ pod })) continue;
-      const { takenMib, left } = choices.get(pod) ?? choice;
-      const wasFirst = wasRankedFirst(pod, left);
-      const distance = distanceOf(pod, predicted);
-      evictions.push({ pod, wasFirst, actualMib: takenMib, distance });
-      const verdict = wasFirst ? '' : ', NOT ranked first';
-      say(`evicted: ${pod} after ${takenMib} MiB, predicted ${distanceText(distance)}${verdict}`);
+      pace.read(line);
+      const logged = evictionIn(line);
+      if (logged === undefined || !isLeft(logged)) continue;
+      evictions.push(judgedEviction(logged.pod, takenMib, before, evictions));
+      tools.say(`evicted: ${logged.pod} after ${takenMib} MiB`);
     }
-    if (performance.now() - askedMs > 1000) {
-      askedMs = performance.now();
-      latest = (await predict(node.name)) ?? latest;
-    }
-    const next = evictable.find(isLeft)?.distance ?? unknownDistance;
-    const isPast = taken >= (next.atLeast ?? 0);
-    const isPaused = isPast && performance.now() < pausedUntilMs;
-    const step = isPaused ? 0 : nextStep(taken, next);
-    if (step === 0 && performance.now() > pausedUntilMs + monitoringMs) break;
-    taken += step;
-    const isJustOver = taken === (next.atMost ?? next.atLeast ?? 0) + 2;
-    if (step > 0 && (isJustOver || (isPast && scenario.reactsSlowly))) pause(monitoringMs);
-    node.setMemory(scenario.growing ?? 'daemon', base + taken);
+    const next = pace.next(takenMib, evictable.find(isLeft)?.distance ?? unknownDistance);
+    if (next === undefined) break;
+    takenMib = next;
+    take(takenMib);
   }
-  const missing = evictable.filter(isLeft);
-  const isOver = !isLeft({ pod: scenario.growing ?? '' });
-  if (scenario.name === 'mixed') {
-    const path = 'jsonpath={.status.message}';
-    const message = await plugin.run('get', 'pod', '-n', scenario.name, `${evictions[0]?.pod}`, '-o', path);
-    console.log(
-      `$ kubectl evictrank message '${message}'\n${await plugin.run('evictrank', 'message', message)}`,
-    );
-  }
-  // Waits until the recording contains the last eviction.
-  await delay(stepMs + scrapeMs);
-  const result: Trial = {
-    scenario: scenario.name,
-    predictedAtMs,
-    endedAtMs: Date.now(),
-    evictions,
-    missing: isOver ? [] : missing.map(({ pod }) => pod),
+  const missing = canGrow() ? evictable.filter(isLeft).map(({ pod }) => pod) : [];
+  return {
+    result: {
+      scenario: scenario.name,
+      predictedAtMs: before.atMs,
+      endedAtMs: Date.now(),
+      evictions,
+      missing,
+    },
+    objects: before.objects,
   };
-  return { result, objects };
+}
+
+export function judgedEviction(
+  pod: string,
+  actualMib: number,
+  { live, served }: Observation,
+  earlier: readonly Eviction[],
+): Eviction {
+  const isLeft = (one: PredictedPod): boolean => !earlier.some((eviction) => eviction.pod === one.pod);
+  return {
+    pod,
+    wasFirst: wasRankedFirst(pod, live.filter(isLeft)),
+    wasFirstInService: wasRankedFirst(pod, served.filter(isLeft)),
+    actualMib,
+    distance: distanceOf(pod, live),
+  };
+}
+
+/** Uses up memory no faster than the kubelet reacts. Otherwise, evictions would seem early or late. */
+interface Pace {
+  /** Takes a line of the kubelet's log into account. */
+  read(line: string): void;
+  /** The MiB to use after this tick. Undefined if the predicted eviction does not happen. */
+  next(takenMib: number, predicted: Distance): number | undefined;
+}
+
+function startPace({ reactsSlowly }: Scenario): Pace {
+  const after = (ms: number): number => performance.now() + ms;
+  /** Until then, an evicted pod may still hold its memory. */
+  let killedAtMs = 0;
+  /** Past a predicted bound, memory use stays constant until then. */
+  let checkedAtMs = 0;
+  return {
+    read(line) {
+      if (evictionIn(line) !== undefined) killedAtMs = after(2 * cleanUpMs);
+      if (killedIn(line) !== undefined) [killedAtMs, checkedAtMs] = [after(4_000), after(monitoringMs)];
+      if (/waiting for pod to be cleaned up/.test(line)) checkedAtMs = after(cleanUpMs);
+      if (/successfully cleaned up/.test(line)) checkedAtMs = after(monitoringMs);
+    },
+    next(takenMib, predicted) {
+      const isPast = takenMib >= (predicted.atLeast ?? 0);
+      if (performance.now() < Math.max(killedAtMs, isPast ? checkedAtMs : 0)) return takenMib;
+      const step = nextStep(takenMib, predicted);
+      if (step === 0) return undefined;
+      const isOver = takenMib + step >= (predicted.atMost ?? predicted.atLeast ?? 0) + 2;
+      if (isOver || (isPast && reactsSlowly)) checkedAtMs = after(monitoringMs);
+      return takenMib + step;
+    },
+  };
 }
 
 export function wasRankedFirst(pod: string, left: readonly PredictedPod[]): boolean {
@@ -158,80 +144,12 @@ export function wasRankedFirst(pod: string, left: readonly PredictedPod[]): bool
   return left.some((one) => one.pod === pod && one.rank === first);
 }
 
-/** How many MiB to use up next: few near the predicted bounds, more elsewhere, and 0 beyond the upper bound. */
+/** How many MiB to use up next: few near the predicted bounds, more elsewhere, and 0 far beyond the upper bound. */
 function nextStep(takenMib: number, { atLeast, atMost }: Distance): number {
   const low = atLeast ?? atMost ?? takenMib - marginMib;
   const high = atMost ?? low;
   if (takenMib < low - marginMib) return Math.min(low - marginMib - takenMib, 64);
-  if (takenMib >= high + marginMib) return 0;
+  if (takenMib >= high + overshootMib) return 0;
+  if (takenMib >= high + 2) return takenMib - high;
   return takenMib < low + marginMib || takenMib >= high - marginMib ? 1 : 4;
-}
-
-async function createPods(scenario: Scenario, node: ClusterNode, api: KubernetesApi): Promise<void> {
-  await api.create('/api/v1/namespaces', { metadata: { name: scenario.name } });
-  for (const row of scenario.pods) {
-    const pod = manifest(row, scenario.name, node);
-    if (row.overhead !== undefined) {
-      await api.create('/apis/node.k8s.io/v1/runtimeclasses', runtimeClass(row.overhead));
-    }
-    if (row.isStatic)
-      writeFileSync(join(node.folder, 'static-pods', `${row.name}.json`), JSON.stringify(pod));
-    // On kind, pods are rejected until the namespace has its service account.
-    else
-      await until(`pod ${row.name}`, 30, async () => {
-        await api.create(`/api/v1/namespaces/${scenario.name}/pods`, pod);
-        return true;
-      });
-  }
-}
-
-function hasState({ metadata, status }: PodObject, { name, state, isStatic }: PodRow): boolean {
-  if (metadata.name !== name && !(isStatic && metadata.name.startsWith(`${name}-`))) return false;
-  const main = status.containerStatuses?.[0];
-  switch (state) {
-    case 'crashing':
-      // After four restarts, the kubelet waits 160 s before the next one, which is longer than the trial.
-      return (main?.restartCount ?? 0) >= 4 && main?.state.waiting !== undefined;
-    case 'without image':
-      return main?.state.waiting?.reason === 'ErrImageNeverPull';
-    case 'initializing':
-      return status.initContainerStatuses?.[0]?.state.running !== undefined;
-    default:
-      return status.containerStatuses?.every(({ ready }) => ready) ?? false;
-  }
-}
-
-/** Waits until the prediction has not changed for two refreshes, because scrapes and refreshes lag behind. */
-async function settledPrediction(
-  { pods }: Scenario,
-  { name }: ClusterNode,
-): Promise<readonly PredictedPod[]> {
-  const deadlineMs = performance.now() + 90_000;
-  let last: readonly PredictedPod[] | undefined;
-  for (let same = 0; same < 2; ) {
-    if (performance.now() > deadlineMs)
-      throw new Error(`the prediction for ${name} keeps changing: ${JSON.stringify(last)}`);
-    await delay(5_000);
-    const next = await predict(name);
-    const isSame = next?.length === pods.length && next.every((pod, index) => isClose(pod, last?.[index]));
-    same = isSame ? same + 1 : 0;
-    last = next;
-  }
-  return last ?? [];
-}
-
-function isClose(one: PredictedPod, other: PredictedPod | undefined): boolean {
-  return one.pod === other?.pod && Math.abs((one.usageMib ?? 0) - (other.usageMib ?? 0)) <= 2;
-}
-
-/**
- * The evicted pod, if this line of the kubelet's log reports one, in the format before 1.23 or since. If killing a pod takes
- * long, the kubelet logs a failure although the pod is evicted.
- */
-function evictedIn(line: string): string | undefined {
-  const [, older, newer] =
-    /pod (\S+)_\S+ (?:is evicted|failed to evict)|pod (?:is evicted|failed to evict).* pod="[^/]*\/([^"]*)"/.exec(
-      line,
-    ) ?? [];
-  return older ?? newer;
 }

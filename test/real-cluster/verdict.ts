@@ -24,6 +24,9 @@ export function findFaults(trial: Trial): readonly string[] {
     ...evictions
       .filter(({ wasFirst }) => !wasFirst)
       .map(({ pod }) => `${pod} was evicted but not ranked first`),
+    ...evictions
+      .filter(({ wasFirstInService }) => wasFirstInService === false)
+      .map(({ pod }) => `${pod} was evicted but not ranked first by the service`),
     ...measuredEvictions(trial)
       .filter(({ off }) => Math.abs(off) > toleranceMib)
       .map(({ pod, off }) => `${pod} was evicted ${off} MiB from its predicted distance`),
@@ -33,7 +36,7 @@ export function findFaults(trial: Trial): readonly string[] {
 /** Evictions whose distance evictrank can predict, with the error in MiB. */
 function measuredEvictions(trial: Trial): readonly { readonly pod: string; readonly off: number }[] {
   const scenario = scenarios.find(({ name }) => name === trial.scenario);
-  if (scenario?.distancesDiffer !== undefined) return [];
+  if (scenario?.distancesDiffer !== undefined || scenario?.disruptions !== undefined) return [];
   return (
     trial.evictions
       // Its own growth changes its rank and distance.

@@ -10,7 +10,7 @@ groups:
           severity: critical
         annotations:
           summary: A node is out of memory and the kubelet is evicting pods.
-          description: 'Node {{ $labels.node }}{{ with $labels.cluster }} of cluster {{ . }}{{ end }} is {{ $value | humanize1024 }}B below its eviction threshold. Next: {{ range $index, $one := printf `sort(bottomk(3, max by (namespace, pod) (evictrank_pod_eviction_risk_rank{basis="now",cluster=%q,node=%q})))` $labels.cluster $labels.node | query }}{{ if $index }}, {{ end }}{{ $one.Value }}. {{ $one.Labels.namespace }}/{{ $one.Labels.pod }}{{ else }}unknown{{ end }}. Free memory now: `kubectl cordon {{ $labels.node }}`, then delete or scale down a pod you can spare.'
+          description: 'Node {{ $labels.node }}{{ with $labels.cluster }} of cluster {{ . }}{{ end }} {{ if printf `evictrank_node_memory_exception{reason="threshold_off",cluster=%q,node=%q}` $labels.cluster $labels.node | query }}is running out of memory. Its kubelet has no memory threshold, so the OOM killer acts instead of an eviction{{ else }}is {{ $value | humanize1024 }}B below its eviction threshold. Next: {{ range $index, $one := printf `sort(bottomk(3, max by (namespace, pod) (evictrank_pod_eviction_risk_rank{basis="now",cluster=%q,node=%q})))` $labels.cluster $labels.node | query }}{{ if $index }}, {{ end }}{{ $one.Value }}. {{ $one.Labels.namespace }}/{{ $one.Labels.pod }}{{ else }}unknown{{ end }}{{ end }}. Free memory now: `kubectl cordon {{ $labels.node }}`, then delete or scale down a pod you can spare.'
           runbook_url: http://127.0.0.1:9896/runbook/EvictrankNodeUnderMemoryPressure
           dashboard_url: http://127.0.0.1:9896/#/nodes/{{ $labels.node }}?at={{ with query "time()" }}{{ (. | first | value | toTime).Format "2006-01-02T15:04:05Z" }}{{ end }}{{ with $labels.cluster }}&cluster={{ . }}{{ end }}
       - alert: EvictrankNodeNearEviction
@@ -30,7 +30,7 @@ groups:
           severity: warning
         annotations:
           summary: A node is about to run out of memory.
-          description: 'Node {{ $labels.node }}{{ with $labels.cluster }} of cluster {{ . }}{{ end }} evicts its first pod if its pods use another {{ $value | humanize1024 }}B. Next: {{ range $index, $one := printf `sort(bottomk(3, max by (namespace, pod) (evictrank_pod_eviction_risk_rank{basis="now",cluster=%q,node=%q})))` $labels.cluster $labels.node | query }}{{ if $index }}, {{ end }}{{ $one.Value }}. {{ $one.Labels.namespace }}/{{ $one.Labels.pod }}{{ else }}unknown{{ end }}. See what grows on the page or with `kubectl evictrank node {{ $labels.node }}`, and move or restart it.'
+          description: 'Node {{ $labels.node }}{{ with $labels.cluster }} of cluster {{ . }}{{ end }} {{ if printf `evictrank_node_memory_exception{reason="threshold_off",cluster=%q,node=%q}` $labels.cluster $labels.node | query }}is running out of memory. Its kubelet has no memory threshold, so the OOM killer acts instead of an eviction{{ else }}evicts its first pod if its pods use another {{ $value | humanize1024 }}B. Next: {{ range $index, $one := printf `sort(bottomk(3, max by (namespace, pod) (evictrank_pod_eviction_risk_rank{basis="now",cluster=%q,node=%q})))` $labels.cluster $labels.node | query }}{{ if $index }}, {{ end }}{{ $one.Value }}. {{ $one.Labels.namespace }}/{{ $one.Labels.pod }}{{ else }}unknown{{ end }}{{ end }}. See what grows on the page or with `kubectl evictrank node {{ $labels.node }}`, and move or restart it.'
           runbook_url: http://127.0.0.1:9896/runbook/EvictrankNodeNearEviction
           dashboard_url: http://127.0.0.1:9896/#/nodes/{{ $labels.node }}?at={{ with query "time()" }}{{ (. | first | value | toTime).Format "2006-01-02T15:04:05Z" }}{{ end }}{{ with $labels.cluster }}&cluster={{ . }}{{ end }}
       - alert: EvictrankPodsEvicted
@@ -151,7 +151,7 @@ groups:
           dashboard_url: http://127.0.0.1:9896/#/nodes
       - alert: EvictrankInputsIncomplete
         expr: |-
-          sum by (cluster) (max by (cluster, kind) (evictrank_input_problems{kind!~"node_without_usage|pod_generations_overlap|sidecar_order_unknown|order_uncertain"})) > 0
+          sum by (cluster) (max by (cluster, kind) (evictrank_input_problems{kind!~"node_without_usage|pod_generations_overlap|sidecar_order_unknown|order_uncertain|threshold_off|platform_unsupported"})) > 0
           or min by (cluster) (evictrank_window_coverage_ratio) < 0.9
         for: 2h
         keep_firing_for: 30m

@@ -1,3 +1,4 @@
+import { nodeTraitKinds } from '../cluster/problem.ts';
 import { oomEventsBy, oomEventsMetric } from '../inputs/sizing-inputs.ts';
 import { maxBy, select } from '../prometheus/promql.ts';
 import { metrics } from '../service/metrics/catalogue.ts';
@@ -13,7 +14,7 @@ import {
   watchedNamespaces,
   workloadKey,
 } from './promql.ts';
-import { bytes, listOf, nextPods, type pages, theNode, theWorkload } from './wording.ts';
+import { bytes, ifNodeEvicts, listOf, nextPods, type pages, theNode, theWorkload } from './wording.ts';
 
 export interface Alert {
   readonly alert: string;
@@ -46,7 +47,7 @@ export function nodeAlerts(settings: RuleSettings): readonly Alert[] {
       for: '2m',
       keepFiringFor: '5m',
       summary: 'A node is out of memory and the kubelet is evicting pods.',
-      description: `${theNode} is ${bytes} below its eviction threshold. Next: ${nextPods(settings)}. Free memory now: \`kubectl cordon {{ $labels.node }}\`, then delete or scale down a pod you can spare.`,
+      description: `${theNode} ${ifNodeEvicts(`is ${bytes} below its eviction threshold. Next: ${nextPods(settings)}`)}. Free memory now: \`kubectl cordon {{ $labels.node }}\`, then delete or scale down a pod you can spare.`,
       page: 'node',
     },
     {
@@ -65,7 +66,7 @@ and (
       for: '15m',
       keepFiringFor: '5m',
       summary: 'A node is about to run out of memory.',
-      description: `${theNode} evicts its first pod if its pods use another ${bytes}. Next: ${nextPods(settings)}. See what grows on the page or with \`kubectl evictrank node {{ $labels.node }}\`, and move or restart it.`,
+      description: `${theNode} ${ifNodeEvicts(`evicts its first pod if its pods use another ${bytes}. Next: ${nextPods(settings)}`)}. See what grows on the page or with \`kubectl evictrank node {{ $labels.node }}\`, and move or restart it.`,
       page: 'node',
     },
     {
@@ -159,7 +160,7 @@ export function serviceAlerts(): readonly Alert[] {
   const complete = (matcher = '') => maxBy(nodeKey, select(metrics.nodeComplete.name, matcher));
   const problems = select(
     metrics.inputProblems.name,
-    'kind!~"node_without_usage|pod_generations_overlap|sidecar_order_unknown|order_uncertain"',
+    `kind!~"node_without_usage|pod_generations_overlap|sidecar_order_unknown|order_uncertain|${nodeTraitKinds.join('|')}"`,
   );
   return [
     {

@@ -34,6 +34,14 @@ export function nextPods(settings: RuleSettings): string {
   });
 }
 
+/** `text`, unless the node's kubelet has no memory threshold and so evicts nothing. */
+export function ifNodeEvicts(text: string): string {
+  const off = select(metrics.nodeMemoryException.name, 'reason="threshold_off"', 'cluster=%q', 'node=%q');
+  const instead =
+    'is running out of memory. Its kubelet has no memory threshold, so the OOM killer acts instead of an eviction';
+  return `{{ if printf \`${off}\` $labels.cluster $labels.node | query }}${instead}{{ else }}${text}{{ end }}`;
+}
+
 /** The results of a query at evaluation time, joined by commas. Each `%q` is replaced by a label of the alert. */
 export function listOf(
   query: string,

@@ -63,12 +63,18 @@ const toNumber = (size: Quantity | undefined) => size && quantityToNumber(size);
 
 const nodeObject = z
   .object({
-    metadata: z.object({ name }),
+    metadata: z.object({ name, labels: optional(z.object({ type: optional(z.string()) })) }),
     status: optional(
       z.object({
         capacity: quantities,
         allocatable: quantities,
-        nodeInfo: optional(z.object({ kubeletVersion: optional(z.string()) })),
+        nodeInfo: optional(
+          z.object({
+            kubeletVersion: optional(z.string()),
+            operatingSystem: optional(z.string()),
+            osImage: optional(z.string()),
+          }),
+        ),
       }),
     ),
   })
@@ -80,6 +86,9 @@ const nodeObject = z
       .filter(([resource]) => resource.startsWith('hugepages-'))
       .reduce((sum, [, size]) => sum + (toNumber(size) ?? 0), 0),
     kubeletVersion: status?.nodeInfo?.kubeletVersion,
+    operatingSystem: status?.nodeInfo?.operatingSystem,
+    osImage: status?.nodeInfo?.osImage,
+    typeLabel: metadata.labels?.type,
   }));
 
 export type KubernetesNode = z.output<typeof nodeObject>;

@@ -178,6 +178,8 @@ container_oom_events_total{exported_namespace="shop",exported_pod="api-1",namesp
     silentIf: {
       'there are none': ['} 2', '} 0'],
       'EvictrankNodesNotRanked reports them': ['input_empty', 'node_without_usage'],
+      'a kubelet has no memory threshold': ['input_empty', 'threshold_off'],
+      'a node runs Windows': ['input_empty', 'platform_unsupported'],
     },
   },
   {

@@ -4,6 +4,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, describe, expect, test } from 'vitest';
 import { parse, stringify } from 'yaml';
+import { ifNodeEvicts } from '../../src/alerts/wording.ts';
 import { startSession } from '../cli/session.ts';
 import { type AlertCase, alertCases } from './cases.ts';
 
@@ -112,6 +113,25 @@ describe('the alerts', () => {
         interval: '1m',
         input_series: [{ series: 'evictrank_build_info{instance="a"}', values: '1x19 stale _x20 1x60' }],
         alert_rule_test: [check(29, []), check(30, [{ exp_labels: { severity: 'warning' } }]), check(60, [])],
+      },
+    ]);
+  });
+
+  test('name the OOM killer only on nodes without a memory threshold', () => {
+    const rule = { alert: 'Low', expr: 'low', labels: { text: ifNodeEvicts('evicts') } };
+    const oom =
+      'is running out of memory. Its kubelet has no memory threshold, so the OOM killer acts instead of an eviction';
+    const series = [
+      'low{node="a"}',
+      'low{node="b"}',
+      'evictrank_node_memory_exception{node="b",reason="threshold_off"}',
+    ];
+    const alerts = [{ exp_labels: { node: 'a', text: 'evicts' } }, { exp_labels: { node: 'b', text: oom } }];
+    testRules(stringify({ groups: [{ name: 'nodes', rules: [rule] }] }), [
+      {
+        interval: '1m',
+        input_series: series.map((one) => ({ series: one, values: '1x2' })),
+        alert_rule_test: [{ eval_time: '1m', alertname: 'Low', exp_alerts: alerts }],
       },
     ]);
   });

@@ -230,6 +230,9 @@ describe('a running cluster', () => {
     const note = /^evictrank: no hard eviction threshold for memory on page-cache: /;
     expect(await notesOn('nodes')).toMatch(note);
     expect(await notesOn('node', 'page-cache')).toMatch(note);
+    expect((await session.run('check', '--kubeconfig', kubeconfig)).stdout).toContain(
+      'no hard eviction threshold',
+    );
     expect(await notesOn('node', 'mixed')).toBe('');
     expect(await notesOn('simulate', '1Gi', '--node', 'mixed')).toBe('');
   });

@@ -1,12 +1,17 @@
+import { buildKubernetesCluster } from '../../cluster/kubernetes-cluster.ts';
+import type { MemoryThreshold } from '../../config/schemas.ts';
 import { describeError } from '../../foundation/errors.ts';
 import { permissionFor } from '../../kubernetes/api.ts';
 import { readFromApi, readLiveCluster } from '../../kubernetes/live-cluster.ts';
 import { evictionEventsPath } from '../../kubernetes/live-endings.ts';
 import { kinds } from '../../kubernetes/objects.ts';
+import { evictionProblems } from '../../ranking/eviction-problems.ts';
+import { thresholdLookup } from '../../ranking/node-thresholds.ts';
 import { describeFailures, withLiveApi } from '../../sources/kubernetes.ts';
 import type { CommandContext } from '../command-context.ts';
 import { sourceContext } from '../load-source.ts';
-import type { CheckReport, InputReport } from './report.ts';
+import type { Finding } from './findings.ts';
+import { type CheckReport, type InputReport, problemFinding } from './report.ts';
 
 export type InputRow = Pick<InputReport, 'source' | 'series' | 'coverage' | 'outcome' | 'isRequired'> & {
   readonly id: string;
@@ -15,7 +20,11 @@ export type SourceReport = Pick<CheckReport, 'runningPods' | 'nodes' | 'findings
   Partial<Pick<CheckReport, 'collector' | 'settings'>> & { readonly inputs: readonly InputRow[] };
 
 /** In a running cluster, the inputs depend on permissions, and on kubelets that answer. */
-export async function checkCluster(flags: readonly string[], context: CommandContext): Promise<SourceReport> {
+export async function checkCluster(
+  flags: readonly string[],
+  threshold: MemoryThreshold,
+  context: CommandContext,
+): Promise<SourceReport> {
   const [objects, extras] = await withLiveApi(
     flags,
     sourceContext(context),
@@ -26,6 +35,14 @@ export async function checkCluster(flags: readonly string[], context: CommandCon
       ] as const,
   );
   const { nodes, pods, priorityClasses, summaries, kubelets } = objects;
+  const { cluster } = buildKubernetesCluster(objects, {
+    priorityClasses: new Map(),
+    evaluatedAtMs: context.clock(),
+  });
+  const virtual = cluster.nodes.filter(({ platform }) => platform === 'virtual');
+  /** Virtual nodes need not answer as a kubelet does. `file` is a node's name or a path of the API. */
+  const isNeeded = ({ file }: { readonly file: string }): boolean =>
+    !virtual.some(({ name }) => file === name || file.includes(`/nodes/${name}/proxy/`));
   const unusable = [...objects.unusable, ...extras.unusable];
   const hasFailed = (permission: string): boolean =>
     unusable.some(({ file }) => permissionFor(file) === permission);
@@ -56,10 +73,15 @@ export async function checkCluster(flags: readonly string[], context: CommandCon
       row('memory usage', 'get nodes/proxy', summaries.length, true),
       row('thresholds', 'get nodes/proxy', summaries.length - kubelets.failures.size, true),
     ],
-    findings: describeFailures([...unusable, ...thresholds]).map((message) => ({
-      severity: /^(?:(?:priorityclasses|jobs|events)(?:, | and )?)+:/.test(message) ? 'note' : 'problem',
-      subject: 'cluster',
-      message,
-    })),
+    findings: [
+      ...describeFailures([...unusable, ...thresholds].filter(isNeeded)).map(
+        (message): Finding => ({
+          severity: /^(?:(?:priorityclasses|jobs|events)(?:, | and )?)+:/.test(message) ? 'note' : 'problem',
+          subject: 'cluster',
+          message,
+        }),
+      ),
+      ...evictionProblems(cluster.nodes, thresholdLookup(threshold, kubelets)).map(problemFinding),
+    ],
   };
 }

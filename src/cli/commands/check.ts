@@ -29,7 +29,9 @@ Exit codes: 0 ranks are right, 1 they may be wrong or the source does not answer
   command.action(async (given: CheckOptions) => {
     const source = chooseSource(given, context.terminal.environment);
     const report =
-      source.kind === 'live' ? await checkCluster(source.flags, context) : await checkMetrics(given, context);
+      source.kind === 'live'
+        ? await checkCluster(source.flags, source.config.kubeletMemoryThreshold, context)
+        : await checkMetrics(given, context);
     print(context.terminal, given.output, {
       table: (layout) => reportText(report, layout),
       ...dataFormats(report),

@@ -57,6 +57,15 @@ async function check(id: CollectorId, flags = priorityClasses): Promise<CheckRep
 
 const { kubePrometheusStack, grafana, azure, google, amazon } = collectors;
 
+/** Notes with a remedy of their own. */
+const beyondSettings: Partial<Record<CollectorId, readonly string[]>> = {
+  'azure-managed': ['cluster'],
+  'azure-with-settings': ['cluster'],
+  'google-managed-with-kube-state-metrics': ['evictions', 'oom_events', 'cluster'],
+  'google-with-settings': ['evictions', 'oom_events', 'cluster'],
+  'amazon-managed': ['evictions'],
+};
+
 describe('with its defaults', () => {
   test.each([
     ['kube-prometheus-stack', false],
@@ -73,9 +82,9 @@ describe('with its defaults', () => {
     [
       'grafana-k8s-monitoring',
       grafana,
-      ['pod_created', 'pods_not_running', 'pod_level_resources', 'pod_overhead'],
+      ['pod_created', 'pods_not_running', 'pod_level_resources', 'pod_overhead', 'evictions', 'oom_events'],
     ],
-    ['azure-managed', azure, ['pod_level_resources', 'pod_overhead']],
+    ['azure-managed', azure, ['pod_level_resources', 'pod_overhead', 'evictions', 'oom_events']],
     ['google-managed', google, ['kube-state-metrics']],
     ['google-managed-with-kube-state-metrics', google, []],
     ['amazon-managed', amazon, []],
@@ -84,7 +93,10 @@ describe('with its defaults', () => {
     async (id, collector, missing) => {
       const report = await check(id);
       expect(report.collector).toBe(collector.name);
-      expect(report.findings.map(({ subject }) => subject)).toEqual(missing);
+      expect(report.findings.map(({ subject }) => subject)).toEqual([
+        ...missing,
+        ...(beyondSettings[id] ?? []),
+      ]);
       expect(report.settings?.text).toBe(missing.length === 0 ? undefined : collector.settings);
     },
   );
@@ -104,7 +116,8 @@ describe('with its defaults', () => {
 describe('with the settings that check prints', () => {
   test.each(Object.keys(withSettings) as (keyof typeof withSettings)[])('%s has all inputs', async (id) => {
     await expectRanked(id, false);
-    expect(await check(id)).toMatchObject({ findings: [], settings: null });
+    const findings = (beyondSettings[id] ?? []).map((subject) => ({ subject, severity: 'note' }));
+    expect(await check(id)).toMatchObject({ findings, settings: null });
   });
 
   test('kube-prometheus-stack has requests and priorities, so --priority-classes is not needed', async () => {

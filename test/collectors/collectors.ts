@@ -17,6 +17,7 @@ const stackValues = parse(collectors.kubePrometheusStack.settings) as StackValue
 export type Page =
   | 'page-cache'
   | 'cadvisor'
+  | 'kubelet'
   | 'resource'
   | 'kube-state-metrics'
   | 'kube-scheduler'
@@ -68,6 +69,10 @@ const kubePrometheusStackPod = (name: string) => ({
 const kubePrometheusStack: readonly ScrapeJob[] = [
   kubePrometheusStackKubelet('cadvisor', [drop(['id', 'pod'], '.+;')]),
   {
+    page: 'kubelet',
+    labels: { job: 'kubelet', instance: `${address}:10250`, metrics_path: '/metrics', node },
+  },
+  {
     page: 'kube-state-metrics',
     honorsLabels: true,
     labels: {
@@ -95,6 +100,11 @@ export const byDefault = {
   'kube-prometheus-stack-without-node-exporter': kubePrometheusStack,
   // grafana/k8s-monitoring-helm 4.4.0, feature-cluster-metrics: default-allow-lists and values.yaml
   'grafana-k8s-monitoring': [
+    {
+      page: 'kubelet',
+      labels: { job: 'integrations/kubernetes/kubelet', instance: node, node },
+      rules: [keep('kubelet_running_pods')],
+    },
     {
       page: 'cadvisor',
       labels: { job: 'integrations/kubernetes/cadvisor', instance: node, node, source: 'kubernetes' },
@@ -129,6 +139,11 @@ export const byDefault = {
   ],
   // Azure/prometheus-collector, default-prom-configs and the minimal profile in tomlparser-default-targets-metrics-keep-list.go, July 2026
   'azure-managed': [
+    {
+      page: 'kubelet',
+      labels: { job: 'kubelet', instance: node, cluster: 'aks' },
+      rules: [keep('kubelet_running_pods')],
+    },
     {
       page: 'cadvisor',
       labels: { job: 'cadvisor', instance: node, cluster: 'aks' },
@@ -248,7 +263,7 @@ export type CollectorId = keyof typeof fullOfPageCache | keyof typeof byDefault 
 
 /** Adds the metrics in the settings to an allow-list. */
 function keepingAlso(settings: string, jobs: readonly ScrapeJob[]): readonly ScrapeJob[] {
-  const metrics = settings.match(/\b(kube|pod|container)_\w+/g) ?? [];
+  const metrics = settings.match(/\b(kube|kubelet|pod|container)_\w+/g) ?? [];
   return jobs.map((job) => ({
     ...job,
     rules: (job.rules ?? []).map((rule) =>

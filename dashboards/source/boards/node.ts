@@ -1,3 +1,4 @@
+import { evictedPods } from '../../../src/alerts/evicted-pods.ts';
 import { evictionsIn, nodeKey, podKey, podNameKey } from '../../../src/alerts/promql.ts';
 import { maxBy, select, sumBy } from '../../../src/prometheus/promql.ts';
 import { metrics } from '../../../src/service/metrics/catalogue.ts';
@@ -26,7 +27,13 @@ const bytes = { unit: 'bytes' } as const;
 const here = `and on (${nodeKey}) ${nodeValue(metrics.nodeComplete, onNode)}`;
 
 /** The last values that evictrank exported for pods that were evicted and are still listed. */
-const evicted = maxBy(podNameKey, `${select('kube_pod_status_reason', inClusters, 'reason="Evicted"')} == 1`);
+const evicted = maxBy(
+  podNameKey,
+  evictedPods(
+    (reason) => select('kube_pod_status_reason', inClusters, reason),
+    `${evictionsIn('$__range')} > 0 ${here}`,
+  ),
+);
 const before = (metric: { readonly name: string }, ...matchers: readonly string[]): string =>
   `${maxBy(podNameKey, `last_over_time(${select(metric.name, ...matchers, onNode)}[$__range])`)} and on (${podNameKey}) ${evicted}`;
 

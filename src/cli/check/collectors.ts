@@ -47,7 +47,7 @@ kubeScheduler:
     name: 'Grafana k8s-monitoring',
     sign: 'job=~"integrations/kubernetes/.+"',
     leavesOut:
-      /^(kube_pod_(status_qos_class|container_status_running|created|overhead_memory_bytes)|pod_memory_working_set_bytes)$/,
+      /^(kube_pod_(status_qos_class|container_status_running|created|overhead_memory_bytes)|pod_memory_working_set_bytes|kubelet_evictions|container_oom_events_total|kube_horizontalpodautoscaler_.+)$/,
     place: 'Add to the values of k8s-monitoring',
     settings: `clusterMetrics:
   kube-state-metrics:
@@ -60,6 +60,11 @@ kubeScheduler:
         - kube_limitrange
         - kube_horizontalpodautoscaler_info
         - kube_horizontalpodautoscaler_spec_target_metric
+  kubelet:
+    metricsTuning:
+      includeMetrics:
+        - kubelet_evictions
+        - kubelet_http_inflight_requests
   kubeletResource:
     metricsTuning:
       includeMetrics:
@@ -74,11 +79,13 @@ kubeScheduler:
   azure: {
     name: 'Azure Monitor managed Prometheus',
     sign: 'instance=~"ama-metrics-ksm[.].+"',
-    leavesOut: /^kube_(pod_(status_qos_class|overhead_memory_bytes)|job_owner)$/,
+    leavesOut:
+      /^(kube_(pod_(status_qos_class|overhead_memory_bytes)|job_owner|horizontalpodautoscaler_.+)|kubelet_evictions|container_oom_events_total)$/,
     place:
       'Set in the ConfigMap ama-metrics-settings-configmap of the namespace kube-system, below cluster-metrics if its schema-version is v2',
     settings: `default-targets-metrics-keep-list: |-
   kubestate = "kube_pod_status_qos_class|kube_pod_overhead_memory_bytes|kube_job_owner|kube_limitrange|kube_horizontalpodautoscaler_info|kube_horizontalpodautoscaler_spec_target_metric"
+  kubelet = "kubelet_evictions|kubelet_http_inflight_requests"
   cadvisor = "container_oom_events_total|container_memory_total_active_file_bytes|container_pressure_memory_waiting_seconds_total"
 `,
   },

@@ -3,11 +3,12 @@ import type { Backend } from '../../inputs/ask-in-parts.ts';
 import { type InputId, inputCatalogue, inputIds } from '../../inputs/catalogue.ts';
 import type { CollectedInputs } from '../../inputs/collect.ts';
 import { type Exporter, series } from '../../inputs/scope.ts';
-import { aboutPods, type InputSpec } from '../../inputs/source.ts';
+import type { InputSpec } from '../../inputs/source.ts';
 import type { Sample } from '../../prometheus/client.ts';
 import { PrometheusError } from '../../prometheus/failures.ts';
 import { oneOf } from '../../prometheus/promql.ts';
 import { type Collector, collectors } from './collectors.ts';
+import { findHistoryLimits } from './history.ts';
 
 export interface Probing extends Backend {
   readonly evaluatedAtMs: number;
@@ -49,7 +50,6 @@ export async function findCollector(probing: Probing): Promise<Collector | undef
   return all.find(({ name }) => name === found?.labels.collector);
 }
 
-const evictionMetric = 'kube_pod_status_reason';
 /** Metrics that kube-state-metrics has in every cluster with pods. If one is missing, there is an allow-list. */
 const always: readonly string[] = [
   'kube_pod_container_status_running',
@@ -79,19 +79,12 @@ export async function findMissingMetrics(
     .map((id) => ({ id, spec: inputCatalogue[id] as InputSpec }))
     .filter(({ id, spec }) => rows[id].outcome === 'empty' && spec.whenEmpty !== 'problem')
     .map((input) => ({ ...input, metrics: metricsOf(input.spec) }));
-  const wanted = [...new Set([...always, evictionMetric, ...empty.flatMap(({ metrics }) => metrics)])];
+  const wanted = [...new Set([...always, ...empty.flatMap(({ metrics }) => metrics)])];
   const selector = series(probing.scope, '', oneOf('__name__', wanted));
   const stored = await askQuietly(probing, `count by (__name__) (${selector})`);
   const names = new Set(stored.map(({ labels }) => labels.__name__));
   const isFiltered = always.some((metric) => !names.has(metric));
 
-  const evictions: Finding = {
-    severity: 'note',
-    subject: 'evictions',
-    message: `no series of ${evictionMetric}. Most past evictions are not found.`,
-    remedy: aboutPods.remedy,
-    missingMetrics: [evictionMetric],
-  };
   const found = empty.flatMap(({ id, spec, metrics }): Finding[] => {
     const missing = metrics.filter((metric) => !names.has(metric));
     const certain = missing.filter((metric) => always.includes(metric));
@@ -110,7 +103,7 @@ export async function findMissingMetrics(
     const message = `no series of ${missingMetrics.join(', ')}. ${spec.cost}`;
     return [{ severity: 'note', subject: id, message, remedy: spec.remedy, missingMetrics }];
   });
-  return names.has(evictionMetric) ? found : [...found, evictions];
+  return [...found, ...(await findHistoryLimits(probing))];
 }
 
 /** Labels with a setting, and metrics that have them. */

@@ -68,6 +68,7 @@ const sampleEviction: Eviction = {
   afterMs: 1_000,
   beforeMs: 61_000,
   signal: 'memory.available',
+  evidence: 'status',
   replacement: undefined,
 };
 
@@ -88,7 +89,7 @@ export const samplePast: PastReader = {
       usualOutsideBytes: undefined,
     };
     const answers: Readonly<Record<string, unknown>> = {
-      evictions: [sampleEviction],
+      evictions: { evictions: [sampleEviction], unattributed: [], gaps: [] },
       eviction: pastEvictionOf({
         ...explainEviction(sampleEviction, [sampleEviction], { node, hour }),
         caveats: [],

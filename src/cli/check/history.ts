@@ -1,0 +1,106 @@
+import { gapTexts } from '../../advice/history-wording.ts';
+import { askSamples } from '../../inputs/ask-in-parts.ts';
+import { counterMetric, findHistoryGaps, reasonMetric } from '../../inputs/eviction-series.ts';
+import { series } from '../../inputs/scope.ts';
+import { oomEventsMetric } from '../../inputs/sizing-inputs.ts';
+import { PrometheusError } from '../../prometheus/failures.ts';
+import type { Finding, Probing } from './findings.ts';
+
+/** Each is missing if it has no series although `expectedWith` has a value above 0. */
+const reviewMetrics = [
+  {
+    subject: 'oom_events',
+    metric: oomEventsMetric,
+    expectedWith: 'container_memory_working_set_bytes',
+    cost: 'OOM kills that do not restart a container are not found.',
+  },
+  {
+    subject: 'oom_kills',
+    metric: 'kube_pod_container_status_last_terminated_reason',
+    expectedWith: 'kube_pod_container_status_restarts_total',
+    cost: 'Containers that restarted after an OOM kill are not found.',
+  },
+  ...['info', 'spec_target_metric'].map((name) => ({
+    subject: 'autoscalers',
+    metric: `kube_horizontalpodautoscaler_${name}`,
+    expectedWith: 'kube_horizontalpodautoscaler_spec_max_replicas',
+    cost: 'Recommendations do not warn about workloads that scale on memory.',
+  })),
+];
+
+/** Common names of the label with the cluster. */
+const clusterLabels = ['cluster', 'cluster_name', 'cluster_id', 'k8s_cluster_name'];
+
+/** What the history of evictions, the review and the alerts can miss. */
+export async function findHistoryLimits(probing: Probing): Promise<Finding[]> {
+  try {
+    return (
+      await Promise.all([evictionGaps(probing), reviewGaps(probing), unknownClusterLabel(probing)])
+    ).flat();
+  } catch (error) {
+    if (!(error instanceof PrometheusError)) throw error;
+    return [
+      {
+        severity: 'note',
+        subject: 'evictions',
+        message: `the series for evictions, OOM kills and autoscalers were not checked: ${error.message}`,
+      },
+    ];
+  }
+}
+
+async function evictionGaps(probing: Probing): Promise<Finding[]> {
+  const metrics = {
+    reason: [reasonMetric],
+    counter: [counterMetric],
+    counter_node: [],
+    uid: ['kube_pod_created'],
+  };
+  const gaps = await findHistoryGaps({ ...probing, timeMs: probing.evaluatedAtMs });
+  return gaps.map((gap) => ({
+    severity: 'note',
+    subject: 'evictions',
+    ...gapTexts[gap],
+    missingMetrics: metrics[gap],
+  }));
+}
+
+async function reviewGaps({ client, scope, evaluatedAtMs: timeMs }: Probing): Promise<Finding[]> {
+  const found = reviewMetrics.map(async ({ subject, metric, expectedWith, cost }): Promise<Finding[]> => {
+    const query = `max(${series(scope, expectedWith)}) > 0 unless group(${series(scope, metric)})`;
+    if ((await askSamples('check', query, { client, scope, timeMs })).length === 0) return [];
+    return [
+      {
+        severity: 'note',
+        subject,
+        message: `no series of ${metric}. ${cost}`,
+        remedy: `keep ${metric}`,
+        missingMetrics: [metric],
+      },
+    ];
+  });
+  return (await Promise.all(found)).flat();
+}
+
+async function unknownClusterLabel({ client, scope, evaluatedAtMs: timeMs }: Probing): Promise<Finding[]> {
+  if (scope.labels.ksm.cluster !== undefined) return [];
+  const query = `group by (${clusterLabels.join(', ')}) (${series(scope, 'kube_pod_info')})`;
+  const found = await askSamples('check', query, { client, scope, timeMs });
+  return clusterLabels.flatMap((label): Finding[] => {
+    const { size } = new Set(found.flatMap(({ labels }) => labels[label] ?? []));
+    // `findMixedClusters` reports several values of `cluster`. One value of another label does no harm.
+    if (label === 'cluster' ? size !== 1 : size < 2) return [];
+    const cost =
+      size === 1
+        ? 'Unless the scrape of evictrank adds the same label, alerts and dashboards cannot name evicted or OOM-killed pods.'
+        : `It has ${size} values, so nodes and pods with the same name may be mixed up.`;
+    return [
+      {
+        severity: 'note',
+        subject: 'cluster',
+        message: `kube_pod_info has the label ${label}, which evictrank does not use. ${cost}`,
+        remedy: `set --labels.cluster=${label}`,
+      },
+    ];
+  });
+}

@@ -125,15 +125,18 @@ export function chooseSource(
   const hasFiles = pods.length + nodes.length + events.length + summaries.length > 0;
   const flags = kubectlFlags(given);
   if (flags.length > 0 && !hasFiles && given.snapshot === undefined && readsPodSpecs(given, environment)) {
-return prometheusSource(given, environment);
-}
+    return prometheusSource(given, environment);
+  }
   const named = [
     hasFiles ? '--pods' : undefined,
     given.snapshot === undefined ? undefined : '--snapshot',
     given['prometheus.url'] === undefined ? undefined : '--prometheus.url',
     flags[0]?.replace(/=.*/, ''),
   ].filter((name) => name !== undefined);
-  if (named.length > 1) throw new UsageError(`${named.join(' and ')} are different sources: choose one`);
+  if (named.length > 1) {
+    const orSpecs = named[0] === '--prometheus.url' ? ', or add --kubernetes.pod-specs=true to use both' : '';
+    throw new UsageError(`${named.join(' and ')} are different sources: choose one${orSpecs}`);
+  }
   if (given.at !== undefined) {
     if (named[0] === undefined || named[0] === '--prometheus.url')
       return prometheusSource(given, environment);
@@ -183,7 +186,12 @@ export const noPrometheus =
 export function prometheusSource(given: SettingOptions, environment: Environment): PrometheusSource {
   const { sources, priorityClassFiles } = splitPriorityClasses(given, environment);
   if (!isPrometheusNamed(sources)) throw new UsageError(noPrometheus);
-  return { kind: 'prometheus', config: loadConfig(sources), priorityClassFiles, kubectlFlags: kubectlFlags(given) };
+  return {
+    kind: 'prometheus',
+    config: loadConfig(sources),
+    priorityClassFiles,
+    kubectlFlags: kubectlFlags(given),
+  };
 }
 
 /** An entry without "=" is a file. The others are the setting of the same name. */

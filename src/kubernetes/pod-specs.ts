@@ -2,8 +2,8 @@ import { z } from 'zod';
 import { quantityToNumber } from '../foundation/quantity.ts';
 import { podRequest } from '../kubelet/request.ts';
 import { type KubernetesApi, KubernetesApiError } from './api.ts';
-import { kinds, list } from './objects.ts';
 import { pagesOf } from './live-cluster.ts';
+import { kinds, list } from './objects.ts';
 
 /** All that is kept of a pod's object, which may hold secrets and is a hundred times larger. */
 export interface SpecFacts {

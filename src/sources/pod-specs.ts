@@ -1,6 +1,6 @@
 import { serviceAccountApi } from '../kubernetes/api.ts';
-import { withKubectl } from '../kubernetes/kubectl.ts';
 import { listPodSpecs, type PodSpecs } from '../kubernetes/pod-specs.ts';
+import { withLiveApi } from './kubernetes.ts';
 import type { PrometheusSource, SourceContext } from './source.ts';
 
 /**
@@ -10,12 +10,13 @@ import type { PrometheusSource, SourceContext } from './source.ts';
  */
 export async function readPodSpecs(
   { config, kubectlFlags: flags = [] }: PrometheusSource,
-  { environment, prompt, presentMs }: SourceContext,
+  context: SourceContext,
 ): Promise<PodSpecs | undefined> {
+  const { environment, presentMs } = context;
   if (!config.kubernetesPodSpecs || presentMs !== undefined) return undefined;
   // `helm test` runs a command in the image, which has no kubectl.
   const usesAccount = environment.KUBERNETES_SERVICE_HOST && !environment.KUBECONFIG && flags.length === 0;
   return usesAccount
     ? await listPodSpecs(serviceAccountApi(environment))
-    : await withKubectl({ flags, environment, show: prompt }, listPodSpecs);
+    : await withLiveApi(flags, context, listPodSpecs);
 }

@@ -178,7 +178,8 @@ export const nodeGauges = {
   nodeOrderUncertain: node({
     name: 'evictrank_node_order_uncertain',
     help: '1 if series suggest that the kubelet ranks the pods of the node with other requests, 0 if there is no such sign.',
-    samples: (ranked, add) => add(Number(ranked.node.orderDoubts !== undefined)),
+    samples: (ranked, add) =>
+      add(ranked.node.hasUsageData ? Number(ranked.node.orderDoubts !== undefined) : undefined),
   }),
   nodeQosOrderInversions: node({
     name: 'evictrank_node_qos_order_inversions',

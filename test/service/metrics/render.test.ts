@@ -74,6 +74,14 @@ describe('the exposition', () => {
     expect(text).not.toMatch(/evictrank_pod_eviction_risk_rank\{.*pod="static"/);
   });
 
+  it('marks the nodes whose order is uncertain', () => {
+    const node = nodeOf({ pods: [podOf({ name: 'a' })] });
+    const marks = (snapshot: Snapshot) => render(snapshot).match(/(?<=^evictrank_node_order_uncertain).*/gm);
+    expect(marks(snapshotOf([{ ...node, orderDoubts: ['sidecar_order'] }]))).toEqual(['{node="n1"} 1']);
+    expect(marks(snapshotOf([node]))).toEqual(['{node="n1"} 0']);
+    expect(marks(snapshotOf([{ ...node, hasUsageData: false }]))).toBeNull();
+  });
+
   it('has a cluster label only if configured', () => {
     const nodes = [nodeOf({ cluster: 'eu', pods: [podOf({ name: 'a', cluster: 'eu' })] })];
     const text = render(snapshotOf(nodes, { settings: { hasClusterLabel: true } }));

@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
 import { loadConfig } from '../../src/config/options.ts';
-import { EvictrankError } from '../../src/foundation/errors.ts';
+import { KubernetesApiError } from '../../src/kubernetes/api.ts';
 import type { KubeletThresholds } from '../../src/kubernetes/kubelet-thresholds.ts';
 import { buildSnapshot, snapshotSettings } from '../../src/ranking/build-snapshot.ts';
 import { renderSnapshot } from '../../src/service/metrics/render.ts';
@@ -32,7 +32,7 @@ it('exports no distance for a node without a threshold', () => {
 it('exports nothing that alerts for a virtual node', () => {
   const { text, kinds } = rank(
     { node_info: [[{ node: 'n1', kubelet_version: 'v1.25.0-vk-azure-aci-1.6.2' }]] },
-    { values: new Map(), failures: new Map([['n1', new EvictrankError('configz answered 404')]]) },
+    { values: new Map(), failures: new Map([['n1', new KubernetesApiError('configz answered 404')]]) },
   );
   expect(kinds).toEqual(['platform_unsupported']);
   expect(text).not.toMatch(/^evictrank_node_(complete|eviction_headroom|memory_available)/m);

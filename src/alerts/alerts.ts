@@ -2,6 +2,7 @@ import { nodeTraitKinds } from '../cluster/problem.ts';
 import { oomEventsBy, oomEventsMetric } from '../inputs/sizing-inputs.ts';
 import { maxBy, select } from '../prometheus/promql.ts';
 import { metrics } from '../service/metrics/catalogue.ts';
+import { evictedPods } from './evicted-pods.ts';
 import {
   evictionsIn,
   headroom,
@@ -36,7 +37,9 @@ export const nearShare = 0.25;
 /** One alert per node and stage: about to evict, evicting, has evicted. */
 export function nodeAlerts(settings: RuleSettings): readonly Alert[] {
   const relative = `${headroom} / ${maxBy(nodeKey, metrics.nodeMemoryAllocatable.name)}`;
-  const evictedReason = ownLabels(settings, ['namespace', 'pod'], 'kube_pod_status_reason{reason="Evicted"}');
+  const evicted = evictedPods((reason) =>
+    ownLabels(settings, ['namespace', 'pod'], select('kube_pod_status_reason', reason)),
+  );
   const lastPods = `last_over_time(${select(metrics.podInfo.name, 'cluster=%q', 'node=%q')}[20m])`;
   return [
     {
@@ -82,7 +85,7 @@ last_over_time(ALERTS{alertname="EvictrankNodeUnderMemoryPressure",alertstate="f
       keepFiringFor: '5m',
       summary: 'The kubelet evicted pods because a node was out of memory.',
       description: `${theNode} evicted pods for lack of memory ({{ $value }} in 15 minutes), and has recovered. Evicted: ${listOf(
-        `max by (namespace, pod) (${lastPods} and on (${podNameKey}) ${evictedReason} == 1)`,
+        `max by (namespace, pod) (${lastPods} and on (${podNameKey}) ${evicted})`,
         ['cluster', 'node'],
         { each: '{{ $one.Labels.namespace }}/{{ $one.Labels.pod }}', otherwise: 'no longer listed' },
       )}. Raise the memory requests of pods that exceed them: \`evictrank review\` recommends values.`,

@@ -132,7 +132,8 @@ async function collectPodTimes({ startMs, endMs, nodes }: Period, question: Ques
   const on = `on (${labelList(identity)})`;
   const scraped = (select: Select): string => {
     const time = maxBy([...identity, ...details], `timestamp(${select('kube_pod_info')})`);
-    if (created.length === 0) return time;
+    // In VictoriaMetrics, `timestamp` ignores staleness markers.
+    if (created.length === 0) return `${time} * ${maxBy([...identity, ...details], select('kube_pod_info'))}`;
     // With `by`, Prometheus 2.42 loses labels of count_values in a subquery.
     return `${time} * ${on} group_left (${createdLabel}) count_values without () ("${createdLabel}", ${maxBy(name, select('kube_pod_created'))})`;
   };

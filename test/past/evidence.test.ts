@@ -4,9 +4,9 @@ import { createEvictionWatch } from '../../src/service/eviction-watch.ts';
 import { findEvictionHistory } from '../../src/sources/past.ts';
 import { clientFor } from '../prometheus/settings.ts';
 import { nodeOf, podOf, snapshotOf } from '../ranking/sample-snapshot.ts';
+import { backends, type Store } from '../support/backends.ts';
 import { collectorShapes } from '../support/collector-shapes.ts';
 import { plainScope } from '../support/plain-scope.ts';
-import { startPrometheusWith, type TestPrometheus } from '../support/prometheus.ts';
 
 /** Times are numbers of scrapes. Each node is one case, and most pods end at scrape 22. */
 const [end, scrapes, stepMs] = [22, 50, 30_000];
@@ -118,81 +118,89 @@ const world = Object.entries(cases).flatMap(([node, make]) => [
 const shapes = { 'kube-state-metrics 2.19': () => world, ...collectorShapes };
 const withoutCounter = ['Grafana k8s-monitoring', 'Azure Monitor'];
 
-let prometheus: TestPrometheus;
-beforeAll(async () => {
-  prometheus = await startPrometheusWith(
-    Object.entries(shapes).flatMap(([cluster, reshape]) =>
-      reshape(world).map((one) => ({ ...one, labels: { ...one.labels, cluster } })),
-    ),
-  );
-});
-afterAll(() => prometheus?.stop());
+describe.each(Object.entries(backends))('in %s', (_name, start) => {
+  let store: Store;
+  beforeAll(async () => {
+    store = await start(
+      Object.entries(shapes).flatMap(([cluster, reshape]) =>
+        reshape(world).map((one) => ({ ...one, labels: { ...one.labels, cluster } })),
+      ),
+    );
+  });
+  afterAll(() => store?.stop());
 
-async function historyOf(...clusters: string[]) {
-  const keys = { ...plainScope.labels.ksm, cluster: 'cluster' };
-  const scope = {
-    labels: { ksm: keys, cadvisor: keys, scheduler: keys },
-    matchers: `cluster=~"${clusters.join('|')}"`,
-  };
-  const history = await findEvictionHistory({ client: clientFor(prometheus.url), scope }, { sinceMs, nowMs });
-  const lines = history.evictions.map(
-    (one) => `${one.node}/${one.name} ${one.evidence} ${one.signal ?? one.possibleSignals ?? '?'}`,
-  );
-  return { ...history, lines: lines.toSorted() };
-}
+  async function historyOf(...clusters: string[]) {
+    const keys = { ...plainScope.labels.ksm, cluster: 'cluster' };
+    const scope = {
+      labels: { ksm: keys, cadvisor: keys, scheduler: keys },
+      matchers: `cluster=~"${clusters.join('|')}"`,
+    };
+    const history = await findEvictionHistory(
+      { client: clientFor(store.url, { prometheusDialect: store.dialect }), scope },
+      { sinceMs, nowMs },
+    );
+    const lines = history.evictions.map(
+      (one) => `${one.node}/${one.name} ${one.evidence} ${one.signal ?? one.possibleSignals ?? '?'}`,
+    );
+    return { ...history, lines: lines.toSorted() };
+  }
 
-it.each([
-  ['exit0', ['1']],
-  ['shutdown', []],
-])('the service counts the case %s as %j', async (namespace, ranks) => {
-  const scope = { ...plainScope, matchers: 'cluster="prometheus chart"' };
-  const watch = createEvictionWatch({ client: clientFor(prometheus.url), scope });
-  const snapshot = snapshotOf([nodeOf({ pods: [podOf({ namespace, name: 'web', uid: 'web-0' })] })]);
-  const counted = [];
-  for (const at of [end - 1, end, end + 1]) counted.push(...(await watch(snapshot, sinceMs + at * stepMs)));
-  expect(counted).toEqual(ranks);
-});
-
-describe('the history of evictions', () => {
-  it.each(Object.keys(shapes).filter((name) => !withoutCounter.includes(name)))(
-    'agrees with the counters for %s',
-    async (shape) => {
-      const { lines, unattributed, gaps } = await historyOf(shape);
-      expect(lines).toEqual([
-        'deleted/web status memory.available',
-        'exit0/web condition memory.available',
-        'noreason/web probable memory.available',
-        'returned/db probable memory.available',
-        'signals/disk status nodefs.available',
-        'signals/limit status emptydirfs.limit',
-        'signals/memory status memory.available',
-        'together/a status memory.available,nodefs.available',
-        'together/b status memory.available,nodefs.available',
-      ]);
-      expect(unattributed.map(({ node, count }) => `${node} ${count}`).toSorted()).toEqual([
-        'drain 1',
-        'rivals 1',
-        'rollout 1',
-      ]);
-      expect(gaps).toEqual([]);
-    },
-  );
-
-  it.each(withoutCounter)('reports the missing counter for %s', async (shape) => {
-    const { lines, gaps } = await historyOf(shape);
-    const others = ['signals/disk', 'signals/limit', 'signals/memory', 'together/a', 'together/b'];
-    expect(lines).toEqual([
-      'deleted/web status ?',
-      'exit0/web probable ?',
-      ...others.map((name) => `${name} status ?`),
-    ]);
-    expect(gaps).toEqual(['counter']);
+  it.each([
+    ['exit0', ['1']],
+    ['shutdown', []],
+  ])('the service counts the case %s as %j', async (namespace, ranks) => {
+    const scope = { ...plainScope, matchers: 'cluster="prometheus chart"' };
+    const watch = createEvictionWatch({
+      client: clientFor(store.url, { prometheusDialect: store.dialect }),
+      scope,
+    });
+    const snapshot = snapshotOf([nodeOf({ pods: [podOf({ namespace, name: 'web', uid: 'web-0' })] })]);
+    const counted = [];
+    for (const at of [end - 1, end, end + 1]) counted.push(...(await watch(snapshot, sinceMs + at * stepMs)));
+    expect(counted).toEqual(ranks);
   });
 
-  it('does not match a counter with a pod on the same node of another cluster', async () => {
-    const { evictions } = await historyOf('Azure Monitor', 'prometheus chart');
-    expect(evictions.filter(({ node }) => node === 'returned').map(({ cluster }) => cluster)).toEqual([
-      'prometheus chart',
-    ]);
+  describe('the history of evictions', () => {
+    it.each(Object.keys(shapes).filter((name) => !withoutCounter.includes(name)))(
+      'agrees with the counters for %s',
+      async (shape) => {
+        const { lines, unattributed, gaps } = await historyOf(shape);
+        expect(lines).toEqual([
+          'deleted/web status memory.available',
+          'exit0/web condition memory.available',
+          'noreason/web probable memory.available',
+          'returned/db probable memory.available',
+          'signals/disk status nodefs.available',
+          'signals/limit status emptydirfs.limit',
+          'signals/memory status memory.available',
+          'together/a status memory.available,nodefs.available',
+          'together/b status memory.available,nodefs.available',
+        ]);
+        expect(unattributed.map(({ node, count }) => `${node} ${count}`).toSorted()).toEqual([
+          'drain 1',
+          'rivals 1',
+          'rollout 1',
+        ]);
+        expect(gaps).toEqual([]);
+      },
+    );
+
+    it.each(withoutCounter)('reports the missing counter for %s', async (shape) => {
+      const { lines, gaps } = await historyOf(shape);
+      const others = ['signals/disk', 'signals/limit', 'signals/memory', 'together/a', 'together/b'];
+      expect(lines).toEqual([
+        'deleted/web status ?',
+        'exit0/web probable ?',
+        ...others.map((name) => `${name} status ?`),
+      ]);
+      expect(gaps).toEqual(['counter']);
+    });
+
+    it('does not match a counter with a pod on the same node of another cluster', async () => {
+      const { evictions } = await historyOf('Azure Monitor', 'prometheus chart');
+      expect(evictions.filter(({ node }) => node === 'returned').map(({ cluster }) => cluster)).toEqual([
+        'prometheus chart',
+      ]);
+    });
   });
 });

@@ -56,20 +56,27 @@ export function ownLabels(
   );
 }
 
+/** The windows of the alert and of Grafana, each with its length in seconds. */
+const windowSeconds = { '15m': '900', $__range: '$__range_s', $__interval: '$__interval_ms / 1000' } as const;
+
 /**
  * Evictions for lack of memory that the kubelets counted within `window`, by node and signal.
  *
  * The kubelet exports a signal only after its first eviction (a CounterVec, pkg/kubelet/metrics/metrics.go), which `increase`
- * would miss. So this subtracts the value at the start, or 0 if there was none but the kubelet was scraped. The node is in the
- * label `node` or, without relabeling, in `instance`.
+ * would miss. So this subtracts the value at the start, or 0 if there was none but the kubelet was scraped or had not started.
+ * The last value of a deleted node still counts. The node is in the label `node` or, without relabeling, in `instance`.
  */
-export function evictionsIn(window: string, { clusterLabel = 'cluster' } = {}): string {
+export function evictionsIn(window: keyof typeof windowSeconds, { clusterLabel = 'cluster' } = {}): string {
   const counter = select(
     'kubelet_evictions',
     'eviction_signal=~"memory.available|allocatableMemory.available"',
   );
-  const before = `(${counter} offset ${window} <= ${counter} or 0 * ${counter})`;
-  const counted = `${counter} - ${before} and on (${clusterLabel}, job, instance) up offset ${window} == 1`;
+  const last = `(${counter} or last_over_time(${counter}[${window}]))`;
+  const before = `(${counter} offset ${window} <= ${last} or 0 * ${last})`;
+  // Nearly every target has this metric, so only the usual jobs of kubelets are read.
+  const started = select('process_start_time_seconds', 'job=~".*kubelet.*|kubernetes-nodes"');
+  const isNew = `last_over_time(${started}[${window}]) > time() - ${windowSeconds[window]}`;
+  const counted = `${last} - ${before} and on (${clusterLabel}, job, instance) (up offset ${window} == 1 or ${isNew})`;
   const named = `label_replace(label_join(${counted}, "node", "/", "node", "instance"), "node", "$1$2", "node", "([^/]+)/.*|/(.+?)(:[0-9]+)?")`;
   return `max by (${nodeKey}, eviction_signal) (${ownLabels({ clusterLabel }, [], named)})`;
 }

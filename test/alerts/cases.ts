@@ -84,6 +84,16 @@ kubelet_evictions{eviction_signal="allocatableMemory.available",instance="n1:102
     silentIf: { 'the kubelet did not count': ['9x29 1x90', '9x120'] },
   },
   {
+    alert: 'EvictrankPodsEvicted',
+    // The node joins in minute 28, evicts a pod two minutes later, and is deleted after two more.
+    series: `up{${target}} _x28 1x4 stale
+process_start_time_seconds{${target}} _x28 1680x4 stale
+kubelet_evictions{node="n1",eviction_signal="memory.available",${target}} _x30 1x2 stale`,
+    firesAt: 35,
+    labels: { node: 'n1' },
+    silentIf: { 'the kubelet ran long before its first scrape': ['1680x4', '60x4'] },
+  },
+  {
     alert: 'EvictrankWorkloadOverRequest',
     series: `${info}
 evictrank_pod_memory_peak_bytes{${pod}} ${1500 * MiB}

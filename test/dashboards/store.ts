@@ -132,6 +132,8 @@ export async function ask(
   const query = interpolate(expr, {
     ...chosen,
     __range: `${endSeconds - startSeconds}s`,
+    __range_s: String(endSeconds - startSeconds),
+    __interval_ms: String(stepSeconds * 1000),
     __interval: `${stepSeconds}s`,
     __rate_interval: `${4 * stepSeconds}s`,
   });

@@ -28,3 +28,8 @@ export function evictionsInLog(lines: readonly string[]): readonly LoggedEvictio
 export function killedIn(line: string): string | undefined {
   return /pod (?:is evicted|failed to evict).* pod="[^/]*\/([^"]*)"/.exec(line)?.[1];
 }
+
+/** How often the kubelet chose a pod that it was already killing. Its counter includes these. */
+export function repeatsInLog(lines: readonly string[]): number {
+  return lines.filter((line) => evictionIn(line) !== undefined).length - evictionsInLog(lines).length;
+}

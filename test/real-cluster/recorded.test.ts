@@ -10,13 +10,12 @@ import { startPrometheusWith, type TestPrometheus } from '../support/prometheus.
 import type { ReviewJson } from '../support/review.ts';
 import { startTestService, type TestService } from '../support/service.ts';
 import { type AnsweredNode, predictionIn } from './prediction.ts';
-import { proofTexts } from './proof.ts';
 import { readRecordedObjects, readRun } from './recording.ts';
 import { comparedWith, worldAt } from './replay.ts';
 import { priorityClasses, thresholdMib } from './scenarios.ts';
 import { findFaults } from './verdict.ts';
 
-/** Evictions of a real kubelet, recorded by `npm run test:cluster` and compared with the current evictrank. */
+/** Evictions of a real kubelet 1.20, compared with the current evictrank. */
 const run = readRun();
 const nowMs = Date.now();
 const session = startSession({
@@ -147,12 +146,6 @@ describe('the evictions of a real kubelet', () => {
     const left = await clusterAt(after, collect);
     expect(left.nodes).toEqual((await clusterAt(after, createInputCollector())).nodes);
     expect(left.nodes).not.toEqual(nodes);
-  });
-
-  it('match the docs, which vitest -u updates', async () => {
-    const { page, readme } = proofTexts(run);
-    await expect(page).toMatchFileSnapshot('../../docs/proof.md');
-    await expect(readme).toMatchFileSnapshot('../../README.md');
   });
 });
 

@@ -1,3 +1,4 @@
+import { execFileSync } from 'node:child_process';
 import { join } from 'node:path';
 import { startControlPlane } from '../control-plane.ts';
 import { querySeries, writeFullRecording } from '../full-recording.ts';
@@ -51,5 +52,9 @@ export const suite: Suite = {
     const after = { pods: await list('pods'), nodes: await list('nodes'), events: await list('events') };
     const series = await querySeries(startMs, endMs);
     writeFullRecording({ startMs, endMs, versions, nodes: judgement.nodes, after, series });
+    // Judges the history and the alert, and writes the proof.
+    execFileSync('node_modules/.bin/vitest', ['run', 'test/real-cluster/current.test.ts', '--update'], {
+      stdio: 'inherit',
+    });
   },
 };

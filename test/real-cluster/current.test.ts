@@ -1,0 +1,111 @@
+import { afterAll, beforeAll, describe, expect, it } from 'vitest';
+import { collectorShapes } from '../support/collector-shapes.ts';
+import type { TestPrometheus } from '../support/prometheus.ts';
+import { readFullRecording } from './full-recording.ts';
+import type { HistoryScore } from './history-score.ts';
+import { proofTexts } from './proof.ts';
+import {
+  findBacktestMisses,
+  findOrderMisses,
+  fromObjects,
+  fromSeries,
+  fromSeriesAndSpecs,
+  historyFromObjects,
+  historyFromSeries,
+  scoreAlert,
+} from './rejudge.ts';
+import { scrapedLessOften, startPrometheusWithParts, withStaleness } from './scrapes.ts';
+
+const recording = readFullRecording();
+const total = recording.nodes.flatMap(({ evictions }) => evictions).length;
+// Few clusters scrape the scheduler's requests.
+const scraped = recording.series.filter(({ labels }) => labels.job !== 'kube-scheduler');
+const series = withStaleness(scraped);
+
+let prometheus: TestPrometheus;
+beforeAll(async () => {
+  prometheus = await startPrometheusWithParts(series);
+});
+afterAll(() => prometheus?.stop());
+
+function once<T>(compute: () => Promise<T>): () => Promise<T> {
+  let result: Promise<T> | undefined;
+  return () => {
+    result ??= compute();
+    return result;
+  };
+}
+
+const withSpecs = once(() => findOrderMisses(recording, fromSeriesAndSpecs(prometheus)));
+const withoutSpecs = once(() => findOrderMisses(recording, fromSeries(prometheus)));
+const alert = once(() => scoreAlert(recording, prometheus));
+const fromEvents = once(() => historyFromObjects(recording));
+const stores = [
+  ['As recorded', series] as const,
+  ...Object.entries(collectorShapes).map(([name, reshape]) => [`As ${name}`, reshape(series)] as const),
+  ['Scraped every 30 s', withStaleness(scrapedLessOften(scraped, 2))] as const,
+  ['Scraped every 60 s', withStaleness(scrapedLessOften(scraped, 4))] as const,
+].map(([name, stored]) => ({
+  name,
+  hasCounter: stored.some(({ labels }) => labels.__name__ === 'kubelet_evictions'),
+  score: once(() => historyFromSeries(recording, stored)),
+}));
+
+describe(`the evictions of Kubernetes ${recording.versions.Kubernetes}`, () => {
+  it('are at least 60, and each had a prediction', () => {
+    expect(total).toBeGreaterThanOrEqual(60);
+    expect(
+      recording.nodes.flatMap(({ trials }) => trials.flatMap(({ result }) => result.evictions)),
+    ).toHaveLength(total);
+  });
+
+  it('are ranked first from the objects of the cluster', async () => {
+    expect(await findOrderMisses(recording, fromObjects)).toEqual([]);
+  });
+
+  it('are ranked first from Prometheus with pod specs', async () => {
+    expect(await withSpecs()).toEqual([]);
+  });
+
+  it('are ranked first from Prometheus alone, unless the order is called uncertain', async () => {
+    expect((await withoutSpecs()).filter(({ hadWarning }) => !hadWarning)).toEqual([]);
+  });
+
+  it.each(stores)('are listed from Prometheus: $name', async ({ hasCounter, score }) => {
+    const { listed, withSignal, missed, invented, wrongSignal, notListed } = await score();
+    expect({ invented, wrongSignal }).toEqual({ invented: [], wrongSignal: [] });
+    expect(listed, notListed.join()).toBeGreaterThanOrEqual(0.9 * total);
+    if (hasCounter)
+      expect({ missed, withSignal }, notListed.join()).toEqual({ missed: 0, withSignal: listed });
+  });
+
+  it('are listed from pods and events', async () => {
+    expect(await fromEvents()).toMatchObject({ notListed: [], invented: [], wrongSignal: [] });
+  });
+
+  it('had rank 1 in the backtest, except on nodes that need pod specs', async () => {
+    const uncertain = (await withoutSpecs()).map(({ scenario }) => scenario);
+    const misses = await findBacktestMisses(recording, prometheus);
+    expect(misses.filter((name) => !uncertain.some((node) => name.startsWith(`${node}/`)))).toEqual([]);
+  });
+
+  it('are counted by the alert', async () => {
+    expect((await alert()).filter(({ before, after, counted }) => before > 0 || after !== counted)).toEqual(
+      [],
+    );
+  });
+
+  it('match the docs, which vitest -u updates', async () => {
+    const history: [string, HistoryScore][] = [];
+    for (const { name, score } of stores) history.push([name, await score()]);
+    history.push(['Pods and events, without Prometheus', await fromEvents()]);
+    const { page, readme } = proofTexts(recording, {
+      withSpecs: await withSpecs(),
+      withoutSpecs: await withoutSpecs(),
+      history,
+      alert: await alert(),
+    });
+    await expect(page).toMatchFileSnapshot('../../docs/proof.md');
+    await expect(readme).toMatchFileSnapshot('../../README.md');
+  });
+});

@@ -8,7 +8,7 @@ import type { RankedNode } from '../ranking/snapshot.ts';
 
 const minuteMs = 60_000;
 /** Smaller growth is not reported as a cause. */
-const notableBytes = 128 * mebibyte;
+export const notableBytes = 128 * mebibyte;
 
 type Amount = number | undefined;
 
@@ -29,7 +29,8 @@ export function explainNodeHour(hour: NodeHour, { node, headroom, pods }: Ranked
     const summedBytes = isKnown ? ofPods.reduce((sum, { values }) => sum + (values[i] ?? 0), 0) : undefined;
     const podsBytes = together?.[i] ?? summedBytes;
     const nodeBytes = used?.[i];
-    const outsideBytes = subtract(nodeBytes, podsBytes);
+    // The two are measured at different times, so the pods can seem to use more than the node.
+    const outsideBytes = (podsBytes ?? 0) > (nodeBytes ?? 0) ? undefined : subtract(nodeBytes, podsBytes);
     return { at: new Date(atMs).toISOString(), nodeBytes, podsBytes, outsideBytes, cacheBytes: cache?.[i] };
   });
   const outside = {

@@ -3,7 +3,7 @@ import { readableBytes } from '../foundation/byte-text.ts';
 import { mebibyte } from '../foundation/byte-units.ts';
 import type { NodeHour } from '../inputs/node-hour.ts';
 import type { RankedNode, RankedPod } from '../ranking/snapshot.ts';
-import { explainNodeHour } from './node-memory.ts';
+import { explainNodeHour, notableBytes } from './node-memory.ts';
 import { isRanked, rankNodeAgain } from './node-order.ts';
 import type { PodChange } from './scenario.ts';
 import { canSimulate, simulateScenario } from './simulate.ts';
@@ -55,6 +55,19 @@ export function explainEviction(
   };
 }
 
+/** What the last scrape before an eviction for memory does not explain. */
+export function unexplainedBy({ headroom }: RankedNode, rank: number | undefined): readonly string[] {
+  if (rank === undefined) return [];
+  const { nodeBytes, podsBytes } = headroom;
+  const leftBytes = nodeBytes === undefined ? 0 : Math.min(nodeBytes, podsBytes ?? nodeBytes);
+  return sentences(
+    leftBytes >= notableBytes &&
+      `The node had ${readableBytes(leftBytes)} of headroom at the last scrape. Usage rose after it, or the kubelet has a higher threshold.`,
+    rank > 1 &&
+      'No eviction was found for some pods ranked before this one, so the kubelet may have had another order.',
+  );
+}
+
 /** The smallest request, priority and reservation that would have prevented the eviction, if any. */
 function remediesFor(ranked: RankedPod, node: RankedNode): readonly string[] {
   const { namespace, name: pod, requestBytes = 0, priority } = ranked.pod;
@@ -93,7 +106,7 @@ function remediesFor(ranked: RankedPod, node: RankedNode): readonly string[] {
     canRequest &&
       `A memory request of ${requestText(enough * mebibyte)} instead of ${requestBytes === 0 ? 'none' : requestText(requestBytes)}.`,
     higher !== undefined && `A priority above ${higher} instead of ${priority}.`,
-    outsideBytes > reservedBytes &&
+    outsideBytes - reservedBytes >= notableBytes &&
       `${readableBytes(outsideBytes)} reserved for system services instead of ${readableBytes(reservedBytes)} (systemReserved of the kubelet), or lower usage by them.`,
   );
 }

@@ -1,9 +1,10 @@
 import NodeCache from 'node-cache';
 import pLimit from 'p-limit';
 import { probableCaveat } from '../advice/history-wording.ts';
-import { explainEviction } from '../advice/past-eviction.ts';
+import { explainEviction, unexplainedBy } from '../advice/past-eviction.ts';
 import { type Eviction, type EvictionHistory, joinEvictions } from '../cluster/evictions.ts';
 import { clustersOf, joinKey } from '../cluster/keys.ts';
+import { podSpecsRemedy } from '../cluster/order-doubts.ts';
 import { problem } from '../cluster/problem.ts';
 import { NotFoundError, UsageError } from '../foundation/errors.ts';
 import { type Clock, formatMoment } from '../foundation/time.ts';
@@ -87,9 +88,16 @@ export async function explainPastEviction(
     nodeBefore(eviction, parts, nowMs),
     collectNodeHour({ ...eviction, name: eviction.node }, { client, scope, timeMs: eviction.afterMs }),
   ]);
-  const caveats = problems.map(({ message, remedy }) => `${message} (${remedy})`);
+  const explained = explainEviction(eviction, evictions, { node, hour });
+  const caveats = [
+    ...unexplainedBy(node, explained.rank),
+    // Pod specs are not used for the past.
+    ...problems.map(({ message, remedy }) =>
+      remedy === podSpecsRemedy ? message : `${message} (${remedy})`,
+    ),
+  ];
   if (eviction.evidence === 'probable') caveats.unshift(probableCaveat);
-  return { ...explainEviction(eviction, evictions, { node, hour }), caveats };
+  return { ...explained, caveats };
 }
 
 /** A node, or a pod on it. */

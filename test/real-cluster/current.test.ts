@@ -5,6 +5,7 @@ import { readFullRecording } from './full-recording.ts';
 import type { HistoryScore } from './history-score.ts';
 import { proofTexts } from './proof.ts';
 import {
+  explainRecorded,
   findBacktestMisses,
   findOrderMisses,
   fromObjects,
@@ -72,11 +73,12 @@ describe(`the evictions of Kubernetes ${recording.versions.Kubernetes}`, () => {
   });
 
   it.each(stores)('are listed from Prometheus: $name', async ({ hasCounter, score }) => {
-    const { listed, withSignal, missed, invented, wrongSignal, notListed } = await score();
+    const { listed, withSignal, missed, invented, wrongSignal, notListed, caveats } = await score();
     expect({ invented, wrongSignal }).toEqual({ invented: [], wrongSignal: [] });
     expect(listed, notListed.join()).toBeGreaterThanOrEqual(0.9 * total);
     if (hasCounter)
       expect({ missed, withSignal }, notListed.join()).toEqual({ missed: 0, withSignal: listed });
+    else expect(caveats.join()).toContain('kubelet_evictions');
   });
 
   it('are listed from pods and events', async () => {
@@ -87,6 +89,22 @@ describe(`the evictions of Kubernetes ${recording.versions.Kubernetes}`, () => {
     const uncertain = (await withoutSpecs()).map(({ scenario }) => scenario);
     const misses = await findBacktestMisses(recording, prometheus);
     expect(misses.filter((name) => !uncertain.some((node) => name.startsWith(`${node}/`)))).toEqual([]);
+  });
+
+  it('are explained with what the last scrape does not show', async () => {
+    const { caveats, remedies, memory } = await explainRecorded(recording, prometheus, 'resize/infeasible');
+    expect(caveats.join()).toContain('the kubelet may have had another order');
+    expect(caveats.join()).not.toContain('pod-specs');
+    // Whether a scrape saw the rise differs between recordings.
+    const { nodeBytes, outsideBytes } = memory.points.at(-1) ?? {};
+    const leftBytes = Number(memory.nodeLimitBytes) - Number(nodeBytes);
+    expect(caveats.join().includes('Usage rose after it')).toBe(leftBytes >= 2 ** 27);
+    expect(remedies.join().includes('systemReserved')).toBe(Number(outsideBytes) >= 2 ** 27);
+  });
+
+  it('have no negative usage outside pods while a pod grows fast', async () => {
+    const { memory } = await explainRecorded(recording, prometheus, 'reserved/over-high');
+    expect(memory.points.filter(({ outsideBytes }) => Number(outsideBytes) < 0)).toEqual([]);
   });
 
   it('are counted by the alert', async () => {

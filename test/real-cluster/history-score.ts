@@ -15,6 +15,7 @@ export interface HistoryScore {
   readonly repeated: number;
   /** Includes unattributed evictions that the log does not have. */
   readonly invented: readonly string[];
+  readonly caveats: readonly string[];
   readonly wrongSignal: readonly string[];
 }
 
@@ -58,6 +59,7 @@ export function scoreHistory(answer: EvictionList, { nodes, series }: FullRecord
     notListed,
     repeated: repeated.length,
     invented,
+    caveats: answer.caveats,
     wrongSignal: listed.filter((row) => row.signal !== null && !wasCounted(row)).map(nameOf),
   };
 }

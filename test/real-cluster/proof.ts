@@ -145,6 +145,7 @@ function history(scores: Scores): string {
 What \`evictrank evictions\` finds in the recording. An unattributed eviction is counted for its node, but its pod is not named.
 A kubelet may choose a pod again while killing it. It then counts the pod twice, and evictrank reports one unattributed eviction too many.
 Other collectors did not run: the recorded series are reshaped as their default configurations would store them.
+Those without \`kubelet_evictions\` miss pods that are replaced at once, and evictrank warns about that.
 
 ${table(['Source', 'Listed', 'Of these, with signal', 'Unattributed', 'Missed', 'Counted twice', 'Invented'], rows)}`;
 }

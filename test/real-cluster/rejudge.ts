@@ -3,7 +3,7 @@ import { readFileSync } from 'node:fs';
 import { parse } from 'yaml';
 import type { WrittenSeries } from '../../demo/remote-write.ts';
 import { findTool } from '../../demo/tools.ts';
-import type { EvictionList, EvictionRow } from '../../src/answers/past.ts';
+import type { EvictionList, EvictionRow, PastEviction } from '../../src/answers/past.ts';
 import { startRecordedApi } from '../cli/recorded-api.ts';
 import { type Session, startSession } from '../cli/session.ts';
 import { sendJson } from '../prometheus/wire-server.ts';
@@ -110,6 +110,14 @@ export async function findBacktestMisses(
     async () => ['backtest', '--since=2h', `--prometheus.url=${url}`],
   );
   return evictions.filter(({ rank }) => rank !== 1).map(({ node, pod }) => `${node}/${pod}`);
+}
+
+export function explainRecorded(
+  { endMs }: FullRecording,
+  { url }: TestPrometheus,
+  pod: string,
+): Promise<PastEviction> {
+  return ask(endMs, async () => ['evictions', pod, '--since=2h', `--prometheus.url=${url}`]);
 }
 
 export interface AlertScore {

@@ -61,7 +61,7 @@ export function evictionFormats(eviction: PastEviction): Answer {
   const otherCause = otherCauseText(eviction);
   if (otherCause !== undefined)
     return joinFindings([findingFormats({ head, notes: [`${facts.join(', ')}. ${otherCause}`] })]);
-  const cause = memory.cause ?? 'Nothing on the node grew by much in the hour before.';
+  const cause = memory.cause ?? 'The samples of the hour before show no large growth.';
   return joinFindings([
     findingFormats({
       head,

@@ -3,6 +3,7 @@ import { type EvictionList, type EvictionRow, evictionListOf, evictionRow } from
 import { written } from '../answers/schema.ts';
 import { type Eviction, isForMemory } from '../cluster/evictions.ts';
 import { joinKey } from '../cluster/keys.ts';
+import { NotFoundError } from '../foundation/errors.ts';
 import { hourMs } from '../inputs/hours.ts';
 import { findEvictionHistory, nodeBefore } from '../sources/past.ts';
 import type { RefreshParts } from '../sources/refresh.ts';
@@ -41,19 +42,22 @@ export async function backtest(parts: RefreshParts, range: ReplayRange): Promise
     ofMemory.map(async (eviction) => ({
       eviction,
       timeMs: eviction.afterMs,
-      ranked: (await nodeBefore(eviction, parts, nowMs)).ranked,
+      ranked: (await nodeBefore(eviction, parts, nowMs).catch(ignoreNotFound))?.ranked,
     })),
   );
   const { nodes } = await refreshOnce(parts, nowMs);
   // Nodes that no longer exist are known only from their evictions.
-  const all = [...before, ...nodes.map((ranked) => ({ ranked, timeMs: nowMs }))];
+  const all = [
+    ...before.flatMap(({ ranked, timeMs }) => (ranked === undefined ? [] : { ranked, timeMs })),
+    ...nodes.map((ranked) => ({ ranked, timeMs: nowMs })),
+  ];
   const each = new Map(all.map((one) => [joinKey(one.ranked.node.cluster, one.ranked.node.name), one]));
   const alerts = (await Promise.all([...each.values()].map((one) => replayAlert(one, parts, range)))).flat();
   const rows = before.map(({ eviction, ranked }) => {
     const alert = alerts.find((one) => precedes(one, eviction));
     return written<BacktestRow>({
       ...evictionRow(eviction),
-      rank: rankBefore(eviction, evictions, ranked),
+      rank: ranked && rankBefore(eviction, evictions, ranked),
       alertLeadSeconds: alert && (eviction.afterMs - alert.fromMs) / 1000,
     });
   });
@@ -83,4 +87,10 @@ function precedes(
 ): boolean {
   const isThere = eviction.node === node && eviction.cluster === cluster;
   return isThere && fromMs <= eviction.afterMs && eviction.afterMs <= untilMs + alertedMs;
+}
+
+/** A new node can evict pods before its first scrape. Their rank is unknown. */
+function ignoreNotFound(error: unknown): undefined {
+  if (error instanceof NotFoundError) return undefined;
+  throw error;
 }

@@ -19,6 +19,8 @@ const quickControllers = ['DaemonSet', 'StatefulSet'];
 const lingerMs = 30_000;
 /** The state of a node or controller may be reported this much later than that of its pod. */
 const reportDelayMs = 15_000;
+/** A kubelet reports pressure with its next update of the node, which the scrape after that shows. */
+const pressureDelayMs = 75_000;
 /** The kubelet counts an eviction this soon after the containers exit, whose time is cut to seconds. */
 const cleanupMs = 3000;
 
@@ -55,7 +57,10 @@ function suspectsIn(period: PeriodInputs, keys: LabelKeys): readonly SuspectPod[
       const samples = facts.get(fact)?.get(idOf(pod, keys));
       return samples && Math.round(pick(...samples.map(({ value }) => value)) * 1000);
     };
-    const afterMs = timeOf('lastAlive', Math.max);
+    const hasCondition = timeOf('terminated') !== undefined;
+    // A pod can be evicted before its first scrape. Unlike a rejected pod, it then has the condition.
+    const isNew = hasCondition && (timeOf('created') ?? 0) > period.startMs;
+    const afterMs = timeOf('lastAlive', Math.max) ?? (isNew ? timeOf('created') : undefined);
     // It ended earlier, or the kubelet rejected it, which also gives the reason Evicted.
     if (afterMs === undefined) return [];
     const replacement = replacementOf(pod, afterMs, period, keys);
@@ -66,10 +71,10 @@ function suspectsIn(period: PeriodInputs, keys: LabelKeys): readonly SuspectPod[
     const beforeMs = ends.length > 0 ? Math.min(...ends) : Math.round((replacement?.value ?? 0) * 1000);
     if (beforeMs <= afterMs) return [];
 
-    const holdsThen = ({ timesMs }: Series): boolean =>
-      timesMs.some((atMs) => atMs >= afterMs && atMs <= beforeMs + reportDelayMs);
-    const nodeWas = (state: readonly Series[]): boolean =>
-      state.some((one) => nodeKeyOf(one, keys) === nodeKeyOf(pod, keys) && holdsThen(one));
+    const holdsThen = ({ timesMs }: Series, delayMs = reportDelayMs): boolean =>
+      timesMs.some((atMs) => atMs >= afterMs && atMs <= beforeMs + delayMs);
+    const nodeWas = (state: readonly Series[], delayMs?: number): boolean =>
+      state.some((one) => nodeKeyOf(one, keys) === nodeKeyOf(pod, keys) && holdsThen(one, delayMs));
     const kind = pod.labels.created_by_kind ?? '';
     const isExplained = (): boolean =>
       timeOf('disrupted') !== undefined ||
@@ -80,7 +85,6 @@ function suspectsIn(period: PeriodInputs, keys: LabelKeys): readonly SuspectPod[
     const staysListed = (): boolean =>
       kind === 'ReplicaSet' &&
       Math.min(timeOf('lastSeen', Math.max) ?? 0, timeOf('deleted') ?? Infinity) >= beforeMs + lingerMs;
-    const hasCondition = timeOf('terminated') !== undefined;
     const signOf = (): Suspect['sign'] | undefined => {
       if (timeOf('evicted') !== undefined) return 'status';
       // A kubelet reports NotReady before it ends pods for a shutdown.
@@ -102,7 +106,7 @@ function suspectsIn(period: PeriodInputs, keys: LabelKeys): readonly SuspectPod[
         beforeMs,
         ended,
         replacement: replacement?.labels[keys.pod],
-        wasUnderPressure: nodeWas(period.underPressure),
+        wasUnderPressure: nodeWas(period.underPressure, pressureDelayMs),
       },
     ];
   });

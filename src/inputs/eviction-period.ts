@@ -24,6 +24,7 @@ export interface PodTimes {
   readonly evicted: readonly Sample[];
   readonly terminated: readonly Sample[];
   readonly finished: readonly Sample[];
+  readonly created: readonly Sample[];
   /** When the containers exited. */
   readonly completed: readonly Sample[];
   /** First sample with another reason, and with a request for deletion. */
@@ -168,18 +169,17 @@ async function collectPodTimes({ startMs, endMs, nodes }: Period, question: Ques
   const siblings = await podsWith('created_by_name', valuesOf(movable, 'created_by_name'));
   const firstWith = (metric: string, ...matchers: readonly string[]): Promise<readonly Sample[]> =>
     edge('min', ended, (select) => `and ${on} ${select(metric, ...matchers)} > 0`);
-  const [firstSeen, lastAlive, evicted, terminated, finished, completed, disrupted, deleted] =
+  const timeIn = (metric: string): Promise<readonly Sample[]> =>
+    edge('max', ended, (select) => `* 0 + ${on} group_left () ${maxBy(identity, select(metric))}`);
+  const [firstSeen, lastAlive, evicted, terminated, finished, creations, completed, disrupted, deleted] =
     await Promise.all([
       edge('min', [...all, ...siblings]),
       edge('max', ended, isAlive),
       firstWith(reasonMetric, oneOf('reason', [evictedReason])),
       firstWith(reasonMetric, oneOf('reason', [terminatedByKubelet])),
       firstWith(...finalPhase),
-      edge(
-        'max',
-        ended,
-        (select) => `* 0 + ${on} group_left () ${maxBy(identity, select('kube_pod_completion_time'))}`,
-      ),
+      timeIn('kube_pod_created'),
+      timeIn('kube_pod_completion_time'),
       firstWith(reasonMetric, `reason!~"${evictedReason}|${terminatedByKubelet}|SchedulingGated"`),
       firstWith('kube_pod_deletion_timestamp'),
     ]);
@@ -190,6 +190,7 @@ async function collectPodTimes({ startMs, endMs, nodes }: Period, question: Ques
     evicted,
     terminated,
     finished,
+    created: creations,
     completed,
     disrupted,
     deleted,

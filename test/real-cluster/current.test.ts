@@ -91,6 +91,12 @@ describe(`the evictions of Kubernetes ${recording.versions.Kubernetes}`, () => {
     expect(misses.filter((name) => !uncertain.some((node) => name.startsWith(`${node}/`)))).toEqual([]);
   });
 
+  it('can be backtested although some pods and nodes were not scraped before', async () => {
+    const sparse = await startPrometheusWithParts(withStaleness(scrapedLessOften(scraped, 4)));
+    const misses = await findBacktestMisses(recording, sparse).finally(() => sparse.stop());
+    expect(misses.length).toBeLessThan(total / 2);
+  });
+
   it('are explained with what the last scrape does not show', async () => {
     const { caveats, remedies, memory } = await explainRecorded(recording, prometheus, 'resize/infeasible');
     expect(caveats.join()).toContain('the kubelet may have had another order');

@@ -66,7 +66,7 @@ function readmeLines(run: Run, { withSpecs, withoutSpecs, history }: Scores): st
   const { listed, unattributed, missed, repeated, invented } = history[0]?.[1] ?? {};
   return `Real kubelets of Kubernetes ${run.versions.Kubernetes} evicted ${evictions} pods for memory. evictrank had ranked ${hits(run, 'wasFirst')} of them first on the live cluster,
 ${evictions - withSpecs.length} from Prometheus with pod specs, and ${evictions - withoutSpecs.length} from Prometheus alone. Afterwards it listed ${listed}, counted ${unattributed} without naming the pod,
-missed ${missed}, counted ${repeated} twice as its kubelet did, and invented ${invented?.length} ([proof](docs/proof.md)).`;
+missed ${missed}, ${repeated ? `counted ${repeated} twice as its kubelet did, ` : ''}and invented ${invented?.length} ([proof](docs/proof.md)).`;
 }
 
 function introduction({ date, versions }: Run, { nodes, startMs, endMs }: FullRecording): string {
@@ -142,7 +142,7 @@ function history(scores: Scores): string {
   );
   return `### History
 
-What \`evictrank evictions\` finds in the recording. An unattributed eviction is counted for its node, but its pod is not named.
+What \`evictrank evictions\` finds in the recording, which was also used to correct it. An unattributed eviction is counted for its node, but its pod is not named.
 A kubelet may choose a pod again while killing it. It then counts the pod twice, and evictrank reports one unattributed eviction too many.
 Other collectors did not run: the recorded series are reshaped as their default configurations would store them.
 Those without \`kubelet_evictions\` miss pods that are replaced at once, and evictrank warns about that.

@@ -100,7 +100,7 @@ export async function historyFromObjects(recording: FullRecording): Promise<Hist
   return scoreHistory({ ...answer, unattributed: [] }, recording);
 }
 
-/** The listed evictions for which `evictrank backtest` has another rank than 1. */
+/** The listed evictions for which `evictrank backtest` has no rank, or another than 1. */
 export async function findBacktestMisses(
   { endMs }: FullRecording,
   { url }: TestPrometheus,

@@ -1,3 +1,4 @@
+import { groupBy } from '../src/foundation/maps.ts';
 import { hourMs } from '../src/inputs/hours.ts';
 import { type BenchCluster, type BenchPod, usageBytesAt } from './cluster.ts';
 
@@ -33,6 +34,13 @@ function perPodWhere(
 
 function* usage({ pods }: BenchCluster, timeMs: number): Generator<Row> {
   for (const [i, pod] of pods.entries()) yield [nameOf(pod), usageBytesAt(pod, i, timeMs)];
+}
+
+function* podsByPriority({ pods }: BenchCluster): Generator<Row> {
+  const requesting = pods.filter(({ requestBytes }) => requestBytes > 0);
+  for (const [priority, group] of groupBy(requesting, (pod) => `${pod.priority}`)) {
+    yield [{ priority }, group.length];
+  }
 }
 
 const nameOf = ({ namespace, name }: BenchPod): Labels => ({ namespace, pod: name });
@@ -79,6 +87,7 @@ export const wireRules: readonly WireRule[] = [
     rows: nodeWorkingSets,
   },
   { matches: new RegExp(usageMetric), stored: { metric: usageMetric }, rows: usage },
+  { matches: /^count by \(priority\)/, rows: podsByPriority },
   {
     matches: /kube_pod_resource_request/,
     stored: { metric: 'kube_pod_resource_request', labels: { resource: 'memory' } },

@@ -2,8 +2,8 @@
 
 import { workloadText } from '../cluster/workload.ts';
 import type { Snapshot } from '../ranking/snapshot.ts';
-import { raiseContainer } from './actions.ts';
 import type { Protection } from './protection.ts';
+import { raiseRequestTo } from './request-change.ts';
 import { estimateNodes } from './review/nodes-needed.ts';
 import { groupPods } from './review/review.ts';
 import type { ReviewFacts } from './review/workload-sizing.ts';
@@ -33,12 +33,10 @@ export function protectionPatches(
       .get(workloadText(change))
       ?.map(({ pod }) => facts.specOf(pod))
       .find(Boolean);
-    const raised = newRequestBytes && spec ? raiseContainer(spec, newRequestBytes) : undefined;
+    const raised = newRequestBytes && spec ? raiseRequestTo(spec, newRequestBytes) : undefined;
     const patch = workloadPatch(change, {
       ...(newPriorityClass === undefined ? {} : { priorityClassName: newPriorityClass }),
-      ...(raised && {
-        containers: [{ name: raised.container, resources: { requests: { memory: raised.memory } } }],
-      }),
+      ...raised?.patch,
     });
     const isByHand = patch === undefined || (newRequestBytes !== undefined && raised === undefined);
     return { change, patch, isByHand };

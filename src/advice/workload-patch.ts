@@ -1,15 +1,31 @@
 import type { WorkloadKey } from '../cluster/pod.ts';
+import { formatQuantity, quantityOfBytes } from '../foundation/quantity.ts';
 
-export interface ContainerPatch {
+export interface MemoryList {
+  readonly memory: string;
+}
+
+interface ResourcesPatch {
+  readonly requests: MemoryList;
+  readonly limits?: MemoryList;
+}
+
+interface ContainerPatch {
   readonly name: string;
-  readonly resources: {
-    readonly requests: { readonly memory: string };
-    readonly limits?: { readonly memory: string };
-  };
+  readonly resources: ResourcesPatch;
+}
+
+export interface ContainerChange {
+  readonly name: string;
+  readonly isSidecar: boolean;
+  readonly requestBytes: number;
+  /** Undefined = unchanged. */
+  readonly limitBytes?: number | undefined;
 }
 
 export interface PodSpecPatch {
   readonly priorityClassName?: string;
+  readonly resources?: ResourcesPatch;
   readonly initContainers?: readonly ContainerPatch[];
   readonly containers?: readonly ContainerPatch[];
 }
@@ -31,6 +47,24 @@ const templates: Readonly<Record<string, typeof podTemplate>> = {
   ReplicaSet: podTemplate,
   CronJob: { apiVersion: 'batch/v1', path: ['jobTemplate', 'spec', 'template', 'spec'] },
 };
+
+export function memoryList(bytes: number): MemoryList {
+  return { memory: formatQuantity(quantityOfBytes(bytes)) };
+}
+
+export function containersPatch(changes: readonly ContainerChange[]): PodSpecPatch {
+  const initContainers = changes.filter(({ isSidecar }) => isSidecar).map(containerPatch);
+  const containers = changes.filter(({ isSidecar }) => !isSidecar).map(containerPatch);
+  return {
+    ...(initContainers.length > 0 && { initContainers }),
+    ...(containers.length > 0 && { containers }),
+  };
+}
+
+function containerPatch({ name, requestBytes, limitBytes }: ContainerChange): ContainerPatch {
+  const limits = limitBytes === undefined ? {} : { limits: memoryList(limitBytes) };
+  return { name, resources: { requests: memoryList(requestBytes), ...limits } };
+}
 
 export function isPatchable({ kind }: WorkloadKey): boolean {
   return templates[kind] !== undefined;

@@ -13,6 +13,8 @@ export interface ContainerSpec extends Resources {
   readonly name: string;
   /** An init container with `restartPolicy: Always`. Ignored for main containers. */
   readonly isSidecar?: boolean | undefined;
+  /** Its `resizePolicy` for memory is `RestartContainer`. */
+  readonly restartsOnResize?: boolean | undefined;
 }
 
 export interface PodSpec {

@@ -106,6 +106,8 @@ export interface Snapshot {
   readonly evaluatedAtMs: number;
   /** True for a time in the past. No action is advised then, because it could harm what is fine now. */
   readonly isPast?: boolean;
+  /** The options that direct printed kubectl commands to this cluster. Never stored. */
+  readonly kubectlFlags?: readonly string[];
   readonly windowSeconds: number;
   readonly windowCoverageRatio: number;
   /** Margin of the recommended requests above the peak, 0.15 = 15%. */

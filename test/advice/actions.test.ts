@@ -142,6 +142,7 @@ describe('the actions for a node', () => {
       {
         command: 'kubectl cordon n1',
         effect: 'new pods, including replacements of deleted ones, start on other nodes',
+        undo: 'kubectl uncordon n1',
       },
       {
         command: 'kubectl delete pod -n media thumbnailer-6gj',

@@ -1,8 +1,7 @@
-import { formatQuantity, quantityOfBytes } from '../../foundation/quantity.ts';
 import { coversDay } from '../../ranking/recommendation.ts';
 import {
-  type ContainerPatch,
-  type PodSpecPatch,
+  type ContainerChange,
+  containersPatch,
   type WorkloadPatch,
   workloadPatch,
 } from '../workload-patch.ts';
@@ -47,7 +46,7 @@ export function planReviewPatch(review: WorkloadReview): ReviewPatch | undefined
     changeBytes: changeBytesOf(review),
     own,
     injected: containers.filter((container) => !own.includes(container)),
-    patch: workloadPatch(workload, podSpecOf(own)),
+    patch: workloadPatch(workload, containersPatch(own.map(changeOf))),
   };
 }
 
@@ -57,27 +56,7 @@ function changeBytesOf({ effect, containers, replicas }: WorkloadReview): number
   return replicas * changes.reduce((sum, bytes) => sum + bytes, 0);
 }
 
-function podSpecOf(own: readonly ContainerSizing[]): PodSpecPatch {
-  const [sidecars, others] = [true, false].map((wanted) =>
-    own.filter(({ isSidecar }) => isSidecar === wanted).map(resourcesOf),
-  );
-  return {
-    ...(sidecars?.length && { initContainers: sidecars }),
-    ...(others?.length && { containers: others }),
-  };
-}
-
-function resourcesOf({
-  name,
-  recommendedRequestBytes,
-  recommendedLimitBytes,
-}: ContainerSizing): ContainerPatch {
-  const memory = (bytes: number) => ({ memory: formatQuantity(quantityOfBytes(bytes)) });
-  return {
-    name,
-    resources: {
-      requests: memory(recommendedRequestBytes ?? 0),
-      ...(recommendedLimitBytes === undefined ? {} : { limits: memory(recommendedLimitBytes) }),
-    },
-  };
+function changeOf(sizing: ContainerSizing): ContainerChange {
+  const { name, isSidecar, recommendedRequestBytes = 0, recommendedLimitBytes } = sizing;
+  return { name, isSidecar, requestBytes: recommendedRequestBytes, limitBytes: recommendedLimitBytes };
 }

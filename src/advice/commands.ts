@@ -1,0 +1,139 @@
+/**
+ * Writes the commands that users paste. There is no command for a name that Kubernetes doesn't allow: labels can hold
+ * anything, and a forged name must not run in a shell.
+ */
+
+import type { Pod } from '../cluster/pod.ts';
+import { minorVersion } from '../kubelet/kubelet-version.ts';
+import { listContainers } from '../kubelet/pod-spec.ts';
+import { computeQosClass } from '../kubelet/qos.ts';
+import type { FoundPod, Snapshot } from '../ranking/snapshot.ts';
+import type { RequestChange } from './request-change.ts';
+import { enumerate } from './wording.ts';
+import { memoryList, workloadPatch } from './workload-patch.ts';
+
+export interface Action {
+  readonly command: string;
+  readonly effect: string;
+  /** The command that reverts a temporary action. */
+  readonly undo?: string;
+}
+
+/** The cluster that commands are for. */
+export type Target = Pick<Snapshot, 'kubectlFlags'>;
+
+/** RFC 1123 */
+const kubernetesName = /^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$/;
+
+function ifValid(names: readonly string[], action: Action): readonly Action[] {
+  return names.every((name) => kubernetesName.test(name)) ? [action] : [];
+}
+
+/** Quotes a word for a shell. Control characters are escaped, so that a command is always one line. */
+export function shellWord(word: string): string {
+  if (/^[\w@%+=:,./-]+$/.test(word)) return word;
+  if (!/\p{C}/u.test(word)) return `'${word.replaceAll("'", "'\\''")}'`;
+  const escaped = word.replaceAll(/[\p{C}'\\]/gu, (character) =>
+    Array.from(new TextEncoder().encode(character), (byte) => `\\${byte.toString(8).padStart(3, '0')}`).join(
+      '',
+    ),
+  );
+  return `$'${escaped}'`;
+}
+
+/** The options come last, because kubectl accepts none before the name of a plugin. */
+export function kubectl(words: readonly string[], { kubectlFlags = [] }: Target): string {
+  return ['kubectl', ...words, ...kubectlFlags].map(shellWord).join(' ');
+}
+
+export function listServices(node: string, effect: string): readonly Action[] {
+  return ifValid([node], {
+    command: `ssh ${node} systemd-cgtop --order=memory --batch --iterations=1`,
+    effect,
+  });
+}
+
+export function cordon(node: string, target: Target): readonly Action[] {
+  return ifValid([node], {
+    command: kubectl(['cordon', node], target),
+    effect: 'new pods, including replacements of deleted ones, start on other nodes',
+    undo: kubectl(['uncordon', node], target),
+  });
+}
+
+export function deletePod({ namespace, name }: Pod, effect: string, target: Target): readonly Action[] {
+  const command = kubectl(['delete', 'pod', '-n', namespace, name], target);
+  return ifValid([namespace, name], { command, effect });
+}
+
+/** A higher request that is worth offering. */
+export interface RequestOffer {
+  readonly change: RequestChange;
+  /** What it achieves. */
+  readonly effect: string;
+  /** Whether the node can reserve it; undefined = unknown. */
+  readonly hasRoom: boolean | undefined;
+}
+
+/** Changes a request in place if the kubelet supports that, and in the pod's workload. */
+export function requestActions(found: FoundPod, offer: RequestOffer, target: Target): readonly Action[] {
+  const { pod } = found.ranked;
+  const { change, hasRoom } = offer;
+  const effect = change.isSplitByRequests
+    ? `${offer.effect}; the usage of each container is unknown, so the largest request is raised`
+    : offer.effect;
+  const isResized = hasRoom === true && canResize(found, change);
+  const restart = hasRoom === false ? 'restarts its pods, which no longer fit here' : 'restarts its pods';
+  const names = [pod.namespace, ...change.containers.map(({ name }) => name)];
+  const resize = ifValid([...names, pod.name], {
+    command: kubectl(resizeWords(pod, change), target),
+    effect: `${effect}; ${resizeRestarts(change)}`,
+  });
+  const rollout = ifValid([...names, pod.workload.name], {
+    command: kubectl(rolloutWords(pod, change), target),
+    effect: isResized ? 'changes all its pods permanently; restarts them' : `${effect}; ${restart}`,
+  });
+  return [...(isResized ? resize : []), ...(rollingKinds.has(pod.workload.kind) ? rollout : [])];
+}
+
+/** Kinds that replace their pods when the template changes. */
+const rollingKinds: ReadonlySet<string> = new Set(['Deployment', 'StatefulSet', 'DaemonSet']);
+/** From this minor version on, the request of a running container or sidecar can be changed (KEP-1287). */
+const firstWithResize = 33;
+
+/** The API server rejects a resize that changes the QoS class and, as of 1.34, one of a pod with pod-level resources. */
+function canResize({ ranked: { pod }, node: { node } }: FoundPod, change: RequestChange): boolean {
+  return (
+    (minorVersion(node.kubeletVersion) ?? 0) >= firstWithResize &&
+    node.platform !== 'windows' &&
+    change.patch.resources === undefined &&
+    computeQosClass(change.spec) === pod.qosClass
+  );
+}
+
+function resizeRestarts({ spec, containers }: RequestChange): string {
+  const changed = listContainers(spec)
+    .map(({ container }) => container)
+    .filter(({ name }) => containers.some((one) => one.name === name));
+  const restarted = changed.filter(({ restartsOnResize }) => restartsOnResize).map(({ name }) => name);
+  return restarted.length === 0
+    ? 'without a restart by default'
+    : `restarts ${enumerate(restarted)} because of the resizePolicy`;
+}
+
+function resizeWords({ namespace, name }: Pod, { patch }: RequestChange): readonly string[] {
+  const text = JSON.stringify({ spec: patch });
+  return ['patch', 'pod', '-n', namespace, name, '--subresource', 'resize', '--patch', text];
+}
+
+/** One command for all containers, so that the pods restart once. */
+function rolloutWords({ cluster, namespace, workload }: Pod, change: RequestChange): readonly string[] {
+  const object = ['-n', namespace, workload.kind.toLowerCase(), workload.name];
+  const [first, ...others] = change.containers;
+  if (first !== undefined && others.length === 0 && !first.isSidecar) {
+    const { memory } = memoryList(first.requestBytes);
+    return ['set', 'resources', ...object, '-c', first.name, `--requests=memory=${memory}`];
+  }
+  const spec = workloadPatch({ cluster, namespace, ...workload }, change.patch)?.spec;
+  return ['patch', ...object, '--patch', JSON.stringify({ spec })];
+}

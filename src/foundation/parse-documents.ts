@@ -1,0 +1,43 @@
+import { FileError, inFile } from './file-limits.ts';
+import { parseJsonDocuments, startsLikeJson } from './json-pieces.ts';
+import { parseYamlDocuments } from './yaml-documents.ts';
+
+/**
+ * The documents of a JSON or YAML text, without the empty ones. As in kubectl, merge keys are applied and the last of
+ * two equal keys counts.
+ * @param file named in errors.
+ * @throws FileError
+ */
+export function parseDocuments(text: string, file?: string): unknown[] {
+  try {
+    return startsLikeJson(text) ? parseJsonOrFlowYaml(text) : parseYamlDocuments(text);
+  } catch (error) {
+    throw inFile(file, error);
+  }
+}
+
+/** YAML may also start with a brace. */
+function parseJsonOrFlowYaml(text: string): unknown[] {
+  try {
+    return parseJsonDocuments(text);
+  } catch (jsonError) {
+    const isSyntaxError = jsonError instanceof FileError && jsonError.line !== undefined;
+    if (!isSyntaxError) throw jsonError;
+    try {
+      return parseYamlDocuments(text);
+    } catch (yamlError) {
+      throw /^[\s{[]*"/.test(text) ? jsonError : yamlError;
+    }
+  }
+}
+
+/** Replaces Lists and arrays, also nested ones, with their items. */
+export function objectsOf(documents: readonly unknown[]): unknown[] {
+  return documents.flatMap((document) => {
+    if (Array.isArray(document)) return objectsOf(document);
+    const { kind = 'List', items } = (document ?? {}) as { kind?: unknown; items?: unknown };
+    const isList =
+      typeof kind === 'string' && kind.endsWith('List') && (items === null || Array.isArray(items));
+    return isList ? objectsOf(items ?? []) : [document];
+  });
+}

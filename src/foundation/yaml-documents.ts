@@ -1,0 +1,194 @@
+import {
+  Composer,
+  type CST,
+  type Document,
+  type ErrorCode,
+  isAlias,
+  isMap,
+  isScalar,
+  Lexer,
+  LineCounter,
+  type ParsedNode,
+  Parser,
+  type YAMLMap,
+} from 'yaml';
+import { FileError, fileLimits, tooDeep, tooLarge, tooMany } from './file-limits.ts';
+
+/** The library's own messages quote the file, or are addressed to programmers. */
+const causes: Partial<Record<ErrorCode, string>> = {
+  BAD_DQ_ESCAPE: 'an invalid escape after a backslash',
+  BAD_INDENT: 'wrong indentation, or a bracket that is not closed',
+  BAD_SCALAR_START: 'a value that needs quotes',
+  BLOCK_AS_IMPLICIT_KEY: 'wrong indentation, or a value with ": " that needs quotes',
+  MISSING_CHAR: 'a quote, bracket, comma or colon is missing',
+  MULTILINE_IMPLICIT_KEY: 'a key without a colon',
+  TAB_AS_INDENT: 'a tab is used for indentation',
+};
+
+/** A list is converted whenever this many of its tokens have been read. */
+const tokensPerPiece = 5000;
+
+export interface YamlOptions {
+  /** Otherwise the last of two equal keys counts, as in kubectl. */
+  readonly hasUniqueKeys?: boolean;
+}
+
+interface Anchored {
+  readonly value: unknown;
+  readonly values: number;
+  readonly levels: number;
+}
+
+type Entry = [key: string, value: unknown];
+
+export function yamlTooLarge(): FileError {
+  return tooLarge(fileLimits.yamlBytes, 'YAML', 'write it with kubectl … -o json, or split it');
+}
+
+/** The documents that are not empty. @throws FileError */
+export function parseYamlDocuments(text: string, options: YamlOptions = {}): unknown[] {
+  if (text.length > fileLimits.yamlBytes) throw yamlTooLarge();
+  return new YamlReader(options).read(text);
+}
+
+/**
+ * Drives the library's parser token by token, to apply the limits before the memory is spent. Resolves keys and
+ * aliases itself, because the library needs quadratic time for both.
+ */
+class YamlReader {
+  readonly #options: YamlOptions;
+  readonly #lines = new LineCounter();
+  readonly #parser = new Parser(this.#lines.addNewLine);
+  readonly #anchors = new Map<string, Anchored>();
+  /** Items already taken out of a long list, by the offset of the list. */
+  readonly #earlierItems = new Map<number, unknown[]>();
+  #tokens = 0;
+  #values = 0;
+  #deepest = 0;
+
+  constructor(options: YamlOptions) {
+    this.#options = options;
+    this.#lines.addNewLine(0);
+  }
+
+  read(text: string): unknown[] {
+    const documents: unknown[] = [];
+    for (const token of this.#topLevelTokens(text)) {
+      if (token.type === 'error') throw this.#invalid(token.offset);
+      if (token.type !== 'document') continue;
+      const content = this.#compose(token);
+      if (content !== null) documents.push(content);
+      this.#anchors.clear();
+      this.#tokens = 0;
+    }
+    return documents;
+  }
+
+  *#topLevelTokens(text: string): Generator<CST.Token> {
+    const parser = this.#parser;
+    let lastAnchorAt = -1;
+    for (const lexeme of new Lexer().lex(text)) {
+      if (lexeme.startsWith('&')) lastAnchorAt = parser.offset;
+      yield* parser.next(lexeme);
+      // Besides the collections, the stack holds the document and a scalar.
+      if (parser.stack.length > fileLimits.nesting + 2)
+        throw tooDeep(this.#lines.linePos(parser.offset).line);
+      if (++this.#tokens > fileLimits.yamlTokens)
+        throw tooMany(fileLimits.yamlTokens, 'YAML tokens in one object');
+      // Anchors must be converted in order, so a document that has one stays whole.
+      if (this.#tokens > tokensPerPiece && lastAnchorAt < (parser.stack[0]?.offset ?? 0))
+        this.#takeFinishedItems();
+    }
+    yield* parser.end();
+  }
+
+  /** Frees the syntax tree of a list under a top-level key, such as `items`. */
+  #takeFinishedItems(): void {
+    const list = this.#parser.stack[2];
+    // The parser may still change the last two items.
+    if (list?.type !== 'block-seq' || list.items.length <= 2) return;
+    const value = { ...list, offset: -1, items: list.items.splice(0, list.items.length - 2) };
+    const items = this.#earlierItems.get(list.offset) ?? [];
+    items.push(...(this.#compose({ type: 'document', offset: list.offset, start: [], value }) as unknown[]));
+    this.#earlierItems.set(list.offset, items);
+    this.#tokens = 0;
+  }
+
+  #compose(token: CST.Document): unknown {
+    const composer = new Composer({ uniqueKeys: false, resolveKnownTags: false });
+    const [{ errors, contents }] = [...composer.compose([token])] as [Document.Parsed];
+    if (errors[0] !== undefined) throw this.#invalid(errors[0].pos[0], causes[errors[0].code]);
+    return this.#convert(contents, 0);
+  }
+
+  #convert(node: ParsedNode | null, depth: number): unknown {
+    if (node === null) return null;
+    if (isAlias(node)) {
+      const anchored = this.#anchors.get(node.source);
+      if (anchored === undefined)
+        throw this.#invalid(node.range[0], 'an alias (*) without a complete anchor (&) before it');
+      this.#count(node, anchored.values, depth + anchored.levels);
+      return anchored.value;
+    }
+    const [valuesBefore, deepestBefore] = [this.#values, this.#deepest];
+    this.#deepest = 0;
+    this.#count(node, 1, depth);
+    let value: unknown;
+    if (isScalar(node)) value = node.value;
+    else if (isMap(node)) value = Object.fromEntries(this.#entries(node, depth + 1));
+    else {
+      const items = node.items.map((item) => this.#convert(item, depth + 1));
+      value = this.#earlierItems.get(node.range[0])?.concat(items) ?? items;
+    }
+    if (node.anchor !== undefined) {
+      this.#anchors.set(node.anchor, {
+        value,
+        values: this.#values - valuesBefore,
+        levels: this.#deepest - depth,
+      });
+    }
+    this.#deepest = Math.max(this.#deepest, deepestBefore);
+    return value;
+  }
+
+  /** Later entries replace earlier ones. In kubectl, this also holds for those of a merge key. */
+  #entries(map: YAMLMap.Parsed, depth: number): Entry[] {
+    const names = new Set<string>();
+    return map.items.flatMap((pair): Entry[] => {
+      const [offset] = (pair.key ?? map).range;
+      const key = this.#convert(pair.key, depth);
+      if (typeof key === 'object' && key !== null) {
+        throw this.#invalid(offset, 'a key that is not text, such as a {{ template }} that was not rendered');
+      }
+      const [name, value] = [String(key), this.#convert(pair.value, depth)];
+      if (name === '<<') return this.#merged(value, offset);
+      if (this.#options.hasUniqueKeys && names.has(name)) throw this.#invalid(offset, 'a key is repeated');
+      names.add(name);
+      return [[name, value]];
+    });
+  }
+
+  /** Of several merged mappings, the first takes precedence. */
+  #merged(value: unknown, offset: number): Entry[] {
+    return [value]
+      .flat()
+      .reverse()
+      .flatMap((source) => {
+        if (typeof source === 'object' && source !== null && !Array.isArray(source))
+          return Object.entries(source);
+        throw this.#invalid(offset, '<< needs a mapping or a list of mappings');
+      });
+  }
+
+  #count(node: ParsedNode, values: number, depth: number): void {
+    this.#values += values;
+    this.#deepest = Math.max(this.#deepest, depth);
+    if (this.#values > fileLimits.values) throw tooMany(fileLimits.values, 'values, with aliases expanded');
+    if (depth > fileLimits.nesting) throw tooDeep(this.#lines.linePos(node.range[0]).line);
+  }
+
+  #invalid(offset: number, cause = 'unexpected text'): FileError {
+    const { line, col } = this.#lines.linePos(offset);
+    return new FileError(`is not valid YAML: line ${line}, column ${col}: ${cause}`, { line });
+  }
+}

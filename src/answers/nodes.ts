@@ -1,14 +1,12 @@
 import { z } from 'zod';
 import { nodeActions } from '../advice/actions.ts';
 import { pageCacheNote } from '../advice/distance.ts';
-import { describeNode, findOutsideUse } from '../advice/node-state.ts';
+import { findOutsideUse } from '../advice/node-state.ts';
 import { isEvictionOff } from '../ranking/memory-eviction.ts';
 import { countQosClasses, countQosInversions } from '../ranking/qos-classes.ts';
-import { nodeStates } from '../ranking/signal-state.ts';
 import type { Basis, RankedNode, Snapshot } from '../ranking/snapshot.ts';
 import {
   actions,
-  byHeadroom,
   ladderPodFields,
   ladderPodOf,
   nodeFacts,
@@ -27,12 +25,10 @@ import {
   type Unwritten,
   workload,
 } from './schema.ts';
+import { byUrgency, signalFacts, signalFields } from './signals.ts';
 
 const verdictFields = {
-  state: z
-    .enum(nodeStates)
-    .describe('evicting: a threshold is met. tight: less than 5% of its memory is left until then.'),
-  sentence: z.string().describe('How much is left, and which pod is evicted next.'),
+  ...signalFields,
   outsideUse: z
     .string()
     .nullable()
@@ -44,7 +40,7 @@ type Verdict = Unwritten<Pick<NodeRow, keyof typeof verdictFields>>;
 /** @param nodes all nodes, to compare with. */
 function verdictsOn(nodes: readonly RankedNode[]): (ranked: RankedNode) => Verdict {
   const outsideUseOf = findOutsideUse(nodes);
-  return (ranked: RankedNode) => ({ ...describeNode(ranked), outsideUse: outsideUseOf(ranked) });
+  return (ranked: RankedNode) => ({ ...signalFacts(ranked), outsideUse: outsideUseOf(ranked) });
 }
 
 export const nodeList = z
@@ -67,7 +63,10 @@ export const nodeList = z
           .int()
           .nullable()
           .describe('Pods that are evicted before a pod of a lower QoS class.'),
-        firstToGo: z.object({ namespace: z.string(), pod: z.string() }).nullable(),
+        firstToGo: z
+          .object({ namespace: z.string(), pod: z.string() })
+          .nullable()
+          .describe('Evicted first for memory.'),
       }),
     ),
     evaluatedAt: time,
@@ -79,7 +78,7 @@ export type NodeRow = NodeList['nodes'][number];
 export function nodeListOf({ nodes, evaluatedAtMs }: Snapshot, cluster?: string): Unwritten<NodeList> {
   const verdictOn = verdictsOn(nodes);
   return {
-    nodes: byHeadroom(nodes)
+    nodes: byUrgency(nodes)
       .filter(({ node }) => cluster === undefined || node.cluster === cluster)
       .map((ranked) => ({
         ...nodeFacts(ranked),

@@ -1,3 +1,4 @@
+import type { PressureCondition } from '../kubelet/conditions.ts';
 import type { NodeMemory } from '../kubelet/headroom.ts';
 import type { OrderDoubt } from './order-doubts.ts';
 import type { Platform } from './platform.ts';
@@ -28,6 +29,8 @@ export interface Node extends NodeMemory {
   readonly orderDoubts?: readonly OrderDoubt[] | undefined;
   /** Undefined if the source knows only memory. */
   readonly pressure?: NodePressure | undefined;
+  /** The pressure that the node reports; undefined = unknown. */
+  readonly conditions?: readonly PressureCondition[] | undefined;
   /** Sorted by namespace, name. */
   readonly pods: readonly Pod[];
 }

@@ -12,7 +12,7 @@ import type { Cluster, Node } from './cluster.ts';
 import { objectWorkloadLookup } from './owner.ts';
 import { platformOf } from './platform.ts';
 import { comparePods, type Pod, type WorkloadRef } from './pod.ts';
-import { nodePressure, podPressure } from './pressure-facts.ts';
+import { nodePressure, podPressure, pressureConditions } from './pressure-facts.ts';
 import { classPriorities } from './priority.ts';
 
 /** A pod with its exact data from Kubernetes. */
@@ -68,7 +68,13 @@ export function buildKubernetesCluster(
       }
       if (phase !== 'Pending') unmentioned.push(name);
     }
-    const pod = podOf(object, { node, workload: workloadOf(object), stats, priorities });
+    const pod = podOf(object, {
+      node,
+      workload: workloadOf(object),
+      stats,
+      nodeStats: summary?.node,
+      priorities,
+    });
     valueAt(resources, node, () => []).push({ pod, object, stats });
   }
   for (const there of resources.values()) there.sort((a, b) => comparePods(a.pod, b.pod));
@@ -121,10 +127,11 @@ interface PodFacts {
   readonly node: string;
   readonly workload: WorkloadRef;
   readonly stats: PodStats | undefined;
+  readonly nodeStats: NodeStats | undefined;
   readonly priorities: ReturnType<typeof classPriorities>;
 }
 
-function podOf(object: KubernetesPod, { node, workload, stats, priorities }: PodFacts): Pod {
+function podOf(object: KubernetesPod, { node, workload, stats, nodeStats, priorities }: PodFacts): Pod {
   return {
     cluster: undefined,
     namespace: object.namespace,
@@ -142,7 +149,7 @@ function podOf(object: KubernetesPod, { node, workload, stats, priorities }: Pod
     usageBytes: stats?.workingSetBytes,
     rssBytes: stats?.rssBytes,
     requestBytes: quantityToNumber(podRequest(object.spec, 'memory')),
-    pressure: podPressure(object, stats),
+    pressure: podPressure(object, stats, nodeStats),
   };
 }
 
@@ -176,7 +183,8 @@ function nodeOf(
     withheldBytes: object && withheldMemory(object),
     // If there is a summary, pods missing from it have no stats. If not, the usage of all pods is unknown.
     hasUsageData: resources.length === 0 || summary !== undefined,
-    pressure: summary && nodePressure(summary.node),
+    pressure: summary && nodePressure(summary.node, object),
+    conditions: object && pressureConditions(object),
     pods: resources.map(({ pod }) => pod),
   };
 }

@@ -1,9 +1,13 @@
 /** What the kubelet measures for the signals of disk and process IDs. */
+
 import { quantityToNumber } from '../foundation/quantity.ts';
+import { PRESSURE_CONDITIONS, type PressureCondition } from '../kubelet/conditions.ts';
 import { type FilesystemLayout, type PodDiskUsage, podDiskUsage } from '../kubelet/disk-usage.ts';
+import { subtract } from '../kubelet/headroom.ts';
 import { podRequest } from '../kubelet/request.ts';
+import { type StorageLimit, storageLimits } from '../kubelet/storage-limits.ts';
 import type { PressureSignal } from '../kubelet/threshold.ts';
-import type { KubernetesPod } from '../kubernetes/objects.ts';
+import type { KubernetesNode, KubernetesPod } from '../kubernetes/objects.ts';
 import { filesystemLayout, type NodeStats, type PodStats } from '../kubernetes/stats-summary.ts';
 
 export interface PodPressure {
@@ -12,6 +16,8 @@ export interface PodPressure {
   /** Undefined = the kubelet has no stats, like the next field. */
   readonly disk: PodDiskUsage | undefined;
   readonly processes: number | undefined;
+  /** Undefined if the source doesn't tell them. */
+  readonly limits?: readonly StorageLimit[] | undefined;
 }
 
 /** In the unit of the signal: bytes, inodes or processes. */
@@ -24,17 +30,28 @@ export interface NodePressure {
   /** Undefined if the sizes of the filesystems are unknown. */
   readonly layout: FilesystemLayout | undefined;
   readonly observations: Readonly<Partial<Record<PressureSignal, Observation>>>;
+  /** Reservations and the hard threshold of nodefs.available together, according to the node's status. */
+  readonly withheldBytes?: number | undefined;
+  /** In use on the node's filesystem. */
+  readonly nodefsUsedBytes?: number | undefined;
+  /** What the container runtime stores on the image filesystem. */
+  readonly runtimeUsedBytes?: number | undefined;
 }
 
-export function podPressure({ spec, volumes }: KubernetesPod, stats: PodStats | undefined): PodPressure {
+export function podPressure(
+  { spec, volumes }: KubernetesPod,
+  stats: PodStats | undefined,
+  node?: NodeStats,
+): PodPressure {
   return {
     diskRequestBytes: quantityToNumber(podRequest(spec, 'ephemeral-storage')),
     disk: stats && podDiskUsage(stats.disk, volumes),
     processes: stats && (stats.processes ?? 0),
+    limits: storageLimits({ spec, volumes }, stats?.disk, node && filesystemLayout(node)),
   };
 }
 
-export function nodePressure(stats: NodeStats): NodePressure {
+export function nodePressure(stats: NodeStats, object?: KubernetesNode): NodePressure {
   const filesystems = [
     ['nodefs', stats.fs],
     ['imagefs', stats.runtime?.imageFs],
@@ -46,5 +63,27 @@ export function nodePressure(stats: NodeStats): NodePressure {
     observations[`${name}.available`] = { available: sizes.availableBytes, capacity: sizes.capacityBytes };
     observations[`${name}.inodesFree`] = { available: sizes.inodesFree, capacity: sizes.inodes };
   }
-  return { layout: filesystemLayout(stats), observations };
+  if (stats.rlimit !== undefined) {
+    const { maxpid, curproc } = stats.rlimit;
+    observations['pid.available'] = { available: subtract(maxpid, curproc), capacity: maxpid };
+  }
+  return {
+    layout: filesystemLayout(stats),
+    observations,
+    withheldBytes: subtract(object?.storageCapacityBytes, object?.storageAllocatableBytes),
+    nodefsUsedBytes: stats.fs?.usedBytes,
+    runtimeUsedBytes: stats.runtime?.imageFs?.usedBytes,
+  };
+}
+
+/** Undefined if the node reports none of them as true or false, as when its kubelet is unreachable. */
+export function pressureConditions({
+  conditions = [],
+}: KubernetesNode): readonly PressureCondition[] | undefined {
+  const withStatus = (status: string): PressureCondition[] =>
+    PRESSURE_CONDITIONS.filter((type) =>
+      conditions.some((one) => one.type === type && one.status === status),
+    );
+  const reported = withStatus('True');
+  return reported.length + withStatus('False').length === 0 ? undefined : reported;
 }

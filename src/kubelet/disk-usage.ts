@@ -1,4 +1,5 @@
 /** The disk usage of a pod for each signal (pkg/kubelet/eviction/helpers.go: `podDiskUsage`, `buildSignalToRankFunc`). */
+import type { Quantity } from '../foundation/quantity.ts';
 import type { Signal } from './threshold.ts';
 
 /** `rootfs` is the writable layers of containers. For local volumes, see `isLocalVolume`. */
@@ -27,6 +28,8 @@ interface FilesystemUsage {
 }
 
 export interface PodDiskStats {
+  /** The kubelet's own sum, which it compares with the limit of the pod. */
+  readonly totalBytes?: number | undefined;
   readonly containers: readonly {
     readonly name: string;
     readonly rootfs?: FilesystemUsage | undefined;
@@ -41,7 +44,9 @@ export interface VolumeSpec {
   readonly hostPath?: object | undefined;
   readonly configMap?: object | undefined;
   readonly gitRepo?: object | undefined;
-  readonly emptyDir?: { readonly medium?: string | undefined } | undefined;
+  readonly emptyDir?:
+    | { readonly medium?: string | undefined; readonly sizeLimit?: Quantity | undefined }
+    | undefined;
 }
 
 /**

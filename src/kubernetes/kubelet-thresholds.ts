@@ -3,12 +3,15 @@ import { z } from 'zod';
 import { EvictrankError } from '../foundation/errors.ts';
 import { OLDEST_RULES } from '../kubelet/kubelet-version.ts';
 import {
+  PRESSURE_SIGNALS,
   type PressureSignal,
   parseThresholdStatement,
   switchedOff,
   type ThresholdValue,
 } from '../kubelet/threshold.ts';
 import { type KubernetesApi, KubernetesApiError } from './api.ts';
+
+export type PressureThresholds = Readonly<Partial<Record<PressureSignal, ThresholdValue>>>;
 
 export interface KubeletLimits {
   /** Hard threshold of memory.available; `switchedOff` if there is none, undefined = unknown. */
@@ -18,7 +21,9 @@ export interface KubeletLimits {
   /** Soft threshold of memory.available and its grace period, such as `1m30s`. */
   readonly soft?: { readonly threshold: ThresholdValue; readonly gracePeriod: string } | undefined;
   /** Hard thresholds of the other signals; a missing one is unknown. */
-  readonly pressure?: Readonly<Partial<Record<PressureSignal, ThresholdValue>>> | undefined;
+  readonly pressure?: PressureThresholds | undefined;
+  /** Their soft thresholds; a missing one is not set. */
+  readonly softPressure?: PressureThresholds | undefined;
 }
 
 export interface KubeletThresholds {
@@ -34,7 +39,7 @@ const parallelRequests = 8;
 /** After this many failures, the cause is not a single node. */
 const mostFailures = 10;
 
-const texts = z.object({ 'memory.available': z.string().optional() });
+const texts = z.record(z.string(), z.string());
 /** The response of `configz`: the active configuration, including defaults. */
 const configz = z.object({
   kubeletconfig: z.object({
@@ -60,7 +65,27 @@ async function readKubeletLimits(api: KubernetesApi, node: string, signal?: Abor
     threshold: read(evictionHard[memory]) ?? switchedOff,
     limitsPods: config.enforceNodeAllocatable.includes('pods'),
     soft: soft && { threshold: soft, gracePeriod: evictionSoftGracePeriod[memory] ?? '0s' },
+    pressure: hardPressureThresholds(evictionHard),
+    softPressure: readPressureThresholds(evictionSoft),
   };
+}
+
+/** The kubelet ignores settings for containerfs. */
+const settableSignals = PRESSURE_SIGNALS.filter((signal) => !signal.startsWith('containerfs.'));
+
+/** From a complete `evictionHard`, in which a missing signal is switched off. */
+export function hardPressureThresholds(statements: Readonly<Record<string, string>>): PressureThresholds {
+  const given = readPressureThresholds(statements);
+  return Object.fromEntries(settableSignals.map((signal) => [signal, given[signal] ?? switchedOff]));
+}
+
+function readPressureThresholds(statements: Readonly<Record<string, string>>): PressureThresholds {
+  return Object.fromEntries(
+    settableSignals.flatMap((signal) => {
+      const threshold = parseThresholdStatement(signal, statements[signal] ?? '0%', OLDEST_RULES);
+      return threshold === undefined ? [] : [[signal, threshold.value]];
+    }),
+  );
 }
 
 export type KubeletThresholdReader = ReturnType<typeof createKubeletThresholdReader>;

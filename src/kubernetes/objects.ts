@@ -68,6 +68,7 @@ const nodeObject = z
       z.object({
         capacity: quantities,
         allocatable: quantities,
+        conditions: optional(z.array(z.object({ type: z.string(), status: z.string() }))),
         nodeInfo: optional(
           z.object({
             kubeletVersion: optional(z.string()),
@@ -85,6 +86,9 @@ const nodeObject = z
     hugePagesBytes: Object.entries(status?.capacity ?? {})
       .filter(([resource]) => resource.startsWith('hugepages-'))
       .reduce((sum, [, size]) => sum + (toNumber(size) ?? 0), 0),
+    storageCapacityBytes: toNumber(status?.capacity?.['ephemeral-storage']),
+    storageAllocatableBytes: toNumber(status?.allocatable?.['ephemeral-storage']),
+    conditions: status?.conditions,
     kubeletVersion: status?.nodeInfo?.kubeletVersion,
     operatingSystem: status?.nodeInfo?.operatingSystem,
     osImage: status?.nodeInfo?.osImage,
@@ -116,7 +120,7 @@ const volume = z.object({
   hostPath: source,
   configMap: source,
   gitRepo: source,
-  emptyDir: optional(z.object({ medium: optional(z.string()) })),
+  emptyDir: optional(z.object({ medium: optional(z.string()), sizeLimit: optional(quantity) })),
 });
 const namespace = z.string().min(1).default('default');
 const owner = z.object({ kind: name, name, controller: optional(z.boolean()) });

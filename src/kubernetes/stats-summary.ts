@@ -29,6 +29,7 @@ const nodeStats = z.object({
   /** Includes `pods`, the cgroup of all pods. */
   systemContainers: list(z.object({ name, memory })),
   fs: filesystemStats,
+  rlimit: optional(z.object({ maxpid: optional(statistic), curproc: optional(statistic) })),
   runtime: optional(z.object({ imageFs: filesystemStats, containerFs: filesystemStats })),
 });
 
@@ -38,6 +39,7 @@ const podStats = z
     containers: list(z.object({ name, memory, rootfs: filesystemStats, logs: filesystemStats })),
     memory,
     volume: list(z.object({ name, ...filesystem })),
+    'ephemeral-storage': filesystemStats,
     process_stats: optional(z.object({ process_count: optional(statistic) })),
   })
   .transform((pod) => {
@@ -52,7 +54,11 @@ const podStats = z
       rssBytes: anonymous.some((one) => one?.rssBytes !== undefined)
         ? anonymous.reduce((sum, one) => sum + (one?.rssBytes ?? 0), 0)
         : undefined,
-      disk: { containers: pod.containers, volumes: pod.volume },
+      disk: {
+        containers: pod.containers,
+        volumes: pod.volume,
+        totalBytes: pod['ephemeral-storage']?.usedBytes,
+      },
       processes: pod.process_stats?.process_count,
     };
   });

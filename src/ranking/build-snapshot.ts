@@ -7,6 +7,7 @@ import type { KubeletThresholds } from '../kubernetes/kubelet-thresholds.ts';
 import type { PeakWindow } from '../window/peak-window.ts';
 import { evictionProblems } from './eviction-problems.ts';
 import { type ThresholdOf, thresholdLookup, thresholdProblems } from './node-thresholds.ts';
+import { pressureLimitsOf } from './pressure-thresholds.ts';
 import { rankNode } from './rank-node.ts';
 import { noSizingKnowledge, type SizingKnowledge } from './sizing-knowledge.ts';
 import {
@@ -85,7 +86,8 @@ function* rankNodes({ nodes }: Cluster, window: PeakWindow, thresholdOf: Thresho
     if (ranked.length % nodesAtOnce === 0) yield;
     const { thresholdSource, ...kubelet } = thresholdOf(node);
     const peaks = hasPeaks ? node.pods.map((pod) => window.podPeak(pod)) : undefined;
-    ranked.push({ ...rankNode(node, peaks, kubelet), thresholdSource });
+    const limits = { ...kubelet, ...pressureLimitsOf(node, kubelet) };
+    ranked.push({ ...rankNode(node, peaks, limits), thresholdSource });
   }
   return ranked;
 }

@@ -12,6 +12,7 @@ import {
 import { type ComparatorGroup, memoryPolicy, rankCandidates, type Standing } from '../kubelet/rank.ts';
 import type { KubeletLimits } from '../kubernetes/kubelet-thresholds.ts';
 import type { PodPeak } from '../window/peak-window.ts';
+import type { PressureLimits } from './pressure-thresholds.ts';
 import { thresholdAmounts, withSignalRows } from './signal-rows.ts';
 import type { PodCounts, PodOnBasis, RankedNode, RankedPod } from './snapshot.ts';
 
@@ -24,7 +25,7 @@ const noHeadroom: Headroom = { nodeBytes: undefined, podsBytes: undefined };
 export function rankNode(
   node: Node,
   window: readonly (PodPeak | undefined)[] | undefined,
-  { threshold, limitsPods, soft, pressure }: KubeletLimits,
+  { threshold, limitsPods, soft, pressure, softPressure, pressureSource }: KubeletLimits & PressureLimits,
 ): RankedNode {
   const { pods, ...facts } = node;
   const peaks = window && pods.map((pod, i) => withUsageNow(window[i], pod));
@@ -43,7 +44,11 @@ export function rankNode(
     : pods.map((pod, i) => rankedPod(pod, peaks?.[i], {}));
   return withSignalRows({
     node: facts,
-    ...(pressure && { pressureThresholds: thresholdAmounts(pressure, node.pressure) }),
+    ...(pressure && {
+      pressureThresholds: thresholdAmounts(pressure, node.pressure),
+      softPressureThresholds: softPressure && thresholdAmounts(softPressure, node.pressure),
+      pressureSource,
+    }),
     complete,
     thresholdBytes,
     headroom,

@@ -1,12 +1,15 @@
 /** Order, headroom and state of a node: one row for each signal. */
+
 import type { Pod } from '../cluster/pod.ts';
 import type { NodePressure } from '../cluster/pressure-facts.ts';
 import { valueAt } from '../foundation/maps.ts';
+import { conditionOf } from '../kubelet/conditions.ts';
 import type { FilesystemLayout } from '../kubelet/disk-usage.ts';
 import { nearestThreshold, subtract, thresholdAmount } from '../kubelet/headroom.ts';
 import type { Standing } from '../kubelet/rank.ts';
 import { PRESSURE_SIGNALS, type PressureSignal, type ThresholdValue } from '../kubelet/threshold.ts';
 import { isEvictionOff } from './memory-eviction.ts';
+import type { ThresholdSource } from './node-thresholds.ts';
 import { measureOf, type PressurePlace, pressureOrder } from './pressure-order.ts';
 import {
   isHeadroomUpperBound,
@@ -26,6 +29,8 @@ export interface Place {
 export interface SignalRow<Placed extends Place = Place> {
   /** Bytes, inodes or processes left until the hard threshold; negative = met, undefined = unknown. */
   readonly headroom: number | undefined;
+  /** Of disk and process IDs: the same until a soft threshold that is met first. */
+  readonly softHeadroom?: number;
   readonly state: NodeState;
   /** In eviction order, protected pods last; undefined = unknown. */
   readonly order: readonly Placed[] | undefined;
@@ -60,10 +65,25 @@ export function thresholdAmounts(
 ): ByPressureSignal<number> {
   const amounts: ByPressureSignal<number> = {};
   for (const signal of PRESSURE_SIGNALS) {
-    const amount = thresholdAmount(thresholds[signal], pressure?.observations[signal]?.capacity);
+    const threshold = thresholds[settingOf(signal, pressure?.layout)];
+    const amount = thresholdAmount(threshold, pressure?.observations[signal]?.capacity);
     if (amount !== undefined) amounts[signal] = amount;
   }
   return amounts;
+}
+
+/** containerfs has the thresholds of the filesystem that it is on (`UpdateContainerFsThresholds`). */
+function settingOf(signal: PressureSignal, layout: FilesystemLayout | undefined): PressureSignal {
+  return signal.replace('containerfs', layout === 'dedicated' ? 'imagefs' : 'nodefs') as PressureSignal;
+}
+
+/** Where the threshold of a signal comes from. `default` means that it is assumed. */
+export function pressureSourceOf(
+  { pressureSource, node }: NodeWithoutRows,
+  signal: PressureSignal,
+): ThresholdSource | undefined {
+  const canBeInferred = settingOf(signal, node.pressure?.layout) === 'nodefs.available';
+  return pressureSource === 'allocatable' && !canBeInferred ? 'default' : pressureSource;
 }
 
 function memoryRow(ranked: NodeWithoutRows): SignalRow<RankedPod> {
@@ -78,27 +98,35 @@ function memoryRow(ranked: NodeWithoutRows): SignalRow<RankedPod> {
   return { headroom, state, order: ranked.complete ? ranked.pods : undefined };
 }
 
-function pressureRows({
-  node: { pressure, hasUsageData },
-  pods,
-  pressureThresholds,
-}: NodeWithoutRows): ByPressureSignal<SignalRow<PressurePlace>> {
+function pressureRows(ranked: NodeWithoutRows): ByPressureSignal<SignalRow<PressurePlace>> {
+  const { pressure, hasUsageData } = ranked.node;
   const rows: ByPressureSignal<SignalRow<PressurePlace>> = {};
   if (pressure === undefined) return rows;
   // With one filesystem, the six disk signals share two orders.
   const orders = new Map<string, readonly PressurePlace[] | undefined>();
   for (const signal of PRESSURE_SIGNALS) {
-    const { available, capacity } = pressure.observations[signal] ?? {};
-    const headroom = subtract(available, pressureThresholds?.[signal]);
     const measure = hasUsageData ? measureOf(signal, pressure.layout) : undefined;
     rows[signal] = {
-      headroom,
-      state: signalState({
-        headroom,
-        tightBelow: capacity === undefined ? undefined : tightAmount(capacity),
-      }),
-      order: measure && valueAt(orders, measure.key, () => pressureOrder(pods, measure)),
+      ...pressureMargins(ranked, signal),
+      order: measure && valueAt(orders, measure.key, () => pressureOrder(ranked.pods, measure)),
     };
   }
   return rows;
+}
+
+function pressureMargins(ranked: NodeWithoutRows, signal: PressureSignal): Omit<SignalRow, 'order'> {
+  const { pressure, conditions } = ranked.node;
+  const { available, capacity } = pressure?.observations[signal] ?? {};
+  const headroom = subtract(available, ranked.pressureThresholds?.[signal]);
+  const softHeadroom = subtract(available, ranked.softPressureThresholds?.[signal]);
+  const isSoftFirst = headroom !== undefined && softHeadroom !== undefined && softHeadroom < headroom;
+  const margins = { headroom, ...(isSoftFirst && { softHeadroom }) };
+  const state = signalState({
+    ...margins,
+    tightBelow: capacity === undefined ? undefined : tightAmount(capacity),
+  });
+  // An assumed threshold is no evidence of evictions if the node itself reports no pressure.
+  const isContradicted =
+    pressureSourceOf(ranked, signal) === 'default' && conditions?.includes(conditionOf(signal)) === false;
+  return { ...margins, state: state === 'evicting' && isContradicted ? 'tight' : state };
 }

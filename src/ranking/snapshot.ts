@@ -54,6 +54,9 @@ export interface RankedNode {
   readonly signals: SignalRows;
   /** Hard thresholds of disk and process IDs, in the unit of the signal; a missing one is unknown. */
   readonly pressureThresholds?: Readonly<ByPressureSignal<number>> | undefined;
+  readonly softPressureThresholds?: Readonly<ByPressureSignal<number>> | undefined;
+  /** Read it with `pressureSourceOf`. */
+  readonly pressureSource?: ThresholdSource | undefined;
   // The remaining fields are about memory.
   /** True if usage and requests are known, so that the order can be trusted. */
   readonly complete: boolean;

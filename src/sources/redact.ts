@@ -6,7 +6,7 @@ import { countPods } from '../ranking/rank-node.ts';
 import { withSignalRows } from '../ranking/signal-rows.ts';
 import type { Snapshot } from '../ranking/snapshot.ts';
 
-type NameKind = 'cluster' | 'namespace' | 'node' | 'pod' | 'uid' | 'workload' | 'kind' | 'class';
+type NameKind = 'cluster' | 'namespace' | 'node' | 'pod' | 'uid' | 'workload' | 'kind' | 'class' | 'limit';
 
 const redacted = '[redacted]';
 
@@ -83,6 +83,12 @@ function replaceNames(snapshot: Snapshot, replace: (kind: NameKind, name: string
           node: replace('node', pod.node),
           priorityClass: known('class', pod.priorityClass),
           workload: workloadOf(pod.workload),
+          ...(pod.pressure?.limits && {
+            pressure: {
+              ...pod.pressure,
+              limits: pod.pressure.limits.map((limit) => ({ ...limit, name: known('limit', limit.name) })),
+            },
+          }),
         };
         return { ...one, pod: { ...pod, ...names } };
       });

@@ -1,9 +1,9 @@
 import { nodeActions } from '../../advice/actions.ts';
 import { stateNames } from '../../advice/node-state.ts';
 import { count, enumerate } from '../../advice/wording.ts';
-import { byHeadroom } from '../../answers/ladder.ts';
 import { type NodeList, type NodeRow, nodeListOf } from '../../answers/nodes.ts';
 import { written } from '../../answers/schema.ts';
+import { byUrgency } from '../../answers/signals.ts';
 import { formatBounds, formatMebibytes } from '../../foundation/byte-text.ts';
 import type { MemorySignal } from '../../kubelet/headroom.ts';
 import type { KubernetesPod } from '../../kubernetes/objects.ts';
@@ -18,7 +18,7 @@ export const limitHelp =
 
 export function nodeFormats({ snapshot, kubernetes }: Loaded): Answer {
   const { nodes: rows, ...list } = written<NodeList>(nodeListOf(snapshot));
-  const actions = byHeadroom(snapshot.nodes).map((node) => nodeActions(node, snapshot));
+  const actions = byUrgency(snapshot.nodes).map((node) => nodeActions(node, snapshot));
   const nodes = rows.map((node, i) => ({ ...node, actions: actions[i] ?? [] }));
   return {
     table: (layout: Layout) =>

@@ -1,0 +1,95 @@
+/** Sentences about a node's disk and process IDs, and about the node as a whole. */
+import { type PressureSignal, SIGNALS } from '../kubelet/threshold.ts';
+import type { PressurePlace } from '../ranking/pressure-order.ts';
+import { pressureSourceOf } from '../ranking/signal-rows.ts';
+import type { RankedNode } from '../ranking/snapshot.ts';
+import {
+  isDanger,
+  isThresholdOff,
+  type RowSignal,
+  type SignalVerdict,
+  verdictsByCondition,
+  worstSignal,
+} from '../ranking/worst-signal.ts';
+import { nameOf } from './node-order.ts';
+import { describeNode } from './node-state.ts';
+import { amountText, resourceTitles } from './signal-wording.ts';
+import { enumerate, sentences } from './wording.ts';
+
+export interface NodeVerdict extends SignalVerdict {
+  readonly sentence: string;
+}
+
+/** The node's conditions, its worst signal, and then other resources in danger. */
+export function describeWorstSignal(ranked: RankedNode): NodeVerdict {
+  const worst = worstSignal(ranked);
+  const others = verdictsByCondition(ranked).filter(
+    ({ signal, state }) => signal !== worst.signal && isDanger(state),
+  );
+  const ofSignals = [worst, ...others].map(({ signal }, i) =>
+    i > 0 && signal === 'memory.available'
+      ? `Memory: ${describeSignal(ranked, signal)}`
+      : describeSignal(ranked, signal),
+  );
+  return { ...worst, sentence: sentences(describeConditions(ranked), ...ofSignals).join(' ') };
+}
+
+export function describeConditions(ranked: RankedNode): string | undefined {
+  const { conditions = [] } = ranked.node;
+  if (conditions.length === 0) return undefined;
+  const reports = `The node reports ${enumerate(conditions)}`;
+  return worstSignal(ranked).state === 'evicting'
+    ? `${reports}.`
+    : `${reports}: a threshold is met, or was in the last few minutes.`;
+}
+
+/** How much is left of one signal, and which pod is evicted next for it. */
+export function describeSignal(ranked: RankedNode, signal: RowSignal): string {
+  if (signal === 'memory.available') return describeNode(ranked).sentence;
+  const head = `${resourceTitles[SIGNALS[signal].resource]} (${signal}): ${describeHeadroom(ranked, signal)}.`;
+  return isThresholdOff(ranked, signal) ? head : `${head} ${describeNext(ranked, signal)}`;
+}
+
+function describeHeadroom(ranked: RankedNode, signal: PressureSignal): string {
+  const threshold = ranked.pressureThresholds?.[signal];
+  const { headroom, softHeadroom } = ranked.signals[signal] ?? {};
+  if (headroom === undefined || threshold === undefined) return 'the headroom is unknown';
+  const text = (amount: number): string => amountText(amount, signal);
+  const isAssumed = pressureSourceOf(ranked, signal) === 'default';
+  if (isThresholdOff(ranked, signal)) {
+    return `${text(headroom)} available. ${isAssumed ? 'By default, the' : 'The'} kubelet has no threshold for this signal and evicts nothing for it`;
+  }
+  const limit = `the ${isAssumed ? 'assumed ' : ''}threshold of ${text(threshold)}`;
+  if (headroom < 0) return `${text(headroom + threshold)} available, below ${limit}`;
+  if (softHeadroom === undefined) return `${text(headroom)} left until ${limit}`;
+  return softHeadroom < 0
+    ? 'the soft threshold is met, so evictions start after its grace period'
+    : `${text(softHeadroom)} left until the soft threshold`;
+}
+
+function describeNext({ signals, node }: RankedNode, signal: PressureSignal): string {
+  const order = signals[signal]?.order;
+  if (order === undefined) {
+    return node.hasUsageData
+      ? `The next pod is unknown: this source has no usage by pod. On the running cluster, use kubectl evictrank node --signal ${signal}.`
+      : 'The next pod is unknown.';
+  }
+  const next = order.find(({ now }) => now.rank === 1);
+  if (next === undefined) return 'No pod can be evicted.';
+  const uses = ({ usage }: PressurePlace): string =>
+    usage === undefined ? 'no stats' : `uses ${amountText(usage, signal)}`;
+  const tie = next.now.tied ? ', tied with another pod' : '';
+  const largest = largestUser(order);
+  return sentences(
+    `Next: ${nameOf(next.pod)} (${uses(next)}, priority ${next.pod.priority}${tie}).`,
+    largest !== undefined && largest !== next && `Largest: ${nameOf(largest.pod)} (${uses(largest)}).`,
+  ).join(' ');
+}
+
+/** Undefined if no pod uses anything. */
+export function largestUser(order: readonly PressurePlace[]): PressurePlace | undefined {
+  return order.reduce<PressurePlace | undefined>(
+    (largest, one) => ((one.usage ?? 0) > (largest?.usage ?? 0) ? one : largest),
+    undefined,
+  );
+}

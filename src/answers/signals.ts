@@ -1,0 +1,100 @@
+/** The signals of a node: which is worst, and how much is left of each. */
+
+import { z } from 'zod';
+import { describeWorstSignal } from '../advice/pressure-state.ts';
+import { signalUnits, unitOf } from '../advice/signal-wording.ts';
+import { PRESSURE_CONDITIONS } from '../kubelet/conditions.ts';
+import { PRESSURE_SIGNALS } from '../kubelet/threshold.ts';
+import { thresholdSources } from '../ranking/node-thresholds.ts';
+import { pressureSourceOf } from '../ranking/signal-rows.ts';
+import { nodeStates } from '../ranking/signal-state.ts';
+import type { RankedNode } from '../ranking/snapshot.ts';
+import { nextPodFor, type RowSignal, urgencyOf, worstSignal } from '../ranking/worst-signal.ts';
+import { byHeadroom } from './ladder.ts';
+import { answerSchemas, type Unwritten } from './schema.ts';
+
+const rowSignals = ['memory.available', ...PRESSURE_SIGNALS] as const;
+export const rowSignal = z.enum(rowSignals);
+const nextPod = z.object({ namespace: z.string(), pod: z.string() }).nullable();
+const amount = z.number().nullable();
+
+const nodeSignal = z
+  .object({
+    signal: rowSignal.describe('memory.available stands for both memory signals.'),
+    state: z.enum(nodeStates),
+    unit: z.enum(signalUnits),
+    capacity: amount,
+    available: amount,
+    threshold: amount.describe('Hard threshold; 0 if the kubelet has none.'),
+    thresholdSource: z.enum(thresholdSources).nullable().describe('default: the threshold is assumed.'),
+    headroom: amount.describe('Left until the hard threshold; negative if it is met.'),
+    nextPod,
+  })
+  .register(answerSchemas, { id: 'NodeSignal' });
+export type NodeSignal = z.infer<typeof nodeSignal>;
+
+export const signalFields = {
+  state: z
+    .enum(nodeStates)
+    .describe(
+      'Of the worst signal. evicting: a threshold is met. tight: less than 5% of the capacity is left until then, or the node reports pressure.',
+    ),
+  sentence: z.string().describe('How much is left, and which pod is evicted next.'),
+  signal: rowSignal.describe('The worst signal: memory.available, unless another is in greater danger.'),
+  nextPod: nextPod.describe('Evicted first for the worst signal; null if there is none, or it is unknown.'),
+  conditions: z
+    .array(z.enum(PRESSURE_CONDITIONS))
+    .nullable()
+    .describe('Pressure that the node reports; null if unknown.'),
+  signals: z.array(nodeSignal).describe('Memory, then every other signal with a known headroom.'),
+  unknownSignals: z.array(rowSignal).describe('Signals without data, which the state does not cover.'),
+};
+export type SignalFacts = z.infer<z.ZodObject<typeof signalFields>>;
+
+export function signalFacts(ranked: RankedNode): Unwritten<SignalFacts> {
+  const verdict = describeWorstSignal(ranked);
+  const isKnown = (signal: RowSignal): boolean => ranked.signals[signal]?.headroom !== undefined;
+  return {
+    ...verdict,
+    nextPod: nextPodOf(ranked, verdict.signal),
+    conditions: ranked.node.conditions,
+    signals: rowSignals
+      .filter((signal) => signal === 'memory.available' || isKnown(signal))
+      .map((signal) => nodeSignalOf(ranked, signal)),
+    // containerfs is always one of the other two filesystems.
+    unknownSignals: rowSignals.filter((signal) => !(isKnown(signal) || signal.startsWith('containerfs.'))),
+  };
+}
+
+export function nodeSignalOf(ranked: RankedNode, signal: RowSignal): Unwritten<NodeSignal> {
+  const { node } = ranked;
+  const { state = 'unknown', headroom } = ranked.signals[signal] ?? {};
+  const amounts =
+    signal === 'memory.available'
+      ? {
+          capacity: node.capacityBytes,
+          available: node.availableBytes,
+          threshold: ranked.thresholdBytes,
+          thresholdSource: ranked.thresholdSource,
+        }
+      : {
+          capacity: node.pressure?.observations[signal]?.capacity,
+          available: node.pressure?.observations[signal]?.available,
+          threshold: ranked.pressureThresholds?.[signal],
+          thresholdSource: pressureSourceOf(ranked, signal),
+        };
+  return { signal, state, unit: unitOf(signal), ...amounts, headroom, nextPod: nextPodOf(ranked, signal) };
+}
+
+function nextPodOf(ranked: RankedNode, signal: RowSignal): Unwritten<NodeSignal['nextPod']> {
+  const pod = nextPodFor(ranked, signal);
+  return pod && { namespace: pod.namespace, pod: pod.name };
+}
+
+/** Nodes that evict, then tight ones, then the rest; each by memory headroom. */
+export function byUrgency(nodes: readonly RankedNode[]): readonly RankedNode[] {
+  return byHeadroom(nodes)
+    .map((ranked) => ({ ranked, urgency: urgencyOf(worstSignal(ranked).state) }))
+    .sort((a, b) => a.urgency - b.urgency)
+    .map(({ ranked }) => ranked);
+}

@@ -39,7 +39,11 @@ try {
         input: entries,
         // Shared chunks are next to the threads and as deep as in src/, so that relative URLs to the threads and
         // dist/web/ work.
-        output: { entryFileNames: '[name].js', chunkFileNames: 'service/[name].js' },
+        output: {
+          entryFileNames: '[name].js',
+          chunkFileNames: 'service/[name].js',
+          comments: { legal: true, annotation: false, jsdoc: false },
+        },
       },
     },
   });

@@ -4,6 +4,7 @@ import { dangerOf, reviewCapacity } from '../advice/review/review.ts';
 import { urgencyOf } from '../advice/review/workload-findings.ts';
 import { noFacts } from '../advice/review/workload-sizing.ts';
 import { sortBy } from '../foundation/sort.ts';
+import { spreadsheetText } from '../foundation/text.ts';
 import { abstentions, confidences } from '../ranking/recommendation.ts';
 import { historyProgress, isHistoryKnown, type Snapshot, type WorkloadSummary } from '../ranking/snapshot.ts';
 import { answerSchemas, bytesOrNull, cluster, clusterField, time, type Unwritten } from './schema.ts';
@@ -101,7 +102,7 @@ export function workloadsCsv(rows: readonly Unwritten<WorkloadRow>[], { hasClust
   const columns = Object.keys(workloadRow.shape).filter((column) => hasClusterLabel || column !== 'cluster');
   // Spreadsheets would run names that start with = or @ as formulas.
   const texts = rows.map((row) => ({ ...row, findings: row.findings.map(({ title }) => title).join('; ') }));
-  return stringify(texts, { header: true, columns, escape_formulas: true });
+  return stringify(texts, { header: true, columns, cast: { string: spreadsheetText } });
 }
 
 function rowOf(

@@ -11,6 +11,7 @@ import type { Loaded, Source, SourceOfNow } from '../sources/source.ts';
 import type { CommandContext } from './command-context.ts';
 import { sourceContext } from './load-source.ts';
 import { withBackend } from './prometheus-source.ts';
+import { noSummary } from './source-options.ts';
 import type { Answer } from './terminal/output.ts';
 import { endingFormats, endingListFormats } from './views/endings.ts';
 
@@ -64,8 +65,7 @@ export async function findEndedPod(
   wanted: string,
   { source, loaded, context }: PodSearch,
 ): Promise<Ending | undefined> {
-  const isWanted = (pod: Pick<Ending, 'namespace' | 'name'>): boolean =>
-    wanted === pod.name || wanted === `${pod.namespace}/${pod.name}`;
+  const isWanted = hasName(wanted);
   const known = loaded.endings?.filter(isWanted) ?? [];
   if (loaded.snapshot.nodes.some(({ pods }) => pods.some(({ pod }) => isWanted(pod)))) {
     const stopping = known.find(({ cause, object }) => cause !== 'oom_killed' && object?.phase === 'Running');
@@ -87,6 +87,25 @@ export async function findEndedPod(
   const { endings, failures } = await readEndings(source, sourceContext(context), { namespace, name });
   for (const failure of failures) context.note(failure);
   return newestOfOneName(endings.filter(isWanted));
+}
+
+/** How a pod ended, from files without usage. @throws UsageError if it has not ended, NotFoundError, SourceError */
+export async function requireEndedPod(
+  wanted: string,
+  source: SourceOfNow,
+  context: CommandContext,
+): Promise<Ending> {
+  const { endings, active, failures, limit } = await readEndings(source, sourceContext(context), {});
+  for (const failure of failures) context.note(failure);
+  if (failures.length > 0) context.markFailed();
+  if (active.some(hasName(wanted))) throw new UsageError(`pod ${wanted} has not ended, and ${noSummary}`);
+  const ending = newestOfOneName(endings.filter(hasName(wanted)));
+  if (ending === undefined) throw new NotFoundError(`pod ${wanted} not found on any node`, { remedy: limit });
+  return ending;
+}
+
+function hasName(wanted: string): (pod: Pick<Ending, 'namespace' | 'name'>) => boolean {
+  return ({ namespace, name }) => wanted === name || wanted === `${namespace}/${name}`;
 }
 
 /** @throws UsageError if the pods are in several namespaces. */

@@ -1,5 +1,5 @@
 import { count } from '../advice/wording.ts';
-import { readFileOrInput } from '../foundation/files.ts';
+import { readText } from '../foundation/files.ts';
 import { parseKubeletConfig } from '../kubelet/kubelet-config.ts';
 import type { KubeletRules } from '../kubelet/kubelet-version.ts';
 import { isHistoryKnown, type RankedNode, type Snapshot } from '../ranking/snapshot.ts';
@@ -57,17 +57,9 @@ export function requireHistory({ windowCoverageRatio: ratio }: Snapshot): void {
   throw new CommandError(`peaks are unknown: ${read}`, { remedy: 'use --prometheus.url' });
 }
 
-/** The text of a file; `-` is standard input. @throws CommandError */
-export async function readText(file: string): Promise<string> {
-  try {
-    return (await readFileOrInput(file)).toString('utf8');
-  } catch (cause) {
-    const { code = 'unknown error' } = cause as NodeJS.ErrnoException;
-    throw new CommandError(`${file}: cannot be read (${code})`, { cause });
-  }
-}
+export { readText };
 
-/** Reads a KubeletConfiguration as this kubelet would; `-` is standard input. @throws CommandError, KubeletConfigError */
+/** Reads a KubeletConfiguration as this kubelet would; `-` is standard input. @throws FileError, KubeletConfigError */
 export async function readKubeletConfig(file: string, rules: KubeletRules, context: CommandContext) {
   const config = parseKubeletConfig(await readText(file), rules);
   for (const warning of config.warnings) context.note(`${file}: ${warning}`);

@@ -1,8 +1,9 @@
-import { readFileSync } from 'node:fs';
 import { type Command, Option } from 'commander';
 import { ConfigError, environmentName, type Option as Row, type SettingSources } from '../config/load.ts';
 import { type Config, loadConfig, options } from '../config/options.ts';
 import { UsageError } from '../foundation/errors.ts';
+import { FileError } from '../foundation/file-limits.ts';
+import { readTextSync } from '../foundation/files.ts';
 import type { PrometheusSource, Source } from '../sources/source.ts';
 
 /** Settings, under the names that commander gives them. `loadConfig` checks their values. */
@@ -149,11 +150,7 @@ export function chooseSource(
   const config = configWithoutUrl(sources);
   if (!hasFiles) return { kind: 'live', config, flags };
   if (pods.length === 0) throw new UsageError('--pods is missing (kubectl get pods -A -o json > pods.json)');
-  if (needsUsage && summaries.length === 0) {
-    throw new UsageError(
-      '--summary with the memory usage is missing (kubectl get --raw /api/v1/nodes/NODE/proxy/stats/summary > NODE.json)',
-    );
-  }
+  if (needsUsage && summaries.length === 0) throw new UsageError(noSummary);
   return {
     kind: 'files',
     config,
@@ -178,6 +175,9 @@ function isPrometheusNamed({ flags, environment, fileText }: SettingSources): bo
     flags[name] !== undefined || environment[environmentName(name)] !== undefined || fileText !== undefined
   );
 }
+
+export const noSummary =
+  '--summary with the memory usage is missing (kubectl get --raw /api/v1/nodes/NODE/proxy/stats/summary > NODE.json)';
 
 export const noPrometheus =
   'this needs the history in a Prometheus: run "kubectl port-forward -n NAMESPACE service/prometheus-operated 9090" and add --prometheus.url=http://localhost:9090';
@@ -222,9 +222,9 @@ export function settingSources(given: SettingOptions, environment: Environment):
   const file = given['config.file'] ?? environment[environmentName('config.file')];
   if (typeof file !== 'string') return { flags, environment };
   try {
-    return { flags, environment, fileText: readFileSync(file, 'utf8') };
+    return { flags, environment, fileText: readTextSync(file) };
   } catch (error) {
-    const { code } = error as NodeJS.ErrnoException;
-    throw new ConfigError([`the settings file ${file} cannot be read (${code ?? 'unknown error'})`]);
+    if (!(error instanceof FileError)) throw error;
+    throw new ConfigError([`the settings file ${file} ${error.problem}`]);
   }
 }

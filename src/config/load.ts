@@ -1,6 +1,7 @@
-import { parse, YAMLParseError } from 'yaml';
 import { type ZodType, z } from 'zod';
 import { EvictrankError } from '../foundation/errors.ts';
+import { FileError } from '../foundation/file-limits.ts';
+import { parseYamlDocuments } from '../foundation/yaml-documents.ts';
 
 export interface Option<Schema extends ZodType = ZodType> {
   /** On the command line (`--prometheus.url`), in the file (`prometheus.url: …`) and, in capitals, in the environment. */
@@ -136,13 +137,14 @@ function readFile(text: string | undefined, problems: string[]): Record<string, 
 
 /**
  * Parses YAML that may contain secrets.
- * @returns `problem` if it is invalid. The parser's messages quote the line, so only its number is reported.
+ * @returns `problem` if it is invalid. It never quotes the text.
  */
 export function parseSecretYaml(text: string): { readonly content?: unknown; readonly problem?: string } {
   try {
-    return { content: parse(text, { logLevel: 'error' }) };
+    const [content, ...more] = parseYamlDocuments(text, { hasUniqueKeys: true });
+    return more.length === 0 ? { content } : { problem: 'has several YAML documents: join them into one' };
   } catch (error) {
-    const line = error instanceof YAMLParseError ? error.linePos?.[0].line : undefined;
-    return { problem: `is not YAML${line === undefined ? '' : ` (line ${line})`}` };
+    if (!(error instanceof FileError)) throw error;
+    return { problem: error.problem };
   }
 }

@@ -9,6 +9,8 @@ export const fileLimits = {
   yamlBytes: 16 * mebibyte,
   /** A JSON list, which is read in pieces. */
   listBytes: 4096 * mebibyte,
+  /** In one list, or one file of lists. */
+  objects: 1_000_000,
   /** More doesn't fit into a JavaScript string. */
   snapshotBytes: 511 * mebibyte,
   /** Unpacked size divided by gzip size. */

@@ -1,8 +1,7 @@
 /** Reads the files of users, and standard input: UTF-8 or UTF-16, packed with gzip or not, within `fileLimits`. */
 import { closeSync, createReadStream, openSync, readSync } from 'node:fs';
-import { readFile, stat } from 'node:fs/promises';
+import { stat } from 'node:fs/promises';
 import { pipeline } from 'node:stream';
-import { buffer } from 'node:stream/consumers';
 import { StringDecoder } from 'node:string_decoder';
 import { createGunzip } from 'node:zlib';
 import { mebibyte } from './byte-units.ts';
@@ -59,7 +58,7 @@ export function readTextSync(file: string): string {
 }
 
 /** The text without BOM, with CRLF as LF. */
-export function decodeText(bytes: Buffer): string {
+function decodeText(bytes: Buffer): string {
   return new TextDecoder(encodingOf(bytes)).decode(bytes).replaceAll('\r\n', '\n');
 }
 
@@ -153,8 +152,4 @@ async function* decoded(source: AsyncIterable<Buffer>): AsyncGenerator<string> {
     yield chunk === head ? text.replace(/^\uFEFF/, '') : text;
   }
   yield decoder.end();
-}
-
-export function readFileOrInput(file: string): Promise<Buffer> {
-  return file === '-' ? buffer(process.stdin) : readFile(file);
 }

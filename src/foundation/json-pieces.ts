@@ -5,6 +5,8 @@ export interface Piece {
   readonly value: unknown;
   /** The position in `items`; undefined for a document. */
   readonly index?: number;
+  /** The kind of an item's list, if it stands before the items. */
+  readonly listKind?: string | undefined;
 }
 
 export interface JsonLimits {
@@ -35,6 +37,7 @@ export class JsonSplitter {
   #document: OpenPiece = { text: '', values: 0, line: 1 };
   #item: OpenPiece | undefined;
   #index = 0;
+  #listKind: string | undefined;
   #depth = 0;
   #line = 1;
   #isInString = false;
@@ -69,6 +72,7 @@ export class JsonSplitter {
         if (!this.#startsItems(chunk, at)) continue;
         keepUpTo(at + 1);
         this.#index = 0;
+        this.#listKind = /"kind"\s*:\s*"(\w*List)"/.exec(this.#document.text)?.[1];
         this.#item = this.#newPiece();
       } else if (this.#item !== undefined && this.#depth === itemDepth) {
         keepUpTo(at);
@@ -134,6 +138,7 @@ export class JsonSplitter {
   #startsItems(chunk: string, at: number): boolean {
     return (
       this.#splitsItems &&
+      this.#gap === undefined &&
       this.#depth === itemDepth &&
       /[\s{,]"items"\s*:\s*\[$/.test(this.#textBefore(chunk, at + 1))
     );
@@ -151,7 +156,7 @@ export class JsonSplitter {
       this.#gap = { offset: this.#document.text.length, line: this.#line };
       if (this.#index === 0 && item.text.trim() === '') return [];
     }
-    return [{ value: parsePiece(item), index: this.#index++ }];
+    return [{ value: parsePiece(item), index: this.#index++, listKind: this.#listKind }];
   }
 
   #endDocument(): Piece {

@@ -26,7 +26,7 @@ function parseJsonOrFlowYaml(text: string): unknown[] {
     try {
       return parseYamlDocuments(text);
     } catch (yamlError) {
-      throw /^[\s{[]*"/.test(text) ? jsonError : yamlError;
+      throw /^[\s{[]*(?:"|$)/.test(text) ? jsonError : yamlError;
     }
   }
 }

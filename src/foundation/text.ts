@@ -4,10 +4,18 @@ export function compareText(a: string, b: string): number {
   return a < b ? -1 : 1;
 }
 
-/** Control characters, line separators, and the marks that reorder the text around them. */
-const unprintable = /[\p{Cc}\u2028\u2029\u202a-\u202e\u2066-\u2069]/gu;
-
-/** Makes text safe for one line of output: a newline becomes `\u000a`. */
+/** Names come from files and backends, so control characters and line breaks are replaced. */
 export function printable(text: string): string {
-  return text.replaceAll(unprintable, (found) => `\\u${found.charCodeAt(0).toString(16).padStart(4, '0')}`);
+  return text.replaceAll(/[\p{Cc}\p{Cf}\u2028\u2029]/gu, '\uFFFD');
+}
+
+/** The same for texts that may have several lines, which are joined. */
+export function printableLine(text: string): string {
+  return printable(text.replaceAll(/[\r\n\t]+/g, ' '));
+}
+
+/** A quote keeps spreadsheets from running a text as a formula. */
+export function spreadsheetText(text: string): string {
+  const line = printableLine(text);
+  return /^\s*[=+\-@\uFF1D\uFF0B\uFF0D\uFF20]/.test(line) ? `'${line}` : line;
 }

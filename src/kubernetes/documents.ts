@@ -16,6 +16,23 @@ export function describeProblem({ file, message }: DocumentProblem): string {
   return `${file}: ${message}`;
 }
 
+/** One object of a file that is read in pieces. */
+export class FileObject {
+  readonly value: unknown;
+  readonly kind: unknown;
+  readonly place: readonly PropertyKey[];
+
+  constructor(value: unknown, kind: unknown, place: readonly PropertyKey[]) {
+    this.value = value;
+    this.kind = kind;
+    this.place = place;
+  }
+}
+
+export function listOf({ kind, command }: ObjectKind<z.ZodType>): string {
+  return `a list of ${kind} objects (${command})`;
+}
+
 const list = z.looseObject({ kind: z.string().optional(), items: z.array(z.unknown()).nullish() });
 
 /**
@@ -24,9 +41,11 @@ const list = z.looseObject({ kind: z.string().optional(), items: z.array(z.unkno
  */
 export function parseList<Schema extends z.ZodType>(
   content: unknown,
-  { kind, command, schema }: ObjectKind<Schema>,
+  objectKind: ObjectKind<Schema>,
 ): readonly z.output<Schema>[] {
-  const wanted = `a list of ${kind} objects (${command})`;
+  if (content instanceof FileObject) return parseIncluded(content, objectKind);
+  const { kind, schema } = objectKind;
+  const wanted = listOf(objectKind);
   const { data } = list.safeParse(content);
   if (data?.kind === kind) return [parseObject(content, schema)];
   if (data?.items === undefined || ![undefined, 'List', `${kind}List`].includes(data.kind)) {
@@ -49,6 +68,9 @@ export function parseIncluded<Schema extends z.ZodType>(
   content: unknown,
   { kind, schema }: ObjectKind<Schema>,
 ): readonly z.output<Schema>[] {
+  if (content instanceof FileObject) {
+    return content.kind === kind ? [parseObject(content.value, schema, content.place)] : [];
+  }
   return (list.safeParse(content).data?.items ?? []).flatMap((value, index) =>
     (value as { kind?: unknown } | null)?.kind === kind ? [parseObject(value, schema, ['items', index])] : [],
   );
@@ -68,6 +90,7 @@ export function parseObject<Schema extends z.ZodType>(
 
 export function notWanted(content: unknown, wanted: string): DocumentError {
   const { kind, message } = (content ?? {}) as { kind?: unknown; message?: unknown };
+  if (typeof content === 'string') return new DocumentError(`is not JSON or YAML, expected ${wanted}`);
   if (kind === 'Status') return new DocumentError(`is a Kubernetes error, not data: ${String(message)}`);
   return new DocumentError(typeof kind === 'string' ? `is a ${kind}, not ${wanted}` : `is not ${wanted}`);
 }

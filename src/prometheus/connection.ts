@@ -1,9 +1,11 @@
-import { readFile } from 'node:fs/promises';
 import { Agent as HttpAgent } from 'node:http';
 import { Agent as HttpsAgent } from 'node:https';
+import { resolve } from 'node:path';
 import { isDeepStrictEqual } from 'node:util';
 import type { Config } from '../config/options.ts';
 import { headersWithTenant } from '../config/tenant.ts';
+import type { FileError } from '../foundation/file-limits.ts';
+import { readText } from '../foundation/files.ts';
 import { QueryFailure } from './failures.ts';
 
 export type PrometheusSettings = Pick<Config, Extract<keyof Config, `prometheus${string}`>>;
@@ -63,8 +65,8 @@ async function readHeaders(settings: PrometheusSettings): Promise<Record<string,
 /** Trims whitespace: editors and `kubectl create secret` leave a newline at the end. */
 async function readOptional(path: string | undefined, what: string): Promise<string | undefined> {
   if (path === undefined) return undefined;
-  const text = await readFile(path, 'utf8').catch((error: NodeJS.ErrnoException) => {
-    throw new QueryFailure('unreadable_file', `the ${what} ${path} cannot be read (${error.code})`);
+  const text = await readText(resolve(path)).catch((error: FileError) => {
+    throw new QueryFailure('unreadable_file', `the ${what} ${path} ${error.problem}`);
   });
   if (text.trim() === '') throw new QueryFailure('unreadable_file', `the ${what} ${path} is empty`);
   return text.trim();

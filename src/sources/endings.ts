@@ -1,12 +1,15 @@
 import { type Ending, joinEndings } from '../cluster/endings.ts';
 import { readClusterFiles } from '../kubernetes/cluster-objects.ts';
 import { type EndingScope, readLiveEndings } from '../kubernetes/live-endings.ts';
+import type { KubernetesPod } from '../kubernetes/objects.ts';
 import { describeFailures, withLiveApi } from './kubernetes.ts';
 import { type SourceContext, SourceError, type SourceOfNow } from './source.ts';
 
 export interface EndingRecord {
   /** Newest first. */
   readonly endings: readonly Ending[];
+  /** Pods that are on a node and have not finished. An ending may be that of an earlier pod with the same name. */
+  readonly active: readonly KubernetesPod[];
   /** Documents that could not be read. */
   readonly failures: readonly string[];
   /** What this source can miss. */
@@ -34,6 +37,9 @@ export async function readEndings(
     source.kind === 'live' || objects.events.length > 0 || Boolean(source.files.events?.length);
   return {
     endings: joinEndings(objects).filter(({ namespace }) => namespace === (scope.namespace ?? namespace)),
+    active: objects.pods.filter(
+      ({ node, phase }) => node !== undefined && phase !== 'Failed' && phase !== 'Succeeded',
+    ),
     failures,
     limit: hasEvents ? eventsExpire : eventsMissing,
   };

@@ -1,11 +1,13 @@
 import { createHash } from 'node:crypto';
 import { writeFile } from 'node:fs/promises';
 import { promisify } from 'node:util';
-import { gunzip, gzip } from 'node:zlib';
+import { gzip } from 'node:zlib';
 import { z } from 'zod';
 import { EvictrankError } from '../foundation/errors.ts';
-import { readFileOrInput } from '../foundation/files.ts';
+import { fileLimits, inFile } from '../foundation/file-limits.ts';
+import { describeFileFailure, readText } from '../foundation/files.ts';
 import { nullForUnknown } from '../foundation/json.ts';
+import { parseJsonDocuments } from '../foundation/json-pieces.ts';
 import { type NodeWithoutRows, withSignalRows } from '../ranking/signal-rows.ts';
 import type { Snapshot } from '../ranking/snapshot.ts';
 import { snapshotOfFormat1 } from './snapshot-format-1.ts';
@@ -38,16 +40,16 @@ function digestOf(snapshot: unknown): string {
   return createHash('sha256').update(JSON.stringify(snapshot, nullForUnknown)).digest('hex');
 }
 
-/** Larger texts don't fit into a JavaScript string. */
-const maxUnpackedBytes = 500 * 2 ** 20;
+/** Snapshots have about 20 bytes per value. Much denser JSON would need too much memory. */
+const leastBytesPerValue = 10;
 
 export class SnapshotFileError extends EvictrankError {
   override readonly name = 'SnapshotFileError';
 }
 
-/** @throws SnapshotFileError naming the file. */
+/** @throws FileError or SnapshotFileError, naming the file. */
 export async function readSnapshotFile(file: string): Promise<Snapshot> {
-  const { data } = document.safeParse(parseJson(await readText(file), file));
+  const { data } = document.safeParse(await readJson(file));
   if (data === undefined) {
     throw new SnapshotFileError(`${file}: is not a snapshot`, {
       remedy: 'create one with evictrank snapshot, or pass files of kubectl with --pods and --summary',
@@ -61,7 +63,7 @@ export async function readSnapshotFile(file: string): Promise<Snapshot> {
       { remedy: 'use the evictrank version that wrote it, or create it again' },
     );
   }
-  if (digest === digestOf(snapshot)) return fromStored(snapshot as StoredSnapshot);
+  if (digest === digestOf(snapshot ?? null)) return fromStored(snapshot as StoredSnapshot);
   throw new SnapshotFileError(`${file}: has been changed since it was written`, {
     remedy: 'create it again',
   });
@@ -76,30 +78,25 @@ function migrateFormat1(stored: unknown, file: string): Snapshot {
   });
 }
 
-async function readText(file: string): Promise<string> {
+/** Undefined unless the file has exactly one document. */
+async function readJson(file: string): Promise<unknown> {
+  const text = await readText(file, fileLimits.snapshotBytes);
+  const values = Math.max(fileLimits.values, Math.ceil(text.length / leastBytesPerValue));
   try {
-    const bytes = await readFileOrInput(file);
-    const isPacked = bytes[0] === 0x1f && bytes[1] === 0x8b;
-    const plain = isPacked ? await promisify(gunzip)(bytes, { maxOutputLength: maxUnpackedBytes }) : bytes;
-    return plain.toString('utf8');
-  } catch (cause) {
-    const { code = 'unknown error' } = cause as NodeJS.ErrnoException;
-    throw new SnapshotFileError(`${file}: cannot be read (${code})`, { cause });
+    const documents = parseJsonDocuments(text, { bytes: fileLimits.snapshotBytes, values });
+    return documents.length === 1 ? unknownForNull(documents[0]) : undefined;
+  } catch (error) {
+    throw inFile(file, error);
   }
 }
 
 /** Unknown values are null in the file. If their keys were missing, answers would miss them too. */
-function unknownForNull(_key: string, value: Record<string, unknown> | null): unknown {
-  if (typeof value === 'object') for (const key in value) value[key] ??= undefined;
+function unknownForNull(value: unknown): unknown {
+  if (value === null || typeof value !== 'object') return value ?? undefined;
+  const fields = value as Record<string, unknown>;
+  for (const key of Array.isArray(value) ? value.keys() : Object.keys(value))
+    fields[key] = unknownForNull(fields[key]);
   return value;
-}
-
-function parseJson(text: string, file: string): unknown {
-  try {
-    return JSON.parse(text, unknownForNull);
-  } catch (cause) {
-    throw new SnapshotFileError(`${file}: is not JSON, or was cut off`, { cause });
-  }
 }
 
 /** The text of a snapshot file. `writtenBy`: version of evictrank, for people. */
@@ -115,7 +112,8 @@ export async function writeSnapshotFile(file: string, text: string): Promise<voi
   try {
     await writeFile(file, bytes);
   } catch (error) {
-    const { code = 'unknown error' } = error as NodeJS.ErrnoException;
-    throw new SnapshotFileError(`${file}: cannot be written (${code})`, { cause: error });
+    throw new SnapshotFileError(`${file}: cannot be written (${describeFileFailure(error)})`, {
+      cause: error,
+    });
   }
 }

@@ -33,7 +33,7 @@ async function rank(files: { pods?: unknown; summary?: unknown; nodes?: unknown 
 describe('an invalid file ends the command with one line that names it', () => {
   test.each<[string, Parameters<typeof rank>[0], RegExp]>([
     ['is not JSON', { pods: 'NAME READY\nx 1/1' }, /pods\.json: is not JSON/],
-    ['is empty', { pods: '' }, /pods\.json: is not JSON \(it is empty\)/],
+    ['is empty', { pods: '' }, /pods\.json: is empty/],
     ['is cut off', { pods: JSON.stringify(pods).slice(0, 80) }, /pods\.json: is not JSON/],
     ['has another kind', { pods: { kind: 'NodeList', items: [] } }, /pods\.json: is a NodeList/],
     [
@@ -75,11 +75,11 @@ describe('an invalid file ends the command with one line that names it', () => {
     expect(status).toBe(1);
   });
 
-  test('is too large, with advice to split it', async () => {
+  test('is too large', async () => {
     const path = session.file('huge.json', '');
-    truncateSync(path, 513 * 2 ** 20);
+    truncateSync(path, 4097 * 2 ** 20);
     const { status, stderr } = await session.run('rank', '--pods', path, '--summary', path);
-    expect(stderr).toMatch(/huge\.json: cannot be read \(ERR_STRING_TOO_LONG\) \(write one file per node/);
+    expect(stderr).toMatch(/huge\.json: is larger than the limit of 4 GiB/);
     expect(status).toBe(1);
   });
 
@@ -91,7 +91,7 @@ describe('an invalid file ends the command with one line that names it', () => {
       '--summary',
       '/nowhere.json',
     );
-    expect(stderr).toContain('/nowhere.json: cannot be read (ENOENT)');
+    expect(stderr).toContain('/nowhere.json: cannot be read (no such file)');
     expect(status).toBe(1);
   });
 });

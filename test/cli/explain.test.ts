@@ -123,7 +123,7 @@ describe('evictrank explain', () => {
     ],
     [files as string[], 2, "missing required argument 'NAMESPACE/NAME'"],
     [['prod/api-7d9f', ...files, '--output', 'xml'], 2, 'Allowed choices are table, json'],
-    [['prod/api-7d9f', ...files, '--kubelet-config', '/nowhere'], 1, 'cannot be read (ENOENT)'],
+    [['prod/api-7d9f', ...files, '--kubelet-config', '/nowhere'], 1, 'cannot be read (no such file)'],
   ])('%j ends with %i', async (words, status, note) => {
     const run = await session.run('explain', ...words);
     expect(run.stderr).toContain(note);

@@ -127,7 +127,7 @@ describe('the settings', () => {
       'unknown setting "refresh.intervall" in the settings file',
     ]);
     expect(problemsOf(url, 'a: [secret')).toEqual([
-      expect.stringMatching(/^the settings file is not YAML \(line \d+\)$/),
+      expect.stringMatching(/^the settings file is not valid YAML: line \d+, column \d+: [a-z, ]+$/),
     ]);
   });
 });

@@ -42,7 +42,7 @@ test('sends extra headers unchanged, including colons', async () => {
 });
 
 test.each([
-  ['is missing', undefined, /bearer token file \/.* cannot be read \(ENOENT\)$/],
+  ['is missing', undefined, /bearer token file \/.* cannot be read \(no such file\)$/],
   ['is empty', ' \n', /bearer token file \/.* is empty$/],
 ])('a token file that %s fails the query, and nothing is sent', async (_name, content, message) => {
   const server = await startWireServer(ok);

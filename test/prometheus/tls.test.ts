@@ -151,7 +151,7 @@ test('reports the name of a missing CA file', async () => {
     clientFor(server.url, { prometheusCaFile: '/missing/ca.crt' }).instant(QUERY),
   );
   expect(error.kind).toBe('unreadable_file');
-  expect(error.message).toContain('the CA file /missing/ca.crt cannot be read (ENOENT)');
+  expect(error.message).toContain('the CA file /missing/ca.crt cannot be read (no such file)');
 });
 
 test('logs once that verification is skipped', () => {

@@ -199,7 +199,7 @@ describe('an invalid setting', () => {
   });
 
   it.each([
-    ['is not YAML', 'prometheus.header: ["X-Key: Passw0rd\n', 'is not YAML (line 2)'],
+    ['is not YAML', 'prometheus.header: ["X-Key: Passw0rd\n', 'is not valid YAML: line 2'],
     [
       'begins with text that YAML warns about',
       '%Passw0rd\n---\nprometheus.url: x\n',

@@ -5,7 +5,7 @@ import type { FoundPod } from '../../ranking/snapshot.ts';
 import { askForPodDetail, type PodDetailOutcome } from '../../sources/pod-detail.ts';
 import type { Loaded, Source } from '../../sources/source.ts';
 import { addExamples, bareName, type CommandContext, choosePod } from '../command-context.ts';
-import { findEndedPod } from '../endings.ts';
+import { findEndedPod, requireEndedPod } from '../endings.ts';
 import { load, readKubeletConfig } from '../load-source.ts';
 import { withBackend } from '../prometheus-source.ts';
 import { addSourceOptions, chooseSource, type SourceOptions } from '../source-options.ts';
@@ -34,7 +34,11 @@ export function define(command: Command, context: CommandContext): void {
   ]);
   command.action(async (name: string, given: PodOptions) => {
     const wanted = given.namespace === undefined ? name : `${given.namespace}/${name}`;
-    const source = chooseSource(given, context.terminal.environment);
+    const source = chooseSource(given, context.terminal.environment, { needsUsage: false });
+    if (source.kind === 'files' && source.files.summaries.length === 0) {
+      print(context.terminal, given.output, endingFormats(await requireEndedPod(wanted, source, context)));
+      return;
+    }
     const loaded = await load(source, context, { needsWindow: true, scope: { pod: wanted } });
     const ending = await findEndedPod(wanted, { source, loaded, context });
     if (ending !== undefined) {

@@ -5,6 +5,7 @@ import { type ContainerSizing, injectorOf } from '../../advice/review/workload-s
 import { count } from '../../advice/wording.ts';
 import { isPatchable, type WorkloadPatch } from '../../advice/workload-patch.ts';
 import { formatMebibytes } from '../../foundation/byte-text.ts';
+import { printableLine } from '../../foundation/text.ts';
 import { nameOf, resizeText, sumsOf } from './text.ts';
 
 /** Strategic merge patches for kustomize, one document per workload. Comments say what is left out. */
@@ -75,5 +76,5 @@ function bytesOrNone(bytes: number | undefined): string {
 
 /** Line breaks in names must not end the comment. */
 export function comment(lines: readonly string[]): string {
-  return lines.map((line) => `# ${line.replaceAll(/[\r\n]/g, ' ')}\n`).join('');
+  return lines.map((line) => `# ${printableLine(line)}\n`).join('');
 }

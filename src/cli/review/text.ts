@@ -1,10 +1,12 @@
 /** The review for people, in a terminal and in Markdown. The HTML report uses the same words and columns. */
+
 import { type Finding, percent } from '../../advice/review/findings.ts';
 import type { ClusterReview, NodeReview, Review, WorkloadReview } from '../../advice/review/review.ts';
 import { urgencyOf } from '../../advice/review/workload-findings.ts';
 import { count, enumerate, sentences } from '../../advice/wording.ts';
 import { formatMebibyteDifference, formatMebibytes, readableBytes } from '../../foundation/byte-text.ts';
 import { sortBy } from '../../foundation/sort.ts';
+import { printable } from '../../foundation/text.ts';
 import { requestSetters } from '../../ranking/recommendation.ts';
 import { type Column, escapeMarkdown, markdownTable, mebibytes, table, wrap } from '../terminal/table.ts';
 import type { Layout } from '../terminal/terminal.ts';
@@ -170,7 +172,7 @@ export function reviewTable(review: Review, layout: Layout): string {
     '',
     bold(`Findings: ${found.length}`),
     ...found.flatMap(([subject, finding]) => [
-      `${cyan(finding.title)}: ${subject}`,
+      `${cyan(finding.title)}: ${printable(subject)}`,
       ...wrap(`${finding.numbers}.`, layout, { indent: 4 }),
       ...wrap(`→ ${remedyText(finding)}`, layout, { indent: 4, hang: 2 }),
     ]),

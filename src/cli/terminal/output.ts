@@ -2,6 +2,7 @@ import { type Command, Option } from 'commander';
 import { stringify as writeCsv } from 'csv-stringify/sync';
 import { stringify as writeYaml } from 'yaml';
 import { nullForUnknown } from '../../foundation/json.ts';
+import { printable, spreadsheetText } from '../../foundation/text.ts';
 import { type Column, escapeMarkdown, markdownTable, table, wrap } from './table.ts';
 import { type Layout, layoutOf, type Terminal } from './terminal.ts';
 
@@ -44,6 +45,11 @@ export function dataFormats(data: unknown): Answer {
   return { json, yaml: () => writeYaml(JSON.parse(json())) };
 }
 
+/** `-o name`: exactly one word for each object, because scripts pass them on to kubectl. */
+export function nameLines(kind: string, names: readonly string[]): string {
+  return names.map((name) => `${kind}/${printable(name).replaceAll(/\s/g, '\uFFFD')}\n`).join('');
+}
+
 /** A sentence, notes on it, and a table. */
 interface Finding<Row> {
   readonly head: string;
@@ -79,7 +85,7 @@ export function joinFindings(findings: readonly Answer[]): Answer {
   return { table: joined('table'), markdown: joined('markdown') };
 }
 
-/** RFC 4180 with a header. A quote keeps spreadsheets from running a text as a formula. */
+/** RFC 4180 with a header. */
 export function csvText(header: readonly string[], rows: readonly object[]): string {
   return writeCsv([...rows], {
     header: true,
@@ -87,7 +93,8 @@ export function csvText(header: readonly string[], rows: readonly object[]): str
     cast: {
       boolean: String,
       number: (value) => String(value),
-      string: (value) => (/^[=+\-@\t\r]/.test(value) ? `'${value}` : value),
+      string: spreadsheetText,
+      object: (value) => printable(JSON.stringify(value)),
     },
   });
 }

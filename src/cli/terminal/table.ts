@@ -1,5 +1,6 @@
 import { formatMebibytes } from '../../foundation/byte-text.ts';
-import { type Layout, printable } from './terminal.ts';
+import { printable, printableLine } from '../../foundation/text.ts';
+import type { Layout } from './terminal.ts';
 
 /** A column, the same in the terminal and in Markdown. */
 export interface Column<Row> {
@@ -76,9 +77,11 @@ export function markdownTable<Row>(columns: readonly Column<Row>[], rows: readon
   ];
 }
 
-/** Names come from the cluster and must not become markup. */
+/** Names come from the cluster and must not become markup. A backslash doesn't stop a mention, but a code span does. */
 export function escapeMarkdown(text: string): string {
-  return text.replaceAll(/[\\`*_[\]<>|#!]/g, (mark) => `\\${mark}`).replaceAll(/[\r\n]+/g, ' ');
+  return printableLine(text).replaceAll(/[\\`*_[\]<>|#!~]|&(?=\w+;)|@[\w/@-]+/g, (found) =>
+    found.startsWith('@') ? `\`${found}\`` : `\\${found}`,
+  );
 }
 
 /** Limits of the line width: narrower text breaks at every name, wider text is hard to read. */

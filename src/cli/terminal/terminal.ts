@@ -1,4 +1,5 @@
 import { styleText } from 'node:util';
+import { printable } from '../../foundation/text.ts';
 
 /** Input and output of a command: those of the process, or of a test. */
 export interface Terminal {
@@ -35,7 +36,7 @@ export function layoutOf({
   const isColored = isOutputTerminal && !environment.NO_COLOR && environment.TERM !== 'dumb';
   // styleText would check the output of the process instead of this terminal.
   const paint = (style: (typeof styles)[number]) => (text: string) =>
-    isColored ? styleText(style, text, { validateStream: false }) : text;
+    isColored ? styleText(style, printable(text), { validateStream: false }) : printable(text);
   const colors = Object.fromEntries(styles.map((style) => [style, paint(style)])) as Layout['colors'];
   return { width: columns, colors };
 }
@@ -73,7 +74,4 @@ export async function withProgress<T>(
   }
 }
 
-/** Names come from files and backends, so control characters are replaced. */
-export function printable(text: string): string {
-  return text.replaceAll(/\p{Cc}|\p{Cf}/gu, '\uFFFD');
-}
+export { printable };

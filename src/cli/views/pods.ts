@@ -5,7 +5,7 @@ import { podFilter } from '../../cluster/pod.ts';
 import { formatBounds, formatMebibytes } from '../../foundation/byte-text.ts';
 import type { RankedNode, RankedPod } from '../../ranking/snapshot.ts';
 import type { Selection } from '../selection.ts';
-import { type Answer, csvText, dataFormats } from '../terminal/output.ts';
+import { type Answer, csvText, dataFormats, nameLines } from '../terminal/output.ts';
 import { type Column, mebibytes, table } from '../terminal/table.ts';
 import { limitColumn, nodeColumn } from './nodes.ts';
 
@@ -66,7 +66,11 @@ const columns: readonly Column<PodRow>[] = [
 export function podFormats(pods: readonly PodRow[]): Answer {
   return {
     table: (layout) => [...table(columns, pods, layout), ''].join('\n'),
-    name: () => pods.map(({ pod }) => `pod/${pod}\n`).join(''),
+    name: () =>
+      nameLines(
+        'pod',
+        pods.map(({ pod }) => pod),
+      ),
     ...dataFormats({ pods }),
     csv: () => csvText(Object.keys(pods[0] ?? {}), pods),
   };

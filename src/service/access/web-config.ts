@@ -1,5 +1,4 @@
 import { X509Certificate } from 'node:crypto';
-import { readFile } from 'node:fs/promises';
 import { dirname, resolve } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
 import { createSecureContext, type TlsOptions } from 'node:tls';
@@ -7,6 +6,8 @@ import { isDeepStrictEqual } from 'node:util';
 import { z } from 'zod';
 import { ConfigError, parseSecretYaml } from '../../config/load.ts';
 import { describeError } from '../../foundation/errors.ts';
+import type { FileError } from '../../foundation/file-limits.ts';
+import { readText } from '../../foundation/files.ts';
 import type { Logger } from '../../foundation/logger.ts';
 
 /** Logins and TLS certificates of the service. */
@@ -83,10 +84,9 @@ export async function readWebConfig(path: string): Promise<WebConfig> {
   const problems: string[] = [];
   const read = async (what: string, named: string): Promise<Buffer | undefined> => {
     try {
-      return await readFile(resolve(dirname(path), named));
+      return Buffer.from(await readText(resolve(dirname(path), named)));
     } catch (error) {
-      const { code = 'unknown error' } = error as NodeJS.ErrnoException;
-      problems.push(`${what} cannot be read (${named}: ${code})`);
+      problems.push(`${what} (${named}) ${(error as FileError).problem}`);
       return undefined;
     }
   };

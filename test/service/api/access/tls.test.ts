@@ -120,7 +120,7 @@ describe('TLS', () => {
   it.each([
     ['turns off TLS', '', 'restart to turn TLS'],
     ['no longer requires certificates', tls(), 'restart to turn TLS'],
-    ['is invalid YAML', 'tls_server_config: [', 'it is not YAML (line 1)'],
+    ['is invalid YAML', 'tls_server_config: [', 'it is not valid YAML: line 1'],
   ])('keeps the previous configuration if the file %s, and logs why', async (_name, text, problem) => {
     const { url, write, lines } = await serve(closed);
     write('web.yaml', text);

@@ -64,7 +64,7 @@ describe('the web configuration', () => {
   });
 
   it.each([
-    ['a: [', 'it is not YAML (line 1)'],
+    ['a: [', 'it is not valid YAML: line 1'],
     ['- a', 'expected object'],
     ['http_server_config: { http2: true }', 'http_server_config is not known or not supported'],
     [`${tls}, cipher_suites: [] }`, 'tls_server_config.cipher_suites is not known'],
@@ -72,7 +72,7 @@ describe('the web configuration', () => {
     ['tls_server_config: { cert_file: tls.crt, key_file: other.key }', 'MISMATCH'],
     [
       'tls_server_config: { cert_file: no.crt, key_file: tls.key }',
-      'cert_file cannot be read (no.crt: ENOENT)',
+      'cert_file (no.crt) cannot be read (no such file)',
     ],
     ['tls_server_config: { cert_file: token, key_file: tls.key }', 'not a certificate with its key'],
     [`${verified}, client_ca_file: token }`, 'client_ca_file holds no certificate'],
@@ -86,8 +86,8 @@ describe('the web configuration', () => {
     [`basic_auth_users: { alice: "${hash.replace('$04$', '$31$')}" }`, 'a cost from 4 to 14'],
     [`basic_auth_users: { alice: "${hash.slice(0, -1)}" }`, 'must be a bcrypt hash'],
     [`basic_auth_users: { "a:b": "${hash}" }`, 'or contain a colon'],
-    [`basic_auth_users:\n  alice: ${hash}\n  alice: ${hash}\n`, 'it is not YAML'],
-    ['bearer_token_files: [gone]', 'a bearer token file cannot be read (gone: ENOENT)'],
+    [`basic_auth_users:\n  alice: ${hash}\n  alice: ${hash}\n`, 'it is not valid YAML'],
+    ['bearer_token_files: [gone]', 'a bearer token file (gone) cannot be read (no such file)'],
   ])('rejects %j: %s', async (text, message) => {
     expect(await problemsOf(text)).toContain(message);
   });
@@ -108,7 +108,7 @@ describe('the web configuration', () => {
 
   it('names a missing file', async () => {
     await expect(readWebConfig('/no/such/web.yaml')).rejects.toThrow(
-      'it cannot be read (/no/such/web.yaml: ENOENT)',
+      'it (/no/such/web.yaml) cannot be read (no such file)',
     );
   });
 });

@@ -1,0 +1,33 @@
+import { fileLimits, inFile } from './file-limits.ts';
+import { readChunks } from './files.ts';
+import { JsonSplitter, type Piece } from './json-pieces.ts';
+import { parseDocuments } from './parse-documents.ts';
+import { yamlTooLarge } from './yaml-documents.ts';
+
+/** Enough to tell JSON from YAML. */
+const headLength = 1024;
+
+/**
+ * Reads a file that may be larger than memory. The items of a JSON list come one by one, followed by the list
+ * without them. YAML comes as whole documents.
+ * @throws FileError
+ */
+export async function* readPieces(file: string): AsyncGenerator<Piece> {
+  const splitter = new JsonSplitter('items');
+  let head = '';
+  let text = '';
+  try {
+    for await (const chunk of readChunks(file, fileLimits.listBytes)) {
+      head += chunk.slice(0, headLength - head.length);
+      text += chunk;
+      if (/^[\s[]*\{\s*"/.test(head)) {
+        yield* splitter.push(text);
+        text = '';
+      } else if (text.length > fileLimits.yamlBytes) throw yamlTooLarge();
+    }
+    splitter.end();
+    yield* parseDocuments(text).map((value) => ({ value }));
+  } catch (error) {
+    throw inFile(file, error);
+  }
+}

@@ -1,9 +1,11 @@
 /** What it takes to apply a protection plan: patches and nodes. */
 
+import type { WorkloadKey } from '../cluster/pod.ts';
 import { workloadText } from '../cluster/workload.ts';
-import type { Snapshot } from '../ranking/snapshot.ts';
+import { summarizeHourlyPeaks } from '../ranking/recommendation.ts';
+import type { RankedPod, Snapshot } from '../ranking/snapshot.ts';
 import type { Protection } from './protection.ts';
-import { raiseRequestTo } from './request-change.ts';
+import { explainsRequest, highestRequest, type MeasuredSpec, raiseRequestTo } from './request-change.ts';
 import { estimateNodes } from './review/nodes-needed.ts';
 import { groupPods } from './review/review.ts';
 import type { ReviewFacts } from './review/workload-sizing.ts';
@@ -14,6 +16,8 @@ export interface ProtectionPatch {
   readonly patch: WorkloadPatch | undefined;
   /** Whether some or all of the change is missing from the patch. */
   readonly isByHand: boolean;
+  /** Set if limits allow only this request for each pod, which is less than planned. */
+  readonly limitedToBytes: number | undefined;
 }
 
 export interface NodesNeeded {
@@ -29,18 +33,39 @@ export function protectionPatches(
   const podsOf = groupPods(nodes);
   return changes.map((change) => {
     const { newRequestBytes, newPriorityClass } = change;
-    const spec = podsOf
-      .get(workloadText(change))
-      ?.map(({ pod }) => facts.specOf(pod))
-      .find(Boolean);
-    const raised = newRequestBytes && spec ? raiseRequestTo(spec, newRequestBytes) : undefined;
+    const spec = busiestSpec(change, podsOf.get(workloadText(change)) ?? [], facts);
+    const allowedBytes = Math.min(newRequestBytes ?? 0, spec === undefined ? 0 : highestRequest(spec));
+    const raised = spec && raiseRequestTo(spec, allowedBytes);
     const patch = workloadPatch(change, {
       ...(newPriorityClass === undefined ? {} : { priorityClassName: newPriorityClass }),
       ...raised?.patch,
     });
     const isByHand = patch === undefined || (newRequestBytes !== undefined && raised === undefined);
-    return { change, patch, isByHand };
+    const isLimited = !isByHand && allowedBytes < (newRequestBytes ?? 0);
+    return { change, patch, isByHand, limitedToBytes: isLimited ? allowedBytes : undefined };
   });
+}
+
+/**
+ * The spec of the replica that exceeds its request the most, with the peaks of its containers if there is history. That
+ * skips replicas that were already resized in place.
+ */
+function busiestSpec(
+  workload: WorkloadKey,
+  pods: readonly RankedPod[],
+  facts: ReviewFacts,
+): MeasuredSpec | undefined {
+  const peaks = [...facts.containerHours(workload)].flatMap(([name, hours]) => {
+    const hourly = summarizeHourlyPeaks(hours, undefined);
+    return hourly === undefined ? [] : [[name, hourly.peakBytes] as const];
+  });
+  const excessOf = ({ pod }: RankedPod): number => (pod.usageBytes ?? 0) - (pod.requestBytes ?? 0);
+  for (const { pod } of pods.toSorted((a, b) => excessOf(b) - excessOf(a))) {
+    const spec = facts.specOf(pod);
+    if (spec === undefined || !explainsRequest(spec, pod)) continue;
+    return peaks.length === 0 ? spec : { ...spec, containerUsage: new Map(peaks) };
+  }
+  return undefined;
 }
 
 /** Undefined if it cannot be estimated. */

@@ -125,7 +125,7 @@ export function recommendRequest(facts: SizingFacts): Recommendation {
   const abstention = abstentionOf(facts);
   if (abstention !== undefined) return { requestBytes: undefined, confidence: undefined, abstention };
   if (hourly === undefined) return { requestBytes: undefined, confidence: undefined, abstention: 'no_data' };
-  const margin = facts.margin * (wasKilled(facts) ? OOM_MARGIN_FACTOR : 1);
+  const margin = marginOf(facts, hourly);
   const needed = neededRequest(facts, hourly, margin);
   const highest = [
     needed,
@@ -140,6 +140,17 @@ export function recommendRequest(facts: SizingFacts): Recommendation {
     confidence: confidenceOf(facts, hourly),
     abstention: undefined,
   };
+}
+
+function marginOf(facts: SizingFacts, { peakBytes }: HourlyPeaks): number {
+  const { margin, limitBytes, requestBytes = 0 } = facts;
+  if (!wasKilled(facts)) return margin;
+  const larger = margin * OOM_MARGIN_FACTOR;
+  if (limitBytes !== undefined || requestBytes < peakBytes) return larger;
+  // Without a limit, the node caused the kill. That is no reason to raise a request that covers the peak.
+  // One byte less keeps a rounding error from adding a MiB.
+  const current = (requestBytes - 1) / peakBytes - 1;
+  return Math.min(larger, Math.max(margin, current));
 }
 
 function wasKilled({ oomKills = 0 }: SizingFacts): boolean {

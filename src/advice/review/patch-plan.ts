@@ -1,3 +1,5 @@
+import { mebibyte } from '../../foundation/byte-units.ts';
+import { isCriticalPod } from '../../kubelet/critical.ts';
 import { coversDay } from '../../ranking/recommendation.ts';
 import {
   type ContainerChange,
@@ -8,7 +10,7 @@ import {
 import type { WorkloadReview } from './review.ts';
 import { type ContainerSizing, injectorOf } from './workload-sizing.ts';
 
-/** A recommendation that is worth applying. */
+/** A recommendation that changes a workload. */
 export interface ReviewPatch {
   readonly review: WorkloadReview;
   /** Of one pod. */
@@ -22,20 +24,25 @@ export interface ReviewPatch {
   readonly injected: readonly ContainerSizing[];
   /** Undefined if the change must be made by hand. */
   readonly patch: WorkloadPatch | undefined;
+  /** Not worth a restart. */
+  readonly isSmall: boolean;
+  /** It lowers the request of pods on a node that is short of memory, where the scheduler would then add pods. */
+  readonly crowdsNode: boolean;
 }
 
 /** Smaller changes are not worth a rollout. */
 const WORTHWHILE_RATIO = 0.05;
+const WORTHWHILE_BYTES = 64 * mebibyte;
 
 /** Undefined if the workload should stay as it is. */
 export function planReviewPatch(review: WorkloadReview): ReviewPatch | undefined {
   const { recommendation, requestBytes, workload } = review;
   if (recommendation.abstention !== undefined || requestBytes === undefined) return undefined;
-  const after = recommendation.requestBytes;
-  if (Math.abs(after - requestBytes) < requestBytes * WORTHWHILE_RATIO) return undefined;
+  const after = review.patchedRequestBytes ?? recommendation.requestBytes;
+  if (recommendation.requestBytes === requestBytes) return undefined;
   if (after < requestBytes && !coversDay(review.hourly)) return undefined;
   const containers = review.containers.filter(
-    (one) => one.requestBytes !== one.recommendedRequestBytes || one.recommendedLimitBytes !== undefined,
+    (one) => one.requestBytes !== one.recommendedRequestBytes || limitChangeOf(one) !== 0,
   );
   if (containers.length === 0 && review.containers.length > 0) return undefined;
   const own = containers.filter(({ name }) => injectorOf(name) === undefined);
@@ -47,7 +54,26 @@ export function planReviewPatch(review: WorkloadReview): ReviewPatch | undefined
     own,
     injected: containers.filter((container) => !own.includes(container)),
     patch: workloadPatch(workload, containersPatch(own.map(changeOf))),
+    isSmall: isSmall(review, requestBytes, after),
+    crowdsNode: after < requestBytes && review.isOnShortNode,
   };
+}
+
+/** In bytes; negative = lowered. */
+export function limitChangeOf({
+  limitBytes = 0,
+  recommendedLimitBytes = limitBytes,
+}: ContainerSizing): number {
+  return recommendedLimitBytes - limitBytes;
+}
+
+/** Any amount is worth a restart if pods are evicted early without it, or were killed at their limit. */
+function isSmall(review: WorkloadReview, beforeBytes: number, afterBytes: number): boolean {
+  const { pods, hourly, containers, oomKills = 0 } = review;
+  const canBeEvicted = !pods.some(({ pod }) => isCriticalPod(pod));
+  if (canBeEvicted && afterBytes > beforeBytes && (hourly?.peakBytes ?? 0) > beforeBytes) return false;
+  if (oomKills > 0 && containers.some((one) => limitChangeOf(one) > 0)) return false;
+  return Math.abs(afterBytes - beforeBytes) < Math.max(WORTHWHILE_BYTES, beforeBytes * WORTHWHILE_RATIO);
 }
 
 function changeBytesOf({ effect, containers, replicas }: WorkloadReview): number {

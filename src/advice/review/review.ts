@@ -45,6 +45,9 @@ export function reviewCapacity(
   const podsOf = groupPods(nodes);
   const outliversOf = outlivers(nodes, unmapped);
   const capacities = new Map(nodes.map(({ node }) => [joinKey(node.cluster, node.name), node.capacityBytes]));
+  const shortNodes = new Set(
+    nodes.filter(isShortOfMemory).map(({ node }) => joinKey(node.cluster, node.name)),
+  );
   const reviewed = [...workloads, ...summarizeResting(workloads, facts)].map((summary) => {
     const pods = podsOf.get(workloadText(summary.workload)) ?? [];
     const sized = sizeWorkload(summary, pods, facts, settings);
@@ -57,7 +60,8 @@ export function reviewCapacity(
     };
     const findings = summary.isStatic ? [] : findAll(workloadFindings, subject);
     const canEnd = (sized.oomKills ?? 0) > 0 || pods.some(({ pod }) => !isCriticalPod(pod));
-    return { ...sized, findings, isInDanger: canEnd && findings.some(isDanger) };
+    const isOnShortNode = pods.some(({ pod }) => shortNodes.has(joinKey(pod.cluster, pod.node)));
+    return { ...sized, findings, isOnShortNode, isInDanger: canEnd && findings.some(isDanger) };
   });
   const allocatable = nodes.flatMap(({ node }) => node.allocatableBytes ?? []);
   const changes = reviewed.map(({ effect }) => effect?.changeBytes ?? 0);
@@ -109,6 +113,11 @@ export function reviewCapacity(
         `Unknown PriorityClass values: ${[...unmapped].join(', ')}. Their pods are excluded from priority findings. Set --priority-classes.`,
     ),
   };
+}
+
+function isShortOfMemory({ signals }: Snapshot['nodes'][number]): boolean {
+  const { state } = signals['memory.available'];
+  return state === 'evicting' || state === 'tight';
 }
 
 /** More memory than any node has, and small enough for exact arithmetic with three of it. */

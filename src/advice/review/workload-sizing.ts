@@ -41,6 +41,8 @@ export type SummarizedWorkload = Omit<
 export interface SizingSettings extends SizingRule {
   /** If false, a container never requests more than its current limit. */
   readonly changesLimits: boolean;
+  /** If true, `changesLimits` lowers no limit. */
+  readonly onlyRaisesLimits?: boolean | undefined;
   /** If true, workloads that an autoscaler scales on memory get a recommendation, too. */
   readonly includesMemoryAutoscaled?: boolean;
 }
@@ -61,9 +63,11 @@ export function sizeWorkload(
     hasMemoryAutoscaler: summary.hasMemoryAutoscaler && !settings.includesMemoryAutoscaled,
   });
   const observedHours = summary.hourly?.observedHours ?? 0;
-  const { changesLimits } = settings;
+  const { changesLimits, onlyRaisesLimits } = settings;
   const need =
-    recommendation.abstention === undefined ? { ...recommendation, observedHours, changesLimits } : undefined;
+    recommendation.abstention === undefined
+      ? { ...recommendation, observedHours, changesLimits, onlyRaisesLimits }
+      : undefined;
   const distances = pods.flatMap(({ distanceBytes }) => distanceBytes ?? []);
   const spec = specOf(pods, facts);
   const containers = spec === undefined ? [] : sizeContainers(spec, facts.containerHours(workload), need);
@@ -125,6 +129,7 @@ interface PodNeed {
   readonly margin: number;
   readonly observedHours: number;
   readonly changesLimits: boolean;
+  readonly onlyRaisesLimits?: boolean | undefined;
   /** If it is `limit`, each container requests as much as its limit. */
   readonly setBy?: string | undefined;
 }
@@ -172,10 +177,11 @@ export function sizeContainers(
     const sharedBytes = (need?.setBy === 'limit' ? limitBytes : undefined) ?? ownShareBytes;
     const limit = limitFor(sharedBytes, requestBytes, limitBytes);
     const movesLimit = need?.changesLimits === true;
+    const mayLowerLimit = isKnown(one) && need?.onlyRaisesLimits !== true;
     const isLimitHeld =
       limit !== undefined &&
       limit !== limitBytes &&
-      (!movesLimit || (limit < (limitBytes ?? 0) && !isKnown(one)));
+      (!movesLimit || (limit < (limitBytes ?? 0) && !mayLowerLimit));
     const ownNeedBytes = withMargin(peakBytes ?? 0, need?.margin ?? 0);
     const recommendedRequestBytes =
       sharedBytes === undefined || limit === undefined

@@ -25,6 +25,8 @@ import { dataFormats, type OutputOptions, outputOption, print } from '../termina
 interface ReviewOptions extends SourceOptions, OutputOptions, ChoiceOptions {
   readonly patch?: true;
   readonly limits?: true;
+  readonly raiseLimits?: true;
+  readonly includeSmall?: true;
   readonly includeMemoryAutoscaled?: true;
 }
 
@@ -35,6 +37,8 @@ export function define(command: Command, context: CommandContext): void {
     .addOption(outputOption('csv', 'markdown', 'html'))
     .option('--patch', 'print patches for kustomize')
     .option('--limits', 'also change limits if a new request needs it')
+    .addOption(new Option('--raise-limits', 'like --limits, but lower none').conflicts('limits'))
+    .option('--include-small', 'also patch changes too small to be worth a restart')
     .addOption(
       new Option('--sort <KEY>', 'order of the workloads')
         .choices(Object.keys(mainSortKeys))
@@ -73,7 +77,8 @@ More options:
     const review = reviewCapacity(snapshot, facts, {
       margin: snapshot.requestMargin,
       windowHours: snapshot.windowSeconds / 3600,
-      changesLimits: given.limits === true,
+      changesLimits: given.limits === true || given.raiseLimits === true,
+      onlyRaisesLimits: given.raiseLimits,
       includesMemoryAutoscaled: given.includeMemoryAutoscaled === true,
     });
     const chosen = chooseWorkloads(review, choice);
@@ -84,7 +89,7 @@ More options:
       csv: () => reviewCsv(chosen, hasClusterLabel),
       markdown: () => reviewMarkdown(chosen, evaluatedAtMs),
       html: () => reviewHtml(chosen, evaluatedAtMs),
-      patch: () => reviewPatches(chosen),
+      patch: () => reviewPatches(chosen, { includesSmall: given.includeSmall === true }),
     });
     for (const namespace of choice.namespaces) noteNamespace(snapshot, { namespace }, context);
     noteProblems(snapshot, snapshot.nodes, context);

@@ -2,8 +2,8 @@ import type { Protection } from '../../advice/protection.ts';
 import type { NodesNeeded, ProtectionPatch } from '../../advice/protection-rollout.ts';
 import { enumerate, sentences } from '../../advice/wording.ts';
 import { groupBy } from '../../foundation/maps.ts';
-import { comment, patchYaml } from '../review/patch.ts';
 import { nameOf } from '../review/text.ts';
+import { patchFile } from '../terminal/patch-file.ts';
 import { type Column, mebibytes } from '../terminal/table.ts';
 
 function nodesText({ now, planned }: NodesNeeded): string {
@@ -41,11 +41,16 @@ export const changeColumns: readonly Column<Change>[] = [
 
 /** One document for each workload, with what cannot be patched in comments. */
 export function patchesText(head: readonly string[], planned: readonly ProtectionPatch[]): string {
-  const documents = planned.map(({ change, patch, isByHand }) => {
+  const sections = planned.map(({ change, patch, isByHand, limitedToBytes }) => {
     const { newRequestBytes } = change;
     const request =
       newRequestBytes === undefined ? '' : `: request ${mebibytes(newRequestBytes)} for each pod`;
-    return `${comment([`${nameOf({ workload: change })}${request}${isByHand ? ', to be set by hand' : ''}`])}${patchYaml(patch)}`;
+    const notes = sentences(
+      `${nameOf({ workload: change })}${request}${isByHand ? ', to be set by hand' : ''}`,
+      limitedToBytes !== undefined &&
+        `Its limits allow only ${mebibytes(limitedToBytes)}, which this patch sets. The result above needs higher limits.`,
+    );
+    return { notes, patch };
   });
-  return `${comment(head)}${documents.join('---\n')}`;
+  return patchFile(head, sections);
 }

@@ -30,6 +30,13 @@ describe('a recommended request', () => {
   test.each<[string, Parameters<typeof factsOf>[0], number, string | undefined]>([
     ['is the peak with its margin', {}, mi(115), undefined],
     ['has twice the margin after an OOM kill', { oomKills: 1 }, mi(130), undefined],
+    ['is not raised by an OOM kill of the node', { oomKills: 1, requestBytes: mi(120) }, mi(120), undefined],
+    [
+      'is raised by an OOM kill at the limit',
+      { oomKills: 1, requestBytes: mi(120), limitBytes: mi(120) },
+      mi(130),
+      undefined,
+    ],
     ['is rounded up to a whole MiB', { hours: hoursOf(24, mi(100) + 1) }, mi(116), undefined],
     ['has a minimum', { hours: hoursOf(24, mi(2)) }, mi(16), 'minimum'],
     ['covers init containers', { initNeedBytes: mi(300) }, mi(300), 'init_container'],

@@ -20,9 +20,12 @@ export function reviewOf(
   facts: Partial<ReviewFacts> = {},
   changesLimits = false,
 ) {
-  const snapshot = snapshotOf([nodeOf({ allocatableBytes: mi(4096), pods: [podOf(pod)] })], {
-    peaks: { [pod.name]: mi(100) },
-  });
+  const snapshot = snapshotOf(
+    [nodeOf({ capacityBytes: mi(4096), allocatableBytes: mi(4096), pods: [podOf(pod)] })],
+    {
+      peaks: { [pod.name]: mi(100) },
+    },
+  );
   return reviewCapacity(
     snapshot,
     { ...noFacts, source: 'prometheus', gaps: [], nodeCpuCores: () => 4, specOf: () => spec, ...facts },

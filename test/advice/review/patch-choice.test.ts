@@ -1,0 +1,55 @@
+import { expect, test } from 'vitest';
+import { reviewCapacity } from '../../../src/advice/review/review.ts';
+import { noFacts } from '../../../src/advice/review/workload-sizing.ts';
+import { reviewPatches } from '../../../src/cli/review/patch.ts';
+import { nodeOf, podOf, snapshotOf } from '../../ranking/sample-snapshot.ts';
+import { app, mi, settings } from './sample-review.ts';
+
+/** For one pod with a peak of 100Mi, which should request 115Mi. */
+function patchesOf(
+  request: number,
+  { limit = 1000, priority = 0, freeMi = 3000, includesSmall = false, limits = {} } = {},
+) {
+  const workload = { kind: 'Deployment', name: 'api' };
+  const pods = [podOf({ name: 'api', workload, priority, usageBytes: mi(90), requestBytes: mi(request) })];
+  const node = nodeOf({
+    capacityBytes: mi(4096),
+    allocatableBytes: mi(4000),
+    workingSetBytes: mi(4096 - freeMi),
+    pods,
+  });
+  const snapshot = snapshotOf([node], { peaks: { api: mi(100) } });
+  const facts = { ...noFacts, gaps: [], specOf: () => app(request, limit) };
+  return reviewPatches(reviewCapacity(snapshot, facts, { ...settings, ...limits }), { includesSmall });
+}
+
+test.each([
+  ['a request that is 6Mi too high', 121, 0],
+  ['a request that lacks only some margin', 109, 0],
+  ['a pod that is never evicted', 95, 2_000_000_000],
+])('restarts nothing for %s, unless asked to', (_what, request, priority) => {
+  expect(patchesOf(request, { priority })).toMatch(/^# Left out: 1 change .*\n# Nothing to change.\n$/);
+  expect(patchesOf(request, { priority, includesSmall: true })).toContain('memory: 115Mi');
+});
+
+test('keeps a small change that brings a pod within its request', () => {
+  expect(patchesOf(95)).toContain('memory: 115Mi');
+});
+
+test('only raises requests on a node that is short of memory', () => {
+  expect(patchesOf(400)).toContain('memory: 115Mi');
+  expect(patchesOf(400, { freeMi: 10 })).toMatch(/^# Not lowered, .*\/api.\n# Nothing to change.\n$/);
+  expect(patchesOf(50, { freeMi: 10 })).toContain('memory: 115Mi');
+});
+
+test('marks a lowered limit as a risk', () => {
+  const text = patchesOf(400, { limit: 400, limits: { changesLimits: true } });
+  expect(text).toContain('# Risk: this lowers the limits of default/Deployment/api.');
+  expect(text).toContain('limit 400Mi → 115Mi (risk: ');
+});
+
+test('can raise limits without lowering any', () => {
+  const limits = { changesLimits: true, onlyRaisesLimits: true };
+  expect(patchesOf(400, { limit: 400, limits })).toMatch(/Nothing to change.\n$/);
+  expect(patchesOf(50, { limit: 105, limits })).toContain('limit 105Mi → 115Mi\n');
+});

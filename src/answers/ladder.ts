@@ -143,7 +143,13 @@ export function byHeadroom(nodes: readonly RankedNode[]): readonly RankedNode[] 
 }
 
 export const actions = z
-  .array(z.object({ command: z.string(), effect: z.string() }))
+  .array(
+    z.object({
+      command: z.string(),
+      effect: z.string(),
+      undo: z.string().optional().describe('The command that reverts a temporary action.'),
+    }),
+  )
   .describe('Commands that help now. Empty if nothing is in danger.');
 
 const ladder = z.object({

@@ -6,6 +6,7 @@ import { isHistoryKnown, type RankedNode, type Snapshot } from '../ranking/snaps
 import { loadSource } from '../sources/load.ts';
 import type { Loaded, Needs, Source, SourceContext } from '../sources/source.ts';
 import { type CommandContext, CommandError } from './command-context.ts';
+import { printedFlags } from './command-target.ts';
 import { withProgress } from './terminal/terminal.ts';
 
 /** Lets a source show its progress and prompts in the terminal. */
@@ -28,7 +29,7 @@ export async function load(source: Source, context: CommandContext, needs: Needs
   const { notes, hasUnusableFiles, ...loaded } = await loadSource(source, sourceContext(context), needs);
   for (const note of notes) context.note(note);
   if (hasUnusableFiles) context.markFailed();
-  return loaded;
+  return { ...loaded, snapshot: { ...loaded.snapshot, kubectlFlags: printedFlags(source) } };
 }
 
 const mostProblems = 5;

@@ -98,7 +98,10 @@ const nodeObject = z
 export type KubernetesNode = z.output<typeof nodeObject>;
 
 const resources = optional(z.object({ requests: quantities, limits: quantities }));
-const container = z.object({ name, restartPolicy: optional(z.string()), resources });
+const resizePolicy = list(
+  z.object({ resourceName: optional(z.string()), restartPolicy: optional(z.string()) }),
+);
+const container = z.object({ name, restartPolicy: optional(z.string()), resources, resizePolicy });
 const reported = { allocatedResources: quantities, resources };
 const containerState = optional(
   z.object({
@@ -203,8 +206,21 @@ const podObject = z
 
 export type KubernetesPod = z.output<typeof podObject>;
 
-function containerSpec({ name, restartPolicy, resources }: z.output<typeof container>): ContainerSpec {
-  return { name, isSidecar: restartPolicy === 'Always', ...resources };
+function containerSpec({
+  name,
+  restartPolicy,
+  resources,
+  resizePolicy,
+}: z.output<typeof container>): ContainerSpec {
+  const restartsOnResize = resizePolicy.some(
+    (one) => one.resourceName === 'memory' && one.restartPolicy === 'RestartContainer',
+  );
+  return {
+    name,
+    isSidecar: restartPolicy === 'Always',
+    ...resources,
+    ...(restartsOnResize && { restartsOnResize }),
+  };
 }
 
 const jobObject = z

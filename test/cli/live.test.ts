@@ -178,12 +178,12 @@ describe('a running cluster', () => {
     expect(stdout).toMatch(
       /^mixed: Evictions start once its pods use another 11\.\d MiB\. Next: mixed\/log-shipper/m,
     );
-    expect(stdout).toContain('What to do\n  kubectl cordon mixed\n');
+    expect(stdout).toContain(`What to do\n  kubectl cordon mixed --kubeconfig=${kubeconfig}\n`);
     const { stdout: json } = await session.run('-o', 'json', '--kubeconfig', kubeconfig);
     const [first] = (JSON.parse(json) as { nodes: unknown[] }).nodes;
     expect(first).toMatchObject({
       node: 'mixed',
-      actions: [{ command: 'kubectl cordon mixed' }],
+      actions: [{ command: `kubectl cordon mixed --kubeconfig=${kubeconfig}` }],
     });
   });
 

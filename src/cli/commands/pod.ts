@@ -2,6 +2,7 @@ import type { Command } from 'commander';
 import { explainedPod } from '../../answers/pod-explanation.ts';
 import { rulesOfKubelet } from '../../kubelet/kubelet-version.ts';
 import type { FoundPod } from '../../ranking/snapshot.ts';
+import { measuredSpec } from '../../sources/measured-spec.ts';
 import { askForPodDetail, type PodDetailOutcome } from '../../sources/pod-detail.ts';
 import type { Loaded, Source } from '../../sources/source.ts';
 import { addExamples, bareName, type CommandContext, choosePod } from '../command-context.ts';
@@ -80,7 +81,7 @@ async function detailOf(
     ?.find(({ pod }) => pod.namespace === ranked.pod.namespace && pod.name === ranked.pod.name);
   if (own === undefined) return { unavailable: 'Containers are missing: a snapshot does not have them.' };
   return {
-    spec: own.object.spec,
+    spec: measuredSpec(own),
     isQosClassReported: own.object.qosClass !== undefined,
     lastTerminations: own.object.terminations,
     restartPolicy: own.object.restartPolicy,

@@ -5,6 +5,7 @@ import { noFacts, type ReviewFacts } from '../../advice/review/workload-sizing.t
 import { asUsage, bytesOf } from '../../advice/scenario.ts';
 import { type Pod, podFilter } from '../../cluster/pod.ts';
 import { UsageError } from '../../foundation/errors.ts';
+import { measuredSpec } from '../../sources/measured-spec.ts';
 import { isOfNow, type Source } from '../../sources/source.ts';
 import { addExamples, type CommandContext, requireOneCluster } from '../command-context.ts';
 import { load, noteProblems } from '../load-source.ts';
@@ -75,6 +76,7 @@ async function loadFacts(source: Source, context: CommandContext) {
   const { snapshot, kubernetes } = await load(source, context);
   const resources = [...(kubernetes?.resources.values() ?? [])].flat();
   const objects = new Map(resources.map(({ pod, object }) => [pod, object]));
-  const facts: ReviewFacts = { ...noFacts, specOf: (pod) => objects.get(pod)?.spec };
+  const specs = new Map(resources.map((one) => [one.pod, measuredSpec(one)]));
+  const facts: ReviewFacts = { ...noFacts, specOf: (pod) => specs.get(pod) };
   return { snapshot, facts, labelsOf: (pod: Pod): Labels => objects.get(pod)?.labels ?? {} };
 }

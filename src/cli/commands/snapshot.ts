@@ -24,7 +24,9 @@ export function define(command: Command, context: CommandContext): void {
   ]);
   command.action(async (file: string, given: SnapshotOptions) => {
     const source = chooseSource(given, context.terminal.environment);
-    const { snapshot } = await load(source, context, { needsWindow: true });
+    const loaded = await load(source, context, { needsWindow: true });
+    // The file is shared with others, so it has no local paths or user names.
+    const { kubectlFlags: _local, ...snapshot } = loaded.snapshot;
     noteProblems(snapshot, snapshot.nodes, context);
     const written = given.redact === true ? redactSnapshot(snapshot) : snapshot;
     const text = serializeSnapshot(written, packageFile.version);

@@ -107,7 +107,11 @@ export function wrap(text: string, { width }: Layout, { indent = 0, hang = 0 } =
 
 /** Prints each command on its own line, so that it can be copied, with its effect below. */
 export function actionLines(
-  actions: readonly { readonly command: string; readonly effect: string }[],
+  actions: readonly {
+    readonly command: string;
+    readonly effect: string;
+    readonly undo?: string | undefined;
+  }[],
   layout: Layout,
 ): string[] {
   if (actions.length === 0) return [];
@@ -117,6 +121,9 @@ export function actionLines(
       `  ${printable(command)}`,
       ...wrap(`→ ${effect}`, layout, { indent: 4, hang: 2 }),
     ]),
+    ...actions.flatMap(({ undo }) =>
+      undo === undefined ? [] : `  Once the node has recovered: ${printable(undo)}`,
+    ),
   ];
 }
 

@@ -1,4 +1,5 @@
 import { nodeActions } from '../../advice/actions.ts';
+import { kubectl, type Target } from '../../advice/commands.ts';
 import { stateNames } from '../../advice/node-state.ts';
 import { count, enumerate } from '../../advice/wording.ts';
 import { type NodeList, type NodeRow, nodeListOf } from '../../answers/nodes.ts';
@@ -24,7 +25,7 @@ export function nodeFormats({ snapshot, kubernetes }: Loaded): Answer {
     table: (layout: Layout) =>
       [
         ...table(columns, rows, layout),
-        ...(layout.isBare ? [] : evictedLines(kubernetes?.evicted ?? [], layout)),
+        ...(layout.isBare ? [] : evictedLines(kubernetes?.evicted ?? [], snapshot, layout)),
         ...(layout.isBare ? [] : dangerLines(nodes, layout)),
         '',
       ].join('\n'),
@@ -35,14 +36,14 @@ export function nodeFormats({ snapshot, kubernetes }: Loaded): Answer {
 }
 
 /** After an eviction the node has memory again, so its state doesn't show what happened. */
-function evictedLines(evicted: readonly KubernetesPod[], layout: Layout): string[] {
+function evictedLines(evicted: readonly KubernetesPod[], target: Target, layout: Layout): string[] {
   const [first] = evicted;
   if (first === undefined) return [];
   const pods = evicted.map(({ namespace, name, node }) => `${namespace}/${name} from ${node}`);
   return [
     '',
     ...wrap(`${count(evicted.length, 'evicted pod')}: ${enumerate(pods)}.`, layout).map(layout.colors.bold),
-    `To see why: kubectl evictrank pod ${first.namespace}/${first.name}`,
+    `To see why: ${kubectl(['evictrank', 'pod', `${first.namespace}/${first.name}`], target)}`,
   ];
 }
 

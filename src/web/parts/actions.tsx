@@ -29,10 +29,14 @@ function Command({ text }: { readonly text: string }) {
 /** Commands to copy, with their effects. `note` says whether they are steps or alternatives. */
 export function Actions({ actions, note }: { readonly actions: readonly Action[]; readonly note: string }) {
   if (actions.length === 0) return null;
+  const later = actions.flatMap(({ undo }) =>
+    undo === undefined ? [] : { command: undo, effect: 'run this once the node has recovered' },
+  );
+  const rows = [...actions, ...later];
   return (
     <Card title="What to do">
-      {actions.length > 1 && <p>{note}</p>}
-      <Table label="Actions" columns={columns} rows={actions} />
+      {rows.length > 1 && <p>{note}</p>}
+      <Table label="Actions" columns={columns} rows={rows} />
     </Card>
   );
 }

@@ -6,9 +6,10 @@ import { leastFreed } from '../kubelet/headroom.ts';
 import { tightBytes } from '../ranking/signal-state.ts';
 import type { FoundPod, RankedNode, Snapshot } from '../ranking/snapshot.ts';
 import { type Action, cordon, deletePod, listServices, requestActions } from './commands.ts';
-import { fits, placesAfter, placeText } from './counterfactuals.ts';
-import { coveringRequestOfPod, highestUsage } from './covering-request.ts';
+import { fits, placeText } from './counterfactuals.ts';
 import { findOutsideUse, isInDanger } from './node-state.ts';
+import { obstacleTexts, planRequest } from './planner/pod-request.ts';
+import { podNames } from './planner/trial.ts';
 import { explainsRequest, highestRequest, type MeasuredSpec, raiseRequestTo } from './request-change.ts';
 import { canSimulate, simulateEvictions } from './simulate.ts';
 import { count, ordinal } from './wording.ts';
@@ -55,7 +56,7 @@ function findRemoval(node: RankedNode) {
       (a.ranked.now.rank ?? 0) - (b.ranked.now.rank ?? 0) ||
       b.freedBytes - a.freedBytes,
   );
-  if (best === undefined) return undefined;
+  if (best === undefined || best.stillAtRisk.length >= atRisk.length) return undefined;
   const { evictions, headroomBytes } = simulateEvictions(best.rest, { extraPodUsageBytes: -best.freedBytes });
   const outcome =
     evictions.length === 0
@@ -95,20 +96,26 @@ export function podActions(found: FoundPod, snapshot: Snapshot, spec?: MeasuredS
 
 /** For a pod that exceeds its request, now or at its peak: in place if the kubelet supports it, and in its workload. */
 function raiseRequest({ ranked, node }: FoundPod, snapshot: Snapshot, spec: MeasuredSpec): readonly Action[] {
-  const { pod, now, peak } = ranked;
-  const isOver = now.group === 'exceeds_request' || peak.group === 'exceeds_request';
-  if (!isOver || !explainsRequest(spec, pod)) return [];
-  // A limit may leave room for only part of the margin.
-  const requestBytes = Math.min(coveringRequestOfPod(ranked, snapshot), highestRequest(spec));
-  if (requestBytes < highestUsage(ranked)) return [];
+  if (!explainsRequest(spec, ranked.pod)) return [];
+  const plan = planRequest({ ranked, node }, snapshot, highestRequest(spec));
+  if (plan === undefined || 'obstacle' in plan) return [];
+  const { requestBytes, place, evictedInstead } = plan;
   const change = raiseRequestTo(spec, requestBytes);
   if (change === undefined) return [];
-  const place = placesAfter(ranked, node, { requestBytes }).now;
-  if (place?.rank === now.rank) return [];
-  const effect = `covers its usage: ${placeText(place)} to be evicted instead of ${ordinal(now.rank ?? 0)}`;
+  const instead =
+    evictedInstead.length === 0 ? '' : `; the kubelet evicts ${podNames(evictedInstead)} in its place`;
+  const effect = `covers its usage: ${placeText(place)} to be evicted instead of ${ordinal(ranked.now.rank ?? 0)}${instead}`;
   return requestActions(
     { ranked, node },
     { change, effect, hasRoom: fits(ranked, node, requestBytes) },
     snapshot,
   );
+}
+
+/** Why no higher request is offered for a pod that exceeds its request. */
+export function whyNoRequest(found: FoundPod, snapshot: Snapshot, spec?: MeasuredSpec): string | undefined {
+  if (snapshot.isPast) return undefined;
+  const isKnown = spec !== undefined && explainsRequest(spec, found.ranked.pod);
+  const plan = planRequest(found, snapshot, isKnown ? highestRequest(spec) : undefined);
+  return plan !== undefined && 'obstacle' in plan ? obstacleTexts[plan.obstacle] : undefined;
 }

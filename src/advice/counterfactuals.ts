@@ -1,9 +1,9 @@
 /** What would change a pod's rank. Each change is tried by ranking its node again. */
 import type { PodFigures } from '../cluster/memory-candidates.ts';
-import { SYSTEM_CRITICAL_PRIORITY } from '../kubelet/critical.ts';
 import type { Basis, RankedNode, RankedPod, Snapshot } from '../ranking/snapshot.ts';
-import { coveringRequestOfPod } from './covering-request.ts';
+import { coveringRequestOfPod, summaryOfPod } from './covering-request.ts';
 import { evictableOf, findPod, isRanked, type Place, rankNodeAgain } from './node-order.ts';
+import { type ClassPriority, otherPriorities, proposeChanges } from './planner/proposals.ts';
 import { ordinal, requestText, windowName } from './wording.ts';
 
 export type Counterfactual = ReturnType<typeof findCounterfactuals>[number];
@@ -22,9 +22,10 @@ function coverUsage(ranked: RankedPod, node: RankedNode, snapshot: Snapshot) {
   const basis: Basis = ranked.peak.group === undefined ? 'now' : 'peak';
   if (ranked[basis].group !== 'exceeds_request') return [];
   const requestBytes = coveringRequestOfPod(ranked, snapshot);
-  const changes = [undefined, ...higherClasses(ranked, snapshot)].map((one) => ({
-    ...placesAfter(ranked, node, { requestBytes, ...(one && { priority: one.priority }) }),
-    priorityClass: one?.priorityClass,
+  const need = { summary: summaryOfPod(ranked, snapshot), requestBytes };
+  const changes = proposeChanges(ranked, need, snapshot).map(({ priorityClass, ...change }) => ({
+    ...placesAfter(ranked, node, change),
+    priorityClass,
   }));
   const places = changes.find((one) => one[basis]?.rank !== ranked[basis].rank);
   if (places === undefined) return [];
@@ -43,35 +44,6 @@ function coverUsage(ranked: RankedPod, node: RankedNode, snapshot: Snapshot) {
       sentence: `A memory request of ${requestText(requestBytes)} would cover ${usage}${then} would be ${placeText(places.now)}${atPeak ?? ''}.${room}`,
     },
   ];
-}
-
-type ClassPriority = Pick<Snapshot['priorities'][number], 'priority' | 'priorityClass'>;
-
-function otherPriorities(
-  { pod }: RankedPod,
-  { priorities, problems }: Pick<Snapshot, 'priorities' | 'problems'>,
-): readonly ClassPriority[] {
-  // A static pod is never evicted, whatever its priority.
-  if (pod.isStatic) return [];
-  // The effect of a class with an unknown value is unknown.
-  const unmapped = problems.filter(({ kind }) => kind === 'priority_class_unmapped');
-  return priorities.filter(
-    ({ priority, priorityClass }) =>
-      priority !== pod.priority &&
-      // The higher ones are for pods that the cluster itself needs.
-      priority < SYSTEM_CRITICAL_PRIORITY &&
-      !unmapped.some(({ subject }) => subject === priorityClass),
-  );
-}
-
-/** Classes in use with a higher priority, lowest first. */
-export function higherClasses(
-  ranked: RankedPod,
-  snapshot: Pick<Snapshot, 'priorities' | 'problems'>,
-): readonly ClassPriority[] {
-  return otherPriorities(ranked, snapshot)
-    .filter(({ priority, priorityClass }) => priority > ranked.pod.priority && priorityClass !== undefined)
-    .toSorted((a, b) => a.priority - b.priority);
 }
 
 function withPriority(ranked: RankedPod, node: RankedNode, { priority, priorityClass }: ClassPriority) {

@@ -1,33 +1,51 @@
-/** The request that keeps pods within their request. */
+/** The request that keeps pods within their request. Every command gets it from here. */
 import { ownerText, workloadText } from '../cluster/workload.ts';
 import { withMargin } from '../ranking/recommendation.ts';
 import type { RankedPod, Snapshot, WorkloadSummary } from '../ranking/snapshot.ts';
 
-/**
- * The usage plus the margin, or the request recommended for the workload if that is higher. Without the margin, the pod would
- * soon exceed its request again.
- */
-export function coveringRequest(
-  usageBytes: number,
-  summary: WorkloadSummary | undefined,
-  margin: number,
-): number {
-  return Math.max(summary?.recommendedRequestBytes ?? 0, withMargin(usageBytes, margin));
+export interface KnownWorkload {
+  readonly summary: WorkloadSummary | undefined;
+  readonly replicas: readonly RankedPod[];
 }
 
-export function coveringRequestOfPod(
-  ranked: RankedPod,
-  { nodes, workloads, requestMargin }: Snapshot,
-): number {
+/** A limit that covers the usage may leave room for only part of the margin. */
+export function coveringRequest(usageBytes: number, workload: KnownWorkload, margin: number): number {
+  const wantedBytes = wantedRequest(usageBytes, workload, margin);
+  const { limitBytes = Number.POSITIVE_INFINITY, requestBytes = 0 } = workload.summary ?? {};
+  return limitBytes >= Math.max(usageBytes, requestBytes) ? Math.min(wantedBytes, limitBytes) : wantedBytes;
+}
+
+/**
+ * The request recommended for the workload, if it covers the usage. Otherwise the highest usage of any replica plus the
+ * margin, because replicas share one request. During a rollout, it is never below the request of another replica.
+ */
+function wantedRequest(usageBytes: number, { summary, replicas }: KnownWorkload, margin: number): number {
+  const { recommendedRequestBytes: recommended, requestBytes = 0, peakBytes = 0 } = summary ?? {};
+  if (recommended !== undefined && recommended >= usageBytes) return Math.max(recommended, requestBytes);
+  const mostBytes = replicas.reduce((most, one) => Math.max(most, highestUsage(one)), usageBytes);
+  return Math.max(withMargin(Math.max(mostBytes, peakBytes), margin), requestBytes);
+}
+
+export function coveringRequestOfPod(ranked: RankedPod, snapshot: Snapshot): number {
+  return coveringRequest(highestUsage(ranked), workloadOfPod(ranked, snapshot), snapshot.requestMargin);
+}
+
+export function workloadOfPod(ranked: RankedPod, snapshot: Snapshot): KnownWorkload {
   const key = ownerText(ranked.pod);
-  const summary = workloads.find(({ workload }) => workloadText(workload) === key);
-  // Replicas share one request. With history, the recommendation takes the others into account.
-  const replicas =
-    ranked.peak.group === undefined
-      ? nodes.flatMap(({ pods }) => pods.filter(({ pod }) => ownerText(pod) === key))
-      : [];
-  const usageBytes = replicas.reduce((most, one) => Math.max(most, highestUsage(one)), highestUsage(ranked));
-  return coveringRequest(usageBytes, summary, requestMargin);
+  // Names are compared first, which is much faster on a large cluster.
+  const isReplica = ({ pod }: RankedPod): boolean =>
+    pod.workload.name === ranked.pod.workload.name && ownerText(pod) === key;
+  return {
+    summary: summaryOfPod(ranked, snapshot),
+    replicas: snapshot.nodes.flatMap(({ pods }) => pods.filter(isReplica)),
+  };
+}
+
+export function summaryOfPod({ pod }: RankedPod, { workloads }: Snapshot): WorkloadSummary | undefined {
+  const key = ownerText(pod);
+  return workloads.find(
+    ({ workload }) => workload.name === pod.workload.name && workloadText(workload) === key,
+  );
 }
 
 export function highestUsage({ now, peak }: RankedPod): number {

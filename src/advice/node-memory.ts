@@ -101,7 +101,7 @@ function growthOf(values: readonly Amount[], times: readonly number[]) {
 }
 
 /** The highest value of all series at each time; undefined if there is none. */
-function highest(all: readonly Series[], times: readonly number[]): readonly Amount[] {
+export function highest(all: readonly Series[], times: readonly number[]): readonly Amount[] {
   const values = new Map<number, number>();
   for (const series of all) {
     for (const [i, time] of series.timesMs.entries()) {

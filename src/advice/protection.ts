@@ -1,17 +1,14 @@
 /** Finds the smallest changes that keep the chosen pods from being evicted when a node loses memory. */
 
-import type { PodCandidate } from '../cluster/memory-candidates.ts';
 import type { Pod, WorkloadKey } from '../cluster/pod.ts';
 import { ownerText, workloadText } from '../cluster/workload.ts';
 import { readableBytes } from '../foundation/byte-text.ts';
 import { NotFoundError, UsageError } from '../foundation/errors.ts';
-import { groupBy } from '../foundation/maps.ts';
-import { finishAtOnce } from '../foundation/steps.ts';
+import { valueAt } from '../foundation/maps.ts';
+import { finishAtOnce, type Steps } from '../foundation/steps.ts';
 import { isCriticalPod } from '../kubelet/critical.ts';
-import { leastFreed, nearestThreshold } from '../kubelet/headroom.ts';
-import { compareByPolicy, memoryPolicy } from '../kubelet/rank.ts';
+import { nearestThreshold } from '../kubelet/headroom.ts';
 import { exceptionReasons, memoryExceptionOf } from '../ranking/memory-eviction.ts';
-import { roundUp } from '../ranking/recommendation.ts';
 import {
   type Basis,
   isHistoryKnown,
@@ -20,40 +17,20 @@ import {
   type Snapshot,
   type WorkloadSummary,
 } from '../ranking/snapshot.ts';
-import { higherClasses } from './counterfactuals.ts';
-import { coveringRequest } from './covering-request.ts';
 import { rankNodeAgain } from './node-order.ts';
-import { canSimulate, simulateEvictions } from './simulate.ts';
-import { count, enumerate, sentences, windowName } from './wording.ts';
-
-/** A node that has lost memory. */
-interface ShortNode {
-  readonly node: RankedNode;
-  readonly basis: Basis;
-  /** Its chosen pods. */
-  readonly own: ReadonlySet<RankedPod | undefined>;
-  readonly headroomBytes: number;
-  /** Memory that is still missing if all other pods are evicted. */
-  reservedBytes: number;
-  /** Memory that evictions must free. */
-  readonly missingBytes: number;
-  readonly candidates: readonly PodCandidate[];
-  /** Candidates that are not chosen and can be evicted. */
-  readonly others: readonly PodCandidate[];
-}
-
-interface ChosenPod {
-  readonly ranked: RankedPod;
-  readonly candidate: PodCandidate;
-  readonly on: ShortNode;
-}
-
-/** What changes for a workload; empty = nothing. */
-interface Change {
-  readonly requestBytes?: number;
-  readonly priority?: number;
-  readonly priorityClass?: string | undefined;
-}
+import { insteadText, podNames, tryChanges } from './planner/trial.ts';
+import {
+  type ChosenPod,
+  changesByPod,
+  chooseChanges,
+  chosenEvicted,
+  memoryToMove,
+  type PlannedChange,
+  type ShortNode,
+  shortageOf,
+} from './planner/workload-changes.ts';
+import { canSimulate } from './simulate.ts';
+import { count, enumerate, requestText, sentences, windowName } from './wording.ts';
 
 /** By default, a node loses its headroom and this share of its allocatable memory. */
 const lostRatio = 0.2;
@@ -84,6 +61,10 @@ export interface Protection {
   readonly evictedBefore: number;
   /** Chosen pods that are evicted without the changes, highest priority first. */
   readonly evicted: PodPlace[];
+  /** Number of chosen pods that are evicted with the changes, if no pods move. */
+  readonly evictedAfter: number;
+  /** Pods that are evicted only with the changes. */
+  readonly evictedInstead: PodPlace[];
   readonly unprotected: UnprotectedPod[];
   readonly changes: WorkloadChange[];
   readonly addedBytes: number;
@@ -105,7 +86,7 @@ export function* planInSteps(
   snapshot: Snapshot,
   isChosen: (pod: Pod) => boolean,
   lossBytes?: number,
-): Generator<undefined, Protection> {
+): Steps<Protection> {
   const basis: Basis = isHistoryKnown(snapshot.windowCoverageRatio) ? 'peak' : 'now';
   const largestBytes = Math.max(...snapshot.nodes.map(({ node }) => node.capacityBytes ?? 0));
   if (lossBytes !== undefined && lossBytes > largestBytes) {
@@ -115,19 +96,8 @@ export function* planInSteps(
   const given = { basis, lossBytes, summaries };
   const { pods, chosen, unprotected } = yield* findChosen(snapshot.nodes, isChosen, given);
   if (pods === 0) throw new NotFoundError('no pod that can be evicted matches the selection');
-  const changes = yield* planChanges(chosen, snapshot, summaries);
-  const nodes = [...new Set(chosen.map(({ on }) => on))];
-  const changeOf = new Map(changes.flatMap(({ own, change }) => own.map(({ ranked }) => [ranked, change])));
-  let evictedWithChanges = 0;
-  const evictedBefore: RankedPod[] = [];
-  const evictedAfter: RankedPod[] = [];
-  for (const on of nodes) {
-    evictedBefore.push(...evictedFrom(on, new Map(), 0));
-    const after = evictedFrom(on, changeOf, on.reservedBytes);
-    evictedAfter.push(...after);
-    evictedWithChanges += on.reservedBytes === 0 ? after.length : evictedFrom(on, changeOf, 0).length;
-    yield;
-  }
+  const changes = yield* chooseChanges(chosen, snapshot, summaries);
+  const { before, after, instead, afterMoving, reservations } = yield* outcomeOf(chosen, changes);
   const loss =
     lossBytes === undefined
       ? `its headroom and ${100 * lostRatio}% of its allocatable memory`
@@ -147,42 +117,117 @@ export function* planInSteps(
       addedBytes: Math.max(0, (change.requestBytes ?? 0) - requestBytes) * replicas,
     };
   });
-  const evicted = evictedBefore.toSorted((a, b) => b.pod.priority - a.pod.priority);
-  const leaking = changes.flatMap(({ summary: { workload, leak } }) => (leak ? workload.name : []));
-  const addedBytes = rows.reduce((sum, row) => sum + row.addedBytes, 0);
-  const reservations = nodes.flatMap(({ node: { node }, reservedBytes: bytes }) =>
-    bytes === 0 ? [] : [{ node: node.name, bytes }],
+  const evicted = before.toSorted((a, b) => b.pod.priority - a.pod.priority);
+  const atRisk = new Set(
+    [...before, ...changes.flatMap(({ own }) => own.map(({ ranked }) => ranked))].map(({ pod }) =>
+      ownerText(pod),
+    ),
   );
+  const leaking = [...summaries].flatMap(([key, { workload, leak }]) =>
+    leak && atRisk.has(key) ? workload.name : [],
+  );
+  const addedBytes = rows.reduce((sum, row) => sum + row.addedBytes, 0);
   const reserved = reservations.map(({ node, bytes }) => `${node} ${readableBytes(bytes)}`);
   const limited = changes.flatMap(({ summary: { workload, limitBytes = Infinity }, change }) =>
     (change.requestBytes ?? 0) > limitBytes ? `${workload.name} ${readableBytes(limitBytes)}` : [],
   );
   return {
-    summary: `If a node loses ${loss}, with ${use[basis]}, ${evictedBefore.length} of ${count(pods, 'chosen pod')} would be evicted.`,
+    summary: `If a node loses ${loss}, with ${use[basis]}, ${before.length} of ${count(pods, 'chosen pod')} would be evicted.`,
     pods,
-    evictedBefore: evictedBefore.length,
+    evictedBefore: before.length,
     evicted: evicted.map(placeOf),
+    evictedAfter: after.length,
+    evictedInstead: instead.map(placeOf),
     unprotected: [
       ...unprotected,
-      ...evictedAfter.map((one) => named(one, 'it is still evicted in the simulation')),
+      ...afterMoving.map((one) => named(one, 'it is still evicted in the simulation')),
     ],
     changes: rows,
     addedBytes,
     reservations,
     notes: sentences(
-      evicted.length > 0 &&
-        `Would be evicted: ${enumerate(evicted.map(({ pod }) => `${pod.namespace}/${pod.name}`))}.`,
+      evicted.length > 0 && `Would be evicted: ${podNames(evicted)}.`,
       leaking.length > 0 &&
-        `Find the memory leak of ${enumerate(leaking)} first: until then, no request is enough for long.`,
+        `Find the memory leak of ${enumerate(leaking)} first. A leak gets no higher priority, which would evict healthy pods, and a higher request only if a limit stops its growth.`,
       rows.length + reserved.length === 0 && chosen.length > 0 && 'No request or priority needs to change.',
       rows.length > 0 &&
-        `Change ${count(rows.length, 'workload')}: then ${evictedWithChanges === 0 ? 'none would be evicted' : `${evictedWithChanges} would still be evicted, but less memory must move`}. Cost: ${readableBytes(addedBytes)} more requested.`,
+        `Change ${count(rows.length, 'workload')}: then ${after.length === 0 ? 'none would be evicted' : `${after.length} would be evicted instead of ${before.length}`}. Cost: ${readableBytes(addedBytes)} more requested.`,
+      insteadText(instead),
+      ...differencesFromReview(changes),
+      rows.length === 0 &&
+        before.length > 0 &&
+        'No change is advised: the requests and priority classes that were tried do not help.',
       limited.length > 0 &&
         `Raise these memory limits first, because a request can't exceed its limit: ${enumerate(limited)}.`,
       reserved.length > 0 &&
         `On ${count(reserved.length, 'node')}, no request or priority is enough, because too little else can be evicted. Move pods that use this much to other nodes: ${enumerate(reserved)}. Then reserve as much for the system (systemReserved of the kubelet), so that no new pods take their place.`,
+      after.length > 0 &&
+        isMostlyChosen(chosen) &&
+        'Most pods on their nodes are chosen, and a request or priority only changes which pod is evicted. Choose fewer pods, or add nodes.',
     ),
   };
+}
+
+interface Outcome extends Pick<Protection, 'reservations'> {
+  /** Chosen pods that are evicted: without the changes, with them, and with the reservations as well. */
+  readonly before: RankedPod[];
+  readonly after: RankedPod[];
+  readonly afterMoving: RankedPod[];
+  readonly instead: RankedPod[];
+}
+
+function* outcomeOf(chosen: readonly ChosenPod[], planned: readonly PlannedChange[]): Steps<Outcome> {
+  const changes = changesByPod(planned);
+  const outcome: Outcome = { before: [], after: [], afterMoving: [], instead: [], reservations: [] };
+  const byNode = new Map<ShortNode, ChosenPod[]>();
+  for (const pod of chosen) valueAt(byNode, pod.on, () => []).push(pod);
+  for (const [on, own] of byNode) {
+    const bytes = memoryToMove(own, changes);
+    outcome.before.push(...chosenEvicted(on, new Map()));
+    outcome.after.push(...chosenEvicted(on, changes));
+    if (own.some(({ ranked }) => changes.has(ranked))) {
+      outcome.instead.push(...tryChanges(on.node, [shortageOf(on)], changes).evictedInstead);
+    }
+    if (bytes > 0) {
+      outcome.reservations.push({ node: on.node.node.name, bytes });
+      outcome.afterMoving.push(...chosenEvicted({ ...on, missingBytes: on.missingBytes - bytes }, changes));
+    }
+    yield;
+  }
+  return outcome;
+}
+
+function isMostlyChosen(chosen: readonly ChosenPod[]): boolean {
+  const nodes = [...new Set(chosen.map(({ on }) => on))];
+  return (
+    chosen.length >
+    Math.max(
+      1,
+      nodes.reduce((sum, { others }) => sum + others.length, 0),
+    )
+  );
+}
+
+/** Explains each request that `review` doesn't recommend. */
+function differencesFromReview(changes: readonly PlannedChange[]): readonly string[] {
+  const raised = changes.filter(({ change }) => change.requestBytes !== undefined);
+  const scaled = raised.flatMap(({ summary }) => (summary.hasMemoryAutoscaler ? summary.workload.name : []));
+  const lower = raised.flatMap(({ summary: { workload, recommendedRequestBytes: bytes }, change }) =>
+    bytes === undefined || bytes >= (change.requestBytes ?? 0)
+      ? []
+      : `${workload.name} ${requestText(bytes)}`,
+  );
+  const capped = raised.flatMap(({ summary: { workload, limitBytes, recommendedRequestBytes }, change }) =>
+    change.requestBytes === limitBytes && recommendedRequestBytes !== limitBytes ? workload.name : [],
+  );
+  return sentences(
+    capped.length > 0 &&
+      `The new request of ${enumerate(capped)} stops at the memory limit, without the full margin.`,
+    scaled.length > 0 &&
+      `Adjust the HorizontalPodAutoscaler of ${enumerate(scaled)}: it scales on memory, so a higher request can mean fewer pods.`,
+    lower.length > 0 &&
+      `The review recommends less, which is below the peak or the current request of some pod: ${enumerate(lower)}.`,
+  );
 }
 
 function placeOf({ pod: { cluster, node, namespace, name: pod } }: RankedPod): PodPlace {
@@ -256,7 +301,6 @@ function takeMemory(
     basis,
     own,
     headroomBytes: nearest.bytes,
-    reservedBytes: 0,
     missingBytes:
       lossBytes === undefined
         ? Math.ceil(allocatableBytes * lostRatio)
@@ -264,89 +308,4 @@ function takeMemory(
     candidates,
     others: candidates.filter(({ index, isProtected }) => !isProtected && !own.has(node.pods[index])),
   };
-}
-
-/**
- * Finds the cheapest changes: reserves the least memory, then changes the fewest priority classes, then requests the least
- * memory. No chosen pod may be evicted, so what is evicted before one of them doesn't depend on the others: the best changes
- * for each workload are the best for all.
- */
-function* planChanges(chosen: readonly ChosenPod[], snapshot: Snapshot, summaries: Summaries) {
-  const groups = groupBy(chosen, ({ ranked }) => ownerText(ranked.pod));
-  const workloads = [...groups].flatMap(([key, own]) => {
-    const summary = summaries.get(key);
-    if (summary === undefined) return [];
-    return [{ own, summary, possible: possibleChanges(own, snapshot, summary) }];
-  });
-  for (const { own, possible } of workloads) {
-    for (const pod of own) {
-      const bytes = roundUp(pod.on.missingBytes - freedBefore(pod, possible.at(-1)));
-      pod.on.reservedBytes = Math.max(pod.on.reservedBytes, bytes);
-    }
-    yield;
-  }
-  const changes = [];
-  for (const { own, summary, possible } of workloads) {
-    const change = possible.find((one) =>
-      own.every((pod) => freedBefore(pod, one) + pod.on.reservedBytes >= pod.on.missingBytes),
-    );
-    if (change !== undefined && change !== possible[0]) changes.push({ own, summary, change });
-    yield;
-  }
-  return changes;
-}
-
-/**
- * Possible changes of a workload, the cheapest first. A request is raised to cover the peak or not at all, because less would
- * soon be exceeded again. A higher class protects only pods within their request, so it comes with that request.
- */
-function possibleChanges(
-  own: readonly ChosenPod[],
-  snapshot: Snapshot,
-  summary: WorkloadSummary,
-): readonly Change[] {
-  const isCovered = own.every(({ candidate: { usage = 0, request } }) => usage <= request);
-  const peakBytes = Math.max(...own.map(({ candidate }) => candidate.usage ?? 0));
-  const requestBytes = Math.max(
-    coveringRequest(peakBytes, summary, snapshot.requestMargin),
-    ...own.map(({ candidate }) => candidate.request),
-  );
-  const covering = isCovered ? {} : { requestBytes };
-  const classes = own.slice(0, 1).flatMap(({ ranked }) => higherClasses(ranked, snapshot));
-  return [
-    {},
-    ...(isCovered ? [] : [covering]),
-    ...classes.map(({ priority, priorityClass }) => ({ ...covering, priority, priorityClass })),
-  ];
-}
-
-/** The least memory that is freed before the kubelet evicts a chosen pod. */
-function freedBefore({ candidate, on }: ChosenPod, change: Change = {}): number {
-  const { requestBytes: request = candidate.request, priority = candidate.priority } = change;
-  const changed = { ...candidate, request, priority };
-  return on.others.reduce(
-    (sum, other) => (compareByPolicy(other, changed, memoryPolicy) < 0 ? sum + leastFreed(other) : sum),
-    0,
-  );
-}
-
-/** The chosen pods that the simulator evicts from a node. */
-function evictedFrom(
-  { node, basis, own, headroomBytes, missingBytes }: ShortNode,
-  changes: ReadonlyMap<RankedPod, Change>,
-  reservedBytes: number,
-): readonly RankedPod[] {
-  let addedBytes = 0;
-  const pods = node.pods.map((ranked) => {
-    const { namespace, name: pod, usageBytes: before = 0 } = ranked.pod;
-    const { usageBytes } = ranked[basis];
-    addedBytes += (usageBytes ?? 0) - before;
-    return { namespace, pod, usageBytes, ...changes.get(ranked) };
-  });
-  const extraPodUsageBytes = headroomBytes + missingBytes - reservedBytes - addedBytes;
-  const { evictions } = simulateEvictions(node, { pods, extraPodUsageBytes });
-  return evictions.flatMap(({ candidate }) => {
-    const ranked = node.pods[candidate.index];
-    return ranked !== undefined && own.has(ranked) ? [ranked] : [];
-  });
 }

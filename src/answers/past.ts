@@ -160,8 +160,9 @@ export const pastEviction = z
       .describe('Pods of the node in eviction order when the pod was last seen running.'),
     memory: nodeMemory,
     remedies: sentences.describe(
-      'The smallest changes that would have prevented the eviction, tested in the simulator.',
+      'Changes that would each have kept the pod until the end of the incident, tested in the simulator.',
     ),
+    replay: sentences.describe('What the remedies were tested against, and what did not help.'),
     caveats: sentences.describe('Problems with the data that may make this explanation wrong.'),
   })
   .register(answerSchemas, { id: 'PastEviction' });

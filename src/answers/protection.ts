@@ -11,6 +11,8 @@ export const protection = z
     pods: z.int().describe('Chosen pods.'),
     evictedBefore: z.int().describe('Chosen pods that would be evicted if nothing changes.'),
     evicted: z.array(place).describe('These pods, the highest priority first.'),
+    evictedAfter: z.int().describe('Chosen pods that would be evicted with the changes, if no pods move.'),
+    evictedInstead: z.array(place).describe('Pods that would be evicted only with the changes.'),
     unprotected: z
       .array(place.extend({ reason: z.string() }))
       .describe('Chosen pods that no change protects.'),

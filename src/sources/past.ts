@@ -2,7 +2,8 @@ import NodeCache from 'node-cache';
 import pLimit from 'p-limit';
 import { probableCaveat } from '../advice/history-wording.ts';
 import { explainEviction, unexplainedBy } from '../advice/past-eviction.ts';
-import { type Eviction, type EvictionHistory, joinEvictions } from '../cluster/evictions.ts';
+import { hoursOf, incidentPeriod } from '../advice/planner/incident.ts';
+import { type Eviction, type EvictionHistory, isForMemory, joinEvictions } from '../cluster/evictions.ts';
 import { clustersOf, joinKey } from '../cluster/keys.ts';
 import { podSpecsRemedy } from '../cluster/order-doubts.ts';
 import { problem } from '../cluster/problem.ts';
@@ -10,7 +11,7 @@ import { NotFoundError, UsageError } from '../foundation/errors.ts';
 import { type Clock, formatMoment } from '../foundation/time.ts';
 import { askSamples, type Backend } from '../inputs/ask-in-parts.ts';
 import { collectEvictions } from '../inputs/eviction-inputs.ts';
-import { collectNodeHour } from '../inputs/node-hour.ts';
+import { collectNodeHour, type NodeHour } from '../inputs/node-hour.ts';
 import { inCluster, series } from '../inputs/scope.ts';
 import { groupBy, labelMatcher } from '../prometheus/promql.ts';
 import type { Snapshot } from '../ranking/snapshot.ts';
@@ -70,10 +71,11 @@ export async function findEvictionHistory(
 /** The node when the evicted pod was last seen running. @throws NotFoundError, PrometheusError */
 export async function nodeBefore({ node, cluster, afterMs }: Eviction, parts: RefreshParts, nowMs: number) {
   const scope = inCluster(parts.scope, cluster);
-  const { nodes, problems } = await pastSnapshot({ ...parts, scope, node }, afterMs, nowMs);
+  const snapshot = await pastSnapshot({ ...parts, scope, node }, afterMs, nowMs);
+  const { nodes, problems } = snapshot;
   const ranked = nodes.find((one) => one.node.name === node && one.node.cluster === cluster);
   if (ranked === undefined) throw new NotFoundError(`Prometheus has no data of node ${node}`);
-  return { ranked, problems };
+  return { ranked, problems, snapshot };
 }
 
 /** @param evictions all evictions around that time. @throws NotFoundError, PrometheusError */
@@ -84,11 +86,20 @@ export async function explainPastEviction(
   nowMs: number,
 ) {
   const { client, scope } = parts;
-  const [{ ranked: node, problems }, hour] = await Promise.all([
+  const hourUntil = (timeMs: number): Promise<NodeHour> =>
+    collectNodeHour({ ...eviction, name: eviction.node }, { client, scope, timeMs });
+  const period = incidentPeriod(eviction, evictions, nowMs);
+  const [{ ranked: node, problems, snapshot }, hour, hours] = await Promise.all([
     nodeBefore(eviction, parts, nowMs),
-    collectNodeHour({ ...eviction, name: eviction.node }, { client, scope, timeMs: eviction.afterMs }),
+    hourUntil(eviction.afterMs),
+    Promise.all(isForMemory(eviction) ? hoursOf(period).map(hourUntil) : []),
   ]);
-  const explained = explainEviction(eviction, evictions, { node, hour });
+  const explained = explainEviction(eviction, evictions, {
+    snapshot,
+    node,
+    hour,
+    incident: { ...period, hours },
+  });
   const caveats = [
     ...unexplainedBy(node, explained.rank),
     // Pod specs are not used for the past.

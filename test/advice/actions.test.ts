@@ -220,7 +220,8 @@ describe('the actions for a pod', () => {
     expect(actionsFor('checkout-1', worldOf(2000, [thumbnailer, checkout, calm]))).toEqual([
       {
         command: `kubectl patch pod -n shop checkout-1 --subresource resize --patch '{"spec":{"containers":[{"name":"app","resources":{"requests":{"memory":"483Mi"}}}]}}'`,
-        effect: 'covers its usage: 3rd of 3 to be evicted instead of 2nd; without a restart by default',
+        effect:
+          'covers its usage: 3rd of 3 to be evicted instead of 2nd; the kubelet evicts default/calm in its place; without a restart by default',
       },
       {
         command: 'kubectl set resources -n shop deployment checkout -c app --requests=memory=483Mi',
@@ -237,7 +238,7 @@ describe('the actions for a pod', () => {
     ],
     [
       'a node that cannot reserve more',
-      worldOf(2000, [thumbnailer, checkout, calm], { allocatableBytes: mi(400) }),
+      worldOf(2000, [thumbnailer, checkout, { ...calm, requestBytes: mi(3600), priority: -1 }]),
       app(192),
     ],
     [

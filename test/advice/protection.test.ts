@@ -58,7 +58,7 @@ function clusterOf(pods: readonly Pod[]): Snapshot {
       pods: own,
       capacityBytes: mi(60),
       workingSetBytes: mi(50),
-      allocatableBytes: mi(50),
+      allocatableBytes: mi(25),
     });
   });
   return snapshotOf(nodes, {
@@ -85,7 +85,7 @@ function reservationFor(pods: readonly Pod[], changes: ReadonlyMap<string, Chang
   );
   return changed.nodes.reduce((sum, node) => {
     for (let bytes = 0; ; bytes += mi(1)) {
-      const extraPodUsageBytes = (nearestThreshold(node.headroom)?.bytes ?? 0) + mi(10) - bytes;
+      const extraPodUsageBytes = (nearestThreshold(node.headroom)?.bytes ?? 0) + mi(5) - bytes;
       const { evictions } = simulateScenario(node, { extraPodUsageBytes });
       if (evictions.every(({ namespace }) => namespace !== 'a')) return sum + bytes;
     }
@@ -145,7 +145,7 @@ function costOf({ reservations, changes, addedBytes }: Protection): Cost {
 }
 
 describe('a protection', () => {
-  test('works in the simulator, and no cheaper set of changes does', () => {
+  test('works in the simulator, and no cheaper set of changes keeps all pods', () => {
     let [withClasses, withRequests] = [0, 0];
     assertProperty(
       fc.property(arbitraryCluster, (pods) => {
@@ -168,7 +168,8 @@ describe('a protection', () => {
           }),
         );
         expect(reservationFor(pods, changes)).toBe(cost[0]);
-        expect([...allCosts(pods)].filter((other) => isCheaper(other, cost))).toEqual([]);
+        const complete = [...allCosts(pods)].filter(([reserved]) => reserved === 0);
+        expect(complete.filter((other) => isCheaper(other, cost))).toEqual([]);
         withClasses += cost[1];
         withRequests += Number(cost[2] > 0);
       }),
@@ -237,6 +238,7 @@ describe('a protection', () => {
     expect(reservations).toEqual([{ node: 'n1', bytes: mi(20) }]);
     expect(notes).toEqual([
       'Would be evicted: default/api.',
+      expect.stringMatching(/^No change is advised/),
       expect.stringMatching(/no request or priority is enough.* Move .*: n1 20 MiB\./),
     ]);
     expect(() => planProtection(snapshot, () => true, mi(111))).toThrow(

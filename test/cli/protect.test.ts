@@ -13,6 +13,7 @@ test('protect says what it takes to keep the pods of a namespace', async () => {
     evicted.
     Would be evicted: ingress/ingress-nginx.
     Change 1 workload: then none would be evicted. Cost: 641 MiB more requested.
+    Evicted instead: batch/batch-import.
 
     WORKLOAD                   PODS  REQUEST  NEW REQUEST  NEW CLASS  ADDED
     ingress/Pod/ingress-nginx     1    256Mi        897Mi  same       641Mi
@@ -38,12 +39,13 @@ test('protect writes patches for the containers of the workloads', async () => {
     "# If a node loses 1.2 GiB, with current use because there is no history, 1 of 1 chosen pod would be evicted.
     # Would be evicted: ingress/ingress-nginx.
     # Change 1 workload: then none would be evicted. Cost: 641 MiB more requested.
+    # Evicted instead: batch/batch-import.
     # ingress/Pod/ingress-nginx: request 897Mi for each pod, to be set by hand
     "
   `);
 });
 
-test('protect names the limits that are too low, and patches nothing then', async () => {
+test('protect stops at a limit that covers the usage, as pod does', async () => {
   const mi = 2 ** 20;
   const pod = (name: string, usedMib: number, request: string, limit?: string) => ({
     ...{ namespace: 'shop', name, qosClass: 'Burstable', stats: using(usedMib * mi) },
@@ -58,8 +60,11 @@ test('protect names the limits that are too low, and patches nothing then', asyn
     },
   );
   const args = ['protect', '--min-priority=1', '--loss=4Gi', ...cluster];
-  expect((await session.run(...args)).stdout).toContain("a request can't exceed its limit: api 512 MiB");
-  expect((await session.run(...args, '-o', 'patch')).stdout).toMatch(/set by hand\n$/);
+  expect((await session.run(...args)).stdout).toContain('The new request of api stops at the memory limit');
+  expect((await session.run('pod', 'shop/api', ...cluster)).stdout).toContain('request of 512Mi');
+  expect((await session.run(...args, '-o', 'patch')).stdout).toMatch(
+    /request 512Mi for each pod, to be set by hand\n$/,
+  );
 });
 
 test.each([

@@ -106,7 +106,7 @@ describe('the evictions of the demo', () => {
         /^System services used 1\d(\.\d)? GiB, (4|5)\d\d(\.\d)? MiB on other nodes; up 2\.\d GiB since \d\d:\d\d UTC\.$/,
       );
       expect(explained.why).toMatch(/ it (used|requested) .* had a lower priority\.$/);
-      expect(explained.remedies.length).toBeGreaterThan(1);
+      expect(explained.remedies.at(-1)).toMatch(/^\d+Mi less memory used by system services/);
     }
     const markdown = await run(
       'evictions',
@@ -118,6 +118,13 @@ describe('the evictions of the demo', () => {
       ...['evictions', `${ofNight[1]?.namespace}/${ofNight[1]?.pod}`, `--prometheus.url=${prometheus.url}`],
     );
     expect(stderr).toMatch(/the value of PriorityClass \S+ is unknown/);
+  });
+
+  it('get no request or priority that the rest of the incident defeats', async () => {
+    const { remedies, replay } = await json<PastEviction>('evictions', 'search/reindex');
+    // The leak continued for 24 minutes, at 40Mi a minute.
+    expect(remedies).toEqual([expect.stringMatching(/^(9|10)\d\dMi less memory used by system services/)]);
+    expect(replay[0]).toMatch(/^A request that covers its usage was not enough/);
   });
 
   it('had rank 1 and an alert before, and the only alert without an eviction is false', async () => {

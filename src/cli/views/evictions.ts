@@ -51,7 +51,7 @@ function limitText({ signal, memory }: PastEviction): string {
 
 /** For a terminal, or for a post-mortem. */
 export function evictionFormats(eviction: PastEviction): Answer {
-  const { namespace, pod, node, evidence, replacement, why, order, memory, remedies } = eviction;
+  const { namespace, pod, node, evidence, replacement, why, order, memory, remedies, replay } = eviction;
   const facts = sentences(
     `${periodText(eviction)} UTC`,
     signalText(eviction) ?? false,
@@ -61,6 +61,7 @@ export function evictionFormats(eviction: PastEviction): Answer {
   const otherCause = otherCauseText(eviction);
   if (otherCause !== undefined)
     return joinFindings([findingFormats({ head, notes: [`${facts.join(', ')}. ${otherCause}`] })]);
+  const prevention = [...remedies, ...replay];
   const cause = memory.cause ?? 'The samples of the hour before show no large growth.';
   return joinFindings([
     findingFormats({
@@ -81,7 +82,7 @@ export function evictionFormats(eviction: PastEviction): Answer {
     }),
     findingFormats({
       head: 'What would have prevented it',
-      notes: remedies.length === 0 ? ['No single change to this pod or to the reserved memory.'] : remedies,
+      notes: prevention.length === 0 ? ['Unknown: data of the pod is missing.'] : prevention,
     }),
   ]);
 }

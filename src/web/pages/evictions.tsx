@@ -116,6 +116,7 @@ export function EvictionPage({ address }: { readonly address: Address }) {
 function Explained({ eviction }: { readonly eviction: PastEviction }) {
   const { namespace, cluster, node, after, signal, rank, replacement, why, memory, remedies, caveats } =
     eviction;
+  const prevention = [...remedies, ...eviction.replay];
   const scope = { cluster, at: after };
   const otherCause = otherCauseText(eviction);
   return (
@@ -156,9 +157,9 @@ function Explained({ eviction }: { readonly eviction: PastEviction }) {
             <LastHour memory={memory} scope={scope} signal={signal} />
           </Card>
         )}
-        {remedies.length > 0 && (
+        {prevention.length > 0 && (
           <Card title="What would have prevented it">
-            <Sentences sentences={remedies} />
+            <Sentences sentences={prevention} />
           </Card>
         )}
       </div>

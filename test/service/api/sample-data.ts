@@ -76,7 +76,9 @@ const sampleEviction: Eviction = {
 export const samplePast: PastReader = {
   nodeAt: () => Promise.resolve(sampleSnapshot()),
   async ask<Answer>(key: string) {
-    const [node] = sampleSnapshot().nodes;
+    const snapshot = sampleSnapshot();
+    const [node] = snapshot.nodes;
+    const incident = { startMs: 1_000, endMs: 61_000, isOver: true, evictions: [sampleEviction], hours: [] };
     if (node === undefined) throw new Error('the sample has no node');
     const keys = plainScope.labels.cadvisor;
     const hour = {
@@ -91,7 +93,7 @@ export const samplePast: PastReader = {
     const answers: Readonly<Record<string, unknown>> = {
       evictions: { evictions: [sampleEviction], unattributed: [], gaps: [] },
       eviction: pastEvictionOf({
-        ...explainEviction(sampleEviction, [sampleEviction], { node, hour }),
+        ...explainEviction(sampleEviction, [sampleEviction], { snapshot, node, hour, incident }),
         caveats: [],
       }),
       memory: explainNodeHour(hour, node),

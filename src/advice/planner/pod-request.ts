@@ -1,0 +1,48 @@
+/** Whether a higher request helps one pod. */
+import type { FoundPod, RankedPod, Snapshot } from '../../ranking/snapshot.ts';
+import { placesAfter } from '../counterfactuals.ts';
+import { coveringRequestOfPod, highestUsage, summaryOfPod } from '../covering-request.ts';
+import type { Place } from '../node-order.ts';
+import { leaksWithoutLimit } from './proposals.ts';
+import { shortageThatEvicts, tryChanges } from './trial.ts';
+
+export interface HelpfulRequest {
+  readonly requestBytes: number;
+  readonly place: Place;
+  /** By the smallest shortage that evicts the pod today; empty if only the order of its node is known. */
+  readonly evictedInstead: readonly RankedPod[];
+}
+
+export const obstacleTexts = {
+  leak: 'No request helps for long: its memory grows until it is restarted. Fix the leak, or set a memory limit.',
+  limit: 'Its memory limits leave no room for a request that covers its usage. Raise them first.',
+  order:
+    'A request that covers its usage does not help: too little else on the node would be evicted first. It needs a higher priority as well, or a node with more free memory.',
+} as const;
+
+export type RequestPlan = HelpfulRequest | { readonly obstacle: keyof typeof obstacleTexts };
+
+/**
+ * Undefined unless the pod exceeds its request, now or at its peak.
+ * @param mostBytes the highest request that the limits of its containers allow.
+ */
+export function planRequest(
+  found: FoundPod,
+  snapshot: Snapshot,
+  mostBytes = Number.POSITIVE_INFINITY,
+): RequestPlan | undefined {
+  const { ranked, node } = found;
+  if (ranked.now.rank === undefined) return undefined;
+  if (ranked.now.group !== 'exceeds_request' && ranked.peak.group !== 'exceeds_request') return undefined;
+  if (leaksWithoutLimit(summaryOfPod(ranked, snapshot))) return { obstacle: 'leak' };
+  const requestBytes = Math.min(coveringRequestOfPod(ranked, snapshot), mostBytes);
+  if (requestBytes < highestUsage(ranked)) return { obstacle: 'limit' };
+  const place = placesAfter(ranked, node, { requestBytes }).now;
+  const shortage = shortageThatEvicts(found);
+  const trial = shortage && tryChanges(node, [shortage], new Map([[ranked, { requestBytes }]]));
+  if (place.rank !== ranked.now.rank && (trial?.saved.includes(ranked) ?? true)) {
+    return { requestBytes, place, evictedInstead: trial?.evictedInstead ?? [] };
+  }
+  // For a pod that is within its request now, it may still help at the peak.
+  return ranked.now.group === 'exceeds_request' ? { obstacle: 'order' } : undefined;
+}

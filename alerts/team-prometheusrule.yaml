@@ -46,19 +46,54 @@ spec:
         - alert: EvictrankPodsEvicted
           expr: |-
             sum by (cluster, node) (
-              max by (cluster, node, eviction_signal) (label_replace(label_join((kubelet_evictions{eviction_signal=~"memory.available|allocatableMemory.available"} or last_over_time(kubelet_evictions{eviction_signal=~"memory.available|allocatableMemory.available"}[15m])) - (kubelet_evictions{eviction_signal=~"memory.available|allocatableMemory.available"} offset 15m <= (kubelet_evictions{eviction_signal=~"memory.available|allocatableMemory.available"} or last_over_time(kubelet_evictions{eviction_signal=~"memory.available|allocatableMemory.available"}[15m])) or 0 * (kubelet_evictions{eviction_signal=~"memory.available|allocatableMemory.available"} or last_over_time(kubelet_evictions{eviction_signal=~"memory.available|allocatableMemory.available"}[15m]))) and on (cluster, job, instance) (up offset 15m == 1 or last_over_time(process_start_time_seconds{job=~".*kubelet.*|kubernetes-nodes"}[15m]) > time() - 900), "node", "/", "node", "instance"), "node", "$1$2", "node", "([^/]+)/.*|/(.+?)(:[0-9]+)?"))
+              max by (cluster, node, eviction_signal) (label_replace(label_join((kubelet_evictions or last_over_time(kubelet_evictions[15m])) - (kubelet_evictions offset 15m <= (kubelet_evictions or last_over_time(kubelet_evictions[15m])) or 0 * (kubelet_evictions or last_over_time(kubelet_evictions[15m]))) and on (cluster, job, instance) (up offset 15m == 1 or last_over_time(process_start_time_seconds{job=~".*kubelet.*|kubernetes-nodes"}[15m]) > time() - 900), "node", "/", "node", "instance"), "node", "$1$2", "node", "([^/]+)/.*|/(.+?)(:[0-9]+)?"))
             ) > 0
             unless on (cluster, node)
-            last_over_time(ALERTS{alertname="EvictrankNodeUnderMemoryPressure",alertstate="firing"}[20m])
+            last_over_time(ALERTS{alertname=~"EvictrankNodeUnder(Memory|Disk)Pressure",alertstate="firing"}[20m])
             and on (cluster, node) last_over_time(evictrank_pod_info{namespace=~"TEAM|NAMESPACES"}[15m])
           for: 5m
           keep_firing_for: 5m
           labels:
             severity: warning
           annotations:
-            summary: The kubelet evicted pods because a node was out of memory.
-            description: 'Node {{ $labels.node }}{{ with $labels.cluster }} of cluster {{ . }}{{ end }} evicted pods for lack of memory ({{ $value }} in 15 minutes), and has recovered. Evicted: {{ range $index, $one := printf `max by (namespace, pod) (last_over_time(evictrank_pod_info{cluster=%q,node=%q}[20m]) and on (cluster, namespace, pod) label_replace(label_replace(kube_pod_status_reason{reason=~"Evicted|TerminationByKubelet"}, "namespace", "$1", "exported_namespace", "(.+)"), "pod", "$1", "exported_pod", "(.+)") == 1)` $labels.cluster $labels.node | query }}{{ if $index }}, {{ end }}{{ $one.Labels.namespace }}/{{ $one.Labels.pod }}{{ else }}no longer listed{{ end }}. Raise the memory requests of pods that exceed them: `evictrank review` recommends values.'
+            summary: The kubelet evicted pods.
+            description: 'Node {{ $labels.node }}{{ with $labels.cluster }} of cluster {{ . }}{{ end }} evicted pods ({{ $value }} in 15 minutes). Evicted: {{ range $index, $one := printf `max by (namespace, pod) (last_over_time(evictrank_pod_info{cluster=%q,node=%q}[20m]) and on (cluster, namespace, pod) label_replace(label_replace(kube_pod_status_reason{reason=~"Evicted|TerminationByKubelet"}, "namespace", "$1", "exported_namespace", "(.+)"), "pod", "$1", "exported_pod", "(.+)") == 1)` $labels.cluster $labels.node | query }}{{ if $index }}, {{ end }}{{ $one.Labels.namespace }}/{{ $one.Labels.pod }}{{ else }}no longer listed{{ end }}. `evictrank evictions` shows the signal and the cause of each: memory, disk, process IDs, or a storage limit of the pod.'
             runbook_url: http://127.0.0.1:9896/runbook/EvictrankPodsEvicted
+            dashboard_url: http://127.0.0.1:9896/#/nodes/{{ $labels.node }}?at={{ with query "time()" }}{{ (. | first | value | toTime).Format "2006-01-02T15:04:05Z" }}{{ end }}{{ with $labels.cluster }}&cluster={{ . }}{{ end }}
+        - alert: EvictrankNodeUnderDiskPressure
+          expr: |-
+            max by (cluster, node) (evictrank_node_pressure{condition="DiskPressure"}) == 1
+            and on (cluster, node) last_over_time(evictrank_pod_info{namespace=~"TEAM|NAMESPACES"}[15m])
+          for: 2m
+          keep_firing_for: 5m
+          labels:
+            severity: critical
+          annotations:
+            summary: A node is short of disk space or inodes.
+            description: 'Node {{ $labels.node }}{{ with $labels.cluster }} of cluster {{ . }}{{ end }} reports DiskPressure. The kubelet rejects new pods, and evicts pods unless deleting unused images frees enough. Nearest signal: {{ range $index, $one := printf `bottomk(1, evictrank_node_disk_headroom_ratio{cluster=%q,node=%q})` $labels.cluster $labels.node | query }}{{ if $index }}, {{ end }}{{ $one.Labels.signal }}{{ else }}unknown{{ end }}. Next if space is short: {{ range $index, $one := printf `sort(bottomk(3, max by (namespace, pod) (evictrank_node_disk_eviction_rank{cluster=%q,node=%q,namespace=~"TEAM|NAMESPACES"})))` $labels.cluster $labels.node | query }}{{ if $index }}, {{ end }}{{ $one.Value }}. {{ $one.Labels.namespace }}/{{ $one.Labels.pod }}{{ else }}unknown{{ end }}. `kubectl evictrank node {{ $labels.node }}` shows the order and what fills the disk.'
+            runbook_url: http://127.0.0.1:9896/runbook/EvictrankNodeUnderDiskPressure
+            dashboard_url: http://127.0.0.1:9896/#/nodes/{{ $labels.node }}?at={{ with query "time()" }}{{ (. | first | value | toTime).Format "2006-01-02T15:04:05Z" }}{{ end }}{{ with $labels.cluster }}&cluster={{ . }}{{ end }}
+        - alert: EvictrankNodeNearDiskEviction
+          expr: |-
+            (
+              min by (cluster, node) (evictrank_node_disk_headroom_ratio > 0) < 0.05
+              and predict_linear(min by (cluster, node) (evictrank_node_disk_headroom_ratio > 0)[1h:1m], 21600) < 0
+              and predict_linear(min by (cluster, node) (evictrank_node_disk_headroom_ratio > 0)[10m:1m], 21600) < 0
+              or
+              min by (cluster, node) (evictrank_node_disk_headroom_ratio > 0) < 0.25
+              and predict_linear(min by (cluster, node) (evictrank_node_disk_headroom_ratio > 0)[1h:1m], 3600) < 0
+              and predict_linear(min by (cluster, node) (evictrank_node_disk_headroom_ratio > 0)[10m:1m], 3600) < 0
+            )
+            unless max by (cluster, node) (evictrank_node_pressure{condition="DiskPressure"}) == 1
+            and on (cluster, node) last_over_time(evictrank_pod_info{namespace=~"TEAM|NAMESPACES"}[15m])
+          for: 15m
+          keep_firing_for: 5m
+          labels:
+            severity: warning
+          annotations:
+            summary: The disk of a node is filling up.
+            description: 'Node {{ $labels.node }}{{ with $labels.cluster }} of cluster {{ . }}{{ end }} has {{ $value | humanizePercentage }} of its disk left before the threshold of {{ range $index, $one := printf `bottomk(1, evictrank_node_disk_headroom_ratio{cluster=%q,node=%q} > 0)` $labels.cluster $labels.node | query }}{{ if $index }}, {{ end }}{{ $one.Labels.signal }}{{ else }}unknown{{ end }}, and usage is rising. Next if space is short: {{ range $index, $one := printf `sort(bottomk(3, max by (namespace, pod) (evictrank_node_disk_eviction_rank{cluster=%q,node=%q,namespace=~"TEAM|NAMESPACES"})))` $labels.cluster $labels.node | query }}{{ if $index }}, {{ end }}{{ $one.Value }}. {{ $one.Labels.namespace }}/{{ $one.Labels.pod }}{{ else }}unknown{{ end }}. `kubectl evictrank node {{ $labels.node }}` shows the order and what fills the disk.'
+            runbook_url: http://127.0.0.1:9896/runbook/EvictrankNodeNearDiskEviction
             dashboard_url: http://127.0.0.1:9896/#/nodes/{{ $labels.node }}?at={{ with query "time()" }}{{ (. | first | value | toTime).Format "2006-01-02T15:04:05Z" }}{{ end }}{{ with $labels.cluster }}&cluster={{ . }}{{ end }}
     - name: evictrank-workloads
       interval: 5m

@@ -4,6 +4,7 @@ import { describeError, EvictrankError } from '../src/foundation/errors.ts';
 import { systemClock } from '../src/foundation/time.ts';
 import { buildDemoCluster } from './cluster/demo-cluster.ts';
 import type { DemoCluster } from './cluster/description.ts';
+import { withDiskIncident } from './cluster/disk-incident.ts';
 import { writeHistory } from './history.ts';
 import { startLiveWriter } from './live-writer.ts';
 import { addClusterSize } from './options.ts';
@@ -41,7 +42,9 @@ async function fillOnce(): Promise<DemoCluster> {
   if (found !== undefined) {
     const nowMs = found.value * 1000;
     say(`${url} was filled at ${new Date(nowMs).toISOString()}`);
-    return buildDemoCluster({ nowMs, nodes: Number(found.labels.nodes), pods: Number(found.labels.pods) });
+    return withDiskIncident(
+      buildDemoCluster({ nowMs, nodes: Number(found.labels.nodes), pods: Number(found.labels.pods) }),
+    );
   }
   const cluster = buildDemoCluster({ nowMs: systemClock(), nodes, pods });
   await writeHistory(url, cluster, say);

@@ -6,6 +6,7 @@ import { systemClock } from '../src/foundation/time.ts';
 import { type ChildServer, ChildServerError } from './child-server.ts';
 import { buildDemoCluster } from './cluster/demo-cluster.ts';
 import { caseNodes } from './cluster/demo-nodes.ts';
+import { withDiskIncident } from './cluster/disk-incident.ts';
 import { writeHistory } from './history.ts';
 import { startLiveWriter } from './live-writer.ts';
 import { findFreePort, isPortFree } from './loopback.ts';
@@ -43,7 +44,9 @@ async function runDemo(): Promise<void> {
       });
     }
   }
-  const cluster = buildDemoCluster({ nowMs: systemClock(), nodes: options.nodes, pods: options.pods });
+  const cluster = withDiskIncident(
+    buildDemoCluster({ nowMs: systemClock(), nodes: options.nodes, pods: options.pods }),
+  );
   const port = options.port ?? (await findFreePort());
   const prometheus = await startPrometheus(obtainPrometheus(say), {
     ...(options.prometheusPort !== undefined && { port: options.prometheusPort }),

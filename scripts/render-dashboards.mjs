@@ -1,5 +1,5 @@
 // Draws every dashboard with Grafana's published components in headless Chromium, one picture each, from the demo cluster.
-// Usage: npm run render:dashboards -- [output folder]
+// Usage: npm run render:dashboards -- [output folder] [node]
 // The components are large and therefore installed separately: npm ci --prefix test/dashboards/render
 import { existsSync, mkdirSync, writeFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
@@ -20,6 +20,7 @@ const { module } = await runnerImport(join(root, 'test/dashboards/store.ts'), {
   logLevel: 'warn',
 });
 const store = await module.startStore();
+const chosen = { ...module.choices, node: process.argv[3] ?? module.choices.node };
 let current;
 const config = {
   root: harness,
@@ -69,7 +70,7 @@ try {
   for (const [file, board] of module.readBoards()) {
     const panels = board.panels.filter(({ type }) => type !== 'row');
     const answers = {};
-    for (const panel of panels) answers[panel.id] = await module.answersOf(store, panel);
+    for (const panel of panels) answers[panel.id] = await module.answersOf(store, panel, chosen);
     const range = {
       startSeconds: store.endSeconds - module.historyHours * 3600,
       endSeconds: store.endSeconds,

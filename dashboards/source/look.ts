@@ -43,6 +43,11 @@ export const dataStates: Shown = {
   1: { text: 'complete', color: colors.good },
 };
 
+export const yesIsBad: Shown = {
+  0: { text: 'no', color: colors.good },
+  1: { text: 'yes', color: colors.bad },
+};
+
 export const upDown: Shown = {
   0: { text: 'down', color: colors.bad },
   1: { text: 'up', color: colors.good },

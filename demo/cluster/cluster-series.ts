@@ -1,6 +1,7 @@
 import type { WrittenSeries } from '../remote-write.ts';
 import { type CadvisorSeries, cadvisorSeries, workingSetMetric } from './cadvisor.ts';
 import type { DemoCluster, DemoPod } from './description.ts';
+import { diskSeries } from './disk-incident.ts';
 import type { ExposedSeries } from './exposed-series.ts';
 import { objectStateSeries } from './kube-state-metrics-objects.ts';
 import { podStateSeries } from './kube-state-metrics-pods.ts';
@@ -103,6 +104,7 @@ function* exposedSeries(
   yield* objectStateSeries(cluster, stateTarget);
   for (const node of cluster.nodes) {
     yield* kubeletSeries(node);
+    if (cluster.hasDiskIncident) yield* diskSeries(cluster, node, podsByNode.get(node.name) ?? []);
     yield* nodeExporterSeries(node, podsByNode.get(node.name) ?? []);
   }
   const ips = new Map(cluster.nodes.map(({ name, ip }) => [name, ip]));

@@ -111,4 +111,6 @@ export interface DemoCluster {
   /** Values of the priority classes that an operator would configure. */
   readonly priorityClasses: Readonly<Record<string, number>>;
   readonly autoscalers: readonly DemoAutoscaler[];
+  /** Without it, the cluster has no series about disks. */
+  readonly hasDiskIncident?: boolean;
 }

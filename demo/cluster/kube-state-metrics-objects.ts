@@ -1,4 +1,5 @@
 import type { DemoCluster, DemoNode } from './description.ts';
+import { hasDiskPressure } from './disk-incident.ts';
 import { always, type ExposedSeries, one } from './exposed-series.ts';
 import { podOwnersOf } from './owners.ts';
 import { hexOf } from './random.ts';
@@ -17,7 +18,7 @@ export function* objectStateSeries(cluster: DemoCluster, target: ScrapeTarget): 
     ...series,
   });
   for (const node of cluster.nodes) {
-    yield* nodeSeries(node).map(complete);
+    yield* nodeSeries(cluster, node).map(complete);
   }
   yield* ownerSeries(cluster).map(complete);
   yield* namespaceSeries(cluster).map(complete);
@@ -25,7 +26,7 @@ export function* objectStateSeries(cluster: DemoCluster, target: ScrapeTarget): 
 }
 
 /** kubernetes/kube-state-metrics `internal/store/node.go`. */
-function nodeSeries(node: DemoNode): readonly Simple[] {
+function nodeSeries(cluster: DemoCluster, node: DemoNode): readonly Simple[] {
   const identity = { node: node.name };
   const sizes = [
     { resource: 'cpu', unit: 'core', capacity: node.cpuCores, allocatable: node.cpuCores - 0.1 },
@@ -33,10 +34,10 @@ function nodeSeries(node: DemoNode): readonly Simple[] {
     { resource: 'pods', unit: 'integer', capacity: 110, allocatable: 110 },
   ];
   const conditions = {
-    MemoryPressure: node.hasMemoryPressure,
-    DiskPressure: false,
-    PIDPressure: false,
-    Ready: true,
+    MemoryPressure: () => node.hasMemoryPressure,
+    DiskPressure: (timeMs: number) => hasDiskPressure(cluster, node, timeMs),
+    PIDPressure: () => false,
+    Ready: () => true,
   };
   return [
     {
@@ -71,7 +72,7 @@ function nodeSeries(node: DemoNode): readonly Simple[] {
       ['true', 'false', 'unknown'].map((status) => ({
         metric: 'kube_node_status_condition',
         labels: { ...identity, condition, status },
-        valueAt: () => Number(status === String(holds)),
+        valueAt: (timeMs: number) => Number(status === String(holds(timeMs))),
       })),
     ),
   ];

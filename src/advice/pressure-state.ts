@@ -1,4 +1,5 @@
 /** Sentences about a node's disk and process IDs, and about the node as a whole. */
+import { mountOf } from '../cluster/pressure-facts.ts';
 import { type PressureSignal, SIGNALS } from '../kubelet/threshold.ts';
 import type { PressurePlace } from '../ranking/pressure-order.ts';
 import { pressureSourceOf } from '../ranking/signal-rows.ts';
@@ -46,7 +47,7 @@ export function describeConditions(ranked: RankedNode): string | undefined {
 /** How much is left of one signal, and which pod is evicted next for it. */
 export function describeSignal(ranked: RankedNode, signal: RowSignal): string {
   if (signal === 'memory.available') return describeNode(ranked).sentence;
-  const head = `${resourceTitles[SIGNALS[signal].resource]} (${signal}): ${describeHeadroom(ranked, signal)}.`;
+  const head = `${resourceTitles[SIGNALS[signal].resource]} (${signal}${mountText(ranked, signal)}): ${describeHeadroom(ranked, signal)}.`;
   return isThresholdOff(ranked, signal) ? head : `${head} ${describeNext(ranked, signal)}`;
 }
 
@@ -92,4 +93,10 @@ export function largestUser(order: readonly PressurePlace[]): PressurePlace | un
     (largest, one) => ((one.usage ?? 0) > (largest?.usage ?? 0) ? one : largest),
     undefined,
   );
+}
+
+/** ` on /var`; empty if the kubelet itself measured the signal. */
+export function mountText({ node }: RankedNode, signal: PressureSignal): string {
+  const mount = mountOf(node.pressure, signal);
+  return mount === undefined ? '' : ` on ${mount.isAssumed ? 'the assumed mount ' : ''}${mount.mountPoint}`;
 }

@@ -79,16 +79,16 @@ and (
   ${evictionsIn('15m', settings)}
 ) > 0
 unless on (${nodeKey})
-last_over_time(ALERTS{alertname="EvictrankNodeUnderMemoryPressure",alertstate="firing"}[20m])${onWatchedNodes(settings)}`,
+last_over_time(ALERTS{alertname=~"EvictrankNodeUnder(Memory|Disk)Pressure",alertstate="firing"}[20m])${onWatchedNodes(settings)}`,
       // If the pressure lasts, the critical alert fires first.
       for: '5m',
       keepFiringFor: '5m',
-      summary: 'The kubelet evicted pods because a node was out of memory.',
-      description: `${theNode} evicted pods for lack of memory ({{ $value }} in 15 minutes), and has recovered. Evicted: ${listOf(
+      summary: 'The kubelet evicted pods.',
+      description: `${theNode} evicted pods ({{ $value }} in 15 minutes). Evicted: ${listOf(
         `max by (namespace, pod) (${lastPods} and on (${podNameKey}) ${evicted})`,
         ['cluster', 'node'],
         { each: '{{ $one.Labels.namespace }}/{{ $one.Labels.pod }}', otherwise: 'no longer listed' },
-      )}. Raise the memory requests of pods that exceed them: \`evictrank review\` recommends values.`,
+      )}. \`evictrank evictions\` shows the signal and the cause of each: memory, disk, process IDs, or a storage limit of the pod.`,
       page: 'node',
     },
   ];

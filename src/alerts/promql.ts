@@ -60,17 +60,14 @@ export function ownLabels(
 const windowSeconds = { '15m': '900', $__range: '$__range_s', $__interval: '$__interval_ms / 1000' } as const;
 
 /**
- * Evictions for lack of memory that the kubelets counted within `window`, by node and signal.
+ * Evictions that the kubelets counted within `window`, by node and signal.
  *
  * The kubelet exports a signal only after its first eviction (a CounterVec, pkg/kubelet/metrics/metrics.go), which `increase`
  * would miss. So this subtracts the value at the start, or 0 if there was none but the kubelet was scraped or had not started.
  * The last value of a deleted node still counts. The node is in the label `node` or, without relabeling, in `instance`.
  */
 export function evictionsIn(window: keyof typeof windowSeconds, { clusterLabel = 'cluster' } = {}): string {
-  const counter = select(
-    'kubelet_evictions',
-    'eviction_signal=~"memory.available|allocatableMemory.available"',
-  );
+  const counter = 'kubelet_evictions';
   const last = `(${counter} or last_over_time(${counter}[${window}]))`;
   const before = `(${counter} offset ${window} <= ${last} or 0 * ${last})`;
   // Nearly every target has this metric, so only the usual jobs of kubelets are read.

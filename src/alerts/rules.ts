@@ -4,6 +4,7 @@ import { podUsageSources, recordedPeaks } from '../inputs/usage-sources.ts';
 import { type Alert, nodeAlerts, serviceAlerts, workloadAlerts } from './alerts.ts';
 import { readParameters } from './classic/parameters.ts';
 import { recordingGroup } from './classic/recording-rules.ts';
+import { diskAlerts } from './disk-alerts.ts';
 import type { RuleSettings } from './promql.ts';
 import { pages } from './wording.ts';
 
@@ -20,7 +21,7 @@ export function ruleFile(settings: RuleSettings, format: RuleFormat): string {
     rules: alerts.map((alert) => toRule(settings, alert)),
   });
   const alerts = [
-    group('nodes', nodeAlerts(settings)),
+    group('nodes', [...nodeAlerts(settings), ...diskAlerts(settings)]),
     // These join all pods, and their subject changes slowly.
     group('workloads', workloadAlerts(settings), { interval: '5m' }),
     ...(isForTeam ? [] : [group('service', serviceAlerts())]),

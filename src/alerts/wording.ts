@@ -26,8 +26,13 @@ export const pages = {
 
 /** `1. shop/api, 2. shop/web`: the next pods to be evicted from the node; for a team, only its own. */
 export function nextPods(settings: RuleSettings): string {
+  return podsByRank(settings, metrics.podEvictionRiskRank.name, 'basis="now"');
+}
+
+/** The same for any metric whose value is a rank. */
+export function podsByRank(settings: RuleSettings, metric: string, matcher = ''): string {
   const own = settings.namespaces.length === 0 ? '' : watchedNamespaces(settings);
-  const rank = select(metrics.podEvictionRiskRank.name, 'basis="now"', 'cluster=%q', 'node=%q', own);
+  const rank = select(metric, matcher, 'cluster=%q', 'node=%q', own);
   return listOf(`sort(bottomk(3, max by (namespace, pod) (${rank})))`, ['cluster', 'node'], {
     each: '{{ $one.Value }}. {{ $one.Labels.namespace }}/{{ $one.Labels.pod }}',
     otherwise: 'unknown',

@@ -3,6 +3,7 @@
 import { z } from 'zod';
 import { describeWorstSignal } from '../advice/pressure-state.ts';
 import { signalUnits, unitOf } from '../advice/signal-wording.ts';
+import { mountOf } from '../cluster/pressure-facts.ts';
 import { PRESSURE_CONDITIONS } from '../kubelet/conditions.ts';
 import { PRESSURE_SIGNALS } from '../kubelet/threshold.ts';
 import { thresholdSources } from '../ranking/node-thresholds.ts';
@@ -23,6 +24,10 @@ const nodeSignal = z
     signal: rowSignal.describe('memory.available stands for both memory signals.'),
     state: z.enum(nodeStates),
     unit: z.enum(signalUnits),
+    mount: z
+      .object({ mountPoint: z.string(), isAssumed: z.boolean() })
+      .optional()
+      .describe('Where node-exporter measured it.'),
     capacity: amount,
     available: amount,
     threshold: amount.describe('Hard threshold; 0 if the kubelet has none.'),
@@ -83,7 +88,16 @@ export function nodeSignalOf(ranked: RankedNode, signal: RowSignal): Unwritten<N
           threshold: ranked.pressureThresholds?.[signal],
           thresholdSource: pressureSourceOf(ranked, signal),
         };
-  return { signal, state, unit: unitOf(signal), ...amounts, headroom, nextPod: nextPodOf(ranked, signal) };
+  const mount = signal === 'memory.available' ? undefined : mountOf(node.pressure, signal);
+  return {
+    signal,
+    state,
+    unit: unitOf(signal),
+    ...(mount && { mount }),
+    ...amounts,
+    headroom,
+    nextPod: nextPodOf(ranked, signal),
+  };
 }
 
 function nextPodOf(ranked: RankedNode, signal: RowSignal): Unwritten<NodeSignal['nextPod']> {

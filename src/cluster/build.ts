@@ -1,3 +1,4 @@
+import type { DiskPaths } from '../config/disk-settings.ts';
 import { finishAtOnce, type Steps } from '../foundation/steps.ts';
 import { compareText } from '../foundation/text.ts';
 import { type InputId, inputCatalogue, inputIds } from '../inputs/catalogue.ts';
@@ -5,6 +6,7 @@ import type { CollectedInput, CollectedInputs } from '../inputs/collect.ts';
 import type { PodSpecs } from '../kubernetes/pod-specs.ts';
 import { clockProblems } from './clock-problems.ts';
 import type { Cluster } from './cluster.ts';
+import { withDiskFacts } from './disk-series.ts';
 import { clustersOf } from './keys.ts';
 import { buildNodes, hasNoPods, hugePageProblems, nodeProblems } from './nodes.ts';
 import type { Pod } from './pod.ts';
@@ -15,6 +17,7 @@ import { type InputProblem, type ProblemKind, problem } from './problem.ts';
 import { markUncertainNodes } from './uncertain-nodes.ts';
 
 export interface JoinSettings {
+  readonly diskPaths?: DiskPaths | undefined;
   /** They take precedence over the series of the same pods. */
   readonly podSpecs?: PodSpecs | undefined;
   /** Values of PriorityClasses by name. */
@@ -44,7 +47,7 @@ export function* joinCluster(inputs: CollectedInputs, settings: JoinSettings): S
   );
   return {
     evaluatedAtMs: inputs.evaluatedAtMs,
-    nodes,
+    nodes: withDiskFacts(nodes, inputs, settings.diskPaths),
     initNeedBytes: maker.initNeedBytes,
     problems: [
       ...inputProblems(inputs).filter(({ kind, subject }) => kind !== 'input_empty' || !natural.has(subject)),

@@ -93,7 +93,7 @@ export function* buildNodes(
 type FindNode = (sample: Sample, keys: LabelKeys) => string | undefined;
 
 /** Finds nodes by name, internal address (`instance="10.0.1.8:10250"`), or the host name that node-exporter reports. */
-function nodeFinder(info: CollectedInput, hosts: CollectedInput): FindNode {
+export function nodeFinder(info: CollectedInput, hosts: CollectedInput): FindNode {
   const names = new Map<string, string>();
   for (const sample of info.samples) {
     const node = sample.labels[info.keys.node];

@@ -1,5 +1,6 @@
 /** What the kubelet measures for the signals of disk and process IDs. */
 
+import type { Filesystem } from '../config/disk-settings.ts';
 import { quantityToNumber } from '../foundation/quantity.ts';
 import { PRESSURE_CONDITIONS, type PressureCondition } from '../kubelet/conditions.ts';
 import { type FilesystemLayout, type PodDiskUsage, podDiskUsage } from '../kubelet/disk-usage.ts';
@@ -16,6 +17,8 @@ export interface PodPressure {
   /** Undefined = the kubelet has no stats, like the next field. */
   readonly disk: PodDiskUsage | undefined;
   readonly processes: number | undefined;
+  /** All its ephemeral storage, if the source doesn't tell the parts. */
+  readonly diskTotalBytes?: number | undefined;
   /** Undefined if the source doesn't tell them. */
   readonly limits?: readonly StorageLimit[] | undefined;
 }
@@ -26,7 +29,18 @@ export interface Observation {
   readonly capacity: number | undefined;
 }
 
+/** Where node-exporter measures a filesystem. */
+export interface Mount {
+  readonly mountPoint: string;
+  /** True if it was chosen for a default path. */
+  readonly isAssumed: boolean;
+}
+
 export interface NodePressure {
+  /** Undefined if the kubelet itself reported the sizes. */
+  readonly mounts?: Readonly<Partial<Record<Filesystem, Mount>>> | undefined;
+  /** True if pods have at most `diskTotalBytes`. */
+  readonly hasOnlyPodTotals?: boolean;
   /** Undefined if the sizes of the filesystems are unknown. */
   readonly layout: FilesystemLayout | undefined;
   readonly observations: Readonly<Partial<Record<PressureSignal, Observation>>>;
@@ -86,4 +100,13 @@ export function pressureConditions({
     );
   const reported = withStatus('True');
   return reported.length + withStatus('False').length === 0 ? undefined : reported;
+}
+
+export function filesystemOf(signal: PressureSignal): Filesystem | undefined {
+  return (['nodefs', 'imagefs'] as const).find((name) => signal.startsWith(name));
+}
+
+export function mountOf(pressure: NodePressure | undefined, signal: PressureSignal): Mount | undefined {
+  const filesystem = filesystemOf(signal);
+  return filesystem && pressure?.mounts?.[filesystem];
 }

@@ -1,4 +1,5 @@
 import { z } from 'zod';
+import { diskOptions } from './disk-settings.ts';
 import {
   type Combination,
   loadSettings,
@@ -167,6 +168,7 @@ export const options = {
     help: "Hard eviction threshold of memory.available (evictionHard in the kubelet configuration), such as 500Mi, 5% or off. If it is not set, the kubelet's default of 100Mi is assumed, or off if all memory of a node is allocatable. If node pools differ, repeat it with a regular expression for node names: big-.*=500Mi.",
     isList: true,
   }),
+  ...diskOptions,
   priorityClasses: option({
     flag: 'priority-classes',
     value: 'NAME=VALUE,…',

@@ -1,9 +1,10 @@
 import { detailInputs } from './detail-inputs.ts';
+import { diskInputs } from './disk-inputs.ts';
 import { nodeInputs } from './node-inputs.ts';
 import { podInputs } from './pod-inputs.ts';
 
 /** The inputs of every refresh, by id. */
-export const inputCatalogue = { ...podInputs, ...nodeInputs };
+export const inputCatalogue = { ...podInputs, ...nodeInputs, ...diskInputs };
 
 export type InputId = keyof typeof inputCatalogue;
 

@@ -1,6 +1,8 @@
+import type { Filesystem } from '../config/disk-settings.ts';
 import type { Series } from '../prometheus/client.ts';
 import { groupBy, labelMatcher, oneOf, overRange, quoteRegex } from '../prometheus/promql.ts';
 import { askByName, askSamples, type Question } from './ask-in-parts.ts';
+import { inputCatalogue } from './catalogue.ts';
 import { hourMs } from './hours.ts';
 import { nodeInputs } from './node-inputs.ts';
 import { valuesOf } from './owner-inputs.ts';
@@ -23,7 +25,7 @@ export interface NodeHour {
 }
 
 type NodeName = { readonly name: string; readonly cluster: string | undefined };
-type InputOfNode = 'node_working_set' | 'pods_working_set' | 'node_active_cache';
+type InputOfNode = 'node_working_set' | 'pods_working_set' | 'node_active_cache' | Filesystem;
 
 /** The queries of an input for one node, in order of preference. @throws PrometheusError */
 export async function nodeQueries(
@@ -37,7 +39,7 @@ export async function nodeQueries(
   const instances = [node, ...valuesOf(addresses, 'internal_ip').filter(Boolean)].map(quoteRegex).join('|');
   const byName = narrow(scope, [labelMatcher(scope.labels.cadvisor.node, '=', node)]);
   const byInstance = narrow(scope, [labelMatcher('instance', '=~', `(?:${instances})(?::[0-9]+)?`)]);
-  return (id) => nodeInputs[id].sources.map(({ query }) => `(${query(byName)} or ${query(byInstance)})`);
+  return (id) => inputCatalogue[id].sources.map(({ query }) => `(${query(byName)} or ${query(byInstance)})`);
 }
 
 /** @throws PrometheusError */
@@ -79,4 +81,16 @@ export async function collectNodeHour(node: NodeName, question: Question): Promi
   ]);
   const usualOutsideBytes = usual[0]?.value;
   return { keys: cadvisor, endMs: timeMs, node: whole, allPods, cache, pods: each, usualOutsideBytes };
+}
+
+/** The sizes of the mounts that may hold a filesystem, every ten minutes of the hour before. @throws PrometheusError */
+export async function collectDiskHour(
+  node: NodeName,
+  filesystem: Filesystem,
+  question: Question,
+): Promise<readonly Series[]> {
+  const { client, timeMs, signal } = question;
+  const query = (await nodeQueries(node, question))(filesystem).join(' or ');
+  const range = { startMs: timeMs - hourMs, endMs: timeMs, stepMs: 600_000 };
+  return (await client.range({ id: 'node_hour', query, ...range, signal })).rows;
 }

@@ -1,3 +1,4 @@
+import type { DiskPaths } from '../config/disk-settings.ts';
 import type { Config } from '../config/options.ts';
 import { labelMatcher, select } from '../prometheus/promql.ts';
 
@@ -19,6 +20,7 @@ export interface QueryScope {
   readonly labels: Readonly<Record<Exporter, LabelKeys>>;
   /** Matchers added to every selector, as PromQL; undefined = none. */
   readonly matchers: string | undefined;
+  readonly diskPaths?: DiskPaths;
 }
 
 /** `metric{matchers…}` within the scope. Matchers are PromQL text, already escaped. */
@@ -69,5 +71,6 @@ export function queryScope(config: Config): QueryScope {
       scheduler: { ...ksm, namespace: config.schedulerNamespaceLabel, pod: config.schedulerPodLabel },
     },
     matchers: config.prometheusSelector,
+    diskPaths: { nodefs: config.kubeletNodefsPath, imagefs: config.kubeletImagefsPath },
   };
 }

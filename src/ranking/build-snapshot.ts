@@ -1,10 +1,12 @@
 import type { Cluster } from '../cluster/cluster.ts';
+import type { DiskThreshold } from '../config/disk-settings.ts';
 import type { Config } from '../config/options.ts';
 import { finishAtOnce, type Steps } from '../foundation/steps.ts';
 import { inputIds } from '../inputs/catalogue.ts';
 import type { CollectedInputs } from '../inputs/collect.ts';
 import type { KubeletThresholds } from '../kubernetes/kubelet-thresholds.ts';
 import type { PeakWindow } from '../window/peak-window.ts';
+import { givenDiskLimits } from './disk-threshold-setting.ts';
 import { evictionProblems } from './eviction-problems.ts';
 import { type ThresholdOf, thresholdLookup, thresholdProblems } from './node-thresholds.ts';
 import { pressureLimitsOf } from './pressure-thresholds.ts';
@@ -24,6 +26,7 @@ export type SnapshotSettings = ReturnType<typeof snapshotSettings>;
 export function snapshotSettings(config: Config) {
   return {
     threshold: config.kubeletMemoryThreshold,
+    ...(config.kubeletDiskThresholds.length > 0 && { diskThresholds: config.kubeletDiskThresholds }),
     windowMs: config.windowMs,
     requestMargin: config.reviewMargin,
     hasClusterLabel: config.clusterLabel !== undefined,
@@ -48,10 +51,10 @@ export function buildSnapshot(parts: SnapshotParts, settings: SnapshotSettings):
 /** The same in steps, because it takes seconds on the largest clusters. */
 export function* rankCluster(
   { cluster, window, sizing = noSizingKnowledge, inputs, kubelets }: SnapshotParts,
-  { threshold, windowMs, requestMargin, hasClusterLabel }: SnapshotSettings,
+  { threshold, diskThresholds, windowMs, requestMargin, hasClusterLabel }: SnapshotSettings,
 ): Steps<Snapshot> {
   const thresholdOf = thresholdLookup(threshold, kubelets);
-  const nodes = yield* rankNodes(cluster, window, thresholdOf);
+  const nodes = yield* rankNodes(cluster, window, thresholdOf, diskThresholds);
   const workloads = yield* summarizeWorkloads(
     nodes,
     { window, sizing, initNeedBytes: cluster.initNeedBytes },
@@ -79,14 +82,20 @@ export function* rankCluster(
 const nodesAtOnce = 250;
 
 /** Ranks the pods of every node by current usage and by peak. */
-function* rankNodes({ nodes }: Cluster, window: PeakWindow, thresholdOf: ThresholdOf): Steps<RankedNode[]> {
+function* rankNodes(
+  { nodes }: Cluster,
+  window: PeakWindow,
+  thresholdOf: ThresholdOf,
+  diskThresholds: readonly DiskThreshold[] | undefined,
+): Steps<RankedNode[]> {
   const hasPeaks = isHistoryKnown(window.coverageRatio);
   const ranked: RankedNode[] = [];
   for (const node of nodes) {
     if (ranked.length % nodesAtOnce === 0) yield;
     const { thresholdSource, ...kubelet } = thresholdOf(node);
     const peaks = hasPeaks ? node.pods.map((pod) => window.podPeak(pod)) : undefined;
-    const limits = { ...kubelet, ...pressureLimitsOf(node, kubelet) };
+    const known = kubelet.pressure === undefined ? givenDiskLimits(node, diskThresholds) : kubelet;
+    const limits = { ...kubelet, ...pressureLimitsOf(node, known) };
     ranked.push({ ...rankNode(node, peaks, limits), thresholdSource });
   }
   return ranked;

@@ -38,6 +38,21 @@ const ofProcesses: Measure = {
   request: () => 0,
 };
 
+const ofTotals: Measure = {
+  key: 'total bytes',
+  policy: memoryPolicy,
+  usage: ({ diskTotalBytes }) => diskTotalBytes,
+  request: ({ diskRequestBytes }) => diskRequestBytes,
+};
+
+/** The total of each pod gives the order only for disk space on a single filesystem. */
+export function measureOfTotals(
+  signal: PressureSignal,
+  layout: FilesystemLayout | undefined,
+): Measure | undefined {
+  return layout === 'single' && SIGNALS[signal].resource === 'ephemeral-storage' ? ofTotals : undefined;
+}
+
 /** Undefined if it depends on a layout that is unknown. */
 export function measureOf(signal: PressureSignal, layout: FilesystemLayout | undefined): Measure | undefined {
   if (signal === 'pid.available') return ofProcesses;

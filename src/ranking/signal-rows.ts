@@ -10,7 +10,7 @@ import type { Standing } from '../kubelet/rank.ts';
 import { PRESSURE_SIGNALS, type PressureSignal, type ThresholdValue } from '../kubelet/threshold.ts';
 import { isEvictionOff } from './memory-eviction.ts';
 import type { ThresholdSource } from './node-thresholds.ts';
-import { measureOf, type PressurePlace, pressureOrder } from './pressure-order.ts';
+import { measureOf, measureOfTotals, type PressurePlace, pressureOrder } from './pressure-order.ts';
 import {
   isHeadroomUpperBound,
   type NodeState,
@@ -73,7 +73,7 @@ export function thresholdAmounts(
 }
 
 /** containerfs has the thresholds of the filesystem that it is on (`UpdateContainerFsThresholds`). */
-function settingOf(signal: PressureSignal, layout: FilesystemLayout | undefined): PressureSignal {
+export function settingOf(signal: PressureSignal, layout: FilesystemLayout | undefined): PressureSignal {
   return signal.replace('containerfs', layout === 'dedicated' ? 'imagefs' : 'nodefs') as PressureSignal;
 }
 
@@ -102,10 +102,11 @@ function pressureRows(ranked: NodeWithoutRows): ByPressureSignal<SignalRow<Press
   const { pressure, hasUsageData } = ranked.node;
   const rows: ByPressureSignal<SignalRow<PressurePlace>> = {};
   if (pressure === undefined) return rows;
+  const measureFor = pressure.hasOnlyPodTotals ? measureOfTotals : measureOf;
   // With one filesystem, the six disk signals share two orders.
   const orders = new Map<string, readonly PressurePlace[] | undefined>();
   for (const signal of PRESSURE_SIGNALS) {
-    const measure = hasUsageData ? measureOf(signal, pressure.layout) : undefined;
+    const measure = hasUsageData ? measureFor(signal, pressure.layout) : undefined;
     rows[signal] = {
       ...pressureMargins(ranked, signal),
       order: measure && valueAt(orders, measure.key, () => pressureOrder(ranked.pods, measure)),

@@ -4,7 +4,7 @@ export const nodeStates = ['evicting', 'tight', 'fine', 'unknown'] as const;
 export type NodeState = (typeof nodeStates)[number];
 
 /** With less headroom than this share of the capacity, one pod that grows is enough to start evictions. */
-const tightRatio = 0.05;
+export const tightRatio = 0.05;
 
 /** Below this much headroom a signal is tight. */
 export function tightAmount(capacity: number): number {

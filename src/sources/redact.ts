@@ -95,6 +95,7 @@ function replaceNames(snapshot: Snapshot, replace: (kind: NameKind, name: string
       const names = {
         cluster: known('cluster', node.cluster),
         name: replace('node', node.name),
+        ...(node.pressure?.mounts && { pressure: { ...node.pressure, mounts: undefined } }),
         kubeletVersion: node.kubeletVersion && publicVersion(node.kubeletVersion),
       };
       return withSignalRows({ ...ranked, node: { ...node, ...names }, pods, podCounts: countPods(pods) });

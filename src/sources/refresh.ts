@@ -114,7 +114,15 @@ async function collectAndJoin(
   );
   requirePods(inputs, scope.matchers);
   const cluster = await stages.measure('join', () =>
-    finishInTurns(joinCluster(inputs, { priorityClasses, priorityClassFailure, knownPods, podSpecs })),
+    finishInTurns(
+      joinCluster(inputs, {
+        priorityClasses,
+        priorityClassFailure,
+        knownPods,
+        podSpecs,
+        diskPaths: scope.diskPaths,
+      }),
+    ),
   );
   return { cluster, inputs: inputStates(inputs), usageMetric: inputs.rows.pod_usage.source?.metric };
 }

@@ -65,7 +65,6 @@ ${headroom('memory.available', '500x20 400x100 stale')}`,
     firesAt: 35,
     labels: { node: 'n1' },
     silentIf: {
-      'the disk was full': ['memory.available",instance', 'nodefs.available",instance'],
       'the kubelet was not scraped before, so the evictions may be old': [
         `${target}} 1`,
         `${target}} _x30 1x90`,
@@ -92,6 +91,41 @@ kubelet_evictions{node="n1",eviction_signal="memory.available",${target}} _x30 1
     firesAt: 35,
     labels: { node: 'n1' },
     silentIf: { 'the kubelet ran long before its first scrape': ['1680x4', '60x4'] },
+  },
+  ...['nodefs.available', 'emptydirfs.limit'].map((signal) => ({
+    alert: 'EvictrankPodsEvicted',
+    series: `up{${target}} 1
+kubelet_evictions{node="n1",eviction_signal="${signal}",${target}} _x30 1x90 stale`,
+    firesAt: 35,
+    labels: { node: 'n1' },
+    silentIf: {},
+  })),
+  {
+    alert: 'EvictrankNodeUnderDiskPressure',
+    series: 'evictrank_node_pressure{node="n1",condition="DiskPressure"} 1',
+    firesAt: 2,
+    labels: { node: 'n1' },
+    silentIf: { 'the node reports none': ['} 1', '} 0'], 'memory is short': ['Disk', 'Memory'] },
+  },
+  {
+    alert: 'EvictrankNodeNearDiskEviction',
+    series: `evictrank_node_disk_headroom_ratio{node="n1",signal="nodefs.inodesFree"} 0.04-0.0002x120 stale
+evictrank_node_pressure{node="n1",condition="DiskPressure"} 0x120 stale`,
+    firesAt: 16,
+    labels: { node: 'n1' },
+    silentIf: {
+      'the headroom is low but steady': ['0.04-0.0002x120', '0.01x120'],
+      'one image was pulled': ['0.04-0.0002x120', '0.04x2 0.01x118'],
+      'the headroom is large': ['0.04-', '0.2-'],
+      'the node is under pressure already': ['} 0x120', '} 1x120'],
+    },
+  },
+  {
+    alert: 'EvictrankNodeNearDiskEviction',
+    series: 'evictrank_node_disk_headroom_ratio{node="n1",signal="nodefs.available"} 0.2-0.005x39 stale',
+    firesAt: 16,
+    labels: { node: 'n1' },
+    silentIf: { 'the headroom is large': ['0.2-', '0.8-'] },
   },
   {
     alert: 'EvictrankWorkloadOverRequest',

@@ -20,6 +20,7 @@ const expected: readonly string[] = [
   'EvictrankInputsIncomplete',
   'EvictrankNodeNearEviction ip-10-0-2-44',
   'EvictrankNodeNearEviction ip-10-0-3-52',
+  'EvictrankNodeUnderDiskPressure ip-10-0-2-101',
   'EvictrankNodeUnderMemoryPressure ip-10-0-1-61',
   'EvictrankNodesNotRanked',
   'EvictrankWorkloadOomKilled transcoder',

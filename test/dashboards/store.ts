@@ -4,6 +4,7 @@ import { fileURLToPath } from 'node:url';
 import { seriesOf } from '../../demo/cluster/cluster-series.ts';
 import { buildDemoCluster } from '../../demo/cluster/demo-cluster.ts';
 import { caseNodes } from '../../demo/cluster/demo-nodes.ts';
+import { withDiskIncident } from '../../demo/cluster/disk-incident.ts';
 import { hourMs, minuteMs } from '../../demo/cluster/units.ts';
 import type { PrometheusServerOptions } from '../../demo/prometheus-server.ts';
 import { remoteWrite } from '../../demo/remote-write.ts';
@@ -82,7 +83,7 @@ export async function startStore({
   ...options
 }: PrometheusServerOptions & { readonly nowMs?: number } = {}): Promise<Store> {
   // All cases, with few ordinary pods.
-  const cluster = buildDemoCluster({ nowMs, nodes: 16, pods: 1 });
+  const cluster = withDiskIncident(buildDemoCluster({ nowMs, nodes: 16, pods: 1 }));
   const prometheus = await startPrometheusWith(
     seriesOf(cluster, {
       startMs: nowMs - 30 * hourMs,

@@ -1,9 +1,10 @@
 import { nodeKey, podKey } from '../../../src/alerts/promql.ts';
 import { maxBy, select, sumBy } from '../../../src/prometheus/promql.ts';
 import { metrics } from '../../../src/service/metrics/catalogue.ts';
+import { clusterDiskPanels } from '../disk-panels.ts';
 import { layOut, variables } from '../layout.ts';
 import { links } from '../links.ts';
-import { dataStates, groups, qosClasses } from '../look.ts';
+import { dataStates, groups, qosClasses, yesIsBad } from '../look.ts';
 import { barChart, stat, timeSeries } from '../panels.ts';
 import { headroomOf, inClusters, inNamespaces, nodeValue, podValue, withLabels } from '../queries.ts';
 import { table } from '../table.ts';
@@ -24,10 +25,10 @@ const nodePanels = [
   stat({
     title: 'Nodes evicting pods',
     description:
-      'Nodes without headroom: a memory signal is below its threshold, so the kubelet evicts pods.',
+      'Nodes with a memory signal below its threshold, and nodes that report DiskPressure or PIDPressure.',
     noValue: noHeadroom,
     width: 4,
-    expr: `sum(${headroom} < bool 0)`,
+    expr: `sum(${nodeValue(metrics.nodePressure, 'condition!="MemoryPressure"', inClusters)} == 1 or ${headroom} < bool 0)`,
     level: 'noneIsGoodElseBad',
   }),
   stat({
@@ -85,6 +86,7 @@ const nodePanels = [
         level: 'fullness',
       },
       'Pods over request': { expr: sumBy(nodeKey, overRequest), level: 'noneIsGood' },
+      'Order uncertain': { expr: nodeValue(metrics.nodeOrderUncertain, inClusters), shown: yesIsBad },
       Data: { expr: nodeValue(metrics.nodeComplete, inClusters), shown: dataStates },
     },
   }),
@@ -146,8 +148,8 @@ const podPanels = [
 
 export const cluster = layOut({
   board: 'cluster',
-  description: 'Which nodes run out of memory, and which important pods are closest to eviction?',
+  description: 'Which nodes run out of memory or disk, and which important pods are closest to eviction?',
   from: 'now-6h',
   variables: [variables.cluster, variables.namespace, variables.priority],
-  rows: { 'Which nodes?': nodePanels, 'Which important pods?': podPanels },
+  rows: { 'Which nodes?': nodePanels, 'Which disks?': clusterDiskPanels, 'Which important pods?': podPanels },
 });

@@ -2,6 +2,7 @@ import { evictedPods } from '../../../src/alerts/evicted-pods.ts';
 import { evictionsIn, nodeKey, podKey, podNameKey } from '../../../src/alerts/promql.ts';
 import { maxBy, select, sumBy } from '../../../src/prometheus/promql.ts';
 import { metrics } from '../../../src/service/metrics/catalogue.ts';
+import { nodeDiskPanels } from '../disk-panels.ts';
 import { evictionMarks, layOut, variables } from '../layout.ts';
 import { links } from '../links.ts';
 import { colors, groups, qosClasses } from '../look.ts';
@@ -160,8 +161,8 @@ const memory = [
 const evictions = [
   timeSeries({
     title: 'Evictions',
-    description: 'Evictions that the kubelet counted for lack of memory, by signal.',
-    noValue: 'The kubelet has evicted no pod for lack of memory since it started, or it is not scraped',
+    description: 'Evictions that the kubelet counted, by signal.',
+    noValue: 'The kubelet has evicted no pod since it started, or it is not scraped',
     width: 12,
     height: 8,
     style: 'bars',
@@ -170,16 +171,16 @@ const evictions = [
   table({
     title: 'Evicted pods',
     description:
-      'Evicted pods that are still listed, with their last values from evictrank within the time range. Evicted pods of a DaemonSet are deleted at once and are missing here.',
+      'Evicted pods that are still listed, with their last memory values from evictrank within the time range. Evicted pods of a DaemonSet are deleted at once and are missing here.',
     noValue: 'No pod that was evicted within the time range is still listed',
     width: 12,
     height: 8,
     sortBy: 'Pod',
     columns: {
-      'Last rank': { expr: before(metrics.podEvictionRiskRank, 'basis="now"') },
+      'Memory rank': { expr: before(metrics.podEvictionRiskRank, 'basis="now"') },
       Namespace: { label: 'namespace' },
       Pod: { label: 'pod' },
-      'Last usage': { expr: before(metrics.podMemoryUsage), ...bytes },
+      'Memory usage': { expr: before(metrics.podMemoryUsage), ...bytes },
       Request: { expr: before(metrics.podMemoryRequest), ...bytes },
     },
   }),
@@ -194,6 +195,7 @@ export const node = layOut({
   rows: {
     'Which pods are evicted first?': [...state, order],
     'What uses the memory?': memory,
+    'What fills the disk?': nodeDiskPanels,
     Evictions: evictions,
   },
 });

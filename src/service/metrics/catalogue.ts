@@ -1,5 +1,7 @@
 import { countSpareNodes } from '../../advice/node-loss.ts';
 import { problemKinds } from '../../cluster/problem.ts';
+import { configurableDiskSignals } from '../../config/disk-settings.ts';
+import { PRESSURE_CONDITIONS } from '../../kubelet/conditions.ts';
 import { memoryExceptionOf } from '../../ranking/memory-eviction.ts';
 import { countQosInversions } from '../../ranking/qos-classes.ts';
 import type { RankedNode, RankedPod, Snapshot, WorkloadSummary } from '../../ranking/snapshot.ts';
@@ -132,6 +134,9 @@ export const podGauges = {
   }),
 } as const;
 
+/** Disk metrics name only so many pods of each node. */
+const diskPodsPerNode = 3;
+
 export const nodeGauges = {
   nodeEvictionHeadroom: node({
     name: 'evictrank_node_eviction_headroom_bytes',
@@ -207,6 +212,55 @@ export const nodeGauges = {
     help: '1 if the pods of the node are ranked, 0 if the data needed for that are missing. Absent for Windows and virtual nodes that are not ranked.',
     samples: ({ complete, node: { platform } }, add) =>
       add(complete || platform === undefined ? Number(complete) : undefined),
+  }),
+  nodePressure: node({
+    name: 'evictrank_node_pressure',
+    labels: ['condition'],
+    help: '1 if the node reports the condition MemoryPressure, DiskPressure or PIDPressure, else 0.',
+    samples({ node: { conditions } }, add) {
+      for (const name of PRESSURE_CONDITIONS) add(conditions && Number(conditions.includes(name)), name);
+    },
+  }),
+  nodeDiskHeadroom: node({
+    name: 'evictrank_node_disk_headroom_bytes',
+    labels: ['signal'],
+    help: 'Disk space left until the hard threshold of nodefs.available or imagefs.available; negative below it. Without a threshold, all available space.',
+    samples({ signals }, add) {
+      for (const signal of ['nodefs.available', 'imagefs.available'] as const)
+        add(signals[signal]?.headroom, signal);
+    },
+  }),
+  nodeDiskHeadroomRatio: node({
+    name: 'evictrank_node_disk_headroom_ratio',
+    labels: ['signal'],
+    help: 'Disk space or inodes left until the hard threshold of the signal, as a share of the capacity.',
+    samples({ signals, node: { pressure } }, add) {
+      for (const signal of configurableDiskSignals) {
+        const headroom = signals[signal]?.headroom;
+        const capacity = pressure?.observations[signal]?.capacity;
+        if (headroom !== undefined && capacity) add(shortened(headroom / capacity), signal);
+      }
+    },
+  }),
+  nodeDiskEvictionRank: node({
+    name: 'evictrank_node_disk_eviction_rank',
+    labels: ['namespace', 'pod'],
+    help: 'Rank of the first three pods that the kubelet evicts for disk space. Absent if the order is unknown.',
+    samples({ signals }, add) {
+      const order = signals['nodefs.available']?.order ?? [];
+      for (const { pod, now } of order.slice(0, diskPodsPerNode)) add(now.rank, pod.namespace, pod.name);
+    },
+  }),
+  nodeDiskPodUsage: node({
+    name: 'evictrank_node_disk_pod_usage_bytes',
+    labels: ['namespace', 'pod'],
+    help: 'Ephemeral storage of the three pods of the node that use the most. Absent if the order is unknown.',
+    samples({ signals }, add) {
+      const largest = (signals['nodefs.available']?.order ?? []).toSorted(
+        (a, b) => (b.usage ?? 0) - (a.usage ?? 0),
+      );
+      for (const { pod, usage } of largest.slice(0, diskPodsPerNode)) add(usage, pod.namespace, pod.name);
+    },
   }),
   nodeMemoryException: node({
     name: 'evictrank_node_memory_exception',

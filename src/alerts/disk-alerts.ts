@@ -1,0 +1,56 @@
+import { maxBy, minBy, select } from '../prometheus/promql.ts';
+import { tightRatio } from '../ranking/signal-state.ts';
+import { metrics } from '../service/metrics/catalogue.ts';
+import { type Alert, nearShare } from './alerts.ts';
+import { nodeKey, onWatchedNodes, type RuleSettings } from './promql.ts';
+import { listOf, podsByRank, theNode } from './wording.ts';
+
+/** A threshold that is passed without DiskPressure was assumed wrongly, so the next one counts. */
+const share = minBy(nodeKey, `${metrics.nodeDiskHeadroomRatio.name} > 0`);
+const isUnderPressure = `${maxBy(nodeKey, select(metrics.nodePressure.name, 'condition="DiskPressure"'))} == 1`;
+
+const nearestSignal = (comparison = ''): string =>
+  listOf(
+    `bottomk(1, ${select(metrics.nodeDiskHeadroomRatio.name, 'cluster=%q', 'node=%q')}${comparison})`,
+    ['cluster', 'node'],
+    { each: '{{ $one.Labels.signal }}', otherwise: 'unknown' },
+  );
+const nextStep = '`kubectl evictrank node {{ $labels.node }}` shows the order and what fills the disk.';
+
+/** One alert before disk pressure, and one during it. */
+export function diskAlerts(settings: RuleSettings): readonly Alert[] {
+  const next = podsByRank(settings, metrics.nodeDiskEvictionRank.name);
+  return [
+    {
+      alert: 'EvictrankNodeUnderDiskPressure',
+      severity: 'critical',
+      // The node's own report, because thresholds and mount points may be assumed.
+      expr: `${isUnderPressure}${onWatchedNodes(settings)}`,
+      for: '2m',
+      keepFiringFor: '5m',
+      summary: 'A node is short of disk space or inodes.',
+      description: `${theNode} reports DiskPressure. The kubelet rejects new pods, and evicts pods unless deleting unused images frees enough. Nearest signal: ${nearestSignal()}. Next if space is short: ${next}. ${nextStep}`,
+      page: 'node',
+    },
+    {
+      alert: 'EvictrankNodeNearDiskEviction',
+      severity: 'warning',
+      // Image garbage collection keeps healthy disks just above the threshold, so low headroom counts only while it falls.
+      expr: `(
+  ${share} < ${tightRatio}
+  and predict_linear(${share}[1h:1m], ${6 * 3600}) < 0
+  and predict_linear(${share}[10m:1m], ${6 * 3600}) < 0
+  or
+  ${share} < ${nearShare}
+  and predict_linear(${share}[1h:1m], 3600) < 0
+  and predict_linear(${share}[10m:1m], 3600) < 0
+)
+unless ${isUnderPressure}${onWatchedNodes(settings)}`,
+      for: '15m',
+      keepFiringFor: '5m',
+      summary: 'The disk of a node is filling up.',
+      description: `${theNode} has {{ $value | humanizePercentage }} of its disk left before the threshold of ${nearestSignal(' > 0')}, and usage is rising. Next if space is short: ${next}. ${nextStep}`,
+      page: 'node',
+    },
+  ];
+}

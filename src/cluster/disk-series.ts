@@ -1,0 +1,135 @@
+/** Conditions, filesystems and the disk usage of pods, joined from series. */
+import type { DiskPaths, Filesystem } from '../config/disk-settings.ts';
+import { groupBy } from '../foundation/maps.ts';
+import type { CollectedInput, CollectedInputs } from '../inputs/collect.ts';
+import type { FilesystemField } from '../inputs/disk-inputs.ts';
+import { PRESSURE_CONDITIONS } from '../kubelet/conditions.ts';
+import { isCriticalPod } from '../kubelet/critical.ts';
+import type { PressureSignal } from '../kubelet/threshold.ts';
+import type { Sample } from '../prometheus/client.ts';
+import type { Node } from './cluster.ts';
+import { clusterOf, generationKey, joinKey } from './keys.ts';
+import { nodeFinder } from './nodes.ts';
+import type { Pod } from './pod.ts';
+import type { Mount, NodePressure, Observation } from './pressure-facts.ts';
+
+type Rows = CollectedInputs['rows'];
+
+export function withDiskFacts(
+  nodes: readonly Node[],
+  { rows }: CollectedInputs,
+  paths: DiskPaths | undefined,
+): Node[] {
+  const findNode = nodeFinder(rows.node_info, rows.node_names);
+  const byNode = ({ samples, keys }: CollectedInput) =>
+    groupBy(samples, (sample) => findNode(sample, keys) ?? '');
+  const conditions = byNode(rows.node_conditions);
+  const nodefs = byNode(rows.nodefs);
+  const imagefs = byNode(rows.imagefs);
+  const withUsage = podDiskJoiner(rows);
+  return nodes.map((node) => {
+    const key = joinKey(node.cluster, node.name);
+    const reported = conditions.get(key)?.filter(({ labels }) => labels.status === 'true');
+    const pressure = pressureOf(
+      { nodefs: innermostMount(nodefs.get(key)), imagefs: innermostMount(imagefs.get(key)) },
+      paths,
+    );
+    return {
+      ...node,
+      conditions:
+        reported &&
+        PRESSURE_CONDITIONS.filter((name) => reported.some(({ labels }) => labels.condition === name)),
+      ...(pressure && { pressure, pods: withUsage === undefined ? node.pods : node.pods.map(withUsage) }),
+    };
+  });
+}
+
+interface MountSizes {
+  readonly mountPoint: string;
+  readonly device: string | undefined;
+  readonly size: (field: FilesystemField) => number | undefined;
+}
+
+/** All samples are of mounts above one directory, so the longest mount point holds it. */
+function innermostMount(samples: readonly Sample[] = []): MountSizes | undefined {
+  const mountPoint = samples
+    .map(({ labels }) => labels.mountpoint ?? '')
+    .sort((a, b) => b.length - a.length)[0];
+  if (mountPoint === undefined) return undefined;
+  const own = samples.filter(({ labels }) => labels.mountpoint === mountPoint);
+  return {
+    mountPoint,
+    device: own[0]?.labels.device,
+    size: (field) => own.find(({ labels }) => labels.field === field)?.value,
+  };
+}
+
+function pressureOf(
+  found: Readonly<Record<Filesystem, MountSizes | undefined>>,
+  paths: DiskPaths | undefined,
+): NodePressure | undefined {
+  const { nodefs, imagefs } = found;
+  if (nodefs === undefined && imagefs === undefined) return undefined;
+  const observations: Partial<Record<PressureSignal, Observation>> = {};
+  const mounts: Partial<Record<Filesystem, Mount>> = {};
+  for (const name of ['nodefs', 'imagefs'] as const) {
+    const mount = found[name];
+    if (mount === undefined) continue;
+    const { mountPoint, size } = mount;
+    mounts[name] = { mountPoint, isAssumed: paths?.[name] === undefined };
+    if (size('size_bytes'))
+      observations[`${name}.available`] = { available: size('avail_bytes'), capacity: size('size_bytes') };
+    // Filesystems without a fixed number of inodes, such as Btrfs, report 0.
+    if (size('files'))
+      observations[`${name}.inodesFree`] = { available: size('files_free'), capacity: size('files') };
+  }
+  const layout = nodefs && imagefs && (nodefs.device === imagefs.device ? 'single' : 'dedicated');
+  return { layout, observations, mounts, hasOnlyPodTotals: true };
+}
+
+/** Undefined if usage or requests are unknown for all pods. */
+function podDiskJoiner(rows: Rows): ((pod: Pod) => Pod) | undefined {
+  const { pod_disk_usage: usage, disk_request: main, init_disk_request: init } = rows;
+  if (usage.outcome !== 'ok' || main.outcome === 'failed' || init.outcome === 'failed') return undefined;
+  const usedBytes = new Map(
+    usage.samples.map(({ labels, value }) => [
+      joinKey(clusterOf({ labels }, usage.keys), labels.node_name, labels.pod_namespace, labels.pod_name),
+      value,
+    ]),
+  );
+  const requestOf = diskRequestFinder(rows);
+  return (pod) => {
+    const diskTotalBytes = usedBytes.get(joinKey(pod.cluster, pod.node, pod.namespace, pod.name));
+    const diskRequestBytes = requestOf(pod);
+    // A running pod without a series is a gap in the data, not the kubelet's "no stats".
+    const isMissing = diskTotalBytes === undefined && pod.isRunning && !isCriticalPod(pod);
+    if (isMissing || diskRequestBytes === undefined) return pod;
+    return { ...pod, pressure: { diskRequestBytes, diskTotalBytes, disk: undefined, processes: undefined } };
+  };
+}
+
+/** A request is undefined if it depends on the order of init containers and sidecars, which series don't show. */
+function diskRequestFinder(rows: Rows): (pod: Pod) => number | undefined {
+  const byPod = ({ samples, keys }: CollectedInput) => {
+    const groups = groupBy(samples, (sample) => generationKey(sample, keys));
+    return ({ cluster, namespace, name, uid }: Pod): readonly Sample[] =>
+      groups.get(joinKey(cluster, namespace, name, uid)) ??
+      groups.get(joinKey(cluster, namespace, name, undefined)) ??
+      [];
+  };
+  const mainOf = byPod(rows.disk_request);
+  const initOf = byPod(rows.init_disk_request);
+  const sidecarsOf = byPod(rows.sidecars);
+  const { container } = rows.sidecars.keys;
+  const sum = (samples: readonly Sample[]): number => samples.reduce((total, { value }) => total + value, 0);
+  return (pod) => {
+    const isSidecar = ({ labels }: Sample): boolean =>
+      sidecarsOf(pod).some((one) => one.labels[container] === labels[container]);
+    const init = initOf(pod);
+    const mainBytes = sum(mainOf(pod));
+    const sidecarBytes = sum(init.filter(isSidecar));
+    const initBytes = Math.max(0, ...init.filter((one) => !isSidecar(one)).map(({ value }) => value));
+    if (initBytes <= mainBytes) return mainBytes + sidecarBytes;
+    return sidecarBytes === 0 ? initBytes : undefined;
+  };
+}

@@ -40,6 +40,22 @@ export function thresholdFacts(threshold: Threshold, capacity: number | undefine
   };
 }
 
+/** Warns of soft thresholds that are not above the hard one of their signal. */
+export function softThresholdWarnings(thresholds: readonly ThresholdFacts[]): string[] {
+  return thresholds.flatMap(({ signal, kind, threshold: soft }) => {
+    const hard = thresholds.find((one) => one.signal === signal && one.kind === 'hard')?.threshold;
+    if (kind !== 'soft' || hard === undefined) return [];
+    const measure = soft.units === null || hard.units === null ? 'fraction' : 'units';
+    const [softLevel, hardLevel] = [soft[measure], hard[measure]];
+    if (softLevel === null || hardLevel === null)
+      return [`to check the order of the two thresholds of ${signal}, add --capacity ${signal}=QUANTITY`];
+    if (softLevel > hardLevel) return [];
+    return [
+      `the soft threshold of ${signal} never acts, because the hard threshold is met no later. Set the soft one above the hard one`,
+    ];
+  });
+}
+
 /** What must be available for evictions to stop: threshold plus minimum reclaim, rounded up after adding. */
 function stopsAt({ value, minimumReclaim }: Threshold, capacity: number | undefined): number | null {
   const parts = minimumReclaim === undefined ? [value] : [value, minimumReclaim];

@@ -1,9 +1,9 @@
 /** Reads the eviction and memory settings of a KubeletConfiguration (kubelet.config.k8s.io/v1beta1). */
 import { closest, distance } from 'fastest-levenshtein';
-import { parse as parseYaml } from 'yaml';
 import { z } from 'zod';
 import { describeError, EvictrankError } from '../foundation/errors.ts';
 import { parseGoDuration } from '../foundation/go-syntax.ts';
+import { parseDocuments } from '../foundation/parse-documents.ts';
 import { CURRENT_RULES, type KubeletRules } from './kubelet-version.ts';
 import {
   DEFAULT_EVICTION_HARD,
@@ -48,12 +48,19 @@ const fields = {
 };
 type Fields = typeof fields;
 
+/** Fields of a KubeletConfiguration, not yet validated. */
+export type KubeletSettings = Readonly<Record<string, unknown>>;
+
 /**
  * Reads a configuration file or `configz` response (`ParseThresholdConfig` in pkg/kubelet/eviction/helpers.go).
  * @param rules of the kubelet. @throws KubeletConfigError with all problems; the kubelet stops at the first.
  */
 export function parseKubeletConfig(text: string, rules: KubeletRules = CURRENT_RULES) {
-  const configuration = configurationOf(text);
+  return kubeletConfigOf(configurationOf(text), rules);
+}
+
+/** @throws KubeletConfigError */
+export function kubeletConfigOf(configuration: KubeletSettings, rules: KubeletRules) {
   const problems: string[] = [];
 
   const setting = <Name extends keyof Fields>(name: Name) => {
@@ -129,11 +136,14 @@ export function parseKubeletConfig(text: string, rules: KubeletRules = CURRENT_R
   return config;
 }
 
+const configurationFile = z.object({ kind: z.literal('KubeletConfiguration') });
+
 /** The configuration from a file or a `configz` response. */
 function configurationOf(text: string): Readonly<Record<string, unknown>> {
   let document: unknown;
   try {
-    document = parseYaml(text, { logLevel: 'error' });
+    const documents = parseDocuments(text);
+    document = documents.find((one) => configurationFile.safeParse(one).success) ?? documents[0];
   } catch (error) {
     throw new KubeletConfigError([`neither YAML nor JSON: ${describeError(error)}`]);
   }

@@ -77,7 +77,7 @@ describe('the table of thresholds', () => {
     expect(await session.run('thresholds', '/nowhere')).toEqual({
       status: 1,
       stdout: '',
-      stderr: 'evictrank: /nowhere: cannot be read (ENOENT)\n',
+      stderr: 'evictrank: /nowhere: cannot be read (no such file)\n',
     });
   });
 });

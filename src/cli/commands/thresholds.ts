@@ -1,11 +1,15 @@
 import type { Command } from 'commander';
 import { asUsage, bytesOf } from '../../advice/scenario.ts';
-import { thresholdFacts } from '../../answers/thresholds.ts';
+import { sentences } from '../../advice/wording.ts';
+import { softThresholdWarnings, type ThresholdFacts, thresholdFacts } from '../../answers/thresholds.ts';
 import { UsageError } from '../../foundation/errors.ts';
-import { minorVersion, rulesOfKubelet } from '../../kubelet/kubelet-version.ts';
+import { FileError, inFile } from '../../foundation/file-limits.ts';
+import { readText } from '../../foundation/files.ts';
+import { type FoundSettings, findKubeletSettings } from '../../kubelet/find-settings.ts';
+import { kubeletConfigOf } from '../../kubelet/kubelet-config.ts';
+import { type KubeletRules, minorVersion, rulesOfKubelet } from '../../kubelet/kubelet-version.ts';
 import { isSignal, SIGNALS, type Signal } from '../../kubelet/threshold.ts';
 import { addExamples, type CommandContext } from '../command-context.ts';
-import { readKubeletConfig } from '../load-source.ts';
 import { repeatable } from '../source-options.ts';
 import { dataFormats, type OutputOptions, outputOption, print } from '../terminal/output.ts';
 import { thresholdsText } from '../views/thresholds.ts';
@@ -15,10 +19,10 @@ interface ThresholdsOptions extends OutputOptions {
   readonly kubeletVersion?: string;
 }
 
-/** `evictrank thresholds`: the thresholds that a KubeletConfiguration sets, and its errors. */
+/** `evictrank thresholds`: the thresholds that a file sets for a kubelet, and its errors. */
 export function define(command: Command, context: CommandContext): void {
   command
-    .argument('<FILE>', 'KubeletConfiguration (YAML or JSON) or answer of configz; - is standard input')
+    .argument('<FILE>', 'file with kubelet settings or flags, or answer of configz; - is standard input')
     .addOption(
       repeatable(
         '--capacity <SIGNAL=QUANTITY>',
@@ -34,18 +38,76 @@ export function define(command: Command, context: CommandContext): void {
   command.action(async (file: string, given: ThresholdsOptions) => {
     const capacities = new Map((given.capacity ?? []).map(capacityOf));
     const rules = rulesOfKubelet(checkedVersion(given.kubeletVersion));
-    const config = await readKubeletConfig(file, rules, context);
-    const thresholds = config.thresholds.map((one) => thresholdFacts(one, capacities.get(one.signal)));
+    const answers = (await readSettings(file)).map((found) => answerOf(found, rules, capacities));
+    const [first, ...others] = answers;
+    for (const { foundIn, warnings } of answers) {
+      for (const warning of warnings) context.note(`${others.length > 0 ? foundIn : file}: ${warning}`);
+    }
+    const headOf = ({ foundIn }: ThresholdsAnswer): string =>
+      others.length === 0 && /^kubeletconfig(?:uration)?$/i.test(foundIn) ? '' : `Found in ${foundIn}:\n`;
     print(context.terminal, given.output, {
-      table: (layout) => thresholdsText(thresholds, layout),
-      ...dataFormats({
-        thresholds,
-        maxPodGracePeriodSeconds: config.maxPodGracePeriodSeconds,
-        pressureTransitionPeriodSeconds: config.pressureTransitionPeriodMs / 1000,
-        droppedDefaults: config.droppedDefaults,
-      }),
+      table: (layout) =>
+        answers.map((one) => headOf(one) + thresholdsText(one.thresholds, layout)).join('\n'),
+      ...dataFormats({ ...first, others }),
     });
   });
+}
+
+const activeSettings = 'kubectl get --raw /api/v1/nodes/NODE/proxy/configz | evictrank thresholds -';
+
+/** @throws FileError, KubeletConfigError */
+async function readSettings(file: string): Promise<FoundSettings[]> {
+  const text = await readText(file);
+  try {
+    const found = findKubeletSettings(text);
+    if (found.length > 0) return found;
+    throw new FileError(
+      'has no KubeletConfiguration, and no setting such as evictionHard or --eviction-hard',
+      {
+        remedy: `read the active thresholds with ${activeSettings}`,
+      },
+    );
+  } catch (error) {
+    throw inFile(file, error);
+  }
+}
+
+interface ThresholdsAnswer {
+  readonly foundIn: string;
+  readonly thresholds: readonly ThresholdFacts[];
+  readonly maxPodGracePeriodSeconds: number;
+  readonly pressureTransitionPeriodSeconds: number;
+  readonly droppedDefaults: readonly Signal[];
+  readonly warnings: readonly string[];
+}
+
+function answerOf(
+  { place, form, settings }: FoundSettings,
+  rules: KubeletRules,
+  capacities: ReadonlyMap<Signal, number>,
+): ThresholdsAnswer {
+  // Flags and most installers cannot merge the defaults, so the warning must not suggest it.
+  const isPart = form === 'fragment' || form === 'flags';
+  const canMergeDefaults =
+    rules.canMergeDefaults && (!isPart || settings.mergeDefaultEvictionSettings === true);
+  const config = kubeletConfigOf(settings, { ...rules, canMergeDefaults });
+  const thresholds = config.thresholds.map((one) => thresholdFacts(one, capacities.get(one.signal)));
+  return {
+    foundIn: place,
+    thresholds,
+    maxPodGracePeriodSeconds: config.maxPodGracePeriodSeconds,
+    pressureTransitionPeriodSeconds: config.pressureTransitionPeriodMs / 1000,
+    droppedDefaults: config.droppedDefaults,
+    warnings: sentences(
+      ...config.warnings,
+      ...softThresholdWarnings(thresholds),
+      isPart &&
+        `this assumes that nothing else is set, but installers and other files can add thresholds. Check with ${activeSettings}`,
+      form === 'file' &&
+        !thresholds.some(({ signal }) => signal === 'memory.available') &&
+        `flags of the kubelet, such as --eviction-hard, take precedence over this file. Check with ${activeSettings}`,
+    ),
+  };
 }
 
 /** @throws UsageError */

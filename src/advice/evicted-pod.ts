@@ -5,7 +5,7 @@ import type { ContainerSpec, PodSpec } from '../kubelet/pod-spec.ts';
 import { podRequest } from '../kubelet/request.ts';
 import { type EvictionMeaning, explainEvictionMessage, usageSentence } from './eviction-message.ts';
 
-export type PodMeaning = Exclude<EvictionMeaning, { kind: 'ranked_pods' }>;
+export type PodMeaning = EvictionMeaning;
 type PressureMeaning = Extract<EvictionMeaning, { kind: 'node_pressure' }>;
 
 /** The kubelet's message, with what the pod's spec and status add. Undefined if the message is not understood. */
@@ -19,8 +19,7 @@ export function explainEvictedPod({ message = '', object }: Ending): PodMeaning 
 
 function readMessage(message: string): PodMeaning | undefined {
   try {
-    const meaning = explainEvictionMessage(message);
-    return meaning?.kind === 'ranked_pods' ? undefined : meaning;
+    return explainEvictionMessage(message);
   } catch (error) {
     // One malformed message must not hide the other evictions.
     if (error instanceof QuantityError) return undefined;

@@ -1,214 +1,234 @@
-import { compareQuantities, formatQuantity, parseQuantity } from '../foundation/quantity.ts';
 import type { ComparatorGroup } from '../kubelet/rank.ts';
-import { sentences } from './wording.ts';
+import type { EndingAdvice } from './ending.ts';
+import { amountOf, comparableSizes } from './pasted/amounts.ts';
+import {
+  findKubeletMessages,
+  type KubeletMessage,
+  type LimitMessage,
+  type NamedUsage,
+  type PressureMessage,
+  type RejectionMessage,
+} from './pasted/kubelet-messages.ts';
+import { plainText, squeezed } from './pasted/plain-text.ts';
+import { requestText, sentences } from './wording.ts';
+
+/** Why the kubelet chose a pod. The group is undefined if the message doesn't prove it. */
+interface Choice extends Omit<EndingAdvice, 'summary'> {
+  readonly group: ComparatorGroup | undefined;
+  readonly decidedBy: 'exceeds_request' | 'priority' | undefined;
+}
+
+interface Evicted<Kind> extends Choice, Pick<PressureMessage, 'resource' | 'threshold' | 'named'> {
+  readonly kind: Kind;
+  readonly summary: string;
+}
+
+export interface Rejected extends EndingAdvice {
+  readonly kind: 'rejected';
+}
 
 /** What the message of an evicted pod means. */
-export type EvictionMeaning = NonNullable<ReturnType<typeof explainEvictionMessage>>;
+export type EvictionMeaning = Evicted<'node_pressure'> | Evicted<'storage_limit'> | Rejected;
 
-/** Where a message starts in a pasted text: a line of `kubectl describe`, an event, a log. */
-const messageStart =
-  /The node was low on resource: |The node had condition: |Container \S+ exceeded its local |Pod ephemeral local storage usage |Usage of EmptyDir volume /;
+/** The bytes that a request has to cover. */
+type PeakOf = (named: NamedUsage) => number;
+
+const unproven = { group: undefined, decidedBy: undefined } as const;
+const wholeMessage = "Get the whole message with kubectl get pod NAME -o jsonpath='{.status.message}'.";
+const cutOff = `Part of the message is missing or unreadable. ${wholeMessage}`;
 
 /**
- * Explains an eviction message, or the kubelet's log line with the order. Undefined if the text has neither.
+ * Explains the message of one pod. Undefined if it is not about an eviction.
  * @throws QuantityError if a number in it is not one.
  */
-export function explainEvictionMessage(text: string) {
-  const start = messageStart.exec(text)?.index;
-  if (start === undefined) return explainRankedPods(text);
-  // A terminal may have wrapped the message over several lines.
-  const message = text.slice(start).replaceAll(/\s+/g, ' ');
-  return explainStorageLimit(message) ?? explainRejection(message) ?? explainNodePressure(message);
+export function explainEvictionMessage(text: string): EvictionMeaning | undefined {
+  const [message] = findKubeletMessages(squeezed(plainText(text)));
+  return message && explainKubeletMessage(message);
 }
 
-/** Pod names in log lines. Bounded lengths keep matching fast on any text. */
-const loggedPods = [
-  // With `--logging-format=json`.
-  /"name":"(?<pod>[^"]{1,253})","namespace":"(?<namespace>[^"]{1,63})"/g,
-  // `pods=["ns/a","ns/b"]`
-  /(?<namespace>[\w-]{1,63})\/(?<pod>[\w.-]{1,253})/g,
-  // Up to Kubernetes 1.20: `a_ns(uid), b_ns(uid)`.
-  /(?<pod>[a-z\d.-]{1,253})_(?<namespace>[a-z\d-]{1,63})\(/g,
-];
-
-/** The line in pkg/kubelet/eviction/eviction_manager.go that lists pods in eviction order. */
-export function explainRankedPods(text: string) {
-  const [, list = ''] = /pods ranked for eviction(.*)/i.exec(text) ?? [];
-  const pods = loggedPods
-    .map((format) => [...list.matchAll(format)].map(({ groups }) => `${groups?.namespace}/${groups?.pod}`))
-    .find(({ length }) => length > 0);
-  return (
-    pods && { kind: 'ranked_pods' as const, summary: 'The kubelet evicts these pods in this order:', pods }
-  );
+export function explainKubeletMessage(
+  message: KubeletMessage,
+  peakOf: PeakOf = ({ usage }) => amountOf(usage),
+): EvictionMeaning {
+  if (message.kind === 'storage_limit') return explainStorageLimit(message);
+  return message.kind === 'rejected' ? explainRejection(message) : explainNodePressure(message, peakOf);
 }
-
-/** The three formats in pkg/kubelet/eviction/eviction_manager.go: what is limited, and to how much. */
-const STORAGE_LIMIT =
-  /^(?:Usage of )?([^.]+?) (?:exceeded its local ephemeral storage limit|ephemeral local storage usage exceeds the total limit of containers|exceeds the limit) "?([^\s"]+?)"?\.(?: |$)/;
 
 /** Evicted because the pod exceeded its own limit. */
-function explainStorageLimit(message: string) {
-  const [, what, limit] = STORAGE_LIMIT.exec(message) ?? [];
-  if (what === undefined || limit === undefined) return undefined;
-  const name = `the ${what.charAt(0).toLowerCase()}${what.slice(1)}`.replaceAll('"', '');
+function explainStorageLimit({ owner, limit }: LimitMessage): EvictionMeaning {
+  const amount = limit === undefined ? '' : ` of ${limit}`;
   return {
-    kind: 'storage_limit' as const,
-    summary: `Evicted because ${name} used more local storage than its own limit of ${quantityText(limit)}; the node and other pods were not involved.`,
+    kind: 'storage_limit',
+    summary: `Evicted because the ${owner} used more local storage than its own limit${amount}; the node and other pods were not involved.`,
     resource: undefined,
     threshold: undefined,
-    group: undefined,
-    decidedBy: undefined,
+    ...unproven,
     named: [],
     reasons: [],
-    remedies: [`Raise the limit of ${name}, or write less.`],
-    caveats: [],
+    remedies: [`Raise the limit of the ${owner}, or write less.`],
+    caveats: sentences(limit === undefined && cutOff),
   };
+}
+
+/** The next step on a node that is short of a resource. */
+export function nodeRemedy(resource: string): string {
+  if (resource === 'memory') return 'Find what uses the memory of the node: evictrank rank --node NODE.';
+  if (resource === 'pids')
+    return 'Find the pod that starts too many processes or threads, and set podPidsLimit in the kubelet.';
+  return /inodes/i.test(resource)
+    ? 'Find what creates many small files on the node (du --inodes), and remove them.'
+    : 'Find what fills the disk of the node: emptyDir volumes, logs, files written in containers, or images. Free space, or use a larger disk.';
 }
 
 /** Of a pod that the kubelet refused to start (`Admit` in pkg/kubelet/eviction/eviction_manager.go). */
-function explainRejection(message: string) {
-  const [, conditions] = /^The node had condition: \[([^\]]+)\]/.exec(message) ?? [];
-  if (conditions === undefined) return undefined;
-  const isMemory = conditions === 'MemoryPressure';
+function explainRejection({ conditions }: RejectionMessage): Rejected {
+  const isKnown = conditions.length > 0;
+  const isMemory = conditions.join() === 'MemoryPressure';
   return {
-    kind: 'rejected' as const,
-    summary: `Never started: the node was under pressure (${conditions}), so the kubelet rejected the pod.`,
-    reasons: isMemory
-      ? [
-          'While a node is short of memory, the kubelet starts no pods without requests and limits (BestEffort).',
-        ]
-      : [
-          'While a node is short of disk space or process IDs, the kubelet starts no pods except critical ones.',
-        ],
-    remedies: isMemory
-      ? ['Request memory for its containers, or find what uses the memory of the node.']
-      : [],
+    kind: 'rejected',
+    summary: `Never started: the node was under pressure${isKnown ? ` (${conditions.join(' ')})` : ''}, so the kubelet rejected the pod.`,
+    reasons: sentences(
+      isMemory &&
+        'While a node is short of memory, the kubelet starts no pods without requests and limits (BestEffort).',
+      isKnown &&
+        !isMemory &&
+        'While a node is short of disk space or process IDs, the kubelet starts no pods except critical ones.',
+    ),
+    remedies: sentences(
+      isMemory && 'Request memory for its containers, or find what uses the memory of the node.',
+      conditions.includes('DiskPressure') && nodeRemedy('ephemeral-storage'),
+      conditions.includes('PIDPressure') && nodeRemedy('pids'),
+    ),
+    caveats: sentences(!isKnown && cutOff),
+  };
+}
+
+/** Evicted because the node ran low on a resource. */
+function explainNodePressure(message: PressureMessage, peakOf: PeakOf): EvictionMeaning {
+  const { kind, resource, threshold, named, missing } = message;
+  const choice = explainChoice(message, peakOf);
+  return {
+    kind,
+    summary:
+      resource === undefined
+        ? 'The node ran low on a resource, but the text does not show which.'
+        : `Evicted because the node ran low on ${resource}${levelText(resource, threshold)}.`,
+    resource,
+    threshold,
+    named,
+    ...choice,
+    caveats: sentences(missing !== undefined && cutOff, ...choice.caveats),
+  };
+}
+
+function isCounted(resource: string): boolean {
+  return /inodes|pids/i.test(resource);
+}
+
+function levelText(resource: string, threshold: PressureMessage['threshold']): string {
+  if (threshold === undefined) return '';
+  const amounts = [threshold.available, threshold.quantity] as const;
+  const [available, quantity] = isCounted(resource) ? amounts.map(amountOf) : comparableSizes(...amounts);
+  // With a minimum reclaim, evictions continue above the threshold.
+  const relation = amountOf(threshold.available) < amountOf(threshold.quantity) ? 'below the' : 'with a';
+  return `: ${available} available, ${relation} threshold of ${quantity}`;
+}
+
+function explainChoice({ resource, named, missing }: PressureMessage, peakOf: PeakOf): Choice {
+  const unread = { ...unproven, reasons: named.map(usageSentence), remedies: [], caveats: [] };
+  if (resource === undefined) return unread;
+  if (isCounted(resource)) return explainCounted(resource);
+  if (resource !== 'memory') return explainDisk(named);
+  // The sentence about the whole pod comes first, and overrules those about its containers.
+  if (missing === 'start') return unread;
+  if (named.length > 0) return explainMemory(named, peakOf);
+  return missing === undefined ? unnamedMemory : unread;
+}
+
+function explainCounted(resource: string): Choice {
+  return {
+    ...unproven,
+    reasons: [`Pods cannot request ${resource}, so the kubelet ranks them by priority, then by usage.`],
+    remedies: [nodeRemedy(resource), 'If another pod is the cause, give this one a higher priority.'],
     caveats: [],
   };
 }
 
-/** Kubernetes 1.20 and later (pkg/kubelet/eviction/helpers.go); the threshold since 1.25. */
-const NODE_LOW =
-  /^The node was low on resource: (\S+)\. ?(?:Threshold quantity: (\S+), available: (\S+)\. ?)?/;
-/** Sentences that follow each other. */
-const USAGES =
-  /(Container|Pod) (\S+) was using ([^\s,]+), (?:which exceeds its request of (\S+)|request is ([^\s,]+), has larger consumption of \S+)\.(?: |$)/gy;
-
-/** Evicted because the node ran low on a resource. */
-function explainNodePressure(message: string) {
-  const [start, resource, quantity, available] = NODE_LOW.exec(message) ?? [];
-  if (start === undefined || resource === undefined) return undefined;
-  const threshold =
-    quantity === undefined || available === undefined
-      ? undefined
-      : { quantity: quantityText(quantity), available: quantityText(available) };
-  const named = [...message.slice(start.length).matchAll(USAGES)].map(
-    ([, what, name = '', usage = '', oldRequest = '', request = oldRequest]) => ({
-      what: what === 'Pod' ? ('pod' as const) : ('container' as const),
-      name,
-      usage: quantityText(usage),
-      request: quantityText(request),
-    }),
-  );
-  const level =
-    threshold === undefined
-      ? ''
-      : `: ${threshold.available} available, below the threshold of ${threshold.quantity}`;
+/** The message leaves out volumes, so its amounts are no basis for a request. */
+function explainDisk(named: readonly NamedUsage[]): Choice {
   return {
-    kind: 'node_pressure' as const,
-    summary: `Evicted because the node ran low on ${resource}${level}.`,
-    resource,
-    threshold,
-    named,
-    ...explainChoice(resource, named),
+    ...unproven,
+    reasons: [
+      ...named.map(usageSentence),
+      'The kubelet first evicts pods over their ephemeral-storage request, lowest priority first. This pod may not be the one that filled the disk.',
+    ],
+    remedies: [
+      nodeRemedy('ephemeral-storage'),
+      'Request ephemeral-storage for all that the pod writes, including its emptyDir volumes, or give it a higher priority.',
+    ],
+    caveats: [
+      'The message counts only the logs and writable layers of containers. It leaves out volumes such as emptyDir, so the pod may have used much more.',
+    ],
   };
 }
 
-/** Checked, and in its canonical form. */
-function quantityText(text: string): string {
-  return formatQuantity(parseQuantity(text));
-}
-
-/** What selects a pod of each group. */
-const deciders = { exceeds_request: 'exceeds_request', within_request: 'priority' } as const;
-
-/** Why the kubelet chose a pod. The group is undefined if the message doesn't prove it. */
-interface Choice {
-  readonly group: ComparatorGroup | undefined;
-  readonly decidedBy: (typeof deciders)[keyof typeof deciders] | undefined;
-  readonly reasons: readonly string[];
-  readonly remedies: readonly string[];
-  readonly caveats: readonly string[];
-}
-
-interface NamedUsage {
-  readonly what: 'pod' | 'container';
-  readonly name: string;
-  readonly usage: string;
-  readonly request: string;
-}
-
 /**
- * Explains why this pod was evicted. The message compares containers, but the ranking compares pods: a pod within its
- * request may have a container above its own, so containers alone don't show the group. If the message is about the
- * pod, it names the request that ranks it.
+ * The message compares containers, but the ranking compares pods: a pod within its request may have a container above
+ * its own, so containers alone don't show the group. If the message is about the pod, it names the request that ranks it.
  */
-function explainChoice(resource: string, named: readonly NamedUsage[]): Choice {
-  const hasRequests = resource === 'memory' || resource === 'ephemeral-storage';
-  if (hasRequests && named.length === 0) return explainUnnamed(resource);
-  const isPodNamed = named.some(({ what }) => what === 'pod');
+function explainMemory(named: readonly NamedUsage[], peakOf: PeakOf): Choice {
   // Containers are named only if they exceed their request; pods are always named.
-  const above = isPodNamed ? named.filter((one) => one.what === 'pod' && isAbove(one)) : named;
-  const isWithin = above.length === 0 && hasRequests;
-  const isProbablyOver = above.length > 0 && !isPodNamed;
-  const group: ComparatorGroup | undefined = isWithin
-    ? 'within_request'
-    : isPodNamed
-      ? 'exceeds_request'
-      : undefined;
+  const pod = named.find(({ what }) => what === 'pod');
+  if (pod !== undefined && !isAbove(pod)) return withinRequest;
+  const above = pod === undefined ? named.filter(isAbove) : [pod];
+  if (above.length === 0) return unnamedMemory;
+  const group = pod && 'exceeds_request';
   return {
     group,
-    decidedBy: group && deciders[group],
-    reasons: sentences(
+    decidedBy: group,
+    reasons: [
       ...above.map(usageSentence),
-      above.length > 0 &&
-        `The pod was ${isProbablyOver ? 'probably ' : ''}over its request, and the kubelet evicts such pods first.`,
-      isWithin &&
-        `The pod was within its ${resource} request, so its priority decided: no remaining pod had a lower one.`,
-    ),
-    remedies:
-      above.length === 0
-        ? [`Give it a higher priority, or find which pods use most ${resource}.`]
-        : above.map(
-            ({ name, usage }) => `Request at least ${usage} of ${resource} for ${name}, or make it use less.`,
-          ),
+      `The pod was ${pod === undefined ? 'probably ' : ''}over its request, and the kubelet evicts such pods first.`,
+    ],
+    remedies: above.map((one) => requestRemedy(one, peakOf(one))),
     caveats: sentences(
-      isProbablyOver &&
+      pod === undefined &&
         'The message compares each container with its own request, but the kubelet ranks whole pods. If the pod has other containers or init containers, it may have been within its request: then its priority decided.',
     ),
   };
 }
 
-/** A message without containers fits every group. */
-function explainUnnamed(resource: string): Choice {
-  return {
-    group: undefined,
-    decidedBy: undefined,
-    reasons: [
-      'The message names no container over its request, so it does not show why this pod was chosen.',
-    ],
-    remedies: [
-      'If its containers were not running, fix that: the kubelet evicts pods without stats first, whatever their priority.',
-      `If it was running within its request, give it a higher priority, or find which pods use most ${resource}.`,
-    ],
-    caveats: ['Data in emptyDir volumes can put a pod over its request without appearing in the message.'],
-  };
+function requestRemedy({ name, usage }: NamedUsage, peakBytes: number): string {
+  const basis = peakBytes > amountOf(usage) ? ' (its highest usage in these evictions)' : '';
+  return `Request at least ${requestText(peakBytes)} of memory for ${name}${basis}, or make it use less.`;
 }
 
+const withinRequest: Choice = {
+  group: 'within_request',
+  decidedBy: 'priority',
+  reasons: [
+    'The pod was within its memory request, so its priority decided: no remaining pod had a lower one.',
+  ],
+  remedies: ['Give it a higher priority, or find which pods use most memory.'],
+  caveats: [],
+};
+
+/** A message without containers fits every group. */
+const unnamedMemory: Choice = {
+  ...unproven,
+  reasons: ['The message names no container over its request, so it does not show why this pod was chosen.'],
+  remedies: [
+    'If its containers were not running, fix that: the kubelet evicts pods without stats first, whatever their priority.',
+    'If it was running within its request, give it a higher priority, or find which pods use most memory.',
+  ],
+  caveats: ['Data in emptyDir volumes can put a pod over its request without appearing in the message.'],
+};
+
 export function usageSentence({ what, name, usage, request }: NamedUsage): string {
-  return `${what === 'pod' ? 'Pod' : 'Container'} ${name} used ${usage} with a request of ${request}.`;
+  const [used, requested] = comparableSizes(usage, request);
+  return `${what === 'pod' ? 'Pod' : 'Container'} ${name} used ${used} with a request of ${requested}.`;
 }
 
 function isAbove({ usage, request }: NamedUsage): boolean {
-  return compareQuantities(parseQuantity(usage), parseQuantity(request)) > 0;
+  return amountOf(usage) > amountOf(request);
 }

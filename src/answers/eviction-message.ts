@@ -1,6 +1,8 @@
 import { z } from 'zod';
-import type { EvictionMeaning } from '../advice/eviction-message.ts';
-import { compareLoggedOrder, type PodName } from '../advice/logged-order.ts';
+import type { PodName } from '../advice/logged-order.ts';
+import type { Finding } from '../advice/pasted/findings.ts';
+import { compareOrder } from '../advice/pasted/kubelet-log.ts';
+import { otherCauses } from '../advice/pasted/other-causes.ts';
 import { count } from '../advice/wording.ts';
 import type { RankedNode } from '../ranking/snapshot.ts';
 import {
@@ -22,11 +24,17 @@ export const evictionMessageRequest = z
     node: name.optional().describe('Node of a logged order; default: the node with most of its pods.'),
     cluster: name.optional(),
   })
-  .describe('The message of an evicted pod, or the line "pods ranked for eviction" of a kubelet.')
+  .describe('The message, description or events of a pod, or the log of a kubelet.')
   .register(requestSchemas, { id: 'EvictionMessageRequest' });
 
 const podName = z.object({ namespace: z.string(), pod: z.string() });
-const adviceFields = { summary: z.string(), reasons: sentences, remedies: sentences, caveats: sentences };
+const adviceFields = {
+  pod: z.string().nullable().describe('NAME or NAMESPACE/NAME, if the text shows it.'),
+  summary: z.string(),
+  reasons: sentences,
+  remedies: sentences,
+  caveats: sentences,
+};
 
 const comparison = z.object({
   cluster: z.string().nullable(),
@@ -47,32 +55,51 @@ const comparison = z.object({
   onlyRanked: z.array(z.string()),
 });
 
+const evicted = z.object({
+  kind: z.enum(['node_pressure', 'storage_limit']),
+  ...adviceFields,
+  resource: z.string().nullable(),
+  threshold: z.object({ quantity: z.string(), available: z.string() }).nullable(),
+  group: group.nullable().describe('null if the message does not prove it.'),
+  decidedBy: decidedBy.extract(['exceeds_request', 'priority']).nullable(),
+  named: z.array(
+    z.object({
+      what: z.enum(['pod', 'container']),
+      name: z.string(),
+      usage: z.string(),
+      request: z.string(),
+    }),
+  ),
+});
+const order = z.object({
+  kind: z.literal('ranked_pods'),
+  summary: z.string(),
+  pods: z.array(podName),
+  resource: z.string().nullable(),
+  comparison: comparison.nullable(),
+});
+const rejected = z.object({ kind: z.literal('rejected'), ...adviceFields });
+const logged = z.object({
+  kind: z.enum(['logged_eviction', 'reclaim']),
+  ...adviceFields,
+  resource: z.string().nullable(),
+});
+const otherCause = z.object({ kind: z.literal('other_cause'), cause: z.enum(otherCauses), ...adviceFields });
+
+const messageFinding = z
+  .discriminatedUnion('kind', [evicted, order, rejected, logged, otherCause])
+  .register(answerSchemas, { id: 'MessageFinding' });
+export type MessageFinding = z.infer<typeof messageFinding>;
+const rest = { others: z.array(messageFinding).describe('What else the text shows.') };
+
 export const evictionMessage = z
   .discriminatedUnion('kind', [
-    z.object({
-      kind: z.enum(['node_pressure', 'storage_limit']),
-      ...adviceFields,
-      resource: z.string().nullable(),
-      threshold: z.object({ quantity: z.string(), available: z.string() }).nullable(),
-      group: group.nullable().describe('null if the message does not prove it.'),
-      decidedBy: decidedBy.extract(['exceeds_request', 'priority']).nullable(),
-      named: z.array(
-        z.object({
-          what: z.enum(['pod', 'container']),
-          name: z.string(),
-          usage: z.string(),
-          request: z.string(),
-        }),
-      ),
-    }),
-    z.object({
-      kind: z.literal('ranked_pods'),
-      summary: z.string(),
-      pods: z.array(podName),
-      comparison: comparison.nullable(),
-    }),
+    evicted.extend(rest),
+    order.extend(rest),
     z.object({ kind: z.literal('unknown'), summary: z.string() }),
-    z.object({ kind: z.literal('rejected'), ...adviceFields }),
+    rejected.extend(rest),
+    logged.extend(rest),
+    otherCause.extend(rest),
   ])
   .register(answerSchemas, { id: 'EvictionMessage' });
 export type EvictionMessage = z.infer<typeof evictionMessage>;
@@ -85,17 +112,23 @@ const unknownText = {
 
 /** @param nodes those to compare a logged order with; undefined if there is no data. */
 export function evictionMessageOf(
-  meaning: EvictionMeaning | undefined,
+  [first, ...others]: readonly Finding[],
   nodes: readonly RankedNode[] | undefined,
 ): Unwritten<EvictionMessage> {
-  if (meaning === undefined) return unknownText;
-  if (meaning.kind !== 'ranked_pods') return meaning;
-  const verdict = nodes && compareLoggedOrder(meaning.pods, nodes);
-  const head = `The kubelet listed ${count(meaning.pods.length, 'pod')} in eviction order.`;
+  if (first === undefined) return unknownText;
+  return { ...findingOf(first, nodes), others: others.map((one) => findingOf(one, undefined)) };
+}
+
+function findingOf(finding: Finding, nodes: readonly RankedNode[] | undefined): Unwritten<MessageFinding> {
+  if (finding.kind !== 'ranked_pods') return finding;
+  const { kind, pods, resource, caveats } = finding;
+  const verdict = nodes && compareOrder(finding, nodes);
+  const head = `The kubelet listed ${count(pods.length, 'pod')} in eviction order${resource ? ` for ${resource}` : ''}.`;
   return {
-    kind: meaning.kind,
-    summary: [head, ...(verdict?.notes ?? [])].join(' '),
-    pods: meaning.pods.map(splitName),
+    kind,
+    summary: [head, ...caveats, ...(verdict?.notes ?? [])].join(' '),
+    pods: pods.map(splitName),
+    resource,
     comparison: verdict?.comparison,
   };
 }

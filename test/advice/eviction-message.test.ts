@@ -1,5 +1,6 @@
 import { describe, expect, test } from 'vitest';
 import { explainEvictionMessage } from '../../src/advice/eviction-message.ts';
+import { explainPastedText } from '../../src/advice/pasted/findings.ts';
 
 const current =
   'The node was low on resource: memory. Threshold quantity: 100Mi, available: 84Mi. Container api was using 1408Mi, request is 1Gi, has larger consumption of memory. ';
@@ -9,13 +10,14 @@ describe('an eviction message', () => {
   test('of current versions names the resource, threshold, comparator and remedy', () => {
     expect(explainEvictionMessage(current)).toEqual({
       kind: 'node_pressure',
-      summary: 'Evicted because the node ran low on memory: 84Mi available, below the threshold of 100Mi.',
+      summary:
+        'Evicted because the node ran low on memory: 84 MiB available, below the threshold of 100 MiB.',
       resource: 'memory',
       threshold: { quantity: '100Mi', available: '84Mi' },
       group: undefined,
       named: [{ what: 'container', name: 'api', usage: '1408Mi', request: '1Gi' }],
       reasons: [
-        'Container api used 1408Mi with a request of 1Gi.',
+        'Container api used 1.4 GiB with a request of 1 GiB.',
         'The pod was probably over its request, and the kubelet evicts such pods first.',
       ],
       remedies: ['Request at least 1408Mi of memory for api, or make it use less.'],
@@ -28,7 +30,7 @@ describe('an eviction message', () => {
       'of Kubernetes 1.20 is explained the same way',
       `${LOW}memory. Container api was using 1408Mi, which exceeds its request of 1Gi. `,
       { group: undefined, caveats: [/within its request/] },
-      /^Container api used 1408Mi with a request of 1Gi\./,
+      /^Container api used 1.4 GiB with a request of 1 GiB\./,
     ],
     [
       'without containers proves no group',
@@ -46,7 +48,7 @@ describe('an eviction message', () => {
       'about a pod above its pod-level request means the first group',
       `${LOW}memory. Pod p was using 3Gi, request is 2Gi, has larger consumption of memory. `,
       { group: 'exceeds_request', caveats: [] },
-      /^Pod p used 3Gi with a request of 2Gi\.$/,
+      /^Pod p used 3 GiB with a request of 2 GiB\.$/,
     ],
   ])('%s', (_name, message, { caveats, ...facts }, reason) => {
     expect(explainEvictionMessage(message)).toMatchObject({
@@ -103,7 +105,7 @@ test.each([
     '{"msg":"Eviction manager: pods ranked for eviction","pods":[{"name":"a","namespace":"default"},{"name":"b","namespace":"default"}]}',
   ],
 ])('the log line with the eviction order is read in the format %s', (_name, line) => {
-  expect(explainEvictionMessage(`I1201 something else\nI1201 ${line}\nI1201 more`)).toMatchObject({
+  expect(explainPastedText(`I1201 something else\nI1201 ${line}\nI1201 more`)[0]).toMatchObject({
     kind: 'ranked_pods',
     pods: ['default/a', 'default/b'],
   });

@@ -103,7 +103,7 @@ describe.skipIf(needsBuild !== '')(`the built program${needsBuild}`, () => {
     );
     const { status, stdout } = await outcome(child);
     expect(status).toBe(0);
-    expect(stdout).toContain('api used 1408Mi with a request of 1Gi');
+    expect(stdout).toContain('api used 1.4 GiB with a request of 1 GiB');
   });
 
   test('leaves no files if its terminal is closed', async () => {

@@ -147,10 +147,10 @@ describe('evictrank explain-message', () => {
     const { stdout } = await elsewhere.run('explain-message', message);
     elsewhere.end();
     expect(stdout).toMatchInlineSnapshot(`
-      "Evicted because the node ran low on memory: 84Mi available, below the threshold of 100Mi.
+      "Evicted because the node ran low on memory: 84 MiB available, below the threshold of 100 MiB.
 
       Why this pod
-        - Container api used 1408Mi with a request of 1Gi.
+        - Container api used 1.4 GiB with a request of 1 GiB.
         - The pod was probably over its request, and the kubelet evicts such pods first.
 
       What would have helped
@@ -160,6 +160,7 @@ describe('evictrank explain-message', () => {
         - The message compares each container with its own request, but the kubelet ranks whole pods. If
           the pod has other containers or init containers, it may have been within its request: then its
           priority decided.
+        - This advice is unchecked: a message is not enough to simulate the node.
       "
     `);
   });

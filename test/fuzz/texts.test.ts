@@ -1,6 +1,6 @@
 import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
-import { explainEvictionMessage } from '../../src/advice/eviction-message.ts';
+import { explainPastedText } from '../../src/advice/pasted/findings.ts';
 import { ConfigError } from '../../src/config/load.ts';
 import { loadConfig, options } from '../../src/config/options.ts';
 import { EvictrankError } from '../../src/foundation/errors.ts';
@@ -93,6 +93,7 @@ describe('a long text is parsed quickly', () => {
     'The node was low on resource: memory. Threshold quantity: 1',
     'The node was low on resource: memory. Container c was using 1',
     'Usage of EmptyDir volume "',
+    'pods ranked for eviction" pods=[',
   ];
   const fills = [...' \t\n("/9.%e', 'a ', ', '];
   const ends = ['', 'x', 'x, available: 84Mi. ', 'x, request is 0, has larger consumption of memory. '];
@@ -102,7 +103,7 @@ describe('a long text is parsed quickly', () => {
       for (const end of ends) {
         const text = start + fill.repeat(length / fill.length) + end;
         const startedAt = performance.now();
-        errorOf(() => explainEvictionMessage(text));
+        errorOf(() => explainPastedText(text));
         expect(performance.now() - startedAt, JSON.stringify([start, fill, end])).toBeLessThan(20_000);
       }
     }

@@ -1,8 +1,9 @@
 import type { Command } from 'commander';
 import { UsageError } from '../../foundation/errors.ts';
+import { readText } from '../../foundation/files.ts';
 import type { RankedNode } from '../../ranking/snapshot.ts';
 import { addExamples, bareName, type CommandContext, chooseNodes } from '../command-context.ts';
-import { load, readText } from '../load-source.ts';
+import { load } from '../load-source.ts';
 import { addSourceOptions, chooseSource, kubectlFlags, type SourceOptions } from '../source-options.ts';
 import { type OutputOptions, outputOption } from '../terminal/output.ts';
 import { printMeaning } from '../views/message.ts';
@@ -16,13 +17,14 @@ export function define(command: Command, context: CommandContext): void {
   command
     .argument(
       '[TEXT]',
-      'message of an evicted pod, or the line "pods ranked for eviction" of a kubelet; default: standard input',
+      'message, description or events of a pod, or the log of a kubelet; default: standard input',
     )
     .option('--node <NAME>', 'compare a logged order with the predicted order of this node', bareName)
     .addOption(outputOption());
   addSourceOptions(command);
   addExamples(command, [
     `evictrank message "$(kubectl get pod api-7d9f -o jsonpath='{.status.message}')"`,
+    'kubectl get events -A | evictrank message',
     "journalctl -u kubelet | grep 'ranked for eviction' | tail -1 | evictrank message --node node-7",
   ]);
   command.action(async (text: string | undefined, given: MessageOptions) => {

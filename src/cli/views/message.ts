@@ -1,10 +1,7 @@
 import type { EndingAdvice } from '../../advice/ending.ts';
-import {
-  type EvictionMeaning,
-  explainEvictionMessage,
-  explainRankedPods,
-} from '../../advice/eviction-message.ts';
-import { compareLoggedOrder } from '../../advice/logged-order.ts';
+import { explainPastedText, type Finding, orderFirst } from '../../advice/pasted/findings.ts';
+import { compareOrder } from '../../advice/pasted/kubelet-log.ts';
+import { sentences } from '../../advice/wording.ts';
 import type { RankedNode } from '../../ranking/snapshot.ts';
 import { type CommandContext, CommandError } from '../command-context.ts';
 import { dataFormats, print } from '../terminal/output.ts';
@@ -20,27 +17,39 @@ interface MeaningOptions {
 
 /** @throws CommandError */
 export function printMeaning(message: string, { context, output, nodes }: MeaningOptions): void {
-  const meaning = (nodes && explainRankedPods(message)) ?? explainEvictionMessage(message);
-  if (meaning === undefined)
-    throw new CommandError('not an eviction message ("The node was low on resource: …")');
-  const isOrder = meaning.kind === 'ranked_pods';
-  const { comparison, notes = [] } = isOrder && nodes ? compareLoggedOrder(meaning.pods, nodes) : {};
+  const found = explainPastedText(message);
+  const [first, ...others] = nodes === undefined ? found : orderFirst(found);
+  if (first === undefined) {
+    throw new CommandError('not an eviction message ("The node was low on resource: …")', {
+      remedy: 'pass the output of kubectl describe pod, kubectl get events or journalctl -u kubelet',
+    });
+  }
+  const isOrder = first.kind === 'ranked_pods';
+  const { comparison, notes = [] } = isOrder && nodes ? compareOrder(first, nodes) : {};
   print(context.terminal, output, {
-    table: (layout) =>
-      [
-        meaningText(meaning, layout),
-        ...(notes.length === 0 ? [] : [...notes.flatMap((note) => wrap(note, layout)), '']),
-      ].join('\n'),
-    ...dataFormats(isOrder ? { ...meaning, comparison, notes } : meaning),
+    table: (layout) => {
+      const [head, ...rest] = withCaveatsOnce([first, ...others]).map((one) => findingText(one, layout));
+      const compared = notes.length === 0 ? [] : [...notes.flatMap((note) => wrap(note, layout)), ''];
+      return [head, ...compared, ...rest.map((text) => `---\n${text}`)].join('\n');
+    },
+    ...dataFormats({ ...first, ...(isOrder && { comparison, notes }), others }),
   });
 }
 
-function meaningText(meaning: EvictionMeaning, layout: Layout): string {
-  if (meaning.kind === 'ranked_pods') {
-    const order = meaning.pods.map((pod, i) => `${i + 1}. ${pod}`);
-    return `${[meaning.summary, ...order, 'It skips static and critical pods.'].join('\n')}\n`;
+/** Replaces caveats that only repeat those of the previous finding. */
+function withCaveatsOnce(findings: readonly Finding[]): Finding[] {
+  return findings.map((one, i) => {
+    const isRepeated = one.caveats.length > 1 && one.caveats.join() === findings[i - 1]?.caveats.join();
+    return isRepeated ? { ...one, caveats: ['The same as above.'] } : one;
+  });
+}
+
+function findingText(finding: Finding, layout: Layout): string {
+  if (finding.kind === 'ranked_pods') {
+    const order = finding.pods.map((pod, i) => `${i + 1}. ${pod}`);
+    return `${[finding.summary, ...order, 'It skips static and critical pods.', ...finding.caveats].join('\n')}\n`;
   }
-  return adviceText(meaning, layout);
+  return adviceText(finding, layout, sentences(finding.pod && `Pod ${finding.pod}`, finding.summary));
 }
 
 interface Section {

@@ -1,8 +1,4 @@
-import {
-  type EvictionMeaning,
-  explainEvictionMessage,
-  explainRankedPods,
-} from '../../advice/eviction-message.ts';
+import { explainPastedText, type Finding, orderFirst } from '../../advice/pasted/findings.ts';
 import {
   evictionMessage,
   evictionMessageOf,
@@ -27,14 +23,14 @@ export const explainMessage = operation({
       snapshot !== undefined && node !== undefined
         ? [findNode(snapshot, node, cluster)]
         : snapshot?.nodes.filter((one) => cluster === undefined || one.node.cluster === cluster);
-    return evictionMessageOf(meaningOf(message), nodes);
+    return evictionMessageOf(findingsOf(message), nodes);
   },
 });
 
 /** @throws HttpProblem 400 */
-function meaningOf(message: string): EvictionMeaning | undefined {
+function findingsOf(message: string): readonly Finding[] {
   try {
-    return explainRankedPods(message) ?? explainEvictionMessage(message);
+    return orderFirst(explainPastedText(message));
   } catch (error) {
     if (!(error instanceof QuantityError)) throw error;
     throw new HttpProblem(400, 'Bad body', `message: an amount in it is not a quantity (${error.message})`);

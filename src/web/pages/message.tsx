@@ -1,6 +1,6 @@
 import type { JSX } from 'preact';
 import { useState } from 'preact/hooks';
-import type { EvictionMessage } from '../../answers/eviction-message.ts';
+import type { EvictionMessage, MessageFinding } from '../../answers/eviction-message.ts';
 import { apiPath } from '../address.ts';
 import { Absent, Card, PageHead, Sentences } from '../parts/layout.tsx';
 import { useResource } from '../service.tsx';
@@ -23,7 +23,7 @@ export function MessagePage(): JSX.Element {
         }}
       >
         <label class="field">
-          Message of an evicted pod, or the line "pods ranked for eviction" of a kubelet
+          Message of an evicted pod, its description or events, or the log of a kubelet
           <textarea
             name="message"
             rows={5}
@@ -39,14 +39,20 @@ export function MessagePage(): JSX.Element {
         </div>
       </form>
       {message !== '' &&
-        (data === undefined ? <Absent error={error} what="explanation" /> : <Meaning meaning={data} />)}
+        (data === undefined ? (
+          <Absent error={error} what="explanation" />
+        ) : (
+          [data, ...('others' in data ? data.others : [])].map((one) => (
+            <Meaning key={JSON.stringify(one)} meaning={one} />
+          ))
+        ))}
     </>
   );
 }
 
-function Meaning({ meaning }: { readonly meaning: EvictionMessage }): JSX.Element {
+function Meaning({ meaning }: { readonly meaning: EvictionMessage | MessageFinding }): JSX.Element {
   return (
-    <Card title="Explanation">
+    <Card title={'pod' in meaning && meaning.pod ? `Pod ${meaning.pod}` : 'Explanation'}>
       <p role="status">{meaning.summary}</p>
       {meaning.kind === 'ranked_pods' && (
         <ol>

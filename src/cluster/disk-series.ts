@@ -26,6 +26,7 @@ export function withDiskFacts(
   const conditions = byNode(rows.node_conditions);
   const nodefs = byNode(rows.nodefs);
   const imagefs = byNode(rows.imagefs);
+  const withheld = byNode(rows.node_disk_withheld);
   const withUsage = podDiskJoiner(rows);
   return nodes.map((node) => {
     const key = joinKey(node.cluster, node.name);
@@ -39,7 +40,10 @@ export function withDiskFacts(
       conditions:
         reported &&
         PRESSURE_CONDITIONS.filter((name) => reported.some(({ labels }) => labels.condition === name)),
-      ...(pressure && { pressure, pods: withUsage === undefined ? node.pods : node.pods.map(withUsage) }),
+      ...(pressure && {
+        pressure: { ...pressure, withheldBytes: withheld.get(key)?.[0]?.value },
+        pods: withUsage === undefined ? node.pods : node.pods.map(withUsage),
+      }),
     };
   });
 }

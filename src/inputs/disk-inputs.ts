@@ -1,7 +1,16 @@
 import { defaultDiskPaths, type Filesystem } from '../config/disk-settings.ts';
 import { maxBy, oneOf } from '../prometheus/promql.ts';
 import { series } from './scope.ts';
-import { aboutPods, type InputSource, inputTable, ksm, ofContainer, ofNode, only } from './source.ts';
+import {
+  aboutPods,
+  highest,
+  type InputSource,
+  inputTable,
+  ksm,
+  ofContainer,
+  ofNode,
+  only,
+} from './source.ts';
 
 /** Ends of the names of node-exporter's metrics, and the values of the label `field` in answers. */
 const filesystemFields = ['avail_bytes', 'size_bytes', 'files_free', 'files'] as const;
@@ -60,6 +69,20 @@ export const diskInputs = inputTable(
             'status=~"true|false"',
           ),
         ),
+      ],
+    },
+    node_disk_withheld: {
+      identity: ['node'],
+      cost: 'The threshold of nodefs.available is not inferred.',
+      sources: [
+        {
+          metric: 'kube_node_status_capacity, kube_node_status_allocatable',
+          exporter: 'ksm',
+          query: (scope) =>
+            ['capacity', 'allocatable']
+              .map((size) => highest(scope, `kube_node_status_${size}`, ofNode, ofStorage))
+              .join(' - '),
+        },
       ],
     },
     nodefs: {

@@ -1,4 +1,5 @@
 import { afterAll, beforeAll, expect, it } from 'vitest';
+import { parseQuantity, quantityToNumber } from '../../src/foundation/quantity.ts';
 import { startSession } from '../cli/session.ts';
 import { recordedText } from '../kubernetes-1.34/recordings.ts';
 import { startPrometheusWith, type TestPrometheus } from '../support/prometheus.ts';
@@ -7,6 +8,7 @@ import { startPrometheusWith, type TestPrometheus } from '../support/prometheus.
 const nowMs = Math.floor(Date.now() / 60_000) * 60_000;
 const session = startSession({ nowMs });
 const summary = JSON.parse(recordedText('disk/near/summary.json'));
+const [{ status }] = JSON.parse(recordedText('disk/near/nodes.json')).items;
 const { fs, memory } = summary.node;
 
 const series = (name: string, labels: Record<string, string>, value: number) => ({
@@ -46,6 +48,13 @@ beforeAll(async () => {
     ...recorded('ksm.txt'),
     ...recorded('cadvisor.txt', { node: 'n4' }),
     ...usage,
+    ...['capacity', 'allocatable'].map((size) =>
+      series(
+        `kube_node_status_${size}`,
+        { node: 'n4', resource: 'ephemeral_storage' },
+        quantityToNumber(parseQuantity(status[size]['ephemeral-storage'])),
+      ),
+    ),
     series('kube_node_info', { node: 'n4' }, 1),
     series('kube_node_status_condition', { node: 'n4', condition: 'DiskPressure', status: 'false' }, 1),
     series(
@@ -91,8 +100,8 @@ it('names the pod that the kubelet evicted, and says what is assumed', async () 
     state: 'tight',
     conditions: [],
     nextPod: { pod: 'innocent' },
-    sentence: expect.stringMatching(/assumed mount \/var\/lib.*assumed threshold/),
-    nodefs: { available: fs.availableBytes },
+    sentence: expect.stringMatching(/assumed mount \/var\/lib/),
+    nodefs: { available: fs.availableBytes, thresholdSource: 'allocatable' },
   });
 });
 

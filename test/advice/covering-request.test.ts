@@ -1,6 +1,8 @@
 import { afterAll, expect, test } from 'vitest';
 import { seedFiles } from '../cli/kubectl-output.ts';
+import { answerRecorded, startRecordedApi } from '../cli/recorded-api.ts';
 import { startSession } from '../cli/session.ts';
+import { sendJson } from '../prometheus/wire-server.ts';
 
 const session = startSession();
 afterAll(session.end);
@@ -11,4 +13,41 @@ test('pod and protect both advise the usage of 780Mi plus the margin of 15%', as
   const protect = await session.run('protect', '-n', 'ingress', '-o', 'json', ...files);
   expect(pod.stdout).toContain('A memory request of 897Mi');
   expect(JSON.parse(protect.stdout).changes).toMatchObject([{ newRequestBytes: 897 * 2 ** 20 }]);
+});
+
+test('on a running cluster, the request for a pod covers its replica on another node', async () => {
+  const placed = [
+    { name: 'db-0', nodeName: 'mixed', usedMib: 200 },
+    { name: 'db-1', nodeName: 'page-cache', usedMib: 400 },
+    { name: 'log-0', nodeName: 'mixed', usedMib: 150 },
+  ];
+  const { kubeconfig } = await startRecordedApi(session, (response, request, count) => {
+    const { pathname, searchParams } = new URL(request.path ?? '', 'http://api');
+    const fields = new URLSearchParams(searchParams.get('fieldSelector')?.replaceAll(',', '&'));
+    const node = fields.get('spec.nodeName') ?? pathname.split('/')[4];
+    const pods = placed
+      .filter(
+        ({ name, nodeName }) =>
+          nodeName === (node ?? nodeName) && name === (fields.get('metadata.name') ?? name),
+      )
+      .map(({ name, ...rest }) => ({ ...rest, podRef: { name, namespace: 'shop', uid: name } }));
+    if (pathname === '/api/v1/pods') {
+      const items = pods.map(({ podRef, nodeName }) => ({
+        metadata: {
+          ...podRef,
+          ownerReferences: [{ kind: 'StatefulSet', name: podRef.name.slice(0, -2), controller: true }],
+        },
+        spec: { nodeName, containers: [{ name: 'app', resources: { requests: { memory: '100Mi' } } }] },
+        status: { phase: 'Running' },
+      }));
+      sendJson(response, { kind: 'PodList', items });
+    } else if (pathname.endsWith('/summary')) {
+      sendJson(response, {
+        node: { nodeName: node, memory: { workingSetBytes: 2 ** 30, availableBytes: 2 ** 30 } },
+        pods: pods.map(({ podRef, usedMib }) => ({ podRef, memory: { workingSetBytes: usedMib * 2 ** 20 } })),
+      });
+    } else answerRecorded(response, request, count);
+  });
+  const { stdout, stderr } = await session.run('pod', 'shop/db-0', '--kubeconfig', kubeconfig);
+  expect(stdout, stderr).toContain('--requests=memory=460Mi');
 });

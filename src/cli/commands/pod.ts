@@ -9,6 +9,7 @@ import { addExamples, bareName, type CommandContext, choosePod } from '../comman
 import { findEndedPod, requireEndedPod } from '../endings.ts';
 import { load, readKubeletConfig } from '../load-source.ts';
 import { withBackend } from '../prometheus-source.ts';
+import { loadReplicas } from '../replicas.ts';
 import { addSourceOptions, chooseSource, type SourceOptions } from '../source-options.ts';
 import { dataFormats, type OutputOptions, outputOption, print } from '../terminal/output.ts';
 import { endingFormats } from '../views/endings.ts';
@@ -40,12 +41,14 @@ export function define(command: Command, context: CommandContext): void {
       print(context.terminal, given.output, endingFormats(await requireEndedPod(wanted, source, context)));
       return;
     }
-    const loaded = await load(source, context, { needsWindow: true, scope: { pod: wanted } });
-    const ending = await findEndedPod(wanted, { source, loaded, context });
+    const ownNode = await load(source, context, { needsWindow: true, scope: { pod: wanted } });
+    const ending = await findEndedPod(wanted, { source, loaded: ownNode, context });
     if (ending !== undefined) {
       print(context.terminal, given.output, endingFormats(ending));
       return;
     }
+    const { ranked } = choosePod(ownNode.snapshot, wanted);
+    const loaded = (await loadReplicas(ranked, source, context)) ?? ownNode;
     const found = choosePod(loaded.snapshot, wanted);
     const rules = rulesOfKubelet(found.node.node.kubeletVersion);
     const settings =

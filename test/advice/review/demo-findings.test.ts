@@ -4,11 +4,12 @@ import { seriesOf } from '../../../demo/cluster/cluster-series.ts';
 import { buildDemoCluster } from '../../../demo/cluster/demo-cluster.ts';
 import { caseNodes } from '../../../demo/cluster/demo-nodes.ts';
 import { hourMs, mi } from '../../../demo/cluster/units.ts';
+import type { Protection } from '../../../src/answers/protection.ts';
 import { compareText } from '../../../src/foundation/text.ts';
 import { startSession } from '../../cli/session.ts';
 import { fixedMoment } from '../../support/moment.ts';
 import { startPrometheusWith, type TestPrometheus } from '../../support/prometheus.ts';
-import { type ReviewJson, reviewOutput, runReview } from '../../support/review.ts';
+import { commandOutput, type ReviewJson, reviewOutput, runReview } from '../../support/review.ts';
 
 // All cases, and few ordinary pods.
 const cluster = buildDemoCluster({ nowMs: fixedMoment(), nodes: 16, pods: 1 });
@@ -217,5 +218,26 @@ describe('the review of the demo cluster', () => {
       .map((patch) => patch?.metadata.name);
     expect(patches).toContain('checkout');
     expect(patches).not.toContain('preview-412');
+  });
+});
+
+describe('protect on the demo cluster', () => {
+  const classes = Object.entries(cluster.priorityClasses).map((entry) => entry.join('='));
+  const protect = async (...choice: string[]): Promise<Protection> => {
+    const source = [`--prometheus.url=${prometheus.url}`, `--priority-classes=${classes.join(',')}`];
+    return JSON.parse(await commandOutput(nowMs, ['protect', ...choice, ...source, '--output=json']));
+  };
+
+  test('gives a leak the request of the review, and no higher class', async () => {
+    const { changes, notes } = await protect('-n', 'search', '--workload', 'indexer');
+    expect(named('search/indexer').recommendedRequestBytes).toBe(mi(4608));
+    expect(changes).toMatchObject([{ newRequestBytes: mi(4608), newPriorityClass: null }]);
+    expect(notes.join()).toContain('Find the memory leak of indexer first');
+  });
+
+  test('changes only what saves pods if most pods are chosen, and says why the rest is evicted', async () => {
+    const { changes, evictedBefore, evictedAfter, notes } = await protect('--min-priority=1');
+    expect(evictedBefore - evictedAfter).toBeGreaterThanOrEqual(changes.length);
+    expect(notes.at(-1)).toMatch(/Choose fewer pods, or add nodes\.$/);
   });
 });

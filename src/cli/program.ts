@@ -114,7 +114,7 @@ export async function runProgram(
   let exitCode = 0;
   const notes: string[] = [];
   const tellNotes = (): void => {
-    for (const note of notes.splice(0)) terminal.note(`evictrank: ${printable(note)}\n`);
+    for (const note of new Set(notes.splice(0))) terminal.note(`evictrank: ${printable(note)}\n`);
   };
   const context: CommandContext = {
     terminal,

@@ -29,6 +29,8 @@ export interface KubernetesCluster {
   readonly evicted: readonly KubernetesPod[];
   /** By node name, in the order of the node's pods. */
   readonly resources: ReadonlyMap<string, readonly PodResources[]>;
+  /** By name. */
+  readonly nodeObjects: ReadonlyMap<string, KubernetesNode>;
   /** Pods that are not ranked, as `namespace/name`, by reason. */
   readonly leftOut: ReadonlyMap<string, readonly string[]>;
   /** Running pods that are missing from their node's summary. They are ranked, because the kubelet has no stats either. */
@@ -92,6 +94,7 @@ export function buildKubernetesCluster(
       problems: priorities.problems(),
     },
     resources,
+    nodeObjects: nodes,
     leftOut,
     unmentioned,
     strangers: [...summaries.values()]

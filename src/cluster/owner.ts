@@ -24,15 +24,23 @@ export function objectWorkloadLookup(jobs: readonly KubernetesJob[]): (pod: Kube
   const jobOwners = new Map(jobs.map(({ namespace, name, owner }) => [`${namespace}/${name}`, owner]));
   return (pod) => {
     const { kind, name } = topController(pod.name, pod.owner, (ownedKind, owned) =>
-      ownedKind === 'Job' ? jobOwners.get(`${pod.namespace}/${owned}`) : deploymentOf(owned, pod),
+      ownedKind === 'Job' ? jobOwners.get(`${pod.namespace}/${owned}`) : replicaSetOwner(owned, pod),
     );
     return { kind, name };
   };
 }
 
-/** The names of a Deployment's ReplicaSets end with a hash that is also a label of their pods. */
-function deploymentOf(replicaSet: string, { labels }: KubernetesPod): WorkloadRef | undefined {
-  const hash = labels['pod-template-hash'];
-  if (hash === undefined || !replicaSet.endsWith(`-${hash}`)) return undefined;
-  return { kind: 'Deployment', name: replicaSet.slice(0, -hash.length - 1) };
+const hashLabels = [
+  ['Deployment', 'pod-template-hash'],
+  ['Rollout', 'rollouts-pod-template-hash'],
+] as const;
+
+/** The names of the ReplicaSets of these kinds end with a hash that is also a label of their pods. */
+function replicaSetOwner(replicaSet: string, { labels }: KubernetesPod): WorkloadRef | undefined {
+  for (const [kind, label] of hashLabels) {
+    const hash = labels[label];
+    if (hash !== undefined && replicaSet.endsWith(`-${hash}`))
+      return { kind, name: replicaSet.slice(0, -hash.length - 1) };
+  }
+  return undefined;
 }

@@ -1,83 +1,192 @@
 /** Reads the workloads in manifests that have not been applied yet. */
 
-import { parseAllDocuments } from 'yaml';
 import { z } from 'zod';
-import { describeError } from '../foundation/errors.ts';
+import { FileError } from '../foundation/file-limits.ts';
+import { objectsOf, parseDocuments } from '../foundation/parse-documents.ts';
 import { DocumentError, parseObject } from './documents.ts';
-import { type KubernetesPod, kinds } from './objects.ts';
+import { type KubernetesPod, kinds, list, optional, priority } from './objects.ts';
+import { mayStartPods } from './podless-kinds.ts';
+import { unevaluatedRules } from './scheduling-rules.ts';
 
 export interface ManifestObject {
+  readonly namespace: string;
   readonly kind: string;
   readonly name: string;
 }
 
 export interface ManifestWorkload extends ManifestObject {
-  readonly namespace: string;
   /** Undefined if the manifest leaves it open. */
   readonly replicas: number | undefined;
+  /** Its name is generated, so it is no other version of a workload with the same name. */
+  readonly isUnnamed: boolean;
   /** The pod that its template describes. */
   readonly pod: KubernetesPod;
+  readonly uncheckedRules: readonly string[];
+}
+
+/** An object that may start pods, but doesn't describe them in a known way. */
+export interface UncheckedObject extends ManifestObject {
+  readonly reason: string;
+}
+
+export interface ManifestClass {
+  readonly name: string;
+  readonly value: number;
+  readonly globalDefault: boolean | undefined;
 }
 
 export interface Manifests {
   readonly workloads: readonly ManifestWorkload[];
-  /** Objects of other kinds that have pods, such as DaemonSets. */
-  readonly unsupported: readonly ManifestObject[];
+  readonly unchecked: readonly UncheckedObject[];
+  readonly priorityClasses: readonly ManifestClass[];
 }
 
-const supported = z.looseObject({
-  kind: z.enum(['Deployment', 'StatefulSet', 'ReplicaSet', 'Job', 'CronJob', 'Pod']),
-});
-const isSupported = (object: unknown): object is z.output<typeof supported> =>
-  supported.safeParse(object).success;
-const controller = z.looseObject({
-  replicas: z.int().optional(),
-  parallelism: z.int().optional(),
-  template: z.object({ spec: z.looseObject({}) }).optional(),
-});
-const manifest = z.object({
-  kind: z.string(),
-  // Jobs may have a generateName instead.
-  metadata: z.object({ name: z.string().default('unnamed'), namespace: z.string().optional() }),
-  spec: controller.extend({ jobTemplate: z.object({ spec: controller }).optional() }),
-});
+/** Of all workloads together; stated in docs/reliability.md. */
+export const maxReplicas = 20_000;
+const replicaLimit = `the limit of ${maxReplicas.toLocaleString('en-US')} replicas`;
 
-/** @throws DocumentError if the text is invalid or has no workload of a supported kind. */
-export function parseManifests(file: string, text: string, defaultNamespace: string): Manifests {
-  const objects = readObjects(file, text);
-  const workloads = objects.filter(isSupported).map((object) => readWorkload(object, defaultNamespace));
-  if (workloads.length === 0) {
-    throw new DocumentError(`${file} has none of the kinds ${supported.shape.kind.options.join(', ')}`);
+const workloadKinds: readonly string[] = [
+  'Deployment',
+  'StatefulSet',
+  'DaemonSet',
+  'ReplicaSet',
+  'ReplicationController',
+  'Rollout',
+  'Job',
+  'CronJob',
+  'Pod',
+];
+
+const text = optional(z.string());
+const header = z.object({
+  apiVersion: text,
+  kind: text,
+  metadata: optional(z.object({ name: text, namespace: text })),
+});
+const wholeNumber = z.int('must be a whole number').min(0, 'must not be negative');
+const replicas = optional(wholeNumber.max(maxReplicas, `is more than ${replicaLimit}`));
+const template = z.object({
+  metadata: optional(z.looseObject({})),
+  spec: z.looseObject({}, 'must describe a pod'),
+});
+const controller = z.object({
+  replicas,
+  parallelism: replicas,
+  completions: optional(wholeNumber),
+  template: optional(template),
+  volumeClaimTemplates: list(z.unknown()),
+});
+const workload = z.object({
+  spec: controller.extend({ jobTemplate: optional(z.object({ spec: controller })) }),
+});
+const withReference = z.object({ spec: z.object({ workloadRef: z.object({}) }) });
+const priorityClass = z.object({ value: priority, globalDefault: optional(z.boolean()) });
+
+/** @throws FileError if the text or one of its objects is invalid. */
+export function parseManifests(file: string, content: string, defaultNamespace: string): Manifests {
+  const objects = objectsOf(parseDocuments(content, file));
+  return concatenate(
+    objects.map((object, index) => {
+      try {
+        return readObject(object, defaultNamespace, file);
+      } catch (error) {
+        if (!(error instanceof DocumentError)) throw error;
+        throw new FileError(`object ${index + 1}: ${error.message}`, { file });
+      }
+    }),
+  );
+}
+
+function concatenate(parts: readonly Partial<Manifests>[]): Manifests {
+  return {
+    workloads: parts.flatMap(({ workloads = [] }) => workloads),
+    unchecked: parts.flatMap(({ unchecked = [] }) => unchecked),
+    priorityClasses: parts.flatMap(({ priorityClasses = [] }) => priorityClasses),
+  };
+}
+
+/**
+ * As with `kubectl apply`, the last version of a workload counts.
+ * @throws DocumentError if nothing starts pods, or if there are too many.
+ */
+export function joinManifests(paths: readonly string[], parts: readonly Manifests[]): Manifests {
+  const all = concatenate(parts);
+  const byName = new Map<string, ManifestWorkload>();
+  let unnamed = 0;
+  for (const one of all.workloads) {
+    const name = one.isUnnamed && ++unnamed > 1 ? `${one.name}-${unnamed}` : one.name;
+    byName.set(`${one.namespace}/${one.kind}/${name}`, { ...one, name });
   }
-  return { workloads, unsupported: objects.flatMap((object) => unsupportedWorkload(object) ?? []) };
-}
-
-/** The objects of all documents, and of the lists in them. @throws DocumentError */
-function readObjects(file: string, text: string): readonly unknown[] {
-  try {
-    return parseAllDocuments(text).flatMap((document) => {
-      if (document.errors[0] !== undefined) throw document.errors[0];
-      const content = document.toJS() as { items?: unknown } | null;
-      return content?.items ?? content;
+  const workloads = [...byName.values()];
+  const subject = paths.map((path) => (path === '-' ? 'standard input' : path)).join(', ');
+  if (workloads.length + all.unchecked.length === 0) {
+    throw new DocumentError(`${subject}: has none of the kinds ${workloadKinds.join(', ')}`);
+  }
+  if (workloads.reduce((sum, one) => sum + (one.replicas ?? 1), 0) > maxReplicas) {
+    throw new DocumentError(`${subject}: has more than ${replicaLimit} in all`, {
+      remedy: 'check fewer workloads at once',
     });
-  } catch (cause) {
-    // The other lines quote the file.
-    const [reason] = describeError(cause).split(/:?\n/);
-    throw new DocumentError(`${file}: is not valid YAML: ${reason}`, { cause });
   }
+  return { ...all, workloads };
 }
 
-function readWorkload(object: z.output<typeof supported>, defaultNamespace: string): ManifestWorkload {
-  const { kind, metadata, spec: own } = parseObject(object, manifest, [object.kind]);
-  const { name, namespace = defaultNamespace } = metadata;
+function readObject(object: unknown, defaultNamespace: string, file: string): Partial<Manifests> {
+  if (object === null) return {};
+  const { apiVersion, kind, metadata } = parseObject(typeof object === 'object' ? object : {}, header);
+  const namespace = metadata?.namespace || defaultNamespace;
+  if (!kind)
+    return {
+      unchecked: [{ namespace, kind: 'Object', name: metadata?.name || file, reason: 'it has no kind' }],
+    };
+  // Jobs may have a generateName instead.
+  const named = { namespace, kind, name: metadata?.name || 'unnamed' };
+  const skip = (reason: string): Partial<Manifests> => ({ unchecked: [{ ...named, reason }] });
+  if (kind === 'PriorityClass')
+    return { priorityClasses: [{ name: named.name, ...parseObject(object, priorityClass, [kind]) }] };
+  if (kind === 'HorizontalPodAutoscaler') return skip('it may add replicas');
+  if (!workloadKinds.includes(kind)) return mayStartPods(kind, apiVersion) ? skip('unsupported kind') : {};
+  if (withReference.safeParse(object).success) return skip('its pod template is in another object');
+  const pods =
+    kind === 'Pod'
+      ? { replicas: 1, ...readTemplate(parseObject(object, template, [kind]), named) }
+      : readController(object, named);
+  if (pods !== undefined) return { workloads: [{ ...named, ...pods, isUnnamed: !metadata?.name }] };
+  // Custom resources reuse these kinds with other fields, such as the Job of Volcano.
+  if (apiVersion?.includes('.')) return skip('it has no pod template');
+  throw new DocumentError(`${kind} ${named.name} has no pod template`);
+}
+
+type TemplateFacts = Pick<ManifestWorkload, 'pod' | 'uncheckedRules'>;
+type ControllerFacts = TemplateFacts & Pick<ManifestWorkload, 'replicas'>;
+
+/** Undefined if there is no pod template. */
+function readController(object: unknown, named: ManifestObject): ControllerFacts | undefined {
+  const { spec: own } = parseObject(object, workload, [named.kind]);
   const spec = own.jobTemplate?.spec ?? own;
-  const podObject = { metadata: { name, namespace }, spec: spec.template?.spec ?? spec };
-  const pod = parseObject(podObject, kinds.pods.schema, [kind, name]);
-  return { kind, name, namespace, replicas: spec.replicas ?? spec.parallelism, pod };
+  if (spec.template === undefined) return undefined;
+  const { pod, uncheckedRules } = readTemplate(spec.template, named);
+  const claims = spec.volumeClaimTemplates.length > 0 ? ['volume claims'] : [];
+  const atOnce = spec.parallelism && Math.min(spec.parallelism, spec.completions ?? spec.parallelism);
+  return {
+    pod,
+    replicas: spec.replicas ?? atOnce,
+    uncheckedRules: [...new Set([...uncheckedRules, ...claims])],
+  };
 }
 
-function unsupportedWorkload(object: unknown): ManifestObject | undefined {
-  const { data } = manifest.safeParse(object);
-  if (isSupported(object) || data?.spec.template === undefined) return undefined;
-  return { kind: data.kind, name: data.metadata.name };
+function readTemplate(
+  { metadata, spec }: z.output<typeof template>,
+  { kind, name, namespace }: ManifestObject,
+): TemplateFacts {
+  const pod = { metadata: { name, namespace, labels: labelsAsText(metadata?.labels) }, spec };
+  return {
+    pod: parseObject(pod, kinds.pods.schema, [kind, name]),
+    uncheckedRules: parseObject(spec, unevaluatedRules, [kind, name, 'spec']),
+  };
+}
+
+/** Templates of charts often leave a label empty, which YAML reads as null. */
+function labelsAsText(labels: unknown): unknown {
+  if (typeof labels !== 'object' || labels === null) return labels;
+  return Object.fromEntries(Object.entries(labels).map(([key, value]) => [key, value ?? '']));
 }

@@ -5,6 +5,7 @@ import { evictionEvidence } from '../kubelet/eviction-evidence.ts';
 import { allocatedSpec, type ContainerSpec } from '../kubelet/pod-spec.ts';
 import { withApiDefaults } from '../kubelet/request.ts';
 import { lastTerminations, podEnd } from './pod-end.ts';
+import { labelMap, ruleFields, schedulingRules, taint } from './scheduling-rules.ts';
 
 /** In Kubernetes JSON, null means absent. */
 export function optional<S extends z.ZodType>(schema: S) {
@@ -63,7 +64,8 @@ const toNumber = (size: Quantity | undefined) => size && quantityToNumber(size);
 
 const nodeObject = z
   .object({
-    metadata: z.object({ name, labels: optional(z.object({ type: optional(z.string()) })) }),
+    metadata: z.object({ name, labels: optional(labelMap) }),
+    spec: optional(z.object({ unschedulable: optional(z.boolean()), taints: list(taint) })),
     status: optional(
       z.object({
         capacity: quantities,
@@ -79,7 +81,7 @@ const nodeObject = z
       }),
     ),
   })
-  .transform(({ metadata, status }) => ({
+  .transform(({ metadata, spec, status }) => ({
     name: metadata.name,
     capacityBytes: toNumber(status?.capacity?.memory),
     allocatableBytes: toNumber(status?.allocatable?.memory),
@@ -93,6 +95,13 @@ const nodeObject = z
     operatingSystem: status?.nodeInfo?.operatingSystem,
     osImage: status?.nodeInfo?.osImage,
     typeLabel: metadata.labels?.type,
+    /** The API server always writes a spec. Without one, the file was shortened, and taints are unknown. */
+    scheduling: {
+      allocatable: status?.allocatable,
+      labels: metadata.labels,
+      isCordoned: spec && (spec.unschedulable ?? false),
+      taints: spec?.taints,
+    },
   }));
 
 export type KubernetesNode = z.output<typeof nodeObject>;
@@ -149,6 +158,7 @@ const podObject = z
       overhead: quantities,
       resources,
       volumes: list(volume),
+      ...ruleFields.shape,
     }),
     status: optional(
       z.object({
@@ -184,6 +194,7 @@ const podObject = z
     qosClass: status?.qosClass,
     startedAtMs: status?.startTime,
     volumes: spec.volumes,
+    rules: schedulingRules(spec),
     /** With allocated resources and API defaults, like the kubelet. */
     spec: withApiDefaults(
       allocatedSpec(

@@ -1,7 +1,10 @@
 import { describe, expect, test } from 'vitest';
-import { admitWorkload, type WantedWorkload } from '../../src/advice/admission.ts';
+import { type Admission, admitWorkloads, type WantedWorkload } from '../../src/advice/admission.ts';
 import type { Pod } from '../../src/cluster/pod.ts';
 import { nodeOf, podOf, snapshotOf } from '../ranking/sample-snapshot.ts';
+
+const admitWorkload = (all: Parameters<typeof admitWorkloads>[0], one: WantedWorkload) =>
+  admitWorkloads(all, [one])[0] as Admission;
 
 const mi = (count: number): number => count * 1_048_576;
 

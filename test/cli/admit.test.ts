@@ -52,11 +52,11 @@ test.each([
   [
     'has a line with the wrong indentation',
     'kind: Pod\nspec:\n  containers:\n bad\n    - name: app',
-    / at line 3, /,
+    /: line 3, /,
   ],
-  ['ends within a list', 'a: [', / at line 1, /],
-  ['has an error in its second document', 'kind: Pod\n---\na: 1\na: 2', / at line 4, /],
-  ['refers to a missing anchor', 'a: *missing', /missing/],
+  ['ends within a list', 'a: [', /: line 1, /],
+  ['has an error in its second document', 'kind: Pod\n---\na: 1\nb: c: d', /: line 4, /],
+  ['refers to a missing anchor', 'a: *missing', /line 1, column 4: an alias/],
 ])('names the file and the syntax error if the manifest %s', async (_what, text, place) => {
   const { status, stdout, stderr } = await admitFile(session.file('invalid.yaml', text));
   expect([status, stdout]).toEqual([1, '']);
@@ -113,16 +113,13 @@ test('knows priority classes that no pod uses yet', async () => {
 });
 
 test('checks CronJobs and objects in lists, and names the kinds that it does not check', async () => {
-  const items = ['CronJob', 'DaemonSet', 'Rollout'].map((kind) => object(kind, small));
+  const items = ['CronJob', 'DaemonSet', 'Rollout', 'CloneSet'].map((kind) => object(kind, small));
   const settings = { kind: 'ConfigMap', metadata: { name: 'settings' } };
   const { stdout } = await admitFile(
     session.file('list.json', { kind: 'List', items: [...items, settings] }),
   );
   expect(stdout).toMatch(/^default\/CronJob\/new: 1 pod would start/);
-  expect(stdout.match(/.*not checked.*/g)).toEqual([
-    'DaemonSet new: not checked (unsupported kind).',
-    'Rollout new: not checked (unsupported kind).',
-  ]);
+  expect(stdout.match(/.*: not checked.*/g)).toEqual(['CloneSet new: not checked (unsupported kind).']);
 });
 
 test('checks a Job with a generated name', async () => {

@@ -1,33 +1,32 @@
 import type { Command } from 'commander';
-import { admitWorkload } from '../../advice/admission.ts';
+import { type Admission, admitWorkloads } from '../../advice/admission.ts';
 import { wantedWorkloads } from '../../advice/wanted-workloads.ts';
-import { count } from '../../advice/wording.ts';
-import { readableBytes } from '../../foundation/byte-text.ts';
-import { type ManifestObject, parseManifests } from '../../kubernetes/manifests.ts';
-import { addExamples, type CommandContext, requireOneCluster } from '../command-context.ts';
-import { load, noteProblems, readText } from '../load-source.ts';
+import { readManifests } from '../../kubernetes/manifest-files.ts';
+import { addExamples, type CommandContext } from '../command-context.ts';
+import { loadForPlacement, requireHosts } from '../load-placement.ts';
+import { noteProblems } from '../load-source.ts';
 import { addSourceOptions, chooseSource, type SourceOptions } from '../source-options.ts';
-import {
-  type Answer,
-  dataFormats,
-  findingFormats,
-  joinFindings,
-  type OutputOptions,
-  outputOption,
-  print,
-} from '../terminal/output.ts';
-import { estimateNotes, hostColumns } from '../views/lose-node.ts';
+import { type OutputOptions, outputOption, print } from '../terminal/output.ts';
+import { admissionFormats } from '../views/admit.ts';
 
 interface AdmitOptions extends SourceOptions, OutputOptions {
-  readonly filename: string;
+  readonly filename: readonly string[];
+  readonly recursive?: boolean;
+  readonly strict?: boolean;
   readonly namespace: string;
 }
 
-/** `evictrank admit`: where the pods of a manifest would start, how they would rank, and which pods they would evict. */
+/** `evictrank admit`: where the pods of manifests would start, how they would rank, and which pods they would evict. */
 export function define(command: Command, context: CommandContext): void {
   command
-    .requiredOption('-f, --filename <FILE>', 'manifests (YAML or JSON); - reads standard input')
+    .requiredOption(
+      '-f, --filename <FILE>',
+      'file or directory with manifests (YAML or JSON), repeatable; - reads standard input',
+      (path: string, earlier: readonly string[] = []) => [...earlier, path],
+    )
+    .option('-R, --recursive', 'also read subdirectories')
     .option('-n, --namespace <NAME>', 'namespace for manifests without one', 'default')
+    .option('--strict', 'also fail if an object, a rule or a node was not checked')
     .addOption(outputOption('markdown'));
   addSourceOptions(command);
   command.addHelpText(
@@ -40,45 +39,27 @@ Exit code 1: a pod would be evicted or OOM-killed, a new one fits on no node, or
     'kustomize build . | evictrank admit -f - -o markdown --prometheus.url=http://localhost:9090 > comment.md',
   ]);
   command.action(async (given: AdmitOptions) => {
-    const { filename, namespace } = given;
-    const { workloads, unsupported } = parseManifests(filename, await readText(filename), namespace);
+    const { filename, namespace, recursive: isRecursive = false } = given;
+    const manifests = await readManifests(filename, { namespace, isRecursive });
     const source = chooseSource(given, context.terminal.environment);
-    const { snapshot, priorityClasses } = await load(source, context, { needsWindow: true });
-    requireOneCluster(snapshot);
-    const { wanted, problems } = wantedWorkloads(workloads, snapshot, priorityClasses);
-    for (const { message, remedy } of problems) context.note(`${message} (${remedy})`);
-    const results = wanted.map((one) => admitWorkload(snapshot.nodes, one));
-    if (results.some(({ evicted = 1, pending }) => evicted + pending > 0)) context.markFailed();
-    if (results.some(({ hosts }) => hosts.some(({ isOutOfMemory }) => isOutOfMemory))) context.markFailed();
-    print(context.terminal, given.output, {
-      ...joinFindings([...results.map(findingOf), ...unsupported.map(uncheckedFinding)]),
-      ...dataFormats(results),
+    const { snapshot, priorityClasses, scheduling } = await loadForPlacement(source, context, {
+      needsWindow: true,
     });
+    requireHosts(snapshot, source);
+    const { wanted, problems } = wantedWorkloads(manifests, snapshot, priorityClasses);
+    for (const { message, remedy } of problems) context.note(`${message} (${remedy})`);
+    const admissions = admitWorkloads(snapshot.nodes, wanted, scheduling);
+    if (admissions.length === 0 || admissions.some(({ verdict }) => verdict === 'fails'))
+      context.markFailed();
+    if (given.strict && (manifests.unchecked.length > 0 || admissions.some(isPartlyChecked))) {
+      context.note('--strict fails, because not everything was checked');
+      context.markFailed();
+    }
+    print(context.terminal, given.output, admissionFormats(admissions, manifests.unchecked));
     noteProblems(snapshot, snapshot.nodes, context);
   });
 }
 
-type Admission = ReturnType<typeof admitWorkload>;
-
-function findingOf(admission: Admission): Answer {
-  const { workload, replicas, hosts, evicted, pending, usageBytes, usageSource } = admission;
-  const name = `${workload.namespace}/${workload.kind}/${workload.name}`;
-  if (usageBytes === undefined) {
-    const head = `${name}: not checked. Its memory usage is unknown, because no memory request or limit is set.`;
-    return findingFormats({ head });
-  }
-  const room = pending === 0 ? '' : ` ${count(pending, 'pod')} would fit on no node.`;
-  return findingFormats({
-    head: `${name}: ${count(replicas - pending, 'pod')} would start on ${count(hosts.length, 'node')}, and ${count(evicted ?? 0, 'pod')} would be evicted.${room}`,
-    notes: [
-      `Each new pod is assumed to use ${readableBytes(usageBytes)}, ${usageSource}.`,
-      ...estimateNotes(admission),
-    ],
-    columns: hostColumns,
-    rows: hosts,
-  });
-}
-
-function uncheckedFinding({ kind, name }: ManifestObject): Answer {
-  return findingFormats({ head: `${kind} ${name}: not checked (unsupported kind).` });
+function isPartlyChecked({ uncheckedRules, unknownFacts, unknownNodes }: Admission): boolean {
+  return uncheckedRules.length + unknownFacts.length + unknownNodes.length > 0;
 }

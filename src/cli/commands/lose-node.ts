@@ -1,13 +1,8 @@
 import type { Command } from 'commander';
 import { loseNodes } from '../../advice/node-loss.ts';
-import {
-  addExamples,
-  bareName,
-  type CommandContext,
-  chooseNodes,
-  requireOneCluster,
-} from '../command-context.ts';
-import { load, noteProblems } from '../load-source.ts';
+import { addExamples, bareName, type CommandContext, chooseNodes } from '../command-context.ts';
+import { loadForPlacement, requireHosts } from '../load-placement.ts';
+import { noteProblems } from '../load-source.ts';
 import { addSourceOptions, chooseSource, type SourceOptions } from '../source-options.ts';
 import { dataFormats, type OutputOptions, outputOption, print } from '../terminal/output.ts';
 import { lossFinding } from '../views/lose-node.ts';
@@ -25,10 +20,11 @@ export function define(command: Command, context: CommandContext): void {
     'evictrank lose-node $(kubectl get nodes -l topology.kubernetes.io/zone=eu-1a -o name)',
   ]);
   command.action(async (names: readonly string[], given: LoseNodeOptions) => {
-    const { snapshot } = await load(chooseSource(given, context.terminal.environment), context);
-    requireOneCluster(snapshot);
+    const source = chooseSource(given, context.terminal.environment);
+    const { snapshot, scheduling } = await loadForPlacement(source, context);
     const lost = names.flatMap((name) => chooseNodes(snapshot, bareName(name)));
-    const result = loseNodes(snapshot.nodes, lost);
+    const result = loseNodes(snapshot.nodes, [...new Set(lost)], scheduling);
+    if (result.pending.length > 0 && result.unknownNodes.length > 0) requireHosts(snapshot, source);
     print(context.terminal, given.output, { ...lossFinding(result), ...dataFormats(result) });
     noteProblems(snapshot, snapshot.nodes, context);
   });

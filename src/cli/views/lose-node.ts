@@ -1,15 +1,16 @@
-import type { loseNodes } from '../../advice/node-loss.ts';
+import type { NodeLoss } from '../../advice/node-loss.ts';
+import type { HostOutcome, PodSummary } from '../../advice/placement/host-outcome.ts';
+import type { Obstacle } from '../../advice/placement/place-pods.ts';
 import { count, enumerate, sentences } from '../../advice/wording.ts';
+import { groupBy } from '../../foundation/maps.ts';
 import { type Answer, findingFormats } from '../terminal/output.ts';
 import { type Column, mebibytes } from '../terminal/table.ts';
 
-type Loss = ReturnType<typeof loseNodes>;
-
-const namesOf = (pods: Loss['pending']): string =>
+const namesOf = (pods: readonly PodSummary[]): string =>
   enumerate(pods.map(({ namespace, pod, priority }) => `${namespace}/${pod} (${priority})`));
 
 /** Of the nodes on which pods start. */
-export const hostColumns: readonly Column<Loss['hosts'][number]>[] = [
+export const hostColumns: readonly Column<HostOutcome>[] = [
   { title: 'NODE', text: ({ node }) => node },
   { title: 'NEW PODS', align: 'right', text: ({ arrived }) => String(arrived) },
   { title: 'FIRST RANK', align: 'right', text: ({ rank }) => String(rank ?? 'never evicted') },
@@ -17,12 +18,26 @@ export const hostColumns: readonly Column<Loss['hosts'][number]>[] = [
   { title: 'EVICTED (PRIORITY)', text: ({ evicted }) => namesOf(evicted) },
 ];
 
+/** `insufficient cpu (3 nodes), cordon (1 node)` */
+export function obstaclesText(obstacles: readonly Obstacle[]): string {
+  if (obstacles.length === 0) return 'no node to choose from';
+  return obstacles.map(({ reason, nodes }) => `${reason} (${count(nodes, 'node')})`).join(', ');
+}
+
+/** Pods with the same obstacles share a sentence. */
+function pendingNotes(pending: NodeLoss['pending']): readonly string[] {
+  return [...groupBy(pending, ({ obstacles }) => obstaclesText(obstacles))].map(
+    ([obstacles, pods]) =>
+      `${count(pods.length, 'pod')} would fit on no node (priority): ${namesOf(pods)}. Ruled out by: ${obstacles}.`,
+  );
+}
+
 /** Limits of the estimate. */
 export function estimateNotes({
   unknownNodes,
   leftOut,
   hosts,
-}: Pick<Loss, 'unknownNodes' | 'leftOut' | 'hosts'>): readonly string[] {
+}: Pick<NodeLoss, 'unknownNodes' | 'leftOut' | 'hosts'>): readonly string[] {
   const exhausted = hosts.filter(({ isOutOfMemory }) => isOutOfMemory).map(({ node }) => node);
   return sentences(
     exhausted.length > 0 &&
@@ -33,7 +48,7 @@ export function estimateNotes({
   );
 }
 
-export function lossFinding(loss: Loss): Answer {
+export function lossFinding(loss: NodeLoss): Answer {
   const { lost, moved, pending, ended, hosts } = loss;
   const evicted = hosts.reduce((sum, host) => sum + host.evicted.length, 0);
   const elsewhere =
@@ -43,8 +58,7 @@ export function lossFinding(loss: Loss): Answer {
   return findingFormats({
     head: `Without ${enumerate(lost)}, ${elsewhere}.`,
     notes: sentences(
-      pending.length > 0 &&
-        `${count(pending.length, 'pod')} would fit on no node (priority): ${namesOf(pending)}.`,
+      ...pendingNotes(pending),
       ended.length > 0 && `Lost, because no controller recreates them: ${namesOf(ended)}.`,
       ...estimateNotes(loss),
     ),

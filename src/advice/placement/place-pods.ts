@@ -1,0 +1,202 @@
+/** Chooses nodes for pods with the scheduler's filters. */
+import { comparePods, type Pod } from '../../cluster/pod.ts';
+import type { NodeScheduling, PodScheduling, SchedulingFacts } from '../../cluster/scheduling.ts';
+import { groupBy } from '../../foundation/maps.ts';
+import type { LabelMap } from '../../kubernetes/scheduling-rules.ts';
+import type { RankedNode } from '../../ranking/snapshot.ts';
+import { isOfNode, memoryOf } from '../review/nodes-needed.ts';
+import { canSimulate } from '../simulate.ts';
+import { createAntiAffinity } from './anti-affinity.ts';
+import { nodeObstacle } from './node-filters.ts';
+
+export interface NewPod {
+  readonly pod: Pod;
+  /** One object for all replicas of a workload, and for no other pod. */
+  readonly scheduling: PodScheduling;
+  /** The only node that it may start on, as in a DaemonSet. */
+  readonly nodeName?: string | undefined;
+}
+
+export interface Obstacle {
+  readonly reason: string;
+  readonly nodes: number;
+}
+
+export interface PendingPod {
+  readonly pod: Pod;
+  /** The first obstacle of each node; the most common one first. */
+  readonly obstacles: readonly Obstacle[];
+}
+
+export interface Arrivals {
+  readonly node: RankedNode;
+  readonly arrived: readonly Pod[];
+}
+
+export interface Placement {
+  /** Nodes that get pods. */
+  readonly hosts: readonly Arrivals[];
+  readonly pending: readonly PendingPod[];
+  /** Nodes with incomplete memory data. No pod is placed there. */
+  readonly unknownNodes: readonly string[];
+}
+
+interface Host extends Arrivals {
+  readonly arrived: Pod[];
+  readonly scheduling: NodeScheduling;
+  readonly topology: LabelMap;
+  readonly isKnown: boolean;
+  /** Its taints are unknown, and it runs only DaemonSets and static pods, like a node of the control plane. */
+  readonly seemsReserved: boolean;
+  readonly allocatableBytes: number;
+  freeBytes: number;
+  freePods: number;
+  /** All other resources. */
+  readonly free: Map<string, number>;
+  /** Nodes only fill up, so the other replicas of a refused pod need no check. */
+  lastRefused: PodScheduling | undefined;
+}
+
+export function canHost(node: RankedNode): boolean {
+  return node.node.allocatableBytes !== undefined && canSimulate(node);
+}
+
+/**
+ * Places pods that have only one node first, then the others by priority and size.
+ * @param isReplaced pods that end when these start.
+ */
+export function placePods(
+  nodes: readonly RankedNode[],
+  pods: readonly NewPod[],
+  facts: SchedulingFacts,
+  isReplaced?: (pod: Pod) => boolean,
+): Placement {
+  const hosts = nodes.map((node) => emptyHost(node, facts.ofNode(node.node)));
+  const hostsByName = groupBy(hosts, ({ node }) => node.node.name);
+  const antiAffinity = createAntiAffinity();
+  const occupy = (host: Host, pod: Pod, scheduling: PodScheduling): void => {
+    reserve(host, pod, scheduling);
+    if (scheduling.labels)
+      antiAffinity.add({ namespace: pod.namespace, scheduling, nodeLabels: host.topology });
+  };
+  for (const host of hosts) {
+    for (const { pod } of host.node.pods) if (!isReplaced?.(pod)) occupy(host, pod, facts.ofPod(pod));
+  }
+
+  const pending: PendingPod[] = [];
+  const fitsNowhere = new Map<PodScheduling, readonly Obstacle[]>();
+  for (const one of pods.toSorted(compareStart)) {
+    const { pod, scheduling, nodeName } = one;
+    const choice = nodeName === undefined ? hosts : (hostsByName.get(nodeName) ?? []);
+    const isClosed = antiAffinity.closedTo({ namespace: pod.namespace, scheduling });
+    const obstacleOn: ObstacleOn = (host) =>
+      hostObstacle(host, one) ?? (isClosed(host.topology) ? 'pod anti-affinity' : undefined);
+    const host = fitsNowhere.has(scheduling) ? undefined : chooseHost(choice, one, obstacleOn);
+    if (host === undefined) {
+      const obstacles =
+        fitsNowhere.get(scheduling) ?? countObstacles(choice.flatMap((other) => obstacleOn(other) ?? []));
+      if (nodeName === undefined) fitsNowhere.set(scheduling, obstacles);
+      pending.push({ pod, obstacles });
+    } else {
+      host.arrived.push(pod);
+      occupy(host, pod, scheduling);
+    }
+  }
+  return {
+    hosts: hosts.filter(({ arrived }) => arrived.length > 0),
+    pending,
+    unknownNodes: hosts
+      .filter((host) => !host.isKnown && !host.seemsReserved)
+      .map(({ node }) => node.node.name),
+  };
+}
+
+function compareStart(a: NewPod, b: NewPod): number {
+  return (
+    Number(a.nodeName === undefined) - Number(b.nodeName === undefined) ||
+    b.pod.priority - a.pod.priority ||
+    requestedBytes(b.pod, b.scheduling) - requestedBytes(a.pod, a.scheduling) ||
+    comparePods(a.pod, b.pod)
+  );
+}
+
+/** The scheduler's request differs from that of the eviction order if a pod has overhead or pod-level resources. */
+function requestedBytes(pod: Pod, { requests }: PodScheduling): number {
+  return requests?.get('memory') ?? memoryOf(pod) ?? 0;
+}
+
+function emptyHost(node: RankedNode, scheduling: NodeScheduling): Host {
+  const { name, allocatableBytes = 0 } = node.node;
+  return {
+    node,
+    arrived: [],
+    scheduling,
+    topology: { 'kubernetes.io/hostname': name, ...scheduling.labels },
+    isKnown: canHost(node),
+    seemsReserved: scheduling.taints === undefined && node.pods.every(({ pod }) => isOfNode(pod)),
+    allocatableBytes,
+    freeBytes: allocatableBytes,
+    freePods: scheduling.allocatable?.get('pods') ?? Number.POSITIVE_INFINITY,
+    free: new Map(scheduling.allocatable),
+    lastRefused: undefined,
+  };
+}
+
+function reserve(host: Host, pod: Pod, scheduling: PodScheduling): void {
+  host.freeBytes -= requestedBytes(pod, scheduling);
+  host.freePods--;
+  for (const [resource, amount] of scheduling.requests ?? []) {
+    const free = host.free.get(resource);
+    if (free !== undefined) host.free.set(resource, free - amount);
+  }
+}
+
+type ObstacleOn = (host: Host) => string | undefined;
+
+function hostObstacle(host: Host, one: NewPod): string | undefined {
+  const { name, cluster } = host.node.node;
+  if (cluster !== one.pod.cluster) return 'other cluster';
+  const obstacle = nodeObstacle(name, host.scheduling, one.scheduling);
+  if (obstacle !== undefined) return obstacle;
+  if (host.seemsReserved && one.nodeName === undefined) return 'assumed taint';
+  return host.isKnown ? resourceObstacle(host, one) : 'missing memory data';
+}
+
+/** As in NodeResourcesFit, a request of 0 fits even on a node that is overcommitted. */
+function resourceObstacle(host: Host, { pod, scheduling }: NewPod): string | undefined {
+  if (host.freePods < 1) return 'too many pods';
+  if (requestedBytes(pod, scheduling) > Math.max(0, host.freeBytes)) return 'insufficient memory';
+  const unlisted = host.scheduling.listsAllResources ? 0 : Number.POSITIVE_INFINITY;
+  for (const [resource, amount] of scheduling.requests ?? []) {
+    if (amount > Math.max(0, host.free.get(resource) ?? unlisted)) return `insufficient ${resource}`;
+  }
+  return undefined;
+}
+
+/**
+ * The permitted node with the largest free share of allocatable memory. The scheduler prefers it by default
+ * (LeastAllocated in pkg/scheduler/framework/plugins/noderesources), but also weighs other scores.
+ */
+function chooseHost(
+  hosts: readonly Host[],
+  { pod, scheduling }: NewPod,
+  obstacleOn: ObstacleOn,
+): Host | undefined {
+  const bytes = requestedBytes(pod, scheduling);
+  let best: Host | undefined;
+  let largestShare = Number.NEGATIVE_INFINITY;
+  for (const host of hosts) {
+    const share = (host.freeBytes - bytes) / Math.max(1, host.allocatableBytes);
+    if (share <= largestShare || host.lastRefused === scheduling) continue;
+    if (obstacleOn(host) === undefined) [best, largestShare] = [host, share];
+    else host.lastRefused = scheduling;
+  }
+  return best;
+}
+
+/** @param reasons one for each node. */
+export function countObstacles(reasons: readonly string[]): readonly Obstacle[] {
+  return [...groupBy(reasons, (reason) => reason)]
+    .map(([reason, { length }]) => ({ reason, nodes: length }))
+    .sort((a, b) => b.nodes - a.nodes);
+}

@@ -1,0 +1,111 @@
+import { type Admission, manifestName } from '../../advice/admission.ts';
+import { count, enumerate, sentences } from '../../advice/wording.ts';
+import { readableBytes } from '../../foundation/byte-text.ts';
+import type { UncheckedObject } from '../../kubernetes/manifests.ts';
+import { type Answer, dataFormats, findingFormats, joinFindings } from '../terminal/output.ts';
+import { estimateNotes, hostColumns, obstaclesText } from './lose-node.ts';
+
+export function admissionFormats(
+  admissions: readonly Admission[],
+  unchecked: readonly UncheckedObject[],
+): Answer {
+  const isAlone = admissions.length === 1;
+  return {
+    ...joinFindings([
+      ...admissions.map((admission) => workloadFinding(admission, isAlone)),
+      ...unchecked.map(({ kind, name, reason }) =>
+        findingFormats({ head: `${kind} ${name}: not checked (${reason}).` }),
+      ),
+      ...(isAlone ? [] : totalFindings(admissions)),
+    ]),
+    ...dataFormats([...admissions, ...unchecked.map(uncheckedRow)]),
+  };
+}
+
+/** With the fields that scripts read from every row; their values are unknown. */
+function uncheckedRow({ reason, ...workload }: UncheckedObject): object {
+  return {
+    workload: { cluster: null, ...workload },
+    verdict: 'not_checked',
+    reason,
+    replicas: null,
+    moved: null,
+    pending: null,
+    hosts: [],
+    evicted: null,
+    usageBytes: null,
+    usageSource: null,
+    unknownNodes: [],
+    leftOut: null,
+  };
+}
+
+function workloadFinding(admission: Admission, isAlone: boolean): Answer {
+  const {
+    replicas,
+    moved,
+    hosts,
+    evicted = 0,
+    pending,
+    obstacles,
+    usageBytes,
+    usageSource,
+    uncheckedRules,
+  } = admission;
+  const name = manifestName(admission.workload);
+  if (replicas === 0)
+    return findingFormats({
+      head: `${name}: no pod would start.`,
+      notes: isAlone ? estimateNotes(admission) : [],
+    });
+  if (usageBytes === undefined) {
+    const head = `${name}: not checked. Its memory usage is unknown, because no memory request or limit is set.`;
+    return findingFormats({ head });
+  }
+  return findingFormats({
+    head: sentences(
+      `${name}: ${count(moved, 'pod')} would start on ${count(hosts.length, 'node')}, and ${count(evicted, 'pod')} would be evicted.`,
+      pending > 0 && `${count(pending, 'pod')} would fit on no node.`,
+      limitWarning(admission),
+    ).join(' '),
+    notes: sentences(
+      pending > 0 && `Ruled out by: ${obstaclesText(obstacles)}.`,
+      `Each new pod is assumed to use ${readableBytes(usageBytes)}, ${usageSource}.`,
+      uncheckedRules.length > 0 && `Not checked: its ${enumerate(uncheckedRules, 10)}.`,
+      ...(isAlone ? estimateNotes(admission) : []),
+    ),
+    columns: hostColumns,
+    rows: hosts,
+  });
+}
+
+function limitWarning({ isLimitBelowPeak, limitBytes, peakBytes }: Admission): string | false {
+  if (!isLimitBelowPeak || limitBytes === undefined || peakBytes === undefined) return false;
+  return `Its limit of ${readableBytes(limitBytes)} is below its known peak of ${readableBytes(peakBytes)}, so its pods may be OOM-killed.`;
+}
+
+/** Counts a node that several workloads share once. */
+function totalFindings(admissions: readonly Admission[]): readonly Answer[] {
+  const [first] = admissions;
+  if (first === undefined) return [];
+  const hosts = [
+    ...new Map(admissions.flatMap((one) => one.hosts).map((host) => [host.node, host])).values(),
+  ];
+  const moved = admissions.reduce((sum, one) => sum + one.moved, 0);
+  const evicted = hosts.reduce((sum, host) => sum + host.evicted.length, 0);
+  const failed = admissions
+    .filter(({ verdict }) => verdict === 'fails')
+    .map(({ workload }) => manifestName(workload));
+  return [
+    findingFormats({
+      head: sentences(
+        `Together: ${count(moved, 'pod')} would start on ${count(hosts.length, 'node')}, and ${count(evicted, 'pod')} would be evicted.`,
+        failed.length > 0 && `Failed: ${enumerate(failed)}.`,
+      ).join(' '),
+      notes: [
+        'Headroom and evictions are those after all workloads have started.',
+        ...estimateNotes({ ...first, hosts }),
+      ],
+    }),
+  ];
+}

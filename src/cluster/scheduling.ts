@@ -1,0 +1,79 @@
+/** What a source knows of the facts that the scheduler filters by. Unknown facts are undefined. */
+
+import { quantityToNumber } from '../foundation/quantity.ts';
+import { listContainers, type ResourceList } from '../kubelet/pod-spec.ts';
+import { cgroupRequest } from '../kubelet/request.ts';
+import type { KubernetesNode, KubernetesPod } from '../kubernetes/objects.ts';
+import type { LabelMap, SchedulingRules, Taint } from '../kubernetes/scheduling-rules.ts';
+import type { Node } from './cluster.ts';
+import type { KubernetesCluster } from './kubernetes-cluster.ts';
+import type { Pod } from './pod.ts';
+
+/** By resource name. CPU is in millicores, so that sums are exact. */
+export type Amounts = ReadonlyMap<string, number>;
+
+export interface NodeScheduling {
+  readonly allocatable?: Amounts | undefined;
+  /** True if the node has none of a resource that is missing from `allocatable`. */
+  readonly listsAllResources?: boolean;
+  readonly isCordoned?: boolean | undefined;
+  readonly taints?: readonly Taint[] | undefined;
+  readonly labels?: LabelMap | undefined;
+}
+
+export interface PodScheduling {
+  readonly requests?: Amounts | undefined;
+  readonly labels?: LabelMap | undefined;
+  readonly rules?: SchedulingRules | undefined;
+}
+
+export interface SchedulingFacts {
+  ofNode(node: Omit<Node, 'pods'>): NodeScheduling;
+  ofPod(pod: Pod): PodScheduling;
+}
+
+const unknown = Object.freeze({});
+
+/** What a snapshot alone knows. */
+export const snapshotScheduling: SchedulingFacts = { ofNode: () => unknown, ofPod: () => unknown };
+
+export function amountOf(resource: string, value: number): number {
+  return resource === 'cpu' ? Math.round(value * 1000) : value;
+}
+
+function amountsOf(resources: ResourceList = {}): Amounts {
+  return new Map(
+    Object.entries(resources).flatMap(([name, quantity]) =>
+      quantity === undefined ? [] : [[name, amountOf(name, quantityToNumber(quantity))]],
+    ),
+  );
+}
+
+export function podScheduling({ spec, labels, rules }: KubernetesPod): PodScheduling {
+  const lists = [
+    spec.overhead,
+    spec.resources?.requests,
+    ...listContainers(spec).map(({ container }) => container.requests),
+  ];
+  const names = [...new Set(lists.flatMap((list) => Object.keys(list ?? {})))];
+  const requests = amountsOf(Object.fromEntries(names.map((name) => [name, cgroupRequest(spec, name)])));
+  return { requests, labels, rules };
+}
+
+function nodeScheduling({ scheduling: { allocatable, ...rest } }: KubernetesNode): NodeScheduling {
+  // Every kubelet reports both, so a file without them was shortened.
+  const listsAllResources = allocatable?.cpu !== undefined && allocatable.pods !== undefined;
+  return { ...rest, allocatable: amountsOf(allocatable), listsAllResources };
+}
+
+export function objectScheduling({ resources, nodeObjects }: KubernetesCluster): SchedulingFacts {
+  const keyOf = ({ namespace, name }: Pod): string => `${namespace}/${name}`;
+  const pods = new Map(
+    [...resources.values()].flat().map(({ pod, object }) => [keyOf(pod), podScheduling(object)]),
+  );
+  const nodes = new Map([...nodeObjects].map(([name, object]) => [name, nodeScheduling(object)]));
+  return {
+    ofNode: ({ name }) => nodes.get(name) ?? unknown,
+    ofPod: (pod) => pods.get(keyOf(pod)) ?? unknown,
+  };
+}

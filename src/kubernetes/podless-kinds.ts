@@ -1,0 +1,35 @@
+/** Any custom resource may start pods through its operator, so the list is of the kinds that are known not to. */
+const podlessKinds: ReadonlySet<string> = new Set([
+  ...['ConfigMap', 'Secret', 'Namespace', 'ServiceAccount', 'LimitRange', 'ResourceQuota', 'PodTemplate'],
+  ...['Service', 'Endpoints', 'EndpointSlice', 'Ingress', 'IngressClass', 'NetworkPolicy'],
+  ...['PersistentVolume', 'PersistentVolumeClaim', 'StorageClass', 'CSIDriver'],
+  ...[
+    'Role',
+    'RoleBinding',
+    'ClusterRole',
+    'ClusterRoleBinding',
+    'PodDisruptionBudget',
+    'RuntimeClass',
+    'Lease',
+  ],
+  ...[
+    'CustomResourceDefinition',
+    'APIService',
+    'MutatingWebhookConfiguration',
+    'ValidatingWebhookConfiguration',
+  ],
+  ...[
+    'ValidatingAdmissionPolicy',
+    'ValidatingAdmissionPolicyBinding',
+    'FlowSchema',
+    'PriorityLevelConfiguration',
+  ],
+  ...['ServiceMonitor', 'PodMonitor', 'PrometheusRule', 'ExternalSecret', 'SealedSecret'],
+  ...['HTTPRoute', 'GRPCRoute', 'VirtualService', 'DestinationRule'],
+]);
+
+export function mayStartPods(kind: string, apiVersion = 'v1'): boolean {
+  // Knative has a kind Service that runs containers.
+  if (kind === 'Service') return apiVersion !== 'v1';
+  return !podlessKinds.has(kind);
+}

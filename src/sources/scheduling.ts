@@ -1,0 +1,18 @@
+import { objectScheduling, type SchedulingFacts, snapshotScheduling } from '../cluster/scheduling.ts';
+import { seriesScheduling } from '../cluster/scheduling-series.ts';
+import { collectScheduling } from '../inputs/scheduling-inputs.ts';
+import { withPrometheus } from './prometheus.ts';
+import type { Loaded, Source, SourceContext } from './source.ts';
+
+/** What the source knows about where pods may start. @throws PrometheusError */
+export async function readScheduling(
+  source: Source,
+  { snapshot, kubernetes }: Loaded,
+  { withProgress }: SourceContext,
+): Promise<SchedulingFacts> {
+  if (kubernetes !== undefined) return objectScheduling(kubernetes);
+  if (source.kind !== 'prometheus') return snapshotScheduling;
+  return withPrometheus(source.config, withProgress, async (backend) =>
+    seriesScheduling(await collectScheduling({ ...backend, timeMs: snapshot.evaluatedAtMs })),
+  );
+}

@@ -1,0 +1,255 @@
+import { spawnSync } from 'node:child_process';
+import { mkdirSync } from 'node:fs';
+import { dirname, join } from 'node:path';
+import { afterAll, describe, expect, test } from 'vitest';
+import { missingBuild } from '../support/build.ts';
+import { clusterFlags, containers, mi, ownedBy, workload } from './placement-cluster.ts';
+import { startSession } from './session.ts';
+
+const session = startSession();
+afterAll(session.end);
+
+const front = { name: 'front-0', request: 1024, usage: 900, metadata: ownedBy('StatefulSet', 'front') };
+const sweeper = { name: 'sweeper', request: 0, usage: 300 };
+/** 2972 MiB are not requested, and the headroom is 2496 MiB. */
+const oneNode = clusterFlags(session, [{ name: 'worker', pods: [front, sweeper] }]);
+const sized = (name: string, request: number, limit = request) =>
+  workload(name, { containers: containers(request, limit) });
+const many = (replicas: number, name = 'many') =>
+  workload(name, { containers: containers(1) }, 'Deployment', replicas);
+const cart = sized('cart', 64);
+
+const admit = (items: readonly object[] | string, flags = oneNode) =>
+  session.run(
+    'admit',
+    '-f',
+    session.file('app.yaml', typeof items === 'string' ? items : { items }),
+    ...flags,
+  );
+
+async function rowsOf(items: readonly object[] | string, flags = oneNode) {
+  const { status, stdout } = await admit(items, [...flags, '-o', 'json']);
+  return { status, rows: JSON.parse(stdout) };
+}
+
+describe('workloads are placed together', () => {
+  test('fails if their requests fit only one by one', async () => {
+    expect(await rowsOf(['a', 'b', 'c'].map((name) => sized(name, 1200)))).toMatchObject({
+      status: 1,
+      rows: [
+        { pending: 0 },
+        { pending: 0 },
+        { pending: 1, obstacles: [{ reason: 'insufficient memory', nodes: 1 }] },
+      ],
+    });
+  });
+
+  test('fails if they use 2542 MiB of a headroom of 822 MiB', async () => {
+    const tight = clusterFlags(session, [{ name: 'worker', pods: [{ ...sweeper, usage: 2874 }] }]);
+    const all = [800, 800, 800, 142].map((size, i) => sized(`part${i}`, size));
+    expect((await admit(all.slice(0, 1), tight)).status).toBe(0);
+    const { status, stdout } = await admit(all, tight);
+    expect(status).toBe(1);
+    expect(stdout).toMatch(/-1720Mi +default\/sweeper/);
+    expect(stdout).toContain('Together: 4 pods would start on 1 node, and 1 pod would be evicted.');
+  });
+
+  test('frees the room of a workload that is scaled to zero', async () => {
+    const stopped = workload('front', { containers: containers(1) }, 'StatefulSet', 0);
+    expect((await admit([sized('big', 3000)])).status).toBe(1);
+    expect((await admit([sized('big', 3000), stopped])).status).toBe(0);
+  });
+
+  test('uses the last version of a workload, but every Job with a generated name', async () => {
+    const job = { ...cart, kind: 'Job', metadata: { generateName: 'run-' } };
+    expect(await rowsOf([sized('cart', 6000), cart, job, job])).toMatchObject({
+      status: 0,
+      rows: [{ moved: 1 }, { moved: 1 }, { moved: 1 }],
+    });
+  });
+
+  test.each([
+    ['by name', { priorityClassName: 'gold' }, false],
+    ['as the default', {}, true],
+  ])('applies a PriorityClass of the manifest %s', async (_how, spec, globalDefault) => {
+    const gold = { kind: 'PriorityClass', metadata: { name: 'gold' }, value: 5000, globalDefault };
+    const { rows } = await rowsOf([workload('cart', { ...spec, containers: containers(100, 2600) }), gold]);
+    expect(rows).toMatchObject([{ hosts: [{ evicted: [{ pod: 'sweeper' }] }] }]);
+  });
+});
+
+test.each([
+  [899, 1],
+  [900, 0],
+])('with a limit of %i MiB for a pod that uses 900 MiB, the exit code is %i', async (limit, status) => {
+  expect(await rowsOf([{ ...sized('front', limit), kind: 'StatefulSet' }])).toMatchObject({
+    status,
+    rows: [{ peakBytes: 900 * mi, isLimitBelowPeak: status === 1 }],
+  });
+});
+
+describe('kinds', () => {
+  const rollout = workload('cart', { containers: containers(200) }, 'Rollout', 2);
+
+  test('checks a Rollout like a Deployment', async () => {
+    expect(await rowsOf([rollout])).toMatchObject({
+      status: 0,
+      rows: [{ hosts: [{ arrived: 2, headroomBytes: 2096 * mi }] }],
+    });
+  });
+
+  test('replaces the running pods of a Rollout', async () => {
+    const metadata = {
+      ...ownedBy('ReplicaSet', 'cart-5d8'),
+      labels: { 'rollouts-pod-template-hash': '5d8' },
+    };
+    const full = clusterFlags(session, [
+      { name: 'worker', pods: [{ name: 'cart-5d8-x', request: 3900, usage: 150, metadata }] },
+    ]);
+    expect(await rowsOf([rollout], full)).toMatchObject({ status: 0, rows: [{ usageBytes: 150 * mi }] });
+  });
+
+  test('fails if the pod of a DaemonSet does not fit', async () => {
+    expect(await rowsOf([cart, { ...sized('scanner', 6000), kind: 'DaemonSet' }])).toMatchObject({
+      status: 1,
+      rows: [{ verdict: 'passes' }, { verdict: 'fails', workload: { name: 'scanner' }, pending: 1 }],
+    });
+  });
+
+  const operated = {
+    apiVersion: 'monitoring.coreos.com/v1',
+    kind: 'Prometheus',
+    metadata: { name: 'longterm' },
+  };
+  test.each(['table', 'markdown', 'json', 'yaml'])(
+    'names a custom resource as not checked in %s',
+    async (format) => {
+      expect((await admit([cart, operated], [...oneNode, '-o', format])).stdout).toMatch(
+        /longterm[\s\S]{1,40}not[ _]checked/,
+      );
+    },
+  );
+
+  test.each([
+    ['an object', operated],
+    [
+      'a rule',
+      workload('spread', {
+        containers: containers(1),
+        topologySpreadConstraints: [{ whenUnsatisfiable: 'DoNotSchedule' }],
+      }),
+    ],
+    ['a PriorityClass', workload('vip', { containers: containers(1), priorityClassName: 'unknown' })],
+  ])('fails with --strict if %s was not checked', async (_what, object) => {
+    expect((await admit([cart], [...oneNode, '--strict'])).status).toBe(0);
+    expect((await admit([cart, object])).status).toBe(0);
+    expect((await admit([cart, object], [...oneNode, '--strict'])).status).toBe(1);
+  });
+
+  test('fails if nothing was checked', async () => {
+    expect(await rowsOf([operated])).toMatchObject({ status: 1, rows: [{ verdict: 'not_checked' }] });
+  });
+});
+
+describe('node pools', () => {
+  const selecting = { nodeSelector: { pool: 'web' } };
+  const pools = clusterFlags(session, [
+    { name: 'web', labels: { pool: 'web' }, pods: [{ ...front, spec: selecting }] },
+    { name: 'cordoned', labels: { pool: 'web' }, spec: { unschedulable: true } },
+    { name: 'gpu', spec: { taints: [{ key: 'gpu', effect: 'NoSchedule' }] } },
+    { name: 'empty' },
+  ]);
+
+  test('admit says what rules out each node', async () => {
+    const { stdout } = await admit(
+      [workload('cart', { ...selecting, containers: containers(1, 1, '3') })],
+      pools,
+    );
+    expect(stdout).toContain(
+      'Ruled out by: cordon (1 node), node selector (1 node), taint gpu (1 node), insufficient cpu (1 node).',
+    );
+  });
+
+  test('a DaemonSet starts on cordoned nodes, but not on tainted ones', async () => {
+    expect(await rowsOf([{ ...cart, kind: 'DaemonSet' }], pools)).toMatchObject({
+      status: 0,
+      rows: [{ hosts: [{ node: 'web' }, { node: 'cordoned' }, { node: 'empty' }] }],
+    });
+  });
+
+  test('a pod with a nodeName starts there despite a NoSchedule taint', async () => {
+    const { rows } = await rowsOf([workload('cart', { nodeName: 'gpu', containers: containers(1) })], pools);
+    expect(rows).toMatchObject([{ hosts: [{ node: 'gpu' }] }]);
+  });
+
+  test('lose-node keeps a pod in its pool', async () => {
+    expect((await session.run('lose-node', 'web', ...pools)).stdout).toContain(
+      'default/front-0 (0). Ruled out by: cordon (1 node), node selector (1 node), taint gpu (1 node).',
+    );
+  });
+});
+
+describe('files', () => {
+  const folder = join(dirname(session.file('app.yaml', '')), 'deploy');
+  mkdirSync(join(folder, 'more'), { recursive: true });
+  const first = session.file('deploy/a.yaml', cart);
+  const nested = session.file('deploy/more/c.json', sized('indexer', 6000));
+  session.file('deploy/b.yml', sized('stock', 64));
+  session.file('deploy/settings.yaml', { kind: 'ConfigMap' });
+  session.file('deploy/README.md', 'a: [');
+
+  test.each([
+    ['a directory', ['-f', folder], ['cart', 'stock'], 0],
+    ['subdirectories', ['-R', '-f', folder], ['cart', 'stock', 'indexer'], 1],
+    ['every -f', ['-f', nested, '-f', first], ['indexer', 'cart'], 1],
+  ])('reads %s', async (_what, flags, names, code) => {
+    const { status, stdout } = await session.run('admit', ...flags, ...oneNode, '-o', 'json');
+    expect([status, JSON.parse(stdout)]).toMatchObject([code, names.map((name) => ({ workload: { name } }))]);
+  });
+
+  test('applies merge keys, and accepts a repeated key', async () => {
+    const text = `kind: Pod
+metadata: { name: twins, labels: { team: red, team: red } }
+spec:
+  containers:
+    - &worker { name: first, resources: { limits: { memory: 2000Mi } } }
+    - { <<: *worker, name: second }`;
+    expect(await rowsOf(text)).toMatchObject({ status: 1, rows: [{ usageBytes: 4000 * mi, pending: 1 }] });
+  });
+
+  test('asks for --nodes instead of saying that nothing fits', async () => {
+    expect(await admit([cart], oneNode.slice(1))).toEqual({
+      status: 1,
+      stdout: '',
+      stderr: expect.stringContaining('pass --nodes'),
+    });
+  });
+});
+
+test('keeps mentions and control characters as text in Markdown', async () => {
+  const name = 'a @team\u001b[2J\n# b';
+  const { stdout } = await admit(
+    [sized(name, 1, 6000), { kind: name, metadata: { name } }],
+    [...oneNode, '-o', 'markdown'],
+  );
+  expect(stdout).toContain('team');
+  expect(stdout).not.toMatch(/ \\?@team|^# |[^\P{Cc}\n]/mu);
+});
+
+describe.skipIf(missingBuild())(`replicas, within 256 MB and 5 s of CPU${missingBuild()}`, () => {
+  test.each([
+    ['refuses a negative number', [many(-5)], 'Deployment.spec.replicas: must not be negative'],
+    ['refuses a million', [many(1_000_000)], 'is more than the limit of 20,000 replicas'],
+    ['refuses too many in all', [many(20_000), many(1, 'more')], 'the limit of 20,000 replicas in all'],
+    ['answers at the limit', [many(20_000)], '19892 pods would fit on no node'],
+  ])('%s', (_what, items, text) => {
+    const program = [process.execPath, '--max-old-space-size=256', 'dist/main.js'];
+    const args = ['admit', '-f', session.file('many.json', { items }), ...oneNode];
+    const run = spawnSync('sh', ['-c', 'ulimit -t 5 && exec "$@"', 'sh', ...program, ...args], {
+      encoding: 'utf8',
+      timeout: 60_000,
+    });
+    expect(run.stdout + run.stderr).toContain(text);
+    expect(run.status).toBe(1);
+  });
+});

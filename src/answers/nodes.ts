@@ -2,6 +2,7 @@ import { z } from 'zod';
 import { nodeActions } from '../advice/actions.ts';
 import { pageCacheNote } from '../advice/distance.ts';
 import { findOutsideUse } from '../advice/node-state.ts';
+import { nearLimits } from '../advice/own-limits.ts';
 import { isEvictionOff } from '../ranking/memory-eviction.ts';
 import { countQosClasses, countQosInversions } from '../ranking/qos-classes.ts';
 import type { Basis, RankedNode, Snapshot } from '../ranking/snapshot.ts';
@@ -14,6 +15,7 @@ import {
   pageCacheField,
   podsInOrder,
 } from './ladder.ts';
+import { pressureFacts, pressureFields, storageLimit } from './pressure.ts';
 import {
   answerSchemas,
   bytes,
@@ -25,10 +27,14 @@ import {
   type Unwritten,
   workload,
 } from './schema.ts';
-import { byUrgency, signalFacts, signalFields } from './signals.ts';
+import { chosenFacts, nodesInOrder, type SignalChoice } from './signal-choice.ts';
+import { signalFacts, signalFields } from './signals.ts';
 
 const verdictFields = {
   ...signalFields,
+  nearLimits: z
+    .array(storageLimit)
+    .describe('The fullest limit of each pod that is known to be close to one.'),
   outsideUse: z
     .string()
     .nullable()
@@ -40,7 +46,11 @@ type Verdict = Unwritten<Pick<NodeRow, keyof typeof verdictFields>>;
 /** @param nodes all nodes, to compare with. */
 function verdictsOn(nodes: readonly RankedNode[]): (ranked: RankedNode) => Verdict {
   const outsideUseOf = findOutsideUse(nodes);
-  return (ranked: RankedNode) => ({ ...signalFacts(ranked), outsideUse: outsideUseOf(ranked) });
+  return (ranked: RankedNode) => ({
+    ...signalFacts(ranked),
+    nearLimits: nearLimits([ranked]),
+    outsideUse: outsideUseOf(ranked),
+  });
 }
 
 export const nodeList = z
@@ -75,14 +85,19 @@ export const nodeList = z
 export type NodeList = z.infer<typeof nodeList>;
 export type NodeRow = NodeList['nodes'][number];
 
-export function nodeListOf({ nodes, evaluatedAtMs }: Snapshot, cluster?: string): Unwritten<NodeList> {
+export function nodeListOf(
+  { nodes, evaluatedAtMs }: Snapshot,
+  cluster?: string,
+  choice?: SignalChoice,
+): Unwritten<NodeList> {
   const verdictOn = verdictsOn(nodes);
   return {
-    nodes: byUrgency(nodes)
+    nodes: nodesInOrder(nodes, choice)
       .filter(({ node }) => cluster === undefined || node.cluster === cluster)
       .map((ranked) => ({
         ...nodeFacts(ranked),
         ...verdictOn(ranked),
+        ...(choice && chosenFacts(ranked, choice(ranked))),
         capacityBytes: ranked.node.capacityBytes,
         allocatableBytes: ranked.node.allocatableBytes,
         requestsBytes: ranked.requestsBytes,
@@ -112,6 +127,7 @@ export const nodeDetail = z
   .object({
     ...nodeFields,
     ...verdictFields,
+    ...pressureFields,
     pageCacheNote: pageCacheField,
     actions,
     capacityBytes: bytesOrNull,
@@ -129,6 +145,7 @@ export function nodeDetailOf(ranked: RankedNode, basis: Basis, snapshot: Snapsho
   return {
     ...nodeFacts(ranked),
     ...verdictsOn(snapshot.nodes)(ranked),
+    ...pressureFacts(ranked),
     pageCacheNote: pageCacheNote(ranked),
     actions: nodeActions(ranked, snapshot),
     capacityBytes: ranked.node.capacityBytes,

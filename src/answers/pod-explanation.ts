@@ -1,8 +1,11 @@
 import { z } from 'zod';
+import { limitsOf } from '../advice/own-limits.ts';
 import { type ExplanationExtras, explainPod } from '../advice/pod-explanation.ts';
+import { pressureWarnings } from '../advice/pod-pressure.ts';
 import type { FoundPod, Snapshot } from '../ranking/snapshot.ts';
 import { actions, ladderPod, ladderPodOf } from './ladder.ts';
 import { olderKinds, type WithOlderFields, withOlderFields } from './older-explanation.ts';
+import { storageLimit } from './pressure.ts';
 import {
   answerSchemas,
   basis,
@@ -140,6 +143,13 @@ export const podExplanation = z
     timeOverRequestRatio: z.number().nullable(),
     now: ladderPod,
     peak: ladderPod,
+    storageLimits: z
+      .array(storageLimit)
+      .nullable()
+      .describe('Fullest first; null if the source does not have them.'),
+    pressureWarnings: sentences.describe(
+      'Dangers other than memory: a storage limit, or the disk or process IDs of its node.',
+    ),
     explanation: z.object({
       summary: z.string().describe('One plain sentence.'),
       now: basisExplanation,
@@ -173,6 +183,8 @@ export function explainedPod(snapshot: Snapshot, found: FoundPod, extras: Explan
     timeOverRequestRatio,
     now: ladderPodOf(found.ranked, 'now'),
     peak: ladderPodOf(found.ranked, 'peak'),
+    storageLimits: pod.pressure?.limits && limitsOf(pod),
+    pressureWarnings: pressureWarnings(found),
     explanation: withOlderFields(explainPod(snapshot, found, extras), found),
   };
 }

@@ -31,14 +31,16 @@ export function worstSignal(ranked: RankedNode): SignalVerdict {
   );
 }
 
-/** Memory, disk and process IDs. A condition outlasts the shortage, so by itself it only makes a node tight. */
+/** Memory, disk and process IDs. */
 export function verdictsByCondition(ranked: RankedNode): readonly SignalVerdict[] {
-  return PRESSURE_CONDITIONS.map((condition) => {
-    const signal = signalBehind(ranked, condition);
-    const state = ranked.signals[signal]?.state ?? 'unknown';
-    const isReported = ranked.node.conditions?.includes(condition) === true;
-    return { signal, state: isReported && !isDanger(state) ? 'tight' : state };
-  });
+  return PRESSURE_CONDITIONS.map((condition) => verdictOf(ranked, signalBehind(ranked, condition)));
+}
+
+/** A condition outlasts the shortage, so by itself it only makes a node tight. */
+export function verdictOf({ signals, node }: RankedNode, signal: RowSignal): SignalVerdict {
+  const state = signals[signal]?.state ?? 'unknown';
+  const isReported = node.conditions?.includes(conditionOf(signal)) === true;
+  return { signal, state: isReported && !isDanger(state) ? 'tight' : state };
 }
 
 const diskSignals = PRESSURE_SIGNALS.filter((signal) => conditionOf(signal) === 'DiskPressure');
@@ -55,7 +57,7 @@ export function nearestSignal(
 ): PressureSignal {
   const urgency = (signal: PressureSignal): number => urgencyOf(signals[signal]?.state ?? 'unknown');
   const shareLeft = (signal: PressureSignal): number => {
-    const headroom = signals[signal]?.headroom;
+    const headroom = signals[signal]?.softHeadroom ?? signals[signal]?.headroom;
     const capacity = node.pressure?.observations[signal]?.capacity;
     return headroom === undefined || !capacity ? Number.MAX_VALUE : headroom / capacity;
   };

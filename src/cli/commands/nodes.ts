@@ -4,6 +4,7 @@ import { describeError, UsageError } from '../../foundation/errors.ts';
 import type { Loaded } from '../../sources/source.ts';
 import { addExamples, type CommandContext } from '../command-context.ts';
 import { load, noteProblems } from '../load-source.ts';
+import { type SignalOptions, signalChoice, signalOption } from '../signal-option.ts';
 import { addSourceOptions, chooseSource, type SourceOptions } from '../source-options.ts';
 import { addTableOptions, print, type TableOptions } from '../terminal/output.ts';
 import { limitHelp, nodeFormats } from '../views/nodes.ts';
@@ -11,7 +12,7 @@ import { limitHelp, nodeFormats } from '../views/nodes.ts';
 const watchMs = 10_000;
 const clearScreen = '\u001B[H\u001B[2J';
 
-interface NodesOptions extends SourceOptions, TableOptions {
+interface NodesOptions extends SourceOptions, TableOptions, SignalOptions {
   readonly selector?: string;
   readonly watch?: true;
 }
@@ -20,13 +21,15 @@ interface NodesOptions extends SourceOptions, TableOptions {
 export function define(command: Command, context: CommandContext): void {
   command
     .option('-l, --selector <LABELS>', 'only nodes with these labels, such as pool=web')
+    .addOption(signalOption('the worst of each node'))
     .option('-w, --watch', 'refresh every 10 seconds');
   addSourceOptions(addTableOptions(command));
   command.addHelpText(
     'after',
     `
 HEADROOM is how much more memory the pods of the node can use before the first eviction.
-${limitHelp}`,
+${limitHelp}
+If disk space, inodes or process IDs are in greater danger, LIMITED BY names that signal, and HEADROOM and NEXT POD refer to it.`,
   );
   addExamples(command, ['evictrank nodes -l pool=web --watch', 'evictrank nodes -o name | head -3']);
   command.action(async (given: NodesOptions) => {
@@ -44,7 +47,7 @@ ${limitHelp}`,
         return loaded;
       });
       const { snapshot } = loaded;
-      const formats = nodeFormats(loaded);
+      const formats = nodeFormats(loaded, signalChoice(given));
       if (given.watch && terminal.isOutputTerminal) terminal.write(clearScreen);
       print(terminal, given.output, formats, !given.headers);
       if (snapshot.nodes.length === 0) context.note('no nodes found');

@@ -4,13 +4,15 @@ import { simulateScenario } from '../../advice/simulate.ts';
 import { enumerate, sentences } from '../../advice/wording.ts';
 import { addExamples, bareName, type CommandContext, chooseNodes, choosePod } from '../command-context.ts';
 import { load, noteProblems } from '../load-source.ts';
+import { requireUsageOnly, simulatePressure } from '../pressure-simulation.ts';
 import { addSelection, noteNamespace, type Selection } from '../selection.ts';
+import { checkPressureData, pressureChoice, type SignalOptions, signalOption } from '../signal-option.ts';
 import { addSourceOptions, chooseSource, repeatable, type SourceOptions } from '../source-options.ts';
 import { csvText, dataFormats, type OutputOptions, outputOption, print } from '../terminal/output.ts';
 import { wrap } from '../terminal/table.ts';
 import { csvColumns, evictedText, simulateNodes, simulationText } from '../views/simulate.ts';
 
-interface SimulateOptions extends SourceOptions, OutputOptions, Selection {
+interface SimulateOptions extends SourceOptions, OutputOptions, Selection, SignalOptions {
   readonly node?: string;
   readonly extraPodUsage?: string | undefined;
   readonly extraNodeUsage?: string;
@@ -24,6 +26,7 @@ export function define(command: Command, context: CommandContext): void {
   addSelection(command, 'evicted pods')
     .argument('[QUANTITY]', 'more memory used by the pods of the node, such as 888Mi; for less: -- -1Gi')
     .option('--node <NAME>', 'only this node, step by step', bareName)
+    .addOption(signalOption('memory'))
     .addOption(new Option('--extra-pod-usage <QUANTITY>').hideHelp())
     .option('--extra-node-usage <QUANTITY>', 'additional memory used outside pods')
     .option('--threshold <THRESHOLD>', 'hard threshold of memory.available, such as 100Mi, 5% or off')
@@ -40,7 +43,8 @@ export function define(command: Command, context: CommandContext): void {
     'after',
     `
 Only hard thresholds are simulated. All other usage stays the same. Evicted pods free their anonymous memory and restart on no other node.
-BEFORE and AFTER show the headroom, which is negative while the kubelet evicts.`,
+BEFORE and AFTER show the headroom, which is negative while the kubelet evicts.
+With --signal, QUANTITY is disk space, inodes or processes, and the order of the pods stays as it is now.`,
   );
   addExamples(command, [
     'evictrank simulate 2Gi --min-priority 1000',
@@ -50,6 +54,8 @@ BEFORE and AFTER show the headroom, which is negative while the kubelet evicts.`
   command.action(async (extraPodUsage: string | undefined, options: SimulateOptions) => {
     const given: SimulateOptions = { extraPodUsage, ...options };
     const scenario = scenarioOf(given);
+    const signalOn = pressureChoice(given);
+    if (signalOn !== undefined) requireUsageOnly(scenario);
     const source = chooseSource(given, context.terminal.environment);
     const name = given.node;
     const [changed] = scenario.pods ?? [];
@@ -59,6 +65,13 @@ BEFORE and AFTER show the headroom, which is negative while the kubelet evicts.`
       podName === undefined || name !== undefined
         ? chooseNodes(snapshot, name)
         : [choosePod(snapshot, podName).node];
+    if (signalOn !== undefined) {
+      checkPressureData(nodes, signalOn, context);
+      print(context.terminal, given.output, simulatePressure(nodes, scenario, signalOn, given));
+      noteNamespace(snapshot, given, context);
+      noteProblems(snapshot, nodes, context);
+      return;
+    }
     const isFiltered = given.namespace !== undefined || given.minPriority !== undefined;
     const only = nodes.length === 1 && !isFiltered ? nodes[0] : undefined;
     const single = only && simulateScenario(only, scenario);

@@ -1,15 +1,16 @@
 import { softText } from '../../advice/node-state.ts';
-import { comparatorNames, limitNames } from '../../advice/wording.ts';
+import { comparatorNames, limitNames, sentences } from '../../advice/wording.ts';
 import type { RankedLadder, RankRow } from '../../answers/signal-ladder.ts';
 import { formatBounds, formatMebibyteDifference, readableBytes } from '../../foundation/byte-text.ts';
 import type { ComparatorGroup } from '../../kubelet/rank.ts';
-import { SIGNALS, type StarvedResource } from '../../kubelet/threshold.ts';
+import { SIGNALS, type Signal, type StarvedResource } from '../../kubelet/threshold.ts';
 import { exceptionNames, exceptionReasons } from '../../ranking/memory-eviction.ts';
 import type { Basis } from '../../ranking/snapshot.ts';
 import { actionLines, type Column, table, wrap } from '../terminal/table.ts';
 import type { Layout } from '../terminal/terminal.ts';
 import { nodeColumn } from './nodes.ts';
 import { podColumns } from './pods.ts';
+import { distanceCell } from './pressure.ts';
 
 /** In display order. */
 const headings: Readonly<Record<ComparatorGroup | 'unknown', string>> = {
@@ -42,6 +43,14 @@ const amountColumns: Readonly<Record<StarvedResource, readonly Column<RankRow>[]
   pids: [{ title: 'PROCESSES', align: 'right', text: ({ processes }) => String(processes ?? '?') }],
 };
 
+function pressureDistance(signal: Signal): Column<RankRow> {
+  return {
+    title: 'DISTANCE',
+    align: 'right',
+    text: ({ distance = null, group }) => (group === 'protected' ? '-' : distanceCell(distance, signal)),
+  };
+}
+
 export function rankTable(ladder: RankedLadder, layout: Layout, basis: Basis): string {
   const { pods, pageCacheNote, actions, softThreshold, signal = 'memory.available' } = ladder;
   const { resource } = SIGNALS[signal];
@@ -52,6 +61,7 @@ export function rankTable(ladder: RankedLadder, layout: Layout, basis: Basis): s
     ...amountColumns[resource].filter(
       (one) => one !== distance || (basis === 'now' && ladder.memoryException === null),
     ),
+    ...(resource === 'memory' ? [] : [pressureDistance(signal)]),
     {
       title: 'AHEAD BY',
       dropOrder: 2,
@@ -60,6 +70,7 @@ export function rankTable(ladder: RankedLadder, layout: Layout, basis: Basis): s
   ];
   if (layout.isBare) return `${table(columns, pods, layout).join('\n')}\n`;
   const lines = wrap(titleOf(ladder), layout, { hang: 2 }).map(layout.colors.bold);
+  lines.push(...sentences(ladder.sentence, ladder.diskUse?.sentence).flatMap((text) => wrap(text, layout)));
   if (softThreshold !== null) lines.push(...wrap(`${softText(softThreshold)}.`, layout));
   if (ladder.memoryException === 'threshold_off') {
     lines.push(...wrap('This order applies only once the kubelet has a memory threshold.', layout));
@@ -94,12 +105,20 @@ function titleOf(ladder: RankedLadder): string {
   if (memoryException === 'windows' || memoryException === 'virtual') {
     return `${nodeColumn.text(ladder)}: ${exceptionNames[memoryException]}, headroom unknown`;
   }
+  if (ladder.sentence !== undefined) {
+    // The sentence below the title has the threshold that is met first.
+    const facts = sentences(
+      signal,
+      imageFilesystem && `image filesystem ${imageFilesystem}`,
+      availableBytes !== null && `${readableBytes(availableBytes)} available`,
+    );
+    return `${nodeColumn.text(ladder)}: ${facts.join(', ')}`;
+  }
   // If pods reach their own limit first, the memory of the node doesn't explain the headroom.
   const isOfNode = limitedBy !== 'allocatableMemory.available';
   const isDefault = thresholdSource === 'default' ? ' (default)' : '';
   const facts = [
-    signal,
-    imageFilesystem && `image filesystem ${imageFilesystem}`,
+    signal && 'memory',
     isOfNode && availableBytes !== null && `${readableBytes(availableBytes)} available`,
     thresholdBytes === 0
       ? 'no hard threshold'

@@ -1,37 +1,51 @@
 import { nodeActions } from '../../advice/actions.ts';
 import { kubectl, type Target } from '../../advice/commands.ts';
 import { stateNames } from '../../advice/node-state.ts';
+import { nearLimits } from '../../advice/own-limits.ts';
 import { count, enumerate } from '../../advice/wording.ts';
 import { type NodeList, type NodeRow, nodeListOf } from '../../answers/nodes.ts';
 import { written } from '../../answers/schema.ts';
-import { byUrgency } from '../../answers/signals.ts';
+import { nodesInOrder, type SignalChoice } from '../../answers/signal-choice.ts';
 import { formatBounds, formatMebibytes } from '../../foundation/byte-text.ts';
 import type { MemorySignal } from '../../kubelet/headroom.ts';
 import type { KubernetesPod } from '../../kubernetes/objects.ts';
 import { exceptionNames } from '../../ranking/memory-eviction.ts';
+import type { RankedNode } from '../../ranking/snapshot.ts';
 import type { Loaded } from '../../sources/source.ts';
 import { type Answer, csvText, dataFormats } from '../terminal/output.ts';
 import { actionLines, type Column, mebibytes, table, wrap } from '../terminal/table.ts';
 import type { Layout } from '../terminal/terminal.ts';
+import { pressureCells, pressureLines, uncoveredLines } from './node-dangers.ts';
+import { nearLimitLines } from './pressure.ts';
 
 export const limitHelp =
   'LIMITED BY is what runs out first: the memory of the node, or the part of it that pods can use (allocatable).';
 
-export function nodeFormats({ snapshot, kubernetes }: Loaded): Answer {
-  const { nodes: rows, ...list } = written<NodeList>(nodeListOf(snapshot));
-  const actions = byUrgency(snapshot.nodes).map((node) => nodeActions(node, snapshot));
+export function nodeFormats({ snapshot, kubernetes }: Loaded, choice?: SignalChoice): Answer {
+  const { nodes: rows, ...list } = written<NodeList>(nodeListOf(snapshot, undefined, choice));
+  const ranked = nodesInOrder(snapshot.nodes, choice);
+  const actions = ranked.map((node) => nodeActions(node, snapshot));
   const nodes = rows.map((node, i) => ({ ...node, actions: actions[i] ?? [] }));
   return {
     table: (layout: Layout) =>
       [
         ...table(columns, rows, layout),
         ...(layout.isBare ? [] : evictedLines(kubernetes?.evicted ?? [], snapshot, layout)),
-        ...(layout.isBare ? [] : dangerLines(nodes, layout)),
+        ...(layout.isBare ? [] : dangerLines(nodes, ranked, snapshot, layout)),
+        ...nearLimitLines(nearLimits(ranked), layout, mostLimits),
+        ...(choice === undefined ? uncoveredLines(rows, layout) : []),
         '',
       ].join('\n'),
     name: () => rows.map(({ node }) => `node/${node}\n`).join(''),
     ...dataFormats({ nodes, ...list }),
-    csv: () => csvText(csvFields, rows),
+    csv: () =>
+      csvText(
+        csvFields,
+        rows.map((row) => ({
+          ...row,
+          signalHeadroom: row.signals.find(({ signal }) => signal === row.signal)?.headroom,
+        })),
+      ),
   };
 }
 
@@ -49,18 +63,25 @@ function evictedLines(evicted: readonly KubernetesPod[], target: Target, layout:
 
 /** More would push the table off the screen; `evictrank node` shows them for any node. */
 const mostDangers = 3;
+const mostLimits = 5;
 
-/** What happens next on the tightest nodes in danger, and what to do about it. */
+/**
+ * What happens next on the tightest nodes in danger, and what to do about it.
+ * @param ranked in the order of the rows, which starts with those in danger.
+ */
 function dangerLines(
   rows: readonly (NodeRow & { actions: ReturnType<typeof nodeActions> })[],
+  ranked: readonly RankedNode[],
+  target: Target,
   layout: Layout,
 ): string[] {
   return rows
     .filter(({ state }) => state === 'evicting' || state === 'tight')
     .slice(0, mostDangers)
-    .flatMap(({ node, sentence, actions }) => [
+    .flatMap(({ node, signal, sentence, actions }, i) => [
       '',
       ...wrap(`${node}: ${sentence}`, layout).map(layout.colors.bold),
+      ...pressureLines(ranked[i] as RankedNode, signal, target, layout),
       ...actionLines(actions, layout),
     ]);
 }
@@ -92,19 +113,23 @@ const columns: readonly Column<NodeRow>[] = [
   {
     title: 'HEADROOM',
     align: 'right',
-    text: ({ headroomBytes: bytes, headroomIsUpperBound: isMost }) =>
-      formatBounds(isMost ? undefined : (bytes ?? undefined), bytes ?? undefined, formatMebibytes) ?? '?',
+    text: (row) => pressureCells(row)?.headroom ?? memoryHeadroomText(row),
   },
   {
     title: 'NEXT POD',
-    text: (row) => `${nextPodText(row)}${row.orderWarning === null ? '' : ' (uncertain)'}`,
+    text: (row) =>
+      pressureCells(row)?.nextPod ?? `${nextPodText(row)}${row.orderWarning === null ? '' : ' (uncertain)'}`,
   },
-  limitColumn,
+  { ...limitColumn, text: (row) => pressureCells(row)?.limitedBy ?? limitColumn.text(row) },
   wide('PODS', ({ pods }) => String(pods)),
   wide('OVER REQUEST', ({ groups }) => String(groups.exceeds_request ?? 0)),
   wide('REQUESTED', ({ requestsBytes }) => mebibytes(requestsBytes)),
   wide('ALLOCATABLE', ({ allocatableBytes }) => mebibytes(allocatableBytes)),
 ];
+
+function memoryHeadroomText({ headroomBytes: bytes, headroomIsUpperBound: isMost }: NodeRow): string {
+  return formatBounds(isMost ? undefined : (bytes ?? undefined), bytes ?? undefined, formatMebibytes) ?? '?';
+}
 
 function nextPodText({ firstToGo, memoryException }: NodeRow): string {
   if (firstToGo !== null) return `${firstToGo.namespace}/${firstToGo.pod}`;
@@ -115,4 +140,14 @@ function wide(title: string, text: (node: NodeRow) => string): Column<NodeRow> {
   return { title, text, align: 'right', isWide: true };
 }
 
-const csvFields = ['node', 'state', 'headroomBytes', 'limitedBy', 'availableBytes', 'thresholdBytes', 'pods'];
+const csvFields = [
+  'node',
+  'state',
+  'headroomBytes',
+  'limitedBy',
+  'availableBytes',
+  'thresholdBytes',
+  'pods',
+  'signal',
+  'signalHeadroom',
+];

@@ -9,7 +9,8 @@ import { actionLines, bullets, type Column, table, wrap } from '../terminal/tabl
 import { type Layout, printable } from '../terminal/terminal.ts';
 
 /** `isWide` is `--verbose`. */
-export function explanationText({ namespace, pod, explanation }: ExplainedPod, layout: Layout): string {
+export function explanationText(explained: ExplainedPod, layout: Layout): string {
+  const { namespace, pod, explanation, storageLimits, pressureWarnings } = explained;
   const { summary, now, peak, distance, actions, counterfactuals, resources, cautions } = explanation;
   const sections: readonly (readonly [title: string, lines: readonly string[]])[] = [
     [
@@ -36,10 +37,19 @@ export function explanationText({ namespace, pod, explanation }: ExplainedPod, l
       ],
     ],
     ...(layout.isWide && resources !== undefined ? resourceSections(resources, layout) : []),
+    [
+      'Storage limits',
+      bullets(
+        (storageLimits ?? []).map(({ sentence }) => sentence),
+        layout,
+      ),
+    ],
     ['Caveats', bullets(cautions, layout)],
   ];
   const lines = [
     layout.colors.bold(printable(`${namespace}/${pod}`)),
+    ...pressureWarnings.flatMap((text) => wrap(text, layout)).map(layout.colors.yellow),
+    ...(pressureWarnings.length === 0 ? [] : ['', layout.colors.bold('For memory')]),
     ...[summary, ...oomKills(resources)].flatMap((text) => wrap(text, layout)),
     ...sections
       .filter(([, content]) => content.length > 0)

@@ -1,0 +1,60 @@
+/** What the list of nodes says about disk and process IDs. */
+import { kubectl, type Target } from '../../advice/commands.ts';
+import { diskUseOf } from '../../advice/disk-use.ts';
+import { enumerate, sentences } from '../../advice/wording.ts';
+import type { NodeRow } from '../../answers/nodes.ts';
+import { isPressureSignal, SIGNALS } from '../../kubelet/threshold.ts';
+import type { RankedNode } from '../../ranking/snapshot.ts';
+import type { RowSignal } from '../../ranking/worst-signal.ts';
+import { wrap } from '../terminal/table.ts';
+import type { Layout } from '../terminal/terminal.ts';
+import { amountCell } from './pressure.ts';
+
+export interface PressureCells {
+  readonly headroom: string;
+  readonly nextPod: string;
+  readonly limitedBy: string;
+}
+
+/** Undefined if the row is about memory. */
+export function pressureCells({ signal, signals, nextPod }: NodeRow): PressureCells | undefined {
+  if (!isPressureSignal(signal)) return undefined;
+  const row = signals.find((one) => one.signal === signal);
+  const noPod = row?.threshold === 0 ? '- (no threshold)' : '-';
+  return {
+    headroom: amountCell(row?.headroom ?? null, signal),
+    nextPod: nextPod === null ? noPod : `${nextPod.namespace}/${nextPod.pod}`,
+    limitedBy: row?.thresholdSource === 'default' ? `${signal} (assumed)` : signal,
+  };
+}
+
+/** What fills the disk of a node in danger, and where to see more. */
+export function pressureLines(
+  ranked: RankedNode,
+  signal: RowSignal,
+  target: Target,
+  layout: Layout,
+): string[] {
+  if (!isPressureSignal(signal) || ranked.signals[signal]?.order === undefined) return [];
+  const use = SIGNALS[signal].resource === 'ephemeral-storage' ? diskUseOf(ranked) : undefined;
+  return [
+    ...(use === undefined ? [] : wrap(use.sentence, layout)),
+    `To see the order: ${kubectl(['evictrank', 'node', ranked.node.name], target)}`,
+  ];
+}
+
+/** Says what "fine" doesn't cover. */
+export function uncoveredLines(rows: readonly NodeRow[], layout: Layout): string[] {
+  const fine = rows.filter(({ state, signal }) => state === 'fine' && !isPressureSignal(signal));
+  const gap = (signal: RowSignal, name: string): string | undefined => {
+    const { length } = fine.filter(({ unknownSignals }) => unknownSignals.includes(signal));
+    if (length === 0) return undefined;
+    return length === fine.length ? name : `${name} (${length} of ${rows.length} nodes)`;
+  };
+  const gaps = sentences(
+    gap('nodefs.available', 'disk space'),
+    gap('nodefs.inodesFree', 'inodes'),
+    gap('pid.available', 'process IDs'),
+  );
+  return gaps.length === 0 || layout.isBare ? [] : ['', ...wrap(`Not measured: ${enumerate(gaps)}.`, layout)];
+}

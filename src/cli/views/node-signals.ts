@@ -1,0 +1,29 @@
+/** A node with the order for each resource that matters now. */
+import { nearLimits } from '../../advice/own-limits.ts';
+import { describeConditions } from '../../advice/pressure-state.ts';
+import type { RankedLadder } from '../../answers/signal-ladder.ts';
+import type { Basis, RankedNode } from '../../ranking/snapshot.ts';
+import { wrap } from '../terminal/table.ts';
+import type { Layout } from '../terminal/terminal.ts';
+import { rankTable } from './node.ts';
+import { nearLimitLines } from './pressure.ts';
+
+export function nodeText(
+  ranked: RankedNode,
+  ladders: readonly RankedLadder[],
+  layout: Layout,
+  basis: Basis,
+): string {
+  const conditions = describeConditions(ranked);
+  const tables = ladders.map((ladder) => {
+    // Next to another resource, the title of memory must say what it is about.
+    const titled = ladders.length > 1 ? { signal: 'memory.available' as const, ...ladder } : ladder;
+    return rankTable(titled, layout, basis);
+  });
+  return [
+    ...(conditions === undefined ? [] : wrap(conditions, layout).map(layout.colors.yellow)),
+    tables.join('\n').trimEnd(),
+    ...nearLimitLines(nearLimits([ranked]), layout),
+    '',
+  ].join('\n');
+}

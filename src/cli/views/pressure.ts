@@ -1,0 +1,30 @@
+/** Cells and lines about disk and process IDs that several commands share. */
+import type { LimitUse } from '../../advice/own-limits.ts';
+import { unitOf } from '../../advice/signal-wording.ts';
+import { count } from '../../advice/wording.ts';
+import type { Signal } from '../../kubelet/threshold.ts';
+import { bullets, mebibytes, wrap } from '../terminal/table.ts';
+import type { Layout } from '../terminal/terminal.ts';
+
+export function amountCell(amount: number | null, signal: Signal): string {
+  return unitOf(signal) === 'bytes' ? mebibytes(amount) : String(amount ?? '?');
+}
+
+/** Always a lower bound: the kubelet frees what it can before it evicts. */
+export function distanceCell(distance: number | null, signal: Signal): string {
+  return `${distance ? '≥ ' : ''}${amountCell(distance, signal)}`;
+}
+
+/** The pods that are close to a storage limit of their own, to print below a table. */
+export function nearLimitLines(limits: readonly LimitUse[], layout: Layout, most = limits.length): string[] {
+  if (limits.length === 0 || layout.isBare) return [];
+  const shown = limits
+    .slice(0, most)
+    .map(({ namespace, pod, sentence }) => `${namespace}/${pod}: ${sentence}`);
+  return [
+    '',
+    ...wrap(`${count(limits.length, 'pod')} close to a storage limit:`, layout).map(layout.colors.bold),
+    ...bullets(shown, layout),
+    ...(limits.length > most ? ['To see all: kubectl evictrank pods --signal disk'] : []),
+  ];
+}

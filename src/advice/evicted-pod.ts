@@ -3,13 +3,24 @@ import { readableBytes } from '../foundation/byte-text.ts';
 import { parseQuantity, QuantityError, quantityToNumber } from '../foundation/quantity.ts';
 import type { ContainerSpec, PodSpec } from '../kubelet/pod-spec.ts';
 import { podRequest } from '../kubelet/request.ts';
-import { type EvictionMeaning, explainEvictionMessage, usageSentence } from './eviction-message.ts';
+import {
+  type EvictionMeaning,
+  explainEvictionMessage,
+  uncheckedAdvice,
+  usageSentence,
+} from './eviction-message.ts';
 
 export type PodMeaning = EvictionMeaning;
 type PressureMeaning = Extract<EvictionMeaning, { kind: 'node_pressure' }>;
 
 /** The kubelet's message, with what the pod's spec and status add. Undefined if the message is not understood. */
-export function explainEvictedPod({ message = '', object }: Ending): PodMeaning | undefined {
+export function explainEvictedPod(ending: Ending): PodMeaning | undefined {
+  const meaning = explainWithPod(ending);
+  if (meaning === undefined || meaning.remedies.length === 0) return meaning;
+  return { ...meaning, caveats: [...meaning.caveats, uncheckedAdvice] };
+}
+
+function explainWithPod({ message = '', object }: Ending): PodMeaning | undefined {
   const meaning = readMessage(message);
   if (meaning?.kind !== 'node_pressure' || meaning.resource !== 'memory' || object === undefined)
     return meaning;

@@ -33,6 +33,8 @@ export type EvictionMeaning = Evicted<'node_pressure'> | Evicted<'storage_limit'
 /** The bytes that a request has to cover. */
 type PeakOf = (named: NamedUsage) => number;
 
+export const uncheckedAdvice = 'This advice is unchecked: a message is not enough to simulate the node.';
+
 const unproven = { group: undefined, decidedBy: undefined } as const;
 const wholeMessage = "Get the whole message with kubectl get pod NAME -o jsonpath='{.status.message}'.";
 const cutOff = `Part of the message is missing or unreadable. ${wholeMessage}`;

@@ -30,6 +30,12 @@ test.each([
   expect(explain(text)).toMatchObject([{ named: [{ name: 'api', usage: '614404Ki', request: '128Mi' }] }]);
 });
 
+test('reads a message with a placeholder for the name', () => {
+  expect(explain(over.replace('api', '<APP>'))).toMatchObject([
+    { named: [{ name: '<APP>', request: '128Mi' }] },
+  ]);
+});
+
 test('advises the highest usage among replicas, and says that this is unchecked', () => {
   const rows = Object.entries({ 'a-1': '300Mi', 'a-2': '819204Ki', 'b-1': '50Mi' }).map(
     ([pod, usage]) => `9m  Warning  Evicted  pod/${pod}  ${low}${using('Container main', usage, '0')}`,
@@ -63,6 +69,7 @@ test.each([
   ["Pod was rejected: Node didn't have enough resource: memory", /^Never started.*did not fit/],
   ['Reason: OOMKilled\nExit Code: 137', /OOM kill: a container/],
   ['System OOM encountered, victim process: java', /OOM kill: the node/],
+  ['Eviction manager: unable to evict any pods from the node', /found no pod/],
   ['Exit Code: 137', /can all cause it/],
   ['Preempted by pod cda53d17 on node n4', /scheduler preempted/],
   ['Preempted in order to admit critical pod', /critical pod/],

@@ -1,5 +1,5 @@
 /** Finds and explains everything about ended pods in a pasted text. */
-import { type EvictionMeaning, explainKubeletMessage } from '../eviction-message.ts';
+import { type EvictionMeaning, explainKubeletMessage, uncheckedAdvice } from '../eviction-message.ts';
 import { sentences } from '../wording.ts';
 import { amountOf } from './amounts.ts';
 import { explainKubeletLog, type Logged, type RankedPods } from './kubelet-log.ts';
@@ -90,8 +90,7 @@ function explainMessages(messages: readonly PodMessage[]): Finding[] {
     const caveats = sentences(
       ...meaning.caveats,
       mayLackContainers(message) && 'If the text was cut off, the sentences about containers are missing.',
-      meaning.remedies.length > 0 &&
-        'This advice is unchecked: a message is not enough to simulate the node.',
+      meaning.remedies.length > 0 && uncheckedAdvice,
     );
     return { ...meaning, caveats, pod: message.pod };
   });

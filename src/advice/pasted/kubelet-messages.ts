@@ -35,6 +35,8 @@ export type KubeletMessage = PressureMessage | LimitMessage | RejectionMessage;
 
 // Bounded lengths keep matching fast on any text.
 const NAME = '[a-z\\d][a-z\\d._-]{0,252}?';
+/** Reports often replace a name with a placeholder such as `<APP>`. */
+const NAME_OR_PLACEHOLDER = '(?:(?!Container)[\\w.<>[\\]{}$-]){1,253}?';
 const ANY_AMOUNT = '[\\w.+-]{1,40}';
 /** An amount that is certainly whole: `12` or `128M` at the end of a text may be the start of `128Mi`. */
 const WHOLE_AMOUNT =
@@ -55,11 +57,13 @@ const NODE_LOW = pattern(`^[Nn]ode was low on (?:resource:?)? (?:"?(${RESOURCE})
 /** Since Kubernetes 1.25. */
 const THRESHOLD = pattern(`^Threshold quantity: (${ANY_AMOUNT}), available: (${WHOLE_AMOUNT})\\.?`);
 const USAGE = pattern(
-  `^(Container|Pod) (${NAME}) was using (${ANY_AMOUNT}),
+  `^(Container|Pod) (${NAME_OR_PLACEHOLDER}) was using (${ANY_AMOUNT}),
   (?:which exceeds its request of | request is) (${WHOLE_AMOUNT})
   (?:, has larger consumption of (${RESOURCE}))? \\.?`,
 );
-const UNFINISHED = pattern(`^(?:… | ,h | Thr | (?:Container|Pod) (?:${NAME})? (?:was us | ["'…] | $))`);
+const UNFINISHED = pattern(
+  `^(?:… | ,h | Thr | (?:Container|Pod) (?:${NAME_OR_PLACEHOLDER})? (?:was us | ["'…] | $))`,
+);
 const REJECTION = squeezedPattern(
   /^[Nn]ode (?:had condition:? \[?|was low on resource: \[)(?:([A-Za-z,]{1,60})\])?/,
 );

@@ -13,6 +13,7 @@ export const otherCauses = [
   'shutdown',
   'rejected',
   'unscheduled',
+  'not_evictable',
   'unknown',
 ] as const;
 
@@ -58,6 +59,13 @@ const signs = compiled([
     remedy: 'Give it a higher priority, or add nodes.',
   },
   {
+    cause: 'not_evictable',
+    pattern: /unable to evict any pods|no pods are active to evict/,
+    summary: 'The node was under pressure, but the kubelet found no pod that it could evict.',
+    remedy:
+      'Check what static pods, critical pods and processes outside of pods use: the kubelet evicts none of them.',
+  },
+  {
     cause: 'drain_blocked',
     pattern: /Cannot evict pod as it would violate/,
     summary: 'A drain tried to remove a pod, but its PodDisruptionBudget did not allow that.',
@@ -84,7 +92,7 @@ const signs = compiled([
   {
     cause: 'drained',
     pattern:
-      /EvictionByEvictionAPI|Eviction API: evicting|(?<!when)evicting pod (?:"|[a-z\d-]{1,63}\/)|pod\/[a-z\d.-]{1,253} evicted(?:$|pod\/|node\/)|node\/[a-z\d.-]{1,253} drained|Evicted pod(?![/s])|by sigs\.k8s\.io\/descheduler/,
+      /EvictionByEvictionAPI|Eviction API: evicting|(?<!when)evicting pod (?:"|[a-z\d-]{1,63}\/)|pod\/[a-z\d.-]{1,253} evicted(?:$|pod\/|node\/)|node\/[a-z\d.-]{1,253} drained|Evicted pod(?![/a-z])|karpenter Evicted pod|by sigs\.k8s\.io\/descheduler/,
     summary: `${noEviction}: kubectl drain, Karpenter, autoscalers and deschedulers remove pods through the Eviction API.`,
     remedy: budget,
   },

@@ -212,6 +212,17 @@ describe('the review of the demo cluster', () => {
     });
   });
 
+  test('has patches that spare CoreDNS and lower no limit, unless asked to', async () => {
+    const patches = (...flags: string[]) => reviewOutput(cluster, prometheus.url, ['--patch', ...flags]);
+    const careful = await patches('--raise-limits');
+    const all = await patches('--limits', '--include-small');
+    expect(careful).not.toMatch(/name: coredns|risk:/i);
+    expect(careful).toMatch(/transcoder.*\n#.*limit 512Mi → /);
+    expect(careful).toContain('# Not lowered, because the scheduler would add pods');
+    expect(all).toContain('name: coredns');
+    expect(all).toContain('# Risk: this lowers the limits of ');
+  });
+
   test('has no patches that lower a request after little history', async () => {
     const patches = parseAllDocuments(await reviewOutput(cluster, prometheus.url, ['--patch']))
       .map((document) => document.toJS() as { metadata: { name: string } } | null)

@@ -18,6 +18,8 @@ export const fileLimits = {
   nesting: 100,
   /** Values held at once, with YAML aliases expanded. */
   values: 2_000_000,
+  /** In one object of a cluster. Validation needs far more memory for a wrong value than parsing does. */
+  objectValues: 50_000,
   /** In a document or an item of a list. The parser needs several hundred bytes for each. */
   yamlTokens: 300_000,
 } as const;

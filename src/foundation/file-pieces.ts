@@ -8,11 +8,11 @@ import { yamlTooLarge } from './yaml-documents.ts';
 const headLength = 1024;
 
 /**
- * Reads a file that may be larger than memory. The items of a JSON list come one by one, followed by the list
+ * Reads a file that may be larger than memory. The items of a JSON list come a few at a time, followed by the list
  * without them. YAML comes as whole documents.
  * @throws FileError
  */
-export async function* readPieces(file: string): AsyncGenerator<Piece> {
+export async function* readPieces(file: string): AsyncGenerator<readonly Piece[]> {
   const splitter = new JsonSplitter('items');
   let head = '';
   let text = '';
@@ -21,12 +21,12 @@ export async function* readPieces(file: string): AsyncGenerator<Piece> {
       head += chunk.slice(0, headLength - head.length);
       text += chunk;
       if (/^[\s[]*\{\s*"/.test(head)) {
-        yield* splitter.push(text);
+        yield splitter.push(text);
         text = '';
       } else if (text.length > fileLimits.yamlBytes) throw yamlTooLarge();
     }
     splitter.end();
-    yield* parseDocuments(text).map((value) => ({ value }));
+    yield parseDocuments(text).map((value) => ({ value }));
   } catch (error) {
     throw inFile(file, error);
   }

@@ -19,3 +19,14 @@ export function spreadsheetText(text: string): string {
   const line = printableLine(text);
   return /^\s*[=+\-@\uFF1D\uFF0B\uFF0D\uFF20]/.test(line) ? `'${line}` : line;
 }
+
+/** JSON leaves some control and format characters as they are; in a terminal they may hide or reorder text. */
+export function printableJson(json: string): string {
+  return json.replaceAll(/[\u007F-\u009F\p{Cf}\u2028\u2029]/gu, (char) =>
+    char.split('').map(escapeUnit).join(''),
+  );
+}
+
+function escapeUnit(unit: string): string {
+  return `\\u${unit.charCodeAt(0).toString(16).padStart(4, '0')}`;
+}

@@ -16,16 +16,18 @@ export function describeProblem({ file, message }: DocumentProblem): string {
   return `${file}: ${message}`;
 }
 
-/** One object of a file that is read in pieces. */
-export class FileObject {
+export interface FileObject {
   readonly value: unknown;
   readonly kind: unknown;
   readonly place: readonly PropertyKey[];
+}
 
-  constructor(value: unknown, kind: unknown, place: readonly PropertyKey[]) {
-    this.value = value;
-    this.kind = kind;
-    this.place = place;
+/** Some objects of a file that is read in pieces. The wanted kind may be in another part. */
+export class FilePart {
+  readonly objects: readonly FileObject[];
+
+  constructor(objects: readonly FileObject[]) {
+    this.objects = objects;
   }
 }
 
@@ -43,7 +45,7 @@ export function parseList<Schema extends z.ZodType>(
   content: unknown,
   objectKind: ObjectKind<Schema>,
 ): readonly z.output<Schema>[] {
-  if (content instanceof FileObject) return parseIncluded(content, objectKind);
+  if (content instanceof FilePart) return parseIncluded(content, objectKind);
   const { kind, schema } = objectKind;
   const wanted = listOf(objectKind);
   const { data } = list.safeParse(content);
@@ -68,8 +70,10 @@ export function parseIncluded<Schema extends z.ZodType>(
   content: unknown,
   { kind, schema }: ObjectKind<Schema>,
 ): readonly z.output<Schema>[] {
-  if (content instanceof FileObject) {
-    return content.kind === kind ? [parseObject(content.value, schema, content.place)] : [];
+  if (content instanceof FilePart) {
+    return content.objects
+      .filter((one) => one.kind === kind)
+      .map(({ value, place }) => parseObject(value, schema, place));
   }
   return (list.safeParse(content).data?.items ?? []).flatMap((value, index) =>
     (value as { kind?: unknown } | null)?.kind === kind ? [parseObject(value, schema, ['items', index])] : [],

@@ -1,11 +1,11 @@
 import type { z } from 'zod';
 import { FileError, fileLimits, tooMany } from '../foundation/file-limits.ts';
 import { readPieces } from '../foundation/file-pieces.ts';
-import { DocumentError, FileObject, listOf, notWanted } from './documents.ts';
+import { DocumentError, type FileObject, FilePart, listOf, notWanted } from './documents.ts';
 import type { ObjectKind } from './objects.ts';
 
 /**
- * Reads a file written by kubectl; `-` is standard input. Yields a FileObject for each object in it or, if no kind is
+ * Reads a file written by kubectl; `-` is standard input. Yields its objects as FileParts or, if no kind is
  * wanted, its documents.
  * @throws DocumentError
  */
@@ -26,19 +26,30 @@ function emptyFile(file: string): DocumentError {
 
 async function* readDocuments(file: string): AsyncGenerator<unknown> {
   let isEmpty = true;
-  for await (const { value, index } of readPieces(file)) {
-    isEmpty = false;
-    if (index === undefined) yield* [value].flat();
+  for await (const pieces of readPieces(file)) {
+    isEmpty &&= pieces.length === 0;
+    yield* pieces.flatMap(({ value, index }) => (index === undefined ? value : []));
   }
   if (isEmpty) throw emptyFile(file);
 }
 
-async function* readObjects(file: string, wanted: ObjectKind<z.ZodType>): AsyncGenerator<FileObject> {
+async function* readObjects(file: string, wanted: ObjectKind<z.ZodType>): AsyncGenerator<FilePart> {
   const search = new ObjectSearch(wanted);
-  for await (const { value, index, listKind } of readPieces(file)) {
-    yield* index === undefined ? search.inDocument(value) : search.inItem(value, ['items', index], listKind);
+  for await (const pieces of readPieces(file)) {
+    for (const { value, index, listKind } of pieces) {
+      if (index === undefined) search.inDocument(value);
+      else search.inItem(value, ['items', index], listKind);
+    }
+    yield search.takeFound();
   }
   search.end(file);
+}
+
+function countValues(value: unknown): number {
+  let count = 1;
+  if (typeof value === 'object' && value !== null)
+    for (const part of Object.values(value)) count += countValues(part);
+  return count;
 }
 
 interface Fields {
@@ -50,6 +61,7 @@ interface Fields {
 /** Gives each object its kind, and notices if a file is not the one that was asked for. */
 class ObjectSearch {
   readonly #wanted: ObjectKind<z.ZodType>;
+  readonly #found: FileObject[] = [];
   #documents = 0;
   #objects = 0;
   #isFound = false;
@@ -61,7 +73,7 @@ class ObjectSearch {
     this.#wanted = wanted;
   }
 
-  *inDocument(document: unknown): Generator<FileObject> {
+  inDocument(document: unknown): void {
     const { apiVersion, kind, items }: Fields = Array.isArray(document)
       ? { items: document }
       : (document ?? {});
@@ -73,8 +85,8 @@ class ObjectSearch {
         remedy: 'write it again',
       });
     }
-    if (isList) yield* this.#inList(items ?? [], [], kind);
-    else yield* this.inItem(document, [], undefined);
+    if (isList) this.#inList(items ?? [], [], kind);
+    else this.inItem(document, [], undefined);
     if (!isList || ![undefined, 'List', `${this.#wanted.kind}List`].includes(kind as string)) {
       if (this.#isKindAssumed) throw this.#notWanted(document);
       this.#mismatch ??= this.#notWanted(document);
@@ -83,17 +95,26 @@ class ObjectSearch {
     this.#documents++;
   }
 
-  *inItem(value: unknown, place: readonly PropertyKey[], listKind: unknown): Generator<FileObject> {
+  inItem(value: unknown, place: readonly PropertyKey[], listKind: unknown): void {
     // The items of a PodList have no kind of their own.
     const { kind = /^(\w+)List$/.exec(typeof listKind === 'string' ? listKind : '')?.[1], items }: Fields =
       value ?? {};
-    if (Array.isArray(items)) return yield* this.#inList(items, place, kind);
+    if (Array.isArray(items)) {
+      this.#inList(items, place, kind);
+      return;
+    }
     if (++this.#objects > fileLimits.objects) throw tooMany(fileLimits.objects, 'objects');
+    if (countValues(value) > fileLimits.objectValues)
+      throw tooMany(fileLimits.objectValues, 'values in one object');
     const inFile = this.#documents === 0 ? place : ['documents', this.#documents, ...place];
-    const object = new FileObject(value, kind ?? this.#wanted.kind, inFile);
+    const object = { value, kind: kind ?? this.#wanted.kind, place: inFile };
     this.#isKindAssumed ||= kind === undefined;
     this.#isFound ||= object.kind === this.#wanted.kind;
-    yield object;
+    this.#found.push(object);
+  }
+
+  takeFound(): FilePart {
+    return new FilePart(this.#found.splice(0));
   }
 
   /** @throws DocumentError unless the file had the wanted kind, or an empty list. */
@@ -105,8 +126,8 @@ class ObjectSearch {
       throw new DocumentError(`has no ${this.#wanted.kind} objects, expected ${listOf(this.#wanted)}`);
   }
 
-  *#inList(items: readonly unknown[], place: readonly PropertyKey[], kind: unknown): Generator<FileObject> {
-    for (const [index, item] of items.entries()) yield* this.inItem(item, [...place, 'items', index], kind);
+  #inList(items: readonly unknown[], place: readonly PropertyKey[], kind: unknown): void {
+    for (const [index, item] of items.entries()) this.inItem(item, [...place, 'items', index], kind);
   }
 
   #notWanted(document: unknown): DocumentError {

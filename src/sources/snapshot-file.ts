@@ -4,7 +4,7 @@ import { promisify } from 'node:util';
 import { gzip } from 'node:zlib';
 import { z } from 'zod';
 import { EvictrankError } from '../foundation/errors.ts';
-import { fileLimits, inFile } from '../foundation/file-limits.ts';
+import { FileError, fileLimits } from '../foundation/file-limits.ts';
 import { describeFileFailure, readText } from '../foundation/files.ts';
 import { nullForUnknown } from '../foundation/json.ts';
 import { parseJsonDocuments } from '../foundation/json-pieces.ts';
@@ -47,7 +47,7 @@ export class SnapshotFileError extends EvictrankError {
   override readonly name = 'SnapshotFileError';
 }
 
-/** @throws FileError or SnapshotFileError, naming the file. */
+/** @throws SnapshotFileError naming the file. */
 export async function readSnapshotFile(file: string): Promise<Snapshot> {
   const { data } = document.safeParse(await readJson(file));
   if (data === undefined) {
@@ -80,13 +80,16 @@ function migrateFormat1(stored: unknown, file: string): Snapshot {
 
 /** Undefined unless the file has exactly one document. */
 async function readJson(file: string): Promise<unknown> {
-  const text = await readText(file, fileLimits.snapshotBytes);
-  const values = Math.max(fileLimits.values, Math.ceil(text.length / leastBytesPerValue));
   try {
+    const text = await readText(file, fileLimits.snapshotBytes);
+    const values = Math.max(fileLimits.values, Math.ceil(text.length / leastBytesPerValue));
     const documents = parseJsonDocuments(text, { bytes: fileLimits.snapshotBytes, values });
     return documents.length === 1 ? unknownForNull(documents[0]) : undefined;
   } catch (error) {
-    throw inFile(file, error);
+    if (!(error instanceof FileError)) throw error;
+    throw new SnapshotFileError(`${file}: ${error.problem}`, {
+      remedy: error.remedy ?? 'create it with evictrank snapshot',
+    });
   }
 }
 

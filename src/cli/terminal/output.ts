@@ -1,10 +1,10 @@
 import { type Command, Option } from 'commander';
 import { stringify as writeCsv } from 'csv-stringify/sync';
-import { stringify as writeYaml } from 'yaml';
 import { nullForUnknown } from '../../foundation/json.ts';
-import { printable, spreadsheetText } from '../../foundation/text.ts';
+import { printable, printableJson, spreadsheetText } from '../../foundation/text.ts';
 import { type Column, escapeMarkdown, markdownTable, table, wrap } from './table.ts';
 import { type Layout, layoutOf, type Terminal } from './terminal.ts';
+import { yamlText } from './yaml-text.ts';
 
 /** An answer in each format of its command. Only the requested one is made. */
 export type Answer = Readonly<Record<string, (layout: Layout) => string>>;
@@ -41,8 +41,8 @@ export function print(terminal: Terminal, format: string, answer: Answer, isBare
 
 /** The formats for programs. Unknown values are null. */
 export function dataFormats(data: unknown): Answer {
-  const json = (): string => `${JSON.stringify(data, nullForUnknown, 2)}\n`;
-  return { json, yaml: () => writeYaml(JSON.parse(json())) };
+  const json = (): string => `${printableJson(JSON.stringify(data, nullForUnknown, 2))}\n`;
+  return { json, yaml: () => yamlText(JSON.parse(json())) };
 }
 
 /** `-o name`: exactly one word for each object, because scripts pass them on to kubectl. */
@@ -94,7 +94,7 @@ export function csvText(header: readonly string[], rows: readonly object[]): str
       boolean: String,
       number: (value) => String(value),
       string: spreadsheetText,
-      object: (value) => printable(JSON.stringify(value)),
+      object: (value) => printableJson(JSON.stringify(value)),
     },
   });
 }

@@ -12,7 +12,7 @@ import type { KubernetesPod } from '../../kubernetes/objects.ts';
 import { exceptionNames } from '../../ranking/memory-eviction.ts';
 import type { RankedNode } from '../../ranking/snapshot.ts';
 import type { Loaded } from '../../sources/source.ts';
-import { type Answer, csvText, dataFormats } from '../terminal/output.ts';
+import { type Answer, csvText, dataFormats, nameLines } from '../terminal/output.ts';
 import { actionLines, type Column, mebibytes, table, wrap } from '../terminal/table.ts';
 import type { Layout } from '../terminal/terminal.ts';
 import { pressureCells, pressureLines, uncoveredLines } from './node-dangers.ts';
@@ -36,7 +36,11 @@ export function nodeFormats({ snapshot, kubernetes }: Loaded, choice?: SignalCho
         ...(choice === undefined ? uncoveredLines(rows, layout) : []),
         '',
       ].join('\n'),
-    name: () => rows.map(({ node }) => `node/${node}\n`).join(''),
+    name: () =>
+      nameLines(
+        'node',
+        rows.map(({ node }) => node),
+      ),
     ...dataFormats({ nodes, ...list }),
     csv: () =>
       csvText(

@@ -127,8 +127,8 @@ describe('usage errors end with exit code 2 and name the remedy', () => {
     [['rank', '--output', 'xml', '--snapshot', 'x'], /xml/],
     [['rank', '--signal', 'luck', '--snapshot', 'x'], /luck/],
     [
-      ['rank', '--signal', 'disk', '--prometheus.url', 'http://127.0.0.1:1'],
-      /only the running cluster.* nodefs\.available/,
+      ['rank', '--signal', 'disk', '--basis', 'peak', '--prometheus.url', 'http://127.0.0.1:1'],
+      /only memory has peaks.* nodefs\.available/,
     ],
     [['simulate', '--pod', 'nonsense', '--snapshot', 'x'], /nonsense/],
     [

@@ -220,7 +220,12 @@ describe('the image filesystem', () => {
   ])('%s', async (_name, runtime, flags, expected) => {
     const given = { pods, summaries: [summary(podStats, { fs: node, runtime })] };
     const { first } = await rank(given, '--signal', 'disk', ...flags);
-    expect(first).toMatchObject({ signal: 'nodefs.available', availableBytes: 60, thresholdBytes: null });
+    expect(first).toMatchObject({
+      signal: 'nodefs.available',
+      availableBytes: 60,
+      thresholdBytes: 10,
+      thresholdSource: 'default',
+    });
     const [row] = first?.pods ?? [];
     expect({
       imageFilesystem: first?.imageFilesystem,

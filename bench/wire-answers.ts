@@ -147,6 +147,11 @@ export const wireRules: readonly WireRule[] = [
     rows: ({ nodes }) => nodes.map(({ name, capacityBytes }): Row => [{ node: name }, capacityBytes]),
   },
   {
+    matches: /kube_node_status_allocatable.*resource="pods"/,
+    stored: { metric: 'kube_node_status_allocatable', labels: { resource: 'pods' } },
+    rows: ({ nodes }) => nodes.map(({ name }): Row => [{ node: name }, 110]),
+  },
+  {
     matches: /kube_node_status_allocatable/,
     stored: { metric: 'kube_node_status_allocatable', labels: { resource: 'memory' } },
     rows: ({ nodes }) => nodes.map(({ name, allocatableBytes }): Row => [{ node: name }, allocatableBytes]),

@@ -1,10 +1,18 @@
 import type { PressureCondition } from '../kubelet/conditions.ts';
 import type { NodeMemory } from '../kubelet/headroom.ts';
+import type { Taint } from '../kubernetes/scheduling-rules.ts';
 import type { OrderDoubt } from './order-doubts.ts';
 import type { Platform } from './platform.ts';
 import type { Pod } from './pod.ts';
 import type { NodePressure } from './pressure-facts.ts';
 import type { InputProblem } from './problem.ts';
+
+/** What keeps new pods off a node, whatever they request. */
+export interface NodeRestrictions {
+  readonly maxPods: number | undefined;
+  readonly isCordoned: boolean | undefined;
+  readonly taints: readonly Taint[] | undefined;
+}
 
 /** A node and its pods. Unknown values are `undefined`, never 0. */
 export interface Node extends NodeMemory {
@@ -31,6 +39,7 @@ export interface Node extends NodeMemory {
   readonly pressure?: NodePressure | undefined;
   /** The pressure that the node reports; undefined = unknown. */
   readonly conditions?: readonly PressureCondition[] | undefined;
+  readonly restrictions?: NodeRestrictions | undefined;
   /** Sorted by namespace, name. */
   readonly pods: readonly Pod[];
 }

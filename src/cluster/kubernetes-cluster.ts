@@ -14,6 +14,7 @@ import { platformOf } from './platform.ts';
 import { comparePods, type Pod, type WorkloadRef } from './pod.ts';
 import { nodePressure, podPressure, pressureConditions } from './pressure-facts.ts';
 import { classPriorities } from './priority.ts';
+import { nodeRestrictions } from './scheduling.ts';
 
 /** A pod with its exact data from Kubernetes. */
 export interface PodResources {
@@ -184,6 +185,7 @@ function nodeOf(
     kubeletVersion: object?.kubeletVersion,
     platform: isWindows ? 'windows' : object && platformOf(object),
     withheldBytes: object && withheldMemory(object),
+    restrictions: object && nodeRestrictions(object),
     // If there is a summary, pods missing from it have no stats. If not, the usage of all pods is unknown.
     hasUsageData: resources.length === 0 || summary !== undefined,
     pressure: summary && nodePressure(summary.node, object),

@@ -12,6 +12,7 @@ import { type Platform, platformOf } from './platform.ts';
 import { comparePods, type Pod } from './pod.ts';
 import type { PodSeries } from './pod-series.ts';
 import { firstFew, type InputProblem, problem } from './problem.ts';
+import { restrictionLookup } from './scheduling-series.ts';
 
 /** Nodes built in one step. */
 const nodesAtOnce = 250;
@@ -45,6 +46,7 @@ export function* buildNodes(
   const memoryWaits = valuesByNode(rows.node_memory_waits, findNode);
   const versions = kubeletVersions(rows.node_info, findNode);
   const platforms = platformsByNode(rows.node_info, findNode);
+  const restrictionsOf = restrictionLookup(inputs);
   const named = [versions, capacities, allocatables, seriesOf].flatMap((known) => [...known.keys()]);
   const withPods = clustersOf(rows.pods);
   const withPhases = clustersOf(rows.pod_phase);
@@ -82,6 +84,7 @@ export function* buildNodes(
       kubeletVersion,
       platform: platforms.get(key),
       withheldBytes: withheldMemory(memory),
+      restrictions: restrictionsOf(cluster, name),
       hasUsageData,
       pods,
     });

@@ -1,41 +1,61 @@
 import { groupBy } from '../foundation/maps.ts';
-import type { SchedulingSamples } from '../inputs/scheduling-inputs.ts';
+import { compareText } from '../foundation/text.ts';
+import type { CollectedInput, CollectedInputs } from '../inputs/collect.ts';
+import type { CpuSamples } from '../inputs/scheduling-inputs.ts';
 import type { Taint } from '../kubernetes/scheduling-rules.ts';
 import type { Sample } from '../prometheus/client.ts';
-import { clusterOf, generationKey, joinKey } from './keys.ts';
-import { amountOf, type SchedulingFacts } from './scheduling.ts';
+import type { NodeRestrictions } from './cluster.ts';
+import { clusterOf, clustersOf, generationKey, joinKey } from './keys.ts';
+import { amountOf, type SchedulingFacts, snapshotScheduling } from './scheduling.ts';
 
-function taintOf({ labels: { key = '', value, effect = '' } }: Sample): Taint {
-  return { key, value, effect };
+function byNode({
+  samples,
+  keys,
+}: Pick<CollectedInput, 'samples' | 'keys'>): ReadonlyMap<string, readonly Sample[]> {
+  return groupBy(samples, (sample) => joinKey(clusterOf(sample, keys), sample.labels[keys.node]));
 }
 
-/** A metric without any series may have been dropped, so its facts are unknown. */
-export function seriesScheduling({ keys, ...samples }: SchedulingSamples): SchedulingFacts {
-  const byNode = (some: readonly Sample[]): ReadonlyMap<string, readonly Sample[]> =>
-    groupBy(some, (sample) => joinKey(clusterOf(sample, keys), sample.labels[keys.node]));
-  const cores = new Map(samples.cpuRequests.map((sample) => [generationKey(sample, keys), sample.value]));
+function taintsOf(samples: readonly Sample[] = []): readonly Taint[] {
+  return samples
+    .map(({ labels: { key = '', value, effect = '' } }) => ({ key, value, effect }))
+    .sort((a, b) => compareText(a.key, b.key) || compareText(a.effect, b.effect));
+}
+
+/** If no node of a cluster has a taint, the metric may have been dropped, so its taints are unknown. */
+export function restrictionLookup({
+  rows,
+}: CollectedInputs): (cluster: string | undefined, node: string) => NodeRestrictions | undefined {
+  const maxPods = byNode(rows.node_max_pods);
+  const cordons = byNode(rows.node_cordons);
+  const taints = byNode(rows.node_taints);
+  const withTaints = clustersOf(rows.node_taints);
+  if (maxPods.size + cordons.size + taints.size === 0) return () => undefined;
+  return (cluster, node) => {
+    const key = joinKey(cluster, node);
+    return {
+      maxPods: maxPods.get(key)?.[0]?.value,
+      isCordoned: cordons.get(key)?.some(({ value }) => value > 0),
+      taints: withTaints.has(cluster) ? taintsOf(taints.get(key)) : undefined,
+    };
+  };
+}
+
+/** The facts of a snapshot, and CPU. */
+export function schedulingWithCpu({ keys, allocatable, requests }: CpuSamples): SchedulingFacts {
   // The CPU of a node says nothing without the requests of its pods.
-  const allocatable = byNode(
-    samples.allocatable.filter(({ labels }) => labels.resource !== 'cpu' || cores.size > 0),
-  );
-  const cordons = byNode(samples.cordons);
-  const taints = byNode(samples.taints);
+  if (requests.length === 0) return snapshotScheduling;
+  const ofPods = new Map(requests.map((sample) => [generationKey(sample, keys), sample.value]));
+  const ofNodes = byNode({ samples: allocatable, keys });
   return {
-    ofNode({ cluster, name }) {
-      const key = joinKey(cluster, name);
-      return {
-        allocatable: new Map(
-          allocatable
-            .get(key)
-            ?.map(({ labels: { resource = '' }, value }) => [resource, amountOf(resource, value)]),
-        ),
-        isCordoned: cordons.get(key)?.some(({ value }) => value > 0),
-        taints: taints.size === 0 ? undefined : (taints.get(key) ?? []).map(taintOf),
-      };
+    ofNode(node) {
+      const known = snapshotScheduling.ofNode(node);
+      const cores = ofNodes.get(joinKey(node.cluster, node.name))?.[0]?.value;
+      if (cores === undefined) return known;
+      return { ...known, allocatable: new Map(known.allocatable).set('cpu', amountOf('cpu', cores)) };
     },
     ofPod({ cluster, namespace, name, uid }) {
-      const requested = cores.get(joinKey(cluster, namespace, name, uid)) ?? 0;
-      return { requests: new Map([['cpu', amountOf('cpu', requested)]]) };
+      const cores = ofPods.get(joinKey(cluster, namespace, name, uid)) ?? 0;
+      return { requests: new Map([['cpu', amountOf('cpu', cores)]]) };
     },
   };
 }

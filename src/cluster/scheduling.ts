@@ -5,8 +5,7 @@ import { listContainers, type ResourceList } from '../kubelet/pod-spec.ts';
 import { cgroupRequest } from '../kubelet/request.ts';
 import type { KubernetesNode, KubernetesPod } from '../kubernetes/objects.ts';
 import type { LabelMap, SchedulingRules, Taint } from '../kubernetes/scheduling-rules.ts';
-import type { Node } from './cluster.ts';
-import type { KubernetesCluster } from './kubernetes-cluster.ts';
+import type { Node, NodeRestrictions } from './cluster.ts';
 import type { Pod } from './pod.ts';
 
 /** By resource name. CPU is in millicores, so that sums are exact. */
@@ -35,7 +34,17 @@ export interface SchedulingFacts {
 const unknown = Object.freeze({});
 
 /** What a snapshot alone knows. */
-export const snapshotScheduling: SchedulingFacts = { ofNode: () => unknown, ofPod: () => unknown };
+export const snapshotScheduling: SchedulingFacts = {
+  ofNode({ restrictions }) {
+    const { maxPods, isCordoned, taints } = restrictions ?? {};
+    return {
+      isCordoned,
+      taints,
+      allocatable: maxPods === undefined ? undefined : new Map([['pods', maxPods]]),
+    };
+  },
+  ofPod: () => unknown,
+};
 
 export function amountOf(resource: string, value: number): number {
   return resource === 'cpu' ? Math.round(value * 1000) : value;
@@ -66,7 +75,19 @@ function nodeScheduling({ scheduling: { allocatable, ...rest } }: KubernetesNode
   return { ...rest, allocatable: amountsOf(allocatable), listsAllResources };
 }
 
-export function objectScheduling({ resources, nodeObjects }: KubernetesCluster): SchedulingFacts {
+/** The part that a snapshot keeps. */
+export function nodeRestrictions(object: KubernetesNode): NodeRestrictions {
+  const { allocatable, isCordoned, taints } = nodeScheduling(object);
+  return { maxPods: allocatable?.get('pods'), isCordoned, taints };
+}
+
+/** Both by node name. */
+interface NodesAndPods {
+  readonly nodeObjects: ReadonlyMap<string, KubernetesNode>;
+  readonly resources: ReadonlyMap<string, readonly { readonly pod: Pod; readonly object: KubernetesPod }[]>;
+}
+
+export function objectScheduling({ resources, nodeObjects }: NodesAndPods): SchedulingFacts {
   const keyOf = ({ namespace, name }: Pod): string => `${namespace}/${name}`;
   const pods = new Map(
     [...resources.values()].flat().map(({ pod, object }) => [keyOf(pod), podScheduling(object)]),

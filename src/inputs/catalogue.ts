@@ -2,9 +2,10 @@ import { detailInputs } from './detail-inputs.ts';
 import { diskInputs } from './disk-inputs.ts';
 import { nodeInputs } from './node-inputs.ts';
 import { podInputs } from './pod-inputs.ts';
+import { schedulingInputs } from './scheduling-inputs.ts';
 
 /** The inputs of every refresh, by id. */
-export const inputCatalogue = { ...podInputs, ...nodeInputs, ...diskInputs };
+export const inputCatalogue = { ...podInputs, ...nodeInputs, ...diskInputs, ...schedulingInputs };
 
 export type InputId = keyof typeof inputCatalogue;
 

@@ -1,41 +1,47 @@
+/** What kube-state-metrics exports by default of the facts that the scheduler filters by. */
 import type { Sample } from '../prometheus/client.ts';
 import { sumBy } from '../prometheus/promql.ts';
 import { askInParts, askSamples, type Question } from './ask-in-parts.ts';
+import { detailInputs } from './detail-inputs.ts';
 import { type LabelKeys, labelNames, narrow } from './scope.ts';
-import { highest, ofContainer, ofNode, ofPod } from './source.ts';
+import { aboutPods, highest, inputTable, ksm, ofContainer, ofNode, ofPod } from './source.ts';
 
-export interface SchedulingSamples {
+export const schedulingInputs = inputTable(
+  { ...aboutPods, identity: ['node'], whenEmpty: 'good' },
+  {
+    node_max_pods: {
+      cost: 'Placement ignores how many pods a node may run.',
+      sources: [ksm('kube_node_status_allocatable', ofNode, 'resource="pods"')],
+    },
+    node_cordons: {
+      cost: 'Placement ignores cordons.',
+      sources: [ksm('kube_node_spec_unschedulable', ofNode)],
+    },
+    node_taints: {
+      cost: 'Placement ignores taints, and avoids nodes that run only DaemonSets and static pods.',
+      sources: [ksm('kube_node_spec_taint', [...ofNode, 'key', 'value', 'effect'])],
+    },
+  },
+);
+
+export interface CpuSamples {
   readonly keys: LabelKeys;
   readonly allocatable: readonly Sample[];
-  readonly cordons: readonly Sample[];
-  readonly taints: readonly Sample[];
   /** Of main containers only, so a lower bound. */
-  readonly cpuRequests: readonly Sample[];
+  readonly requests: readonly Sample[];
 }
 
-/** What kube-state-metrics exports by default of the facts that the scheduler filters by. @throws PrometheusError */
-export async function collectScheduling(question: Question): Promise<SchedulingSamples> {
+/** Not part of a refresh, because it has a series for each pod. @throws PrometheusError */
+export async function collectCpu(question: Question): Promise<CpuSamples> {
   const { scope } = question;
   const keys = scope.labels.ksm;
-  const askNodes = (
-    metric: string,
-    by: readonly string[],
-    ...matchers: string[]
-  ): Promise<readonly Sample[]> =>
-    askSamples('node_scheduling', highest(scope, metric, [...ofNode, ...by], ...matchers), question);
-  const [allocatable, cordons, taints, cpuRequests] = await Promise.all([
-    askNodes('kube_node_status_allocatable', ['resource'], 'resource=~"cpu|pods"'),
-    askNodes('kube_node_spec_unschedulable', []),
-    askNodes('kube_node_spec_taint', ['key', 'value', 'effect']),
+  const metric = 'kube_pod_container_resource_requests';
+  const [allocatable, requests] = await Promise.all([
+    askSamples('node_cpu', detailInputs.node_cpu.sources[0].query(scope), question),
     askInParts(keys.pod, (matchers) => {
-      const containers = highest(
-        narrow(scope, matchers),
-        'kube_pod_container_resource_requests',
-        ofContainer,
-        'resource="cpu"',
-      );
+      const containers = highest(narrow(scope, matchers), metric, ofContainer, 'resource="cpu"');
       return askSamples('pod_cpu_request', sumBy(labelNames(keys, ofPod), containers), question);
     }),
   ]);
-  return { keys, allocatable, cordons, taints, cpuRequests };
+  return { keys, allocatable, requests };
 }

@@ -30,6 +30,9 @@ export type PodTerm = z.output<typeof podTerm>;
 export const taint = z.object({ key: z.string(), value: text, effect: z.string() });
 export type Taint = z.output<typeof taint>;
 
+/** Kubernetes sets taints with this prefix for the state of a node. */
+export const statePrefix = 'node.kubernetes.io/';
+
 const toleration = z.object({ key: text, operator: text, value: text, effect: text });
 export type Toleration = z.output<typeof toleration>;
 

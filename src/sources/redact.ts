@@ -2,11 +2,22 @@ import type { WorkloadRef } from '../cluster/pod.ts';
 import { valueAt } from '../foundation/maps.ts';
 import { inputCatalogue, inputIds } from '../inputs/catalogue.ts';
 import { minorVersion } from '../kubelet/kubelet-version.ts';
+import { statePrefix, type Taint } from '../kubernetes/scheduling-rules.ts';
 import { countPods } from '../ranking/rank-node.ts';
 import { withSignalRows } from '../ranking/signal-rows.ts';
 import type { Snapshot } from '../ranking/snapshot.ts';
 
-type NameKind = 'cluster' | 'namespace' | 'node' | 'pod' | 'uid' | 'workload' | 'kind' | 'class' | 'limit';
+type NameKind =
+  | 'cluster'
+  | 'namespace'
+  | 'node'
+  | 'pod'
+  | 'uid'
+  | 'workload'
+  | 'kind'
+  | 'class'
+  | 'taint'
+  | 'limit';
 
 const redacted = '[redacted]';
 
@@ -65,6 +76,12 @@ function replaceNames(snapshot: Snapshot, replace: (kind: NameKind, name: string
     cluster: known('cluster', cluster),
     namespace: replace('namespace', namespace),
   });
+  /** Placement treats taints for a state differently, so their prefix stays. */
+  const taintOf = ({ key, value, effect }: Taint): Taint => ({
+    key: `${key.startsWith(statePrefix) ? statePrefix : ''}${replace('taint', key)}`,
+    value: known('taint', value ?? undefined),
+    effect,
+  });
   /** If the workload is the pod itself, or the node of a static pod, it gets the same pseudonym. */
   const workloadOf = ({ kind, name }: WorkloadRef): WorkloadRef => ({
     kind: publicKinds.has(kind) ? kind : replace('kind', kind),
@@ -96,6 +113,9 @@ function replaceNames(snapshot: Snapshot, replace: (kind: NameKind, name: string
         cluster: known('cluster', node.cluster),
         name: replace('node', node.name),
         ...(node.pressure?.mounts && { pressure: { ...node.pressure, mounts: undefined } }),
+        ...(node.restrictions && {
+          restrictions: { ...node.restrictions, taints: node.restrictions.taints?.map(taintOf) },
+        }),
         kubeletVersion: node.kubeletVersion && publicVersion(node.kubeletVersion),
       };
       return withSignalRows({ ...ranked, node: { ...node, ...names }, pods, podCounts: countPods(pods) });

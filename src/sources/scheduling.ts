@@ -1,6 +1,6 @@
 import { objectScheduling, type SchedulingFacts, snapshotScheduling } from '../cluster/scheduling.ts';
-import { seriesScheduling } from '../cluster/scheduling-series.ts';
-import { collectScheduling } from '../inputs/scheduling-inputs.ts';
+import { schedulingWithCpu } from '../cluster/scheduling-series.ts';
+import { collectCpu } from '../inputs/scheduling-inputs.ts';
 import { withPrometheus } from './prometheus.ts';
 import type { Loaded, Source, SourceContext } from './source.ts';
 
@@ -13,6 +13,6 @@ export async function readScheduling(
   if (kubernetes !== undefined) return objectScheduling(kubernetes);
   if (source.kind !== 'prometheus') return snapshotScheduling;
   return withPrometheus(source.config, withProgress, async (backend) =>
-    seriesScheduling(await collectScheduling({ ...backend, timeMs: snapshot.evaluatedAtMs })),
+    schedulingWithCpu(await collectCpu({ ...backend, timeMs: snapshot.evaluatedAtMs })),
   );
 }

@@ -122,3 +122,24 @@ test.each([
   });
   expect(countSpareNodes(snapshotOf(nodes, { settings }).nodes)).toBe(expected);
 });
+
+const taints = [{ key: 'team', effect: 'NoSchedule' }];
+test.each([
+  ['is open', {}, {}, 1],
+  ['is cordoned', {}, { isCordoned: true }, 0],
+  ['may run no more pods', {}, { maxPods: 1 }, 0],
+  ['is tainted', {}, { taints }, 0],
+  ['has the same taint', { taints }, { taints }, 1],
+])('counts the spare nodes if the other node %s', (_what, first, second, expected) => {
+  const nodes = [first, second].map((restrictions, i) =>
+    nodeOf({
+      name: `n${i}`,
+      pods: [podOf({ name: `p${i}`, node: `n${i}`, usageBytes: 10, requestBytes: 20 - i, priority: 1 })],
+      capacityBytes: 90,
+      allocatableBytes: 90,
+      workingSetBytes: 10,
+      restrictions: { maxPods: 110, isCordoned: false, taints: [], ...restrictions },
+    }),
+  );
+  expect(countSpareNodes(snapshotOf(nodes, { settings }).nodes)).toBe(expected);
+});

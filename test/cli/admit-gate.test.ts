@@ -182,6 +182,15 @@ describe('node pools', () => {
     expect(rows).toMatchObject([{ hosts: [{ node: 'gpu' }] }]);
   });
 
+  test('a redacted snapshot keeps cordons and taints, but not their names', async () => {
+    const { stdout } = await session.run('snapshot', '-', '--redact', ...pools);
+    expect(stdout).not.toContain('gpu');
+    const answer = await admit([sized('big', 6000)], [`--snapshot=${session.file('pools.json', stdout)}`]);
+    expect(answer.stdout).toContain(
+      'insufficient memory (2 nodes), cordon (1 node), taint taint_1 (1 node).',
+    );
+  });
+
   test('lose-node keeps a pod in its pool', async () => {
     expect((await session.run('lose-node', 'web', ...pools)).stdout).toContain(
       'default/front-0 (0). Ruled out by: cordon (1 node), node selector (1 node), taint gpu (1 node).',

@@ -1,10 +1,13 @@
 /** The scheduler's filters that don't depend on other pods: NodeUnschedulable, TaintToleration and NodeAffinity. */
 import type { NodeScheduling, PodScheduling } from '../../cluster/scheduling.ts';
-import type { SchedulingRules, Taint, Toleration } from '../../kubernetes/scheduling-rules.ts';
+import {
+  type SchedulingRules,
+  statePrefix,
+  type Taint,
+  type Toleration,
+} from '../../kubernetes/scheduling-rules.ts';
 import { matchesNodeTerm, matchesSelector } from './selectors.ts';
 
-/** Kubernetes sets taints with this prefix for the state of a node. */
-const statePrefix = 'node.kubernetes.io/';
 const cordon: Taint = { key: `${statePrefix}unschedulable`, effect: 'NoSchedule' };
 
 /** Added to every pod of a DaemonSet (https://kubernetes.io/docs/concepts/workloads/controllers/daemonset/). */

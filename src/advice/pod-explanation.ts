@@ -10,7 +10,7 @@ import {
   type RankedPod,
   type Snapshot,
 } from '../ranking/snapshot.ts';
-import { podActions } from './actions.ts';
+import { podActions, whyNoRequest } from './actions.ts';
 import { findCounterfactuals } from './counterfactuals.ts';
 import { explainDistance, pageCacheNote } from './distance.ts';
 import {
@@ -52,6 +52,7 @@ export function explainPod(
     peak: explainBasis(ranked, 'peak', hasPeaks ? rankNodeAgain(node, 'peak') : undefined),
     distance: explainDistance(ranked, node, now),
     actions: podActions({ ranked, node }, snapshot, isKnown ? detail.spec : undefined),
+    whyNoRequest: whyNoRequest({ ranked, node }, snapshot, isKnown ? detail.spec : undefined),
     counterfactuals: findCounterfactuals(ranked, node, snapshot),
     resources: isKnown ? explainResources({ ranked, node }, detail, memoryQos) : undefined,
     // What may make this explanation wrong or incomplete.

@@ -156,6 +156,10 @@ export const podExplanation = z
       peak: basisExplanation,
       distance: z.object({ bytes: bytesOrNull, atMostBytes: bytesOrNull, sentence: z.string() }),
       actions,
+      whyNoRequest: z
+        .string()
+        .nullable()
+        .describe('Why no higher request is offered for a pod that exceeds its request.'),
       counterfactuals: z.array(counterfactual),
       resources: resources.nullable(),
       cautions: sentences,

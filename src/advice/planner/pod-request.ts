@@ -17,7 +17,7 @@ export const obstacleTexts = {
   leak: 'No request helps for long: its memory grows until it is restarted. Fix the leak, or set a memory limit.',
   limit: 'Its memory limits leave no room for a request that covers its usage. Raise them first.',
   order:
-    'A request that covers its usage does not help: too little else on the node would be evicted first. It needs a higher priority as well, or a node with more free memory.',
+    'A request that covers its usage is not enough: too little else on the node would be evicted first. Move it to a node with more free memory.',
 } as const;
 
 export type RequestPlan = HelpfulRequest | { readonly obstacle: keyof typeof obstacleTexts };

@@ -1,7 +1,7 @@
 import { placeText } from '../../advice/counterfactuals.ts';
 import type { BasisExplanation } from '../../advice/pod-explanation.ts';
 import type { ResourceExplanation } from '../../advice/resources.ts';
-import { enumerate } from '../../advice/wording.ts';
+import { enumerate, sentences } from '../../advice/wording.ts';
 import type { ExplainedPod } from '../../answers/pod-explanation.ts';
 import { readableBytes } from '../../foundation/byte-text.ts';
 import { oomKilledReason } from '../../kubelet/ending-cause.ts';
@@ -25,7 +25,10 @@ export function explanationText(explained: ExplainedPod, layout: Layout): string
       ),
     ],
     ['Why this position', bullets(reasonsOf(now), layout)],
-    ['What to do', actionLines(actions, layout).slice(1)],
+    [
+      'What to do',
+      [...actionLines(actions, layout).slice(1), ...bullets(sentences(explanation.whyNoRequest), layout)],
+    ],
     [
       'What would change it',
       [

@@ -41,6 +41,7 @@ export function PodPage({ address }: { readonly address: Address }) {
             {scope.at === null && (
               <Actions actions={explanation.actions} note="Each of these helps on its own." />
             )}
+            {explanation.whyNoRequest !== null && <Notice>{explanation.whyNoRequest}</Notice>}
             <div class="columns">
               <Place title="Now" place={data.now} explanation={explanation.now} />
               {isHistoryKnown && (

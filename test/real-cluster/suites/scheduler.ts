@@ -4,6 +4,7 @@ import { setTimeout as delay } from 'node:timers/promises';
 import { gzipSync } from 'node:zlib';
 import type { Admission } from '../../../src/advice/admission.ts';
 import { groupBy } from '../../../src/foundation/maps.ts';
+import { compareText } from '../../../src/foundation/text.ts';
 import { startControlPlane } from '../control-plane.ts';
 import type { KubernetesApi } from '../kubernetes-api.ts';
 import { writeProofSection } from '../proof-sections.ts';
@@ -89,7 +90,7 @@ tolerations, node selectors, node affinity and anti-affinity.
 
 | Placed by the scheduler | Workloads | Same number of pending pods in \`admit\` |
 |---|--:|--:|
-${rows.sort().join('\n')}
+${rows.sort(compareText).join('\n')}
 
 The choice among the nodes that fit is not compared. All pods have the same priority, so there is no preemption. \`npm test\` replays the recorded run.`;
 }

@@ -20,7 +20,7 @@ export const clusterDiskPanels = [
     title: 'Nodes by disk headroom',
     description: `Space left until the nearest eviction threshold. The percentage is of the capacity, and also covers inodes. ${assumed}`,
     noValue: noHeadroom,
-    width: 14,
+    width: 11,
     height: 9,
     sortBy: 'Headroom %',
     columns: {
@@ -40,7 +40,7 @@ export const clusterDiskPanels = [
     description:
       'The five nodes with the least headroom of space or inodes at each moment, as a share of the capacity.',
     noValue: noHeadroom,
-    width: 10,
+    width: 13,
     height: 9,
     unit: 'percentunit',
     lines: { '{{cluster}} {{node}}': `bottomk(5, ${share})` },
@@ -52,8 +52,8 @@ export const nodeDiskPanels = [
     title: 'Disk headroom by signal',
     description: `Space and inodes left until each threshold, as a share of the capacity. Below 0 the kubelet deletes unused images, then evicts pods. ${assumed}`,
     noValue: noHeadroom,
-    width: 8,
-    height: 10,
+    width: 7,
+    height: 12,
     unit: 'percentunit',
     lines: { '{{signal}}': maxBy(`${nodeKey}, signal`, select(metrics.nodeDiskHeadroomRatio.name, onNode)) },
   }),
@@ -62,8 +62,8 @@ export const nodeDiskPanels = [
     description:
       'Ephemeral storage of the three largest pods at each moment. The largest is often not evicted first.',
     noValue: noOrder,
-    width: 8,
-    height: 10,
+    width: 7,
+    height: 12,
     unit: 'bytes',
     lines: { '{{namespace}}/{{pod}}': podValue(metrics.nodeDiskPodUsage, onNode) },
   }),
@@ -72,8 +72,8 @@ export const nodeDiskPanels = [
     description:
       'Pods over their ephemeral-storage request come first, then the lowest priority, then the highest usage minus request.',
     noValue: noOrder,
-    width: 8,
-    height: 10,
+    width: 10,
+    height: 12,
     sortBy: 'Rank',
     columns: {
       Rank: { expr: podValue(metrics.nodeDiskEvictionRank, onNode) },

@@ -4,6 +4,7 @@ import type { Eviction, EvictionHistory } from '../cluster/evictions.ts';
 import { NotFoundError, UsageError } from '../foundation/errors.ts';
 import { parseDurationMs } from '../foundation/time.ts';
 import { evictionEvidences } from '../kubelet/eviction-evidence.ts';
+import { PRESSURE_SIGNALS } from '../kubelet/threshold.ts';
 import type { RankedNode } from '../ranking/snapshot.ts';
 import { ladderPod, ladderPodOf } from './ladder.ts';
 import {
@@ -147,6 +148,27 @@ export function sinceOf(text: string, nowMs: number): number {
   throw new UsageError(`"${text}" must be a duration up to 31d, such as 12h or 7d`);
 }
 
+const pastPressure = z.object({
+  signal: z.enum(PRESSURE_SIGNALS).describe('For containerfs, the signal of the filesystem that it is on.'),
+  cause: z.string(),
+  why: z.string(),
+  points: z
+    .array(z.object({ at: time, available: z.number() }))
+    .describe('The hour before, in the unit of the signal.'),
+  order: z
+    .array(
+      z.object({
+        rank: z.int().nullable(),
+        namespace: z.string(),
+        pod: z.string(),
+        priority: z.int(),
+        usage: bytesOrNull,
+        request: bytesOrNull,
+      }),
+    )
+    .describe('By ephemeral storage; empty if it is unknown.'),
+});
+
 export const pastEviction = z
   .object({
     ...evictionFields,
@@ -159,6 +181,9 @@ export const pastEviction = z
       .array(ladderPod)
       .describe('Pods of the node in eviction order when the pod was last seen running.'),
     memory: nodeMemory,
+    pressure: pastPressure
+      .nullable()
+      .describe('For disk space, inodes and process IDs. The fields rank, why and order are about memory.'),
     remedies: sentences.describe(
       'Changes that would each have kept the pod until the end of the incident, tested in the simulator.',
     ),

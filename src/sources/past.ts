@@ -2,19 +2,21 @@ import NodeCache from 'node-cache';
 import pLimit from 'p-limit';
 import { probableCaveat } from '../advice/history-wording.ts';
 import { explainEviction, unexplainedBy } from '../advice/past-eviction.ts';
+import { explainPastPressure, type PastPressure, pressureSignalOf } from '../advice/past-pressure.ts';
 import { hoursOf, incidentPeriod } from '../advice/planner/incident.ts';
 import { type Eviction, type EvictionHistory, isForMemory, joinEvictions } from '../cluster/evictions.ts';
 import { clustersOf, joinKey } from '../cluster/keys.ts';
 import { podSpecsRemedy } from '../cluster/order-doubts.ts';
+import { filesystemOf } from '../cluster/pressure-facts.ts';
 import { problem } from '../cluster/problem.ts';
 import { NotFoundError, UsageError } from '../foundation/errors.ts';
 import { type Clock, formatMoment } from '../foundation/time.ts';
 import { askSamples, type Backend } from '../inputs/ask-in-parts.ts';
 import { collectEvictions } from '../inputs/eviction-inputs.ts';
-import { collectNodeHour, type NodeHour } from '../inputs/node-hour.ts';
+import { collectDiskHour, collectNodeHour, type NodeHour } from '../inputs/node-hour.ts';
 import { inCluster, series } from '../inputs/scope.ts';
 import { groupBy, labelMatcher } from '../prometheus/promql.ts';
-import type { Snapshot } from '../ranking/snapshot.ts';
+import type { RankedNode, Snapshot } from '../ranking/snapshot.ts';
 import { type RefreshParts, refreshOnce, UnusableInputsError } from './refresh.ts';
 
 /** How far back to search for the oldest data. */
@@ -108,7 +110,21 @@ export async function explainPastEviction(
     ),
   ];
   if (eviction.evidence === 'probable') caveats.unshift(probableCaveat);
-  return { ...explained, caveats };
+  return { ...explained, pressure: await pressureBefore(eviction, node, parts), caveats };
+}
+
+async function pressureBefore(
+  eviction: Eviction,
+  ranked: RankedNode,
+  { client, scope }: Backend,
+): Promise<PastPressure | undefined> {
+  const signal = pressureSignalOf(eviction, ranked);
+  if (signal === undefined) return undefined;
+  const filesystem = filesystemOf(signal);
+  const hour =
+    filesystem &&
+    (await collectDiskHour(ranked.node, filesystem, { client, scope, timeMs: eviction.afterMs }));
+  return explainPastPressure(eviction, signal, ranked, hour ?? []);
 }
 
 /** A node, or a pod on it. */

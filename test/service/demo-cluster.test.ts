@@ -3,6 +3,7 @@ import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { seriesOf } from '../../demo/cluster/cluster-series.ts';
 import { buildDemoCluster } from '../../demo/cluster/demo-cluster.ts';
 import { caseNodes } from '../../demo/cluster/demo-nodes.ts';
+import { withDiskIncident } from '../../demo/cluster/disk-incident.ts';
 import { hourMs, minuteMs } from '../../demo/cluster/units.ts';
 import type { Ladder } from '../../src/answers/ladder.ts';
 import type { NodeList } from '../../src/answers/nodes.ts';
@@ -13,7 +14,7 @@ import { startTestService, type TestService } from '../support/service.ts';
 import { until } from '../support/until.ts';
 
 // All cases, with few ordinary pods.
-const cluster = buildDemoCluster({ nowMs: Date.now(), nodes: 16, pods: 1 });
+const cluster = withDiskIncident(buildDemoCluster({ nowMs: Date.now(), nodes: 16, pods: 1 }));
 const classes = Object.entries(cluster.priorityClasses).map(([name, value]) => `${name}=${value}`);
 
 // One refresh is enough, because the store no longer changes.

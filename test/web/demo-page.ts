@@ -2,6 +2,7 @@ import type { Page } from 'playwright-core';
 import { expect } from 'vitest';
 import { seriesOf } from '../../demo/cluster/cluster-series.ts';
 import { buildDemoCluster } from '../../demo/cluster/demo-cluster.ts';
+import type { DemoCluster } from '../../demo/cluster/description.ts';
 import { hourMs, minuteMs } from '../../demo/cluster/units.ts';
 import { startPrometheusWith } from '../support/prometheus.ts';
 import { startTestService, type TestService } from '../support/service.ts';
@@ -11,8 +12,9 @@ import { openPage, startBrowser } from './browser.ts';
  * The built service on a small demo cluster in a real Prometheus: all case nodes, few ordinary pods, the last hours.
  * It refreshes once, so that the data stays the same during the tests.
  */
-async function startDemoService(): Promise<{ readonly service: TestService; stop(): Promise<void> }> {
-  const cluster = buildDemoCluster({ nowMs: Date.now(), nodes: 16, pods: 1 });
+async function startDemoService(
+  cluster: DemoCluster,
+): Promise<{ readonly service: TestService; stop(): Promise<void> }> {
   const classes = Object.entries(cluster.priorityClasses).map(([name, value]) => `${name}=${value}`);
   const { nowMs } = cluster;
   const prometheus = await startPrometheusWith(
@@ -41,8 +43,8 @@ async function startDemoService(): Promise<{ readonly service: TestService; stop
 }
 
 /** The page of that service, in a browser. */
-export async function startDemoPage() {
-  const [browser, { service, stop }] = await Promise.all([startBrowser(), startDemoService()]);
+export async function startDemoPage(cluster = buildDemoCluster({ nowMs: Date.now(), nodes: 16, pods: 1 })) {
+  const [browser, { service, stop }] = await Promise.all([startBrowser(), startDemoService(cluster)]);
   return {
     service,
     /** Opens a view and waits until it shows the text. */

@@ -5,7 +5,7 @@ import { metrics } from '../../../src/service/metrics/catalogue.ts';
 import { nodeDiskPanels } from '../disk-panels.ts';
 import { evictionMarks, layOut, variables } from '../layout.ts';
 import { links } from '../links.ts';
-import { colors, groups, qosClasses } from '../look.ts';
+import { colors, groups, qosClasses, yesIsBad } from '../look.ts';
 import { stat, timeSeries } from '../panels.ts';
 import {
   growth,
@@ -43,7 +43,7 @@ const state = [
     title: 'Headroom',
     description:
       'How much more memory the pods can use before the kubelet evicts the first one. Negative while it evicts.',
-    width: 6,
+    width: 5,
     expr: headroomOf(onNode),
     ...bytes,
     level: 'headroom',
@@ -52,24 +52,33 @@ const state = [
     title: 'Available',
     description:
       'The eviction signal memory.available: memory of the machine minus the working set of the node. It differs from what `free` shows.',
-    width: 6,
+    width: 5,
     expr: nodeValue(metrics.nodeMemoryAvailable, onNode),
     ...bytes,
   }),
   stat({
     title: 'Used outside pods',
     description: 'Memory of system services, their page cache, and reserved huge pages.',
-    width: 6,
+    width: 5,
     expr: outsidePods,
     ...bytes,
   }),
   stat({
     title: 'Requested',
     description: 'Memory requests of all pods, as a share of allocatable memory.',
-    width: 6,
+    width: 5,
     expr: `${nodeValue(metrics.nodeMemoryRequests, onNode)} / ${nodeValue(metrics.nodeMemoryAllocatable, onNode)}`,
     unit: 'percentunit',
     level: 'fullness',
+  }),
+  stat({
+    title: 'Disk or PID pressure',
+    description:
+      'Whether the node reports DiskPressure or PIDPressure. The kubelet then evicts in a different order than for memory.',
+    noValue: 'Unknown without kube_node_status_condition',
+    width: 4,
+    expr: nodeValue(metrics.nodePressure, 'condition!="MemoryPressure"', onNode),
+    shown: yesIsBad,
   }),
 ];
 
@@ -193,7 +202,7 @@ export const node = layOut({
   variables: [variables.cluster, variables.node],
   annotations: [evictionMarks],
   rows: {
-    'Which pods are evicted first?': [...state, order],
+    'Which pods are evicted first for memory?': [...state, order],
     'What uses the memory?': memory,
     'What fills the disk?': nodeDiskPanels,
     Evictions: evictions,

@@ -1,4 +1,5 @@
 import { otherCauseText, signalText } from '../../advice/history-wording.ts';
+import { amountText } from '../../advice/signal-wording.ts';
 import { periodText, sentences } from '../../advice/wording.ts';
 import type { EvictionRow, PastEviction } from '../../answers/past.ts';
 import { type Answer, findingFormats, joinFindings } from '../terminal/output.ts';
@@ -59,8 +60,13 @@ export function evictionFormats(eviction: PastEviction): Answer {
   );
   const head = `${namespace}/${pod} was ${evidence === 'probable' ? 'probably ' : ''}evicted from ${node}`;
   const otherCause = otherCauseText(eviction);
-  if (otherCause !== undefined)
-    return joinFindings([findingFormats({ head, notes: [`${facts.join(', ')}. ${otherCause}`] })]);
+  if (otherCause !== undefined) {
+    const { pressure } = eviction;
+    return joinFindings([
+      findingFormats({ head, notes: sentences(`${facts.join(', ')}. ${otherCause}`, pressure?.cause) }),
+      ...(pressure ? pressureFindings(pressure) : []),
+    ]);
+  }
   const prevention = [...remedies, ...replay];
   const cause = memory.cause ?? 'The samples of the hour before show no large growth.';
   return joinFindings([
@@ -85,4 +91,28 @@ export function evictionFormats(eviction: PastEviction): Answer {
       notes: prevention.length === 0 ? ['Unknown: data of the pod is missing.'] : prevention,
     }),
   ]);
+}
+
+function pressureFindings({ signal, why, order, points }: NonNullable<PastEviction['pressure']>): Answer[] {
+  const ofPod = findingFormats({
+    head: 'Why this pod',
+    notes: [why],
+    rows: order.slice(0, shownPods),
+    columns: [
+      { title: '#', align: 'right', text: ({ rank }) => String(rank ?? '-') },
+      { title: 'POD', text: ({ namespace, pod }) => `${namespace}/${pod}` },
+      { title: 'PRIORITY', align: 'right', text: ({ priority }) => String(priority) },
+      { title: 'DISK USED', align: 'right', text: ({ usage }) => mebibytes(usage) },
+      { title: 'REQUEST', align: 'right', text: ({ request }) => mebibytes(request) },
+    ],
+  });
+  const ofHour = findingFormats({
+    head: `${signal} in the hour before`,
+    rows: points,
+    columns: [
+      { title: 'TIME (UTC)', text: ({ at }) => at.slice(11, 16) },
+      { title: 'AVAILABLE', align: 'right', text: ({ available }) => amountText(available, signal) },
+    ],
+  });
+  return points.length === 0 ? [ofPod] : [ofPod, ofHour];
 }

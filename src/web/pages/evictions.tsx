@@ -8,6 +8,7 @@ import { LastHour } from '../parts/last-hour.tsx';
 import { Answer, Card, Facts, PageHead, Sentences } from '../parts/layout.tsx';
 import { SortedTable } from '../parts/long-table.tsx';
 import { NodeLink, PodLink } from '../parts/names.tsx';
+import { PastShortage } from '../parts/signals.tsx';
 import { type Column, Table } from '../parts/table.tsx';
 import { orderColumns } from './pod-columns.tsx';
 
@@ -114,10 +115,11 @@ export function EvictionPage({ address }: { readonly address: Address }) {
 }
 
 function Explained({ eviction }: { readonly eviction: PastEviction }) {
-  const { namespace, cluster, node, after, signal, rank, replacement, why, memory, remedies, caveats } =
+  const { namespace, cluster, node, after, signal, rank, replacement, pressure, memory, remedies, caveats } =
     eviction;
   const prevention = [...remedies, ...eviction.replay];
   const scope = { cluster, at: after };
+  const why = pressure?.why ?? eviction.why;
   const otherCause = otherCauseText(eviction);
   return (
     <>
@@ -128,7 +130,7 @@ function Explained({ eviction }: { readonly eviction: PastEviction }) {
             (signalText(eviction) === null
               ? 'The eviction signal is unknown.'
               : `${node} was short of memory.`)}{' '}
-          {otherCause === undefined && memory.cause}
+          {otherCause === undefined ? memory.cause : pressure?.cause}
         </p>
         {why !== null && (
           <p>
@@ -142,7 +144,10 @@ function Explained({ eviction }: { readonly eviction: PastEviction }) {
           Node: <NodeLink node={node} {...scope} />,
           Signal: signalText(eviction),
           Evidence: eviction.evidence,
-          'Rank just before': rank,
+          'Rank just before':
+            rank ??
+            pressure?.order.find((one) => one.namespace === namespace && one.pod === eviction.pod)?.rank ??
+            null,
           'Replaced by':
             replacement === null ? (
               <Unknown text="no other pod" />
@@ -151,6 +156,7 @@ function Explained({ eviction }: { readonly eviction: PastEviction }) {
             ),
         }}
       />
+      {pressure && <PastShortage pressure={pressure} scope={scope} />}
       <div class="columns">
         {otherCause === undefined && (
           <Card title="The hour before (UTC)">
@@ -163,14 +169,16 @@ function Explained({ eviction }: { readonly eviction: PastEviction }) {
           </Card>
         )}
       </div>
-      <Card title={`${otherCause === undefined ? 'Eviction order' : 'Order for memory'} just before`}>
-        <Table
-          label="Eviction order"
-          columns={orderColumns}
-          rows={eviction.order.map((one) => ({ ...one, node, ...scope }))}
-        />
-        <Sentences title="Caveats" sentences={caveats} />
-      </Card>
+      {otherCause === undefined && (
+        <Card title="Eviction order just before">
+          <Table
+            label="Eviction order"
+            columns={orderColumns}
+            rows={eviction.order.map((one) => ({ ...one, node, ...scope }))}
+          />
+        </Card>
+      )}
+      <Sentences title="Caveats" sentences={caveats} />
     </>
   );
 }

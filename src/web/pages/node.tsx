@@ -9,6 +9,7 @@ import { SelectField } from '../parts/fields.tsx';
 import { LastHour } from '../parts/last-hour.tsx';
 import { Absent, Answer, Card, Facts, PageHead, sentence } from '../parts/layout.tsx';
 import { StateChip } from '../parts/names.tsx';
+import { SignalOrder, Signals } from '../parts/signals.tsx';
 import { Table } from '../parts/table.tsx';
 import { TimePicker } from '../parts/time.tsx';
 import { useHistoryKnown, useResource } from '../service.tsx';
@@ -29,7 +30,11 @@ export function NodePage({ address }: { readonly address: Address }) {
       <Answer to={apiPath(path, scope)} what="node">
         {(node: NodeDetail) => (
           <>
-            <Verdict node={node} cause={lastHour.data?.cause ?? node.outsideUse} />
+            <Verdict
+              node={node}
+              cause={isAboutMemory(node) ? (lastHour.data?.cause ?? node.outsideUse) : null}
+            />
+            {!isAboutMemory(node) && <OtherSignals node={node} address={address} />}
             {scope.at === null && <Actions actions={node.actions} note="In this order:" />}
             <div class="columns">
               <Memory node={node} />
@@ -42,9 +47,21 @@ export function NodePage({ address }: { readonly address: Address }) {
               </Card>
             </div>
             <EvictionOrder node={node} address={address} />
+            {isAboutMemory(node) && <OtherSignals node={node} address={address} />}
           </>
         )}
       </Answer>
+    </>
+  );
+}
+
+const isAboutMemory = ({ signal }: NodeDetail): boolean => signal === 'memory.available';
+
+function OtherSignals({ node, address }: { readonly node: NodeDetail; readonly address: Address }) {
+  return (
+    <>
+      <Signals node={node} scope={address.scope} />
+      {node.pressureOrder && <SignalOrder {...node.pressureOrder} scope={address.scope} />}
     </>
   );
 }
@@ -101,7 +118,7 @@ function EvictionOrder({ node, address }: { readonly node: NodeDetail; readonly 
   const shown = basis === 'now' ? node : atPeaks.data;
   return (
     <Card
-      title="Eviction order"
+      title={isAboutMemory(node) ? 'Eviction order' : 'Order for memory'}
       tools={
         isHistoryKnown && (
           <SelectField

@@ -1,5 +1,7 @@
+import { amountText, resourceTitles } from '../../advice/signal-wording.ts';
 import { count } from '../../advice/wording.ts';
 import type { NodeList, NodeRow } from '../../answers/nodes.ts';
+import { SIGNALS } from '../../kubelet/threshold.ts';
 import { exceptionNames } from '../../ranking/memory-eviction.ts';
 import { type Address, apiPath, replaceParameters } from '../address.ts';
 import { Bytes, Unknown, wholeText } from '../parts/amount.tsx';
@@ -45,8 +47,8 @@ export function NodesPage({ address }: { readonly address: Address }) {
   );
 }
 
-function matches({ node, cluster = '', firstToGo }: NodeRow, search: string): boolean {
-  const next = firstToGo === null ? '' : `${firstToGo.namespace}/${firstToGo.pod}`;
+function matches({ node, cluster = '', nextPod }: NodeRow, search: string): boolean {
+  const next = nextPod === null ? '' : `${nextPod.namespace}/${nextPod.pod}`;
   return `${cluster} ${node} ${next}`.toLowerCase().includes(search.trim().toLowerCase());
 }
 
@@ -77,6 +79,20 @@ function outsidePodsBytes(node: NodeRow): number | undefined {
   return node.complete ? memoryParts([node]).find(({ tone }) => tone === 'system')?.bytes : undefined;
 }
 
+type WorstSignal = Pick<NodeRow, 'signal' | 'signals'>;
+
+function worstHeadroom({ signal, signals }: WorstSignal): number | null {
+  return signals.find((one) => one.signal === signal)?.headroom ?? null;
+}
+
+function WorstHeadroom(row: WorstSignal) {
+  const headroom = worstHeadroom(row);
+  if (headroom === null) return <Unknown />;
+  return (
+    <strong class={headroom < 0 ? 'alarming tone-evicting' : ''}>{amountText(headroom, row.signal)}</strong>
+  );
+}
+
 const columns: readonly Column<NodeRow>[] = [
   {
     label: 'Node',
@@ -87,39 +103,47 @@ const columns: readonly Column<NodeRow>[] = [
       <>
         <NodeLink {...row} /> <span class="minor">{row.cluster}</span>{' '}
         {row.state === 'unknown' && <StateChip state="unknown" />}
+        {row.signal !== 'memory.available' && (
+          <span class={`chip tone-${row.state}`} title={row.signal}>
+            {resourceTitles[SIGNALS[row.signal].resource]}
+          </span>
+        )}
       </>
     ),
   },
-  bytesColumn('Headroom', (row) => row.headroomBytes, {
+  bytesColumn('Headroom', worstHeadroom, {
     width: '110px',
     isSmallestFirst: true,
-    cell: ({ headroomBytes, headroomIsUpperBound }) => (
-      <strong class={(headroomBytes ?? 0) < 0 ? 'alarming tone-evicting' : ''}>
-        <Bytes value={headroomIsUpperBound ? null : headroomBytes} atMost={headroomBytes} />
-      </strong>
-    ),
+    cell: ({ headroomBytes, headroomIsUpperBound, ...row }) =>
+      row.signal !== 'memory.available' ? (
+        <WorstHeadroom {...row} />
+      ) : (
+        <strong class={(headroomBytes ?? 0) < 0 ? 'alarming tone-evicting' : ''}>
+          <Bytes value={headroomIsUpperBound ? null : headroomBytes} atMost={headroomBytes} />
+        </strong>
+      ),
   }),
   {
     label: 'Next eviction',
     kind: 'long',
     width: '22%',
-    value: ({ firstToGo }) => firstToGo && `${firstToGo.namespace}/${firstToGo.pod}`,
-    cell: ({ firstToGo, cluster, complete, orderWarning, memoryException }) =>
-      firstToGo === null ? (
+    value: ({ nextPod }) => nextPod && `${nextPod.namespace}/${nextPod.pod}`,
+    cell: ({ nextPod, cluster, complete, orderWarning, memoryException, signal }) =>
+      nextPod === null ? (
         <Unknown
           text={
             (memoryException && exceptionNames[memoryException]) ??
-            (complete ? 'none' : 'unknown: data is missing')
+            (complete && signal === 'memory.available' ? 'none' : 'unknown: data is missing')
           }
         />
       ) : (
         <>
-          {orderWarning !== null && (
+          {orderWarning !== null && signal === 'memory.available' && (
             <span class="minor" title={orderWarning}>
               uncertain:{' '}
             </span>
           )}
-          <PodLink {...firstToGo} cluster={cluster} />
+          <PodLink {...nextPod} cluster={cluster} />
         </>
       ),
   },

@@ -58,8 +58,6 @@ export function requireHistory({ windowCoverageRatio: ratio }: Snapshot): void {
   throw new CommandError(`peaks are unknown: ${read}`, { remedy: 'use --prometheus.url' });
 }
 
-export { readText };
-
 /** Reads a KubeletConfiguration as this kubelet would; `-` is standard input. @throws FileError, KubeletConfigError */
 export async function readKubeletConfig(file: string, rules: KubeletRules, context: CommandContext) {
   const config = parseKubeletConfig(await readText(file), rules);

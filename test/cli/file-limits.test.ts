@@ -87,9 +87,9 @@ describe.skipIf(missingBuild() !== '')(`the limits on files${missingBuild()}`, {
     expect(bytes).toBeLessThan(512e6);
   });
 
-  test('standard input has the same limit', () => {
-    const { stderr, bytes } = run(['message'], { input: Buffer.alloc(64 * Mi + 1, 'a') });
-    expect(stderr).toContain('standard input: is larger than the limit of 64 MiB');
+  test('standard input has a limit, too', () => {
+    const { stderr, bytes } = run(['message'], { input: Buffer.alloc(16 * Mi + 1, 'a') });
+    expect(stderr).toContain('standard input: is larger than the limit of 16 MiB');
     expect(bytes).toBeLessThan(512e6);
   });
 

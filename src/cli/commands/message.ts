@@ -1,4 +1,5 @@
 import type { Command } from 'commander';
+import { mebibyte } from '../../foundation/byte-units.ts';
 import { UsageError } from '../../foundation/errors.ts';
 import { readText } from '../../foundation/files.ts';
 import type { RankedNode } from '../../ranking/snapshot.ts';
@@ -7,6 +8,9 @@ import { load } from '../load-source.ts';
 import { addSourceOptions, chooseSource, kubectlFlags, type SourceOptions } from '../source-options.ts';
 import { type OutputOptions, outputOption } from '../terminal/output.ts';
 import { printMeaning } from '../views/message.ts';
+
+/** The search holds several copies of the text. */
+const longestTextBytes = 16 * mebibyte;
 
 interface MessageOptions extends SourceOptions, OutputOptions {
   readonly node?: string;
@@ -30,7 +34,7 @@ export function define(command: Command, context: CommandContext): void {
   command.action(async (text: string | undefined, given: MessageOptions) => {
     if (text === undefined && process.stdin.isTTY)
       throw new UsageError('no message: pass it as an argument or on standard input');
-    const message = text === undefined || text === '-' ? await readText('-') : text;
+    const message = text === undefined || text === '-' ? await readText('-', longestTextBytes) : text;
     const nodes = await nodesToCompare(given, context);
     printMeaning(message, { context, output: given.output, nodes });
   });

@@ -111,7 +111,7 @@ const columns: readonly Column<NodeRow>[] = [
       </>
     ),
   },
-  bytesColumn('Headroom', worstHeadroom, {
+  bytesColumn<NodeRow>('Headroom', worstHeadroom, {
     width: '110px',
     isSmallestFirst: true,
     cell: ({ headroomBytes, headroomIsUpperBound, ...row }) =>

@@ -88,16 +88,24 @@ function Summary({
 }) {
   const { namespace, cluster } = pod;
   const isNext = now.rank === 1;
-  const node = useResource<NodeDetail>(isNext ? apiPath(['nodes', pod.node], scope) : undefined).data;
+  const { data } = useResource<NodeDetail>(isNext ? apiPath(['nodes', pod.node], scope) : undefined);
+  // The rank is for memory, so the state of another signal says nothing about it.
+  const isShortOfOther = data !== undefined && data.signal !== 'memory.available';
+  const node = isShortOfOther ? undefined : data;
   return (
     <>
+      {pod.pressureWarnings.map((warning) => (
+        <Notice key={warning} tone="warning">
+          {warning}
+        </Notice>
+      ))}
       <section
         class={`card verdict tone-${explanation.distance.bytes === 0 ? 'evicting' : node?.state}`}
         aria-label="Summary"
       >
         {isNext && (
           <p>
-            <strong>Evicted next.</strong>{' '}
+            <strong>{isShortOfOther ? 'Evicted first for memory.' : 'Evicted next.'}</strong>{' '}
             {node && (
               <>
                 Its node is <StateChip state={node.state} />

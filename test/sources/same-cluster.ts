@@ -148,6 +148,7 @@ function nodeObject({ name, capacityBytes, allocatableBytes }: DemoNode) {
     capacity: { memory: String(capacityBytes) },
     allocatable: { memory: String(allocatableBytes) },
     nodeInfo: { kubeletVersion: 'v1.36.0' },
+    conditions: ['MemoryPressure', 'DiskPressure', 'PIDPressure'].map((type) => ({ type, status: 'False' })),
   };
   return { apiVersion: 'v1', kind: 'Node', metadata: { name }, status };
 }

@@ -1,4 +1,5 @@
 import { afterAll, describe, expect, it } from 'vitest';
+import { compareText } from '../../src/foundation/text.ts';
 import { startSession } from '../cli/session.ts';
 import { recordedJson, recordedText } from './recordings.ts';
 
@@ -122,7 +123,8 @@ it('notices a shortage of inodes and of process IDs', async () => {
 });
 
 describe("a pod's own limits", () => {
-  const near = async (edit?: Edit) => names((await nodeOf(...files('before', edit))).nearLimits).sort();
+  const near = async (edit?: Edit) =>
+    names((await nodeOf(...files('before', edit))).nearLimits).sort(compareText);
 
   it('are announced for the two pods that were evicted next', async () => {
     expect(await near()).toEqual(['ephlimit', 'sizelimit']);

@@ -1,0 +1,253 @@
+/** Pastes what evictrank prints into a shell, and checks that it has the stated effect. */
+
+import assert from 'node:assert/strict';
+import { execFile } from 'node:child_process';
+import { mkdirSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { setTimeout as delay } from 'node:timers/promises';
+import { fileURLToPath } from 'node:url';
+import { promisify } from 'node:util';
+import { type Action, shellWord } from '../../../src/advice/commands.ts';
+import { mebibyte } from '../../../src/foundation/byte-units.ts';
+import { createNamespace, startControlPlane } from '../control-plane.ts';
+import type { KubernetesApi } from '../kubernetes-api.ts';
+import { type ClusterNode, nodeAddress, startNode } from '../node.ts';
+import { prometheusUrl, startMonitoring } from '../observers.ts';
+import { installedVersions } from '../parts/parts.ts';
+import { memoryFiles } from '../pods.ts';
+import { until } from '../processes.ts';
+import { writeProofSection } from '../proof-sections.ts';
+import type { Suite } from '../suite.ts';
+import { filler, shop, workloadManifest } from './patches/workloads.ts';
+
+interface Cluster {
+  readonly folder: string;
+  readonly api: KubernetesApi;
+  readonly node: ClusterNode;
+}
+
+interface PodObject {
+  readonly metadata: { readonly name: string; readonly uid: string; readonly deletionTimestamp?: string };
+  readonly status: {
+    readonly phase: string;
+    readonly reason?: string;
+    readonly containerStatuses?: readonly { readonly restartCount: number }[];
+    readonly initContainerStatuses?: readonly { readonly restartCount: number }[];
+  };
+}
+
+interface NodeAnswer {
+  readonly headroomBytes: number;
+  readonly actions: readonly Action[];
+  readonly pods: readonly { namespace: string; pod: string; group: string; usageBytes: number }[];
+}
+
+const rows = [...shop, filler];
+const program = fileURLToPath(new URL('../../../dist/main.js', import.meta.url));
+const evictrank = `${shellWord(process.execPath)} ${shellWord(program)}`;
+/** The file has no current context, so a command that lacks either option fails. */
+const target = `--kubeconfig 'my config' --context prod`;
+const shortageMib = 200;
+
+export const suite: Suite = {
+  async run({ root, image }) {
+    const cluster = await startCluster(root, image);
+    const before = await untilMeasured(cluster, 'exceeds_request');
+    const lossMib = Math.round(before.headroomBytes / mebibyte) + shortageMib;
+    const protection = await shell(
+      cluster,
+      `${evictrank} protect -n shop --loss ${lossMib}Mi -o patch ${target}`,
+    );
+    // Prometheus must scrape the pods first.
+    await delay(20_000);
+    const review = await shell(
+      cluster,
+      `${evictrank} review -n shop --patch --prometheus.url=${prometheusUrl}`,
+    );
+    // Prometheus doesn't have the pod-level request.
+    assert.equal(countPatches(review), shop.length - 1, review);
+    await applyPatches(cluster, review, '--dry-run=server');
+    const { resizes, rollouts } = await followPodAdvice(cluster);
+    assert.equal(countPatches(protection), shop.length, protection);
+    await applyPatches(cluster, protection);
+    await untilRolledOut(cluster);
+    const nodeCommands = await followNodeAdvice(cluster);
+    await surviveLoss(cluster, lossMib);
+    writeProofSection(
+      'patches',
+      `## Commands and patches
+
+\`npm run test:cluster -- patches\` runs what evictrank prints, unedited, on one node of Kubernetes ${installedVersions().Kubernetes}. Its ${shop.length} workloads
+exceed their requests. They have a native sidecar, two containers, pod-level resources, a \`resizePolicy\` that restarts, and no request.
+The cluster is reachable only with \`--kubeconfig\` and \`--context\`. The test fails if a command or patch is rejected.
+
+| Printed by | Accepted | Checked afterward |
+|---|---|---|
+| \`pod\`, in place | ${resizes} commands | The pods are within their requests. A container restarts only if that was announced. |
+| \`pod\`, for the workload | ${rollouts} commands | The new pods are within their requests. |
+| \`node\` | ${nodeCommands} commands | After the uncordon, all workloads run. |
+| \`protect -o patch\` | ${countPatches(protection)} patches | A process outside pods takes the stated ${lossMib} MiB. The kubelet evicts another pod and no protected one. |
+| \`review --patch\` | ${countPatches(review)} patches | Nothing: this is a dry run on the API server. |
+
+Not tested here: priority classes, changed limits, lowered requests, and the \`ssh\` command.`,
+    );
+  },
+};
+
+async function startCluster(root: string, image: string): Promise<Cluster> {
+  const api = await startControlPlane(root);
+  const address = nodeAddress('n1', 0);
+  const kubelet = { evictionHard: { 'memory.available': '500Mi' } };
+  const setup = { name: 'n1', pods: rows, mib: 2800, kubelet, kubeletFlags: ['--housekeeping-interval=5s'] };
+  const [node] = await Promise.all([
+    startNode(setup, address, { root, image, api }),
+    createNamespace('shop', api),
+    createNamespace('other', api),
+    startMonitoring(root, { kubeconfig: join(root, 'kubeconfig'), nodes: [address] }),
+  ]);
+  const folder = join(root, 'user');
+  const workloads = rows.map((row) => workloadManifest(row, row === filler ? 'other' : 'shop', node));
+  mkdirSync(folder);
+  writeFileSync(
+    join(folder, 'base.json'),
+    JSON.stringify({ apiVersion: 'v1', kind: 'List', items: workloads }),
+  );
+  writeFileSync(
+    join(folder, 'kustomization.yaml'),
+    'resources: [base.json]\npatches: [{path: memory.yaml}]\n',
+  );
+  writeFileSync(join(folder, 'empty'), '');
+  const cluster = { folder, api, node };
+  await shell(
+    cluster,
+    `kubectl --kubeconfig ../kubeconfig config view --flatten > 'my config'
+export KUBECONFIG='my config'
+kubectl config rename-context "$(kubectl config current-context)" prod
+kubectl config unset current-context
+kubectl create -f base.json ${target}`,
+  );
+  return cluster;
+}
+
+/** Rejects unless the script exits with 0. */
+async function shell({ folder }: Cluster, script: string): Promise<string> {
+  const env = { PATH: process.env.PATH, HOME: folder, KUBECONFIG: join(folder, 'empty') };
+  return (await promisify(execFile)('sh', ['-ec', script], { cwd: folder, env })).stdout;
+}
+
+async function paste(cluster: Cluster, command: string): Promise<void> {
+  process.stdout.write(`$ ${command}\n${await shell(cluster, command)}`);
+}
+
+function countPatches(text: string): number {
+  return text.match(/^kind: /gm)?.length ?? 0;
+}
+
+/** Replaces the workloads, so that no earlier change remains. */
+async function applyPatches(cluster: Cluster, patches: string, options = ''): Promise<void> {
+  process.stdout.write(patches);
+  writeFileSync(join(cluster.folder, 'memory.yaml'), patches);
+  await paste(cluster, `kubectl kustomize -o all.yaml && kubectl replace -f all.yaml ${options} ${target}`);
+}
+
+async function podsIn({ api }: Cluster, namespace: string): Promise<readonly PodObject[]> {
+  return (await api.get<{ items: PodObject[] }>(`/api/v1/namespaces/${namespace}/pods`)).items;
+}
+
+function restartsOf({ status }: PodObject): number {
+  const containers = [...(status.containerStatuses ?? []), ...(status.initContainerStatuses ?? [])];
+  return containers.reduce((sum, { restartCount }) => sum + restartCount, 0);
+}
+
+async function readNode(cluster: Cluster): Promise<NodeAnswer> {
+  return JSON.parse(await shell(cluster, `${evictrank} node n1 -o json ${target}`)).nodes[0];
+}
+
+/** Waits until each workload has one pod that uses all its memory, and the pods of the shop are in a group. */
+function untilMeasured(cluster: Cluster, group: string, only?: readonly string[]): Promise<NodeAnswer> {
+  return until(`pods in the group ${group}`, 240, async () => {
+    const objects = [...(await podsIn(cluster, 'shop')), ...(await podsIn(cluster, 'other'))];
+    const states = objects.map(({ metadata, status }) => metadata.deletionTimestamp ?? status.phase);
+    assert.deepEqual(states, Array(rows.length).fill('Running'));
+    await delay(4000);
+    const answer = await readNode(cluster);
+    for (const row of rows) {
+      const found = answer.pods.find(({ pod }) => pod.startsWith(row.name));
+      const usedMib = Object.values(memoryFiles(row)).reduce((sum, mib) => sum + mib);
+      assert.ok(found && found.usageBytes >= usedMib * mebibyte, `${row.name} is still starting`);
+      if (row !== filler && (only?.includes(found.pod) ?? true)) assert.equal(found.group, group, row.name);
+    }
+    return answer;
+  });
+}
+
+async function untilRolledOut(cluster: Cluster): Promise<void> {
+  await shell(cluster, `kubectl rollout status -n shop deployment,statefulset --timeout=240s ${target}`);
+  await untilMeasured(cluster, 'within_request');
+}
+
+async function followPodAdvice(cluster: Cluster): Promise<Record<'resizes' | 'rollouts', number>> {
+  const actions: (Action & { readonly pod: string })[] = [];
+  for (const { metadata } of await podsIn(cluster, 'shop')) {
+    const text = await shell(cluster, `${evictrank} pod shop/${metadata.name} -o json ${target}`);
+    for (const action of JSON.parse(text).explanation.actions)
+      actions.push({ ...action, pod: metadata.name });
+  }
+  const resizes = actions.filter(({ command }) => command.includes('--subresource resize'));
+  const rollouts = actions.filter((action) => !resizes.includes(action));
+  assert.equal(resizes.length, 3, 'all but the pod-level and the BestEffort pod can be resized');
+  assert.equal(rollouts.length, shop.length);
+  for (const { command } of resizes) await paste(cluster, command);
+  await untilMeasured(
+    cluster,
+    'within_request',
+    resizes.map(({ pod }) => pod),
+  );
+  const announced = resizes.filter(({ effect }) => effect.includes('resizePolicy')).map(({ pod }) => pod);
+  await until('the announced restarts', 60, async () => {
+    const restarted = (await podsIn(cluster, 'shop')).filter((pod) => restartsOf(pod) > 0);
+    assert.deepEqual(
+      restarted.map(({ metadata }) => metadata.name),
+      announced,
+    );
+    return true;
+  });
+  for (const { command } of rollouts) await paste(cluster, command);
+  await untilRolledOut(cluster);
+  return { resizes: resizes.length, rollouts: rollouts.length };
+}
+
+/** Makes the node tight, because it gets no commands otherwise. Returns their number. */
+async function followNodeAdvice(cluster: Cluster): Promise<number> {
+  let takenMib = 0;
+  const actions = await until('commands for the node', 120, async () => {
+    const { actions, headroomBytes } = await readNode(cluster);
+    if (actions.length > 0) return actions;
+    // In steps, because the stats may still include pods that were just replaced.
+    takenMib += headroomBytes / mebibyte - 80;
+    cluster.node.setMemory('daemon', takenMib);
+    await delay(15_000);
+    throw new Error(`none at ${headroomBytes} bytes of headroom`);
+  });
+  cluster.node.setMemory('daemon', 1);
+  const commands = [...actions.map(({ command }) => command), ...actions.flatMap(({ undo }) => undo ?? [])];
+  for (const command of commands) await paste(cluster, command);
+  await untilMeasured(cluster, 'within_request');
+  return commands.length;
+}
+
+async function surviveLoss(cluster: Cluster, lossMib: number): Promise<void> {
+  const states = async (): Promise<unknown> =>
+    (await podsIn(cluster, 'shop')).map((pod) => [pod.metadata.uid, pod.status.phase, restartsOf(pod)]);
+  const before = await states();
+  // The test's pods tolerate memory pressure, so an evicted one would return at once.
+  await shell(cluster, `kubectl cordon n1 ${target}`);
+  cluster.node.setMemory('daemon', 1 + lossMib);
+  await until('an eviction', 120, async () =>
+    (await podsIn(cluster, 'other')).find(({ status }) => status.reason === 'Evicted'),
+  );
+  // Two more rounds of the eviction manager.
+  await delay(25_000);
+  assert.ok((await readNode(cluster)).headroomBytes > 0, 'the node is still short of memory');
+  assert.deepEqual(await states(), before);
+}

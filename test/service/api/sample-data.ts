@@ -94,6 +94,7 @@ export const samplePast: PastReader = {
       evictions: { evictions: [sampleEviction], unattributed: [], gaps: [] },
       eviction: pastEvictionOf({
         ...explainEviction(sampleEviction, [sampleEviction], { snapshot, node, hour, incident }),
+        pressure: undefined,
         caveats: [],
       }),
       memory: explainNodeHour(hour, node),

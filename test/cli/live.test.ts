@@ -214,7 +214,15 @@ describe('a running cluster', () => {
     await session.run('snapshot', file, '--kubeconfig', kubeconfig);
     const live = await session.run(...words, '--kubeconfig', kubeconfig);
     expect(live.status, live.stderr).toBe(0);
-    expect(await session.run(...words, '--snapshot', file)).toEqual(live);
+    const saved = await session.run(...words, '--snapshot', file);
+    // A snapshot knows neither the kubeconfig nor the scheduling rules, and says so of the rules.
+    if (words[0] === 'lose-node') {
+      const unknownFacts = ['the scheduling rules of running pods'];
+      const leftOut = expect.stringContaining(`not checked: ${unknownFacts[0]}`);
+      expect(JSON.parse(saved.stdout)).toEqual({ ...JSON.parse(live.stdout), unknownFacts, leftOut });
+    } else {
+      expect(saved).toEqual({ ...live, stdout: live.stdout.replaceAll(` --kubeconfig=${kubeconfig}`, '') });
+    }
   });
 
   it('has notes only on the nodes that are shown', async () => {

@@ -51,6 +51,6 @@ test.each([
     else sendJson(response, document);
   });
   const live = await readLiveCluster(api);
-  expect(live.unusable).toEqual([]);
+  expect(live.unusable.map(({ file }) => file)).toEqual(jobList ? [] : ['/apis/batch/v1/jobs']);
   expect(live.pods.map(objectWorkloadLookup(live.jobs))).toEqual([workload, { kind: 'Job', name }]);
 });

@@ -143,7 +143,7 @@ describe.skipIf(missingBuild())(`one cluster from every source${missingBuild()}`
     it.each(['namespace=shop', 'workload=CronJob/report'])('on how to protect %s', async (choice) => {
       // The summary says whether there is history.
       const { summary: _summary, ...plan } = await api<Protection>(`protection?${choice}`);
-      expect(plan.changes).not.toEqual([]);
+      expect(plan.changes, plan.notes.join('\n')).not.toEqual([]);
       expect(await run(source, `protect --${choice} -o json`)).toMatchObject(plan);
     });
 

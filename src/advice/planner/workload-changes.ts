@@ -75,7 +75,11 @@ function mostHelpful(own: readonly ChosenPod[], proposed: readonly Change[]): Ch
     const unsafe = unsafeWith(change);
     if (unsafe < fewest) [best, fewest] = [change, unsafe];
   }
-  return best;
+  if (best !== undefined) return best;
+  // No change makes a pod safe alone, but fewer may be evicted if others go first. The simulator decides.
+  return proposed.find((change) =>
+    own.some((pod) => Math.max(0, missingAtTurn(pod, change)) < missingAtTurn(pod)),
+  );
 }
 
 /** If some chosen pods are evicted anyway, a change may only swap one for another. */

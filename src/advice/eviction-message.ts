@@ -162,7 +162,7 @@ function explainDisk(named: readonly NamedUsage[]): Choice {
     ...unproven,
     reasons: [
       ...named.map(usageSentence),
-      'The kubelet first evicts pods over their ephemeral-storage request, lowest priority first. This pod may not be the one that filled the disk.',
+      'The kubelet first evicts pods over their ephemeral-storage request, lowest priority first. Another pod may have filled the disk.',
     ],
     remedies: [
       nodeRemedy('ephemeral-storage'),

@@ -129,9 +129,22 @@ describe('a full disk on Kubernetes 1.34', () => {
     expect(JSON.stringify(found)).not.toContain('Request at least');
   });
 
-  test('is explained from the log', () => {
+  test('is explained from the log, once for each pod', () => {
     expect(
-      explain(recorded('kubelet-eviction.log')).filter(({ kind }) => kind === 'logged_eviction'),
+      explain(recorded('kubelet-eviction.log')).filter(({ kind }) => kind !== 'ranked_pods'),
+    ).toMatchObject([
+      { pod: 'disk/sizelimit', kind: 'storage_limit' },
+      { pod: 'disk/ephlimit', kind: 'storage_limit' },
+      { pod: 'disk/innocent', kind: 'node_pressure' },
+      { pod: 'disk/disk-emptydir', kind: 'node_pressure' },
+    ]);
+  });
+
+  test('is explained from a log without the messages', () => {
+    expect(
+      explain(recorded('kubelet-eviction.log').replaceAll(/"Evicting pod".*/g, '')).filter(
+        ({ kind }) => kind === 'logged_eviction',
+      ),
     ).toMatchObject([
       { pod: 'disk/sizelimit', resource: undefined },
       { pod: 'disk/ephlimit', resource: undefined },
@@ -215,4 +228,15 @@ describe("the kubelet's messages", () => {
       seeded,
     );
   });
+});
+
+test('joins the entries of a JSON log about one eviction', () => {
+  const pod = { name: 'a', namespace: 'jobs' };
+  const entries = [
+    { msg: 'Evicting pod', v: 3, pod, message: over },
+    { msg: 'Eviction manager: pod is evicted successfully', v: 0, pod },
+  ];
+  expect(explain(entries.map((one) => JSON.stringify(one)).join('\n'))).toMatchObject([
+    { pod: 'jobs/a', named: [{ name: 'api' }] },
+  ]);
 });

@@ -26,9 +26,12 @@ export function explainPastedText(text: string): Finding[] {
     distinct(passages.flatMap(({ pod, text }) => find(text).map((one) => ({ ...one, pod }))));
   const evictions = explainMessages(withoutHeadlines(inPassages(findKubeletMessages)));
   const resources = new Set(evictions.map((one) => ('resource' in one ? one.resource : undefined)));
-  const logged = distinct(explainKubeletLog(plainText(text))).filter(
-    ({ kind, resource }) => kind !== 'reclaim' || !resources.has(resource),
-  );
+  const withMessage = new Set(evictions.map((one) => ('pod' in one ? one.pod : undefined)));
+  const isRepeat = (one: Logged | RankedPods): boolean =>
+    one.kind === 'logged_eviction'
+      ? one.pod !== undefined && withMessage.has(one.pod)
+      : one.kind === 'reclaim' && resources.has(one.resource);
+  const logged = distinct(explainKubeletLog(plainText(text))).filter((one) => !isRepeat(one));
   const found = [...evictions, ...logged, ...inPassages(explainOtherCauses)];
   const weak = inPassages((text) => [explainWeakSigns(text)].filter((one) => one !== undefined));
   if (found.length === 0) return weak;

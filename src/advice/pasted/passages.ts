@@ -24,8 +24,25 @@ const podOrEvent = z.object({
 const SUBJECT =
   /^Name: +(?<described>[a-z\d.-]{1,253}) *$(?:\nNamespace: +(?<namespace>[a-z\d-]{1,63}))?|\b(?:Normal|Warning) +\w{1,64} +(?<kind>[A-Za-z]{1,64})\/(?<involved>[a-z\d.-]{1,253})(?= )|(?<![\w./-])(?<listed>[a-z\d.-]{1,253}) +\d{1,3}\/\d{1,3} +(?=Evicted|OOMKilled|OutOf)/gm;
 
+/** The kubelet's log entry with a pod and its message, as text or JSON. */
+const EVICTING =
+  /"Evicting pod"[^\n]{0,20}?\s?pod(?:="(?<logged>[a-z\d./-]{1,317})"|":\{"name":"(?<name>[a-z\d.-]{1,253})","namespace":"(?<namespace>[a-z\d-]{1,63})")(?:(?!"Evicting pod")[\s\S]){0,4000}?\.\s?"/g;
+
 export function passagesOf(text: string): Passage[] {
-  return objectPassages(text) ?? textPassages(plainText(text));
+  return objectPassages(text) ?? textPassages(plainText(text)).flatMap(splitLogEntries);
+}
+
+function splitLogEntries({ pod, text }: Passage): Passage[] {
+  const passages: Passage[] = [];
+  let start = 0;
+  for (const { 0: entry, index, groups = {} } of text.matchAll(EVICTING)) {
+    passages.push(
+      { pod, text: text.slice(start, index) },
+      { pod: groups.logged ?? fullName(groups.namespace, groups.name), text: entry },
+    );
+    start = index + entry.length;
+  }
+  return [...passages, { pod, text: text.slice(start) }];
 }
 
 /** Undefined unless the text is well-formed JSON or YAML of Kubernetes objects. */

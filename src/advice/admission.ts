@@ -30,6 +30,8 @@ export interface WantedWorkload {
   readonly pod: Pick<Pod, 'requestBytes' | 'qosClass' | 'priority' | 'priorityClass'>;
   /** Undefined = a container has none. */
   readonly limitBytes: number | undefined;
+  /** Containers that the request does not cover. */
+  readonly unsizedContainers?: readonly string[];
   /** The highest usage in the window, also of pods that have ended. */
   readonly windowPeakBytes?: number | undefined;
   readonly scheduling?: PodScheduling;
@@ -38,9 +40,11 @@ export interface WantedWorkload {
 }
 
 interface ExpectedUsage {
-  /** Undefined = it has neither a limit nor a request, so the evictions are unknown, too. */
+  /** Undefined = a container has neither a limit nor a request, so the evictions are unknown, too. */
   readonly usageBytes: number | undefined;
   readonly usageSource: string;
+  /** Set if the usage is unknown although the pod has a request. */
+  readonly unsizedContainers?: readonly string[];
   readonly peakBytes: number | undefined;
   readonly limitBytes: number | undefined;
   readonly isLimitBelowPeak: boolean;
@@ -145,7 +149,7 @@ function sumObstacles(pending: readonly PendingPod[]): readonly Obstacle[] {
 }
 
 function expectedUsage(
-  { pod, limitBytes, windowPeakBytes = 0 }: WantedWorkload,
+  { pod, limitBytes, windowPeakBytes = 0, unsizedContainers = [] }: WantedWorkload,
   current: readonly RankedPod[],
 ): ExpectedUsage {
   const currentBytes = current.reduce(
@@ -160,6 +164,8 @@ function expectedUsage(
     return { ...known, usageBytes: peakBytes, usageSource };
   }
   if (limitBytes !== undefined) return { ...known, usageBytes: limitBytes, usageSource: 'its limit' };
+  if (pod.requestBytes && unsizedContainers.length > 0)
+    return { ...known, usageBytes: undefined, usageSource: 'unknown', unsizedContainers };
   return {
     ...known,
     usageBytes: pod.requestBytes || undefined,

@@ -4,6 +4,7 @@ import { podScheduling } from '../cluster/scheduling.ts';
 import { quantityToNumber } from '../foundation/quantity.ts';
 import { computeQosClass } from '../kubelet/qos.ts';
 import { memoryLimit, podRequest } from '../kubelet/request.ts';
+import { unsizedContainers } from '../kubernetes/manifest-resources.ts';
 import type { Manifests } from '../kubernetes/manifests.ts';
 import type { Snapshot } from '../ranking/snapshot.ts';
 import { manifestName, type WantedWorkload } from './admission.ts';
@@ -38,6 +39,7 @@ export function wantedWorkloads(
         priorityClass,
       },
       limitBytes: memoryLimit(pod.spec),
+      unsizedContainers: unsizedContainers(pod.spec),
       windowPeakBytes: peaks.get(manifestName(one)),
       scheduling: podScheduling(pod),
       nodeName: pod.node || undefined,

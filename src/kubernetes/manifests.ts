@@ -4,6 +4,7 @@ import { z } from 'zod';
 import { FileError } from '../foundation/file-limits.ts';
 import { objectsOf, parseDocuments } from '../foundation/parse-documents.ts';
 import { DocumentError, parseObject } from './documents.ts';
+import { resourceMistake } from './manifest-resources.ts';
 import { type KubernetesPod, kinds, list, optional, priority } from './objects.ts';
 import { mayStartPods } from './podless-kinds.ts';
 import { unevaluatedRules } from './scheduling-rules.ts';
@@ -178,9 +179,12 @@ function readTemplate(
   { metadata, spec }: z.output<typeof template>,
   { kind, name, namespace }: ManifestObject,
 ): TemplateFacts {
-  const pod = { metadata: { name, namespace, labels: labelsAsText(metadata?.labels) }, spec };
+  const object = { metadata: { name, namespace, labels: labelsAsText(metadata?.labels) }, spec };
+  const pod = parseObject(object, kinds.pods.schema, [kind, name]);
+  const mistake = resourceMistake(pod.spec);
+  if (mistake !== undefined) throw new DocumentError(`${kind} ${name}: ${mistake}`);
   return {
-    pod: parseObject(pod, kinds.pods.schema, [kind, name]),
+    pod,
     uncheckedRules: parseObject(spec, unevaluatedRules, [kind, name, 'spec']),
   };
 }

@@ -262,3 +262,44 @@ describe.skipIf(missingBuild())(`replicas, within 256 MB and 5 s of CPU${missing
     expect(run.status).toBe(1);
   });
 });
+
+describe('resources of a manifest', () => {
+  const java = { name: 'java' };
+
+  test.each([
+    { containers: [...containers(16), java] },
+    { containers: containers(16), initContainers: [{ ...java, restartPolicy: 'Always' }] },
+    { containers: [{ ...java, resources: { requests: { memory: '128' } } }] },
+  ])('leave the usage unknown in %j', async (spec) => {
+    const { status, stdout } = await admit([workload('a', spec)]);
+    expect(status).toBe(1);
+    expect(stdout).toMatch(/usage is unknown.*container\sjava/s);
+  });
+
+  test.each([
+    { containers: containers(16), initContainers: [java] },
+    { containers: [java], resources: { requests: { memory: '64Mi' } } },
+    {
+      containers: [
+        { ...java, resources: { requests: { memory: '1' }, limits: { memory: '1288490188800m' } } },
+      ],
+    },
+  ])('pass in %j', async (spec) => {
+    expect((await admit([workload('a', spec)])).status).toBe(0);
+  });
+
+  test.each([
+    [{ limits: { memory: '128m' } }, 'memory limit of 128m is less than 1Mi'],
+    [{ limits: { memory: '512' } }, 'memory limit of 512 is less than 1Mi'],
+    [{ requests: { memory: '128m' } }, 'memory request of 128m is less than 1Mi'],
+    [
+      { requests: { memory: '2Gi' }, limits: { memory: '1Gi' } },
+      'memory request of 2Gi is above its limit of 1Gi',
+    ],
+    [{ requests: { cpu: '2' }, limits: { cpu: '1' } }, 'cpu request of 2 is above its limit of 1'],
+  ])('are refused in %j', async (resources, message) => {
+    const { status, stderr } = await admit([workload('a', { containers: [{ ...java, resources }] })]);
+    expect(status).toBe(1);
+    expect(stderr).toContain(`container java: the ${message}`);
+  });
+});

@@ -59,7 +59,12 @@ function workloadFinding(admission: Admission, isAlone: boolean): Answer {
       notes: isAlone ? estimateNotes(admission) : [],
     });
   if (usageBytes === undefined) {
-    const head = `${name}: not checked. Its memory usage is unknown, because no memory request or limit is set.`;
+    const unsized = admission.unsizedContainers?.map((container) => `container ${container}`);
+    const reason =
+      unsized === undefined
+        ? 'no memory request or limit is set'
+        : `no memory request of 1Mi or more is set for ${enumerate(unsized)}`;
+    const head = `${name}: not checked. Its memory usage is unknown, because ${reason}.`;
     return findingFormats({ head });
   }
   return findingFormats({

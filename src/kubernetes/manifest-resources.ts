@@ -1,0 +1,41 @@
+/** Finds requests and limits of a manifest that are wrong or missing. */
+import { formatQuantity, parseQuantity } from '../foundation/quantity.ts';
+import { listContainers, type PodSpec, type Resources } from '../kubelet/pod-spec.ts';
+
+const oneByte = parseQuantity('1').nanos;
+/** A smaller amount is not the size of a container. */
+const leastMemory = parseQuantity('1Mi').nanos;
+
+/** The first request above its limit, or memory in a wrong unit. */
+export function resourceMistake(spec: PodSpec): string | undefined {
+  for (const { container } of listContainers(spec)) {
+    const mistake = mistakeIn(container);
+    if (mistake !== undefined) return `container ${container.name}: ${mistake}`;
+  }
+  return spec.resources && mistakeIn(spec.resources);
+}
+
+function mistakeIn({ requests = {}, limits = {} }: Resources): string | undefined {
+  // A request of a few whole bytes is a way to keep it from defaulting to the limit.
+  const isFraction = (requests.memory?.nanos ?? 0n) % oneByte !== 0n;
+  const amounts = { limit: limits.memory, request: isFraction ? requests.memory : undefined };
+  for (const [side, amount] of Object.entries(amounts)) {
+    if (amount !== undefined && amount.nanos > 0n && amount.nanos < leastMemory)
+      return `the memory ${side} of ${formatQuantity(amount)} is less than 1Mi. Use Mi or Gi: m means thousandths of a byte, and no unit means bytes`;
+  }
+  for (const [resource, request] of Object.entries(requests)) {
+    const limit = limits[resource];
+    if (request !== undefined && limit !== undefined && request.nanos > limit.nanos)
+      return `the ${resource} request of ${formatQuantity(request)} is above its limit of ${formatQuantity(limit)}, which Kubernetes rejects. Lower the request or raise the limit`;
+  }
+  return undefined;
+}
+
+/** Names of the main containers and sidecars whose memory the request of the pod does not cover. */
+export function unsizedContainers(spec: PodSpec): readonly string[] {
+  const isSized = ({ requests }: Resources = {}): boolean => (requests?.memory?.nanos ?? 0n) >= leastMemory;
+  if (isSized(spec.resources)) return [];
+  return listContainers(spec)
+    .filter(({ container, kind }) => kind !== 'init' && !isSized(container))
+    .map(({ container }) => container.name);
+}

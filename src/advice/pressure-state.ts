@@ -36,6 +36,17 @@ export function describeWorstSignal(ranked: RankedNode): NodeVerdict {
 }
 
 export function describeConditions(ranked: RankedNode): string | undefined {
+  return sentences(describeReadiness(ranked), describeReportedPressure(ranked)).join(' ') || undefined;
+}
+
+function describeReadiness({ node: { notReady } }: RankedNode): string | undefined {
+  return (
+    notReady &&
+    `The node is not ready (Ready=${notReady}): its data may be out of date, and its pods may be evicted whatever they use.`
+  );
+}
+
+function describeReportedPressure(ranked: RankedNode): string | undefined {
   const { conditions = [] } = ranked.node;
   if (conditions.length === 0) return undefined;
   const reports = `The node reports ${enumerate(conditions)}`;

@@ -39,6 +39,8 @@ export interface Node extends NodeMemory {
   readonly pressure?: NodePressure | undefined;
   /** The pressure that the node reports; undefined = unknown. */
   readonly conditions?: readonly PressureCondition[] | undefined;
+  /** The status of its condition Ready, unless that is true or missing. */
+  readonly notReady?: 'False' | 'Unknown' | undefined;
   readonly restrictions?: NodeRestrictions | undefined;
   /** Sorted by namespace, name. */
   readonly pods: readonly Pod[];

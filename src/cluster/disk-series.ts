@@ -12,6 +12,7 @@ import { clusterOf, generationKey, joinKey } from './keys.ts';
 import { nodeFinder } from './nodes.ts';
 import type { Pod } from './pod.ts';
 import type { Mount, NodePressure, Observation } from './pressure-facts.ts';
+import { notReadyStatus } from './pressure-facts.ts';
 
 type Rows = CollectedInputs['rows'];
 
@@ -30,13 +31,16 @@ export function withDiskFacts(
   const withUsage = podDiskJoiner(rows);
   return nodes.map((node) => {
     const key = joinKey(node.cluster, node.name);
-    const reported = conditions.get(key)?.filter(({ labels }) => labels.status === 'true');
+    const all = conditions.get(key) ?? [];
+    const known = all.filter(({ labels }) => labels.condition !== 'Ready' && labels.status !== 'unknown');
+    const reported = known.length === 0 ? undefined : known.filter(({ labels }) => labels.status === 'true');
     const pressure = pressureOf(
       { nodefs: innermostMount(nodefs.get(key)), imagefs: innermostMount(imagefs.get(key)) },
       paths,
     );
     return {
       ...node,
+      notReady: notReadyStatus(all.find(({ labels }) => labels.condition === 'Ready')?.labels.status),
       conditions:
         reported &&
         PRESSURE_CONDITIONS.filter((name) => reported.some(({ labels }) => labels.condition === name)),

@@ -12,7 +12,7 @@ import type { Cluster, Node } from './cluster.ts';
 import { objectWorkloadLookup } from './owner.ts';
 import { platformOf } from './platform.ts';
 import { comparePods, type Pod, type WorkloadRef } from './pod.ts';
-import { nodePressure, podPressure, pressureConditions } from './pressure-facts.ts';
+import { nodePressure, notReadyStatus, podPressure, pressureConditions } from './pressure-facts.ts';
 import { classPriorities } from './priority.ts';
 import { nodeRestrictions } from './scheduling.ts';
 
@@ -190,6 +190,7 @@ function nodeOf(
     hasUsageData: resources.length === 0 || summary !== undefined,
     pressure: summary && nodePressure(summary.node, object),
     conditions: object && pressureConditions(object),
+    notReady: notReadyStatus(object?.conditions?.find(({ type }) => type === 'Ready')?.status),
     pods: resources.map(({ pod }) => pod),
   };
 }

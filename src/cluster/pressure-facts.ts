@@ -102,6 +102,11 @@ export function pressureConditions({
   return reported.length + withStatus('False').length === 0 ? undefined : reported;
 }
 
+/** @param status of the condition Ready; kube-state-metrics writes it in lower case. */
+export function notReadyStatus(status: string | undefined): 'False' | 'Unknown' | undefined {
+  return (['False', 'Unknown'] as const).find((one) => one.toLowerCase() === status?.toLowerCase());
+}
+
 export function filesystemOf(signal: PressureSignal): Filesystem | undefined {
   return (['nodefs', 'imagefs'] as const).find((name) => signal.startsWith(name));
 }

@@ -65,8 +65,7 @@ export const diskInputs = inputTable(
           ksm(
             'kube_node_status_condition',
             [...ofNode, 'condition', 'status'],
-            'condition=~"(Memory|Disk|PID)Pressure"',
-            'status=~"true|false"',
+            'condition=~"(Memory|Disk|PID)Pressure|Ready"',
           ),
         ),
       ],

@@ -93,6 +93,7 @@ function memoryRow(ranked: NodeWithoutRows): SignalRow<RankedPod> {
     headroom: headroom !== undefined && isEvictionOff(ranked) ? Math.max(0, headroom) : headroom,
     softHeadroom: ranked.softThreshold?.headroomBytes,
     isUpperBound: isHeadroomUpperBound(ranked),
+    mayBeStale: ranked.node.notReady !== undefined,
     tightBelow: tightBytes(ranked),
   });
   return { headroom, state, order: ranked.complete ? ranked.pods : undefined };
@@ -124,6 +125,7 @@ function pressureMargins(ranked: NodeWithoutRows, signal: PressureSignal): Omit<
   const margins = { headroom, ...(isSoftFirst && { softHeadroom }) };
   const state = signalState({
     ...margins,
+    mayBeStale: ranked.node.notReady !== undefined,
     tightBelow: capacity === undefined ? undefined : tightAmount(capacity),
   });
   // An assumed threshold is no evidence of evictions if the node itself reports no pressure.

@@ -31,15 +31,23 @@ interface Margins {
   /** To a soft threshold that is met first. */
   readonly softHeadroom?: number | undefined;
   readonly isUpperBound?: boolean;
+  /** The node is not ready. */
+  readonly mayBeStale?: boolean;
   /** Undefined if the capacity is unknown. */
   readonly tightBelow: number | undefined;
 }
 
-/** The state of any signal. An upper bound can show danger, but never that all is fine. */
-export function signalState({ headroom, softHeadroom, isUpperBound, tightBelow }: Margins): NodeState {
+/** The state of any signal. An upper bound or stale data can show danger, but never that all is fine. */
+export function signalState({
+  headroom,
+  softHeadroom,
+  isUpperBound,
+  mayBeStale,
+  tightBelow,
+}: Margins): NodeState {
   if (headroom === undefined) return 'unknown';
   if (headroom < 0) return 'evicting';
   if (tightBelow === undefined) return 'unknown';
   if ((softHeadroom ?? headroom) < tightBelow) return 'tight';
-  return isUpperBound ? 'unknown' : 'fine';
+  return isUpperBound || mayBeStale ? 'unknown' : 'fine';
 }

@@ -56,6 +56,8 @@ beforeAll(async () => {
       ),
     ),
     series('kube_node_info', { node: 'n4' }, 1),
+    series('kube_node_info', { node: 'silent' }, 1),
+    series('kube_node_status_condition', { node: 'silent', condition: 'Ready', status: 'unknown' }, 1),
     series('kube_node_status_condition', { node: 'n4', condition: 'DiskPressure', status: 'false' }, 1),
     series(
       'kube_node_status_capacity',
@@ -103,6 +105,10 @@ it('names the pod that the kubelet evicted, and says what is assumed', async () 
     sentence: expect.stringMatching(/assumed mount \/var\/lib/),
     nodefs: { available: fs.availableBytes, thresholdSource: 'allocatable' },
   });
+});
+
+it('says that a node is not ready', async () => {
+  expect((await run('nodes')).stdout).toContain('silent (Ready=Unknown)');
 });
 
 it('prefers the threshold of a node, and turns off signals that are left out', async () => {

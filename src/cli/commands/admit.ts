@@ -2,6 +2,7 @@ import type { Command } from 'commander';
 import { type Admission, admitWorkloads } from '../../advice/admission.ts';
 import { wantedWorkloads } from '../../advice/wanted-workloads.ts';
 import { readManifests } from '../../kubernetes/manifest-files.ts';
+import { noteAssumedThreshold } from '../assumed-threshold.ts';
 import { addExamples, type CommandContext } from '../command-context.ts';
 import { loadForPlacement, requireHosts } from '../load-placement.ts';
 import { noteProblems } from '../load-source.ts';
@@ -56,6 +57,7 @@ Exit code 1: a pod would be evicted or OOM-killed, a new one fits on no node, or
       context.markFailed();
     }
     print(context.terminal, given.output, admissionFormats(admissions, manifests.unchecked));
+    noteAssumedThreshold(snapshot.nodes, context);
     noteProblems(snapshot, snapshot.nodes, context);
   });
 }

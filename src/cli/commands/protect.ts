@@ -7,6 +7,7 @@ import { type Pod, podFilter } from '../../cluster/pod.ts';
 import { UsageError } from '../../foundation/errors.ts';
 import { measuredSpec } from '../../sources/measured-spec.ts';
 import { isOfNow, type Source } from '../../sources/source.ts';
+import { noteAssumedThreshold } from '../assumed-threshold.ts';
 import { addExamples, type CommandContext, requireOneCluster } from '../command-context.ts';
 import { load, noteProblems } from '../load-source.ts';
 import { type Labels, labelFilter, readSelector } from '../pod-labels.ts';
@@ -66,6 +67,7 @@ free by moving to other nodes. The simulator checks the result.`,
       ...dataFormats(plan),
       patch: () => patchesText([plan.summary, ...notes], protectionPatches(plan, snapshot, facts)),
     });
+    noteAssumedThreshold(snapshot.nodes, context);
     noteProblems(snapshot, snapshot.nodes, context);
   });
 }

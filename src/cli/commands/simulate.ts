@@ -2,6 +2,7 @@ import { type Command, Option } from 'commander';
 import { scenarioOf } from '../../advice/scenario.ts';
 import { simulateScenario } from '../../advice/simulate.ts';
 import { enumerate, sentences } from '../../advice/wording.ts';
+import { noteAssumedThreshold } from '../assumed-threshold.ts';
 import { addExamples, bareName, type CommandContext, chooseNodes, choosePod } from '../command-context.ts';
 import { load, noteProblems } from '../load-source.ts';
 import { requireUsageOnly, simulatePressure } from '../pressure-simulation.ts';
@@ -90,6 +91,7 @@ With --signal, QUANTITY is disk space, inodes or processes, and the order of the
           only && single ? simulationText(only.node.name, single, layout) : evictedText(simulated, layout),
         ].join('\n'),
     });
+    if (given.threshold === undefined) noteAssumedThreshold(nodes, context);
     noteNamespace(snapshot, given, context);
     noteProblems(snapshot, nodes, context);
   });

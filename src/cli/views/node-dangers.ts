@@ -43,6 +43,12 @@ export function pressureLines(
   ];
 }
 
+export function notReadyLines(nodes: readonly RankedNode[], layout: Layout): string[] {
+  const names = nodes.flatMap(({ node }) => (node.notReady ? [`${node.name} (Ready=${node.notReady})`] : []));
+  if (names.length === 0 || layout.isBare) return [];
+  return ['', ...wrap(`Not ready, so the data may be out of date: ${enumerate(names)}.`, layout)];
+}
+
 /** Says what "fine" doesn't cover. */
 export function uncoveredLines(rows: readonly NodeRow[], layout: Layout): string[] {
   const fine = rows.filter(({ state, signal }) => state === 'fine' && !isPressureSignal(signal));

@@ -15,7 +15,7 @@ import type { Loaded } from '../../sources/source.ts';
 import { type Answer, csvText, dataFormats, nameLines } from '../terminal/output.ts';
 import { actionLines, type Column, mebibytes, table, wrap } from '../terminal/table.ts';
 import type { Layout } from '../terminal/terminal.ts';
-import { pressureCells, pressureLines, uncoveredLines } from './node-dangers.ts';
+import { notReadyLines, pressureCells, pressureLines, uncoveredLines } from './node-dangers.ts';
 import { nearLimitLines } from './pressure.ts';
 
 export const limitHelp =
@@ -32,6 +32,7 @@ export function nodeFormats({ snapshot, kubernetes }: Loaded, choice?: SignalCho
         ...table(columns, rows, layout),
         ...(layout.isBare ? [] : evictedLines(kubernetes?.evicted ?? [], snapshot, layout)),
         ...(layout.isBare ? [] : dangerLines(nodes, ranked, snapshot, layout)),
+        ...notReadyLines(ranked, layout),
         ...nearLimitLines(nearLimits(ranked), layout, mostLimits),
         ...(choice === undefined ? uncoveredLines(rows, layout) : []),
         '',

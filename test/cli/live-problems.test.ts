@@ -85,7 +85,13 @@ describe('a cluster with problems', () => {
   });
 
   it.each<[string, object, number, RegExp, RegExp]>([
-    ['only the node, if its pods have no limit', { kubeletconfig: {} }, 200, /^mixed .* {3}node$/m, /^$/],
+    [
+      'only the node, if its pods have no limit',
+      { kubeletconfig: { evictionHard: { 'memory.available': '100Mi' } } },
+      200,
+      /^mixed .* {3}node$/m,
+      /^$/,
+    ],
     [
       'only its pods, as a bound, if the threshold is unknown',
       {},

@@ -33,12 +33,12 @@ function nodeSeries(cluster: DemoCluster, node: DemoNode): readonly Simple[] {
     { resource: 'memory', unit: 'byte', capacity: node.capacityBytes, allocatable: node.allocatableBytes },
     { resource: 'pods', unit: 'integer', capacity: 110, allocatable: 110 },
   ];
-  const conditions = {
-    MemoryPressure: () => node.hasMemoryPressure,
-    DiskPressure: (timeMs: number) => hasDiskPressure(cluster, node, timeMs),
-    PIDPressure: () => false,
-    Ready: () => true,
-  };
+  const conditions: [condition: string, holdsAt: (timeMs: number) => boolean][] = [
+    ['MemoryPressure', () => node.hasMemoryPressure],
+    ['DiskPressure', (timeMs) => hasDiskPressure(cluster, node, timeMs)],
+    ['PIDPressure', () => false],
+    ['Ready', () => true],
+  ];
   return [
     {
       metric: 'kube_node_info',
@@ -68,7 +68,7 @@ function nodeSeries(cluster: DemoCluster, node: DemoNode): readonly Simple[] {
         valueAt: (): number => allocatable,
       },
     ]),
-    ...Object.entries(conditions).flatMap(([condition, holds]) =>
+    ...conditions.flatMap(([condition, holds]) =>
       ['true', 'false', 'unknown'].map((status) => ({
         metric: 'kube_node_status_condition',
         labels: { ...identity, condition, status },

@@ -8,7 +8,8 @@ import { add } from '../kubelet/headroom.ts';
 import { labelMatcher } from '../prometheus/promql.ts';
 import type { RankedNode } from '../ranking/snapshot.ts';
 import { metrics } from '../service/metrics/catalogue.ts';
-import { type Alert, nearShare, nodeAlerts } from './alerts.ts';
+import type { Alert } from './alert.ts';
+import { nearShare, nodeAlerts } from './node-alerts.ts';
 
 export interface ReplayRange {
   readonly sinceMs: number;

@@ -1,12 +1,15 @@
 import { stringify } from 'yaml';
 import type { QueryScope } from '../inputs/scope.ts';
 import { podUsageSources, recordedPeaks } from '../inputs/usage-sources.ts';
-import { type Alert, nodeAlerts, serviceAlerts, workloadAlerts } from './alerts.ts';
+import type { Alert } from './alert.ts';
 import { readParameters } from './classic/parameters.ts';
 import { recordingGroup } from './classic/recording-rules.ts';
 import { diskAlerts } from './disk-alerts.ts';
+import { nodeAlerts } from './node-alerts.ts';
 import type { RuleSettings } from './promql.ts';
+import { serviceAlerts } from './service-alerts.ts';
 import { pages } from './wording.ts';
+import { workloadAlerts } from './workload-alerts.ts';
 
 /** The alerts, the recording rules, or both as an object of the Prometheus operator. */
 export const ruleFormats = ['alerts', 'recording', 'prometheusrule'] as const;

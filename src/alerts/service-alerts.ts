@@ -1,0 +1,89 @@
+import { nodeTraitKinds } from '../cluster/problem.ts';
+import { maxBy, select } from '../prometheus/promql.ts';
+import { metrics } from '../service/metrics/catalogue.ts';
+import type { Alert } from './alert.ts';
+import { nodeKey } from './promql.ts';
+import { listOf } from './wording.ts';
+
+/** Alerts that teams don't get: about the whole cluster, and about evictrank itself, which the others depend on. */
+export function serviceAlerts(): readonly Alert[] {
+  const complete = (matcher = '') => maxBy(nodeKey, select(metrics.nodeComplete.name, matcher));
+  const problems = select(
+    metrics.inputProblems.name,
+    `kind!~"node_without_usage|pod_generations_overlap|sidecar_order_unknown|order_uncertain|${nodeTraitKinds.join('|')}"`,
+  );
+  return [
+    {
+      alert: 'EvictrankNoSpareNode',
+      severity: 'info',
+      expr: `min by (cluster) (${metrics.spareNodes.name}) < 1`,
+      for: '1h',
+      keepFiringFor: '30m',
+      summary: 'If one node is lost, important pods are evicted or fit on no node.',
+      description:
+        'If the fullest node{{ with $labels.cluster }} of cluster {{ . }}{{ end }} is lost, its pods start on other nodes. Pods with a priority above 0 would be evicted there, or fit on no node. Add a node, or protect these pods: `evictrank protect --min-priority=1`.',
+      page: 'nodes',
+    },
+    {
+      alert: 'EvictrankAbsent',
+      severity: 'warning',
+      expr: `absent(${metrics.buildInfo.name})`,
+      for: '10m',
+      keepFiringFor: '5m',
+      summary: 'evictrank is not scraped, so no other eviction alert can fire.',
+      description:
+        'Prometheus has no samples of evictrank. Check its pod with `kubectl get pods --all-namespaces --selector app.kubernetes.io/name=evictrank`, and its target on the page /targets of Prometheus.',
+      page: 'service',
+    },
+    {
+      alert: 'EvictrankStale',
+      severity: 'warning',
+      // The refresh interval may be up to an hour.
+      expr: `min by (cluster) (${metrics.sourceUp.name}) < 1
+or time() - min by (cluster) (${metrics.lastRefreshTimestamp.name}) > 4000`,
+      for: '10m',
+      keepFiringFor: '5m',
+      summary: 'evictrank gets no new data.',
+      description:
+        'evictrank has had no answer from Prometheus for 10 minutes and still serves the last data it received. `evictrank check` shows which query fails, and why.',
+      page: 'service',
+    },
+    {
+      alert: 'EvictrankNodesNotRanked',
+      severity: 'warning',
+      expr: `count by (cluster) (${complete()} < 1)`,
+      for: '15m',
+      keepFiringFor: '10m',
+      summary: 'The memory use of some nodes is unknown, so no alert about them can fire.',
+      description: `These nodes{{ with $labels.cluster }} of cluster {{ . }}{{ end }} have pods but no memory usage ({{ $value }} in total): ${listOf(
+        `topk(5, ${complete('cluster=%q')} < 1)`,
+        ['cluster'],
+        { each: '{{ $one.Labels.node }}', otherwise: 'none left' },
+      )}. Check that Prometheus scrapes the kubelet there; \`evictrank check\` names the missing metric.`,
+      page: 'nodes',
+    },
+    {
+      alert: 'EvictrankInputsIncomplete',
+      severity: 'info',
+      expr: `sum by (cluster) (${maxBy('cluster, kind', problems)}) > 0
+or min by (cluster) (${metrics.windowCoverage.name}) < 0.9`,
+      for: '2h',
+      keepFiringFor: '30m',
+      summary: 'Some data that evictrank needs is missing, so some pods may be ranked wrongly.',
+      description:
+        '`evictrank check` names each missing metric or setting, what is wrong without it, and how to add it.',
+      page: 'service',
+    },
+    {
+      alert: 'EvictrankLabelsRenamed',
+      severity: 'warning',
+      expr: `count by (cluster, job) (${select(metrics.podInfo.name, 'exported_namespace!=""')}) > 0`,
+      for: '10m',
+      keepFiringFor: '5m',
+      summary: 'evictrank is scraped without honor_labels, so alerts name the wrong pods.',
+      description:
+        'Scrape job {{ $labels.job }} renames the labels namespace and pod of evictrank to exported_namespace and exported_pod. Set `honor_labels: true` in the scrape job, or `honorLabels: true` in the ServiceMonitor.',
+      page: 'service',
+    },
+  ];
+}

@@ -55,6 +55,10 @@ interface Call<Row> {
 export interface ClientOptions {
   readonly observer?: QueryObserver;
   readonly logger?: Logger;
+  /** A Unix socket to connect to instead of the host in the URL. */
+  readonly socketPath?: string | undefined;
+  /** Names the backend in errors, instead of its URL. */
+  readonly shownAs?: string | undefined;
   /** Delay before each retry. */
   readonly retryDelaysMs?: readonly number[];
 }
@@ -70,7 +74,6 @@ const longestErrorText = 500;
 
 const http = axios.create({
   adapter: 'http',
-  method: 'POST',
   responseType: 'stream',
   // Unpacked below, in larger chunks: with 16 KiB each, unpacking takes twice as long.
   decompress: false,
@@ -84,7 +87,7 @@ const ownHeaders = { Accept: 'application/json', 'Accept-Encoding': 'gzip', 'Use
 
 export function createPrometheusClient(
   settings: PrometheusSettings,
-  { observer, logger = silentLogger, retryDelaysMs = [250, 500] }: ClientOptions = {},
+  { observer, logger = silentLogger, socketPath, shownAs, retryDelaysMs = [250, 500] }: ClientOptions = {},
 ): HttpPrometheusClient {
   const { prometheusTimeoutMs: timeoutMs, prometheusMaxBodyBytes: longestBody } = settings;
   const base = new URL(settings.prometheusUrl);
@@ -102,12 +105,20 @@ export function createPrometheusClient(
     const { headers, ...agents } = await connection.requestParts();
     const clear = redaction([...Object.values(headers), ...base.searchParams.values()]);
     const sentMs = Date.now();
+    const url = `${prefix}/api/v1/${call.path}${base.search}`;
+    // The backend also cancels the query if the connection closes.
+    const form = new URLSearchParams({
+      ...call.parameters,
+      timeout: `${timeoutMs}ms`,
+      ...dialect.parameters,
+    });
     const response: AxiosResponse<Readable> = await http.request({
-      url: `${prefix}/api/v1/${call.path}${base.search}`,
-      // The backend also cancels the query if the connection closes.
-      data: new URLSearchParams({ ...call.parameters, timeout: `${timeoutMs}ms`, ...dialect.parameters }),
+      ...(settings.prometheusHttpMethod === 'GET'
+        ? { method: 'GET', url: `${url}${base.search === '' ? '?' : '&'}${form}` }
+        : { method: 'POST', url, data: form }),
       headers: { ...ownHeaders, ...headers },
       signal,
+      socketPath: socketPath ?? null,
       ...agents,
     });
     const { status, headers: answered, data } = response;
@@ -184,7 +195,7 @@ export function createPrometheusClient(
       return answer;
     } catch (error) {
       report('failed');
-      throw new PrometheusError(requestFailure(error), { id: call.id, url: prefix });
+      throw new PrometheusError(requestFailure(error), { id: call.id, url: shownAs ?? prefix });
     } finally {
       clearTimeout(timer);
       call.signal?.removeEventListener('abort', cancel);

@@ -1,0 +1,147 @@
+import { z } from 'zod';
+import { type Combination, type OptionTable, option } from './load.ts';
+import { flagOption, textOption } from './option-kinds.ts';
+import * as schema from './schemas.ts';
+import { tenantHeaderName } from './tenant.ts';
+
+/** Where the backend is, and how it is queried. */
+export const prometheusOptions = {
+  prometheusUrl: option({
+    flag: 'prometheus.url',
+    value: 'URL',
+    schema: schema.httpUrl,
+    help: 'Base URL of Prometheus or a compatible query API (required).',
+  }),
+  prometheusDialect: option({
+    flag: 'prometheus.dialect',
+    value: 'NAME',
+    default: 'prometheus',
+    schema: z.enum(
+      ['prometheus', 'thanos', 'mimir', 'victoriametrics'],
+      'must be prometheus, thanos, mimir (also for Cortex) or victoriametrics',
+    ),
+    help: 'Type of the backend: prometheus, thanos, mimir (also for Cortex) or victoriametrics.',
+  }),
+  prometheusHttpMethod: option({
+    flag: 'prometheus.http-method',
+    value: 'METHOD',
+    default: 'POST',
+    schema: z.enum(['POST', 'GET'], 'must be POST or GET'),
+    help: 'HTTP method of queries: POST, or GET for a gateway that allows only reading.',
+  }),
+  prometheusTimeoutMs: option({
+    flag: 'prometheus.timeout',
+    value: 'DURATION',
+    default: '30s',
+    schema: schema.duration({ min: '1s', max: '10m' }),
+    help: 'Maximum time per query. Raise it if the backend allows longer queries.',
+  }),
+  prometheusConcurrency: option({
+    flag: 'prometheus.concurrency',
+    value: 'N',
+    default: '4',
+    schema: schema.wholeNumber({ min: 1, max: 32 }),
+    help: 'Maximum concurrent queries. Lower it for a small backend.',
+  }),
+  prometheusMaxBodyBytes: option({
+    flag: 'prometheus.max-body-bytes',
+    value: 'BYTES',
+    default: '268435456',
+    schema: schema.wholeNumber({ min: 1_048_576, max: 2_147_483_647 }),
+    help: 'Maximum size of an uncompressed response. The largest one of a 150,000-pod cluster is about 60 MB.',
+  }),
+  prometheusBearerTokenFile: textOption({
+    flag: 'prometheus.bearer-token-file',
+    value: 'FILE',
+    help: 'File with a bearer token. It is read again for every query, so it can rotate.',
+  }),
+  prometheusUsername: textOption({
+    flag: 'prometheus.username',
+    value: 'NAME',
+    help: 'User for basic auth; needs --prometheus.password-file.',
+  }),
+  prometheusPasswordFile: textOption({
+    flag: 'prometheus.password-file',
+    value: 'FILE',
+    help: 'File with the password for basic auth. It is read again for every query.',
+  }),
+  prometheusHeaders: option({
+    flag: 'prometheus.header',
+    value: '"NAME: VALUE"',
+    schema: schema.headers,
+    help: 'Extra header sent with every query, such as the tenant: "X-Scope-OrgID: team-a" for Mimir, "THANOS-TENANT: team-a" for Thanos. Can be repeated. Put secrets in the settings file or the environment.',
+    isList: true,
+  }),
+  prometheusTenant: option({
+    flag: 'prometheus.tenant',
+    value: 'ID',
+    default: '',
+    schema: schema.optionalHeaderValue,
+    help: 'Tenant, sent as X-Scope-OrgID with the dialect mimir and as THANOS-TENANT with thanos. For VictoriaMetrics, the tenant is part of the URL.',
+  }),
+  prometheusCaFile: textOption({
+    flag: 'prometheus.ca-file',
+    value: 'FILE',
+    help: 'PEM file with the certificate authorities to trust instead of the built-in ones.',
+  }),
+  prometheusCertFile: textOption({
+    flag: 'prometheus.cert-file',
+    value: 'FILE',
+    help: 'PEM file with a client certificate; needs --prometheus.key-file.',
+  }),
+  prometheusKeyFile: textOption({
+    flag: 'prometheus.key-file',
+    value: 'FILE',
+    help: 'PEM file with the key of the client certificate.',
+  }),
+  prometheusServerName: textOption({
+    flag: 'prometheus.server-name',
+    value: 'NAME',
+    help: 'Name expected in the server certificate if it differs from the host in the URL.',
+  }),
+  prometheusInsecureSkipVerify: flagOption({
+    flag: 'prometheus.insecure-skip-verify',
+    help: 'Accept any server certificate. Only for tests.',
+  }),
+  prometheusSelector: option({
+    flag: 'prometheus.selector',
+    value: 'MATCHERS',
+    default: '',
+    schema: schema.labelMatchers,
+    help: 'Label matchers added to every query, such as cluster="prod", to select one cluster in a shared store.',
+  }),
+} as const satisfies OptionTable;
+
+export const prometheusCombinations: readonly Combination<typeof prometheusOptions>[] = [
+  {
+    isBroken: (c) => (c.prometheusUsername === undefined) !== (c.prometheusPasswordFile === undefined),
+    problem: 'set both --prometheus.username and --prometheus.password-file, or neither',
+  },
+  {
+    isBroken: (c) => (c.prometheusCertFile === undefined) !== (c.prometheusKeyFile === undefined),
+    problem: 'set both --prometheus.cert-file and --prometheus.key-file, or neither',
+  },
+  {
+    isBroken: ({ prometheusHeaders = {}, ...c }) =>
+      [
+        c.prometheusUsername !== undefined,
+        c.prometheusBearerTokenFile !== undefined,
+        Object.keys(prometheusHeaders).some((name) => name.toLowerCase() === 'authorization'),
+      ].filter(Boolean).length > 1,
+    problem:
+      'only one of --prometheus.username, --prometheus.bearer-token-file and an Authorization header can be used',
+  },
+  {
+    isBroken: (c) => c.prometheusTenant !== undefined && tenantHeaderName(c.prometheusDialect) === undefined,
+    problem:
+      '--prometheus.tenant needs --prometheus.dialect=mimir or thanos. For other backends, put the tenant in the URL or in --prometheus.header',
+  },
+  {
+    isBroken: ({ prometheusHeaders = {}, ...c }) =>
+      c.prometheusTenant !== undefined &&
+      Object.keys(prometheusHeaders).some(
+        (name) => name.toLowerCase() === tenantHeaderName(c.prometheusDialect),
+      ),
+    problem: 'set the tenant with --prometheus.tenant or with --prometheus.header, not both',
+  },
+];

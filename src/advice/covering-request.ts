@@ -1,5 +1,6 @@
 /** The request that keeps pods within their request. Every command gets it from here. */
 import { ownerText, workloadText } from '../cluster/workload.ts';
+import type { Margin } from '../ranking/margin.ts';
 import { withMargin } from '../ranking/recommendation.ts';
 import type { RankedPod, Snapshot, WorkloadSummary } from '../ranking/snapshot.ts';
 
@@ -9,7 +10,7 @@ export interface KnownWorkload {
 }
 
 /** A limit that covers the usage may leave room for only part of the margin. */
-export function coveringRequest(usageBytes: number, workload: KnownWorkload, margin: number): number {
+export function coveringRequest(usageBytes: number, workload: KnownWorkload, margin: Margin): number {
   const wantedBytes = wantedRequest(usageBytes, workload, margin);
   const { limitBytes = Number.POSITIVE_INFINITY, requestBytes = 0 } = workload.summary ?? {};
   return limitBytes >= Math.max(usageBytes, requestBytes) ? Math.min(wantedBytes, limitBytes) : wantedBytes;
@@ -19,7 +20,7 @@ export function coveringRequest(usageBytes: number, workload: KnownWorkload, mar
  * The request recommended for the workload, if it covers the usage. Otherwise the highest usage of any replica plus the
  * margin, because replicas share one request. During a rollout, it is never below the request of another replica.
  */
-function wantedRequest(usageBytes: number, { summary, replicas }: KnownWorkload, margin: number): number {
+function wantedRequest(usageBytes: number, { summary, replicas }: KnownWorkload, margin: Margin): number {
   const { recommendedRequestBytes: recommended, requestBytes = 0, peakBytes = 0 } = summary ?? {};
   if (recommended !== undefined && recommended >= usageBytes) return Math.max(recommended, requestBytes);
   const mostBytes = replicas.reduce((most, one) => Math.max(most, highestUsage(one)), usageBytes);

@@ -39,6 +39,14 @@ export const share = z.string().transform((value, context) => {
   return z.NEVER;
 });
 
+/** A share, or `auto`. */
+export const margin = z.string().transform((value, context): number | 'auto' => {
+  const parsed = value === 'auto' ? value : share.safeParse(value).data;
+  if (parsed !== undefined) return parsed;
+  context.addIssue('must be a share such as 15% or 0.15, or auto');
+  return z.NEVER;
+});
+
 export const httpUrl = z.string().superRefine((value, context) => {
   const url = URL.canParse(value) ? new URL(value) : undefined;
   if (url === undefined || !['http:', 'https:'].includes(url.protocol)) {

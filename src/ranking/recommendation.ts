@@ -1,34 +1,67 @@
 import { mebibyte } from '../foundation/byte-units.ts';
+import { type Margin, marginShare } from './margin.ts';
 
 /** The hourly peaks of a workload over the window. */
-export type HourlyPeaks = NonNullable<ReturnType<typeof summarizeHourlyPeaks>>;
+export interface HourlyPeaks {
+  readonly peakBytes: number;
+  /** Percentiles by nearest rank, so each is a peak that was seen. */
+  readonly medianBytes: number;
+  readonly p95Bytes: number;
+  readonly p99Bytes: number;
+  /** The median of the daily peaks; of the hourly ones if there are too few days. Older snapshots don't have it. */
+  readonly typicalPeakBytes?: number;
+  readonly observedHours: number;
+  /** Hours from the first with data to the last. */
+  readonly spanHours: number;
+  /** Share of the observed hours whose peak exceeded the request. */
+  readonly timeOverRequestRatio: number | undefined;
+}
 
 /**
  * @param hours peak of each hour, oldest first; NaN = no data.
  * @returns undefined if no hour has data.
  */
-export function summarizeHourlyPeaks(hours: readonly number[], requestBytes: number | undefined) {
+export function summarizeHourlyPeaks(
+  hours: readonly number[],
+  requestBytes: number | undefined,
+): HourlyPeaks | undefined {
   const known = hours.filter((bytes) => !Number.isNaN(bytes));
   const sorted = Float64Array.from(known).sort();
   const peakBytes = sorted.at(-1);
   if (peakBytes === undefined) return undefined;
   const first = hours.findIndex((bytes) => !Number.isNaN(bytes));
   const last = hours.findLastIndex((bytes) => !Number.isNaN(bytes));
+  const days = sortedDailyPeaks(hours);
   return {
     peakBytes,
-    /** Percentiles by nearest rank, so each is a peak that was seen. */
     medianBytes: nearestRank(sorted, 0.5),
     p95Bytes: nearestRank(sorted, 0.95),
     p99Bytes: nearestRank(sorted, 0.99),
+    typicalPeakBytes: nearestRank(days.length < LEAST_DAYS ? sorted : days, 0.5),
     observedHours: known.length,
-    /** Hours from the first with data to the last. */
     spanHours: last - first + 1,
-    /** Share of the observed hours whose peak exceeded the request. */
     timeOverRequestRatio:
       requestBytes === undefined
         ? undefined
         : known.filter((bytes) => bytes > requestBytes).length / known.length,
   };
+}
+
+/** Fewer days don't show what a typical day is. */
+const LEAST_DAYS = 3;
+
+/** Whole days, counted back from the last hour. Those without data are left out. */
+function sortedDailyPeaks(hours: readonly number[]): Float64Array {
+  const peaks: number[] = [];
+  for (let end = hours.length; end >= 24; end -= 24) {
+    let peakBytes = -1;
+    for (let hour = end - 24; hour < end; hour++) {
+      const bytes = hours[hour] ?? Number.NaN;
+      if (bytes > peakBytes) peakBytes = bytes;
+    }
+    if (peakBytes >= 0) peaks.push(peakBytes);
+  }
+  return Float64Array.from(peaks).sort();
 }
 
 /** The smallest value that at least this share of all values does not exceed. */
@@ -44,6 +77,8 @@ export const MINIMUM_REQUEST_BYTES = 16 * mebibyte;
 const OOM_MARGIN_FACTOR = 2;
 /** A JVM or a cache stays this close to its limit and is never killed. */
 const PLATEAU_RATIO = 0.9;
+/** Peaks are stable if the highest exceeds that of a typical day by at most this share of the margin. */
+const STABLE_SHARE_OF_MARGIN = 0.2;
 
 /** Less than a day is enough to raise a request, but not to lower it: the workload may need more at night. */
 export function coversDay(hourly: HourlyPeaks | undefined): boolean {
@@ -79,6 +114,7 @@ export type Recommendation =
       readonly requestBytes: number;
       /** Before `minimum` and `init_container` raise it. */
       readonly neededBytes: number;
+      /** As a share of the peak, 0.15 = 15%. */
       readonly margin: number;
       /** Undefined if it is peak + margin. */
       readonly setBy: keyof typeof requestSetters | undefined;
@@ -98,8 +134,7 @@ export interface SizingFacts {
   /** Replicas whose usage and request are known now. */
   readonly seenReplicas: number;
   readonly hourly: HourlyPeaks | undefined;
-  /** Share on top of the peak, 0.15 = 15%. */
-  readonly margin: number;
+  readonly margin: Margin;
   readonly windowHours: number;
   // Undefined = unknown, which changes nothing.
   /** Largest request of any current replica. */
@@ -143,13 +178,13 @@ export function recommendRequest(facts: SizingFacts): Recommendation {
 }
 
 function marginOf(facts: SizingFacts, { peakBytes }: HourlyPeaks): number {
-  const { margin, limitBytes, requestBytes = 0 } = facts;
+  const { limitBytes, requestBytes = 0 } = facts;
+  const margin = marginShare(peakBytes, facts.margin);
   if (!wasKilled(facts)) return margin;
   const larger = margin * OOM_MARGIN_FACTOR;
   if (limitBytes !== undefined || requestBytes < peakBytes) return larger;
   // Without a limit, the node caused the kill. That is no reason to raise a request that covers the peak.
-  // One byte less keeps a rounding error from adding a MiB.
-  const current = (requestBytes - 1) / peakBytes - 1;
+  const current = requestBytes / peakBytes - 1;
   return Math.min(larger, Math.max(margin, current));
 }
 
@@ -168,7 +203,7 @@ function neededRequest(
     return { bytes: limitBytes, setBy: 'limit' };
   }
   const bytes = withMargin(peakBytes, margin);
-  const usualBytes = wasKilled(facts) ? bytes : withMargin(usualPeakBytes, margin);
+  const usualBytes = wasKilled(facts) ? bytes : withMargin(usualPeakBytes, facts.margin);
   // One spike of one pod doesn't raise the request of all pods, and a request that covers it stays.
   const keptBytes = Math.max(usualBytes, requestBytes);
   return keptBytes < bytes ? { bytes: keptBytes, setBy: 'one_spike' } : { bytes, setBy: undefined };
@@ -190,20 +225,26 @@ function abstentionOf(facts: SizingFacts): Abstention | undefined {
 }
 
 /**
- * High if at least six of seven days have data. Missing replicas count like missing hours. A workload that runs only
- * occasionally has hours without data; if it was seen over that many days, the confidence is medium.
+ * High if at least six of seven days have data and the peaks are stable. Missing replicas count like missing hours.
+ * A workload that runs only occasionally has hours without data; if it was seen over that many days, it is medium.
  */
-function confidenceOf({ replicas, seenReplicas, windowHours }: SizingFacts, hourly: HourlyPeaks): Confidence {
+function confidenceOf(facts: SizingFacts, hourly: HourlyPeaks): Confidence {
+  const { replicas, seenReplicas, windowHours, margin } = facts;
   const { observedHours, spanHours } = hourly;
   const seenRatio = (replicas === 0 ? 1 : seenReplicas / replicas) / windowHours;
-  if (observedHours * seenRatio >= 0.85) return 'high';
+  if (observedHours * seenRatio >= 0.85 && hasStablePeaks(hourly, margin)) return 'high';
   const isSeenOverDays = coversDay(hourly) && spanHours * seenRatio >= 0.85;
   return isSeenOverDays || observedHours * seenRatio >= 0.4 ? 'medium' : 'low';
 }
 
-/** @param margin share on top of the usage, 0.15 = 15%. */
-export function withMargin(usageBytes: number, margin: number): number {
-  return roundUp(usageBytes * (1 + margin));
+/** An older snapshot keeps the confidence that it was written with. */
+function hasStablePeaks({ peakBytes, typicalPeakBytes = peakBytes }: HourlyPeaks, margin: Margin): boolean {
+  return peakBytes - typicalPeakBytes <= peakBytes * marginShare(peakBytes, margin) * STABLE_SHARE_OF_MARGIN;
+}
+
+export function withMargin(usageBytes: number, margin: Margin): number {
+  // Whole bytes first, so that a rounding error doesn't add a MiB.
+  return roundUp(Math.round(usageBytes * (1 + marginShare(usageBytes, margin))));
 }
 
 export function roundUp(bytes: number): number {

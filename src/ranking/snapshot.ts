@@ -4,6 +4,7 @@ import type { InputProblem } from '../cluster/problem.ts';
 import type { Headroom } from '../kubelet/headroom.ts';
 import type { ComparatorGroup, Standing } from '../kubelet/rank.ts';
 import type { LeakTrend } from './leaks.ts';
+import type { Margin } from './margin.ts';
 import type { ThresholdSource } from './node-thresholds.ts';
 import type { Abstention, Confidence, SizingFacts } from './recommendation.ts';
 import type { ByPressureSignal, SignalRows } from './signal-rows.ts';
@@ -113,8 +114,8 @@ export interface Snapshot {
   readonly kubectlFlags?: readonly string[];
   readonly windowSeconds: number;
   readonly windowCoverageRatio: number;
-  /** Margin of the recommended requests above the peak, 0.15 = 15%. */
-  readonly requestMargin: number;
+  /** Margin of the recommended requests above the peak. */
+  readonly requestMargin: Margin;
   /** If true, every series has the label `cluster`. */
   readonly hasClusterLabel: boolean;
   readonly nodes: readonly RankedNode[];

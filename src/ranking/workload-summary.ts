@@ -5,6 +5,7 @@ import { workloadText } from '../cluster/workload.ts';
 import type { Steps } from '../foundation/steps.ts';
 import { compareText } from '../foundation/text.ts';
 import type { PeakWindow } from '../window/peak-window.ts';
+import { type Margin, marginShare } from './margin.ts';
 import { type HourlyPeaks, recommendRequest, summarizeHourlyPeaks } from './recommendation.ts';
 import type { SizingKnowledge } from './sizing-knowledge.ts';
 import { isHistoryKnown, type RankedNode, type RankedPod, type WorkloadSummary } from './snapshot.ts';
@@ -20,8 +21,7 @@ interface Tally {
 }
 
 export interface SizingRule {
-  /** Added to the peak, 0.15 = 15%. */
-  readonly margin: number;
+  readonly margin: Margin;
   readonly windowHours: number;
 }
 
@@ -133,7 +133,8 @@ function peakWithoutSpike(
   if (replicas < LEAST_PODS) return undefined;
   // The peak of a replaced pod says nothing about the pods next to it, which were replaced, too.
   if (peakBytes > highestBytes) return undefined;
-  const above = hours.filter((bytes) => bytes > nextBytes * (1 + margin)).length;
+  const coveredBytes = nextBytes * (1 + marginShare(nextBytes, margin));
+  const above = hours.filter((bytes) => bytes > coveredBytes).length;
   return above > 0 && above <= observedHours * SPIKE_HOURS_RATIO ? nextBytes : undefined;
 }
 

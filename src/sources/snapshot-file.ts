@@ -23,16 +23,24 @@ const document = z.object({
 });
 
 /** The rows of the signals are not stored: they follow from the rest, and each would repeat every pod. */
-interface StoredSnapshot extends Omit<Snapshot, 'nodes'> {
+interface StoredSnapshot extends Omit<Snapshot, 'nodes' | 'requestMargin'> {
   readonly nodes: readonly NodeWithoutRows[];
+  readonly requestMargin: number;
+  readonly hasAutoMargin?: true;
 }
+
+/** Older versions read the margin as a number, so they get their own default. */
+const storedAutoMargin = { requestMargin: 0.15, hasAutoMargin: true } as const;
 
 function toStored(snapshot: Snapshot): StoredSnapshot {
-  return { ...snapshot, nodes: snapshot.nodes.map(({ signals: _rows, ...node }) => node) };
+  const { requestMargin } = snapshot;
+  const margin = requestMargin === 'auto' ? storedAutoMargin : { requestMargin };
+  return { ...snapshot, ...margin, nodes: snapshot.nodes.map(({ signals: _rows, ...node }) => node) };
 }
 
-function fromStored(stored: StoredSnapshot): Snapshot {
-  return Object.freeze({ ...stored, nodes: stored.nodes.map(withSignalRows) });
+function fromStored({ hasAutoMargin, ...stored }: StoredSnapshot): Snapshot {
+  const requestMargin = hasAutoMargin ? 'auto' : stored.requestMargin;
+  return Object.freeze({ ...stored, requestMargin, nodes: stored.nodes.map(withSignalRows) });
 }
 
 /** Replaces a check of every field: if it matches, evictrank wrote the file. */

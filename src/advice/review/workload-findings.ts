@@ -2,6 +2,7 @@ import type { Pod } from '../../cluster/pod.ts';
 import { formatMebibytes, readableBytes } from '../../foundation/byte-text.ts';
 import { mebibyte } from '../../foundation/byte-units.ts';
 import { groupBy } from '../../foundation/maps.ts';
+import type { Margin } from '../../ranking/margin.ts';
 import { coversDay, withMargin } from '../../ranking/recommendation.ts';
 import type { RankedPod } from '../../ranking/snapshot.ts';
 import { count } from '../wording.ts';
@@ -19,7 +20,7 @@ interface WorkloadSubject extends SizedWorkload, Pick<ClassSubject, 'defaultRequ
   /** Pods of a lower QoS class on its nodes that are within their request and yet evicted later. */
   readonly outlivedBy: number;
   readonly nodeSizes: ReturnType<typeof needsByNodeSize>;
-  readonly margin: number;
+  readonly margin: Margin;
 }
 
 /** A request this many times the recommended one is worth lowering… */

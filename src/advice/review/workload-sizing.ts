@@ -5,6 +5,7 @@ import { quantityOfBytes, quantityToNumber } from '../../foundation/quantity.ts'
 import { type ContainerSpec, listContainers, type PodSpec } from '../../kubelet/pod-spec.ts';
 import { computeQosClass } from '../../kubelet/qos.ts';
 import { podRequest } from '../../kubelet/request.ts';
+import type { Margin } from '../../ranking/margin.ts';
 import { recommendRequest, roundUp, summarizeHourlyPeaks, withMargin } from '../../ranking/recommendation.ts';
 import type { RankedPod, WorkloadSummary } from '../../ranking/snapshot.ts';
 import type { SizingRule } from '../../ranking/workload-summary.ts';
@@ -66,7 +67,13 @@ export function sizeWorkload(
   const { changesLimits, onlyRaisesLimits } = settings;
   const need =
     recommendation.abstention === undefined
-      ? { ...recommendation, observedHours, changesLimits, onlyRaisesLimits }
+      ? {
+          ...recommendation,
+          containerMargin: settings.margin,
+          observedHours,
+          changesLimits,
+          onlyRaisesLimits,
+        }
       : undefined;
   const distances = pods.flatMap(({ distanceBytes }) => distanceBytes ?? []);
   const spec = specOf(pods, facts);
@@ -127,6 +134,8 @@ export type ContainerSizing = ReturnType<typeof sizeContainers>[number];
 interface PodNeed {
   readonly neededBytes: number;
   readonly margin: number;
+  /** Applies to the peak of one container. The share of a large pod would be too little for its sidecar. */
+  readonly containerMargin?: Margin;
   readonly observedHours: number;
   readonly changesLimits: boolean;
   readonly onlyRaisesLimits?: boolean | undefined;
@@ -182,7 +191,10 @@ export function sizeContainers(
       limit !== undefined &&
       limit !== limitBytes &&
       (!movesLimit || (limit < (limitBytes ?? 0) && !mayLowerLimit));
-    const ownNeedBytes = withMargin(peakBytes ?? 0, need?.margin ?? 0);
+    const ownNeedBytes = Math.max(
+      withMargin(peakBytes ?? 0, need?.margin ?? 0),
+      withMargin(peakBytes ?? 0, need?.containerMargin ?? 0),
+    );
     const recommendedRequestBytes =
       sharedBytes === undefined || limit === undefined
         ? sharedBytes

@@ -38,6 +38,31 @@ describe('a recommended request', () => {
       undefined,
     ],
     ['is rounded up to a whole MiB', { hours: hoursOf(24, mi(100) + 1) }, mi(116), undefined],
+    ['adds half to a small peak', { margin: 'auto', hours: hoursOf(168, mi(30)) }, mi(45), undefined],
+    [
+      'adds 7% and 256Mi to a larger one',
+      { margin: 'auto', hours: hoursOf(168, mi(1000)) },
+      mi(1326),
+      undefined,
+    ],
+    [
+      'adds gigabytes to a database',
+      { margin: 'auto', hours: hoursOf(168, mi(60_000)) },
+      mi(64_456),
+      undefined,
+    ],
+    [
+      'doubles the automatic margin after an OOM kill',
+      { margin: 'auto', hours: hoursOf(168, mi(1000)), oomKills: 1 },
+      mi(1652),
+      undefined,
+    ],
+    [
+      'has the margin of the usual peak, not of a spike',
+      { margin: 'auto', hours: [...hoursOf(167), mi(9000)], usualPeakBytes: mi(100), requestBytes: mi(50) },
+      mi(150),
+      'one_spike',
+    ],
     ['has a minimum', { hours: hoursOf(24, mi(2)) }, mi(16), 'minimum'],
     ['covers init containers', { initNeedBytes: mi(300) }, mi(300), 'init_container'],
     ['ignores smaller init containers', { initNeedBytes: mi(50) }, mi(115), undefined],
@@ -83,6 +108,21 @@ describe('a recommended request', () => {
   test.each<[string, Parameters<typeof factsOf>[0], Confidence]>([
     ['high with every hour', {}, 'high'],
     ['high from six of seven days on', { hours: hoursOf(143) }, 'high'],
+    ['high if every day has the same peak', { hours: nightly(() => 900) }, 'high'],
+    ['high if a weekend is quiet', { hours: nightly((day) => (day < 2 ? 200 : 900)) }, 'high'],
+    ['high if peaks differ by little', { hours: nightly((day) => 900 + day * 8) }, 'high'],
+    ['medium if peaks rise', { hours: nightly((day) => 900 + day * 12) }, 'medium'],
+    [
+      'high if the margin is ample for that',
+      { hours: nightly((day) => 900 + day * 12), margin: 'auto' },
+      'high',
+    ],
+    ['medium if one day stands out', { hours: nightly((day) => (day === 2 ? 900 : 200)) }, 'medium'],
+    [
+      'medium if one day is all that is known of a peak',
+      { hours: nightly(() => 900).slice(-24), windowHours: 24 },
+      'medium',
+    ],
     ['medium below', { hours: hoursOf(142) }, 'medium'],
     ['medium from 40% on', { hours: hoursOf(68) }, 'medium'],
     ['low below', { hours: hoursOf(67) }, 'low'],
@@ -95,8 +135,9 @@ describe('a recommended request', () => {
 
   test('is never below the peak, nor below its floors, and grows with the peak', () => {
     const bytes = fc.integer({ min: mi(1), max: 2 ** 40 });
+    const margins = fc.oneof(fc.constant('auto' as const), fc.double({ min: 0, max: 2, noNaN: true }));
     fc.assert(
-      fc.property(bytes, bytes, fc.double({ min: 0, max: 2, noNaN: true }), (a, b, margin) => {
+      fc.property(bytes, bytes, margins, (a, b, margin) => {
         const request = (peak: number): number =>
           recommendRequest(factsOf({ hours: hoursOf(168, peak), margin })).requestBytes ?? Number.NaN;
         const [low, high] = [Math.min(a, b), Math.max(a, b)];
@@ -115,12 +156,18 @@ describe('hourly peaks', () => {
       medianBytes: 51,
       p95Bytes: 96,
       p99Bytes: 100,
+      typicalPeakBytes: 54,
       observedHours: 101,
       spanHours: 102,
       timeOverRequestRatio: 1 / 101,
     });
   });
 });
+
+/** A week with one peak a day, in MiB. */
+function nightly(peakOf: (day: number) => number): number[] {
+  return Array.from({ length: 168 }, (_, i) => mi(i % 24 === 3 ? peakOf(Math.floor(i / 24)) : 100));
+}
 
 /** Eight hours of each day. */
 function pausing(): number[] {

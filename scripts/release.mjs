@@ -125,5 +125,8 @@ function writeKrewManifest() {
       platforms,
     },
   };
-  writeFileSync(join(files, 'evictrank.krew.yaml'), stringify(manifest));
+  // The index takes the plugin's name from the file name. The second name keeps existing download links working.
+  for (const name of ['evictrank.yaml', 'evictrank.krew.yaml']) {
+    writeFileSync(join(files, name), stringify(manifest));
+  }
 }

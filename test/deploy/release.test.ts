@@ -39,7 +39,7 @@ describe.skipIf(missing || missingBuild())(`a release${missing}${missingBuild()}
     const folder = emptyFolder();
     const files = readdirSync('.cache/release/files');
     const archive = files.find((name) => name.includes(`${process.platform}-`));
-    const [manifest, packed] = ['evictrank.krew.yaml', archive ?? ''].map((name) =>
+    const [manifest, packed] = ['evictrank.yaml', archive ?? ''].map((name) =>
       join('.cache/release/files', name),
     );
     const environment = { KREW_ROOT: folder, XDG_CACHE_HOME: folder };

@@ -115,9 +115,6 @@ spec:
       terminationGracePeriodSeconds: 10
       securityContext:
         runAsNonRoot: true
-        runAsUser: 65532
-        runAsGroup: 65532
-        fsGroup: 65532
         seccompProfile:
           type: RuntimeDefault
       containers:
@@ -162,3 +159,5 @@ spec:
         - name: settings
           configMap:
             name: evictrank
+      nodeSelector:
+        kubernetes.io/os: linux

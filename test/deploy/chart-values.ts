@@ -42,7 +42,9 @@ export const everything = {
   podLabels: { zone: 'a' },
   podAnnotations: { 'example.org/note': 'x' },
   priorityClassName: 'system-cluster-critical',
-  nodeSelector: { 'kubernetes.io/os': 'linux' },
+  nodeSelector: { pool: 'system' },
+  podSecurityContext: { fsGroupChangePolicy: 'OnRootMismatch' },
+  extraEnv: [{ name: 'TZ', value: 'UTC' }],
   tolerations: [{ key: 'dedicated', operator: 'Exists' }],
   affinity: { nodeAffinity: { preferredDuringSchedulingIgnoredDuringExecution: [] } },
   topologySpreadConstraints: [
@@ -89,6 +91,10 @@ export const otherValues: Readonly<
   'prometheusRule.enabled': { value: false },
   'dashboards.enabled': { value: false },
   'dashboards.labels': { value: { dashboards: 'yes' } },
+  'serviceMonitor.restoreLabels': { value: true },
+  assignedUser: { value: true },
+  extraContainers: { value: [{ name: 'proxy', image: 'proxy:1' }] },
+  extraObjects: { value: [{ apiVersion: 'v1', kind: 'Secret', metadata: { name: 'own' } }] },
   nameOverride: { value: 'other' },
   fullnameOverride: { value: 'other' },
 };

@@ -14,7 +14,7 @@ import { entryPointOf, imageUser } from './native-project.ts';
 
 it('the chart runs the image as the user in the Dockerfile', () => {
   const pod = readFileSync('deploy/helm/evictrank/templates/_pod.tpl', 'utf8');
-  expect(pod).toContain(`runAsUser: ${imageUser.uid}\n  runAsGroup: ${imageUser.gid}\n`);
+  expect(pod).toContain(`"runAsUser" ${imageUser.uid} "runAsGroup" ${imageUser.gid} `);
 });
 
 it('.dockerignore includes every file that the images need', async () => {

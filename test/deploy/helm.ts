@@ -93,7 +93,12 @@ const plainHeader = `# evictrank without Helm. Written by \`npx vitest run test/
 
 /** The text of deploy/kubernetes.yaml. It omits Helm's labels, and the checksum of the settings, which users edit. */
 export function plainManifest(helm: Helm): string {
-  const values = { prometheus: { url: 'http://prometheus.monitoring:9090' }, dashboards: { enabled: false } };
+  const values = {
+    prometheus: { url: 'http://prometheus.monitoring:9090' },
+    dashboards: { enabled: false },
+    // The image has a numeric user, and OpenShift rejects a fixed one.
+    assignedUser: true,
+  };
   const namespace = {
     apiVersion: 'v1',
     kind: 'Namespace',

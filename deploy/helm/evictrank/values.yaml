@@ -75,7 +75,7 @@ serviceAccount:
   create: true
   # Name of the service account; empty = the release name.
   name: ""
-  # Annotations of the service account.
+  # Annotations of the service account, such as those of a workload identity. See docs/connecting.md.
   annotations: {}
   # Always mount its token, for a Prometheus that requires it (`config.prometheus.bearer-token-file`).
   mountToken: false
@@ -94,6 +94,8 @@ serviceMonitor:
   metricRelabelings: []
   # Other fields of the endpoint, such as `scheme: https`, `tlsConfig`, `basicAuth` or `authorization`.
   endpoint: {}
+  # Restore the labels `namespace` and `pod` with recording rules, for a Prometheus that overrides `honorLabels`, as on OpenShift. Stores the series of pods and workloads twice. See docs/connecting.md.
+  restoreLabels: false
 
 prometheusRule:
   # Create a PrometheusRule with the alerts and recording rules: `true`, `false`, or `auto` = if the cluster has the Prometheus operator.
@@ -147,16 +149,22 @@ fullnameOverride: ""
 # Labels on every object.
 commonLabels: {}
 
-# Labels on the pods.
+# Labels on the pods, including that of `helm test`.
 podLabels: {}
 
 # Annotations on the pods.
 podAnnotations: {}
 
+# Let the platform assign the user and group ids, instead of 65532: `true`, `false`, or `auto` = on OpenShift.
+assignedUser: auto
+
+# Fields of the pods' security context, such as `runAsUser` or `fsGroup`. Each replaces the chart's field of that name.
+podSecurityContext: {}
+
 # PriorityClass of the pods. Set one, so that evictrank is not evicted first.
 priorityClassName: ""
 
-# Node selector of the pods.
+# Node selector of the pods, in addition to `kubernetes.io/os: linux`.
 nodeSelector: {}
 
 # Tolerations of the pods.
@@ -173,3 +181,12 @@ extraVolumes: []
 
 # Mounts of these volumes.
 extraVolumeMounts: []
+
+# Extra environment variables of evictrank, as in a container.
+extraEnv: []
+
+# Extra containers of the pods, such as a proxy that logs in to Prometheus. Before Kubernetes 1.29, the chart then has no `helm test`.
+extraContainers: []
+
+# Extra objects of the release, such as a RoleBinding or a NetworkPolicy. They may contain Helm templates.
+extraObjects: []

@@ -17,12 +17,14 @@ imagePullSecrets:
   {{- toYaml . | nindent 2 }}
 {{- end }}
 securityContext:
-  runAsNonRoot: true
-  runAsUser: 65532
-  runAsGroup: 65532
-  fsGroup: 65532
-  seccompProfile:
-    type: RuntimeDefault
+  {{- include "evictrank.podSecurityContext" . | nindent 2 }}
+{{- if and .Values.extraContainers (ne $command "serve") }}
+# As native sidecars, they don't keep the pod running after the command.
+initContainers:
+  {{- range .Values.extraContainers }}
+  {{- set (deepCopy .) "restartPolicy" "Always" | list | toYaml | nindent 2 }}
+  {{- end }}
+{{- end }}
 containers:
   - name: evictrank
     image: {{ include "evictrank.image" . | quote }}
@@ -30,6 +32,10 @@ containers:
     args:
       - {{ $command }}
       - --config.file=/etc/evictrank/evictrank.yaml
+    {{- with .Values.extraEnv }}
+    env:
+      {{- toYaml . | nindent 6 }}
+    {{- end }}
     {{- with .Values.envFromSecrets }}
     envFrom:
       {{- range . }}
@@ -69,6 +75,9 @@ containers:
       {{- with .Values.extraVolumeMounts }}
       {{- toYaml . | nindent 6 }}
       {{- end }}
+  {{- if and .Values.extraContainers (eq $command "serve") }}
+  {{- toYaml .Values.extraContainers | nindent 2 }}
+  {{- end }}
 volumes:
   - name: settings
     configMap:
@@ -81,13 +90,32 @@ volumes:
   {{- with .Values.extraVolumes }}
   {{- toYaml . | nindent 2 }}
   {{- end }}
-{{- range $field := list "nodeSelector" "tolerations" "affinity" "topologySpreadConstraints" }}
+nodeSelector:
+  {{- merge dict (default dict .Values.nodeSelector) (dict "kubernetes.io/os" "linux") | toYaml | nindent 2 }}
+{{- range $field := list "tolerations" "affinity" "topologySpreadConstraints" }}
 {{- with get $root.Values $field }}
 {{ $field }}:
   {{- toYaml . | nindent 2 }}
 {{- end }}
 {{- end }}
 {{- end }}
+{{- end }}
+
+{{/* The defaults are here, because `helm upgrade --reuse-values` omits new defaults of values.yaml. */}}
+{{- define "evictrank.podSecurityContext" -}}
+{{- $context := dict "runAsNonRoot" true "seccompProfile" (dict "type" "RuntimeDefault") -}}
+{{- /* OpenShift admits only ids in the range of the namespace. */ -}}
+{{- $isAssigned := .Capabilities.APIVersions.Has "security.openshift.io/v1" -}}
+{{- if kindIs "bool" .Values.assignedUser -}}
+{{- $isAssigned = .Values.assignedUser -}}
+{{- end -}}
+{{- if not $isAssigned -}}
+{{- $context = merge $context (dict "runAsUser" 65532 "runAsGroup" 65532 "fsGroup" 65532) -}}
+{{- end -}}
+{{- range $field, $value := .Values.podSecurityContext -}}
+{{- $context = set $context $field $value -}}
+{{- end -}}
+{{- toYaml $context -}}
 {{- end }}
 
 {{/* A probe of a path: (list $ path). */}}

@@ -23,7 +23,11 @@ spec:
       {{- with .Values.serviceMonitor.endpoint }}
       {{- toYaml . | nindent 6 }}
       {{- end }}
-      {{- with .Values.serviceMonitor.metricRelabelings }}
+      {{- $relabelings := default list .Values.serviceMonitor.metricRelabelings }}
+      {{- if .Values.serviceMonitor.restoreLabels }}
+      {{- $relabelings = concat $relabelings (include "evictrank.restoringRelabelings" . | fromYamlArray) }}
+      {{- end }}
+      {{- with $relabelings }}
       metricRelabelings:
         {{- toYaml . | nindent 8 }}
       {{- end }}

@@ -1,0 +1,19 @@
+# Metrics with the label namespace. Written by `npx vitest run test/deploy/platforms -u`.
+- evictrank_pod_eviction_risk_rank
+- evictrank_pod_comparator_group
+- evictrank_pod_eviction_distance_bytes
+- evictrank_pod_memory_usage_bytes
+- evictrank_pod_memory_peak_bytes
+- evictrank_pod_memory_request_bytes
+- evictrank_pod_memory_over_request_bytes
+- evictrank_pod_memory_usage_request_ratio
+- evictrank_pod_time_over_request_ratio
+- evictrank_pod_priority
+- evictrank_pod_info
+- evictrank_node_disk_eviction_rank
+- evictrank_node_disk_pod_usage_bytes
+- evictrank_workload_memory_peak_bytes
+- evictrank_workload_memory_request_bytes
+- evictrank_workload_memory_recommended_request_bytes
+- evictrank_workload_time_over_request_ratio
+- evictrank_workload_replicas

@@ -24,6 +24,15 @@ export interface NodeSetup extends Pick<Scenario, 'name' | 'pods' | 'kubelet'> {
   readonly mib?: number;
   /** They override those of node.sh. */
   readonly kubeletFlags?: readonly string[];
+  /** Default: none, so pods need `hostNetwork`. */
+  readonly podNetwork?: PodNetwork;
+}
+
+export interface PodNetwork {
+  /** Folder with the programs of the CNI plugins. */
+  readonly programs: string;
+  /** Configuration of the plugin that connects pods. */
+  readonly plugin: object;
 }
 
 /** The kubelet rejects 127.0.0.0/8 as the address of a node. node.sh adds this one to the loopback device. */
@@ -38,7 +47,7 @@ export async function startNode(
   { root, image, api }: { root: string; image: string; api: KubernetesApi },
 ): Promise<ClusterNode> {
   const folder = makeNodeFolder(root, scenario);
-  writeFileSync(join(folder, 'containerd.toml'), containerdConfig(folder));
+  writeFileSync(join(folder, 'containerd.toml'), containerdConfig(folder, scenario.podNetwork));
   writeFileSync(join(folder, 'kubelet.json'), JSON.stringify(kubeletConfig(scenario, ip, folder)));
 
   const script = fileURLToPath(new URL('node.sh', import.meta.url));
@@ -66,14 +75,18 @@ export async function startNode(
 }
 
 /** Creates the folder with the files that the containers and the kubelet of a node read. */
-export function makeNodeFolder(root: string, { name, pods }: NodeSetup): string {
+export function makeNodeFolder(root: string, { name, pods, podNetwork }: NodeSetup): string {
   const folder = join(root, 'nodes', name);
   for (const part of ['memory', 'disk', 'network', 'static-pods']) {
     mkdirSync(join(folder, part), { recursive: true });
   }
-  // The node isn't ready without a network. Pods don't use it, because they are all in the host's network.
-  const network = { cniVersion: '0.4.0', name: 'loopback', plugins: [{ type: 'loopback' }] };
-  writeFileSync(join(folder, 'network/10-loopback.conflist'), JSON.stringify(network));
+  // The node isn't ready without a network, even if all pods are in the host's network.
+  const network = {
+    cniVersion: '0.4.0',
+    name: 'pods',
+    plugins: [podNetwork?.plugin ?? { type: 'loopback' }],
+  };
+  writeFileSync(join(folder, 'network/10-pods.conflist'), JSON.stringify(network));
   const setMemory = memorySetter(folder);
   setMemory('daemon', 1);
   for (const [file, mib] of pods.flatMap((pod) => Object.entries(memoryFiles(pod)))) setMemory(file, mib);
@@ -97,7 +110,7 @@ export async function untilReady(name: string, api: KubernetesApi): Promise<void
   });
 }
 
-export function containerdConfig(folder: string): string {
+export function containerdConfig(folder: string, podNetwork?: PodNetwork): string {
   return `version = 2
 disabled_plugins = ["io.containerd.internal.v1.opt", "io.containerd.snapshotter.v1.btrfs", "io.containerd.snapshotter.v1.zfs", "io.containerd.snapshotter.v1.aufs", "io.containerd.snapshotter.v1.devmapper"]
 [plugins."io.containerd.grpc.v1.cri"]
@@ -107,6 +120,7 @@ disabled_plugins = ["io.containerd.internal.v1.opt", "io.containerd.snapshotter.
   stream_server_address = "127.0.0.1"
   [plugins."io.containerd.grpc.v1.cri".cni]
     conf_dir = "${folder}/network"
+    bin_dir = "${podNetwork?.programs ?? '/opt/cni/bin'}"
 `;
 }
 

@@ -26,7 +26,9 @@ const here = (name: string): string => fileURLToPath(new URL(name, import.meta.u
 export async function obtainParts(report: (line: string) => void): Promise<Parts> {
   report('Preparing the programs of the cluster. The first time takes several minutes');
   const kubernetes = await obtainKubernetes();
-  const packages = await obtain('container-runtime-bookworm', unpackPackages);
+  const packages = await obtain('container-runtime-bookworm', (folder) =>
+    unpackPackages(folder, 'containerd', 'runc'),
+  );
   const { folders, image } = await obtainObservers(report);
   return {
     folders: [...kubernetes, join(packages, 'usr/bin'), join(packages, 'usr/sbin'), ...folders],
@@ -114,10 +116,10 @@ function requireGo(): string {
 }
 
 /** Unpacks the packages, because installing them would start their services. */
-async function unpackPackages(folder: string): Promise<void> {
+export async function unpackPackages(folder: string, ...names: readonly string[]): Promise<void> {
   const script = `cd "$0"
-    apt-get -o APT::Sandbox::User=root download containerd runc
+    apt-get -o APT::Sandbox::User=root download "$@"
     for package in *.deb; do dpkg-deb --extract "$package" .; rm "$package"; done
-    rm -r usr/share etc lib`;
-  await run('sh', ['-euc', script, folder]);
+    rm -rf usr/share etc lib`;
+  await run('sh', ['-euc', script, folder, ...names]);
 }

@@ -3,7 +3,9 @@ import { readFile } from 'node:fs/promises';
 import type { ClientRequest, IncomingMessage } from 'node:http';
 import { request } from 'node:https';
 import { text } from 'node:stream/consumers';
+import { setTimeout as delay } from 'node:timers/promises';
 import { EvictrankError } from '../foundation/errors.ts';
+import { retryAfterMs } from '../foundation/retry-after.ts';
 
 /** Sends a GET request for a path, such as `/api/v1/nodes`, and returns the JSON. @throws KubernetesApiError */
 export type KubernetesApi = (path: string, signal?: AbortSignal) => Promise<unknown>;
@@ -11,6 +13,17 @@ export type KubernetesApi = (path: string, signal?: AbortSignal) => Promise<unkn
 /** Never contains the token. */
 export class KubernetesApiError extends EvictrankError {
   override readonly name = 'KubernetesApiError';
+  /** Undefined if there was no response. */
+  readonly status: number | undefined;
+
+  constructor(message: string, { status, ...options }: { status?: number; remedy?: string } = {}) {
+    super(message, options);
+    this.status = status;
+  }
+}
+
+export function isDenied(error: unknown): boolean {
+  return error instanceof KubernetesApiError && error.status === 403;
 }
 
 /** Mount path of a pod's service account (kubernetes/kubernetes `staging/src/k8s.io/client-go/rest/config.go`). */
@@ -29,21 +42,57 @@ export interface Connection {
   readonly showsMessage?: true;
 }
 
+interface ApiAnswer {
+  readonly status: number;
+  readonly body: string;
+  readonly retryAfter?: string | undefined;
+}
+
+const mostRetries = 10;
+const defaultPauseMs = 1_000;
+const kubeletRemedy = 'check that the node is ready';
+
+/** A busy server is tried again. The pauses of one request add up to at most twice its timeout. */
 export function apiOver(connection: Connection): KubernetesApi {
   const { place, timeoutMs, open, whenUnreachable, showsMessage = false } = connection;
   let limitMs = connection.loginMs ?? timeoutMs;
-  return async (path, signal) => {
+
+  async function send(path: string, signal: AbortSignal | undefined): Promise<ApiAnswer> {
     const timeout = AbortSignal.timeout(limitMs);
     const until = signal === undefined ? timeout : AbortSignal.any([timeout, signal]);
-    let answer: Awaited<ReturnType<typeof answerOf>>;
+    let isConnected = false;
     try {
-      answer = await answerOf(await open(path, until), showsMessage);
+      const call = await open(path, until);
+      call.once('finish', () => {
+        isConnected ||= !until.aborted;
+      });
+      const answer = await answerOf(call, showsMessage);
       limitMs = timeoutMs;
+      return answer;
     } catch (error) {
       if (error instanceof KubernetesApiError) throw error;
       const why = timeout.aborted ? `no answer within ${limitMs / 1000} s` : codeOf(error);
+      // The API server holds a request for as long as it waits for the kubelet.
+      if (timeout.aborted && isConnected && isForKubelet(path))
+        throw new KubernetesApiError(`the kubelet gave ${why}`, { remedy: kubeletRemedy });
       throw new KubernetesApiError(`${place} cannot be reached (${why})`, { remedy: whenUnreachable });
     }
+  }
+
+  async function sendPatiently(path: string, signal: AbortSignal | undefined): Promise<ApiAnswer> {
+    let leftMs = 2 * timeoutMs;
+    for (let retries = 0; ; retries++) {
+      const answer = await send(path, signal);
+      const pauseMs = pauseAfter(answer);
+      if (pauseMs === undefined || pauseMs > leftMs || retries === mostRetries) return answer;
+      leftMs -= pauseMs;
+      await delay(pauseMs, undefined, { signal }).catch(() => undefined);
+      if (signal?.aborted) return answer;
+    }
+  }
+
+  return async (path, signal) => {
+    const answer = await sendPatiently(path, signal);
     if (answer.status !== 200) throw refusal(answer, path, connection);
     try {
       return JSON.parse(answer.body);
@@ -51,6 +100,16 @@ export function apiOver(connection: Connection): KubernetesApi {
       throw new KubernetesApiError(`${place} did not answer with JSON`);
     }
   };
+}
+
+/**
+ * Undefined = no retry. As in kubernetes/client-go `rest/with_retry.go`, but a 429 is also retried without the header,
+ * which gateways may omit.
+ */
+function pauseAfter({ status, retryAfter }: ApiAnswer): number | undefined {
+  const askedMs = retryAfterMs(retryAfter, { nowMs: Date.now(), longestMs: Number.POSITIVE_INFINITY });
+  if (status === 429) return askedMs ?? defaultPauseMs;
+  return status >= 500 ? askedMs : undefined;
 }
 
 /** The API of the cluster in which this process runs as a pod. */
@@ -101,42 +160,57 @@ async function readAccount(path: string): Promise<string> {
   }
 }
 
-async function answerOf(call: ClientRequest, keepsFailures: boolean) {
+async function answerOf(call: ClientRequest, keepsFailures: boolean): Promise<ApiAnswer> {
   // Later errors also end the body.
   call.on('error', () => undefined);
   call.end();
   const [response] = (await once(call, 'response')) as [IncomingMessage];
   const { statusCode: status = 0 } = response;
-  if (status === 200 || keepsFailures) return { status, body: await text(response) };
+  const retryAfter = response.headers['retry-after'];
+  if (status === 200 || keepsFailures) return { status, retryAfter, body: await text(response) };
   call.destroy();
-  return { status, body: '' };
+  return { status, retryAfter, body: '' };
+}
+
+export function isForKubelet(path: string): boolean {
+  return /^\/api\/v1\/nodes\/[^/]+\/proxy\//.test(path);
 }
 
 /** In the words of `kubectl auth can-i`. */
 export function permissionFor(path: string): string {
+  if (isForKubelet(path)) return 'get nodes/proxy';
+  if (/\/namespaces\/[^/]+\/services\//.test(path)) return 'get services';
   const verb = path.includes('&watch=true') ? 'watch' : 'list';
-  return path.includes('/proxy/') ? 'get nodes/proxy' : `${verb} ${/(\w+)(?:\?|$)/.exec(path)?.[1]}`;
+  return `${verb} ${/(\w+)(?:\?|$)/.exec(path)?.[1]}`;
 }
 
 export function refusal(
-  { status, body }: Awaited<ReturnType<typeof answerOf>>,
+  { status, body }: ApiAnswer,
   path: string,
   { place, remedyFor }: Connection,
 ): KubernetesApiError {
   const permission = permissionFor(path);
-  // The messages of 4xx responses name the object, so equal failures would have different messages.
-  const why = status < 500 || body === '' ? '' : `: ${wordsOf(body)}`;
-  const remedy = remedyFor(status, permission, why);
-  return new KubernetesApiError(
-    `${place} answered ${status} to "${permission}"${why}`,
-    remedy === undefined ? {} : { remedy },
-  );
+  const reason = reasonOf({ status, body });
+  const why = reason === '' ? '' : `: ${reason}`;
+  const remedy = status === 429 ? 'it is overloaded; try again later' : remedyFor(status, permission, why);
+  const subject = status >= 500 && isForKubelet(path) ? 'the kubelet could not be read: ' : '';
+  return new KubernetesApiError(`${subject}${place} answered ${status} to "${permission}"${why}`, {
+    status,
+    ...(remedy !== undefined && { remedy }),
+  });
+}
+
+/** Without the name of the object, so that equal failures have equal messages. A policy may deny what a role allows. */
+function reasonOf({ status, body }: ApiAnswer): string {
+  if (status >= 500) return wordsOf(body);
+  if (status !== 403 || !body.includes('"message"')) return '';
+  return wordsOf(body).replace(/^\S+ (?:"[^"]*" )?is forbidden: /, '');
 }
 
 /** The message of a `Status`, or the whole body. */
 function wordsOf(body: string): string {
   const [, message] = /"message":\s*("(?:[^"\\]|\\.)*")/.exec(body) ?? [];
-  return (message === undefined ? body : String(JSON.parse(message))).trim().slice(0, 300);
+  return (message === undefined ? body : String(JSON.parse(message))).trim().slice(0, 500);
 }
 
 /** Only the code, because messages of TLS and HTTP errors may contain request headers. */

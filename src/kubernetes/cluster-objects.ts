@@ -1,6 +1,7 @@
 import pLimit from 'p-limit';
 import type { z } from 'zod';
 import { describeError, EvictrankError } from '../foundation/errors.ts';
+import { isDenied } from './api.ts';
 import { DocumentError, type DocumentProblem, parseIncluded, parseList } from './documents.ts';
 import { eventKind } from './events.ts';
 import { readObjectFile } from './object-files.ts';
@@ -48,7 +49,7 @@ export async function readClusterObjects(
       // The API server may fail briefly, or drop a list that is read slowly.
       if (pages.length > 0 && !isRetry && !(error instanceof DocumentError))
         return readOne(file, parse, wanted, true);
-      unusable.push({ file, message: describeError(error) });
+      unusable.push({ file, message: describeError(error), ...(isDenied(error) && { isDenied: true }) });
       return [];
     }
   }

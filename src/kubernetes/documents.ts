@@ -10,6 +10,8 @@ export interface DocumentProblem {
   /** Or an API path. */
   readonly file: string;
   readonly message: string;
+  /** The API answered 403. */
+  readonly isDenied?: true;
 }
 
 export function describeProblem({ file, message }: DocumentProblem): string {

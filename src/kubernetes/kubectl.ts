@@ -10,7 +10,10 @@ import { apiOver, type KubernetesApi, KubernetesApiError } from './api.ts';
 const uses: Readonly<Record<string, string>> = {
   'list pods': 'without it, no pod can be ranked',
   'list nodes': 'without it, no pod can be ranked',
-  'get nodes/proxy': 'without it, memory usage is missing; use --prometheus.url instead',
+  'get nodes/proxy':
+    'without it, usage must come from a Prometheus, and thresholds from --kubelet.memory-threshold',
+  'list services': 'without it, a Prometheus must be named',
+  'get services': 'without it, --prometheus.service needs a port',
   'list jobs': 'without it, ranks are right, but workloads are shown as Jobs instead of CronJobs',
   'list events': 'without it, evictions of deleted pods are missing',
   'list priorityclasses': 'without it, ranks are right, but unused priority classes are not suggested',
@@ -34,7 +37,7 @@ const logLine = /^(?:[EIW]\d{4}|\d{4}\/\d\d\/\d\d) /;
  */
 export async function withKubectl<T>(
   options: KubectlOptions,
-  use: (api: KubernetesApi) => Promise<T>,
+  use: (api: KubernetesApi, socketPath: string) => Promise<T>,
   /** For servers with a path, such as Rancher. Supported since kubectl 1.23. */
   pathFlags: readonly string[] = ['--append-server-path'],
 ): Promise<T> {
@@ -66,7 +69,7 @@ export async function withKubectl<T>(
       }),
     ]);
     isReady = true;
-    return await use(apiOfProxy(socketPath, timeoutMs));
+    return await use(apiOfProxy(socketPath, timeoutMs), socketPath);
   } catch (error) {
     if (complaint.includes(`unknown flag: ${pathFlags[0]}`)) return await withKubectl(options, use, []);
     if ((error as NodeJS.ErrnoException).code !== 'ENOENT') throw error;

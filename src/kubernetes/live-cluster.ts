@@ -6,7 +6,7 @@ import { type KubernetesPod, kinds } from './objects.ts';
 
 const pageSize = 500;
 const parallelRequests = 16;
-const maxThresholdsMs = 120_000;
+export const maxThresholdsMs = 120_000;
 /** For a single node, the stats of a few others are read as well, to know what the system usually uses. */
 const mostPeers = 3;
 const peerTimeoutMs = 3_000;

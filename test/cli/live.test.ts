@@ -130,9 +130,10 @@ describe('a running cluster', () => {
       'the kubelets',
       /\/proxy\//,
       403,
-      /^evictrank: .* and 6 more: the Kubernetes API answered 403 to "get nodes\/proxy" \(you need permission to .*--prometheus\.url instead\)\n$/,
+      /^evictrank: .* and 6 more: the Kubernetes API answered 403 to "get nodes\/proxy": denied by policy \(you need permission to .*from a Prometheus.*\)\n$/,
+      'nodes "mixed" is forbidden: denied by policy',
     ],
-    ['its pods', /\/pods/, 403, /^evictrank: pods: .*"list pods" \(you need permission/],
+    ['its pods', /\/pods/, 403, /^evictrank: pods: .*"list pods": no role \(you need permission/, 'no role'],
     ['anything, because the login has expired', /./, 401, /^evictrank: nodes: .*\(log in again/],
     ['anything, because its server is down', /./, 500, /^evictrank: nodes: .*: etcd is gone\n$/],
     [
@@ -162,7 +163,7 @@ describe('a running cluster', () => {
     });
     const { stdout, status } = await session.run('check', '--kubeconfig', kubeconfig);
     expect(stdout).toMatch(/^memory usage +get nodes\/proxy +0 +0% of nodes +failed$/m);
-    expect(stdout).toMatch(/you need permission to get nodes\/proxy[\s\S]*\n1 problem to fix\.\n$/);
+    expect(stdout).toMatch(/you\s+need\s+permission\s+to\s+get\s+nodes\/proxy[\s\S]*\n1 problem to fix\.\n$/);
     expect(status).toBe(1);
   });
 

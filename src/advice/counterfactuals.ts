@@ -1,10 +1,12 @@
 /** What would change a pod's rank. Each change is tried by ranking its node again. */
+
 import type { PodFigures } from '../cluster/memory-candidates.ts';
 import type { Basis, RankedNode, RankedPod, Snapshot } from '../ranking/snapshot.ts';
 import { coveringRequestOfPod, summaryOfPod } from './covering-request.ts';
 import { evictableOf, findPod, isRanked, type Place, rankNodeAgain } from './node-order.ts';
+import { peakName } from './peak-name.ts';
 import { type ClassPriority, otherPriorities, proposeChanges } from './planner/proposals.ts';
-import { ordinal, requestText, windowName } from './wording.ts';
+import { ordinal, requestText } from './wording.ts';
 
 export type Counterfactual = ReturnType<typeof findCounterfactuals>[number];
 
@@ -32,7 +34,8 @@ function coverUsage(ranked: RankedPod, node: RankedNode, snapshot: Snapshot) {
   const { priorityClass } = places;
   const then = priorityClass === undefined ? ': it' : `. With priority class ${priorityClass} as well, it`;
   const fitsOnNode = fits(ranked, node, requestBytes);
-  const usage = basis === 'now' ? 'what it uses now' : `its ${windowName(snapshot.windowSeconds)} peak`;
+  const usage =
+    basis === 'now' ? 'what it uses now' : `its ${peakName(snapshot.windowSeconds, [need.summary])}`;
   const atPeak = places.peak && `, and ${placeText(places.peak)} with every pod at its peak`;
   const room =
     fitsOnNode === false ? ' The node cannot reserve that much more, so the pod may not fit there.' : '';

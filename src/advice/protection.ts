@@ -6,18 +6,10 @@ import { readableBytes } from '../foundation/byte-text.ts';
 import { NotFoundError, UsageError } from '../foundation/errors.ts';
 import { valueAt } from '../foundation/maps.ts';
 import { finishAtOnce, type Steps } from '../foundation/steps.ts';
-import { isCriticalPod } from '../kubelet/critical.ts';
-import { nearestThreshold } from '../kubelet/headroom.ts';
-import { exceptionReasons, memoryExceptionOf } from '../ranking/memory-eviction.ts';
-import {
-  type Basis,
-  isHistoryKnown,
-  type RankedNode,
-  type RankedPod,
-  type Snapshot,
-  type WorkloadSummary,
-} from '../ranking/snapshot.ts';
-import { rankNodeAgain } from './node-order.ts';
+import { type Basis, isHistoryKnown, type RankedPod, type Snapshot } from '../ranking/snapshot.ts';
+import { peakName } from './peak-name.ts';
+import { findChosen, type PodPlace, placeOf, type UnprotectedPod } from './planner/chosen-pods.ts';
+import { lossText, type ShortNode, shortageOf } from './planner/short-node.ts';
 import { insteadText, podNames, tryChanges } from './planner/trial.ts';
 import {
   type ChosenPod,
@@ -26,22 +18,8 @@ import {
   chosenEvicted,
   memoryToMove,
   type PlannedChange,
-  type ShortNode,
-  shortageOf,
 } from './planner/workload-changes.ts';
-import { canSimulate } from './simulate.ts';
-import { count, enumerate, requestText, sentences, windowName } from './wording.ts';
-
-/** By default, a node loses its headroom and this share of its allocatable memory. */
-const lostRatio = 0.2;
-
-export interface PodPlace extends Pick<Pod, 'cluster' | 'node' | 'namespace'> {
-  readonly pod: string;
-}
-
-export interface UnprotectedPod extends PodPlace {
-  readonly reason: string;
-}
+import { count, enumerate, requestText, sentences } from './wording.ts';
 
 export interface WorkloadChange extends WorkloadKey {
   readonly replicas: number;
@@ -98,12 +76,8 @@ export function* planInSteps(
   if (pods === 0) throw new NotFoundError('no pod that can be evicted matches the selection');
   const changes = yield* chooseChanges(chosen, snapshot, summaries);
   const { before, after, instead, afterMoving, reservations } = yield* outcomeOf(chosen, changes);
-  const loss =
-    lossBytes === undefined
-      ? `its headroom and ${100 * lostRatio}% of its allocatable memory`
-      : readableBytes(lossBytes);
   const use = {
-    peak: `every pod at its ${windowName(snapshot.windowSeconds)} peak`,
+    peak: `every pod at its ${peakName(snapshot.windowSeconds, snapshot.workloads)}`,
     now: 'current use because there is no history',
   };
   const rows = changes.map(({ summary, change }) => {
@@ -132,7 +106,7 @@ export function* planInSteps(
     (change.requestBytes ?? 0) > limitBytes ? `${workload.name} ${readableBytes(limitBytes)}` : [],
   );
   return {
-    summary: `If a node loses ${loss}, with ${use[basis]}, ${before.length} of ${count(pods, 'chosen pod')} would be evicted.`,
+    summary: `If a node loses ${lossText(lossBytes)}, with ${use[basis]}, ${before.length} of ${count(pods, 'chosen pod')} would be evicted.`,
     pods,
     evictedBefore: before.length,
     evicted: evicted.map(placeOf),
@@ -140,7 +114,7 @@ export function* planInSteps(
     evictedInstead: instead.map(placeOf),
     unprotected: [
       ...unprotected,
-      ...afterMoving.map((one) => named(one, 'it is still evicted in the simulation')),
+      ...afterMoving.map((one) => ({ ...placeOf(one), reason: 'it is still evicted in the simulation' })),
     ],
     changes: rows,
     addedBytes,
@@ -228,84 +202,4 @@ function differencesFromReview(changes: readonly PlannedChange[]): readonly stri
     lower.length > 0 &&
       `The review recommends less, which is below the peak or the current request of some pod: ${enumerate(lower)}.`,
   );
-}
-
-function placeOf({ pod: { cluster, node, namespace, name: pod } }: RankedPod): PodPlace {
-  return { cluster, node, namespace, pod };
-}
-
-const named = (ranked: RankedPod, reason: string): UnprotectedPod => ({ ...placeOf(ranked), reason });
-
-type Summaries = ReadonlyMap<string, WorkloadSummary>;
-
-/** Chosen pods that have run for less than a day, and replaced others, may still reach the peak of those. */
-function withPastPeaks(node: RankedNode, isChosen: (pod: Pod) => boolean, summaries: Summaries): RankedNode {
-  const pods = node.pods.map((ranked) => {
-    if (!isChosen(ranked.pod)) return ranked;
-    const { peakBytes = 0, hourly } = summaries.get(ownerText(ranked.pod)) ?? {};
-    if ((ranked.observedHours ?? 0) >= Math.min(24, hourly?.observedHours ?? 0)) return ranked;
-    const { usageBytes = Number.POSITIVE_INFINITY } = ranked.peak;
-    return usageBytes >= peakBytes ? ranked : { ...ranked, peak: { ...ranked.peak, usageBytes: peakBytes } };
-  });
-  return { ...node, pods };
-}
-
-/** Splits the chosen pods into those that can be protected and those that can't. */
-function* findChosen(
-  nodes: readonly RankedNode[],
-  isChosen: (pod: Pod) => boolean,
-  given: Parameters<typeof takeMemory>[2] & { readonly summaries: Summaries },
-) {
-  const chosen: ChosenPod[] = [];
-  const unprotected: UnprotectedPod[] = [];
-  let pods = 0;
-  for (const found of nodes) {
-    const node = withPastPeaks(found, isChosen, given.summaries);
-    const own = node.pods.filter(({ pod }) => isChosen(pod) && !isCriticalPod(pod));
-    pods += own.length;
-    const on = own.length === 0 ? undefined : takeMemory(node, new Set(own), given);
-    for (const ranked of own) {
-      const candidate = on?.candidates.find(({ index }) => node.pods[index] === ranked);
-      if (on === undefined) unprotected.push(named(ranked, whyNotSimulated(node)));
-      else if (candidate === undefined) unprotected.push(named(ranked, 'its memory request is unknown'));
-      else if (candidate.usage === undefined)
-        unprotected.push(named(ranked, 'none of its containers runs, so it is evicted first'));
-      else chosen.push({ ranked, candidate, on });
-    }
-    yield;
-  }
-  return { pods, chosen, unprotected };
-}
-
-function whyNotSimulated(node: RankedNode): string {
-  const exception = memoryExceptionOf(node);
-  if (exception !== undefined) return exceptionReasons[exception];
-  return node.thresholdBytes === 0
-    ? 'its node has only a soft memory threshold, which is not simulated'
-    : 'memory data of its node is missing';
-}
-
-/** Undefined if memory data of the node is missing, or it has no hard threshold. */
-function takeMemory(
-  node: RankedNode,
-  own: ReadonlySet<RankedPod | undefined>,
-  { basis, lossBytes }: { readonly basis: Basis; readonly lossBytes: number | undefined },
-): ShortNode | undefined {
-  const { allocatableBytes = node.node.capacityBytes } = node.node;
-  const nearest = nearestThreshold(node.headroom);
-  if (!canSimulate(node) || nearest === undefined || allocatableBytes === undefined) return undefined;
-  if (node.thresholdBytes === 0) return undefined;
-  const candidates = rankNodeAgain(node, basis).map(({ candidate }) => candidate);
-  return {
-    node,
-    basis,
-    own,
-    headroomBytes: nearest.bytes,
-    missingBytes:
-      lossBytes === undefined
-        ? Math.ceil(allocatableBytes * lostRatio)
-        : Math.min(lossBytes, allocatableBytes) - nearest.bytes,
-    candidates,
-    others: candidates.filter(({ index, isProtected }) => !isProtected && !own.has(node.pods[index])),
-  };
 }

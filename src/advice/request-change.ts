@@ -7,7 +7,7 @@ import { hasPodLevelResources, listContainers, type PodSpec, type Resources } fr
 import { containersRequest, podRequest } from '../kubelet/request.ts';
 import { roundUp } from '../ranking/recommendation.ts';
 import { injectorOf, memoryOf } from './review/workload-sizing.ts';
-import { type ContainerChange, containersPatch, memoryList, type PodSpecPatch } from './workload-patch.ts';
+import { type ContainerChange, containersPatch, type PodSpecPatch, podLevelPatch } from './workload-patch.ts';
 
 export interface MeasuredSpec extends PodSpec {
   /** Working set in bytes by container name, if the source has it. */
@@ -62,7 +62,7 @@ function raisePodLevel(
   const bytes = Math.max(roundUp(requestBytes - overheadOf(spec)), leastBytes);
   return {
     containers: [],
-    patch: { resources: { requests: memoryList(bytes) } },
+    patch: podLevelPatch({ requestBytes: bytes }),
     spec: { ...spec, resources: withRequest(spec.resources, bytes) },
     isSplitByRequests: false,
   };

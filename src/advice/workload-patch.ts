@@ -23,6 +23,8 @@ export interface ContainerChange {
   readonly limitBytes?: number | undefined;
 }
 
+type MemoryChange = Pick<ContainerChange, 'requestBytes' | 'limitBytes'>;
+
 export interface PodSpecPatch {
   readonly priorityClassName?: string;
   readonly resources?: ResourcesPatch;
@@ -61,9 +63,17 @@ export function containersPatch(changes: readonly ContainerChange[]): PodSpecPat
   };
 }
 
-function containerPatch({ name, requestBytes, limitBytes }: ContainerChange): ContainerPatch {
+export function podLevelPatch(change: MemoryChange): PodSpecPatch {
+  return { resources: resourcesPatch(change) };
+}
+
+function containerPatch(change: ContainerChange): ContainerPatch {
+  return { name: change.name, resources: resourcesPatch(change) };
+}
+
+function resourcesPatch({ requestBytes, limitBytes }: MemoryChange): ResourcesPatch {
   const limits = limitBytes === undefined ? {} : { limits: memoryList(limitBytes) };
-  return { name, resources: { requests: memoryList(requestBytes), ...limits } };
+  return { requests: memoryList(requestBytes), ...limits };
 }
 
 export function isPatchable({ kind }: WorkloadKey): boolean {

@@ -74,6 +74,8 @@ export function planPastRemedies(
       helpful === undefined &&
         !isLeaking &&
         'A request that covers its usage was not enough, even with the highest priority class on the node: too little else could be evicted first.',
+      helpful?.change.requestBytes !== undefined &&
+        'The request covers only the usage on this node up to this incident. evictrank review covers all replicas until today, so it may name another one.',
       wasGrowing && 'The pod itself was growing. The replay assumes that it would have grown no further.',
       `Replayed until ${until} UTC, with up to ${readableBytes(Math.max(...shortages.map(growthOf)))} more memory in use than at the last scrape.`,
       !incident.isOver && 'The incident may have continued after that.',

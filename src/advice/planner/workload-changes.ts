@@ -1,4 +1,5 @@
 /** Chooses changes for many workloads at once, and keeps only those that save pods in the simulator. */
+
 import type { PodCandidate } from '../../cluster/memory-candidates.ts';
 import { ownerText } from '../../cluster/workload.ts';
 import { groupBy } from '../../foundation/maps.ts';
@@ -6,25 +7,12 @@ import type { Steps } from '../../foundation/steps.ts';
 import { leastFreed } from '../../kubelet/headroom.ts';
 import { compareByPolicy, memoryPolicy } from '../../kubelet/rank.ts';
 import { roundUp } from '../../ranking/recommendation.ts';
-import type { Basis, RankedNode, RankedPod, Snapshot, WorkloadSummary } from '../../ranking/snapshot.ts';
+import type { RankedPod, Snapshot, WorkloadSummary } from '../../ranking/snapshot.ts';
 import { coveringRequest } from '../covering-request.ts';
 import { groupPods } from '../review/review.ts';
 import { type Change, proposeChanges } from './proposals.ts';
-import { evictedBy, type PodChanges, type Shortage } from './trial.ts';
-
-/** A node that has lost memory. */
-export interface ShortNode {
-  readonly node: RankedNode;
-  readonly basis: Basis;
-  /** Its chosen pods. */
-  readonly own: ReadonlySet<RankedPod | undefined>;
-  readonly headroomBytes: number;
-  /** Memory that evictions must free. */
-  readonly missingBytes: number;
-  readonly candidates: readonly PodCandidate[];
-  /** Candidates that are not chosen and can be evicted. */
-  readonly others: readonly PodCandidate[];
-}
+import { type ShortNode, shortageOf } from './short-node.ts';
+import { evictedBy, type PodChanges } from './trial.ts';
 
 export interface ChosenPod {
   readonly ranked: RankedPod;
@@ -130,18 +118,6 @@ function missingAtTurn({ candidate, on }: ChosenPod, change: Change = {}): numbe
     (bytes, other) => (compareByPolicy(other, changed, memoryPolicy) < 0 ? bytes - leastFreed(other) : bytes),
     on.missingBytes,
   );
-}
-
-export function shortageOf({ node, basis, headroomBytes, missingBytes }: ShortNode): Shortage {
-  const grown = node.pods.filter((ranked) => ranked[basis].usageBytes !== ranked.pod.usageBytes);
-  const addedBytes = grown.reduce(
-    (sum, ranked) => sum + (ranked[basis].usageBytes ?? 0) - (ranked.pod.usageBytes ?? 0),
-    0,
-  );
-  return {
-    usage: new Map(grown.map((ranked) => [ranked, ranked[basis].usageBytes])),
-    extraPodUsageBytes: headroomBytes + missingBytes - addedBytes,
-  };
 }
 
 export function chosenEvicted(on: ShortNode, changes: PodChanges): readonly RankedPod[] {

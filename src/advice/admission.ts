@@ -114,7 +114,7 @@ export function admitWorkloads(
     const isKilled =
       (usage.isLimitBelowPeak && pods.length > 0) || hosts.some(({ isOutOfMemory }) => isOutOfMemory);
     return {
-      workload: wanted.workload,
+      workload: { ...wanted.workload, cluster: nodes[0]?.node.cluster },
       verdict: evicted === 0 && pending.length === 0 && !isKilled ? 'passes' : 'fails',
       replicas: pods.length,
       moved: hosts.reduce((sum, { arrived }) => sum + arrived, 0),

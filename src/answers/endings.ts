@@ -1,5 +1,6 @@
 import { explainEvictedPod } from '../advice/evicted-pod.ts';
 import type { Ending } from '../cluster/endings.ts';
+import { clusterField } from './schema.ts';
 
 /** Has the fields of an eviction from Prometheus, so that scripts can read both. */
 export interface EndingRow extends Omit<Ending, 'name' | 'atMs' | 'object'> {
@@ -31,6 +32,7 @@ export function endingRow(ending: Ending): EndingRow {
   const at = atMs === undefined ? undefined : new Date(atMs).toISOString();
   const meaning = explainEvictedPod(ending);
   return {
+    ...clusterField(ending.cluster),
     namespace,
     pod,
     workload,

@@ -52,6 +52,7 @@ const simulatedPodFields = {
 
 export const simulation = z
   .object({
+    cluster: z.string().optional(),
     evictions: z.array(
       z.object({
         ...simulatedPodFields,

@@ -19,6 +19,7 @@ export const status = z
         ageSeconds: z.number(),
         windowSeconds: z.number(),
         windowCoverageRatio: z.number(),
+        clusters: z.array(z.string()).readonly().describe('Empty without a cluster label.'),
         nodes: z.int(),
         incompleteNodes: z.int(),
         pods: z.int(),
@@ -34,6 +35,7 @@ export const status = z
         problems: z.array(
           z.object({
             kind: z.enum(problemKinds),
+            cluster: z.string().optional().describe('Absent if it may concern every cluster.'),
             subject: z.string(),
             message: z.string(),
             remedy: z.string(),

@@ -1,4 +1,5 @@
 import { enumerate, size } from '../advice/wording.ts';
+import { fullName } from '../cluster/names.ts';
 import type { RankedNode } from '../ranking/snapshot.ts';
 import type { CommandContext } from './command-context.ts';
 
@@ -9,7 +10,7 @@ export function noteAssumedThreshold(nodes: readonly RankedNode[], context: Comm
   );
   const bytes = assumed[0]?.thresholdBytes;
   if (bytes === undefined) return;
-  const names = enumerate(assumed.map(({ node }) => node.name));
+  const names = enumerate(assumed.map(({ node }) => fullName(node)));
   context.note(
     `the memory threshold is assumed to be the default, ${size(bytes)}, on ${names} (set it with --kubelet.memory-threshold)`,
   );

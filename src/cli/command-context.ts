@@ -1,6 +1,7 @@
 import type { Command } from 'commander';
 import { closest } from 'fastest-levenshtein';
 import { enumerate } from '../advice/wording.ts';
+import { fullName } from '../cluster/names.ts';
 import { EvictrankError, UsageError } from '../foundation/errors.ts';
 import type { Clock } from '../foundation/time.ts';
 import { clustersIn, type FoundPod, type RankedNode, type Snapshot } from '../ranking/snapshot.ts';
@@ -75,7 +76,7 @@ export function choosePod({ nodes }: Snapshot, wanted: string): FoundPod {
     });
   }
   if (second === undefined) return first;
-  const places = found.map(({ name, node }) => `${name} on ${node.node.name}`);
+  const places = found.map(({ name, node }) => `${name} on ${fullName(node.node)}`);
   throw new UsageError(`several pods are named ${wanted}: ${enumerate(places)}`, {
     remedy: first.name === second.name ? 'choose a cluster with --prometheus.selector' : 'add -n NAMESPACE',
   });

@@ -131,6 +131,7 @@ function clusterGaps({ rows }: CollectedInputs): (id: InputId) => InputProblem[]
       .map((cluster) =>
         problem('input_empty', {
           subject: id,
+          cluster,
           message: `no series of ${rows[id].source?.metric ?? id} of ${cluster === '' ? 'the cluster without a label' : `cluster ${cluster}`}, unlike other clusters. Effect: ${cost}`,
           remedy: `${remedy}, in that cluster too, or run one evictrank per cluster`,
         }),

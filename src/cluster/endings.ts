@@ -10,6 +10,7 @@ import type { WorkloadRef } from './pod.ts';
 
 /** The end of a pod, or the OOM kill of one of its containers. */
 export interface Ending {
+  readonly cluster?: string | undefined;
   readonly namespace: string;
   readonly name: string;
   readonly node: string | undefined;

@@ -31,12 +31,21 @@ export type ProblemKind = (typeof problemKinds)[number];
 /** Kinds that describe how nodes are built. No input is missing, so they raise no alert. */
 export const nodeTraitKinds: readonly ProblemKind[] = ['threshold_off', 'platform_unsupported'];
 
+/** Kinds that don't raise EvictrankInputsIncomplete: they have another alert, pass, or have no remedy in the inputs. */
+export const quietKinds: readonly ProblemKind[] = [
+  'node_without_usage',
+  'pod_generations_overlap',
+  'sidecar_order_unknown',
+  'order_uncertain',
+  ...nodeTraitKinds,
+];
+
 /** An input problem, its effect, and how to fix it. */
 export interface InputProblem {
   readonly kind: ProblemKind;
   /** An input id, node or PriorityClass. */
   readonly subject: string;
-  /** Of a subject that is a node. */
+  /** Undefined if it may concern every cluster. */
   readonly cluster?: string | undefined;
   /** The affected nodes, if only some are and the subject is none of them. */
   readonly nodes?: readonly string[];

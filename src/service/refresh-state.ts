@@ -23,7 +23,10 @@ export function countsOf({ nodes }: Snapshot) {
 }
 
 /** What the serving thread knows about a snapshot, for the probes and the metrics of the service. */
-export type SnapshotFacts = Pick<Snapshot, 'evaluatedAtMs' | 'windowCoverageRatio' | 'problems'>;
+export interface SnapshotFacts extends Pick<Snapshot, 'evaluatedAtMs' | 'windowCoverageRatio' | 'problems'> {
+  /** Empty without a cluster label. */
+  readonly clusters?: readonly string[];
+}
 
 /** The data is stale after this many refresh intervals. */
 const staleAfterIntervals = 3;

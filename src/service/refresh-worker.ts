@@ -2,6 +2,7 @@ import { readdirSync } from 'node:fs';
 import { constants, setPriority } from 'node:os';
 import { setTimeout as delay } from 'node:timers/promises';
 import { type MessagePort, parentPort, workerData } from 'node:worker_threads';
+import { clusterNames } from '../cluster/names.ts';
 import type { Config } from '../config/options.ts';
 import { describeError } from '../foundation/errors.ts';
 import { createLogger } from '../foundation/logger.ts';
@@ -135,8 +136,13 @@ function letServingThreadGoFirst(): void {
   }
 }
 
-function factsOf({ evaluatedAtMs, windowCoverageRatio, problems }: Snapshot): SnapshotFacts {
-  return { evaluatedAtMs, windowCoverageRatio, problems };
+function factsOf({ evaluatedAtMs, windowCoverageRatio, problems, nodes }: Snapshot): SnapshotFacts {
+  return {
+    evaluatedAtMs,
+    windowCoverageRatio,
+    problems,
+    clusters: clusterNames(nodes.map(({ node }) => node)),
+  };
 }
 
 if (parentPort !== null) void runWorker(parentPort, workerData as WorkerData);

@@ -38,6 +38,7 @@ export async function findPastEnding(
   const evictions = known ?? (await findEvictions(backend, period));
   for (const life of lives.slice(0, mostLives)) {
     const pod = {
+      cluster: clusterOf(life, keys),
       namespace: life.labels[keys.namespace] ?? '',
       name: wanted.name,
       node: life.labels[keys.node],

@@ -57,6 +57,7 @@ function App() {
             </a>
           ))}
         </nav>
+        <Clusters chosen={address.scope.cluster} />
         <Freshness />
       </header>
       <main id="content" class="content" tabIndex={-1}>
@@ -64,6 +65,16 @@ function App() {
         <Page key={address.path.join('/')} address={address} />
       </main>
     </>
+  );
+}
+
+/** The cluster of the view, or all that the service has. */
+function Clusters({ chosen }: { readonly chosen: string | null }) {
+  const all = useService().status?.data?.clusters ?? [];
+  const shown = chosen !== null && all.includes(chosen) ? [chosen] : all;
+  if (shown.length === 0) return null;
+  return (
+    <span class="chip">{shown.length === 1 ? `Cluster ${shown[0]}` : count(shown.length, 'cluster')}</span>
   );
 }
 

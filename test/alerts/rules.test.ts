@@ -117,6 +117,26 @@ describe('the alerts', () => {
     ]);
   });
 
+  test('name a cluster that no instance reports, unless all instances are gone', () => {
+    const check = (minute: number, clusters: readonly string[]) => ({
+      eval_time: `${minute}m`,
+      alertname: 'EvictrankClusterAbsent',
+      exp_alerts: clusters.map((cluster) => ({ exp_labels: { severity: 'warning', cluster } })),
+    });
+    testRules(everything, [
+      {
+        interval: '1m',
+        input_series: [
+          { series: 'evictrank_build_info{instance="a"}', values: '1x49 stale' },
+          { series: 'evictrank_cluster_up{instance="a",cluster="north"}', values: '1x49 stale' },
+          { series: 'evictrank_cluster_up{instance="replaced",cluster="north"}', values: '1x5 stale' },
+          { series: 'evictrank_cluster_up{instance="b",cluster="south"}', values: '1x19 stale' },
+        ],
+        alert_rule_test: [check(29, []), check(30, ['south']), check(70, [])],
+      },
+    ]);
+  });
+
   test('name the OOM killer only on nodes without a memory threshold', () => {
     const rule = { alert: 'Low', expr: 'low', labels: { text: ifNodeEvicts('evicts') } };
     const oom =
@@ -137,7 +157,11 @@ describe('the alerts', () => {
   });
 
   test('all have cases', () => {
-    const known = new Set([...alertCases.map(({ alert }) => alert), 'EvictrankAbsent']);
+    const known = new Set([
+      ...alertCases.map(({ alert }) => alert),
+      'EvictrankAbsent',
+      'EvictrankClusterAbsent',
+    ]);
     expect(known).toEqual(new Set(rules.map(({ alert }) => alert)));
   });
 

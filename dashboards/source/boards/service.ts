@@ -55,6 +55,18 @@ const now = [
 
 const work = [
   timeSeries({
+    title: 'Clusters served',
+    description: '1 while refreshes succeed. A line that ends is a cluster that no instance ranks.',
+    ...half,
+    lines: { 'cluster {{cluster}}': `min by (cluster) (${metrics.clusterUp.name})` },
+  }),
+  timeSeries({
+    title: 'Missing inputs by cluster',
+    description: 'Missing inputs and settings that may make the ranks of a cluster wrong.',
+    ...half,
+    lines: { 'cluster {{cluster}}': `max by (cluster) (${metrics.clusterInputProblems.name})` },
+  }),
+  timeSeries({
     title: 'Evictions by previous rank',
     description: 'Pods evicted per hour, by the rank they had just before. They should have had rank 1.',
     ...half,

@@ -1,4 +1,5 @@
 import { gapTexts } from '../../advice/history-wording.ts';
+import { usualClusterLabels } from '../../config/cluster-selector.ts';
 import { askSamples } from '../../inputs/ask-in-parts.ts';
 import { counterMetric, findHistoryGaps, reasonMetric } from '../../inputs/eviction-series.ts';
 import { series } from '../../inputs/scope.ts';
@@ -29,7 +30,6 @@ const reviewMetrics = [
 ];
 
 /** Common names of the label with the cluster. */
-const clusterLabels = ['cluster', 'cluster_name', 'cluster_id', 'k8s_cluster_name'];
 
 /** What the history of evictions, the review and the alerts can miss. */
 export async function findHistoryLimits(probing: Probing): Promise<Finding[]> {
@@ -84,9 +84,9 @@ async function reviewGaps({ client, scope, evaluatedAtMs: timeMs }: Probing): Pr
 
 async function unknownClusterLabel({ client, scope, evaluatedAtMs: timeMs }: Probing): Promise<Finding[]> {
   if (scope.labels.ksm.cluster !== undefined) return [];
-  const query = `group by (${clusterLabels.join(', ')}) (${series(scope, 'kube_pod_info')})`;
+  const query = `group by (${usualClusterLabels.join(', ')}) (${series(scope, 'kube_pod_info')})`;
   const found = await askSamples('check', query, { client, scope, timeMs });
-  return clusterLabels.flatMap((label): Finding[] => {
+  return usualClusterLabels.flatMap((label): Finding[] => {
     const { size } = new Set(found.flatMap(({ labels }) => labels[label] ?? []));
     // `findMixedClusters` reports several values of `cluster`. One value of another label does no harm.
     if (label === 'cluster' ? size !== 1 : size < 2) return [];

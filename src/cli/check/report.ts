@@ -1,6 +1,7 @@
 import { buildCluster, type JoinSettings } from '../../cluster/build.ts';
 import { clockProblems } from '../../cluster/clock-problems.ts';
 import type { Cluster, Node } from '../../cluster/cluster.ts';
+import { clusterNames } from '../../cluster/names.ts';
 import { podSpecsRemedy } from '../../cluster/order-doubts.ts';
 import type { Pod } from '../../cluster/pod.ts';
 import type { InputProblem, ProblemKind } from '../../cluster/problem.ts';
@@ -85,6 +86,8 @@ export async function checkInputs(
     canBring(finding) ? { ...finding, remedy: 'add the settings below' } : finding,
   );
   return {
+    /** Empty without a cluster label. */
+    clusters: clusterNames(cluster.nodes),
     runningPods: running.length,
     nodes: cluster.nodes.length,
     collector: collector?.name,

@@ -2,11 +2,13 @@ import type { Command } from 'commander';
 import { type Admission, admitWorkloads } from '../../advice/admission.ts';
 import { wantedWorkloads } from '../../advice/wanted-workloads.ts';
 import { readManifests } from '../../kubernetes/manifest-files.ts';
+import { clustersIn } from '../../ranking/snapshot.ts';
 import { noteAssumedThreshold } from '../assumed-threshold.ts';
 import { addExamples, type CommandContext } from '../command-context.ts';
 import { loadForPlacement, requireHosts } from '../load-placement.ts';
 import { noteProblems } from '../load-source.ts';
 import { addSourceOptions, chooseSource, type SourceOptions } from '../source-options.ts';
+import { withClusterHead } from '../terminal/cluster-head.ts';
 import { type OutputOptions, outputOption, print } from '../terminal/output.ts';
 import { admissionFormats } from '../views/admit.ts';
 
@@ -56,7 +58,9 @@ Exit code 1: a pod would be evicted or OOM-killed, a new one fits on no node, or
       context.note('--strict fails, because not everything was checked');
       context.markFailed();
     }
-    print(context.terminal, given.output, admissionFormats(admissions, manifests.unchecked));
+    const [cluster] = clustersIn(snapshot.nodes);
+    const formats = admissionFormats(admissions, manifests.unchecked);
+    print(context.terminal, given.output, withClusterHead(cluster, formats));
     noteAssumedThreshold(snapshot.nodes, context);
     noteProblems(snapshot, snapshot.nodes, context);
   });

@@ -6,6 +6,7 @@ import { type FiredAlert, replayedAlertName } from '../../alerts/replay.ts';
 import { sinceOf } from '../../answers/past.ts';
 import { clusterField } from '../../answers/schema.ts';
 import { joinKey } from '../../cluster/keys.ts';
+import { fullName } from '../../cluster/names.ts';
 import { groupBy } from '../../foundation/maps.ts';
 import { formatDuration, formatMoment } from '../../foundation/time.ts';
 import { refreshParts } from '../../sources/prometheus.ts';
@@ -79,7 +80,7 @@ const columns: readonly Column<BacktestRow>[] = [
 ];
 
 const alertColumns: readonly Column<readonly FiredAlert[]>[] = [
-  { title: 'NODE', text: ([first]) => first?.node ?? '' },
+  { title: 'NODE', text: ([first]) => fullName({ cluster: first?.cluster, name: first?.node ?? '' }) },
   { title: 'FALSE ALERTS', align: 'right', text: ({ length }) => String(length) },
   { title: 'LAST ONE (UTC)', text: (all) => formatMoment(all.at(-1)?.untilMs ?? 0).slice(0, 16) },
 ];

@@ -8,6 +8,7 @@ import { addExamples, type CommandContext } from '../command-context.ts';
 import { sourceContext } from '../load-source.ts';
 import { withBackend } from '../prometheus-source.ts';
 import { addSourceOptions, chooseSource, prometheusSource, type SourceOptions } from '../source-options.ts';
+import { withClusterHead } from '../terminal/cluster-head.ts';
 import { dataFormats, type OutputOptions, outputOption, print } from '../terminal/output.ts';
 import { reportCsv, reportText } from '../views/check.ts';
 
@@ -32,11 +33,16 @@ Exit codes: 0 ranks are right, 1 they may be wrong or the source does not answer
       source.kind === 'live'
         ? await checkCluster(source.flags, source.config.kubeletMemoryThreshold, context)
         : await checkMetrics(given, context);
-    print(context.terminal, given.output, {
-      table: (layout) => reportText(report, layout),
-      ...dataFormats(report),
-      csv: () => reportCsv(report),
-    });
+    const clusters = 'clusters' in report ? report.clusters : [];
+    print(
+      context.terminal,
+      given.output,
+      withClusterHead(clusters.join(', '), {
+        table: (layout) => reportText(report, layout),
+        ...dataFormats(report),
+        csv: () => reportCsv(report, clusters),
+      }),
+    );
     // CSV has no place for the reason of exit code 1.
     if (given.output === 'csv')
       for (const { message } of report.findings.filter(isProblem)) context.note(message);

@@ -7,7 +7,7 @@ import {
   pastEvictionOf,
   sinceOf,
 } from '../../answers/past.ts';
-import { written } from '../../answers/schema.ts';
+import { clusterField, written } from '../../answers/schema.ts';
 import { UsageError } from '../../foundation/errors.ts';
 import { explainPastEviction, findEvictionHistory } from '../../sources/past.ts';
 import { findPastEnding } from '../../sources/past-ending.ts';
@@ -17,6 +17,7 @@ import { addExamples, type CommandContext } from '../command-context.ts';
 import { evictionsFromObjects } from '../endings.ts';
 import { withBackend } from '../prometheus-source.ts';
 import { addSourceOptions, chooseSource, type SourceOptions } from '../source-options.ts';
+import { withClusterHead } from '../terminal/cluster-head.ts';
 import {
   type Answer,
   csvText,
@@ -89,12 +90,16 @@ export function define(command: Command, context: CommandContext): void {
         pastEvictionOf(await explainPastEviction(eviction, evictions, parts, nowMs)),
       );
       answer.caveats.forEach(note);
-      return {
+      const cluster = clusterField(eviction.cluster);
+      return withClusterHead(eviction.cluster, {
         ...evictionFormats(answer),
         ...dataFormats(answer),
         csv: () =>
-          csvText(['at', 'nodeBytes', 'podsBytes', 'outsideBytes', 'cacheBytes'], answer.memory.points),
-      };
+          csvText(
+            ['at', 'nodeBytes', 'podsBytes', 'outsideBytes', 'cacheBytes', ...Object.keys(cluster)],
+            answer.memory.points.map((point) => ({ ...point, ...cluster })),
+          ),
+      });
     });
     print(terminal, given.output, answer);
   });

@@ -1,9 +1,12 @@
 import type { Command } from 'commander';
 import { loseNodes } from '../../advice/node-loss.ts';
+import { clusterField } from '../../answers/schema.ts';
+import { clustersIn } from '../../ranking/snapshot.ts';
 import { addExamples, bareName, type CommandContext, chooseNodes } from '../command-context.ts';
 import { loadForPlacement, requireHosts } from '../load-placement.ts';
 import { noteProblems } from '../load-source.ts';
 import { addSourceOptions, chooseSource, type SourceOptions } from '../source-options.ts';
+import { withClusterHead } from '../terminal/cluster-head.ts';
 import { dataFormats, type OutputOptions, outputOption, print } from '../terminal/output.ts';
 import { lossFinding } from '../views/lose-node.ts';
 
@@ -25,7 +28,9 @@ export function define(command: Command, context: CommandContext): void {
     const lost = names.flatMap((name) => chooseNodes(snapshot, bareName(name)));
     const result = loseNodes(snapshot.nodes, [...new Set(lost)], scheduling);
     if (result.pending.length > 0 && result.unknownNodes.length > 0) requireHosts(snapshot, source);
-    print(context.terminal, given.output, { ...lossFinding(result), ...dataFormats(result) });
+    const [cluster] = clustersIn(snapshot.nodes);
+    const formats = { ...lossFinding(result), ...dataFormats({ ...clusterField(cluster), ...result }) };
+    print(context.terminal, given.output, withClusterHead(cluster, formats));
     noteProblems(snapshot, snapshot.nodes, context);
   });
 }

@@ -11,6 +11,7 @@ import { load, readKubeletConfig } from '../load-source.ts';
 import { withBackend } from '../prometheus-source.ts';
 import { loadReplicas } from '../replicas.ts';
 import { addSourceOptions, chooseSource, type SourceOptions } from '../source-options.ts';
+import { withClusterHead } from '../terminal/cluster-head.ts';
 import { dataFormats, type OutputOptions, outputOption, print } from '../terminal/output.ts';
 import { endingFormats } from '../views/endings.ts';
 import { explanationText } from '../views/pod.ts';
@@ -62,10 +63,14 @@ export function define(command: Command, context: CommandContext): void {
         reservationPolicy: settings.memoryReservationPolicy,
       },
     });
-    print(context.terminal, given.output, {
-      table: (layout) => explanationText(explained, { ...layout, isWide: given.verbose === true }),
-      ...dataFormats(explained),
-    });
+    print(
+      context.terminal,
+      given.output,
+      withClusterHead(found.node.node.cluster, {
+        table: (layout) => explanationText(explained, { ...layout, isWide: given.verbose === true }),
+        ...dataFormats(explained),
+      }),
+    );
   });
 }
 

@@ -5,6 +5,7 @@ import { noFacts, type ReviewFacts } from '../../advice/review/workload-sizing.t
 import { asUsage, bytesOf } from '../../advice/scenario.ts';
 import { type Pod, podFilter } from '../../cluster/pod.ts';
 import { UsageError } from '../../foundation/errors.ts';
+import { clustersIn } from '../../ranking/snapshot.ts';
 import { measuredSpec } from '../../sources/measured-spec.ts';
 import { isOfNow, type Source } from '../../sources/source.ts';
 import { noteAssumedThreshold } from '../assumed-threshold.ts';
@@ -14,6 +15,7 @@ import { type Labels, labelFilter, readSelector } from '../pod-labels.ts';
 import { loadReview } from '../review/facts.ts';
 import { addSelection, type Selection } from '../selection.ts';
 import { addSourceOptions, chooseSource, type SourceOptions } from '../source-options.ts';
+import { withClusterHead } from '../terminal/cluster-head.ts';
 import { dataFormats, findingFormats, type OutputOptions, outputOption, print } from '../terminal/output.ts';
 import { changeColumns, patchesText, protectionNotes } from '../views/protect.ts';
 
@@ -62,11 +64,16 @@ free by moving to other nodes. The simulator checks the result.`,
     const isNamed = podFilter({ namespace, workload, minPriority });
     const plan = planProtection(snapshot, (pod) => isNamed(pod) && hasLabels(pod), lossBytes);
     const notes = protectionNotes(plan, nodesNeeded(plan, snapshot, facts));
-    print(context.terminal, given.output, {
-      ...findingFormats({ head: plan.summary, notes, columns: changeColumns, rows: plan.changes }),
-      ...dataFormats(plan),
-      patch: () => patchesText([plan.summary, ...notes], protectionPatches(plan, snapshot, facts)),
-    });
+    const [cluster] = clustersIn(snapshot.nodes);
+    print(
+      context.terminal,
+      given.output,
+      withClusterHead(cluster, {
+        ...findingFormats({ head: plan.summary, notes, columns: changeColumns, rows: plan.changes }),
+        ...dataFormats(plan),
+        patch: () => patchesText([plan.summary, ...notes], protectionPatches(plan, snapshot, facts)),
+      }),
+    );
     noteAssumedThreshold(snapshot.nodes, context);
     noteProblems(snapshot, snapshot.nodes, context);
   });

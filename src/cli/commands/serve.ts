@@ -1,5 +1,6 @@
 import type { Command } from 'commander';
 import packageFile from '../../../package.json' with { type: 'json' };
+import { unnamedClusterWarnings } from '../../config/cluster-selector.ts';
 import { type Config, loadConfig, options } from '../../config/options.ts';
 import { unknownVariableWarnings } from '../../config/unknown-variables.ts';
 import { createLogger } from '../../foundation/logger.ts';
@@ -22,6 +23,7 @@ async function serve(config: Config): Promise<void> {
   const logger = createLogger(config.logLevel, config.logFormat);
   for (const warning of unknownVariableWarnings(process.env)) logger.warn(warning);
   for (const warning of disabledMetricWarnings(config.metricsDisable)) logger.warn(warning);
+  for (const warning of unnamedClusterWarnings(config)) logger.warn(warning);
   const stopped = new Promise<NodeJS.Signals>((resolve) => {
     for (const name of ['SIGTERM', 'SIGINT'] as const) process.once(name, resolve);
   });

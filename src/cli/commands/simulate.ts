@@ -2,6 +2,8 @@ import { type Command, Option } from 'commander';
 import { scenarioOf } from '../../advice/scenario.ts';
 import { simulateScenario } from '../../advice/simulate.ts';
 import { enumerate, sentences } from '../../advice/wording.ts';
+import { clusterField } from '../../answers/schema.ts';
+import { fullName } from '../../cluster/names.ts';
 import { noteAssumedThreshold } from '../assumed-threshold.ts';
 import { addExamples, bareName, type CommandContext, chooseNodes, choosePod } from '../command-context.ts';
 import { load, noteProblems } from '../load-source.ts';
@@ -75,9 +77,10 @@ With --signal, QUANTITY is disk space, inodes or processes, and the order of the
     }
     const isFiltered = given.namespace !== undefined || given.minPriority !== undefined;
     const only = nodes.length === 1 && !isFiltered ? nodes[0] : undefined;
-    const single = only && simulateScenario(only, scenario);
+    const single = only && { ...clusterField(only.node.cluster), ...simulateScenario(only, scenario) };
     const simulated = simulateNodes(nodes, scenario, given);
-    const place = nodes.length === 1 ? `${nodes[0]?.node.name}` : 'each node, one node at a time,';
+    const [first] = nodes;
+    const place = first && nodes.length === 1 ? fullName(first.node) : 'each node, one node at a time,';
     print(context.terminal, given.output, {
       csv: () =>
         csvText(
@@ -88,7 +91,7 @@ With --signal, QUANTITY is disk space, inodes or processes, and the order of the
       table: (layout) =>
         [
           ...wrap(assumptionOf(given, place), layout),
-          only && single ? simulationText(only.node.name, single, layout) : evictedText(simulated, layout),
+          only && single ? simulationText(place, single, layout) : evictedText(simulated, layout),
         ].join('\n'),
     });
     if (given.threshold === undefined) noteAssumedThreshold(nodes, context);

@@ -27,10 +27,28 @@ const columns: readonly Column<InputRow>[] = [
   },
 ];
 
-export function reportCsv({ inputs }: SourceReport): string {
+export function reportCsv({ inputs }: SourceReport, clusters: readonly string[]): string {
+  const place = clusters.length === 0 ? {} : { clusters: clusters.join(' ') };
   return csvText(
-    ['input', 'outcome', 'source', 'series', 'coverageOf', 'covered', 'total', 'cost', 'remedy'],
-    inputs.map(({ id, coverage, ...row }) => ({ ...row, ...coverage, input: id, coverageOf: coverage?.of })),
+    [
+      'input',
+      'outcome',
+      'source',
+      'series',
+      'coverageOf',
+      'covered',
+      'total',
+      'cost',
+      'remedy',
+      ...Object.keys(place),
+    ],
+    inputs.map(({ id, coverage, ...row }) => ({
+      ...row,
+      ...coverage,
+      ...place,
+      input: id,
+      coverageOf: coverage?.of,
+    })),
   );
 }
 

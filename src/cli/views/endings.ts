@@ -4,6 +4,7 @@ import { sentences } from '../../advice/wording.ts';
 import { type EndingRow, endingRow } from '../../answers/endings.ts';
 import type { Ending } from '../../cluster/endings.ts';
 import { formatMoment } from '../../foundation/time.ts';
+import { withClusterHead } from '../terminal/cluster-head.ts';
 import { type Answer, csvText, dataFormats, findingFormats, joinFindings } from '../terminal/output.ts';
 import { type Column, markdownTable, table, wrap } from '../terminal/table.ts';
 import { csvColumns } from './evictions.ts';
@@ -42,11 +43,11 @@ export function endingFormats(ending: Ending): Answer {
   const advice = explainEvictedPod(ending) ?? explainEnding(ending);
   const [head, row] = [endingTitle(ending), endingRow(ending)];
   const notes = sentences(advice.summary, ending.atMs !== undefined && `Time: ${formatMoment(ending.atMs)}.`);
-  return {
+  return withClusterHead(ending.cluster, {
     ...joinFindings([{ head, notes }, ...adviceSections(advice)].map((one) => findingFormats(one))),
     table: (layout) =>
       [...wrap(head, layout).map(layout.colors.bold), adviceText(advice, layout, notes)].join('\n'),
     csv: () => csvText(csvHeader, [row]),
     ...dataFormats({ ...row, ...advice }),
-  };
+  });
 }

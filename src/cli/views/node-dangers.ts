@@ -1,8 +1,10 @@
 /** What the list of nodes says about disk and process IDs. */
+
 import { kubectl, type Target } from '../../advice/commands.ts';
 import { diskUseOf } from '../../advice/disk-use.ts';
 import { enumerate, sentences } from '../../advice/wording.ts';
 import type { NodeRow } from '../../answers/nodes.ts';
+import { fullName } from '../../cluster/names.ts';
 import { isPressureSignal, SIGNALS } from '../../kubelet/threshold.ts';
 import type { RankedNode } from '../../ranking/snapshot.ts';
 import type { RowSignal } from '../../ranking/worst-signal.ts';
@@ -44,7 +46,9 @@ export function pressureLines(
 }
 
 export function notReadyLines(nodes: readonly RankedNode[], layout: Layout): string[] {
-  const names = nodes.flatMap(({ node }) => (node.notReady ? [`${node.name} (Ready=${node.notReady})`] : []));
+  const names = nodes.flatMap(({ node }) =>
+    node.notReady ? [`${fullName(node)} (Ready=${node.notReady})`] : [],
+  );
   if (names.length === 0 || layout.isBare) return [];
   return ['', ...wrap(`Not ready, so the data may be out of date: ${enumerate(names)}.`, layout)];
 }

@@ -6,6 +6,7 @@ import { count, enumerate } from '../../advice/wording.ts';
 import { type NodeList, type NodeRow, nodeListOf } from '../../answers/nodes.ts';
 import { written } from '../../answers/schema.ts';
 import { nodesInOrder, type SignalChoice } from '../../answers/signal-choice.ts';
+import { fullName } from '../../cluster/names.ts';
 import { formatBounds, formatMebibytes } from '../../foundation/byte-text.ts';
 import type { MemorySignal } from '../../kubelet/headroom.ts';
 import type { KubernetesPod } from '../../kubernetes/objects.ts';
@@ -45,7 +46,7 @@ export function nodeFormats({ snapshot, kubernetes }: Loaded, choice?: SignalCho
     ...dataFormats({ nodes, ...list }),
     csv: () =>
       csvText(
-        csvFields,
+        snapshot.hasClusterLabel ? [...csvFields, 'cluster'] : csvFields,
         rows.map((row) => ({
           ...row,
           signalHeadroom: row.signals.find(({ signal }) => signal === row.signal)?.headroom,
@@ -83,9 +84,9 @@ function dangerLines(
   return rows
     .filter(({ state }) => state === 'evicting' || state === 'tight')
     .slice(0, mostDangers)
-    .flatMap(({ node, signal, sentence, actions }, i) => [
+    .flatMap(({ cluster, node, signal, sentence, actions }, i) => [
       '',
-      ...wrap(`${node}: ${sentence}`, layout).map(layout.colors.bold),
+      ...wrap(`${fullName({ cluster, name: node })}: ${sentence}`, layout).map(layout.colors.bold),
       ...pressureLines(ranked[i] as RankedNode, signal, target, layout),
       ...actionLines(actions, layout),
     ]);
@@ -93,7 +94,7 @@ function dangerLines(
 
 export const nodeColumn: Column<Pick<NodeRow, 'cluster' | 'node'>> = {
   title: 'NODE',
-  text: ({ cluster, node }) => (cluster === undefined ? node : `${cluster}/${node}`),
+  text: ({ cluster, node }) => fullName({ cluster, name: node }),
 };
 
 const limitCells: Readonly<Record<MemorySignal, string>> = {

@@ -1,5 +1,5 @@
 import { countSpareNodes } from '../../advice/node-loss.ts';
-import { problemKinds } from '../../cluster/problem.ts';
+import { problemKinds, quietKinds } from '../../cluster/problem.ts';
 import { configurableDiskSignals } from '../../config/disk-settings.ts';
 import { PRESSURE_CONDITIONS } from '../../kubelet/conditions.ts';
 import { memoryExceptionOf } from '../../ranking/memory-eviction.ts';
@@ -48,6 +48,7 @@ const node = gaugesOf<RankedNode>('node');
 const workload = gaugesOf<WorkloadSummary>('namespace', 'workload_kind', 'workload');
 const cluster = gaugesOf<readonly RankedNode[]>();
 const total = gaugesOf<Snapshot>();
+const servedCluster = gaugesOf<ServedCluster>();
 const service = gaugesOf<ServiceFacts>();
 
 /** Four digits are precise enough; more would add megabytes in large clusters. */
@@ -330,6 +331,28 @@ export interface ServiceFacts {
   readonly state: RefreshState<SnapshotFacts>;
 }
 
+/** A cluster in the data served. Without a cluster label, there is one without a name. */
+export interface ServedCluster extends Pick<ServiceFacts, 'state'> {
+  readonly name: string | undefined;
+}
+
+/** The state of the service for each cluster, so that alerts about one instance of a fleet name its clusters. */
+export const servedClusterGauges = {
+  clusterUp: servedCluster({
+    name: 'evictrank_cluster_up',
+    help: 'For each cluster in the data served: 1 if the last refresh succeeded, else 0.',
+    samples: ({ state }, add) => add(Number(state.lastOutcome === 'ok')),
+  }),
+  clusterInputProblems: servedCluster({
+    name: 'evictrank_cluster_input_problems',
+    help: 'For each cluster in the data served: the missing inputs and settings that may concern it.',
+    samples({ name, state }, add) {
+      const own = currentProblems(state).filter((problem) => (problem.cluster || name) === name);
+      add(own.filter(({ kind }) => !quietKinds.includes(kind)).length);
+    },
+  }),
+} as const;
+
 export const serviceGauges = {
   sourceUp: service({
     name: 'evictrank_source_up',
@@ -411,6 +434,7 @@ export const metrics = {
   ...workloadGauges,
   ...clusterGauges,
   ...totalGauges,
+  ...servedClusterGauges,
   ...serviceGauges,
   ...serviceEvents,
 } as const;

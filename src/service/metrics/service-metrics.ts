@@ -4,11 +4,13 @@ import type { RefreshState, SnapshotFacts } from '../refresh-state.ts';
 import {
   evictedRanks,
   type MetricFamily,
+  type ServedCluster,
   type ServiceFacts,
+  servedClusterGauges,
   serviceEvents,
   serviceGauges,
 } from './catalogue.ts';
-import { renderGauges } from './render.ts';
+import { label, renderGauges } from './render.ts';
 
 export interface ServiceMetrics extends QueryObserver {
   refreshDone(state: RefreshState<SnapshotFacts>): void;
@@ -26,6 +28,12 @@ const misnamedDefaults = [
   'nodejs_active_requests_total',
   'nodejs_active_resources_total',
 ];
+
+function servedClusters(state: RefreshState<SnapshotFacts>): readonly ServedCluster[] {
+  if (state.snapshot === undefined) return [];
+  const { clusters = [] } = state.snapshot;
+  return (clusters.length === 0 ? [undefined] : clusters).map((name) => ({ name, state }));
+}
 
 /** Metrics about evictrank itself. */
 export function createServiceMetrics({ version }: Pick<ServiceFacts, 'version'>): ServiceMetrics {
@@ -68,7 +76,12 @@ export function createServiceMetrics({ version }: Pick<ServiceFacts, 'version'>)
     async text() {
       const facts: ServiceFacts = { version, state };
       const own = renderGauges(Object.values(serviceGauges), [facts], () => '');
-      return [...own, await registry.metrics()].join('');
+      const ofClusters = renderGauges(
+        Object.values(servedClusterGauges),
+        servedClusters(state),
+        ({ name }) => (name === undefined ? '' : label('cluster', name)),
+      );
+      return [...ofClusters, ...own, await registry.metrics()].join('');
     },
   };
 }

@@ -1,7 +1,7 @@
 import { z } from 'zod';
 import { ScenarioError } from '../../advice/scenario.ts';
 import { simulateScenario } from '../../advice/simulate.ts';
-import { at } from '../../answers/schema.ts';
+import { at, clusterField } from '../../answers/schema.ts';
 import { simulation, simulationRequest } from '../../answers/simulation.ts';
 import { UsageError } from '../../foundation/errors.ts';
 import { HttpProblem } from '../problem-details.ts';
@@ -19,7 +19,7 @@ export const simulate = operation({
   async answerTo({ node, cluster, at, ...scenario }, deps) {
     const ranked = findNode(await snapshotAt(deps, at, { node, cluster }), node, cluster);
     try {
-      return simulateScenario(ranked, scenario);
+      return { ...clusterField(ranked.node.cluster), ...simulateScenario(ranked, scenario) };
     } catch (error) {
       if (error instanceof UsageError) throw new HttpProblem(400, 'Bad body', error.message);
       if (!(error instanceof ScenarioError)) throw error;

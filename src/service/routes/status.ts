@@ -1,4 +1,6 @@
+import { clusterField } from '../../answers/schema.ts';
 import { status } from '../../answers/status.ts';
+import { clusterNames } from '../../cluster/names.ts';
 import { countsOf, currentProblems, freshnessOf } from '../refresh-state.ts';
 import { operation } from './operation.ts';
 
@@ -28,9 +30,13 @@ export const getStatus = operation({
         ageSeconds: ageMs / 1000,
         windowSeconds: snapshot.windowSeconds,
         windowCoverageRatio: snapshot.windowCoverageRatio,
+        clusters: clusterNames(snapshot.nodes.map(({ node }) => node)),
         ...countsOf(snapshot),
         inputs: snapshot.inputs,
-        problems: currentProblems(state).map(({ nodes: _nodes, cluster: _cluster, ...problem }) => problem),
+        problems: currentProblems(state).map(({ nodes: _nodes, cluster, ...problem }) => ({
+          ...clusterField(cluster),
+          ...problem,
+        })),
       },
     };
   },

@@ -101,8 +101,7 @@ const columns: readonly Column<NodeRow>[] = [
     value: (row) => `${row.cluster ?? ''} ${row.node}`,
     cell: (row) => (
       <>
-        <NodeLink {...row} /> <span class="minor">{row.cluster}</span>{' '}
-        {row.state === 'unknown' && <StateChip state="unknown" />}
+        <NodeLink {...row} /> {row.state === 'unknown' && <StateChip state="unknown" />}
         {row.signal !== 'memory.available' && (
           <span class={`chip tone-${row.state}`} title={row.signal}>
             {resourceTitles[SIGNALS[row.signal].resource]}

@@ -1,9 +1,11 @@
 /** Names of nodes, pods, groups and states, the same on all views. */
+
 import { stateNames } from '../../advice/node-state.ts';
 import { groupNames } from '../../advice/wording.ts';
 import type { ComparatorGroup } from '../../kubelet/rank.ts';
 import type { NodeState } from '../../ranking/signal-state.ts';
 import { formatAddress, type Scope } from '../address.ts';
+import { useService } from '../service.tsx';
 
 export function GroupChip({ group }: { readonly group: ComparatorGroup | null }) {
   return <span class={`chip tone-${group}`}>{group === null ? 'not ranked' : groupNames[group]}</span>;
@@ -13,8 +15,19 @@ export function StateChip({ state }: { readonly state: NodeState }) {
   return <span class={`chip tone-${state}`}>{stateNames[state]}</span>;
 }
 
+/** Tells equal names apart, if the service has several clusters. */
+function ClusterTag({ cluster }: Scope) {
+  const clusters = useService().status?.data?.clusters ?? [];
+  return cluster && clusters.length > 1 ? <span class="minor">{` ${cluster}`}</span> : null;
+}
+
 export function NodeLink({ node, cluster, at }: Scope & { readonly node: string }) {
-  return <a href={formatAddress(['nodes', node], { cluster, at })}>{node}</a>;
+  return (
+    <a href={formatAddress(['nodes', node], { cluster, at })}>
+      {node}
+      <ClusterTag cluster={cluster} />
+    </a>
+  );
 }
 
 /** To the pods of the workload. */
@@ -26,6 +39,7 @@ export function WorkloadLink({
   return (
     <a href={formatAddress(['pods'], { namespace, workload, cluster })}>
       {namespace}/<strong>{workload}</strong>
+      <ClusterTag cluster={cluster} />
     </a>
   );
 }

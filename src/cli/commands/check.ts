@@ -31,9 +31,12 @@ Exit codes: 0 ranks are right, 1 they may be wrong or the source does not answer
     const source = chooseSource(given, context.terminal.environment);
     const report =
       source.kind === 'live'
-        ? await checkCluster(source.flags, source.config.kubeletMemoryThreshold, context)
+        ? {
+            clusters: [],
+            ...(await checkCluster(source.flags, source.config.kubeletMemoryThreshold, context)),
+          }
         : await checkMetrics(given, context);
-    const clusters = 'clusters' in report ? report.clusters : [];
+    const { clusters } = report;
     print(
       context.terminal,
       given.output,

@@ -164,9 +164,23 @@ spec:
             description: Prometheus has no samples of evictrank. Check its pod with `kubectl get pods --all-namespaces --selector app.kubernetes.io/name=evictrank`, and its target on the page /targets of Prometheus.
             runbook_url: http://127.0.0.1:9896/runbook/EvictrankAbsent
             dashboard_url: http://127.0.0.1:9896/#/data
+        - alert: EvictrankClusterAbsent
+          expr: |-
+            group by (cluster) (last_over_time(evictrank_cluster_up{cluster!=""}[1d]))
+            unless on (cluster) evictrank_cluster_up
+            and on () evictrank_build_info
+          for: 10m
+          keep_firing_for: 5m
+          labels:
+            severity: warning
+          annotations:
+            summary: A cluster is no longer ranked, so no eviction alert about it can fire.
+            description: No evictrank reports cluster {{ $labels.cluster }}, although one did within the last day. Check that its instance runs and is scraped, and that the cluster still writes to the store.
+            runbook_url: http://127.0.0.1:9896/runbook/EvictrankClusterAbsent
+            dashboard_url: http://127.0.0.1:9896/#/data
         - alert: EvictrankStale
           expr: |-
-            min by (cluster) (evictrank_source_up) < 1
+            min by (cluster) (evictrank_cluster_up or (evictrank_source_up unless on (job, instance) evictrank_cluster_up)) < 1
             or time() - min by (cluster) (evictrank_last_refresh_timestamp_seconds) > 4000
           for: 10m
           keep_firing_for: 5m
@@ -190,7 +204,8 @@ spec:
             dashboard_url: http://127.0.0.1:9896/#/nodes
         - alert: EvictrankInputsIncomplete
           expr: |-
-            sum by (cluster) (max by (cluster, kind) (evictrank_input_problems{kind!~"node_without_usage|pod_generations_overlap|sidecar_order_unknown|order_uncertain|threshold_off|platform_unsupported"})) > 0
+            max by (cluster) (evictrank_cluster_input_problems) > 0
+            or sum by (cluster) (max by (cluster, kind) (evictrank_input_problems{kind!~"node_without_usage|pod_generations_overlap|sidecar_order_unknown|order_uncertain|threshold_off|platform_unsupported"} unless on (job, instance) evictrank_cluster_up)) > 0
             or min by (cluster) (evictrank_window_coverage_ratio) < 0.9
           for: 2h
           keep_firing_for: 30m

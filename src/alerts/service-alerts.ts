@@ -1,17 +1,18 @@
-import { nodeTraitKinds } from '../cluster/problem.ts';
+import { quietKinds } from '../cluster/problem.ts';
 import { maxBy, select } from '../prometheus/promql.ts';
 import { metrics } from '../service/metrics/catalogue.ts';
 import type { Alert } from './alert.ts';
 import { nodeKey } from './promql.ts';
 import { listOf } from './wording.ts';
 
+/** Of the instances that name no cluster, because they have had no data yet. */
+const withoutData = (vector: string): string =>
+  `${vector} unless on (job, instance) ${metrics.clusterUp.name}`;
+
 /** Alerts that teams don't get: about the whole cluster, and about evictrank itself, which the others depend on. */
 export function serviceAlerts(): readonly Alert[] {
   const complete = (matcher = '') => maxBy(nodeKey, select(metrics.nodeComplete.name, matcher));
-  const problems = select(
-    metrics.inputProblems.name,
-    `kind!~"node_without_usage|pod_generations_overlap|sidecar_order_unknown|order_uncertain|${nodeTraitKinds.join('|')}"`,
-  );
+  const problems = select(metrics.inputProblems.name, `kind!~"${quietKinds.join('|')}"`);
   return [
     {
       alert: 'EvictrankNoSpareNode',
@@ -36,10 +37,24 @@ export function serviceAlerts(): readonly Alert[] {
       page: 'service',
     },
     {
+      alert: 'EvictrankClusterAbsent',
+      severity: 'warning',
+      // If no instance is left, EvictrankAbsent fires instead.
+      expr: `group by (cluster) (last_over_time(${select(metrics.clusterUp.name, 'cluster!=""')}[1d]))
+unless on (cluster) ${metrics.clusterUp.name}
+and on () ${metrics.buildInfo.name}`,
+      for: '10m',
+      keepFiringFor: '5m',
+      summary: 'A cluster is no longer ranked, so no eviction alert about it can fire.',
+      description:
+        'No evictrank reports cluster {{ $labels.cluster }}, although one did within the last day. Check that its instance runs and is scraped, and that the cluster still writes to the store.',
+      page: 'service',
+    },
+    {
       alert: 'EvictrankStale',
       severity: 'warning',
       // The refresh interval may be up to an hour.
-      expr: `min by (cluster) (${metrics.sourceUp.name}) < 1
+      expr: `min by (cluster) (${metrics.clusterUp.name} or (${withoutData(metrics.sourceUp.name)})) < 1
 or time() - min by (cluster) (${metrics.lastRefreshTimestamp.name}) > 4000`,
       for: '10m',
       keepFiringFor: '5m',
@@ -65,7 +80,8 @@ or time() - min by (cluster) (${metrics.lastRefreshTimestamp.name}) > 4000`,
     {
       alert: 'EvictrankInputsIncomplete',
       severity: 'info',
-      expr: `sum by (cluster) (${maxBy('cluster, kind', problems)}) > 0
+      expr: `${maxBy('cluster', metrics.clusterInputProblems.name)} > 0
+or sum by (cluster) (${maxBy('cluster, kind', withoutData(problems))}) > 0
 or min by (cluster) (${metrics.windowCoverage.name}) < 0.9`,
       for: '2h',
       keepFiringFor: '30m',

@@ -1,5 +1,6 @@
 import { z } from 'zod';
 import { quantityToNumber } from '../foundation/quantity.ts';
+import { hasPodLevelResources, type PodSpec } from '../kubelet/pod-spec.ts';
 import { podRequest } from '../kubelet/request.ts';
 import { type KubernetesApi, KubernetesApiError } from './api.ts';
 import { pagesOf } from './live-cluster.ts';
@@ -10,6 +11,8 @@ export interface SpecFacts {
   /** The memory request that the kubelet ranks with. */
   readonly requestBytes: number;
   readonly priority: number | undefined;
+  /** Only for a pod with pod-level resources, which no series shows. */
+  readonly podLevelSpec?: PodSpec;
 }
 
 export interface PodSpecs {
@@ -52,5 +55,9 @@ export function addPodSpec({ byUid }: PodSpecList, object: unknown): void {
   const { data: pod } = kinds.pods.schema.safeParse(object);
   if (pod?.uid === undefined) return;
   const requestBytes = quantityToNumber(podRequest(pod.spec, 'memory'));
-  byUid.set(pod.uid, { requestBytes, priority: pod.priority });
+  byUid.set(pod.uid, {
+    requestBytes,
+    priority: pod.priority,
+    ...(hasPodLevelResources(pod.spec) && { podLevelSpec: pod.spec }),
+  });
 }

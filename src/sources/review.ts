@@ -50,6 +50,7 @@ export async function readForReview(
     const joined = joinWorkloadFacts(collected);
     const facts: ReviewFacts = {
       ...joined,
+      specOf: (pod) => podSpecs?.byUid.get(pod.uid ?? '')?.podLevelSpec ?? joined.specOf(pod),
       source: 'prometheus',
       gaps: [...joined.gaps, ...containers.gaps],
       oomKills: sizing.oomKills,

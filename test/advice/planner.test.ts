@@ -5,11 +5,15 @@ import { findCounterfactuals } from '../../src/advice/counterfactuals.ts';
 import { hoursOf, incidentPeriod } from '../../src/advice/planner/incident.ts';
 import { planPastRemedies } from '../../src/advice/planner/past-remedies.ts';
 import { planProtection } from '../../src/advice/protection.ts';
+import { reviewCapacity } from '../../src/advice/review/review.ts';
+import { noFacts } from '../../src/advice/review/workload-sizing.ts';
 import { simulateScenario } from '../../src/advice/simulate.ts';
+import { reviewPatches } from '../../src/cli/review/patch.ts';
 import type { Eviction } from '../../src/cluster/evictions.ts';
 import type { Pod } from '../../src/cluster/pod.ts';
 import { readableBytes } from '../../src/foundation/byte-text.ts';
 import { parseQuantity } from '../../src/foundation/quantity.ts';
+import type { Margin } from '../../src/ranking/margin.ts';
 import type { FoundPod, Snapshot } from '../../src/ranking/snapshot.ts';
 import { assertProperty } from '../property.ts';
 import { nodeOf, podOf, snapshotOf } from '../ranking/sample-snapshot.ts';
@@ -44,8 +48,17 @@ const arbitraryPods = fc
     }),
   );
 
-function clusterOf(pods: readonly Pod[], hasHistory = false) {
-  const sizes = { capacityBytes: mi(10_000), allocatableBytes: mi(9000), workingSetBytes: mi(9850) };
+function clusterOf(
+  pods: readonly Pod[],
+  hasHistory = false,
+  requestMargin: Margin = 'auto',
+  freeBytes = headroomBytes,
+) {
+  const sizes = {
+    capacityBytes: mi(10_000),
+    allocatableBytes: mi(9000),
+    workingSetBytes: mi(9900) - freeBytes,
+  };
   const nodes = ['n1', 'n2'].map((name) =>
     nodeOf({ name, ...sizes, pods: pods.filter(({ node }) => node === name) }),
   );
@@ -55,7 +68,7 @@ function clusterOf(pods: readonly Pod[], hasHistory = false) {
   }
   const snapshot = snapshotOf(nodes, {
     peaks,
-    settings: { threshold: { quantity: parseQuantity('100Mi') } },
+    settings: { requestMargin, threshold: { quantity: parseQuantity('100Mi') } },
   });
   const seenAllWeek = snapshot.nodes.map((node) => ({
     ...node,
@@ -83,6 +96,16 @@ const requestAction = (found: FoundPod, snapshot: Snapshot) =>
   podActions(found, snapshot, app((found.ranked.pod.requestBytes ?? 0) / mi(1))).find(({ command }) =>
     command.includes('set resources'),
   );
+
+function patchesOf(snapshot: Snapshot) {
+  const facts = { ...noFacts, gaps: [], specOf: ({ requestBytes = 0 }: Pod) => app(requestBytes / mi(1)) };
+  const rule = { margin: snapshot.requestMargin, windowHours: 168, changesLimits: false };
+  return reviewPatches(reviewCapacity(snapshot, facts, rule));
+}
+
+/** 0 without a patch. */
+const patchedRequest = (patches: string, name: string) =>
+  mebibytesIn(patches, new RegExp(`name: ${name}\n.*?memory: (\\d+)Mi`, 's'));
 
 function evictionOf(pod: Pod, minute = 0): Eviction {
   const times = { afterMs: minute * minuteMs, beforeMs: (minute + 1) * minuteMs };
@@ -117,9 +140,10 @@ function forClusters(
       arbitraryPods,
       fc.boolean(),
       fc.integer({ min: 51, max: 900 }),
-      (pods, hasHistory, lossMib) => {
+      fc.constantFrom<Margin>('auto', 0.15),
+      (pods, hasHistory, lossMib, margin) => {
         fc.pre(pods.some(isChosen));
-        checked += [...check(pods, clusterOf(pods, hasHistory), mi(lossMib))].length;
+        checked += [...check(pods, clusterOf(pods, hasHistory, margin), mi(lossMib))].length;
       },
     ),
     200,
@@ -171,6 +195,26 @@ describe('a remedy, applied to a generated cluster, has the stated effect', () =
       }
     }));
 
+  test('review', () =>
+    forClusters(function* (pods, { requestMargin }, freeBytes) {
+      const patches = patchesOf(clusterOf(pods, true, requestMargin, freeBytes));
+      const changed = pods.map((pod) => ({
+        ...pod,
+        requestBytes: patchedRequest(patches, pod.workload.name) || pod.requestBytes,
+      }));
+      for (const node of ['n1', 'n2']) {
+        const freed = pods.map((pod, i) =>
+          pod.node === node ? (pod.requestBytes ?? 0) - (changed[i]?.requestBytes ?? 0) : 0,
+        );
+        expect(freed.reduce((sum, bytes) => sum + Math.max(0, bytes), 0)).toBeLessThanOrEqual(freeBytes);
+      }
+      const lossBytes = headroomBytes + 0.2 * mi(9000);
+      const [before, after] = [evictedFrom(pods, lossBytes), evictedFrom(changed, lossBytes)];
+      expect(podsIn(/changes save .*/.exec(patches)?.[0] ?? '')).toEqual(without(before, after));
+      expect(podsIn(/Evicted instead: .*/.exec(patches)?.[0] ?? '')).toEqual(without(after, before));
+      if (patches.includes('Simulated on')) yield;
+    }));
+
   test('node', () =>
     forClusters(function* (pods, snapshot) {
       for (const { command, effect } of snapshot.nodes.flatMap((node) => nodeActions(node, snapshot))) {
@@ -212,6 +256,7 @@ test('pod, evictions, protect and review name the same request', () =>
           mebibytesIn(requestAction(found, snapshot)?.command ?? '', /=(\d+)Mi/),
           findCounterfactuals(found.ranked, found.node, snapshot)[0]?.change.requestBytes,
           mebibytesIn(remediesOf(found, snapshot, lossBytes).join(), /request of (\d+)Mi/),
+          patchedRequest(patchesOf(snapshot), name),
           snapshot.workloads.find(({ workload }) => workload.name === name)?.recommendedRequestBytes,
         ]);
       expect(new Set(named.filter(Boolean))).toEqual(new Set([newRequestBytes]));

@@ -62,7 +62,7 @@ export async function startMonitoring(folder: string, options: ObserverOptions):
     // WatchList needs a newer etcd.
     { KUBE_FEATURE_WatchListClient: 'false' },
   );
-  mkdirSync(file('prometheus'));
+  mkdirSync(file('prometheus'), { recursive: true });
   writeFileSync(file('prometheus.json'), JSON.stringify(prometheusConfig(options)));
   start(log('prometheus'), 'prometheus', [
     `--config.file=${file('prometheus.json')}`,

@@ -1,9 +1,11 @@
 import { mebibyte } from '../../foundation/byte-units.ts';
 import { isCriticalPod } from '../../kubelet/critical.ts';
 import { coversDay } from '../../ranking/recommendation.ts';
+import type { NewRequest } from '../planner/new-requests.ts';
 import {
   type ContainerChange,
   containersPatch,
+  podLevelPatch,
   type WorkloadPatch,
   workloadPatch,
 } from '../workload-patch.ts';
@@ -11,14 +13,11 @@ import type { WorkloadReview } from './review.ts';
 import { type ContainerSizing, injectorOf } from './workload-sizing.ts';
 
 /** A recommendation that changes a workload. */
-export interface ReviewPatch {
+export interface ReviewPatch extends NewRequest {
   readonly review: WorkloadReview;
-  /** Of one pod. */
-  readonly requestBytes: number;
-  readonly newRequestBytes: number;
   /** Of all replicas together; negative = freed. */
   readonly changeBytes: number;
-  /** Changed containers of the pod template. */
+  /** Changed containers of the pod template, or its pod level. */
   readonly own: readonly ContainerSizing[];
   /** Changed containers that an injector adds, which no patch reaches. */
   readonly injected: readonly ContainerSizing[];
@@ -26,8 +25,6 @@ export interface ReviewPatch {
   readonly patch: WorkloadPatch | undefined;
   /** Not worth a restart. */
   readonly isSmall: boolean;
-  /** It lowers the request of pods on a node that is short of memory, where the scheduler would then add pods. */
-  readonly crowdsNode: boolean;
 }
 
 /** Smaller changes are not worth a rollout. */
@@ -36,27 +33,35 @@ const WORTHWHILE_BYTES = 64 * mebibyte;
 
 /** Undefined if the workload should stay as it is. */
 export function planReviewPatch(review: WorkloadReview): ReviewPatch | undefined {
-  const { recommendation, requestBytes, workload } = review;
+  const { recommendation, requestBytes, workload, podLevel } = review;
   if (recommendation.abstention !== undefined || requestBytes === undefined) return undefined;
   const after = review.patchedRequestBytes ?? recommendation.requestBytes;
   if (recommendation.requestBytes === requestBytes) return undefined;
   if (after < requestBytes && !coversDay(review.hourly)) return undefined;
-  const containers = review.containers.filter(
+  const containers = sizedParts(review).filter(
     (one) => one.requestBytes !== one.recommendedRequestBytes || limitChangeOf(one) !== 0,
   );
   if (containers.length === 0 && review.containers.length > 0) return undefined;
   const own = containers.filter(({ name }) => injectorOf(name) === undefined);
   return {
     review,
+    pods: review.pods,
     requestBytes,
     newRequestBytes: after,
     changeBytes: changeBytesOf(review),
     own,
     injected: containers.filter((container) => !own.includes(container)),
-    patch: workloadPatch(workload, containersPatch(own.map(changeOf))),
+    patch: workloadPatch(
+      workload,
+      podLevel ? podLevelPatch(changeOf(podLevel)) : containersPatch(own.map(changeOf)),
+    ),
     isSmall: isSmall(review, requestBytes, after),
-    crowdsNode: after < requestBytes && review.isOnShortNode,
   };
+}
+
+/** The parts of a pod that have a recommended request. */
+export function sizedParts({ podLevel, containers }: WorkloadReview): readonly ContainerSizing[] {
+  return podLevel === undefined ? containers : [podLevel];
 }
 
 /** In bytes; negative = lowered. */
@@ -69,16 +74,19 @@ export function limitChangeOf({
 
 /** Any amount is worth a restart if pods are evicted early without it, or were killed at their limit. */
 function isSmall(review: WorkloadReview, beforeBytes: number, afterBytes: number): boolean {
-  const { pods, hourly, containers, oomKills = 0 } = review;
+  const { pods, hourly, oomKills = 0 } = review;
   const canBeEvicted = !pods.some(({ pod }) => isCriticalPod(pod));
   if (canBeEvicted && afterBytes > beforeBytes && (hourly?.peakBytes ?? 0) > beforeBytes) return false;
-  if (oomKills > 0 && containers.some((one) => limitChangeOf(one) > 0)) return false;
+  if (oomKills > 0 && sizedParts(review).some((one) => limitChangeOf(one) > 0)) return false;
   return Math.abs(afterBytes - beforeBytes) < Math.max(WORTHWHILE_BYTES, beforeBytes * WORTHWHILE_RATIO);
 }
 
-function changeBytesOf({ effect, containers, replicas }: WorkloadReview): number {
+function changeBytesOf(review: WorkloadReview): number {
+  const { effect, containers, replicas } = review;
   if (containers.length === 0) return effect?.changeBytes ?? 0;
-  const changes = containers.map((one) => (one.recommendedRequestBytes ?? 0) - (one.requestBytes ?? 0));
+  const changes = sizedParts(review).map(
+    (one) => (one.recommendedRequestBytes ?? 0) - (one.requestBytes ?? 0),
+  );
   return replicas * changes.reduce((sum, bytes) => sum + bytes, 0);
 }
 

@@ -45,9 +45,6 @@ export function reviewCapacity(
   const podsOf = groupPods(nodes);
   const outliversOf = outlivers(nodes, unmapped);
   const capacities = new Map(nodes.map(({ node }) => [joinKey(node.cluster, node.name), node.capacityBytes]));
-  const shortNodes = new Set(
-    nodes.filter(isShortOfMemory).map(({ node }) => joinKey(node.cluster, node.name)),
-  );
   const reviewed = [...workloads, ...summarizeResting(workloads, facts)].map((summary) => {
     const pods = podsOf.get(workloadText(summary.workload)) ?? [];
     const sized = sizeWorkload(summary, pods, facts, settings);
@@ -60,8 +57,7 @@ export function reviewCapacity(
     };
     const findings = summary.isStatic ? [] : findAll(workloadFindings, subject);
     const canEnd = (sized.oomKills ?? 0) > 0 || pods.some(({ pod }) => !isCriticalPod(pod));
-    const isOnShortNode = pods.some(({ pod }) => shortNodes.has(joinKey(pod.cluster, pod.node)));
-    return { ...sized, findings, isOnShortNode, isInDanger: canEnd && findings.some(isDanger) };
+    return { ...sized, findings, isInDanger: canEnd && findings.some(isDanger) };
   });
   const allocatable = nodes.flatMap(({ node }) => node.allocatableBytes ?? []);
   const changes = reviewed.map(({ effect }) => effect?.changeBytes ?? 0);
@@ -75,6 +71,8 @@ export function reviewCapacity(
     /** In the whole cluster; `workloads` may be a selection. */
     workloadCount: reviewed.length,
     workloads: reviewed,
+    /** Where patches are simulated. */
+    rankedNodes: nodes,
     nodes: nodes.map((node, i) => {
       const own = memories[i] ?? memoryOfNode(node);
       const { cluster, name } = node.node;
@@ -113,11 +111,6 @@ export function reviewCapacity(
         `Unknown PriorityClass values: ${[...unmapped].join(', ')}. Their pods are excluded from priority findings. Set --priority-classes.`,
     ),
   };
-}
-
-function isShortOfMemory({ signals }: Snapshot['nodes'][number]): boolean {
-  const { state } = signals['memory.available'];
-  return state === 'evicting' || state === 'tight';
 }
 
 /** More memory than any node has, and small enough for exact arithmetic with three of it. */

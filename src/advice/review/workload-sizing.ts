@@ -2,9 +2,15 @@ import type { WorkloadKey } from '../../cluster/pod.ts';
 import { noSizingFacts, type SizingFacts } from '../../cluster/workload.ts';
 import type { WorkloadFacts } from '../../cluster/workload-facts.ts';
 import { quantityOfBytes, quantityToNumber } from '../../foundation/quantity.ts';
-import { type ContainerSpec, listContainers, type PodSpec } from '../../kubelet/pod-spec.ts';
+import {
+  type ContainerSpec,
+  hasPodLevelResources,
+  listContainers,
+  type PodSpec,
+  type Resources,
+} from '../../kubelet/pod-spec.ts';
 import { computeQosClass } from '../../kubelet/qos.ts';
-import { podRequest } from '../../kubelet/request.ts';
+import { containersRequest, podRequest } from '../../kubelet/request.ts';
 import type { Margin } from '../../ranking/margin.ts';
 import { recommendRequest, roundUp, summarizeHourlyPeaks, withMargin } from '../../ranking/recommendation.ts';
 import type { RankedPod, WorkloadSummary } from '../../ranking/snapshot.ts';
@@ -77,14 +83,14 @@ export function sizeWorkload(
       : undefined;
   const distances = pods.flatMap(({ distanceBytes }) => distanceBytes ?? []);
   const spec = specOf(pods, facts);
-  const containers = spec === undefined ? [] : sizeContainers(spec, facts.containerHours(workload), need);
-  const patched = spec && applySizing(spec, containers);
+  const { containers, podLevel, patched } = sizeSpec(spec, facts.containerHours(workload), need);
   const qosBefore = pods[0]?.pod.qosClass;
   return {
     ...summary,
     pods,
     spec,
     containers,
+    podLevel,
     /** The request of one pod with the recommended containers. Limits can make it differ from the recommendation. */
     patchedRequestBytes: need && patched && quantityToNumber(podRequest(patched, 'memory')),
     recommendation,
@@ -114,8 +120,8 @@ export function sizeWorkload(
 }
 
 /**
- * Undefined if the containers don't add up to the request of the pod: it has pod-level resources, and changing its
- * containers has no effect.
+ * Undefined if the containers don't add up to the request of the pod: it has pod-level resources that the source
+ * doesn't show, and changing its containers has no effect.
  */
 function specOf(pods: readonly RankedPod[], facts: ReviewFacts): PodSpec | undefined {
   for (const { pod } of pods) {
@@ -141,6 +147,44 @@ interface PodNeed {
   readonly onlyRaisesLimits?: boolean | undefined;
   /** If it is `limit`, each container requests as much as its limit. */
   readonly setBy?: string | undefined;
+}
+
+interface SizedSpec {
+  readonly containers: readonly ContainerSizing[];
+  /** Set for pod-level resources, which change instead of the containers. */
+  readonly podLevel?: ContainerSizing | undefined;
+  readonly patched?: PodSpec;
+}
+
+function sizeSpec(
+  spec: PodSpec | undefined,
+  hours: ReadonlyMap<string, readonly number[]>,
+  need: PodNeed | undefined,
+): SizedSpec {
+  if (spec === undefined) return { containers: [] };
+  if (!hasPodLevelResources(spec)) {
+    const containers = sizeContainers(spec, hours, need);
+    return { containers, patched: applySizing(spec, containers) };
+  }
+  const asOneContainer = {
+    ...spec,
+    containers: [{ name: 'pod level', ...spec.resources }],
+    initContainers: [],
+  };
+  const [podLevel] = sizeContainers(asOneContainer, new Map(), need && podLevelNeed(spec, need));
+  const patched = { ...spec, resources: withSizing(spec.resources, podLevel) };
+  return { containers: sizeContainers(spec, hours, undefined), podLevel, patched };
+}
+
+/** The API server rejects a pod-level request or limit below that of the containers. */
+function podLevelNeed(spec: PodSpec, need: PodNeed): PodNeed {
+  const leastBytes = quantityToNumber(containersRequest(spec, 'memory')) + (memoryOf(spec.overhead) ?? 0);
+  const hasLimits = listContainers(spec).some(({ container }) => container.limits?.memory !== undefined);
+  return {
+    ...need,
+    neededBytes: Math.max(need.neededBytes, leastBytes),
+    onlyRaisesLimits: hasLimits || need.onlyRaisesLimits,
+  };
 }
 
 /** After a rollout, the peaks of containers cover less time than those of the pod, and may still be too low. */
@@ -225,18 +269,23 @@ export function sizeContainers(
 
 /** The spec with the recommended requests and limits in place. */
 export function applySizing(spec: PodSpec, sizing: readonly ContainerSizing[]): PodSpec {
-  const apply = (container: ContainerSpec): ContainerSpec => {
-    const own = sizing.find(({ name }) => name === container.name);
-    if (own?.recommendedRequestBytes === undefined) return container;
-    const { recommendedRequestBytes, recommendedLimitBytes } = own;
-    const memory = recommendedLimitBytes && quantityOfBytes(recommendedLimitBytes);
-    return {
-      ...container,
-      requests: { ...container.requests, memory: quantityOfBytes(recommendedRequestBytes) },
-      ...(memory ? { limits: { ...container.limits, memory } } : {}),
-    };
-  };
+  const apply = (container: ContainerSpec): ContainerSpec =>
+    withSizing(
+      container,
+      sizing.find(({ name }) => name === container.name),
+    );
   return { ...spec, containers: spec.containers.map(apply), initContainers: spec.initContainers.map(apply) };
+}
+
+function withSizing<Owner extends Resources>(owner: Owner, sizing: ContainerSizing | undefined): Owner {
+  if (sizing?.recommendedRequestBytes === undefined) return owner;
+  const { recommendedRequestBytes, recommendedLimitBytes } = sizing;
+  const memory = recommendedLimitBytes && quantityOfBytes(recommendedLimitBytes);
+  return {
+    ...owner,
+    requests: { ...owner.requests, memory: quantityOfBytes(recommendedRequestBytes) },
+    ...(memory ? { limits: { ...owner.limits, memory } } : {}),
+  };
 }
 
 /** A limit equal to its request stays equal, because the QoS class depends on it. A limit below its request is invalid. */

@@ -1,20 +1,32 @@
-import { limitChangeOf, planReviewPatch, type ReviewPatch } from '../../advice/review/patch-plan.ts';
+import { planNewRequests, type RequestsPlan } from '../../advice/planner/new-requests.ts';
+import { lossText } from '../../advice/planner/short-node.ts';
+import { insteadText, podNames } from '../../advice/planner/trial.ts';
+import {
+  limitChangeOf,
+  planReviewPatch,
+  type ReviewPatch,
+  sizedParts,
+} from '../../advice/review/patch-plan.ts';
 import type { Review } from '../../advice/review/review.ts';
 import { type ContainerSizing, injectorOf } from '../../advice/review/workload-sizing.ts';
 import { count, enumerate, sentences } from '../../advice/wording.ts';
 import { isPatchable } from '../../advice/workload-patch.ts';
 import { formatMebibytes } from '../../foundation/byte-text.ts';
+import type { RankedPod } from '../../ranking/snapshot.ts';
 import { patchFile } from '../terminal/patch-file.ts';
 import { nameOf, resizeText, sumsOf } from './text.ts';
 
 /** Strategic merge patches for kustomize, one document per workload. Comments say what is left out. */
-export function reviewPatches({ workloads, gaps }: Review, { includesSmall = false } = {}): string {
-  const held = workloads.filter(({ containers }) => containers.some(({ isLimitHeld }) => isLimitHeld));
+export function reviewPatches(
+  { workloads, gaps, rankedNodes }: Review,
+  { includesSmall = false } = {},
+): string {
+  const held = workloads.filter((one) => sizedParts(one).some(({ isLimitHeld }) => isLimitHeld));
   const planned = workloads.flatMap((one) => planReviewPatch(one) ?? []);
   const worthwhile = planned.filter(({ isSmall }) => includesSmall || !isSmall);
   const small = planned.length - worthwhile.length;
-  const crowding = worthwhile.filter(({ crowdsNode }) => crowdsNode);
-  const changed = worthwhile.filter(({ crowdsNode }) => !crowdsNode);
+  const plan = planNewRequests(worthwhile, rankedNodes);
+  const { accepted: changed, crowding, displaced } = plan;
   const risky = changed.filter(({ own }) => own.some((one) => limitChangeOf(one) < 0));
   const head = sentences(
     risky.length > 0 &&
@@ -24,13 +36,43 @@ export function reviewPatches({ workloads, gaps }: Review, { includesSmall = fal
       `Held back by their limits (--raise-limits raises them, --limits also lowers them): ${held.map(nameOf).join(', ')}`,
     small > 0 && `Left out: ${count(small, 'change')} too small to be worth a restart (see --include-small).`,
     crowding.length > 0 &&
-      `Not lowered, because the scheduler would add pods to nodes that are short of memory: ${namesOf(crowding)}.`,
+      `Not lowered, because the scheduler would add pods to nodes that lack the memory for them: ${namesOf(crowding)}.${displaced.length > 0 ? ` That would evict ${podNames(displaced)}.` : ''}`,
   );
   if (changed.length === 0) return patchFile([...head, 'Nothing to change.'], []);
+  const exposed = new Set(plan.evictedInstead);
   const isRaised = changed.some(({ review }) => (review.effect?.changeBytes ?? 0) > 0);
   return patchFile(
-    sentences(totalsOf(changed), isRaised && resizeText, ...head),
-    changed.map((one) => ({ notes: notesOf(one), patch: one.patch })),
+    sentences(totalsOf(changed), isRaised && resizeText, ...trialNotes(plan), ...head),
+    changed.map((one) => ({ notes: [...notesOf(one), ...exposureNotes(one, exposed)], patch: one.patch })),
+  );
+}
+
+function trialNotes({
+  simulatedNodes,
+  uncheckedNodes,
+  saved,
+  evictedInstead,
+}: RequestsPlan<ReviewPatch>): readonly string[] {
+  const outcome = saved.length === 0 ? 'no pod' : podNames(saved);
+  return sentences(
+    simulatedNodes > 0 &&
+      `Simulated on ${count(simulatedNodes, 'node')}: if one loses ${lossText()}, these changes save ${outcome}.`,
+    insteadText(evictedInstead),
+    uncheckedNodes.length > 0 &&
+      `Not simulated, because memory data or a hard threshold is missing: ${enumerate(uncheckedNodes)}.`,
+  );
+}
+
+/** Among pods of one priority, a lower request moves a pod forward in the eviction order. */
+function exposureNotes(
+  { pods, changeBytes }: ReviewPatch,
+  exposed: ReadonlySet<RankedPod>,
+): readonly string[] {
+  const { length } = pods.filter((ranked) => exposed.has(ranked));
+  return sentences(
+    changeBytes < 0 &&
+      length > 0 &&
+      `risk: the simulated loss evicts ${length} of its pods that would survive it today`,
   );
 }
 
@@ -49,7 +91,11 @@ function notesOf({ review, requestBytes, newRequestBytes, own, injected }: Revie
   const left = injected.map(injectedNote);
   if (!isPatchable(workload)) return [title, `a ${workload.kind} can't be changed: change it at its source`];
   if (own.length === 0)
-    return [title, 'its containers are unknown, or it has pod-level resources: set it by hand', ...left];
+    return [
+      title,
+      'its containers are unknown, or it has pod-level resources: set it by hand, or use --kubernetes.pod-specs',
+      ...left,
+    ];
   return [
     title,
     ...own.map(containerNote),

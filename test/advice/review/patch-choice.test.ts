@@ -42,6 +42,13 @@ test('only raises requests on a node that is short of memory', () => {
   expect(patchesOf(50, { freeMi: 10 })).toContain('memory: 115Mi');
 });
 
+test('lowers no request if new pods in the freed memory would cause an eviction', () => {
+  expect(patchesOf(2000, { limit: 3000, freeMi: 2100 })).toMatch(/Simulated on 1 node.*memory: 115Mi/s);
+  expect(patchesOf(2000, { limit: 3000, freeMi: 1500 })).toMatch(
+    /^# Not lowered, .* That would evict default\/api.\n# Nothing to change.\n$/,
+  );
+});
+
 test('marks a lowered limit as a risk', () => {
   const text = patchesOf(400, { limit: 400, limits: { changesLimits: true } });
   expect(text).toContain('# Risk: this lowers the limits of default/Deployment/api.');

@@ -12,23 +12,32 @@ import { mebibyte } from '../../../src/foundation/byte-units.ts';
 import { createNamespace, startControlPlane } from '../control-plane.ts';
 import type { KubernetesApi } from '../kubernetes-api.ts';
 import { type ClusterNode, nodeAddress, startNode } from '../node.ts';
-import { prometheusUrl, startMonitoring } from '../observers.ts';
+import { type NodeAddress, prometheusUrl, startMonitoring } from '../observers.ts';
 import { installedVersions } from '../parts/parts.ts';
-import { memoryFiles } from '../pods.ts';
 import { until } from '../processes.ts';
 import { writeProofSection } from '../proof-sections.ts';
+import { priorityClasses } from '../scenarios.ts';
 import type { Suite } from '../suite.ts';
-import { filler, shop, workloadManifest } from './patches/workloads.ts';
+import { writeHistory } from './patches/history.ts';
+import { filler, namespaceOf, rows, shop, sized, usedMib, workloadManifest } from './patches/workloads.ts';
 
 interface Cluster {
   readonly folder: string;
   readonly api: KubernetesApi;
   readonly node: ClusterNode;
+  readonly address: NodeAddress;
 }
 
 interface PodObject {
   readonly metadata: { readonly name: string; readonly uid: string; readonly deletionTimestamp?: string };
+  readonly spec: {
+    readonly priorityClassName?: string;
+    readonly containers: readonly {
+      readonly resources: { readonly limits?: { readonly memory?: string } };
+    }[];
+  };
   readonly status: {
+    readonly qosClass: string;
     readonly phase: string;
     readonly reason?: string;
     readonly containerStatuses?: readonly { readonly restartCount: number }[];
@@ -39,20 +48,29 @@ interface PodObject {
 interface NodeAnswer {
   readonly headroomBytes: number;
   readonly actions: readonly Action[];
-  readonly pods: readonly { namespace: string; pod: string; group: string; usageBytes: number }[];
+  readonly pods: readonly {
+    namespace: string;
+    pod: string;
+    group: string;
+    usageBytes: number;
+    requestBytes: number;
+  }[];
 }
 
-const rows = [...shop, filler];
+const namespaces = [...new Set(rows.map(namespaceOf))];
+const thresholdMib = 500;
 const program = fileURLToPath(new URL('../../../dist/main.js', import.meta.url));
 const evictrank = `${shellWord(process.execPath)} ${shellWord(program)}`;
 /** The file has no current context, so a command that lacks either option fails. */
 const target = `--kubeconfig 'my config' --context prod`;
-const shortageMib = 200;
+const shortageMib = 300;
 
 export const suite: Suite = {
   async run({ root, image }) {
     const cluster = await startCluster(root, image);
     const before = await untilMeasured(cluster, 'exceeds_request');
+    writeHistory(root, before.pods);
+    await startMonitoring(root, { kubeconfig: join(root, 'kubeconfig'), nodes: [cluster.address] });
     const lossMib = Math.round(before.headroomBytes / mebibyte) + shortageMib;
     const protection = await shell(
       cluster,
@@ -60,36 +78,36 @@ export const suite: Suite = {
     );
     // Prometheus must scrape the pods first.
     await delay(20_000);
+    const source = `--prometheus.url=${prometheusUrl} --kubernetes.pod-specs --kubelet.memory-threshold=${thresholdMib}Mi`;
     const review = await shell(
       cluster,
-      `${evictrank} review -n shop --patch --prometheus.url=${prometheusUrl}`,
+      `${evictrank} review -n shop -n sized --patch --limits ${source} ${target}`,
     );
-    // Prometheus doesn't have the pod-level request.
-    assert.equal(countPatches(review), shop.length - 1, review);
-    await applyPatches(cluster, review, '--dry-run=server');
-    const { resizes, rollouts } = await followPodAdvice(cluster);
+    assert.equal(countPatches(review), shop.length + sized.length, review);
     assert.equal(countPatches(protection), shop.length, protection);
-    await applyPatches(cluster, protection);
-    await untilRolledOut(cluster);
+    const { resizes, rollouts } = await followPodAdvice(cluster);
+    await followReview(cluster, review);
+    await followProtection(cluster, protection);
     const nodeCommands = await followNodeAdvice(cluster);
     await surviveLoss(cluster, lossMib);
     writeProofSection(
       'patches',
       `## Commands and patches
 
-\`npm run test:cluster -- patches\` runs what evictrank prints, unedited, on one node of Kubernetes ${installedVersions().Kubernetes}. Its ${shop.length} workloads
+\`npm run test:cluster -- patches\` runs what evictrank prints, unedited, on one node of Kubernetes ${installedVersions().Kubernetes}. ${shop.length} workloads
 exceed their requests. They have a native sidecar, two containers, pod-level resources, a \`resizePolicy\` that restarts, and no request.
+${sized.length} more need a lower request, a lower limit and a higher limit.
 The cluster is reachable only with \`--kubeconfig\` and \`--context\`. The test fails if a command or patch is rejected.
 
 | Printed by | Accepted | Checked afterward |
 |---|---|---|
 | \`pod\`, in place | ${resizes} commands | The pods are within their requests. A container restarts only if that was announced. |
 | \`pod\`, for the workload | ${rollouts} commands | The new pods are within their requests. |
-| \`node\` | ${nodeCommands} commands | After the uncordon, all workloads run. |
-| \`protect -o patch\` | ${countPatches(protection)} patches | A process outside pods takes the stated ${lossMib} MiB. The kubelet evicts another pod and no protected one. |
-| \`review --patch\` | ${countPatches(review)} patches | Nothing: this is a dry run on the API server. |
+| \`node\` | ${nodeCommands} commands | The node is cordoned and a pod deleted. After the uncordon, all workloads run. |
+| \`protect -o patch\` | ${countPatches(protection)} patches | The pods have higher requests and a higher priority class. A process outside pods takes the stated ${lossMib} MiB. The kubelet evicts other pods and no protected one. |
+| \`review --patch --limits\` | ${countPatches(review)} patches | The new pods have the stated requests and limits, are within them, and don't restart. The Guaranteed pod keeps its class. |
 
-Not tested here: priority classes, changed limits, lowered requests, and the \`ssh\` command.`,
+The review's week of history is generated from the measured usage. Not tested here: the \`ssh\` command, and patches of DaemonSets and CronJobs.`,
     );
   },
 };
@@ -97,16 +115,18 @@ Not tested here: priority classes, changed limits, lowered requests, and the \`s
 async function startCluster(root: string, image: string): Promise<Cluster> {
   const api = await startControlPlane(root);
   const address = nodeAddress('n1', 0);
-  const kubelet = { evictionHard: { 'memory.available': '500Mi' } };
-  const setup = { name: 'n1', pods: rows, mib: 2800, kubelet, kubeletFlags: ['--housekeeping-interval=5s'] };
+  const kubelet = { evictionHard: { 'memory.available': `${thresholdMib}Mi` } };
+  const setup = { name: 'n1', pods: rows, mib: 3600, kubelet, kubeletFlags: ['--housekeeping-interval=5s'] };
   const [node] = await Promise.all([
     startNode(setup, address, { root, image, api }),
-    createNamespace('shop', api),
-    createNamespace('other', api),
-    startMonitoring(root, { kubeconfig: join(root, 'kubeconfig'), nodes: [address] }),
+    ...namespaces.map((name) => createNamespace(name, api)),
+    api.create('/apis/scheduling.k8s.io/v1/priorityclasses', {
+      metadata: { name: 'high' },
+      value: priorityClasses.high,
+    }),
   ]);
   const folder = join(root, 'user');
-  const workloads = rows.map((row) => workloadManifest(row, row === filler ? 'other' : 'shop', node));
+  const workloads = rows.map((row) => workloadManifest(row, node));
   mkdirSync(folder);
   writeFileSync(
     join(folder, 'base.json'),
@@ -117,7 +137,7 @@ async function startCluster(root: string, image: string): Promise<Cluster> {
     'resources: [base.json]\npatches: [{path: memory.yaml}]\n',
   );
   writeFileSync(join(folder, 'empty'), '');
-  const cluster = { folder, api, node };
+  const cluster = { folder, api, node, address };
   await shell(
     cluster,
     `kubectl --kubeconfig ../kubeconfig config view --flatten > 'my config'
@@ -144,10 +164,10 @@ function countPatches(text: string): number {
 }
 
 /** Replaces the workloads, so that no earlier change remains. */
-async function applyPatches(cluster: Cluster, patches: string, options = ''): Promise<void> {
+async function applyPatches(cluster: Cluster, patches: string): Promise<void> {
   process.stdout.write(patches);
   writeFileSync(join(cluster.folder, 'memory.yaml'), patches);
-  await paste(cluster, `kubectl kustomize -o all.yaml && kubectl replace -f all.yaml ${options} ${target}`);
+  await paste(cluster, `kubectl kustomize -o all.yaml && kubectl replace -f all.yaml ${target}`);
 }
 
 async function podsIn({ api }: Cluster, namespace: string): Promise<readonly PodObject[]> {
@@ -166,24 +186,63 @@ async function readNode(cluster: Cluster): Promise<NodeAnswer> {
 /** Waits until each workload has one pod that uses all its memory, and the pods of the shop are in a group. */
 function untilMeasured(cluster: Cluster, group: string, only?: readonly string[]): Promise<NodeAnswer> {
   return until(`pods in the group ${group}`, 240, async () => {
-    const objects = [...(await podsIn(cluster, 'shop')), ...(await podsIn(cluster, 'other'))];
+    const objects = (await Promise.all(namespaces.map((name) => podsIn(cluster, name)))).flat();
     const states = objects.map(({ metadata, status }) => metadata.deletionTimestamp ?? status.phase);
     assert.deepEqual(states, Array(rows.length).fill('Running'));
     await delay(4000);
     const answer = await readNode(cluster);
     for (const row of rows) {
       const found = answer.pods.find(({ pod }) => pod.startsWith(row.name));
-      const usedMib = Object.values(memoryFiles(row)).reduce((sum, mib) => sum + mib);
-      assert.ok(found && found.usageBytes >= usedMib * mebibyte, `${row.name} is still starting`);
-      if (row !== filler && (only?.includes(found.pod) ?? true)) assert.equal(found.group, group, row.name);
+      assert.ok(found && found.usageBytes >= usedMib(row) * mebibyte, `${row.name} is still starting`);
+      if (shop.includes(row) && (only?.includes(found.pod) ?? true))
+        assert.equal(found.group, group, row.name);
     }
     return answer;
   });
 }
 
-async function untilRolledOut(cluster: Cluster): Promise<void> {
-  await shell(cluster, `kubectl rollout status -n shop deployment,statefulset --timeout=240s ${target}`);
-  await untilMeasured(cluster, 'within_request');
+async function untilRolledOut(cluster: Cluster): Promise<NodeAnswer> {
+  for (const name of ['shop', 'sized'])
+    await shell(cluster, `kubectl rollout status -n ${name} deployment,statefulset --timeout=240s ${target}`);
+  return untilMeasured(cluster, 'within_request');
+}
+
+async function followReview(cluster: Cluster, patches: string): Promise<void> {
+  await applyPatches(cluster, patches);
+  const { pods } = await untilRolledOut(cluster);
+  const objects = [...(await podsIn(cluster, 'shop')), ...(await podsIn(cluster, 'sized'))];
+  const directions = new Set<string>();
+  for (const { name, isGuaranteed } of [...shop, ...sized]) {
+    const notes = patches.split('---').find((part) => part.includes(`/${name}: `)) ?? '';
+    const [, request, newRequest] = /(\d+)(?:Mi)? → (\d+)Mi per pod/.exec(notes) ?? [];
+    const [, limit, newLimit] = /limit (\d+)Mi → (\d+)Mi/.exec(notes) ?? [];
+    const ranked = pods.find(({ pod }) => pod.startsWith(name));
+    const object = objects.find(({ metadata }) => metadata.name === ranked?.pod);
+    assert.ok(ranked && object, name);
+    assert.deepEqual(
+      [ranked.requestBytes / mebibyte, ranked.group, restartsOf(object)],
+      [Number(newRequest), 'within_request', 0],
+      name,
+    );
+    assert.equal(object.spec.containers[0]?.resources.limits?.memory, newLimit && `${newLimit}Mi`, name);
+    assert.equal(object.status.qosClass, isGuaranteed ? 'Guaranteed' : 'Burstable', name);
+    directions.add(Number(newRequest) < Number(request) ? 'lower request' : 'higher request');
+    if (newLimit) directions.add(Number(newLimit) < Number(limit) ? 'lower limit' : 'higher limit');
+  }
+  assert.deepEqual(directions, new Set(['lower request', 'higher request', 'lower limit', 'higher limit']));
+}
+
+async function followProtection(cluster: Cluster, patches: string): Promise<void> {
+  await applyPatches(cluster, patches);
+  await untilRolledOut(cluster);
+  for (const { spec, metadata } of await podsIn(cluster, 'shop'))
+    assert.equal(spec.priorityClassName, 'high', metadata.name);
+}
+
+async function isCordoned({ api }: Cluster): Promise<boolean> {
+  return (
+    (await api.get<{ spec: { unschedulable?: boolean } }>('/api/v1/nodes/n1')).spec.unschedulable === true
+  );
 }
 
 async function followPodAdvice(cluster: Cluster): Promise<Record<'resizes' | 'rollouts', number>> {
@@ -230,10 +289,17 @@ async function followNodeAdvice(cluster: Cluster): Promise<number> {
     throw new Error(`none at ${headroomBytes} bytes of headroom`);
   });
   cluster.node.setMemory('daemon', 1);
-  const commands = [...actions.map(({ command }) => command), ...actions.flatMap(({ undo }) => undo ?? [])];
-  for (const command of commands) await paste(cluster, command);
+  const undoes = actions.flatMap(({ undo }) => undo ?? []);
+  assert.deepEqual(
+    actions.map(({ command }) => command.split(' ')[1]),
+    ['cordon', 'delete'],
+  );
+  for (const { command } of actions) await paste(cluster, command);
+  assert.equal(await isCordoned(cluster), true);
+  for (const command of undoes) await paste(cluster, command);
+  assert.equal(await isCordoned(cluster), false);
   await untilMeasured(cluster, 'within_request');
-  return commands.length;
+  return actions.length + undoes.length;
 }
 
 async function surviveLoss(cluster: Cluster, lossMib: number): Promise<void> {
@@ -244,7 +310,9 @@ async function surviveLoss(cluster: Cluster, lossMib: number): Promise<void> {
   await shell(cluster, `kubectl cordon n1 ${target}`);
   cluster.node.setMemory('daemon', 1 + lossMib);
   await until('an eviction', 120, async () =>
-    (await podsIn(cluster, 'other')).find(({ status }) => status.reason === 'Evicted'),
+    (await podsIn(cluster, 'other')).find(
+      ({ metadata, status }) => metadata.name.startsWith(filler.name) && status.reason === 'Evicted',
+    ),
   );
   // Two more rounds of the eviction manager.
   await delay(25_000);

@@ -1,4 +1,5 @@
 import { z } from 'zod';
+import { mayReadSeveralClusters } from './cluster-selector.ts';
 import { diskOptions } from './disk-settings.ts';
 import {
   type Combination,
@@ -174,9 +175,9 @@ export type Config = Settings<typeof options>;
 const combinations: readonly Combination<typeof options>[] = [
   ...prometheusCombinations,
   {
-    isBroken: (c) => c.kubernetesKubeletThresholds === true && c.clusterLabel !== undefined,
+    isBroken: (c) => c.kubernetesKubeletThresholds === true && mayReadSeveralClusters(c),
     problem:
-      "--kubernetes.kubelet-thresholds supports one cluster only. With --labels.cluster, set --kubelet.memory-threshold='CLUSTER/NODE=THRESHOLD' instead",
+      "--kubernetes.kubelet-thresholds supports one cluster only. With --labels.cluster, choose one with --prometheus.selector, or set --kubelet.memory-threshold='CLUSTER/NODE=THRESHOLD' instead",
   },
 ];
 

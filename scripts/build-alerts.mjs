@@ -41,6 +41,7 @@ async function allFiles() {
   const classic = new Map((await classicFiles([])).map(({ name, text }) => [name, text]));
   const printed = (...args) =>
     execFileSync(process.execPath, [join(root, 'dist/main.js'), 'alerts', ...args], { encoding: 'utf8' });
+  const { chartTemplate } = await load('src/alerts/chart-template.ts');
   return Object.entries({
     'evictrank.rules.yaml': printed(),
     'recording.rules.yaml': printed('--output=recording'),
@@ -51,6 +52,7 @@ async function allFiles() {
       '--namespace=TEAM',
       '--namespace=NAMESPACES',
     ),
+    'chart-template.json': chartTemplate(),
     'standalone.rules.yaml': classic.get('standalone.rules.yaml'),
     'classic/evictrank.rules.yaml': classic.get('evictrank.rules.yaml'),
     'classic/prometheusrule.yaml': classic.get('prometheusrule.yaml'),

@@ -1,9 +1,22 @@
+import type { valueKinds } from './value-kinds.ts';
 import type { pages } from './wording.ts';
+
+export interface AlertSetting {
+  readonly kind: keyof typeof valueKinds;
+  readonly help: string;
+}
+
+export interface Threshold extends AlertSetting {
+  readonly default: string;
+}
 
 export interface Alert {
   readonly alert: string;
-  readonly severity: 'info' | 'warning' | 'critical';
+  /** info, warning or critical, unless users set another. */
+  readonly severity: string;
   readonly expr: string;
+  /** Only for alerts about workloads. Each replaces `@NAME@` in the expression. */
+  readonly thresholds?: Readonly<Record<string, Threshold>>;
   /** How long the expression must hold; none for an event. */
   readonly for?: string;
   readonly keepFiringFor: string;

@@ -1,13 +1,16 @@
 import { stringify } from 'yaml';
+import { importantPriority } from '../advice/node-state.ts';
 import type { QueryScope } from '../inputs/scope.ts';
 import { podUsageSources, recordedPeaks } from '../inputs/usage-sources.ts';
+import { oneOf } from '../prometheus/promql.ts';
 import type { Alert } from './alert.ts';
 import { readParameters } from './classic/parameters.ts';
 import { recordingGroup } from './classic/recording-rules.ts';
 import { diskAlerts } from './disk-alerts.ts';
 import { nodeAlerts } from './node-alerts.ts';
-import type { RuleSettings } from './promql.ts';
+import { type RuleSettings, watchedNamespaces } from './promql.ts';
 import { serviceAlerts } from './service-alerts.ts';
+import { type Team, type Tuning, tuned } from './tuning.ts';
 import { pages } from './wording.ts';
 import { workloadAlerts } from './workload-alerts.ts';
 
@@ -15,20 +18,57 @@ import { workloadAlerts } from './workload-alerts.ts';
 export const ruleFormats = ['alerts', 'recording', 'prometheusrule'] as const;
 export type RuleFormat = (typeof ruleFormats)[number];
 
-/** Rules as a YAML file. Those for a team omit the alerts about evictrank itself. */
-export function ruleFile(settings: RuleSettings, format: RuleFormat): string {
-  const isForTeam = settings.namespaces.length > 0;
-  const group = (name: string, alerts: readonly Alert[], interval = {}) => ({
-    name: `evictrank-${name}`,
-    ...interval,
-    rules: alerts.map((alert) => toRule(settings, alert)),
-  });
-  const alerts = [
-    group('nodes', [...nodeAlerts(settings), ...diskAlerts(settings)]),
-    // These join all pods, and their subject changes slowly.
-    group('workloads', workloadAlerts(settings), { interval: '5m' }),
-    ...(isForTeam ? [] : [group('service', serviceAlerts())]),
+export const defaultRuleSettings: RuleSettings = {
+  namespaces: [],
+  externalUrl: 'http://127.0.0.1:9896',
+  clusterLabel: 'cluster',
+  importantPriority,
+  labels: {},
+};
+
+const noTuning: Tuning = { overrides: {}, teams: [], excludedNamespaces: [] };
+
+interface AlertGroup {
+  readonly name: string;
+  readonly interval?: string;
+  readonly alerts: readonly Alert[];
+  readonly team?: Team;
+}
+
+/** Rules for some namespaces omit the alerts about evictrank itself. No namespace is in two groups about workloads. */
+function alertGroups(settings: RuleSettings, { teams, excludedNamespaces }: Tuning): readonly AlertGroup[] {
+  const taken = [...excludedNamespaces, ...teams.flatMap(({ namespaces }) => namespaces)];
+  const others = `${watchedNamespaces(settings)}${taken.length === 0 ? '' : `,namespace!~"${taken.join('|')}"`}`;
+  // Alerts about workloads join all pods, and their subject changes slowly.
+  const interval = '5m';
+  return [
+    { name: 'nodes', alerts: [...nodeAlerts(settings), ...diskAlerts(settings)] },
+    { name: 'workloads', interval, alerts: workloadAlerts(settings, others) },
+    ...teams.map((team) => ({
+      name: `workloads-${team.name}`,
+      interval,
+      alerts: workloadAlerts(settings, oneOf('namespace', team.namespaces)),
+      team,
+    })),
+    ...(settings.namespaces.length > 0 ? [] : [{ name: 'service', alerts: serviceAlerts() }]),
   ];
+}
+
+/** Each alert once, before its settings are applied. */
+export function alertsOf(settings: RuleSettings): readonly Alert[] {
+  return alertGroups(settings, noTuning).flatMap(({ alerts }) => alerts);
+}
+
+/** Rules as a YAML file. */
+export function ruleFile(settings: RuleSettings, format: RuleFormat, tuning: Tuning = noTuning): string {
+  const isForTeam = settings.namespaces.length > 0;
+  const alerts = alertGroups(settings, tuning).flatMap(({ name, interval, alerts: own, team }) => {
+    const labels = { ...settings.labels, ...(team && { team: team.name }) };
+    const rules = tuned(own, tuning.overrides, team?.overrides ?? {}).map((alert) =>
+      toRule({ ...settings, labels }, alert),
+    );
+    return rules.length === 0 ? [] : [{ name: `evictrank-${name}`, interval, rules }];
+  });
   const recording = [
     { name: 'evictrank-hourly', interval: '1h', rules: [hourlyRule(settings)] },
     recordingGroup(readParameters([])),
@@ -46,7 +86,7 @@ export function ruleFile(settings: RuleSettings, format: RuleFormat): string {
   });
 }
 
-function toRule({ labels, externalUrl }: RuleSettings, definition: Alert) {
+export function toRule({ labels, externalUrl }: RuleSettings, definition: Alert) {
   const { alert, severity, expr, for: duration, keepFiringFor, summary, description, page } = definition;
   return {
     alert,

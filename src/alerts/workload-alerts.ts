@@ -12,10 +12,19 @@ import {
   workloadKey,
 } from './promql.ts';
 import { bytes, theWorkload } from './wording.ts';
+import { lowerRequest, overRequestRisk, raiseRequest } from './workload-wording.ts';
 
-/** One alert per workload, however many pods it has. */
-export function workloadAlerts(settings: RuleSettings): readonly Alert[] {
-  const watched = watchedNamespaces(settings);
+/**
+ * One alert per workload, however many pods it has.
+ * @param watched label matchers that choose the namespaces.
+ */
+export function workloadAlerts(
+  settings: RuleSettings,
+  watched: string = watchedNamespaces(settings),
+): readonly Alert[] {
+  const workloads = (metric: { readonly name: string }): string =>
+    maxBy(workloadKey, select(metric.name, watched));
+  const request = workloads(metrics.workloadMemoryRequest);
   const pods = (metric: { readonly name: string }, ...matchers: readonly string[]) =>
     maxBy(podKey, select(metric.name, ...matchers, watched));
   const killed = 'kube_pod_container_status_last_terminated_reason{reason="OOMKilled"}';
@@ -33,20 +42,56 @@ export function workloadAlerts(settings: RuleSettings): readonly Alert[] {
   (
     ${pods(metrics.podMemoryPeak)} - ${pods(metrics.podMemoryRequest)}
     and (
-      ${pods(metrics.podMemoryUsageRequestRatio, 'basis="peak"')} > 1.1
-      and ${pods(metrics.podTimeOverRequest)} > 0.25
+      ${pods(metrics.podMemoryUsageRequestRatio, 'basis="peak"')} > @ratio@
+      and ${pods(metrics.podTimeOverRequest)} > @timeOver@
       or
-      ${pods(metrics.podPriority)} >= ${settings.importantPriority}
+      ${pods(metrics.podPriority)} >= @priority@
       and ${pods(metrics.podComparatorGroup, 'basis="now"', 'group="exceeds_request"')}
     )
     unless ${pods(metrics.podComparatorGroup, 'basis="now"', 'group="protected"')}
   )
 `,
       )}`,
+      thresholds: {
+        ratio: { kind: 'factor', default: '1.1', help: 'peak / request is above this' },
+        timeOver: { kind: 'share', default: '0.25', help: 'share of hours over the request is above this' },
+        priority: {
+          kind: 'priority',
+          default: String(settings.importantPriority),
+          help: 'from this priority on, any usage over the request fires',
+        },
+      },
       for: '30m',
       keepFiringFor: '30m',
-      summary: 'A workload uses more memory than it requests, so its pods are evicted first.',
-      description: `${theWorkload} uses up to ${bytes} more memory per pod than it requests. If a node runs out of memory, the kubelet evicts them before all pods within their requests, whatever their priority. Raise the memory request: \`evictrank review\` recommends a value.`,
+      summary: 'A workload uses more memory than it requests.',
+      description: `${theWorkload} uses up to ${bytes} more memory per pod than it requests.${overRequestRisk} ${raiseRequest}`,
+      page: 'workload',
+    },
+    {
+      alert: 'EvictrankWorkloadFarBelowRequest',
+      severity: 'info',
+      // Compares with the recommendation too, because that can be far above the peak, as for init containers.
+      expr: `(
+  ${request}
+  - ${workloads(metrics.workloadMemoryRecommendedRequest)} > @unusedPerPod@
+) * ${workloads(metrics.workloadReplicas)} > @unused@
+and ${workloads(metrics.workloadMemoryPeak)}
+  / ${request} < @ratio@
+and ${workloads(metrics.workloadWindowCoverage)} >= @coverage@`,
+      thresholds: {
+        ratio: { kind: 'share', default: '0.5', help: 'peak / request is below this' },
+        unused: {
+          kind: 'memory',
+          default: '1Gi',
+          help: 'the recommended request frees more than this in total',
+        },
+        unusedPerPod: { kind: 'memory', default: '64Mi', help: 'and more than this per pod' },
+        coverage: { kind: 'share', default: '0.98', help: 'at least this share of the window has data' },
+      },
+      for: '1h',
+      keepFiringFor: '1h',
+      summary: 'A workload requests far more memory than it uses.',
+      description: `${theWorkload} stayed far below its memory request in every measured hour. Its pods together request ${bytes} more than recommended, which no other pod can request. ${lowerRequest}`,
       page: 'workload',
     },
     {

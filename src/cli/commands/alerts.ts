@@ -2,13 +2,15 @@ import { type Command, Option } from 'commander';
 import { z } from 'zod';
 import { importantPriority } from '../../advice/node-state.ts';
 import { asUsage, priorityOf } from '../../advice/scenario.ts';
-import { type RuleFormat, ruleFile, ruleFormats } from '../../alerts/rules.ts';
+import { alertsOf, defaultRuleSettings, type RuleFormat, ruleFile, ruleFormats } from '../../alerts/rules.ts';
+import { commonSettings } from '../../alerts/tuning.ts';
+import { readTuning, type TuningFlags } from '../../alerts/tuning-flags.ts';
 import { httpUrl, labelName } from '../../config/schemas.ts';
 import { UsageError } from '../../foundation/errors.ts';
 import { addExamples, type CommandContext } from '../command-context.ts';
 import { repeatable } from '../source-options.ts';
 
-interface AlertsOptions {
+interface AlertsOptions extends TuningFlags {
   readonly namespace?: readonly string[];
   readonly label?: readonly string[];
   readonly 'web.externalUrl': string;
@@ -26,10 +28,23 @@ export function define(command: Command, { terminal }: CommandContext): void {
         'only alerts about the pods of this namespace and the nodes they run on; may be repeated',
       ),
     )
+    .addOption(repeatable('--exclude-namespace <NAME>', 'no alerts about its workloads; may be repeated'))
+    .addOption(
+      repeatable(
+        '--set <ALERT.SETTING=VALUE>',
+        'change a threshold, duration or severity; with the prefix TEAM., for one team; may be repeated',
+      ),
+    )
+    .addOption(
+      repeatable(
+        '--team <NAME=NAMESPACES>',
+        'own workload alerts for these comma-separated namespaces, labeled team=NAME; may be repeated',
+      ),
+    )
     .option(
       '--web.external-url <URL>',
       'external address of the page, for links in alerts',
-      'http://127.0.0.1:9896',
+      defaultRuleSettings.externalUrl,
     )
     .addOption(repeatable('--label <NAME=VALUE>', 'label for each alert, such as team=sre; may be repeated'))
     .option(
@@ -49,7 +64,9 @@ export function define(command: Command, { terminal }: CommandContext): void {
   addExamples(command, [
     'evictrank alerts --web.external-url=https://evictrank.example.com > evictrank.rules.yaml',
     'evictrank alerts --namespace=payments --label=team=payments --output=prometheusrule | kubectl apply -f -',
+    'evictrank alerts --team=data=etl,ml --set=data.EvictrankWorkloadFarBelowRequest.ratio=0.3',
   ]);
+  command.addHelpText('after', settingsHelp);
   command.action((given: AlertsOptions) => {
     const { namespace: namespaces = [], label = [], output } = given;
     const settings = {
@@ -59,8 +76,19 @@ export function define(command: Command, { terminal }: CommandContext): void {
       importantPriority: asUsage('--important-priority', () => priorityOf(given.importantPriority)),
       labels: Object.fromEntries(label.map(labelOf)),
     };
-    terminal.write(ruleFile(settings, output));
+    for (const name of given.excludeNamespace ?? []) checked('--exclude-namespace', namespaceName, name);
+    terminal.write(ruleFile(settings, output, readTuning(given, settings)));
   });
+}
+
+function settingsHelp(): string {
+  const line = (name: string, help: string): string => `  ${name.padEnd(19)}${help}`;
+  const common = Object.entries(commonSettings).map(([name, { help }]) => line(name, help));
+  const own = alertsOf(defaultRuleSettings).flatMap(({ alert, thresholds = {} }) => {
+    const lines = Object.entries(thresholds).map(([name, one]) => line(`${name}=${one.default}`, one.help));
+    return lines.length === 0 ? [] : [`Settings of ${alert}:`, ...lines];
+  });
+  return ['', 'Settings of every alert:', ...common, ...own].join('\n');
 }
 
 const namespaceName = z.string().regex(/^[A-Za-z0-9-]+$/, 'must be the name of a namespace');

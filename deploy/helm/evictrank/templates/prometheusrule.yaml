@@ -1,7 +1,12 @@
 {{- with .Values.prometheusRule }}
 {{- if include "evictrank.creates" (list $ .) }}
 {{- $rules := $.Files.Get (ternary "files/alerts/team-prometheusrule.yaml" "files/alerts/prometheusrule.yaml" (not (empty .namespaces))) }}
-{{- if .manifest }}
+{{- if or .alerts .teams .excludeNamespaces }}
+{{- if or .manifest .classic }}
+{{- fail "prometheusRule.alerts, teams and excludeNamespaces change only the default alerts: remove them, or prometheusRule.manifest and classic" }}
+{{- end }}
+{{- $rules = include "evictrank.tunedRules" (list $ $rules) }}
+{{- else if .manifest }}
 {{- $rules = .manifest }}
 {{- if not (dig "spec" "groups" "" (fromYaml $rules)) }}
 {{- fail "prometheusRule.manifest has no spec.groups: give it the text of a PrometheusRule with --set-file" }}

@@ -1,0 +1,120 @@
+{{/*
+A PrometheusRule with the values alerts, teams and excludeNamespaces applied, as `evictrank alerts` applies its flags.
+Takes the root context and the text of the PrometheusRule. Returns JSON.
+*/}}
+{{- define "evictrank.tunedRules" -}}
+{{- $values := (first .).Values.prometheusRule }}
+{{- $template := (first .).Files.Get "files/alerts/chart-template.json" | fromJson }}
+{{- $defaultGroups := (last . | fromYaml).spec.groups }}
+{{- $rules := list }}
+{{- range $defaultGroups }}
+  {{- $rules = concat $rules .rules }}
+{{- end }}
+{{- include "evictrank.checkAlerts" (dict "path" "prometheusRule.alerts" "alerts" $values.alerts "rules" $rules "template" $template) }}
+
+{{- /* Namespaces that the general alerts about workloads leave out. */}}
+{{- $taken := default list $values.excludeNamespaces }}
+{{- range $name, $team := $values.teams }}
+  {{- include "evictrank.checkAlerts" (dict "path" (printf "prometheusRule.teams.%s.alerts" $name) "alerts" $team.alerts "rules" $template.workloadRules "template" $template) }}
+  {{- range $team.namespaces }}
+    {{- if has . $taken }}
+      {{- fail (printf "namespace %s of team %s is excluded or already has a team: list it only once" . $name) }}
+    {{- else if and $values.namespaces (not (has . $values.namespaces)) }}
+      {{- fail (printf "namespace %s of team %s is not watched: add it to prometheusRule.namespaces" . $name) }}
+    {{- end }}
+    {{- $taken = append $taken . }}
+  {{- end }}
+{{- end }}
+{{- $matcher := $template.defaultMatcher }}
+{{- with $values.namespaces }}
+  {{- $matcher = include "evictrank.namespaceMatcher" . }}
+{{- end }}
+{{- with $taken }}
+  {{- $matcher = printf "%s,namespace!~%q" $matcher (join "|" .) }}
+{{- end }}
+
+{{- $parts := list }}
+{{- range $group := $defaultGroups }}
+  {{- if eq .name "evictrank-workloads" }}
+    {{- $_ := set $group "rules" $template.workloadRules }}
+    {{- $parts = append $parts (dict "group" $group "matcher" $matcher) }}
+    {{- range $name, $team := $values.teams }}
+      {{- $parts = append $parts (dict "group" $group "matcher" (include "evictrank.namespaceMatcher" $team.namespaces) "team" $name "teamAlerts" $team.alerts) }}
+    {{- end }}
+  {{- else }}
+    {{- $parts = append $parts (dict "group" $group "matcher" "") }}
+  {{- end }}
+{{- end }}
+{{- $groups := list }}
+{{- range $parts }}
+  {{- $group := include "evictrank.tunedGroup" (set (set . "alerts" $values.alerts) "template" $template) | fromJson }}
+  {{- if $group.rules }}
+    {{- $groups = append $groups $group }}
+  {{- end }}
+{{- end }}
+{{- dict "spec" (dict "groups" $groups) | toJson }}
+{{- end }}
+
+{{/* A copy of .group for the namespaces of .matcher, with .alerts and then .teamAlerts applied. Returns JSON. */}}
+{{- define "evictrank.tunedGroup" -}}
+{{- $group := deepCopy .group }}
+{{- $rules := list }}
+{{- range $rule := $group.rules }}
+  {{- $name := get $rule "alert" }}
+  {{- $given := dict }}
+  {{- range compact (list $.alerts $.teamAlerts) }}
+    {{- range $key, $value := get . $name | default dict }}
+      {{- $_ := set $given $key (include "evictrank.settingText" $value) }}
+    {{- end }}
+  {{- end }}
+  {{- $expr := replace "@namespaces@" $.matcher $rule.expr }}
+  {{- range $key, $threshold := get $.template.thresholds $name | default dict }}
+    {{- $value := get $given $key | default $threshold.default | replace "Mi" " * 1024^2" | replace "Gi" " * 1024^3" }}
+    {{- $expr = replace (printf "@%s@" $key) $value $expr }}
+  {{- end }}
+  {{- $_ := set $rule "expr" $expr }}
+  {{- with $given.for }}{{ $_ := set $rule "for" . }}{{ end }}
+  {{- with $given.keepFiringFor }}{{ $_ := set $rule "keep_firing_for" . }}{{ end }}
+  {{- with $given.severity }}{{ $_ := set $rule.labels "severity" . }}{{ end }}
+  {{- with $.team }}{{ $_ := set $rule.labels "team" . }}{{ end }}
+  {{- if ne (get $given "enabled") "false" }}
+    {{- $rules = append $rules $rule }}
+  {{- end }}
+{{- end }}
+{{- with .team }}{{ $_ := set $group "name" (printf "%s-%s" $group.name .) }}{{ end }}
+{{- set $group "rules" $rules | toJson }}
+{{- end }}
+
+{{/* Fails unless .alerts has only valid settings of the alerts in .rules. */}}
+{{- define "evictrank.checkAlerts" -}}
+{{- $names := list }}
+{{- range .rules }}
+  {{- with .alert }}{{ $names = append $names . }}{{ end }}
+{{- end }}
+{{- range $name, $given := .alerts }}
+  {{- if not (has $name $names) }}
+    {{- fail (printf "%s has no alert %s: it has %s" $.path $name (join ", " $names)) }}
+  {{- end }}
+  {{- $known := merge dict $.template.commonSettings (get $.template.thresholds $name | default dict) }}
+  {{- range $key, $value := $given }}
+    {{- if not (hasKey $known $key) }}
+      {{- fail (printf "%s.%s has no setting %s: it has %s" $.path $name $key (keys $known | sortAlpha | join ", ")) }}
+    {{- end }}
+    {{- $kind := get $.template.valueKinds (get $known $key).kind }}
+    {{- $text := include "evictrank.settingText" $value }}
+    {{- if not (regexMatch $kind.pattern $text) }}
+      {{- fail (printf "%s.%s.%s %q must be %s" $.path $name $key $text $kind.expected) }}
+    {{- end }}
+  {{- end }}
+{{- end }}
+{{- end }}
+
+{{/* A value as text. toString would write 1000000 as 1e+06. */}}
+{{- define "evictrank.settingText" -}}
+{{- toJson . | trimAll "\"" }}
+{{- end }}
+
+{{/* The label matcher for a list of namespaces. */}}
+{{- define "evictrank.namespaceMatcher" -}}
+namespace={{ if rest . }}~{{ end }}{{ join "|" . | quote }}
+{{- end }}

@@ -1,0 +1,20 @@
+import { watchedNamespaces } from './promql.ts';
+import { alertsOf, defaultRuleSettings, toRule } from './rules.ts';
+import { commonSettings } from './tuning.ts';
+import { valueKinds } from './value-kinds.ts';
+import { workloadAlerts } from './workload-alerts.ts';
+
+/** alerts/chart-template.json: what the chart needs to check and apply the settings of alerts. */
+export function chartTemplate(): string {
+  const settings = defaultRuleSettings;
+  const thresholds = alertsOf(settings).flatMap((one) => (one.thresholds ? [[one.alert, one.thresholds]] : []));
+  const template = {
+    comment: 'Written by `npm run build:alerts` for the Helm chart. Not a rule file.',
+    valueKinds,
+    commonSettings,
+    thresholds: Object.fromEntries(thresholds),
+    defaultMatcher: watchedNamespaces(settings),
+    workloadRules: workloadAlerts(settings, '@namespaces@').map((alert) => toRule(settings, alert)),
+  };
+  return `${JSON.stringify(template, null, 2)}\n`;
+}

@@ -1,0 +1,89 @@
+import { closest } from 'fastest-levenshtein';
+import { UsageError } from '../foundation/errors.ts';
+import { sortBy } from '../foundation/sort.ts';
+import type { Alert } from './alert.ts';
+import type { RuleSettings } from './promql.ts';
+import { alertsOf } from './rules.ts';
+import { type Overrides, settingsOf, type Team, type Tuning } from './tuning.ts';
+import { valueKinds } from './value-kinds.ts';
+import { workloadAlerts } from './workload-alerts.ts';
+
+export interface TuningFlags {
+  /** `[TEAM.]ALERT.SETTING=VALUE` */
+  readonly set?: readonly string[];
+  /** `NAME=NAMESPACE,…` */
+  readonly team?: readonly string[];
+  readonly excludeNamespace?: readonly string[];
+}
+
+/** @throws UsageError */
+export function readTuning(flags: TuningFlags, settings: RuleSettings): Tuning {
+  const tuning: Tuning = {
+    overrides: {},
+    teams: sortBy((flags.team ?? []).map(teamOf), ({ name }) => name),
+    excludedNamespaces: flags.excludeNamespace ?? [],
+  };
+  checkTeams(tuning, settings);
+  for (const text of flags.set ?? []) addOverride(text, tuning, settings);
+  return tuning;
+}
+
+function teamOf(text: string): Team {
+  const [, name, namespaces] = /^([a-z0-9-]+)=([a-z0-9-]+(?:,[a-z0-9-]+)*)$/.exec(text) ?? [];
+  if (name && namespaces) return { name, namespaces: namespaces.split(','), overrides: {} };
+  throw new UsageError(`--team "${text}" must be written NAME=NAMESPACE,NAMESPACE with lowercase letters, digits and hyphens`);
+}
+
+function checkTeams({ teams, excludedNamespaces }: Tuning, { namespaces: watched }: RuleSettings): void {
+  const taken = new Set(excludedNamespaces);
+  for (const [index, { name, namespaces }] of teams.entries()) {
+    if (teams[index - 1]?.name === name) {
+      throw new UsageError(`--team ${name} is given twice`, { remedy: 'separate its namespaces with commas' });
+    }
+    for (const namespace of namespaces) {
+      const subject = `namespace ${namespace} of team ${name}`;
+      if (taken.has(namespace)) {
+        throw new UsageError(`${subject} is excluded or already has a team`, { remedy: 'list it only once' });
+      }
+      if (watched.length > 0 && !watched.includes(namespace)) {
+        throw new UsageError(`${subject} is not watched`, { remedy: `add --namespace=${namespace}` });
+      }
+      taken.add(namespace);
+    }
+  }
+}
+
+function addOverride(text: string, tuning: Tuning, settings: RuleSettings): void {
+  const [, teamName, alertName, key, value = ''] = /^(?:([^.=]+)\.)?([^.=]+)\.([^.=]+)=(.*)$/.exec(text) ?? [];
+  if (!alertName || !key) throw new UsageError(`--set "${text}" must be written [TEAM.]ALERT.SETTING=VALUE`);
+  const team = tuning.teams.find(({ name }) => name === teamName);
+  if (teamName !== undefined && team === undefined) {
+    throw new UsageError(`--set: team ${teamName} is unknown`, { remedy: `add --team=${teamName}=NAMESPACE` });
+  }
+  checkValue(findAlert(alertName, settings), key, value);
+  if (team !== undefined && !workloadAlerts(settings).some(({ alert }) => alert === alertName)) {
+    throw new UsageError(`--set: ${alertName} is not about workloads, so a team can't change it`, {
+      remedy: `set it for all teams with --set=${alertName}.${key}=${value}`,
+    });
+  }
+  const overrides: Overrides = (team ?? tuning).overrides;
+  overrides[alertName] = { ...overrides[alertName], [key]: value };
+}
+
+function findAlert(name: string, settings: RuleSettings): Alert {
+  const alerts = alertsOf(settings);
+  const found = alerts.find(({ alert }) => alert === name);
+  if (found !== undefined) return found;
+  const names = alerts.map(({ alert }) => alert);
+  throw new UsageError(`--set: these rules have no alert ${name}`, { remedy: `did you mean ${closest(name, names)}?` });
+}
+
+function checkValue(alert: Alert, key: string, value: string): void {
+  const known = new Map(Object.entries(settingsOf(alert)));
+  const setting = known.get(key);
+  if (setting === undefined) {
+    throw new UsageError(`--set: ${alert.alert} has no setting ${key}`, { remedy: `it has ${[...known.keys()].join(', ')}` });
+  }
+  const { pattern, expected } = valueKinds[setting.kind];
+  if (!new RegExp(pattern).test(value)) throw new UsageError(`--set: ${alert.alert}.${key} "${value}" must be ${expected}`);
+}

@@ -1,10 +1,14 @@
 import { stringify } from 'csv-stringify/sync';
 import { z } from 'zod';
+import { nearestName } from '../advice/nearest-name.ts';
 import { dangerOf, reviewCapacity } from '../advice/review/review.ts';
+import { totalsOf } from '../advice/review/totals.ts';
+import { amountsOf } from '../advice/review/workload-amounts.ts';
 import { urgencyOf } from '../advice/review/workload-findings.ts';
 import { noFacts } from '../advice/review/workload-sizing.ts';
 import { sortBy } from '../foundation/sort.ts';
 import { spreadsheetText } from '../foundation/text.ts';
+import { limitToRaise } from '../ranking/limit-to-raise.ts';
 import { abstentions, confidences } from '../ranking/recommendation.ts';
 import { historyProgress, isHistoryKnown, type Snapshot, type WorkloadSummary } from '../ranking/snapshot.ts';
 import { answerSchemas, bytesOrNull, cluster, clusterField, time, type Unwritten } from './schema.ts';
@@ -27,12 +31,31 @@ const workloadRow = z.object({
   noRecommendation: z.string().nullable(),
   confidence: z.enum(confidences).nullable().describe('How much of the window has data.'),
   findings: z.array(z.object(findingFields)).describe('What is worth acting on, the most urgent first.'),
+  limitToRaiseBytes: bytesOrNull.describe(
+    'Memory limit of one pod, if the recommendation is known to be above it.',
+  ),
+  requestedBytes: bytesOrNull.describe('By all its pods.'),
+  changeBytes: bytesOrNull.describe('What the recommendation adds for all its pods; negative = freed.'),
 });
 export type WorkloadRow = z.infer<typeof workloadRow>;
 
 export const workloadList = z
   .object({
     workloads: z.array(workloadRow).describe('The most dangerous first.'),
+    totals: z
+      .object({
+        workloads: z.int(),
+        pods: z.int(),
+        requestedBytes: bytesOrNull,
+        unknownRequests: z.int().describe('Workloads that requestedBytes leaves out.'),
+        freedBytes: bytesOrNull,
+        addedBytes: bytesOrNull,
+      })
+      .describe('Of the listed workloads.'),
+    nearestNamespace: z
+      .string()
+      .nullable()
+      .describe('A similar name, if the given namespace has no workloads.'),
     nodeFindings: z.array(z.object({ cluster, node: z.string(), ...findingFields })),
     evaluatedAt: time,
   })
@@ -57,7 +80,14 @@ export function workloadListOf(
         (namespace === undefined || workload.namespace === namespace) &&
         (kind === undefined || workload.kind.toLowerCase() === kind.toLowerCase()),
     )
-    .map(({ summary, findings }) => ({ ...rowOf(summary, snapshot), findings }));
+    .map(({ summary, findings, amounts }) => ({
+      ...rowOf(summary, snapshot),
+      findings,
+      limitToRaiseBytes: limitToRaise(summary),
+      requestedBytes: amounts?.requestedBytes ?? undefined,
+      changeBytes: amounts?.changeBytes ?? undefined,
+    }));
+  const namespaces = new Set(snapshot.workloads.map(({ workload }) => workload.namespace));
   const nodeFindings = nodes
     .filter((node) => cluster === undefined || node.cluster === cluster)
     .flatMap((node) =>
@@ -65,6 +95,11 @@ export function workloadListOf(
     );
   return {
     workloads,
+    totals: totalsOf(workloads),
+    nearestNamespace:
+      namespace === undefined || namespaces.has(namespace)
+        ? undefined
+        : nearestName(namespace, [...namespaces]),
     nodeFindings: sortBy(nodeFindings, urgencyOf),
     evaluatedAt: new Date(snapshot.evaluatedAtMs).toISOString(),
   };
@@ -91,6 +126,7 @@ function reviewSnapshot(snapshot: Snapshot) {
     return {
       summary,
       findings: sortBy(review?.findings ?? [], urgencyOf),
+      amounts: review && amountsOf(review),
       danger: review && dangerOf(review),
     };
   });
@@ -108,7 +144,7 @@ export function workloadsCsv(rows: readonly Unwritten<WorkloadRow>[], { hasClust
 function rowOf(
   summary: WorkloadSummary,
   { windowCoverageRatio }: Snapshot,
-): Omit<Unwritten<WorkloadRow>, 'findings'> {
+): Omit<Unwritten<WorkloadRow>, 'findings' | 'limitToRaiseBytes' | 'requestedBytes' | 'changeBytes'> {
   const { workload, hourly, abstention } = summary;
   return {
     ...clusterField(workload.cluster),

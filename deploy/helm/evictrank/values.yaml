@@ -104,6 +104,12 @@ prometheusRule:
   labels: {}
   # Limit alerts to the pods in these namespaces and their nodes. Empty = the whole cluster.
   namespaces: []
+  # Namespaces whose workloads get no alerts.
+  excludeNamespaces: []
+  # Thresholds, durations and severities by alert, such as `EvictrankWorkloadOverRequest: {ratio: 1.3, for: 1h}`. `evictrank alerts --help` lists the settings.
+  alerts: {}
+  # Teams with their own alerts about workloads, labeled `team`, such as `data: {namespaces: [etl], alerts: {EvictrankWorkloadOverRequest: {severity: info}}}`.
+  teams: {}
   # Address of your copy of the runbook. Alerts link to its sections. Empty = the runbook at `externalUrl`. With `classic`, set it to a copy of alerts/classic/RUNBOOK.md.
   runbookUrl: ""
   # Text of your own PrometheusRule, which replaces the chart's rules, so `namespaces` and `classic` don't apply: `--set-file prometheusRule.manifest=FILE`.

@@ -14,6 +14,7 @@ import {
   type nodeFindings,
   percent,
 } from './findings.ts';
+import { limitToRaiseOf } from './workload-amounts.ts';
 import type { SizedWorkload } from './workload-sizing.ts';
 
 interface WorkloadSubject extends SizedWorkload, Pick<ClassSubject, 'defaultRequestsBytes'> {
@@ -71,12 +72,16 @@ export const workloadFindings = {
   },
   under_requested: {
     title: 'under-requested',
-    find: ({ requestBytes = 0, hourly, recommendation, effect }) =>
-      requestBytes > 0 &&
-      (hourly?.timeOverRequestRatio ?? 0) >= overRequestTimeRatio && {
-        numbers: `over its request of ${readableBytes(requestBytes)} in ${percent(hourly?.timeOverRequestRatio ?? 0)} of the hours, up to ${sizeOf(hourly?.peakBytes)}`,
-        remedy: requestText(recommendation.requestBytes, effect),
-      },
+    find: (subject) => {
+      const { requestBytes = 0, hourly, recommendation, effect } = subject;
+      return (
+        requestBytes > 0 &&
+        (hourly?.timeOverRequestRatio ?? 0) >= overRequestTimeRatio && {
+          numbers: `over its request of ${readableBytes(requestBytes)} in ${percent(hourly?.timeOverRequestRatio ?? 0)} of the hours, up to ${sizeOf(hourly?.peakBytes)}`,
+          remedy: requestText(recommendation.requestBytes, effect, limitToRaiseOf(subject)),
+        }
+      );
+    },
     explainedBy: ['leak_trend', 'oom_killed'],
   },
   over_requested: {
@@ -163,11 +168,17 @@ function sizeOf(bytes: number | undefined): string {
   return bytes === undefined ? 'an unknown amount' : readableBytes(bytes);
 }
 
-function requestText(bytes: number | undefined, effect?: WorkloadSubject['effect']): string {
+function requestText(
+  bytes: number | undefined,
+  effect?: WorkloadSubject['effect'],
+  limitBytes?: number,
+): string {
   if (bytes === undefined) return 'no request can be recommended yet';
   const leaving = effect?.podsLeavingFirstGroup ?? 0;
   const gain = `; ${count(leaving, 'pod')} will then be within the request`;
-  return `request ${formatMebibytes(bytes)}${leaving === 0 ? '' : gain}`;
+  const limit =
+    limitBytes === undefined ? '' : ` and raise the limit, which is only ${formatMebibytes(limitBytes)}`;
+  return `request ${formatMebibytes(bytes)}${limit}${leaving === 0 ? '' : gain}`;
 }
 
 type FindingId = keyof typeof workloadFindings | keyof typeof nodeFindings | keyof typeof clusterFindings;

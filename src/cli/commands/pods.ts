@@ -8,6 +8,7 @@ import { isCriticalPod } from '../../kubelet/critical.ts';
 import type { RankedNode } from '../../ranking/snapshot.ts';
 import { worstSignal } from '../../ranking/worst-signal.ts';
 import { addExamples, type CommandContext } from '../command-context.ts';
+import { requireNamespace, workloadsIn } from '../known-namespace.ts';
 import { load, noteProblems } from '../load-source.ts';
 import { addSelection, noteNamespace, type Selection } from '../selection.ts';
 import { checkPressureData, pressureChoice, type SignalOptions, signalOption } from '../signal-option.ts';
@@ -34,7 +35,9 @@ ${limitHelp}`,
   command.action(async (given: PodsOptions) => {
     const { namespace, minPriority } = given;
     const scope = { pod: namespace && `${namespace}/` };
-    const { snapshot } = await load(chooseSource(given, context.terminal.environment), context, { scope });
+    const source = chooseSource(given, context.terminal.environment);
+    const { snapshot } = await load(source, context, { scope });
+    await requireNamespace(given.namespace, workloadsIn(snapshot), source, context);
     const nodes = snapshot.nodes.filter(({ pods }) => pods.length > 0);
     const isSelected = podFilter({ namespace, minPriority });
     const limits = nearLimits(nodes, isSelected);

@@ -4,6 +4,7 @@ import { workloadFindings } from '../../advice/review/workload-findings.ts';
 import { UsageError } from '../../foundation/errors.ts';
 import { isOfNow } from '../../sources/source.ts';
 import { addExamples, type CommandContext } from '../command-context.ts';
+import { requireNamespace, workloadsIn } from '../known-namespace.ts';
 import { noteProblems, requireHistory } from '../load-source.ts';
 import { type ChoiceOptions, choiceOf, chooseWorkloads, mainSortKeys, sortKeys } from '../review/choice.ts';
 import { reviewCsv, reviewDocument } from '../review/document.ts';
@@ -73,6 +74,8 @@ More options:
     if (isOfNow(source)) throw new UsageError(noPrometheus);
     const choice = choiceOf(given);
     const { snapshot, facts } = await loadReview(source, context);
+    const seen = [...workloadsIn(snapshot), ...facts.restingWorkloads.map(({ workload }) => workload)];
+    for (const namespace of choice.namespaces) await requireNamespace(namespace, seen, source, context);
     requireHistory(snapshot);
     const review = reviewCapacity(snapshot, facts, {
       margin: snapshot.requestMargin,
@@ -81,7 +84,7 @@ More options:
       onlyRaisesLimits: given.raiseLimits,
       includesMemoryAutoscaled: given.includeMemoryAutoscaled === true,
     });
-    const chosen = chooseWorkloads(review, choice);
+    const chosen = chooseWorkloads(review, choice, facts.waitingPods);
     const { evaluatedAtMs, hasClusterLabel } = snapshot;
     print(context.terminal, given.patch === true ? 'patch' : given.output, {
       table: (layout) => reviewTable(chosen, layout),

@@ -1,8 +1,11 @@
+import { clusterFindings, type Finding, findAll } from '../../advice/review/findings.ts';
 import { dangerOf, type Review, type WorkloadReview } from '../../advice/review/review.ts';
 import { workloadFindings } from '../../advice/review/workload-findings.ts';
+import type { WaitingPod } from '../../cluster/workload-facts.ts';
 import { UsageError } from '../../foundation/errors.ts';
 import { sortBy } from '../../foundation/sort.ts';
 import { olderSortKeys } from './older-names.ts';
+import type { ReviewFilters, ScopedReview } from './scope.ts';
 import { nameOf } from './text.ts';
 
 /** Which workloads are shown, and in which order. */
@@ -14,10 +17,7 @@ export interface ChoiceOptions {
   readonly top?: number;
 }
 
-export interface ReviewChoice {
-  readonly namespaces: readonly string[];
-  readonly kinds: readonly string[];
-  readonly findings: readonly string[];
+export interface ReviewChoice extends ReviewFilters {
   readonly sort: SortKey;
   readonly top: number | undefined;
 }
@@ -32,7 +32,7 @@ export function choiceOf(given: ChoiceOptions): ReviewChoice {
     return found[0];
   });
   return {
-    namespaces: given.namespace ?? [],
+    namespaces: [...new Set(given.namespace)],
     kinds: given.kind ?? [],
     findings,
     sort: given.sort ?? 'danger',
@@ -52,8 +52,15 @@ export const sortKeys = { ...mainSortKeys, ...olderSortKeys };
 
 export type SortKey = keyof typeof sortKeys;
 
-/** Nodes and the cluster keep their data, which covers all workloads, but lose their findings if a filter is set. */
-export function chooseWorkloads(review: Review, choice: ReviewChoice): Review {
+/**
+ * Nodes and the cluster keep their data, which covers all workloads, but lose their findings if a filter is set. A choice
+ * of namespaces alone keeps the finding about their pending pods.
+ */
+export function chooseWorkloads(
+  review: Review,
+  choice: ReviewChoice,
+  waitingPods: readonly WaitingPod[] = [],
+): ScopedReview {
   const isIn = (wanted: readonly string[], ...values: readonly string[]): boolean =>
     wanted.length === 0 || wanted.some((one) => values.includes(one));
   const kinds = choice.kinds.map((kind) => kind.toLowerCase());
@@ -68,8 +75,29 @@ export function chooseWorkloads(review: Review, choice: ReviewChoice): Review {
     choice.sort === 'danger'
       ? [true, false].map((wanted) => workloads.filter(({ isInDanger }) => isInDanger === wanted))
       : [workloads];
-  const selection = { ...review, workloads: parts.flatMap((part) => part.slice(0, choice.top)) };
+  const selection = {
+    ...review,
+    matching: workloads,
+    workloads: parts.flatMap((part) => part.slice(0, choice.top)),
+  };
   if ([...choice.namespaces, ...kinds, ...choice.findings].length === 0) return selection;
   const nodes = review.nodes.map((node) => ({ ...node, findings: [] }));
-  return { ...selection, nodes, cluster: { ...review.cluster, findings: [] } };
+  const filters = { namespaces: choice.namespaces, kinds: choice.kinds, findings: choice.findings };
+  const ownPods = waitingPods.filter(({ namespace }) => choice.namespaces.includes(namespace));
+  const findings = kinds.length + choice.findings.length === 0 ? pendingFindings(review, ownPods) : [];
+  return { ...selection, filters, nodes, cluster: { ...review.cluster, findings } };
+}
+
+function pendingFindings(
+  { nodes }: Review,
+  waitingPods: readonly WaitingPod[],
+): Finding<keyof typeof clusterFindings>[] {
+  const sizes = nodes.flatMap(({ allocatableBytes }) => allocatableBytes ?? []);
+  if (sizes.length === 0) return [];
+  return findAll(clusterFindings, {
+    priorities: [],
+    unmappedPods: 0,
+    waitingPods,
+    largestAllocatableBytes: Math.max(...sizes),
+  });
 }

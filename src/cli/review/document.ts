@@ -1,10 +1,12 @@
 /** The review as JSON, YAML and CSV. */
 
-import type { Review, WorkloadReview } from '../../advice/review/review.ts';
+import type { WorkloadReview } from '../../advice/review/review.ts';
+import { limitToRaiseOf } from '../../advice/review/workload-amounts.ts';
 import { clusterField } from '../../answers/schema.ts';
 import { abstentions } from '../../ranking/recommendation.ts';
 import { csvText } from '../terminal/output.ts';
 import { floorOf } from './older-names.ts';
+import { reviewTotals, type ScopedReview } from './scope.ts';
 
 /** A workload in JSON and CSV. */
 const fields = {
@@ -40,12 +42,14 @@ function reviewRow(review: WorkloadReview): ReviewRow & { readonly cluster?: str
   return { ...clusterField(review.workload.cluster), ...(Object.fromEntries(row) as ReviewRow) };
 }
 
-export function reviewDocument(review: Review, evaluatedAtMs: number) {
+export function reviewDocument(review: ScopedReview, evaluatedAtMs: number) {
   const { source, workloads, nodes, cluster, gaps, findingGaps } = review;
   const { memory, ...sums } = cluster;
   return {
     evaluatedAt: new Date(evaluatedAtMs).toISOString(),
     source,
+    filters: review.filters ?? null,
+    totals: reviewTotals(review),
     gaps: [...gaps, ...findingGaps],
     cluster: { ...memory, ...sums },
     nodes: nodes.map(({ cluster: ofNode, name, ...node }) => ({
@@ -56,6 +60,7 @@ export function reviewDocument(review: Review, evaluatedAtMs: number) {
     workloads: workloads.map((one) => ({
       ...reviewRow(one),
       floor: floorOf(one),
+      limitToRaiseBytes: limitToRaiseOf(one) ?? null,
       patchedRequestBytes: one.patchedRequestBytes ?? null,
       containers: one.containers,
       findings: one.findings,
@@ -64,13 +69,21 @@ export function reviewDocument(review: Review, evaluatedAtMs: number) {
 }
 
 /** Every line has the source, because it shows which data is missing. */
-export function reviewCsv({ source, workloads }: Review, hasClusterLabel: boolean): string {
+export function reviewCsv({ source, workloads }: ScopedReview, hasClusterLabel: boolean): string {
   return csvText(
-    ['source', ...(hasClusterLabel ? ['cluster'] : []), ...Object.keys(fields), 'findings', 'floor'],
+    [
+      'source',
+      ...(hasClusterLabel ? ['cluster'] : []),
+      ...Object.keys(fields),
+      'findings',
+      'floor',
+      'limitToRaiseBytes',
+    ],
     workloads.map((one) => ({
       source,
       ...reviewRow(one),
       findings: one.findings.map(({ id }) => id).join(' '),
+      limitToRaiseBytes: limitToRaiseOf(one) ?? null,
       floor: floorOf(one),
     })),
   );

@@ -1,8 +1,9 @@
 /** `--output html`: one file without scripts that needs no network, drawn with the page's own components and styles. */
+
 import type { ComponentChildren } from 'preact';
 import { renderToString } from 'preact-render-to-string';
 import type { Finding } from '../../advice/review/findings.ts';
-import type { Review, WorkloadReview } from '../../advice/review/review.ts';
+import type { WorkloadReview } from '../../advice/review/review.ts';
 import { urgencyOf } from '../../advice/review/workload-findings.ts';
 import { count } from '../../advice/wording.ts';
 import { sortBy } from '../../foundation/sort.ts';
@@ -12,7 +13,9 @@ import { UsageBar } from '../../web/parts/bars.tsx';
 import { PeakChart } from '../../web/parts/peak-chart.tsx';
 import { type Column, Table } from '../../web/parts/table.tsx';
 import styles from '../../web/styles/report.css?inline';
+import { reviewTitle, type ScopedReview } from './scope.ts';
 import {
+  foundIn,
   nameOf,
   nodeNameOf,
   ratioText,
@@ -23,14 +26,14 @@ import {
   workloadColumns,
 } from './text.ts';
 
-export function reviewHtml(review: Review, evaluatedAtMs: number): string {
+export function reviewHtml(review: ScopedReview, evaluatedAtMs: number): string {
   return `<!doctype html>
 <html lang="en">
 <head>
 <meta charset="utf-8">
 <meta http-equiv="Content-Security-Policy" content="default-src 'none'; style-src 'unsafe-inline'">
 <meta name="viewport" content="width=device-width, initial-scale=1">
-<title>Capacity review</title>
+${renderToString(<title>{reviewTitle(review)}</title>)}
 <style>${styles}</style>
 </head>
 <body>${renderToString(<Report review={review} evaluatedAtMs={evaluatedAtMs} />)}</body>
@@ -38,12 +41,18 @@ export function reviewHtml(review: Review, evaluatedAtMs: number): string {
 `;
 }
 
-function Report({ review, evaluatedAtMs }: { readonly review: Review; readonly evaluatedAtMs: number }) {
+function Report({
+  review,
+  evaluatedAtMs,
+}: {
+  readonly review: ScopedReview;
+  readonly evaluatedAtMs: number;
+}) {
   const { cluster, nodes, workloads } = review;
   const { gain, urgent, details, gaps } = reviewHead(review);
   return (
     <main>
-      <h1>Capacity review</h1>
+      <h1>{reviewTitle(review)}</h1>
       <p class="minor">As of {formatMoment(evaluatedAtMs)}</p>
       <p class="lead">{gain}</p>
       <p>{urgent}</p>
@@ -57,9 +66,14 @@ function Report({ review, evaluatedAtMs }: { readonly review: Review; readonly e
           {line}
         </p>
       ))}
-      <h2>Findings</h2>
+      {foundIn(review).length > 0 && <h2>Findings</h2>}
       <div class="cards">
-        {cluster.findings.length > 0 && <Card title="Cluster" findings={cluster.findings} />}
+        {cluster.findings.length > 0 && (
+          <Card
+            title={review.filters === undefined ? 'Cluster' : 'Pending pods'}
+            findings={cluster.findings}
+          />
+        )}
         {mostUrgentFirst(nodes).map((node) => (
           <Card key={nodeNameOf(node)} title={nodeNameOf(node)} findings={node.findings}>
             <UsageBar usageBytes={node.podsBytes} requestBytes={node.requestsBytes} />

@@ -1,7 +1,9 @@
 /** The review for people, in a terminal and in Markdown. The HTML report uses the same words and columns. */
 
 import { type Finding, percent } from '../../advice/review/findings.ts';
-import type { ClusterReview, NodeReview, Review, WorkloadReview } from '../../advice/review/review.ts';
+import type { ClusterReview, NodeReview, WorkloadReview } from '../../advice/review/review.ts';
+import { aboveLimitText, type Totals } from '../../advice/review/totals.ts';
+import { limitToRaiseOf } from '../../advice/review/workload-amounts.ts';
 import { urgencyOf } from '../../advice/review/workload-findings.ts';
 import { count, enumerate, sentences } from '../../advice/wording.ts';
 import { formatMebibyteDifference, formatMebibytes, readableBytes } from '../../foundation/byte-text.ts';
@@ -10,6 +12,7 @@ import { printable } from '../../foundation/text.ts';
 import { requestSetters } from '../../ranking/recommendation.ts';
 import { type Column, escapeMarkdown, markdownTable, mebibytes, table, wrap } from '../terminal/table.ts';
 import type { Layout } from '../terminal/terminal.ts';
+import { reviewTitle, reviewTotals, type ScopedReview, scopeText } from './scope.ts';
 
 export function nameOf({ workload }: Pick<WorkloadReview, 'workload'>): string {
   const { cluster, namespace, kind, name } = workload;
@@ -36,10 +39,14 @@ function classText({ effect, pods }: WorkloadReview): string {
 }
 
 /** The recommended request and what determines it, or why there is none. */
-export function recommendationText({ recommendation }: Pick<WorkloadReview, 'recommendation'>): string {
+export function recommendationText(review: WorkloadReview): string {
+  const { recommendation } = review;
   if (recommendation.abstention !== undefined)
     return `none: ${recommendation.abstention.replaceAll('_', ' ')}`;
   const { requestBytes, setBy } = recommendation;
+  const limitBytes = limitToRaiseOf(review);
+  if (limitBytes !== undefined)
+    return `${formatMebibytes(requestBytes)} > limit ${formatMebibytes(limitBytes)}`;
   return `${formatMebibytes(requestBytes)}${setBy === undefined ? '' : ` (${requestSetters[setBy]})`}`;
 }
 
@@ -73,9 +80,14 @@ export const workloadColumns: readonly Column<WorkloadReview>[] = [
 ];
 
 /** Every finding with its subject, the most urgent first. */
-export function foundIn({ cluster, nodes, workloads }: Review): readonly (readonly [string, Finding])[] {
+export function foundIn({
+  cluster,
+  nodes,
+  workloads,
+  filters,
+}: ScopedReview): readonly (readonly [string, Finding])[] {
   const subjects: readonly (readonly [string, readonly Finding[]])[] = [
-    ['cluster', cluster.findings],
+    [filters === undefined ? 'cluster' : 'pending pods', cluster.findings],
     ...nodes.map((node) => [`node ${nodeNameOf(node)}`, node.findings] as const),
     ...workloads.map((one) => [nameOf(one), one.findings] as const),
   ];
@@ -104,8 +116,12 @@ export const resizeText =
   'From Kubernetes 1.33 on, running pods take a higher request without a restart, unless it changes their QoS class: evictrank pod prints the command.';
 
 /** The first lines of a review, in the order in which they are read. */
-export function reviewHead(review: Review) {
-  const { cluster, gaps, findingGaps, workloads, workloadCount } = review;
+export function reviewHead(review: ScopedReview) {
+  const { cluster, gaps, findingGaps, workloads, matching = workloads } = review;
+  const scope = scopeText(review);
+  const totals = reviewTotals(review);
+  const resting = matching.length - totals.workloads;
+  const aboveLimit = matching.filter((one) => limitToRaiseOf(one) !== undefined).length;
   const found = foundIn(review);
   const titles = [...new Set(found.map(([, { title }]) => title))].slice(0, mostNamed);
   const urgent = titles.map((title) => {
@@ -117,13 +133,16 @@ export function reviewHead(review: Review) {
   const low = workloads.filter(({ confidence }) => confidence === 'low').length;
   return {
     /** What the recommendations save. */
-    gain: gainText(cluster),
+    gain: scope === undefined ? `${gainText(totals)}.${fitText(cluster)}` : `${gainText(totals, scope)}.`,
     urgent: urgent.length === 0 ? 'No findings.' : `Most urgent: ${urgent.join('; ')}.`,
     details: sentences(
-      workloads.length < workloadCount &&
-        `${workloads.length} of ${count(workloadCount, 'workload')} shown: these alone free ${freed} and add ${added}.`,
-      memoryText(cluster),
-      packingText(cluster),
+      requestedText(totals),
+      resting > 0 && `Not counted: ${count(resting, 'workload')} without pods now.`,
+      workloads.length < matching.length &&
+        `${workloads.length} of ${count(matching.length, 'workload')} shown: these alone free ${freed} and add ${added}.`,
+      scope === undefined && memoryText(cluster),
+      scope === undefined && packingText(cluster),
+      aboveLimit > 0 && `${aboveLimitText(aboveLimit)} --patch --raise-limits prints both changes.`,
       low > 0 &&
         `${count(low, 'recommendation')} with low confidence, because the history is short: they may rise.`,
       changes.some((bytes) => bytes > 0) && resizeText,
@@ -133,12 +152,26 @@ export function reviewHead(review: Review) {
   };
 }
 
-function gainText({ freedBytes, addedBytes, nodesNeeded, nodes }: ClusterReview): string {
-  const bytes = `Following every recommendation frees ${totalText(freedBytes)} of memory requests and adds ${totalText(addedBytes)} where they are too low`;
-  if (nodesNeeded === undefined) return `${bytes}.`;
+function gainText({ workloads, freedBytes, addedBytes }: Totals, scope?: string): string {
+  const subject = scope === undefined ? '' : ` for ${scope}`;
+  if (workloads === 0) return `No running workloads found${subject}`;
+  if (freedBytes === null || addedBytes === null) return `No request can be recommended${subject}`;
+  return `Following every recommendation${subject} frees ${totalText(freedBytes)} of memory requests and adds ${totalText(addedBytes)} where they are too low`;
+}
+
+function requestedText({ workloads, pods, requestedBytes, unknownRequests }: Totals): string {
+  const amount =
+    requestedBytes === null
+      ? 'an unknown amount'
+      : `${unknownRequests > 0 ? 'at least ' : ''}${totalText(requestedBytes)}`;
+  return `Requested now: ${amount}, by ${count(workloads, 'workload')} with ${count(pods, 'pod')}.`;
+}
+
+function fitText({ nodesNeeded, nodes }: ClusterReview): string {
+  if (nodesNeeded === undefined) return '';
   const [before, after] = [nodesNeeded.now.nodes, nodesNeeded.recommended.nodes];
   const change = before === after ? ', as today' : `. Today they need ${before}`;
-  return `${bytes}. All pods would fit on ${after} of the ${nodes} nodes${change}.`;
+  return ` All pods would fit on ${after} of the ${nodes} nodes${change}.`;
 }
 
 function memoryText({ memory, nodes, measuredNodes }: ClusterReview): string {
@@ -158,7 +191,7 @@ function packingText({ nodesNeeded }: ClusterReview): string | undefined {
   return `The number of nodes is an estimate by memory and CPU requests, without affinity, taints and volumes.${now.unplaced + recommended.unplaced === 0 ? '' : unplaced}`;
 }
 
-export function reviewTable(review: Review, layout: Layout): string {
+export function reviewTable(review: ScopedReview, layout: Layout): string {
   const head = reviewHead(review);
   const found = foundIn(review);
   const { bold, cyan } = layout.colors;
@@ -181,12 +214,12 @@ export function reviewTable(review: Review, layout: Layout): string {
 }
 
 /** For a ticket, a merge request or a chat. */
-export function reviewMarkdown(review: Review, evaluatedAtMs: number): string {
+export function reviewMarkdown(review: ScopedReview, evaluatedAtMs: number): string {
   const head = reviewHead(review);
   const findingLine = ([subject, finding]: readonly [string, Finding]): string =>
     `- **${escapeMarkdown(finding.title)}**: ${escapeMarkdown(`${subject}: ${finding.numbers}. ${remedyText(finding)}`)}`;
   const blocks: readonly (readonly string[])[] = [
-    ['# Capacity review'],
+    [`# ${escapeMarkdown(reviewTitle(review))}`],
     [`As of ${new Date(evaluatedAtMs).toISOString()}.`],
     [`**${escapeMarkdown(head.gain)}**`],
     [escapeMarkdown(head.urgent)],

@@ -1,3 +1,4 @@
+import { aboveLimitText, totalsOf } from '../../advice/review/totals.ts';
 import { count } from '../../advice/wording.ts';
 import type { WorkloadList, WorkloadRow } from '../../answers/workloads.ts';
 import { formatMebibytes } from '../../foundation/byte-text.ts';
@@ -10,12 +11,14 @@ import { Answer, Card, Facts, PageHead, sentence } from '../parts/layout.tsx';
 import { SortedTable } from '../parts/long-table.tsx';
 import { NodeLink, WorkloadLink } from '../parts/names.tsx';
 import { bytesColumn, type Column } from '../parts/table.tsx';
+import { UnknownNamespace } from '../parts/unknown-namespace.tsx';
 
 /** Findings and recommended requests, most urgent first. */
 export function WorkloadsPage({ address }: { readonly address: Address }) {
+  const namespace = address.parameters.get('namespace');
   return (
     <>
-      <PageHead title="Workloads" />
+      <PageHead title="Workloads" subject={namespace ? `in ${namespace}` : undefined} />
       <Answer to={apiPath(['workloads'])} what="workloads">
         {(list: WorkloadList) => <Workloads list={list} address={address} />}
       </Answer>
@@ -32,8 +35,9 @@ function Workloads({ list, address }: { readonly list: WorkloadList; readonly ad
     .filter((row) => `${row.namespace}/${row.workload}`.toLowerCase().includes(search.trim().toLowerCase()));
   return (
     <>
-      <NodeFindings findings={list.nodeFindings} />
-      <Totals rows={rows} />
+      <UnknownNamespace address={address} workloads={list.workloads} />
+      {rows.length === list.workloads.length && <NodeFindings findings={list.nodeFindings} />}
+      {rows.length > 0 && <Totals rows={rows} />}
       <div class="toolbar">
         <SearchField
           label="Search namespace/name"
@@ -75,27 +79,21 @@ export function valuesOf(rows: readonly WorkloadRow[], field: 'namespace' | 'wor
 }
 
 function Totals({ rows }: { readonly rows: readonly WorkloadRow[] }) {
-  const effects = rows.flatMap((row) => effectBytes(row) ?? []);
-  const total = (numbers: readonly number[]) => (
-    <Bytes value={numbers.reduce((sum, bytes) => sum + bytes, 0)} />
-  );
-  // Without any recommendation the total is unknown, not 0.
-  const totalEffect = (numbers: readonly number[]) => (effects.length === 0 ? null : total(numbers));
+  const { requestedBytes, unknownRequests, freedBytes, addedBytes } = totalsOf(rows);
+  const aboveLimit = rows.filter(({ limitToRaiseBytes }) => limitToRaiseBytes !== null).length;
+  const amount = (bytes: number | null) => (bytes === null ? null : <Bytes value={bytes} />);
   return (
-    <Facts
-      facts={{
-        Requested: total(rows.map(({ requestBytes, replicas }) => (requestBytes ?? 0) * replicas)),
-        'Requested too much': totalEffect(effects.map((bytes) => Math.max(0, -bytes))),
-        'Requested too little': totalEffect(effects.map((bytes) => Math.max(0, bytes))),
-      }}
-    />
+    <>
+      <Facts
+        facts={{
+          [unknownRequests > 0 ? 'Requested, at least' : 'Requested']: amount(requestedBytes),
+          'Requested too much': amount(freedBytes),
+          'Requested too little': amount(addedBytes),
+        }}
+      />
+      {aboveLimit > 0 && <p class="minor">{aboveLimitText(aboveLimit)}</p>}
+    </>
   );
-}
-
-/** Change of the request over all replicas; negative if memory becomes free. */
-function effectBytes({ recommendedRequestBytes, requestBytes, replicas }: WorkloadRow): number | null {
-  if (recommendedRequestBytes === null || requestBytes === null) return null;
-  return (recommendedRequestBytes - requestBytes) * replicas;
 }
 
 const mostShown = 5;
@@ -155,12 +153,17 @@ const columns: readonly Column<WorkloadRow>[] = [
     width: '118px',
     value: (row) => row.recommendedRequestBytes,
     // In the unit of manifests, to be copied.
-    cell: ({ recommendedRequestBytes: bytes, noRecommendation }) =>
+    cell: ({ recommendedRequestBytes: bytes, noRecommendation, limitToRaiseBytes }) =>
       bytes === null ? (
         <Unknown text={noRecommendation ?? 'unknown'} />
       ) : (
-        <strong>{formatMebibytes(bytes)}</strong>
+        <>
+          <strong>{formatMebibytes(bytes)}</strong>
+          {limitToRaiseBytes !== null && (
+            <div class="small">&gt; limit {formatMebibytes(limitToRaiseBytes)}</div>
+          )}
+        </>
       ),
   },
-  bytesColumn('Total change', effectBytes, { width: '120px', format: differenceText }),
+  bytesColumn('Total change', (row) => row.changeBytes, { width: '120px', format: differenceText }),
 ];

@@ -7,16 +7,22 @@ import { Unknown } from './amount.tsx';
 /** The heading of a view. It gets the focus when the view changes, so that screen readers announce it. */
 export function PageHead({
   title,
+  subject,
   trail = [],
   children,
 }: {
   readonly title: string;
+  /** Follows the title. A filter may change it without losing the focus. */
+  readonly subject?: string | undefined;
   readonly trail?: readonly (readonly [text: string, address: string])[];
   readonly children?: ComponentChildren;
 }) {
   const heading = useRef<HTMLHeadingElement>(null);
+  const fullTitle = subject === undefined ? title : `${title} ${subject}`;
   useEffect(() => {
-    document.title = `${title} · evictrank`;
+    document.title = `${fullTitle} · evictrank`;
+  }, [fullTitle]);
+  useEffect(() => {
     // Not on the first view, so that the page opens at the top.
     if (hasMoved) {
       heading.current?.focus({ preventScroll: true });
@@ -38,7 +44,7 @@ export function PageHead({
           </nav>
         )}
         <h1 ref={heading} tabIndex={-1}>
-          {title}
+          {fullTitle}
         </h1>
       </div>
       <div class="toolbar">{children}</div>

@@ -120,16 +120,17 @@ describe('the review of the demo cluster', () => {
     expect(review.cluster.findings.map(({ id }) => id)).toEqual(['request_above_any_node']);
   });
 
-  test('names each namespace without pods, which may be mistyped', async () => {
+  test.each(['review -n shop', 'evictions'])('%s suggests the nearest namespace', async (command) => {
     const session = startSession({ nowMs });
-    const names = ['shop', 'shpo', 'nosuch'].map((name) => `--namespace=${name}`);
-    const { status, stderr } = await session.run('review', `--prometheus.url=${prometheus.url}`, ...names);
+    const answer = await session.run(
+      ...command.split(' '),
+      `--prometheus.url=${prometheus.url}`,
+      '-n',
+      'shpo',
+    );
     session.end();
-    expect(status).toBe(0);
-    expect(stderr.match(/no pods found in namespace .*/g)).toEqual([
-      'no pods found in namespace shpo',
-      'no pods found in namespace nosuch',
-    ]);
+    expect(answer).toMatchObject({ status: 1, stdout: '' });
+    expect(answer.stderr).toMatch(/namespace shpo not found.*did you mean shop\?/s);
   });
 
   test('joins every kind of owner', () => {

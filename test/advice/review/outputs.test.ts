@@ -217,7 +217,7 @@ test('a selection has its own sums, in addition to those of the cluster', () => 
   const review = reviewOf(pod, app(400));
   const head = (one: typeof review) => reviewHead(one).details.join(' ');
   expect(head(review)).not.toContain('shown');
-  expect(head({ ...review, workloads: [] })).toContain(
+  expect(head(chooseWorkloads(review, choiceOf({ top: 0 })))).toContain(
     '0 of 1 workload shown: these alone free 0 B and add 0 B.',
   );
 });

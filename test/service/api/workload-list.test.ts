@@ -76,9 +76,9 @@ describe('GET /api/v1/workloads', () => {
     const reply = await api.get('/api/v1/workloads?format=csv');
     expect(reply.type).toBe('text/csv');
     expect(reply.text.split('\n')).toEqual([
-      'namespace,workloadKind,workload,replicas,requestBytes,peakBytes,recommendedRequestBytes,p99Bytes,p95Bytes,timeOverRequestRatio,observedHours,oomKills,noRecommendation,confidence,findings',
-      "data,StatefulSet,'=SUM(A1),1,0,,,,,,0,,no memory usage is known,,no request",
-      'default,Deployment,a,2,200,,,,,,0,,no memory usage is known,,',
+      'namespace,workloadKind,workload,replicas,requestBytes,peakBytes,recommendedRequestBytes,p99Bytes,p95Bytes,timeOverRequestRatio,observedHours,oomKills,noRecommendation,confidence,findings,limitToRaiseBytes,requestedBytes,changeBytes',
+      "data,StatefulSet,'=SUM(A1),1,0,,,,,,0,,no memory usage is known,,no request,,0,",
+      'default,Deployment,a,2,200,,,,,,0,,no memory usage is known,,,,400,',
       '',
     ]);
   });

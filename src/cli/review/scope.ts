@@ -1,0 +1,37 @@
+import type { Review, WorkloadReview } from '../../advice/review/review.ts';
+import { type Totals, totalsOf } from '../../advice/review/totals.ts';
+import { amountsOf } from '../../advice/review/workload-amounts.ts';
+import { enumerate } from '../../advice/wording.ts';
+
+/** An empty list allows everything. */
+export interface ReviewFilters {
+  readonly namespaces: readonly string[];
+  readonly kinds: readonly string[];
+  readonly findings: readonly string[];
+}
+
+/** A review, and what its report is about. */
+export interface ScopedReview extends Review {
+  /** Absent for the whole cluster. */
+  readonly filters?: ReviewFilters;
+  /** All workloads that pass the filters. With `--top`, `workloads` has fewer. */
+  readonly matching?: readonly WorkloadReview[];
+}
+
+/** Such as `namespace shop, kind Job`; undefined for the whole cluster. */
+export function scopeText({ filters }: ScopedReview): string | undefined {
+  if (filters === undefined) return undefined;
+  return Object.entries({ namespace: filters.namespaces, kind: filters.kinds, finding: filters.findings })
+    .filter(([, names]) => names.length > 0)
+    .map(([noun, names]) => `${noun}${names.length > 1 ? 's' : ''} ${enumerate(names, names.length)}`)
+    .join(', ');
+}
+
+export function reviewTitle(review: ScopedReview): string {
+  const scope = scopeText(review);
+  return scope === undefined ? 'Capacity review' : `Capacity review: ${scope}`;
+}
+
+export function reviewTotals({ workloads, matching = workloads }: ScopedReview): Totals {
+  return totalsOf(matching.map(amountsOf));
+}

@@ -1,0 +1,126 @@
+import { describe, expect, test } from 'vitest';
+import { reviewCapacity } from '../../../src/advice/review/review.ts';
+import { totalsOf } from '../../../src/advice/review/totals.ts';
+import { noFacts } from '../../../src/advice/review/workload-sizing.ts';
+import { workloadListOf } from '../../../src/answers/workloads.ts';
+import { choiceOf, chooseWorkloads } from '../../../src/cli/review/choice.ts';
+import { reviewCsv, reviewDocument } from '../../../src/cli/review/document.ts';
+import { reviewHtml } from '../../../src/cli/review/html.tsx';
+import { reviewHead, reviewMarkdown } from '../../../src/cli/review/text.ts';
+import { limitToRaise } from '../../../src/ranking/limit-to-raise.ts';
+import { renderSnapshot } from '../../../src/service/metrics/render.ts';
+import { nodeOf, podOf, snapshotOf } from '../../ranking/sample-snapshot.ts';
+import { app, mi, reviewOf, settings } from './sample-review.ts';
+
+const pods = [
+  podOf({ namespace: 'payments', name: 'api', requestBytes: mi(415), usageBytes: mi(90) }),
+  podOf({ namespace: 'payments', name: 'mailer', requestBytes: mi(50), usageBytes: mi(90) }),
+  podOf({ namespace: 'shop', name: 'cart', requestBytes: mi(900), usageBytes: mi(90) }),
+];
+const unlimited = snapshotOf([nodeOf({ pods })], { peaks: { api: mi(100), mailer: mi(100), cart: mi(100) } });
+const snapshot = {
+  ...unlimited,
+  workloads: unlimited.workloads.map((one) =>
+    one.workload.name === 'mailer' ? { ...one, limitBytes: mi(114) } : one,
+  ),
+};
+const nightly = { cluster: undefined, namespace: 'payments', kind: 'CronJob', name: 'nightly' };
+const review = reviewCapacity(
+  snapshot,
+  { ...noFacts, restingWorkloads: [{ workload: nightly, requestBytes: mi(64) }] },
+  settings,
+);
+const waiting = ['payments', 'shop'].map((namespace) => ({
+  cluster: undefined,
+  namespace,
+  name: 'huge',
+  requestBytes: mi(999_999),
+}));
+const reportOf = (more = {}) =>
+  chooseWorkloads(review, choiceOf({ namespace: ['payments'], ...more }), waiting);
+
+describe("a team's report", () => {
+  test.each([reviewMarkdown, reviewHtml])('is only about that team: %o', (write) => {
+    const text = write(reportOf(), 0);
+    expect(text).toContain('Capacity review: namespace payments');
+    expect(text).toContain('for namespace payments frees 300 MiB of memory requests and adds 65 MiB');
+    expect(text).toContain('Requested now: 465 MiB, by 2 workloads with 2 pods.');
+    expect(text).toContain('Not counted: 1 workload without pods now.');
+    expect(text).toContain('payments/huge');
+    expect(text).not.toMatch(/shop|Memory of/);
+  });
+
+  test('has the totals of the API, however many workloads it shows', () => {
+    const totals = {
+      workloads: 2,
+      pods: 2,
+      requestedBytes: mi(465),
+      unknownRequests: 0,
+      freedBytes: mi(300),
+      addedBytes: mi(65),
+    };
+    expect(reviewDocument(reportOf({ top: 1, sort: 'name' }), 0).totals).toEqual(totals);
+    expect(workloadListOf(snapshot, { namespace: 'payments' }).totals).toEqual(totals);
+  });
+
+  test('says so if nothing matches', () => {
+    expect(reviewHead(reportOf({ kind: ['Job'] })).gain).toBe(
+      'No running workloads found for namespace payments, kind Job.',
+    );
+  });
+
+  test('keeps its filters as text', () => {
+    expect(reviewHtml(reportOf({ kind: ['</title><img>'] }), 0)).not.toContain('<img');
+  });
+});
+
+test('unknown totals are not 0', () => {
+  expect(totalsOf([{ replicas: 1 }, { replicas: 0, changeBytes: 0 }])).toMatchObject({
+    requestedBytes: null,
+    unknownRequests: 1,
+    freedBytes: null,
+    addedBytes: null,
+  });
+});
+
+test.each([
+  ['payment', 'payments'],
+  ['pay', 'payments'],
+  ['SHOP', 'shop'],
+  ['shop', undefined],
+  ['unrelated', undefined],
+])('for namespace %s, the API suggests %s', (namespace, nearest) => {
+  expect(workloadListOf(snapshot, { namespace }).nearestNamespace).toBe(nearest);
+});
+
+describe('a recommendation above the limit', () => {
+  const spec = app(50, 114);
+  const limited = reviewOf({ name: 'api', requestBytes: mi(50), usageBytes: mi(90) }, spec);
+
+  test('is marked in every report', () => {
+    for (const text of [reviewMarkdown(limited, 0), reviewHtml(limited, 0)]) {
+      expect(text).toMatch(/115Mi \\?> limit 114Mi/);
+      expect(text).toContain('above the memory limit in 1 workload');
+      expect(text).toContain('raise the limit, which is only 114Mi');
+    }
+    expect(reviewDocument(limited, 0).workloads[0]?.limitToRaiseBytes).toBe(mi(114));
+    expect(reviewCsv(limited, false)).toMatch(new RegExp(`,limitToRaiseBytes\\s+.*,${mi(114)}\\s+$`));
+  });
+
+  test('is marked in the API and the metrics', () => {
+    const marked = workloadListOf(snapshot, {}).workloads.filter((one) => one.limitToRaiseBytes);
+    expect(marked).toMatchObject([{ workload: 'mailer', limitToRaiseBytes: mi(114) }]);
+    expect([...renderSnapshot(snapshot, 0)].join('').match(/^\w+limit_to_raise_bytes.*/gm)).toEqual([
+      expect.stringContaining(`workload="mailer"} ${mi(114)}`),
+    ]);
+  });
+
+  test.each([
+    { limitBytes: mi(200) },
+    { limitBytes: undefined },
+    { initNeedBytes: mi(200) },
+    { requestBytes: mi(200) },
+  ])('is not reported with %o', (facts) => {
+    expect(limitToRaise({ recommendedRequestBytes: mi(200), limitBytes: mi(100), ...facts })).toBeUndefined();
+  });
+});

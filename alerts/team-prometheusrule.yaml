@@ -120,9 +120,27 @@ spec:
           labels:
             severity: warning
           annotations:
-            summary: A workload uses more memory than it requests, so its pods are evicted first.
-            description: "{{ $labels.workload_kind }} {{ $labels.namespace }}/{{ $labels.workload }}{{ with $labels.cluster }} of cluster {{ . }}{{ end }} uses up to {{ $value | humanize1024 }}B more memory per pod than it requests. If a node runs out of memory, the kubelet evicts them before all pods within their requests, whatever their priority. Raise the memory request: `evictrank review` recommends a value."
+            summary: A workload uses more memory than it requests.
+            description: '{{ $labels.workload_kind }} {{ $labels.namespace }}/{{ $labels.workload }}{{ with $labels.cluster }} of cluster {{ . }}{{ end }} uses up to {{ $value | humanize1024 }}B more memory per pod than it requests.{{ $off := printf `count(evictrank_pod_info{cluster=%[1]q,namespace=%[2]q,workload_kind=%[3]q,workload=%[4]q} and on (cluster, node) evictrank_node_memory_exception{reason="threshold_off"})` $labels.cluster $labels.namespace $labels.workload_kind $labels.workload | query }}{{ if printf `count(evictrank_pod_info{cluster=%[1]q,namespace=%[2]q,workload_kind=%[3]q,workload=%[4]q} unless on (cluster, node) evictrank_node_memory_exception)` $labels.cluster $labels.namespace $labels.workload_kind $labels.workload | query }} If a node{{ if $off }} with a memory threshold{{ end }} runs out of memory, the kubelet evicts these pods before all pods within their requests, whatever their priority.{{ end }}{{ if $off }} It has pods on nodes without a memory threshold, where the OOM killer acts instead of an eviction.{{ end }} {{ with printf `ceil(max(evictrank_workload_memory_recommended_request_bytes{cluster=%[1]q,namespace=%[2]q,workload_kind=%[3]q,workload=%[4]q}) / 1024^2) > ceil(max(evictrank_workload_memory_request_bytes{cluster=%[1]q,namespace=%[2]q,workload_kind=%[3]q,workload=%[4]q}) / 1024^2)` $labels.cluster $labels.namespace $labels.workload_kind $labels.workload | query }}Raise the memory request to {{ . | first | value | printf "%.0f" }}Mi per pod. {{ end }}{{ with printf `ceil(max(evictrank_workload_memory_limit_to_raise_bytes{cluster=%[1]q,namespace=%[2]q,workload_kind=%[3]q,workload=%[4]q}) / 1024^2)` $labels.cluster $labels.namespace $labels.workload_kind $labels.workload | query }}That is above its limit of {{ . | first | value | printf "%.0f" }}Mi, so raise the limit too. {{ end }}`evictrank review --namespace {{ $labels.namespace }}` shows what to change.'
             runbook_url: http://127.0.0.1:9896/runbook/EvictrankWorkloadOverRequest
+            dashboard_url: http://127.0.0.1:9896/#/workloads?search={{ $labels.namespace }}/{{ $labels.workload }}
+        - alert: EvictrankWorkloadFarBelowRequest
+          expr: |-
+            (
+              max by (cluster, namespace, workload_kind, workload) (evictrank_workload_memory_request_bytes{namespace=~"TEAM|NAMESPACES"})
+              - max by (cluster, namespace, workload_kind, workload) (evictrank_workload_memory_recommended_request_bytes{namespace=~"TEAM|NAMESPACES"}) > 64 * 1024^2
+            ) * max by (cluster, namespace, workload_kind, workload) (evictrank_workload_replicas{namespace=~"TEAM|NAMESPACES"}) > 1 * 1024^3
+            and max by (cluster, namespace, workload_kind, workload) (evictrank_workload_memory_peak_bytes{namespace=~"TEAM|NAMESPACES"})
+              / max by (cluster, namespace, workload_kind, workload) (evictrank_workload_memory_request_bytes{namespace=~"TEAM|NAMESPACES"}) < 0.5
+            and max by (cluster, namespace, workload_kind, workload) (evictrank_workload_window_coverage_ratio{namespace=~"TEAM|NAMESPACES"}) >= 0.98
+          for: 1h
+          keep_firing_for: 1h
+          labels:
+            severity: info
+          annotations:
+            summary: A workload requests far more memory than it uses.
+            description: '{{ $labels.workload_kind }} {{ $labels.namespace }}/{{ $labels.workload }}{{ with $labels.cluster }} of cluster {{ . }}{{ end }} stayed far below its memory request in every measured hour. Its pods together request {{ $value | humanize1024 }}B more than recommended, which no other pod can request. {{ with printf `ceil(max(evictrank_workload_memory_recommended_request_bytes{cluster=%[1]q,namespace=%[2]q,workload_kind=%[3]q,workload=%[4]q}) / 1024^2)` $labels.cluster $labels.namespace $labels.workload_kind $labels.workload | query }}Lower the memory request to {{ . | first | value | printf "%.0f" }}Mi per pod. {{ end }}`evictrank review --namespace {{ $labels.namespace }}` shows what to change.'
+            runbook_url: http://127.0.0.1:9896/runbook/EvictrankWorkloadFarBelowRequest
             dashboard_url: http://127.0.0.1:9896/#/workloads?search={{ $labels.namespace }}/{{ $labels.workload }}
         - alert: EvictrankWorkloadOomKilled
           expr: |-

@@ -17,6 +17,7 @@ const workload = { namespace: 'shop', workload_kind: 'Deployment', workload: 'ap
 const info = `evictrank_pod_info{${pod},qos_class="Burstable",workload_kind="Deployment",workload="api"} 1`;
 const headroom = (signal: string, value: string | number): string =>
   `evictrank_node_eviction_headroom_bytes{node="n1",signal="${signal}"} ${value}`;
+const owner = 'namespace="shop",workload_kind="Deployment",workload="api"';
 const target = 'instance="10.0.0.1:10250",job="kubelet"';
 
 export const alertCases: readonly AlertCase[] = [
@@ -126,6 +127,26 @@ evictrank_node_pressure{node="n1",condition="DiskPressure"} 0x120 stale`,
     firesAt: 16,
     labels: { node: 'n1' },
     silentIf: { 'the headroom is large': ['0.2-', '0.8-'] },
+  },
+  {
+    alert: 'EvictrankWorkloadFarBelowRequest',
+    series: `evictrank_workload_memory_request_bytes{${owner}} ${1000 * MiB}
+evictrank_workload_memory_peak_bytes{${owner}} ${300 * MiB}
+evictrank_workload_memory_recommended_request_bytes{${owner}} ${488 * MiB}
+evictrank_workload_replicas{${owner}} 99
+evictrank_workload_window_coverage_ratio{${owner}} 0.98`,
+    firesAt: 60,
+    labels: workload,
+    silentIf: {
+      'the peak is half of the request': [`${300 * MiB}`, `${500 * MiB}`],
+      'hours of the window are missing': ['} 0.98', '} 0.97'],
+      'the coverage is unknown': ['window_coverage', 'other'],
+      'only 1 GiB would be freed': ['} 99', '} 2'],
+      'only 64 MiB per pod would be freed': [`${488 * MiB}`, `${936 * MiB}`],
+      'the review recommends this request': [`${488 * MiB}`, `${1000 * MiB}`],
+      'the review recommends nothing': ['recommended_request', 'other'],
+      'it belongs to the platform': ['"shop"', '"kube-system"'],
+    },
   },
   {
     alert: 'EvictrankWorkloadOverRequest',

@@ -10,6 +10,7 @@ import { measuredSpec } from '../../sources/measured-spec.ts';
 import { isOfNow, type Source } from '../../sources/source.ts';
 import { noteAssumedThreshold } from '../assumed-threshold.ts';
 import { addExamples, type CommandContext, requireOneCluster } from '../command-context.ts';
+import { requireNamespace, workloadsIn } from '../known-namespace.ts';
 import { load, noteProblems } from '../load-source.ts';
 import { type Labels, labelFilter, readSelector } from '../pod-labels.ts';
 import { loadReview } from '../review/facts.ts';
@@ -60,6 +61,7 @@ free by moving to other nodes. The simulator checks the result.`,
     const source = chooseSource(given, context.terminal.environment);
     const { snapshot, facts, labelsOf } = await loadFacts(source, context);
     requireOneCluster(snapshot);
+    await requireNamespace(given.namespace, workloadsIn(snapshot), source, context);
     const hasLabels = await labelFilter(labels, { source, context, labelsOf });
     const isNamed = podFilter({ namespace, workload, minPriority });
     const plan = planProtection(snapshot, (pod) => isNamed(pod) && hasLabels(pod), lossBytes);

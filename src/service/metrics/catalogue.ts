@@ -2,6 +2,7 @@ import { countSpareNodes } from '../../advice/node-loss.ts';
 import { problemKinds, quietKinds } from '../../cluster/problem.ts';
 import { configurableDiskSignals } from '../../config/disk-settings.ts';
 import { PRESSURE_CONDITIONS } from '../../kubelet/conditions.ts';
+import { limitToRaise } from '../../ranking/limit-to-raise.ts';
 import { memoryExceptionOf } from '../../ranking/memory-eviction.ts';
 import { countQosInversions } from '../../ranking/qos-classes.ts';
 import type { RankedNode, RankedPod, Snapshot, WorkloadSummary } from '../../ranking/snapshot.ts';
@@ -45,7 +46,11 @@ function gaugesOf<Subject>(...subjectLabels: readonly string[]) {
 
 const pod = gaugesOf<RankedPod>('namespace', 'pod', 'node');
 const node = gaugesOf<RankedNode>('node');
-const workload = gaugesOf<WorkloadSummary>('namespace', 'workload_kind', 'workload');
+const workload = gaugesOf<WorkloadSummary & { readonly windowHours: number }>(
+  'namespace',
+  'workload_kind',
+  'workload',
+);
 const cluster = gaugesOf<readonly RankedNode[]>();
 const total = gaugesOf<Snapshot>();
 const servedCluster = gaugesOf<ServedCluster>();
@@ -289,6 +294,17 @@ export const workloadGauges = {
     name: 'evictrank_workload_memory_recommended_request_bytes',
     help: 'Recommended memory request for each pod of the workload: the peak of the window plus a margin.',
     samples: ({ recommendedRequestBytes }, add) => add(recommendedRequestBytes),
+  }),
+  workloadMemoryLimitToRaise: workload({
+    name: 'evictrank_workload_memory_limit_to_raise_bytes',
+    help: 'Memory limit of one pod of the workload. Present only if the recommended request is known to be above it.',
+    samples: (summary, add) => add(limitToRaise(summary)),
+  }),
+  workloadWindowCoverage: workload({
+    name: 'evictrank_workload_window_coverage_ratio',
+    help: 'Share of the hours of the window in which the memory usage of the workload is known.',
+    samples: ({ hourly, windowHours }, add) =>
+      add(hourly && shortened(Math.min(1, hourly.observedHours / windowHours))),
   }),
   workloadTimeOverRequest: workload({
     name: 'evictrank_workload_time_over_request_ratio',

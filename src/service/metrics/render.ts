@@ -37,7 +37,7 @@ export function* renderSnapshot(
   );
   yield* renderGauges(
     enabledGauges(workloadGauges, disabled),
-    workloads,
+    workloads.map((summary) => ({ ...summary, windowHours: snapshot.windowSeconds / 3600 })),
     ({ workload: { cluster, namespace, kind, name } }) =>
       within(cluster, label('namespace', namespace), label('workload_kind', kind), label('workload', name)),
   );

@@ -17,14 +17,27 @@ const pods = [
 describe('GET /api/v1/workloads', () => {
   test('lists each workload once, as JSON', async () => {
     const peakBytes = 9 * 2 ** 20;
+    const changeBytes = 2 * 16 * 2 ** 20 - 400;
     const api = await startApi(snapshotOf([nodeOf({ pods })], { peaks: { a: peakBytes } }));
     expect((await api.get('/api/v1/workloads?namespace=default')).body).toEqual({
+      nearestNamespace: null,
+      totals: {
+        workloads: 1,
+        pods: 2,
+        requestedBytes: 400,
+        unknownRequests: 0,
+        freedBytes: 0,
+        addedBytes: changeBytes,
+      },
       workloads: [
         {
           namespace: 'default',
           workloadKind: 'Deployment',
           workload: 'a',
           replicas: 2,
+          requestedBytes: 400,
+          changeBytes,
+          limitToRaiseBytes: null,
           requestBytes: 200,
           peakBytes,
           recommendedRequestBytes: expect.any(Number),

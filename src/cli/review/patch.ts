@@ -11,7 +11,10 @@ import type { Review } from '../../advice/review/review.ts';
 import { type ContainerSizing, injectorOf } from '../../advice/review/workload-sizing.ts';
 import { count, enumerate, sentences } from '../../advice/wording.ts';
 import { isPatchable } from '../../advice/workload-patch.ts';
+import { joinKey } from '../../cluster/keys.ts';
 import { formatMebibytes } from '../../foundation/byte-text.ts';
+import { UsageError } from '../../foundation/errors.ts';
+import { groupBy } from '../../foundation/maps.ts';
 import type { RankedPod } from '../../ranking/snapshot.ts';
 import { patchFile } from '../terminal/patch-file.ts';
 import { nameOf, resizeText, sumsOf } from './text.ts';
@@ -27,6 +30,7 @@ export function reviewPatches(
   const small = planned.length - worthwhile.length;
   const plan = planNewRequests(worthwhile, rankedNodes);
   const { accepted: changed, crowding, displaced } = plan;
+  requireDistinctTargets(changed);
   const risky = changed.filter(({ own }) => own.some((one) => limitChangeOf(one) < 0));
   const head = sentences(
     risky.length > 0 &&
@@ -74,6 +78,18 @@ function exposureNotes(
       length > 0 &&
       `risk: the simulated loss evicts ${length} of its pods that would survive it today`,
   );
+}
+
+/** A patch names no cluster, so the last one for a workload would win in all of them. @throws UsageError */
+function requireDistinctTargets(changed: readonly ReviewPatch[]): void {
+  const byTarget = groupBy(changed, ({ review: { workload } }) =>
+    joinKey(workload.namespace, workload.kind, workload.name),
+  );
+  const clash = [...byTarget.values()].find(({ length }) => length > 1);
+  if (clash === undefined) return;
+  throw new UsageError(`the patches of ${namesOf(clash)} would overwrite each other`, {
+    remedy: 'choose a cluster with --prometheus.selector',
+  });
 }
 
 function namesOf(patches: readonly ReviewPatch[]): string {

@@ -52,8 +52,15 @@ const creatorOf = ({ createdBy }: BenchPod): Labels => ({
 
 /** The first match wins. Other queries get no series, as if nothing exported the metric. */
 export const wireRules: readonly WireRule[] = [
+  {
+    matches: /^count\(kube_pod_(created|container_status_running)\b/,
+    rows: ({ pods }) => [[{}, pods.length]],
+  },
   // `unless`: every pod runs and has requests of its containers.
-  { matches: /kube_pod_created|, id\)|id="\/"| unless |hugepages|ephemeral_storage/, rows: () => [] },
+  {
+    matches: /kube_pod_(created|start_time)|, id\)|id="\/"| unless |hugepages|ephemeral_storage/,
+    rows: () => [],
+  },
   {
     matches: /max_over_time\(kube_pod_info/,
     rows: perPod((pod) => ({ ...creatorOf(pod), namespace: pod.namespace, pod: pod.name })),

@@ -15,6 +15,7 @@ import {
 import { collectResting, type RestingInputs, valuesOf } from './owner-inputs.ts';
 import { type LabelKeys, narrow, series } from './scope.ts';
 import type { InputSource, InputSpec } from './source.ts';
+import { isStored, type StoredMetrics } from './substitutes.ts';
 
 /** The result of one input, with its label names. */
 export interface CollectedInput<Id extends AnyInputId = InputId> {
@@ -51,6 +52,8 @@ interface Collection extends Question {
   readonly isOptional?: boolean;
   /** Filled with the names in labels. Series then share one copy of each, which saves 100 MB on the largest clusters. */
   readonly names?: Map<string, string>;
+  /** Filled with the metrics that were looked for, so that the next collection doesn't look again. */
+  readonly storedMetrics?: StoredMetrics;
 }
 
 /**
@@ -86,6 +89,7 @@ async function collectInput<Id extends AnyInputId>(id: Id, given: Collection): P
   const answers: { readonly source: InputSource; readonly samples: readonly Sample[] }[] = [];
   try {
     for (const source of spec.sources) {
+      if (source.replaces && (await isStored(source.replaces, given, given.storedMetrics))) continue;
       const ask = async (matchers: readonly string[]): Promise<readonly Sample[]> => {
         const query = source.query(narrow(scope, matchers));
         const answer = await client.instant({ id, query, timeMs, signal });

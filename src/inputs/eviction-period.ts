@@ -5,6 +5,7 @@ import { askByName, askSamples, type Question } from './ask-in-parts.ts';
 import { counterQuery, endedByKubelet, reasonMetric } from './eviction-series.ts';
 import { valuesOf } from './owner-inputs.ts';
 import { series } from './scope.ts';
+import { creationTime } from './substitutes.ts';
 
 /** A time in which these nodes may have evicted pods. */
 export interface Period {
@@ -169,8 +170,8 @@ async function collectPodTimes({ startMs, endMs, nodes }: Period, question: Ques
   const siblings = await podsWith('created_by_name', valuesOf(movable, 'created_by_name'));
   const firstWith = (metric: string, ...matchers: readonly string[]): Promise<readonly Sample[]> =>
     edge('min', ended, (select) => `and ${on} ${select(metric, ...matchers)} > 0`);
-  const timeIn = (metric: string): Promise<readonly Sample[]> =>
-    edge('max', ended, (select) => `* 0 + ${on} group_left () ${maxBy(identity, select(metric))}`);
+  const timeIn = (time: (select: Select) => string): Promise<readonly Sample[]> =>
+    edge('max', ended, (select) => `* 0 + ${on} group_left () ${maxBy(identity, time(select))}`);
   const [firstSeen, lastAlive, evicted, terminated, finished, creations, completed, disrupted, deleted] =
     await Promise.all([
       edge('min', [...all, ...siblings]),
@@ -178,8 +179,8 @@ async function collectPodTimes({ startMs, endMs, nodes }: Period, question: Ques
       firstWith(reasonMetric, oneOf('reason', [evictedReason])),
       firstWith(reasonMetric, oneOf('reason', [terminatedByKubelet])),
       firstWith(...finalPhase),
-      timeIn('kube_pod_created'),
-      timeIn('kube_pod_completion_time'),
+      timeIn(creationTime),
+      timeIn((select) => select('kube_pod_completion_time')),
       firstWith(reasonMetric, `reason!~"${evictedReason}|${terminatedByKubelet}|SchedulingGated"`),
       firstWith('kube_pod_deletion_timestamp'),
     ]);

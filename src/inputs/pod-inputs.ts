@@ -3,6 +3,7 @@ import { ownerQuery } from './owner-inputs.ts';
 import { limitDisagreement, schedulerDisagreement } from './request-signs.ts';
 import { labelNames, type QueryScope, series } from './scope.ts';
 import { aboutPods, highest, type InputSource, inputTable, ksm, ofContainer, ofPod, only } from './source.ts';
+import { substitutes } from './substitutes.ts';
 import { podCgroupSeries, podRssSources, podUsageSources, usageKeys } from './usage-sources.ts';
 
 const cadvisorRemedy =
@@ -39,6 +40,33 @@ const schedulerRequests: InputSource = {
     return `${requestsOf('resource="memory"')} or 0 * ${requestsOf('resource!="memory"')}`;
   },
 };
+
+/** The metric, for names with several uids at once. */
+function ofRecreatedPods(metric: string): InputSource {
+  return {
+    metric,
+    exporter: 'ksm',
+    query(scope) {
+      const { cluster, namespace, pod } = scope.labels.ksm;
+      const name = labelList([cluster, namespace, pod]);
+      const generations = countBy(name, highest(scope, 'kube_pod_info', ofPod));
+      return `${highest(scope, metric, ofPod)} and on (${name}) (${generations} > 1)`;
+    },
+  };
+}
+
+/** Pods whose containers all wait or have terminated. */
+function waitingOrTerminated(scope: QueryScope): string {
+  const running = (kind: string): string => {
+    const status = (state: string): string => highest(scope, `kube_pod_${kind}_status_${state}`, ofContainer);
+    return maxBy(
+      labelNames(scope.labels.ksm, ofPod),
+      `${status('waiting')} == 0 unless ${status('terminated_reason')} == 1`,
+    );
+  };
+  const all = highest(scope, substitutes.kube_pod_container_status_running, ofPod);
+  return `${all} unless ${running('container')} unless ${running('init_container')}`;
+}
 
 const phaseMetric = 'kube_pod_status_phase';
 const isLiving = 'phase=~"Running|Pending"';
@@ -101,16 +129,8 @@ export const podInputs = inputTable(aboutPods, {
     whenEmpty: 'good',
     cost: 'If a pod is recreated with the same name, the old one may be shown for up to five minutes.',
     sources: [
-      {
-        metric: 'kube_pod_created',
-        exporter: 'ksm',
-        query(scope) {
-          const { cluster, namespace, pod } = scope.labels.ksm;
-          const name = labelList([cluster, namespace, pod]);
-          const generations = countBy(name, highest(scope, 'kube_pod_info', ofPod));
-          return `${highest(scope, 'kube_pod_created', ofPod)} and on (${name}) (${generations} > 1)`;
-        },
-      },
+      ofRecreatedPods('kube_pod_created'),
+      { ...ofRecreatedPods(substitutes.kube_pod_created), replaces: 'kube_pod_created' },
     ],
   },
   pod_qos: {
@@ -162,6 +182,13 @@ export const podInputs = inputTable(aboutPods, {
           const runs = (kind: string): string => highest(scope, `kube_pod_${kind}_status_running`, ofPod);
           return `${runs('container')} == 0 unless ${runs('init_container')} == 1`;
         },
+      },
+      {
+        metric:
+          'kube_pod_[init_]container_status_waiting, kube_pod_[init_]container_status_terminated_reason',
+        exporter: 'ksm',
+        replaces: 'kube_pod_container_status_running',
+        query: waitingOrTerminated,
       },
     ],
   },

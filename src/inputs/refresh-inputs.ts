@@ -3,6 +3,7 @@ import { mostByName, type Question } from './ask-in-parts.ts';
 import { inputIds } from './catalogue.ts';
 import { type CollectedInput, type CollectedInputs, collectInputs } from './collect.ts';
 import { hourMs } from './hours.ts';
+import type { StoredMetrics } from './substitutes.ts';
 
 /** Inputs that hardly ever change while a pod exists: its node, owner, priority class and QoS class. */
 const lastingIds = ['pods', 'pod_qos'] as const;
@@ -20,6 +21,7 @@ export function createInputCollector(): (question: Question) => Promise<Collecte
   let uids = new Set<string | undefined>();
   let clusters = '';
   let readAtMs = 0;
+  const storedMetrics: StoredMetrics = new Map();
 
   function keep(inputs: CollectedInputs): CollectedInputs {
     const { pods, pod_phase } = inputs.rows;
@@ -34,9 +36,10 @@ export function createInputCollector(): (question: Question) => Promise<Collecte
 
   return async (question) => {
     if (known === undefined || Math.abs(question.timeMs - readAtMs) >= hourMs) {
-      return keep(await collectInputs(inputIds, { ...question, names: new Map() }));
+      storedMetrics.clear();
+      return keep(await collectInputs(inputIds, { ...question, storedMetrics, names: new Map() }));
     }
-    const changing = await collectInputs(changingIds, question);
+    const changing = await collectInputs(changingIds, { ...question, storedMetrics });
     const { pod_phase } = changing.rows;
     const newUids = pod_phase.samples
       .map(({ labels }) => labels[pod_phase.keys.uid] ?? '')

@@ -7,6 +7,7 @@ import { askByName, askSamples, type Question } from './ask-in-parts.ts';
 import { collectOwners, type OwnerInputs, valuesOf } from './owner-inputs.ts';
 import { type LabelKeys, labelNames, type QueryScope, series } from './scope.ts';
 import { highest, ofContainer, ofPod } from './source.ts';
+import { creationTime } from './substitutes.ts';
 import { usageKeys } from './usage-sources.ts';
 
 /**
@@ -96,7 +97,7 @@ function oomKillsQuery(scope: QueryScope, podMatcher: string, range: string): st
   const by = labelNames(scope.labels.ksm, ofContainer);
   const restarts = series(scope, restartsMetric, podMatcher);
   // In its first minutes, a pod had no restarts before.
-  const isNew = `time() - ${highest(scope, 'kube_pod_created', ofPod, podMatcher)} <= ${killStep}`;
+  const isNew = `time() - ${creationTime((metric) => highest(scope, metric, ofPod, podMatcher))} <= ${killStep}`;
   const none = `0 * ${maxBy(by, restarts)} and on (${labelList(labelNames(scope.labels.ksm, ofPod))}) ${isNew}`;
   const increase = `${maxBy(by, restarts)} - (${maxBy(by, `${restarts} offset ${killStep}s`)} or ${none}) > 0`;
   const reason = `${highest(scope, reasonMetric, ofContainer, 'reason="OOMKilled"', podMatcher)} == 1`;

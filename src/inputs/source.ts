@@ -1,5 +1,6 @@
 import { groupBy, maxBy } from '../prometheus/promql.ts';
 import { type Exporter, labelNames, type QueryScope, series } from './scope.ts';
+import type { ReplaceableMetric } from './substitutes.ts';
 
 /** One way to get an input. */
 export interface InputSource {
@@ -10,6 +11,8 @@ export interface InputSource {
   readonly query: (scope: QueryScope) => string;
   /** Series may have the uid of the pod instead of its name. */
   readonly isByUid?: true;
+  /** Queried only if this metric has no series at all. For inputs whose first source is usually empty. */
+  readonly replaces?: ReplaceableMetric;
 }
 
 /** An input: its sources in order of preference, and the effect if it is missing. */

@@ -56,4 +56,7 @@ export const collectorShapes = {
   'Azure Monitor': (all) => nodeInInstance(without(/^kubelet_(evictions|http_.+)$/)(all)),
   'prometheus chart': (all) => nodeInInstance(onlySetReasons(all)),
   'victoria-metrics-k8s-stack': withoutUid,
+  OpenShift: without(
+    /^kube_(.+_created|pod_(restart_policy|completion_time|status_scheduled|(init_)?container_status_(running|terminated)))$/,
+  ),
 } satisfies Record<string, Reshape>;

@@ -44,7 +44,7 @@ export function smallCluster(
       uid: `u-${name}`,
       ...more,
     });
-    if (query.includes('kube_pod_info') && !/kube_pod_created|exported_pod/.test(query)) {
+    if (query.includes('kube_pod_info') && !/kube_pod_(created|start_time)|exported_pod/.test(query)) {
       return names.map((name) => [pod(name, { node: 'n1' }), '1']);
     }
     if (query.includes('kube_pod_status_phase')) {

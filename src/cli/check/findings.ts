@@ -4,6 +4,7 @@ import { type InputId, inputCatalogue, inputIds } from '../../inputs/catalogue.t
 import type { CollectedInputs } from '../../inputs/collect.ts';
 import { type Exporter, series } from '../../inputs/scope.ts';
 import type { InputSpec } from '../../inputs/source.ts';
+import { substitutes } from '../../inputs/substitutes.ts';
 import type { Sample } from '../../prometheus/client.ts';
 import { PrometheusError } from '../../prometheus/failures.ts';
 import { oneOf } from '../../prometheus/promql.ts';
@@ -62,7 +63,9 @@ export function metricsOf({ sources }: InputSpec): string[] {
   const keys = { namespace: 'a', pod: 'a', container: 'a', node: 'a', uid: 'a', cluster: undefined };
   // With a matcher, each name is followed by a brace.
   const scope = { labels: { ksm: keys, cadvisor: keys, scheduler: keys }, matchers: 'a=""' };
-  const names = sources.flatMap(({ query }) => [...query(scope).matchAll(/(\w+)\{/g)]);
+  const names = sources
+    .filter(({ replaces }) => replaces === undefined)
+    .flatMap(({ query }) => [...query(scope).matchAll(/(\w+)\{/g)]);
   return [...new Set(names.flatMap(([, name]) => name ?? []))];
 }
 
@@ -79,10 +82,15 @@ export async function findMissingMetrics(
     .map((id) => ({ id, spec: inputCatalogue[id] as InputSpec }))
     .filter(({ id, spec }) => rows[id].outcome === 'empty' && spec.whenEmpty !== 'problem')
     .map((input) => ({ ...input, metrics: metricsOf(input.spec) }));
-  const wanted = [...new Set([...always, ...empty.flatMap(({ metrics }) => metrics)])];
+  const wanted = [
+    ...new Set([...always, ...Object.values(substitutes), ...empty.flatMap(({ metrics }) => metrics)]),
+  ];
   const selector = series(probing.scope, '', oneOf('__name__', wanted));
   const stored = await askQuietly(probing, `count by (__name__) (${selector})`);
   const names = new Set(stored.map(({ labels }) => labels.__name__));
+  for (const [metric, substitute] of Object.entries(substitutes)) {
+    if (names.has(substitute)) names.add(metric);
+  }
   const isFiltered = always.some((metric) => !names.has(metric));
 
   const found = empty.flatMap(({ id, spec, metrics }): Finding[] => {

@@ -235,6 +235,6 @@ groups:
           severity: warning
         annotations:
           summary: evictrank is scraped without honor_labels, so alerts name the wrong pods.
-          description: "Scrape job {{ $labels.job }} renames the labels namespace and pod of evictrank to exported_namespace and exported_pod. Set `honor_labels: true` in the scrape job, or `honorLabels: true` in the ServiceMonitor."
+          description: "Scrape job {{ $labels.job }} renames the labels namespace and pod of evictrank to exported_namespace and exported_pod. Set `honor_labels: true` in the scrape job, or `honorLabels: true` in the ServiceMonitor. If Prometheus overrides that, as on OpenShift, set `serviceMonitor.restoreLabels` in the chart."
           runbook_url: http://127.0.0.1:9896/runbook/EvictrankLabelsRenamed
           dashboard_url: http://127.0.0.1:9896/#/data

@@ -98,7 +98,7 @@ or min by (cluster) (${metrics.windowCoverage.name}) < 0.9`,
       keepFiringFor: '5m',
       summary: 'evictrank is scraped without honor_labels, so alerts name the wrong pods.',
       description:
-        'Scrape job {{ $labels.job }} renames the labels namespace and pod of evictrank to exported_namespace and exported_pod. Set `honor_labels: true` in the scrape job, or `honorLabels: true` in the ServiceMonitor.',
+        'Scrape job {{ $labels.job }} renames the labels namespace and pod of evictrank to exported_namespace and exported_pod. Set `honor_labels: true` in the scrape job, or `honorLabels: true` in the ServiceMonitor. If Prometheus overrides that, as on OpenShift, set `serviceMonitor.restoreLabels` in the chart.',
       page: 'service',
     },
   ];

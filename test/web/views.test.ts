@@ -296,6 +296,12 @@ describe('a pod', () => {
 });
 
 describe('the workloads', () => {
+  it('of a mistyped namespace lead to the nearest one', async () => {
+    const page = await open('#/workloads?namespace=Ingress', 'No pods found in namespace Ingress.');
+    await page.getByRole('button', { name: 'Show ingress' }).click();
+    await expect.poll(() => page.title()).toBe('Workloads in ingress · evictrank');
+  });
+
   it('lead to the smallest changes that protect a namespace, and to the command for patches', async () => {
     const page = await open('#/workloads?namespace=ingress', 'Recommended', {
       permissions: ['clipboard-read', 'clipboard-write'],

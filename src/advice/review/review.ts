@@ -68,8 +68,6 @@ export function reviewCapacity(
   const estimate = isEstimated ? estimateNodes(nodes, reviewed, facts) : undefined;
   return {
     source: facts.source,
-    /** In the whole cluster; `workloads` may be a selection. */
-    workloadCount: reviewed.length,
     workloads: reviewed,
     /** Where patches are simulated. */
     rankedNodes: nodes,
@@ -107,10 +105,15 @@ export function reviewCapacity(
       estimate !== undefined &&
         'unknown' in estimate &&
         `The number of nodes needed is not estimated: ${estimate.unknown} is unknown.`,
-      unmapped.size > 0 &&
-        `Unknown PriorityClass values: ${[...unmapped].join(', ')}. Their pods are excluded from priority findings. Set --priority-classes.`,
+      unmappedClassesGap([...unmapped]),
     ),
+    unmappedClasses: [...unmapped],
   };
+}
+
+export function unmappedClassesGap(classes: readonly (string | undefined)[]): string | undefined {
+  if (classes.length === 0) return undefined;
+  return `Unknown PriorityClass values: ${classes.join(', ')}. Their pods are excluded from priority findings. Set --priority-classes.`;
 }
 
 /** More memory than any node has, and small enough for exact arithmetic with three of it. */

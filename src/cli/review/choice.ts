@@ -1,6 +1,12 @@
 import { clusterFindings, type Finding, findAll } from '../../advice/review/findings.ts';
-import { dangerOf, type Review, type WorkloadReview } from '../../advice/review/review.ts';
+import {
+  dangerOf,
+  type Review,
+  unmappedClassesGap,
+  type WorkloadReview,
+} from '../../advice/review/review.ts';
 import { workloadFindings } from '../../advice/review/workload-findings.ts';
+import { sentences } from '../../advice/wording.ts';
 import type { WaitingPod } from '../../cluster/workload-facts.ts';
 import { UsageError } from '../../foundation/errors.ts';
 import { sortBy } from '../../foundation/sort.ts';
@@ -85,7 +91,11 @@ export function chooseWorkloads(
   const filters = { namespaces: choice.namespaces, kinds: choice.kinds, findings: choice.findings };
   const ownPods = waitingPods.filter(({ namespace }) => choice.namespaces.includes(namespace));
   const findings = kinds.length + choice.findings.length === 0 ? pendingFindings(review, ownPods) : [];
-  return { ...selection, filters, nodes, cluster: { ...review.cluster, findings } };
+  const classes = new Set(chosen.flatMap(({ pods }) => pods.map(({ pod }) => pod.priorityClass)));
+  const findingGaps = sentences(
+    unmappedClassesGap(review.unmappedClasses.filter((name) => classes.has(name))),
+  );
+  return { ...selection, filters, findingGaps, nodes, cluster: { ...review.cluster, findings } };
 }
 
 function pendingFindings(

@@ -142,7 +142,8 @@ export function reviewHead(review: ScopedReview) {
         `${workloads.length} of ${count(matching.length, 'workload')} shown: these alone free ${freed} and add ${added}.`,
       scope === undefined && memoryText(cluster),
       scope === undefined && packingText(cluster),
-      aboveLimit > 0 && `${aboveLimitText(aboveLimit)} --patch --raise-limits prints both changes.`,
+      aboveLimit > 0 &&
+        `${aboveLimitText(aboveLimit)}${review.source === 'snapshot' ? '' : ' For patches that do, use --patch --raise-limits.'}`,
       low > 0 &&
         `${count(low, 'recommendation')} with low confidence, because the history is short: they may rise.`,
       changes.some((bytes) => bytes > 0) && resizeText,

@@ -150,7 +150,7 @@ const columns: readonly Column<WorkloadRow>[] = [
   {
     label: 'Recommended',
     kind: 'number',
-    width: '118px',
+    width: '130px',
     value: (row) => row.recommendedRequestBytes,
     // In the unit of manifests, to be copied.
     cell: ({ recommendedRequestBytes: bytes, noRecommendation, limitToRaiseBytes }) =>

@@ -15,7 +15,13 @@ import { app, mi, reviewOf, settings } from './sample-review.ts';
 const pods = [
   podOf({ namespace: 'payments', name: 'api', requestBytes: mi(415), usageBytes: mi(90) }),
   podOf({ namespace: 'payments', name: 'mailer', requestBytes: mi(50), usageBytes: mi(90) }),
-  podOf({ namespace: 'shop', name: 'cart', requestBytes: mi(900), usageBytes: mi(90) }),
+  podOf({
+    namespace: 'shop',
+    name: 'cart',
+    priorityClass: 'gold',
+    requestBytes: mi(900),
+    usageBytes: mi(90),
+  }),
 ];
 const unlimited = snapshotOf([nodeOf({ pods })], { peaks: { api: mi(100), mailer: mi(100), cart: mi(100) } });
 const snapshot = {
@@ -61,6 +67,13 @@ describe("a team's report", () => {
     };
     expect(reviewDocument(reportOf({ top: 1, sort: 'name' }), 0).totals).toEqual(totals);
     expect(workloadListOf(snapshot, { namespace: 'payments' }).totals).toEqual(totals);
+  });
+
+  test('names only the unknown priority classes of its own pods', () => {
+    const gapsIn = (name: string) =>
+      chooseWorkloads({ ...review, unmappedClasses: ['gold'] }, choiceOf({ namespace: [name] })).findingGaps;
+    expect(gapsIn('payments')).toEqual([]);
+    expect(gapsIn('shop')).toEqual([expect.stringContaining('values: gold.')]);
   });
 
   test('says so if nothing matches', () => {

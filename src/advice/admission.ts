@@ -1,7 +1,9 @@
 /** Places the pods of manifests together, and predicts evictions on their nodes. */
+
 import type { Pod, WorkloadKey } from '../cluster/pod.ts';
-import { type PodScheduling, type SchedulingFacts, snapshotScheduling } from '../cluster/scheduling.ts';
+import type { PodScheduling, SchedulingFacts } from '../cluster/scheduling.ts';
 import { groupBy, valueAt } from '../foundation/maps.ts';
+import { keptScheduling } from '../ranking/kept-scheduling.ts';
 import type { RankedNode, RankedPod } from '../ranking/snapshot.ts';
 import { type HostOutcome, leastHeadroomFirst, simulateArrivals } from './placement/host-outcome.ts';
 import {
@@ -77,7 +79,7 @@ function ownerOf({ namespace, workload }: Pod): string {
 export function admitWorkloads(
   nodes: readonly RankedNode[],
   workloads: readonly WantedWorkload[],
-  facts: SchedulingFacts = snapshotScheduling,
+  facts: SchedulingFacts = keptScheduling(nodes),
 ): readonly Admission[] {
   const running = groupBy(
     nodes.flatMap(({ pods }) => pods),
@@ -218,6 +220,7 @@ function newPods(
 function daemonNodes(scheduling: PodScheduling, { nodes, facts, current }: Surroundings): readonly string[] {
   const occupied = new Set(current.map(({ pod }) => pod.node));
   const isChosen = ({ node }: RankedNode): boolean => {
+    if (node.notReady !== undefined) return false;
     const known = facts.ofNode(node);
     const isUncertain =
       known.taints === undefined || (known.labels === undefined && selectsNodes(scheduling));

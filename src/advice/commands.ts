@@ -112,6 +112,8 @@ function canResize({ ranked: { pod }, node: { node } }: FoundPod, change: Reques
 }
 
 function resizeRestarts({ spec, containers }: RequestChange): string {
+  if (spec.isResizePolicyUnknown)
+    return 'restarts a container only if its resizePolicy says so, which is unknown';
   const changed = listContainers(spec)
     .map(({ container }) => container)
     .filter(({ name }) => containers.some((one) => one.name === name));

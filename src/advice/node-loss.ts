@@ -1,8 +1,9 @@
 /** Where the pods of lost nodes start again, and which pods are evicted there. */
 
 import type { Pod } from '../cluster/pod.ts';
-import { type SchedulingFacts, snapshotScheduling } from '../cluster/scheduling.ts';
+import type { SchedulingFacts } from '../cluster/scheduling.ts';
 import { isCriticalPod } from '../kubelet/critical.ts';
+import { keptScheduling } from '../ranking/kept-scheduling.ts';
 import type { RankedNode } from '../ranking/snapshot.ts';
 import {
   type HostOutcome,
@@ -33,7 +34,7 @@ export interface NodeLoss extends Move, PlacementLimits {
 export function loseNodes(
   nodes: readonly RankedNode[],
   lost: readonly RankedNode[],
-  facts: SchedulingFacts = snapshotScheduling,
+  facts: SchedulingFacts = keptScheduling(nodes),
 ): NodeLoss {
   const pods = lost.flatMap(movingPods);
   return {
@@ -71,7 +72,8 @@ function recreatedPods(node: RankedNode, facts: SchedulingFacts): readonly NewPo
     .filter(isOwned)
     .map((pod) => {
       const known = facts.ofPod(pod);
-      return { pod, scheduling: known.rules === undefined ? withTolerations(known, tolerations) : known };
+      const scheduling = known.rules === undefined ? withTolerations(known, tolerations) : known;
+      return { pod, scheduling, needsWindows: node.node.platform === 'windows' };
     });
 }
 
@@ -99,8 +101,9 @@ export function countSpareNodes(all: readonly RankedNode[]): number | undefined 
     .filter(({ bytes }) => bytes > 0)
     .sort((a, b) => b.bytes - a.bytes)
     .map(({ node }) => node);
+  const facts = keptScheduling(nodes);
   const isSafe = (count: number): boolean => {
-    const { hosts, pending } = movePods(nodes, fullestFirst.slice(0, count), snapshotScheduling);
+    const { hosts, pending } = movePods(nodes, fullestFirst.slice(0, count), facts);
     if (hosts.some(({ isOutOfMemory }) => isOutOfMemory)) return false;
     return [...pending, ...hosts.flatMap(({ evicted }) => evicted)].every((pod) => !isPrioritized(pod));
   };

@@ -12,6 +12,8 @@ import { type ContainerChange, containersPatch, type PodSpecPatch, podLevelPatch
 export interface MeasuredSpec extends PodSpec {
   /** Working set in bytes by container name, if the source has it. */
   readonly containerUsage?: ReadonlyMap<string, number>;
+  /** No series has it. */
+  readonly isResizePolicyUnknown?: boolean;
 }
 
 export interface RequestChange {
@@ -19,7 +21,7 @@ export interface RequestChange {
   readonly containers: readonly ContainerChange[];
   readonly patch: PodSpecPatch;
   /** With the change applied. */
-  readonly spec: PodSpec;
+  readonly spec: MeasuredSpec;
   /** True if there are several containers, and it is unknown which of them uses the memory. */
   readonly isSplitByRequests: boolean;
 }

@@ -4,14 +4,17 @@ import type { RankedNode } from '../ranking/snapshot.ts';
 import type { CommandContext } from './command-context.ts';
 
 /** Names the nodes whose predicted evictions depend on the default memory threshold. */
-export function noteAssumedThreshold(nodes: readonly RankedNode[], context: CommandContext): void {
+export function assumedThresholdText(nodes: readonly RankedNode[]): string | undefined {
   const assumed = nodes.filter(
     ({ thresholdSource, node }) => thresholdSource === 'default' && node.platform === undefined,
   );
   const bytes = assumed[0]?.thresholdBytes;
-  if (bytes === undefined) return;
+  if (bytes === undefined) return undefined;
   const names = enumerate(assumed.map(({ node }) => fullName(node)));
-  context.note(
-    `the memory threshold is assumed to be the default, ${size(bytes)}, on ${names} (set it with --kubelet.memory-threshold)`,
-  );
+  return `the memory threshold is assumed to be the default, ${size(bytes)}, on ${names} (set it with --kubelet.memory-threshold)`;
+}
+
+export function noteAssumedThreshold(nodes: readonly RankedNode[], context: CommandContext): void {
+  const text = assumedThresholdText(nodes);
+  if (text !== undefined) context.note(text);
 }

@@ -6,7 +6,7 @@ import type { Taint } from '../kubernetes/scheduling-rules.ts';
 import type { Sample } from '../prometheus/client.ts';
 import type { NodeRestrictions } from './cluster.ts';
 import { clusterOf, clustersOf, generationKey, joinKey } from './keys.ts';
-import { amountOf, type SchedulingFacts, snapshotScheduling } from './scheduling.ts';
+import { amountOf, restrictionScheduling, type SchedulingFacts } from './scheduling.ts';
 
 function byNode({
   samples,
@@ -40,19 +40,23 @@ export function restrictionLookup({
   };
 }
 
-/** The facts of a snapshot, and CPU. */
+export function nodesWithCpu({ keys, allocatable }: Omit<CpuSamples, 'requests'>): SchedulingFacts['ofNode'] {
+  const ofNodes = byNode({ samples: allocatable, keys });
+  return (node) => {
+    const known = restrictionScheduling.ofNode(node);
+    const cores = ofNodes.get(joinKey(node.cluster, node.name))?.[0]?.value;
+    if (cores === undefined) return known;
+    return { ...known, allocatable: new Map(known.allocatable).set('cpu', amountOf('cpu', cores)) };
+  };
+}
+
+/** The restrictions of nodes, and CPU. */
 export function schedulingWithCpu({ keys, allocatable, requests }: CpuSamples): SchedulingFacts {
   // The CPU of a node says nothing without the requests of its pods.
-  if (requests.length === 0) return snapshotScheduling;
+  if (requests.length === 0) return restrictionScheduling;
   const ofPods = new Map(requests.map((sample) => [generationKey(sample, keys), sample.value]));
-  const ofNodes = byNode({ samples: allocatable, keys });
   return {
-    ofNode(node) {
-      const known = snapshotScheduling.ofNode(node);
-      const cores = ofNodes.get(joinKey(node.cluster, node.name))?.[0]?.value;
-      if (cores === undefined) return known;
-      return { ...known, allocatable: new Map(known.allocatable).set('cpu', amountOf('cpu', cores)) };
-    },
+    ofNode: nodesWithCpu({ keys, allocatable }),
     ofPod({ cluster, namespace, name, uid }) {
       const cores = ofPods.get(joinKey(cluster, namespace, name, uid)) ?? 0;
       return { requests: new Map([['cpu', amountOf('cpu', cores)]]) };

@@ -31,10 +31,23 @@ export interface SchedulingFacts {
   ofPod(pod: Pod): PodScheduling;
 }
 
+export type KeptAmounts = Readonly<Record<string, number>>;
+
+export interface KeptPodScheduling extends Omit<PodScheduling, 'requests'> {
+  readonly requests?: KeptAmounts | undefined;
+}
+
+/** What a snapshot may keep of a node in addition to its restrictions. */
+export interface KeptScheduling extends Pick<NodeScheduling, 'listsAllResources' | 'labels'> {
+  readonly allocatable: KeptAmounts | undefined;
+  /** In the order of the node's ranked pods. */
+  readonly pods: readonly KeptPodScheduling[];
+}
+
 const unknown = Object.freeze({});
 
-/** What a snapshot alone knows. */
-export const snapshotScheduling: SchedulingFacts = {
+/** Only the restrictions of nodes, which every source reads. */
+export const restrictionScheduling: SchedulingFacts = {
   ofNode({ restrictions }) {
     const { maxPods, isCordoned, taints } = restrictions ?? {};
     return {
@@ -75,7 +88,7 @@ function nodeScheduling({ scheduling: { allocatable, ...rest } }: KubernetesNode
   return { ...rest, allocatable: amountsOf(allocatable), listsAllResources };
 }
 
-/** The part that a snapshot keeps. */
+/** The part that every snapshot has. */
 export function nodeRestrictions(object: KubernetesNode): NodeRestrictions {
   const { allocatable, isCordoned, taints } = nodeScheduling(object);
   return { maxPods: allocatable?.get('pods'), isCordoned, taints };

@@ -31,13 +31,18 @@ export interface CpuSamples {
   readonly requests: readonly Sample[];
 }
 
-/** Not part of a refresh, because it has a series for each pod. @throws PrometheusError */
+/** @throws PrometheusError */
+export function collectNodeCpu(question: Question): Promise<readonly Sample[]> {
+  return askSamples('node_cpu', detailInputs.node_cpu.sources[0].query(question.scope), question);
+}
+
+/** Not part of every refresh, because it has a series for each pod. @throws PrometheusError */
 export async function collectCpu(question: Question): Promise<CpuSamples> {
   const { scope } = question;
   const keys = scope.labels.ksm;
   const metric = 'kube_pod_container_resource_requests';
   const [allocatable, requests] = await Promise.all([
-    askSamples('node_cpu', detailInputs.node_cpu.sources[0].query(scope), question),
+    collectNodeCpu(question),
     askInParts(keys.pod, (matchers) => {
       const containers = highest(narrow(scope, matchers), metric, ofContainer, 'resource="cpu"');
       return askSamples('pod_cpu_request', sumBy(labelNames(keys, ofPod), containers), question);

@@ -7,7 +7,7 @@ import { DocumentError, parseObject } from './documents.ts';
 import { resourceMistake } from './manifest-resources.ts';
 import { type KubernetesPod, kinds, list, optional, priority } from './objects.ts';
 import { mayStartPods } from './podless-kinds.ts';
-import { unevaluatedRules } from './scheduling-rules.ts';
+import { needsWindows, unevaluatedRules } from './scheduling-rules.ts';
 
 export interface ManifestObject {
   readonly namespace: string;
@@ -151,13 +151,14 @@ function readObject(object: unknown, defaultNamespace: string, file: string): Pa
     kind === 'Pod'
       ? { replicas: 1, ...readTemplate(parseObject(object, template, [kind]), named) }
       : readController(object, named);
+  if (pods?.isForWindows) return skip('Windows nodes are not simulated');
   if (pods !== undefined) return { workloads: [{ ...named, ...pods, isUnnamed: !metadata?.name }] };
   // Custom resources reuse these kinds with other fields, such as the Job of Volcano.
   if (apiVersion?.includes('.')) return skip('it has no pod template');
   throw new DocumentError(`${kind} ${named.name} has no pod template`);
 }
 
-type TemplateFacts = Pick<ManifestWorkload, 'pod' | 'uncheckedRules'>;
+type TemplateFacts = Pick<ManifestWorkload, 'pod' | 'uncheckedRules'> & { readonly isForWindows: boolean };
 type ControllerFacts = TemplateFacts & Pick<ManifestWorkload, 'replicas'>;
 
 /** Undefined if there is no pod template. */
@@ -165,11 +166,11 @@ function readController(object: unknown, named: ManifestObject): ControllerFacts
   const { spec: own } = parseObject(object, workload, [named.kind]);
   const spec = own.jobTemplate?.spec ?? own;
   if (spec.template === undefined) return undefined;
-  const { pod, uncheckedRules } = readTemplate(spec.template, named);
+  const { uncheckedRules, ...facts } = readTemplate(spec.template, named);
   const claims = spec.volumeClaimTemplates.length > 0 ? ['volume claims'] : [];
   const atOnce = spec.parallelism && Math.min(spec.parallelism, spec.completions ?? spec.parallelism);
   return {
-    pod,
+    ...facts,
     replicas: spec.replicas ?? atOnce,
     uncheckedRules: [...new Set([...uncheckedRules, ...claims])],
   };
@@ -185,6 +186,7 @@ function readTemplate(
   if (mistake !== undefined) throw new DocumentError(`${kind} ${name}: ${mistake}`);
   return {
     pod,
+    isForWindows: parseObject(spec, needsWindows, [kind, name, 'spec']),
     uncheckedRules: parseObject(spec, unevaluatedRules, [kind, name, 'spec']),
   };
 }

@@ -77,6 +77,22 @@ export function schedulingRules({
   };
 }
 
+const osLabel = 'kubernetes.io/os';
+
+/** Whether a pod's spec allows only Windows nodes. */
+export const needsWindows = ruleFields
+  .extend({ os: z.object({ name: text }).nullish() })
+  .transform((spec): boolean => {
+    const { nodeSelector, nodeTerms = [] } = schedulingRules(spec);
+    const isWindows = ({ key, operator, values }: Requirement): boolean =>
+      key === osLabel && operator === 'In' && values?.join() === 'windows';
+    return (
+      spec.os?.name === 'windows' ||
+      nodeSelector?.[osLabel] === 'windows' ||
+      (nodeTerms.length > 0 && nodeTerms.every(({ matchExpressions }) => matchExpressions?.some(isWindows)))
+    );
+  });
+
 const entries = z.array(z.looseObject({})).nullish();
 
 /** Names the rules of a pod's spec that may keep it from starting, and that placement doesn't evaluate. */

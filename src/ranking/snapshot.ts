@@ -1,6 +1,7 @@
 import type { Node } from '../cluster/cluster.ts';
 import type { Pod, WorkloadKey } from '../cluster/pod.ts';
 import type { InputProblem } from '../cluster/problem.ts';
+import type { KeptScheduling } from '../cluster/scheduling.ts';
 import type { Headroom } from '../kubelet/headroom.ts';
 import type { ComparatorGroup, Standing } from '../kubelet/rank.ts';
 import type { LeakTrend } from './leaks.ts';
@@ -58,6 +59,8 @@ export interface RankedNode {
   readonly softPressureThresholds?: Readonly<ByPressureSignal<number>> | undefined;
   /** Read it with `pressureSourceOf`. */
   readonly pressureSource?: ThresholdSource | undefined;
+  /** Read it with `keptScheduling`. */
+  readonly scheduling?: KeptScheduling | undefined;
   // The remaining fields are about memory.
   /** True if usage and requests are known, so that the order can be trusted. */
   readonly complete: boolean;

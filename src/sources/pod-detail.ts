@@ -1,12 +1,15 @@
 import NodeCache from 'node-cache';
+import type { MeasuredSpec } from '../advice/request-change.ts';
 import { joinKey } from '../cluster/keys.ts';
 import type { Pod } from '../cluster/pod.ts';
 import { buildPodDetail, type PodDetail } from '../cluster/pod-detail.ts';
 import { describeError, EvictrankError } from '../foundation/errors.ts';
 import type { Clock } from '../foundation/time.ts';
-import type { Backend } from '../inputs/ask-in-parts.ts';
+import type { Backend, Question } from '../inputs/ask-in-parts.ts';
 import { collectPodDetail } from '../inputs/collect.ts';
-import { isCanceled } from '../prometheus/failures.ts';
+import { collectContainerUsage } from '../inputs/container-usage.ts';
+import { listContainers, type PodSpec } from '../kubelet/pod-spec.ts';
+import { isCanceled, PrometheusError } from '../prometheus/failures.ts';
 
 /** The containers of a pod, or a sentence that explains why they are unknown. */
 export type PodDetailOutcome = PodDetail | { readonly unavailable: string };
@@ -22,13 +25,27 @@ export async function askForPodDetail(pod: Pod, backend: PodDetailBackend): Prom
   const { client, scope, clock, timeoutMs = 5_000 } = backend;
   try {
     const signal = AbortSignal.timeout(timeoutMs);
-    return buildPodDetail(await collectPodDetail({ client, scope, pod, timeMs: clock(), signal }));
+    const question = { client, scope, timeMs: clock(), signal };
+    const detail = buildPodDetail(await collectPodDetail({ ...question, pod }));
+    return { ...detail, spec: await measure(detail.spec, pod, question) };
   } catch (error) {
     if (!(error instanceof EvictrankError)) throw error;
     const why = isCanceled(error)
       ? `Prometheus did not answer within ${timeoutMs / 1000} s`
       : describeError(error);
     return { unavailable: `Its containers are not shown: ${why}.` };
+  }
+}
+
+/** Usage decides which of several containers gets a higher request. If it is unknown, the advice says so. */
+async function measure(spec: PodSpec, pod: Pod, question: Question): Promise<MeasuredSpec> {
+  const known = { ...spec, isResizePolicyUnknown: true };
+  if (listContainers(spec).filter(({ kind }) => kind !== 'init').length < 2) return known;
+  try {
+    return { ...known, containerUsage: await collectContainerUsage(pod, question) };
+  } catch (error) {
+    if (error instanceof PrometheusError) return known;
+    throw error;
   }
 }
 

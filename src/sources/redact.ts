@@ -1,4 +1,5 @@
 import type { WorkloadRef } from '../cluster/pod.ts';
+import type { KeptAmounts, KeptScheduling } from '../cluster/scheduling.ts';
 import { valueAt } from '../foundation/maps.ts';
 import { inputCatalogue, inputIds } from '../inputs/catalogue.ts';
 import { minorVersion } from '../kubelet/kubelet-version.ts';
@@ -118,7 +119,14 @@ function replaceNames(snapshot: Snapshot, replace: (kind: NameKind, name: string
         }),
         kubeletVersion: node.kubeletVersion && publicVersion(node.kubeletVersion),
       };
-      return withSignalRows({ ...ranked, node: { ...node, ...names }, pods, podCounts: countPods(pods) });
+      const kept = ranked.scheduling && { scheduling: publicScheduling(ranked.scheduling) };
+      return withSignalRows({
+        ...ranked,
+        ...kept,
+        node: { ...node, ...names },
+        pods,
+        podCounts: countPods(pods),
+      });
     }),
     workloads: snapshot.workloads.map((one) => ({
       ...one,
@@ -128,6 +136,18 @@ function replaceNames(snapshot: Snapshot, replace: (kind: NameKind, name: string
       ...one,
       priorityClass: known('class', one.priorityClass),
     })),
+  };
+}
+
+const publicResources: ReadonlySet<string> = new Set(['cpu', 'memory', 'pods', 'ephemeral-storage']);
+
+/** Labels, rules and custom resources become unknown. With pseudonyms, no manifest would match them. */
+function publicScheduling({ allocatable, pods }: KeptScheduling): KeptScheduling {
+  const publicOf = (amounts: KeptAmounts | undefined): KeptAmounts | undefined =>
+    amounts && Object.fromEntries(Object.entries(amounts).filter(([name]) => publicResources.has(name)));
+  return {
+    allocatable: publicOf(allocatable),
+    pods: pods.map(({ requests }) => ({ requests: publicOf(requests) })),
   };
 }
 

@@ -8,6 +8,7 @@ import { createPodSpecWatch } from '../kubernetes/pod-spec-watch.ts';
 import type { Snapshot } from '../ranking/snapshot.ts';
 import { createHourlyWindow } from '../window/hourly-window.ts';
 import { type SavedWindowKeeper, withWindowFile } from '../window/saved-window.ts';
+import { createCpuKeeper } from './cpu-keeper.ts';
 import { createPipeline, type Pipeline } from './pipeline.ts';
 import { refreshOnce, type StageTimes } from './refresh.ts';
 
@@ -33,13 +34,18 @@ export function createRefresher(config: Config, backend: Backend, logger: Logger
   const readPodSpecs = config.kubernetesPodSpecs
     ? createPodSpecWatch(serviceAccountConnection(process.env, { timeoutMs: podPageMs }))
     : undefined;
+  const withCpu = createCpuKeeper(backend);
   const kept = { collect: createInputCollector(), knownPods: createKnownPods() };
   return {
     window,
     pastParts,
     async refresh(evaluatedAtMs, stages) {
       const podSpecs = await readPodSpecs?.();
-      return refreshOnce({ ...(await nextParts()), ...kept, podSpecs, stages }, evaluatedAtMs);
+      const snapshot = await refreshOnce(
+        { ...(await nextParts()), ...kept, podSpecs, stages },
+        evaluatedAtMs,
+      );
+      return withCpu(snapshot);
     },
   };
 }

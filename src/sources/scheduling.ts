@@ -1,6 +1,7 @@
-import { objectScheduling, type SchedulingFacts, snapshotScheduling } from '../cluster/scheduling.ts';
+import { objectScheduling, type SchedulingFacts } from '../cluster/scheduling.ts';
 import { schedulingWithCpu } from '../cluster/scheduling-series.ts';
 import { collectCpu } from '../inputs/scheduling-inputs.ts';
+import { keptScheduling } from '../ranking/kept-scheduling.ts';
 import { withPrometheus } from './prometheus.ts';
 import type { Loaded, Source, SourceContext } from './source.ts';
 
@@ -11,7 +12,7 @@ export async function readScheduling(
   { withProgress }: SourceContext,
 ): Promise<SchedulingFacts> {
   if (kubernetes !== undefined) return objectScheduling(kubernetes);
-  if (source.kind !== 'prometheus') return snapshotScheduling;
+  if (source.kind !== 'prometheus') return keptScheduling(snapshot.nodes);
   return withPrometheus(source.config, withProgress, async (backend) =>
     schedulingWithCpu(await collectCpu({ ...backend, timeMs: snapshot.evaluatedAtMs })),
   );

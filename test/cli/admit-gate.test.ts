@@ -151,6 +151,14 @@ describe('kinds', () => {
   });
 });
 
+test.each(['markdown', 'json'])('names an assumed threshold in %s', async (format) => {
+  const flags = [...oneNode, '-o', format];
+  expect((await admit([cart], flags)).stdout).toContain('threshold is assumed to be the default');
+  expect((await admit([cart], [...flags, '--kubelet.memory-threshold=50Mi'])).stdout).not.toContain(
+    'threshold',
+  );
+});
+
 describe('node pools', () => {
   const selecting = { nodeSelector: { pool: 'web' } };
   const pools = clusterFlags(session, [
@@ -190,6 +198,34 @@ describe('node pools', () => {
       'insufficient memory (2 nodes), cordon (1 node), taint taint_1 (1 node).',
     );
   });
+
+  test('a snapshot places pods as its source does', async () => {
+    const saved = [
+      `--snapshot=${session.file('all.json', (await session.run('snapshot', '-', ...pools)).stdout)}`,
+    ];
+    const wanted = [workload('cart', { ...selecting, containers: containers(1, 1, '3') })];
+    expect(await rowsOf(wanted, saved)).toEqual(await rowsOf(wanted, pools));
+    expect((await session.run('lose-node', 'web', ...saved)).stdout).toContain('node selector (1 node)');
+
+    const { stdout } = await session.run('snapshot', '-', '--redact', ...saved);
+    expect(stdout).not.toMatch(/pool|web/);
+    const { rows } = await rowsOf(wanted, [`--snapshot=${session.file('redacted.json', stdout)}`]);
+    expect(rows[0].obstacles[0]).toEqual({ reason: 'insufficient cpu', nodes: 2 });
+    expect(rows[0].unknownFacts).toContain('node labels');
+  });
+
+  test('a node that is not ready gets no pod, even without a taint', async () => {
+    const down = clusterFlags(session, [{ name: 'down', conditions: [{ type: 'Ready', status: 'False' }] }]);
+    expect((await admit([cart], down)).stdout).toContain('Ruled out by: not ready (1 node).');
+  });
+
+  test.each([{ os: { name: 'windows' } }, { nodeSelector: { 'kubernetes.io/os': 'windows' } }])(
+    'a pod with %j does not pass on Linux nodes',
+    async (rule) => {
+      const { rows } = await rowsOf([workload('iis', { ...rule, containers: containers(1) })], pools);
+      expect(rows).toMatchObject([{ verdict: 'not_checked', reason: 'Windows nodes are not simulated' }]);
+    },
+  );
 
   test('lose-node keeps a pod in its pool', async () => {
     expect((await session.run('lose-node', 'web', ...pools)).stdout).toContain(

@@ -15,6 +15,7 @@ interface TestNode {
   readonly name: string;
   readonly labels?: object;
   readonly spec?: object;
+  readonly conditions?: readonly object[];
   readonly pods?: readonly RunningPod[];
 }
 
@@ -45,10 +46,10 @@ let clusters = 0;
 export function clusterFlags(session: Session, nodes: readonly TestNode[]): string[] {
   const id = ++clusters;
   const status = { capacity: { memory: '4096Mi' }, allocatable: { memory: '3996Mi', cpu: '2', pods: '110' } };
-  const nodeItems = nodes.map(({ name, labels = {}, spec = {} }) => ({
+  const nodeItems = nodes.map(({ name, labels = {}, spec = {}, conditions }) => ({
     metadata: { name, labels },
     spec,
-    status,
+    status: { ...status, conditions },
   }));
   const podItems = nodes.flatMap(({ name: nodeName, pods = [] }) =>
     pods.map(({ name, request, metadata, spec }) => ({

@@ -15,6 +15,7 @@ export interface NewPod {
   readonly scheduling: PodScheduling;
   /** The only node that it may start on, as in a DaemonSet. */
   readonly nodeName?: string | undefined;
+  readonly needsWindows?: boolean;
 }
 
 export interface Obstacle {
@@ -154,10 +155,13 @@ function reserve(host: Host, pod: Pod, scheduling: PodScheduling): void {
 type ObstacleOn = (host: Host) => string | undefined;
 
 function hostObstacle(host: Host, one: NewPod): string | undefined {
-  const { name, cluster } = host.node.node;
+  const { name, cluster, notReady, platform } = host.node.node;
   if (cluster !== one.pod.cluster) return 'other cluster';
   const obstacle = nodeObstacle(name, host.scheduling, one.scheduling);
   if (obstacle !== undefined) return obstacle;
+  // Its taint may be unknown or tolerated, but no pod starts there either way.
+  if (notReady !== undefined) return 'not ready';
+  if ((one.needsWindows ?? false) !== (platform === 'windows')) return 'operating system';
   if (host.seemsReserved && one.nodeName === undefined) return 'assumed taint';
   return host.isKnown ? resourceObstacle(host, one) : 'missing memory data';
 }

@@ -4,6 +4,7 @@ import { quantityToNumber } from '../../foundation/quantity.ts';
 import { cgroupRequest } from '../../kubelet/request.ts';
 import type { Recommendation } from '../../ranking/recommendation.ts';
 import type { RankedNode, RankedPod } from '../../ranking/snapshot.ts';
+import { nodePools } from '../placement/node-pools.ts';
 import type { ReviewFacts } from './workload-sizing.ts';
 
 /**
@@ -37,16 +38,24 @@ export function estimateNodes(
       requestBytes === undefined ? [] : own.map(({ pod }) => [pod, requestBytes] as const),
     ),
   );
+  const members = nodePools(nodes).flatMap(({ nodes: own, reaches }, pool) =>
+    own.map((ranked) => ({ ...ranked, pool, reaches })),
+  );
   const pack = (bytesOf: (pod: Pod) => number | undefined): Packing => {
     const demandOf = (pod: Pod) => ({ memoryBytes: bytesOf(pod) ?? 0, cpuCores: coresOf(pod) ?? 0 });
-    const rooms = nodes.map(({ node, pods: own }) => {
+    const rooms = members.map(({ node, pods: own, pool }) => {
       const taken = own.filter(({ pod }) => isOfNode(pod)).map(({ pod }) => demandOf(pod));
       return {
+        pool,
+        pods: (node.restrictions?.maxPods ?? Infinity) - taken.length,
         memoryBytes: taken.reduce((left, { memoryBytes }) => left - memoryBytes, node.allocatableBytes ?? 0),
         cpuCores: taken.reduce((left, { cpuCores }) => left - cpuCores, facts.nodeCpuCores(node) ?? 0),
       };
     });
-    return packFirstFit(pods.filter((pod) => !isOfNode(pod)).map(demandOf), rooms);
+    const demands = members.flatMap(({ pods: own, reaches }) =>
+      own.flatMap(({ pod }) => (isOfNode(pod) ? [] : { ...demandOf(pod), reaches })),
+    );
+    return packFirstFit(demands, rooms);
   };
   return { now: pack(memoryOf), recommended: pack((pod) => recommended.get(pod) ?? memoryOf(pod)) };
 }
@@ -81,9 +90,20 @@ export function isOfNode({ workload, isStatic }: Pod): boolean {
 }
 
 /** What a pod requests, or what a node has left. */
-interface Room {
+interface Amounts {
   readonly memoryBytes: number;
   readonly cpuCores: number;
+}
+
+interface Room extends Amounts {
+  /** Undefined = any number. */
+  readonly pods?: number;
+  readonly pool?: number;
+}
+
+interface Demand extends Amounts {
+  /** Undefined = all pools. */
+  readonly reaches?: ReadonlySet<number>;
 }
 
 interface Packing {
@@ -94,19 +114,26 @@ interface Packing {
 
 /**
  * How many of the nodes the pods need: first fit, the largest pods and nodes first. This is an estimate, not a bound: affinity,
- * taints, topology and volumes are ignored, and a better packing may need fewer nodes.
+ * selectors, topology and volumes are ignored, and a better packing may need fewer nodes.
  */
-export function packFirstFit(pods: readonly Room[], nodes: readonly Room[]): Packing {
+export function packFirstFit(pods: readonly Demand[], nodes: readonly Room[]): Packing {
   const rooms = nodes.toSorted((a, b) => b.memoryBytes - a.memoryBytes || b.cpuCores - a.cpuCores);
   // Typed arrays, because the largest clusters need a billion comparisons.
   const memoryBytes = Float64Array.from(rooms, (room) => room.memoryBytes);
   const cpuCores = Float64Array.from(rooms, (room) => room.cpuCores);
+  const freePods = Float64Array.from(rooms, (room) => room.pods ?? Infinity);
   const used = new Set<number>();
   let unplaced = 0;
   for (const pod of pods.toSorted((a, b) => b.memoryBytes - a.memoryBytes)) {
     const { memoryBytes: neededBytes, cpuCores: neededCores } = pod;
     let room = 0;
-    while ((memoryBytes[room] ?? Infinity) < neededBytes || (cpuCores[room] ?? Infinity) < neededCores)
+    while (
+      room < rooms.length &&
+      ((memoryBytes[room] ?? 0) < neededBytes ||
+        (cpuCores[room] ?? 0) < neededCores ||
+        (freePods[room] ?? 0) < 1 ||
+        pod.reaches?.has(rooms[room]?.pool ?? 0) === false)
+    )
       room++;
     if (room === rooms.length) {
       unplaced++;
@@ -114,6 +141,7 @@ export function packFirstFit(pods: readonly Room[], nodes: readonly Room[]): Pac
     }
     memoryBytes[room] = (memoryBytes[room] ?? 0) - pod.memoryBytes;
     cpuCores[room] = (cpuCores[room] ?? 0) - pod.cpuCores;
+    freePods[room] = (freePods[room] ?? 0) - 1;
     used.add(room);
   }
   return { nodes: used.size, unplaced };

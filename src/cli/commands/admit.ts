@@ -1,9 +1,10 @@
 import type { Command } from 'commander';
 import { type Admission, admitWorkloads } from '../../advice/admission.ts';
 import { wantedWorkloads } from '../../advice/wanted-workloads.ts';
+import { sentences } from '../../advice/wording.ts';
 import { readManifests } from '../../kubernetes/manifest-files.ts';
 import { clustersIn } from '../../ranking/snapshot.ts';
-import { noteAssumedThreshold } from '../assumed-threshold.ts';
+import { assumedThresholdText, noteAssumedThreshold } from '../assumed-threshold.ts';
 import { addExamples, type CommandContext } from '../command-context.ts';
 import { loadForPlacement, requireHosts } from '../load-placement.ts';
 import { noteProblems } from '../load-source.ts';
@@ -59,7 +60,8 @@ Exit code 1: a pod would be evicted or OOM-killed, a new one fits on no node, or
       context.markFailed();
     }
     const [cluster] = clustersIn(snapshot.nodes);
-    const formats = admissionFormats(admissions, manifests.unchecked);
+    const assumptions = sentences(assumedThresholdText(snapshot.nodes));
+    const formats = admissionFormats(admissions, manifests.unchecked, assumptions);
     print(context.terminal, given.output, withClusterHead(cluster, formats));
     noteAssumedThreshold(snapshot.nodes, context);
     noteProblems(snapshot, snapshot.nodes, context);

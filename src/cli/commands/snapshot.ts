@@ -1,10 +1,12 @@
 import type { Command } from 'commander';
 import packageFile from '../../../package.json' with { type: 'json' };
 import { count } from '../../advice/wording.ts';
+import { withScheduling } from '../../ranking/kept-scheduling.ts';
 import { redactSnapshot } from '../../sources/redact.ts';
+import { readScheduling } from '../../sources/scheduling.ts';
 import { serializeSnapshot, writeSnapshotFile } from '../../sources/snapshot-file.ts';
 import { addExamples, type CommandContext } from '../command-context.ts';
-import { load, noteProblems } from '../load-source.ts';
+import { load, noteProblems, sourceContext } from '../load-source.ts';
 import { addSourceOptions, chooseSource, type SourceOptions } from '../source-options.ts';
 
 interface SnapshotOptions extends SourceOptions {
@@ -25,8 +27,9 @@ export function define(command: Command, context: CommandContext): void {
   command.action(async (file: string, given: SnapshotOptions) => {
     const source = chooseSource(given, context.terminal.environment);
     const loaded = await load(source, context, { needsWindow: true });
+    const scheduling = await readScheduling(source, loaded, sourceContext(context));
     // The file is shared with others, so it has no local paths or user names.
-    const { kubectlFlags: _local, ...snapshot } = loaded.snapshot;
+    const { kubectlFlags: _local, ...snapshot } = withScheduling(loaded.snapshot, scheduling);
     noteProblems(snapshot, snapshot.nodes, context);
     const written = given.redact === true ? redactSnapshot(snapshot) : snapshot;
     const text = serializeSnapshot(written, packageFile.version);

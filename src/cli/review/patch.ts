@@ -109,7 +109,7 @@ function notesOf({ review, requestBytes, newRequestBytes, own, injected }: Revie
   if (own.length === 0)
     return [
       title,
-      'its containers are unknown, or it has pod-level resources: set it by hand, or use --kubernetes.pod-specs',
+      'its containers are unknown, or it has pod-level resources: set it by hand, or use --kubernetes.pod-specs=true',
       ...left,
     ];
   return [

@@ -5,20 +5,25 @@ import type { UncheckedObject } from '../../kubernetes/manifests.ts';
 import { type Answer, dataFormats, findingFormats, joinFindings } from '../terminal/output.ts';
 import { estimateNotes, hostColumns, obstaclesText } from './lose-node.ts';
 
+/** @param assumptions for the formats that are read without standard error. */
 export function admissionFormats(
   admissions: readonly Admission[],
   unchecked: readonly UncheckedObject[],
+  assumptions: readonly string[],
 ): Answer {
   const isAlone = admissions.length === 1;
+  const findings = [
+    ...admissions.map((admission) => workloadFinding(admission, isAlone)),
+    ...unchecked.map(({ kind, name, reason }) =>
+      findingFormats({ head: `${kind} ${name}: not checked (${reason}).` }),
+    ),
+    ...(isAlone ? [] : totalFindings(admissions)),
+  ];
+  const notes = assumptions.map((text) => findingFormats({ head: `Note: ${text}.` }));
   return {
-    ...joinFindings([
-      ...admissions.map((admission) => workloadFinding(admission, isAlone)),
-      ...unchecked.map(({ kind, name, reason }) =>
-        findingFormats({ head: `${kind} ${name}: not checked (${reason}).` }),
-      ),
-      ...(isAlone ? [] : totalFindings(admissions)),
-    ]),
-    ...dataFormats([...admissions, ...unchecked.map(uncheckedRow)]),
+    ...joinFindings([...findings, ...notes]),
+    table: (layout) => joinFindings(findings).table?.(layout) ?? '',
+    ...dataFormats([...admissions, ...unchecked.map(uncheckedRow)].map((row) => ({ ...row, assumptions }))),
   };
 }
 

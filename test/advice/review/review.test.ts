@@ -40,6 +40,16 @@ describe('the number of nodes needed', () => {
     expect(cluster.nodesNeeded?.now).toEqual({ nodes: 2, unplaced: 0 });
   });
 
+  test.each([
+    ['pod counts', { maxPods: 1 }, { nodes: 3, unplaced: 0 }],
+    ['taints', { taints: [{ key: 'gpu', effect: 'NoSchedule' }] }, { nodes: 1, unplaced: 2 }],
+    ['no cordons, which pass', { isCordoned: true }, { nodes: 2, unplaced: 0 }],
+  ])('considers %s', (_what, ofOthers, expected) => {
+    const restrictions = { maxPods: 110, isCordoned: false, taints: [], ...ofOthers };
+    const given = nodes.map((node, i) => (i === 0 ? node : { ...node, restrictions }));
+    expect(review(factsWith({ cpuCores: 2 }), given).cluster.nodesNeeded?.now).toEqual(expected);
+  });
+
   test('assumes that a pod without containers yet is like the others of its workload', () => {
     const { cluster } = review(factsWith({ cpuCores: 2, unknownPods: ['a-4'] }));
     expect(cluster.nodesNeeded?.now).toEqual({ nodes: 2, unplaced: 0 });

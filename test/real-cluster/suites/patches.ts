@@ -78,7 +78,7 @@ export const suite: Suite = {
     );
     // Prometheus must scrape the pods first.
     await delay(20_000);
-    const source = `--prometheus.url=${prometheusUrl} --kubernetes.pod-specs --kubelet.memory-threshold=${thresholdMib}Mi`;
+    const source = `--prometheus.url=${prometheusUrl} --kubernetes.pod-specs=true --kubelet.memory-threshold=${thresholdMib}Mi`;
     const review = await shell(
       cluster,
       `${evictrank} review -n shop -n sized --patch --limits ${source} ${target}`,

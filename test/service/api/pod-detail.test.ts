@@ -61,6 +61,8 @@ describe('with a real Prometheus', () => {
       limit('api', 'cpu', 1),
       limit('api', 'memory', 256 * MIB),
       of('kube_pod_restart_policy', { type: 'OnFailure' }, 1),
+      of('container_memory_working_set_bytes', { container: 'api' }, 200 * MIB),
+      of('container_memory_working_set_bytes', { container: 'mesh' }, 110 * MIB),
       // An earlier pod of the same name.
       of('kube_pod_container_info', { container: 'old', container_id: 'o' }, 1, 'uid-old'),
       request('old', 'memory', 999, 'uid-old'),
@@ -72,6 +74,20 @@ describe('with a real Prometheus', () => {
     ]);
   });
   afterAll(() => prometheus.stop());
+
+  test('the advice knows the usage of containers, but not their resizePolicy', async () => {
+    const calm = podOf({ name: 'calm', priority: -1, requestBytes: 200 * MIB, usageBytes: 100 * MIB });
+    const node = nodeOf({
+      pods: [api, calm],
+      capacityBytes: 1024 * MIB,
+      allocatableBytes: 1000 * MIB,
+      kubeletVersion: 'v1.34.0',
+    });
+    const server = await startApi(snapshotOf([node]), { readPodDetail: readerFor(prometheus.url) });
+    const { text } = await server.get('/api/v1/pods/default/api');
+    expect(text).toContain('if its resizePolicy says so, which is unknown');
+    expect(text).not.toContain('the usage of each container is unknown');
+  });
 
   test('the explanation shows the containers, their class, scores and problems', async () => {
     const readPodDetail = readerFor(prometheus.url);

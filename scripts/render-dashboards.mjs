@@ -62,7 +62,7 @@ const browser = await chromium.launch({
 });
 try {
   mkdirSync(output, { recursive: true });
-  const page = await browser.newPage({ viewport: { width: 1632, height: 2600 }, deviceScaleFactor: 0.7 });
+  const page = await browser.newPage({ viewport: { width: 1632, height: 3400 }, deviceScaleFactor: 0.7 });
   // Grafana's components take a while to load on a busy machine.
   page.setDefaultTimeout(300_000);
   page.on('console', (message) => message.type() === 'error' && console.error(`console: ${message.text()}`));

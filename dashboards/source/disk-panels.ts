@@ -55,7 +55,12 @@ export const nodeDiskPanels = [
     width: 7,
     height: 12,
     unit: 'percentunit',
-    lines: { '{{signal}}': maxBy(`${nodeKey}, signal`, select(metrics.nodeDiskHeadroomRatio.name, onNode)) },
+    lines: {
+      '{{cluster}} {{signal}}': maxBy(
+        `${nodeKey}, signal`,
+        select(metrics.nodeDiskHeadroomRatio.name, onNode),
+      ),
+    },
   }),
   timeSeries({
     title: 'Disk by pod',
@@ -65,7 +70,7 @@ export const nodeDiskPanels = [
     width: 7,
     height: 12,
     unit: 'bytes',
-    lines: { '{{namespace}}/{{pod}}': podValue(metrics.nodeDiskPodUsage, onNode) },
+    lines: { '{{cluster}} {{namespace}}/{{pod}}': podValue(metrics.nodeDiskPodUsage, onNode) },
   }),
   table({
     title: 'Next disk evictions',

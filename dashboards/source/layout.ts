@@ -80,6 +80,7 @@ interface BoardSpec {
   readonly description: string;
   /** Start of the time range, e.g. `now-24h`. */
   readonly from: string;
+  readonly refresh?: string;
   readonly variables: readonly Builder<VariableModel>[];
   readonly annotations?: readonly AnnotationQueryBuilder[];
   /** Title → panels, from the top, left to right. */
@@ -108,7 +109,7 @@ export function layOut(spec: BoardSpec): Dashboard {
     .editable()
     .tooltip(DashboardCursorSync.Crosshair)
     .time({ from: spec.from, to: 'now' })
-    .refresh('1m')
+    .refresh(spec.refresh ?? '1m')
     .variables([
       new DatasourceVariableBuilder('datasource').label('Data source').type('prometheus'),
       new ConstantVariableBuilder('page').value(pageUrl),

@@ -37,5 +37,6 @@ function toPage(view: string, ...columns: readonly string[]): DataLink {
 export const links = {
   node: [toBoard('node', { node: 'Node' }), toPage('nodes', 'Node')],
   pod: [toPage('pods', 'Namespace', 'Pod')],
+  nextPod: [toPage('pods', 'Namespace', 'Next pod')],
   workload: [toBoard('workloads', { namespace: 'Namespace', workload: 'Workload' })],
 } as const;

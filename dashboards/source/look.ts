@@ -7,17 +7,15 @@ import {
 } from '@grafana/grafana-foundation-sdk/dashboard';
 import { groupNames } from '../../src/advice/wording.ts';
 
-/**
- * Colors that people with any kind of color blindness can tell apart (Okabe and Ito, "Color Universal Design", 2008).
- * Good is blue, so that good and bad never differ only by red and green. It is lighter than theirs, for Grafana's dark
- * theme.
- */
+/** The colors of the page (src/web/styles/colors.css), with the same meanings. A number or word always says the same. */
 export const colors = {
-  good: '#3A97D9',
-  warning: '#E69F00',
-  bad: '#D55E00',
-  other: '#CC79A7',
-  neutral: '#999999',
+  good: '#17a37d',
+  warning: '#e0a000',
+  bad: '#ee4d6b',
+  over: '#ee6c1f',
+  within: '#4a86ee',
+  other: '#a874f5',
+  neutral: '#7b8799',
 } as const;
 
 export type Shown = Readonly<Record<string, { readonly text: string; readonly color: string }>>;
@@ -27,9 +25,9 @@ const capitalized = (name: string): string => `${name.charAt(0).toUpperCase()}${
 /** The comparator groups in the order in which the kubelet evicts them. */
 export const groups: Shown = {
   no_stats: { text: capitalized(groupNames.no_stats), color: colors.other },
-  exceeds_request: { text: capitalized(groupNames.exceeds_request), color: colors.bad },
-  within_request: { text: capitalized(groupNames.within_request), color: colors.good },
-  protected: { text: capitalized(groupNames.protected), color: colors.neutral },
+  exceeds_request: { text: capitalized(groupNames.exceeds_request), color: colors.over },
+  within_request: { text: capitalized(groupNames.within_request), color: colors.within },
+  protected: { text: capitalized(groupNames.protected), color: colors.good },
 };
 
 export const qosClasses: Shown = {
@@ -37,6 +35,11 @@ export const qosClasses: Shown = {
   Burstable: { text: 'Burstable', color: colors.warning },
   Guaranteed: { text: 'Guaranteed', color: colors.good },
 };
+
+/** Replaces the ratio to a request of 0, which would look unknown. It sorts above real ratios. */
+export const noRequestValue = 1e15;
+
+export const noRequest: Shown = { [noRequestValue]: { text: 'No request', color: colors.over } };
 
 export const dataStates: Shown = {
   0: { text: 'missing', color: colors.bad },
@@ -61,7 +64,7 @@ export function mapping(table: Shown): ValueMapping {
 
 /** The lowest value of each color; `null` is the start of the scale. */
 const levels = {
-  plain: [[null, colors.neutral]],
+  plain: [[null, 'text']],
   /** Headroom or distance in bytes: at 0 or below, the threshold is met. */
   headroom: [
     [null, colors.bad],
@@ -87,10 +90,14 @@ const levels = {
     [0.9, colors.warning],
     [1.0001, colors.bad],
   ],
+  /** Usage divided by request. */
+  ofRequest: [
+    [null, colors.within],
+    [1.0001, colors.over],
+  ],
   timeOverRequest: [
-    [null, colors.good],
-    [0.0001, colors.warning],
-    [0.25, colors.bad],
+    [null, colors.within],
+    [0.0001, colors.over],
   ],
   coverage: [
     [null, colors.bad],

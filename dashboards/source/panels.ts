@@ -1,5 +1,6 @@
-import { PanelBuilder as BarChartBuilder } from '@grafana/grafana-foundation-sdk/barchart';
+import { PanelBuilder as BarGaugeBuilder } from '@grafana/grafana-foundation-sdk/bargauge';
 import {
+  BarGaugeDisplayMode,
   BigValueColorMode,
   BigValueGraphMode,
   BigValueTextMode,
@@ -79,15 +80,15 @@ export function tableQuery(refId: string, expr: string): DataqueryBuilder {
   return query(refId, expr).instant().format(PromQueryFormat.Table);
 }
 
+export function fixedColor(color: string): DynamicConfigValue {
+  return { id: 'color', value: { mode: 'fixed', fixedColor: color } };
+}
+
 /** Colors and display names of series with known names. */
 function namedSeries(shown: Shown = {}): (readonly [name: string, look: DynamicConfigValue[]])[] {
   return Object.entries(shown).map(([name, { text, color }]) => [
     name,
-    [
-      { id: 'displayName', value: text },
-      { id: 'noValue', value: '–' },
-      { id: 'color', value: { mode: 'fixed', fixedColor: color } },
-    ],
+    [{ id: 'displayName', value: text }, { id: 'noValue', value: '–' }, fixedColor(color)],
   ]);
 }
 
@@ -111,7 +112,8 @@ export function stat({ expr, legend, isName = false, shown, ...spec }: Stat): St
     .withTarget(
       query('A', expr)
         .instant()
-        .legendFormat(legend ?? spec.title),
+        // Grafana shows this name only if there are several values.
+        .legendFormat(legend ?? '{{cluster}}'),
     );
   if (legend !== undefined) panel.textMode(isName ? BigValueTextMode.Name : BigValueTextMode.ValueAndName);
   return shown === undefined ? panel : panel.mappings([mapping(shown)]);
@@ -123,10 +125,18 @@ interface TimeSeries extends PanelSpec {
   readonly style?: 'line' | 'area' | 'bars';
   /** Series name → look. */
   readonly shown?: Shown;
+  /** End of a series name → color, for names that start with their cluster. */
+  readonly colorsByEnding?: Readonly<Record<string, string>>;
 }
 
 /** Lines, stacked areas or stacked bars over the time range. */
-export function timeSeries({ lines, style = 'line', shown, ...spec }: TimeSeries): TimeSeriesBuilder {
+export function timeSeries({
+  lines,
+  style = 'line',
+  shown,
+  colorsByEnding = {},
+  ...spec
+}: TimeSeries): TimeSeriesBuilder {
   const panel = common(new TimeSeriesBuilder(), spec)
     // A color by name stays with its pod or node if others come and go.
     .colorScheme(new FieldColorBuilder().mode(FieldColorModeId.PaletteClassicByName))
@@ -152,38 +162,30 @@ export function timeSeries({ lines, style = 'line', shown, ...spec }: TimeSeries
     panel.withTarget(style === 'bars' ? target.interval('5m') : target);
   }
   for (const [name, look] of namedSeries(shown)) panel.overrideByName(name, look);
+  for (const [ending, color] of Object.entries(colorsByEnding))
+    panel.overrideByRegexp(`.*${ending}`, [fixedColor(color)]);
   return panel;
 }
 
-interface BarChart extends PanelSpec {
-  readonly expr: string;
-  /** Label that gives the bars, and the one that gives the parts of a bar. */
-  readonly bars: readonly [label: string, shown: Shown];
-  readonly parts: readonly [label: string, shown: Shown];
+interface BarGauge extends PanelSpec {
+  /** By name, from the top. */
+  readonly bars: Readonly<Record<string, { readonly expr: string; readonly color: string }>>;
 }
 
-/** Stacked bars of one query by two of its labels, at the end of the time range. */
-export function barChart({ expr, bars, parts, ...spec }: BarChart): BarChartBuilder {
-  const [rowField, barNames] = bars;
-  const [columnField, partNames] = parts;
-  const panel = common(new BarChartBuilder(), spec)
+/** One bar per query, at the end of the time range. */
+export function barGauge({ bars, ...spec }: BarGauge): BarGaugeBuilder {
+  const panel = common(new BarGaugeBuilder(), spec)
     .orientation(VizOrientation.Horizontal)
-    .stacking(StackingMode.Normal)
-    .showValue(VisibilityMode.Auto)
-    .legend(
-      new VizLegendOptionsBuilder()
-        .displayMode(LegendDisplayMode.List)
-        .placement(LegendPlacement.Bottom)
-        .showLegend(true)
-        .calcs(['sum']),
-    )
-    .tooltip(new VizTooltipOptionsBuilder().mode(TooltipDisplayMode.Multi))
-    .withTarget(tableQuery('A', expr))
-    .withTransformation({
-      id: 'groupingToMatrix',
-      options: { rowField, columnField, valueField: 'Value', emptyValue: 'null' },
-    })
-    .overrideByName(`${rowField}\\${columnField}`, [{ id: 'mappings', value: [mapping(barNames)] }]);
-  for (const [name, look] of namedSeries(partNames)) panel.overrideByName(name, look);
+    .displayMode(BarGaugeDisplayMode.Basic)
+    .min(0)
+    .reduceOptions(new ReduceDataOptionsBuilder().calcs(['lastNotNull']).values(false).fields(''));
+  for (const [i, [name, { expr, color }]] of Object.entries(bars).entries()) {
+    panel.withTarget(
+      query(String.fromCharCode(65 + i), expr)
+        .instant()
+        .legendFormat(name),
+    );
+    panel.overrideByName(name, [fixedColor(color)]);
+  }
   return panel;
 }

@@ -1,4 +1,5 @@
 import { nodeKey, podKey, workloadKey } from '../../src/alerts/promql.ts';
+import { SYSTEM_CRITICAL_PRIORITY } from '../../src/kubelet/critical.ts';
 import { maxBy, select } from '../../src/prometheus/promql.ts';
 import { metrics } from '../../src/service/metrics/catalogue.ts';
 
@@ -7,7 +8,7 @@ import { metrics } from '../../src/service/metrics/catalogue.ts';
 export const inClusters = 'cluster=~"$cluster"';
 export const onNode = `${inClusters},node="$node"`;
 export const inNamespaces = `${inClusters},namespace=~"$namespace"`;
-const ofChosenWorkloads = `${inNamespaces},workload=~"$workload"`;
+export const ofChosenWorkloads = `${inNamespaces},workload=~"$workload"`;
 
 interface Named {
   readonly name: string;
@@ -42,6 +43,20 @@ export function withLabels(
 /** Of each pod of the chosen workloads, with the labels of its workload. */
 export const podOfWorkload = (vector: string): string =>
   withLabels(`(${vector})`, 'workload_kind, workload', metrics.podInfo, ofChosenWorkloads);
+
+/** Pods on a node without data have no group, so their priority decides. */
+const neverEvicted = `(${select(metrics.podComparatorGroup.name, 'basis="now"', 'group="protected"', inNamespaces)} or ${select(metrics.podPriority.name, inNamespaces)} >= ${SYSTEM_CRITICAL_PRIORITY})`;
+
+/** 1 for each pod of the chosen workloads that the kubelet can evict. */
+export const evictablePods = `(${podValue(metrics.podInfo, ofChosenWorkloads)} unless on (${podKey}) ${neverEvicted})`;
+
+const chosenPods = select(metrics.podInfo.name, ofChosenWorkloads);
+
+/** Has series for each chosen workload that only has pods that are never evicted. */
+export const neverEvictedWorkloads = `(${chosenPods} unless on (${workloadKey}) (${chosenPods} unless on (${podKey}) ${neverEvicted}))`;
+
+export const ofEvictableWorkloads = (vector: string): string =>
+  `(${vector}) unless on (${workloadKey}) ${neverEvictedWorkloads}`;
 
 /** Memory of the node that no pod uses: the system, its page cache, and reserved huge pages. */
 export const outsidePods = `${nodeValue(metrics.nodeMemoryCapacity, onNode)} - ${nodeValue(metrics.nodeMemoryAvailable, onNode)} - sum by (${nodeKey}) (${podValue(metrics.podMemoryUsage, onNode)})`;

@@ -3,7 +3,7 @@ import type { DynamicConfigValue } from '@grafana/grafana-foundation-sdk/dashboa
 import { PanelBuilder } from '@grafana/grafana-foundation-sdk/table';
 import type { DataLink } from './links.ts';
 import { type Level, mapping, type Shown, steps } from './look.ts';
-import { common, type PanelSpec, tableQuery } from './panels.ts';
+import { common, fixedColor, type PanelSpec, tableQuery } from './panels.ts';
 
 interface ColumnLook {
   readonly links?: readonly DataLink[];
@@ -13,6 +13,7 @@ interface ColumnLook {
 /** A label of the rows. */
 interface LabelColumn extends ColumnLook {
   readonly label: string;
+  readonly pixels?: number;
 }
 
 /** The value of a query. */
@@ -20,6 +21,8 @@ interface ValueColumn extends ColumnLook {
   readonly expr: string;
   readonly unit?: string;
   readonly level?: Level;
+  /** Draws the value as a bar. All bars of a table have the same scale. */
+  readonly barColor?: string;
 }
 
 /** By title, from left to right. All queries share the labels that name a row; only the first may add others. */
@@ -27,6 +30,8 @@ export type Columns = Readonly<Record<string, LabelColumn | ValueColumn>>;
 
 interface Table extends PanelSpec {
   readonly columns: Columns;
+  /** A query that adds labels to the rows. Its value is not shown. */
+  readonly labels?: string;
   readonly sortBy: string;
   readonly descending?: boolean;
 }
@@ -54,10 +59,26 @@ const labelPixels: Readonly<Record<string, number>> = {
   workload_kind: 120,
 };
 
+const labelsRefId = 'Labels';
+
+/** Undefined = a share of what is left. */
+function pixelsOf(title: string, column: LabelColumn | ValueColumn): number | undefined {
+  if (!isValue(column)) return column.pixels ?? labelPixels[column.label];
+  return column.barColor === undefined ? Math.max(90, 34 + 8 * title.length) : undefined;
+}
+
+function barLook(color: string): DynamicConfigValue[] {
+  return [
+    { id: 'custom.cellOptions', value: { type: 'gauge', mode: 'basic', valueDisplayMode: 'text' } },
+    { id: 'min', value: 0 },
+    fixedColor(color),
+  ];
+}
+
 function lookOf(title: string, column: LabelColumn | ValueColumn): DynamicConfigValue[] {
   const { shown, links } = column;
   const level = isValue(column) ? column.level : undefined;
-  const pixels = isValue(column) ? Math.max(90, 34 + 8 * title.length) : labelPixels[column.label];
+  const pixels = pixelsOf(title, column);
   return [
     // Otherwise, Grafana prints the panel's `noValue` text in each empty cell.
     { id: 'noValue', value: '–' },
@@ -72,13 +93,14 @@ function lookOf(title: string, column: LabelColumn | ValueColumn): DynamicConfig
       ? []
       : [{ id: 'custom.cellOptions', value: { type: 'color-text' } }]),
     ...(shown === undefined ? [] : [{ id: 'mappings', value: [mapping(shown)] }]),
+    ...(isValue(column) && column.barColor !== undefined ? barLook(column.barColor) : []),
     ...(links === undefined ? [] : [{ id: 'links', value: links }]),
     ...(pixels === undefined ? [] : [{ id: 'custom.width', value: pixels }]),
   ];
 }
 
 /** One row per set of labels, one column per label or query, at the end of the time range. */
-export function table({ columns, sortBy, descending = false, ...spec }: Table): PanelBuilder {
+export function table({ columns, labels, sortBy, descending = false, ...spec }: Table): PanelBuilder {
   // Absent if the store has no such label.
   const all = Object.entries<LabelColumn | ValueColumn>({ Cluster: { label: 'cluster' }, ...columns });
   const queries = all.filter(([, column]) => isValue(column)).map(([title]) => title);
@@ -103,7 +125,9 @@ export function table({ columns, sortBy, descending = false, ...spec }: Table): 
       id: 'organize',
       options: {
         excludeByName: Object.fromEntries(
-          ['Time', ...knownLabels].filter((name) => !shownFields.has(name)).map((name) => [name, true]),
+          ['Time', `Value #${labelsRefId}`, ...knownLabels]
+            .filter((name) => !shownFields.has(name))
+            .map((name) => [name, true]),
         ),
         indexByName: Object.fromEntries(names.map(([field], index) => [field, index])),
         renameByName: Object.fromEntries(names),
@@ -113,5 +137,5 @@ export function table({ columns, sortBy, descending = false, ...spec }: Table): 
     if (isValue(column)) panel.withTarget(tableQuery(refIdOf(title), column.expr));
     panel.overrideByName(title, lookOf(title, column));
   }
-  return panel;
+  return labels === undefined ? panel : panel.withTarget(tableQuery(labelsRefId, labels));
 }

@@ -4,8 +4,9 @@ import { metrics } from '../../../src/service/metrics/catalogue.ts';
 import { clusterDiskPanels } from '../disk-panels.ts';
 import { layOut, variables } from '../layout.ts';
 import { links } from '../links.ts';
-import { dataStates, groups, qosClasses, yesIsBad } from '../look.ts';
-import { barChart, stat, timeSeries } from '../panels.ts';
+import { dataStates, groups, yesIsBad } from '../look.ts';
+import { stat, timeSeries } from '../panels.ts';
+import { qosTable } from '../qos-panel.ts';
 import { headroomOf, inClusters, inNamespaces, nodeValue, podValue, withLabels } from '../queries.ts';
 import { table } from '../table.ts';
 
@@ -72,20 +73,26 @@ const nodePanels = [
   table({
     title: 'Nodes by headroom',
     description:
-      'Headroom is how much more memory the pods of the node can use before the first eviction. Percentages are of allocatable memory.',
+      'Headroom is how much more memory the pods of the node can use before the first eviction. Percentages are of allocatable memory. Next pod is the first to be evicted for memory, or one of them if several are tied.',
     width: 24,
     height: 10,
     sortBy: 'Headroom',
+    labels: `topk by (${nodeKey}) (1, ${podValue(metrics.podEvictionRiskRank, 'basis="now"', inClusters)} == 1)`,
     columns: {
       Node: { label: 'node', links: links.node },
       Headroom: { expr: headroom, unit: 'bytes', level: 'headroom' },
       'Headroom %': { expr: `${headroom} / ${allocatable}`, unit: 'percentunit', level: 'headroomShare' },
+      Namespace: { label: 'namespace', pixels: 130 },
+      'Next pod': { label: 'pod', links: links.nextPod },
       'Requests %': {
         expr: `${nodeValue(metrics.nodeMemoryRequests, inClusters)} / ${allocatable}`,
         unit: 'percentunit',
         level: 'fullness',
       },
-      'Pods over request': { expr: sumBy(nodeKey, overRequest), level: 'noneIsGood' },
+      'Pods over request': {
+        expr: `${sumBy(nodeKey, overRequest)} or 0 * (${nodeValue(metrics.nodeComplete, inClusters)} == 1)`,
+        level: 'noneIsGood',
+      },
       'Order uncertain': { expr: nodeValue(metrics.nodeOrderUncertain, inClusters), shown: yesIsBad },
       Data: { expr: nodeValue(metrics.nodeComplete, inClusters), shown: dataStates },
     },
@@ -94,20 +101,18 @@ const nodePanels = [
     title: 'Headroom over time',
     description: 'The five nodes with the least headroom at each moment. Below 0 the kubelet evicts pods.',
     noValue: noHeadroom,
-    width: 14,
+    width: 12,
     height: 9,
     unit: 'bytes',
     lines: { '{{cluster}} {{node}}': `bottomk(5, ${headroom})` },
   }),
-  barChart({
+  qosTable({
     title: 'Groups by QoS class',
     description:
       'Pods by their group in the eviction order, from the first to the last. The QoS class decides nothing: a Burstable pod within its request is in the same group as a Guaranteed one.',
-    width: 10,
+    width: 12,
     height: 9,
-    expr: `sum by (group, qos_class) (${pods()})`,
-    bars: ['group', groups],
-    parts: ['qos_class', qosClasses],
+    pods,
   }),
 ];
 

@@ -1,10 +1,19 @@
-import { podKey, workloadKey } from '../../../src/alerts/promql.ts';
+import { workloadKey } from '../../../src/alerts/promql.ts';
 import { metrics } from '../../../src/service/metrics/catalogue.ts';
 import { layOut, variables } from '../layout.ts';
 import { links } from '../links.ts';
 import { colors } from '../look.ts';
 import { stat, timeSeries } from '../panels.ts';
-import { inNamespaces, podOfWorkload, podValue, workloadValue } from '../queries.ts';
+import { podPanels } from '../pod-panels.ts';
+import {
+  evictablePods,
+  inNamespaces,
+  neverEvictedWorkloads,
+  ofEvictableWorkloads,
+  podOfWorkload,
+  podValue,
+  workloadValue,
+} from '../queries.ts';
 import { table } from '../table.ts';
 
 const request = workloadValue(metrics.workloadMemoryRequest);
@@ -21,8 +30,6 @@ const unused = `(${request} - ${recommended}) * ${replicas} > 0`;
 const podUsage = podValue(metrics.podMemoryUsage, inNamespaces);
 const podRequest = podValue(metrics.podMemoryRequest, inNamespaces);
 const bytes = { unit: 'bytes' } as const;
-
-const highestPeaks = `topk(50, ${podOfWorkload(podValue(metrics.podMemoryUsageRequestRatio, `basis="peak",${inNamespaces}`))})`;
 
 /** A table of the workloads that `first` finds. */
 const sizing = (
@@ -80,19 +87,19 @@ const totals = [
   }),
   stat({
     title: 'Requested too little',
-    description: 'By how much requests are too low. Such pods are evicted first.',
-    noValue: 'No request is too low',
+    description: 'By how much requests are too low, including those of pods that are never evicted.',
+    noValue: noRecommendation,
     width: 6,
-    expr: `sum(${missing})`,
+    expr: `sum(${missing}) or 0 * sum(${recommended})`,
     ...bytes,
     level: 'noneIsGoodElseBad',
   }),
   stat({
     title: 'Requested too much',
     description: 'By how much requests are too high: memory that no other pod can request.',
-    noValue: 'No request is too high',
+    noValue: noRecommendation,
     width: 6,
-    expr: `sum(${unused})`,
+    expr: `sum(${unused}) or 0 * sum(${recommended})`,
     ...bytes,
   }),
 ];
@@ -102,12 +109,18 @@ const recommendations = [
     description:
       'Raise these before you lower others: the kubelet evicts pods over their request first, whatever their priority. Request, peak and recommendation are per pod.',
     column: 'Requested too little',
-    first: missing,
+    first: ofEvictableWorkloads(missing),
   }),
   sizing('Requests too high', {
     description: 'Workloads with the most memory requested beyond the recommendation.',
     column: 'Requested too much',
-    first: unused,
+    first: ofEvictableWorkloads(unused),
+  }),
+  sizing('Never evicted', {
+    description:
+      'Static and system-critical pods are never evicted. If they request too little, the scheduler overfills their node and other pods are evicted. Change is recommendation minus request, for all replicas.',
+    column: 'Change',
+    first: `(${recommended} - ${request}) * ${replicas} and on (${workloadKey}) ${neverEvictedWorkloads}`,
   }),
 ];
 
@@ -120,8 +133,8 @@ const history = [
     ...bytes,
     lines: { Requests: `sum(${podOfWorkload(podRequest)})`, Usage: `sum(${podOfWorkload(podUsage)})` },
     shown: {
-      Requests: { text: 'Requests', color: colors.warning },
-      Usage: { text: 'Usage', color: colors.good },
+      Requests: { text: 'Requests', color: colors.neutral },
+      Usage: { text: 'Usage', color: colors.within },
     },
   }),
   timeSeries({
@@ -132,30 +145,8 @@ const history = [
     width: 12,
     height: 9,
     unit: 'percentunit',
-    lines: { '{{namespace}}/{{pod}}': `topk(20, ${podOfWorkload(`${podUsage} / (${podRequest} > 0)`)})` },
-  }),
-  table({
-    title: 'Highest peaks',
-    description: 'Pods by their peak in the window, as a share of their request.',
-    noValue: 'No peak is known yet: the history is not read',
-    width: 24,
-    height: 8,
-    sortBy: 'Peak / request',
-    descending: true,
-    columns: {
-      'Peak / request': {
-        expr: highestPeaks,
-        unit: 'percentunit',
-        level: 'fullness',
-      },
-      Namespace: { label: 'namespace' },
-      Pod: { label: 'pod', links: links.pod },
-      Node: { label: 'node', links: links.node },
-      Peak: {
-        expr: `${podValue(metrics.podMemoryPeak, inNamespaces)} and on (${podKey}) ${highestPeaks}`,
-        ...bytes,
-      },
-      Request: { expr: `${podRequest} and on (${podKey}) ${highestPeaks}`, ...bytes },
+    lines: {
+      '{{cluster}} {{namespace}}/{{pod}}': `topk(20, ${podOfWorkload(`${podUsage} / (${podRequest} > 0) and ${evictablePods}`)})`,
     },
   }),
 ];
@@ -163,7 +154,14 @@ const history = [
 export const workloads = layOut({
   board: 'workloads',
   description: 'Do requests fit what workloads use, and what should they be?',
-  from: 'now-24h',
+  from: 'now-7d',
+  // Its graphs read a week of every chosen pod.
+  refresh: '15m',
   variables: [variables.cluster, variables.namespace, variables.workload],
-  rows: { Totals: totals, Recommendations: recommendations, 'Over time': history },
+  rows: {
+    'Peaks and requests': podPanels,
+    Totals: totals,
+    Recommendations: recommendations,
+    'Over time': history,
+  },
 });

@@ -1,5 +1,5 @@
 import { dateTime, getDisplayValueAlignmentFactors, getFieldDisplayValues } from '@grafana/data';
-import { BigValue, TimeSeries } from '@grafana/ui';
+import { BarGauge, BigValue, TimeSeries } from '@grafana/ui';
 import { TableNG } from '@grafana/ui/unstable';
 
 function Empty({ panel }) {
@@ -7,8 +7,8 @@ function Empty({ panel }) {
   return <div style={{ padding: 16, textAlign: 'center' }}>{text}</div>;
 }
 
-function Stat({ panel, frames, width, height, theme }) {
-  const values = getFieldDisplayValues({
+function valuesOf(panel, frames, theme) {
+  return getFieldDisplayValues({
     fieldConfig: panel.fieldConfig,
     reduceOptions: panel.options.reduceOptions,
     replaceVariables: (text) => text,
@@ -16,6 +16,32 @@ function Stat({ panel, frames, width, height, theme }) {
     data: frames,
     timeZone: 'utc',
   });
+}
+
+function Bars({ panel, frames, width, height, theme }) {
+  const values = valuesOf(panel, frames, theme);
+  const gap = 8;
+  return (
+    <div style={{ display: 'grid', gap, paddingInline: gap }}>
+      {values.map(({ display, field, view, colIndex }) => (
+        <BarGauge
+          key={display.title}
+          {...panel.options}
+          value={display}
+          field={field}
+          display={view.getFieldDisplayProcessor(colIndex)}
+          width={width - 2 * gap}
+          height={height / values.length - gap}
+          theme={theme}
+          alignmentFactors={getDisplayValueAlignmentFactors(values)}
+        />
+      ))}
+    </div>
+  );
+}
+
+function Stat({ panel, frames, width, height, theme }) {
+  const values = valuesOf(panel, frames, theme);
   const each = Math.floor(width / values.length);
   return (
     <div style={{ display: 'flex' }}>
@@ -74,8 +100,7 @@ function Table({ panel, frames, width, height }) {
   );
 }
 
-/** Grafana's bar chart panel is not published, so its data is shown as a table. */
-const bodies = { stat: Stat, timeseries: Lines, table: Table, barchart: Table };
+const bodies = { stat: Stat, timeseries: Lines, table: Table, bargauge: Bars };
 
 export function PanelBody(props) {
   const Body = bodies[props.panel.type];

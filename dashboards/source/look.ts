@@ -30,12 +30,6 @@ export const groups: Shown = {
   protected: { text: capitalized(groupNames.protected), color: colors.good },
 };
 
-export const qosClasses: Shown = {
-  BestEffort: { text: 'BestEffort', color: colors.bad },
-  Burstable: { text: 'Burstable', color: colors.warning },
-  Guaranteed: { text: 'Guaranteed', color: colors.good },
-};
-
 /** Replaces the ratio to a request of 0, which would look unknown. It sorts above real ratios. */
 export const noRequestValue = 1e15;
 
@@ -65,10 +59,10 @@ export function mapping(table: Shown): ValueMapping {
 /** The lowest value of each color; `null` is the start of the scale. */
 const levels = {
   plain: [[null, 'text']],
-  /** Headroom or distance in bytes: at 0 or below, the threshold is met. */
+  /** Headroom or distance in bytes: at 0 or below, the threshold is met. Above, the amount alone doesn't mean fine. */
   headroom: [
     [null, colors.bad],
-    [1, colors.good],
+    [1, 'text'],
   ],
   /** Headroom as a share of allocatable memory. */
   headroomShare: [

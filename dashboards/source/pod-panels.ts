@@ -19,7 +19,7 @@ import {
 import { table } from './table.ts';
 
 const mostPods = 1000;
-const mostWorkloads = 50;
+const mostWorkloads = 8;
 const noPeak = 'No peak is known: the history is not read yet, or the chosen pods are never evicted';
 
 const request = podValue(metrics.podMemoryRequest, inNamespaces);
@@ -48,7 +48,7 @@ const podTable = table({
   // A pod on a node without data has no group.
   labels: withClass(`${withGroup} or on (${podKey}) ${listed}`),
   columns: {
-    Namespace: { label: 'namespace', pixels: 130 },
+    Namespace: { label: 'namespace' },
     Pod: { label: 'pod', links: links.pod },
     Request: { expr: ofListed(request), unit: 'bytes' },
     Peak: { expr: ofListed(peak), unit: 'bytes' },
@@ -77,20 +77,25 @@ const workloadRequest = workloadValue(metrics.workloadMemoryRequest);
 const furthest = `topk(${mostWorkloads}, ${ofEvictableWorkloads(`abs(${workloadPeak} - ${workloadRequest})`)})`;
 const ofFurthest = (vector: string): string => `${vector} and on (${workloadKey}) ${furthest}`;
 
-// Grafana scales bars to the largest number in the table, so it has no other numbers.
+// Grafana scales bars to the largest number in the table, so it has only bytes.
 const peakAgainstRequest = table({
   title: 'Peak against request',
   description: `Request and peak per pod on one scale, for the ${mostWorkloads} workloads where they differ most.`,
   noValue: noPeak,
   width: 16,
   height: 10,
-  sortBy: 'Peak',
+  sortBy: 'Over request',
   descending: true,
   columns: {
-    Namespace: { label: 'namespace', pixels: 130 },
-    Workload: { label: 'workload', links: links.workload, pixels: 220 },
+    Namespace: { label: 'namespace' },
+    Workload: { label: 'workload', links: links.workload, pixels: 180 },
     Request: { expr: ofFurthest(workloadRequest), unit: 'bytes', barColor: colors.neutral },
-    Peak: { expr: ofFurthest(workloadPeak), unit: 'bytes', barColor: colors.within },
+    Peak: { expr: ofFurthest(workloadPeak), unit: 'bytes', barColor: colors.neutral },
+    'Over request': {
+      expr: ofFurthest(`clamp_min(${workloadPeak} - ${workloadRequest}, 0)`),
+      unit: 'bytes',
+      barColor: colors.over,
+    },
   },
 });
 

@@ -54,6 +54,7 @@ const knownLabels = [
 /** Widths of columns whose content is short. Names share what is left of the row. */
 const labelPixels: Readonly<Record<string, number>> = {
   cluster: 110,
+  namespace: 130,
   group: 125,
   qos_class: 110,
   workload_kind: 120,

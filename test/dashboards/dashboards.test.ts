@@ -2,11 +2,17 @@ import { readFileSync } from 'node:fs';
 import { createRequire } from 'node:module';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { generateFiles } from '../../dashboards/source/generation.ts';
+import { colors } from '../../dashboards/source/look.ts';
 import { caseNodes } from '../../demo/cluster/demo-nodes.ts';
 import { compareText } from '../../src/foundation/text.ts';
+import { isCriticalPod } from '../../src/kubelet/critical.ts';
+import { countQosInversions } from '../../src/ranking/qos-classes.ts';
 import { metrics } from '../../src/service/metrics/catalogue.ts';
+import { renderSnapshot } from '../../src/service/metrics/render.ts';
+import { startPrometheusWith } from '../support/prometheus.ts';
+import { scrapedSeries } from './exported-history.ts';
 import { framesFor } from './frames.ts';
-import { answersOf, ask, type Panel, readBoards, type Store, startStore } from './store.ts';
+import { answersOf, ask, choices, type Panel, readBoards, type Store, startStore } from './store.ts';
 
 // Grafana reads the language of the browser; Node 20 has no `navigator`.
 if (!('navigator' in globalThis)) {
@@ -25,6 +31,11 @@ describe('the committed dashboards', () => {
     for (const [file, text] of generated) {
       expect(readFileSync(`dashboards/${file}`, 'utf8') === text, file).toBe(true);
     }
+  });
+
+  test('use the colors of the page', () => {
+    const css = readFileSync('src/web/styles/colors.css', 'utf8');
+    expect(Object.values(colors).filter((color) => !css.includes(color))).toEqual([]);
   });
 
   test('show every exported metric', () => {
@@ -55,6 +66,8 @@ describe('the committed dashboards', () => {
 /** Queries without data on the demo cluster, with the reason. */
 const emptyByDesign: Readonly<Record<string, string>> = {
   'cluster.json, variable cluster': 'the store holds one cluster and no label says which',
+  'workloads.json, Requests too high, F': 'a lower request needs no higher limit',
+  'workloads.json, Never evicted, F': 'none of them needs a higher limit',
 };
 
 describe('on a real Prometheus with the demo cluster', () => {
@@ -83,9 +96,9 @@ describe('on a real Prometheus with the demo cluster', () => {
   });
 
   /** The text of each cell by column, formatted by Grafana's own code. */
-  async function shown(panel: Panel | undefined, chosen?: Record<string, string>) {
+  async function shown(panel: Panel | undefined, chosen?: Record<string, string>, from = store) {
     if (panel === undefined) throw new Error('no such panel');
-    const answers = await answersOf(store, panel, chosen);
+    const answers = await answersOf(from, panel, chosen);
     const [frame, ...others] = await framesFor(grafana, panel, { answers, theme: grafana.createTheme() });
     expect(others).toEqual([]);
     const columns = (frame?.fields ?? []).map((field): [string, string[]] => [
@@ -113,6 +126,98 @@ describe('on a real Prometheus with the demo cluster', () => {
       for (const [title, cells] of Object.entries(columns)) expect(cells, title).toHaveLength(rows);
     },
   );
+
+  async function rowsOf(file: string, title: string, from = store) {
+    const panel = panelsOf(file).find((one) => one.title === title);
+    const columns = Object.entries((await shown(panel, choices, from)).columns);
+    return (columns[0]?.[1] ?? []).map((_, row) =>
+      Object.fromEntries(columns.map(([name, cells]) => [name, cells[row]])),
+    );
+  }
+
+  test('the table of pods has every pod that can be evicted, with both ranks', async () => {
+    const rows = await rowsOf('workloads.json', 'Pods');
+    const pods = store.snapshot.nodes.flatMap((node) => node.pods).filter(({ pod }) => !isCriticalPod(pod));
+    expect(rows.map((row) => `${row.Pod} ${row.Rank} ${row['Rank at peak']}`).sort(compareText)).toEqual(
+      pods
+        .map(({ pod, now, peak }) => `${pod.name} ${now.rank ?? '–'} ${peak.rank ?? '–'}`)
+        .sort(compareText),
+    );
+    expect(rows.find(({ Pod }) => Pod === 'log-shipper')).toMatchObject({
+      Request: '0.0 B',
+      'Peak / request': 'No request',
+      'Time over request': '100.0%',
+      'QoS class': 'BestEffort',
+      Group: 'Over request',
+    });
+  });
+
+  test('workloads that are never evicted have their own list', async () => {
+    const names = async (title: string) => (await rowsOf('workloads.json', title)).map((row) => row.Workload);
+    expect(await names('Never evicted')).toContain('kube-proxy');
+    for (const title of ['Requests too low', 'Requests too high', 'Peak against request'])
+      expect(await names(title)).not.toContain('kube-proxy');
+  });
+
+  test('counts the pods whose QoS class misleads, and shows empty groups as 0', async () => {
+    const rows = await rowsOf('workloads.json', 'QoS class against group');
+    const misled = rows.reduce((sum, row) => sum + Number(row['Evicted before a lower class']), 0);
+    expect(misled).toBeGreaterThan(0);
+    expect(misled).toBe(store.snapshot.nodes.reduce((sum, node) => sum + (countQosInversions(node) ?? 0), 0));
+    expect(rows.find((row) => row['QoS class'] === 'Guaranteed')?.['Over request']).toBe('0');
+  });
+
+  test('each node names its next pod, and tells 0 from unknown', async () => {
+    const rows = await rowsOf('cluster.json', 'Nodes by headroom');
+    for (const { node, complete, pods, podCounts } of store.snapshot.nodes) {
+      const row = rows.find(({ Node }) => Node === node.name);
+      const first = pods.filter(({ now }) => now.rank === 1).map(({ pod }) => pod.name);
+      expect(first.length > 0 ? first : ['–']).toContain(row?.['Next pod']);
+      expect(row?.['Pods over request']).toBe(complete ? String(podCounts.groups.exceeds_request ?? 0) : '–');
+    }
+  });
+
+  describe('with --metrics.disable=classic, and two clusters with equal names', () => {
+    let twins: Store;
+    beforeAll(async () => {
+      const texts = [...renderSnapshot(store.snapshot, 0, ['classic'])];
+      const series = scrapedSeries([{ timeMs: store.endSeconds * 1000, texts }]).flatMap((one) =>
+        ['east', 'west'].map((cluster) => ({ ...one, labels: { ...one.labels, cluster } })),
+      );
+      twins = { ...store, prometheus: await startPrometheusWith(series) };
+    });
+    afterAll(() => twins?.prometheus.stop());
+
+    test.each([
+      ['workloads.json', 'Pods'],
+      ['workloads.json', 'Requests too low'],
+      ['workloads.json', 'Never evicted'],
+      ['cluster.json', 'Nodes by headroom'],
+      ['node.json', 'Eviction order'],
+    ])('%s: "%s" has each row once per cluster', async (file, title) => {
+      const lines = (rows: readonly object[]) => rows.map((row) => JSON.stringify(row)).sort(compareText);
+      const single = await rowsOf(file, title);
+      const expected = ['east', 'west'].flatMap((Cluster) => single.map((row) => ({ Cluster, ...row })));
+      expect(lines(await rowsOf(file, title, twins))).toEqual(lines(expected));
+    });
+
+    test.each(['workloads.json', 'cluster.json', 'node.json'])(
+      '%s names every series differently',
+      async (file) => {
+        for (const { title, targets } of panelsOf(file)) {
+          for (const { expr, legendFormat } of targets) {
+            const series = await ask(twins, { expr, instant: true });
+            const names = series.map(
+              ({ metric }) =>
+                legendFormat?.replaceAll(/\{\{(\w+)\}\}/g, (_, label) => metric[label] ?? '') ??
+                JSON.stringify(metric),
+            );
+            expect(new Set(names).size, title).toBe(names.length);
+          }
+        }
+      },
+    );
+  });
 
   test('the eviction order of a node matches the kubelet', async () => {
     const order = panelsOf('node.json').find(({ title }) => title === 'Eviction order');

@@ -18,7 +18,7 @@ export async function exportedHistory(
   url: string,
   { priorityClasses }: Pick<DemoCluster, 'priorityClasses'>,
   { timesMs, windowMs }: { readonly timesMs: readonly number[]; readonly windowMs: number },
-): Promise<readonly WrittenSeries[]> {
+): Promise<{ readonly series: readonly WrittenSeries[]; readonly last: Snapshot }> {
   const config = loadConfig({ flags: { 'prometheus.url': url }, environment: {} });
   const service = createServiceMetrics({ version: '0.1.0' });
   const client = createPrometheusClient(config, { observer: service });
@@ -39,7 +39,7 @@ export async function exportedHistory(
       hasClusterLabel: false,
     },
   };
-  const found = new Map<string, WrittenSeries & { timesMs: number[]; values: number[] }>();
+  const scrapes: Scrape[] = [];
   const watchEvictions = createEvictionWatch({ client, scope });
   let before: Snapshot | undefined;
   for (const timeMs of timesMs) {
@@ -49,7 +49,20 @@ export async function exportedHistory(
     for (const rank of await watchEvictions(before, timeMs)) service.podEvicted(rank);
     before = snapshot;
     service.refreshDone({ snapshot, lastOutcome: 'ok', lastDurationSeconds });
-    for (const text of [...renderSnapshot(snapshot), await service.text()]) {
+    scrapes.push({ timeMs, texts: [...renderSnapshot(snapshot), await service.text()].map(String) });
+  }
+  return { series: scrapedSeries(scrapes), last: before as Snapshot };
+}
+
+interface Scrape {
+  readonly timeMs: number;
+  readonly texts: readonly (Buffer | string)[];
+}
+
+export function scrapedSeries(scrapes: readonly Scrape[]): readonly WrittenSeries[] {
+  const found = new Map<string, WrittenSeries & { timesMs: number[]; values: number[] }>();
+  for (const { timeMs, texts } of scrapes) {
+    for (const text of texts) {
       for (const line of text.toString().split('\n')) {
         if (line === '' || line.startsWith('#')) continue;
         const end = line.lastIndexOf(' ');

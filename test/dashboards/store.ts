@@ -8,6 +8,7 @@ import { withDiskIncident } from '../../demo/cluster/disk-incident.ts';
 import { hourMs, minuteMs } from '../../demo/cluster/units.ts';
 import type { PrometheusServerOptions } from '../../demo/prometheus-server.ts';
 import { remoteWrite } from '../../demo/remote-write.ts';
+import type { Snapshot } from '../../src/ranking/snapshot.ts';
 import { startPrometheusWith, type TestPrometheus } from '../support/prometheus.ts';
 import { exportedHistory } from './exported-history.ts';
 
@@ -72,6 +73,8 @@ export interface Answer {
 export interface Store {
   readonly prometheus: TestPrometheus;
   readonly endSeconds: number;
+  /** Of the last refresh. */
+  readonly snapshot: Snapshot;
 }
 
 const stepMs = 4 * minuteMs;
@@ -79,7 +82,8 @@ export const historyHours = 2;
 
 /** A real Prometheus with a day of the demo cluster, and two hours of evictrank's metrics about it. */
 export async function startStore({
-  nowMs = Date.now(),
+  // A whole second, so that queries at the end see the last refresh.
+  nowMs = Math.floor(Date.now() / 1000) * 1000,
   ...options
 }: PrometheusServerOptions & { readonly nowMs?: number } = {}): Promise<Store> {
   // All cases, with few ordinary pods.
@@ -96,8 +100,8 @@ export async function startStore({
   const steps = (historyHours * hourMs) / stepMs;
   const timesMs = Array.from({ length: steps + 1 }, (_, step) => nowMs - (steps - step) * stepMs);
   const exported = await exportedHistory(prometheus.url, cluster, { timesMs, windowMs: 25 * hourMs });
-  await remoteWrite(exported, { url: prometheus.url });
-  return { prometheus, endSeconds: Math.floor(nowMs / 1000) };
+  await remoteWrite(exported.series, { url: prometheus.url });
+  return { prometheus, endSeconds: Math.floor(nowMs / 1000), snapshot: exported.last };
 }
 
 /** Typical choices of a user. */

@@ -82,7 +82,7 @@ const nodePanels = [
       Node: { label: 'node', links: links.node },
       Headroom: { expr: headroom, unit: 'bytes', level: 'headroom' },
       'Headroom %': { expr: `${headroom} / ${allocatable}`, unit: 'percentunit', level: 'headroomShare' },
-      Namespace: { label: 'namespace', pixels: 130 },
+      Namespace: { label: 'namespace' },
       'Next pod': { label: 'pod', links: links.nextPod },
       'Requests %': {
         expr: `${nodeValue(metrics.nodeMemoryRequests, inClusters)} / ${allocatable}`,
@@ -101,8 +101,8 @@ const nodePanels = [
     title: 'Headroom over time',
     description: 'The five nodes with the least headroom at each moment. Below 0 the kubelet evicts pods.',
     noValue: noHeadroom,
-    width: 12,
-    height: 9,
+    width: 13,
+    height: 7,
     unit: 'bytes',
     lines: { '{{cluster}} {{node}}': `bottomk(5, ${headroom})` },
   }),
@@ -110,8 +110,8 @@ const nodePanels = [
     title: 'Groups by QoS class',
     description:
       'Pods by their group in the eviction order, from the first to the last. The QoS class decides nothing: a Burstable pod within its request is in the same group as a Guaranteed one.',
-    width: 12,
-    height: 9,
+    width: 11,
+    height: 7,
     pods,
   }),
 ];

@@ -5,7 +5,7 @@ import { metrics } from '../../../src/service/metrics/catalogue.ts';
 import { nodeDiskPanels } from '../disk-panels.ts';
 import { evictionMarks, layOut, variables } from '../layout.ts';
 import { links } from '../links.ts';
-import { colors, groups, qosClasses, yesIsBad } from '../look.ts';
+import { colors, groups, yesIsBad } from '../look.ts';
 import { stat, timeSeries } from '../panels.ts';
 import {
   growth,
@@ -107,7 +107,7 @@ const order = table({
     Usage: { expr: ranked(usage), ...bytes },
     Request: { expr: ranked(request), ...bytes },
     Distance: { expr: ranked(podValue(metrics.podEvictionDistance, onNode)), ...bytes, level: 'headroom' },
-    'QoS class': { label: 'qos_class', shown: qosClasses },
+    'QoS class': { label: 'qos_class' },
   },
 });
 
@@ -120,15 +120,11 @@ const memory = [
     ...bytes,
     style: 'area',
     lines: {
-      'Outside pods': outsidePods,
-      Pods: sumBy(nodeKey, usage),
-      Available: nodeValue(metrics.nodeMemoryAvailable, onNode),
+      '{{cluster}} Outside pods': outsidePods,
+      '{{cluster}} Pods': sumBy(nodeKey, usage),
+      '{{cluster}} Available': nodeValue(metrics.nodeMemoryAvailable, onNode),
     },
-    shown: {
-      'Outside pods': { text: 'Outside pods', color: colors.warning },
-      Pods: { text: 'Pods', color: colors.good },
-      Available: { text: 'Available', color: colors.neutral },
-    },
+    colorsByEnding: { 'Outside pods': colors.warning, Pods: colors.within, Available: colors.neutral },
   }),
   timeSeries({
     title: 'Headroom by signal',
@@ -138,7 +134,10 @@ const memory = [
     height: 9,
     ...bytes,
     lines: {
-      '{{signal}}': maxBy(`${nodeKey}, signal`, select(metrics.nodeEvictionHeadroom.name, onNode)),
+      '{{cluster}} {{signal}}': maxBy(
+        `${nodeKey}, signal`,
+        select(metrics.nodeEvictionHeadroom.name, onNode),
+      ),
     },
   }),
   table({
@@ -163,7 +162,7 @@ const memory = [
     width: 12,
     height: 9,
     ...bytes,
-    lines: { '{{namespace}}/{{pod}}': `topk(10, ${usage})` },
+    lines: { '{{cluster}} {{namespace}}/{{pod}}': `topk(10, ${usage})` },
   }),
 ];
 
@@ -175,7 +174,7 @@ const evictions = [
     width: 12,
     height: 8,
     style: 'bars',
-    lines: { '{{eviction_signal}}': `${evictionsIn('$__interval')} ${here}` },
+    lines: { '{{cluster}} {{eviction_signal}}': `${evictionsIn('$__interval')} ${here}` },
   }),
   table({
     title: 'Evicted pods',

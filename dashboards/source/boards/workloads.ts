@@ -59,6 +59,8 @@ const sizing = (
       Request: { expr: only(request), ...bytes },
       Peak: { expr: only(peak), ...bytes },
       Recommended: { expr: only(recommended), ...bytes },
+      'Limit to raise': { expr: only(workloadValue(metrics.workloadMemoryLimitToRaise)), ...bytes },
+      'Hours with data': { expr: only(workloadValue(metrics.workloadWindowCoverage)), unit: 'percentunit' },
       'Time over request': {
         expr: only(workloadValue(metrics.workloadTimeOverRequest)),
         unit: 'percentunit',
@@ -82,7 +84,7 @@ const totals = [
       'What they would request by the recommendation: the peak of the window plus a margin. Workloads without a recommendation keep their request.',
     noValue: noRecommendation,
     width: 6,
-    expr: `sum((${recommended} or ${request}) * ${replicas}) and sum(${recommended})`,
+    expr: `sum((${recommended} and ${request} or ${request}) * ${replicas}) and sum(${recommended})`,
     ...bytes,
   }),
   stat({
@@ -118,9 +120,9 @@ const recommendations = [
   }),
   sizing('Never evicted', {
     description:
-      'Static and system-critical pods are never evicted. If they request too little, the scheduler overfills their node and other pods are evicted. Change is recommendation minus request, for all replicas.',
-    column: 'Change',
-    first: `(${recommended} - ${request}) * ${replicas} and on (${workloadKey}) ${neverEvictedWorkloads}`,
+      'Static and system-critical pods are never evicted. If they request too little, the scheduler overfills their node and other pods are evicted. Excess is peak minus request, for all replicas.',
+    column: 'Excess',
+    first: `(${peak} - ${request}) * ${replicas} and on (${workloadKey}) ${neverEvictedWorkloads}`,
   }),
 ];
 

@@ -1,6 +1,7 @@
 import { z } from 'zod';
 import { gapCaveat, probableCaveat } from '../advice/history-wording.ts';
 import type { Eviction, EvictionHistory } from '../cluster/evictions.ts';
+import { podOrWorkloadMatcher } from '../cluster/workload-name.ts';
 import { NotFoundError, UsageError } from '../foundation/errors.ts';
 import { parseDurationMs } from '../foundation/time.ts';
 import { evictionEvidences } from '../kubelet/eviction-evidence.ts';
@@ -205,7 +206,8 @@ export function pastEvictionOf(explained: EvictionWithReasons): Unwritten<PastEv
 }
 
 export interface WantedEviction {
-  readonly namespace: string;
+  /** Undefined = any. */
+  readonly namespace: string | undefined;
   /** Of the pod or its workload. */
   readonly name: string;
   readonly cluster?: string | undefined;
@@ -217,15 +219,16 @@ export function findEviction(
   evictions: readonly Eviction[],
   { namespace, name, cluster, before }: WantedEviction,
 ): Eviction {
+  const isNamed = podOrWorkloadMatcher(name);
   const found = evictions.find(
     (one) =>
-      one.namespace === namespace &&
-      [one.name, one.workload.name].includes(name) &&
+      one.namespace === (namespace ?? one.namespace) &&
+      isNamed(one) &&
       (cluster ?? one.cluster) === one.cluster &&
       (before === undefined || Date.parse(before) === one.beforeMs),
   );
   if (found !== undefined) return found;
-  throw new NotFoundError(`no eviction of ${namespace}/${name} found in this period`, {
+  throw new NotFoundError(`no eviction of ${namespace ? `${namespace}/` : ''}${name} found in this period`, {
     remedy: '"evictrank evictions" lists evictions without a known pod, and says what can be missed',
   });
 }

@@ -1,11 +1,13 @@
 import { z } from 'zod';
 import { podFilter } from '../cluster/pod.ts';
+import { searchMatcher } from '../cluster/workload-name.ts';
 import { sortBy } from '../foundation/sort.ts';
 import { isCriticalPod } from '../kubelet/critical.ts';
 import { nearestThreshold } from '../kubelet/headroom.ts';
 import type { Basis, RankedNode, RankedPod, Snapshot } from '../ranking/snapshot.ts';
 import { ladderPodFields, ladderPodOf } from './ladder.ts';
 import { indexAfter, type PodCursor, readCursor, type SortKey, writeCursor } from './pod-cursor.ts';
+import { podHistory, podHistoryOf } from './pod-history.ts';
 import {
   answerSchemas,
   basis,
@@ -23,7 +25,7 @@ const groups = group.options;
 type SortValue = (ranked: RankedPod, basis: Basis) => SortKey;
 
 /** Pods can be sorted by every column of the list. */
-const orders = {
+export const podOrders = {
   node: ({ pod }) => pod.node,
   pod: ({ pod }) => `${pod.namespace}/${pod.name}`,
   rank: (ranked, basis) => ranked[basis].rank,
@@ -34,14 +36,20 @@ const orders = {
   request: ({ pod }) => pod.requestBytes,
   over_request: (ranked, basis) => ranked[basis].overRequestBytes,
   qos_class: ({ pod }) => pod.qosClass,
+  peak: ({ peak }) => peak.usageBytes,
+  // Any peak exceeds a request of 0. Not Infinity, because a cursor is JSON.
+  peak_request_ratio: ({ pod, peak }) =>
+    pod.requestBytes === 0 && peak.usageBytes ? Number.MAX_VALUE : peak.usageRequestRatio,
+  time_over_request: ({ timeOverRequestRatio }) => timeOverRequestRatio,
+  peak_rank: ({ peak }) => peak.rank,
 } satisfies Readonly<Record<string, SortValue>>;
-type Order = keyof typeof orders;
-const orderNames = [...(Object.keys(orders) as Order[]), 'headroom' as const];
+type Order = keyof typeof podOrders;
+const orderNames = [...(Object.keys(podOrders) as Order[]), 'headroom' as const];
 
 export const podListParameters = z.strictObject({
   cluster: name.optional(),
   namespace: name.optional(),
-  workload: name.optional().describe('Such as api or Deployment/api.'),
+  workload: name.optional().describe('Such as api or deploy/api.'),
   node: name.optional(),
   qos_class: qosClass.optional(),
   group: group.optional(),
@@ -53,7 +61,7 @@ export const podListParameters = z.strictObject({
     .describe(
       'distance lists the pods that are evicted first at the top, headroom the pods of the node with the least headroom. A leading minus sorts in descending order.',
     ),
-  search: name.optional().describe('Part of namespace/name.'),
+  search: name.optional().describe('Part of namespace/name, or a workload such as deploy/api.'),
   limit: z.coerce.number().int().min(1).max(1000).default(100),
   offset: z.coerce
     .number()
@@ -70,7 +78,9 @@ export type PodListParameters = z.input<typeof podListParameters>;
 const priorityFields = { priority: z.int(), priorityClass: z.string().nullable() };
 export const podList = z
   .object({
-    pods: z.array(z.object({ cluster, node: z.string(), ...ladderPodFields, ...priorityFields })),
+    pods: z.array(
+      z.object({ cluster, node: z.string(), ...ladderPodFields, ...priorityFields, ...podHistory.shape }),
+    ),
     nextCursor: z.string().nullable().describe('The cursor of the next page; null on the last page.'),
     total: z.int().describe('Matching pods on all pages.'),
     priorities: z
@@ -88,13 +98,16 @@ export type PodList = z.infer<typeof podList>;
 export function podListOf({ nodes, evaluatedAtMs }: Snapshot, query: PodListQuery): Unwritten<PodList> {
   const { sort, limit, offset, cursor, min_priority: minPriority, ...wanted } = query;
   const isChosen = podFilter({ namespace: wanted.namespace, workload: wanted.workload });
+  const isFound = wanted.search === undefined ? () => true : searchMatcher(wanted.search);
   const hasPriority = podFilter({ minPriority });
   const after = cursor === undefined ? undefined : readCursor(cursor, sort);
   const sortValue = sortValueOf(sort, nodes, after);
   const keyOf = (ranked: RankedPod): SortKey => sortValue(ranked, wanted.basis);
   const fitting = nodes
     .filter(({ node }) => wanted.node === undefined || node.name === wanted.node)
-    .flatMap(({ pods }) => pods.filter((ranked) => isChosen(ranked.pod) && fits(ranked, wanted)));
+    .flatMap(({ pods }) =>
+      pods.filter((ranked) => isChosen(ranked.pod) && isFound(ranked.pod) && fits(ranked, wanted)),
+    );
   const evictable = fitting.filter(({ pod }) => !isCriticalPod(pod));
   const never = fitting.filter(({ pod }) => isCriticalPod(pod));
   const sorted = (pods: readonly RankedPod[]): readonly RankedPod[] => {
@@ -113,6 +126,7 @@ export function podListOf({ nodes, evaluatedAtMs }: Snapshot, query: PodListQuer
       node: ranked.pod.node,
       ...ladderPodOf(ranked, wanted.basis),
       priorityClass: ranked.pod.priorityClass,
+      ...podHistoryOf(ranked),
     })),
     nextCursor: last && writeCursor(last.pod, sort, keyOf(last)),
     total: pods.length,
@@ -125,7 +139,7 @@ function sortValueOf(sort: string, nodes: readonly RankedNode[], after: PodCurso
   // Equal values keep the order of the snapshot: by cluster, then by node.
   if (sort === 'node') return () => undefined;
   const order = sort.replace('-', '');
-  if (order !== 'headroom') return orders[order as Order];
+  if (order !== 'headroom') return podOrders[order as Order];
   const byNode = new Map<string, SortKey>(
     nodes.map(({ node, headroom }) => [`${node.cluster}/${node.name}`, nearestThreshold(headroom)?.bytes]),
   );
@@ -149,8 +163,7 @@ function fits(
   return (
     (wanted.cluster === undefined || pod.cluster === wanted.cluster) &&
     (wanted.qos_class === undefined || pod.qosClass === wanted.qos_class) &&
-    (wanted.group === undefined || ranked[wanted.basis].group === wanted.group) &&
-    (wanted.search === undefined || `${pod.namespace}/${pod.name}`.includes(wanted.search.toLowerCase()))
+    (wanted.group === undefined || ranked[wanted.basis].group === wanted.group)
   );
 }
 

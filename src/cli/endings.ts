@@ -3,6 +3,7 @@
 import { endingTitle } from '../advice/ending.ts';
 import { count, enumerate, sentences } from '../advice/wording.ts';
 import type { Ending } from '../cluster/endings.ts';
+import { asPodName, podOrWorkloadMatcher } from '../cluster/workload-name.ts';
 import { NotFoundError, UsageError } from '../foundation/errors.ts';
 import type { EndingScope } from '../kubernetes/live-endings.ts';
 import { readEndings } from '../sources/endings.ts';
@@ -26,12 +27,13 @@ export async function evictionsFromObjects(
   context: CommandContext,
 ): Promise<Answer> {
   const { namespace, name, sinceMs } = search;
-  const { endings, failures, limit } = await readEndings(source, sourceContext(context), search);
+  const { endings, failures, limit } = await readEndings(source, sourceContext(context), {
+    namespace,
+    name: name && asPodName(name, namespace).name,
+  });
   if (source.kind === 'files' && failures.length > 0) context.markFailed();
   const isEviction = ({ cause }: Ending): boolean => cause === 'evicted';
-  const wanted = endings.filter((one) =>
-    name === undefined ? isEviction(one) : [one.name, one.workload?.name].includes(name),
-  );
+  const wanted = endings.filter(name === undefined ? isEviction : podOrWorkloadMatcher(name));
   const recent = wanted.filter(({ atMs }) => atMs === undefined || atMs >= sinceMs);
   const older = wanted.length - recent.length;
   const gaps = sentences(
@@ -45,7 +47,9 @@ export async function evictionsFromObjects(
   }
   const found = recent.find(isEviction) ?? recent[0];
   if (found !== undefined) return endingFormats(found);
-  throw new NotFoundError(`no eviction of ${namespace}/${name} found in this period`, { remedy: limit });
+  throw new NotFoundError(`no eviction of ${namespace ? `${namespace}/` : ''}${name} found in this period`, {
+    remedy: limit,
+  });
 }
 
 export interface PodSearch {

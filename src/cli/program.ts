@@ -1,6 +1,7 @@
 import { Command, CommanderError, type HelpConfiguration } from 'commander';
 import { closest, distance } from 'fastest-levenshtein';
 import packageFile from '../../package.json' with { type: 'json' };
+import { readWorkloadName } from '../cluster/workload-name.ts';
 import { describeError, UsageError } from '../foundation/errors.ts';
 import { type Clock, parseMoment, systemClock } from '../foundation/time.ts';
 import type { CommandContext } from './command-context.ts';
@@ -48,7 +49,8 @@ const commands: Readonly<
 };
 
 /** Options without a value, or with their value in the same word. */
-const singleWord = /^(?:-[AhVw]|--(?:all-namespaces|help|no-headers|verbose|version|watch)|-\w.+|.*=.*)$/;
+const singleWord =
+  /^(?:-[AhVw]|--(?:all-namespaces|help|no-headers|peaks|verbose|version|watch)|-\w.+|.*=.*)$/;
 
 /** The words with the command first. As in kubectl, options may precede it, and plurals and TYPE/NAME work. */
 function withCommand(words: readonly string[]): readonly string[] {
@@ -60,16 +62,19 @@ function withCommand(words: readonly string[]): readonly string[] {
     if (words.some((word) => /^(?:-h|-V|--help|--version)$/.test(word))) return words;
     return [words.some((word) => /^(?:-n|--namespace)/.test(word)) ? 'pods' : 'nodes', ...words];
   }
+  if (readWorkloadName(name).kind !== undefined && !/^pods?\//.test(name))
+    return ['pods', name, ...options, ...more];
   const [, kind, own] = /^(node|pod)s?(?:\/(.+))?$/.exec(name) ?? [];
   if (kind !== undefined && own !== undefined) return [kind, own, ...options, ...more];
   return [kind !== undefined && hasName(more) ? kind : name, ...options, ...more];
 }
 
-/** Whether the words after `nodes` or `pods` name one of them. */
+/** Whether the words after `nodes` or `pods` name one of them. `deploy/api` names several. */
 function hasName([first, ...more]: readonly string[]): boolean {
   // Options of several values, such as --pods, belong to the plural.
   if (first === undefined || /^--(?:pods|nodes|summary)\b/.test(first)) return false;
-  return !first.startsWith('-') || hasName(more.slice(singleWord.test(first) ? 0 : 1));
+  if (!first.startsWith('-')) return /^pods?\//.test(first) || readWorkloadName(first).kind === undefined;
+  return hasName(more.slice(singleWord.test(first) ? 0 : 1));
 }
 
 /** @throws UsageError for an unknown command, also after `help`. */

@@ -1,6 +1,7 @@
 import { compareText } from '../foundation/text.ts';
 import type { QosClass } from '../kubelet/qos.ts';
 import type { PodPressure } from './pressure-facts.ts';
+import { workloadMatcher } from './workload-name.ts';
 
 /** The top controller of a pod (ReplicaSet → Deployment, Job → CronJob), or the pod itself if it has none. */
 export interface WorkloadRef {
@@ -55,7 +56,7 @@ export function comparePods(a: Pod, b: Pod): number {
 
 interface PodChoice {
   readonly namespace?: string | undefined;
-  /** `api`, `Deployment/api` or `shop/Deployment/api`. */
+  /** In any spelling of workload-name.ts. */
   readonly workload?: string | undefined;
   readonly minPriority?: number | undefined;
 }
@@ -65,13 +66,9 @@ type FilteredPod = Pick<Pod, 'namespace' | 'priority'> & Partial<Pick<Pod, 'work
 
 /** Chooses pods for every route and command. */
 export function podFilter({ namespace, workload, minPriority }: PodChoice): (pod: FilteredPod) => boolean {
-  const wanted = workload === undefined ? undefined : `/${workload.toLowerCase()}`;
+  const isInWorkload = workload === undefined ? () => true : workloadMatcher(workload);
   return (pod) =>
     pod.namespace === (namespace ?? pod.namespace) &&
     pod.priority >= (minPriority ?? pod.priority) &&
-    (wanted === undefined || workloadPath(pod).endsWith(wanted));
-}
-
-function workloadPath({ namespace, workload }: FilteredPod): string {
-  return workload === undefined ? '' : `/${namespace}/${workload.kind}/${workload.name}`.toLowerCase();
+    isInWorkload(pod);
 }

@@ -1,29 +1,36 @@
+import type { LabelRequirement } from '../kubernetes/label-selector.ts';
 import type { Sample } from '../prometheus/client.ts';
-import { groupBy, labelMatcher } from '../prometheus/promql.ts';
+import { groupBy, labelMatcher, quoteRegex } from '../prometheus/promql.ts';
 import { askSamples, type Question } from './ask-in-parts.ts';
 import { series } from './scope.ts';
 
 /**
- * The pods with all of these labels.
+ * The pods that meet all requirements. In Prometheus, an empty label is the same as none.
  * @returns undefined if kube-state-metrics doesn't export one of the labels, which is its default.
  * @throws PrometheusError
  */
 export async function collectLabeledPods(
-  labels: ReadonlyMap<string, string>,
+  requirements: readonly LabelRequirement[],
   question: Question,
 ): Promise<readonly Sample[] | undefined> {
   const { scope } = question;
   const { cluster, namespace, pod } = scope.labels.ksm;
-  const ask = (matchers: readonly string[]) => {
-    const query = groupBy([cluster, namespace, pod], series(scope, 'kube_pod_labels', ...matchers));
-    return askSamples('pod_labels', query, question);
-  };
-  const found = await ask([...labels].map(([name, value]) => labelMatcher(exportedName(name), '=', value)));
-  if (found.length > 0) return found;
+  // Without this check, `app!=web` would match every pod if the label is not exported.
   const exported = await Promise.all(
-    [...labels.keys()].map((name) => ask([labelMatcher(exportedName(name), '!=', '')])),
+    requirements.map(({ key }) => {
+      const labeled = series(scope, 'kube_pod_labels', labelMatcher(exportedName(key), '!=', ''));
+      return askSamples('pod_labels', groupBy([cluster, namespace], labeled), question);
+    }),
   );
-  return exported.every((samples) => samples.length > 0) ? found : undefined;
+  if (exported.some((samples) => samples.length === 0)) return undefined;
+  const matching = series(scope, 'kube_pod_labels', ...requirements.map(matcherOf));
+  return askSamples('pod_labels', groupBy([cluster, namespace, pod], matching), question);
+}
+
+const matchOperators = { In: '=~', NotIn: '!~', Exists: '!=', DoesNotExist: '=' } as const;
+
+function matcherOf({ key, operator, values }: LabelRequirement): string {
+  return labelMatcher(exportedName(key), matchOperators[operator], values.map(quoteRegex).join('|'));
 }
 
 /** `app.kubernetes.io/name` → `label_app_kubernetes_io_name` (internal/store/utils.go of kube-state-metrics). */

@@ -69,14 +69,14 @@ test('protect stops at a limit that covers the usage, as pod does', async () => 
 
 test.each([
   ['without a selection', [], 2, /choose the pods to protect/],
-  ['for pods that do not exist', ['-n', 'nowhere'], 1, /no pod that can be evicted matches the selection/],
+  ['for pods that do not exist', ['-n', 'nowhere'], 1, /no pods found in namespace nowhere/],
   [
     'for labels that no pod has',
     ['-l', 'app=payments'],
     1,
     /no pod that can be evicted matches the selection/,
   ],
-  ['for a selector of sets', ['-l', 'app in (a)'], 2, /must be written KEY=VALUE,KEY=VALUE/],
+  ['for an incomplete selector', ['-l', 'app in (a'], 2, /is not a label requirement/],
   ['for an impossible loss', ['-n', 'ingress', '--loss', 'much'], 2, /--loss: much is not a quantity/],
 ])('protect fails %s', async (_what, args, status, message) => {
   const run = await session.run('protect', ...args, ...files);

@@ -1,5 +1,6 @@
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { collectLabeledPods } from '../../src/inputs/pod-labels.ts';
+import { readSelector } from '../../src/kubernetes/label-selector.ts';
 import { clientFor } from '../prometheus/settings.ts';
 import { fixedMoment } from '../support/moment.ts';
 import { plainScope as scope } from '../support/plain-scope.ts';
@@ -23,11 +24,15 @@ beforeAll(async () => {
 afterAll(() => prometheus.stop());
 
 test.each([
-  ['finds pods by all labels', { 'app.kubernetes.io/name': 'api', costCenter: '7' }, ['api-1']],
-  ['finds no pod with another value', { costCenter: '8' }, []],
-  ['returns undefined for a label that is not exported', { costCenter: '7', team: 'x' }, undefined],
+  ['finds pods by all labels', 'app.kubernetes.io/name=api,costCenter=7', ['api-1']],
+  ['finds no pod with another value', 'costCenter=8', []],
+  ['returns undefined for a label that is not exported', 'costCenter=7,team=x', undefined],
+  ['returns undefined for the negation of such a label', 'team!=x', undefined],
+  ['includes pods without the label in a negation', 'app.kubernetes.io/name notin (api,web)', ['bare']],
+  ['finds pods without a label', '!costCenter', ['bare']],
+  ['takes values literally', 'costCenter,app.kubernetes.io/name in (a.i, web)', ['web-1']],
 ])('%s', async (_what, labels, expected) => {
   const question = { client: clientFor(prometheus.url), scope, timeMs };
-  const found = await collectLabeledPods(new Map(Object.entries(labels)), question);
+  const found = await collectLabeledPods(readSelector(labels), question);
   expect(found?.map((sample) => sample.labels.pod)).toEqual(expected);
 });

@@ -8,6 +8,7 @@ import {
   sinceOf,
 } from '../../answers/past.ts';
 import { clusterField, written } from '../../answers/schema.ts';
+import { asPodName, podOrWorkloadMatcher, readWorkloadName } from '../../cluster/workload-name.ts';
 import { UsageError } from '../../foundation/errors.ts';
 import { explainPastEviction, findEvictionHistory } from '../../sources/past.ts';
 import { findPastEnding } from '../../sources/past-ending.ts';
@@ -39,7 +40,10 @@ interface EvictionsOptions extends SourceOptions, OutputOptions {
 export function define(command: Command, context: CommandContext): void {
   const { terminal, note } = context;
   command
-    .argument('[NAMESPACE/NAME]', 'explain the eviction of this pod, or the last one of this workload')
+    .argument(
+      '[NAMESPACE/NAME]',
+      'explain the eviction of this pod, or the last one of a workload such as deploy/api',
+    )
     .option('-n, --namespace <NAME>', 'only pods in this namespace')
     .option('--since <DURATION>', 'how far back, at most 31d', '7d')
     .addOption(outputOption('csv', 'markdown'));
@@ -58,10 +62,7 @@ export function define(command: Command, context: CommandContext): void {
     }
     const nowMs = context.clock();
     const sinceMs = sinceOf(given.since, nowMs);
-    // Other commands print workloads as NAMESPACE/KIND/NAME.
-    const [name, ...parents] = wanted?.split('/').reverse() ?? [];
-    const namespace = parents.at(-1) ?? given.namespace;
-    if (name && !namespace) throw new UsageError(`"${wanted}" must be written NAMESPACE/NAME`);
+    const { namespace, name } = readSubject(wanted, given.namespace);
     if (isOfNow(source)) {
       print(
         terminal,
@@ -79,12 +80,19 @@ export function define(command: Command, context: CommandContext): void {
         return evictionListFormats(list);
       }
       if (
-        !evictions.some((one) => one.namespace === namespace && [one.name, one.workload.name].includes(name))
+        !evictions.some(
+          (one) => one.namespace === (namespace ?? one.namespace) && podOrWorkloadMatcher(name)(one),
+        )
       ) {
-        const ending = await findPastEnding(backend, { namespace, name }, { sinceMs, nowMs }, evictions);
+        const ending = await findPastEnding(
+          backend,
+          asPodName(name, namespace),
+          { sinceMs, nowMs },
+          evictions,
+        );
         if (ending !== undefined) return endingFormats(ending);
       }
-      const eviction = findEviction(evictions, { namespace: String(namespace), name });
+      const eviction = findEviction(evictions, { namespace, name });
       const parts = await refreshParts(source, backend);
       const answer = written<PastEviction>(
         pastEvictionOf(await explainPastEviction(eviction, evictions, parts, nowMs)),
@@ -103,4 +111,19 @@ export function define(command: Command, context: CommandContext): void {
     });
     print(terminal, given.output, answer);
   });
+}
+
+interface Subject {
+  readonly namespace: string | undefined;
+  /** Of a pod, or of a workload with or without its kind. */
+  readonly name: string | undefined;
+}
+
+/** @throws UsageError if a name has no namespace. */
+function readSubject(wanted: string | undefined, chosenNamespace: string | undefined): Subject {
+  if (wanted === undefined) return { namespace: chosenNamespace, name: undefined };
+  const { namespace = chosenNamespace, kind, name } = readWorkloadName(wanted);
+  if (kind !== undefined) return { namespace, name: `${kind}/${name}` };
+  if (!namespace) throw new UsageError(`"${wanted}" must be written NAMESPACE/NAME`);
+  return { namespace, name };
 }

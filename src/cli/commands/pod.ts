@@ -1,5 +1,6 @@
 import type { Command } from 'commander';
 import { explainedPod } from '../../answers/pod-explanation.ts';
+import { readWorkloadName } from '../../cluster/workload-name.ts';
 import { rulesOfKubelet } from '../../kubelet/kubelet-version.ts';
 import type { FoundPod } from '../../ranking/snapshot.ts';
 import { measuredSpec } from '../../sources/measured-spec.ts';
@@ -15,6 +16,7 @@ import { withClusterHead } from '../terminal/cluster-head.ts';
 import { dataFormats, type OutputOptions, outputOption, print } from '../terminal/output.ts';
 import { endingFormats } from '../views/endings.ts';
 import { explanationText } from '../views/pod.ts';
+import { closestPodOf, namesWorkload } from '../workload-choice.ts';
 
 interface PodOptions extends SourceOptions, OutputOptions {
   readonly namespace?: string;
@@ -25,7 +27,11 @@ interface PodOptions extends SourceOptions, OutputOptions {
 /** `evictrank pod`: when and why a pod is evicted, and what would change that. */
 export function define(command: Command, context: CommandContext): void {
   command
-    .argument('<NAMESPACE/NAME>', 'pod, or its name with -n or if it is unique', bareName)
+    .argument(
+      '<NAMESPACE/NAME>',
+      'pod, or its name with -n or if it is unique; for deploy/NAME, its pod closest to eviction',
+      bareName,
+    )
     .option('-n, --namespace <NAME>', 'namespace of the pod')
     .option('--kubelet-config <FILE>', 'KubeletConfiguration of the node, which adds Memory QoS to the JSON')
     .option('--verbose', 'add the QoS class and the OOM killer')
@@ -35,43 +41,51 @@ export function define(command: Command, context: CommandContext): void {
     'evictrank pod -n prod api-7d9f',
     'evictrank pod prod/api-7d9f --prometheus.url=http://localhost:9090',
   ]);
-  command.action(async (name: string, given: PodOptions) => {
-    const wanted = given.namespace === undefined ? name : `${given.namespace}/${name}`;
-    const source = chooseSource(given, context.terminal.environment, { needsUsage: false });
-    if (source.kind === 'files' && source.files.summaries.length === 0) {
-      print(context.terminal, given.output, endingFormats(await requireEndedPod(wanted, source, context)));
-      return;
-    }
-    const ownNode = await load(source, context, { needsWindow: true, scope: { pod: wanted } });
-    const ending = await findEndedPod(wanted, { source, loaded: ownNode, context });
-    if (ending !== undefined) {
-      print(context.terminal, given.output, endingFormats(ending));
-      return;
-    }
-    const { ranked } = choosePod(ownNode.snapshot, wanted);
-    const loaded = (await loadReplicas(ranked, source, context)) ?? ownNode;
-    const found = choosePod(loaded.snapshot, wanted);
-    const rules = rulesOfKubelet(found.node.node.kubeletVersion);
-    const settings =
-      given.kubeletConfig === undefined
-        ? undefined
-        : await readKubeletConfig(given.kubeletConfig, rules, context);
-    const explained = explainedPod(loaded.snapshot, found, {
-      detail: await detailOf(found, { source, loaded, context }),
-      memoryQos: settings && {
-        throttlingFactor: settings.memoryThrottlingFactor,
-        reservationPolicy: settings.memoryReservationPolicy,
-      },
-    });
-    print(
-      context.terminal,
-      given.output,
-      withClusterHead(found.node.node.cluster, {
-        table: (layout) => explanationText(explained, { ...layout, isWide: given.verbose === true }),
-        ...dataFormats(explained),
-      }),
-    );
+  command.action((name: string, given: PodOptions) => explainPod(name, given, context));
+}
+
+export async function explainPod(name: string, given: PodOptions, context: CommandContext): Promise<void> {
+  const named = given.namespace === undefined ? name : `${given.namespace}/${name}`;
+  const source = chooseSource(given, context.terminal.environment, { needsUsage: false });
+  if (source.kind === 'files' && source.files.summaries.length === 0) {
+    print(context.terminal, given.output, endingFormats(await requireEndedPod(named, source, context)));
+    return;
+  }
+  const { namespace, kind } = readWorkloadName(named);
+  // The pods of a workload can be on any node of its namespace.
+  const scope = { pod: kind === undefined ? named : namespace && `${namespace}/` };
+  const ownNode = await load(source, context, { needsWindow: true, scope });
+  const wanted = namesWorkload(ownNode.snapshot, named)
+    ? closestPodOf(ownNode.snapshot, named, context)
+    : named;
+  const ending = await findEndedPod(wanted, { source, loaded: ownNode, context });
+  if (ending !== undefined) {
+    print(context.terminal, given.output, endingFormats(ending));
+    return;
+  }
+  const { ranked } = choosePod(ownNode.snapshot, wanted);
+  const loaded = (await loadReplicas(ranked, source, context)) ?? ownNode;
+  const found = choosePod(loaded.snapshot, wanted);
+  const rules = rulesOfKubelet(found.node.node.kubeletVersion);
+  const settings =
+    given.kubeletConfig === undefined
+      ? undefined
+      : await readKubeletConfig(given.kubeletConfig, rules, context);
+  const explained = explainedPod(loaded.snapshot, found, {
+    detail: await detailOf(found, { source, loaded, context }),
+    memoryQos: settings && {
+      throttlingFactor: settings.memoryThrottlingFactor,
+      reservationPolicy: settings.memoryReservationPolicy,
+    },
   });
+  print(
+    context.terminal,
+    given.output,
+    withClusterHead(found.node.node.cluster, {
+      table: (layout) => explanationText(explained, { ...layout, isWide: given.verbose === true }),
+      ...dataFormats(explained),
+    }),
+  );
 }
 
 /** The spec comes from Kubernetes or Prometheus; a snapshot doesn't have it. */

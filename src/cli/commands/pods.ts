@@ -1,68 +1,160 @@
 import type { Command } from 'commander';
 import { type LimitUse, nearLimits } from '../../advice/own-limits.ts';
 import { enumerate } from '../../advice/wording.ts';
-import { evictableRows } from '../../answers/pressure.ts';
-import { podFilter } from '../../cluster/pod.ts';
+import { type PodHistory, podHistoryOf } from '../../answers/pod-history.ts';
+import { evictableRows, type PressureRow } from '../../answers/pressure.ts';
+import { written } from '../../answers/schema.ts';
+import { joinKey } from '../../cluster/keys.ts';
+import { type Pod, podFilter } from '../../cluster/pod.ts';
+import { UsageError } from '../../foundation/errors.ts';
 import { groupBy } from '../../foundation/maps.ts';
 import { isCriticalPod } from '../../kubelet/critical.ts';
-import type { RankedNode } from '../../ranking/snapshot.ts';
+import { readSelector } from '../../kubernetes/label-selector.ts';
+import { type FoundPod, isHistoryKnown, type RankedNode, type Snapshot } from '../../ranking/snapshot.ts';
 import { worstSignal } from '../../ranking/worst-signal.ts';
 import { addExamples, type CommandContext } from '../command-context.ts';
 import { requireNamespace, workloadsIn } from '../known-namespace.ts';
-import { load, noteProblems } from '../load-source.ts';
+import { load, noteProblems, requireHistory } from '../load-source.ts';
+import { labelFilter, objectLabels } from '../pod-labels.ts';
+import { type PodOrder, sortOption, sortPods, sortPressureRows } from '../pod-order.ts';
 import { addSelection, noteNamespace, type Selection } from '../selection.ts';
 import { checkPressureData, pressureChoice, type SignalOptions, signalOption } from '../signal-option.ts';
 import { addSourceOptions, chooseSource, type SourceOptions } from '../source-options.ts';
 import { type Answer, addTableOptions, dataFormats, print, type TableOptions } from '../terminal/output.ts';
 import { limitHelp } from '../views/nodes.ts';
-import { distanceHelp, podFormats, podRow, selectPods } from '../views/pods.ts';
+import { distanceHelp, podFormats, podRow } from '../views/pods.ts';
 import { nearLimitLines } from '../views/pressure.ts';
 import { pressurePodFormats } from '../views/pressure-pods.ts';
+import { namesWorkload, requireWorkload, workloadHelp } from '../workload-choice.ts';
+import { explainPod } from './pod.ts';
 
-type PodsOptions = SourceOptions & TableOptions & Selection & SignalOptions;
+interface PodsOptions extends SourceOptions, TableOptions, Selection, SignalOptions {
+  readonly workload?: string;
+  readonly selector?: string;
+  readonly sortBy?: PodOrder;
+  readonly peaks?: true;
+}
 
 /** `evictrank pods`, and `evictrank -n NAMESPACE`: pods of all nodes, the next to be evicted first. */
 export function define(command: Command, context: CommandContext): void {
-  addTableOptions(addSelection(command, 'pods').addOption(signalOption('memory')));
+  addSelection(command, 'pods')
+    .argument('[KIND/NAME]', 'the same as --workload')
+    .option('--workload <NAME>', workloadHelp)
+    .option('-l, --selector <LABELS>', 'only pods with these labels, such as app=payments,tier!=web')
+    .addOption(sortOption())
+    .option('--peaks', 'add the peaks of the window to any format, as -o wide does')
+    .addOption(signalOption('memory'));
+  addTableOptions(command);
   addSourceOptions(command);
   command.addHelpText(
     'after',
     `
 ${distanceHelp}
-${limitHelp}`,
+${limitHelp}
+PEAK is the highest usage in the window, 7 days by default. TIME-OVER is the share of its hours in which the pod \
+exceeded its request. PEAK-RANK is the rank if every pod is at its peak. They need a Prometheus.`,
   );
-  addExamples(command, ['evictrank pods -n prod', 'evictrank pods --min-priority 1000 | head']);
-  command.action(async (given: PodsOptions) => {
-    const { namespace, minPriority } = given;
-    const scope = { pod: namespace && `${namespace}/` };
-    const source = chooseSource(given, context.terminal.environment);
-    const { snapshot } = await load(source, context, { scope });
-    await requireNamespace(given.namespace, workloadsIn(snapshot), source, context);
-    const nodes = snapshot.nodes.filter(({ pods }) => pods.length > 0);
-    const isSelected = podFilter({ namespace, minPriority });
-    const limits = nearLimits(nodes, isSelected);
-    const signalOn = pressureChoice(given);
-    if (signalOn !== undefined) checkPressureData(nodes, signalOn, context);
-    const formats =
-      signalOn === undefined
-        ? memoryFormats(nodes, limits, given)
-        : pressurePodFormats(
-            nodes.flatMap((node) => evictableRows(node, signalOn(node))).filter(isSelected),
-            limits,
-          );
-    print(context.terminal, given.output, formats, !given.headers);
-    if (given.signal === undefined) noteWorseSignals(nodes, context);
-    noteNamespace(snapshot, given, context);
-    noteProblems(snapshot, nodes, context);
-  });
+  addExamples(command, [
+    'evictrank pods -n prod',
+    'evictrank pods --min-priority 1000 | head',
+    'evictrank pods -n prod deploy/api',
+    'evictrank pods -l app=api --sort-by ratio --prometheus.url=http://localhost:9090',
+  ]);
+  command.action((named: string | undefined, given: PodsOptions) => listPods(named, given, context));
 }
 
-function memoryFormats(nodes: readonly RankedNode[], limits: readonly LimitUse[], given: Selection): Answer {
-  const evictable = nodes.flatMap((node) =>
-    node.pods.filter(({ pod }) => !isCriticalPod(pod)).map((ranked) => podRow(node, ranked)),
+async function listPods(
+  named: string | undefined,
+  given: PodsOptions,
+  context: CommandContext,
+): Promise<void> {
+  const { namespace, minPriority, workload = named, sortBy: order } = given;
+  const labels = readSelector(given.selector);
+  const signalOn = pressureChoice(given);
+  // The sorted column is always shown.
+  const output = given.output === 'table' && order?.isWide ? 'wide' : given.output;
+  const peaks = peakDemand(given);
+  const source = chooseSource(given, context.terminal.environment);
+  const loaded = await load(source, context, {
+    scope: { pod: namespace && `${namespace}/` },
+    needsWindow: peaks !== 'none',
+  });
+  const { snapshot } = loaded;
+  if (named !== undefined && namespace === undefined && !namesWorkload(snapshot, named))
+    return explainPod(named, given, context);
+  await requireNamespace(namespace, workloadsIn(snapshot), source, context);
+  if (workload !== undefined) requireWorkload(snapshot, workload, namespace);
+  const withHistory = showsHistory(peaks, snapshot, context);
+
+  const hasLabels = await labelFilter(labels, { source, context, labelsOf: objectLabels(loaded) });
+  const isNamed = podFilter({ namespace, minPriority, workload });
+  const isSelected = (pod: Pod): boolean => isNamed(pod) && hasLabels(pod);
+  const nodes = snapshot.nodes.filter(({ pods }) => pods.length > 0);
+  const selected = nodes.flatMap((node) =>
+    node.pods.filter(({ pod }) => isSelected(pod)).map((ranked) => ({ node, ranked })),
   );
-  const pods = selectPods(evictable, given);
-  const formats = podFormats(pods);
+  const evictable = selected.filter(({ ranked }) => !isCriticalPod(ranked.pod));
+  const limits = nearLimits(nodes, isSelected);
+
+  if (signalOn !== undefined) checkPressureData(nodes, signalOn, context);
+  const pressureRows =
+    signalOn && nodes.flatMap((node) => evictableRows(node, signalOn(node))).filter(isRowOf(evictable));
+  const formats =
+    pressureRows === undefined
+      ? memoryFormats(sortPods(evictable, order), limits, withHistory)
+      : pressurePodFormats(sortPressureRows(pressureRows, order), limits);
+  print(context.terminal, output, formats, !given.headers);
+  if (evictable.length === 0) noteEmptyList(selected, given, context);
+  if (given.signal === undefined) noteWorseSignals(nodes, context);
+  noteNamespace(snapshot, given, context);
+  noteProblems(snapshot, nodes, context);
+}
+
+type PeakDemand = 'required' | 'optional' | 'none';
+
+/** The history is read only on demand, because it costs Prometheus far more than the present. @throws UsageError */
+function peakDemand(given: PodsOptions): PeakDemand {
+  const isMemory = pressureChoice(given) === undefined;
+  if (!given.peaks && !given.sortBy?.needsPeaks)
+    return isMemory && given.output === 'wide' ? 'optional' : 'none';
+  if (!isMemory) throw new UsageError('only memory has peaks', { remedy: 'omit --signal' });
+  return 'required';
+}
+
+/** @throws CommandError if required peaks are unknown. */
+function showsHistory(demand: PeakDemand, snapshot: Snapshot, { note }: CommandContext): boolean {
+  if (demand === 'none') return false;
+  if (demand === 'required') requireHistory(snapshot);
+  const isKnown = isHistoryKnown(snapshot.windowCoverageRatio);
+  if (!isKnown) note('peaks are omitted because the history is unknown (it needs --prometheus.url)');
+  return isKnown;
+}
+
+function isRowOf(pods: readonly FoundPod[]): (row: PressureRow) => boolean {
+  const keys = new Set(pods.map(({ ranked: { pod } }) => joinKey(pod.cluster, pod.namespace, pod.name)));
+  return ({ cluster, namespace, pod }) => keys.has(joinKey(cluster, namespace, pod));
+}
+
+function noteEmptyList(
+  selected: readonly FoundPod[],
+  { selector }: PodsOptions,
+  { note }: CommandContext,
+): void {
+  if (selected.length > 0)
+    note('the chosen pods are never evicted: they are static or have a system priority');
+  else if (selector !== undefined) note(`no pods found with the labels ${selector}`);
+}
+
+function memoryFormats(
+  found: readonly FoundPod[],
+  limits: readonly LimitUse[],
+  withHistory: boolean,
+): Answer {
+  const pods = found.map(({ node, ranked }) => ({
+    ...podRow(node, ranked),
+    ...(withHistory && written<PodHistory>(podHistoryOf(ranked))),
+  }));
+  const formats = podFormats(pods, { withHistory });
   return {
     ...formats,
     table: (layout) => `${formats.table?.(layout)}${[...nearLimitLines(limits, layout), ''].join('\n')}`,

@@ -3,8 +3,9 @@ import { planProtection } from '../../advice/protection.ts';
 import { nodesNeeded, protectionPatches } from '../../advice/protection-rollout.ts';
 import { noFacts, type ReviewFacts } from '../../advice/review/workload-sizing.ts';
 import { asUsage, bytesOf } from '../../advice/scenario.ts';
-import { type Pod, podFilter } from '../../cluster/pod.ts';
+import { podFilter } from '../../cluster/pod.ts';
 import { UsageError } from '../../foundation/errors.ts';
+import { readSelector } from '../../kubernetes/label-selector.ts';
 import { clustersIn } from '../../ranking/snapshot.ts';
 import { measuredSpec } from '../../sources/measured-spec.ts';
 import { isOfNow, type Source } from '../../sources/source.ts';
@@ -12,13 +13,14 @@ import { noteAssumedThreshold } from '../assumed-threshold.ts';
 import { addExamples, type CommandContext, requireOneCluster } from '../command-context.ts';
 import { requireNamespace, workloadsIn } from '../known-namespace.ts';
 import { load, noteProblems } from '../load-source.ts';
-import { type Labels, labelFilter, readSelector } from '../pod-labels.ts';
+import { labelFilter, objectLabels } from '../pod-labels.ts';
 import { loadReview } from '../review/facts.ts';
 import { addSelection, type Selection } from '../selection.ts';
 import { addSourceOptions, chooseSource, type SourceOptions } from '../source-options.ts';
 import { withClusterHead } from '../terminal/cluster-head.ts';
 import { dataFormats, findingFormats, type OutputOptions, outputOption, print } from '../terminal/output.ts';
 import { changeColumns, patchesText, protectionNotes } from '../views/protect.ts';
+import { requireWorkload, workloadHelp } from '../workload-choice.ts';
 
 interface ProtectOptions extends SourceOptions, OutputOptions, Selection {
   readonly workload?: string;
@@ -29,7 +31,8 @@ interface ProtectOptions extends SourceOptions, OutputOptions, Selection {
 /** `evictrank protect`: the smallest changes that keep important pods when a node runs short of memory. */
 export function define(command: Command, context: CommandContext): void {
   addSelection(command, 'pods')
-    .option('--workload <NAME>', 'only pods of this workload, such as api or Deployment/api')
+    .argument('[WORKLOAD]', 'the same as --workload')
+    .option('--workload <NAME>', workloadHelp)
     .option('-l, --selector <LABELS>', 'only pods with these labels, such as app=payments,tier=web')
     .option(
       '--loss <QUANTITY>',
@@ -49,8 +52,8 @@ free by moving to other nodes. The simulator checks the result.`,
     'evictrank protect -l app=payments --loss 4Gi',
     'evictrank protect -n payments -o patch > patches.yaml',
   ]);
-  command.action(async (given: ProtectOptions) => {
-    const { namespace, minPriority, workload, selector, loss } = given;
+  command.action(async (named: string | undefined, given: ProtectOptions) => {
+    const { namespace, minPriority, workload = named, selector, loss } = given;
     if ([namespace, minPriority, workload, selector].every((part) => part === undefined)) {
       throw new UsageError(
         'choose the pods to protect with --namespace, --workload, --selector or --min-priority',
@@ -62,6 +65,7 @@ free by moving to other nodes. The simulator checks the result.`,
     const { snapshot, facts, labelsOf } = await loadFacts(source, context);
     requireOneCluster(snapshot);
     await requireNamespace(given.namespace, workloadsIn(snapshot), source, context);
+    if (workload !== undefined) requireWorkload(snapshot, workload, namespace);
     const hasLabels = await labelFilter(labels, { source, context, labelsOf });
     const isNamed = podFilter({ namespace, workload, minPriority });
     const plan = planProtection(snapshot, (pod) => isNamed(pod) && hasLabels(pod), lossBytes);
@@ -86,8 +90,7 @@ async function loadFacts(source: Source, context: CommandContext) {
   if (!isOfNow(source)) return { ...(await loadReview(source, context)), labelsOf: undefined };
   const { snapshot, kubernetes } = await load(source, context);
   const resources = [...(kubernetes?.resources.values() ?? [])].flat();
-  const objects = new Map(resources.map(({ pod, object }) => [pod, object]));
   const specs = new Map(resources.map((one) => [one.pod, measuredSpec(one)]));
   const facts: ReviewFacts = { ...noFacts, specOf: (pod) => specs.get(pod) };
-  return { snapshot, facts, labelsOf: (pod: Pod): Labels => objects.get(pod)?.labels ?? {} };
+  return { snapshot, facts, labelsOf: objectLabels({ kubernetes }) };
 }

@@ -24,12 +24,7 @@ function csvOf(rows: readonly PressureRow[]): string {
   return csvText(rows[0]?.cluster === undefined ? csvFields : ['cluster', ...csvFields], rows);
 }
 
-/** The next to be evicted first, those with unknown distance last. */
-export function pressurePodFormats(rows: readonly PressureRow[], nearLimits: readonly LimitUse[]): Answer {
-  const pods = rows.toSorted(
-    (a, b) =>
-      (a.distance ?? Number.MAX_VALUE) - (b.distance ?? Number.MAX_VALUE) || (a.rank ?? 0) - (b.rank ?? 0),
-  );
+export function pressurePodFormats(pods: readonly PressureRow[], nearLimits: readonly LimitUse[]): Answer {
   return {
     table: (layout) =>
       [...table(columns, pods, layout), ...nearLimitLines(nearLimits, layout), ''].join('\n'),

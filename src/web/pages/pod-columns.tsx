@@ -1,25 +1,28 @@
+import type { ComponentChildren } from 'preact';
 import { comparatorNames } from '../../advice/wording.ts';
+import type { PodHistory } from '../../answers/pod-history.ts';
 import type { PodList } from '../../answers/pods.ts';
+import { percentText } from '../../foundation/percent-text.ts';
 import type { Scope } from '../address.ts';
 import { Bytes, differenceText, Unknown } from '../parts/amount.tsx';
 import { GroupChip, NodeLink, PodLink } from '../parts/names.tsx';
 import { bytesColumn, type Column } from '../parts/table.tsx';
 
-type PodRow = Omit<PodList['pods'][number], 'priorityClass' | 'cluster'> & Scope;
+type PodRow = Omit<PodList['pods'][number], 'priorityClass' | 'cluster' | keyof PodHistory> & Scope;
 
-/** A pod in an eviction order, with what the kubelet compares. */
-export const podColumns: readonly Column<PodRow>[] = [
-  {
+type ListedPod = PodRow & PodHistory;
+
+const columns = {
+  rank: {
     label: '#',
     kind: 'number',
     width: '52px',
     order: 'rank',
     isSmallestFirst: true,
-    cell: ({ rank, tied }) => (rank === null ? <Unknown text="no rank" /> : `${rank}${tied ? '=' : ''}`),
+    cell: ({ rank, tied }) => rankCell(rank, tied),
   },
-  { label: 'Pod', kind: 'name', order: 'pod', cell: (row) => <PodLink {...row} /> },
-  { label: 'Node', width: '125px', order: 'node', cell: (row) => <NodeLink {...row} /> },
-  {
+  pod: { label: 'Pod', kind: 'name', order: 'pod', cell: (row) => <PodLink {...row} /> },
+  distance: {
     label: 'Evicted after',
     kind: 'number',
     width: '150px',
@@ -27,20 +30,73 @@ export const podColumns: readonly Column<PodRow>[] = [
     isSmallestFirst: true,
     cell: (row) => <EvictedAfter {...row} />,
   },
-  { label: 'Group', width: '140px', order: 'group', cell: ({ group }) => <GroupChip group={group} /> },
-  { label: 'Priority', kind: 'number', width: '100px', order: 'priority', value: ({ priority }) => priority },
-  bytesColumn('Used', ({ usageBytes }) => usageBytes, { order: 'usage' }),
-  bytesColumn('Request', ({ requestBytes }) => requestBytes, { order: 'request' }),
-  bytesColumn('Over request', ({ overRequestBytes }) => overRequestBytes, {
+  group: { label: 'Group', width: '140px', order: 'group', cell: ({ group }) => <GroupChip group={group} /> },
+  priority: {
+    label: 'Priority',
+    kind: 'number',
+    width: '100px',
+    order: 'priority',
+    value: ({ priority }) => priority,
+  },
+  used: bytesColumn<PodRow>('Used', ({ usageBytes }) => usageBytes, { order: 'usage' }),
+  request: bytesColumn<PodRow>('Request', ({ requestBytes }) => requestBytes, { order: 'request' }),
+  overRequest: bytesColumn<PodRow>('Over request', ({ overRequestBytes }) => overRequestBytes, {
     width: '110px',
-    order: 'over_request',
     format: differenceText,
   }),
-  { label: 'QoS class', width: '112px', order: 'qos_class', value: ({ qosClass }) => qosClass },
-  { label: 'Ahead by', width: '80px', cell: aheadBy },
+  qosClass: { label: 'QoS class', width: '112px', order: 'qos_class', value: ({ qosClass }) => qosClass },
+  aheadBy: { label: 'Ahead by', width: '80px', cell: aheadBy },
+} satisfies Record<string, Column<PodRow>>;
+
+/** A pod in the eviction order of its node, with what the kubelet compares. */
+export const orderColumns: readonly Column<PodRow>[] = Object.values(columns);
+
+/** A pod in the list of all nodes, with its history. The widths are for a dense table. */
+export const listColumns: readonly Column<ListedPod>[] = [
+  columns.pod,
+  { ...columns.used, width: '70px' },
+  { ...columns.request, width: '70px' },
+  bytesColumn('Peak', ({ peakBytes }) => peakBytes, { width: '70px', order: 'peak' }),
+  {
+    label: 'Peak / request',
+    kind: 'number',
+    width: '84px',
+    order: 'peak_request_ratio',
+    cell: ({ requestBytes, peakRequestRatio }) =>
+      requestBytes === 0 ? <span class={overClass}>no request</span> : percentCell(peakRequestRatio, 1),
+  },
+  {
+    label: 'Time over request',
+    kind: 'number',
+    width: '78px',
+    order: 'time_over_request',
+    cell: ({ timeOverRequestRatio }) => percentCell(timeOverRequestRatio, 0),
+  },
+  { ...columns.qosClass, width: '92px' },
+  { ...columns.group, width: '126px' },
+  { ...columns.priority, width: '70px' },
+  { ...columns.rank, label: 'Rank', width: '48px' },
+  {
+    ...columns.rank,
+    label: 'Rank at peak',
+    width: '64px',
+    order: 'peak_rank',
+    cell: ({ peakRank, peakTied }) => rankCell(peakRank, peakTied),
+  },
+  { ...columns.distance, width: '122px' },
+  { label: 'Node', width: '104px', order: 'node', cell: (row) => <NodeLink {...row} /> },
 ];
 
-export const orderColumns = podColumns.filter(({ label }) => label !== 'Node');
+const overClass = 'toned tone-exceeds_request';
+
+function percentCell(ratio: number | null, overAbove: number): ComponentChildren {
+  if (ratio === null) return <Unknown />;
+  return <span class={ratio > overAbove ? overClass : ''}>{percentText(ratio)}</span>;
+}
+
+function rankCell(rank: number | null, isTied: boolean): ComponentChildren {
+  return rank === null ? <Unknown text="no rank" /> : `${rank}${isTied ? '=' : ''}`;
+}
 
 export function aheadBy({ decidedBy }: Pick<PodRow, 'decidedBy'>) {
   return decidedBy === null ? <Unknown text="last" /> : comparatorNames[decidedBy];

@@ -8,7 +8,7 @@ import { SearchField, SelectField } from '../parts/fields.tsx';
 import { Absent, PageHead } from '../parts/layout.tsx';
 import { LongTable } from '../parts/long-table.tsx';
 import { useResource } from '../service.tsx';
-import { podColumns } from './pod-columns.tsx';
+import { listColumns } from './pod-columns.tsx';
 
 type Parameter = keyof PodListParameters;
 
@@ -25,7 +25,6 @@ const choices: readonly (readonly [Parameter, label: string, options: Readonly<R
 const linkedFilters: readonly Parameter[] = ['namespace', 'workload', 'node', 'cluster'];
 const filters = ['search', 'min_priority', ...choices.map(([name]) => name), ...linkedFilters];
 
-const columns = podColumns.filter(({ label }) => label !== 'Ahead by');
 export function PodsPage({ address }: { readonly address: Address }) {
   const given = (name: string) => address.parameters.get(name) ?? '';
   const set = (name: Parameter, value: string) => replaceParameters(address, { [name]: value });
@@ -38,7 +37,7 @@ export function PodsPage({ address }: { readonly address: Address }) {
       <ClosestPod {...(given('min_priority') && { minPriority: Number(given('min_priority')) })} />
       <div class="toolbar">
         <SearchField
-          label="Search namespace/name"
+          label="Search namespace/name or deploy/name"
           value={given('search')}
           onChange={(text) => set('search', text)}
         />
@@ -71,15 +70,17 @@ export function PodsPage({ address }: { readonly address: Address }) {
       {list === undefined ? (
         <Absent error={error} what="pods" />
       ) : (
-        <LongTable
-          label="Pods"
-          columns={columns}
-          count={list.total}
-          rowAt={rowAt}
-          onShow={show}
-          sort={sort}
-          onSort={(next) => set('sort', next)}
-        />
+        <div class="dense">
+          <LongTable
+            label="Pods"
+            columns={listColumns}
+            count={list.total}
+            rowAt={rowAt}
+            onShow={show}
+            sort={sort}
+            onSort={(next) => set('sort', next)}
+          />
+        </div>
       )}
     </>
   );

@@ -1,0 +1,84 @@
+/** `pods --sort-by`. As in `kubectl top`, amounts are sorted largest first; as in `kubectl get`, fields ascending. */
+import { InvalidArgumentError, Option } from 'commander';
+import { podOrders } from '../answers/pods.ts';
+import type { PressureRow } from '../answers/pressure.ts';
+import { UsageError } from '../foundation/errors.ts';
+import { sortBy } from '../foundation/sort.ts';
+import type { Basis, FoundPod, RankedPod } from '../ranking/snapshot.ts';
+
+export interface PodOrder {
+  readonly ofMemory: (ranked: RankedPod, basis: Basis) => number | string | undefined;
+  /** For disk and process IDs; undefined if only memory has this value. */
+  readonly ofPressure?: (row: PressureRow) => number | string | null;
+  readonly isDescending?: boolean;
+  readonly needsPeaks?: boolean;
+  /** Only `-o wide` has the column. */
+  readonly isWide?: boolean;
+}
+
+const amount = { isDescending: true, isWide: true } as const;
+
+const orders = {
+  distance: { ofMemory: podOrders.distance, ofPressure: (row) => row.distance },
+  name: { ofMemory: podOrders.pod, ofPressure: (row) => `${row.namespace}/${row.pod}` },
+  node: { ofMemory: podOrders.node, ofPressure: (row) => row.node },
+  priority: { ofMemory: podOrders.priority, ofPressure: (row) => row.priority },
+  rank: { ofMemory: podOrders.rank, ofPressure: (row) => row.rank },
+  used: { ofMemory: podOrders.usage, ofPressure: (row) => row.usage, ...amount },
+  request: { ofMemory: podOrders.request, ofPressure: (row) => row.request, ...amount },
+  qos: { ofMemory: podOrders.qos_class, isWide: true },
+  group: { ofMemory: podOrders.group, isWide: true },
+  peak: { ofMemory: podOrders.peak, ...amount, needsPeaks: true },
+  ratio: { ofMemory: podOrders.peak_request_ratio, ...amount, needsPeaks: true },
+  'time-over': { ofMemory: podOrders.time_over_request, ...amount, needsPeaks: true },
+  'peak-rank': { ofMemory: podOrders.peak_rank, isWide: true, needsPeaks: true },
+} satisfies Readonly<Record<string, PodOrder>>;
+
+/** Column titles, and what users of kubectl type. */
+const spellings = new Map<string, PodOrder>([
+  ...Object.entries(orders),
+  ['pod', orders.name],
+  ['usage', orders.used],
+  ['peak/request', orders.ratio],
+  ['memory', { ofMemory: podOrders.usage, ...amount }],
+  ['metadata.name', { ofMemory: ({ pod }) => pod.name, ofPressure: (row) => row.pod }],
+  ['metadata.namespace', orders.name],
+  ['spec.nodeName', orders.node],
+  ['spec.priority', orders.priority],
+  ['status.qosClass', orders.qos],
+]);
+
+export function sortOption(): Option {
+  return new Option('--sort-by <COLUMN>', 'order of the pods; amounts largest first')
+    .choices(Object.keys(orders))
+    .argParser(readOrder);
+}
+
+function readOrder(text: string): PodOrder {
+  const name = text.replace(/^\{(.*)\}$/, '$1').replace(/^\./, '');
+  const order = spellings.get(name) ?? spellings.get(name.toLowerCase());
+  if (order === undefined)
+    throw new InvalidArgumentError(`Allowed choices are ${Object.keys(orders).join(', ')}.`);
+  return order;
+}
+
+/** Of pods with equal values, the next to be evicted comes first. Unknown values come last. */
+export function sortPods(pods: readonly FoundPod[], order: PodOrder | undefined): readonly FoundPod[] {
+  const sorted = (some: readonly FoundPod[], by: PodOrder): FoundPod[] =>
+    sortBy(some, ({ ranked }) => by.ofMemory(ranked, 'now'), by);
+  const nextFirst = sorted(sorted(pods, orders.rank), orders.distance);
+  return order === undefined ? nextFirst : sorted(nextFirst, order);
+}
+
+/** The same for disk and process IDs. @throws UsageError if only memory has the value. */
+export function sortPressureRows(
+  rows: readonly PressureRow[],
+  order: PodOrder | undefined,
+): readonly PressureRow[] {
+  const nextFirst = sortBy(sortBy(rows, orders.rank.ofPressure), orders.distance.ofPressure);
+  if (order === undefined) return nextFirst;
+  if (order.ofPressure !== undefined) return sortBy(nextFirst, order.ofPressure, order);
+  throw new UsageError('--sort-by: only memory has this column', {
+    remedy: 'omit --signal, or use --sort-by used',
+  });
+}

@@ -1,0 +1,88 @@
+/** How users name a workload: `api`, `deploy/api`, `shop/api` or `shop/Deployment/api`. */
+import type { WorkloadRef } from './pod.ts';
+
+/** Kinds that own pods, with the short names of `kubectl api-resources`. */
+const kinds = {
+  deployment: ['deploy'],
+  statefulset: ['sts'],
+  daemonset: ['ds'],
+  replicaset: ['rs'],
+  replicationcontroller: ['rc'],
+  cronjob: ['cj'],
+  job: [],
+  rollout: ['ro'],
+} as const;
+
+const kindBySpelling: ReadonlyMap<string, string> = new Map(
+  Object.entries(kinds).flatMap(([kind, short]) =>
+    [kind, `${kind}s`, ...short].map((word) => [word, kind] as const),
+  ),
+);
+
+/** `Deployments.v1.apps` → `deployments` */
+function withoutGroup(word: string): string {
+  return word.toLowerCase().split('.')[0] ?? '';
+}
+
+/** Tests kinds against any spelling of kubectl. Other kinds match by their name or its plural. */
+export function kindMatcher(spelling: string): (kind: string) => boolean {
+  const word = withoutGroup(spelling);
+  const wanted = kindBySpelling.get(word) ?? word;
+  return (kind) => wanted === kind.toLowerCase() || wanted === `${kind.toLowerCase()}s`;
+}
+
+export interface WorkloadName {
+  readonly namespace: string | undefined;
+  /** As the user spelled it. */
+  readonly kind: string | undefined;
+  readonly name: string;
+}
+
+/** The likeliest meaning. Of two parts, the first is a kind if it is a known one, else a namespace. */
+export function readWorkloadName(text: string): WorkloadName {
+  const [first = '', second, ...rest] = text.split('/');
+  if (second === undefined) return { namespace: undefined, kind: undefined, name: first };
+  if (rest.length > 0) return { namespace: first, kind: second, name: rest.join('/') };
+  return kindBySpelling.has(withoutGroup(first))
+    ? { namespace: undefined, kind: first, name: second }
+    : { namespace: first, kind: undefined, name: second };
+}
+
+/** A pod or a row about one. Without a workload, it matches no name of a workload. */
+export interface InWorkload {
+  readonly namespace: string;
+  readonly workload?: WorkloadRef | undefined;
+}
+
+/** `jobs/report` has both meanings, because a namespace can have the name of a kind. */
+export function workloadMatcher(text: string): (subject: InWorkload) => boolean {
+  const { namespace, kind, name } = readWorkloadName(text.toLowerCase());
+  const prefix = kind ?? namespace;
+  const isKind = kindMatcher(prefix ?? '');
+  return ({ namespace: own, workload }) => {
+    if (workload?.name.toLowerCase() !== name) return false;
+    if (namespace !== undefined && kind !== undefined) return own === namespace && isKind(workload.kind);
+    return prefix === undefined || own === prefix || isKind(workload.kind);
+  };
+}
+
+/** Matches a pod by its own name, with or without its namespace, or by the name of its workload. */
+export function podOrWorkloadMatcher(text: string): (pod: InWorkload & { readonly name: string }) => boolean {
+  const isInWorkload = workloadMatcher(text);
+  return (pod) =>
+    [pod.name, `${pod.namespace}/${pod.name}`, `pod/${pod.name}`].includes(text) || isInWorkload(pod);
+}
+
+/** For search fields: a part of `namespace/name`, or the name of a workload. */
+export function searchMatcher(text: string): (subject: InWorkload & { readonly name: string }) => boolean {
+  const part = text.trim().toLowerCase();
+  const isInWorkload = workloadMatcher(part);
+  return (subject) =>
+    `${subject.namespace}/${subject.name}`.toLowerCase().includes(part) || isInWorkload(subject);
+}
+
+/** `jobs/report` or `report`, read as the name of a pod. */
+export function asPodName(text: string, chosenNamespace: string | undefined): Omit<WorkloadName, 'kind'> {
+  const { namespace, kind, name } = readWorkloadName(text);
+  return { namespace: chosenNamespace ?? namespace ?? kind, name };
+}

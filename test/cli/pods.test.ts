@@ -1,0 +1,93 @@
+import { afterAll, expect, test } from 'vitest';
+import { percentText } from '../../src/foundation/percent-text.ts';
+import { clusterFiles, seedFiles, using } from './kubectl-output.ts';
+import { startSession } from './session.ts';
+
+const session = startSession();
+afterAll(session.end);
+const files = seedFiles(session);
+const history = ['--snapshot', 'test/released/recorded/6876542/snapshot-peaks.json.gz'];
+
+async function listed(...args: string[]) {
+  const { stdout, stderr, status } = await session.run(...args, '-o', 'json');
+  expect(status, stderr).toBe(0);
+  return JSON.parse(stdout).pods as { pod: string; [field: string]: unknown }[];
+}
+const names = async (...args: string[]) => (await listed(...args)).map(({ pod }) => pod);
+
+test.each([
+  ['app=redis-cache', ['redis-cache']],
+  ['app in (redis-cache, log-shipper),app != redis-cache', ['log-shipper']],
+  ['app,!tier,tier notin (a,b),app==api-7d9f', ['api-7d9f']],
+  ['tier', []],
+])('selects pods with -l %s', async (selector, expected) => {
+  expect(await names('pods', '-l', selector, ...files)).toEqual(expected);
+});
+
+test.each([
+  ['memory', ['batch-import', 'redis-cache']],
+  ['{.metadata.name}', ['api-7d9f', 'batch-import']],
+  ['.spec.priority', ['batch-import', 'log-shipper']],
+  ['DISTANCE', ['log-shipper', 'ingress-nginx']],
+])('sorts by %s', async (key, first) => {
+  expect((await names('pods', '--sort-by', key, ...files)).slice(0, 2)).toEqual(first);
+});
+
+test('sorts by ratio, pods without a request first', async () => {
+  const pods = (await listed('pods', '--sort-by', 'ratio', ...history)).filter(
+    (one) => one.peakBytes && one.requestBytes !== null,
+  );
+  const ratios = pods.map((one) => Number(one.peakBytes) / Number(one.requestBytes));
+  expect(ratios[0]).toBe(Number.POSITIVE_INFINITY);
+  expect(ratios).toEqual(ratios.toSorted((a, b) => b - a));
+});
+
+test('-o wide adds class, group and history, one word per cell', async () => {
+  const { stdout } = await session.run('pods', '-n', 'ingress', '-o', 'wide', ...history);
+  expect(stdout).toMatchInlineSnapshot(`
+    "POD                    PRIORITY  NODE         #  DISTANCE  LIMITED BY   USED  REQUEST  QOS        GROUP          PEAK  PEAK/REQUEST  TIME-OVER  PEAK-RANK
+    ingress/ingress-nginx      1000  ip-10-0-1-8  2    1122Mi  node        780Mi    256Mi  Burstable  over-request  780Mi          305%       100%          2
+    "
+  `);
+});
+
+test('-o wide says why it has no peaks', async () => {
+  const { stdout, stderr } = await session.run('pods', '-o', 'wide', ...files);
+  expect(stdout).toMatch(/QOS +GROUP\n/);
+  expect(stderr).toContain('peaks are omitted');
+});
+
+test('lists the pods of a workload, and explains the closest to eviction', async () => {
+  const pods = await names('pods', '--workload', 'Deployment/pricing', ...history);
+  expect(pods.length).toBeGreaterThan(1);
+  expect(await names('pods', 'deploy/pricing', ...history)).toEqual(pods);
+  expect(await names('deployment.apps/pricing', ...history)).toEqual(pods);
+  const { stdout } = await session.run('pod', 'deploy/pricing', ...history);
+  expect(stdout.split('\n')[0]).toContain(pods[0]);
+});
+
+test.each(['pod', 'pods'])('%s jobs/NAME explains a pod in a namespace called jobs', async (command) => {
+  const own = clusterFiles(session, [
+    { namespace: 'jobs', name: 'a', containers: [{ name: 'c' }], stats: using(1) },
+  ]);
+  expect((await session.run(command, 'jobs/a', ...own)).stdout).toMatch(/^jobs\/a\n/);
+});
+
+test.each([
+  [['-l', 'app=a', ...history], 1, /a snapshot has no labels.*--workload/s],
+  [['-l', 'a=b,', ...files], 2, /not a label requirement/],
+  [['--sort-by', 'cpu', ...files], 2, /Allowed choices are distance/],
+  [['--sort-by', 'peak', ...files], 1, /peaks are unknown.*--prometheus.url/s],
+  [['--peaks', '--signal', 'disk', ...files], 2, /only memory has peaks/],
+  [['sts/pricing', ...history], 1, /did you mean \S+\/Deployment\/pricing/],
+])('fails with a remedy, case %#', async (args, status, message) => {
+  expect(await session.run('pods', ...args)).toEqual({
+    status,
+    stdout: '',
+    stderr: expect.stringMatching(message),
+  });
+});
+
+test('a percentage is not rounded to never, always or at the request', () => {
+  expect([0, 0.001, 0.999, 1, 1.001, 3.05].map(percentText).join(' ')).toBe('0% <1% >99% 100% >100% 305%');
+});

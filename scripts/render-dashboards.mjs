@@ -4,8 +4,8 @@
 import { existsSync, mkdirSync, writeFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import { chromium } from 'playwright-core';
 import { build, preview, runnerImport } from 'vite';
+import { launchChromium } from './chromium.mjs';
 
 const root = fileURLToPath(new URL('..', import.meta.url));
 const harness = join(root, 'test/dashboards/render');
@@ -56,10 +56,7 @@ async function asWebp(png) {
 
 await build(config);
 const server = await preview(config);
-const browser = await chromium.launch({
-  executablePath: process.env.CHROMIUM ?? '/usr/bin/chromium',
-  args: ['--no-sandbox', '--disable-gpu', '--disable-quic', '--no-first-run', '--disable-sync'],
-});
+const browser = await launchChromium();
 try {
   mkdirSync(output, { recursive: true });
   const page = await browser.newPage({ viewport: { width: 1632, height: 3400 }, deviceScaleFactor: 0.7 });

@@ -1,0 +1,74 @@
+// Takes the pictures of the page in docs/images. Without an address, it starts the demo and stops it afterwards.
+// Usage: node scripts/render-page.mjs [output folder] [address of a running demo's page]
+import { spawn } from 'node:child_process';
+import { join, resolve } from 'node:path';
+import { createInterface } from 'node:readline';
+import { setTimeout as delay } from 'node:timers/promises';
+import { fileURLToPath } from 'node:url';
+import { launchChromium } from './chromium.mjs';
+
+const root = fileURLToPath(new URL('..', import.meta.url));
+const [output = join(root, 'docs/images'), givenUrl] = process.argv.slice(2);
+const timeoutMs = 600_000;
+
+/** Name → view and height in pixels. The nodes are those of demo/cluster/demo-nodes.ts. */
+const pictures = {
+  nodes: ['nodes', 760],
+  node: ['nodes/ip-10-0-1-61', 900],
+  eviction: ['evictions/search/reindex-whc4zsrtw8-jfss2', 860],
+  simulate: ['nodes/ip-10-0-1-8/simulate?extra-node-usage=2088Mi', 860],
+  pod: ['pods/ingress/ingress-nginx', 900],
+  pods: ['pods', 760],
+};
+
+async function addressOf(demo) {
+  for await (const line of createInterface(demo.stdout)) {
+    const [, url] = /^page +(\S+)/.exec(line) ?? [];
+    if (url !== undefined) return url;
+  }
+  throw new Error('the demo ended before it printed its address');
+}
+
+async function waitForHistory(url) {
+  for (const endMs = Date.now() + timeoutMs; Date.now() < endMs; await delay(2000)) {
+    const metrics = await (await fetch(new URL('metrics', url))).text();
+    if (/^evictrank_window_coverage_ratio (?:1|0\.99)/m.test(metrics)) return;
+  }
+  throw new Error(`${url} has not read its history in time`);
+}
+
+async function takePictures(url) {
+  await waitForHistory(url);
+  const browser = await launchChromium();
+  try {
+    for (const [name, [view, height]] of Object.entries(pictures)) {
+      const page = await browser.newPage({ viewport: { width: 1280, height }, reducedMotion: 'reduce' });
+      page.setDefaultTimeout(timeoutMs);
+      const failures = [];
+      page.on('response', (response) => response.status() >= 400 && failures.push(response.url()));
+      await page.goto(new URL(`#/${view}`, url).href, { waitUntil: 'networkidle' });
+      await page.waitForFunction(() =>
+        /^(?!.*Loading).+/s.test(document.querySelector('main')?.textContent ?? ''),
+      );
+      if (failures.length > 0) throw new Error(`the view ${view} failed to load ${failures.join(', ')}`);
+      const path = resolve(output, `page-${name}.png`);
+      await page.screenshot({ path });
+      await page.close();
+      console.log(path);
+    }
+  } finally {
+    await browser.close();
+  }
+}
+
+if (givenUrl === undefined) {
+  const demo = spawn(process.execPath, ['scripts/demo.mjs'], {
+    cwd: root,
+    stdio: ['inherit', 'pipe', 'inherit'],
+  });
+  try {
+    await takePictures(await addressOf(demo));
+  } finally {
+    demo.kill();
+  }
+} else await takePictures(givenUrl);

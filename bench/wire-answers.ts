@@ -105,6 +105,20 @@ export const wireRules: readonly WireRule[] = [
     ),
   },
   {
+    matches: /kube_pod_container_resource_requests\{[^}]*resource="cpu"/,
+    stored: { metric: 'kube_pod_container_resource_requests', labels: { container: 'app', resource: 'cpu' } },
+    rows: perPodWhere(
+      ({ requestBytes }) => requestBytes > 0,
+      identityOf,
+      () => 0.25,
+    ),
+  },
+  {
+    matches: /kube_node_status_allocatable.*resource="cpu"/,
+    stored: { metric: 'kube_node_status_allocatable', labels: { resource: 'cpu' } },
+    rows: ({ nodes }) => nodes.map(({ name }): Row => [{ node: name }, 32]),
+  },
+  {
     matches: /kube_pod_container_resource_requests/,
     stored: {
       metric: 'kube_pod_container_resource_requests',

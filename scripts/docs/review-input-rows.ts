@@ -3,7 +3,8 @@ import { stagedInputs } from '../../src/inputs/detail-inputs.ts';
 
 /** What the capacity review reads in addition to the inputs of a refresh: input, who asks, metrics, cost. */
 export function reviewInputRows(): string[][] {
-  const { oom_kills, memory_autoscalers, pod_limits, ...others } = stagedInputs;
+  const { oom_kills, memory_autoscalers, pod_limits, cpu_requests, container_usage, ...others } =
+    stagedInputs;
   const rowsOf = (inputs: Readonly<Record<string, { metric: string; cost: string }>>, readBy: string) =>
     Object.entries(inputs).map(([id, { metric, cost }]) => [
       `\`${id}\``,
@@ -18,5 +19,7 @@ export function reviewInputRows(): string[][] {
   return [
     ...rowsOf({ oom_kills, memory_autoscalers, pod_limits }, 'service, hourly; review'),
     ...rowsOf({ ...Object.fromEntries(reviewed), ...others }, 'review'),
+    ...rowsOf({ cpu_requests }, 'service, hourly; admit, lose-node, snapshot'),
+    ...rowsOf({ container_usage }, 'pod'),
   ];
 }

@@ -1,4 +1,5 @@
 import type { ComparatorGroup } from '../kubelet/rank.ts';
+import { withMargin } from '../ranking/recommendation.ts';
 import type { EndingAdvice } from './ending.ts';
 import { amountOf, comparableSizes } from './pasted/amounts.ts';
 import {
@@ -201,8 +202,9 @@ function explainMemory(named: readonly NamedUsage[], peakOf: PeakOf): Choice {
 }
 
 function requestRemedy({ name, usage }: NamedUsage, peakBytes: number): string {
-  const basis = peakBytes > amountOf(usage) ? ' (its highest usage in these evictions)' : '';
-  return `Request at least ${requestText(peakBytes)} of memory for ${name}${basis}, or make it use less.`;
+  const basis = peakBytes > amountOf(usage) ? 'its highest usage in these evictions' : 'its usage';
+  const request = requestText(withMargin(peakBytes, 'auto'));
+  return `Request ${request} of memory for ${name} (${basis}, ${requestText(peakBytes)}, plus the default margin), or make it use less.`;
 }
 
 const withinRequest: Choice = {

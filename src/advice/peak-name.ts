@@ -5,7 +5,10 @@ import { count, windowName } from './wording.ts';
 const wholeRatio = 0.9;
 
 /** `7-day peak`, unless even the longest history of these workloads is much shorter. */
-export function peakName(windowSeconds: number, workloads: readonly (WorkloadSummary | undefined)[]): string {
+export function peakName(
+  windowSeconds: number,
+  workloads: readonly (Pick<WorkloadSummary, 'hourly'> | undefined)[],
+): string {
   const hours = workloads.reduce((most, one) => Math.max(most, one?.hourly?.spanHours ?? 0), 0);
   if (hours * 3600 >= windowSeconds * wholeRatio) return `${windowName(windowSeconds)} peak`;
   if (hours === 0) return 'known peak';

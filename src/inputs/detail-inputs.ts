@@ -97,6 +97,14 @@ export const stagedInputs = {
     metric: 'kube_job_owner, kube_replicaset_owner, kube_pod_info, kube_pod_container_resource_requests',
     cost: 'CronJobs between runs and Deployments scaled to zero are not reviewed.',
   },
+  cpu_requests: {
+    metric: 'kube_pod_container_resource_requests, kube_node_status_allocatable',
+    cost: 'Placement and spare nodes ignore CPU.',
+  },
+  container_usage: {
+    metric: 'container_memory_working_set_bytes',
+    cost: 'Advice for a pod raises the request of its largest container.',
+  },
   container_hours: {
     metric: 'container_memory_working_set_bytes',
     cost: 'Container peaks are unknown, so patches split the request by current requests.',

@@ -75,6 +75,8 @@ const MINIMUM_OBSERVED_HOURS = 6;
 export const MINIMUM_REQUEST_BYTES = 16 * mebibyte;
 /** After an OOM kill the need is unknown, because the limit cut off the peak: the margin is this many times larger. */
 const OOM_MARGIN_FACTOR = 2;
+/** Scrapes miss the last growth before a kill, so a peak above this share of the limit may have reached it. */
+const NEAR_LIMIT_RATIO = 0.5;
 /** A JVM or a cache stays this close to its limit and is never killed. */
 const PLATEAU_RATIO = 0.9;
 /** Peaks are stable if the highest exceeds that of a typical day by at most this share of the margin. */
@@ -182,8 +184,9 @@ function marginOf(facts: SizingFacts, { peakBytes }: HourlyPeaks): number {
   const margin = marginShare(peakBytes, facts.margin);
   if (!wasKilled(facts)) return margin;
   const larger = margin * OOM_MARGIN_FACTOR;
-  if (limitBytes !== undefined || requestBytes < peakBytes) return larger;
-  // Without a limit, the node caused the kill. That is no reason to raise a request that covers the peak.
+  const wasNearLimit = peakBytes >= (limitBytes ?? Infinity) * NEAR_LIMIT_RATIO;
+  if (wasNearLimit || requestBytes < peakBytes) return larger;
+  // The node caused the kill, or a burst that no margin covers. Neither is a reason to raise a sufficient request.
   const current = requestBytes / peakBytes - 1;
   return Math.min(larger, Math.max(margin, current));
 }

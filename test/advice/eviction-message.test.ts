@@ -20,7 +20,9 @@ describe('an eviction message', () => {
         'Container api used 1.4 GiB with a request of 1 GiB.',
         'The pod was probably over its request, and the kubelet evicts such pods first.',
       ],
-      remedies: ['Request at least 1408Mi of memory for api, or make it use less.'],
+      remedies: [
+        'Request 1763Mi of memory for api (its usage, 1408Mi, plus the default margin), or make it use less.',
+      ],
       caveats: [expect.stringContaining('it may have been within its request')],
     });
   });

@@ -43,7 +43,7 @@ test('advises the highest usage among replicas, and says that this is unchecked'
   expect(explain(rows.join('\n'))).toMatchObject(
     Object.entries({ 'a-1': '801Mi', 'a-2': '801Mi', 'b-1': '50Mi' }).map(([pod, request]) => ({
       pod,
-      remedies: [expect.stringContaining(`at least ${request}`)],
+      remedies: [expect.stringContaining(`${request}, plus the default margin`)],
       caveats: expect.arrayContaining([expect.stringContaining('unchecked')]),
     })),
   );
@@ -126,7 +126,7 @@ describe('a full disk on Kubernetes 1.34', () => {
       'storage_limit',
       'storage_limit',
     ]);
-    expect(JSON.stringify(found)).not.toContain('Request at least');
+    expect(JSON.stringify(found)).not.toMatch(/Request \d+Mi/);
   });
 
   test('is explained from the log, once for each pod', () => {

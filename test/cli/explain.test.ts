@@ -154,7 +154,8 @@ describe('evictrank explain-message', () => {
         - The pod was probably over its request, and the kubelet evicts such pods first.
 
       What would have helped
-        - Request at least 1408Mi of memory for api, or make it use less.
+        - Request 1763Mi of memory for api (its usage, 1408Mi, plus the default margin), or make it use
+          less.
 
       Caveats
         - The message compares each container with its own request, but the kubelet ranks whole pods. If

@@ -189,7 +189,7 @@ function packingText({ nodesNeeded }: ClusterReview): string | undefined {
   if (nodesNeeded === undefined) return undefined;
   const { now, recommended } = nodesNeeded;
   const unplaced = ` Pods that fit on no node: ${now.unplaced} now, ${recommended.unplaced} as recommended.`;
-  return `The number of nodes is an estimate by memory and CPU requests, without affinity, taints and volumes.${now.unplaced + recommended.unplaced === 0 ? '' : unplaced}`;
+  return `The number of nodes is an estimate by memory and CPU requests, and by pod counts and taints if known. Node selectors, affinity and volumes are not checked.${now.unplaced + recommended.unplaced === 0 ? '' : unplaced}`;
 }
 
 export function reviewTable(review: ScopedReview, layout: Layout): string {

@@ -32,6 +32,12 @@ describe('a recommended request', () => {
     ['has twice the margin after an OOM kill', { oomKills: 1 }, mi(130), undefined],
     ['is not raised by an OOM kill of the node', { oomKills: 1, requestBytes: mi(120) }, mi(120), undefined],
     [
+      'is not raised by an OOM kill far below the limit',
+      { oomKills: 1, requestBytes: mi(120), limitBytes: mi(1000) },
+      mi(120),
+      undefined,
+    ],
+    [
       'is raised by an OOM kill at the limit',
       { oomKills: 1, requestBytes: mi(120), limitBytes: mi(120) },
       mi(130),

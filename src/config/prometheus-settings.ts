@@ -1,6 +1,8 @@
 import { z } from 'zod';
-import { type Combination, type OptionTable, option } from './load.ts';
+import { type Combination, type OptionTable, option, type Settings } from './load.ts';
+import { loginCombinations, loginFlag, loginNames, loginOptions, usesLogin } from './login-settings.ts';
 import { flagOption, textOption } from './option-kinds.ts';
+import { proxyCombinations, proxyOptions } from './proxy-settings.ts';
 import * as schema from './schemas.ts';
 import { tenantHeaderName } from './tenant.ts';
 
@@ -103,6 +105,8 @@ export const prometheusOptions = {
     flag: 'prometheus.insecure-skip-verify',
     help: 'Accept any server certificate. Only for tests.',
   }),
+  ...loginOptions,
+  ...proxyOptions,
   prometheusSelector: option({
     flag: 'prometheus.selector',
     value: 'MATCHERS',
@@ -112,7 +116,35 @@ export const prometheusOptions = {
   }),
 } as const satisfies OptionTable;
 
+/** A setting that fills the Authorization header. */
+interface LoginSetting {
+  readonly name: string;
+  isUsed(settings: Partial<Settings<typeof prometheusOptions>>): boolean;
+}
+
+const fixedLogins: readonly LoginSetting[] = [
+  { name: '--prometheus.username', isUsed: (c) => c.prometheusUsername !== undefined },
+  { name: '--prometheus.bearer-token-file', isUsed: (c) => c.prometheusBearerTokenFile !== undefined },
+  {
+    name: 'an Authorization header',
+    isUsed: (c) =>
+      Object.keys(c.prometheusHeaders ?? {}).some((name) => name.toLowerCase() === 'authorization'),
+  },
+];
+const renewingLogins = loginNames.map(
+  (name): LoginSetting => ({ name: loginFlag(name), isUsed: (c) => usesLogin(c, name) }),
+);
+const loginConflicts = renewingLogins.flatMap((one, i): Combination<typeof prometheusOptions>[] =>
+  [...renewingLogins.slice(i + 1), ...fixedLogins].map((other) => ({
+    isBroken: (c) => one.isUsed(c) && other.isUsed(c),
+    problem: `${one.name} and ${other.name} are different logins: set only one`,
+  })),
+);
+
 export const prometheusCombinations: readonly Combination<typeof prometheusOptions>[] = [
+  ...loginConflicts,
+  ...loginCombinations,
+  ...proxyCombinations,
   {
     isBroken: (c) => (c.prometheusUsername === undefined) !== (c.prometheusPasswordFile === undefined),
     problem: 'set both --prometheus.username and --prometheus.password-file, or neither',
@@ -122,12 +154,7 @@ export const prometheusCombinations: readonly Combination<typeof prometheusOptio
     problem: 'set both --prometheus.cert-file and --prometheus.key-file, or neither',
   },
   {
-    isBroken: ({ prometheusHeaders = {}, ...c }) =>
-      [
-        c.prometheusUsername !== undefined,
-        c.prometheusBearerTokenFile !== undefined,
-        Object.keys(prometheusHeaders).some((name) => name.toLowerCase() === 'authorization'),
-      ].filter(Boolean).length > 1,
+    isBroken: (c) => fixedLogins.filter(({ isUsed }) => isUsed(c)).length > 1,
     problem:
       'only one of --prometheus.username, --prometheus.bearer-token-file and an Authorization header can be used',
   },

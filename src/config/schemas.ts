@@ -47,17 +47,26 @@ export const margin = z.string().transform((value, context): number | 'auto' => 
   return z.NEVER;
 });
 
-export const httpUrl = z.string().superRefine((value, context) => {
-  const url = URL.canParse(value) ? new URL(value) : undefined;
-  if (url === undefined || !['http:', 'https:'].includes(url.protocol)) {
-    context.addIssue('must be an http or https URL, such as http://prometheus.monitoring:9090');
-  } else if (url.username !== '' || url.password !== '') {
-    // Passwords don't belong in process lists, logs and errors.
-    context.addIssue(
-      'must not contain a user or password: use --prometheus.username and --prometheus.password-file',
-    );
-  }
-});
+/** @param secretFlags take the credentials instead: they don't belong in process lists, logs and errors. */
+function urlWithoutPassword(example: string, secretFlags: string): z.ZodString {
+  return z.string().superRefine((value, context) => {
+    const url = URL.canParse(value) ? new URL(value) : undefined;
+    if (url === undefined || !['http:', 'https:'].includes(url.protocol)) {
+      context.addIssue(`must be an http or https URL, such as ${example}`);
+    } else if (url.username !== '' || url.password !== '') {
+      context.addIssue(`must not contain a user or password: use ${secretFlags}`);
+    }
+  });
+}
+
+export const httpUrl = urlWithoutPassword(
+  'http://prometheus.monitoring:9090',
+  '--prometheus.username and --prometheus.password-file',
+);
+
+export function optionalUrl(example: string, secretFlags: string): z.ZodType<string | undefined, string> {
+  return optionalText.pipe(urlWithoutPassword(example, secretFlags).optional());
+}
 
 /** Host and port to listen on: `127.0.0.1:9896`, `:9896` (all addresses), `[::1]:9896`. */
 export const listenAddress = z.string().transform((value, context) => {

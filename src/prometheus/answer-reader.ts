@@ -12,7 +12,7 @@ export type RowReader<Row> = (row: JsonRow, rows: Row[], drop: (timeMs: number) 
 
 export interface Envelope {
   readonly status: 'success' | 'error';
-  readonly error?: string;
+  readonly error?: unknown;
   readonly warnings?: readonly string[] | null;
   readonly infos?: readonly string[] | null;
   /** Set by VictoriaMetrics clusters. */

@@ -1,14 +1,27 @@
 import { Agent as HttpAgent } from 'node:http';
 import { Agent as HttpsAgent } from 'node:https';
-import { resolve } from 'node:path';
 import { isDeepStrictEqual } from 'node:util';
 import type { Config } from '../config/options.ts';
 import { headersWithTenant } from '../config/tenant.ts';
-import type { FileError } from '../foundation/file-limits.ts';
-import { readText } from '../foundation/files.ts';
-import { QueryFailure } from './failures.ts';
+import { readOptional } from './credential-files.ts';
+import type { Credential } from './logins/credential.ts';
+import { proxyFor } from './proxy.ts';
+import { base64, type Redaction, redaction } from './redaction.ts';
+import { type HttpRequest, type HttpResponse, send } from './transport.ts';
 
 export type PrometheusSettings = Pick<Config, Extract<keyof Config, `prometheus${string}`>>;
+
+interface Received {
+  readonly response: HttpResponse;
+  /** Removes the credentials of the request from the backend's texts. */
+  readonly clear: Redaction;
+}
+
+export interface Connection {
+  /** Adds all credentials to a request, and sends it. @throws QueryFailure */
+  send(request: HttpRequest, credential: Credential | undefined, signal: AbortSignal): Promise<Received>;
+  close(): void;
+}
 
 /**
  * Shorter than the idle timeout of load balancers, often 60 s: if one closes a connection that is just being reused, the
@@ -17,34 +30,49 @@ export type PrometheusSettings = Pick<Config, Extract<keyof Config, `prometheus$
 const idleTimeoutMs = 30_000;
 
 /** Keeps connections open, and reads credential files for every request, so rotated ones are used immediately. */
-export function createConnection(settings: PrometheusSettings) {
+export function createConnection(settings: PrometheusSettings, socketPath?: string): Connection {
   const options = { keepAlive: true, maxSockets: settings.prometheusConcurrency, timeout: idleTimeoutMs };
-  const isTls = settings.prometheusUrl.startsWith('https:');
+  const base = new URL(settings.prometheusUrl);
   let agent = new HttpAgent(options);
   let usedFiles: unknown;
 
+  async function currentAgent(): Promise<HttpAgent> {
+    if (base.protocol !== 'https:') return agent;
+    const files = {
+      ca: await readOptional(settings.prometheusCaFile, 'CA file'),
+      cert: await readOptional(settings.prometheusCertFile, 'client certificate'),
+      key: await readOptional(settings.prometheusKeyFile, 'client key'),
+    };
+    if (!isDeepStrictEqual(files, usedFiles)) {
+      // Queries that use the old certificate are interrupted and retried.
+      agent.destroy();
+      usedFiles = files;
+      agent = new HttpsAgent({
+        ...options,
+        ...files,
+        servername: settings.prometheusServerName,
+        rejectUnauthorized: !settings.prometheusInsecureSkipVerify,
+      });
+    }
+    return agent;
+  }
+
   return {
-    /** @throws QueryFailure naming the file that cannot be read */
-    async requestParts() {
-      const headers = await readHeaders(settings);
-      if (!isTls) return { headers, httpAgent: agent };
-      const files = {
-        ca: await readOptional(settings.prometheusCaFile, 'CA file'),
-        cert: await readOptional(settings.prometheusCertFile, 'client certificate'),
-        key: await readOptional(settings.prometheusKeyFile, 'client key'),
-      };
-      if (!isDeepStrictEqual(files, usedFiles)) {
-        // Queries that use the old certificate are interrupted and retried.
-        agent.destroy();
-        usedFiles = files;
-        agent = new HttpsAgent({
-          ...options,
-          ...files,
-          servername: settings.prometheusServerName,
-          rejectUnauthorized: !settings.prometheusInsecureSkipVerify,
-        });
-      }
-      return { headers, httpsAgent: agent as HttpsAgent };
+    async send(request, credential, signal) {
+      const fixed = await readHeaders(settings);
+      const unsigned = { ...request, headers: { ...request.headers, ...fixed } };
+      const ofLogin = await credential?.headersFor(unsigned);
+      const proxy = socketPath === undefined ? await proxyFor(base, settings) : undefined;
+      const response = await send(
+        { ...request, headers: { ...unsigned.headers, ...ofLogin } },
+        { agent: await currentAgent(), proxy, signal, socketPath },
+      );
+      const secrets = [
+        ...Object.values({ ...fixed, ...ofLogin }),
+        ...base.searchParams.values(),
+        ...(proxy?.secrets ?? []),
+      ];
+      return { response, clear: redaction(secrets) };
     },
     close: () => agent.destroy(),
   };
@@ -57,17 +85,7 @@ async function readHeaders(settings: PrometheusSettings): Promise<Record<string,
     ...headersWithTenant(settings),
     ...(token !== undefined && { Authorization: `Bearer ${token}` }),
     ...(password !== undefined && {
-      Authorization: `Basic ${Buffer.from(`${settings.prometheusUsername}:${password}`).toString('base64')}`,
+      Authorization: `Basic ${base64(`${settings.prometheusUsername}:${password}`)}`,
     }),
   };
-}
-
-/** Trims whitespace: editors and `kubectl create secret` leave a newline at the end. */
-async function readOptional(path: string | undefined, what: string): Promise<string | undefined> {
-  if (path === undefined) return undefined;
-  const text = await readText(resolve(path)).catch((error: FileError) => {
-    throw new QueryFailure('unreadable_file', `the ${what} ${path} ${error.problem}`);
-  });
-  if (text.trim() === '') throw new QueryFailure('unreadable_file', `the ${what} ${path} is empty`);
-  return text.trim();
 }

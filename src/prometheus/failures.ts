@@ -7,6 +7,9 @@ const remedies = {
   canceled: undefined,
   tls: 'check http or https in the URL, the CA file, the server name and the client certificate',
   unauthorized: 'check the bearer token, the password, the client certificate, the headers and the tenant',
+  login_failed: 'check the settings of the login',
+  proxy_failed:
+    'check the URL of the proxy, --prometheus.proxy-credentials-file, and that the proxy allows this host',
   redirected: 'set the final URL: redirects are not followed, to protect credentials',
   not_found: 'set the URL to the part before /api/v1, with the path prefix if the backend has one',
   rate_limited: 'lower the query concurrency, or raise the limit of the backend',
@@ -23,15 +26,26 @@ const remedies = {
 
 export type FailureKind = keyof typeof remedies;
 
+interface FailureDetails {
+  /** Replaces the remedy of the kind. */
+  readonly remedy?: string | undefined;
+  /** From `Retry-After`. */
+  readonly waitMs?: number | undefined;
+}
+
 /** A failure without the name of its query. Only used in this folder. */
 export class QueryFailure extends Error {
   override readonly name = 'QueryFailure';
   readonly kind: FailureKind;
+  readonly remedy: string | undefined;
+  readonly waitMs: number | undefined;
 
   /** @param message one clause without credentials, the query or the URL */
-  constructor(kind: FailureKind, message: string) {
+  constructor(kind: FailureKind, message: string, { remedy, waitMs }: FailureDetails = {}) {
     super(message);
     this.kind = kind;
+    this.remedy = remedy;
+    this.waitMs = waitMs;
   }
 }
 
@@ -43,8 +57,10 @@ export class PrometheusError extends EvictrankError {
   override readonly name = 'PrometheusError';
   readonly kind: FailureKind;
 
-  constructor({ kind, message }: Pick<QueryFailure, 'kind' | 'message'>, query: { id: string; url: string }) {
-    const remedy = remedies[kind];
+  constructor(
+    { kind, message, remedy = remedies[kind] }: Pick<QueryFailure, 'kind' | 'message'> & FailureDetails,
+    query: { id: string; url: string },
+  ) {
     super(`query ${query.id} to ${query.url} failed: ${message}`, remedy === undefined ? {} : { remedy });
     this.kind = kind;
   }
@@ -108,10 +124,10 @@ const kindOfStatus: Readonly<Record<number, FailureKind>> = {
 };
 
 /** @param text the backend's message, without credentials */
-export function answerFailure(status: number, text: string): QueryFailure {
+export function answerFailure(status: number, text: string, waitMs?: number): QueryFailure {
   const kind = failureTexts.find(([pattern]) => pattern.test(text))?.[1] ?? kindOfStatus[status];
   const said = text === '' ? 'without a message' : `"${text}"`;
-  return new QueryFailure(kind ?? 'backend_failed', `the backend answered ${status} ${said}`);
+  return new QueryFailure(kind ?? 'backend_failed', `the backend answered ${status} ${said}`, { waitMs });
 }
 
 const kindOfCode: readonly (readonly [RegExp, FailureKind])[] = [

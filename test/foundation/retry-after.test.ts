@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest';
 import { retryAfterMs } from '../../src/foundation/retry-after.ts';
 
-it.each([
+it.each<unknown[]>([
   ['2', 2000],
   [' 0 ', 0],
   ['9'.repeat(400), 60_000],

@@ -8,6 +8,7 @@ export interface WireRequest {
   readonly method: string | undefined;
   readonly path: string | undefined;
   readonly headers: IncomingMessage['headers'];
+  readonly body: string;
   readonly form: URLSearchParams;
 }
 
@@ -35,7 +36,7 @@ export async function startWireServer(answer: Answerer, tls?: ServerOptions): Pr
     readBody(request).then(
       (body) => {
         const { method, url: path, headers } = request;
-        const received = { method, path, headers, form: new URLSearchParams(body) };
+        const received = { method, path, headers, body, form: new URLSearchParams(body) };
         requests.push(received);
         answer(response, received, requests.length);
       },

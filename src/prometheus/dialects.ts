@@ -1,0 +1,70 @@
+import type { PrometheusSettings } from './connection.ts';
+import { isExactWhenDownsampled } from './downsampling.ts';
+import type { QueryFailure } from './failures.ts';
+
+export type QueryParameters = Readonly<Record<string, string>>;
+
+export interface Dialect {
+  /** Warnings in a successful response that mean that some data is missing. */
+  readonly partialWarning: RegExp;
+  /** Adds the backend's own parameters to a query and its times. */
+  complete(query: QueryParameters): QueryParameters;
+  /** If the backend rejected a parameter that results don't depend on, omits it from now on and returns true. */
+  dropRejected(sent: QueryParameters, failure: QueryFailure): boolean;
+}
+
+interface BackendRules extends Pick<Dialect, 'partialWarning'> {
+  parameters(query: QueryParameters): QueryParameters;
+}
+
+/**
+ * Prometheus reports errors of a secondary storage as warnings (`storage/fanout.go`, `storage/remote/read.go`). Other
+ * warnings (`PromQL warning: …`) are about the query.
+ */
+const remoteReadFailed = /remote_read:/;
+
+const backends: Readonly<Record<PrometheusSettings['prometheusDialect'], BackendRules>> = {
+  prometheus: { parameters: () => ({ stats: 'all' }), partialWarning: remoteReadFailed },
+  thanos: {
+    parameters: (query) => ({
+      stats: 'all',
+      // Otherwise, replicas of one Prometheus would count twice.
+      dedup: 'true',
+      partial_response: 'false',
+      max_source_resolution: isExactWhenDownsampled(query) ? '5m' : '0s',
+    }),
+    // Some components return partial data anyway, and if no store matches, only a warning says so ("No StoreAPIs matched
+    // for this query", `pkg/store/proxy.go`).
+    partialWarning: /^(?!PromQL (warning|info): )/,
+  },
+  // Grafana Mimir and Cortex.
+  mimir: { parameters: () => ({ stats: 'all' }), partialWarning: remoteReadFailed },
+  // Unlike Prometheus, VictoriaMetrics keeps `__name__` in the result of functions such as `max_over_time`. Without
+  // `nocache`, it rounds times to the step and omits the newest 30 s (`app/vmselect/prometheus/prometheus.go`).
+  victoriametrics: { parameters: () => ({ nocache: '1' }), partialWarning: remoteReadFailed },
+};
+
+/** Only parameters that results don't depend on. The backend also cancels a query if the connection closes. */
+const rejection = /\b(?:name|parameter|field|value at):? ["'`]?(stats|timeout)\b/i;
+
+export function createDialect(settings: PrometheusSettings): Dialect {
+  const { parameters, partialWarning } = backends[settings.prometheusDialect];
+  // Google rejects `stats` (issue 1054 of GoogleCloudPlatform/prometheus-engine). Behind its frontend, only the error
+  // shows that it is Google.
+  const isGoogle =
+    settings.prometheusGoogleIam || new URL(settings.prometheusUrl).hostname === 'monitoring.googleapis.com';
+  const omitted = new Set(isGoogle ? ['stats'] : []);
+  return {
+    partialWarning,
+    complete(query) {
+      const all = { ...query, timeout: `${settings.prometheusTimeoutMs}ms`, ...parameters(query) };
+      return Object.fromEntries(Object.entries(all).filter(([name]) => !omitted.has(name)));
+    },
+    dropRejected(sent, { kind, message }) {
+      const name = kind === 'bad_query' ? rejection.exec(message)?.[1] : undefined;
+      if (name === undefined || !(name in sent)) return false;
+      omitted.add(name);
+      return true;
+    },
+  };
+}

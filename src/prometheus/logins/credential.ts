@@ -1,0 +1,31 @@
+import type { PrometheusSettings } from '../connection.ts';
+import type { HeaderValues, HttpRequest, HttpResponse } from '../transport.ts';
+
+/** The result of logging in: a token, or keys that sign. */
+export interface Credential {
+  /** Undefined if the service doesn't say. */
+  readonly expiresAtMs: number | undefined;
+  headersFor(request: HttpRequest): Promise<HeaderValues>;
+}
+
+/** The vendors' libraries send through it, so that the proxy, the time limit and redaction apply to them. */
+export type Exchange = (request: HttpRequest) => Promise<HttpResponse<string>>;
+
+export interface LoginContext {
+  readonly settings: PrometheusSettings;
+  readonly exchange: Exchange;
+  /** Keeps a secret out of messages. */
+  hide(secret: string): void;
+}
+
+export function bearerCredential(
+  token: unknown,
+  expiresAtMs: number | undefined,
+  more: HeaderValues = {},
+): Credential {
+  if (typeof token !== 'string' || !/^[\x21-\x7e]+$/.test(token)) {
+    throw new Error('the answer has no valid access token');
+  }
+  const headers = { ...more, Authorization: `Bearer ${token}` };
+  return { expiresAtMs, headersFor: () => Promise.resolve(headers) };
+}

@@ -1,0 +1,27 @@
+import type { PrometheusSettings } from './connection.ts';
+import type { QueryParameters } from './dialects.ts';
+import { formHeaders, type HttpRequest } from './transport.ts';
+
+/** The part before `/api/v1`. It has no parameters, which may be secret. */
+export function urlPrefix({ prometheusUrl }: PrometheusSettings): string {
+  const { origin, pathname } = new URL(prometheusUrl);
+  return `${origin}${pathname.replace(/\/+$/, '')}`;
+}
+
+/** A query without credentials. */
+export function queryRequest(
+  settings: PrometheusSettings,
+  path: string,
+  parameters: QueryParameters,
+): HttpRequest {
+  const { search } = new URL(settings.prometheusUrl);
+  const url = `${urlPrefix(settings)}/api/v1/${path}${search}`;
+  const form = new URLSearchParams(parameters).toString();
+  const headers = { Accept: 'application/json' };
+  if (settings.prometheusHttpMethod === 'POST') {
+    return { method: 'POST', url: new URL(url), headers: { ...headers, ...formHeaders }, body: form };
+  }
+  // Amazon's signature needs spaces as %20.
+  const whole = `${url}${search === '' ? '?' : '&'}${form.replaceAll('+', '%20')}`;
+  return { method: 'GET', url: new URL(whole), headers };
+}

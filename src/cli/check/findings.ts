@@ -1,5 +1,5 @@
 import { hasNoPods } from '../../cluster/nodes.ts';
-import type { Backend } from '../../inputs/ask-in-parts.ts';
+import { askSamples, type Backend } from '../../inputs/ask-in-parts.ts';
 import { type InputId, inputCatalogue, inputIds } from '../../inputs/catalogue.ts';
 import type { CollectedInputs } from '../../inputs/collect.ts';
 import { type Exporter, series } from '../../inputs/scope.ts';
@@ -7,9 +7,7 @@ import type { InputSpec } from '../../inputs/source.ts';
 import { substitutes } from '../../inputs/substitutes.ts';
 import type { Sample } from '../../prometheus/client.ts';
 import { PrometheusError } from '../../prometheus/failures.ts';
-import { oneOf } from '../../prometheus/promql.ts';
 import { type Collector, collectors } from './collectors.ts';
-import { findHistoryLimits } from './history.ts';
 
 export interface Probing extends Backend {
   readonly evaluatedAtMs: number;
@@ -30,14 +28,17 @@ export function isProblem({ severity }: Finding): boolean {
   return severity === 'problem';
 }
 
-/** For queries that look for a cause: if they fail, there are no samples. */
-async function askQuietly({ client, evaluatedAtMs }: Probing, query: string): Promise<readonly Sample[]> {
-  try {
-    return (await client.instant({ id: 'check', query, timeMs: evaluatedAtMs })).rows;
-  } catch (error) {
-    if (error instanceof PrometheusError) return [];
-    throw error;
-  }
+/** @throws PrometheusError, as do the searches that use it. */
+function ask(probing: Probing, query: string): Promise<readonly Sample[]> {
+  return askSamples('check', query, { ...probing, timeMs: probing.evaluatedAtMs });
+}
+
+/** One query per metric, because Google and Azure reject a regular expression for the name. */
+async function storedMetrics(probing: Probing, metrics: readonly string[]): Promise<Set<string>> {
+  const found = metrics.map(async (metric) =>
+    (await ask(probing, `group(${series(probing.scope, metric)})`)).length > 0 ? [metric] : [],
+  );
+  return new Set((await Promise.all(found)).flat());
 }
 
 /** The collector that fills the store, if it is one of the usual ones. */
@@ -47,8 +48,8 @@ export async function findCollector(probing: Probing): Promise<Collector | undef
     ({ name, sign }) =>
       `label_replace(group(${series(probing.scope, 'up', sign)}), "collector", "${name}", "", "")`,
   );
-  const [found] = await askQuietly(probing, signs.join(' or '));
-  return all.find(({ name }) => name === found?.labels.collector);
+  const [found] = await ask(probing, signs.join(' or '));
+  return all.find(({ name }) => name.toLowerCase() === found?.labels.collector?.toLowerCase());
 }
 
 /** Metrics that kube-state-metrics has in every cluster with pods. If one is missing, there is an allow-list. */
@@ -85,15 +86,13 @@ export async function findMissingMetrics(
   const wanted = [
     ...new Set([...always, ...Object.values(substitutes), ...empty.flatMap(({ metrics }) => metrics)]),
   ];
-  const selector = series(probing.scope, '', oneOf('__name__', wanted));
-  const stored = await askQuietly(probing, `count by (__name__) (${selector})`);
-  const names = new Set(stored.map(({ labels }) => labels.__name__));
+  const names = await storedMetrics(probing, wanted);
   for (const [metric, substitute] of Object.entries(substitutes)) {
     if (names.has(substitute)) names.add(metric);
   }
   const isFiltered = always.some((metric) => !names.has(metric));
 
-  const found = empty.flatMap(({ id, spec, metrics }): Finding[] => {
+  return empty.flatMap(({ id, spec, metrics }): Finding[] => {
     const missing = metrics.filter((metric) => !names.has(metric));
     const certain = missing.filter((metric) => always.includes(metric));
     const creator = creators[id];
@@ -111,7 +110,6 @@ export async function findMissingMetrics(
     const message = `no series of ${missingMetrics.join(', ')}. ${spec.cost}`;
     return [{ severity: 'note', subject: id, message, remedy: spec.remedy, missingMetrics }];
   });
-  return [...found, ...(await findHistoryLimits(probing))];
 }
 
 /** Labels with a setting, and metrics that have them. */
@@ -135,7 +133,7 @@ export async function findRenamedLabels(probing: Probing): Promise<Finding[]> {
     const queries = metrics.flatMap((metric) =>
       labels.map((label) => `topk(1, ${series(probing.scope, metric, `exported_${label}!=""`)})`),
     );
-    const samples = await askQuietly(probing, queries.join(' or '));
+    const samples = await ask(probing, queries.join(' or '));
     const renamed = labels.filter(
       (label) =>
         probing.scope.labels[exporter][label] !== `exported_${label}` &&
@@ -161,7 +159,7 @@ export async function findRenamedLabels(probing: Probing): Promise<Finding[]> {
 export async function findMixedClusters(probing: Probing): Promise<Finding[]> {
   if (probing.scope.labels.ksm.cluster !== undefined) return [];
   const query = `count by (cluster) (${series(probing.scope, 'kube_pod_info', 'cluster!=""')})`;
-  const clusters = (await askQuietly(probing, query)).map(({ labels }) => labels.cluster ?? '');
+  const clusters = (await ask(probing, query)).map(({ labels }) => labels.cluster ?? '');
   if (clusters.length < 2) return [];
   return [
     {
@@ -185,13 +183,23 @@ export async function findMissingJobs(probing: Probing, inputs: CollectedInputs)
     }),
   };
   if (Object.keys(missing).length === 0) return [];
-  const up = await askQuietly(probing, `count by (job) (${series(probing.scope, 'up')})`);
-  const jobs = up.map(({ labels }) => labels.job ?? '?').toSorted();
+  const jobs = await jobsText(probing);
   return Object.entries(missing).map(([exporter, metrics]) => ({
     severity: 'problem',
     subject: exporter,
-    message: `no series of ${metrics.join(' and ')} found. Existing scrape jobs: ${jobs.join(', ') || 'none'}`,
+    message: `no series of ${metrics.join(' and ')} found. ${jobs}`,
     remedy: `let Prometheus scrape ${exporter}, or check --prometheus.selector and the tenant in --prometheus.header`,
     missingMetrics: metrics,
   }));
+}
+
+async function jobsText(probing: Probing): Promise<string> {
+  try {
+    const up = await ask(probing, `count by (job) (${series(probing.scope, 'up')})`);
+    const jobs = up.map(({ labels }) => labels.job ?? '?').toSorted();
+    return `Existing scrape jobs: ${jobs.join(', ') || 'none'}`;
+  } catch (error) {
+    if (!(error instanceof PrometheusError)) throw error;
+    return `The scrape jobs are unknown: ${error.message}`;
+  }
 }

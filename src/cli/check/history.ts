@@ -4,8 +4,8 @@ import { askSamples } from '../../inputs/ask-in-parts.ts';
 import { counterMetric, findHistoryGaps, reasonMetric } from '../../inputs/eviction-series.ts';
 import { series } from '../../inputs/scope.ts';
 import { oomEventsMetric } from '../../inputs/sizing-inputs.ts';
-import { PrometheusError } from '../../prometheus/failures.ts';
 import type { Finding, Probing } from './findings.ts';
+import { notChecked } from './not-checked.ts';
 
 /** Each is missing if it has no series although `expectedWith` has a value above 0. */
 const reviewMetrics = [
@@ -29,24 +29,14 @@ const reviewMetrics = [
   })),
 ];
 
-/** Common names of the label with the cluster. */
-
 /** What the history of evictions, the review and the alerts can miss. */
 export async function findHistoryLimits(probing: Probing): Promise<Finding[]> {
-  try {
-    return (
-      await Promise.all([evictionGaps(probing), reviewGaps(probing), unknownClusterLabel(probing)])
-    ).flat();
-  } catch (error) {
-    if (!(error instanceof PrometheusError)) throw error;
-    return [
-      {
-        severity: 'note',
-        subject: 'evictions',
-        message: `the series for evictions, OOM kills and autoscalers were not checked: ${error.message}`,
-      },
-    ];
-  }
+  const found = await Promise.all([
+    evictionGaps(probing).catch(notChecked('evictions', 'the series for evictions')),
+    reviewGaps(probing).catch(notChecked('oom_kills', 'the series for OOM kills and autoscalers')),
+    unknownClusterLabel(probing).catch(notChecked('cluster', 'cluster labels')),
+  ]);
+  return found.flat();
 }
 
 async function evictionGaps(probing: Probing): Promise<Finding[]> {

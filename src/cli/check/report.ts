@@ -22,6 +22,8 @@ import {
   metricsOf,
   type Probing,
 } from './findings.ts';
+import { findHistoryLimits } from './history.ts';
+import { notChecked } from './not-checked.ts';
 import { countCovered, reportSources } from './sources.ts';
 
 export type CheckReport = Awaited<ReturnType<typeof checkInputs>>;
@@ -61,26 +63,44 @@ export async function checkInputs(
       remedy,
     };
   });
-  const [collector, renamed, missingJobs, mixed] = await Promise.all([
-    findCollector(probing),
-    findRenamedLabels(probing),
+  const [{ collector, unchecked }, renamed, missingJobs, mixed] = await Promise.all([
+    findCollector(probing).then(
+      (found) => ({ collector: found, unchecked: [] }),
+      (error: unknown) => ({
+        collector: undefined,
+        unchecked: notChecked('collector', 'scrape jobs')(error),
+      }),
+    ),
+    findRenamedLabels(probing).catch(notChecked('labels', 'renamed labels')),
     findMissingJobs(probing, collected),
-    findMixedClusters(probing),
+    findMixedClusters(probing).catch(notChecked('cluster', 'mixed clusters')),
   ]);
-  // If one of these is found, the other findings are only consequences, except for a wrong clock.
+  // If one of these is found, the other findings are only consequences, except for a wrong clock and failed queries.
   const causes = [...renamed, ...missingJobs].filter(isProblem);
+  const isWorthSearching = running.length > 0 && causes.length === 0;
+  const missing = isWorthSearching
+    ? await Promise.all([
+        findMissingMetrics(probing, collected, collector).catch(notChecked('metrics', 'optional metrics')),
+        findHistoryLimits(probing),
+      ])
+    : [];
+  const independent = [
+    ...clockProblems(collected),
+    ...cluster.problems.filter(({ kind }) => kind === 'input_failed'),
+  ];
   const consequences = [
     ...cluster.problems.map(problemFinding),
     ...evictionProblems(cluster.nodes, thresholdLookup(threshold)).map(problemFinding),
-    ...(running.length === 0 ? [] : await findMissingMetrics(probing, collected, collector)),
+    ...missing.flat(),
   ];
   const canBring = ({ missingMetrics = [] }: Finding): boolean =>
     missingMetrics.some((metric) => collector?.leavesOut.test(metric));
   const found = [
-    ...(causes.length > 0 ? clockProblems(collected).map(problemFinding) : consequences),
+    ...(causes.length > 0 ? independent.map(problemFinding) : consequences),
     ...renamed,
     ...missingJobs,
     ...mixed,
+    ...unchecked,
   ];
   const findings = found.map((finding) =>
     canBring(finding) ? { ...finding, remedy: 'add the settings below' } : finding,

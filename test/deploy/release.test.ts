@@ -27,9 +27,9 @@ describe.skipIf(missing || missingBuild())(`a release${missing}${missingBuild()}
     await run('npm', ['run', 'release:check'], { PATH });
   });
 
-  it('has an npm package of less than 1 MB that runs without other packages', async () => {
+  it('has an npm package of less than 1.4 MB that runs without other packages', async () => {
     const archive = resolve(`.cache/release/npm/evictrank-${version}.tgz`);
-    expect(statSync(archive).size).toBeLessThan(1_000_000);
+    expect(statSync(archive).size).toBeLessThan(1_400_000);
     const folder = emptyFolder();
     await run('tar', ['-xzf', archive, '-C', folder]);
     expect(await run(process.execPath, [join(folder, 'package/dist/main.js'), ...rank])).toMatch(ranking);

@@ -16,7 +16,7 @@ import { noSummary } from './source-options.ts';
 import type { Answer } from './terminal/output.ts';
 import { endingFormats, endingListFormats } from './views/endings.ts';
 
-interface EvictionSearch extends EndingScope {
+export interface EvictionSearch extends EndingScope {
   readonly sinceMs: number;
 }
 
@@ -80,7 +80,7 @@ export async function findEndedPod(
   if (!name) return undefined;
   if (source.kind === 'prometheus') {
     const nowMs = context.clock();
-    const ending = await withBackend(source.config, context.terminal, (backend) =>
+    const ending = await withBackend(source, context, (backend) =>
       findPastEnding(backend, { namespace, name }, { sinceMs: nowMs - searchedMs, nowMs }),
     );
     if (ending?.cause === 'evicted' && ending.atMs !== undefined)

@@ -18,7 +18,10 @@ export async function loadForPlacement(
 ): Promise<LoadedForPlacement> {
   const loaded = await load(source, context, needs);
   requireOneCluster(loaded.snapshot);
-  return { ...loaded, scheduling: await readScheduling(source, loaded, sourceContext(context)) };
+  return {
+    ...loaded,
+    scheduling: await readScheduling(loaded.fallback ?? source, loaded, sourceContext(context)),
+  };
 }
 
 /** @throws CommandError if no pod can be placed because data is missing, rather than room. */

@@ -10,13 +10,14 @@ import { printedFlags } from './command-target.ts';
 import { withProgress } from './terminal/terminal.ts';
 
 /** Lets a source show its progress and prompts in the terminal. */
-export function sourceContext({ clock, presentMs, terminal }: CommandContext): SourceContext {
-  const { environment, note } = terminal;
+export function sourceContext({ clock, presentMs, terminal, note }: CommandContext): SourceContext {
+  const { environment } = terminal;
   return {
     clock,
     presentMs,
     environment,
-    prompt: note,
+    prompt: terminal.note,
+    note,
     withProgress: (task) => withProgress(terminal, task),
   };
 }

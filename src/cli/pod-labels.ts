@@ -30,8 +30,10 @@ export async function labelFilter(
   if (wanted.length === 0) return () => true;
   if (labelsOf) return (pod) => matchesSelector(labelsOf(pod), { matchExpressions: [...wanted] });
   const remedy = 'use --namespace, --workload or --min-priority';
-  if (source.kind !== 'prometheus') throw new CommandError('a snapshot has no labels of pods', { remedy });
-  const { samples, keys } = await withBackend(source.config, context.terminal, async (backend) => ({
+  // A running cluster lacks the objects only if its Prometheus was read instead.
+  const read = source.kind === 'live' ? source.prometheus : source;
+  if (read?.kind !== 'prometheus') throw new CommandError('a snapshot has no labels of pods', { remedy });
+  const { samples, keys } = await withBackend(read, context, async (backend) => ({
     samples: await collectLabeledPods(wanted, { ...backend, timeMs: context.clock() }),
     keys: backend.scope.labels.ksm,
   }));

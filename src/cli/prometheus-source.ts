@@ -1,13 +1,13 @@
-import type { Config } from '../config/options.ts';
-import type { Backend } from '../inputs/ask-in-parts.ts';
-import { withPrometheus } from '../sources/prometheus.ts';
-import { type Terminal, withProgress } from './terminal/terminal.ts';
+import { type SourceBackend, withPrometheus } from '../sources/backend.ts';
+import type { PrometheusSource } from '../sources/source.ts';
+import type { CommandContext } from './command-context.ts';
+import { sourceContext } from './load-source.ts';
 
 /** Runs `ask` with a client, and shows how many queries have been answered. */
 export function withBackend<T>(
-  config: Config,
-  terminal: Terminal,
-  ask: (backend: Backend) => Promise<T>,
+  source: PrometheusSource,
+  context: CommandContext,
+  ask: (backend: SourceBackend) => Promise<T>,
 ): Promise<T> {
-  return withPrometheus(config, (task) => withProgress(terminal, task), ask);
+  return withPrometheus(source, sourceContext(context), ask);
 }

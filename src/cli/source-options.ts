@@ -1,6 +1,13 @@
 import { type Command, Option } from 'commander';
-import { ConfigError, environmentName, type Option as Row, type SettingSources } from '../config/load.ts';
+import {
+  ConfigError,
+  environmentName,
+  parseSecretYaml,
+  type Option as Row,
+  type SettingSources,
+} from '../config/load.ts';
 import { type Config, loadConfig, options } from '../config/options.ts';
+import { parseServiceChoice, type ServiceChoice, serviceFlag } from '../config/service-choice.ts';
 import { UsageError } from '../foundation/errors.ts';
 import { FileError } from '../foundation/file-limits.ts';
 import { readTextSync } from '../foundation/files.ts';
@@ -9,6 +16,7 @@ import type { PrometheusSource, Source } from '../sources/source.ts';
 /** Settings, under the names that commander gives them. `loadConfig` checks their values. */
 export interface SettingOptions {
   readonly 'prometheus.url'?: string;
+  readonly 'prometheus.service'?: string;
   readonly 'config.file'?: string;
   readonly priorityClasses?: readonly string[];
 }
@@ -50,6 +58,11 @@ const priorityClassOption = repeatable(
   'PriorityClass values: kubectl get priorityclasses -o json, or name=value; may be repeated',
 );
 
+const serviceOption = new Option(
+  `--${serviceFlag} <SERVICE>`,
+  'Prometheus in the running cluster: auto, none or [https:]NAMESPACE/NAME[:PORT][/PREFIX]',
+);
+
 /** Settings for reading from Prometheus. */
 const readingSettings: readonly Row[] = Object.values<Row>(options).filter(({ flag }) =>
   /^(?:prometheus\.|labels\.|kubelet\.|kubernetes\.pod-specs$|window\.duration$|review\.)/.test(flag),
@@ -60,14 +73,14 @@ export function hiddenOptionGroups(): Readonly<Record<string, readonly Option[]>
   return {
     'Running cluster (default), as in kubectl:': kubectlOptions,
     'Files instead of a running cluster:': fileOptions,
-    'Prometheus:': [priorityClassOption, ...settingOptions(readingSettings)],
+    'Prometheus:': [serviceOption, priorityClassOption, ...settingOptions(readingSettings)],
   };
 }
 
 export function addSourceOptions(command: Command): void {
   command.option('--at <TIME>', 'past time, from a Prometheus: 03:10 (UTC), -6h, 2026-12-17T03:10:00Z');
   // All namespaces are the default, so -A has no effect.
-  for (const option of [new Option('-A, --all-namespaces'), ...kubectlOptions, ...fileOptions]) {
+  for (const option of [new Option('-A, --all-namespaces'), ...fileOptions]) {
     command.addOption(option.hideHelp());
   }
   addPrometheusOptions(command, 'Prometheus to read instead of the running cluster');
@@ -78,7 +91,9 @@ export function addPrometheusOptions(
   help = 'Prometheus, Thanos, Mimir or VictoriaMetrics',
 ) {
   const url = new Option('--prometheus.url <URL>', help);
-  command.addOption(url).addOption(priorityClassOption.hideHelp());
+  command.addOption(url);
+  for (const option of [serviceOption, priorityClassOption, ...kubectlOptions])
+    command.addOption(option.hideHelp());
   for (const option of settingOptions(readingSettings)) {
     if (option.name() !== url.name()) command.addOption(option.hideHelp());
   }
@@ -114,41 +129,35 @@ export function kubectlFlags(given: SourceOptions): readonly string[] {
 }
 
 /**
- * Returns the source given by the options, else the Prometheus in the environment, else the running cluster.
+ * Returns the source given by the options, else the Prometheus in the environment, else the running cluster. If history is
+ * needed, the running cluster stands for its own Prometheus.
  * @throws UsageError, ConfigError
  */
 export function chooseSource(
   given: SourceOptions,
   environment: Environment,
-  { needsUsage = true } = {},
+  { needsUsage = true, needsHistory = false } = {},
 ): Source {
   const { pods = [], nodes = [], events = [], summary: summaries = [] } = given;
   const hasFiles = pods.length + nodes.length + events.length + summaries.length > 0;
   const flags = kubectlFlags(given);
-  if (flags.length > 0 && !hasFiles && given.snapshot === undefined && readsPodSpecs(given, environment)) {
-    return prometheusSource(given, environment);
+  if (!hasFiles && given.snapshot === undefined) {
+    return needsHistory || given.at !== undefined
+      ? prometheusSource(given, environment)
+      : remoteSource(given, environment);
   }
-  const named = [
-    hasFiles ? '--pods' : undefined,
-    given.snapshot === undefined ? undefined : '--snapshot',
-    given['prometheus.url'] === undefined ? undefined : '--prometheus.url',
-    flags[0]?.replace(/=.*/, ''),
-  ].filter((name) => name !== undefined);
-  if (named.length > 1) {
-    const orSpecs = named[0] === '--prometheus.url' ? ', or add --kubernetes.pod-specs=true to use both' : '';
-    throw new UsageError(`${named.join(' and ')} are different sources: choose one${orSpecs}`);
-  }
-  if (given.at !== undefined) {
-    if (named[0] === undefined || named[0] === '--prometheus.url')
-      return prometheusSource(given, environment);
-    throw new UsageError(`--at needs --prometheus.url: ${named[0]} has no history`);
-  }
+  const own = hasFiles ? '--pods' : '--snapshot';
+  requireOneSource([
+    own,
+    hasFiles && given.snapshot !== undefined && '--snapshot',
+    given['prometheus.url'] !== undefined && '--prometheus.url',
+    asksForService(given) && `--${serviceFlag}`,
+    flags[0],
+  ]);
+  if (given.at !== undefined) throw new UsageError(`--at needs --prometheus.url: ${own} has no history`);
   if (given.snapshot !== undefined) return { kind: 'snapshot', file: given.snapshot };
   const { sources, priorityClassFiles } = splitPriorityClasses(given, environment);
-  if (!hasFiles && flags.length === 0 && isPrometheusNamed(sources))
-    return prometheusSource(given, environment);
   const config = configWithoutUrl(sources);
-  if (!hasFiles) return { kind: 'live', config, flags };
   if (pods.length === 0) throw new UsageError('--pods is missing (kubectl get pods -A -o json > pods.json)');
   if (needsUsage && summaries.length === 0) throw new UsageError(noSummary);
   return {
@@ -158,10 +167,44 @@ export function chooseSource(
   };
 }
 
-/** If so, the options of kubectl name the cluster of the specs, and not a second source. @throws ConfigError */
-function readsPodSpecs(given: SourceOptions, environment: Environment): boolean {
-  const { sources } = splitPriorityClasses(given, environment);
-  return isPrometheusNamed(sources) && configWithoutUrl(sources).kubernetesPodSpecs;
+/** @throws UsageError if more than one option is given */
+function requireOneSource(options: readonly (string | false | undefined)[], alternative = ''): void {
+  const names = options.flatMap((option) => (option ? option.replace(/=.*/s, '') : []));
+  if (names.length > 1)
+    throw new UsageError(`${names.join(' and ')} are different sources: choose one${alternative}`);
+}
+
+function asksForService(given: SettingOptions): boolean {
+  return (given[serviceFlag] ?? 'none') !== 'none';
+}
+
+/** @throws UsageError */
+function serviceChoice(given: SettingOptions, environment: Environment): ServiceChoice | undefined {
+  const text = given[serviceFlag] ?? (environment[environmentName(serviceFlag)] || undefined);
+  return text === undefined ? undefined : parseServiceChoice(text);
+}
+
+/** A URL, a Service or the running cluster. Options take precedence over a URL in the environment or a file. */
+function remoteSource(
+  given: SettingOptions,
+  environment: Environment,
+): Extract<Source, { kind: 'prometheus' | 'live' }> {
+  const { sources, priorityClassFiles } = splitPriorityClasses(given, environment);
+  const flags = kubectlFlags(given);
+  const common = { kind: 'prometheus', priorityClassFiles, kubectlFlags: flags } as const;
+  const url = given['prometheus.url'] !== undefined && '--prometheus.url';
+  requireOneSource([url, asksForService(given) && `--${serviceFlag}`]);
+  if (hasUrl(sources) && !asksForService(given)) {
+    // With pod specs, the options of kubectl name the cluster of the specs, and not a second source.
+    if (flags.length === 0 || configWithoutUrl(sources).kubernetesPodSpecs)
+      return { ...common, config: loadConfig(sources) };
+    requireOneSource([url, flags[0]], ', or add --kubernetes.pod-specs=true to use both');
+  }
+  const config = configWithoutUrl(sources);
+  const service = serviceChoice(given, environment);
+  if (service === 'none') return { kind: 'live', config, flags };
+  const prometheus: PrometheusSource = { ...common, config, service: service ?? 'auto' };
+  return service === undefined ? { kind: 'live', config, flags, prometheus } : prometheus;
 }
 
 /** The URL is a required setting, but not every source uses it. */
@@ -169,29 +212,24 @@ function configWithoutUrl(sources: SettingSources): Config {
   return loadConfig({ ...sources, flags: { ...sources.flags, 'prometheus.url': 'http://localhost' } });
 }
 
-function isPrometheusNamed({ flags, environment, fileText }: SettingSources): boolean {
+function hasUrl({ flags, environment, fileText }: SettingSources): boolean {
   const name = 'prometheus.url';
-  return (
-    flags[name] !== undefined || environment[environmentName(name)] !== undefined || fileText !== undefined
-  );
+  if (flags[name] !== undefined || environment[environmentName(name)] !== undefined) return true;
+  return fileText !== undefined && Object.hasOwn(parseSecretYaml(fileText).content ?? {}, name);
 }
 
 export const noSummary =
   '--summary with the memory usage is missing (kubectl get --raw /api/v1/nodes/NODE/proxy/stats/summary > NODE.json)';
 
 export const noPrometheus =
-  'this needs the history in a Prometheus: run "kubectl port-forward -n NAMESPACE service/prometheus-operated 9090" and add --prometheus.url=http://localhost:9090';
+  'this needs the history in a Prometheus: use --prometheus.service=auto or --prometheus.url instead';
 
-/** For commands that need history. @throws UsageError if no Prometheus is named, ConfigError */
+/** For commands that need history: the named Prometheus, or else that of the cluster. @throws UsageError, ConfigError */
 export function prometheusSource(given: SettingOptions, environment: Environment): PrometheusSource {
-  const { sources, priorityClassFiles } = splitPriorityClasses(given, environment);
-  if (!isPrometheusNamed(sources)) throw new UsageError(noPrometheus);
-  return {
-    kind: 'prometheus',
-    config: loadConfig(sources),
-    priorityClassFiles,
-    kubectlFlags: kubectlFlags(given),
-  };
+  const source = remoteSource(given, environment);
+  if (source.kind === 'prometheus') return source;
+  if (source.prometheus === undefined) throw new UsageError(noPrometheus);
+  return source.prometheus;
 }
 
 /** An entry without "=" is a file. The others are the setting of the same name. */

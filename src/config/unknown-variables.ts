@@ -1,6 +1,7 @@
 import { closest, distance } from 'fastest-levenshtein';
 import { environmentName, type SettingSources } from './load.ts';
 import { options } from './options.ts';
+import { serviceFlag } from './service-choice.ts';
 
 /** Kubernetes sets these for every Service in the namespace, such as `evictrank` or `evictrank-prod`. */
 function isServiceLink(name: string, value: string): boolean {
@@ -11,7 +12,9 @@ function isServiceLink(name: string, value: string): boolean {
 
 /** One warning for each `EVICTRANK_*` variable that is not a setting. Values may be secrets, so none is repeated. */
 export function unknownVariableWarnings(environment: SettingSources['environment']): readonly string[] {
-  const known = ['config.file', ...Object.values(options).map(({ flag }) => flag)].map(environmentName);
+  const known = ['config.file', serviceFlag, ...Object.values(options).map(({ flag }) => flag)].map(
+    environmentName,
+  );
   return Object.entries(environment).flatMap(([name, value]) => {
     if (!value || !name.startsWith('EVICTRANK_') || known.includes(name) || isServiceLink(name, value))
       return [];

@@ -5,7 +5,7 @@ import type { WorkloadKey } from '../cluster/pod.ts';
 import { ownerText, workloadText } from '../cluster/workload.ts';
 import { groupBy } from '../foundation/maps.ts';
 import { memoryLimit } from '../kubelet/request.ts';
-import type { KubernetesApi } from '../kubernetes/api.ts';
+import { isForKubelet, type KubernetesApi } from '../kubernetes/api.ts';
 import type { ClusterObjects } from '../kubernetes/cluster-objects.ts';
 import type { DocumentProblem } from '../kubernetes/documents.ts';
 import { withKubectl } from '../kubernetes/kubectl.ts';
@@ -49,6 +49,10 @@ export function withLiveApi<Result>(
       return read(counted);
     });
   });
+}
+
+export function areKubeletsDenied({ summaries, unusable }: ClusterObjects): boolean {
+  return summaries.length === 0 && unusable.some(({ file, isDenied }) => isDenied && isForKubelet(file));
 }
 
 /** Documents with the same failure share a line. */

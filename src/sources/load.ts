@@ -1,7 +1,8 @@
 import { readClusterFiles } from '../kubernetes/cluster-objects.ts';
-import { joinObjects, readThroughKubectl } from './kubernetes.ts';
+import { withPrometheus } from './backend.ts';
+import { areKubeletsDenied, describeFailures, joinObjects, readThroughKubectl } from './kubernetes.ts';
 import { readPodSpecs } from './pod-specs.ts';
-import { type PrometheusReading, readPrometheus, withPrometheus } from './prometheus.ts';
+import { type PrometheusReading, readPrometheus } from './prometheus.ts';
 import { UnusableInputsError } from './refresh.ts';
 import { readSnapshotFile } from './snapshot-file.ts';
 import type { LoadOutcome, Needs, PrometheusSource, Source, SourceContext } from './source.ts';
@@ -20,7 +21,12 @@ export async function loadSource(
   switch (source.kind) {
     case 'live': {
       const objects = await readThroughKubectl(source.flags, context, needs.scope);
-      return joinObjects(source, objects, context.clock());
+      // Prometheus has no labels of nodes to select by.
+      const fallback = needs.scope?.nodeLabels === undefined ? source.prometheus : undefined;
+      if (fallback === undefined || !areKubeletsDenied(objects))
+        return joinObjects(source, objects, context.clock());
+      for (const failure of describeFailures(objects.unusable)) context.note(failure);
+      return { ...(await loadSource(fallback, context, needs)), fallback };
     }
     case 'files': {
       const objects = await context.withProgress((show) =>
@@ -42,10 +48,10 @@ async function readNeededNodes(
   context: SourceContext,
   { needsWindow = false, scope }: Needs,
 ): Promise<PrometheusReading> {
-  const { clock, presentMs, withProgress } = context;
+  const { clock, presentMs } = context;
   const podSpecs = await readPodSpecs(source, context);
   const ask = (node?: string): Promise<PrometheusReading> =>
-    withPrometheus(source.config, withProgress, (backend) =>
+    withPrometheus(source, context, (backend) =>
       readPrometheus(source, backend, { atMs: clock(), presentMs, needsWindow, node, podSpecs }),
     );
   // For the present, all nodes are read, because a node is compared with the others.

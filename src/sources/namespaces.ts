@@ -5,8 +5,8 @@ import { type KubernetesApi, KubernetesApiError } from '../kubernetes/api.ts';
 import { pagesOf } from '../kubernetes/live-cluster.ts';
 import { PrometheusError } from '../prometheus/failures.ts';
 import { groupBy } from '../prometheus/promql.ts';
+import { withPrometheus } from './backend.ts';
 import { withLiveApi } from './kubernetes.ts';
-import { withPrometheus } from './prometheus.ts';
 import type { PrometheusSource, Source, SourceContext } from './source.ts';
 
 /** The namespaces that exist, including empty ones. Undefined if they can't be listed, such as without the permission. */
@@ -36,16 +36,13 @@ async function fromApi(api: KubernetesApi): Promise<readonly string[] | undefine
   return names;
 }
 
-function fromPrometheus(
-  { config }: PrometheusSource,
-  { withProgress, clock }: SourceContext,
-): Promise<readonly string[]> {
-  return withPrometheus(config, withProgress, async (backend) => {
+function fromPrometheus(source: PrometheusSource, context: SourceContext): Promise<readonly string[]> {
+  return withPrometheus(source, context, async (backend) => {
     const label = backend.scope.labels.ksm.namespace;
     const query = ['kube_namespace_status_phase', 'kube_pod_info']
       .map((metric) => groupBy([label], series(backend.scope, metric)))
       .join(' or ');
-    const samples = await askSamples('namespaces', query, { ...backend, timeMs: clock() });
+    const samples = await askSamples('namespaces', query, { ...backend, timeMs: context.clock() });
     return samples.flatMap(({ labels }) => labels[label] ?? []);
   });
 }

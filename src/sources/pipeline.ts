@@ -1,7 +1,11 @@
 import type { Config } from '../config/options.ts';
 import type { Backend } from '../inputs/ask-in-parts.ts';
-import { serviceAccountApi } from '../kubernetes/api.ts';
-import { createKubeletThresholdReader, type KubeletThresholds } from '../kubernetes/kubelet-thresholds.ts';
+import { type KubernetesApi, serviceAccountApi } from '../kubernetes/api.ts';
+import {
+  createKubeletThresholdReader,
+  type KubeletThresholdReader,
+  type KubeletThresholds,
+} from '../kubernetes/kubelet-thresholds.ts';
 import { createPriorityClassReader } from '../kubernetes/priority-classes.ts';
 import type { PrometheusClient } from '../prometheus/client.ts';
 import { snapshotSettings } from '../ranking/build-snapshot.ts';
@@ -18,8 +22,19 @@ export interface Pipeline {
   pastParts(client: PrometheusClient): RefreshParts;
 }
 
+/** A command's connection to the cluster. It replaces the service account. */
+export interface ClusterAccess {
+  readonly api: KubernetesApi;
+  readonly thresholds: KubeletThresholdReader;
+}
+
 /** @param window where peaks are kept; undefined = neither peaks nor recommended requests are needed. */
-export function createPipeline(config: Config, backend: Backend, window?: PeakWindowKeeper): Pipeline {
+export function createPipeline(
+  config: Config,
+  backend: Backend,
+  window?: PeakWindowKeeper,
+  access?: ClusterAccess,
+): Pipeline {
   const { windowMs } = config;
   const { scope } = backend;
   const settings = snapshotSettings(config);
@@ -30,10 +45,12 @@ export function createPipeline(config: Config, backend: Backend, window?: PeakWi
   // Commands use the service account too: `helm test` ranks pods with the settings of the service.
   const api = serviceAccountApi(process.env);
   const readPriorityClasses = createPriorityClassReader(
-    config.kubernetesPriorityClasses ? api : undefined,
+    access?.api ?? (config.kubernetesPriorityClasses ? api : undefined),
     config.priorityClasses,
   );
-  const reader = config.kubernetesKubeletThresholds ? createKubeletThresholdReader(api) : undefined;
+  const reader =
+    access?.thresholds ??
+    (config.kubernetesKubeletThresholds ? createKubeletThresholdReader(api) : undefined);
 
   let lastClasses: Pick<RefreshParts, 'priorityClasses' | 'priorityClassFailure'> = {
     priorityClasses: config.priorityClasses,

@@ -1,37 +1,15 @@
-import type { Config } from '../config/options.ts';
-import type { Backend } from '../inputs/ask-in-parts.ts';
-import { queryScope } from '../inputs/scope.ts';
 import { readClusterFiles } from '../kubernetes/cluster-objects.ts';
 import { describeProblem } from '../kubernetes/documents.ts';
 import type { PodSpecs } from '../kubernetes/pod-specs.ts';
-import { createPrometheusClient } from '../prometheus/http-client.ts';
 import { noSizingKnowledge, type SizingKnowledge } from '../ranking/sizing-knowledge.ts';
 import type { Snapshot } from '../ranking/snapshot.ts';
 import { createHourlyWindow, createPodsWindow } from '../window/hourly-window.ts';
 import { noWindow, type PeakWindow, type PeakWindowKeeper } from '../window/peak-window.ts';
+import type { SourceBackend } from './backend.ts';
 import { pastSnapshot } from './past.ts';
 import { createPipeline } from './pipeline.ts';
 import { type RefreshParts, refreshOnce } from './refresh.ts';
-import { type PrometheusSource, SourceError, type WithProgress } from './source.ts';
-
-/** Runs `ask` with a client, and shows how many queries have been answered. */
-export function withPrometheus<T>(
-  config: Config,
-  withProgress: WithProgress,
-  ask: (backend: Backend) => Promise<T>,
-): Promise<T> {
-  return withProgress(async (show) => {
-    let answers = -1;
-    const queryDone = (): void => show(`querying ${config.prometheusUrl}: ${++answers} answers`);
-    queryDone();
-    const client = createPrometheusClient(config, { observer: { queryDone } });
-    try {
-      return await ask({ client, scope: queryScope(config) });
-    } finally {
-      client.close();
-    }
-  });
-}
+import { type PrometheusSource, SourceError } from './source.ts';
 
 /** A command refreshes once, so it reads the whole window, however long that takes. */
 const wholeBackfill = { first: Number.POSITIVE_INFINITY, later: 0 };
@@ -57,7 +35,7 @@ export interface PrometheusReading {
 /** A single refresh. @throws PrometheusError, UnusableInputsError, SourceError */
 export async function readPrometheus(
   source: PrometheusSource,
-  backend: Backend,
+  backend: SourceBackend,
   { atMs, presentMs, needsWindow, node, podSpecs }: PrometheusQuestion,
 ): Promise<PrometheusReading> {
   const options = { ...backend, windowMs: source.config.windowMs };
@@ -82,15 +60,15 @@ export async function readPrometheus(
 /** @param window undefined = a refresh without peaks. @throws SourceError */
 export async function refreshParts(
   source: PrometheusSource,
-  backend: Backend,
+  backend: SourceBackend,
   window?: PeakWindowKeeper,
 ): Promise<RefreshParts> {
   const config = { ...source.config, priorityClasses: new Map(await priorityClassesOf(source)) };
-  return createPipeline(config, backend, window).nextParts();
+  return createPipeline(config, backend, window, backend.clusterAccess).nextParts();
 }
 
 /** Values by class name, from files and settings. @throws SourceError */
-export async function priorityClassesOf({
+async function priorityClassesOf({
   config,
   priorityClassFiles,
 }: PrometheusSource): Promise<ReadonlyMap<string, number>> {

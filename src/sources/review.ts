@@ -11,8 +11,9 @@ import type { QueryScope } from '../inputs/scope.ts';
 import type { Sample } from '../prometheus/client.ts';
 import { isCanceled, PrometheusError } from '../prometheus/failures.ts';
 import type { Snapshot } from '../ranking/snapshot.ts';
+import { withPrometheus } from './backend.ts';
 import { readPodSpecs } from './pod-specs.ts';
-import { readPrometheus, withPrometheus } from './prometheus.ts';
+import { readPrometheus } from './prometheus.ts';
 import { readSnapshotFile } from './snapshot-file.ts';
 import type { Source, SourceContext, SourceOfNow } from './source.ts';
 
@@ -30,9 +31,9 @@ export async function readForReview(
   context: SourceContext,
 ): Promise<ReviewReading> {
   if (source.kind === 'snapshot') return { snapshot: await readSnapshotFile(source.file), facts: noFacts };
-  const { withProgress, clock } = context;
+  const { clock } = context;
   const podSpecs = await readPodSpecs(source, context);
-  return withPrometheus(source.config, withProgress, async (backend) => {
+  return withPrometheus(source, context, async (backend) => {
     const nowMs = clock();
     const { snapshot, window, sizing } = await readPrometheus(source, backend, {
       atMs: nowMs,

@@ -1,6 +1,7 @@
 import type { Ending } from '../cluster/endings.ts';
 import type { KubernetesCluster } from '../cluster/kubernetes-cluster.ts';
 import type { Config } from '../config/options.ts';
+import type { NamedService } from '../config/service-choice.ts';
 import { EvictrankError } from '../foundation/errors.ts';
 import type { Clock } from '../foundation/time.ts';
 import type { DocumentNames } from '../kubernetes/cluster-objects.ts';
@@ -11,7 +12,9 @@ export interface PrometheusSource {
   readonly kind: 'prometheus';
   readonly config: Config;
   readonly priorityClassFiles: readonly string[];
-  /** The options of kubectl, for pod specs. */
+  /** A Service of the running cluster, instead of the URL in the settings. */
+  readonly service?: NamedService | 'auto';
+  /** The options of kubectl, for the Service and for pod specs. */
   readonly kubectlFlags?: readonly string[];
 }
 
@@ -19,7 +22,13 @@ export interface PrometheusSource {
 export type Source =
   | PrometheusSource
   /** The running cluster, through kubectl with these options. */
-  | { readonly kind: 'live'; readonly config: Config; readonly flags: readonly string[] }
+  | {
+      readonly kind: 'live';
+      readonly config: Config;
+      readonly flags: readonly string[];
+      /** The cluster's own Prometheus, which is searched for on first use; undefined = not wanted. */
+      readonly prometheus?: PrometheusSource | undefined;
+    }
   | { readonly kind: 'snapshot'; readonly file: string }
   | { readonly kind: 'files'; readonly config: Config; readonly files: DocumentNames };
 
@@ -46,6 +55,8 @@ export interface SourceContext {
   readonly withProgress: WithProgress;
   /** Shows a login prompt of kubectl at once. */
   prompt(text: string): void;
+  /** Tells the user something after the answer, such as which Prometheus was used. */
+  note(text: string): void;
 }
 
 /** How much of a source is needed. */
@@ -56,6 +67,8 @@ export interface Needs {
 }
 
 export interface Loaded {
+  /** The Prometheus that was read instead of the running cluster, whose kubelets may not be queried. */
+  readonly fallback?: PrometheusSource;
   readonly snapshot: Snapshot;
   /** The objects of Kubernetes; undefined for a Prometheus or a snapshot. */
   readonly kubernetes: KubernetesCluster | undefined;

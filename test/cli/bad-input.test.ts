@@ -119,7 +119,16 @@ describe('usage errors end with exit code 2 and name the remedy', () => {
     [['help', 'nods'], /did you mean: evictrank nodes$/m],
     [['completion'], /bash\|zsh\|fish\|kubectl/],
     [['-n', 'prod', 'api'], /did you mean: evictrank pod api$/m],
-    [['review'], /needs the history in a Prometheus: run "kubectl port-forward .* --prometheus\.url=/],
+    [['review', '--prometheus.service=none'], /needs the history in a Prometheus: use .* --prometheus\.url/],
+    [['review', '--prometheus.service=a/b:80/../..', '--kubeconfig=x'], /must be auto, none or /],
+    [
+      ['review', '--prometheus.service=auto', '--snapshot=x'],
+      /--snapshot and --prometheus.service are different/,
+    ],
+    [
+      ['review', '--prometheus.service=a/b', '--prometheus.url=x', '--kubeconfig=x'],
+      /url and --prometheus.service are different/,
+    ],
     [['rank', '--context', 'x', '--pods', 'y'], /--pods and --context are different sources/],
     [['rank', '--pods', 'x'], /--summary with the memory usage is missing/],
     [['nodes', '-l', 'a=b', '--snapshot', 'x'], /--selector works only with the running cluster/],

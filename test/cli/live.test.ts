@@ -130,7 +130,7 @@ describe('a running cluster', () => {
       'the kubelets',
       /\/proxy\//,
       403,
-      /^evictrank: .* and 6 more: the Kubernetes API answered 403 to "get nodes\/proxy": denied by policy \(you need permission to .*from a Prometheus.*\)\n$/,
+      /^evictrank: .* and 6 more: the Kubernetes API answered 403 to "get nodes\/proxy": denied by policy \(you need permission to .*from a Prometheus.*\)\nevictrank: found no Prometheus.*\n$/,
       'nodes "mixed" is forbidden: denied by policy',
     ],
     ['its pods', /\/pods/, 403, /^evictrank: pods: .*"list pods": no role \(you need permission/, 'no role'],

@@ -10,7 +10,8 @@ import { type InputId, inputCatalogue, inputIds } from '../../inputs/catalogue.t
 import { type CollectedInput, collectInputs } from '../../inputs/collect.ts';
 import type { InputSpec } from '../../inputs/source.ts';
 import { evictionProblems } from '../../ranking/eviction-problems.ts';
-import { thresholdLookup } from '../../ranking/node-thresholds.ts';
+import { thresholdLookup, thresholdProblems } from '../../ranking/node-thresholds.ts';
+import type { RefreshParts } from '../../sources/refresh.ts';
 import {
   type Finding,
   findCollector,
@@ -36,12 +37,16 @@ export type InputReport = CheckReport['inputs'][number];
  */
 export async function checkInputs(
   probing: Probing,
-  settings: JoinSettings,
+  settings: JoinSettings & Pick<RefreshParts, 'kubeletThresholds'>,
   threshold: MemoryThreshold,
   listsSources = false,
 ) {
   const collected = await collectInputs(inputIds, { ...probing, timeMs: probing.evaluatedAtMs });
   const cluster = buildCluster(collected, settings);
+  const kubelets = await settings.kubeletThresholds?.read(
+    cluster.nodes.map(({ name }) => name),
+    probing.evaluatedAtMs,
+  );
   const running = cluster.nodes.flatMap(({ pods }) => pods.filter(({ isRunning }) => isRunning));
   const sources = listsSources
     ? await Promise.all(inputIds.map((id) => reportSources(id, collected, running, probing)))
@@ -90,7 +95,8 @@ export async function checkInputs(
   ];
   const consequences = [
     ...cluster.problems.map(problemFinding),
-    ...evictionProblems(cluster.nodes, thresholdLookup(threshold)).map(problemFinding),
+    ...evictionProblems(cluster.nodes, thresholdLookup(threshold, kubelets)).map(problemFinding),
+    ...(kubelets === undefined ? [] : thresholdProblems(kubelets, cluster.nodes).map(problemFinding)),
     ...missing.flat(),
   ];
   const canBring = ({ missingMetrics = [] }: Finding): boolean =>

@@ -25,14 +25,15 @@ interface BacktestOptions extends SettingOptions, OutputOptions {
  * `evictrank backtest`: whether evicted pods were ranked first, whether the alert fired before, and how often it was
  * false.
  */
-export function define(command: Command, { terminal, clock, note }: CommandContext): void {
+export function define(command: Command, context: CommandContext): void {
+  const { terminal, clock, note } = context;
   command.option('--since <DURATION>', 'how far back, at most 31d', '7d').addOption(outputOption());
   addPrometheusOptions(command);
   command.action(async (given: BacktestOptions) => {
     const source = prometheusSource(given, terminal.environment);
     const nowMs = clock();
     const range = { sinceMs: sinceOf(given.since, nowMs), nowMs };
-    const result = await withBackend(source.config, terminal, async (backend) => {
+    const result = await withBackend(source, context, async (backend) => {
       const parts = await refreshParts(source, backend);
       return backtest(parts, range);
     });

@@ -1,6 +1,6 @@
 import type { Command } from 'commander';
 import { readPodSpecs } from '../../sources/pod-specs.ts';
-import { priorityClassesOf } from '../../sources/prometheus.ts';
+import { refreshParts } from '../../sources/prometheus.ts';
 import { checkCluster } from '../check/cluster.ts';
 import { isProblem } from '../check/findings.ts';
 import { type CheckReport, checkInputs } from '../check/report.ts';
@@ -56,14 +56,17 @@ Exit codes: 0 ranks are right, 1 they may be wrong or the source does not answer
 async function checkMetrics(given: CheckOptions, context: CommandContext): Promise<CheckReport> {
   const { terminal, clock } = context;
   const source = prometheusSource(given, terminal.environment);
-  const priorityClasses = await priorityClassesOf(source);
   const podSpecs = await readPodSpecs(source, sourceContext(context));
-  return withBackend(source.config, terminal, (backend) =>
-    checkInputs(
+  // The settings of the service can be checked outside its pod, without its service account.
+  const config = { ...source.config, kubernetesPriorityClasses: false, kubernetesKubeletThresholds: false };
+  return withBackend(source, context, async (backend) => {
+    const parts = await refreshParts({ ...source, config }, backend);
+    const { priorityClasses, priorityClassFailure, kubeletThresholds } = parts;
+    return checkInputs(
       { ...backend, evaluatedAtMs: clock() },
-      { priorityClasses, podSpecs },
+      { priorityClasses, priorityClassFailure, kubeletThresholds, podSpecs },
       source.config.kubeletMemoryThreshold,
       given.output === 'json' || given.output === 'yaml',
-    ),
-  );
+    );
+  });
 }

@@ -13,9 +13,9 @@ import { UsageError } from '../../foundation/errors.ts';
 import { explainPastEviction, findEvictionHistory } from '../../sources/past.ts';
 import { findPastEnding } from '../../sources/past-ending.ts';
 import { refreshParts } from '../../sources/prometheus.ts';
-import { isOfNow } from '../../sources/source.ts';
+import type { PrometheusSource } from '../../sources/source.ts';
 import { addExamples, type CommandContext } from '../command-context.ts';
-import { evictionsFromObjects } from '../endings.ts';
+import { answerEvictions } from '../eviction-sources.ts';
 import { withBackend } from '../prometheus-source.ts';
 import { addSourceOptions, chooseSource, type SourceOptions } from '../source-options.ts';
 import { withClusterHead } from '../terminal/cluster-head.ts';
@@ -63,53 +63,50 @@ export function define(command: Command, context: CommandContext): void {
     const nowMs = context.clock();
     const sinceMs = sinceOf(given.since, nowMs);
     const { namespace, name } = readSubject(wanted, given.namespace);
-    if (isOfNow(source)) {
-      print(
-        terminal,
-        given.output,
-        await evictionsFromObjects(source, { namespace, name, sinceMs }, context),
-      );
-      return;
-    }
-    const answer = await withBackend(source.config, terminal, async (backend): Promise<Answer> => {
-      const history = await findEvictionHistory(backend, { sinceMs, nowMs });
-      const { evictions } = history;
-      if (name === undefined) {
-        const list = written<EvictionList>(evictionListOf(history, { namespace }));
-        list.caveats.forEach(note);
-        return evictionListFormats(list);
-      }
-      if (
-        !evictions.some(
-          (one) => one.namespace === (namespace ?? one.namespace) && podOrWorkloadMatcher(name)(one),
-        )
-      ) {
-        const ending = await findPastEnding(
-          backend,
-          asPodName(name, namespace),
-          { sinceMs, nowMs },
-          evictions,
+    const fromHistory = (prometheus: PrometheusSource): Promise<Answer> =>
+      withBackend(prometheus, context, async (backend): Promise<Answer> => {
+        const history = await findEvictionHistory(backend, { sinceMs, nowMs });
+        const { evictions } = history;
+        if (name === undefined) {
+          const list = written<EvictionList>(evictionListOf(history, { namespace }));
+          list.caveats.forEach(note);
+          return evictionListFormats(list);
+        }
+        if (
+          !evictions.some(
+            (one) => one.namespace === (namespace ?? one.namespace) && podOrWorkloadMatcher(name)(one),
+          )
+        ) {
+          const ending = await findPastEnding(
+            backend,
+            asPodName(name, namespace),
+            { sinceMs, nowMs },
+            evictions,
+          );
+          if (ending !== undefined) return endingFormats(ending);
+        }
+        const eviction = findEviction(evictions, { namespace, name });
+        const parts = await refreshParts(prometheus, backend);
+        const answer = written<PastEviction>(
+          pastEvictionOf(await explainPastEviction(eviction, evictions, parts, nowMs)),
         );
-        if (ending !== undefined) return endingFormats(ending);
-      }
-      const eviction = findEviction(evictions, { namespace, name });
-      const parts = await refreshParts(source, backend);
-      const answer = written<PastEviction>(
-        pastEvictionOf(await explainPastEviction(eviction, evictions, parts, nowMs)),
-      );
-      answer.caveats.forEach(note);
-      const cluster = clusterField(eviction.cluster);
-      return withClusterHead(eviction.cluster, {
-        ...evictionFormats(answer),
-        ...dataFormats(answer),
-        csv: () =>
-          csvText(
-            ['at', 'nodeBytes', 'podsBytes', 'outsideBytes', 'cacheBytes', ...Object.keys(cluster)],
-            answer.memory.points.map((point) => ({ ...point, ...cluster })),
-          ),
+        answer.caveats.forEach(note);
+        const cluster = clusterField(eviction.cluster);
+        return withClusterHead(eviction.cluster, {
+          ...evictionFormats(answer),
+          ...dataFormats(answer),
+          csv: () =>
+            csvText(
+              ['at', 'nodeBytes', 'podsBytes', 'outsideBytes', 'cacheBytes', ...Object.keys(cluster)],
+              answer.memory.points.map((point) => ({ ...point, ...cluster })),
+            ),
+        });
       });
-    });
-    print(terminal, given.output, answer);
+    print(
+      terminal,
+      given.output,
+      await answerEvictions(source, { namespace, name, sinceMs }, context, fromHistory),
+    );
   });
 }
 

@@ -48,6 +48,7 @@ const comparingOptions = [
   'summary',
   'snapshot',
   'prometheus.url',
+  'prometheus.service',
   'config.file',
 ] as const;
 

@@ -62,7 +62,7 @@ ${limitHelp}`,
   command.action(async (name: string | undefined, given: NodeOptions) => {
     const signal = signalNamed(given.signal);
     const { basis, imageFilesystem: layout } = given;
-    const source = chooseSource(given, context.terminal.environment);
+    const source = chooseSource(given, context.terminal.environment, { needsHistory: basis === 'peak' });
     if (basis === 'peak' && isPressureSignal(signal)) {
       throw new UsageError(`only memory has peaks: omit --basis for ${signal}`);
     }

@@ -41,7 +41,7 @@ If disk space, inodes or process IDs are in greater danger, LIMITED BY names tha
     }
     let loaded: Loaded | undefined;
     do {
-      loaded = await load(source, context, { scope }).catch((error: unknown) => {
+      loaded = await load(loaded?.fallback ?? source, context, { scope }).catch((error: unknown) => {
         if (loaded === undefined) throw error;
         context.note(`${describeError(error)}; showing the last data received`);
         return loaded;

@@ -64,7 +64,7 @@ export async function explainPod(name: string, given: PodOptions, context: Comma
     return;
   }
   const { ranked } = choosePod(ownNode.snapshot, wanted);
-  const loaded = (await loadReplicas(ranked, source, context)) ?? ownNode;
+  const loaded = (await loadReplicas(ranked, ownNode.fallback ?? source, context)) ?? ownNode;
   const found = choosePod(loaded.snapshot, wanted);
   const rules = rulesOfKubelet(found.node.node.kubeletVersion);
   const settings =
@@ -72,7 +72,7 @@ export async function explainPod(name: string, given: PodOptions, context: Comma
       ? undefined
       : await readKubeletConfig(given.kubeletConfig, rules, context);
   const explained = explainedPod(loaded.snapshot, found, {
-    detail: await detailOf(found, { source, loaded, context }),
+    detail: await detailOf(found, { source: loaded.fallback ?? source, loaded, context }),
     memoryQos: settings && {
       throttlingFactor: settings.memoryThrottlingFactor,
       reservationPolicy: settings.memoryReservationPolicy,
@@ -94,7 +94,7 @@ async function detailOf(
   { source, loaded, context }: { source: Source; loaded: Loaded; context: CommandContext },
 ): Promise<PodDetailOutcome> {
   if (source.kind === 'prometheus') {
-    return withBackend(source.config, context.terminal, (backend) =>
+    return withBackend(source, context, (backend) =>
       askForPodDetail(ranked.pod, { ...backend, clock: context.clock }),
     );
   }

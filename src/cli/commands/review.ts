@@ -58,7 +58,7 @@ export function define(command: Command, context: CommandContext): void {
     );
   addSourceOptions(command);
   addExamples(command, [
-    'evictrank review --prometheus.url=http://localhost:9090 --sort freed --top 10',
+    'evictrank review --sort freed --top 10',
     'evictrank review --prometheus.url=http://localhost:9090 --output html > review.html',
     'evictrank review --prometheus.url=http://localhost:9090 --namespace shop --patch > patches.yaml',
   ]);
@@ -70,7 +70,7 @@ More options:
   --include-memory-autoscaled  also size workloads that are scaled on memory`,
   );
   command.action(async (given: ReviewOptions) => {
-    const source = chooseSource(given, context.terminal.environment);
+    const source = chooseSource(given, context.terminal.environment, { needsHistory: true });
     if (isOfNow(source)) throw new UsageError(noPrometheus);
     const choice = choiceOf(given);
     const { snapshot, facts } = await loadReview(source, context);

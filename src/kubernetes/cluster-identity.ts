@@ -1,0 +1,55 @@
+import { z } from 'zod';
+import { type KubernetesApi, KubernetesApiError } from './api.ts';
+import { pagesOf, queryOf } from './live-cluster.ts';
+import { kinds, list } from './objects.ts';
+
+export interface KnownPod {
+  readonly namespace: string;
+  readonly name: string;
+  readonly uid: string;
+  readonly startedAtMs: number;
+}
+
+/** What tells the series of a cluster from those of others. Names alone don't: they repeat across clusters. */
+export interface ClusterIdentity {
+  readonly nodes: ReadonlySet<string>;
+  /** A few running pods. */
+  readonly pods: readonly KnownPod[];
+}
+
+const mostPods = 20;
+
+const nodePage = z.object({ items: list(z.object({ metadata: z.object({ name: z.string() }) })) });
+const podPage = z.object({
+  items: list(
+    z.object({
+      metadata: z.object({ namespace: z.string(), name: z.string(), uid: z.string() }),
+      status: z.object({ startTime: z.string().optional() }),
+    }),
+  ),
+});
+
+/** @throws KubernetesApiError */
+export async function readClusterIdentity(api: KubernetesApi): Promise<ClusterIdentity> {
+  const nodes = new Set<string>();
+  for await (const content of pagesOf(api, kinds.nodes.path)) {
+    for (const { metadata } of parsePage(nodePage, content, 'nodes').items) nodes.add(metadata.name);
+  }
+  const pods: KnownPod[] = [];
+  const running = queryOf(kinds.pods.path, { fieldSelector: 'status.phase=Running' });
+  for await (const content of pagesOf(api, running)) {
+    for (const { metadata, status } of parsePage(podPage, content, 'pods').items) {
+      if (status.startTime !== undefined)
+        pods.push({ ...metadata, startedAtMs: Date.parse(status.startTime) });
+    }
+    if (pods.length >= mostPods) break;
+  }
+  // The oldest pods are the most likely to have been scraped.
+  return { nodes, pods: pods.sort((a, b) => a.startedAtMs - b.startedAtMs).slice(0, mostPods) };
+}
+
+function parsePage<Page>(schema: z.ZodType<Page>, content: unknown, kind: string): Page {
+  const { data } = schema.safeParse(content);
+  if (data === undefined) throw new KubernetesApiError(`the Kubernetes API did not return a list of ${kind}`);
+  return data;
+}

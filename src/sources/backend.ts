@@ -1,0 +1,62 @@
+import type { Backend } from '../inputs/ask-in-parts.ts';
+import { narrow, queryScope } from '../inputs/scope.ts';
+import { createCurrentThresholds } from '../kubernetes/current-thresholds.ts';
+import { withKubectl } from '../kubernetes/kubectl.ts';
+import { addressText } from '../kubernetes/services.ts';
+import type { QueryObserver } from '../prometheus/client.ts';
+import { createPrometheusClient } from '../prometheus/http-client.ts';
+import { type Discovered, discover } from './discovery/discover.ts';
+import { createProxyClient } from './discovery/proxy-client.ts';
+import type { ClusterAccess } from './pipeline.ts';
+import type { PrometheusSource, SourceContext } from './source.ts';
+
+export interface SourceBackend extends Backend {
+  /** Only for a Service of the running cluster. */
+  readonly clusterAccess?: ClusterAccess;
+}
+
+/** A command may open its source several times, and must get the same Service each time. */
+const discoveries = new WeakMap<PrometheusSource, Discovered>();
+
+/**
+ * Runs `ask` with a client, and shows how many queries have been answered.
+ * @throws DiscoveryError, KubernetesApiError
+ */
+export function withPrometheus<T>(
+  source: PrometheusSource,
+  context: SourceContext,
+  ask: (backend: SourceBackend) => Promise<T>,
+): Promise<T> {
+  const { config, service, kubectlFlags: flags = [] } = source;
+  const { clock, presentMs = clock(), environment, prompt } = context;
+  const scope = queryScope(config);
+  return context.withProgress((show) => {
+    if (service === undefined) {
+      const client = createPrometheusClient(config, { observer: progressOf(config.prometheusUrl, show) });
+      return ask({ client, scope }).finally(client.close);
+    }
+    // kubectl may ask for a login after this text.
+    show('looking for a Prometheus in the cluster: ');
+    return withKubectl({ flags, environment, show: prompt }, async (api, socketPath) => {
+      const known = discoveries.get(source);
+      // A login may take longer than the timeout of a query.
+      if (known !== undefined) await api('/api/v1/nodes?limit=1');
+      const found = known ?? (await discover(api, service, { config, socketPath, presentMs, atMs: clock() }));
+      discoveries.set(source, found);
+      const { candidate, matchers, nodes, notes } = found;
+      for (const note of notes) context.note(note);
+      const thresholds = createCurrentThresholds(api, nodes, !config.kubeletMemoryThreshold.isAssumed);
+      const observer = progressOf(addressText(candidate), show);
+      const client = createProxyClient(candidate, config, { socketPath, observer });
+      const clusterAccess = { api, thresholds };
+      return ask({ client, scope: narrow(scope, matchers), clusterAccess }).finally(client.close);
+    });
+  });
+}
+
+function progressOf(name: string, show: (text: string) => void): QueryObserver {
+  let answers = -1;
+  const queryDone = (): void => show(`querying ${name}: ${++answers} answers`);
+  queryDone();
+  return { queryDone };
+}

@@ -1,0 +1,113 @@
+import { count, enumerate, sentences } from '../../advice/wording.ts';
+import type { NamedService } from '../../config/service-choice.ts';
+import { describeError, EvictrankError } from '../../foundation/errors.ts';
+import { isDenied, type KubernetesApi } from '../../kubernetes/api.ts';
+import { type ClusterIdentity, readClusterIdentity } from '../../kubernetes/cluster-identity.ts';
+import { addressText } from '../../kubernetes/services.ts';
+import { type Candidate, findCandidates, namedCandidate } from './candidates.ts';
+import { type ProbeSettings, type Rejected, startProbe, type Usable } from './probe.ts';
+
+/** The cluster has no Prometheus that can be used. */
+export class DiscoveryError extends EvictrankError {
+  override readonly name = 'DiscoveryError';
+  /** Why each Service was not used. */
+  readonly rejections: readonly string[];
+
+  constructor(summary: string, rejections: readonly string[] = []) {
+    super([...rejections, summary].join('\n'), {
+      remedy:
+        'name one with --prometheus.service=NAMESPACE/NAME:PORT, or use --prometheus.url, for example with kubectl port-forward',
+    });
+    this.rejections = rejections;
+  }
+}
+
+export interface Discovered {
+  readonly candidate: Candidate;
+  /** They select this cluster. */
+  readonly matchers: readonly string[];
+  readonly nodes: ReadonlySet<string>;
+  /** What was chosen, for the user. */
+  readonly notes: readonly string[];
+}
+
+export type SearchSettings = Omit<ProbeSettings, 'identity' | 'limitMs'>;
+
+const mostCandidates = 12;
+const longestSearchMs = 15_000;
+
+/** The Service with the longest history of this cluster. @throws DiscoveryError, KubernetesApiError, UsageError */
+export async function discover(
+  api: KubernetesApi,
+  wanted: NamedService | 'auto',
+  settings: SearchSettings,
+): Promise<Discovered> {
+  const { prometheusDialect: dialect, prometheusTimeoutMs: timeoutMs } = settings.config;
+  const candidates =
+    wanted === 'auto'
+      ? await findCandidates(api).catch(ifDenied('cannot search for a Prometheus'))
+      : [await namedCandidate(api, wanted, dialect)];
+  if (candidates.length === 0)
+    throw new DiscoveryError('found no Prometheus, Thanos, Mimir or VictoriaMetrics among the Services');
+  const identity = await requireIdentity(api);
+  const limitMs = wanted === 'auto' ? Math.min(timeoutMs, longestSearchMs) : timeoutMs;
+  const { best, rejected } = await probeAll(candidates.slice(0, mostCandidates), {
+    ...settings,
+    identity,
+    limitMs,
+  });
+  const rejections = sentences(
+    ...rejected.map(({ candidate, reason }) => `skipped ${addressText(candidate)}: ${reason}`),
+    candidates.length > mostCandidates &&
+      `did not try ${count(candidates.length - mostCandidates, 'more Service')}`,
+  );
+  if (best === undefined) throw new DiscoveryError('found no usable Prometheus for this cluster', rejections);
+  const { candidate, matchers, strangers, historyRatio } = best;
+  const selection = matchers.length === 0 ? '' : `, only series with ${matchers.join(',')}`;
+  const hint = candidates.length > 1 ? ' (choose another with --prometheus.service)' : '';
+  const notes = sentences(
+    // One of them may have the missing history.
+    ...(historyRatio < 1 ? rejections : []),
+    `using ${candidate.product} at the Service ${addressText(candidate)}${selection}${hint}`,
+    strangers.length > 0 &&
+      `it has nodes that this cluster does not have: ${enumerate(strangers)} (unless they were just deleted, exclude them with --prometheus.selector)`,
+  );
+  return { candidate, matchers, nodes: identity.nodes, notes };
+}
+
+function ifDenied(consequence: string): (error: unknown) => never {
+  return (error) => {
+    throw isDenied(error) ? new DiscoveryError(`${describeError(error)}\n${consequence}`) : error;
+  };
+}
+
+async function requireIdentity(api: KubernetesApi): Promise<ClusterIdentity> {
+  const identity = await readClusterIdentity(api);
+  if (identity.pods.length > 0) return identity;
+  throw new DiscoveryError("no pod is running, so this cluster's series cannot be recognized");
+}
+
+interface Outcomes {
+  readonly best: Usable | undefined;
+  readonly rejected: readonly Rejected[];
+}
+
+/** Queries all at once, but decides in their order, so that the choice doesn't depend on timing. */
+async function probeAll(candidates: readonly Candidate[], settings: ProbeSettings): Promise<Outcomes> {
+  const probes = candidates.map((candidate) => startProbe(candidate, settings));
+  const ended = Promise.allSettled(probes.map(({ outcome }) => outcome));
+  const rejected: Rejected[] = [];
+  let best: Usable | undefined;
+  try {
+    for (const probe of probes) {
+      const outcome = await probe.outcome;
+      if ('reason' in outcome) rejected.push(outcome);
+      else if (best === undefined || outcome.historyRatio > best.historyRatio) best = outcome;
+      if (best !== undefined && best.historyRatio >= 1) break;
+    }
+  } finally {
+    for (const probe of probes) probe.stop();
+    await ended;
+  }
+  return { best, rejected };
+}

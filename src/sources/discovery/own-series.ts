@@ -1,0 +1,157 @@
+/** Finds the series of one cluster in a store that may have several, or only others. */
+
+import { enumerate } from '../../advice/wording.ts';
+import { EvictrankError } from '../../foundation/errors.ts';
+import { groupBy } from '../../foundation/maps.ts';
+import { askSamples, type Question } from '../../inputs/ask-in-parts.ts';
+import { inputCatalogue } from '../../inputs/catalogue.ts';
+import { type LabelKeys, series } from '../../inputs/scope.ts';
+import type { ClusterIdentity, KnownPod } from '../../kubernetes/cluster-identity.ts';
+import type { Sample } from '../../prometheus/client.ts';
+import { countBy, labelMatcher, oneOf } from '../../prometheus/promql.ts';
+
+/** The store answers, but its data cannot be used for this cluster. */
+export class WrongStoreError extends EvictrankError {
+  override readonly name = 'WrongStoreError';
+}
+
+export interface OwnSeries {
+  /** They exclude other clusters. */
+  readonly matchers: readonly string[];
+  /** Nodes that the matchers select, but the cluster doesn't have. */
+  readonly strangers: readonly string[];
+}
+
+/** Series of pods with the names of the known ones. */
+interface Namesakes {
+  readonly own: readonly Sample[];
+  readonly foreign: readonly Sample[];
+}
+
+type Label = readonly [name: string, value: string];
+
+const usageMetrics = ['container_memory_working_set_bytes', 'pod_memory_working_set_bytes'];
+const usualClusterLabels = ['cluster', 'cluster_name', 'cluster_id', 'k8s_cluster', 'k8s_cluster_name'];
+/** These may differ within one cluster. */
+const targetLabel =
+  /^(?:__name__|job|instance|endpoint|service|namespace|pod|container|node|uid)$|replica|shard|\W/;
+/** The series of a deleted pod may outlive it by this long. */
+const overlapMs = 600_000;
+/** Nodes that were just deleted still have series. A larger share of unknown nodes is another cluster. */
+const mostStrangersRatio = 0.2;
+
+/** @throws WrongStoreError, PrometheusError */
+export async function findOwnSeries(identity: ClusterIdentity, question: Question): Promise<OwnSeries> {
+  const { scope } = question;
+  const keys = scope.labels.ksm;
+  const clusterLabels = [...new Set([keys.cluster ?? 'cluster', ...usualClusterLabels])];
+  const namesakes = await askNamesakes(identity.pods, question);
+  // Without UIDs, a pod of another cluster may match by chance.
+  const clusters = groupBy(namesakes.own, ({ labels }) => clusterLabels.map((name) => labels[name]).join());
+  const [own] = [...clusters.values()].sort((a, b) => b.length - a.length);
+  if (own === undefined) throw await whyMissing(question);
+
+  const shared = await askSharedLabels(own, clusterLabels, question);
+  const nodeQuery = countBy([keys.node, ...shared.map(([name]) => name)], series(scope, 'kube_node_info'));
+  let nodes = await askSamples('discovery_nodes', nodeQuery, question);
+  let { foreign } = namesakes;
+  const matchers: string[] = [];
+  for (const label of shared) {
+    const [name, value] = label;
+    // Another cluster may be only in the history, so a cluster's name is always selected.
+    const isName = clusterLabels.includes(name) && value !== '';
+    if (!isName && nodes.every(has(label))) continue;
+    matchers.push(labelMatcher(name, '=', value));
+    nodes = nodes.filter(has(label));
+    foreign = foreign.filter(has(label));
+  }
+
+  const strangers = nodes
+    .map(({ labels }) => labels[keys.node] ?? '')
+    .filter((name) => !identity.nodes.has(name));
+  if (foreign.length === 0 && strangers.length <= mostStrangersRatio * nodes.length)
+    return { matchers, strangers };
+  const others =
+    foreign.length > 0
+      ? `other pods named ${enumerate([...new Set(foreign.map((sample) => podName(sample, keys)))])}`
+      : `nodes that this cluster does not have: ${enumerate(strangers)}`;
+  throw new WrongStoreError(`it seems to mix several clusters, because it has ${others}`, {
+    remedy: 'select this cluster with --prometheus.selector',
+  });
+}
+
+function has([name, value]: Label): (sample: Sample) => boolean {
+  return ({ labels }) => (labels[name] ?? '') === value;
+}
+
+function podName({ labels }: Sample, keys: LabelKeys): string {
+  return `${labels[keys.namespace]}/${labels[keys.pod]}`;
+}
+
+/** Pods are recognized by their UID, or by their start time if the collector drops UIDs. Neither is sent. */
+async function askNamesakes(pods: readonly KnownPod[], question: Question): Promise<Namesakes> {
+  const { scope, timeMs } = question;
+  const keys = scope.labels.ksm;
+  const byName = new Map(pods.map((pod) => [`${pod.namespace}/${pod.name}`, pod]));
+  const names = oneOf(
+    keys.pod,
+    pods.map(({ name }) => name),
+  );
+  const ask = (metric: string, uid: '=' | '!='): Promise<readonly Sample[]> =>
+    askSamples('discovery_pods', series(scope, metric, names, labelMatcher(keys.uid, uid, '')), question);
+  const own: Sample[] = [];
+  const foreign: Sample[] = [];
+  for (const sample of [...(await ask('kube_pod_info', '!=')), ...(await ask('kube_pod_start_time', '='))]) {
+    const pod = byName.get(podName(sample, keys));
+    if (pod === undefined) continue;
+    const uid = sample.labels[keys.uid];
+    if (uid === undefined ? sample.value * 1000 === pod.startedAtMs : uid === pod.uid) own.push(sample);
+    else if (pod.startedAtMs < timeMs - overlapMs) foreign.push(sample);
+  }
+  return { own, foreign };
+}
+
+/** The labels that these pods all have, also in their usage. Only such labels can be added to every query. */
+async function askSharedLabels(
+  own: readonly Sample[],
+  clusterLabels: readonly string[],
+  question: Question,
+): Promise<readonly Label[]> {
+  const { scope } = question;
+  const { ksm, cadvisor } = scope.labels;
+  const first = own[0]?.labels ?? {};
+  const objectLabels = [ksm.namespace, ksm.pod, ksm.node, ksm.uid];
+  const others = Object.keys(first).filter((name) => !targetLabel.test(name) && !objectLabels.includes(name));
+  const common = [...new Set([...clusterLabels, ...others])]
+    .map((name): Label => [name, first[name] ?? ''])
+    .filter((label) => own.every(has(label)));
+  const names = oneOf(cadvisor.pod, [...new Set(own.map(({ labels }) => labels[ksm.pod] ?? ''))]);
+  const by = [cadvisor.pod, ...common.map(([name]) => name)];
+  const ownName = common.filter(([name]) => clusterLabels.includes(name));
+  const mayBeOwn = ({ labels }: Sample): boolean =>
+    ownName.every(([name, value]) => (labels[name] ?? value) === value);
+  for (const metric of usageMetrics) {
+    const usage = await askSamples('discovery_usage', countBy(by, series(scope, metric, names)), question);
+    const ofPods = [...groupBy(usage.filter(mayBeOwn), ({ labels }) => labels[cadvisor.pod] ?? '').values()];
+    if (ofPods.length > 0)
+      return common.filter((label) => ofPods.every((samples) => samples.some(has(label))));
+  }
+  throw new WrongStoreError("it has this cluster's pods, but not their memory usage", {
+    remedy: inputCatalogue.pod_usage.remedy,
+  });
+}
+
+async function whyMissing(question: Question): Promise<WrongStoreError> {
+  const { scope } = question;
+  const exists = async (selector: string): Promise<boolean> =>
+    (await askSamples('discovery_pods', `count(${selector})`, question)).length > 0;
+  const pods = series(scope, 'kube_pod_info');
+  if (!(await exists(pods))) return new WrongStoreError(`it has no current series of ${pods}`);
+  if (scope.labels.ksm.pod === 'pod' && (await exists(series(scope, 'kube_pod_info', 'exported_pod!=""')))) {
+    return new WrongStoreError('it scrapes kube-state-metrics without honor_labels', {
+      remedy:
+        'set --labels.ksm.namespace=exported_namespace --labels.ksm.pod=exported_pod --labels.ksm.container=exported_container',
+    });
+  }
+  return new WrongStoreError(`its series of ${pods} do not match the pods of this cluster`);
+}

@@ -1,0 +1,97 @@
+import type { Config } from '../../config/options.ts';
+import { describeError } from '../../foundation/errors.ts';
+import type { Question } from '../../inputs/ask-in-parts.ts';
+import { narrow, queryScope, series } from '../../inputs/scope.ts';
+import type { ClusterIdentity } from '../../kubernetes/cluster-identity.ts';
+import { type FailureKind, PrometheusError } from '../../prometheus/failures.ts';
+import type { Candidate } from './candidates.ts';
+import { findOwnSeries, type OwnSeries, WrongStoreError } from './own-series.ts';
+import { createProxyClient } from './proxy-client.ts';
+
+export interface ProbeSettings {
+  readonly config: Config;
+  readonly socketPath: string;
+  readonly identity: ClusterIdentity;
+  readonly presentMs: number;
+  /** The end of the history that the command needs. */
+  readonly atMs: number;
+  /** For all queries to one candidate together. */
+  readonly limitMs: number;
+}
+
+export interface Usable extends OwnSeries {
+  readonly candidate: Candidate;
+  /** The share of the window that has data; 0 if that is unknown. */
+  readonly historyRatio: number;
+}
+
+export interface Rejected {
+  readonly candidate: Candidate;
+  readonly reason: string;
+}
+
+export interface Probe {
+  readonly outcome: Promise<Usable | Rejected>;
+  stop(): void;
+}
+
+const longestAnswerBytes = 16 * 2 ** 20;
+const historySteps = 14;
+
+/** Checks whether a candidate answers and has the series of this cluster. */
+export function startProbe(candidate: Candidate, settings: ProbeSettings): Probe {
+  const { config, socketPath, identity, presentMs, atMs, limitMs } = settings;
+  const client = createProxyClient(
+    candidate,
+    { ...config, prometheusMaxBodyBytes: longestAnswerBytes },
+    { socketPath },
+  );
+  const timer = setTimeout(client.close, limitMs);
+  async function examine(): Promise<Usable | Rejected> {
+    const scope = queryScope(config);
+    try {
+      const own = await findOwnSeries(identity, { client, scope, timeMs: presentMs });
+      const history = { client, scope: narrow(scope, own.matchers), timeMs: atMs };
+      return { candidate, ...own, historyRatio: await askHistoryRatio(history, config.windowMs) };
+    } catch (error) {
+      if (error instanceof PrometheusError) return { candidate, reason: reasonOf(error, candidate, limitMs) };
+      if (error instanceof WrongStoreError) return { candidate, reason: describeError(error) };
+      throw error;
+    } finally {
+      clearTimeout(timer);
+      client.close();
+    }
+  }
+  return { outcome: examine(), stop: client.close };
+}
+
+async function askHistoryRatio({ client, scope, timeMs }: Question, windowMs: number): Promise<number> {
+  const stepMs = Math.floor(windowMs / historySteps / 1000) * 1000;
+  const query = `count(${series(scope, 'kube_node_info')})`;
+  const period = { startMs: timeMs - historySteps * stepMs, endMs: timeMs, stepMs };
+  try {
+    const { rows } = await client.range({ id: 'discovery_history', query, ...period });
+    return (rows[0]?.values.length ?? 0) / (historySteps + 1);
+  } catch (error) {
+    if (error instanceof PrometheusError) return 0;
+    throw error;
+  }
+}
+
+/** The client's own remedies are about a URL. */
+const remedies: Readonly<Partial<Record<FailureKind, string>>> = {
+  unauthorized: 'no credentials are sent to a Service; if it needs a login, use --prometheus.url',
+  not_found: 'check its name, and add its path prefix, if any, to --prometheus.service',
+  tls: 'put https: before its name in --prometheus.service',
+};
+
+function reasonOf({ kind, message }: PrometheusError, { namespace }: Candidate, limitMs: number): string {
+  if (kind === 'canceled' || kind === 'timeout')
+    return `no answer within ${limitMs / 1000} s (a firewall or NetworkPolicy may block the API server)`;
+  const isForbidden = kind === 'unauthorized' && message.includes('services/proxy');
+  const remedy = isForbidden
+    ? `you need permission to get services/proxy in the namespace ${namespace}`
+    : remedies[kind];
+  const cause = message.replace(/^query \S+ to \S+ failed: (?:the backend )?/, '');
+  return remedy === undefined ? cause : `${cause} (${remedy})`;
+}

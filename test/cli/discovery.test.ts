@@ -1,0 +1,235 @@
+import { get } from 'node:http';
+import { afterAll, beforeAll, describe, expect, it } from 'vitest';
+import { findTool } from '../../demo/tools.ts';
+import { loadConfig } from '../../src/config/options.ts';
+import { type NamedService, parseServiceChoice } from '../../src/config/service-choice.ts';
+import { queryScope } from '../../src/inputs/scope.ts';
+import { addressText, proxyPath } from '../../src/kubernetes/services.ts';
+import { createPrometheusClient } from '../../src/prometheus/http-client.ts';
+import { findCandidates, namedCandidate } from '../../src/sources/discovery/candidates.ts';
+import { findOwnSeries } from '../../src/sources/discovery/own-series.ts';
+import { lookalikes, service, stores } from '../kubernetes/chart-services.ts';
+import { sendJson } from '../prometheus/wire-server.ts';
+import { startPrometheusWith, type TestPrometheus } from '../support/prometheus.ts';
+import { startRecordedApi } from './recorded-api.ts';
+import { startSession } from './session.ts';
+
+const mi = 2 ** 20;
+const hourMs = 3_600_000;
+const nowMs = Math.floor(Date.now() / 60_000) * 60_000;
+const pod = { namespace: 'shop', name: 'db-0', uid: 'own', startedAtMs: nowMs - 48 * hourMs };
+const other = { uid: 'other', startedAtMs: pod.startedAtMs + 5_000, usedMi: 900 };
+
+/** One node with one pod. All clusters use the same names, unless `differences` has others. */
+function cluster(external: object, differences = {}) {
+  const { name, uid, node, startedAtMs, usedMi } = { ...pod, node: 'n1', usedMi: 300, ...differences };
+  const own = { namespace: 'shop', pod: name };
+  const state = { ...own, ...(uid && { uid }) };
+  const rows: [string, object, number][] = [
+    ['kube_node_info', { node }, 1],
+    ['kube_node_status_capacity', { node, resource: 'memory' }, 4096 * mi],
+    ['kube_node_status_allocatable', { node, resource: 'memory' }, 3500 * mi],
+    ['node_memory_working_set_bytes', { node }, 1000 * mi],
+    ['kube_pod_info', { ...state, node, priority_class: 'high' }, 1],
+    ['kube_pod_start_time', state, startedAtMs / 1000],
+    ['kube_pod_status_phase', { ...state, phase: 'Running' }, 1],
+    ['kube_pod_container_resource_requests', { ...state, container: 'db', resource: 'memory' }, 100 * mi],
+    ['pod_memory_working_set_bytes', { ...own, node }, usedMi * mi],
+  ];
+  return rows
+    .filter(([, , value]) => value > 0)
+    .map(([__name__, labels, value]) => ({ labels: { __name__, ...labels, ...external }, value }));
+}
+
+const [a, b] = [{ cluster: 'a' }, { cluster: 'b' }];
+const contents: [string, ReturnType<typeof cluster>[], string[] | RegExp][] = [
+  ['two clusters with equal names', [cluster(a, other), cluster(b)], ['cluster="b"']],
+  ['only this cluster', [cluster({ prometheus: 'k8s' })], []],
+  ['two replicas', [cluster({ ...a, replica: '0' }), cluster({ ...a, replica: '1' })], ['cluster="a"']],
+  ['a label only on the other cluster', [cluster({}), cluster(a, other)], ['cluster=""']],
+  ['an unusual cluster label', [cluster({ site: 'x"y' }), cluster({ site: 'z' }, other)], ['site="x\\"y"']],
+  ['no UIDs', [cluster(a, { ...other, uid: '' }), cluster(b, { uid: '' })], ['cluster="b"']],
+  ['only another cluster', [cluster({}, other)], /do not match the pods of this cluster/],
+  ['only another cluster, without UIDs', [cluster({}, { ...other, uid: '' })], /do not match/],
+  ['twins without a label', [cluster({ job: 'x' }), cluster({ job: 'y' }, other)], /mix.*shop\/db-0/],
+  ['strangers without a label', [cluster({}), cluster({}, { name: 'x', node: 'n2' })], /mix.*: n2/],
+  [
+    'usage only of the other cluster',
+    [cluster(b, { usedMi: 0 }), cluster(a, other)],
+    /not their memory usage/,
+  ],
+  ['nothing', [], /no current series of kube_pod_info/],
+];
+/** Each content has its own moment in one Prometheus. The first is the present. */
+const momentOf = (index: number) => nowMs - index * 120_000;
+
+const environment = { PATH: `${findTool('kubectl')}/..:${process.env.PATH}` };
+const session = startSession({ environment, nowMs });
+let prometheus: TestPrometheus;
+beforeAll(async () => {
+  const written = contents.flatMap(([, clusters], index) =>
+    clusters.flat().map(({ labels, value }) => ({
+      labels: { ...labels, instance: String(index) },
+      timesMs: [momentOf(index) - 60_000, momentOf(index)],
+      values: [value, value],
+      staleAtMs: momentOf(index) + 30_000,
+    })),
+  );
+  prometheus = await startPrometheusWith(written);
+});
+afterAll(async () => {
+  session.end();
+  await prometheus.stop();
+});
+
+it('recognizes the query APIs of common charts, and nothing else of them', async () => {
+  const found = await findCandidates(async () => ({ items: [...lookalikes, ...Object.values(stores)] }));
+  expect(found.map((one) => `${one.dialect} ${addressText(one)}`)).toEqual([
+    'prometheus monitoring/stack-prometheus:9090',
+    'prometheus monitoring/prometheus-k8s:9090',
+    'prometheus monitoring/prometheus-server:80',
+    'thanos monitoring/thanos-query:9090',
+    'thanos monitoring/my-query:9090',
+    'victoriametrics monitoring/vm-server:8428',
+    'victoriametrics monitoring/vmsingle-stack:8429',
+    'victoriametrics monitoring/vm-vmselect:8481/select/0/prometheus',
+    'mimir monitoring/mimir-query-frontend:8080/prometheus',
+    'mimir monitoring/mimir-gateway:80/prometheus',
+    'prometheus monitoring/prometheus-operated:9090',
+  ]);
+});
+
+it.each([
+  ['m/vm', 'vm:8481/proxy/select/0/prometheus'],
+  ['m/vm/', 'vm:8481/proxy'],
+  ['https:m/vm:http/select/1:2/prometheus/', 'https:vm:http/proxy/select/1:2/prometheus'],
+])('completes --prometheus.service=%s from the Service', async (text, path) => {
+  const named = parseServiceChoice(text) as NamedService;
+  const candidate = await namedCandidate(async () => stores.vmselect, named, 'prometheus');
+  expect(proxyPath(candidate)).toBe(`/api/v1/namespaces/m/services/${path}`);
+});
+
+it.each(contents)('selects this cluster, or refuses, in a store with %s', async (name, _series, expected) => {
+  const config = loadConfig({ flags: { 'prometheus.url': prometheus.url }, environment: {} });
+  const client = createPrometheusClient(config);
+  const timeMs = momentOf(contents.findIndex(([one]) => one === name));
+  const identity = { nodes: new Set(['n1']), pods: [pod] };
+  const own = findOwnSeries(identity, { client, scope: queryScope(config), timeMs }).finally(client.close);
+  if (expected instanceof RegExp) await expect(own).rejects.toThrow(expected);
+  else expect(await own).toEqual({ matchers: expected, strangers: [] });
+});
+
+/** An API server that proxies every Service to the Prometheus. `blind` requests get no series, `silent` ones no answer. */
+async function startCluster(
+  services: readonly object[],
+  { denied = /^$/, silent = /^$/, blind = /^$/ } = {},
+) {
+  const status = { phase: 'Running', startTime: new Date(pod.startedAtMs).toISOString() };
+  const documents: Record<string, object> = {
+    services: { items: services },
+    nodes: { kind: 'NodeList', items: [{ metadata: { name: 'n1' } }] },
+    pods: { kind: 'PodList', items: [{ metadata: pod, spec: { nodeName: 'n1', containers: [] }, status }] },
+    events: { kind: 'EventList', items: [] },
+    priorityclasses: { kind: 'PriorityClassList', items: [{ metadata: { name: 'high' }, value: 1234 }] },
+    configz: { kubeletconfig: { evictionHard: { 'memory.available': '321Mi' } } },
+  };
+  const { kubeconfig, requests } = await startRecordedApi(session, (response, { path = '' }) => {
+    const [, query] = /\/services\/.*?\/proxy.*?(\/api\/v1\/query.*)/.exec(path) ?? [];
+    const document = documents[/(\w+)(?:\?|$)/.exec(path)?.[1] ?? ''];
+    if (silent.test(path)) return;
+    if (denied.test(path))
+      sendJson(response, { message: query ? 'cannot get services/proxy' : 'a policy' }, 403);
+    else if (query === undefined) sendJson(response, document ?? {}, document ? 200 : 404);
+    else {
+      const url = `${prometheus.url}${blind.test(path) ? query.replace('kube_', 'no_') : query}`;
+      get(url, (answer) => answer.pipe(response.writeHead(Number(answer.statusCode))));
+    }
+  });
+  const run = (...words: string[]) =>
+    session.run(...words, '--window.duration=1h', `--kubeconfig=${kubeconfig}`);
+  return { requests, run };
+}
+
+describe('with nothing but a kubeconfig', () => {
+  it.each([
+    [['review'], /db-0/],
+    [['node', 'n1', '--at=-30s'], /threshold 321 MiB[\s\S]*shop\/db-0 +1234 .* 300Mi/],
+    [['node', '--basis=peak'], /shop\/db-0 +1234 .* 300Mi/],
+    [['backtest', '--since=1h'], /^0 of 0 pods/],
+    [['evictions', '--since=1h', '-o', 'json'], /"evictions": ?\[\]/],
+    [['check', '--prometheus.service=auto'], /^1 running pod on 1 node(?![\s\S]*--priority-classes)/],
+  ])('%j answers for this cluster, with GET only', async (words, expected) => {
+    const { run, requests } = await startCluster([...lookalikes, stores.stack]);
+    const { stdout, stderr } = await run(...words);
+    expect(stderr).toContain(
+      'using Prometheus at the Service monitoring/stack-prometheus:9090, only series with cluster="b"\n',
+    );
+    expect(stdout).toMatch(expected);
+    expect(new Set(requests.map(({ method }) => method))).toEqual(new Set(['GET']));
+    const queries = requests
+      .map(({ path }) => decodeURIComponent(path ?? ''))
+      .filter((path) => path.includes('query='));
+    // Only the search itself looks at other clusters.
+    expect(queries.filter((query) => !query.includes('cluster="b"'))).toHaveLength(5);
+  });
+
+  it('prefers the longer history, and sends it no credentials of a URL', async () => {
+    const { run, requests } = await startCluster([stores.stack, stores.mimir], {
+      blind: /stack.*query_range/,
+    });
+    const settings = session.file('settings.yaml', {
+      'prometheus.url': `${prometheus.url}/?key=secret`,
+      'prometheus.header': ['X-Key: secret'],
+      'prometheus.bearer-token-file': session.file('token', 'secret'),
+    });
+    const { stderr, status } = await run('nodes', '--prometheus.service=auto', `--config.file=${settings}`);
+    expect(stderr).toContain('using Mimir at the Service monitoring/mimir-query-frontend:8080/prometheus');
+    expect(status).toBe(0);
+    expect(JSON.stringify(requests)).not.toContain('secret');
+    expect(requests.find(({ path }) => path?.includes('mimir'))?.headers['x-scope-orgid']).toBe('anonymous');
+  });
+
+  it('shows why the kubelets are denied, and uses the Prometheus', async () => {
+    const { run, requests } = await startCluster([stores.stack], { denied: /nodes\/n1\/proxy/ });
+    const { stdout, stderr, status } = await run('pod', 'shop/db-0');
+    expect(stderr).toMatch(/403 to "get nodes\/proxy": a policy .*\nevictrank: using Prometheus/);
+    expect(stdout).toContain('300 MiB');
+    expect(stdout).not.toContain('snapshot');
+    expect(status).toBe(0);
+    expect(requests.filter(({ path }) => path?.startsWith('/api/v1/services'))).toHaveLength(1);
+  });
+
+  const many = Array.from({ length: 15 }, (_, i) => service(`p${i}`, { app: 'prometheus' }, { web: 9090 }));
+  it.each([
+    ['there is none', lookalikes, {}, [], /^evictrank: found no Prometheus, .*--prometheus.url/],
+    [
+      'Services may not be listed',
+      [],
+      { denied: /services/ },
+      [],
+      /"list services": a policy .*\n.*--prometheus.service=/,
+    ],
+    [
+      'the proxy is denied',
+      [stores.stack],
+      { denied: /proxy/ },
+      [],
+      /permission to get services\/proxy in the namespace monitoring/,
+    ],
+    ['the named one is missing', [], {}, ['--prometheus.service=a/b'], /the Service a\/b does not exist/],
+    [
+      'none answers',
+      many,
+      { silent: /proxy/ },
+      ['--prometheus.timeout=1s'],
+      /p11:9090: no answer within 1 s.*\n.*did not try 3 more/,
+    ],
+  ])('review fails with the cause if %s', async (_name, services, faults, flags, expected) => {
+    const { run } = await startCluster(services, faults);
+    expect(await run('review', ...flags)).toEqual({
+      status: 1,
+      stdout: '',
+      stderr: expect.stringMatching(expected),
+    });
+  });
+});

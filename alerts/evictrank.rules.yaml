@@ -10,29 +10,22 @@ groups:
           severity: critical
         annotations:
           summary: A node is out of memory and the kubelet is evicting pods.
-          description: 'Node {{ $labels.node }}{{ with $labels.cluster }} of cluster {{ . }}{{ end }} {{ if printf `evictrank_node_memory_exception{reason="threshold_off",cluster=%q,node=%q}` $labels.cluster $labels.node | query }}is running out of memory. Its kubelet has no memory threshold, so the OOM killer acts instead of an eviction{{ else }}is {{ $value | humanize1024 }}B below its eviction threshold. Next: {{ range $index, $one := printf `sort(bottomk(3, max by (namespace, pod) (evictrank_pod_eviction_risk_rank{basis="now",cluster=%q,node=%q})))` $labels.cluster $labels.node | query }}{{ if $index }}, {{ end }}{{ $one.Value }}. {{ $one.Labels.namespace }}/{{ $one.Labels.pod }}{{ else }}unknown{{ end }}{{ end }}. Free memory now: `kubectl cordon {{ $labels.node }}`, then delete or scale down a pod you can spare.'
+          description: 'Node {{ $labels.node }}{{ with $labels.cluster }} of cluster {{ . }}{{ end }} {{ if printf `evictrank_node_memory_exception{reason="threshold_off",cluster=%q,node=%q}` $labels.cluster $labels.node | query }}is running out of memory. Its kubelet has no memory threshold, so the OOM killer acts instead of an eviction{{ else }}is {{ $value | humanize1024 }}B below its eviction threshold. Next: {{ range $index, $one := printf `sort(bottomk(3, max by (namespace, pod) (evictrank_pod_eviction_risk_rank{basis="now",cluster=%q,node=%q})))` $labels.cluster $labels.node | query }}{{ if $index }}, {{ end }}{{ $one.Value }}. {{ $one.Labels.namespace }}/{{ $one.Labels.pod }}{{ else }}unknown{{ end }}{{ end }}. Free memory now: `kubectl cordon {{ $labels.node }}`, then delete or scale down a pod you can spare. Once the node has recovered: `kubectl uncordon {{ $labels.node }}`.'
           runbook_url: http://127.0.0.1:9896/runbook/EvictrankNodeUnderMemoryPressure
-          dashboard_url: http://127.0.0.1:9896/#/nodes/{{ $labels.node }}?at={{ with query "time()" }}{{ (. | first | value | toTime).Format "2006-01-02T15:04:05Z" }}{{ end }}{{ with $labels.cluster }}&cluster={{ . }}{{ end }}
+          dashboard_url: http://127.0.0.1:9896/#/nodes/{{ $labels.node }}{{ with $labels.cluster }}?cluster={{ . | urlquery }}{{ end }}
       - alert: EvictrankNodeNearEviction
         expr: |-
-          min by (cluster, node) (evictrank_node_eviction_headroom_bytes) > 0
-          and (
-            min by (cluster, node) (evictrank_node_eviction_headroom_bytes) < 536870912
-            and min by (cluster, node) (evictrank_node_eviction_headroom_bytes) / max by (cluster, node) (evictrank_node_memory_allocatable_bytes) < 0.05
-            or
-            predict_linear(min by (cluster, node) (evictrank_node_eviction_headroom_bytes)[1h:1m], 3600) < 0
-            and predict_linear(min by (cluster, node) (evictrank_node_eviction_headroom_bytes)[10m:1m], 3600) < 0
-            and min by (cluster, node) (evictrank_node_eviction_headroom_bytes) / max by (cluster, node) (evictrank_node_memory_allocatable_bytes) < 0.25
-          )
+          min by (cluster, node) (evictrank_node_eviction_headroom_bytes) >= 0
+          and max by (cluster, node) (evictrank_node_near_eviction) == 1
         for: 15m
         keep_firing_for: 5m
         labels:
           severity: warning
         annotations:
           summary: A node is about to run out of memory.
-          description: 'Node {{ $labels.node }}{{ with $labels.cluster }} of cluster {{ . }}{{ end }} {{ if printf `evictrank_node_memory_exception{reason="threshold_off",cluster=%q,node=%q}` $labels.cluster $labels.node | query }}is running out of memory. Its kubelet has no memory threshold, so the OOM killer acts instead of an eviction{{ else }}evicts its first pod if its pods use another {{ $value | humanize1024 }}B. Next: {{ range $index, $one := printf `sort(bottomk(3, max by (namespace, pod) (evictrank_pod_eviction_risk_rank{basis="now",cluster=%q,node=%q})))` $labels.cluster $labels.node | query }}{{ if $index }}, {{ end }}{{ $one.Value }}. {{ $one.Labels.namespace }}/{{ $one.Labels.pod }}{{ else }}unknown{{ end }}{{ end }}. See what grows on the page or with `kubectl evictrank node {{ $labels.node }}`, and move or restart it.'
+          description: 'Node {{ $labels.node }}{{ with $labels.cluster }} of cluster {{ . }}{{ end }} {{ if printf `evictrank_node_memory_exception{reason="threshold_off",cluster=%q,node=%q}` $labels.cluster $labels.node | query }}is running out of memory. Its kubelet has no memory threshold, so the OOM killer acts instead of an eviction{{ else }}evicts its first pod if its pods use another {{ $value | humanize1024 }}B. Next: {{ range $index, $one := printf `sort(bottomk(3, max by (namespace, pod) (evictrank_pod_eviction_risk_rank{basis="now",cluster=%q,node=%q})))` $labels.cluster $labels.node | query }}{{ if $index }}, {{ end }}{{ $one.Value }}. {{ $one.Labels.namespace }}/{{ $one.Labels.pod }}{{ else }}unknown{{ end }}{{ end }}. The page shows the cause and what to do. So does `evictrank node {{ $labels.node }}` with your Prometheus as its source.'
           runbook_url: http://127.0.0.1:9896/runbook/EvictrankNodeNearEviction
-          dashboard_url: http://127.0.0.1:9896/#/nodes/{{ $labels.node }}?at={{ with query "time()" }}{{ (. | first | value | toTime).Format "2006-01-02T15:04:05Z" }}{{ end }}{{ with $labels.cluster }}&cluster={{ . }}{{ end }}
+          dashboard_url: http://127.0.0.1:9896/#/nodes/{{ $labels.node }}{{ with $labels.cluster }}?cluster={{ . | urlquery }}{{ end }}
       - alert: EvictrankPodsEvicted
         expr: |-
           sum by (cluster, node) (
@@ -48,7 +41,7 @@ groups:
           summary: The kubelet evicted pods.
           description: 'Node {{ $labels.node }}{{ with $labels.cluster }} of cluster {{ . }}{{ end }} evicted pods ({{ $value }} in 15 minutes). Evicted: {{ range $index, $one := printf `max by (namespace, pod) (last_over_time(evictrank_pod_info{cluster=%q,node=%q}[20m]) and on (cluster, namespace, pod) label_replace(label_replace(kube_pod_status_reason{reason=~"Evicted|TerminationByKubelet"}, "namespace", "$1", "exported_namespace", "(.+)"), "pod", "$1", "exported_pod", "(.+)") == 1)` $labels.cluster $labels.node | query }}{{ if $index }}, {{ end }}{{ $one.Labels.namespace }}/{{ $one.Labels.pod }}{{ else }}no longer listed{{ end }}. `evictrank evictions` shows the signal and the cause of each: memory, disk, process IDs, or a storage limit of the pod.'
           runbook_url: http://127.0.0.1:9896/runbook/EvictrankPodsEvicted
-          dashboard_url: http://127.0.0.1:9896/#/nodes/{{ $labels.node }}?at={{ with query "time()" }}{{ (. | first | value | toTime).Format "2006-01-02T15:04:05Z" }}{{ end }}{{ with $labels.cluster }}&cluster={{ . }}{{ end }}
+          dashboard_url: http://127.0.0.1:9896/#/evictions
       - alert: EvictrankNodeUnderDiskPressure
         expr: max by (cluster, node) (evictrank_node_pressure{condition="DiskPressure"}) == 1
         for: 2m
@@ -59,7 +52,7 @@ groups:
           summary: A node is short of disk space or inodes.
           description: "Node {{ $labels.node }}{{ with $labels.cluster }} of cluster {{ . }}{{ end }} reports DiskPressure. The kubelet rejects new pods, and evicts pods unless deleting unused images frees enough. Nearest signal: {{ range $index, $one := printf `bottomk(1, evictrank_node_disk_headroom_ratio{cluster=%q,node=%q})` $labels.cluster $labels.node | query }}{{ if $index }}, {{ end }}{{ $one.Labels.signal }}{{ else }}unknown{{ end }}. Next if space is short: {{ range $index, $one := printf `sort(bottomk(3, max by (namespace, pod) (evictrank_node_disk_eviction_rank{cluster=%q,node=%q})))` $labels.cluster $labels.node | query }}{{ if $index }}, {{ end }}{{ $one.Value }}. {{ $one.Labels.namespace }}/{{ $one.Labels.pod }}{{ else }}unknown{{ end }}. `kubectl evictrank node {{ $labels.node }}` shows the order and what fills the disk."
           runbook_url: http://127.0.0.1:9896/runbook/EvictrankNodeUnderDiskPressure
-          dashboard_url: http://127.0.0.1:9896/#/nodes/{{ $labels.node }}?at={{ with query "time()" }}{{ (. | first | value | toTime).Format "2006-01-02T15:04:05Z" }}{{ end }}{{ with $labels.cluster }}&cluster={{ . }}{{ end }}
+          dashboard_url: http://127.0.0.1:9896/#/nodes/{{ $labels.node }}{{ with $labels.cluster }}?cluster={{ . | urlquery }}{{ end }}
       - alert: EvictrankNodeNearDiskEviction
         expr: |-
           (
@@ -80,7 +73,7 @@ groups:
           summary: The disk of a node is filling up.
           description: "Node {{ $labels.node }}{{ with $labels.cluster }} of cluster {{ . }}{{ end }} has {{ $value | humanizePercentage }} of its disk left before the threshold of {{ range $index, $one := printf `bottomk(1, evictrank_node_disk_headroom_ratio{cluster=%q,node=%q} > 0)` $labels.cluster $labels.node | query }}{{ if $index }}, {{ end }}{{ $one.Labels.signal }}{{ else }}unknown{{ end }}, and usage is rising. Next if space is short: {{ range $index, $one := printf `sort(bottomk(3, max by (namespace, pod) (evictrank_node_disk_eviction_rank{cluster=%q,node=%q})))` $labels.cluster $labels.node | query }}{{ if $index }}, {{ end }}{{ $one.Value }}. {{ $one.Labels.namespace }}/{{ $one.Labels.pod }}{{ else }}unknown{{ end }}. `kubectl evictrank node {{ $labels.node }}` shows the order and what fills the disk."
           runbook_url: http://127.0.0.1:9896/runbook/EvictrankNodeNearDiskEviction
-          dashboard_url: http://127.0.0.1:9896/#/nodes/{{ $labels.node }}?at={{ with query "time()" }}{{ (. | first | value | toTime).Format "2006-01-02T15:04:05Z" }}{{ end }}{{ with $labels.cluster }}&cluster={{ . }}{{ end }}
+          dashboard_url: http://127.0.0.1:9896/#/nodes/{{ $labels.node }}{{ with $labels.cluster }}?cluster={{ . | urlquery }}{{ end }}
   - name: evictrank-workloads
     interval: 5m
     rules:
@@ -160,7 +153,7 @@ groups:
         labels:
           severity: info
         annotations:
-          summary: If one node is lost, important pods are evicted or fit on no node.
+          summary: If one node is lost, pods with a priority above 0 are evicted or fit on no node.
           description: "If the fullest node{{ with $labels.cluster }} of cluster {{ . }}{{ end }} is lost, its pods start on other nodes. Pods with a priority above 0 would be evicted there, or fit on no node. Add a node, or protect these pods: `evictrank protect --min-priority=1`."
           runbook_url: http://127.0.0.1:9896/runbook/EvictrankNoSpareNode
           dashboard_url: http://127.0.0.1:9896/#/nodes

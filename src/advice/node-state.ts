@@ -4,6 +4,8 @@ import { exceptionReasons, isEvictionOff } from '../ranking/memory-eviction.ts';
 import { isHeadroomUpperBound, type NodeState } from '../ranking/signal-state.ts';
 import type { RankedNode } from '../ranking/snapshot.ts';
 import { nameOf } from './node-order.ts';
+import { describeGrowth } from './node-outlook.ts';
+import { sentences } from './wording.ts';
 
 export const stateNames: Readonly<Record<NodeState, string>> = {
   evicting: 'evicting now',
@@ -24,7 +26,8 @@ export function describeNode(ranked: RankedNode): { readonly state: NodeState; r
   if (node.platform !== undefined) {
     return { state, sentence: `Its headroom is unknown: ${exceptionReasons[node.platform]}.` };
   }
-  if (isEvictionOff(ranked)) return { state, sentence: describeWithoutThreshold(ranked) };
+  if (isEvictionOff(ranked))
+    return { state, sentence: sentences(describeWithoutThreshold(ranked), describeGrowth(ranked)).join(' ') };
   if (nearest === undefined) {
     return { state, sentence: `Its headroom is unknown: memory data is missing. ${next}` };
   }
@@ -42,7 +45,7 @@ export function describeNode(ranked: RankedNode): { readonly state: NodeState; r
       ? `Evictions start once its pods use another ${readableBytes(bytes)}`
       : softText(softThreshold);
   const caveat = isHeadroomUpperBound(ranked) ? ', or earlier: memory data is missing' : '';
-  return { state, sentence: `${start}${caveat}. ${next}` };
+  return { state, sentence: sentences(`${start}${caveat}.`, describeGrowth(ranked), next).join(' ') };
 }
 
 function describeWithoutThreshold(ranked: RankedNode): string {

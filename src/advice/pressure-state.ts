@@ -36,7 +36,17 @@ export function describeWorstSignal(ranked: RankedNode): NodeVerdict {
 }
 
 export function describeConditions(ranked: RankedNode): string | undefined {
-  return sentences(describeReadiness(ranked), describeReportedPressure(ranked)).join(' ') || undefined;
+  return (
+    sentences(describeReadiness(ranked), describeReportedPressure(ranked), describeAlerts(ranked)).join(
+      ' ',
+    ) || undefined
+  );
+}
+
+/** Only if nothing else explains why the node is tight. */
+function describeAlerts({ alerts, ...ranked }: RankedNode): string | undefined {
+  if (alerts === undefined || isDanger(worstSignal(ranked).state)) return undefined;
+  return `Firing: ${enumerate(alerts)}.`;
 }
 
 function describeReadiness({ node: { notReady } }: RankedNode): string | undefined {

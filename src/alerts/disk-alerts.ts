@@ -1,8 +1,8 @@
 import { maxBy, minBy, select } from '../prometheus/promql.ts';
+import { nearShare } from '../ranking/near-eviction.ts';
 import { tightRatio } from '../ranking/signal-state.ts';
 import { metrics } from '../service/metrics/catalogue.ts';
 import type { Alert } from './alert.ts';
-import { nearShare } from './node-alerts.ts';
 import { nodeKey, onWatchedNodes, type RuleSettings } from './promql.ts';
 import { listOf, podsByRank, theNode } from './wording.ts';
 

@@ -13,12 +13,11 @@ import {
 } from './promql.ts';
 import { bytes, ifNodeEvicts, listOf, nextPods, theNode } from './wording.ts';
 
-/** With more headroom than this share of its allocatable memory, a node is never near an eviction. */
-export const nearShare = 0.25;
+/** Of the alert about a node near an eviction, which the backtest replays. */
+export const nearEvictionTiming = { for: '15m', keepFiringFor: '5m' } as const;
 
 /** One alert per node and stage: about to evict, evicting, has evicted. */
 export function nodeAlerts(settings: RuleSettings): readonly Alert[] {
-  const relative = `${headroom} / ${maxBy(nodeKey, metrics.nodeMemoryAllocatable.name)}`;
   const evicted = evictedPods((reason) =>
     ownLabels(settings, ['namespace', 'pod'], select('kube_pod_status_reason', reason)),
   );
@@ -32,26 +31,18 @@ export function nodeAlerts(settings: RuleSettings): readonly Alert[] {
       for: '2m',
       keepFiringFor: '5m',
       summary: 'A node is out of memory and the kubelet is evicting pods.',
-      description: `${theNode} ${ifNodeEvicts(`is ${bytes} below its eviction threshold. Next: ${nextPods(settings)}`)}. Free memory now: \`kubectl cordon {{ $labels.node }}\`, then delete or scale down a pod you can spare.`,
+      description: `${theNode} ${ifNodeEvicts(`is ${bytes} below its eviction threshold. Next: ${nextPods(settings)}`)}. Free memory now: \`kubectl cordon {{ $labels.node }}\`, then delete or scale down a pod you can spare. Once the node has recovered: \`kubectl uncordon {{ $labels.node }}\`.`,
       page: 'node',
     },
     {
       alert: 'EvictrankNodeNearEviction',
       severity: 'warning',
-      // Almost no headroom is left, or the trends of the last hour and of the last ten minutes both reach 0 within an hour.
-      expr: `${headroom} > 0
-and (
-  ${headroom} < ${512 * 2 ** 20}
-  and ${relative} < 0.05
-  or
-  predict_linear(${headroom}[1h:1m], 3600) < 0
-  and predict_linear(${headroom}[10m:1m], 3600) < 0
-  and ${relative} < ${nearShare}
-)${onWatchedNodes(settings)}`,
-      for: '15m',
-      keepFiringFor: '5m',
+      // The service applies the rule, because it needs the growth and the limit of each pod.
+      expr: `${headroom} >= 0
+and ${maxBy(nodeKey, metrics.nodeNearEviction.name)} == 1${onWatchedNodes(settings)}`,
+      ...nearEvictionTiming,
       summary: 'A node is about to run out of memory.',
-      description: `${theNode} ${ifNodeEvicts(`evicts its first pod if its pods use another ${bytes}. Next: ${nextPods(settings)}`)}. See what grows on the page or with \`kubectl evictrank node {{ $labels.node }}\`, and move or restart it.`,
+      description: `${theNode} ${ifNodeEvicts(`evicts its first pod if its pods use another ${bytes}. Next: ${nextPods(settings)}`)}. The page shows the cause and what to do. So does \`evictrank node {{ $labels.node }}\` with your Prometheus as its source.`,
       page: 'node',
     },
     {
@@ -71,7 +62,7 @@ last_over_time(ALERTS{alertname=~"EvictrankNodeUnder(Memory|Disk)Pressure",alert
         ['cluster', 'node'],
         { each: '{{ $one.Labels.namespace }}/{{ $one.Labels.pod }}', otherwise: 'no longer listed' },
       )}. \`evictrank evictions\` shows the signal and the cause of each: memory, disk, process IDs, or a storage limit of the pod.`,
-      page: 'node',
+      page: 'evictions',
     },
   ];
 }

@@ -4,12 +4,20 @@ import { askSamples } from '../inputs/ask-in-parts.ts';
 import { hourMs } from '../inputs/hours.ts';
 import { nodeQueries } from '../inputs/node-hour.ts';
 import { inCluster, series } from '../inputs/scope.ts';
-import { add } from '../kubelet/headroom.ts';
+import { add, subtract } from '../kubelet/headroom.ts';
 import { labelMatcher } from '../prometheus/promql.ts';
+import {
+  dependsOnLimits,
+  type Grown,
+  isNearEviction,
+  type MemoryMargin,
+  nearShare,
+  projectGrowth,
+  spanMinutes,
+} from '../ranking/near-eviction.ts';
 import type { RankedNode } from '../ranking/snapshot.ts';
-import { metrics } from '../service/metrics/catalogue.ts';
-import type { Alert } from './alert.ts';
-import { nearShare, nodeAlerts } from './node-alerts.ts';
+import { nearEvictionTiming } from './node-alerts.ts';
+import { readContainers, valuesByTime } from './replay-containers.ts';
 
 export interface ReplayRange {
   readonly sinceMs: number;
@@ -24,29 +32,24 @@ export interface FiredAlert {
   untilMs: number;
 }
 
-const noSettings = {
-  namespaces: [],
-  externalUrl: '',
-  clusterLabel: 'cluster',
-  importantPriority: 0,
-  labels: {},
-};
-const [underPressure, nearEviction] = nodeAlerts(noSettings) as [Alert, Alert];
-const [pendingMs = 0, keepFiringMs = 0] = [nearEviction.for ?? '', nearEviction.keepFiringFor].map(
+const [pendingMs = 0, keepFiringMs = 0] = [nearEvictionTiming.for, nearEvictionTiming.keepFiringFor].map(
   parseDurationMs,
 );
 
-export const replayedAlertName = nearEviction.alert;
+export const replayedAlertName = 'EvictrankNodeNearEviction';
 
 const minuteMs = 60_000;
 const dayMs = 24 * hourMs;
 
 /**
- * Finds when the alert about a node would have fired. Evaluates its expression with the memory of the node instead of
+ * Finds when the alert about a node would have fired. Applies its rule to the memory of the node instead of
  * the service's metrics, because the service may not have run then.
  */
 export async function replayAlert(
-  { ranked: { node, headroom }, timeMs }: { readonly ranked: RankedNode; readonly timeMs: number },
+  {
+    ranked: { node, headroom, softThreshold },
+    timeMs,
+  }: { readonly ranked: RankedNode; readonly timeMs: number },
   { client, scope }: Backend,
   { sinceMs, nowMs }: ReplayRange,
 ): Promise<readonly FiredAlert[]> {
@@ -81,31 +84,77 @@ export async function replayAlert(
     return [];
   }
   const signals = [
-    ...(await left('node_working_set', add(node.workingSetBytes, headroom.nodeBytes))),
+    ...(await left(
+      'node_working_set',
+      add(node.workingSetBytes, softThreshold?.headroomBytes ?? headroom.nodeBytes),
+    )),
     ...(await left('pods_working_set', add(node.podsWorkingSetBytes, headroom.podsBytes))),
   ];
-  const { allocatableBytes = 0 } = node;
+  const capacityBytes = node.capacityBytes ?? node.allocatableBytes ?? 0;
   const isResized = signals.length > 0 && grown.pods_working_set !== '0';
-  if (!isResized && signals.every(({ leastBytes }) => leastBytes > nearShare * allocatableBytes)) return [];
-  const query = `(${nearEviction.expr}) or (${underPressure.expr})`
-    .replaceAll(metrics.nodeEvictionHeadroom.name, signals.map(({ bytes }) => bytes).join(' or '))
-    .replaceAll(
-      metrics.nodeMemoryAllocatable.name,
-      `vector(${allocatableBytes}) + ${grown.pods_working_set}`,
-    );
+  if (!isResized && signals.every(({ leastBytes }) => leastBytes > nearShare * capacityBytes)) return [];
+  const queries = {
+    headroom: `min(${signals.map(({ bytes }) => bytes).join(' or ')})`,
+    capacity: `vector(${capacityBytes}) + ${grown.node_working_set}`,
+  };
   const firstMs = Math.ceil(sinceMs / minuteMs) * minuteMs;
   // One query per day, because a whole week may take too long.
   const days = Array.from({ length: Math.ceil((nowMs - firstMs) / dayMs) }, (_, day) => {
     const startMs = firstMs + day * dayMs;
     const endMs = Math.min(nowMs, startMs + dayMs - minuteMs);
-    return client.range({ id: 'backtest', query, startMs, endMs, stepMs: minuteMs });
+    return nearMinutes(node, queries, { client, scope }, { startMs, endMs });
   });
-  const timesMs = (await Promise.all(days)).flatMap(({ rows }) => rows.flatMap(({ timesMs }) => timesMs));
-  return firingPeriods(node, timesMs);
+  return firingPeriods(node, (await Promise.all(days)).flat());
+}
+
+interface Minute extends MemoryMargin {
+  readonly atMs: number;
+  readonly grownBytes: Grown;
+}
+
+/** The minutes of a period in which the node was near an eviction, or below its threshold. */
+async function nearMinutes(
+  node: RankedNode['node'],
+  queries: { readonly headroom: string; readonly capacity: string },
+  backend: Backend,
+  { startMs, endMs }: { readonly startMs: number; readonly endMs: number },
+): Promise<readonly number[]> {
+  const period = { startMs: startMs - Math.max(...spanMinutes) * minuteMs, endMs, stepMs: minuteMs };
+  async function byTime(query: string): Promise<ReadonlyMap<number, number>> {
+    const [row] = (await backend.client.range({ id: 'backtest', query, ...period })).rows;
+    return valuesByTime(row);
+  }
+  const [headroom, capacity] = await Promise.all([byTime(queries.headroom), byTime(queries.capacity)]);
+  const withoutLimits = [...headroom]
+    .filter(([atMs]) => atMs >= startMs)
+    .map(([atMs, headroomBytes]): Minute => {
+      const grownBytes = spanMinutes.map((span) =>
+        subtract(headroom.get(atMs - span * minuteMs), headroomBytes),
+      );
+      return {
+        atMs,
+        headroomBytes,
+        capacityBytes: capacity.get(atMs) ?? 0,
+        grownBytes,
+        growth: projectGrowth(grownBytes),
+      };
+    })
+    .filter(isNearEviction);
+  const containersAt = withoutLimits.some(dependsOnLimits)
+    ? await readContainers(node, backend, period)
+    : () => [];
+  return withoutLimits
+    .filter((minute) =>
+      isNearEviction({ ...minute, growth: projectGrowth(minute.grownBytes, containersAt(minute.atMs)) }),
+    )
+    .map(({ atMs }) => atMs);
 }
 
 /** Applies `for` and `keep_firing_for` to the minutes in which the expression was true. */
-function firingPeriods(node: RankedNode['node'], timesMs: readonly number[]): readonly FiredAlert[] {
+export function firingPeriods(
+  node: Pick<RankedNode['node'], 'cluster' | 'name'>,
+  timesMs: readonly number[],
+): readonly FiredAlert[] {
   const fired: FiredAlert[] = [];
   let [pendingFromMs, lastMs] = [0, 0];
   for (const atMs of [...new Set(timesMs)].toSorted((a, b) => a - b)) {

@@ -20,7 +20,7 @@ export function serviceAlerts(): readonly Alert[] {
       expr: `min by (cluster) (${metrics.spareNodes.name}) < 1`,
       for: '1h',
       keepFiringFor: '30m',
-      summary: 'If one node is lost, important pods are evicted or fit on no node.',
+      summary: 'If one node is lost, pods with a priority above 0 are evicted or fit on no node.',
       description:
         'If the fullest node{{ with $labels.cluster }} of cluster {{ . }}{{ end }} is lost, its pods start on other nodes. Pods with a priority above 0 would be evicted there, or fit on no node. Add a node, or protect these pods: `evictrank protect --min-priority=1`.',
       page: 'nodes',

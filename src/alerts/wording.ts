@@ -12,13 +12,10 @@ export const theWorkload = `{{ $labels.workload_kind }} {{ $labels.namespace }}/
 /** The value of the alert, such as `250MiB`. */
 export const bytes = '{{ $value | humanize1024 }}B';
 
-/** Evaluation time, in the format of the page's address. */
-const now =
-  '{{ with query "time()" }}{{ (. | first | value | toTime).Format "2006-01-02T15:04:05Z" }}{{ end }}';
-
-/** Addresses on the page, at the time of the alert. */
+/** Addresses on the page. They have no time, because only the present view offers actions. */
 export const pages = {
-  node: `/#/nodes/{{ $labels.node }}?at=${now}{{ with $labels.cluster }}&cluster={{ . }}{{ end }}`,
+  node: '/#/nodes/{{ $labels.node }}{{ with $labels.cluster }}?cluster={{ . | urlquery }}{{ end }}',
+  evictions: '/#/evictions',
   workload: '/#/workloads?search={{ $labels.namespace }}/{{ $labels.workload }}',
   nodes: '/#/nodes',
   service: '/#/data',

@@ -3,9 +3,11 @@ import { nodeActions } from '../advice/actions.ts';
 import { pageCacheNote } from '../advice/distance.ts';
 import { findOutsideUse } from '../advice/node-state.ts';
 import { nearLimits } from '../advice/own-limits.ts';
+import { describePast } from '../advice/past-state.ts';
 import { isEvictionOff } from '../ranking/memory-eviction.ts';
 import { countQosClasses, countQosInversions } from '../ranking/qos-classes.ts';
 import type { Basis, RankedNode, Snapshot } from '../ranking/snapshot.ts';
+import { worstSignal } from '../ranking/worst-signal.ts';
 import {
   actions,
   ladderPodFields,
@@ -15,6 +17,7 @@ import {
   pageCacheField,
   podsInOrder,
 } from './ladder.ts';
+import { outlookFacts, outlookFields } from './node-outlook.ts';
 import { pressureFacts, pressureFields, storageLimit } from './pressure.ts';
 import {
   answerSchemas,
@@ -32,6 +35,7 @@ import { signalFacts, signalFields } from './signals.ts';
 
 const verdictFields = {
   ...signalFields,
+  ...outlookFields,
   nearLimits: z
     .array(storageLimit)
     .describe('The fullest limit of each pod that is known to be close to one.'),
@@ -43,11 +47,12 @@ const verdictFields = {
 
 type Verdict = Unwritten<Pick<NodeRow, keyof typeof verdictFields>>;
 
-/** @param nodes all nodes, to compare with. */
-function verdictsOn(nodes: readonly RankedNode[]): (ranked: RankedNode) => Verdict {
+function verdictsOn({ nodes, isPast }: Snapshot): (ranked: RankedNode) => Verdict {
   const outsideUseOf = findOutsideUse(nodes);
   return (ranked: RankedNode) => ({
     ...signalFacts(ranked),
+    ...(isPast && { sentence: describePast(ranked, worstSignal(ranked).signal) }),
+    ...outlookFacts(ranked),
     nearLimits: nearLimits([ranked]),
     outsideUse: outsideUseOf(ranked),
   });
@@ -85,12 +90,9 @@ export const nodeList = z
 export type NodeList = z.infer<typeof nodeList>;
 export type NodeRow = NodeList['nodes'][number];
 
-export function nodeListOf(
-  { nodes, evaluatedAtMs }: Snapshot,
-  cluster?: string,
-  choice?: SignalChoice,
-): Unwritten<NodeList> {
-  const verdictOn = verdictsOn(nodes);
+export function nodeListOf(snapshot: Snapshot, cluster?: string, choice?: SignalChoice): Unwritten<NodeList> {
+  const { nodes, evaluatedAtMs } = snapshot;
+  const verdictOn = verdictsOn(snapshot);
   return {
     nodes: nodesInOrder(nodes, choice)
       .filter(({ node }) => cluster === undefined || node.cluster === cluster)
@@ -98,6 +100,7 @@ export function nodeListOf(
         ...nodeFacts(ranked),
         ...verdictOn(ranked),
         ...(choice && chosenFacts(ranked, choice(ranked))),
+        ...(choice && snapshot.isPast && { sentence: describePast(ranked, choice(ranked)) }),
         capacityBytes: ranked.node.capacityBytes,
         allocatableBytes: ranked.node.allocatableBytes,
         requestsBytes: ranked.requestsBytes,
@@ -144,7 +147,7 @@ export function nodeDetailOf(ranked: RankedNode, basis: Basis, snapshot: Snapsho
   const { name, cluster } = ranked.node;
   return {
     ...nodeFacts(ranked),
-    ...verdictsOn(snapshot.nodes)(ranked),
+    ...verdictsOn(snapshot)(ranked),
     ...pressureFacts(ranked),
     pageCacheNote: pageCacheNote(ranked),
     actions: nodeActions(ranked, snapshot),

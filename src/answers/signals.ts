@@ -42,7 +42,7 @@ export const signalFields = {
   state: z
     .enum(nodeStates)
     .describe(
-      'Of the worst signal. evicting: a threshold is met. tight: less than 5% of the capacity is left until then, or the node reports pressure.',
+      'Of the worst signal. evicting: a threshold is met. tight: less than 5% of the capacity is left until then, growth uses up the memory within an hour, the node reports pressure, or its alert fires.',
     ),
   sentence: z.string().describe('How much is left, and which pod is evicted next.'),
   signal: rowSignal.describe('The worst signal: memory.available, unless another is in greater danger.'),

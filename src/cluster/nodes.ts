@@ -93,7 +93,7 @@ export function* buildNodes(
 }
 
 /** Returns the key of a sample's node. */
-type FindNode = (sample: Sample, keys: LabelKeys) => string | undefined;
+export type FindNode = (sample: Sample, keys: LabelKeys) => string | undefined;
 
 /** Finds nodes by name, internal address (`instance="10.0.1.8:10250"`), or the host name that node-exporter reports. */
 export function nodeFinder(info: CollectedInput, hosts: CollectedInput): FindNode {

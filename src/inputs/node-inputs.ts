@@ -19,7 +19,7 @@ function onNode(metric: string, expression: (scope: QueryScope) => string): Inpu
  * The working set of the root cgroup, computed from /proc/meminfo. The kernel adds up the same pages; the difference was
  * less than 0.1 MiB. MemTotal − MemAvailable differs by about a gigabyte.
  */
-function workingSetFromMeminfo(scope: QueryScope): string {
+export function workingSetFromMeminfo(scope: QueryScope): string {
   const of = (field: string): string => series(scope, `node_memory_${field}_bytes`);
   const used = ['AnonPages', 'Cached', 'Buffers', 'SwapCached'].map(of).join(' + ');
   return `${used} - ${of('Inactive_file')}`;
@@ -38,7 +38,7 @@ function rootOrHost(
 }
 
 /** With the cgroupfs and the systemd driver, and the same below kind's cgroup root `/kubelet`. */
-const podsCgroups = '/kubepods([.]slice)?|/kubelet/kubepods|/kubelet[.]slice/kubelet-kubepods[.]slice';
+export const podsCgroups = '/kubepods([.]slice)?|/kubelet/kubepods|/kubelet[.]slice/kubelet-kubepods[.]slice';
 
 /** Inputs about nodes, by id. */
 export const nodeInputs = inputTable(

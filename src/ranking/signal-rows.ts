@@ -9,6 +9,7 @@ import { nearestThreshold, subtract, thresholdAmount } from '../kubelet/headroom
 import type { Standing } from '../kubelet/rank.ts';
 import { PRESSURE_SIGNALS, type PressureSignal, type ThresholdValue } from '../kubelet/threshold.ts';
 import { isEvictionOff } from './memory-eviction.ts';
+import { isRunningOut, marginOf } from './near-eviction.ts';
 import type { ThresholdSource } from './node-thresholds.ts';
 import { measureOf, measureOfTotals, type PressurePlace, pressureOrder } from './pressure-order.ts';
 import {
@@ -88,12 +89,14 @@ export function pressureSourceOf(
 
 function memoryRow(ranked: NodeWithoutRows): SignalRow<RankedPod> {
   const headroom = nearestThreshold(ranked.headroom)?.bytes;
+  const margin = marginOf(ranked);
   const state = signalState({
     // A threshold that is off is never met.
     headroom: headroom !== undefined && isEvictionOff(ranked) ? Math.max(0, headroom) : headroom,
     softHeadroom: ranked.softThreshold?.headroomBytes,
     isUpperBound: isHeadroomUpperBound(ranked),
     mayBeStale: ranked.node.notReady !== undefined,
+    isRunningOut: margin !== undefined && isRunningOut(margin),
     tightBelow: tightBytes(ranked),
   });
   return { headroom, state, order: ranked.complete ? ranked.pods : undefined };

@@ -33,6 +33,8 @@ interface Margins {
   readonly isUpperBound?: boolean;
   /** The node is not ready. */
   readonly mayBeStale?: boolean;
+  /** Growth uses up the headroom soon. */
+  readonly isRunningOut?: boolean;
   /** Undefined if the capacity is unknown. */
   readonly tightBelow: number | undefined;
 }
@@ -43,11 +45,12 @@ export function signalState({
   softHeadroom,
   isUpperBound,
   mayBeStale,
+  isRunningOut,
   tightBelow,
 }: Margins): NodeState {
   if (headroom === undefined) return 'unknown';
   if (headroom < 0) return 'evicting';
   if (tightBelow === undefined) return 'unknown';
-  if ((softHeadroom ?? headroom) < tightBelow) return 'tight';
+  if (isRunningOut || (softHeadroom ?? headroom) < tightBelow) return 'tight';
   return isUpperBound || mayBeStale ? 'unknown' : 'fine';
 }

@@ -4,8 +4,11 @@ import type { InputProblem } from '../cluster/problem.ts';
 import type { KeptScheduling } from '../cluster/scheduling.ts';
 import type { Headroom } from '../kubelet/headroom.ts';
 import type { ComparatorGroup, Standing } from '../kubelet/rank.ts';
+import type { NodeAlertName } from './firing-alerts.ts';
 import type { LeakTrend } from './leaks.ts';
 import type { Margin } from './margin.ts';
+import type { Growth } from './near-eviction.ts';
+import type { NodeDays } from './node-days.ts';
 import type { ThresholdSource } from './node-thresholds.ts';
 import type { Abstention, Confidence, SizingFacts } from './recommendation.ts';
 import type { ByPressureSignal, SignalRows } from './signal-rows.ts';
@@ -61,7 +64,12 @@ export interface RankedNode {
   readonly pressureSource?: ThresholdSource | undefined;
   /** Read it with `keptScheduling`. */
   readonly scheduling?: KeptScheduling | undefined;
+  /** Those that fire in Prometheus. */
+  readonly alerts?: readonly NodeAlertName[] | undefined;
   // The remaining fields are about memory.
+  /** Undefined without history, or with too much headroom for growth to matter. */
+  readonly growth?: Growth | undefined;
+  readonly days?: NodeDays | undefined;
   /** True if usage and requests are known, so that the order can be trusted. */
   readonly complete: boolean;
   /** Hard threshold of both memory signals. */

@@ -2,6 +2,7 @@
 import type { Pod } from '../cluster/pod.ts';
 import { conditionOf, PRESSURE_CONDITIONS, type PressureCondition } from '../kubelet/conditions.ts';
 import { PRESSURE_SIGNALS, type PressureSignal } from '../kubelet/threshold.ts';
+import { alertConditions } from './firing-alerts.ts';
 import { isEvictionOff } from './memory-eviction.ts';
 import type { Place, SignalRows } from './signal-rows.ts';
 import { type NodeState, nodeStates } from './signal-state.ts';
@@ -36,10 +37,12 @@ export function verdictsByCondition(ranked: RankedNode): readonly SignalVerdict[
   return PRESSURE_CONDITIONS.map((condition) => verdictOf(ranked, signalBehind(ranked, condition)));
 }
 
-/** A condition outlasts the shortage, so by itself it only makes a node tight. */
-export function verdictOf({ signals, node }: RankedNode, signal: RowSignal): SignalVerdict {
+/** A condition or an alert outlasts the shortage, so by itself it only makes a node tight. */
+export function verdictOf({ signals, node, alerts }: RankedNode, signal: RowSignal): SignalVerdict {
   const state = signals[signal]?.state ?? 'unknown';
-  const isReported = node.conditions?.includes(conditionOf(signal)) === true;
+  const condition = conditionOf(signal);
+  const isReported =
+    node.conditions?.includes(condition) || alerts?.some((name) => alertConditions[name] === condition);
   return { signal, state: isReported && !isDanger(state) ? 'tight' : state };
 }
 

@@ -2,7 +2,7 @@ import { setImmediate as nextTurn } from 'node:timers/promises';
 import { joinCluster } from '../cluster/build.ts';
 import { clockProblems } from '../cluster/clock-problems.ts';
 import type { Cluster } from '../cluster/cluster.ts';
-import { hasNoPods } from '../cluster/nodes.ts';
+import { type FindNode, hasNoPods, nodeFinder } from '../cluster/nodes.ts';
 import type { createKnownPods } from '../cluster/pod-series.ts';
 import { type InputProblem, problem } from '../cluster/problem.ts';
 import { EvictrankError } from '../foundation/errors.ts';
@@ -18,6 +18,8 @@ import { inputStates, rankCluster, type SnapshotSettings } from '../ranking/buil
 import type { SizingKnowledge } from '../ranking/sizing-knowledge.ts';
 import type { InputState, Snapshot } from '../ranking/snapshot.ts';
 import type { PeakWindow, PeakWindowKeeper } from '../window/peak-window.ts';
+import type { NodeDaysKeeper } from './node-days-keeper.ts';
+import { withOutlook } from './node-outlook.ts';
 import type { SizingKeeper } from './sizing-keeper.ts';
 
 /** Stages of a refresh, in order. */
@@ -66,6 +68,8 @@ export interface RefreshParts extends Backend {
   readonly kubeletThresholds?: KubeletThresholdReader | undefined;
   /** What recommended requests depend on in addition to peaks; undefined if not needed. */
   readonly sizing?: SizingKeeper;
+  /** Undefined if the last days of nodes are not needed. */
+  readonly nodeDays?: NodeDaysKeeper | undefined;
   readonly settings: SnapshotSettings;
   /** Records how long each stage takes. */
   readonly stages?: StageTimes;
@@ -79,7 +83,10 @@ export interface RefreshParts extends Backend {
  */
 export async function refreshOnce(parts: RefreshParts, evaluatedAtMs: number): Promise<Snapshot> {
   const { window, settings, stages = createStageTimes() } = parts;
-  const { cluster, inputs, usageMetric } = await collectAndJoin({ ...parts, stages }, evaluatedAtMs);
+  const { cluster, inputs, usageMetric, findNode } = await collectAndJoin(
+    { ...parts, stages },
+    evaluatedAtMs,
+  );
   const names = cluster.nodes.map(({ name }) => name);
   const kubelets = await parts.kubeletThresholds?.read(names, evaluatedAtMs);
   const pods = cluster.nodes.flatMap((node) => node.pods);
@@ -88,9 +95,18 @@ export async function refreshOnce(parts: RefreshParts, evaluatedAtMs: number): P
     parts.sizing?.update({ evaluatedAtMs, pods, window: view }),
   );
   parts.onHistory?.(view, sizing);
-  return stages.measure('rank', () =>
+  const snapshot = await stages.measure('rank', () =>
     finishInTurns(rankCluster({ cluster, window: view, sizing, inputs, kubelets }, settings)),
   );
+  const { client, scope, nodeDays } = parts;
+  return stages.measure('rank', () => withOutlook(snapshot, { client, scope, findNode }, nodeDays));
+}
+
+interface Joined {
+  readonly cluster: Cluster;
+  readonly inputs: readonly InputState[];
+  readonly usageMetric: string | undefined;
+  readonly findNode: FindNode;
 }
 
 /** A separate function, so that the samples, a million on the largest clusters, are freed once they are joined. */
@@ -107,7 +123,7 @@ async function collectAndJoin(
     stages,
   }: RefreshParts & { readonly stages: StageTimes },
   evaluatedAtMs: number,
-): Promise<{ cluster: Cluster; inputs: readonly InputState[]; usageMetric: string | undefined }> {
+): Promise<Joined> {
   const question = { client, scope, timeMs: evaluatedAtMs };
   const inputs = await stages.measure('collect', () =>
     node === undefined ? collect(question) : collectNodeInputs(node, question),
@@ -124,7 +140,12 @@ async function collectAndJoin(
       }),
     ),
   );
-  return { cluster, inputs: inputStates(inputs), usageMetric: inputs.rows.pod_usage.source?.metric };
+  return {
+    cluster,
+    inputs: inputStates(inputs),
+    usageMetric: inputs.rows.pod_usage.source?.metric,
+    findNode: nodeFinder(inputs.rows.node_info, inputs.rows.node_names),
+  };
 }
 
 /** The inputs must be wrong. The last snapshot is kept, because an empty cluster would look safe. */

@@ -9,6 +9,7 @@ import type { Snapshot } from '../ranking/snapshot.ts';
 import { createHourlyWindow } from '../window/hourly-window.ts';
 import { type SavedWindowKeeper, withWindowFile } from '../window/saved-window.ts';
 import { createCpuKeeper } from './cpu-keeper.ts';
+import { createNodeDaysKeeper } from './node-days-keeper.ts';
 import { createPipeline, type Pipeline } from './pipeline.ts';
 import { refreshOnce, type StageTimes } from './refresh.ts';
 
@@ -21,6 +22,9 @@ export interface Refresher extends Pick<Pipeline, 'pastParts'> {
 
 /** A short peak is seen this much later at most. Current usage counts at once. */
 const followMs = 5 * 60_000;
+
+/** How long one refresh may read past days of nodes. */
+const nodeDaysMs = 2_000;
 
 /** A page of pods is much larger than the other answers of the Kubernetes API. */
 const podPageMs = 30_000;
@@ -35,7 +39,11 @@ export function createRefresher(config: Config, backend: Backend, logger: Logger
     ? createPodSpecWatch(serviceAccountConnection(process.env, { timeoutMs: podPageMs }))
     : undefined;
   const withCpu = createCpuKeeper(backend);
-  const kept = { collect: createInputCollector(), knownPods: createKnownPods() };
+  const kept = {
+    collect: createInputCollector(),
+    knownPods: createKnownPods(),
+    nodeDays: createNodeDaysKeeper(windowMs, nodeDaysMs),
+  };
   return {
     window,
     pastParts,

@@ -33,28 +33,13 @@ ${headroom('allocatableMemory.available', -100)}`,
     alert: 'EvictrankNodeNearEviction',
     series: `${headroom('memory.available', 900 * MiB)}
 ${headroom('allocatableMemory.available', 300 * MiB)}
-evictrank_node_memory_allocatable_bytes{node="n1"} ${16_384 * MiB}`,
+evictrank_node_near_eviction{node="n1"} 1`,
     firesAt: 15,
     labels: { node: 'n1' },
     silentIf: {
-      '512 MiB are left': [`${300 * MiB}`, `${512 * MiB}`],
-      'headroom is 5% of a small node': [`${16_384 * MiB}`, `${6000 * MiB}`],
+      'the node is not near an eviction': ['"n1"} 1', '"n1"} 0'],
+      'it lasts only ten minutes, as after a single step': ['"n1"} 1', '"n1"} 1x10 0x110'],
       'the node evicts already': [`${300 * MiB}`, '-1'],
-    },
-  },
-  {
-    alert: 'EvictrankNodeNearEviction',
-    // 64 minutes until nothing is left, then 63, …; less than an hour from minute 5 on.
-    series: `${headroom('memory.available', `${4096 * MiB}-${64 * MiB}x60 stale`)}
-evictrank_node_memory_allocatable_bytes{node="n1"} ${16_384 * MiB}`,
-    firesAt: 20,
-    labels: { node: 'n1' },
-    silentIf: {
-      'it was a single step down': [
-        `${4096 * MiB}-${64 * MiB}x60 stale`,
-        `${4096 * MiB}x20 ${1024 * MiB}x100 stale`,
-      ],
-      'the headroom is large': [`${16_384 * MiB}`, `${4096 * MiB}`],
     },
   },
   {

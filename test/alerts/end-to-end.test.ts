@@ -19,7 +19,6 @@ interface ReceivedAlert {
 const expected: readonly string[] = [
   'EvictrankInputsIncomplete',
   'EvictrankNodeNearEviction ip-10-0-2-44',
-  'EvictrankNodeNearEviction ip-10-0-3-52',
   'EvictrankNodeUnderDiskPressure ip-10-0-2-101',
   'EvictrankNodeUnderMemoryPressure ip-10-0-1-61',
   'EvictrankNodesNotRanked',
@@ -77,7 +76,7 @@ describe('an Alertmanager behind the demo cluster', () => {
     // The first texts may be older than the last samples.
     await expect.poll(pressure).toMatchObject({
       description: expect.stringMatching(/Next: 1\. \w+\/\S+, 2\. \w+\/\S+, 3\. \w+\/\S+\./),
-      dashboard_url: expect.stringMatching(/#\/nodes\/ip-10-0-1-61\?at=\d{4}-\d\d-\d\dT\d\d:\d\d:\d\dZ$/),
+      dashboard_url: expect.stringMatching(/#\/nodes\/ip-10-0-1-61$/),
     });
   });
 

@@ -7,6 +7,7 @@ import type { Snapshot } from '../../src/ranking/snapshot.ts';
 import { createEvictionWatch } from '../../src/service/eviction-watch.ts';
 import { renderSnapshot } from '../../src/service/metrics/render.ts';
 import { createServiceMetrics } from '../../src/service/metrics/service-metrics.ts';
+import { createNodeDaysKeeper } from '../../src/sources/node-days-keeper.ts';
 import { refreshOnce } from '../../src/sources/refresh.ts';
 import { createSizingKeeper } from '../../src/sources/sizing-keeper.ts';
 import { createHourlyWindow } from '../../src/window/hourly-window.ts';
@@ -30,6 +31,7 @@ export async function exportedHistory(
     client,
     scope,
     window,
+    nodeDays: createNodeDaysKeeper(windowMs),
     sizing: createSizingKeeper({ client, scope, windowMs }),
     priorityClasses: new Map(Object.entries(priorityClasses)),
     settings: {

@@ -6,6 +6,7 @@ import { nodeDiskPanels } from '../disk-panels.ts';
 import { evictionMarks, layOut, variables } from '../layout.ts';
 import { links } from '../links.ts';
 import { colors, groups, yesIsBad } from '../look.ts';
+import { nodeOutlookPanels } from '../outlook-panels.ts';
 import { stat, timeSeries } from '../panels.ts';
 import {
   growth,
@@ -202,6 +203,7 @@ export const node = layOut({
   annotations: [evictionMarks],
   rows: {
     'Which pods are evicted first for memory?': [...state, order],
+    'How close does it get?': nodeOutlookPanels,
     'What uses the memory?': memory,
     'What fills the disk?': nodeDiskPanels,
     Evictions: evictions,

@@ -4,6 +4,7 @@ import { configurableDiskSignals } from '../../config/disk-settings.ts';
 import { PRESSURE_CONDITIONS } from '../../kubelet/conditions.ts';
 import { limitToRaise } from '../../ranking/limit-to-raise.ts';
 import { memoryExceptionOf } from '../../ranking/memory-eviction.ts';
+import { isNodeNearEviction } from '../../ranking/near-eviction.ts';
 import { countQosInversions } from '../../ranking/qos-classes.ts';
 import type { RankedNode, RankedPod, Snapshot, WorkloadSummary } from '../../ranking/snapshot.ts';
 import { currentProblems, type RefreshState, type SnapshotFacts } from '../refresh-state.ts';
@@ -151,6 +152,30 @@ export const nodeGauges = {
     samples({ headroom }, add) {
       add(headroom.nodeBytes, 'memory.available');
       add(headroom.podsBytes, 'allocatableMemory.available');
+    },
+  }),
+  nodeNearEviction: node({
+    name: 'evictrank_node_near_eviction',
+    help: '1 if less than 3% of the memory is left before the threshold, or growth uses up the rest within an hour, else 0. Pods grow only up to their own limits.',
+    samples(ranked, add) {
+      const isNear = isNodeNearEviction(ranked);
+      if (isNear !== undefined) add(Number(isNear));
+    },
+  }),
+  nodeLowestHeadroom: node({
+    name: 'evictrank_node_lowest_headroom_bytes',
+    help: 'Lowest measured memory headroom on the days of the window. An upper bound if one of the two signals has no history.',
+    samples: ({ days }, add) => add(days?.lowestHeadroomBytes),
+  }),
+  nodeDays: node({
+    name: 'evictrank_node_window_dates',
+    labels: ['threshold'],
+    help: 'Calendar days (UTC) of the window, by whether the memory threshold was reached, not_reached or unknown.',
+    samples({ days }, add) {
+      if (days === undefined) return;
+      add(days.daysAtThreshold, 'reached');
+      add(days.daysWithData - days.daysAtThreshold, 'not_reached');
+      add(days.days - days.daysWithData, 'unknown');
     },
   }),
   nodeMemoryAvailable: node({

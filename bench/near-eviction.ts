@@ -1,0 +1,83 @@
+/**
+ * Scores the near-eviction alert on nodes simulated from memory traces:
+ * node scripts/run.mjs bench/near-eviction.ts FILE…
+ * Each file is a CSV, optionally gzipped: a header, then a name and one value per five minutes in each row.
+ */
+import { createHash } from 'node:crypto';
+import { basename } from 'node:path';
+import { type FiredAlert, firingPeriods } from '../src/alerts/replay.ts';
+import { readText } from '../src/foundation/files.ts';
+import { hourMs } from '../src/inputs/hours.ts';
+import { isNearEviction, projectGrowth, spanMinutes } from '../src/ranking/near-eviction.ts';
+
+/** NaN = no sample. */
+type Trace = readonly number[];
+
+const stepMinutes = 5;
+const stepMs = stepMinutes * 60_000;
+const stepsPerHour = hourMs / stepMs;
+const stepsPerDay = 24 * stepsPerHour;
+const nodeCount = 200;
+
+/** From 0 to 1, and the same in every run. */
+function draw(...key: readonly (string | number)[]): number {
+  return createHash('sha256').update(key.join()).digest().readUInt32BE() / 2 ** 32;
+}
+
+/** The sum of 12 to 20 traces, as a share of a threshold 1 to 5% above its peak of the first day. Without that day. */
+function simulateNode(traces: readonly Trace[], node: number): Trace {
+  const pods = traces
+    .map((trace, i) => ({ trace, order: draw(node, i) }))
+    .sort((a, b) => a.order - b.order)
+    .slice(0, 12 + Math.floor(9 * draw(node, 'pods')));
+  const used = (traces[0] ?? []).map((_, step) =>
+    pods.reduce((sum, { trace }) => sum + (trace[step] as number), 0),
+  );
+  const peak = Math.max(...used.slice(0, stepsPerDay).filter(Number.isFinite));
+  const threshold = peak * (1.01 + 0.04 * draw(node, 'threshold'));
+  return used.slice(stepsPerDay).map((value) => value / threshold);
+}
+
+function alertsOf(shares: Trace, capacityBytes: number): readonly FiredAlert[] {
+  const usableBytes = capacityBytes - 100 * 2 ** 20;
+  const timesMs = shares.flatMap((share, step) => {
+    const grownBytes = spanMinutes
+      .map((span) => (share - (shares[step - span / stepMinutes] ?? Number.NaN)) * usableBytes)
+      .map((bytes) => (Number.isNaN(bytes) ? undefined : bytes));
+    const margin = {
+      headroomBytes: (1 - share) * usableBytes,
+      capacityBytes,
+      growth: projectGrowth(grownBytes),
+    };
+    // Beyond the threshold, it is too late for a warning.
+    if (share > 1 || !isNearEviction(margin)) return [];
+    return Array.from({ length: stepMinutes }, (_, minute) => step * stepMs + minute * 60_000);
+  });
+  return firingPeriods({ cluster: undefined, name: 'simulated' }, timesMs);
+}
+
+function score(nodes: readonly Trace[], capacityBytes: number): string {
+  const total = { crossings: 0, announced: 0, alerts: 0, followed: 0 };
+  const precedes = ({ fromMs, untilMs }: FiredAlert, atMs: number): boolean =>
+    fromMs < atMs && atMs <= untilMs + hourMs;
+  for (const shares of nodes) {
+    const overMs = shares.flatMap((share, step) => (share > 1 ? step * stepMs : []));
+    const crossingsMs = overMs.filter((atMs, i) => atMs - (overMs[i - 1] ?? -hourMs) > hourMs);
+    const alerts = alertsOf(shares, capacityBytes);
+    total.crossings += crossingsMs.length;
+    total.announced += crossingsMs.filter((atMs) => alerts.some((alert) => precedes(alert, atMs))).length;
+    total.alerts += alerts.length;
+    total.followed += alerts.filter((alert) => overMs.some((atMs) => precedes(alert, atMs))).length;
+  }
+  const share = (part: number, all: number): string => `${Math.round((100 * part) / all)}% of ${all}`;
+  return `${share(total.announced, total.crossings)} crossings announced, ${share(total.followed, total.alerts)} alerts followed by one`;
+}
+
+for (const file of process.argv.slice(2)) {
+  const [, ...rows] = (await readText(file)).trim().split('\n');
+  const traces = rows.map((row) => row.split(',').slice(1).map(Number.parseFloat));
+  const nodes = Array.from({ length: nodeCount }, (_, node) => simulateNode(traces, node));
+  for (const gibibytes of [8, 32, 128]) {
+    process.stdout.write(`${basename(file)}, ${gibibytes} GiB: ${score(nodes, gibibytes * 2 ** 30)}\n`);
+  }
+}

@@ -1,0 +1,46 @@
+import { expect, it } from 'vitest';
+import { growingContainer, isNearEviction, projectGrowth } from '../../src/ranking/near-eviction.ts';
+
+/** Growth over 10 and 30 minutes. */
+const steady = (hourly: number) => [hourly / 6, hourly / 2];
+
+// In thousandths of the capacity. A container is [growth per hour, room below its limit].
+const cases = [
+  ['less than 3% is left', true, 29, []],
+  ['3% is left', false, 30, []],
+  ['growth uses up the rest in an hour', true, 100, steady(120)],
+  ['growth needs longer', false, 130, steady(120)],
+  ['a quarter is left', false, 250, steady(600)],
+  ['growth has stopped', false, 100, [0, 300]],
+  ['growth was brief', false, 100, [30, 30]],
+  ['a new node fills up', true, 100, [30, undefined]],
+  ['the limit comes first', false, 100, steady(120), [120, 90]],
+  ['the limit comes first and little is left', false, 15, steady(120), [120, 10]],
+  ['the threshold comes before the limit', true, 100, steady(120), [120, 110]],
+  ['the container has no limit', true, 100, steady(120), [120, undefined]],
+  ['something else grows too', true, 100, steady(240), [120, 0]],
+  ['the rest only wavers', false, 15, steady(129), [120, 10]],
+  ['a container rests at its limit', true, 15, steady(0), [0, 0]],
+  ['little is left even without the container', true, 15, steady(6), [6, 1]],
+  ['the threshold is met', true, -1, steady(120), [120, 0]],
+] as [string, boolean, number, (number | undefined)[], [number, number | undefined]?][];
+
+it.each(cases)(
+  'if %s, near eviction is %s at any size',
+  (_, expected, headroom, grown, own = [0, undefined]) => {
+    for (const unit of [8e6, 32e6, 128e6]) {
+      const scaled = (amount: number | undefined) => amount && amount * unit;
+      const [hourly, room] = own;
+      const before = steady(hourly).map((amount) => (500 - amount) * unit);
+      const container = growingContainer(
+        500 * unit,
+        before,
+        room === undefined ? undefined : (500 + room) * unit,
+      );
+      const growth = projectGrowth(grown.map(scaled), [container]);
+      expect(isNearEviction({ headroomBytes: headroom * unit, capacityBytes: 1000 * unit, growth })).toBe(
+        expected,
+      );
+    }
+  },
+);

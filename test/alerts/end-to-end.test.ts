@@ -22,6 +22,8 @@ const expected: readonly string[] = [
   'EvictrankNodeUnderDiskPressure ip-10-0-2-101',
   'EvictrankNodeUnderMemoryPressure ip-10-0-1-61',
   'EvictrankNodesNotRanked',
+  'EvictrankWorkloadFarBelowRequest report-builder',
+  'EvictrankWorkloadFarBelowRequest warehouse',
   'EvictrankWorkloadOomKilled transcoder',
   'EvictrankWorkloadOverRequest checkout',
   'EvictrankWorkloadOverRequest fraud-scorer',

@@ -4,7 +4,10 @@ import type { Steps } from '../foundation/steps.ts';
 import type { PeakWindow } from '../window/peak-window.ts';
 
 /** A pod whose memory grows until it restarts. */
-export type LeakTrend = NonNullable<ReturnType<typeof findLeak>>;
+export interface LeakTrend {
+  readonly growthBytesPerHour: number;
+  readonly resets: number;
+}
 
 /** If usage drops by this share of the peak within an hour, the pod has restarted. */
 const resetRatio = 0.33;
@@ -20,13 +23,59 @@ const leastHoursUnbroken = 48;
 const unbrokenRiseRatio = 0.5;
 /** A cache fills more and more slowly. In the last quarter, a leak still grows at this share of its average rate. */
 const lateGrowthRatio = 0.6;
+/** Growth from day to day is judged on five to seven days, so that a longer window doesn't make slow growth a leak. */
+const leastDays = 5;
+const mostDays = 7;
+/** Usage must grow by this factor in those days. Below 2, because noise hides part of a leak that doubles it. */
+const leastGrowthFactor = 1.6;
+/** Stricter than for hours, because a few days line up by chance more often. */
+const leastDailyCorrelation = 0.96;
 
 /**
  * Finds a leak in the hourly peaks of one pod.
  * @param hours oldest first; NaN = no data.
  * @returns undefined if there is none, or too little data.
  */
-export function findLeak(hours: readonly number[]) {
+export function findLeak(hours: readonly number[]): LeakTrend | undefined {
+  return findHourlyGrowth(hours) ?? findDailyGrowth(hours);
+}
+
+/** A slow leak hides behind spikes and the daily curve, but shows in the median of each day. */
+function findDailyGrowth(hours: readonly number[]): LeakTrend | undefined {
+  if (!mayHaveGrown(hours)) return undefined;
+  const days = dailyMedians(hours);
+  if (days.length < leastDays) return undefined;
+  const { mean, slope, correlation } = fitLine(days);
+  const halfRise = (slope * days.length) / 2;
+  const isLeak =
+    correlation >= leastDailyCorrelation &&
+    mean + halfRise >= (mean - halfRise) * leastGrowthFactor &&
+    fitLine(days.slice(-3)).slope >= slope * lateGrowthRatio;
+  return isLeak ? { growthBytesPerHour: slope / 24, resets: 0 } : undefined;
+}
+
+/** Rules out most pods without sorting: a leak's last day is above its lowest hour by well over half of the growth. */
+function mayHaveGrown(hours: readonly number[]): boolean {
+  let lowestBytes = Number.POSITIVE_INFINITY;
+  for (const bytes of hours) if (bytes < lowestBytes) lowestBytes = bytes;
+  const grownBytes = lowestBytes * Math.sqrt(leastGrowthFactor);
+  const notGrown = hours.slice(-24).filter((bytes) => bytes < grownBytes);
+  return notGrown.length <= 12;
+}
+
+/** Of the last days in a row that have data in half of their hours, oldest first. */
+function dailyMedians(hours: readonly number[]): number[] {
+  const medians: number[] = [];
+  for (let end = hours.length; end > 0 && medians.length < mostDays; end -= 24) {
+    const day = hours.slice(Math.max(0, end - 24), end).filter((bytes) => !Number.isNaN(bytes));
+    if (day.length < 12) break;
+    medians.unshift(new Float64Array(day).sort()[day.length >> 1] ?? 0);
+  }
+  return medians;
+}
+
+/** A fast leak grows from hour to hour, and may restart the pod many times. */
+function findHourlyGrowth(hours: readonly number[]): LeakTrend | undefined {
   const known = hours.filter((bytes) => !Number.isNaN(bytes));
   if (known.length < leastHours) return undefined;
   const peakBytes = Math.max(...known);
@@ -63,7 +112,7 @@ function splitAtResets(hours: readonly number[], fallBytes: number): number[][] 
 
 function isGrowing(stretch: readonly number[], riseBytes: number): boolean {
   return (
-    stretch.length > 2 && riseOf(stretch) >= riseBytes && correlationWithTime(stretch) >= leastCorrelation
+    stretch.length > 2 && riseOf(stretch) >= riseBytes && fitLine(stretch).correlation >= leastCorrelation
   );
 }
 
@@ -71,8 +120,16 @@ function riseOf(stretch: readonly number[]): number {
   return (stretch.at(-1) ?? 0) - (stretch[0] ?? 0);
 }
 
-/** Pearson's coefficient: 1 for a straight rise. */
-function correlationWithTime(values: readonly number[]): number {
+interface Line {
+  readonly mean: number;
+  /** From one value to the next. */
+  readonly slope: number;
+  /** Pearson's coefficient: 1 for a straight rise. */
+  readonly correlation: number;
+}
+
+/** By least squares. */
+function fitLine(values: readonly number[]): Line {
   const middle = (values.length - 1) / 2;
   const mean = values.reduce((sum, value) => sum + value, 0) / values.length;
   let covariance = 0;
@@ -83,7 +140,7 @@ function correlationWithTime(values: readonly number[]): number {
     timeVariance += (i - middle) ** 2;
     variance += (value - mean) ** 2;
   }
-  return covariance / Math.sqrt(timeVariance * variance);
+  return { mean, slope: covariance / timeVariance, correlation: covariance / Math.sqrt(timeVariance * variance) };
 }
 
 /** Pods per step, about 20 ms. */

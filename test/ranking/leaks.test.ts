@@ -10,6 +10,8 @@ describe('a leak', () => {
     ['is found if memory grows all week', week((hour) => 1000 + hour * 50), 0],
     ['is found despite restarts', week((hour) => 600 + (hour % 12) * 300), 13],
     ['is found despite noise', week((hour) => 1000 + hour * 50 + 600 * Math.sin(hour * hour)), 0],
+    ['is found behind a daily curve', week((hour) => 1000 + hour * 6 + 400 * Math.sin((hour / 12) * Math.PI)), 0],
+    ['is found behind spikes', week((hour) => 1000 + hour * 6 + (hour % 8 === 0 ? 5000 : 0)), 0],
     ['is found despite gaps', week((hour) => (hour % 7 === 0 ? Number.NaN : 1000 + hour * 50)), 0],
   ])('%s', (_what, hours, resets) => {
     expect(findLeak(hours)).toMatchObject({ resets });
@@ -17,6 +19,11 @@ describe('a leak', () => {
 
   test('has the growth of the growing stretches', () => {
     expect(findLeak(week((hour) => 600 + (hour % 12) * 300))?.growthBytesPerHour).toBe(300);
+  });
+
+  test('has the growth of its days if spikes hide that of its hours', () => {
+    const hours = week((hour) => 1000 + hour * 6 + (hour % 8 === 0 ? 5000 : 0));
+    expect(findLeak(hours)?.growthBytesPerHour).toBeCloseTo(6);
   });
 
   test.each<[string, number[]]>([
@@ -30,6 +37,9 @@ describe('a leak', () => {
     ['a cache that is almost full', week((hour) => 1000 * (1 - Math.exp(-hour / 50)))],
     ['a database that grows by 40% a week', week((hour) => 1000 + hour * 2.4)],
     ['slow growth that will not matter this week', week((hour) => 1000 + hour)],
+    ['two steps up', week((hour) => 1000 + (hour > 48 ? 500 : 0) + (hour > 96 ? 500 : 0))],
+    ['a week that starts with a quiet weekend', week((hour) => (hour < 48 ? 500 : 1000 + hour))],
+    ['a month of growth by 20% a week', Array.from({ length: 720 }, (_, hour) => 1000 + hour * 1.2)],
     ['twelve hours of data', Array.from({ length: 12 }, (_, hour) => 100 + hour * 100)],
     ['a day without a restart', Array.from({ length: 30 }, (_, hour) => 100 + hour * 100)],
     ['no data', week(() => Number.NaN)],

@@ -107,9 +107,9 @@ export const options = {
   reviewMargin: option({
     flag: 'review.margin',
     value: 'SHARE',
-    default: '15%',
-    schema: schema.share,
-    help: 'Margin that recommended requests add to the peak.',
+    default: 'auto',
+    schema: schema.margin,
+    help: 'Margin that recommended requests add to the peak, such as 15%. auto is 7% plus 256 MiB, but at most 50%.',
   }),
   listen: option({
     flag: 'web.listen-address',

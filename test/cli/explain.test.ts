@@ -30,7 +30,7 @@ describe('evictrank explain', () => {
           memory than it requests, batch/batch-import does not.
 
       What would change it
-        - A memory request of 897Mi would cover what it uses now: it would be 6th of 6.
+        - A memory request of 1091Mi would cover what it uses now: it would be 6th of 6.
 
         WITH PRIORITY CLASS  PRIORITY  PLACE NOW
         (none)                    500  2nd of 6

@@ -142,6 +142,7 @@ describe('a snapshot', () => {
         hourly: {
           peakBytes: 1_048_576,
           medianBytes: 1_048_576,
+          typicalPeakBytes: 1_048_576,
           p95Bytes: 1_048_576,
           p99Bytes: 1_048_576,
           observedHours: 168,

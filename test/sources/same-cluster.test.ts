@@ -76,10 +76,10 @@ describe.skipIf(missingBuild())(`one cluster from every source${missingBuild()}`
       expect(pods.map(({ pod }) => pod)).toEqual([largerApi, report, 'debug', 'logs-c7v2w', 'db-0']);
     });
 
-    it('advises one request for a pod and for its workload: the usage and 15%', async () => {
+    it('advises one request for a pod and for its workload: the usage and the margin', async () => {
       const { changes } = knownToAll(await api(`pods/shop/${largerApi}`));
-      expect(changes[0]?.change.requestBytes).toBe(mi(806));
-      expect(await api('protection?workload=api')).toMatchObject({ changes: [{ newRequestBytes: mi(806) }] });
+      expect(changes[0]?.change.requestBytes).toBe(mi(1006));
+      expect(await api('protection?workload=api')).toMatchObject({ changes: [{ newRequestBytes: mi(1006) }] });
     });
 
     it.each([

@@ -17,6 +17,9 @@ const { nowMs } = cluster;
 
 let prometheus: TestPrometheus;
 let review: ReviewJson;
+/** Some cases need recommendations below the current requests. */
+const narrowMargin = '--review.margin=15%';
+let narrowReview: ReviewJson;
 
 beforeAll(async () => {
   // A little over a day, the minimum for all recommendations.
@@ -36,11 +39,12 @@ beforeAll(async () => {
     },
   ]);
   review = await runReview(cluster, prometheus.url);
+  narrowReview = JSON.parse(await reviewOutput(cluster, prometheus.url, [narrowMargin, '--output=json']));
 });
 afterAll(() => prometheus.stop());
 
-const named = (name: string) => {
-  const found = review.workloads.find((one) => `${one.namespace}/${one.workload}` === name);
+const named = (name: string, { workloads } = review) => {
+  const found = workloads.find((one) => `${one.namespace}/${one.workload}` === name);
   if (found === undefined) throw new Error(`no workload ${name}`);
   return found;
 };
@@ -104,7 +108,7 @@ describe('the review of the demo cluster', () => {
 
   test('recommends the limit for a leaking workload, and has low confidence for a short-lived one', () => {
     expect(named('search/indexer')).toMatchObject({ recommendedRequestBytes: mi(4608), setBy: 'limit' });
-    expect(named('ci/preview-412')).toMatchObject({ recommendedRequestBytes: mi(456), confidence: 'low' });
+    expect(named('ci/preview-412')).toMatchObject({ recommendedRequestBytes: mi(594), confidence: 'low' });
   });
 
   test('finds the node that is full by requests, and those that are full by usage', () => {
@@ -165,15 +169,16 @@ describe('the review of the demo cluster', () => {
     });
     const { changeBytes, recommendedRequestBytes, requestBytes } = named('analytics/report-builder');
     expect(changeBytes).toBe(6 * ((recommendedRequestBytes ?? 0) - (requestBytes ?? 0)));
-    const { freedBytes, addedBytes, nodesNeeded } = review.cluster;
+    const { freedBytes, addedBytes } = review.cluster;
     const changes = review.workloads.map((one) => one.changeBytes ?? 0);
     expect(addedBytes - freedBytes).toBe(changes.reduce((sum, bytes) => sum + bytes, 0));
+    const { nodesNeeded } = narrowReview.cluster;
     expect(nodesNeeded?.recommended.nodes).toBeLessThanOrEqual(nodesNeeded?.now.nodes ?? 0);
     expect(nodesNeeded?.now.nodes).toBeLessThan(review.cluster.nodes);
   });
 
   test('sizes a workload that is scaled on memory if asked to', async () => {
-    const flags = ['--include-memory-autoscaled', '--sort=peak', '--output=json'];
+    const flags = ['--include-memory-autoscaled', narrowMargin, '--sort=peak', '--output=json'];
     const { workloads } = JSON.parse(await reviewOutput(cluster, prometheus.url, flags)) as ReviewJson;
     const scaled = workloads.find(({ workload }) => workload === 'recommendations');
     expect(scaled?.recommendedRequestBytes).toBe(mi(Math.ceil(((scaled?.peakBytes ?? 0) * 1.15) / mi(1))));
@@ -193,7 +198,7 @@ describe('the review of the demo cluster', () => {
   });
 
   test('names only lower bounds as floor', () => {
-    expect(named('payments/ledger').floor).toBe('init_container');
+    expect(named('payments/ledger', narrowReview).floor).toBe('init_container');
     expect(named('search/indexer').floor).toBeNull();
   });
 
@@ -203,18 +208,19 @@ describe('the review of the demo cluster', () => {
   });
 
   test('doubles the margin after OOM kills', () => {
-    expect(named('media/transcoder')).toMatchObject({ margin: 0.3, oomKills: 2 });
+    expect(named('media/transcoder')).toMatchObject({ margin: 1, oomKills: 2 });
+    expect(named('media/transcoder', narrowReview)).toMatchObject({ margin: 0.3, oomKills: 2 });
   });
 
   test('keeps what init containers need', () => {
-    expect(named('payments/ledger')).toMatchObject({
+    expect(named('payments/ledger', narrowReview)).toMatchObject({
       recommendedRequestBytes: mi(896),
       setBy: 'init_container',
     });
   });
 
   test('has patches that spare CoreDNS and lower no limit, unless asked to', async () => {
-    const patches = (...flags: string[]) => reviewOutput(cluster, prometheus.url, ['--patch', ...flags]);
+    const patches = (...flags: string[]) => reviewOutput(cluster, prometheus.url, ['--patch', narrowMargin, ...flags]);
     const careful = await patches('--raise-limits');
     const all = await patches('--limits', '--include-small');
     expect(careful).not.toMatch(/name: coredns|risk:/i);
@@ -225,7 +231,7 @@ describe('the review of the demo cluster', () => {
   });
 
   test('has no patches that lower a request after little history', async () => {
-    const patches = parseAllDocuments(await reviewOutput(cluster, prometheus.url, ['--patch']))
+    const patches = parseAllDocuments(await reviewOutput(cluster, prometheus.url, ['--patch', narrowMargin]))
       .map((document) => document.toJS() as { metadata: { name: string } } | null)
       .map((patch) => patch?.metadata.name);
     expect(patches).toContain('checkout');

@@ -121,27 +121,27 @@ describe('the review of common workloads', () => {
   afterAll(() => prometheus.stop());
 
   test.each([
-    ['ignores one spike of one of ten pods', 'worker', 93, 'high', ['one_spike']],
+    ['ignores one spike of one of ten pods', 'worker', 121, 'medium', ['one_spike']],
     [
       'does not report a cache that filled up days ago as a leak',
       'full-cache',
-      1381,
+      1541,
       'high',
       ['under_requested'],
     ],
-    ['recommends the limit for a leak', 'leak', 2048, 'high', ['leak_trend']],
+    ['recommends the limit for a leak', 'leak', 2048, 'medium', ['leak_trend']],
     ['recommends the limit for a JVM', 'java', 1024, 'high', ['under_requested', 'fills_limit']],
     [
       'sizes a new workload over its request at once',
       'new',
-      346,
+      451,
       'low',
       ['under_requested', 'short_history'],
     ],
-    ['sizes a workload that runs in office hours', 'office', 231, 'medium', ['under_requested']],
-    ['does not take a peak of all replaced pods for a spike of one', 'weekly', 1036, 'high', ['spiky']],
-    ['sizes a workload without current pods', 'asleep', 116, 'low', []],
-    ['finds differences between node pools', 'agent', 691, 'high', ['differs_by_node']],
+    ['sizes a workload that runs in office hours', 'office', 301, 'medium', ['under_requested']],
+    ['does not take a peak of all replaced pods for a spike of one', 'weekly', 1220, 'medium', ['spiky']],
+    ['sizes a workload without current pods', 'asleep', 151, 'low', []],
+    ['finds differences between node pools', 'agent', 899, 'high', ['differs_by_node']],
   ])('%s', (_what, name, recommendedMi, confidence, findings) => {
     const found = review.workloads.find(({ workload }) => workload === name);
     expect(found).toMatchObject({ recommendedRequestBytes: mi(recommendedMi), confidence });

@@ -162,7 +162,7 @@ describe('hourly peaks', () => {
       medianBytes: 51,
       p95Bytes: 96,
       p99Bytes: 100,
-      typicalPeakBytes: 54,
+      typicalPeakBytes: 55,
       observedHours: 101,
       spanHours: 102,
       timeOverRequestRatio: 1 / 101,

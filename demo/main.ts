@@ -1,6 +1,5 @@
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
-import { fileURLToPath } from 'node:url';
 import { describeError } from '../src/foundation/errors.ts';
 import { systemClock } from '../src/foundation/time.ts';
 import { type ChildServer, ChildServerError } from './child-server.ts';
@@ -13,6 +12,7 @@ import { findFreePort, isPortFree } from './loopback.ts';
 import { readDemoOptions } from './options.ts';
 import { obtainPrometheus } from './prometheus-binary.ts';
 import { startPrometheus } from './prometheus-server.ts';
+import { writeRuleFiles } from './rule-files.ts';
 import { priorityClassesFlag, program, startService } from './service.ts';
 
 const say = (line: string): void => void process.stderr.write(`${line}\n`);
@@ -52,9 +52,7 @@ async function runDemo(): Promise<void> {
     ...(options.prometheusPort !== undefined && { port: options.prometheusPort }),
     scrapeTargets: { evictrank: `127.0.0.1:${port}` },
     // Shown on its page /alerts.
-    ruleFiles: ['evictrank.rules.yaml', 'recording.rules.yaml'].map((file) =>
-      fileURLToPath(new URL(`../alerts/${file}`, import.meta.url)),
-    ),
+    ruleFiles: writeRuleFiles(`http://127.0.0.1:${port}`),
   });
   stops.push(prometheus.stop);
   await writeHistory(prometheus.url, cluster, say);

@@ -42,7 +42,7 @@ export function nodeAlerts(settings: RuleSettings): readonly Alert[] {
 and ${maxBy(nodeKey, metrics.nodeNearEviction.name)} == 1${onWatchedNodes(settings)}`,
       ...nearEvictionTiming,
       summary: 'A node is about to run out of memory.',
-      description: `${theNode} ${ifNodeEvicts(`evicts its first pod if its pods use another ${bytes}. Next: ${nextPods(settings)}`)}. The page shows the cause and what to do. So does \`evictrank node {{ $labels.node }}\` with your Prometheus as its source.`,
+      description: `${theNode} ${ifNodeEvicts(`evicts its first pod if its pods use another ${bytes}. Next: ${nextPods(settings)}`)}. See what grows and what to do on the page, or with \`kubectl evictrank node {{ $labels.node }} --history\`.`,
       page: 'node',
     },
     {

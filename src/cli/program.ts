@@ -50,7 +50,7 @@ const commands: Readonly<
 
 /** Options without a value, or with their value in the same word. */
 const singleWord =
-  /^(?:-[AhVw]|--(?:all-namespaces|help|no-headers|peaks|verbose|version|watch)|-\w.+|.*=.*)$/;
+  /^(?:-[AhVw]|--(?:all-namespaces|help|no-headers|peaks|verbose|version|watch|history)|-\w.+|.*=.*)$/;
 
 /** The words with the command first. As in kubectl, options may precede it, and plurals and TYPE/NAME work. */
 function withCommand(words: readonly string[]): readonly string[] {

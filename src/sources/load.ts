@@ -46,13 +46,20 @@ export async function loadSource(
 async function readNeededNodes(
   source: PrometheusSource,
   context: SourceContext,
-  { needsWindow = false, scope }: Needs,
+  { needsWindow = false, needsNodeDays = false, scope }: Needs,
 ): Promise<PrometheusReading> {
   const { clock, presentMs } = context;
   const podSpecs = await readPodSpecs(source, context);
   const ask = (node?: string): Promise<PrometheusReading> =>
     withPrometheus(source, context, (backend) =>
-      readPrometheus(source, backend, { atMs: clock(), presentMs, needsWindow, node, podSpecs }),
+      readPrometheus(source, backend, {
+        atMs: clock(),
+        presentMs,
+        needsWindow,
+        needsNodeDays,
+        node,
+        podSpecs,
+      }),
     );
   // For the present, all nodes are read, because a node is compared with the others.
   const node = presentMs === undefined ? undefined : scope?.node;

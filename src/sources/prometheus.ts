@@ -6,6 +6,7 @@ import type { Snapshot } from '../ranking/snapshot.ts';
 import { createHourlyWindow, createPodsWindow } from '../window/hourly-window.ts';
 import { noWindow, type PeakWindow, type PeakWindowKeeper } from '../window/peak-window.ts';
 import type { SourceBackend } from './backend.ts';
+import { createNodeDaysKeeper } from './node-days-keeper.ts';
 import { pastSnapshot } from './past.ts';
 import { createPipeline } from './pipeline.ts';
 import { type RefreshParts, refreshOnce } from './refresh.ts';
@@ -19,6 +20,7 @@ export interface PrometheusQuestion {
   /** The current time, if `atMs` is in the past. */
   readonly presentMs?: number | undefined;
   readonly needsWindow: boolean;
+  readonly needsNodeDays?: boolean;
   readonly podSpecs?: PodSpecs | undefined;
   /** Only this node; undefined = all. */
   readonly node?: string | undefined;
@@ -36,7 +38,7 @@ export interface PrometheusReading {
 export async function readPrometheus(
   source: PrometheusSource,
   backend: SourceBackend,
-  { atMs, presentMs, needsWindow, node, podSpecs }: PrometheusQuestion,
+  { atMs, presentMs, needsWindow, needsNodeDays, node, podSpecs }: PrometheusQuestion,
 ): Promise<PrometheusReading> {
   const options = { ...backend, windowMs: source.config.windowMs };
   const hours =
@@ -48,6 +50,7 @@ export async function readPrometheus(
     ...(await refreshParts(source, backend, needsWindow ? hours : undefined)),
     node,
     podSpecs,
+    nodeDays: needsNodeDays ? createNodeDaysKeeper(options.windowMs) : undefined,
     onHistory(window, sizing = noSizingKnowledge) {
       history = { window, sizing };
     },

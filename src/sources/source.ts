@@ -63,6 +63,8 @@ export interface SourceContext {
 export interface Needs {
   /** Whether to read peaks, which takes longer. */
   readonly needsWindow?: boolean;
+  /** Whether to read how close each node came to its threshold on the days of the window. */
+  readonly needsNodeDays?: boolean;
   readonly scope?: LiveScope;
 }
 

@@ -3,6 +3,7 @@ import { createRequire } from 'node:module';
 import type { Page } from 'playwright-core';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { caseNodes } from '../../demo/cluster/demo-nodes.ts';
+import { writeRuleFiles } from '../../demo/rule-files.ts';
 import type { NodeDetail, NodeList } from '../../src/answers/nodes.ts';
 import type { PodList } from '../../src/answers/pods.ts';
 import type { Protection } from '../../src/answers/protection.ts';
@@ -155,6 +156,59 @@ describe('a node', () => {
     await page.getByText('Rank 1 of').first().waitFor();
     await page.getByRole('button', { name: 'Now' }).click();
     await expect.poll(() => new URL(page.url()).hash).toBe('#/pods/logging/log-shipper');
+  });
+});
+
+describe('the links of alerts', () => {
+  const rules = writeRuleFiles('SERVICE')
+    .map((file) => readFileSync(file, 'utf8'))
+    .join('');
+  const linksOf = (name: string) => new Set(rules.match(new RegExp(`(?<=${name}: SERVICE/).*`, 'g')));
+  const labels: Record<string, string> = {
+    node: caseNodes.underPressure,
+    namespace: 'search',
+    workload: 'indexer',
+  };
+  const targets = {
+    [`#/nodes/${caseNodes.underPressure}`]: 'What to do',
+    '#/evictions': 'thumbnailer',
+    '#/workloads?search=search/indexer': 'indexer',
+    '#/nodes': 'Needs attention',
+    '#/data': 'History read',
+  };
+
+  it('open views of the present', async () => {
+    const hashes = [...linksOf('dashboard_url')].map((link) =>
+      link
+        .replace(/\{\{ with .*end \}\}/, '')
+        .replace(/\{\{ \$labels\.(\w+) \}\}/g, (_, name) => labels[name] ?? ''),
+    );
+    expect(new Set(hashes)).toEqual(new Set(Object.keys(targets)));
+    const page = await open('#/message', 'Message');
+    for (const [hash, text] of Object.entries(targets)) {
+      await page.goto(`${service.url}/${hash}`);
+      await expect.poll(() => page.locator('main').textContent()).toContain(text);
+    }
+  });
+
+  it('open runbook pages whose own links work', async () => {
+    const urls = new Set([...linksOf('runbook_url')].map((path) => `${service.url}/${path}`));
+    expect(urls.size).toBe(rules.match(/- alert:/g)?.length);
+    for (const url of urls) {
+      const response = await fetch(url);
+      expect(response.status, url).toBe(200);
+      for (const [, link = ''] of (await response.text()).matchAll(/href="([^":]+)"/g)) {
+        const found = new URL(link, url);
+        if (found.origin === service.url) urls.add(found.href);
+      }
+    }
+  });
+
+  it('lead from a past time to the actions', async () => {
+    const page = await open(`#/nodes/${caseNodes.underPressure}?at=-5m`, 'was evicting');
+    expect(await page.locator('main').textContent()).not.toContain('evicting now');
+    await page.getByRole('link', { name: 'what to do now' }).click();
+    await page.getByRole('button', { name: 'Copy' }).first().waitFor();
   });
 });
 

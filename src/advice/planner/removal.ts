@@ -22,7 +22,7 @@ const unmovableKinds: ReadonlySet<string> = new Set(['DaemonSet', 'Node', 'Pod']
 export function planRemoval(node: RankedNode): Removal | undefined {
   const nearest = nearestThreshold(node.headroom);
   if (!canSimulate(node) || nearest === undefined) return undefined;
-  const growth = { extraPodUsageBytes: tightBytes(node) };
+  const growth = { extraPodUsageBytes: Math.max(tightBytes(node), node.growth?.expectedBytes ?? 0) };
   const atRisk = evictedBy(node, [growth]);
   const [best] = removablePods(node, atRisk)
     .map((ranked) => ({ ranked, ...tryRemoval(node, growth, ranked) }))

@@ -1,26 +1,30 @@
 import { type Command, Option } from 'commander';
-import { clusterField } from '../../answers/schema.ts';
+import { type OutlookFacts, outlookFacts } from '../../answers/node-outlook.ts';
+import { clusterField, written } from '../../answers/schema.ts';
 import { nodesInOrder } from '../../answers/signal-choice.ts';
 import { type RankedLadder, requireLayout, signalLadder } from '../../answers/signal-ladder.ts';
-import { UsageError } from '../../foundation/errors.ts';
+import { describeError, EvictrankError, UsageError } from '../../foundation/errors.ts';
 import type { FilesystemLayout } from '../../kubelet/disk-usage.ts';
 import { isPressureSignal, type Signal } from '../../kubelet/threshold.ts';
-import type { Basis, RankedNode } from '../../ranking/snapshot.ts';
+import type { Basis, RankedNode, Snapshot } from '../../ranking/snapshot.ts';
 import { isDanger, verdictsByCondition } from '../../ranking/worst-signal.ts';
-import { isOfNow } from '../../sources/source.ts';
+import { type NodeHistory, readNodeHistory } from '../../sources/node-history.ts';
+import { isOfNow, type Source } from '../../sources/source.ts';
 import { addExamples, bareName, type CommandContext, chooseNodes } from '../command-context.ts';
-import { load, noteProblems, requireHistory } from '../load-source.ts';
+import { load, noteProblems, requireHistory, sourceContext } from '../load-source.ts';
 import { type SignalOptions, signalChoice, signalNamed, signalOption } from '../signal-option.ts';
 import { addSourceOptions, chooseSource, noPrometheus, type SourceOptions } from '../source-options.ts';
 import { addTableOptions, dataFormats, print, type TableOptions } from '../terminal/output.ts';
 import type { Layout } from '../terminal/terminal.ts';
 import { rankTable } from '../views/node.ts';
+import { outlookText, pastNote } from '../views/node-outlook.ts';
 import { nodeText } from '../views/node-signals.ts';
 import { limitHelp } from '../views/nodes.ts';
 import { distanceHelp, podFormats } from '../views/pods.ts';
 
 interface NodeOptions extends SourceOptions, TableOptions, SignalOptions {
   readonly node?: string;
+  readonly history?: true;
   readonly basis: Basis;
   readonly imageFilesystem: 'auto' | FilesystemLayout;
 }
@@ -30,6 +34,7 @@ export function define(command: Command, context: CommandContext): void {
   command
     .argument('[NODE]', 'default: all nodes, those in danger first', bareName)
     .addOption(new Option('--node <NAME>').argParser(bareName).hideHelp())
+    .option('--history', 'use Prometheus, which adds what grew on NODE and its last 7 days')
     .addOption(signalOption('memory, and any other that is in danger'))
     .addOption(
       new Option('--basis <BASIS>', 'usage to rank by, current or highest of the window')
@@ -62,26 +67,37 @@ ${limitHelp}`,
   command.action(async (name: string | undefined, given: NodeOptions) => {
     const signal = signalNamed(given.signal);
     const { basis, imageFilesystem: layout } = given;
-    const source = chooseSource(given, context.terminal.environment, { needsHistory: basis === 'peak' });
+    const needsHistory = given.history ?? basis === 'peak';
+    const source = chooseSource(given, context.terminal.environment, { needsHistory });
     if (basis === 'peak' && isPressureSignal(signal)) {
       throw new UsageError(`only memory has peaks: omit --basis for ${signal}`);
     }
-    if (basis === 'peak' && isOfNow(source)) throw new UsageError(noPrometheus);
+    if (needsHistory && isOfNow(source)) throw new UsageError(noPrometheus);
     const node = name ?? given.node;
-    const wanted = { needsWindow: basis === 'peak', scope: { node } };
-    const { snapshot } = await load(source, context, wanted);
+    // The history of a named node is read separately.
+    const needsNodeDays = given.history === true && node === undefined;
+    const wanted = { needsWindow: basis === 'peak' || needsNodeDays, needsNodeDays, scope: { node } };
+    const { snapshot, fallback } = await load(source, context, wanted);
     if (basis === 'peak') requireHistory(snapshot);
     const nodes = nodesInOrder(chooseNodes(snapshot, node), signalChoice(given));
     if (isOfNow(source)) for (const one of nodes) requireLayout(one, { signal, basis, layout });
     const ladderFor = (one: RankedNode, shown: Signal): RankedLadder =>
       signalLadder(one, { signal: shown, basis, layout }, snapshot);
-    const answers = nodes.map((ranked) => ({
+    const histories = await Promise.all(
+      nodes.map((ranked) =>
+        node === undefined ? { ranked } : historyOf(ranked, snapshot, fallback ?? source, context),
+      ),
+    );
+    const answers = nodes.map((ranked, i) => ({
       ranked,
+      history: histories[i] as NodeHistory,
       ladder: ladderFor(ranked, signal),
       others: given.signal === undefined ? otherDangers(ranked).map((other) => ladderFor(ranked, other)) : [],
     }));
-    const ladders = answers.map(({ ladder, others }) => ({
+    const ladders = answers.map(({ ladder, others, history }) => ({
       ...ladder,
+      ...written<OutlookFacts>(outlookFacts(history.ranked)),
+      cause: history.cause ?? null,
       ...(others.length > 0 && { otherSignals: others }),
     }));
     const pods = ladders.flatMap(({ cluster, node, complete, limitedBy, pods }) =>
@@ -92,15 +108,36 @@ ${limitHelp}`,
       ...podFormats(pods),
       table: (text: Layout) =>
         answers
-          .map(({ ranked, ladder, others }) =>
-            isBare ? rankTable(ladder, text, basis) : nodeText(ranked, [...others, ladder], text, basis),
+          .map(({ ranked, ladder, others, history }) =>
+            isBare
+              ? rankTable(ladder, text, basis)
+              : nodeText(ranked, [...others, ladder], text, { basis, isPast: snapshot.isPast }) +
+                outlookText(history, snapshot, text),
           )
           .join(isBare ? '' : '\n'),
       ...dataFormats({ nodes: ladders }),
     };
     print(context.terminal, given.output, formats, isBare);
+    if (context.presentMs !== undefined) context.note(pastNote(snapshot));
     noteProblems(snapshot, nodes, context);
   });
+}
+
+/** The order is shown even if the history cannot be read. */
+async function historyOf(
+  ranked: RankedNode,
+  snapshot: Snapshot,
+  source: Source,
+  context: CommandContext,
+): Promise<NodeHistory> {
+  if (source.kind !== 'prometheus' || ranked.pods.length === 0) return { ranked };
+  try {
+    return await readNodeHistory(ranked, snapshot, source, sourceContext(context));
+  } catch (error) {
+    if (!(error instanceof EvictrankError)) throw error;
+    context.note(`the history of ${ranked.node.name} is unknown: ${describeError(error)}`);
+    return { ranked };
+  }
 }
 
 /** The signals other than memory that are in danger. */

@@ -1,12 +1,13 @@
 import { setTimeout as delay } from 'node:timers/promises';
 import type { Command } from 'commander';
 import { describeError, UsageError } from '../../foundation/errors.ts';
-import type { Loaded } from '../../sources/source.ts';
+import { isOfNow, type Loaded } from '../../sources/source.ts';
 import { addExamples, type CommandContext } from '../command-context.ts';
 import { load, noteProblems } from '../load-source.ts';
 import { type SignalOptions, signalChoice, signalOption } from '../signal-option.ts';
-import { addSourceOptions, chooseSource, type SourceOptions } from '../source-options.ts';
+import { addSourceOptions, chooseSource, noPrometheus, type SourceOptions } from '../source-options.ts';
 import { addTableOptions, print, type TableOptions } from '../terminal/output.ts';
+import { pastNote } from '../views/node-outlook.ts';
 import { limitHelp, nodeFormats } from '../views/nodes.ts';
 
 const watchMs = 10_000;
@@ -14,6 +15,7 @@ const clearScreen = '\u001B[H\u001B[2J';
 
 interface NodesOptions extends SourceOptions, TableOptions, SignalOptions {
   readonly selector?: string;
+  readonly history?: true;
   readonly watch?: true;
 }
 
@@ -22,6 +24,7 @@ export function define(command: Command, context: CommandContext): void {
   command
     .option('-l, --selector <LABELS>', 'only nodes with these labels, such as pool=web')
     .addOption(signalOption('the worst of each node'))
+    .option('--history', 'use Prometheus, and add the last 7 days of each node')
     .option('-w, --watch', 'refresh every 10 seconds');
   addSourceOptions(addTableOptions(command));
   command.addHelpText(
@@ -29,28 +32,34 @@ export function define(command: Command, context: CommandContext): void {
     `
 HEADROOM is how much more memory the pods of the node can use before the first eviction.
 ${limitHelp}
-If disk space, inodes or process IDs are in greater danger, LIMITED BY names that signal, and HEADROOM and NEXT POD refer to it.`,
+If disk space, inodes or process IDs are in greater danger, LIMITED BY names that signal, and HEADROOM and NEXT POD refer to it.
+LOWEST is the lowest memory headroom of the window, and AT THRESHOLD the days on which none was left.
+FIRST AT PEAKS is evicted first if every pod is at its peak.`,
   );
   addExamples(command, ['evictrank nodes -l pool=web --watch', 'evictrank nodes -o name | head -3']);
   command.action(async (given: NodesOptions) => {
     const { terminal } = context;
-    const source = chooseSource(given, terminal.environment);
+    const source = chooseSource(given, terminal.environment, { needsHistory: given.history ?? false });
     const scope = { nodeLabels: given.selector };
     if (scope.nodeLabels !== undefined && source.kind !== 'live') {
       throw new UsageError('--selector works only with the running cluster: no other source has node labels');
     }
+    if (given.history && isOfNow(source)) throw new UsageError(noPrometheus);
+    const hasHistory = !isOfNow(source) && (given.history ?? given.output === 'wide');
+    const needs = { scope, needsWindow: hasHistory, needsNodeDays: hasHistory };
     let loaded: Loaded | undefined;
     do {
-      loaded = await load(loaded?.fallback ?? source, context, { scope }).catch((error: unknown) => {
+      loaded = await load(loaded?.fallback ?? source, context, needs).catch((error: unknown) => {
         if (loaded === undefined) throw error;
         context.note(`${describeError(error)}; showing the last data received`);
         return loaded;
       });
       const { snapshot } = loaded;
-      const formats = nodeFormats(loaded, signalChoice(given));
+      const formats = nodeFormats(loaded, signalChoice(given), hasHistory);
       if (given.watch && terminal.isOutputTerminal) terminal.write(clearScreen);
       print(terminal, given.output, formats, !given.headers);
       if (snapshot.nodes.length === 0) context.note('no nodes found');
+      if (context.presentMs !== undefined) context.note(pastNote(snapshot));
       noteProblems(snapshot, snapshot.nodes, context);
       context.tellNotes();
     } while (given.watch && (await delay(watchMs, true)));

@@ -26,7 +26,7 @@ export function define(command: Command, context: CommandContext): void {
   ]);
   command.action(async (file: string, given: SnapshotOptions) => {
     const source = chooseSource(given, context.terminal.environment);
-    const loaded = await load(source, context, { needsWindow: true });
+    const loaded = await load(source, context, { needsWindow: true, needsNodeDays: true });
     const scheduling = await readScheduling(source, loaded, sourceContext(context));
     // The file is shared with others, so it has no local paths or user names.
     const { kubectlFlags: _local, ...snapshot } = withScheduling(loaded.snapshot, scheduling);

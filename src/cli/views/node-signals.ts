@@ -1,5 +1,6 @@
 /** A node with the order for each resource that matters now. */
 import { nearLimits } from '../../advice/own-limits.ts';
+import { describePastConditions } from '../../advice/past-state.ts';
 import { describeConditions } from '../../advice/pressure-state.ts';
 import type { RankedLadder } from '../../answers/signal-ladder.ts';
 import type { Basis, RankedNode } from '../../ranking/snapshot.ts';
@@ -12,9 +13,9 @@ export function nodeText(
   ranked: RankedNode,
   ladders: readonly RankedLadder[],
   layout: Layout,
-  basis: Basis,
+  { basis, isPast }: { readonly basis: Basis; readonly isPast: boolean | undefined },
 ): string {
-  const conditions = describeConditions(ranked);
+  const conditions = isPast ? describePastConditions(ranked) : describeConditions(ranked);
   const tables = ladders.map((ladder) => {
     // Next to another resource, the title of memory must say what it is about.
     const titled = ladders.length > 1 ? { signal: 'memory.available' as const, ...ladder } : ladder;

@@ -2,6 +2,7 @@ import { nodeActions } from '../../advice/actions.ts';
 import { kubectl, type Target } from '../../advice/commands.ts';
 import { stateNames } from '../../advice/node-state.ts';
 import { nearLimits } from '../../advice/own-limits.ts';
+import { pastStateNames } from '../../advice/past-state.ts';
 import { count, enumerate } from '../../advice/wording.ts';
 import { type NodeList, type NodeRow, nodeListOf } from '../../answers/nodes.ts';
 import { written } from '../../answers/schema.ts';
@@ -17,12 +18,23 @@ import { type Answer, csvText, dataFormats, nameLines } from '../terminal/output
 import { actionLines, type Column, mebibytes, table, wrap } from '../terminal/table.ts';
 import type { Layout } from '../terminal/terminal.ts';
 import { notReadyLines, pressureCells, pressureLines, uncoveredLines } from './node-dangers.ts';
+import { historyColumns } from './node-outlook.ts';
 import { nearLimitLines } from './pressure.ts';
 
 export const limitHelp =
   'LIMITED BY is what runs out first: the memory of the node, or the part of it that pods can use (allocatable).';
 
-export function nodeFormats({ snapshot, kubernetes }: Loaded, choice?: SignalChoice): Answer {
+export function nodeFormats(
+  { snapshot, kubernetes }: Loaded,
+  choice?: SignalChoice,
+  hasHistory = false,
+): Answer {
+  const columns = [
+    nodeColumn,
+    stateColumn(snapshot.isPast),
+    ...amountColumns,
+    ...(hasHistory ? historyColumns : []),
+  ];
   const { nodes: rows, ...list } = written<NodeList>(nodeListOf(snapshot, undefined, choice));
   const ranked = nodesInOrder(snapshot.nodes, choice);
   const actions = ranked.map((node) => nodeActions(node, snapshot));
@@ -46,9 +58,14 @@ export function nodeFormats({ snapshot, kubernetes }: Loaded, choice?: SignalCho
     ...dataFormats({ nodes, ...list }),
     csv: () =>
       csvText(
-        snapshot.hasClusterLabel ? [...csvFields, 'cluster'] : csvFields,
+        [
+          ...csvFields,
+          ...(snapshot.hasClusterLabel ? ['cluster'] : []),
+          ...(hasHistory ? historyFields : []),
+        ],
         rows.map((row) => ({
           ...row,
+          ...row.history,
           signalHeadroom: row.signals.find(({ signal }) => signal === row.signal)?.headroom,
         })),
       ),
@@ -108,14 +125,16 @@ export const limitColumn: Column<Pick<NodeRow, 'limitedBy'>> = {
   text: ({ limitedBy }) => (limitedBy === null ? '' : limitCells[limitedBy]),
 };
 
-const columns: readonly Column<NodeRow>[] = [
-  nodeColumn,
-  {
+function stateColumn(isPast = false): Column<NodeRow> {
+  return {
     title: 'STATE',
-    text: ({ state }) => stateNames[state],
+    text: ({ state }) => (isPast ? pastStateNames : stateNames)[state],
     color: ({ state }) =>
       (({ evicting: 'red', tight: 'yellow', fine: undefined, unknown: 'yellow' }) as const)[state],
-  },
+  };
+}
+
+const amountColumns: readonly Column<NodeRow>[] = [
   {
     title: 'HEADROOM',
     align: 'right',
@@ -145,6 +164,8 @@ function nextPodText({ firstToGo, memoryException }: NodeRow): string {
 function wide(title: string, text: (node: NodeRow) => string): Column<NodeRow> {
   return { title, text, align: 'right', isWide: true };
 }
+
+const historyFields = ['lowestHeadroomBytes', 'daysAtThreshold', 'daysWithData'];
 
 const csvFields = [
   'node',

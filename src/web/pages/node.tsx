@@ -1,3 +1,4 @@
+import { describeDays } from '../../advice/node-outlook.ts';
 import { thresholdNames, windowName } from '../../advice/wording.ts';
 import type { NodeDetail, NodeRow } from '../../answers/nodes.ts';
 import type { NodeMemory } from '../../answers/past.ts';
@@ -8,7 +9,8 @@ import { MemoryBar, MemoryLegend, memoryParts } from '../parts/bars.tsx';
 import { SelectField } from '../parts/fields.tsx';
 import { LastHour } from '../parts/last-hour.tsx';
 import { Absent, Answer, Card, Facts, PageHead, sentence } from '../parts/layout.tsx';
-import { StateChip } from '../parts/names.tsx';
+import { PodLink, StateChip } from '../parts/names.tsx';
+import { PastNotice } from '../parts/past-notice.tsx';
 import { SignalOrder, Signals } from '../parts/signals.tsx';
 import { Table } from '../parts/table.tsx';
 import { TimePicker } from '../parts/time.tsx';
@@ -27,11 +29,13 @@ export function NodePage({ address }: { readonly address: Address }) {
           Simulate
         </a>
       </PageHead>
+      <PastNotice address={address} />
       <Answer to={apiPath(path, scope)} what="node">
         {(node: NodeDetail) => (
           <>
             <Verdict
               node={node}
+              at={scope.at}
               cause={isAboutMemory(node) ? (lastHour.data?.cause ?? node.outsideUse) : null}
             />
             {!isAboutMemory(node) && <OtherSignals node={node} address={address} />}
@@ -66,11 +70,19 @@ function OtherSignals({ node, address }: { readonly node: NodeDetail; readonly a
   );
 }
 
-function Verdict({ node, cause }: { readonly node: NodeDetail; readonly cause: string | null }) {
+function Verdict({
+  node,
+  at,
+  cause,
+}: {
+  readonly node: NodeDetail;
+  readonly at: string | null;
+  readonly cause: string | null;
+}) {
   return (
     <section class={`card verdict tone-${node.state}`} aria-label="State">
       <p class="lead">
-        <StateChip state={node.state} /> {node.sentence}
+        <StateChip state={node.state} at={at} /> {node.sentence}
       </p>
       {node.orderWarning !== null && <p>{node.orderWarning}</p>}
       {cause !== null && (
@@ -106,6 +118,13 @@ function Memory({ node }: { readonly node: NodeDetail }) {
           Allocatable: <Bytes value={node.allocatableBytes} />,
         }}
       />
+      {node.history !== null && <p>{describeDays(node.history)}</p>}
+      {node.history !== null && node.firstAtPeaks !== null && (
+        <p>
+          First at {windowName(node.windowSeconds)} peaks:{' '}
+          <PodLink {...node.firstAtPeaks} cluster={node.cluster} />
+        </p>
+      )}
     </Card>
   );
 }

@@ -1,3 +1,4 @@
+import { describeDays } from '../../advice/node-outlook.ts';
 import { amountText, resourceTitles } from '../../advice/signal-wording.ts';
 import { count } from '../../advice/wording.ts';
 import type { NodeList, NodeRow } from '../../answers/nodes.ts';
@@ -147,6 +148,33 @@ const columns: readonly Column<NodeRow>[] = [
       ),
   },
   { label: 'Memory', kind: 'long', cell: (row) => <MemoryBar node={row} /> },
+  bytesColumn<NodeRow>('Lowest', ({ history }) => history?.lowestHeadroomBytes ?? null, {
+    width: '100px',
+    isSmallestFirst: true,
+    cell: ({ history }) =>
+      history === null ? (
+        <Unknown />
+      ) : (
+        <Bytes
+          value={history.isUpperBound ? null : history.lowestHeadroomBytes}
+          atMost={history.lowestHeadroomBytes}
+        />
+      ),
+  }),
+  {
+    label: 'At threshold',
+    kind: 'number',
+    width: '115px',
+    value: ({ history }) => history?.daysAtThreshold ?? null,
+    cell: ({ history }) =>
+      history === null ? (
+        <Unknown />
+      ) : (
+        <span title={describeDays(history)}>
+          {history.daysAtThreshold} of {count(history.daysWithData, 'day')}
+        </span>
+      ),
+  },
   bytesColumn('Outside pods', outsidePodsBytes, { width: '115px' }),
   {
     label: 'Over request',

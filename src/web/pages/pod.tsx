@@ -9,6 +9,7 @@ import { Bytes, differenceText, priorityText, Unknown } from '../parts/amount.ts
 import { UsageBar } from '../parts/bars.tsx';
 import { Answer, Card, Facts, Notice, PageHead, Sentences } from '../parts/layout.tsx';
 import { GroupChip, NodeLink, StateChip } from '../parts/names.tsx';
+import { PastNotice } from '../parts/past-notice.tsx';
 import { PeakChart } from '../parts/peak-chart.tsx';
 import { type Column, Table } from '../parts/table.tsx';
 import { TimePicker } from '../parts/time.tsx';
@@ -34,6 +35,7 @@ export function PodPage({ address }: { readonly address: Address }) {
       >
         <TimePicker address={address} />
       </PageHead>
+      <PastNotice address={address} />
       <Answer to={apiPath(path, scope)} what="pod">
         {({ explanation, ...data }: PodExplanation) => (
           <>
@@ -43,7 +45,11 @@ export function PodPage({ address }: { readonly address: Address }) {
             )}
             {explanation.whyNoRequest !== null && <Notice>{explanation.whyNoRequest}</Notice>}
             <div class="columns">
-              <Place title="Now" place={data.now} explanation={explanation.now} />
+              <Place
+                title={scope.at === null ? 'Now' : 'At that time'}
+                place={data.now}
+                explanation={explanation.now}
+              />
               {isHistoryKnown && (
                 <Place
                   title={`With all pods at their ${windowName(windowSeconds)} peaks`}
@@ -108,13 +114,21 @@ function Summary({
             <strong>{isShortOfOther ? 'Evicted first for memory.' : 'Evicted next.'}</strong>{' '}
             {node && (
               <>
-                Its node is <StateChip state={node.state} />
+                Its node {!scope.at && 'is '}
+                <StateChip state={node.state} at={scope.at} />
               </>
             )}
           </p>
         )}
-        <p class="lead">{explanation.summary}</p>
-        <p>{explanation.distance.sentence}</p>
+        <p class="lead">
+          {scope.at && 'At that time: '}
+          {explanation.summary}
+        </p>
+        <p>
+          {scope.at && explanation.distance.bytes === 0
+            ? 'It could be evicted: the node was at its eviction threshold.'
+            : explanation.distance.sentence}
+        </p>
       </section>
       {explanation.cautions.map((caution) => (
         <Notice key={caution} tone="warning">

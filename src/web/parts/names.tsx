@@ -1,6 +1,7 @@
 /** Names of nodes, pods, groups and states, the same on all views. */
 
 import { stateNames } from '../../advice/node-state.ts';
+import { pastStateNames } from '../../advice/past-state.ts';
 import { groupNames } from '../../advice/wording.ts';
 import type { ComparatorGroup } from '../../kubelet/rank.ts';
 import type { NodeState } from '../../ranking/signal-state.ts';
@@ -11,8 +12,8 @@ export function GroupChip({ group }: { readonly group: ComparatorGroup | null })
   return <span class={`chip tone-${group}`}>{group === null ? 'not ranked' : groupNames[group]}</span>;
 }
 
-export function StateChip({ state }: { readonly state: NodeState }) {
-  return <span class={`chip tone-${state}`}>{stateNames[state]}</span>;
+export function StateChip({ state, at }: Pick<Scope, 'at'> & { readonly state: NodeState }) {
+  return <span class={`chip tone-${state}`}>{(at ? pastStateNames : stateNames)[state]}</span>;
 }
 
 /** Tells equal names apart, if the service has several clusters. */

@@ -16,7 +16,7 @@ function amountOf(amount: number | null, signal: Signal) {
 export function Signals({ node, scope }: { readonly node: SignalFacts; readonly scope: Scope }) {
   const columns: readonly Column<NodeSignal>[] = [
     { label: 'Signal', kind: 'name', value: ({ signal }) => signal },
-    { label: 'State', cell: ({ state }) => <StateChip state={state} /> },
+    { label: 'State', cell: ({ state }) => <StateChip state={state} at={scope.at} /> },
     { label: 'Headroom', kind: 'number', cell: ({ headroom, signal }) => amountOf(headroom, signal) },
     { label: 'Available', kind: 'number', cell: ({ available, signal }) => amountOf(available, signal) },
     {

@@ -1,0 +1,43 @@
+import { nameOf } from '../../advice/node-order.ts';
+import { daysText, describeDays, describeGrowth } from '../../advice/node-outlook.ts';
+import { sentences } from '../../advice/wording.ts';
+import type { NodeRow } from '../../answers/nodes.ts';
+import { formatMebibytes } from '../../foundation/byte-text.ts';
+import { formatMoment } from '../../foundation/time.ts';
+import { firstAtPeaks } from '../../ranking/node-days.ts';
+import type { Snapshot } from '../../ranking/snapshot.ts';
+import type { NodeHistory } from '../../sources/node-history.ts';
+import { type Column, wrap } from '../terminal/table.ts';
+import type { Layout } from '../terminal/terminal.ts';
+
+/** What grew, and how the last days went. Empty for a source without history. */
+export function outlookText({ ranked, cause }: NodeHistory, { isPast }: Snapshot, layout: Layout): string {
+  const first = firstAtPeaks(ranked);
+  const lines = sentences(
+    !isPast && describeGrowth(ranked),
+    cause,
+    ranked.days && describeDays(ranked.days),
+    ranked.days && first && `First at peaks: ${nameOf(first)}.`,
+  ).flatMap((text) => wrap(text, layout));
+  return lines.length === 0 ? '' : `\n${lines.join('\n')}\n`;
+}
+
+export function pastNote({ evaluatedAtMs }: Snapshot): string {
+  return `this was the state at ${formatMoment(evaluatedAtMs)}; omit --at to see what to do now`;
+}
+
+export const historyColumns: readonly Column<NodeRow>[] = [
+  {
+    title: 'LOWEST',
+    align: 'right',
+    text: ({ history }) =>
+      history === null
+        ? '?'
+        : `${history.isUpperBound ? '≤ ' : ''}${formatMebibytes(history.lowestHeadroomBytes)}`,
+  },
+  { title: 'AT THRESHOLD', text: ({ history }) => (history === null ? '?' : daysText(history)) },
+  {
+    title: 'FIRST AT PEAKS',
+    text: ({ firstAtPeaks: first }) => (first === null ? '-' : `${first.namespace}/${first.pod}`),
+  },
+];

@@ -1,0 +1,142 @@
+import { afterAll, beforeAll, expect, it } from 'vitest';
+import { dayMs, hourMs, mi, minuteMs } from '../../demo/cluster/units.ts';
+import type { NodeList } from '../../src/answers/nodes.ts';
+import { loadConfig } from '../../src/config/options.ts';
+import { queryScope } from '../../src/inputs/scope.ts';
+import type { InstantQuery } from '../../src/prometheus/client.ts';
+import { createPrometheusClient } from '../../src/prometheus/http-client.ts';
+import { createNodeDaysKeeper } from '../../src/sources/node-days-keeper.ts';
+import { createPipeline } from '../../src/sources/pipeline.ts';
+import { refreshOnce } from '../../src/sources/refresh.ts';
+import { startSession } from '../cli/session.ts';
+import { startPrometheusWith, type TestPrometheus } from '../support/prometheus.ts';
+
+/** Yesterday at noon. */
+const nowMs = Math.floor(Date.now() / dayMs) * dayMs - 12 * hourMs;
+const day = 24 * 60;
+/** Every two minutes of the last three days. */
+const minutesAgo = Array.from({ length: 1.5 * day + 1 }, (_, i) => 3 * day - 2 * i);
+type Curve = (minutesAgo: number) => number;
+
+const series = (name: string, labels: Record<string, string>, value: Curve = () => 1) => ({
+  labels: { __name__: name, ...labels },
+  timesMs: minutesAgo.map((ago) => nowMs - ago * minuteMs),
+  values: minutesAgo.map(value),
+});
+
+/** A node with one pod, which can use 9000 MiB. */
+function nodeWith(node: string, used: Curve, limit = 20_000) {
+  const pod = { namespace: 'shop', pod: `on-${node}`, uid: node, node };
+  const memory = { ...pod, container: 'app', resource: 'memory' };
+  const workingSet = 'container_memory_working_set_bytes';
+  return [
+    series('kube_node_info', { node }),
+    series('kube_node_status_capacity', { node, resource: 'memory' }, () => mi(10_000)),
+    series('kube_node_status_allocatable', { node, resource: 'memory' }, () => mi(9000)),
+    series('kube_pod_info', pod),
+    series('kube_pod_status_phase', { ...pod, phase: 'Running' }),
+    series('kube_pod_container_resource_requests', memory, () => mi(100)),
+    series('kube_pod_container_resource_limits', memory, () => mi(limit)),
+    series(workingSet, { ...pod, container: 'app' }, (ago) => mi(used(ago))),
+    ...(node === 'bare' ? [] : [series(workingSet, { node, id: '/' }, (ago) => mi(used(ago) + 200))]),
+    ...(['bare', 'brief'].includes(node)
+      ? []
+      : [series(workingSet, { node, id: '/kubepods' }, (ago) => mi(used(ago)))]),
+  ];
+}
+
+/** 1000 MiB are left, now and a day ago. */
+const leak: Curve = (ago) => Math.max(1000, 8000 - 30 * (ago % day));
+const session = startSession({ nowMs, columns: 200 });
+let prometheus: TestPrometheus;
+let nodes: NodeList['nodes'];
+const run = (...words: string[]) => session.run(...words, `--prometheus.url=${prometheus.url}`);
+const row = (name: string) => nodes.find(({ node }) => node === name);
+
+beforeAll(async () => {
+  prometheus = await startPrometheusWith([
+    ...nodeWith('leaking', leak),
+    ...nodeWith('limited', leak, 8100),
+    ...nodeWith('bare', leak),
+    ...nodeWith('spiky', (ago) => ([day, day + 60, 2 * day].includes(ago) ? 9050 : 1000)),
+    ...nodeWith('brief', () => 1000),
+    series(
+      'kube_node_status_condition',
+      { node: 'brief', condition: 'MemoryPressure', status: 'true' },
+      (ago) => Number(ago === day),
+    ),
+    ...nodeWith('alerted', () => 1000),
+    series('ALERTS', { node: 'alerted', alertname: 'EvictrankNodeNearEviction', alertstate: 'firing' }),
+  ]);
+  ({ nodes } = JSON.parse((await run('nodes', '--history', '-o', 'json')).stdout) as NodeList);
+});
+afterAll(async () => {
+  session.end();
+  await prometheus?.stop();
+});
+
+it.each(['leaking', 'bare'])('calls the %s node tight, because growth uses up its headroom', (name) => {
+  expect(row(name)).toMatchObject({
+    state: 'tight',
+    nearEviction: true,
+    growth: { expectedBytes: mi(1800) },
+  });
+});
+
+it('knows that a container stops at its limit, also in the backtest', async () => {
+  expect(row('limited')).toMatchObject({
+    state: 'fine',
+    nearEviction: false,
+    growth: { expectedBytes: mi(100) },
+  });
+  const { falseAlerts } = JSON.parse((await run('backtest', '--since=30h', '-o', 'json')).stdout);
+  expect(falseAlerts).toMatchObject([{ node: 'leaking' }]);
+});
+
+it('never calls a node fine while its alert fires, and lets the alert end', () => {
+  expect(row('alerted')).toMatchObject({ state: 'tight', nearEviction: false });
+  expect(row('alerted')?.sentence).toContain('Firing: EvictrankNodeNearEviction.');
+});
+
+it('counts the days at the threshold among those with data', async () => {
+  expect(row('brief')?.history).toMatchObject({ daysAtThreshold: 1, isUpperBound: true });
+  expect(row('bare')?.history).toBeNull();
+  expect((await run('node', 'spiky')).stdout).toContain(
+    'on 2 of 4 days (3 unknown). Lowest measured headroom: -50 MiB.\nFirst at peaks: shop/on-spiky.',
+  );
+});
+
+it('shows what grows', async () => {
+  const { stdout } = await run('node', 'leaking');
+  expect(stdout).toContain('growing by 1.8 GiB an hour');
+  expect(stdout).toContain('Pod shop/on-leaking uses 7.8 GiB; up 1.8 GiB since');
+});
+
+it('describes the past as past', async () => {
+  const { stdout, stderr } = await run('nodes', '--at=-24h');
+  expect(stdout).toMatch(/^spiky +was evicting/m);
+  expect(stdout).toContain('It was 50 MiB below its memory threshold. The next pod was shop/on-spiky.');
+  expect(stderr).toContain('omit --at to see what to do now');
+});
+
+it('reads only the last minutes in a steady refresh, and keeps the days across midnight', async () => {
+  const config = loadConfig({ flags: { 'prometheus.url': prometheus.url }, environment: {} });
+  const real = createPrometheusClient(config);
+  const ranges = new Set<string | undefined>();
+  const instant = (query: InstantQuery) => {
+    if (query.id === 'node_days') ranges.add(/\[(\d\w+)/.exec(query.query)?.[1]);
+    return real.instant(query);
+  };
+  const pipeline = createPipeline(config, { client: { ...real, instant }, scope: queryScope(config) });
+  const parts = { ...(await pipeline.nextParts()), nodeDays: createNodeDaysKeeper(config.windowMs) };
+  const refresh = (ago: number) => {
+    ranges.clear();
+    return refreshOnce(parts, nowMs - ago * minuteMs);
+  };
+  for (const ago of [day + 100, 5, 4]) await refresh(ago);
+  expect([...ranges]).toEqual([]);
+  const snapshot = await refresh(0);
+  expect([...ranges]).toEqual(['10m']);
+  expect(snapshot.nodes.at(-1)?.days).toEqual(row('spiky')?.history);
+  real.close();
+});

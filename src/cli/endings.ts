@@ -28,7 +28,7 @@ export async function evictionsFromObjects(
   context: CommandContext,
 ): Promise<Answer> {
   const { namespace, name, sinceMs } = search;
-  const { endings, failures, limit } = await readEndings(source, sourceContext(context), {
+  const { endings, active, failures, limit } = await readEndings(source, sourceContext(context), {
     namespace,
     name: name && asPodName(name, namespace).name,
   });

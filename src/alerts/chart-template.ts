@@ -7,7 +7,9 @@ import { workloadAlerts } from './workload-alerts.ts';
 /** alerts/chart-template.json: what the chart needs to check and apply the settings of alerts. */
 export function chartTemplate(): string {
   const settings = defaultRuleSettings;
-  const thresholds = alertsOf(settings).flatMap((one) => (one.thresholds ? [[one.alert, one.thresholds]] : []));
+  const thresholds = alertsOf(settings).flatMap((one) =>
+    one.thresholds ? [[one.alert, one.thresholds]] : [],
+  );
   const template = {
     comment: 'Written by `npm run build:alerts` for the Helm chart. Not a rule file.',
     valueKinds,

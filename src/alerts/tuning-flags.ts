@@ -31,14 +31,18 @@ export function readTuning(flags: TuningFlags, settings: RuleSettings): Tuning {
 function teamOf(text: string): Team {
   const [, name, namespaces] = /^([a-z0-9-]+)=([a-z0-9-]+(?:,[a-z0-9-]+)*)$/.exec(text) ?? [];
   if (name && namespaces) return { name, namespaces: namespaces.split(','), overrides: {} };
-  throw new UsageError(`--team "${text}" must be written NAME=NAMESPACE,NAMESPACE with lowercase letters, digits and hyphens`);
+  throw new UsageError(
+    `--team "${text}" must be written NAME=NAMESPACE,NAMESPACE with lowercase letters, digits and hyphens`,
+  );
 }
 
 function checkTeams({ teams, excludedNamespaces }: Tuning, { namespaces: watched }: RuleSettings): void {
   const taken = new Set(excludedNamespaces);
   for (const [index, { name, namespaces }] of teams.entries()) {
     if (teams[index - 1]?.name === name) {
-      throw new UsageError(`--team ${name} is given twice`, { remedy: 'separate its namespaces with commas' });
+      throw new UsageError(`--team ${name} is given twice`, {
+        remedy: 'separate its namespaces with commas',
+      });
     }
     for (const namespace of namespaces) {
       const subject = `namespace ${namespace} of team ${name}`;
@@ -54,11 +58,14 @@ function checkTeams({ teams, excludedNamespaces }: Tuning, { namespaces: watched
 }
 
 function addOverride(text: string, tuning: Tuning, settings: RuleSettings): void {
-  const [, teamName, alertName, key, value = ''] = /^(?:([^.=]+)\.)?([^.=]+)\.([^.=]+)=(.*)$/.exec(text) ?? [];
+  const [, teamName, alertName, key, value = ''] =
+    /^(?:([^.=]+)\.)?([^.=]+)\.([^.=]+)=(.*)$/.exec(text) ?? [];
   if (!alertName || !key) throw new UsageError(`--set "${text}" must be written [TEAM.]ALERT.SETTING=VALUE`);
   const team = tuning.teams.find(({ name }) => name === teamName);
   if (teamName !== undefined && team === undefined) {
-    throw new UsageError(`--set: team ${teamName} is unknown`, { remedy: `add --team=${teamName}=NAMESPACE` });
+    throw new UsageError(`--set: team ${teamName} is unknown`, {
+      remedy: `add --team=${teamName}=NAMESPACE`,
+    });
   }
   checkValue(findAlert(alertName, settings), key, value);
   if (team !== undefined && !workloadAlerts(settings).some(({ alert }) => alert === alertName)) {
@@ -75,15 +82,20 @@ function findAlert(name: string, settings: RuleSettings): Alert {
   const found = alerts.find(({ alert }) => alert === name);
   if (found !== undefined) return found;
   const names = alerts.map(({ alert }) => alert);
-  throw new UsageError(`--set: these rules have no alert ${name}`, { remedy: `did you mean ${closest(name, names)}?` });
+  throw new UsageError(`--set: these rules have no alert ${name}`, {
+    remedy: `did you mean ${closest(name, names)}?`,
+  });
 }
 
 function checkValue(alert: Alert, key: string, value: string): void {
   const known = new Map(Object.entries(settingsOf(alert)));
   const setting = known.get(key);
   if (setting === undefined) {
-    throw new UsageError(`--set: ${alert.alert} has no setting ${key}`, { remedy: `it has ${[...known.keys()].join(', ')}` });
+    throw new UsageError(`--set: ${alert.alert} has no setting ${key}`, {
+      remedy: `it has ${[...known.keys()].join(', ')}`,
+    });
   }
   const { pattern, expected } = valueKinds[setting.kind];
-  if (!new RegExp(pattern).test(value)) throw new UsageError(`--set: ${alert.alert}.${key} "${value}" must be ${expected}`);
+  if (!new RegExp(pattern).test(value))
+    throw new UsageError(`--set: ${alert.alert}.${key} "${value}" must be ${expected}`);
 }

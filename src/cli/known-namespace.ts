@@ -1,6 +1,7 @@
 import { nearestName } from '../advice/nearest-name.ts';
 import { enumerate } from '../advice/wording.ts';
 import { NotFoundError } from '../foundation/errors.ts';
+import { compareText } from '../foundation/text.ts';
 import type { Snapshot } from '../ranking/snapshot.ts';
 import { readNamespaces } from '../sources/namespaces.ts';
 import type { Source } from '../sources/source.ts';
@@ -27,7 +28,7 @@ export async function requireNamespace(
   const listed = isServer
     ? await readNamespaces(source, sourceContext(context))
     : seen.map(({ namespace }) => namespace);
-  const names = [...new Set(listed)].sort();
+  const names = [...new Set(listed)].sort(compareText);
   if (names.length === 0 || names.includes(wanted)) return;
   const nearest = nearestName(wanted, names);
   throw new NotFoundError(

@@ -1,7 +1,10 @@
 import { roundUp } from './recommendation.ts';
 import type { WorkloadSummary } from './snapshot.ts';
 
-type LimitFacts = Pick<WorkloadSummary, 'recommendedRequestBytes' | 'requestBytes' | 'limitBytes' | 'initNeedBytes'>;
+type LimitFacts = Pick<
+  WorkloadSummary,
+  'recommendedRequestBytes' | 'requestBytes' | 'limitBytes' | 'initNeedBytes'
+>;
 
 /** The memory limit of one pod, if the recommended request is known to be above it. Kubernetes rejects such a request. */
 export function limitToRaise(facts: LimitFacts): number | undefined {

@@ -126,7 +126,10 @@ describe('one recommendation for each workload', () => {
   });
 
   test('is the same in the API, as JSON and as CSV', async () => {
-    const { workloads } = await service.json<{ workloads: WorkloadRow[] }>('/api/v1/workloads');
+    const { workloads, totals } = await service.json<{ workloads: WorkloadRow[]; totals: object }>(
+      '/api/v1/workloads',
+    );
+    expect(fromPrometheus).toHaveProperty('totals', totals);
     expect(recommendations(workloads)).toEqual(recommendations(fromPrometheus.workloads));
     const { body } = await service.get('/api/v1/workloads?format=csv');
     expect(csvRecommendations(body)).toEqual(recommendations(fromPrometheus.workloads));

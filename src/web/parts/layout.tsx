@@ -22,6 +22,7 @@ export function PageHead({
   useEffect(() => {
     document.title = `${fullTitle} · evictrank`;
   }, [fullTitle]);
+  // biome-ignore lint/correctness/useExhaustiveDependencies: another title is another view.
   useEffect(() => {
     // Not on the first view, so that the page opens at the top.
     if (hasMoved) {

@@ -17,7 +17,11 @@ export function UnknownNamespace({
   return (
     <p class="notice tone-warning" role="alert">
       No pods found in namespace {wanted}.{' '}
-      <button type="button" class="button" onClick={() => replaceParameters(address, { namespace: nearest ?? '' })}>
+      <button
+        type="button"
+        class="button"
+        onClick={() => replaceParameters(address, { namespace: nearest ?? '' })}
+      >
         Show {nearest ?? 'all namespaces'}
       </button>
     </p>

@@ -1,0 +1,91 @@
+import { afterAll, describe, expect, it } from 'vitest';
+import { mayReadSeveralClusters, unnamedClusterWarnings } from '../../src/config/cluster-selector.ts';
+import { startSession } from '../cli/session.ts';
+import { fleetFlags, full, only, startFleetStore } from './store.ts';
+
+const nowMs = Date.now();
+const store = await startFleetStore(nowMs);
+const session = startSession({ nowMs, columns: 200 });
+afterAll(async () => {
+  session.end();
+  await store.stop();
+});
+
+const manifest = session.file('pod.json', {
+  apiVersion: 'v1',
+  kind: 'Pod',
+  metadata: { name: 'new' },
+  spec: { containers: [{ name: 'app', resources: { requests: { memory: '10Mi' } } }] },
+});
+const run = (line: string, ...flags: string[]) =>
+  session.run(
+    ...line.replace('FILE', manifest).split(' '),
+    `--prometheus.url=${store.url}`,
+    ...fleetFlags,
+    ...flags,
+  );
+
+describe('with one cluster of a shared store', () => {
+  it.each([
+    ['nodes', ['csv']],
+    [`node ${full}`, ['csv']],
+    ['pods', ['csv']],
+    ['pod shop/api', []],
+    ['pod shop/batch', []],
+    ['simulate 1Gi', ['csv']],
+    [`simulate 1Gi --node ${full}`, ['csv']],
+    ['protect -n shop', ['markdown', 'patch']],
+    [`lose-node ${full}`, ['markdown']],
+    ['admit -f FILE', ['markdown']],
+    ['review', ['csv', 'markdown', 'html']],
+    ['evictions', ['csv', 'markdown']],
+    ['evictions shop/batch', ['csv', 'markdown']],
+    ['backtest', []],
+    ['check', ['csv']],
+  ])('%s names it, and no other', async (line, formats) => {
+    for (const format of ['table', 'json', ...formats]) {
+      const { stdout, stderr } = await run(`${line} -o ${format}`, only('north'));
+      expect(stdout, `${format}: ${stderr}`).toContain('north');
+      expect(stdout, format).not.toContain('south');
+    }
+  });
+});
+
+describe('with several clusters', () => {
+  it.each(['nodes', 'pods', 'pod shop/api', 'simulate 1Gi', 'backtest'])(
+    '%s never names a node without its cluster',
+    async (line) => {
+      const { stdout, stderr } = await run(line);
+      const text = (stdout + stderr).replaceAll(/kubectl .*/g, '');
+      expect(text).toContain('south/ip-');
+      expect(text).not.toMatch(/(?<!north\/|south\/)ip-10/);
+    },
+  );
+
+  it('review writes no patches that overwrite each other', async () => {
+    const { status, stdout, stderr } = await run('review --patch');
+    expect([status, stdout]).toEqual([2, '']);
+    expect(stderr).toContain('choose a cluster with --prometheus.selector');
+  });
+});
+
+describe('a selector', () => {
+  it.each([
+    ['env="prod", cluster = "north"', false],
+    ['cluster=~"north|south"', true],
+    ['cluster!="north"', true],
+    ['my_cluster="north"', true],
+    [String.raw`note="cluster=\"north\""`, true],
+  ])('%s may match several clusters: %s', (prometheusSelector, expected) => {
+    expect(mayReadSeveralClusters({ clusterLabel: 'cluster', prometheusSelector })).toBe(expected);
+  });
+
+  it('of a cluster without --labels.cluster gets a warning', () => {
+    const prometheusSelector = 'cluster_id="north"';
+    expect(unnamedClusterWarnings({ prometheusSelector })).toEqual([
+      expect.stringContaining('--labels.cluster=cluster_id'),
+    ]);
+    expect(unnamedClusterWarnings({ prometheusSelector, clusterLabel: 'cluster_id' })).toEqual([]);
+    expect(unnamedClusterWarnings({ prometheusSelector: 'env="prod"' })).toEqual([]);
+  });
+});

@@ -2,6 +2,7 @@ import { afterAll, beforeAll, expect, it, vi } from 'vitest';
 import type { CheckReport } from '../../src/cli/check/report.ts';
 import { collectInputs } from '../../src/inputs/collect.ts';
 import { createInputCollector } from '../../src/inputs/refresh-inputs.ts';
+import { collectOomKills } from '../../src/inputs/sizing-inputs.ts';
 import { startSession } from '../cli/session.ts';
 import { clientFor } from '../prometheus/settings.ts';
 import { readFullRecording } from '../real-cluster/full-recording.ts';
@@ -19,11 +20,23 @@ const recreated = [100, 200].flatMap((seconds) =>
     values: [metric === 'kube_pod_info' ? 1 : seconds],
   })),
 );
+// Just before a step of the query that counts kills.
+const killedMs = Math.floor(endMs / 300_000) * 300_000 - 10_000;
+const killedAtOnce = Object.entries({
+  kube_pod_start_time: killedMs / 1000 - 20,
+  kube_pod_container_status_restarts_total: 2,
+  kube_pod_container_status_last_terminated_reason: 1,
+}).map(([metric, value]) => ({
+  labels: { __name__: metric, namespace: 'data', pod: 'new', container: 'main', reason: 'OOMKilled' },
+  timesMs: [killedMs],
+  values: [value],
+}));
 const needed =
   /^(pod_memory_.+|kube_node_info|kube_pod_(info|owner|created|start_time|container_resource_requests|status_(phase|qos_class)|.*status_(running|waiting|terminated_reason)))$/;
 const recorded = [
   ...withStaleness(series.filter(({ labels }) => needed.test(labels.__name__ ?? ''))),
   ...recreated,
+  ...killedAtOnce,
 ];
 const stores = { recorded, openshift: collectorShapes.OpenShift(recorded) };
 
@@ -61,6 +74,11 @@ it('tells recreated pods apart by their start on OpenShift', async () => {
   const { rows } = await collectInputs(['pod_created'], questionFor('openshift', endMs));
   const times = rows.pod_created.samples.map(({ labels, value }) => [labels.uid, value]);
   expect(Object.fromEntries(times)).toEqual({ u100: 100, u200: 200 });
+});
+
+it('counts the OOM kills in the first minutes of a pod on OpenShift', async () => {
+  const question = { ...questionFor('openshift', endMs), windowMs: 3_600_000, isLiving: () => true };
+  expect((await collectOomKills(question)).kills).toMatchObject([{ labels: { pod: 'new' }, value: 2 }]);
 });
 
 it('adds no query to a steady refresh of other clusters', async () => {

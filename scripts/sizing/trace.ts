@@ -1,0 +1,40 @@
+/** Reads a trace file. docs/comparison.md describes the format. */
+import { mebibyte } from '../../src/foundation/byte-units.ts';
+import { EvictrankError } from '../../src/foundation/errors.ts';
+
+const LONGEST_MINUTES = 366 * 24 * 60;
+
+/** The hourly peaks of each series, in bytes; NaN = no data. @throws EvictrankError */
+export function parseTrace(text: string): number[][] {
+  const [header = [], ...rows] = text
+    .trim()
+    .split(/\r?\n/)
+    .map((line) => line.split(',').slice(1));
+  const minutes = header.map((cell) => numberOf(cell, 1));
+  if (minutes.length === 0 || !minutes.every((minute) => minute <= LONGEST_MINUTES)) {
+    throw new EvictrankError('line 1 must have a title and the minute of each column, within one year');
+  }
+  const length = Math.floor(minutes.reduce((a, b) => Math.max(a, b)) / 60) + 1;
+  return rows.map((cells, row) => {
+    if (cells.length !== minutes.length) {
+      throw new EvictrankError(
+        `line ${row + 2} has ${cells.length} values, but the header has ${minutes.length}`,
+      );
+    }
+    const hours = new Array<number>(length).fill(Number.NaN);
+    for (const [column, minute] of minutes.entries()) {
+      const bytes = numberOf(cells[column] ?? '', row + 2) * mebibyte;
+      const hour = Math.floor(minute / 60);
+      if (!Number.isNaN(bytes)) hours[hour] = Math.max(hours[hour] || 0, bytes);
+    }
+    return hours;
+  });
+}
+
+/** NaN for an empty cell. */
+function numberOf(cell: string, line: number): number {
+  if (cell.trim() === '') return Number.NaN;
+  const value = Number(cell);
+  if (value >= 0 && Number.isFinite(value)) return value;
+  throw new EvictrankError(`line ${line}: ${JSON.stringify(cell.slice(0, 20))} is not a number of 0 or more`);
+}

@@ -34,7 +34,10 @@ const commands: Readonly<
   admit: ['Show what is evicted if a manifest is applied', () => import('./commands/admit.ts')],
   review: ['Recommend a memory request for every workload', () => import('./commands/review.ts')],
   evictions: ['List past evictions, or explain one', () => import('./commands/evictions.ts')],
-  backtest: ['Check whether past evictions were predicted', () => import('./commands/backtest.ts')],
+  backtest: [
+    'Check predictions and recommendations against the past',
+    () => import('./commands/backtest.ts'),
+  ],
   check: ['Check permissions, or the metrics in a Prometheus', () => import('./commands/check.ts')],
   message: ['Explain an eviction message', () => import('./commands/message.ts'), 'explain-message'],
   thresholds: [

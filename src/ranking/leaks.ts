@@ -140,7 +140,11 @@ function fitLine(values: readonly number[]): Line {
     timeVariance += (i - middle) ** 2;
     variance += (value - mean) ** 2;
   }
-  return { mean, slope: covariance / timeVariance, correlation: covariance / Math.sqrt(timeVariance * variance) };
+  return {
+    mean,
+    slope: covariance / timeVariance,
+    correlation: covariance / Math.sqrt(timeVariance * variance),
+  };
 }
 
 /** Pods per step, about 20 ms. */

@@ -10,7 +10,11 @@ describe('a leak', () => {
     ['is found if memory grows all week', week((hour) => 1000 + hour * 50), 0],
     ['is found despite restarts', week((hour) => 600 + (hour % 12) * 300), 13],
     ['is found despite noise', week((hour) => 1000 + hour * 50 + 600 * Math.sin(hour * hour)), 0],
-    ['is found behind a daily curve', week((hour) => 1000 + hour * 6 + 400 * Math.sin((hour / 12) * Math.PI)), 0],
+    [
+      'is found behind a daily curve',
+      week((hour) => 1000 + hour * 6 + 400 * Math.sin((hour / 12) * Math.PI)),
+      0,
+    ],
     ['is found behind spikes', week((hour) => 1000 + hour * 6 + (hour % 8 === 0 ? 5000 : 0)), 0],
     ['is found despite gaps', week((hour) => (hour % 7 === 0 ? Number.NaN : 1000 + hour * 50)), 0],
   ])('%s', (_what, hours, resets) => {

@@ -10,20 +10,22 @@ import { fullName } from '../../cluster/names.ts';
 import { groupBy } from '../../foundation/maps.ts';
 import { formatDuration, formatMoment } from '../../foundation/time.ts';
 import { refreshParts } from '../../sources/prometheus.ts';
+import { backtestSizing } from '../../sources/sizing-backtest.ts';
 import type { CommandContext } from '../command-context.ts';
 import { withBackend } from '../prometheus-source.ts';
 import { addPrometheusOptions, prometheusSource, type SettingOptions } from '../source-options.ts';
 import { dataFormats, type OutputOptions, outputOption, print } from '../terminal/output.ts';
 import { type Column, table, wrap } from '../terminal/table.ts';
 import { evictionColumns } from '../views/evictions.ts';
+import { sizingDocument, sizingLines } from '../views/sizing-backtest.ts';
 
 interface BacktestOptions extends SettingOptions, OutputOptions {
   readonly since: string;
 }
 
 /**
- * `evictrank backtest`: whether evicted pods were ranked first, whether the alert fired before, and how often it was
- * false.
+ * `evictrank backtest`: whether evicted pods were ranked first, whether the alert fired before, how often it was
+ * false, and whether recommended requests would have been enough.
  */
 export function define(command: Command, context: CommandContext): void {
   const { terminal, clock, note } = context;
@@ -33,9 +35,9 @@ export function define(command: Command, context: CommandContext): void {
     const source = prometheusSource(given, terminal.environment);
     const nowMs = clock();
     const range = { sinceMs: sinceOf(given.since, nowMs), nowMs };
-    const result = await withBackend(source, context, async (backend) => {
+    const { result, sizing } = await withBackend(source, context, async (backend) => {
       const parts = await refreshParts(source, backend);
-      return backtest(parts, range);
+      return { result: await backtest(parts, range), sizing: await backtestSizing(source, backend, range) };
     });
     const { evictions: rows, rankedFirst, warnedOf, medianLeadSeconds: median, alerts, falseAlerts } = result;
     const byNode = groupBy(falseAlerts, ({ cluster, node }) => joinKey(cluster, node));
@@ -46,12 +48,15 @@ export function define(command: Command, context: CommandContext): void {
       ...(result.unattributed.length === 0 ? [] : [`${unattributedTitle(result.unattributed)}.`]),
     ];
     result.caveats.forEach(note);
+    sizing.caveats?.forEach(note);
     print(terminal, given.output, {
       table: (layout) =>
         [
           ...wrap(summary.join(' '), layout),
           ...(rows.length === 0 ? [] : ['', ...table(columns, rows, layout)]),
           ...(falseAlerts.length === 0 ? [] : ['', ...table(alertColumns, [...byNode.values()], layout)]),
+          '',
+          ...sizingLines(sizing, layout),
           '',
         ].join('\n'),
       ...dataFormats({
@@ -62,6 +67,7 @@ export function define(command: Command, context: CommandContext): void {
           from: new Date(fromMs).toISOString(),
           until: new Date(untilMs).toISOString(),
         })),
+        sizing: sizingDocument(sizing),
       }),
     });
   });

@@ -220,7 +220,8 @@ describe('the review of the demo cluster', () => {
   });
 
   test('has patches that spare CoreDNS and lower no limit, unless asked to', async () => {
-    const patches = (...flags: string[]) => reviewOutput(cluster, prometheus.url, ['--patch', narrowMargin, ...flags]);
+    const patches = (...flags: string[]) =>
+      reviewOutput(cluster, prometheus.url, ['--patch', narrowMargin, ...flags]);
     const careful = await patches('--raise-limits');
     const all = await patches('--limits', '--include-small');
     expect(careful).not.toMatch(/name: coredns|risk:/i);

@@ -1,15 +1,13 @@
 /** The scheduler's facts as plain data in a snapshot, for those who can't ask its source. */
-import type { Pod } from '../cluster/pod.ts';
 import {
   type Amounts,
   type KeptAmounts,
   type KeptPodScheduling,
-  type NodeScheduling,
   type PodScheduling,
   restrictionScheduling,
   type SchedulingFacts,
 } from '../cluster/scheduling.ts';
-import { valueAt } from '../foundation/maps.ts';
+import { groupBy, valueAt } from '../foundation/maps.ts';
 import type { RankedNode, Snapshot } from './snapshot.ts';
 
 export function withScheduling(snapshot: Snapshot, facts: SchedulingFacts): Snapshot {
@@ -28,25 +26,26 @@ export function withScheduling(snapshot: Snapshot, facts: SchedulingFacts): Snap
 
 /** All that these nodes of a snapshot know. */
 export function keptScheduling(nodes: readonly RankedNode[]): SchedulingFacts {
-  const ofNodes = new Map<RankedNode['node'], NodeScheduling>();
-  const ofPods = new Map<Pod, PodScheduling>();
+  if (nodes.every(({ scheduling }) => scheduling === undefined)) return restrictionScheduling;
+  const byName = groupBy(nodes, ({ node }) => node.name);
+  const find = (cluster: string | undefined, name: string): RankedNode | undefined =>
+    byName.get(name)?.find(({ node }) => node.cluster === cluster);
   const shared = new Map<KeptPodScheduling, PodScheduling>();
-  for (const { node, pods, scheduling } of nodes) {
-    if (scheduling === undefined) continue;
-    const { pods: keptPods, allocatable, ...rest } = scheduling;
-    ofNodes.set(node, { ...restrictionScheduling.ofNode(node), ...rest, allocatable: fromKept(allocatable) });
-    for (const [index, { pod }] of pods.entries()) {
-      const kept = keptPods[index] ?? {};
-      ofPods.set(
-        pod,
-        valueAt(shared, kept, () => ({ ...kept, requests: fromKept(kept.requests) })),
-      );
-    }
-  }
-  if (ofNodes.size === 0) return restrictionScheduling;
   return {
-    ofNode: (node) => ofNodes.get(node) ?? restrictionScheduling.ofNode(node),
-    ofPod: (pod) => ofPods.get(pod) ?? restrictionScheduling.ofPod(pod),
+    ofNode(node) {
+      const known = restrictionScheduling.ofNode(node);
+      const kept = find(node.cluster, node.name)?.scheduling;
+      if (kept === undefined) return known;
+      const { pods: _pods, allocatable, ...rest } = kept;
+      return { ...known, ...rest, allocatable: fromKept(allocatable) };
+    },
+    // Searching the few pods of a node is faster than building an index of all pods.
+    ofPod(pod) {
+      const node = find(pod.cluster, pod.node);
+      const kept = node?.scheduling?.pods[node.pods.findIndex((ranked) => ranked.pod === pod)];
+      if (kept === undefined) return restrictionScheduling.ofPod(pod);
+      return valueAt(shared, kept, () => ({ ...kept, requests: fromKept(kept.requests) }));
+    },
   };
 }
 

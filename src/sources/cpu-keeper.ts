@@ -1,4 +1,5 @@
 /** Adds CPU to the snapshots of the service, for its count of spare nodes. */
+
 import { joinKey } from '../cluster/keys.ts';
 import type { WorkloadRef } from '../cluster/pod.ts';
 import { type InputProblem, problem } from '../cluster/problem.ts';
@@ -7,6 +8,7 @@ import { nodesWithCpu, schedulingWithCpu } from '../cluster/scheduling-series.ts
 import { ownerText } from '../cluster/workload.ts';
 import { describeError } from '../foundation/errors.ts';
 import { valueAt } from '../foundation/maps.ts';
+import { finishInTurns, type Steps } from '../foundation/steps.ts';
 import type { Backend } from '../inputs/ask-in-parts.ts';
 import { hourMs } from '../inputs/hours.ts';
 import { collectCpu, collectNodeCpu } from '../inputs/scheduling-inputs.ts';
@@ -20,6 +22,7 @@ export type CpuKeeper = (snapshot: Snapshot) => Promise<Snapshot>;
 /** By `workloadText`. */
 type WorkloadCpu = ReadonlyMap<string, PodScheduling>;
 
+const podsAtOnce = 5_000;
 const retryMs = 600_000;
 
 /** Reads the requests of pods once an hour, and the CPU of nodes also when a node is added. */
@@ -37,7 +40,7 @@ export function createCpuKeeper(backend: Backend): CpuKeeper {
     askedNodes = new Set(names);
     if (question.timeMs >= nextAtMs) {
       const facts = schedulingWithCpu(await collectCpu(question));
-      workloads = largestRequests(snapshot, facts);
+      workloads = await finishInTurns(largestRequests(snapshot, facts));
       ofNode = facts.ofNode;
       nextAtMs = question.timeMs + hourMs;
       problems = [];
@@ -71,11 +74,12 @@ function failure(error: PrometheusError): InputProblem {
 }
 
 /** By workload, so that it also holds for pods that start later. Equal requests share one object. */
-function largestRequests({ nodes }: Snapshot, facts: SchedulingFacts): WorkloadCpu {
+function* largestRequests({ nodes }: Snapshot, facts: SchedulingFacts): Steps<WorkloadCpu> {
   const cpuOf = (known: PodScheduling | undefined): number => known?.requests?.get('cpu') ?? -1;
   const byAmount = new Map<number, PodScheduling>();
   const workloads = new Map<string, PodScheduling>();
-  for (const { pod } of nodes.flatMap(({ pods }) => pods)) {
+  for (const [index, { pod }] of nodes.flatMap(({ pods }) => pods).entries()) {
+    if (index % podsAtOnce === 0) yield;
     const key = ownerText(pod);
     const known = facts.ofPod(pod);
     if (cpuOf(known) > cpuOf(workloads.get(key)))

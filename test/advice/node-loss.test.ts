@@ -57,7 +57,8 @@ function replay(pods: readonly ReturnType<typeof podOf>[]) {
       free: after.reduce((free, one) => (one.node === name ? free - (one.requestBytes ?? 0) : free), 100),
     }));
     const [best] = rooms.sort((a, b) => b.free - a.free);
-    if (best === undefined || best.free < (pod.requestBytes ?? 0)) pending++;
+    // A pod without a request fits even on a node that is overcommitted.
+    if (best === undefined || Math.max(0, best.free) < (pod.requestBytes ?? 0)) pending++;
     else after.push({ ...pod, node: best.name });
   }
   return { nodes: clusterOf(after), pending };

@@ -248,6 +248,7 @@ describe('a remedy, applied to a generated cluster, has the stated effect', () =
 
 test('pod, evictions, protect and review name the same request', () =>
   forClusters(function* (_pods, snapshot, lossBytes) {
+    const patches = patchesOf(snapshot);
     for (const { name, newRequestBytes } of planProtection(snapshot, isChosen, lossBytes).changes) {
       if (newRequestBytes === undefined) continue;
       const named = everyPod(snapshot)
@@ -256,7 +257,7 @@ test('pod, evictions, protect and review name the same request', () =>
           mebibytesIn(requestAction(found, snapshot)?.command ?? '', /=(\d+)Mi/),
           findCounterfactuals(found.ranked, found.node, snapshot)[0]?.change.requestBytes,
           mebibytesIn(remediesOf(found, snapshot, lossBytes).join(), /request of (\d+)Mi/),
-          patchedRequest(patchesOf(snapshot), name),
+          patchedRequest(patches, name),
           snapshot.workloads.find(({ workload }) => workload.name === name)?.recommendedRequestBytes,
         ]);
       expect(new Set(named.filter(Boolean))).toEqual(new Set([newRequestBytes]));

@@ -81,7 +81,7 @@ export const suite: Suite = {
     const source = `--prometheus.url=${prometheusUrl} --kubernetes.pod-specs=true --kubelet.memory-threshold=${thresholdMib}Mi`;
     const review = await shell(
       cluster,
-      `${evictrank} review -n shop -n sized --patch --limits ${source} ${target}`,
+      `${evictrank} review -n shop -n sized --patch --limits --review.margin=50% ${source} ${target}`,
     );
     assert.equal(countPatches(review), shop.length + sized.length, review);
     assert.equal(countPatches(protection), shop.length, protection);

@@ -6,6 +6,7 @@ import { totalsOf } from '../advice/review/totals.ts';
 import { amountsOf } from '../advice/review/workload-amounts.ts';
 import { urgencyOf } from '../advice/review/workload-findings.ts';
 import { noFacts } from '../advice/review/workload-sizing.ts';
+import { kindMatcher } from '../cluster/workload-name.ts';
 import { sortBy } from '../foundation/sort.ts';
 import { spreadsheetText } from '../foundation/text.ts';
 import { limitToRaise } from '../ranking/limit-to-raise.ts';
@@ -78,7 +79,7 @@ export function workloadListOf(
       ({ summary: { workload } }) =>
         (cluster === undefined || workload.cluster === cluster) &&
         (namespace === undefined || workload.namespace === namespace) &&
-        (kind === undefined || workload.kind.toLowerCase() === kind.toLowerCase()),
+        (kind === undefined || kindMatcher(kind)(workload.kind)),
     )
     .map(({ summary, findings, amounts }) => ({
       ...rowOf(summary, snapshot),

@@ -66,6 +66,19 @@ test('lists the pods of a workload, and explains the closest to eviction', async
   expect(stdout.split('\n')[0]).toContain(pods[0]);
 });
 
+test('review takes the same spellings', async () => {
+  const { stdout } = await session.run(
+    'review',
+    'deploy/pricing',
+    '--kind',
+    'deploy',
+    '-o',
+    'csv',
+    ...history,
+  );
+  expect(stdout.trim().split('\n').slice(1)).toEqual([expect.stringContaining('Deployment,pricing')]);
+});
+
 test.each(['pod', 'pods'])('%s jobs/NAME explains a pod in a namespace called jobs', async (command) => {
   const own = clusterFiles(session, [
     { namespace: 'jobs', name: 'a', containers: [{ name: 'c' }], stats: using(1) },
@@ -79,6 +92,7 @@ test.each([
   [['--sort-by', 'cpu', ...files], 2, /Allowed choices are distance/],
   [['--sort-by', 'peak', ...files], 1, /peaks are unknown.*--prometheus.url/s],
   [['--peaks', '--signal', 'disk', ...files], 2, /only memory has peaks/],
+  [['ds/a', '--workload', 'b', ...files], 2, /two workloads/],
   [['sts/pricing', ...history], 1, /did you mean \S+\/Deployment\/pricing/],
 ])('fails with a remedy, case %#', async (args, status, message) => {
   expect(await session.run('pods', ...args)).toEqual({

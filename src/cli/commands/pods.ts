@@ -25,7 +25,7 @@ import { limitHelp } from '../views/nodes.ts';
 import { distanceHelp, podFormats, podRow } from '../views/pods.ts';
 import { nearLimitLines } from '../views/pressure.ts';
 import { pressurePodFormats } from '../views/pressure-pods.ts';
-import { namesWorkload, requireWorkload, workloadHelp } from '../workload-choice.ts';
+import { chosenWorkload, namesWorkload, requireWorkload, workloadHelp } from '../workload-choice.ts';
 import { explainPod } from './pod.ts';
 
 interface PodsOptions extends SourceOptions, TableOptions, Selection, SignalOptions {
@@ -68,7 +68,8 @@ async function listPods(
   given: PodsOptions,
   context: CommandContext,
 ): Promise<void> {
-  const { namespace, minPriority, workload = named, sortBy: order } = given;
+  const { namespace, minPriority, sortBy: order } = given;
+  const workload = chosenWorkload(named, given.workload);
   const labels = readSelector(given.selector);
   const signalOn = pressureChoice(given);
   // The sorted column is always shown.

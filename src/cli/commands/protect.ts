@@ -20,7 +20,7 @@ import { addSourceOptions, chooseSource, type SourceOptions } from '../source-op
 import { withClusterHead } from '../terminal/cluster-head.ts';
 import { dataFormats, findingFormats, type OutputOptions, outputOption, print } from '../terminal/output.ts';
 import { changeColumns, patchesText, protectionNotes } from '../views/protect.ts';
-import { requireWorkload, workloadHelp } from '../workload-choice.ts';
+import { chosenWorkload, requireWorkload, workloadHelp } from '../workload-choice.ts';
 
 interface ProtectOptions extends SourceOptions, OutputOptions, Selection {
   readonly workload?: string;
@@ -53,7 +53,8 @@ free by moving to other nodes. The simulator checks the result.`,
     'evictrank protect -n payments -o patch > patches.yaml',
   ]);
   command.action(async (named: string | undefined, given: ProtectOptions) => {
-    const { namespace, minPriority, workload = named, selector, loss } = given;
+    const { namespace, minPriority, selector, loss } = given;
+    const workload = chosenWorkload(named, given.workload);
     if ([namespace, minPriority, workload, selector].every((part) => part === undefined)) {
       throw new UsageError(
         'choose the pods to protect with --namespace, --workload, --selector or --min-priority',

@@ -1,6 +1,7 @@
 import { type Command, InvalidArgumentError, Option } from 'commander';
 import { reviewCapacity } from '../../advice/review/review.ts';
 import { workloadFindings } from '../../advice/review/workload-findings.ts';
+import { workloadMatcher } from '../../cluster/workload-name.ts';
 import { UsageError } from '../../foundation/errors.ts';
 import { isOfNow } from '../../sources/source.ts';
 import { addExamples, type CommandContext } from '../command-context.ts';
@@ -22,6 +23,7 @@ import {
   type SourceOptions,
 } from '../source-options.ts';
 import { dataFormats, type OutputOptions, outputOption, print } from '../terminal/output.ts';
+import { requireWorkload } from '../workload-choice.ts';
 
 interface ReviewOptions extends SourceOptions, OutputOptions, ChoiceOptions {
   readonly patch?: true;
@@ -35,6 +37,7 @@ interface ReviewOptions extends SourceOptions, OutputOptions, ChoiceOptions {
 export function define(command: Command, context: CommandContext): void {
   const findings = Object.keys(workloadFindings);
   command
+    .argument('[WORKLOAD...]', 'only these workloads, such as deploy/api')
     .addOption(outputOption('csv', 'markdown', 'html'))
     .option('--patch', 'print patches for kustomize')
     .option('--limits', 'also change limits if a new request needs it')
@@ -69,13 +72,18 @@ More options:
   --sort ${Object.keys(olderSortKeys).join('|')}
   --include-memory-autoscaled  also size workloads that are scaled on memory`,
   );
-  command.action(async (given: ReviewOptions) => {
+  command.action(async (names: readonly string[], given: ReviewOptions) => {
     const source = chooseSource(given, context.terminal.environment, { needsHistory: true });
     if (isOfNow(source)) throw new UsageError(noPrometheus);
-    const choice = choiceOf(given);
+    const choice = choiceOf({ ...given, workload: names });
     const { snapshot, facts } = await loadReview(source, context);
     const seen = [...workloadsIn(snapshot), ...facts.restingWorkloads.map(({ workload }) => workload)];
     for (const namespace of choice.namespaces) await requireNamespace(namespace, seen, source, context);
+    const resting = facts.restingWorkloads.map(({ workload }) => ({
+      namespace: workload.namespace,
+      workload,
+    }));
+    for (const name of names) if (!resting.some(workloadMatcher(name))) requireWorkload(snapshot, name);
     requireHistory(snapshot);
     const review = reviewCapacity(snapshot, facts, {
       margin: snapshot.requestMargin,

@@ -8,6 +8,7 @@ import {
 import { workloadFindings } from '../../advice/review/workload-findings.ts';
 import { sentences } from '../../advice/wording.ts';
 import type { WaitingPod } from '../../cluster/workload-facts.ts';
+import { kindMatcher, workloadMatcher } from '../../cluster/workload-name.ts';
 import { UsageError } from '../../foundation/errors.ts';
 import { sortBy } from '../../foundation/sort.ts';
 import { olderSortKeys } from './older-names.ts';
@@ -18,6 +19,7 @@ import { nameOf } from './text.ts';
 export interface ChoiceOptions {
   readonly namespace?: readonly string[];
   readonly kind?: readonly string[];
+  readonly workload?: readonly string[];
   readonly finding?: readonly string[];
   readonly sort?: SortKey;
   readonly top?: number;
@@ -40,6 +42,7 @@ export function choiceOf(given: ChoiceOptions): ReviewChoice {
   return {
     namespaces: [...new Set(given.namespace)],
     kinds: given.kind ?? [],
+    workloads: given.workload ?? [],
     findings,
     sort: given.sort ?? 'danger',
     top: given.top,
@@ -69,11 +72,14 @@ export function chooseWorkloads(
 ): ScopedReview {
   const isIn = (wanted: readonly string[], ...values: readonly string[]): boolean =>
     wanted.length === 0 || wanted.some((one) => values.includes(one));
-  const kinds = choice.kinds.map((kind) => kind.toLowerCase());
+  const kinds = choice.kinds.map(kindMatcher);
+  const { workloads: names = [] } = choice;
+  const named = names.map(workloadMatcher);
   const chosen = review.workloads.filter(
     ({ workload, findings }) =>
       isIn(choice.namespaces, workload.namespace) &&
-      isIn(kinds, workload.kind.toLowerCase()) &&
+      (kinds.length === 0 || kinds.some((isKind) => isKind(workload.kind))) &&
+      (named.length === 0 || named.some((isNamed) => isNamed({ namespace: workload.namespace, workload }))) &&
       isIn(choice.findings, ...findings.map(({ id }) => id)),
   );
   const workloads = sortBy(sortBy(chosen, nameOf), sortKeys[choice.sort], { isDescending: true });
@@ -86,11 +92,17 @@ export function chooseWorkloads(
     matching: workloads,
     workloads: parts.flatMap((part) => part.slice(0, choice.top)),
   };
-  if ([...choice.namespaces, ...kinds, ...choice.findings].length === 0) return selection;
+  if ([...choice.namespaces, ...kinds, ...names, ...choice.findings].length === 0) return selection;
   const nodes = review.nodes.map((node) => ({ ...node, findings: [] }));
-  const filters = { namespaces: choice.namespaces, kinds: choice.kinds, findings: choice.findings };
+  const filters = {
+    namespaces: choice.namespaces,
+    kinds: choice.kinds,
+    findings: choice.findings,
+    ...(names.length > 0 && { workloads: names }),
+  };
   const ownPods = waitingPods.filter(({ namespace }) => choice.namespaces.includes(namespace));
-  const findings = kinds.length + choice.findings.length === 0 ? pendingFindings(review, ownPods) : [];
+  const findings =
+    kinds.length + names.length + choice.findings.length === 0 ? pendingFindings(review, ownPods) : [];
   const classes = new Set(chosen.flatMap(({ pods }) => pods.map(({ pod }) => pod.priorityClass)));
   const findingGaps = sentences(
     unmappedClassesGap(review.unmappedClasses.filter((name) => classes.has(name))),

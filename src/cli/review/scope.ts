@@ -8,6 +8,7 @@ export interface ReviewFilters {
   readonly namespaces: readonly string[];
   readonly kinds: readonly string[];
   readonly findings: readonly string[];
+  readonly workloads?: readonly string[];
 }
 
 /** A review, and what its report is about. */
@@ -21,7 +22,12 @@ export interface ScopedReview extends Review {
 /** Such as `namespace shop, kind Job`; undefined for the whole cluster. */
 export function scopeText({ filters }: ScopedReview): string | undefined {
   if (filters === undefined) return undefined;
-  return Object.entries({ namespace: filters.namespaces, kind: filters.kinds, finding: filters.findings })
+  return Object.entries({
+    namespace: filters.namespaces,
+    kind: filters.kinds,
+    workload: filters.workloads ?? [],
+    finding: filters.findings,
+  })
     .filter(([, names]) => names.length > 0)
     .map(([noun, names]) => `${noun}${names.length > 1 ? 's' : ''} ${enumerate(names, names.length)}`)
     .join(', ');

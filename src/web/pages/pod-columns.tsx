@@ -72,9 +72,9 @@ export const listColumns: readonly Column<ListedPod>[] = [
     order: 'time_over_request',
     cell: ({ timeOverRequestRatio }) => percentCell(timeOverRequestRatio, 0),
   },
-  { ...columns.qosClass, width: '92px' },
-  { ...columns.group, width: '126px' },
-  { ...columns.priority, width: '70px' },
+  { ...columns.qosClass, width: '94px' },
+  { ...columns.group, width: '122px' },
+  { ...columns.priority, width: '78px' },
   { ...columns.rank, label: 'Rank', width: '48px' },
   {
     ...columns.rank,
@@ -83,8 +83,8 @@ export const listColumns: readonly Column<ListedPod>[] = [
     order: 'peak_rank',
     cell: ({ peakRank, peakTied }) => rankCell(peakRank, peakTied),
   },
-  { ...columns.distance, width: '122px' },
-  { label: 'Node', width: '104px', order: 'node', cell: (row) => <NodeLink {...row} /> },
+  { ...columns.distance, width: '112px' },
+  { label: 'Node', width: '108px', order: 'node', cell: (row) => <NodeLink {...row} /> },
 ];
 
 const overClass = 'toned tone-exceeds_request';

@@ -37,7 +37,7 @@ export function PodsPage({ address }: { readonly address: Address }) {
       <ClosestPod {...(given('min_priority') && { minPriority: Number(given('min_priority')) })} />
       <div class="toolbar">
         <SearchField
-          label="Search namespace/name or deploy/name"
+          label="Search name or deploy/name"
           value={given('search')}
           onChange={(text) => set('search', text)}
         />

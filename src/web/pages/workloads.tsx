@@ -1,6 +1,7 @@
 import { aboveLimitText, totalsOf } from '../../advice/review/totals.ts';
 import { count } from '../../advice/wording.ts';
 import type { WorkloadList, WorkloadRow } from '../../answers/workloads.ts';
+import { kindMatcher, searchMatcher } from '../../cluster/workload-name.ts';
 import { formatMebibytes } from '../../foundation/byte-text.ts';
 import { groupBy } from '../../foundation/maps.ts';
 import { compareText } from '../../foundation/text.ts';
@@ -29,10 +30,18 @@ export function WorkloadsPage({ address }: { readonly address: Address }) {
 function Workloads({ list, address }: { readonly list: WorkloadList; readonly address: Address }) {
   const given = (name: string) => address.parameters.get(name) ?? '';
   const [search, namespace, kind] = [given('search'), given('namespace'), given('kind')];
+  const isKind = kindMatcher(kind);
+  const isFound = searchMatcher(search);
   const rows = list.workloads
     .filter((row) => namespace === '' || row.namespace === namespace)
-    .filter((row) => kind === '' || row.workloadKind === kind)
-    .filter((row) => `${row.namespace}/${row.workload}`.toLowerCase().includes(search.trim().toLowerCase()));
+    .filter((row) => kind === '' || isKind(row.workloadKind))
+    .filter((row) =>
+      isFound({
+        namespace: row.namespace,
+        name: row.workload,
+        workload: { kind: row.workloadKind, name: row.workload },
+      }),
+    );
   return (
     <>
       <UnknownNamespace address={address} workloads={list.workloads} />
@@ -40,7 +49,7 @@ function Workloads({ list, address }: { readonly list: WorkloadList; readonly ad
       {rows.length > 0 && <Totals rows={rows} />}
       <div class="toolbar">
         <SearchField
-          label="Search namespace/name"
+          label="Search name or deploy/name"
           value={search}
           onChange={(text) => replaceParameters(address, { search: text })}
         />

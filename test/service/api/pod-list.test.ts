@@ -79,6 +79,8 @@ describe('GET /api/v1/pods', () => {
       .body as PodList;
     expect(pods.map(({ pod }) => pod)).toEqual(['p0', 'p2']);
     expect(known.map(({ priority }) => priority)).toEqual([100]);
+    for (const query of ['workload=deploy/w1', 'search=deployment.apps/w1'])
+      expect((await api.get(`/api/v1/pods?${query}`)).body).toMatchObject({ total: 2 });
     const all = (await api.get('/api/v1/pods?sort=-priority')).body as PodList;
     expect(all.pods.map(({ pod }) => pod)).toEqual(['p1', 'p0', 'p2', 'p3']);
     expect(all.priorities.map(({ priority }) => priority)).toEqual([5000, 100, -5]);

@@ -10,7 +10,7 @@ import { readEndings } from '../sources/endings.ts';
 import { findPastEnding } from '../sources/past-ending.ts';
 import type { Loaded, Source, SourceOfNow } from '../sources/source.ts';
 import type { CommandContext } from './command-context.ts';
-import { requireNamespace } from './known-namespace.ts';
+import { suggestNamespace } from './known-namespace.ts';
 import { sourceContext } from './load-source.ts';
 import { withBackend } from './prometheus-source.ts';
 import { noSummary } from './source-options.ts';
@@ -43,7 +43,7 @@ export async function evictionsFromObjects(
   );
   for (const gap of gaps) context.note(gap);
   if (name === undefined) {
-    await requireNamespace(namespace, [...endings, ...active], source, context);
+    await suggestNamespace(namespace, [...endings, ...active], source, context);
     context.note(limit);
     return endingListFormats(recent, [...gaps, limit]);
   }

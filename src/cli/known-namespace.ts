@@ -1,6 +1,6 @@
 import { nearestName } from '../advice/nearest-name.ts';
 import { enumerate } from '../advice/wording.ts';
-import { NotFoundError } from '../foundation/errors.ts';
+import { describeError, NotFoundError } from '../foundation/errors.ts';
 import { compareText } from '../foundation/text.ts';
 import type { Snapshot } from '../ranking/snapshot.ts';
 import { readNamespaces } from '../sources/namespaces.ts';
@@ -31,12 +31,24 @@ export async function requireNamespace(
   const names = [...new Set(listed)].sort(compareText);
   if (names.length === 0 || names.includes(wanted)) return;
   const nearest = nearestName(wanted, names);
-  throw new NotFoundError(
-    isServer ? `namespace ${wanted} not found` : `no pods found in namespace ${wanted}`,
-    {
-      remedy: nearest === undefined ? `known namespaces: ${enumerate(names)}` : `did you mean ${nearest}?`,
-    },
-  );
+  throw new NotFoundError(`namespace ${wanted} not found${isServer ? '' : ' in the given files'}`, {
+    remedy: nearest === undefined ? `known namespaces: ${enumerate(names)}` : `did you mean ${nearest}?`,
+  });
+}
+
+/** The same as a note, for lists. As with `kubectl get`, scripts expect an empty list and exit code 0. */
+export async function suggestNamespace(
+  wanted: string | undefined,
+  seen: readonly Namespaced[],
+  source: Source,
+  context: CommandContext,
+): Promise<void> {
+  try {
+    await requireNamespace(wanted, seen, source, context);
+  } catch (error) {
+    if (!(error instanceof NotFoundError)) throw error;
+    context.note(describeError(error));
+  }
 }
 
 export function workloadsIn({ workloads }: Snapshot): readonly Namespaced[] {

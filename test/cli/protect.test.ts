@@ -69,7 +69,7 @@ test('protect stops at a limit that covers the usage, as pod does', async () => 
 
 test.each([
   ['without a selection', [], 2, /choose the pods to protect/],
-  ['for pods that do not exist', ['-n', 'nowhere'], 1, /no pods found in namespace nowhere/],
+  ['for pods that do not exist', ['-n', 'nowhere'], 1, /namespace nowhere not found/],
   [
     'for labels that no pod has',
     ['-l', 'app=payments'],

@@ -16,7 +16,7 @@ import { refreshParts } from '../../sources/prometheus.ts';
 import type { PrometheusSource } from '../../sources/source.ts';
 import { addExamples, type CommandContext } from '../command-context.ts';
 import { answerEvictions } from '../eviction-sources.ts';
-import { requireNamespace } from '../known-namespace.ts';
+import { suggestNamespace } from '../known-namespace.ts';
 import { withBackend } from '../prometheus-source.ts';
 import { addSourceOptions, chooseSource, type SourceOptions } from '../source-options.ts';
 import { withClusterHead } from '../terminal/cluster-head.ts';
@@ -69,7 +69,7 @@ export function define(command: Command, context: CommandContext): void {
         const history = await findEvictionHistory(backend, { sinceMs, nowMs });
         const { evictions } = history;
         if (name === undefined) {
-          await requireNamespace(namespace, evictions, source, context);
+          await suggestNamespace(namespace, evictions, source, context);
           const list = written<EvictionList>(evictionListOf(history, { namespace }));
           list.caveats.forEach(note);
           return evictionListFormats(list);

@@ -13,7 +13,7 @@ import { readSelector } from '../../kubernetes/label-selector.ts';
 import { type FoundPod, isHistoryKnown, type RankedNode, type Snapshot } from '../../ranking/snapshot.ts';
 import { worstSignal } from '../../ranking/worst-signal.ts';
 import { addExamples, type CommandContext } from '../command-context.ts';
-import { requireNamespace, workloadsIn } from '../known-namespace.ts';
+import { suggestNamespace, workloadsIn } from '../known-namespace.ts';
 import { load, noteProblems, requireHistory } from '../load-source.ts';
 import { labelFilter, objectLabels } from '../pod-labels.ts';
 import { type PodOrder, sortOption, sortPods, sortPressureRows } from '../pod-order.ts';
@@ -83,7 +83,7 @@ async function listPods(
   const { snapshot } = loaded;
   if (named !== undefined && namespace === undefined && !namesWorkload(snapshot, named))
     return explainPod(named, given, context);
-  await requireNamespace(namespace, workloadsIn(snapshot), source, context);
+  await suggestNamespace(namespace, workloadsIn(snapshot), source, context);
   if (workload !== undefined) requireWorkload(snapshot, workload, namespace);
   const withHistory = showsHistory(peaks, snapshot, context);
 

@@ -6,7 +6,7 @@ import { clusterField } from '../../answers/schema.ts';
 import { fullName } from '../../cluster/names.ts';
 import { noteAssumedThreshold } from '../assumed-threshold.ts';
 import { addExamples, bareName, type CommandContext, chooseNodes, choosePod } from '../command-context.ts';
-import { requireNamespace, workloadsIn } from '../known-namespace.ts';
+import { suggestNamespace, workloadsIn } from '../known-namespace.ts';
 import { load, noteProblems } from '../load-source.ts';
 import { requireUsageOnly, simulatePressure } from '../pressure-simulation.ts';
 import { addSelection, noteNamespace, type Selection } from '../selection.ts';
@@ -65,7 +65,7 @@ With --signal, QUANTITY is disk space, inodes or processes, and the order of the
     const [changed] = scenario.pods ?? [];
     const podName = changed && `${changed.namespace}/${changed.pod}`;
     const { snapshot } = await load(source, context, { scope: { node: name, pod: podName } });
-    await requireNamespace(given.namespace, workloadsIn(snapshot), source, context);
+    await suggestNamespace(given.namespace, workloadsIn(snapshot), source, context);
     const nodes =
       podName === undefined || name !== undefined
         ? chooseNodes(snapshot, name)

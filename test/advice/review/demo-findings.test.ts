@@ -133,7 +133,9 @@ describe('the review of the demo cluster', () => {
       'shpo',
     );
     session.end();
-    expect(answer).toMatchObject({ status: 1, stdout: '' });
+    expect(answer).toMatchObject(
+      /^(review|protect)/.test(command) ? { status: 1, stdout: '' } : { status: 0 },
+    );
     expect(answer.stderr).toMatch(/namespace shpo not found.*did you mean shop\?/s);
   });
 

@@ -6,6 +6,7 @@ import {
   type ValueMapping,
 } from '@grafana/grafana-foundation-sdk/dashboard';
 import { groupNames } from '../../src/advice/wording.ts';
+import { tightRatio } from '../../src/ranking/signal-state.ts';
 
 /** The colors of the page (src/web/styles/colors.css), with the same meanings. A number or word always says the same. */
 export const colors = {
@@ -68,7 +69,7 @@ const levels = {
   headroomShare: [
     [null, colors.bad],
     [0.0001, colors.warning],
-    [0.1, colors.good],
+    [tightRatio, colors.good],
   ],
   noneIsGood: [
     [null, colors.good],

@@ -2,6 +2,7 @@
 import type { Pod } from '../cluster/pod.ts';
 import { add, type Headroom, nearestThreshold, subtract } from '../kubelet/headroom.ts';
 import { isEvictionOff } from './memory-eviction.ts';
+import { isHeadroomUpperBound } from './signal-state.ts';
 import type { RankedNode } from './snapshot.ts';
 
 /** Memory of a node at another time, or the highest values of a period. */
@@ -54,7 +55,7 @@ export function summarizeDays(ranked: RankedNode, peaks: readonly NodeUsage[]): 
     daysWithData: known.length,
     daysAtThreshold: known.filter(({ isReached }) => isReached).length,
     lowestHeadroomBytes: Math.min(...known.map(({ bytes }) => bytes)),
-    isUpperBound: known.some(({ isUpperBound }) => isUpperBound),
+    isUpperBound: isHeadroomUpperBound(ranked) || known.some(({ isUpperBound }) => isUpperBound),
   };
 }
 

@@ -49,8 +49,10 @@ export function createNodeDaysKeeper(windowMs: number, budgetMs = Number.POSITIV
       if (failure !== undefined && Math.abs(timeMs - failure.atMs) < followMs) throw failure.error;
       const starts = startsAt(timeMs);
       for (const startMs of days.keys()) if (!starts.includes(startMs)) days.delete(startMs);
-      const deadlineMs = performance.now() + budgetMs;
       try {
+        // Outside the budget, so that a slow backend still gets to the past days.
+        await readDay(starts[0] as number, question);
+        const deadlineMs = performance.now() + budgetMs;
         for (const startMs of starts) if (performance.now() < deadlineMs) await readDay(startMs, question);
       } catch (error) {
         failure = { error, atMs: timeMs };

@@ -84,6 +84,7 @@ const nodePanels = [
       'Headroom %': { expr: `${headroom} / ${allocatable}`, unit: 'percentunit', level: 'headroomShare' },
       Namespace: { label: 'namespace' },
       'Next pod': { label: 'pod', links: links.nextPod },
+      'Near eviction': { expr: nodeValue(metrics.nodeNearEviction, inClusters), shown: yesIsBad },
       'Requests %': {
         expr: `${nodeValue(metrics.nodeMemoryRequests, inClusters)} / ${allocatable}`,
         unit: 'percentunit',

@@ -103,9 +103,9 @@ export function aheadBy({ decidedBy }: Pick<PodRow, 'decidedBy'>) {
 }
 
 /** How much more memory the node's pods can use before this one is evicted. */
-function EvictedAfter({ group, distanceBytes, distanceAtMostBytes }: PodRow) {
+function EvictedAfter({ group, distanceBytes, distanceAtMostBytes, at }: PodRow) {
   if (group === 'protected') return <>never</>;
-  if (distanceBytes === 0) return <>now</>;
+  if (distanceBytes === 0) return <>{at ? 'at once' : 'now'}</>;
   if (distanceBytes === null && distanceAtMostBytes === null) return <Unknown />;
   return (
     <>

@@ -128,7 +128,7 @@ describe('on a running cluster', () => {
       const kind = pathname.split('/').at(-1) ?? '';
       if (denied.test(pathname)) return sendJson(response, {}, 403);
       if (kind === 'version') return sendJson(response, {});
-      if (kind === 'jobs' || kind === 'priorityclasses') return sendJson(response, { items: [] });
+      if (['jobs', 'priorityclasses', 'services'].includes(kind)) return sendJson(response, { items: [] });
       if (pathname.includes('/proxy/')) return sendJson(response, recordedJson(`disk/after/${kind}.json`));
       const fields = [...new URLSearchParams(searchParams.get('fieldSelector')?.replaceAll(',', '&'))];
       const items = itemsOf('disk', kind).filter((item) =>

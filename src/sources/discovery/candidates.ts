@@ -52,7 +52,7 @@ const otherComponent =
   /exporter|alertmanager|pushgateway|operator|agent|adapter|state-metrics|sidecar|kubelet/;
 const otherPort = /grpc|reloader/;
 const webPort = /^(?:https?|web)(?:-|$)/;
-const monitoringNamespace = /monitor|observab|prometheus|thanos|mimir|victoria/;
+const monitoringNamespace = /monitor|observability|prometheus|thanos|mimir|victoria/;
 
 function componentOf(labels: Service['labels']): string | undefined {
   return labels['app.kubernetes.io/component'] ?? labels.component;

@@ -75,7 +75,7 @@ async function listPods(
   // The sorted column is always shown.
   const output = given.output === 'table' && order?.isWide ? 'wide' : given.output;
   const peaks = peakDemand(given);
-  const source = chooseSource(given, context.terminal.environment);
+  const source = chooseSource(given, context.terminal.environment, { needsHistory: peaks === 'required' });
   const loaded = await load(source, context, {
     scope: { pod: namespace && `${namespace}/` },
     needsWindow: peaks !== 'none',
@@ -127,7 +127,10 @@ function showsHistory(demand: PeakDemand, snapshot: Snapshot, { note }: CommandC
   if (demand === 'none') return false;
   if (demand === 'required') requireHistory(snapshot);
   const isKnown = isHistoryKnown(snapshot.windowCoverageRatio);
-  if (!isKnown) note('peaks are omitted because the history is unknown (it needs --prometheus.url)');
+  if (!isKnown)
+    note(
+      'peaks are omitted because the history is unknown (it needs --prometheus.url or --prometheus.service)',
+    );
   return isKnown;
 }
 

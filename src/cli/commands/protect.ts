@@ -89,7 +89,8 @@ free by moving to other nodes. The simulator checks the result.`,
 /** A running cluster and files have containers and labels, but not the CPU of nodes. */
 async function loadFacts(source: Source, context: CommandContext) {
   if (!isOfNow(source)) return { ...(await loadReview(source, context)), labelsOf: undefined };
-  const { snapshot, kubernetes } = await load(source, context);
+  const { snapshot, kubernetes, fallback } = await load(source, context);
+  if (fallback !== undefined) return { ...(await loadReview(fallback, context)), labelsOf: undefined };
   const resources = [...(kubernetes?.resources.values() ?? [])].flat();
   const specs = new Map(resources.map((one) => [one.pod, measuredSpec(one)]));
   const facts: ReviewFacts = { ...noFacts, specOf: (pod) => specs.get(pod) };

@@ -81,6 +81,8 @@ const NEAR_LIMIT_RATIO = 0.5;
 const PLATEAU_RATIO = 0.9;
 /** Peaks are stable if the highest exceeds that of a typical day by at most this share of the margin. */
 const STABLE_SHARE_OF_MARGIN = 0.2;
+/** A request this far above stable peaks is not raised to the automatic margin. */
+const LEAST_KEPT_MARGIN = 0.2;
 
 /** Less than a day is enough to raise a request, but not to lower it: the workload may need more at night. */
 export function coversDay(hourly: HourlyPeaks | undefined): boolean {
@@ -106,6 +108,7 @@ export const requestSetters = {
   init_container: 'init container',
   limit: 'its limit',
   one_spike: 'without one spike',
+  current_request: 'unchanged',
 } as const;
 
 export const confidences = ['high', 'medium', 'low'] as const;
@@ -164,6 +167,8 @@ export function recommendRequest(facts: SizingFacts): Recommendation {
   if (hourly === undefined) return { requestBytes: undefined, confidence: undefined, abstention: 'no_data' };
   const margin = marginOf(facts, hourly);
   const needed = neededRequest(facts, hourly, margin);
+  const kept = needed.setBy === undefined ? keptRequest(facts, hourly, needed.bytes) : undefined;
+  if (kept !== undefined) return kept;
   const highest = [
     needed,
     { setBy: 'minimum', bytes: MINIMUM_REQUEST_BYTES } as const,
@@ -175,6 +180,35 @@ export function recommendRequest(facts: SizingFacts): Recommendation {
     margin,
     setBy: highest.setBy,
     confidence: confidenceOf(facts, hourly),
+    abstention: undefined,
+  };
+}
+
+/**
+ * The automatic margin is generous to small pods. Raising all their requests would cost nodes, so one that would itself be
+ * recommended with high confidence stays.
+ */
+function keptRequest(
+  facts: SizingFacts,
+  hourly: HourlyPeaks,
+  wantedBytes: number,
+): Recommendation | undefined {
+  const { requestBytes = 0, initNeedBytes = 0 } = facts;
+  if (facts.margin !== 'auto' || wasKilled(facts) || requestBytes >= wantedBytes) return undefined;
+  const leastBytes = Math.max(
+    withMargin(hourly.peakBytes, LEAST_KEPT_MARGIN),
+    MINIMUM_REQUEST_BYTES,
+    initNeedBytes,
+  );
+  const margin = requestBytes / hourly.peakBytes - 1;
+  const confidence = confidenceOf({ ...facts, margin }, hourly);
+  if (requestBytes < leastBytes || confidence !== 'high') return undefined;
+  return {
+    requestBytes,
+    neededBytes: requestBytes,
+    margin,
+    setBy: 'current_request',
+    confidence,
     abstention: undefined,
   };
 }

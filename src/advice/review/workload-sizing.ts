@@ -145,7 +145,7 @@ interface PodNeed {
   readonly observedHours: number;
   readonly changesLimits: boolean;
   readonly onlyRaisesLimits?: boolean | undefined;
-  /** If it is `limit`, each container requests as much as its limit. */
+  /** If it is `limit`, each container requests as much as its limit. If it is `current_request`, none changes. */
   readonly setBy?: string | undefined;
 }
 
@@ -227,9 +227,11 @@ export function sizeContainers(
     const { peakBytes, p99Bytes, p95Bytes } = one.peaks ?? {};
     const share = sum === 0 ? 1 / running.length : (weights[index] ?? 0) / sum;
     const ownShareBytes = ownBytes && Math.max(roundUp(ownBytes * share), roundUp(1));
-    const sharedBytes = (need?.setBy === 'limit' ? limitBytes : undefined) ?? ownShareBytes;
+    const isKept = need?.setBy === 'current_request';
+    const newBytes = (need?.setBy === 'limit' ? limitBytes : undefined) ?? ownShareBytes;
+    const sharedBytes = isKept ? requestBytes : newBytes;
     const limit = limitFor(sharedBytes, requestBytes, limitBytes);
-    const movesLimit = need?.changesLimits === true;
+    const movesLimit = need?.changesLimits === true && !isKept;
     const mayLowerLimit = isKnown(one) && need?.onlyRaisesLimits !== true;
     const isLimitHeld =
       limit !== undefined &&

@@ -93,6 +93,36 @@ describe('the containers of a pod', () => {
     );
   });
 
+  describe('of a database with a small sidecar', () => {
+    const sized = (name: string, bytes: number) => ({ name, requests: memory(bytes), limits: memory(bytes) });
+    const spec: PodSpec = {
+      containers: [sized('db', mi(70_000)), sized('proxy', mi(40))],
+      initContainers: [],
+    };
+    const hours = new Map([
+      ['db', [mi(60_000)]],
+      ['proxy', [mi(30)]],
+    ]);
+    const need = {
+      neededBytes: mi(64_489),
+      margin: 0.074,
+      containerMargin: 'auto',
+      observedHours: 1,
+      changesLimits: true,
+    } as const;
+
+    test('get limits with the margin for their own size', () => {
+      expect(sizeContainers(spec, hours, need)[1]?.recommendedLimitBytes).toBe(mi(45));
+    });
+
+    test('do not change if the request of the pod stays', () => {
+      expect(sizeContainers(spec, hours, { ...need, setBy: 'current_request' })).toMatchObject([
+        { recommendedRequestBytes: mi(70_000), recommendedLimitBytes: undefined, isLimitHeld: false },
+        { recommendedRequestBytes: mi(40), recommendedLimitBytes: undefined, isLimitHeld: false },
+      ]);
+    });
+  });
+
   test('share the need by request if a peak is unknown', () => {
     const spec: PodSpec = {
       containers: [

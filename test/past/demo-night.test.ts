@@ -121,7 +121,11 @@ describe('the evictions of the demo', () => {
   });
 
   it('get no request or priority that the rest of the incident defeats', async () => {
-    const { remedies, replay } = await json<PastEviction>('evictions', 'search/reindex');
+    const { remedies, replay } = await json<PastEviction>(
+      'evictions',
+      'search/reindex',
+      '--review.margin=15%',
+    );
     // The leak continued for 24 minutes, at 40Mi a minute.
     expect(remedies).toEqual([expect.stringMatching(/^(9|10)\d\dMi less memory used by system services/)]);
     expect(replay[0]).toMatch(/^A request that covers its usage was not enough/);

@@ -76,7 +76,7 @@ function exposureNotes(
   return sentences(
     changeBytes < 0 &&
       length > 0 &&
-      `risk: the simulated loss evicts ${length} of its pods that would survive it today`,
+      `eviction order: the simulated loss evicts ${length} of its pods that would survive it today`,
   );
 }
 

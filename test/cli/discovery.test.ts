@@ -155,6 +155,7 @@ describe('with nothing but a kubeconfig', () => {
     [['review'], /db-0/],
     [['node', 'n1', '--at=-30s'], /threshold 321 MiB[\s\S]*shop\/db-0 +1234 .* 300Mi/],
     [['node', '--basis=peak'], /shop\/db-0 +1234 .* 300Mi/],
+    [['pods', '--peaks'], /PEAK[\s\S]*shop\/db-0/],
     [['backtest', '--since=1h'], /^0 of 0 pods/],
     [['evictions', '--since=1h', '-o', 'json'], /"evictions": ?\[\]/],
     [['check', '--prometheus.service=auto'], /^1 running pod on 1 node(?![\s\S]*--priority-classes)/],
@@ -197,6 +198,21 @@ describe('with nothing but a kubeconfig', () => {
     expect(stdout).not.toContain('snapshot');
     expect(status).toBe(0);
     expect(requests.filter(({ path }) => path?.startsWith('/api/v1/services'))).toHaveLength(1);
+  });
+
+  it('searches the history for an eviction that pods and events do not show', async () => {
+    const { run } = await startCluster([stores.stack]);
+    const { stderr, status } = await run('evictions', 'shop/gone', '--since=1h');
+    expect(stderr).toMatch(/using Prometheus.*\n.*shop\/gone/);
+    expect(status).toBe(1);
+  });
+
+  it('plans from the Prometheus if the kubelets are denied', async () => {
+    const { run } = await startCluster([stores.stack], { denied: /nodes\/n1\/proxy/ });
+    const words = ['protect', '-n', 'shop', '--loss=4Gi', '-o', 'patch'];
+    const { stdout } = await run(...words, '--prometheus.service=auto');
+    expect(stdout).toContain('db-0');
+    expect(await run(...words)).toMatchObject({ status: 0, stdout });
   });
 
   const many = Array.from({ length: 15 }, (_, i) => service(`p${i}`, { app: 'prometheus' }, { web: 9090 }));

@@ -81,7 +81,8 @@ const nodePanels = [
     columns: {
       Node: { label: 'node', links: links.node },
       Headroom: { expr: headroom, unit: 'bytes', level: 'headroom' },
-      'Headroom %': { expr: `${headroom} / ${allocatable}`, unit: 'percentunit', level: 'headroomShare' },
+      'Headroom %': { expr: `${headroom} / ${allocatable}`, unit: 'percentunit' },
+      'Near eviction': { expr: nodeValue(metrics.nodeNearEviction, inClusters), shown: yesIsBad },
       Namespace: { label: 'namespace' },
       'Next pod': { label: 'pod', links: links.nextPod },
       'Near eviction': { expr: nodeValue(metrics.nodeNearEviction, inClusters), shown: yesIsBad },

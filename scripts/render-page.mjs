@@ -47,6 +47,7 @@ async function takePictures(url) {
       const failures = [];
       page.on('response', (response) => response.status() >= 400 && failures.push(response.url()));
       await page.goto(new URL(`#/${view}`, url).href, { waitUntil: 'networkidle' });
+      // Also waits for the retry after a timeout.
       await page.waitForFunction(() =>
         /^(?!.*Loading).+/s.test(document.querySelector('main')?.textContent ?? ''),
       );

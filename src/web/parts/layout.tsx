@@ -104,6 +104,9 @@ export function Absent({ error, what }: { readonly error: Error | undefined; rea
       </p>
     );
   }
+  if (error.name === 'TimeoutError') {
+    return <Notice tone="failed">Loading {what} timed out. The page retries after the next refresh.</Notice>;
+  }
   // If the service does not respond or has no data yet, the notice at the top says so.
   if (!(error instanceof ProblemError) || error.problem.status === 503) return null;
   const { status, title, detail } = error.problem;

@@ -97,6 +97,16 @@ describe('the structure', () => {
     expect(strayUsers(imports)).toEqual([]);
   });
 
+  it('loads the libraries of logins only on demand', () => {
+    const vendor = /^(@aws-sdk|@smithy|@azure|google-auth-library)/;
+    const users = new Set(imports.filter(({ target }) => vendor.test(target)).map(({ file }) => file));
+    const loaders = imports.filter(({ file, target }) => users.has(join(dirname(file), target)));
+    expect(loaders).toHaveLength(3);
+    for (const { file, target } of loaders) {
+      expect(readFileSync(file, 'utf8')).toContain(`() => import('${target}')`);
+    }
+  });
+
   it('keeps clocks and I/O out of the pure folders', () => {
     const pure = files.filter((file) => pureFolders.includes(folderOf(file)));
     expect(waysToEffects(pure, (file) => readFileSync(file, 'utf8'))).toEqual([]);

@@ -26,6 +26,11 @@ function knownToAll({ workload, node, now, explanation }: PodExplanation) {
   return { workload, node, now, why: explanation.now, distance: explanation.distance, changes };
 }
 
+function withoutHistory(row: object) {
+  const ofHistory = /^(peak.+|timeOverRequestRatio|growth|history|firstAtPeaks)$/;
+  return Object.fromEntries(Object.entries(row).filter(([field]) => !ofHistory.test(field)));
+}
+
 describe.skipIf(missingBuild())(`one cluster from every source${missingBuild()}`, () => {
   const flags = {} as Record<Source, readonly string[]>;
   let session: Session;
@@ -108,19 +113,24 @@ describe.skipIf(missingBuild())(`one cluster from every source${missingBuild()}`
         'allocatableMemory.available',
       ]);
       // This command reads no history.
-      const current = nodes.map(({ peakBytes: _peak, ...node }) => node);
+      const current = nodes.map(withoutHistory);
       expect(await run(source, 'nodes -o json')).toMatchObject({ nodes: current });
     });
 
     it.each(['n1', 'n2'])('on order and actions of %s', async (name) => {
       const { nodes } = await run(source, `node ${name} -o json`);
-      expect([await api(`nodes/${name}`)]).toMatchObject(nodes);
+      expect([await api(`nodes/${name}`)]).toMatchObject(
+        // The API has the cause in another answer.
+        nodes.map(({ cause: _cause, ...node }: Record<string, unknown>) =>
+          source.endsWith('series') ? node : withoutHistory(node),
+        ),
+      );
     });
 
     it('on chosen pods', async () => {
       const { pods } = await api<PodList>('pods?namespace=ops&min_priority=1000&sort=distance');
       expect(await run(source, 'pods -n ops --min-priority 1000 -o json')).toMatchObject({
-        pods: pods.map(({ priorityClass: _class, ...pod }) => pod),
+        pods: pods.map(({ priorityClass: _class, ...pod }) => withoutHistory(pod)),
       });
     });
 

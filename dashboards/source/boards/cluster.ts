@@ -85,7 +85,6 @@ const nodePanels = [
       'Near eviction': { expr: nodeValue(metrics.nodeNearEviction, inClusters), shown: yesIsBad },
       Namespace: { label: 'namespace' },
       'Next pod': { label: 'pod', links: links.nextPod },
-      'Near eviction': { expr: nodeValue(metrics.nodeNearEviction, inClusters), shown: yesIsBad },
       'Requests %': {
         expr: `${nodeValue(metrics.nodeMemoryRequests, inClusters)} / ${allocatable}`,
         unit: 'percentunit',

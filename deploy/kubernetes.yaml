@@ -98,6 +98,11 @@ metadata:
     app.kubernetes.io/version: 0.2.0
 spec:
   replicas: 1
+  strategy:
+    type: RollingUpdate
+    rollingUpdate:
+      maxSurge: 25%
+      maxUnavailable: 25%
   selector:
     matchLabels:
       app.kubernetes.io/name: evictrank

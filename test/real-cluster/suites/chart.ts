@@ -161,6 +161,11 @@ async function upgradeWithNewValues(cluster: Cluster): Promise<void> {
   await untilOrder(pod, [...orderBySpecs, latePod.name]);
   await untilLabelsRestored();
   await api.remove(`/api/v1/namespaces/shop/pods/${latePod.name}`);
+  await helm(['upgrade', 'evictrank', chart, '--reuse-values']);
+  const { spec } = await api.get<{ spec: { strategy: object } }>(
+    '/apis/apps/v1/namespaces/monitoring/deployments/evictrank',
+  );
+  assert.deepEqual(spec.strategy, { type: 'Recreate' });
 }
 
 /** Root owns it, so the pod can write to it only through `fsGroup`. */
@@ -200,6 +205,6 @@ PriorityClass, which the pod reads with its service account.
 | \`serviceMonitor.restoreLabels\` | A scrape job that overwrites \`namespace\` and \`pod\` yields the same series as one with \`honor_labels\`. |
 | \`kubectl apply\` of \`deploy/kubernetes.yaml\` | |
 
-All steps use one image, assembled from the current build and the machine's Node.js in the layout of the Dockerfile.
+The suite prefers the Helm in PATH. All steps use one image, assembled from the current build and the machine's Node.js in the layout of the Dockerfile.
 Not tested here: \`docker build\` and its base image, traffic through the Service, network policies, the Prometheus operator, and OpenShift.`;
 }

@@ -2,6 +2,19 @@
 {{- if and $hasWindow (gt (int .Values.replicas) 1) -}}
 {{- fail "window.persistence.enabled allows only one replica, because each would write the same file: set replicas to 1, or turn it off" -}}
 {{- end -}}
+{{- /*
+Server-side apply (Helm 4) can switch to Recreate only if an earlier revision has set rollingUpdate itself. So the defaults
+are written out, and the upgrade that adds the volume still rolls: the old pod doesn't use the volume.
+*/ -}}
+{{- $recreates := $hasWindow -}}
+{{- if $hasWindow -}}
+{{- with lookup "apps/v1" "Deployment" .Release.Namespace (include "evictrank.fullname" .) -}}
+{{- $recreates = false -}}
+{{- range .spec.template.spec.volumes -}}
+{{- $recreates = or $recreates (hasKey . "persistentVolumeClaim") -}}
+{{- end -}}
+{{- end -}}
+{{- end -}}
 apiVersion: apps/v1
 kind: Deployment
 metadata:
@@ -11,11 +24,17 @@ metadata:
     {{- include "evictrank.labels" . | nindent 4 }}
 spec:
   replicas: {{ .Values.replicas }}
-  {{- if $hasWindow }}
   strategy:
+    {{- if $recreates }}
     # The old pod must release the volume first.
     type: Recreate
-  {{- end }}
+    {{- else }}
+    type: RollingUpdate
+    rollingUpdate:
+      # With a volume, a restart must not wait for a second pod.
+      maxSurge: {{ if $hasWindow }}0{{ else }}25%{{ end }}
+      maxUnavailable: {{ if $hasWindow }}1{{ else }}25%{{ end }}
+    {{- end }}
   selector:
     matchLabels:
       {{- include "evictrank.selectorLabels" . | nindent 6 }}

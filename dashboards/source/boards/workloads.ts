@@ -120,9 +120,10 @@ const recommendations = [
   }),
   sizing('Never evicted', {
     description:
-      'Static and system-critical pods are never evicted. If they request too little, the scheduler overfills their node and other pods are evicted. Excess is peak minus request, for all replicas.',
+      'Static and system-critical pods are never evicted. If they request too little, the scheduler overfills their node and other pods are evicted. Excess is peak minus request, summed over the current pods. The kind Node groups the static pods of a node.',
     column: 'Excess',
-    first: `(${peak} - ${request}) * ${replicas} and on (${workloadKey}) ${neverEvictedWorkloads}`,
+    // Pod by pod, because the static pods of a node are not replicas of each other.
+    first: `sum by (${workloadKey}) (${podOfWorkload(`${podValue(metrics.podMemoryPeak, inNamespaces)} - ${podRequest}`)}) and on (${workloadKey}) ${neverEvictedWorkloads}`,
   }),
 ];
 

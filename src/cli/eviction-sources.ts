@@ -1,9 +1,15 @@
-import { NotFoundError } from '../foundation/errors.ts';
+import { count, sentences } from '../advice/wording.ts';
+import type { Ending } from '../cluster/endings.ts';
+import type { Eviction } from '../cluster/evictions.ts';
+import { unrecordedEvictions } from '../cluster/unrecorded-evictions.ts';
+import { describeError, NotFoundError } from '../foundation/errors.ts';
 import { KubernetesApiError } from '../kubernetes/api.ts';
 import { DiscoveryError } from '../sources/discovery/discover.ts';
-import type { PrometheusSource, SourceOfNow } from '../sources/source.ts';
+import { readEndings } from '../sources/endings.ts';
+import { type PrometheusSource, SourceError, type SourceOfNow } from '../sources/source.ts';
 import type { CommandContext } from './command-context.ts';
 import { type EvictionSearch, evictionsFromObjects } from './endings.ts';
+import { sourceContext } from './load-source.ts';
 import type { Answer } from './terminal/output.ts';
 
 /**
@@ -35,4 +41,39 @@ export async function answerEvictions(
     if (answer === undefined) throw error;
     return answer;
   }
+}
+
+export interface ClusterComparison {
+  /** Evictions that only pods and events show. */
+  readonly unrecorded: readonly Ending[];
+  readonly caveats: readonly string[];
+}
+
+/** Compares the history of a Service with the pods and events of its cluster. A URL may belong to any cluster. */
+export async function compareWithCluster(
+  { service, config, kubectlFlags: flags = [] }: PrometheusSource,
+  history: readonly Eviction[],
+  { namespace, sinceMs }: EvictionSearch,
+  context: CommandContext,
+): Promise<ClusterComparison> {
+  if (service === undefined) return { unrecorded: [], caveats: [] };
+  const { endings, failures } = await readEndings({ kind: 'live', config, flags }, sourceContext(context), {
+    namespace,
+  }).catch((error: unknown) => {
+    if (!(error instanceof SourceError || error instanceof KubernetesApiError)) throw error;
+    return { endings: [], failures: [describeError(error)] };
+  });
+  const untilMs = context.presentMs === undefined ? Infinity : context.clock();
+  const evicted = endings.filter(({ cause }) => cause === 'evicted');
+  const unrecorded = unrecordedEvictions(evicted, history).filter(
+    ({ atMs }) => atMs === undefined || (atMs >= sinceMs && atMs <= untilMs),
+  );
+  return {
+    unrecorded,
+    caveats: sentences(
+      ...failures.map((failure) => `Evictions that Prometheus has not scraped may be missing: ${failure}`),
+      unrecorded.length > 0 &&
+        `Pods and events show ${count(unrecorded.length, 'eviction')} that Prometheus does not name. Such evictions are too recent or were not scraped, and may also be counted as unattributed.`,
+    ),
+  };
 }

@@ -122,14 +122,14 @@ it.each(contents)('selects this cluster, or refuses, in a store with %s', async 
 /** An API server that proxies every Service to the Prometheus. `blind` requests get no series, `silent` ones no answer. */
 async function startCluster(
   services: readonly object[],
-  { denied = /^$/, silent = /^$/, blind = /^$/ } = {},
+  { denied = /^$/, silent = /^$/, blind = /^$/, events = [] as object[] } = {},
 ) {
   const status = { phase: 'Running', startTime: new Date(pod.startedAtMs).toISOString() };
   const documents: Record<string, object> = {
     services: { items: services },
     nodes: { kind: 'NodeList', items: [{ metadata: { name: 'n1' } }] },
     pods: { kind: 'PodList', items: [{ metadata: pod, spec: { nodeName: 'n1', containers: [] }, status }] },
-    events: { kind: 'EventList', items: [] },
+    events: { kind: 'EventList', items: events },
     priorityclasses: { kind: 'PriorityClassList', items: [{ metadata: { name: 'high' }, value: 1234 }] },
     configz: { kubeletconfig: { evictionHard: { 'memory.available': '321Mi' } } },
   };
@@ -205,6 +205,32 @@ describe('with nothing but a kubeconfig', () => {
     const { stderr, status } = await run('evictions', 'shop/gone', '--since=1h');
     expect(stderr).toMatch(/using Prometheus.*\n.*shop\/gone/);
     expect(status).toBe(1);
+  });
+
+  const evicted = {
+    involvedObject: { kind: 'Pod', namespace: 'shop', name: 'fresh-0', uid: 'fresh' },
+    reason: 'Evicted',
+    message: 'The node was low on resource: memory. ',
+    source: { component: 'kubelet', host: 'n1' },
+    lastTimestamp: new Date(nowMs - 5_000).toISOString(),
+  };
+  it.each([
+    [[], /^Known only from pods and events\n[\s\S]*shop\/fresh-0 +n1 +memory +event/],
+    [['-o', 'json', '--prometheus.service=auto'], /"pod": ?"fresh-0"[\s\S]*show 1 eviction that/],
+    [['-o', 'csv'], /shop,fresh-0,n1/],
+    [['shop/fresh-0', '--prometheus.service=auto'], /shop\/fresh-0 was evicted/],
+    [['--at=-30s'], /^No /],
+  ])('evictions %j adds what only an event of the period shows', async (words, expected) => {
+    const { run } = await startCluster([stores.stack], { events: [evicted] });
+    expect((await run('evictions', '--since=1h', ...words)).stdout).toMatch(expected);
+  });
+
+  it('says that evictions may be missing if events are denied', async () => {
+    const { run } = await startCluster([stores.stack], { denied: /\/events/ });
+    expect(await run('evictions', '--since=1h')).toMatchObject({
+      status: 0,
+      stderr: expect.stringMatching(/may be missing: .*events/),
+    });
   });
 
   it('plans from the Prometheus if the kubelets are denied', async () => {

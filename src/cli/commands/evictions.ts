@@ -15,7 +15,7 @@ import { findPastEnding } from '../../sources/past-ending.ts';
 import { refreshParts } from '../../sources/prometheus.ts';
 import type { PrometheusSource } from '../../sources/source.ts';
 import { addExamples, type CommandContext } from '../command-context.ts';
-import { answerEvictions } from '../eviction-sources.ts';
+import { answerEvictions, compareWithCluster } from '../eviction-sources.ts';
 import { suggestNamespace } from '../known-namespace.ts';
 import { withBackend } from '../prometheus-source.ts';
 import { addSourceOptions, chooseSource, type SourceOptions } from '../source-options.ts';
@@ -68,17 +68,25 @@ export function define(command: Command, context: CommandContext): void {
       withBackend(prometheus, context, async (backend): Promise<Answer> => {
         const history = await findEvictionHistory(backend, { sinceMs, nowMs });
         const { evictions } = history;
+        const compare = () => compareWithCluster(prometheus, evictions, { namespace, sinceMs }, context);
         if (name === undefined) {
-          await suggestNamespace(namespace, evictions, source, context);
+          const { unrecorded, caveats } = await compare();
+          await suggestNamespace(namespace, [...evictions, ...unrecorded], source, context);
           const list = written<EvictionList>(evictionListOf(history, { namespace }));
+          list.caveats.push(...caveats);
           list.caveats.forEach(note);
-          return evictionListFormats(list);
+          return evictionListFormats(list, unrecorded);
         }
         if (
           !evictions.some(
             (one) => one.namespace === (namespace ?? one.namespace) && podOrWorkloadMatcher(name)(one),
           )
         ) {
+          // A live source has already searched its pods and events.
+          if (source.kind === 'prometheus') {
+            const seen = (await compare()).unrecorded.find(podOrWorkloadMatcher(name));
+            if (seen !== undefined) return endingFormats(seen);
+          }
           const ending = await findPastEnding(
             backend,
             asPodName(name, namespace),

@@ -12,7 +12,7 @@ import { adviceSections, adviceText } from './message.ts';
 
 const csvHeader = [...new Set([...csvColumns, 'evidence', 'cause', 'resource', 'message'])];
 
-const columns: readonly Column<EndingRow>[] = [
+export const endingColumns: readonly Column<EndingRow>[] = [
   { title: 'WHEN (UTC)', text: ({ before }) => before?.slice(0, 19).replace('T', ' ') ?? '?' },
   { title: 'POD', text: ({ namespace, pod }) => `${namespace}/${pod}` },
   { title: 'NODE', text: ({ node }) => node ?? '?' },
@@ -31,8 +31,8 @@ export function endingListFormats(evictions: readonly Ending[], caveats: readonl
     table: (layout) =>
       rows.length === 0
         ? 'No evictions found in this period.\n'
-        : `${table(columns, rows, layout).join('\n')}\n`,
-    markdown: () => `${markdownTable(columns, rows).join('\n')}\n`,
+        : `${table(endingColumns, rows, layout).join('\n')}\n`,
+    markdown: () => `${markdownTable(endingColumns, rows).join('\n')}\n`,
     csv: () => csvText(csvHeader, rows),
     ...dataFormats({ evictions: rows, caveats }),
   };

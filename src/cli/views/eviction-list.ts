@@ -1,8 +1,12 @@
 import { countedText, unattributedTitle } from '../../advice/history-wording.ts';
 import { noEvictions } from '../../advice/wording.ts';
+import { endingRow } from '../../answers/endings.ts';
 import type { EvictionList, UnattributedRow } from '../../answers/past.ts';
+import type { Ending } from '../../cluster/endings.ts';
+import { compareText } from '../../foundation/text.ts';
 import { type Answer, csvText, dataFormats } from '../terminal/output.ts';
 import { type Column, markdownTable, table } from '../terminal/table.ts';
+import { endingColumns } from './endings.ts';
 import { csvColumns, evictionColumns } from './evictions.ts';
 import { nodeColumn } from './nodes.ts';
 
@@ -15,11 +19,16 @@ const unattributedColumns: readonly Column<UnattributedRow>[] = [
 
 type Draw = <Row>(columns: readonly Column<Row>[], rows: readonly Row[]) => readonly string[];
 
-export function evictionListFormats(list: EvictionList): Answer {
+/** @param unrecorded evictions that only pods and events show. */
+export function evictionListFormats(list: EvictionList, unrecorded: readonly Ending[] = []): Answer {
   const { evictions, unattributed } = list;
+  const added = unrecorded.map(endingRow);
+  const all = [...evictions, ...added];
+  if (added.length > 0) all.sort((a, b) => compareText(b.before ?? '', a.before ?? ''));
   const text = (draw: Draw): string => {
     const blocks = [
       ...(evictions.length === 0 ? [] : [draw(evictionColumns, evictions)]),
+      ...(added.length === 0 ? [] : [['Known only from pods and events'], draw(endingColumns, added)]),
       ...(unattributed.length === 0
         ? []
         : [[unattributedTitle(unattributed)], draw(unattributedColumns, unattributed)]),
@@ -28,12 +37,12 @@ export function evictionListFormats(list: EvictionList): Answer {
   };
   return {
     table: (layout) => text((columns, rows) => table(columns, rows, layout)),
-    ...dataFormats(list),
+    ...dataFormats({ ...list, evictions: all }),
     csv: () =>
       csvText(
         [...csvColumns, 'count'],
         [
-          ...evictions.map((row) => ({ ...row, count: 1 })),
+          ...all.map((row) => ({ ...row, count: 1 })),
           ...unattributed.map((row) => ({ ...row, evidence: 'unattributed' })),
         ],
       ),

@@ -1,9 +1,9 @@
 // The figures of docs/comparison.md for a trace file: node scripts/run.mjs scripts/sizing/main.ts TRACE.csv[.gz]
-import { describeError, EvictrankError } from '../../src/foundation/errors.ts';
+import { describeError } from '../../src/foundation/errors.ts';
 import { fileLimits } from '../../src/foundation/file-limits.ts';
 import { readText } from '../../src/foundation/files.ts';
 import { scoreLeaks, scoreRequests, weeksOf } from './score.ts';
-import { parseTrace } from './trace.ts';
+import { parseTrace, TraceError } from './trace.ts';
 
 const [file, ...rest] = process.argv.slice(2);
 if (file === undefined || rest.length > 0) {
@@ -13,7 +13,7 @@ if (file === undefined || rest.length > 0) {
 try {
   const trace = parseTrace(await readText(file, fileLimits.snapshotBytes));
   const weeks = trace.flatMap(weeksOf);
-  if (weeks.length === 0) throw new EvictrankError('no series has ten days of data');
+  if (weeks.length === 0) throw new TraceError('no series has ten days of data');
   console.table(scoreRequests(trace));
   console.table({ 'reported as a leak': scoreLeaks(weeks) });
 } catch (error) {

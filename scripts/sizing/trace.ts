@@ -2,9 +2,13 @@
 import { mebibyte } from '../../src/foundation/byte-units.ts';
 import { EvictrankError } from '../../src/foundation/errors.ts';
 
+export class TraceError extends EvictrankError {
+  override readonly name = 'TraceError';
+}
+
 const LONGEST_MINUTES = 366 * 24 * 60;
 
-/** The hourly peaks of each series, in bytes; NaN = no data. @throws EvictrankError */
+/** The hourly peaks of each series, in bytes; NaN = no data. @throws TraceError */
 export function parseTrace(text: string): number[][] {
   const [header = [], ...rows] = text
     .trim()
@@ -12,12 +16,12 @@ export function parseTrace(text: string): number[][] {
     .map((line) => line.split(',').slice(1));
   const minutes = header.map((cell) => numberOf(cell, 1));
   if (minutes.length === 0 || !minutes.every((minute) => minute <= LONGEST_MINUTES)) {
-    throw new EvictrankError('line 1 must have a title and the minute of each column, within one year');
+    throw new TraceError('line 1 must have a title and the minute of each column, within one year');
   }
   const length = Math.floor(minutes.reduce((a, b) => Math.max(a, b)) / 60) + 1;
   return rows.map((cells, row) => {
     if (cells.length !== minutes.length) {
-      throw new EvictrankError(
+      throw new TraceError(
         `line ${row + 2} has ${cells.length} values, but the header has ${minutes.length}`,
       );
     }
@@ -36,5 +40,5 @@ function numberOf(cell: string, line: number): number {
   if (cell.trim() === '') return Number.NaN;
   const value = Number(cell);
   if (value >= 0 && Number.isFinite(value)) return value;
-  throw new EvictrankError(`line ${line}: ${JSON.stringify(cell.slice(0, 20))} is not a number of 0 or more`);
+  throw new TraceError(`line ${line}: ${JSON.stringify(cell.slice(0, 20))} is not a number of 0 or more`);
 }

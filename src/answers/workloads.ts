@@ -30,7 +30,10 @@ const workloadRow = z.object({
   observedHours: z.int().nullable(),
   oomKills: z.number().nullable().describe('In the window.'),
   noRecommendation: z.string().nullable(),
-  confidence: z.enum(confidences).nullable().describe('High if the history is full and its peaks are stable.'),
+  confidence: z
+    .enum(confidences)
+    .nullable()
+    .describe('High if the history is full and its peaks are stable.'),
   findings: z.array(z.object(findingFields)).describe('What is worth acting on, the most urgent first.'),
   limitToRaiseBytes: bytesOrNull.describe(
     'Memory limit of one pod, if the recommendation is known to be above it.',

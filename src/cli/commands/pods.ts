@@ -13,6 +13,7 @@ import { readSelector } from '../../kubernetes/label-selector.ts';
 import { type FoundPod, isHistoryKnown, type RankedNode, type Snapshot } from '../../ranking/snapshot.ts';
 import { worstSignal } from '../../ranking/worst-signal.ts';
 import { addExamples, type CommandContext } from '../command-context.ts';
+import { explainPod } from '../explain-pod.ts';
 import { suggestNamespace, workloadsIn } from '../known-namespace.ts';
 import { load, noteProblems, requireHistory } from '../load-source.ts';
 import { labelFilter, objectLabels } from '../pod-labels.ts';
@@ -26,7 +27,6 @@ import { distanceHelp, podFormats, podRow } from '../views/pods.ts';
 import { nearLimitLines } from '../views/pressure.ts';
 import { pressurePodFormats } from '../views/pressure-pods.ts';
 import { chosenWorkload, namesWorkload, requireWorkload, workloadHelp } from '../workload-choice.ts';
-import { explainPod } from './pod.ts';
 
 interface PodsOptions extends SourceOptions, TableOptions, Selection, SignalOptions {
   readonly workload?: string;

@@ -2,6 +2,7 @@
 import assert from 'node:assert/strict';
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { compareText } from '../../../../src/foundation/text.ts';
 import { type KubernetesObject, only } from '../../../deploy/helm.ts';
 import { type ObserverOptions, prometheusUrl } from '../../observers.ts';
 import { until } from '../../processes.ts';
@@ -58,5 +59,5 @@ async function seriesOf(job: string): Promise<readonly string[]> {
   const query = new URLSearchParams({ query: `{__name__=~"evictrank_.+", job="${job}"}` });
   const response = await fetch(`${prometheusUrl}/api/v1/query?${query}`);
   const { data } = (await response.json()) as { data: { result: { metric: Labels }[] } };
-  return data.result.map(({ metric }) => JSON.stringify({ ...metric, job: undefined })).sort();
+  return data.result.map(({ metric }) => JSON.stringify({ ...metric, job: undefined })).sort(compareText);
 }

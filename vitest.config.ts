@@ -1,14 +1,44 @@
-import { defineConfig } from 'vitest/config';
+import { readdirSync, readFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { defineConfig, type TestUserConfig } from 'vitest/config';
+
+/** Calls that change or measure the process in which a test runs. */
+const usesProcess =
+  /\bvi\.(mock|doMock|stub|useFakeTimers|setSystemTime|spyOn)|\bprocess\.(chdir|on|memoryUsage)\b|\bglobalThis\b/;
+
+const needOwnProcess: string[] = readdirSync(join(import.meta.dirname, 'test'), { recursive: true })
+  .map((name) => `test/${name}`)
+  .filter((file) => file.endsWith('.test.ts'))
+  .filter((file) => usesProcess.test(readFileSync(join(import.meta.dirname, file), 'utf8')));
+
+export const commonSettings: TestUserConfig = {
+  // Long enough for a busy machine, which may be ten times slower. They only end tests that hang.
+  testTimeout: 300_000,
+  hookTimeout: 600_000,
+  expect: { poll: { timeout: 120_000 } },
+  setupFiles: ['test/support/seed.ts'],
+  // Prometheus, promtool and helm then spend less time collecting garbage.
+  env: { GOGC: '300' },
+};
 
 export default defineConfig({
   test: {
-    include: ['test/**/*.test.ts'],
-    // Some files start real servers, so more workers would overload two cores.
-    maxWorkers: 2,
-    // Long enough for a busy machine, which may be ten times slower. They only end tests that hang.
-    testTimeout: 300_000,
-    hookTimeout: 600_000,
+    // Many files wait for real servers, so three workers keep two cores busy.
+    maxWorkers: 3,
     coverage: { include: ['src/**/*.ts'], reporter: ['text-summary', 'html'] },
-    expect: { poll: { timeout: 120_000 } },
+    projects: [
+      { test: { ...commonSettings, name: 'isolated', include: needOwnProcess } },
+      {
+        test: {
+          ...commonSettings,
+          name: 'shared',
+          include: ['test/**/*.test.ts'],
+          exclude: needOwnProcess,
+          // Importing the program again for each file would take longer than most tests.
+          isolate: false,
+          execArgv: ['--max-semi-space-size=64'],
+        },
+      },
+    ],
   },
 });

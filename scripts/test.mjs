@@ -15,7 +15,8 @@ if (!process.stdout.isTTY) {
   env.NO_COLOR = '1';
 }
 
-async function run(title, script, args = []) {
+/** Resolves with whether the step passed. */
+async function passes(title, script, args = []) {
   console.log(`\n== ${title}`);
   const child = spawn(process.execPath, [`${root}${script}`, ...args], { cwd: root, env, stdio: 'inherit' });
   // A step must not keep running, and writing to dist/, after this process was stopped.
@@ -23,16 +24,21 @@ async function run(title, script, args = []) {
   process.once('SIGTERM', stop).once('SIGINT', stop);
   const [status] = await once(child, 'exit');
   process.off('SIGTERM', stop).off('SIGINT', stop);
-  if (status !== 0) {
-    console.error(`\n${title} failed`);
-    process.exit(status ?? 1);
-  }
+  if (status !== 0) console.error(`\n${title} failed`);
+  return status === 0;
 }
 
-await run('format and lint', 'node_modules/@biomejs/biome/bin/biome', ['check', '.']);
-await run('spelling', 'node_modules/cspell/bin.mjs', ['lint', '--no-progress']);
-await run('types', 'node_modules/typescript/bin/tsc', ['--noEmit']);
-await run('types of the page', 'node_modules/typescript/bin/tsc', ['-p', 'src/web']);
+async function run(...step) {
+  if (!(await passes(...step))) process.exit(1);
+}
+
+const checks = await Promise.all([
+  passes('format and lint', 'node_modules/@biomejs/biome/bin/biome', ['check', '.']),
+  passes('spelling', 'node_modules/cspell/bin.mjs', ['lint', '--no-progress']),
+  passes('types', 'node_modules/typescript/bin/tsc', ['--noEmit']),
+  passes('types of the page', 'node_modules/typescript/bin/tsc', ['-p', 'src/web']),
+]);
+if (checks.includes(false)) process.exit(1);
 await run('build', 'scripts/build.mjs');
 const args = process.argv.slice(2);
 await run('programs that the tests run', 'scripts/obtain-test-programs.mjs', args);

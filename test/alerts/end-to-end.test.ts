@@ -48,8 +48,8 @@ describe('an Alertmanager behind the demo cluster', () => {
   beforeAll(async () => {
     alertmanager = await startAlertmanager(findTool('alertmanager') ?? 'prometheus-alertmanager');
     store = await startStore({
-      // Includes the samples of the next minutes.
-      nowMs: Date.now() + 8 * minuteMs,
+      // Includes the samples of the next minutes. With more, the test would wait for the demo's last OOM kill.
+      nowMs: Date.now() + 6 * minuteMs,
       ruleFiles: [withoutWaiting('alerts/evictrank.rules.yaml', folder)],
       alertmanagers: [alertmanager.address],
       intervalSeconds: 2,

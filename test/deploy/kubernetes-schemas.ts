@@ -5,6 +5,15 @@ import { join } from 'node:path';
 import { stringify } from 'yaml';
 import { obtainPackage } from '../support/test-programs.ts';
 
+/** Runs the program with caches: it would parse the manifest for each version, and all definitions for each object. */
+const cachingProgram = `
+import functools, runpy
+from kubernetes_validate import utils
+for name in ('all_versions', 'resources_from_file', 'schema_contents'):
+    setattr(utils, name, functools.lru_cache(None)(getattr(utils, name)))
+runpy.run_module('kubernetes_validate', run_name='__main__')
+`;
+
 /**
  * The JSON schemas of each Kubernetes minor version, which reject unknown fields. The PyPI package kubernetes-validate
  * contains them, and the program that applies them.
@@ -34,7 +43,7 @@ export class KubernetesSchemas {
       const versions = this.versions.flatMap((version) => ['--kubernetes-version', version]);
       const { status, stdout, stderr } = spawnSync(
         'python3',
-        ['-m', 'kubernetes_validate', '--strict', '--quiet', ...versions, manifest],
+        ['-c', cachingProgram, '--strict', '--quiet', ...versions, manifest],
         { encoding: 'utf8', env: { ...process.env, PYTHONPATH: this.folder } },
       );
       return status === 0 ? '' : `${stdout}${stderr}`;

@@ -2,6 +2,28 @@ import { type Browser, type BrowserContextOptions, chromium, type Page } from 'p
 import { expect, onTestFinished } from 'vitest';
 import { findTool } from '../../demo/tools.ts';
 
+/** Replaces Playwright's own list. */
+const disabledFeatures = [
+  // These contact other servers.
+  ...[
+    'AimEnabled',
+    'LensOverlay',
+    'MediaRouter',
+    'NetworkTimeServiceQuerying',
+    'OptimizationHints',
+    'PreconnectToSearch',
+  ],
+  // These change how pages open and close.
+  ...[
+    'AvoidUnnecessaryBeforeUnloadCheckSync',
+    'DestroyProfileOnBrowserClose',
+    'HttpsUpgrades',
+    'PaintHolding',
+  ],
+  // These start processes for each window, which doubles the cost of opening a page.
+  ...['SpareRendererForSitePerProcess', 'WebUIOmniboxAimPopup', 'WebUIOmniboxPopup'],
+];
+
 /** Keep the browser from contacting anything but the service under test. */
 const flags = [
   '--no-sandbox',
@@ -11,6 +33,7 @@ const flags = [
   '--disable-background-networking',
   '--disable-component-update',
   '--disable-sync',
+  `--disable-features=${disabledFeatures.join()}`,
 ];
 
 /** The real Chromium; to be closed in `afterAll`. */

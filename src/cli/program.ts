@@ -147,6 +147,8 @@ export async function runProgram(
         const wrapped = lines.flatMap((line) => (line.startsWith(' ') ? line : wrap(line, layout)));
         terminal.write(wrapped.join('\n'));
       },
+      // The value may be a secret, as in --prometheus.password=VALUE.
+      outputError: (text, write) => write(text.replace(/^(error: unknown option '[^=']*)=.*'/s, "$1'")),
       writeErr: (text) => terminal.note(text),
       getOutHelpWidth: () => layout.width,
     })

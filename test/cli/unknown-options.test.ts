@@ -1,0 +1,15 @@
+import { afterAll, expect, it } from 'vitest';
+import { startSession } from './session.ts';
+
+const session = startSession({});
+afterAll(() => session.end());
+
+it.each([
+  ['nodes', '--prometheus.oauth2.client-secret'],
+  ['serve', '--prometheus.password'],
+])('%s names the unknown option %s without its value', async (command, option) => {
+  const { stderr, status } = await session.run(command, `${option}=S3cret'\nS3cret`);
+  expect(stderr).toContain(`unknown option '${option}'`);
+  expect(stderr).not.toContain('S3cret');
+  expect(status).toBe(2);
+});

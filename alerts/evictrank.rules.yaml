@@ -41,7 +41,7 @@ groups:
           summary: The kubelet evicted pods.
           description: 'Node {{ $labels.node }}{{ with $labels.cluster }} of cluster {{ . }}{{ end }} evicted pods ({{ $value }} in 15 minutes). Evicted: {{ range $index, $one := printf `max by (namespace, pod) (last_over_time(evictrank_pod_info{cluster=%q,node=%q}[20m]) and on (cluster, namespace, pod) label_replace(label_replace(kube_pod_status_reason{reason=~"Evicted|TerminationByKubelet"}, "namespace", "$1", "exported_namespace", "(.+)"), "pod", "$1", "exported_pod", "(.+)") == 1)` $labels.cluster $labels.node | query }}{{ if $index }}, {{ end }}{{ $one.Labels.namespace }}/{{ $one.Labels.pod }}{{ else }}no longer listed{{ end }}. `evictrank evictions` shows the signal and the cause of each: memory, disk, process IDs, or a storage limit of the pod.'
           runbook_url: http://127.0.0.1:9896/runbook/EvictrankPodsEvicted
-          dashboard_url: http://127.0.0.1:9896/#/evictions
+          dashboard_url: http://127.0.0.1:9896/#/evictions{{ with $labels.cluster }}?cluster={{ . | urlquery }}{{ end }}
       - alert: EvictrankNodeUnderDiskPressure
         expr: max by (cluster, node) (evictrank_node_pressure{condition="DiskPressure"}) == 1
         for: 2m
@@ -102,7 +102,7 @@ groups:
           summary: A workload uses more memory than it requests.
           description: '{{ $labels.workload_kind }} {{ $labels.namespace }}/{{ $labels.workload }}{{ with $labels.cluster }} of cluster {{ . }}{{ end }} uses up to {{ $value | humanize1024 }}B more memory per pod than it requests.{{ $off := printf `count(evictrank_pod_info{cluster=%[1]q,namespace=%[2]q,workload_kind=%[3]q,workload=%[4]q} and on (cluster, node) evictrank_node_memory_exception{reason="threshold_off"})` $labels.cluster $labels.namespace $labels.workload_kind $labels.workload | query }}{{ if printf `count(evictrank_pod_info{cluster=%[1]q,namespace=%[2]q,workload_kind=%[3]q,workload=%[4]q} unless on (cluster, node) evictrank_node_memory_exception)` $labels.cluster $labels.namespace $labels.workload_kind $labels.workload | query }} If a node{{ if $off }} with a memory threshold{{ end }} runs out of memory, the kubelet evicts these pods before all pods within their requests, whatever their priority.{{ end }}{{ if $off }} It has pods on nodes without a memory threshold, where the OOM killer acts instead of an eviction.{{ end }} {{ with printf `ceil(max(evictrank_workload_memory_recommended_request_bytes{cluster=%[1]q,namespace=%[2]q,workload_kind=%[3]q,workload=%[4]q}) / 1024^2) > ceil(max(evictrank_workload_memory_request_bytes{cluster=%[1]q,namespace=%[2]q,workload_kind=%[3]q,workload=%[4]q}) / 1024^2)` $labels.cluster $labels.namespace $labels.workload_kind $labels.workload | query }}Raise the memory request to {{ . | first | value | printf "%.0f" }}Mi per pod. {{ end }}{{ with printf `ceil(max(evictrank_workload_memory_limit_to_raise_bytes{cluster=%[1]q,namespace=%[2]q,workload_kind=%[3]q,workload=%[4]q}) / 1024^2)` $labels.cluster $labels.namespace $labels.workload_kind $labels.workload | query }}That is above its limit of {{ . | first | value | printf "%.0f" }}Mi, so raise the limit too. {{ end }}`evictrank review --namespace {{ $labels.namespace }}` shows what to change.'
           runbook_url: http://127.0.0.1:9896/runbook/EvictrankWorkloadOverRequest
-          dashboard_url: http://127.0.0.1:9896/#/workloads?search={{ $labels.namespace }}/{{ $labels.workload }}
+          dashboard_url: http://127.0.0.1:9896/#/workloads?search={{ $labels.namespace }}/{{ $labels.workload }}{{ with $labels.cluster }}&cluster={{ . | urlquery }}{{ end }}
       - alert: EvictrankWorkloadFarBelowRequest
         expr: |-
           (
@@ -120,7 +120,7 @@ groups:
           summary: A workload requests far more memory than it uses.
           description: '{{ $labels.workload_kind }} {{ $labels.namespace }}/{{ $labels.workload }}{{ with $labels.cluster }} of cluster {{ . }}{{ end }} stayed far below its memory request in every measured hour. Its pods together request {{ $value | humanize1024 }}B more than recommended, which no other pod can request. {{ with printf `ceil(max(evictrank_workload_memory_recommended_request_bytes{cluster=%[1]q,namespace=%[2]q,workload_kind=%[3]q,workload=%[4]q}) / 1024^2)` $labels.cluster $labels.namespace $labels.workload_kind $labels.workload | query }}Lower the memory request to {{ . | first | value | printf "%.0f" }}Mi per pod. {{ end }}`evictrank review --namespace {{ $labels.namespace }}` shows what to change.'
           runbook_url: http://127.0.0.1:9896/runbook/EvictrankWorkloadFarBelowRequest
-          dashboard_url: http://127.0.0.1:9896/#/workloads?search={{ $labels.namespace }}/{{ $labels.workload }}
+          dashboard_url: http://127.0.0.1:9896/#/workloads?search={{ $labels.namespace }}/{{ $labels.workload }}{{ with $labels.cluster }}&cluster={{ . | urlquery }}{{ end }}
       - alert: EvictrankWorkloadOomKilled
         expr: |-
           max by (cluster, namespace, workload_kind, workload) (
@@ -143,7 +143,7 @@ groups:
           summary: A container reached its own memory limit and was killed.
           description: "A process of {{ $labels.workload_kind }} {{ $labels.namespace }}/{{ $labels.workload }}{{ with $labels.cluster }} of cluster {{ . }}{{ end }} was killed at the memory limit of its container while the node had memory to spare: this is not an eviction. Raise the limit or fix the leak: `kubectl describe pods --namespace {{ $labels.namespace }}` shows which container it was."
           runbook_url: http://127.0.0.1:9896/runbook/EvictrankWorkloadOomKilled
-          dashboard_url: http://127.0.0.1:9896/#/workloads?search={{ $labels.namespace }}/{{ $labels.workload }}
+          dashboard_url: http://127.0.0.1:9896/#/workloads?search={{ $labels.namespace }}/{{ $labels.workload }}{{ with $labels.cluster }}&cluster={{ . | urlquery }}{{ end }}
   - name: evictrank-service
     rules:
       - alert: EvictrankNoSpareNode

@@ -12,11 +12,14 @@ export const theWorkload = `{{ $labels.workload_kind }} {{ $labels.namespace }}/
 /** The value of the alert, such as `250MiB`. */
 export const bytes = '{{ $value | humanize1024 }}B';
 
+const clusterAfter = (separator: '?' | '&'): string =>
+  `{{ with $labels.cluster }}${separator}cluster={{ . | urlquery }}{{ end }}`;
+
 /** Addresses on the page. They have no time, because only the present view offers actions. */
 export const pages = {
-  node: '/#/nodes/{{ $labels.node }}{{ with $labels.cluster }}?cluster={{ . | urlquery }}{{ end }}',
-  evictions: '/#/evictions',
-  workload: '/#/workloads?search={{ $labels.namespace }}/{{ $labels.workload }}',
+  node: `/#/nodes/{{ $labels.node }}${clusterAfter('?')}`,
+  evictions: `/#/evictions${clusterAfter('?')}`,
+  workload: `/#/workloads?search={{ $labels.namespace }}/{{ $labels.workload }}${clusterAfter('&')}`,
   nodes: '/#/nodes',
   service: '/#/data',
 } as const;

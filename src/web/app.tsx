@@ -14,6 +14,7 @@ import { PodsPage } from './pages/pods.tsx';
 import { ProtectPage } from './pages/protect.tsx';
 import { SimulatePage } from './pages/simulate.tsx';
 import { WorkloadsPage } from './pages/workloads.tsx';
+import { OtherClusterNotice } from './parts/cluster-choice.tsx';
 import { durationText } from './parts/amount.tsx';
 import { Notice, PageHead } from './parts/layout.tsx';
 import { ServiceProvider, useService } from './service.tsx';
@@ -62,6 +63,7 @@ function App() {
       </header>
       <main id="content" class="content" tabIndex={-1}>
         <ServiceNotice />
+        <OtherClusterNotice address={address} />
         <Page key={address.path.join('/')} address={address} />
       </main>
     </>

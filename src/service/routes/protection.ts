@@ -3,7 +3,7 @@ import { planInSteps } from '../../advice/protection.ts';
 import { protection } from '../../answers/protection.ts';
 import { bytesInput, name } from '../../answers/schema.ts';
 import { podFilter } from '../../cluster/pod.ts';
-import { UsageError } from '../../foundation/errors.ts';
+import { NotFoundError, UsageError } from '../../foundation/errors.ts';
 import { finishInTurns } from '../../foundation/steps.ts';
 import { operation, snapshotOf } from './operation.ts';
 
@@ -16,6 +16,7 @@ export const getProtection = operation({
   path: '/api/v1/protection',
   summary: 'Smallest changes that keep the chosen pods if a node loses memory',
   query: z.strictObject({
+    cluster: name.optional(),
     namespace: name.optional(),
     workload: name.optional().describe('Such as api or Deployment/api.'),
     min_priority: z.coerce.number().int().optional(),
@@ -26,11 +27,17 @@ export const getProtection = operation({
   answer: protection,
   problems: [404],
   isOfSnapshotAlone: true,
-  answerTo({ namespace, workload, min_priority: minPriority, loss }, deps) {
+  answerTo({ cluster, namespace, workload, min_priority: minPriority, loss }, deps) {
     if (namespace === undefined && workload === undefined && minPriority === undefined) {
       throw new UsageError('choose the pods to protect with namespace, workload or min_priority');
     }
-    const snapshot = snapshotOf(deps);
+    const all = snapshotOf(deps);
+    const snapshot = {
+      ...all,
+      nodes: all.nodes.filter(({ node }) => node.cluster === (cluster ?? node.cluster)),
+    };
+    if (cluster !== undefined && snapshot.nodes.length === 0)
+      throw new NotFoundError(`cluster ${cluster} not found`);
     const isChosen = podFilter({ namespace, workload, minPriority });
     const concerned = snapshot.nodes.filter(({ pods }) => pods.some(({ pod }) => isChosen(pod)));
     if (concerned.reduce((sum, { pods }) => sum + pods.length, 0) > mostPods) {

@@ -3,6 +3,7 @@ import { count, noEvictions, periodText } from '../../advice/wording.ts';
 import type { EvictionList, EvictionRow, PastEviction, UnattributedRow } from '../../answers/past.ts';
 import { type Address, apiPath, formatAddress, replaceParameters } from '../address.ts';
 import { Unknown } from '../parts/amount.tsx';
+import { ClusterField, useCluster } from '../parts/cluster-choice.tsx';
 import { SelectField } from '../parts/fields.tsx';
 import { LastHour } from '../parts/last-hour.tsx';
 import { Answer, Card, Facts, PageHead, Sentences } from '../parts/layout.tsx';
@@ -15,6 +16,7 @@ import { orderColumns } from './pod-columns.tsx';
 const sinceOf = ({ parameters }: Address) => parameters.get('since') ?? '7d';
 
 export function EvictionsPage({ address }: { readonly address: Address }) {
+  const cluster = useCluster(address);
   const since = sinceOf(address);
   return (
     <>
@@ -22,6 +24,7 @@ export function EvictionsPage({ address }: { readonly address: Address }) {
         <a class="button" href="#/message">
           Explain a message
         </a>
+        <ClusterField address={address} />
         <SelectField
           label="Time"
           value={since}
@@ -33,7 +36,7 @@ export function EvictionsPage({ address }: { readonly address: Address }) {
           onChange={(next) => replaceParameters(address, { since: next })}
         />
       </PageHead>
-      <Answer to={apiPath(['evictions'], { since })} what="evictions">
+      <Answer to={apiPath(['evictions'], { since, cluster })} what="evictions">
         {({ evictions, unattributed, caveats }: EvictionList) => (
           <>
             <p role="status">

@@ -147,7 +147,11 @@ function Summary({
           Priority: priorityText({ ...now, ...pod }),
           'If it must not be evicted': scope.at === null && now.group !== 'protected' && (
             <a
-              href={formatAddress(['protect'], { namespace, workload: `${workload.kind}/${workload.name}` })}
+              href={formatAddress(['protect'], {
+                cluster,
+                namespace,
+                workload: `${workload.kind}/${workload.name}`,
+              })}
             >
               Protect this workload
             </a>

@@ -4,6 +4,7 @@ import type { WorkloadList } from '../../answers/workloads.ts';
 import { formatMebibytes } from '../../foundation/byte-text.ts';
 import { type Address, apiPath, replaceParameters } from '../address.ts';
 import { differenceText } from '../parts/amount.tsx';
+import { ClusterField, useCluster } from '../parts/cluster-choice.tsx';
 import { CopyButton, SelectField } from '../parts/fields.tsx';
 import { Answer, Card, PageHead, Result, sentence } from '../parts/layout.tsx';
 import { NodeLink, PodLink, WorkloadLink } from '../parts/names.tsx';
@@ -21,8 +22,9 @@ export function ProtectPage({ address }: { readonly address: Address }) {
   const [namespace, min_priority, loss] = [given('namespace'), given('min_priority'), given('loss')];
   /** Set by a link of a pod, until another namespace is chosen. */
   const workload = given('workload');
+  const cluster = useCluster(address);
   const isChosen = namespace !== '' || min_priority !== '';
-  const workloads = useResource<WorkloadList>(apiPath(['workloads'])).data?.workloads ?? [];
+  const workloads = useResource<WorkloadList>(apiPath(['workloads'], { cluster })).data?.workloads ?? [];
   const priorities = useResource<PodList>(apiPath(['pods'], { limit: '1' })).data?.priorities ?? [];
   const field = (name: string, label: string, options: readonly (readonly [string, string])[]) => (
     <SelectField
@@ -39,6 +41,7 @@ export function ProtectPage({ address }: { readonly address: Address }) {
     <>
       <PageHead title={`Protect ${workload || 'important pods'}`} trail={[['Workloads', '#/workloads']]} />
       <div class="toolbar">
+        <ClusterField address={address} />
         {field('namespace', 'Namespace', [['', 'All namespaces'], ...valuesOf(workloads, 'namespace')])}
         {field('min_priority', 'Priority', priorityOptions(priorities, min_priority))}
         {field('loss', 'Memory that a node loses', [
@@ -53,7 +56,10 @@ export function ProtectPage({ address }: { readonly address: Address }) {
         )}
       </div>
       {isChosen ? (
-        <Answer to={apiPath(['protection'], { namespace, workload, min_priority, loss })} what="changes">
+        <Answer
+          to={apiPath(['protection'], { cluster, namespace, workload, min_priority, loss })}
+          what="changes"
+        >
           {(plan: Protection) => <Plan of={plan} />}
         </Answer>
       ) : (

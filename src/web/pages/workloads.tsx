@@ -7,6 +7,7 @@ import { groupBy } from '../../foundation/maps.ts';
 import { compareText } from '../../foundation/text.ts';
 import { type Address, apiPath, formatAddress, replaceParameters } from '../address.ts';
 import { Bytes, differenceText, Unknown } from '../parts/amount.tsx';
+import { ClusterField, useCluster } from '../parts/cluster-choice.tsx';
 import { SearchField, SelectField } from '../parts/fields.tsx';
 import { Answer, Card, Facts, PageHead, sentence } from '../parts/layout.tsx';
 import { SortedTable } from '../parts/long-table.tsx';
@@ -16,11 +17,12 @@ import { UnknownNamespace } from '../parts/unknown-namespace.tsx';
 
 /** Findings and recommended requests, most urgent first. */
 export function WorkloadsPage({ address }: { readonly address: Address }) {
+  const cluster = useCluster(address);
   const namespace = address.parameters.get('namespace');
   return (
     <>
       <PageHead title="Workloads" subject={namespace ? `in ${namespace}` : undefined} />
-      <Answer to={apiPath(['workloads'])} what="workloads">
+      <Answer to={apiPath(['workloads'], { cluster })} what="workloads">
         {(list: WorkloadList) => <Workloads list={list} address={address} />}
       </Answer>
     </>
@@ -30,6 +32,7 @@ export function WorkloadsPage({ address }: { readonly address: Address }) {
 function Workloads({ list, address }: { readonly list: WorkloadList; readonly address: Address }) {
   const given = (name: string) => address.parameters.get(name) ?? '';
   const [search, namespace, kind] = [given('search'), given('namespace'), given('kind')];
+  const cluster = useCluster(address);
   const isKind = kindMatcher(kind);
   const isFound = searchMatcher(search);
   const rows = list.workloads
@@ -53,6 +56,7 @@ function Workloads({ list, address }: { readonly list: WorkloadList; readonly ad
           value={search}
           onChange={(text) => replaceParameters(address, { search: text })}
         />
+        <ClusterField address={address} />
         <SelectField
           label="Namespace"
           value={namespace}
@@ -67,12 +71,12 @@ function Workloads({ list, address }: { readonly list: WorkloadList; readonly ad
         />
         <a
           class="button"
-          href={apiPath(['workloads'], { format: 'csv', namespace, kind })}
+          href={apiPath(['workloads'], { format: 'csv', cluster, namespace, kind })}
           download="workloads.csv"
         >
           Download CSV
         </a>
-        <a class="button" href={formatAddress(['protect'], { namespace })}>
+        <a class="button" href={formatAddress(['protect'], { namespace, cluster })}>
           Protect
         </a>
         <p role="status">{count(rows.length, 'workload')}</p>

@@ -17,9 +17,11 @@ export function StateChip({ state, at }: Pick<Scope, 'at'> & { readonly state: N
 }
 
 /** Tells equal names apart, if the service has several clusters. */
-function ClusterTag({ cluster }: Scope) {
+function ClusterTag({ cluster, isPrefix = false }: Scope & { readonly isPrefix?: boolean }) {
   const clusters = useService().status?.data?.clusters ?? [];
-  return cluster && clusters.length > 1 ? <span class="minor">{` ${cluster}`}</span> : null;
+  return cluster && clusters.length > 1 ? (
+    <span class="minor">{isPrefix ? `${cluster}: ` : ` ${cluster}`}</span>
+  ) : null;
 }
 
 export function NodeLink({ node, cluster, at }: Scope & { readonly node: string }) {
@@ -39,8 +41,8 @@ export function WorkloadLink({
 }: Scope & Record<'namespace' | 'workload', string>) {
   return (
     <a href={formatAddress(['pods'], { namespace, workload, cluster })}>
+      <ClusterTag cluster={cluster} isPrefix />
       {namespace}/<strong>{workload}</strong>
-      <ClusterTag cluster={cluster} />
     </a>
   );
 }
@@ -53,6 +55,7 @@ interface PodName {
 export function PodLink({ namespace, pod, cluster, at }: Scope & PodName) {
   return (
     <a href={formatAddress(['pods', namespace, pod], { cluster, at })}>
+      <ClusterTag cluster={cluster} isPrefix />
       {namespace}/<strong>{pod}</strong>
     </a>
   );

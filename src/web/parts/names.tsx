@@ -19,9 +19,9 @@ export function StateChip({ state, at }: Pick<Scope, 'at'> & { readonly state: N
 /** Tells equal names apart, if the service has several clusters. */
 function ClusterTag({ cluster, isPrefix = false }: Scope & { readonly isPrefix?: boolean }) {
   const clusters = useService().status?.data?.clusters ?? [];
-  return cluster && clusters.length > 1 ? (
-    <span class="minor">{isPrefix ? `${cluster}: ` : ` ${cluster}`}</span>
-  ) : null;
+  if (!cluster || clusters.length < 2) return null;
+  // Dense tables hide minor text.
+  return isPrefix ? <span>{`${cluster}: `}</span> : <span class="minor">{` ${cluster}`}</span>;
 }
 
 export function NodeLink({ node, cluster, at }: Scope & { readonly node: string }) {

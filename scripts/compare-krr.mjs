@@ -1,8 +1,7 @@
-// The figures of docs/comparison.md: `evictrank review` and KRR, one after the other, on the same Prometheus.
-//   npm run build && npm run demo                      (in another terminal; prints the address of Prometheus)
+// Runs `evictrank review` and KRR, one after the other, on the same week of one Prometheus.
 //   node scripts/compare-krr.mjs URL COMMAND…          COMMAND starts an installed KRR: krr, or python krr.py
 // KRR lists workloads through the Kubernetes API. A server on loopback lists those of the review, so no cluster is needed.
-import { spawn } from 'node:child_process';
+import { execFileSync, spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { readFileSync } from 'node:fs';
 import { mkdtemp, rm, writeFile } from 'node:fs/promises';
@@ -20,9 +19,16 @@ const mebibyte = 1_048_576;
 /** Numbers that differ by less count as equal. */
 const sameRatio = 0.1;
 
-async function cpuSeconds() {
+/** What Prometheus has done since it started, for all of its clients and rules. */
+async function prometheusTotals() {
   const text = await (await fetch(`${url}/metrics`)).text();
-  return Number(/^process_cpu_seconds_total (\S+)$/m.exec(text)?.[1]);
+  const requests = text.matchAll(
+    /^prometheus_http_requests_total\{.*"\/api\/v1\/query(?:_range)?"\} (\S+)$/gm,
+  );
+  return {
+    seconds: Number(/^process_cpu_seconds_total (\S+)$/m.exec(text)?.[1]),
+    queries: [...requests].reduce((sum, [, count]) => sum + Number(count), 0),
+  };
 }
 
 /** Of the programs that have ended, on Linux (cutime and cstime in proc_pid_stat(5), in ticks of 10 ms). */
@@ -33,7 +39,7 @@ function childSeconds() {
 
 /** Runs a program that prints JSON, and measures the CPU time that it and Prometheus take. */
 async function measure(command, ...args) {
-  const [startMs, startOwn, startCpu] = [performance.now(), childSeconds(), await cpuSeconds()];
+  const [startMs, startOwn, before] = [performance.now(), childSeconds(), await prometheusTotals()];
   const child = spawn(command, args, { stdio: ['ignore', 'pipe', 'inherit'] });
   let output = '';
   child.stdout.setEncoding('utf8').on('data', (text) => {
@@ -42,10 +48,12 @@ async function measure(command, ...args) {
   const [status] = await once(child, 'close');
   if (status !== 0) throw new Error(`${command} failed with exit code ${status}`);
   const seconds = (performance.now() - startMs) / 1000;
+  const after = await prometheusTotals();
   return {
     seconds,
     own: childSeconds() - startOwn,
-    cpu: (await cpuSeconds()) - startCpu,
+    cpu: after.seconds - before.seconds,
+    queries: after.queries - before.queries,
     answer: JSON.parse(output.slice(output.indexOf('{'))),
   };
 }
@@ -84,7 +92,9 @@ function kubernetesObjects(workloads) {
 }
 
 const program = fileURLToPath(new URL('../dist/main.js', import.meta.url));
-const own = await measure(process.execPath, program, 'review', `--prometheus.url=${url}`, '--output=json');
+const review = [program, 'review', `--prometheus.url=${url}`, '--output=json'];
+const sameMargin = await measure(process.execPath, ...review, '--review.margin=15%');
+const own = await measure(process.execPath, ...review);
 const reviewed = own.answer.workloads.filter(
   ({ workloadKind: kind, namespace }) =>
     ['Deployment', 'StatefulSet', 'DaemonSet', 'CronJob'].includes(kind) && namespace !== 'kube-system',
@@ -110,6 +120,9 @@ await writeFile(
 );
 let other;
 try {
+  // The first start of KRR fills caches, which must not count.
+  execFileSync(krr[0], [...krr.slice(1), '--help']);
+  // With --quiet, KRR doesn't look up its latest version and its greeting on the internet.
   const flags = ['--quiet', '--formatter=json', `--kubeconfig=${kubeconfig}`, `--prometheus-url=${url}`];
   other = await measure(...krr, 'simple', ...flags, '--history_duration=168');
 } finally {
@@ -123,36 +136,48 @@ for (const { object, recommended } of other.answer.scans) {
   // KRR returns `?` if it recommends nothing.
   sums.set(key, (sums.get(key) ?? 0) + Number(recommended.requests.memory.value ?? Number.NaN));
 }
+const nameOf = (one) => `${one.namespace}/${one.workloadKind}/${one.workload}`;
+const withSameMargin = new Map(sameMargin.answer.workloads.map((one) => [nameOf(one), one]));
 const rows = reviewed.map((one) => {
-  const name = `${one.namespace}/${one.workloadKind}/${one.workload}`;
+  const name = nameOf(one);
   const krrBytes = sums.get(name);
   return {
     ...one,
     name,
     ownBytes: one.recommendedRequestBytes ?? undefined,
+    sameMarginBytes: withSameMargin.get(name)?.recommendedRequestBytes ?? undefined,
     krrBytes: Number.isFinite(krrBytes) ? krrBytes : undefined,
   };
 });
 const both = rows.filter(({ ownBytes, krrBytes }) => ownBytes !== undefined && krrBytes !== undefined);
-const isSame = ({ ownBytes, krrBytes }) =>
-  Math.abs(ownBytes - krrBytes) <= Math.max(ownBytes, krrBytes) * sameRatio;
+const isSame = (a, b) => Math.abs(a - b) <= Math.max(a, b) * sameRatio;
+const agreeing = (field) => both.filter((row) => isSame(row[field], row.krrBytes)).length;
 const mi = (bytes) => (bytes === undefined || bytes === null ? 'none' : `${Math.ceil(bytes / mebibyte)}Mi`);
 const countOf = (field) => rows.filter((row) => row[field] !== undefined).length;
+const totalOf = (field) => both.reduce((sum, row) => sum + row[field] * row.replicas, 0);
+const inSeconds = (seconds) => `${seconds.toFixed(1)} s`;
+const inGibibytes = (bytes) => `${(bytes / 1024 / mebibyte).toFixed(0)} GiB`;
+const line = (title, a, b, format = String) =>
+  `| ${title} | ${format(a)} | ${format(b)} | ${((100 * a) / b).toFixed(0)}% |`;
 
-console.log(`| | evictrank | KRR |
-| --- | ---: | ---: |
-| time | ${own.seconds.toFixed(1)} s | ${other.seconds.toFixed(1)} s |
-| its CPU time | ${own.own.toFixed(1)} s | ${other.own.toFixed(1)} s |
-| CPU time of Prometheus | ${own.cpu.toFixed(1)} s | ${other.cpu.toFixed(1)} s |
-| workloads with a recommendation, of ${rows.length} | ${countOf('ownBytes')} | ${countOf('krrBytes')} |
+console.log(`| | evictrank | KRR | share |
+| --- | ---: | ---: | ---: |
+${line('time', own.seconds, other.seconds, inSeconds)}
+${line('own CPU time', own.own, other.own, inSeconds)}
+${line('CPU time of Prometheus', own.cpu, other.cpu, inSeconds)}
+${line('queries', own.queries, other.queries)}
+${line(`workloads with a recommendation, of ${rows.length}`, countOf('ownBytes'), countOf('krrBytes'))}
+${line(`requests of the ${both.length} that both size`, totalOf('ownBytes'), totalOf('krrBytes'), inGibibytes)}
 
-${both.filter(isSame).length} of the ${both.length} that both have are within ${100 * sameRatio} %. The others:
+${agreeing('ownBytes')} are within ${100 * sameRatio}%, and ${agreeing('sameMarginBytes')} with KRR's margin. These differ even then:
 
-| workload | request | peak | evictrank | KRR |
-| --- | ---: | ---: | ---: | ---: |`);
-for (const row of rows.filter((one) => !both.includes(one) || !isSame(one))) {
-  const { name, requestBytes, peakBytes, ownBytes, krrBytes, setBy, noRecommendation } = row;
+| workload | request | peak | evictrank | with KRR's margin | KRR |
+| --- | ---: | ---: | ---: | ---: | ---: |`);
+for (const row of rows.filter((one) => !isSame(one.sameMarginBytes, one.krrBytes))) {
+  const { name, requestBytes, peakBytes, ownBytes, sameMarginBytes, krrBytes, setBy, noRecommendation } = row;
   const why = noRecommendation ?? setBy?.replaceAll('_', ' ');
   const ownText = `${mi(ownBytes)}${why ? ` (${why})` : ''}`;
-  console.log(`| \`${name}\` | ${mi(requestBytes)} | ${mi(peakBytes)} | ${ownText} | ${mi(krrBytes)} |`);
+  console.log(
+    `| \`${name}\` | ${mi(requestBytes)} | ${mi(peakBytes)} | ${ownText} | ${mi(sameMarginBytes)} | ${mi(krrBytes)} |`,
+  );
 }

@@ -8,8 +8,14 @@ export class TraceError extends EvictrankError {
 
 const LONGEST_MINUTES = 366 * 24 * 60;
 
-/** The hourly peaks of each series, in bytes; NaN = no data. @throws TraceError */
-export function parseTrace(text: string): number[][] {
+export interface TraceSamples {
+  readonly minutes: readonly number[];
+  /** The bytes of each series at these minutes; NaN = no data. */
+  readonly series: readonly (readonly number[])[];
+}
+
+/** @throws TraceError */
+export function parseSamples(text: string): TraceSamples {
   const [header = [], ...rows] = text
     .trim()
     .split(/\r?\n/)
@@ -18,16 +24,25 @@ export function parseTrace(text: string): number[][] {
   if (minutes.length === 0 || !minutes.every((minute) => minute <= LONGEST_MINUTES)) {
     throw new TraceError('line 1 must have a title and the minute of each column, within one year');
   }
-  const length = Math.floor(minutes.reduce((a, b) => Math.max(a, b)) / 60) + 1;
-  return rows.map((cells, row) => {
+  const series = rows.map((cells, row) => {
     if (cells.length !== minutes.length) {
       throw new TraceError(
         `line ${row + 2} has ${cells.length} values, but the header has ${minutes.length}`,
       );
     }
+    return cells.map((cell) => numberOf(cell, row + 2) * mebibyte);
+  });
+  return { minutes, series };
+}
+
+/** The hourly peaks of each series, in bytes; NaN = no data. @throws TraceError */
+export function parseTrace(text: string): number[][] {
+  const { minutes, series } = parseSamples(text);
+  const length = Math.floor(minutes.reduce((a, b) => Math.max(a, b)) / 60) + 1;
+  return series.map((samples) => {
     const hours = new Array<number>(length).fill(Number.NaN);
     for (const [column, minute] of minutes.entries()) {
-      const bytes = numberOf(cells[column] ?? '', row + 2) * mebibyte;
+      const bytes = samples[column] ?? Number.NaN;
       const hour = Math.floor(minute / 60);
       if (!Number.isNaN(bytes)) hours[hour] = Math.max(hours[hour] || 0, bytes);
     }

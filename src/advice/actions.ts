@@ -11,13 +11,19 @@ import { podNames } from './planner/trial.ts';
 import { explainsRequest, highestRequest, type MeasuredSpec, raiseRequestTo } from './request-change.ts';
 import { count, ordinal } from './wording.ts';
 
-/** Actions for a node that evicts pods or soon will; empty for others. */
-export function nodeActions(node: RankedNode, snapshot: Snapshot): readonly Action[] {
-  const { nodes, isPast } = snapshot;
-  if (isPast || !isInDanger(node)) return [];
+/**
+ * Actions for a node that evicts pods or soon will; empty for others.
+ * @param outsideUseOf compares all nodes, so calls for many nodes should share it.
+ */
+export function nodeActions(
+  node: RankedNode,
+  snapshot: Snapshot,
+  outsideUseOf = findOutsideUse(snapshot.nodes),
+): readonly Action[] {
+  if (snapshot.isPast || !isInDanger(node)) return [];
   const { name } = node.node;
   const removal = planRemoval(node);
-  const outsideUse = findOutsideUse(nodes)(node);
+  const outsideUse = outsideUseOf(node);
   return [
     ...(outsideUse === undefined
       ? []

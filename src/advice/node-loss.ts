@@ -56,7 +56,8 @@ function movingPods({ pods }: RankedNode): readonly Pod[] {
 /** Each pod keeps its current usage. */
 function movePods(nodes: readonly RankedNode[], lost: readonly RankedNode[], facts: SchedulingFacts): Move {
   const pods = lost.flatMap((node) => recreatedPods(node, facts));
-  const remaining = nodes.filter((node) => !lost.includes(node));
+  const gone = new Set(lost);
+  const remaining = nodes.filter((node) => !gone.has(node));
   const { hosts, pending, unknownNodes } = placePods(remaining, pods, facts);
   return {
     moved: pods.length - pending.length,

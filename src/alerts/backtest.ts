@@ -4,6 +4,7 @@ import { written } from '../answers/schema.ts';
 import { type Eviction, isForMemory } from '../cluster/evictions.ts';
 import { joinKey } from '../cluster/keys.ts';
 import { NotFoundError } from '../foundation/errors.ts';
+import { groupBy } from '../foundation/maps.ts';
 import { hourMs } from '../inputs/hours.ts';
 import { findEvictionHistory, nodeBefore } from '../sources/past.ts';
 import type { RefreshParts } from '../sources/refresh.ts';
@@ -53,18 +54,22 @@ export async function backtest(parts: RefreshParts, range: ReplayRange): Promise
   ];
   const each = new Map(all.map((one) => [joinKey(one.ranked.node.cluster, one.ranked.node.name), one]));
   const alerts = (await Promise.all([...each.values()].map((one) => replayAlert(one, parts, range)))).flat();
+  const [alertsOn, evictionsOn] = [nodeLookup(alerts), nodeLookup(evictions)];
   const rows = before.map(({ eviction, ranked }) => {
-    const alert = alerts.find((one) => precedes(one, eviction));
+    const alert = alertsOn(eviction).find((one) => precedes(one, eviction));
     return written<BacktestRow>({
       ...evictionRow(eviction),
-      rank: ranked && rankBefore(eviction, evictions, ranked),
+      rank: ranked && rankBefore(eviction, evictionsOn(eviction), ranked),
       alertLeadSeconds: alert && (eviction.afterMs - alert.fromMs) / 1000,
     });
   });
   // An eviction may still follow an alert that has just begun.
   const judged = alerts.filter(({ fromMs }) => fromMs < nowMs - alertedMs);
   const happened = [...ofMemory, ...counted.map((one) => ({ ...one, afterMs: one.afterMs ?? one.beforeMs }))];
-  const falseAlerts = judged.filter((alert) => !happened.some((eviction) => precedes(alert, eviction)));
+  const happenedOn = nodeLookup(happened);
+  const falseAlerts = judged.filter(
+    (alert) => !happenedOn(alert).some((eviction) => precedes(alert, eviction)),
+  );
   const leads = rows.flatMap(({ alertLeadSeconds }) => alertLeadSeconds ?? []).toSorted((a, b) => a - b);
   return {
     evictions: rows,
@@ -81,12 +86,17 @@ export async function backtest(parts: RefreshParts, range: ReplayRange): Promise
 /** The alert warns of evictions within an hour. */
 const alertedMs = hourMs;
 
-function precedes(
-  { cluster, node, fromMs, untilMs }: FiredAlert,
-  eviction: Pick<Eviction, 'cluster' | 'node' | 'afterMs'>,
-): boolean {
-  const isThere = eviction.node === node && eviction.cluster === cluster;
-  return isThere && fromMs <= eviction.afterMs && eviction.afterMs <= untilMs + alertedMs;
+/** Both are of the same node. */
+function precedes({ fromMs, untilMs }: FiredAlert, { afterMs }: Pick<Eviction, 'afterMs'>): boolean {
+  return fromMs <= afterMs && afterMs <= untilMs + alertedMs;
+}
+
+type OnNode = Pick<Eviction, 'cluster' | 'node'>;
+
+function nodeLookup<Item extends OnNode>(items: readonly Item[]): (place: OnNode) => readonly Item[] {
+  const keyOf = ({ cluster, node }: OnNode): string => joinKey(cluster, node);
+  const byNode = groupBy(items, keyOf);
+  return (place) => byNode.get(keyOf(place)) ?? [];
 }
 
 /** A new node can evict pods before its first scrape. Their rank is unknown. */

@@ -52,6 +52,13 @@ function suspectsIn(period: PeriodInputs, keys: LabelKeys): readonly SuspectPod[
       groupBy(period.pods[fact], (pod) => idOf(pod, keys)),
     ]),
   );
+  const families = groupBy(period.pods.firstSeen, (pod) => familyOf(pod, keys));
+  const states = new Map(
+    [period.cordoned, period.notReady, period.underPressure].map((state) => [
+      state,
+      groupBy(state, (one) => nodeKeyOf(one, keys)),
+    ]),
+  );
   return period.pods.lastSeen.flatMap((pod): SuspectPod[] => {
     const timeOf = (fact: keyof PodTimes, pick = Math.min): number | undefined => {
       const samples = facts.get(fact)?.get(idOf(pod, keys));
@@ -63,7 +70,7 @@ function suspectsIn(period: PeriodInputs, keys: LabelKeys): readonly SuspectPod[
     const afterMs = timeOf('lastAlive', Math.max) ?? (isNew ? timeOf('created') : undefined);
     // It ended earlier, or the kubelet rejected it, which also gives the reason Evicted.
     if (afterMs === undefined) return [];
-    const replacement = replacementOf(pod, afterMs, period, keys);
+    const replacement = replacementOf(pod, afterMs, families.get(familyOf(pod, keys)) ?? [], keys);
     const ends = [timeOf('evicted'), timeOf('terminated'), timeOf('finished')].filter(
       (atMs) => atMs !== undefined,
     );
@@ -74,7 +81,7 @@ function suspectsIn(period: PeriodInputs, keys: LabelKeys): readonly SuspectPod[
     const holdsThen = ({ timesMs }: Series, delayMs = reportDelayMs): boolean =>
       timesMs.some((atMs) => atMs >= afterMs && atMs <= beforeMs + delayMs);
     const nodeWas = (state: readonly Series[], delayMs?: number): boolean =>
-      state.some((one) => nodeKeyOf(one, keys) === nodeKeyOf(pod, keys) && holdsThen(one, delayMs));
+      (states.get(state)?.get(nodeKeyOf(pod, keys)) ?? []).some((one) => holdsThen(one, delayMs));
     const kind = pod.labels.created_by_kind ?? '';
     const isExplained = (): boolean =>
       timeOf('disrupted') !== undefined ||
@@ -121,21 +128,23 @@ function controls(controller: Series, pod: Sample, keys: LabelKeys): boolean {
   );
 }
 
-/** The next pod created by the same controller. A DaemonSet keeps the node, and a StatefulSet the name. */
+/** Equal for a pod and its replacements. A DaemonSet keeps the node, and a StatefulSet the name. */
+function familyOf({ labels }: Sample, keys: LabelKeys): string {
+  const same = ['created_by_kind', 'created_by_name', keys.namespace, keys.cluster ?? ''];
+  if (labels.created_by_kind === 'DaemonSet') same.push(keys.node);
+  if (labels.created_by_kind === 'StatefulSet') same.push(keys.pod);
+  return joinKey(...same.map((label) => labels[label]));
+}
+
+/** The next pod created by the same controller. */
 function replacementOf(
   pod: Sample,
   afterMs: number,
-  { pods }: PeriodInputs,
+  siblings: readonly Sample[],
   keys: LabelKeys,
 ): Sample | undefined {
-  const { created_by_kind: kind, created_by_name: creator } = pod.labels;
+  const creator = pod.labels.created_by_name;
   if (!creator || creator === '<none>') return undefined;
-  const same = ['created_by_kind', 'created_by_name', keys.namespace, keys.cluster ?? ''];
-  if (kind === 'DaemonSet') same.push(keys.node);
-  if (kind === 'StatefulSet') same.push(keys.pod);
-  const siblings = pods.firstSeen.filter((other) =>
-    same.every((label) => other.labels[label] === pod.labels[label]),
-  );
   const older = new Set(
     siblings.filter(({ value }) => Math.round(value * 1000) <= afterMs).map((one) => idOf(one, keys)),
   );

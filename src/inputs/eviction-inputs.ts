@@ -127,12 +127,17 @@ async function counterNodes(
     question,
   );
   const cluster = ksm.cluster ?? '';
+  const byHost = [ksm.node, 'internal_ip'].map((label) =>
+    groupItems(
+      nodes.filter(({ labels }) => label in labels),
+      ({ labels }) => labels[label] ?? '',
+    ),
+  );
   return (counter) => {
     const host = (counter.labels.instance ?? '').replace(/:[\w/-]+$/, '').replace(/^\[(.*)\]$/, '$1');
-    const fitting = nodes.filter(
-      ({ labels }) =>
-        labels[cluster] === counter.labels[cluster] && [labels[ksm.node], labels.internal_ip].includes(host),
-    );
+    const fitting = byHost
+      .flatMap((known) => known.get(host) ?? [])
+      .filter(({ labels }) => labels[cluster] === counter.labels[cluster]);
     const names = valuesOf(fitting, ksm.node);
     // Several nodes may have had the same address.
     return labeled(counter) ?? (names.length === 1 ? names[0] : undefined);

@@ -160,8 +160,9 @@ async function collectPodTimes({ startMs, endMs, nodes }: Period, question: Ques
     askAbout(all, (select) => `${scraped(select)} ${isAlive(select)}`),
   ]);
   const survivors = new Set(alive.map(({ labels }) => JSON.stringify(labels)));
+  const ownNodes = new Set(nodes);
   const ended = lastSeen.filter(
-    ({ labels }) => nodes.includes(labels[keys.node] ?? '') && !survivors.has(JSON.stringify(labels)),
+    ({ labels }) => ownNodes.has(labels[keys.node] ?? '') && !survivors.has(JSON.stringify(labels)),
   );
   // Replacements from other controllers have the same node or the same name.
   const movable = ended.filter(

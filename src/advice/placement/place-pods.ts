@@ -1,13 +1,14 @@
 /** Chooses nodes for pods with the scheduler's filters. */
 import { comparePods, type Pod } from '../../cluster/pod.ts';
 import type { NodeScheduling, PodScheduling, SchedulingFacts } from '../../cluster/scheduling.ts';
-import { groupBy } from '../../foundation/maps.ts';
+import { groupBy, valueAt } from '../../foundation/maps.ts';
 import type { LabelMap } from '../../kubernetes/scheduling-rules.ts';
 import type { RankedNode } from '../../ranking/snapshot.ts';
 import { isOfNode, memoryOf } from '../review/nodes-needed.ts';
 import { canSimulate } from '../simulate.ts';
 import { createAntiAffinity } from './anti-affinity.ts';
 import { nodeObstacle } from './node-filters.ts';
+import { Tournament } from './tournament.ts';
 
 export interface NewPod {
   readonly pod: Pod;
@@ -86,19 +87,28 @@ export function placePods(
 
   const pending: PendingPod[] = [];
   const fitsNowhere = new Map<PodScheduling, readonly Obstacle[]>();
+  const openHostOf = openHostSearch(hosts);
+  // By `needsOf`, until the next pod is placed.
+  const sameObstacles = new Map<string, readonly Obstacle[]>();
   for (const one of pods.toSorted(compareStart)) {
     const { pod, scheduling, nodeName } = one;
     const choice = nodeName === undefined ? hosts : (hostsByName.get(nodeName) ?? []);
     const isClosed = antiAffinity.closedTo({ namespace: pod.namespace, scheduling });
     const obstacleOn: ObstacleOn = (host) =>
       hostObstacle(host, one) ?? (isClosed(host.topology) ? 'pod anti-affinity' : undefined);
-    const host = fitsNowhere.has(scheduling) ? undefined : chooseHost(choice, one, obstacleOn);
+    const open = nodeName === undefined ? openHostOf(one) : undefined;
+    const needsScan = nodeName !== undefined || (open !== undefined && isClosed(open.topology));
+    let host: Host | undefined;
+    if (!fitsNowhere.has(scheduling)) host = needsScan ? chooseHost(choice, one, obstacleOn) : open;
     if (host === undefined) {
+      const count = (): readonly Obstacle[] =>
+        countObstacles(choice.flatMap((other) => obstacleOn(other) ?? []));
       const obstacles =
-        fitsNowhere.get(scheduling) ?? countObstacles(choice.flatMap((other) => obstacleOn(other) ?? []));
+        fitsNowhere.get(scheduling) ?? (needsScan ? count() : valueAt(sameObstacles, needsOf(one), count));
       if (nodeName === undefined) fitsNowhere.set(scheduling, obstacles);
       pending.push({ pod, obstacles });
     } else {
+      sameObstacles.clear();
       host.arrived.push(pod);
       occupy(host, pod, scheduling);
     }
@@ -190,12 +200,57 @@ function chooseHost(
   let best: Host | undefined;
   let largestShare = Number.NEGATIVE_INFINITY;
   for (const host of hosts) {
-    const share = (host.freeBytes - bytes) / Math.max(1, host.allocatableBytes);
+    const share = freeShare(host, bytes);
     if (share <= largestShare || host.lastRefused === scheduling) continue;
     if (obstacleOn(host) === undefined) [best, largestShare] = [host, share];
     else host.lastRefused = scheduling;
   }
   return best;
+}
+
+function freeShare({ freeBytes, allocatableBytes }: Host, addedBytes: number): number {
+  return (freeBytes - addedBytes) / Math.max(1, allocatableBytes);
+}
+
+/** Equal for pods that `hostObstacle` treats alike. */
+function needsOf({ pod, scheduling, needsWindows }: NewPod): string {
+  const { requests = [], rules } = scheduling;
+  const nodeRules = { ...rules, antiAffinity: undefined };
+  return JSON.stringify([
+    pod.cluster,
+    needsWindows,
+    requestedBytes(pod, scheduling),
+    [...requests],
+    nodeRules,
+  ]);
+}
+
+/** Pods come in the order of their size, so older searches are rarely needed again. */
+const mostSearches = 32;
+
+/**
+ * Like `chooseHost` without anti-affinity, but pods with the same needs share one search instead of each scanning all
+ * nodes. Nodes only fill up, so a stored share can only be too high, and is corrected when it wins.
+ */
+function openHostSearch(hosts: readonly Host[]): (one: NewPod) => Host | undefined {
+  const searches = new Map<string, Tournament>();
+  return (one) => {
+    const bytes = requestedBytes(one.pod, one.scheduling);
+    if (searches.size > mostSearches) searches.clear();
+    const shares = valueAt(
+      searches,
+      needsOf(one),
+      () => new Tournament(hosts.map((host) => freeShare(host, bytes))),
+    );
+    while (shares.highest > Number.NEGATIVE_INFINITY) {
+      const { winner, highest } = shares;
+      const host = hosts[winner] as Host;
+      const share = hostObstacle(host, one) === undefined ? freeShare(host, bytes) : Number.NEGATIVE_INFINITY;
+      if (share === highest) return host;
+      shares.set(winner, share);
+    }
+    return undefined;
+  };
 }
 
 /** @param reasons one for each node. */

@@ -41,7 +41,7 @@ export function* chooseChanges(
     const summary = summaries.get(key);
     if (summary === undefined) continue;
     const isCovered = own.every(({ candidate: { usage = 0, request } }) => usage <= request);
-    const peakBytes = Math.max(...own.map(({ candidate }) => candidate.usage ?? 0));
+    const peakBytes = own.reduce((most, { candidate }) => Math.max(most, candidate.usage ?? 0), 0);
     const requestBytes = isCovered
       ? undefined
       : coveringRequest(peakBytes, { summary, replicas: podsOf.get(key) ?? [] }, snapshot.requestMargin);

@@ -1,5 +1,6 @@
 import type { Pod } from '../../cluster/pod.ts';
 import { ownerText } from '../../cluster/workload.ts';
+import { valueAt } from '../../foundation/maps.ts';
 import { quantityToNumber } from '../../foundation/quantity.ts';
 import { cgroupRequest } from '../../kubelet/request.ts';
 import type { Recommendation } from '../../ranking/recommendation.ts';
@@ -118,15 +119,18 @@ interface Packing {
  */
 export function packFirstFit(pods: readonly Demand[], nodes: readonly Room[]): Packing {
   const rooms = nodes.toSorted((a, b) => b.memoryBytes - a.memoryBytes || b.cpuCores - a.cpuCores);
-  // Typed arrays, because the largest clusters need a billion comparisons.
   const memoryBytes = Float64Array.from(rooms, (room) => room.memoryBytes);
   const cpuCores = Float64Array.from(rooms, (room) => room.cpuCores);
   const freePods = Float64Array.from(rooms, (room) => room.pods ?? Infinity);
   const used = new Set<number>();
   let unplaced = 0;
+  // Rooms only fill up, so a search continues where that of the last equal pod ended.
+  const lastRooms = new Map<Demand['reaches'], Map<string, number>>();
   for (const pod of pods.toSorted((a, b) => b.memoryBytes - a.memoryBytes)) {
     const { memoryBytes: neededBytes, cpuCores: neededCores } = pod;
-    let room = 0;
+    const lastRoom = valueAt(lastRooms, pod.reaches, () => new Map<string, number>());
+    const size = `${neededBytes} ${neededCores}`;
+    let room = lastRoom.get(size) ?? 0;
     while (
       room < rooms.length &&
       ((memoryBytes[room] ?? 0) < neededBytes ||
@@ -135,6 +139,7 @@ export function packFirstFit(pods: readonly Demand[], nodes: readonly Room[]): P
         pod.reaches?.has(rooms[room]?.pool ?? 0) === false)
     )
       room++;
+    lastRoom.set(size, room);
     if (room === rooms.length) {
       unplaced++;
       continue;

@@ -1,6 +1,7 @@
 import type { Command } from 'commander';
 import { loseNodes } from '../../advice/node-loss.ts';
 import { clusterField } from '../../answers/schema.ts';
+import { groupBy } from '../../foundation/maps.ts';
 import { clustersIn } from '../../ranking/snapshot.ts';
 import { addExamples, bareName, type CommandContext, chooseNodes } from '../command-context.ts';
 import { loadForPlacement, requireHosts } from '../load-placement.ts';
@@ -25,7 +26,8 @@ export function define(command: Command, context: CommandContext): void {
   command.action(async (names: readonly string[], given: LoseNodeOptions) => {
     const source = chooseSource(given, context.terminal.environment);
     const { snapshot, scheduling } = await loadForPlacement(source, context);
-    const lost = names.flatMap((name) => chooseNodes(snapshot, bareName(name)));
+    const byName = groupBy(snapshot.nodes, ({ node }) => node.name);
+    const lost = names.map(bareName).flatMap((name) => byName.get(name) ?? chooseNodes(snapshot, name));
     const result = loseNodes(snapshot.nodes, [...new Set(lost)], scheduling);
     if (result.pending.length > 0 && result.unknownNodes.length > 0) requireHosts(snapshot, source);
     const [cluster] = clustersIn(snapshot.nodes);

@@ -1,6 +1,6 @@
 import { nodeActions } from '../../advice/actions.ts';
 import { kubectl, type Target } from '../../advice/commands.ts';
-import { stateNames } from '../../advice/node-state.ts';
+import { findOutsideUse, stateNames } from '../../advice/node-state.ts';
 import { nearLimits } from '../../advice/own-limits.ts';
 import { pastStateNames } from '../../advice/past-state.ts';
 import { count, enumerate } from '../../advice/wording.ts';
@@ -37,7 +37,8 @@ export function nodeFormats(
   ];
   const { nodes: rows, ...list } = written<NodeList>(nodeListOf(snapshot, undefined, choice));
   const ranked = nodesInOrder(snapshot.nodes, choice);
-  const actions = ranked.map((node) => nodeActions(node, snapshot));
+  const outsideUseOf = findOutsideUse(snapshot.nodes);
+  const actions = ranked.map((node) => nodeActions(node, snapshot, outsideUseOf));
   const nodes = rows.map((node, i) => ({ ...node, actions: actions[i] ?? [] }));
   return {
     table: (layout: Layout) =>

@@ -12,6 +12,7 @@ const entries = {
   main: 'src/main.ts',
   'service/refresh-thread': 'src/service/refresh-thread.ts',
   'service/refresh-worker': 'src/service/refresh-worker.ts',
+  'service/progress-worker': 'src/cli/terminal/progress-worker.ts',
   'service/password-worker': 'src/service/access/password-worker.ts',
 };
 

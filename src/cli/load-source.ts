@@ -7,7 +7,7 @@ import { loadSource } from '../sources/load.ts';
 import type { Loaded, Needs, Source, SourceContext } from '../sources/source.ts';
 import { type CommandContext, CommandError } from './command-context.ts';
 import { printedFlags } from './command-target.ts';
-import { withProgress } from './terminal/terminal.ts';
+import { withProgress } from './terminal/progress.ts';
 
 /** Lets a source show its progress and prompts in the terminal. */
 export function sourceContext({ clock, presentMs, terminal, note }: CommandContext): SourceContext {
@@ -18,7 +18,7 @@ export function sourceContext({ clock, presentMs, terminal, note }: CommandConte
     environment,
     prompt: terminal.note,
     note,
-    withProgress: (task) => withProgress(terminal, task),
+    withProgress: (task) => withProgress(terminal.progress, task),
   };
 }
 

@@ -3,7 +3,7 @@ import { readClusterFiles } from '../kubernetes/cluster-objects.ts';
 import { type EndingScope, readLiveEndings } from '../kubernetes/live-endings.ts';
 import type { KubernetesPod } from '../kubernetes/objects.ts';
 import { describeFailures, withLiveApi } from './kubernetes.ts';
-import { type SourceContext, SourceError, type SourceOfNow } from './source.ts';
+import { readingText, type SourceContext, SourceError, type SourceOfNow } from './source.ts';
 
 export interface EndingRecord {
   /** Newest first. */
@@ -29,7 +29,9 @@ export async function readEndings(
   const objects =
     source.kind === 'live'
       ? await withLiveApi(source.flags, context, (api) => readLiveEndings(api, scope))
-      : await readClusterFiles(source.files);
+      : await context.withProgress((show) =>
+          readClusterFiles(source.files, (file) => show(readingText(file))),
+        );
   const failures = describeFailures(objects.unusable);
   if (failures.length > 0 && objects.pods.length + objects.events.length === 0)
     throw new SourceError(failures.join('\n'));

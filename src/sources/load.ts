@@ -1,11 +1,19 @@
 import { readClusterFiles } from '../kubernetes/cluster-objects.ts';
+import type { Snapshot } from '../ranking/snapshot.ts';
 import { withPrometheus } from './backend.ts';
 import { areKubeletsDenied, describeFailures, joinObjects, readThroughKubectl } from './kubernetes.ts';
 import { readPodSpecs } from './pod-specs.ts';
 import { type PrometheusReading, readPrometheus } from './prometheus.ts';
 import { UnusableInputsError } from './refresh.ts';
 import { readSnapshotFile } from './snapshot-file.ts';
-import type { LoadOutcome, Needs, PrometheusSource, Source, SourceContext } from './source.ts';
+import {
+  type LoadOutcome,
+  type Needs,
+  type PrometheusSource,
+  readingText,
+  type Source,
+  type SourceContext,
+} from './source.ts';
 
 const withoutObjects = { kubernetes: undefined, notes: [], hasUnusableFiles: false } as const;
 
@@ -30,17 +38,29 @@ export async function loadSource(
     }
     case 'files': {
       const objects = await context.withProgress((show) =>
-        readClusterFiles(source.files, (file) => show(`reading ${file}`)),
+        readClusterFiles(source.files, (file) => show(readingText(file))),
       );
       return joinObjects(source, objects, context.clock());
     }
     case 'snapshot':
-      return { ...withoutObjects, snapshot: await readSnapshotFile(source.file), priorityClasses: new Map() };
+      return {
+        ...withoutObjects,
+        snapshot: await loadSnapshot(source.file, context),
+        priorityClasses: new Map(),
+      };
     case 'prometheus': {
       const { snapshot, priorityClasses } = await readNeededNodes(source, context, needs);
       return { ...withoutObjects, snapshot, priorityClasses };
     }
   }
+}
+
+/** @throws SnapshotFileError */
+export function loadSnapshot(file: string, { withProgress }: SourceContext): Promise<Snapshot> {
+  return withProgress((show) => {
+    show(readingText(file));
+    return readSnapshotFile(file);
+  });
 }
 
 async function readNeededNodes(

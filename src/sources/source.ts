@@ -44,6 +44,11 @@ export type WithProgress = <Result>(
   task: (show: (text: string) => void) => Promise<Result>,
 ) => Promise<Result>;
 
+/** The progress text for a file. The program that writes to standard input may ask for a login after it. */
+export function readingText(file: string): string {
+  return file === '-' ? 'reading standard input: ' : `reading ${file}`;
+}
+
 /** What a source needs from the program that reads it. */
 export interface SourceContext {
   /** The time to read. */

@@ -2,6 +2,7 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { runProgram } from '../../src/cli/program.ts';
+import type { Progress } from '../../src/cli/terminal/progress.ts';
 
 export interface SessionResult {
   readonly status: number;
@@ -24,6 +25,7 @@ export function startSession(
     readonly nowMs?: number;
     readonly columns?: number;
     readonly isTerminal?: boolean;
+    readonly progress?: Progress;
     readonly environment?: Readonly<Record<string, string>>;
   } = {},
 ): Session {
@@ -46,7 +48,7 @@ export function startSession(
             stderr += text;
           },
           isOutputTerminal: surroundings.isTerminal ?? false,
-          isErrorTerminal: false,
+          progress: surroundings.progress,
           columns: surroundings.columns,
           environment: surroundings.environment ?? {},
         },

@@ -4,6 +4,7 @@ import { wantedWorkloads } from '../../advice/wanted-workloads.ts';
 import { sentences } from '../../advice/wording.ts';
 import { readManifests } from '../../kubernetes/manifest-files.ts';
 import { clustersIn } from '../../ranking/snapshot.ts';
+import { readingText } from '../../sources/source.ts';
 import { assumedThresholdText, noteAssumedThreshold } from '../assumed-threshold.ts';
 import { addExamples, type CommandContext } from '../command-context.ts';
 import { loadForPlacement, requireHosts } from '../load-placement.ts';
@@ -44,6 +45,7 @@ Exit code 1: a pod would be evicted or OOM-killed, a new one fits on no node, or
   ]);
   command.action(async (given: AdmitOptions) => {
     const { filename, namespace, recursive: isRecursive = false } = given;
+    context.terminal.progress?.show(readingText(filename.includes('-') ? '-' : 'manifests'));
     const manifests = await readManifests(filename, { namespace, isRecursive });
     const source = chooseSource(given, context.terminal.environment);
     const { snapshot, priorityClasses, scheduling } = await loadForPlacement(source, context, {

@@ -1,5 +1,6 @@
 import { styleText } from 'node:util';
 import { printable } from '../../foundation/text.ts';
+import { type Progress, processProgress } from './progress.ts';
 
 /** Input and output of a command: those of the process, or of a test. */
 export interface Terminal {
@@ -8,7 +9,8 @@ export interface Terminal {
   /** Everything else: standard error. */
   note(text: string): void;
   readonly isOutputTerminal: boolean;
-  readonly isErrorTerminal: boolean;
+  /** Only if standard error is a terminal. Any output clears it. */
+  readonly progress?: Progress | undefined;
   /** Width of the terminal; undefined if the output goes elsewhere. */
   readonly columns: number | undefined;
   readonly environment: Readonly<Record<string, string | undefined>>;
@@ -49,29 +51,21 @@ export function processTerminal(): Terminal {
     process.exit(error.code === 'EPIPE' ? 0 : 1);
   });
   process.stderr.on('error', () => undefined);
+  const progress = process.stderr.isTTY && process.env.TERM !== 'dumb' ? processProgress() : undefined;
   return {
-    write: (text) => void process.stdout.write(text),
-    note: (text) => void process.stderr.write(text),
+    write(text) {
+      progress?.clear();
+      process.stdout.write(text);
+    },
+    note(text) {
+      progress?.clear();
+      process.stderr.write(text);
+    },
     isOutputTerminal: process.stdout.isTTY === true,
-    isErrorTerminal: process.stderr.isTTY === true,
+    progress,
     columns: process.stdout.isTTY === true ? process.stdout.columns : undefined,
     environment: process.env,
   };
-}
-
-/** Shows progress on standard error until `work` ends, if that is a terminal. */
-export async function withProgress<T>(
-  terminal: Pick<Terminal, 'note' | 'isErrorTerminal'>,
-  work: (show: (text: string) => void) => Promise<T>,
-): Promise<T> {
-  const clearLine = '\r\u001B[K';
-  try {
-    return await work((text) => {
-      if (terminal.isErrorTerminal) terminal.note(clearLine + printable(text).slice(0, 78));
-    });
-  } finally {
-    if (terminal.isErrorTerminal) terminal.note(clearLine);
-  }
 }
 
 export { printable };

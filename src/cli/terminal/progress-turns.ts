@@ -1,0 +1,39 @@
+export const clearLine = '\r\u001B[K';
+
+/** A text of the progress line. */
+export interface Tick {
+  readonly turn: number;
+  readonly text: string;
+  readonly startedMs: number;
+}
+
+const drawing = -1;
+
+/** Shared by two threads. It ensures that a text is never drawn after its turn, into the answer. */
+export class ProgressTurns {
+  /** The current turn, or `drawing`. */
+  readonly memory: Int32Array;
+  #turn = 0;
+
+  constructor(memory: Int32Array = new Int32Array(new SharedArrayBuffer(4))) {
+    this.memory = memory;
+  }
+
+  /** For the main thread. Waits until the line is not being drawn. */
+  next(): number {
+    while (Atomics.compareExchange(this.memory, 0, this.#turn, this.#turn + 1) === drawing)
+      Atomics.wait(this.memory, 0, drawing);
+    return ++this.#turn;
+  }
+
+  /** For the other thread. Does nothing if the turn is over. */
+  during(turn: number, draw: () => void): void {
+    if (Atomics.compareExchange(this.memory, 0, turn, drawing) !== turn) return;
+    try {
+      draw();
+    } finally {
+      Atomics.store(this.memory, 0, turn);
+      Atomics.notify(this.memory, 0);
+    }
+  }
+}

@@ -12,9 +12,9 @@ import type { Sample } from '../prometheus/client.ts';
 import { isCanceled, PrometheusError } from '../prometheus/failures.ts';
 import type { Snapshot } from '../ranking/snapshot.ts';
 import { withPrometheus } from './backend.ts';
+import { loadSnapshot } from './load.ts';
 import { readPodSpecs } from './pod-specs.ts';
 import { readPrometheus } from './prometheus.ts';
-import { readSnapshotFile } from './snapshot-file.ts';
 import type { Source, SourceContext, SourceOfNow } from './source.ts';
 
 export interface ReviewReading {
@@ -30,7 +30,8 @@ export async function readForReview(
   source: Exclude<Source, SourceOfNow>,
   context: SourceContext,
 ): Promise<ReviewReading> {
-  if (source.kind === 'snapshot') return { snapshot: await readSnapshotFile(source.file), facts: noFacts };
+  if (source.kind === 'snapshot')
+    return { snapshot: await loadSnapshot(source.file, context), facts: noFacts };
   const { clock } = context;
   const podSpecs = await readPodSpecs(source, context);
   return withPrometheus(source, context, async (backend) => {

@@ -18,7 +18,7 @@ const formatVersion = 4;
 const document = z.object({
   format: z.literal(formatName),
   version: z.int(),
-  digest: z.string().optional(),
+  digest: z.string().nullish(),
   snapshot: z.unknown(),
 });
 
@@ -44,8 +44,8 @@ function fromStored({ hasAutoMargin, ...stored }: StoredSnapshot): Snapshot {
 }
 
 /** Replaces a check of every field: if it matches, evictrank wrote the file. */
-function digestOf(snapshot: unknown): string {
-  return createHash('sha256').update(JSON.stringify(snapshot, nullForUnknown)).digest('hex');
+function digestOf(json: string): string {
+  return createHash('sha256').update(json).digest('hex');
 }
 
 /** Snapshots have about 20 bytes per value. Much denser JSON would need too much memory. */
@@ -64,14 +64,15 @@ export async function readSnapshotFile(file: string): Promise<Snapshot> {
     });
   }
   const { version, digest, snapshot } = data;
-  if (version === 1) return migrateFormat1(snapshot, file);
+  if (version === 1) return migrateFormat1(unknownForNull(snapshot), file);
   if (version !== formatVersion) {
     throw new SnapshotFileError(
       `${file}: has format version ${version}; this evictrank reads versions 1 and ${formatVersion}`,
       { remedy: 'use the evictrank version that wrote it, or create it again' },
     );
   }
-  if (digest === digestOf(snapshot ?? null)) return fromStored(snapshot as StoredSnapshot);
+  if (digest === digestOf(JSON.stringify(snapshot ?? null)))
+    return fromStored(unknownForNull(snapshot) as StoredSnapshot);
   throw new SnapshotFileError(`${file}: has been changed since it was written`, {
     remedy: 'create it again',
   });
@@ -92,7 +93,7 @@ async function readJson(file: string): Promise<unknown> {
     const text = await readText(file, fileLimits.snapshotBytes);
     const values = Math.max(fileLimits.values, Math.ceil(text.length / leastBytesPerValue));
     const documents = parseJsonDocuments(text, { bytes: fileLimits.snapshotBytes, values });
-    return documents.length === 1 ? unknownForNull(documents[0]) : undefined;
+    return documents.length === 1 ? documents[0] : undefined;
   } catch (error) {
     if (!(error instanceof FileError)) throw error;
     throw new SnapshotFileError(`${file}: ${error.problem}`, {
@@ -112,9 +113,10 @@ function unknownForNull(value: unknown): unknown {
 
 /** The text of a snapshot file. `writtenBy`: version of evictrank, for people. */
 export function serializeSnapshot(snapshot: Snapshot, writtenBy: string): string {
-  const stored = toStored(snapshot);
+  const stored = JSON.stringify(toStored(snapshot), nullForUnknown);
   const head = { format: formatName, version: formatVersion, writtenBy, digest: digestOf(stored) };
-  return `${JSON.stringify({ ...head, snapshot: stored }, nullForUnknown)}\n`;
+  // Serializing a large snapshot again would take seconds.
+  return `${JSON.stringify(head).slice(0, -1)},"snapshot":${stored}}\n`;
 }
 
 /** Compressed if the name ends in .gz. @throws SnapshotFileError */

@@ -4,6 +4,7 @@ import { z } from 'zod';
 import { describeWorstSignal } from '../advice/pressure-state.ts';
 import { signalUnits, unitOf } from '../advice/signal-wording.ts';
 import { mountOf } from '../cluster/pressure-facts.ts';
+import { extend } from '../foundation/objects.ts';
 import { PRESSURE_CONDITIONS } from '../kubelet/conditions.ts';
 import { PRESSURE_SIGNALS } from '../kubelet/threshold.ts';
 import { thresholdSources } from '../ranking/node-thresholds.ts';
@@ -59,8 +60,7 @@ export type SignalFacts = z.infer<z.ZodObject<typeof signalFields>>;
 export function signalFacts(ranked: RankedNode): Unwritten<SignalFacts> {
   const verdict = describeWorstSignal(ranked);
   const isKnown = (signal: RowSignal): boolean => ranked.signals[signal]?.headroom !== undefined;
-  return {
-    ...verdict,
+  return extend(verdict, {
     nextPod: nextPodOf(ranked, verdict.signal),
     conditions: ranked.node.conditions,
     signals: rowSignals
@@ -68,7 +68,7 @@ export function signalFacts(ranked: RankedNode): Unwritten<SignalFacts> {
       .map((signal) => nodeSignalOf(ranked, signal)),
     // containerfs is always one of the other two filesystems.
     unknownSignals: rowSignals.filter((signal) => !(isKnown(signal) || signal.startsWith('containerfs.'))),
-  };
+  });
 }
 
 export function nodeSignalOf(ranked: RankedNode, signal: RowSignal): Unwritten<NodeSignal> {

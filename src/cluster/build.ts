@@ -47,7 +47,7 @@ export function* joinCluster(inputs: CollectedInputs, settings: JoinSettings): S
   );
   return {
     evaluatedAtMs: inputs.evaluatedAtMs,
-    nodes: withDiskFacts(nodes, inputs, settings.diskPaths),
+    nodes: yield* withDiskFacts(nodes, inputs, settings.diskPaths),
     initNeedBytes: maker.initNeedBytes,
     problems: [
       ...inputProblems(inputs).filter(({ kind, subject }) => kind !== 'input_empty' || !natural.has(subject)),

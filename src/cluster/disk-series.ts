@@ -1,6 +1,9 @@
 /** Conditions, filesystems and the disk usage of pods, joined from series. */
+
 import type { DiskPaths, Filesystem } from '../config/disk-settings.ts';
-import { groupBy } from '../foundation/maps.ts';
+import { groupBy, valueAt } from '../foundation/maps.ts';
+import { extend } from '../foundation/objects.ts';
+import type { Steps } from '../foundation/steps.ts';
 import type { CollectedInput, CollectedInputs } from '../inputs/collect.ts';
 import type { FilesystemField } from '../inputs/disk-inputs.ts';
 import { PRESSURE_CONDITIONS } from '../kubelet/conditions.ts';
@@ -8,7 +11,8 @@ import { isCriticalPod } from '../kubelet/critical.ts';
 import type { PressureSignal } from '../kubelet/threshold.ts';
 import type { Sample } from '../prometheus/client.ts';
 import type { Node } from './cluster.ts';
-import { clusterOf, generationKey, joinKey } from './keys.ts';
+import { clusterOf, joinKey } from './keys.ts';
+import { NameMap } from './name-map.ts';
 import { nodeFinder } from './nodes.ts';
 import type { Pod } from './pod.ts';
 import type { Mount, NodePressure, Observation } from './pressure-facts.ts';
@@ -16,11 +20,14 @@ import { notReadyStatus } from './pressure-facts.ts';
 
 type Rows = CollectedInputs['rows'];
 
-export function withDiskFacts(
+/** Nodes joined in one step. */
+const nodesAtOnce = 250;
+
+export function* withDiskFacts(
   nodes: readonly Node[],
   { rows }: CollectedInputs,
   paths: DiskPaths | undefined,
-): Node[] {
+): Steps<Node[]> {
   const findNode = nodeFinder(rows.node_info, rows.node_names);
   const byNode = ({ samples, keys }: CollectedInput) =>
     groupBy(samples, (sample) => findNode(sample, keys) ?? '');
@@ -28,8 +35,11 @@ export function withDiskFacts(
   const nodefs = byNode(rows.nodefs);
   const imagefs = byNode(rows.imagefs);
   const withheld = byNode(rows.node_disk_withheld);
+  yield;
   const withUsage = podDiskJoiner(rows);
-  return nodes.map((node) => {
+  const joined: Node[] = [];
+  for (const node of nodes) {
+    if (joined.length % nodesAtOnce === 0) yield;
     const key = joinKey(node.cluster, node.name);
     const all = conditions.get(key) ?? [];
     const known = all.filter(({ labels }) => labels.condition !== 'Ready' && labels.status !== 'unknown');
@@ -38,18 +48,17 @@ export function withDiskFacts(
       { nodefs: innermostMount(nodefs.get(key)), imagefs: innermostMount(imagefs.get(key)) },
       paths,
     );
-    return {
-      ...node,
+    const facts = {
       notReady: notReadyStatus(all.find(({ labels }) => labels.condition === 'Ready')?.labels.status),
       conditions:
         reported &&
         PRESSURE_CONDITIONS.filter((name) => reported.some(({ labels }) => labels.condition === name)),
-      ...(pressure && {
-        pressure: { ...pressure, withheldBytes: withheld.get(key)?.[0]?.value },
-        pods: withUsage === undefined ? node.pods : node.pods.map(withUsage),
-      }),
+      pods: pressure && withUsage ? withUsage(node) : node.pods,
+      ...(pressure && { pressure: extend(pressure, { withheldBytes: withheld.get(key)?.[0]?.value }) }),
     };
-  });
+    joined.push(extend(node, facts));
+  }
+  return joined;
 }
 
 interface MountSizes {
@@ -96,34 +105,43 @@ function pressureOf(
 }
 
 /** Undefined if usage or requests are unknown for all pods. */
-function podDiskJoiner(rows: Rows): ((pod: Pod) => Pod) | undefined {
+function podDiskJoiner(rows: Rows): ((node: Node) => Pod[]) | undefined {
   const { pod_disk_usage: usage, disk_request: main, init_disk_request: init } = rows;
   if (usage.outcome !== 'ok' || main.outcome === 'failed' || init.outcome === 'failed') return undefined;
-  const usedBytes = new Map(
-    usage.samples.map(({ labels, value }) => [
-      joinKey(clusterOf({ labels }, usage.keys), labels.node_name, labels.pod_namespace, labels.pod_name),
-      value,
-    ]),
-  );
+  const onNode = groupBy(usage.samples, ({ labels }) => labels.node_name ?? '');
   const requestOf = diskRequestFinder(rows);
-  return (pod) => {
-    const diskTotalBytes = usedBytes.get(joinKey(pod.cluster, pod.node, pod.namespace, pod.name));
+  const withUsage = (pod: Pod, diskTotalBytes: number | undefined): Pod => {
     const diskRequestBytes = requestOf(pod);
     // A running pod without a series is a gap in the data, not the kubelet's "no stats".
     const isMissing = diskTotalBytes === undefined && pod.isRunning && !isCriticalPod(pod);
     if (isMissing || diskRequestBytes === undefined) return pod;
     return { ...pod, pressure: { diskRequestBytes, diskTotalBytes, disk: undefined, processes: undefined } };
   };
+  return ({ cluster, name, pods }) => {
+    const own = (onNode.get(name) ?? []).filter((sample) => clusterOf(sample, usage.keys) === cluster);
+    const byName = groupBy(own, ({ labels }) => labels.pod_name ?? '');
+    return pods.map((pod) =>
+      withUsage(
+        pod,
+        byName.get(pod.name)?.find(({ labels }) => labels.pod_namespace === pod.namespace)?.value,
+      ),
+    );
+  };
 }
 
 /** A request is undefined if it depends on the order of init containers and sidecars, which series don't show. */
 function diskRequestFinder(rows: Rows): (pod: Pod) => number | undefined {
   const byPod = ({ samples, keys }: CollectedInput) => {
-    const groups = groupBy(samples, (sample) => generationKey(sample, keys));
-    return ({ cluster, namespace, name, uid }: Pod): readonly Sample[] =>
-      groups.get(joinKey(cluster, namespace, name, uid)) ??
-      groups.get(joinKey(cluster, namespace, name, undefined)) ??
-      [];
+    const groups = new NameMap<Sample[]>();
+    for (const sample of samples) {
+      const { [keys.namespace]: namespace, [keys.pod]: name = '' } = sample.labels;
+      valueAt(groups.within(clusterOf(sample, keys), namespace), name, () => []).push(sample);
+    }
+    return ({ cluster, namespace, name, uid }: Pod): readonly Sample[] => {
+      const named = groups.get(cluster, namespace, name) ?? [];
+      const own = named.filter(({ labels }) => labels[keys.uid] === uid);
+      return own.length > 0 ? own : named.filter(({ labels }) => !labels[keys.uid]);
+    };
   };
   const mainOf = byPod(rows.disk_request);
   const initOf = byPod(rows.init_disk_request);
@@ -135,6 +153,7 @@ function diskRequestFinder(rows: Rows): (pod: Pod) => number | undefined {
       sidecarsOf(pod).some((one) => one.labels[container] === labels[container]);
     const init = initOf(pod);
     const mainBytes = sum(mainOf(pod));
+    if (init.length === 0) return mainBytes;
     const sidecarBytes = sum(init.filter(isSidecar));
     const initBytes = Math.max(0, ...init.filter((one) => !isSidecar(one)).map(({ value }) => value));
     if (initBytes <= mainBytes) return mainBytes + sidecarBytes;

@@ -20,6 +20,7 @@ export function clustersOf(input: {
   readonly samples: readonly Labelled[];
   readonly keys: LabelKeys;
 }): ReadonlySet<string | undefined> {
+  if (input.keys.cluster === undefined) return new Set(input.samples.length === 0 ? [] : [undefined]);
   return new Set(input.samples.map((sample) => clusterOf(sample, input.keys)));
 }
 

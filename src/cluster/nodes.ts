@@ -5,7 +5,7 @@ import type { CollectedInput, CollectedInputs } from '../inputs/collect.ts';
 import type { LabelKeys } from '../inputs/scope.ts';
 import { availableMemory, withheldMemory } from '../kubelet/headroom.ts';
 import { rulesOfKubelet } from '../kubelet/kubelet-version.ts';
-import type { Labels, Sample } from '../prometheus/client.ts';
+import type { Sample } from '../prometheus/client.ts';
 import type { Node } from './cluster.ts';
 import { clusterOf, clustersOf, joinKey } from './keys.ts';
 import { type Platform, platformOf } from './platform.ts';
@@ -32,8 +32,7 @@ export function* buildNodes(
 ): Steps<Node[]> {
   const { rows } = inputs;
   const { keys } = rows.pods;
-  const keyOf = (labels: Labels): string => joinKey(clusterOf({ labels }, keys), labels[keys.node]);
-  const seriesOf = groupBy(living, ({ labels }) => keyOf(labels));
+  const seriesOf = seriesByNode(living, keys);
   yield;
 
   const findNode = nodeFinder(rows.node_info, rows.node_names);
@@ -90,6 +89,17 @@ export function* buildNodes(
     });
   }
   return nodes;
+}
+
+/** Builds a key for each node, not for each pod. */
+function seriesByNode(living: readonly PodSeries[], keys: LabelKeys): ReadonlyMap<string, PodSeries[]> {
+  const byNode = new Map<string, PodSeries[]>();
+  for (const [cluster, all] of groupBy(living, (series) => clusterOf(series, keys) ?? '')) {
+    for (const [node, own] of groupBy(all, ({ labels }) => labels[keys.node] ?? '')) {
+      byNode.set(joinKey(cluster, node), own);
+    }
+  }
+  return byNode;
 }
 
 /** Returns the key of a sample's node. */

@@ -5,6 +5,7 @@ import type { LabelKeys } from '../inputs/scope.ts';
 import type { MemoryAutoscalerInputs, OomKillInputs } from '../inputs/sizing-inputs.ts';
 import type { Sample, Series } from '../prometheus/client.ts';
 import { clusterOf, joinKey, podKey } from './keys.ts';
+import { NameMap } from './name-map.ts';
 import { topController } from './owner.ts';
 import type { OwnedPod, WorkloadKey, WorkloadRef } from './pod.ts';
 
@@ -14,7 +15,7 @@ export function workloadText({ cluster, namespace, kind, name }: WorkloadKey): s
 
 /** `workloadText` of a pod's workload. */
 export function ownerText({ cluster, namespace, workload }: Omit<OwnedPod, 'name'>): string {
-  return workloadText({ cluster, namespace, ...workload });
+  return workloadText({ cluster, namespace, kind: workload.kind, name: workload.name });
 }
 
 /**
@@ -34,20 +35,20 @@ export function workloadLookup({ rows }: OwnerInputs): (pod: Pick<Sample, 'label
     const [cluster, namespace] = [clusterOf(pod, keys), pod.labels[keys.namespace]];
     const controller = kind === undefined || name === undefined ? undefined : { kind, name };
     const top = topController(pod.labels[keys.pod] ?? '', controller, (ownedKind, owned) =>
-      owners[ownedKind].get(joinKey(cluster, namespace, owned)),
+      owners[ownedKind].get(cluster, namespace, owned),
     );
     return top === controller ? valueAt(others, joinKey(cluster, namespace, kind, name), () => top) : top;
   };
 }
 
 function ownersBy({ samples, keys }: OwnerInputs['rows']['pods'], label: string) {
-  const owners = new Map<string, WorkloadRef>();
+  const owners = new NameMap<WorkloadRef>();
   for (const sample of samples) {
     const kind = given(sample.labels.owner_kind);
     const name = given(sample.labels.owner_name);
     if (kind === undefined || name === undefined) continue;
-    const owned = joinKey(clusterOf(sample, keys), sample.labels[keys.namespace], sample.labels[label]);
-    owners.set(owned, { kind, name });
+    const { [keys.namespace]: namespace, [label]: owned = '' } = sample.labels;
+    owners.within(clusterOf(sample, keys), namespace).set(owned, { kind, name });
   }
   return owners;
 }

@@ -1,3 +1,4 @@
+import { extend } from '../foundation/objects.ts';
 import { compareText } from '../foundation/text.ts';
 import { mostByName, type Question } from './ask-in-parts.ts';
 import { inputIds } from './catalogue.ts';
@@ -68,7 +69,7 @@ function joinClasses({ pods, pod_qos }: Lasting): Lasting {
   const { uid } = pods.keys;
   const classes = new Map(pod_qos.samples.map(({ labels }) => [labels[uid], labels.qos_class]));
   const samples = pods.samples.map(({ labels, value }) => ({
-    labels: { ...labels, qos_class: classes.get(labels[uid]) ?? '' },
+    labels: extend(labels, { qos_class: classes.get(labels[uid]) ?? '' }),
     value,
   }));
   const classed = samples.filter(({ labels }) => labels.qos_class !== '');

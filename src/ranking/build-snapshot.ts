@@ -1,6 +1,7 @@
 import type { Cluster } from '../cluster/cluster.ts';
 import type { DiskThreshold } from '../config/disk-settings.ts';
 import type { Config } from '../config/options.ts';
+import { extend } from '../foundation/objects.ts';
 import { finishAtOnce, type Steps } from '../foundation/steps.ts';
 import { inputIds } from '../inputs/catalogue.ts';
 import type { CollectedInputs } from '../inputs/collect.ts';
@@ -95,8 +96,8 @@ function* rankNodes(
     const { thresholdSource, ...kubelet } = thresholdOf(node);
     const peaks = hasPeaks ? node.pods.map((pod) => window.podPeak(pod)) : undefined;
     const known = kubelet.pressure === undefined ? givenDiskLimits(node, diskThresholds) : kubelet;
-    const limits = { ...kubelet, ...pressureLimitsOf(node, known) };
-    ranked.push({ ...rankNode(node, peaks, limits), thresholdSource });
+    const limits = extend(kubelet, pressureLimitsOf(node, known));
+    ranked.push(extend(rankNode(node, peaks, limits), { thresholdSource }));
   }
   return ranked;
 }

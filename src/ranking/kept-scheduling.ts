@@ -1,4 +1,5 @@
 /** The scheduler's facts as plain data in a snapshot, for those who can't ask its source. */
+
 import {
   type Amounts,
   type KeptAmounts,
@@ -8,6 +9,7 @@ import {
   type SchedulingFacts,
 } from '../cluster/scheduling.ts';
 import { groupBy, valueAt } from '../foundation/maps.ts';
+import { extend } from '../foundation/objects.ts';
 import type { RankedNode, Snapshot } from './snapshot.ts';
 
 export function withScheduling(snapshot: Snapshot, facts: SchedulingFacts): Snapshot {
@@ -19,7 +21,9 @@ export function withScheduling(snapshot: Snapshot, facts: SchedulingFacts): Snap
   const nodes = snapshot.nodes.map((ranked): RankedNode => {
     const { allocatable, listsAllResources = false, labels } = facts.ofNode(ranked.node);
     const pods = ranked.pods.map(({ pod }) => keep(facts.ofPod(pod)));
-    return { ...ranked, scheduling: { allocatable: toKept(allocatable), listsAllResources, labels, pods } };
+    return extend(ranked, {
+      scheduling: { allocatable: toKept(allocatable), listsAllResources, labels, pods },
+    });
   });
   return Object.freeze({ ...snapshot, nodes: Object.freeze(nodes) });
 }

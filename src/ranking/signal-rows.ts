@@ -3,6 +3,7 @@
 import type { Pod } from '../cluster/pod.ts';
 import type { NodePressure } from '../cluster/pressure-facts.ts';
 import { valueAt } from '../foundation/maps.ts';
+import { extend } from '../foundation/objects.ts';
 import { conditionOf } from '../kubelet/conditions.ts';
 import type { FilesystemLayout } from '../kubelet/disk-usage.ts';
 import { nearestThreshold, subtract, thresholdAmount } from '../kubelet/headroom.ts';
@@ -50,7 +51,7 @@ export type NodeWithoutRows = Omit<RankedNode, 'signals'>;
 
 /** Computes the rows. They refer to the node's pods, so call it again after replacing those. */
 export function withSignalRows(ranked: NodeWithoutRows): RankedNode {
-  return { ...ranked, signals: { 'memory.available': memoryRow(ranked), ...pressureRows(ranked) } };
+  return extend(ranked, { signals: { 'memory.available': memoryRow(ranked), ...pressureRows(ranked) } });
 }
 
 /** The node ranked for a given layout of its filesystems, instead of the detected one. */
@@ -111,10 +112,9 @@ function pressureRows(ranked: NodeWithoutRows): ByPressureSignal<SignalRow<Press
   const orders = new Map<string, readonly PressurePlace[] | undefined>();
   for (const signal of PRESSURE_SIGNALS) {
     const measure = hasUsageData ? measureFor(signal, pressure.layout) : undefined;
-    rows[signal] = {
-      ...pressureMargins(ranked, signal),
+    rows[signal] = extend(pressureMargins(ranked, signal), {
       order: measure && valueAt(orders, measure.key, () => pressureOrder(ranked.pods, measure)),
-    };
+    });
   }
   return rows;
 }
@@ -127,12 +127,13 @@ function pressureMargins(ranked: NodeWithoutRows, signal: PressureSignal): Omit<
   const isSoftFirst = headroom !== undefined && softHeadroom !== undefined && softHeadroom < headroom;
   const margins = { headroom, ...(isSoftFirst && { softHeadroom }) };
   const state = signalState({
-    ...margins,
+    headroom,
+    softHeadroom: margins.softHeadroom,
     mayBeStale: ranked.node.notReady !== undefined,
     tightBelow: capacity === undefined ? undefined : tightAmount(capacity),
   });
   // An assumed threshold is no evidence of evictions if the node itself reports no pressure.
   const isContradicted =
     pressureSourceOf(ranked, signal) === 'default' && conditions?.includes(conditionOf(signal)) === false;
-  return { ...margins, state: state === 'evicting' && isContradicted ? 'tight' : state };
+  return extend(margins, { state: state === 'evicting' && isContradicted ? 'tight' : state });
 }

@@ -2,6 +2,7 @@ import type { Cluster } from '../cluster/cluster.ts';
 import { joinKey } from '../cluster/keys.ts';
 import type { Pod, WorkloadKey, WorkloadRef } from '../cluster/pod.ts';
 import { workloadText } from '../cluster/workload.ts';
+import { extend } from '../foundation/objects.ts';
 import type { Steps } from '../foundation/steps.ts';
 import { compareText } from '../foundation/text.ts';
 import type { PeakWindow } from '../window/peak-window.ts';
@@ -98,21 +99,26 @@ function summarize(
   const hours = isHistoryRead ? window.workloadHours(workload) : undefined;
   const hourly = hours === undefined ? undefined : summarizeHourlyPeaks(hours, requestBytes);
   const leak = sizing.leakOf(workload);
-  const known = {
-    ...tally,
+  const known = extend(tally, {
     hourly,
     limitBytes: sizing.limitBytes(workload),
     usualPeakBytes: hours && hourly && peakWithoutSpike(hours, hourly, { podPeaks, ...tally }, rule),
     oomKills: sizing.oomKills(workload),
     hasMemoryAutoscaler: sizing.hasMemoryAutoscaler(workload),
     initNeedBytes: initNeedBytes.get(workloadText(workload)),
-  };
+  });
   const {
     requestBytes: recommendedRequestBytes,
     confidence,
     abstention,
-  } = recommendRequest({ ...known, ...rule, isLeaking: leak !== undefined, isHistoryRead });
-  return { ...known, leak, peakBytes: hourly?.peakBytes, recommendedRequestBytes, confidence, abstention };
+  } = recommendRequest(extend(known, { isLeaking: leak !== undefined, isHistoryRead, ...rule }));
+  return extend(known, {
+    leak,
+    peakBytes: hourly?.peakBytes,
+    recommendedRequestBytes,
+    confidence,
+    abstention,
+  });
 }
 
 /** With fewer pods than this, a single one is too important to ignore. */

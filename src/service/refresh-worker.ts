@@ -17,8 +17,8 @@ import { createStageTimes, problemsBehind } from '../sources/refresh.ts';
 import { createRefresher } from '../sources/refresher.ts';
 import { type ApiRequest, answerApi } from './api.ts';
 import { createEvictionWatch } from './eviction-watch.ts';
-import { type PackedText, packText } from './metrics/metrics-page.ts';
-import { renderSnapshot } from './metrics/render.ts';
+import type { PackedText } from './metrics/metrics-page.ts';
+import { packSnapshot } from './metrics/render.ts';
 import { countsOf, type RefreshState, type SnapshotFacts } from './refresh-state.ts';
 
 export interface WorkerData {
@@ -92,7 +92,7 @@ async function runWorker(port: MessagePort, { config, version }: WorkerData): Pr
     try {
       const snapshot = await refresh(Date.now(), stages);
       packed = await stages.measure('render', () =>
-        packText(renderSnapshot(snapshot, config.metricsMaxRank, config.metricsDisable)),
+        packSnapshot(snapshot, config.metricsMaxRank, config.metricsDisable),
       );
       evictedRanks = await watchEvictions(state.snapshot, snapshot.evaluatedAtMs);
       state = { snapshot, lastOutcome: 'ok' };

@@ -1,4 +1,5 @@
 import { valueAt } from '../foundation/maps.ts';
+import { extend } from '../foundation/objects.ts';
 import { hourMs } from '../inputs/hours.ts';
 import { summarizeDays } from '../ranking/node-days.ts';
 import type { RankedNode } from '../ranking/snapshot.ts';
@@ -63,7 +64,7 @@ export function createNodeDaysKeeper(windowMs: number, budgetMs = Number.POSITIV
       const key = keyOfNode(ranked);
       const peaks = startsAt(timeMs).map((startMs) => days.get(startMs)?.peaks.get(key) ?? {});
       const summary = summarizeDays(ranked, peaks);
-      return summary === undefined ? ranked : { ...ranked, days: summary };
+      return summary === undefined ? ranked : extend(ranked, { days: summary });
     },
   };
 }

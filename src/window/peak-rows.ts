@@ -1,6 +1,7 @@
 import { joinKey } from '../cluster/keys.ts';
 import type { OwnedPod } from '../cluster/pod.ts';
 import { ownerText } from '../cluster/workload.ts';
+import { valueAt } from '../foundation/maps.ts';
 
 export interface PeakRow {
   /** Oldest hour first, the current one last; NaN = no data. Whole pages fit exactly up to 64 GiB. */
@@ -54,9 +55,7 @@ export function createPeakRows(hoursKept: number) {
   }
 
   function workloadRow(key: string): PeakRow {
-    const row = workloads.get(key) ?? createRow(true);
-    workloads.set(key, row);
-    return row;
+    return valueAt(workloads, key, () => createRow(true));
   }
 
   function raise(row: PeakRow, hour: number, bytes: number): void {
@@ -74,7 +73,9 @@ export function createPeakRows(hoursKept: number) {
   /** Deletes rows that are no longer needed, and the oldest ones if there are too many, to limit memory. */
   function retire(rows: Map<string, PeakRow>, used: ReadonlySet<unknown>, readUntil: number): void {
     const most = Math.max(10_000, used.size / 4);
-    const gone = [...rows].filter(([, row]) => !used.has(row)).sort((a, b) => b[1].lastHour - a[1].lastHour);
+    const gone: [string, PeakRow][] = [];
+    for (const entry of rows) if (!used.has(entry[1])) gone.push(entry);
+    gone.sort((a, b) => b[1].lastHour - a[1].lastHour);
     for (const [i, [key, { hours, lastHour, mayReturn }]] of gone.entries()) {
       const isOver = lastHour <= (mayReturn ? runningHour - hoursKept : readUntil);
       if (!isOver && i < most) continue;
@@ -109,8 +110,7 @@ export function createPeakRows(hoursKept: number) {
     },
     livingRow(pod: OwnedPod): PeakRow {
       const key = joinKey(pod.cluster, pod.namespace, pod.name);
-      const row = pods.get(key) ?? createRow(!randomNameKinds.has(pod.workload.kind));
-      pods.set(key, row);
+      const row = valueAt(pods, key, () => createRow(!randomNameKinds.has(pod.workload.kind)));
       row.workload = workloadRow(ownerText(pod));
       return row;
     },

@@ -100,7 +100,8 @@ async function addHours(
   const gone = found.filter((peaks) => !rows.pods.get(podKey(peaks, cadvisor) ?? '')?.workload);
   const goneNames = valuesOf(gone, cadvisor.pod);
   const pastPods = gone.length === 0 ? undefined : await askPastPods({ client, scope }, hours, goneNames);
-  for (const peaks of found) {
+  for (const [index, peaks] of found.entries()) {
+    if (index % podsAtOnce === 0) await nextTurn();
     const key = podKey(peaks, cadvisor) ?? '';
     const pod = pastPods?.get(key);
     const known = rows.pods.get(key);

@@ -40,7 +40,9 @@ function summarize(hours: Float32Array, requestBytes: number | undefined): PodPe
   let peakBytes = Number.NEGATIVE_INFINITY;
   let observed = 0;
   let above = 0;
-  for (const bytes of hours) {
+  // biome-ignore lint/style/useForOf: an iterator is slower, and the largest clusters have 25 million hours.
+  for (let i = 0; i < hours.length; i++) {
+    const bytes = hours[i] as number;
     if (Number.isNaN(bytes)) continue;
     observed++;
     if (bytes > peakBytes) peakBytes = bytes;

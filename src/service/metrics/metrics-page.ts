@@ -18,11 +18,18 @@ export interface PackedText {
 }
 
 /** Level 1: the text is so repetitive that higher levels take several times as long for a few percent. */
-const deflateLevel = 1;
+export const deflateLevel = 1;
 
-/** Compresses each piece while the next one is rendered, so that the whole text is never in memory. */
+/**
+ * Compresses each piece while the next one is rendered, so that the whole text is never in memory. It is done with a piece
+ * before it asks for the one after the next.
+ */
 export async function packText(pieces: Iterable<Uint8Array>): Promise<PackedText> {
-  const deflate = createDeflateRaw({ level: deflateLevel, finishFlush: constants.Z_SYNC_FLUSH });
+  const deflate = createDeflateRaw({
+    level: deflateLevel,
+    chunkSize: 1 << 18,
+    finishFlush: constants.Z_SYNC_FLUSH,
+  });
   const chunks: Buffer[] = [];
   deflate.on('data', (chunk: Buffer) => chunks.push(chunk));
   const done = new Promise<void>((resolve, reject) => {
@@ -41,8 +48,18 @@ export async function packText(pieces: Iterable<Uint8Array>): Promise<PackedText
   await packing;
   deflate.end();
   await done;
-  // Copied, so that it can be transferred to another thread: Buffer.concat may use a shared pool.
-  return { deflated: new Uint8Array(Buffer.concat(chunks)), crc, sizeBytes };
+  return { deflated: joinChunks(chunks), crc, sizeBytes };
+}
+
+/** In a buffer of its own, which can be transferred to another thread. Buffer.concat may use a shared pool. */
+function joinChunks(chunks: readonly Buffer[]): Uint8Array<ArrayBuffer> {
+  const joined = new Uint8Array(chunks.reduce((sum, { length }) => sum + length, 0));
+  let at = 0;
+  for (const chunk of chunks) {
+    joined.set(chunk, at);
+    at += chunk.length;
+  }
+  return joined;
 }
 
 /** RFC 1952: magic, deflate, no flags, no time, no hints, unknown system. */

@@ -1,4 +1,5 @@
-import { groupBy, valueAt } from '../../foundation/maps.ts';
+import { groupBy } from '../../foundation/maps.ts';
+import { extend } from '../../foundation/objects.ts';
 import type { RankedPod, Snapshot } from '../../ranking/snapshot.ts';
 import {
   clusterGauges,
@@ -9,9 +10,17 @@ import {
   workloadGauges,
 } from './catalogue.ts';
 import { enabledGauges } from './disabled.ts';
+import { type PackedText, packText } from './metrics-page.ts';
+import { TextWriter } from './text-writer.ts';
 
-/** Pieces are about this long, so that the whole text, hundreds of MB on the largest clusters, is never held. */
-const pieceLength = 1 << 18;
+/** `renderSnapshot`, compressed. */
+export function packSnapshot(
+  snapshot: Snapshot,
+  maxRank: number,
+  disabled: readonly string[],
+): Promise<PackedText> {
+  return packText(renderSnapshot(snapshot, maxRank, disabled, new TextWriter({ reusesPieces: true })));
+}
 
 /**
  * Everything about pods, nodes and workloads in the text format, piece by piece. prom-client takes many times as long.
@@ -22,6 +31,7 @@ export function* renderSnapshot(
   snapshot: Snapshot,
   maxRank = 0,
   disabled: readonly string[] = [],
+  text = new TextWriter(),
 ): Generator<Buffer, void> {
   const { nodes, workloads, hasClusterLabel } = snapshot;
   const within = (cluster: string | undefined, ...labels: readonly string[]): string =>
@@ -31,22 +41,28 @@ export function* renderSnapshot(
     nodes.flatMap((node) => node.pods).filter((pod) => isExported(pod, maxRank)),
     ({ pod: { cluster, namespace, name, node } }) =>
       within(cluster, label('namespace', namespace), label('pod', name), label('node', node)),
+    text,
   );
-  yield* renderGauges(enabledGauges(nodeGauges, disabled), nodes, ({ node: { cluster, name } }) =>
-    within(cluster, label('node', name)),
+  yield* renderGauges(
+    enabledGauges(nodeGauges, disabled),
+    nodes,
+    ({ node: { cluster, name } }) => within(cluster, label('node', name)),
+    text,
   );
   yield* renderGauges(
     enabledGauges(workloadGauges, disabled),
-    workloads.map((summary) => ({ ...summary, windowHours: snapshot.windowSeconds / 3600 })),
+    workloads.map((summary) => extend(summary, { windowHours: snapshot.windowSeconds / 3600 })),
     ({ workload: { cluster, namespace, kind, name } }) =>
       within(cluster, label('namespace', namespace), label('workload_kind', kind), label('workload', name)),
+    text,
   );
   yield* renderGauges(
     enabledGauges(clusterGauges, disabled),
     [...groupBy(nodes, ({ node }) => node.cluster ?? '').values()],
     ([first]) => within(first?.node.cluster),
+    text,
   );
-  yield* renderGauges(enabledGauges(totalGauges, disabled), [snapshot], () => '');
+  yield* renderGauges(enabledGauges(totalGauges, disabled), [snapshot], () => '', text);
 }
 
 /**
@@ -57,10 +73,10 @@ export function* renderGauges<Subject>(
   gauges: readonly Gauge<Subject>[],
   subjects: readonly Subject[],
   labelsOf: (subject: Subject) => string,
+  text = new TextWriter(),
 ): Generator<Buffer, void> {
   // Encoded once for all gauges: copying bytes takes half the time of adding up strings.
   const labelBytes: Buffer[] = [];
-  const text = createText();
   let nameBytes = nothing;
   let labels = nothing;
   let own: readonly ((value: string) => Buffer)[] = [];
@@ -74,7 +90,9 @@ export function* renderGauges<Subject>(
       text.add(own[i]?.(values[i] ?? '') ?? nothing);
       isOpen = true;
     }
-    text.addAscii(isOpen ? `} ${value}\n` : ` ${value}\n`);
+    text.addAscii(isOpen ? '} ' : ' ');
+    text.addNumber(value);
+    text.addAscii('\n');
   };
   for (const { name, help, samples, ownLabels } of gauges) {
     text.add(Buffer.from(`# HELP ${name} ${help}\n# TYPE ${name} gauge\n`));
@@ -92,47 +110,25 @@ export function* renderGauges<Subject>(
   yield text.take();
 }
 
-/** Encodes the values of one label, each only once. */
+/** Enough for the workloads of the largest clusters. Uids don't repeat, so keeping all of them would only take memory. */
+const mostEncoded = 20_000;
+
+/** Encodes the values of one label, and keeps the results. */
 function encoderOf(name: string): (value: string) => Buffer {
   const known = new Map<string, Buffer>();
-  return (value) => valueAt(known, value, () => Buffer.from(label(name, value)));
+  return (value) => {
+    let bytes = known.get(value);
+    if (bytes === undefined) {
+      bytes = Buffer.from(label(name, value));
+      if (known.size < mostEncoded) known.set(value, bytes);
+    }
+    return bytes;
+  };
 }
 
 const encodeLabels = (labels: string): Buffer => Buffer.from(labels === '' ? '' : `{${labels}`);
 
 const nothing: Buffer = Buffer.alloc(0);
-
-/** Collects text as bytes. */
-function createText() {
-  let bytes = nothing;
-  let length = 0;
-  const reserve = (more: number): void => {
-    if (length + more <= bytes.length) return;
-    const larger = Buffer.allocUnsafe(Math.max(pieceLength, 2 * (length + more)));
-    larger.set(bytes.subarray(0, length));
-    bytes = larger;
-  };
-  return {
-    isFull: () => length > pieceLength * 0.9,
-    add(more: Buffer): void {
-      reserve(more.length);
-      bytes.set(more, length);
-      length += more.length;
-    },
-    /** Faster than encoding, for short texts. */
-    addAscii(text: string): void {
-      reserve(text.length);
-      for (let i = 0; i < text.length; i++) bytes[length++] = text.charCodeAt(i);
-    },
-    /** Returns the text so far, and begins the next one. */
-    take(): Buffer {
-      const taken = bytes.subarray(0, length);
-      bytes = nothing;
-      length = 0;
-      return taken;
-    },
-  };
-}
 
 function isExported({ now, peak }: RankedPod, maxRank: number): boolean {
   if (maxRank === 0) return true;

@@ -1,4 +1,4 @@
-import type { RefreshFigures } from './refresh-run.ts';
+import { floorRatio, type RefreshFigures } from './refresh-run.ts';
 import type { WindowCost } from './window-cost.ts';
 
 /** The measurements; a part that did not run is undefined. */
@@ -27,10 +27,10 @@ export const budgets: readonly Budget[] = [
     measured: ({ window }) => window && window.steadyWindow.samples / window.plainQuery.samples,
   },
   {
-    name: 'steady refresh, worst, with the hourly sizing',
-    unit: 's',
-    limit: 15,
-    measured: ({ largest }) => largest && largest.refreshSeconds.max + largest.hourlySizingSeconds,
+    name: 'CPU time of a steady refresh, compared with the floor',
+    unit: '×',
+    limit: 5,
+    measured: ({ largest }) => largest && floorRatio(largest),
   },
   {
     name: 'event-loop delay during a refresh, p99',
@@ -51,10 +51,10 @@ export const budgets: readonly Budget[] = [
     measured: ({ largest }) => largest?.apiMs.p99,
   },
   {
-    name: '/metrics, unpacked',
-    unit: 'MB',
-    limit: 300,
-    measured: ({ largest }) => largest && largest.unpackedBytes / 1e6,
+    name: '/metrics per pod, unpacked',
+    unit: 'bytes',
+    limit: 3_500,
+    measured: ({ largest }) => largest && largest.unpackedBytes / largest.pods,
   },
   {
     name: 'resident memory, highest',

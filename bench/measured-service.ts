@@ -27,8 +27,8 @@ export interface ProbeFigures {
 export interface MeasuredService extends ChildServer {
   readonly url: string;
   readonly refreshIntervalMs: number;
-  /** Reads the probe; its event-loop delays are those since the last reset. */
-  probe(reset?: 'reset'): Promise<ProbeFigures>;
+  /** Reads the probe; its event-loop delays are those since the last reset. `skip-hour` moves the clock. */
+  probe(action?: 'reset' | 'skip-hour'): Promise<ProbeFigures>;
   /** The next successful refresh; rejects after ten minutes without one. */
   nextRefresh(): Promise<RefreshLine>;
 }
@@ -78,8 +78,8 @@ export async function startMeasuredService(
     ...server,
     url,
     refreshIntervalMs: options.refreshIntervalSeconds * 1000,
-    async probe(reset) {
-      const response = await fetch(`http://127.0.0.1:${probePort}/${reset ?? ''}`);
+    async probe(action) {
+      const response = await fetch(`http://127.0.0.1:${probePort}/${action ?? ''}`);
       return (await response.json()) as ProbeFigures;
     },
     nextRefresh,
@@ -90,6 +90,8 @@ function refreshLines(output: string): RefreshLine[] {
   return output.split('\n').flatMap((text) => {
     if (!text.startsWith('{') || !text.endsWith('}')) return [];
     const line = JSON.parse(text) as RefreshLine & { readonly msg: string };
+    // A restarted thread would hide that it ran out of memory.
+    if (line.msg === 'refresh failed') throw new Error(`a refresh failed: ${text}`);
     return line.msg === 'refreshed' ? [line] : [];
   });
 }

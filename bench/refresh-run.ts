@@ -1,8 +1,15 @@
 import { setTimeout as delay } from 'node:timers/promises';
+import { readableBytes } from '../src/foundation/byte-text.ts';
 import type { RefreshStage } from '../src/sources/refresh.ts';
-import { type MeasuredService, type RefreshLine, startMeasuredService } from './measured-service.ts';
+import { type FloorPart, measureGzip } from './floor.ts';
+import {
+  type MeasuredService,
+  type ProbeFigures,
+  type RefreshLine,
+  startMeasuredService,
+} from './measured-service.ts';
 import { spread } from './percentile.ts';
-import { type Scrape, scrape, scrapeWhile } from './scrape.ts';
+import { type AskedMeanwhile, scrape, scrapeWhile } from './scrape.ts';
 import { type ClusterSize, startWireServer } from './start-wire-server.ts';
 
 type Spread = ReturnType<typeof spread>;
@@ -14,12 +21,13 @@ export interface RefreshFigures extends ClusterSize {
   readonly backfillSeconds: number;
   readonly steadyRefreshes: number;
   readonly refreshSeconds: { readonly median: number; readonly max: number };
-  /** Of the refresh that fills the window, which starts the hourly sizing. */
-  readonly hourlySizingSeconds: number;
-  /** Medians. */
+  /** The refresh that queries all pods again, reads the completed hour, and sizes workloads. */
+  readonly hourlyRefreshSeconds: number;
+  /** Of the refresh with the median CPU time. */
   readonly stageSeconds: Readonly<Partial<Record<RefreshStage, number>>>;
-  /** Of all threads of the service, per refresh. */
+  /** Of all threads of the service, from the end of one refresh to the end of the next; the median. */
   readonly cpuSecondsPerRefresh: number;
+  readonly floor: { readonly parsing: FloorPart; readonly gzip: FloorPart };
   readonly loopDelayMs: Spread;
   readonly firstByteMs: Spread;
   /** Complete API answers to requests of the page. */
@@ -32,6 +40,16 @@ export interface RefreshFigures extends ClusterSize {
   readonly unpackedBytes: number;
 }
 
+export function floorRatio({ cpuSecondsPerRefresh, floor }: RefreshFigures): number {
+  return cpuSecondsPerRefresh / (floor.parsing.cpuSeconds + floor.gzip.cpuSeconds);
+}
+
+interface RunOptions {
+  /** So many are measured without requests, and as many with requests. */
+  readonly refreshes: number;
+  readonly say: (line: string) => void;
+}
+
 const scrapePauseMs = 500;
 
 /** `p1` is a part of many names, so that the search has to look at every pod. */
@@ -41,101 +59,126 @@ const questionsTo = (url: string) => ({
   pauseMs: scrapePauseMs,
 });
 
-/** Runs the service on a cluster of that size until its window is full, then measures some refreshes. */
-export async function measureRefreshes(
-  size: ClusterSize,
-  options: { readonly refreshes: number; readonly say: (line: string) => void },
-): Promise<RefreshFigures> {
+/** Runs the service with its default metrics on a cluster of that size, and measures refreshes once its window is full. */
+export async function measureRefreshes(size: ClusterSize, options: RunOptions): Promise<RefreshFigures> {
   const backend = await startWireServer(size);
   try {
     const service = await startMeasuredService(backend.url, {
       refreshIntervalSeconds: size.pods > 50_000 ? 15 : 5,
-      flags: [
-        '--priority-classes=batch-preemptible=-1000,business-critical=100000',
-        '--metrics.disable=classic',
-      ],
+      flags: ['--priority-classes=batch-preemptible=-1000,business-critical=100000'],
     });
-    try {
-      return { ...size, ...(await measure(service, options)) };
-    } finally {
-      await service.stop();
-    }
+    const { figures, page, medianAtMs } = await measure(service, options).finally(() => service.stop());
+    const floor = { parsing: await backend.measureParsing(medianAtMs), gzip: measureGzip(page) };
+    return { ...size, ...figures, floor };
   } finally {
     await backend.stop();
   }
 }
 
-async function measure(
-  service: MeasuredService,
-  { refreshes, say }: Parameters<typeof measureRefreshes>[1],
-): Promise<Omit<RefreshFigures, keyof ClusterSize>> {
-  const startedMs = performance.now();
-  const first = await service.nextRefresh();
-  say(`first ${lineOf(first)}`);
-  // Prometheus scrapes from the start. The first scrape takes longer, because it compiles code.
-  const { firstByteMs: firstScrapeMs } = await scrape(`${service.url}/metrics`);
-  say(`first scrape: first byte after ${Math.round(firstScrapeMs)} ms`);
-  let last = first;
-  while (last.windowCoverageRatio < 1) {
-    last = await service.nextRefresh();
-    const coverage = Math.round(last.windowCoverageRatio * 100);
-    say(`window ${coverage}%, ${lineOf(last)}`);
-  }
-  const backfillSeconds = (performance.now() - startedMs) / 1000;
-  // The refresh that fills the window also runs the hourly sizing.
-  const hourlySizingSeconds = last.stageSeconds.size ?? 0;
+interface ServiceRun {
+  readonly figures: Omit<RefreshFigures, keyof ClusterSize | 'floor'>;
+  /** `/metrics`, uncompressed. */
+  readonly page: Uint8Array;
+  /** A time during the refresh with the median CPU time. */
+  readonly medianAtMs: number;
+}
 
-  const lines: RefreshLine[] = [];
-  const scrapes: Scrape[] = [];
-  const answers: Scrape[] = [];
-  const loopDelays: Spread[] = [];
-  let cpuSeconds = 0;
-  let steadyRssBytes = 0;
-  for (let i = 0; i < refreshes; i++) {
-    // Measures only while a refresh runs, not in the pause before it.
-    await delay(service.refreshIntervalMs - last.durationSeconds * 1000 - 200);
-    const before = await service.probe('reset');
-    const refreshed = service.nextRefresh();
-    const asked = await scrapeWhile(questionsTo(service.url), refreshed);
-    scrapes.push(...asked.scrapes);
-    answers.push(...asked.answers);
-    last = await refreshed;
-    const after = await service.probe();
-    say(lineOf(last));
-    lines.push(last);
-    loopDelays.push(after.loopDelayMs);
-    cpuSeconds += after.cpuSeconds - before.cpuSeconds;
-    steadyRssBytes = Math.max(steadyRssBytes, after.rssBytes);
-  }
+async function measure(service: MeasuredService, { refreshes, say }: RunOptions): Promise<ServiceRun> {
+  const start = await fillWindow(service, say);
+  const quiet: QuietRefresh[] = [];
+  for (let i = 0; i < refreshes; i++) quiet.push(await quietRefresh(service, say));
+  const busy: BusyRefresh[] = [];
+  const addBusy = async (): Promise<void> => {
+    busy.push(await busyRefresh(service, (busy.at(-1) ?? quiet.at(-1)) as RefreshLine, say));
+  };
+  for (let i = 0; i < refreshes; i++) await addBusy();
+  await service.probe('skip-hour');
+  // The next refresh may have begun before the clock moved.
+  await addBusy();
+  await addBusy();
   const { maxRssBytes } = await service.probe();
-  const unpacked = await scrape(`${service.url}/metrics`, { 'Accept-Encoding': 'identity' });
-  const stages = Object.keys(lines[0]?.stageSeconds ?? {}) as RefreshStage[];
-  const firstBytes = spread(scrapes.map(({ firstByteMs }) => firstByteMs));
-  const durations = spread(lines.map(({ durationSeconds }) => durationSeconds));
+  const page = new Uint8Array(await (await fetch(`${service.url}/metrics`)).arrayBuffer());
+
+  const cpuSecondsPerRefresh = spread(quiet.map(({ cpuSeconds }) => cpuSeconds)).p50;
+  const median = quiet.find(({ cpuSeconds }) => cpuSeconds === cpuSecondsPerRefresh) as QuietRefresh;
+  const durations = spread(quiet.map(({ durationSeconds }) => durationSeconds));
+  const scrapes = busy.flatMap((refresh) => refresh.scrapes);
   return {
-    firstRefreshSeconds: first.durationSeconds,
-    backfillSeconds,
-    hourlySizingSeconds,
-    steadyRefreshes: lines.length,
-    refreshSeconds: { median: durations.p50, max: durations.max },
-    stageSeconds: Object.fromEntries(
-      stages.map((stage) => [stage, spread(lines.map(({ stageSeconds }) => stageSeconds[stage] ?? 0)).p50]),
-    ),
-    cpuSecondsPerRefresh: cpuSeconds / refreshes,
-    loopDelayMs: worst(loopDelays),
-    firstByteMs: firstBytes,
-    apiMs: spread(answers.map(({ totalMs }) => totalMs)),
-    wholeScrapeMs: spread(scrapes.map(({ totalMs }) => totalMs)),
-    scrapes: scrapes.length,
-    steadyRssBytes,
-    peakRssBytes: maxRssBytes,
-    packedBytes: scrapes.at(-1)?.bytes ?? 0,
-    unpackedBytes: unpacked.bytes,
+    page,
+    medianAtMs: Date.parse(median.time) - (median.durationSeconds * 1000) / 2,
+    figures: {
+      ...start,
+      steadyRefreshes: quiet.length,
+      refreshSeconds: { median: durations.p50, max: durations.max },
+      hourlyRefreshSeconds: Math.max(...busy.slice(-2).map(({ durationSeconds }) => durationSeconds)),
+      stageSeconds: median.stageSeconds,
+      cpuSecondsPerRefresh,
+      loopDelayMs: worst(busy.map(({ loopDelayMs }) => loopDelayMs)),
+      firstByteMs: spread(scrapes.map(({ firstByteMs }) => firstByteMs)),
+      apiMs: spread(busy.flatMap(({ answers }) => answers).map(({ totalMs }) => totalMs)),
+      wholeScrapeMs: spread(scrapes.map(({ totalMs }) => totalMs)),
+      scrapes: scrapes.length,
+      steadyRssBytes: Math.max(...quiet.map(({ rssBytes }) => rssBytes)),
+      peakRssBytes: maxRssBytes,
+      packedBytes: scrapes.at(-1)?.bytes ?? 0,
+      unpackedBytes: page.length,
+    },
   };
 }
 
-function lineOf({ durationSeconds, stageSeconds }: RefreshLine): string {
-  return `refresh ${durationSeconds.toFixed(2)} s, ${JSON.stringify(stageSeconds)}`;
+async function fillWindow(
+  service: MeasuredService,
+  say: RunOptions['say'],
+): Promise<Pick<RefreshFigures, 'firstRefreshSeconds' | 'backfillSeconds'>> {
+  const startedMs = performance.now();
+  const first = await service.nextRefresh();
+  say(`first ${lineOf(first, await service.probe())}`);
+  // Prometheus scrapes from the start. The first scrape takes longer, because it compiles code.
+  const { firstByteMs } = await scrape(`${service.url}/metrics`);
+  say(`first scrape: first byte after ${Math.round(firstByteMs)} ms`);
+  let last = first;
+  while (last.windowCoverageRatio < 1) {
+    last = await service.nextRefresh();
+    say(`window ${Math.round(last.windowCoverageRatio * 100)}%, ${lineOf(last, await service.probe())}`);
+  }
+  return {
+    firstRefreshSeconds: first.durationSeconds,
+    backfillSeconds: (performance.now() - startedMs) / 1000,
+  };
+}
+
+type QuietRefresh = RefreshLine & Pick<ProbeFigures, 'cpuSeconds' | 'rssBytes'>;
+
+/** Without requests, whose CPU time is not that of the refresh. */
+async function quietRefresh(service: MeasuredService, say: RunOptions['say']): Promise<QuietRefresh> {
+  const before = await service.probe();
+  const line = await service.nextRefresh();
+  const after = await service.probe();
+  say(lineOf(line, after));
+  return { ...line, cpuSeconds: after.cpuSeconds - before.cpuSeconds, rssBytes: after.rssBytes };
+}
+
+type BusyRefresh = RefreshLine & AskedMeanwhile & Pick<ProbeFigures, 'loopDelayMs'>;
+
+/** Sends requests only while the refresh runs, not in the pause before it. */
+async function busyRefresh(
+  service: MeasuredService,
+  last: RefreshLine,
+  say: RunOptions['say'],
+): Promise<BusyRefresh> {
+  await delay(Math.max(0, service.refreshIntervalMs - last.durationSeconds * 1000 - 200));
+  await service.probe('reset');
+  const refreshed = service.nextRefresh();
+  const asked = await scrapeWhile(questionsTo(service.url), refreshed);
+  const line = await refreshed;
+  const after = await service.probe();
+  say(`with requests: ${lineOf(line, after)}`);
+  return { ...line, ...asked, loopDelayMs: after.loopDelayMs };
+}
+
+function lineOf({ durationSeconds, stageSeconds }: RefreshLine, { maxRssBytes }: ProbeFigures): string {
+  const stages = Object.entries(stageSeconds).map(([stage, seconds]) => `${stage} ${seconds.toFixed(2)}`);
+  return `refresh ${durationSeconds.toFixed(2)} s (${stages.join(', ')}), up to ${readableBytes(maxRssBytes)}`;
 }
 
 /** The worst refresh, not the average. */

@@ -4,7 +4,7 @@ import { layoutOf } from '../src/cli/terminal/terminal.ts';
 import { readableBytes } from '../src/foundation/byte-text.ts';
 import { refreshStages } from '../src/sources/refresh.ts';
 import type { Verdict } from './budgets.ts';
-import type { RefreshFigures } from './refresh-run.ts';
+import { floorRatio, type RefreshFigures } from './refresh-run.ts';
 import type { WindowCost } from './window-cost.ts';
 
 /** The machine, without its name. */
@@ -62,19 +62,16 @@ const spreadText = ({ p50, p99, max }: RefreshFigures['loopDelayMs']): string =>
 const refreshRows: readonly Row[] = [
   { name: 'steady refresh, median', text: ({ refreshSeconds }) => seconds(refreshSeconds.median) },
   { name: 'steady refresh, worst', text: ({ refreshSeconds }) => seconds(refreshSeconds.max) },
-  ...refreshStages.map(
-    (stage): Row =>
-      stage === 'size'
-        ? {
-            name: '  size, once an hour',
-            text: ({ hourlySizingSeconds }) => seconds(hourlySizingSeconds),
-          }
-        : { name: `  ${stage}`, text: ({ stageSeconds }) => seconds(stageSeconds[stage] ?? 0) },
-  ),
-  {
-    name: 'processor time of one refresh, all threads',
-    text: (figures) => seconds(figures.cpuSecondsPerRefresh),
-  },
+  ...refreshStages
+    .filter((stage) => stage !== 'size')
+    .map(
+      (stage): Row => ({ name: `  ${stage}`, text: ({ stageSeconds }) => seconds(stageSeconds[stage] ?? 0) }),
+    ),
+  { name: 'CPU time of a steady refresh', text: (figures) => seconds(figures.cpuSecondsPerRefresh) },
+  { name: '  floor: JSON.parse of its answers', text: ({ floor }) => seconds(floor.parsing.cpuSeconds) },
+  { name: '  floor: gzip of its /metrics', text: ({ floor }) => seconds(floor.gzip.cpuSeconds) },
+  { name: '  compared with the floor', text: (figures) => `${floorRatio(figures).toFixed(1)} ×` },
+  { name: 'hourly refresh', text: ({ hourlyRefreshSeconds }) => seconds(hourlyRefreshSeconds) },
   { name: 'first refresh', text: ({ firstRefreshSeconds }) => seconds(firstRefreshSeconds) },
   { name: 'until the window is full', text: ({ backfillSeconds }) => seconds(backfillSeconds) },
   { name: 'event-loop delay p50 / p99 / max', text: ({ loopDelayMs }) => spreadText(loopDelayMs) },
@@ -83,6 +80,7 @@ const refreshRows: readonly Row[] = [
   { name: 'API answer p50 / p99 / max', text: ({ apiMs }) => spreadText(apiMs) },
   { name: 'resident memory, steady', text: ({ steadyRssBytes }) => readableBytes(steadyRssBytes) },
   { name: 'resident memory, highest', text: ({ peakRssBytes }) => readableBytes(peakRssBytes) },
+  { name: 'answers to a steady refresh, unpacked', text: ({ floor }) => readableBytes(floor.parsing.bytes) },
   { name: '/metrics as sent (gzip)', text: ({ packedBytes }) => readableBytes(packedBytes) },
   { name: '/metrics unpacked', text: ({ unpackedBytes }) => readableBytes(unpackedBytes) },
 ];

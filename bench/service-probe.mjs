@@ -2,7 +2,16 @@
 // resources that the process used, on its own port. The service itself contains no probe.
 import { createServer } from 'node:http';
 import { monitorEventLoopDelay } from 'node:perf_hooks';
-import { isMainThread } from 'node:worker_threads';
+import { BroadcastChannel, isMainThread } from 'node:worker_threads';
+
+// Moves the clock of every thread, so that the work that is due once an hour can be measured without waiting for it.
+const hours = new BroadcastChannel('skipped hours');
+function skipHour() {
+  const { now } = Date;
+  Date.now = () => now() + 3_600_000;
+}
+hours.onmessage = skipHour;
+hours.unref();
 
 if (isMainThread) {
   const resolutionMs = 5;
@@ -12,6 +21,10 @@ if (isMainThread) {
   const lateMs = (nanoseconds) => Math.max(0, nanoseconds / 1e6 - resolutionMs);
   createServer((request, response) => {
     if (request.url === '/reset') delay.reset();
+    if (request.url === '/skip-hour') {
+      skipHour();
+      hours.postMessage(null);
+    }
     const { rss } = process.memoryUsage();
     const { user, system } = process.cpuUsage();
     response.end(

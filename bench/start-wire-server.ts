@@ -1,14 +1,21 @@
 import { fileURLToPath } from 'node:url';
 import { type ChildServer, startChildServer } from '../demo/child-server.ts';
 import { findFreePort } from '../demo/loopback.ts';
+import type { FloorPart } from './floor.ts';
 
 export interface ClusterSize {
   readonly pods: number;
   readonly nodes: number;
 }
 
+export interface WireServer extends ChildServer {
+  readonly url: string;
+  /** `JSON.parse` of the answers to the refresh that ran at that time. */
+  measureParsing(timeMs: number): Promise<FloorPart>;
+}
+
 /** The stand-in for Prometheus, in a separate process. */
-export async function startWireServer(size: ClusterSize): Promise<ChildServer & { readonly url: string }> {
+export async function startWireServer(size: ClusterSize): Promise<WireServer> {
   const port = await findFreePort();
   const url = `http://127.0.0.1:${port}`;
   const server = await startChildServer({
@@ -22,5 +29,10 @@ export async function startWireServer(size: ClusterSize): Promise<ChildServer & 
     readyUrl: url,
     startTimeoutMs: 180_000,
   });
-  return { ...server, url };
+  return {
+    ...server,
+    url,
+    measureParsing: async (timeMs) =>
+      (await (await fetch(`${url}/parsing?timeMs=${timeMs}`)).json()) as FloorPart,
+  };
 }

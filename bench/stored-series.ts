@@ -1,6 +1,7 @@
 import type { WrittenSeries } from '../demo/remote-write.ts';
 import type { BenchCluster } from './cluster.ts';
-import { type WireRule, wireRules } from './wire-answers.ts';
+import { wireRules } from './wire-answers.ts';
+import type { WireRule } from './wire-rule.ts';
 
 /** The series that a real Prometheus must hold to answer as the wire server does, at the last of the times. */
 export function* storedSeries(
@@ -10,7 +11,8 @@ export function* storedSeries(
 ): Generator<WrittenSeries> {
   for (const { stored, rows } of wireRules) {
     if (stored === undefined || !isWanted(stored)) continue;
-    for (const [labels, value] of rows(cluster, timesMs.at(-1) ?? 0)) {
+    const answered = [...rows(cluster, timesMs.at(-1) ?? 0)];
+    for (const [labels, value] of answered.flatMap((row) => stored.behind?.(row) ?? [row])) {
       yield {
         labels: { __name__: stored.metric, ...stored.labels, ...labels },
         timesMs,

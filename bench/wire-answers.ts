@@ -1,18 +1,8 @@
 import { groupBy } from '../src/foundation/maps.ts';
 import { hourMs } from '../src/inputs/hours.ts';
 import { type BenchCluster, type BenchPod, usageBytesAt } from './cluster.ts';
-
-/** In the order of their names, as Prometheus writes them. */
-type Labels = Readonly<Record<string, string>>;
-export type Row = readonly [labels: Labels, value: number];
-
-/** The answer to one kind of query, recognized by its text. */
-export interface WireRule {
-  readonly matches: RegExp;
-  readonly rows: (cluster: BenchCluster, timeMs: number) => Iterable<Row>;
-  /** The series that a Prometheus must hold to give the same answer: this metric, with the labels of the rows and these. */
-  readonly stored?: { readonly metric: string; readonly labels?: Labels };
-}
+import { nodeRules } from './wire-node-rules.ts';
+import type { Labels, Row, WireRule } from './wire-rule.ts';
 
 export const usageMetric = 'pod_memory_working_set_bytes';
 
@@ -32,8 +22,19 @@ function perPodWhere(
   };
 }
 
-function* usage({ pods }: BenchCluster, timeMs: number): Generator<Row> {
-  for (const [i, pod] of pods.entries()) yield [nameOf(pod), usageBytesAt(pod, i, timeMs)];
+/** A share of the working set, so it changes between refreshes too. */
+function usage(labels: (pod: BenchPod) => Labels, share = 1) {
+  return function* rows({ pods }: BenchCluster, timeMs: number): Generator<Row> {
+    for (const [i, pod] of pods.entries()) yield [labels(pod), share * usageBytesAt(pod, i, timeMs)];
+  };
+}
+
+function limits(labels: (pod: BenchPod) => Labels): WireRule['rows'] {
+  return perPodWhere(
+    ({ requestBytes }) => requestBytes > 0,
+    labels,
+    ({ requestBytes, qosClass }) => (qosClass === 'Guaranteed' ? 1 : 2) * requestBytes,
+  );
 }
 
 function* podsByPriority({ pods }: BenchCluster): Generator<Row> {
@@ -45,6 +46,7 @@ function* podsByPriority({ pods }: BenchCluster): Generator<Row> {
 
 const nameOf = ({ namespace, name }: BenchPod): Labels => ({ namespace, pod: name });
 const identityOf = ({ namespace, name, uid }: BenchPod): Labels => ({ namespace, pod: name, uid });
+const containerOf = (pod: BenchPod): Labels => ({ container: 'app', ...nameOf(pod) });
 const creatorOf = ({ createdBy }: BenchPod): Labels => ({
   created_by_kind: createdBy.kind,
   created_by_name: createdBy.name,
@@ -52,6 +54,35 @@ const creatorOf = ({ createdBy }: BenchPod): Labels => ({
 
 /** The first match wins. Other queries get no series, as if nothing exported the metric. */
 export const wireRules: readonly WireRule[] = [
+  ...nodeRules,
+  { matches: /^sum by .*kube_pod_container_resource_limits\{[^}]*pod=/, rows: limits(identityOf) },
+  { matches: /^max by .*kube_pod_container_resource_limits\{[^}]*pod=/, rows: limits(containerOf) },
+  {
+    matches: /^max by \(namespace, pod, container\) \(container_memory_working_set/,
+    rows: usage(containerOf),
+  },
+  {
+    matches: /container_memory_rss/,
+    stored: { metric: 'container_memory_rss' },
+    rows: usage(nameOf, 0.75),
+  },
+  {
+    matches: /ephemeral_storage_pod_usage/,
+    stored: { metric: 'ephemeral_storage_pod_usage' },
+    rows: usage(
+      ({ node, name, namespace }) => ({ node_name: node, pod_name: name, pod_namespace: namespace }),
+      2,
+    ),
+  },
+  {
+    matches: /kube_pod_container_resource_requests.*ephemeral_storage/,
+    stored: { metric: 'kube_pod_container_resource_requests', labels: { resource: 'ephemeral_storage' } },
+    rows: perPodWhere(
+      ({ qosClass }) => qosClass === 'Guaranteed',
+      (pod) => ({ container: 'app', ...identityOf(pod) }),
+      () => 2 ** 30,
+    ),
+  },
   {
     matches: /^count\(kube_pod_(created|container_status_running)\b/,
     rows: ({ pods }) => [[{}, pods.length]],
@@ -88,12 +119,7 @@ export const wireRules: readonly WireRule[] = [
     stored: { metric: 'kube_pod_status_qos_class' },
     rows: perPod((pod) => ({ ...identityOf(pod), qos_class: pod.qosClass })),
   },
-  {
-    matches: /node_memory_working_set_bytes/,
-    stored: { metric: 'node_memory_working_set_bytes' },
-    rows: nodeWorkingSets,
-  },
-  { matches: new RegExp(usageMetric), stored: { metric: usageMetric }, rows: usage },
+  { matches: new RegExp(usageMetric), stored: { metric: usageMetric }, rows: usage(nameOf) },
   { matches: /^count by \(priority\)/, rows: podsByPriority },
   {
     matches: /kube_pod_resource_request/,
@@ -112,11 +138,6 @@ export const wireRules: readonly WireRule[] = [
       identityOf,
       () => 0.25,
     ),
-  },
-  {
-    matches: /kube_node_status_allocatable.*resource="cpu"/,
-    stored: { metric: 'kube_node_status_allocatable', labels: { resource: 'cpu' } },
-    rows: ({ nodes }) => nodes.map(({ name }): Row => [{ node: name }, 32]),
   },
   {
     matches: /kube_pod_container_resource_requests/,
@@ -157,26 +178,6 @@ export const wireRules: readonly WireRule[] = [
     stored: { metric: 'kube_replicaset_owner', labels: { owner_is_controller: 'true' } },
     rows: replicaSetOwners,
   },
-  {
-    matches: /kube_node_info/,
-    stored: { metric: 'kube_node_info' },
-    rows: ({ nodes }) => nodes.map(({ name, ip }): Row => [{ internal_ip: ip, node: name }, 1]),
-  },
-  {
-    matches: /kube_node_status_capacity/,
-    stored: { metric: 'kube_node_status_capacity', labels: { resource: 'memory' } },
-    rows: ({ nodes }) => nodes.map(({ name, capacityBytes }): Row => [{ node: name }, capacityBytes]),
-  },
-  {
-    matches: /kube_node_status_allocatable.*resource="pods"/,
-    stored: { metric: 'kube_node_status_allocatable', labels: { resource: 'pods' } },
-    rows: ({ nodes }) => nodes.map(({ name }): Row => [{ node: name }, 110]),
-  },
-  {
-    matches: /kube_node_status_allocatable/,
-    stored: { metric: 'kube_node_status_allocatable', labels: { resource: 'memory' } },
-    rows: ({ nodes }) => nodes.map(({ name, allocatableBytes }): Row => [{ node: name }, allocatableBytes]),
-  },
 ];
 
 /** The rule that answers a query, if any. */
@@ -187,16 +188,6 @@ export function ruleFor(query: string): WireRule | undefined {
 function* replicaSetOwners({ replicaSets }: BenchCluster): Generator<Row> {
   for (const { namespace, name, deployment } of replicaSets) {
     yield [{ namespace, owner_kind: 'Deployment', owner_name: deployment, replicaset: name }, 1];
-  }
-}
-
-function* nodeWorkingSets({ pods, nodes }: BenchCluster, timeMs: number): Generator<Row> {
-  const sums = new Map<string, number>();
-  for (const [i, pod] of pods.entries()) {
-    sums.set(pod.node, (sums.get(pod.node) ?? 0) + usageBytesAt(pod, i, timeMs));
-  }
-  for (const { name, ip } of nodes) {
-    yield [{ instance: `${ip}:10250`, node: name }, (sums.get(name) ?? 0) + 2 ** 30];
   }
 }
 

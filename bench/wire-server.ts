@@ -4,23 +4,19 @@ import { pipeline } from 'node:stream/promises';
 import { parseArgs } from 'node:util';
 import { createGzip } from 'node:zlib';
 import { briefPods, lastingPods, makeCluster } from './cluster.ts';
-import {
-  matrixBody,
-  ruleFor,
-  vectorHead,
-  vectorRows,
-  vectorTail,
-  type WireRule,
-  wireRules,
-} from './wire-answers.ts';
+import { measureParsing } from './floor.ts';
+import { matrixBody, ruleFor, vectorHead, vectorRows, vectorTail, wireRules } from './wire-answers.ts';
+import type { WireRule } from './wire-rule.ts';
 
-/** Prepared answers to each instant query, for different times, sent in turn. */
+/** Prepared answers to each instant query, for different times, one for each refresh in turn. */
 const variants = 3;
 
 /**
  * A process that answers the queries of a refresh like a Prometheus with a cluster of the given size: the same JSON,
  * compressed with gzip. Answers about most pods are prepared, so that they take no time while a refresh is measured; their
  * samples have the time of preparation. `--port N --pods N --nodes N`.
+ *
+ * `GET /parsing?timeMs=T` measures `JSON.parse` of the answers to the refresh that ran at that time.
  */
 export async function run(args: string[]): Promise<void> {
   const text = { type: 'string' } as const;
@@ -40,11 +36,20 @@ export async function run(args: string[]): Promise<void> {
   }
   const head = await packed([vectorHead]);
   const nothing = Buffer.alloc(0);
-  let turn = 0;
+  const byName = new Map(cluster.pods.map((pod) => [pod.name, pod]));
+  const refreshes: { readonly timeMs: number; readonly answers: (readonly Buffer[])[] }[] = [];
+
+  function parsingAt(timeMs: number): string {
+    const answers = refreshes.findLast((refresh) => refresh.timeMs <= timeMs)?.answers ?? [];
+    return JSON.stringify(measureParsing(answers.map((parts) => Buffer.concat(parts))));
+  }
 
   async function answer(request: IncomingMessage, response: ServerResponse): Promise<void> {
     if (request.method === 'GET') {
-      response.end('ready');
+      const [path, query] = (request.url ?? '').split('?');
+      response.end(
+        path === '/parsing' ? parsingAt(Number(new URLSearchParams(query).get('timeMs'))) : 'ready',
+      );
       return;
     }
     const form = new URLSearchParams(await bodyOf(request));
@@ -60,16 +65,22 @@ export async function run(args: string[]): Promise<void> {
     const rule = ruleFor(query);
     const bodies = (rule && prepared.get(rule)) ?? [];
     const timeMs = Number(form.get('time')) * 1000;
+    if (timeMs > (refreshes.at(-1)?.timeMs ?? 0)) refreshes.push({ timeMs, answers: [] });
+    // Earlier times get other values, so that some nodes grow.
+    const turn = refreshes.length + Number(timeMs !== refreshes.at(-1)?.timeMs);
     const brief = briefPods(cluster, timeMs);
-    // Only new pods are queried by uid, and only past ones by name.
+    // Only new pods are queried by uid.
     const names = /(?:pod|uid)=~?"([^"]+)"/.exec(query)?.[1]?.split('|');
     const named = new Set(names);
-    const asked =
-      names && [...cluster.pods, ...brief.pods].filter(({ name, uid }) => named.has(name) || named.has(uid));
+    const asked = names && [
+      ...names.flatMap((name) => byName.get(name) ?? []),
+      ...brief.pods.filter(({ name, uid }) => named.has(name) || named.has(uid)),
+    ];
     const rows = rule?.rows({ ...brief, pods: asked ?? brief.pods }, timeMs) ?? [];
-    const lastingRows = names === undefined ? (bodies[turn++ % bodies.length] ?? nothing) : nothing;
+    const lastingRows = names === undefined ? (bodies[turn % bodies.length] ?? nothing) : nothing;
     const separator = lastingRows.length > 0 ? ',' : '';
     const rest = await packed([...vectorRows(rows, timeMs, separator), vectorTail]);
+    refreshes.at(-1)?.answers.push([head, lastingRows, rest]);
     // Several gzip files in a row are one.
     response.end(Buffer.concat([head, lastingRows, rest]));
   }

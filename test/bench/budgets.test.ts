@@ -11,9 +11,10 @@ const largest: RefreshFigures = {
   backfillSeconds: 100,
   steadyRefreshes: 10,
   refreshSeconds: { median: 10, max: 13 },
-  hourlySizingSeconds: 2,
+  hourlyRefreshSeconds: 20,
   stageSeconds: {},
   cpuSecondsPerRefresh: 10,
+  floor: { parsing: { cpuSeconds: 0.5, bytes: 1 }, gzip: { cpuSeconds: 1.5, bytes: 1 } },
   loopDelayMs: spread(50),
   firstByteMs: spread(50),
   apiMs: spread(1_000),
@@ -48,13 +49,12 @@ describe('the verdict of the benchmark', () => {
   });
 
   it.each<[string, Partial<RefreshFigures>]>([
-    ['steady refresh, worst, with the hourly sizing', { refreshSeconds: { median: 1, max: 13.1 } }],
-    ['steady refresh, worst, with the hourly sizing', { hourlySizingSeconds: 2.1 }],
+    ['CPU time of a steady refresh, compared with the floor', { cpuSecondsPerRefresh: 10.1 }],
     ['event-loop delay during a refresh, p99', { loopDelayMs: spread(50.1) }],
     ['first byte of /metrics during a refresh, p99', { firstByteMs: spread(Number.NaN) }],
     ['resident memory, highest', { peakRssBytes: 1.01 * 2 ** 30 }],
     ['API answer during a refresh, p99', { apiMs: spread(1_001) }],
-    ['/metrics, unpacked', { unpackedBytes: 301e6 }],
+    ['/metrics per pod, unpacked', { unpackedBytes: 150_000 * 3_501 }],
   ])('fails if "%s" exceeds its budget or is NaN', (name, changes) => {
     expect(failed({ window, largest: { ...largest, ...changes } })).toEqual([name]);
   });

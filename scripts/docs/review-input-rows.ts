@@ -1,7 +1,7 @@
-import { allInputs, reviewInputIds } from '../../src/inputs/catalogue.ts';
+import { type AnyInputId, allInputs, reviewInputIds } from '../../src/inputs/catalogue.ts';
 import { stagedInputs } from '../../src/inputs/detail-inputs.ts';
 
-/** What the capacity review reads in addition to the inputs of a refresh: input, who asks, metrics, cost. */
+/** What reviews and other answers read in addition to the inputs of a refresh: input, who asks, metrics, cost. */
 export function reviewInputRows(): string[][] {
   const { oom_kills, memory_autoscalers, pod_limits, cpu_requests, container_usage, ...others } =
     stagedInputs;
@@ -12,14 +12,17 @@ export function reviewInputRows(): string[][] {
       `\`${metric.replaceAll(', ', '`, `')}\``,
       cost,
     ]);
-  const reviewed = reviewInputIds.map((id) => {
-    const { sources, cost } = allInputs[id];
-    return [id, { metric: sources.map(({ metric }) => metric).join(', '), cost }] as const;
-  });
+  const described = (ids: readonly AnyInputId[]) =>
+    Object.fromEntries(
+      ids.map((id) => {
+        const { sources, cost } = allInputs[id];
+        return [id, { metric: sources.map(({ metric }) => metric).join(', '), cost }] as const;
+      }),
+    );
   return [
     ...rowsOf({ oom_kills, memory_autoscalers, pod_limits }, 'service, hourly; review'),
-    ...rowsOf({ ...Object.fromEntries(reviewed), ...others }, 'review'),
+    ...rowsOf({ ...described(reviewInputIds), ...others }, 'review'),
     ...rowsOf({ cpu_requests }, 'service, hourly; admit, lose-node, snapshot'),
-    ...rowsOf({ container_usage }, 'pod'),
+    ...rowsOf({ container_usage, ...described(['last_terminated', 'restart_policy']) }, 'pod'),
   ];
 }

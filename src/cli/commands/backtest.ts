@@ -29,7 +29,9 @@ interface BacktestOptions extends SettingOptions, OutputOptions {
  */
 export function define(command: Command, context: CommandContext): void {
   const { terminal, clock, note } = context;
-  command.option('--since <DURATION>', 'how far back, at most 31d', '7d').addOption(outputOption());
+  command
+    .option('--since <DURATION>', 'how far back, at most 31d; default: 7d', '7d')
+    .addOption(outputOption());
   addPrometheusOptions(command);
   command.action(async (given: BacktestOptions) => {
     const source = prometheusSource(given, terminal.environment);

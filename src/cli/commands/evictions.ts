@@ -46,7 +46,7 @@ export function define(command: Command, context: CommandContext): void {
       'explain the eviction of this pod, or the last one of a workload such as deploy/api',
     )
     .option('-n, --namespace <NAME>', 'only pods in this namespace')
-    .option('--since <DURATION>', 'how far back, at most 31d', '7d')
+    .option('--since <DURATION>', 'how far back, at most 31d; default: 7d', '7d')
     .addOption(outputOption('csv', 'markdown'));
   addSourceOptions(command);
   addExamples(command, [

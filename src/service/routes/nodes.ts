@@ -7,7 +7,7 @@ export const listNodes = operation({
   id: 'listNodes',
   method: 'get',
   path: '/api/v1/nodes',
-  summary: 'All nodes, least headroom first',
+  summary: 'All nodes, those in most danger first',
   query: clusterParameter,
   answer: nodeList,
   isOfSnapshotAlone: true,

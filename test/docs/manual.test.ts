@@ -1,0 +1,61 @@
+import { execFileSync } from 'node:child_process';
+import { existsSync, readFileSync } from 'node:fs';
+import { dirname, join } from 'node:path';
+import { afterAll, expect, it } from 'vitest';
+import { parse } from 'yaml';
+import { allInputs } from '../../src/inputs/catalogue.ts';
+import { startSession } from '../cli/session.ts';
+
+const pages = execFileSync('git', ['ls-files', '*.md', ':!test'], { encoding: 'utf8' }).trim().split('\n');
+const session = startSession();
+afterAll(() => session.end());
+
+const proseOf = (page: string) => readFileSync(page, 'utf8').replaceAll(/```[\s\S]*?```/g, '');
+
+function linksOf(page: string) {
+  return [...proseOf(page).matchAll(/\]\((?!https?:)([^)#]*)(?:#([^)]+))?\)/g)].map(([, path, anchor]) => ({
+    page,
+    target: path ? join(dirname(page), path) : page,
+    anchor,
+  }));
+}
+
+function anchorsOf(page: string) {
+  return [...proseOf(page).matchAll(/^#+ (.+)$/gm)].map(([, title = '']) =>
+    title
+      .toLowerCase()
+      .replaceAll(/[^\w -]/g, '')
+      .replaceAll(' ', '-'),
+  );
+}
+
+it('every link leads to an existing file and heading', () => {
+  const broken = pages
+    .flatMap(linksOf)
+    .filter(({ target, anchor }) => !existsSync(target) || (anchor && !anchorsOf(target).includes(anchor)));
+  expect(broken).toEqual([]);
+});
+
+it('the README links to every other page', () => {
+  const linked = linksOf('README.md').map(({ target }) => target);
+  expect(pages.filter((page) => !linked.includes(page))).toEqual(['README.md']);
+});
+
+it('lists every input', () => {
+  const text = proseOf('docs/inputs.md');
+  expect(Object.keys(allInputs).filter((id) => !text.includes(`| \`${id}\` |`))).toEqual([]);
+});
+
+it('lists every alert with its severity and duration', () => {
+  type Rule = { alert?: string; for?: string; labels?: { severity: string } };
+  const groups: { rules: Rule[] }[] = parse(readFileSync('alerts/evictrank.rules.yaml', 'utf8')).groups;
+  const shipped = groups
+    .flatMap(({ rules }) => rules.filter(({ alert }) => alert))
+    .map((rule) => [rule.alert, rule.labels?.severity, rule.for ?? '0m']);
+  const rows = [...proseOf('docs/alerts.md').matchAll(/^\| `(Evictrank\w+)` \| (\w+) \|.+\| (\w+) \|$/gm)];
+  expect(new Set(rows.map((row) => row.slice(1)))).toEqual(new Set(shipped));
+});
+
+it.each(['evictions', 'backtest'])('the help of %s names the default of --since', async (command) => {
+  expect((await session.run(command, '--help')).stdout).toMatch(/--since .*default: 7d/);
+});

@@ -31,7 +31,12 @@ export const commandCases: readonly CommandCase[] = [
     proof: /What to do/,
   },
   { name: 'pods', source: 'snapshot', args: () => ['pods', '--all-namespaces'], proof: /payment-service/ },
-  { name: 'pod', source: 'snapshot', args: ({ pods }) => ['pod', `${pods[40]?.name}`], proof: /What to do/ },
+  {
+    name: 'pod',
+    source: 'snapshot',
+    args: ({ pods }) => ['pod', `${pods[30]?.name}`],
+    proof: /Distance: Evicted/,
+  },
   { name: 'simulate', source: 'snapshot', args: () => ['simulate', '8Gi'], proof: /payment-service/ },
   {
     name: 'protect',

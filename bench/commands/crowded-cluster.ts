@@ -21,7 +21,7 @@ export const zones = ['zone-a', 'zone-b', 'zone-c'];
 /** Two zones have room for most pods of the third, but not for all. */
 const allocatableBytes = 18 * 1024 * mebibyte;
 const capacityBytes = allocatableBytes + 2048 * mebibyte;
-/** Of ten nodes, one evicts and one is tight. */
+/** Of ten groups of neighboring nodes, one evicts and one is tight. */
 const availableBytesInDanger = [50 * mebibyte, 200 * mebibyte];
 
 export function makeCrowdedCluster(podCount: number): CrowdedCluster {
@@ -34,7 +34,7 @@ export function makeCrowdedCluster(podCount: number): CrowdedCluster {
   const nodes = plain.nodes.map((node, i): CrowdedNode => {
     const own = byNode.get(node.name) ?? [];
     const podsBytes = own.reduce((sum, { levelBytes }) => sum + levelBytes, 0);
-    const availableBytes = availableBytesInDanger[i % 10];
+    const availableBytes = availableBytesInDanger[Math.floor(i / zones.length) % 10];
     return {
       ...node,
       capacityBytes,

@@ -6,6 +6,7 @@ import { join } from 'node:path';
 import type { Readable } from 'node:stream';
 import { text } from 'node:stream/consumers';
 import { fileURLToPath } from 'node:url';
+import { groupBy } from '../../src/foundation/maps.ts';
 import { type CommandCase, commandCases, sourceFlags } from './cases.ts';
 import { writeClusterFiles } from './cluster-files.ts';
 import { makeCrowdedCluster } from './crowded-cluster.ts';
@@ -37,11 +38,11 @@ export async function measureCommands(say: (line: string) => void): Promise<Comm
   const start = await measureStart();
   const small = await measureAtSize(podCounts.small, say);
   const large = await measureAtSize(podCounts.large, say);
-  const commands = commandCases.map(({ name, source }, i) => ({
-    name,
-    source,
-    small: small[i] as Usage,
-    large: large[i] as Usage,
+  const commands = commandCases.map((one) => ({
+    name: one.name,
+    source: one.source,
+    small: small.get(one) as Usage,
+    large: large.get(one) as Usage,
   }));
   return { commands, ...start };
 }
@@ -57,22 +58,27 @@ async function measureStart(): Promise<Omit<CommandFigures, 'commands'>> {
   return { versionCpuSeconds: Math.min(...version), bareNodeCpuSeconds: Math.min(...bare) };
 }
 
-async function measureAtSize(pods: number, say: (line: string) => void): Promise<readonly Usage[]> {
+async function measureAtSize(
+  pods: number,
+  say: (line: string) => void,
+): Promise<ReadonlyMap<CommandCase, Usage>> {
   const cluster = makeCrowdedCluster(pods);
   const folder = await mkdtemp(join(tmpdir(), 'evictrank-bench-'));
   const standIn = await startStandIn(cluster);
   try {
     writeClusterFiles(cluster, folder);
-    const usages: Usage[] = [];
-    for (const { name, source, args, proof } of commandCases) {
-      const usage = await runNode(
-        [program, ...args(cluster), ...sourceFlags(standIn.url)[source]],
-        proof,
-        folder,
-      );
-      say(`${pods} pods, ${name}: ${usage.cpuSeconds.toFixed(1)} s`);
-      usages.push(usage);
-    }
+    const usages = new Map<CommandCase, Usage>();
+    const runInTurn = async (cases: readonly CommandCase[]): Promise<void> => {
+      for (const one of cases) {
+        const args = [program, ...one.args(cluster), ...sourceFlags(standIn.url)[one.source]];
+        const usage = await runNode(args, one.proof, folder);
+        say(`${pods} pods, ${one.name}: ${usage.cpuSeconds.toFixed(1)} s`);
+        usages.set(one, usage);
+      }
+    };
+    // Two at a time, which halves the wait. CPU time and memory are those of each process.
+    const lanes = groupBy(commandCases, ({ source }) => String(source === 'Prometheus'));
+    await Promise.all([...lanes.values()].map(runInTurn));
     return usages;
   } finally {
     standIn.stop();

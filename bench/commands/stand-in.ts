@@ -5,15 +5,8 @@ import type { AddressInfo } from 'node:net';
 import { Readable } from 'node:stream';
 import { text } from 'node:stream/consumers';
 import type { BenchPod } from '../cluster.ts';
-import {
-  matrixBody,
-  type Row,
-  ruleFor,
-  usageMetric,
-  vectorHead,
-  vectorRows,
-  vectorTail,
-} from '../wire-answers.ts';
+import { matrixBody, ruleFor, usageMetric, vectorHead, vectorRows, vectorTail } from '../wire-answers.ts';
+import type { Row } from '../wire-rule.ts';
 import type { CrowdedCluster } from './crowded-cluster.ts';
 
 export interface StandIn {
@@ -22,10 +15,13 @@ export interface StandIn {
 }
 
 export async function startStandIn(cluster: CrowdedCluster): Promise<StandIn> {
+  const byName = new Map(cluster.pods.map((pod) => [pod.name, pod]));
   const server = createServer(async (request, response) => {
     const form = new URLSearchParams(await text(request));
+    const names = /\bpod=~?"([^"]+)"/.exec(form.get('query') ?? '')?.[1]?.split('|');
+    const pods = names?.flatMap((name) => byName.get(name) ?? []) ?? cluster.pods;
     response.setHeader('Content-Type', 'application/json');
-    Readable.from(answer(cluster, form)).pipe(response);
+    Readable.from(answer({ ...cluster, pods }, form)).pipe(response);
   });
   await once(server.listen(0, '127.0.0.1'), 'listening');
   return {

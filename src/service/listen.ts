@@ -21,7 +21,7 @@ export interface ListenSettings {
   /** undefined = plain HTTP. */
   readonly tls?: WebConfig['tls'];
   /** In addition to, or instead of, `clientLimits`. */
-  readonly limits?: ServerOptions;
+  readonly limits?: ServerOptions & { readonly handshakeTimeout?: number };
 }
 
 /** Keep one client from blocking others. The size of bodies is limited in server.ts. */
@@ -44,7 +44,7 @@ export async function listen(app: RequestListener, settings: ListenSettings) {
   const server =
     tls === undefined
       ? createServer(options, app)
-      : createTlsServer({ ...options, ...tls, handshakeTimeout }, app);
+      : createTlsServer({ handshakeTimeout, ...options, ...tls }, app);
   server.maxConnections = maxConnections;
   // Otherwise, one client with idle connections makes the liveness probe fail until they time out.
   server.on('drop', () => server.closeIdleConnections());

@@ -216,14 +216,8 @@ describe('a running cluster', () => {
     const live = await session.run(...words, '--kubeconfig', kubeconfig);
     expect(live.status, live.stderr).toBe(0);
     const saved = await session.run(...words, '--snapshot', file);
-    // A snapshot knows neither the kubeconfig nor the scheduling rules, and says so of the rules.
-    if (words[0] === 'lose-node') {
-      const unknownFacts = ['the scheduling rules of running pods'];
-      const leftOut = expect.stringContaining(`not checked: ${unknownFacts[0]}`);
-      expect(JSON.parse(saved.stdout)).toEqual({ ...JSON.parse(live.stdout), unknownFacts, leftOut });
-    } else {
-      expect(saved).toEqual({ ...live, stdout: live.stdout.replaceAll(` --kubeconfig=${kubeconfig}`, '') });
-    }
+    // A snapshot does not know the kubeconfig.
+    expect(saved).toEqual({ ...live, stdout: live.stdout.replaceAll(` --kubeconfig=${kubeconfig}`, '') });
   });
 
   it('has notes only on the nodes that are shown', async () => {

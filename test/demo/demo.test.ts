@@ -12,7 +12,7 @@ class Demo {
   readonly child: ChildProcess;
 
   constructor(...args: readonly string[]) {
-    const demo = ['scripts/run.mjs', 'demo/main.ts', '--nodes', '20', '--pods', '1', ...args];
+    const demo = ['scripts/run.mjs', 'demo/main.ts', '--nodes', '16', '--pods', '1', ...args];
     this.child = spawn(process.execPath, demo, { stdio: ['ignore', 'pipe', 'pipe'] });
     onTestFinished(async () => {
       this.child.kill();

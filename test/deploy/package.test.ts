@@ -43,7 +43,7 @@ beforeAll(async () => {
 afterAll(() => rmSync(scratch, { recursive: true, force: true }));
 
 async function expectRanks(command: string) {
-  const cluster = buildDemoCluster({ nowMs: Date.now() });
+  const cluster = buildDemoCluster({ nowMs: Date.now(), nodes: 16, pods: 1 });
   const span = { startMs: cluster.nowMs - 5 * minuteMs, endMs: cluster.nowMs + 2 * minuteMs };
   const prometheus = await startPrometheusWith(seriesOf(cluster, { ...span, usageStepMs: minuteMs }));
   onTestFinished(() => prometheus.stop());

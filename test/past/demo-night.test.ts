@@ -13,10 +13,11 @@ import { answerApi } from '../../src/service/api.ts';
 import { createPastReader } from '../../src/sources/past.ts';
 import { createPodsWindow } from '../../src/window/hourly-window.ts';
 import { startSession } from '../cli/session.ts';
+import { fixedMoment } from '../support/moment.ts';
 import { startPrometheusWith, type TestPrometheus } from '../support/prometheus.ts';
 
 /** A few nodes: those that evicted pods, one with replacements, one close to an eviction, and some without events. */
-const whole = buildDemoCluster({ nowMs: Date.now() - dayMs });
+const whole = buildDemoCluster({ nowMs: fixedMoment() });
 const names: readonly string[] = [
   ...[caseNodes.leaky, caseNodes.underPressure, caseNodes.nearThreshold, 'ip-10-0-1-100'],
   ...whole.nodes.slice(-3).map(({ name }) => name),

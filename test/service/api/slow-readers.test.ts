@@ -1,8 +1,8 @@
 import { randomBytes } from 'node:crypto';
-import { setTimeout as delay } from 'node:timers/promises';
+import { once } from 'node:events';
 import { gunzipSync } from 'node:zlib';
 import express from 'express';
-import { describe, expect, it, onTestFinished } from 'vitest';
+import { describe, expect, it, onTestFinished, vi } from 'vitest';
 import { createHeldAnswers } from '../../../src/service/held-answers.ts';
 import { listen } from '../../../src/service/listen.ts';
 import { packText } from '../../../src/service/metrics/metrics-page.ts';
@@ -29,20 +29,25 @@ describe.each(schemes)('over %s, slow readers', (scheme) => {
     async (_name, header) => {
       const packed = await packText([Buffer.from(text)]);
       const responseTimeoutMs = 4_000;
-      const settings = { ...(await tlsFor(scheme)), packed: () => packed, responseTimeoutMs };
+      const limits = { handshakeTimeout: 120_000, headersTimeout: 120_000, requestTimeout: 120_000 };
+      const settings = { ...(await tlsFor(scheme)), packed: () => packed, responseTimeoutMs, limits };
       const api = await startApi(sampleSnapshot(), settings);
       const before = process.memoryUsage();
-      const begunAt = performance.now();
+      // On a busy machine, a real timeout would also end the answer to the fast reader.
+      vi.useFakeTimers({ toFake: ['setTimeout', 'clearTimeout'] });
+      onTestFinished(() => void vi.useRealTimers());
       const slow = Array.from({ length: 10 }, () => startReading(api.url, '/metrics', header));
-      await delay(500);
+      await Promise.all(slow.map(({ socket }) => once(socket, 'data')));
       const answer = await answerTo(api.url, '/metrics', gzip);
+      expect(answer.slice(0, 15)).toBe('HTTP/1.1 200 OK');
       const body = Buffer.from(answer.slice(answer.indexOf('\r\n\r\n') + 4), 'latin1');
       expect(gunzipSync(body).toString().startsWith(text)).toBe(true);
       // Ten copies of 24 MiB would take 240. The answer read above takes some memory, too.
       const { external } = process.memoryUsage();
       expect((external - before.external) / mebibyte).toBeLessThan(150);
       // Continue reading only after the response timeout. What arrives then was already sent.
-      await delay(Math.max(0, responseTimeoutMs + 500 - (performance.now() - begunAt)));
+      vi.advanceTimersByTime(responseTimeoutMs);
+      vi.useRealTimers();
       for (const { socket } of slow) socket.resume();
       expect(await within(60_000, Promise.all(slow.map(({ closed }) => closed)))).toBe('in time');
       for (const client of slow) expect(client.text().length).toBeLessThan(packed.deflated.length);
@@ -53,6 +58,11 @@ describe.each(schemes)('over %s, slow readers', (scheme) => {
     const hold = createHeldAnswers(80 * mebibyte);
     const shared = Buffer.from(text);
     const app = express();
+    let requests = 0;
+    app.use((_request, _response, next) => {
+      requests += 1;
+      next();
+    });
     app.get('/own', (_request, response) => {
       const body = Buffer.from(text);
       hold(body, response);
@@ -67,7 +77,7 @@ describe.each(schemes)('over %s, slow readers', (scheme) => {
     const slow: ReturnType<typeof open>[] = [];
     for (const path of ['/own', '/own', '/shared', '/shared', '/shared', '/own']) {
       slow.push(startReading(web.url, path));
-      await delay(100);
+      await expect.poll(() => requests).toBe(slow.length);
     }
     // Three clients share one body, so that two bodies are in memory.
     expect((await answerTo(web.url, '/shared')).length).toBeGreaterThan(text.length);

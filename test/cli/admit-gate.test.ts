@@ -339,3 +339,15 @@ describe('resources of a manifest', () => {
     expect(stderr).toContain(`container java: the ${message}`);
   });
 });
+
+test.each([
+  ['MemoryPressure', 'memory-pressure'],
+  ['DiskPressure', 'disk-pressure'],
+  ['PIDPressure', 'pid-pressure'],
+])('places no pod on a node that reports %s, even if its taint is missing', async (type, taint) => {
+  const short = clusterFlags(session, [{ name: 'short', conditions: [{ type, status: 'True' }] }]);
+  expect(await rowsOf([cart], short)).toMatchObject({
+    status: 1,
+    rows: [{ pending: 1, obstacles: [{ reason: `taint node.kubernetes.io/${taint}`, nodes: 1 }] }],
+  });
+});

@@ -1,5 +1,6 @@
 /** The scheduler's filters that don't depend on other pods: NodeUnschedulable, TaintToleration and NodeAffinity. */
 import type { NodeScheduling, PodScheduling } from '../../cluster/scheduling.ts';
+import type { PressureCondition } from '../../kubelet/conditions.ts';
 import {
   type SchedulingRules,
   statePrefix,
@@ -9,6 +10,24 @@ import {
 import { matchesNodeTerm, matchesSelector } from './selectors.ts';
 
 const cordon: Taint = { key: `${statePrefix}unschedulable`, effect: 'NoSchedule' };
+
+const pressureStates: Readonly<Record<PressureCondition, string>> = {
+  MemoryPressure: 'memory-pressure',
+  DiskPressure: 'disk-pressure',
+  PIDPressure: 'pid-pressure',
+};
+
+/** The control plane taints a node for each pressure condition, so these taints are known even if the source has none. */
+export function withPressureTaints(
+  node: NodeScheduling,
+  conditions: readonly PressureCondition[] = [],
+): NodeScheduling {
+  if (conditions.length === 0) return node;
+  const implied = conditions.map(
+    (condition): Taint => ({ key: `${statePrefix}${pressureStates[condition]}`, effect: 'NoSchedule' }),
+  );
+  return { ...node, taints: [...(node.taints ?? []), ...implied] };
+}
 
 /** Added to every pod of a DaemonSet (https://kubernetes.io/docs/concepts/workloads/controllers/daemonset/). */
 export const daemonTolerations: readonly Toleration[] = Object.entries({

@@ -7,7 +7,7 @@ import type { RankedNode } from '../../ranking/snapshot.ts';
 import { isOfNode, memoryOf } from '../review/nodes-needed.ts';
 import { canSimulate } from '../simulate.ts';
 import { createAntiAffinity } from './anti-affinity.ts';
-import { nodeObstacle } from './node-filters.ts';
+import { nodeObstacle, withPressureTaints } from './node-filters.ts';
 import { Tournament } from './tournament.ts';
 
 export interface NewPod {
@@ -141,7 +141,7 @@ function emptyHost(node: RankedNode, scheduling: NodeScheduling): Host {
   return {
     node,
     arrived: [],
-    scheduling,
+    scheduling: withPressureTaints(scheduling, node.node.conditions),
     topology: { 'kubernetes.io/hostname': name, ...scheduling.labels },
     isKnown: canHost(node),
     seemsReserved: scheduling.taints === undefined && node.pods.every(({ pod }) => isOfNode(pod)),

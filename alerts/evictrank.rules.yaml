@@ -22,7 +22,7 @@ groups:
         labels:
           severity: warning
         annotations:
-          summary: A node is about to run out of memory.
+          summary: A node is close to running out of memory.
           description: 'Node {{ $labels.node }}{{ with $labels.cluster }} of cluster {{ . }}{{ end }} {{ if printf `evictrank_node_memory_exception{reason="threshold_off",cluster=%q,node=%q}` $labels.cluster $labels.node | query }}is running out of memory. Its kubelet has no memory threshold, so the OOM killer acts instead of an eviction{{ else }}evicts its first pod if its pods use another {{ $value | humanize1024 }}B. Next: {{ range $index, $one := printf `sort(bottomk(3, max by (namespace, pod) (evictrank_pod_eviction_risk_rank{basis="now",cluster=%q,node=%q})))` $labels.cluster $labels.node | query }}{{ if $index }}, {{ end }}{{ $one.Value }}. {{ $one.Labels.namespace }}/{{ $one.Labels.pod }}{{ else }}unknown{{ end }}{{ end }}. See what grows and what to do on the page, or with `kubectl evictrank node {{ $labels.node }} --history`.'
           runbook_url: http://127.0.0.1:9896/runbook/EvictrankNodeNearEviction
           dashboard_url: http://127.0.0.1:9896/#/nodes/{{ $labels.node }}{{ with $labels.cluster }}?cluster={{ . | urlquery }}{{ end }}
@@ -154,7 +154,7 @@ groups:
           severity: info
         annotations:
           summary: If one node is lost, pods with a priority above 0 are evicted or fit on no node.
-          description: "If the fullest node{{ with $labels.cluster }} of cluster {{ . }}{{ end }} is lost, its pods start on other nodes. Pods with a priority above 0 would be evicted there, or fit on no node. Add a node, or protect these pods: `evictrank protect --min-priority=1`."
+          description: "If the fullest node{{ with $labels.cluster }} of cluster {{ . }}{{ end }} is lost, its pods start on other nodes. Pods with a priority above 0 would be evicted there, or fit on no node. Add a node, or see which pods are affected: `evictrank lose-node NODE`."
           runbook_url: http://127.0.0.1:9896/runbook/EvictrankNoSpareNode
           dashboard_url: http://127.0.0.1:9896/#/nodes
       - alert: EvictrankAbsent

@@ -41,7 +41,7 @@ export function nodeAlerts(settings: RuleSettings): readonly Alert[] {
       expr: `${headroom} >= 0
 and ${maxBy(nodeKey, metrics.nodeNearEviction.name)} == 1${onWatchedNodes(settings)}`,
       ...nearEvictionTiming,
-      summary: 'A node is about to run out of memory.',
+      summary: 'A node is close to running out of memory.',
       description: `${theNode} ${ifNodeEvicts(`evicts its first pod if its pods use another ${bytes}. Next: ${nextPods(settings)}`)}. See what grows and what to do on the page, or with \`kubectl evictrank node {{ $labels.node }} --history\`.`,
       page: 'node',
     },

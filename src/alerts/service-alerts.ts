@@ -22,7 +22,7 @@ export function serviceAlerts(): readonly Alert[] {
       keepFiringFor: '30m',
       summary: 'If one node is lost, pods with a priority above 0 are evicted or fit on no node.',
       description:
-        'If the fullest node{{ with $labels.cluster }} of cluster {{ . }}{{ end }} is lost, its pods start on other nodes. Pods with a priority above 0 would be evicted there, or fit on no node. Add a node, or protect these pods: `evictrank protect --min-priority=1`.',
+        'If the fullest node{{ with $labels.cluster }} of cluster {{ . }}{{ end }} is lost, its pods start on other nodes. Pods with a priority above 0 would be evicted there, or fit on no node. Add a node, or see which pods are affected: `evictrank lose-node NODE`.',
       page: 'nodes',
     },
     {

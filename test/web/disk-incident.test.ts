@@ -31,6 +31,13 @@ it('shows the pod that fills the disk, and what is assumed', async () => {
   );
 });
 
+it('links to the steps for a full disk', async () => {
+  const page = await demo.open(`#/nodes/${diskNode}`, 'Order for imagefs.available');
+  await page.getByRole('link', { name: 'What to do about the disk' }).click();
+  await page.waitForURL('**/runbook/*');
+  expect(await page.locator('body').textContent()).toContain('Delete the pod that fills the disk');
+});
+
 it('explains the past eviction by disk', async () => {
   const page = await demo.open('#/evictions/batch/preview-cache', 'Why this pod');
   expect(await page.locator('main').textContent()).not.toMatch(/memory/i);

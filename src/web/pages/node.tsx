@@ -2,6 +2,7 @@ import { describeDays } from '../../advice/node-outlook.ts';
 import { thresholdNames, windowName } from '../../advice/wording.ts';
 import type { NodeDetail, NodeRow } from '../../answers/nodes.ts';
 import type { NodeMemory } from '../../answers/past.ts';
+import { conditionOf } from '../../kubelet/conditions.ts';
 import { type Address, apiPath, formatAddress, replaceParameters } from '../address.ts';
 import { Actions } from '../parts/actions.tsx';
 import { Bytes } from '../parts/amount.tsx';
@@ -84,6 +85,7 @@ function Verdict({
       <p class="lead">
         <StateChip state={node.state} at={at} /> {node.sentence}
       </p>
+      {at === null && <DiskSteps node={node} />}
       {node.orderWarning !== null && <p>{node.orderWarning}</p>}
       {cause !== null && (
         <p>
@@ -97,6 +99,17 @@ function Verdict({
         </p>
       ))}
     </section>
+  );
+}
+
+/** Deleting a pod loses its files, so a full disk gets the runbook instead of a command to copy. */
+function DiskSteps({ node: { signal, state } }: { readonly node: NodeDetail }) {
+  if (conditionOf(signal) !== 'DiskPressure' || (state !== 'evicting' && state !== 'tight')) return null;
+  const alert = state === 'evicting' ? 'EvictrankNodeUnderDiskPressure' : 'EvictrankNodeNearDiskEviction';
+  return (
+    <p>
+      <a href={`runbook/${alert}`}>What to do about the disk</a>
+    </p>
   );
 }
 

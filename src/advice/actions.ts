@@ -27,7 +27,7 @@ export function nodeActions(
   return [
     ...(outsideUse === undefined
       ? []
-      : listServices(name, `shows which service to restart: no pod is the cause. ${outsideUse}`)),
+      : listServices(name, `shows which services use the memory. ${outsideUse}`)),
     ...cordon(name, snapshot),
     ...(removal === undefined ? [] : removalActions(removal, snapshot)),
   ];
@@ -39,7 +39,9 @@ function removalActions(removal: Removal, snapshot: Snapshot): readonly Action[]
     stillEvicted === 0
       ? `then ${readableBytes(headroomBytes)} of headroom`
       : `${count(stillEvicted, 'pod')} still to be evicted`;
-  return deletePod(ranked.pod, `frees ${readableBytes(freedBytes)}; ${outcome}`, snapshot);
+  // Its page cache may stay on the node.
+  const bound = freedBytes < (ranked.pod.usageBytes ?? 0) ? 'at least ' : '';
+  return deletePod(ranked.pod, `frees ${bound}${readableBytes(freedBytes)}; ${outcome}`, snapshot);
 }
 
 /**

@@ -4,18 +4,29 @@ import type { RankedNode, RankedPod } from '../ranking/snapshot.ts';
 import { evictableOf, type NodeOrder } from './node-order.ts';
 import { softText } from './node-state.ts';
 import { whyIncomplete, whyProtected, whyUnplaced } from './summary.ts';
+import { verbsFor } from './tense.ts';
 import { limitNames, size } from './wording.ts';
 
 /**
  * How much more memory the pods of the node can use before the kubelet evicts this one.
  * @param order basis now; undefined if the node is not ranked.
  */
-export function explainDistance(ranked: RankedPod, node: RankedNode, order: NodeOrder | undefined) {
+export function explainDistance(
+  ranked: RankedPod,
+  node: RankedNode,
+  order: NodeOrder | undefined,
+  isPast = false,
+) {
   const { distanceBytes: bytes, distanceAtMostBytes: atMostBytes } = ranked;
-  return { bytes, atMostBytes, sentence: sentenceOf(ranked, node, order) };
+  return { bytes, atMostBytes, sentence: sentenceOf(ranked, node, order, isPast) };
 }
 
-function sentenceOf(ranked: RankedPod, node: RankedNode, order: NodeOrder | undefined): string {
+function sentenceOf(
+  ranked: RankedPod,
+  node: RankedNode,
+  order: NodeOrder | undefined,
+  isPast: boolean,
+): string {
   const { rank, group } = ranked.now;
   if (order === undefined) return `Unknown: ${whyIncomplete(node)}.`;
   if (group === 'protected') return `None: ${whyProtected(ranked)}.`;
@@ -35,7 +46,7 @@ function sentenceOf(ranked: RankedPod, node: RankedNode, order: NodeOrder | unde
     ? ` The eviction threshold is assumed to be the default, ${size(node.thresholdBytes ?? 0)}.`
     : '';
   const soft = node.softThreshold === undefined ? '' : ` ${softText(node.softThreshold)}.`;
-  return `${howFar(ranked, before, nearest)}${assumption}${soft}`;
+  return `${howFar(ranked, before, nearest, isPast)}${assumption}${soft}`;
 }
 
 /** @param before number of pods that are evicted earlier. */
@@ -43,28 +54,30 @@ function howFar(
   { distanceBytes: bytes, distanceAtMostBytes: atMostBytes }: RankedPod,
   before: number,
   nearest: NearestThreshold,
+  isPast: boolean,
 ): string {
+  const { is, has, use, frees } = verbsFor(isPast);
   const evicting = before === 1 ? 'evicting the pod before it' : `evicting the ${before} pods before it`;
   if (bytes === 0) {
-    return `Can be evicted now: the node is at its eviction threshold${before === 0 ? '' : `, even after ${evicting}`}.`;
+    return `${isPast ? 'It could be evicted' : 'Can be evicted now'}: the node ${is} at its eviction threshold${before === 0 ? '' : `, even after ${evicting}`}.`;
   }
   if (bytes === undefined) {
     const most = atMostBytes === undefined ? 'Unknown' : `At most another ${size(atMostBytes)}`;
     return `${most}: the memory in use outside of pods is unknown, and the node may run out earlier.`;
   }
   const limit = limitNames[nearest.signal];
-  const start = `Evicted once the node's pods use another ${size(bytes)}`;
-  if (before === 0) return `${start}, which is all the headroom of the node (${limit}).`;
+  const start = `${isPast ? 'It would have been evicted' : 'Evicted'} once the node's pods ${use} another ${size(bytes)}`;
+  if (before === 0) return `${start}, which ${is} all the headroom of the node (${limit}).`;
   const now =
     nearest.bytes < 0
-      ? `the node is ${size(nearest.bytes)} past its eviction threshold`
-      : `the node has ${size(nearest.bytes)} of headroom (${limit})`;
+      ? `the node ${is} ${size(nearest.bytes)} past its eviction threshold`
+      : `the node ${has} ${size(nearest.bytes)} of headroom (${limit})`;
   const freed = size(bytes - nearest.bytes);
   if (atMostBytes !== undefined && size(atMostBytes) === size(bytes)) {
-    return `${start}: ${now}, and ${evicting} frees ${freed}.`;
+    return `${start}: ${now}, and ${evicting} ${frees} ${freed}.`;
   }
   const more = atMostBytes === undefined ? 'It may be more' : `It may be up to ${size(atMostBytes)}`;
-  return `${start}: ${now}, and ${evicting} frees at least ${freed}. ${more}: evicted pods may free their page cache too.`;
+  return `${start}: ${now}, and ${evicting} ${frees} at least ${freed}. ${more}: evicted pods may free their page cache too.`;
 }
 
 /** Set if page cache is at least half of the memory in use, and more than the headroom. */

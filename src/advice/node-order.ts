@@ -11,6 +11,7 @@ import {
   type Standing,
 } from '../kubelet/rank.ts';
 import type { Basis, RankedNode, RankedPod } from '../ranking/snapshot.ts';
+import { type Verbs, verbsFor } from './tense.ts';
 
 /** The pods of a node in eviction order, without those whose rank is unknown. */
 export type NodeOrder = readonly RankedCandidate<PodCandidate>[];
@@ -67,7 +68,7 @@ export function comparedValues({ usage, request, priority }: EvictionCandidate) 
 }
 
 /** Finds the pods evicted just before and just after this one, and explains the order. */
-export function findNeighbors(order: NodeOrder, own: NodeOrder[number]) {
+export function findNeighbors(order: NodeOrder, own: NodeOrder[number], isPast = false) {
   const { rank } = own.standing;
   if (rank === undefined) return [];
   const evictable = evictableOf(order);
@@ -84,7 +85,7 @@ export function findNeighbors(order: NodeOrder, own: NodeOrder[number]) {
         namespace: candidate.namespace,
         pod: candidate.name,
         rank: standing.rank,
-        ...explainOrder(first, second),
+        ...explainOrder(first, second, isPast),
         own: comparedValues(own.candidate),
         others: comparedValues(candidate),
       },
@@ -95,35 +96,45 @@ export function findNeighbors(order: NodeOrder, own: NodeOrder[number]) {
 export type Decider = Exclude<DecidedBy, 'tie'>;
 
 /** Why `first` is evicted before `second`. @throws RangeError for a tie */
-export function explainOrder(first: EvictionCandidate, second: EvictionCandidate) {
+export function explainOrder(first: EvictionCandidate, second: EvictionCandidate, isPast = false) {
   const decidedBy = decidingCriterion(first, second, memoryPolicy);
   if (decidedBy === 'tie') throw new RangeError('two pods of different rank compare as equal');
   const [a, b] = [nameOf(first), nameOf(second)];
-  const why = reasons[decidedBy]({ a, b, first: comparedValues(first), second: comparedValues(second) });
-  return { decidedBy, sentence: `${a} is evicted before ${b}: ${why}.` };
+  const verbs = verbsFor(isPast);
+  const why = reasons[decidedBy](
+    { a, b, first: comparedValues(first), second: comparedValues(second) },
+    verbs,
+  );
+  return { decidedBy, sentence: `${a} ${verbs.isEvicted} before ${b}: ${why}.` };
 }
 
-type Reason = (pair: {
-  readonly a: string;
-  readonly b: string;
-  readonly first: ComparedValues;
-  readonly second: ComparedValues;
-}) => string;
+type Reason = (
+  pair: {
+    readonly a: string;
+    readonly b: string;
+    readonly first: ComparedValues;
+    readonly second: ComparedValues;
+  },
+  verbs: Verbs,
+) => string;
 
 /** Why `a` is evicted before `b`. */
 const reasons: Readonly<Record<Decider, Reason>> = {
-  no_stats: ({ a, b }) =>
-    `the kubelet has no memory stats for ${a}; it evicts such pods first, and has stats for ${b}`,
-  exceeds_request: ({ a, b }) => `${a} uses more memory than it requests, ${b} does not`,
-  priority: ({ a, first, second }) =>
-    `${alike(first)}, so priority decides: ${a} has the lower one (${first.priority} against ${second.priority})`,
-  over_request: ({ a, b, first, second }) =>
-    `${alike(first)} and both have priority ${first.priority}, so usage minus request decides: ${differences(a, first, b, second)}`,
+  no_stats: ({ a, b }, { has }) =>
+    `the kubelet ${has} no memory stats for ${a}; it evicts such pods first, and ${has} stats for ${b}`,
+  exceeds_request: ({ a, b }, { uses, requests, does }) =>
+    `${a} ${uses} more memory than it ${requests}, ${b} ${does} not`,
+  priority: ({ a, first, second }, verbs) =>
+    `${alike(first, verbs)}, so priority ${verbs.decides}: ${a} ${verbs.has} the lower one (${first.priority} against ${second.priority})`,
+  over_request: ({ a, b, first, second }, verbs) =>
+    `${alike(first, verbs)} and both ${verbs.have} priority ${first.priority}, so usage minus request ${verbs.decides}: ${differences(a, first, b, second)}`,
 };
 
-function alike({ exceedsRequest }: ComparedValues): string {
-  if (exceedsRequest === undefined) return 'the kubelet has no memory stats for either';
-  return exceedsRequest ? 'both use more than they request' : 'neither uses more than it requests';
+function alike({ exceedsRequest }: ComparedValues, { has, use, uses, request, requests }: Verbs): string {
+  if (exceedsRequest === undefined) return `the kubelet ${has} no memory stats for either`;
+  return exceedsRequest
+    ? `both ${use} more than they ${request}`
+    : `neither ${uses} more than it ${requests}`;
 }
 
 function differences(a: string, first: ComparedValues, b: string, second: ComparedValues): string {

@@ -3,17 +3,21 @@ import { readableBytes } from '../foundation/byte-text.ts';
 import { isNearEviction, isRunningOut, marginOf } from '../ranking/near-eviction.ts';
 import type { NodeDays } from '../ranking/node-days.ts';
 import type { RankedNode } from '../ranking/snapshot.ts';
+import { verbsFor } from './tense.ts';
 import { count } from './wording.ts';
 
-/** Undefined unless growth, or a limit that ends it, decides whether the node is near an eviction. */
-export function describeGrowth(ranked: RankedNode): string | undefined {
+/** Undefined unless growth is known, and the node is near an eviction or would be without the limits of its pods. */
+export function describeGrowth(ranked: RankedNode, isPast = false): string | undefined {
   const margin = marginOf(ranked);
   if (margin?.growth === undefined || margin.headroomBytes < 0) return undefined;
   const { hourlyBytes } = margin.growth;
-  const grows = `Memory use is growing by ${readableBytes(hourlyBytes)} an hour`;
+  const grows = `Memory use ${verbsFor(isPast).is} growing by ${readableBytes(hourlyBytes)} an hour`;
+  if (isPast) return isRunningOut(margin) ? `${grows}.` : undefined;
   if (isRunningOut(margin)) return `${grows}, which uses up the headroom within an hour.`;
+  if (isNearEviction(margin))
+    return 'At the current rate the headroom lasts over an hour, but a small spike can use it up.';
   const unlimited = { ...margin, growth: { hourlyBytes, expectedBytes: hourlyBytes, endingBytes: 0 } };
-  return isNearEviction(unlimited) && !isNearEviction(margin)
+  return isNearEviction(unlimited)
     ? `${grows}, but the pods that grow reach their own memory limits first.`
     : undefined;
 }

@@ -61,7 +61,9 @@ export function explainEviction(
     eviction,
     node,
     rank: ranked && rankBefore(eviction, evictions, node),
-    why: ranked && summarize(ranked, node, isRanked(node) ? rankNodeAgain(node, 'now') : undefined, true),
+    why:
+      ranked &&
+      summarize(ranked, node, isRanked(node) ? rankNodeAgain(node, 'now') : undefined, { isGone: true }),
     memory,
     ...(ranked === undefined
       ? { remedies: [], replay: [] }

@@ -1,13 +1,14 @@
 /** The state of a node at a past time, worded so that it is not taken for the present. */
 
 import { isEvictionOff } from '../ranking/memory-eviction.ts';
-import { isRunningOut, marginOf } from '../ranking/near-eviction.ts';
 import { pressureSourceOf } from '../ranking/signal-rows.ts';
 import type { NodeState } from '../ranking/signal-state.ts';
 import { isHeadroomUpperBound } from '../ranking/signal-state.ts';
 import type { RankedNode } from '../ranking/snapshot.ts';
 import { isThresholdOff, nextPodFor, type RowSignal } from '../ranking/worst-signal.ts';
 import { nameOf } from './node-order.ts';
+import { describeGrowth } from './node-outlook.ts';
+import { largestUser, mountText } from './pressure-state.ts';
 import { amountText } from './signal-wording.ts';
 import { enumerate, sentences } from './wording.ts';
 
@@ -19,16 +20,19 @@ export const pastStateNames: Readonly<Record<NodeState, string>> = {
 };
 
 export function describePast(ranked: RankedNode, signal: RowSignal): string {
-  const margin = signal === 'memory.available' ? marginOf(ranked) : undefined;
+  return sentences(describePastConditions(ranked), describePastSignal(ranked, signal)).join(' ');
+}
+
+export function describePastSignal(ranked: RankedNode, signal: RowSignal): string {
   const next = nextPodFor(ranked, signal);
+  const largest =
+    signal === 'memory.available' ? undefined : largestUser(ranked.signals[signal]?.order ?? []);
   return sentences(
-    describePastConditions(ranked),
     describePastHeadroom(ranked, signal),
-    margin?.growth !== undefined &&
-      margin.headroomBytes >= 0 &&
-      isRunningOut(margin) &&
-      `Memory use was growing by ${amountText(margin.growth.hourlyBytes, signal)} an hour.`,
+    signal === 'memory.available' && describeGrowth(ranked, true),
     next !== undefined && `The next pod was ${nameOf(next)}.`,
+    largest?.usage !== undefined &&
+      `The largest was ${nameOf(largest.pod)} (${amountText(largest.usage, signal)}).`,
   ).join(' ');
 }
 
@@ -53,7 +57,7 @@ function describePastHeadroom(ranked: RankedNode, signal: RowSignal): string {
   if (isMemory ? isEvictionOff(ranked) : isThresholdOff(ranked, signal))
     return `${left}, with no ${subject} threshold.`;
   const isAssumed = !isMemory && pressureSourceOf(ranked, signal) === 'default';
-  const threshold = `its ${isAssumed ? 'assumed ' : ''}${soft === undefined ? '' : 'soft '}${subject} threshold`;
+  const threshold = `its ${isAssumed ? 'assumed ' : ''}${soft === undefined ? '' : 'soft '}${subject} threshold${isMemory ? '' : mountText(ranked, signal)}`;
   return headroom < 0
     ? `It was ${amountText(-headroom, signal)} below ${threshold}.`
     : `${left} until ${threshold}.`;

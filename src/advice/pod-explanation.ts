@@ -1,6 +1,7 @@
 import { orderWarning } from '../cluster/order-doubts.ts';
 import type { PodDetail } from '../cluster/pod-detail.ts';
 import { explainQosClass } from '../kubelet/qos.ts';
+import { limitToRaise } from '../ranking/limit-to-raise.ts';
 import {
   type Basis,
   type FoundPod,
@@ -9,9 +10,11 @@ import {
   type RankedNode,
   type RankedPod,
   type Snapshot,
+  type WorkloadSummary,
 } from '../ranking/snapshot.ts';
 import { podActions, whyNoRequest } from './actions.ts';
 import { findCounterfactuals } from './counterfactuals.ts';
+import { summaryOfPod } from './covering-request.ts';
 import { explainDistance, pageCacheNote } from './distance.ts';
 import {
   comparedValues,
@@ -25,7 +28,7 @@ import {
 } from './node-order.ts';
 import { explainResources, type MemoryQosChoice } from './resources.ts';
 import { summarize } from './summary.ts';
-import { sentences } from './wording.ts';
+import { requestText, sentences } from './wording.ts';
 
 export interface ExplanationExtras {
   /** The containers of the pod, or why they are unknown. */
@@ -46,11 +49,12 @@ export function explainPod(
   const isKnown = detail !== undefined && !('unavailable' in detail);
   const now = isRanked(node) ? rankNodeAgain(node, 'now') : undefined;
   const hasPeaks = isRanked(node) && isHistoryKnown(snapshot.windowCoverageRatio);
+  const { isPast = false } = snapshot;
   return {
-    summary: summarize(ranked, node, now),
-    now: explainBasis(ranked, 'now', now),
-    peak: explainBasis(ranked, 'peak', hasPeaks ? rankNodeAgain(node, 'peak') : undefined),
-    distance: explainDistance(ranked, node, now),
+    summary: summarize(ranked, node, now, { isPast }),
+    now: explainBasis(ranked, 'now', now, isPast),
+    peak: explainBasis(ranked, 'peak', hasPeaks ? rankNodeAgain(node, 'peak') : undefined, isPast),
+    distance: explainDistance(ranked, node, now, isPast),
     actions: podActions({ ranked, node }, snapshot, isKnown ? detail.spec : undefined),
     whyNoRequest: whyNoRequest({ ranked, node }, snapshot, isKnown ? detail.spec : undefined),
     counterfactuals: findCounterfactuals(ranked, node, snapshot),
@@ -79,7 +83,7 @@ function hasHiddenResources({ pod }: RankedPod, detail: ExplanationExtras['detai
 
 export type BasisExplanation = ReturnType<typeof explainBasis>;
 
-function explainBasis(ranked: RankedPod, basis: Basis, order: NodeOrder | undefined) {
+function explainBasis(ranked: RankedPod, basis: Basis, order: NodeOrder | undefined, isPast: boolean) {
   const { group, rank, usageBytes } = ranked[basis];
   const own = order && findPod(order, ranked);
   const evictable = order && evictableOf(order);
@@ -91,7 +95,7 @@ function explainBasis(ranked: RankedPod, basis: Basis, order: NodeOrder | undefi
     rankedPods: evictable?.length,
     usageBytes,
     values: own && comparedValues(own.candidate),
-    neighbors: order && own ? findNeighbors(order, own) : [],
+    neighbors: order && own ? findNeighbors(order, own, isPast) : [],
     tiedWith: tied.filter((one) => one !== own).map(({ candidate }) => nameOf(candidate)),
   };
 }
@@ -105,12 +109,26 @@ function cautionsFor(ranked: RankedPod, node: RankedNode, snapshot: Snapshot): r
     isRanked(node) &&
       !node.complete &&
       'Some pods of this node are missing from the data, so it may be evicted later than shown.',
+    ...workloadCautions(summaryOfPod(ranked, snapshot)),
     orderWarning(node.node.orderDoubts),
     pageCacheNote(node),
     windowCoverageRatio < 1 && describeCoverage(windowCoverageRatio),
     ...problems
       .filter(({ subject }) => subjects.has(subject))
       .map(({ message, remedy }) => `${message} (${remedy})`),
+  );
+}
+
+/** What the review knows, and advice for one pod would otherwise contradict. */
+function workloadCautions(summary: WorkloadSummary | undefined): readonly string[] {
+  if (summary === undefined) return [];
+  const { leak, recommendedRequestBytes = 0 } = summary;
+  const limitBytes = limitToRaise(summary);
+  return sentences(
+    leak !== undefined &&
+      'The memory use of its workload grows like a leak. Fix that first: a higher priority would only evict healthy pods.',
+    limitBytes !== undefined &&
+      `The review recommends a request of ${requestText(recommendedRequestBytes)}, which needs a higher limit than its ${requestText(limitBytes)}.`,
   );
 }
 

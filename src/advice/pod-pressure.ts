@@ -8,25 +8,28 @@ import type { FoundPod } from '../ranking/snapshot.ts';
 import { isDanger, isThresholdOff, verdictsByCondition } from '../ranking/worst-signal.ts';
 import { limitsOf } from './own-limits.ts';
 import { amountText } from './signal-wording.ts';
+import { type Verbs, verbsFor } from './tense.ts';
 import { ordinal } from './wording.ts';
 
 /** Sentences on its fullest storage limit, if it is near, and on its rank for other signals that are in danger. */
-export function pressureWarnings(found: FoundPod): readonly string[] {
+export function pressureWarnings(found: FoundPod, isPast = false): readonly string[] {
   const { pod } = found.ranked;
   if (isCriticalPod(pod)) return [];
   const [fullest] = limitsOf(pod);
-  return [...(fullest?.isNear ? [fullest.sentence] : []), ...nodeWarnings(found)];
+  return [...(fullest?.isNear ? [fullest.sentence] : []), ...nodeWarnings(found, verbsFor(isPast))];
 }
 
-function nodeWarnings({ ranked, node }: FoundPod): readonly string[] {
+function nodeWarnings({ ranked, node }: FoundPod, { is, reports }: Verbs): readonly string[] {
   return verdictsByCondition(node).flatMap(({ signal, state }) => {
     if (!(isPressureSignal(signal) && isDanger(state)) || isThresholdOff(node, signal)) return [];
     const isMeasured = isDanger(node.signals[signal]?.state ?? 'unknown');
-    const head = isMeasured ? `Its node is low on ${signal}.` : `Its node reports ${conditionOf(signal)}.`;
+    const head = isMeasured
+      ? `Its node ${is} low on ${signal}.`
+      : `Its node ${reports} ${conditionOf(signal)}.`;
     const place = withMargins(node, signal)?.find(({ pod }) => pod === ranked.pod);
     if (place?.now.rank === undefined) return `${head} The pod's rank for that is unknown.`;
     const distance = distanceOf(place);
     const when = distance ? `, after at least another ${amountText(distance, signal)}` : '';
-    return `${head} For that, the pod is ${ordinal(place.now.rank)}${place.now.tied ? ' (tied)' : ''} to be evicted${when}.`;
+    return `${head} For that, the pod ${is} ${ordinal(place.now.rank)}${place.now.tied ? ' (tied)' : ''} to be evicted${when}.`;
   });
 }

@@ -7,6 +7,7 @@ import { NotFoundError, UsageError } from '../foundation/errors.ts';
 import { valueAt } from '../foundation/maps.ts';
 import { finishAtOnce, type Steps } from '../foundation/steps.ts';
 import { type Basis, isHistoryKnown, type RankedPod, type Snapshot } from '../ranking/snapshot.ts';
+import { fits } from './counterfactuals.ts';
 import { peakName } from './peak-name.ts';
 import { findChosen, type PodPlace, placeOf, type UnprotectedPod } from './planner/chosen-pods.ts';
 import { lossText, type ShortNode, shortageOf } from './planner/short-node.ts';
@@ -105,6 +106,11 @@ export function* planInSteps(
   const limited = changes.flatMap(({ summary: { workload, limitBytes = Infinity }, change }) =>
     (change.requestBytes ?? 0) > limitBytes ? `${workload.name} ${readableBytes(limitBytes)}` : [],
   );
+  // A higher priority is never tried for a leak, so it is unknown whether one would be enough.
+  const cause =
+    leaking.length > 0
+      ? 'chosen pods are still evicted'
+      : 'no request or priority is enough, because too little else can be evicted';
   return {
     summary: `If a node loses ${lossText(lossBytes)}, with ${use[basis]}, ${before.length} of ${count(pods, 'chosen pod')} would be evicted.`,
     pods,
@@ -128,13 +134,14 @@ export function* planInSteps(
         `Change ${count(rows.length, 'workload')}: then ${after.length === 0 ? 'none would be evicted' : `${after.length} would be evicted instead of ${before.length}`}. Cost: ${readableBytes(addedBytes)} more requested.`,
       insteadText(instead),
       ...differencesFromReview(changes),
+      lackOfRoom(changes),
       rows.length === 0 &&
         before.length > 0 &&
         'No change is advised: the requests and priority classes that were tried do not help.',
       limited.length > 0 &&
         `Raise these memory limits first, because a request can't exceed its limit: ${enumerate(limited)}.`,
       reserved.length > 0 &&
-        `On ${count(reserved.length, 'node')}, no request or priority is enough, because too little else can be evicted. Move pods that use this much to other nodes: ${enumerate(reserved)}. Then reserve as much for the system (systemReserved of the kubelet), so that no new pods take their place.`,
+        `On ${count(reserved.length, 'node')}, ${cause}. Move pods that use this much to other nodes: ${enumerate(reserved)}. Then reserve as much for the system (systemReserved of the kubelet), so that no new pods take their place.`,
       after.length > 0 &&
         isMostlyChosen(chosen) &&
         'Most pods on their nodes are chosen, and a request or priority only changes which pod is evicted. Choose fewer pods, or add nodes.',
@@ -180,6 +187,16 @@ function isMostlyChosen(chosen: readonly ChosenPod[]): boolean {
       nodes.reduce((sum, { others }) => sum + others.length, 0),
     )
   );
+}
+
+function lackOfRoom(changes: readonly PlannedChange[]): string | undefined {
+  const names = changes.flatMap(({ summary, own, change: { requestBytes } }) =>
+    requestBytes !== undefined && own.some(({ ranked, on }) => fits(ranked, on.node, requestBytes) === false)
+      ? summary.workload.name
+      : [],
+  );
+  if (names.length === 0) return undefined;
+  return `With the new request, some pods of ${enumerate(names)} no longer fit on their node. The simulation keeps them there, so run it again after the rollout.`;
 }
 
 /** Explains each request that `review` doesn't recommend. */

@@ -4,20 +4,21 @@ import type { ComparatorGroup } from '../kubelet/rank.ts';
 import { exceptionReasons, isEvictionOff } from '../ranking/memory-eviction.ts';
 import type { RankedNode, RankedPod } from '../ranking/snapshot.ts';
 import { evictableOf, findPod, type NodeOrder } from './node-order.ts';
+import { type Verbs, verbsFor } from './tense.ts';
 import { count, enumerate, ordinalWord, sentences, size } from './wording.ts';
 
-type Verbs = Readonly<Record<'uses' | 'requests' | 'is' | 'are' | 'has' | 'runs', string>>;
-
-const present: Verbs = { uses: 'uses', requests: 'requests', is: 'is', are: 'are', has: 'has', runs: 'runs' };
-/** For a pod that is gone. */
-const past: Verbs = { uses: 'used', requests: 'requested', is: 'was', are: 'were', has: 'had', runs: 'ran' };
+interface Moment {
+  readonly isPast?: boolean | undefined;
+  /** The pod was evicted afterwards. */
+  readonly isGone?: boolean;
+}
 
 /** @param order basis now; undefined if the node is not ranked. */
 export function summarize(
   ranked: RankedPod,
   node: RankedNode,
   order: NodeOrder | undefined,
-  isGone = false,
+  { isGone = false, isPast = isGone }: Moment = {},
 ): string {
   if (order === undefined) return `Not ranked: ${whyIncomplete(node)}.`;
   const own = findPod(order, ranked);
@@ -32,11 +33,14 @@ export function summarize(
     evictable.length === 1
       ? `The only pod on ${node.node.name} that the kubelet could evict`
       : `${place} of ${evictable.length} on ${node.node.name}${shared}`;
-  const verbs = isGone ? past : present;
-  const why = rank === 1 ? whyFirst(group, verbs) : whoIsBefore(own, evictable);
+  const verbs = verbsFor(isPast);
+  const why =
+    rank === 1
+      ? whyFirst(group, verbs)
+      : `; ${isPast ? 'ranked' : 'evicted'} before it: ${whoIsBefore(own, evictable)}`;
   const caveat =
     isEvictionOff(node) && !isGone
-      ? ` This order does not apply now: ${exceptionReasons.threshold_off}.`
+      ? ` This order ${isPast ? 'did not apply' : 'does not apply now'}: ${exceptionReasons.threshold_off}.`
       : '';
   return `${head}: ${groupClause(ranked, group, verbs)}${evictable.length === 1 ? '' : why}.${caveat}`;
 }
@@ -101,7 +105,7 @@ function whoIsBefore({ candidate, standing }: NodeOrder[number], evictable: Node
     equal > 0 &&
       `${count(equal, 'pod')} of the same priority ${direction} ${equal === 1 ? 'its' : 'their'} request`,
   );
-  return `; evicted before it: ${enumerate(parts)}`;
+  return enumerate(parts);
 }
 
 /** `2 pods over their request`. */

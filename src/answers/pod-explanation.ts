@@ -188,7 +188,7 @@ export function explainedPod(snapshot: Snapshot, found: FoundPod, extras: Explan
     now: ladderPodOf(found.ranked, 'now'),
     peak: ladderPodOf(found.ranked, 'peak'),
     storageLimits: pod.pressure?.limits && limitsOf(pod),
-    pressureWarnings: pressureWarnings(found),
+    pressureWarnings: pressureWarnings(found, snapshot.isPast),
     explanation: withOlderFields(explainPod(snapshot, found, extras), found),
   };
 }

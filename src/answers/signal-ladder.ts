@@ -1,6 +1,7 @@
 /** The pods of a node in eviction order for any signal. */
 
 import { type DiskUse, diskUseOf } from '../advice/disk-use.ts';
+import { describePastSignal } from '../advice/past-state.ts';
 import { describeSignal } from '../advice/pressure-state.ts';
 import { UsageError } from '../foundation/errors.ts';
 import { conditionOf } from '../kubelet/conditions.ts';
@@ -80,7 +81,10 @@ export function signalLadder(
       decidedBy: null,
       tied: false,
     }));
-  const sentence = describeSignal(laidOut, firstMet(laidOut, signal));
+  const sentence = (snapshot.isPast ? describePastSignal : describeSignal)(
+    laidOut,
+    firstMet(laidOut, signal),
+  );
   const complete = signals[signal]?.order !== undefined;
   const ladder: RankedLadder = {
     ...ofMemory,

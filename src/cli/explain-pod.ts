@@ -62,7 +62,8 @@ export async function explainPod(name: string, given: PodOptions, context: Comma
     context.terminal,
     given.output,
     withClusterHead(found.node.node.cluster, {
-      table: (layout) => explanationText(explained, { ...layout, isWide: given.verbose === true }),
+      table: (layout) =>
+        explanationText(explained, { ...layout, isWide: given.verbose === true }, loaded.snapshot.isPast),
       ...dataFormats(explained),
     }),
   );

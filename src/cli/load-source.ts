@@ -1,5 +1,6 @@
 import { count } from '../advice/wording.ts';
 import { readText } from '../foundation/files.ts';
+import { formatMoment } from '../foundation/time.ts';
 import { parseKubeletConfig } from '../kubelet/kubelet-config.ts';
 import type { KubeletRules } from '../kubelet/kubelet-version.ts';
 import { isHistoryKnown, type RankedNode, type Snapshot } from '../ranking/snapshot.ts';
@@ -29,6 +30,10 @@ export function sourceContext({ clock, presentMs, terminal, note }: CommandConte
 export async function load(source: Source, context: CommandContext, needs: Needs = {}): Promise<Loaded> {
   const { notes, hasUnusableFiles, ...loaded } = await loadSource(source, sourceContext(context), needs);
   for (const note of notes) context.note(note);
+  if (loaded.snapshot.isPast) {
+    const moment = formatMoment(loaded.snapshot.evaluatedAtMs);
+    context.note(`this was the state at ${moment}; omit --at to see what to do now`);
+  }
   if (hasUnusableFiles) context.markFailed();
   return { ...loaded, snapshot: { ...loaded.snapshot, kubectlFlags: printedFlags(source) } };
 }

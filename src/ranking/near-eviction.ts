@@ -115,3 +115,9 @@ export function isNodeNearEviction(ranked: Parameters<typeof marginOf>[0]): bool
   const margin = marginOf(ranked);
   return margin && isNearEviction(margin);
 }
+
+/** Growth could bring the node near an eviction, but is unknown. */
+export function lacksGrowth(ranked: Parameters<typeof marginOf>[0]): boolean {
+  const margin = marginOf(ranked);
+  return margin !== undefined && margin.growth === undefined && isWithinReach(margin);
+}

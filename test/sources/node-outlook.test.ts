@@ -8,6 +8,7 @@ import { createPrometheusClient } from '../../src/prometheus/http-client.ts';
 import { createNodeDaysKeeper } from '../../src/sources/node-days-keeper.ts';
 import { createPipeline } from '../../src/sources/pipeline.ts';
 import { refreshOnce } from '../../src/sources/refresh.ts';
+import { clusterFlags } from '../cli/placement-cluster.ts';
 import { startSession } from '../cli/session.ts';
 import { startPrometheusWith, type TestPrometheus } from '../support/prometheus.ts';
 
@@ -59,6 +60,7 @@ beforeAll(async () => {
     ...nodeWith('limited', leak, 8100),
     ...nodeWith('bare', leak),
     ...nodeWith('spiky', (ago) => ([day, day + 60, 2 * day].includes(ago) ? 9050 : 1000)),
+    ...nodeWith('full', () => 8900),
     ...nodeWith('brief', () => 1000),
     series(
       'kube_node_status_condition',
@@ -90,7 +92,7 @@ it('knows that a container stops at its limit, also in the backtest', async () =
     growth: { expectedBytes: mi(100) },
   });
   const { falseAlerts } = JSON.parse((await run('backtest', '--since=30h', '-o', 'json')).stdout);
-  expect(falseAlerts).toMatchObject([{ node: 'leaking' }]);
+  expect(falseAlerts).toMatchObject([{ node: 'full' }, { node: 'leaking' }]);
 });
 
 it('never calls a node fine while its alert fires, and lets the alert end', () => {
@@ -117,6 +119,33 @@ it('describes the past as past', async () => {
   expect(stdout).toMatch(/^spiky +was evicting/m);
   expect(stdout).toContain('It was 50 MiB below its memory threshold. The next pod was shop/on-spiky.');
   expect(stderr).toContain('omit --at to see what to do now');
+});
+
+it('explains a pod and the growth of its node in the past tense', async () => {
+  const { stdout } = await run('pod', 'shop/on-leaking', '--at=-24h');
+  expect(stdout).toContain('At that time: 1st of 1; it used 7.8 GiB');
+  expect(stdout).not.toMatch(/\b(now|uses|requests|is evicted)\b/i);
+  expect((await run('node', 'leaking', '--at=-24h')).stdout).toContain('was growing by 1.8 GiB an hour.');
+});
+
+it.each(['pods', 'pod shop/on-leaking', 'simulate 1Gi'])('marks the answer of %s as past', async (words) => {
+  const { stderr } = await run(...words.split(' '), '--at=-24h');
+  expect(stderr.match(/omit --at to see what to do now/g)).toHaveLength(1);
+});
+
+it('says that a node is near an eviction without growing', () => {
+  expect(row('full')).toMatchObject({
+    nearEviction: true,
+    sentence: expect.stringContaining('lasts over an hour'),
+  });
+});
+
+it('says that "fine" does not cover growth if the source has no history', async () => {
+  const files = clusterFlags(session, [
+    { name: 'busy', pods: [{ name: 'big', request: 3000, usage: 3000 }] },
+  ]);
+  expect((await session.run('nodes', ...files)).stdout).toMatch(/busy +fine.*Not measured: .*memory growth/s);
+  expect((await run('nodes')).stdout).not.toContain('memory growth');
 });
 
 it('reads only the last minutes in a steady refresh, and keeps the days across midnight', async () => {

@@ -17,7 +17,7 @@ import { addSourceOptions, chooseSource, noPrometheus, type SourceOptions } from
 import { addTableOptions, dataFormats, print, type TableOptions } from '../terminal/output.ts';
 import type { Layout } from '../terminal/terminal.ts';
 import { rankTable } from '../views/node.ts';
-import { outlookText, pastNote } from '../views/node-outlook.ts';
+import { outlookText } from '../views/node-outlook.ts';
 import { nodeText } from '../views/node-signals.ts';
 import { limitHelp } from '../views/nodes.ts';
 import { distanceHelp, podFormats } from '../views/pods.ts';
@@ -118,7 +118,6 @@ ${limitHelp}`,
       ...dataFormats({ nodes: ladders }),
     };
     print(context.terminal, given.output, formats, isBare);
-    if (context.presentMs !== undefined) context.note(pastNote(snapshot));
     noteProblems(snapshot, nodes, context);
   });
 }

@@ -7,7 +7,6 @@ import { load, noteProblems } from '../load-source.ts';
 import { type SignalOptions, signalChoice, signalOption } from '../signal-option.ts';
 import { addSourceOptions, chooseSource, noPrometheus, type SourceOptions } from '../source-options.ts';
 import { addTableOptions, print, type TableOptions } from '../terminal/output.ts';
-import { pastNote } from '../views/node-outlook.ts';
 import { limitHelp, nodeFormats } from '../views/nodes.ts';
 
 const watchMs = 10_000;
@@ -59,7 +58,6 @@ FIRST AT PEAKS is evicted first if every pod is at its peak.`,
       if (given.watch && terminal.isOutputTerminal) terminal.write(clearScreen);
       print(terminal, given.output, formats, !given.headers);
       if (snapshot.nodes.length === 0) context.note('no nodes found');
-      if (context.presentMs !== undefined) context.note(pastNote(snapshot));
       noteProblems(snapshot, snapshot.nodes, context);
       context.tellNotes();
     } while (given.watch && (await delay(watchMs, true)));

@@ -7,7 +7,7 @@ import {
   type ReviewPatch,
   sizedParts,
 } from '../../advice/review/patch-plan.ts';
-import type { Review } from '../../advice/review/review.ts';
+import type { Review, WorkloadReview } from '../../advice/review/review.ts';
 import { type ContainerSizing, injectorOf } from '../../advice/review/workload-sizing.ts';
 import { count, enumerate, sentences } from '../../advice/wording.ts';
 import { isPatchable } from '../../advice/workload-patch.ts';
@@ -106,20 +106,31 @@ function notesOf({ review, requestBytes, newRequestBytes, own, injected }: Revie
   const title = `${nameOf(review)}: ${formatMebibytes(requestBytes)} → ${formatMebibytes(newRequestBytes)} per pod`;
   const left = injected.map(injectedNote);
   if (!isPatchable(workload)) return [title, `a ${workload.kind} can't be changed: change it at its source`];
-  if (own.length === 0)
+  if (own.length === 0 && injected.length === 0)
     return [
       title,
       'its containers are unknown, or it has pod-level resources: set it by hand, or use --kubernetes.pod-specs=true',
-      ...left,
     ];
   return [
     title,
     ...own.map(containerNote),
     ...left,
+    ...shortfallNotes(review, newRequestBytes),
     ...(effect?.qosAfter === undefined || effect.qosAfter === effect.qosBefore
       ? []
       : [`class: ${effect?.qosBefore} → ${effect?.qosAfter}`]),
   ];
+}
+
+/** Explains why a patch requests less than the report recommends. */
+function shortfallNotes(review: WorkloadReview, patchedBytes: number): readonly string[] {
+  const { requestBytes = 0 } = review.recommendation;
+  const held = sizedParts(review).flatMap(({ name, isLimitHeld }) => (isLimitHeld ? name : []));
+  return sentences(
+    held.length > 0 &&
+      patchedBytes < requestBytes &&
+      `the recommended ${formatMebibytes(requestBytes)} needs a higher limit for ${enumerate(held)}: use --raise-limits`,
+  );
 }
 
 function containerNote(container: ContainerSizing): string {

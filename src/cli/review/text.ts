@@ -113,7 +113,7 @@ const mostNamed = 3;
 
 /** Beta and on by default since 1.33 (KEP-1287). */
 export const resizeText =
-  'From Kubernetes 1.33 on, running pods take a higher request without a restart, unless it changes their QoS class: evictrank pod prints the command.';
+  'From Kubernetes 1.33 on, running pods can take a higher request without a restart, unless it changes their QoS class. If that helps a pod now, evictrank pod prints the command.';
 
 /** The first lines of a review, in the order in which they are read. */
 export function reviewHead(review: ScopedReview) {
@@ -122,6 +122,7 @@ export function reviewHead(review: ScopedReview) {
   const totals = reviewTotals(review);
   const resting = matching.length - totals.workloads;
   const aboveLimit = matching.filter((one) => limitToRaiseOf(one) !== undefined).length;
+  const aboveContainerLimit = matching.filter(isAboveContainerLimit).map(nameOf);
   const found = foundIn(review);
   const titles = [...new Set(found.map(([, { title }]) => title))].slice(0, mostNamed);
   const urgent = titles.map((title) => {
@@ -144,6 +145,8 @@ export function reviewHead(review: ScopedReview) {
       scope === undefined && packingText(cluster),
       aboveLimit > 0 &&
         `${aboveLimitText(aboveLimit)}${review.source === 'snapshot' ? '' : ' For patches that do, use --patch --raise-limits.'}`,
+      aboveContainerLimit.length > 0 &&
+        `The recommended request needs a higher limit for a container of ${enumerate(aboveContainerLimit)}: use --patch --raise-limits.`,
       low > 0 &&
         `${count(low, 'recommendation')} with low confidence, because the history is short: they may rise.`,
       changes.some((bytes) => bytes > 0) && resizeText,
@@ -153,11 +156,26 @@ export function reviewHead(review: ScopedReview) {
   };
 }
 
+/** The limit of the whole pod allows the recommendation, but that of one container doesn't. */
+function isAboveContainerLimit(review: WorkloadReview): boolean {
+  const { containers, recommendation, patchedRequestBytes = Infinity } = review;
+  return (
+    limitToRaiseOf(review) === undefined &&
+    containers.some(({ isLimitHeld }) => isLimitHeld) &&
+    patchedRequestBytes < (recommendation.requestBytes ?? 0)
+  );
+}
+
 function gainText({ workloads, freedBytes, addedBytes }: Totals, scope?: string): string {
   const subject = scope === undefined ? '' : ` for ${scope}`;
   if (workloads === 0) return `No running workloads found${subject}`;
   if (freedBytes === null || addedBytes === null) return `No request can be recommended${subject}`;
-  return `Following every recommendation${subject} frees ${totalText(freedBytes)} of memory requests and adds ${totalText(addedBytes)} where they are too low`;
+  if (freedBytes === 0 && addedBytes === 0) return `No change is recommended${subject}`;
+  const following = `Following every recommendation${subject}`;
+  if (freedBytes === 0)
+    return `${following} adds ${totalText(addedBytes)} to memory requests that are too low`;
+  if (addedBytes === 0) return `${following} frees ${totalText(freedBytes)} of memory requests`;
+  return `${following} frees ${totalText(freedBytes)} of memory requests and adds ${totalText(addedBytes)} where they are too low`;
 }
 
 function requestedText({ workloads, pods, requestedBytes, unknownRequests }: Totals): string {

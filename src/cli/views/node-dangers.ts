@@ -6,6 +6,7 @@ import { enumerate, sentences } from '../../advice/wording.ts';
 import type { NodeRow } from '../../answers/nodes.ts';
 import { fullName } from '../../cluster/names.ts';
 import { isPressureSignal, SIGNALS } from '../../kubelet/threshold.ts';
+import { lacksGrowth } from '../../ranking/near-eviction.ts';
 import type { RankedNode } from '../../ranking/snapshot.ts';
 import type { RowSignal } from '../../ranking/worst-signal.ts';
 import { wrap } from '../terminal/table.ts';
@@ -53,8 +54,15 @@ export function notReadyLines(nodes: readonly RankedNode[], layout: Layout): str
   return ['', ...wrap(`Not ready, so the data may be out of date: ${enumerate(names)}.`, layout)];
 }
 
-/** Says what "fine" doesn't cover. */
-export function uncoveredLines(rows: readonly NodeRow[], layout: Layout): string[] {
+/**
+ * Says what "fine" doesn't cover.
+ * @param nodes in the order of the rows.
+ */
+export function uncoveredLines(
+  rows: readonly NodeRow[],
+  nodes: readonly RankedNode[],
+  layout: Layout,
+): string[] {
   const fine = rows.filter(({ state, signal }) => state === 'fine' && !isPressureSignal(signal));
   const gap = (signal: RowSignal, name: string): string | undefined => {
     const { length } = fine.filter(({ unknownSignals }) => unknownSignals.includes(signal));
@@ -65,6 +73,8 @@ export function uncoveredLines(rows: readonly NodeRow[], layout: Layout): string
     gap('nodefs.available', 'disk space'),
     gap('nodefs.inodesFree', 'inodes'),
     gap('pid.available', 'process IDs'),
+    nodes.some((ranked, i) => rows[i]?.state === 'fine' && lacksGrowth(ranked)) &&
+      'memory growth (needs history from Prometheus)',
   );
   return gaps.length === 0 || layout.isBare ? [] : ['', ...wrap(`Not measured: ${enumerate(gaps)}.`, layout)];
 }

@@ -3,7 +3,6 @@ import { daysText, describeDays, describeGrowth } from '../../advice/node-outloo
 import { sentences } from '../../advice/wording.ts';
 import type { NodeRow } from '../../answers/nodes.ts';
 import { formatMebibytes } from '../../foundation/byte-text.ts';
-import { formatMoment } from '../../foundation/time.ts';
 import { firstAtPeaks } from '../../ranking/node-days.ts';
 import type { Snapshot } from '../../ranking/snapshot.ts';
 import type { NodeHistory } from '../../sources/node-history.ts';
@@ -14,16 +13,12 @@ import type { Layout } from '../terminal/terminal.ts';
 export function outlookText({ ranked, cause }: NodeHistory, { isPast }: Snapshot, layout: Layout): string {
   const first = firstAtPeaks(ranked);
   const lines = sentences(
-    !isPast && describeGrowth(ranked),
+    describeGrowth(ranked, isPast),
     cause,
     ranked.days && describeDays(ranked.days),
     ranked.days && first && `First at peaks: ${nameOf(first)}.`,
   ).flatMap((text) => wrap(text, layout));
   return lines.length === 0 ? '' : `\n${lines.join('\n')}\n`;
-}
-
-export function pastNote({ evaluatedAtMs }: Snapshot): string {
-  return `this was the state at ${formatMoment(evaluatedAtMs)}; omit --at to see what to do now`;
 }
 
 export const historyColumns: readonly Column<NodeRow>[] = [

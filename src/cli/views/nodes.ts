@@ -48,7 +48,7 @@ export function nodeFormats(
         ...(layout.isBare ? [] : dangerLines(nodes, ranked, snapshot, layout)),
         ...notReadyLines(ranked, layout),
         ...nearLimitLines(nearLimits(ranked), layout, mostLimits),
-        ...(choice === undefined ? uncoveredLines(rows, layout) : []),
+        ...(choice === undefined ? uncoveredLines(rows, ranked, layout) : []),
         '',
       ].join('\n'),
     name: () =>

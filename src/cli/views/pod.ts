@@ -1,6 +1,7 @@
 import { placeText } from '../../advice/counterfactuals.ts';
 import type { BasisExplanation } from '../../advice/pod-explanation.ts';
 import type { ResourceExplanation } from '../../advice/resources.ts';
+import { type Verbs, verbsFor } from '../../advice/tense.ts';
 import { enumerate, sentences } from '../../advice/wording.ts';
 import type { ExplainedPod } from '../../answers/pod-explanation.ts';
 import { readableBytes } from '../../foundation/byte-text.ts';
@@ -9,7 +10,8 @@ import { actionLines, bullets, type Column, table, wrap } from '../terminal/tabl
 import { type Layout, printable } from '../terminal/terminal.ts';
 
 /** `isWide` is `--verbose`. */
-export function explanationText(explained: ExplainedPod, layout: Layout): string {
+export function explanationText(explained: ExplainedPod, layout: Layout, isPast = false): string {
+  const verbs = verbsFor(isPast);
   const { namespace, pod, explanation, storageLimits, pressureWarnings } = explained;
   const { summary, now, peak, distance, actions, counterfactuals, resources, cautions } = explanation;
   const sections: readonly (readonly [title: string, lines: readonly string[]])[] = [
@@ -17,8 +19,8 @@ export function explanationText(explained: ExplainedPod, layout: Layout): string
       'Place',
       bullets(
         [
-          `Now: ${standing(now)}`,
-          ...(peak.usageBytes === undefined ? [] : [`With every pod at its peak: ${standing(peak)}`]),
+          `${isPast ? 'At that time' : 'Now'}: ${standing(now, verbs)}`,
+          ...(peak.usageBytes === undefined ? [] : [`With every pod at its peak: ${standing(peak, verbs)}`]),
           `Distance: ${distance.sentence}`,
         ],
         layout,
@@ -36,7 +38,7 @@ export function explanationText(explained: ExplainedPod, layout: Layout): string
           counterfactuals.filter(({ kind }) => kind === 'request').map(({ sentence }) => sentence),
           layout,
         ),
-        ...priorityTable(counterfactuals, layout),
+        ...priorityTable(counterfactuals, layout, isPast),
       ],
     ],
     ...(layout.isWide && resources !== undefined ? resourceSections(resources, layout) : []),
@@ -70,8 +72,12 @@ function oomKills(resources: ResourceExplanation | undefined): string[] {
     );
 }
 
-function standing({ group, rank, rankedPods, usageBytes, values, tiedWith }: BasisExplanation): string {
-  const usage = usageBytes === undefined ? 'its usage is not known' : `it uses ${readableBytes(usageBytes)}`;
+function standing(
+  { group, rank, rankedPods, usageBytes, values, tiedWith }: BasisExplanation,
+  { uses }: Verbs,
+): string {
+  const usage =
+    usageBytes === undefined ? 'its usage is not known' : `it ${uses} ${readableBytes(usageBytes)}`;
   if (group === undefined || rankedPods === undefined) return `not ranked, ${usage}.`;
   const place = placeText({ group, rank, rankedPods, tied: tiedWith.length > 0 });
   const details =
@@ -93,18 +99,22 @@ function reasonsOf({ neighbors, tiedWith }: BasisExplanation): readonly string[]
 
 type Counterfactual = ExplainedPod['explanation']['counterfactuals'][number];
 
-const priorityColumns: readonly Column<Counterfactual>[] = [
+const priorityColumns = (isPast: boolean): readonly Column<Counterfactual>[] => [
   { title: 'WITH PRIORITY CLASS', text: ({ priorityClass }) => priorityClass ?? '(none)' },
   { title: 'PRIORITY', align: 'right', text: ({ change }) => String(change.priority) },
-  { title: 'PLACE NOW', text: ({ now }) => placeText(now) },
+  { title: isPast ? 'PLACE THEN' : 'PLACE NOW', text: ({ now }) => placeText(now) },
   { title: 'ALL AT PEAK', text: ({ peak }) => placeText(peak) },
 ];
 
-function priorityTable(counterfactuals: readonly Counterfactual[], layout: Layout): readonly string[] {
+function priorityTable(
+  counterfactuals: readonly Counterfactual[],
+  layout: Layout,
+  isPast: boolean,
+): readonly string[] {
   const rows = counterfactuals.filter(({ kind }) => kind === 'priority');
   if (rows.length === 0) return [];
   const isPeakKnown = rows.some(({ peak }) => peak !== undefined);
-  const columns = isPeakKnown ? priorityColumns : priorityColumns.slice(0, -1);
+  const columns = priorityColumns(isPast).slice(0, isPeakKnown ? undefined : -1);
   return ['', ...table(columns, rows, layout).map((line) => `  ${line}`)];
 }
 

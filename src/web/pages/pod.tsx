@@ -47,12 +47,14 @@ export function PodPage({ address }: { readonly address: Address }) {
             <div class="columns">
               <Place
                 title={scope.at === null ? 'Now' : 'At that time'}
+                isPast={scope.at !== null}
                 place={data.now}
                 explanation={explanation.now}
               />
               {isHistoryKnown && (
                 <Place
                   title={`With all pods at their ${windowName(windowSeconds)} peaks`}
+                  isPast={scope.at !== null}
                   place={data.peak}
                   explanation={explanation.peak}
                 >
@@ -97,6 +99,7 @@ function Summary({
   const { data } = useResource<NodeDetail>(isNext ? apiPath(['nodes', pod.node], scope) : undefined);
   // The rank is for memory, so the state of another signal says nothing about it.
   const isShortOfOther = data !== undefined && data.signal !== 'memory.available';
+  const headline = isShortOfOther ? 'Evicted first for memory.' : 'Evicted next.';
   const node = isShortOfOther ? undefined : data;
   return (
     <>
@@ -111,7 +114,7 @@ function Summary({
       >
         {isNext && (
           <p>
-            <strong>{isShortOfOther ? 'Evicted first for memory.' : 'Evicted next.'}</strong>{' '}
+            <strong>{scope.at ? 'Ranked first for memory.' : headline}</strong>{' '}
             {node && (
               <>
                 Its node {!scope.at && 'is '}
@@ -124,11 +127,7 @@ function Summary({
           {scope.at && 'At that time: '}
           {explanation.summary}
         </p>
-        <p>
-          {scope.at && explanation.distance.bytes === 0
-            ? 'It could be evicted: the node was at its eviction threshold.'
-            : explanation.distance.sentence}
-        </p>
+        <p>{explanation.distance.sentence}</p>
       </section>
       {explanation.cautions.map((caution) => (
         <Notice key={caution} tone="warning">
@@ -165,11 +164,13 @@ function Summary({
 /** The rank of the pod, and what decides it. */
 function Place({
   title,
+  isPast,
   place,
   explanation: { rank, rankedPods, neighbors, tiedWith },
   children,
 }: {
   readonly title: string;
+  readonly isPast: boolean;
   readonly place: PodExplanation['now'];
   readonly explanation: PodExplanation['explanation']['now'];
   readonly children?: ComponentChildren;
@@ -179,7 +180,8 @@ function Place({
       <p class="lead">{rank === null ? 'No rank' : `Rank ${rank} of ${rankedPods}`}</p>
       <UsageBar usageBytes={place.usageBytes} requestBytes={place.requestBytes} />
       <p>
-        Uses <Bytes value={place.usageBytes} /> of <Bytes value={place.requestBytes} /> requested (
+        {isPast ? 'Used' : 'Uses'} <Bytes value={place.usageBytes} /> of <Bytes value={place.requestBytes} />{' '}
+        requested (
         <Bytes value={place.overRequestBytes} format={differenceText} />
         ). {children}
       </p>

@@ -254,11 +254,40 @@ describe('protect on the demo cluster', () => {
     expect(named('search/indexer').recommendedRequestBytes).toBe(mi(4608));
     expect(changes).toMatchObject([{ newRequestBytes: mi(4608), newPriorityClass: null }]);
     expect(notes.join()).toContain('Find the memory leak of indexer first');
+    expect(notes.join()).toContain('some pods of indexer no longer fit on their node');
+    expect(notes.join()).not.toContain('no request or priority is enough');
   });
 
   test('changes only what saves pods if most pods are chosen, and says why the rest is evicted', async () => {
     const { changes, evictedBefore, evictedAfter, notes } = await protect('--min-priority=1');
     expect(evictedBefore - evictedAfter).toBeGreaterThanOrEqual(changes.length);
     expect(notes.at(-1)).toMatch(/Choose fewer pods, or add nodes\.$/);
+  });
+});
+
+describe('a request that a limit holds back', () => {
+  test('is explained in the report and in the patch', async () => {
+    const review = (...flags: string[]) => reviewOutput(cluster, prometheus.url, ['-n', 'shop', ...flags]);
+    const report = (await review()).replaceAll(/\s+/g, ' ');
+    expect(report).toContain('needs a higher limit for a container of shop/Deployment/cart');
+    expect(report).not.toContain('frees 0 B');
+    expect(await review('--patch')).toMatch(
+      /cart: .*\n# +istio-proxy: .*\n# the recommended \d+Mi needs a higher limit for app/,
+    );
+  });
+
+  test('is explained for a pod', async () => {
+    const words = [
+      'pod',
+      '-n',
+      'media',
+      'deploy/transcoder',
+      `--prometheus.url=${prometheus.url}`,
+      '-o',
+      'json',
+    ];
+    expect(await commandOutput(nowMs, words)).toMatch(
+      /recommends a request of \d+Mi, which needs a higher limit than its 512Mi/,
+    );
   });
 });

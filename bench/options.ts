@@ -24,7 +24,12 @@ export function readSuiteOptions(args: readonly string[]): SuiteOptions {
   )
     .option('--pods <N>', 'one cluster of that size (default: 10000, then 150000)', wholeNumber(1, 150_000))
     .option('--nodes <N>', 'nodes of the cluster of --pods (default: one for 30 pods)', wholeNumber(1, 5_000))
-    .option('--refreshes <N>', 'refreshes to measure', wholeNumber(1, 1_000), 10)
+    .option(
+      '--refreshes <N>',
+      'refreshes to measure without requests, and again with them',
+      wholeNumber(1, 1_000),
+      3,
+    )
     .option('--without-prometheus', 'leave out the window on a real Prometheus', false)
     .parse(args, { from: 'user' });
   const options = command.opts<SuiteOptions>();

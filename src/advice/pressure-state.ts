@@ -32,7 +32,11 @@ export function describeWorstSignal(ranked: RankedNode): NodeVerdict {
       ? `Memory: ${describeSignal(ranked, signal)}`
       : describeSignal(ranked, signal),
   );
-  return { ...worst, sentence: sentences(describeConditions(ranked), ...ofSignals).join(' ') };
+  return {
+    signal: worst.signal,
+    state: worst.state,
+    sentence: sentences(describeConditions(ranked), ...ofSignals).join(' '),
+  };
 }
 
 export function describeConditions(ranked: RankedNode): string | undefined {
@@ -44,7 +48,8 @@ export function describeConditions(ranked: RankedNode): string | undefined {
 }
 
 /** Only if nothing else explains why the node is tight. */
-function describeAlerts({ alerts, ...ranked }: RankedNode): string | undefined {
+function describeAlerts(ranked: RankedNode): string | undefined {
+  const { alerts } = ranked;
   if (alerts === undefined || isDanger(worstSignal(ranked).state)) return undefined;
   return `Firing: ${enumerate(alerts)}.`;
 }

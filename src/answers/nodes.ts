@@ -4,6 +4,7 @@ import { pageCacheNote } from '../advice/distance.ts';
 import { findOutsideUse } from '../advice/node-state.ts';
 import { nearLimits } from '../advice/own-limits.ts';
 import { describePast } from '../advice/past-state.ts';
+import { extend } from '../foundation/objects.ts';
 import { isEvictionOff } from '../ranking/memory-eviction.ts';
 import { countQosClasses, countQosInversions } from '../ranking/qos-classes.ts';
 import type { Basis, RankedNode, Snapshot } from '../ranking/snapshot.ts';
@@ -49,13 +50,13 @@ type Verdict = Unwritten<Pick<NodeRow, keyof typeof verdictFields>>;
 
 function verdictsOn({ nodes, isPast }: Snapshot): (ranked: RankedNode) => Verdict {
   const outsideUseOf = findOutsideUse(nodes);
-  return (ranked: RankedNode) => ({
-    ...signalFacts(ranked),
-    ...(isPast && { sentence: describePast(ranked, worstSignal(ranked).signal) }),
-    ...outlookFacts(ranked),
-    nearLimits: nearLimits([ranked]),
-    outsideUse: outsideUseOf(ranked),
-  });
+  return (ranked: RankedNode) =>
+    extend(signalFacts(ranked), {
+      ...(isPast && { sentence: describePast(ranked, worstSignal(ranked).signal) }),
+      ...outlookFacts(ranked),
+      nearLimits: nearLimits([ranked]),
+      outsideUse: outsideUseOf(ranked),
+    });
 }
 
 export const nodeList = z
@@ -96,20 +97,20 @@ export function nodeListOf(snapshot: Snapshot, cluster?: string, choice?: Signal
   return {
     nodes: nodesInOrder(nodes, choice)
       .filter(({ node }) => cluster === undefined || node.cluster === cluster)
-      .map((ranked) => ({
-        ...nodeFacts(ranked),
-        ...verdictOn(ranked),
-        ...(choice && chosenFacts(ranked, choice(ranked))),
-        ...(choice && snapshot.isPast && { sentence: describePast(ranked, choice(ranked)) }),
-        capacityBytes: ranked.node.capacityBytes,
-        allocatableBytes: ranked.node.allocatableBytes,
-        requestsBytes: ranked.requestsBytes,
-        peakBytes: ranked.peakBytes,
-        ...ranked.podCounts,
-        firstToGo: isEvictionOff(ranked) ? undefined : ranked.podCounts.firstToGo,
-        qosClasses: countQosClasses(ranked),
-        qosOrderInversions: countQosInversions(ranked),
-      })),
+      .map((ranked) =>
+        extend(extend(nodeFacts(ranked), verdictOn(ranked)), {
+          ...(choice && chosenFacts(ranked, choice(ranked))),
+          ...(choice && snapshot.isPast && { sentence: describePast(ranked, choice(ranked)) }),
+          capacityBytes: ranked.node.capacityBytes,
+          allocatableBytes: ranked.node.allocatableBytes,
+          requestsBytes: ranked.requestsBytes,
+          peakBytes: ranked.peakBytes,
+          ...ranked.podCounts,
+          firstToGo: isEvictionOff(ranked) ? undefined : ranked.podCounts.firstToGo,
+          qosClasses: countQosClasses(ranked),
+          qosOrderInversions: countQosInversions(ranked),
+        }),
+      ),
     evaluatedAt: new Date(evaluatedAtMs).toISOString(),
   };
 }

@@ -3,9 +3,6 @@
  * adds a field, Node.js 20 gives each result a hidden class of its own. That takes more memory than the object, and slows
  * down all code that reads it.
  */
-export function extend<Base extends object, More extends object>(
-  base: Base,
-  more: More,
-): Omit<Base, keyof More> & More {
+export function extend<Base extends object, More extends object>(base: Base, more: More): Base & More {
   return Object.assign({}, base, more);
 }

@@ -1,4 +1,4 @@
-import type { Sample } from '../prometheus/client.ts';
+import type { Sample, SharedNames } from '../prometheus/client.ts';
 import { isCanceled, PrometheusError } from '../prometheus/failures.ts';
 import { labelMatcher, oneOf } from '../prometheus/promql.ts';
 import { askByName, askInParts, type Question } from './ask-in-parts.ts';
@@ -50,8 +50,7 @@ interface Collection extends Question {
   readonly onlyUids?: readonly string[];
   /** True: one failure doesn't affect the other inputs. */
   readonly isOptional?: boolean;
-  /** Filled with the names in labels. Series then share one copy of each, which saves 100 MB on the largest clusters. */
-  readonly names?: Map<string, string>;
+  readonly names?: SharedNames;
   /** Filled with the metrics that were looked for, so that the next collection doesn't look again. */
   readonly storedMetrics?: StoredMetrics;
 }
@@ -92,10 +91,9 @@ async function collectInput<Id extends AnyInputId>(id: Id, given: Collection): P
       if (source.replaces && (await isStored(source.replaces, given, given.storedMetrics))) continue;
       const ask = async (matchers: readonly string[]): Promise<readonly Sample[]> => {
         const query = source.query(narrow(scope, matchers));
-        const answer = await client.instant({ id, query, timeMs, signal });
+        const answer = await client.instant({ id, query, timeMs, signal, names });
         notices.push(...answer.notices);
         clockAheadMs = answer.clockAheadMs;
-        if (names !== undefined) shareNames(answer.rows, scope.labels[source.exporter], names);
         return answer.rows;
       };
       const samples = await askAbout(given, spec.identity, scope.labels[source.exporter], ask);
@@ -118,19 +116,6 @@ async function collectInput<Id extends AnyInputId>(id: Id, given: Collection): P
     const isFatal = spec.onFailure === 'abort' && !isOptional;
     if (!(error instanceof PrometheusError) || isFatal || signal?.aborted) throw error;
     return { ...row, outcome: 'failed', source: undefined, error };
-  }
-}
-
-function shareNames(rows: readonly Sample[], keys: LabelKeys, names: Map<string, string>): void {
-  const shared = [keys.namespace, keys.pod, keys.node, 'created_by_name', 'priority_class'];
-  for (const { labels } of rows as readonly { labels: Record<string, string> }[]) {
-    for (const label of shared) {
-      const name = labels[label];
-      if (name === undefined) continue;
-      const known = names.get(name);
-      if (known === undefined) names.set(name, name);
-      else labels[label] = known;
-    }
   }
 }
 

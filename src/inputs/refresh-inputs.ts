@@ -1,5 +1,8 @@
 import { extend } from '../foundation/objects.ts';
+import { finishInTurns, type Steps } from '../foundation/steps.ts';
 import { compareText } from '../foundation/text.ts';
+import type { Sample, SharedNames } from '../prometheus/client.ts';
+import { shareNames } from '../prometheus/shared-names.ts';
 import { mostByName, type Question } from './ask-in-parts.ts';
 import { inputIds } from './catalogue.ts';
 import { type CollectedInput, type CollectedInputs, collectInputs } from './collect.ts';
@@ -23,6 +26,7 @@ export function createInputCollector(): (question: Question) => Promise<Collecte
   let clusters = '';
   let readAtMs = 0;
   const storedMetrics: StoredMetrics = new Map();
+  const names: SharedNames = new Map();
 
   function keep(inputs: CollectedInputs): CollectedInputs {
     const { pods, pod_phase } = inputs.rows;
@@ -38,19 +42,21 @@ export function createInputCollector(): (question: Question) => Promise<Collecte
   return async (question) => {
     if (known === undefined || Math.abs(question.timeMs - readAtMs) >= hourMs) {
       storedMetrics.clear();
-      return keep(await collectInputs(inputIds, { ...question, storedMetrics, names: new Map() }));
+      await finishInTurns(keepOnlyNamesOf(known?.pods.samples ?? [], names));
+      return keep(await collectInputs(inputIds, { ...question, storedMetrics, names }));
     }
-    const changing = await collectInputs(changingIds, { ...question, storedMetrics });
+    const changing = await collectInputs(changingIds, { ...question, storedMetrics, names });
     const { pod_phase } = changing.rows;
     const newUids = pod_phase.samples
       .map(({ labels }) => labels[pod_phase.keys.uid] ?? '')
       .filter((uid) => !uids.has(uid));
     if (newUids.length > mostByName || newUids.includes('') || clustersIn(pod_phase) !== clusters) {
-      const { rows } = await collectInputs(lastingIds, { ...question, names: new Map() });
+      await finishInTurns(keepOnlyNamesOf(known.pods.samples, names));
+      const { rows } = await collectInputs(lastingIds, { ...question, names });
       return keep({ ...changing, rows: { ...changing.rows, ...rows } });
     }
     if (newUids.length > 0) {
-      const { rows } = await collectInputs(lastingIds, { ...question, onlyUids: newUids });
+      const { rows } = await collectInputs(lastingIds, { ...question, names, onlyUids: newUids });
       // Pods without a node are queried again until they have one.
       const added = joinClasses(rows);
       known = {
@@ -62,6 +68,17 @@ export function createInputCollector(): (question: Question) => Promise<Collecte
     }
     return { ...changing, rows: { ...changing.rows, ...known } };
   };
+}
+
+const podsAtOnce = 25_000;
+
+/** Forgets the names of earlier pods, which would add up without limit. */
+function* keepOnlyNamesOf(pods: readonly Sample[], names: SharedNames): Steps<void> {
+  names.clear();
+  for (const [i, { labels }] of pods.entries()) {
+    if (i % podsAtOnce === 0) yield;
+    shareNames(labels, names);
+  }
 }
 
 /** Adds the QoS class to the other labels of a pod, so that both inputs share one sample. */

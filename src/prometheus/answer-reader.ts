@@ -1,5 +1,6 @@
-import type { Answer, Labels, Sample, Series } from './client.ts';
+import type { Answer, Labels, Sample, Series, SharedNames } from './client.ts';
 import { QueryFailure } from './failures.ts';
+import { shareNames } from './shared-names.ts';
 
 /** One series in a response; a point is `[<seconds>, "<value>"]`. */
 interface JsonRow {
@@ -34,6 +35,14 @@ export const readSample: RowReader<Sample> = ({ metric, value: [, text] }, rows)
   }
   rows.push({ labels: metric, value });
 };
+
+/** Shares names row by row, so that the other copies are freed while that is still cheap. */
+export function readSampleSharing(names: SharedNames): RowReader<Sample> {
+  return (row, rows, drop) => {
+    shareNames(row.metric, names);
+    readSample(row, rows, drop);
+  };
+}
 
 /** NaN means no data. */
 export const readSeries: RowReader<Series> = ({ metric, values: points }, rows, drop) => {

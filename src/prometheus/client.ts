@@ -24,12 +24,17 @@ export interface Answer<Row> {
   readonly lastDroppedAtMs?: number | undefined;
 }
 
+/** One copy of each label value. Every answer about pods repeats their names, which are half of its memory. */
+export type SharedNames = Map<string, string>;
+
 export interface InstantQuery {
   /** Stable name of the query (an input id) in metrics, logs and errors. */
   readonly id: string;
   readonly query: string;
   readonly timeMs: number;
   readonly signal?: AbortSignal | undefined;
+  /** Used and filled while the answer is read. */
+  readonly names?: SharedNames | undefined;
 }
 
 export interface RangeQuery extends Pick<InstantQuery, 'id' | 'query' | 'signal'> {

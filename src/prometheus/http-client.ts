@@ -1,6 +1,6 @@
 import pLimit from 'p-limit';
 import { type Logger, silentLogger } from '../foundation/logger.ts';
-import { type RowReader, readSample, readSeries } from './answer-reader.ts';
+import { type RowReader, readSample, readSampleSharing, readSeries } from './answer-reader.ts';
 import type { Answer, PrometheusClient, QueryObserver, Sample, Series } from './client.ts';
 import { clockAhead } from './clock-difference.ts';
 import { createConnection, type PrometheusSettings } from './connection.ts';
@@ -116,9 +116,10 @@ export function createPrometheusClient(
   }
 
   return {
-    instant({ id, query, timeMs, signal }) {
+    instant({ id, query, timeMs, signal, names }) {
+      const readRow = names === undefined ? readSample : readSampleSharing(names);
       const parameters = { query, time: seconds(timeMs) };
-      return limit(() => ask({ id, path: 'query', parameters, readRow: readSample, signal }));
+      return limit(() => ask({ id, path: 'query', parameters, readRow, signal }));
     },
     range({ id, query, startMs, endMs, stepMs, signal }) {
       const times = { start: seconds(startMs), end: seconds(endMs), step: seconds(stepMs) };

@@ -26,7 +26,7 @@ export function summarizeHourlyPeaks(
   requestBytes: number | undefined,
 ): HourlyPeaks | undefined {
   const known = hours.filter((bytes) => !Number.isNaN(bytes));
-  const sorted = Float64Array.from(known).sort();
+  const sorted = new Float64Array(known).sort();
   const peakBytes = sorted.at(-1);
   if (peakBytes === undefined) return undefined;
   const first = hours.findIndex((bytes) => !Number.isNaN(bytes));

@@ -1,5 +1,5 @@
 import * as fc from 'fast-check';
-import { expect, it } from 'vitest';
+import { expect, it, vi } from 'vitest';
 import { buildCluster } from '../../src/cluster/build.ts';
 import { createKnownPods } from '../../src/cluster/pod-series.ts';
 import type { Question } from '../../src/inputs/ask-in-parts.ts';
@@ -160,4 +160,17 @@ it('known pods are queried again once an hour, a few new ones by name, and many 
   expect(await refreshAfter(4, 1_500)).toEqual(['all']);
   expect(await refreshAfter(5)).toEqual([]);
   expect(await refreshAfter(64)).toEqual(['all']);
+});
+
+it('forgets the names of deleted pods within two hours', async () => {
+  const slots = slotsOf(1);
+  const { client } = clientOf(slots);
+  const instant = vi.spyOn(client, 'instant');
+  const collect = createInputCollector();
+  for (let hour = 0; hour < 4; hour++) {
+    for (const slot of slots) slot.generation = hour;
+    await collect({ client, scope: plainScope, timeMs: hour * 60 * minuteMs });
+  }
+  const names = instant.mock.calls.findLast(([{ id }]) => id === 'pods')?.[0].names;
+  expect([0, 1, 2].map((hour) => names?.has(`shop-db0-${hour}`))).toEqual([false, false, true]);
 });

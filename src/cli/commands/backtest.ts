@@ -45,7 +45,7 @@ export function define(command: Command, context: CommandContext): void {
     const byNode = groupBy(falseAlerts, ({ cluster, node }) => joinKey(cluster, node));
     const summary = [
       `${rankedFirst} of ${count(rows.length, 'pod')} evicted for lack of memory had rank 1 just before.`,
-      `The alert ${replayedAlertName} would have fired before ${warnedOf} of them${median === undefined ? '' : `, in the median ${minutesText(median)} earlier`}.`,
+      `The alert ${replayedAlertName} would have fired before ${warnedOf} of them${median === undefined ? '' : `, a median of ${minutesText(median)} earlier`}.`,
       `${falseAlerts.length} of ${count(alerts, 'alert')} would have been false: no eviction followed within an hour.`,
       ...(result.unattributed.length === 0 ? [] : [`${unattributedTitle(result.unattributed)}.`]),
     ];

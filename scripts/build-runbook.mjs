@@ -7,9 +7,8 @@ import { marked } from 'marked';
 export function buildRunbook(pageFolder) {
   const text = readFileSync(fileURLToPath(new URL('../alerts/RUNBOOK.md', import.meta.url)), 'utf8');
   const [introduction, ...sections] = text.split(/^(?=## )/m);
-  const styles = /<link rel="stylesheet"[^>]*>/.exec(
-    readFileSync(join(pageFolder, 'index.html'), 'utf8'),
-  )?.[0];
+  const page = readFileSync(join(pageFolder, 'index.html'), 'utf8');
+  const links = page.match(/<link rel="(?:icon|stylesheet)"[^>]*>/g)?.join('');
   const pageOf = (title, markdown) => `<!doctype html>
 <html lang="en">
   <head>
@@ -17,7 +16,7 @@ export function buildRunbook(pageFolder) {
     <meta name="viewport" content="width=device-width, initial-scale=1" />
     <meta name="color-scheme" content="light dark" />
     <title>${title}</title>
-    ${styles?.replace('./assets/', '../assets/')}
+    ${links?.replaceAll('./assets/', '../assets/')}
   </head>
   <body>
     <header class="top"><a class="brand" href="../">evictrank</a><a href="./">Runbook</a></header>

@@ -14,6 +14,13 @@ export const stateNames: Readonly<Record<NodeState, string>> = {
   unknown: 'unknown',
 };
 
+export const pastStateNames: Readonly<Record<NodeState, string>> = {
+  evicting: 'was evicting',
+  tight: 'was tight',
+  fine: 'was fine',
+  unknown: 'unknown',
+};
+
 /** Pods of this priority and above are important, unless a setting says otherwise. */
 export const importantPriority = 1000;
 

@@ -2,7 +2,6 @@
 
 import { isEvictionOff } from '../ranking/memory-eviction.ts';
 import { pressureSourceOf } from '../ranking/signal-rows.ts';
-import type { NodeState } from '../ranking/signal-state.ts';
 import { isHeadroomUpperBound } from '../ranking/signal-state.ts';
 import type { RankedNode } from '../ranking/snapshot.ts';
 import { isThresholdOff, nextPodFor, type RowSignal } from '../ranking/worst-signal.ts';
@@ -11,13 +10,6 @@ import { describeGrowth } from './node-outlook.ts';
 import { largestUser, mountText } from './pressure-state.ts';
 import { amountText } from './signal-wording.ts';
 import { enumerate, sentences } from './wording.ts';
-
-export const pastStateNames: Readonly<Record<NodeState, string>> = {
-  evicting: 'was evicting',
-  tight: 'was tight',
-  fine: 'was fine',
-  unknown: 'unknown',
-};
 
 export function describePast(ranked: RankedNode, signal: RowSignal): string {
   return sentences(describePastConditions(ranked), describePastSignal(ranked, signal)).join(' ');

@@ -1,8 +1,7 @@
 import { nodeActions } from '../../advice/actions.ts';
 import { kubectl, type Target } from '../../advice/commands.ts';
-import { findOutsideUse, stateNames } from '../../advice/node-state.ts';
+import { findOutsideUse, pastStateNames, stateNames } from '../../advice/node-state.ts';
 import { nearLimits } from '../../advice/own-limits.ts';
-import { pastStateNames } from '../../advice/past-state.ts';
 import { count, enumerate } from '../../advice/wording.ts';
 import { type NodeList, type NodeRow, nodeListOf } from '../../answers/nodes.ts';
 import { written } from '../../answers/schema.ts';

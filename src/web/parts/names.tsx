@@ -1,7 +1,6 @@
 /** Names of nodes, pods, groups and states, the same on all views. */
 
-import { stateNames } from '../../advice/node-state.ts';
-import { pastStateNames } from '../../advice/past-state.ts';
+import { pastStateNames, stateNames } from '../../advice/node-state.ts';
 import { groupNames } from '../../advice/wording.ts';
 import type { ComparatorGroup } from '../../kubelet/rank.ts';
 import type { NodeState } from '../../ranking/signal-state.ts';

@@ -272,7 +272,7 @@ describe('a request that a limit holds back', () => {
     expect(report).toContain('needs a higher limit for a container of shop/Deployment/cart');
     expect(report).not.toContain('frees 0 B');
     expect(await review('--patch')).toMatch(
-      /cart: .*\n# +istio-proxy: .*\n# the recommended \d+Mi needs a higher limit for app/,
+      /cart: .*\n# +istio-proxy: .*\n# the recommended \d+Mi needs a higher limit for cart/,
     );
   });
 

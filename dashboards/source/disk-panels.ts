@@ -37,6 +37,7 @@ export const clusterDiskPanels = [
   }),
   timeSeries({
     title: 'Disk headroom over time',
+    isHeadroom: true,
     description:
       'The five nodes with the least headroom of space or inodes at each moment, as a share of the capacity.',
     noValue: noHeadroom,
@@ -50,6 +51,7 @@ export const clusterDiskPanels = [
 export const nodeDiskPanels = [
   timeSeries({
     title: 'Disk headroom by signal',
+    isHeadroom: true,
     description: `Space and inodes left until each threshold, as a share of the capacity. Below 0 the kubelet deletes unused images, then evicts pods. ${assumed}`,
     noValue: noHeadroom,
     width: 7,

@@ -127,6 +127,8 @@ interface TimeSeries extends PanelSpec {
   readonly shown?: Shown;
   /** End of a series name → color, for names that start with their cluster. */
   readonly colorsByEnding?: Readonly<Record<string, string>>;
+  /** Low values are the dangerous ones: the legend starts with them, and the axis includes 0. */
+  readonly isHeadroom?: boolean;
 }
 
 /** Lines, stacked areas or stacked bars over the time range. */
@@ -135,6 +137,7 @@ export function timeSeries({
   style = 'line',
   shown,
   colorsByEnding = {},
+  isHeadroom = false,
   ...spec
 }: TimeSeries): TimeSeriesBuilder {
   const panel = common(new TimeSeriesBuilder(), spec)
@@ -148,13 +151,14 @@ export function timeSeries({
         .displayMode(LegendDisplayMode.Table)
         .placement(spec.width > 12 ? LegendPlacement.Right : LegendPlacement.Bottom)
         .showLegend(true)
-        .calcs(['lastNotNull', 'max'])
+        .calcs(['lastNotNull', isHeadroom ? 'min' : 'max'])
         .sortBy('Last *')
-        .sortDesc(true),
+        .sortDesc(!isHeadroom),
     )
     .tooltip(new VizTooltipOptionsBuilder().mode(TooltipDisplayMode.Multi).sort(SortOrder.Descending));
   if (style !== 'line')
     panel.stacking(new StackingConfigBuilder().mode(StackingMode.Normal).group('A')).min(0);
+  if (isHeadroom) panel.axisSoftMin(0);
   if (style === 'bars') panel.drawStyle(GraphDrawStyle.Bars);
   for (const [i, [legend, expr]] of Object.entries(lines).entries()) {
     const target = query('ABCDEFGH'.charAt(i), expr).range().legendFormat(legend);

@@ -33,6 +33,19 @@ describe('the committed dashboards', () => {
     }
   });
 
+  test('show the lowest headroom first, on an axis that includes 0', () => {
+    const charts = [...boards.keys()]
+      .flatMap(panelsOf)
+      .filter(({ type, title }) => type === 'timeseries' && /headroom/i.test(title));
+    expect(charts).toHaveLength(4);
+    for (const chart of charts) {
+      expect(chart).toMatchObject({
+        options: { legend: { calcs: ['lastNotNull', 'min'], sortDesc: false } },
+        fieldConfig: { defaults: { custom: { axisSoftMin: 0 } } },
+      });
+    }
+  });
+
   test('use the colors of the page', () => {
     const css = readFileSync('src/web/styles/colors.css', 'utf8');
     expect(Object.values(colors).filter((color) => !css.includes(color))).toEqual([]);

@@ -1,5 +1,6 @@
 import type { DemoCluster } from '../../demo/cluster/description.ts';
 import type { WrittenSeries } from '../../demo/remote-write.ts';
+import packageFile from '../../package.json' with { type: 'json' };
 import { loadConfig } from '../../src/config/options.ts';
 import { queryScope } from '../../src/inputs/scope.ts';
 import { createPrometheusClient } from '../../src/prometheus/http-client.ts';
@@ -21,7 +22,7 @@ export async function exportedHistory(
   { timesMs, windowMs }: { readonly timesMs: readonly number[]; readonly windowMs: number },
 ): Promise<{ readonly series: readonly WrittenSeries[]; readonly last: Snapshot }> {
   const config = loadConfig({ flags: { 'prometheus.url': url }, environment: {} });
-  const service = createServiceMetrics({ version: '0.1.0' });
+  const service = createServiceMetrics({ version: packageFile.version });
   const client = createPrometheusClient(config, { observer: service });
   const scope = queryScope(config);
   // Enough to read the whole window at the first refresh.

@@ -100,6 +100,7 @@ const nodePanels = [
   }),
   timeSeries({
     title: 'Headroom over time',
+    isHeadroom: true,
     description: 'The five nodes with the least headroom at each moment. Below 0 the kubelet evicts pods.',
     noValue: noHeadroom,
     width: 13,

@@ -129,6 +129,7 @@ const memory = [
   }),
   timeSeries({
     title: 'Headroom by signal',
+    isHeadroom: true,
     description:
       'Memory left until each signal meets its threshold; the kubelet evicts as soon as one is below 0. memory.available is the memory of the node, allocatableMemory.available the limit on all its pods.',
     width: 12,

@@ -68,7 +68,8 @@ const work = [
   }),
   timeSeries({
     title: 'Evictions by previous rank',
-    description: 'Pods evicted per hour, by the rank they had just before. They should have had rank 1.',
+    description:
+      'Pods evicted per hour, by their memory rank just before. Pods evicted for memory should have had rank 1.',
     ...half,
     lines: { 'rank {{rank}}': sumBy('rank', `increase(${metrics.evictions.name}[1h])`) },
   }),

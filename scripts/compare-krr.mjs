@@ -95,9 +95,12 @@ const program = fileURLToPath(new URL('../dist/main.js', import.meta.url));
 const review = [program, 'review', `--prometheus.url=${url}`, '--output=json'];
 const sameMargin = await measure(process.execPath, ...review, '--review.margin=15%');
 const own = await measure(process.execPath, ...review);
+// KRR sizes containers, so listing a workload without them would count against it.
 const reviewed = own.answer.workloads.filter(
-  ({ workloadKind: kind, namespace }) =>
-    ['Deployment', 'StatefulSet', 'DaemonSet', 'CronJob'].includes(kind) && namespace !== 'kube-system',
+  ({ workloadKind: kind, namespace, containers }) =>
+    containers.length > 0 &&
+    ['Deployment', 'StatefulSet', 'DaemonSet', 'CronJob'].includes(kind) &&
+    namespace !== 'kube-system',
 );
 
 const objects = kubernetesObjects(reviewed);

@@ -44,8 +44,8 @@ FIRST AT PEAKS is evicted first if every pod is at its peak.`,
       throw new UsageError('--selector works only with the running cluster: no other source has node labels');
     }
     if (given.history && isOfNow(source)) throw new UsageError(noPrometheus);
-    const hasHistory = !isOfNow(source) && (given.history ?? given.output === 'wide');
-    const needs = { scope, needsWindow: hasHistory, needsNodeDays: hasHistory };
+    const readsHistory = !isOfNow(source) && (given.history ?? given.output === 'wide');
+    const needs = { scope, needsWindow: readsHistory, needsNodeDays: readsHistory };
     let loaded: Loaded | undefined;
     do {
       loaded = await load(loaded?.fallback ?? source, context, needs).catch((error: unknown) => {
@@ -54,7 +54,9 @@ FIRST AT PEAKS is evicted first if every pod is at its peak.`,
         return loaded;
       });
       const { snapshot } = loaded;
-      const formats = nodeFormats(loaded, signalChoice(given), hasHistory);
+      // A snapshot of a running cluster has no history.
+      const showsHistory = given.history ?? (readsHistory && snapshot.windowCoverageRatio > 0);
+      const formats = nodeFormats(loaded, signalChoice(given), showsHistory);
       if (given.watch && terminal.isOutputTerminal) terminal.write(clearScreen);
       print(terminal, given.output, formats, !given.headers);
       if (snapshot.nodes.length === 0) context.note('no nodes found');

@@ -5,6 +5,7 @@ export interface Scrape {
   readonly firstByteMs: number;
   readonly totalMs: number;
   readonly bytes: number;
+  readonly etag: string | undefined;
 }
 
 const agent = new Agent({ keepAlive: true, maxSockets: 1 });
@@ -20,13 +21,19 @@ export function scrape(
     let bytes = 0;
     let firstByteMs: number | undefined;
     get(url, { agent, headers }, (response) => {
-      if (response.statusCode !== 200) reject(new Error(`${url} answered ${response.statusCode}`));
+      if (response.statusCode !== 200 && response.statusCode !== 304)
+        reject(new Error(`${url} answered ${response.statusCode}`));
       response.on('data', (chunk: Buffer) => {
         firstByteMs ??= sinceStart();
         bytes += chunk.length;
       });
       response.on('end', () =>
-        resolve({ firstByteMs: firstByteMs ?? sinceStart(), totalMs: sinceStart(), bytes }),
+        resolve({
+          firstByteMs: firstByteMs ?? sinceStart(),
+          totalMs: sinceStart(),
+          bytes,
+          etag: response.headers.etag,
+        }),
       );
       response.on('error', reject);
     }).on('error', reject);
@@ -46,6 +53,8 @@ export async function scrapeWhile(
 ): Promise<AskedMeanwhile> {
   const scrapes: Scrape[] = [];
   const answers: Scrape[] = [];
+  // Like a browser, which revalidates the answers that it has.
+  const etags = new Map<string, string | undefined>();
   let isDone = false;
   const end = (): void => {
     isDone = true;
@@ -53,7 +62,11 @@ export async function scrapeWhile(
   void task.then(end, end);
   while (!isDone) {
     scrapes.push(await scrape(metricsUrl));
-    for (const url of apiUrls) answers.push(await scrape(url));
+    for (const url of apiUrls) {
+      const answer = await scrape(url, { 'Accept-Encoding': 'gzip', 'If-None-Match': etags.get(url) ?? '' });
+      etags.set(url, answer.etag);
+      answers.push(answer);
+    }
     await delay(pauseMs);
   }
   return { scrapes, answers };

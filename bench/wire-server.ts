@@ -1,7 +1,7 @@
 import { createServer, type IncomingMessage, type ServerResponse } from 'node:http';
 import { Readable } from 'node:stream';
 import { pipeline } from 'node:stream/promises';
-import { parseArgs } from 'node:util';
+import { isDeepStrictEqual, parseArgs } from 'node:util';
 import { createGzip } from 'node:zlib';
 import { briefPods, lastingPods, makeCluster } from './cluster.ts';
 import { measureParsing } from './floor.ts';
@@ -28,7 +28,7 @@ export async function run(args: string[]): Promise<void> {
   for (const rule of wireRules) {
     if ([...rule.rows(lasting, startedMs)].length === 0) continue;
     const bodies: Buffer[] = [];
-    for (let i = 0; i < variants; i++) {
+    for (let i = 0; i < (isChanging(rule) ? variants : 1); i++) {
       const timeMs = startedMs + i * 60_000;
       bodies.push(await packed(vectorRows(rule.rows(lasting, timeMs), timeMs)));
     }
@@ -89,6 +89,11 @@ export async function run(args: string[]): Promise<void> {
     answer(request, response).catch((error: unknown) => response.destroy(error as Error));
   });
   server.listen(Number(values.port), '127.0.0.1');
+}
+
+function isChanging({ rows }: WireRule): boolean {
+  const small = makeCluster({ pods: 100, nodes: 4 });
+  return !isDeepStrictEqual([...rows(small, 0)], [...rows(small, 60_000)]);
 }
 
 async function packed(pieces: Iterable<string>): Promise<Buffer> {

@@ -5,6 +5,7 @@ import { findOutsideUse } from '../advice/node-state.ts';
 import { nearLimits } from '../advice/own-limits.ts';
 import { describePast } from '../advice/past-state.ts';
 import { extend } from '../foundation/objects.ts';
+import { finishAtOnce, type Steps } from '../foundation/steps.ts';
 import { isEvictionOff } from '../ranking/memory-eviction.ts';
 import { countQosClasses, countQosInversions } from '../ranking/qos-classes.ts';
 import type { Basis, RankedNode, Snapshot } from '../ranking/snapshot.ts';
@@ -92,27 +93,37 @@ export type NodeList = z.infer<typeof nodeList>;
 export type NodeRow = NodeList['nodes'][number];
 
 export function nodeListOf(snapshot: Snapshot, cluster?: string, choice?: SignalChoice): Unwritten<NodeList> {
-  const { nodes, evaluatedAtMs } = snapshot;
+  return finishAtOnce(nodeListSteps(snapshot, cluster, choice));
+}
+
+const nodesAtOnce = 250;
+
+export function* nodeListSteps(
+  snapshot: Snapshot,
+  cluster?: string,
+  choice?: SignalChoice,
+): Steps<Unwritten<NodeList>> {
   const verdictOn = verdictsOn(snapshot);
-  return {
-    nodes: nodesInOrder(nodes, choice)
-      .filter(({ node }) => cluster === undefined || node.cluster === cluster)
-      .map((ranked) =>
-        extend(extend(nodeFacts(ranked), verdictOn(ranked)), {
-          ...(choice && chosenFacts(ranked, choice(ranked))),
-          ...(choice && snapshot.isPast && { sentence: describePast(ranked, choice(ranked)) }),
-          capacityBytes: ranked.node.capacityBytes,
-          allocatableBytes: ranked.node.allocatableBytes,
-          requestsBytes: ranked.requestsBytes,
-          peakBytes: ranked.peakBytes,
-          ...ranked.podCounts,
-          firstToGo: isEvictionOff(ranked) ? undefined : ranked.podCounts.firstToGo,
-          qosClasses: countQosClasses(ranked),
-          qosOrderInversions: countQosInversions(ranked),
-        }),
-      ),
-    evaluatedAt: new Date(evaluatedAtMs).toISOString(),
-  };
+  const nodes: Unwritten<NodeRow>[] = [];
+  for (const ranked of nodesInOrder(snapshot.nodes, choice)) {
+    if (cluster !== undefined && ranked.node.cluster !== cluster) continue;
+    if (nodes.length % nodesAtOnce === 0) yield;
+    nodes.push(
+      extend(extend(nodeFacts(ranked), verdictOn(ranked)), {
+        ...(choice && chosenFacts(ranked, choice(ranked))),
+        ...(choice && snapshot.isPast && { sentence: describePast(ranked, choice(ranked)) }),
+        capacityBytes: ranked.node.capacityBytes,
+        allocatableBytes: ranked.node.allocatableBytes,
+        requestsBytes: ranked.requestsBytes,
+        peakBytes: ranked.peakBytes,
+        ...ranked.podCounts,
+        firstToGo: isEvictionOff(ranked) ? undefined : ranked.podCounts.firstToGo,
+        qosClasses: countQosClasses(ranked),
+        qosOrderInversions: countQosInversions(ranked),
+      }),
+    );
+  }
+  return { nodes, evaluatedAt: new Date(snapshot.evaluatedAtMs).toISOString() };
 }
 
 const nodePod = z

@@ -1,3 +1,4 @@
+import { setImmediate as nextTurn } from 'node:timers/promises';
 import { extend } from '../foundation/objects.ts';
 import { finishInTurns, type Steps } from '../foundation/steps.ts';
 import { compareText } from '../foundation/text.ts';
@@ -28,9 +29,10 @@ export function createInputCollector(): (question: Question) => Promise<Collecte
   const storedMetrics: StoredMetrics = new Map();
   const names: SharedNames = new Map();
 
-  function keep(inputs: CollectedInputs): CollectedInputs {
+  async function keep(inputs: CollectedInputs): Promise<CollectedInputs> {
     const { pods, pod_phase } = inputs.rows;
     const joined = joinClasses(inputs.rows);
+    await nextTurn();
     uids = new Set(pods.samples.map(({ labels }) => labels[pods.keys.uid]));
     clusters = clustersIn(pod_phase);
     const hasUids = [pods, pod_phase].every((row) => row.samples.every(({ labels }) => labels[row.keys.uid]));

@@ -1,10 +1,14 @@
 import { parse as parseQuery } from 'node:querystring';
 import type { z } from 'zod';
+import { nodeListSteps } from '../answers/nodes.ts';
 import { nullForUnknown } from '../foundation/json.ts';
 import type { Logger } from '../foundation/logger.ts';
 import { valueAt } from '../foundation/maps.ts';
+import { finishInTurns } from '../foundation/steps.ts';
+import type { Snapshot } from '../ranking/snapshot.ts';
 import { operations } from './operations.ts';
 import { HttpProblem, notFound, problemOf } from './problem-details.ts';
+import { listNodes } from './routes/nodes.ts';
 import type { ApiDeps, Operation } from './routes/operation.ts';
 
 /** A request below `/api/v1`, as the serving thread passes it on. */
@@ -41,9 +45,7 @@ export async function answerApi(
     const asked = parseQuery(query);
     const isOfSnapshotAlone = operation.isOfSnapshotAlone === true && asked.at === undefined;
     const tag = isOfSnapshotAlone ? snapshotTag(deps) : undefined;
-    const tagHeaders: Record<string, string> =
-      // Browsers keep the answer, but revalidate it each time.
-      tag === undefined ? {} : { ETag: `W/${tag}`, 'Cache-Control': 'no-cache' };
+    const tagHeaders = headersOf(tag);
     if (tag !== undefined && request.ifNoneMatch?.includes(tag)) return answerOf(304, tagHeaders, '');
     const latest = tag === undefined ? undefined : latestAnswers(deps);
     const known = latest?.get(request.url);
@@ -74,13 +76,26 @@ export async function answerApi(
   }
 }
 
+/** Browsers keep an answer with a tag, but revalidate it each time. */
+function headersOf(tag: string | undefined): ApiAnswer['headers'] {
+  return tag === undefined ? {} : { ETag: `W/${tag}`, 'Cache-Control': 'no-cache' };
+}
+
+/** Writes the list of all nodes in turns, before the snapshot is published. It takes seconds on the largest clusters. */
+export async function prepareNodeList(snapshot: Snapshot, version: string): Promise<void> {
+  const next = { version, state: () => ({ snapshot }) };
+  const list = await finishInTurns(nodeListSteps(snapshot));
+  const headers = { ...headersOf(snapshotTag(next)), 'Content-Type': 'application/json' };
+  latestAnswers(next).set(listNodes.path, [200, headers, JSON.stringify(list, nullForUnknown)]);
+}
+
 type Written = Readonly<Parameters<typeof answerOf>>;
 /** Of the largest clusters, each may have several megabytes. */
 const mostKept = 8;
 const answersOf = new WeakMap<object, Map<string, Written>>();
 
 /** The first answers about the current snapshot, by URL, because pages of many users ask the same. */
-function latestAnswers({ state }: ApiDeps) {
+function latestAnswers({ state }: Pick<ApiDeps, 'state'>) {
   return valueAt(answersOf, state().snapshot ?? {}, () => new Map<string, Written>());
 }
 
@@ -113,7 +128,7 @@ function requireMethod({ method }: Operation, given: string): void {
 /**
  * Identifies the snapshot of an answer, so that nothing is built for clients that have it (RFC 9110, section 8.8.3).
  */
-function snapshotTag({ state, version }: ApiDeps): string | undefined {
+function snapshotTag({ state, version }: Pick<ApiDeps, 'state' | 'version'>): string | undefined {
   const { snapshot } = state();
   return snapshot && `"${version}-${snapshot.evaluatedAtMs.toString(36)}"`;
 }

@@ -15,11 +15,13 @@ import { createPastReader } from '../sources/past.ts';
 import { createPodDetailReader } from '../sources/pod-detail.ts';
 import { createStageTimes, problemsBehind } from '../sources/refresh.ts';
 import { createRefresher } from '../sources/refresher.ts';
-import { type ApiRequest, answerApi } from './api.ts';
+import { type ApiRequest, answerApi, prepareNodeList } from './api.ts';
 import { createEvictionWatch } from './eviction-watch.ts';
+import { limitGrowthOfLargeHeap } from './heap-growth.ts';
 import type { PackedText } from './metrics/metrics-page.ts';
 import { packSnapshot } from './metrics/render.ts';
 import { countsOf, type RefreshState, type SnapshotFacts } from './refresh-state.ts';
+import { listNodes } from './routes/nodes.ts';
 
 export interface WorkerData {
   readonly config: Config;
@@ -61,6 +63,8 @@ async function runWorker(port: MessagePort, { config, version }: WorkerData): Pr
 
   const watchEvictions = createEvictionWatch({ client: createClient(), scope });
   let state: RefreshState = {};
+  /** Since the last refresh, as by an open page. */
+  let wasNodeListAsked = false;
   const api = {
     state: () => state,
     clock: systemClock,
@@ -78,13 +82,17 @@ async function runWorker(port: MessagePort, { config, version }: WorkerData): Pr
       process.exit();
     }
     const { request, port: asking } = question;
+    wasNodeListAsked ||= request.url === listNodes.path;
     const answer = await answerApi(request, api);
     asking.postMessage(answer, [answer.body.buffer]);
   });
 
   for (;;) {
     const startedMs = performance.now();
-    const stages = createStageTimes((stage) => logger.debug({ stage }, 'refreshing'));
+    const stages = createStageTimes((stage) => {
+      logger.debug({ stage }, 'refreshing');
+      limitGrowthOfLargeHeap();
+    });
     const elapsedSeconds = (): number => (performance.now() - startedMs) / 1000;
     const coverageBefore = state.snapshot?.windowCoverageRatio ?? -1;
     let packed: PackedText | undefined;
@@ -95,6 +103,8 @@ async function runWorker(port: MessagePort, { config, version }: WorkerData): Pr
         packSnapshot(snapshot, config.metricsMaxRank, config.metricsDisable),
       );
       evictedRanks = await watchEvictions(state.snapshot, snapshot.evaluatedAtMs);
+      if (wasNodeListAsked) await prepareNodeList(snapshot, version);
+      wasNodeListAsked = false;
       state = { snapshot, lastOutcome: 'ok' };
       const { problems, windowCoverageRatio } = snapshot;
       const figures = { ...countsOf(snapshot), problems: problems.length, windowCoverageRatio };

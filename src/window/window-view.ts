@@ -40,7 +40,7 @@ function summarize(hours: Float32Array, requestBytes: number | undefined): PodPe
   let peakBytes = Number.NEGATIVE_INFINITY;
   let observed = 0;
   let above = 0;
-  // biome-ignore lint/style/useForOf: an iterator is slower, and the largest clusters have 25 million hours.
+  // An iterator is slower, and the largest clusters have 25 million hours.
   for (let i = 0; i < hours.length; i++) {
     const bytes = hours[i] as number;
     if (Number.isNaN(bytes)) continue;

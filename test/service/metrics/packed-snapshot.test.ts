@@ -8,14 +8,15 @@ import { nodeOf, podOf, snapshotOf } from '../../ranking/sample-snapshot.ts';
 
 it('writes every number as String does', () => {
   const edges = [0, -0, 9, 10, -10, 1e15 - 1, 1e15, 2 ** 53 - 1, 2 ** 53, 1e21];
-  fc.assert(
-    fc.property(fc.oneof(fc.maxSafeInteger(), fc.integer(), fc.double()), (value) => {
-      const text = new TextWriter();
-      text.addNumber(value);
-      expect(text.take().toString()).toBe(String(value));
-    }),
-    { seed: 1, numRuns: 500, examples: edges.map((value): [number] => [value]) },
-  );
+  const others = fc.sample(fc.oneof(fc.maxSafeInteger(), fc.integer(), fc.double()), {
+    seed: 1,
+    numRuns: 500,
+  });
+  const text = new TextWriter({ reusesPieces: true });
+  for (const value of [...edges, ...others]) {
+    text.addNumber(value);
+    expect(text.take().toString()).toBe(String(value));
+  }
 });
 
 it('compresses the same text from reused buffers as from fresh ones', async () => {

@@ -1,0 +1,32 @@
+import * as fc from 'fast-check';
+import { expect, it } from 'vitest';
+import type { Snapshot } from '../../../src/ranking/snapshot.ts';
+import { answerApi, prepareNodeList } from '../../../src/service/api.ts';
+import { nodeOf, podOf, snapshotOf } from '../../ranking/sample-snapshot.ts';
+
+async function listNodes(snapshot: Snapshot) {
+  const deps = { version: '1', state: () => ({ snapshot }) } as unknown as Parameters<typeof answerApi>[1];
+  const answer = await answerApi(
+    { method: 'GET', url: '/api/v1/nodes', ifNoneMatch: undefined, body: undefined },
+    deps,
+  );
+  return { ...answer, body: Buffer.from(answer.body).toString() };
+}
+
+it('the prepared list of nodes equals a fresh one while nodes and pods come and go', async () => {
+  const refreshes = fc.sample(fc.array(fc.array(fc.nat(500))), { seed: 1, numRuns: 20 });
+  for (const [evaluatedAtMs, usages] of refreshes.entries()) {
+    const nodes = usages.map((own, n) =>
+      nodeOf({
+        name: `n${n}`,
+        pods: own.map((usageBytes, i) => podOf({ name: `p${n}-${i}`, node: `n${n}`, usageBytes })),
+      }),
+    );
+    const snapshot = { ...snapshotOf(nodes), evaluatedAtMs };
+    const fresh = await listNodes({ ...snapshot });
+    await prepareNodeList(snapshot, '1');
+    // Only the prepared answer still has them.
+    snapshot.nodes = [];
+    expect(await listNodes(snapshot)).toEqual({ ...fresh, status: 200 });
+  }
+});

@@ -1,4 +1,4 @@
-import { Command } from 'commander';
+import { Command, Option } from 'commander';
 import { wholeNumber } from '../demo/options.ts';
 
 /** The command of a benchmark. `--help` and usage errors end the process with exit codes 0 and 2. */
@@ -15,14 +15,19 @@ export interface SuiteOptions {
   readonly nodes?: number;
   readonly refreshes: number;
   readonly withoutPrometheus: boolean;
+  readonly only?: 'service' | 'commands';
 }
 
 export function readSuiteOptions(args: readonly string[]): SuiteOptions {
   const command = benchmark(
     'bench',
-    'Measures the window and the refresh, and compares them with their budgets. Exit code 1 if one is exceeded.',
+    'Measures the window, the refresh and the commands, and compares them with their budgets. Exit code 1 if one is exceeded.',
   )
-    .option('--pods <N>', 'one cluster of that size (default: 10000, then 150000)', wholeNumber(1, 150_000))
+    .option(
+      '--pods <N>',
+      'only the service, with one cluster of that size (default: 10000, then 150000)',
+      wholeNumber(1, 150_000),
+    )
     .option('--nodes <N>', 'nodes of the cluster of --pods (default: one for 30 pods)', wholeNumber(1, 5_000))
     .option(
       '--refreshes <N>',
@@ -31,9 +36,12 @@ export function readSuiteOptions(args: readonly string[]): SuiteOptions {
       3,
     )
     .option('--without-prometheus', 'leave out the window on a real Prometheus', false)
+    .addOption(new Option('--only <PART>', 'only this part').choices(['service', 'commands']))
     .parse(args, { from: 'user' });
   const options = command.opts<SuiteOptions>();
   if (options.nodes !== undefined && options.pods === undefined) command.error('error: --nodes needs --pods');
+  if (options.only === 'commands' && options.pods !== undefined)
+    command.error('error: --pods applies only to the service');
   return options;
 }
 

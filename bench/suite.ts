@@ -1,5 +1,7 @@
 import { writeFile } from 'node:fs/promises';
 import { judge } from './budgets.ts';
+import { measureCommands } from './commands/measure.ts';
+import { commandTable, judgeCommands } from './commands/verdicts.ts';
 import { readSuiteOptions } from './options.ts';
 import { measureRefreshes, type RefreshFigures } from './refresh-run.ts';
 import { describeMachine, refreshTable, verdictTable, windowTable } from './report.ts';
@@ -19,28 +21,33 @@ const windowSize: ClusterSize = { pods: 1_000, nodes: 34 };
 
 /** Measures and judges; see `readSuiteOptions`. */
 export async function run(args: string[]): Promise<void> {
-  const { pods, nodes, refreshes, json, withoutPrometheus } = readSuiteOptions(args);
+  const { pods, nodes, refreshes, json, withoutPrometheus, only } = readSuiteOptions(args);
   const say = (line: string): void => console.error(line);
   const sizes = pods === undefined ? defaultSizes : [{ pods, nodes: nodes ?? Math.ceil(pods / podsPerNode) }];
+  const hasService = only !== 'commands';
+  const hasCommands = only !== 'service' && pods === undefined;
 
   const machine = describeMachine();
-  const window = withoutPrometheus ? undefined : await measureWindowCost(windowSize, say);
+  const window = withoutPrometheus || !hasService ? undefined : await measureWindowCost(windowSize, say);
   const runs: RefreshFigures[] = [];
-  for (const size of sizes) {
+  for (const size of hasService ? sizes : []) {
     say(`${size.pods} pods on ${size.nodes} nodes`);
     runs.push(await measureRefreshes(size, { refreshes, say }));
   }
-  const verdicts = judge({ window, largest: runs.at(-1) });
+  const commands = hasCommands ? await measureCommands(say) : undefined;
+  const verdicts = [...judge({ window, largest: runs.at(-1) }), ...(commands ? judgeCommands(commands) : [])];
 
   console.log(machine);
   if (window !== undefined)
     console.log(`\nA real Prometheus, filled by remote write:\n\n${windowTable(window)}`);
-  console.log(
-    `\nA local server returns the same bytes as a Prometheus with such a cluster:\n\n${refreshTable(runs)}`,
-  );
+  if (hasService)
+    console.log(
+      `\nA local server returns the same bytes as a Prometheus with such a cluster:\n\n${refreshTable(runs)}`,
+    );
+  if (commands !== undefined) console.log(`\n${commandTable(commands)}`);
   console.log(`\n${verdictTable(verdicts)}`);
   if (json !== undefined) {
-    await writeFile(json, `${JSON.stringify({ machine, window, runs, verdicts }, null, 2)}\n`);
+    await writeFile(json, `${JSON.stringify({ machine, window, runs, commands, verdicts }, null, 2)}\n`);
   }
   if (verdicts.some(({ isMet }) => !isMet)) process.exitCode = 1;
 }

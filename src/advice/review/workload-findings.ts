@@ -231,8 +231,8 @@ export function needsByNodeSize(pods: readonly RankedPod[], capacityOf: (pod: Po
     return {
       capacityBytes: Number(size) * 2 ** 30,
       pods: own.length,
-      lowestBytes: Math.min(...peaks),
-      peakBytes: Math.max(...peaks),
+      lowestBytes: peaks.reduce((a, b) => Math.min(a, b)),
+      peakBytes: peaks.reduce((a, b) => Math.max(a, b)),
     };
   });
   needs.sort((a, b) => b.peakBytes - a.peakBytes);

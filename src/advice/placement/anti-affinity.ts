@@ -2,6 +2,7 @@
 import { joinKey } from '../../cluster/keys.ts';
 import type { PodScheduling } from '../../cluster/scheduling.ts';
 import { valueAt } from '../../foundation/maps.ts';
+import { compareText } from '../../foundation/text.ts';
 import type { LabelMap, LabelSelector, PodTerm } from '../../kubernetes/scheduling-rules.ts';
 import { labelValue, matchesSelector } from './selectors.ts';
 
@@ -45,7 +46,7 @@ export function createAntiAffinity(): AntiAffinity {
   /** Terms that require the same label names share an index. */
   function locate(term: PodTerm, { namespace }: Member): readonly [Index, key: string] {
     const required = requiredLabels(term);
-    const names = Object.keys(required).sort();
+    const names = Object.keys(required).sort(compareText);
     for (const name of names) selectedNames.add(name);
     for (const { key } of term.labelSelector?.matchExpressions ?? []) selectedNames.add(key);
     const isLocal = !term.namespaces?.length && !term.namespaceSelector;

@@ -13,8 +13,8 @@ const timeoutMs = 600_000;
 
 /** Name → view and height in pixels. The nodes are those of demo/cluster/demo-nodes.ts. */
 const pictures = {
-  nodes: ['nodes', 760],
-  node: ['nodes/ip-10-0-1-61', 900],
+  nodes: ['nodes', 909],
+  node: ['nodes/ip-10-0-1-61', 1331],
   eviction: ['evictions/search/reindex-whc4zsrtw8-jfss2', 860],
   simulate: ['nodes/ip-10-0-1-8/simulate?extra-node-usage=2088Mi', 860],
   pod: ['pods/ingress/ingress-nginx', 900],

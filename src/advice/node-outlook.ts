@@ -14,8 +14,7 @@ export function describeGrowth(ranked: RankedNode, isPast = false): string | und
   const grows = `Memory use ${verbsFor(isPast).is} growing by ${readableBytes(hourlyBytes)} an hour`;
   if (isPast) return isRunningOut(margin) ? `${grows}.` : undefined;
   if (isRunningOut(margin)) return `${grows}, which uses up the headroom within an hour.`;
-  if (isNearEviction(margin))
-    return 'At the current rate the headroom lasts over an hour, but a small spike can use it up.';
+  if (isNearEviction(margin)) return 'Even without steady growth, a small spike can use up the headroom.';
   const unlimited = { ...margin, growth: { hourlyBytes, expectedBytes: hourlyBytes, endingBytes: 0 } };
   return isNearEviction(unlimited)
     ? `${grows}, but the pods that grow reach their own memory limits first.`

@@ -136,7 +136,7 @@ it.each(['pods', 'pod shop/on-leaking', 'simulate 1Gi'])('marks the answer of %s
 it('says that a node is near an eviction without growing', () => {
   expect(row('full')).toMatchObject({
     nearEviction: true,
-    sentence: expect.stringContaining('lasts over an hour'),
+    sentence: expect.stringContaining('a small spike'),
   });
 });
 

@@ -14,8 +14,8 @@ import { PodsPage } from './pages/pods.tsx';
 import { ProtectPage } from './pages/protect.tsx';
 import { SimulatePage } from './pages/simulate.tsx';
 import { WorkloadsPage } from './pages/workloads.tsx';
-import { OtherClusterNotice } from './parts/cluster-choice.tsx';
 import { durationText } from './parts/amount.tsx';
+import { OtherClusterNotice } from './parts/cluster-choice.tsx';
 import { Notice, PageHead } from './parts/layout.tsx';
 import { ServiceProvider, useService } from './service.tsx';
 

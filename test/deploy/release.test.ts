@@ -53,7 +53,7 @@ describe.skipIf(missing || missingBuild())(`a release${missing}${missingBuild()}
 
   it('has a chart and release notes of its version', () => {
     expect(readdirSync('.cache/release/chart')).toEqual([`evictrank-${version}.tgz`]);
-    expect(readFileSync('.cache/release/notes.md', 'utf8')).toMatch(/^- /);
+    expect(readFileSync('.cache/release/notes.md', 'utf8')).toMatch(/^(### .+\n\n)?- /);
   });
 
   it('is published by a workflow that actionlint accepts', async () => {

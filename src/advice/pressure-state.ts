@@ -50,7 +50,7 @@ export function describeConditions(ranked: RankedNode): string | undefined {
 /** Only if nothing else explains why the node is tight. */
 function describeAlerts(ranked: RankedNode): string | undefined {
   const { alerts } = ranked;
-  if (alerts === undefined || isDanger(worstSignal(ranked).state)) return undefined;
+  if (alerts === undefined || isDanger(worstSignal({ ...ranked, alerts: undefined }).state)) return undefined;
   return `Firing: ${enumerate(alerts)}.`;
 }
 

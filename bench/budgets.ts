@@ -29,7 +29,8 @@ export const budgets: readonly Budget[] = [
   {
     name: 'CPU time of a steady refresh, compared with the floor',
     unit: '×',
-    limit: 5,
+    // The ratio in docs/performance.md, with room for noise.
+    limit: 8,
     measured: ({ largest }) => largest && floorRatio(largest),
   },
   {

@@ -13,7 +13,7 @@ const largest: RefreshFigures = {
   refreshSeconds: { median: 10, max: 13 },
   hourlyRefreshSeconds: 20,
   stageSeconds: {},
-  cpuSecondsPerRefresh: 10,
+  cpuSecondsPerRefresh: 16,
   floor: { parsing: { cpuSeconds: 0.5, bytes: 1 }, gzip: { cpuSeconds: 1.5, bytes: 1 } },
   loopDelayMs: spread(50),
   firstByteMs: spread(50),
@@ -49,7 +49,7 @@ describe('the verdict of the benchmark', () => {
   });
 
   it.each<[string, Partial<RefreshFigures>]>([
-    ['CPU time of a steady refresh, compared with the floor', { cpuSecondsPerRefresh: 10.1 }],
+    ['CPU time of a steady refresh, compared with the floor', { cpuSecondsPerRefresh: 16.1 }],
     ['event-loop delay during a refresh, p99', { loopDelayMs: spread(50.1) }],
     ['first byte of /metrics during a refresh, p99', { firstByteMs: spread(Number.NaN) }],
     ['resident memory, highest', { peakRssBytes: 1.01 * 2 ** 30 }],

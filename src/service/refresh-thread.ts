@@ -36,7 +36,7 @@ const questionsAtOnce = 8;
 const isList = /^\/api\/v1\/(?:nodes|pods|workloads|status)(?:\?|$)/;
 /**
  * The more a heap may grow, the more garbage V8 lets it keep (`src/heap/memory-controller` of V8). 150,000 pods, the largest
- * cluster, need half of this. In a container, half of its memory is for other data. A refresh that needs more ends the
+ * cluster, need most of this. In a container, half of its memory is for other data. A refresh that needs more ends the
  * thread.
  */
 const maxHeapMebibytes = Math.min(850, (process.constrainedMemory() || Number.POSITIVE_INFINITY) / 2 ** 21);

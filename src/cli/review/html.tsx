@@ -6,6 +6,7 @@ import type { Finding } from '../../advice/review/findings.ts';
 import type { WorkloadReview } from '../../advice/review/review.ts';
 import { urgencyOf } from '../../advice/review/workload-findings.ts';
 import { count } from '../../advice/wording.ts';
+import { fullName } from '../../cluster/names.ts';
 import { sortBy } from '../../foundation/sort.ts';
 import { formatMoment } from '../../foundation/time.ts';
 import { hourMs } from '../../inputs/hours.ts';
@@ -17,7 +18,6 @@ import { reviewTitle, type ScopedReview } from './scope.ts';
 import {
   foundIn,
   nameOf,
-  nodeNameOf,
   ratioText,
   recommendationText,
   remedyText,
@@ -75,7 +75,7 @@ function Report({
           />
         )}
         {mostUrgentFirst(nodes).map((node) => (
-          <Card key={nodeNameOf(node)} title={nodeNameOf(node)} findings={node.findings}>
+          <Card key={fullName(node)} title={fullName(node)} findings={node.findings}>
             <UsageBar usageBytes={node.podsBytes} requestBytes={node.requestsBytes} />
             <p class="minor">
               Pods use {totalText(node.podsBytes)} of {totalText(node.requestsBytes)} requested;{' '}

@@ -1,11 +1,12 @@
 /** The review for people, in a terminal and in Markdown. The HTML report uses the same words and columns. */
 
 import { type Finding, percent } from '../../advice/review/findings.ts';
-import type { ClusterReview, NodeReview, WorkloadReview } from '../../advice/review/review.ts';
+import type { ClusterReview, WorkloadReview } from '../../advice/review/review.ts';
 import { aboveLimitText, type Totals } from '../../advice/review/totals.ts';
 import { limitToRaiseOf } from '../../advice/review/workload-amounts.ts';
 import { urgencyOf } from '../../advice/review/workload-findings.ts';
 import { count, enumerate, sentences } from '../../advice/wording.ts';
+import { fullName } from '../../cluster/names.ts';
 import { formatMebibyteDifference, formatMebibytes, readableBytes } from '../../foundation/byte-text.ts';
 import { sortBy } from '../../foundation/sort.ts';
 import { printable } from '../../foundation/text.ts';
@@ -16,11 +17,7 @@ import { reviewTitle, reviewTotals, type ScopedReview, scopeText } from './scope
 
 export function nameOf({ workload }: Pick<WorkloadReview, 'workload'>): string {
   const { cluster, namespace, kind, name } = workload;
-  return `${cluster === undefined ? '' : `${cluster}/`}${namespace}/${kind}/${name}`;
-}
-
-export function nodeNameOf({ cluster, name }: Pick<NodeReview, 'cluster' | 'name'>): string {
-  return `${cluster === undefined ? '' : `${cluster}/`}${name}`;
+  return fullName({ cluster, name: `${namespace}/${kind}/${name}` });
 }
 
 export function totalText(bytes: number | undefined): string {
@@ -88,7 +85,7 @@ export function foundIn({
 }: ScopedReview): readonly (readonly [string, Finding])[] {
   const subjects: readonly (readonly [string, readonly Finding[]])[] = [
     [filters === undefined ? 'cluster' : 'pending pods', cluster.findings],
-    ...nodes.map((node) => [`node ${nodeNameOf(node)}`, node.findings] as const),
+    ...nodes.map((node) => [`node ${fullName(node)}`, node.findings] as const),
     ...workloads.map((one) => [nameOf(one), one.findings] as const),
   ];
   const found = subjects.flatMap(([subject, findings]) =>

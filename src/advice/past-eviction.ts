@@ -1,13 +1,17 @@
 import { type Eviction, isForMemory } from '../cluster/evictions.ts';
 import { readableBytes } from '../foundation/byte-text.ts';
 import type { NodeHour } from '../inputs/node-hour.ts';
+import type { Place } from '../ranking/signal-rows.ts';
 import type { RankedNode, RankedPod, Snapshot } from '../ranking/snapshot.ts';
 import { explainNodeHour, notableBytes } from './node-memory.ts';
 import { isRanked, rankNodeAgain } from './node-order.ts';
+import { pressureSignalOf } from './past-pressure.ts';
 import type { Incident } from './planner/incident.ts';
 import { planPastRemedies } from './planner/past-remedies.ts';
 import { summarize } from './summary.ts';
 import { sentences } from './wording.ts';
+
+type PodName = Pick<Eviction, 'namespace' | 'name'>;
 
 /**
  * Rank of a pod just before its eviction, among the pods left: several may be evicted between two scrapes.
@@ -18,18 +22,30 @@ export function rankBefore(
   evictions: readonly Eviction[],
   node: RankedNode,
 ): number | undefined {
-  const rankOf = (one: Eviction): number | undefined => findEvicted(one, node)?.now.rank;
-  const rank = rankOf(eviction);
-  if (rank === undefined) return undefined;
   const gone = evictions.filter(
     (other) =>
-      other !== eviction &&
       other.node === eviction.node &&
       other.cluster === eviction.cluster &&
-      other.beforeMs <= eviction.beforeMs &&
-      (rankOf(other) ?? rank) < rank,
+      other.beforeMs <= eviction.beforeMs,
   );
-  return rank - gone.length;
+  return rankWithout(gone, eviction, node);
+}
+
+/** Rank in the order of the eviction's signal. Undefined if that order is unknown, or for a pod's own limit. */
+export function rankWithout(
+  gone: readonly PodName[],
+  eviction: Eviction,
+  node: RankedNode,
+): number | undefined {
+  const signal = pressureSignalOf(eviction, node);
+  const order: readonly Place[] | undefined = isForMemory(eviction)
+    ? node.pods
+    : signal && node.signals[signal]?.order;
+  const rankOf = ({ namespace, name }: PodName): number | undefined =>
+    order?.find(({ pod }) => pod.namespace === namespace && pod.name === name)?.now.rank;
+  const rank = rankOf(eviction);
+  if (rank === undefined) return undefined;
+  return Math.max(1, rank - gone.filter((other) => (rankOf(other) ?? rank) < rank).length);
 }
 
 function findEvicted({ namespace, name }: Eviction, { pods }: RankedNode): RankedPod | undefined {

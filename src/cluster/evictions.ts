@@ -42,6 +42,11 @@ export interface EvictionHistory {
   readonly gaps: readonly HistoryGap[];
 }
 
+/** Whether a kubelet's counter names its signal, or the possible ones. */
+export function hasSignal({ signal, possibleSignals }: Eviction): boolean {
+  return signal !== undefined || possibleSignals !== undefined;
+}
+
 /** False if the signal is, or may be, another one. Without any signal, memory is assumed. */
 export function isForMemory({
   signal,

@@ -1,14 +1,15 @@
+import { rankWithout } from '../advice/past-eviction.ts';
+import { type Eviction, hasSignal } from '../cluster/evictions.ts';
 import { generationKey, joinKey } from '../cluster/keys.ts';
 import type { Pod } from '../cluster/pod.ts';
-import { askSamples } from '../inputs/ask-in-parts.ts';
+import { askSamples, type Backend } from '../inputs/ask-in-parts.ts';
 import { endedByKubelet, reasonMetric } from '../inputs/eviction-series.ts';
-import { labelNames, type QueryScope, series } from '../inputs/scope.ts';
+import { labelNames, series } from '../inputs/scope.ts';
 import { ofPod } from '../inputs/source.ts';
 import { evictedReason } from '../kubelet/eviction-evidence.ts';
-import type { PrometheusClient } from '../prometheus/client.ts';
 import { PrometheusError } from '../prometheus/failures.ts';
 import { maxBy } from '../prometheus/promql.ts';
-import type { Snapshot } from '../ranking/snapshot.ts';
+import type { RankedNode, Snapshot } from '../ranking/snapshot.ts';
 import { findEvictions } from '../sources/past.ts';
 
 /** Higher ranks count as `later`. */
@@ -19,9 +20,18 @@ const longestWaitMs = 180_000;
 /** A pod that its kubelet ended, and when that was noticed. */
 interface EndedPod {
   readonly pod: Pod;
-  readonly rank: string;
+  /** At the refresh before. */
+  readonly node: RankedNode;
+  /** All pods of the node that ended since that refresh. */
+  readonly gone: readonly Pod[];
+  /** Whether it has the reason Evicted. */
+  readonly isProven: boolean;
+  readonly afterMs: number;
   readonly atMs: number;
 }
+
+/** Resolves to one value of the label `rank` for each eviction to count. */
+export type EvictionWatch = (before: Snapshot | undefined, timeMs: number) => Promise<readonly string[]>;
 
 const idOf = (pod: Pod): string => joinKey(pod.cluster, pod.namespace, pod.name, pod.uid);
 
@@ -29,22 +39,32 @@ const idOf = (pod: Pod): string => joinKey(pod.cluster, pod.namespace, pod.name,
  * Finds pods evicted since the last refresh, with their rank at that time among the remaining pods. This shows how well
  * evictrank predicts evictions on the user's own cluster.
  */
-export function createEvictionWatch({ client, scope }: { client: PrometheusClient; scope: QueryScope }) {
+export function createEvictionWatch({ client, scope }: Backend): EvictionWatch {
   const keys = scope.labels.ksm;
   const query = `${maxBy([...labelNames(keys, ofPod), 'reason'], series(scope, reasonMetric, endedByKubelet))} == 1`;
-  let known: ReadonlySet<string> | undefined;
+  let known: { readonly ids: ReadonlySet<string>; readonly timeMs: number } | undefined;
   let waiting: readonly EndedPod[] = [];
 
-  /** A pod without the reason Evicted counts once the history lists it. */
-  async function takeConfirmed(nowMs: number): Promise<readonly EndedPod[]> {
+  /** A pod waits until the history has its signal, which decides the order that it is judged against. */
+  async function takeSettled(nowMs: number): Promise<readonly string[]> {
     const [oldest] = waiting;
     if (oldest === undefined) return [];
-    const sinceMs = oldest.atMs - longestWaitMs;
+    const sinceMs = oldest.afterMs - longestWaitMs;
     const evictions = (await findEvictions({ client, scope }, { sinceMs, nowMs }).catch(ignoreBackend)) ?? [];
-    const names = new Set(evictions.map((one) => joinKey(one.cluster, one.namespace, one.name)));
-    const confirmed = waiting.filter(({ pod }) => names.has(joinKey(pod.cluster, pod.namespace, pod.name)));
-    waiting = waiting.filter((one) => !confirmed.includes(one) && nowMs - one.atMs < longestWaitMs);
-    return confirmed;
+    const newest = new Map(
+      evictions.toReversed().map((one) => [joinKey(one.cluster, one.node, one.namespace, one.name), one]),
+    );
+    const ranks: string[] = [];
+    const left: EndedPod[] = [];
+    for (const ended of waiting) {
+      const { cluster, namespace, name } = ended.pod;
+      const eviction = newest.get(joinKey(cluster, ended.node.node.name, namespace, name));
+      if (eviction !== undefined && hasSignal(eviction)) ranks.push(rankLabel(ended, eviction));
+      else if (nowMs - ended.atMs < longestWaitMs) left.push(ended);
+      else if (ended.isProven || eviction !== undefined) ranks.push('unknown');
+    }
+    waiting = left;
+    return ranks;
   }
 
   return async (before: Snapshot | undefined, timeMs: number): Promise<readonly string[]> => {
@@ -52,35 +72,40 @@ export function createEvictionWatch({ client, scope }: { client: PrometheusClien
     if (listed === undefined) return [];
     const ids = new Set(listed.map((sample) => generationKey(sample, keys)));
     // The first answer lists only old evictions.
-    const old = known ?? ids;
-    known = ids;
-    const ended = withRanks(new Set([...ids].filter((id) => !old.has(id))), before, timeMs);
+    const old = known ?? { ids, timeMs };
+    known = { ids, timeMs };
+    const fresh = new Set([...ids].filter((id) => !old.ids.has(id)));
     const proven = new Set(
       listed
         .filter(({ labels }) => labels.reason === evictedReason)
         .map((sample) => generationKey(sample, keys)),
     );
-    waiting = [...waiting, ...ended.filter(({ pod }) => !proven.has(idOf(pod)))];
-    return [...ended.filter(({ pod }) => proven.has(idOf(pod))), ...(await takeConfirmed(timeMs))].map(
-      ({ rank }) => rank,
-    );
+    const ended = findPods(fresh, before).map((one) => ({
+      ...one,
+      isProven: proven.has(idOf(one.pod)),
+      afterMs: old.timeMs,
+      atMs: timeMs,
+    }));
+    waiting = [...waiting, ...ended];
+    return takeSettled(timeMs);
   };
 }
 
-function withRanks(
+function findPods(
   ids: ReadonlySet<string>,
   before: Snapshot | undefined,
-  atMs: number,
-): readonly EndedPod[] {
+): readonly Pick<EndedPod, 'pod' | 'node' | 'gone'>[] {
   if (ids.size === 0) return [];
-  return (before?.nodes ?? []).flatMap(({ pods }) =>
-    pods
-      .filter(({ pod }) => ids.has(idOf(pod)))
-      .map(({ pod, now: { rank } }, earlier) => {
-        if (rank === undefined) return { pod, atMs, rank: 'unknown' };
-        return { pod, atMs, rank: rank - earlier > lastRank ? 'later' : String(Math.max(1, rank - earlier)) };
-      }),
-  );
+  return (before?.nodes ?? []).flatMap((node) => {
+    const gone = node.pods.map(({ pod }) => pod).filter((pod) => ids.has(idOf(pod)));
+    return gone.map((pod) => ({ pod, node, gone }));
+  });
+}
+
+function rankLabel({ node, gone }: EndedPod, eviction: Eviction): string {
+  const rank = rankWithout(gone, eviction, node);
+  if (rank === undefined) return 'unknown';
+  return rank > lastRank ? 'later' : String(rank);
 }
 
 /** The next refresh tries again. */

@@ -4,7 +4,7 @@ import { createEvictionWatch } from '../../src/service/eviction-watch.ts';
 import { nodeOf, podOf, snapshotOf } from '../ranking/sample-snapshot.ts';
 import { plainScope } from '../support/plain-scope.ts';
 
-test('counts each evicted pod once, by its rank among the remaining pods', async () => {
+test('counts each evicted pod once, as unknown if the history never shows its signal', async () => {
   const pods = ['first', 'second', 'third', 'fourth', 'fifth', 'sixth'].map((name, i) =>
     podOf({ name, uid: name, usageBytes: 600 - i, requestBytes: 100 }),
   );
@@ -19,11 +19,12 @@ test('counts each evicted pod once, by its rank among the remaining pods', async
         })),
         notices: [],
       }),
-    range: () => Promise.reject(new Error('not asked')),
+    range: () => Promise.resolve({ rows: [], notices: [] }),
   };
   const watch = createEvictionWatch({ client, scope: plainScope });
   expect(await watch(snapshot, 0)).toEqual([]);
   listed = ['old', 'first', 'second', 'sixth'];
-  expect(await watch(snapshot, 1)).toEqual(['1', '1', 'later']);
-  expect(await watch(snapshot, 2)).toEqual([]);
+  expect(await watch(snapshot, 1)).toEqual([]);
+  expect(await watch(snapshot, 180_001)).toEqual(['unknown', 'unknown', 'unknown']);
+  expect(await watch(snapshot, 400_000)).toEqual([]);
 });

@@ -115,6 +115,16 @@ const world = Object.entries(cases).flatMap(([node, make]) => [
   series('kube_node_info', { node }, 0, node === 'deleted' ? end + 1 : scrapes),
   ...make(node),
 ]);
+/** Cases for the service only. */
+const watched = [
+  ...['late', 'burst', 'last'].map((node) => series('kube_node_info', { node }, 0, scrapes)),
+  ...pod('late', 'disk', { reasons: both }),
+  counter('late', 'nodefs.available', end + 1),
+  ...['a', 'b', 'disk'].flatMap((name) => pod('burst', name, { reasons: both })),
+  series('kubelet_evictions', { node: 'burst', eviction_signal: 'memory.available' }, end, scrapes, () => 3),
+  ...pod('last', 'limit', { reasons: both }),
+  counter('last'),
+];
 const shapes = { 'kube-state-metrics 2.19': () => world, ...collectorShapes };
 const withoutCounter = ['Grafana k8s-monitoring', 'Azure Monitor'];
 
@@ -122,7 +132,7 @@ describe.each(Object.entries(backends))('in %s', (_name, start) => {
   let store: Store;
   beforeAll(async () => {
     store = await start(
-      Object.entries(shapes).flatMap(([cluster, reshape]) =>
+      Object.entries({ ...shapes, watched: () => watched }).flatMap(([cluster, reshape]) =>
         reshape(world).map((one) => ({ ...one, labels: { ...one.labels, cluster } })),
       ),
     );
@@ -154,9 +164,46 @@ describe.each(Object.entries(backends))('in %s', (_name, start) => {
       client: clientFor(store.url, { prometheusDialect: store.dialect }),
       scope,
     });
-    const snapshot = snapshotOf([nodeOf({ pods: [podOf({ namespace, name: 'web', uid: 'web-0' })] })]);
+    const snapshot = snapshotOf([
+      nodeOf({ name: namespace, pods: [podOf({ namespace, name: 'web', uid: 'web-0' })] }),
+    ]);
     const counted = [];
     for (const at of [end - 1, end, end + 1]) counted.push(...(await watch(snapshot, sinceMs + at * stepMs)));
+    expect(counted).toEqual(ranks);
+  });
+
+  /** Each list starts with the largest user. */
+  const usages = {
+    memory: ['a', 'b', 'memory', 'limit', 'disk'],
+    disk: ['a', 'disk', 'b', 'limit', 'memory'],
+  };
+  it.each([
+    ['by the order of its signal', 'signals', 'prometheus chart', true, ['unknown', '2', '3']],
+    ['as unknown without disk usage', 'signals', 'prometheus chart', false, ['unknown', 'unknown', '3']],
+    ['as unknown if two signals are possible', 'together', 'prometheus chart', true, ['unknown', 'unknown']],
+    ['as unknown without a counter', 'signals', 'Azure Monitor', true, ['unknown', 'unknown', 'unknown']],
+    ['once the counter is scraped', 'late', 'watched', true, ['2']],
+    ['among the remaining pods', 'burst', 'watched', true, ['1', '1', '3']],
+    ['as later after rank 3', 'last', 'watched', true, ['later']],
+  ])('the service counts each eviction %s', async (_title, node, shape, hasDisk, ranks) => {
+    const watch = createEvictionWatch({
+      client: clientFor(store.url, { prometheusDialect: store.dialect }),
+      scope: { ...plainScope, matchers: `cluster="${shape}"` },
+    });
+    const pods = usages.memory.map((name, i) => ({
+      ...podOf({ namespace: node, name, uid: `${name}-0`, usageBytes: 600 - i, requestBytes: 100 }),
+      pressure: {
+        diskRequestBytes: 0,
+        disk: undefined,
+        processes: undefined,
+        diskTotalBytes: 600 - usages.disk.indexOf(name),
+      },
+    }));
+    const pressure = { layout: 'single', hasOnlyPodTotals: true, observations: {} } as const;
+    const snapshot = snapshotOf([nodeOf({ name: node, pods, ...(hasDisk && { pressure }) })]);
+    const counted = [];
+    for (const after of [-1, 0, 1, 8, 9])
+      counted.push(...(await watch(snapshot, sinceMs + (end + after) * stepMs)));
     expect(counted).toEqual(ranks);
   });
 

@@ -69,7 +69,7 @@ const work = [
   timeSeries({
     title: 'Evictions by previous rank',
     description:
-      'Pods evicted per hour, by their memory rank just before. Pods evicted for memory should have had rank 1.',
+      'Pods evicted per hour, by their rank just before for the resource that ran short. It should be 1. Unknown if the signal or its order is unknown.',
     ...half,
     lines: { 'rank {{rank}}': sumBy('rank', `increase(${metrics.evictions.name}[1h])`) },
   }),

@@ -17,15 +17,23 @@ import { noSummary } from './source-options.ts';
 import type { Answer } from './terminal/output.ts';
 import { endingFormats, endingListFormats } from './views/endings.ts';
 
+/** Endings in pods and events that are not evictions, newest first. */
+export type OtherEndings = readonly [Ending, ...Ending[]];
+
 export interface EvictionSearch extends EndingScope {
   readonly sinceMs: number;
 }
 
-/** `evictions` from pods and events. @throws NotFoundError, SourceError, KubernetesApiError */
+/**
+ * `evictions` from pods and events.
+ * @param evictionInstead searches elsewhere for an eviction of a pod that shows only other endings.
+ * @throws NotFoundError, SourceError, KubernetesApiError
+ */
 export async function evictionsFromObjects(
   source: SourceOfNow,
   search: EvictionSearch,
   context: CommandContext,
+  evictionInstead?: (others: OtherEndings) => Promise<Answer | undefined>,
 ): Promise<Answer> {
   const { namespace, name, sinceMs } = search;
   const { endings, active, failures, limit } = await readEndings(source, sourceContext(context), {
@@ -47,8 +55,10 @@ export async function evictionsFromObjects(
     context.note(limit);
     return endingListFormats(recent, [...gaps, limit]);
   }
-  const found = recent.find(isEviction) ?? recent[0];
+  const found = recent.find(isEviction);
   if (found !== undefined) return endingFormats(found);
+  const [newest, ...earlier] = recent;
+  if (newest !== undefined) return (await evictionInstead?.([newest, ...earlier])) ?? endingFormats(newest);
   throw new NotFoundError(`no eviction of ${namespace ? `${namespace}/` : ''}${name} found in this period`, {
     remedy: limit,
   });

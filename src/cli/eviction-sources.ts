@@ -4,38 +4,54 @@ import type { Eviction } from '../cluster/evictions.ts';
 import { unrecordedEvictions } from '../cluster/unrecorded-evictions.ts';
 import { describeError, NotFoundError } from '../foundation/errors.ts';
 import { KubernetesApiError } from '../kubernetes/api.ts';
+import { PrometheusError } from '../prometheus/failures.ts';
 import { DiscoveryError } from '../sources/discovery/discover.ts';
 import { readEndings } from '../sources/endings.ts';
+import { UnusableInputsError } from '../sources/refresh.ts';
 import { type PrometheusSource, SourceError, type SourceOfNow } from '../sources/source.ts';
 import type { CommandContext } from './command-context.ts';
-import { type EvictionSearch, evictionsFromObjects } from './endings.ts';
+import { type EvictionSearch, evictionsFromObjects, type OtherEndings } from './endings.ts';
 import { sourceContext } from './load-source.ts';
 import type { Answer } from './terminal/output.ts';
 
 /**
  * A running cluster has two records of evictions. A list comes from its Prometheus, which goes back further. A single pod
- * is first looked up in pods and events, which have the kubelet's own message.
+ * is first looked up in pods and events, which have the kubelet's own message. An eviction in either record takes
+ * precedence over other endings, such as an OOM kill.
  */
 export async function answerEvictions(
   source: PrometheusSource | SourceOfNow,
   search: EvictionSearch,
   context: CommandContext,
-  fromHistory: (source: PrometheusSource) => Promise<Answer>,
+  fromHistory: (source: PrometheusSource, others?: OtherEndings) => Promise<Answer>,
 ): Promise<Answer> {
   if (source.kind === 'prometheus') return fromHistory(source);
   const fromObjects = (): Promise<Answer> => evictionsFromObjects(source, search, context);
   const prometheus = source.kind === 'live' ? source.prometheus : undefined;
   if (prometheus === undefined) return fromObjects();
-  const fromHistoryIfFound = (): Promise<Answer | undefined> =>
-    fromHistory(prometheus).catch((error: unknown) => {
+  const fromHistoryIfFound = (others?: OtherEndings): Promise<Answer | undefined> =>
+    fromHistory(prometheus, others).catch((error: unknown) => {
       // The answer from pods and events states its own limits.
       if (error instanceof DiscoveryError) error.rejections.forEach(context.note);
       else if (!(error instanceof KubernetesApiError)) throw error;
       return undefined;
     });
   if (search.name === undefined) return (await fromHistoryIfFound()) ?? fromObjects();
+  const evictionInstead = (others: OtherEndings): Promise<Answer | undefined> =>
+    fromHistoryIfFound(others).catch((error: unknown) => {
+      if (
+        !(
+          error instanceof PrometheusError ||
+          error instanceof NotFoundError ||
+          error instanceof UnusableInputsError
+        )
+      )
+        throw error;
+      context.note(`An eviction that only Prometheus has may be missing: ${describeError(error)}`);
+      return undefined;
+    });
   try {
-    return await fromObjects();
+    return await evictionsFromObjects(source, search, context, evictionInstead);
   } catch (error) {
     const answer = error instanceof NotFoundError ? await fromHistoryIfFound() : undefined;
     if (answer === undefined) throw error;

@@ -26,3 +26,21 @@ export function unrecordedEvictions(seen: readonly Ending[], history: readonly R
   }
   return [...left];
 }
+
+/** Whether a pod is known to have ended in another way. An evicted pod can also have an OOM-killed container. */
+export function rulesOutEviction(ending: Pick<Ending, 'cause' | 'evidence'> | undefined): boolean {
+  return (
+    ending !== undefined &&
+    ending.evidence !== 'probable' &&
+    !['evicted', 'kubelet', 'oom_killed'].includes(ending.cause)
+  );
+}
+
+/** The history without the evictions for which pods and events show another cause. */
+export function undisputedEvictions(
+  history: readonly Eviction[],
+  seen: readonly Ending[],
+): readonly Eviction[] {
+  const others = seen.filter(rulesOutEviction);
+  return history.filter((one) => unrecordedEvictions(others, [one]).length === others.length);
+}

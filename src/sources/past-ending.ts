@@ -1,6 +1,7 @@
 import type { Ending } from '../cluster/endings.ts';
 import type { Eviction } from '../cluster/evictions.ts';
 import { clusterOf } from '../cluster/keys.ts';
+import { rulesOutEviction } from '../cluster/unrecorded-evictions.ts';
 import { UsageError } from '../foundation/errors.ts';
 import type { Backend } from '../inputs/ask-in-parts.ts';
 import {
@@ -69,8 +70,4 @@ function causeOf({
   if (cause !== undefined) return { cause, evidence: cause === 'evicted' ? 'probable' : 'status' };
   if (hasLeftCordonedNode) return { cause: 'drained', evidence: 'probable' };
   return container === undefined ? undefined : { cause: 'oom_killed', evidence: 'status', container };
-}
-
-function rulesOutEviction(found: FoundCause | undefined): boolean {
-  return found?.evidence === 'status' && found.cause !== 'kubelet' && found.cause !== 'oom_killed';
 }

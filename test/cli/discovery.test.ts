@@ -63,6 +63,27 @@ const contents: [string, ReturnType<typeof cluster>[], string[] | RegExp][] = [
 /** Each content has its own moment in one Prometheus. The first is the present. */
 const momentOf = (index: number) => nowMs - index * 120_000;
 
+/** The pod shop/cache-0, evicted three hours ago. */
+function pastEviction() {
+  const timesMs = Array.from({ length: 20 }, (_, i) => nowMs - 3 * hourMs + i * 60_000);
+  const reason = {
+    __name__: 'kube_pod_status_reason',
+    namespace: 'shop',
+    pod: 'cache-0',
+    uid: 'old',
+    reason: 'Evicted',
+    ...b,
+  };
+  return [
+    ...cluster(b, { name: 'cache-0', uid: 'old' }).map(({ labels, value }) => ({
+      labels,
+      timesMs,
+      values: timesMs.map(() => value),
+    })),
+    { labels: reason, timesMs, values: timesMs.map((_, i) => Number(i >= 10)) },
+  ];
+}
+
 const environment = { PATH: `${findTool('kubectl')}/..:${process.env.PATH}` };
 const session = startSession({ environment, nowMs });
 let prometheus: TestPrometheus;
@@ -75,7 +96,7 @@ beforeAll(async () => {
       staleAtMs: momentOf(index) + 30_000,
     })),
   );
-  prometheus = await startPrometheusWith(written);
+  prometheus = await startPrometheusWith([...written, ...pastEviction()]);
 });
 afterAll(async () => {
   session.end();
@@ -122,13 +143,16 @@ it.each(contents)('selects this cluster, or refuses, in a store with %s', async 
 /** An API server that proxies every Service to the Prometheus. `blind` requests get no series, `silent` ones no answer. */
 async function startCluster(
   services: readonly object[],
-  { denied = /^$/, silent = /^$/, blind = /^$/, events = [] as object[] } = {},
+  { denied = /^$/, silent = /^$/, blind = /^$/, events = [] as object[], ended = [] as object[] } = {},
 ) {
   const status = { phase: 'Running', startTime: new Date(pod.startedAtMs).toISOString() };
   const documents: Record<string, object> = {
     services: { items: services },
     nodes: { kind: 'NodeList', items: [{ metadata: { name: 'n1' } }] },
-    pods: { kind: 'PodList', items: [{ metadata: pod, spec: { nodeName: 'n1', containers: [] }, status }] },
+    pods: {
+      kind: 'PodList',
+      items: [{ metadata: pod, spec: { nodeName: 'n1', containers: [] }, status }, ...ended],
+    },
     events: { kind: 'EventList', items: events },
     priorityclasses: { kind: 'PriorityClassList', items: [{ metadata: { name: 'high' }, value: 1234 }] },
     configz: { kubeletconfig: { evictionHard: { 'memory.available': '321Mi' } } },
@@ -223,6 +247,49 @@ describe('with nothing but a kubeconfig', () => {
   ])('evictions %j adds what only an event of the period shows', async (words, expected) => {
     const { run } = await startCluster([stores.stack], { events: [evicted] });
     expect((await run('evictions', '--since=1h', ...words)).stdout).toMatch(expected);
+  });
+
+  const oomKilled = {
+    metadata: { namespace: 'shop', name: 'cache-0', uid: 'new' },
+    spec: { nodeName: 'n1', containers: [{ name: 'db' }] },
+    status: {
+      phase: 'Failed',
+      containerStatuses: [
+        {
+          name: 'db',
+          state: { terminated: { reason: 'OOMKilled', exitCode: 137, finishedAt: evicted.lastTimestamp } },
+        },
+      ],
+    },
+  };
+  const preempted = (agoMs: number) => ({
+    ...evicted,
+    involvedObject: { ...evicted.involvedObject, name: 'cache-0' },
+    reason: 'Preempted',
+    message: 'Preempted by a pod on node n1',
+    lastTimestamp: new Date(nowMs - agoMs).toISOString(),
+  });
+  it.each([
+    ['an eviction in Prometheus before an OOM kill', '4h', { ended: [oomKilled] }, 'was evicted'],
+    ['an eviction in Prometheus before a later preemption', '4h', { events: [preempted(0)] }, 'was evicted'],
+    [
+      'the event if both records are of one ending',
+      '4h',
+      { events: [preempted(170 * 60_000)] },
+      'was preempted',
+    ],
+    ['the OOM kill if the period has no eviction', '1h', { ended: [oomKilled] }, 'OOM-killed'],
+    [
+      'the OOM kill if the history fails',
+      '4h',
+      { ended: [oomKilled], denied: /kubelet_evictions/ },
+      'OOM-killed',
+    ],
+  ])('evictions NAME shows %s', async (_name, since, objects, expected) => {
+    const { run } = await startCluster([stores.stack], objects);
+    const { stdout, stderr } = await run('evictions', 'shop/cache-0', `--since=${since}`);
+    expect(stdout.split('\n')[0], stderr).toContain(expected);
+    expect(stderr.includes('only Prometheus has may be missing')).toBe('denied' in objects);
   });
 
   it('says that evictions may be missing if events are denied', async () => {

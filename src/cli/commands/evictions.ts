@@ -8,6 +8,7 @@ import {
   sinceOf,
 } from '../../answers/past.ts';
 import { clusterField, written } from '../../answers/schema.ts';
+import { undisputedEvictions } from '../../cluster/unrecorded-evictions.ts';
 import { asPodName, podOrWorkloadMatcher, readWorkloadName } from '../../cluster/workload-name.ts';
 import { UsageError } from '../../foundation/errors.ts';
 import { explainPastEviction, findEvictionHistory } from '../../sources/past.ts';
@@ -15,6 +16,7 @@ import { findPastEnding } from '../../sources/past-ending.ts';
 import { refreshParts } from '../../sources/prometheus.ts';
 import type { PrometheusSource } from '../../sources/source.ts';
 import { addExamples, type CommandContext } from '../command-context.ts';
+import type { OtherEndings } from '../endings.ts';
 import { answerEvictions, compareWithCluster } from '../eviction-sources.ts';
 import { suggestNamespace } from '../known-namespace.ts';
 import { withBackend } from '../prometheus-source.ts';
@@ -64,10 +66,10 @@ export function define(command: Command, context: CommandContext): void {
     const nowMs = context.clock();
     const sinceMs = sinceOf(given.since, nowMs);
     const { namespace, name } = readSubject(wanted, given.namespace);
-    const fromHistory = (prometheus: PrometheusSource): Promise<Answer> =>
+    const fromHistory = (prometheus: PrometheusSource, others?: OtherEndings): Promise<Answer> =>
       withBackend(prometheus, context, async (backend): Promise<Answer> => {
         const history = await findEvictionHistory(backend, { sinceMs, nowMs });
-        const { evictions } = history;
+        const evictions = undisputedEvictions(history.evictions, others ?? []);
         const compare = () => compareWithCluster(prometheus, evictions, { namespace, sinceMs }, context);
         if (name === undefined) {
           const { unrecorded, caveats } = await compare();
@@ -82,6 +84,7 @@ export function define(command: Command, context: CommandContext): void {
             (one) => one.namespace === (namespace ?? one.namespace) && podOrWorkloadMatcher(name)(one),
           )
         ) {
+          if (others !== undefined) return endingFormats(others[0]);
           // A live source has already searched its pods and events.
           if (source.kind === 'prometheus') {
             const seen = (await compare()).unrecorded.find(podOrWorkloadMatcher(name));

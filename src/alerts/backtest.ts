@@ -1,7 +1,8 @@
+import { assumedSignalCaveat } from '../advice/history-wording.ts';
 import { rankBefore } from '../advice/past-eviction.ts';
 import { type EvictionList, type EvictionRow, evictionListOf, evictionRow } from '../answers/past.ts';
 import { written } from '../answers/schema.ts';
-import { type Eviction, isForMemory } from '../cluster/evictions.ts';
+import { type Eviction, hasSignal, isForMemory } from '../cluster/evictions.ts';
 import { joinKey } from '../cluster/keys.ts';
 import { NotFoundError } from '../foundation/errors.ts';
 import { groupBy } from '../foundation/maps.ts';
@@ -39,6 +40,8 @@ export async function backtest(parts: RefreshParts, range: ReplayRange): Promise
   const { unattributed, caveats } = written<EvictionList>(
     evictionListOf({ ...history, evictions: ofMemory, unattributed: counted }),
   );
+  const assumed = ofMemory.filter((one) => !hasSignal(one)).length;
+  if (assumed > 0) caveats.push(assumedSignalCaveat(assumed));
   const before = await Promise.all(
     ofMemory.map(async (eviction) => ({
       eviction,

@@ -1,10 +1,16 @@
 import NodeCache from 'node-cache';
 import pLimit from 'p-limit';
-import { probableCaveat } from '../advice/history-wording.ts';
+import { assumedSignalCaveat, probableCaveat } from '../advice/history-wording.ts';
 import { explainEviction, unexplainedBy } from '../advice/past-eviction.ts';
 import { explainPastPressure, type PastPressure, pressureSignalOf } from '../advice/past-pressure.ts';
 import { hoursOf, incidentPeriod } from '../advice/planner/incident.ts';
-import { type Eviction, type EvictionHistory, isForMemory, joinEvictions } from '../cluster/evictions.ts';
+import {
+  type Eviction,
+  type EvictionHistory,
+  hasSignal,
+  isForMemory,
+  joinEvictions,
+} from '../cluster/evictions.ts';
 import { clustersOf, joinKey } from '../cluster/keys.ts';
 import { podSpecsRemedy } from '../cluster/order-doubts.ts';
 import { filesystemOf } from '../cluster/pressure-facts.ts';
@@ -109,6 +115,7 @@ export async function explainPastEviction(
       remedy === podSpecsRemedy ? message : `${message} (${remedy})`,
     ),
   ];
+  if (!hasSignal(eviction)) caveats.unshift(assumedSignalCaveat(1));
   if (eviction.evidence === 'probable') caveats.unshift(probableCaveat);
   return { ...explained, pressure: await pressureBefore(eviction, node, parts), caveats };
 }

@@ -26,6 +26,11 @@ export function formatAddress(path: readonly string[], query: Query = {}): strin
   return `#/${formatPath(path, query)}`;
 }
 
+/** Another view of the same cluster. */
+export function viewAddress(view: string, { cluster }: Scope): string {
+  return formatAddress([view], { cluster });
+}
+
 /** Relative, so that the page works behind a proxy with a path prefix. */
 export function apiPath(path: readonly string[], query: Query = {}): string {
   return `api/v1/${formatPath(path, query)}`;

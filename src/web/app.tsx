@@ -2,7 +2,7 @@ import { type ComponentType, render } from 'preact';
 import { count, windowName } from '../advice/wording.ts';
 import type { Status } from '../answers/status.ts';
 import { historyProgress, isHistoryKnown } from '../ranking/snapshot.ts';
-import { type Address, useAddress } from './address.ts';
+import { type Address, useAddress, viewAddress } from './address.ts';
 import { currentAddress } from './older-addresses.ts';
 import { DataPage } from './pages/data.tsx';
 import { EvictionPage, EvictionsPage } from './pages/evictions.tsx';
@@ -48,18 +48,22 @@ function App() {
         Skip to content
       </button>
       <header class="top">
-        <a href="#/nodes" class="brand">
+        <a href={viewAddress('nodes', address.scope)} class="brand">
           evictrank
         </a>
         <nav aria-label="Views">
           {Object.entries(tabs).map(([name, text]) => (
-            <a key={name} href={`#/${name}`} {...(name === view ? { 'aria-current': 'page' } : {})}>
+            <a
+              key={name}
+              href={viewAddress(name, address.scope)}
+              {...(name === view ? { 'aria-current': 'page' } : {})}
+            >
               {text}
             </a>
           ))}
         </nav>
         <Clusters chosen={address.scope.cluster} />
-        <Freshness />
+        <Freshness address={address} />
       </header>
       <main id="content" class="content" tabIndex={-1}>
         <ServiceNotice />
@@ -81,13 +85,13 @@ function Clusters({ chosen }: { readonly chosen: string | null }) {
 }
 
 /** Age of the data and number of problems, at the top of every view. */
-function Freshness() {
+function Freshness({ address }: { readonly address: Address }) {
   const { status, lostSinceMs } = useService();
   const problems = status?.data?.problems.length ?? 0;
   const isFresh = status?.data != null && !status.stale;
   return (
     <a
-      href="#/data"
+      href={viewAddress('data', address.scope)}
       class={`freshness tone-${lostSinceMs !== undefined ? 'failed' : isFresh ? 'ok' : 'warning'}`}
     >
       {lostSinceMs === undefined ? ageText(status) : 'No response'}

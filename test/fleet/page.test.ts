@@ -2,7 +2,7 @@ import { afterAll, expect, it } from 'vitest';
 import { pages } from '../../src/alerts/wording.ts';
 import { startTestService } from '../support/service.ts';
 import { openPage, startBrowser } from '../web/browser.ts';
-import { fleetFlags, startFleetStore } from './store.ts';
+import { fleetFlags, full, startFleetStore } from './store.ts';
 
 const store = await startFleetStore(Date.now());
 const service = await startTestService(store.url, { flags: fleetFlags });
@@ -43,4 +43,24 @@ it('keeps the cluster from an alert to Protect, and reports one that it does not
 
   await page.goto(linkOf(pages.evictions, 'west'));
   await page.getByText('No current data for cluster west').waitFor();
+});
+
+it.each([
+  ...['nodes', `nodes/${full}`, `nodes/${full}/simulate`, 'pods', 'pods/shop/api', 'workloads', 'protect'],
+  ...['evictions', 'evictions/shop/batch', 'message', 'data'],
+])('keeps the chosen cluster in every link of %s', async (path) => {
+  await service.statusWhen(({ data }) => data?.windowCoverageRatio === 1);
+  const { page } = await openPage(browser, `${service.url}/#/${path}?cluster=south`);
+  await page.getByText('Cluster south', { exact: true }).waitFor();
+  await expect.poll(() => page.getByText(/^Loading /).count()).toBe(0);
+  expect(await page.locator('a[href^="#/"]:not([href*="cluster=south"])').allTextContents()).toEqual([]);
+  await page.close();
+});
+
+it('lists the nodes of the chosen cluster, or of all', async () => {
+  const { page } = await openPage(browser, `${service.url}/#/workloads?cluster=south`);
+  await page.getByRole('link', { name: 'Nodes', exact: true }).click();
+  await page.getByText('2 nodes', { exact: true }).waitFor();
+  await page.getByLabel('Cluster', { exact: true }).selectOption('');
+  await page.getByText('4 nodes', { exact: true }).waitFor();
 });

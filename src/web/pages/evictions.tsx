@@ -1,7 +1,7 @@
 import { countedText, otherCauseText, signalText, unattributedTitle } from '../../advice/history-wording.ts';
 import { count, noEvictions, periodText } from '../../advice/wording.ts';
 import type { EvictionList, EvictionRow, PastEviction, UnattributedRow } from '../../answers/past.ts';
-import { type Address, apiPath, formatAddress, replaceParameters } from '../address.ts';
+import { type Address, apiPath, formatAddress, replaceParameters, viewAddress } from '../address.ts';
 import { Unknown } from '../parts/amount.tsx';
 import { ClusterField, useCluster } from '../parts/cluster-choice.tsx';
 import { SelectField } from '../parts/fields.tsx';
@@ -21,7 +21,7 @@ export function EvictionsPage({ address }: { readonly address: Address }) {
   return (
     <>
       <PageHead title="Evictions">
-        <a class="button" href="#/message">
+        <a class="button" href={viewAddress('message', address.scope)}>
           Explain a message
         </a>
         <ClusterField address={address} />
@@ -109,7 +109,10 @@ export function EvictionPage({ address }: { readonly address: Address }) {
   const wanted = { since: sinceOf(address), cluster: scope.cluster, before: parameters.get('before') };
   return (
     <>
-      <PageHead title={`Why was ${path[2]} evicted?`} trail={[['Evictions', '#/evictions']]} />
+      <PageHead
+        title={`Why was ${path[2]} evicted?`}
+        trail={[['Evictions', viewAddress('evictions', address.scope)]]}
+      />
       <Answer to={apiPath(path, wanted)} what="explanation">
         {(eviction: PastEviction) => <Explained eviction={eviction} />}
       </Answer>

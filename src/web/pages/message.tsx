@@ -1,12 +1,12 @@
 import type { JSX } from 'preact';
 import { useState } from 'preact/hooks';
 import type { EvictionMessage, MessageFinding } from '../../answers/eviction-message.ts';
-import { apiPath } from '../address.ts';
+import { type Address, apiPath, viewAddress } from '../address.ts';
 import { Absent, Card, PageHead, Sentences } from '../parts/layout.tsx';
 import { useResource } from '../service.tsx';
 
 /** Explains a pasted text of the kubelet. The text is not kept in the address, because it can be very long. */
-export function MessagePage(): JSX.Element {
+export function MessagePage({ address }: { readonly address: Address }): JSX.Element {
   const [message, setMessage] = useState('');
   const { data, error } = useResource<EvictionMessage>(
     message === '' ? undefined : apiPath(['eviction-messages']),
@@ -14,7 +14,7 @@ export function MessagePage(): JSX.Element {
   );
   return (
     <>
-      <PageHead title="Explain a message" trail={[['Evictions', '#/evictions']]} />
+      <PageHead title="Explain a message" trail={[['Evictions', viewAddress('evictions', address.scope)]]} />
       <form
         class="card"
         onSubmit={(event) => {

@@ -3,7 +3,7 @@ import { thresholdNames, windowName } from '../../advice/wording.ts';
 import type { NodeDetail, NodeRow } from '../../answers/nodes.ts';
 import type { NodeMemory } from '../../answers/past.ts';
 import { conditionOf } from '../../kubelet/conditions.ts';
-import { type Address, apiPath, formatAddress, replaceParameters } from '../address.ts';
+import { type Address, apiPath, formatAddress, replaceParameters, viewAddress } from '../address.ts';
 import { Actions } from '../parts/actions.tsx';
 import { Bytes } from '../parts/amount.tsx';
 import { MemoryBar, MemoryLegend, memoryParts } from '../parts/bars.tsx';
@@ -24,7 +24,7 @@ export function NodePage({ address }: { readonly address: Address }) {
   const lastHour = useResource<NodeMemory>(apiPath([...path, 'memory'], scope));
   return (
     <>
-      <PageHead title={path[1] ?? ''} trail={[['Nodes', '#/nodes']]}>
+      <PageHead title={path[1] ?? ''} trail={[['Nodes', viewAddress('nodes', scope)]]}>
         <TimePicker address={address} />
         <a class="button" href={formatAddress([...path, 'simulate'], scope)}>
           Simulate

@@ -8,6 +8,7 @@ import { type Address, apiPath, replaceParameters } from '../address.ts';
 import { Bytes, Unknown, wholeText } from '../parts/amount.tsx';
 import { MemoryBar, MemoryLegend, memoryParts } from '../parts/bars.tsx';
 import { ClosestPod } from '../parts/closest-pod.tsx';
+import { ClusterField, useCluster } from '../parts/cluster-choice.tsx';
 import { SearchField } from '../parts/fields.tsx';
 import { Answer, Card, PageHead } from '../parts/layout.tsx';
 import { SortedTable } from '../parts/long-table.tsx';
@@ -16,17 +17,20 @@ import { bytesColumn, type Column } from '../parts/table.tsx';
 
 /** Nodes that need attention, then all nodes, least headroom first. */
 export function NodesPage({ address }: { readonly address: Address }) {
+  const cluster = useCluster(address);
   const search = address.parameters.get('search') ?? '';
   return (
     <>
-      <PageHead title="Nodes" />
-      <Answer to={apiPath(['nodes'])} what="nodes">
+      <PageHead title="Nodes">
+        <ClusterField address={address} />
+      </PageHead>
+      <Answer to={apiPath(['nodes'], { cluster })} what="nodes">
         {({ nodes }: NodeList) => {
           const rows = nodes.filter((row) => matches(row, search));
           return (
             <>
-              <Attention nodes={nodes} />
-              <ClosestPod />
+              {nodes.length > 0 && <Attention nodes={nodes} />}
+              <ClosestPod cluster={cluster} />
               <div class="toolbar">
                 <SearchField
                   label="Search nodes and next pods"

@@ -3,7 +3,7 @@ import { requestText, windowName } from '../../advice/wording.ts';
 import type { NodeDetail } from '../../answers/nodes.ts';
 import type { PodExplanation } from '../../answers/pod-explanation.ts';
 import type { PodPeaks } from '../../answers/pods.ts';
-import { type Address, apiPath, formatAddress, type Scope } from '../address.ts';
+import { type Address, apiPath, formatAddress, type Scope, viewAddress } from '../address.ts';
 import { Actions } from '../parts/actions.tsx';
 import { Bytes, differenceText, priorityText, Unknown } from '../parts/amount.tsx';
 import { UsageBar } from '../parts/bars.tsx';
@@ -29,8 +29,8 @@ export function PodPage({ address }: { readonly address: Address }) {
       <PageHead
         title={pod}
         trail={[
-          ['Pods', '#/pods'],
-          [namespace, formatAddress(['pods'], { namespace })],
+          ['Pods', viewAddress('pods', scope)],
+          [namespace, formatAddress(['pods'], { namespace, cluster: scope.cluster })],
         ]}
       >
         <TimePicker address={address} />

@@ -4,6 +4,7 @@ import type { PodList, PodListParameters } from '../../answers/pods.ts';
 import { type Address, apiPath, replaceParameters } from '../address.ts';
 import { priorityText, wholeText } from '../parts/amount.tsx';
 import { ClosestPod } from '../parts/closest-pod.tsx';
+import { ClusterField, useCluster } from '../parts/cluster-choice.tsx';
 import { SearchField, SelectField } from '../parts/fields.tsx';
 import { Absent, PageHead } from '../parts/layout.tsx';
 import { LongTable } from '../parts/long-table.tsx';
@@ -22,19 +23,29 @@ const choices: readonly (readonly [Parameter, label: string, options: Readonly<R
 ];
 
 /** Only links set these; users can remove them. */
-const linkedFilters: readonly Parameter[] = ['namespace', 'workload', 'node', 'cluster'];
+const linkedFilters: readonly Parameter[] = ['namespace', 'workload', 'node'];
 const filters = ['search', 'min_priority', ...choices.map(([name]) => name), ...linkedFilters];
 
 export function PodsPage({ address }: { readonly address: Address }) {
   const given = (name: string) => address.parameters.get(name) ?? '';
   const set = (name: Parameter, value: string) => replaceParameters(address, { [name]: value });
   const sort = given('sort') || 'distance';
-  const query = { sort, ...Object.fromEntries(filters.map((name) => [name, given(name)])) };
+  const cluster = useCluster(address);
+  const query = {
+    sort,
+    cluster: cluster ?? '',
+    ...Object.fromEntries(filters.map((name) => [name, given(name)])),
+  };
   const { list, priorities, rowAt, show, error } = usePods(query);
   return (
     <>
-      <PageHead title="Pods" />
-      <ClosestPod {...(given('min_priority') && { minPriority: Number(given('min_priority')) })} />
+      <PageHead title="Pods">
+        <ClusterField address={address} />
+      </PageHead>
+      <ClosestPod
+        cluster={cluster}
+        {...(given('min_priority') && { minPriority: Number(given('min_priority')) })}
+      />
       <div class="toolbar">
         <SearchField
           label="Search name or deploy/name"

@@ -2,7 +2,7 @@ import type { PodList } from '../../answers/pods.ts';
 import type { Protection } from '../../answers/protection.ts';
 import type { WorkloadList } from '../../answers/workloads.ts';
 import { formatMebibytes } from '../../foundation/byte-text.ts';
-import { type Address, apiPath, replaceParameters } from '../address.ts';
+import { type Address, apiPath, replaceParameters, viewAddress } from '../address.ts';
 import { differenceText } from '../parts/amount.tsx';
 import { ClusterField, useCluster } from '../parts/cluster-choice.tsx';
 import { CopyButton, SelectField } from '../parts/fields.tsx';
@@ -39,7 +39,10 @@ export function ProtectPage({ address }: { readonly address: Address }) {
   const options = { namespace, workload, 'min-priority': min_priority, loss, output: 'patch' };
   return (
     <>
-      <PageHead title={`Protect ${workload || 'important pods'}`} trail={[['Workloads', '#/workloads']]} />
+      <PageHead
+        title={`Protect ${workload || 'important pods'}`}
+        trail={[['Workloads', viewAddress('workloads', address.scope)]]}
+      />
       <div class="toolbar">
         <ClusterField address={address} />
         {field('namespace', 'Namespace', [['', 'All namespaces'], ...valuesOf(workloads, 'namespace')])}

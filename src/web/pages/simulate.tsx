@@ -2,7 +2,7 @@ import { useRef } from 'preact/hooks';
 import { count } from '../../advice/wording.ts';
 import type { NodeDetail } from '../../answers/nodes.ts';
 import type { Simulation, SimulationRequest } from '../../answers/simulation.ts';
-import { type Address, apiPath, formatAddress, replaceParameters } from '../address.ts';
+import { type Address, apiPath, formatAddress, replaceParameters, viewAddress } from '../address.ts';
 import { bytesText } from '../parts/amount.tsx';
 import { CopyButton } from '../parts/fields.tsx';
 import { Absent, Card, Notice, PageHead, Result } from '../parts/layout.tsx';
@@ -32,7 +32,7 @@ export function SimulatePage({ address }: { readonly address: Address }) {
       <PageHead
         title={`Simulate ${node}`}
         trail={[
-          ['Nodes', '#/nodes'],
+          ['Nodes', viewAddress('nodes', scope)],
           [node, formatAddress(['nodes', node], scope)],
         ]}
       >

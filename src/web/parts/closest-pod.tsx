@@ -7,8 +7,14 @@ import { Card } from './layout.tsx';
 import { NodeLink, PodLink } from './names.tsx';
 
 /** The important pod that is evicted first, in one sentence. Nothing if there is none. */
-export function ClosestPod({ minPriority = importantPriority }: { readonly minPriority?: number }) {
-  const query = { sort: 'distance', limit: '1', min_priority: String(minPriority) };
+export function ClosestPod({
+  cluster,
+  minPriority = importantPriority,
+}: {
+  readonly cluster: string | null;
+  readonly minPriority?: number;
+}) {
+  const query = { cluster, sort: 'distance', limit: '1', min_priority: String(minPriority) };
   const [pod] = useResource<PodList>(apiPath(['pods'], query)).data?.pods ?? [];
   const bytes = pod?.distanceBytes ?? pod?.distanceAtMostBytes ?? null;
   if (pod === undefined || bytes === null) return null;

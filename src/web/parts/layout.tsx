@@ -1,6 +1,7 @@
 import type { ComponentChildren } from 'preact';
 import { useEffect, useId, useRef } from 'preact/hooks';
 import type { NodeState } from '../../ranking/signal-state.ts';
+import { useAddress, viewAddress } from '../address.ts';
 import { ProblemError, useResource } from '../service.tsx';
 import { Unknown } from './amount.tsx';
 
@@ -97,6 +98,7 @@ export function Notice({
 
 /** Shown while data is loading, or if loading failed. */
 export function Absent({ error, what }: { readonly error: Error | undefined; readonly what: string }) {
+  const { scope } = useAddress();
   if (error === undefined) {
     return (
       <p class="minor" role="status">
@@ -116,7 +118,7 @@ export function Absent({ error, what }: { readonly error: Error | undefined; rea
         {detail}
         {status === 409 && (
           <>
-            : <a href="#/data">see why</a>
+            : <a href={viewAddress('data', scope)}>see why</a>
           </>
         )}
       </Notice>

@@ -26,7 +26,7 @@ export interface PodOptions extends SourceOptions, OutputOptions {
 /** Prints when and why a pod is evicted, or why it ended. */
 export async function explainPod(name: string, given: PodOptions, context: CommandContext): Promise<void> {
   const named = given.namespace === undefined ? name : `${given.namespace}/${name}`;
-  const source = chooseSource(given, context.terminal.environment, { needsUsage: false });
+  const source = chooseSource(given, context, { needsUsage: false });
   if (source.kind === 'files' && source.files.summaries.length === 0) {
     print(context.terminal, given.output, endingFormats(await requireEndedPod(named, source, context)));
     return;

@@ -1,9 +1,10 @@
-import { count } from '../advice/wording.ts';
+import { count, enumerate } from '../advice/wording.ts';
+import { UsageError } from '../foundation/errors.ts';
 import { readText } from '../foundation/files.ts';
 import { formatMoment } from '../foundation/time.ts';
 import { parseKubeletConfig } from '../kubelet/kubelet-config.ts';
 import type { KubeletRules } from '../kubelet/kubelet-version.ts';
-import { isHistoryKnown, type RankedNode, type Snapshot } from '../ranking/snapshot.ts';
+import { clustersIn, isHistoryKnown, type RankedNode, type Snapshot } from '../ranking/snapshot.ts';
 import { loadSource } from '../sources/load.ts';
 import type { Loaded, Needs, Source, SourceContext } from '../sources/source.ts';
 import { type CommandContext, CommandError } from './command-context.ts';
@@ -35,7 +36,18 @@ export async function load(source: Source, context: CommandContext, needs: Needs
     context.note(`this was the state at ${moment}; omit --at to see what to do now`);
   }
   if (hasUnusableFiles) context.markFailed();
-  return { ...loaded, snapshot: { ...loaded.snapshot, kubectlFlags: printedFlags(source) } };
+  const kubectlFlags = printedFlags(source);
+  if (kubectlFlags.length > 0) requireOneCluster(loaded.snapshot);
+  return { ...loaded, snapshot: { ...loaded.snapshot, kubectlFlags } };
+}
+
+/** A printed command would otherwise reach a pod of the same name in the wrong cluster. @throws UsageError */
+function requireOneCluster({ nodes }: Snapshot): void {
+  const clusters = clustersIn(nodes).map((name) => name || 'one without a name');
+  if (clusters.length < 2) return;
+  throw new UsageError(`the options of kubectl name one cluster, but Prometheus has ${enumerate(clusters)}`, {
+    remedy: 'choose a cluster with --prometheus.selector',
+  });
 }
 
 const mostProblems = 5;

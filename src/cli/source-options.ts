@@ -7,11 +7,13 @@ import {
   type SettingSources,
 } from '../config/load.ts';
 import { type Config, loadConfig, options } from '../config/options.ts';
+import { urlOnlyFlags } from '../config/prometheus-settings.ts';
 import { parseServiceChoice, type ServiceChoice, serviceFlag } from '../config/service-choice.ts';
 import { UsageError } from '../foundation/errors.ts';
 import { FileError } from '../foundation/file-limits.ts';
 import { readTextSync } from '../foundation/files.ts';
 import type { PrometheusSource, Source } from '../sources/source.ts';
+import type { CommandContext } from './command-context.ts';
 
 /** Settings, under the names that commander gives them. `loadConfig` checks their values. */
 export interface SettingOptions {
@@ -32,6 +34,11 @@ export interface SourceOptions extends SettingOptions {
 }
 
 type Environment = SettingSources['environment'];
+
+/** What choosing a source needs of a command. */
+interface ChoiceContext extends Pick<CommandContext, 'note'> {
+  readonly terminal: { readonly environment: Environment };
+}
 
 /** Passed on to kubectl. */
 const kubectlOptions: readonly Option[] = [
@@ -135,7 +142,7 @@ export function kubectlFlags(given: SourceOptions): readonly string[] {
  */
 export function chooseSource(
   given: SourceOptions,
-  environment: Environment,
+  context: ChoiceContext,
   { needsUsage = true, needsHistory = false } = {},
 ): Source {
   const { pods = [], nodes = [], events = [], summary: summaries = [] } = given;
@@ -143,8 +150,8 @@ export function chooseSource(
   const flags = kubectlFlags(given);
   if (!hasFiles && given.snapshot === undefined) {
     return needsHistory || given.at !== undefined
-      ? prometheusSource(given, environment)
-      : remoteSource(given, environment);
+      ? prometheusSource(given, context)
+      : remoteSource(given, context);
   }
   const own = hasFiles ? '--pods' : '--snapshot';
   requireOneSource([
@@ -155,8 +162,9 @@ export function chooseSource(
     flags[0],
   ]);
   if (given.at !== undefined) throw new UsageError(`--at needs --prometheus.url: ${own} has no history`);
+  noteUnusedSettings({ flags: settingFlags(given), environment: {} }, context);
   if (given.snapshot !== undefined) return { kind: 'snapshot', file: given.snapshot };
-  const { sources, priorityClassFiles } = splitPriorityClasses(given, environment);
+  const { sources, priorityClassFiles } = splitPriorityClasses(given, context.terminal.environment);
   const config = configWithoutUrl(sources);
   if (pods.length === 0) throw new UsageError('--pods is missing (kubectl get pods -A -o json > pods.json)');
   if (needsUsage && summaries.length === 0) throw new UsageError(noSummary);
@@ -168,10 +176,19 @@ export function chooseSource(
 }
 
 /** @throws UsageError if more than one option is given */
-function requireOneSource(options: readonly (string | false | undefined)[], alternative = ''): void {
-  const names = options.flatMap((option) => (option ? option.replace(/=.*/s, '') : []));
-  if (names.length > 1)
-    throw new UsageError(`${names.join(' and ')} are different sources: choose one${alternative}`);
+function requireOneSource(options: readonly (string | false | undefined)[]): void {
+  const names = options.flatMap((option) => (option ? optionName(option) : []));
+  if (names.length > 1) throw new UsageError(`${names.join(' and ')} are different sources: choose one`);
+}
+
+function optionName(flag: string): string {
+  return flag.replace(/=.*/s, '');
+}
+
+/** For a source without a URL. */
+function noteUnusedSettings(sources: SettingSources, { note }: ChoiceContext): void {
+  const names = urlOnlyFlags.filter((flag) => isSet(flag, sources)).map((flag) => `--${flag}`);
+  if (names.length > 0) note(`ignoring ${names.join(', ')}: only used with --prometheus.url`);
 }
 
 function asksForService(given: SettingOptions): boolean {
@@ -187,19 +204,27 @@ function serviceChoice(given: SettingOptions, environment: Environment): Service
 /** A URL, a Service or the running cluster. Options take precedence over a URL in the environment or a file. */
 function remoteSource(
   given: SettingOptions,
-  environment: Environment,
+  context: ChoiceContext,
 ): Extract<Source, { kind: 'prometheus' | 'live' }> {
+  const { environment } = context.terminal;
   const { sources, priorityClassFiles } = splitPriorityClasses(given, environment);
   const flags = kubectlFlags(given);
   const common = { kind: 'prometheus', priorityClassFiles, kubectlFlags: flags } as const;
   const url = given['prometheus.url'] !== undefined && '--prometheus.url';
   requireOneSource([url, asksForService(given) && `--${serviceFlag}`]);
-  if (hasUrl(sources) && !asksForService(given)) {
+  const hasUrl = isSet('prometheus.url', sources);
+  if (hasUrl && !asksForService(given)) {
     // With pod specs, the options of kubectl name the cluster of the specs, and not a second source.
     if (flags.length === 0 || configWithoutUrl(sources).kubernetesPodSpecs)
       return { ...common, config: loadConfig(sources) };
-    requireOneSource([url, flags[0]], ', or add --kubernetes.pod-specs=true to use both');
+    if (url) {
+      const names = [...new Set(flags.map(optionName))].join(', ');
+      context.note(`${names}: only used in printed kubectl commands; all data comes from --prometheus.url`);
+      return { ...common, config: loadConfig(sources) };
+    }
   }
+  // A login that is stored with its URL is overridden with it.
+  noteUnusedSettings(hasUrl ? { flags: sources.flags, environment: {} } : sources, context);
   const config = configWithoutUrl(sources);
   const service = serviceChoice(given, environment);
   if (service === 'none') return { kind: 'live', config, flags };
@@ -212,8 +237,7 @@ function configWithoutUrl(sources: SettingSources): Config {
   return loadConfig({ ...sources, flags: { ...sources.flags, 'prometheus.url': 'http://localhost' } });
 }
 
-function hasUrl({ flags, environment, fileText }: SettingSources): boolean {
-  const name = 'prometheus.url';
+function isSet(name: string, { flags, environment, fileText }: SettingSources): boolean {
   if (flags[name] !== undefined || environment[environmentName(name)] !== undefined) return true;
   return fileText !== undefined && Object.hasOwn(parseSecretYaml(fileText).content ?? {}, name);
 }
@@ -225,8 +249,8 @@ export const noPrometheus =
   'this needs the history in a Prometheus: use --prometheus.service=auto or --prometheus.url instead';
 
 /** For commands that need history: the named Prometheus, or else that of the cluster. @throws UsageError, ConfigError */
-export function prometheusSource(given: SettingOptions, environment: Environment): PrometheusSource {
-  const source = remoteSource(given, environment);
+export function prometheusSource(given: SettingOptions, context: ChoiceContext): PrometheusSource {
+  const source = remoteSource(given, context);
   if (source.kind === 'prometheus') return source;
   if (source.prometheus === undefined) throw new UsageError(noPrometheus);
   return source.prometheus;
@@ -249,14 +273,19 @@ function optionValue(given: SettingOptions, option: Option): string | string[] |
   return Reflect.get(given, option.attributeName());
 }
 
-/** Where the settings of one run come from. @throws ConfigError if the settings file cannot be read. */
-export function settingSources(given: SettingOptions, environment: Environment): SettingSources {
+function settingFlags(given: SettingOptions): SettingSources['flags'] {
   const flags: Record<string, string | string[]> = {};
   for (const { flag } of Object.values<Row>(options)) {
     // commander camel-cases at dashes and leaves dots alone: prometheus.ca-file → prometheus.caFile.
     const value = optionValue(given, new Option(`--${flag} <x>`));
     if (value !== undefined) flags[flag] = value;
   }
+  return flags;
+}
+
+/** Where the settings of one run come from. @throws ConfigError if the settings file cannot be read. */
+export function settingSources(given: SettingOptions, environment: Environment): SettingSources {
+  const flags = settingFlags(given);
   const file = given['config.file'] ?? environment[environmentName('config.file')];
   if (typeof file !== 'string') return { flags, environment };
   try {

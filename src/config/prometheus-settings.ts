@@ -172,3 +172,17 @@ export const prometheusCombinations: readonly Combination<typeof prometheusOptio
     problem: 'set the tenant with --prometheus.tenant or with --prometheus.header, not both',
   },
 ];
+
+const alsoForServices: readonly (keyof typeof prometheusOptions)[] = [
+  'prometheusDialect',
+  'prometheusTenant',
+  'prometheusTimeoutMs',
+  'prometheusConcurrency',
+  'prometheusMaxBodyBytes',
+  'prometheusSelector',
+];
+
+/** Settings without effect unless a URL is read: logins, headers, TLS, proxies and the HTTP method. */
+export const urlOnlyFlags: readonly string[] = Object.entries(prometheusOptions)
+  .filter(([name]) => !['prometheusUrl', ...alsoForServices].includes(name))
+  .map(([, { flag }]) => flag);

@@ -69,6 +69,27 @@ describe('with several clusters', () => {
   });
 });
 
+describe('--context next to a URL', () => {
+  it('is added to every printed command', async () => {
+    const { stdout, stderr } = await run('nodes --context=prod', only('north'));
+    expect(stdout).toContain(`kubectl cordon ${full} --context=prod`);
+    expect(stdout.match(/kubectl (?!.*--context=prod).*/g)).toBeNull();
+    expect(stderr).toContain('--context: only used in printed kubectl commands');
+  });
+
+  it('is rejected for an answer about several clusters', async () => {
+    const { status, stdout, stderr } = await run('nodes --context=prod');
+    expect([status, stdout]).toEqual([2, '']);
+    expect(stderr).toMatch(/north and south.*choose a cluster with --prometheus.selector/s);
+  });
+});
+
+it.each(['evictions shop/batch', 'backtest'])('%s says if it assumes the signal', async (line) => {
+  const withoutCounter = '--prometheus.selector=cluster="north",eviction_signal=""';
+  expect((await run(line, withoutCounter)).stderr).toContain('Memory is assumed');
+  expect((await run(line, only('north'))).stderr).not.toContain('Memory is assumed');
+});
+
 describe('a selector', () => {
   it.each([
     ['env="prod", cluster = "north"', false],

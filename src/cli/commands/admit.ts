@@ -47,7 +47,7 @@ Exit code 1: a pod would be evicted or OOM-killed, a new one fits on no node, or
     const { filename, namespace, recursive: isRecursive = false } = given;
     context.terminal.progress?.show(readingText(filename.includes('-') ? '-' : 'manifests'));
     const manifests = await readManifests(filename, { namespace, isRecursive });
-    const source = chooseSource(given, context.terminal.environment);
+    const source = chooseSource(given, context);
     const { snapshot, priorityClasses, scheduling } = await loadForPlacement(source, context, {
       needsWindow: true,
     });

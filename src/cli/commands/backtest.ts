@@ -34,7 +34,7 @@ export function define(command: Command, context: CommandContext): void {
     .addOption(outputOption());
   addPrometheusOptions(command);
   command.action(async (given: BacktestOptions) => {
-    const source = prometheusSource(given, terminal.environment);
+    const source = prometheusSource(given, context);
     const nowMs = clock();
     const range = { sinceMs: sinceOf(given.since, nowMs), nowMs };
     const { result, sizing } = await withBackend(source, context, async (backend) => {

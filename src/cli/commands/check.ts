@@ -28,7 +28,7 @@ Exit codes: 0 ranks are right, 1 they may be wrong or the source does not answer
     'evictrank check --prometheus.url=http://localhost:9090 --labels.ksm.pod=exported_pod',
   ]);
   command.action(async (given: CheckOptions) => {
-    const source = chooseSource(given, context.terminal.environment);
+    const source = chooseSource(given, context);
     const report =
       source.kind === 'live'
         ? {
@@ -54,8 +54,8 @@ Exit codes: 0 ranks are right, 1 they may be wrong or the source does not answer
 }
 
 async function checkMetrics(given: CheckOptions, context: CommandContext): Promise<CheckReport> {
-  const { terminal, clock } = context;
-  const source = prometheusSource(given, terminal.environment);
+  const { clock } = context;
+  const source = prometheusSource(given, context);
   const podSpecs = await readPodSpecs(source, sourceContext(context));
   // The settings of the service can be checked outside its pod, without its service account.
   const config = { ...source.config, kubernetesPriorityClasses: false, kubernetesKubeletThresholds: false };

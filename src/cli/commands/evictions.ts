@@ -57,7 +57,7 @@ export function define(command: Command, context: CommandContext): void {
     'evictrank evictions shop/api-7d9f --output markdown --prometheus.url=http://localhost:9090 > postmortem.md',
   ]);
   command.action(async (wanted: string | undefined, given: EvictionsOptions) => {
-    const source = chooseSource(given, terminal.environment, { needsUsage: false });
+    const source = chooseSource(given, context, { needsUsage: false });
     if (source.kind === 'snapshot') {
       throw new UsageError('a snapshot has no evictions', {
         remedy: 'use the running cluster, --pods with --events, or --prometheus.url',

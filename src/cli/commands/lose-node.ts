@@ -24,7 +24,7 @@ export function define(command: Command, context: CommandContext): void {
     'evictrank lose-node $(kubectl get nodes -l topology.kubernetes.io/zone=eu-1a -o name)',
   ]);
   command.action(async (names: readonly string[], given: LoseNodeOptions) => {
-    const source = chooseSource(given, context.terminal.environment);
+    const source = chooseSource(given, context);
     const { snapshot, scheduling } = await loadForPlacement(source, context);
     const byName = groupBy(snapshot.nodes, ({ node }) => node.name);
     const lost = names.map(bareName).flatMap((name) => byName.get(name) ?? chooseNodes(snapshot, name));

@@ -61,7 +61,7 @@ async function nodesToCompare(
     comparingOptions.some((name) => given[name] !== undefined) || kubectlFlags(given).length > 0;
   if (!isWanted) return undefined;
   const node = given.node;
-  const source = chooseSource(given, context.terminal.environment);
+  const source = chooseSource(given, context);
   const { snapshot } = await load(source, context, { scope: { node } });
   return chooseNodes(snapshot, node);
 }

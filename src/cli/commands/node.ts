@@ -68,7 +68,7 @@ ${limitHelp}`,
     const signal = signalNamed(given.signal);
     const { basis, imageFilesystem: layout } = given;
     const needsHistory = given.history ?? basis === 'peak';
-    const source = chooseSource(given, context.terminal.environment, { needsHistory });
+    const source = chooseSource(given, context, { needsHistory });
     if (basis === 'peak' && isPressureSignal(signal)) {
       throw new UsageError(`only memory has peaks: omit --basis for ${signal}`);
     }

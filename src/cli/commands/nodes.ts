@@ -38,7 +38,7 @@ FIRST AT PEAKS is evicted first if every pod is at its peak.`,
   addExamples(command, ['evictrank nodes -l pool=web --watch', 'evictrank nodes -o name | head -3']);
   command.action(async (given: NodesOptions) => {
     const { terminal } = context;
-    const source = chooseSource(given, terminal.environment, { needsHistory: given.history ?? false });
+    const source = chooseSource(given, context, { needsHistory: given.history ?? false });
     const scope = { nodeLabels: given.selector };
     if (scope.nodeLabels !== undefined && source.kind !== 'live') {
       throw new UsageError('--selector works only with the running cluster: no other source has node labels');

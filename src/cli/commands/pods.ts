@@ -75,7 +75,7 @@ async function listPods(
   // The sorted column is always shown.
   const output = given.output === 'table' && order?.isWide ? 'wide' : given.output;
   const peaks = peakDemand(given);
-  const source = chooseSource(given, context.terminal.environment, { needsHistory: peaks === 'required' });
+  const source = chooseSource(given, context, { needsHistory: peaks === 'required' });
   const loaded = await load(source, context, {
     scope: { pod: namespace && `${namespace}/` },
     needsWindow: peaks !== 'none',

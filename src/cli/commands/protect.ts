@@ -62,7 +62,7 @@ free by moving to other nodes. The simulator checks the result.`,
     }
     const labels = readSelector(selector);
     const lossBytes = loss ? asUsage('--loss', () => bytesOf(loss)) : undefined;
-    const source = chooseSource(given, context.terminal.environment);
+    const source = chooseSource(given, context);
     const { snapshot, facts, labelsOf } = await loadFacts(source, context);
     requireOneCluster(snapshot);
     await requireNamespace(given.namespace, workloadsIn(snapshot), source, context);

@@ -73,7 +73,7 @@ More options:
   --include-memory-autoscaled  also size workloads that are scaled on memory`,
   );
   command.action(async (names: readonly string[], given: ReviewOptions) => {
-    const source = chooseSource(given, context.terminal.environment, { needsHistory: true });
+    const source = chooseSource(given, context, { needsHistory: true });
     if (isOfNow(source)) throw new UsageError(noPrometheus);
     const choice = choiceOf({ ...given, workload: names });
     const { snapshot, facts } = await loadReview(source, context);

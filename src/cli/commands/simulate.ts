@@ -60,7 +60,7 @@ With --signal, QUANTITY is disk space, inodes or processes, and the order of the
     const scenario = scenarioOf(given);
     const signalOn = pressureChoice(given);
     if (signalOn !== undefined) requireUsageOnly(scenario);
-    const source = chooseSource(given, context.terminal.environment);
+    const source = chooseSource(given, context);
     const name = given.node;
     const [changed] = scenario.pods ?? [];
     const podName = changed && `${changed.namespace}/${changed.pod}`;

@@ -25,7 +25,7 @@ export function define(command: Command, context: CommandContext): void {
     'evictrank snapshot for-a-bug-report.json --snapshot cluster.json.gz --redact',
   ]);
   command.action(async (file: string, given: SnapshotOptions) => {
-    const source = chooseSource(given, context.terminal.environment);
+    const source = chooseSource(given, context);
     const loaded = await load(source, context, { needsWindow: true, needsNodeDays: true });
     const scheduling = await readScheduling(source, loaded, sourceContext(context));
     // The file is shared with others, so it has no local paths or user names.

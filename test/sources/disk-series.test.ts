@@ -159,3 +159,15 @@ it.each(['10%', 'memory.available=1Gi', 'nodefs.available=much', '(=nodefs.avail
     });
   },
 );
+
+it.each([
+  [['--history'], 'LOWEST, AT THRESHOLD, FIRST AT PEAKS'],
+  [['--output=wide'], 'OVER REQUEST, REQUESTED, ALLOCATABLE, LOWEST, AT THRESHOLD, FIRST AT PEAKS'],
+  [['--history', '--signal=memory.available'], undefined],
+  [['--history', '--no-headers'], undefined],
+  [[], undefined],
+])('nodes %j names the memory columns next to rows about disk: %s', async (flags, titles) => {
+  const { stdout, stderr, status } = await run('nodes', ...flags);
+  expect(status, stderr).toBe(0);
+  expect(/refer to memory in every row: (.*)\./.exec(stdout)?.[1]).toBe(titles);
+});

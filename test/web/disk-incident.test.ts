@@ -46,3 +46,14 @@ it('explains the past eviction by disk', async () => {
   expect(pressure?.why).toContain('rank 1 for disk: it used 3 GiB');
   expect(pressure?.points).toHaveLength(7);
 });
+
+it('labels the memory values in the row of a node that is short of disk', async () => {
+  const page = await demo.open('#/nodes', 'reports DiskPressure');
+  for (const label of ['Lowest', 'At threshold', 'Outside pods', 'Over request']) {
+    const cells = await page.locator(`td[data-label="${label}"]`).allTextContents();
+    expect(
+      cells.map((text) => text.endsWith('memory')),
+      label,
+    ).toEqual([true, false]);
+  }
+});

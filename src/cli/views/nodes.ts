@@ -28,12 +28,8 @@ export function nodeFormats(
   choice?: SignalChoice,
   hasHistory = false,
 ): Answer {
-  const columns = [
-    nodeColumn,
-    stateColumn(snapshot.isPast),
-    ...amountColumns,
-    ...(hasHistory ? historyColumns : []),
-  ];
+  const memoryColumns = [...requestColumns, ...(hasHistory ? historyColumns : [])];
+  const columns = [nodeColumn, stateColumn(snapshot.isPast), ...amountColumns, ...memoryColumns];
   const { nodes: rows, ...list } = written<NodeList>(nodeListOf(snapshot, undefined, choice));
   const ranked = nodesInOrder(snapshot.nodes, choice);
   const outsideUseOf = findOutsideUse(snapshot.nodes);
@@ -43,6 +39,7 @@ export function nodeFormats(
     table: (layout: Layout) =>
       [
         ...table(columns, rows, layout),
+        ...(layout.isBare ? [] : memoryOnlyLines(memoryColumns, rows, layout)),
         ...(layout.isBare ? [] : evictedLines(kubernetes?.evicted ?? [], snapshot, layout)),
         ...(layout.isBare ? [] : dangerLines(nodes, ranked, snapshot, layout)),
         ...notReadyLines(ranked, layout),
@@ -70,6 +67,17 @@ export function nodeFormats(
         })),
       ),
   };
+}
+
+/** Names the columns that do not follow the signal of their row. */
+function memoryOnlyLines(
+  columns: readonly Column<NodeRow>[],
+  rows: readonly NodeRow[],
+  layout: Layout,
+): string[] {
+  const titles = columns.filter(({ isWide }) => layout.isWide || !isWide).map(({ title }) => title);
+  if (titles.length === 0 || rows.every((row) => pressureCells(row) === undefined)) return [];
+  return ['', ...wrap(`These columns refer to memory in every row: ${titles.join(', ')}.`, layout)];
 }
 
 /** After an eviction the node has memory again, so its state doesn't show what happened. */
@@ -147,6 +155,9 @@ const amountColumns: readonly Column<NodeRow>[] = [
   },
   { ...limitColumn, text: (row) => pressureCells(row)?.limitedBy ?? limitColumn.text(row) },
   wide('PODS', ({ pods }) => String(pods)),
+];
+
+const requestColumns: readonly Column<NodeRow>[] = [
   wide('OVER REQUEST', ({ groups }) => String(groups.exceeds_request ?? 0)),
   wide('REQUESTED', ({ requestsBytes }) => mebibytes(requestsBytes)),
   wide('ALLOCATABLE', ({ allocatableBytes }) => mebibytes(allocatableBytes)),

@@ -98,6 +98,65 @@ function WorstHeadroom(row: WorstSignal) {
   );
 }
 
+const memoryColumns: readonly Column<NodeRow>[] = [
+  bytesColumn<NodeRow>('Lowest', ({ history }) => history?.lowestHeadroomBytes ?? null, {
+    width: '100px',
+    isSmallestFirst: true,
+    cell: ({ history }) =>
+      history === null ? (
+        <Unknown />
+      ) : (
+        <Bytes
+          value={history.isUpperBound ? null : history.lowestHeadroomBytes}
+          atMost={history.lowestHeadroomBytes}
+        />
+      ),
+  }),
+  {
+    label: 'At threshold',
+    kind: 'number',
+    width: '115px',
+    value: ({ history }) => history?.daysAtThreshold ?? null,
+    cell: ({ history }) =>
+      history === null ? (
+        <Unknown />
+      ) : (
+        <span title={describeDays(history)}>
+          {history.daysAtThreshold} of {count(history.daysWithData, 'day')}
+        </span>
+      ),
+  },
+  bytesColumn('Outside pods', outsidePodsBytes, { width: '115px' }),
+  {
+    label: 'Over request',
+    kind: 'number',
+    width: '145px',
+    value: ({ complete, groups }) => (complete ? (groups.exceeds_request ?? 0) : null),
+    cell: ({ complete, groups, pods }) => (
+      <>
+        {complete ? (groups.exceeds_request ?? 0) : <Unknown />} of {pods} pods
+      </>
+    ),
+  },
+];
+
+/** In the row of another signal, a bare value would be read as a value of that signal. */
+function withMemoryLabel(column: Column<NodeRow>): Column<NodeRow> {
+  return {
+    ...column,
+    cell: (row) => (
+      <>
+        {column.cell?.(row)}
+        {row.signal !== 'memory.available' && (
+          <div>
+            <small class="minor">memory</small>
+          </div>
+        )}
+      </>
+    ),
+  };
+}
+
 const columns: readonly Column<NodeRow>[] = [
   {
     label: 'Node',
@@ -152,43 +211,5 @@ const columns: readonly Column<NodeRow>[] = [
       ),
   },
   { label: 'Memory', kind: 'long', cell: (row) => <MemoryBar node={row} /> },
-  bytesColumn<NodeRow>('Lowest', ({ history }) => history?.lowestHeadroomBytes ?? null, {
-    width: '100px',
-    isSmallestFirst: true,
-    cell: ({ history }) =>
-      history === null ? (
-        <Unknown />
-      ) : (
-        <Bytes
-          value={history.isUpperBound ? null : history.lowestHeadroomBytes}
-          atMost={history.lowestHeadroomBytes}
-        />
-      ),
-  }),
-  {
-    label: 'At threshold',
-    kind: 'number',
-    width: '115px',
-    value: ({ history }) => history?.daysAtThreshold ?? null,
-    cell: ({ history }) =>
-      history === null ? (
-        <Unknown />
-      ) : (
-        <span title={describeDays(history)}>
-          {history.daysAtThreshold} of {count(history.daysWithData, 'day')}
-        </span>
-      ),
-  },
-  bytesColumn('Outside pods', outsidePodsBytes, { width: '115px' }),
-  {
-    label: 'Over request',
-    kind: 'number',
-    width: '145px',
-    value: ({ complete, groups }) => (complete ? (groups.exceeds_request ?? 0) : null),
-    cell: ({ complete, groups, pods }) => (
-      <>
-        {complete ? (groups.exceeds_request ?? 0) : <Unknown />} of {pods} pods
-      </>
-    ),
-  },
+  ...memoryColumns.map(withMemoryLabel),
 ];

@@ -84,11 +84,12 @@ describe('--context next to a URL', () => {
   });
 });
 
-it.each(['evictions shop/batch', 'backtest'])('%s says if it assumes the signal', async (line) => {
-  const withoutCounter = '--prometheus.selector=cluster="north",eviction_signal=""';
-  expect((await run(line, withoutCounter)).stderr).toContain('Memory is assumed');
-  expect((await run(line, only('north'))).stderr).not.toContain('Memory is assumed');
-});
+it.each(['evictions shop/batch', 'backtest'])(
+  '%s says that it assumes the signal without a counter',
+  async (line) => {
+    expect((await run(line, only('north'))).stderr).toContain('Memory is assumed');
+  },
+);
 
 describe('a selector', () => {
   it.each([

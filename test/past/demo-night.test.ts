@@ -211,3 +211,10 @@ describe('the evictions of the demo', () => {
     backend.close();
   });
 });
+
+it('assumes no signal if the counters show it', async () => {
+  const [pod = ''] = evictedAt.keys();
+  const { signal, caveats } = await json<PastEviction>('evictions', pod);
+  expect(signal).toMatch(/memory/i);
+  expect(caveats.join()).not.toContain('Memory is assumed');
+});

@@ -37,17 +37,19 @@ export async function load(source: Source, context: CommandContext, needs: Needs
   }
   if (hasUnusableFiles) context.markFailed();
   const kubectlFlags = printedFlags(source);
-  if (kubectlFlags.length > 0) requireOneCluster(loaded.snapshot);
+  if (kubectlFlags.length > 0) checkOneCluster(loaded.snapshot, source, context);
   return { ...loaded, snapshot: { ...loaded.snapshot, kubectlFlags } };
 }
 
-/** A printed command would otherwise reach a pod of the same name in the wrong cluster. @throws UsageError */
-function requireOneCluster({ nodes }: Snapshot): void {
+/** A printed command could reach a pod of the same name in the wrong cluster. @throws UsageError */
+function checkOneCluster({ nodes }: Snapshot, source: Source, { note }: CommandContext): void {
   const clusters = clustersIn(nodes).map((name) => name || 'one without a name');
   if (clusters.length < 2) return;
-  throw new UsageError(`the options of kubectl name one cluster, but Prometheus has ${enumerate(clusters)}`, {
-    remedy: 'choose a cluster with --prometheus.selector',
-  });
+  const message = `the options of kubectl name one cluster, but Prometheus has ${enumerate(clusters)}`;
+  // Pod specs need the options, and may be read for one of several clusters.
+  if (source.kind === 'prometheus' && source.config.kubernetesPodSpecs)
+    note(`${message}: check the cluster of each printed command`);
+  else throw new UsageError(message, { remedy: 'choose a cluster with --prometheus.selector' });
 }
 
 const mostProblems = 5;

@@ -77,6 +77,12 @@ describe('--context next to a URL', () => {
     expect(stderr).toContain('--context: only used in printed kubectl commands');
   });
 
+  it('gets a warning for several clusters with pod specs', async () => {
+    const { status, stderr } = await run('nodes --context=prod --kubernetes.pod-specs=true --at=-1m');
+    expect(stderr).toContain('north and south: check the cluster of each printed command');
+    expect(status).toBe(0);
+  });
+
   it('is rejected for an answer about several clusters', async () => {
     const { status, stdout, stderr } = await run('nodes --context=prod');
     expect([status, stdout]).toEqual([2, '']);

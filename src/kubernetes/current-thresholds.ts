@@ -10,13 +10,19 @@ import { maxThresholdsMs } from './live-cluster.ts';
  * Thresholds for a command that may rank many moments. Each kubelet is queried once.
  * @param living the nodes that still exist.
  * @param hasSetting true: a denial is not reported, because the user has already set the threshold.
+ * @param isDenialKnown true: the answer of the API is not repeated.
  */
 export function createCurrentThresholds(
   api: KubernetesApi,
   living: ReadonlySet<string>,
   hasSetting: boolean,
+  isDenialKnown = false,
 ): KubeletThresholdReader {
   const reader = createKubeletThresholdReader(api, maxThresholdsMs);
+  const briefDenial = new KubernetesApiError('access is denied', {
+    status: 403,
+    remedy: 'set --kubelet.memory-threshold',
+  });
   const wanted = new Set<string>();
   let previous: Promise<unknown> = Promise.resolve();
 
@@ -28,7 +34,8 @@ export function createCurrentThresholds(
       new KubernetesApiError('it was skipped, because other kubelets failed or were slow');
     const unread = nodes
       .filter((node) => !values.has(node))
-      .map((node) => [node, failures.get(node) ?? skipped] as const);
+      .map((node) => [node, failures.get(node) ?? skipped] as const)
+      .map(([node, error]) => [node, isDenialKnown && isDenied(error) ? briefDenial : error] as const);
     return { values, failures: new Map(unread.filter(([, error]) => !(hasSetting && isDenied(error)))) };
   }
 

@@ -16,7 +16,7 @@ const uses: Readonly<Record<string, string>> = {
   'get services': 'without it, --prometheus.service needs a port',
   'list jobs': 'without it, ranks are right, but workloads are shown as Jobs instead of CronJobs',
   'list events': 'without it, evictions of deleted pods are missing',
-  'list priorityclasses': 'without it, ranks are right, but unused priority classes are not suggested',
+  'list priorityclasses': 'without it, only the priority classes of existing pods are known',
 };
 
 export interface KubectlOptions {

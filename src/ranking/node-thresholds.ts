@@ -43,7 +43,7 @@ export function thresholdProblems(kubelets: KubeletThresholds, nodes: readonly N
     found.push(
       problem('kubelet_thresholds_unread', {
         subject: 'kubernetes.kubelet-thresholds',
-        message: `the eviction threshold of ${failures.size === 1 ? 'a node' : `${failures.size} nodes`} could not be read from the kubelet: ${firstFew([...failures.keys()])}. The last known one is used, or else --kubelet.memory-threshold. ${failure.message}`,
+        message: `the eviction threshold of ${failures.size === 1 ? 'a node' : `${failures.size} nodes`} could not be read from the kubelet: ${firstFew([...failures.keys()])}. The last known one is used, or else --kubelet.memory-threshold. Cause: ${failure.message}`,
         remedy: failure.remedy ?? 'check that the node is ready, or set --kubelet.memory-threshold',
       }),
     );

@@ -1,7 +1,9 @@
+import type { Config } from '../config/options.ts';
 import type { Backend } from '../inputs/ask-in-parts.ts';
 import { narrow, queryScope } from '../inputs/scope.ts';
 import { createCurrentThresholds } from '../kubernetes/current-thresholds.ts';
 import { withKubectl } from '../kubernetes/kubectl.ts';
+import { type ClassValues, readClassesOfPods } from '../kubernetes/priority-classes.ts';
 import { addressText } from '../kubernetes/services.ts';
 import type { QueryObserver } from '../prometheus/client.ts';
 import { createPrometheusClient } from '../prometheus/http-client.ts';
@@ -16,7 +18,9 @@ export interface SourceBackend extends Backend {
 }
 
 /** A command may open its source several times, and must get the same Service each time. */
-const discoveries = new WeakMap<PrometheusSource, Discovered>();
+const discoveries = new WeakMap<Config, Discovered>();
+/** Listing all pods is slow, so it is not repeated. */
+const podClasses = new WeakMap<Config, ClassValues>();
 
 /**
  * Runs `ask` with a client, and shows how many queries have been answered.
@@ -38,17 +42,27 @@ export function withPrometheus<T>(
     // kubectl may ask for a login after this text.
     show('looking for a Prometheus in the cluster: ');
     return withKubectl({ flags, environment, show: prompt }, async (api, socketPath) => {
-      const known = discoveries.get(source);
+      const known = discoveries.get(config);
       // A login may take longer than the timeout of a query.
       if (known !== undefined) await api('/api/v1/nodes?limit=1');
       const found = known ?? (await discover(api, service, { config, socketPath, presentMs, atMs: clock() }));
-      discoveries.set(source, found);
+      discoveries.set(config, found);
       const { candidate, matchers, nodes, notes } = found;
       for (const note of notes) context.note(note);
-      const thresholds = createCurrentThresholds(api, nodes, !config.kubeletMemoryThreshold.isAssumed);
+      const thresholds = createCurrentThresholds(
+        api,
+        nodes,
+        !config.kubeletMemoryThreshold.isAssumed,
+        source.isFallback,
+      );
       const observer = progressOf(addressText(candidate), show);
       const client = createProxyClient(candidate, config, { socketPath, observer });
-      const clusterAccess = { api, thresholds };
+      const classesOfPods = async (): Promise<ClassValues> => {
+        const values = podClasses.get(config) ?? (await readClassesOfPods(api));
+        podClasses.set(config, values);
+        return values;
+      };
+      const clusterAccess = { api, thresholds, classesOfPods };
       return ask({ client, scope: narrow(scope, matchers), clusterAccess }).finally(client.close);
     });
   });

@@ -1,4 +1,5 @@
 import { readClusterFiles } from '../kubernetes/cluster-objects.ts';
+import { kinds } from '../kubernetes/objects.ts';
 import type { Snapshot } from '../ranking/snapshot.ts';
 import { withPrometheus } from './backend.ts';
 import { areKubeletsDenied, describeFailures, joinObjects, readThroughKubectl } from './kubernetes.ts';
@@ -30,10 +31,13 @@ export async function loadSource(
     case 'live': {
       const objects = await readThroughKubectl(source.flags, context, needs.scope);
       // Prometheus has no labels of nodes to select by.
-      const fallback = needs.scope?.nodeLabels === undefined ? source.prometheus : undefined;
-      if (fallback === undefined || !areKubeletsDenied(objects))
+      const prometheus = needs.scope?.nodeLabels === undefined ? source.prometheus : undefined;
+      if (prometheus === undefined || !areKubeletsDenied(objects))
         return joinObjects(source, objects, context.clock());
-      for (const failure of describeFailures(objects.unusable)) context.note(failure);
+      // The fallback reads the classes again, and reports that failure itself.
+      const unusable = objects.unusable.filter(({ file }) => file !== kinds.priorityClasses.path);
+      for (const failure of describeFailures(unusable)) context.note(failure);
+      const fallback: PrometheusSource = { ...prometheus, isFallback: true };
       return { ...(await loadSource(fallback, context, needs)), fallback };
     }
     case 'files': {

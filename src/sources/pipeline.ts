@@ -6,7 +6,7 @@ import {
   type KubeletThresholdReader,
   type KubeletThresholds,
 } from '../kubernetes/kubelet-thresholds.ts';
-import { createPriorityClassReader } from '../kubernetes/priority-classes.ts';
+import { type ClassValues, createPriorityClassReader } from '../kubernetes/priority-classes.ts';
 import type { PrometheusClient } from '../prometheus/client.ts';
 import { snapshotSettings } from '../ranking/build-snapshot.ts';
 import { createPodsWindow } from '../window/hourly-window.ts';
@@ -26,6 +26,7 @@ export interface Pipeline {
 export interface ClusterAccess {
   readonly api: KubernetesApi;
   readonly thresholds: KubeletThresholdReader;
+  readonly classesOfPods: () => Promise<ClassValues>;
 }
 
 /** @param window where peaks are kept; undefined = neither peaks nor recommended requests are needed. */
@@ -47,6 +48,7 @@ export function createPipeline(
   const readPriorityClasses = createPriorityClassReader(
     access?.api ?? (config.kubernetesPriorityClasses ? api : undefined),
     config.priorityClasses,
+    access?.classesOfPods,
   );
   const reader =
     access?.thresholds ??

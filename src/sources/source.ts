@@ -16,6 +16,8 @@ export interface PrometheusSource {
   readonly service?: NamedService | 'auto';
   /** The options of kubectl, for the Service and for pod specs. */
   readonly kubectlFlags?: readonly string[];
+  /** Read because the kubelets are denied, which the user has been told. */
+  readonly isFallback?: boolean;
 }
 
 /** Where a snapshot comes from. */

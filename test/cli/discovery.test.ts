@@ -151,7 +151,14 @@ async function startCluster(
     nodes: { kind: 'NodeList', items: [{ metadata: { name: 'n1' } }] },
     pods: {
       kind: 'PodList',
-      items: [{ metadata: pod, spec: { nodeName: 'n1', containers: [] }, status }, ...ended],
+      items: [
+        {
+          metadata: pod,
+          spec: { nodeName: 'n1', containers: [], priorityClassName: 'high', priority: 1234 },
+          status,
+        },
+        ...ended,
+      ],
     },
     events: { kind: 'EventList', items: events },
     priorityclasses: { kind: 'PriorityClassList', items: [{ metadata: { name: 'high' }, value: 1234 }] },
@@ -222,6 +229,31 @@ describe('with nothing but a kubeconfig', () => {
     expect(stdout).not.toContain('snapshot');
     expect(status).toBe(0);
     expect(requests.filter(({ path }) => path?.startsWith('/api/v1/services'))).toHaveLength(1);
+  });
+
+  it.each([[[]], [['--prometheus.service=auto']]])(
+    'node %j takes denied classes from pods, and shows each denial once',
+    async (flags) => {
+      const { run } = await startCluster([stores.stack], { denied: /nodes\/n1\/proxy|priorityclasses/ });
+      const { stdout, stderr } = await run('node', 'n1', ...flags);
+      expect(stdout).toMatch(/shop\/db-0 +1234 /);
+      expect(stderr.match(/(?<=403 to ")[^"]+/g)?.sort()).toEqual([
+        'get nodes/proxy',
+        'list priorityclasses',
+      ]);
+      expect(stderr).not.toMatch(/ranks are right|priority 0/);
+    },
+  );
+
+  it('does not guess a denied class whose pods have different values', async () => {
+    const spec = { containers: [], priorityClassName: 'high', priority: 5 };
+    const ended = [
+      { metadata: { namespace: 'shop', name: 'old', uid: 'old' }, spec, status: { phase: 'Failed' } },
+    ];
+    const { run } = await startCluster([stores.stack], { denied: /priorityclasses/, ended });
+    expect((await run('nodes', '--prometheus.service=auto')).stderr).toContain(
+      'PriorityClass high is unknown',
+    );
   });
 
   it('searches the history for an eviction that pods and events do not show', async () => {

@@ -41,7 +41,7 @@ describe('a cluster with problems', () => {
     });
     const { stdout, stderr } = await session.run('--kubeconfig', kubeconfig);
     expect(stdout).toContain('mixed/log-shipper');
-    expect(stderr).toContain('ranks are right');
+    expect(stderr).toContain('only the priority classes of existing pods are known');
   });
 
   it('is shown without its priority classes if no pod runs there', async () => {

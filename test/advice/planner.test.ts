@@ -113,7 +113,12 @@ function evictionOf(pod: Pod, minute = 0): Eviction {
 }
 
 /** System services grow for a minute after the eviction, and then shrink again. */
-function remediesOf(found: FoundPod, snapshot: Snapshot, grownBytes: number) {
+function pastPlanOf(
+  found: FoundPod,
+  snapshot: Snapshot,
+  grownBytes: number,
+  later: readonly Eviction[] = [],
+) {
   const series = (...values: number[]) => [{ labels: {}, timesMs: [0, minuteMs, 2 * minuteMs], values }];
   const hour = {
     ...{
@@ -126,9 +131,11 @@ function remediesOf(found: FoundPod, snapshot: Snapshot, grownBytes: number) {
     ...{ node: series(0, grownBytes, 0), allPods: series(0, 0, 0) },
   };
   const eviction = evictionOf(found.ranked.pod);
-  const incident = { ...incidentPeriod(eviction, [eviction], hour.endMs), hours: [hour] };
-  return planPastRemedies(found, { snapshot, incident, wasGrowing: false }).remedies;
+  const incident = { ...incidentPeriod(eviction, [eviction, ...later], hour.endMs), hours: [hour] };
+  return planPastRemedies(found, { snapshot, incident, wasGrowing: false });
 }
+
+const remediesOf = (...given: Parameters<typeof pastPlanOf>) => pastPlanOf(...given).remedies;
 
 /** `check` yields once for each remedy that it has checked. */
 function forClusters(
@@ -298,4 +305,27 @@ test('an incident lasts until its node has evicted nothing for 30 minutes', () =
   expect(period).toMatchObject({ isOver: true, evictions: all.slice(0, 3) });
   expect(hoursOf(period)).toEqual([81 * minuteMs, 21 * minuteMs]);
   expect(incidentPeriod(first, all, 60.5 * minuteMs)).toMatchObject({ isOver: false, endMs: 60 * minuteMs });
+});
+
+describe('the memory that would have prevented an eviction', () => {
+  const podUsing = (name: string, bytes: number): Pod =>
+    podOf({ name, node: 'n1', usageBytes: bytes, rssBytes: bytes, requestBytes: mi(10) });
+  const next = podUsing('web', mi(100));
+  const snapshot = clusterOf([podUsing('api', mi(300)), next], false, 'auto');
+  const found = [...everyPod(snapshot)][0] as FoundPod;
+
+  test('is stated if a sample shows the shortage', () => {
+    const { remedies, replay } = pastPlanOf(found, snapshot, headroomBytes + mi(20));
+    expect(remedies.at(-1)).toMatch(/^20Mi /);
+    expect(replay.join()).not.toContain('No sample');
+  });
+
+  test.each([
+    ['is unknown after a spike between scrapes', [], 'How much more memory was needed is unknown.'],
+    ['is a bound if another eviction followed', [evictionOf(next, 1)], 'at least 300Mi more memory'],
+  ])('%s', (_name, later, expected) => {
+    const { remedies, replay } = pastPlanOf(found, snapshot, 0, later);
+    expect(remedies.join()).not.toMatch(/(more|less) memory/);
+    expect(replay.join()).toContain(expected);
+  });
 });

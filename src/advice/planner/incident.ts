@@ -54,13 +54,8 @@ export function hoursOf({ startMs, endMs }: IncidentPeriod): readonly number[] {
   return Array.from({ length: Math.ceil((endMs - startMs) / hourMs) }, (_, i) => endMs - i * hourMs);
 }
 
-/** @param node at the start of the incident. */
-export function shortagesOf(incident: Incident, node: RankedNode): readonly Shortage[] {
-  return [provenShortage(incident, node), ...sampledShortages(incident, node)];
-}
-
 /** Scrapes miss short peaks. But the last eviction proves that the earlier ones had not freed enough. */
-function provenShortage({ evictions }: Incident, { pods, headroom }: RankedNode): Shortage {
+export function provenShortage({ evictions }: Incident, { pods, headroom }: RankedNode): Shortage {
   const times = new Map(evictions.map((one) => [nameOf(one), one.beforeMs]));
   const timeOf = ({ pod }: RankedPod): number => times.get(nameOf(pod)) ?? 0;
   const freedBytes = pods
@@ -71,8 +66,11 @@ function provenShortage({ evictions }: Incident, { pods, headroom }: RankedNode)
   return { extraPodUsageBytes: (nearestThreshold(headroom)?.bytes ?? 0) + freedBytes + 1 };
 }
 
-/** One for each minute. An evicted pod keeps its highest usage, and its replacement never starts. */
-function sampledShortages(
+/**
+ * One for each minute. An evicted pod keeps its highest usage, and its replacement never starts.
+ * @param node at the start of the incident.
+ */
+export function sampledShortages(
   { startMs, endMs, hours, evictions }: Incident,
   node: RankedNode,
 ): readonly Shortage[] {

@@ -7,7 +7,7 @@ import { fits } from '../counterfactuals.ts';
 import { coveringRequest, highestUsage, workloadOfPod } from '../covering-request.ts';
 import { notableBytes } from '../node-memory.ts';
 import { requestText, sentences } from '../wording.ts';
-import { type Incident, shortagesOf } from './incident.ts';
+import { type Incident, provenShortage, sampledShortages } from './incident.ts';
 import { type Change, proposeChanges } from './proposals.ts';
 import {
   evictedBy,
@@ -33,6 +33,8 @@ interface Circumstances {
   readonly wasGrowing: boolean;
 }
 
+const lastScrape: Shortage = { extraPodUsageBytes: 0 };
+
 export function planPastRemedies(
   found: FoundPod,
   { snapshot, incident, wasGrowing }: Circumstances,
@@ -50,7 +52,10 @@ export function planPastRemedies(
       'A running container. Pods without memory stats are evicted first, whatever their priority.';
     return { remedies: [remedy], replay: [] };
   }
-  const shortages = [first, ...shortagesOf(incident, node)];
+  const measured = [lastScrape, ...sampledShortages(incident, node)];
+  const shortages = [first, provenShortage(incident, node), ...measured];
+  const missingBytes = missingMemory(found, shortages);
+  const isMeasured = missingMemory(found, measured) === missingBytes;
   const workload = workloadOfPod(ranked, snapshot);
   const usageBytes = Math.max(highestUsage(ranked), ...shortages.map(({ usage }) => usage?.get(ranked) ?? 0));
   const isCovered = usageBytes <= (ranked.pod.requestBytes ?? Number.POSITIVE_INFINITY);
@@ -66,7 +71,7 @@ export function planPastRemedies(
   return {
     remedies: sentences(
       helpful && changeText(found, helpful.change, helpful.trial),
-      lessSystemUsage(found, shortages) ?? lessPodUsage(found, shortages),
+      isMeasured && (lessSystemUsage(found, shortages) ?? moreMemoryText(missingBytes)),
     ),
     replay: sentences(
       isLeaking &&
@@ -77,6 +82,7 @@ export function planPastRemedies(
       helpful?.change.requestBytes !== undefined &&
         'The request covers only the usage on this node up to this incident. evictrank review covers all replicas until today, so it may name another one.',
       wasGrowing && 'The pod itself was growing. The replay assumes that it would have grown no further.',
+      !isMeasured && assumedShortageText(missingBytes),
       `Replayed until ${until} UTC, with up to ${readableBytes(Math.max(...shortages.map(growthOf)))} more memory in use than at the last scrape.`,
       !incident.isOver && 'The incident may have continued after that.',
     ),
@@ -121,9 +127,23 @@ function lessSystemUsage(found: FoundPod, shortages: readonly Shortage[]): strin
   return `${requestText(bytes)} less memory used by system services. They used up to ${readableBytes(mostBytes)}, with ${readableBytes(Math.max(0, reservedBytes))} reserved (systemReserved and kubeReserved of the kubelet).`;
 }
 
-function lessPodUsage(found: FoundPod, shortages: readonly Shortage[]): string | undefined {
-  const bytes = leastRelief(found, shortages, 'extraPodUsageBytes', found.node.node.capacityBytes ?? 0);
+function missingMemory(found: FoundPod, shortages: readonly Shortage[]): number | undefined {
+  if (!evictedBy(found.node, shortages).has(found.ranked)) return 0;
+  return leastRelief(found, shortages, 'extraPodUsageBytes', found.node.node.capacityBytes ?? 0);
+}
+
+function moreMemoryText(bytes: number | undefined): string | undefined {
   return bytes === undefined ? undefined : `${requestText(bytes)} more memory for pods on the node.`;
+}
+
+/** @param missingBytes rounded up to whole MiB. */
+function assumedShortageText(missingBytes = 0): string {
+  const leastBytes = missingBytes - mebibyte;
+  const amount =
+    leastBytes > 0
+      ? `Later evictions show that at least ${requestText(leastBytes)} more memory was needed.`
+      : 'How much more memory was needed is unknown.';
+  return `No sample shows the full shortage, so the replay assumes the smallest one that explains the evictions. ${amount}`;
 }
 
 /** By how much every shortage must be smaller to keep the pod, in whole MiB; undefined if `mostBytes` is not enough. */

@@ -46,7 +46,7 @@ export function reviewPatches(
   const exposed = new Set(plan.evictedInstead);
   const isRaised = changed.some(({ review }) => (review.effect?.changeBytes ?? 0) > 0);
   return patchFile(
-    sentences(totalsOf(changed), isRaised && resizeText, ...trialNotes(plan), ...head),
+    sentences(...totalsOf(changed), isRaised && resizeText, ...trialNotes(plan), ...head),
     changed.map((one) => ({ notes: [...notesOf(one), ...exposureNotes(one, exposed)], patch: one.patch })),
   );
 }
@@ -96,9 +96,20 @@ function namesOf(patches: readonly ReviewPatch[]): string {
   return enumerate(patches.map(({ review }) => nameOf(review)));
 }
 
-function totalsOf(changed: readonly ReviewPatch[]): string {
-  const { freed, added } = sumsOf(changed.map(({ changeBytes }) => changeBytes));
-  return `${count(changed.length, 'workload')}: together this frees ${freed} of requests and adds ${added}.`;
+function totalsOf(changed: readonly ReviewPatch[]): readonly string[] {
+  const totalOf = (some: readonly ReviewPatch[], subject: string): string | false => {
+    const { freed, added } = sumsOf(some.map(({ changeBytes }) => changeBytes));
+    return (
+      some.length > 0 &&
+      `${count(some.length, 'workload')}${subject} frees ${freed} of requests and adds ${added}.`
+    );
+  };
+  const patched = changed.filter(({ patch }) => patch !== undefined);
+  const manual = changed.filter(({ patch }) => patch === undefined);
+  return sentences(
+    totalOf(patched, ': together this'),
+    totalOf(manual, ' without a patch: the change by hand'),
+  );
 }
 
 function notesOf({ review, requestBytes, newRequestBytes, own, injected }: ReviewPatch): readonly string[] {

@@ -77,6 +77,16 @@ describe('patches', () => {
     );
   });
 
+  test('have a total without the workloads that must be changed by hand', () => {
+    const review = reviewOf(pod, app(400));
+    const bare = reviewOf({ ...pod, requestBytes: mi(15), workload: { kind: 'Pod', name: 'api' } }, app(15));
+    const text = reviewPatches({ ...review, workloads: [...review.workloads, ...bare.workloads] });
+    expect(text.split('\n').slice(0, 2)).toEqual([
+      '# 1 workload: together this frees 285 MiB of requests and adds 0 B.',
+      '# 1 workload without a patch: the change by hand frees 0 B of requests and adds 100 MiB.',
+    ]);
+  });
+
   test.each(['Job', 'Pod'])('only list the recommendation for a %s', (kind) => {
     const text = reviewPatches(reviewOf({ ...pod, workload: { kind, name: 'api' } }, app(400)));
     expect(text).toMatch(new RegExp(`a ${kind} can't be changed`));

@@ -55,6 +55,21 @@ describe('a cluster with problems', () => {
     expect(status).toBe(0);
   });
 
+  it.each([
+    [/./, 'failed', '2 problems'],
+    [/nodes/, 'ok', '1 problem'],
+  ])('has its other permissions checked if %s is denied', async (denied, state, total) => {
+    const { kubeconfig } = await startRecordedApi(session, (response, request, count) => {
+      if (denied.test(request.path ?? '')) sendJson(response, {}, 403);
+      else answerRecorded(response, request, count);
+    });
+    const { stdout } = await session.run('check', '--kubeconfig', kubeconfig);
+    for (const list of ['pods', 'priorityclasses'])
+      expect(stdout).toMatch(new RegExp(`list ${list} +\\d+ +${state}\n`));
+    expect(stdout.match(/get nodes\/proxy +\? +unchecked\n/g)).toHaveLength(2);
+    expect(stdout).toContain(`${total} to fix.`);
+  });
+
   it('can be behind a server address with a path', async () => {
     const path = '/k8s/clusters/c-1';
     const { kubeconfig } = await startRecordedApi(

@@ -13,8 +13,9 @@ import { sourceContext } from '../load-source.ts';
 import type { Finding } from './findings.ts';
 import { type CheckReport, type InputReport, problemFinding } from './report.ts';
 
-export type InputRow = Pick<InputReport, 'source' | 'series' | 'coverage' | 'outcome' | 'isRequired'> & {
+export type InputRow = Pick<InputReport, 'source' | 'series' | 'coverage' | 'isRequired'> & {
   readonly id: string;
+  readonly outcome: InputReport['outcome'] | 'unchecked';
 };
 export type SourceReport = Pick<CheckReport, 'runningPods' | 'nodes' | 'findings'> &
   Partial<Pick<CheckReport, 'collector' | 'settings'>> & { readonly inputs: readonly InputRow[] };
@@ -25,16 +26,20 @@ export async function checkCluster(
   threshold: MemoryThreshold,
   context: CommandContext,
 ): Promise<SourceReport> {
-  const [objects, extras] = await withLiveApi(
-    flags,
-    sourceContext(context),
-    async (api) =>
-      [
-        await readLiveCluster(api),
-        await readFromApi(api, { jobs: [kinds.jobs.path], events: [evictionEventsPath] }),
-      ] as const,
-  );
-  const { nodes, pods, priorityClasses, summaries, kubelets } = objects;
+  const [objects, extras] = await withLiveApi(flags, sourceContext(context), async (api) => {
+    const live = await readLiveCluster(api);
+    // Without nodes, these lists have not been tried.
+    const skipped = live.nodes.length === 0 && {
+      pods: [kinds.pods.path],
+      priorityClasses: [kinds.priorityClasses.path],
+    };
+    return [
+      live,
+      await readFromApi(api, { ...skipped, jobs: [kinds.jobs.path], events: [evictionEventsPath] }),
+    ] as const;
+  });
+  const { nodes, summaries, kubelets } = objects;
+  const { pods, priorityClasses } = nodes.length === 0 ? extras : objects;
   const { cluster } = buildKubernetesCluster(objects, {
     priorityClasses: new Map(),
     evaluatedAtMs: context.clock(),
@@ -46,13 +51,16 @@ export async function checkCluster(
   const unusable = [...objects.unusable, ...extras.unusable];
   const hasFailed = (permission: string): boolean =>
     unusable.some(({ file }) => permissionFor(file) === permission);
-  const row = (id: string, permission: string, series: number, isOfNodes = false): InputRow => ({
+  const row = (id: string, permission: string, series: number): InputRow => ({
     ...{ id, source: permission, series, isRequired: true },
     outcome: series > 0 ? 'ok' : hasFailed(permission) ? 'failed' : 'empty',
-    coverage:
-      isOfNodes && nodes.length > 0
-        ? { of: 'nodes', covered: series, total: nodes.length, isExpectedFull: true }
-        : undefined,
+    coverage: undefined,
+  });
+  const kubeletRow = (id: string, series: number): InputRow => ({
+    ...row(id, 'get nodes/proxy', series),
+    ...(nodes.length === 0
+      ? { outcome: 'unchecked' }
+      : { coverage: { of: 'nodes', covered: series, total: nodes.length, isExpectedFull: true } }),
   });
   /** A healthy cluster may have none of these objects. */
   const optionalRow = (id: string, permission: string, series: number): InputRow => ({
@@ -70,8 +78,8 @@ export async function checkCluster(
       row('priority classes', 'list priorityclasses', priorityClasses.length),
       optionalRow('jobs', 'list jobs', extras.jobs.length),
       optionalRow('eviction events', 'list events', extras.events.length),
-      row('memory usage', 'get nodes/proxy', summaries.length, true),
-      row('thresholds', 'get nodes/proxy', summaries.length - kubelets.failures.size, true),
+      kubeletRow('memory usage', summaries.length),
+      kubeletRow('thresholds', summaries.length - kubelets.failures.size),
     ],
     findings: [
       ...describeFailures([...unusable, ...thresholds].filter(isNeeded)).map(

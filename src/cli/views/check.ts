@@ -8,7 +8,12 @@ import type { Layout } from '../terminal/terminal.ts';
 const columns: readonly Column<InputRow>[] = [
   { title: 'INPUT', text: ({ id }) => id },
   { title: 'SOURCE', text: ({ source }) => source ?? '-' },
-  { title: 'FOUND', align: 'right', dropOrder: 1, text: ({ series }) => String(series) },
+  {
+    title: 'FOUND',
+    align: 'right',
+    dropOrder: 1,
+    text: ({ series, outcome }) => (outcome === 'unchecked' ? '?' : String(series)),
+  },
   {
     title: 'COVERAGE',
     align: 'right',

@@ -32,6 +32,15 @@ describe('a cluster with problems', () => {
     expect(stdout).toMatch(/^mixed +unknown +\? /m);
     expect(stderr).toMatch(/^evictrank: mixed: .*connection refused\n$/);
     expect(status).toBe(0);
+    const lines = (await session.run('nodes', '-o', 'wide', '--kubeconfig', kubeconfig)).stdout.split('\n');
+    const end = /^.*OVER REQUEST/m.exec(lines.join('\n'))?.[0].length;
+    const cellOf = (node: string) =>
+      lines
+        .find((line) => line.startsWith(`${node} `))
+        ?.slice(0, end)
+        .at(-1);
+    expect(cellOf('mixed')).toBe('?');
+    expect(cellOf('page-cache')).toMatch(/\d/);
   });
 
   it('is ranked without its priority classes, with a note after the answer', async () => {

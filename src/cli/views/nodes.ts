@@ -158,10 +158,15 @@ const amountColumns: readonly Column<NodeRow>[] = [
 ];
 
 const requestColumns: readonly Column<NodeRow>[] = [
-  wide('OVER REQUEST', ({ groups }) => String(groups.exceeds_request ?? 0)),
+  wide('OVER REQUEST', overRequestText),
   wide('REQUESTED', ({ requestsBytes }) => mebibytes(requestsBytes)),
   wide('ALLOCATABLE', ({ allocatableBytes }) => mebibytes(allocatableBytes)),
 ];
+
+/** The pods of an unranked node have no group. */
+function overRequestText({ pods, groups }: NodeRow): string {
+  return pods > 0 && Object.keys(groups).length === 0 ? '?' : String(groups.exceeds_request ?? 0);
+}
 
 function memoryHeadroomText({ headroomBytes: bytes, headroomIsUpperBound: isMost }: NodeRow): string {
   return formatBounds(isMost ? undefined : (bytes ?? undefined), bytes ?? undefined, formatMebibytes) ?? '?';

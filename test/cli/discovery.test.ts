@@ -187,7 +187,7 @@ describe('with nothing but a kubeconfig', () => {
     [['node', 'n1', '--at=-30s'], /threshold 321 MiB[\s\S]*shop\/db-0 +1234 .* 300Mi/],
     [['node', '--basis=peak'], /shop\/db-0 +1234 .* 300Mi/],
     [['pods', '--peaks'], /PEAK[\s\S]*shop\/db-0/],
-    [['backtest', '--since=1h'], /^0 of 0 pods/],
+    [['backtest', '--since=1h'], /^0 of 0 pods[^.]+\.[^.]+them\.\n\n/],
     [['evictions', '--since=1h', '-o', 'json'], /"evictions": ?\[\]/],
     [['check', '--prometheus.service=auto'], /^1 running pod on 1 node(?![\s\S]*--priority-classes)/],
   ])('%j answers for this cluster, with GET only', async (words, expected) => {

@@ -1,6 +1,6 @@
 import type { Command } from 'commander';
 import { unattributedTitle } from '../../advice/history-wording.ts';
-import { count } from '../../advice/wording.ts';
+import { count, sentences } from '../../advice/wording.ts';
 import { type BacktestRow, backtest } from '../../alerts/backtest.ts';
 import { type FiredAlert, replayedAlertName } from '../../alerts/replay.ts';
 import { sinceOf } from '../../answers/past.ts';
@@ -43,12 +43,13 @@ export function define(command: Command, context: CommandContext): void {
     });
     const { evictions: rows, rankedFirst, warnedOf, medianLeadSeconds: median, alerts, falseAlerts } = result;
     const byNode = groupBy(falseAlerts, ({ cluster, node }) => joinKey(cluster, node));
-    const summary = [
+    const summary = sentences(
       `${rankedFirst} of ${count(rows.length, 'pod')} evicted for lack of memory had rank 1 just before.`,
       `The alert ${replayedAlertName} would have fired before ${warnedOf} of them${median === undefined ? '' : `, a median of ${minutesText(median)} earlier`}.`,
-      `${falseAlerts.length} of ${count(alerts, 'alert')} would have been false: no eviction followed within an hour.`,
-      ...(result.unattributed.length === 0 ? [] : [`${unattributedTitle(result.unattributed)}.`]),
-    ];
+      alerts > 0 &&
+        `${falseAlerts.length} of ${count(alerts, 'alert')} would have been false: no eviction followed within an hour.`,
+      result.unattributed.length > 0 && `${unattributedTitle(result.unattributed)}.`,
+    );
     result.caveats.forEach(note);
     sizing.caveats?.forEach(note);
     print(terminal, given.output, {

@@ -31,6 +31,11 @@ export interface FileErrorDetails {
   readonly remedy?: string | undefined;
 }
 
+/** How messages name a file. */
+export function fileTitle(file: string): string {
+  return file === '-' ? 'standard input' : file;
+}
+
 /** A file that cannot be read or parsed. Never quotes the content, which may be secret. */
 export class FileError extends EvictrankError {
   override readonly name = 'FileError';
@@ -39,7 +44,7 @@ export class FileError extends EvictrankError {
   readonly line: number | undefined;
 
   constructor(problem: string, { file, line, remedy }: FileErrorDetails = {}) {
-    const subject = file === '-' ? 'standard input' : file;
+    const subject = file && fileTitle(file);
     super(subject === undefined ? problem : `${subject}: ${problem}`, remedy === undefined ? {} : { remedy });
     this.problem = problem;
     this.line = line;

@@ -1,7 +1,7 @@
 /** Reads the workloads in manifests that have not been applied yet. */
 
 import { z } from 'zod';
-import { FileError } from '../foundation/file-limits.ts';
+import { FileError, fileTitle } from '../foundation/file-limits.ts';
 import { objectsOf, parseDocuments } from '../foundation/parse-documents.ts';
 import { DocumentError, parseObject } from './documents.ts';
 import { resourceMistake } from './manifest-resources.ts';
@@ -119,7 +119,7 @@ export function joinManifests(paths: readonly string[], parts: readonly Manifest
     byName.set(`${one.namespace}/${one.kind}/${name}`, { ...one, name });
   }
   const workloads = [...byName.values()];
-  const subject = paths.map((path) => (path === '-' ? 'standard input' : path)).join(', ');
+  const subject = paths.map(fileTitle).join(', ');
   if (workloads.length + all.unchecked.length === 0) {
     throw new DocumentError(`${subject}: has none of the kinds ${workloadKinds.join(', ')}`);
   }

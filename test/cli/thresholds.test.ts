@@ -1,4 +1,5 @@
-import { afterAll, describe, expect, test } from 'vitest';
+import { afterAll, describe, expect, test, vi } from 'vitest';
+import * as files from '../../src/foundation/files.ts';
 import { startSession } from './session.ts';
 
 const session = startSession();
@@ -80,4 +81,10 @@ describe('the table of thresholds', () => {
       stderr: 'evictrank: /nowhere: cannot be read (no such file)\n',
     });
   });
+});
+
+test('a warning names standard input', async () => {
+  vi.spyOn(files, 'readText').mockResolvedValueOnce(`${kind}evictionHard: { memory.available: 1Gi }`);
+  const { stderr } = await session.run('thresholds', '-');
+  expect(stderr).toMatch(/^evictrank: standard input: evictionHard is set/);
 });

@@ -3,7 +3,7 @@ import { asUsage, bytesOf } from '../../advice/scenario.ts';
 import { sentences } from '../../advice/wording.ts';
 import { softThresholdWarnings, type ThresholdFacts, thresholdFacts } from '../../answers/thresholds.ts';
 import { UsageError } from '../../foundation/errors.ts';
-import { FileError, inFile } from '../../foundation/file-limits.ts';
+import { FileError, fileTitle, inFile } from '../../foundation/file-limits.ts';
 import { readText } from '../../foundation/files.ts';
 import { type FoundSettings, findKubeletSettings } from '../../kubelet/find-settings.ts';
 import { kubeletConfigOf } from '../../kubelet/kubelet-config.ts';
@@ -41,7 +41,8 @@ export function define(command: Command, context: CommandContext): void {
     const answers = (await readSettings(file)).map((found) => answerOf(found, rules, capacities));
     const [first, ...others] = answers;
     for (const { foundIn, warnings } of answers) {
-      for (const warning of warnings) context.note(`${others.length > 0 ? foundIn : file}: ${warning}`);
+      for (const warning of warnings)
+        context.note(`${others.length > 0 ? foundIn : fileTitle(file)}: ${warning}`);
     }
     const headOf = ({ foundIn }: ThresholdsAnswer): string =>
       others.length === 0 && /^kubeletconfig(?:uration)?$/i.test(foundIn) ? '' : `Found in ${foundIn}:\n`;

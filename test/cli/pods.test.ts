@@ -87,7 +87,7 @@ test.each(['pod', 'pods'])('%s jobs/NAME explains a pod in a namespace called jo
 });
 
 test.each([
-  [['-l', 'app=a', ...history], 1, /a snapshot has no labels.*--workload/s],
+  [['-l', 'app=a', ...history], 1, /this snapshot has no labels.*--workload/s],
   [['-l', 'a=b,', ...files], 2, /not a label requirement/],
   [['--sort-by', 'cpu', ...files], 2, /Allowed choices are distance/],
   [['--sort-by', 'peak', ...files], 1, /peaks are unknown.*--prometheus.url/s],
@@ -104,4 +104,14 @@ test.each([
 
 test('a percentage is not rounded to never, always or at the request', () => {
   expect([0, 0.001, 0.999, 1, 1.001, 3.05].map(percentText).join(' ')).toBe('0% <1% >99% 100% >100% 305%');
+});
+
+test('selects by the labels in a snapshot, unless it is redacted', async () => {
+  const file = session.file('labels.json', '');
+  const choice = ['-l', 'app=redis-cache', '--snapshot', file];
+  await session.run('snapshot', file, ...files);
+  expect(await names('pods', ...choice)).toEqual(['redis-cache']);
+  expect((await session.run('protect', ...choice)).stdout).toMatch(/\b1\s+chosen\s+pod\b/);
+  await session.run('snapshot', file, '--redact', ...files);
+  expect((await session.run('pods', ...choice)).stderr).toContain('this snapshot has no labels');
 });

@@ -88,11 +88,14 @@ free by moving to other nodes. The simulator checks the result.`,
 
 /** A running cluster and files have containers and labels, but not the CPU of nodes. */
 async function loadFacts(source: Source, context: CommandContext) {
-  if (!isOfNow(source)) return { ...(await loadReview(source, context)), labelsOf: undefined };
+  if (!isOfNow(source)) {
+    const { snapshot, facts } = await loadReview(source, context);
+    return { snapshot, facts, labelsOf: objectLabels({ snapshot, kubernetes: undefined }) };
+  }
   const { snapshot, kubernetes, fallback } = await load(source, context);
   if (fallback !== undefined) return { ...(await loadReview(fallback, context)), labelsOf: undefined };
   const resources = [...(kubernetes?.resources.values() ?? [])].flat();
   const specs = new Map(resources.map((one) => [one.pod, measuredSpec(one)]));
   const facts: ReviewFacts = { ...noFacts, specOf: (pod) => specs.get(pod) };
-  return { snapshot, facts, labelsOf: objectLabels({ kubernetes }) };
+  return { snapshot, facts, labelsOf: objectLabels({ snapshot, kubernetes }) };
 }

@@ -15,6 +15,7 @@ import { sourceContext } from './load-source.ts';
 import { withBackend } from './prometheus-source.ts';
 import { noSummary } from './source-options.ts';
 import type { Answer } from './terminal/output.ts';
+import { noteUnusedHistory } from './unused-history.ts';
 import { endingFormats, endingListFormats } from './views/endings.ts';
 
 /** Endings in pods and events that are not evictions, newest first. */
@@ -56,7 +57,10 @@ export async function evictionsFromObjects(
     return endingListFormats(recent, [...gaps, limit]);
   }
   const found = recent.find(isEviction);
-  if (found !== undefined) return endingFormats(found);
+  if (found !== undefined) {
+    noteUnusedHistory(source, 'see the node before the eviction', context);
+    return endingFormats(found);
+  }
   const [newest, ...earlier] = recent;
   if (newest !== undefined) return (await evictionInstead?.([newest, ...earlier])) ?? endingFormats(newest);
   throw new NotFoundError(`no eviction of ${namespace ? `${namespace}/` : ''}${name} found in this period`, {

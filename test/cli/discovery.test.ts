@@ -281,6 +281,22 @@ describe('with nothing but a kubeconfig', () => {
     expect((await run('evictions', '--since=1h', ...words)).stdout).toMatch(expected);
   });
 
+  it.each([
+    [[], true],
+    [['--prometheus.service=auto'], false],
+    [['--prometheus.service=none'], false],
+  ])('evictions NAME %j suggests the history: %s', async (flags, expected) => {
+    const { run } = await startCluster([stores.stack], { events: [evicted] });
+    const { stderr } = await run('evictions', 'shop/fresh-0', '--since=1h', ...flags);
+    expect(stderr.includes('add --prometheus.service=auto')).toBe(expected);
+  });
+
+  it('protect suggests the history', async () => {
+    const { kubeconfig } = await startRecordedApi(session);
+    const { stderr } = await session.run('protect', '-n', 'mixed', '--kubeconfig', kubeconfig);
+    expect(stderr).toContain('add --prometheus.service=auto to plan with peaks');
+  });
+
   const oomKilled = {
     metadata: { namespace: 'shop', name: 'cache-0', uid: 'new' },
     spec: { nodeName: 'n1', containers: [{ name: 'db' }] },

@@ -216,8 +216,12 @@ describe('a running cluster', () => {
     const live = await session.run(...words, '--kubeconfig', kubeconfig);
     expect(live.status, live.stderr).toBe(0);
     const saved = await session.run(...words, '--snapshot', file);
-    // A snapshot does not know the kubeconfig.
-    expect(saved).toEqual({ ...live, stdout: live.stdout.replaceAll(` --kubeconfig=${kubeconfig}`, '') });
+    // A snapshot does not know the kubeconfig, and has no Prometheus to suggest.
+    expect(saved).toEqual({
+      ...live,
+      stderr: live.stderr.replace(/^.* to plan with peaks\n/m, ''),
+      stdout: live.stdout.replaceAll(` --kubeconfig=${kubeconfig}`, ''),
+    });
   });
 
   it('has notes only on the nodes that are shown', async () => {

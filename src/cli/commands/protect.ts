@@ -19,6 +19,7 @@ import { addSelection, type Selection } from '../selection.ts';
 import { addSourceOptions, chooseSource, type SourceOptions } from '../source-options.ts';
 import { withClusterHead } from '../terminal/cluster-head.ts';
 import { dataFormats, findingFormats, type OutputOptions, outputOption, print } from '../terminal/output.ts';
+import { noteUnusedHistory } from '../unused-history.ts';
 import { changeColumns, patchesText, protectionNotes } from '../views/protect.ts';
 import { chosenWorkload, requireWorkload, workloadHelp } from '../workload-choice.ts';
 
@@ -94,6 +95,7 @@ async function loadFacts(source: Source, context: CommandContext) {
   }
   const { snapshot, kubernetes, fallback } = await load(source, context);
   if (fallback !== undefined) return { ...(await loadReview(fallback, context)), labelsOf: undefined };
+  noteUnusedHistory(source, 'plan with peaks', context);
   const resources = [...(kubernetes?.resources.values() ?? [])].flat();
   const specs = new Map(resources.map((one) => [one.pod, measuredSpec(one)]));
   const facts: ReviewFacts = { ...noFacts, specOf: (pod) => specs.get(pod) };

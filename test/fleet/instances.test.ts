@@ -3,7 +3,8 @@ import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { parse } from 'yaml';
 import { minuteMs } from '../../demo/cluster/units.ts';
 import { compareText } from '../../src/foundation/text.ts';
-import { serviceEvents, serviceGauges, totalGauges } from '../../src/service/metrics/catalogue.ts';
+import { totalGauges } from '../../src/service/metrics/cluster-gauges.ts';
+import { serviceEvents, serviceGauges } from '../../src/service/metrics/service-families.ts';
 import { startTestService } from '../support/service.ts';
 import { fleetFlags, full, only, startFleetStore } from './store.ts';
 

@@ -1,11 +1,8 @@
-import {
-  clusterGauges,
-  type Gauge,
-  nodeGauges,
-  podGauges,
-  totalGauges,
-  workloadGauges,
-} from './catalogue.ts';
+import { clusterGauges, totalGauges } from './cluster-gauges.ts';
+import type { Gauge } from './gauge.ts';
+import { nodeGauges } from './node-gauges.ts';
+import { podGauges } from './pod-gauges.ts';
+import { workloadGauges } from './workload-gauges.ts';
 
 /** In `--metrics.disable`: all series and labels that the default alerts and dashboards don't read. */
 const classic = 'classic';

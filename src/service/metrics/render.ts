@@ -1,17 +1,14 @@
 import { groupBy } from '../../foundation/maps.ts';
 import { extend } from '../../foundation/objects.ts';
 import type { RankedPod, Snapshot } from '../../ranking/snapshot.ts';
-import {
-  clusterGauges,
-  type Gauge,
-  nodeGauges,
-  podGauges,
-  totalGauges,
-  workloadGauges,
-} from './catalogue.ts';
+import { clusterGauges, totalGauges } from './cluster-gauges.ts';
 import { enabledGauges } from './disabled.ts';
+import type { Gauge } from './gauge.ts';
 import { type PackedText, packText } from './metrics-page.ts';
+import { nodeGauges } from './node-gauges.ts';
+import { podGauges } from './pod-gauges.ts';
 import { TextWriter } from './text-writer.ts';
+import { workloadGauges } from './workload-gauges.ts';
 
 /** `renderSnapshot`, compressed. */
 export function packSnapshot(

@@ -1,16 +1,16 @@
 import { Counter, collectDefaultMetrics, Histogram, Registry } from 'prom-client';
 import type { QueryObserver } from '../../prometheus/client.ts';
 import type { RefreshState, SnapshotFacts } from '../refresh-state.ts';
+import type { MetricFamily } from './gauge.ts';
+import { label, renderGauges } from './render.ts';
 import {
   evictedRanks,
-  type MetricFamily,
   type ServedCluster,
   type ServiceFacts,
   servedClusterGauges,
   serviceEvents,
   serviceGauges,
-} from './catalogue.ts';
-import { label, renderGauges } from './render.ts';
+} from './service-families.ts';
 
 export interface ServiceMetrics extends QueryObserver {
   refreshDone(state: RefreshState<SnapshotFacts>): void;

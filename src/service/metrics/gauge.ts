@@ -1,0 +1,41 @@
+export interface MetricFamily {
+  /** Full exposed name, so that one grep finds it. */
+  readonly name: string;
+  readonly type: 'gauge' | 'counter' | 'histogram';
+  /** Without `cluster`. If a cluster label is configured, all metrics except totals and the service's own have it. */
+  readonly labels: readonly string[];
+  readonly help: string;
+}
+
+/** Adds a sample with the values of the row's own labels, in their order. An unknown value is an absent series. */
+type Add = (value: number | undefined, ...labelValues: readonly string[]) => void;
+
+export interface Gauge<Subject> extends MetricFamily {
+  /** Labels that come after those that name the subject. */
+  readonly ownLabels: readonly string[];
+  readonly samples: (subject: Subject, add: Add) => void;
+  /** `--metrics.disable=classic` omits the whole gauge. */
+  readonly isClassic?: boolean;
+  /** What remains of the gauge with `--metrics.disable=classic`, if that is only a part. */
+  readonly withoutClassic?: Partial<Pick<Gauge<Subject>, 'ownLabels' | 'samples'>>;
+}
+
+type Row<Subject> = Pick<Gauge<Subject>, 'name' | 'help' | 'samples' | 'isClassic' | 'withoutClassic'> & {
+  readonly labels?: readonly string[];
+};
+
+/** Defines gauges whose series begin with the labels of their subject. */
+export function gaugesOf<Subject>(
+  ...subjectLabels: readonly string[]
+): (row: Row<Subject>) => Gauge<Subject> {
+  return ({ labels = [], ...row }: Row<Subject>): Gauge<Subject> => ({
+    ...row,
+    type: 'gauge',
+    labels: [...subjectLabels, ...labels],
+    ownLabels: labels,
+  });
+}
+
+/** Four digits are precise enough; more would add megabytes in large clusters. */
+export const shortened = (ratio: number | undefined): number | undefined =>
+  ratio && Number(ratio.toPrecision(4));

@@ -1,0 +1,85 @@
+import type { RankedPod } from '../../ranking/snapshot.ts';
+import { gaugesOf, shortened } from './gauge.ts';
+
+const pod = gaugesOf<RankedPod>('namespace', 'pod', 'node');
+
+/** Prefer new series per node or workload to new series here: large clusters have 150,000 pods. */
+export const podGauges = {
+  podEvictionRiskRank: pod({
+    name: 'evictrank_pod_eviction_risk_rank',
+    labels: ['basis'],
+    help: 'Rank in the order in which the kubelet evicts the pods of the node, 1 first. Tied pods share a rank. Pods that are never evicted have none.',
+    samples({ now, peak }, add) {
+      add(now.rank, 'now');
+      add(peak.rank, 'peak');
+    },
+  }),
+  podComparatorGroup: pod({
+    name: 'evictrank_pod_comparator_group',
+    labels: ['basis', 'group'],
+    help: 'Always 1. The label group is no_stats, exceeds_request, within_request or protected.',
+    samples({ now, peak }, add) {
+      if (now.group !== undefined) add(1, 'now', now.group);
+      if (peak.group !== undefined) add(1, 'peak', peak.group);
+    },
+    withoutClassic: { samples: ({ now: { group } }, add) => group !== undefined && add(1, 'now', group) },
+  }),
+  podEvictionDistance: pod({
+    name: 'evictrank_pod_eviction_distance_bytes',
+    help: "How much more memory the node's pods can use, at least, before the kubelet evicts this pod. 0 if the kubelet is evicting it now.",
+    samples: ({ distanceBytes }, add) => add(distanceBytes),
+  }),
+  podMemoryUsage: pod({
+    name: 'evictrank_pod_memory_usage_bytes',
+    help: 'Working set of the pod.',
+    samples: ({ now }, add) => add(now.usageBytes),
+  }),
+  podMemoryPeak: pod({
+    name: 'evictrank_pod_memory_peak_bytes',
+    help: 'Highest working set of the pod in the window.',
+    samples: ({ peak }, add) => add(peak.usageBytes),
+  }),
+  podMemoryRequest: pod({
+    name: 'evictrank_pod_memory_request_bytes',
+    help: 'Effective memory request of the pod, as the kubelet computes it.',
+    samples: ({ pod: { requestBytes } }, add) => add(requestBytes),
+  }),
+  podMemoryOverRequest: pod({
+    name: 'evictrank_pod_memory_over_request_bytes',
+    labels: ['basis'],
+    help: 'Working set or peak minus request; negative below the request.',
+    isClassic: true,
+    samples({ now, peak }, add) {
+      add(now.overRequestBytes, 'now');
+      add(peak.overRequestBytes, 'peak');
+    },
+  }),
+  podMemoryUsageRequestRatio: pod({
+    name: 'evictrank_pod_memory_usage_request_ratio',
+    labels: ['basis'],
+    help: 'Working set or peak divided by request. Absent if the request is 0.',
+    samples({ now, peak }, add) {
+      add(shortened(now.usageRequestRatio), 'now');
+      add(shortened(peak.usageRequestRatio), 'peak');
+    },
+    withoutClassic: { samples: ({ peak }, add) => add(shortened(peak.usageRequestRatio), 'peak') },
+  }),
+  podTimeOverRequest: pod({
+    name: 'evictrank_pod_time_over_request_ratio',
+    help: 'Share of the hours with data in which the pod exceeded its request.',
+    samples: ({ timeOverRequestRatio }, add) => add(shortened(timeOverRequestRatio)),
+  }),
+  podPriority: pod({
+    name: 'evictrank_pod_priority',
+    help: 'Priority of the pod. Pods with 2000000000 or more are never evicted.',
+    samples: ({ pod: { priority } }, add) => add(priority),
+  }),
+  podInfo: pod({
+    name: 'evictrank_pod_info',
+    labels: ['qos_class', 'priority_class', 'workload_kind', 'workload', 'uid', 'priority'],
+    help: 'Always 1. The labels describe the pod.',
+    samples: ({ pod: { qosClass = '', priorityClass = '', workload, uid = '', priority } }, add) =>
+      add(1, qosClass, priorityClass, workload.kind, workload.name, uid, String(priority)),
+    withoutClassic: { ownLabels: ['qos_class', 'priority_class', 'workload_kind', 'workload'] },
+  }),
+} as const;

@@ -1,0 +1,108 @@
+import { problemKinds, quietKinds } from '../../cluster/problem.ts';
+import { currentProblems, type RefreshState, type SnapshotFacts } from '../refresh-state.ts';
+import { gaugesOf, type MetricFamily } from './gauge.ts';
+
+const servedCluster = gaugesOf<ServedCluster>();
+const service = gaugesOf<ServiceFacts>();
+
+/** Facts about the service at a scrape. */
+export interface ServiceFacts {
+  readonly version: string;
+  readonly state: RefreshState<SnapshotFacts>;
+}
+
+/** A cluster in the data served. Without a cluster label, there is one without a name. */
+export interface ServedCluster extends Pick<ServiceFacts, 'state'> {
+  readonly name: string | undefined;
+}
+
+/** The state of the service for each cluster, so that alerts about one instance of a fleet name its clusters. */
+export const servedClusterGauges = {
+  clusterUp: servedCluster({
+    name: 'evictrank_cluster_up',
+    help: 'For each cluster in the data served: 1 if the last refresh succeeded, else 0.',
+    samples: ({ state }, add) => add(Number(state.lastOutcome === 'ok')),
+  }),
+  clusterInputProblems: servedCluster({
+    name: 'evictrank_cluster_input_problems',
+    help: 'For each cluster in the data served: the missing inputs and settings that may concern it.',
+    samples({ name, state }, add) {
+      const own = currentProblems(state).filter((problem) => (problem.cluster || name) === name);
+      add(own.filter(({ kind }) => !quietKinds.includes(kind)).length);
+    },
+  }),
+} as const;
+
+export const serviceGauges = {
+  sourceUp: service({
+    name: 'evictrank_source_up',
+    help: '1 if the last refresh succeeded, else 0.',
+    samples: ({ state: { lastOutcome } }, add) => lastOutcome && add(Number(lastOutcome === 'ok')),
+  }),
+  lastRefreshTimestamp: service({
+    name: 'evictrank_last_refresh_timestamp_seconds',
+    help: 'Unix time of the data served.',
+    samples: ({ state: { snapshot } }, add) => add(snapshot && snapshot.evaluatedAtMs / 1000),
+  }),
+  windowCoverage: service({
+    name: 'evictrank_window_coverage_ratio',
+    help: 'Share of the window that has been read, 0 to 1.',
+    samples: ({ state: { snapshot } }, add) => add(snapshot?.windowCoverageRatio),
+  }),
+  inputProblems: service({
+    name: 'evictrank_input_problems',
+    labels: ['kind'],
+    help: 'Problems with the input data at the last refresh, by kind.',
+    samples({ state }, add) {
+      const problems = currentProblems(state);
+      for (const kind of problemKinds) {
+        const { length } = problems.filter((problem) => problem.kind === kind);
+        // Without a snapshot, other kinds have not been looked for.
+        if (length > 0 || state.snapshot !== undefined) add(length, kind);
+      }
+    },
+  }),
+  buildInfo: service({
+    name: 'evictrank_build_info',
+    labels: ['version', 'node_version'],
+    help: 'Always 1. The labels have the versions.',
+    samples: ({ version }, add) => add(1, version, process.version),
+  }),
+} as const;
+
+/** Of `evictrank_evictions_total`: see eviction-watch.ts. */
+export const evictedRanks = ['1', '2', '3', 'later', 'unknown'] as const;
+
+/** Metrics updated as events happen, in service-metrics.ts. */
+export const serviceEvents = {
+  evictions: {
+    name: 'evictrank_evictions_total',
+    type: 'counter',
+    labels: ['rank'],
+    help: 'Evicted pods by the rank they had at the refresh before: 1, 2, 3, later or unknown.',
+  },
+  refreshDuration: {
+    name: 'evictrank_refresh_duration_seconds',
+    type: 'histogram',
+    labels: [],
+    help: 'Duration of refreshes, including failed ones.',
+  },
+  refreshes: {
+    name: 'evictrank_refreshes_total',
+    type: 'counter',
+    labels: ['outcome'],
+    help: 'Refreshes by outcome: ok or failed.',
+  },
+  queryDuration: {
+    name: 'evictrank_query_duration_seconds',
+    type: 'histogram',
+    labels: ['query'],
+    help: 'Duration of queries to the backend, by query.',
+  },
+  querySamples: {
+    name: 'evictrank_query_samples_total',
+    type: 'counter',
+    labels: ['query'],
+    help: 'Samples that the backend read, by query.',
+  },
+} as const satisfies Record<string, MetricFamily>;

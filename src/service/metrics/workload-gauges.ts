@@ -1,0 +1,48 @@
+import { limitToRaise } from '../../ranking/limit-to-raise.ts';
+import type { WorkloadSummary } from '../../ranking/snapshot.ts';
+import { gaugesOf, shortened } from './gauge.ts';
+
+const workload = gaugesOf<WorkloadSummary & { readonly windowHours: number }>(
+  'namespace',
+  'workload_kind',
+  'workload',
+);
+
+export const workloadGauges = {
+  workloadMemoryPeak: workload({
+    name: 'evictrank_workload_memory_peak_bytes',
+    help: 'Highest working set of any pod of the workload in the window, replaced pods included.',
+    samples: ({ peakBytes }, add) => add(peakBytes),
+  }),
+  workloadMemoryRequest: workload({
+    name: 'evictrank_workload_memory_request_bytes',
+    help: 'Largest effective memory request of the current pods of the workload.',
+    samples: ({ requestBytes }, add) => add(requestBytes),
+  }),
+  workloadMemoryRecommendedRequest: workload({
+    name: 'evictrank_workload_memory_recommended_request_bytes',
+    help: 'Recommended memory request for each pod of the workload: the peak of the window plus a margin.',
+    samples: ({ recommendedRequestBytes }, add) => add(recommendedRequestBytes),
+  }),
+  workloadMemoryLimitToRaise: workload({
+    name: 'evictrank_workload_memory_limit_to_raise_bytes',
+    help: 'Memory limit of one pod of the workload. Present only if the recommended request is known to be above it.',
+    samples: (summary, add) => add(limitToRaise(summary)),
+  }),
+  workloadWindowCoverage: workload({
+    name: 'evictrank_workload_window_coverage_ratio',
+    help: 'Share of the hours of the window in which the memory usage of the workload is known.',
+    samples: ({ hourly, windowHours }, add) =>
+      add(hourly && shortened(Math.min(1, hourly.observedHours / windowHours))),
+  }),
+  workloadTimeOverRequest: workload({
+    name: 'evictrank_workload_time_over_request_ratio',
+    help: 'Share of the hours with data in which a pod of the workload exceeded the request, replaced pods included.',
+    samples: ({ hourly }, add) => add(shortened(hourly?.timeOverRequestRatio)),
+  }),
+  workloadReplicas: workload({
+    name: 'evictrank_workload_replicas',
+    help: 'Current pods of the workload.',
+    samples: ({ replicas }, add) => add(replicas),
+  }),
+} as const;

@@ -6,6 +6,7 @@ import type { Logger } from '../foundation/logger.ts';
 import { valueAt } from '../foundation/maps.ts';
 import { finishInTurns } from '../foundation/steps.ts';
 import type { Snapshot } from '../ranking/snapshot.ts';
+import { encodeList } from './json-list.ts';
 import { operations } from './operations.ts';
 import { HttpProblem, notFound, problemOf } from './problem-details.ts';
 import { listNodes } from './routes/nodes.ts';
@@ -49,7 +50,7 @@ export async function answerApi(
     if (tag !== undefined && request.ifNoneMatch?.includes(tag)) return answerOf(304, tagHeaders, '');
     const latest = tag === undefined ? undefined : latestAnswers(deps);
     const known = latest?.get(request.url);
-    if (known !== undefined) return answerOf(...known);
+    if (known !== undefined) return copyOf(known);
     const given = {
       ...parse('query', operation.query, asked),
       ...parse('query', operation.pathParameters, names),
@@ -62,13 +63,13 @@ export async function answerApi(
       'Content-Type': isFile ? result.type : 'application/json',
       ...(isFile && { 'Content-Disposition': `attachment; filename="${result.name}"` }),
     };
-    const answer = [
+    const answer = answerOf(
       200,
       headers,
       isFile ? await result.text() : JSON.stringify(result, nullForUnknown),
-    ] as const;
-    if (latest !== undefined && latest.size < mostKept) latest.set(request.url, answer);
-    return answerOf(...answer);
+    );
+    if (latest !== undefined && latest.size < mostKept) latest.set(request.url, copyOf(answer));
+    return answer;
   } catch (error) {
     const { problem, headers } = problemOf(error, path, deps.logger);
     const type = { 'Content-Type': 'application/problem+json' };
@@ -84,23 +85,28 @@ function headersOf(tag: string | undefined): ApiAnswer['headers'] {
 /** Writes the list of all nodes in turns, before the snapshot is published. It takes seconds on the largest clusters. */
 export async function prepareNodeList(snapshot: Snapshot, version: string): Promise<void> {
   const next = { version, state: () => ({ snapshot }) };
-  const list = await finishInTurns(nodeListSteps(snapshot));
+  const { nodes, ...rest } = await finishInTurns(nodeListSteps(snapshot));
+  const body = await finishInTurns(encodeList('nodes', nodes, rest));
   const headers = { ...headersOf(snapshotTag(next)), 'Content-Type': 'application/json' };
-  latestAnswers(next).set(listNodes.path, [200, headers, JSON.stringify(list, nullForUnknown)]);
+  latestAnswers(next).set(listNodes.path, { status: 200, headers, body });
 }
 
-type Written = Readonly<Parameters<typeof answerOf>>;
 /** Of the largest clusters, each may have several megabytes. */
 const mostKept = 8;
-const answersOf = new WeakMap<object, Map<string, Written>>();
+const answersOf = new WeakMap<object, Map<string, ApiAnswer>>();
 
 /** The first answers about the current snapshot, by URL, because pages of many users ask the same. */
 function latestAnswers({ state }: Pick<ApiDeps, 'state'>) {
-  return valueAt(answersOf, state().snapshot ?? {}, () => new Map<string, Written>());
+  return valueAt(answersOf, state().snapshot ?? {}, () => new Map<string, ApiAnswer>());
 }
 
 function answerOf(status: number, headers: ApiAnswer['headers'], text: string): ApiAnswer {
   return { status, headers, body: new TextEncoder().encode(text) };
+}
+
+/** Sending an answer moves its body to the other thread. */
+function copyOf(answer: ApiAnswer): ApiAnswer {
+  return { ...answer, body: answer.body.slice() };
 }
 
 function findOperation(path: string) {

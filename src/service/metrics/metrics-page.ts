@@ -3,6 +3,7 @@ import { pipeline } from 'node:stream/promises';
 import { constants, crc32, createDeflateRaw, createGunzip, deflateRawSync } from 'node:zlib';
 import type { RequestHandler } from 'express';
 import type { HoldAnswer } from '../held-answers.ts';
+import { joinChunks } from '../join-chunks.ts';
 import type { ServiceMetrics } from './service-metrics.ts';
 
 /**
@@ -49,17 +50,6 @@ export async function packText(pieces: Iterable<Uint8Array>): Promise<PackedText
   deflate.end();
   await done;
   return { deflated: joinChunks(chunks), crc, sizeBytes };
-}
-
-/** In a buffer of its own, which can be transferred to another thread. Buffer.concat may use a shared pool. */
-function joinChunks(chunks: readonly Buffer[]): Uint8Array<ArrayBuffer> {
-  const joined = new Uint8Array(chunks.reduce((sum, { length }) => sum + length, 0));
-  let at = 0;
-  for (const chunk of chunks) {
-    joined.set(chunk, at);
-    at += chunk.length;
-  }
-  return joined;
 }
 
 /** RFC 1952: magic, deflate, no flags, no time, no hints, unknown system. */

@@ -10,7 +10,9 @@ async function listNodes(snapshot: Snapshot) {
     { method: 'GET', url: '/api/v1/nodes', ifNoneMatch: undefined, body: undefined },
     deps,
   );
-  return { ...answer, body: Buffer.from(answer.body).toString() };
+  // As on its way to the serving thread.
+  const moved = structuredClone(answer.body, { transfer: [answer.body.buffer] });
+  return { ...answer, body: Buffer.from(moved).toString() };
 }
 
 it('the prepared list of nodes equals a fresh one while nodes and pods come and go', async () => {
@@ -27,6 +29,6 @@ it('the prepared list of nodes equals a fresh one while nodes and pods come and 
     await prepareNodeList(snapshot, '1');
     // Only the prepared answer still has them.
     snapshot.nodes = [];
-    expect(await listNodes(snapshot)).toEqual({ ...fresh, status: 200 });
+    for (let i = 0; i < 2; i++) expect(await listNodes(snapshot)).toEqual({ ...fresh, status: 200 });
   }
 });

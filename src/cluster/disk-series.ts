@@ -15,7 +15,7 @@ import { clusterOf, joinKey } from './keys.ts';
 import { NameMap } from './name-map.ts';
 import { nodeFinder } from './nodes.ts';
 import type { Pod } from './pod.ts';
-import type { Mount, NodePressure, Observation } from './pressure-facts.ts';
+import type { Mount, NodePressure, Observation, PodPressure } from './pressure-facts.ts';
 import { notReadyStatus } from './pressure-facts.ts';
 
 type Rows = CollectedInputs['rows'];
@@ -23,6 +23,7 @@ type Rows = CollectedInputs['rows'];
 /** Nodes joined in one step. */
 const nodesAtOnce = 250;
 
+/** Completes the pods in place, so they must be new. Copies would be made when a refresh needs the most memory. */
 export function* withDiskFacts(
   nodes: readonly Node[],
   { rows }: CollectedInputs,
@@ -36,7 +37,7 @@ export function* withDiskFacts(
   const imagefs = byNode(rows.imagefs);
   const withheld = byNode(rows.node_disk_withheld);
   yield;
-  const withUsage = podDiskJoiner(rows);
+  const addPodUsage = podDiskJoiner(rows);
   const joined: Node[] = [];
   for (const node of nodes) {
     if (joined.length % nodesAtOnce === 0) yield;
@@ -48,12 +49,12 @@ export function* withDiskFacts(
       { nodefs: innermostMount(nodefs.get(key)), imagefs: innermostMount(imagefs.get(key)) },
       paths,
     );
+    if (pressure !== undefined) addPodUsage?.(node);
     const facts = {
       notReady: notReadyStatus(all.find(({ labels }) => labels.condition === 'Ready')?.labels.status),
       conditions:
         reported &&
         PRESSURE_CONDITIONS.filter((name) => reported.some(({ labels }) => labels.condition === name)),
-      pods: pressure && withUsage ? withUsage(node) : node.pods,
       ...(pressure && { pressure: extend(pressure, { withheldBytes: withheld.get(key)?.[0]?.value }) }),
     };
     joined.push(extend(node, facts));
@@ -105,27 +106,25 @@ function pressureOf(
 }
 
 /** Undefined if usage or requests are unknown for all pods. */
-function podDiskJoiner(rows: Rows): ((node: Node) => Pod[]) | undefined {
+function podDiskJoiner(rows: Rows): ((node: Node) => void) | undefined {
   const { pod_disk_usage: usage, disk_request: main, init_disk_request: init } = rows;
   if (usage.outcome !== 'ok' || main.outcome === 'failed' || init.outcome === 'failed') return undefined;
   const onNode = groupBy(usage.samples, ({ labels }) => labels.node_name ?? '');
   const requestOf = diskRequestFinder(rows);
-  const withUsage = (pod: Pod, diskTotalBytes: number | undefined): Pod => {
+  const podPressureOf = (pod: Pod, diskTotalBytes: number | undefined): PodPressure | undefined => {
     const diskRequestBytes = requestOf(pod);
     // A running pod without a series is a gap in the data, not the kubelet's "no stats".
     const isMissing = diskTotalBytes === undefined && pod.isRunning && !isCriticalPod(pod);
-    if (isMissing || diskRequestBytes === undefined) return pod;
-    return { ...pod, pressure: { diskRequestBytes, diskTotalBytes, disk: undefined, processes: undefined } };
+    if (isMissing || diskRequestBytes === undefined) return undefined;
+    return { diskRequestBytes, diskTotalBytes, disk: undefined, processes: undefined };
   };
   return ({ cluster, name, pods }) => {
     const own = (onNode.get(name) ?? []).filter((sample) => clusterOf(sample, usage.keys) === cluster);
     const byName = groupBy(own, ({ labels }) => labels.pod_name ?? '');
-    return pods.map((pod) =>
-      withUsage(
-        pod,
-        byName.get(pod.name)?.find(({ labels }) => labels.pod_namespace === pod.namespace)?.value,
-      ),
-    );
+    for (const pod of pods) {
+      const sample = byName.get(pod.name)?.find(({ labels }) => labels.pod_namespace === pod.namespace);
+      Object.assign(pod, { pressure: podPressureOf(pod, sample?.value) });
+    }
   };
 }
 

@@ -113,7 +113,7 @@ export function createPodMaker(
         // If other pods have this metric, nothing is certain to be freed for a pod without it.
         rssBytes: withRss.has(cluster) ? (series.rssBytes ?? 0) : undefined,
         requestBytes: spec?.requestBytes ?? requestOf(series, inits, signs),
-        // Named here, so that a copy with disk usage has the same shape: see `extend`.
+        // Set by `withDiskFacts`. Named here, so that all pods have one shape.
         pressure: undefined,
       };
       if (signs.length > 0) doubts.set(pod, signs);

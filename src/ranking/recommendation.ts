@@ -25,8 +25,9 @@ export function summarizeHourlyPeaks(
   hours: readonly number[],
   requestBytes: number | undefined,
 ): HourlyPeaks | undefined {
-  const known = hours.filter((bytes) => !Number.isNaN(bytes));
-  const sorted = new Float64Array(known).sort();
+  // Typed arrays sort NaN last.
+  const all = new Float64Array(hours).sort();
+  const sorted = all.subarray(0, all.findLastIndex((bytes) => !Number.isNaN(bytes)) + 1);
   const peakBytes = sorted.at(-1);
   if (peakBytes === undefined) return undefined;
   const first = hours.findIndex((bytes) => !Number.isNaN(bytes));
@@ -38,12 +39,12 @@ export function summarizeHourlyPeaks(
     p95Bytes: nearestRank(sorted, 0.95),
     p99Bytes: nearestRank(sorted, 0.99),
     typicalPeakBytes: nearestRank(days.length < LEAST_DAYS ? sorted : days, 0.5),
-    observedHours: known.length,
+    observedHours: sorted.length,
     spanHours: last - first + 1,
     timeOverRequestRatio:
       requestBytes === undefined
         ? undefined
-        : known.filter((bytes) => bytes > requestBytes).length / known.length,
+        : hours.reduce((count, bytes) => (bytes > requestBytes ? count + 1 : count), 0) / sorted.length,
   };
 }
 

@@ -1,15 +1,45 @@
+import { setTimeout as delay } from 'node:timers/promises';
 import { getHeapStatistics, setFlagsFromString } from 'node:v8';
+import vm from 'node:vm';
+import type { RefreshStage } from '../sources/refresh.ts';
 
 /** Reached with about 100,000 pods. */
 const largeHeapBytes = 350 * 2 ** 20;
-let isLimited = false;
+let isLarge = false;
 
 /**
- * V8 lets a heap grow by half before it collects garbage again. With a large heap, this trades CPU time for memory. Unlike a
- * lower maximum, it can't end the thread.
+ * Least memory is in use before these stages: the previous snapshot has been replaced, or the samples have been joined.
+ * A steady refresh adds about so many percent until the next of them.
  */
-export function limitGrowthOfLargeHeap(): void {
-  if (isLimited || getHeapStatistics().used_heap_size < largeHeapBytes) return;
-  isLimited = true;
-  setFlagsFromString('--heap-growing-percent=15');
+const growthFromLowPoint: Partial<Record<RefreshStage, number>> = { collect: 75, window: 52 };
+/** After any other collection, in percent. */
+const growthOtherwise = 10;
+const longestWaitMs = 5_000;
+
+/**
+ * Collects the garbage of a large heap when that is cheapest. Left alone, V8 may collect it when most is in use, and then
+ * lets the heap grow by half. Unlike a lower maximum, this can't end the thread.
+ */
+export async function limitGrowthOfLargeHeap(nextStage: RefreshStage): Promise<void> {
+  isLarge ||= getHeapStatistics().used_heap_size >= largeHeapBytes;
+  if (!isLarge) return;
+  const percent = growthFromLowPoint[nextStage];
+  if (percent !== undefined) {
+    allowGrowth(percent);
+    await collectGarbage();
+  }
+  allowGrowth(growthOtherwise);
+}
+
+/** Takes effect at the end of the next collection. */
+function allowGrowth(percent: number): void {
+  setFlagsFromString(`--heap-growing-percent=${percent}`);
+}
+
+/**
+ * An eager measurement starts a collection that runs in steps, so requests are answered meanwhile, unlike with `gc()`.
+ * The function is experimental. If it is missing or doesn't answer, a refresh only takes longer.
+ */
+async function collectGarbage(): Promise<void> {
+  await Promise.race([vm.measureMemory?.({ execution: 'eager' }), delay(longestWaitMs)]);
 }

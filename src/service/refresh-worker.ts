@@ -5,7 +5,7 @@ import { type MessagePort, parentPort, workerData } from 'node:worker_threads';
 import { clusterNames } from '../cluster/names.ts';
 import type { Config } from '../config/options.ts';
 import { describeError } from '../foundation/errors.ts';
-import { createLogger } from '../foundation/logger.ts';
+import { createLogger, type Logger } from '../foundation/logger.ts';
 import { systemClock } from '../foundation/time.ts';
 import { queryScope } from '../inputs/scope.ts';
 import type { PrometheusClient, QueryObserver } from '../prometheus/client.ts';
@@ -40,7 +40,7 @@ export interface ApiQuestion {
 export interface RefreshMessage {
   readonly state: RefreshState<SnapshotFacts>;
   readonly queries: readonly QueryEvent[];
-  /** The rank of each pod evicted since the last refresh. */
+  /** The rank of each evicted pod found since the last message. */
   readonly evictedRanks: readonly string[];
   /** Undefined if the refresh failed. */
   readonly packed: PackedText | undefined;
@@ -53,6 +53,7 @@ const lastSaveMs = 4_000;
 async function runWorker(port: MessagePort, { config, version }: WorkerData): Promise<never> {
   const logger = createLogger(config.logLevel, config.logFormat);
   letServingThreadGoFirst();
+  logWarnings(logger);
   const queries: QueryEvent[] = [];
   const createClient = (): PrometheusClient =>
     createPrometheusClient(config, { observer: { queryDone: (event) => queries.push(event) }, logger });
@@ -62,6 +63,14 @@ async function runWorker(port: MessagePort, { config, version }: WorkerData): Pr
   const client = createClient();
 
   const watchEvictions = createEvictionWatch({ client: createClient(), scope });
+  const evictedRanks: string[] = [];
+  async function countEvictions(before: Snapshot | undefined, timeMs: number): Promise<void> {
+    try {
+      evictedRanks.push(...(await watchEvictions(before, timeMs)));
+    } catch (error) {
+      logger.error({ error: describeError(error) }, 'counting evictions failed');
+    }
+  }
   let state: RefreshState = {};
   /** Since the last refresh, as by an open page. */
   let wasNodeListAsked = false;
@@ -91,18 +100,19 @@ async function runWorker(port: MessagePort, { config, version }: WorkerData): Pr
     const startedMs = performance.now();
     const stages = createStageTimes((stage) => {
       logger.debug({ stage }, 'refreshing');
-      limitGrowthOfLargeHeap();
+      return limitGrowthOfLargeHeap(stage);
     });
     const elapsedSeconds = (): number => (performance.now() - startedMs) / 1000;
     const coverageBefore = state.snapshot?.windowCoverageRatio ?? -1;
     let packed: PackedText | undefined;
-    let evictedRanks: readonly string[] = [];
+    let counting: Promise<void> | undefined;
     try {
       const snapshot = await refresh(Date.now(), stages);
       packed = await stages.measure('render', () =>
         packSnapshot(snapshot, config.metricsMaxRank, config.metricsDisable),
       );
-      evictedRanks = await watchEvictions(state.snapshot, snapshot.evaluatedAtMs);
+      // Searching the history can take long, and new ranks matter most while pods are being evicted.
+      counting = countEvictions(state.snapshot, snapshot.evaluatedAtMs);
       if (wasNodeListAsked) await prepareNodeList(snapshot, version);
       wasNodeListAsked = false;
       state = { snapshot, lastOutcome: 'ok' };
@@ -123,10 +133,11 @@ async function runWorker(port: MessagePort, { config, version }: WorkerData): Pr
     const message: RefreshMessage = {
       state: { ...state, snapshot: state.snapshot && factsOf(state.snapshot) },
       queries: queries.splice(0),
-      evictedRanks,
+      evictedRanks: evictedRanks.splice(0),
       packed,
     };
     port.postMessage(message, packed === undefined ? [] : [packed.deflated.buffer]);
+    await counting;
     // While history is missing, the next refresh begins at once, unless the last one read none.
     const coverage = state.snapshot?.windowCoverageRatio ?? 0;
     const isReading = packed !== undefined && !isHistoryKnown(coverage) && coverage > coverageBefore;
@@ -144,6 +155,14 @@ function letServingThreadGoFirst(): void {
   } catch {
     // Only Linux has a priority for each thread, and a container may not be allowed to set it.
   }
+}
+
+/** Node.js would print them as plain text. Users can't act on the one about the experimental function in heap-growth.ts. */
+function logWarnings(logger: Logger): void {
+  process.removeAllListeners('warning');
+  process.on('warning', ({ name, message }) => {
+    logger[name === 'ExperimentalWarning' ? 'debug' : 'warn']({ kind: name }, message);
+  });
 }
 
 function factsOf({ evaluatedAtMs, windowCoverageRatio, problems, nodes }: Snapshot): SnapshotFacts {

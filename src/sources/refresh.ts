@@ -35,15 +35,17 @@ export interface StageTimes {
 }
 
 /**
- * @param onBegin called when a stage begins.
+ * @param onBegin called before a stage, which waits for it.
  */
-export function createStageTimes(onBegin: (stage: RefreshStage) => void = () => undefined): StageTimes {
+export function createStageTimes(
+  onBegin: (stage: RefreshStage) => void | Promise<void> = () => undefined,
+): StageTimes {
   const seconds: Partial<Record<RefreshStage, number>> = {};
   return {
     seconds,
     async measure(stage, task) {
       await nextTurn();
-      onBegin(stage);
+      await onBegin(stage);
       const startedMs = performance.now();
       const result = await task();
       seconds[stage] = (seconds[stage] ?? 0) + Math.round(performance.now() - startedMs) / 1000;

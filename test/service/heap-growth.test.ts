@@ -1,0 +1,13 @@
+import { expect, it } from 'vitest';
+import { limitGrowthOfLargeHeap } from '../../src/service/heap-growth.ts';
+
+const usedMebibytes = () => process.memoryUsage().heapUsed / 2 ** 20;
+
+it('frees the garbage of a large heap before a refresh', async () => {
+  const mebibytes = Array.from({ length: 400 }, () => new Array(2 ** 17).fill(0.5));
+  await limitGrowthOfLargeHeap('window');
+  expect(usedMebibytes()).toBeGreaterThan(400);
+  mebibytes.length = 0;
+  await limitGrowthOfLargeHeap('collect');
+  expect(usedMebibytes()).toBeLessThan(200);
+});

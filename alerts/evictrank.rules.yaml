@@ -192,7 +192,7 @@ groups:
           severity: warning
         annotations:
           summary: evictrank gets no new data.
-          description: evictrank has had no answer from Prometheus for 10 minutes and still serves the last data it received. `evictrank check` shows which query fails, and why.
+          description: evictrank has had no answer from Prometheus for 10 minutes and still serves the last data it received. `evictrank check --prometheus.url=URL` shows which query fails, and why.
           runbook_url: http://127.0.0.1:9896/runbook/EvictrankStale
           dashboard_url: http://127.0.0.1:9896/#/data
       - alert: EvictrankNodesNotRanked
@@ -203,7 +203,7 @@ groups:
           severity: warning
         annotations:
           summary: The memory use of some nodes is unknown, so no alert about them can fire.
-          description: "These nodes{{ with $labels.cluster }} of cluster {{ . }}{{ end }} have pods but no memory usage ({{ $value }} in total): {{ range $index, $one := printf `topk(5, max by (cluster, node) (evictrank_node_complete{cluster=%q}) < 1)` $labels.cluster | query }}{{ if $index }}, {{ end }}{{ $one.Labels.node }}{{ else }}none left{{ end }}. Check that Prometheus scrapes the kubelet there; `evictrank check` names the missing metric."
+          description: "These nodes{{ with $labels.cluster }} of cluster {{ . }}{{ end }} have pods but no memory usage ({{ $value }} in total): {{ range $index, $one := printf `topk(5, max by (cluster, node) (evictrank_node_complete{cluster=%q}) < 1)` $labels.cluster | query }}{{ if $index }}, {{ end }}{{ $one.Labels.node }}{{ else }}none left{{ end }}. Check that Prometheus scrapes the kubelet there; `evictrank check --prometheus.url=URL` names the missing metric."
           runbook_url: http://127.0.0.1:9896/runbook/EvictrankNodesNotRanked
           dashboard_url: http://127.0.0.1:9896/#/nodes
       - alert: EvictrankInputsIncomplete
@@ -217,7 +217,7 @@ groups:
           severity: info
         annotations:
           summary: Some data that evictrank needs is missing, so some pods may be ranked wrongly.
-          description: "`evictrank check` names each missing metric or setting, what is wrong without it, and how to add it."
+          description: "`evictrank check --prometheus.url=URL` names each missing metric or setting, what is wrong without it, and how to add it."
           runbook_url: http://127.0.0.1:9896/runbook/EvictrankInputsIncomplete
           dashboard_url: http://127.0.0.1:9896/#/data
       - alert: EvictrankLabelsRenamed

@@ -60,7 +60,7 @@ or time() - min by (cluster) (${metrics.lastRefreshTimestamp.name}) > 4000`,
       keepFiringFor: '5m',
       summary: 'evictrank gets no new data.',
       description:
-        'evictrank has had no answer from Prometheus for 10 minutes and still serves the last data it received. `evictrank check` shows which query fails, and why.',
+        'evictrank has had no answer from Prometheus for 10 minutes and still serves the last data it received. `evictrank check --prometheus.url=URL` shows which query fails, and why.',
       page: 'service',
     },
     {
@@ -74,7 +74,7 @@ or time() - min by (cluster) (${metrics.lastRefreshTimestamp.name}) > 4000`,
         `topk(5, ${complete('cluster=%q')} < 1)`,
         ['cluster'],
         { each: '{{ $one.Labels.node }}', otherwise: 'none left' },
-      )}. Check that Prometheus scrapes the kubelet there; \`evictrank check\` names the missing metric.`,
+      )}. Check that Prometheus scrapes the kubelet there; \`evictrank check --prometheus.url=URL\` names the missing metric.`,
       page: 'nodes',
     },
     {
@@ -87,7 +87,7 @@ or min by (cluster) (${metrics.windowCoverage.name}) < 0.9`,
       keepFiringFor: '30m',
       summary: 'Some data that evictrank needs is missing, so some pods may be ranked wrongly.',
       description:
-        '`evictrank check` names each missing metric or setting, what is wrong without it, and how to add it.',
+        '`evictrank check --prometheus.url=URL` names each missing metric or setting, what is wrong without it, and how to add it.',
       page: 'service',
     },
     {

@@ -1,5 +1,6 @@
 import { count, enumerate } from '../advice/wording.ts';
 import { UsageError } from '../foundation/errors.ts';
+import { fileTitle } from '../foundation/file-limits.ts';
 import { readText } from '../foundation/files.ts';
 import { formatMoment } from '../foundation/time.ts';
 import { parseKubeletConfig } from '../kubelet/kubelet-config.ts';
@@ -68,7 +69,8 @@ export function noteProblems(
   );
   for (const { message, remedy } of problems.slice(0, mostProblems)) context.note(`${message} (${remedy})`);
   const more = problems.length - mostProblems;
-  if (more > 0) context.note(`${count(more, 'more problem')}: evictrank check lists all`);
+  if (more > 0)
+    context.note(`${count(more, 'more problem')}: evictrank check with the same source lists all`);
 }
 
 /** @throws CommandError if peaks are unknown. */
@@ -81,6 +83,6 @@ export function requireHistory({ windowCoverageRatio: ratio }: Snapshot): void {
 /** Reads a KubeletConfiguration as this kubelet would; `-` is standard input. @throws FileError, KubeletConfigError */
 export async function readKubeletConfig(file: string, rules: KubeletRules, context: CommandContext) {
   const config = parseKubeletConfig(await readText(file), rules);
-  for (const warning of config.warnings) context.note(`${file}: ${warning}`);
+  for (const warning of config.warnings) context.note(`${fileTitle(file)}: ${warning}`);
   return config;
 }

@@ -86,7 +86,7 @@ export function loadSettings<Table extends OptionTable>(
     const [raw, origin] = pick(row.flag, sources, file);
     const given = raw ?? row.default;
     if (given === undefined && row.isList !== true) {
-      problems.push(`--${row.flag} is missing: ${row.help} (or set ${environmentName(row.flag)})`);
+      problems.push(`--${row.flag} is missing. Set it or ${environmentName(row.flag)}: ${row.help}`);
       continue;
     }
     const parsed = row.schema.safeParse(row.isList === true ? toList(given) : String(given));

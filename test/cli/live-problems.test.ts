@@ -77,6 +77,7 @@ describe('a cluster with problems', () => {
       expect(stdout).toMatch(new RegExp(`list ${list} +\\d+ +${state}\n`));
     expect(stdout.match(/get nodes\/proxy +\? +unchecked\n/g)).toHaveLength(2);
     expect(stdout).toContain(`${total} to fix.`);
+    expect(stdout).toMatch(state === 'ok' ? /^\d+ running pods on \? nodes/ : /^\? running pods on \? nodes/);
   });
 
   it('can be behind a server address with a path', async () => {

@@ -61,13 +61,13 @@ export function reportText(
   report: SourceReport & { readonly blindSpot?: string | undefined },
   layout: Layout,
 ): string {
-  const { inputs, findings, runningPods, nodes, collector, settings } = report;
+  const { inputs, findings, collector, settings } = report;
   const { bold, red, yellow, green } = layout.colors;
   const problems = findings.filter(isProblem);
   const notes = findings.filter((finding) => !isProblem(finding));
   const source = collector === undefined ? '' : `, collected by ${collector}`;
   const lines = [
-    bold(`${count(runningPods, 'running pod')} on ${count(nodes, 'node')}${source}`),
+    bold(`${sizeText(report)}${source}`),
     // Not every cluster has series for every input.
     ...table(
       columns,
@@ -100,4 +100,14 @@ function section(title: string, findings: readonly Finding[], layout: Layout): s
     ]),
     '',
   ];
+}
+
+/** What could not be read is not 0. */
+function sizeText({ inputs, runningPods, nodes }: SourceReport): string {
+  const counted = (amount: number, noun: string, ids: readonly string[]): string =>
+    amount === 0 && inputs.some(({ id, outcome }) => ids.includes(id) && outcome === 'failed')
+      ? `? ${noun}s`
+      : count(amount, noun);
+  const pods = counted(runningPods, 'running pod', ['pods', 'pod_phase']);
+  return `${pods} on ${counted(nodes, 'node', ['nodes', 'node_info'])}`;
 }

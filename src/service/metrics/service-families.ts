@@ -79,7 +79,7 @@ export const serviceEvents = {
     name: 'evictrank_evictions_total',
     type: 'counter',
     labels: ['rank'],
-    help: 'Evicted pods by the rank they had at the refresh before: 1, 2, 3, later or unknown.',
+    help: 'Evicted pods by their rank at the refresh before, in the order of the signal that caused the eviction: 1, 2, 3, later or unknown.',
   },
   refreshDuration: {
     name: 'evictrank_refresh_duration_seconds',

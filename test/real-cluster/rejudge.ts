@@ -67,7 +67,13 @@ export async function findOrderMisses(
     const { scenario, predictedAtMs, evictions } = trial.result;
     const answer = await ask<{ nodes: (AnsweredNode & { orderWarning: string | null })[] }>(
       predictedAtMs,
-      async (session) => ['rank', `--node=${scenario}`, ...(await source(session, trial))],
+      // The recording is shorter than an hour.
+      async (session) => [
+        'rank',
+        `--node=${scenario}`,
+        '--window.duration=1h',
+        ...(await source(session, trial)),
+      ],
     );
     const [node] = answer.nodes;
     let left = (node && predictionIn(node)) ?? [];

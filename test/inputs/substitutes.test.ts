@@ -34,7 +34,7 @@ const killedAtOnce = Object.entries({
 const needed =
   /^(pod_memory_.+|kube_node_info|kube_pod_(info|owner|created|start_time|container_resource_requests|status_(phase|qos_class)|.*status_(running|waiting|terminated_reason)))$/;
 const recorded = [
-  ...withStaleness(series.filter(({ labels }) => needed.test(labels.__name__ ?? ''))),
+  ...withStaleness(series).filter(({ labels }) => needed.test(labels.__name__ ?? '')),
   ...recreated,
   ...killedAtOnce,
 ];

@@ -6,6 +6,7 @@ import type { Logger } from '../foundation/logger.ts';
 import { valueAt } from '../foundation/maps.ts';
 import { finishInTurns } from '../foundation/steps.ts';
 import type { Snapshot } from '../ranking/snapshot.ts';
+import { joinChunks } from './join-chunks.ts';
 import { encodeList } from './json-list.ts';
 import { operations } from './operations.ts';
 import { HttpProblem, notFound, problemOf } from './problem-details.ts';
@@ -106,7 +107,7 @@ function answerOf(status: number, headers: ApiAnswer['headers'], text: string): 
 
 /** Sending an answer moves its body to the other thread. */
 function copyOf(answer: ApiAnswer): ApiAnswer {
-  return { ...answer, body: answer.body.slice() };
+  return { ...answer, body: joinChunks([answer.body]) };
 }
 
 function findOperation(path: string) {

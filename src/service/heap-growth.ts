@@ -9,9 +9,9 @@ let isLarge = false;
 
 /**
  * Least memory is in use before these stages: the previous snapshot has been replaced, or the samples have been joined.
- * A steady refresh adds about so many percent until the next of them.
+ * From there, the heap may grow by so many percent. More would save CPU time, but exceed the budget for memory.
  */
-const growthFromLowPoint: Partial<Record<RefreshStage, number>> = { collect: 75, window: 52 };
+const growthFromLowPoint: Partial<Record<RefreshStage, number>> = { collect: 62, window: 45 };
 /** After any other collection, in percent. */
 const growthOtherwise = 10;
 const longestWaitMs = 5_000;

@@ -41,7 +41,7 @@ const mebibyte = 2 ** 20;
 const podsPerWorkload = 10;
 const namespaces = 500;
 
-const priorityClasses: readonly (readonly [name: string, value: number])[] = [
+export const priorityClasses: readonly (readonly [name: string, value: number])[] = [
   ['', 0],
   ['batch-preemptible', -1000],
   ['business-critical', 100_000],

@@ -32,9 +32,7 @@ export async function run(args: string[]): Promise<void> {
   const { seconds, json } = readLoadOptions(args);
   const backend = await startWireServer(size);
   try {
-    const service = await startMeasuredService(backend.url, {
-      refreshIntervalSeconds: 5,
-    });
+    const service = await startMeasuredService(backend, { refreshIntervalSeconds: 5 });
     try {
       const report = await measure(service, seconds);
       if (json !== undefined) await writeFile(json, `${JSON.stringify(report, null, 2)}\n`);

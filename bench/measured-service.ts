@@ -3,6 +3,7 @@ import { fileURLToPath } from 'node:url';
 import { type ChildServer, startChildServer } from '../demo/child-server.ts';
 import { findFreePort } from '../demo/loopback.ts';
 import type { RefreshStage } from '../src/sources/refresh.ts';
+import type { WireServer } from './start-wire-server.ts';
 
 /** The log line of one refresh. */
 export interface RefreshLine {
@@ -36,9 +37,10 @@ export interface MeasuredService extends ChildServer {
 const longestRefreshMs = 600_000;
 const fileOf = (path: string): string => fileURLToPath(new URL(path, import.meta.url));
 
+/** With everything that it can read from Kubernetes. */
 export async function startMeasuredService(
-  prometheusUrl: string,
-  options: { readonly refreshIntervalSeconds: number; readonly flags?: readonly string[] },
+  { url: prometheusUrl, kubernetes }: WireServer,
+  options: { readonly refreshIntervalSeconds: number },
 ): Promise<MeasuredService> {
   const [port, probePort] = [await findFreePort(), await findFreePort()];
   const url = `http://127.0.0.1:${port}`;
@@ -52,10 +54,15 @@ export async function startMeasuredService(
       `--prometheus.url=${prometheusUrl}`,
       `--web.listen-address=127.0.0.1:${port}`,
       `--refresh.interval=${options.refreshIntervalSeconds}s`,
-      ...(options.flags ?? []),
+      ...['priority-classes', 'kubelet-thresholds', 'pod-specs'].map((name) => `--kubernetes.${name}=true`),
     ],
     readyUrl: `${url}/-/healthy`,
-    environment: { BENCH_PROBE_PORT: String(probePort) },
+    environment: {
+      BENCH_PROBE_PORT: String(probePort),
+      BENCH_ACCOUNT_FOLDER: kubernetes.folder,
+      KUBERNETES_SERVICE_HOST: '127.0.0.1',
+      KUBERNETES_SERVICE_PORT: String(kubernetes.port),
+    },
   });
 
   let seen = '';

@@ -2,6 +2,7 @@ import { setTimeout as delay } from 'node:timers/promises';
 import { readableBytes } from '../src/foundation/byte-text.ts';
 import type { RefreshStage } from '../src/sources/refresh.ts';
 import { type FloorPart, measureGzip } from './floor.ts';
+import { missingFromKubernetes } from './kubernetes-check.ts';
 import {
   type MeasuredService,
   type ProbeFigures,
@@ -63,11 +64,10 @@ const questionsTo = (url: string) => ({
 export async function measureRefreshes(size: ClusterSize, options: RunOptions): Promise<RefreshFigures> {
   const backend = await startWireServer(size);
   try {
-    const service = await startMeasuredService(backend.url, {
+    const service = await startMeasuredService(backend, {
       refreshIntervalSeconds: size.pods > 50_000 ? 15 : 5,
-      flags: ['--priority-classes=batch-preemptible=-1000,business-critical=100000'],
     });
-    const { figures, page, medianAtMs } = await measure(service, options).finally(() => service.stop());
+    const { figures, page, medianAtMs } = await measure(service, size, options).finally(() => service.stop());
     const floor = { parsing: await backend.measureParsing(medianAtMs), gzip: measureGzip(page) };
     return { ...size, ...figures, floor };
   } finally {
@@ -83,8 +83,13 @@ interface ServiceRun {
   readonly medianAtMs: number;
 }
 
-async function measure(service: MeasuredService, { refreshes, say }: RunOptions): Promise<ServiceRun> {
+async function measure(
+  service: MeasuredService,
+  { nodes }: ClusterSize,
+  { refreshes, say }: RunOptions,
+): Promise<ServiceRun> {
   const start = await fillWindow(service, say);
+  await waitForKubernetes(service, nodes, say);
   const quiet: QuietRefresh[] = [];
   for (let i = 0; i < refreshes; i++) quiet.push(await quietRefresh(service, say));
   const busy: BusyRefresh[] = [];
@@ -145,6 +150,22 @@ async function fillWindow(
     firstRefreshSeconds: first.durationSeconds,
     backfillSeconds: (performance.now() - startedMs) / 1000,
   };
+}
+
+const mostWaits = 10;
+
+/** Kubelets and pods are read over several refreshes. If that fails, the service costs less than it should. */
+async function waitForKubernetes(
+  service: MeasuredService,
+  nodes: number,
+  say: RunOptions['say'],
+): Promise<void> {
+  for (let waits = 0; ; waits++) {
+    const missing = await missingFromKubernetes(service.url, nodes);
+    if (missing.length === 0) return;
+    if (waits === mostWaits) throw new Error(`the service has not read Kubernetes: ${missing.join('; ')}`);
+    say(`waiting for Kubernetes: ${lineOf(await service.nextRefresh(), await service.probe())}`);
+  }
 }
 
 type QuietRefresh = RefreshLine & Pick<ProbeFigures, 'cpuSeconds' | 'rssBytes'>;

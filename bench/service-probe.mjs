@@ -1,8 +1,20 @@
 // Loaded into the measured service with `node --import`. Reports the event-loop delay of the serving thread and the
 // resources that the process used, on its own port. The service itself contains no probe.
+import files from 'node:fs/promises';
 import { createServer } from 'node:http';
+import { syncBuiltinESMExports } from 'node:module';
 import { monitorEventLoopDelay } from 'node:perf_hooks';
 import { BroadcastChannel, isMainThread } from 'node:worker_threads';
+
+// The service is not in a pod, so its service account is in another folder.
+const accountFolder = '/var/run/secrets/kubernetes.io/serviceaccount';
+const { readFile } = files;
+files.readFile = (path, options) =>
+  readFile(
+    typeof path === 'string' ? path.replace(accountFolder, process.env.BENCH_ACCOUNT_FOLDER) : path,
+    options,
+  );
+syncBuiltinESMExports();
 
 // Moves the clock of every thread, so that the work that is due once an hour can be measured without waiting for it.
 const hours = new BroadcastChannel('skipped hours');

@@ -42,7 +42,7 @@ export async function run(args: string[]): Promise<void> {
     console.log(`\nA real Prometheus, filled by remote write:\n\n${windowTable(window)}`);
   if (hasService)
     console.log(
-      `\nA local server returns the same bytes as a Prometheus with such a cluster:\n\n${refreshTable(runs)}`,
+      `\nA local server answers as Prometheus and Kubernetes would for such a cluster:\n\n${refreshTable(runs)}`,
     );
   if (commands !== undefined) console.log(`\n${commandTable(commands)}`);
   console.log(`\n${verdictTable(verdicts)}`);

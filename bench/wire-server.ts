@@ -6,6 +6,7 @@ import { createGzip } from 'node:zlib';
 import { briefPods, lastingPods, makeCluster } from './cluster.ts';
 import { measureParsing } from './floor.ts';
 import { matrixBody, ruleFor, vectorHead, vectorRows, vectorTail, wireRules } from './wire-answers.ts';
+import { serveKubernetes } from './wire-kubernetes.ts';
 import type { WireRule } from './wire-rule.ts';
 
 /** Prepared answers to each instant query, for different times, one for each refresh in turn. */
@@ -14,14 +15,16 @@ const variants = 3;
 /**
  * A process that answers the queries of a refresh like a Prometheus with a cluster of the given size: the same JSON,
  * compressed with gzip. Answers about most pods are prepared, so that they take no time while a refresh is measured; their
- * samples have the time of preparation. `--port N --pods N --nodes N`.
+ * samples have the time of preparation. It also serves that cluster's Kubernetes API. `start-wire-server.ts` has the options.
  *
  * `GET /parsing?timeMs=T` measures `JSON.parse` of the answers to the refresh that ran at that time.
  */
 export async function run(args: string[]): Promise<void> {
   const text = { type: 'string' } as const;
-  const { values } = parseArgs({ args, options: { port: text, pods: text, nodes: text } });
+  const options = { port: text, pods: text, nodes: text, 'kubernetes-port': text, folder: text };
+  const { values } = parseArgs({ args, options });
   const cluster = makeCluster({ pods: Number(values.pods), nodes: Number(values.nodes) });
+  await serveKubernetes(cluster, { port: Number(values['kubernetes-port']), folder: values.folder ?? '' });
   const lasting = lastingPods(cluster);
   const prepared = new Map<WireRule, readonly Buffer[]>();
   const startedMs = Date.now();

@@ -2,9 +2,8 @@
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import type { BenchPod } from '../cluster.ts';
+import { hostnameLabel, podObject, podSpec, workloadOf } from '../pod-object.ts';
 import type { CrowdedCluster, CrowdedNode } from './crowded-cluster.ts';
-
-const hostnameLabel = 'kubernetes.io/hostname';
 
 export function writeClusterFiles({ pods, nodes }: CrowdedCluster, folder: string): void {
   const writeList = (name: string, items: readonly object[]): void =>
@@ -19,47 +18,6 @@ export function writeClusterFiles({ pods, nodes }: CrowdedCluster, folder: strin
     join(folder, 'summaries.json'),
     nodes.map((node) => JSON.stringify(summary(node))).join('\n'),
   );
-}
-
-interface Workload {
-  readonly kind: string;
-  readonly name: string;
-  readonly templateHash?: string;
-}
-
-function workloadOf({ createdBy }: BenchPod): Workload {
-  if (createdBy.kind !== 'ReplicaSet') return createdBy;
-  const [, name = '', templateHash = ''] = /^(.+)-(\w+)$/.exec(createdBy.name) ?? [];
-  return { kind: 'Deployment', name, templateHash };
-}
-
-/** Replicas of a StatefulSet avoid each other. */
-function podSpec(pod: BenchPod): object {
-  const { kind, name } = workloadOf(pod);
-  const requests = pod.requestBytes === 0 ? {} : { cpu: '250m', memory: String(pod.requestBytes) };
-  const term = { labelSelector: { matchLabels: { app: name } }, topologyKey: hostnameLabel };
-  return {
-    priorityClassName: pod.priorityClass || undefined,
-    priority: pod.priority,
-    containers: [
-      { name: 'app', resources: { requests, limits: pod.qosClass === 'Guaranteed' ? requests : {} } },
-    ],
-    ...(kind === 'StatefulSet' && {
-      affinity: { podAntiAffinity: { requiredDuringSchedulingIgnoredDuringExecution: [term] } },
-    }),
-  };
-}
-
-function podObject(pod: BenchPod): object {
-  const { namespace, name, uid, createdBy, qosClass } = pod;
-  const workload = workloadOf(pod);
-  const labels = { app: workload.name, 'pod-template-hash': workload.templateHash };
-  return {
-    kind: 'Pod',
-    metadata: { namespace, name, uid, labels, ownerReferences: [{ ...createdBy, controller: true }] },
-    spec: { ...podSpec(pod), nodeName: pod.node },
-    status: { phase: 'Running', qosClass, containerStatuses: [{ name: 'app', state: { running: {} } }] },
-  };
 }
 
 function manifest(pod: BenchPod): object {

@@ -1,5 +1,6 @@
 import { afterAll, describe, expect, it, vi } from 'vitest';
 import { findTool } from '../../demo/tools.ts';
+import type { SourceReport } from '../../src/cli/check/cluster.ts';
 import { withKubectl } from '../../src/kubernetes/kubectl.ts';
 import { createAuthority } from '../prometheus/certificates.ts';
 import { sendJson } from '../prometheus/wire-server.ts';
@@ -74,10 +75,34 @@ describe('a cluster with problems', () => {
     });
     const { stdout } = await session.run('check', '--kubeconfig', kubeconfig);
     for (const list of ['pods', 'priorityclasses'])
-      expect(stdout).toMatch(new RegExp(`list ${list} +\\d+ +${state}\n`));
+      expect(stdout).toMatch(new RegExp(`list ${list} +${state === 'ok' ? '\\d+' : '\\?'} +${state}\n`));
     expect(stdout.match(/get nodes\/proxy +\? +unchecked\n/g)).toHaveLength(2);
     expect(stdout).toContain(`${total} to fix.`);
     expect(stdout).toMatch(state === 'ok' ? /^\d+ running pods on \? nodes/ : /^\? running pods on \? nodes/);
+  });
+
+  it.each([
+    [/\/nodes\?/, ['total nodes', 'nodes', 'memory usage', 'thresholds']],
+    [/\/pods\?/, ['total pods', 'pods']],
+    [/priorityclasses/, ['priority classes']],
+    [/jobs|events/, ['jobs', 'eviction events']],
+    [/\/proxy\//, ['memory usage', 'thresholds']],
+    [/configz/, ['thresholds']],
+    [/\/mixed\/proxy\//, []],
+  ])('has null in the check for each count that is unknown if %s is denied', async (denied, expected) => {
+    const { kubeconfig } = await startRecordedApi(session, (response, request, count) => {
+      if (denied.test(request.path ?? '')) sendJson(response, {}, 403);
+      else answerRecorded(response, request, count);
+    });
+    const { stdout } = await session.run('check', '-o', 'json', '--kubeconfig', kubeconfig);
+    const { runningPods, nodes, inputs }: SourceReport = JSON.parse(stdout);
+    const counts = [
+      { id: 'total pods', series: runningPods },
+      { id: 'total nodes', series: nodes },
+      ...inputs,
+    ];
+    expect(counts.filter(({ series }) => series === null).map(({ id }) => id)).toEqual(expected);
+    for (const { coverage, series } of inputs) if (coverage) expect(coverage.covered).toBe(series);
   });
 
   it('can be behind a server address with a path', async () => {

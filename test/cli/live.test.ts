@@ -162,7 +162,7 @@ describe('a running cluster', () => {
       else answerRecorded(response, request, count);
     });
     const { stdout, status } = await session.run('check', '--kubeconfig', kubeconfig);
-    expect(stdout).toMatch(/^memory usage +get nodes\/proxy +0 +0% of nodes +failed$/m);
+    expect(stdout).toMatch(/^memory usage +get nodes\/proxy +\? +\? +failed$/m);
     expect(stdout).toMatch(/you\s+need\s+permission\s+to\s+get\s+nodes\/proxy[\s\S]*\n1 problem to fix\.\n$/);
     expect(status).toBe(1);
   });

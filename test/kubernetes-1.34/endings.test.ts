@@ -158,7 +158,7 @@ describe('on a running cluster', () => {
     expect(caveats[0]).toContain('evictions of deleted pods are missing');
     expect((await session.run('pods', flag)).stderr).toContain('Jobs instead of CronJobs');
     const { stdout, status } = await session.run('check', flag);
-    expect(stdout).toMatch(/list jobs +0 +failed\n.*list events +0 +failed/);
+    expect(stdout).toMatch(/list jobs +\? +failed\n.*list events +\? +failed/);
     expect(status).toBe(0);
   });
 });

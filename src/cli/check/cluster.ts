@@ -10,12 +10,13 @@ import { thresholdLookup } from '../../ranking/node-thresholds.ts';
 import { describeFailures, withLiveApi } from '../../sources/kubernetes.ts';
 import type { CommandContext } from '../command-context.ts';
 import { sourceContext } from '../load-source.ts';
+import { countIfRead, type InputOutcome } from './counts.ts';
 import type { Finding } from './findings.ts';
 import { type CheckReport, type InputReport, problemFinding } from './report.ts';
 
 export type InputRow = Pick<InputReport, 'source' | 'series' | 'coverage' | 'isRequired'> & {
   readonly id: string;
-  readonly outcome: InputReport['outcome'] | 'unchecked';
+  readonly outcome: InputOutcome;
 };
 export type SourceReport = Pick<CheckReport, 'runningPods' | 'nodes' | 'findings'> &
   Partial<Pick<CheckReport, 'collector' | 'settings'>> & { readonly inputs: readonly InputRow[] };
@@ -51,30 +52,38 @@ export async function checkCluster(
   const unusable = [...objects.unusable, ...extras.unusable];
   const hasFailed = (permission: string): boolean =>
     unusable.some(({ file }) => permissionFor(file) === permission);
-  const row = (id: string, permission: string, series: number): InputRow => ({
-    ...{ id, source: permission, series, isRequired: true },
-    outcome: series > 0 ? 'ok' : hasFailed(permission) ? 'failed' : 'empty',
+  const outcomeOf = (found: number, isFailed: boolean): InputOutcome =>
+    found > 0 ? 'ok' : isFailed ? 'failed' : 'empty';
+  const row = (
+    id: string,
+    permission: string,
+    found: number,
+    outcome = outcomeOf(found, hasFailed(permission)),
+  ): InputRow => ({
+    ...{ id, source: permission, series: countIfRead(outcome, found), isRequired: true, outcome },
     coverage: undefined,
   });
-  const kubeletRow = (id: string, series: number): InputRow => ({
-    ...row(id, 'get nodes/proxy', series),
-    ...(nodes.length === 0
-      ? { outcome: 'unchecked' }
-      : { coverage: { of: 'nodes', covered: series, total: nodes.length, isExpectedFull: true } }),
-  });
+  const kubeletRow = (id: string, found: number): InputRow => {
+    if (nodes.length === 0) return row(id, 'get nodes/proxy', found, 'unchecked');
+    // Every node has a kubelet, so the result is never empty.
+    const read = row(id, 'get nodes/proxy', found, outcomeOf(found, true));
+    const coverage = { of: 'nodes', covered: read.series, total: nodes.length, isExpectedFull: true };
+    return { ...read, coverage };
+  };
   /** A healthy cluster may have none of these objects. */
-  const optionalRow = (id: string, permission: string, series: number): InputRow => ({
-    ...row(id, permission, series),
+  const optionalRow = (id: string, permission: string, found: number): InputRow => ({
+    ...row(id, permission, found, hasFailed(permission) ? 'failed' : 'ok'),
     isRequired: false,
-    outcome: hasFailed(permission) ? 'failed' : 'ok',
   });
+  const nodeRow = row('nodes', 'list nodes', nodes.length);
+  const podRow = row('pods', 'list pods', pods.length);
   const thresholds = [...kubelets.failures].map(([file, error]) => ({ file, message: describeError(error) }));
   return {
-    runningPods: pods.filter(({ phase }) => phase === 'Running').length,
-    nodes: nodes.length,
+    runningPods: countIfRead(podRow.outcome, pods.filter(({ phase }) => phase === 'Running').length),
+    nodes: nodeRow.series,
     inputs: [
-      row('nodes', 'list nodes', nodes.length),
-      row('pods', 'list pods', pods.length),
+      nodeRow,
+      podRow,
       row('priority classes', 'list priorityclasses', priorityClasses.length),
       optionalRow('jobs', 'list jobs', extras.jobs.length),
       optionalRow('eviction events', 'list events', extras.events.length),

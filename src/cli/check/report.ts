@@ -1,17 +1,19 @@
 import { buildCluster, type JoinSettings } from '../../cluster/build.ts';
 import { clockProblems } from '../../cluster/clock-problems.ts';
-import type { Cluster, Node } from '../../cluster/cluster.ts';
+import type { Node } from '../../cluster/cluster.ts';
 import { clusterNames } from '../../cluster/names.ts';
+import { hasNoPods } from '../../cluster/nodes.ts';
 import { podSpecsRemedy } from '../../cluster/order-doubts.ts';
 import type { Pod } from '../../cluster/pod.ts';
 import type { InputProblem, ProblemKind } from '../../cluster/problem.ts';
 import type { MemoryThreshold } from '../../config/schemas.ts';
 import { type InputId, inputCatalogue, inputIds } from '../../inputs/catalogue.ts';
-import { type CollectedInput, collectInputs } from '../../inputs/collect.ts';
+import { type CollectedInput, type CollectedInputs, collectInputs } from '../../inputs/collect.ts';
 import type { InputSpec } from '../../inputs/source.ts';
 import { evictionProblems } from '../../ranking/eviction-problems.ts';
 import { thresholdLookup, thresholdProblems } from '../../ranking/node-thresholds.ts';
 import type { RefreshParts } from '../../sources/refresh.ts';
+import { countIfRead } from './counts.ts';
 import {
   type Finding,
   findCollector,
@@ -48,8 +50,10 @@ export async function checkInputs(
     probing.evaluatedAtMs,
   );
   const running = cluster.nodes.flatMap(({ pods }) => pods.filter(({ isRunning }) => isRunning));
+  const knownPods = running.length > 0 || listsPods(collected) ? running : undefined;
+  const knownNodes = listsNodes(collected) ? cluster.nodes : undefined;
   const sources = listsSources
-    ? await Promise.all(inputIds.map((id) => reportSources(id, collected, running, probing)))
+    ? await Promise.all(inputIds.map((id) => reportSources(id, collected, knownPods, probing)))
     : [];
   const inputs = inputIds.map((id, i) => {
     const { outcome, source, samples } = collected.rows[id];
@@ -58,9 +62,9 @@ export async function checkInputs(
       id,
       outcome,
       source: source?.metric,
-      series: samples.length,
+      series: countIfRead(outcome, samples.length),
       /** Undefined for inputs that only some pods or nodes have. */
-      coverage: coverageOf(collected.rows[id], running, cluster),
+      coverage: coverageOf(collected.rows[id], running, knownNodes ?? []),
       sources: sources[i],
       /** Whether every cluster has it. */
       isRequired: whenEmpty === 'problem',
@@ -114,8 +118,8 @@ export async function checkInputs(
   return {
     /** Empty without a cluster label. */
     clusters: clusterNames(cluster.nodes),
-    runningPods: running.length,
-    nodes: cluster.nodes.length,
+    runningPods: knownPods?.length,
+    nodes: knownNodes?.length,
     collector: collector?.name,
     /** What even complete inputs cannot show. */
     blindSpot: settings.podSpecs === undefined ? withoutPodSpecs : undefined,
@@ -131,6 +135,17 @@ export async function checkInputs(
 
 const withoutPodSpecs = `Series do not show every pending resize or pod-level request, so the order can be wrong without a warning. If pods use them, ${podSpecsRemedy}.`;
 
+/** Whether the inputs would show a running pod if there were one. */
+function listsPods(collected: CollectedInputs): boolean {
+  const { pods, pod_phase } = collected.rows;
+  return hasNoPods(collected) || (pods.outcome === 'ok' && pod_phase.outcome === 'ok');
+}
+
+/** Without any of these inputs, only the nodes that have pods are known. */
+function listsNodes({ rows }: CollectedInputs): boolean {
+  return [rows.node_info, rows.node_capacity, rows.node_allocatable].some(({ outcome }) => outcome === 'ok');
+}
+
 /** Inputs that every running pod has. */
 const podInputs: ReadonlySet<InputId> = new Set(['pods', 'pod_phase', 'pod_qos', 'pod_usage']);
 const nodeInputs: Partial<Record<InputId, keyof Node>> = {
@@ -140,17 +155,23 @@ const nodeInputs: Partial<Record<InputId, keyof Node>> = {
 };
 
 /** How many of the running pods, or of the nodes, have an input that all of them should have. */
-function coverageOf({ id, samples, keys }: CollectedInput, running: readonly Pod[], { nodes }: Cluster) {
+function coverageOf(
+  { id, outcome, samples, keys }: CollectedInput,
+  running: readonly Pod[],
+  nodes: readonly Node[],
+) {
   const fact = nodeInputs[id];
   if (fact === undefined && !podInputs.has(id)) return undefined;
   const total = fact === undefined ? running.length : nodes.length;
   if (total === 0) return undefined;
   return {
     of: fact === undefined ? 'pods' : 'nodes',
-    covered:
+    covered: countIfRead(
+      outcome,
       fact === undefined
         ? countCovered(samples, keys, running)
         : nodes.filter((node) => node[fact] !== undefined).length,
+    ),
     total,
     isExpectedFull: true,
   };

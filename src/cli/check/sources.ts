@@ -17,23 +17,28 @@ export interface SourceReport {
   readonly error: string | undefined;
 }
 
-/** Every source of an input, in order of preference. */
+/**
+ * Every source of an input, in order of preference.
+ * @param running undefined if the pods are unknown.
+ */
 export function reportSources(
   id: InputId,
   { rows }: CollectedInputs,
-  running: readonly Pod[],
+  running: readonly Pod[] | undefined,
   probing: Probing,
 ): Promise<SourceReport[]> {
   const row = rows[id];
   const reports = inputCatalogue[id].sources.map(async (source): Promise<SourceReport> => {
     const { metric, exporter } = source;
     try {
-      const isRead = row.outcome === 'empty' || row.source?.metric === metric;
+      // A substitute is skipped if the metric that it replaces is stored.
+      const isRead =
+        (row.outcome === 'empty' && source.replaces === undefined) || row.source?.metric === metric;
       const samples = isRead ? row.samples : await askSource(id, source, probing);
       // The priority of each pod comes with its request.
       const ofPods =
         id === 'pod_priority' ? rows.pod_request.samples.filter(({ labels }) => labels.priority) : samples;
-      const coveredPods = countCovered(ofPods, probing.scope.labels[exporter], running);
+      const coveredPods = running && countCovered(ofPods, probing.scope.labels[exporter], running);
       return { metric, series: samples.length, coveredPods, error: undefined };
     } catch (error) {
       if (!(error instanceof PrometheusError)) throw error;

@@ -12,7 +12,7 @@ const columns: readonly Column<InputRow>[] = [
     title: 'FOUND',
     align: 'right',
     dropOrder: 1,
-    text: ({ series, outcome }) => (outcome === 'unchecked' ? '?' : String(series)),
+    text: ({ series }) => String(series ?? '?'),
   },
   {
     title: 'COVERAGE',
@@ -21,12 +21,14 @@ const columns: readonly Column<InputRow>[] = [
     text: ({ coverage }) =>
       coverage === undefined
         ? ''
-        : `${Math.floor((100 * coverage.covered) / coverage.total)}% of ${coverage.of}`,
+        : coverage.covered === undefined
+          ? '?'
+          : `${Math.floor((100 * coverage.covered) / coverage.total)}% of ${coverage.of}`,
   },
   {
     title: 'STATE',
     text: ({ outcome, coverage }) =>
-      outcome === 'ok' && coverage !== undefined && coverage.covered < coverage.total
+      outcome === 'ok' && coverage?.covered !== undefined && coverage.covered < coverage.total
         ? 'incomplete'
         : outcome,
   },
@@ -102,12 +104,8 @@ function section(title: string, findings: readonly Finding[], layout: Layout): s
   ];
 }
 
-/** What could not be read is not 0. */
-function sizeText({ inputs, runningPods, nodes }: SourceReport): string {
-  const counted = (amount: number, noun: string, ids: readonly string[]): string =>
-    amount === 0 && inputs.some(({ id, outcome }) => ids.includes(id) && outcome === 'failed')
-      ? `? ${noun}s`
-      : count(amount, noun);
-  const pods = counted(runningPods, 'running pod', ['pods', 'pod_phase']);
-  return `${pods} on ${counted(nodes, 'node', ['nodes', 'node_info'])}`;
+function sizeText({ runningPods, nodes }: SourceReport): string {
+  const counted = (amount: number | undefined, noun: string): string =>
+    amount === undefined ? `? ${noun}s` : count(amount, noun);
+  return `${counted(runningPods, 'running pod')} on ${counted(nodes, 'node')}`;
 }

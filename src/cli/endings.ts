@@ -18,8 +18,13 @@ import type { Answer } from './terminal/output.ts';
 import { noteUnusedHistory } from './unused-history.ts';
 import { endingFormats, endingListFormats } from './views/endings.ts';
 
-/** Endings in pods and events that are not evictions, newest first. */
-export type OtherEndings = readonly [Ending, ...Ending[]];
+/** What pods and events show of one pod or workload. */
+export interface SeenEndings {
+  /** Newest first. */
+  readonly endings: readonly Ending[];
+  /** Explains the newest eviction among them, or else the newest ending. */
+  readonly explain: () => Answer;
+}
 
 export interface EvictionSearch extends EndingScope {
   readonly sinceMs: number;
@@ -27,14 +32,14 @@ export interface EvictionSearch extends EndingScope {
 
 /**
  * `evictions` from pods and events.
- * @param evictionInstead searches elsewhere for an eviction of a pod that shows only other endings.
+ * @param evictionInstead searches elsewhere for a newer eviction than pods and events show.
  * @throws NotFoundError, SourceError, KubernetesApiError
  */
 export async function evictionsFromObjects(
   source: SourceOfNow,
   search: EvictionSearch,
   context: CommandContext,
-  evictionInstead?: (others: OtherEndings) => Promise<Answer | undefined>,
+  evictionInstead?: (seen: SeenEndings) => Promise<Answer | undefined>,
 ): Promise<Answer> {
   const { namespace, name, sinceMs } = search;
   const { endings, active, failures, limit } = await readEndings(source, sourceContext(context), {
@@ -56,13 +61,17 @@ export async function evictionsFromObjects(
     context.note(limit);
     return endingListFormats(recent, [...gaps, limit]);
   }
-  const found = recent.find(isEviction);
+  const found = recent.find(isEviction) ?? recent[0];
   if (found !== undefined) {
-    noteUnusedHistory(source, 'see the node before the eviction', context);
-    return endingFormats(found);
+    const explain = (): Answer => {
+      if (isEviction(found)) noteUnusedHistory(source, 'see the node before the eviction', context);
+      return endingFormats(found);
+    };
+    // While the evicted pod exists, no later pod can have had its name.
+    const isLast =
+      isEviction(found) && found.object !== undefined && found.name === asPodName(name, namespace).name;
+    return (isLast ? undefined : await evictionInstead?.({ endings: recent, explain })) ?? explain();
   }
-  const [newest, ...earlier] = recent;
-  if (newest !== undefined) return (await evictionInstead?.([newest, ...earlier])) ?? endingFormats(newest);
   throw new NotFoundError(`no eviction of ${namespace ? `${namespace}/` : ''}${name} found in this period`, {
     remedy: limit,
   });

@@ -10,35 +10,35 @@ import { readEndings } from '../sources/endings.ts';
 import { UnusableInputsError } from '../sources/refresh.ts';
 import { type PrometheusSource, SourceError, type SourceOfNow } from '../sources/source.ts';
 import type { CommandContext } from './command-context.ts';
-import { type EvictionSearch, evictionsFromObjects, type OtherEndings } from './endings.ts';
+import { type EvictionSearch, evictionsFromObjects, type SeenEndings } from './endings.ts';
 import { sourceContext } from './load-source.ts';
 import type { Answer } from './terminal/output.ts';
 
 /**
  * A running cluster has two records of evictions. A list comes from its Prometheus, which goes back further. A single pod
- * is first looked up in pods and events, which have the kubelet's own message. An eviction in either record takes
- * precedence over other endings, such as an OOM kill.
+ * is first looked up in pods and events, which have the kubelet's own message. The newest eviction in either record
+ * is explained, and takes precedence over other endings, such as an OOM kill.
  */
 export async function answerEvictions(
   source: PrometheusSource | SourceOfNow,
   search: EvictionSearch,
   context: CommandContext,
-  fromHistory: (source: PrometheusSource, others?: OtherEndings) => Promise<Answer>,
+  fromHistory: (source: PrometheusSource, seen?: SeenEndings) => Promise<Answer>,
 ): Promise<Answer> {
   if (source.kind === 'prometheus') return fromHistory(source);
   const fromObjects = (): Promise<Answer> => evictionsFromObjects(source, search, context);
   const prometheus = source.kind === 'live' ? source.prometheus : undefined;
   if (prometheus === undefined) return fromObjects();
-  const fromHistoryIfFound = (others?: OtherEndings): Promise<Answer | undefined> =>
-    fromHistory(prometheus, others).catch((error: unknown) => {
+  const fromHistoryIfFound = (seen?: SeenEndings): Promise<Answer | undefined> =>
+    fromHistory(prometheus, seen).catch((error: unknown) => {
       // The answer from pods and events states its own limits.
       if (error instanceof DiscoveryError) error.rejections.forEach(context.note);
       else if (!(error instanceof KubernetesApiError)) throw error;
       return undefined;
     });
   if (search.name === undefined) return (await fromHistoryIfFound()) ?? fromObjects();
-  const evictionInstead = (others: OtherEndings): Promise<Answer | undefined> =>
-    fromHistoryIfFound(others).catch((error: unknown) => {
+  const evictionInstead = (seen: SeenEndings): Promise<Answer | undefined> =>
+    fromHistoryIfFound(seen).catch((error: unknown) => {
       if (
         !(
           error instanceof PrometheusError ||
@@ -60,8 +60,11 @@ export async function answerEvictions(
 }
 
 export interface ClusterComparison {
-  /** Evictions that only pods and events show. */
+  /** Evictions that only pods and events show, newest first. */
   readonly unrecorded: readonly Ending[];
+  /** What could not be read. */
+  readonly gaps: readonly string[];
+  /** For a list. They include the gaps. */
   readonly caveats: readonly string[];
 }
 
@@ -72,7 +75,7 @@ export async function compareWithCluster(
   { namespace, sinceMs }: EvictionSearch,
   context: CommandContext,
 ): Promise<ClusterComparison> {
-  if (service === undefined) return { unrecorded: [], caveats: [] };
+  if (service === undefined) return { unrecorded: [], gaps: [], caveats: [] };
   const { endings, failures } = await readEndings({ kind: 'live', config, flags }, sourceContext(context), {
     namespace,
   }).catch((error: unknown) => {
@@ -84,10 +87,14 @@ export async function compareWithCluster(
   const unrecorded = unrecordedEvictions(evicted, history).filter(
     ({ atMs }) => atMs === undefined || (atMs >= sinceMs && atMs <= untilMs),
   );
+  const gaps = failures.map(
+    (failure) => `Evictions that Prometheus has not scraped may be missing: ${failure}`,
+  );
   return {
     unrecorded,
+    gaps,
     caveats: sentences(
-      ...failures.map((failure) => `Evictions that Prometheus has not scraped may be missing: ${failure}`),
+      ...gaps,
       unrecorded.length > 0 &&
         `Pods and events show ${count(unrecorded.length, 'eviction')} that Prometheus does not name. Such evictions are too recent or were not scraped, and may also be counted as unattributed.`,
     ),

@@ -74,9 +74,10 @@ function pastEviction() {
     reason: 'Evicted',
     ...b,
   };
+  const owner = { created_by_kind: 'StatefulSet', created_by_name: 'cache' };
   return [
     ...cluster(b, { name: 'cache-0', uid: 'old' }).map(({ labels, value }) => ({
-      labels,
+      labels: { ...labels, ...(labels.__name__ === 'kube_pod_info' && owner) },
       timesMs,
       values: timesMs.map(() => value),
     })),
@@ -338,6 +339,70 @@ describe('with nothing but a kubeconfig', () => {
     const { stdout, stderr } = await run('evictions', 'shop/cache-0', `--since=${since}`);
     expect(stdout.split('\n')[0], stderr).toContain(expected);
     expect(stderr.includes('only Prometheus has may be missing')).toBe('denied' in objects);
+  });
+
+  const evictedEvent = (name: string, minutesAgo: number) => ({
+    ...evicted,
+    involvedObject: { ...evicted.involvedObject, name, uid: `${name}-${minutesAgo}` },
+    lastTimestamp: new Date(nowMs - minutesAgo * 60_000).toISOString(),
+  });
+  /** Shows that deleted pods with such names belong to the StatefulSet. */
+  const sibling = {
+    metadata: {
+      ...{ namespace: 'shop', name: 'cache-2', uid: 'sibling' },
+      ownerReferences: [{ kind: 'StatefulSet', name: 'cache', controller: true }],
+    },
+    spec: { containers: [] },
+    status: { phase: 'Pending' },
+  };
+  // Prometheus has the eviction of cache-0, 170 minutes ago.
+  describe.each([[[]], [['--prometheus.service=auto']]])('evictions NAME %j', (flags) => {
+    it.each([
+      ['sts/cache', 'cache-1', 200, 'Prometheus'],
+      ['sts/cache', 'cache-1', 100, 'the event'],
+      ['cache-0', 'cache-0', 200, 'Prometheus'],
+      ['cache-0', 'cache-0', 100, 'the event'],
+    ])(
+      'explains the newest of %s, with an event of %s %i minutes ago, from %s',
+      async (name, pod, minutes, from) => {
+        const { run } = await startCluster([stores.stack], {
+          events: [evictedEvent(pod, minutes)],
+          ended: [sibling],
+        });
+        const { stdout, stderr } = await run(
+          'evictions',
+          `shop/${name}`,
+          '--since=4h',
+          '-o',
+          'json',
+          ...flags,
+        );
+        expect(stdout, stderr).toContain(`"pod": "${from === 'Prometheus' ? 'cache-0' : pod}"`);
+        expect(stdout).toContain(`"evidence": "${from === 'Prometheus' ? 'status' : 'event'}"`);
+      },
+    );
+
+    it('says that a newer eviction may be missing if the other record fails', async () => {
+      const denied = flags.length === 0 ? /kubelet_evictions/ : /\/events/;
+      const { run } = await startCluster([stores.stack], { events: [evictedEvent('cache-0', 200)], denied });
+      expect(await run('evictions', 'shop/cache-0', '--since=4h', ...flags)).toMatchObject({
+        stdout: expect.stringContaining('shop/cache-0 was evicted'),
+        stderr: expect.stringContaining('may be missing'),
+      });
+    });
+  });
+
+  it('evictions NAME shows the event if Prometheus has the same eviction a little later', async () => {
+    const { run } = await startCluster([stores.stack], { events: [evictedEvent('cache-0', 173)] });
+    const { stdout } = await run('evictions', 'shop/cache-0', '--since=4h', '-o', 'json');
+    expect(stdout).toContain('"evidence": "event"');
+  });
+
+  it('evictions NAME does not search for a Prometheus while the evicted pod exists', async () => {
+    const status = { phase: 'Failed', reason: 'Evicted', message: evicted.message };
+    const { run, requests } = await startCluster([stores.stack], { ended: [{ ...oomKilled, status }] });
+    expect((await run('evictions', 'shop/cache-0', '--since=4h')).stdout).toContain('was evicted');
+    expect(requests.filter(({ path }) => path?.includes('services'))).toEqual([]);
   });
 
   it('says that evictions may be missing if events are denied', async () => {

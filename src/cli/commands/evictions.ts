@@ -8,7 +8,7 @@ import {
   sinceOf,
 } from '../../answers/past.ts';
 import { clusterField, written } from '../../answers/schema.ts';
-import { undisputedEvictions } from '../../cluster/unrecorded-evictions.ts';
+import { isNewer, newerEvictions, undisputedEvictions } from '../../cluster/unrecorded-evictions.ts';
 import { asPodName, podOrWorkloadMatcher, readWorkloadName } from '../../cluster/workload-name.ts';
 import { UsageError } from '../../foundation/errors.ts';
 import { explainPastEviction, findEvictionHistory } from '../../sources/past.ts';
@@ -16,7 +16,7 @@ import { findPastEnding } from '../../sources/past-ending.ts';
 import { refreshParts } from '../../sources/prometheus.ts';
 import type { PrometheusSource } from '../../sources/source.ts';
 import { addExamples, type CommandContext } from '../command-context.ts';
-import type { OtherEndings } from '../endings.ts';
+import type { SeenEndings } from '../endings.ts';
 import { answerEvictions, compareWithCluster } from '../eviction-sources.ts';
 import { suggestNamespace } from '../known-namespace.ts';
 import { withBackend } from '../prometheus-source.ts';
@@ -66,10 +66,10 @@ export function define(command: Command, context: CommandContext): void {
     const nowMs = context.clock();
     const sinceMs = sinceOf(given.since, nowMs);
     const { namespace, name } = readSubject(wanted, given.namespace);
-    const fromHistory = (prometheus: PrometheusSource, others?: OtherEndings): Promise<Answer> =>
+    const fromHistory = (prometheus: PrometheusSource, seen?: SeenEndings): Promise<Answer> =>
       withBackend(prometheus, context, async (backend): Promise<Answer> => {
         const history = await findEvictionHistory(backend, { sinceMs, nowMs });
-        const evictions = undisputedEvictions(history.evictions, others ?? []);
+        const evictions = undisputedEvictions(history.evictions, seen?.endings ?? []);
         const compare = () => compareWithCluster(prometheus, evictions, { namespace, sinceMs }, context);
         if (name === undefined) {
           const { unrecorded, caveats } = await compare();
@@ -79,17 +79,20 @@ export function define(command: Command, context: CommandContext): void {
           list.caveats.forEach(note);
           return evictionListFormats(list, unrecorded);
         }
-        if (
-          !evictions.some(
-            (one) => one.namespace === (namespace ?? one.namespace) && podOrWorkloadMatcher(name)(one),
-          )
-        ) {
-          if (others !== undefined) return endingFormats(others[0]);
-          // A live source has already searched its pods and events.
-          if (source.kind === 'prometheus') {
-            const seen = (await compare()).unrecorded.find(podOrWorkloadMatcher(name));
-            if (seen !== undefined) return endingFormats(seen);
-          }
+        const isNamed = podOrWorkloadMatcher(name);
+        const own = evictions.filter((one) => one.namespace === (namespace ?? one.namespace) && isNamed(one));
+        const newer = newerEvictions(own, seen?.endings ?? []);
+        const [newest] = newer;
+        if (newest === undefined && seen !== undefined) return seen.explain();
+        // A live source has already searched its pods and events.
+        if (source.kind === 'prometheus') {
+          const { unrecorded, gaps } = await compare();
+          gaps.forEach(note);
+          const ending = unrecorded.find(isNamed);
+          if (ending !== undefined && (newest === undefined || !isNewer(newest, ending)))
+            return endingFormats(ending);
+        }
+        if (newest === undefined) {
           const ending = await findPastEnding(
             backend,
             asPodName(name, namespace),
@@ -98,7 +101,7 @@ export function define(command: Command, context: CommandContext): void {
           );
           if (ending !== undefined) return endingFormats(ending);
         }
-        const eviction = findEviction(evictions, { namespace, name });
+        const eviction = findEviction(newer, { namespace, name });
         const parts = await refreshParts(prometheus, backend);
         const answer = written<PastEviction>(
           pastEvictionOf(await explainPastEviction(eviction, evictions, parts, nowMs)),

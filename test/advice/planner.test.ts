@@ -217,7 +217,7 @@ describe('a remedy, applied to a generated cluster, has the stated effect', () =
       }
       const lossBytes = headroomBytes + 0.2 * mi(9000);
       const [before, after] = [evictedFrom(pods, lossBytes), evictedFrom(changed, lossBytes)];
-      expect(podsIn(/changes save .*/.exec(patches)?.[0] ?? '')).toEqual(without(before, after));
+      expect(podsIn(/patches save .*/.exec(patches)?.[0] ?? '')).toEqual(without(before, after));
       expect(podsIn(/Evicted instead: .*/.exec(patches)?.[0] ?? '')).toEqual(without(after, before));
       if (patches.includes('Simulated on')) yield;
     }));

@@ -11,16 +11,18 @@ export interface NewRequest {
   /** Of one pod. */
   readonly requestBytes: number;
   readonly newRequestBytes: number;
+  /** With its patch, but without changes by hand. Undefined if it has no patch. */
+  readonly patchedBytes: number | undefined;
 }
 
-/** The trial is that of the accepted requests, at the default loss and with pods at their peaks. */
+/** The trial is that of the accepted patches, at the default loss and with pods at their peaks. */
 export interface RequestsPlan<Request> extends Trial {
   readonly accepted: readonly Request[];
   /** Lower requests that let the scheduler add more pods than a node has memory for. */
   readonly crowding: readonly Request[];
   /** The pods that those new pods would displace. */
   readonly displaced: readonly RankedPod[];
-  /** Nodes with changed pods. */
+  /** Nodes with patched pods. */
   readonly simulatedNodes: number;
   readonly uncheckedNodes: readonly string[];
 }
@@ -33,8 +35,10 @@ export function planNewRequests<Request extends NewRequest>(
   const refused = findCrowding(requests, nodes);
   const accepted = requests.filter((one) => !refused.has(one));
   const changes = new Map(
-    accepted.flatMap(({ pods, newRequestBytes }) =>
-      pods.map((ranked) => [ranked, { requestBytes: newRequestBytes }] as const),
+    accepted.flatMap(({ pods, patchedBytes }) =>
+      patchedBytes === undefined
+        ? []
+        : pods.map((ranked) => [ranked, { requestBytes: patchedBytes }] as const),
     ),
   );
   const trials: Trial[] = [];
@@ -94,10 +98,15 @@ interface Fill {
   readonly bytes: number;
 }
 
+/** A patch can lower a request that a change by hand raises again, if that change is made at all. */
+function lowestBytes({ newRequestBytes, patchedBytes = newRequestBytes }: NewRequest): number {
+  return Math.min(newRequestBytes, patchedBytes);
+}
+
 /** During a rollout, requests differ. */
-function freedBytes({ requestBytes, newRequestBytes }: NewRequest, pods: readonly RankedPod[]): number {
+function freedBytes(request: NewRequest, pods: readonly RankedPod[]): number {
   return pods.reduce(
-    (sum, { pod }) => sum + Math.max(0, (pod.requestBytes ?? requestBytes) - newRequestBytes),
+    (sum, { pod }) => sum + Math.max(0, (pod.requestBytes ?? request.requestBytes) - lowestBytes(request)),
     0,
   );
 }
@@ -109,8 +118,8 @@ function hasMemoryFor({ node, bytes }: Fill): boolean {
   return bytes <= (nearestThreshold(node.headroom)?.bytes ?? Number.POSITIVE_INFINITY);
 }
 
-function displacedBy({ node, pods, bytes }: Fill, { newRequestBytes }: NewRequest): readonly RankedPod[] {
+function displacedBy({ node, pods, bytes }: Fill, request: NewRequest): readonly RankedPod[] {
   if (!canSimulate(node)) return [];
-  const changes = new Map(pods.map((ranked) => [ranked, { requestBytes: newRequestBytes }]));
+  const changes = new Map(pods.map((ranked) => [ranked, { requestBytes: lowestBytes(request) }]));
   return [...evictedBy(node, [{ extraPodUsageBytes: bytes }], changes)];
 }

@@ -1,5 +1,7 @@
 import { mebibyte } from '../../foundation/byte-units.ts';
+import { quantityToNumber } from '../../foundation/quantity.ts';
 import { isCriticalPod } from '../../kubelet/critical.ts';
+import { podRequest } from '../../kubelet/request.ts';
 import { coversDay } from '../../ranking/recommendation.ts';
 import type { NewRequest } from '../planner/new-requests.ts';
 import {
@@ -10,13 +12,15 @@ import {
   workloadPatch,
 } from '../workload-patch.ts';
 import type { WorkloadReview } from './review.ts';
-import { type ContainerSizing, injectorOf } from './workload-sizing.ts';
+import { applySizing, type ContainerSizing, injectorOf } from './workload-sizing.ts';
 
 /** A recommendation that changes a workload. */
 export interface ReviewPatch extends NewRequest {
   readonly review: WorkloadReview;
   /** Of all replicas together; negative = freed. */
   readonly changeBytes: number;
+  /** The part of `changeBytes` that the patch makes. */
+  readonly patchedChangeBytes: number;
   /** Changed containers of the pod template, or its pod level. */
   readonly own: readonly ContainerSizing[];
   /** Changed containers that an injector adds, which no patch reaches. */
@@ -33,7 +37,7 @@ const WORTHWHILE_BYTES = 64 * mebibyte;
 
 /** Undefined if the workload should stay as it is. */
 export function planReviewPatch(review: WorkloadReview): ReviewPatch | undefined {
-  const { recommendation, requestBytes, workload, podLevel } = review;
+  const { recommendation, requestBytes, workload, podLevel, spec } = review;
   if (recommendation.abstention !== undefined || requestBytes === undefined) return undefined;
   const after = review.patchedRequestBytes ?? recommendation.requestBytes;
   if (recommendation.requestBytes === requestBytes) return undefined;
@@ -43,18 +47,24 @@ export function planReviewPatch(review: WorkloadReview): ReviewPatch | undefined
   );
   if (containers.length === 0 && review.containers.length > 0) return undefined;
   const own = containers.filter(({ name }) => injectorOf(name) === undefined);
+  const injected = containers.filter((container) => !own.includes(container));
+  const patch = workloadPatch(
+    workload,
+    podLevel ? podLevelPatch(changeOf(podLevel)) : containersPatch(own.map(changeOf)),
+  );
+  const ownBytes =
+    spec && injected.length > 0 ? quantityToNumber(podRequest(applySizing(spec, own), 'memory')) : after;
   return {
     review,
     pods: review.pods,
     requestBytes,
     newRequestBytes: after,
-    changeBytes: changeBytesOf(review),
+    patchedBytes: patch && ownBytes,
+    changeBytes: changeBytesOf(review, containers),
+    patchedChangeBytes: patch === undefined ? 0 : changeBytesOf(review, own),
     own,
-    injected: containers.filter((container) => !own.includes(container)),
-    patch: workloadPatch(
-      workload,
-      podLevel ? podLevelPatch(changeOf(podLevel)) : containersPatch(own.map(changeOf)),
-    ),
+    injected,
+    patch,
     isSmall: isSmall(review, requestBytes, after),
   };
 }
@@ -81,12 +91,10 @@ function isSmall(review: WorkloadReview, beforeBytes: number, afterBytes: number
   return Math.abs(afterBytes - beforeBytes) < Math.max(WORTHWHILE_BYTES, beforeBytes * WORTHWHILE_RATIO);
 }
 
-function changeBytesOf(review: WorkloadReview): number {
+function changeBytesOf(review: WorkloadReview, changed: readonly ContainerSizing[]): number {
   const { effect, containers, replicas } = review;
   if (containers.length === 0) return effect?.changeBytes ?? 0;
-  const changes = sizedParts(review).map(
-    (one) => (one.recommendedRequestBytes ?? 0) - (one.requestBytes ?? 0),
-  );
+  const changes = changed.map((one) => (one.recommendedRequestBytes ?? 0) - (one.requestBytes ?? 0));
   return replicas * changes.reduce((sum, bytes) => sum + bytes, 0);
 }
 

@@ -31,7 +31,9 @@ export function reviewPatches(
   const plan = planNewRequests(worthwhile, rankedNodes);
   const { accepted: changed, crowding, displaced } = plan;
   requireDistinctTargets(changed);
-  const risky = changed.filter(({ own }) => own.some((one) => limitChangeOf(one) < 0));
+  const risky = changed.filter(
+    ({ own, patch }) => patch !== undefined && own.some((one) => limitChangeOf(one) < 0),
+  );
   const head = sentences(
     risky.length > 0 &&
       `Risk: this lowers the limits of ${namesOf(risky)}. To keep them, use --raise-limits instead of --limits.`,
@@ -52,16 +54,19 @@ export function reviewPatches(
 }
 
 function trialNotes({
+  accepted,
   simulatedNodes,
   uncheckedNodes,
   saved,
   evictedInstead,
 }: RequestsPlan<ReviewPatch>): readonly string[] {
   const outcome = saved.length === 0 ? 'no pod' : podNames(saved);
+  const manual = accepted.filter(({ patch, injected }) => patch === undefined || injected.length > 0);
   return sentences(
     simulatedNodes > 0 &&
-      `Simulated on ${count(simulatedNodes, 'node')}: if one loses ${lossText()}, these changes save ${outcome}.`,
+      `Simulated on ${count(simulatedNodes, 'node')}: if one loses ${lossText()}, these patches save ${outcome}.`,
     insteadText(evictedInstead),
+    manual.length > 0 && `Not simulated: the changes by hand to ${namesOf(manual)}.`,
     uncheckedNodes.length > 0 &&
       `Not simulated, because memory data or a hard threshold is missing: ${enumerate(uncheckedNodes)}.`,
   );
@@ -69,12 +74,12 @@ function trialNotes({
 
 /** Among pods of one priority, a lower request moves a pod forward in the eviction order. */
 function exposureNotes(
-  { pods, changeBytes }: ReviewPatch,
+  { pods, patchedChangeBytes }: ReviewPatch,
   exposed: ReadonlySet<RankedPod>,
 ): readonly string[] {
   const { length } = pods.filter((ranked) => exposed.has(ranked));
   return sentences(
-    changeBytes < 0 &&
+    patchedChangeBytes < 0 &&
       length > 0 &&
       `eviction order: the simulated loss evicts ${length} of its pods that would survive it today`,
   );
@@ -97,18 +102,22 @@ function namesOf(patches: readonly ReviewPatch[]): string {
 }
 
 function totalsOf(changed: readonly ReviewPatch[]): readonly string[] {
-  const totalOf = (some: readonly ReviewPatch[], subject: string): string | false => {
-    const { freed, added } = sumsOf(some.map(({ changeBytes }) => changeBytes));
+  const totalOf = (changes: readonly number[], subject: string): string | false => {
+    const { freed, added } = sumsOf(changes);
     return (
-      some.length > 0 &&
-      `${count(some.length, 'workload')}${subject} frees ${freed} of requests and adds ${added}.`
+      changes.length > 0 &&
+      `${count(changes.length, 'workload')}${subject} frees ${freed} of requests and adds ${added}.`
     );
   };
+  const byPatch = ({ patchedChangeBytes }: ReviewPatch): number => patchedChangeBytes;
+  const byHand = (one: ReviewPatch): number => one.changeBytes - byPatch(one);
   const patched = changed.filter(({ patch }) => patch !== undefined);
+  const partly = patched.filter(({ injected }) => injected.length > 0);
   const manual = changed.filter(({ patch }) => patch === undefined);
   return sentences(
-    totalOf(patched, ': together this'),
-    totalOf(manual, ' without a patch: the change by hand'),
+    totalOf(patched.map(byPatch), ': together this'),
+    totalOf(partly.map(byHand), ' with injected containers: the change by hand'),
+    totalOf(manual.map(byHand), ' without a patch: the change by hand'),
   );
 }
 

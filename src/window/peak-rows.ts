@@ -8,7 +8,7 @@ export interface PeakRow {
   readonly hours: Float32Array;
   lastHour: number;
   /** Row of the pod's workload, which gets the same peaks and outlives the pod. */
-  workload?: PeakRow;
+  workload: PeakRow | undefined;
   /** Whether a pod with the same name may return, so its peaks still matter. */
   readonly mayReturn: boolean;
 }
@@ -51,7 +51,7 @@ export function createPeakRows(hoursKept: number) {
       const block = new Float32Array(rowsPerBlock * hoursKept).fill(Number.NaN);
       for (let at = 0; at < block.length; at += hoursKept) free.push(block.subarray(at, at + hoursKept));
     }
-    return { hours: free.pop() ?? new Float32Array(hoursKept), lastHour: 0, mayReturn };
+    return { hours: free.pop() ?? new Float32Array(hoursKept), lastHour: 0, workload: undefined, mayReturn };
   }
 
   function workloadRow(key: string): PeakRow {

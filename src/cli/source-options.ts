@@ -129,6 +129,13 @@ export function repeatable(flags: string, help: string): Option {
   return new Option(flags, help).argParser(append);
 }
 
+/** The options in use that name files as the source, such as `--pods`. */
+export function fileFlags(given: SourceOptions): readonly string[] {
+  return fileOptions.flatMap((option) =>
+    optionValue(given, option) === undefined ? [] : `--${option.name()}`,
+  );
+}
+
 export function kubectlFlags(given: SourceOptions): readonly string[] {
   return kubectlOptions.flatMap((option) =>
     [optionValue(given, option) ?? []].flat().map((value) => `${option.long}=${value}`),

@@ -1,4 +1,6 @@
 import type { Command } from 'commander';
+import { enumerate } from '../../advice/wording.ts';
+import { UsageError } from '../../foundation/errors.ts';
 import { readPodSpecs } from '../../sources/pod-specs.ts';
 import { refreshParts } from '../../sources/prometheus.ts';
 import { checkCluster } from '../check/cluster.ts';
@@ -7,7 +9,13 @@ import { type CheckReport, checkInputs } from '../check/report.ts';
 import { addExamples, type CommandContext } from '../command-context.ts';
 import { sourceContext } from '../load-source.ts';
 import { withBackend } from '../prometheus-source.ts';
-import { addSourceOptions, chooseSource, prometheusSource, type SourceOptions } from '../source-options.ts';
+import {
+  addSourceOptions,
+  chooseSource,
+  fileFlags,
+  prometheusSource,
+  type SourceOptions,
+} from '../source-options.ts';
 import { withClusterHead } from '../terminal/cluster-head.ts';
 import { dataFormats, type OutputOptions, outputOption, print } from '../terminal/output.ts';
 import { reportCsv, reportText } from '../views/check.ts';
@@ -28,6 +36,7 @@ Exit codes: 0 ranks are right, 1 they may be wrong or the source does not answer
     'evictrank check --prometheus.url=http://localhost:9090 --labels.ksm.pod=exported_pod',
   ]);
   command.action(async (given: CheckOptions) => {
+    refuseFiles(given);
     const source = chooseSource(given, context);
     const report =
       source.kind === 'live'
@@ -50,6 +59,15 @@ Exit codes: 0 ranks are right, 1 they may be wrong or the source does not answer
     if (given.output === 'csv')
       for (const { message } of report.findings.filter(isProblem)) context.note(message);
     if (report.findings.some(isProblem)) context.markFailed();
+  });
+}
+
+/** @throws UsageError before `chooseSource` can ask for more files. */
+function refuseFiles(given: CheckOptions): void {
+  const flags = fileFlags(given);
+  if (flags.length === 0) return;
+  throw new UsageError('check reads a running cluster or a Prometheus, not files', {
+    remedy: `omit ${enumerate(flags, flags.length)}; to see problems in files, pass them to evictrank nodes`,
   });
 }
 

@@ -5,7 +5,13 @@ import { readText } from '../../foundation/files.ts';
 import type { RankedNode } from '../../ranking/snapshot.ts';
 import { addExamples, bareName, type CommandContext, chooseNodes } from '../command-context.ts';
 import { load } from '../load-source.ts';
-import { addSourceOptions, chooseSource, kubectlFlags, type SourceOptions } from '../source-options.ts';
+import {
+  addSourceOptions,
+  chooseSource,
+  fileFlags,
+  kubectlFlags,
+  type SourceOptions,
+} from '../source-options.ts';
 import { type OutputOptions, outputOption } from '../terminal/output.ts';
 import { printMeaning } from '../views/message.ts';
 
@@ -40,17 +46,7 @@ export function define(command: Command, context: CommandContext): void {
   });
 }
 
-const comparingOptions = [
-  'node',
-  'at',
-  'pods',
-  'nodes',
-  'summary',
-  'snapshot',
-  'prometheus.url',
-  'prometheus.service',
-  'config.file',
-] as const;
+const comparingOptions = ['node', 'at', 'prometheus.url', 'prometheus.service', 'config.file'] as const;
 
 /** Undefined unless an option asks for them, so that a message alone never waits for a cluster. */
 async function nodesToCompare(
@@ -58,7 +54,9 @@ async function nodesToCompare(
   context: CommandContext,
 ): Promise<readonly RankedNode[] | undefined> {
   const isWanted =
-    comparingOptions.some((name) => given[name] !== undefined) || kubectlFlags(given).length > 0;
+    comparingOptions.some((name) => given[name] !== undefined) ||
+    fileFlags(given).length > 0 ||
+    kubectlFlags(given).length > 0;
   if (!isWanted) return undefined;
   const node = given.node;
   const source = chooseSource(given, context);

@@ -164,7 +164,7 @@ groups:
         labels:
           severity: warning
         annotations:
-          summary: evictrank is not scraped, so no other eviction alert can fire.
+          summary: evictrank is not scraped, so evictions are not predicted.
           description: Prometheus has no samples of evictrank. Check its pod with `kubectl get pods --all-namespaces --selector app.kubernetes.io/name=evictrank`, and its target on the page /targets of Prometheus.
           runbook_url: http://127.0.0.1:9896/runbook/EvictrankAbsent
           dashboard_url: http://127.0.0.1:9896/#/data
@@ -178,7 +178,7 @@ groups:
         labels:
           severity: warning
         annotations:
-          summary: A cluster is no longer ranked, so no eviction alert about it can fire.
+          summary: A cluster is no longer ranked, so its evictions are not predicted.
           description: No evictrank reports cluster {{ $labels.cluster }}, although one did within the last day. Check that its instance runs and is scraped, and that the cluster still writes to the store.
           runbook_url: http://127.0.0.1:9896/runbook/EvictrankClusterAbsent
           dashboard_url: http://127.0.0.1:9896/#/data
@@ -202,8 +202,8 @@ groups:
         labels:
           severity: warning
         annotations:
-          summary: The memory use of some nodes is unknown, so no alert about them can fire.
-          description: "These nodes{{ with $labels.cluster }} of cluster {{ . }}{{ end }} have pods but no memory usage ({{ $value }} in total): {{ range $index, $one := printf `topk(5, max by (cluster, node) (evictrank_node_complete{cluster=%q}) < 1)` $labels.cluster | query }}{{ if $index }}, {{ end }}{{ $one.Labels.node }}{{ else }}none left{{ end }}. Check that Prometheus scrapes the kubelet there; `evictrank check --prometheus.url=URL` names the missing metric."
+          summary: Some nodes are not ranked, because the memory usage of their pods is unknown.
+          description: "These nodes{{ with $labels.cluster }} of cluster {{ . }}{{ end }} have pods whose memory usage is unknown ({{ $value }} in total): {{ range $index, $one := printf `topk(5, max by (cluster, node) (evictrank_node_complete{cluster=%q}) < 1)` $labels.cluster | query }}{{ if $index }}, {{ end }}{{ $one.Labels.node }}{{ else }}none left{{ end }}. Check that Prometheus scrapes the kubelet there; `evictrank check --prometheus.url=URL` names the missing metric."
           runbook_url: http://127.0.0.1:9896/runbook/EvictrankNodesNotRanked
           dashboard_url: http://127.0.0.1:9896/#/nodes
       - alert: EvictrankInputsIncomplete

@@ -196,7 +196,7 @@ spec:
           labels:
             severity: warning
           annotations:
-            summary: evictrank is not being scraped, so no other eviction alert can fire.
+            summary: evictrank is not being scraped, so evictions are not predicted.
             description: "Prometheus has no sample of evictrank: it is down, or no scrape job reaches it. Check its pod with `kubectl get pods --all-namespaces --selector app.kubernetes.io/name=evictrank` and its target on the page /targets of Prometheus."
             runbook_url: https://evictrank.example/alerts/RUNBOOK.md#evictrankabsent
         - alert: EvictrankStale
@@ -247,7 +247,7 @@ spec:
             severity: warning
           annotations:
             summary: A node has no usage data, so its pods are not ranked.
-            description: "Node {{ $labels.node }}{{ with $labels.cluster }} of cluster {{ . }}{{ end }} has pods but no usage data for them: nothing is ranked there and no pod alert can fire. Check that its kubelet is scraped; `evictrank check` names the missing input."
+            description: "Node {{ $labels.node }}{{ with $labels.cluster }} of cluster {{ . }}{{ end }} has pods but no usage data for them: nothing is ranked there, so alerts that need the rank or usage of a pod cannot fire. Check that its kubelet is scraped; `evictrank check` names the missing input."
             runbook_url: https://evictrank.example/alerts/RUNBOOK.md#evictranknodewithoutusagedata
         - alert: EvictrankLabelsRenamed
           expr: max by (cluster, job) (evictrank_pod_info{exported_namespace!=""}) > 0

@@ -31,7 +31,7 @@ export function serviceAlerts(): readonly Alert[] {
       expr: `absent(${metrics.buildInfo.name})`,
       for: '10m',
       keepFiringFor: '5m',
-      summary: 'evictrank is not scraped, so no other eviction alert can fire.',
+      summary: 'evictrank is not scraped, so evictions are not predicted.',
       description:
         'Prometheus has no samples of evictrank. Check its pod with `kubectl get pods --all-namespaces --selector app.kubernetes.io/name=evictrank`, and its target on the page /targets of Prometheus.',
       page: 'service',
@@ -45,7 +45,7 @@ unless on (cluster) ${metrics.clusterUp.name}
 and on () ${metrics.buildInfo.name}`,
       for: '10m',
       keepFiringFor: '5m',
-      summary: 'A cluster is no longer ranked, so no eviction alert about it can fire.',
+      summary: 'A cluster is no longer ranked, so its evictions are not predicted.',
       description:
         'No evictrank reports cluster {{ $labels.cluster }}, although one did within the last day. Check that its instance runs and is scraped, and that the cluster still writes to the store.',
       page: 'service',
@@ -69,8 +69,8 @@ or time() - min by (cluster) (${metrics.lastRefreshTimestamp.name}) > 4000`,
       expr: `count by (cluster) (${complete()} < 1)`,
       for: '15m',
       keepFiringFor: '10m',
-      summary: 'The memory use of some nodes is unknown, so no alert about them can fire.',
-      description: `These nodes{{ with $labels.cluster }} of cluster {{ . }}{{ end }} have pods but no memory usage ({{ $value }} in total): ${listOf(
+      summary: 'Some nodes are not ranked, because the memory usage of their pods is unknown.',
+      description: `These nodes{{ with $labels.cluster }} of cluster {{ . }}{{ end }} have pods whose memory usage is unknown ({{ $value }} in total): ${listOf(
         `topk(5, ${complete('cluster=%q')} < 1)`,
         ['cluster'],
         { each: '{{ $one.Labels.node }}', otherwise: 'none left' },

@@ -51,7 +51,8 @@ const nodePanels = [
   }),
   stat({
     title: 'Nodes without data',
-    description: 'Nodes whose memory usage is missing. Nothing is ranked there, and no alert can fire.',
+    description:
+      'Nodes that are not ranked, because the memory usage of their pods is unknown. Alerts about their headroom need the usage of the whole node, as from node-exporter.',
     width: 4,
     expr: `sum(1 - ${nodeValue(metrics.nodeComplete, inClusters)})`,
     level: 'noneIsGoodElseBad',

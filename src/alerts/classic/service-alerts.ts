@@ -22,7 +22,7 @@ export function serviceAlerts(parameters: Parameters): readonly AlertDefinition[
       expr: `absent(${series(metrics.buildInfo)})`,
       for: '10m',
       keepFiringFor: '5m',
-      summary: 'evictrank is not being scraped, so no other eviction alert can fire.',
+      summary: 'evictrank is not being scraped, so evictions are not predicted.',
       description:
         'Prometheus has no sample of evictrank: it is down, or no scrape job reaches it. Check its pod with `kubectl get pods --all-namespaces --selector app.kubernetes.io/name=evictrank` and its target on the page /targets of Prometheus.',
     },
@@ -74,7 +74,7 @@ export function serviceAlerts(parameters: Parameters): readonly AlertDefinition[
       for: '15m',
       keepFiringFor: '10m',
       summary: 'A node has no usage data, so its pods are not ranked.',
-      description: `${theNode} has pods but no usage data for them: nothing is ranked there and no pod alert can fire. Check that its kubelet is scraped; \`evictrank check\` names the missing input.`,
+      description: `${theNode} has pods but no usage data for them: nothing is ranked there, so alerts that need the rank or usage of a pod cannot fire. Check that its kubelet is scraped; \`evictrank check\` names the missing input.`,
     },
     {
       alert: 'EvictrankLabelsRenamed',

@@ -22,7 +22,7 @@ tests:
         exp_alerts:
           - exp_labels: { severity: warning }
             exp_annotations: &text1
-              summary: "evictrank is not being scraped, so no other eviction alert can fire."
+              summary: "evictrank is not being scraped, so evictions are not predicted."
               description: "Prometheus has no sample of evictrank: it is down, or no scrape job reaches it. Check its pod with `kubectl get pods --all-namespaces --selector app.kubernetes.io/name=evictrank` and its target on the page /targets of Prometheus."
               runbook_url: "https://evictrank.example/alerts/RUNBOOK.md#evictrankabsent"
       - eval_time: 44m
@@ -381,7 +381,7 @@ tests:
           - exp_labels: { severity: warning, node: n1 }
             exp_annotations: &text5
               summary: "A node has no usage data, so its pods are not ranked."
-              description: "Node n1 has pods but no usage data for them: nothing is ranked there and no pod alert can fire. Check that its kubelet is scraped; `evictrank check` names the missing input."
+              description: "Node n1 has pods but no usage data for them: nothing is ranked there, so alerts that need the rank or usage of a pod cannot fire. Check that its kubelet is scraped; `evictrank check` names the missing input."
               runbook_url: "https://evictrank.example/alerts/RUNBOOK.md#evictranknodewithoutusagedata"
       - eval_time: 50m
         alertname: EvictrankNodeWithoutUsageData
@@ -435,12 +435,12 @@ tests:
           - exp_labels: { severity: warning, cluster: c1, node: n1 }
             exp_annotations:
               summary: "A node has no usage data, so its pods are not ranked."
-              description: "Node n1 of cluster c1 has pods but no usage data for them: nothing is ranked there and no pod alert can fire. Check that its kubelet is scraped; `evictrank check` names the missing input."
+              description: "Node n1 of cluster c1 has pods but no usage data for them: nothing is ranked there, so alerts that need the rank or usage of a pod cannot fire. Check that its kubelet is scraped; `evictrank check` names the missing input."
               runbook_url: "https://evictrank.example/alerts/RUNBOOK.md#evictranknodewithoutusagedata"
           - exp_labels: { severity: warning, cluster: c2, node: n1 }
             exp_annotations:
               summary: "A node has no usage data, so its pods are not ranked."
-              description: "Node n1 of cluster c2 has pods but no usage data for them: nothing is ranked there and no pod alert can fire. Check that its kubelet is scraped; `evictrank check` names the missing input."
+              description: "Node n1 of cluster c2 has pods but no usage data for them: nothing is ranked there, so alerts that need the rank or usage of a pod cannot fire. Check that its kubelet is scraped; `evictrank check` names the missing input."
               runbook_url: "https://evictrank.example/alerts/RUNBOOK.md#evictranknodewithoutusagedata"
   - name: "EvictrankLabelsRenamed: fires, just before, gone"
     interval: 1m

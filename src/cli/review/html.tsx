@@ -48,7 +48,11 @@ function Report({
   readonly review: ScopedReview;
   readonly evaluatedAtMs: number;
 }) {
-  const { cluster, nodes, workloads } = review;
+  const { cluster, nodes, workloads, matching = workloads } = review;
+  const tableTitle =
+    workloads.length < matching.length
+      ? `${workloads.length} of ${count(matching.length, 'workload')}`
+      : 'All workloads';
   const { gain, urgent, details, gaps } = reviewHead(review);
   return (
     <main>
@@ -87,8 +91,8 @@ function Report({
           <WorkloadCard key={nameOf(one)} review={one} evaluatedAtMs={evaluatedAtMs} />
         ))}
       </div>
-      <h2>All workloads</h2>
-      <Table label="All workloads" columns={columns} rows={workloads} />
+      <h2>{tableTitle}</h2>
+      <Table label={tableTitle} columns={columns} rows={workloads} />
     </main>
   );
 }

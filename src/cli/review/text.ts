@@ -112,7 +112,7 @@ const mostNamed = 3;
 export const resizeText =
   'From Kubernetes 1.33 on, running pods can take a higher request without a restart, unless it changes their QoS class. If that helps a pod now, evictrank pod prints the command.';
 
-/** The first lines of a review, in the order in which they are read. */
+/** The first lines of a review, in the order in which they are read. They include the workloads that `--top` hides. */
 export function reviewHead(review: ScopedReview) {
   const { cluster, gaps, findingGaps, workloads, matching = workloads } = review;
   const scope = scopeText(review);
@@ -120,15 +120,15 @@ export function reviewHead(review: ScopedReview) {
   const resting = matching.length - totals.workloads;
   const aboveLimit = matching.filter((one) => limitToRaiseOf(one) !== undefined).length;
   const aboveContainerLimit = matching.filter(isAboveContainerLimit).map(nameOf);
-  const found = foundIn(review);
+  const found = foundIn({ ...review, workloads: [...matching] });
   const titles = [...new Set(found.map(([, { title }]) => title))].slice(0, mostNamed);
   const urgent = titles.map((title) => {
     const subjects = found.filter(([, finding]) => finding.title === title).map(([subject]) => subject);
     return `${title}: ${enumerate(subjects, mostNamed)}`;
   });
-  const changes = workloads.map(({ effect }) => effect?.changeBytes ?? 0);
-  const { freed, added } = sumsOf(changes);
-  const low = workloads.filter(({ confidence }) => confidence === 'low').length;
+  const changeOf = ({ effect }: WorkloadReview): number => effect?.changeBytes ?? 0;
+  const { freed, added } = sumsOf(workloads.map(changeOf));
+  const low = matching.filter(({ confidence }) => confidence === 'low').length;
   return {
     /** What the recommendations save. */
     gain: scope === undefined ? `${gainText(totals)}.${fitText(cluster)}` : `${gainText(totals, scope)}.`,
@@ -146,7 +146,7 @@ export function reviewHead(review: ScopedReview) {
         `The recommended request needs a higher limit for a container of ${enumerate(aboveContainerLimit)}: use --patch --raise-limits.`,
       low > 0 &&
         `${count(low, 'recommendation')} with low confidence, because the history is short: they may rise.`,
-      changes.some((bytes) => bytes > 0) && resizeText,
+      matching.some((one) => changeOf(one) > 0) && resizeText,
     ),
     /** Missing data and its effect. */
     gaps: [...gaps, ...findingGaps],

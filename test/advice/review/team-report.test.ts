@@ -1,12 +1,12 @@
 import { describe, expect, test } from 'vitest';
-import { reviewCapacity } from '../../../src/advice/review/review.ts';
+import { type Review, reviewCapacity } from '../../../src/advice/review/review.ts';
 import { totalsOf } from '../../../src/advice/review/totals.ts';
 import { noFacts } from '../../../src/advice/review/workload-sizing.ts';
 import { workloadListOf } from '../../../src/answers/workloads.ts';
 import { choiceOf, chooseWorkloads } from '../../../src/cli/review/choice.ts';
 import { reviewCsv, reviewDocument } from '../../../src/cli/review/document.ts';
 import { reviewHtml } from '../../../src/cli/review/html.tsx';
-import { reviewHead, reviewMarkdown } from '../../../src/cli/review/text.ts';
+import { foundIn, reviewHead, reviewMarkdown } from '../../../src/cli/review/text.ts';
 import { limitToRaise } from '../../../src/ranking/limit-to-raise.ts';
 import { renderSnapshot } from '../../../src/service/metrics/render.ts';
 import { nodeOf, podOf, snapshotOf } from '../../ranking/sample-snapshot.ts';
@@ -135,5 +135,35 @@ describe('a recommendation above the limit', () => {
     { requestBytes: mi(200) },
   ])('is not reported with %o', (facts) => {
     expect(limitToRaise({ recommendedRequestBytes: mi(200), limitBytes: mi(100), ...facts })).toBeUndefined();
+  });
+});
+
+describe('--top', () => {
+  const killed: Review = {
+    ...review,
+    workloads: review.workloads.map((one) => ({
+      ...one,
+      isInDanger: true,
+      confidence: 'low',
+      findings: [
+        { id: 'oom_killed', title: 'OOM-killed', numbers: 'killed once', remedy: 'raise the limit' },
+      ],
+    })),
+  };
+
+  test.each(['danger', 'name', 'freed'] as const)('keeps the first lines if sorted by %s', (sort) => {
+    const short = chooseWorkloads(killed, choiceOf({ sort, top: 1 }));
+    const { details, ...head } = reviewHead(short);
+    expect({ ...head, details: details.filter((line) => !line.includes(' shown: ')) }).toEqual(
+      reviewHead(chooseWorkloads(killed, choiceOf({ sort }))),
+    );
+    expect(foundIn(short).filter(([, { id }]) => id === 'oom_killed')).toHaveLength(1);
+  });
+
+  test('does not call a shortened table "All workloads"', () => {
+    expect(reviewHtml(chooseWorkloads(killed, choiceOf({})), 0)).toContain('All workloads');
+    const html = reviewHtml(chooseWorkloads(killed, choiceOf({ top: 1 })), 0);
+    expect(html).toContain('<h2>1 of 4 workloads</h2>');
+    expect(html).not.toContain('All workloads');
   });
 });

@@ -1,7 +1,7 @@
 import { once } from 'node:events';
 import { readFile } from 'node:fs/promises';
 import type { ClientRequest, IncomingMessage } from 'node:http';
-import { request } from 'node:https';
+import { Agent, request } from 'node:https';
 import { text } from 'node:stream/consumers';
 import { setTimeout as delay } from 'node:timers/promises';
 import { EvictrankError } from '../foundation/errors.ts';
@@ -117,12 +117,19 @@ export function serviceAccountApi(...account: Parameters<typeof serviceAccountCo
   return apiOver(serviceAccountConnection(...account));
 }
 
+/**
+ * Reading thousands of kubelets would mostly be TLS handshakes, so a connection is reused. Between refreshes it is closed,
+ * because a load balancer may drop it silently.
+ */
+const idleMs = 1_000;
+
 export function serviceAccountConnection(
   environment: Readonly<Record<string, string | undefined>>,
   { folder = serviceAccountFolder, timeoutMs = 5_000 } = {},
 ): Connection {
   const { KUBERNETES_SERVICE_HOST: host, KUBERNETES_SERVICE_PORT: port } = environment;
   const url = `https://${host?.includes(':') ? `[${host}]` : host}:${port}`;
+  const agent = new Agent({ keepAlive: true, timeout: idleMs });
   return {
     place: `the Kubernetes API at ${url}`,
     timeoutMs,
@@ -144,8 +151,7 @@ export function serviceAccountConnection(
         ['token', 'ca.crt'].map((name) => readAccount(`${folder}/${name}`)),
       );
       const headers = { authorization: `Bearer ${token}`, accept: 'application/json' };
-      // Requests are rare, so connections are not kept open.
-      return request(`${url}${path}`, { ca, signal, headers, agent: false });
+      return request(`${url}${path}`, { ca, signal, headers, agent });
     },
   };
 }

@@ -32,6 +32,23 @@ it.each([
   expect(wire.requests).toHaveLength(requests);
 });
 
+it('reuses a connection for requests in a row, and closes it when they end', async () => {
+  const sockets = new Set();
+  const { api, wire } = await startApi((response) => {
+    sockets.add(response.socket);
+    sendJson(response, {});
+  });
+  for (let i = 0; i < 10; i++) await api(configz);
+  // A busy machine may pause between two requests.
+  expect(sockets.size).toBeLessThan(5);
+  await expect.poll(wire.openConnections).toBe(0);
+});
+
+it('waits for an answer for longer than it keeps an idle connection', async () => {
+  const { api } = await startApi((response) => void setTimeout(sendJson, 1_500, response, { items: [] }));
+  expect(await api('/api/v1/pods')).toEqual({ items: [] });
+});
+
 it('blames the kubelet for its silence, and the API for its own', async () => {
   const { api, folder } = await startApi(() => undefined, { timeoutMs: 1_000 });
   const withoutTls = createServer((socket) => socket.on('error', () => undefined).resume()).listen(

@@ -37,5 +37,11 @@ export function gaugesOf<Subject>(
 }
 
 /** Four digits are precise enough; more would add megabytes in large clusters. */
-export const shortened = (ratio: number | undefined): number | undefined =>
-  ratio && Number(ratio.toPrecision(4));
+export function shortened(ratio: number | undefined): number | undefined {
+  if (!ratio) return ratio;
+  // For usual ratios, arithmetic is several times faster than text.
+  const scale = powersOfTen[3 - Math.floor(Math.log10(Math.abs(ratio)))];
+  return scale === undefined ? Number(ratio.toPrecision(4)) : Math.round(ratio * scale) / scale;
+}
+
+const powersOfTen: readonly number[] = [1, 1e1, 1e2, 1e3, 1e4, 1e5, 1e6, 1e7, 1e8];

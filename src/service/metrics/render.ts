@@ -1,5 +1,6 @@
 import { groupBy } from '../../foundation/maps.ts';
 import { extend } from '../../foundation/objects.ts';
+import type { Labels } from '../../prometheus/client.ts';
 import type { RankedPod, Snapshot } from '../../ranking/snapshot.ts';
 import { clusterGauges, totalGauges } from './cluster-gauges.ts';
 import { enabledGauges } from './disabled.ts';
@@ -31,26 +32,25 @@ export function* renderSnapshot(
   text = new TextWriter(),
 ): Generator<Buffer, void> {
   const { nodes, workloads, hasClusterLabel } = snapshot;
-  const within = (cluster: string | undefined, ...labels: readonly string[]): string =>
-    (hasClusterLabel ? [label('cluster', cluster ?? ''), ...labels] : labels).join(',');
+  const within = (cluster: string | undefined, labels: Labels = {}): Labels =>
+    hasClusterLabel ? { cluster: cluster ?? '', ...labels } : labels;
   yield* renderGauges(
     enabledGauges(podGauges, disabled),
     nodes.flatMap((node) => node.pods).filter((pod) => isExported(pod, maxRank)),
-    ({ pod: { cluster, namespace, name, node } }) =>
-      within(cluster, label('namespace', namespace), label('pod', name), label('node', node)),
+    ({ pod: { cluster, namespace, name, node } }) => within(cluster, { namespace, pod: name, node }),
     text,
   );
   yield* renderGauges(
     enabledGauges(nodeGauges, disabled),
     nodes,
-    ({ node: { cluster, name } }) => within(cluster, label('node', name)),
+    ({ node: { cluster, name } }) => within(cluster, { node: name }),
     text,
   );
   yield* renderGauges(
     enabledGauges(workloadGauges, disabled),
     workloads.map((summary) => extend(summary, { windowHours: snapshot.windowSeconds / 3600 })),
     ({ workload: { cluster, namespace, kind, name } }) =>
-      within(cluster, label('namespace', namespace), label('workload_kind', kind), label('workload', name)),
+      within(cluster, { namespace, workload_kind: kind, workload: name }),
     text,
   );
   yield* renderGauges(
@@ -59,46 +59,53 @@ export function* renderSnapshot(
     ([first]) => within(first?.node.cluster),
     text,
   );
-  yield* renderGauges(enabledGauges(totalGauges, disabled), [snapshot], () => '', text);
+  yield* renderGauges(enabledGauges(totalGauges, disabled), [snapshot], () => ({}), text);
 }
+
+/** In bytes, of the namespace, name and node of a pod. */
+const usualLabelsLength = 150;
 
 /**
  * The gauges of each subject, in pieces of whole lines. A family ends with an empty line.
- * @param labelsOf the labels that name a subject, such as `namespace="shop",pod="api-1",node="n1"`.
+ * @param labelsOf the labels that name a subject, such as the namespace, name and node of a pod.
  */
 export function* renderGauges<Subject>(
   gauges: readonly Gauge<Subject>[],
   subjects: readonly Subject[],
-  labelsOf: (subject: Subject) => string,
+  labelsOf: (subject: Subject) => Labels,
   text = new TextWriter(),
 ): Generator<Buffer, void> {
   // Encoded once for all gauges: copying bytes takes half the time of adding up strings.
-  const labelBytes: Buffer[] = [];
-  let nameBytes = nothing;
-  let labels = nothing;
-  let own: readonly ((value: string) => Buffer)[] = [];
+  const encoded = new TextWriter({ expectedLength: subjects.length * usualLabelsLength });
+  const starts = new Uint32Array(subjects.length + 1);
+  let metricName = new TextWriter();
+  let own: readonly string[] = [];
+  let index = 0;
   const add = (value: number | undefined, ...values: readonly string[]): void => {
     if (value === undefined) return;
-    text.add(nameBytes);
-    text.add(labels);
-    let isOpen = labels.length > 0;
-    for (let i = 0; i < own.length; i++) {
-      text.addAscii(isOpen ? ',' : '{');
-      text.add(own[i]?.(values[i] ?? '') ?? nothing);
-      isOpen = true;
-    }
-    text.addAscii(isOpen ? '} ' : ' ');
+    const start = starts[index] as number;
+    const end = starts[index + 1] as number;
+    text.addPart(metricName, 0, metricName.length);
+    text.addPart(encoded, start, end);
+    for (let i = 0; i < own.length; i++)
+      addLabel(text, own[i] as string, values[i] ?? '', i === 0 && start === end);
+    text.addAscii(own.length > 0 || end > start ? '} ' : ' ');
     text.addNumber(value);
     text.addAscii('\n');
   };
-  for (const { name, help, samples, ownLabels } of gauges) {
-    text.add(Buffer.from(`# HELP ${name} ${help}\n# TYPE ${name} gauge\n`));
-    nameBytes = Buffer.from(name);
-    own = ownLabels.map(encoderOf);
+  for (const [position, { name, help, samples, ownLabels }] of gauges.entries()) {
+    text.add(`# HELP ${name} ${help}\n# TYPE ${name} gauge\n`);
+    metricName = new TextWriter();
+    metricName.add(name);
+    own = ownLabels;
     // Without an iterator, which would allocate an object for each of a million samples.
-    for (let i = 0; i < subjects.length; i++) {
-      const subject = subjects[i] as Subject;
-      labels = labelBytes[i] ??= encodeLabels(labelsOf(subject));
+    for (index = 0; index < subjects.length; index++) {
+      const subject = subjects[index] as Subject;
+      // During the first gauge, which keeps the steps between two pieces short.
+      if (position === 0) {
+        addLabels(encoded, labelsOf(subject));
+        starts[index + 1] = encoded.length;
+      }
       samples(subject, add);
       if (text.isFull()) yield text.take();
     }
@@ -107,36 +114,21 @@ export function* renderGauges<Subject>(
   yield text.take();
 }
 
-/** Enough for the workloads of the largest clusters. Uids don't repeat, so keeping all of them would only take memory. */
-const mostEncoded = 20_000;
-
-/** Encodes the values of one label, and keeps the results. */
-function encoderOf(name: string): (value: string) => Buffer {
-  const known = new Map<string, Buffer>();
-  return (value) => {
-    let bytes = known.get(value);
-    if (bytes === undefined) {
-      bytes = Buffer.from(label(name, value));
-      if (known.size < mostEncoded) known.set(value, bytes);
-    }
-    return bytes;
-  };
+/** Leaves the brace open. */
+function addLabels(text: TextWriter, labels: Labels): void {
+  const start = text.length;
+  for (const name in labels) addLabel(text, name, labels[name] as string, text.length === start);
 }
 
-const encodeLabels = (labels: string): Buffer => Buffer.from(labels === '' ? '' : `{${labels}`);
-
-const nothing: Buffer = Buffer.alloc(0);
+function addLabel(text: TextWriter, name: string, value: string, isFirst: boolean): void {
+  text.addAscii(isFirst ? '{' : ',');
+  text.addAscii(name);
+  text.addAscii('="');
+  text.addLabelValue(value);
+  text.addAscii('"');
+}
 
 function isExported({ now, peak }: RankedPod, maxRank: number): boolean {
   if (maxRank === 0) return true;
   return [now.rank, peak.rank].some((rank) => rank !== undefined && rank <= maxRank);
-}
-
-/** `name="value"`, with backslash, double quote and line feed escaped. */
-export function label(name: string, value: string): string {
-  // Most values need no escaping, and this runs millions of times per refresh on the largest clusters.
-  const escaped = /[\\"\n]/.test(value)
-    ? value.replaceAll('\\', '\\\\').replaceAll('"', '\\"').replaceAll('\n', '\\n')
-    : value;
-  return `${name}="${escaped}"`;
 }

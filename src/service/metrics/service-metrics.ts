@@ -2,7 +2,7 @@ import { Counter, collectDefaultMetrics, Histogram, Registry } from 'prom-client
 import type { QueryObserver } from '../../prometheus/client.ts';
 import type { RefreshState, SnapshotFacts } from '../refresh-state.ts';
 import type { MetricFamily } from './gauge.ts';
-import { label, renderGauges } from './render.ts';
+import { renderGauges } from './render.ts';
 import {
   evictedRanks,
   type ServedCluster,
@@ -75,11 +75,11 @@ export function createServiceMetrics({ version }: Pick<ServiceFacts, 'version'>)
     },
     async text() {
       const facts: ServiceFacts = { version, state };
-      const own = renderGauges(Object.values(serviceGauges), [facts], () => '');
+      const own = renderGauges(Object.values(serviceGauges), [facts], () => ({}));
       const ofClusters = renderGauges(
         Object.values(servedClusterGauges),
         servedClusters(state),
-        ({ name }) => (name === undefined ? '' : label('cluster', name)),
+        ({ name }) => (name === undefined ? {} : { cluster: name }),
       );
       return [...ofClusters, ...own, await registry.metrics()].join('');
     },

@@ -2,33 +2,82 @@
 const pieceLength = 1 << 18;
 const nothing: Buffer = Buffer.alloc(0);
 const zero = '0'.charCodeAt(0);
+const quote = '"'.charCodeAt(0);
+const backslash = '\\'.charCodeAt(0);
+const lineFeed = '\n'.charCodeAt(0);
+const lastAscii = 127;
+/** Bytes that `addPart` copies at once. Buffers have that much room after their text. */
+const wordLength = 4;
+
+const viewOf = (bytes: Buffer): DataView => new DataView(bytes.buffer, bytes.byteOffset, bytes.length);
+
+export interface WriterOptions {
+  /** Two buffers take turns: a piece is overwritten once the one after the next is begun. */
+  readonly reusesPieces?: boolean;
+  /** Of the first piece. A buffer that has to grow is copied. */
+  readonly expectedLength?: number;
+}
 
 /** Collects text as bytes, piece by piece. */
 export class TextWriter {
   #bytes = nothing;
+  #view = viewOf(nothing);
   #length = 0;
   #spare = nothing;
   readonly #reusesPieces: boolean;
 
-  /** With `reusesPieces`, two buffers take turns: a piece is overwritten once the one after the next is begun. */
-  constructor({ reusesPieces = false } = {}) {
+  constructor({ reusesPieces = false, expectedLength = 0 }: WriterOptions = {}) {
     this.#reusesPieces = reusesPieces;
+    this.#reserve(expectedLength);
+  }
+
+  /** Bytes in the current piece. */
+  get length(): number {
+    return this.#length;
   }
 
   isFull(): boolean {
     return this.#length > pieceLength * 0.9;
   }
 
-  add(more: Buffer): void {
-    this.#reserve(more.length);
-    this.#bytes.set(more, this.#length);
-    this.#length += more.length;
+  add(text: string): void {
+    this.#reserve(Buffer.byteLength(text));
+    this.#length += this.#bytes.write(text, this.#length);
+  }
+
+  /** Copies from the current piece of another writer. For short parts, `Buffer.copy` takes four times as long. */
+  addPart(source: TextWriter, start: number, end: number): void {
+    this.#reserve(end - start);
+    const from = source.#view;
+    const to = this.#view;
+    const shift = this.#length - start;
+    for (let i = start; i < end; i += wordLength) to.setInt32(i + shift, from.getInt32(i, true), true);
+    this.#length += end - start;
+  }
+
+  /** With backslash, double quote and line feed escaped. */
+  addLabelValue(value: string): void {
+    this.#reserve(value.length);
+    const bytes = this.#bytes;
+    const start = this.#length;
+    for (let i = 0; i < value.length; i++) {
+      const code = value.charCodeAt(i);
+      if (code > lastAscii || code === quote || code === backslash || code === lineFeed) {
+        this.add(value.replaceAll('\\', '\\\\').replaceAll('"', '\\"').replaceAll('\n', '\\n'));
+        return;
+      }
+      bytes[start + i] = code;
+    }
+    this.#length += value.length;
   }
 
   /** Faster than encoding, for short texts. */
   addAscii(text: string): void {
     this.#reserve(text.length);
-    for (let i = 0; i < text.length; i++) this.#bytes[this.#length++] = text.charCodeAt(i);
+    const bytes = this.#bytes;
+    const start = this.#length;
+    for (let i = 0; i < text.length; i++) bytes[start + i] = text.charCodeAt(i);
+    this.#length += text.length;
   }
 
   /** As `String` writes it. Most are whole numbers, which need no string. */
@@ -54,14 +103,16 @@ export class TextWriter {
   take(): Buffer {
     const taken = this.#bytes.subarray(0, this.#length);
     [this.#bytes, this.#spare] = [this.#spare, this.#reusesPieces ? this.#bytes : nothing];
+    this.#view = viewOf(this.#bytes);
     this.#length = 0;
     return taken;
   }
 
   #reserve(more: number): void {
-    if (this.#length + more <= this.#bytes.length) return;
-    const larger = Buffer.allocUnsafe(Math.max(pieceLength, 2 * (this.#length + more)));
+    if (this.#length + more + wordLength <= this.#bytes.length) return;
+    const larger = Buffer.allocUnsafe(2 * this.#length + more + wordLength);
     larger.set(this.#bytes.subarray(0, this.#length));
     this.#bytes = larger;
+    this.#view = viewOf(larger);
   }
 }

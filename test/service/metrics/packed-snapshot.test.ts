@@ -1,6 +1,7 @@
 import { gunzipSync } from 'node:zlib';
 import * as fc from 'fast-check';
 import { expect, it } from 'vitest';
+import { shortened } from '../../../src/service/metrics/gauge.ts';
 import { gzipWithTail } from '../../../src/service/metrics/metrics-page.ts';
 import { packSnapshot, renderSnapshot } from '../../../src/service/metrics/render.ts';
 import { TextWriter } from '../../../src/service/metrics/text-writer.ts';
@@ -17,6 +18,33 @@ it('writes every number as String does', () => {
     text.addNumber(value);
     expect(text.take().toString()).toBe(String(value));
   }
+});
+
+it('escapes label values, and copies any part of the text unchanged', () => {
+  const value = fc.string({ unit: fc.constantFrom('a', '"', '\\', '\n', '\x7f', '\x80', 'ü', '🙂') });
+  fc.assert(
+    fc.property(fc.array(value), (values) => {
+      const source = new TextWriter();
+      const parts = values.map((one) => {
+        const start = source.length;
+        source.addLabelValue(one);
+        return [start, source.length];
+      });
+      const text = new TextWriter();
+      for (const [start = 0, end = 0] of parts.toReversed()) text.addPart(source, start, end);
+      const escaped = values.map((one) => JSON.stringify(one).slice(1, -1));
+      expect(text.take().toString()).toBe(escaped.toReversed().join(''));
+    }),
+    { seed: 1 },
+  );
+});
+
+it('rounds every ratio to four digits', () => {
+  const ratio = fc.tuple(fc.integer({ min: -(10 ** 9), max: 10 ** 9 }), fc.integer({ min: -20, max: 10 }));
+  const edges = [0, 1, 0.1, 0.001, 0.99996, 999.96, 1000, 9999.6, 10_000, 1 / 3];
+  const others = fc.sample(ratio, { seed: 1, numRuns: 2_000 }).map(([n, power]) => (n / 7) * 10 ** power);
+  for (const value of [...edges, ...others]) expect(shortened(value)).toBe(Number(value.toPrecision(4)));
+  expect(shortened(undefined)).toBeUndefined();
 });
 
 it('compresses the same text from reused buffers as from fresh ones', async () => {

@@ -9,9 +9,9 @@ let isLarge = false;
 
 /**
  * Least memory is in use before these stages: the previous snapshot has been replaced, or the samples have been joined.
- * From there, the heap may grow by so many percent. More would save CPU time, but exceed the budget for memory.
+ * From there, the heap may grow by so many percent: just enough for a steady refresh to reach the next low point.
  */
-const growthFromLowPoint: Partial<Record<RefreshStage, number>> = { collect: 62, window: 45 };
+const growthFromLowPoint: Partial<Record<RefreshStage, number>> = { collect: 80, window: 56 };
 /** After any other collection, in percent. */
 const growthOtherwise = 10;
 const longestWaitMs = 5_000;

@@ -15,3 +15,24 @@ export function joinChunks(chunks: readonly Uint8Array[]): Uint8Array<ArrayBuffe
   }
   return joined;
 }
+
+/** Only addresses are reserved. The largest cluster needs a fortieth of this. */
+const mostBytes = 2 ** 30;
+
+/** Joins chunks as they arrive. If they were kept until the end, their size would make V8 collect the whole heap. */
+export class ChunkJoiner {
+  readonly #buffer = new ArrayBuffer(0, { maxByteLength: mostBytes });
+
+  add(chunk: Uint8Array): void {
+    const at = this.#buffer.byteLength;
+    this.#buffer.resize(at + chunk.length);
+    new Uint8Array(this.#buffer).set(chunk, at);
+  }
+
+  /** The same as `joinChunks` of all chunks. Add none afterwards. */
+  finish(): Uint8Array<ArrayBuffer> {
+    const joined = new Uint8Array(this.#buffer, 0, this.#buffer.byteLength);
+    // Small buffers are freed late, and their reservations would add up.
+    return joined.length < largeBytes ? joinChunks([joined]) : joined;
+  }
+}

@@ -35,11 +35,11 @@ const longestStepMs = 5_000;
 const questionsAtOnce = 8;
 const isList = /^\/api\/v1\/(?:nodes|pods|workloads|status)(?:\?|$)/;
 /**
- * The more a heap may grow, the more garbage V8 lets it keep (`src/heap/memory-controller` of V8). 150,000 pods, the largest
- * cluster, need most of this. In a container, half of its memory is for other data. A refresh that needs more ends the
+ * 150,000 pods need about 600 MiB. V8 collects a heap at the latest halfway to this size (`src/heap/memory-controller` of
+ * V8), so less costs CPU time. In a container, half of its memory is for other data. A refresh that needs more ends the
  * thread.
  */
-const maxHeapMebibytes = Math.min(850, (process.constrainedMemory() || Number.POSITIVE_INFINITY) / 2 ** 21);
+const maxHeapMebibytes = Math.min(1024, (process.constrainedMemory() || Number.POSITIVE_INFINITY) / 2 ** 21);
 
 export function startRefreshThread({ config, version, logger, onRefresh }: RefreshThreadDeps): RefreshThread {
   let state: RefreshState<SnapshotFacts> = {};

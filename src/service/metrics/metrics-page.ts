@@ -3,7 +3,7 @@ import { pipeline } from 'node:stream/promises';
 import { constants, crc32, createDeflateRaw, createGunzip, deflateRawSync } from 'node:zlib';
 import type { RequestHandler } from 'express';
 import type { HoldAnswer } from '../held-answers.ts';
-import { joinChunks } from '../join-chunks.ts';
+import { ChunkJoiner } from '../join-chunks.ts';
 import type { ServiceMetrics } from './service-metrics.ts';
 
 /**
@@ -31,8 +31,8 @@ export async function packText(pieces: Iterable<Uint8Array>): Promise<PackedText
     chunkSize: 1 << 18,
     finishFlush: constants.Z_SYNC_FLUSH,
   });
-  const chunks: Buffer[] = [];
-  deflate.on('data', (chunk: Buffer) => chunks.push(chunk));
+  const chunks = new ChunkJoiner();
+  deflate.on('data', (chunk: Buffer) => chunks.add(chunk));
   const done = new Promise<void>((resolve, reject) => {
     deflate.on('end', resolve);
     deflate.on('error', reject);
@@ -49,7 +49,7 @@ export async function packText(pieces: Iterable<Uint8Array>): Promise<PackedText
   await packing;
   deflate.end();
   await done;
-  return { deflated: joinChunks(chunks), crc, sizeBytes };
+  return { deflated: chunks.finish(), crc, sizeBytes };
 }
 
 /** RFC 1952: magic, deflate, no flags, no time, no hints, unknown system. */

@@ -6,6 +6,7 @@ import type { RefreshStage } from '../sources/refresh.ts';
 /** Reached with about 100,000 pods. */
 const largeHeapBytes = 350 * 2 ** 20;
 let isLarge = false;
+let lowPointBytes = Number.POSITIVE_INFINITY;
 
 /**
  * Least memory is in use before these stages: the previous snapshot has been replaced, or the samples have been joined.
@@ -14,6 +15,8 @@ let isLarge = false;
 const growthFromLowPoint: Partial<Record<RefreshStage, number>> = { collect: 80, window: 56 };
 /** After any other collection, in percent. */
 const growthOtherwise = 10;
+/** Once an hour, all pods are queried again, and the heap has grown by more than this before they are joined. */
+const growthBeforeJoin = 55;
 const longestWaitMs = 5_000;
 
 /**
@@ -21,14 +24,21 @@ const longestWaitMs = 5_000;
  * lets the heap grow by half. Unlike a lower maximum, this can't end the thread.
  */
 export async function limitGrowthOfLargeHeap(nextStage: RefreshStage): Promise<void> {
-  isLarge ||= getHeapStatistics().used_heap_size >= largeHeapBytes;
+  isLarge ||= usedBytes() >= largeHeapBytes;
   if (!isLarge) return;
   const percent = growthFromLowPoint[nextStage];
   if (percent !== undefined) {
     allowGrowth(percent);
     await collectGarbage();
+    lowPointBytes = usedBytes();
   }
   allowGrowth(growthOtherwise);
+  if (nextStage === 'join' && usedBytes() > lowPointBytes * (1 + growthBeforeJoin / 100))
+    await collectGarbage();
+}
+
+function usedBytes(): number {
+  return getHeapStatistics().used_heap_size;
 }
 
 /** Takes effect at the end of the next collection. */

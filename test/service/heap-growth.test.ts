@@ -11,3 +11,15 @@ it('frees the garbage of a large heap before a refresh', async () => {
   await limitGrowthOfLargeHeap('collect');
   expect(usedMebibytes()).toBeLessThan(200);
 });
+
+it('frees garbage before the join if the queries left more of it than usual', async () => {
+  const allocate = (length: number) => Array.from({ length }, () => new Array(2 ** 17).fill(0.5));
+  const kept = allocate(400);
+  await limitGrowthOfLargeHeap('collect');
+  const lowMebibytes = usedMebibytes();
+  const samples = allocate(300);
+  samples.length = 0;
+  await limitGrowthOfLargeHeap('join');
+  expect(usedMebibytes()).toBeLessThan(lowMebibytes + 20);
+  expect(kept).toHaveLength(400);
+});

@@ -1,5 +1,5 @@
 import { gunzipSync } from 'node:zlib';
-import * as fc from 'fast-check';
+import fc from 'fast-check';
 import { expect, it } from 'vitest';
 import { shortened } from '../../../src/service/metrics/gauge.ts';
 import { gzipWithTail } from '../../../src/service/metrics/metrics-page.ts';

@@ -114,11 +114,12 @@ async function put(load: Load, url: string, seconds: number): Promise<LoadFigure
   });
   return {
     ...load,
-    requestsPerSecond: result.requests.average,
+    // autocannon's averages are per tick, and its ticks come late while it reads large answers.
+    requestsPerSecond: result.requests.total / result.duration,
     p50Ms: result.latency.p50,
     p99Ms: result.latency.p99,
     maxMs: result.latency.max,
-    megabytesPerSecond: result.throughput.average / 1e6,
+    megabytesPerSecond: result.throughput.total / result.duration / 1e6,
     failures: result.errors + result.timeouts + result.non2xx,
   };
 }

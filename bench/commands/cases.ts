@@ -64,4 +64,10 @@ export const commandCases: readonly CommandCase[] = [
     args: () => ['review', '--patch'],
     proof: /kind: Deployment/,
   },
+  {
+    name: 'backtest',
+    source: 'Prometheus',
+    args: () => ['backtest', '--since=1d'],
+    proof: /[1-9]\d* of \d+ workloads stayed/,
+  },
 ];

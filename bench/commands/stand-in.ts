@@ -1,4 +1,4 @@
-/** Answers the queries of `check` and `review` like a Prometheus with a crowded cluster. It evaluates no PromQL. */
+/** Answers the queries of `check`, `review` and `backtest` like a Prometheus with a crowded cluster. It evaluates no PromQL. */
 import { once } from 'node:events';
 import { createServer } from 'node:http';
 import type { AddressInfo } from 'node:net';
@@ -7,7 +7,7 @@ import { text } from 'node:stream/consumers';
 import type { BenchPod } from '../cluster.ts';
 import { matrixBody, ruleFor, usageMetric, vectorHead, vectorRows, vectorTail } from '../wire-answers.ts';
 import type { Row } from '../wire-rule.ts';
-import type { CrowdedCluster } from './crowded-cluster.ts';
+import type { CrowdedCluster, CrowdedNode } from './crowded-cluster.ts';
 
 export interface StandIn {
   readonly url: string;
@@ -16,12 +16,14 @@ export interface StandIn {
 
 export async function startStandIn(cluster: CrowdedCluster): Promise<StandIn> {
   const byName = new Map(cluster.pods.map((pod) => [pod.name, pod]));
+  const nodesByName = new Map(cluster.nodes.map((node) => [node.name, node]));
   const server = createServer(async (request, response) => {
     const form = new URLSearchParams(await text(request));
     const names = /\bpod=~?"([^"]+)"/.exec(form.get('query') ?? '')?.[1]?.split('|');
     const pods = names?.flatMap((name) => byName.get(name) ?? []) ?? cluster.pods;
+    const node = nodesByName.get(/\bnode="([^"]+)"/.exec(form.get('query') ?? '')?.[1] ?? '');
     response.setHeader('Content-Type', 'application/json');
-    Readable.from(answer({ ...cluster, pods }, form)).pipe(response);
+    Readable.from(answer({ ...cluster, pods }, form, node)).pipe(response);
   });
   await once(server.listen(0, '127.0.0.1'), 'listening');
   return {
@@ -30,16 +32,23 @@ export async function startStandIn(cluster: CrowdedCluster): Promise<StandIn> {
   };
 }
 
-function* answer(cluster: CrowdedCluster, form: URLSearchParams): Generator<string> {
+/** @param node set if the query is about one node. */
+function* answer(
+  cluster: CrowdedCluster,
+  form: URLSearchParams,
+  node: CrowdedNode | undefined,
+): Generator<string> {
   const query = form.get('query') ?? '';
   const timeMs = (name: string): number => Number(form.get(name)) * 1000;
   if (form.has('step')) {
-    const pods = query.includes(usageMetric) ? cluster.pods : [];
+    // Any one series shows how long the history is.
+    const isOfHistory = query.startsWith('count(kube_node_info');
+    const pods = query.includes(usageMetric) ? cluster.pods : cluster.pods.slice(0, Number(isOfHistory));
     yield* matrixBody({ ...cluster, pods }, { startMs: timeMs('start'), endMs: timeMs('end') });
     return;
   }
   yield vectorHead;
-  yield* vectorRows(rowsFor(cluster, query), timeMs('time'));
+  yield* vectorRows(node === undefined ? rowsFor(cluster, query) : nodeRows(node, query), timeMs('time'));
   yield vectorTail;
 }
 
@@ -58,6 +67,13 @@ function rowsFor(cluster: CrowdedCluster, query: string): Iterable<Row> {
   if (rule?.stored?.metric === 'node_memory_working_set_bytes')
     return nodes.map(({ name, workingSetBytes }): Row => [{ node: name }, workingSetBytes]);
   return rule?.rows(cluster, 0) ?? [];
+}
+
+/** A node kept its size, and never used more than now. */
+function nodeRows({ ip, podsBytes, workingSetBytes }: CrowdedNode, query: string): readonly Row[] {
+  if (query.includes('kube_node_info')) return [[{ internal_ip: ip }, 1]];
+  if (!query.startsWith('max_over_time')) return [];
+  return [[{}, query.includes('kubepods') ? podsBytes : workingSetBytes]];
 }
 
 function containerOf({ namespace, name, uid }: BenchPod): Row[0] {

@@ -1,5 +1,6 @@
 import type { WaitingPod } from '../../cluster/workload-facts.ts';
 import { readableBytes } from '../../foundation/byte-text.ts';
+import { subtract } from '../../kubelet/headroom.ts';
 import type { RankedNode, Snapshot } from '../../ranking/snapshot.ts';
 
 export interface Finding<Id extends string = string> {
@@ -91,18 +92,32 @@ export const nodeFindings = {
   },
   eviction_problem: {
     title: 'memory is used up, but new pods still fit',
-    find: ({ allocatableBytes, capacityBytes, requestsBytes, workingSetBytes }) => {
+    find: (memory) => {
+      const { allocatableBytes, capacityBytes, requestsBytes, workingSetBytes } = memory;
       const requests = ratio(requestsBytes, allocatableBytes);
       const use = ratio(workingSetBytes, capacityBytes);
       if (!(use >= FULL_RATIO) || !(requests <= EMPTY_BY_REQUESTS)) return undefined;
+      const outsideBytes = decisiveOutsideUse(memory);
+      const outside = outsideBytes === undefined ? '' : `, ${readableBytes(outsideBytes)} outside pods`;
+      const step =
+        outsideBytes === undefined
+          ? 'raise requests that are exceeded'
+          : 'find what uses memory outside pods';
       return {
-        numbers: `requests ${percent(requests)} of allocatable, yet ${percent(use)} of its memory is used`,
-        remedy:
-          'the scheduler still places pods there: raise requests that are exceeded, or reserve more for the system (systemReserved, kubeReserved)',
+        numbers: `requests ${percent(requests)} of allocatable, yet ${percent(use)} of its memory is used${outside}`,
+        remedy: `the scheduler still places pods there: ${step}, or reserve more for the system (systemReserved, kubeReserved)`,
       };
     },
   },
 } as const satisfies Record<string, FindingRule<NodeMemory>>;
+
+/** The memory used outside pods, if it exceeds its reservation by more than the pods exceed their requests. */
+function decisiveOutsideUse(memory: NodeMemory): number | undefined {
+  const outsideBytes = subtract(memory.workingSetBytes, memory.podsBytes);
+  const unreservedBytes = subtract(outsideBytes, subtract(memory.capacityBytes, memory.allocatableBytes));
+  const excessBytes = subtract(memory.podsBytes, memory.requestsBytes);
+  return (subtract(unreservedBytes, excessBytes) ?? 0) > 0 ? outsideBytes : undefined;
+}
 
 export interface ClusterSubject {
   /** Of evictable pods with a known priority. */

@@ -40,6 +40,8 @@ const isList = /^\/api\/v1\/(?:nodes|pods|workloads|status)(?:\?|$)/;
  * thread.
  */
 const maxHeapMebibytes = Math.min(1024, (process.constrainedMemory() || Number.POSITIVE_INFINITY) / 2 ** 21);
+/** The default of Node.js 20 and 22. That of Node.js 24 is four times as large, which doesn't fit into a small container. */
+const youngMebibytes = 48;
 
 export function startRefreshThread({ config, version, logger, onRefresh }: RefreshThreadDeps): RefreshThread {
   let state: RefreshState<SnapshotFacts> = {};
@@ -52,7 +54,7 @@ export function startRefreshThread({ config, version, logger, onRefresh }: Refre
   function spawn(): Worker {
     const spawned = new Worker(new URL('./refresh-worker.js', import.meta.url), {
       workerData: { config, version } satisfies WorkerData,
-      resourceLimits: { maxOldGenerationSizeMb: maxHeapMebibytes },
+      resourceLimits: { maxOldGenerationSizeMb: maxHeapMebibytes, maxYoungGenerationSizeMb: youngMebibytes },
     });
     let failure: unknown;
     spawned.on('message', (message: RefreshMessage) => {

@@ -24,22 +24,18 @@ export interface PressurePlace {
 
 /** What the kubelet compares for a signal. */
 export interface Measure {
-  /** Measures with the same key give the same order. */
-  readonly key: string;
   readonly policy: typeof memoryPolicy;
   readonly usage: (pod: PodPressure) => number | undefined;
   readonly request: (pod: PodPressure) => number;
 }
 
 const ofProcesses: Measure = {
-  key: 'processes',
   policy: pidPolicy,
   usage: ({ processes }) => processes,
   request: () => 0,
 };
 
 const ofTotals: Measure = {
-  key: 'total bytes',
   policy: memoryPolicy,
   usage: ({ diskTotalBytes }) => diskTotalBytes,
   request: ({ diskRequestBytes }) => diskRequestBytes,
@@ -60,7 +56,6 @@ export function measureOf(signal: PressureSignal, layout: FilesystemLayout | und
   const parts = measuredParts(signal, layout);
   const unit = SIGNALS[signal].resource === 'inodes' ? 'inodes' : 'bytes';
   return {
-    key: `${unit} of ${parts.join()}`,
     policy: unit === 'inodes' ? inodesPolicy : memoryPolicy,
     usage: ({ disk }) => disk && parts.reduce((sum, part) => sum + disk[unit][part], 0),
     request: ({ diskRequestBytes }) => diskRequestBytes,

@@ -2,7 +2,6 @@
 
 import type { Pod } from '../cluster/pod.ts';
 import type { NodePressure } from '../cluster/pressure-facts.ts';
-import { valueAt } from '../foundation/maps.ts';
 import { extend } from '../foundation/objects.ts';
 import { conditionOf } from '../kubelet/conditions.ts';
 import type { FilesystemLayout } from '../kubelet/disk-usage.ts';
@@ -12,7 +11,13 @@ import { PRESSURE_SIGNALS, type PressureSignal, type ThresholdValue } from '../k
 import { isEvictionOff } from './memory-eviction.ts';
 import { isRunningOut, marginOf } from './near-eviction.ts';
 import type { ThresholdSource } from './node-thresholds.ts';
-import { measureOf, measureOfTotals, type PressurePlace, pressureOrder } from './pressure-order.ts';
+import {
+  type Measure,
+  measureOf,
+  measureOfTotals,
+  type PressurePlace,
+  pressureOrder,
+} from './pressure-order.ts';
 import {
   isHeadroomUpperBound,
   type NodeState,
@@ -108,15 +113,30 @@ function pressureRows(ranked: NodeWithoutRows): ByPressureSignal<SignalRow<Press
   const rows: ByPressureSignal<SignalRow<PressurePlace>> = {};
   if (pressure === undefined) return rows;
   const measureFor = pressure.hasOnlyPodTotals ? measureOfTotals : measureOf;
-  // With one filesystem, the six disk signals share two orders.
-  const orders = new Map<string, readonly PressurePlace[] | undefined>();
   for (const signal of PRESSURE_SIGNALS) {
     const measure = hasUsageData ? measureFor(signal, pressure.layout) : undefined;
-    rows[signal] = extend(pressureMargins(ranked, signal), {
-      order: measure && valueAt(orders, measure.key, () => pressureOrder(ranked.pods, measure)),
-    });
+    rows[signal] = new PressureRow(pressureMargins(ranked, signal), ranked.pods, measure);
   }
   return rows;
+}
+
+/** Orders the pods when it is asked. Kept for all nodes, that order would be a seventh of a snapshot. */
+class PressureRow implements SignalRow<PressurePlace> {
+  declare readonly headroom: number | undefined;
+  declare readonly softHeadroom?: number;
+  declare readonly state: NodeState;
+  readonly #pods: readonly RankedPod[];
+  readonly #measure: Measure | undefined;
+
+  constructor(margins: Omit<SignalRow, 'order'>, pods: readonly RankedPod[], measure: Measure | undefined) {
+    Object.assign(this, margins);
+    this.#pods = pods;
+    this.#measure = measure;
+  }
+
+  get order(): readonly PressurePlace[] | undefined {
+    return this.#measure && pressureOrder(this.#pods, this.#measure);
+  }
 }
 
 function pressureMargins(ranked: NodeWithoutRows, signal: PressureSignal): Omit<SignalRow, 'order'> {

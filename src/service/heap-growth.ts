@@ -12,7 +12,7 @@ let lowPointBytes = Number.POSITIVE_INFINITY;
  * Least memory is in use before these stages: the previous snapshot has been replaced, or the samples have been joined.
  * From there, the heap may grow by so many percent: just enough for a steady refresh to reach the next low point.
  */
-const growthFromLowPoint: Partial<Record<RefreshStage, number>> = { collect: 80, window: 56 };
+const growthFromLowPoint: Partial<Record<RefreshStage, number>> = { collect: 80, window: 50 };
 /** After any other collection, in percent. */
 const growthOtherwise = 10;
 /** Once an hour, all pods are queried again, and the heap has grown by more than this before they are joined. */

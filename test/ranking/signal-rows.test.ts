@@ -76,21 +76,28 @@ it('has only the row of memory if nothing else is known', () => {
   expect(Object.keys(signals)).toEqual(['memory.available']);
 });
 
-it('holds equal orders once', () => {
+const ordersOf = (nodes: readonly ReturnType<typeof ranked>[]) =>
+  nodes.flatMap(({ signals }) => Object.values(signals).map(({ order }) => order));
+
+it('holds no order but that of memory', () => {
   const { signals, pods } = ranked();
-  expect(signals['memory.available'].order).toBe(pods);
-  expect(new Set(Object.values(signals).map(({ order }) => order)).size).toBe(4);
+  const { 'memory.available': memory, ...others } = signals;
+  expect(memory.order).toBe(pods);
+  expect(signals['nodefs.available']?.order).toHaveLength(pods.length);
+  expect(JSON.stringify(others)).not.toContain('writer');
 });
 
 it('gets the same rows from a snapshot file, which holds each pod once', async () => {
   const snapshot = { ...snapshotOf([]), nodes: [ranked()] };
   const text = serializeSnapshot(snapshot, '1.2.3');
   expect(text.match(/uid-writer/g)).toHaveLength(1);
-  expect(await readSnapshotFile(session.file('rows.json', text))).toEqual(snapshot);
+  const read = await readSnapshotFile(session.file('rows.json', text));
+  expect(read).toEqual(snapshot);
+  expect(ordersOf(read.nodes)).toEqual(ordersOf(snapshot.nodes));
 });
 
 it('has no real name in a row after redaction', () => {
   const { nodes } = redactSnapshot({ ...snapshotOf([]), nodes: [ranked()] });
   expect(firstOf(nodes[0]?.signals['nodefs.available'])).toBe('pod_5');
-  expect(JSON.stringify(nodes)).not.toMatch(/cache|forker|logger|mailer|writer/);
+  expect(JSON.stringify([nodes, ordersOf(nodes)])).not.toMatch(/cache|forker|logger|mailer|writer/);
 });

@@ -61,7 +61,7 @@ function podPage(pods: readonly BenchPod[], query: URLSearchParams): object {
   };
 }
 
-/** Reports the brief pods as they come and go. Each watch continues where the last one ended. */
+/** Reports each brief pod when it is added and deleted. A new watch resumes after the last report. */
 function createPodWatch(cluster: BenchCluster): (response: ServerResponse, seconds: number) => void {
   let reported: readonly BenchPod[] = [];
   function reportChanges(response: ServerResponse): void {

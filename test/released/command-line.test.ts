@@ -41,6 +41,9 @@ function missingFields(fields: readonly string[], answer: unknown) {
 /** The releases give these fields different shapes: see docs/upgrading.md. */
 const conflicts: Record<string, string[]> = { 'explain-message': ['.pods[].namespace', '.pods[].pod'] };
 
+/** Later releases put columns between those of these two. Since then, new columns come last. */
+const withUnorderedColumns = ['d30709b', '6876542'];
+
 describe.each(releases)('the command line of $commit', ({ commit, surface, cases }) => {
   it.each(Object.entries(surface.commands))(
     '%s keeps its names, flags and choices',
@@ -49,6 +52,7 @@ describe.each(releases)('the command line of $commit', ({ commit, surface, cases
       expect(missing([name, ...released.aliases], [command?.name(), ...(command?.aliases() ?? [])])).toEqual(
         [],
       );
+      expect(command?.registeredArguments.length).toBeGreaterThanOrEqual(released.arguments?.length ?? 0);
       const lost = Object.entries(released.flags).flatMap(([flag, { short, choices = [] }]) => {
         const option = command?.options.find(({ long }) => long === flag);
         if (option === undefined || (short !== undefined && option.short !== short)) return [flag];
@@ -83,7 +87,10 @@ describe.each(releases)('the command line of $commit', ({ commit, surface, cases
     expect(stderr).toContain(released.stderr ?? '');
     const fields = missing(released.fields ?? [], conflicts[args[0] ?? ''] ?? []);
     if (fields.length > 0) expect(missingFields(fields, JSON.parse(stdout))).toEqual([]);
-    expect(missing(released.columns ?? [], stdout.split(/\r?\n/)[0]?.split(',') ?? [])).toEqual([]);
+    const { columns = [] } = released;
+    const header = stdout.split(/\r?\n/)[0]?.split(',') ?? [];
+    expect(missing(columns, header)).toEqual([]);
+    if (!withUnorderedColumns.includes(commit)) expect(header.slice(0, columns.length)).toEqual(columns);
   });
 });
 

@@ -8,7 +8,7 @@ const read = (path: string) => JSON.parse(readFileSync(`${recorded}/${path}`, 'u
 interface Surface {
   commands: Record<
     string,
-    { aliases: string[]; flags: Record<string, { short?: string; choices?: string[] }> }
+    { aliases: string[]; arguments?: string[]; flags: Record<string, { short?: string; choices?: string[] }> }
   >;
   configKeys: string[];
   environment: string[];
@@ -29,7 +29,7 @@ interface Case {
   columns?: string[];
 }
 
-export const releases = ['d30709b', '6876542'].map((commit) => ({
+export const releases = ['d30709b', '6876542', '8a00240'].map((commit) => ({
   commit,
   surface: read(`${commit}/surface.json`) as Surface,
   cases: read(`${commit}/cases.json`) as Case[],

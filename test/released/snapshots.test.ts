@@ -18,9 +18,9 @@ const names = ['snapshot.json', 'snapshot.json.gz', 'snapshot-redacted.json', 's
 describe.each(releases)('a snapshot of $commit', ({ commit }) => {
   it.each(names)('%s keeps every measurement and rank', async (name) => {
     const file = `${recorded}/${commit}/${name}`;
-    const { nodes, workloads, ...rest } = contentOf(file).snapshot;
+    const { nodes, workloads, hasAutoMargin, ...rest } = contentOf(file).snapshot;
     const opened = withNulls(await readSnapshotFile(file));
-    expect(opened).toMatchObject(rest);
+    expect(opened).toMatchObject(hasAutoMargin ? { ...rest, requestMargin: 'auto' } : rest);
     expect([opened.nodes.length, opened.workloads.length]).toEqual([nodes.length, workloads.length]);
     for (const [i, { recommendedRequestBytes, abstention, ...measured }] of workloads.entries()) {
       expect(opened.workloads[i]).toMatchObject(measured);
@@ -46,6 +46,21 @@ describe.each(releases)('a snapshot of $commit', ({ commit }) => {
       expect(await session.run(...command.split(' '), '--snapshot', copy, '-o', 'json')).toEqual(answer);
     },
   );
+});
+
+describe('a snapshot of 8a00240', () => {
+  // The last two add what the others lack: a real kubelet, and taints, affinity and storage limits.
+  const all = [...names, 'snapshot-live.json.gz', 'snapshot-rules.json'];
+
+  it.each(all)('%s keeps every field, also when it is written again', async (name) => {
+    const [file, copy] = [`${recorded}/8a00240/${name}`, session.file('whole.json', '')];
+    const stored = contentOf(file).snapshot;
+    const { hasAutoMargin, ...fields } = stored;
+    expect(hasAutoMargin).toBe(true);
+    expect(withNulls(await readSnapshotFile(file))).toMatchObject({ ...fields, requestMargin: 'auto' });
+    expect(await session.run('snapshot', copy, '--snapshot', file)).toMatchObject({ status: 0 });
+    expect(contentOf(copy).snapshot).toMatchObject(stored);
+  });
 });
 
 describe('format 1', () => {

@@ -75,6 +75,8 @@ services:
   # Continues after the seeder. Without it, all series would be stale after five minutes.
   live-writer:
     <<: *demo
+    # Two builds that export the same tag at once can fail.
+    image: evictrank-live-writer:0.2.0
     command: ["--url=http://prometheus:9090", --follow]
     restart: unless-stopped
     depends_on:
@@ -98,6 +100,8 @@ services:
   prometheus-real:
     <<: *prometheus
     profiles: [real]
+    # Compose copies the config into the container, and refuses to if that is read-only.
+    read_only: false
     command:
       - --config.file=/etc/prometheus/prometheus.yml
       - --storage.tsdb.path=/prometheus

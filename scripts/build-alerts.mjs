@@ -5,6 +5,7 @@ import { dirname, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { Command } from 'commander';
 import { runnerImport } from 'vite';
+import { copyToChart } from './chart-files.mjs';
 
 const root = fileURLToPath(new URL('..', import.meta.url));
 const load = async (file) =>
@@ -24,6 +25,7 @@ const { set, out, check } = command.parse().opts();
 
 const files = set === undefined ? await allFiles() : await classicFiles(set);
 for (const { name, text } of files) (check ? compare : write)(join(out, name), text);
+if (!check && out === join(root, 'alerts')) copyToChart('alerts');
 if (set !== undefined && !check) console.log(`Wrote the classic rules to ${out}.`);
 
 async function classicFiles(settings) {

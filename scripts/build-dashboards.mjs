@@ -3,6 +3,7 @@ import { mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'nod
 import { dirname, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { runnerImport } from 'vite';
+import { copyToChart } from './chart-files.mjs';
 
 const root = fileURLToPath(new URL('..', import.meta.url));
 const folder = join(root, 'dashboards');
@@ -29,5 +30,6 @@ if (process.argv.includes('--check')) {
     mkdirSync(dirname(join(folder, name)), { recursive: true });
     writeFileSync(join(folder, name), text);
   }
+  copyToChart('dashboards');
   console.log(`dashboards: ${differing.length} of ${wanted.size} written, ${stale.length} removed`);
 }

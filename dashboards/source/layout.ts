@@ -21,7 +21,7 @@ import { importantPriority } from '../../src/advice/node-state.ts';
 import { evictionsIn, nodeKey } from '../../src/alerts/promql.ts';
 import { select } from '../../src/prometheus/promql.ts';
 import { metrics } from '../../src/service/metrics/catalogue.ts';
-import { type Board, boards } from './links.ts';
+import { type Board, boards, titleOf } from './links.ts';
 import { colors } from './look.ts';
 import { datasource } from './panels.ts';
 import { inClusters, inNamespaces, nodeValue } from './queries.ts';
@@ -30,6 +30,12 @@ const tag = 'evictrank';
 
 /** Default address of the page; the Helm chart replaces it with `externalUrl`. */
 const pageUrl = 'http://127.0.0.1:9896';
+
+/** Older versions of Grafana read a constant from `current`, which the builder can't set. */
+const page: VariableModel = {
+  ...new ConstantVariableBuilder('page').value(pageUrl).build(),
+  current: { selected: true, text: pageUrl, value: pageUrl },
+};
 
 /** A variable with the values of a label. `all` allows several values and "All", `one` a single value. */
 function choice(name: string, label: string, selector: string, kind: 'all' | 'one'): QueryVariableBuilder {
@@ -101,9 +107,8 @@ function withId<T extends Panel | RowPanel>(panel: T): Builder<T> {
 
 /** Builds a dashboard from rows, with the settings and links that all dashboards share. */
 export function layOut(spec: BoardSpec): Dashboard {
-  const { uid, title } = boards[spec.board];
-  const dashboard = new DashboardBuilder(title)
-    .uid(uid)
+  const dashboard = new DashboardBuilder(titleOf(spec.board))
+    .uid(boards[spec.board].uid)
     .description(spec.description)
     .tags([tag])
     .editable()
@@ -112,7 +117,7 @@ export function layOut(spec: BoardSpec): Dashboard {
     .refresh(spec.refresh ?? '1m')
     .variables([
       new DatasourceVariableBuilder('datasource').label('Data source').type('prometheus'),
-      new ConstantVariableBuilder('page').value(pageUrl),
+      { build: () => page },
       ...spec.variables,
     ])
     .annotations([...(spec.annotations ?? [])])

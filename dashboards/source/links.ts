@@ -8,6 +8,12 @@ export const boards = {
 
 export type Board = keyof typeof boards;
 
+/** The title in Grafana. It names the project, because two equal titles in a folder stop the provisioning of both. */
+export function titleOf(board: Board): string {
+  const { title } = boards[board];
+  return title.startsWith('evictrank') ? title : `evictrank / ${title}`;
+}
+
 export interface DataLink {
   readonly title: string;
   readonly url: string;

@@ -46,6 +46,20 @@ describe('the committed dashboards', () => {
     }
   });
 
+  test('have distinct titles and uids that name the project', () => {
+    const all = [...boards.values(), ...readBoards('classic').values()];
+    for (const names of [all.map(({ title }) => title), all.map(({ uid }) => uid)]) {
+      expect(names.filter((name) => !name.startsWith('evictrank'))).toEqual([]);
+      expect(new Set(names).size).toBe(all.length);
+    }
+  });
+
+  test.each([...boards])('%s has the address of the page where old and new Grafana read it', (_, board) => {
+    const url = 'http://127.0.0.1:9896';
+    const page = board.templating.list.find(({ name }) => name === 'page');
+    expect(page).toMatchObject({ query: url, current: { text: url, value: url } });
+  });
+
   test('use the colors of the page', () => {
     const css = readFileSync('src/web/styles/colors.css', 'utf8');
     expect(Object.values(colors).filter((color) => !css.includes(color))).toEqual([]);

@@ -1,5 +1,5 @@
 import { execFile } from 'node:child_process';
-import { mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { lstatSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
@@ -63,6 +63,20 @@ it('the schema of the chart has exactly the values of values.yaml', () => {
     }
   };
   check(readYaml(`${chart}/values.yaml`), schema, 'values');
+});
+
+it.each(['alerts', 'dashboards'])('the chart has current copies, not links (npm run build:%s)', (folder) => {
+  const filesIn = (path: string) =>
+    readdirSync(path, { recursive: true, encoding: 'utf8' })
+      .filter((name) => /(\.json|prometheusrule\.yaml)$/.test(name))
+      .sort();
+  const copy = join(chart, 'files', folder);
+  expect(lstatSync(copy).isDirectory()).toBe(true);
+  expect(filesIn(copy)).toEqual(filesIn(folder));
+  const differing = filesIn(copy).filter(
+    (name) => readText(join(copy, name)) !== readText(join(folder, name)),
+  );
+  expect(differing).toEqual([]);
 });
 
 describe.skipIf(missing !== '')(`the Helm chart${missing}`, () => {
@@ -226,11 +240,20 @@ describe.skipIf(missing !== '')(`the Helm chart${missing}`, () => {
       if (answer === undefined) response.writeHead(404).end();
       else json(answer)(request, response);
     });
-    const { stdout } = await promisify(execFile)(helm.program, [
-      ...['template', 'evictrank', chart, '--namespace=monitoring', `--kube-version=${newestKubernetes}`],
-      ...['--dry-run=server', `--kube-apiserver=${api.url}`, withOperator, '--set=dashboards.enabled=false'],
-      '--disable-openapi-validation',
-    ]);
+    const { stdout } = await promisify(execFile)(
+      helm.program,
+      [
+        ...['template', 'evictrank', chart, '--namespace=monitoring', `--kube-version=${newestKubernetes}`],
+        ...[
+          '--dry-run=server',
+          `--kube-apiserver=${api.url}`,
+          withOperator,
+          '--set=dashboards.enabled=false',
+        ],
+        '--disable-openapi-validation',
+      ],
+      { env: { ...process.env, KUBECONFIG: '/dev/null' } },
+    );
     const objects = objectsOf(stdout);
     expect(settingsOf(objects)).toContain('prometheus.url: "http://prometheus-operated.monitoring:9090"\n');
     expect(only(objects, 'ServiceMonitor').metadata.labels).toMatchObject(labels);
@@ -244,9 +267,11 @@ describe.skipIf(missing !== '')(`the Helm chart${missing}`, () => {
     const rules = only(helm.objects(values, withOperator), 'PrometheusRule').spec;
     expect(rules).toEqual(parse(linked('alerts/prometheusrule.yaml')).spec);
     const found = helm.objects(values).filter(({ metadata }) => metadata.labels?.grafana_dashboard === '1');
-    const boards = readdirSync('dashboards').filter((name) => name.endsWith('.json'));
+    const boards = readdirSync('dashboards')
+      .filter((name) => name.endsWith('.json'))
+      .map((name) => linked(join('dashboards', name)));
     expect(Object.assign({}, ...found.map(({ data }) => data))).toEqual(
-      Object.fromEntries(boards.map((name) => [name, linked(join('dashboards', name))])),
+      Object.fromEntries(boards.map((text) => [`${JSON.parse(text).uid}.json`, text])),
     );
   });
 
@@ -298,7 +323,7 @@ describe.skipIf(missing !== '')(`the Helm chart${missing}`, () => {
         for (const variable of board.templating.list) {
           if (variable.name === 'cluster') variable.hide = severalClusters ? 0 : 2;
         }
-        expect(JSON.parse(files[name]), name).toEqual(board);
+        expect(JSON.parse(files[`${board.uid}.json`]), name).toEqual(board);
       }
     },
   );

@@ -29,13 +29,18 @@ describe('docker-compose.yml', () => {
       expect(portOf(service)?.host ?? '127.0.0.1').toBe('127.0.0.1');
       expect(service.cap_drop).toEqual(['ALL']);
       expect(service.security_opt).toEqual(['no-new-privileges:true']);
-      expect(service.read_only === true).toBe(name !== 'grafana');
+      expect(service.read_only === true).toBe(name !== 'grafana' && service.configs === undefined);
       for (const { source, isVolume, isReadOnly } of mountsOf(service)) {
         expect(isVolume ? source in file.volumes : existsSync(source), source).toBe(true);
         expect(isReadOnly).toBe(!isVolume);
       }
     },
   );
+
+  it.each(['demo', 'real'])('builds each tag only once in the profile %s', (profile) => {
+    const tags = servicesOf(file, profile).flatMap(([, { build, image }]) => (build ? [image] : []));
+    expect(tags).toEqual([...new Set(tags)]);
+  });
 
   it('agrees with the demo, the package and the docs', () => {
     expect(file.services.prometheus?.image).toBe(dockerImage);

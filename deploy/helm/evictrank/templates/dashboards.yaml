@@ -24,7 +24,8 @@ metadata:
     {{- toYaml . | nindent 4 }}
   {{- end }}
 data:
-  {{ base $path }}: |
+  {{- /* The sidecar writes the keys of all ConfigMaps into one folder, where a cluster.json would replace that of another project. */}}
+  {{ (fromJson $board).uid }}.json: |
     {{- $board | replace "http://127.0.0.1:9896" (include "evictrank.externalUrl" $) | nindent 4 }}
 {{- end }}
 {{- end }}

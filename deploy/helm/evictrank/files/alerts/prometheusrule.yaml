@@ -1,0 +1,285 @@
+# Written by `evictrank alerts`, which also prints rules for other addresses or for single namespaces.
+apiVersion: monitoring.coreos.com/v1
+kind: PrometheusRule
+metadata:
+  name: evictrank
+  labels:
+    app.kubernetes.io/name: evictrank
+spec:
+  groups:
+    - name: evictrank-nodes
+      rules:
+        - alert: EvictrankNodeUnderMemoryPressure
+          expr: -min by (cluster, node) (evictrank_node_eviction_headroom_bytes) > 0
+          for: 2m
+          keep_firing_for: 5m
+          labels:
+            severity: critical
+          annotations:
+            summary: A node is out of memory and the kubelet is evicting pods.
+            description: 'Node {{ $labels.node }}{{ with $labels.cluster }} of cluster {{ . }}{{ end }} {{ if printf `evictrank_node_memory_exception{reason="threshold_off",cluster=%q,node=%q}` $labels.cluster $labels.node | query }}is running out of memory. Its kubelet has no memory threshold, so the OOM killer acts instead of an eviction{{ else }}is {{ $value | humanize1024 }}B below its eviction threshold. Next: {{ range $index, $one := printf `sort(bottomk(3, max by (namespace, pod) (evictrank_pod_eviction_risk_rank{basis="now",cluster=%q,node=%q})))` $labels.cluster $labels.node | query }}{{ if $index }}, {{ end }}{{ $one.Value }}. {{ $one.Labels.namespace }}/{{ $one.Labels.pod }}{{ else }}unknown{{ end }}{{ end }}. Free memory now: `kubectl cordon {{ $labels.node }}`, then delete or scale down a pod you can spare. Once the node has recovered: `kubectl uncordon {{ $labels.node }}`.'
+            runbook_url: http://127.0.0.1:9896/runbook/EvictrankNodeUnderMemoryPressure
+            dashboard_url: http://127.0.0.1:9896/#/nodes/{{ $labels.node }}{{ with $labels.cluster }}?cluster={{ . | urlquery }}{{ end }}
+        - alert: EvictrankNodeNearEviction
+          expr: |-
+            min by (cluster, node) (evictrank_node_eviction_headroom_bytes) >= 0
+            and max by (cluster, node) (evictrank_node_near_eviction) == 1
+          for: 15m
+          keep_firing_for: 5m
+          labels:
+            severity: warning
+          annotations:
+            summary: A node is close to running out of memory.
+            description: 'Node {{ $labels.node }}{{ with $labels.cluster }} of cluster {{ . }}{{ end }} {{ if printf `evictrank_node_memory_exception{reason="threshold_off",cluster=%q,node=%q}` $labels.cluster $labels.node | query }}is running out of memory. Its kubelet has no memory threshold, so the OOM killer acts instead of an eviction{{ else }}evicts its first pod if its pods use another {{ $value | humanize1024 }}B. Next: {{ range $index, $one := printf `sort(bottomk(3, max by (namespace, pod) (evictrank_pod_eviction_risk_rank{basis="now",cluster=%q,node=%q})))` $labels.cluster $labels.node | query }}{{ if $index }}, {{ end }}{{ $one.Value }}. {{ $one.Labels.namespace }}/{{ $one.Labels.pod }}{{ else }}unknown{{ end }}{{ end }}. See what grows and what to do on the page, or with `kubectl evictrank node {{ $labels.node }} --history`.'
+            runbook_url: http://127.0.0.1:9896/runbook/EvictrankNodeNearEviction
+            dashboard_url: http://127.0.0.1:9896/#/nodes/{{ $labels.node }}{{ with $labels.cluster }}?cluster={{ . | urlquery }}{{ end }}
+        - alert: EvictrankPodsEvicted
+          expr: |-
+            sum by (cluster, node) (
+              max by (cluster, node, eviction_signal) (label_replace(label_join((kubelet_evictions or last_over_time(kubelet_evictions[15m])) - (kubelet_evictions offset 15m <= (kubelet_evictions or last_over_time(kubelet_evictions[15m])) or 0 * (kubelet_evictions or last_over_time(kubelet_evictions[15m]))) and on (cluster, job, instance) (up offset 15m == 1 or last_over_time(process_start_time_seconds{job=~".*kubelet.*|kubernetes-nodes"}[15m]) > time() - 900), "node", "/", "node", "instance"), "node", "$1$2", "node", "([^/]+)/.*|/(.+?)(:[0-9]+)?"))
+            ) > 0
+            unless on (cluster, node)
+            last_over_time(ALERTS{alertname=~"EvictrankNodeUnder(Memory|Disk)Pressure",alertstate="firing"}[20m])
+          for: 5m
+          keep_firing_for: 5m
+          labels:
+            severity: warning
+          annotations:
+            summary: The kubelet evicted pods.
+            description: 'Node {{ $labels.node }}{{ with $labels.cluster }} of cluster {{ . }}{{ end }} evicted pods ({{ $value }} in 15 minutes). Evicted: {{ range $index, $one := printf `max by (namespace, pod) (last_over_time(evictrank_pod_info{cluster=%q,node=%q}[20m]) and on (cluster, namespace, pod) label_replace(label_replace(kube_pod_status_reason{reason=~"Evicted|TerminationByKubelet"}, "namespace", "$1", "exported_namespace", "(.+)"), "pod", "$1", "exported_pod", "(.+)") == 1)` $labels.cluster $labels.node | query }}{{ if $index }}, {{ end }}{{ $one.Labels.namespace }}/{{ $one.Labels.pod }}{{ else }}no longer listed{{ end }}. `evictrank evictions` shows the signal and the cause of each: memory, disk, process IDs, or a storage limit of the pod.'
+            runbook_url: http://127.0.0.1:9896/runbook/EvictrankPodsEvicted
+            dashboard_url: http://127.0.0.1:9896/#/evictions{{ with $labels.cluster }}?cluster={{ . | urlquery }}{{ end }}
+        - alert: EvictrankNodeUnderDiskPressure
+          expr: max by (cluster, node) (evictrank_node_pressure{condition="DiskPressure"}) == 1
+          for: 2m
+          keep_firing_for: 5m
+          labels:
+            severity: critical
+          annotations:
+            summary: A node is short of disk space or inodes.
+            description: "Node {{ $labels.node }}{{ with $labels.cluster }} of cluster {{ . }}{{ end }} reports DiskPressure. The kubelet rejects new pods, and evicts pods unless deleting unused images frees enough. Nearest signal: {{ range $index, $one := printf `bottomk(1, evictrank_node_disk_headroom_ratio{cluster=%q,node=%q})` $labels.cluster $labels.node | query }}{{ if $index }}, {{ end }}{{ $one.Labels.signal }}{{ else }}unknown{{ end }}. Next if space is short: {{ range $index, $one := printf `sort(bottomk(3, max by (namespace, pod) (evictrank_node_disk_eviction_rank{cluster=%q,node=%q})))` $labels.cluster $labels.node | query }}{{ if $index }}, {{ end }}{{ $one.Value }}. {{ $one.Labels.namespace }}/{{ $one.Labels.pod }}{{ else }}unknown{{ end }}. `kubectl evictrank node {{ $labels.node }}` shows the order and what fills the disk."
+            runbook_url: http://127.0.0.1:9896/runbook/EvictrankNodeUnderDiskPressure
+            dashboard_url: http://127.0.0.1:9896/#/nodes/{{ $labels.node }}{{ with $labels.cluster }}?cluster={{ . | urlquery }}{{ end }}
+        - alert: EvictrankNodeNearDiskEviction
+          expr: |-
+            (
+              min by (cluster, node) (evictrank_node_disk_headroom_ratio > 0) < 0.05
+              and predict_linear(min by (cluster, node) (evictrank_node_disk_headroom_ratio > 0)[1h:1m], 21600) < 0
+              and predict_linear(min by (cluster, node) (evictrank_node_disk_headroom_ratio > 0)[10m:1m], 21600) < 0
+              or
+              min by (cluster, node) (evictrank_node_disk_headroom_ratio > 0) < 0.25
+              and predict_linear(min by (cluster, node) (evictrank_node_disk_headroom_ratio > 0)[1h:1m], 3600) < 0
+              and predict_linear(min by (cluster, node) (evictrank_node_disk_headroom_ratio > 0)[10m:1m], 3600) < 0
+            )
+            unless max by (cluster, node) (evictrank_node_pressure{condition="DiskPressure"}) == 1
+          for: 15m
+          keep_firing_for: 5m
+          labels:
+            severity: warning
+          annotations:
+            summary: The disk of a node is filling up.
+            description: "Node {{ $labels.node }}{{ with $labels.cluster }} of cluster {{ . }}{{ end }} has {{ $value | humanizePercentage }} of its disk left before the threshold of {{ range $index, $one := printf `bottomk(1, evictrank_node_disk_headroom_ratio{cluster=%q,node=%q} > 0)` $labels.cluster $labels.node | query }}{{ if $index }}, {{ end }}{{ $one.Labels.signal }}{{ else }}unknown{{ end }}, and usage is rising. Next if space is short: {{ range $index, $one := printf `sort(bottomk(3, max by (namespace, pod) (evictrank_node_disk_eviction_rank{cluster=%q,node=%q})))` $labels.cluster $labels.node | query }}{{ if $index }}, {{ end }}{{ $one.Value }}. {{ $one.Labels.namespace }}/{{ $one.Labels.pod }}{{ else }}unknown{{ end }}. `kubectl evictrank node {{ $labels.node }}` shows the order and what fills the disk."
+            runbook_url: http://127.0.0.1:9896/runbook/EvictrankNodeNearDiskEviction
+            dashboard_url: http://127.0.0.1:9896/#/nodes/{{ $labels.node }}{{ with $labels.cluster }}?cluster={{ . | urlquery }}{{ end }}
+    - name: evictrank-workloads
+      interval: 5m
+      rules:
+        - alert: EvictrankWorkloadOverRequest
+          expr: |-
+            max by (cluster, namespace, workload_kind, workload) (
+              evictrank_pod_info{namespace!="kube-system"}
+              * on (cluster, namespace, pod, node) group_left ()
+              (
+                max by (cluster, namespace, pod, node) (evictrank_pod_memory_peak_bytes{namespace!="kube-system"}) - max by (cluster, namespace, pod, node) (evictrank_pod_memory_request_bytes{namespace!="kube-system"})
+                and (
+                  max by (cluster, namespace, pod, node) (evictrank_pod_memory_usage_request_ratio{basis="peak",namespace!="kube-system"}) > 1.1
+                  and max by (cluster, namespace, pod, node) (evictrank_pod_time_over_request_ratio{namespace!="kube-system"}) > 0.25
+                  or
+                  max by (cluster, namespace, pod, node) (evictrank_pod_priority{namespace!="kube-system"}) >= 1000
+                  and max by (cluster, namespace, pod, node) (evictrank_pod_comparator_group{basis="now",group="exceeds_request",namespace!="kube-system"})
+                )
+                unless max by (cluster, namespace, pod, node) (evictrank_pod_comparator_group{basis="now",group="protected",namespace!="kube-system"})
+              )
+            )
+          for: 30m
+          keep_firing_for: 30m
+          labels:
+            severity: warning
+          annotations:
+            summary: A workload uses more memory than it requests.
+            description: '{{ $labels.workload_kind }} {{ $labels.namespace }}/{{ $labels.workload }}{{ with $labels.cluster }} of cluster {{ . }}{{ end }} uses up to {{ $value | humanize1024 }}B more memory per pod than it requests.{{ $off := printf `count(evictrank_pod_info{cluster=%[1]q,namespace=%[2]q,workload_kind=%[3]q,workload=%[4]q} and on (cluster, node) evictrank_node_memory_exception{reason="threshold_off"})` $labels.cluster $labels.namespace $labels.workload_kind $labels.workload | query }}{{ if printf `count(evictrank_pod_info{cluster=%[1]q,namespace=%[2]q,workload_kind=%[3]q,workload=%[4]q} unless on (cluster, node) evictrank_node_memory_exception)` $labels.cluster $labels.namespace $labels.workload_kind $labels.workload | query }} If a node{{ if $off }} with a memory threshold{{ end }} runs out of memory, the kubelet evicts these pods before all pods within their requests, whatever their priority.{{ end }}{{ if $off }} It has pods on nodes without a memory threshold, where the OOM killer acts instead of an eviction.{{ end }} {{ with printf `ceil(max(evictrank_workload_memory_recommended_request_bytes{cluster=%[1]q,namespace=%[2]q,workload_kind=%[3]q,workload=%[4]q}) / 1024^2) > ceil(max(evictrank_workload_memory_request_bytes{cluster=%[1]q,namespace=%[2]q,workload_kind=%[3]q,workload=%[4]q}) / 1024^2)` $labels.cluster $labels.namespace $labels.workload_kind $labels.workload | query }}Raise the memory request to {{ . | first | value | printf "%.0f" }}Mi per pod. {{ end }}{{ with printf `ceil(max(evictrank_workload_memory_limit_to_raise_bytes{cluster=%[1]q,namespace=%[2]q,workload_kind=%[3]q,workload=%[4]q}) / 1024^2)` $labels.cluster $labels.namespace $labels.workload_kind $labels.workload | query }}That is above its limit of {{ . | first | value | printf "%.0f" }}Mi, so raise the limit too. {{ end }}`evictrank review --namespace {{ $labels.namespace }}` shows what to change.'
+            runbook_url: http://127.0.0.1:9896/runbook/EvictrankWorkloadOverRequest
+            dashboard_url: http://127.0.0.1:9896/#/workloads?search={{ $labels.namespace }}/{{ $labels.workload }}{{ with $labels.cluster }}&cluster={{ . | urlquery }}{{ end }}
+        - alert: EvictrankWorkloadFarBelowRequest
+          expr: |-
+            (
+              max by (cluster, namespace, workload_kind, workload) (evictrank_workload_memory_request_bytes{namespace!="kube-system"})
+              - max by (cluster, namespace, workload_kind, workload) (evictrank_workload_memory_recommended_request_bytes{namespace!="kube-system"}) > 64 * 1024^2
+            ) * max by (cluster, namespace, workload_kind, workload) (evictrank_workload_replicas{namespace!="kube-system"}) > 1 * 1024^3
+            and max by (cluster, namespace, workload_kind, workload) (evictrank_workload_memory_peak_bytes{namespace!="kube-system"})
+              / max by (cluster, namespace, workload_kind, workload) (evictrank_workload_memory_request_bytes{namespace!="kube-system"}) < 0.5
+            and max by (cluster, namespace, workload_kind, workload) (evictrank_workload_window_coverage_ratio{namespace!="kube-system"}) >= 0.98
+          for: 1h
+          keep_firing_for: 1h
+          labels:
+            severity: info
+          annotations:
+            summary: A workload requests far more memory than it uses.
+            description: '{{ $labels.workload_kind }} {{ $labels.namespace }}/{{ $labels.workload }}{{ with $labels.cluster }} of cluster {{ . }}{{ end }} stayed far below its memory request in every measured hour. Its pods together request {{ $value | humanize1024 }}B more than recommended, which no other pod can request. {{ with printf `ceil(max(evictrank_workload_memory_recommended_request_bytes{cluster=%[1]q,namespace=%[2]q,workload_kind=%[3]q,workload=%[4]q}) / 1024^2)` $labels.cluster $labels.namespace $labels.workload_kind $labels.workload | query }}Lower the memory request to {{ . | first | value | printf "%.0f" }}Mi per pod. {{ end }}`evictrank review --namespace {{ $labels.namespace }}` shows what to change.'
+            runbook_url: http://127.0.0.1:9896/runbook/EvictrankWorkloadFarBelowRequest
+            dashboard_url: http://127.0.0.1:9896/#/workloads?search={{ $labels.namespace }}/{{ $labels.workload }}{{ with $labels.cluster }}&cluster={{ . | urlquery }}{{ end }}
+        - alert: EvictrankWorkloadOomKilled
+          expr: |-
+            max by (cluster, namespace, workload_kind, workload) (
+              evictrank_pod_info{namespace!="kube-system"}
+              * on (cluster, namespace, pod) group_left ()
+              (
+                max by (cluster, namespace, pod) (label_replace(label_replace(label_replace(increase(kube_pod_container_status_restarts_total[15m]), "namespace", "$1", "exported_namespace", "(.+)"), "pod", "$1", "exported_pod", "(.+)"), "container", "$1", "exported_container", "(.+)") >= 1 and on (cluster, namespace, pod, container) label_replace(label_replace(label_replace(kube_pod_container_status_last_terminated_reason{reason="OOMKilled"}, "namespace", "$1", "exported_namespace", "(.+)"), "pod", "$1", "exported_pod", "(.+)"), "container", "$1", "exported_container", "(.+)") == 1)
+                or
+                sum by (cluster, namespace, pod) (max by (cluster, namespace, pod, id) (label_replace(label_replace(increase(container_oom_events_total{pod!=""}[15m]), "namespace", "$1", "exported_namespace", "(.+)"), "pod", "$1", "exported_pod", "(.+)"))) >= 1
+              )
+              and on (cluster, node)
+              min by (cluster, node) (min_over_time(evictrank_node_eviction_headroom_bytes[30m])) > 0
+              and on (cluster, node)
+              evictrank_node_memory_available_bytes
+            )
+          keep_firing_for: 6h
+          labels:
+            severity: warning
+          annotations:
+            summary: A container reached its own memory limit and was killed.
+            description: "A process of {{ $labels.workload_kind }} {{ $labels.namespace }}/{{ $labels.workload }}{{ with $labels.cluster }} of cluster {{ . }}{{ end }} was killed at the memory limit of its container while the node had memory to spare: this is not an eviction. Raise the limit or fix the leak: `kubectl describe pods --namespace {{ $labels.namespace }}` shows which container it was."
+            runbook_url: http://127.0.0.1:9896/runbook/EvictrankWorkloadOomKilled
+            dashboard_url: http://127.0.0.1:9896/#/workloads?search={{ $labels.namespace }}/{{ $labels.workload }}{{ with $labels.cluster }}&cluster={{ . | urlquery }}{{ end }}
+    - name: evictrank-service
+      rules:
+        - alert: EvictrankNoSpareNode
+          expr: min by (cluster) (evictrank_spare_nodes) < 1
+          for: 1h
+          keep_firing_for: 30m
+          labels:
+            severity: info
+          annotations:
+            summary: If one node is lost, pods with a priority above 0 are evicted or fit on no node.
+            description: "If the fullest node{{ with $labels.cluster }} of cluster {{ . }}{{ end }} is lost, its pods start on other nodes. Pods with a priority above 0 would be evicted there, or fit on no node. Add a node, or see which pods are affected: `evictrank lose-node NODE`."
+            runbook_url: http://127.0.0.1:9896/runbook/EvictrankNoSpareNode
+            dashboard_url: http://127.0.0.1:9896/#/nodes
+        - alert: EvictrankAbsent
+          expr: absent(evictrank_build_info)
+          for: 10m
+          keep_firing_for: 5m
+          labels:
+            severity: warning
+          annotations:
+            summary: evictrank is not scraped, so evictions are not predicted.
+            description: Prometheus has no samples of evictrank. Check its pod with `kubectl get pods --all-namespaces --selector app.kubernetes.io/name=evictrank`, and its target on the page /targets of Prometheus.
+            runbook_url: http://127.0.0.1:9896/runbook/EvictrankAbsent
+            dashboard_url: http://127.0.0.1:9896/#/data
+        - alert: EvictrankClusterAbsent
+          expr: |-
+            group by (cluster) (last_over_time(evictrank_cluster_up{cluster!=""}[1d]))
+            unless on (cluster) evictrank_cluster_up
+            and on () evictrank_build_info
+          for: 10m
+          keep_firing_for: 5m
+          labels:
+            severity: warning
+          annotations:
+            summary: A cluster is no longer ranked, so its evictions are not predicted.
+            description: No evictrank reports cluster {{ $labels.cluster }}, although one did within the last day. Check that its instance runs and is scraped, and that the cluster still writes to the store.
+            runbook_url: http://127.0.0.1:9896/runbook/EvictrankClusterAbsent
+            dashboard_url: http://127.0.0.1:9896/#/data
+        - alert: EvictrankStale
+          expr: |-
+            min by (cluster) (evictrank_cluster_up or (evictrank_source_up unless on (job, instance) evictrank_cluster_up)) < 1
+            or time() - min by (cluster) (evictrank_last_refresh_timestamp_seconds) > 4000
+          for: 10m
+          keep_firing_for: 5m
+          labels:
+            severity: warning
+          annotations:
+            summary: evictrank gets no new data.
+            description: evictrank has had no answer from Prometheus for 10 minutes and still serves the last data it received. `evictrank check --prometheus.url=URL` shows which query fails, and why.
+            runbook_url: http://127.0.0.1:9896/runbook/EvictrankStale
+            dashboard_url: http://127.0.0.1:9896/#/data
+        - alert: EvictrankNodesNotRanked
+          expr: count by (cluster) (max by (cluster, node) (evictrank_node_complete) < 1)
+          for: 15m
+          keep_firing_for: 10m
+          labels:
+            severity: warning
+          annotations:
+            summary: Some nodes are not ranked, because the memory usage of their pods is unknown.
+            description: "These nodes{{ with $labels.cluster }} of cluster {{ . }}{{ end }} have pods whose memory usage is unknown ({{ $value }} in total): {{ range $index, $one := printf `topk(5, max by (cluster, node) (evictrank_node_complete{cluster=%q}) < 1)` $labels.cluster | query }}{{ if $index }}, {{ end }}{{ $one.Labels.node }}{{ else }}none left{{ end }}. Check that Prometheus scrapes the kubelet there; `evictrank check --prometheus.url=URL` names the missing metric."
+            runbook_url: http://127.0.0.1:9896/runbook/EvictrankNodesNotRanked
+            dashboard_url: http://127.0.0.1:9896/#/nodes
+        - alert: EvictrankInputsIncomplete
+          expr: |-
+            max by (cluster) (evictrank_cluster_input_problems) > 0
+            or sum by (cluster) (max by (cluster, kind) (evictrank_input_problems{kind!~"node_without_usage|pod_generations_overlap|sidecar_order_unknown|order_uncertain|threshold_off|platform_unsupported"} unless on (job, instance) evictrank_cluster_up)) > 0
+            or min by (cluster) (evictrank_window_coverage_ratio) < 0.9
+          for: 2h
+          keep_firing_for: 30m
+          labels:
+            severity: info
+          annotations:
+            summary: Some data that evictrank needs is missing, so some pods may be ranked wrongly.
+            description: "`evictrank check --prometheus.url=URL` names each missing metric or setting, what is wrong without it, and how to add it."
+            runbook_url: http://127.0.0.1:9896/runbook/EvictrankInputsIncomplete
+            dashboard_url: http://127.0.0.1:9896/#/data
+        - alert: EvictrankLabelsRenamed
+          expr: count by (cluster, job) (evictrank_pod_info{exported_namespace!=""}) > 0
+          for: 10m
+          keep_firing_for: 5m
+          labels:
+            severity: warning
+          annotations:
+            summary: evictrank is scraped without honor_labels, so alerts name the wrong pods.
+            description: "Scrape job {{ $labels.job }} renames the labels namespace and pod of evictrank to exported_namespace and exported_pod. Set `honor_labels: true` in the scrape job, or `honorLabels: true` in the ServiceMonitor. If Prometheus overrides that, as on OpenShift, set `serviceMonitor.restoreLabels` in the chart."
+            runbook_url: http://127.0.0.1:9896/runbook/EvictrankLabelsRenamed
+            dashboard_url: http://127.0.0.1:9896/#/data
+    - name: evictrank-hourly
+      interval: 1h
+      rules:
+        - record: namespace_pod:memory_working_set_bytes:max1h
+          expr: |-
+            max by (cluster, namespace, pod) (max_over_time(pod_memory_working_set_bytes[1h]))
+            or
+            max by (cluster, namespace, pod) (max_over_time(container_memory_working_set_bytes{container="",pod!="",image=""}[1h]))
+            or
+            max_over_time((sum by (cluster, namespace, pod) (max by (cluster, namespace, pod, container) (container_memory_working_set_bytes{container!="",container!="POD"})))[1h:1m])
+    - name: evictrank-recording
+      rules:
+        - record: namespace:evictrank_pod_memory_request_bytes:sum
+          expr: sum by (cluster, namespace) (max by (cluster, namespace, pod, node) (evictrank_pod_memory_request_bytes))
+        - record: namespace:evictrank_pod_memory_usage_bytes:sum
+          expr: sum by (cluster, namespace) (max by (cluster, namespace, pod, node) (evictrank_pod_memory_usage_bytes))
+        - record: namespace:evictrank_pod_memory_peak_bytes:sum
+          expr: sum by (cluster, namespace) (max by (cluster, namespace, pod, node) (evictrank_pod_memory_peak_bytes))
+        - record: namespace:evictrank_pod_exceeds_request:sum
+          expr: sum by (cluster, namespace) (max by (cluster, namespace, pod, node) (evictrank_pod_comparator_group{basis="now",group="exceeds_request"}))
+        - record: node:evictrank_node_eviction_headroom:ratio
+          expr: |-
+            min by (cluster, node) (evictrank_node_eviction_headroom_bytes)
+            / max by (cluster, node) (evictrank_node_memory_allocatable_bytes)
+        - record: node:evictrank_node_memory_requests:ratio
+          expr: |-
+            max by (cluster, node) (evictrank_node_memory_requests_bytes)
+            / max by (cluster, node) (evictrank_node_memory_allocatable_bytes)
+        - record: node:evictrank_node_memory_peak:ratio
+          expr: |-
+            max by (cluster, node) (evictrank_node_memory_peak_bytes)
+            / max by (cluster, node) (evictrank_node_memory_allocatable_bytes)
+        - record: cluster:evictrank_node_qos_order_inversions:sum
+          expr: sum by (cluster) (max by (cluster, node) (evictrank_node_qos_order_inversions))
+        - record: namespace_workload:evictrank_workload_memory_waste_bytes:max
+          expr: |-
+            (
+              max by (cluster, namespace, workload_kind, workload) (evictrank_workload_memory_request_bytes)
+              - max by (cluster, namespace, workload_kind, workload) (evictrank_workload_memory_recommended_request_bytes)
+            )
+            * max by (cluster, namespace, workload_kind, workload) (evictrank_workload_replicas)
+        - record: cluster:evictrank_priority_pods_high:ratio
+          expr: |-
+            sum by (cluster) (max by (cluster, priority, priority_class) (evictrank_priority_pods{priority=~"1000|[2-9][0-9]{3}|1[1-9][0-9]{2}|10[1-9][0-9]|100[1-9]|[1-9][0-9]{4,}",priority!~"2[0-9]{9}"}))
+            / sum by (cluster) (max by (cluster, priority, priority_class) (evictrank_priority_pods{priority!~"2[0-9]{9}"}))

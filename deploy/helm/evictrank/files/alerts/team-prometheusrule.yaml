@@ -1,0 +1,160 @@
+# Written by `evictrank alerts`, which also prints rules for other addresses or for single namespaces.
+apiVersion: monitoring.coreos.com/v1
+kind: PrometheusRule
+metadata:
+  name: evictrank-TEAM-NAMESPACES
+  labels:
+    app.kubernetes.io/name: evictrank
+spec:
+  groups:
+    - name: evictrank-nodes
+      rules:
+        - alert: EvictrankNodeUnderMemoryPressure
+          expr: |-
+            -min by (cluster, node) (evictrank_node_eviction_headroom_bytes) > 0
+            and on (cluster, node) last_over_time(evictrank_pod_info{namespace=~"TEAM|NAMESPACES"}[15m])
+          for: 2m
+          keep_firing_for: 5m
+          labels:
+            severity: critical
+          annotations:
+            summary: A node is out of memory and the kubelet is evicting pods.
+            description: 'Node {{ $labels.node }}{{ with $labels.cluster }} of cluster {{ . }}{{ end }} {{ if printf `evictrank_node_memory_exception{reason="threshold_off",cluster=%q,node=%q}` $labels.cluster $labels.node | query }}is running out of memory. Its kubelet has no memory threshold, so the OOM killer acts instead of an eviction{{ else }}is {{ $value | humanize1024 }}B below its eviction threshold. Next: {{ range $index, $one := printf `sort(bottomk(3, max by (namespace, pod) (evictrank_pod_eviction_risk_rank{basis="now",cluster=%q,node=%q,namespace=~"TEAM|NAMESPACES"})))` $labels.cluster $labels.node | query }}{{ if $index }}, {{ end }}{{ $one.Value }}. {{ $one.Labels.namespace }}/{{ $one.Labels.pod }}{{ else }}unknown{{ end }}{{ end }}. Free memory now: `kubectl cordon {{ $labels.node }}`, then delete or scale down a pod you can spare. Once the node has recovered: `kubectl uncordon {{ $labels.node }}`.'
+            runbook_url: http://127.0.0.1:9896/runbook/EvictrankNodeUnderMemoryPressure
+            dashboard_url: http://127.0.0.1:9896/#/nodes/{{ $labels.node }}{{ with $labels.cluster }}?cluster={{ . | urlquery }}{{ end }}
+        - alert: EvictrankNodeNearEviction
+          expr: |-
+            min by (cluster, node) (evictrank_node_eviction_headroom_bytes) >= 0
+            and max by (cluster, node) (evictrank_node_near_eviction) == 1
+            and on (cluster, node) last_over_time(evictrank_pod_info{namespace=~"TEAM|NAMESPACES"}[15m])
+          for: 15m
+          keep_firing_for: 5m
+          labels:
+            severity: warning
+          annotations:
+            summary: A node is close to running out of memory.
+            description: 'Node {{ $labels.node }}{{ with $labels.cluster }} of cluster {{ . }}{{ end }} {{ if printf `evictrank_node_memory_exception{reason="threshold_off",cluster=%q,node=%q}` $labels.cluster $labels.node | query }}is running out of memory. Its kubelet has no memory threshold, so the OOM killer acts instead of an eviction{{ else }}evicts its first pod if its pods use another {{ $value | humanize1024 }}B. Next: {{ range $index, $one := printf `sort(bottomk(3, max by (namespace, pod) (evictrank_pod_eviction_risk_rank{basis="now",cluster=%q,node=%q,namespace=~"TEAM|NAMESPACES"})))` $labels.cluster $labels.node | query }}{{ if $index }}, {{ end }}{{ $one.Value }}. {{ $one.Labels.namespace }}/{{ $one.Labels.pod }}{{ else }}unknown{{ end }}{{ end }}. See what grows and what to do on the page, or with `kubectl evictrank node {{ $labels.node }} --history`.'
+            runbook_url: http://127.0.0.1:9896/runbook/EvictrankNodeNearEviction
+            dashboard_url: http://127.0.0.1:9896/#/nodes/{{ $labels.node }}{{ with $labels.cluster }}?cluster={{ . | urlquery }}{{ end }}
+        - alert: EvictrankPodsEvicted
+          expr: |-
+            sum by (cluster, node) (
+              max by (cluster, node, eviction_signal) (label_replace(label_join((kubelet_evictions or last_over_time(kubelet_evictions[15m])) - (kubelet_evictions offset 15m <= (kubelet_evictions or last_over_time(kubelet_evictions[15m])) or 0 * (kubelet_evictions or last_over_time(kubelet_evictions[15m]))) and on (cluster, job, instance) (up offset 15m == 1 or last_over_time(process_start_time_seconds{job=~".*kubelet.*|kubernetes-nodes"}[15m]) > time() - 900), "node", "/", "node", "instance"), "node", "$1$2", "node", "([^/]+)/.*|/(.+?)(:[0-9]+)?"))
+            ) > 0
+            unless on (cluster, node)
+            last_over_time(ALERTS{alertname=~"EvictrankNodeUnder(Memory|Disk)Pressure",alertstate="firing"}[20m])
+            and on (cluster, node) last_over_time(evictrank_pod_info{namespace=~"TEAM|NAMESPACES"}[15m])
+          for: 5m
+          keep_firing_for: 5m
+          labels:
+            severity: warning
+          annotations:
+            summary: The kubelet evicted pods.
+            description: 'Node {{ $labels.node }}{{ with $labels.cluster }} of cluster {{ . }}{{ end }} evicted pods ({{ $value }} in 15 minutes). Evicted: {{ range $index, $one := printf `max by (namespace, pod) (last_over_time(evictrank_pod_info{cluster=%q,node=%q}[20m]) and on (cluster, namespace, pod) label_replace(label_replace(kube_pod_status_reason{reason=~"Evicted|TerminationByKubelet"}, "namespace", "$1", "exported_namespace", "(.+)"), "pod", "$1", "exported_pod", "(.+)") == 1)` $labels.cluster $labels.node | query }}{{ if $index }}, {{ end }}{{ $one.Labels.namespace }}/{{ $one.Labels.pod }}{{ else }}no longer listed{{ end }}. `evictrank evictions` shows the signal and the cause of each: memory, disk, process IDs, or a storage limit of the pod.'
+            runbook_url: http://127.0.0.1:9896/runbook/EvictrankPodsEvicted
+            dashboard_url: http://127.0.0.1:9896/#/evictions{{ with $labels.cluster }}?cluster={{ . | urlquery }}{{ end }}
+        - alert: EvictrankNodeUnderDiskPressure
+          expr: |-
+            max by (cluster, node) (evictrank_node_pressure{condition="DiskPressure"}) == 1
+            and on (cluster, node) last_over_time(evictrank_pod_info{namespace=~"TEAM|NAMESPACES"}[15m])
+          for: 2m
+          keep_firing_for: 5m
+          labels:
+            severity: critical
+          annotations:
+            summary: A node is short of disk space or inodes.
+            description: 'Node {{ $labels.node }}{{ with $labels.cluster }} of cluster {{ . }}{{ end }} reports DiskPressure. The kubelet rejects new pods, and evicts pods unless deleting unused images frees enough. Nearest signal: {{ range $index, $one := printf `bottomk(1, evictrank_node_disk_headroom_ratio{cluster=%q,node=%q})` $labels.cluster $labels.node | query }}{{ if $index }}, {{ end }}{{ $one.Labels.signal }}{{ else }}unknown{{ end }}. Next if space is short: {{ range $index, $one := printf `sort(bottomk(3, max by (namespace, pod) (evictrank_node_disk_eviction_rank{cluster=%q,node=%q,namespace=~"TEAM|NAMESPACES"})))` $labels.cluster $labels.node | query }}{{ if $index }}, {{ end }}{{ $one.Value }}. {{ $one.Labels.namespace }}/{{ $one.Labels.pod }}{{ else }}unknown{{ end }}. `kubectl evictrank node {{ $labels.node }}` shows the order and what fills the disk.'
+            runbook_url: http://127.0.0.1:9896/runbook/EvictrankNodeUnderDiskPressure
+            dashboard_url: http://127.0.0.1:9896/#/nodes/{{ $labels.node }}{{ with $labels.cluster }}?cluster={{ . | urlquery }}{{ end }}
+        - alert: EvictrankNodeNearDiskEviction
+          expr: |-
+            (
+              min by (cluster, node) (evictrank_node_disk_headroom_ratio > 0) < 0.05
+              and predict_linear(min by (cluster, node) (evictrank_node_disk_headroom_ratio > 0)[1h:1m], 21600) < 0
+              and predict_linear(min by (cluster, node) (evictrank_node_disk_headroom_ratio > 0)[10m:1m], 21600) < 0
+              or
+              min by (cluster, node) (evictrank_node_disk_headroom_ratio > 0) < 0.25
+              and predict_linear(min by (cluster, node) (evictrank_node_disk_headroom_ratio > 0)[1h:1m], 3600) < 0
+              and predict_linear(min by (cluster, node) (evictrank_node_disk_headroom_ratio > 0)[10m:1m], 3600) < 0
+            )
+            unless max by (cluster, node) (evictrank_node_pressure{condition="DiskPressure"}) == 1
+            and on (cluster, node) last_over_time(evictrank_pod_info{namespace=~"TEAM|NAMESPACES"}[15m])
+          for: 15m
+          keep_firing_for: 5m
+          labels:
+            severity: warning
+          annotations:
+            summary: The disk of a node is filling up.
+            description: 'Node {{ $labels.node }}{{ with $labels.cluster }} of cluster {{ . }}{{ end }} has {{ $value | humanizePercentage }} of its disk left before the threshold of {{ range $index, $one := printf `bottomk(1, evictrank_node_disk_headroom_ratio{cluster=%q,node=%q} > 0)` $labels.cluster $labels.node | query }}{{ if $index }}, {{ end }}{{ $one.Labels.signal }}{{ else }}unknown{{ end }}, and usage is rising. Next if space is short: {{ range $index, $one := printf `sort(bottomk(3, max by (namespace, pod) (evictrank_node_disk_eviction_rank{cluster=%q,node=%q,namespace=~"TEAM|NAMESPACES"})))` $labels.cluster $labels.node | query }}{{ if $index }}, {{ end }}{{ $one.Value }}. {{ $one.Labels.namespace }}/{{ $one.Labels.pod }}{{ else }}unknown{{ end }}. `kubectl evictrank node {{ $labels.node }}` shows the order and what fills the disk.'
+            runbook_url: http://127.0.0.1:9896/runbook/EvictrankNodeNearDiskEviction
+            dashboard_url: http://127.0.0.1:9896/#/nodes/{{ $labels.node }}{{ with $labels.cluster }}?cluster={{ . | urlquery }}{{ end }}
+    - name: evictrank-workloads
+      interval: 5m
+      rules:
+        - alert: EvictrankWorkloadOverRequest
+          expr: |-
+            max by (cluster, namespace, workload_kind, workload) (
+              evictrank_pod_info{namespace=~"TEAM|NAMESPACES"}
+              * on (cluster, namespace, pod, node) group_left ()
+              (
+                max by (cluster, namespace, pod, node) (evictrank_pod_memory_peak_bytes{namespace=~"TEAM|NAMESPACES"}) - max by (cluster, namespace, pod, node) (evictrank_pod_memory_request_bytes{namespace=~"TEAM|NAMESPACES"})
+                and (
+                  max by (cluster, namespace, pod, node) (evictrank_pod_memory_usage_request_ratio{basis="peak",namespace=~"TEAM|NAMESPACES"}) > 1.1
+                  and max by (cluster, namespace, pod, node) (evictrank_pod_time_over_request_ratio{namespace=~"TEAM|NAMESPACES"}) > 0.25
+                  or
+                  max by (cluster, namespace, pod, node) (evictrank_pod_priority{namespace=~"TEAM|NAMESPACES"}) >= 1000
+                  and max by (cluster, namespace, pod, node) (evictrank_pod_comparator_group{basis="now",group="exceeds_request",namespace=~"TEAM|NAMESPACES"})
+                )
+                unless max by (cluster, namespace, pod, node) (evictrank_pod_comparator_group{basis="now",group="protected",namespace=~"TEAM|NAMESPACES"})
+              )
+            )
+          for: 30m
+          keep_firing_for: 30m
+          labels:
+            severity: warning
+          annotations:
+            summary: A workload uses more memory than it requests.
+            description: '{{ $labels.workload_kind }} {{ $labels.namespace }}/{{ $labels.workload }}{{ with $labels.cluster }} of cluster {{ . }}{{ end }} uses up to {{ $value | humanize1024 }}B more memory per pod than it requests.{{ $off := printf `count(evictrank_pod_info{cluster=%[1]q,namespace=%[2]q,workload_kind=%[3]q,workload=%[4]q} and on (cluster, node) evictrank_node_memory_exception{reason="threshold_off"})` $labels.cluster $labels.namespace $labels.workload_kind $labels.workload | query }}{{ if printf `count(evictrank_pod_info{cluster=%[1]q,namespace=%[2]q,workload_kind=%[3]q,workload=%[4]q} unless on (cluster, node) evictrank_node_memory_exception)` $labels.cluster $labels.namespace $labels.workload_kind $labels.workload | query }} If a node{{ if $off }} with a memory threshold{{ end }} runs out of memory, the kubelet evicts these pods before all pods within their requests, whatever their priority.{{ end }}{{ if $off }} It has pods on nodes without a memory threshold, where the OOM killer acts instead of an eviction.{{ end }} {{ with printf `ceil(max(evictrank_workload_memory_recommended_request_bytes{cluster=%[1]q,namespace=%[2]q,workload_kind=%[3]q,workload=%[4]q}) / 1024^2) > ceil(max(evictrank_workload_memory_request_bytes{cluster=%[1]q,namespace=%[2]q,workload_kind=%[3]q,workload=%[4]q}) / 1024^2)` $labels.cluster $labels.namespace $labels.workload_kind $labels.workload | query }}Raise the memory request to {{ . | first | value | printf "%.0f" }}Mi per pod. {{ end }}{{ with printf `ceil(max(evictrank_workload_memory_limit_to_raise_bytes{cluster=%[1]q,namespace=%[2]q,workload_kind=%[3]q,workload=%[4]q}) / 1024^2)` $labels.cluster $labels.namespace $labels.workload_kind $labels.workload | query }}That is above its limit of {{ . | first | value | printf "%.0f" }}Mi, so raise the limit too. {{ end }}`evictrank review --namespace {{ $labels.namespace }}` shows what to change.'
+            runbook_url: http://127.0.0.1:9896/runbook/EvictrankWorkloadOverRequest
+            dashboard_url: http://127.0.0.1:9896/#/workloads?search={{ $labels.namespace }}/{{ $labels.workload }}{{ with $labels.cluster }}&cluster={{ . | urlquery }}{{ end }}
+        - alert: EvictrankWorkloadFarBelowRequest
+          expr: |-
+            (
+              max by (cluster, namespace, workload_kind, workload) (evictrank_workload_memory_request_bytes{namespace=~"TEAM|NAMESPACES"})
+              - max by (cluster, namespace, workload_kind, workload) (evictrank_workload_memory_recommended_request_bytes{namespace=~"TEAM|NAMESPACES"}) > 64 * 1024^2
+            ) * max by (cluster, namespace, workload_kind, workload) (evictrank_workload_replicas{namespace=~"TEAM|NAMESPACES"}) > 1 * 1024^3
+            and max by (cluster, namespace, workload_kind, workload) (evictrank_workload_memory_peak_bytes{namespace=~"TEAM|NAMESPACES"})
+              / max by (cluster, namespace, workload_kind, workload) (evictrank_workload_memory_request_bytes{namespace=~"TEAM|NAMESPACES"}) < 0.5
+            and max by (cluster, namespace, workload_kind, workload) (evictrank_workload_window_coverage_ratio{namespace=~"TEAM|NAMESPACES"}) >= 0.98
+          for: 1h
+          keep_firing_for: 1h
+          labels:
+            severity: info
+          annotations:
+            summary: A workload requests far more memory than it uses.
+            description: '{{ $labels.workload_kind }} {{ $labels.namespace }}/{{ $labels.workload }}{{ with $labels.cluster }} of cluster {{ . }}{{ end }} stayed far below its memory request in every measured hour. Its pods together request {{ $value | humanize1024 }}B more than recommended, which no other pod can request. {{ with printf `ceil(max(evictrank_workload_memory_recommended_request_bytes{cluster=%[1]q,namespace=%[2]q,workload_kind=%[3]q,workload=%[4]q}) / 1024^2)` $labels.cluster $labels.namespace $labels.workload_kind $labels.workload | query }}Lower the memory request to {{ . | first | value | printf "%.0f" }}Mi per pod. {{ end }}`evictrank review --namespace {{ $labels.namespace }}` shows what to change.'
+            runbook_url: http://127.0.0.1:9896/runbook/EvictrankWorkloadFarBelowRequest
+            dashboard_url: http://127.0.0.1:9896/#/workloads?search={{ $labels.namespace }}/{{ $labels.workload }}{{ with $labels.cluster }}&cluster={{ . | urlquery }}{{ end }}
+        - alert: EvictrankWorkloadOomKilled
+          expr: |-
+            max by (cluster, namespace, workload_kind, workload) (
+              evictrank_pod_info{namespace=~"TEAM|NAMESPACES"}
+              * on (cluster, namespace, pod) group_left ()
+              (
+                max by (cluster, namespace, pod) (label_replace(label_replace(label_replace(increase(kube_pod_container_status_restarts_total[15m]), "namespace", "$1", "exported_namespace", "(.+)"), "pod", "$1", "exported_pod", "(.+)"), "container", "$1", "exported_container", "(.+)") >= 1 and on (cluster, namespace, pod, container) label_replace(label_replace(label_replace(kube_pod_container_status_last_terminated_reason{reason="OOMKilled"}, "namespace", "$1", "exported_namespace", "(.+)"), "pod", "$1", "exported_pod", "(.+)"), "container", "$1", "exported_container", "(.+)") == 1)
+                or
+                sum by (cluster, namespace, pod) (max by (cluster, namespace, pod, id) (label_replace(label_replace(increase(container_oom_events_total{pod!=""}[15m]), "namespace", "$1", "exported_namespace", "(.+)"), "pod", "$1", "exported_pod", "(.+)"))) >= 1
+              )
+              and on (cluster, node)
+              min by (cluster, node) (min_over_time(evictrank_node_eviction_headroom_bytes[30m])) > 0
+              and on (cluster, node)
+              evictrank_node_memory_available_bytes
+            )
+          keep_firing_for: 6h
+          labels:
+            severity: warning
+          annotations:
+            summary: A container reached its own memory limit and was killed.
+            description: "A process of {{ $labels.workload_kind }} {{ $labels.namespace }}/{{ $labels.workload }}{{ with $labels.cluster }} of cluster {{ . }}{{ end }} was killed at the memory limit of its container while the node had memory to spare: this is not an eviction. Raise the limit or fix the leak: `kubectl describe pods --namespace {{ $labels.namespace }}` shows which container it was."
+            runbook_url: http://127.0.0.1:9896/runbook/EvictrankWorkloadOomKilled
+            dashboard_url: http://127.0.0.1:9896/#/workloads?search={{ $labels.namespace }}/{{ $labels.workload }}{{ with $labels.cluster }}&cluster={{ . | urlquery }}{{ end }}

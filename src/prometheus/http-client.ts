@@ -1,6 +1,7 @@
 import pLimit from 'p-limit';
 import { type Logger, silentLogger } from '../foundation/logger.ts';
 import { type RowReader, readSample, readSampleSharing, readSeries } from './answer-reader.ts';
+import { unwanted } from './cancellation.ts';
 import type { Answer, PrometheusClient, QueryObserver, Sample, Series } from './client.ts';
 import { clockAhead } from './clock-difference.ts';
 import { createConnection, type PrometheusSettings } from './connection.ts';
@@ -104,7 +105,7 @@ export function createPrometheusClient(
       report('ok', answer.samplesRead);
       return answer;
     } catch (error) {
-      report('failed');
+      if (call.signal?.reason !== unwanted) report('failed');
       const { kind, message, remedy: own } = requestFailure(error);
       const remedy = kind === 'unauthorized' ? deniedRemedy(settings) : own;
       throw new PrometheusError({ kind, message, remedy }, { id: call.id, url: shownAs ?? prefix });

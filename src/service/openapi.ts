@@ -11,7 +11,11 @@ const statusTexts: Readonly<Record<number, string>> = {
   413: 'The body is too large.',
   415: 'The body is not JSON, or has an unsupported encoding.',
   500: 'Internal error. See the log of the service.',
-  503: 'No data yet, or the service is busy. Try again in a moment.',
+  503: 'No data yet, Prometheus failed, or too many requests are waiting. Try again in a moment.',
+};
+
+const retryAfter = {
+  'Retry-After': { description: 'Seconds to wait, if the service is busy.', schema: { type: 'integer' } },
 };
 
 /** An OpenAPI 3.1 document, built from the schemas that validate requests and, in tests, answers. */
@@ -72,6 +76,7 @@ function describe(operation: Operation) {
           status,
           {
             description: statusTexts[status],
+            ...(status === 503 && { headers: retryAfter }),
             content: { 'application/problem+json': { schema: reference(answerSchemas, problem) } },
           },
         ]),

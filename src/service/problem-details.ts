@@ -4,6 +4,7 @@ import type { problem } from '../answers/schema.ts';
 import { describeError, NotFoundError, UsageError } from '../foundation/errors.ts';
 import type { Logger } from '../foundation/logger.ts';
 import { PrometheusError } from '../prometheus/failures.ts';
+import { BusyError } from '../sources/shared-questions.ts';
 
 /** RFC 9457 problem details. */
 export type ProblemDetails = z.infer<typeof problem>;
@@ -23,6 +24,11 @@ export class HttpProblem extends Error {
 
 export function notFound(path: string): HttpProblem {
   return new HttpProblem(404, 'Not found', `${path} does not exist; see /openapi.json`);
+}
+
+/** Ends the work for a request without an entry in the log. The status is the one that nginx uses; it is never sent. */
+export function clientLeft(): HttpProblem {
+  return new HttpProblem(499, 'Client closed request', 'the client closed the connection');
 }
 
 export function problemHandler(logger: Logger): ErrorRequestHandler {
@@ -45,6 +51,8 @@ export function problemOf(error: unknown, path: string, logger: Logger): HttpPro
   if (error instanceof HttpProblem) return error;
   if (error instanceof UsageError) return new HttpProblem(400, 'Bad parameters', describeError(error));
   if (error instanceof NotFoundError) return new HttpProblem(404, 'Not found', describeError(error));
+  if (error instanceof BusyError)
+    return new HttpProblem(503, 'Busy', describeError(error), { 'Retry-After': '5' });
   if (error instanceof PrometheusError)
     return new HttpProblem(503, 'Service unavailable', describeError(error));
   // Errors of the body parser and of the router have a status, and tell whether their message may be shown.

@@ -4,18 +4,19 @@ import { MessageChannel, Worker } from 'node:worker_threads';
 import pLimit from 'p-limit';
 import { describeError } from '../foundation/errors.ts';
 import type { Logger } from '../foundation/logger.ts';
+import { unlessAborted } from '../prometheus/cancellation.ts';
 import type { ApiAnswer, ApiRequest } from './api.ts';
 import type { PackedText } from './metrics/metrics-page.ts';
 import { HttpProblem } from './problem-details.ts';
 import type { RefreshState, SnapshotFacts } from './refresh-state.ts';
-import type { ApiQuestion, RefreshMessage, WorkerData } from './refresh-worker.ts';
+import type { ApiQuestion, ApiReply, RefreshMessage, WorkerData } from './refresh-worker.ts';
 
 /** How the serving thread talks to the refreshing thread, which owns the snapshot. */
 interface RefreshThread {
   state(): RefreshState<SnapshotFacts>;
   packed(): PackedText | undefined;
-  /** @throws HttpProblem 503 if the thread has ended. */
-  ask(request: ApiRequest): Promise<ApiAnswer>;
+  /** @throws HttpProblem 503 if the thread has ended, or the reason of the signal. */
+  ask(request: ApiRequest, signal?: AbortSignal): Promise<ApiAnswer>;
   stop(): Promise<void>;
 }
 
@@ -28,10 +29,18 @@ interface RefreshThreadDeps extends WorkerData {
   ) => void;
 }
 
+interface PostedRequest {
+  readonly answer: Promise<ApiAnswer>;
+  /** Resolves when the thread has answered, or has begun to wait for Prometheus. */
+  readonly firstReply: Promise<unknown>;
+  /** The thread drops what it still does for the request. */
+  readonly close: () => void;
+}
+
 /** A thread that stopped, for example because it ran out of memory, is restarted after this time. */
 const restartDelayMs = 5_000;
 const longestStepMs = 5_000;
-/** Further requests are queued, so that many clients can't stall the refresh. */
+/** Further requests are queued, so that many clients can't stall the refresh. Waiting for Prometheus doesn't count. */
 const questionsAtOnce = 8;
 const isList = /^\/api\/v1\/(?:nodes|pods|workloads|status)(?:\?|$)/;
 /**
@@ -48,7 +57,7 @@ export function startRefreshThread({ config, version, logger, onRefresh }: Refre
   let packed: PackedText | undefined;
   let stopping = false;
   let worker: Worker | undefined = spawn();
-  // Lists and the status don't wait for Prometheus, nor behind requests that do.
+  // Lists and the status don't wait behind plans and simulations.
   const [lists, others] = [pLimit(questionsAtOnce), pLimit(questionsAtOnce)];
 
   function spawn(): Worker {
@@ -83,30 +92,37 @@ export function startRefreshThread({ config, version, logger, onRefresh }: Refre
     }, restartDelayMs).unref();
   }
 
-  async function ask(request: ApiRequest): Promise<ApiAnswer> {
+  /** @throws HttpProblem 503 */
+  function post(request: ApiRequest): PostedRequest {
+    if (worker === undefined) throw threadEnded();
     const { port1: own, port2: port } = new MessageChannel();
-    try {
-      return await new Promise<ApiAnswer>((resolve, reject) => {
-        const ended = () => {
-          const why = state.lastError ?? 'the refresh thread stopped';
-          reject(
-            new HttpProblem(503, 'Service unavailable', `${why}; it will restart in a moment`, {
-              'Retry-After': '5',
-            }),
-          );
-        };
-        own.on('message', resolve);
-        own.on('close', ended);
-        if (worker === undefined) ended();
-        else worker.postMessage({ request, port } satisfies ApiQuestion, [port]);
-      });
-    } finally {
-      own.close();
-    }
+    worker.postMessage({ request, port } satisfies ApiQuestion, [port]);
+    const answer = new Promise<ApiAnswer>((resolve, reject) => {
+      own.on('message', (reply: ApiReply) => reply !== 'waiting' && resolve(reply));
+      own.on('close', () => reject(threadEnded()));
+    });
+    return { answer, firstReply: Promise.race([once(own, 'message'), answer]), close: () => own.close() };
+  }
+
+  function threadEnded(): HttpProblem {
+    const why = state.lastError ?? 'the refresh thread stopped';
+    return new HttpProblem(503, 'Service unavailable', `${why}; it will restart in a moment`, {
+      'Retry-After': '5',
+    });
+  }
+
+  async function ask(request: ApiRequest, signal?: AbortSignal): Promise<ApiAnswer> {
+    const { answer, close } = await (isList.test(request.url) ? lists : others)(async () => {
+      signal?.throwIfAborted();
+      const posted = post(request);
+      await posted.firstReply;
+      return posted;
+    });
+    return unlessAborted(() => answer, signal).finally(close);
   }
 
   return {
-    ask: (request) => (isList.test(request.url) ? lists : others)(ask, request),
+    ask,
     state: () => state,
     packed: () => packed,
     async stop() {

@@ -15,11 +15,13 @@ import { createPastReader } from '../sources/past.ts';
 import { createPodDetailReader } from '../sources/pod-detail.ts';
 import { createStageTimes, problemsBehind } from '../sources/refresh.ts';
 import { createRefresher } from '../sources/refresher.ts';
-import { type ApiRequest, answerApi, prepareNodeList } from './api.ts';
+import { type ApiAnswer, type ApiRequest, answerApi, prepareNodeList } from './api.ts';
+import { forClient } from './client-deps.ts';
 import { createEvictionWatch } from './eviction-watch.ts';
 import { limitGrowthOfLargeHeap } from './heap-growth.ts';
 import type { PackedText } from './metrics/metrics-page.ts';
 import { packSnapshot } from './metrics/render.ts';
+import { clientLeft } from './problem-details.ts';
 import { countsOf, type RefreshState, type SnapshotFacts } from './refresh-state.ts';
 import { listNodes } from './routes/nodes.ts';
 
@@ -30,11 +32,14 @@ export interface WorkerData {
 
 export type QueryEvent = Parameters<QueryObserver['queryDone']>[0];
 
-/** From the serving thread; the answer goes to the port. */
+/** From the serving thread; the replies go to the port. It is closed if the client leaves. */
 export interface ApiQuestion {
   readonly request: ApiRequest;
   readonly port: MessagePort;
 }
+
+/** The answer, preceded by `waiting` if it needs Prometheus. */
+export type ApiReply = ApiAnswer | 'waiting';
 
 /** To the serving thread, after every refresh. */
 export interface RefreshMessage {
@@ -59,8 +64,6 @@ async function runWorker(port: MessagePort, { config, version }: WorkerData): Pr
     createPrometheusClient(config, { observer: { queryDone: (event) => queries.push(event) }, logger });
   const scope = queryScope(config);
   const { refresh, window, pastParts } = createRefresher(config, { client: createClient(), scope }, logger);
-  // With its own client, so that requests about a pod don't wait for the queries of a refresh.
-  const client = createClient();
 
   const watchEvictions = createEvictionWatch({ client: createClient(), scope });
   const evictedRanks: string[] = [];
@@ -79,9 +82,10 @@ async function runWorker(port: MessagePort, { config, version }: WorkerData): Pr
     clock: systemClock,
     version,
     intervalMs: config.refreshIntervalMs,
-    readPodDetail: createPodDetailReader({ client, scope, clock: systemClock }),
+    // With their own clients, so that a pod's containers, the past and the refresh don't wait for each other.
+    readPodDetail: createPodDetailReader({ client: createClient(), scope, clock: systemClock }),
     podHours: window.podHours,
-    past: createPastReader(() => pastParts(client), systemClock),
+    past: createPastReader(createClient(), pastParts, systemClock),
     logger,
   };
   port.on('message', async (question: ApiQuestion | null) => {
@@ -92,7 +96,10 @@ async function runWorker(port: MessagePort, { config, version }: WorkerData): Pr
     }
     const { request, port: asking } = question;
     wasNodeListAsked ||= request.url === listNodes.path;
-    const answer = await answerApi(request, api);
+    const client = new AbortController();
+    asking.once('close', () => client.abort(clientLeft()));
+    const onWait = (): void => asking.postMessage('waiting' satisfies ApiReply);
+    const answer = await answerApi(request, forClient(api, { signal: client.signal, onWait }));
     asking.postMessage(answer, [answer.body.buffer]);
   });
 

@@ -3,22 +3,22 @@ import compression from 'compression';
 import express, { type Express, type RequestHandler } from 'express';
 import helmet from 'helmet';
 import type { Logger } from '../foundation/logger.ts';
-import { authentication, requiresLogin } from './access/authentication.ts';
+import { authentication } from './access/authentication.ts';
 import type { ComparePassword } from './access/passwords.ts';
-import { openAccess, type WebConfig } from './access/web-config.ts';
+import { openAccess, requiresLogin, type WebConfig } from './access/web-config.ts';
 import type { ApiAnswer, ApiRequest } from './api.ts';
 import { createHeldAnswers, type HoldAnswer } from './held-answers.ts';
 import { metricsRoute, type PackedText } from './metrics/metrics-page.ts';
 import type { ServiceMetrics } from './metrics/service-metrics.ts';
 import { openApiDocument } from './openapi.ts';
-import { notFound, problemHandler } from './problem-details.ts';
+import { clientLeft, notFound, problemHandler } from './problem-details.ts';
 import { freshnessOf, type RefreshState, type SnapshotFacts } from './refresh-state.ts';
 import type { ApiDeps } from './routes/operation.ts';
 
 export interface WebDeps extends Pick<ApiDeps, 'clock' | 'version' | 'intervalMs'> {
   readonly state: () => RefreshState<SnapshotFacts>;
-  /** Answers a request to the API. */
-  readonly ask: (request: ApiRequest) => Promise<ApiAnswer>;
+  /** Answers a request to the API. The signal is aborted when its client leaves. */
+  readonly ask: (request: ApiRequest, signal: AbortSignal) => Promise<ApiAnswer>;
   readonly packed: () => PackedText | undefined;
   readonly service: ServiceMetrics;
   readonly logger: Logger;
@@ -72,12 +72,22 @@ function readiness(deps: WebDeps, access: () => WebConfig): RequestHandler {
 /** Passes a request on to the thread that owns the snapshot. */
 function apiRoute(ask: WebDeps['ask'], hold: HoldAnswer): RequestHandler {
   return async (request, response) => {
-    const { status, headers, body } = await ask({
+    // It can have left while its password was checked.
+    if (request.socket.destroyed) return;
+    const client = new AbortController();
+    const leave = (): void => client.abort(clientLeft());
+    // Not the response's event: a pipelined request has none until it is the first.
+    request.socket.setMaxListeners(0).once('close', leave);
+    const asked = {
       method: request.method,
       url: request.originalUrl,
       ifNoneMatch: request.headers['if-none-match'],
       body: request.body as string | undefined,
-    });
+    };
+    const { status, headers, body } = await ask(asked, client.signal).finally(() =>
+      request.socket.off('close', leave),
+    );
+    if (client.signal.aborted) return;
     hold(body, response);
     response.status(status).set(headers).send(Buffer.from(body.buffer));
   };

@@ -1,5 +1,3 @@
-import NodeCache from 'node-cache';
-import pLimit from 'p-limit';
 import { assumedSignalCaveat, probableCaveat } from '../advice/history-wording.ts';
 import { explainEviction, unexplainedBy } from '../advice/past-eviction.ts';
 import { explainPastPressure, type PastPressure, pressureSignalOf } from '../advice/past-pressure.ts';
@@ -21,9 +19,12 @@ import { askSamples, type Backend } from '../inputs/ask-in-parts.ts';
 import { collectEvictions } from '../inputs/eviction-inputs.ts';
 import { collectDiskHour, collectNodeHour, type NodeHour } from '../inputs/node-hour.ts';
 import { inCluster, series } from '../inputs/scope.ts';
+import { canceledBy } from '../prometheus/cancellation.ts';
+import type { PrometheusClient } from '../prometheus/client.ts';
 import { groupBy, labelMatcher } from '../prometheus/promql.ts';
 import type { RankedNode, Snapshot } from '../ranking/snapshot.ts';
 import { type RefreshParts, refreshOnce, UnusableInputsError } from './refresh.ts';
+import { createSharedQuestions } from './shared-questions.ts';
 
 /** How far back to search for the oldest data. */
 const longestRange = '60d';
@@ -138,32 +139,47 @@ async function pressureBefore(
 export type Whereabouts = { readonly node: string; readonly cluster?: string | undefined } | PodName;
 type PodName = Readonly<Record<'namespace' | 'pod', string> & { cluster?: string | undefined }>;
 
-/** Queries the past, a few questions at a time, and caches the answers, because the page polls. */
-export type PastReader = ReturnType<typeof createPastReader>;
+/**
+ * Queries the past, a few questions at a time, and caches the answers, because the page polls. A question is dropped
+ * when the signals of all its callers are aborted. Both methods throw BusyError if the queue is full.
+ */
+export interface PastReader {
+  ask<Answer>(
+    key: string,
+    question: (parts: RefreshParts) => Promise<Answer>,
+    caller?: AbortSignal,
+  ): Promise<Answer>;
+  /** @throws NotFoundError, PrometheusError */
+  nodeAt(where: Whereabouts, atMs: number, caller?: AbortSignal): Promise<Snapshot>;
+}
 
-const atOnce = 2;
-const keptSeconds = 300;
-const mostKept = 50;
+const limits = { atOnce: 2, mostOpen: 16, mostKept: 50, keptSeconds: () => 300 };
 
-export function createPastReader(partsNow: () => RefreshParts, clock: Clock) {
-  const cache = new NodeCache({ useClones: false, stdTTL: keptSeconds });
-  const limit = pLimit(atOnce);
-
-  function ask<Answer>(key: string, question: (parts: RefreshParts) => Promise<Answer>): Promise<Answer> {
-    const known = cache.get<Promise<Answer>>(key);
-    if (known !== undefined) return known;
-    const asked = limit(() => question(partsNow()));
-    if (cache.keys().length < mostKept) cache.set(key, asked);
-    asked.catch(() => cache.del(key));
-    return asked;
-  }
+/** @param partsWith must send all queries, also those of the window, through the client that it gets. */
+export function createPastReader(
+  client: PrometheusClient,
+  partsWith: (client: PrometheusClient) => RefreshParts,
+  clock: Clock,
+): PastReader {
+  const askShared = createSharedQuestions<unknown>(limits);
+  const ask: PastReader['ask'] = (key, question, caller) =>
+    askShared(key, (signal) => question(partsWith(canceledBy(signal, client))), caller) as ReturnType<
+      typeof question
+    >;
 
   return {
     ask,
-    /** @throws NotFoundError, PrometheusError */
-    async nodeAt(where: Whereabouts, atMs: number): Promise<Snapshot> {
-      const node = 'node' in where ? where.node : await nodeOfPod(partsNow(), where, atMs);
-      return ask(joinKey(where.cluster, node, String(atMs)), async (parts) => {
+    async nodeAt(where, atMs, caller) {
+      const keyOf = (...names: string[]): string => joinKey(where.cluster, ...names, String(atMs));
+      const node =
+        'node' in where
+          ? where.node
+          : await ask(
+              keyOf('pod', where.namespace, where.pod),
+              (parts) => nodeOfPod(parts, where, atMs),
+              caller,
+            );
+      const readNode = async (parts: RefreshParts): Promise<Snapshot> => {
         const scope = inCluster(parts.scope, where.cluster);
         try {
           return await pastSnapshot({ ...parts, scope, node }, atMs, clock());
@@ -171,7 +187,8 @@ export function createPastReader(partsNow: () => RefreshParts, clock: Clock) {
           if (!(error instanceof UnusableInputsError)) throw error;
           throw new NotFoundError(`Prometheus has no data of node ${node}`);
         }
-      });
+      };
+      return ask(keyOf('node', node), readNode, caller);
     },
   };
 }

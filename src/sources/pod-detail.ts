@@ -1,4 +1,3 @@
-import NodeCache from 'node-cache';
 import type { MeasuredSpec } from '../advice/request-change.ts';
 import { joinKey } from '../cluster/keys.ts';
 import type { Pod } from '../cluster/pod.ts';
@@ -9,7 +8,9 @@ import type { Backend, Question } from '../inputs/ask-in-parts.ts';
 import { collectPodDetail } from '../inputs/collect.ts';
 import { collectContainerUsage } from '../inputs/container-usage.ts';
 import { listContainers, type PodSpec } from '../kubelet/pod-spec.ts';
+import { canceledBy } from '../prometheus/cancellation.ts';
 import { isCanceled, PrometheusError } from '../prometheus/failures.ts';
+import { BusyError, createSharedQuestions } from './shared-questions.ts';
 
 /** The containers of a pod, or a sentence that explains why they are unknown. */
 export type PodDetailOutcome = PodDetail | { readonly unavailable: string };
@@ -33,8 +34,12 @@ export async function askForPodDetail(pod: Pod, backend: PodDetailBackend): Prom
     const why = isCanceled(error)
       ? `Prometheus did not answer within ${timeoutMs / 1000} s`
       : describeError(error);
-    return { unavailable: `Its containers are not shown: ${why}.` };
+    return withoutContainers(why);
   }
+}
+
+function withoutContainers(why: string): PodDetailOutcome {
+  return { unavailable: `Its containers are not shown: ${why}.` };
 }
 
 /** Usage decides which of several containers gets a higher request. If it is unknown, the advice says so. */
@@ -50,28 +55,33 @@ async function measure(spec: PodSpec, pod: Pod, question: Question): Promise<Mea
 }
 
 /** @param atMs undefined = now. */
-export type PodDetailReader = (pod: Pod, atMs?: number) => Promise<PodDetailOutcome>;
+export type PodDetailReader = (pod: Pod, atMs?: number, caller?: AbortSignal) => Promise<PodDetailOutcome>;
 
 /** Specs hardly change, and a resize should show soon. */
 const keptSeconds = 60;
 /** Reloading a page must not add load to a failing backend. */
 const failureKeptSeconds = 10;
-const maxPods = 1_000;
+/** None is queued, so that no explanation waits longer than the timeout. */
+const podsAtOnce = 32;
 
 /** Queries Prometheus when a pod is viewed, and caches the answer. */
 export function createPodDetailReader(backend: PodDetailBackend): PodDetailReader {
-  // Not cloned, because these are promises: simultaneous requests share one query.
-  const cache = new NodeCache({ useClones: false, stdTTL: keptSeconds, checkperiod: keptSeconds });
-  return (pod, atMs) => {
+  const ask = createSharedQuestions<PodDetailOutcome>({
+    atOnce: Number.POSITIVE_INFINITY,
+    mostOpen: podsAtOnce,
+    mostKept: 1_000,
+    keptSeconds: (outcome) => ('unavailable' in outcome ? failureKeptSeconds : keptSeconds),
+  });
+  return async (pod, atMs, caller) => {
     const key = joinKey(pod.cluster, pod.namespace, pod.name, pod.uid, atMs?.toString());
-    const known = cache.get<Promise<PodDetailOutcome>>(key);
-    if (known !== undefined) return known;
-    const asked = askForPodDetail(pod, atMs === undefined ? backend : { ...backend, clock: () => atMs });
-    if (cache.keys().length < maxPods) cache.set(key, asked);
-    asked.then(
-      (outcome) => 'unavailable' in outcome && cache.ttl(key, failureKeptSeconds),
-      () => cache.del(key),
-    );
-    return asked;
+    const clock = atMs === undefined ? backend.clock : () => atMs;
+    const question = (signal: AbortSignal): Promise<PodDetailOutcome> =>
+      askForPodDetail(pod, { ...backend, clock, client: canceledBy(signal, backend.client) });
+    try {
+      return await ask(key, question, caller);
+    } catch (error) {
+      if (error instanceof BusyError) return withoutContainers(describeError(error));
+      throw error;
+    }
   };
 }

@@ -35,6 +35,7 @@ it('the last hour of a node is read from its own cluster', async () => {
 it('a pod of the past is searched in its own cluster', async () => {
   const { client, selectors } = recordingClient();
   const reader = createPastReader(
+    client,
     () => ({ client, scope }) as RefreshParts,
     () => timeMs,
   );
@@ -46,6 +47,7 @@ it('a pod of the past that was in several clusters needs the name of one', async
   const rows = ['east', 'west'].map((cluster) => ({ labels: { cluster, node: `${cluster}-1` }, value: 1 }));
   const client = { instant: async () => ({ rows, notices: [] }) } as unknown as PrometheusClient;
   const reader = createPastReader(
+    client,
     () => ({ client, scope }) as RefreshParts,
     () => timeMs,
   );

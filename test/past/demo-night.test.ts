@@ -168,7 +168,7 @@ describe('the evictions of the demo', () => {
     const deps = {
       ...{ clock, version: '1', intervalMs: 1, logger: silentLogger, podHours: () => undefined },
       state: () => ({}),
-      past: createPastReader(() => parts, clock),
+      past: createPastReader(parts.client, () => parts, clock),
     };
     const get = async (path: string) => {
       const answer = await answerApi(

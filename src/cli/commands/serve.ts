@@ -25,7 +25,8 @@ async function serve(config: Config): Promise<void> {
   for (const warning of disabledMetricWarnings(config.metricsDisable)) logger.warn(warning);
   for (const warning of unnamedClusterWarnings(config)) logger.warn(warning);
   const stopped = new Promise<NodeJS.Signals>((resolve) => {
-    for (const name of ['SIGTERM', 'SIGINT'] as const) process.once(name, resolve);
+    // Not `once`: under npm, Ctrl-C arrives twice, and the second would end the process before it saves its window.
+    for (const name of ['SIGTERM', 'SIGINT'] as const) process.on(name, resolve);
   });
   const app = await startApp(config, { version: packageFile.version, logger });
   logger.info({ signal: await stopped }, 'stopping');

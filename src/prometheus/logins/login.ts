@@ -1,6 +1,7 @@
 import { loginNames, usesLogin } from '../../config/login-settings.ts';
 import { describeError } from '../../foundation/errors.ts';
 import type { Logger } from '../../foundation/logger.ts';
+import { unlessAborted } from '../cancellation.ts';
 import type { PrometheusSettings } from '../connection.ts';
 import { isRetryable, QueryFailure } from '../failures.ts';
 import { redaction } from '../redaction.ts';
@@ -89,16 +90,4 @@ function reasonOf(error: unknown): string {
   // Errors of `JSON.parse` quote their input, and libraries pass them on.
   const quotesInput = error instanceof SyntaxError || text.includes('is not valid JSON');
   return quotesInput ? 'the credentials or the answer are not valid JSON' : text;
-}
-
-/** Stops waiting for work that cannot be canceled, or that others share. */
-function unlessAborted<Result>(work: () => Promise<Result>, signal: AbortSignal): Promise<Result> {
-  return new Promise((resolve, reject) => {
-    signal.throwIfAborted();
-    const stop = (): void => reject(signal.reason);
-    signal.addEventListener('abort', stop);
-    work()
-      .finally(() => signal.removeEventListener('abort', stop))
-      .then(resolve, reject);
-  });
 }

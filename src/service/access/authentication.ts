@@ -2,11 +2,7 @@ import { createHash, timingSafeEqual } from 'node:crypto';
 import type { RequestHandler } from 'express';
 import { HttpProblem } from '../problem-details.ts';
 import { type ComparePassword, createPasswordCheck } from './passwords.ts';
-import type { WebConfig } from './web-config.ts';
-
-export function requiresLogin({ users, bearerTokens }: WebConfig): boolean {
-  return users.size > 0 || bearerTokens.length > 0;
-}
+import { requiresLogin, type WebConfig } from './web-config.ts';
 
 /** Lets a request through if no login is configured, or if it has a valid password or token. */
 export function authentication(

@@ -22,6 +22,10 @@ export interface WebConfig {
 /** No login, plain HTTP. */
 export const openAccess: WebConfig = { tls: undefined, users: new Map(), bearerTokens: [] };
 
+export function requiresLogin({ users, bearerTokens }: WebConfig): boolean {
+  return users.size > 0 || bearerTokens.length > 0;
+}
+
 const file = z.string().min(1, 'must name a file');
 const tlsVersion = z
   .enum(['TLS12', 'TLS13'], 'must be TLS12 or TLS13')
@@ -203,9 +207,18 @@ export async function watchWebConfig({ file, logger, onChange, intervalMs = 5_00
   };
 }
 
-/** Why the change needs a restart; undefined if it doesn't. */
-function restartProblem({ tls: before }: WebConfig, { tls: after }: WebConfig): string | undefined {
-  const canFollow =
-    (before === undefined) === (after === undefined) && before?.requestCert === after?.requestCert;
-  return canFollow ? undefined : 'restart to turn TLS or client certificates on or off';
+/**
+ * Why the change needs a restart; undefined if it doesn't. A file that is empty or cut off can be valid, so a reload never
+ * removes a protection.
+ */
+function restartProblem(before: WebConfig, after: WebConfig): string | undefined {
+  // Undefined without TLS.
+  if (before.tls?.requestCert !== after.tls?.requestCert) {
+    return 'restart to turn TLS or client certificates on or off';
+  }
+  if (requiresLogin(before) && !requiresLogin(after)) {
+    return 'it has no users or tokens; restart to turn the login off';
+  }
+  const isOlderTls = (after.tls?.minVersion ?? '') < (before.tls?.minVersion ?? '');
+  return isOlderTls ? 'restart to lower min_version' : undefined;
 }

@@ -1,0 +1,26 @@
+import type { ApiDeps } from './routes/operation.ts';
+
+export interface WaitingClient {
+  /** Aborted when the client leaves. */
+  readonly signal: AbortSignal;
+  /** Called each time the request has to wait for Prometheus. */
+  readonly onWait: () => void;
+}
+
+/** Ties all work that needs Prometheus to the client of one request, so that no route can forget to. */
+export function forClient<Deps extends ApiDeps>(deps: Deps, { signal, onWait }: WaitingClient): Deps {
+  const { past, readPodDetail } = deps;
+  function waiting<Answer>(answer: Promise<Answer>): Promise<Answer> {
+    // A cached answer arrives before this, so its request keeps counting as running.
+    const notice = setImmediate(onWait);
+    return answer.finally(() => clearImmediate(notice));
+  }
+  const tied: Pick<ApiDeps, 'past' | 'readPodDetail'> = {
+    past: {
+      ask: (key, question) => waiting(past.ask(key, question, signal)),
+      nodeAt: (where, atMs) => waiting(past.nodeAt(where, atMs, signal)),
+    },
+    readPodDetail: readPodDetail && ((pod, atMs) => waiting(readPodDetail(pod, atMs, signal))),
+  };
+  return { ...deps, ...tied };
+}

@@ -117,6 +117,13 @@ describe('TLS', () => {
     expect(await ask(url, 'client')).toBeUndefined();
   });
 
+  it('keeps the minimum version if the file lowers it', async () => {
+    const { url, write, lines } = await serve(tls(', min_version: TLS13'));
+    write('web.yaml', tls());
+    await until(() => expect(lines.join()).toContain('restart to lower min_version'));
+    expect(await ask(url, undefined, { maxVersion: 'TLSv1.2' })).toBeUndefined();
+  });
+
   it.each([
     ['turns off TLS', '', 'restart to turn TLS'],
     ['no longer requires certificates', tls(), 'restart to turn TLS'],

@@ -15,8 +15,10 @@ async function serveHanging() {
   const [, url = ''] = /"url":"([^"]+)"/.exec(await outputWhen(/"msg":"listening"/)) ?? [];
   await serviceClient(url).statusWhen(({ data }) => data?.windowCoverageRatio === 1);
   const hanging = new Set<ServerResponse>();
-  backend.become((_request, response) => {
+  backend.become((request, response) => {
     hanging.add(response.once('close', () => hanging.delete(response)));
+    // This query follows the refresh and belongs to no client.
+    request.on('data', (form: Buffer) => form.includes('kube_pod_status_reason') && hanging.delete(response));
   });
   const clients = new AbortController();
   const answered: Response[] = [];

@@ -2,7 +2,7 @@ import type { PressureCondition } from '../kubelet/conditions.ts';
 import type { NodeMemory } from '../kubelet/headroom.ts';
 import type { Taint } from '../kubernetes/scheduling-rules.ts';
 import type { OrderDoubt } from './order-doubts.ts';
-import type { Platform } from './platform.ts';
+import type { Distribution, Platform } from './platform.ts';
 import type { Pod } from './pod.ts';
 import type { NodePressure } from './pressure-facts.ts';
 import type { InputProblem } from './problem.ts';
@@ -24,6 +24,8 @@ export interface Node extends NodeMemory {
   readonly memoryWaitRatio?: number | undefined;
   /** Undefined for a Linux kubelet. */
   readonly platform?: Platform | undefined;
+  /** Decides which disk thresholds are assumed; undefined = the kubelet's defaults. */
+  readonly distribution?: Distribution | undefined;
   /** Reservations and the hard threshold together, according to the node's status. */
   readonly withheldBytes?: number | undefined;
   /** As reported by the node, such as `v1.30.1`. */

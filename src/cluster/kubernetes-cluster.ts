@@ -10,7 +10,7 @@ import type { KubernetesNode, KubernetesPod } from '../kubernetes/objects.ts';
 import type { NodeStats, PodStats, StatsSummary } from '../kubernetes/stats-summary.ts';
 import type { Cluster, Node } from './cluster.ts';
 import { objectWorkloadLookup } from './owner.ts';
-import { platformOf } from './platform.ts';
+import { distributionOf, platformOf } from './platform.ts';
 import { comparePods, type Pod, type WorkloadRef } from './pod.ts';
 import { nodePressure, notReadyStatus, podPressure, pressureConditions } from './pressure-facts.ts';
 import { classPriorities } from './priority.ts';
@@ -184,6 +184,7 @@ function nodeOf(
     podsLimitBytes: ofPods?.capacityBytes,
     kubeletVersion: object?.kubeletVersion,
     platform: isWindows ? 'windows' : object && platformOf(object),
+    distribution: object && distributionOf(object),
     withheldBytes: object && withheldMemory(object),
     restrictions: object && nodeRestrictions(object),
     // If there is a summary, pods missing from it have no stats. If not, the usage of all pods is unknown.

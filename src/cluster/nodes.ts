@@ -8,7 +8,7 @@ import { rulesOfKubelet } from '../kubelet/kubelet-version.ts';
 import type { Sample } from '../prometheus/client.ts';
 import type { Node } from './cluster.ts';
 import { clusterOf, clustersOf, joinKey } from './keys.ts';
-import { type Platform, platformOf } from './platform.ts';
+import { distributionOf, type PlatformSigns, platformOf } from './platform.ts';
 import { comparePods, type Pod } from './pod.ts';
 import type { PodSeries } from './pod-series.ts';
 import { firstFew, type InputProblem, problem } from './problem.ts';
@@ -44,7 +44,8 @@ export function* buildNodes(
   const activeCaches = valuesByNode(rows.node_active_cache, findNode);
   const memoryWaits = valuesByNode(rows.node_memory_waits, findNode);
   const versions = kubeletVersions(rows.node_info, findNode);
-  const platforms = platformsByNode(rows.node_info, findNode);
+  const platforms = signsByNode(rows.node_info, findNode, platformOf);
+  const distributions = signsByNode(rows.node_info, findNode, distributionOf);
   const restrictionsOf = restrictionLookup(inputs);
   const named = [versions, capacities, allocatables, seriesOf].flatMap((known) => [...known.keys()]);
   const withPods = clustersOf(rows.pods);
@@ -82,6 +83,7 @@ export function* buildNodes(
       memoryWaitRatio: memoryWaits.get(key),
       kubeletVersion,
       platform: platforms.get(key),
+      distribution: distributions.get(key),
       withheldBytes: withheldMemory(memory),
       restrictions: restrictionsOf(cluster, name),
       hasUsageData,
@@ -159,13 +161,17 @@ function kubeletVersions(info: CollectedInput, findNode: FindNode): ReadonlyMap<
   return versions;
 }
 
-function platformsByNode(info: CollectedInput, findNode: FindNode): ReadonlyMap<string, Platform> {
-  const found = new Map<string, Platform>();
+function signsByNode<Kind>(
+  info: CollectedInput,
+  findNode: FindNode,
+  kindOf: (signs: PlatformSigns) => Kind | undefined,
+): ReadonlyMap<string, Kind> {
+  const found = new Map<string, Kind>();
   for (const sample of info.samples) {
     const { [info.keys.node]: name = '', kubelet_version: kubeletVersion, os_image: osImage } = sample.labels;
     const key = findNode(sample, info.keys);
-    const platform = platformOf({ name, kubeletVersion, osImage });
-    if (key !== undefined && platform !== undefined) found.set(key, platform);
+    const kind = kindOf({ name, kubeletVersion, osImage });
+    if (key !== undefined && kind !== undefined) found.set(key, kind);
   }
   return found;
 }

@@ -3,7 +3,7 @@ export const platforms = ['windows', 'virtual'] as const;
 export type Platform = (typeof platforms)[number];
 
 /** What a Node object or `kube_node_info` reports. */
-interface PlatformSigns {
+export interface PlatformSigns {
   readonly name: string;
   readonly kubeletVersion?: string | undefined;
   readonly operatingSystem?: string | undefined;
@@ -19,4 +19,18 @@ export function platformOf(signs: PlatformSigns): Platform | undefined {
   const hasVirtualName = /^virtual-(kubelet|node)\b/.test(name) && !osImage;
   if (typeLabel === 'virtual-kubelet' || kubeletVersion.includes('-vk-') || hasVirtualName) return 'virtual';
   return /^windows/i.test(operatingSystem || osImage || '') ? 'windows' : undefined;
+}
+
+/** Distributions that replace the kubelet's default thresholds. */
+export type Distribution = 'eks' | 'aks' | 'k3s';
+
+/** Undefined if nothing indicates that the kubelet has other thresholds than its defaults. */
+export function distributionOf(signs: PlatformSigns): Distribution | undefined {
+  const { name, kubeletVersion = '', osImage = '' } = signs;
+  // Bottlerocket runs the kubelet of EKS, but sets no `evictionHard` (`packages/kubernetes-1.31/kubelet-config`).
+  if (platformOf(signs) !== undefined || /^bottlerocket/i.test(osImage)) return undefined;
+  if (kubeletVersion.includes('+k3s')) return 'k3s';
+  if (kubeletVersion.includes('-eks-')) return 'eks';
+  // AKS reports a plain version, but names its Linux nodes aks-POOL-ID.
+  return /^aks-[a-z0-9]+-/.test(name) ? 'aks' : undefined;
 }

@@ -1,5 +1,6 @@
 /** Which thresholds of disk and process IDs apply to a node. */
 import type { Node } from '../cluster/cluster.ts';
+import type { Distribution } from '../cluster/platform.ts';
 import type { NodePressure } from '../cluster/pressure-facts.ts';
 import { thresholdAmount } from '../kubelet/headroom.ts';
 import { DEFAULT_EVICTION_HARD, switchedOff, type ThresholdValue } from '../kubelet/threshold.ts';
@@ -11,12 +12,21 @@ export interface PressureLimits extends Pick<KubeletLimits, 'pressure'> {
   readonly pressureSource?: ThresholdSource | undefined;
 }
 
-const defaults = hardPressureThresholds(DEFAULT_EVICTION_HARD);
+const onlyNodefs = hardPressureThresholds({ 'nodefs.available': '10%', 'nodefs.inodesFree': '5%' });
 
-/** The known thresholds; else the kubelet's defaults, corrected by what the node's status shows. */
+/** A distribution's `evictionHard` turns off the signals that it leaves out. docs/platforms.md has the sources. */
+const defaultsOf: Readonly<Record<Distribution | 'kubelet', PressureLimits['pressure']>> = {
+  kubelet: hardPressureThresholds(DEFAULT_EVICTION_HARD),
+  eks: onlyNodefs,
+  aks: onlyNodefs,
+  k3s: hardPressureThresholds({ 'nodefs.available': '5%', 'imagefs.available': '5%' }),
+};
+
+/** The known thresholds; else the defaults of the node's distribution, corrected by what its status shows. */
 export function pressureLimitsOf(node: Node, { pressure, pressureSource }: PressureLimits): PressureLimits {
   if (node.pressure === undefined || node.platform === 'virtual') return { pressure: undefined };
   if (pressure !== undefined) return { pressure, pressureSource: pressureSource ?? 'kubelet' };
+  const defaults = defaultsOf[node.distribution ?? 'kubelet'];
   const inferred = inferNodefsThreshold(node.pressure);
   return inferred === undefined
     ? { pressure: defaults, pressureSource: 'default' }

@@ -118,6 +118,7 @@ function replaceNames(snapshot: Snapshot, replace: (kind: NameKind, name: string
           restrictions: { ...node.restrictions, taints: node.restrictions.taints?.map(taintOf) },
         }),
         kubeletVersion: node.kubeletVersion && publicVersion(node.kubeletVersion),
+        distribution: undefined,
       };
       const kept = ranked.scheduling && { scheduling: publicScheduling(ranked.scheduling) };
       return withSignalRows({

@@ -1,12 +1,11 @@
 import { readableBytes } from '../foundation/byte-text.ts';
 import { mebibyte } from '../foundation/byte-units.ts';
-import { hourMs } from '../inputs/hours.ts';
-import type { NodeHour } from '../inputs/node-hour.ts';
+import { minutesUntil, type NodeHour } from '../inputs/node-hour.ts';
 import { add, subtract } from '../kubelet/headroom.ts';
 import type { Series } from '../prometheus/client.ts';
+import { timesUntil } from '../prometheus/range-until.ts';
 import type { RankedNode } from '../ranking/snapshot.ts';
 
-const minuteMs = 60_000;
 /** Smaller growth is not reported as a cause. */
 export const notableBytes = 128 * mebibyte;
 
@@ -14,7 +13,7 @@ type Amount = number | undefined;
 
 /** Memory usage of a node over an hour, and what grew: often not the evicted pod. */
 export function explainNodeHour(hour: NodeHour, { node, headroom, pods }: RankedNode, isPast = false) {
-  const times = Array.from({ length: 61 }, (_, i) => hour.endMs - hourMs + i * minuteMs);
+  const times = timesUntil(minutesUntil(hour.endMs));
   const { namespace, pod: name } = hour.keys;
   const ofPods = pods.map(({ pod }) => {
     const own = hour.pods.filter(
@@ -51,6 +50,26 @@ export function explainNodeHour(hour: NodeHour, { node, headroom, pods }: Ranked
     usualOutsideBytes: hour.usualOutsideBytes,
     cause: cause && causeText(cause, isPast),
   };
+}
+
+interface TotalUsage {
+  readonly nodeBytes?: Amount;
+  readonly podsBytes?: Amount;
+}
+
+/** What the points of an hour show if no cause was found. Growth is known only from the last point and an earlier one. */
+export function describeWithoutCause(points: readonly TotalUsage[]): string {
+  const [ofNode, ofPods] = (['nodeBytes', 'podsBytes'] as const).map((total) => {
+    const last = points.at(-1)?.[total];
+    const earlier = points.slice(0, -1).flatMap((point) => point[total] ?? []);
+    return earlier.length === 0 ? undefined : subtract(last, Math.min(...earlier));
+  });
+  if (ofNode === undefined && ofPods === undefined)
+    return 'What grew is unknown, because samples of the hour before are missing.';
+  const grownBytes = Math.max(ofNode ?? 0, ofPods ?? 0);
+  if (grownBytes >= notableBytes)
+    return `Usage rose by ${readableBytes(grownBytes)} in the hour before, but the samples show no single cause.`;
+  return `The samples of the hour before show no large growth${ofNode === undefined ? ' of pods' : ''}.`;
 }
 
 type Growth = ReturnType<typeof growthOf> & {

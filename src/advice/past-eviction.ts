@@ -70,6 +70,7 @@ export function explainEviction(
   // For disks and processes, the kubelet ranks by other values.
   const ranked = isForMemory(eviction) ? findEvicted(eviction, node) : undefined;
   const memory = explainNodeHour(hour, node, true);
+  const hours = [hour, ...incident.hours];
   const [most] = memory.grew;
   const wasGrowing =
     most?.pod === eviction.name && most.namespace === eviction.namespace && most.grownBytes >= notableBytes;
@@ -83,7 +84,7 @@ export function explainEviction(
     memory,
     ...(ranked === undefined
       ? { remedies: [], replay: [] }
-      : planPastRemedies({ ranked, node }, { snapshot, incident, wasGrowing })),
+      : planPastRemedies({ ranked, node }, { snapshot, incident: { ...incident, hours }, wasGrowing })),
   };
 }
 

@@ -50,10 +50,10 @@ export function explainPastPressure(
   const field = unitOf(signal) === 'inodes' ? 'files_free' : 'avail_bytes';
   const mountPoint = mountOf(ranked.node.pressure, signal)?.mountPoint;
   const found = hour.find(({ labels }) => labels.field === field && labels.mountpoint === mountPoint);
-  const points = (found?.values ?? []).map((available, i) => ({
-    at: new Date(found?.timesMs[i] ?? 0).toISOString(),
-    available,
-  }));
+  const points = (found?.values ?? [])
+    .map((available, i) => ({ at: new Date(found?.timesMs[i] ?? 0).toISOString(), available }))
+    // Times are shown in minutes, and the last scrape may be in the minute of the last step.
+    .filter(({ at }, i, all) => at.slice(0, 16) !== all[i + 1]?.at.slice(0, 16));
   const order = ranked.signals[signal]?.order ?? [];
   const largest = largestUser(order);
   return {

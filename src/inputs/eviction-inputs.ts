@@ -3,6 +3,7 @@ import { groupBy as groupItems } from '../foundation/maps.ts';
 import { formatDuration } from '../foundation/time.ts';
 import type { Sample, Series } from '../prometheus/client.ts';
 import { groupBy, labelList, maxBy, oneOf, overRange } from '../prometheus/promql.ts';
+import { rangeUntil } from '../prometheus/range-until.ts';
 import { askByName, askInParts, askSamples, type Question } from './ask-in-parts.ts';
 import { collectPeriod, type Period, type PeriodInputs } from './eviction-period.ts';
 import {
@@ -46,17 +47,15 @@ export async function collectEvictions(
   const reason = (...matchers: readonly string[]): string =>
     series(scope, reasonMetric, endedByKubelet, ...matchers);
   const ask = (query: string): Promise<readonly Sample[]> => askSamples('evictions', query, question);
-  const look = async (query: string): Promise<readonly Series[]> => {
-    const past = await client.range({
+  const look = (query: string): Promise<readonly Series[]> =>
+    rangeUntil(client, {
       id: 'evictions',
       query,
       startMs: sinceMs,
-      endMs: timeMs - 1,
+      endMs: timeMs,
       stepMs: counterStepMs,
       signal,
     });
-    return withLatest(past.rows, await ask(query), timeMs);
-  };
 
   const [listed, counted, gapsNow] = await Promise.all([
     askInParts(keys.pod, (part) => ask(`${maxBy([keys.pod], overRange(reason(...part), range))} == 1`)),
@@ -179,19 +178,4 @@ function withScrapes(counters: readonly Series[], periods: readonly PeriodInputs
       values: points.map(([, value]) => value),
     };
   });
-}
-
-/** Adds the latest value to each series. */
-function withLatest(past: readonly Series[], latest: readonly Sample[], timeMs: number): readonly Series[] {
-  const keyOf = ({ labels }: Pick<Sample, 'labels'>): string => JSON.stringify(labels);
-  const all = new Map(past.map((one) => [keyOf(one), one]));
-  for (const sample of latest) {
-    const { timesMs = [], values = [] } = all.get(keyOf(sample)) ?? {};
-    all.set(keyOf(sample), {
-      labels: sample.labels,
-      timesMs: [...timesMs, timeMs],
-      values: [...values, sample.value],
-    });
-  }
-  return [...all.values()];
 }

@@ -1,6 +1,7 @@
 import { evictedReason, terminatedByKubelet } from '../kubelet/eviction-evidence.ts';
 import type { Sample, Series } from '../prometheus/client.ts';
 import { groupBy, labelList, maxBy, oneOf, overRange } from '../prometheus/promql.ts';
+import { rangeUntil } from '../prometheus/range-until.ts';
 import { askByName, askSamples, type Question } from './ask-in-parts.ts';
 import { counterQuery, endedByKubelet, reasonMetric } from './eviction-series.ts';
 import { valuesOf } from './owner-inputs.ts';
@@ -53,11 +54,9 @@ export const createdLabel = 'evictrank_created';
 export async function collectPeriod(period: Period, question: Question): Promise<PeriodInputs> {
   const { client, scope, signal } = question;
   const keys = scope.labels.ksm;
-  const { endMs } = period;
-  const stepMs = stepSeconds * 1000;
-  const startMs = period.startMs + ((endMs - period.startMs) % stepMs);
-  const look = async (query: string): Promise<readonly Series[]> =>
-    (await client.range({ id: 'evictions', query, startMs, endMs, stepMs, signal })).rows;
+  const { startMs, endMs } = period;
+  const look = (query: string): Promise<readonly Series[]> =>
+    rangeUntil(client, { id: 'evictions', query, startMs, endMs, stepMs: stepSeconds * 1000, signal });
   const ofNodes = (metric: string, ...matchers: readonly string[]): Promise<readonly Series[]> =>
     askByName(period.nodes, (some) =>
       look(

@@ -1,6 +1,7 @@
 import type { Filesystem } from '../config/disk-settings.ts';
 import type { Series } from '../prometheus/client.ts';
 import { groupBy, labelMatcher, oneOf, overRange, quoteRegex } from '../prometheus/promql.ts';
+import { rangeUntil, type Steps } from '../prometheus/range-until.ts';
 import { askByName, askSamples, type Question } from './ask-in-parts.ts';
 import { inputCatalogue } from './catalogue.ts';
 import { hourMs } from './hours.ts';
@@ -9,7 +10,7 @@ import { valuesOf } from './owner-inputs.ts';
 import { inCluster, type LabelKeys, narrow, series } from './scope.ts';
 import { podUsageSources } from './usage-sources.ts';
 
-/** The memory usage of one node, minute by minute, in the hour before `endMs`. */
+/** The memory usage of one node, at each whole minute of the hour before `endMs`, and at `endMs`. */
 export interface NodeHour {
   readonly keys: LabelKeys;
   readonly endMs: number;
@@ -22,6 +23,11 @@ export interface NodeHour {
   readonly pods: readonly Series[];
   /** Memory used outside of pods on the median node. */
   readonly usualOutsideBytes: number | undefined;
+}
+
+/** The period of a `NodeHour`. */
+export function minutesUntil(endMs: number): Steps {
+  return { startMs: endMs - hourMs, endMs, stepMs: 60_000 };
 }
 
 type NodeName = { readonly name: string; readonly cluster: string | undefined };
@@ -54,10 +60,8 @@ export async function collectNodeHour(node: NodeName, question: Question): Promi
     ask(groupBy([ksm.pod], overRange(onNode, '1h'))),
   ]);
 
-  const look = async (query: string): Promise<readonly Series[]> => {
-    const range = { startMs: timeMs - hourMs, endMs: timeMs, stepMs: 60_000 };
-    return (await client.range({ id: 'node_hour', query, ...range, signal })).rows;
-  };
+  const look = (query: string): Promise<readonly Series[]> =>
+    rangeUntil(client, { id: 'node_hour', query, ...minutesUntil(timeMs), signal });
   async function firstWithData<Source>(
     sources: readonly Source[],
     ask: (source: Source) => Promise<readonly Series[]>,
@@ -91,6 +95,5 @@ export async function collectDiskHour(
 ): Promise<readonly Series[]> {
   const { client, timeMs, signal } = question;
   const query = (await nodeQueries(node, question))(filesystem).join(' or ');
-  const range = { startMs: timeMs - hourMs, endMs: timeMs, stepMs: 600_000 };
-  return (await client.range({ id: 'node_hour', query, ...range, signal })).rows;
+  return rangeUntil(client, { id: 'node_hour', query, ...minutesUntil(timeMs), stepMs: 600_000, signal });
 }

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { explainNodeHour } from '../../src/advice/node-memory.ts';
+import { describeWithoutCause, explainNodeHour } from '../../src/advice/node-memory.ts';
 import { nodeOf, podOf, snapshotOf } from '../ranking/sample-snapshot.ts';
 
 test('reports unknown pod usage, and no cause outside pods, if no pod has usage data', () => {
@@ -24,4 +24,17 @@ test('reports unknown pod usage, and no cause outside pods, if no pod has usage 
     outsideBytes: undefined,
   });
   expect(cause).toBeUndefined();
+});
+
+const GiB = 2 ** 30;
+const flat = { nodeBytes: 2 * GiB, podsBytes: GiB };
+test.each([
+  ['no points', [{}, {}], /^What grew is unknown/],
+  ['only the last point', [{}, flat], /^What grew is unknown/],
+  ['no last point', [flat, flat, {}], /^What grew is unknown/],
+  ['flat usage', [flat, {}, flat], /show no large growth\.$/],
+  ['flat pods on an unknown node', [{ podsBytes: GiB }, { podsBytes: GiB }], /no large growth of pods\.$/],
+  ['growth of unknown pods', [flat, { nodeBytes: 3 * GiB, podsBytes: 2 * GiB }], /^Usage rose by 1 GiB/],
+])('describes an hour without a cause and with %s', (_name, points, text) => {
+  expect(describeWithoutCause(points)).toMatch(text);
 });

@@ -1,9 +1,11 @@
 /** Reconstructs the memory that a node would have needed after an eviction, had it kept its pods. */
+
 import { type Eviction, isForMemory } from '../../cluster/evictions.ts';
 import { groupBy } from '../../foundation/maps.ts';
 import { hourMs } from '../../inputs/hours.ts';
 import type { NodeHour } from '../../inputs/node-hour.ts';
 import { leastFreed, nearestThreshold, subtract } from '../../kubelet/headroom.ts';
+import { timesUntil } from '../../prometheus/range-until.ts';
 import type { RankedNode, RankedPod } from '../../ranking/snapshot.ts';
 import { highest } from '../node-memory.ts';
 import { nameOf } from '../node-order.ts';
@@ -26,7 +28,7 @@ export interface IncidentPeriod {
 }
 
 export interface Incident extends IncidentPeriod {
-  /** Samples that cover the period. */
+  /** Samples that cover the period. One hour ends at its start, which may be between two whole minutes. */
   readonly hours: readonly NodeHour[];
 }
 
@@ -49,7 +51,7 @@ export function incidentPeriod(first: Eviction, all: readonly Eviction[], nowMs:
   return { startMs, endMs: startMs + minutes * minuteMs, isOver: overMs <= latestMs, evictions };
 }
 
-/** The ends of the hours that cover a period. */
+/** The ends of the hours that cover a period after its start. */
 export function hoursOf({ startMs, endMs }: IncidentPeriod): readonly number[] {
   return Array.from({ length: Math.ceil((endMs - startMs) / hourMs) }, (_, i) => endMs - i * hourMs);
 }
@@ -67,7 +69,7 @@ export function provenShortage({ evictions }: Incident, { pods, headroom }: Rank
 }
 
 /**
- * One for each minute. An evicted pod keeps its highest usage, and its replacement never starts.
+ * One for the start, each whole minute, and the end. An evicted pod keeps its highest usage, and its replacement never starts.
  * @param node at the start of the incident.
  */
 export function sampledShortages(
@@ -76,7 +78,7 @@ export function sampledShortages(
 ): readonly Shortage[] {
   const keys = hours[0]?.keys;
   if (keys === undefined) return [];
-  const times = Array.from({ length: (endMs - startMs) / minuteMs + 1 }, (_, i) => startMs + i * minuteMs);
+  const times = [...new Set([startMs, ...timesUntil({ startMs, endMs, stepMs: minuteMs })])];
   const seriesOfPods = groupBy(
     hours.flatMap(({ pods }) => pods),
     ({ labels }) => `${labels[keys.namespace]}/${labels[keys.pod]}`,

@@ -1,4 +1,5 @@
 import { otherCauseText, signalText } from '../../advice/history-wording.ts';
+import { describeWithoutCause } from '../../advice/node-memory.ts';
 import { amountText } from '../../advice/signal-wording.ts';
 import { periodText, sentences } from '../../advice/wording.ts';
 import type { EvictionRow, PastEviction } from '../../answers/past.ts';
@@ -68,7 +69,7 @@ export function evictionFormats(eviction: PastEviction): Answer {
     ]);
   }
   const prevention = [...remedies, ...replay];
-  const cause = memory.cause ?? 'The samples of the hour before show no large growth.';
+  const cause = memory.cause ?? describeWithoutCause(memory.points);
   return joinFindings([
     findingFormats({
       head,

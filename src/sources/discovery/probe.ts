@@ -4,6 +4,7 @@ import type { Question } from '../../inputs/ask-in-parts.ts';
 import { narrow, queryScope, series } from '../../inputs/scope.ts';
 import type { ClusterIdentity } from '../../kubernetes/cluster-identity.ts';
 import { type FailureKind, PrometheusError } from '../../prometheus/failures.ts';
+import { rangeUntil } from '../../prometheus/range-until.ts';
 import type { Candidate } from './candidates.ts';
 import { findOwnSeries, type OwnSeries, WrongStoreError } from './own-series.ts';
 import { createProxyClient } from './proxy-client.ts';
@@ -70,7 +71,7 @@ async function askHistoryRatio({ client, scope, timeMs }: Question, windowMs: nu
   const query = `count(${series(scope, 'kube_node_info')})`;
   const period = { startMs: timeMs - historySteps * stepMs, endMs: timeMs, stepMs };
   try {
-    const { rows } = await client.range({ id: 'discovery_history', query, ...period });
+    const rows = await rangeUntil(client, { id: 'discovery_history', query, ...period });
     return (rows[0]?.values.length ?? 0) / (historySteps + 1);
   } catch (error) {
     if (error instanceof PrometheusError) return 0;

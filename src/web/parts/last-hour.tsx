@@ -43,7 +43,7 @@ export function LastHour({
               ? undefined
               : { bytes: limitBytes, text: isLimitOfPods ? 'limit of all pods' : 'evictions begin at' }
           }
-          marks={points.map(({ at }) => (/:(00|15|30|45):/.test(at) ? at.slice(11, 16) : undefined))}
+          marks={points.map(({ at }) => (/:(00|15|30|45):00\.000/.test(at) ? at.slice(11, 16) : undefined))}
           words="Memory used in this hour"
         >
           <MemoryLegend

@@ -52,15 +52,16 @@ export function explainNodeHour(hour: NodeHour, { node, headroom, pods }: Ranked
   };
 }
 
+/** A point of an answer, where null means unknown. */
 interface TotalUsage {
-  readonly nodeBytes?: Amount;
-  readonly podsBytes?: Amount;
+  readonly nodeBytes: number | null;
+  readonly podsBytes: number | null;
 }
 
 /** What the points of an hour show if no cause was found. Growth is known only from the last point and an earlier one. */
 export function describeWithoutCause(points: readonly TotalUsage[]): string {
   const [ofNode, ofPods] = (['nodeBytes', 'podsBytes'] as const).map((total) => {
-    const last = points.at(-1)?.[total];
+    const last = points.at(-1)?.[total] ?? undefined;
     const earlier = points.slice(0, -1).flatMap((point) => point[total] ?? []);
     return earlier.length === 0 ? undefined : subtract(last, Math.min(...earlier));
   });

@@ -28,12 +28,14 @@ test('reports unknown pod usage, and no cause outside pods, if no pod has usage 
 
 const GiB = 2 ** 30;
 const flat = { nodeBytes: 2 * GiB, podsBytes: GiB };
+const none = { nodeBytes: null, podsBytes: null };
+const onlyPods = { ...none, podsBytes: GiB };
 test.each([
-  ['no points', [{}, {}], /^What grew is unknown/],
-  ['only the last point', [{}, flat], /^What grew is unknown/],
-  ['no last point', [flat, flat, {}], /^What grew is unknown/],
-  ['flat usage', [flat, {}, flat], /show no large growth\.$/],
-  ['flat pods on an unknown node', [{ podsBytes: GiB }, { podsBytes: GiB }], /no large growth of pods\.$/],
+  ['no points', [none, none], /^What grew is unknown/],
+  ['only the last point', [none, flat], /^What grew is unknown/],
+  ['no last point', [flat, flat, none], /^What grew is unknown/],
+  ['flat usage', [flat, none, flat], /show no large growth\.$/],
+  ['flat pods on an unknown node', [onlyPods, onlyPods], /no large growth of pods\.$/],
   ['growth of unknown pods', [flat, { nodeBytes: 3 * GiB, podsBytes: 2 * GiB }], /^Usage rose by 1 GiB/],
 ])('describes an hour without a cause and with %s', (_name, points, text) => {
   expect(describeWithoutCause(points)).toMatch(text);

@@ -47,7 +47,10 @@ export const nodeMemory = z
       )
       .describe('What grew most, largest first.'),
     usualOutsideBytes: bytesOrNull.describe('What the median node uses outside pods.'),
-    cause: z.string().nullable().describe('One sentence; null if nothing grew by much.'),
+    cause: z
+      .string()
+      .nullable()
+      .describe('One sentence; null if nothing grew by much, or if samples are missing.'),
   })
   .register(answerSchemas, { id: 'NodeMemory' });
 export type NodeMemory = z.infer<typeof nodeMemory>;

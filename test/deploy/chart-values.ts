@@ -4,6 +4,7 @@ import { requiredValues, type Values } from './helm.ts';
 export const everything = {
   ...requiredValues,
   image: {
+    ...requiredValues.image,
     digest: `sha256:${'0'.repeat(64)}`,
     pullSecrets: [{ name: 'registry' }],
   },
@@ -20,6 +21,19 @@ export const everything = {
   service: { annotations: { 'example.org/team': 'platform' } },
   serviceAccount: { annotations: { 'example.org/role': 'reader' } },
   externalUrl: 'https://evictrank.example.org',
+  ingress: {
+    enabled: true,
+    host: 'evictrank.example.org',
+    className: 'traefik',
+    tlsSecretName: 'evictrank-tls',
+    annotations: { 'cert-manager.io/cluster-issuer': 'public' },
+  },
+  httpRoute: {
+    enabled: true,
+    host: 'evictrank.example.org',
+    parentRefs: [{ name: 'public', namespace: 'gateways' }],
+    annotations: { 'example.org/team': 'platform' },
+  },
   serviceMonitor: {
     enabled: true,
     labels: { release: 'kube-prometheus-stack' },
@@ -95,6 +109,16 @@ export const otherValues: Readonly<
   'dashboards.enabled': { value: false },
   'dashboards.labels': { value: { dashboards: 'yes' } },
   'serviceMonitor.restoreLabels': { value: true },
+  'ingress.host': { value: 'other.example.org' },
+  'httpRoute.host': { value: 'other.example.org' },
+  'httpRoute.parentRefs': { value: [{ name: 'other' }] },
+  'httpRoute.scheme': {
+    value: 'http',
+    required: { 'ingress.enabled': false, externalUrl: 'http://127.0.0.1:9896' },
+  },
+  'serviceMonitor.labels': { value: { release: 'other' } },
+  'prometheusRule.labels': { value: { release: 'other' } },
+  managedPrometheus: { value: 'google' },
   assignedUser: { value: true },
   extraContainers: { value: [{ name: 'proxy', image: 'proxy:1' }] },
   extraObjects: { value: [{ apiVersion: 'v1', kind: 'Secret', metadata: { name: 'own' } }] },

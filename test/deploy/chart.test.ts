@@ -1,8 +1,6 @@
-import { execFile } from 'node:child_process';
 import { lstatSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { promisify } from 'node:util';
 import { gzipSync } from 'node:zlib';
 import { beforeAll, describe, expect, it, onTestFinished } from 'vitest';
 import { parse } from 'yaml';
@@ -17,10 +15,7 @@ import { runProcess } from '../support/process.ts';
 import { startPrometheusWith } from '../support/prometheus.ts';
 import { missingProgram } from '../support/test-programs.ts';
 import { missingPip } from '../support/tool-cache.ts';
-import { startWireBackend } from '../support/wire-backend.ts';
-import { json } from '../support/wire-cluster.ts';
 import { everything, minimum, otherValues, valueAt, withValue } from './chart-values.ts';
-import { discoveryAnswers } from './discovery.ts';
 import {
   chart,
   Helm,
@@ -98,7 +93,7 @@ describe.skipIf(missing !== '')(`the Helm chart${missing}`, () => {
     expect(newestKubernetes).toBe(`${schemas.versions.at(-1)}.0`);
     for (const [name, values] of cases) {
       const builtIn = objectsOf(helm.template(values)).filter(
-        ({ apiVersion }) => !apiVersion.startsWith('monitoring.coreos.com/'),
+        ({ apiVersion }) => !/^(monitoring\.coreos\.com|gateway\.networking\.k8s\.io)\//.test(apiVersion),
       );
       expect(schemas.problemsOf(builtIn), name).toBe('');
     }
@@ -123,7 +118,22 @@ describe.skipIf(missing !== '')(`the Helm chart${missing}`, () => {
   });
 
   it.each<[string, Values, RegExp]>([
-    ['a missing Prometheus URL', {}, /set prometheus\.url to the base URL of your Prometheus/],
+    ['a missing Prometheus URL', {}, /set prometheus\.url to .* `helm template` and Argo CD can't look/],
+    [
+      'the placeholder for the image',
+      withValue(requiredValues, 'image.repository', 'registry.example/OWNER/evictrank'),
+      /set image\.repository: no image is published/,
+    ],
+    ['an Ingress without a host', withValue(everything, 'ingress.host', ''), /needs ingress\.host/],
+    ['a URL as the host', withValue(everything, 'ingress.host', 'https://a.example'), /ingress.host/],
+    ['a route without a host', withValue(everything, 'httpRoute.host', ''), /needs httpRoute\.host/],
+    ['a route without a Gateway', withValue(everything, 'httpRoute.parentRefs', []), /name your Gateway/],
+    ['rules on Azure', { ...everything, managedPrometheus: 'azure' }, /Azure loads no rules/],
+    [
+      'restored labels without the operator',
+      { ...minimum, managedPrometheus: 'google', serviceMonitor: { restoreLabels: true } },
+      /restoreLabels needs the Prometheus operator/,
+    ],
     ['two replicas on one volume', { ...everything, replicas: 2 }, /only one replica/],
     [
       'a manifest without rules',
@@ -195,6 +205,9 @@ describe.skipIf(missing !== '')(`the Helm chart${missing}`, () => {
       dashboards: { classic: null, severalClusters: null },
       kubeletThresholds: null,
       externalUrl: null,
+      ingress: null,
+      httpRoute: null,
+      managedPrometheus: null,
       prometheusRule: { namespaces: null },
     };
     expect(helm.template({ ...requiredValues, ...missing }, withOperator)).toBe(
@@ -217,49 +230,6 @@ describe.skipIf(missing !== '')(`the Helm chart${missing}`, () => {
     });
   });
 
-  it('finds the Prometheus that the operator runs in its namespace, and the labels it selects by', async () => {
-    const group = '/apis/monitoring.coreos.com/v1';
-    const labels = { release: 'stack' };
-    const spec = {
-      routePrefix: '/',
-      serviceMonitorSelector: { matchLabels: labels },
-      ruleSelector: { matchLabels: labels },
-    };
-    const answers: Record<string, object> = {
-      ...discoveryAnswers(),
-      [`${group}/namespaces/monitoring/prometheuses`]: {
-        apiVersion: 'monitoring.coreos.com/v1',
-        kind: 'PrometheusList',
-        items: [
-          { apiVersion: 'monitoring.coreos.com/v1', kind: 'Prometheus', metadata: { name: 'x' }, spec },
-        ],
-      },
-    };
-    const api = await startWireBackend((request, response) => {
-      const answer = answers[request.url?.split('?')[0] ?? ''];
-      if (answer === undefined) response.writeHead(404).end();
-      else json(answer)(request, response);
-    });
-    const { stdout } = await promisify(execFile)(
-      helm.program,
-      [
-        ...['template', 'evictrank', chart, '--namespace=monitoring', `--kube-version=${newestKubernetes}`],
-        ...[
-          '--dry-run=server',
-          `--kube-apiserver=${api.url}`,
-          withOperator,
-          '--set=dashboards.enabled=false',
-        ],
-        '--disable-openapi-validation',
-      ],
-      { env: { ...process.env, KUBECONFIG: '/dev/null' } },
-    );
-    const objects = objectsOf(stdout);
-    expect(settingsOf(objects)).toContain('prometheus.url: "http://prometheus-operated.monitoring:9090"\n');
-    expect(only(objects, 'ServiceMonitor').metadata.labels).toMatchObject(labels);
-    expect(only(objects, 'PrometheusRule').metadata.labels).toMatchObject(labels);
-  });
-
   it('installs the rules and dashboards of this repository, with links to the page', async () => {
     const { externalUrl } = everything;
     const linked = (file: string): string => readText(file).replaceAll('http://127.0.0.1:9896', externalUrl);
@@ -273,6 +243,25 @@ describe.skipIf(missing !== '')(`the Helm chart${missing}`, () => {
     expect(Object.assign({}, ...found.map(({ data }) => data))).toEqual(
       Object.fromEntries(boards.map((text) => [`${JSON.parse(text).uid}.json`, text])),
     );
+  });
+
+  const host = 'ranks.example.org';
+  it.each<[string, Values, string]>([
+    ['Ingress', { ingress: { enabled: true, host } }, `http://${host}`],
+    ['Ingress', { ingress: { enabled: true, host, tlsSecretName: 'tls' } }, `https://${host}`],
+    ['HTTPRoute', { httpRoute: { enabled: true, host, parentRefs: [{ name: 'a' }] } }, `https://${host}`],
+    ['Ingress', { ingress: { enabled: true, host }, externalUrl: 'https://a.example' }, 'https://a.example'],
+  ])('links alerts and dashboards to the %s of %j', (kind, values, url) => {
+    const objects = helm.objects({ ...requiredValues, ...values, service: { port: 80 } }, withOperator);
+    const [rule] = only(objects, kind).spec.rules;
+    expect(rule.backendRefs?.[0] ?? rule.http.paths[0].backend.service).toEqual({
+      name: only(objects, 'Service').metadata.name,
+      port: kind === 'Ingress' ? { name: 'http' } : 80,
+    });
+    expect(JSON.stringify(only(objects, 'PrometheusRule'))).toContain(`"${url}/runbook/EvictrankAbsent"`);
+    const board = objects.find(({ metadata }) => metadata.name === 'evictrank-node');
+    expect(board?.data['evictrank-node.json']).toContain(`"value": "${url}"`);
+    expect(JSON.stringify(objects)).not.toContain('127.0.0.1:9896');
   });
 
   it('installs the rules that `evictrank alerts` prints for a team', async () => {

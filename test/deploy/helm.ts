@@ -1,5 +1,6 @@
 import { execFileSync, spawnSync } from 'node:child_process';
-import { parseAllDocuments, stringify } from 'yaml';
+import { readFileSync } from 'node:fs';
+import { parse, parseAllDocuments, stringify } from 'yaml';
 import { obtainProgram } from '../support/test-programs.ts';
 
 /** A Kubernetes object, with the fields that the tests read. */
@@ -20,8 +21,10 @@ export type Values = Readonly<Record<string, unknown>>;
 export const chart = 'deploy/helm/evictrank';
 export const newestKubernetes = '1.37.0';
 
+export const image = { repository: 'registry.example/evictrank' };
+
 /** Only the required values. */
-export const requiredValues = { prometheus: { url: 'http://prometheus:9090' } };
+export const requiredValues = { image, prometheus: { url: 'http://prometheus:9090' } };
 
 export class Helm {
   /** A cache, because rendering is slow. */
@@ -44,8 +47,9 @@ export class Helm {
     return stdout;
   }
 
-  /** The text of `helm template` for a release "evictrank". Later flags replace earlier ones. */
-  template(values: Values, ...flags: readonly string[]): string {
+  /** The text of `helm template` for a release "evictrank", with `image` unless another is given. Later flags replace earlier ones. */
+  template(given: Values, ...flags: readonly string[]): string {
+    const values = { ...given, image: { ...image, ...(given.image as Values | undefined) } };
     const defaults = ['--namespace=monitoring', `--kube-version=${newestKubernetes}`];
     const args = ['template', 'evictrank', chart, ...defaults, ...flags];
     const key = JSON.stringify([args, values]);
@@ -87,7 +91,7 @@ export function settingsOf(objects: readonly KubernetesObject[]): string {
 }
 
 const plainHeader = `# evictrank without Helm. Written by \`npx vitest run test/deploy -u\` from deploy/helm/evictrank.
-# Set prometheus.url to the address of your Prometheus, then run "kubectl apply --filename deploy/kubernetes.yaml".
+# Set the image, and prometheus.url to the address of your Prometheus, then run "kubectl apply --filename deploy/kubernetes.yaml".
 # Alert rules: alerts/prometheusrule.yaml. Dashboards: see docs/dashboards.md.
 `;
 
@@ -112,5 +116,7 @@ export function plainManifest(helm: Helm): string {
       delete metadata?.annotations;
     }
   }
-  return plainHeader + [namespace, ...objects].map((one) => stringify(one, { lineWidth: 0 })).join('---\n');
+  const text = [namespace, ...objects].map((one) => stringify(one, { lineWidth: 0 })).join('---\n');
+  const published: string = parse(readFileSync(`${chart}/values.yaml`, 'utf8')).image.repository;
+  return plainHeader + text.replace(image.repository, published);
 }

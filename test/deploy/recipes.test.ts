@@ -49,6 +49,40 @@ describe.skipIf(missing !== '')(`the chart values in docs/connecting.md${missing
     expect(Object.keys(securityContext)).toEqual(['runAsNonRoot', 'seccompProfile']);
   });
 
+  const managedBy = (cloud: string) =>
+    render(recipes.find(({ values }) => values.managedPrometheus === cloud)?.values);
+
+  it('let Azure scrape the service with its labels, and create no rules', () => {
+    const objects = managedBy('azure');
+    expect(only(objects, 'ServiceMonitor')).toMatchObject({
+      apiVersion: 'azmonitoring.coreos.com/v1',
+      spec: { labelLimit: 63, endpoints: [{ honorLabels: true }] },
+    });
+    expect(objects.map(({ kind }) => kind)).not.toContain('PrometheusRule');
+  });
+
+  it('give Google a monitor without target labels, and only rules that it accepts', () => {
+    const objects = managedBy('google');
+    expect(objects.filter(({ apiVersion }) => apiVersion.includes('coreos'))).toEqual([]);
+    expect(only(objects, 'ClusterPodMonitoring').spec).toMatchObject({
+      selector: only(objects, 'Deployment').spec.selector,
+      targetLabels: { metadata: [] },
+    });
+    const rulesOf = ({ groups }: { groups: { rules: Record<string, string>[] }[] }) =>
+      groups.flatMap(({ rules }) => rules);
+    const rules = rulesOf(only(objects, 'ClusterRules').spec);
+    const all = rulesOf(parse(readFileSync('alerts/prometheusrule.yaml', 'utf8')).spec);
+    expect(rules).toEqual(
+      all
+        .filter(({ alert }) => alert !== 'EvictrankClusterAbsent')
+        .map(({ keep_firing_for, ...rule }) => rule),
+    );
+    // Google adds its own matchers for these labels, and rejects others.
+    expect(rules.filter(({ expr = '' }) => /\b(cluster|location|project_id)[!=][=~]?"/.test(expr))).toEqual(
+      [],
+    );
+  });
+
   it('admit the service and its test to kube-prometheus, without making the test an endpoint', () => {
     const objects = objectsFor('kube-prometheus');
     const { matchLabels } = only(objects, 'NetworkPolicy').spec.ingress[0].from[0].podSelector;

@@ -1,11 +1,11 @@
 # The comment above each value is its row in README.md (`npm run build:docs` writes the table).
 
 prometheus:
-  # Base URL of Prometheus or a compatible query API. Empty = the Prometheus of the Prometheus operator in the namespace of the release.
+  # Base URL of Prometheus or a compatible query API. Empty = the one that the Prometheus operator runs, which `helm template` and Argo CD can't look up.
   url: ""
 
 image:
-  # Image to run.
+  # Image to run. Required while the default is a placeholder.
   repository: ghcr.io/OWNER/evictrank
   # Tag of the image; empty = the appVersion of the chart.
   tag: ""
@@ -80,13 +80,40 @@ serviceAccount:
   # Always mount its token, for a Prometheus that requires it (`config.prometheus.bearer-token-file`).
   mountToken: false
 
-# Address of the page, which alerts and dashboards link to. The default works with `kubectl port-forward`.
+# Address of the page, which alerts and dashboards link to. The default stands for the host of `ingress` or `httpRoute`, and without them works with `kubectl port-forward`.
 externalUrl: "http://127.0.0.1:9896"
+
+ingress:
+  # Create an Ingress for the page and the API, and link alerts and dashboards to it. They have no password unless you set one: see docs/security.md.
+  enabled: false
+  # Host name of the page. Required.
+  host: ""
+  # IngressClass; empty = the default of the cluster.
+  className: ""
+  # Secret with the certificate of the host. With it, links use `https`. If TLS ends elsewhere, set `externalUrl`.
+  tlsSecretName: ""
+  # Annotations of the Ingress, such as those of cert-manager or a login.
+  annotations: {}
+
+httpRoute:
+  # Like `ingress.enabled`, but create an HTTPRoute of the Gateway API.
+  enabled: false
+  # Host name of the page. Required.
+  host: ""
+  # Gateways of the route, such as `- {name: public, namespace: gateways}`. Required.
+  parentRefs: []
+  # Scheme of the Gateway's listener, for links: `https` or `http`.
+  scheme: https
+  # Annotations of the HTTPRoute.
+  annotations: {}
+
+# `azure` or `google`: create the monitor and rules for that cloud's managed Prometheus instead of the Prometheus operator. See docs/connecting.md.
+managedPrometheus: ""
 
 serviceMonitor:
   # Create a ServiceMonitor: `true`, `false`, or `auto` = if the cluster has the Prometheus operator.
   enabled: auto
-  # Labels required by the `serviceMonitorSelector` of Prometheus, such as `release: kube-prometheus-stack`. Detected if Prometheus is in the same namespace.
+  # Labels required by the `serviceMonitorSelector` of Prometheus, such as `release: kube-prometheus-stack`. Empty = detected, or those of `prometheusRule.labels`.
   labels: {}
   # Scrape interval; empty = the default of Prometheus.
   interval: ""
@@ -100,7 +127,7 @@ serviceMonitor:
 prometheusRule:
   # Create a PrometheusRule with the alerts and recording rules: `true`, `false`, or `auto` = if the cluster has the Prometheus operator.
   enabled: auto
-  # Labels required by the `ruleSelector` of Prometheus. Detected if Prometheus is in the same namespace.
+  # Labels required by the `ruleSelector` of Prometheus. Empty = detected, or those of `serviceMonitor.labels`.
   labels: {}
   # Limit alerts to the pods in these namespaces and their nodes. Empty = the whole cluster.
   namespaces: []

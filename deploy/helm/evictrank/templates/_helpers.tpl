@@ -24,7 +24,7 @@
 
 {{- define "evictrank.selectorLabels" -}}
 app.kubernetes.io/name: {{ include "evictrank.name" . }}
-app.kubernetes.io/instance: {{ .Release.Name }}
+app.kubernetes.io/instance: {{ .Release.Name | quote }}
 {{- end -}}
 
 {{- define "evictrank.labels" -}}
@@ -38,6 +38,9 @@ helm.sh/chart: {{ printf "%s-%s" .Chart.Name .Chart.Version | replace "+" "_" }}
 {{- end -}}
 
 {{- define "evictrank.image" -}}
+{{- if contains "/OWNER/" .Values.image.repository -}}
+{{- fail (printf "set image.repository: no image is published yet. Build one with `docker build --tag REGISTRY/evictrank:%s .`, push it, and add --set image.repository=REGISTRY/evictrank" .Chart.AppVersion) -}}
+{{- end -}}
 {{- if .Values.image.digest -}}
 {{- printf "%s@%s" .Values.image.repository .Values.image.digest -}}
 {{- else -}}
@@ -45,38 +48,14 @@ helm.sh/chart: {{ printf "%s-%s" .Chart.Name .Chart.Version | replace "+" "_" }}
 {{- end -}}
 {{- end -}}
 
-{{/* The Prometheus that the Prometheus operator runs in the release's namespace; {} if there is none, more than one, or no connection to the cluster. */}}
-{{- define "evictrank.operated" -}}
-{{- $found := list -}}
-{{- if .Capabilities.APIVersions.Has "monitoring.coreos.com/v1" -}}
-{{- $found = default list (lookup "monitoring.coreos.com/v1" "Prometheus" .Release.Namespace "").items -}}
-{{- end -}}
-{{- ternary (first $found) dict (eq (len $found) 1) | toJson -}}
-{{- end -}}
-
-{{- define "evictrank.prometheusUrl" -}}
-{{- $operated := include "evictrank.operated" . | fromJson -}}
-{{- if .Values.prometheus.url -}}
-{{- .Values.prometheus.url -}}
-{{- else if $operated -}}
-{{- printf "http://prometheus-operated.%s:9090%s" .Release.Namespace (dig "spec" "routePrefix" "" $operated | trimSuffix "/") -}}
+{{/* A file of the chart: (list $ path). Helm reads a missing one as empty. */}}
+{{- define "evictrank.file" -}}
+{{- $path := index . 1 -}}
+{{- with (index . 0).Files.Get $path -}}
+{{- . -}}
 {{- else -}}
-{{- fail (printf "set prometheus.url to the base URL of your Prometheus: the Prometheus operator runs none in the namespace %s, or more than one" .Release.Namespace) -}}
+{{- fail (printf "the chart has no %s: copy the whole folder deploy/helm/evictrank, including files/" $path) -}}
 {{- end -}}
-{{- end -}}
-
-{{/* Whether to create an object of the Prometheus operator: (list $ .Values.serviceMonitor). */}}
-{{- define "evictrank.creates" -}}
-{{- $enabled := (index . 1).enabled -}}
-{{- if or (eq (toString $enabled) "true") (and (eq (toString $enabled) "auto") ((index . 0).Capabilities.APIVersions.Has "monitoring.coreos.com/v1")) -}}
-yes
-{{- end -}}
-{{- end -}}
-
-{{/* The labels that the operator selects by, and those of the values: (list $ "serviceMonitorSelector" .Values.serviceMonitor.labels). */}}
-{{- define "evictrank.selectedBy" -}}
-{{- $found := dig "spec" (index . 1) "matchLabels" dict (include "evictrank.operated" (index . 0) | fromJson) -}}
-{{- with merge dict (index . 2) $found }}{{ toYaml . }}{{ end -}}
 {{- end -}}
 
 {{/* The settings file. The schema does not allow the first four in `config`. */}}
@@ -96,7 +75,16 @@ window.file: /var/lib/evictrank/window
 {{- end }}
 {{- end -}}
 
-{{/* `helm upgrade --reuse-values` omits this value, and kubeletThresholds, if an earlier version of the chart was installed. */}}
+{{/* The address of the page. `helm upgrade --reuse-values` omits the values that the installed version of the chart lacks. */}}
 {{- define "evictrank.externalUrl" -}}
-{{- default "http://127.0.0.1:9896" .Values.externalUrl -}}
+{{- $forwarded := "http://127.0.0.1:9896" -}}
+{{- if ne (default $forwarded .Values.externalUrl) $forwarded -}}
+{{- .Values.externalUrl -}}
+{{- else if (.Values.ingress).enabled -}}
+{{- printf "%s://%s" (ternary "http" "https" (empty .Values.ingress.tlsSecretName)) .Values.ingress.host -}}
+{{- else if (.Values.httpRoute).enabled -}}
+{{- printf "%s://%s" (default "https" .Values.httpRoute.scheme) .Values.httpRoute.host -}}
+{{- else -}}
+{{- $forwarded -}}
+{{- end -}}
 {{- end -}}

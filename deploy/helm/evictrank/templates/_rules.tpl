@@ -4,7 +4,7 @@ Takes the root context and the text of the PrometheusRule. Returns JSON.
 */}}
 {{- define "evictrank.tunedRules" -}}
 {{- $values := (first .).Values.prometheusRule }}
-{{- $template := (first .).Files.Get "files/alerts/chart-template.json" | fromJson }}
+{{- $template := include "evictrank.file" (list (first .) "files/alerts/chart-template.json") | fromJson }}
 {{- $defaultGroups := (last . | fromYaml).spec.groups }}
 {{- $rules := list }}
 {{- range $defaultGroups }}
@@ -117,4 +117,22 @@ Takes the root context and the text of the PrometheusRule. Returns JSON.
 {{/* The label matcher for a list of namespaces. */}}
 {{- define "evictrank.namespaceMatcher" -}}
 namespace={{ if rest . }}~{{ end }}{{ join "|" . | quote }}
+{{- end }}
+
+{{/*
+The spec of a PrometheusRule as that of Google's ClusterRules, which have no keep_firing_for. They are confined to one cluster,
+and one matcher on `cluster` invalidates them all, so the alert about a fleet is left out. Returns YAML.
+*/}}
+{{- define "evictrank.googleRules" -}}
+{{- $groups := list }}
+{{- range $group := .groups }}
+  {{- $rules := list }}
+  {{- range .rules }}
+    {{- if ne (get . "alert") "EvictrankClusterAbsent" }}
+      {{- $rules = append $rules (omit . "keep_firing_for") }}
+    {{- end }}
+  {{- end }}
+  {{- $groups = append $groups (set $group "rules" $rules) }}
+{{- end }}
+{{- toYaml (dict "groups" $groups) }}
 {{- end }}

@@ -3,6 +3,9 @@
 {{- $settings := . }}
 {{- /* `helm upgrade --reuse-values` omits `classic`, which must not remove dashboards. */}}
 {{- $pattern := ternary "files/dashboards/*.json" "files/dashboards/**.json" (eq (toString .classic) "false") }}
+{{- if not ($.Files.Glob "files/dashboards/*.json") }}
+{{- fail "the chart has no files/dashboards: copy the whole folder deploy/helm/evictrank, including files/" }}
+{{- end }}
 {{- range $path, $_ := $.Files.Glob $pattern }}
 {{- $board := $.Files.Get $path }}
 {{- if and (contains "/classic/" $path) (not $settings.severalClusters) }}
@@ -13,7 +16,7 @@ apiVersion: v1
 kind: ConfigMap
 metadata:
   name: {{ include "evictrank.fullname" $ }}-{{ base $path | trimSuffix ".json" }}
-  namespace: {{ default $.Release.Namespace $settings.namespace }}
+  namespace: {{ default $.Release.Namespace $settings.namespace | quote }}
   labels:
     {{- include "evictrank.labels" $ | nindent 4 }}
     {{- with $settings.labels }}

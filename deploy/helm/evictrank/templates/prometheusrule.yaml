@@ -1,6 +1,11 @@
+{{- $managed := default "" .Values.managedPrometheus }}
 {{- with .Values.prometheusRule }}
-{{- if include "evictrank.creates" (list $ .) }}
-{{- $rules := $.Files.Get (ternary "files/alerts/team-prometheusrule.yaml" "files/alerts/prometheusrule.yaml" (not (empty .namespaces))) }}
+{{- if eq $managed "azure" }}
+{{- if eq (toString .enabled) "true" }}
+{{- fail "Azure loads no rules from the cluster: remove prometheusRule.enabled, and create rule groups from the output of `evictrank alerts`" }}
+{{- end }}
+{{- else if include "evictrank.creates" (list $ .) }}
+{{- $rules := include "evictrank.file" (list $ (ternary "files/alerts/team-prometheusrule.yaml" "files/alerts/prometheusrule.yaml" (not (empty .namespaces)))) }}
 {{- if or .alerts .teams .excludeNamespaces }}
 {{- if or .manifest .classic }}
 {{- fail "prometheusRule.alerts, teams and excludeNamespaces change only the default alerts: remove them, or prometheusRule.manifest and classic" }}
@@ -14,7 +19,7 @@
 {{- else if and .classic .namespaces }}
 {{- fail "the classic alerts cover the whole cluster: remove prometheusRule.namespaces or prometheusRule.classic" }}
 {{- else if .classic }}
-{{- $rules = $.Files.Get "files/alerts/classic/prometheusrule.yaml" }}
+{{- $rules = include "evictrank.file" (list $ "files/alerts/classic/prometheusrule.yaml") }}
 {{- end }}
 {{- with $url := .runbookUrl }}
 {{- $rules = replace "https://evictrank.example/alerts/RUNBOOK.md" $url $rules }}
@@ -22,18 +27,29 @@
 {{- $rules = replace . (printf "%s#%s" $url (base . | lower)) $rules }}
 {{- end }}
 {{- end }}
+{{- with include "evictrank.selectionWarning" (list $ "prometheusRule") }}
+# {{ . }}
+{{- end }}
+{{- if eq $managed "google" }}
+apiVersion: monitoring.googleapis.com/v1
+kind: ClusterRules
+metadata:
+  name: {{ include "evictrank.clusterName" $ }}
+{{- else }}
 apiVersion: monitoring.coreos.com/v1
 kind: PrometheusRule
 metadata:
   name: {{ include "evictrank.fullname" $ }}
-  namespace: {{ $.Release.Namespace }}
+  namespace: {{ $.Release.Namespace | quote }}
+{{- end }}
   labels:
-    {{- include "evictrank.labels" $ | nindent 4 }}
-    {{- with include "evictrank.selectedBy" (list $ "ruleSelector" .labels) }}
-    {{- . | nindent 4 }}
-    {{- end }}
+    {{- include "evictrank.selectedLabels" (list $ "prometheusRule") | nindent 4 }}
 spec:
   {{- $rules = $rules | replace "TEAM|NAMESPACES" (default list .namespaces | join "|") | replace "http://127.0.0.1:9896" (include "evictrank.externalUrl" $) }}
+  {{- if eq $managed "google" }}
+  {{- include "evictrank.googleRules" (fromYaml $rules).spec | nindent 2 }}
+  {{- else }}
   {{- toYaml (fromYaml $rules).spec | nindent 2 }}
+  {{- end }}
 {{- end }}
 {{- end }}

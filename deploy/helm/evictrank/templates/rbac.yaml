@@ -35,5 +35,5 @@ roleRef:
 subjects:
   - kind: ServiceAccount
     name: {{ include "evictrank.serviceAccountName" . }}
-    namespace: {{ .Release.Namespace }}
+    namespace: {{ .Release.Namespace | quote }}
 {{- end }}

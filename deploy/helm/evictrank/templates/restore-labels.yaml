@@ -19,19 +19,16 @@ apiVersion: monitoring.coreos.com/v1
 kind: PrometheusRule
 metadata:
   name: {{ include "evictrank.fullname" . }}-labels
-  namespace: {{ .Release.Namespace }}
+  namespace: {{ .Release.Namespace | quote }}
   labels:
-    {{- include "evictrank.labels" . | nindent 4 }}
-    {{- with include "evictrank.selectedBy" (list . "ruleSelector" .Values.prometheusRule.labels) }}
-    {{- . | nindent 4 }}
-    {{- end }}
+    {{- include "evictrank.selectedLabels" (list . "prometheusRule") | nindent 4 }}
 spec:
   groups:
     - name: evictrank-labels
       rules:
         {{- $job := printf "job=%q" (include "evictrank.fullname" .) }}
         {{- $own := printf "{namespace=%q, %s}" .Release.Namespace $job }}
-        {{- range .Files.Get "files/namespaced-metrics.yaml" | fromYamlArray }}
+        {{- range include "evictrank.file" (list . "files/namespaced-metrics.yaml") | fromYamlArray }}
         - record: {{ . }}
           expr: max without (exported_namespace) (label_replace(scraped_{{ . }}{{ $own }}, "namespace", "$1", "exported_namespace", "(.+)"))
         {{- end }}

@@ -1,15 +1,30 @@
-{{- if include "evictrank.creates" (list . .Values.serviceMonitor) }}
-apiVersion: monitoring.coreos.com/v1
+{{- $managed := default "" .Values.managedPrometheus }}
+{{- if and $managed .Values.serviceMonitor.restoreLabels }}
+{{- fail "serviceMonitor.restoreLabels needs the Prometheus operator: turn it off, because the monitor of managedPrometheus keeps the labels" }}
+{{- end }}
+{{- if not (include "evictrank.creates" (list . .Values.serviceMonitor)) }}
+{{- if eq (toString .Values.serviceMonitor.enabled) "auto" }}
+# WARNING: The Prometheus operator was not found, so no ServiceMonitor is created, and by default no alerts. `helm template` can't
+# look for it: set serviceMonitor.enabled and prometheusRule.enabled to true, or to false if you configure Prometheus yourself.
+{{- end }}
+{{- else if ne $managed "google" }}
+{{- with include "evictrank.selectionWarning" (list . "serviceMonitor") }}
+# {{ . }}
+{{- end }}
+apiVersion: {{ if eq $managed "azure" }}az{{ end }}monitoring.coreos.com/v1
 kind: ServiceMonitor
 metadata:
   name: {{ include "evictrank.fullname" . }}
-  namespace: {{ .Release.Namespace }}
+  namespace: {{ .Release.Namespace | quote }}
   labels:
-    {{- include "evictrank.labels" . | nindent 4 }}
-    {{- with include "evictrank.selectedBy" (list . "serviceMonitorSelector" .Values.serviceMonitor.labels) }}
-    {{- . | nindent 4 }}
-    {{- end }}
+    {{- include "evictrank.selectedLabels" (list . "serviceMonitor") | nindent 4 }}
 spec:
+  {{- if eq $managed "azure" }}
+  # Azure requires these limits.
+  labelLimit: 63
+  labelNameLengthLimit: 511
+  labelValueLengthLimit: 1023
+  {{- end }}
   selector:
     matchLabels:
       {{- include "evictrank.selectorLabels" . | nindent 6 }}

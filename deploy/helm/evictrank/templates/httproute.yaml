@@ -1,0 +1,31 @@
+{{- with .Values.httpRoute }}
+{{- if .enabled }}
+{{- if not .parentRefs }}
+{{- fail "httpRoute.enabled needs httpRoute.parentRefs: name your Gateway, as in [{name: public, namespace: gateways}]" }}
+{{- end }}
+apiVersion: gateway.networking.k8s.io/v1
+kind: HTTPRoute
+metadata:
+  name: {{ include "evictrank.fullname" $ }}
+  namespace: {{ $.Release.Namespace | quote }}
+  labels:
+    {{- include "evictrank.labels" $ | nindent 4 }}
+  {{- with .annotations }}
+  annotations:
+    {{- toYaml . | nindent 4 }}
+  {{- end }}
+spec:
+  parentRefs:
+    {{- toYaml .parentRefs | nindent 4 }}
+  hostnames:
+    - {{ required "httpRoute.enabled needs httpRoute.host: set it to the host name of the page, such as evictrank.example.org" .host | quote }}
+  rules:
+    - matches:
+        - path:
+            type: PathPrefix
+            value: /
+      backendRefs:
+        - name: {{ include "evictrank.fullname" $ }}
+          port: {{ $.Values.service.port }}
+{{- end }}
+{{- end }}

@@ -1,5 +1,5 @@
 # evictrank without Helm. Written by `npx vitest run test/deploy -u` from deploy/helm/evictrank.
-# Set prometheus.url to the address of your Prometheus, then run "kubectl apply --filename deploy/kubernetes.yaml".
+# Set the image, and prometheus.url to the address of your Prometheus, then run "kubectl apply --filename deploy/kubernetes.yaml".
 # Alert rules: alerts/prometheusrule.yaml. Dashboards: see docs/dashboards.md.
 apiVersion: v1
 kind: Namespace

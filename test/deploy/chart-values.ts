@@ -23,14 +23,14 @@ export const everything = {
   externalUrl: 'https://evictrank.example.org',
   ingress: {
     enabled: true,
-    host: 'evictrank.example.org',
+    host: 'page.example.org',
     className: 'traefik',
     tlsSecretName: 'evictrank-tls',
     annotations: { 'cert-manager.io/cluster-issuer': 'public' },
   },
   httpRoute: {
     enabled: true,
-    host: 'evictrank.example.org',
+    host: 'page.example.org',
     parentRefs: [{ name: 'public', namespace: 'gateways' }],
     annotations: { 'example.org/team': 'platform' },
   },

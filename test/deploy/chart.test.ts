@@ -215,6 +215,11 @@ describe.skipIf(missing !== '')(`the Helm chart${missing}`, () => {
     );
   });
 
+  it('keeps a namespace a string if it looks like a number', () => {
+    const manifest = helm.template(withValue(everything, 'dashboards.namespace', ''), '--namespace=2024');
+    expect(new Set(manifest.match(/namespace: "?2024"?/g))).toEqual(new Set(['namespace: "2024"']));
+  });
+
   it('selects its pods by labels that must never change, because upgrades would fail', () => {
     const objects = helm.objects(everything);
     const matchLabels = { 'app.kubernetes.io/name': 'evictrank', 'app.kubernetes.io/instance': 'evictrank' };

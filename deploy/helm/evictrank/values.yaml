@@ -1,7 +1,7 @@
 # The comment above each value is its row in README.md (`npm run build:docs` writes the table).
 
 prometheus:
-  # Base URL of Prometheus or a compatible query API. Empty = the one that the Prometheus operator runs, which `helm template` and Argo CD can't look up.
+  # Base URL of Prometheus or a compatible query API. Empty = the Prometheus of the Prometheus operator, which `helm template` and Argo CD can't look up.
   url: ""
 
 image:
@@ -80,7 +80,7 @@ serviceAccount:
   # Always mount its token, for a Prometheus that requires it (`config.prometheus.bearer-token-file`).
   mountToken: false
 
-# Address of the page, which alerts and dashboards link to. The default stands for the host of `ingress` or `httpRoute`, and without them works with `kubectl port-forward`.
+# Address of the page, which alerts and dashboards link to. By default, the host of `ingress` or `httpRoute`, or else the address of `kubectl port-forward`.
 externalUrl: "http://127.0.0.1:9896"
 
 ingress:

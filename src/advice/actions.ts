@@ -1,5 +1,6 @@
 /** What to do about a node or a pod in danger: commands to copy, each tried in the simulator first. */
 
+import { hasInputDoubt } from '../cluster/order-doubts.ts';
 import { readableBytes } from '../foundation/byte-text.ts';
 import type { FoundPod, RankedNode, Snapshot } from '../ranking/snapshot.ts';
 import { type Action, cordon, deletePod, listServices, requestActions } from './commands.ts';
@@ -22,7 +23,7 @@ export function nodeActions(
 ): readonly Action[] {
   if (snapshot.isPast || !isInDanger(node)) return [];
   const { name } = node.node;
-  const removal = planRemoval(node);
+  const removal = hasInputDoubt(node.node) ? undefined : planRemoval(node);
   const outsideUse = outsideUseOf(node);
   return [
     ...(outsideUse === undefined
@@ -50,12 +51,16 @@ function removalActions(removal: Removal, snapshot: Snapshot): readonly Action[]
  */
 export function podActions(found: FoundPod, snapshot: Snapshot, spec?: MeasuredSpec): readonly Action[] {
   const { ranked, node } = found;
-  if (snapshot.isPast || ranked.now.rank === undefined) return [];
+  if (snapshot.isPast || ranked.now.rank === undefined || isDoubted(found)) return [];
   const removal = isInDanger(node) ? planRemoval(node) : undefined;
   return [
     ...(spec === undefined ? [] : raiseRequest(found, snapshot, spec)),
     ...(removal?.saved.includes(ranked) ? removalActions(removal, snapshot) : []),
   ];
+}
+
+function isDoubted({ ranked, node }: FoundPod): boolean {
+  return hasInputDoubt(node.node) || ranked.pod.isDoubted === true;
 }
 
 /** For a pod that exceeds its request, now or at its peak: in place if the kubelet supports it, and in its workload. */
@@ -78,7 +83,7 @@ function raiseRequest({ ranked, node }: FoundPod, snapshot: Snapshot, spec: Meas
 
 /** Why no higher request is offered for a pod that exceeds its request. */
 export function whyNoRequest(found: FoundPod, snapshot: Snapshot, spec?: MeasuredSpec): string | undefined {
-  if (snapshot.isPast) return undefined;
+  if (snapshot.isPast || isDoubted(found)) return undefined;
   const isKnown = spec !== undefined && explainsRequest(spec, found.ranked.pod);
   const plan = planRequest(found, snapshot, isKnown ? highestRequest(spec) : undefined);
   return plan !== undefined && 'obstacle' in plan ? obstacleTexts[plan.obstacle] : undefined;

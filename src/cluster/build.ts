@@ -4,6 +4,7 @@ import { compareText } from '../foundation/text.ts';
 import { type InputId, inputCatalogue, inputIds } from '../inputs/catalogue.ts';
 import type { CollectedInput, CollectedInputs } from '../inputs/collect.ts';
 import type { PodSpecs } from '../kubernetes/pod-specs.ts';
+import { auditNodes, withoutDeleted } from './audit.ts';
 import { clockProblems } from './clock-problems.ts';
 import type { Cluster } from './cluster.ts';
 import { withDiskFacts } from './disk-series.ts';
@@ -35,11 +36,12 @@ export function buildCluster(inputs: CollectedInputs, settings: JoinSettings): C
 
 /** The same in steps, because it takes a second on the largest clusters. */
 export function* joinCluster(inputs: CollectedInputs, settings: JoinSettings): Steps<Cluster> {
-  const living = yield* gatherPods(inputs, settings.knownPods);
+  const living = withoutDeleted(yield* gatherPods(inputs, settings.knownPods), inputs);
   const maker = createPodMaker(inputs, settings.priorityClasses, settings.podSpecs);
   yield;
   const built = yield* buildNodes(inputs, living, maker.podOf);
-  const { nodes, problems: uncertainties } = markUncertainNodes(built, maker.doubts, settings.podSpecs);
+  const marked = markUncertainNodes(built, maker.doubts, settings.podSpecs);
+  const { nodes, problems: contradictions } = auditNodes(marked.nodes, inputs);
   yield;
   const natural = naturalGaps(
     inputs,
@@ -50,11 +52,12 @@ export function* joinCluster(inputs: CollectedInputs, settings: JoinSettings): S
     nodes: yield* withDiskFacts(nodes, inputs, settings.diskPaths),
     initNeedBytes: maker.initNeedBytes,
     problems: [
+      ...contradictions,
       ...inputProblems(inputs).filter(({ kind, subject }) => kind !== 'input_empty' || !natural.has(subject)),
       ...priorityClassProblems(settings.priorityClassFailure),
       ...clockProblems(inputs),
       ...maker.problems(),
-      ...uncertainties,
+      ...marked.problems,
       ...nodes.flatMap(nodeProblems),
       ...hugePageProblems(nodes),
     ],

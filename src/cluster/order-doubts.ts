@@ -1,5 +1,5 @@
 /** Signs in the series that the kubelet may rank a node's pods with other requests, each with its explanation. */
-export const orderDoubts = {
+const requestDoubts = {
   pod_level_resources: 'a pod has pod-level resources, which kube-state-metrics does not export',
   sidecar_order: 'a request depends on the order of init containers, which no metric shows',
   request_above_allocatable: 'a pod requests more than the allocatable memory, as after an infeasible resize',
@@ -10,6 +10,29 @@ export const orderDoubts = {
   limit_differs:
     "the limit of a pod's cgroup is not that of its containers, as with pod-level resources or a pending resize",
 } as const;
+
+/** Signs that the inputs are incomplete or contradict each other. Such a node is never fine, and gets no advice about pods. */
+export const inputDoubts = {
+  pods_unlisted: 'the kubelet measures pods that kube-state-metrics does not list',
+  node_differs: 'the kubelet and kube-state-metrics place a pod on different nodes',
+  two_values: 'a pod has two different values of its usage, request or node',
+  usage_missing: 'a running pod has no current sample of its memory usage',
+  memory_unexplained: 'the cgroup of all pods uses much more memory than the pods that have series',
+  clusters_mixed: 'the series of several clusters are mixed up',
+  backend_warning: 'the backend added a warning to its answer, which may be partial',
+} as const;
+
+export type InputDoubt = keyof typeof inputDoubts;
+
+export const orderDoubts = { ...inputDoubts, ...requestDoubts } as const;
+
+export function hasInputDoubt({
+  orderDoubts: doubts,
+}: {
+  readonly orderDoubts?: readonly OrderDoubt[] | undefined;
+}): boolean {
+  return doubts?.some((doubt) => doubt in inputDoubts) ?? false;
+}
 
 export type OrderDoubt = keyof typeof orderDoubts;
 

@@ -45,6 +45,8 @@ export interface Pod {
   readonly rssBytes: number | undefined;
   /** Memory request as computed by the kubelet; undefined = unknown, for example with pod-level resources. */
   readonly requestBytes: number | undefined;
+  /** The audit of the inputs found a contradiction that concerns its workload. */
+  readonly isDoubted?: boolean;
   /** Disk and processes; undefined if the source knows only memory. */
   readonly pressure?: PodPressure | undefined;
 }

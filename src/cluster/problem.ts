@@ -24,6 +24,9 @@ export const problemKinds = [
   'window_not_saved',
   'window_set_aside',
   'facts_of_today',
+  'sources_disagree',
+  'clusters_mixed',
+  'names_unsupported',
 ] as const;
 
 export type ProblemKind = (typeof problemKinds)[number];

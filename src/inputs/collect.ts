@@ -12,6 +12,7 @@ import {
   type ReviewInputId,
   reviewInputIds,
 } from './catalogue.ts';
+import type { Evidence } from './evidence.ts';
 import { collectResting, type RestingInputs, valuesOf } from './owner-inputs.ts';
 import { type LabelKeys, narrow, series } from './scope.ts';
 import type { InputSource, InputSpec } from './source.ts';
@@ -41,7 +42,10 @@ interface Collected<Id extends AnyInputId> {
 }
 
 /** The inputs of a refresh. */
-export type CollectedInputs = Collected<InputId>;
+export interface CollectedInputs extends Collected<InputId> {
+  /** Added by `withEvidence`. */
+  readonly evidence?: Evidence;
+}
 
 interface Collection extends Question {
   /** Limits inputs about pods to these pods. */
@@ -113,8 +117,9 @@ async function collectInput<Id extends AnyInputId>(id: Id, given: Collection): P
       keys: scope.labels[first.source.exporter],
     };
   } catch (error) {
-    const isFatal = spec.onFailure === 'abort' && !isOptional;
-    if (!(error instanceof PrometheusError) || isFatal || signal?.aborted) throw error;
+    if (!(error instanceof PrometheusError) || signal?.aborted) throw error;
+    // After one partial answer, the others can't be trusted either.
+    if ((spec.onFailure === 'abort' || error.kind === 'partial') && !isOptional) throw error;
     return { ...row, outcome: 'failed', source: undefined, error };
   }
 }

@@ -1,5 +1,6 @@
 import { countBy, labelList, maxBy, sumBy } from '../prometheus/promql.ts';
 import { ownerQuery } from './owner-inputs.ts';
+import { renamedLabelsQuery } from './renamed-labels.ts';
 import { limitDisagreement, schedulerDisagreement } from './request-signs.ts';
 import { labelNames, type QueryScope, series } from './scope.ts';
 import { aboutPods, highest, type InputSource, inputTable, ksm, ofContainer, ofPod, only } from './source.ts';
@@ -99,7 +100,7 @@ export const podInputs = inputTable(aboutPods, {
       {
         metric: 'kube_pod_info',
         exporter: 'ksm',
-        query: (scope) => `count(${series(scope, 'kube_pod_info', 'exported_pod!=""')})`,
+        query: renamedLabelsQuery,
       },
     ],
   },

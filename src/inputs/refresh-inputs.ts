@@ -42,7 +42,10 @@ export function createInputCollector(): (question: Question) => Promise<Collecte
   }
 
   return async (question) => {
-    if (known === undefined || Math.abs(question.timeMs - readAtMs) >= hourMs) {
+    if (
+      known?.pods.keys.node !== question.scope.labels.ksm.node ||
+      Math.abs(question.timeMs - readAtMs) >= hourMs
+    ) {
       storedMetrics.clear();
       await finishInTurns(keepOnlyNamesOf(known?.pods.samples ?? [], names));
       return keep(await collectInputs(inputIds, { ...question, storedMetrics, names }));

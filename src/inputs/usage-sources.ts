@@ -5,6 +5,10 @@ import type { InputSource } from './source.ts';
 
 /** A source of pod usage, with a query for peaks. */
 export interface UsageSource extends InputSource {
+  /** Its series before any aggregation. */
+  readonly selector: (scope: QueryScope) => string;
+  /** The series of the whole node in the same scrape. */
+  readonly nodeSelector: (scope: QueryScope) => string;
   /** Highest working set of each pod over a PromQL duration that ends at the evaluation time. */
   readonly peakQuery: (scope: QueryScope, range: string) => string;
   /** Backend cost of one hour of a pod, relative to reading plain series. */
@@ -35,11 +39,19 @@ function sumOfContainers(scope: QueryScope): string {
   return sumBy(usageKeys(scope), maxBy([...usageKeys(scope), container], containerSeries(scope)));
 }
 
+const rootCgroup = (scope: QueryScope): string => series(scope, workingSet, 'id="/"');
+
 /** A source with one series per pod. */
-function onePerPod(metric: string, selector: (scope: QueryScope) => string): UsageSource {
+function onePerPod(
+  metric: string,
+  selector: (scope: QueryScope) => string,
+  nodeSelector = rootCgroup,
+): UsageSource {
   return {
     metric,
     exporter: 'cadvisor',
+    selector,
+    nodeSelector,
     query: (scope) => maxBy(usageKeys(scope), selector(scope)),
     peakQuery: (scope, range) => maxBy(usageKeys(scope), `max_over_time(${selector(scope)}[${range}])`),
     hourCost: 1,
@@ -52,12 +64,18 @@ const sumStepMs = 60_000;
 /** Working set of each pod, in order of preference. */
 export const podUsageSources: readonly [UsageSource, UsageSource, UsageSource] = [
   // The value that the kubelet itself uses for ranking (from /metrics/resource).
-  onePerPod('pod_memory_working_set_bytes', (scope) => series(scope, 'pod_memory_working_set_bytes')),
+  onePerPod(
+    'pod_memory_working_set_bytes',
+    (scope) => series(scope, 'pod_memory_working_set_bytes'),
+    (scope) => series(scope, 'node_memory_working_set_bytes'),
+  ),
   onePerPod('container_memory_working_set_bytes (pod cgroup)', podCgroupSeries),
   {
     // A little too low: excludes the pause container and files in memory-backed volumes.
     metric: 'container_memory_working_set_bytes (sum of containers)',
     exporter: 'cadvisor',
+    selector: containerSeries,
+    nodeSelector: rootCgroup,
     query: sumOfContainers,
     // The containers peak at different times, so they are summed at each step first.
     peakQuery: (scope, range) =>

@@ -18,13 +18,14 @@ interface BackendRules extends Pick<Dialect, 'partialWarning'> {
 }
 
 /**
- * Prometheus reports errors of a secondary storage as warnings (`storage/fanout.go`, `storage/remote/read.go`). Other
- * warnings (`PromQL warning: …`) are about the query.
+ * Backends report the failure of a part of their storage as a warning: Prometheus for a remote read (`storage/fanout.go`),
+ * Thanos for a store (`pkg/store/proxy.go`). Any of them may be behind any dialect. `PromQL warning: …` is about the query.
  */
-const remoteReadFailed = /remote_read:/;
+const storageFailed =
+  /^(?!PromQL (warning|info): ).*(remote_read|store|partial|incomplete|truncated|error|fail|unavailable|refused|deadline|timeout|timed out|(receive|fetch) series)/is;
 
 const backends: Readonly<Record<PrometheusSettings['prometheusDialect'], BackendRules>> = {
-  prometheus: { parameters: () => ({ stats: 'all' }), partialWarning: remoteReadFailed },
+  prometheus: { parameters: () => ({ stats: 'all' }), partialWarning: storageFailed },
   thanos: {
     parameters: (query) => ({
       stats: 'all',
@@ -38,10 +39,10 @@ const backends: Readonly<Record<PrometheusSettings['prometheusDialect'], Backend
     partialWarning: /^(?!PromQL (warning|info): )/,
   },
   // Grafana Mimir and Cortex.
-  mimir: { parameters: () => ({ stats: 'all' }), partialWarning: remoteReadFailed },
+  mimir: { parameters: () => ({ stats: 'all' }), partialWarning: storageFailed },
   // Unlike Prometheus, VictoriaMetrics keeps `__name__` in the result of functions such as `max_over_time`. Without
   // `nocache`, it rounds times to the step and omits the newest 30 s (`app/vmselect/prometheus/prometheus.go`).
-  victoriametrics: { parameters: () => ({ nocache: '1' }), partialWarning: remoteReadFailed },
+  victoriametrics: { parameters: () => ({ nocache: '1' }), partialWarning: storageFailed },
 };
 
 /** Only parameters that results don't depend on. The backend also cancels a query if the connection closes. */

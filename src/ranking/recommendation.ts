@@ -93,6 +93,7 @@ export function coversDay(hourly: HourlyPeaks | undefined): boolean {
 /** Why nothing is recommended. */
 export const abstentions = {
   static_pods: 'static pods are sized in the manifests on their node',
+  doubtful_inputs: 'its series are incomplete or contradict each other; evictrank check says why',
   history_unread: 'its history has not been read',
   no_data: 'no memory usage is known',
   short_history: 'less than six hours of data',
@@ -152,6 +153,8 @@ export interface SizingFacts {
   readonly oomKills?: number | undefined;
   /** Largest need of init containers, with the sidecars that run next to them and the overhead of the pod. */
   readonly initNeedBytes?: number | undefined;
+  /** The audit of the inputs doubts one of its pods. */
+  readonly isDoubted?: boolean | undefined;
   readonly isLeaking?: boolean | undefined;
   readonly hasMemoryAutoscaler?: boolean | undefined;
   readonly isHistoryRead?: boolean | undefined;
@@ -252,6 +255,7 @@ function abstentionOf(facts: SizingFacts): Abstention | undefined {
   const isTooShort = (hourly?.observedHours ?? 0) < MINIMUM_OBSERVED_HOURS;
   const reasons: readonly (readonly [Abstention, boolean])[] = [
     ['static_pods', facts.isStatic],
+    ['doubtful_inputs', facts.isDoubted === true],
     ['history_unread', facts.isHistoryRead === false],
     // The sandbox of a pod that never started uses less than this.
     ['no_data', (hourly?.peakBytes ?? 0) < mebibyte],

@@ -1,5 +1,6 @@
 /** Order, headroom and state of a node: one row for each signal. */
 
+import { hasInputDoubt } from '../cluster/order-doubts.ts';
 import type { Pod } from '../cluster/pod.ts';
 import type { NodePressure } from '../cluster/pressure-facts.ts';
 import { extend } from '../foundation/objects.ts';
@@ -100,7 +101,7 @@ function memoryRow(ranked: NodeWithoutRows): SignalRow<RankedPod> {
     // A threshold that is off is never met.
     headroom: headroom !== undefined && isEvictionOff(ranked) ? Math.max(0, headroom) : headroom,
     softHeadroom: ranked.softThreshold?.headroomBytes,
-    isUpperBound: isHeadroomUpperBound(ranked),
+    isUpperBound: isHeadroomUpperBound(ranked) || hasInputDoubt(ranked.node),
     mayBeStale: ranked.node.notReady !== undefined,
     isRunningOut: margin !== undefined && isRunningOut(margin),
     tightBelow: tightBytes(ranked),

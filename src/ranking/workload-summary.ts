@@ -14,6 +14,7 @@ import { isHistoryKnown, type RankedNode, type RankedPod, type WorkloadSummary }
 interface Tally {
   readonly workload: WorkloadKey;
   readonly isStatic: boolean;
+  isDoubted?: true;
   replicas: number;
   seenReplicas: number;
   requestBytes: number | undefined;
@@ -78,7 +79,11 @@ function tallyOf({ cluster, namespace, workload, isStatic }: Pod, tallies: Map<s
   return tally;
 }
 
-function count(tally: Tally, { pod: { requestBytes, usageBytes, isRunning }, peak }: RankedPod): void {
+function count(
+  tally: Tally,
+  { pod: { requestBytes, usageBytes, isRunning, isDoubted }, peak }: RankedPod,
+): void {
+  if (isDoubted) tally.isDoubted = true;
   tally.replicas++;
   const [highest, next] = tally.podPeaks;
   const peakBytes = peak.usageBytes ?? 0;

@@ -5,12 +5,15 @@ import type { Cluster } from '../cluster/cluster.ts';
 import { type FindNode, hasNoPods, nodeFinder } from '../cluster/nodes.ts';
 import type { createKnownPods } from '../cluster/pod-series.ts';
 import { type InputProblem, problem } from '../cluster/problem.ts';
+import { openTelemetryProblems, renamingProblems } from '../cluster/store-problems.ts';
 import { EvictrankError } from '../foundation/errors.ts';
 import { finishInTurns } from '../foundation/steps.ts';
 import type { Backend } from '../inputs/ask-in-parts.ts';
 import { inputCatalogue, inputIds } from '../inputs/catalogue.ts';
 import { type CollectedInputs, collectInputs, collectNodeInputs } from '../inputs/collect.ts';
-import type { createInputCollector } from '../inputs/refresh-inputs.ts';
+import { type AuditedCollector, withEvidence } from '../inputs/evidence.ts';
+import { renamedLabels } from '../inputs/renamed-labels.ts';
+import type { QueryScope } from '../inputs/scope.ts';
 import type { KubeletThresholdReader } from '../kubernetes/kubelet-thresholds.ts';
 import type { PodSpecs } from '../kubernetes/pod-specs.ts';
 import { PrometheusError } from '../prometheus/failures.ts';
@@ -56,7 +59,7 @@ export function createStageTimes(
 
 export interface RefreshParts extends Backend {
   /** Collects the inputs of all nodes; omitted = queries each input once. */
-  readonly collect?: ReturnType<typeof createInputCollector>;
+  readonly collect?: AuditedCollector;
   readonly knownPods?: ReturnType<typeof createKnownPods>;
   /** Only this node; undefined = all. */
   readonly node?: string | undefined;
@@ -85,7 +88,7 @@ export interface RefreshParts extends Backend {
  */
 export async function refreshOnce(parts: RefreshParts, evaluatedAtMs: number): Promise<Snapshot> {
   const { window, settings, stages = createStageTimes() } = parts;
-  const { cluster, inputs, usageMetric, findNode } = await collectAndJoin(
+  const { cluster, inputs, usageMetric, findNode, scope } = await collectAndJoin(
     { ...parts, stages },
     evaluatedAtMs,
   );
@@ -100,7 +103,7 @@ export async function refreshOnce(parts: RefreshParts, evaluatedAtMs: number): P
   const snapshot = await stages.measure('rank', () =>
     finishInTurns(rankCluster({ cluster, window: view, sizing, inputs, kubelets }, settings)),
   );
-  const { client, scope, nodeDays } = parts;
+  const { client, nodeDays } = parts;
   return stages.measure('rank', () => withOutlook(snapshot, { client, scope, findNode }, nodeDays));
 }
 
@@ -109,6 +112,7 @@ interface Joined {
   readonly inputs: readonly InputState[];
   readonly usageMetric: string | undefined;
   readonly findNode: FindNode;
+  readonly scope: QueryScope;
 }
 
 /** A separate function, so that the samples, a million on the largest clusters, are freed once they are joined. */
@@ -117,7 +121,7 @@ async function collectAndJoin(
     client,
     scope,
     node,
-    collect = (question) => collectInputs(inputIds, question),
+    collect = withEvidence((question) => collectInputs(inputIds, question)),
     knownPods,
     podSpecs,
     priorityClasses,
@@ -128,7 +132,9 @@ async function collectAndJoin(
 ): Promise<Joined> {
   const question = { client, scope, timeMs: evaluatedAtMs };
   const inputs = await stages.measure('collect', () =>
-    node === undefined ? collect(question) : collectNodeInputs(node, question),
+    node === undefined
+      ? collect(question)
+      : withEvidence((own) => collectNodeInputs(node, own), node)(question),
   );
   requirePods(inputs, scope.matchers);
   const cluster = await stages.measure('join', () =>
@@ -144,6 +150,7 @@ async function collectAndJoin(
   );
   return {
     cluster,
+    scope: inputs.scope,
     inputs: inputStates(inputs),
     usageMetric: inputs.rows.pod_usage.source?.metric,
     findNode: nodeFinder(inputs.rows.node_info, inputs.rows.node_names),
@@ -172,15 +179,14 @@ export function problemsBehind(error: unknown): readonly InputProblem[] {
 function requirePods(inputs: CollectedInputs, matchers: string | undefined): void {
   if (hasNoPods(inputs)) return;
   const { rows } = inputs;
-  if (rows.renamed_labels.outcome === 'ok' && rows.pods.keys.pod === 'pod') {
-    const renamed = problem('labels_renamed', {
-      subject: 'pods',
-      message:
-        'kube-state-metrics is scraped without honor_labels: the labels of the pods are renamed to exported_…',
-      remedy:
-        'set honor_labels: true for that job, or --labels.ksm.namespace=exported_namespace --labels.ksm.pod=exported_pod --labels.ksm.container=exported_container',
-    });
-    throw new UnusableInputsError(renamed.message, { remedy: renamed.remedy, problems: [renamed] });
+  const hasNoNames =
+    renamedLabels(rows.renamed_labels.samples, 'ksm').includes('pod') && rows.pods.keys.pod === 'pod';
+  const [cause] = [
+    ...(hasNoNames ? renamingProblems(inputs, 'ksm') : []),
+    ...(rows.pods.outcome === 'ok' ? [] : openTelemetryProblems(inputs)),
+  ];
+  if (cause !== undefined) {
+    throw new UnusableInputsError(cause.message, { remedy: cause.remedy, problems: [cause] });
   }
   for (const id of ['pods', 'pod_phase'] as const) {
     if (rows[id].outcome === 'ok') continue;

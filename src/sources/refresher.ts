@@ -2,6 +2,7 @@ import { createKnownPods } from '../cluster/pod-series.ts';
 import type { Config } from '../config/options.ts';
 import type { Logger } from '../foundation/logger.ts';
 import type { Backend } from '../inputs/ask-in-parts.ts';
+import { withEvidence } from '../inputs/evidence.ts';
 import { createInputCollector } from '../inputs/refresh-inputs.ts';
 import { serviceAccountConnection } from '../kubernetes/api.ts';
 import { createPodSpecWatch } from '../kubernetes/pod-spec-watch.ts';
@@ -40,7 +41,7 @@ export function createRefresher(config: Config, backend: Backend, logger: Logger
     : undefined;
   const withCpu = createCpuKeeper(backend);
   const kept = {
-    collect: createInputCollector(),
+    collect: withEvidence(createInputCollector()),
     knownPods: createKnownPods(),
     nodeDays: createNodeDaysKeeper(windowMs, nodeDaysMs),
   };

@@ -2,7 +2,7 @@ import { hasNoPods } from '../../cluster/nodes.ts';
 import { askSamples, type Backend } from '../../inputs/ask-in-parts.ts';
 import { type InputId, inputCatalogue, inputIds } from '../../inputs/catalogue.ts';
 import type { CollectedInputs } from '../../inputs/collect.ts';
-import { type Exporter, series } from '../../inputs/scope.ts';
+import { series } from '../../inputs/scope.ts';
 import type { InputSpec } from '../../inputs/source.ts';
 import { substitutes } from '../../inputs/substitutes.ts';
 import type { Sample } from '../../prometheus/client.ts';
@@ -110,65 +110,6 @@ export async function findMissingMetrics(
     const message = `no series of ${missingMetrics.join(', ')}. ${spec.cost}`;
     return [{ severity: 'note', subject: id, message, remedy: spec.remedy, missingMetrics }];
   });
-}
-
-/** Labels with a setting, and metrics that have them. */
-const labeled = {
-  ksm: {
-    metrics: ['kube_pod_info', 'kube_pod_container_info'],
-    labels: ['namespace', 'pod', 'container', 'node', 'uid'],
-  },
-  cadvisor: {
-    metrics: ['container_memory_working_set_bytes', 'pod_memory_working_set_bytes'],
-    labels: ['namespace', 'pod', 'container', 'node'],
-  },
-  scheduler: { metrics: ['kube_pod_resource_request'], labels: ['namespace', 'pod'] },
-} as const satisfies Record<Exporter, unknown>;
-
-/** Without `honor_labels`, a scrape renames the label `pod` to `exported_pod`, and `pod` is the pod of the exporter. */
-export async function findRenamedLabels(probing: Probing): Promise<Finding[]> {
-  const exporters = Object.keys(labeled) as Exporter[];
-  const findings = exporters.map(async (exporter): Promise<Finding[]> => {
-    const { metrics, labels } = labeled[exporter];
-    const queries = metrics.flatMap((metric) =>
-      labels.map((label) => `topk(1, ${series(probing.scope, metric, `exported_${label}!=""`)})`),
-    );
-    const samples = await ask(probing, queries.join(' or '));
-    const renamed = labels.filter(
-      (label) =>
-        probing.scope.labels[exporter][label] !== `exported_${label}` &&
-        samples.some((sample) => sample.labels[`exported_${label}`]),
-    );
-    const [first] = renamed;
-    if (first === undefined) return [];
-    const flags = renamed.map((label) => `--labels.${exporter}.${label}=exported_${label}`);
-    return [
-      {
-        // kube-state-metrics has requests and classes, too.
-        severity: exporter === 'scheduler' ? 'note' : 'problem',
-        subject: exporter,
-        message: `${metrics[0]} is scraped without honor_labels: its label ${first} names the exporter, and the original value is in exported_${first}`,
-        remedy: `set honor_labels: true in the scrape job, or ${flags.join(' ')}`,
-      },
-    ];
-  });
-  return (await Promise.all(findings)).flat();
-}
-
-/** Several clusters in one store whose nodes and pods would be mixed. */
-export async function findMixedClusters(probing: Probing): Promise<Finding[]> {
-  if (probing.scope.labels.ksm.cluster !== undefined) return [];
-  const query = `count by (cluster) (${series(probing.scope, 'kube_pod_info', 'cluster!=""')})`;
-  const clusters = (await ask(probing, query)).map(({ labels }) => labels.cluster ?? '');
-  if (clusters.length < 2) return [];
-  return [
-    {
-      severity: 'problem',
-      subject: 'cluster',
-      message: `kube_pod_info has ${clusters.length} values of the label cluster (${clusters.slice(0, 5).join(', ')}): nodes and pods with the same name are mixed up`,
-      remedy: `set --labels.cluster=cluster, or --prometheus.selector='cluster="${clusters[0]}"' for one of them`,
-    },
-  ];
 }
 
 /** An exporter without any series, with the jobs that exist. */

@@ -6,9 +6,11 @@ import { hasNoPods } from '../../cluster/nodes.ts';
 import { podSpecsRemedy } from '../../cluster/order-doubts.ts';
 import type { Pod } from '../../cluster/pod.ts';
 import type { InputProblem, ProblemKind } from '../../cluster/problem.ts';
+import { renamingProblems } from '../../cluster/store-problems.ts';
 import type { MemoryThreshold } from '../../config/schemas.ts';
 import { type InputId, inputCatalogue, inputIds } from '../../inputs/catalogue.ts';
 import { type CollectedInput, type CollectedInputs, collectInputs } from '../../inputs/collect.ts';
+import { withEvidence } from '../../inputs/evidence.ts';
 import type { InputSpec } from '../../inputs/source.ts';
 import { evictionProblems } from '../../ranking/eviction-problems.ts';
 import { thresholdLookup, thresholdProblems } from '../../ranking/node-thresholds.ts';
@@ -19,8 +21,6 @@ import {
   findCollector,
   findMissingJobs,
   findMissingMetrics,
-  findMixedClusters,
-  findRenamedLabels,
   isProblem,
   metricsOf,
   type Probing,
@@ -38,12 +38,16 @@ export type InputReport = CheckReport['inputs'][number];
  * @throws PrometheusError
  */
 export async function checkInputs(
-  probing: Probing,
+  given: Probing,
   settings: JoinSettings & Pick<RefreshParts, 'kubeletThresholds'>,
   threshold: MemoryThreshold,
   listsSources = false,
 ) {
-  const collected = await collectInputs(inputIds, { ...probing, timeMs: probing.evaluatedAtMs });
+  const collected = await withEvidence((question) => collectInputs(inputIds, question))({
+    ...given,
+    timeMs: given.evaluatedAtMs,
+  });
+  const probing = { ...given, scope: collected.scope };
   const cluster = buildCluster(collected, settings);
   const kubelets = await settings.kubeletThresholds?.read(
     cluster.nodes.map(({ name }) => name),
@@ -72,7 +76,7 @@ export async function checkInputs(
       remedy,
     };
   });
-  const [{ collector, unchecked }, renamed, missingJobs, mixed] = await Promise.all([
+  const [{ collector, unchecked }, missingJobs] = await Promise.all([
     findCollector(probing).then(
       (found) => ({ collector: found, unchecked: [] }),
       (error: unknown) => ({
@@ -80,12 +84,13 @@ export async function checkInputs(
         unchecked: notChecked('collector', 'scrape jobs')(error),
       }),
     ),
-    findRenamedLabels(probing).catch(notChecked('labels', 'renamed labels')),
     findMissingJobs(probing, collected),
-    findMixedClusters(probing).catch(notChecked('cluster', 'mixed clusters')),
   ]);
   // If one of these is found, the other findings are only consequences, except for a wrong clock and failed queries.
-  const causes = [...renamed, ...missingJobs].filter(isProblem);
+  const causes = [
+    ...cluster.problems.filter(({ kind }) => rootCauses.includes(kind)).map(problemFinding),
+    ...missingJobs,
+  ];
   const isWorthSearching = running.length > 0 && causes.length === 0;
   const missing = isWorthSearching
     ? await Promise.all([
@@ -95,7 +100,7 @@ export async function checkInputs(
     : [];
   const independent = [
     ...clockProblems(collected),
-    ...cluster.problems.filter(({ kind }) => kind === 'input_failed'),
+    ...cluster.problems.filter(({ kind }) => kind === 'input_failed' || kind === 'clusters_mixed'),
   ];
   const consequences = [
     ...cluster.problems.map(problemFinding),
@@ -106,10 +111,8 @@ export async function checkInputs(
   const canBring = ({ missingMetrics = [] }: Finding): boolean =>
     missingMetrics.some((metric) => collector?.leavesOut.test(metric));
   const found = [
-    ...(causes.length > 0 ? independent.map(problemFinding) : consequences),
-    ...renamed,
-    ...missingJobs,
-    ...mixed,
+    ...(causes.length > 0 ? [...independent.map(problemFinding), ...causes] : consequences),
+    ...renamingProblems(collected, 'scheduler').map(problemFinding),
     ...unchecked,
   ];
   const findings = found.map((finding) =>
@@ -132,6 +135,8 @@ export async function checkInputs(
         : undefined,
   };
 }
+
+const rootCauses: readonly ProblemKind[] = ['labels_renamed', 'names_unsupported'];
 
 const withoutPodSpecs = `Series do not show every pending resize or pod-level request, so the order can be wrong without a warning. If pods use them, ${podSpecsRemedy}.`;
 
@@ -185,6 +190,9 @@ const wrongRanks: readonly ProblemKind[] = [
   'pod_specs_unread',
   'node_without_usage',
   'label_missing',
+  'sources_disagree',
+  'clusters_mixed',
+  ...rootCauses,
 ];
 
 export function problemFinding({ kind, subject, message, remedy }: InputProblem): Finding {
@@ -192,7 +200,8 @@ export function problemFinding({ kind, subject, message, remedy }: InputProblem)
   const isInput = kind === 'input_empty' || kind === 'input_failed';
   const matters = isInput ? spec?.onFailure === 'abort' : wrongRanks.includes(kind);
   return {
-    severity: matters ? 'problem' : 'note',
+    // kube-state-metrics has requests, too.
+    severity: matters && subject !== 'scheduler' ? 'problem' : 'note',
     subject,
     message,
     remedy,

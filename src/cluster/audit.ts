@@ -1,0 +1,172 @@
+/** The audit of the inputs: attaches each contradiction between the sources to the nodes and workloads that it concerns. */
+import { groupBy, valueAt } from '../foundation/maps.ts';
+import { inputCatalogue, inputIds } from '../inputs/catalogue.ts';
+import type { CollectedInputs } from '../inputs/collect.ts';
+import { leastUnexplainedBytes, type PodEvidence } from '../inputs/evidence.ts';
+import type { Sample } from '../prometheus/client.ts';
+import type { Node } from './cluster.ts';
+import { clusterOf, generationKey, joinKey } from './keys.ts';
+import { NameMap } from './name-map.ts';
+import { nodeFinder } from './nodes.ts';
+import { type InputDoubt, inputDoubts, orderDoubtKinds } from './order-doubts.ts';
+import type { Pod } from './pod.ts';
+import type { PodSeries } from './pod-series.ts';
+import { firstFew, type InputProblem, problem } from './problem.ts';
+import { mixedClusterProblems, storeProblems } from './store-problems.ts';
+import type { MarkedNodes } from './uncertain-nodes.ts';
+
+const remedies = {
+  pods_unlisted:
+    'check that Prometheus scrapes every shard of kube-state-metrics, and that it watches all namespaces',
+  node_differs: 'check the label node in the scrape jobs of kube-state-metrics and the kubelets',
+  two_values:
+    'choose one cluster and one scrape job for each metric with --prometheus.selector, or drop the second series',
+  usage_missing: 'check that the scrape of the kubelet keeps the series of every pod',
+  memory_unexplained: 'check that the scrape of the kubelet keeps the series of every namespace',
+} as const satisfies Partial<Record<InputDoubt, string>>;
+
+interface Sign {
+  readonly doubt: keyof typeof remedies;
+  /** The pod, or the node if the sign points at no single pod. */
+  readonly name: string;
+  /** Null = a node that kube-state-metrics doesn't know, which has no order to mark; undefined = any node. */
+  readonly node: Node | null | undefined;
+  /** A pod whose workload must not be sized. */
+  readonly pod?: Pod | undefined;
+}
+
+/** Without staleness markers, the series of a deleted pod are returned for another five minutes. */
+export function withoutDeleted(living: PodSeries[], { rows, evidence }: CollectedInputs): PodSeries[] {
+  const { keys } = rows.pods;
+  const samples = evidence?.pods?.gone ?? [];
+  if (samples.length === 0) return living;
+  const names = new Set(samples.map(({ labels }) => labels[keys.pod]));
+  const gone = new Set(samples.map((sample) => generationKey(sample, keys)));
+  return living.filter((pod) => !names.has(pod.labels[keys.pod]) || !gone.has(generationKey(pod, keys)));
+}
+
+/** Adds `orderDoubts` to nodes and `isDoubted` to pods. */
+export function auditNodes(nodes: readonly Node[], inputs: CollectedInputs): MarkedNodes {
+  const { pods: evidence } = inputs.evidence ?? {};
+  const signs = evidence === undefined ? [] : findSigns(nodes, inputs, evidence);
+  const everywhere: InputDoubt[] = [];
+  if (mixedClusterProblems(inputs).length > 0) everywhere.push('clusters_mixed');
+  if (hasBackendWarning(inputs)) everywhere.push('backend_warning');
+
+  const doubtsOf = new Map<Sign['node'], Set<InputDoubt>>();
+  for (const { node, doubt } of signs) valueAt(doubtsOf, node, () => new Set()).add(doubt);
+  const anywhere = doubtsOf.get(undefined) ?? [];
+  const doubted = new Set(signs.map(({ pod }) => pod));
+  const unlisted = signs.filter(({ doubt }) => doubt === 'pods_unlisted').map(({ name }) => name);
+  const owners = new Set(unlisted.flatMap(possibleOwners));
+  const isDoubted = (pod: Pod): boolean =>
+    everywhere.length > 0 ||
+    doubted.has(pod) ||
+    (owners.size > 0 && owners.has(`${pod.namespace}/${pod.workload.name}`));
+  const marked = nodes.map((node) => {
+    const found = [...everywhere, ...anywhere, ...(doubtsOf.get(node) ?? [])];
+    if (found.length === 0 && (signs.length === 0 || !node.pods.some(isDoubted))) return node;
+    const all = new Set([...(node.orderDoubts ?? []), ...found]);
+    return {
+      ...node,
+      orderDoubts: all.size === 0 ? undefined : orderDoubtKinds.filter((kind) => all.has(kind)),
+      pods: node.pods.map((pod) => (isDoubted(pod) ? { ...pod, isDoubted: true } : pod)),
+    };
+  });
+  return { nodes: marked, problems: [...storeProblems(inputs), ...signProblems(signs)] };
+}
+
+/** Controllers add one or two parts to their own name. The peak of the unlisted pod is missing from its workload's. */
+function possibleOwners(name: string): string[] {
+  return [name.replace(/-[^-/]+$/, ''), name.replace(/(-[^-/]+){2}$/, '')];
+}
+
+/** Warnings that are known to mean a partial answer fail the query. Any other may mean it too, unless it is about PromQL. */
+function hasBackendWarning({ rows }: CollectedInputs): boolean {
+  return inputIds.some(
+    (id) =>
+      inputCatalogue[id].onFailure === 'abort' &&
+      rows[id].notices.some((text) => !text.startsWith('PromQL ')),
+  );
+}
+
+function findSigns(nodes: readonly Node[], { rows }: CollectedInputs, evidence: PodEvidence): Sign[] {
+  const { unexplained, strays, unmeasured, ambiguous } = evidence;
+  const aboutPods = [...strays, ...unmeasured, ...ambiguous];
+  if (aboutPods.length + unexplained.length === 0) return [];
+  const { keys } = rows.pods;
+  const byKey = new Map(nodes.map((node) => [joinKey(node.cluster, node.name), node]));
+  const findNode = nodeFinder(rows.node_info, rows.node_names);
+  const measuredOn = (sample: Sample): Node | undefined => byKey.get(findNode(sample, keys) ?? '');
+  const listedOn = (pod: Pod): Node | undefined => byKey.get(joinKey(pod.cluster, pod.node));
+  const known = podsNamed(nodes, new Set(aboutPods.map(({ labels }) => labels[keys.pod])));
+  const podOf = (sample: Sample): Pod | undefined =>
+    known.get(clusterOf(sample, keys), sample.labels[keys.namespace], sample.labels[keys.pod]);
+  const nameOf = ({ labels }: Sample): string => `${labels[keys.namespace]}/${labels[keys.pod]}`;
+
+  const signs: Sign[] = [];
+  const addOnBoth = (doubt: Sign['doubt'], sample: Sample, pod: Pod): void => {
+    for (const node of new Set([listedOn(pod), measuredOn(sample) ?? listedOn(pod)])) {
+      signs.push({ doubt, name: nameOf(sample), node, pod: doubt === 'two_values' ? pod : undefined });
+    }
+  };
+  for (const sample of strays) {
+    const [pod, node] = [podOf(sample), measuredOn(sample)];
+    const isElsewhere = node === undefined && sample.labels[keys.node] !== undefined;
+    if (pod === undefined)
+      signs.push({ doubt: 'pods_unlisted', name: nameOf(sample), node: isElsewhere ? null : node });
+    else if (isElsewhere || (node !== undefined && node !== listedOn(pod)))
+      addOnBoth('node_differs', sample, pod);
+  }
+  for (const sample of ambiguous) {
+    const pod = podOf(sample);
+    if (pod !== undefined) addOnBoth('two_values', sample, pod);
+  }
+  for (const sample of unmeasured) {
+    const pod = podOf(sample);
+    const node = pod && listedOn(pod);
+    // A node without any usage is not ranked, and is reported for that.
+    if (pod?.isRunning && pod.uid === sample.labels[keys.uid] && node?.hasUsageData && !node.platform) {
+      signs.push({ doubt: 'usage_missing', name: nameOf(sample), node });
+    }
+  }
+  for (const sample of unexplained) {
+    const node = measuredOn(sample);
+    if (node !== undefined && sample.value > explainableBytes(node)) {
+      signs.push({ doubt: 'memory_unexplained', name: node.name, node });
+    }
+  }
+  return signs;
+}
+
+function podsNamed(nodes: readonly Node[], names: ReadonlySet<string | undefined>): NameMap<Pod> {
+  const found = new NameMap<Pod>();
+  for (const { pods } of names.size === 0 ? [] : nodes) {
+    for (const pod of pods)
+      if (names.has(pod.name)) found.within(pod.cluster, pod.namespace).set(pod.name, pod);
+  }
+  return found;
+}
+
+/** The cgroup of all pods also holds the page cache and kernel memory of deleted pods. */
+function explainableBytes({ capacityBytes = 0, activeCacheBytes = 0.15 * capacityBytes }: Node): number {
+  return Math.max(leastUnexplainedBytes, 0.1 * capacityBytes) + activeCacheBytes;
+}
+
+/** One problem for each kind of sign and cluster. */
+function signProblems(signs: readonly Sign[]): InputProblem[] {
+  const groups = groupBy(signs, ({ doubt, node }) => joinKey(doubt, node?.cluster));
+  return [...groups.values()].map((own) => {
+    const { doubt, node } = own[0] as Sign;
+    const nodes = [...new Set(own.flatMap((sign) => sign.node?.name ?? []))];
+    const isPlaced = own.every((sign) => sign.node);
+    const place = nodes.length === 1 ? nodes[0] : `${nodes.length} nodes`;
+    return problem('sources_disagree', {
+      subject: doubt,
+      cluster: node?.cluster,
+      ...(isPlaced && { nodes }),
+      message: `${isPlaced ? `the eviction order of ${place} is uncertain, because ` : ''}${inputDoubts[doubt]}: ${firstFew([...new Set(own.map(({ name }) => name))])}`,
+      remedy: remedies[doubt],
+    });
+  });
+}

@@ -1,0 +1,78 @@
+/** The part of the audit that is about the store as a whole: its labels, names and clusters. */
+import { usualClusterLabels } from '../config/cluster-selector.ts';
+import { compareText } from '../foundation/text.ts';
+import type { CollectedInputs } from '../inputs/collect.ts';
+import { labeledMetrics, renamedLabels } from '../inputs/renamed-labels.ts';
+import type { Exporter } from '../inputs/scope.ts';
+import { firstFew, type InputProblem, problem } from './problem.ts';
+
+export function storeProblems(inputs: CollectedInputs): InputProblem[] {
+  const [failure] = inputs.evidence?.failures ?? [];
+  return [
+    // Without kube-scheduler's series, the requests of kube-state-metrics are used.
+    ...renamingProblems(inputs, 'ksm'),
+    ...renamingProblems(inputs, 'cadvisor'),
+    ...openTelemetryProblems(inputs),
+    ...mixedClusterProblems(inputs),
+    ...(failure === undefined
+      ? []
+      : [
+          problem('input_failed', {
+            subject: 'audit',
+            message: `${failure.message}. Missing or contradictory series may go unnoticed.`,
+            remedy: failure.remedy ?? 'see the error of the backend',
+          }),
+        ]),
+  ];
+}
+
+/** Labels that a scrape renamed, unless the settings name them. */
+export function renamingProblems({ rows, evidence }: CollectedInputs, exporter: Exporter): InputProblem[] {
+  const renamed = renamedLabels(rows.renamed_labels.samples, exporter).filter(
+    (label) => evidence?.givenLabels[exporter][label] === label,
+  );
+  const [first] = renamed;
+  if (first === undefined) return [];
+  const flags = renamed.map((label) => `--labels.${exporter}.${label}=exported_${label}`);
+  const effect =
+    exporter === 'ksm' && first === 'node'
+      ? '. Ranks use that label, but past evictions and the CPU of nodes do not'
+      : '';
+  return [
+    problem('labels_renamed', {
+      subject: exporter,
+      message: `${labeledMetrics[exporter].metrics[0]} is scraped without honor_labels: its label ${first} names the exporter, and the original value is in exported_${first}${effect}`,
+      remedy: `set honor_labels: true in the scrape job, or ${flags.join(' ')}`,
+    }),
+  ];
+}
+
+export function openTelemetryProblems({ evidence }: CollectedInputs): InputProblem[] {
+  const metrics = evidence?.openTelemetry.flatMap(({ labels }) => labels.metric ?? []) ?? [];
+  if (metrics.length === 0) return [];
+  return [
+    problem('names_unsupported', {
+      subject: 'OpenTelemetry',
+      message: `the store has OpenTelemetry's metric names (${firstFew(metrics)}), which evictrank does not read`,
+      remedy:
+        "let the collector's prometheus receiver scrape kube-state-metrics and the kubelet's /metrics/cadvisor",
+    }),
+  ];
+}
+
+/** Several clusters in one store, without a setting that tells them apart. */
+export function mixedClusterProblems({ evidence }: CollectedInputs): InputProblem[] {
+  for (const label of usualClusterLabels) {
+    const values = evidence?.clusterLabels.flatMap(({ labels }) => labels[label] || []);
+    const names = [...new Set(values)].sort(compareText);
+    if (names.length < 2) continue;
+    return [
+      problem('clusters_mixed', {
+        subject: 'cluster',
+        message: `kube_pod_info has ${names.length} values of the label ${label} (${firstFew(names)}): nodes, pods and workloads with the same name are mixed up`,
+        remedy: `set --labels.cluster=${label}, or --prometheus.selector='${label}="${names[0]}"' for one of them`,
+      }),
+    ];
+  }
+  return [];
+}

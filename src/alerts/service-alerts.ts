@@ -78,6 +78,18 @@ or time() - min by (cluster) (${metrics.lastRefreshTimestamp.name}) > 4000`,
       page: 'nodes',
     },
     {
+      alert: 'EvictrankInputsDisagree',
+      severity: 'warning',
+      expr: `${maxBy('cluster', select(metrics.inputProblems.name, 'kind=~"sources_disagree|clusters_mixed"'))} > 0`,
+      for: '15m',
+      keepFiringFor: '10m',
+      summary:
+        'The inputs of evictrank contradict each other, so the eviction order of some nodes is uncertain.',
+      description:
+        'Pods are missing from kube-state-metrics or the kubelets, or have two values. `evictrank check --prometheus.url=URL` names the nodes, the pods and the remedy.',
+      page: 'service',
+    },
+    {
       alert: 'EvictrankInputsIncomplete',
       severity: 'info',
       expr: `${maxBy('cluster', metrics.clusterInputProblems.name)} > 0

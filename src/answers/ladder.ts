@@ -91,7 +91,7 @@ export const nodeFields = {
     .string()
     .nullable()
     .describe(
-      'Set if the order is uncertain, because series suggest that the kubelet ranks with other requests.',
+      'Set if the order is uncertain, because series are missing, contradict each other, or suggest other requests.',
     ),
   availableBytes: bytesOrNull,
   thresholdBytes: bytesOrNull,

@@ -3,13 +3,13 @@ import { mebibyte } from '../foundation/byte-units.ts';
 import type { Sample } from '../prometheus/client.ts';
 import { PrometheusError } from '../prometheus/failures.ts';
 import { groupBy, labelMatcher, oneOf, quoteRegex } from '../prometheus/promql.ts';
-import { askInParts, askSamples, type Question } from './ask-in-parts.ts';
+import { askByName, askInParts, askSamples, mostByName, type Question } from './ask-in-parts.ts';
 import { auditQueries, clusterLabelsQuery, earlierSeconds, openTelemetryQuery } from './audit-queries.ts';
 import type { CollectedInputs } from './collect.ts';
 import { valuesOf } from './owner-inputs.ts';
 import { renamedLabels } from './renamed-labels.ts';
-import { narrow, type QueryScope } from './scope.ts';
-import { podUsageSources, type UsageSource } from './usage-sources.ts';
+import { type LabelKeys, narrow, type QueryScope } from './scope.ts';
+import { containerSeries, podUsageSources, type UsageSource, usageKeys } from './usage-sources.ts';
 
 /** The answers to audit-queries.ts, which explains them. */
 export interface Evidence {
@@ -167,13 +167,41 @@ async function collectPodEvidence(comparison: Comparison): Promise<PodEvidence> 
     ),
     aboutPods('audit_strays', ({ strays }) => strays(comparesNodes)),
     proven('audit_gone', 'gone'),
-    aboutPods('audit_unmeasured', ({ unmeasured }) => unmeasured),
+    attempt(
+      aboutPods('audit_unmeasured', ({ unmeasured }) => unmeasured).then((rows) =>
+        withLostSeries(rows, comparison),
+      ),
+    ),
     proven('audit_usages', 'twoUsages'),
     requestsAt(timeMs).then((now) => lasting(now, requestsAt)),
     // That input has the names with several uids.
     inputs.rows.pod_created.outcome === 'ok' ? aboutPods('audit_nodes', ({ twoNodes }) => twoNodes) : [],
   ]);
   return { unexplained, strays, gone, unmeasured, ambiguous: ambiguous.flat() };
+}
+
+/**
+ * The kubelet itself may have no stats of a pod, and then evicts it first. The series were lost instead if the pod has or
+ * had some, if its whole namespace has none, or if there are very many such pods.
+ */
+async function withLostSeries(pods: readonly Sample[], { question, source }: Comparison): Rows {
+  if (pods.length > mostByName) return pods;
+  const { scope } = question;
+  const { ksm, cadvisor } = scope.labels;
+  const find = (label: 'namespace' | 'pod', query: (own: QueryScope) => string): Rows =>
+    askByName(valuesOf(pods, ksm[label]), (names) =>
+      askSamples('audit_lost', query(narrow(scope, [oneOf(cadvisor[label], names)])), question),
+    );
+  const found = await Promise.all([
+    find('namespace', (own) => groupBy([cadvisor.cluster, cadvisor.namespace], source.selector(own))),
+    find('pod', (own) =>
+      groupBy(usageKeys(own), `last_over_time(${source.selector(own)}[1d]) or ${containerSeries(own)}`),
+    ),
+  ]);
+  const keyOf = ({ labels }: Sample, keys: LabelKeys, pod = labels[keys.pod]): string =>
+    [keys.cluster && labels[keys.cluster], labels[keys.namespace], pod].join();
+  const seen = new Set(found.flat().map((row) => keyOf(row, cadvisor)));
+  return pods.filter((row) => seen.has(keyOf(row, ksm)) || !seen.has(keyOf(row, ksm, '')));
 }
 
 /** A query repeats the names up to ten times, and VictoriaMetrics rejects queries over 16 KiB. */

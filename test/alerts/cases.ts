@@ -221,6 +221,16 @@ container_oom_events_total{exported_namespace="shop",exported_pod="api-1",namesp
     silentIf: { 'all have data': ['} 0', '} 1'] },
   },
   {
+    alert: 'EvictrankInputsDisagree',
+    series: 'evictrank_input_problems{kind="sources_disagree"} 1',
+    firesAt: 15,
+    labels: {},
+    silentIf: {
+      'the sources agree': ['} 1', '} 0'],
+      'an input is only empty': ['sources_disagree', 'input_empty'],
+    },
+  },
+  {
     alert: 'EvictrankInputsIncomplete',
     series: 'evictrank_input_problems{kind="input_empty"} 2\nevictrank_window_coverage_ratio 1',
     firesAt: 120,

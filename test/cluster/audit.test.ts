@@ -117,6 +117,9 @@ const stores = {
   namespaces: { changes: [where((labels) => isState(labels) && labels.namespace === 'data', drop)] },
   invisible: { changes: [where(of('hog-0'), drop)] },
   staleUsage: { changes: [where(of('db-0', isUsage), endBefore(4))] },
+  noStats: { changes: [where(of('log-1', isUsage), drop)] },
+  lostUsage: { changes: [where(of('log-1', isUsage), endBefore(9))] },
+  lostNamespace: { more: [podOf('own/small-0', n2, 10, 20)], changes: [where(of('small-0', isUsage), drop)] },
   twoUsages: { changes: [where(of('db-0', isUsage), double({ job: 'other' }, 3))] },
   elsewhere: {
     changes: [
@@ -217,7 +220,7 @@ const unsized = ({ workloads }: Snapshot) =>
 const advisesDeletion = (snapshot: Snapshot) =>
   nodeActions(snapshot.nodes[0] as RankedNode, snapshot).some(({ command }) => command.includes('delete'));
 
-test.each(['whole', 'churn', 'lateState', 'replicas', 'byAddress'])(
+test.each(['whole', 'churn', 'lateState', 'replicas', 'byAddress', 'noStats'])(
   'a healthy cluster is quiet: %s',
   async (id) => {
     const snapshot = await read(id);
@@ -233,6 +236,8 @@ test.each([
   ['namespaces', ['', 'pods_unlisted'], []],
   ['invisible', ['memory_unexplained', ''], []],
   ['staleUsage', ['', 'usage_missing'], []],
+  ['lostUsage', ['', 'usage_missing'], []],
+  ['lostNamespace', ['', 'usage_missing'], []],
   ['twoUsages', ['', 'two_values'], ['db']],
   ['elsewhere', ['node_differs', 'node_differs'], []],
 ])('doubts only the nodes and workloads concerned: %s', async (id, doubts, workloads) => {
@@ -325,7 +330,11 @@ test('whatever part of the series is damaged, the order of each node is the true
     for (const [name, order] of Object.entries(trueOrders)) {
       const ranked = snapshot?.nodes.find(({ node }) => node.name === name);
       const isReported = snapshot?.problems.some(({ kind }) => kind === 'sources_disagree') ?? true;
-      if (ranked === undefined ? isReported : !ranked.complete || ranked.node.orderDoubts) outcomes.marked++;
+      // One pod that never had any series looks like a pod of which the kubelet has no stats, and is shown as one.
+      const isWithoutStats = ranked?.pods[0]?.now.group === 'no_stats' && /^(dropped|renamed)$/.test(fault);
+      if (isWithoutStats && metric === 'container_') outcomes.marked++;
+      else if (ranked === undefined ? isReported : !ranked.complete || ranked.node.orderDoubts)
+        outcomes.marked++;
       else if (ranked !== undefined && orderOf(ranked) === order) outcomes.right++;
       else outcomes.wrong.push(`${i}: ${metric} ${fault}: ${name} has ${ranked && orderOf(ranked)}`);
     }

@@ -1,4 +1,5 @@
 /** Finds the pods to protect, each on its node after a loss of memory. */
+import { hasInputDoubt } from '../../cluster/order-doubts.ts';
 import type { Pod } from '../../cluster/pod.ts';
 import { ownerText } from '../../cluster/workload.ts';
 import type { Steps } from '../../foundation/steps.ts';
@@ -59,7 +60,11 @@ export function* findChosen(
     const on = own.length === 0 ? undefined : takeMemory(node, new Set(own), given);
     for (const ranked of own) {
       const candidate = on?.candidates.find(({ index }) => node.pods[index] === ranked);
-      if (on === undefined) unprotected.push(named(ranked, whyNotSimulated(node)));
+      if (hasInputDoubt(node.node) || ranked.pod.isDoubted)
+        unprotected.push(
+          named(ranked, 'the series of its node or workload are incomplete or contradict each other'),
+        );
+      else if (on === undefined) unprotected.push(named(ranked, whyNotSimulated(node)));
       else if (candidate === undefined) unprotected.push(named(ranked, 'its memory request is unknown'));
       else if (candidate.usage === undefined)
         unprotected.push(named(ranked, 'none of its containers runs, so it is evicted first'));

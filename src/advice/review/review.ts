@@ -45,7 +45,11 @@ export function reviewCapacity(
   const podsOf = groupPods(nodes);
   const outliversOf = outlivers(nodes, unmapped);
   const capacities = new Map(nodes.map(({ node }) => [joinKey(node.cluster, node.name), node.capacityBytes]));
-  const reviewed = [...workloads, ...summarizeResting(workloads, facts)].map((summary) => {
+  const isMixed = problems.some(({ kind }) => kind === 'clusters_mixed');
+  const resting = summarizeResting(workloads, facts).map((one) =>
+    isMixed ? { ...one, isDoubted: true } : one,
+  );
+  const reviewed = [...workloads, ...resting].map((summary) => {
     const pods = podsOf.get(workloadText(summary.workload)) ?? [];
     const sized = sizeWorkload(summary, pods, facts, settings);
     const subject = {

@@ -80,7 +80,7 @@ export const nodeGauges = {
   }),
   nodeOrderUncertain: node({
     name: 'evictrank_node_order_uncertain',
-    help: '1 if series suggest that the kubelet ranks the pods of the node with other requests, 0 if there is no such sign.',
+    help: '1 if the kubelet may rank the pods of the node differently, because series are missing, contradict each other or suggest other requests; 0 if there is no such sign.',
     samples: (ranked, add) =>
       add(ranked.node.hasUsageData ? Number(ranked.node.orderDoubts !== undefined) : undefined),
   }),

@@ -206,6 +206,17 @@ groups:
           description: "These nodes{{ with $labels.cluster }} of cluster {{ . }}{{ end }} have pods whose memory usage is unknown ({{ $value }} in total): {{ range $index, $one := printf `topk(5, max by (cluster, node) (evictrank_node_complete{cluster=%q}) < 1)` $labels.cluster | query }}{{ if $index }}, {{ end }}{{ $one.Labels.node }}{{ else }}none left{{ end }}. Check that Prometheus scrapes the kubelet there; `evictrank check --prometheus.url=URL` names the missing metric."
           runbook_url: http://127.0.0.1:9896/runbook/EvictrankNodesNotRanked
           dashboard_url: http://127.0.0.1:9896/#/nodes
+      - alert: EvictrankInputsDisagree
+        expr: max by (cluster) (evictrank_input_problems{kind=~"sources_disagree|clusters_mixed"}) > 0
+        for: 15m
+        keep_firing_for: 10m
+        labels:
+          severity: warning
+        annotations:
+          summary: The inputs of evictrank contradict each other, so the eviction order of some nodes is uncertain.
+          description: Pods are missing from kube-state-metrics or the kubelets, or have two values. `evictrank check --prometheus.url=URL` names the nodes, the pods and the remedy.
+          runbook_url: http://127.0.0.1:9896/runbook/EvictrankInputsDisagree
+          dashboard_url: http://127.0.0.1:9896/#/data
       - alert: EvictrankInputsIncomplete
         expr: |-
           max by (cluster) (evictrank_cluster_input_problems) > 0

@@ -92,8 +92,8 @@ export function auditQueries(scopes: AuditScopes, source: UsageSource) {
       sign: `group(${missed})`,
       proof: `${groupBy(generation, missed)} unless on (${name}) ${measured(missedScrapeSeconds)}`,
     },
-    /** Pods that have been running for minutes, without a current sample of their usage. */
-    unmeasured: `${groupBy(generation, `min_over_time(${running}[${earlierSeconds}s]) == 1 and ${running} ${earlier}`)} unless on (${name}) ${measured(freshSeconds)}`,
+    /** Pods that have been running for minutes and are not being deleted, without a current sample of their usage. */
+    unmeasured: `${groupBy(generation, `min_over_time(${running}[${earlierSeconds}s]) == 1 and ${running} ${earlier}`)} unless on (${name}) (${measured(freshSeconds)} or ${state('kube_pod_deletion_timestamp')})`,
     /** Pods with two series of usage that are far apart. */
     twoUsages: {
       sign: `group(${differing(relabeled(usage))})`,

@@ -110,7 +110,7 @@ export function clusterLabelsQuery(scope: QueryScope): string {
   return groupBy(usualClusterLabels, series(scope, 'kube_pod_info'));
 }
 
-/** Of the receivers kubeletstats and k8s_cluster, with and without the translation to Prometheus' conventions. */
+/** Of the receivers for the kubelet and the cluster, with and without the translation to Prometheus' conventions. */
 const openTelemetryNames = [
   'k8s_pod_memory_working_set_bytes',
   'k8s_pod_memory_working_set',

@@ -48,9 +48,11 @@ export function withoutDeleted(living: PodSeries[], { rows, evidence }: Collecte
 /** Adds `orderDoubts` to nodes and `isDoubted` to pods. */
 export function auditNodes(nodes: readonly Node[], inputs: CollectedInputs): MarkedNodes {
   const { pods: evidence } = inputs.evidence ?? {};
-  const signs = evidence === undefined ? [] : findSigns(nodes, inputs, evidence);
+  const isMixed = mixedClusterProblems(inputs).length > 0;
+  // Between mixed clusters, contradictions are only consequences.
+  const signs = evidence === undefined || isMixed ? [] : findSigns(nodes, inputs, evidence);
   const everywhere: InputDoubt[] = [];
-  if (mixedClusterProblems(inputs).length > 0) everywhere.push('clusters_mixed');
+  if (isMixed) everywhere.push('clusters_mixed');
   if (hasBackendWarning(inputs)) everywhere.push('backend_warning');
 
   const doubtsOf = new Map<Sign['node'], Set<InputDoubt>>();

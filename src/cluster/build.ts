@@ -43,6 +43,7 @@ export function* joinCluster(inputs: CollectedInputs, settings: JoinSettings): S
   const marked = markUncertainNodes(built, maker.doubts, settings.podSpecs);
   const { nodes, problems: contradictions } = auditNodes(marked.nodes, inputs);
   yield;
+  const isMixed = contradictions.some(({ kind }) => kind === 'clusters_mixed');
   const natural = naturalGaps(
     inputs,
     nodes.flatMap(({ pods }) => pods),
@@ -56,7 +57,8 @@ export function* joinCluster(inputs: CollectedInputs, settings: JoinSettings): S
       ...inputProblems(inputs).filter(({ kind, subject }) => kind !== 'input_empty' || !natural.has(subject)),
       ...priorityClassProblems(settings.priorityClassFailure),
       ...clockProblems(inputs),
-      ...maker.problems(),
+      // In mixed clusters, pods with the same name are no generations of one pod.
+      ...maker.problems().filter(({ kind }) => kind !== 'pod_generations_overlap' || !isMixed),
       ...marked.problems,
       ...nodes.flatMap(nodeProblems),
       ...hugePageProblems(nodes),

@@ -5,6 +5,9 @@ import type { PodSpec } from '../../demo/cluster/pod.ts';
 import { mi, minuteMs } from '../../demo/cluster/units.ts';
 import type { WrittenSeries } from '../../demo/remote-write.ts';
 import { nodeActions } from '../../src/advice/actions.ts';
+import { reviewCapacity } from '../../src/advice/review/review.ts';
+import { noFacts } from '../../src/advice/review/workload-sizing.ts';
+import { reviewPatches } from '../../src/cli/review/patch.ts';
 import { loadConfig } from '../../src/config/options.ts';
 import { withEvidence } from '../../src/inputs/evidence.ts';
 import { createInputCollector } from '../../src/inputs/refresh-inputs.ts';
@@ -281,7 +284,13 @@ test('sizes no workload if two clusters share the store', async () => {
   const snapshot = await read('clusters');
   expect(doubtsOf(snapshot)).toEqual(['clusters_mixed', 'clusters_mixed']);
   expect(unsized(snapshot)).toHaveLength(snapshot.workloads.length);
-  expect(snapshot.problems[0]?.remedy).toContain('--labels.cluster=cluster');
+  expect(snapshot.problems).toMatchObject([{ remedy: expect.stringContaining('--labels.cluster=cluster') }]);
+  const review = reviewCapacity(
+    snapshot,
+    { ...noFacts, gaps: [] },
+    { margin: 0.15, windowHours: 168, changesLimits: false },
+  );
+  expect(reviewPatches(review)).toMatch(/^# Left out: 4 workloads with .* contradictory series .*\n$/);
 });
 
 test("says that the store has OpenTelemetry's names", async () => {

@@ -34,7 +34,10 @@ export function reviewPatches(
   const risky = changed.filter(
     ({ own, patch }) => patch !== undefined && own.some((one) => limitChangeOf(one) < 0),
   );
+  const doubted = workloads.filter(({ recommendation }) => recommendation.abstention === 'doubtful_inputs');
   const head = sentences(
+    doubted.length > 0 &&
+      `Left out: ${count(doubted.length, 'workload')} with incomplete or contradictory series (see evictrank check).`,
     risky.length > 0 &&
       `Risk: this lowers the limits of ${namesOf(risky)}. To keep them, use --raise-limits instead of --limits.`,
     ...gaps.map((gap) => `Incomplete: ${gap}`),
@@ -44,7 +47,7 @@ export function reviewPatches(
     crowding.length > 0 &&
       `Not lowered, because the scheduler would add pods to nodes that lack the memory for them: ${namesOf(crowding)}.${displaced.length > 0 ? ` That would evict ${podNames(displaced)}.` : ''}`,
   );
-  if (changed.length === 0) return patchFile([...head, 'Nothing to change.'], []);
+  if (changed.length === 0) return patchFile(doubted.length > 0 ? head : [...head, 'Nothing to change.'], []);
   const exposed = new Set(plan.evictedInstead);
   const isRaised = changed.some(({ review }) => (review.effect?.changeBytes ?? 0) > 0);
   return patchFile(

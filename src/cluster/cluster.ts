@@ -35,7 +35,7 @@ export interface Node extends NodeMemory {
    * ranked.
    */
   readonly hasUsageData: boolean;
-  /** Why the kubelet may rank with other requests; undefined = no sign of that. */
+  /** Why the kubelet may rank other pods, or with other values; undefined = no sign of that. */
   readonly orderDoubts?: readonly OrderDoubt[] | undefined;
   /** Undefined if the source knows only memory. */
   readonly pressure?: NodePressure | undefined;

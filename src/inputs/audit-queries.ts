@@ -18,8 +18,8 @@ const settledSeconds = 300;
 export const earlierSeconds = 180;
 /** Covers a scrape interval of two minutes. */
 const freshSeconds = 150;
-/** Samples of one scrape are less far apart. */
-const missedScrapeSeconds = 45;
+/** More than a usual scrape interval, because remote write delivers the samples of one scrape at different times. */
+const missedScrapeSeconds = 90;
 
 const earlier = `offset ${earlierSeconds}s`;
 const byName = ['cluster', 'namespace', 'pod'];
@@ -71,7 +71,7 @@ export function auditQueries(scopes: AuditScopes, source: UsageSource) {
   // Without staleness markers, the offset alone would find a series for eight minutes after its last sample.
   const justListed = `(${info} ${earlier} and last_over_time(${info}[5m]) and on (${name}) last_over_time(${phase}[5m]))`;
 
-  const target = labelList([ksm.cluster, 'job', 'instance']);
+  const target = labelList([...new Set([ksm.cluster, ksm.node, 'job', 'instance'])]);
   const generation = labelList(labelNames(ksm, ofPod));
   const listedAt = `timestamp(${info})`;
   const missed = `(${maxBy(`${ksm.namespace}, ${ksm.pod}, ${ksm.uid}, ${target}`, listedAt)} < on (${target}) group_left () (${maxBy(target, listedAt)} - ${missedScrapeSeconds}))`;

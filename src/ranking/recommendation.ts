@@ -8,8 +8,8 @@ export interface HourlyPeaks {
   readonly medianBytes: number;
   readonly p95Bytes: number;
   readonly p99Bytes: number;
-  /** The median of the daily peaks; of the hourly ones if there are too few days. Older snapshots don't have it. */
-  readonly typicalPeakBytes?: number;
+  /** The median of the daily peaks; of the hourly ones if there are too few days. */
+  readonly typicalPeakBytes: number;
   readonly observedHours: number;
   /** Hours from the first with data to the last. */
   readonly spanHours: number;
@@ -279,8 +279,7 @@ function confidenceOf(facts: SizingFacts, hourly: HourlyPeaks): Confidence {
   return isSeenOverDays || observedHours * seenRatio >= 0.4 ? 'medium' : 'low';
 }
 
-/** An older snapshot keeps the confidence that it was written with. */
-function hasStablePeaks({ peakBytes, typicalPeakBytes = peakBytes }: HourlyPeaks, margin: Margin): boolean {
+function hasStablePeaks({ peakBytes, typicalPeakBytes }: HourlyPeaks, margin: Margin): boolean {
   return peakBytes - typicalPeakBytes <= peakBytes * marginShare(peakBytes, margin) * STABLE_SHARE_OF_MARGIN;
 }
 

@@ -6,7 +6,7 @@ import { areKubeletsDenied, describeFailures, joinObjects, readThroughKubectl } 
 import { readPodSpecs } from './pod-specs.ts';
 import { type PrometheusReading, readPrometheus } from './prometheus.ts';
 import { UnusableInputsError } from './refresh.ts';
-import { readSnapshotFile } from './snapshot-file.ts';
+import { readSnapshotFile } from './snapshot-file/file.ts';
 import {
   type LoadOutcome,
   type Needs,

@@ -6,7 +6,7 @@ import { compareText } from '../../src/foundation/text.ts';
 import { abstentions } from '../../src/ranking/recommendation.ts';
 import type { Snapshot } from '../../src/ranking/snapshot.ts';
 import { redactSnapshot } from '../../src/sources/redact.ts';
-import { serializeSnapshot } from '../../src/sources/snapshot-file.ts';
+import { serializeSnapshot } from '../../src/sources/snapshot-file/file.ts';
 import { assertProperty } from '../property.ts';
 import { nodeOf, podOf, snapshotOf } from '../ranking/sample-snapshot.ts';
 

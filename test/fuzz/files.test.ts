@@ -5,7 +5,11 @@ import * as fc from 'fast-check';
 import { afterAll, describe, expect, it } from 'vitest';
 import { ConfigError } from '../../src/config/load.ts';
 import { readWebConfig } from '../../src/service/access/web-config.ts';
-import { readSnapshotFile, SnapshotFileError, serializeSnapshot } from '../../src/sources/snapshot-file.ts';
+import {
+  readSnapshotFile,
+  SnapshotFileError,
+  serializeSnapshot,
+} from '../../src/sources/snapshot-file/file.ts';
 import { podList, statsSummary } from '../cli/kubectl-output.ts';
 import { startSession } from '../cli/session.ts';
 import { folderWith } from '../service/api/access/web-config-files.ts';

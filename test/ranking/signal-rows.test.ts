@@ -3,7 +3,7 @@ import { parseThresholdStatement } from '../../src/kubelet/threshold.ts';
 import { rankNode } from '../../src/ranking/rank-node.ts';
 import { type SignalRow, withLayout } from '../../src/ranking/signal-rows.ts';
 import { redactSnapshot } from '../../src/sources/redact.ts';
-import { readSnapshotFile, serializeSnapshot } from '../../src/sources/snapshot-file.ts';
+import { readSnapshotFile, serializeSnapshot } from '../../src/sources/snapshot-file/file.ts';
 import { startSession } from '../cli/session.ts';
 import { nodeOf, podOf, settings, snapshotOf } from './sample-snapshot.ts';
 

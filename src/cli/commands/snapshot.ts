@@ -4,7 +4,7 @@ import { count } from '../../advice/wording.ts';
 import { withScheduling } from '../../ranking/kept-scheduling.ts';
 import { redactSnapshot } from '../../sources/redact.ts';
 import { readScheduling } from '../../sources/scheduling.ts';
-import { serializeSnapshot, writeSnapshotFile } from '../../sources/snapshot-file.ts';
+import { serializeSnapshot, writeSnapshotFile } from '../../sources/snapshot-file/file.ts';
 import { addExamples, type CommandContext } from '../command-context.ts';
 import { load, noteProblems, sourceContext } from '../load-source.ts';
 import { addSourceOptions, chooseSource, type SourceOptions } from '../source-options.ts';

@@ -3,14 +3,15 @@ import { writeFile } from 'node:fs/promises';
 import { promisify } from 'node:util';
 import { gzip } from 'node:zlib';
 import { z } from 'zod';
-import { EvictrankError } from '../foundation/errors.ts';
-import { FileError, fileLimits } from '../foundation/file-limits.ts';
-import { describeFileFailure, readText } from '../foundation/files.ts';
-import { nullForUnknown } from '../foundation/json.ts';
-import { parseJsonDocuments } from '../foundation/json-pieces.ts';
-import { type NodeWithoutRows, withSignalRows } from '../ranking/signal-rows.ts';
-import type { Snapshot } from '../ranking/snapshot.ts';
-import { snapshotOfFormat1 } from './snapshot-format-1.ts';
+import { EvictrankError } from '../../foundation/errors.ts';
+import { FileError, fileLimits } from '../../foundation/file-limits.ts';
+import { describeFileFailure, readText } from '../../foundation/files.ts';
+import { parseJsonDocuments } from '../../foundation/json-pieces.ts';
+import type { Snapshot } from '../../ranking/snapshot.ts';
+import { snapshotOfFormat1 } from './format-1.ts';
+import type { StoredSnapshot } from './format-4.ts';
+import { fromStored } from './from-stored.ts';
+import { storedJson } from './to-stored.ts';
 
 const formatName = 'evictrank-snapshot';
 /** Increased whenever older versions would misread a file. They ignore added fields. */
@@ -21,27 +22,6 @@ const document = z.object({
   digest: z.string().nullish(),
   snapshot: z.unknown(),
 });
-
-/** The rows of the signals are not stored: they follow from the rest, and each would repeat every pod. */
-interface StoredSnapshot extends Omit<Snapshot, 'nodes' | 'requestMargin'> {
-  readonly nodes: readonly NodeWithoutRows[];
-  readonly requestMargin: number;
-  readonly hasAutoMargin?: true;
-}
-
-/** Older versions read the margin as a number, so they get their own default. */
-const storedAutoMargin = { requestMargin: 0.15, hasAutoMargin: true } as const;
-
-function toStored(snapshot: Snapshot): StoredSnapshot {
-  const { requestMargin } = snapshot;
-  const margin = requestMargin === 'auto' ? storedAutoMargin : { requestMargin };
-  return { ...snapshot, ...margin, nodes: snapshot.nodes.map(({ signals: _rows, ...node }) => node) };
-}
-
-function fromStored({ hasAutoMargin, ...stored }: StoredSnapshot): Snapshot {
-  const requestMargin = hasAutoMargin ? 'auto' : stored.requestMargin;
-  return Object.freeze({ ...stored, requestMargin, nodes: stored.nodes.map(withSignalRows) });
-}
 
 /** Replaces a check of every field: if it matches, evictrank wrote the file. */
 function digestOf(json: string): string {
@@ -113,7 +93,7 @@ function unknownForNull(value: unknown): unknown {
 
 /** The text of a snapshot file. `writtenBy`: version of evictrank, for people. */
 export function serializeSnapshot(snapshot: Snapshot, writtenBy: string): string {
-  const stored = JSON.stringify(toStored(snapshot), nullForUnknown);
+  const stored = storedJson(snapshot);
   const head = { format: formatName, version: formatVersion, writtenBy, digest: digestOf(stored) };
   // Serializing a large snapshot again would take seconds.
   return `${JSON.stringify(head).slice(0, -1)},"snapshot":${stored}}\n`;

@@ -3,21 +3,22 @@
  * because its distances ignored the memory limit of all pods. What the format never held is unknown.
  */
 import { z } from 'zod';
-import type { Node } from '../cluster/cluster.ts';
-import type { Pod } from '../cluster/pod.ts';
-import { problemKinds } from '../cluster/problem.ts';
-import { quantityOfBytes } from '../foundation/quantity.ts';
-import { countPods, rankNode } from '../ranking/rank-node.ts';
-import { recommendRequest } from '../ranking/recommendation.ts';
-import { withSignalRows } from '../ranking/signal-rows.ts';
+import type { Node } from '../../cluster/cluster.ts';
+import type { Pod } from '../../cluster/pod.ts';
+import { problemKinds } from '../../cluster/problem.ts';
+import { quantityOfBytes } from '../../foundation/quantity.ts';
+import { countPods, rankNode } from '../../ranking/rank-node.ts';
+import { recommendRequest } from '../../ranking/recommendation.ts';
+import { withSignalRows } from '../../ranking/signal-rows.ts';
 import {
   isHistoryKnown,
   type RankedNode,
   type RankedPod,
   type Snapshot,
   type WorkloadSummary,
-} from '../ranking/snapshot.ts';
-import type { PodPeak } from '../window/peak-window.ts';
+} from '../../ranking/snapshot.ts';
+import type { PodPeak } from '../../window/peak-window.ts';
+import { readHourlyPeaks } from './from-stored.ts';
 
 function known<Value>(schema: z.ZodType<Value>): z.ZodType<Value | undefined> {
   return schema.nullish().transform((value) => value ?? undefined);
@@ -173,7 +174,8 @@ function peakOf({ peak, timeOverRequestRatio }: StoredPod): PodPeak | undefined 
   return peakBytes === undefined ? undefined : { peakBytes, timeOverRequestRatio, observedHours: 0 };
 }
 
-function migrateWorkload(workload: StoredWorkload, snapshot: StoredSnapshot): WorkloadSummary {
+function migrateWorkload(stored: StoredWorkload, snapshot: StoredSnapshot): WorkloadSummary {
+  const workload = { ...stored, hourly: stored.hourly && readHourlyPeaks(stored.hourly) };
   const { requestBytes, confidence, abstention } = recommendRequest({
     ...workload,
     margin: snapshot.requestMargin,

@@ -1,0 +1,315 @@
+/**
+ * Format 4 of the snapshot file. Released programs read these fields, so none is renamed, removed or given another meaning.
+ * Optional fields and values of lists may be added. It imports nothing, so that no other change can alter it.
+ * `undefined` is null in the file.
+ */
+
+type Amount = number | undefined;
+type Labels = Readonly<Record<string, string>>;
+type Amounts = Readonly<Record<string, number>>;
+type Some<Key extends string, Value> = Readonly<Partial<Record<Key, Value>>>;
+
+type Group = 'no_stats' | 'exceeds_request' | 'within_request' | 'protected';
+type Signal = `${'nodefs' | 'imagefs' | 'containerfs'}.${'available' | 'inodesFree'}` | 'pid.available';
+type ThresholdSource = 'kubelet' | 'setting' | 'default' | 'allocatable';
+type Alert =
+  | 'EvictrankNodeUnderMemoryPressure'
+  | 'EvictrankNodeNearEviction'
+  | 'EvictrankNodeUnderDiskPressure'
+  | 'EvictrankNodeNearDiskEviction';
+type Doubt =
+  | 'pod_level_resources'
+  | 'sidecar_order'
+  | 'request_above_allocatable'
+  | 'requests_above_allocatable'
+  | 'scheduler_differs'
+  | 'limit_differs'
+  | 'pods_unlisted'
+  | 'node_differs'
+  | 'two_values'
+  | 'usage_missing'
+  | 'memory_unexplained'
+  | 'clusters_mixed'
+  | 'backend_warning';
+type Abstention =
+  | 'static_pods'
+  | 'doubtful_inputs'
+  | 'history_unread'
+  | 'no_data'
+  | 'short_history'
+  | 'memory_autoscaler'
+  | 'leak';
+type ProblemKind =
+  | 'input_empty'
+  | 'input_failed'
+  | 'backend_notice'
+  | 'priority_class_unmapped'
+  | 'priority_classes_unread'
+  | 'kubelet_thresholds_unread'
+  | 'threshold_off'
+  | 'threshold_doubtful'
+  | 'platform_unsupported'
+  | 'pod_request_unknown'
+  | 'node_without_usage'
+  | 'huge_pages_uncounted'
+  | 'label_missing'
+  | 'labels_renamed'
+  | 'clock_differs'
+  | 'samples_dropped'
+  | 'sidecar_order_unknown'
+  | 'order_uncertain'
+  | 'pod_specs_unread'
+  | 'pod_generations_overlap'
+  | 'window_query_failed'
+  | 'window_not_saved'
+  | 'window_set_aside'
+  | 'facts_of_today'
+  | 'sources_disagree'
+  | 'clusters_mixed'
+  | 'names_unsupported';
+
+export interface StoredSnapshot {
+  readonly evaluatedAtMs: number;
+  readonly isPast?: boolean;
+  readonly windowSeconds: number;
+  readonly windowCoverageRatio: number;
+  readonly requestMargin: number;
+  /** If set, `requestMargin` is only for programs that have no automatic margin. */
+  readonly hasAutoMargin?: true;
+  readonly hasClusterLabel: boolean;
+  readonly nodes: readonly StoredRankedNode[];
+  readonly workloads: readonly StoredWorkload[];
+  readonly priorities: readonly StoredPriority[];
+  readonly inputs: readonly StoredInput[];
+  readonly problems: readonly StoredProblem[];
+}
+
+/** The rows of the signals are not stored: they follow from the rest, and each would repeat every pod. */
+export interface StoredRankedNode {
+  readonly node: StoredNode;
+  readonly pressureThresholds?: Some<Signal, number> | undefined;
+  readonly softPressureThresholds?: Some<Signal, number> | undefined;
+  readonly pressureSource?: ThresholdSource | undefined;
+  readonly scheduling?: StoredScheduling | undefined;
+  readonly alerts?: readonly Alert[] | undefined;
+  readonly growth?: Readonly<Record<'hourlyBytes' | 'expectedBytes' | 'endingBytes', number>> | undefined;
+  readonly days?: StoredDays | undefined;
+  readonly complete: boolean;
+  readonly thresholdBytes: Amount;
+  readonly headroom: { readonly nodeBytes: Amount; readonly podsBytes: Amount };
+  readonly softThreshold?: { readonly headroomBytes: number; readonly gracePeriod: string } | undefined;
+  readonly thresholdSource?: ThresholdSource | undefined;
+  readonly requestsBytes: Amount;
+  readonly peakBytes: Amount;
+  readonly podCounts: StoredPodCounts;
+  /** In the order of memory evictions. */
+  readonly pods: readonly StoredRankedPod[];
+}
+
+export interface StoredDays {
+  readonly days: number;
+  readonly daysWithData: number;
+  readonly daysAtThreshold: number;
+  readonly lowestHeadroomBytes: number;
+  readonly isUpperBound: boolean;
+}
+
+export interface StoredPodCounts {
+  readonly pods: number;
+  readonly groups: Some<Group, number>;
+  readonly groupUsageBytes: Some<Group, number>;
+  readonly firstToGo: { readonly namespace: string; readonly pod: string } | undefined;
+}
+
+export interface StoredNode {
+  readonly cluster: string | undefined;
+  readonly name: string;
+  readonly capacityBytes: Amount;
+  readonly allocatableBytes: Amount;
+  readonly hugePagesBytes: Amount;
+  readonly workingSetBytes: Amount;
+  readonly availableBytes: Amount;
+  readonly podsWorkingSetBytes: Amount;
+  readonly podsLimitBytes: Amount;
+  readonly activeCacheBytes?: number | undefined;
+  readonly memoryWaitRatio?: number | undefined;
+  readonly platform?: 'windows' | 'virtual' | undefined;
+  readonly distribution?: 'eks' | 'aks' | 'k3s' | undefined;
+  readonly withheldBytes?: number | undefined;
+  readonly kubeletVersion: string | undefined;
+  readonly hasUsageData: boolean;
+  readonly orderDoubts?: readonly Doubt[] | undefined;
+  readonly pressure?: StoredNodePressure | undefined;
+  readonly conditions?: readonly ('MemoryPressure' | 'DiskPressure' | 'PIDPressure')[] | undefined;
+  readonly notReady?: 'False' | 'Unknown' | undefined;
+  readonly restrictions?: StoredRestrictions | undefined;
+}
+
+export interface StoredNodePressure {
+  readonly mounts?:
+    | Some<'nodefs' | 'imagefs', { readonly mountPoint: string; readonly isAssumed: boolean }>
+    | undefined;
+  readonly hasOnlyPodTotals?: boolean;
+  readonly layout: 'single' | 'dedicated' | 'split' | undefined;
+  readonly observations: Some<Signal, { readonly available: Amount; readonly capacity: Amount }>;
+  readonly withheldBytes?: number | undefined;
+  readonly nodefsUsedBytes?: number | undefined;
+  readonly runtimeUsedBytes?: number | undefined;
+}
+
+export interface StoredRestrictions {
+  readonly maxPods: Amount;
+  readonly isCordoned: boolean | undefined;
+  readonly taints: readonly { key: string; value?: Given<string>; effect: string }[] | undefined;
+}
+
+export interface StoredRankedPod {
+  readonly pod: StoredPod;
+  readonly now: StoredPlace;
+  readonly peak: StoredPlace;
+  readonly distanceBytes: Amount;
+  readonly distanceAtMostBytes: Amount;
+  readonly timeOverRequestRatio: Amount;
+  readonly observedHours: Amount;
+}
+
+export interface StoredPlace {
+  readonly group: Group | undefined;
+  readonly rank: Amount;
+  readonly tied: boolean;
+  readonly decidedBy: 'no_stats' | 'exceeds_request' | 'priority' | 'over_request' | 'tie' | undefined;
+  readonly usageBytes: Amount;
+  readonly overRequestBytes: Amount;
+  readonly usageRequestRatio: Amount;
+}
+
+export interface StoredPod {
+  readonly cluster: string | undefined;
+  readonly namespace: string;
+  readonly name: string;
+  readonly uid: string | undefined;
+  readonly node: string;
+  readonly isRunning: boolean;
+  readonly phase?: 'Running' | 'Pending' | undefined;
+  readonly qosClass: 'Guaranteed' | 'Burstable' | 'BestEffort' | undefined;
+  readonly priority: number;
+  readonly priorityClass: string | undefined;
+  readonly isStatic: boolean;
+  readonly workload: { readonly kind: string; readonly name: string };
+  readonly usageBytes: Amount;
+  readonly rssBytes: Amount;
+  readonly requestBytes: Amount;
+  readonly isDoubted?: boolean;
+  readonly pressure?: StoredPodPressure | undefined;
+}
+
+export interface StoredPodPressure {
+  readonly diskRequestBytes: number;
+  readonly disk:
+    | Readonly<Record<'bytes' | 'inodes', Readonly<Record<'rootfs' | 'logs' | 'localVolumes', number>>>>
+    | undefined;
+  readonly processes: Amount;
+  readonly diskTotalBytes?: number | undefined;
+  readonly limits?: readonly StoredStorageLimit[] | undefined;
+}
+
+export interface StoredStorageLimit {
+  readonly kind: 'emptyDir' | 'pod' | 'container';
+  readonly name: string | undefined;
+  readonly limitBytes: number;
+  readonly usedBytes: Amount;
+}
+
+export interface StoredScheduling {
+  readonly allocatable: Amounts | undefined;
+  readonly listsAllResources?: boolean;
+  readonly labels?: Labels | undefined;
+  /** In the order of the ranked pods. */
+  readonly pods: readonly StoredPodScheduling[];
+}
+
+export interface StoredPodScheduling {
+  readonly requests?: Amounts | undefined;
+  readonly labels?: Labels | undefined;
+  readonly rules?: StoredRules | undefined;
+}
+
+/** The terms and tolerations are those of the Kubernetes API. */
+export interface StoredRules {
+  readonly nodeSelector: Labels | undefined;
+  readonly nodeTerms: readonly { matchExpressions?: Requirements; matchFields?: Requirements }[] | undefined;
+  readonly tolerations: readonly Some<'key' | 'operator' | 'value' | 'effect', Given<string>>[];
+  readonly antiAffinity: readonly PodTerm[];
+}
+
+type Given<Value> = Value | null | undefined;
+type Operator = 'In' | 'NotIn' | 'Exists' | 'DoesNotExist' | 'Gt' | 'Lt';
+type Requirements = Given<{ key: string; operator: Operator; values?: Given<string[]> }[]>;
+type Selector = Given<{ matchLabels?: Given<Labels>; matchExpressions?: Requirements }>;
+
+interface PodTerm {
+  readonly topologyKey: string;
+  readonly labelSelector?: Selector;
+  readonly namespaces?: Given<string[]>;
+  readonly namespaceSelector?: Selector;
+}
+
+export interface StoredWorkload {
+  readonly workload: {
+    readonly cluster: string | undefined;
+    readonly namespace: string;
+    readonly kind: string;
+    readonly name: string;
+  };
+  readonly isStatic: boolean;
+  readonly isDoubted?: boolean | undefined;
+  readonly replicas: number;
+  readonly seenReplicas: number;
+  readonly requestBytes?: number | undefined;
+  readonly hourly: StoredHourlyPeaks | undefined;
+  readonly limitBytes?: number | undefined;
+  readonly usualPeakBytes?: number | undefined;
+  readonly oomKills?: number | undefined;
+  readonly hasMemoryAutoscaler?: boolean | undefined;
+  readonly initNeedBytes?: number | undefined;
+  readonly leak: { readonly growthBytesPerHour: number; readonly resets: number } | undefined;
+  readonly peakBytes: Amount;
+  readonly recommendedRequestBytes: Amount;
+  readonly confidence: 'high' | 'medium' | 'low' | undefined;
+  readonly abstention: Abstention | undefined;
+}
+
+export interface StoredHourlyPeaks {
+  readonly peakBytes: number;
+  readonly medianBytes: number;
+  readonly p95Bytes: number;
+  readonly p99Bytes: number;
+  /** Missing in the first files of this format. */
+  readonly typicalPeakBytes?: number;
+  readonly observedHours: number;
+  readonly spanHours: number;
+  readonly timeOverRequestRatio: Amount;
+}
+
+export interface StoredPriority {
+  readonly priority: number;
+  readonly priorityClass: string | undefined;
+  readonly pods: number;
+}
+
+export interface StoredInput {
+  readonly id: string;
+  readonly outcome: 'ok' | 'empty' | 'failed';
+  readonly source: string | undefined;
+  readonly series: number;
+  readonly error: string | undefined;
+}
+
+export interface StoredProblem {
+  readonly kind: ProblemKind;
+  readonly subject: string;
+  readonly cluster?: string | undefined;
+  readonly nodes?: readonly string[];
+  readonly message: string;
+  readonly remedy: string;
+}

@@ -1,0 +1,119 @@
+/** Converts format 4 to a snapshot. What a file of an earlier release lacks is filled in here. */
+import type { Pod } from '../../cluster/pod.ts';
+import { extend } from '../../foundation/objects.ts';
+import type { HourlyPeaks } from '../../ranking/recommendation.ts';
+import { withSignalRows } from '../../ranking/signal-rows.ts';
+import type { PodOnBasis, RankedNode, RankedPod, Snapshot, WorkloadSummary } from '../../ranking/snapshot.ts';
+import { pick, sameFields } from './fields.ts';
+import type {
+  StoredHourlyPeaks,
+  StoredNode,
+  StoredPlace,
+  StoredPod,
+  StoredRankedNode,
+  StoredRankedPod,
+  StoredSnapshot,
+  StoredWorkload,
+} from './format-4.ts';
+
+export function fromStored(stored: StoredSnapshot): Snapshot {
+  return Object.freeze({
+    ...pick(stored, sameFields.snapshot),
+    requestMargin: stored.hasAutoMargin ? 'auto' : stored.requestMargin,
+    nodes: stored.nodes.map(readRankedNode),
+    workloads: stored.workloads.map(readWorkload),
+    priorities: stored.priorities.map((one) => pick(one, sameFields.priority)),
+    inputs: stored.inputs.map((one) => pick(one, sameFields.input)),
+    problems: stored.problems.map((one) => pick(one, sameFields.problem)),
+  });
+}
+
+function readRankedNode(ranked: StoredRankedNode): RankedNode {
+  const { softThreshold, growth, days, scheduling } = ranked;
+  return withSignalRows(
+    extend(pick(ranked, sameFields.rankedNode), {
+      node: readNode(ranked.node),
+      headroom: pick(ranked.headroom, sameFields.headroom),
+      ...(softThreshold && { softThreshold: pick(softThreshold, sameFields.softThreshold) }),
+      ...(growth && { growth: pick(growth, sameFields.growth) }),
+      ...(days && { days: pick(days, sameFields.days) }),
+      podCounts: pick(ranked.podCounts, sameFields.podCounts),
+      pods: ranked.pods.map(readRankedPod),
+      ...(scheduling && {
+        scheduling: extend(pick(scheduling, sameFields.scheduling), {
+          pods: scheduling.pods.map((pod) => pick(pod, sameFields.podScheduling)),
+        }),
+      }),
+    }),
+  );
+}
+
+function readNode(node: StoredNode): RankedNode['node'] {
+  return extend(pick(node, sameFields.node), {
+    ...(node.pressure && { pressure: pick(node.pressure, sameFields.nodePressure) }),
+    ...(node.restrictions && { restrictions: pick(node.restrictions, sameFields.restrictions) }),
+  });
+}
+
+/** What exists once per pod is built by literals, which are faster and smaller than picked fields. */
+function readRankedPod(ranked: StoredRankedPod): RankedPod {
+  return {
+    pod: readPod(ranked.pod),
+    now: readPlace(ranked.now),
+    peak: readPlace(ranked.peak),
+    distanceBytes: ranked.distanceBytes,
+    distanceAtMostBytes: ranked.distanceAtMostBytes,
+    timeOverRequestRatio: ranked.timeOverRequestRatio,
+    observedHours: ranked.observedHours,
+  };
+}
+
+function readPlace(place: StoredPlace): PodOnBasis {
+  return {
+    group: place.group,
+    rank: place.rank,
+    tied: place.tied,
+    decidedBy: place.decidedBy,
+    usageBytes: place.usageBytes,
+    overRequestBytes: place.overRequestBytes,
+    usageRequestRatio: place.usageRequestRatio,
+  };
+}
+
+function readPod(pod: StoredPod): Pod {
+  return {
+    cluster: pod.cluster,
+    namespace: pod.namespace,
+    name: pod.name,
+    workload: { kind: pod.workload.kind, name: pod.workload.name },
+    uid: pod.uid,
+    node: pod.node,
+    isRunning: pod.isRunning,
+    phase: pod.phase,
+    qosClass: pod.qosClass,
+    priority: pod.priority,
+    priorityClass: pod.priorityClass,
+    isStatic: pod.isStatic,
+    usageBytes: pod.usageBytes,
+    rssBytes: pod.rssBytes,
+    requestBytes: pod.requestBytes,
+    pressure: pod.pressure && pick(pod.pressure, sameFields.podPressure),
+    ...(pod.isDoubted !== undefined && { isDoubted: pod.isDoubted }),
+  };
+}
+
+function readWorkload(summary: StoredWorkload): WorkloadSummary {
+  const { hourly, leak } = summary;
+  return extend(pick(summary, sameFields.workload), {
+    workload: pick(summary.workload, sameFields.workloadKey),
+    hourly: hourly && readHourlyPeaks(hourly),
+    leak: leak && pick(leak, sameFields.leak),
+  });
+}
+
+/** Without a typical peak, the peaks count as stable, so the workload keeps the confidence that it was written with. */
+export function readHourlyPeaks(hourly: StoredHourlyPeaks): HourlyPeaks {
+  return extend(pick(hourly, sameFields.hourly), {
+    typicalPeakBytes: hourly.typicalPeakBytes ?? hourly.peakBytes,
+  });
+}

@@ -1,0 +1,101 @@
+/** Converts a snapshot to format 4. */
+import type { Pod } from '../../cluster/pod.ts';
+import { nullForUnknown } from '../../foundation/json.ts';
+import { extend } from '../../foundation/objects.ts';
+import type { PodOnBasis, RankedNode, RankedPod, Snapshot, WorkloadSummary } from '../../ranking/snapshot.ts';
+import { pick, sameFields } from './fields.ts';
+import type {
+  StoredNode,
+  StoredPlace,
+  StoredPod,
+  StoredRankedNode,
+  StoredRankedPod,
+  StoredSnapshot,
+  StoredWorkload,
+} from './format-4.ts';
+
+/** Programs without an automatic margin read a number, so they get their own default. */
+const autoMargin = { requestMargin: 0.15, hasAutoMargin: true } as const;
+
+export function storedJson(snapshot: Snapshot): string {
+  // One node at a time, so that no copy of all pods is held.
+  const nodes = snapshot.nodes.map((node) => ({ toJSON: (): StoredRankedNode => storedRankedNode(node) }));
+  return JSON.stringify({ ...storedWithoutNodes(snapshot), nodes }, nullForUnknown);
+}
+
+function storedWithoutNodes(snapshot: Snapshot): Omit<StoredSnapshot, 'nodes'> {
+  const { requestMargin } = snapshot;
+  return {
+    ...pick(snapshot, sameFields.snapshot),
+    ...(requestMargin === 'auto' ? autoMargin : { requestMargin }),
+    workloads: snapshot.workloads.map(storedWorkload),
+    priorities: snapshot.priorities.map((one) => pick(one, sameFields.priority)),
+    inputs: snapshot.inputs.map((one) => pick(one, sameFields.input)),
+    problems: snapshot.problems.map((one) => pick(one, sameFields.problem)),
+  };
+}
+
+function storedRankedNode(ranked: RankedNode): StoredRankedNode {
+  const { softThreshold, growth, days, scheduling } = ranked;
+  return extend(pick(ranked, sameFields.rankedNode), {
+    node: storedNode(ranked.node),
+    headroom: pick(ranked.headroom, sameFields.headroom),
+    ...(softThreshold && { softThreshold: pick(softThreshold, sameFields.softThreshold) }),
+    ...(growth && { growth: pick(growth, sameFields.growth) }),
+    ...(days && { days: pick(days, sameFields.days) }),
+    podCounts: pick(ranked.podCounts, sameFields.podCounts),
+    pods: ranked.pods.map(storedRankedPod),
+    ...(scheduling && {
+      scheduling: extend(pick(scheduling, sameFields.scheduling), {
+        pods: scheduling.pods.map((pod) => pick(pod, sameFields.podScheduling)),
+      }),
+    }),
+  });
+}
+
+function storedNode(node: RankedNode['node']): StoredNode {
+  return extend(pick(node, sameFields.node), {
+    ...(node.pressure && { pressure: pick(node.pressure, sameFields.nodePressure) }),
+    ...(node.restrictions && { restrictions: pick(node.restrictions, sameFields.restrictions) }),
+  });
+}
+
+function storedRankedPod(ranked: RankedPod): StoredRankedPod {
+  return {
+    pod: storedPod(ranked.pod),
+    now: storedPlace(ranked.now),
+    peak: storedPlace(ranked.peak),
+    distanceBytes: ranked.distanceBytes,
+    distanceAtMostBytes: ranked.distanceAtMostBytes,
+    timeOverRequestRatio: ranked.timeOverRequestRatio,
+    observedHours: ranked.observedHours,
+  };
+}
+
+function storedPlace(place: PodOnBasis): StoredPlace {
+  return {
+    group: place.group,
+    rank: place.rank,
+    tied: place.tied,
+    decidedBy: place.decidedBy,
+    usageBytes: place.usageBytes,
+    overRequestBytes: place.overRequestBytes,
+    usageRequestRatio: place.usageRequestRatio,
+  };
+}
+
+function storedPod(pod: Pod): StoredPod {
+  return extend(pick(pod, sameFields.pod), {
+    workload: { kind: pod.workload.kind, name: pod.workload.name },
+    ...(pod.pressure && { pressure: pick(pod.pressure, sameFields.podPressure) }),
+  });
+}
+
+function storedWorkload(summary: WorkloadSummary): StoredWorkload {
+  const { hourly, leak } = summary;
+  return extend(pick(summary, sameFields.workload), {
+    workload: pick(summary.workload, sameFields.workloadKey),
+    hourly: hourly && pick(hourly, sameFields.hourly),
+    leak: leak && pick(leak, sameFields.leak),
+  });
+}

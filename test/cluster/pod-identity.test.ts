@@ -1,0 +1,22 @@
+import { expect, it } from 'vitest';
+import { isInLifetime, isSamePod } from '../../src/cluster/pod-identity.ts';
+
+const db = { namespace: 'shop', name: 'db-0' };
+
+it.each([
+  [{ uid: 'a', createdAtMs: 1 }, { uid: 'a', createdAtMs: 2 }, true],
+  [{ uid: 'a', createdAtMs: 1 }, { uid: 'b', createdAtMs: 1 }, false],
+  [{ uid: 'a', createdAtMs: 1 }, { createdAtMs: 1 }, true],
+  [{ uid: '', createdAtMs: 1 }, { uid: '', createdAtMs: 2 }, false],
+  [{ uid: 'a' }, { createdAtMs: 1 }, undefined],
+  [{ createdAtMs: 1 }, { createdAtMs: 1, name: 'db-1' }, false],
+  [{ uid: 'a', cluster: 'eu' }, { uid: 'a', cluster: 'us' }, false],
+])('%o and %o are the same pod: %s', (a, b, expected) => {
+  expect(isSamePod({ ...db, ...a }, { ...db, ...b })).toBe(expected);
+});
+
+it('includes both ends of a lifetime, and takes an unknown end as open', () => {
+  const lifetime = { createdAtMs: 10, endedAtMs: 20 };
+  expect([9, 10, 20, 21].map((ms) => isInLifetime(ms, lifetime))).toEqual([false, true, true, false]);
+  expect(isInLifetime(5, {})).toBe(true);
+});

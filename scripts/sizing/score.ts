@@ -1,13 +1,13 @@
 /** Sizes each week of a trace with the code of `review`, and judges it by the days that follow. */
 import { mebibyte } from '../../src/foundation/byte-units.ts';
-import { findLeak } from '../../src/ranking/leaks.ts';
+import { findLeak } from '../../src/sizing/leaks.ts';
 import {
   type HourlyPeaks,
   type Recommendation,
   recommendRequest,
   summarizeHourlyPeaks,
   withMargin,
-} from '../../src/ranking/recommendation.ts';
+} from '../../src/sizing/recommendation.ts';
 
 const WEEK_HOURS = 168;
 const LEAST_LATER_HOURS = 72;

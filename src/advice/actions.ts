@@ -3,13 +3,18 @@
 import { hasInputDoubt } from '../cluster/order-doubts.ts';
 import { readableBytes } from '../foundation/byte-text.ts';
 import type { FoundPod, RankedNode, Snapshot } from '../ranking/snapshot.ts';
+import {
+  explainsRequest,
+  highestRequest,
+  type MeasuredSpec,
+  raiseRequestTo,
+} from '../sizing/request-change.ts';
 import { type Action, cordon, deletePod, listServices, requestActions } from './commands.ts';
 import { fits, placeText } from './counterfactuals.ts';
 import { findOutsideUse, isInDanger } from './node-state.ts';
 import { obstacleTexts, planRequest } from './planner/pod-request.ts';
 import { planRemoval, type Removal } from './planner/removal.ts';
 import { podNames } from './planner/trial.ts';
-import { explainsRequest, highestRequest, type MeasuredSpec, raiseRequestTo } from './request-change.ts';
 import { count, ordinal } from './wording.ts';
 
 /**

@@ -8,9 +8,9 @@ import { minorVersion } from '../kubelet/kubelet-version.ts';
 import { listContainers } from '../kubelet/pod-spec.ts';
 import { computeQosClass } from '../kubelet/qos.ts';
 import type { FoundPod, Snapshot } from '../ranking/snapshot.ts';
-import type { RequestChange } from './request-change.ts';
+import type { RequestChange } from '../sizing/request-change.ts';
+import { memoryList, workloadPatch } from '../sizing/workload-patch.ts';
 import { enumerate } from './wording.ts';
-import { memoryList, workloadPatch } from './workload-patch.ts';
 
 export interface Action {
   readonly command: string;

@@ -1,8 +1,8 @@
 /** The request that keeps pods within their request. Every command gets it from here. */
 import { ownerText, workloadText } from '../cluster/workload.ts';
-import type { Margin } from '../ranking/margin.ts';
-import { withMargin } from '../ranking/recommendation.ts';
 import type { RankedPod, Snapshot, WorkloadSummary } from '../ranking/snapshot.ts';
+import type { Margin } from '../sizing/margin.ts';
+import { withMargin } from '../sizing/recommendation.ts';
 
 export interface KnownWorkload {
   readonly summary: WorkloadSummary | undefined;

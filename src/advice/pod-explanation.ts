@@ -1,7 +1,6 @@
 import { orderWarning } from '../cluster/order-doubts.ts';
 import type { PodDetail } from '../cluster/pod-detail.ts';
 import { explainQosClass } from '../kubelet/qos.ts';
-import { limitToRaise } from '../ranking/limit-to-raise.ts';
 import {
   type Basis,
   type FoundPod,
@@ -12,6 +11,7 @@ import {
   type Snapshot,
   type WorkloadSummary,
 } from '../ranking/snapshot.ts';
+import { limitToRaise } from '../sizing/limit-to-raise.ts';
 import { podActions, whyNoRequest } from './actions.ts';
 import { findCounterfactuals } from './counterfactuals.ts';
 import { summaryOfPod } from './covering-request.ts';

@@ -1,11 +1,11 @@
-import { assumedSignalCaveat } from '../advice/history-wording.ts';
-import { rankBefore } from '../advice/past-eviction.ts';
 import { type EvictionList, type EvictionRow, evictionListOf, evictionRow } from '../answers/past.ts';
 import { written } from '../answers/schema.ts';
-import { type Eviction, hasSignal, isForMemory } from '../cluster/evictions.ts';
 import { joinKey } from '../cluster/keys.ts';
 import { NotFoundError } from '../foundation/errors.ts';
 import { groupBy } from '../foundation/maps.ts';
+import { type Eviction, hasSignal, isForMemory } from '../history/evictions.ts';
+import { assumedSignalCaveat } from '../history/history-wording.ts';
+import { rankBefore } from '../history/past-eviction.ts';
 import { hourMs } from '../inputs/hours.ts';
 import { findEvictionHistory, nodeBefore } from '../sources/past.ts';
 import type { RefreshParts } from '../sources/refresh.ts';

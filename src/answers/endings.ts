@@ -1,5 +1,5 @@
-import { explainEvictedPod } from '../advice/evicted-pod.ts';
-import type { Ending } from '../cluster/endings.ts';
+import type { Ending } from '../history/endings.ts';
+import { explainEvictedPod } from '../history/evicted-pod.ts';
 import { clusterField } from './schema.ts';
 
 /** Has the fields of an eviction from Prometheus, so that scripts can read both. */

@@ -1,9 +1,9 @@
 import { z } from 'zod';
-import type { PodName } from '../advice/logged-order.ts';
-import type { Finding } from '../advice/pasted/findings.ts';
-import { compareOrder } from '../advice/pasted/kubelet-log.ts';
-import { otherCauses } from '../advice/pasted/other-causes.ts';
 import { count } from '../advice/wording.ts';
+import type { Finding } from '../messages/findings.ts';
+import { compareOrder } from '../messages/kubelet-log.ts';
+import type { PodName } from '../messages/logged-order.ts';
+import { otherCauses } from '../messages/other-causes.ts';
 import type { RankedNode } from '../ranking/snapshot.ts';
 import {
   answerSchemas,

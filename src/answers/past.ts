@@ -1,9 +1,9 @@
 import { z } from 'zod';
-import { gapCaveat, probableCaveat } from '../advice/history-wording.ts';
-import type { Eviction, EvictionHistory } from '../cluster/evictions.ts';
 import { podOrWorkloadMatcher } from '../cluster/workload-name.ts';
 import { NotFoundError, UsageError } from '../foundation/errors.ts';
 import { parseDurationMs } from '../foundation/time.ts';
+import type { Eviction, EvictionHistory } from '../history/evictions.ts';
+import { gapCaveat, probableCaveat } from '../history/history-wording.ts';
 import { evictionEvidences } from '../kubelet/eviction-evidence.ts';
 import { PRESSURE_SIGNALS } from '../kubelet/threshold.ts';
 import type { RankedNode } from '../ranking/snapshot.ts';

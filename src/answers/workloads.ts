@@ -1,17 +1,17 @@
 import { stringify } from 'csv-stringify/sync';
 import { z } from 'zod';
 import { nearestName } from '../advice/nearest-name.ts';
-import { dangerOf, reviewCapacity } from '../advice/review/review.ts';
-import { totalsOf } from '../advice/review/totals.ts';
-import { amountsOf } from '../advice/review/workload-amounts.ts';
-import { urgencyOf } from '../advice/review/workload-findings.ts';
-import { noFacts } from '../advice/review/workload-sizing.ts';
 import { kindMatcher } from '../cluster/workload-name.ts';
 import { sortBy } from '../foundation/sort.ts';
 import { spreadsheetText } from '../foundation/text.ts';
-import { limitToRaise } from '../ranking/limit-to-raise.ts';
-import { abstentions, confidences } from '../ranking/recommendation.ts';
 import { historyProgress, isHistoryKnown, type Snapshot, type WorkloadSummary } from '../ranking/snapshot.ts';
+import { dangerOf, reviewCapacity } from '../review/review.ts';
+import { totalsOf } from '../review/totals.ts';
+import { amountsOf } from '../review/workload-amounts.ts';
+import { urgencyOf } from '../review/workload-findings.ts';
+import { noFacts } from '../review/workload-sizing.ts';
+import { limitToRaise } from '../sizing/limit-to-raise.ts';
+import { abstentions, confidences } from '../sizing/recommendation.ts';
 import { answerSchemas, bytesOrNull, cluster, clusterField, time, type Unwritten } from './schema.ts';
 
 const findingFields = { id: z.string(), title: z.string(), numbers: z.string(), remedy: z.string() };

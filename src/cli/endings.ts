@@ -1,10 +1,10 @@
 /** Answers of `pod` and `evictions` about pods that have ended. */
 
-import { endingTitle } from '../advice/ending.ts';
 import { count, enumerate, sentences } from '../advice/wording.ts';
-import type { Ending } from '../cluster/endings.ts';
 import { asPodName, podOrWorkloadMatcher } from '../cluster/workload-name.ts';
 import { NotFoundError, UsageError } from '../foundation/errors.ts';
+import { endingTitle } from '../history/ending-wording.ts';
+import type { Ending } from '../history/endings.ts';
 import type { EndingScope } from '../kubernetes/live-endings.ts';
 import { readEndings } from '../sources/endings.ts';
 import { findPastEnding } from '../sources/past-ending.ts';

@@ -1,8 +1,8 @@
 import { count, sentences } from '../advice/wording.ts';
-import type { Ending } from '../cluster/endings.ts';
-import type { Eviction } from '../cluster/evictions.ts';
-import { unrecordedEvictions } from '../cluster/unrecorded-evictions.ts';
 import { describeError, NotFoundError } from '../foundation/errors.ts';
+import type { Ending } from '../history/endings.ts';
+import type { Eviction } from '../history/evictions.ts';
+import { unrecordedEvictions } from '../history/unrecorded-evictions.ts';
 import { KubernetesApiError } from '../kubernetes/api.ts';
 import { PrometheusError } from '../prometheus/failures.ts';
 import { DiscoveryError } from '../sources/discovery/discover.ts';

@@ -1,5 +1,5 @@
-import { canHost } from '../advice/placement/place-pods.ts';
 import type { SchedulingFacts } from '../cluster/scheduling.ts';
+import { canHost } from '../placement/place-pods.ts';
 import type { Snapshot } from '../ranking/snapshot.ts';
 import { readScheduling } from '../sources/scheduling.ts';
 import type { Loaded, Needs, Source } from '../sources/source.ts';

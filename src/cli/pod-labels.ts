@@ -1,8 +1,8 @@
-import { matchesSelector } from '../advice/placement/selectors.ts';
 import { joinKey, podKey } from '../cluster/keys.ts';
 import type { Pod } from '../cluster/pod.ts';
 import { collectLabeledPods } from '../inputs/pod-labels.ts';
 import type { LabelRequirement } from '../kubernetes/label-selector.ts';
+import { matchesSelector } from '../placement/selectors.ts';
 import { keptScheduling } from '../ranking/kept-scheduling.ts';
 import type { Snapshot } from '../ranking/snapshot.ts';
 import type { Loaded, Source } from '../sources/source.ts';

@@ -6,13 +6,13 @@ import { finishAtOnce, type Steps } from '../foundation/steps.ts';
 import { inputIds } from '../inputs/catalogue.ts';
 import type { CollectedInputs } from '../inputs/collect.ts';
 import type { KubeletThresholds } from '../kubernetes/kubelet-thresholds.ts';
+import { noSizingKnowledge, type SizingKnowledge } from '../sizing/sizing-knowledge.ts';
 import type { PeakWindow } from '../window/peak-window.ts';
 import { givenDiskLimits } from './disk-threshold-setting.ts';
 import { evictionProblems } from './eviction-problems.ts';
 import { type ThresholdOf, thresholdLookup, thresholdProblems } from './node-thresholds.ts';
 import { pressureLimitsOf } from './pressure-thresholds.ts';
 import { rankNode } from './rank-node.ts';
-import { noSizingKnowledge, type SizingKnowledge } from './sizing-knowledge.ts';
 import {
   type InputState,
   isHistoryKnown,

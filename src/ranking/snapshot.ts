@@ -4,13 +4,13 @@ import type { InputProblem } from '../cluster/problem.ts';
 import type { KeptScheduling } from '../cluster/scheduling.ts';
 import type { Headroom } from '../kubelet/headroom.ts';
 import type { ComparatorGroup, Standing } from '../kubelet/rank.ts';
+import type { LeakTrend } from '../sizing/leaks.ts';
+import type { Margin } from '../sizing/margin.ts';
+import type { Abstention, Confidence, SizingFacts } from '../sizing/recommendation.ts';
 import type { NodeAlertName } from './firing-alerts.ts';
-import type { LeakTrend } from './leaks.ts';
-import type { Margin } from './margin.ts';
 import type { Growth } from './near-eviction.ts';
 import type { NodeDays } from './node-days.ts';
 import type { ThresholdSource } from './node-thresholds.ts';
-import type { Abstention, Confidence, SizingFacts } from './recommendation.ts';
 import type { ByPressureSignal, SignalRows } from './signal-rows.ts';
 
 /** `now` = current working set; `peak` = highest of the window. */

@@ -5,10 +5,10 @@ import { workloadText } from '../cluster/workload.ts';
 import { extend } from '../foundation/objects.ts';
 import type { Steps } from '../foundation/steps.ts';
 import { compareText } from '../foundation/text.ts';
+import { type Margin, marginShare } from '../sizing/margin.ts';
+import { type HourlyPeaks, recommendRequest, summarizeHourlyPeaks } from '../sizing/recommendation.ts';
+import type { SizingKnowledge } from '../sizing/sizing-knowledge.ts';
 import type { PeakWindow } from '../window/peak-window.ts';
-import { type Margin, marginShare } from './margin.ts';
-import { type HourlyPeaks, recommendRequest, summarizeHourlyPeaks } from './recommendation.ts';
-import type { SizingKnowledge } from './sizing-knowledge.ts';
 import { isHistoryKnown, type RankedNode, type RankedPod, type WorkloadSummary } from './snapshot.ts';
 
 interface Tally {

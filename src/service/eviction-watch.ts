@@ -1,7 +1,7 @@
-import { rankWithout } from '../advice/past-eviction.ts';
-import { type Eviction, hasSignal } from '../cluster/evictions.ts';
 import { generationKey, joinKey } from '../cluster/keys.ts';
 import type { Pod } from '../cluster/pod.ts';
+import { type Eviction, hasSignal } from '../history/evictions.ts';
+import { rankWithout } from '../history/past-eviction.ts';
 import { askSamples, type Backend } from '../inputs/ask-in-parts.ts';
 import { endedByKubelet, reasonMetric } from '../inputs/eviction-series.ts';
 import { labelNames, series } from '../inputs/scope.ts';

@@ -1,4 +1,4 @@
-import { type Ending, joinEndings } from '../cluster/endings.ts';
+import { type Ending, joinEndings } from '../history/endings.ts';
 import { readClusterFiles } from '../kubernetes/cluster-objects.ts';
 import { type EndingScope, readLiveEndings } from '../kubernetes/live-endings.ts';
 import type { KubernetesPod } from '../kubernetes/objects.ts';

@@ -1,9 +1,9 @@
 import { count, enumerate, sentences } from '../advice/wording.ts';
-import { joinEndings } from '../cluster/endings.ts';
 import { buildKubernetesCluster, type KubernetesCluster } from '../cluster/kubernetes-cluster.ts';
 import type { WorkloadKey } from '../cluster/pod.ts';
 import { ownerText, workloadText } from '../cluster/workload.ts';
 import { groupBy } from '../foundation/maps.ts';
+import { joinEndings } from '../history/endings.ts';
 import { memoryLimit } from '../kubelet/request.ts';
 import { isForKubelet, type KubernetesApi } from '../kubernetes/api.ts';
 import type { ClusterObjects } from '../kubernetes/cluster-objects.ts';
@@ -12,7 +12,7 @@ import { withKubectl } from '../kubernetes/kubectl.ts';
 import type { KubeletThresholds } from '../kubernetes/kubelet-thresholds.ts';
 import { type LiveScope, readLiveCluster } from '../kubernetes/live-cluster.ts';
 import { buildSnapshot, snapshotSettings } from '../ranking/build-snapshot.ts';
-import { noSizingKnowledge } from '../ranking/sizing-knowledge.ts';
+import { noSizingKnowledge } from '../sizing/sizing-knowledge.ts';
 import { noWindow } from '../window/peak-window.ts';
 import { type LoadOutcome, type SourceContext, SourceError, type SourceOfNow } from './source.ts';
 

@@ -1,5 +1,5 @@
-import type { MeasuredSpec } from '../advice/request-change.ts';
 import type { PodResources } from '../cluster/kubernetes-cluster.ts';
+import type { MeasuredSpec } from '../sizing/request-change.ts';
 
 /** The spec of a pod with the usage of each container, from the kubelet's summary. */
 export function measuredSpec({ object, stats }: PodResources): MeasuredSpec {

@@ -1,8 +1,8 @@
-import type { Ending } from '../cluster/endings.ts';
-import type { Eviction } from '../cluster/evictions.ts';
 import { clusterOf } from '../cluster/keys.ts';
-import { rulesOutEviction } from '../cluster/unrecorded-evictions.ts';
 import { UsageError } from '../foundation/errors.ts';
+import type { Ending } from '../history/endings.ts';
+import type { Eviction } from '../history/evictions.ts';
+import { rulesOutEviction } from '../history/unrecorded-evictions.ts';
 import type { Backend } from '../inputs/ask-in-parts.ts';
 import {
   collectEnding,

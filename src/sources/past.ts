@@ -1,20 +1,20 @@
-import { assumedSignalCaveat, probableCaveat } from '../advice/history-wording.ts';
-import { explainEviction, unexplainedBy } from '../advice/past-eviction.ts';
-import { explainPastPressure, type PastPressure, pressureSignalOf } from '../advice/past-pressure.ts';
-import { hoursOf, incidentPeriod } from '../advice/planner/incident.ts';
-import {
-  type Eviction,
-  type EvictionHistory,
-  hasSignal,
-  isForMemory,
-  joinEvictions,
-} from '../cluster/evictions.ts';
 import { clustersOf, joinKey } from '../cluster/keys.ts';
 import { podSpecsRemedy } from '../cluster/order-doubts.ts';
 import { filesystemOf } from '../cluster/pressure-facts.ts';
 import { problem } from '../cluster/problem.ts';
 import { NotFoundError, UsageError } from '../foundation/errors.ts';
 import { type Clock, formatMoment } from '../foundation/time.ts';
+import {
+  type Eviction,
+  type EvictionHistory,
+  hasSignal,
+  isForMemory,
+  joinEvictions,
+} from '../history/evictions.ts';
+import { assumedSignalCaveat, probableCaveat } from '../history/history-wording.ts';
+import { hoursOf, incidentPeriod } from '../history/incident.ts';
+import { explainEviction, unexplainedBy } from '../history/past-eviction.ts';
+import { explainPastPressure, type PastPressure, pressureSignalOf } from '../history/past-pressure.ts';
 import { askSamples, type Backend } from '../inputs/ask-in-parts.ts';
 import { collectEvictions } from '../inputs/eviction-inputs.ts';
 import { collectDiskHour, collectNodeHour, type NodeHour } from '../inputs/node-hour.ts';

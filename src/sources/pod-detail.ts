@@ -1,4 +1,3 @@
-import type { MeasuredSpec } from '../advice/request-change.ts';
 import { joinKey } from '../cluster/keys.ts';
 import type { Pod } from '../cluster/pod.ts';
 import { buildPodDetail, type PodDetail } from '../cluster/pod-detail.ts';
@@ -10,6 +9,7 @@ import { collectContainerUsage } from '../inputs/container-usage.ts';
 import { listContainers, type PodSpec } from '../kubelet/pod-spec.ts';
 import { canceledBy } from '../prometheus/cancellation.ts';
 import { isCanceled, PrometheusError } from '../prometheus/failures.ts';
+import type { MeasuredSpec } from '../sizing/request-change.ts';
 import { BusyError, createSharedQuestions } from './shared-questions.ts';
 
 /** The containers of a pod, or a sentence that explains why they are unknown. */

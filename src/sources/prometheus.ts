@@ -1,8 +1,8 @@
 import { readClusterFiles } from '../kubernetes/cluster-objects.ts';
 import { describeProblem } from '../kubernetes/documents.ts';
 import type { PodSpecs } from '../kubernetes/pod-specs.ts';
-import { noSizingKnowledge, type SizingKnowledge } from '../ranking/sizing-knowledge.ts';
 import type { Snapshot } from '../ranking/snapshot.ts';
+import { noSizingKnowledge, type SizingKnowledge } from '../sizing/sizing-knowledge.ts';
 import { createHourlyWindow, createPodsWindow } from '../window/hourly-window.ts';
 import { noWindow, type PeakWindow, type PeakWindowKeeper } from '../window/peak-window.ts';
 import type { SourceBackend } from './backend.ts';

@@ -18,8 +18,8 @@ import type { KubeletThresholdReader } from '../kubernetes/kubelet-thresholds.ts
 import type { PodSpecs } from '../kubernetes/pod-specs.ts';
 import { PrometheusError } from '../prometheus/failures.ts';
 import { inputStates, rankCluster, type SnapshotSettings } from '../ranking/build-snapshot.ts';
-import type { SizingKnowledge } from '../ranking/sizing-knowledge.ts';
 import type { InputState, Snapshot } from '../ranking/snapshot.ts';
+import type { SizingKnowledge } from '../sizing/sizing-knowledge.ts';
 import type { PeakWindow, PeakWindowKeeper } from '../window/peak-window.ts';
 import type { NodeDaysKeeper } from './node-days-keeper.ts';
 import { withOutlook } from './node-outlook.ts';

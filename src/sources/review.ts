@@ -1,4 +1,3 @@
-import { noFacts, type ReviewFacts } from '../advice/review/workload-sizing.ts';
 import { clusterOf } from '../cluster/keys.ts';
 import { createContainerHours, workloadText } from '../cluster/workload.ts';
 import { joinWorkloadFacts } from '../cluster/workload-facts.ts';
@@ -11,6 +10,7 @@ import type { QueryScope } from '../inputs/scope.ts';
 import type { Sample } from '../prometheus/client.ts';
 import { isCanceled, PrometheusError } from '../prometheus/failures.ts';
 import type { Snapshot } from '../ranking/snapshot.ts';
+import { noFacts, type ReviewFacts } from '../review/workload-sizing.ts';
 import { withPrometheus } from './backend.ts';
 import { loadSnapshot } from './load.ts';
 import { readPodSpecs } from './pod-specs.ts';

@@ -1,5 +1,5 @@
 /** Sizes workloads as `review` would have at an earlier time, and reads what they used afterwards. */
-import { type LaterUsage, type SizingTrial, trySizing } from '../advice/review/sizing-trial.ts';
+
 import type { WorkloadKey } from '../cluster/pod.ts';
 import { workloadText } from '../cluster/workload.ts';
 import { describeError } from '../foundation/errors.ts';
@@ -7,6 +7,7 @@ import { formatMoment } from '../foundation/time.ts';
 import { hourMs } from '../inputs/hours.ts';
 import { series } from '../inputs/scope.ts';
 import { isCanceled, PrometheusError } from '../prometheus/failures.ts';
+import { type LaterUsage, type SizingTrial, trySizing } from '../review/sizing-trial.ts';
 import type { SourceBackend } from './backend.ts';
 import { type PrometheusReading, readPrometheus } from './prometheus.ts';
 import { UnusableInputsError } from './refresh.ts';

@@ -19,9 +19,9 @@ import {
   type SizingInputQuery,
 } from '../inputs/sizing-inputs.ts';
 import { PrometheusError } from '../prometheus/failures.ts';
-import { findLeaks, type LeakTrend } from '../ranking/leaks.ts';
-import type { SizingKnowledge } from '../ranking/sizing-knowledge.ts';
 import { isHistoryKnown } from '../ranking/snapshot.ts';
+import { findLeaks, type LeakTrend } from '../sizing/leaks.ts';
+import type { SizingKnowledge } from '../sizing/sizing-knowledge.ts';
 import type { PeakWindow } from '../window/peak-window.ts';
 
 /** Updates the knowledge once an hour, because it covers the whole window. Don't call `update` concurrently. */

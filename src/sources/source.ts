@@ -1,9 +1,9 @@
-import type { Ending } from '../cluster/endings.ts';
 import type { KubernetesCluster } from '../cluster/kubernetes-cluster.ts';
 import type { Config } from '../config/options.ts';
 import type { NamedService } from '../config/service-choice.ts';
 import { EvictrankError } from '../foundation/errors.ts';
 import type { Clock } from '../foundation/time.ts';
+import type { Ending } from '../history/endings.ts';
 import type { DocumentNames } from '../kubernetes/cluster-objects.ts';
 import type { LiveScope } from '../kubernetes/live-cluster.ts';
 import type { Snapshot } from '../ranking/snapshot.ts';

@@ -1,9 +1,9 @@
 import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
-import { countSpareNodes, loseNodes } from '../../src/advice/node-loss.ts';
 import { simulateScenario } from '../../src/advice/simulate.ts';
 import { parseQuantity } from '../../src/foundation/quantity.ts';
 import { nearestThreshold } from '../../src/kubelet/headroom.ts';
+import { countSpareNodes, loseNodes } from '../../src/placement/node-loss.ts';
 import { assertProperty } from '../property.ts';
 import { nodeOf, podOf, snapshotOf } from '../ranking/sample-snapshot.ts';
 

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import { peakName } from '../../src/advice/peak-name.ts';
-import { summarizeHourlyPeaks } from '../../src/ranking/recommendation.ts';
+import { summarizeHourlyPeaks } from '../../src/sizing/recommendation.ts';
 
 test.each([
   [168, '7-day peak'],

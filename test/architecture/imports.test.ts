@@ -13,8 +13,13 @@ const order = [
   'inputs',
   'cluster',
   'window',
+  'sizing',
   'ranking',
   'advice',
+  'placement',
+  'review',
+  'messages',
+  'history',
   'sources',
   'answers',
   'service',
@@ -38,7 +43,18 @@ const onlyUsers: Readonly<Record<string, string>> = {
 };
 
 /** Folders without a clock, the network or files: everything between inputs and snapshot, and the rules. */
-const pureFolders = ['kubelet', 'cluster', 'ranking', 'advice', 'answers'];
+const pureFolders = [
+  'kubelet',
+  'cluster',
+  'sizing',
+  'ranking',
+  'advice',
+  'placement',
+  'review',
+  'messages',
+  'history',
+  'answers',
+];
 
 interface Import {
   readonly file: string;

@@ -1,9 +1,9 @@
 import { afterAll, describe, expect, test } from 'vitest';
 import { z } from 'zod';
-import type { EvictionMeaning } from '../../src/advice/eviction-message.ts';
 import type { Ladder } from '../../src/answers/ladder.ts';
 import type { PodExplanation } from '../../src/answers/pod-explanation.ts';
 import type { CgroupMemory } from '../../src/kubelet/kernel-memory.ts';
+import type { EvictionMeaning } from '../../src/messages/eviction-message.ts';
 import {
   caseHead,
   caseName,

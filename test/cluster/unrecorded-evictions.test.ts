@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { unrecordedEvictions } from '../../src/cluster/unrecorded-evictions.ts';
+import { unrecordedEvictions } from '../../src/history/unrecorded-evictions.ts';
 
 const pod = { namespace: 'shop', name: 'db-0', node: 'n1' };
 const recorded = { ...pod, afterMs: 60 * 60_000, beforeMs: 61 * 60_000 };

@@ -1,6 +1,5 @@
 import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
-import { explainPastedText } from '../../src/advice/pasted/findings.ts';
 import { ConfigError } from '../../src/config/load.ts';
 import { loadConfig, options } from '../../src/config/options.ts';
 import { EvictrankError } from '../../src/foundation/errors.ts';
@@ -8,6 +7,7 @@ import { parseGoDuration } from '../../src/foundation/go-syntax.ts';
 import { formatQuantity, parseQuantity, QuantityError } from '../../src/foundation/quantity.ts';
 import { parseKubeletConfig } from '../../src/kubelet/kubelet-config.ts';
 import { parseMinimumReclaim, parseThresholdStatement } from '../../src/kubelet/threshold.ts';
+import { explainPastedText } from '../../src/messages/findings.ts';
 import { assertProperty } from '../property.ts';
 import { nearlyText, runs } from './mutations.ts';
 

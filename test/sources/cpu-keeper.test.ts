@@ -1,5 +1,5 @@
 import { afterAll, beforeAll, expect, test } from 'vitest';
-import { countSpareNodes } from '../../src/advice/node-loss.ts';
+import { countSpareNodes } from '../../src/placement/node-loss.ts';
 import { createCpuKeeper } from '../../src/sources/cpu-keeper.ts';
 import { mi } from '../advice/review/sample-review.ts';
 import { clientFor } from '../prometheus/settings.ts';

@@ -5,7 +5,7 @@ import { hourMs, mi, minuteMs } from '../../demo/cluster/units.ts';
 import type { WrittenSeries } from '../../demo/remote-write.ts';
 import type { Answer, PrometheusClient, Sample } from '../../src/prometheus/client.ts';
 import { PrometheusError } from '../../src/prometheus/failures.ts';
-import type { SizingKnowledge } from '../../src/ranking/sizing-knowledge.ts';
+import type { SizingKnowledge } from '../../src/sizing/sizing-knowledge.ts';
 import { createSizingKeeper } from '../../src/sources/sizing-keeper.ts';
 import { noWindow, type PeakWindow } from '../../src/window/peak-window.ts';
 import { clientFor } from '../prometheus/settings.ts';

@@ -1,5 +1,5 @@
-import { gapTexts } from '../../advice/history-wording.ts';
 import { usualClusterLabels } from '../../config/cluster-selector.ts';
+import { gapTexts } from '../../history/history-wording.ts';
 import { askSamples } from '../../inputs/ask-in-parts.ts';
 import { counterMetric, findHistoryGaps, reasonMetric } from '../../inputs/eviction-series.ts';
 import { series } from '../../inputs/scope.ts';

@@ -1,8 +1,8 @@
 import type { Command } from 'commander';
-import { type Admission, admitWorkloads } from '../../advice/admission.ts';
-import { wantedWorkloads } from '../../advice/wanted-workloads.ts';
 import { sentences } from '../../advice/wording.ts';
 import { readManifests } from '../../kubernetes/manifest-files.ts';
+import { type Admission, admitWorkloads } from '../../placement/admission.ts';
+import { wantedWorkloads } from '../../placement/wanted-workloads.ts';
 import { clustersIn } from '../../ranking/snapshot.ts';
 import { readingText } from '../../sources/source.ts';
 import { assumedThresholdText, noteAssumedThreshold } from '../assumed-threshold.ts';

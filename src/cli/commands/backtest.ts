@@ -1,5 +1,4 @@
 import type { Command } from 'commander';
-import { unattributedTitle } from '../../advice/history-wording.ts';
 import { count, sentences } from '../../advice/wording.ts';
 import { type BacktestRow, backtest } from '../../alerts/backtest.ts';
 import { type FiredAlert, replayedAlertName } from '../../alerts/replay.ts';
@@ -9,6 +8,7 @@ import { joinKey } from '../../cluster/keys.ts';
 import { fullName } from '../../cluster/names.ts';
 import { groupBy } from '../../foundation/maps.ts';
 import { formatDuration, formatMoment } from '../../foundation/time.ts';
+import { unattributedTitle } from '../../history/history-wording.ts';
 import { refreshParts } from '../../sources/prometheus.ts';
 import { backtestSizing } from '../../sources/sizing-backtest.ts';
 import type { CommandContext } from '../command-context.ts';

@@ -8,9 +8,9 @@ import {
   sinceOf,
 } from '../../answers/past.ts';
 import { clusterField, written } from '../../answers/schema.ts';
-import { isNewer, newerEvictions, undisputedEvictions } from '../../cluster/unrecorded-evictions.ts';
 import { asPodName, podOrWorkloadMatcher, readWorkloadName } from '../../cluster/workload-name.ts';
 import { UsageError } from '../../foundation/errors.ts';
+import { isNewer, newerEvictions, undisputedEvictions } from '../../history/unrecorded-evictions.ts';
 import { explainPastEviction, findEvictionHistory } from '../../sources/past.ts';
 import { findPastEnding } from '../../sources/past-ending.ts';
 import { refreshParts } from '../../sources/prometheus.ts';

@@ -1,7 +1,7 @@
 import type { Command } from 'commander';
-import { loseNodes } from '../../advice/node-loss.ts';
 import { clusterField } from '../../answers/schema.ts';
 import { groupBy } from '../../foundation/maps.ts';
+import { loseNodes } from '../../placement/node-loss.ts';
 import { clustersIn } from '../../ranking/snapshot.ts';
 import { addExamples, bareName, type CommandContext, chooseNodes } from '../command-context.ts';
 import { loadForPlacement, requireHosts } from '../load-placement.ts';

@@ -1,12 +1,12 @@
 import type { Command } from 'commander';
 import { planProtection } from '../../advice/protection.ts';
-import { nodesNeeded, protectionPatches } from '../../advice/protection-rollout.ts';
-import { noFacts, type ReviewFacts } from '../../advice/review/workload-sizing.ts';
 import { asUsage, bytesOf } from '../../advice/scenario.ts';
 import { podFilter } from '../../cluster/pod.ts';
 import { UsageError } from '../../foundation/errors.ts';
 import { readSelector } from '../../kubernetes/label-selector.ts';
 import { clustersIn } from '../../ranking/snapshot.ts';
+import { nodesNeeded, protectionPatches } from '../../review/protection-rollout.ts';
+import { noFacts, type ReviewFacts } from '../../review/workload-sizing.ts';
 import { measuredSpec } from '../../sources/measured-spec.ts';
 import { isOfNow, type Source } from '../../sources/source.ts';
 import { noteAssumedThreshold } from '../assumed-threshold.ts';

@@ -1,8 +1,8 @@
 import { type Command, InvalidArgumentError, Option } from 'commander';
-import { reviewCapacity } from '../../advice/review/review.ts';
-import { workloadFindings } from '../../advice/review/workload-findings.ts';
 import { workloadMatcher } from '../../cluster/workload-name.ts';
 import { UsageError } from '../../foundation/errors.ts';
+import { reviewCapacity } from '../../review/review.ts';
+import { workloadFindings } from '../../review/workload-findings.ts';
 import { isOfNow } from '../../sources/source.ts';
 import { addExamples, type CommandContext } from '../command-context.ts';
 import { requireNamespace, workloadsIn } from '../known-namespace.ts';

@@ -1,16 +1,11 @@
-import { clusterFindings, type Finding, findAll } from '../../advice/review/findings.ts';
-import {
-  dangerOf,
-  type Review,
-  unmappedClassesGap,
-  type WorkloadReview,
-} from '../../advice/review/review.ts';
-import { workloadFindings } from '../../advice/review/workload-findings.ts';
 import { sentences } from '../../advice/wording.ts';
 import type { WaitingPod } from '../../cluster/workload-facts.ts';
 import { kindMatcher, workloadMatcher } from '../../cluster/workload-name.ts';
 import { UsageError } from '../../foundation/errors.ts';
 import { sortBy } from '../../foundation/sort.ts';
+import { clusterFindings, type Finding, findAll } from '../../review/findings.ts';
+import { dangerOf, type Review, unmappedClassesGap, type WorkloadReview } from '../../review/review.ts';
+import { workloadFindings } from '../../review/workload-findings.ts';
 import { olderSortKeys } from './older-names.ts';
 import type { ReviewFilters, ScopedReview } from './scope.ts';
 import { nameOf } from './text.ts';

@@ -1,9 +1,9 @@
 /** The review as JSON, YAML and CSV. */
 
-import type { WorkloadReview } from '../../advice/review/review.ts';
-import { limitToRaiseOf } from '../../advice/review/workload-amounts.ts';
 import { clusterField } from '../../answers/schema.ts';
-import { abstentions } from '../../ranking/recommendation.ts';
+import type { WorkloadReview } from '../../review/review.ts';
+import { limitToRaiseOf } from '../../review/workload-amounts.ts';
+import { abstentions } from '../../sizing/recommendation.ts';
 import { csvText } from '../terminal/output.ts';
 import { floorOf } from './older-names.ts';
 import { reviewTotals, type ScopedReview } from './scope.ts';

@@ -2,14 +2,14 @@
 
 import type { ComponentChildren } from 'preact';
 import { renderToString } from 'preact-render-to-string';
-import type { Finding } from '../../advice/review/findings.ts';
-import type { WorkloadReview } from '../../advice/review/review.ts';
-import { urgencyOf } from '../../advice/review/workload-findings.ts';
 import { count } from '../../advice/wording.ts';
 import { fullName } from '../../cluster/names.ts';
 import { sortBy } from '../../foundation/sort.ts';
 import { formatMoment } from '../../foundation/time.ts';
 import { hourMs } from '../../inputs/hours.ts';
+import type { Finding } from '../../review/findings.ts';
+import type { WorkloadReview } from '../../review/review.ts';
+import { urgencyOf } from '../../review/workload-findings.ts';
 import { UsageBar } from '../../web/parts/bars.tsx';
 import { PeakChart } from '../../web/parts/peak-chart.tsx';
 import { type Column, Table } from '../../web/parts/table.tsx';

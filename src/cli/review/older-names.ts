@@ -1,5 +1,5 @@
 /** Sort keys and fields of earlier releases, computed from today's review. */
-import type { WorkloadReview } from '../../advice/review/review.ts';
+import type { WorkloadReview } from '../../review/review.ts';
 
 export const olderSortKeys = {
   change: ({ effect }) => effect && Math.abs(effect.changeBytes),

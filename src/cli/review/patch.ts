@@ -1,21 +1,17 @@
-import { planNewRequests, type RequestsPlan } from '../../advice/planner/new-requests.ts';
 import { lossText } from '../../advice/planner/short-node.ts';
 import { insteadText, podNames } from '../../advice/planner/trial.ts';
-import {
-  limitChangeOf,
-  planReviewPatch,
-  type ReviewPatch,
-  sizedParts,
-} from '../../advice/review/patch-plan.ts';
-import type { Review, WorkloadReview } from '../../advice/review/review.ts';
-import { type ContainerSizing, injectorOf } from '../../advice/review/workload-sizing.ts';
 import { count, enumerate, sentences } from '../../advice/wording.ts';
-import { isPatchable } from '../../advice/workload-patch.ts';
 import { joinKey } from '../../cluster/keys.ts';
 import { formatMebibytes } from '../../foundation/byte-text.ts';
 import { UsageError } from '../../foundation/errors.ts';
 import { groupBy } from '../../foundation/maps.ts';
 import type { RankedPod } from '../../ranking/snapshot.ts';
+import { planNewRequests, type RequestsPlan } from '../../review/new-requests.ts';
+import { limitChangeOf, planReviewPatch, type ReviewPatch, sizedParts } from '../../review/patch-plan.ts';
+import type { Review, WorkloadReview } from '../../review/review.ts';
+import { type ContainerSizing } from '../../review/workload-sizing.ts';
+import { injectorOf } from '../../sizing/injected-containers.ts';
+import { isPatchable } from '../../sizing/workload-patch.ts';
 import { patchFile } from '../terminal/patch-file.ts';
 import { nameOf, resizeText, sumsOf } from './text.ts';
 

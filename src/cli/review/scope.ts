@@ -1,7 +1,7 @@
-import type { Review, WorkloadReview } from '../../advice/review/review.ts';
-import { type Totals, totalsOf } from '../../advice/review/totals.ts';
-import { amountsOf } from '../../advice/review/workload-amounts.ts';
 import { enumerate } from '../../advice/wording.ts';
+import type { Review, WorkloadReview } from '../../review/review.ts';
+import { type Totals, totalsOf } from '../../review/totals.ts';
+import { amountsOf } from '../../review/workload-amounts.ts';
 
 /** An empty list allows everything. */
 export interface ReviewFilters {

@@ -1,16 +1,16 @@
 /** The review for people, in a terminal and in Markdown. The HTML report uses the same words and columns. */
 
-import { type Finding, percent } from '../../advice/review/findings.ts';
-import type { ClusterReview, WorkloadReview } from '../../advice/review/review.ts';
-import { aboveLimitText, type Totals } from '../../advice/review/totals.ts';
-import { limitToRaiseOf } from '../../advice/review/workload-amounts.ts';
-import { urgencyOf } from '../../advice/review/workload-findings.ts';
 import { count, enumerate, sentences } from '../../advice/wording.ts';
 import { fullName } from '../../cluster/names.ts';
 import { formatMebibyteDifference, formatMebibytes, readableBytes } from '../../foundation/byte-text.ts';
 import { sortBy } from '../../foundation/sort.ts';
 import { printable } from '../../foundation/text.ts';
-import { requestSetters } from '../../ranking/recommendation.ts';
+import { type Finding, percent } from '../../review/findings.ts';
+import type { ClusterReview, WorkloadReview } from '../../review/review.ts';
+import { aboveLimitText, type Totals } from '../../review/totals.ts';
+import { limitToRaiseOf } from '../../review/workload-amounts.ts';
+import { urgencyOf } from '../../review/workload-findings.ts';
+import { requestSetters } from '../../sizing/recommendation.ts';
 import { type Column, escapeMarkdown, markdownTable, mebibytes, table, wrap } from '../terminal/table.ts';
 import type { Layout } from '../terminal/terminal.ts';
 import { reviewTitle, reviewTotals, type ScopedReview, scopeText } from './scope.ts';

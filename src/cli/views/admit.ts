@@ -1,7 +1,7 @@
-import { type Admission, manifestName } from '../../advice/admission.ts';
 import { count, enumerate, sentences } from '../../advice/wording.ts';
 import { readableBytes } from '../../foundation/byte-text.ts';
 import type { UncheckedObject } from '../../kubernetes/manifests.ts';
+import { type Admission, manifestName } from '../../placement/admission.ts';
 import { type Answer, dataFormats, findingFormats, joinFindings } from '../terminal/output.ts';
 import { estimateNotes, hostColumns, obstaclesText } from './lose-node.ts';
 

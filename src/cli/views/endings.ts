@@ -1,9 +1,9 @@
-import { endingTitle, explainEnding } from '../../advice/ending.ts';
-import { explainEvictedPod } from '../../advice/evicted-pod.ts';
 import { sentences } from '../../advice/wording.ts';
 import { type EndingRow, endingRow } from '../../answers/endings.ts';
-import type { Ending } from '../../cluster/endings.ts';
 import { formatMoment } from '../../foundation/time.ts';
+import { endingTitle, explainEnding } from '../../history/ending-wording.ts';
+import type { Ending } from '../../history/endings.ts';
+import { explainEvictedPod } from '../../history/evicted-pod.ts';
 import { withClusterHead } from '../terminal/cluster-head.ts';
 import { type Answer, csvText, dataFormats, findingFormats, joinFindings } from '../terminal/output.ts';
 import { type Column, markdownTable, table, wrap } from '../terminal/table.ts';

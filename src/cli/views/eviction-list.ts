@@ -1,9 +1,9 @@
-import { countedText, unattributedTitle } from '../../advice/history-wording.ts';
 import { noEvictions } from '../../advice/wording.ts';
 import { endingRow } from '../../answers/endings.ts';
 import type { EvictionList, UnattributedRow } from '../../answers/past.ts';
-import type { Ending } from '../../cluster/endings.ts';
 import { compareText } from '../../foundation/text.ts';
+import type { Ending } from '../../history/endings.ts';
+import { countedText, unattributedTitle } from '../../history/history-wording.ts';
 import { type Answer, csvText, dataFormats } from '../terminal/output.ts';
 import { type Column, markdownTable, table } from '../terminal/table.ts';
 import { endingColumns } from './endings.ts';

@@ -1,8 +1,8 @@
-import { otherCauseText, signalText } from '../../advice/history-wording.ts';
 import { describeWithoutCause } from '../../advice/node-memory.ts';
 import { amountText } from '../../advice/signal-wording.ts';
 import { periodText, sentences } from '../../advice/wording.ts';
 import type { EvictionRow, PastEviction } from '../../answers/past.ts';
+import { otherCauseText, signalText } from '../../history/history-wording.ts';
 import { type Answer, findingFormats, joinFindings } from '../terminal/output.ts';
 import { type Column, mebibytes } from '../terminal/table.ts';
 import { nodeColumn } from './nodes.ts';

@@ -1,8 +1,8 @@
-import type { NodeLoss } from '../../advice/node-loss.ts';
-import type { HostOutcome, PodSummary } from '../../advice/placement/host-outcome.ts';
-import type { Obstacle } from '../../advice/placement/place-pods.ts';
 import { count, enumerate, sentences } from '../../advice/wording.ts';
 import { groupBy } from '../../foundation/maps.ts';
+import type { HostOutcome, PodSummary } from '../../placement/host-outcome.ts';
+import type { NodeLoss } from '../../placement/node-loss.ts';
+import type { Obstacle } from '../../placement/place-pods.ts';
 import { type Answer, findingFormats } from '../terminal/output.ts';
 import { type Column, mebibytes } from '../terminal/table.ts';
 

@@ -1,7 +1,7 @@
-import type { EndingAdvice } from '../../advice/ending.ts';
-import { explainPastedText, type Finding, orderFirst } from '../../advice/pasted/findings.ts';
-import { compareOrder } from '../../advice/pasted/kubelet-log.ts';
+import type { EndingAdvice } from '../../advice/ending-advice.ts';
 import { sentences } from '../../advice/wording.ts';
+import { explainPastedText, type Finding, orderFirst } from '../../messages/findings.ts';
+import { compareOrder } from '../../messages/kubelet-log.ts';
 import type { RankedNode } from '../../ranking/snapshot.ts';
 import { type CommandContext, CommandError } from '../command-context.ts';
 import { dataFormats, print } from '../terminal/output.ts';

@@ -1,7 +1,7 @@
 import type { Protection } from '../../advice/protection.ts';
-import type { NodesNeeded, ProtectionPatch } from '../../advice/protection-rollout.ts';
 import { enumerate, sentences } from '../../advice/wording.ts';
 import { groupBy } from '../../foundation/maps.ts';
+import type { NodesNeeded, ProtectionPatch } from '../../review/protection-rollout.ts';
 import { nameOf } from '../review/text.ts';
 import { patchFile } from '../terminal/patch-file.ts';
 import { type Column, mebibytes } from '../terminal/table.ts';

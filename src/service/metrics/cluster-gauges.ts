@@ -1,4 +1,4 @@
-import { countSpareNodes } from '../../advice/node-loss.ts';
+import { countSpareNodes } from '../../placement/node-loss.ts';
 import type { RankedNode, Snapshot } from '../../ranking/snapshot.ts';
 import { gaugesOf } from './gauge.ts';
 

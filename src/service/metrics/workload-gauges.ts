@@ -1,5 +1,5 @@
-import { limitToRaise } from '../../ranking/limit-to-raise.ts';
 import type { WorkloadSummary } from '../../ranking/snapshot.ts';
+import { limitToRaise } from '../../sizing/limit-to-raise.ts';
 import { gaugesOf, shortened } from './gauge.ts';
 
 const workload = gaugesOf<WorkloadSummary & { readonly windowHours: number }>(

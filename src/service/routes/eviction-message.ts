@@ -1,10 +1,10 @@
-import { explainPastedText, type Finding, orderFirst } from '../../advice/pasted/findings.ts';
 import {
   evictionMessage,
   evictionMessageOf,
   evictionMessageRequest,
 } from '../../answers/eviction-message.ts';
 import { QuantityError } from '../../foundation/quantity.ts';
+import { explainPastedText, type Finding, orderFirst } from '../../messages/findings.ts';
 import { HttpProblem } from '../problem-details.ts';
 import { findNode, operation } from './operation.ts';
 

@@ -10,7 +10,7 @@ import {
   sinceOf,
 } from '../../answers/past.ts';
 import { at, name, podPath, time } from '../../answers/schema.ts';
-import type { EvictionHistory } from '../../cluster/evictions.ts';
+import type { EvictionHistory } from '../../history/evictions.ts';
 import { collectNodeHour } from '../../inputs/node-hour.ts';
 import { explainPastEviction, findEvictionHistory } from '../../sources/past.ts';
 import { type ApiDeps, findNode, operation, snapshotAt } from './operation.ts';

@@ -8,7 +8,6 @@ import type { Pod } from '../../cluster/pod.ts';
 import { problemKinds } from '../../cluster/problem.ts';
 import { quantityOfBytes } from '../../foundation/quantity.ts';
 import { countPods, rankNode } from '../../ranking/rank-node.ts';
-import { recommendRequest } from '../../ranking/recommendation.ts';
 import { withSignalRows } from '../../ranking/signal-rows.ts';
 import {
   isHistoryKnown,
@@ -17,6 +16,7 @@ import {
   type Snapshot,
   type WorkloadSummary,
 } from '../../ranking/snapshot.ts';
+import { recommendRequest } from '../../sizing/recommendation.ts';
 import type { PodPeak } from '../../window/peak-window.ts';
 import { readHourlyPeaks } from './from-stored.ts';
 

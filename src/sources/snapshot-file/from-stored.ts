@@ -1,9 +1,9 @@
 /** Converts format 4 to a snapshot. What a file of an earlier release lacks is filled in here. */
 import type { Pod } from '../../cluster/pod.ts';
 import { extend } from '../../foundation/objects.ts';
-import type { HourlyPeaks } from '../../ranking/recommendation.ts';
 import { withSignalRows } from '../../ranking/signal-rows.ts';
 import type { PodOnBasis, RankedNode, RankedPod, Snapshot, WorkloadSummary } from '../../ranking/snapshot.ts';
+import type { HourlyPeaks } from '../../sizing/recommendation.ts';
 import { pick, sameFields } from './fields.ts';
 import type {
   StoredHourlyPeaks,

@@ -1,6 +1,6 @@
-import { countedText, otherCauseText, signalText, unattributedTitle } from '../../advice/history-wording.ts';
 import { count, noEvictions, periodText } from '../../advice/wording.ts';
 import type { EvictionList, EvictionRow, PastEviction, UnattributedRow } from '../../answers/past.ts';
+import { countedText, otherCauseText, signalText, unattributedTitle } from '../../history/history-wording.ts';
 import { type Address, apiPath, formatAddress, replaceParameters, viewAddress } from '../address.ts';
 import { Unknown } from '../parts/amount.tsx';
 import { ClusterField, useCluster } from '../parts/cluster-choice.tsx';

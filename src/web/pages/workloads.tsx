@@ -1,10 +1,10 @@
-import { aboveLimitText, totalsOf } from '../../advice/review/totals.ts';
 import { count } from '../../advice/wording.ts';
 import type { WorkloadList, WorkloadRow } from '../../answers/workloads.ts';
 import { kindMatcher, searchMatcher } from '../../cluster/workload-name.ts';
 import { formatMebibytes } from '../../foundation/byte-text.ts';
 import { groupBy } from '../../foundation/maps.ts';
 import { compareText } from '../../foundation/text.ts';
+import { aboveLimitText, totalsOf } from '../../review/totals.ts';
 import { type Address, apiPath, formatAddress, replaceParameters } from '../address.ts';
 import { Bytes, differenceText, Unknown } from '../parts/amount.tsx';
 import { ClusterField, useCluster } from '../parts/cluster-choice.tsx';

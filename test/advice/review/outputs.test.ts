@@ -1,8 +1,5 @@
 import { describe, expect, test } from 'vitest';
 import { parseAllDocuments } from 'yaml';
-import { dangerOf, reviewCapacity, type WorkloadReview } from '../../../src/advice/review/review.ts';
-import { workloadFindings } from '../../../src/advice/review/workload-findings.ts';
-import { noFacts } from '../../../src/advice/review/workload-sizing.ts';
 import { choiceOf, chooseWorkloads, type SortKey } from '../../../src/cli/review/choice.ts';
 import { reviewHtml } from '../../../src/cli/review/html.tsx';
 import { reviewPatches } from '../../../src/cli/review/patch.ts';
@@ -10,6 +7,9 @@ import { foundIn, reviewHead, reviewMarkdown } from '../../../src/cli/review/tex
 import { quantityToNumber } from '../../../src/foundation/quantity.ts';
 import type { PodSpec } from '../../../src/kubelet/pod-spec.ts';
 import { podRequest } from '../../../src/kubelet/request.ts';
+import { dangerOf, reviewCapacity, type WorkloadReview } from '../../../src/review/review.ts';
+import { workloadFindings } from '../../../src/review/workload-findings.ts';
+import { noFacts } from '../../../src/review/workload-sizing.ts';
 import { nodeOf, podOf, snapshotOf } from '../../ranking/sample-snapshot.ts';
 import { app, mi, reviewOf, settings } from './sample-review.ts';
 

@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
-import { reviewCapacity } from '../../../src/advice/review/review.ts';
-import { noFacts } from '../../../src/advice/review/workload-sizing.ts';
 import { reviewPatches } from '../../../src/cli/review/patch.ts';
+import { reviewCapacity } from '../../../src/review/review.ts';
+import { noFacts } from '../../../src/review/workload-sizing.ts';
 import { nodeOf, podOf, snapshotOf } from '../../ranking/sample-snapshot.ts';
 import { app, mi, settings } from './sample-review.ts';
 

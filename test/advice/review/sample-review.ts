@@ -1,7 +1,7 @@
-import { reviewCapacity } from '../../../src/advice/review/review.ts';
-import { noFacts, type ReviewFacts } from '../../../src/advice/review/workload-sizing.ts';
 import { quantityOfBytes } from '../../../src/foundation/quantity.ts';
 import type { PodSpec } from '../../../src/kubelet/pod-spec.ts';
+import { reviewCapacity } from '../../../src/review/review.ts';
+import { noFacts, type ReviewFacts } from '../../../src/review/workload-sizing.ts';
 import { nodeOf, podOf, snapshotOf } from '../../ranking/sample-snapshot.ts';
 
 export const mi = (count: number): number => count * 1_048_576;

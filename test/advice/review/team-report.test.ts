@@ -1,14 +1,14 @@
 import { describe, expect, test } from 'vitest';
-import { type Review, reviewCapacity } from '../../../src/advice/review/review.ts';
-import { totalsOf } from '../../../src/advice/review/totals.ts';
-import { noFacts } from '../../../src/advice/review/workload-sizing.ts';
 import { workloadListOf } from '../../../src/answers/workloads.ts';
 import { choiceOf, chooseWorkloads } from '../../../src/cli/review/choice.ts';
 import { reviewCsv, reviewDocument } from '../../../src/cli/review/document.ts';
 import { reviewHtml } from '../../../src/cli/review/html.tsx';
 import { foundIn, reviewHead, reviewMarkdown } from '../../../src/cli/review/text.ts';
-import { limitToRaise } from '../../../src/ranking/limit-to-raise.ts';
+import { type Review, reviewCapacity } from '../../../src/review/review.ts';
+import { totalsOf } from '../../../src/review/totals.ts';
+import { noFacts } from '../../../src/review/workload-sizing.ts';
 import { renderSnapshot } from '../../../src/service/metrics/render.ts';
+import { limitToRaise } from '../../../src/sizing/limit-to-raise.ts';
 import { nodeOf, podOf, snapshotOf } from '../../ranking/sample-snapshot.ts';
 import { app, mi, reviewOf, settings } from './sample-review.ts';
 

@@ -1,9 +1,9 @@
 import { explainNodeHour } from '../../../src/advice/node-memory.ts';
-import { explainEviction } from '../../../src/advice/past-eviction.ts';
 import { pastEvictionOf } from '../../../src/answers/past.ts';
-import type { Eviction } from '../../../src/cluster/evictions.ts';
 import type { PodDetail } from '../../../src/cluster/pod-detail.ts';
 import { problem } from '../../../src/cluster/problem.ts';
+import type { Eviction } from '../../../src/history/evictions.ts';
+import { explainEviction } from '../../../src/history/past-eviction.ts';
 import type { Snapshot } from '../../../src/ranking/snapshot.ts';
 import type { PastReader } from '../../../src/sources/past.ts';
 import { nodeOf, podOf, snapshotOf } from '../../ranking/sample-snapshot.ts';

@@ -1,6 +1,4 @@
 import { fileURLToPath } from 'node:url';
-import { type Admission, admitWorkloads } from '../../../../src/advice/admission.ts';
-import { wantedWorkloads } from '../../../../src/advice/wanted-workloads.ts';
 import { buildKubernetesCluster } from '../../../../src/cluster/kubernetes-cluster.ts';
 import { objectScheduling } from '../../../../src/cluster/scheduling.ts';
 import { parseQuantity } from '../../../../src/foundation/quantity.ts';
@@ -8,6 +6,8 @@ import { parseList } from '../../../../src/kubernetes/documents.ts';
 import { parseManifests } from '../../../../src/kubernetes/manifests.ts';
 import { kinds } from '../../../../src/kubernetes/objects.ts';
 import { parseStatsSummary } from '../../../../src/kubernetes/stats-summary.ts';
+import { type Admission, admitWorkloads } from '../../../../src/placement/admission.ts';
+import { wantedWorkloads } from '../../../../src/placement/wanted-workloads.ts';
 import { rankNode } from '../../../../src/ranking/rank-node.ts';
 import type { Workload } from './generated.ts';
 

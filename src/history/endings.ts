@@ -1,0 +1,153 @@
+/** How pods ended, from their status and from events. */
+
+import { objectWorkloadLookup } from '../cluster/owner.ts';
+import type { WorkloadRef } from '../cluster/pod.ts';
+import { groupBy } from '../foundation/maps.ts';
+import { type EndingCause, endingCause, oomKilledReason } from '../kubelet/ending-cause.ts';
+import { type EvictionEvidence, evictedReason, evictionEvidence } from '../kubelet/eviction-evidence.ts';
+import type { ClusterObjects } from '../kubernetes/cluster-objects.ts';
+import type { KubernetesEvent } from '../kubernetes/events.ts';
+import type { KubernetesPod } from '../kubernetes/objects.ts';
+
+/** The end of a pod, or the OOM kill of one of its containers. */
+export interface Ending {
+  readonly cluster?: string | undefined;
+  readonly namespace: string;
+  readonly name: string;
+  readonly node: string | undefined;
+  readonly cause: EndingCause;
+  readonly evidence: EvictionEvidence;
+  readonly atMs: number | undefined;
+  readonly workload?: WorkloadRef | undefined;
+  readonly message?: string | undefined;
+  /** The container that was OOM-killed. */
+  readonly container?: string | undefined;
+  /** The pod that preempted this one, as `namespace/name`. */
+  readonly preemptor?: string | undefined;
+  /** Undefined if the pod was deleted. */
+  readonly object?: KubernetesPod | undefined;
+}
+
+type Identity = Readonly<Record<'namespace' | 'name' | 'uid', string | undefined>>;
+type WorkloadLookup = (pod: KubernetesPod) => WorkloadRef;
+
+/** The pods of a StatefulSet reuse their names. */
+const idOf = ({ namespace, name, uid }: Identity): string => `${namespace}/${name}/${uid}`;
+
+/** At most one per pod, newest first. */
+export function joinEndings({
+  pods,
+  events,
+  jobs,
+}: Pick<ClusterObjects, 'pods' | 'events' | 'jobs'>): Ending[] {
+  const objects = new Map(pods.map((pod) => [idOf(pod), pod]));
+  const endings = new Map<string, Ending>();
+  for (const [id, pod] of objects) {
+    const ending = endingOfPod(pod);
+    if (ending !== undefined) endings.set(id, ending);
+  }
+  const podEvents = events.filter(({ subject }) => subject.kind === 'Pod');
+  for (const event of podEvents) {
+    const id = idOf(event.subject);
+    const told = endingOfEvent(event, objects.get(id));
+    if (told !== undefined) endings.set(id, merge(endings.get(id), told));
+  }
+  const wasCordoned = cordonLookup(events);
+  for (const event of podEvents) {
+    const id = idOf(event.subject);
+    if (objects.has(id) || endings.has(id) || !event.message.startsWith('Stopping container')) continue;
+    // A drain leaves no event of its own.
+    if (wasCordoned(event)) endings.set(id, { ...placeOf(event), cause: 'drained', evidence: 'probable' });
+  }
+  const workloadOf = objectWorkloadLookup(jobs);
+  const workloadOfDeleted = siblingLookup(podEvents.length === 0 ? [] : pods, workloadOf);
+  return [...endings.values()]
+    .map((one) => ({ ...one, workload: one.object ? workloadOf(one.object) : workloadOfDeleted(one) }))
+    .sort(newestFirst);
+}
+
+export function newestFirst(a: Pick<Ending, 'atMs'>, b: Pick<Ending, 'atMs'>): number {
+  return (b.atMs ?? 0) - (a.atMs ?? 0);
+}
+
+function endingOfPod(object: KubernetesPod): Ending | undefined {
+  const { namespace, name, node, end, terminations } = object;
+  const cause = end && endingCause(end);
+  if (end !== undefined && cause !== undefined) {
+    const [statusReason] = end.reasons;
+    const evidence = evictionEvidence(end) ?? (statusReason === undefined ? 'condition' : 'status');
+    return { namespace, name, node, object, cause, evidence, atMs: end.atMs, message: end.message };
+  }
+  const [kill] = terminations.filter(({ reason }) => reason === oomKilledReason).sort(newestFirst);
+  if (kill === undefined) return undefined;
+  const { container, atMs } = kill;
+  return { namespace, name, node, object, cause: 'oom_killed', evidence: 'status', container, atMs };
+}
+
+function endingOfEvent(event: KubernetesEvent, object: KubernetesPod | undefined): Ending | undefined {
+  const cause = causeOfEvent(event);
+  if (cause === undefined) return undefined;
+  const { message, related } = event;
+  const preemptor = cause === 'preempted' && related ? `${related.namespace}/${related.name}` : undefined;
+  return { ...placeOf(event), cause, evidence: 'event', message, preemptor, object };
+}
+
+function causeOfEvent({ reason, message, component }: KubernetesEvent): EndingCause | undefined {
+  // The same reason also reports a canceled deletion.
+  if (reason === 'TaintManagerEviction')
+    return message.startsWith('Marking for deletion') ? 'tainted' : undefined;
+  if (component === 'kubelet' || reason === 'Preempted') return endingCause({ reasons: [reason], message });
+  // Other components can only evict through the Eviction API.
+  return reason === evictedReason && component ? 'drained' : undefined;
+}
+
+function placeOf({
+  subject,
+  host,
+  message,
+  atMs,
+}: KubernetesEvent): Pick<Ending, 'namespace' | 'name' | 'node' | 'atMs'> {
+  const node = host ?? / on node (\S+)$/.exec(message)?.[1];
+  return { namespace: subject.namespace ?? 'default', name: subject.name ?? '', node, atMs };
+}
+
+/** An event has the time of the decision. The status changes only after the containers have stopped. */
+function merge(known: Ending | undefined, told: Ending): Ending {
+  if (known === undefined) return told;
+  if (known.cause !== told.cause)
+    return told.cause === 'evicted' || known.cause === 'oom_killed' ? told : known;
+  return {
+    ...known,
+    atMs: told.atMs ?? known.atMs,
+    message: known.message ?? told.message,
+    preemptor: told.preemptor,
+  };
+}
+
+/** A kubelet reports a cordon with its next status update, every 10 s by default. */
+const cordonDelayMs = 15_000;
+
+/** Whether the node of an event was cordoned at that time. */
+function cordonLookup(events: readonly KubernetesEvent[]): (event: KubernetesEvent) => boolean {
+  const changes = events.filter(
+    ({ reason }) => reason === 'NodeNotSchedulable' || reason === 'NodeSchedulable',
+  );
+  const byNode = groupBy(changes.sort(newestFirst), ({ subject }) => subject.name ?? '');
+  return ({ host = '', atMs = 0 }) =>
+    byNode.get(host)?.find((one) => one.atMs !== undefined && one.atMs <= atMs + cordonDelayMs)?.reason ===
+    'NodeNotSchedulable';
+}
+
+/** The workload of a deleted pod is that of the controller whose name, plus a suffix, is the pod's name. */
+function siblingLookup(
+  pods: readonly KubernetesPod[],
+  workloadOf: WorkloadLookup,
+): (ending: Ending) => WorkloadRef | undefined {
+  const owned = pods.filter(({ owner }) => owner !== undefined);
+  const byOwner = new Map(owned.map((pod) => [`${pod.namespace}/${pod.owner?.name}`, pod]));
+  return ({ namespace, name }) => {
+    const [, owner] = /^(.+)-(?:\d+|[b-df-hj-np-tv-xz24-9]{5})$/.exec(name) ?? [];
+    const sibling = owner === undefined ? undefined : byOwner.get(`${namespace}/${owner}`);
+    return sibling && workloadOf(sibling);
+  };
+}

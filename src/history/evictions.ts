@@ -1,0 +1,140 @@
+import { clusterOf } from '../cluster/keys.ts';
+import type { OwnedPod } from '../cluster/pod.ts';
+import { workloadLookup } from '../cluster/workload.ts';
+import { groupBy } from '../foundation/maps.ts';
+import type { EvictionInputs } from '../inputs/eviction-inputs.ts';
+import type { HistoryGap } from '../inputs/eviction-series.ts';
+import { type EvictionEvidence, isMemorySignal } from '../kubelet/eviction-evidence.ts';
+import type { Series } from '../prometheus/client.ts';
+import { matchEvictions, type Rise } from './eviction-matching.ts';
+import { findSuspects, nodeKeyOf, type SuspectPod } from './eviction-suspects.ts';
+
+/** A pod that a kubelet evicted. */
+export interface Eviction extends OwnedPod {
+  readonly node: string;
+  /** When the pod was last seen running, and first seen evicted. */
+  readonly afterMs: number;
+  readonly beforeMs: number;
+  /** The eviction signal, such as `memory.available`; undefined if the kubelet's counter is missing. */
+  readonly signal: string | undefined;
+  /** Set instead of `signal` if evictions with these signals were too close to tell apart. */
+  readonly possibleSignals?: readonly string[];
+  readonly evidence: EvictionEvidence;
+  /** The pod that replaced it. */
+  readonly replacement: string | undefined;
+}
+
+/** Evictions that a kubelet counted and that no pod matches. */
+export interface UnattributedEvictions {
+  readonly cluster: string | undefined;
+  readonly node: string;
+  readonly signal: string;
+  readonly count: number;
+  /** Undefined for the first sample of a counter, which may include older evictions. */
+  readonly afterMs: number | undefined;
+  readonly beforeMs: number;
+}
+
+/** Newest first. */
+export interface EvictionHistory {
+  readonly evictions: readonly Eviction[];
+  readonly unattributed: readonly UnattributedEvictions[];
+  readonly gaps: readonly HistoryGap[];
+}
+
+/** Whether a kubelet's counter names its signal, or the possible ones. */
+export function hasSignal({ signal, possibleSignals }: Eviction): boolean {
+  return signal !== undefined || possibleSignals !== undefined;
+}
+
+/** False if the signal is, or may be, another one. Without any signal, memory is assumed. */
+export function isForMemory({
+  signal,
+  possibleSignals = [],
+}: Pick<Eviction, 'signal' | 'possibleSignals'>): boolean {
+  return [signal ?? 'memory', ...possibleSignals].every(isMemorySignal);
+}
+
+/** Drained, preempted and OOM-killed pods are not included. */
+export function joinEvictions(inputs: EvictionInputs): EvictionHistory {
+  const { keys, sinceMs } = inputs;
+  const workloadOf = workloadLookup(inputs.owners);
+  const suspects = groupBy(findSuspects(inputs), ({ pod }) => nodeKeyOf(pod, keys));
+  const counters = groupBy(inputs.counters, (counter) => nodeKeyOf(counter, keys));
+  const evictions: Eviction[] = [];
+  const unattributed: UnattributedEvictions[] = [];
+  const gaps = new Set(inputs.gaps);
+  for (const node of new Set([...suspects.keys(), ...counters.keys()])) {
+    const pods = suspects.get(node) ?? [];
+    const rises = (counters.get(node) ?? []).flatMap((counter) => risesOf(counter, inputs));
+    const matches = matchEvictions(pods, rises);
+    const matched = new Map<Rise, number>();
+    for (const { rise } of matches.values()) matched.set(rise, (matched.get(rise) ?? 0) + 1);
+    for (const suspect of pods) {
+      const { pod, afterMs, beforeMs, replacement } = suspect;
+      const signals = matches.get(suspect)?.signals ?? [];
+      const evidence = signals.length > 0 ? suspect.sign : uncountedEvidence(suspect, counters.has(node));
+      if (evidence === undefined || beforeMs <= sinceMs) continue;
+      if (counters.size === 0) gaps.add('counter');
+      evictions.push({
+        cluster: clusterOf(pod, keys),
+        namespace: pod.labels[keys.namespace] ?? '',
+        name: pod.labels[keys.pod] ?? '',
+        node: pod.labels[keys.node] ?? '',
+        workload: workloadOf(pod),
+        ...{ afterMs, beforeMs, evidence, replacement },
+        signal: signals.length === 1 ? signals[0] : undefined,
+        ...(signals.length > 1 && { possibleSignals: signals.toSorted() }),
+      });
+    }
+    for (const rise of rises) {
+      const { isFirst, ...counted } = rise;
+      const count = rise.count - (matched.get(rise) ?? 0);
+      if (count > 0 && rise.beforeMs > sinceMs)
+        unattributed.push({ ...counted, count, afterMs: isFirst ? undefined : rise.afterMs });
+    }
+  }
+  return {
+    evictions: evictions.toReversed().toSorted((a, b) => b.beforeMs - a.beforeMs || b.afterMs - a.afterMs),
+    unattributed: unattributed.toSorted((a, b) => b.beforeMs - a.beforeMs),
+    gaps: [...gaps],
+  };
+}
+
+/** Without a counter, only the node's pressure suggests why its kubelet ended a pod. */
+function uncountedEvidence(
+  { sign, wasUnderPressure }: SuspectPod,
+  hasCounter: boolean,
+): EvictionEvidence | undefined {
+  if (sign === 'status') return sign;
+  return sign === 'condition' && wasUnderPressure && !hasCounter ? 'probable' : undefined;
+}
+
+interface NodeRise extends Rise, Pick<Eviction, 'cluster' | 'node'> {
+  readonly isFirst: boolean;
+}
+
+/** Prometheus' default. */
+const assumedScrapeIntervalMs = 60_000;
+
+function risesOf(
+  { labels, timesMs, values }: Series,
+  { keys, sinceMs }: EvictionInputs,
+): readonly NodeRise[] {
+  const where = {
+    cluster: clusterOf({ labels }, keys),
+    node: labels[keys.node] ?? '',
+    signal: labels.eviction_signal ?? '',
+  };
+  return timesMs.flatMap((beforeMs, i) => {
+    const value = values[i] ?? 0;
+    // A kubelet exports a signal only after its first eviction, and starts at 0 again after a restart.
+    const previous = values[i - 1] ?? (beforeMs <= sinceMs ? value : 0);
+    const count = value < previous ? value : value - previous;
+    if (count === 0) return [];
+    const intervalMs = (timesMs[i + 1] ?? beforeMs + assumedScrapeIntervalMs) - beforeMs;
+    return [
+      { ...where, count, afterMs: timesMs[i - 1] ?? beforeMs - intervalMs, beforeMs, isFirst: i === 0 },
+    ];
+  });
+}

@@ -1,0 +1,111 @@
+/** Explains a past eviction for disk space, inodes or process IDs by the data of its own signal. */
+
+import { nameOf } from '../advice/node-order.ts';
+import { largestUser, mountText } from '../advice/pressure-state.ts';
+import { amountText, unitOf } from '../advice/signal-wording.ts';
+import { requestText, sentences } from '../advice/wording.ts';
+import { mountOf } from '../cluster/pressure-facts.ts';
+import { isPressureSignal, type PressureSignal } from '../kubelet/threshold.ts';
+import type { Series } from '../prometheus/client.ts';
+import type { PressurePlace } from '../ranking/pressure-order.ts';
+import { pressureSourceOf, settingOf } from '../ranking/signal-rows.ts';
+import type { RankedNode } from '../ranking/snapshot.ts';
+import type { Eviction } from './evictions.ts';
+
+interface Point {
+  readonly at: string;
+  readonly available: number;
+}
+
+interface PastPlace {
+  readonly rank: number | undefined;
+  readonly namespace: string;
+  readonly pod: string;
+  readonly priority: number;
+  readonly usage: number | undefined;
+  readonly request: number;
+}
+
+export interface PastPressure {
+  readonly signal: PressureSignal;
+  readonly cause: string;
+  readonly why: string;
+  readonly points: readonly Point[];
+  readonly order: readonly PastPlace[];
+}
+
+/** The signal whose data explains the eviction; undefined for memory, a pod's own limit, or an unknown signal. */
+export function pressureSignalOf({ signal }: Eviction, { node }: RankedNode): PressureSignal | undefined {
+  return signal !== undefined && isPressureSignal(signal)
+    ? settingOf(signal, node.pressure?.layout)
+    : undefined;
+}
+
+/** @param hour the mounts of the signal's filesystem before the eviction. */
+export function explainPastPressure(
+  eviction: Eviction,
+  signal: PressureSignal,
+  ranked: RankedNode,
+  hour: readonly Series[],
+): PastPressure {
+  const field = unitOf(signal) === 'inodes' ? 'files_free' : 'avail_bytes';
+  const mountPoint = mountOf(ranked.node.pressure, signal)?.mountPoint;
+  const found = hour.find(({ labels }) => labels.field === field && labels.mountpoint === mountPoint);
+  const points = (found?.values ?? [])
+    .map((available, i) => ({ at: new Date(found?.timesMs[i] ?? 0).toISOString(), available }))
+    // Times are shown in minutes, and the last scrape may be in the minute of the last step.
+    .filter(({ at }, i, all) => at.slice(0, 16) !== all[i + 1]?.at.slice(0, 16));
+  const order = ranked.signals[signal]?.order ?? [];
+  const largest = largestUser(order);
+  return {
+    signal,
+    cause: sentences(
+      describeShortage(ranked, signal, points[0]),
+      largest?.usage !== undefined &&
+        `The largest pod was ${nameOf(largest.pod)} with ${amountText(largest.usage, signal)}.`,
+    ).join(' '),
+    why: describePlace(
+      order.find(({ pod }) => pod.namespace === eviction.namespace && pod.name === eviction.name),
+      signal,
+    ),
+    points,
+    order: order.map(({ pod, now, usage, request }) => ({
+      rank: now.rank,
+      namespace: pod.namespace,
+      pod: pod.name,
+      priority: pod.priority,
+      usage,
+      request,
+    })),
+  };
+}
+
+function describeShortage(ranked: RankedNode, signal: PressureSignal, first: Point | undefined): string {
+  const available = ranked.node.pressure?.observations[signal]?.available;
+  const threshold = ranked.pressureThresholds?.[signal];
+  if (available === undefined) return 'How much was available is unknown.';
+  const fall =
+    first !== undefined && first.available > available
+      ? `, down from ${amountText(first.available, signal)} at ${first.at.slice(11, 16)} UTC`
+      : '';
+  const isAssumed = pressureSourceOf(ranked, signal) === 'default';
+  return sentences(
+    `The last scrape showed ${amountText(available, signal)} available${mountText(ranked, signal)}${fall}.`,
+    threshold !== undefined &&
+      threshold > 0 &&
+      `The ${isAssumed ? 'assumed ' : ''}threshold is ${amountText(threshold, signal)}.`,
+  ).join(' ');
+}
+
+function describePlace(place: PressurePlace | undefined, signal: PressureSignal): string {
+  if (place?.now.rank === undefined) {
+    return 'Unknown: Prometheus does not have the usage of every pod for this signal. If the pod is still listed, kubectl evictrank pod explains its eviction message.';
+  }
+  const { pod, now, usage, request } = place;
+  if (usage === undefined) return 'It had no disk stats, and such pods are evicted first.';
+  const requested =
+    request === 0
+      ? 'no ephemeral-storage request'
+      : `an ephemeral-storage request of ${requestText(request)}`;
+  return `It had rank ${now.rank} for disk: it used ${amountText(usage, signal)}, with ${requested} and priority ${pod.priority}. Pods over their request are evicted first, starting with the lowest priority.`;
+}

@@ -1,0 +1,169 @@
+/** What would have kept an evicted pod through its whole incident. */
+
+import { fits } from '../advice/counterfactuals.ts';
+import { coveringRequest, highestUsage, workloadOfPod } from '../advice/covering-request.ts';
+import { notableBytes } from '../advice/node-memory.ts';
+import { type Change, proposeChanges } from '../advice/planner/proposals.ts';
+import {
+  evictedBy,
+  insteadText,
+  type Shortage,
+  shortageThatEvicts,
+  type Trial,
+  tryChanges,
+} from '../advice/planner/trial.ts';
+import { requestText, sentences } from '../advice/wording.ts';
+import { readableBytes } from '../foundation/byte-text.ts';
+import { mebibyte } from '../foundation/byte-units.ts';
+import { subtract } from '../kubelet/headroom.ts';
+import type { FoundPod, Snapshot } from '../ranking/snapshot.ts';
+import { type Incident, provenShortage, sampledShortages } from './incident.ts';
+
+export interface PastRemedies {
+  /** Each one is enough. */
+  readonly remedies: readonly string[];
+  /** What they were tested against, and what did not help. */
+  readonly replay: readonly string[];
+}
+
+interface Circumstances {
+  /** At the start of the incident. */
+  readonly snapshot: Snapshot;
+  readonly incident: Incident;
+  /** True if the evicted pod grew more than anything else on its node. */
+  readonly wasGrowing: boolean;
+}
+
+const lastScrape: Shortage = { extraPodUsageBytes: 0 };
+
+export function planPastRemedies(
+  found: FoundPod,
+  { snapshot, incident, wasGrowing }: Circumstances,
+): PastRemedies {
+  const { ranked, node } = found;
+  const first = shortageThatEvicts(found);
+  if (first === undefined) {
+    return {
+      remedies: [],
+      replay: ['Unknown: this eviction cannot be simulated with the data of its node.'],
+    };
+  }
+  if (ranked.now.group === 'no_stats' && !ranked.pod.isRunning) {
+    const remedy =
+      'A running container. Pods without memory stats are evicted first, whatever their priority.';
+    return { remedies: [remedy], replay: [] };
+  }
+  const measured = [lastScrape, ...sampledShortages(incident, node)];
+  const shortages = [first, provenShortage(incident, node), ...measured];
+  const missingBytes = missingMemory(found, shortages);
+  const isMeasured = missingMemory(found, measured) === missingBytes;
+  const workload = workloadOfPod(ranked, snapshot);
+  const usageBytes = Math.max(highestUsage(ranked), ...shortages.map(({ usage }) => usage?.get(ranked) ?? 0));
+  const isCovered = usageBytes <= (ranked.pod.requestBytes ?? Number.POSITIVE_INFINITY);
+  const requestBytes = isCovered ? undefined : coveringRequest(usageBytes, workload, snapshot.requestMargin);
+  const helpful = proposeChanges(ranked, { ...workload, requestBytes }, snapshot)
+    .map((change) => {
+      const changes = new Map(workload.replicas.map((replica) => [replica, change]));
+      return { change, trial: tryChanges(node, shortages, changes) };
+    })
+    .find(({ trial }) => trial.saved.includes(ranked));
+  const isLeaking = workload.summary?.leak !== undefined;
+  const until = new Date(incident.endMs).toISOString().slice(11, 16);
+  return {
+    remedies: sentences(
+      helpful && changeText(found, helpful.change, helpful.trial),
+      isMeasured && (lessSystemUsage(found, shortages) ?? moreMemoryText(missingBytes)),
+    ),
+    replay: sentences(
+      isLeaking &&
+        'The workload has a memory leak. Fix that first: a higher priority would only evict healthy pods.',
+      helpful === undefined &&
+        !isLeaking &&
+        'A request that covers its usage was not enough, even with the highest priority class on the node: too little else could be evicted first.',
+      helpful?.change.requestBytes !== undefined &&
+        'The request covers only the usage on this node up to this incident. evictrank review covers all replicas until today, so it may name another one.',
+      wasGrowing && 'The pod itself was growing. The replay assumes that it would have grown no further.',
+      !isMeasured && assumedShortageText(missingBytes),
+      `Replayed until ${until} UTC, with up to ${readableBytes(Math.max(...shortages.map(growthOf)))} more memory in use than at the last scrape.`,
+      !incident.isOver && 'The incident may have continued after that.',
+    ),
+  };
+}
+
+function growthOf({ usage, extraPodUsageBytes, extraNodeUsageBytes = 0 }: Shortage): number {
+  return [...(usage ?? [])].reduce(
+    (sum, [{ pod }, bytes = 0]) => sum + bytes - (pod.usageBytes ?? 0),
+    extraPodUsageBytes + extraNodeUsageBytes,
+  );
+}
+
+function changeText({ ranked, node }: FoundPod, change: Change, { evictedInstead }: Trial): string {
+  const { requestBytes, priority, priorityClass } = change;
+  const { pod } = ranked;
+  const parts = sentences(
+    requestBytes !== undefined &&
+      `memory request of ${requestText(requestBytes)} instead of ${pod.requestBytes ? requestText(pod.requestBytes) : 'none'}`,
+    priority !== undefined && `priority of ${priority} (class ${priorityClass}) instead of ${pod.priority}`,
+  );
+  return sentences(
+    `A ${parts.join(', with a ')}.`,
+    insteadText(evictedInstead),
+    requestBytes !== undefined &&
+      fits(ranked, node, requestBytes) === false &&
+      'The node had no room for that request, so some pods would have run elsewhere.',
+  ).join(' ');
+}
+
+/** Only usage beyond the reservation counts. A larger reservation frees nothing on a node that is already full. */
+function lessSystemUsage(found: FoundPod, shortages: readonly Shortage[]): string | undefined {
+  const { node, thresholdBytes, headroom } = found.node;
+  if (headroom.nodeBytes === undefined) return undefined;
+  const reservedBytes = subtract(subtract(node.capacityBytes, node.allocatableBytes), thresholdBytes);
+  const outsideBytes = subtract(node.workingSetBytes, node.podsWorkingSetBytes);
+  if (reservedBytes === undefined || outsideBytes === undefined) return undefined;
+  const mostBytes = outsideBytes + Math.max(...shortages.map((one) => one.extraNodeUsageBytes ?? 0));
+  if (mostBytes - reservedBytes < notableBytes) return undefined;
+  const bytes = leastRelief(found, shortages, 'extraNodeUsageBytes', mostBytes - Math.max(0, reservedBytes));
+  if (bytes === undefined) return undefined;
+  return `${requestText(bytes)} less memory used by system services. They used up to ${readableBytes(mostBytes)}, with ${readableBytes(Math.max(0, reservedBytes))} reserved (systemReserved and kubeReserved of the kubelet).`;
+}
+
+function missingMemory(found: FoundPod, shortages: readonly Shortage[]): number | undefined {
+  if (!evictedBy(found.node, shortages).has(found.ranked)) return 0;
+  return leastRelief(found, shortages, 'extraPodUsageBytes', found.node.node.capacityBytes ?? 0);
+}
+
+function moreMemoryText(bytes: number | undefined): string | undefined {
+  return bytes === undefined ? undefined : `${requestText(bytes)} more memory for pods on the node.`;
+}
+
+/** @param missingBytes rounded up to whole MiB. */
+function assumedShortageText(missingBytes = 0): string {
+  const leastBytes = missingBytes - mebibyte;
+  const amount =
+    leastBytes > 0
+      ? `Later evictions show that at least ${requestText(leastBytes)} more memory was needed.`
+      : 'How much more memory was needed is unknown.';
+  return `No sample shows the full shortage, so the replay assumes the smallest one that explains the evictions. ${amount}`;
+}
+
+/** By how much every shortage must be smaller to keep the pod, in whole MiB; undefined if `mostBytes` is not enough. */
+function leastRelief(
+  { ranked, node }: FoundPod,
+  shortages: readonly Shortage[],
+  part: 'extraNodeUsageBytes' | 'extraPodUsageBytes',
+  mostBytes: number,
+): number | undefined {
+  const isKept = (mebibytes: number): boolean =>
+    shortages.every(
+      (one) => !evictedBy(node, [{ ...one, [part]: (one[part] ?? 0) - mebibytes * mebibyte }]).has(ranked),
+    );
+  let [tooLow, enough] = [0, Math.floor(mostBytes / mebibyte)];
+  if (!isKept(enough)) return undefined;
+  while (enough - tooLow > 1) {
+    const middle = Math.floor((tooLow + enough) / 2);
+    if (isKept(middle)) enough = middle;
+    else tooLow = middle;
+  }
+  return enough * mebibyte;
+}

@@ -1,0 +1,111 @@
+/** Finds and explains everything about ended pods in a pasted text. */
+
+import { sentences } from '../advice/wording.ts';
+import { amountOf } from './amounts.ts';
+import { type EvictionMeaning, explainKubeletMessage, uncheckedAdvice } from './eviction-message.ts';
+import { explainKubeletLog, type Logged, type RankedPods } from './kubelet-log.ts';
+import { findKubeletMessages, type KubeletMessage, type NamedUsage } from './kubelet-messages.ts';
+import { explainOtherCauses, explainWeakSigns, type OtherCause } from './other-causes.ts';
+import { passagesOf } from './passages.ts';
+import { plainText, squeezed } from './plain-text.ts';
+
+interface AboutPod {
+  /** `name` or `namespace/name`, if the text shows it. */
+  readonly pod: string | undefined;
+}
+
+export type Finding = ((EvictionMeaning | OtherCause) & AboutPod) | Logged | RankedPods;
+type PodMessage = KubeletMessage & AboutPod;
+
+/**
+ * The kubelet's messages, then its log, then other causes. What is repeated counts once.
+ * @throws QuantityError if a number in a message is not one.
+ */
+export function explainPastedText(text: string): Finding[] {
+  const passages = passagesOf(text).map(({ pod, text }) => ({ pod, text: squeezed(text) }));
+  const inPassages = <T>(find: (text: string) => readonly T[]): (T & AboutPod)[] =>
+    distinct(passages.flatMap(({ pod, text }) => find(text).map((one) => ({ ...one, pod }))));
+  const evictions = explainMessages(withoutHeadlines(inPassages(findKubeletMessages)));
+  const resources = new Set(evictions.map((one) => ('resource' in one ? one.resource : undefined)));
+  const withMessage = new Set(evictions.map((one) => ('pod' in one ? one.pod : undefined)));
+  const isRepeat = (one: Logged | RankedPods): boolean =>
+    one.kind === 'logged_eviction'
+      ? one.pod !== undefined && withMessage.has(one.pod)
+      : one.kind === 'reclaim' && resources.has(one.resource);
+  const logged = distinct(explainKubeletLog(plainText(text))).filter((one) => !isRepeat(one));
+  const found = [...evictions, ...logged, ...inPassages(explainOtherCauses)];
+  const weak = inPassages((text) => [explainWeakSigns(text)].filter((one) => one !== undefined));
+  if (found.length === 0) return weak;
+  const explained = new Set(found.map((one) => ('pod' in one ? bareName(one.pod) : undefined)));
+  const unexplained = weak.filter(
+    ({ cause, pod }) => cause === 'unknown' && pod && !explained.has(bareName(pod)),
+  );
+  return [...found, ...unexplained];
+}
+
+/** Moves the first logged order to the front, for a comparison with the predicted one. */
+export function orderFirst(findings: readonly Finding[]): readonly Finding[] {
+  const order = findings.find(({ kind }) => kind === 'ranked_pods');
+  return order === undefined ? findings : [order, ...findings.filter((one) => one !== order)];
+}
+
+function bareName(pod: string | undefined): string | undefined {
+  return pod?.split('/').at(-1);
+}
+
+function distinct<T>(all: readonly T[]): T[] {
+  return [...new Map(all.map((one) => [JSON.stringify(one), one])).values()];
+}
+
+/** Reports often repeat the first sentence of a message as their title. */
+function withoutHeadlines(messages: readonly PodMessage[]): PodMessage[] {
+  const pressures = messages.filter((one) => one.kind === 'node_pressure');
+  const isBare = ({ threshold, named }: (typeof pressures)[number]): boolean =>
+    threshold === undefined && named.length === 0;
+  const detailed = new Set(
+    pressures
+      .filter((one) => !isBare(one))
+      .flatMap(({ resource, pod }) => [`${resource} `, `${resource} ${pod}`]),
+  );
+  return messages.filter(
+    (one) =>
+      !(one.kind === 'node_pressure' && isBare(one) && detailed.has(`${one.resource} ${one.pod ?? ''}`)),
+  );
+}
+
+/** The same for replicas: pods whose names differ in a generated suffix, with the same container and request. */
+function replicaKey({ pod = '' }: AboutPod, { name, request }: NamedUsage): string {
+  return `${pod.replace(/-(?:\d+|[a-z\d]{5})$/, '')} ${name} ${request}`;
+}
+
+function explainMessages(messages: readonly PodMessage[]): Finding[] {
+  const peaks = new Map<string, number>();
+  for (const message of messages) {
+    if (message.kind !== 'node_pressure' || message.resource !== 'memory') continue;
+    for (const named of message.named) {
+      const key = replicaKey(message, named);
+      peaks.set(key, Math.max(peaks.get(key) ?? 0, amountOf(named.usage)));
+    }
+  }
+  return messages.map((message) => {
+    const peakOf = (named: NamedUsage): number =>
+      peaks.get(replicaKey(message, named)) ?? amountOf(named.usage);
+    const meaning = explainKubeletMessage(message, peakOf);
+    const caveats = sentences(
+      ...meaning.caveats,
+      mayLackContainers(message) && 'If the text was cut off, the sentences about containers are missing.',
+      meaning.remedies.length > 0 && uncheckedAdvice,
+    );
+    return { ...meaning, caveats, pod: message.pod };
+  });
+}
+
+/** A cut between two sentences leaves no trace. */
+function mayLackContainers(message: KubeletMessage): boolean {
+  if (message.kind !== 'node_pressure') return false;
+  return (
+    /^(?:memory|ephemeral-storage)$/.test(message.resource ?? '') &&
+    message.named.length === 0 &&
+    message.missing === undefined
+  );
+}

@@ -1,0 +1,43 @@
+/** Names what a placement could not consider. */
+
+import { enumerate, sentences } from '../advice/wording.ts';
+import type { NodeScheduling, PodScheduling, SchedulingFacts } from '../cluster/scheduling.ts';
+import type { RankedNode } from '../ranking/snapshot.ts';
+import { selectsNodes } from './node-filters.ts';
+import { canHost } from './place-pods.ts';
+
+export interface PlacementLimits {
+  /** Facts that matter for these pods, and that the source lacks. */
+  readonly unknownFacts: readonly string[];
+  /** The same, and what is never considered, as text. */
+  readonly leftOut: string;
+}
+
+export function placementLimits(
+  nodes: readonly RankedNode[],
+  pods: readonly PodScheduling[],
+  facts: SchedulingFacts,
+): PlacementLimits {
+  const hosts = nodes.filter(canHost).map(({ node }) => facts.ofNode(node));
+  const lacks = (fact: keyof NodeScheduling): boolean => hosts.some((host) => host[fact] === undefined);
+  const requested = new Set(['pods', ...pods.flatMap(({ requests }) => [...(requests?.keys() ?? ['cpu'])])]);
+  requested.delete('memory');
+  const unknownFacts = sentences(
+    ...[...requested]
+      .filter((resource) => hosts.some((host) => !host.listsAllResources && !host.allocatable?.has(resource)))
+      .map((resource) => `allocatable ${resource}`),
+    lacks('isCordoned') && 'cordons',
+    lacks('taints') && 'taints',
+    lacks('labels') &&
+      pods.some((pod) => selectsNodes(pod) || pod.rules?.antiAffinity.length) &&
+      'node labels',
+    nodes.some((node) => node.pods.some(({ pod }) => facts.ofPod(pod).rules === undefined)) &&
+      'the scheduling rules of running pods',
+  );
+  const leftOut = sentences(
+    'This is an estimate: pod affinity, topology spread, host ports, volumes and preemption are ignored.',
+    unknownFacts.length > 0 && `Unknown in this source, and not checked: ${enumerate(unknownFacts, 10)}.`,
+    lacks('taints') && 'Nodes that run only DaemonSets and static pods get no other pods.',
+  );
+  return { unknownFacts, leftOut: leftOut.join(' ') };
+}

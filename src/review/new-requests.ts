@@ -1,0 +1,126 @@
+/** Tests the requests that a review recommends, all together, with every pod on its current node. */
+
+import { shortageOf, takeMemory } from '../advice/planner/short-node.ts';
+import { evictedBy, type Trial, tryChanges } from '../advice/planner/trial.ts';
+import { canSimulate } from '../advice/simulate.ts';
+import { groupBy } from '../foundation/maps.ts';
+import { nearestThreshold } from '../kubelet/headroom.ts';
+import type { RankedNode, RankedPod } from '../ranking/snapshot.ts';
+
+export interface NewRequest {
+  readonly pods: readonly RankedPod[];
+  /** Of one pod. */
+  readonly requestBytes: number;
+  readonly newRequestBytes: number;
+  /** With its patch, but without changes by hand. Undefined if it has no patch. */
+  readonly patchedBytes: number | undefined;
+}
+
+/** The trial is that of the accepted patches, at the default loss and with pods at their peaks. */
+export interface RequestsPlan<Request> extends Trial {
+  readonly accepted: readonly Request[];
+  /** Lower requests that let the scheduler add more pods than a node has memory for. */
+  readonly crowding: readonly Request[];
+  /** The pods that those new pods would displace. */
+  readonly displaced: readonly RankedPod[];
+  /** Nodes with patched pods. */
+  readonly simulatedNodes: number;
+  readonly uncheckedNodes: readonly string[];
+}
+
+/** A higher request is always accepted: even if it saves no pod, it keeps the scheduler from overfilling the node. */
+export function planNewRequests<Request extends NewRequest>(
+  requests: readonly Request[],
+  nodes: readonly RankedNode[],
+): RequestsPlan<Request> {
+  const refused = findCrowding(requests, nodes);
+  const accepted = requests.filter((one) => !refused.has(one));
+  const changes = new Map(
+    accepted.flatMap(({ pods, patchedBytes }) =>
+      patchedBytes === undefined
+        ? []
+        : pods.map((ranked) => [ranked, { requestBytes: patchedBytes }] as const),
+    ),
+  );
+  const trials: Trial[] = [];
+  const uncheckedNodes: string[] = [];
+  for (const node of nodes.filter(({ pods }) => pods.some((ranked) => changes.has(ranked)))) {
+    const short = takeMemory(node, new Set(), { basis: 'peak' });
+    if (short === undefined) uncheckedNodes.push(node.node.name);
+    else trials.push(tryChanges(node, [shortageOf(short)], changes));
+  }
+  return {
+    accepted,
+    crowding: requests.filter((one) => refused.has(one)),
+    displaced: [...new Set([...refused.values()].flat())],
+    saved: trials.flatMap(({ saved }) => saved),
+    evictedInstead: trials.flatMap(({ evictedInstead }) => evictedInstead),
+    simulatedNodes: trials.length,
+    uncheckedNodes,
+  };
+}
+
+/**
+ * Lowers requests one by one, the largest gain first, and lets new pods use the memory that is freed.
+ * @returns the requests that a node has no memory for, each with the pods that would be evicted.
+ */
+function findCrowding(
+  requests: readonly NewRequest[],
+  nodes: readonly RankedNode[],
+): ReadonlyMap<NewRequest, readonly RankedPod[]> {
+  const nodeOf = new Map(nodes.flatMap((node) => node.pods.map((ranked) => [ranked, node] as const)));
+  const filledBytes = new Map<RankedNode, number>();
+  const refused = new Map<NewRequest, readonly RankedPod[]>();
+  const lowered = requests
+    .map((request) => ({ request, bytes: freedBytes(request, request.pods) }))
+    .filter(({ bytes }) => bytes > 0)
+    .sort((a, b) => b.bytes - a.bytes);
+  for (const { request } of lowered) {
+    const fills = [...groupBy(request.pods, ({ pod }) => pod.node).values()].flatMap((pods) => {
+      const node = pods[0] && nodeOf.get(pods[0]);
+      return node ? { node, pods, bytes: (filledBytes.get(node) ?? 0) + freedBytes(request, pods) } : [];
+    });
+    const overfilled = fills.filter((fill) => !hasMemoryFor(fill));
+    if (overfilled.length > 0)
+      refused.set(
+        request,
+        overfilled.flatMap((fill) => displacedBy(fill, request)),
+      );
+    else for (const { node, bytes } of fills) filledBytes.set(node, bytes);
+  }
+  return refused;
+}
+
+/** New pods on a node. */
+interface Fill {
+  readonly node: RankedNode;
+  /** Its pods whose request is lowered. */
+  readonly pods: readonly RankedPod[];
+  readonly bytes: number;
+}
+
+/** A patch can lower a request that a change by hand raises again, if that change is made at all. */
+function lowestBytes({ newRequestBytes, patchedBytes = newRequestBytes }: NewRequest): number {
+  return Math.min(newRequestBytes, patchedBytes);
+}
+
+/** During a rollout, requests differ. */
+function freedBytes(request: NewRequest, pods: readonly RankedPod[]): number {
+  return pods.reduce(
+    (sum, { pod }) => sum + Math.max(0, (pod.requestBytes ?? request.requestBytes) - lowestBytes(request)),
+    0,
+  );
+}
+
+/** True for an unknown headroom; such a node is reported as unchecked. */
+function hasMemoryFor({ node, bytes }: Fill): boolean {
+  const { state } = node.signals['memory.available'];
+  if (state === 'evicting' || state === 'tight') return false;
+  return bytes <= (nearestThreshold(node.headroom)?.bytes ?? Number.POSITIVE_INFINITY);
+}
+
+function displacedBy({ node, pods, bytes }: Fill, request: NewRequest): readonly RankedPod[] {
+  if (!canSimulate(node)) return [];
+  const changes = new Map(pods.map((ranked) => [ranked, { requestBytes: lowestBytes(request) }]));
+  return [...evictedBy(node, [{ extraPodUsageBytes: bytes }], changes)];
+}

@@ -1,0 +1,105 @@
+import { mebibyte } from '../foundation/byte-units.ts';
+import { quantityToNumber } from '../foundation/quantity.ts';
+import { isCriticalPod } from '../kubelet/critical.ts';
+import { podRequest } from '../kubelet/request.ts';
+import { injectorOf } from '../sizing/injected-containers.ts';
+import { coversDay } from '../sizing/recommendation.ts';
+import {
+  type ContainerChange,
+  containersPatch,
+  podLevelPatch,
+  type WorkloadPatch,
+  workloadPatch,
+} from '../sizing/workload-patch.ts';
+import type { NewRequest } from './new-requests.ts';
+import type { WorkloadReview } from './review.ts';
+import { applySizing, type ContainerSizing } from './workload-sizing.ts';
+
+/** A recommendation that changes a workload. */
+export interface ReviewPatch extends NewRequest {
+  readonly review: WorkloadReview;
+  /** Of all replicas together; negative = freed. */
+  readonly changeBytes: number;
+  /** The part of `changeBytes` that the patch makes. */
+  readonly patchedChangeBytes: number;
+  /** Changed containers of the pod template, or its pod level. */
+  readonly own: readonly ContainerSizing[];
+  /** Changed containers that an injector adds, which no patch reaches. */
+  readonly injected: readonly ContainerSizing[];
+  /** Undefined if the change must be made by hand. */
+  readonly patch: WorkloadPatch | undefined;
+  /** Not worth a restart. */
+  readonly isSmall: boolean;
+}
+
+/** Smaller changes are not worth a rollout. */
+const WORTHWHILE_RATIO = 0.05;
+const WORTHWHILE_BYTES = 64 * mebibyte;
+
+/** Undefined if the workload should stay as it is. */
+export function planReviewPatch(review: WorkloadReview): ReviewPatch | undefined {
+  const { recommendation, requestBytes, workload, podLevel, spec } = review;
+  if (recommendation.abstention !== undefined || requestBytes === undefined) return undefined;
+  const after = review.patchedRequestBytes ?? recommendation.requestBytes;
+  if (recommendation.requestBytes === requestBytes) return undefined;
+  if (after < requestBytes && !coversDay(review.hourly)) return undefined;
+  const containers = sizedParts(review).filter(
+    (one) => one.requestBytes !== one.recommendedRequestBytes || limitChangeOf(one) !== 0,
+  );
+  if (containers.length === 0 && review.containers.length > 0) return undefined;
+  const own = containers.filter(({ name }) => injectorOf(name) === undefined);
+  const injected = containers.filter((container) => !own.includes(container));
+  const patch = workloadPatch(
+    workload,
+    podLevel ? podLevelPatch(changeOf(podLevel)) : containersPatch(own.map(changeOf)),
+  );
+  const ownBytes =
+    spec && injected.length > 0 ? quantityToNumber(podRequest(applySizing(spec, own), 'memory')) : after;
+  return {
+    review,
+    pods: review.pods,
+    requestBytes,
+    newRequestBytes: after,
+    patchedBytes: patch && ownBytes,
+    changeBytes: changeBytesOf(review, containers),
+    patchedChangeBytes: patch === undefined ? 0 : changeBytesOf(review, own),
+    own,
+    injected,
+    patch,
+    isSmall: isSmall(review, requestBytes, after),
+  };
+}
+
+/** The parts of a pod that have a recommended request. */
+export function sizedParts({ podLevel, containers }: WorkloadReview): readonly ContainerSizing[] {
+  return podLevel === undefined ? containers : [podLevel];
+}
+
+/** In bytes; negative = lowered. */
+export function limitChangeOf({
+  limitBytes = 0,
+  recommendedLimitBytes = limitBytes,
+}: ContainerSizing): number {
+  return recommendedLimitBytes - limitBytes;
+}
+
+/** Any amount is worth a restart if pods are evicted early without it, or were killed at their limit. */
+function isSmall(review: WorkloadReview, beforeBytes: number, afterBytes: number): boolean {
+  const { pods, hourly, oomKills = 0 } = review;
+  const canBeEvicted = !pods.some(({ pod }) => isCriticalPod(pod));
+  if (canBeEvicted && afterBytes > beforeBytes && (hourly?.peakBytes ?? 0) > beforeBytes) return false;
+  if (oomKills > 0 && sizedParts(review).some((one) => limitChangeOf(one) > 0)) return false;
+  return Math.abs(afterBytes - beforeBytes) < Math.max(WORTHWHILE_BYTES, beforeBytes * WORTHWHILE_RATIO);
+}
+
+function changeBytesOf(review: WorkloadReview, changed: readonly ContainerSizing[]): number {
+  const { effect, containers, replicas } = review;
+  if (containers.length === 0) return effect?.changeBytes ?? 0;
+  const changes = changed.map((one) => (one.recommendedRequestBytes ?? 0) - (one.requestBytes ?? 0));
+  return replicas * changes.reduce((sum, bytes) => sum + bytes, 0);
+}
+
+function changeOf(sizing: ContainerSizing): ContainerChange {
+  const { name, isSidecar, recommendedRequestBytes = 0, recommendedLimitBytes } = sizing;
+  return { name, isSidecar, requestBytes: recommendedRequestBytes, limitBytes: recommendedLimitBytes };
+}

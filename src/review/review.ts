@@ -1,0 +1,173 @@
+import { sentences } from '../advice/wording.ts';
+import { joinKey } from '../cluster/keys.ts';
+import type { Pod } from '../cluster/pod.ts';
+import { workloadText } from '../cluster/workload.ts';
+import { isCriticalPod, SYSTEM_CRITICAL_PRIORITY } from '../kubelet/critical.ts';
+import { estimateNodes } from '../placement/nodes-needed.ts';
+import {
+  clustersIn,
+  type PriorityCount,
+  type RankedNode,
+  type RankedPod,
+  type Snapshot,
+} from '../ranking/snapshot.ts';
+import { groupPods } from '../ranking/workload-pods.ts';
+import { summarizeHourlyPeaks } from '../sizing/recommendation.ts';
+import { clusterFindings, findAll, isWhole, memoryOfNode, nodeFindings, sumMemory } from './findings.ts';
+import { isDanger, needsByNodeSize, workloadFindings } from './workload-findings.ts';
+import {
+  type ReviewFacts,
+  type SizingSettings,
+  type SummarizedWorkload,
+  sizeWorkload,
+} from './workload-sizing.ts';
+
+export type Review = ReturnType<typeof reviewCapacity>;
+export type WorkloadReview = Review['workloads'][number];
+export type NodeReview = Review['nodes'][number];
+export type ClusterReview = Review['cluster'];
+
+export function reviewCapacity(
+  {
+    nodes,
+    workloads,
+    priorities,
+    problems,
+  }: Pick<Snapshot, 'nodes' | 'workloads' | 'priorities' | 'problems'>,
+  facts: ReviewFacts,
+  settings: SizingSettings,
+) {
+  const unmapped = new Set(
+    problems.filter(({ kind }) => kind === 'priority_class_unmapped').map(({ subject }) => subject),
+  );
+  const evictable = priorities.filter(({ priority }) => priority < SYSTEM_CRITICAL_PRIORITY);
+  const isUnmapped = ({ priorityClass = '' }: PriorityCount): boolean => unmapped.has(priorityClass);
+  const podsOf = groupPods(nodes);
+  const outliversOf = outlivers(nodes, unmapped);
+  const capacities = new Map(nodes.map(({ node }) => [joinKey(node.cluster, node.name), node.capacityBytes]));
+  const isMixed = problems.some(({ kind }) => kind === 'clusters_mixed');
+  const resting = summarizeResting(workloads, facts).map((one) =>
+    isMixed ? { ...one, isDoubted: true } : one,
+  );
+  const reviewed = [...workloads, ...resting].map((summary) => {
+    const pods = podsOf.get(workloadText(summary.workload)) ?? [];
+    const sized = sizeWorkload(summary, pods, facts, settings);
+    const subject = {
+      ...sized,
+      outlivedBy: new Set(pods.flatMap(({ pod }) => outliversOf(pod))).size,
+      nodeSizes: needsByNodeSize(pods, ({ cluster, node }) => capacities.get(joinKey(cluster, node))),
+      margin: settings.margin,
+      defaultRequestsBytes: facts.defaultRequestsBytes(summary.workload),
+    };
+    const findings = summary.isStatic ? [] : findAll(workloadFindings, subject);
+    const canEnd = (sized.oomKills ?? 0) > 0 || pods.some(({ pod }) => !isCriticalPod(pod));
+    return { ...sized, findings, isInDanger: canEnd && findings.some(isDanger) };
+  });
+  const allocatable = nodes.flatMap(({ node }) => node.allocatableBytes ?? []);
+  const changes = reviewed.map(({ effect }) => effect?.changeBytes ?? 0);
+  const memories = nodes.map(memoryOfNode);
+  const memory = sumMemory(memories);
+  // Pods can't move between clusters.
+  const isEstimated = facts.source !== 'snapshot' && clustersIn(nodes).length === 1;
+  const estimate = isEstimated ? estimateNodes(nodes, reviewed, facts) : undefined;
+  return {
+    source: facts.source,
+    workloads: reviewed,
+    /** Where patches are simulated. */
+    rankedNodes: nodes,
+    nodes: nodes.map((node, i) => {
+      const own = memories[i] ?? memoryOfNode(node);
+      const { cluster, name } = node.node;
+      return { ...own, cluster, name, pods: node.pods.length, findings: findAll(nodeFindings, own) };
+    }),
+    cluster: {
+      /** Sums over the measured nodes. */
+      memory,
+      nodes: nodes.length,
+      measuredNodes: memories.filter(isWhole).length,
+      findings: [
+        ...findAll(clusterFindings, {
+          priorities: evictable.filter((one) => !isUnmapped(one)),
+          unmappedPods: evictable.filter(isUnmapped).reduce((sum, { pods }) => sum + pods, 0),
+          waitingPods: facts.waitingPods,
+          largestAllocatableBytes: allocatable.length === 0 ? Infinity : Math.max(...allocatable),
+        }),
+        ...findAll(nodeFindings, memory),
+      ],
+      nodesNeeded: estimate === undefined || 'unknown' in estimate ? undefined : estimate,
+      /** Both positive. */
+      freedBytes: changes.reduce((sum, bytes) => sum + Math.max(0, -bytes), 0),
+      addedBytes: changes.reduce((sum, bytes) => sum + Math.max(0, bytes), 0),
+    },
+    /** Missing data and its effect. */
+    gaps: [
+      ...facts.gaps,
+      ...problems.filter(({ subject }) => subject === 'workloads').map(({ message }) => message),
+    ],
+    /** Missing data that affects findings, but no recommended request. */
+    findingGaps: sentences(
+      estimate !== undefined &&
+        'unknown' in estimate &&
+        `The number of nodes needed is not estimated: ${estimate.unknown} is unknown.`,
+      unmappedClassesGap([...unmapped]),
+    ),
+    unmappedClasses: [...unmapped],
+  };
+}
+
+export function unmappedClassesGap(classes: readonly (string | undefined)[]): string | undefined {
+  if (classes.length === 0) return undefined;
+  return `Unknown PriorityClass values: ${classes.join(', ')}. Their pods are excluded from priority findings. Set --priority-classes.`;
+}
+
+/** More memory than any node has, and small enough for exact arithmetic with three of it. */
+const manyBytes = 2 ** 51;
+
+/**
+ * Sort key of workloads, highest first: OOM-killed ones, then others in danger, both by how soon their pods are evicted;
+ * then safe ones by the memory they waste.
+ */
+export function dangerOf({ isInDanger, oomKills = 0, evictedAfterBytes, effect }: WorkloadReview): number {
+  if (!isInDanger) return -(effect?.changeBytes ?? manyBytes) - manyBytes;
+  return (oomKills > 0 ? 3 : 1) * manyBytes - (evictedAfterBytes ?? manyBytes);
+}
+
+/** CronJobs between two runs and Deployments scaled to zero: they have no pod now, but a request, and peaks in the window. */
+function summarizeResting(
+  workloads: readonly SummarizedWorkload[],
+  { restingWorkloads, workloadHours, oomKills, hasMemoryAutoscaler }: ReviewFacts,
+): SummarizedWorkload[] {
+  const living = new Set(workloads.map(({ workload }) => workloadText(workload)));
+  return restingWorkloads
+    .filter(({ workload }) => !living.has(workloadText(workload)))
+    .map(({ workload, requestBytes }) => ({
+      workload,
+      isStatic: false,
+      replicas: 0,
+      seenReplicas: 0,
+      requestBytes,
+      hourly: summarizeHourlyPeaks(workloadHours(workload) ?? [], requestBytes),
+      oomKills: oomKills(workload),
+      hasMemoryAutoscaler: hasMemoryAutoscaler(workload),
+      leak: undefined,
+    }));
+}
+
+/** Finds the pods of a lower QoS class that the node evicts after a Guaranteed pod, because their priority is higher. */
+function outlivers(
+  nodes: readonly RankedNode[],
+  unmappedClasses: ReadonlySet<string>,
+): (pod: Pod) => readonly RankedPod[] {
+  const byNode = new Map(nodes.map(({ node, pods }) => [joinKey(node.cluster, node.name), pods]));
+  const isKnown = ({ priorityClass }: Pod): boolean => !unmappedClasses.has(priorityClass ?? '');
+  return (pod) =>
+    pod.qosClass === 'Guaranteed' && isKnown(pod)
+      ? (byNode.get(joinKey(pod.cluster, pod.node)) ?? []).filter(
+          ({ pod: other, now }) =>
+            now.group === 'within_request' &&
+            other.qosClass !== 'Guaranteed' &&
+            isKnown(other) &&
+            other.priority > pod.priority,
+        )
+      : [];
+}

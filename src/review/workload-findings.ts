@@ -1,0 +1,244 @@
+import { count } from '../advice/wording.ts';
+import type { Pod } from '../cluster/pod.ts';
+import { formatMebibytes, readableBytes } from '../foundation/byte-text.ts';
+import { mebibyte } from '../foundation/byte-units.ts';
+import { groupBy } from '../foundation/maps.ts';
+import type { RankedPod } from '../ranking/snapshot.ts';
+import type { Margin } from '../sizing/margin.ts';
+import { coversDay, withMargin } from '../sizing/recommendation.ts';
+import { type ClassSubject, classFindings } from './class-findings.ts';
+import {
+  type clusterFindings,
+  type Finding,
+  type FindingRule,
+  type nodeFindings,
+  percent,
+} from './findings.ts';
+import { limitToRaiseOf } from './workload-amounts.ts';
+import type { SizedWorkload } from './workload-sizing.ts';
+
+interface WorkloadSubject extends SizedWorkload, Pick<ClassSubject, 'defaultRequestsBytes'> {
+  /** Pods of a lower QoS class on its nodes that are within their request and yet evicted later. */
+  readonly outlivedBy: number;
+  readonly nodeSizes: ReturnType<typeof needsByNodeSize>;
+  readonly margin: Margin;
+}
+
+/** A request this many times the recommended one is worth lowering… */
+const overRequestedRatio = 1.5;
+/** …if it frees as much as this. */
+const worthwhileBytes = 64 * mebibyte;
+/** Exceeding the request less often than this is a spike, which the recommendation covers anyway. */
+const overRequestTimeRatio = 0.05;
+/** If half of all hours stay below this share of the peak, an average misses the need. */
+const spikyRatio = 0.5;
+
+/** Every finding about a workload, one row each. Static pods have none: they are sized on their node. */
+export const workloadFindings = {
+  leak_trend: {
+    title: 'leak',
+    find: ({ leak, requestBytes, recommendation }) =>
+      leak !== undefined && {
+        numbers: `grows by ${readableBytes(leak.growthBytesPerHour)} an hour, restarted ${leak.resets} times in the window${requestBytes === undefined ? '' : `; request ${readableBytes(requestBytes)}`}`,
+        remedy:
+          recommendation.requestBytes === undefined
+            ? 'find the leak; until it is fixed, set a limit, so that the pod restarts in time'
+            : `find the leak; until it is fixed, request as much as its limit, ${formatMebibytes(recommendation.requestBytes)}, so that no other pod is evicted because of it`,
+      },
+  },
+  no_request: {
+    title: 'no request',
+    find: ({ requestBytes, recommendation, hourly, effect }) =>
+      requestBytes === 0 && {
+        numbers: `uses up to ${sizeOf(hourly?.peakBytes)} and requests nothing, so any usage exceeds its request`,
+        remedy: requestText(recommendation.requestBytes, effect),
+      },
+  },
+  oom_killed: {
+    title: 'OOM-killed',
+    find: ({ oomKills = 0, limitBytes, containers, hourly, recommendation, effect }) => {
+      if (oomKills === 0) return undefined;
+      const known = new Set(containers.map((one) => one.limitBytes !== undefined));
+      // Undefined = unknown: the killed container may be one without a limit.
+      const isLimited = limitBytes !== undefined || (known.size === 1 ? known.has(true) : undefined);
+      const limit = limitBytes === undefined ? 'its limit' : `its limit of ${readableBytes(limitBytes)}`;
+      const cause = isLimited ? ` at ${limit}` : ' without a limit, because its node ran out of memory';
+      return {
+        numbers: `killed ${oomKills === 1 ? 'once' : `${oomKills} times`}${isLimited === undefined ? '' : cause}; peak ${sizeOf(hourly?.peakBytes)}`,
+        remedy: `${isLimited ? 'raise the limit, because it cut off the peak; ' : ''}${requestText(recommendation.requestBytes, effect)}`,
+      };
+    },
+    explainedBy: ['leak_trend'],
+  },
+  under_requested: {
+    title: 'under-requested',
+    find: (subject) => {
+      const { requestBytes = 0, hourly, recommendation, effect } = subject;
+      return (
+        requestBytes > 0 &&
+        (hourly?.timeOverRequestRatio ?? 0) >= overRequestTimeRatio && {
+          numbers: `over its request of ${readableBytes(requestBytes)} in ${percent(hourly?.timeOverRequestRatio ?? 0)} of the hours, up to ${sizeOf(hourly?.peakBytes)}`,
+          remedy: requestText(recommendation.requestBytes, effect, limitToRaiseOf(subject)),
+        }
+      );
+    },
+    explainedBy: ['leak_trend', 'oom_killed'],
+  },
+  over_requested: {
+    title: 'over-requested',
+    find: ({ requestBytes = 0, recommendation: { requestBytes: recommended }, hourly, effect }) =>
+      recommended !== undefined &&
+      coversDay(hourly) &&
+      requestBytes > recommended * overRequestedRatio &&
+      -(effect?.changeBytes ?? 0) >= worthwhileBytes && {
+        numbers: `requests ${readableBytes(requestBytes)} and never used more than ${sizeOf(hourly?.peakBytes)}`,
+        remedy: `${requestText(recommended)}; frees ${readableBytes(-(effect?.changeBytes ?? 0))}`,
+      },
+  },
+  differs_by_node: {
+    title: 'differs by node pool',
+    find: ({ nodeSizes, margin }) => {
+      const needs = nodeSizes.map(({ peakBytes }) => withMargin(peakBytes, margin));
+      const spareBytes = nodeSizes.reduce(
+        (sum, { pods }, i) => sum + ((needs[0] ?? 0) - (needs[i] ?? 0)) * pods,
+        0,
+      );
+      const peaks = nodeSizes.map(
+        (one) => `${readableBytes(one.peakBytes)} on nodes of ${readableBytes(one.capacityBytes)}`,
+      );
+      return (
+        spareBytes >= worthwhileBytes && {
+          numbers: `peaks at ${peaks.join(', ')}`,
+          remedy: `one request for all wastes ${readableBytes(spareBytes)}: run a separate workload on each node pool, with requests of ${needs.map(formatMebibytes).join(', ')}`,
+        }
+      );
+    },
+  },
+  fills_limit: {
+    title: 'fills its limit',
+    find: ({ leak, recommendation, limitBytes }) =>
+      leak === undefined &&
+      recommendation.abstention === undefined &&
+      recommendation.setBy === 'limit' && {
+        numbers: `stays close to its limit of ${sizeOf(limitBytes)} without being killed, as a JVM or a cache does`,
+        remedy:
+          'its usage does not show its need: request as much as its limit; to save memory, reduce its heap or cache first, then request and limit',
+      },
+  },
+  one_spike: {
+    title: 'one spike',
+    find: ({ recommendation, hourly, usualPeakBytes, replicas }) =>
+      recommendation.abstention === undefined &&
+      recommendation.setBy === 'one_spike' && {
+        numbers: `one of ${replicas} pods reached ${sizeOf(hourly?.peakBytes)} for a moment, the others never more than ${sizeOf(usualPeakBytes)}`,
+        remedy: 'check what that pod did: the recommended request ignores this spike',
+      },
+  },
+  guaranteed_low_priority: {
+    title: 'Guaranteed but evicted early',
+    find: ({ pods: [first], outlivedBy }) =>
+      outlivedBy > 0 && {
+        numbers: `with priority ${first?.pod.priority}, it is evicted before ${count(outlivedBy, 'pod')} of a lower QoS class on its nodes`,
+        remedy: 'the QoS class does not protect it: raise its priority if these pods must survive',
+      },
+  },
+  spiky: {
+    title: 'spiky',
+    find: ({ hourly }) =>
+      hourly !== undefined &&
+      hourly.medianBytes < hourly.peakBytes * spikyRatio && {
+        numbers: `half of the hours peak at ${readableBytes(hourly.medianBytes)} or less, the highest at ${readableBytes(hourly.peakBytes)}`,
+        remedy: 'size it by its peak: an average or a low percentile misses its need',
+      },
+    explainedBy: ['leak_trend', 'oom_killed', 'one_spike', 'short_history'],
+  },
+  short_history: {
+    title: 'short history',
+    find: ({ hourly }) =>
+      hourly !== undefined &&
+      !coversDay(hourly) && {
+        numbers: `${count(hourly.observedHours, 'hour')} with data`,
+        remedy: 'do not lower its request until 24 hours have data',
+      },
+  },
+  ...classFindings,
+} as const satisfies Record<string, FindingRule<WorkloadSubject>>;
+
+function sizeOf(bytes: number | undefined): string {
+  return bytes === undefined ? 'an unknown amount' : readableBytes(bytes);
+}
+
+function requestText(
+  bytes: number | undefined,
+  effect?: WorkloadSubject['effect'],
+  limitBytes?: number,
+): string {
+  if (bytes === undefined) return 'no request can be recommended yet';
+  const leaving = effect?.podsLeavingFirstGroup ?? 0;
+  const gain = `; ${count(leaving, 'pod')} will then be within the request`;
+  const limit =
+    limitBytes === undefined ? '' : ` and raise the limit, which is only ${formatMebibytes(limitBytes)}`;
+  return `request ${formatMebibytes(bytes)}${limit}${leaving === 0 ? '' : gain}`;
+}
+
+type FindingId = keyof typeof workloadFindings | keyof typeof nodeFindings | keyof typeof clusterFindings;
+
+/** The most urgent first: what kills or evicts pods, then what wastes memory, then what is good to know. */
+const mostUrgentFirst = {
+  eviction_problem: 'danger',
+  oom_killed: 'danger',
+  leak_trend: 'danger',
+  request_above_any_node: 'danger',
+  no_request: 'danger',
+  under_requested: 'danger',
+  guaranteed_low_priority: 'danger',
+  scheduling_problem: 'waste',
+  over_requested: 'waste',
+  differs_by_node: 'waste',
+  fills_limit: 'note',
+  priority_inflation: 'note',
+  one_spike: 'note',
+  injected_class: 'note',
+  limit_range_class: 'note',
+  spiky: 'note',
+  short_history: 'note',
+} as const satisfies Record<FindingId, 'danger' | 'waste' | 'note'>;
+
+const places = Object.keys(mostUrgentFirst);
+
+/** Position in the order of urgency, 0 first. */
+export function urgencyOf({ id }: Finding): number {
+  return places.indexOf(id);
+}
+
+/** Whether the finding is about pods that are killed or evicted. */
+export function isDanger({ id }: Finding): boolean {
+  return mostUrgentFirst[id as FindingId] === 'danger';
+}
+
+/** Peaks within one node pool differ by less than this factor. */
+const apartRatio = 1.5;
+
+/**
+ * Tells node pools apart by the memory of their nodes. Agents often need more on larger nodes, so one request for all of
+ * them is too much for the small ones.
+ * @returns the largest need first; empty unless the pods on each size use clearly more than those on the next.
+ */
+export function needsByNodeSize(pods: readonly RankedPod[], capacityOf: (pod: Pod) => number | undefined) {
+  const sizes = groupBy(pods, ({ pod }) => String(Math.round((capacityOf(pod) ?? 0) / 2 ** 30)));
+  const needs = [...sizes].map(([size, own]) => {
+    const peaks = own.map(({ peak }) => peak.usageBytes ?? Number.NaN);
+    return {
+      capacityBytes: Number(size) * 2 ** 30,
+      pods: own.length,
+      lowestBytes: peaks.reduce((a, b) => Math.min(a, b)),
+      peakBytes: peaks.reduce((a, b) => Math.max(a, b)),
+    };
+  });
+  needs.sort((a, b) => b.peakBytes - a.peakBytes);
+  const isApart = needs.every(
+    ({ capacityBytes, pods: own, lowestBytes }, i) =>
+      capacityBytes > 0 && own > 1 && lowestBytes >= (needs[i + 1]?.peakBytes ?? 0) * apartRatio,
+  );
+  return needs.length > 1 && isApart ? needs : [];
+}

@@ -1,0 +1,6 @@
+import { quantityToNumber } from '../foundation/quantity.ts';
+import type { ContainerSpec } from '../kubelet/pod-spec.ts';
+
+export function memoryOf(list: ContainerSpec['requests']): number | undefined {
+  return list?.memory === undefined ? undefined : quantityToNumber(list.memory);
+}

@@ -1,5 +1,6 @@
 /** How pods ended, from their status and from events. */
 
+import { controllerNameOf } from '../cluster/generated-name.ts';
 import { objectWorkloadLookup } from '../cluster/owner.ts';
 import type { WorkloadRef } from '../cluster/pod.ts';
 import { groupBy } from '../foundation/maps.ts';
@@ -146,7 +147,7 @@ function siblingLookup(
   const owned = pods.filter(({ owner }) => owner !== undefined);
   const byOwner = new Map(owned.map((pod) => [`${pod.namespace}/${pod.owner?.name}`, pod]));
   return ({ namespace, name }) => {
-    const [, owner] = /^(.+)-(?:\d+|[b-df-hj-np-tv-xz24-9]{5})$/.exec(name) ?? [];
+    const owner = controllerNameOf(name);
     const sibling = owner === undefined ? undefined : byOwner.get(`${namespace}/${owner}`);
     return sibling && workloadOf(sibling);
   };

@@ -1,6 +1,7 @@
 /** Finds and explains everything about ended pods in a pasted text. */
 
 import { sentences } from '../advice/wording.ts';
+import { controllerNameOf } from '../cluster/generated-name.ts';
 import { amountOf } from './amounts.ts';
 import { type EvictionMeaning, explainKubeletMessage, uncheckedAdvice } from './eviction-message.ts';
 import { explainKubeletLog, type Logged, type RankedPods } from './kubelet-log.ts';
@@ -75,7 +76,7 @@ function withoutHeadlines(messages: readonly PodMessage[]): PodMessage[] {
 
 /** The same for replicas: pods whose names differ in a generated suffix, with the same container and request. */
 function replicaKey({ pod = '' }: AboutPod, { name, request }: NamedUsage): string {
-  return `${pod.replace(/-(?:\d+|[a-z\d]{5})$/, '')} ${name} ${request}`;
+  return `${controllerNameOf(pod) ?? pod} ${name} ${request}`;
 }
 
 function explainMessages(messages: readonly PodMessage[]): Finding[] {

@@ -49,6 +49,17 @@ test('advises the highest usage among replicas, and says that this is unchecked'
   );
 });
 
+test('does not take a word of five letters for the suffix of a replica', () => {
+  const usages = Object.entries({ 'batch-small': '100Mi', 'batch-large': '8192Mi' });
+  const rows = usages.map(
+    ([pod, usage]) => `9m  Warning  Evicted  pod/${pod}  ${low}${using('Container main', usage, '0')}`,
+  );
+  expect(explain(rows.join('\n'))).toMatchObject([
+    { pod: 'batch-small', remedies: [expect.stringContaining('150Mi')] },
+    { pod: 'batch-large', remedies: [expect.stringContaining('9022Mi')] },
+  ]);
+});
+
 test.each([
   ['7340036Ki', '8589934720', ['7 GiB', '8 GiB']],
   ['102396Ki', '100Mi', ['99.996 MiB', '100 MiB']],

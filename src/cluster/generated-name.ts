@@ -1,0 +1,10 @@
+/**
+ * An ordinal, or five random characters. These lack vowels and the digits 0, 1 and 3, so that they spell no word
+ * (`alphanums` in k8s.io/apimachinery/pkg/util/rand).
+ */
+const generatedName = /^(.+)-(?:\d+|[b-df-hj-np-tv-xz24-9]{5})$/;
+
+/** The name of the controller that would give a pod this name; undefined if no controller would. */
+export function controllerNameOf(podName: string): string | undefined {
+  return generatedName.exec(podName)?.[1];
+}

@@ -7,27 +7,24 @@ groups:
           (
             max by (cluster, namespace, pod) (label_replace(label_replace(kube_pod_resource_request{resource="memory"}, "namespace", "$1", "exported_namespace", "(.+)"), "pod", "$1", "exported_pod", "(.+)"))
             or
-            max by (cluster, namespace, pod) (
-              sum by (cluster, namespace, pod) (
-                max by (cluster, namespace, pod, container) (label_replace(label_replace(label_replace(kube_pod_container_resource_requests{resource="memory"}, "namespace", "$1", "exported_namespace", "(.+)"), "pod", "$1", "exported_pod", "(.+)"), "container", "$1", "exported_container", "(.+)"))
+            sum by (cluster, namespace, pod) (
+              max by (cluster, namespace, pod) (
+                sum by (cluster, namespace, pod) (max by (cluster, namespace, pod, container) (label_replace(label_replace(label_replace(kube_pod_container_resource_requests{resource="memory"}, "namespace", "$1", "exported_namespace", "(.+)"), "pod", "$1", "exported_pod", "(.+)"), "container", "$1", "exported_container", "(.+)")))
                 or
                 max by (cluster, namespace, pod, container) (label_replace(label_replace(label_replace(kube_pod_init_container_resource_requests{resource="memory"}, "namespace", "$1", "exported_namespace", "(.+)"), "pod", "$1", "exported_pod", "(.+)"), "container", "$1", "exported_container", "(.+)"))
-                  and on (cluster, namespace, pod, container)
+                  unless on (cluster, namespace, pod, container)
                 max by (cluster, namespace, pod, container) (label_replace(label_replace(label_replace(kube_pod_init_container_info{restart_policy="Always"}, "namespace", "$1", "exported_namespace", "(.+)"), "pod", "$1", "exported_pod", "(.+)"), "container", "$1", "exported_container", "(.+)"))
               )
               or
-              label_replace(
-                max by (cluster, namespace, pod) (
-                  max by (cluster, namespace, pod, container) (label_replace(label_replace(label_replace(kube_pod_init_container_resource_requests{resource="memory"}, "namespace", "$1", "exported_namespace", "(.+)"), "pod", "$1", "exported_pod", "(.+)"), "container", "$1", "exported_container", "(.+)"))
-                    unless on (cluster, namespace, pod, container)
-                  max by (cluster, namespace, pod, container) (label_replace(label_replace(label_replace(kube_pod_init_container_info{restart_policy="Always"}, "namespace", "$1", "exported_namespace", "(.+)"), "pod", "$1", "exported_pod", "(.+)"), "container", "$1", "exported_container", "(.+)"))
-                ),
-                "part", "init", "pod", ".*"
-              )
+              max by (cluster, namespace, pod, container) (label_replace(label_replace(label_replace(kube_pod_init_container_resource_requests{resource="memory"}, "namespace", "$1", "exported_namespace", "(.+)"), "pod", "$1", "exported_pod", "(.+)"), "container", "$1", "exported_container", "(.+)"))
+                and on (cluster, namespace, pod, container)
+              max by (cluster, namespace, pod, container) (label_replace(label_replace(label_replace(kube_pod_init_container_info{restart_policy="Always"}, "namespace", "$1", "exported_namespace", "(.+)"), "pod", "$1", "exported_pod", "(.+)"), "container", "$1", "exported_container", "(.+)"))
             )
             + on (cluster, namespace, pod)
             (
               max by (cluster, namespace, pod) (label_replace(label_replace(kube_pod_overhead_memory_bytes, "namespace", "$1", "exported_namespace", "(.+)"), "pod", "$1", "exported_pod", "(.+)"))
+                and on (cluster, namespace, pod)
+              (max by (cluster, namespace, pod, container) (label_replace(label_replace(label_replace(kube_pod_container_resource_requests{resource="memory"}, "namespace", "$1", "exported_namespace", "(.+)"), "pod", "$1", "exported_pod", "(.+)"), "container", "$1", "exported_container", "(.+)")) > 0 or max by (cluster, namespace, pod, container) (label_replace(label_replace(label_replace(kube_pod_init_container_resource_requests{resource="memory"}, "namespace", "$1", "exported_namespace", "(.+)"), "pod", "$1", "exported_pod", "(.+)"), "container", "$1", "exported_container", "(.+)")) > 0)
               or
               0 * max by (cluster, namespace, pod) (label_replace(label_replace(kube_pod_status_phase{phase=~"Running|Pending"} == 1, "namespace", "$1", "exported_namespace", "(.+)"), "pod", "$1", "exported_pod", "(.+)"))
             )

@@ -48,9 +48,10 @@ export function* joinCluster(inputs: CollectedInputs, settings: JoinSettings): S
     inputs,
     nodes.flatMap(({ pods }) => pods),
   );
+  const disks = yield* withDiskFacts(nodes, inputs, settings.diskPaths);
   return {
     evaluatedAtMs: inputs.evaluatedAtMs,
-    nodes: yield* withDiskFacts(nodes, inputs, settings.diskPaths),
+    nodes: disks.nodes,
     initNeedBytes: maker.initNeedBytes,
     problems: [
       ...contradictions,
@@ -60,6 +61,7 @@ export function* joinCluster(inputs: CollectedInputs, settings: JoinSettings): S
       // In mixed clusters, pods with the same name are no generations of one pod.
       ...maker.problems().filter(({ kind }) => kind !== 'pod_generations_overlap' || !isMixed),
       ...marked.problems,
+      ...disks.problems,
       ...nodes.flatMap(nodeProblems),
       ...hugePageProblems(nodes),
     ],

@@ -9,26 +9,34 @@ import type { FilesystemField } from '../inputs/disk-inputs.ts';
 import { PRESSURE_CONDITIONS } from '../kubelet/conditions.ts';
 import { isCriticalPod } from '../kubelet/critical.ts';
 import type { PressureSignal } from '../kubelet/threshold.ts';
-import type { Sample } from '../prometheus/client.ts';
+import type { Labels, Sample } from '../prometheus/client.ts';
 import type { Node } from './cluster.ts';
 import { clusterOf, joinKey } from './keys.ts';
 import { NameMap } from './name-map.ts';
 import { nodeFinder } from './nodes.ts';
 import type { Pod } from './pod.ts';
+import { assumptionProblems } from './pod-assumptions.ts';
 import type { Mount, NodePressure, Observation, PodPressure } from './pressure-facts.ts';
 import { notReadyStatus } from './pressure-facts.ts';
+import type { InputProblem } from './problem.ts';
+import { dependsOnInitOrder, type RequestSeries, requestFromSeries } from './series-request.ts';
 
 type Rows = CollectedInputs['rows'];
 
 /** Nodes joined in one step. */
 const nodesAtOnce = 250;
 
+interface WithDiskFacts {
+  readonly nodes: Node[];
+  readonly problems: readonly InputProblem[];
+}
+
 /** Completes the pods in place, so they must be new. Copies would be made when a refresh needs the most memory. */
 export function* withDiskFacts(
   nodes: readonly Node[],
   { rows }: CollectedInputs,
   paths: DiskPaths | undefined,
-): Steps<Node[]> {
+): Steps<WithDiskFacts> {
   const findNode = nodeFinder(rows.node_info, rows.node_names);
   const byNode = ({ samples, keys }: CollectedInput) =>
     groupBy(samples, (sample) => findNode(sample, keys) ?? '');
@@ -37,7 +45,11 @@ export function* withDiskFacts(
   const imagefs = byNode(rows.imagefs);
   const withheld = byNode(rows.node_disk_withheld);
   yield;
-  const addPodUsage = podDiskJoiner(rows);
+  const { keys } = rows.pods;
+  const withUnknownOrder: Labels[] = [];
+  const addPodUsage = podDiskJoiner(rows, ({ namespace, name, node }) =>
+    withUnknownOrder.push({ [keys.namespace]: namespace, [keys.pod]: name, [keys.node]: node }),
+  );
   const joined: Node[] = [];
   for (const node of nodes) {
     if (joined.length % nodesAtOnce === 0) yield;
@@ -59,7 +71,7 @@ export function* withDiskFacts(
     };
     joined.push(extend(node, facts));
   }
-  return joined;
+  return { nodes: joined, problems: assumptionProblems('disk_sidecar_order', withUnknownOrder, keys) };
 }
 
 interface MountSizes {
@@ -106,16 +118,18 @@ function pressureOf(
 }
 
 /** Undefined if usage or requests are unknown for all pods. */
-function podDiskJoiner(rows: Rows): ((node: Node) => void) | undefined {
+function podDiskJoiner(rows: Rows, noteUnknownOrder: (pod: Pod) => void): ((node: Node) => void) | undefined {
   const { pod_disk_usage: usage, disk_request: main, init_disk_request: init } = rows;
   if (usage.outcome !== 'ok' || main.outcome === 'failed' || init.outcome === 'failed') return undefined;
   const onNode = groupBy(usage.samples, ({ labels }) => labels.node_name ?? '');
-  const requestOf = diskRequestFinder(rows);
+  const requestsOf = diskRequestFinder(rows);
   const podPressureOf = (pod: Pod, diskTotalBytes: number | undefined): PodPressure | undefined => {
-    const diskRequestBytes = requestOf(pod);
     // A running pod without a series is a gap in the data, not the kubelet's "no stats".
     const isMissing = diskTotalBytes === undefined && pod.isRunning && !isCriticalPod(pod);
-    if (isMissing || diskRequestBytes === undefined) return undefined;
+    if (isMissing) return undefined;
+    const requests = requestsOf(pod);
+    if (dependsOnInitOrder(requests)) noteUnknownOrder(pod);
+    const diskRequestBytes = requestFromSeries(requests);
     return { diskRequestBytes, diskTotalBytes, disk: undefined, processes: undefined };
   };
   return ({ cluster, name, pods }) => {
@@ -128,8 +142,7 @@ function podDiskJoiner(rows: Rows): ((node: Node) => void) | undefined {
   };
 }
 
-/** A request is undefined if it depends on the order of init containers and sidecars, which series don't show. */
-function diskRequestFinder(rows: Rows): (pod: Pod) => number | undefined {
+function diskRequestFinder(rows: Rows): (pod: Pod) => RequestSeries {
   const byPod = ({ samples, keys }: CollectedInput) => {
     const groups = new NameMap<Sample[]>();
     for (const sample of samples) {
@@ -146,16 +159,11 @@ function diskRequestFinder(rows: Rows): (pod: Pod) => number | undefined {
   const initOf = byPod(rows.init_disk_request);
   const sidecarsOf = byPod(rows.sidecars);
   const { container } = rows.sidecars.keys;
-  const sum = (samples: readonly Sample[]): number => samples.reduce((total, { value }) => total + value, 0);
-  return (pod) => {
-    const isSidecar = ({ labels }: Sample): boolean =>
-      sidecarsOf(pod).some((one) => one.labels[container] === labels[container]);
-    const init = initOf(pod);
-    const mainBytes = sum(mainOf(pod));
-    if (init.length === 0) return mainBytes;
-    const sidecarBytes = sum(init.filter(isSidecar));
-    const initBytes = Math.max(0, ...init.filter((one) => !isSidecar(one)).map(({ value }) => value));
-    if (initBytes <= mainBytes) return mainBytes + sidecarBytes;
-    return sidecarBytes === 0 ? initBytes : undefined;
-  };
+  return (pod) => ({
+    containers: mainOf(pod).reduce((total, { value }) => total + value, 0),
+    inits: initOf(pod).map(({ labels, value }) => ({
+      request: value,
+      isSidecar: sidecarsOf(pod).some((one) => one.labels[container] === labels[container]),
+    })),
+  });
 }

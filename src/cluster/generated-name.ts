@@ -1,6 +1,6 @@
 /**
  * An ordinal, or five random characters. These lack vowels and the digits 0, 1 and 3, so that they spell no word
- * (`alphanums` in k8s.io/apimachinery/pkg/util/rand).
+ * (`String` in k8s.io/apimachinery/pkg/util/rand).
  */
 const generatedName = /^(.+)-(?:\d+|[b-df-hj-np-tv-xz24-9]{5})$/;
 

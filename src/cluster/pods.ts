@@ -1,6 +1,6 @@
 import type { CollectedInputs } from '../inputs/collect.ts';
 import type { QosClass } from '../kubelet/qos.ts';
-import { effectiveRequest, type InitRequest } from '../kubelet/request.ts';
+import type { InitRequest } from '../kubelet/request.ts';
 import type { PodSpecs } from '../kubernetes/pod-specs.ts';
 import { clusterOf, clustersOf } from './keys.ts';
 import { type OrderDoubt, podSpecsRemedy } from './order-doubts.ts';
@@ -9,6 +9,7 @@ import { assumptionProblems } from './pod-assumptions.ts';
 import type { PodSeries } from './pod-series.ts';
 import { classPriorities } from './priority.ts';
 import { firstFew, type InputProblem, problem } from './problem.ts';
+import { dependsOnInitOrder, requestFromSeries } from './series-request.ts';
 import { ownerText, workloadLookup } from './workload.ts';
 
 /** Builds pods from their series, and collects problems. */
@@ -53,13 +54,12 @@ export function createPodMaker(
     // kube-scheduler reports the same sum as the kubelet, except that it adds overhead to a request of 0
     // (GetResourceRequestQuantity in pkg/api/v1/resource/helpers.go). It doesn't export zeros.
     if (isSchedulers) return requestBytes === overhead ? 0 : (requestBytes ?? 0);
-    const parts = { containers: [requestBytes], initContainers: inits, overhead };
-    const bytes = effectiveRequest(parts);
-    if (inits.length > 1 && bytes !== effectiveRequest({ ...parts, initContainers: inits.toReversed() })) {
+    const parts = { containers: requestBytes, inits, overhead };
+    if (dependsOnInitOrder(parts)) {
       withUnknownOrder.push(labels);
       signs.push('sidecar_order');
     }
-    return bytes;
+    return requestFromSeries(parts);
   }
 
   function podLevelProblems(): InputProblem[] {
@@ -83,11 +83,7 @@ export function createPodMaker(
       const workload = workloadOf(series);
       const inits = initsOf(series);
       if (inits.some(({ isSidecar }) => !isSidecar)) {
-        const need = effectiveRequest({
-          containers: [],
-          initContainers: inits,
-          overhead: series.overheadBytes,
-        });
+        const need = requestFromSeries({ containers: undefined, inits, overhead: series.overheadBytes });
         const key = ownerText({ cluster, namespace, workload });
         initNeedBytes.set(key, Math.max(need, initNeedBytes.get(key) ?? 0));
       }
@@ -134,12 +130,9 @@ export function createPodMaker(
 
 const qosClasses: readonly QosClass[] = ['Guaranteed', 'Burstable', 'BestEffort'];
 
-/** Sidecars are assumed to come first, as in service meshes, because no metric has the order. */
 function initsOf({ initRequests, sidecars }: PodSeries): readonly InitRequest[] {
   if (initRequests.length === 0) return [];
-  return initRequests
-    .map(({ container, request }) => ({ request, isSidecar: sidecars.includes(container) }))
-    .sort((a, b) => Number(b.isSidecar) - Number(a.isSidecar));
+  return initRequests.map(({ container, request }) => ({ request, isSidecar: sidecars.includes(container) }));
 }
 
 /**

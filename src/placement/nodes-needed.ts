@@ -8,6 +8,11 @@ import type { RankedNode, RankedPod } from '../ranking/snapshot.ts';
 import type { Recommendation } from '../sizing/recommendation.ts';
 import { nodePools } from './node-pools.ts';
 
+export interface NodesEstimate {
+  readonly now: Packing;
+  readonly recommended: Packing;
+}
+
 /**
  * Estimates how many nodes are needed, with the current and with the recommended requests.
  * @returns which data is missing if no estimate is possible; memory alone would give too few nodes.
@@ -19,7 +24,7 @@ export function estimateNodes(
     readonly recommendation: Pick<Recommendation, 'requestBytes'>;
   }[],
   facts: Pick<WorkloadFacts, 'nodeCpuCores' | 'specOf'>,
-): { readonly now: Packing; readonly recommended: Packing } | { readonly unknown: string } {
+): NodesEstimate | { readonly unknown: string } {
   const pods = nodes.flatMap((node) => node.pods.map(({ pod }) => pod));
   const coresOf = cpuLookup(pods, facts);
   const missing = [

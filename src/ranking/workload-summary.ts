@@ -6,6 +6,7 @@ import { extend } from '../foundation/objects.ts';
 import type { Steps } from '../foundation/steps.ts';
 import { compareText } from '../foundation/text.ts';
 import { type Margin, marginShare } from '../sizing/margin.ts';
+import type { Recommendation } from '../sizing/recommendation.ts';
 import { type HourlyPeaks, recommendRequest, summarizeHourlyPeaks } from '../sizing/recommendation.ts';
 import type { SizingKnowledge } from '../sizing/sizing-knowledge.ts';
 import type { PeakWindow } from '../window/peak-window.ts';
@@ -103,7 +104,6 @@ function summarize(
   const isHistoryRead = isHistoryKnown(window.coverageRatio);
   const hours = isHistoryRead ? window.workloadHours(workload) : undefined;
   const hourly = hours === undefined ? undefined : summarizeHourlyPeaks(hours, requestBytes);
-  const leak = sizing.leakOf(workload);
   const known = extend(tally, {
     hourly,
     limitBytes: sizing.limitBytes(workload),
@@ -111,19 +111,36 @@ function summarize(
     oomKills: sizing.oomKills(workload),
     hasMemoryAutoscaler: sizing.hasMemoryAutoscaler(workload),
     initNeedBytes: initNeedBytes.get(workloadText(workload)),
+    leak: sizing.leakOf(workload),
   });
   const {
     requestBytes: recommendedRequestBytes,
     confidence,
     abstention,
-  } = recommendRequest(extend(known, { isLeaking: leak !== undefined, isHistoryRead, ...rule }));
+  } = recommendForWorkload(known, rule, isHistoryRead);
   return extend(known, {
-    leak,
     peakBytes: hourly?.peakBytes,
     recommendedRequestBytes,
     confidence,
     abstention,
   });
+}
+
+/** What is known of a workload, without what is concluded from it. */
+export type MeasuredWorkload = Omit<
+  WorkloadSummary,
+  'peakBytes' | 'recommendedRequestBytes' | 'confidence' | 'abstention'
+>;
+
+/** A snapshot keeps only the result, to save memory. The review asks again, for the reasons behind it. */
+export function recommendForWorkload(
+  measured: MeasuredWorkload,
+  { margin, windowHours }: SizingRule,
+  isHistoryRead: boolean,
+): Recommendation {
+  return recommendRequest(
+    extend(measured, { isLeaking: measured.leak !== undefined, isHistoryRead, margin, windowHours }),
+  );
 }
 
 /** With fewer pods than this, a single one is too important to ignore. */

@@ -2,6 +2,7 @@ import { mebibyte } from '../foundation/byte-units.ts';
 import { quantityToNumber } from '../foundation/quantity.ts';
 import { isCriticalPod } from '../kubelet/critical.ts';
 import { podRequest } from '../kubelet/request.ts';
+import { applySizing, type ContainerSizing } from '../sizing/container-sizing.ts';
 import { injectorOf } from '../sizing/injected-containers.ts';
 import { coversDay } from '../sizing/recommendation.ts';
 import {
@@ -13,7 +14,6 @@ import {
 } from '../sizing/workload-patch.ts';
 import type { NewRequest } from './new-requests.ts';
 import type { WorkloadReview } from './review.ts';
-import { applySizing, type ContainerSizing } from './workload-sizing.ts';
 
 /** A recommendation that changes a workload. */
 export interface ReviewPatch extends NewRequest {

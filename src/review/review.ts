@@ -1,8 +1,10 @@
 import { sentences } from '../advice/wording.ts';
 import { joinKey } from '../cluster/keys.ts';
+import { fullName } from '../cluster/names.ts';
 import type { Pod } from '../cluster/pod.ts';
 import { workloadText } from '../cluster/workload.ts';
 import { isCriticalPod, SYSTEM_CRITICAL_PRIORITY } from '../kubelet/critical.ts';
+import type { NodesEstimate } from '../placement/nodes-needed.ts';
 import { estimateNodes } from '../placement/nodes-needed.ts';
 import {
   clustersIn,
@@ -13,8 +15,10 @@ import {
 } from '../ranking/snapshot.ts';
 import { groupPods } from '../ranking/workload-pods.ts';
 import { summarizeHourlyPeaks } from '../sizing/recommendation.ts';
+import type { Finding, NodeMemory } from './findings.ts';
 import { clusterFindings, findAll, isWhole, memoryOfNode, nodeFindings, sumMemory } from './findings.ts';
 import { isDanger, needsByNodeSize, workloadFindings } from './workload-findings.ts';
+import type { SizedWorkload } from './workload-sizing.ts';
 import {
   type ReviewFacts,
   type SizingSettings,
@@ -22,10 +26,43 @@ import {
   sizeWorkload,
 } from './workload-sizing.ts';
 
-export type Review = ReturnType<typeof reviewCapacity>;
-export type WorkloadReview = Review['workloads'][number];
-export type NodeReview = Review['nodes'][number];
-export type ClusterReview = Review['cluster'];
+export interface WorkloadReview extends SizedWorkload {
+  readonly findings: readonly Finding<keyof typeof workloadFindings>[];
+  readonly isInDanger: boolean;
+}
+
+export interface NodeReview extends NodeMemory {
+  readonly cluster: string | undefined;
+  readonly name: string;
+  readonly pods: number;
+  readonly findings: readonly Finding<keyof typeof nodeFindings>[];
+}
+
+export interface ClusterReview {
+  /** Sums over the measured nodes. */
+  readonly memory: NodeMemory;
+  readonly nodes: number;
+  readonly measuredNodes: number;
+  readonly findings: readonly Finding<keyof typeof clusterFindings | keyof typeof nodeFindings>[];
+  readonly nodesNeeded: NodesEstimate | undefined;
+  /** Both positive. */
+  readonly freedBytes: number;
+  readonly addedBytes: number;
+}
+
+export interface Review {
+  readonly source: ReviewFacts['source'];
+  readonly workloads: readonly WorkloadReview[];
+  /** Where patches are simulated. */
+  readonly rankedNodes: readonly RankedNode[];
+  readonly nodes: readonly NodeReview[];
+  readonly cluster: ClusterReview;
+  /** Missing data and its effect. */
+  readonly gaps: readonly string[];
+  /** Missing data that affects findings, but no recommended request. */
+  readonly findingGaps: readonly string[];
+  readonly unmappedClasses: readonly (string | undefined)[];
+}
 
 export function reviewCapacity(
   {
@@ -36,7 +73,7 @@ export function reviewCapacity(
   }: Pick<Snapshot, 'nodes' | 'workloads' | 'priorities' | 'problems'>,
   facts: ReviewFacts,
   settings: SizingSettings,
-) {
+): Review {
   const unmapped = new Set(
     problems.filter(({ kind }) => kind === 'priority_class_unmapped').map(({ subject }) => subject),
   );
@@ -73,7 +110,6 @@ export function reviewCapacity(
   return {
     source: facts.source,
     workloads: reviewed,
-    /** Where patches are simulated. */
     rankedNodes: nodes,
     nodes: nodes.map((node, i) => {
       const own = memories[i] ?? memoryOfNode(node);
@@ -81,7 +117,6 @@ export function reviewCapacity(
       return { ...own, cluster, name, pods: node.pods.length, findings: findAll(nodeFindings, own) };
     }),
     cluster: {
-      /** Sums over the measured nodes. */
       memory,
       nodes: nodes.length,
       measuredNodes: memories.filter(isWhole).length,
@@ -95,16 +130,13 @@ export function reviewCapacity(
         ...findAll(nodeFindings, memory),
       ],
       nodesNeeded: estimate === undefined || 'unknown' in estimate ? undefined : estimate,
-      /** Both positive. */
       freedBytes: changes.reduce((sum, bytes) => sum + Math.max(0, -bytes), 0),
       addedBytes: changes.reduce((sum, bytes) => sum + Math.max(0, bytes), 0),
     },
-    /** Missing data and its effect. */
     gaps: [
       ...facts.gaps,
       ...problems.filter(({ subject }) => subject === 'workloads').map(({ message }) => message),
     ],
-    /** Missing data that affects findings, but no recommended request. */
     findingGaps: sentences(
       estimate !== undefined &&
         'unknown' in estimate &&
@@ -170,4 +202,9 @@ function outlivers(
             other.priority > pod.priority,
         )
       : [];
+}
+
+export function nameOf({ workload }: Pick<WorkloadReview, 'workload'>): string {
+  const { cluster, namespace, kind, name } = workload;
+  return fullName({ cluster, name: `${namespace}/${kind}/${name}` });
 }

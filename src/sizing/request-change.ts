@@ -5,6 +5,7 @@ import { mebibyte } from '../foundation/byte-units.ts';
 import { quantityOfBytes, quantityToNumber } from '../foundation/quantity.ts';
 import { hasPodLevelResources, listContainers, type PodSpec, type Resources } from '../kubelet/pod-spec.ts';
 import { containersRequest, podRequest } from '../kubelet/request.ts';
+import { splitAmongContainers } from './container-split.ts';
 import { injectorOf } from './injected-containers.ts';
 import { memoryOf } from './memory-amount.ts';
 import { roundUp } from './recommendation.ts';
@@ -73,7 +74,7 @@ function raisePodLevel(
 
 function raiseContainers(spec: MeasuredSpec, requestBytes: number): RequestChange | undefined {
   const own = ownContainers(spec);
-  const containers = divide(requestBytes - runningRequest(spec), own);
+  const containers = raisedContainers(requestBytes - runningRequest(spec), own);
   if (containers.length === 0) return undefined;
   const apply = (all: PodSpec['containers']): PodSpec['containers'] =>
     all.map((container) => {
@@ -88,27 +89,15 @@ function raiseContainers(spec: MeasuredSpec, requestBytes: number): RequestChang
   };
 }
 
-/**
- * Divides memory among containers by how far each exceeds its request. The kubelet compares only the sum, so what a limit
- * doesn't allow is added to the other containers, largest first.
- */
-function divide(addedBytes: number, own: readonly OwnContainer[]): readonly ContainerChange[] {
-  const allExcess = sumOf(own.map(({ excessBytes }) => excessBytes));
-  const shares = own
-    .toSorted((a, b) => b.excessBytes - a.excessBytes || b.requestBytes - a.requestBytes)
-    .map((container) => {
-      const ratio = allExcess === 0 ? 0 : container.excessBytes / allExcess;
-      return { container, bytes: Math.min(container.roomBytes, roundDown(addedBytes * ratio)) };
-    });
-  let leftBytes = addedBytes - sumOf(shares.map(({ bytes }) => bytes));
-  for (const share of shares) {
-    const bytes = Math.min(leftBytes, share.container.roomBytes - share.bytes);
-    share.bytes += bytes;
-    leftBytes -= bytes;
-  }
-  return shares.flatMap(({ container: { name, isSidecar, requestBytes }, bytes }) =>
-    bytes > 0 ? { name, isSidecar, requestBytes: roundUp(requestBytes + bytes) } : [],
-  );
+/** By how far each container exceeds its request. What a limit doesn't allow goes to the others, largest first. */
+function raisedContainers(addedBytes: number, own: readonly OwnContainer[]): readonly ContainerChange[] {
+  const sorted = own.toSorted((a, b) => b.excessBytes - a.excessBytes || b.requestBytes - a.requestBytes);
+  const claims = sorted.map(({ excessBytes, roomBytes }) => ({ weight: excessBytes, mostBytes: roomBytes }));
+  const shares = splitAmongContainers(addedBytes, claims, roundDown);
+  return sorted.flatMap(({ name, isSidecar, requestBytes }, index) => {
+    const bytes = shares[index] ?? 0;
+    return bytes > 0 ? { name, isSidecar, requestBytes: roundUp(requestBytes + bytes) } : [];
+  });
 }
 
 function ownContainers(spec: MeasuredSpec): readonly OwnContainer[] {

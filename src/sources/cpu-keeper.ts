@@ -2,19 +2,16 @@
 
 import { joinKey } from '../cluster/keys.ts';
 import type { WorkloadRef } from '../cluster/pod.ts';
-import { type InputProblem, problem } from '../cluster/problem.ts';
 import { type PodScheduling, restrictionScheduling, type SchedulingFacts } from '../cluster/scheduling.ts';
 import { nodesWithCpu, schedulingWithCpu } from '../cluster/scheduling-series.ts';
 import { ownerText } from '../cluster/workload.ts';
-import { describeError } from '../foundation/errors.ts';
 import { valueAt } from '../foundation/maps.ts';
 import { finishInTurns, type Steps } from '../foundation/steps.ts';
 import type { Backend } from '../inputs/ask-in-parts.ts';
-import { hourMs } from '../inputs/hours.ts';
 import { collectCpu, collectNodeCpu } from '../inputs/scheduling-inputs.ts';
-import { PrometheusError } from '../prometheus/failures.ts';
 import { withScheduling } from '../ranking/kept-scheduling.ts';
 import type { Snapshot } from '../ranking/snapshot.ts';
+import { keepAnswer } from './kept-answer.ts';
 
 /** If a query fails, the last answer is used and a problem reported. Don't call it concurrently. */
 export type CpuKeeper = (snapshot: Snapshot) => Promise<Snapshot>;
@@ -22,55 +19,42 @@ export type CpuKeeper = (snapshot: Snapshot) => Promise<Snapshot>;
 /** By `workloadText`. */
 type WorkloadCpu = ReadonlyMap<string, PodScheduling>;
 
+interface KnownCpu {
+  readonly workloads: WorkloadCpu;
+  readonly ofNode: SchedulingFacts['ofNode'];
+}
+
 const podsAtOnce = 5_000;
-const retryMs = 600_000;
 
 /** Reads the requests of pods once an hour, and the CPU of nodes also when a node is added. */
 export function createCpuKeeper(backend: Backend): CpuKeeper {
-  let workloads: WorkloadCpu = new Map();
-  let { ofNode } = restrictionScheduling;
+  const kept = keepAnswer<KnownCpu>(
+    { subject: 'cpu', what: 'CPU', cost: 'spare nodes are counted without CPU' },
+    { workloads: new Map(), ofNode: restrictionScheduling.ofNode },
+  );
   let askedNodes = new Set<string>();
-  let nextAtMs = Number.NEGATIVE_INFINITY;
-  let problems: readonly InputProblem[] = [];
-
-  async function update(snapshot: Snapshot): Promise<void> {
-    const question = { ...backend, timeMs: snapshot.evaluatedAtMs };
-    const names = snapshot.nodes.map(({ node }) => joinKey(node.cluster, node.name));
-    const hasNewNodes = names.some((name) => !askedNodes.has(name));
-    askedNodes = new Set(names);
-    if (question.timeMs >= nextAtMs) {
-      const facts = schedulingWithCpu(await collectCpu(question));
-      workloads = await finishInTurns(largestRequests(snapshot, facts));
-      ofNode = facts.ofNode;
-      nextAtMs = question.timeMs + hourMs;
-      problems = [];
-    } else if (hasNewNodes && workloads.size > 0) {
-      ofNode = nodesWithCpu({ keys: backend.scope.labels.ksm, allocatable: await collectNodeCpu(question) });
-    }
-  }
 
   return async (snapshot) => {
-    try {
-      await update(snapshot);
-    } catch (error) {
-      if (!(error instanceof PrometheusError)) throw error;
-      nextAtMs = snapshot.evaluatedAtMs + retryMs;
-      problems = [failure(error)];
-    }
+    const question = { ...backend, timeMs: snapshot.evaluatedAtMs };
+    const names = snapshot.nodes.map(({ node }) => joinKey(node.cluster, node.name));
+    const needsNodes = kept.value.workloads.size > 0 && names.some((name) => !askedNodes.has(name));
+    askedNodes = new Set(names);
+    const askAll = async (): Promise<KnownCpu> => {
+      const facts = schedulingWithCpu(await collectCpu(question));
+      return { workloads: await finishInTurns(largestRequests(snapshot, facts)), ofNode: facts.ofNode };
+    };
+    const askNodes = async (): Promise<KnownCpu> => ({
+      ...kept.value,
+      ofNode: nodesWithCpu({ keys: backend.scope.labels.ksm, allocatable: await collectNodeCpu(question) }),
+    });
+    await kept.update(question.timeMs, askAll, needsNodes ? askNodes : undefined);
+    const { workloads, ofNode } = kept.value;
     const facts = workloads.size === 0 ? restrictionScheduling : { ofNode, ofPod: podLookup(workloads) };
     return withScheduling(
-      Object.freeze({ ...snapshot, problems: [...snapshot.problems, ...problems] }),
+      Object.freeze({ ...snapshot, problems: [...snapshot.problems, ...kept.problems] }),
       facts,
     );
   };
-}
-
-function failure(error: PrometheusError): InputProblem {
-  return problem('input_failed', {
-    subject: 'cpu',
-    message: `The query for CPU failed: ${describeError(error)}. The last result is used; if there is none, spare nodes are counted without CPU`,
-    remedy: 'see the error of the backend; the query is retried within ten minutes',
-  });
 }
 
 /** By workload, so that it also holds for pods that start later. Equal requests share one object. */

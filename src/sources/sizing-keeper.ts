@@ -1,6 +1,5 @@
 import { joinKey, podKey } from '../cluster/keys.ts';
 import type { Pod } from '../cluster/pod.ts';
-import { type InputProblem, problem } from '../cluster/problem.ts';
 import {
   joinMemoryAutoscalers,
   joinOomKills,
@@ -9,7 +8,6 @@ import {
   ownerText,
   workloadText,
 } from '../cluster/workload.ts';
-import { describeError } from '../foundation/errors.ts';
 import { finishInTurns } from '../foundation/steps.ts';
 import { stagedInputs } from '../inputs/detail-inputs.ts';
 import {
@@ -18,11 +16,11 @@ import {
   collectPodLimits,
   type SizingInputQuery,
 } from '../inputs/sizing-inputs.ts';
-import { PrometheusError } from '../prometheus/failures.ts';
 import { isHistoryKnown } from '../ranking/snapshot.ts';
 import { findLeaks, type LeakTrend } from '../sizing/leaks.ts';
 import type { SizingKnowledge } from '../sizing/sizing-knowledge.ts';
 import type { PeakWindow } from '../window/peak-window.ts';
+import { type KeptQuestion, keepAnswer } from './kept-answer.ts';
 
 /** Updates the knowledge once an hour, because it covers the whole window. Don't call `update` concurrently. */
 export interface SizingKeeper {
@@ -34,20 +32,20 @@ export interface SizingKeeper {
   }): Promise<SizingKnowledge>;
 }
 
-const keptMs = 3_600_000;
-const retryMs = 600_000;
+function about(what: string, cost: string): KeptQuestion {
+  return { subject: 'workloads', what, cost };
+}
 
 export function createSizingKeeper(
   source: Pick<SizingInputQuery, 'client' | 'scope' | 'windowMs'>,
 ): SizingKeeper {
-  const oomKills = keepAnswer('OOM kills', stagedInputs.oom_kills.cost, noSizingFacts.oomKills);
+  const oomKills = keepAnswer(about('OOM kills', stagedInputs.oom_kills.cost), noSizingFacts.oomKills);
   const autoscalers = keepAnswer(
-    'autoscalers on memory',
-    stagedInputs.memory_autoscalers.cost,
+    about('autoscalers on memory', stagedInputs.memory_autoscalers.cost),
     noSizingFacts.hasMemoryAutoscaler,
   );
-  const limits = keepAnswer('memory limits', stagedInputs.pod_limits.cost, noSizingFacts.limitBytes);
-  const leaks = keepAnswer<ReadonlyMap<string, LeakTrend>>('leaks', '', new Map());
+  const limits = keepAnswer(about('memory limits', stagedInputs.pod_limits.cost), noSizingFacts.limitBytes);
+  const leaks = keepAnswer<ReadonlyMap<string, LeakTrend>>(about('leaks', ''), new Map());
 
   return {
     async update({ evaluatedAtMs, pods, window }) {
@@ -88,32 +86,4 @@ export function createSizingKeeper(
 /** The pods of a workload have the same limits, except during a rollout. */
 function onePodOfEach(pods: readonly Pod[]): readonly Pod[] {
   return [...new Map(pods.map((pod) => [ownerText(pod), pod])).values()];
-}
-
-/** Keeps an answer for an hour; after a failure, queries again in ten minutes. */
-function keepAnswer<Value>(what: string, cost: string, initial: Value) {
-  let nextAtMs = Number.NEGATIVE_INFINITY;
-  const kept = {
-    value: initial,
-    problems: [] as readonly InputProblem[],
-    async update(evaluatedAtMs: number, ask: () => Promise<Value>): Promise<void> {
-      if (evaluatedAtMs < nextAtMs) return;
-      try {
-        kept.value = await ask();
-        kept.problems = [];
-        nextAtMs = evaluatedAtMs + keptMs;
-      } catch (error) {
-        if (!(error instanceof PrometheusError)) throw error;
-        nextAtMs = evaluatedAtMs + retryMs;
-        kept.problems = [
-          problem('input_failed', {
-            subject: 'workloads',
-            message: `The query for ${what} failed: ${describeError(error)}. The last result is used; if there is none: ${cost}`,
-            remedy: 'see the error of the backend; the query is retried within ten minutes',
-          }),
-        ];
-      }
-    },
-  };
-  return kept;
 }

@@ -33,9 +33,8 @@ export function standaloneGroups(parameters: Parameters): readonly RuleGroup[] {
 
 /**
  * Effective request of live pods: the scheduler's own number where it is scraped, else the formula of
- * kubernetes pkg/api/v1/resource/helpers.go from kube-state-metrics: the larger of Σ containers + Σ sidecars and
- * the largest plain init container, plus overhead. The order of sidecars and init containers is not exported:
- * init containers after a sidecar are taken without it.
+ * `requestFromSeries` from kube-state-metrics: Σ sidecars, plus the larger of Σ containers and the largest plain init
+ * container, plus overhead unless that is 0.
  */
 function requestRule(parameters: Parameters): RecordingDefinition {
   const perPod = (expression: string) =>
@@ -60,27 +59,24 @@ function requestRule(parameters: Parameters): RecordingDefinition {
     expr: `(
   ${perPod(theirs(parameters, 'kube_pod_resource_request', 'resource="memory"'))}
   or
-  max by (${podNameKey}) (
-    sum by (${podNameKey}) (
-      ${containers}
+  sum by (${podNameKey}) (
+    max by (${podNameKey}) (
+      sum by (${podNameKey}) (${containers})
       or
       ${initContainers}
-        and on (${podNameKey}, container)
+        unless on (${podNameKey}, container)
       ${sidecars}
     )
     or
-    label_replace(
-      max by (${podNameKey}) (
-        ${initContainers}
-          unless on (${podNameKey}, container)
-        ${sidecars}
-      ),
-      "part", "init", "pod", ".*"
-    )
+    ${initContainers}
+      and on (${podNameKey}, container)
+    ${sidecars}
   )
   + on (${podNameKey})
   (
     ${perPod(theirs(parameters, 'kube_pod_overhead_memory_bytes'))}
+      and on (${podNameKey})
+    (${containers} > 0 or ${initContainers} > 0)
     or
     0 * ${live}
   )

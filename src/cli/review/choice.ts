@@ -1,14 +1,6 @@
-import { sentences } from '../../advice/wording.ts';
-import type { WaitingPod } from '../../cluster/workload-facts.ts';
-import { kindMatcher, workloadMatcher } from '../../cluster/workload-name.ts';
 import { UsageError } from '../../foundation/errors.ts';
-import { sortBy } from '../../foundation/sort.ts';
-import { clusterFindings, type Finding, findAll } from '../../review/findings.ts';
-import { dangerOf, type Review, unmappedClassesGap, type WorkloadReview } from '../../review/review.ts';
+import type { ReviewChoice, SortKey } from '../../review/choice.ts';
 import { workloadFindings } from '../../review/workload-findings.ts';
-import { olderSortKeys } from './older-names.ts';
-import type { ReviewFilters, ScopedReview } from './scope.ts';
-import { nameOf } from './text.ts';
 
 /** Which workloads are shown, and in which order. */
 export interface ChoiceOptions {
@@ -18,11 +10,6 @@ export interface ChoiceOptions {
   readonly finding?: readonly string[];
   readonly sort?: SortKey;
   readonly top?: number;
-}
-
-export interface ReviewChoice extends ReviewFilters {
-  readonly sort: SortKey;
-  readonly top: number | undefined;
 }
 
 /** @throws UsageError */
@@ -42,79 +29,4 @@ export function choiceOf(given: ChoiceOptions): ReviewChoice {
     sort: given.sort ?? 'danger',
     top: given.top,
   };
-}
-
-/** Largest first, unknown values last, ties by name. */
-export const mainSortKeys = {
-  danger: dangerOf,
-  freed: ({ effect }) => effect && -effect.changeBytes,
-  added: ({ effect }) => effect?.changeBytes,
-  name: () => 0,
-} as const satisfies Record<string, (review: WorkloadReview) => number | undefined>;
-
-export const sortKeys = { ...mainSortKeys, ...olderSortKeys };
-
-export type SortKey = keyof typeof sortKeys;
-
-/**
- * Nodes and the cluster keep their data, which covers all workloads, but lose their findings if a filter is set. A choice
- * of namespaces alone keeps the finding about their pending pods.
- */
-export function chooseWorkloads(
-  review: Review,
-  choice: ReviewChoice,
-  waitingPods: readonly WaitingPod[] = [],
-): ScopedReview {
-  const isIn = (wanted: readonly string[], ...values: readonly string[]): boolean =>
-    wanted.length === 0 || wanted.some((one) => values.includes(one));
-  const kinds = choice.kinds.map(kindMatcher);
-  const { workloads: names = [] } = choice;
-  const named = names.map(workloadMatcher);
-  const chosen = review.workloads.filter(
-    ({ workload, findings }) =>
-      isIn(choice.namespaces, workload.namespace) &&
-      (kinds.length === 0 || kinds.some((isKind) => isKind(workload.kind))) &&
-      (named.length === 0 || named.some((isNamed) => isNamed({ namespace: workload.namespace, workload }))) &&
-      isIn(choice.findings, ...findings.map(({ id }) => id)),
-  );
-  const workloads = sortBy(sortBy(chosen, nameOf), sortKeys[choice.sort], { isDescending: true });
-  const parts =
-    choice.sort === 'danger'
-      ? [true, false].map((wanted) => workloads.filter(({ isInDanger }) => isInDanger === wanted))
-      : [workloads];
-  const selection = {
-    ...review,
-    matching: workloads,
-    workloads: parts.flatMap((part) => part.slice(0, choice.top)),
-  };
-  if ([...choice.namespaces, ...kinds, ...names, ...choice.findings].length === 0) return selection;
-  const nodes = review.nodes.map((node) => ({ ...node, findings: [] }));
-  const filters = {
-    namespaces: choice.namespaces,
-    kinds: choice.kinds,
-    findings: choice.findings,
-    ...(names.length > 0 && { workloads: names }),
-  };
-  const ownPods = waitingPods.filter(({ namespace }) => choice.namespaces.includes(namespace));
-  const findings =
-    kinds.length + names.length + choice.findings.length === 0 ? pendingFindings(review, ownPods) : [];
-  const classes = new Set(chosen.flatMap(({ pods }) => pods.map(({ pod }) => pod.priorityClass)));
-  const findingGaps = sentences(
-    unmappedClassesGap(review.unmappedClasses.filter((name) => classes.has(name))),
-  );
-  return { ...selection, filters, findingGaps, nodes, cluster: { ...review.cluster, findings } };
-}
-
-function pendingFindings(
-  { nodes }: Review,
-  waitingPods: readonly WaitingPod[],
-): Finding<keyof typeof clusterFindings>[] {
-  const sizes = nodes.flatMap(({ allocatableBytes }) => allocatableBytes ?? []);
-  if (sizes.length === 0) return [];
-  return findAll(clusterFindings, {
-    priorities: [],
-    unmappedPods: 0,
-    waitingPods,
-    largestAllocatableBytes: Math.max(...sizes),
-  });
 }

@@ -1,12 +1,13 @@
 /** The review as JSON, YAML and CSV. */
 
 import { clusterField } from '../../answers/schema.ts';
+import type { ScopedReview } from '../../review/choice.ts';
 import type { WorkloadReview } from '../../review/review.ts';
 import { limitToRaiseOf } from '../../review/workload-amounts.ts';
 import { abstentions } from '../../sizing/recommendation.ts';
 import { csvText } from '../terminal/output.ts';
 import { floorOf } from './older-names.ts';
-import { reviewTotals, type ScopedReview } from './scope.ts';
+import { reviewTotals } from './scope.ts';
 
 /** A workload in JSON and CSV. */
 const fields = {

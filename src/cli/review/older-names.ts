@@ -1,13 +1,5 @@
-/** Sort keys and fields of earlier releases, computed from today's review. */
+/** Fields of earlier releases, computed from today's review. */
 import type { WorkloadReview } from '../../review/review.ts';
-
-export const olderSortKeys = {
-  change: ({ effect }) => effect && Math.abs(effect.changeBytes),
-  request: ({ requestBytes, replicas }) => (requestBytes === undefined ? undefined : requestBytes * replicas),
-  peak: ({ hourly }) => hourly?.peakBytes,
-  'time-over-request': ({ hourly }) => hourly?.timeOverRequestRatio,
-  'oom-kills': ({ oomKills }) => oomKills,
-} as const satisfies Record<string, (review: WorkloadReview) => number | undefined>;
 
 type Floor = 'minimum' | 'init_container';
 

@@ -1,42 +1,29 @@
 import { lossText } from '../../advice/planner/short-node.ts';
 import { insteadText, podNames } from '../../advice/planner/trial.ts';
 import { count, enumerate, sentences } from '../../advice/wording.ts';
-import { joinKey } from '../../cluster/keys.ts';
 import { formatMebibytes } from '../../foundation/byte-text.ts';
-import { UsageError } from '../../foundation/errors.ts';
-import { groupBy } from '../../foundation/maps.ts';
 import type { RankedPod } from '../../ranking/snapshot.ts';
-import { planNewRequests, type RequestsPlan } from '../../review/new-requests.ts';
-import { limitChangeOf, planReviewPatch, type ReviewPatch, sizedParts } from '../../review/patch-plan.ts';
+import type { RequestsPlan } from '../../review/new-requests.ts';
+import { limitChangeOf, type ReviewPatch, sizedParts } from '../../review/patch-plan.ts';
+import { namesOf, type PatchChoice, planPatchSet } from '../../review/patch-set.ts';
 import type { Review, WorkloadReview } from '../../review/review.ts';
-import { type ContainerSizing } from '../../review/workload-sizing.ts';
+import { nameOf } from '../../review/review.ts';
+import type { ContainerSizing } from '../../sizing/container-sizing.ts';
 import { injectorOf } from '../../sizing/injected-containers.ts';
 import { isPatchable } from '../../sizing/workload-patch.ts';
 import { patchFile } from '../terminal/patch-file.ts';
-import { nameOf, resizeText, sumsOf } from './text.ts';
+import { resizeText, sumsOf } from './text.ts';
 
 /** Strategic merge patches for kustomize, one document per workload. Comments say what is left out. */
-export function reviewPatches(
-  { workloads, gaps, rankedNodes }: Review,
-  { includesSmall = false } = {},
-): string {
-  const held = workloads.filter((one) => sizedParts(one).some(({ isLimitHeld }) => isLimitHeld));
-  const planned = workloads.flatMap((one) => planReviewPatch(one) ?? []);
-  const worthwhile = planned.filter(({ isSmall }) => includesSmall || !isSmall);
-  const small = planned.length - worthwhile.length;
-  const plan = planNewRequests(worthwhile, rankedNodes);
+export function reviewPatches(review: Review, choice: PatchChoice = {}): string {
+  const { plan, held, small, risky, doubted } = planPatchSet(review, choice);
   const { accepted: changed, crowding, displaced } = plan;
-  requireDistinctTargets(changed);
-  const risky = changed.filter(
-    ({ own, patch }) => patch !== undefined && own.some((one) => limitChangeOf(one) < 0),
-  );
-  const doubted = workloads.filter(({ recommendation }) => recommendation.abstention === 'doubtful_inputs');
   const head = sentences(
     doubted.length > 0 &&
       `Left out: ${count(doubted.length, 'workload')} with incomplete or contradictory series (see evictrank check).`,
     risky.length > 0 &&
       `Risk: this lowers the limits of ${namesOf(risky)}. To keep them, use --raise-limits instead of --limits.`,
-    ...gaps.map((gap) => `Incomplete: ${gap}`),
+    ...review.gaps.map((gap) => `Incomplete: ${gap}`),
     held.length > 0 &&
       `Held back by their limits (--raise-limits raises them, --limits also lowers them): ${held.map(nameOf).join(', ')}`,
     small > 0 && `Left out: ${count(small, 'change')} too small to be worth a restart (see --include-small).`,
@@ -45,7 +32,7 @@ export function reviewPatches(
   );
   if (changed.length === 0) return patchFile(doubted.length > 0 ? head : [...head, 'Nothing to change.'], []);
   const exposed = new Set(plan.evictedInstead);
-  const isRaised = changed.some(({ review }) => (review.effect?.changeBytes ?? 0) > 0);
+  const isRaised = changed.some((one) => (one.review.effect?.changeBytes ?? 0) > 0);
   return patchFile(
     sentences(...totalsOf(changed), isRaised && resizeText, ...trialNotes(plan), ...head),
     changed.map((one) => ({ notes: [...notesOf(one), ...exposureNotes(one, exposed)], patch: one.patch })),
@@ -82,22 +69,6 @@ function exposureNotes(
       length > 0 &&
       `eviction order: the simulated loss evicts ${length} of its pods that would survive it today`,
   );
-}
-
-/** A patch names no cluster, so the last one for a workload would win in all of them. @throws UsageError */
-function requireDistinctTargets(changed: readonly ReviewPatch[]): void {
-  const byTarget = groupBy(changed, ({ review: { workload } }) =>
-    joinKey(workload.namespace, workload.kind, workload.name),
-  );
-  const clash = [...byTarget.values()].find(({ length }) => length > 1);
-  if (clash === undefined) return;
-  throw new UsageError(`the patches of ${namesOf(clash)} would overwrite each other`, {
-    remedy: 'choose a cluster with --prometheus.selector',
-  });
-}
-
-function namesOf(patches: readonly ReviewPatch[]): string {
-  return enumerate(patches.map(({ review }) => nameOf(review)));
 }
 
 function totalsOf(changed: readonly ReviewPatch[]): readonly string[] {

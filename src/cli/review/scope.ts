@@ -1,23 +1,7 @@
 import { enumerate } from '../../advice/wording.ts';
-import type { Review, WorkloadReview } from '../../review/review.ts';
+import type { ScopedReview } from '../../review/choice.ts';
 import { type Totals, totalsOf } from '../../review/totals.ts';
 import { amountsOf } from '../../review/workload-amounts.ts';
-
-/** An empty list allows everything. */
-export interface ReviewFilters {
-  readonly namespaces: readonly string[];
-  readonly kinds: readonly string[];
-  readonly findings: readonly string[];
-  readonly workloads?: readonly string[];
-}
-
-/** A review, and what its report is about. */
-export interface ScopedReview extends Review {
-  /** Absent for the whole cluster. */
-  readonly filters?: ReviewFilters;
-  /** All workloads that pass the filters. With `--top`, `workloads` has fewer. */
-  readonly matching?: readonly WorkloadReview[];
-}
 
 /** Such as `namespace shop, kind Job`; undefined for the whole cluster. */
 export function scopeText({ filters }: ScopedReview): string | undefined {

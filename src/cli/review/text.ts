@@ -5,20 +5,17 @@ import { fullName } from '../../cluster/names.ts';
 import { formatMebibyteDifference, formatMebibytes, readableBytes } from '../../foundation/byte-text.ts';
 import { sortBy } from '../../foundation/sort.ts';
 import { printable } from '../../foundation/text.ts';
+import type { ScopedReview } from '../../review/choice.ts';
 import { type Finding, percent } from '../../review/findings.ts';
 import type { ClusterReview, WorkloadReview } from '../../review/review.ts';
+import { nameOf } from '../../review/review.ts';
 import { aboveLimitText, type Totals } from '../../review/totals.ts';
 import { limitToRaiseOf } from '../../review/workload-amounts.ts';
 import { urgencyOf } from '../../review/workload-findings.ts';
 import { requestSetters } from '../../sizing/recommendation.ts';
 import { type Column, escapeMarkdown, markdownTable, mebibytes, table, wrap } from '../terminal/table.ts';
 import type { Layout } from '../terminal/terminal.ts';
-import { reviewTitle, reviewTotals, type ScopedReview, scopeText } from './scope.ts';
-
-export function nameOf({ workload }: Pick<WorkloadReview, 'workload'>): string {
-  const { cluster, namespace, kind, name } = workload;
-  return fullName({ cluster, name: `${namespace}/${kind}/${name}` });
-}
+import { reviewTitle, reviewTotals, scopeText } from './scope.ts';
 
 export function totalText(bytes: number | undefined): string {
   return bytes === undefined ? '?' : readableBytes(bytes);

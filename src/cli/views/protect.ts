@@ -2,7 +2,7 @@ import type { Protection } from '../../advice/protection.ts';
 import { enumerate, sentences } from '../../advice/wording.ts';
 import { groupBy } from '../../foundation/maps.ts';
 import type { NodesNeeded, ProtectionPatch } from '../../review/protection-rollout.ts';
-import { nameOf } from '../review/text.ts';
+import { nameOf } from '../../review/review.ts';
 import { patchFile } from '../terminal/patch-file.ts';
 import { type Column, mebibytes } from '../terminal/table.ts';
 

@@ -4,9 +4,9 @@ import { count, sentences } from '../../advice/wording.ts';
 import { clusterField } from '../../answers/schema.ts';
 import { readableBytes } from '../../foundation/byte-text.ts';
 import { formatMoment } from '../../foundation/time.ts';
+import { nameOf } from '../../review/review.ts';
 import type { TrialTotals, TriedWorkload } from '../../review/sizing-trial.ts';
 import type { SizingBacktest, TestedSizing } from '../../sources/sizing-backtest.ts';
-import { nameOf } from '../review/text.ts';
 import { type Column, mebibytes, table, wrap } from '../terminal/table.ts';
 import type { Layout } from '../terminal/terminal.ts';
 

@@ -1,9 +1,10 @@
 import { describe, expect, test } from 'vitest';
 import { workloadListOf } from '../../../src/answers/workloads.ts';
-import { choiceOf, chooseWorkloads } from '../../../src/cli/review/choice.ts';
+import { choiceOf } from '../../../src/cli/review/choice.ts';
 import { reviewCsv, reviewDocument } from '../../../src/cli/review/document.ts';
 import { reviewHtml } from '../../../src/cli/review/html.tsx';
 import { foundIn, reviewHead, reviewMarkdown } from '../../../src/cli/review/text.ts';
+import { chooseWorkloads } from '../../../src/review/choice.ts';
 import { type Review, reviewCapacity } from '../../../src/review/review.ts';
 import { totalsOf } from '../../../src/review/totals.ts';
 import { noFacts } from '../../../src/review/workload-sizing.ts';

@@ -165,7 +165,7 @@ tests:
   - name: "recorded: effective requests of live pods"
     interval: 5m
     input_series:
-      # Two containers and a sidecar; the plain init container is smaller than their sum; overhead is added.
+      # The plain init container is larger than the two containers, and runs next to the sidecar; overhead is added.
       - series: 'kube_pod_container_resource_requests{namespace="shop",pod="a",container="app",resource="memory",unit="byte",uid="u"}'
         values: "100x13"
       - series: 'kube_pod_container_resource_requests{namespace="shop",pod="a",container="log",resource="memory",unit="byte",uid="u"}'
@@ -200,6 +200,24 @@ tests:
         values: "7x13"
       - series: 'kube_pod_status_phase{namespace="shop",pod="c",phase="Running"}'
         values: "1x13"
+      # The containers are larger than the plain init container.
+      - series: 'kube_pod_container_resource_requests{namespace="shop",pod="f",container="app",resource="memory"}'
+        values: "100x13"
+      - series: 'kube_pod_init_container_resource_requests{namespace="shop",pod="f",container="proxy",resource="memory"}'
+        values: "50x13"
+      - series: 'kube_pod_init_container_info{namespace="shop",pod="f",container="proxy",restart_policy="Always"}'
+        values: "1x13"
+      - series: 'kube_pod_init_container_resource_requests{namespace="shop",pod="f",container="setup",resource="memory"}'
+        values: "80x13"
+      - series: 'kube_pod_status_phase{namespace="shop",pod="f",phase="Running"}'
+        values: "1x13"
+      # Overhead is not added to a request of 0.
+      - series: 'kube_pod_container_resource_requests{namespace="shop",pod="g",container="app",resource="memory"}'
+        values: "0x13"
+      - series: 'kube_pod_overhead_memory_bytes{namespace="shop",pod="g"}'
+        values: "7x13"
+      - series: 'kube_pod_status_phase{namespace="shop",pod="g",phase="Running"}'
+        values: "1x13"
       # Finished.
       - series: 'kube_pod_container_resource_requests{namespace="shop",pod="d",container="app",resource="memory",unit="byte"}'
         values: "100x13"
@@ -215,11 +233,15 @@ tests:
         eval_time: 1h
         exp_samples:
           - labels: 'namespace_pod:memory_request_bytes:sum{namespace="shop",pod="a"}'
-            value: 157
+            value: 177
           - labels: 'namespace_pod:memory_request_bytes:sum{namespace="shop",pod="b"}'
             value: 300
           - labels: 'namespace_pod:memory_request_bytes:sum{namespace="shop",pod="c"}'
             value: 512
+          - labels: 'namespace_pod:memory_request_bytes:sum{namespace="shop",pod="f"}'
+            value: 150
+          - labels: 'namespace_pod:memory_request_bytes:sum{namespace="shop",pod="g"}'
+            value: 0
   - name: "recorded: hourly maxima and what is taken over them"
     interval: 5m
     input_series:

@@ -1,0 +1,193 @@
+/** The requests and limits of a pod's containers, from what the whole pod needs. */
+import { quantityOfBytes, quantityToNumber } from '../foundation/quantity.ts';
+import {
+  type ContainerSpec,
+  hasPodLevelResources,
+  listContainers,
+  type PodSpec,
+  type Resources,
+} from '../kubelet/pod-spec.ts';
+import { containersRequest } from '../kubelet/request.ts';
+import { splitAmongContainers } from './container-split.ts';
+import type { Margin } from './margin.ts';
+import { memoryOf } from './memory-amount.ts';
+import { type HourlyPeaks, roundUp, summarizeHourlyPeaks, withMargin } from './recommendation.ts';
+
+export interface ContainerSizing {
+  readonly name: string;
+  readonly isSidecar: boolean;
+  readonly requestBytes: number | undefined;
+  readonly limitBytes: number | undefined;
+  readonly peakBytes: number | undefined;
+  readonly p99Bytes: number | undefined;
+  readonly p95Bytes: number | undefined;
+  readonly recommendedRequestBytes: number | undefined;
+  /** Set if the limit has to change with the request. */
+  readonly recommendedLimitBytes: number | undefined;
+  /** True if the request can't change because the limit can't: limits must stay, or too little is known to lower this one. */
+  readonly isLimitHeld: boolean;
+}
+
+/** What the whole pod needs, including its overhead. */
+interface PodNeed {
+  readonly neededBytes: number;
+  readonly margin: number;
+  /** Applies to the peak of one container. The share of a large pod would be too little for its sidecar. */
+  readonly containerMargin?: Margin;
+  readonly observedHours: number;
+  readonly changesLimits: boolean;
+  readonly onlyRaisesLimits?: boolean | undefined;
+  /** If it is `limit`, each container requests as much as its limit. If it is `current_request`, none changes. */
+  readonly setBy?: string | undefined;
+}
+
+interface SizedSpec {
+  readonly containers: readonly ContainerSizing[];
+  /** Set for pod-level resources, which change instead of the containers. */
+  readonly podLevel?: ContainerSizing | undefined;
+  readonly patched?: PodSpec;
+}
+
+export function sizeSpec(
+  spec: PodSpec | undefined,
+  hours: ReadonlyMap<string, readonly number[]>,
+  need: PodNeed | undefined,
+): SizedSpec {
+  if (spec === undefined) return { containers: [] };
+  if (!hasPodLevelResources(spec)) {
+    const containers = sizeContainers(spec, hours, need);
+    return { containers, patched: applySizing(spec, containers) };
+  }
+  const asOneContainer = {
+    ...spec,
+    containers: [{ name: 'pod level', ...spec.resources }],
+    initContainers: [],
+  };
+  const [podLevel] = sizeContainers(asOneContainer, new Map(), need && podLevelNeed(spec, need));
+  const patched = { ...spec, resources: withSizing(spec.resources, podLevel) };
+  return { containers: sizeContainers(spec, hours, undefined), podLevel, patched };
+}
+
+/** The API server rejects a pod-level request or limit below that of the containers. */
+function podLevelNeed(spec: PodSpec, need: PodNeed): PodNeed {
+  const leastBytes = quantityToNumber(containersRequest(spec, 'memory')) + (memoryOf(spec.overhead) ?? 0);
+  const hasLimits = listContainers(spec).some(({ container }) => container.limits?.memory !== undefined);
+  return {
+    ...need,
+    neededBytes: Math.max(need.neededBytes, leastBytes),
+    onlyRaisesLimits: hasLimits || need.onlyRaisesLimits,
+  };
+}
+
+/** After a rollout, the peaks of containers cover less time than those of the pod, and may still be too low. */
+const ENOUGH_OF_HOURS = 0.9;
+
+interface RunningContainer {
+  readonly container: ContainerSpec;
+  readonly isSidecar: boolean;
+  readonly peaks: HourlyPeaks | undefined;
+  /** True if its peaks cover about as much time as those of the pod. */
+  readonly isKnown: boolean;
+}
+
+/**
+ * Splits what a pod needs among its containers: by their peaks, else by their requests, else evenly. The kubelet compares
+ * the sum, and containers rarely peak together, so a margin on each would be too much. But a container whose limit changes
+ * gets its own peak and margin, so that the limit doesn't kill it, and no limit is lowered on too little history.
+ * @param hours hourly peaks by container name.
+ * @param need undefined = nothing is recommended.
+ */
+export function sizeContainers(
+  spec: PodSpec,
+  hours: ReadonlyMap<string, readonly number[]>,
+  need: PodNeed | undefined,
+): ContainerSizing[] {
+  const wantedHours = (need?.observedHours ?? 0) * ENOUGH_OF_HOURS;
+  const running = listContainers(spec)
+    .filter(({ kind }) => kind !== 'init')
+    .toSorted((a, b) => Number(b.kind === 'sidecar') - Number(a.kind === 'sidecar'))
+    .map(({ container, kind }, _index, { length }): RunningContainer => {
+      const peaks = summarizeHourlyPeaks(hours.get(container.name) ?? [], undefined);
+      // A single container has the peaks of the pod.
+      const isKnown = length === 1 || (peaks !== undefined && peaks.observedHours >= wantedHours);
+      return { container, isSidecar: kind === 'sidecar', peaks, isKnown };
+    });
+  const shares = need && sharesOf(Math.max(0, need.neededBytes - (memoryOf(spec.overhead) ?? 0)), running);
+  return running.map((one, index) => sizeContainer(one, shares?.[index], need));
+}
+
+function sharesOf(totalBytes: number, running: readonly RunningContainer[]): number[] {
+  const peaks = running.map(({ isKnown, peaks }) => (isKnown ? peaks?.peakBytes : undefined));
+  const weights = peaks.every((bytes) => bytes !== undefined)
+    ? peaks
+    : running.map(({ container }) => memoryOf(container.requests) ?? 0);
+  const isEven = weights.every((weight) => weight === 0);
+  const claims = weights.map((weight) => ({ weight: isEven ? 1 : weight }));
+  return splitAmongContainers(totalBytes, claims, (bytes) => totalBytes && roundUp(Math.max(bytes, 1)));
+}
+
+function sizeContainer(
+  { container, isSidecar, peaks, isKnown }: RunningContainer,
+  shareBytes: number | undefined,
+  need: PodNeed | undefined,
+): ContainerSizing {
+  const requestBytes = memoryOf(container.requests);
+  const limitBytes = memoryOf(container.limits);
+  const { peakBytes, p99Bytes, p95Bytes } = peaks ?? {};
+  const kept: ContainerSizing = {
+    name: container.name,
+    isSidecar,
+    requestBytes,
+    limitBytes,
+    peakBytes,
+    p99Bytes,
+    p95Bytes,
+    recommendedRequestBytes: need && requestBytes,
+    recommendedLimitBytes: undefined,
+    isLimitHeld: false,
+  };
+  if (need === undefined || shareBytes === undefined || need.setBy === 'current_request') return kept;
+  const wantedBytes = (need.setBy === 'limit' ? limitBytes : undefined) ?? shareBytes;
+  if (limitBytes === undefined || limitFor(wantedBytes, requestBytes, limitBytes) === undefined)
+    return { ...kept, recommendedRequestBytes: wantedBytes };
+  if (!need.changesLimits)
+    return { ...kept, recommendedRequestBytes: limitBytes, isLimitHeld: wantedBytes !== limitBytes };
+  const isLimitHeld = wantedBytes < limitBytes && (!isKnown || need.onlyRaisesLimits === true);
+  const recommendedRequestBytes = Math.max(
+    isLimitHeld ? limitBytes : wantedBytes,
+    withMargin(peakBytes ?? 0, need.margin),
+    withMargin(peakBytes ?? 0, need.containerMargin ?? 0),
+  );
+  const recommendedLimitBytes = limitFor(recommendedRequestBytes, requestBytes, limitBytes);
+  return { ...kept, recommendedRequestBytes, recommendedLimitBytes, isLimitHeld };
+}
+
+/** The spec with the recommended requests and limits in place. */
+export function applySizing(spec: PodSpec, sizing: readonly ContainerSizing[]): PodSpec {
+  const apply = (container: ContainerSpec): ContainerSpec =>
+    withSizing(
+      container,
+      sizing.find(({ name }) => name === container.name),
+    );
+  return { ...spec, containers: spec.containers.map(apply), initContainers: spec.initContainers.map(apply) };
+}
+
+function withSizing<Owner extends Resources>(owner: Owner, sizing: ContainerSizing | undefined): Owner {
+  if (sizing?.recommendedRequestBytes === undefined) return owner;
+  const { recommendedRequestBytes, recommendedLimitBytes } = sizing;
+  const memory = recommendedLimitBytes && quantityOfBytes(recommendedLimitBytes);
+  return {
+    ...owner,
+    requests: { ...owner.requests, memory: quantityOfBytes(recommendedRequestBytes) },
+    ...(memory ? { limits: { ...owner.limits, memory } } : {}),
+  };
+}
+
+/** A limit equal to its request stays equal, because the QoS class depends on it. A limit below its request is invalid. */
+function limitFor(
+  recommended: number,
+  requestBytes: number | undefined,
+  limitBytes: number,
+): number | undefined {
+  return limitBytes === requestBytes || limitBytes < recommended ? recommended : undefined;
+}

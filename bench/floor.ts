@@ -1,6 +1,6 @@
 /** The work that no refresh can avoid: parsing its answers, and compressing its `/metrics`. */
 import { gunzipSync, gzipSync } from 'node:zlib';
-import { deflateLevel } from '../src/service/metrics/metrics-page.ts';
+import { deflateLevel } from '../src/service/metrics/packed-text.ts';
 import { spread } from './percentile.ts';
 
 export interface FloorPart {

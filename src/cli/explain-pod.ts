@@ -1,21 +1,20 @@
+import { closestPodOf, namesWorkload } from '../advice/named-workload.ts';
 import { explainedPod } from '../answers/pod-explanation.ts';
 import { readWorkloadName } from '../cluster/workload-name.ts';
 import { rulesOfKubelet } from '../kubelet/kubelet-version.ts';
 import type { FoundPod } from '../ranking/snapshot.ts';
-import { measuredSpec } from '../sources/measured-spec.ts';
-import { askForPodDetail, type PodDetailOutcome } from '../sources/pod-detail.ts';
+import { askForPodDetail, detailFromObjects, type PodDetailOutcome } from '../sources/pod-detail.ts';
+import { replicaNeeds } from '../sources/replicas.ts';
 import type { Loaded, Source } from '../sources/source.ts';
 import { type CommandContext, choosePod } from './command-context.ts';
 import { findEndedPod, requireEndedPod } from './endings.ts';
 import { load, readKubeletConfig } from './load-source.ts';
 import { withBackend } from './prometheus-source.ts';
-import { loadReplicas } from './replicas.ts';
 import { chooseSource, type SourceOptions } from './source-options.ts';
 import { withClusterHead } from './terminal/cluster-head.ts';
 import { dataFormats, type OutputOptions, print } from './terminal/output.ts';
 import { endingFormats } from './views/endings.ts';
 import { explanationText } from './views/pod.ts';
-import { closestPodOf, namesWorkload } from './workload-choice.ts';
 
 export interface PodOptions extends SourceOptions, OutputOptions {
   readonly namespace?: string;
@@ -36,7 +35,7 @@ export async function explainPod(name: string, given: PodOptions, context: Comma
   const scope = { pod: kind === undefined ? named : namespace && `${namespace}/` };
   const ownNode = await load(source, context, { needsWindow: true, scope });
   const wanted = namesWorkload(ownNode.snapshot, named)
-    ? closestPodOf(ownNode.snapshot, named, context)
+    ? closestPodOf(ownNode.snapshot, named, context.note)
     : named;
   const ending = await findEndedPod(wanted, { source, loaded: ownNode, context });
   if (ending !== undefined) {
@@ -44,7 +43,8 @@ export async function explainPod(name: string, given: PodOptions, context: Comma
     return;
   }
   const { ranked } = choosePod(ownNode.snapshot, wanted);
-  const loaded = (await loadReplicas(ranked, ownNode.fallback ?? source, context)) ?? ownNode;
+  const needs = replicaNeeds(ranked, ownNode.fallback ?? source);
+  const loaded = needs === undefined ? ownNode : await load(source, context, needs);
   const found = choosePod(loaded.snapshot, wanted);
   const rules = rulesOfKubelet(found.node.node.kubeletVersion);
   const settings =
@@ -71,7 +71,7 @@ export async function explainPod(name: string, given: PodOptions, context: Comma
 
 /** The spec comes from Kubernetes or Prometheus; a snapshot doesn't have it. */
 async function detailOf(
-  { ranked, node }: FoundPod,
+  { ranked }: FoundPod,
   { source, loaded, context }: { source: Source; loaded: Loaded; context: CommandContext },
 ): Promise<PodDetailOutcome> {
   if (source.kind === 'prometheus') {
@@ -79,15 +79,5 @@ async function detailOf(
       askForPodDetail(ranked.pod, { ...backend, clock: context.clock }),
     );
   }
-  const own = loaded.kubernetes?.resources
-    .get(node.node.name)
-    ?.find(({ pod }) => pod.namespace === ranked.pod.namespace && pod.name === ranked.pod.name);
-  if (own === undefined) return { unavailable: 'Containers are missing: a snapshot does not have them.' };
-  return {
-    spec: measuredSpec(own),
-    isQosClassReported: own.object.qosClass !== undefined,
-    lastTerminations: own.object.terminations,
-    restartPolicy: own.object.restartPolicy,
-    gaps: [],
-  };
+  return detailFromObjects(ranked.pod, loaded);
 }

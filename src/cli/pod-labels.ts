@@ -3,33 +3,10 @@ import type { Pod } from '../cluster/pod.ts';
 import { collectLabeledPods } from '../inputs/pod-labels.ts';
 import type { LabelRequirement } from '../kubernetes/label-selector.ts';
 import { matchesSelector } from '../placement/selectors.ts';
-import { keptScheduling } from '../ranking/kept-scheduling.ts';
-import type { Snapshot } from '../ranking/snapshot.ts';
-import type { Loaded, Source } from '../sources/source.ts';
+import type { PodLabels } from '../sources/object-labels.ts';
+import type { Source } from '../sources/source.ts';
 import { type CommandContext, CommandError } from './command-context.ts';
 import { withBackend } from './prometheus-source.ts';
-
-export type Labels = Readonly<Record<string, string>>;
-
-/** Undefined for a snapshot that is redacted or was taken from a Prometheus. */
-function keptLabels({ nodes }: Snapshot): ((pod: Pod) => Labels) | undefined {
-  if (!nodes.some(({ scheduling }) => scheduling?.pods.some(({ labels }) => labels !== undefined)))
-    return undefined;
-  const facts = keptScheduling(nodes);
-  return (pod) => facts.ofPod(pod).labels ?? {};
-}
-
-/** Undefined if the source has neither objects of pods nor their labels. */
-export function objectLabels({
-  snapshot,
-  kubernetes,
-}: Pick<Loaded, 'snapshot' | 'kubernetes'>): ((pod: Pod) => Labels) | undefined {
-  if (kubernetes === undefined) return keptLabels(snapshot);
-  const labels = new Map(
-    [...kubernetes.resources.values()].flat().map(({ pod, object }) => [pod, object.labels]),
-  );
-  return (pod) => labels.get(pod) ?? {};
-}
 
 /** @throws CommandError if the source has no such labels */
 export async function labelFilter(
@@ -38,7 +15,7 @@ export async function labelFilter(
     source,
     context,
     labelsOf,
-  }: { source: Source; context: CommandContext; labelsOf: ((pod: Pod) => Labels) | undefined },
+  }: { source: Source; context: CommandContext; labelsOf: ((pod: Pod) => PodLabels) | undefined },
 ): Promise<(pod: Pod) => boolean> {
   if (wanted.length === 0) return () => true;
   if (labelsOf) return (pod) => matchesSelector(labelsOf(pod), { matchExpressions: [...wanted] });

@@ -2,12 +2,9 @@ import type { Command } from 'commander';
 import { asUsage, priorityOf } from '../advice/scenario.ts';
 import type { Snapshot } from '../ranking/snapshot.ts';
 import type { CommandContext } from './command-context.ts';
+import type { Selection } from './views/selection.ts';
 
-/** Which pods are shown. */
-export interface Selection {
-  readonly namespace?: string;
-  readonly minPriority?: number;
-}
+export type { Selection };
 
 export function addSelection(command: Command, pods: string): Command {
   return command

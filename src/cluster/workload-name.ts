@@ -1,5 +1,4 @@
 /** How users name a workload: `api`, `deploy/api`, `shop/api` or `shop/Deployment/api`. */
-import type { WorkloadRef } from './pod.ts';
 
 /** Kinds that own pods, with the short names of `kubectl api-resources`. */
 const kinds = {
@@ -51,7 +50,7 @@ export function readWorkloadName(text: string): WorkloadName {
 /** A pod or a row about one. Without a workload, it matches no name of a workload. */
 export interface InWorkload {
   readonly namespace: string;
-  readonly workload?: WorkloadRef | undefined;
+  readonly workload?: { readonly kind: string; readonly name: string } | undefined;
 }
 
 /** `jobs/report` has both meanings, because a namespace can have the name of a kind. */

@@ -1,6 +1,7 @@
-import type { Config } from './options.ts';
-
-type ClusterSettings = Partial<Pick<Config, 'clusterLabel' | 'prometheusSelector'>>;
+interface ClusterSettings {
+  readonly clusterLabel?: string | undefined;
+  readonly prometheusSelector?: string | undefined;
+}
 
 /** The labels in which collectors usually put the name of the cluster. */
 export const usualClusterLabels: readonly string[] = [

@@ -229,3 +229,7 @@ function daemonNodes(scheduling: PodScheduling, { nodes, facts, current }: Surro
   };
   return nodes.filter((node) => canHost(node) && isChosen(node)).map(({ node }) => node.name);
 }
+
+export function isPartlyChecked({ uncheckedRules, unknownFacts, unknownNodes }: Admission): boolean {
+  return uncheckedRules.length + unknownFacts.length + unknownNodes.length > 0;
+}

@@ -1,15 +1,20 @@
 import { Agent as HttpAgent } from 'node:http';
 import { Agent as HttpsAgent } from 'node:https';
 import { isDeepStrictEqual } from 'node:util';
-import type { Config } from '../config/options.ts';
 import { headersWithTenant } from '../config/tenant.ts';
 import { readOptional } from './credential-files.ts';
-import type { Credential } from './logins/credential.ts';
 import { proxyFor } from './proxy.ts';
 import { base64, type Redaction, redaction } from './redaction.ts';
+import type { PrometheusSettings } from './settings.ts';
+import type { HeaderValues } from './transport.ts';
 import { type HttpRequest, type HttpResponse, send } from './transport.ts';
 
-export type PrometheusSettings = Pick<Config, Extract<keyof Config, `prometheus${string}`>>;
+/** The result of logging in: a token, or keys that sign. */
+export interface Credential {
+  /** Undefined if the service doesn't say. */
+  readonly expiresAtMs: number | undefined;
+  headersFor(request: HttpRequest): Promise<HeaderValues>;
+}
 
 interface Received {
   readonly response: HttpResponse;

@@ -1,8 +1,7 @@
-import type { PrometheusSettings } from './connection.ts';
 import { isExactWhenDownsampled } from './downsampling.ts';
 import type { QueryFailure } from './failures.ts';
-
-export type QueryParameters = Readonly<Record<string, string>>;
+import type { QueryParameters } from './query-request.ts';
+import type { PrometheusSettings } from './settings.ts';
 
 export interface Dialect {
   /** Warnings in a successful response that mean that some data is missing. */

@@ -1,5 +1,5 @@
 import { parseDurationMs } from '../foundation/time.ts';
-import type { QueryParameters } from './dialects.ts';
+import type { QueryParameters } from './query-request.ts';
 
 const resolutionMs = 300_000;
 const stringLiteral = /"(?:[^"\\]|\\.)*"/g;

@@ -4,16 +4,18 @@ import { type RowReader, readSample, readSampleSharing, readSeries } from './ans
 import { unwanted } from './cancellation.ts';
 import type { Answer, PrometheusClient, QueryObserver, Sample, Series } from './client.ts';
 import { clockAhead } from './clock-difference.ts';
-import { createConnection, type PrometheusSettings } from './connection.ts';
-import { createDialect, type QueryParameters } from './dialects.ts';
+import type { Credential } from './connection.ts';
+import { createConnection } from './connection.ts';
+import { createDialect } from './dialects.ts';
 import { PrometheusError, requestFailure } from './failures.ts';
 import { restoreCase } from './label-case.ts';
-import type { Credential } from './logins/credential.ts';
 import { deniedRemedy } from './logins/denied-remedy.ts';
 import { createLogin } from './logins/login.ts';
+import type { QueryParameters } from './query-request.ts';
 import { queryRequest, urlPrefix } from './query-request.ts';
 import { readResponse } from './response.ts';
 import { withRetries } from './retries.ts';
+import type { PrometheusSettings } from './settings.ts';
 
 interface Call<Row> {
   readonly id: string;

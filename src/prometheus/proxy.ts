@@ -1,10 +1,10 @@
 import { unescape as decode } from 'node:querystring';
 import type { AxiosProxyConfig } from 'axios';
-import type { PrometheusSettings } from './connection.ts';
 import { readCredential } from './credential-files.ts';
 import { QueryFailure } from './failures.ts';
 import { bareHost, isExcluded, portOf } from './no-proxy.ts';
 import { base64 } from './redaction.ts';
+import type { PrometheusSettings } from './settings.ts';
 
 export interface HttpProxy {
   /** For messages. */

@@ -1,6 +1,7 @@
-import type { PrometheusSettings } from './connection.ts';
-import type { QueryParameters } from './dialects.ts';
+import type { PrometheusSettings } from './settings.ts';
 import { formHeaders, type HttpRequest } from './transport.ts';
+
+export type QueryParameters = Readonly<Record<string, string>>;
 
 /** The part before `/api/v1`. It has no parameters, which may be secret. */
 export function urlPrefix({ prometheusUrl }: PrometheusSettings): string {

@@ -6,12 +6,12 @@ import type { Logger } from '../foundation/logger.ts';
 import { valueAt } from '../foundation/maps.ts';
 import { finishInTurns } from '../foundation/steps.ts';
 import type { Snapshot } from '../ranking/snapshot.ts';
-import { joinChunks } from './join-chunks.ts';
 import { encodeList } from './json-list.ts';
 import { operations } from './operations.ts';
-import { HttpProblem, notFound, problemOf } from './problem-details.ts';
 import { listNodes } from './routes/nodes.ts';
 import type { ApiDeps, Operation } from './routes/operation.ts';
+import { joinChunks } from './shared/join-chunks.ts';
+import { HttpProblem, notFound, problemOf } from './shared/problem-details.ts';
 
 /** A request below `/api/v1`, as the serving thread passes it on. */
 export interface ApiRequest {

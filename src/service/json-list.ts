@@ -1,6 +1,6 @@
 import { nullForUnknown } from '../foundation/json.ts';
 import type { Steps } from '../foundation/steps.ts';
-import { joinChunks } from './join-chunks.ts';
+import { joinChunks } from './shared/join-chunks.ts';
 
 /** So few that their text is freed while that is still cheap. */
 const rowsAtOnce = 20;

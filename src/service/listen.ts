@@ -3,7 +3,7 @@ import { createServer as createTlsServer, type Server as TlsServer } from 'node:
 import type { AddressInfo } from 'node:net';
 import { EvictrankError } from '../foundation/errors.ts';
 import type { WebConfig } from './access/web-config.ts';
-import { endConnection } from './held-answers.ts';
+import { endConnection } from './shared/held-answers.ts';
 
 export type WebServer = Awaited<ReturnType<typeof listen>>;
 

@@ -6,10 +6,10 @@ import { describeError } from '../foundation/errors.ts';
 import type { Logger } from '../foundation/logger.ts';
 import { unlessAborted } from '../prometheus/cancellation.ts';
 import type { ApiAnswer, ApiRequest } from './api.ts';
-import type { PackedText } from './metrics/metrics-page.ts';
-import { HttpProblem } from './problem-details.ts';
-import type { RefreshState, SnapshotFacts } from './refresh-state.ts';
+import type { PackedText } from './metrics/packed-text.ts';
 import type { ApiQuestion, ApiReply, RefreshMessage, WorkerData } from './refresh-worker.ts';
+import { HttpProblem } from './shared/problem-details.ts';
+import type { RefreshState, SnapshotFacts } from './shared/refresh-state.ts';
 
 /** How the serving thread talks to the refreshing thread, which owns the snapshot. */
 interface RefreshThread {

@@ -19,11 +19,11 @@ import { type ApiAnswer, type ApiRequest, answerApi, prepareNodeList } from './a
 import { forClient } from './client-deps.ts';
 import { createEvictionWatch } from './eviction-watch.ts';
 import { limitGrowthOfLargeHeap } from './heap-growth.ts';
-import type { PackedText } from './metrics/metrics-page.ts';
+import type { PackedText } from './metrics/packed-text.ts';
 import { packSnapshot } from './metrics/render.ts';
-import { clientLeft } from './problem-details.ts';
-import { countsOf, type RefreshState, type SnapshotFacts } from './refresh-state.ts';
 import { listNodes } from './routes/nodes.ts';
+import { clientLeft } from './shared/problem-details.ts';
+import { countsOf, type RefreshState, type SnapshotFacts } from './shared/refresh-state.ts';
 
 export interface WorkerData {
   readonly config: Config;

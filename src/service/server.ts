@@ -7,13 +7,14 @@ import { authentication } from './access/authentication.ts';
 import type { ComparePassword } from './access/passwords.ts';
 import { openAccess, requiresLogin, type WebConfig } from './access/web-config.ts';
 import type { ApiAnswer, ApiRequest } from './api.ts';
-import { createHeldAnswers, type HoldAnswer } from './held-answers.ts';
-import { metricsRoute, type PackedText } from './metrics/metrics-page.ts';
+import { metricsRoute } from './metrics/metrics-page.ts';
+import type { PackedText } from './metrics/packed-text.ts';
 import type { ServiceMetrics } from './metrics/service-metrics.ts';
 import { openApiDocument } from './openapi.ts';
-import { clientLeft, notFound, problemHandler } from './problem-details.ts';
-import { freshnessOf, type RefreshState, type SnapshotFacts } from './refresh-state.ts';
 import type { ApiDeps } from './routes/operation.ts';
+import { createHeldAnswers, type HoldAnswer } from './shared/held-answers.ts';
+import { clientLeft, notFound, problemHandler } from './shared/problem-details.ts';
+import { freshnessOf, type RefreshState, type SnapshotFacts } from './shared/refresh-state.ts';
 
 export interface WebDeps extends Pick<ApiDeps, 'clock' | 'version' | 'intervalMs'> {
   readonly state: () => RefreshState<SnapshotFacts>;

@@ -10,7 +10,9 @@ import { listContainers, type PodSpec } from '../kubelet/pod-spec.ts';
 import { canceledBy } from '../prometheus/cancellation.ts';
 import { isCanceled, PrometheusError } from '../prometheus/failures.ts';
 import type { MeasuredSpec } from '../sizing/request-change.ts';
+import { measuredSpec } from './measured-spec.ts';
 import { BusyError, createSharedQuestions } from './shared-questions.ts';
+import type { Loaded } from './source.ts';
 
 /** The containers of a pod, or a sentence that explains why they are unknown. */
 export type PodDetailOutcome = PodDetail | { readonly unavailable: string };
@@ -83,5 +85,20 @@ export function createPodDetailReader(backend: PodDetailBackend): PodDetailReade
       if (error instanceof BusyError) return withoutContainers(describeError(error));
       throw error;
     }
+  };
+}
+
+/** From a running cluster, or from kubectl's files. */
+export function detailFromObjects({ namespace, name, node }: Pod, { kubernetes }: Loaded): PodDetailOutcome {
+  const own = kubernetes?.resources
+    .get(node)
+    ?.find(({ pod }) => pod.namespace === namespace && pod.name === name);
+  if (own === undefined) return { unavailable: 'Containers are missing: a snapshot does not have them.' };
+  return {
+    spec: measuredSpec(own),
+    isQosClassReported: own.object.qosClass !== undefined,
+    lastTerminations: own.object.terminations,
+    restartPolicy: own.object.restartPolicy,
+    gaps: [],
   };
 }

@@ -13,9 +13,10 @@ import type { Snapshot } from '../ranking/snapshot.ts';
 import { noFacts, type ReviewFacts } from '../review/workload-sizing.ts';
 import { withPrometheus } from './backend.ts';
 import { loadSnapshot } from './load.ts';
+import { measuredSpec } from './measured-spec.ts';
 import { readPodSpecs } from './pod-specs.ts';
 import { readPrometheus } from './prometheus.ts';
-import type { Source, SourceContext, SourceOfNow } from './source.ts';
+import type { Loaded, Source, SourceContext, SourceOfNow } from './source.ts';
 
 export interface ReviewReading {
   readonly snapshot: Snapshot;
@@ -63,6 +64,13 @@ export async function readForReview(
     };
     return { snapshot, facts };
   });
+}
+
+/** A running cluster and files have containers, but no history and not the CPU of nodes. */
+export function factsFromObjects({ kubernetes }: Pick<Loaded, 'kubernetes'>): ReviewFacts {
+  const resources = [...(kubernetes?.resources.values() ?? [])].flat();
+  const specs = new Map(resources.map((one) => [one.pod, measuredSpec(one)]));
+  return { ...noFacts, specOf: (pod) => specs.get(pod) };
 }
 
 function runningLookup({ workloads }: Snapshot, { labels }: QueryScope): (job: Sample) => boolean {

@@ -3,7 +3,7 @@ import { type ComponentChildren, createContext } from 'preact';
 import { useContext, useEffect, useState } from 'preact/hooks';
 import type { Status } from '../answers/status.ts';
 import { isHistoryKnown } from '../ranking/snapshot.ts';
-import type { ProblemDetails } from '../service/problem-details.ts';
+import type { ProblemDetails } from '../service/shared/problem-details.ts';
 
 /** The service rejected a request and gave a reason. */
 export class ProblemError extends Error {

@@ -1,4 +1,6 @@
 import { afterAll, expect, test } from 'vitest';
+import { coveringRequest } from '../../src/advice/covering-request.ts';
+import type { WorkloadSummary } from '../../src/ranking/snapshot.ts';
 import { seedFiles } from '../cli/kubectl-output.ts';
 import { answerRecorded, startRecordedApi } from '../cli/recorded-api.ts';
 import { startSession } from '../cli/session.ts';
@@ -63,4 +65,16 @@ test('on a running cluster, the request for a pod covers its replica on another 
   });
   const { stdout, stderr } = await session.run('pod', 'shop/db-0', '--kubeconfig', kubeconfig);
   expect(stdout, stderr).toContain('--requests=memory=600Mi');
+});
+
+test.each([
+  ['that covers the usage', 300],
+  ['that is too low', 150],
+  ['that is missing', undefined],
+])('with a recommendation %s, advises no less than another replica requests', (_name, recommendedMi) => {
+  const mi = 2 ** 20;
+  const summary = { requestBytes: 500 * mi, recommendedRequestBytes: recommendedMi && recommendedMi * mi };
+  expect(coveringRequest(200 * mi, { summary: summary as WorkloadSummary, replicas: [] }, 0.15)).toBe(
+    500 * mi,
+  );
 });

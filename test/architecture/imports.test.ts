@@ -1,6 +1,7 @@
 import { readdirSync, readFileSync } from 'node:fs';
 import { dirname, join, normalize, relative } from 'node:path';
 import { describe, expect, it } from 'vitest';
+import { type Edge, fileCircles, folderCircles } from './circles.ts';
 import { waysToEffects } from './effects.ts';
 
 /** Left to right; a folder imports only from folders to its left, and from itself. */
@@ -54,6 +55,14 @@ const pureFolders = [
   'messages',
   'history',
   'answers',
+];
+
+/** Each puts the parts in its subfolders together. Those may still use the files next to it. */
+const assemblers = [
+  'src/alerts/rules.ts',
+  'src/cli/program.ts',
+  'src/prometheus/http-client.ts',
+  'src/web/app.tsx',
 ];
 
 interface Import {
@@ -147,6 +156,37 @@ describe('the structure', () => {
     expect(brokenImports([{ file: 'src/kubelet/rank.ts', target: '../ranking/build.ts' }])).toHaveLength(1);
     expect(brokenImports([{ file: 'src/cluster/pod.ts', target: '../app.ts' }])).toHaveLength(1);
     expect(strayUsers([{ file: 'src/inputs/collect.ts', target: 'axios' }])).toHaveLength(1);
+  });
+});
+
+describe('import circles, including those of types', () => {
+  const edges = imports
+    .filter(({ target }) => target.startsWith('.'))
+    .map(({ file, target }): Edge => [file, join(dirname(file), target)]);
+
+  it('do not exist between files', () => {
+    expect(fileCircles(edges.filter(([from]) => !['inputs', 'ranking'].includes(folderOf(from))))).toEqual(
+      [],
+    );
+  });
+
+  it('do not exist between folders, nor between a folder and its subfolders', () => {
+    expect(
+      folderCircles(
+        edges.filter(([from]) => !assemblers.includes(from) && !/^src\/(advice|cli)\//.test(from)),
+      ),
+    ).toEqual([]);
+  });
+
+  it.each([
+    ['a/x>a/y a/y>a/z a/z>a/x', 1, 0],
+    ['a/x>a/b/x a/b/y>a/y', 0, 1],
+    ['a/b/x>a/c/x a/c/d/y>a/b/y', 0, 1],
+    ['a/b/x>a/c/x a/c/y>a/y a/x>a/b/y', 0, 1],
+    ['a/x>a/b/x a/x>a/c/x a/b/x>a/c/x', 0, 0],
+  ])('are counted in %s', (text, ofFiles, ofFolders) => {
+    const made = text.split(' ').map((one) => one.split('>') as [string, string]);
+    expect([fileCircles(made).length, folderCircles(made).length]).toEqual([ofFiles, ofFolders]);
   });
 });
 

@@ -1,8 +1,8 @@
 import { createServer } from 'node:net';
 import { gzipSync } from 'node:zlib';
 import { expect, onTestFinished, test } from 'vitest';
-import type { PrometheusSettings } from '../../src/prometheus/connection.ts';
 import { answerFailure, type FailureKind } from '../../src/prometheus/failures.ts';
+import type { PrometheusSettings } from '../../src/prometheus/settings.ts';
 import { until } from '../support/until.ts';
 import { clientFor, failureOf, QUERY } from './settings.ts';
 import { type Answerer, ONE_SAMPLE, sendJson, startWireServer } from './wire-server.ts';

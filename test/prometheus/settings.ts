@@ -3,13 +3,13 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { onTestFinished } from 'vitest';
 import { loadConfig } from '../../src/config/options.ts';
-import type { PrometheusSettings } from '../../src/prometheus/connection.ts';
 import { PrometheusError } from '../../src/prometheus/failures.ts';
 import {
   type ClientOptions,
   createPrometheusClient,
   type HttpPrometheusClient,
 } from '../../src/prometheus/http-client.ts';
+import type { PrometheusSettings } from '../../src/prometheus/settings.ts';
 
 /** A client without retries that is closed at the end of the test. */
 export function clientFor(

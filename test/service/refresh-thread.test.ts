@@ -1,7 +1,7 @@
 import { expect, it, onTestFinished } from 'vitest';
 import { loadConfig } from '../../src/config/options.ts';
 import { silentLogger } from '../../src/foundation/logger.ts';
-import type { RefreshState } from '../../src/service/refresh-state.ts';
+import type { RefreshState } from '../../src/service/shared/refresh-state.ts';
 import { startRefreshThread } from './quick-service.ts';
 
 it('reports that the refreshing thread ended, and restarts it', async () => {

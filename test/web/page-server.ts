@@ -3,8 +3,8 @@ import type { Snapshot } from '../../src/ranking/snapshot.ts';
 import { answerApi } from '../../src/service/api.ts';
 import { listen, type WebServer } from '../../src/service/listen.ts';
 import { createServiceMetrics } from '../../src/service/metrics/service-metrics.ts';
-import type { RefreshState } from '../../src/service/refresh-state.ts';
 import { createWebApp } from '../../src/service/server.ts';
+import type { RefreshState } from '../../src/service/shared/refresh-state.ts';
 import { withoutPast } from '../service/api/api-server.ts';
 
 /** The real HTTP server with the built page, serving the snapshot of a test. */

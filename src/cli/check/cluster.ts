@@ -8,8 +8,7 @@ import { kinds } from '../../kubernetes/objects.ts';
 import { evictionProblems } from '../../ranking/eviction-problems.ts';
 import { thresholdLookup } from '../../ranking/node-thresholds.ts';
 import { describeFailures, withLiveApi } from '../../sources/kubernetes.ts';
-import type { CommandContext } from '../command-context.ts';
-import { sourceContext } from '../load-source.ts';
+import type { SourceContext } from '../../sources/source.ts';
 import { countIfRead, type InputOutcome } from './counts.ts';
 import type { Finding } from './findings.ts';
 import { type CheckReport, type InputReport, problemFinding } from './report.ts';
@@ -25,9 +24,9 @@ export type SourceReport = Pick<CheckReport, 'runningPods' | 'nodes' | 'findings
 export async function checkCluster(
   flags: readonly string[],
   threshold: MemoryThreshold,
-  context: CommandContext,
+  context: SourceContext,
 ): Promise<SourceReport> {
-  const [objects, extras] = await withLiveApi(flags, sourceContext(context), async (api) => {
+  const [objects, extras] = await withLiveApi(flags, context, async (api) => {
     const live = await readLiveCluster(api);
     // Without nodes, these lists have not been tried.
     const skipped = live.nodes.length === 0 && {

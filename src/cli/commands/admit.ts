@@ -1,7 +1,7 @@
 import type { Command } from 'commander';
 import { sentences } from '../../advice/wording.ts';
 import { readManifests } from '../../kubernetes/manifest-files.ts';
-import { type Admission, admitWorkloads } from '../../placement/admission.ts';
+import { admitWorkloads, isPartlyChecked } from '../../placement/admission.ts';
 import { wantedWorkloads } from '../../placement/wanted-workloads.ts';
 import { clustersIn } from '../../ranking/snapshot.ts';
 import { readingText } from '../../sources/source.ts';
@@ -68,8 +68,4 @@ Exit code 1: a pod would be evicted or OOM-killed, a new one fits on no node, or
     noteAssumedThreshold(snapshot.nodes, context);
     noteProblems(snapshot, snapshot.nodes, context);
   });
-}
-
-function isPartlyChecked({ uncheckedRules, unknownFacts, unknownNodes }: Admission): boolean {
-  return uncheckedRules.length + unknownFacts.length + unknownNodes.length > 0;
 }

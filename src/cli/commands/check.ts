@@ -42,7 +42,11 @@ Exit codes: 0 ranks are right, 1 they may be wrong or the source does not answer
       source.kind === 'live'
         ? {
             clusters: [],
-            ...(await checkCluster(source.flags, source.config.kubeletMemoryThreshold, context)),
+            ...(await checkCluster(
+              source.flags,
+              source.config.kubeletMemoryThreshold,
+              sourceContext(context),
+            )),
           }
         : await checkMetrics(given, context);
     const { clusters } = report;

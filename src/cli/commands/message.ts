@@ -12,8 +12,8 @@ import {
   kubectlFlags,
   type SourceOptions,
 } from '../source-options.ts';
-import { type OutputOptions, outputOption } from '../terminal/output.ts';
-import { printMeaning } from '../views/message.ts';
+import { type OutputOptions, outputOption, print } from '../terminal/output.ts';
+import { meaningFormats } from '../views/message.ts';
 
 /** The search holds several copies of the text. */
 const longestTextBytes = 16 * mebibyte;
@@ -42,7 +42,7 @@ export function define(command: Command, context: CommandContext): void {
       throw new UsageError('no message: pass it as an argument or on standard input');
     const message = text === undefined || text === '-' ? await readText('-', longestTextBytes) : text;
     const nodes = await nodesToCompare(given, context);
-    printMeaning(message, { context, output: given.output, nodes });
+    print(context.terminal, given.output, meaningFormats(message, nodes));
   });
 }
 

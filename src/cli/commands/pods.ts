@@ -1,4 +1,5 @@
 import type { Command } from 'commander';
+import { namesWorkload, requireWorkload } from '../../advice/named-workload.ts';
 import { type LimitUse, nearLimits } from '../../advice/own-limits.ts';
 import { enumerate } from '../../advice/wording.ts';
 import { type PodHistory, podHistoryOf } from '../../answers/pod-history.ts';
@@ -12,13 +13,14 @@ import { isCriticalPod } from '../../kubelet/critical.ts';
 import { readSelector } from '../../kubernetes/label-selector.ts';
 import { type FoundPod, isHistoryKnown, type RankedNode, type Snapshot } from '../../ranking/snapshot.ts';
 import { worstSignal } from '../../ranking/worst-signal.ts';
+import { objectLabels } from '../../sources/object-labels.ts';
 import { addExamples, type CommandContext } from '../command-context.ts';
 import { explainPod } from '../explain-pod.ts';
 import { suggestNamespace, workloadsIn } from '../known-namespace.ts';
 import { load, noteProblems, requireHistory } from '../load-source.ts';
-import { labelFilter, objectLabels } from '../pod-labels.ts';
+import { labelFilter } from '../pod-labels.ts';
 import { type PodOrder, sortOption, sortPods, sortPressureRows } from '../pod-order.ts';
-import { addSelection, noteNamespace, type Selection } from '../selection.ts';
+import { addSelection, noteNamespace } from '../selection.ts';
 import { checkPressureData, pressureChoice, type SignalOptions, signalOption } from '../signal-option.ts';
 import { addSourceOptions, chooseSource, type SourceOptions } from '../source-options.ts';
 import { type Answer, addTableOptions, dataFormats, print, type TableOptions } from '../terminal/output.ts';
@@ -26,7 +28,8 @@ import { limitHelp } from '../views/nodes.ts';
 import { distanceHelp, podFormats, podRow } from '../views/pods.ts';
 import { nearLimitLines } from '../views/pressure.ts';
 import { pressurePodFormats } from '../views/pressure-pods.ts';
-import { chosenWorkload, namesWorkload, requireWorkload, workloadHelp } from '../workload-choice.ts';
+import type { Selection } from '../views/selection.ts';
+import { chosenWorkload, workloadHelp } from '../workload-choice.ts';
 
 interface PodsOptions extends SourceOptions, TableOptions, Selection, SignalOptions {
   readonly workload?: string;

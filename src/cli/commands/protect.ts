@@ -1,4 +1,5 @@
 import type { Command } from 'commander';
+import { requireWorkload } from '../../advice/named-workload.ts';
 import { planProtection } from '../../advice/protection.ts';
 import { asUsage, bytesOf } from '../../advice/scenario.ts';
 import { podFilter } from '../../cluster/pod.ts';
@@ -6,22 +7,23 @@ import { UsageError } from '../../foundation/errors.ts';
 import { readSelector } from '../../kubernetes/label-selector.ts';
 import { clustersIn } from '../../ranking/snapshot.ts';
 import { nodesNeeded, protectionPatches } from '../../review/protection-rollout.ts';
-import { noFacts, type ReviewFacts } from '../../review/workload-sizing.ts';
-import { measuredSpec } from '../../sources/measured-spec.ts';
+import { objectLabels } from '../../sources/object-labels.ts';
+import { factsFromObjects } from '../../sources/review.ts';
 import { isOfNow, type Source } from '../../sources/source.ts';
 import { noteAssumedThreshold } from '../assumed-threshold.ts';
 import { addExamples, type CommandContext, requireOneCluster } from '../command-context.ts';
 import { requireNamespace, workloadsIn } from '../known-namespace.ts';
+import { loadReview } from '../load-review.ts';
 import { load, noteProblems } from '../load-source.ts';
-import { labelFilter, objectLabels } from '../pod-labels.ts';
-import { loadReview } from '../review/facts.ts';
-import { addSelection, type Selection } from '../selection.ts';
+import { labelFilter } from '../pod-labels.ts';
+import { addSelection } from '../selection.ts';
 import { addSourceOptions, chooseSource, type SourceOptions } from '../source-options.ts';
 import { withClusterHead } from '../terminal/cluster-head.ts';
 import { dataFormats, findingFormats, type OutputOptions, outputOption, print } from '../terminal/output.ts';
 import { noteUnusedHistory } from '../unused-history.ts';
 import { changeColumns, patchesText, protectionNotes } from '../views/protect.ts';
-import { chosenWorkload, requireWorkload, workloadHelp } from '../workload-choice.ts';
+import type { Selection } from '../views/selection.ts';
+import { chosenWorkload, workloadHelp } from '../workload-choice.ts';
 
 interface ProtectOptions extends SourceOptions, OutputOptions, Selection {
   readonly workload?: string;
@@ -87,7 +89,6 @@ free by moving to other nodes. The simulator checks the result.`,
   });
 }
 
-/** A running cluster and files have containers and labels, but not the CPU of nodes. */
 async function loadFacts(source: Source, context: CommandContext) {
   if (!isOfNow(source)) {
     const { snapshot, facts } = await loadReview(source, context);
@@ -96,8 +97,6 @@ async function loadFacts(source: Source, context: CommandContext) {
   const { snapshot, kubernetes, fallback } = await load(source, context);
   if (fallback !== undefined) return { ...(await loadReview(fallback, context)), labelsOf: undefined };
   noteUnusedHistory(source, 'plan with peaks', context);
-  const resources = [...(kubernetes?.resources.values() ?? [])].flat();
-  const specs = new Map(resources.map((one) => [one.pod, measuredSpec(one)]));
-  const facts: ReviewFacts = { ...noFacts, specOf: (pod) => specs.get(pod) };
+  const facts = factsFromObjects({ kubernetes });
   return { snapshot, facts, labelsOf: objectLabels({ snapshot, kubernetes }) };
 }

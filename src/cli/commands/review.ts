@@ -1,4 +1,5 @@
 import { type Command, InvalidArgumentError, Option } from 'commander';
+import { requireWorkload } from '../../advice/named-workload.ts';
 import { workloadMatcher } from '../../cluster/workload-name.ts';
 import { UsageError } from '../../foundation/errors.ts';
 import { chooseWorkloads, mainSortKeys, olderSortKeys, sortKeys } from '../../review/choice.ts';
@@ -7,10 +8,10 @@ import { workloadFindings } from '../../review/workload-findings.ts';
 import { isOfNow } from '../../sources/source.ts';
 import { addExamples, type CommandContext } from '../command-context.ts';
 import { requireNamespace, workloadsIn } from '../known-namespace.ts';
+import { loadReview } from '../load-review.ts';
 import { noteProblems, requireHistory } from '../load-source.ts';
 import { type ChoiceOptions, choiceOf } from '../review/choice.ts';
 import { reviewCsv, reviewDocument } from '../review/document.ts';
-import { loadReview } from '../review/facts.ts';
 import { reviewHtml } from '../review/html.tsx';
 import { reviewPatches } from '../review/patch.ts';
 import { reviewMarkdown, reviewTable } from '../review/text.ts';
@@ -23,7 +24,6 @@ import {
   type SourceOptions,
 } from '../source-options.ts';
 import { dataFormats, type OutputOptions, outputOption, print } from '../terminal/output.ts';
-import { requireWorkload } from '../workload-choice.ts';
 
 interface ReviewOptions extends SourceOptions, OutputOptions, ChoiceOptions {
   readonly patch?: true;

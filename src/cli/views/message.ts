@@ -1,39 +1,33 @@
 import type { EndingAdvice } from '../../advice/ending-advice.ts';
 import { sentences } from '../../advice/wording.ts';
+import { NotFoundError } from '../../foundation/errors.ts';
 import { explainPastedText, type Finding, orderFirst } from '../../messages/findings.ts';
 import { compareOrder } from '../../messages/kubelet-log.ts';
 import type { RankedNode } from '../../ranking/snapshot.ts';
-import { type CommandContext, CommandError } from '../command-context.ts';
-import { dataFormats, print } from '../terminal/output.ts';
+import type { Answer } from '../terminal/output.ts';
+import { dataFormats } from '../terminal/output.ts';
 import { bullets, wrap } from '../terminal/table.ts';
 import type { Layout } from '../terminal/terminal.ts';
 
-interface MeaningOptions {
-  readonly context: CommandContext;
-  readonly output: string;
-  /** Nodes to compare a logged order with. */
-  readonly nodes?: readonly RankedNode[] | undefined;
-}
-
-/** @throws CommandError */
-export function printMeaning(message: string, { context, output, nodes }: MeaningOptions): void {
+/** @param nodes to compare a logged order with. @throws NotFoundError */
+export function meaningFormats(message: string, nodes: readonly RankedNode[] | undefined): Answer {
   const found = explainPastedText(message);
   const [first, ...others] = nodes === undefined ? found : orderFirst(found);
   if (first === undefined) {
-    throw new CommandError('not an eviction message ("The node was low on resource: …")', {
+    throw new NotFoundError('not an eviction message ("The node was low on resource: …")', {
       remedy: 'pass the output of kubectl describe pod, kubectl get events or journalctl -u kubelet',
     });
   }
   const isOrder = first.kind === 'ranked_pods';
   const { comparison, notes = [] } = isOrder && nodes ? compareOrder(first, nodes) : {};
-  print(context.terminal, output, {
+  return {
     table: (layout) => {
       const [head, ...rest] = withCaveatsOnce([first, ...others]).map((one) => findingText(one, layout));
       const compared = notes.length === 0 ? [] : [...notes.flatMap((note) => wrap(note, layout)), ''];
       return [head, ...compared, ...rest.map((text) => `---\n${text}`)].join('\n');
     },
     ...dataFormats({ ...first, ...(isOrder && { comparison, notes }), others }),
-  });
+  };
 }
 
 /** Replaces caveats that only repeat those of the previous finding. */

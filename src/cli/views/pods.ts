@@ -7,10 +7,10 @@ import { podFilter } from '../../cluster/pod.ts';
 import { formatBounds, formatMebibytes } from '../../foundation/byte-text.ts';
 import { percentText } from '../../foundation/percent-text.ts';
 import type { RankedNode, RankedPod } from '../../ranking/snapshot.ts';
-import type { Selection } from '../selection.ts';
 import { type Answer, csvText, dataFormats, nameLines } from '../terminal/output.ts';
 import { type Column, mebibytes, table } from '../terminal/table.ts';
 import { limitColumn, nodeColumn } from './nodes.ts';
+import type { Selection } from './selection.ts';
 
 export const distanceHelp =
   "DISTANCE is how much more memory the node's pods can use before the kubelet evicts the pod.";

@@ -4,11 +4,11 @@ import { count, enumerate, groupNames, limitNames } from '../../advice/wording.t
 import { ladderPodFields } from '../../answers/ladder.ts';
 import { formatMebibytes, readableBytes } from '../../foundation/byte-text.ts';
 import type { RankedNode, RankedPod } from '../../ranking/snapshot.ts';
-import type { Selection } from '../selection.ts';
 import { type Column, table, wrap } from '../terminal/table.ts';
 import { type Layout, printable } from '../terminal/terminal.ts';
 import { nodeColumn } from './nodes.ts';
 import { type PodRow, podFormats, podRow, selectPods } from './pods.ts';
+import type { Selection } from './selection.ts';
 
 export const csvColumns: readonly string[] = [
   'node',

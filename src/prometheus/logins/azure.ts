@@ -3,8 +3,9 @@ import {
   type INetworkModule,
   type NetworkRequestOptions,
 } from '@azure/msal-node';
+import type { Credential } from '../connection.ts';
 import { readCredential } from '../credential-files.ts';
-import { bearerCredential, type Credential, type Exchange, type LoginContext } from './credential.ts';
+import { bearerCredential, type Exchange, type LoginContext } from './credential.ts';
 
 const clouds = {
   AzurePublic: {

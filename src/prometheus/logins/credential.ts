@@ -1,12 +1,6 @@
-import type { PrometheusSettings } from '../connection.ts';
+import type { Credential } from '../connection.ts';
+import type { PrometheusSettings } from '../settings.ts';
 import type { HeaderValues, HttpRequest, HttpResponse } from '../transport.ts';
-
-/** The result of logging in: a token, or keys that sign. */
-export interface Credential {
-  /** Undefined if the service doesn't say. */
-  readonly expiresAtMs: number | undefined;
-  headersFor(request: HttpRequest): Promise<HeaderValues>;
-}
 
 /** The vendors' libraries send through it, so that the proxy, the time limit and redaction apply to them. */
 export type Exchange = (request: HttpRequest) => Promise<HttpResponse<string>>;

@@ -1,5 +1,5 @@
 import { loginFlag, loginNames, usesLogin } from '../../config/login-settings.ts';
-import type { PrometheusSettings } from '../connection.ts';
+import type { PrometheusSettings } from '../settings.ts';
 import { loginMethods } from './methods.ts';
 
 /** What to do about 401 and 403, for the login in use. */

@@ -1,6 +1,6 @@
-import type { PrometheusSettings } from '../connection.ts';
 import { explanationIn } from '../explanation.ts';
 import { proxyFor } from '../proxy.ts';
+import type { PrometheusSettings } from '../settings.ts';
 import { type HttpRequest, type HttpResponse, readBody, send } from '../transport.ts';
 import type { Exchange } from './credential.ts';
 

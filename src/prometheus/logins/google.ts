@@ -1,6 +1,7 @@
 import { type AuthClient, GoogleAuth } from 'google-auth-library';
+import type { Credential } from '../connection.ts';
 import { readOptional } from '../credential-files.ts';
-import { bearerCredential, type Credential, type Exchange, type LoginContext } from './credential.ts';
+import { bearerCredential, type Exchange, type LoginContext } from './credential.ts';
 
 /** A client, and those inside it for federation and impersonation. */
 interface Sender extends Pick<AuthClient, 'transporter'> {

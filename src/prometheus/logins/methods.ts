@@ -1,5 +1,6 @@
 import type { LoginName } from '../../config/login-settings.ts';
-import type { Credential, LoginContext } from './credential.ts';
+import type { Credential } from '../connection.ts';
+import type { LoginContext } from './credential.ts';
 
 export interface LoginMethod {
   readonly title: string;

@@ -1,7 +1,8 @@
+import type { Credential } from '../connection.ts';
 import { readCredential } from '../credential-files.ts';
 import { base64, formEncoded } from '../redaction.ts';
 import { formHeaders, type HeaderValues, type HttpResponse } from '../transport.ts';
-import { bearerCredential, type Credential, type LoginContext } from './credential.ts';
+import { bearerCredential, type LoginContext } from './credential.ts';
 import { acceptedJson } from './exchange.ts';
 
 interface TokenAnswer {

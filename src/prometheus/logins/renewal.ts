@@ -1,4 +1,4 @@
-import type { Credential } from './credential.ts';
+import type { Credential } from '../connection.ts';
 
 export interface Renewal {
   /** Waits for a login only if no credential is valid. Concurrent callers share it. */

@@ -2,8 +2,9 @@ import { AssumeRoleCommand, STSClient } from '@aws-sdk/client-sts';
 import { defaultProvider } from '@aws-sdk/credential-provider-node';
 import { Sha256 } from '@smithy/core/checksum';
 import { SignatureV4 } from '@smithy/signature-v4';
+import type { Credential } from '../connection.ts';
 import type { HeaderValues, HttpRequest, HttpResponse } from '../transport.ts';
-import type { Credential, Exchange, LoginContext } from './credential.ts';
+import type { Exchange, LoginContext } from './credential.ts';
 
 type Keys = Awaited<ReturnType<ReturnType<typeof defaultProvider>>>;
 type SdkRequest = Parameters<SignatureV4['presign']>[0];

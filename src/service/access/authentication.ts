@@ -1,6 +1,6 @@
 import { createHash, timingSafeEqual } from 'node:crypto';
 import type { RequestHandler } from 'express';
-import { HttpProblem } from '../problem-details.ts';
+import { HttpProblem } from '../shared/problem-details.ts';
 import { type ComparePassword, createPasswordCheck } from './passwords.ts';
 import { requiresLogin, type WebConfig } from './web-config.ts';
 

@@ -1,5 +1,5 @@
 import { problemKinds, quietKinds } from '../../cluster/problem.ts';
-import { currentProblems, type RefreshState, type SnapshotFacts } from '../refresh-state.ts';
+import { currentProblems, type RefreshState, type SnapshotFacts } from '../shared/refresh-state.ts';
 import { gaugesOf, type MetricFamily } from './gauge.ts';
 
 const servedCluster = gaugesOf<ServedCluster>();

@@ -5,7 +5,7 @@ import {
 } from '../../answers/eviction-message.ts';
 import { QuantityError } from '../../foundation/quantity.ts';
 import { explainPastedText, type Finding, orderFirst } from '../../messages/findings.ts';
-import { HttpProblem } from '../problem-details.ts';
+import { HttpProblem } from '../shared/problem-details.ts';
 import { findNode, operation } from './operation.ts';
 
 /** Also answers before the first refresh, because only the comparison needs data. */

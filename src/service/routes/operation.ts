@@ -5,8 +5,8 @@ import type { FoundPod, RankedNode, RankedPod, Snapshot } from '../../ranking/sn
 import type { PastReader, Whereabouts } from '../../sources/past.ts';
 import type { PodDetailReader } from '../../sources/pod-detail.ts';
 import type { HourlyWindowKeeper } from '../../window/peak-window.ts';
-import { HttpProblem } from '../problem-details.ts';
-import type { RefreshState } from '../refresh-state.ts';
+import { HttpProblem } from '../shared/problem-details.ts';
+import type { RefreshState } from '../shared/refresh-state.ts';
 
 /** What answers depend on. */
 export interface ApiDeps {

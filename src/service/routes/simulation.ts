@@ -4,7 +4,7 @@ import { simulateScenario } from '../../advice/simulate.ts';
 import { at, clusterField } from '../../answers/schema.ts';
 import { simulation, simulationRequest } from '../../answers/simulation.ts';
 import { UsageError } from '../../foundation/errors.ts';
-import { HttpProblem } from '../problem-details.ts';
+import { HttpProblem } from '../shared/problem-details.ts';
 import { findNode, operation, snapshotAt } from './operation.ts';
 
 export const simulate = operation({

@@ -1,7 +1,7 @@
 import { clusterField } from '../../answers/schema.ts';
 import { status } from '../../answers/status.ts';
 import { clusterNames } from '../../cluster/names.ts';
-import { countsOf, currentProblems, freshnessOf } from '../refresh-state.ts';
+import { countsOf, currentProblems, freshnessOf } from '../shared/refresh-state.ts';
 import { operation } from './operation.ts';
 
 /** State of the service and its data. */

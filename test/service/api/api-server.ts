@@ -5,11 +5,11 @@ import type { Snapshot } from '../../../src/ranking/snapshot.ts';
 import type { WebConfig } from '../../../src/service/access/web-config.ts';
 import { answerApi } from '../../../src/service/api.ts';
 import { type ListenSettings, listen } from '../../../src/service/listen.ts';
-import type { PackedText } from '../../../src/service/metrics/metrics-page.ts';
+import type { PackedText } from '../../../src/service/metrics/packed-text.ts';
 import { createServiceMetrics } from '../../../src/service/metrics/service-metrics.ts';
-import { HttpProblem } from '../../../src/service/problem-details.ts';
-import type { RefreshState } from '../../../src/service/refresh-state.ts';
 import { createWebApp } from '../../../src/service/server.ts';
+import { HttpProblem } from '../../../src/service/shared/problem-details.ts';
+import type { RefreshState } from '../../../src/service/shared/refresh-state.ts';
 import type { PastReader } from '../../../src/sources/past.ts';
 import type { PodDetailReader } from '../../../src/sources/pod-detail.ts';
 

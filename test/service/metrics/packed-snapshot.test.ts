@@ -2,7 +2,7 @@ import { gunzipSync } from 'node:zlib';
 import fc from 'fast-check';
 import { expect, it } from 'vitest';
 import { shortened } from '../../../src/service/metrics/gauge.ts';
-import { gzipWithTail } from '../../../src/service/metrics/metrics-page.ts';
+import { gzipWithTail } from '../../../src/service/metrics/packed-text.ts';
 import { packSnapshot, renderSnapshot } from '../../../src/service/metrics/render.ts';
 import { TextWriter } from '../../../src/service/metrics/text-writer.ts';
 import { nodeOf, podOf, snapshotOf } from '../../ranking/sample-snapshot.ts';

@@ -3,7 +3,7 @@ import fc from 'fast-check';
 import { Gauge, Registry } from 'prom-client';
 import { describe, expect, it } from 'vitest';
 import type { Snapshot } from '../../../src/ranking/snapshot.ts';
-import { gzipWithTail, packText } from '../../../src/service/metrics/metrics-page.ts';
+import { gzipWithTail, packText } from '../../../src/service/metrics/packed-text.ts';
 import { renderSnapshot } from '../../../src/service/metrics/render.ts';
 import { nodeOf, podOf, snapshotOf } from '../../ranking/sample-snapshot.ts';
 

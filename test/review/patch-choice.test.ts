@@ -1,14 +1,14 @@
 import { expect, test } from 'vitest';
-import { reviewPatches } from '../../../src/cli/review/patch.ts';
-import { reviewCapacity } from '../../../src/review/review.ts';
-import { noFacts } from '../../../src/review/workload-sizing.ts';
-import { nodeOf, podOf, snapshotOf } from '../../ranking/sample-snapshot.ts';
-import { app, mi, settings } from './sample-review.ts';
+import { reviewPatches } from '../../src/cli/review/patch.ts';
+import { reviewCapacity } from '../../src/review/review.ts';
+import { noFacts } from '../../src/review/workload-sizing.ts';
+import { app, mi, settings } from '../advice/review/sample-review.ts';
+import { nodeOf, podOf, snapshotOf } from '../ranking/sample-snapshot.ts';
 
 /** For one pod with a peak of 100Mi, which should request 115Mi. */
 function patchesOf(
   request: number,
-  { limit = 1000, priority = 0, freeMi = 3000, includesSmall = false, limits = {} } = {},
+  { limit = 1000, priority = 0, freeMi = 3000, includesSmall = false, limits = {}, oomKills = 0 } = {},
 ) {
   const workload = { kind: 'Deployment', name: 'api' };
   const pods = [podOf({ name: 'api', workload, priority, usageBytes: mi(90), requestBytes: mi(request) })];
@@ -20,7 +20,10 @@ function patchesOf(
   });
   const snapshot = snapshotOf([node], { peaks: { api: mi(100) } });
   const facts = { ...noFacts, gaps: [], specOf: () => app(request, limit) };
-  return reviewPatches(reviewCapacity(snapshot, facts, { ...settings, ...limits }), { includesSmall });
+  const workloads = snapshot.workloads.map((one) => ({ ...one, oomKills }));
+  return reviewPatches(reviewCapacity({ ...snapshot, workloads }, facts, { ...settings, ...limits }), {
+    includesSmall,
+  });
 }
 
 test.each([
@@ -34,6 +37,12 @@ test.each([
 
 test('keeps a small change that brings a pod within its request', () => {
   expect(patchesOf(95)).toContain('memory: 115Mi');
+});
+
+test('keeps a small change that raises the limit of a pod that was OOM-killed', () => {
+  const atLimit = { limit: 105, limits: { changesLimits: true } };
+  expect(patchesOf(105, atLimit)).toMatch(/^# Left out: 1 change /);
+  expect(patchesOf(105, { ...atLimit, oomKills: 1 })).toContain('limit 105Mi → 115Mi');
 });
 
 test('only raises requests on a node that is short of memory', () => {

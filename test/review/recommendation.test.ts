@@ -7,7 +7,7 @@ import {
   recommendRequest,
   type SizingFacts,
   summarizeHourlyPeaks,
-} from '../../../src/sizing/recommendation.ts';
+} from '../../src/sizing/recommendation.ts';
 
 const mi = (count: number): number => count * 1_048_576;
 const hoursOf = (count: number, bytes = mi(100)): number[] => Array<number>(count).fill(bytes);

@@ -1,12 +1,12 @@
 import { describe, expect, test } from 'vitest';
-import type { Pod } from '../../../src/cluster/pod.ts';
-import { problem } from '../../../src/cluster/problem.ts';
-import { parseQuantity, quantityOfBytes } from '../../../src/foundation/quantity.ts';
-import type { PodSpec } from '../../../src/kubelet/pod-spec.ts';
-import { reviewCapacity } from '../../../src/review/review.ts';
-import { noFacts, type ReviewFacts } from '../../../src/review/workload-sizing.ts';
-import { nodeOf, podOf, snapshotOf } from '../../ranking/sample-snapshot.ts';
-import { mi, settings } from './sample-review.ts';
+import type { Pod } from '../../src/cluster/pod.ts';
+import { problem } from '../../src/cluster/problem.ts';
+import { parseQuantity, quantityOfBytes } from '../../src/foundation/quantity.ts';
+import type { PodSpec } from '../../src/kubelet/pod-spec.ts';
+import { reviewCapacity } from '../../src/review/review.ts';
+import { noFacts, type ReviewFacts } from '../../src/review/workload-sizing.ts';
+import { mi, settings } from '../advice/review/sample-review.ts';
+import { nodeOf, podOf, snapshotOf } from '../ranking/sample-snapshot.ts';
 
 /** Facts in which every pod requests one core, except for unknown pods. */
 function factsWith(options: {

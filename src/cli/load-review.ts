@@ -1,7 +1,7 @@
-import { type ReviewReading, readForReview } from '../../sources/review.ts';
-import type { Source, SourceOfNow } from '../../sources/source.ts';
-import type { CommandContext } from '../command-context.ts';
-import { sourceContext } from '../load-source.ts';
+import { type ReviewReading, readForReview } from '../sources/review.ts';
+import type { Source, SourceOfNow } from '../sources/source.ts';
+import type { CommandContext } from './command-context.ts';
+import { sourceContext } from './load-source.ts';
 
 /** Reads what a review needs, with progress in the terminal. @throws PrometheusError, SnapshotFileError */
 export function loadReview(

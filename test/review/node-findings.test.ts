@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { findAll, nodeFindings } from '../../../src/review/findings.ts';
+import { findAll, nodeFindings } from '../../src/review/findings.ts';
 
 const gibibyte = 2 ** 30;
 const fullNode = {

@@ -1,15 +1,15 @@
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { parseAllDocuments } from 'yaml';
-import { seriesOf } from '../../../demo/cluster/cluster-series.ts';
-import { buildDemoCluster } from '../../../demo/cluster/demo-cluster.ts';
-import { caseNodes } from '../../../demo/cluster/demo-nodes.ts';
-import { hourMs, mi } from '../../../demo/cluster/units.ts';
-import type { Protection } from '../../../src/answers/protection.ts';
-import { compareText } from '../../../src/foundation/text.ts';
-import { startSession } from '../../cli/session.ts';
-import { fixedMoment } from '../../support/moment.ts';
-import { startPrometheusWith, type TestPrometheus } from '../../support/prometheus.ts';
-import { commandOutput, type ReviewJson, reviewOutput, runReview } from '../../support/review.ts';
+import { seriesOf } from '../../demo/cluster/cluster-series.ts';
+import { buildDemoCluster } from '../../demo/cluster/demo-cluster.ts';
+import { caseNodes } from '../../demo/cluster/demo-nodes.ts';
+import { hourMs, mi } from '../../demo/cluster/units.ts';
+import type { Protection } from '../../src/answers/protection.ts';
+import { compareText } from '../../src/foundation/text.ts';
+import { startSession } from '../cli/session.ts';
+import { fixedMoment } from '../support/moment.ts';
+import { startPrometheusWith, type TestPrometheus } from '../support/prometheus.ts';
+import { commandOutput, type ReviewJson, reviewOutput, runReview } from '../support/review.ts';
 
 // All cases, and few ordinary pods.
 const cluster = buildDemoCluster({ nowMs: fixedMoment(), nodes: 16, pods: 1 });

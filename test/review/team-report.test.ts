@@ -1,17 +1,17 @@
 import { describe, expect, test } from 'vitest';
-import { workloadListOf } from '../../../src/answers/workloads.ts';
-import { choiceOf } from '../../../src/cli/review/choice.ts';
-import { reviewCsv, reviewDocument } from '../../../src/cli/review/document.ts';
-import { reviewHtml } from '../../../src/cli/review/html.tsx';
-import { foundIn, reviewHead, reviewMarkdown } from '../../../src/cli/review/text.ts';
-import { chooseWorkloads } from '../../../src/review/choice.ts';
-import { type Review, reviewCapacity } from '../../../src/review/review.ts';
-import { totalsOf } from '../../../src/review/totals.ts';
-import { noFacts } from '../../../src/review/workload-sizing.ts';
-import { renderSnapshot } from '../../../src/service/metrics/render.ts';
-import { limitToRaise } from '../../../src/sizing/limit-to-raise.ts';
-import { nodeOf, podOf, snapshotOf } from '../../ranking/sample-snapshot.ts';
-import { app, mi, reviewOf, settings } from './sample-review.ts';
+import { workloadListOf } from '../../src/answers/workloads.ts';
+import { choiceOf } from '../../src/cli/review/choice.ts';
+import { reviewCsv, reviewDocument } from '../../src/cli/review/document.ts';
+import { reviewHtml } from '../../src/cli/review/html.tsx';
+import { foundIn, reviewHead, reviewMarkdown } from '../../src/cli/review/text.ts';
+import { chooseWorkloads } from '../../src/review/choice.ts';
+import { type Review, reviewCapacity } from '../../src/review/review.ts';
+import { totalsOf } from '../../src/review/totals.ts';
+import { noFacts } from '../../src/review/workload-sizing.ts';
+import { renderSnapshot } from '../../src/service/metrics/render.ts';
+import { limitToRaise } from '../../src/sizing/limit-to-raise.ts';
+import { app, mi, reviewOf, settings } from '../advice/review/sample-review.ts';
+import { nodeOf, podOf, snapshotOf } from '../ranking/sample-snapshot.ts';
 
 const pods = [
   podOf({ namespace: 'payments', name: 'api', requestBytes: mi(415), usageBytes: mi(90) }),

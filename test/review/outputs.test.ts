@@ -1,18 +1,18 @@
 import { describe, expect, test } from 'vitest';
 import { parseAllDocuments } from 'yaml';
-import { choiceOf } from '../../../src/cli/review/choice.ts';
-import { reviewHtml } from '../../../src/cli/review/html.tsx';
-import { reviewPatches } from '../../../src/cli/review/patch.ts';
-import { foundIn, reviewHead, reviewMarkdown } from '../../../src/cli/review/text.ts';
-import { quantityToNumber } from '../../../src/foundation/quantity.ts';
-import type { PodSpec } from '../../../src/kubelet/pod-spec.ts';
-import { podRequest } from '../../../src/kubelet/request.ts';
-import { chooseWorkloads, type SortKey } from '../../../src/review/choice.ts';
-import { dangerOf, reviewCapacity, type WorkloadReview } from '../../../src/review/review.ts';
-import { workloadFindings } from '../../../src/review/workload-findings.ts';
-import { noFacts } from '../../../src/review/workload-sizing.ts';
-import { nodeOf, podOf, snapshotOf } from '../../ranking/sample-snapshot.ts';
-import { app, mi, reviewOf, settings } from './sample-review.ts';
+import { choiceOf } from '../../src/cli/review/choice.ts';
+import { reviewHtml } from '../../src/cli/review/html.tsx';
+import { reviewPatches } from '../../src/cli/review/patch.ts';
+import { foundIn, reviewHead, reviewMarkdown } from '../../src/cli/review/text.ts';
+import { quantityToNumber } from '../../src/foundation/quantity.ts';
+import type { PodSpec } from '../../src/kubelet/pod-spec.ts';
+import { podRequest } from '../../src/kubelet/request.ts';
+import { chooseWorkloads, type SortKey } from '../../src/review/choice.ts';
+import { dangerOf, reviewCapacity, type WorkloadReview } from '../../src/review/review.ts';
+import { workloadFindings } from '../../src/review/workload-findings.ts';
+import { noFacts } from '../../src/review/workload-sizing.ts';
+import { app, mi, reviewOf, settings } from '../advice/review/sample-review.ts';
+import { nodeOf, podOf, snapshotOf } from '../ranking/sample-snapshot.ts';
 
 const pod = { name: 'api', requestBytes: mi(400), usageBytes: mi(90) };
 

@@ -1,6 +1,6 @@
-import type { InputProblem } from '../cluster/problem.ts';
-import type { Clock } from '../foundation/time.ts';
-import type { Snapshot } from '../ranking/snapshot.ts';
+import type { InputProblem } from '../../cluster/problem.ts';
+import type { Clock } from '../../foundation/time.ts';
+import type { Snapshot } from '../../ranking/snapshot.ts';
 
 /** The last good snapshot, or a few facts about it, and the outcome of the last refresh. Empty until it ends. */
 export interface RefreshState<Data = Snapshot> {

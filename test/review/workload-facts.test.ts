@@ -1,8 +1,8 @@
 import { expect, test } from 'vitest';
-import { joinWorkloadFacts } from '../../../src/cluster/workload-facts.ts';
-import { type ReviewInputId, reviewInputIds } from '../../../src/inputs/catalogue.ts';
-import type { CollectedReview } from '../../../src/inputs/collect.ts';
-import { podOf } from '../../ranking/sample-snapshot.ts';
+import { joinWorkloadFacts } from '../../src/cluster/workload-facts.ts';
+import { type ReviewInputId, reviewInputIds } from '../../src/inputs/catalogue.ts';
+import type { CollectedReview } from '../../src/inputs/collect.ts';
+import { podOf } from '../ranking/sample-snapshot.ts';
 
 const keys = {
   cluster: undefined,

@@ -1,12 +1,12 @@
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
-import { seriesOf } from '../../../demo/cluster/cluster-series.ts';
-import { spiky, wandering } from '../../../demo/cluster/curves.ts';
-import type { ContainerSpec, PodSpec } from '../../../demo/cluster/pod.ts';
-import { dayMs, gi, hourMs, mi, minuteMs, weekMs } from '../../../demo/cluster/units.ts';
-import { clusterOf } from '../../support/cluster.ts';
-import { fixedMoment } from '../../support/moment.ts';
-import { startPrometheusWith, type TestPrometheus } from '../../support/prometheus.ts';
-import { type ReviewJson, runReview } from '../../support/review.ts';
+import { seriesOf } from '../../demo/cluster/cluster-series.ts';
+import { spiky, wandering } from '../../demo/cluster/curves.ts';
+import type { ContainerSpec, PodSpec } from '../../demo/cluster/pod.ts';
+import { dayMs, gi, hourMs, mi, minuteMs, weekMs } from '../../demo/cluster/units.ts';
+import { clusterOf } from '../support/cluster.ts';
+import { fixedMoment } from '../support/moment.ts';
+import { startPrometheusWith, type TestPrometheus } from '../support/prometheus.ts';
+import { type ReviewJson, runReview } from '../support/review.ts';
 
 const nowMs = fixedMoment();
 /** 0 at the start of the week, 1 now. */

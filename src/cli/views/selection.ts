@@ -1,0 +1,5 @@
+/** Which pods are shown. */
+export interface Selection {
+  readonly namespace?: string;
+  readonly minPriority?: number;
+}

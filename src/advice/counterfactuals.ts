@@ -5,7 +5,7 @@ import type { Basis, RankedNode, RankedPod, Snapshot } from '../ranking/snapshot
 import { coveringRequestOfPod, summaryOfPod } from './covering-request.ts';
 import { evictableOf, findPod, isRanked, type Place, rankNodeAgain } from './node-order.ts';
 import { peakName } from './peak-name.ts';
-import { type ClassPriority, otherPriorities, proposeChanges } from './planner/proposals.ts';
+import { type ClassPriority, otherPriorities, proposeChanges } from './proposals.ts';
 import { ordinal, requestText } from './wording.ts';
 
 export type Counterfactual = ReturnType<typeof findCounterfactuals>[number];

@@ -3,7 +3,6 @@
 import { fits } from '../advice/counterfactuals.ts';
 import { coveringRequest, highestUsage, workloadOfPod } from '../advice/covering-request.ts';
 import { notableBytes } from '../advice/node-memory.ts';
-import { type Change, proposeChanges } from '../advice/planner/proposals.ts';
 import {
   evictedBy,
   insteadText,
@@ -12,6 +11,7 @@ import {
   type Trial,
   tryChanges,
 } from '../advice/planner/trial.ts';
+import { type Change, proposeChanges } from '../advice/proposals.ts';
 import { requestText, sentences } from '../advice/wording.ts';
 import { readableBytes } from '../foundation/byte-text.ts';
 import { mebibyte } from '../foundation/byte-units.ts';

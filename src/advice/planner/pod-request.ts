@@ -3,7 +3,7 @@ import type { FoundPod, RankedPod, Snapshot } from '../../ranking/snapshot.ts';
 import { placesAfter } from '../counterfactuals.ts';
 import { coveringRequestOfPod, highestUsage, summaryOfPod } from '../covering-request.ts';
 import type { Place } from '../node-order.ts';
-import { leaksWithoutLimit } from './proposals.ts';
+import { leaksWithoutLimit } from '../proposals.ts';
 import { shortageThatEvicts, tryChanges } from './trial.ts';
 
 export interface HelpfulRequest {

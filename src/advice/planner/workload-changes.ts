@@ -10,7 +10,7 @@ import type { RankedPod, Snapshot, WorkloadSummary } from '../../ranking/snapsho
 import { groupPods } from '../../ranking/workload-pods.ts';
 import { roundUp } from '../../sizing/recommendation.ts';
 import { coveringRequest } from '../covering-request.ts';
-import { type Change, proposeChanges } from './proposals.ts';
+import { type Change, proposeChanges } from '../proposals.ts';
 import { type ShortNode, shortageOf } from './short-node.ts';
 import { evictedBy, type PodChanges } from './trial.ts';
 

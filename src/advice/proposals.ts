@@ -1,6 +1,6 @@
 /** The changes of a workload that are worth a trial. */
-import { SYSTEM_CRITICAL_PRIORITY } from '../../kubelet/critical.ts';
-import type { RankedPod, Snapshot, WorkloadSummary } from '../../ranking/snapshot.ts';
+import { SYSTEM_CRITICAL_PRIORITY } from '../kubelet/critical.ts';
+import type { RankedPod, Snapshot, WorkloadSummary } from '../ranking/snapshot.ts';
 
 /** What changes for the pods of a workload; empty = nothing. */
 export interface Change {

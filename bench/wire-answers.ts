@@ -1,5 +1,6 @@
 import { groupBy } from '../src/foundation/maps.ts';
 import { hourMs } from '../src/inputs/hours.ts';
+import { mayNameReturn } from '../src/inputs/lifetimes.ts';
 import { type BenchCluster, type BenchPod, usageBytesAt } from './cluster.ts';
 import { nodeRules } from './wire-node-rules.ts';
 import type { Labels, Row, WireRule } from './wire-rule.ts';
@@ -92,6 +93,14 @@ export const wireRules: readonly WireRule[] = [
   {
     matches: /^count\(kube_pod_(created|container_status_running)\b/,
     rows: ({ pods }) => [[{}, pods.length]],
+  },
+  {
+    matches: /kube_pod_created.* and on .*created_by_kind!~/,
+    rows: perPodWhere(
+      ({ createdBy }) => mayNameReturn(createdBy.kind),
+      identityOf,
+      () => 1_600_000_000,
+    ),
   },
   // `unless`: every pod runs and has requests of its containers.
   {

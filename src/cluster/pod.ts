@@ -24,6 +24,8 @@ export interface Pod {
   readonly namespace: string;
   readonly name: string;
   readonly uid: string | undefined;
+  /** Samples from before are another pod's. Undefined if it is unknown, or if no earlier pod can have had this name. */
+  readonly createdAtMs?: number | undefined;
   readonly node: string;
   /**
    * False: no container is running, because the pod is starting or in a crash loop. The kubelet then has no stats of the

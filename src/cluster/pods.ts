@@ -14,7 +14,7 @@ import { ownerText, workloadLookup } from './workload.ts';
 
 /** Builds pods from their series, and collects problems. */
 export function createPodMaker(
-  { rows }: CollectedInputs,
+  { rows, evaluatedAtMs }: CollectedInputs,
   priorityClasses: ReadonlyMap<string, number>,
   specs?: PodSpecs,
 ) {
@@ -92,19 +92,22 @@ export function createPodMaker(
       const priorityClass = labels.priority_class || undefined;
       const spec = specs?.byUid.get(series.uid);
       const signs: OrderDoubt[] = [];
+      const isStatic = series.isStatic || labels.created_by_kind === 'Node';
       const pod: Pod = {
         cluster,
         namespace,
         name: labels[keys.pod] ?? '',
         workload,
         uid: series.uid || undefined,
+        // The series are those of the mirror pod, which may be much younger than the static pod.
+        createdAtMs: isStatic ? undefined : creationOf(series, evaluatedAtMs),
         node: labels[keys.node] ?? '',
         isRunning: !series.isStopped && (series.phase === 'Running' || usageBytes !== undefined),
         phase: series.phase === 'Running' ? 'Running' : 'Pending',
         qosClass: qosClasses.find((name) => name === series.qosClass),
         priority: spec?.priority ?? series.priority ?? classes.priorityOf(priorityClass),
         priorityClass,
-        isStatic: series.isStatic || labels.created_by_kind === 'Node',
+        isStatic,
         usageBytes,
         // If other pods have this metric, nothing is certain to be freed for a pod without it.
         rssBytes: withRss.has(cluster) ? (series.rssBytes ?? 0) : undefined,
@@ -126,6 +129,11 @@ export function createPodMaker(
       ...assumptionProblems('pod_generations_overlap', overlapping, keys),
     ],
   };
+}
+
+/** A time in the future comes from a wrong clock, and would leave the pod without samples. */
+function creationOf({ createdSeconds }: PodSeries, nowMs: number): number | undefined {
+  return createdSeconds > 0 && createdSeconds * 1000 <= nowMs ? createdSeconds * 1000 : undefined;
 }
 
 const qosClasses: readonly QosClass[] = ['Guaranteed', 'Burstable', 'BestEffort'];

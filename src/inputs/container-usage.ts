@@ -1,28 +1,22 @@
-import { labelMatcher, maxBy } from '../prometheus/promql.ts';
+import { maxBy } from '../prometheus/promql.ts';
 import { askSamples, type Question } from './ask-in-parts.ts';
-import { inCluster, narrow } from './scope.ts';
-import { containerSeries } from './usage-sources.ts';
+import { scopeOfName } from './lifetimes.ts';
+import { containerSeries, sampledSince } from './usage-sources.ts';
 
-interface PodName {
+interface MeasuredPod {
   readonly cluster: string | undefined;
   readonly namespace: string;
   readonly name: string;
+  readonly createdAtMs?: number | undefined;
 }
 
 /** The working set of a pod's containers, by name. @throws PrometheusError */
 export async function collectContainerUsage(
-  { cluster, namespace, name }: PodName,
+  pod: MeasuredPod,
   question: Question,
 ): Promise<ReadonlyMap<string, number>> {
   const keys = question.scope.labels.cadvisor;
-  const ofPod = narrow(inCluster(question.scope, cluster), [
-    labelMatcher(keys.namespace, '=', namespace),
-    labelMatcher(keys.pod, '=', name),
-  ]);
-  const samples = await askSamples(
-    'container_usage',
-    maxBy([keys.container], containerSeries(ofPod)),
-    question,
-  );
+  const own = sampledSince(containerSeries(scopeOfName(question.scope, pod)), pod.createdAtMs);
+  const samples = await askSamples('container_usage', maxBy([keys.container], own), question);
   return new Map(samples.map(({ labels, value }) => [labels[keys.container] ?? '', value]));
 }

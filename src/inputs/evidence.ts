@@ -174,10 +174,16 @@ async function collectPodEvidence(comparison: Comparison): Promise<PodEvidence> 
     ),
     proven('audit_usages', 'twoUsages'),
     requestsAt(timeMs).then((now) => lasting(now, requestsAt)),
-    // That input has the names with several uids.
-    inputs.rows.pod_created.outcome === 'ok' ? aboutPods('audit_nodes', ({ twoNodes }) => twoNodes) : [],
+    hasNameTwice(inputs.rows.pod_created) ? aboutPods('audit_nodes', ({ twoNodes }) => twoNodes) : [],
   ]);
   return { unexplained, strays, gone, unmeasured, ambiguous: ambiguous.flat() };
+}
+
+function hasNameTwice({ samples, keys }: CollectedInputs['rows']['pod_created']): boolean {
+  const names = samples.map(({ labels }) =>
+    [labels[keys.cluster ?? ''], labels[keys.namespace], labels[keys.pod]].join(),
+  );
+  return new Set(names).size < names.length;
 }
 
 /**

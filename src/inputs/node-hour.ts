@@ -5,10 +5,13 @@ import { rangeUntil, type Steps } from '../prometheus/range-until.ts';
 import { askByName, askSamples, type Question } from './ask-in-parts.ts';
 import { inputCatalogue } from './catalogue.ts';
 import { hourMs } from './hours.ts';
+import { askOfEach, creationQuery, podsCreatedIn, scopeOfName, withoutNames } from './lifetimes.ts';
 import { nodeInputs } from './node-inputs.ts';
+import { staysCurrentMs } from './own-usage.ts';
 import { valuesOf } from './owner-inputs.ts';
 import { inCluster, type LabelKeys, narrow, series } from './scope.ts';
-import { podUsageSources } from './usage-sources.ts';
+import { creationTime } from './substitutes.ts';
+import { podUsageSources, type UsageSource } from './usage-sources.ts';
 
 /** The memory usage of one node, at each whole minute of the hour before `endMs`, and at `endMs`. */
 export interface NodeHour {
@@ -20,6 +23,7 @@ export interface NodeHour {
   readonly allPods: readonly Series[];
   /** Active page cache of pods and other processes. */
   readonly cache: readonly Series[];
+  /** Without the samples of earlier pods with the same name. */
   readonly pods: readonly Series[];
   /** Memory used outside of pods on the median node. */
   readonly usualOutsideBytes: number | undefined;
@@ -54,11 +58,14 @@ export async function collectNodeHour(node: NodeName, question: Question): Promi
   const scope = inCluster(question.scope, node.cluster);
   const { ksm, cadvisor } = scope.labels;
   const ask = (query: string) => askSamples('node_hour', query, question);
-  const onNode = series(scope, 'kube_pod_info', labelMatcher(ksm.node, '=', node.name));
-  const [queriesOf, pods] = await Promise.all([
+  const isOnNode = labelMatcher(ksm.node, '=', node.name);
+  const onNode = series(scope, 'kube_pod_info', isOnNode);
+  const [queriesOf, pods, created] = await Promise.all([
     nodeQueries(node, question),
     ask(groupBy([ksm.pod], overRange(onNode, '1h'))),
+    ask(creationTime((metric) => `(${creationQuery(scope, metric, isOnNode)})`)),
   ]);
+  const newPods = podsCreatedIn({ startMs: timeMs - hourMs - staysCurrentMs, endMs: timeMs }, created, ksm);
 
   const look = (query: string): Promise<readonly Series[]> =>
     rangeUntil(client, { id: 'node_hour', query, ...minutesUntil(timeMs), signal });
@@ -72,15 +79,20 @@ export async function collectNodeHour(node: NodeName, question: Question): Promi
     }
     return [];
   }
+  async function usageOfPods({ query }: UsageSource): Promise<readonly Series[]> {
+    const [byName, ofNewPods] = await Promise.all([
+      askByName(valuesOf(pods, ksm.pod), (some) => look(query(narrow(scope, [oneOf(cadvisor.pod, some)])))),
+      askOfEach(newPods, (pod) => query(scopeOfName(question.scope, pod), pod.createdAtMs), look),
+    ]);
+    return [...withoutNames(newPods, byName, cadvisor), ...ofNewPods];
+  }
   // Both are from cAdvisor, so their labels match.
   const [root, kubepods] = [nodeInputs.node_working_set.sources[1], nodeInputs.pods_working_set.sources[0]];
   const [whole, allPods, cache, each, usual] = await Promise.all([
     firstWithData(queriesOf('node_working_set'), look),
     firstWithData(queriesOf('pods_working_set'), look),
     firstWithData(queriesOf('node_active_cache'), look),
-    firstWithData(podUsageSources, ({ query }) =>
-      askByName(valuesOf(pods, ksm.pod), (some) => look(query(narrow(scope, [oneOf(cadvisor.pod, some)])))),
-    ),
+    firstWithData(podUsageSources, usageOfPods),
     root === undefined ? [] : ask(`quantile(0.5, ${root.query(scope)} - ${kubepods.query(scope)})`),
   ]);
   const usualOutsideBytes = usual[0]?.value;

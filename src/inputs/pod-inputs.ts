@@ -1,4 +1,5 @@
 import { countBy, labelList, maxBy, sumBy } from '../prometheus/promql.ts';
+import { creationQuery } from './lifetimes.ts';
 import { ownerQuery } from './owner-inputs.ts';
 import { renamedLabelsQuery } from './renamed-labels.ts';
 import { limitDisagreement, schedulerDisagreement } from './request-signs.ts';
@@ -42,18 +43,8 @@ const schedulerRequests: InputSource = {
   },
 };
 
-/** The metric, for names with several uids at once. */
-function ofRecreatedPods(metric: string): InputSource {
-  return {
-    metric,
-    exporter: 'ksm',
-    query(scope) {
-      const { cluster, namespace, pod } = scope.labels.ksm;
-      const name = labelList([cluster, namespace, pod]);
-      const generations = countBy(name, highest(scope, 'kube_pod_info', ofPod));
-      return `${highest(scope, metric, ofPod)} and on (${name}) (${generations} > 1)`;
-    },
-  };
+function creationSource(metric: string): InputSource {
+  return { metric, exporter: 'ksm', query: (scope) => creationQuery(scope, metric) };
 }
 
 /** Pods whose containers all wait or have terminated. */
@@ -125,13 +116,13 @@ export const podInputs = inputTable(aboutPods, {
       }),
     ],
   },
-  // Only for names with several uids at once: StatefulSet pods recreated within the last five minutes.
+  // Only for pods whose name may return, as in a StatefulSet.
   pod_created: {
     whenEmpty: 'good',
-    cost: 'If a pod is recreated with the same name, the old one may be shown for up to five minutes.',
+    cost: 'If a pod is recreated with the same name, it gets the peaks of the old one, which may be shown for up to five minutes.',
     sources: [
-      ofRecreatedPods('kube_pod_created'),
-      { ...ofRecreatedPods(substitutes.kube_pod_created), replaces: 'kube_pod_created' },
+      creationSource('kube_pod_created'),
+      { ...creationSource(substitutes.kube_pod_created), replaces: 'kube_pod_created' },
     ],
   },
   pod_qos: {
@@ -149,7 +140,7 @@ export const podInputs = inputTable(aboutPods, {
     remedy: cadvisorRemedy,
     sources: podUsageSources,
   },
-  // Like pod_created, but for cAdvisor: two cgroups with the same pod name. Their ids contain different uids.
+  // Two cgroups with the same pod name. Their ids contain different uids.
   pod_usage_overlap: {
     whenEmpty: 'good',
     cost: 'If a pod is recreated with the same name, the larger usage of the two may be shown for up to five minutes.',

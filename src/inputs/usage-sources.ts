@@ -5,12 +5,14 @@ import type { InputSource } from './source.ts';
 
 /** A source of pod usage, with a query for peaks. */
 export interface UsageSource extends InputSource {
+  /** @param sinceMs leaves out older samples. */
+  readonly query: (scope: QueryScope, sinceMs?: number) => string;
   /** Its series before any aggregation. */
   readonly selector: (scope: QueryScope) => string;
   /** The series of the whole node in the same scrape. */
   readonly nodeSelector: (scope: QueryScope) => string;
-  /** Highest working set of each pod over a PromQL duration that ends at the evaluation time. */
-  readonly peakQuery: (scope: QueryScope, range: string) => string;
+  /** Highest working set of each pod over a PromQL duration that ends at the evaluation time. It must not begin before `sinceMs`. */
+  readonly peakQuery: (scope: QueryScope, range: string, sinceMs?: number) => string;
   /** Backend cost of one hour of a pod, relative to reading plain series. */
   readonly hourCost: number;
 }
@@ -34,9 +36,17 @@ export function containerSeries(scope: QueryScope, metric = workingSet): string 
   return series(scope, metric, `${container}!=""`, `${container}!="POD"`);
 }
 
-function sumOfContainers(scope: QueryScope): string {
+/** The series whose latest sample is not older than a time, if one is given. */
+export function sampledSince(selector: string, sinceMs: number | undefined): string {
+  return sinceMs === undefined ? selector : `${selector} and timestamp(${selector}) >= ${sinceMs / 1000}`;
+}
+
+function sumOfContainers(scope: QueryScope, sinceMs?: number): string {
   const { container } = scope.labels.cadvisor;
-  return sumBy(usageKeys(scope), maxBy([...usageKeys(scope), container], containerSeries(scope)));
+  return sumBy(
+    usageKeys(scope),
+    maxBy([...usageKeys(scope), container], sampledSince(containerSeries(scope), sinceMs)),
+  );
 }
 
 const rootCgroup = (scope: QueryScope): string => series(scope, workingSet, 'id="/"');
@@ -52,7 +62,7 @@ function onePerPod(
     exporter: 'cadvisor',
     selector,
     nodeSelector,
-    query: (scope) => maxBy(usageKeys(scope), selector(scope)),
+    query: (scope, sinceMs) => maxBy(usageKeys(scope), sampledSince(selector(scope), sinceMs)),
     peakQuery: (scope, range) => maxBy(usageKeys(scope), `max_over_time(${selector(scope)}[${range}])`),
     hourCost: 1,
   };
@@ -78,8 +88,8 @@ export const podUsageSources: readonly [UsageSource, UsageSource, UsageSource] =
     nodeSelector: rootCgroup,
     query: sumOfContainers,
     // The containers peak at different times, so they are summed at each step first.
-    peakQuery: (scope, range) =>
-      `max_over_time((${sumOfContainers(scope)})[${range}:${formatDuration(sumStepMs)}])`,
+    peakQuery: (scope, range, sinceMs) =>
+      `max_over_time((${sumOfContainers(scope, sinceMs)})[${range}:${formatDuration(sumStepMs)}])`,
     // Prometheus 2.42 needs 360 samples at once per pod and hour: three containers, twice, at each step. Its limit is 50
     // million (`--query.max-samples`), and this value limits one query to two fifths of that.
     hourCost: 36,

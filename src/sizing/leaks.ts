@@ -155,7 +155,7 @@ export function* findLeaks(pods: readonly Pod[], window: PeakWindow): Steps<Read
   const leaks = new Map<string, LeakTrend>();
   for (const [i, pod] of pods.entries()) {
     if (i % podsAtOnce === 0) yield;
-    const leak = findLeak(window.podHours(pod) ?? []);
+    const leak = findLeak(window.hoursOfName(pod) ?? []);
     if (leak === undefined) continue;
     const key = ownerText(pod);
     if (leak.growthBytesPerHour > (leaks.get(key)?.growthBytesPerHour ?? 0)) leaks.set(key, leak);

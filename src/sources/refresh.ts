@@ -12,6 +12,7 @@ import type { Backend } from '../inputs/ask-in-parts.ts';
 import { inputCatalogue, inputIds } from '../inputs/catalogue.ts';
 import { type CollectedInputs, collectInputs, collectNodeInputs } from '../inputs/collect.ts';
 import { type AuditedCollector, withEvidence } from '../inputs/evidence.ts';
+import { withOwnUsage } from '../inputs/own-usage.ts';
 import { renamedLabels } from '../inputs/renamed-labels.ts';
 import type { QueryScope } from '../inputs/scope.ts';
 import type { KubeletThresholdReader } from '../kubernetes/kubelet-thresholds.ts';
@@ -131,11 +132,11 @@ async function collectAndJoin(
   evaluatedAtMs: number,
 ): Promise<Joined> {
   const question = { client, scope, timeMs: evaluatedAtMs };
-  const inputs = await stages.measure('collect', () =>
-    node === undefined
-      ? collect(question)
-      : withEvidence((own) => collectNodeInputs(node, own), node)(question),
-  );
+  const collector = node === undefined ? collect : withEvidence((own) => collectNodeInputs(node, own), node);
+  const inputs = await stages.measure('collect', async () => {
+    const byName = await collector(question);
+    return withOwnUsage(byName, { ...question, scope: byName.scope });
+  });
   requirePods(inputs, scope.matchers);
   const cluster = await stages.measure('join', () =>
     finishInTurns(

@@ -10,12 +10,14 @@ import { podUsageSources } from '../inputs/usage-sources.ts';
 import { PrometheusError } from '../prometheus/failures.ts';
 import { oneOf } from '../prometheus/promql.ts';
 import { watchDroppedPeaks } from './dropped-peaks.ts';
+import { createOwnHours } from './own-hours.ts';
 import { createPeakRows, type PeakRow, type WindowState } from './peak-rows.ts';
 import {
   type HourlyWindowKeeper,
   noWindowKeeper,
   type PeakWindow,
   type PeakWindowKeeper,
+  type WindowPod,
   type WindowRefresh,
 } from './peak-window.ts';
 import { newestMissing, podsAtOnce, readHistory, readRecentPeaks } from './read-peaks.ts';
@@ -51,6 +53,7 @@ export function createHourlyWindow(deps: HourlyWindowDeps): RestorableWindowKeep
   const hoursKept = Math.max(1, Math.ceil(deps.windowMs / hourMs)) + 1;
   let rows = createPeakRows(hoursKept);
   const dropped = watchDroppedPeaks(client);
+  const own = createOwnHours();
   let readHours = new Set<number>();
   let followedUntilMs = 0;
   let evaluatedAtMs = 0;
@@ -66,11 +69,12 @@ export function createHourlyWindow(deps: HourlyWindowDeps): RestorableWindowKeep
     evaluatedAtMs = refresh.evaluatedAtMs;
     const runningHour = Math.floor(evaluatedAtMs / hourMs) + 1;
     rows.moveTo(runningHour);
-    const living = new Map<object, PeakRow>();
+    const living = new Map<WindowPod, PeakRow>();
     for (const [i, pod] of refresh.pods.entries()) {
       if (i % podsAtOnce === 0) await nextTurn();
       living.set(pod, rows.livingRow(pod));
     }
+    own.follow(living, rows);
     const over = { first: runningHour - hoursKept + 1, last: Math.floor((evaluatedAtMs - lateMs) / hourMs) };
     const problems: InputProblem[] = [];
     try {
@@ -90,7 +94,7 @@ export function createHourlyWindow(deps: HourlyWindowDeps): RestorableWindowKeep
     isFirst = false;
     const isComplete = newestMissing(readHours, over) === undefined;
     rows.retire(new Set(living.values()), isComplete ? over.last : 0);
-    return { ...viewWindow({ rows, readHours }, living, over), problems };
+    return { ...viewWindow({ rows, readHours }, living, over, own), problems };
   }
 
   /** Reads the peaks since the last query, if they are due, and then missing hours. */
@@ -110,6 +114,12 @@ export function createHourlyWindow(deps: HourlyWindowDeps): RestorableWindowKeep
       peakClient: dropped.client,
       logger,
     });
+    await own.read(reading, {
+      nowMs: evaluatedAtMs,
+      lastCompleteHour: over.last,
+      followedUntilMs,
+      timeLimitMs,
+    });
   }
 
   return {
@@ -124,7 +134,7 @@ export function createHourlyWindow(deps: HourlyWindowDeps): RestorableWindowKeep
       const oldestHour = Math.floor(evaluatedAtMs / hourMs) + 2 - hoursKept;
       return (
         row &&
-        Array.from(row.hours, (bytes, i) => ({
+        Array.from(own.hoursOf(row, rows), (bytes, i) => ({
           endsAtMs: (oldestHour + i) * hourMs,
           peakBytes: Number.isNaN(bytes) ? undefined : bytes,
         }))

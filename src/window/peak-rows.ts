@@ -2,6 +2,7 @@ import { joinKey } from '../cluster/keys.ts';
 import type { OwnedPod } from '../cluster/pod.ts';
 import { ownerText } from '../cluster/workload.ts';
 import { valueAt } from '../foundation/maps.ts';
+import { mayNameReturn } from '../inputs/lifetimes.ts';
 
 export interface PeakRow {
   /** Oldest hour first, the current one last; NaN = no data. Whole pages fit exactly up to 64 GiB. */
@@ -9,7 +10,7 @@ export interface PeakRow {
   lastHour: number;
   /** Row of the pod's workload, which gets the same peaks and outlives the pod. */
   workload: PeakRow | undefined;
-  /** Whether a pod with the same name may return, so its peaks still matter. */
+  /** Whether a pod with the same name may return, and the row is kept for it. */
   readonly mayReturn: boolean;
 }
 
@@ -21,20 +22,6 @@ export interface WindowState {
   /** Completed hours that have been read in full. */
   readonly readHours: Set<number>;
 }
-
-/**
- * Controllers that use random pod names (`generateName`, in pkg/controller/controller_utils.go), which don't return. Other
- * pods may be recreated with the same name. Then their peaks include those of the old pod, as in Prometheus.
- */
-const randomNameKinds: ReadonlySet<string> = new Set([
-  'Deployment',
-  'ReplicaSet',
-  'ReplicationController',
-  'DeploymentConfig',
-  'DaemonSet',
-  'Job',
-  'CronJob',
-]);
 
 /** Rows share larger arrays: with 150,000 separate ones, garbage collection takes half a second. */
 const rowsPerBlock = 1024;
@@ -58,8 +45,11 @@ export function createPeakRows(hoursKept: number) {
     return valueAt(workloads, key, () => createRow(true));
   }
 
+  /** The place of an hour in a row. */
+  const indexOf = (hour: number): number => hoursKept - 1 - (runningHour - hour);
+
   function raise(row: PeakRow, hour: number, bytes: number): void {
-    const at = hoursKept - 1 - (runningHour - hour);
+    const at = indexOf(hour);
     const before = row.hours[at];
     // `before` is undefined outside the window. `!(a >= b)` also replaces NaN.
     if (before === undefined) return;
@@ -89,12 +79,13 @@ export function createPeakRows(hoursKept: number) {
     workloads,
     hoursKept,
     runningHour: (): number => runningHour,
+    indexOf,
     raise,
     workloadRow,
     /** An empty row for a pod of a saved window, not yet linked to its workload. */
     savedPodRow(key: string, workloadKey: string | undefined): PeakRow {
       const [, , kind = ''] = workloadKey?.split('\0') ?? [];
-      const row = createRow(!randomNameKinds.has(kind));
+      const row = createRow(mayNameReturn(kind));
       pods.set(key, row);
       return row;
     },
@@ -110,13 +101,13 @@ export function createPeakRows(hoursKept: number) {
     },
     livingRow(pod: OwnedPod): PeakRow {
       const key = joinKey(pod.cluster, pod.namespace, pod.name);
-      const row = valueAt(pods, key, () => createRow(!randomNameKinds.has(pod.workload.kind)));
+      const row = valueAt(pods, key, () => createRow(mayNameReturn(pod.workload.kind)));
       row.workload = workloadRow(ownerText(pod));
       return row;
     },
     /** The row of a deleted pod. If its name can't return, this is the row of its workload. */
     goneRow(pod: OwnedPod): PeakRow {
-      return randomNameKinds.has(pod.workload.kind) ? workloadRow(ownerText(pod)) : this.livingRow(pod);
+      return mayNameReturn(pod.workload.kind) ? this.livingRow(pod) : workloadRow(ownerText(pod));
     },
     /** @param readUntil hours up to here have been read, and won't be read again. */
     retire(living: ReadonlySet<PeakRow>, readUntil: number): void {

@@ -17,22 +17,22 @@ export interface PeakWindow {
   /** Share of the window's hours that have been read, 0 to 1. */
   readonly coverageRatio: number;
   readonly problems: readonly InputProblem[];
-  /**
-   * Peaks by cluster, namespace and name. Usage series have no uid, so a recreated pod has the peaks of the old one, as
-   * with `max_over_time` in Prometheus.
-   */
+  /** Of the pod that had this name in the last update, within its lifetime. */
   podPeak(pod: PodName & Pick<Pod, 'requestBytes'>): PodPeak | undefined;
   /**
    * The highest peak of any of the workload's pods in each hour, including deleted pods. Oldest hour first, the current one
    * last; NaN = no data. Undefined if nothing is known. Returns a copy.
    */
   workloadHours(workload: WorkloadKey): readonly number[] | undefined;
-  podHours(pod: PodName): readonly number[] | undefined;
+  /** The same for all pods that had this name. A leak may show only over several of them. */
+  hoursOfName(pod: PodName): readonly number[] | undefined;
 }
+
+export type WindowPod = OwnedPod & Pick<Pod, 'createdAtMs'>;
 
 export interface WindowRefresh {
   readonly evaluatedAtMs: number;
-  readonly pods: readonly OwnedPod[];
+  readonly pods: readonly WindowPod[];
   /** The usage source of this refresh; undefined = none. */
   readonly usageMetric: string | undefined;
 }
@@ -46,7 +46,7 @@ export interface PeakWindowKeeper {
 }
 
 export interface HourlyWindowKeeper extends PeakWindowKeeper {
-  /** The current hours of one pod, even during an update. */
+  /** The current hours of one pod within its lifetime, even during an update. */
   podHours(pod: PodName): readonly PodHour[] | undefined;
 }
 
@@ -63,7 +63,7 @@ export const noWindow: PeakWindow = {
   problems: [],
   podPeak: () => undefined,
   workloadHours: () => undefined,
-  podHours: () => undefined,
+  hoursOfName: () => undefined,
 };
 
 export const noWindowKeeper: PeakWindowKeeper = { update: () => Promise.resolve(noWindow) };

@@ -2,6 +2,7 @@ import { joinKey } from '../cluster/keys.ts';
 import type { OwnedPod } from '../cluster/pod.ts';
 import { workloadText } from '../cluster/workload.ts';
 import type { HourRange } from '../inputs/hours.ts';
+import type { OwnHours } from './own-hours.ts';
 import type { PeakRow, WindowState } from './peak-rows.ts';
 import type { PeakWindow, PodPeak } from './peak-window.ts';
 
@@ -10,20 +11,21 @@ export function viewWindow(
   { rows, readHours }: WindowState,
   living: ReadonlyMap<object, PeakRow>,
   { first, last }: HourRange,
+  own: OwnHours,
 ): Omit<PeakWindow, 'problems'> {
   const { hoursKept } = rows;
   const read = [...readHours].filter((hour) => hour >= first && hour <= last).length;
   const unread = last - first + 1 - read;
-  const podRow = (pod: Pick<OwnedPod, 'cluster' | 'namespace' | 'name'>): PeakRow | undefined =>
+  const rowOf = (pod: Pick<OwnedPod, 'cluster' | 'namespace' | 'name'>): PeakRow | undefined =>
     living.get(pod) ?? rows.pods.get(joinKey(pod.cluster, pod.namespace, pod.name));
   return {
     coverageRatio: (hoursKept - 1 - unread) / (hoursKept - 1),
     podPeak(pod) {
-      const row = podRow(pod);
-      return row && summarize(row.hours, pod.requestBytes);
+      const row = rowOf(pod);
+      return row && summarize(own.hoursOf(row, rows), pod.requestBytes);
     },
     workloadHours: (workload) => listHours(rows.workloads.get(workloadText(workload))),
-    podHours: (pod) => listHours(podRow(pod)),
+    hoursOfName: (pod) => listHours(rowOf(pod)),
   };
 }
 

@@ -72,7 +72,10 @@ it('finds the same pods without a running container on OpenShift, throughout a r
 
 it('tells recreated pods apart by their start on OpenShift', async () => {
   const { rows } = await collectInputs(['pod_created'], questionFor('openshift', endMs));
-  const times = rows.pod_created.samples.map(({ labels, value }) => [labels.uid, value]);
+  const own = rows.pod_created.samples.filter(
+    ({ labels }) => labels.namespace === 'data' && labels.pod === 'db-0',
+  );
+  const times = own.map(({ labels, value }) => [labels.uid, value]);
   expect(Object.fromEntries(times)).toEqual({ u100: 100, u200: 200 });
 });
 

@@ -71,7 +71,7 @@ export function windowOf(peaks: Readonly<Record<string, number>> = {}): PeakWind
         : { peakBytes, timeOverRequestRatio: 0.25, observedHours: 168 };
     },
     workloadHours: ({ name }) => hoursOf(peaks[name]),
-    podHours: ({ name }) => hoursOf(peaks[name]),
+    hoursOfName: ({ name }) => hoursOf(peaks[name]),
   };
 }
 

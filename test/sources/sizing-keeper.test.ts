@@ -144,7 +144,7 @@ function scriptedClient(): PrometheusClient & { questions: number; fails?: RegEx
 /** Pods grow all week, or not at all. */
 function windowWith(coverageRatio: number, isLeaking: boolean): PeakWindow {
   const hours = Array.from({ length: 168 }, (_, i) => (isLeaking ? mi(100 + 5 * i) : mi(100)));
-  return { ...noWindow, coverageRatio, podHours: () => hours };
+  return { ...noWindow, coverageRatio, hoursOfName: () => hours };
 }
 
 describe('the sizing keeper', () => {

@@ -70,7 +70,7 @@ it.each([
   const keeper = await start([], { 'window.duration': duration });
   const window = await keeper.update(at(65));
   const hours = [...kept, Number.NaN, Number.NaN];
-  expect(window.podHours(pod)).toEqual(hours);
+  expect(window.hoursOfName(pod)).toEqual(hours);
   expect(window.workloadHours({ ...pod, ...pod.workload })).toEqual(hours);
   expect(window).toMatchObject({ coverageRatio: 1, problems: [] });
   expect(keeper.asked.flatMap(({ timesMs }) => timesMs)).not.toContain(noonMs - hourMs);

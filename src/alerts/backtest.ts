@@ -3,11 +3,13 @@ import { written } from '../answers/schema.ts';
 import { joinKey } from '../cluster/keys.ts';
 import { NotFoundError } from '../foundation/errors.ts';
 import { groupBy } from '../foundation/maps.ts';
-import { type Eviction, hasSignal, isForMemory } from '../history/evictions.ts';
+import { hasSignal, isForMemory } from '../history/evictions.ts';
 import { assumedSignalCaveat } from '../history/history-wording.ts';
 import { rankBefore } from '../history/past-eviction.ts';
+import type { ScrapedEviction } from '../history/pod-end.ts';
 import { hourMs } from '../inputs/hours.ts';
-import { findEvictionHistory, nodeBefore } from '../sources/past.ts';
+import { nodeBefore } from '../sources/history/past-eviction.ts';
+import { findEndHistory } from '../sources/history/series-ends.ts';
 import type { RefreshParts } from '../sources/refresh.ts';
 import { refreshOnce } from '../sources/refresh.ts';
 import { type FiredAlert, type ReplayRange, replayAlert } from './replay.ts';
@@ -33,7 +35,7 @@ export interface Backtest extends Pick<EvictionList, 'unattributed' | 'caveats'>
 /** Compares past evictions with the order just before them, and with the alerts that would have fired. */
 export async function backtest(parts: RefreshParts, range: ReplayRange): Promise<Backtest> {
   const { nowMs } = range;
-  const history = await findEvictionHistory(parts, range);
+  const history = await findEndHistory(parts, range);
   const { evictions } = history;
   const ofMemory = evictions.filter(isForMemory);
   const counted = history.unattributed.filter(isForMemory);
@@ -90,11 +92,11 @@ export async function backtest(parts: RefreshParts, range: ReplayRange): Promise
 const alertedMs = hourMs;
 
 /** Both are of the same node. */
-function precedes({ fromMs, untilMs }: FiredAlert, { afterMs }: Pick<Eviction, 'afterMs'>): boolean {
+function precedes({ fromMs, untilMs }: FiredAlert, { afterMs }: Pick<ScrapedEviction, 'afterMs'>): boolean {
   return fromMs <= afterMs && afterMs <= untilMs + alertedMs;
 }
 
-type OnNode = Pick<Eviction, 'cluster' | 'node'>;
+type OnNode = Pick<ScrapedEviction, 'cluster' | 'node'>;
 
 function nodeLookup<Item extends OnNode>(items: readonly Item[]): (place: OnNode) => readonly Item[] {
   const keyOf = ({ cluster, node }: OnNode): string => joinKey(cluster, node);

@@ -1,9 +1,12 @@
-import type { Ending } from '../history/endings.ts';
 import { explainEvictedPod } from '../history/evicted-pod.ts';
+import type { PodEnd } from '../history/pod-end.ts';
+import { type EndReport, momentOf } from '../history/pod-end.ts';
 import { clusterField } from './schema.ts';
 
 /** Has the fields of an eviction from Prometheus, so that scripts can read both. */
-export interface EndingRow extends Omit<Ending, 'name' | 'atMs' | 'object'> {
+export interface EndingRow
+  extends Pick<PodEnd, 'cluster' | 'namespace' | 'workload' | 'node' | 'cause' | 'evidence' | 'container'>,
+    Pick<EndReport, 'message' | 'preemptor'> {
   readonly pod: string;
   readonly after: string | undefined;
   readonly before: string | undefined;
@@ -16,19 +19,10 @@ export interface EndingRow extends Omit<Ending, 'name' | 'atMs' | 'object'> {
   readonly isOwnLimit: boolean | undefined;
 }
 
-export function endingRow(ending: Ending): EndingRow {
-  const {
-    namespace,
-    name: pod,
-    workload,
-    node,
-    atMs,
-    cause,
-    evidence,
-    message,
-    container,
-    preemptor,
-  } = ending;
+export function endingRow(ending: PodEnd): EndingRow {
+  const { namespace, name: pod, workload, node, cause, container, report } = ending;
+  const { evidence = ending.evidence, message, preemptor } = report ?? {};
+  const atMs = momentOf(ending);
   const at = atMs === undefined ? undefined : new Date(atMs).toISOString();
   const meaning = explainEvictedPod(ending);
   return {

@@ -1,9 +1,11 @@
 import { z } from 'zod';
 import { podOrWorkloadMatcher } from '../cluster/workload-name.ts';
-import { NotFoundError, UsageError } from '../foundation/errors.ts';
+import { UsageError } from '../foundation/errors.ts';
 import { parseDurationMs } from '../foundation/time.ts';
-import type { Eviction, EvictionHistory } from '../history/evictions.ts';
+import type { EvictionHistory } from '../history/evictions.ts';
 import { gapCaveat, probableCaveat } from '../history/history-wording.ts';
+import { noEvictionError } from '../history/last-end.ts';
+import type { ScrapedEviction } from '../history/pod-end.ts';
 import { evictionEvidences } from '../kubelet/eviction-evidence.ts';
 import { PRESSURE_SIGNALS } from '../kubelet/threshold.ts';
 import type { RankedNode } from '../ranking/snapshot.ts';
@@ -99,7 +101,7 @@ export const evictionList = z
 export type EvictionList = z.infer<typeof evictionList>;
 export type EvictionRow = EvictionList['evictions'][number];
 
-export function evictionRow(eviction: Eviction): Unwritten<EvictionRow> {
+export function evictionRow(eviction: ScrapedEviction): Unwritten<EvictionRow> {
   const { cluster, namespace, name: pod, workload, node, afterMs, beforeMs, signal, replacement } = eviction;
   const [after, before] = [afterMs, beforeMs].map((ms) => new Date(ms).toISOString()) as [string, string];
   return {
@@ -198,7 +200,7 @@ export const pastEviction = z
 export type PastEviction = z.infer<typeof pastEviction>;
 
 interface EvictionWithReasons extends Unwritten<Omit<PastEviction, keyof EvictionRow | 'order'>> {
-  readonly eviction: Eviction;
+  readonly eviction: ScrapedEviction;
   /** As it was when the pod was last seen running. */
   readonly node: RankedNode;
 }
@@ -219,9 +221,9 @@ export interface WantedEviction {
 
 /** The last eviction of a pod or workload, in any cluster and at any time if these are not given. @throws NotFoundError */
 export function findEviction(
-  evictions: readonly Eviction[],
+  evictions: readonly ScrapedEviction[],
   { namespace, name, cluster, before }: WantedEviction,
-): Eviction {
+): ScrapedEviction {
   const isNamed = podOrWorkloadMatcher(name);
   const found = evictions.find(
     (one) =>
@@ -231,7 +233,5 @@ export function findEviction(
       (before === undefined || Date.parse(before) === one.beforeMs),
   );
   if (found !== undefined) return found;
-  throw new NotFoundError(`no eviction of ${namespace ? `${namespace}/` : ''}${name} found in this period`, {
-    remedy: '"evictrank evictions" lists evictions without a known pod, and says what can be missed',
-  });
+  throw noEvictionError({ namespace, name });
 }

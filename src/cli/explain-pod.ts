@@ -1,16 +1,17 @@
 import { closestPodOf, namesWorkload } from '../advice/named-workload.ts';
 import { explainedPod } from '../answers/pod-explanation.ts';
 import { readWorkloadName } from '../cluster/workload-name.ts';
+import { NotFoundError, UsageError } from '../foundation/errors.ts';
 import { rulesOfKubelet } from '../kubelet/kubelet-version.ts';
 import type { FoundPod } from '../ranking/snapshot.ts';
+import { findEndedPod, findPodInObjects } from '../sources/history/ended-pod.ts';
 import { askForPodDetail, detailFromObjects, type PodDetailOutcome } from '../sources/pod-detail.ts';
 import { replicaNeeds } from '../sources/replicas.ts';
 import type { Loaded, Source } from '../sources/source.ts';
 import { type CommandContext, choosePod } from './command-context.ts';
-import { findEndedPod, requireEndedPod } from './endings.ts';
-import { load, readKubeletConfig } from './load-source.ts';
+import { historyContext, load, readKubeletConfig } from './load-source.ts';
 import { withBackend } from './prometheus-source.ts';
-import { chooseSource, type SourceOptions } from './source-options.ts';
+import { chooseSource, noSummary, type SourceOptions } from './source-options.ts';
 import { withClusterHead } from './terminal/cluster-head.ts';
 import { dataFormats, type OutputOptions, print } from './terminal/output.ts';
 import { endingFormats } from './views/endings.ts';
@@ -27,7 +28,10 @@ export async function explainPod(name: string, given: PodOptions, context: Comma
   const named = given.namespace === undefined ? name : `${given.namespace}/${name}`;
   const source = chooseSource(given, context, { needsUsage: false });
   if (source.kind === 'files' && source.files.summaries.length === 0) {
-    print(context.terminal, given.output, endingFormats(await requireEndedPod(named, source, context)));
+    const { isActive, end, limit } = await findPodInObjects(named, source, historyContext(context));
+    if (isActive) throw new UsageError(`pod ${named} has not ended, and ${noSummary}`);
+    if (end === undefined) throw new NotFoundError(`pod ${named} not found on any node`, { remedy: limit });
+    print(context.terminal, given.output, endingFormats(end));
     return;
   }
   const { namespace, kind } = readWorkloadName(named);
@@ -37,7 +41,7 @@ export async function explainPod(name: string, given: PodOptions, context: Comma
   const wanted = namesWorkload(ownNode.snapshot, named)
     ? closestPodOf(ownNode.snapshot, named, context.note)
     : named;
-  const ending = await findEndedPod(wanted, { source, loaded: ownNode, context });
+  const ending = await findEndedPod(wanted, source, ownNode, historyContext(context));
   if (ending !== undefined) {
     print(context.terminal, given.output, endingFormats(ending));
     return;

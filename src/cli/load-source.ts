@@ -6,6 +6,7 @@ import { formatMoment } from '../foundation/time.ts';
 import { parseKubeletConfig } from '../kubelet/kubelet-config.ts';
 import type { KubeletRules } from '../kubelet/kubelet-version.ts';
 import { clustersIn, isHistoryKnown, type RankedNode, type Snapshot } from '../ranking/snapshot.ts';
+import type { HistoryContext } from '../sources/history/object-ends.ts';
 import { loadSource } from '../sources/load.ts';
 import type { Loaded, Needs, Source, SourceContext } from '../sources/source.ts';
 import { type CommandContext, CommandError } from './command-context.ts';
@@ -23,6 +24,10 @@ export function sourceContext({ clock, presentMs, terminal, note }: CommandConte
     note,
     withProgress: (task) => withProgress(terminal.progress, task),
   };
+}
+
+export function historyContext(context: CommandContext): HistoryContext {
+  return { ...sourceContext(context), markFailed: context.markFailed };
 }
 
 /**

@@ -1,7 +1,7 @@
 import type { EndingAdvice } from '../advice/ending-advice.ts';
 import { sentences } from '../advice/wording.ts';
 import type { EndingCause } from '../kubelet/ending-cause.ts';
-import type { Ending } from './endings.ts';
+import type { PodEnd } from './pod-end.ts';
 
 interface CauseWords {
   /** Completes "The pod was … node-1". */
@@ -51,11 +51,12 @@ const words: Readonly<Record<EndingCause, CauseWords>> = {
   },
 };
 
-export function endingTitle({ namespace, name, node = 'its node', cause, evidence }: Ending): string {
+export function endingTitle({ namespace, name, node = 'its node', cause, evidence }: PodEnd): string {
   return `${namespace}/${name} was ${evidence === 'probable' ? 'probably ' : ''}${words[cause].verb} ${node}.`;
 }
 
-export function explainEnding({ cause, evidence, container, preemptor, message }: Ending): EndingAdvice {
+export function explainEnding({ cause, evidence, container, report }: PodEnd): EndingAdvice {
+  const { preemptor, message } = report ?? {};
   const { summary, remedy } = words[cause];
   if (cause === 'drained' && evidence === 'probable') {
     return {

@@ -8,19 +8,20 @@ import {
   uncheckedAdvice,
   usageSentence,
 } from '../messages/eviction-message.ts';
-import type { Ending } from './endings.ts';
+import type { PodEnd } from './pod-end.ts';
 
 export type PodMeaning = EvictionMeaning;
 type PressureMeaning = Extract<EvictionMeaning, { kind: 'node_pressure' }>;
 
 /** The kubelet's message, with what the pod's spec and status add. Undefined if the message is not understood. */
-export function explainEvictedPod(ending: Ending): PodMeaning | undefined {
+export function explainEvictedPod(ending: PodEnd): PodMeaning | undefined {
   const meaning = explainWithPod(ending);
   if (meaning === undefined || meaning.remedies.length === 0) return meaning;
   return { ...meaning, caveats: [...meaning.caveats, uncheckedAdvice] };
 }
 
-function explainWithPod({ message = '', object }: Ending): PodMeaning | undefined {
+function explainWithPod({ report }: PodEnd): PodMeaning | undefined {
+  const { message = '', object } = report ?? {};
   const meaning = readMessage(message);
   if (meaning?.kind !== 'node_pressure' || meaning.resource !== 'memory' || object === undefined)
     return meaning;

@@ -1,7 +1,7 @@
 import { clusterOf, generationKey, joinKey } from '../cluster/keys.ts';
 import { groupBy } from '../foundation/maps.ts';
-import type { EvictionInputs } from '../inputs/eviction-inputs.ts';
-import { createdLabel, type PeriodInputs, type PodTimes } from '../inputs/eviction-period.ts';
+import type { EvictionInputs } from '../inputs/history/eviction-inputs.ts';
+import { createdLabel, type PeriodInputs, type PodTimes } from '../inputs/history/eviction-period.ts';
 import type { LabelKeys } from '../inputs/scope.ts';
 import type { Sample, Series } from '../prometheus/client.ts';
 import type { Interval, Suspect } from './eviction-matching.ts';
@@ -9,6 +9,7 @@ import type { Interval, Suspect } from './eviction-matching.ts';
 /** A pod whose end may have been an eviction. The interval is from its last scrape alive to the next one. */
 export interface SuspectPod extends Suspect, Interval {
   readonly pod: Sample;
+  readonly createdAtMs: number | undefined;
   readonly replacement: string | undefined;
   readonly wasUnderPressure: boolean;
 }
@@ -107,6 +108,7 @@ function suspectsIn(period: PeriodInputs, keys: LabelKeys): readonly SuspectPod[
     return [
       {
         pod,
+        createdAtMs: timeOf('created'),
         sign,
         hasCondition,
         afterMs,

@@ -1,28 +1,14 @@
 import { clusterOf } from '../cluster/keys.ts';
-import type { OwnedPod } from '../cluster/pod.ts';
 import { workloadLookup } from '../cluster/workload.ts';
 import { groupBy } from '../foundation/maps.ts';
-import type { EvictionInputs } from '../inputs/eviction-inputs.ts';
-import type { HistoryGap } from '../inputs/eviction-series.ts';
+import type { EvictionInputs } from '../inputs/history/eviction-inputs.ts';
+import type { HistoryGap } from '../inputs/history/eviction-series.ts';
 import { type EvictionEvidence, isMemorySignal } from '../kubelet/eviction-evidence.ts';
 import type { Series } from '../prometheus/client.ts';
 import { matchEvictions, type Rise } from './eviction-matching.ts';
 import { findSuspects, nodeKeyOf, type SuspectPod } from './eviction-suspects.ts';
-
-/** A pod that a kubelet evicted. */
-export interface Eviction extends OwnedPod {
-  readonly node: string;
-  /** When the pod was last seen running, and first seen evicted. */
-  readonly afterMs: number;
-  readonly beforeMs: number;
-  /** The eviction signal, such as `memory.available`; undefined if the kubelet's counter is missing. */
-  readonly signal: string | undefined;
-  /** Set instead of `signal` if evictions with these signals were too close to tell apart. */
-  readonly possibleSignals?: readonly string[];
-  readonly evidence: EvictionEvidence;
-  /** The pod that replaced it. */
-  readonly replacement: string | undefined;
-}
+import type { ScrapedEviction } from './pod-end.ts';
+import { newestFirst } from './pod-end.ts';
 
 /** Evictions that a kubelet counted and that no pod matches. */
 export interface UnattributedEvictions {
@@ -37,13 +23,13 @@ export interface UnattributedEvictions {
 
 /** Newest first. */
 export interface EvictionHistory {
-  readonly evictions: readonly Eviction[];
+  readonly evictions: readonly ScrapedEviction[];
   readonly unattributed: readonly UnattributedEvictions[];
   readonly gaps: readonly HistoryGap[];
 }
 
 /** Whether a kubelet's counter names its signal, or the possible ones. */
-export function hasSignal({ signal, possibleSignals }: Eviction): boolean {
+export function hasSignal({ signal, possibleSignals }: ScrapedEviction): boolean {
   return signal !== undefined || possibleSignals !== undefined;
 }
 
@@ -51,7 +37,7 @@ export function hasSignal({ signal, possibleSignals }: Eviction): boolean {
 export function isForMemory({
   signal,
   possibleSignals = [],
-}: Pick<Eviction, 'signal' | 'possibleSignals'>): boolean {
+}: Pick<ScrapedEviction, 'signal' | 'possibleSignals'>): boolean {
   return [signal ?? 'memory', ...possibleSignals].every(isMemorySignal);
 }
 
@@ -61,7 +47,7 @@ export function joinEvictions(inputs: EvictionInputs): EvictionHistory {
   const workloadOf = workloadLookup(inputs.owners);
   const suspects = groupBy(findSuspects(inputs), ({ pod }) => nodeKeyOf(pod, keys));
   const counters = groupBy(inputs.counters, (counter) => nodeKeyOf(counter, keys));
-  const evictions: Eviction[] = [];
+  const evictions: ScrapedEviction[] = [];
   const unattributed: UnattributedEvictions[] = [];
   const gaps = new Set(inputs.gaps);
   for (const node of new Set([...suspects.keys(), ...counters.keys()])) {
@@ -71,7 +57,7 @@ export function joinEvictions(inputs: EvictionInputs): EvictionHistory {
     const matched = new Map<Rise, number>();
     for (const { rise } of matches.values()) matched.set(rise, (matched.get(rise) ?? 0) + 1);
     for (const suspect of pods) {
-      const { pod, afterMs, beforeMs, replacement } = suspect;
+      const { pod, createdAtMs, afterMs, beforeMs, replacement } = suspect;
       const signals = matches.get(suspect)?.signals ?? [];
       const evidence = signals.length > 0 ? suspect.sign : uncountedEvidence(suspect, counters.has(node));
       if (evidence === undefined || beforeMs <= sinceMs) continue;
@@ -80,7 +66,11 @@ export function joinEvictions(inputs: EvictionInputs): EvictionHistory {
         cluster: clusterOf(pod, keys),
         namespace: pod.labels[keys.namespace] ?? '',
         name: pod.labels[keys.pod] ?? '',
+        uid: pod.labels[keys.uid],
+        createdAtMs,
         node: pod.labels[keys.node] ?? '',
+        cause: 'evicted',
+        isScraped: true,
         workload: workloadOf(pod),
         ...{ afterMs, beforeMs, evidence, replacement },
         signal: signals.length === 1 ? signals[0] : undefined,
@@ -95,7 +85,7 @@ export function joinEvictions(inputs: EvictionInputs): EvictionHistory {
     }
   }
   return {
-    evictions: evictions.toReversed().toSorted((a, b) => b.beforeMs - a.beforeMs || b.afterMs - a.afterMs),
+    evictions: evictions.toReversed().sort(newestFirst),
     unattributed: unattributed.toSorted((a, b) => b.beforeMs - a.beforeMs),
     gaps: [...gaps],
   };
@@ -110,7 +100,7 @@ function uncountedEvidence(
   return sign === 'condition' && wasUnderPressure && !hasCounter ? 'probable' : undefined;
 }
 
-interface NodeRise extends Rise, Pick<Eviction, 'cluster' | 'node'> {
+interface NodeRise extends Rise, Pick<ScrapedEviction, 'cluster' | 'node'> {
   readonly isFirst: boolean;
 }
 

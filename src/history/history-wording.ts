@@ -1,5 +1,5 @@
 import { count, periodText } from '../advice/wording.ts';
-import type { HistoryGap } from '../inputs/eviction-series.ts';
+import type { HistoryGap } from '../inputs/history/eviction-series.ts';
 import { isMemorySignal, isOwnLimitSignal } from '../kubelet/eviction-evidence.ts';
 
 interface GapText {

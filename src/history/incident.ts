@@ -9,7 +9,8 @@ import type { NodeHour } from '../inputs/node-hour.ts';
 import { leastFreed, nearestThreshold, subtract } from '../kubelet/headroom.ts';
 import { timesUntil } from '../prometheus/range-until.ts';
 import type { RankedNode, RankedPod } from '../ranking/snapshot.ts';
-import { type Eviction, isForMemory } from './evictions.ts';
+import { isForMemory } from './evictions.ts';
+import type { ScrapedEviction } from './pod-end.ts';
 
 const minuteMs = 60_000;
 /** An incident is over when its node has evicted no pod for this long. */
@@ -24,7 +25,7 @@ export interface IncidentPeriod {
   /** False if the period was cut off, at the present or for its length. */
   readonly isOver: boolean;
   /** Oldest first. */
-  readonly evictions: readonly Eviction[];
+  readonly evictions: readonly ScrapedEviction[];
 }
 
 export interface Incident extends IncidentPeriod {
@@ -33,7 +34,11 @@ export interface Incident extends IncidentPeriod {
 }
 
 /** From the last scrape before an eviction until its node stopped evicting for memory. */
-export function incidentPeriod(first: Eviction, all: readonly Eviction[], nowMs: number): IncidentPeriod {
+export function incidentPeriod(
+  first: ScrapedEviction,
+  all: readonly ScrapedEviction[],
+  nowMs: number,
+): IncidentPeriod {
   const startMs = first.afterMs;
   const latestMs = Math.min(nowMs, startMs + longestMs);
   const later = all
@@ -41,7 +46,7 @@ export function incidentPeriod(first: Eviction, all: readonly Eviction[], nowMs:
     .filter(({ beforeMs, afterMs }) => beforeMs > startMs && afterMs <= latestMs)
     .toSorted((a, b) => a.beforeMs - b.beforeMs);
   let overMs = first.beforeMs + calmMs;
-  const evictions: Eviction[] = [];
+  const evictions: ScrapedEviction[] = [];
   for (const one of later) {
     if (one.afterMs > overMs) break;
     evictions.push(one);

@@ -2,30 +2,33 @@ import { explainNodeHour, notableBytes } from '../advice/node-memory.ts';
 import { isRanked, rankNodeAgain } from '../advice/node-order.ts';
 import { summarize } from '../advice/summary.ts';
 import { sentences } from '../advice/wording.ts';
+import type { PodIdentity } from '../cluster/pod-identity.ts';
 import { readableBytes } from '../foundation/byte-text.ts';
 import type { NodeHour } from '../inputs/node-hour.ts';
 import type { Place } from '../ranking/signal-rows.ts';
 import type { RankedNode, RankedPod, Snapshot } from '../ranking/snapshot.ts';
-import { type Eviction, isForMemory } from './evictions.ts';
+import { isForMemory } from './evictions.ts';
 import type { Incident } from './incident.ts';
 import { pressureSignalOf } from './past-pressure.ts';
 import { planPastRemedies } from './past-remedies.ts';
-
-type PodName = Pick<Eviction, 'namespace' | 'name'>;
+import type { ScrapedEviction } from './pod-end.ts';
+import { mayBeSamePod } from './pod-end.ts';
 
 /**
  * Rank of a pod just before its eviction, among the pods left: several may be evicted between two scrapes.
  * @param node before the eviction.
  */
 export function rankBefore(
-  eviction: Eviction,
-  evictions: readonly Eviction[],
+  eviction: ScrapedEviction,
+  evictions: readonly ScrapedEviction[],
   node: RankedNode,
 ): number | undefined {
   const gone = evictions.filter(
     (other) =>
       other.node === eviction.node &&
       other.cluster === eviction.cluster &&
+      // A pod that ended before the last scrape is not in its order, but its successor may be.
+      other.beforeMs > eviction.afterMs &&
       other.beforeMs <= eviction.beforeMs,
   );
   return rankWithout(gone, eviction, node);
@@ -33,23 +36,23 @@ export function rankBefore(
 
 /** Rank in the order of the eviction's signal. Undefined if that order is unknown, or for a pod's own limit. */
 export function rankWithout(
-  gone: readonly PodName[],
-  eviction: Eviction,
+  gone: readonly PodIdentity[],
+  eviction: ScrapedEviction,
   node: RankedNode,
 ): number | undefined {
   const signal = pressureSignalOf(eviction, node);
   const order: readonly Place[] | undefined = isForMemory(eviction)
     ? node.pods
     : signal && node.signals[signal]?.order;
-  const rankOf = ({ namespace, name }: PodName): number | undefined =>
-    order?.find(({ pod }) => pod.namespace === namespace && pod.name === name)?.now.rank;
+  const rankOf = (ended: PodIdentity): number | undefined =>
+    order?.find(({ pod }) => mayBeSamePod(pod, ended))?.now.rank;
   const rank = rankOf(eviction);
   if (rank === undefined) return undefined;
   return Math.max(1, rank - gone.filter((other) => (rankOf(other) ?? rank) < rank).length);
 }
 
-function findEvicted({ namespace, name }: Eviction, { pods }: RankedNode): RankedPod | undefined {
-  return pods.find(({ pod }) => pod.namespace === namespace && pod.name === name);
+function findEvicted(eviction: ScrapedEviction, { pods }: RankedNode): RankedPod | undefined {
+  return pods.find(({ pod }) => mayBeSamePod(pod, eviction));
 }
 
 interface EvictionData {
@@ -63,8 +66,8 @@ interface EvictionData {
 
 /** Why this pod was evicted, what used up the memory, and what would have prevented it. */
 export function explainEviction(
-  eviction: Eviction,
-  evictions: readonly Eviction[],
+  eviction: ScrapedEviction,
+  evictions: readonly ScrapedEviction[],
   { snapshot, node, hour, incident }: EvictionData,
 ) {
   // For disks and processes, the kubelet ranks by other values.

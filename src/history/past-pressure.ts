@@ -10,7 +10,7 @@ import type { Series } from '../prometheus/client.ts';
 import type { PressurePlace } from '../ranking/pressure-order.ts';
 import { pressureSourceOf, settingOf } from '../ranking/signal-rows.ts';
 import type { RankedNode } from '../ranking/snapshot.ts';
-import type { Eviction } from './evictions.ts';
+import type { ScrapedEviction } from './pod-end.ts';
 
 interface Point {
   readonly at: string;
@@ -35,7 +35,10 @@ export interface PastPressure {
 }
 
 /** The signal whose data explains the eviction; undefined for memory, a pod's own limit, or an unknown signal. */
-export function pressureSignalOf({ signal }: Eviction, { node }: RankedNode): PressureSignal | undefined {
+export function pressureSignalOf(
+  { signal }: ScrapedEviction,
+  { node }: RankedNode,
+): PressureSignal | undefined {
   return signal !== undefined && isPressureSignal(signal)
     ? settingOf(signal, node.pressure?.layout)
     : undefined;
@@ -43,7 +46,7 @@ export function pressureSignalOf({ signal }: Eviction, { node }: RankedNode): Pr
 
 /** @param hour the mounts of the signal's filesystem before the eviction. */
 export function explainPastPressure(
-  eviction: Eviction,
+  eviction: ScrapedEviction,
   signal: PressureSignal,
   ranked: RankedNode,
   hour: readonly Series[],

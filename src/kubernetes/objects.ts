@@ -4,7 +4,7 @@ import { parseQuantity, type Quantity, quantityToNumber, wholeValue } from '../f
 import { evictionEvidence } from '../kubelet/eviction-evidence.ts';
 import { allocatedSpec, type ContainerSpec } from '../kubelet/pod-spec.ts';
 import { withApiDefaults } from '../kubelet/request.ts';
-import { lastTerminations, podEnd } from './pod-end.ts';
+import { endStatus, lastTerminations } from './end-status.ts';
 import { labelMap, ruleFields, schedulingRules, taint } from './scheduling-rules.ts';
 
 /** In Kubernetes JSON, null means absent. */
@@ -174,7 +174,7 @@ const podObject = z
       }),
     ),
   })
-  .transform((pod) => ({ ...pod, end: pod.status && podEnd(pod.status) }))
+  .transform((pod) => ({ ...pod, end: pod.status && endStatus(pod.status) }))
   .transform(({ metadata, spec, status, end }) => ({
     namespace: metadata.namespace,
     name: metadata.name,

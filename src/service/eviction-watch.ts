@@ -1,16 +1,18 @@
 import { generationKey, joinKey } from '../cluster/keys.ts';
 import type { Pod } from '../cluster/pod.ts';
-import { type Eviction, hasSignal } from '../history/evictions.ts';
+import { hasSignal } from '../history/evictions.ts';
 import { rankWithout } from '../history/past-eviction.ts';
+import type { ScrapedEviction } from '../history/pod-end.ts';
+import { mayBeSamePod } from '../history/pod-end.ts';
 import { askSamples, type Backend } from '../inputs/ask-in-parts.ts';
-import { endedByKubelet, reasonMetric } from '../inputs/eviction-series.ts';
+import { endedByKubelet, reasonMetric } from '../inputs/history/eviction-series.ts';
 import { labelNames, series } from '../inputs/scope.ts';
 import { ofPod } from '../inputs/source.ts';
 import { evictedReason } from '../kubelet/eviction-evidence.ts';
 import { PrometheusError } from '../prometheus/failures.ts';
 import { maxBy } from '../prometheus/promql.ts';
 import type { RankedNode, Snapshot } from '../ranking/snapshot.ts';
-import { findEvictions } from '../sources/past.ts';
+import { findEndHistory } from '../sources/history/series-ends.ts';
 
 /** Higher ranks count as `later`. */
 const lastRank = 3;
@@ -18,7 +20,7 @@ const lastRank = 3;
 const longestWaitMs = 180_000;
 
 /** A pod that its kubelet ended, and when that was noticed. */
-interface EndedPod {
+interface NoticedEnd {
   readonly pod: Pod;
   /** At the refresh before. */
   readonly node: RankedNode;
@@ -43,22 +45,20 @@ export function createEvictionWatch({ client, scope }: Backend): EvictionWatch {
   const keys = scope.labels.ksm;
   const query = `${maxBy([...labelNames(keys, ofPod), 'reason'], series(scope, reasonMetric, endedByKubelet))} == 1`;
   let known: { readonly ids: ReadonlySet<string>; readonly timeMs: number } | undefined;
-  let waiting: readonly EndedPod[] = [];
+  let waiting: readonly NoticedEnd[] = [];
 
   /** A pod waits until the history has its signal, which decides the order that it is judged against. */
   async function takeSettled(nowMs: number): Promise<readonly string[]> {
     const [oldest] = waiting;
     if (oldest === undefined) return [];
     const sinceMs = oldest.afterMs - longestWaitMs;
-    const evictions = (await findEvictions({ client, scope }, { sinceMs, nowMs }).catch(ignoreBackend)) ?? [];
-    const newest = new Map(
-      evictions.toReversed().map((one) => [joinKey(one.cluster, one.node, one.namespace, one.name), one]),
-    );
+    const history = await findEndHistory({ client, scope }, { sinceMs, nowMs }).catch(ignoreBackend);
     const ranks: string[] = [];
-    const left: EndedPod[] = [];
+    const left: NoticedEnd[] = [];
     for (const ended of waiting) {
-      const { cluster, namespace, name } = ended.pod;
-      const eviction = newest.get(joinKey(cluster, ended.node.node.name, namespace, name));
+      const eviction = history?.evictions.find(
+        (one) => one.node === ended.node.node.name && mayBeSamePod(one, ended.pod),
+      );
       if (eviction !== undefined && hasSignal(eviction)) ranks.push(rankLabel(ended, eviction));
       else if (nowMs - ended.atMs < longestWaitMs) left.push(ended);
       else if (ended.isProven || eviction !== undefined) ranks.push('unknown');
@@ -94,7 +94,7 @@ export function createEvictionWatch({ client, scope }: Backend): EvictionWatch {
 function findPods(
   ids: ReadonlySet<string>,
   before: Snapshot | undefined,
-): readonly Pick<EndedPod, 'pod' | 'node' | 'gone'>[] {
+): readonly Pick<NoticedEnd, 'pod' | 'node' | 'gone'>[] {
   if (ids.size === 0) return [];
   return (before?.nodes ?? []).flatMap((node) => {
     const gone = node.pods.map(({ pod }) => pod).filter((pod) => ids.has(idOf(pod)));
@@ -102,7 +102,7 @@ function findPods(
   });
 }
 
-function rankLabel({ node, gone }: EndedPod, eviction: Eviction): string {
+function rankLabel({ node, gone }: NoticedEnd, eviction: ScrapedEviction): string {
   const rank = rankWithout(gone, eviction, node);
   if (rank === undefined) return 'unknown';
   return rank > lastRank ? 'later' : String(rank);

@@ -3,7 +3,7 @@ import { buildKubernetesCluster, type KubernetesCluster } from '../cluster/kuber
 import type { WorkloadKey } from '../cluster/pod.ts';
 import { ownerText, workloadText } from '../cluster/workload.ts';
 import { groupBy } from '../foundation/maps.ts';
-import { joinEndings } from '../history/endings.ts';
+import { endsInObjects } from '../history/object-ends.ts';
 import { memoryLimit } from '../kubelet/request.ts';
 import { isForKubelet, type KubernetesApi } from '../kubernetes/api.ts';
 import type { ClusterObjects } from '../kubernetes/cluster-objects.ts';
@@ -99,7 +99,7 @@ export function joinObjects(
     { cluster: kubernetes.cluster, window: noWindow, sizing, inputs: [], kubelets },
     { ...snapshotSettings(config), hasClusterLabel: false },
   );
-  return { snapshot, kubernetes, endings: joinEndings(objects), priorityClasses, notes, hasUnusableFiles };
+  return { snapshot, kubernetes, ends: endsInObjects(objects), priorityClasses, notes, hasUnusableFiles };
 }
 
 /** Describes how the files don't match. */

@@ -1,28 +1,13 @@
 import { clustersOf, joinKey } from '../cluster/keys.ts';
-import { podSpecsRemedy } from '../cluster/order-doubts.ts';
-import { filesystemOf } from '../cluster/pressure-facts.ts';
 import { problem } from '../cluster/problem.ts';
 import { NotFoundError, UsageError } from '../foundation/errors.ts';
 import { type Clock, formatMoment } from '../foundation/time.ts';
-import {
-  type Eviction,
-  type EvictionHistory,
-  hasSignal,
-  isForMemory,
-  joinEvictions,
-} from '../history/evictions.ts';
-import { assumedSignalCaveat, probableCaveat } from '../history/history-wording.ts';
-import { hoursOf, incidentPeriod } from '../history/incident.ts';
-import { explainEviction, unexplainedBy } from '../history/past-eviction.ts';
-import { explainPastPressure, type PastPressure, pressureSignalOf } from '../history/past-pressure.ts';
 import { askSamples, type Backend } from '../inputs/ask-in-parts.ts';
-import { collectEvictions } from '../inputs/eviction-inputs.ts';
-import { collectDiskHour, collectNodeHour, type NodeHour } from '../inputs/node-hour.ts';
 import { inCluster, series } from '../inputs/scope.ts';
 import { canceledBy } from '../prometheus/cancellation.ts';
 import type { PrometheusClient } from '../prometheus/client.ts';
 import { groupBy, labelMatcher } from '../prometheus/promql.ts';
-import type { RankedNode, Snapshot } from '../ranking/snapshot.ts';
+import type { Snapshot } from '../ranking/snapshot.ts';
 import { type RefreshParts, refreshOnce, UnusableInputsError } from './refresh.ts';
 import { createSharedQuestions } from './shared-questions.ts';
 
@@ -56,83 +41,6 @@ export async function pastSnapshot(parts: RefreshParts, atMs: number, nowMs: num
       `Prometheus has no data${whose} at ${formatMoment(atMs)}; the oldest data is from ${formatMoment(oldest.value * 1000)}`,
     );
   }
-}
-
-interface SearchRange {
-  readonly sinceMs: number;
-  readonly nowMs: number;
-}
-
-/** Evicted pods, newest first. @throws PrometheusError */
-export async function findEvictions(parts: Backend, range: SearchRange): Promise<readonly Eviction[]> {
-  return (await findEvictionHistory(parts, range)).evictions;
-}
-
-/** Evicted pods, evictions without a known pod, and what can be missed. @throws PrometheusError */
-export async function findEvictionHistory(
-  parts: Backend,
-  { sinceMs, nowMs }: SearchRange,
-): Promise<EvictionHistory> {
-  const { client, scope } = parts;
-  return joinEvictions(await collectEvictions({ client, scope, timeMs: nowMs, sinceMs }));
-}
-
-/** The node when the evicted pod was last seen running. @throws NotFoundError, PrometheusError */
-export async function nodeBefore({ node, cluster, afterMs }: Eviction, parts: RefreshParts, nowMs: number) {
-  const scope = inCluster(parts.scope, cluster);
-  const snapshot = await pastSnapshot({ ...parts, scope, node }, afterMs, nowMs);
-  const { nodes, problems } = snapshot;
-  const ranked = nodes.find((one) => one.node.name === node && one.node.cluster === cluster);
-  if (ranked === undefined) throw new NotFoundError(`Prometheus has no data of node ${node}`);
-  return { ranked, problems, snapshot };
-}
-
-/** @param evictions all evictions around that time. @throws NotFoundError, PrometheusError */
-export async function explainPastEviction(
-  eviction: Eviction,
-  evictions: readonly Eviction[],
-  parts: RefreshParts,
-  nowMs: number,
-) {
-  const { client, scope } = parts;
-  const hourUntil = (timeMs: number): Promise<NodeHour> =>
-    collectNodeHour({ ...eviction, name: eviction.node }, { client, scope, timeMs });
-  const period = incidentPeriod(eviction, evictions, nowMs);
-  const [{ ranked: node, problems, snapshot }, hour, hours] = await Promise.all([
-    nodeBefore(eviction, parts, nowMs),
-    hourUntil(eviction.afterMs),
-    Promise.all(isForMemory(eviction) ? hoursOf(period).map(hourUntil) : []),
-  ]);
-  const explained = explainEviction(eviction, evictions, {
-    snapshot,
-    node,
-    hour,
-    incident: { ...period, hours },
-  });
-  const caveats = [
-    ...unexplainedBy(node, explained.rank),
-    // Pod specs are not used for the past.
-    ...problems.map(({ message, remedy }) =>
-      remedy === podSpecsRemedy ? message : `${message} (${remedy})`,
-    ),
-  ];
-  if (!hasSignal(eviction)) caveats.unshift(assumedSignalCaveat(1));
-  if (eviction.evidence === 'probable') caveats.unshift(probableCaveat);
-  return { ...explained, pressure: await pressureBefore(eviction, node, parts), caveats };
-}
-
-async function pressureBefore(
-  eviction: Eviction,
-  ranked: RankedNode,
-  { client, scope }: Backend,
-): Promise<PastPressure | undefined> {
-  const signal = pressureSignalOf(eviction, ranked);
-  if (signal === undefined) return undefined;
-  const filesystem = filesystemOf(signal);
-  const hour =
-    filesystem &&
-    (await collectDiskHour(ranked.node, filesystem, { client, scope, timeMs: eviction.afterMs }));
-  return explainPastPressure(eviction, signal, ranked, hour ?? []);
 }
 
 /** A node, or a pod on it. */

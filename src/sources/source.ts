@@ -3,7 +3,7 @@ import type { Config } from '../config/options.ts';
 import type { NamedService } from '../config/service-choice.ts';
 import { EvictrankError } from '../foundation/errors.ts';
 import type { Clock } from '../foundation/time.ts';
-import type { Ending } from '../history/endings.ts';
+import type { PodEnd } from '../history/pod-end.ts';
 import type { DocumentNames } from '../kubernetes/cluster-objects.ts';
 import type { LiveScope } from '../kubernetes/live-cluster.ts';
 import type { Snapshot } from '../ranking/snapshot.ts';
@@ -82,7 +82,7 @@ export interface Loaded {
   /** The objects of Kubernetes; undefined for a Prometheus or a snapshot. */
   readonly kubernetes: KubernetesCluster | undefined;
   /** How pods ended, according to these objects. */
-  readonly endings?: readonly Ending[];
+  readonly ends?: readonly PodEnd[];
   /** Known values by name, also of classes that no pod uses. */
   readonly priorityClasses: ReadonlyMap<string, number>;
 }

@@ -8,9 +8,9 @@ import { reviewPatches } from '../../src/cli/review/patch.ts';
 import type { Pod } from '../../src/cluster/pod.ts';
 import { readableBytes } from '../../src/foundation/byte-text.ts';
 import { parseQuantity } from '../../src/foundation/quantity.ts';
-import type { Eviction } from '../../src/history/evictions.ts';
 import { hoursOf, incidentPeriod } from '../../src/history/incident.ts';
 import { planPastRemedies } from '../../src/history/past-remedies.ts';
+import type { ScrapedEviction } from '../../src/history/pod-end.ts';
 import type { FoundPod, Snapshot } from '../../src/ranking/snapshot.ts';
 import { reviewCapacity } from '../../src/review/review.ts';
 import { noFacts } from '../../src/review/workload-sizing.ts';
@@ -107,9 +107,16 @@ function patchesOf(snapshot: Snapshot) {
 const patchedRequest = (patches: string, name: string) =>
   mebibytesIn(patches, new RegExp(`name: ${name}\n.*?memory: (\\d+)Mi`, 's'));
 
-function evictionOf(pod: Pod, minute = 0): Eviction {
+function evictionOf(pod: Pod, minute = 0): ScrapedEviction {
   const times = { afterMs: minute * minuteMs, beforeMs: (minute + 1) * minuteMs };
-  return { ...pod, ...times, signal: 'memory.available', evidence: 'status', replacement: undefined };
+  return {
+    ...pod,
+    ...times,
+    signal: 'memory.available',
+    cause: 'evicted',
+    evidence: 'status',
+    isScraped: true,
+  };
 }
 
 /** System services grow for a minute after the eviction, and then shrink again. */
@@ -117,7 +124,7 @@ function pastPlanOf(
   found: FoundPod,
   snapshot: Snapshot,
   grownBytes: number,
-  later: readonly Eviction[] = [],
+  later: readonly ScrapedEviction[] = [],
 ) {
   const series = (...values: number[]) => [{ labels: {}, timesMs: [0, minuteMs, 2 * minuteMs], values }];
   const hour = {

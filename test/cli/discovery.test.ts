@@ -311,9 +311,9 @@ describe('with nothing but a kubeconfig', () => {
       ],
     },
   };
-  const preempted = (agoMs: number) => ({
+  const preempted = (agoMs: number, uid = 'new') => ({
     ...evicted,
-    involvedObject: { ...evicted.involvedObject, name: 'cache-0' },
+    involvedObject: { ...evicted.involvedObject, name: 'cache-0', uid },
     reason: 'Preempted',
     message: 'Preempted by a pod on node n1',
     lastTimestamp: new Date(nowMs - agoMs).toISOString(),
@@ -324,7 +324,7 @@ describe('with nothing but a kubeconfig', () => {
     [
       'the event if both records are of one ending',
       '4h',
-      { events: [preempted(170 * 60_000)] },
+      { events: [preempted(170 * 60_000, 'old')] },
       'was preempted',
     ],
     ['the OOM kill if the period has no eviction', '1h', { ended: [oomKilled] }, 'OOM-killed'],
@@ -341,9 +341,9 @@ describe('with nothing but a kubeconfig', () => {
     expect(stderr.includes('only Prometheus has may be missing')).toBe('denied' in objects);
   });
 
-  const evictedEvent = (name: string, minutesAgo: number) => ({
+  const evictedEvent = (name: string, minutesAgo: number, uid = `${name}-${minutesAgo}`) => ({
     ...evicted,
-    involvedObject: { ...evicted.involvedObject, name, uid: `${name}-${minutesAgo}` },
+    involvedObject: { ...evicted.involvedObject, name, uid },
     lastTimestamp: new Date(nowMs - minutesAgo * 60_000).toISOString(),
   });
   /** Shows that deleted pods with such names belong to the StatefulSet. */
@@ -393,7 +393,7 @@ describe('with nothing but a kubeconfig', () => {
   });
 
   it('evictions NAME shows the event if Prometheus has the same eviction a little later', async () => {
-    const { run } = await startCluster([stores.stack], { events: [evictedEvent('cache-0', 173)] });
+    const { run } = await startCluster([stores.stack], { events: [evictedEvent('cache-0', 173, 'old')] });
     const { stdout } = await run('evictions', 'shop/cache-0', '--since=4h', '-o', 'json');
     expect(stdout).toContain('"evidence": "event"');
   });

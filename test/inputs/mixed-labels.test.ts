@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { collectEvictions } from '../../src/inputs/eviction-inputs.ts';
+import { collectEvictions } from '../../src/inputs/history/eviction-inputs.ts';
 import { collectNodeHour } from '../../src/inputs/node-hour.ts';
 import { collectOomKills } from '../../src/inputs/sizing-inputs.ts';
 import type { PrometheusClient } from '../../src/prometheus/client.ts';

@@ -1,7 +1,7 @@
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import type { WrittenSeries } from '../../demo/remote-write.ts';
 import { createEvictionWatch } from '../../src/service/eviction-watch.ts';
-import { findEvictionHistory } from '../../src/sources/past.ts';
+import { findEndHistory } from '../../src/sources/history/series-ends.ts';
 import { clientFor } from '../prometheus/settings.ts';
 import { nodeOf, podOf, snapshotOf } from '../ranking/sample-snapshot.ts';
 import { backends, type Store } from '../support/backends.ts';
@@ -145,7 +145,7 @@ describe.each(Object.entries(backends))('in %s', (_name, start) => {
       labels: { ksm: keys, cadvisor: keys, scheduler: keys },
       matchers: `cluster=~"${clusters.join('|')}"`,
     };
-    const history = await findEvictionHistory(
+    const history = await findEndHistory(
       { client: clientFor(store.url, { prometheusDialect: store.dialect }), scope },
       { sinceMs, nowMs },
     );

@@ -1,7 +1,7 @@
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import type { EvictionRow } from '../../src/answers/past.ts';
 import { compareText } from '../../src/foundation/text.ts';
-import { counterStepMs } from '../../src/inputs/eviction-inputs.ts';
+import { counterStepMs } from '../../src/inputs/history/eviction-inputs.ts';
 import { startSession } from '../cli/session.ts';
 import { readRun, stepMs } from '../real-cluster/recording.ts';
 import { worldAt } from '../real-cluster/replay.ts';

@@ -1,6 +1,6 @@
 import { afterAll, beforeAll, expect, it } from 'vitest';
-import { counterStepMs } from '../../src/inputs/eviction-inputs.ts';
-import { findEvictions } from '../../src/sources/past.ts';
+import { counterStepMs } from '../../src/inputs/history/eviction-inputs.ts';
+import { findEndHistory } from '../../src/sources/history/series-ends.ts';
 import { clientFor } from '../prometheus/settings.ts';
 import { plainScope as scope } from '../support/plain-scope.ts';
 import { startPrometheusWith, type TestPrometheus } from '../support/prometheus.ts';
@@ -35,6 +35,6 @@ afterAll(() => prometheus?.stop());
 
 it('a pod of a StatefulSet that was evicted may return on another node', async () => {
   const backend = { client: clientFor(prometheus.url), scope };
-  const found = await findEvictions(backend, { sinceMs: nowMs - 60 * 60_000, nowMs });
+  const { evictions: found } = await findEndHistory(backend, { sinceMs: nowMs - 60 * 60_000, nowMs });
   expect(found).toMatchObject([{ name: 'db-0', node: 'node-1', replacement: 'db-0' }]);
 });

@@ -2,24 +2,20 @@ import type { Command } from 'commander';
 import {
   type EvictionList,
   evictionListOf,
-  findEviction,
   type PastEviction,
   pastEvictionOf,
   sinceOf,
 } from '../../answers/past.ts';
 import { clusterField, written } from '../../answers/schema.ts';
-import { asPodName, podOrWorkloadMatcher, readWorkloadName } from '../../cluster/workload-name.ts';
+import { readWorkloadName } from '../../cluster/workload-name.ts';
 import { UsageError } from '../../foundation/errors.ts';
-import { isNewer, newerEvictions, undisputedEvictions } from '../../history/unrecorded-evictions.ts';
-import { explainPastEviction, findEvictionHistory } from '../../sources/past.ts';
-import { findPastEnding } from '../../sources/past-ending.ts';
-import { refreshParts } from '../../sources/prometheus.ts';
-import type { PrometheusSource } from '../../sources/source.ts';
+import { isEviction } from '../../history/pod-end.ts';
+import { type FoundEvictions, listEvictions } from '../../sources/history/eviction-list.ts';
+import { findNamedEnd } from '../../sources/history/named-end.ts';
+import type { ExplainedEviction } from '../../sources/history/past-eviction.ts';
 import { addExamples, type CommandContext } from '../command-context.ts';
-import type { SeenEndings } from '../endings.ts';
-import { answerEvictions, compareWithCluster } from '../eviction-sources.ts';
 import { suggestNamespace } from '../known-namespace.ts';
-import { withBackend } from '../prometheus-source.ts';
+import { historyContext } from '../load-source.ts';
 import { addSourceOptions, chooseSource, type SourceOptions } from '../source-options.ts';
 import { withClusterHead } from '../terminal/cluster-head.ts';
 import {
@@ -30,7 +26,8 @@ import {
   outputOption,
   print,
 } from '../terminal/output.ts';
-import { endingFormats } from '../views/endings.ts';
+import { noteUnusedHistory } from '../unused-history.ts';
+import { endingFormats, endingListFormats } from '../views/endings.ts';
 import { evictionListFormats } from '../views/eviction-list.ts';
 import { evictionFormats } from '../views/evictions.ts';
 
@@ -41,7 +38,7 @@ interface EvictionsOptions extends SourceOptions, OutputOptions {
 
 /** `evictrank evictions`: which pods were evicted, and why one of them was. */
 export function define(command: Command, context: CommandContext): void {
-  const { terminal, note } = context;
+  const { terminal } = context;
   command
     .argument(
       '[NAMESPACE/NAME]',
@@ -66,63 +63,43 @@ export function define(command: Command, context: CommandContext): void {
     const nowMs = context.clock();
     const sinceMs = sinceOf(given.since, nowMs);
     const { namespace, name } = readSubject(wanted, given.namespace);
-    const fromHistory = (prometheus: PrometheusSource, seen?: SeenEndings): Promise<Answer> =>
-      withBackend(prometheus, context, async (backend): Promise<Answer> => {
-        const history = await findEvictionHistory(backend, { sinceMs, nowMs });
-        const evictions = undisputedEvictions(history.evictions, seen?.endings ?? []);
-        const compare = () => compareWithCluster(prometheus, evictions, { namespace, sinceMs }, context);
-        if (name === undefined) {
-          const { unrecorded, caveats } = await compare();
-          await suggestNamespace(namespace, [...evictions, ...unrecorded], source, context);
-          const list = written<EvictionList>(evictionListOf(history, { namespace }));
-          list.caveats.push(...caveats);
-          list.caveats.forEach(note);
-          return evictionListFormats(list, unrecorded);
-        }
-        const isNamed = podOrWorkloadMatcher(name);
-        const own = evictions.filter((one) => one.namespace === (namespace ?? one.namespace) && isNamed(one));
-        const newer = newerEvictions(own, seen?.endings ?? []);
-        const [newest] = newer;
-        if (newest === undefined && seen !== undefined) return seen.explain();
-        // A live source has already searched its pods and events.
-        if (source.kind === 'prometheus') {
-          const { unrecorded, gaps } = await compare();
-          gaps.forEach(note);
-          const ending = unrecorded.find(isNamed);
-          if (ending !== undefined && (newest === undefined || !isNewer(newest, ending)))
-            return endingFormats(ending);
-        }
-        if (newest === undefined) {
-          const ending = await findPastEnding(
-            backend,
-            asPodName(name, namespace),
-            { sinceMs, nowMs },
-            evictions,
-          );
-          if (ending !== undefined) return endingFormats(ending);
-        }
-        const eviction = findEviction(newer, { namespace, name });
-        const parts = await refreshParts(prometheus, backend);
-        const answer = written<PastEviction>(
-          pastEvictionOf(await explainPastEviction(eviction, evictions, parts, nowMs)),
-        );
-        answer.caveats.forEach(note);
-        const cluster = clusterField(eviction.cluster);
-        return withClusterHead(eviction.cluster, {
-          ...evictionFormats(answer),
-          ...dataFormats(answer),
-          csv: () =>
-            csvText(
-              ['at', 'nodeBytes', 'podsBytes', 'outsideBytes', 'cacheBytes', ...Object.keys(cluster)],
-              answer.memory.points.map((point) => ({ ...point, ...cluster })),
-            ),
-        });
-      });
-    print(
-      terminal,
-      given.output,
-      await answerEvictions(source, { namespace, name, sinceMs }, context, fromHistory),
-    );
+    const search = { namespace, sinceMs, nowMs };
+    if (name === undefined) {
+      const found = await listEvictions(source, search, historyContext(context));
+      await suggestNamespace(namespace, found.seen, source, context);
+      print(terminal, given.output, listAnswer(found, namespace, context));
+      return;
+    }
+    const { end, explained } = await findNamedEnd(source, { ...search, name }, historyContext(context));
+    if (isEviction(end) && end.report !== undefined)
+      noteUnusedHistory(source, 'see the node before the eviction', context);
+    print(terminal, given.output, explained ? explainedAnswer(explained, context) : endingFormats(end));
+  });
+}
+
+function listAnswer(
+  { history, unscraped, caveats }: FoundEvictions,
+  namespace: string | undefined,
+  { note }: CommandContext,
+): Answer {
+  const list = history && written<EvictionList>(evictionListOf(history, { namespace }));
+  const all = [...(list?.caveats ?? []), ...caveats];
+  all.forEach(note);
+  return list ? evictionListFormats({ ...list, caveats: all }, unscraped) : endingListFormats(unscraped, all);
+}
+
+function explainedAnswer(explained: ExplainedEviction, { note }: CommandContext): Answer {
+  const answer = written<PastEviction>(pastEvictionOf(explained));
+  answer.caveats.forEach(note);
+  const cluster = clusterField(explained.eviction.cluster);
+  return withClusterHead(explained.eviction.cluster, {
+    ...evictionFormats(answer),
+    ...dataFormats(answer),
+    csv: () =>
+      csvText(
+        ['at', 'nodeBytes', 'podsBytes', 'outsideBytes', 'cacheBytes', ...Object.keys(cluster)],
+        answer.memory.points.map((point) => ({ ...point, ...cluster })),
+      ),
   });
 }
 

@@ -2,8 +2,9 @@ import { sentences } from '../../advice/wording.ts';
 import { type EndingRow, endingRow } from '../../answers/endings.ts';
 import { formatMoment } from '../../foundation/time.ts';
 import { endingTitle, explainEnding } from '../../history/ending-wording.ts';
-import type { Ending } from '../../history/endings.ts';
 import { explainEvictedPod } from '../../history/evicted-pod.ts';
+import type { PodEnd } from '../../history/pod-end.ts';
+import { momentOf } from '../../history/pod-end.ts';
 import { withClusterHead } from '../terminal/cluster-head.ts';
 import { type Answer, csvText, dataFormats, findingFormats, joinFindings } from '../terminal/output.ts';
 import { type Column, markdownTable, table, wrap } from '../terminal/table.ts';
@@ -25,7 +26,7 @@ export const endingColumns: readonly Column<EndingRow>[] = [
 ];
 
 /** Evictions that are known from pods and events. */
-export function endingListFormats(evictions: readonly Ending[], caveats: readonly string[]): Answer {
+export function endingListFormats(evictions: readonly PodEnd[], caveats: readonly string[]): Answer {
   const rows = evictions.map(endingRow);
   return {
     table: (layout) =>
@@ -39,10 +40,11 @@ export function endingListFormats(evictions: readonly Ending[], caveats: readonl
 }
 
 /** How one pod ended. */
-export function endingFormats(ending: Ending): Answer {
+export function endingFormats(ending: PodEnd): Answer {
   const advice = explainEvictedPod(ending) ?? explainEnding(ending);
   const [head, row] = [endingTitle(ending), endingRow(ending)];
-  const notes = sentences(advice.summary, ending.atMs !== undefined && `Time: ${formatMoment(ending.atMs)}.`);
+  const atMs = momentOf(ending);
+  const notes = sentences(advice.summary, atMs !== undefined && `Time: ${formatMoment(atMs)}.`);
   return withClusterHead(ending.cluster, {
     ...joinFindings([{ head, notes }, ...adviceSections(advice)].map((one) => findingFormats(one))),
     table: (layout) =>

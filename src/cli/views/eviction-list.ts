@@ -2,8 +2,8 @@ import { noEvictions } from '../../advice/wording.ts';
 import { endingRow } from '../../answers/endings.ts';
 import type { EvictionList, UnattributedRow } from '../../answers/past.ts';
 import { compareText } from '../../foundation/text.ts';
-import type { Ending } from '../../history/endings.ts';
 import { countedText, unattributedTitle } from '../../history/history-wording.ts';
+import type { PodEnd } from '../../history/pod-end.ts';
 import { type Answer, csvText, dataFormats } from '../terminal/output.ts';
 import { type Column, markdownTable, table } from '../terminal/table.ts';
 import { endingColumns } from './endings.ts';
@@ -20,7 +20,7 @@ const unattributedColumns: readonly Column<UnattributedRow>[] = [
 type Draw = <Row>(columns: readonly Column<Row>[], rows: readonly Row[]) => readonly string[];
 
 /** @param unrecorded evictions that only pods and events show. */
-export function evictionListFormats(list: EvictionList, unrecorded: readonly Ending[] = []): Answer {
+export function evictionListFormats(list: EvictionList, unrecorded: readonly PodEnd[] = []): Answer {
   const { evictions, unattributed } = list;
   const added = unrecorded.map(endingRow);
   const all = [...evictions, ...added];

@@ -12,7 +12,8 @@ import {
 import { at, name, podPath, time } from '../../answers/schema.ts';
 import type { EvictionHistory } from '../../history/evictions.ts';
 import { collectNodeHour } from '../../inputs/node-hour.ts';
-import { explainPastEviction, findEvictionHistory } from '../../sources/past.ts';
+import { explainPastEviction } from '../../sources/history/past-eviction.ts';
+import { findEndHistory } from '../../sources/history/series-ends.ts';
 import { type ApiDeps, findNode, operation, snapshotAt } from './operation.ts';
 
 export const getNodeMemory = operation({
@@ -40,7 +41,7 @@ function evictionsSince(text: string, { past, clock }: ApiDeps): Promise<Evictio
   const nowMs = clock();
   const sinceMs = sinceOf(text, nowMs);
   return past.ask(`evictions ${text} ${Math.floor(nowMs / 60_000)}`, (parts) =>
-    findEvictionHistory(parts, { sinceMs, nowMs }),
+    findEndHistory(parts, { sinceMs, nowMs }),
   );
 }
 

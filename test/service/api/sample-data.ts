@@ -2,8 +2,8 @@ import { explainNodeHour } from '../../../src/advice/node-memory.ts';
 import { pastEvictionOf } from '../../../src/answers/past.ts';
 import type { PodDetail } from '../../../src/cluster/pod-detail.ts';
 import { problem } from '../../../src/cluster/problem.ts';
-import type { Eviction } from '../../../src/history/evictions.ts';
 import { explainEviction } from '../../../src/history/past-eviction.ts';
+import type { ScrapedEviction } from '../../../src/history/pod-end.ts';
 import type { Snapshot } from '../../../src/ranking/snapshot.ts';
 import type { PastReader } from '../../../src/sources/past.ts';
 import { nodeOf, podOf, snapshotOf } from '../../ranking/sample-snapshot.ts';
@@ -59,12 +59,15 @@ export const sampleDetail: PodDetail = {
   gaps: ['Something is not visible.'],
 };
 
-const sampleEviction: Eviction = {
+const sampleEviction: ScrapedEviction = {
   cluster: undefined,
   namespace: 'default',
   name: 'batch',
   workload: { kind: 'Pod', name: 'batch' },
   node: 'n1',
+  uid: undefined,
+  cause: 'evicted',
+  isScraped: true,
   afterMs: 1_000,
   beforeMs: 61_000,
   signal: 'memory.available',

@@ -5,29 +5,14 @@ import { objectWorkloadLookup } from '../cluster/owner.ts';
 import type { WorkloadRef } from '../cluster/pod.ts';
 import { groupBy } from '../foundation/maps.ts';
 import { type EndingCause, endingCause, oomKilledReason } from '../kubelet/ending-cause.ts';
-import { type EvictionEvidence, evictedReason, evictionEvidence } from '../kubelet/eviction-evidence.ts';
+import { evictedReason, evictionEvidence } from '../kubelet/eviction-evidence.ts';
 import type { ClusterObjects } from '../kubernetes/cluster-objects.ts';
 import type { KubernetesEvent } from '../kubernetes/events.ts';
 import type { KubernetesPod } from '../kubernetes/objects.ts';
+import { type EndReport, newestFirst, type PodEnd } from './pod-end.ts';
 
-/** The end of a pod, or the OOM kill of one of its containers. */
-export interface Ending {
-  readonly cluster?: string | undefined;
-  readonly namespace: string;
-  readonly name: string;
-  readonly node: string | undefined;
-  readonly cause: EndingCause;
-  readonly evidence: EvictionEvidence;
-  readonly atMs: number | undefined;
-  readonly workload?: WorkloadRef | undefined;
-  readonly message?: string | undefined;
-  /** The container that was OOM-killed. */
-  readonly container?: string | undefined;
-  /** The pod that preempted this one, as `namespace/name`. */
-  readonly preemptor?: string | undefined;
-  /** Undefined if the pod was deleted. */
-  readonly object?: KubernetesPod | undefined;
-}
+/** An end while its reports are being joined. */
+type Told = Pick<PodEnd, 'namespace' | 'name' | 'uid' | 'node' | 'cause' | 'container'> & EndReport;
 
 type Identity = Readonly<Record<'namespace' | 'name' | 'uid', string | undefined>>;
 type WorkloadLookup = (pod: KubernetesPod) => WorkloadRef;
@@ -36,13 +21,13 @@ type WorkloadLookup = (pod: KubernetesPod) => WorkloadRef;
 const idOf = ({ namespace, name, uid }: Identity): string => `${namespace}/${name}/${uid}`;
 
 /** At most one per pod, newest first. */
-export function joinEndings({
+export function endsInObjects({
   pods,
   events,
   jobs,
-}: Pick<ClusterObjects, 'pods' | 'events' | 'jobs'>): Ending[] {
+}: Pick<ClusterObjects, 'pods' | 'events' | 'jobs'>): PodEnd[] {
   const objects = new Map(pods.map((pod) => [idOf(pod), pod]));
-  const endings = new Map<string, Ending>();
+  const endings = new Map<string, Told>();
   for (const [id, pod] of objects) {
     const ending = endingOfPod(pod);
     if (ending !== undefined) endings.set(id, ending);
@@ -63,29 +48,37 @@ export function joinEndings({
   const workloadOf = objectWorkloadLookup(jobs);
   const workloadOfDeleted = siblingLookup(podEvents.length === 0 ? [] : pods, workloadOf);
   return [...endings.values()]
-    .map((one) => ({ ...one, workload: one.object ? workloadOf(one.object) : workloadOfDeleted(one) }))
+    .map((one) => ({
+      ...asPodEnd(one),
+      workload: one.object ? workloadOf(one.object) : workloadOfDeleted(one),
+    }))
     .sort(newestFirst);
 }
 
-export function newestFirst(a: Pick<Ending, 'atMs'>, b: Pick<Ending, 'atMs'>): number {
+function asPodEnd({ atMs, evidence, message, preemptor, object, ...end }: Told): PodEnd {
+  const report = { atMs, evidence, message, preemptor, object };
+  return { ...end, afterMs: atMs, beforeMs: atMs, evidence, report };
+}
+
+function latestFirst(a: Pick<Told, 'atMs'>, b: Pick<Told, 'atMs'>): number {
   return (b.atMs ?? 0) - (a.atMs ?? 0);
 }
 
-function endingOfPod(object: KubernetesPod): Ending | undefined {
-  const { namespace, name, node, end, terminations } = object;
+function endingOfPod(object: KubernetesPod): Told | undefined {
+  const { namespace, name, uid, node, end, terminations } = object;
   const cause = end && endingCause(end);
   if (end !== undefined && cause !== undefined) {
     const [statusReason] = end.reasons;
     const evidence = evictionEvidence(end) ?? (statusReason === undefined ? 'condition' : 'status');
-    return { namespace, name, node, object, cause, evidence, atMs: end.atMs, message: end.message };
+    return { namespace, name, uid, node, object, cause, evidence, atMs: end.atMs, message: end.message };
   }
-  const [kill] = terminations.filter(({ reason }) => reason === oomKilledReason).sort(newestFirst);
+  const [kill] = terminations.filter(({ reason }) => reason === oomKilledReason).sort(latestFirst);
   if (kill === undefined) return undefined;
   const { container, atMs } = kill;
-  return { namespace, name, node, object, cause: 'oom_killed', evidence: 'status', container, atMs };
+  return { namespace, name, uid, node, object, cause: 'oom_killed', evidence: 'status', container, atMs };
 }
 
-function endingOfEvent(event: KubernetesEvent, object: KubernetesPod | undefined): Ending | undefined {
+function endingOfEvent(event: KubernetesEvent, object: KubernetesPod | undefined): Told | undefined {
   const cause = causeOfEvent(event);
   if (cause === undefined) return undefined;
   const { message, related } = event;
@@ -107,13 +100,19 @@ function placeOf({
   host,
   message,
   atMs,
-}: KubernetesEvent): Pick<Ending, 'namespace' | 'name' | 'node' | 'atMs'> {
+}: KubernetesEvent): Pick<Told, 'namespace' | 'name' | 'uid' | 'node' | 'atMs'> {
   const node = host ?? / on node (\S+)$/.exec(message)?.[1];
-  return { namespace: subject.namespace ?? 'default', name: subject.name ?? '', node, atMs };
+  return {
+    namespace: subject.namespace ?? 'default',
+    name: subject.name ?? '',
+    uid: subject.uid,
+    node,
+    atMs,
+  };
 }
 
 /** An event has the time of the decision. The status changes only after the containers have stopped. */
-function merge(known: Ending | undefined, told: Ending): Ending {
+function merge(known: Told | undefined, told: Told): Told {
   if (known === undefined) return told;
   if (known.cause !== told.cause)
     return told.cause === 'evicted' || known.cause === 'oom_killed' ? told : known;
@@ -133,7 +132,7 @@ function cordonLookup(events: readonly KubernetesEvent[]): (event: KubernetesEve
   const changes = events.filter(
     ({ reason }) => reason === 'NodeNotSchedulable' || reason === 'NodeSchedulable',
   );
-  const byNode = groupBy(changes.sort(newestFirst), ({ subject }) => subject.name ?? '');
+  const byNode = groupBy(changes.sort(latestFirst), ({ subject }) => subject.name ?? '');
   return ({ host = '', atMs = 0 }) =>
     byNode.get(host)?.find((one) => one.atMs !== undefined && one.atMs <= atMs + cordonDelayMs)?.reason ===
     'NodeNotSchedulable';
@@ -143,7 +142,7 @@ function cordonLookup(events: readonly KubernetesEvent[]): (event: KubernetesEve
 function siblingLookup(
   pods: readonly KubernetesPod[],
   workloadOf: WorkloadLookup,
-): (ending: Ending) => WorkloadRef | undefined {
+): (ending: Told) => WorkloadRef | undefined {
   const owned = pods.filter(({ owner }) => owner !== undefined);
   const byOwner = new Map(owned.map((pod) => [`${pod.namespace}/${pod.owner?.name}`, pod]));
   return ({ namespace, name }) => {

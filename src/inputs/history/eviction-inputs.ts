@@ -1,10 +1,14 @@
 import pLimit from 'p-limit';
-import { groupBy as groupItems } from '../foundation/maps.ts';
-import { formatDuration } from '../foundation/time.ts';
-import type { Sample, Series } from '../prometheus/client.ts';
-import { groupBy, labelList, maxBy, oneOf, overRange } from '../prometheus/promql.ts';
-import { rangeUntil } from '../prometheus/range-until.ts';
-import { askByName, askInParts, askSamples, type Question } from './ask-in-parts.ts';
+import { groupBy as groupItems } from '../../foundation/maps.ts';
+import { formatDuration } from '../../foundation/time.ts';
+import type { Sample, Series } from '../../prometheus/client.ts';
+import { groupBy, labelList, maxBy, oneOf, overRange } from '../../prometheus/promql.ts';
+import { rangeUntil } from '../../prometheus/range-until.ts';
+import { askByName, askInParts, askSamples, type Question } from '../ask-in-parts.ts';
+import { hourMs } from '../hours.ts';
+import { collectOwners, valuesOf } from '../owner-inputs.ts';
+import { type LabelKeys, labelNames, series } from '../scope.ts';
+import { ofPod } from '../source.ts';
 import { collectPeriod, type Period, type PeriodInputs } from './eviction-period.ts';
 import {
   counterQuery,
@@ -13,10 +17,6 @@ import {
   type HistoryGap,
   reasonMetric,
 } from './eviction-series.ts';
-import { hourMs } from './hours.ts';
-import { collectOwners, valuesOf } from './owner-inputs.ts';
-import { type LabelKeys, labelNames, series } from './scope.ts';
-import { ofPod } from './source.ts';
 
 /** Evidence of evictions in Prometheus. */
 export interface EvictionInputs {

@@ -36,14 +36,14 @@ export interface Termination {
 }
 
 /** What the status of a pod says about its end. */
-export interface PodEnd extends EvictionSigns {
+export interface EndStatus extends EvictionSigns {
   readonly atMs: number | undefined;
   /** The pod was not ready before its disruption, and no container was running then. */
   readonly wasDown: boolean;
 }
 
 /** Undefined if the status has neither a reason nor DisruptionTarget. */
-export function podEnd(status: PodStatus): PodEnd | undefined {
+export function endStatus(status: PodStatus): EndStatus | undefined {
   const { reason, message, conditions } = status;
   const disruption = conditions.find((one) => one.type === 'DisruptionTarget' && one.status === 'True');
   if (reason === undefined && disruption === undefined) return undefined;

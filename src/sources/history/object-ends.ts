@@ -1,14 +1,20 @@
-import { type Ending, joinEndings } from '../history/endings.ts';
-import { readClusterFiles } from '../kubernetes/cluster-objects.ts';
-import { type EndingScope, readLiveEndings } from '../kubernetes/live-endings.ts';
-import type { KubernetesPod } from '../kubernetes/objects.ts';
-import { describeFailures, withLiveApi } from './kubernetes.ts';
-import { readingText, type SourceContext, SourceError, type SourceOfNow } from './source.ts';
+import { endsInObjects } from '../../history/object-ends.ts';
+import type { PodEnd } from '../../history/pod-end.ts';
+import { readClusterFiles } from '../../kubernetes/cluster-objects.ts';
+import { type EndingScope, readLiveEndings } from '../../kubernetes/live-endings.ts';
+import type { KubernetesPod } from '../../kubernetes/objects.ts';
+import { describeFailures, withLiveApi } from '../kubernetes.ts';
+import { readingText, type SourceContext, SourceError, type SourceOfNow } from '../source.ts';
 
-export interface EndingRecord {
+export interface HistoryContext extends SourceContext {
+  /** A file that the user named could not be read, but there is still an answer. */
+  markFailed(): void;
+}
+
+export interface ObjectEnds {
   /** Newest first. */
-  readonly endings: readonly Ending[];
-  /** Pods that are on a node and have not finished. An ending may be that of an earlier pod with the same name. */
+  readonly ends: readonly PodEnd[];
+  /** Pods that are on a node and have not finished. An end may be that of an earlier pod with the same name. */
   readonly active: readonly KubernetesPod[];
   /** Documents that could not be read. */
   readonly failures: readonly string[];
@@ -21,11 +27,11 @@ const eventsExpire =
 const eventsMissing = 'deleted pods are missing: add --events (kubectl get events -A -o json)';
 
 /** How pods ended, without Prometheus. @throws SourceError if nothing could be read, KubernetesApiError */
-export async function readEndings(
+export async function readObjectEnds(
   source: SourceOfNow,
   context: SourceContext,
   scope: EndingScope,
-): Promise<EndingRecord> {
+): Promise<ObjectEnds> {
   const objects =
     source.kind === 'live'
       ? await withLiveApi(source.flags, context, (api) => readLiveEndings(api, scope))
@@ -38,7 +44,7 @@ export async function readEndings(
   const hasEvents =
     source.kind === 'live' || objects.events.length > 0 || Boolean(source.files.events?.length);
   return {
-    endings: joinEndings(objects).filter(({ namespace }) => namespace === (scope.namespace ?? namespace)),
+    ends: endsInObjects(objects).filter(({ namespace }) => namespace === (scope.namespace ?? namespace)),
     active: objects.pods.filter(
       ({ node, phase }) => node !== undefined && phase !== 'Failed' && phase !== 'Succeeded',
     ),

@@ -1,12 +1,12 @@
-import { evictedReason, terminatedByKubelet } from '../kubelet/eviction-evidence.ts';
-import type { Sample, Series } from '../prometheus/client.ts';
-import { groupBy, labelList, maxBy, oneOf, overRange } from '../prometheus/promql.ts';
-import { rangeUntil } from '../prometheus/range-until.ts';
-import { askByName, askSamples, type Question } from './ask-in-parts.ts';
+import { evictedReason, terminatedByKubelet } from '../../kubelet/eviction-evidence.ts';
+import type { Sample, Series } from '../../prometheus/client.ts';
+import { groupBy, labelList, maxBy, oneOf, overRange } from '../../prometheus/promql.ts';
+import { rangeUntil } from '../../prometheus/range-until.ts';
+import { askByName, askSamples, type Question } from '../ask-in-parts.ts';
+import { valuesOf } from '../owner-inputs.ts';
+import { series } from '../scope.ts';
+import { creationTime } from '../substitutes.ts';
 import { counterQuery, endedByKubelet, reasonMetric } from './eviction-series.ts';
-import { valuesOf } from './owner-inputs.ts';
-import { series } from './scope.ts';
-import { creationTime } from './substitutes.ts';
 
 /** A time in which these nodes may have evicted pods. */
 export interface Period {

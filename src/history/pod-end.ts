@@ -1,0 +1,75 @@
+import type { WorkloadRef } from '../cluster/pod.ts';
+import { isSamePod, type PodIdentity } from '../cluster/pod-identity.ts';
+import type { EndingCause } from '../kubelet/ending-cause.ts';
+import type { EvictionEvidence } from '../kubelet/eviction-evidence.ts';
+import type { KubernetesPod } from '../kubernetes/objects.ts';
+
+/** What the pod's object and its events say about an end. */
+export interface EndReport {
+  /** The time of the decision. The pod may run for its grace period after that. */
+  readonly atMs: number | undefined;
+  readonly evidence: EvictionEvidence;
+  readonly message?: string | undefined;
+  /** The pod that preempted this one, as `namespace/name`. */
+  readonly preemptor?: string | undefined;
+  /** Undefined if the pod was deleted. */
+  readonly object?: KubernetesPod | undefined;
+}
+
+/** The end of a pod or of one of its containers, for any cause and from any record. */
+export interface PodEnd extends PodIdentity {
+  readonly workload?: WorkloadRef | undefined;
+  readonly node: string | undefined;
+  /** Set if only this container ended. */
+  readonly container?: string | undefined;
+  /** It ended between these times. They are equal if only a report dates it; undefined is an open side. */
+  readonly afterMs: number | undefined;
+  readonly beforeMs: number | undefined;
+  /** The times are those of scrapes: when the pod was last seen running, and first seen ended. */
+  readonly isScraped?: true;
+  readonly cause: EndingCause;
+  readonly evidence: EvictionEvidence;
+  /** The eviction signal, such as `memory.available`; undefined if no kubelet's counter names it. */
+  readonly signal?: string | undefined;
+  /** Set instead of `signal` if evictions with these signals were too close to tell apart. */
+  readonly possibleSignals?: readonly string[];
+  /** The pod that replaced it. */
+  readonly replacement?: string | undefined;
+  /** Undefined if only series show this end. */
+  readonly report?: EndReport | undefined;
+}
+
+/** An end for which Prometheus has the node as it was just before. */
+export interface ScrapedEviction extends PodEnd {
+  readonly cluster: string | undefined;
+  readonly cause: 'evicted';
+  readonly isScraped: true;
+  readonly workload: WorkloadRef;
+  readonly node: string;
+  readonly afterMs: number;
+  readonly beforeMs: number;
+}
+
+export function isEviction({ cause }: PodEnd): boolean {
+  return cause === 'evicted';
+}
+
+export function isScrapedEviction(end: PodEnd): end is ScrapedEviction {
+  return isEviction(end) && end.isScraped === true;
+}
+
+/** The one time to show. Undefined if only wide bounds are known. */
+export function momentOf({ report, isScraped, beforeMs }: PodEnd): number | undefined {
+  return report?.atMs ?? (isScraped && beforeMs);
+}
+
+/** An end without a time counts as the oldest. */
+export function newestFirst(a: PodEnd, b: PodEnd): number {
+  return (b.beforeMs ?? 0) - (a.beforeMs ?? 0) || (b.afterMs ?? 0) - (a.afterMs ?? 0);
+}
+
+/** Whether nothing shows that these are two pods. The objects of a cluster don't name it. */
+export function mayBeSamePod(a: PodIdentity, b: PodIdentity): boolean {
+  const cluster = a.cluster ?? b.cluster;
+  return isSamePod({ ...a, cluster }, { ...b, cluster: b.cluster ?? cluster }) !== false;
+}

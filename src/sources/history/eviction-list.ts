@@ -1,0 +1,58 @@
+import { count, sentences } from '../../advice/wording.ts';
+import type { EvictionHistory } from '../../history/evictions.ts';
+import { isEviction, type PodEnd } from '../../history/pod-end.ts';
+import { withPrometheus } from '../backend.ts';
+import type { PrometheusSource, SourceContext, SourceOfNow } from '../source.ts';
+import type { HistoryContext } from './object-ends.ts';
+import {
+  type EndSearch,
+  ifPrometheusIsFound,
+  inPeriod,
+  readObjectsBehind,
+  readOwnObjects,
+} from './records.ts';
+import { findEndHistory } from './series-ends.ts';
+
+export interface FoundEvictions {
+  /** Of all namespaces. Undefined without a Prometheus. */
+  readonly history: EvictionHistory | undefined;
+  /** Those that only pods and events show, newest first. */
+  readonly unscraped: readonly PodEnd[];
+  /** About pods and events. */
+  readonly caveats: readonly string[];
+  /** Pods that were read, which show that their namespaces exist. */
+  readonly seen: readonly { readonly namespace: string }[];
+}
+
+/** From each record that the source has. @throws PrometheusError, SourceError, KubernetesApiError */
+export async function listEvictions(
+  source: PrometheusSource | SourceOfNow,
+  search: EndSearch,
+  context: HistoryContext,
+): Promise<FoundEvictions> {
+  if (source.kind === 'prometheus') return listFromBoth(source, search, context);
+  const both = await ifPrometheusIsFound(source, context, (found) => listFromBoth(found, search, context));
+  if (both !== undefined) return both;
+  const { ends, found, active, gaps, limit } = await readOwnObjects(source, search, isEviction, context);
+  return { history: undefined, unscraped: found, caveats: [...gaps, limit], seen: [...ends, ...active] };
+}
+
+function listFromBoth(
+  prometheus: PrometheusSource,
+  search: EndSearch,
+  context: SourceContext,
+): Promise<FoundEvictions> {
+  return withPrometheus(prometheus, context, async (backend) => {
+    const reported = await readObjectsBehind(prometheus, search, context);
+    const history = await findEndHistory(backend, search, reported.ends);
+    const unscraped = history.ends
+      .filter((end) => isEviction(end) && !end.isScraped)
+      .filter(inPeriod(search));
+    const caveats = sentences(
+      ...reported.gaps,
+      unscraped.length > 0 &&
+        `Pods and events show ${count(unscraped.length, 'eviction')} that Prometheus does not name. Such evictions are too recent or were not scraped, and may also be counted as unattributed.`,
+    );
+    return { history, unscraped, caveats, seen: history.ends };
+  });
+}

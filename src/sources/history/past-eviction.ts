@@ -1,0 +1,82 @@
+import { podSpecsRemedy } from '../../cluster/order-doubts.ts';
+import { filesystemOf } from '../../cluster/pressure-facts.ts';
+import { NotFoundError } from '../../foundation/errors.ts';
+import { hasSignal, isForMemory } from '../../history/evictions.ts';
+import { assumedSignalCaveat, probableCaveat } from '../../history/history-wording.ts';
+import { hoursOf, incidentPeriod } from '../../history/incident.ts';
+import { explainEviction, unexplainedBy } from '../../history/past-eviction.ts';
+import { explainPastPressure, type PastPressure, pressureSignalOf } from '../../history/past-pressure.ts';
+import type { ScrapedEviction } from '../../history/pod-end.ts';
+import type { Backend } from '../../inputs/ask-in-parts.ts';
+import { collectDiskHour, collectNodeHour, type NodeHour } from '../../inputs/node-hour.ts';
+import { inCluster } from '../../inputs/scope.ts';
+import type { RankedNode } from '../../ranking/snapshot.ts';
+import { pastSnapshot } from '../past.ts';
+import type { RefreshParts } from '../refresh.ts';
+
+/** The node when the evicted pod was last seen running. @throws NotFoundError, PrometheusError */
+export async function nodeBefore(
+  { node, cluster, afterMs }: ScrapedEviction,
+  parts: RefreshParts,
+  nowMs: number,
+) {
+  const scope = inCluster(parts.scope, cluster);
+  const snapshot = await pastSnapshot({ ...parts, scope, node }, afterMs, nowMs);
+  const { nodes, problems } = snapshot;
+  const ranked = nodes.find((one) => one.node.name === node && one.node.cluster === cluster);
+  if (ranked === undefined) throw new NotFoundError(`Prometheus has no data of node ${node}`);
+  return { ranked, problems, snapshot };
+}
+
+export interface ExplainedEviction extends ReturnType<typeof explainEviction> {
+  readonly pressure: PastPressure | undefined;
+  readonly caveats: string[];
+}
+
+/** @param evictions all evictions around that time. @throws NotFoundError, PrometheusError */
+export async function explainPastEviction(
+  eviction: ScrapedEviction,
+  evictions: readonly ScrapedEviction[],
+  parts: RefreshParts,
+  nowMs: number,
+): Promise<ExplainedEviction> {
+  const { client, scope } = parts;
+  const hourUntil = (timeMs: number): Promise<NodeHour> =>
+    collectNodeHour({ ...eviction, name: eviction.node }, { client, scope, timeMs });
+  const period = incidentPeriod(eviction, evictions, nowMs);
+  const [{ ranked: node, problems, snapshot }, hour, hours] = await Promise.all([
+    nodeBefore(eviction, parts, nowMs),
+    hourUntil(eviction.afterMs),
+    Promise.all(isForMemory(eviction) ? hoursOf(period).map(hourUntil) : []),
+  ]);
+  const explained = explainEviction(eviction, evictions, {
+    snapshot,
+    node,
+    hour,
+    incident: { ...period, hours },
+  });
+  const caveats = [
+    ...unexplainedBy(node, explained.rank),
+    // Pod specs are not used for the past.
+    ...problems.map(({ message, remedy }) =>
+      remedy === podSpecsRemedy ? message : `${message} (${remedy})`,
+    ),
+  ];
+  if (!hasSignal(eviction)) caveats.unshift(assumedSignalCaveat(1));
+  if (eviction.evidence === 'probable') caveats.unshift(probableCaveat);
+  return { ...explained, pressure: await pressureBefore(eviction, node, parts), caveats };
+}
+
+async function pressureBefore(
+  eviction: ScrapedEviction,
+  ranked: RankedNode,
+  { client, scope }: Backend,
+): Promise<PastPressure | undefined> {
+  const signal = pressureSignalOf(eviction, ranked);
+  if (signal === undefined) return undefined;
+  const filesystem = filesystemOf(signal);
+  const hour =
+    filesystem &&
+    (await collectDiskHour(ranked.node, filesystem, { client, scope, timeMs: eviction.afterMs }));
+  return explainPastPressure(eviction, signal, ranked, hour ?? []);
+}

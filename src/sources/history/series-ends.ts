@@ -1,0 +1,59 @@
+/** How pods ended, according to Prometheus. */
+import { clusterOf } from '../../cluster/keys.ts';
+import { UsageError } from '../../foundation/errors.ts';
+import { joinEvictions } from '../../history/evictions.ts';
+import { endInLastSamples } from '../../history/last-samples.ts';
+import { type EndHistory, mergeEnds } from '../../history/merge-ends.ts';
+import type { PodEnd } from '../../history/pod-end.ts';
+import type { Backend } from '../../inputs/ask-in-parts.ts';
+import { collectEvictions } from '../../inputs/history/eviction-inputs.ts';
+import {
+  collectLastSamples,
+  collectPodLives,
+  type PodLife,
+  type SearchRange,
+  type WantedPod,
+} from '../../inputs/history/last-samples.ts';
+
+/**
+ * The evictions of a period, those without a known pod, and what can be missed.
+ * @param others the ends that another record has.
+ * @throws PrometheusError
+ */
+export async function findEndHistory(
+  { client, scope }: Backend,
+  { sinceMs, nowMs }: SearchRange,
+  others: readonly PodEnd[] = [],
+): Promise<EndHistory> {
+  return mergeEnds(joinEvictions(await collectEvictions({ client, scope, timeMs: nowMs, sinceMs })), others);
+}
+
+/** The pods that had a name, newest first. @throws UsageError if the name is ambiguous, PrometheusError */
+export async function findLives(backend: Backend, wanted: WantedPod, range: SearchRange): Promise<PodLife[]> {
+  const keys = backend.scope.labels.ksm;
+  const lives = await collectPodLives(backend, wanted, range);
+  if (new Set(lives.map((life) => `${clusterOf(life, keys)}/${life.labels[keys.namespace]}`)).size < 2)
+    return lives;
+  throw new UsageError(`several pods were named ${wanted.name}`, {
+    remedy: 'add -n NAMESPACE, or choose a cluster with --prometheus.selector',
+  });
+}
+
+/** The current pod of a StatefulSet and its predecessors. */
+const mostLives = 3;
+
+/** The end of the newest of these pods whose last samples show one. @throws PrometheusError */
+export async function findSampledEnd(
+  backend: Backend,
+  lives: readonly PodLife[],
+  nowMs: number,
+): Promise<PodEnd | undefined> {
+  const keys = backend.scope.labels.ksm;
+  for (const life of lives.slice(0, mostLives)) {
+    const end = endInLastSamples(await collectLastSamples(backend, life, nowMs));
+    if (end === undefined) continue;
+    const { [keys.namespace]: namespace = '', [keys.pod]: name = '', [keys.uid]: uid } = life.labels;
+    return { cluster: clusterOf(life, keys), namespace, name, uid, node: life.labels[keys.node], ...end };
+  }
+  return undefined;
+}

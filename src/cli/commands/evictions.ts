@@ -78,14 +78,16 @@ export function define(command: Command, context: CommandContext): void {
 }
 
 function listAnswer(
-  { history, unscraped, caveats }: FoundEvictions,
+  { history, onlyReported, caveats }: FoundEvictions,
   namespace: string | undefined,
   { note }: CommandContext,
 ): Answer {
   const list = history && written<EvictionList>(evictionListOf(history, { namespace }));
   const all = [...(list?.caveats ?? []), ...caveats];
   all.forEach(note);
-  return list ? evictionListFormats({ ...list, caveats: all }, unscraped) : endingListFormats(unscraped, all);
+  return list
+    ? evictionListFormats({ ...list, caveats: all }, onlyReported)
+    : endingListFormats(onlyReported, all);
 }
 
 function explainedAnswer(explained: ExplainedEviction, { note }: CommandContext): Answer {

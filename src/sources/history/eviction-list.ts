@@ -17,7 +17,7 @@ export interface FoundEvictions {
   /** Of all namespaces. Undefined without a Prometheus. */
   readonly history: EvictionHistory | undefined;
   /** Those that only pods and events show, newest first. */
-  readonly unscraped: readonly PodEnd[];
+  readonly onlyReported: readonly PodEnd[];
   /** About pods and events. */
   readonly caveats: readonly string[];
   /** Pods that were read, which show that their namespaces exist. */
@@ -34,7 +34,7 @@ export async function listEvictions(
   const both = await ifPrometheusIsFound(source, context, (found) => listFromBoth(found, search, context));
   if (both !== undefined) return both;
   const { ends, found, active, gaps, limit } = await readOwnObjects(source, search, isEviction, context);
-  return { history: undefined, unscraped: found, caveats: [...gaps, limit], seen: [...ends, ...active] };
+  return { history: undefined, onlyReported: found, caveats: [...gaps, limit], seen: [...ends, ...active] };
 }
 
 function listFromBoth(
@@ -45,14 +45,14 @@ function listFromBoth(
   return withPrometheus(prometheus, context, async (backend) => {
     const reported = await readObjectsBehind(prometheus, search, context);
     const history = await findEndHistory(backend, search, reported.ends);
-    const unscraped = history.ends
+    const onlyReported = history.ends
       .filter((end) => isEviction(end) && !end.isScraped)
       .filter(inPeriod(search));
     const caveats = sentences(
       ...reported.gaps,
-      unscraped.length > 0 &&
-        `Pods and events show ${count(unscraped.length, 'eviction')} that Prometheus does not name. Such evictions are too recent or were not scraped, and may also be counted as unattributed.`,
+      onlyReported.length > 0 &&
+        `Pods and events show ${count(onlyReported.length, 'eviction')} that Prometheus does not name. Such evictions are too recent or were not scraped, and may also be counted as unattributed.`,
     );
-    return { history, unscraped, caveats, seen: history.ends };
+    return { history, onlyReported, caveats, seen: history.ends };
   });
 }

@@ -44,13 +44,13 @@ function alertsOf(shares: Trace, capacityBytes: number): readonly FiredAlert[] {
     const grownBytes = spanMinutes
       .map((span) => (share - (shares[step - span / stepMinutes] ?? Number.NaN)) * usableBytes)
       .map((bytes) => (Number.isNaN(bytes) ? undefined : bytes));
-    const margin = {
-      headroomBytes: (1 - share) * usableBytes,
-      capacityBytes,
+    const trend = {
+      headroom: (1 - share) * usableBytes,
+      capacity: capacityBytes,
       growth: projectGrowth(grownBytes),
     };
     // Beyond the threshold, it is too late for a warning.
-    if (share > 1 || !isNearEviction(margin)) return [];
+    if (share > 1 || !isNearEviction(trend)) return [];
     return Array.from({ length: stepMinutes }, (_, minute) => step * stepMs + minute * 60_000);
   });
   return firingPeriods({ cluster: undefined, name: 'simulated' }, timesMs);

@@ -1,8 +1,10 @@
 /** What to do about a node or a pod in danger: commands to copy, each tried in the simulator first. */
 
 import { hasInputDoubt } from '../cluster/order-doubts.ts';
-import { readableBytes } from '../foundation/byte-text.ts';
+import { conditionOf } from '../kubelet/conditions.ts';
+import { type RowSignal, rowOf } from '../ranking/signal-row.ts';
 import type { FoundPod, RankedNode, Snapshot } from '../ranking/snapshot.ts';
+import { isDanger, verdictsByCondition } from '../ranking/worst-signal.ts';
 import {
   explainsRequest,
   highestRequest,
@@ -15,10 +17,11 @@ import { findOutsideUse, isInDanger } from './node-state.ts';
 import { obstacleTexts, planRequest } from './planner/pod-request.ts';
 import { planRemoval, type Removal } from './planner/removal.ts';
 import { podNames } from './planner/trial.ts';
+import { amountText } from './signal-wording.ts';
 import { count, ordinal } from './wording.ts';
 
 /**
- * Actions for a node that evicts pods or soon will; empty for others.
+ * Actions for a node that evicts pods for any signal, or soon will; empty for others.
  * @param outsideUseOf compares all nodes, so calls for many nodes should share it.
  */
 export function nodeActions(
@@ -26,28 +29,48 @@ export function nodeActions(
   snapshot: Snapshot,
   outsideUseOf = findOutsideUse(snapshot.nodes),
 ): readonly Action[] {
-  if (snapshot.isPast || !isInDanger(node)) return [];
+  const signals = verdictsByCondition(node).map(({ signal }) => signal);
+  return signalActions(node, signals, snapshot, outsideUseOf);
+}
+
+/** The same for some signals. */
+export function signalActions(
+  node: RankedNode,
+  signals: readonly RowSignal[],
+  snapshot: Snapshot,
+  outsideUseOf = findOutsideUse(snapshot.nodes),
+): readonly Action[] {
+  const rows = signals.map((signal) => rowOf(node, signal)).filter(({ state }) => isDanger(state));
+  if (snapshot.isPast || rows.length === 0) return [];
   const { name } = node.node;
-  const removal = hasInputDoubt(node.node) ? undefined : planRemoval(node);
-  const outsideUse = outsideUseOf(node);
+  const outsideUse = signals.includes('memory.available') ? outsideUseOf(node) : undefined;
+  const removals = (hasInputDoubt(node.node) ? [] : rows).flatMap((row) => {
+    const removal = planRemoval(row);
+    return removal === undefined ? [] : removalActions(removal, row.signal, snapshot);
+  });
   return [
     ...(outsideUse === undefined
       ? []
       : listServices(name, `shows which services use the memory. ${outsideUse}`)),
     ...cordon(name, snapshot),
-    ...(removal === undefined ? [] : removalActions(removal, snapshot)),
+    ...removals.filter(({ command }, i) => removals.findIndex((one) => one.command === command) === i),
   ];
 }
 
-function removalActions(removal: Removal, snapshot: Snapshot): readonly Action[] {
-  const { ranked, freedBytes, headroomBytes, stillEvicted } = removal;
+function removalActions(removal: Removal, signal: RowSignal, snapshot: Snapshot): readonly Action[] {
+  const { place, headroom, stillEvicted } = removal;
   const outcome =
     stillEvicted === 0
-      ? `then ${readableBytes(headroomBytes)} of headroom`
+      ? `then ${amountText(headroom, signal)} of headroom`
       : `${count(stillEvicted, 'pod')} still to be evicted`;
   // Its page cache may stay on the node.
-  const bound = freedBytes < (ranked.pod.usageBytes ?? 0) ? 'at least ' : '';
-  return deletePod(ranked.pod, `frees ${bound}${readableBytes(freedBytes)}; ${outcome}`, snapshot);
+  const bound = place.freed < (place.usage ?? 0) ? 'at least ' : '';
+  const files = conditionOf(signal) === 'DiskPressure' ? ' by deleting its local files' : '';
+  return deletePod(
+    place.pod,
+    `frees ${bound}${amountText(place.freed, signal)}${files}; ${outcome}`,
+    snapshot,
+  );
 }
 
 /**
@@ -57,10 +80,10 @@ function removalActions(removal: Removal, snapshot: Snapshot): readonly Action[]
 export function podActions(found: FoundPod, snapshot: Snapshot, spec?: MeasuredSpec): readonly Action[] {
   const { ranked, node } = found;
   if (snapshot.isPast || ranked.now.rank === undefined || isDoubted(found)) return [];
-  const removal = isInDanger(node) ? planRemoval(node) : undefined;
+  const removal = isInDanger(node) ? planRemoval(node.signals['memory.available']) : undefined;
   return [
     ...(spec === undefined ? [] : raiseRequest(found, snapshot, spec)),
-    ...(removal?.saved.includes(ranked) ? removalActions(removal, snapshot) : []),
+    ...(removal?.saved.includes(ranked.pod) ? removalActions(removal, 'memory.available', snapshot) : []),
   ];
 }
 

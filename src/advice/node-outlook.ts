@@ -1,21 +1,27 @@
-/** Sentences about where the memory of a node is heading, and how its last days went. */
+/** Sentences about where a node is heading, and how its last days went. */
 import { readableBytes } from '../foundation/byte-text.ts';
-import { isNearEviction, isRunningOut, marginOf } from '../ranking/near-eviction.ts';
+import { isNearEviction, isRunningOut, trendOf } from '../ranking/near-eviction.ts';
 import type { NodeDays } from '../ranking/node-days.ts';
-import type { RankedNode } from '../ranking/snapshot.ts';
+import type { SignalRow } from '../ranking/signal-row.ts';
+import { amountText } from './signal-wording.ts';
 import { verbsFor } from './tense.ts';
 import { count } from './wording.ts';
 
 /** Undefined unless growth is known, and the node is near an eviction or would be without the limits of its pods. */
-export function describeGrowth(ranked: RankedNode, isPast = false): string | undefined {
-  const margin = marginOf(ranked);
-  if (margin?.growth === undefined || margin.headroomBytes < 0) return undefined;
-  const { hourlyBytes } = margin.growth;
-  const grows = `Memory use ${verbsFor(isPast).is} growing by ${readableBytes(hourlyBytes)} an hour`;
-  if (isPast) return isRunningOut(margin) ? `${grows}.` : undefined;
-  if (isRunningOut(margin)) return `${grows}, which uses up the headroom within an hour.`;
-  if (isNearEviction(margin)) return 'Even without steady growth, a small spike can use up the headroom.';
-  const unlimited = { ...margin, growth: { hourlyBytes, expectedBytes: hourlyBytes, endingBytes: 0 } };
+export function describeGrowth(row: SignalRow, isPast = false): string | undefined {
+  const trend = trendOf(row);
+  if (trend?.growth === undefined || trend.headroom < 0) return undefined;
+  const { hourly } = trend.growth;
+  const subject = row.signal === 'memory.available' ? 'Memory use' : 'Usage';
+  const grows = `${subject} ${verbsFor(isPast).is} growing by ${amountText(hourly, row.signal)} an hour`;
+  if (isPast) return isRunningOut(trend) ? `${grows}.` : undefined;
+  if (isRunningOut(trend)) return `${grows}, which uses up the headroom within an hour.`;
+  if (isNearEviction(trend)) {
+    return trend.isCollected
+      ? `${grows}.`
+      : 'Even without steady growth, a small spike can use up the headroom.';
+  }
+  const unlimited = { ...trend, growth: { hourly, expected: hourly, ending: 0 } };
   return isNearEviction(unlimited)
     ? `${grows}, but the pods that grow reach their own memory limits first.`
     : undefined;

@@ -1,7 +1,8 @@
 import { readableBytes } from '../foundation/byte-text.ts';
 import { nearestThreshold } from '../kubelet/headroom.ts';
 import { exceptionReasons, isEvictionOff } from '../ranking/memory-eviction.ts';
-import { isHeadroomUpperBound, type NodeState } from '../ranking/signal-state.ts';
+import type { NodeState } from '../ranking/signal-row.ts';
+import { isHeadroomUpperBound } from '../ranking/signal-state.ts';
 import type { RankedNode } from '../ranking/snapshot.ts';
 import { nameOf } from './node-order.ts';
 import { describeGrowth } from './node-outlook.ts';
@@ -27,14 +28,15 @@ export const importantPriority = 1000;
 /** The state of a node, and two short sentences: how much memory is left, and which pod is evicted next. */
 export function describeNode(ranked: RankedNode): { readonly state: NodeState; readonly sentence: string } {
   const { node, headroom, thresholdBytes = 0, softThreshold } = ranked;
-  const { state } = ranked.signals['memory.available'];
+  const row = ranked.signals['memory.available'];
+  const { state } = row;
   const next = describeNext(ranked);
   const nearest = nearestThreshold(headroom);
   if (node.platform !== undefined) {
     return { state, sentence: `Its headroom is unknown: ${exceptionReasons[node.platform]}.` };
   }
   if (isEvictionOff(ranked))
-    return { state, sentence: sentences(describeWithoutThreshold(ranked), describeGrowth(ranked)).join(' ') };
+    return { state, sentence: sentences(describeWithoutThreshold(ranked), describeGrowth(row)).join(' ') };
   if (nearest === undefined) {
     return { state, sentence: `Its headroom is unknown: memory data is missing. ${next}` };
   }
@@ -52,7 +54,7 @@ export function describeNode(ranked: RankedNode): { readonly state: NodeState; r
       ? `Evictions start once its pods use another ${readableBytes(bytes)}`
       : softText(softThreshold);
   const caveat = isHeadroomUpperBound(ranked) ? ', or earlier: memory data is missing' : '';
-  return { state, sentence: sentences(`${start}${caveat}.`, describeGrowth(ranked), next).join(' ') };
+  return { state, sentence: sentences(`${start}${caveat}.`, describeGrowth(row), next).join(' ') };
 }
 
 function describeWithoutThreshold(ranked: RankedNode): string {

@@ -5,7 +5,7 @@ import { isCriticalPod } from '../kubelet/critical.ts';
 import type { StorageLimit } from '../kubelet/storage-limits.ts';
 import type { RankedNode } from '../ranking/snapshot.ts';
 
-/** Wider than the margin of a node, because limits are small and volumes are measured only about once a minute. */
+/** Earlier than a node is tight, because limits are small and volumes are measured only about once a minute. */
 const nearRatio = 0.8;
 
 export interface LimitUse extends StorageLimit {

@@ -3,9 +3,9 @@
 import { conditionOf } from '../kubelet/conditions.ts';
 import { isCriticalPod } from '../kubelet/critical.ts';
 import { isPressureSignal } from '../kubelet/threshold.ts';
-import { distanceOf, withMargins } from '../ranking/pressure-distances.ts';
+import { rowOf } from '../ranking/signal-row.ts';
 import type { FoundPod } from '../ranking/snapshot.ts';
-import { isDanger, isThresholdOff, verdictsByCondition } from '../ranking/worst-signal.ts';
+import { isDanger, verdictsByCondition } from '../ranking/worst-signal.ts';
 import { limitsOf } from './own-limits.ts';
 import { amountText } from './signal-wording.ts';
 import { type Verbs, verbsFor } from './tense.ts';
@@ -21,14 +21,15 @@ export function pressureWarnings(found: FoundPod, isPast = false): readonly stri
 
 function nodeWarnings({ ranked, node }: FoundPod, { is, reports }: Verbs): readonly string[] {
   return verdictsByCondition(node).flatMap(({ signal, state }) => {
-    if (!(isPressureSignal(signal) && isDanger(state)) || isThresholdOff(node, signal)) return [];
-    const isMeasured = isDanger(node.signals[signal]?.state ?? 'unknown');
+    const row = rowOf(node, signal);
+    if (!(isPressureSignal(signal) && isDanger(state)) || row.isOff) return [];
+    const isMeasured = isDanger(row.state);
     const head = isMeasured
       ? `Its node ${is} low on ${signal}.`
       : `Its node ${reports} ${conditionOf(signal)}.`;
-    const place = withMargins(node, signal)?.find(({ pod }) => pod === ranked.pod);
+    const place = row.order?.find(({ pod }) => pod === ranked.pod);
     if (place?.now.rank === undefined) return `${head} The pod's rank for that is unknown.`;
-    const distance = distanceOf(place);
+    const { distance } = place;
     const when = distance ? `, after at least another ${amountText(distance, signal)}` : '';
     return `${head} For that, the pod ${is} ${ordinal(place.now.rank)}${place.now.tied ? ' (tied)' : ''} to be evicted${when}.`;
   });

@@ -1,18 +1,18 @@
 /** Sentences about a node's disk and process IDs, and about the node as a whole. */
 import { mountOf } from '../cluster/pressure-facts.ts';
-import { type PressureSignal, SIGNALS } from '../kubelet/threshold.ts';
-import type { PressurePlace } from '../ranking/pressure-order.ts';
-import { pressureSourceOf } from '../ranking/signal-rows.ts';
-import type { RankedNode } from '../ranking/snapshot.ts';
+import { SIGNALS } from '../kubelet/threshold.ts';
 import {
-  isDanger,
-  isThresholdOff,
+  largestUser,
+  type Place,
   type RowSignal,
-  type SignalVerdict,
-  verdictsByCondition,
-  worstSignal,
-} from '../ranking/worst-signal.ts';
+  rowOf,
+  type SignalRow,
+  unknownPods,
+} from '../ranking/signal-row.ts';
+import type { RankedNode } from '../ranking/snapshot.ts';
+import { isDanger, type SignalVerdict, verdictsByCondition, worstSignal } from '../ranking/worst-signal.ts';
 import { nameOf } from './node-order.ts';
+import { describeGrowth } from './node-outlook.ts';
 import { describeNode } from './node-state.ts';
 import { amountText, resourceTitles } from './signal-wording.ts';
 import { enumerate, sentences } from './wording.ts';
@@ -40,18 +40,7 @@ export function describeWorstSignal(ranked: RankedNode): NodeVerdict {
 }
 
 export function describeConditions(ranked: RankedNode): string | undefined {
-  return (
-    sentences(describeReadiness(ranked), describeReportedPressure(ranked), describeAlerts(ranked)).join(
-      ' ',
-    ) || undefined
-  );
-}
-
-/** Only if nothing else explains why the node is tight. */
-function describeAlerts(ranked: RankedNode): string | undefined {
-  const { alerts } = ranked;
-  if (alerts === undefined || isDanger(worstSignal({ ...ranked, alerts: undefined }).state)) return undefined;
-  return `Firing: ${enumerate(alerts)}.`;
+  return sentences(describeReadiness(ranked), describeReportedPressure(ranked)).join(' ') || undefined;
 }
 
 function describeReadiness({ node: { notReady } }: RankedNode): string | undefined {
@@ -73,17 +62,23 @@ function describeReportedPressure(ranked: RankedNode): string | undefined {
 /** How much is left of one signal, and which pod is evicted next for it. */
 export function describeSignal(ranked: RankedNode, signal: RowSignal): string {
   if (signal === 'memory.available') return describeNode(ranked).sentence;
-  const head = `${resourceTitles[SIGNALS[signal].resource]} (${signal}${mountText(ranked, signal)}): ${describeHeadroom(ranked, signal)}.`;
-  return isThresholdOff(ranked, signal) ? head : `${head} ${describeNext(ranked, signal)}`;
+  const row = rowOf(ranked, signal);
+  const head = `${resourceTitles[SIGNALS[signal].resource]} (${signal}${mountText(ranked, signal)}): ${describeHeadroom(row)}.`;
+  return sentences(head, describeGrowth(row), !row.isOff && describeNext(ranked, row)).join(' ');
 }
 
-function describeHeadroom(ranked: RankedNode, signal: PressureSignal): string {
-  const threshold = ranked.pressureThresholds?.[signal];
-  const { headroom, softHeadroom } = ranked.signals[signal] ?? {};
+function describeHeadroom({
+  signal,
+  threshold,
+  thresholdSource,
+  headroom,
+  softHeadroom,
+  isOff,
+}: SignalRow): string {
   if (headroom === undefined || threshold === undefined) return 'the headroom is unknown';
   const text = (amount: number): string => amountText(amount, signal);
-  const isAssumed = pressureSourceOf(ranked, signal) === 'default';
-  if (isThresholdOff(ranked, signal)) {
+  const isAssumed = thresholdSource === 'default';
+  if (isOff) {
     return `${text(headroom)} available. ${isAssumed ? 'By default, the' : 'The'} kubelet has no threshold for this signal and evicts nothing for it`;
   }
   const limit = `the ${isAssumed ? 'assumed ' : ''}threshold of ${text(threshold)}`;
@@ -94,8 +89,7 @@ function describeHeadroom(ranked: RankedNode, signal: PressureSignal): string {
     : `${text(softHeadroom)} left until the soft threshold`;
 }
 
-function describeNext({ signals, node }: RankedNode, signal: PressureSignal): string {
-  const order = signals[signal]?.order;
+function describeNext({ node }: RankedNode, { signal, order }: SignalRow): string {
   if (order === undefined) {
     return node.hasUsageData
       ? `The next pod is unknown: this source has no usage by pod. On the running cluster, use kubectl evictrank node --signal ${signal}.`
@@ -103,26 +97,20 @@ function describeNext({ signals, node }: RankedNode, signal: PressureSignal): st
   }
   const next = order.find(({ now }) => now.rank === 1);
   if (next === undefined) return 'No pod can be evicted.';
-  const uses = ({ usage }: PressurePlace): string =>
+  const uses = ({ usage }: Place): string =>
     usage === undefined ? 'no stats' : `uses ${amountText(usage, signal)}`;
   const tie = next.now.tied ? ', tied with another pod' : '';
   const largest = largestUser(order);
+  const unknown = unknownPods(order);
   return sentences(
     `Next: ${nameOf(next.pod)} (${uses(next)}, priority ${next.pod.priority}${tie}).`,
     largest !== undefined && largest !== next && `Largest: ${nameOf(largest.pod)} (${uses(largest)}).`,
+    unknown.length > 0 && `Unknown rank, so possibly earlier: ${enumerate(unknown.map(nameOf))}.`,
   ).join(' ');
 }
 
-/** Undefined if no pod uses anything. */
-export function largestUser(order: readonly PressurePlace[]): PressurePlace | undefined {
-  return order.reduce<PressurePlace | undefined>(
-    (largest, one) => ((one.usage ?? 0) > (largest?.usage ?? 0) ? one : largest),
-    undefined,
-  );
-}
-
 /** ` on /var`; empty if the kubelet itself measured the signal. */
-export function mountText({ node }: RankedNode, signal: PressureSignal): string {
+export function mountText({ node }: RankedNode, signal: RowSignal): string {
   const mount = mountOf(node.pressure, signal);
   return mount === undefined ? '' : ` on ${mount.isAssumed ? 'the assumed mount ' : ''}${mount.mountPoint}`;
 }

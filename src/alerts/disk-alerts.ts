@@ -1,13 +1,15 @@
 import { maxBy, minBy, select } from '../prometheus/promql.ts';
-import { nearShare } from '../ranking/near-eviction.ts';
-import { tightRatio } from '../ranking/signal-state.ts';
 import { metrics } from '../service/metrics/catalogue.ts';
 import type { Alert } from './alert.ts';
+import { nearEvictionTiming } from './node-alerts.ts';
 import { nodeKey, onWatchedNodes, type RuleSettings } from './promql.ts';
 import { listOf, podsByRank, theNode } from './wording.ts';
 
 /** A threshold that is passed without DiskPressure was assumed wrongly, so the next one counts. */
-const share = minBy(nodeKey, `${metrics.nodeDiskHeadroomRatio.name} > 0`);
+const nearShare = minBy(
+  nodeKey,
+  `${metrics.nodeDiskHeadroomRatio.name} > 0 and on (${nodeKey}, signal) ${metrics.nodeDiskNearEviction.name} == 1`,
+);
 const isUnderPressure = `${maxBy(nodeKey, select(metrics.nodePressure.name, 'condition="DiskPressure"'))} == 1`;
 
 const nearestSignal = (comparison = ''): string =>
@@ -36,19 +38,9 @@ export function diskAlerts(settings: RuleSettings): readonly Alert[] {
     {
       alert: 'EvictrankNodeNearDiskEviction',
       severity: 'warning',
-      // Image garbage collection keeps healthy disks just above the threshold, so low headroom counts only while it falls.
-      expr: `(
-  ${share} < ${tightRatio}
-  and predict_linear(${share}[1h:1m], ${6 * 3600}) < 0
-  and predict_linear(${share}[10m:1m], ${6 * 3600}) < 0
-  or
-  ${share} < ${nearShare}
-  and predict_linear(${share}[1h:1m], 3600) < 0
-  and predict_linear(${share}[10m:1m], 3600) < 0
-)
+      expr: `${nearShare}
 unless ${isUnderPressure}${onWatchedNodes(settings)}`,
-      for: '15m',
-      keepFiringFor: '5m',
+      ...nearEvictionTiming,
       summary: 'The disk of a node is filling up.',
       description: `${theNode} has {{ $value | humanizePercentage }} of its disk left before the threshold of ${nearestSignal(' > 0')}, and usage is rising. Next if space is short: ${next}. ${nextStep}`,
       page: 'node',

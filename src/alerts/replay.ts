@@ -10,10 +10,10 @@ import {
   dependsOnLimits,
   type Grown,
   isNearEviction,
-  type MemoryMargin,
   nearShare,
   projectGrowth,
   spanMinutes,
+  type Trend,
 } from '../ranking/near-eviction.ts';
 import type { RankedNode } from '../ranking/snapshot.ts';
 import { nearEvictionTiming } from './node-alerts.ts';
@@ -107,7 +107,7 @@ export async function replayAlert(
   return firingPeriods(node, (await Promise.all(days)).flat());
 }
 
-interface Minute extends MemoryMargin {
+interface Minute extends Trend {
   readonly atMs: number;
   readonly grownBytes: Grown;
 }
@@ -133,8 +133,8 @@ async function nearMinutes(
       );
       return {
         atMs,
-        headroomBytes,
-        capacityBytes: capacity.get(atMs) ?? 0,
+        headroom: headroomBytes,
+        capacity: capacity.get(atMs) ?? 0,
         grownBytes,
         growth: projectGrowth(grownBytes),
       };

@@ -1,7 +1,7 @@
 /** The pods of a node in eviction order, as the API and `evictrank rank` show them. */
 
 import { z } from 'zod';
-import { nodeActions } from '../advice/actions.ts';
+import { signalActions } from '../advice/actions.ts';
 import { pageCacheNote } from '../advice/distance.ts';
 import { orderWarning } from '../cluster/order-doubts.ts';
 import { compareText } from '../foundation/text.ts';
@@ -169,7 +169,7 @@ export function ladderOf(ranked: RankedNode, basis: Basis, snapshot: Snapshot): 
   return written<Ladder>({
     ...nodeFacts(ranked),
     pageCacheNote: pageCacheNote(ranked),
-    actions: nodeActions(ranked, snapshot),
+    actions: signalActions(ranked, ['memory.available'], snapshot),
     pods: podsInOrder(ranked, basis).map((pod) => ladderPodOf(pod, basis)),
   });
 }

@@ -1,6 +1,6 @@
 /** Where the memory of a node is heading, and how its last days went. */
 import { z } from 'zod';
-import { isNodeNearEviction } from '../ranking/near-eviction.ts';
+import { isSignalNearEviction } from '../ranking/near-eviction.ts';
 import { firstAtPeaks } from '../ranking/node-days.ts';
 import type { RankedNode } from '../ranking/snapshot.ts';
 import { bytes, type Unwritten } from './schema.ts';
@@ -40,8 +40,8 @@ export function outlookFacts(ranked: RankedNode): Unwritten<OutlookFacts> {
   const { growth, days } = ranked;
   const first = firstAtPeaks(ranked);
   return {
-    nearEviction: isNodeNearEviction(ranked),
-    growth: growth && { hourlyBytes: growth.hourlyBytes, expectedBytes: growth.expectedBytes },
+    nearEviction: isSignalNearEviction(ranked.signals['memory.available']),
+    growth: growth && { hourlyBytes: growth.hourly, expectedBytes: growth.expected },
     history: days,
     firstAtPeaks: first && { namespace: first.namespace, pod: first.name },
   };

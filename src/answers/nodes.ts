@@ -1,5 +1,6 @@
 import { z } from 'zod';
-import { nodeActions } from '../advice/actions.ts';
+import { nodeActions, signalActions } from '../advice/actions.ts';
+import type { Action } from '../advice/commands.ts';
 import { pageCacheNote } from '../advice/distance.ts';
 import { findOutsideUse } from '../advice/node-state.ts';
 import { nearLimits } from '../advice/own-limits.ts';
@@ -8,8 +9,9 @@ import { extend } from '../foundation/objects.ts';
 import { finishAtOnce, type Steps } from '../foundation/steps.ts';
 import { isEvictionOff } from '../ranking/memory-eviction.ts';
 import { countQosClasses, countQosInversions } from '../ranking/qos-classes.ts';
+import { rowOf } from '../ranking/signal-row.ts';
 import type { Basis, RankedNode, Snapshot } from '../ranking/snapshot.ts';
-import { worstSignal } from '../ranking/worst-signal.ts';
+import { firstMet, worstSignal } from '../ranking/worst-signal.ts';
 import {
   actions,
   ladderPodFields,
@@ -31,6 +33,7 @@ import {
   time,
   type Unwritten,
   workload,
+  written,
 } from './schema.ts';
 import { chosenFacts, nodesInOrder, type SignalChoice } from './signal-choice.ts';
 import { signalFacts, signalFields } from './signals.ts';
@@ -96,6 +99,33 @@ export function nodeListOf(snapshot: Snapshot, cluster?: string, choice?: Signal
   return finishAtOnce(nodeListSteps(snapshot, cluster, choice));
 }
 
+/** A row of `evictrank nodes`. */
+export interface ListedNode extends NodeRow {
+  /** Of the row's signal, in its unit. */
+  readonly signalHeadroom: number | null;
+  /** For the chosen signal, or for all. */
+  readonly actions: readonly Action[];
+}
+
+export interface ListedNodes {
+  readonly nodes: readonly { readonly ranked: RankedNode; readonly row: ListedNode }[];
+  readonly evaluatedAt: string;
+}
+
+export function listNodes(snapshot: Snapshot, choice?: SignalChoice): ListedNodes {
+  const verdictOn = verdictsOn(snapshot);
+  const outsideUseOf = findOutsideUse(snapshot.nodes);
+  const nodes = nodesInOrder(snapshot.nodes, choice).map((ranked) => {
+    const row = written<NodeRow>(nodeRowOf(ranked, verdictOn(ranked), choice, snapshot));
+    const actions =
+      choice === undefined
+        ? nodeActions(ranked, snapshot, outsideUseOf)
+        : signalActions(ranked, [firstMet(ranked, row.signal)], snapshot, outsideUseOf);
+    return { ranked, row: { ...row, actions, signalHeadroom: rowOf(ranked, row.signal).headroom ?? null } };
+  });
+  return { nodes, evaluatedAt: new Date(snapshot.evaluatedAtMs).toISOString() };
+}
+
 const nodesAtOnce = 250;
 
 export function* nodeListSteps(
@@ -108,22 +138,29 @@ export function* nodeListSteps(
   for (const ranked of nodesInOrder(snapshot.nodes, choice)) {
     if (cluster !== undefined && ranked.node.cluster !== cluster) continue;
     if (nodes.length % nodesAtOnce === 0) yield;
-    nodes.push(
-      extend(extend(nodeFacts(ranked), verdictOn(ranked)), {
-        ...(choice && chosenFacts(ranked, choice(ranked))),
-        ...(choice && snapshot.isPast && { sentence: describePast(ranked, choice(ranked)) }),
-        capacityBytes: ranked.node.capacityBytes,
-        allocatableBytes: ranked.node.allocatableBytes,
-        requestsBytes: ranked.requestsBytes,
-        peakBytes: ranked.peakBytes,
-        ...ranked.podCounts,
-        firstToGo: isEvictionOff(ranked) ? undefined : ranked.podCounts.firstToGo,
-        qosClasses: countQosClasses(ranked),
-        qosOrderInversions: countQosInversions(ranked),
-      }),
-    );
+    nodes.push(nodeRowOf(ranked, verdictOn(ranked), choice, snapshot));
   }
   return { nodes, evaluatedAt: new Date(snapshot.evaluatedAtMs).toISOString() };
+}
+
+function nodeRowOf(
+  ranked: RankedNode,
+  verdict: Verdict,
+  choice: SignalChoice | undefined,
+  { isPast }: Snapshot,
+): Unwritten<NodeRow> {
+  return extend(extend(nodeFacts(ranked), verdict), {
+    ...(choice && chosenFacts(ranked, choice(ranked))),
+    ...(choice && isPast && { sentence: describePast(ranked, choice(ranked)) }),
+    capacityBytes: ranked.node.capacityBytes,
+    allocatableBytes: ranked.node.allocatableBytes,
+    requestsBytes: ranked.requestsBytes,
+    peakBytes: ranked.peakBytes,
+    ...ranked.podCounts,
+    firstToGo: isEvictionOff(ranked) ? undefined : ranked.podCounts.firstToGo,
+    qosClasses: countQosClasses(ranked),
+    qosOrderInversions: countQosInversions(ranked),
+  });
 }
 
 const nodePod = z

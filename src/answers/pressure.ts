@@ -1,9 +1,10 @@
 /** Disk and process IDs in detail: the order of pods, what fills the disk, and the limits of pods. */
 import { z } from 'zod';
 import { diskUseOf } from '../advice/disk-use.ts';
+import type { Pod } from '../cluster/pod.ts';
 import { STORAGE_LIMIT_KINDS } from '../kubelet/storage-limits.ts';
-import { isPressureSignal, PRESSURE_SIGNALS, type PressureSignal } from '../kubelet/threshold.ts';
-import { type DistantPlace, distanceOf, withMargins } from '../ranking/pressure-distances.ts';
+import { isPressureSignal, PRESSURE_SIGNALS } from '../kubelet/threshold.ts';
+import { type Place, type RowSignal, rowOf, unknownPods } from '../ranking/signal-row.ts';
 import type { RankedNode } from '../ranking/snapshot.ts';
 import { nearestSignal, worstSignal } from '../ranking/worst-signal.ts';
 import { answerSchemas, bytes, bytesOrNull, clusterField, group, type Unwritten, written } from './schema.ts';
@@ -45,7 +46,13 @@ export type PressurePod = z.infer<typeof pressurePod>;
 
 export const pressureFields = {
   pressureOrder: z
-    .object({ signal: rowSignal, pods: z.array(pressurePod) })
+    .object({
+      signal: rowSignal,
+      pods: z.array(pressurePod),
+      unknownPods: z
+        .array(z.object({ namespace: z.string(), pod: z.string() }))
+        .describe('Pods whose usage or request is unknown. They may be evicted at any time.'),
+    })
     .nullable()
     .describe('The eviction order for the nearest signal other than memory; null if it is unknown.'),
   diskUse: z
@@ -65,23 +72,28 @@ export type PressureFacts = z.infer<z.ZodObject<typeof pressureFields>>;
 export function pressureFacts(ranked: RankedNode): Unwritten<PressureFacts> {
   const worst = worstSignal(ranked).signal;
   const signal = isPressureSignal(worst) ? worst : nearestSignal(ranked, PRESSURE_SIGNALS);
-  const pods = withMargins(ranked, signal)?.map(pressurePodOf);
-  return { pressureOrder: pods && { signal, pods }, diskUse: diskUseOf(ranked) };
+  const { order } = rowOf(ranked, signal);
+  const pressureOrder = order && {
+    signal,
+    pods: order.filter(({ now }) => now.group !== undefined).map(pressurePodOf),
+    unknownPods: unknownPods(order).map(({ namespace, name }) => ({ namespace, pod: name })),
+  };
+  return { pressureOrder, diskUse: diskUseOf(ranked) };
 }
 
-function pressurePodOf(place: DistantPlace): Unwritten<PressurePod> {
-  const { pod, now, usage, request } = place;
+/** For a pod whose group is known. */
+function pressurePodOf({ pod, now, usage, request = 0, distance }: Place): Unwritten<PressurePod> {
   const { namespace, name, priority } = pod;
   return {
     rank: now.rank,
     namespace,
     pod: name,
-    group: now.group,
+    group: now.group as PressurePod['group'],
     tied: now.tied,
     priority,
     usage,
     request,
-    distance: distanceOf(place),
+    distance,
   };
 }
 
@@ -89,19 +101,25 @@ function pressurePodOf(place: DistantPlace): Unwritten<PressurePod> {
 export interface PressureRow extends PressurePod {
   readonly cluster?: string;
   readonly node: string;
-  readonly signal: PressureSignal;
+  readonly signal: RowSignal;
 }
 
-/**
- * The pods of a node that can be evicted for a signal, in order.
- * @param extra if given, only those that can be evicted once this much more is used.
- */
-export function evictableRows(ranked: RankedNode, signal: PressureSignal, extra?: number): PressureRow[] {
-  const { cluster, name: node } = ranked.node;
-  return (withMargins(ranked, signal) ?? [])
-    .filter(({ now }) => now.rank !== undefined)
-    .filter(({ margin }) => extra === undefined || (margin !== undefined && margin < extra))
-    .map((place) =>
-      written<PressureRow>({ ...clusterField(cluster), node, signal, ...pressurePodOf(place) }),
-    );
+export function placeRow({ node }: RankedNode, signal: RowSignal, place: Place): PressureRow {
+  return written<PressureRow>({
+    ...clusterField(node.cluster),
+    node: node.name,
+    signal,
+    ...pressurePodOf(place),
+  });
+}
+
+/** The pods of a node that are known to be evictable for a signal, in order. */
+export function evictableRows(
+  ranked: RankedNode,
+  signal: RowSignal,
+  isSelected: (pod: Pod) => boolean,
+): PressureRow[] {
+  return (rowOf(ranked, signal).order ?? [])
+    .filter(({ pod, now }) => now.rank !== undefined && isSelected(pod))
+    .map((place) => placeRow(ranked, signal, place));
 }

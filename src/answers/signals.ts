@@ -8,10 +8,9 @@ import { extend } from '../foundation/objects.ts';
 import { PRESSURE_CONDITIONS } from '../kubelet/conditions.ts';
 import { PRESSURE_SIGNALS } from '../kubelet/threshold.ts';
 import { thresholdSources } from '../ranking/node-thresholds.ts';
-import { pressureSourceOf } from '../ranking/signal-rows.ts';
-import { nodeStates } from '../ranking/signal-state.ts';
+import { nextPodOf, nodeStates, type RowSignal, rowOf, type SignalRow } from '../ranking/signal-row.ts';
 import type { RankedNode } from '../ranking/snapshot.ts';
-import { nextPodFor, type RowSignal, urgencyOf, worstSignal } from '../ranking/worst-signal.ts';
+import { urgencyOf, worstSignal } from '../ranking/worst-signal.ts';
 import { byHeadroom } from './ladder.ts';
 import { answerSchemas, type Unwritten } from './schema.ts';
 
@@ -43,7 +42,7 @@ export const signalFields = {
   state: z
     .enum(nodeStates)
     .describe(
-      'Of the worst signal. evicting: a threshold is met. tight: less than 5% of the capacity is left until then, growth uses up the memory within an hour, the node reports pressure, or its alert fires.',
+      'Of the worst signal. evicting: a threshold is met. tight: less than 5% of the capacity is left until then, growth uses up the rest within an hour, or the node reports pressure.',
     ),
   sentence: z.string().describe('How much is left, and which pod is evicted next.'),
   signal: rowSignal.describe('The worst signal: memory.available, unless another is in greater danger.'),
@@ -61,7 +60,7 @@ export function signalFacts(ranked: RankedNode): Unwritten<SignalFacts> {
   const verdict = describeWorstSignal(ranked);
   const isKnown = (signal: RowSignal): boolean => ranked.signals[signal]?.headroom !== undefined;
   return extend(verdict, {
-    nextPod: nextPodOf(ranked, verdict.signal),
+    nextPod: nextPodName(rowOf(ranked, verdict.signal)),
     conditions: ranked.node.conditions,
     signals: rowSignals
       .filter((signal) => signal === 'memory.available' || isKnown(signal))
@@ -72,36 +71,25 @@ export function signalFacts(ranked: RankedNode): Unwritten<SignalFacts> {
 }
 
 export function nodeSignalOf(ranked: RankedNode, signal: RowSignal): Unwritten<NodeSignal> {
-  const { node } = ranked;
-  const { state = 'unknown', headroom } = ranked.signals[signal] ?? {};
-  const amounts =
-    signal === 'memory.available'
-      ? {
-          capacity: node.capacityBytes,
-          available: node.availableBytes,
-          threshold: ranked.thresholdBytes,
-          thresholdSource: ranked.thresholdSource,
-        }
-      : {
-          capacity: node.pressure?.observations[signal]?.capacity,
-          available: node.pressure?.observations[signal]?.available,
-          threshold: ranked.pressureThresholds?.[signal],
-          thresholdSource: pressureSourceOf(ranked, signal),
-        };
-  const mount = signal === 'memory.available' ? undefined : mountOf(node.pressure, signal);
+  const row = rowOf(ranked, signal);
+  const { state, capacity, available, threshold, thresholdSource, headroom } = row;
+  const mount = mountOf(ranked.node.pressure, signal);
   return {
     signal,
     state,
     unit: unitOf(signal),
     ...(mount && { mount }),
-    ...amounts,
+    capacity,
+    available,
+    threshold,
+    thresholdSource,
     headroom,
-    nextPod: nextPodOf(ranked, signal),
+    nextPod: nextPodName(row),
   };
 }
 
-function nextPodOf(ranked: RankedNode, signal: RowSignal): Unwritten<NodeSignal['nextPod']> {
-  const pod = nextPodFor(ranked, signal);
+function nextPodName(row: SignalRow): Unwritten<NodeSignal['nextPod']> {
+  const pod = nextPodOf(row);
   return pod && { namespace: pod.namespace, pod: pod.name };
 }
 

@@ -7,7 +7,7 @@ import { type FilesystemLayout, type PodDiskUsage, podDiskUsage } from '../kubel
 import { subtract } from '../kubelet/headroom.ts';
 import { podRequest } from '../kubelet/request.ts';
 import { type StorageLimit, storageLimits } from '../kubelet/storage-limits.ts';
-import type { PressureSignal } from '../kubelet/threshold.ts';
+import type { PressureSignal, Signal } from '../kubelet/threshold.ts';
 import type { KubernetesNode, KubernetesPod } from '../kubernetes/objects.ts';
 import { filesystemLayout, type NodeStats, type PodStats } from '../kubernetes/stats-summary.ts';
 
@@ -107,11 +107,11 @@ export function notReadyStatus(status: string | undefined): 'False' | 'Unknown' 
   return (['False', 'Unknown'] as const).find((one) => one.toLowerCase() === status?.toLowerCase());
 }
 
-export function filesystemOf(signal: PressureSignal): Filesystem | undefined {
+export function filesystemOf(signal: Signal): Filesystem | undefined {
   return (['nodefs', 'imagefs'] as const).find((name) => signal.startsWith(name));
 }
 
-export function mountOf(pressure: NodePressure | undefined, signal: PressureSignal): Mount | undefined {
+export function mountOf(pressure: NodePressure | undefined, signal: Signal): Mount | undefined {
   const filesystem = filesystemOf(signal);
   return filesystem && pressure?.mounts?.[filesystem];
 }

@@ -1,6 +1,7 @@
 import { defaultDiskPaths, type Filesystem } from '../config/disk-settings.ts';
+import { SIGNALS, type Signal } from '../kubelet/threshold.ts';
 import { maxBy, oneOf } from '../prometheus/promql.ts';
-import { series } from './scope.ts';
+import { type QueryScope, series } from './scope.ts';
 import {
   aboutPods,
   highest,
@@ -22,29 +23,43 @@ function possibleMountPoints(path: string): string[] {
   return ['/', ...parts.map((_, i) => `/${parts.slice(0, i + 1).join('/')}`)];
 }
 
+function ofMounts(scope: QueryScope, mountPoints: readonly string[], field: string): string {
+  const { cluster, node } = scope.labels.cadvisor;
+  return maxBy(
+    [...new Set([cluster, node, 'instance', 'device', 'mountpoint'])],
+    series(scope, `node_filesystem_${field}`, oneOf('mountpoint', mountPoints), 'fstype!="rootfs"'),
+  );
+}
+
+function fieldsOfMounts(
+  scope: QueryScope,
+  mountPoints: readonly string[],
+  fields: readonly FilesystemField[],
+): string {
+  return fields
+    .map((field) => `label_replace(${ofMounts(scope, mountPoints, field)}, "field", "${field}", "", "")`)
+    .join(' or ');
+}
+
+/** The field with the value of a disk signal. */
+export function availableField(signal: Signal): FilesystemField {
+  return SIGNALS[signal].resource === 'inodes' ? 'files_free' : 'avail_bytes';
+}
+
+export function availableOnMountsQuery(scope: QueryScope, mountPoints: readonly string[]): string {
+  return fieldsOfMounts(scope, mountPoints, ['avail_bytes', 'files_free']);
+}
+
 /** The sizes of every mount that may hold a filesystem of the kubelet. */
 function mountsOf(filesystem: Filesystem): InputSource {
   return {
     metric: 'node_filesystem_… of node-exporter',
     exporter: 'cadvisor',
     query(scope) {
-      const { cluster, node } = scope.labels.cadvisor;
       const path = scope.diskPaths?.[filesystem] ?? defaultDiskPaths[filesystem];
-      const of = (field: string): string =>
-        maxBy(
-          [...new Set([cluster, node, 'instance', 'device', 'mountpoint'])],
-          series(
-            scope,
-            `node_filesystem_${field}`,
-            oneOf('mountpoint', possibleMountPoints(path)),
-            'fstype!="rootfs"',
-          ),
-        );
-      const sizes = filesystemFields.map(
-        (field) => `label_replace(${of(field)}, "field", "${field}", "", "")`,
-      );
+      const mountPoints = possibleMountPoints(path);
       // The root of an immutable operating system is nearly full, and holds no pods.
-      return `(${sizes.join(' or ')}) unless ignoring (field) ${of('readonly')} == 1`;
+      return `(${fieldsOfMounts(scope, mountPoints, filesystemFields)}) unless ignoring (field) ${ofMounts(scope, mountPoints, 'readonly')} == 1`;
     },
   };
 }

@@ -93,11 +93,11 @@ function* rankNodes(
   const ranked: RankedNode[] = [];
   for (const node of nodes) {
     if (ranked.length % nodesAtOnce === 0) yield;
-    const { thresholdSource, ...kubelet } = thresholdOf(node);
+    const kubelet = thresholdOf(node);
     const peaks = hasPeaks ? node.pods.map((pod) => window.podPeak(pod)) : undefined;
     const known = kubelet.pressure === undefined ? givenDiskLimits(node, diskThresholds) : kubelet;
     const limits = extend(kubelet, pressureLimitsOf(node, known));
-    ranked.push(extend(rankNode(node, peaks, limits), { thresholdSource }));
+    ranked.push(rankNode(node, peaks, limits));
   }
   return ranked;
 }

@@ -13,7 +13,9 @@ import { type ComparatorGroup, memoryPolicy, rankCandidates, type Standing } fro
 import type { KubeletLimits } from '../kubernetes/kubelet-thresholds.ts';
 import type { PodPeak } from '../window/peak-window.ts';
 import type { PressureLimits } from './pressure-thresholds.ts';
-import { thresholdAmounts, withSignalRows } from './signal-rows.ts';
+import { thresholdAmounts } from './signal-readings.ts';
+import { withSignalRows } from './signal-rows.ts';
+import { softIfFirst } from './signal-state.ts';
 import type { PodCounts, PodOnBasis, RankedNode, RankedPod } from './snapshot.ts';
 
 const noHeadroom: Headroom = { nodeBytes: undefined, podsBytes: undefined };
@@ -25,8 +27,9 @@ const noHeadroom: Headroom = { nodeBytes: undefined, podsBytes: undefined };
 export function rankNode(
   node: Node,
   window: readonly (PodPeak | undefined)[] | undefined,
-  { threshold, limitsPods, soft, pressure, softPressure, pressureSource }: KubeletLimits & PressureLimits,
+  limits: KubeletLimits & PressureLimits & Pick<RankedNode, 'thresholdSource'>,
 ): RankedNode {
+  const { threshold, thresholdSource, limitsPods, soft, pressure, softPressure, pressureSource } = limits;
   const { pods, ...facts } = node;
   const peaks = window && pods.map((pod, i) => withUsageNow(window[i], pod));
   const headroom = node.platform === undefined ? headroomOf(node, threshold, limitsPods) : noHeadroom;
@@ -51,6 +54,7 @@ export function rankNode(
     }),
     complete,
     thresholdBytes,
+    thresholdSource,
     headroom,
     softThreshold: softThresholdOf(node, headroom, soft),
     requestsBytes: requests.includes(undefined) ? undefined : sumKnown(requests),
@@ -61,10 +65,9 @@ export function rankNode(
 }
 
 function softThresholdOf(node: Node, headroom: Headroom, soft: KubeletLimits['soft']) {
-  const headroomBytes = subtract(node.availableBytes, memoryThreshold(node, soft?.threshold));
-  const hardBytes = nearestThreshold(headroom)?.bytes ?? Number.POSITIVE_INFINITY;
-  const isFirst = headroomBytes !== undefined && hardBytes >= 0 && headroomBytes < hardBytes;
-  return soft && isFirst ? { headroomBytes, gracePeriod: soft.gracePeriod } : undefined;
+  const softBytes = subtract(node.availableBytes, memoryThreshold(node, soft?.threshold));
+  const headroomBytes = softIfFirst(softBytes, nearestThreshold(headroom)?.bytes);
+  return soft && headroomBytes !== undefined ? { headroomBytes, gracePeriod: soft.gracePeriod } : undefined;
 }
 
 /** Evictable pods in their order, then those whose rank is unknown, then those that are never evicted. */

@@ -1,63 +1,27 @@
-/** Order, headroom and state of a node: one row for each signal. */
-
-import { hasInputDoubt } from '../cluster/order-doubts.ts';
-import type { Pod } from '../cluster/pod.ts';
-import type { NodePressure } from '../cluster/pressure-facts.ts';
+/** Builds the row of each signal of a node, all by the same rules. */
 import { extend } from '../foundation/objects.ts';
-import { conditionOf } from '../kubelet/conditions.ts';
 import type { FilesystemLayout } from '../kubelet/disk-usage.ts';
-import { nearestThreshold, subtract, thresholdAmount } from '../kubelet/headroom.ts';
-import type { Standing } from '../kubelet/rank.ts';
-import { PRESSURE_SIGNALS, type PressureSignal, type ThresholdValue } from '../kubelet/threshold.ts';
-import { isEvictionOff } from './memory-eviction.ts';
-import { isRunningOut, marginOf } from './near-eviction.ts';
-import type { ThresholdSource } from './node-thresholds.ts';
-import {
-  type Measure,
-  measureOf,
-  measureOfTotals,
-  type PressurePlace,
-  pressureOrder,
-} from './pressure-order.ts';
-import {
-  isHeadroomUpperBound,
-  type NodeState,
-  signalState,
-  tightAmount,
-  tightBytes,
-} from './signal-state.ts';
-import type { PodOnBasis, RankedNode, RankedPod } from './snapshot.ts';
-
-/** What the order of every signal tells about a pod. */
-export interface Place {
-  readonly pod: Pod;
-  readonly now: Pick<PodOnBasis, keyof Standing>;
-}
-
-export interface SignalRow<Placed extends Place = Place> {
-  /** Bytes, inodes or processes left until the hard threshold; negative = met, undefined = unknown. */
-  readonly headroom: number | undefined;
-  /** Of disk and process IDs: the same until a soft threshold that is met first. */
-  readonly softHeadroom?: number;
-  readonly state: NodeState;
-  /** In eviction order, protected pods last; undefined = unknown. */
-  readonly order: readonly Placed[] | undefined;
-}
-
-export type ByPressureSignal<Value> = Partial<Record<PressureSignal, Value>>;
-
-/** A source that knows only memory has only that row. */
-export type SignalRows = Readonly<ByPressureSignal<SignalRow<PressurePlace>>> & {
-  /** For both memory signals, which share one order: the headroom is the smaller one. */
-  readonly 'memory.available': SignalRow<RankedPod>;
-};
-
-/** Everything that the rows follow from. */
-export type NodeWithoutRows = Omit<RankedNode, 'signals'>;
+import { PRESSURE_SIGNALS, SIGNALS } from '../kubelet/threshold.ts';
+import { isRunningOut, trendOf } from './near-eviction.ts';
+import type { OrderOf } from './signal-order.ts';
+import { diskOrPidReading, memoryReading, type NodeWithoutRows, type Reading } from './signal-readings.ts';
+import type { NodeState, Place, RowSignal, SignalAmounts, SignalRow, SignalRows } from './signal-row.ts';
+import { tightAmount } from './signal-state.ts';
+import type { RankedNode, RankedPod } from './snapshot.ts';
 
 /** Computes the rows. They refer to the node's pods, so call it again after replacing those. */
 export function withSignalRows(ranked: NodeWithoutRows): RankedNode {
-  return extend(ranked, { signals: { 'memory.available': memoryRow(ranked), ...pressureRows(ranked) } });
+  const { pressure } = ranked.node;
+  const others = pressure === undefined ? [] : PRESSURE_SIGNALS;
+  const readings = [memoryReading(ranked), ...others.map((signal) => diskOrPidReading(ranked, signal))];
+  const signals: Partial<Record<RowSignal, SignalRow>> = {};
+  for (const reading of readings) {
+    const sharing = readings.filter(({ amounts }) =>
+      sharesOrder(amounts.signal, reading.amounts.signal, pressure?.layout),
+    );
+    signals[reading.amounts.signal] = rowFrom(reading, sharing, ranked.pods);
+  }
+  return extend(ranked, { signals: signals as SignalRows });
 }
 
 /** The node ranked for a given layout of its filesystems, instead of the detected one. */
@@ -66,95 +30,50 @@ export function withLayout(ranked: RankedNode, layout: FilesystemLayout): Ranked
   return withSignalRows({ ...ranked, node: { ...ranked.node, pressure } });
 }
 
-/** Thresholds in the unit of their signal. A percentage of an unknown capacity is left out. */
-export function thresholdAmounts(
-  thresholds: ByPressureSignal<ThresholdValue>,
-  pressure: NodePressure | undefined,
-): ByPressureSignal<number> {
-  const amounts: ByPressureSignal<number> = {};
-  for (const signal of PRESSURE_SIGNALS) {
-    const threshold = thresholds[settingOf(signal, pressure?.layout)];
-    const amount = thresholdAmount(threshold, pressure?.observations[signal]?.capacity);
-    if (amount !== undefined) amounts[signal] = amount;
-  }
-  return amounts;
+/** On a single filesystem, nodefs and imagefs measure the same space, so the higher threshold starts the evictions. */
+function sharesOrder(a: RowSignal, b: RowSignal, layout: FilesystemLayout | undefined): boolean {
+  return a === b || (layout === 'single' && SIGNALS[a].resource === SIGNALS[b].resource);
 }
 
-/** containerfs has the thresholds of the filesystem that it is on (`UpdateContainerFsThresholds`). */
-export function settingOf(signal: PressureSignal, layout: FilesystemLayout | undefined): PressureSignal {
-  return signal.replace('containerfs', layout === 'dedicated' ? 'imagefs' : 'nodefs') as PressureSignal;
+function rowFrom(reading: Reading, sharing: readonly Reading[], pods: readonly RankedPod[]): SignalRow {
+  const { amounts } = reading;
+  const isOff = amounts.threshold === 0 && amounts.softHeadroom === undefined;
+  const headrooms = sharing.flatMap(({ amounts: { threshold, headroom } }) =>
+    threshold && headroom !== undefined ? [headroom] : [],
+  );
+  const untilEviction = headrooms.length === 0 ? undefined : Math.min(...headrooms);
+  const order = new OrderOnDemand(reading.orderOf, pods, untilEviction);
+  return Object.assign(order, amounts, { isOff, state: stateOf(reading, isOff) });
 }
 
-/** Where the threshold of a signal comes from. `default` means that it is assumed. */
-export function pressureSourceOf(
-  { pressureSource, node }: NodeWithoutRows,
-  signal: PressureSignal,
-): ThresholdSource | undefined {
-  const canBeInferred = settingOf(signal, node.pressure?.layout) === 'nodefs.available';
-  return pressureSource === 'allocatable' && !canBeInferred ? 'default' : pressureSource;
-}
-
-function memoryRow(ranked: NodeWithoutRows): SignalRow<RankedPod> {
-  const headroom = nearestThreshold(ranked.headroom)?.bytes;
-  const margin = marginOf(ranked);
-  const state = signalState({
-    // A threshold that is off is never met.
-    headroom: headroom !== undefined && isEvictionOff(ranked) ? Math.max(0, headroom) : headroom,
-    softHeadroom: ranked.softThreshold?.headroomBytes,
-    isUpperBound: isHeadroomUpperBound(ranked) || hasInputDoubt(ranked.node),
-    mayBeStale: ranked.node.notReady !== undefined,
-    isRunningOut: margin !== undefined && isRunningOut(margin),
-    tightBelow: tightBytes(ranked),
-  });
-  return { headroom, state, order: ranked.complete ? ranked.pods : undefined };
-}
-
-function pressureRows(ranked: NodeWithoutRows): ByPressureSignal<SignalRow<PressurePlace>> {
-  const { pressure, hasUsageData } = ranked.node;
-  const rows: ByPressureSignal<SignalRow<PressurePlace>> = {};
-  if (pressure === undefined) return rows;
-  const measureFor = pressure.hasOnlyPodTotals ? measureOfTotals : measureOf;
-  for (const signal of PRESSURE_SIGNALS) {
-    const measure = hasUsageData ? measureFor(signal, pressure.layout) : undefined;
-    rows[signal] = new PressureRow(pressureMargins(ranked, signal), ranked.pods, measure);
-  }
-  return rows;
-}
-
-/** Orders the pods when it is asked. Kept for all nodes, that order would be a seventh of a snapshot. */
-class PressureRow implements SignalRow<PressurePlace> {
-  declare readonly headroom: number | undefined;
-  declare readonly softHeadroom?: number;
-  declare readonly state: NodeState;
+/** Kept for all nodes, the orders for disk and process IDs would be a seventh of a snapshot. */
+class OrderOnDemand {
+  readonly untilEviction: number | undefined;
+  readonly #orderOf: OrderOf | undefined;
   readonly #pods: readonly RankedPod[];
-  readonly #measure: Measure | undefined;
 
-  constructor(margins: Omit<SignalRow, 'order'>, pods: readonly RankedPod[], measure: Measure | undefined) {
-    Object.assign(this, margins);
+  constructor(orderOf: OrderOf | undefined, pods: readonly RankedPod[], untilEviction: number | undefined) {
+    this.untilEviction = untilEviction;
+    this.#orderOf = orderOf;
     this.#pods = pods;
-    this.#measure = measure;
   }
 
-  get order(): readonly PressurePlace[] | undefined {
-    return this.#measure && pressureOrder(this.#pods, this.#measure);
+  get order(): readonly Place[] | undefined {
+    return this.#orderOf?.(this.#pods, this.untilEviction);
   }
 }
 
-function pressureMargins(ranked: NodeWithoutRows, signal: PressureSignal): Omit<SignalRow, 'order'> {
-  const { pressure, conditions } = ranked.node;
-  const { available, capacity } = pressure?.observations[signal] ?? {};
-  const headroom = subtract(available, ranked.pressureThresholds?.[signal]);
-  const softHeadroom = subtract(available, ranked.softPressureThresholds?.[signal]);
-  const isSoftFirst = headroom !== undefined && softHeadroom !== undefined && softHeadroom < headroom;
-  const margins = { headroom, ...(isSoftFirst && { softHeadroom }) };
-  const state = signalState({
-    headroom,
-    softHeadroom: margins.softHeadroom,
-    mayBeStale: ranked.node.notReady !== undefined,
-    tightBelow: capacity === undefined ? undefined : tightAmount(capacity),
-  });
-  // An assumed threshold is no evidence of evictions if the node itself reports no pressure.
-  const isContradicted =
-    pressureSourceOf(ranked, signal) === 'default' && conditions?.includes(conditionOf(signal)) === false;
-  return extend(margins, { state: state === 'evicting' && isContradicted ? 'tight' : state });
+/** An upper bound or doubtful data can show danger, but never that all is fine. */
+function stateOf({ amounts, isDoubted, isContradicted }: Reading, isOff: boolean): NodeState {
+  const { headroom, size, isUpperBound } = amounts;
+  if (headroom === undefined) return 'unknown';
+  if (headroom < 0) return isOff || isContradicted ? 'tight' : 'evicting';
+  if (size === undefined) return 'unknown';
+  if (isTight(amounts, size)) return 'tight';
+  return isUpperBound || isDoubted ? 'unknown' : 'fine';
+}
+
+function isTight(amounts: SignalAmounts, size: number): boolean {
+  const trend = trendOf(amounts);
+  return trend !== undefined && (isRunningOut(trend) || trend.headroom < tightAmount(size));
 }

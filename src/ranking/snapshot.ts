@@ -7,11 +7,9 @@ import type { ComparatorGroup, Standing } from '../kubelet/rank.ts';
 import type { LeakTrend } from '../sizing/leaks.ts';
 import type { Margin } from '../sizing/margin.ts';
 import type { Abstention, Confidence, SizingFacts } from '../sizing/recommendation.ts';
-import type { NodeAlertName } from './firing-alerts.ts';
-import type { Growth } from './near-eviction.ts';
 import type { NodeDays } from './node-days.ts';
 import type { ThresholdSource } from './node-thresholds.ts';
-import type { ByPressureSignal, SignalRows } from './signal-rows.ts';
+import type { ByPressureSignal, Growth, SignalRows } from './signal-row.ts';
 
 /** `now` = current working set; `peak` = highest of the window. */
 export type Basis = 'now' | 'peak';
@@ -55,17 +53,16 @@ export interface PodCounts {
 
 export interface RankedNode {
   readonly node: Omit<Node, 'pods'>;
-  /** Order, headroom and state by signal. Computed from the other fields by `withSignalRows`. */
+  /** Thresholds, headroom, order and state by signal. Read these; `withSignalRows` computes them from the other fields. */
   readonly signals: SignalRows;
   /** Hard thresholds of disk and process IDs, in the unit of the signal; a missing one is unknown. */
   readonly pressureThresholds?: Readonly<ByPressureSignal<number>> | undefined;
   readonly softPressureThresholds?: Readonly<ByPressureSignal<number>> | undefined;
-  /** Read it with `pressureSourceOf`. */
   readonly pressureSource?: ThresholdSource | undefined;
   /** Read it with `keptScheduling`. */
   readonly scheduling?: KeptScheduling | undefined;
-  /** Those that fire in Prometheus. */
-  readonly alerts?: readonly NodeAlertName[] | undefined;
+  /** Of the disk signals that are close enough to their threshold for growth to matter. */
+  readonly diskGrowth?: Readonly<ByPressureSignal<Growth>> | undefined;
   // The remaining fields are about memory.
   /** Undefined without history, or with too much headroom for growth to matter. */
   readonly growth?: Growth | undefined;

@@ -1,15 +1,8 @@
 /** The state of a node as a whole: that of its worst signal, or of a condition that it reports. */
-import type { Pod } from '../cluster/pod.ts';
 import { conditionOf, PRESSURE_CONDITIONS, type PressureCondition } from '../kubelet/conditions.ts';
-import { PRESSURE_SIGNALS, type PressureSignal } from '../kubelet/threshold.ts';
-import { alertConditions } from './firing-alerts.ts';
-import { isEvictionOff } from './memory-eviction.ts';
-import type { Place, SignalRows } from './signal-rows.ts';
-import { type NodeState, nodeStates } from './signal-state.ts';
+import { isPressureSignal, PRESSURE_SIGNALS, type PressureSignal, SIGNALS } from '../kubelet/threshold.ts';
+import { type NodeState, nodeStates, type RowSignal, rowOf } from './signal-row.ts';
 import type { RankedNode } from './snapshot.ts';
-
-/** `memory.available` stands for both memory signals. */
-export type RowSignal = keyof SignalRows;
 
 export interface SignalVerdict {
   readonly signal: RowSignal;
@@ -37,12 +30,10 @@ export function verdictsByCondition(ranked: RankedNode): readonly SignalVerdict[
   return PRESSURE_CONDITIONS.map((condition) => verdictOf(ranked, signalBehind(ranked, condition)));
 }
 
-/** A condition or an alert outlasts the shortage, so by itself it only makes a node tight. */
-export function verdictOf({ signals, node, alerts }: RankedNode, signal: RowSignal): SignalVerdict {
-  const state = signals[signal]?.state ?? 'unknown';
-  const condition = conditionOf(signal);
-  const isReported =
-    node.conditions?.includes(condition) || alerts?.some((name) => alertConditions[name] === condition);
+/** A condition outlasts the shortage, so by itself it only makes a node tight. */
+export function verdictOf(ranked: RankedNode, signal: RowSignal): SignalVerdict {
+  const { state } = rowOf(ranked, signal);
+  const isReported = ranked.node.conditions?.includes(conditionOf(signal));
   return { signal, state: isReported && !isDanger(state) ? 'tight' : state };
 }
 
@@ -54,14 +45,11 @@ function signalBehind(ranked: RankedNode, condition: PressureCondition): RowSign
 }
 
 /** The signal in the worst state, then with the smallest share of its capacity left, then the first. */
-export function nearestSignal(
-  { node, signals }: RankedNode,
-  among: readonly PressureSignal[],
-): PressureSignal {
+export function nearestSignal({ signals }: RankedNode, among: readonly PressureSignal[]): PressureSignal {
   const urgency = (signal: PressureSignal): number => urgencyOf(signals[signal]?.state ?? 'unknown');
   const shareLeft = (signal: PressureSignal): number => {
     const headroom = signals[signal]?.softHeadroom ?? signals[signal]?.headroom;
-    const capacity = node.pressure?.observations[signal]?.capacity;
+    const capacity = signals[signal]?.capacity;
     return headroom === undefined || !capacity ? Number.MAX_VALUE : headroom / capacity;
   };
   return among.reduce((nearest, one) =>
@@ -69,13 +57,14 @@ export function nearestSignal(
   );
 }
 
-/** Undefined if it is unknown, or if the kubelet evicts nothing for the signal. */
-export function nextPodFor(ranked: RankedNode, signal: RowSignal): Pod | undefined {
-  const isOff = signal === 'memory.available' ? isEvictionOff(ranked) : isThresholdOff(ranked, signal);
-  const order: readonly Place[] | undefined = ranked.signals[signal]?.order;
-  return isOff ? undefined : order?.find(({ now }) => now.rank === 1)?.pod;
+/** Of all signals for the same resource, the nearest to its threshold. */
+export function nearestOfResource(ranked: RankedNode, signal: PressureSignal): PressureSignal {
+  const alike = PRESSURE_SIGNALS.filter((one) => SIGNALS[one].resource === SIGNALS[signal].resource);
+  return nearestSignal(ranked, [signal, ...alike]);
 }
 
-export function isThresholdOff(ranked: RankedNode, signal: PressureSignal): boolean {
-  return ranked.pressureThresholds?.[signal] === 0 && ranked.softPressureThresholds?.[signal] === undefined;
+/** The signal whose threshold starts the evictions in the order of this one. It differs only on a single filesystem. */
+export function firstMet(ranked: RankedNode, signal: RowSignal): RowSignal {
+  const isShared = isPressureSignal(signal) && ranked.node.pressure?.layout === 'single';
+  return isShared ? nearestOfResource(ranked, signal) : signal;
 }

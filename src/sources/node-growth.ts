@@ -11,14 +11,14 @@ import {
   dependsOnLimits,
   type GrowingContainer,
   type Grown,
-  type Growth,
   growingContainer,
   isWithinReach,
-  marginOf,
   projectGrowth,
   spanMinutes,
+  trendOf,
 } from '../ranking/near-eviction.ts';
 import { headroomWith, type NodeUsage } from '../ranking/node-days.ts';
+import type { Growth } from '../ranking/signal-row.ts';
 import type { RankedNode } from '../ranking/snapshot.ts';
 import { keyOfNode, type NodesQuestion, readNodeUsage } from './node-usage.ts';
 
@@ -31,18 +31,18 @@ export async function readGrowth(
 ): Promise<ReadonlyMap<RankedNode, Growth | undefined>> {
   const close = question.nodes
     .flatMap((ranked) => {
-      const margin = marginOf(ranked);
-      return margin !== undefined && isWithinReach(margin) ? [{ ranked, margin }] : [];
+      const trend = trendOf(ranked.signals['memory.available']);
+      return trend !== undefined && isWithinReach(trend) ? [{ ranked, trend }] : [];
     })
-    .sort((a, b) => a.margin.headroomBytes - b.margin.headroomBytes);
+    .sort((a, b) => a.trend.headroom - b.trend.headroom);
   if (close.length === 0) return new Map();
   const nodes = close.map(({ ranked }) => ranked);
   const earlier = await atSpanStarts({ ...question, nodes }, (then) => readNodeUsage('node_growth', then));
   const fallOf = (ranked: RankedNode): Grown =>
     earlier.map((usage) => fallSince(ranked, usage.get(keyOfNode(ranked)) ?? {}));
-  const undecided = close.filter(({ ranked, margin }) => {
+  const undecided = close.filter(({ ranked, trend }) => {
     const growth = projectGrowth(fallOf(ranked));
-    return growth === undefined || dependsOnLimits({ ...margin, growth });
+    return growth === undefined || dependsOnLimits({ ...trend, growth });
   });
   // Pods beyond the maximum count as having no limit, which errs toward a warning.
   const pods = undecided.flatMap(({ ranked }) => ranked.pods.map(({ pod }) => pod)).slice(0, mostByName);
@@ -59,7 +59,7 @@ export async function readGrowth(
   );
 }
 
-function atSpanStarts<Asked extends Question, Answer>(
+export function atSpanStarts<Asked extends Question, Answer>(
   question: Asked,
   ask: (then: Asked) => Promise<Answer>,
 ): Promise<Answer[]> {

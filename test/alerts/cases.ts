@@ -95,23 +95,17 @@ kubelet_evictions{node="n1",eviction_signal="${signal}",${target}} _x30 1x90 sta
   },
   {
     alert: 'EvictrankNodeNearDiskEviction',
-    series: `evictrank_node_disk_headroom_ratio{node="n1",signal="nodefs.inodesFree"} 0.04-0.0002x120 stale
+    series: `evictrank_node_disk_headroom_ratio{node="n1",signal="nodefs.inodesFree"} 0.04
+evictrank_node_disk_near_eviction{node="n1",signal="nodefs.inodesFree"} 1
 evictrank_node_pressure{node="n1",condition="DiskPressure"} 0x120 stale`,
-    firesAt: 16,
+    firesAt: 15,
     labels: { node: 'n1' },
     silentIf: {
-      'the headroom is low but steady': ['0.04-0.0002x120', '0.01x120'],
-      'one image was pulled': ['0.04-0.0002x120', '0.04x2 0.01x118'],
-      'the headroom is large': ['0.04-', '0.2-'],
+      'the disk is not near an eviction': ['Free"} 1', 'Free"} 0'],
+      'it lasts only ten minutes, as after one image was pulled': ['Free"} 1', 'Free"} 1x10 0x110'],
+      'an assumed threshold is passed without pressure': ['} 0.04', '} -0.01'],
       'the node is under pressure already': ['} 0x120', '} 1x120'],
     },
-  },
-  {
-    alert: 'EvictrankNodeNearDiskEviction',
-    series: 'evictrank_node_disk_headroom_ratio{node="n1",signal="nodefs.available"} 0.2-0.005x39 stale',
-    firesAt: 16,
-    labels: { node: 'n1' },
-    silentIf: { 'the headroom is large': ['0.2-', '0.8-'] },
   },
   {
     alert: 'EvictrankWorkloadFarBelowRequest',

@@ -1,5 +1,5 @@
 import { afterAll, describe, expect, test } from 'vitest';
-import type { RankedLadder } from '../../src/answers/signal-ladder.ts';
+import type { SignalOrder } from '../../src/answers/signal-order.ts';
 import { startSession } from './session.ts';
 
 /** How pods, nodes, priority classes and stats of files are joined, tested through `rank`. */
@@ -57,7 +57,7 @@ async function rank(given: { pods: readonly object[]; summaries: readonly object
     ...flags,
   );
   expect(status, stderr).toBe(0);
-  const { nodes } = JSON.parse(stdout) as { nodes: RankedLadder[] };
+  const { nodes } = JSON.parse(stdout) as { nodes: SignalOrder[] };
   return { nodes, stderr, stdout, first: nodes[0] };
 }
 

@@ -28,6 +28,14 @@ const setFilesystem = ({ node }: Json, sizes: object) => {
   for (const one of [node.fs, node.runtime.imageFs, node.runtime.containerFs]) Object.assign(one, sizes);
 };
 
+/** The recorded pods have no controller, and such pods are never offered for deletion. */
+const owned = () =>
+  files('near', ({ pods }) => {
+    for (const { metadata } of pods.items) {
+      metadata.ownerReferences = [{ kind: 'StatefulSet', name: metadata.name, controller: true }];
+    }
+  });
+
 describe('35 MiB before an eviction for nodefs', () => {
   it('has the threshold of the eviction message, and names the victim and the cause', async () => {
     const threshold = Number(/Threshold quantity: (\d+)/.exec(recordedText('disk/after/pods.json'))?.[1]);
@@ -72,6 +80,18 @@ describe('35 MiB before an eviction for nodefs', () => {
     );
   });
 
+  it('advises deleting the pod that fills the disk, in every command', async () => {
+    const { actions } = await nodeOf(...owned());
+    expect(actions).toMatchObject([
+      { command: 'kubectl cordon n4' },
+      {
+        command: 'kubectl delete pod -n disk disk-emptydir',
+        effect: expect.stringContaining('frees 620 MiB'),
+      },
+    ]);
+    expect((await json('node', ...owned())).nodes[0].actions).toEqual(actions);
+  });
+
   it('refuses changes that it cannot simulate', async () => {
     const { status, stderr } = await session.run(
       'simulate',
@@ -109,6 +129,17 @@ it('trusts the conditions of a node over an assumed threshold', async () => {
   expect(node.sentence).toContain('below the assumed threshold of 146 MiB');
   // nodefs is the same filesystem, so its lower threshold gives no extra distance.
   expect((await json('pods', '--signal=nodefs.available', ...given)).pods[0].distance).toBe(0);
+});
+
+it('means the full image filesystem by --signal disk, in nodes and in node', async () => {
+  const given = files('before', ({ summary: { node } }) => {
+    const full = { capacityBytes: 2 ** 30, availableBytes: mib };
+    for (const one of [node.runtime.imageFs, node.runtime.containerFs]) Object.assign(one, full);
+  });
+  const { signal, signalHeadroom, actions } = await nodeOf('--signal=disk', ...given);
+  expect([signal, signalHeadroom < 0, actions.length > 0]).toEqual(['imagefs.available', true, true]);
+  const { nodes } = await json('node', '--signal=disk', ...given);
+  expect(nodes).toMatchObject([{ signal, signalHeadroom, actions }]);
 });
 
 it('notices a shortage of inodes and of process IDs', async () => {

@@ -38,9 +38,18 @@ it.each(cases)(
         room === undefined ? undefined : (500 + room) * unit,
       );
       const growth = projectGrowth(grown.map(scaled), [container]);
-      expect(isNearEviction({ headroomBytes: headroom * unit, capacityBytes: 1000 * unit, growth })).toBe(
-        expected,
-      );
+      expect(isNearEviction({ headroom: headroom * unit, capacity: 1000 * unit, growth })).toBe(expected);
     }
   },
 );
+
+it.each([
+  ['is steady just above its threshold', false, 10, 0],
+  ['is tight, and full in six hours', true, 40, 7],
+  ['is tight, and full later', false, 40, 6],
+  ['is not tight, and full in two hours', false, 200, 100],
+  ['is full in an hour', true, 200, 210],
+])('if a disk %s, near eviction is %s', (_, expected, headroom, hourly) => {
+  const growth = projectGrowth(steady(hourly));
+  expect(isNearEviction({ headroom, capacity: 1000, growth, isCollected: true })).toBe(expected);
+});

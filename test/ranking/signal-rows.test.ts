@@ -1,7 +1,8 @@
 import { afterAll, expect, it } from 'vitest';
 import { parseThresholdStatement } from '../../src/kubelet/threshold.ts';
 import { rankNode } from '../../src/ranking/rank-node.ts';
-import { type SignalRow, withLayout } from '../../src/ranking/signal-rows.ts';
+import type { SignalRow } from '../../src/ranking/signal-row.ts';
+import { withLayout } from '../../src/ranking/signal-rows.ts';
 import { redactSnapshot } from '../../src/sources/redact.ts';
 import { readSnapshotFile, serializeSnapshot } from '../../src/sources/snapshot-file/file.ts';
 import { startSession } from '../cli/session.ts';
@@ -66,9 +67,15 @@ it.each([
   });
 });
 
-it('has a headroom but no order if the disk usage of a pod is unknown', () => {
-  const { signals } = ranked(500, [...users, podOf({ name: 'unmeasured' })]);
-  expect(signals['nodefs.available']).toEqual({ headroom: 300, state: 'fine', order: undefined });
+it('ranks the other pods if the disk usage of one is unknown', () => {
+  const order = ranked(500, [...users, podOf({ name: 'unmeasured' })]).signals['nodefs.available']?.order;
+  expect(order?.[0]).toMatchObject({ pod: { name: 'writer' }, distance: 300 });
+  expect(order?.at(-1)).toMatchObject({ pod: { name: 'unmeasured' }, now: { rank: undefined } });
+});
+
+it('has a headroom but no order if the disk usage of every pod is unknown', () => {
+  const row = ranked(500, [podOf({ name: 'unmeasured' })]).signals['nodefs.available'];
+  expect([row?.headroom, row?.state, row?.order]).toEqual([300, 'fine', undefined]);
 });
 
 it('has only the row of memory if nothing else is known', () => {
@@ -79,12 +86,10 @@ it('has only the row of memory if nothing else is known', () => {
 const ordersOf = (nodes: readonly ReturnType<typeof ranked>[]) =>
   nodes.flatMap(({ signals }) => Object.values(signals).map(({ order }) => order));
 
-it('holds no order but that of memory', () => {
+it('holds no order in a row', () => {
   const { signals, pods } = ranked();
-  const { 'memory.available': memory, ...others } = signals;
-  expect(memory.order).toBe(pods);
   expect(signals['nodefs.available']?.order).toHaveLength(pods.length);
-  expect(JSON.stringify(others)).not.toContain('writer');
+  expect(JSON.stringify(signals)).not.toContain('writer');
 });
 
 it('gets the same rows from a snapshot file, which holds each pod once', async () => {

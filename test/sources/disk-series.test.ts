@@ -120,10 +120,10 @@ it('prefers the threshold of a node, and turns off signals that are left out', a
   expect(signals).toContainEqual(expect.objectContaining({ signal: 'imagefs.available', threshold: 0 }));
 });
 
-it('has no order if a pod has no series', async () => {
+it('ranks the other pods if one has no series, and names it', async () => {
   expect(await node('--prometheus.selector=pod_name!="innocent"')).toMatchObject({
-    nextPod: null,
-    sentence: expect.stringContaining('kubectl evictrank node'),
+    nextPod: { pod: 'disk-emptydir' },
+    sentence: expect.stringContaining('Unknown rank, so possibly earlier: disk/innocent.'),
   });
 });
 

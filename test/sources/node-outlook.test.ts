@@ -46,6 +46,15 @@ function nodeWith(node: string, used: Curve, limit = 20_000) {
   ];
 }
 
+function nodeWithDisk(node: string, available: Curve) {
+  const mount = { node, instance: `${node}:9100`, device: '/dev/a', mountpoint: '/' };
+  return [
+    ...nodeWith(node, () => 1000),
+    series('node_filesystem_size_bytes', mount, () => mi(10_000)),
+    series('node_filesystem_avail_bytes', mount, (ago) => mi(available(ago))),
+  ];
+}
+
 /** 1000 MiB are left, now and a day ago. */
 const leak: Curve = (ago) => Math.max(1000, 8000 - 30 * (ago % day));
 const session = startSession({ nowMs, columns: 200 });
@@ -67,6 +76,8 @@ beforeAll(async () => {
       { node: 'brief', condition: 'MemoryPressure', status: 'true' },
       (ago) => Number(ago === day),
     ),
+    ...nodeWithDisk('filling', (ago) => Math.min(9000, 2500 + 30 * ago)),
+    ...nodeWithDisk('filled', () => 2500),
     ...nodeWith('alerted', () => 1000),
     series('ALERTS', { node: 'alerted', alertname: 'EvictrankNodeNearEviction', alertstate: 'firing' }),
   ]);
@@ -95,9 +106,16 @@ it('knows that a container stops at its limit, also in the backtest', async () =
   expect(falseAlerts).toMatchObject([{ node: 'full' }, { node: 'leaking' }]);
 });
 
-it('never calls a node fine while its alert fires, and lets the alert end', () => {
-  expect(row('alerted')).toMatchObject({ state: 'tight', nearEviction: false });
-  expect(row('alerted')?.sentence).toContain('Firing: EvictrankNodeNearEviction.');
+it('gives a node the same state whichever alerts fire', () => {
+  expect(row('alerted')).toMatchObject({ state: 'fine', nearEviction: false });
+});
+
+it('calls a node tight whose disk fills up within an hour, without any alert rule', () => {
+  expect(row('filling')).toMatchObject({
+    state: 'tight',
+    sentence: expect.stringContaining('growing by 1.8 GiB an hour, which uses up the headroom'),
+  });
+  expect(row('filled')?.state).toBe('fine');
 });
 
 it('counts the days at the threshold among those with data', async () => {

@@ -1,56 +1,64 @@
-/** Which pod to delete from a node that is short of memory. */
-import { nearestThreshold } from '../../kubelet/headroom.ts';
-import { tightBytes } from '../../ranking/signal-state.ts';
-import type { RankedNode, RankedPod } from '../../ranking/snapshot.ts';
-import { canSimulate } from '../simulate.ts';
-import { evictedBy, tryRemoval } from './trial.ts';
+/** Which pod to delete from a node that runs short of any signal. */
+import type { Pod } from '../../cluster/pod.ts';
+import type { Place, SignalRow } from '../../ranking/signal-row.ts';
+import { tightAmount } from '../../ranking/signal-state.ts';
+import { evictedAt } from '../simulate-signal.ts';
 
 export interface Removal {
-  readonly ranked: RankedPod;
-  readonly freedBytes: number;
-  /** Other pods that are no longer evicted if usage grows by `tightBytes`. */
-  readonly saved: readonly RankedPod[];
+  readonly place: Place;
+  /** Other pods that are no longer evicted if usage grows by `tightAmount`. */
+  readonly saved: readonly Pod[];
   /** Both right after the deletion. */
-  readonly headroomBytes: number;
+  readonly headroom: number;
   readonly stillEvicted: number;
 }
 
 /** Pods that restart on the same node, or nowhere if they have no controller. */
 const unmovableKinds: ReadonlySet<string> = new Set(['DaemonSet', 'Node', 'Pod']);
 
+/** A pod that frees less than this share of the expected growth makes no difference. */
+const notableShare = 0.01;
+
 /** Finds the pod whose deletion saves the most others: a less important one, or one that would be evicted anyway. */
-export function planRemoval(node: RankedNode): Removal | undefined {
-  const nearest = nearestThreshold(node.headroom);
-  if (!canSimulate(node) || nearest === undefined) return undefined;
-  const growth = { extraPodUsageBytes: Math.max(tightBytes(node), node.growth?.expectedBytes ?? 0) };
-  const atRisk = evictedBy(node, [growth]);
-  const [best] = removablePods(node, atRisk)
-    .map((ranked) => ({ ranked, ...tryRemoval(node, growth, ranked) }))
-    .filter(({ freedBytes, evicted }) => freedBytes > 0 && evicted.size < atRisk.size)
+export function planRemoval(row: SignalRow): Removal | undefined {
+  const { order, untilEviction } = row;
+  if (order === undefined || untilEviction === undefined) return undefined;
+  // The node contradicts an assumed threshold.
+  if (untilEviction < 0 && row.state !== 'evicting') return undefined;
+  const growth = Math.max(tightAmount(row.size ?? 0), row.growth?.expected ?? 0);
+  const evictedWithout = (removed: Place, extra: number): readonly Place[] =>
+    evictedAt(
+      order.filter((place) => place !== removed),
+      untilEviction + removed.freed - extra,
+    );
+  const atRisk = evictedAt(order, untilEviction - growth);
+  const notable = order.filter(({ freed }) => freed > notableShare * growth);
+  const [best] = removable(notable, atRisk)
+    .map((place) => ({ place, evicted: evictedWithout(place, growth) }))
+    .filter(({ evicted }) => evicted.length < atRisk.length)
     .sort(
       (a, b) =>
-        a.evicted.size - b.evicted.size ||
+        a.evicted.length - b.evicted.length ||
         // The kubelet would evict this one anyway.
-        (a.ranked.now.rank ?? 0) - (b.ranked.now.rank ?? 0) ||
-        b.freedBytes - a.freedBytes,
+        (a.place.now.rank ?? 0) - (b.place.now.rank ?? 0) ||
+        b.place.freed - a.place.freed,
     );
   if (best === undefined) return undefined;
-  const { ranked, freedBytes, evicted } = best;
+  const { place, evicted } = best;
   return {
-    ranked,
-    freedBytes,
-    saved: [...atRisk].filter((other) => other !== ranked && !evicted.has(other)),
-    headroomBytes: nearest.bytes + freedBytes,
-    stillEvicted: tryRemoval(node, { extraPodUsageBytes: 0 }, ranked).evicted.size,
+    place,
+    saved: atRisk.filter((other) => other !== place && !evicted.includes(other)).map(({ pod }) => pod),
+    headroom: untilEviction + place.freed,
+    stillEvicted: evictedWithout(place, 0).length,
   };
 }
 
-function removablePods({ pods }: RankedNode, atRisk: ReadonlySet<RankedPod>): readonly RankedPod[] {
-  if (atRisk.size === 0) return [];
-  const lowest = Math.min(...[...atRisk].map(({ pod }) => pod.priority));
-  return pods.filter((ranked) => {
-    const { pod, now } = ranked;
-    const isHarmless = pod.priority < lowest || (pod.priority === lowest && atRisk.has(ranked));
+function removable(places: readonly Place[], atRisk: readonly Place[]): readonly Place[] {
+  const evicted = places.filter((place) => atRisk.includes(place));
+  const lowest = Math.min(...(evicted.length > 0 ? evicted : atRisk).map(({ pod }) => pod.priority));
+  return places.filter((place) => {
+    const { pod, now } = place;
+    const isHarmless = pod.priority < lowest || (pod.priority === lowest && evicted.includes(place));
     return isHarmless && now.rank !== undefined && !unmovableKinds.has(pod.workload.kind);
   });
 }

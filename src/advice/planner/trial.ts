@@ -1,7 +1,6 @@
 /** Tests a change by simulating a node with and without it. */
 
 import type { PodFigures } from '../../cluster/memory-candidates.ts';
-import { leastFreed } from '../../kubelet/headroom.ts';
 import type { FoundPod, RankedNode, RankedPod } from '../../ranking/snapshot.ts';
 import { nameOf } from '../node-order.ts';
 import { canSimulate, simulateEvictions } from '../simulate.ts';
@@ -54,20 +53,6 @@ export function tryChanges(node: RankedNode, shortages: readonly Shortage[], cha
     saved: [...before].filter((ranked) => !after.has(ranked)),
     evictedInstead: [...after].filter((ranked) => !before.has(ranked)),
   };
-}
-
-export interface RemovalTrial {
-  /** At least. */
-  readonly freedBytes: number;
-  readonly evicted: ReadonlySet<RankedPod>;
-}
-
-/** The pods that a shortage still evicts once one pod is deleted. */
-export function tryRemoval(node: RankedNode, shortage: Shortage, removed: RankedPod): RemovalTrial {
-  const freedBytes = leastFreed({ usage: removed.pod.usageBytes, rss: removed.pod.rssBytes });
-  const rest = { ...node, pods: node.pods.filter((ranked) => ranked !== removed) };
-  const relieved = { ...shortage, extraPodUsageBytes: shortage.extraPodUsageBytes - freedBytes };
-  return { freedBytes, evicted: evictedBy(rest, [relieved]) };
 }
 
 /** The smallest shortage that evicts a pod; undefined if there is none, or it can't be simulated. */

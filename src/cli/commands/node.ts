@@ -1,18 +1,17 @@
 import { type Command, Option } from 'commander';
 import { type OutlookFacts, outlookFacts } from '../../answers/node-outlook.ts';
 import { clusterField, written } from '../../answers/schema.ts';
-import { nodesInOrder } from '../../answers/signal-choice.ts';
-import { type RankedLadder, requireLayout, signalLadder } from '../../answers/signal-ladder.ts';
+import { nodesInOrder, signalChoice, signalNamed } from '../../answers/signal-choice.ts';
+import { nodeOrders, requireLayout } from '../../answers/signal-order.ts';
 import { describeError, EvictrankError, UsageError } from '../../foundation/errors.ts';
 import type { FilesystemLayout } from '../../kubelet/disk-usage.ts';
-import { isPressureSignal, type Signal } from '../../kubelet/threshold.ts';
+import { isPressureSignal } from '../../kubelet/threshold.ts';
 import type { Basis, RankedNode, Snapshot } from '../../ranking/snapshot.ts';
-import { isDanger, verdictsByCondition } from '../../ranking/worst-signal.ts';
 import { type NodeHistory, readNodeHistory } from '../../sources/node-history.ts';
 import { isOfNow, type Source } from '../../sources/source.ts';
 import { addExamples, bareName, type CommandContext, chooseNodes } from '../command-context.ts';
 import { load, noteProblems, requireHistory, sourceContext } from '../load-source.ts';
-import { type SignalOptions, signalChoice, signalNamed, signalOption } from '../signal-option.ts';
+import { type SignalOptions, signalOption } from '../signal-option.ts';
 import { addSourceOptions, chooseSource, noPrometheus, type SourceOptions } from '../source-options.ts';
 import { addTableOptions, dataFormats, print, type TableOptions } from '../terminal/output.ts';
 import type { Layout } from '../terminal/terminal.ts';
@@ -79,10 +78,9 @@ ${limitHelp}`,
     const wanted = { needsWindow: basis === 'peak' || needsNodeDays, needsNodeDays, scope: { node } };
     const { snapshot, fallback } = await load(source, context, wanted);
     if (basis === 'peak') requireHistory(snapshot);
-    const nodes = nodesInOrder(chooseNodes(snapshot, node), signalChoice(given));
-    if (isOfNow(source)) for (const one of nodes) requireLayout(one, { signal, basis, layout });
-    const ladderFor = (one: RankedNode, shown: Signal): RankedLadder =>
-      signalLadder(one, { signal: shown, basis, layout }, snapshot);
+    const nodes = nodesInOrder(chooseNodes(snapshot, node), given.signal && signalChoice(given.signal));
+    const choice = { signal: given.signal, basis, layout };
+    if (isOfNow(source)) for (const one of nodes) requireLayout(one, choice);
     const histories = await Promise.all(
       nodes.map((ranked) =>
         node === undefined ? { ranked } : historyOf(ranked, snapshot, fallback ?? source, context),
@@ -91,16 +89,16 @@ ${limitHelp}`,
     const answers = nodes.map((ranked, i) => ({
       ranked,
       history: histories[i] as NodeHistory,
-      ladder: ladderFor(ranked, signal),
-      others: given.signal === undefined ? otherDangers(ranked).map((other) => ladderFor(ranked, other)) : [],
+      ...nodeOrders(ranked, choice, snapshot),
     }));
-    const ladders = answers.map(({ ladder, others, history }) => ({
-      ...ladder,
+    const orders = answers.map(({ chosen, others, actions, history }) => ({
+      ...chosen,
+      actions,
       ...written<OutlookFacts>(outlookFacts(history.ranked)),
       cause: history.cause ?? null,
       ...(others.length > 0 && { otherSignals: others }),
     }));
-    const pods = ladders.flatMap(({ cluster, node, complete, limitedBy, pods }) =>
+    const pods = orders.flatMap(({ cluster, node, complete, limitedBy, pods }) =>
       pods.map((pod) => ({ ...clusterField(cluster), node, complete, ...pod, limitedBy })),
     );
     const isBare = !given.headers;
@@ -108,14 +106,14 @@ ${limitHelp}`,
       ...podFormats(pods),
       table: (text: Layout) =>
         answers
-          .map(({ ranked, ladder, others, history }) =>
+          .map(({ ranked, chosen, others, history }) =>
             isBare
-              ? rankTable(ladder, text, basis)
-              : nodeText(ranked, [...others, ladder], text, { basis, isPast: snapshot.isPast }) +
+              ? rankTable(chosen, text, basis)
+              : nodeText(ranked, [...others, chosen], text, { basis, isPast: snapshot.isPast }) +
                 outlookText(history, snapshot, text),
           )
           .join(isBare ? '' : '\n'),
-      ...dataFormats({ nodes: ladders }),
+      ...dataFormats({ nodes: orders }),
     };
     print(context.terminal, given.output, formats, isBare);
     noteProblems(snapshot, nodes, context);
@@ -137,11 +135,4 @@ async function historyOf(
     context.note(`the history of ${ranked.node.name} is unknown: ${describeError(error)}`);
     return { ranked };
   }
-}
-
-/** The signals other than memory that are in danger. */
-function otherDangers(ranked: RankedNode): readonly Signal[] {
-  return verdictsByCondition(ranked)
-    .filter(({ signal, state }) => isPressureSignal(signal) && isDanger(state))
-    .map(({ signal }) => signal);
 }

@@ -1,10 +1,11 @@
 import { setTimeout as delay } from 'node:timers/promises';
 import type { Command } from 'commander';
+import { signalChoice } from '../../answers/signal-choice.ts';
 import { describeError, UsageError } from '../../foundation/errors.ts';
 import { isOfNow, type Loaded } from '../../sources/source.ts';
 import { addExamples, type CommandContext } from '../command-context.ts';
 import { load, noteProblems } from '../load-source.ts';
-import { type SignalOptions, signalChoice, signalOption } from '../signal-option.ts';
+import { type SignalOptions, signalOption } from '../signal-option.ts';
 import { addSourceOptions, chooseSource, noPrometheus, type SourceOptions } from '../source-options.ts';
 import { addTableOptions, print, type TableOptions } from '../terminal/output.ts';
 import { limitHelp, nodeFormats } from '../views/nodes.ts';
@@ -56,7 +57,7 @@ FIRST AT PEAKS is evicted first if every pod is at its peak.`,
       const { snapshot } = loaded;
       // A snapshot of a running cluster has no history.
       const showsHistory = given.history ?? (readsHistory && snapshot.windowCoverageRatio > 0);
-      const formats = nodeFormats(loaded, signalChoice(given), showsHistory);
+      const formats = nodeFormats(loaded, given.signal && signalChoice(given.signal), showsHistory);
       if (given.watch && terminal.isOutputTerminal) terminal.write(clearScreen);
       print(terminal, given.output, formats, !given.headers);
       if (snapshot.nodes.length === 0) context.note('no nodes found');

@@ -3,9 +3,9 @@ import { namesWorkload, requireWorkload } from '../../advice/named-workload.ts';
 import { type LimitUse, nearLimits } from '../../advice/own-limits.ts';
 import { enumerate } from '../../advice/wording.ts';
 import { type PodHistory, podHistoryOf } from '../../answers/pod-history.ts';
-import { evictableRows, type PressureRow } from '../../answers/pressure.ts';
+import { evictableRows } from '../../answers/pressure.ts';
 import { written } from '../../answers/schema.ts';
-import { joinKey } from '../../cluster/keys.ts';
+import { signalChoice, signalGaps } from '../../answers/signal-choice.ts';
 import { type Pod, podFilter } from '../../cluster/pod.ts';
 import { UsageError } from '../../foundation/errors.ts';
 import { groupBy } from '../../foundation/maps.ts';
@@ -21,7 +21,7 @@ import { load, noteProblems, requireHistory } from '../load-source.ts';
 import { labelFilter } from '../pod-labels.ts';
 import { type PodOrder, sortOption, sortPods, sortPressureRows } from '../pod-order.ts';
 import { addSelection, noteNamespace } from '../selection.ts';
-import { checkPressureData, pressureChoice, type SignalOptions, signalOption } from '../signal-option.ts';
+import { diskOrPidName, type SignalOptions, signalOption } from '../signal-option.ts';
 import { addSourceOptions, chooseSource, type SourceOptions } from '../source-options.ts';
 import { type Answer, addTableOptions, dataFormats, print, type TableOptions } from '../terminal/output.ts';
 import { limitHelp } from '../views/nodes.ts';
@@ -74,7 +74,8 @@ async function listPods(
   const { namespace, minPriority, sortBy: order } = given;
   const workload = chosenWorkload(named, given.workload);
   const labels = readSelector(given.selector);
-  const signalOn = pressureChoice(given);
+  const signalName = diskOrPidName(given);
+  const signalOn = signalName && signalChoice(signalName);
   // The sorted column is always shown.
   const output = given.output === 'table' && order?.isWide ? 'wide' : given.output;
   const peaks = peakDemand(given);
@@ -100,9 +101,8 @@ async function listPods(
   const evictable = selected.filter(({ ranked }) => !isCriticalPod(ranked.pod));
   const limits = nearLimits(nodes, isSelected);
 
-  if (signalOn !== undefined) checkPressureData(nodes, signalOn, context);
-  const pressureRows =
-    signalOn && nodes.flatMap((node) => evictableRows(node, signalOn(node))).filter(isRowOf(evictable));
+  if (signalOn !== undefined) for (const gap of signalGaps(nodes, signalOn)) context.note(gap);
+  const pressureRows = signalOn && nodes.flatMap((node) => evictableRows(node, signalOn(node), isSelected));
   const formats =
     pressureRows === undefined
       ? memoryFormats(sortPods(evictable, order), limits, withHistory)
@@ -118,7 +118,7 @@ type PeakDemand = 'required' | 'optional' | 'none';
 
 /** The history is read only on demand, because it costs Prometheus far more than the present. @throws UsageError */
 function peakDemand(given: PodsOptions): PeakDemand {
-  const isMemory = pressureChoice(given) === undefined;
+  const isMemory = diskOrPidName(given) === undefined;
   if (!given.peaks && !given.sortBy?.needsPeaks)
     return isMemory && given.output === 'wide' ? 'optional' : 'none';
   if (!isMemory) throw new UsageError('only memory has peaks', { remedy: 'omit --signal' });
@@ -135,11 +135,6 @@ function showsHistory(demand: PeakDemand, snapshot: Snapshot, { note }: CommandC
       'peaks are omitted because the history is unknown (it needs --prometheus.url or --prometheus.service)',
     );
   return isKnown;
-}
-
-function isRowOf(pods: readonly FoundPod[]): (row: PressureRow) => boolean {
-  const keys = new Set(pods.map(({ ranked: { pod } }) => joinKey(pod.cluster, pod.namespace, pod.name)));
-  return ({ cluster, namespace, pod }) => keys.has(joinKey(cluster, namespace, pod));
 }
 
 function noteEmptyList(

@@ -3,17 +3,19 @@ import { scenarioOf } from '../../advice/scenario.ts';
 import { simulateScenario } from '../../advice/simulate.ts';
 import { enumerate, sentences } from '../../advice/wording.ts';
 import { clusterField } from '../../answers/schema.ts';
+import { signalChoice, signalGaps, signalNamed } from '../../answers/signal-choice.ts';
+import { extraUsageOf, simulateSignal } from '../../answers/signal-simulation.ts';
 import { fullName } from '../../cluster/names.ts';
 import { noteAssumedThreshold } from '../assumed-threshold.ts';
 import { addExamples, bareName, type CommandContext, chooseNodes, choosePod } from '../command-context.ts';
 import { suggestNamespace, workloadsIn } from '../known-namespace.ts';
 import { load, noteProblems } from '../load-source.ts';
-import { requireUsageOnly, simulatePressure } from '../pressure-simulation.ts';
 import { addSelection, noteNamespace, type Selection } from '../selection.ts';
-import { checkPressureData, pressureChoice, type SignalOptions, signalOption } from '../signal-option.ts';
+import { diskOrPidName, type SignalOptions, signalOption } from '../signal-option.ts';
 import { addSourceOptions, chooseSource, repeatable, type SourceOptions } from '../source-options.ts';
 import { csvText, dataFormats, type OutputOptions, outputOption, print } from '../terminal/output.ts';
 import { wrap } from '../terminal/table.ts';
+import { pressureSimulationFormats } from '../views/pressure-pods.ts';
 import { csvColumns, evictedText, simulateNodes, simulationText } from '../views/simulate.ts';
 
 interface SimulateOptions extends SourceOptions, OutputOptions, Selection, SignalOptions {
@@ -58,8 +60,8 @@ With --signal, QUANTITY is disk space, inodes or processes, and the order of the
   command.action(async (extraPodUsage: string | undefined, options: SimulateOptions) => {
     const given: SimulateOptions = { extraPodUsage, ...options };
     const scenario = scenarioOf(given);
-    const signalOn = pressureChoice(given);
-    if (signalOn !== undefined) requireUsageOnly(scenario);
+    const signal = diskOrPidName(given);
+    const extra = signal === undefined ? 0 : extraUsageOf(scenario);
     const source = chooseSource(given, context);
     const name = given.node;
     const [changed] = scenario.pods ?? [];
@@ -70,9 +72,14 @@ With --signal, QUANTITY is disk space, inodes or processes, and the order of the
       podName === undefined || name !== undefined
         ? chooseNodes(snapshot, name)
         : [choosePod(snapshot, podName).node];
-    if (signalOn !== undefined) {
-      checkPressureData(nodes, signalOn, context);
-      print(context.terminal, given.output, simulatePressure(nodes, scenario, signalOn, given));
+    if (signal !== undefined) {
+      for (const gap of signalGaps(nodes, signalChoice(signal))) context.note(gap);
+      const asked = { nodes, signal: signalNamed(signal), extra };
+      print(
+        context.terminal,
+        given.output,
+        pressureSimulationFormats(simulateSignal(nodes, signal, extra), asked, given),
+      );
       noteNamespace(snapshot, given, context);
       noteProblems(snapshot, nodes, context);
       return;

@@ -3,12 +3,12 @@
 import { kubectl, type Target } from '../../advice/commands.ts';
 import { diskUseOf } from '../../advice/disk-use.ts';
 import { enumerate, sentences } from '../../advice/wording.ts';
-import type { NodeRow } from '../../answers/nodes.ts';
+import type { ListedNodes, NodeRow } from '../../answers/nodes.ts';
 import { fullName } from '../../cluster/names.ts';
 import { isPressureSignal, SIGNALS } from '../../kubelet/threshold.ts';
 import { lacksGrowth } from '../../ranking/near-eviction.ts';
+import type { RowSignal } from '../../ranking/signal-row.ts';
 import type { RankedNode } from '../../ranking/snapshot.ts';
-import type { RowSignal } from '../../ranking/worst-signal.ts';
 import { wrap } from '../terminal/table.ts';
 import type { Layout } from '../terminal/terminal.ts';
 import { amountCell } from './pressure.ts';
@@ -54,15 +54,9 @@ export function notReadyLines(nodes: readonly RankedNode[], layout: Layout): str
   return ['', ...wrap(`Not ready, so the data may be out of date: ${enumerate(names)}.`, layout)];
 }
 
-/**
- * Says what "fine" doesn't cover.
- * @param nodes in the order of the rows.
- */
-export function uncoveredLines(
-  rows: readonly NodeRow[],
-  nodes: readonly RankedNode[],
-  layout: Layout,
-): string[] {
+/** Says what "fine" doesn't cover. */
+export function uncoveredLines(nodes: ListedNodes['nodes'], layout: Layout): string[] {
+  const rows = nodes.map(({ row }) => row);
   const fine = rows.filter(({ state, signal }) => state === 'fine' && !isPressureSignal(signal));
   const gap = (signal: RowSignal, name: string): string | undefined => {
     const { length } = fine.filter(({ unknownSignals }) => unknownSignals.includes(signal));
@@ -73,8 +67,9 @@ export function uncoveredLines(
     gap('nodefs.available', 'disk space'),
     gap('nodefs.inodesFree', 'inodes'),
     gap('pid.available', 'process IDs'),
-    nodes.some((ranked, i) => rows[i]?.state === 'fine' && lacksGrowth(ranked)) &&
-      'memory growth (needs history from Prometheus)',
+    nodes.some(
+      ({ ranked, row }) => row.state === 'fine' && lacksGrowth(ranked.signals['memory.available']),
+    ) && 'memory growth (needs history from Prometheus)',
   );
   return gaps.length === 0 || layout.isBare ? [] : ['', ...wrap(`Not measured: ${enumerate(gaps)}.`, layout)];
 }

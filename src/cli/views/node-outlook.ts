@@ -13,7 +13,7 @@ import type { Layout } from '../terminal/terminal.ts';
 export function outlookText({ ranked, cause }: NodeHistory, { isPast }: Snapshot, layout: Layout): string {
   const first = firstAtPeaks(ranked);
   const lines = sentences(
-    describeGrowth(ranked, isPast),
+    describeGrowth(ranked.signals['memory.available'], isPast),
     cause,
     ranked.days && describeDays(ranked.days),
     ranked.days && first && `First at peaks: ${nameOf(first)}.`,

@@ -2,7 +2,7 @@
 import { nearLimits } from '../../advice/own-limits.ts';
 import { describePastConditions } from '../../advice/past-state.ts';
 import { describeConditions } from '../../advice/pressure-state.ts';
-import type { RankedLadder } from '../../answers/signal-ladder.ts';
+import type { SignalOrder } from '../../answers/signal-order.ts';
 import type { Basis, RankedNode } from '../../ranking/snapshot.ts';
 import { wrap } from '../terminal/table.ts';
 import type { Layout } from '../terminal/terminal.ts';
@@ -11,14 +11,14 @@ import { nearLimitLines } from './pressure.ts';
 
 export function nodeText(
   ranked: RankedNode,
-  ladders: readonly RankedLadder[],
+  orders: readonly SignalOrder[],
   layout: Layout,
   { basis, isPast }: { readonly basis: Basis; readonly isPast: boolean | undefined },
 ): string {
   const conditions = isPast ? describePastConditions(ranked) : describeConditions(ranked);
-  const tables = ladders.map((ladder) => {
+  const tables = orders.map((order) => {
     // Next to another resource, the title of memory must say what it is about.
-    const titled = ladders.length > 1 ? { signal: 'memory.available' as const, ...ladder } : ladder;
+    const titled = orders.length > 1 ? { signal: 'memory.available' as const, ...order } : order;
     return rankTable(titled, layout, basis);
   });
   return [

@@ -1,6 +1,6 @@
 import { softText } from '../../advice/node-state.ts';
 import { comparatorNames, limitNames, sentences } from '../../advice/wording.ts';
-import type { RankedLadder, RankRow } from '../../answers/signal-ladder.ts';
+import type { RankRow, SignalOrder } from '../../answers/signal-order.ts';
 import { formatBounds, formatMebibyteDifference, readableBytes } from '../../foundation/byte-text.ts';
 import type { ComparatorGroup } from '../../kubelet/rank.ts';
 import { SIGNALS, type Signal, type StarvedResource } from '../../kubelet/threshold.ts';
@@ -21,7 +21,7 @@ const headings: Readonly<Record<ComparatorGroup | 'unknown', string>> = {
   protected: 'Never evicted: static, mirror or critical',
 };
 
-const headingOf = ({ group }: RankRow): string => headings[group ?? 'unknown'];
+const unknownUsage = 'Not ranked: its usage or request is unknown';
 
 const { rank, name, priority, used, request, distance } = podColumns;
 const over: Column<RankRow> = {
@@ -51,15 +51,17 @@ function pressureDistance(signal: Signal): Column<RankRow> {
   };
 }
 
-export function rankTable(ladder: RankedLadder, layout: Layout, basis: Basis): string {
-  const { pods, pageCacheNote, actions, softThreshold, signal = 'memory.available' } = ladder;
+export function rankTable(order: SignalOrder, layout: Layout, basis: Basis): string {
+  const { pods, pageCacheNote, actions, softThreshold, signal = 'memory.available' } = order;
   const { resource } = SIGNALS[signal];
+  const titles = resource === 'memory' ? headings : { ...headings, unknown: unknownUsage };
+  const headingOf = ({ group }: RankRow): string => titles[group ?? 'unknown'];
   const columns: readonly Column<RankRow>[] = [
     ...[rank, name, priority],
     { title: 'QOS', dropOrder: 1, text: ({ qosClass }) => qosClass ?? '' },
     // The distance is known for current use only.
     ...amountColumns[resource].filter(
-      (one) => one !== distance || (basis === 'now' && ladder.memoryException === null),
+      (one) => one !== distance || (basis === 'now' && order.memoryException === null),
     ),
     ...(resource === 'memory' ? [] : [pressureDistance(signal)]),
     {
@@ -69,17 +71,17 @@ export function rankTable(ladder: RankedLadder, layout: Layout, basis: Basis): s
     },
   ];
   if (layout.isBare) return `${table(columns, pods, layout).join('\n')}\n`;
-  const lines = wrap(titleOf(ladder), layout, { hang: 2 }).map(layout.colors.bold);
-  lines.push(...sentences(ladder.sentence, ladder.diskUse?.sentence).flatMap((text) => wrap(text, layout)));
+  const lines = wrap(titleOf(order), layout, { hang: 2 }).map(layout.colors.bold);
+  lines.push(...sentences(order.sentence, order.diskUse?.sentence).flatMap((text) => wrap(text, layout)));
   if (softThreshold !== null) lines.push(...wrap(`${softText(softThreshold)}.`, layout));
-  if (ladder.memoryException === 'threshold_off') {
+  if (order.memoryException === 'threshold_off') {
     lines.push(...wrap('This order applies only once the kubelet has a memory threshold.', layout));
   }
-  if (ladder.orderWarning) lines.push(...wrap(ladder.orderWarning, layout).map(layout.colors.yellow));
+  if (order.orderWarning) lines.push(...wrap(order.orderWarning, layout).map(layout.colors.yellow));
   if (pageCacheNote !== null) lines.push(...wrap(pageCacheNote, layout));
   if (pods.length === 0) lines.push('  no pods');
   else if (pods.every(({ group }) => group === null)) {
-    const { memoryException: exception } = ladder;
+    const { memoryException: exception } = order;
     const why =
       exception === 'virtual'
         ? exceptionReasons[exception]
@@ -89,7 +91,7 @@ export function rankTable(ladder: RankedLadder, layout: Layout, basis: Basis): s
     // Processes can't be requested, so there are no groups.
     lines.push(...table(columns, pods, layout));
   } else {
-    const grouped = Object.values(headings).flatMap((heading) =>
+    const grouped = Object.values(titles).flatMap((heading) =>
       pods.filter((pod) => headingOf(pod) === heading),
     );
     lines.push(...table(columns, grouped, layout, headingOf));
@@ -98,21 +100,21 @@ export function rankTable(ladder: RankedLadder, layout: Layout, basis: Basis): s
   return `${lines.join('\n')}\n`;
 }
 
-function titleOf(ladder: RankedLadder): string {
-  const { signal, imageFilesystem, availableBytes, thresholdBytes } = ladder;
-  const { headroomBytes, headroomIsUpperBound, limitedBy, thresholdSource, complete } = ladder;
-  const { memoryException } = ladder;
+function titleOf(order: SignalOrder): string {
+  const { signal, imageFilesystem, availableBytes, thresholdBytes } = order;
+  const { headroomBytes, headroomIsUpperBound, limitedBy, thresholdSource, complete } = order;
+  const { memoryException } = order;
   if (memoryException === 'windows' || memoryException === 'virtual') {
-    return `${nodeColumn.text(ladder)}: ${exceptionNames[memoryException]}, headroom unknown`;
+    return `${nodeColumn.text(order)}: ${exceptionNames[memoryException]}, headroom unknown`;
   }
-  if (ladder.sentence !== undefined) {
+  if (order.sentence !== undefined) {
     // The sentence below the title has the threshold that is met first.
     const facts = sentences(
       signal,
       imageFilesystem && `image filesystem ${imageFilesystem}`,
       availableBytes !== null && `${readableBytes(availableBytes)} available`,
     );
-    return `${nodeColumn.text(ladder)}: ${facts.join(', ')}`;
+    return `${nodeColumn.text(order)}: ${facts.join(', ')}`;
   }
   // If pods reach their own limit first, the memory of the node doesn't explain the headroom.
   const isOfNode = limitedBy !== 'allocatableMemory.available';
@@ -130,6 +132,6 @@ function titleOf(ladder: RankedLadder): string {
     limitedBy && limitNames[limitedBy],
     !complete && 'incomplete',
   ].filter(Boolean);
-  const name = nodeColumn.text(ladder);
+  const name = nodeColumn.text(order);
   return facts.length === 0 ? name : `${name}: ${facts.join(', ')}`;
 }

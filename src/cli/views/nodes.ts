@@ -1,17 +1,15 @@
-import { nodeActions } from '../../advice/actions.ts';
 import { kubectl, type Target } from '../../advice/commands.ts';
-import { findOutsideUse, pastStateNames, stateNames } from '../../advice/node-state.ts';
+import { pastStateNames, stateNames } from '../../advice/node-state.ts';
 import { nearLimits } from '../../advice/own-limits.ts';
 import { count, enumerate } from '../../advice/wording.ts';
-import { type NodeList, type NodeRow, nodeListOf } from '../../answers/nodes.ts';
-import { written } from '../../answers/schema.ts';
-import { nodesInOrder, type SignalChoice } from '../../answers/signal-choice.ts';
+import { type ListedNodes, listNodes, type NodeRow } from '../../answers/nodes.ts';
+import type { SignalChoice } from '../../answers/signal-choice.ts';
 import { fullName } from '../../cluster/names.ts';
 import { formatBounds, formatMebibytes } from '../../foundation/byte-text.ts';
 import type { MemorySignal } from '../../kubelet/headroom.ts';
 import type { KubernetesPod } from '../../kubernetes/objects.ts';
 import { exceptionNames } from '../../ranking/memory-eviction.ts';
-import type { RankedNode } from '../../ranking/snapshot.ts';
+import { isDanger } from '../../ranking/worst-signal.ts';
 import type { Loaded } from '../../sources/source.ts';
 import { type Answer, csvText, dataFormats, nameLines } from '../terminal/output.ts';
 import { actionLines, type Column, mebibytes, table, wrap } from '../terminal/table.ts';
@@ -30,21 +28,19 @@ export function nodeFormats(
 ): Answer {
   const memoryColumns = [...requestColumns, ...(hasHistory ? historyColumns : [])];
   const columns = [nodeColumn, stateColumn(snapshot.isPast), ...amountColumns, ...memoryColumns];
-  const { nodes: rows, ...list } = written<NodeList>(nodeListOf(snapshot, undefined, choice));
-  const ranked = nodesInOrder(snapshot.nodes, choice);
-  const outsideUseOf = findOutsideUse(snapshot.nodes);
-  const actions = ranked.map((node) => nodeActions(node, snapshot, outsideUseOf));
-  const nodes = rows.map((node, i) => ({ ...node, actions: actions[i] ?? [] }));
+  const { nodes, evaluatedAt } = listNodes(snapshot, choice);
+  const rows = nodes.map(({ row }) => row);
+  const ranked = nodes.map((one) => one.ranked);
   return {
     table: (layout: Layout) =>
       [
         ...table(columns, rows, layout),
         ...(layout.isBare ? [] : memoryOnlyLines(memoryColumns, rows, layout)),
         ...(layout.isBare ? [] : evictedLines(kubernetes?.evicted ?? [], snapshot, layout)),
-        ...(layout.isBare ? [] : dangerLines(nodes, ranked, snapshot, layout)),
+        ...(layout.isBare ? [] : dangerLines(nodes, snapshot, layout)),
         ...notReadyLines(ranked, layout),
         ...nearLimitLines(nearLimits(ranked), layout, mostLimits),
-        ...(choice === undefined ? uncoveredLines(rows, ranked, layout) : []),
+        ...(choice === undefined ? uncoveredLines(nodes, layout) : []),
         '',
       ].join('\n'),
     name: () =>
@@ -52,7 +48,7 @@ export function nodeFormats(
         'node',
         rows.map(({ node }) => node),
       ),
-    ...dataFormats({ nodes, ...list }),
+    ...dataFormats({ nodes: rows, evaluatedAt }),
     csv: () =>
       csvText(
         [
@@ -63,7 +59,6 @@ export function nodeFormats(
         rows.map((row) => ({
           ...row,
           ...row.history,
-          signalHeadroom: row.signals.find(({ signal }) => signal === row.signal)?.headroom,
         })),
       ),
   };
@@ -96,23 +91,15 @@ function evictedLines(evicted: readonly KubernetesPod[], target: Target, layout:
 const mostDangers = 3;
 const mostLimits = 5;
 
-/**
- * What happens next on the tightest nodes in danger, and what to do about it.
- * @param ranked in the order of the rows, which starts with those in danger.
- */
-function dangerLines(
-  rows: readonly (NodeRow & { actions: ReturnType<typeof nodeActions> })[],
-  ranked: readonly RankedNode[],
-  target: Target,
-  layout: Layout,
-): string[] {
-  return rows
-    .filter(({ state }) => state === 'evicting' || state === 'tight')
+/** What happens next on the tightest nodes in danger, and what to do about it. */
+function dangerLines(nodes: ListedNodes['nodes'], target: Target, layout: Layout): string[] {
+  return nodes
+    .filter(({ row }) => isDanger(row.state))
     .slice(0, mostDangers)
-    .flatMap(({ cluster, node, signal, sentence, actions }, i) => [
+    .flatMap(({ ranked, row: { cluster, node, signal, sentence, actions } }) => [
       '',
       ...wrap(`${fullName({ cluster, name: node })}: ${sentence}`, layout).map(layout.colors.bold),
-      ...pressureLines(ranked[i] as RankedNode, signal, target, layout),
+      ...pressureLines(ranked, signal, target, layout),
       ...actionLines(actions, layout),
     ]);
 }

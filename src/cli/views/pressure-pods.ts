@@ -1,7 +1,13 @@
 /** `pods` and `simulate` for disk and process IDs. */
 import type { LimitUse } from '../../advice/own-limits.ts';
+import { amountText } from '../../advice/signal-wording.ts';
 import { count } from '../../advice/wording.ts';
 import type { PressureRow } from '../../answers/pressure.ts';
+import type { SignalSimulation } from '../../answers/signal-simulation.ts';
+import { podFilter } from '../../cluster/pod.ts';
+import type { Signal } from '../../kubelet/threshold.ts';
+import type { RankedNode } from '../../ranking/snapshot.ts';
+import type { Selection } from '../selection.ts';
 import { type Answer, csvText, dataFormats } from '../terminal/output.ts';
 import { type Column, mebibytes, table, wrap } from '../terminal/table.ts';
 import { nodeColumn } from './nodes.ts';
@@ -34,12 +40,23 @@ export function pressurePodFormats(pods: readonly PressureRow[], nearLimits: rea
   };
 }
 
-/** @param assumption such as `If node-7 uses another 2 GiB`. */
+interface SimulatedChange {
+  readonly nodes: readonly RankedNode[];
+  readonly signal: Signal;
+  readonly extra: number;
+}
+
 export function pressureSimulationFormats(
-  assumption: string,
-  evictions: readonly PressureRow[],
-  unknownNodes: readonly string[],
+  simulation: SignalSimulation,
+  { nodes, signal, extra }: SimulatedChange,
+  { namespace, minPriority }: Selection,
 ): Answer {
+  const { unknownNodes } = simulation;
+  const evictions = simulation.evictions.filter(podFilter({ namespace, minPriority }));
+  const place = nodes.length === 1 ? nodes[0]?.node.name : 'each node';
+  const change = `${place} ${extra < 0 ? 'frees' : 'uses another'} ${amountText(Math.abs(extra), signal)}`;
+  const among = namespace === undefined && minPriority === undefined ? '' : ', among the selected pods';
+  const assumption = `If ${extra === 0 ? 'nothing changes' : change}${among}`;
   const outcome = evictions.length === 0 ? 'no pod' : `up to ${count(evictions.length, 'pod')}`;
   const caveat =
     unknownNodes.length === 0 ? '' : ` ${count(unknownNodes.length, 'node')} could not be simulated.`;

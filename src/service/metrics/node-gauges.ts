@@ -1,7 +1,7 @@
 import { configurableDiskSignals } from '../../config/disk-settings.ts';
 import { PRESSURE_CONDITIONS } from '../../kubelet/conditions.ts';
 import { memoryExceptionOf } from '../../ranking/memory-eviction.ts';
-import { isNodeNearEviction } from '../../ranking/near-eviction.ts';
+import { isSignalNearEviction } from '../../ranking/near-eviction.ts';
 import { countQosInversions } from '../../ranking/qos-classes.ts';
 import type { RankedNode } from '../../ranking/snapshot.ts';
 import { gaugesOf, shortened } from './gauge.ts';
@@ -25,7 +25,7 @@ export const nodeGauges = {
     name: 'evictrank_node_near_eviction',
     help: '1 if less than 3% of the memory is left before the threshold, or growth uses up the rest within an hour, else 0. Pods grow only up to their own limits.',
     samples(ranked, add) {
-      const isNear = isNodeNearEviction(ranked);
+      const isNear = isSignalNearEviction(ranked.signals['memory.available']);
       if (isNear !== undefined) add(Number(isNear));
     },
   }),
@@ -132,11 +132,22 @@ export const nodeGauges = {
     name: 'evictrank_node_disk_headroom_ratio',
     labels: ['signal'],
     help: 'Disk space or inodes left until the hard threshold of the signal, as a share of the capacity.',
-    samples({ signals, node: { pressure } }, add) {
+    samples({ signals }, add) {
       for (const signal of configurableDiskSignals) {
-        const headroom = signals[signal]?.headroom;
-        const capacity = pressure?.observations[signal]?.capacity;
+        const { headroom, capacity } = signals[signal] ?? {};
         if (headroom !== undefined && capacity) add(shortened(headroom / capacity), signal);
+      }
+    },
+  }),
+  nodeDiskNearEviction: node({
+    name: 'evictrank_node_disk_near_eviction',
+    labels: ['signal'],
+    help: '1 if growth uses up the disk space or inodes before the threshold within an hour, or within six hours if less than 5% is left, else 0.',
+    samples({ signals }, add) {
+      for (const signal of configurableDiskSignals) {
+        const row = signals[signal];
+        const isNear = row && isSignalNearEviction(row);
+        if (isNear !== undefined) add(Number(isNear), signal);
       }
     },
   }),

@@ -15,13 +15,12 @@ export const sameFields = {
   snapshot: ['evaluatedAtMs', 'isPast', 'windowSeconds', 'windowCoverageRatio', 'hasClusterLabel'],
   rankedNode: [
     'softThreshold',
-    'growth',
     'days',
     'scheduling',
     'pressureThresholds',
     'softPressureThresholds',
     'pressureSource',
-    'alerts',
+    'diskGrowth',
     'complete',
     'thresholdBytes',
     'thresholdSource',
@@ -30,7 +29,6 @@ export const sameFields = {
   ],
   headroom: ['nodeBytes', 'podsBytes'],
   softThreshold: ['headroomBytes', 'gracePeriod'],
-  growth: ['hourlyBytes', 'expectedBytes', 'endingBytes'],
   days: ['days', 'daysWithData', 'daysAtThreshold', 'lowestHeadroomBytes', 'isUpperBound'],
   podCounts: ['pods', 'groups', 'groupUsageBytes', 'firstToGo'],
   node: [

@@ -12,11 +12,6 @@ type Some<Key extends string, Value> = Readonly<Partial<Record<Key, Value>>>;
 type Group = 'no_stats' | 'exceeds_request' | 'within_request' | 'protected';
 type Signal = `${'nodefs' | 'imagefs' | 'containerfs'}.${'available' | 'inodesFree'}` | 'pid.available';
 type ThresholdSource = 'kubelet' | 'setting' | 'default' | 'allocatable';
-type Alert =
-  | 'EvictrankNodeUnderMemoryPressure'
-  | 'EvictrankNodeNearEviction'
-  | 'EvictrankNodeUnderDiskPressure'
-  | 'EvictrankNodeNearDiskEviction';
 type Doubt =
   | 'pod_level_resources'
   | 'sidecar_order'
@@ -91,7 +86,9 @@ export interface StoredRankedNode {
   readonly softPressureThresholds?: Some<Signal, number> | undefined;
   readonly pressureSource?: ThresholdSource | undefined;
   readonly scheduling?: StoredScheduling | undefined;
-  readonly alerts?: readonly Alert[] | undefined;
+  /** Alerts that fired. Earlier releases wrote them; they no longer affect a node's state. */
+  readonly alerts?: readonly string[] | undefined;
+  readonly diskGrowth?: Some<Signal, Readonly<Record<'hourly' | 'expected' | 'ending', number>>> | undefined;
   readonly growth?: Readonly<Record<'hourlyBytes' | 'expectedBytes' | 'endingBytes', number>> | undefined;
   readonly days?: StoredDays | undefined;
   readonly complete: boolean;

@@ -35,7 +35,9 @@ function readRankedNode(ranked: StoredRankedNode): RankedNode {
       node: readNode(ranked.node),
       headroom: pick(ranked.headroom, sameFields.headroom),
       ...(softThreshold && { softThreshold: pick(softThreshold, sameFields.softThreshold) }),
-      ...(growth && { growth: pick(growth, sameFields.growth) }),
+      ...(growth && {
+        growth: { hourly: growth.hourlyBytes, expected: growth.expectedBytes, ending: growth.endingBytes },
+      }),
       ...(days && { days: pick(days, sameFields.days) }),
       podCounts: pick(ranked.podCounts, sameFields.podCounts),
       pods: ranked.pods.map(readRankedPod),

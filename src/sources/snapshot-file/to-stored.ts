@@ -41,7 +41,9 @@ function storedRankedNode(ranked: RankedNode): StoredRankedNode {
     node: storedNode(ranked.node),
     headroom: pick(ranked.headroom, sameFields.headroom),
     ...(softThreshold && { softThreshold: pick(softThreshold, sameFields.softThreshold) }),
-    ...(growth && { growth: pick(growth, sameFields.growth) }),
+    ...(growth && {
+      growth: { hourlyBytes: growth.hourly, expectedBytes: growth.expected, endingBytes: growth.ending },
+    }),
     ...(days && { days: pick(days, sameFields.days) }),
     podCounts: pick(ranked.podCounts, sameFields.podCounts),
     pods: ranked.pods.map(storedRankedPod),

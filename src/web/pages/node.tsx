@@ -102,7 +102,7 @@ function Verdict({
   );
 }
 
-/** Deleting a pod loses its files, so a full disk gets the runbook instead of a command to copy. */
+/** The runbook has the steps that keep a pod's files. */
 function DiskSteps({ node: { signal, state } }: { readonly node: NodeDetail }) {
   if (conditionOf(signal) !== 'DiskPressure' || (state !== 'evicting' && state !== 'tight')) return null;
   const alert = state === 'evicting' ? 'EvictrankNodeUnderDiskPressure' : 'EvictrankNodeNearDiskEviction';

@@ -1,6 +1,6 @@
 import type { ComponentChildren } from 'preact';
 import { useEffect, useId, useRef } from 'preact/hooks';
-import type { NodeState } from '../../ranking/signal-state.ts';
+import type { NodeState } from '../../ranking/signal-row.ts';
 import { useAddress, viewAddress } from '../address.ts';
 import { ProblemError, useResource } from '../service.tsx';
 import { Unknown } from './amount.tsx';

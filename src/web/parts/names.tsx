@@ -3,7 +3,7 @@
 import { pastStateNames, stateNames } from '../../advice/node-state.ts';
 import { groupNames } from '../../advice/wording.ts';
 import type { ComparatorGroup } from '../../kubelet/rank.ts';
-import type { NodeState } from '../../ranking/signal-state.ts';
+import type { NodeState } from '../../ranking/signal-row.ts';
 import { formatAddress, type Scope } from '../address.ts';
 import { useService } from '../service.tsx';
 

@@ -1,0 +1,145 @@
+/** The pods of a node in eviction order, for any signal. */
+import { nodeActions, signalActions } from '../advice/actions.ts';
+import { type DiskUse, diskUseOf } from '../advice/disk-use.ts';
+import { describePastSignal } from '../advice/past-state.ts';
+import { describeSignal } from '../advice/pressure-state.ts';
+import { UsageError } from '../foundation/errors.ts';
+import { conditionOf } from '../kubelet/conditions.ts';
+import type { FilesystemLayout } from '../kubelet/disk-usage.ts';
+import { subtract } from '../kubelet/headroom.ts';
+import { isPressureSignal, type PressureSignal, SIGNALS, type Signal } from '../kubelet/threshold.ts';
+import { unranked } from '../ranking/signal-order.ts';
+import { type Place, type RowSignal, rowOf } from '../ranking/signal-row.ts';
+import { withLayout } from '../ranking/signal-rows.ts';
+import type { Basis, RankedNode, Snapshot } from '../ranking/snapshot.ts';
+import { firstMet, isDanger, verdictsByCondition } from '../ranking/worst-signal.ts';
+import { type Ladder, type LadderPod, ladderOf } from './ladder.ts';
+import { clusterField, written } from './schema.ts';
+import { type SignalName, signalChoice, signalNamed } from './signal-choice.ts';
+
+/** A pod as in the API, with usage in units other than bytes. */
+export interface RankRow extends LadderPod {
+  readonly usageInodes?: number | null;
+  readonly processes?: number | null;
+  /** In the unit of the signal, at least. */
+  readonly distance?: number | null;
+}
+
+export interface SignalOrder extends Omit<Ladder, 'pods'> {
+  /** In the unit of the signal. */
+  readonly signalHeadroom: number | null;
+  /** Only for signals other than memory, like the next three fields. */
+  readonly signal?: Signal;
+  readonly imageFilesystem?: FilesystemLayout;
+  readonly sentence?: string;
+  readonly diskUse?: DiskUse | undefined;
+  readonly pods: readonly RankRow[];
+}
+
+export interface OrderChoice {
+  /** Undefined = memory, and every other signal in danger. */
+  readonly signal: SignalName | undefined;
+  /** Only memory has peaks. */
+  readonly basis: Basis;
+  readonly layout: 'auto' | FilesystemLayout;
+}
+
+export interface NodeOrders {
+  readonly chosen: SignalOrder;
+  /** Other signals in danger, unless one was chosen. */
+  readonly others: readonly SignalOrder[];
+  /** For all of these signals. */
+  readonly actions: Readonly<SignalOrder['actions']>;
+}
+
+export function nodeOrders(detected: RankedNode, choice: OrderChoice, snapshot: Snapshot): NodeOrders {
+  const { signal: name, basis, layout } = choice;
+  const ranked = layout === 'auto' ? detected : withLayout(detected, layout);
+  const orderFor = (signal: RowSignal): SignalOrder => ({
+    ...(isPressureSignal(signal)
+      ? diskOrPidOrder(ranked, signal, snapshot)
+      : ladderOf(ranked, basis, snapshot)),
+    signalHeadroom: rowOf(ranked, signal).headroom ?? null,
+  });
+  const chosen = orderFor(signalChoice(name ?? 'memory')(ranked));
+  if (name !== undefined) return { chosen, others: [], actions: chosen.actions };
+  const others = verdictsByCondition(detected)
+    .filter(({ signal, state }) => isPressureSignal(signal) && isDanger(state))
+    .map(({ signal }) => orderFor(signal));
+  return { chosen, others, actions: nodeActions(ranked, snapshot) };
+}
+
+/** Released fields that only memory has a value for. */
+const memoryOnlyFields = {
+  orderWarning: null,
+  limitedBy: null,
+  headroomIsUpperBound: false,
+  nodeHeadroomBytes: null,
+  podsHeadroomBytes: null,
+  softThreshold: null,
+  memoryException: null,
+  pageCacheNote: null,
+} as const;
+
+function diskOrPidOrder(
+  ranked: RankedNode,
+  signal: PressureSignal,
+  snapshot: Snapshot,
+): Omit<SignalOrder, 'signalHeadroom'> {
+  const { node } = ranked;
+  const row = rowOf(ranked, signal);
+  const { order } = row;
+  const { resource } = SIGNALS[signal];
+  const imageFilesystem = resource === 'pids' ? undefined : node.pressure?.layout;
+  const inBytes = resource === 'ephemeral-storage' && imageFilesystem !== undefined ? row : undefined;
+  const limiting = firstMet(ranked, signal);
+  return {
+    ...clusterField(node.cluster),
+    node: node.name,
+    complete: order !== undefined,
+    availableBytes: inBytes?.available ?? null,
+    thresholdBytes: inBytes?.threshold ?? null,
+    headroomBytes: inBytes?.headroom ?? null,
+    thresholdSource: inBytes?.thresholdSource ?? null,
+    ...memoryOnlyFields,
+    actions: [...signalActions(ranked, [limiting], snapshot)],
+    pods: (order ?? ranked.pods.map(({ pod }) => unranked(pod))).map((place) => rankRowOf(place, signal)),
+    signal,
+    sentence: (snapshot.isPast ? describePastSignal : describeSignal)(ranked, limiting),
+    ...(imageFilesystem && { imageFilesystem }),
+    ...(inBytes && { diskUse: diskUseOf(ranked) }),
+  };
+}
+
+/** @throws UsageError if the order needs a layout that is neither given nor detected. */
+export function requireLayout({ node }: RankedNode, { signal, layout }: OrderChoice): void {
+  const isNeeded = conditionOf(signalNamed(signal)) === 'DiskPressure' && node.hasUsageData;
+  if (isNeeded && layout === 'auto' && node.pressure !== undefined && node.pressure.layout === undefined) {
+    throw new UsageError(
+      `the kubelet of ${node.name} does not report the sizes of its filesystems: set --image-filesystem to single, dedicated or split`,
+    );
+  }
+}
+
+function rankRowOf({ pod, now, usage, request, distance }: Place, signal: PressureSignal): RankRow {
+  const { resource } = SIGNALS[signal];
+  const isBytes = resource === 'ephemeral-storage';
+  return written<RankRow>({
+    rank: now.rank,
+    namespace: pod.namespace,
+    pod: pod.name,
+    group: now.group,
+    decidedBy: now.decidedBy,
+    tied: now.tied,
+    priority: pod.priority,
+    qosClass: pod.qosClass,
+    usageBytes: isBytes ? usage : undefined,
+    requestBytes: resource === 'pids' ? undefined : request,
+    overRequestBytes: isBytes ? subtract(usage, request) : undefined,
+    distanceBytes: isBytes ? distance : undefined,
+    distanceAtMostBytes: undefined,
+    ...(resource === 'inodes' && { usageInodes: usage }),
+    ...(resource === 'pids' && { processes: usage }),
+    distance,
+  });
+}

@@ -1,0 +1,111 @@
+/** The eviction order of a node's pods for each signal, with their distances. */
+import type { Pod } from '../cluster/pod.ts';
+import type { NodePressure, PodPressure } from '../cluster/pressure-facts.ts';
+import { isCriticalPod } from '../kubelet/critical.ts';
+import { measuredParts } from '../kubelet/disk-usage.ts';
+import { evictionDistances } from '../kubelet/evictions.ts';
+import { leastFreed, type MemoryCandidate } from '../kubelet/headroom.ts';
+import { inodesPolicy, memoryPolicy, pidPolicy, rankCandidates } from '../kubelet/rank.ts';
+import { type PressureSignal, SIGNALS } from '../kubelet/threshold.ts';
+import type { Place } from './signal-row.ts';
+import type { RankedPod } from './snapshot.ts';
+
+/** Undefined if the order is unknown. */
+export type OrderOf = (
+  pods: readonly RankedPod[],
+  untilEviction: number | undefined,
+) => readonly Place[] | undefined;
+
+/** The snapshot holds the pods in this order, with their distances. */
+export function memoryOrder(pods: readonly RankedPod[]): readonly Place[] {
+  return pods.map(({ pod, now, distanceBytes }) => ({
+    pod,
+    now,
+    usage: pod.usageBytes,
+    request: pod.requestBytes,
+    freed: leastFreed({ usage: pod.usageBytes, rss: pod.rssBytes }),
+    distance: distanceBytes,
+  }));
+}
+
+/** What the kubelet compares for a signal. */
+interface Measure {
+  readonly policy: typeof memoryPolicy;
+  readonly usage: (pod: PodPressure) => number | undefined;
+  readonly request: (pod: PodPressure) => number;
+}
+
+const ofProcesses: Measure = {
+  policy: pidPolicy,
+  usage: ({ processes }) => processes,
+  request: () => 0,
+};
+
+const ofTotals: Measure = {
+  policy: memoryPolicy,
+  usage: ({ diskTotalBytes }) => diskTotalBytes,
+  request: ({ diskRequestBytes }) => diskRequestBytes,
+};
+
+/** Undefined if the source doesn't tell what the kubelet compares. */
+export function orderFor(signal: PressureSignal, node: NodePressure): OrderOf | undefined {
+  const measure = measureOf(signal, node);
+  return measure && ((pods, untilEviction) => measuredOrder(pods, measure, untilEviction));
+}
+
+function measureOf(signal: PressureSignal, { layout, hasOnlyPodTotals }: NodePressure): Measure | undefined {
+  const { resource } = SIGNALS[signal];
+  // The total of each pod gives the order only for disk space on a single filesystem.
+  if (hasOnlyPodTotals) return layout === 'single' && resource === 'ephemeral-storage' ? ofTotals : undefined;
+  if (signal === 'pid.available') return ofProcesses;
+  if (layout === undefined) return undefined;
+  const parts = measuredParts(signal, layout);
+  const unit = resource === 'inodes' ? 'inodes' : 'bytes';
+  return {
+    policy: unit === 'inodes' ? inodesPolicy : memoryPolicy,
+    usage: ({ disk }) => disk && parts.reduce((sum, part) => sum + disk[unit][part], 0),
+    request: ({ diskRequestBytes }) => diskRequestBytes,
+  };
+}
+
+/** As for memory, a pod with unknown values doesn't keep the others from being ranked. */
+function measuredOrder(
+  pods: readonly RankedPod[],
+  measure: Measure,
+  untilEviction: number | undefined,
+): readonly Place[] | undefined {
+  const candidates: (MemoryCandidate & { readonly pod: Pod })[] = [];
+  const unknown: Place[] = [];
+  for (const { pod } of pods) {
+    const { namespace, name, priority, isRunning, pressure } = pod;
+    const isProtected = isCriticalPod(pod);
+    if (pressure === undefined && !isProtected) {
+      unknown.push(unranked(pod));
+      continue;
+    }
+    const usage = pressure && measure.usage(pressure);
+    const request = pressure === undefined ? 0 : measure.request(pressure);
+    candidates.push({ pod, namespace, name, priority, isProtected, isRunning, usage, request });
+  }
+  if (unknown.length > 0 && candidates.every((one) => one.isProtected || one.usage === undefined))
+    return undefined;
+  const ranked = rankCandidates(candidates, measure.policy);
+  // There is no upper bound, because the kubelet first removes dead containers and unused images.
+  const { atLeastBytes } = evictionDistances(ranked, { nodeBytes: untilEviction, podsBytes: undefined });
+  const places: Place[] = ranked.map(({ candidate, standing }, i) => ({
+    pod: candidate.pod,
+    now: standing,
+    usage: candidate.usage,
+    request: candidate.request,
+    freed: leastFreed(candidate),
+    distance: atLeastBytes[i],
+  }));
+  const evictable = places.filter(({ now }) => now.rank !== undefined).length;
+  return places.toSpliced(evictable, 0, ...unknown);
+}
+
+const noStanding: Place['now'] = { group: undefined, rank: undefined, tied: false, decidedBy: undefined };
+
+export function unranked(pod: Pod): Place {
+  return { pod, now: noStanding, usage: undefined, request: undefined, freed: 0, distance: undefined };
+}

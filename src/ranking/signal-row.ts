@@ -1,0 +1,115 @@
+/** What is known about one signal of a node. Memory, disk space, inodes and process IDs all have this shape. */
+import type { Pod } from '../cluster/pod.ts';
+import type { Standing } from '../kubelet/rank.ts';
+import type { PressureSignal } from '../kubelet/threshold.ts';
+import type { ThresholdSource } from './node-thresholds.ts';
+
+/** `memory.available` stands for both memory signals, which share one order. */
+export type RowSignal = 'memory.available' | PressureSignal;
+
+export const nodeStates = ['evicting', 'tight', 'fine', 'unknown'] as const;
+export type NodeState = (typeof nodeStates)[number];
+
+/** A pod in the order of a signal. Amounts are in the unit of the signal. */
+export interface Place {
+  readonly pod: Pod;
+  /** Without a group if the pod's rank is unknown. */
+  readonly now: Omit<Standing, 'group'> & { readonly group: Standing['group'] | undefined };
+  readonly usage: number | undefined;
+  /** For inodes, bytes of ephemeral storage. 0 for processes, which cannot be requested. */
+  readonly request: number | undefined;
+  /** What its eviction frees, at least. */
+  readonly freed: number;
+  /** How much more can be used, at least, before a hard threshold evicts it. */
+  readonly distance: number | undefined;
+}
+
+/** How much more a node uses in an hour, if the recent growth continues. */
+export interface Growth {
+  /** Without regard to limits. */
+  readonly hourly: number;
+  /** With every container stopping at its own limit. */
+  readonly expected: number;
+  /** The part of `hourly` from containers that reach their own limit within the hour. */
+  readonly ending: number;
+}
+
+/** What is measured or configured, in bytes, inodes or processes; undefined = unknown. */
+export interface SignalAmounts {
+  readonly signal: RowSignal;
+  readonly available: number | undefined;
+  readonly capacity: number | undefined;
+  /** What shares of the capacity refer to. Without a memory capacity, that is the allocatable memory. */
+  readonly size: number | undefined;
+  /** The hard one; 0 = none. */
+  readonly threshold: number | undefined;
+  /** `default` means that the threshold is assumed. */
+  readonly thresholdSource: ThresholdSource | undefined;
+  /** Left until the hard threshold; negative = met. */
+  readonly headroom: number | undefined;
+  /** Data is missing, so the headroom may be smaller. */
+  readonly isUpperBound: boolean;
+  /** Left until a soft threshold; undefined unless that is met first. */
+  readonly softHeadroom: number | undefined;
+  /** Undefined without history, or with too much headroom for growth to matter. */
+  readonly growth: Growth | undefined;
+}
+
+export interface SignalRow extends SignalAmounts {
+  /** The kubelet has no threshold, and evicts nothing for this signal. */
+  readonly isOff: boolean;
+  /**
+   * Where distances and simulations start: the smallest headroom of the hard thresholds that evict in this order. Undefined
+   * if it is unknown, or there is none.
+   */
+  readonly untilEviction: number | undefined;
+  readonly state: NodeState;
+  /** Evictable pods in order, then those of unknown rank, then protected ones; undefined = unknown. Built on each read. */
+  readonly order: readonly Place[] | undefined;
+}
+
+export type ByPressureSignal<Value> = Partial<Record<PressureSignal, Value>>;
+
+/** A source that knows only memory has only that row. */
+export type SignalRows = Readonly<ByPressureSignal<SignalRow>> & { readonly 'memory.available': SignalRow };
+
+export function rowOf({ signals }: { readonly signals: SignalRows }, signal: RowSignal): SignalRow {
+  return signals[signal] ?? unknownRow(signal);
+}
+
+function unknownRow(signal: RowSignal): SignalRow {
+  return {
+    signal,
+    available: undefined,
+    capacity: undefined,
+    size: undefined,
+    threshold: undefined,
+    thresholdSource: undefined,
+    headroom: undefined,
+    isUpperBound: false,
+    softHeadroom: undefined,
+    growth: undefined,
+    isOff: false,
+    untilEviction: undefined,
+    state: 'unknown',
+    order: undefined,
+  };
+}
+
+/** Pods that may be evicted at any time, because their usage or request is unknown. */
+export function unknownPods(order: readonly Place[]): readonly Pod[] {
+  return order.filter(({ now }) => now.group === undefined).map(({ pod }) => pod);
+}
+
+/** Undefined if it is unknown, or if the kubelet evicts nothing for the signal. */
+export function nextPodOf(row: SignalRow): Pod | undefined {
+  return row.isOff ? undefined : row.order?.find(({ now }) => now.rank === 1)?.pod;
+}
+
+/** Undefined if no pod uses anything. */
+export function largestUser(order: readonly Place[]): Place | undefined {
+  return order.reduce<Place | undefined>(
+    (largest, one) => ((one.usage ?? 0) > (largest?.usage ?? 0) ? one : largest),
+    undefined,
+  );
+}

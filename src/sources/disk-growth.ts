@@ -1,0 +1,60 @@
+/** Reads how fast the disks of nodes fill up. */
+import { joinKey } from '../cluster/keys.ts';
+import { mountOf } from '../cluster/pressure-facts.ts';
+import { configurableDiskSignals } from '../config/disk-settings.ts';
+import { askSamples } from '../inputs/ask-in-parts.ts';
+import { availableField, availableOnMountsQuery } from '../inputs/disk-inputs.ts';
+import { subtract } from '../kubelet/headroom.ts';
+import type { PressureSignal } from '../kubelet/threshold.ts';
+import { isWithinReach, projectGrowth, trendOf } from '../ranking/near-eviction.ts';
+import { type ByPressureSignal, type Growth, rowOf } from '../ranking/signal-row.ts';
+import type { RankedNode } from '../ranking/snapshot.ts';
+import { atSpanStarts } from './node-growth.ts';
+import { keyOfNode, type NodesQuestion } from './node-usage.ts';
+
+interface CloseDisk {
+  readonly ranked: RankedNode;
+  readonly signal: PressureSignal;
+  readonly mountPoint: string;
+}
+
+/** Omits signals with too much headroom for growth to matter. @throws PrometheusError */
+export async function readDiskGrowth(
+  question: NodesQuestion,
+): Promise<ReadonlyMap<RankedNode, ByPressureSignal<Growth>>> {
+  const close = question.nodes.flatMap(closeDisks);
+  const growths = new Map<RankedNode, ByPressureSignal<Growth>>();
+  if (close.length === 0) return growths;
+  const mountPoints = [...new Set(close.map(({ mountPoint }) => mountPoint))];
+  const earlier = await atSpanStarts(question, (then) => readAvailable(mountPoints, then));
+  for (const { ranked, signal, mountPoint } of close) {
+    const key = joinKey(keyOfNode(ranked), mountPoint, availableField(signal));
+    const { available } = rowOf(ranked, signal);
+    const growth = projectGrowth(earlier.map((then) => subtract(then.get(key), available)));
+    if (growth !== undefined) growths.set(ranked, { ...growths.get(ranked), [signal]: growth });
+  }
+  return growths;
+}
+
+function closeDisks(ranked: RankedNode): CloseDisk[] {
+  return configurableDiskSignals.flatMap((signal) => {
+    const mountPoint = mountOf(ranked.node.pressure, signal)?.mountPoint;
+    const trend = mountPoint && trendOf(rowOf(ranked, signal));
+    return trend && isWithinReach(trend) ? [{ ranked, signal, mountPoint }] : [];
+  });
+}
+
+/** By node, mount point and field. */
+async function readAvailable(
+  mountPoints: readonly string[],
+  question: NodesQuestion,
+): Promise<ReadonlyMap<string, number>> {
+  const { scope, findNode } = question;
+  const samples = await askSamples('node_growth', availableOnMountsQuery(scope, mountPoints), question);
+  return new Map(
+    samples.map((sample) => [
+      joinKey(findNode(sample, scope.labels.cadvisor), sample.labels.mountpoint, sample.labels.field),
+      sample.value,
+    ]),
+  );
+}

@@ -63,6 +63,8 @@ export interface RankedNode {
   readonly scheduling?: KeptScheduling | undefined;
   /** Of the disk signals that are close enough to their threshold for growth to matter. */
   readonly diskGrowth?: Readonly<ByPressureSignal<Growth>> | undefined;
+  /** Only from snapshot files of earlier releases, so that a copy of one is whole. Nothing else reads it. */
+  readonly alerts?: readonly string[] | undefined;
   // The remaining fields are about memory.
   /** Undefined without history, or with too much headroom for growth to matter. */
   readonly growth?: Growth | undefined;

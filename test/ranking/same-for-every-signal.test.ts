@@ -68,7 +68,7 @@ function answersFor(node: RankedNode, signal: RowSignal) {
     isOff,
     order: order.map(({ pod, now, distance }) => [pod.name, now.group, now.rank, now.decidedBy, distance]),
     unknown: unknownPods(order).map(({ name }) => name),
-    commands: signalActions(node, [signal], snapshotOf([])).map(({ command }) => command),
+    commands: signalActions(node, [signal], { ...snapshotOf([]), nodes: [node] }).map(({ command }) => command),
     evicted: simulateSignal([node], signal, 300).evictions.map(({ pod }) => pod),
   };
 }
@@ -99,7 +99,8 @@ describe.each([
 });
 
 it('offers to delete a pod from a node that evicts for disk', () => {
-  expect(signalActions(nodeIn({ available: 40 }), ['nodefs.available'], snapshotOf([]))[1]).toEqual({
+  const node = nodeIn({ available: 40 });
+  expect(signalActions(node, ['nodefs.available'], { ...snapshotOf([]), nodes: [node] })[1]).toEqual({
     command: 'kubectl delete pod -n default batch',
     effect: 'frees 150 B by deleting its local files; then 90 B of headroom',
   });

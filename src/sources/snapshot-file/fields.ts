@@ -21,6 +21,7 @@ export const sameFields = {
     'softPressureThresholds',
     'pressureSource',
     'diskGrowth',
+    'alerts',
     'complete',
     'thresholdBytes',
     'thresholdSource',

@@ -165,7 +165,7 @@ describe('import circles, including those of types', () => {
     .map(({ file, target }): Edge => [file, join(dirname(file), target)]);
 
   it('do not exist between files', () => {
-    expect(fileCircles(edges.filter(([from]) => !['inputs', 'ranking'].includes(folderOf(from))))).toEqual(
+    expect(fileCircles(edges.filter(([from]) => folderOf(from) !== 'inputs'))).toEqual(
       [],
     );
   });

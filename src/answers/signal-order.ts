@@ -61,12 +61,19 @@ export function nodeOrders(detected: RankedNode, choice: OrderChoice, snapshot: 
       : ladderOf(ranked, basis, snapshot)),
     signalHeadroom: rowOf(ranked, signal).headroom ?? null,
   });
-  const chosen = orderFor(signalChoice(name ?? 'memory')(ranked));
+  const chosen = orderFor(shownSignal(ranked, name ?? 'memory'));
   if (name !== undefined) return { chosen, others: [], actions: chosen.actions };
   const others = verdictsByCondition(detected)
     .filter(({ signal, state }) => isPressureSignal(signal) && isDanger(state))
     .map(({ signal }) => orderFor(signal));
   return { chosen, others, actions: nodeActions(ranked, snapshot) };
+}
+
+/** As released, `disk` and `inodes` mean nodefs here. A filesystem in danger takes its place, as in every other answer. */
+function shownSignal(ranked: RankedNode, name: SignalName): RowSignal {
+  const nearest = signalChoice(name)(ranked);
+  const named = signalNamed(name);
+  return isPressureSignal(named) && !isDanger(rowOf(ranked, nearest).state) ? named : nearest;
 }
 
 /** Released fields that only memory has a value for. */

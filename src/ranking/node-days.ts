@@ -3,7 +3,7 @@ import type { Pod } from '../cluster/pod.ts';
 import { add, type Headroom, nearestThreshold, subtract } from '../kubelet/headroom.ts';
 import { isEvictionOff } from './memory-eviction.ts';
 import { isHeadroomUpperBound } from './signal-state.ts';
-import type { RankedNode } from './snapshot.ts';
+import type { NodeDays, RankedNode } from './snapshot.ts';
 
 /** Memory of a node at another time, or the highest values of a period. */
 export interface NodeUsage {
@@ -13,16 +13,6 @@ export interface NodeUsage {
   readonly capacityBytes?: number | undefined;
   /** How often MemoryPressure began or ended. It also shows a shortage between two scrapes. */
   readonly pressureChanges?: number | undefined;
-}
-
-export interface NodeDays {
-  /** Calendar days in UTC, including today. */
-  readonly days: number;
-  readonly daysWithData: number;
-  readonly daysAtThreshold: number;
-  readonly lowestHeadroomBytes: number;
-  /** A signal has no history, so the headroom may have been lower. */
-  readonly isUpperBound: boolean;
 }
 
 /** The headroom with another usage and the current thresholds. */

@@ -7,7 +7,6 @@ import type { ComparatorGroup, Standing } from '../kubelet/rank.ts';
 import type { LeakTrend } from '../sizing/leaks.ts';
 import type { Margin } from '../sizing/margin.ts';
 import type { Abstention, Confidence, SizingFacts } from '../sizing/recommendation.ts';
-import type { NodeDays } from './node-days.ts';
 import type { ThresholdSource } from './node-thresholds.ts';
 import type { ByPressureSignal, Growth, SignalRows } from './signal-row.ts';
 
@@ -49,6 +48,17 @@ export interface PodCounts {
   readonly groupUsageBytes: Readonly<Partial<Record<ComparatorGroup, number>>>;
   /** The pod that is evicted first; undefined if there is none, or the node is not ranked. */
   readonly firstToGo: { readonly namespace: string; readonly pod: string } | undefined;
+}
+
+/** How close a node came to its memory threshold on the last days. */
+export interface NodeDays {
+  /** Calendar days in UTC, including today. */
+  readonly days: number;
+  readonly daysWithData: number;
+  readonly daysAtThreshold: number;
+  readonly lowestHeadroomBytes: number;
+  /** A signal has no history, so the headroom may have been lower. */
+  readonly isUpperBound: boolean;
 }
 
 export interface RankedNode {

@@ -29,8 +29,9 @@ const setFilesystem = ({ node }: Json, sizes: object) => {
 };
 
 /** The recorded pods have no controller, and such pods are never offered for deletion. */
-const owned = () =>
+const owned = (victimPriority = 0) =>
   files('near', ({ pods }) => {
+    specOf(pods, 'innocent').priority = victimPriority;
     for (const { metadata } of pods.items) {
       metadata.ownerReferences = [{ kind: 'StatefulSet', name: metadata.name, controller: true }];
     }
@@ -90,6 +91,10 @@ describe('35 MiB before an eviction for nodefs', () => {
       },
     ]);
     expect((await json('node', ...owned())).nodes[0].actions).toEqual(actions);
+  });
+
+  it('deletes neither a pod that frees next to nothing, nor a more important one for its sake', async () => {
+    expect((await nodeOf(...owned(-100))).actions).toMatchObject([{ command: 'kubectl cordon n4' }]);
   });
 
   it('refuses changes that it cannot simulate', async () => {

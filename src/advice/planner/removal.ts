@@ -54,11 +54,11 @@ export function planRemoval(row: SignalRow): Removal | undefined {
 }
 
 function removable(places: readonly Place[], atRisk: readonly Place[]): readonly Place[] {
-  const evicted = places.filter((place) => atRisk.includes(place));
-  const lowest = Math.min(...(evicted.length > 0 ? evicted : atRisk).map(({ pod }) => pod.priority));
+  if (atRisk.length === 0) return [];
+  const lowest = Math.min(...atRisk.map(({ pod }) => pod.priority));
   return places.filter((place) => {
     const { pod, now } = place;
-    const isHarmless = pod.priority < lowest || (pod.priority === lowest && evicted.includes(place));
+    const isHarmless = pod.priority < lowest || (pod.priority === lowest && atRisk.includes(place));
     return isHarmless && now.rank !== undefined && !unmovableKinds.has(pod.workload.kind);
   });
 }

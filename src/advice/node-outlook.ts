@@ -2,10 +2,10 @@
 import { readableBytes } from '../foundation/byte-text.ts';
 import { isNearEviction, isRunningOut, trendOf } from '../ranking/near-eviction.ts';
 import type { SignalRow } from '../ranking/signal-row.ts';
+import type { NodeDays } from '../ranking/snapshot.ts';
 import { amountText } from './signal-wording.ts';
 import { verbsFor } from './tense.ts';
 import { count } from './wording.ts';
-import type { NodeDays } from '../ranking/snapshot.ts';
 
 /** Undefined unless growth is known, and the node is near an eviction or would be without the limits of its pods. */
 export function describeGrowth(row: SignalRow, isPast = false): string | undefined {

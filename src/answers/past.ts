@@ -5,9 +5,11 @@ import { parseDurationMs } from '../foundation/time.ts';
 import type { EvictionHistory } from '../history/evictions.ts';
 import { gapCaveat, probableCaveat } from '../history/history-wording.ts';
 import { noEvictionError } from '../history/last-end.ts';
+import type { PastPressure } from '../history/past-pressure.ts';
 import type { ScrapedEviction } from '../history/pod-end.ts';
 import { evictionEvidences } from '../kubelet/eviction-evidence.ts';
 import { PRESSURE_SIGNALS } from '../kubelet/threshold.ts';
+import type { Place } from '../ranking/signal-row.ts';
 import type { RankedNode } from '../ranking/snapshot.ts';
 import { ladderPod, ladderPodOf } from './ladder.ts';
 import {
@@ -199,15 +201,31 @@ export const pastEviction = z
   .register(answerSchemas, { id: 'PastEviction' });
 export type PastEviction = z.infer<typeof pastEviction>;
 
-interface EvictionWithReasons extends Unwritten<Omit<PastEviction, keyof EvictionRow | 'order'>> {
+interface EvictionWithReasons
+  extends Unwritten<Omit<PastEviction, keyof EvictionRow | 'order' | 'pressure'>> {
+  readonly pressure: PastPressure | undefined;
   readonly eviction: ScrapedEviction;
   /** As it was when the pod was last seen running. */
   readonly node: RankedNode;
 }
 
+function placeOf({
+  pod,
+  now,
+  usage,
+  request,
+}: Place): Unwritten<z.infer<typeof pastPressure>['order'][number]> {
+  return { rank: now.rank, namespace: pod.namespace, pod: pod.name, priority: pod.priority, usage, request };
+}
+
 export function pastEvictionOf(explained: EvictionWithReasons): Unwritten<PastEviction> {
-  const { eviction, node, ...rest } = explained;
-  return { ...evictionRow(eviction), ...rest, order: node.pods.map((pod) => ladderPodOf(pod, 'now')) };
+  const { eviction, node, pressure, ...rest } = explained;
+  return {
+    ...evictionRow(eviction),
+    ...rest,
+    pressure: pressure && { ...pressure, order: pressure.order.map(placeOf) },
+    order: node.pods.map((pod) => ladderPodOf(pod, 'now')),
+  };
 }
 
 export interface WantedEviction {

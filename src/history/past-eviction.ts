@@ -5,7 +5,7 @@ import { sentences } from '../advice/wording.ts';
 import type { PodIdentity } from '../cluster/pod-identity.ts';
 import { readableBytes } from '../foundation/byte-text.ts';
 import type { NodeHour } from '../inputs/node-hour.ts';
-import type { Place } from '../ranking/signal-rows.ts';
+import type { Place } from '../ranking/signal-row.ts';
 import type { RankedNode, RankedPod, Snapshot } from '../ranking/snapshot.ts';
 import { isForMemory } from './evictions.ts';
 import type { Incident } from './incident.ts';
@@ -41,7 +41,7 @@ export function rankWithout(
   node: RankedNode,
 ): number | undefined {
   const signal = pressureSignalOf(eviction, node);
-  const order: readonly Place[] | undefined = isForMemory(eviction)
+  const order: readonly Pick<Place, 'pod' | 'now'>[] | undefined = isForMemory(eviction)
     ? node.pods
     : signal && node.signals[signal]?.order;
   const rankOf = (ended: PodIdentity): number | undefined =>

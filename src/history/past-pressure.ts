@@ -1,14 +1,15 @@
 /** Explains a past eviction for disk space, inodes or process IDs by the data of its own signal. */
 
 import { nameOf } from '../advice/node-order.ts';
-import { largestUser, mountText } from '../advice/pressure-state.ts';
-import { amountText, unitOf } from '../advice/signal-wording.ts';
+import { mountText } from '../advice/pressure-state.ts';
+import { amountText } from '../advice/signal-wording.ts';
 import { requestText, sentences } from '../advice/wording.ts';
 import { mountOf } from '../cluster/pressure-facts.ts';
+import { availableField } from '../inputs/disk-inputs.ts';
 import { isPressureSignal, type PressureSignal } from '../kubelet/threshold.ts';
 import type { Series } from '../prometheus/client.ts';
-import type { PressurePlace } from '../ranking/pressure-order.ts';
-import { pressureSourceOf, settingOf } from '../ranking/signal-rows.ts';
+import { settingOf } from '../ranking/signal-readings.ts';
+import { largestUser, type Place, rowOf } from '../ranking/signal-row.ts';
 import type { RankedNode } from '../ranking/snapshot.ts';
 import type { ScrapedEviction } from './pod-end.ts';
 
@@ -17,21 +18,12 @@ interface Point {
   readonly available: number;
 }
 
-interface PastPlace {
-  readonly rank: number | undefined;
-  readonly namespace: string;
-  readonly pod: string;
-  readonly priority: number;
-  readonly usage: number | undefined;
-  readonly request: number;
-}
-
 export interface PastPressure {
   readonly signal: PressureSignal;
   readonly cause: string;
   readonly why: string;
   readonly points: readonly Point[];
-  readonly order: readonly PastPlace[];
+  readonly order: readonly Place[];
 }
 
 /** The signal whose data explains the eviction; undefined for memory, a pod's own limit, or an unknown signal. */
@@ -51,14 +43,14 @@ export function explainPastPressure(
   ranked: RankedNode,
   hour: readonly Series[],
 ): PastPressure {
-  const field = unitOf(signal) === 'inodes' ? 'files_free' : 'avail_bytes';
+  const field = availableField(signal);
   const mountPoint = mountOf(ranked.node.pressure, signal)?.mountPoint;
   const found = hour.find(({ labels }) => labels.field === field && labels.mountpoint === mountPoint);
   const points = (found?.values ?? [])
     .map((available, i) => ({ at: new Date(found?.timesMs[i] ?? 0).toISOString(), available }))
     // Times are shown in minutes, and the last scrape may be in the minute of the last step.
     .filter(({ at }, i, all) => at.slice(0, 16) !== all[i + 1]?.at.slice(0, 16));
-  const order = ranked.signals[signal]?.order ?? [];
+  const order = rowOf(ranked, signal).order ?? [];
   const largest = largestUser(order);
   return {
     signal,
@@ -72,26 +64,18 @@ export function explainPastPressure(
       signal,
     ),
     points,
-    order: order.map(({ pod, now, usage, request }) => ({
-      rank: now.rank,
-      namespace: pod.namespace,
-      pod: pod.name,
-      priority: pod.priority,
-      usage,
-      request,
-    })),
+    order,
   };
 }
 
 function describeShortage(ranked: RankedNode, signal: PressureSignal, first: Point | undefined): string {
-  const available = ranked.node.pressure?.observations[signal]?.available;
-  const threshold = ranked.pressureThresholds?.[signal];
+  const { available, threshold, thresholdSource } = rowOf(ranked, signal);
   if (available === undefined) return 'How much was available is unknown.';
   const fall =
     first !== undefined && first.available > available
       ? `, down from ${amountText(first.available, signal)} at ${first.at.slice(11, 16)} UTC`
       : '';
-  const isAssumed = pressureSourceOf(ranked, signal) === 'default';
+  const isAssumed = thresholdSource === 'default';
   return sentences(
     `The last scrape showed ${amountText(available, signal)} available${mountText(ranked, signal)}${fall}.`,
     threshold !== undefined &&
@@ -100,11 +84,11 @@ function describeShortage(ranked: RankedNode, signal: PressureSignal, first: Poi
   ).join(' ');
 }
 
-function describePlace(place: PressurePlace | undefined, signal: PressureSignal): string {
+function describePlace(place: Place | undefined, signal: PressureSignal): string {
   if (place?.now.rank === undefined) {
-    return 'Unknown: Prometheus does not have the usage of every pod for this signal. If the pod is still listed, kubectl evictrank pod explains its eviction message.';
+    return 'Unknown: Prometheus does not have the usage or request of this pod for this signal. If the pod is still listed, kubectl evictrank pod explains its eviction message.';
   }
-  const { pod, now, usage, request } = place;
+  const { pod, now, usage, request = 0 } = place;
   if (usage === undefined) return 'It had no disk stats, and such pods are evicted first.';
   const requested =
     request === 0

@@ -68,7 +68,9 @@ function answersFor(node: RankedNode, signal: RowSignal) {
     isOff,
     order: order.map(({ pod, now, distance }) => [pod.name, now.group, now.rank, now.decidedBy, distance]),
     unknown: unknownPods(order).map(({ name }) => name),
-    commands: signalActions(node, [signal], { ...snapshotOf([]), nodes: [node] }).map(({ command }) => command),
+    commands: signalActions(node, [signal], { ...snapshotOf([]), nodes: [node] }).map(
+      ({ command }) => command,
+    ),
     evicted: simulateSignal([node], signal, 300).evictions.map(({ pod }) => pod),
   };
 }

@@ -7,11 +7,11 @@ import type { SignalSimulation } from '../../answers/signal-simulation.ts';
 import { podFilter } from '../../cluster/pod.ts';
 import type { Signal } from '../../kubelet/threshold.ts';
 import type { RankedNode } from '../../ranking/snapshot.ts';
-import type { Selection } from './selection.ts';
 import { type Answer, csvText, dataFormats } from '../terminal/output.ts';
 import { type Column, mebibytes, table, wrap } from '../terminal/table.ts';
 import { nodeColumn } from './nodes.ts';
 import { amountCell, distanceCell, nearLimitLines } from './pressure.ts';
+import type { Selection } from './selection.ts';
 
 const columns: readonly Column<PressureRow>[] = [
   { title: 'POD', text: ({ namespace, pod }) => `${namespace}/${pod}` },

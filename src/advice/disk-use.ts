@@ -26,11 +26,11 @@ const partNames: readonly (readonly [keyof DiskParts, string])[] = [
 
 /** Undefined without the kubelet's stats summary. */
 export function diskUseOf({ node, pods }: RankedNode): DiskUse | undefined {
-  const { layout, nodefsUsedBytes, runtimeUsedBytes } = node.pressure ?? {};
+  const { layout, nodefsUsedBytes, runtimeUsedBytes } = node.diskAndPids ?? {};
   if (layout === undefined || nodefsUsedBytes === undefined || runtimeUsedBytes === undefined)
     return undefined;
   const sumOf = (part: keyof PodDiskUsage['bytes']): number =>
-    pods.reduce((sum, { pod }) => sum + (pod.pressure?.disk?.bytes[part] ?? 0), 0);
+    pods.reduce((sum, { pod }) => sum + (pod.diskAndPids?.disk?.bytes[part] ?? 0), 0);
   const logsBytes = sumOf('logs');
   const writableLayersBytes = sumOf('rootfs');
   const emptyDirsBytes = sumOf('localVolumes');

@@ -17,7 +17,7 @@ export interface LimitUse extends StorageLimit {
 
 /** Fullest first. The kubelet doesn't enforce the limits of a critical pod. */
 export function limitsOf(pod: Pod): readonly LimitUse[] {
-  const limits = pod.pressure?.limits;
+  const limits = pod.diskAndPids?.limits;
   if (limits === undefined || isCriticalPod(pod)) return [];
   return limits.toSorted(fullestFirst).map((limit) => ({
     namespace: pod.namespace,

@@ -4,7 +4,7 @@ import { largestUser, nextPodOf, type RowSignal, rowOf, type SignalRow } from '.
 import type { RankedNode } from '../ranking/snapshot.ts';
 import { nameOf } from './node-order.ts';
 import { describeGrowth } from './node-outlook.ts';
-import { mountText } from './pressure-state.ts';
+import { mountText } from './signal-sentences.ts';
 import { amountText } from './signal-wording.ts';
 import { enumerate, sentences } from './wording.ts';
 

@@ -12,17 +12,17 @@ import { countQosClasses, countQosInversions } from '../ranking/qos-classes.ts';
 import { rowOf } from '../ranking/signal-row.ts';
 import type { Basis, RankedNode, Snapshot } from '../ranking/snapshot.ts';
 import { firstMet, worstSignal } from '../ranking/worst-signal.ts';
+import { diskAndPidFacts, diskAndPidFields, storageLimit } from './disk-and-pids.ts';
 import {
   actions,
-  ladderPodFields,
-  ladderPodOf,
   nodeFacts,
   nodeFields,
+  orderedPodFields,
+  orderedPodOf,
   pageCacheField,
   podsInOrder,
-} from './ladder.ts';
+} from './memory-order.ts';
 import { outlookFacts, outlookFields } from './node-outlook.ts';
-import { pressureFacts, pressureFields, storageLimit } from './pressure.ts';
 import {
   answerSchemas,
   bytes,
@@ -165,7 +165,7 @@ function nodeRowOf(
 
 const nodePod = z
   .object({
-    ...ladderPodFields,
+    ...orderedPodFields,
     priorityClass: z.string().nullable(),
     workload,
     usageNowBytes: bytesOrNull,
@@ -179,7 +179,7 @@ export const nodeDetail = z
   .object({
     ...nodeFields,
     ...verdictFields,
-    ...pressureFields,
+    ...diskAndPidFields,
     pageCacheNote: pageCacheField,
     actions,
     capacityBytes: bytesOrNull,
@@ -197,7 +197,7 @@ export function nodeDetailOf(ranked: RankedNode, basis: Basis, snapshot: Snapsho
   return {
     ...nodeFacts(ranked),
     ...verdictsOn(snapshot)(ranked),
-    ...pressureFacts(ranked),
+    ...diskAndPidFacts(ranked),
     pageCacheNote: pageCacheNote(ranked),
     actions: nodeActions(ranked, snapshot),
     capacityBytes: ranked.node.capacityBytes,
@@ -208,7 +208,7 @@ export function nodeDetailOf(ranked: RankedNode, basis: Basis, snapshot: Snapsho
       .filter((one) => one.subject === name && (one.cluster ?? cluster) === cluster)
       .map(({ message }) => message),
     pods: podsInOrder(ranked, basis).map((one) => ({
-      ...ladderPodOf(one, basis),
+      ...orderedPodOf(one, basis),
       priorityClass: one.pod.priorityClass,
       workload: one.pod.workload,
       usageNowBytes: one.now.usageBytes,

@@ -5,13 +5,13 @@ import { parseDurationMs } from '../foundation/time.ts';
 import type { EvictionHistory } from '../history/evictions.ts';
 import { gapCaveat, probableCaveat } from '../history/history-wording.ts';
 import { noEvictionError } from '../history/last-end.ts';
-import type { PastPressure } from '../history/past-pressure.ts';
+import type { PastShortage } from '../history/past-shortage.ts';
 import type { ScrapedEviction } from '../history/pod-end.ts';
 import { evictionEvidences } from '../kubelet/eviction-evidence.ts';
-import { PRESSURE_SIGNALS } from '../kubelet/threshold.ts';
+import { DISK_AND_PID_SIGNALS } from '../kubelet/threshold.ts';
 import type { Place } from '../ranking/signal-row.ts';
 import type { RankedNode } from '../ranking/snapshot.ts';
-import { ladderPod, ladderPodOf } from './ladder.ts';
+import { orderedPod, orderedPodOf } from './memory-order.ts';
 import {
   answerSchemas,
   bytes,
@@ -156,8 +156,10 @@ export function sinceOf(text: string, nowMs: number): number {
   throw new UsageError(`"${text}" must be a duration up to 31d, such as 12h or 7d`);
 }
 
-const pastPressure = z.object({
-  signal: z.enum(PRESSURE_SIGNALS).describe('For containerfs, the signal of the filesystem that it is on.'),
+const pastShortage = z.object({
+  signal: z
+    .enum(DISK_AND_PID_SIGNALS)
+    .describe('For containerfs, the signal of the filesystem that it is on.'),
   cause: z.string(),
   why: z.string(),
   points: z
@@ -186,10 +188,10 @@ export const pastEviction = z
       .describe('Rank among the remaining pods just before the eviction; 1 is evicted first.'),
     why: z.string().nullable().describe('Why the pod had this rank.'),
     order: z
-      .array(ladderPod)
+      .array(orderedPod)
       .describe('Pods of the node in eviction order when the pod was last seen running.'),
     memory: nodeMemory,
-    pressure: pastPressure
+    pressure: pastShortage
       .nullable()
       .describe('For disk space, inodes and process IDs. The fields rank, why and order are about memory.'),
     remedies: sentences.describe(
@@ -203,7 +205,7 @@ export type PastEviction = z.infer<typeof pastEviction>;
 
 interface EvictionWithReasons
   extends Unwritten<Omit<PastEviction, keyof EvictionRow | 'order' | 'pressure'>> {
-  readonly pressure: PastPressure | undefined;
+  readonly pressure: PastShortage | undefined;
   readonly eviction: ScrapedEviction;
   /** As it was when the pod was last seen running. */
   readonly node: RankedNode;
@@ -214,7 +216,7 @@ function placeOf({
   now,
   usage,
   request,
-}: Place): Unwritten<z.infer<typeof pastPressure>['order'][number]> {
+}: Place): Unwritten<z.infer<typeof pastShortage>['order'][number]> {
   return { rank: now.rank, namespace: pod.namespace, pod: pod.name, priority: pod.priority, usage, request };
 }
 
@@ -224,7 +226,7 @@ export function pastEvictionOf(explained: EvictionWithReasons): Unwritten<PastEv
     ...evictionRow(eviction),
     ...rest,
     pressure: pressure && { ...pressure, order: pressure.order.map(placeOf) },
-    order: node.pods.map((pod) => ladderPodOf(pod, 'now')),
+    order: node.pods.map((pod) => orderedPodOf(pod, 'now')),
   };
 }
 

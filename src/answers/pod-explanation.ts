@@ -1,11 +1,11 @@
 import { z } from 'zod';
 import { limitsOf } from '../advice/own-limits.ts';
 import { type ExplanationExtras, explainPod } from '../advice/pod-explanation.ts';
-import { pressureWarnings } from '../advice/pod-pressure.ts';
+import { pressureWarnings } from '../advice/pod-warnings.ts';
 import type { FoundPod, Snapshot } from '../ranking/snapshot.ts';
-import { actions, ladderPod, ladderPodOf } from './ladder.ts';
+import { storageLimit } from './disk-and-pids.ts';
+import { actions, orderedPod, orderedPodOf } from './memory-order.ts';
 import { olderKinds, type WithOlderFields, withOlderFields } from './older-explanation.ts';
-import { storageLimit } from './pressure.ts';
 import {
   answerSchemas,
   basis,
@@ -141,8 +141,8 @@ export const podExplanation = z
     workload,
     rankedPodsOnNode: z.int().describe('Pods on the node that have a rank.'),
     timeOverRequestRatio: z.number().nullable(),
-    now: ladderPod,
-    peak: ladderPod,
+    now: orderedPod,
+    peak: orderedPod,
     storageLimits: z
       .array(storageLimit)
       .nullable()
@@ -185,9 +185,9 @@ export function explainedPod(snapshot: Snapshot, found: FoundPod, extras: Explan
     workload: pod.workload,
     rankedPodsOnNode: found.node.pods.filter(({ now }) => now.rank !== undefined).length,
     timeOverRequestRatio,
-    now: ladderPodOf(found.ranked, 'now'),
-    peak: ladderPodOf(found.ranked, 'peak'),
-    storageLimits: pod.pressure?.limits && limitsOf(pod),
+    now: orderedPodOf(found.ranked, 'now'),
+    peak: orderedPodOf(found.ranked, 'peak'),
+    storageLimits: pod.diskAndPids?.limits && limitsOf(pod),
     pressureWarnings: pressureWarnings(found, snapshot.isPast),
     explanation: withOlderFields(explainPod(snapshot, found, extras), found),
   };

@@ -5,7 +5,7 @@ import { sortBy } from '../foundation/sort.ts';
 import { isCriticalPod } from '../kubelet/critical.ts';
 import { nearestThreshold } from '../kubelet/headroom.ts';
 import type { Basis, RankedNode, RankedPod, Snapshot } from '../ranking/snapshot.ts';
-import { ladderPodFields, ladderPodOf } from './ladder.ts';
+import { orderedPodFields, orderedPodOf } from './memory-order.ts';
 import { indexAfter, type PodCursor, readCursor, type SortKey, writeCursor } from './pod-cursor.ts';
 import { podHistory, podHistoryOf } from './pod-history.ts';
 import {
@@ -79,7 +79,7 @@ const priorityFields = { priority: z.int(), priorityClass: z.string().nullable()
 export const podList = z
   .object({
     pods: z.array(
-      z.object({ cluster, node: z.string(), ...ladderPodFields, ...priorityFields, ...podHistory.shape }),
+      z.object({ cluster, node: z.string(), ...orderedPodFields, ...priorityFields, ...podHistory.shape }),
     ),
     nextCursor: z.string().nullable().describe('The cursor of the next page; null on the last page.'),
     total: z.int().describe('Matching pods on all pages.'),
@@ -124,7 +124,7 @@ export function podListOf({ nodes, evaluatedAtMs }: Snapshot, query: PodListQuer
     pods: pods.slice(start, end).map((ranked) => ({
       ...clusterField(ranked.pod.cluster),
       node: ranked.pod.node,
-      ...ladderPodOf(ranked, wanted.basis),
+      ...orderedPodOf(ranked, wanted.basis),
       priorityClass: ranked.pod.priorityClass,
       ...podHistoryOf(ranked),
     })),

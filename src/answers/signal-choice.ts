@@ -1,9 +1,9 @@
 /** Nodes judged by one chosen signal instead of their worst. */
-import { describeSignal } from '../advice/pressure-state.ts';
+import { describeSignal } from '../advice/signal-sentences.ts';
 import { enumerate } from '../advice/wording.ts';
 import { UsageError } from '../foundation/errors.ts';
 import { groupBy } from '../foundation/maps.ts';
-import { isPressureSignal, isSignal, SIGNALS, type Signal } from '../kubelet/threshold.ts';
+import { isDiskOrPidSignal, isSignal, SIGNALS, type Signal } from '../kubelet/threshold.ts';
 import { type RowSignal, rowOf, unknownPods } from '../ranking/signal-row.ts';
 import type { RankedNode } from '../ranking/snapshot.ts';
 import { firstMet, nearestOfResource, urgencyOf, verdictOf } from '../ranking/worst-signal.ts';
@@ -30,7 +30,7 @@ export type SignalChoice = (ranked: RankedNode) => RowSignal;
 /** `disk` and `inodes` mean the filesystem of each node that is nearest to its threshold. */
 export function signalChoice(name: SignalName): SignalChoice {
   const signal = signalNamed(name);
-  if (!isPressureSignal(signal)) return () => 'memory.available';
+  if (!isDiskOrPidSignal(signal)) return () => 'memory.available';
   return (ranked) => (name === signal ? signal : nearestOfResource(ranked, signal));
 }
 

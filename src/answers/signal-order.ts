@@ -2,30 +2,30 @@
 import { nodeActions, signalActions } from '../advice/actions.ts';
 import { type DiskUse, diskUseOf } from '../advice/disk-use.ts';
 import { describePastSignal } from '../advice/past-state.ts';
-import { describeSignal } from '../advice/pressure-state.ts';
+import { describeSignal } from '../advice/signal-sentences.ts';
 import { UsageError } from '../foundation/errors.ts';
 import { conditionOf } from '../kubelet/conditions.ts';
 import type { FilesystemLayout } from '../kubelet/disk-usage.ts';
 import { subtract } from '../kubelet/headroom.ts';
-import { isPressureSignal, type PressureSignal, SIGNALS, type Signal } from '../kubelet/threshold.ts';
+import { type DiskOrPidSignal, isDiskOrPidSignal, SIGNALS, type Signal } from '../kubelet/threshold.ts';
 import { unranked } from '../ranking/signal-order.ts';
 import { type Place, type RowSignal, rowOf } from '../ranking/signal-row.ts';
 import { withLayout } from '../ranking/signal-rows.ts';
 import type { Basis, RankedNode, Snapshot } from '../ranking/snapshot.ts';
 import { firstMet, isDanger, verdictsByCondition } from '../ranking/worst-signal.ts';
-import { type Ladder, type LadderPod, ladderOf } from './ladder.ts';
+import { type MemoryOrder, memoryOrderOf, type OrderedPod } from './memory-order.ts';
 import { clusterField, written } from './schema.ts';
 import { type SignalName, signalChoice, signalNamed } from './signal-choice.ts';
 
 /** A pod as in the API, with usage in units other than bytes. */
-export interface RankRow extends LadderPod {
+export interface RankRow extends OrderedPod {
   readonly usageInodes?: number | null;
   readonly processes?: number | null;
   /** In the unit of the signal, at least. */
   readonly distance?: number | null;
 }
 
-export interface SignalOrder extends Omit<Ladder, 'pods'> {
+export interface SignalOrder extends Omit<MemoryOrder, 'pods'> {
   /** In the unit of the signal. */
   readonly signalHeadroom: number | null;
   /** Only for signals other than memory, like the next three fields. */
@@ -56,15 +56,15 @@ export function nodeOrders(detected: RankedNode, choice: OrderChoice, snapshot: 
   const { signal: name, basis, layout } = choice;
   const ranked = layout === 'auto' ? detected : withLayout(detected, layout);
   const orderFor = (signal: RowSignal): SignalOrder => ({
-    ...(isPressureSignal(signal)
+    ...(isDiskOrPidSignal(signal)
       ? diskOrPidOrder(ranked, signal, snapshot)
-      : ladderOf(ranked, basis, snapshot)),
+      : memoryOrderOf(ranked, basis, snapshot)),
     signalHeadroom: rowOf(ranked, signal).headroom ?? null,
   });
   const chosen = orderFor(shownSignal(ranked, name ?? 'memory'));
   if (name !== undefined) return { chosen, others: [], actions: chosen.actions };
   const others = verdictsByCondition(detected)
-    .filter(({ signal, state }) => isPressureSignal(signal) && isDanger(state))
+    .filter(({ signal, state }) => isDiskOrPidSignal(signal) && isDanger(state))
     .map(({ signal }) => orderFor(signal));
   return { chosen, others, actions: nodeActions(ranked, snapshot) };
 }
@@ -73,7 +73,7 @@ export function nodeOrders(detected: RankedNode, choice: OrderChoice, snapshot: 
 function shownSignal(ranked: RankedNode, name: SignalName): RowSignal {
   const nearest = signalChoice(name)(ranked);
   const named = signalNamed(name);
-  return isPressureSignal(named) && !isDanger(rowOf(ranked, nearest).state) ? named : nearest;
+  return isDiskOrPidSignal(named) && !isDanger(rowOf(ranked, nearest).state) ? named : nearest;
 }
 
 /** Released fields that only memory has a value for. */
@@ -90,14 +90,14 @@ const memoryOnlyFields = {
 
 function diskOrPidOrder(
   ranked: RankedNode,
-  signal: PressureSignal,
+  signal: DiskOrPidSignal,
   snapshot: Snapshot,
 ): Omit<SignalOrder, 'signalHeadroom'> {
   const { node } = ranked;
   const row = rowOf(ranked, signal);
   const { order } = row;
   const { resource } = SIGNALS[signal];
-  const imageFilesystem = resource === 'pids' ? undefined : node.pressure?.layout;
+  const imageFilesystem = resource === 'pids' ? undefined : node.diskAndPids?.layout;
   const inBytes = resource === 'ephemeral-storage' && imageFilesystem !== undefined ? row : undefined;
   const limiting = firstMet(ranked, signal);
   return {
@@ -121,14 +121,19 @@ function diskOrPidOrder(
 /** @throws UsageError if the order needs a layout that is neither given nor detected. */
 export function requireLayout({ node }: RankedNode, { signal, layout }: OrderChoice): void {
   const isNeeded = conditionOf(signalNamed(signal)) === 'DiskPressure' && node.hasUsageData;
-  if (isNeeded && layout === 'auto' && node.pressure !== undefined && node.pressure.layout === undefined) {
+  if (
+    isNeeded &&
+    layout === 'auto' &&
+    node.diskAndPids !== undefined &&
+    node.diskAndPids.layout === undefined
+  ) {
     throw new UsageError(
       `the kubelet of ${node.name} does not report the sizes of its filesystems: set --image-filesystem to single, dedicated or split`,
     );
   }
 }
 
-function rankRowOf({ pod, now, usage, request, distance }: Place, signal: PressureSignal): RankRow {
+function rankRowOf({ pod, now, usage, request, distance }: Place, signal: DiskOrPidSignal): RankRow {
   const { resource } = SIGNALS[signal];
   const isBytes = resource === 'ephemeral-storage';
   return written<RankRow>({

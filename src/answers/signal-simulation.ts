@@ -4,11 +4,11 @@ import { evictedAt } from '../advice/simulate-signal.ts';
 import { UsageError } from '../foundation/errors.ts';
 import { rowOf } from '../ranking/signal-row.ts';
 import type { RankedNode } from '../ranking/snapshot.ts';
-import { type PressureRow, placeRow } from './pressure.ts';
+import { type PlaceRow, placeRow } from './disk-and-pids.ts';
 import { type SignalName, signalChoice, signalNamed } from './signal-choice.ts';
 
 export interface SignalSimulation {
-  readonly evictions: readonly PressureRow[];
+  readonly evictions: readonly PlaceRow[];
   readonly unknownNodes: readonly string[];
 }
 

@@ -1,20 +1,20 @@
 /** The signals of a node: which is worst, and how much is left of each. */
 
 import { z } from 'zod';
-import { describeWorstSignal } from '../advice/pressure-state.ts';
+import { describeWorstSignal } from '../advice/signal-sentences.ts';
 import { signalUnits, unitOf } from '../advice/signal-wording.ts';
-import { mountOf } from '../cluster/pressure-facts.ts';
+import { mountOf } from '../cluster/disk-and-pids.ts';
 import { extend } from '../foundation/objects.ts';
 import { PRESSURE_CONDITIONS } from '../kubelet/conditions.ts';
-import { PRESSURE_SIGNALS } from '../kubelet/threshold.ts';
+import { DISK_AND_PID_SIGNALS } from '../kubelet/threshold.ts';
 import { thresholdSources } from '../ranking/node-thresholds.ts';
 import { nextPodOf, nodeStates, type RowSignal, rowOf, type SignalRow } from '../ranking/signal-row.ts';
 import type { RankedNode } from '../ranking/snapshot.ts';
 import { urgencyOf, worstSignal } from '../ranking/worst-signal.ts';
-import { byHeadroom } from './ladder.ts';
+import { byHeadroom } from './memory-order.ts';
 import { answerSchemas, type Unwritten } from './schema.ts';
 
-const rowSignals = ['memory.available', ...PRESSURE_SIGNALS] as const;
+const rowSignals = ['memory.available', ...DISK_AND_PID_SIGNALS] as const;
 export const rowSignal = z.enum(rowSignals);
 const nextPod = z.object({ namespace: z.string(), pod: z.string() }).nullable();
 const amount = z.number().nullable();
@@ -73,7 +73,7 @@ export function signalFacts(ranked: RankedNode): Unwritten<SignalFacts> {
 export function nodeSignalOf(ranked: RankedNode, signal: RowSignal): Unwritten<NodeSignal> {
   const row = rowOf(ranked, signal);
   const { state, capacity, available, threshold, thresholdSource, headroom } = row;
-  const mount = mountOf(ranked.node.pressure, signal);
+  const mount = mountOf(ranked.node.diskAndPids, signal);
   return {
     signal,
     state,

@@ -1,7 +1,7 @@
 /** `pods --sort-by`. As in `kubectl top`, amounts are sorted largest first; as in `kubectl get`, fields ascending. */
 import { InvalidArgumentError, Option } from 'commander';
+import type { PlaceRow } from '../answers/disk-and-pids.ts';
 import { podOrders } from '../answers/pods.ts';
-import type { PressureRow } from '../answers/pressure.ts';
 import { UsageError } from '../foundation/errors.ts';
 import { sortBy } from '../foundation/sort.ts';
 import type { Basis, FoundPod, RankedPod } from '../ranking/snapshot.ts';
@@ -9,7 +9,7 @@ import type { Basis, FoundPod, RankedPod } from '../ranking/snapshot.ts';
 export interface PodOrder {
   readonly ofMemory: (ranked: RankedPod, basis: Basis) => number | string | undefined;
   /** For disk and process IDs; undefined if only memory has this value. */
-  readonly ofPressure?: (row: PressureRow) => number | string | null;
+  readonly ofPlace?: (row: PlaceRow) => number | string | null;
   readonly isDescending?: boolean;
   readonly needsPeaks?: boolean;
   /** Only `-o wide` has the column. */
@@ -19,13 +19,13 @@ export interface PodOrder {
 const amount = { isDescending: true, isWide: true } as const;
 
 const orders = {
-  distance: { ofMemory: podOrders.distance, ofPressure: (row) => row.distance },
-  name: { ofMemory: podOrders.pod, ofPressure: (row) => `${row.namespace}/${row.pod}` },
-  node: { ofMemory: podOrders.node, ofPressure: (row) => row.node },
-  priority: { ofMemory: podOrders.priority, ofPressure: (row) => row.priority },
-  rank: { ofMemory: podOrders.rank, ofPressure: (row) => row.rank },
-  used: { ofMemory: podOrders.usage, ofPressure: (row) => row.usage, ...amount },
-  request: { ofMemory: podOrders.request, ofPressure: (row) => row.request, ...amount },
+  distance: { ofMemory: podOrders.distance, ofPlace: (row) => row.distance },
+  name: { ofMemory: podOrders.pod, ofPlace: (row) => `${row.namespace}/${row.pod}` },
+  node: { ofMemory: podOrders.node, ofPlace: (row) => row.node },
+  priority: { ofMemory: podOrders.priority, ofPlace: (row) => row.priority },
+  rank: { ofMemory: podOrders.rank, ofPlace: (row) => row.rank },
+  used: { ofMemory: podOrders.usage, ofPlace: (row) => row.usage, ...amount },
+  request: { ofMemory: podOrders.request, ofPlace: (row) => row.request, ...amount },
   qos: { ofMemory: podOrders.qos_class, isWide: true },
   group: { ofMemory: podOrders.group, isWide: true },
   peak: { ofMemory: podOrders.peak, ...amount, needsPeaks: true },
@@ -41,7 +41,7 @@ const spellings = new Map<string, PodOrder>([
   ['usage', orders.used],
   ['peak/request', orders.ratio],
   ['memory', { ofMemory: podOrders.usage, ...amount }],
-  ['metadata.name', { ofMemory: ({ pod }) => pod.name, ofPressure: (row) => row.pod }],
+  ['metadata.name', { ofMemory: ({ pod }) => pod.name, ofPlace: (row) => row.pod }],
   ['metadata.namespace', orders.name],
   ['spec.nodeName', orders.node],
   ['spec.priority', orders.priority],
@@ -71,13 +71,10 @@ export function sortPods(pods: readonly FoundPod[], order: PodOrder | undefined)
 }
 
 /** The same for disk and process IDs. @throws UsageError if only memory has the value. */
-export function sortPressureRows(
-  rows: readonly PressureRow[],
-  order: PodOrder | undefined,
-): readonly PressureRow[] {
-  const nextFirst = sortBy(sortBy(rows, orders.rank.ofPressure), orders.distance.ofPressure);
+export function sortPlaceRows(rows: readonly PlaceRow[], order: PodOrder | undefined): readonly PlaceRow[] {
+  const nextFirst = sortBy(sortBy(rows, orders.rank.ofPlace), orders.distance.ofPlace);
   if (order === undefined) return nextFirst;
-  if (order.ofPressure !== undefined) return sortBy(nextFirst, order.ofPressure, order);
+  if (order.ofPlace !== undefined) return sortBy(nextFirst, order.ofPlace, order);
   throw new UsageError('--sort-by: only memory has this column', {
     remedy: 'omit --signal, or use --sort-by used',
   });

@@ -1,7 +1,7 @@
 /** `--signal`. */
 import { Option } from 'commander';
 import { type SignalName, signalNamed, signalNames } from '../answers/signal-choice.ts';
-import { isPressureSignal } from '../kubelet/threshold.ts';
+import { isDiskOrPidSignal } from '../kubelet/threshold.ts';
 
 export interface SignalOptions {
   readonly signal?: SignalName;
@@ -15,5 +15,5 @@ export function signalOption(byDefault: string): Option {
 
 /** Undefined for memory, whose tables have other columns. */
 export function diskOrPidName({ signal }: SignalOptions): SignalName | undefined {
-  return isPressureSignal(signalNamed(signal)) ? signal : undefined;
+  return isDiskOrPidSignal(signalNamed(signal)) ? signal : undefined;
 }

@@ -1,10 +1,10 @@
 import type { PressureCondition } from '../kubelet/conditions.ts';
 import type { NodeMemory } from '../kubelet/headroom.ts';
 import type { Taint } from '../kubernetes/scheduling-rules.ts';
+import type { NodeDiskAndPids } from './disk-and-pids.ts';
 import type { OrderDoubt } from './order-doubts.ts';
 import type { Distribution, Platform } from './platform.ts';
 import type { Pod } from './pod.ts';
-import type { NodePressure } from './pressure-facts.ts';
 import type { InputProblem } from './problem.ts';
 
 /** What keeps new pods off a node, whatever they request. */
@@ -38,7 +38,7 @@ export interface Node extends NodeMemory {
   /** Why the kubelet may rank other pods, or with other values; undefined = no sign of that. */
   readonly orderDoubts?: readonly OrderDoubt[] | undefined;
   /** Undefined if the source knows only memory. */
-  readonly pressure?: NodePressure | undefined;
+  readonly diskAndPids?: NodeDiskAndPids | undefined;
   /** The pressure that the node reports; undefined = unknown. */
   readonly conditions?: readonly PressureCondition[] | undefined;
   /** The status of its condition Ready, unless that is true or missing. */

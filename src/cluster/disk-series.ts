@@ -8,16 +8,16 @@ import type { CollectedInput, CollectedInputs } from '../inputs/collect.ts';
 import type { FilesystemField } from '../inputs/disk-inputs.ts';
 import { PRESSURE_CONDITIONS } from '../kubelet/conditions.ts';
 import { isCriticalPod } from '../kubelet/critical.ts';
-import type { PressureSignal } from '../kubelet/threshold.ts';
+import type { DiskOrPidSignal } from '../kubelet/threshold.ts';
 import type { Labels, Sample } from '../prometheus/client.ts';
 import type { Node } from './cluster.ts';
+import type { Mount, NodeDiskAndPids, Observation, PodDiskAndPids } from './disk-and-pids.ts';
+import { notReadyStatus } from './disk-and-pids.ts';
 import { clusterOf, joinKey } from './keys.ts';
 import { NameMap } from './name-map.ts';
 import { nodeFinder } from './nodes.ts';
 import type { Pod } from './pod.ts';
 import { assumptionProblems } from './pod-assumptions.ts';
-import type { Mount, NodePressure, Observation, PodPressure } from './pressure-facts.ts';
-import { notReadyStatus } from './pressure-facts.ts';
 import type { InputProblem } from './problem.ts';
 import { dependsOnInitOrder, type RequestSeries, requestFromSeries } from './series-request.ts';
 
@@ -57,17 +57,19 @@ export function* withDiskFacts(
     const all = conditions.get(key) ?? [];
     const known = all.filter(({ labels }) => labels.condition !== 'Ready' && labels.status !== 'unknown');
     const reported = known.length === 0 ? undefined : known.filter(({ labels }) => labels.status === 'true');
-    const pressure = pressureOf(
+    const diskAndPids = filesystemsOf(
       { nodefs: innermostMount(nodefs.get(key)), imagefs: innermostMount(imagefs.get(key)) },
       paths,
     );
-    if (pressure !== undefined) addPodUsage?.(node);
+    if (diskAndPids !== undefined) addPodUsage?.(node);
     const facts = {
       notReady: notReadyStatus(all.find(({ labels }) => labels.condition === 'Ready')?.labels.status),
       conditions:
         reported &&
         PRESSURE_CONDITIONS.filter((name) => reported.some(({ labels }) => labels.condition === name)),
-      ...(pressure && { pressure: extend(pressure, { withheldBytes: withheld.get(key)?.[0]?.value }) }),
+      ...(diskAndPids && {
+        diskAndPids: extend(diskAndPids, { withheldBytes: withheld.get(key)?.[0]?.value }),
+      }),
     };
     joined.push(extend(node, facts));
   }
@@ -94,13 +96,13 @@ function innermostMount(samples: readonly Sample[] = []): MountSizes | undefined
   };
 }
 
-function pressureOf(
+function filesystemsOf(
   found: Readonly<Record<Filesystem, MountSizes | undefined>>,
   paths: DiskPaths | undefined,
-): NodePressure | undefined {
+): NodeDiskAndPids | undefined {
   const { nodefs, imagefs } = found;
   if (nodefs === undefined && imagefs === undefined) return undefined;
-  const observations: Partial<Record<PressureSignal, Observation>> = {};
+  const observations: Partial<Record<DiskOrPidSignal, Observation>> = {};
   const mounts: Partial<Record<Filesystem, Mount>> = {};
   for (const name of ['nodefs', 'imagefs'] as const) {
     const mount = found[name];
@@ -123,7 +125,7 @@ function podDiskJoiner(rows: Rows, noteUnknownOrder: (pod: Pod) => void): ((node
   if (usage.outcome !== 'ok' || main.outcome === 'failed' || init.outcome === 'failed') return undefined;
   const onNode = groupBy(usage.samples, ({ labels }) => labels.node_name ?? '');
   const requestsOf = diskRequestFinder(rows);
-  const podPressureOf = (pod: Pod, diskTotalBytes: number | undefined): PodPressure | undefined => {
+  const podDiskOf = (pod: Pod, diskTotalBytes: number | undefined): PodDiskAndPids | undefined => {
     // A running pod without a series is a gap in the data, not the kubelet's "no stats".
     const isMissing = diskTotalBytes === undefined && pod.isRunning && !isCriticalPod(pod);
     if (isMissing) return undefined;
@@ -137,7 +139,7 @@ function podDiskJoiner(rows: Rows, noteUnknownOrder: (pod: Pod) => void): ((node
     const byName = groupBy(own, ({ labels }) => labels.pod_name ?? '');
     for (const pod of pods) {
       const sample = byName.get(pod.name)?.find(({ labels }) => labels.pod_namespace === pod.namespace);
-      Object.assign(pod, { pressure: podPressureOf(pod, sample?.value) });
+      Object.assign(pod, { diskAndPids: podDiskOf(pod, sample?.value) });
     }
   };
 }

@@ -9,10 +9,10 @@ import type { ClusterObjects } from '../kubernetes/cluster-objects.ts';
 import type { KubernetesNode, KubernetesPod } from '../kubernetes/objects.ts';
 import type { NodeStats, PodStats, StatsSummary } from '../kubernetes/stats-summary.ts';
 import type { Cluster, Node } from './cluster.ts';
+import { nodeDiskAndPids, notReadyStatus, podDiskAndPids, pressureConditions } from './disk-and-pids.ts';
 import { objectWorkloadLookup } from './owner.ts';
 import { distributionOf, platformOf } from './platform.ts';
 import { comparePods, type Pod, type WorkloadRef } from './pod.ts';
-import { nodePressure, notReadyStatus, podPressure, pressureConditions } from './pressure-facts.ts';
 import { classPriorities } from './priority.ts';
 import { nodeRestrictions } from './scheduling.ts';
 
@@ -153,7 +153,7 @@ function podOf(object: KubernetesPod, { node, workload, stats, nodeStats, priori
     usageBytes: stats?.workingSetBytes,
     rssBytes: stats?.rssBytes,
     requestBytes: quantityToNumber(podRequest(object.spec, 'memory')),
-    pressure: podPressure(object, stats, nodeStats),
+    diskAndPids: podDiskAndPids(object, stats, nodeStats),
   };
 }
 
@@ -189,7 +189,7 @@ function nodeOf(
     restrictions: object && nodeRestrictions(object),
     // If there is a summary, pods missing from it have no stats. If not, the usage of all pods is unknown.
     hasUsageData: resources.length === 0 || summary !== undefined,
-    pressure: summary && nodePressure(summary.node, object),
+    diskAndPids: summary && nodeDiskAndPids(summary.node, object),
     conditions: object && pressureConditions(object),
     notReady: notReadyStatus(object?.conditions?.find(({ type }) => type === 'Ready')?.status),
     pods: resources.map(({ pod }) => pod),

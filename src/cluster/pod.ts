@@ -1,6 +1,6 @@
 import { compareText } from '../foundation/text.ts';
 import type { QosClass } from '../kubelet/qos.ts';
-import type { PodPressure } from './pressure-facts.ts';
+import type { PodDiskAndPids } from './disk-and-pids.ts';
 import { workloadMatcher } from './workload-name.ts';
 
 /** The top controller of a pod (ReplicaSet → Deployment, Job → CronJob), or the pod itself if it has none. */
@@ -50,7 +50,7 @@ export interface Pod {
   /** The audit of the inputs found a contradiction that concerns its workload. */
   readonly isDoubted?: boolean;
   /** Disk and processes; undefined if the source knows only memory. */
-  readonly pressure?: PodPressure | undefined;
+  readonly diskAndPids?: PodDiskAndPids | undefined;
 }
 
 /** By namespace and name. */

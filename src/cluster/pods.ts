@@ -113,7 +113,7 @@ export function createPodMaker(
         rssBytes: withRss.has(cluster) ? (series.rssBytes ?? 0) : undefined,
         requestBytes: spec?.requestBytes ?? requestOf(series, inits, signs),
         // Set by `withDiskFacts`. Named here, so that all pods have one shape.
-        pressure: undefined,
+        diskAndPids: undefined,
       };
       if (signs.length > 0) doubts.set(pod, signs);
       return pod;

@@ -9,8 +9,8 @@ import type { Place } from '../ranking/signal-row.ts';
 import type { RankedNode, RankedPod, Snapshot } from '../ranking/snapshot.ts';
 import { isForMemory } from './evictions.ts';
 import type { Incident } from './incident.ts';
-import { pressureSignalOf } from './past-pressure.ts';
 import { planPastRemedies } from './past-remedies.ts';
+import { diskOrPidSignalOf } from './past-shortage.ts';
 import type { ScrapedEviction } from './pod-end.ts';
 import { mayBeSamePod } from './pod-end.ts';
 
@@ -40,7 +40,7 @@ export function rankWithout(
   eviction: ScrapedEviction,
   node: RankedNode,
 ): number | undefined {
-  const signal = pressureSignalOf(eviction, node);
+  const signal = diskOrPidSignalOf(eviction, node);
   const order: readonly Pick<Place, 'pod' | 'now'>[] | undefined = isForMemory(eviction)
     ? node.pods
     : signal && node.signals[signal]?.order;

@@ -34,13 +34,14 @@ export function isSignal(name: string): name is Signal {
 }
 
 /** The signals behind DiskPressure and PIDPressure: all but those of memory. */
-export type PressureSignal = Exclude<Signal, 'memory.available' | 'allocatableMemory.available'>;
+export type DiskOrPidSignal = Exclude<Signal, 'memory.available' | 'allocatableMemory.available'>;
 
-export function isPressureSignal(name: string): name is PressureSignal {
+export function isDiskOrPidSignal(name: string): name is DiskOrPidSignal {
   return isSignal(name) && SIGNALS[name].resource !== 'memory';
 }
 
-export const PRESSURE_SIGNALS: readonly PressureSignal[] = Object.keys(SIGNALS).filter(isPressureSignal);
+export const DISK_AND_PID_SIGNALS: readonly DiskOrPidSignal[] =
+  Object.keys(SIGNALS).filter(isDiskOrPidSignal);
 
 /** A quantity, or a fraction of the capacity: a float32 as in the kubelet, so 10% is 0.10000000149011612. */
 export type ThresholdValue = { readonly quantity: Quantity } | { readonly percentage: number };

@@ -3,15 +3,15 @@ import { z } from 'zod';
 import { EvictrankError } from '../foundation/errors.ts';
 import { OLDEST_RULES } from '../kubelet/kubelet-version.ts';
 import {
-  PRESSURE_SIGNALS,
-  type PressureSignal,
+  DISK_AND_PID_SIGNALS,
+  type DiskOrPidSignal,
   parseThresholdStatement,
   switchedOff,
   type ThresholdValue,
 } from '../kubelet/threshold.ts';
 import { type KubernetesApi, KubernetesApiError } from './api.ts';
 
-export type PressureThresholds = Readonly<Partial<Record<PressureSignal, ThresholdValue>>>;
+export type DiskAndPidThresholds = Readonly<Partial<Record<DiskOrPidSignal, ThresholdValue>>>;
 
 export interface KubeletLimits {
   /** Hard threshold of memory.available; `switchedOff` if there is none, undefined = unknown. */
@@ -21,9 +21,9 @@ export interface KubeletLimits {
   /** Soft threshold of memory.available and its grace period, such as `1m30s`. */
   readonly soft?: { readonly threshold: ThresholdValue; readonly gracePeriod: string } | undefined;
   /** Hard thresholds of the other signals; a missing one is unknown. */
-  readonly pressure?: PressureThresholds | undefined;
+  readonly diskAndPids?: DiskAndPidThresholds | undefined;
   /** Their soft thresholds; a missing one is not set. */
-  readonly softPressure?: PressureThresholds | undefined;
+  readonly softDiskAndPids?: DiskAndPidThresholds | undefined;
 }
 
 export interface KubeletThresholds {
@@ -65,21 +65,21 @@ async function readKubeletLimits(api: KubernetesApi, node: string, signal?: Abor
     threshold: read(evictionHard[memory]) ?? switchedOff,
     limitsPods: config.enforceNodeAllocatable.includes('pods'),
     soft: soft && { threshold: soft, gracePeriod: evictionSoftGracePeriod[memory] ?? '0s' },
-    pressure: hardPressureThresholds(evictionHard),
-    softPressure: readPressureThresholds(evictionSoft),
+    diskAndPids: hardDiskAndPidThresholds(evictionHard),
+    softDiskAndPids: readDiskAndPidThresholds(evictionSoft),
   };
 }
 
 /** The kubelet ignores settings for containerfs. */
-const settableSignals = PRESSURE_SIGNALS.filter((signal) => !signal.startsWith('containerfs.'));
+const settableSignals = DISK_AND_PID_SIGNALS.filter((signal) => !signal.startsWith('containerfs.'));
 
 /** From a complete `evictionHard`, in which a missing signal is switched off. */
-export function hardPressureThresholds(statements: Readonly<Record<string, string>>): PressureThresholds {
-  const given = readPressureThresholds(statements);
+export function hardDiskAndPidThresholds(statements: Readonly<Record<string, string>>): DiskAndPidThresholds {
+  const given = readDiskAndPidThresholds(statements);
   return Object.fromEntries(settableSignals.map((signal) => [signal, given[signal] ?? switchedOff]));
 }
 
-function readPressureThresholds(statements: Readonly<Record<string, string>>): PressureThresholds {
+function readDiskAndPidThresholds(statements: Readonly<Record<string, string>>): DiskAndPidThresholds {
   return Object.fromEntries(
     settableSignals.flatMap((signal) => {
       const threshold = parseThresholdStatement(signal, statements[signal] ?? '0%', OLDEST_RULES);

@@ -8,10 +8,10 @@ import type { CollectedInputs } from '../inputs/collect.ts';
 import type { KubeletThresholds } from '../kubernetes/kubelet-thresholds.ts';
 import { noSizingKnowledge, type SizingKnowledge } from '../sizing/sizing-knowledge.ts';
 import type { PeakWindow } from '../window/peak-window.ts';
+import { diskAndPidLimitsOf } from './disk-and-pid-thresholds.ts';
 import { givenDiskLimits } from './disk-threshold-setting.ts';
 import { evictionProblems } from './eviction-problems.ts';
 import { type ThresholdOf, thresholdLookup, thresholdProblems } from './node-thresholds.ts';
-import { pressureLimitsOf } from './pressure-thresholds.ts';
 import { rankNode } from './rank-node.ts';
 import {
   type InputState,
@@ -95,8 +95,8 @@ function* rankNodes(
     if (ranked.length % nodesAtOnce === 0) yield;
     const kubelet = thresholdOf(node);
     const peaks = hasPeaks ? node.pods.map((pod) => window.podPeak(pod)) : undefined;
-    const known = kubelet.pressure === undefined ? givenDiskLimits(node, diskThresholds) : kubelet;
-    const limits = extend(kubelet, pressureLimitsOf(node, known));
+    const known = kubelet.diskAndPids === undefined ? givenDiskLimits(node, diskThresholds) : kubelet;
+    const limits = extend(kubelet, diskAndPidLimitsOf(node, known));
     ranked.push(rankNode(node, peaks, limits));
   }
   return ranked;

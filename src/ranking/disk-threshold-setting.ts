@@ -1,7 +1,7 @@
 import type { Node } from '../cluster/cluster.ts';
 import type { DiskThreshold } from '../config/disk-settings.ts';
-import { PRESSURE_SIGNALS, switchedOff } from '../kubelet/threshold.ts';
-import type { PressureLimits } from './pressure-thresholds.ts';
+import { DISK_AND_PID_SIGNALS, switchedOff } from '../kubelet/threshold.ts';
+import type { DiskAndPidLimits } from './disk-and-pid-thresholds.ts';
 
 /**
  * What --kubelet.disk-threshold says about a node. As in `evictionHard`, disk signals that are left out are off. The first
@@ -10,14 +10,14 @@ import type { PressureLimits } from './pressure-thresholds.ts';
 export function givenDiskLimits(
   { cluster, name }: Pick<Node, 'cluster' | 'name'>,
   setting: readonly DiskThreshold[] = [],
-): PressureLimits {
+): DiskAndPidLimits {
   const given = [
     ...setting.filter(({ nodes }) => nodes?.test(name) || nodes?.test(`${cluster}/${name}`)),
     ...setting.filter(({ nodes }) => nodes === undefined).reverse(),
   ];
   if (given.length === 0) return {};
-  const entries = PRESSURE_SIGNALS.filter((signal) => signal !== 'pid.available').map(
+  const entries = DISK_AND_PID_SIGNALS.filter((signal) => signal !== 'pid.available').map(
     (signal) => [signal, given.find((one) => one.signal === signal)?.value ?? switchedOff] as const,
   );
-  return { pressure: Object.fromEntries(entries), pressureSource: 'setting' };
+  return { diskAndPids: Object.fromEntries(entries), diskAndPidSource: 'setting' };
 }

@@ -12,7 +12,7 @@ import {
 import { type ComparatorGroup, memoryPolicy, rankCandidates, type Standing } from '../kubelet/rank.ts';
 import type { KubeletLimits } from '../kubernetes/kubelet-thresholds.ts';
 import type { PodPeak } from '../window/peak-window.ts';
-import type { PressureLimits } from './pressure-thresholds.ts';
+import type { DiskAndPidLimits } from './disk-and-pid-thresholds.ts';
 import { thresholdAmounts } from './signal-readings.ts';
 import { withSignalRows } from './signal-rows.ts';
 import { softIfFirst } from './signal-state.ts';
@@ -27,9 +27,10 @@ const noHeadroom: Headroom = { nodeBytes: undefined, podsBytes: undefined };
 export function rankNode(
   node: Node,
   window: readonly (PodPeak | undefined)[] | undefined,
-  limits: KubeletLimits & PressureLimits & Pick<RankedNode, 'thresholdSource'>,
+  limits: KubeletLimits & DiskAndPidLimits & Pick<RankedNode, 'thresholdSource'>,
 ): RankedNode {
-  const { threshold, thresholdSource, limitsPods, soft, pressure, softPressure, pressureSource } = limits;
+  const { threshold, thresholdSource, limitsPods, soft, diskAndPids, softDiskAndPids, diskAndPidSource } =
+    limits;
   const { pods, ...facts } = node;
   const peaks = window && pods.map((pod, i) => withUsageNow(window[i], pod));
   const headroom = node.platform === undefined ? headroomOf(node, threshold, limitsPods) : noHeadroom;
@@ -47,10 +48,10 @@ export function rankNode(
     : pods.map((pod, i) => rankedPod(pod, peaks?.[i], {}));
   return withSignalRows({
     node: facts,
-    ...(pressure && {
-      pressureThresholds: thresholdAmounts(pressure, node.pressure),
-      softPressureThresholds: softPressure && thresholdAmounts(softPressure, node.pressure),
-      pressureSource,
+    ...(diskAndPids && {
+      diskAndPidThresholds: thresholdAmounts(diskAndPids, node.diskAndPids),
+      softDiskAndPidThresholds: softDiskAndPids && thresholdAmounts(softDiskAndPids, node.diskAndPids),
+      diskAndPidSource,
     }),
     complete,
     thresholdBytes,

@@ -1,12 +1,13 @@
 /** The eviction order of a node's pods for each signal, with their distances. */
+
+import type { NodeDiskAndPids, PodDiskAndPids } from '../cluster/disk-and-pids.ts';
 import type { Pod } from '../cluster/pod.ts';
-import type { NodePressure, PodPressure } from '../cluster/pressure-facts.ts';
 import { isCriticalPod } from '../kubelet/critical.ts';
 import { measuredParts } from '../kubelet/disk-usage.ts';
 import { evictionDistances } from '../kubelet/evictions.ts';
 import { leastFreed, type MemoryCandidate } from '../kubelet/headroom.ts';
 import { inodesPolicy, memoryPolicy, pidPolicy, rankCandidates } from '../kubelet/rank.ts';
-import { type PressureSignal, SIGNALS } from '../kubelet/threshold.ts';
+import { type DiskOrPidSignal, SIGNALS } from '../kubelet/threshold.ts';
 import type { Place } from './signal-row.ts';
 import type { RankedPod } from './snapshot.ts';
 
@@ -31,8 +32,8 @@ export function memoryOrder(pods: readonly RankedPod[]): readonly Place[] {
 /** What the kubelet compares for a signal. */
 interface Measure {
   readonly policy: typeof memoryPolicy;
-  readonly usage: (pod: PodPressure) => number | undefined;
-  readonly request: (pod: PodPressure) => number;
+  readonly usage: (pod: PodDiskAndPids) => number | undefined;
+  readonly request: (pod: PodDiskAndPids) => number;
 }
 
 const ofProcesses: Measure = {
@@ -48,12 +49,15 @@ const ofTotals: Measure = {
 };
 
 /** Undefined if the source doesn't tell what the kubelet compares. */
-export function orderFor(signal: PressureSignal, node: NodePressure): OrderOf | undefined {
+export function orderFor(signal: DiskOrPidSignal, node: NodeDiskAndPids): OrderOf | undefined {
   const measure = measureOf(signal, node);
   return measure && ((pods, untilEviction) => measuredOrder(pods, measure, untilEviction));
 }
 
-function measureOf(signal: PressureSignal, { layout, hasOnlyPodTotals }: NodePressure): Measure | undefined {
+function measureOf(
+  signal: DiskOrPidSignal,
+  { layout, hasOnlyPodTotals }: NodeDiskAndPids,
+): Measure | undefined {
   const { resource } = SIGNALS[signal];
   // The total of each pod gives the order only for disk space on a single filesystem.
   if (hasOnlyPodTotals) return layout === 'single' && resource === 'ephemeral-storage' ? ofTotals : undefined;
@@ -77,14 +81,14 @@ function measuredOrder(
   const candidates: (MemoryCandidate & { readonly pod: Pod })[] = [];
   const unknown: Place[] = [];
   for (const { pod } of pods) {
-    const { namespace, name, priority, isRunning, pressure } = pod;
+    const { namespace, name, priority, isRunning, diskAndPids } = pod;
     const isProtected = isCriticalPod(pod);
-    if (pressure === undefined && !isProtected) {
+    if (diskAndPids === undefined && !isProtected) {
       unknown.push(unranked(pod));
       continue;
     }
-    const usage = pressure && measure.usage(pressure);
-    const request = pressure === undefined ? 0 : measure.request(pressure);
+    const usage = diskAndPids && measure.usage(diskAndPids);
+    const request = diskAndPids === undefined ? 0 : measure.request(diskAndPids);
     candidates.push({ pod, namespace, name, priority, isProtected, isRunning, usage, request });
   }
   if (unknown.length > 0 && candidates.every((one) => one.isProtected || one.usage === undefined))

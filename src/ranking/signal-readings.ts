@@ -1,12 +1,13 @@
 /** Where the amounts of each signal come from. The rules that judge them are the same for all, in signal-rows.ts. */
+
+import type { NodeDiskAndPids } from '../cluster/disk-and-pids.ts';
 import { hasInputDoubt } from '../cluster/order-doubts.ts';
-import type { NodePressure } from '../cluster/pressure-facts.ts';
 import { conditionOf } from '../kubelet/conditions.ts';
 import type { FilesystemLayout } from '../kubelet/disk-usage.ts';
 import { nearestThreshold, subtract, thresholdAmount } from '../kubelet/headroom.ts';
-import { PRESSURE_SIGNALS, type PressureSignal, type ThresholdValue } from '../kubelet/threshold.ts';
+import { DISK_AND_PID_SIGNALS, type DiskOrPidSignal, type ThresholdValue } from '../kubelet/threshold.ts';
 import { memoryOrder, type OrderOf, orderFor } from './signal-order.ts';
-import type { ByPressureSignal, SignalAmounts } from './signal-row.ts';
+import type { ByDiskOrPidSignal, SignalAmounts } from './signal-row.ts';
 import { isHeadroomUpperBound, softIfFirst } from './signal-state.ts';
 import type { RankedNode } from './snapshot.ts';
 
@@ -46,14 +47,14 @@ export function memoryReading(ranked: NodeWithoutRows): Reading {
   };
 }
 
-export function diskOrPidReading(ranked: NodeWithoutRows, signal: PressureSignal): Reading {
-  const { pressure, conditions, notReady, hasUsageData } = ranked.node;
-  const { available, capacity } = pressure?.observations[signal] ?? {};
-  const threshold = ranked.pressureThresholds?.[signal];
+export function diskOrPidReading(ranked: NodeWithoutRows, signal: DiskOrPidSignal): Reading {
+  const { diskAndPids, conditions, notReady, hasUsageData } = ranked.node;
+  const { available, capacity } = diskAndPids?.observations[signal] ?? {};
+  const threshold = ranked.diskAndPidThresholds?.[signal];
   const headroom = subtract(available, threshold);
-  const canBeInferred = settingOf(signal, pressure?.layout) === 'nodefs.available';
+  const canBeInferred = settingOf(signal, diskAndPids?.layout) === 'nodefs.available';
   const thresholdSource =
-    ranked.pressureSource === 'allocatable' && !canBeInferred ? 'default' : ranked.pressureSource;
+    ranked.diskAndPidSource === 'allocatable' && !canBeInferred ? 'default' : ranked.diskAndPidSource;
   return {
     amounts: {
       signal,
@@ -64,10 +65,10 @@ export function diskOrPidReading(ranked: NodeWithoutRows, signal: PressureSignal
       thresholdSource,
       headroom,
       isUpperBound: false,
-      softHeadroom: softIfFirst(subtract(available, ranked.softPressureThresholds?.[signal]), headroom),
+      softHeadroom: softIfFirst(subtract(available, ranked.softDiskAndPidThresholds?.[signal]), headroom),
       growth: ranked.diskGrowth?.[signal],
     },
-    orderOf: hasUsageData && pressure !== undefined ? orderFor(signal, pressure) : undefined,
+    orderOf: hasUsageData && diskAndPids !== undefined ? orderFor(signal, diskAndPids) : undefined,
     isDoubted: notReady !== undefined,
     isContradicted: thresholdSource === 'default' && conditions?.includes(conditionOf(signal)) === false,
   };
@@ -75,19 +76,19 @@ export function diskOrPidReading(ranked: NodeWithoutRows, signal: PressureSignal
 
 /** Thresholds in the unit of their signal. A percentage of an unknown capacity is left out. */
 export function thresholdAmounts(
-  thresholds: ByPressureSignal<ThresholdValue>,
-  pressure: NodePressure | undefined,
-): ByPressureSignal<number> {
-  const amounts: ByPressureSignal<number> = {};
-  for (const signal of PRESSURE_SIGNALS) {
-    const threshold = thresholds[settingOf(signal, pressure?.layout)];
-    const amount = thresholdAmount(threshold, pressure?.observations[signal]?.capacity);
+  thresholds: ByDiskOrPidSignal<ThresholdValue>,
+  diskAndPids: NodeDiskAndPids | undefined,
+): ByDiskOrPidSignal<number> {
+  const amounts: ByDiskOrPidSignal<number> = {};
+  for (const signal of DISK_AND_PID_SIGNALS) {
+    const threshold = thresholds[settingOf(signal, diskAndPids?.layout)];
+    const amount = thresholdAmount(threshold, diskAndPids?.observations[signal]?.capacity);
     if (amount !== undefined) amounts[signal] = amount;
   }
   return amounts;
 }
 
 /** containerfs has the thresholds of the filesystem that it is on (`UpdateContainerFsThresholds`). */
-export function settingOf(signal: PressureSignal, layout: FilesystemLayout | undefined): PressureSignal {
-  return signal.replace('containerfs', layout === 'dedicated' ? 'imagefs' : 'nodefs') as PressureSignal;
+export function settingOf(signal: DiskOrPidSignal, layout: FilesystemLayout | undefined): DiskOrPidSignal {
+  return signal.replace('containerfs', layout === 'dedicated' ? 'imagefs' : 'nodefs') as DiskOrPidSignal;
 }

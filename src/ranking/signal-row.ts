@@ -1,11 +1,11 @@
 /** What is known about one signal of a node. Memory, disk space, inodes and process IDs all have this shape. */
 import type { Pod } from '../cluster/pod.ts';
 import type { Standing } from '../kubelet/rank.ts';
-import type { PressureSignal } from '../kubelet/threshold.ts';
+import type { DiskOrPidSignal } from '../kubelet/threshold.ts';
 import type { ThresholdSource } from './node-thresholds.ts';
 
 /** `memory.available` stands for both memory signals, which share one order. */
-export type RowSignal = 'memory.available' | PressureSignal;
+export type RowSignal = 'memory.available' | DiskOrPidSignal;
 
 export const nodeStates = ['evicting', 'tight', 'fine', 'unknown'] as const;
 export type NodeState = (typeof nodeStates)[number];
@@ -68,10 +68,10 @@ export interface SignalRow extends SignalAmounts {
   readonly order: readonly Place[] | undefined;
 }
 
-export type ByPressureSignal<Value> = Partial<Record<PressureSignal, Value>>;
+export type ByDiskOrPidSignal<Value> = Partial<Record<DiskOrPidSignal, Value>>;
 
 /** A source that knows only memory has only that row. */
-export type SignalRows = Readonly<ByPressureSignal<SignalRow>> & { readonly 'memory.available': SignalRow };
+export type SignalRows = Readonly<ByDiskOrPidSignal<SignalRow>> & { readonly 'memory.available': SignalRow };
 
 export function rowOf({ signals }: { readonly signals: SignalRows }, signal: RowSignal): SignalRow {
   return signals[signal] ?? unknownRow(signal);

@@ -1,7 +1,7 @@
 /** Builds the row of each signal of a node, all by the same rules. */
 import { extend } from '../foundation/objects.ts';
 import type { FilesystemLayout } from '../kubelet/disk-usage.ts';
-import { PRESSURE_SIGNALS, SIGNALS } from '../kubelet/threshold.ts';
+import { DISK_AND_PID_SIGNALS, SIGNALS } from '../kubelet/threshold.ts';
 import { isRunningOut, trendOf } from './near-eviction.ts';
 import type { OrderOf } from './signal-order.ts';
 import { diskOrPidReading, memoryReading, type NodeWithoutRows, type Reading } from './signal-readings.ts';
@@ -11,13 +11,13 @@ import type { RankedNode, RankedPod } from './snapshot.ts';
 
 /** Computes the rows. They refer to the node's pods, so call it again after replacing those. */
 export function withSignalRows(ranked: NodeWithoutRows): RankedNode {
-  const { pressure } = ranked.node;
-  const others = pressure === undefined ? [] : PRESSURE_SIGNALS;
+  const { diskAndPids } = ranked.node;
+  const others = diskAndPids === undefined ? [] : DISK_AND_PID_SIGNALS;
   const readings = [memoryReading(ranked), ...others.map((signal) => diskOrPidReading(ranked, signal))];
   const signals: Partial<Record<RowSignal, SignalRow>> = {};
   for (const reading of readings) {
     const sharing = readings.filter(({ amounts }) =>
-      sharesOrder(amounts.signal, reading.amounts.signal, pressure?.layout),
+      sharesOrder(amounts.signal, reading.amounts.signal, diskAndPids?.layout),
     );
     signals[reading.amounts.signal] = rowFrom(reading, sharing, ranked.pods);
   }
@@ -26,8 +26,8 @@ export function withSignalRows(ranked: NodeWithoutRows): RankedNode {
 
 /** The node ranked for a given layout of its filesystems, instead of the detected one. */
 export function withLayout(ranked: RankedNode, layout: FilesystemLayout): RankedNode {
-  const pressure = { observations: {}, ...ranked.node.pressure, layout };
-  return withSignalRows({ ...ranked, node: { ...ranked.node, pressure } });
+  const diskAndPids = { observations: {}, ...ranked.node.diskAndPids, layout };
+  return withSignalRows({ ...ranked, node: { ...ranked.node, diskAndPids } });
 }
 
 /** On a single filesystem, nodefs and imagefs measure the same space, so the higher threshold starts the evictions. */

@@ -8,7 +8,7 @@ import type { LeakTrend } from '../sizing/leaks.ts';
 import type { Margin } from '../sizing/margin.ts';
 import type { Abstention, Confidence, SizingFacts } from '../sizing/recommendation.ts';
 import type { ThresholdSource } from './node-thresholds.ts';
-import type { ByPressureSignal, Growth, SignalRows } from './signal-row.ts';
+import type { ByDiskOrPidSignal, Growth, SignalRows } from './signal-row.ts';
 
 /** `now` = current working set; `peak` = highest of the window. */
 export type Basis = 'now' | 'peak';
@@ -66,13 +66,13 @@ export interface RankedNode {
   /** Thresholds, headroom, order and state by signal. Read these; `withSignalRows` computes them from the other fields. */
   readonly signals: SignalRows;
   /** Hard thresholds of disk and process IDs, in the unit of the signal; a missing one is unknown. */
-  readonly pressureThresholds?: Readonly<ByPressureSignal<number>> | undefined;
-  readonly softPressureThresholds?: Readonly<ByPressureSignal<number>> | undefined;
-  readonly pressureSource?: ThresholdSource | undefined;
+  readonly diskAndPidThresholds?: Readonly<ByDiskOrPidSignal<number>> | undefined;
+  readonly softDiskAndPidThresholds?: Readonly<ByDiskOrPidSignal<number>> | undefined;
+  readonly diskAndPidSource?: ThresholdSource | undefined;
   /** Read it with `keptScheduling`. */
   readonly scheduling?: KeptScheduling | undefined;
   /** Of the disk signals that are close enough to their threshold for growth to matter. */
-  readonly diskGrowth?: Readonly<ByPressureSignal<Growth>> | undefined;
+  readonly diskGrowth?: Readonly<ByDiskOrPidSignal<Growth>> | undefined;
   /** Only from snapshot files of earlier releases, so that a copy of one is whole. Nothing else reads it. */
   readonly alerts?: readonly string[] | undefined;
   // The remaining fields are about memory.

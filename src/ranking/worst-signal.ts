@@ -1,6 +1,11 @@
 /** The state of a node as a whole: that of its worst signal, or of a condition that it reports. */
 import { conditionOf, PRESSURE_CONDITIONS, type PressureCondition } from '../kubelet/conditions.ts';
-import { isPressureSignal, PRESSURE_SIGNALS, type PressureSignal, SIGNALS } from '../kubelet/threshold.ts';
+import {
+  DISK_AND_PID_SIGNALS,
+  type DiskOrPidSignal,
+  isDiskOrPidSignal,
+  SIGNALS,
+} from '../kubelet/threshold.ts';
 import { type NodeState, nodeStates, type RowSignal, rowOf } from './signal-row.ts';
 import type { RankedNode } from './snapshot.ts';
 
@@ -37,7 +42,7 @@ export function verdictOf(ranked: RankedNode, signal: RowSignal): SignalVerdict 
   return { signal, state: isReported && !isDanger(state) ? 'tight' : state };
 }
 
-const diskSignals = PRESSURE_SIGNALS.filter((signal) => conditionOf(signal) === 'DiskPressure');
+const diskSignals = DISK_AND_PID_SIGNALS.filter((signal) => conditionOf(signal) === 'DiskPressure');
 
 function signalBehind(ranked: RankedNode, condition: PressureCondition): RowSignal {
   if (condition === 'MemoryPressure') return 'memory.available';
@@ -45,9 +50,9 @@ function signalBehind(ranked: RankedNode, condition: PressureCondition): RowSign
 }
 
 /** The signal in the worst state, then with the smallest share of its capacity left, then the first. */
-export function nearestSignal({ signals }: RankedNode, among: readonly PressureSignal[]): PressureSignal {
-  const urgency = (signal: PressureSignal): number => urgencyOf(signals[signal]?.state ?? 'unknown');
-  const shareLeft = (signal: PressureSignal): number => {
+export function nearestSignal({ signals }: RankedNode, among: readonly DiskOrPidSignal[]): DiskOrPidSignal {
+  const urgency = (signal: DiskOrPidSignal): number => urgencyOf(signals[signal]?.state ?? 'unknown');
+  const shareLeft = (signal: DiskOrPidSignal): number => {
     const headroom = signals[signal]?.softHeadroom ?? signals[signal]?.headroom;
     const capacity = signals[signal]?.capacity;
     return headroom === undefined || !capacity ? Number.MAX_VALUE : headroom / capacity;
@@ -58,13 +63,13 @@ export function nearestSignal({ signals }: RankedNode, among: readonly PressureS
 }
 
 /** Of all signals for the same resource, the nearest to its threshold. */
-export function nearestOfResource(ranked: RankedNode, signal: PressureSignal): PressureSignal {
-  const alike = PRESSURE_SIGNALS.filter((one) => SIGNALS[one].resource === SIGNALS[signal].resource);
+export function nearestOfResource(ranked: RankedNode, signal: DiskOrPidSignal): DiskOrPidSignal {
+  const alike = DISK_AND_PID_SIGNALS.filter((one) => SIGNALS[one].resource === SIGNALS[signal].resource);
   return nearestSignal(ranked, [signal, ...alike]);
 }
 
 /** The signal whose threshold starts the evictions in the order of this one. It differs only on a single filesystem. */
 export function firstMet(ranked: RankedNode, signal: RowSignal): RowSignal {
-  const isShared = isPressureSignal(signal) && ranked.node.pressure?.layout === 'single';
+  const isShared = isDiskOrPidSignal(signal) && ranked.node.diskAndPids?.layout === 'single';
   return isShared ? nearestOfResource(ranked, signal) : signal;
 }

@@ -1,29 +1,30 @@
 /** Reads how fast the disks of nodes fill up. */
+
+import { mountOf } from '../cluster/disk-and-pids.ts';
 import { joinKey } from '../cluster/keys.ts';
-import { mountOf } from '../cluster/pressure-facts.ts';
 import { configurableDiskSignals } from '../config/disk-settings.ts';
 import { askSamples } from '../inputs/ask-in-parts.ts';
 import { availableField, availableOnMountsQuery } from '../inputs/disk-inputs.ts';
 import { subtract } from '../kubelet/headroom.ts';
-import type { PressureSignal } from '../kubelet/threshold.ts';
+import type { DiskOrPidSignal } from '../kubelet/threshold.ts';
 import { isWithinReach, projectGrowth, trendOf } from '../ranking/near-eviction.ts';
-import { type ByPressureSignal, type Growth, rowOf } from '../ranking/signal-row.ts';
+import { type ByDiskOrPidSignal, type Growth, rowOf } from '../ranking/signal-row.ts';
 import type { RankedNode } from '../ranking/snapshot.ts';
 import { atSpanStarts } from './node-growth.ts';
 import { keyOfNode, type NodesQuestion } from './node-usage.ts';
 
 interface CloseDisk {
   readonly ranked: RankedNode;
-  readonly signal: PressureSignal;
+  readonly signal: DiskOrPidSignal;
   readonly mountPoint: string;
 }
 
 /** Omits signals with too much headroom for growth to matter. @throws PrometheusError */
 export async function readDiskGrowth(
   question: NodesQuestion,
-): Promise<ReadonlyMap<RankedNode, ByPressureSignal<Growth>>> {
+): Promise<ReadonlyMap<RankedNode, ByDiskOrPidSignal<Growth>>> {
   const close = question.nodes.flatMap(closeDisks);
-  const growths = new Map<RankedNode, ByPressureSignal<Growth>>();
+  const growths = new Map<RankedNode, ByDiskOrPidSignal<Growth>>();
   if (close.length === 0) return growths;
   const mountPoints = [...new Set(close.map(({ mountPoint }) => mountPoint))];
   const earlier = await atSpanStarts(question, (then) => readAvailable(mountPoints, then));
@@ -38,7 +39,7 @@ export async function readDiskGrowth(
 
 function closeDisks(ranked: RankedNode): CloseDisk[] {
   return configurableDiskSignals.flatMap((signal) => {
-    const mountPoint = mountOf(ranked.node.pressure, signal)?.mountPoint;
+    const mountPoint = mountOf(ranked.node.diskAndPids, signal)?.mountPoint;
     const trend = mountPoint && trendOf(rowOf(ranked, signal));
     return trend && isWithinReach(trend) ? [{ ranked, signal, mountPoint }] : [];
   });

@@ -101,10 +101,10 @@ function replaceNames(snapshot: Snapshot, replace: (kind: NameKind, name: string
           node: replace('node', pod.node),
           priorityClass: known('class', pod.priorityClass),
           workload: workloadOf(pod.workload),
-          ...(pod.pressure?.limits && {
-            pressure: {
-              ...pod.pressure,
-              limits: pod.pressure.limits.map((limit) => ({ ...limit, name: known('limit', limit.name) })),
+          ...(pod.diskAndPids?.limits && {
+            diskAndPids: {
+              ...pod.diskAndPids,
+              limits: pod.diskAndPids.limits.map((limit) => ({ ...limit, name: known('limit', limit.name) })),
             },
           }),
         };
@@ -113,7 +113,7 @@ function replaceNames(snapshot: Snapshot, replace: (kind: NameKind, name: string
       const names = {
         cluster: known('cluster', node.cluster),
         name: replace('node', node.name),
-        ...(node.pressure?.mounts && { pressure: { ...node.pressure, mounts: undefined } }),
+        ...(node.diskAndPids?.mounts && { diskAndPids: { ...node.diskAndPids, mounts: undefined } }),
         ...(node.restrictions && {
           restrictions: { ...node.restrictions, taints: node.restrictions.taints?.map(taintOf) },
         }),

@@ -2,7 +2,7 @@ import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { nodeActions, podActions } from '../../src/advice/actions.ts';
 import { describeNode, findOutsideUse } from '../../src/advice/node-state.ts';
-import { nodeFacts } from '../../src/answers/ladder.ts';
+import { nodeFacts } from '../../src/answers/memory-order.ts';
 import type { Pod } from '../../src/cluster/pod.ts';
 import { parseQuantity } from '../../src/foundation/quantity.ts';
 import type { RankedNode, Snapshot } from '../../src/ranking/snapshot.ts';

@@ -1,6 +1,6 @@
 import { afterAll, describe, expect, test } from 'vitest';
 import { z } from 'zod';
-import type { Ladder } from '../../src/answers/ladder.ts';
+import type { MemoryOrder } from '../../src/answers/memory-order.ts';
 import type { PodExplanation } from '../../src/answers/pod-explanation.ts';
 import type { CgroupMemory } from '../../src/kubelet/kernel-memory.ts';
 import type { EvictionMeaning } from '../../src/messages/eviction-message.ts';
@@ -55,7 +55,11 @@ describe('rank has', () => {
       stats: using(1),
       ...podOf(one),
     }));
-    const { nodes } = await answer<{ nodes: [Ladder] }>('rank', ...clusterFiles(session, pods), ...flags);
+    const { nodes } = await answer<{ nodes: [MemoryOrder] }>(
+      'rank',
+      ...clusterFiles(session, pods),
+      ...flags,
+    );
     return new Map(nodes[0].pods.map((row) => [Number(row.pod), row]));
   }
 

@@ -1,6 +1,6 @@
 import { afterAll, describe, expect, test } from 'vitest';
 import { z } from 'zod';
-import type { Ladder } from '../../src/answers/ladder.ts';
+import type { MemoryOrder } from '../../src/answers/memory-order.ts';
 import { SYSTEM_CRITICAL_PRIORITY } from '../../src/kubelet/critical.ts';
 import {
   caseHead,
@@ -36,7 +36,7 @@ async function expectOrders(cases: readonly RankingCase[], ...flags: readonly st
   );
   const run = await session.run('rank', ...clusterFiles(session, pods), ...flags, '-o', 'json');
   expect(run.status, run.stderr).toBe(0);
-  const { nodes } = JSON.parse(run.stdout) as { nodes: Ladder[] };
+  const { nodes } = JSON.parse(run.stdout) as { nodes: MemoryOrder[] };
   const ladders = new Map(nodes.map((ladder) => [ladder.node, ladder.pods]));
   for (const one of cases.filter((other) => other.pods.length > 0)) {
     const groups = one.groups.map((group) => group.filter((name) => !one.protected.includes(name)));

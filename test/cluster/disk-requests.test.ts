@@ -19,7 +19,7 @@ it.each([
     nodefs: [[{ node: 'n1', mountpoint: '/', field: 'size_bytes' }, 1000]],
     pod_disk_usage: [[{ node_name: 'n1', pod_namespace: 'prod', pod_name: 'api' }, 10]],
   });
-  expect(podsOf(cluster)[0]).toMatchObject({ requestBytes: bytes, pressure: { diskRequestBytes: bytes } });
+  expect(podsOf(cluster)[0]).toMatchObject({ requestBytes: bytes, diskAndPids: { diskRequestBytes: bytes } });
   expect(kindsOf(cluster).filter((kind) => kind.startsWith('sidecar_order_unknown'))).toEqual(
     isAssumed ? ['sidecar_order_unknown init_request', 'sidecar_order_unknown init_disk_request'] : [],
   );

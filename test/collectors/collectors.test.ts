@@ -1,6 +1,6 @@
 import { readFileSync } from 'node:fs';
 import { afterAll, beforeAll, describe, expect, test, vi } from 'vitest';
-import type { Ladder } from '../../src/answers/ladder.ts';
+import type { MemoryOrder } from '../../src/answers/memory-order.ts';
 import { collectors } from '../../src/cli/check/collectors.ts';
 import type { CheckReport } from '../../src/cli/check/report.ts';
 import { startSession } from '../cli/session.ts';
@@ -45,7 +45,7 @@ async function run(command: string, id: CollectorId, ...flags: readonly string[]
 
 async function expectRanked(id: CollectorId, isBound: boolean, flags = priorityClasses): Promise<void> {
   const { stdout } = await run('rank', id, '--output=json', threshold, ...flags);
-  const [ladder] = (JSON.parse(stdout) as { nodes: [Ladder] }).nodes;
+  const [ladder] = (JSON.parse(stdout) as { nodes: [MemoryOrder] }).nodes;
   expect(ladder.pods.map(({ pod }) => pod)).toEqual(evicted);
   expect(Math.abs((ladder.headroomBytes ?? 0) / 2 ** 20 - headroomMi)).toBeLessThan(5);
   expect(ladder.headroomIsUpperBound).toBe(isBound);

@@ -192,15 +192,15 @@ describe.each(Object.entries(backends))('in %s', (_name, start) => {
     });
     const pods = usages.memory.map((name, i) => ({
       ...podOf({ namespace: node, name, uid: `${name}-0`, usageBytes: 600 - i, requestBytes: 100 }),
-      pressure: {
+      diskAndPids: {
         diskRequestBytes: 0,
         disk: undefined,
         processes: undefined,
         diskTotalBytes: 600 - usages.disk.indexOf(name),
       },
     }));
-    const pressure = { layout: 'single', hasOnlyPodTotals: true, observations: {} } as const;
-    const snapshot = snapshotOf([nodeOf({ name: node, pods, ...(hasDisk && { pressure }) })]);
+    const diskAndPids = { layout: 'single', hasOnlyPodTotals: true, observations: {} } as const;
+    const snapshot = snapshotOf([nodeOf({ name: node, pods, ...(hasDisk && { diskAndPids }) })]);
     const counted = [];
     for (const after of [-1, 0, 1, 8, 9])
       counted.push(...(await watch(snapshot, sinceMs + (end + after) * stepMs)));

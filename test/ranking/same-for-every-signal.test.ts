@@ -16,8 +16,8 @@ const capacity = 4000;
 function user(name: string, usage: number, request: number | undefined, priority = 0) {
   const parts = (rootfs: number) => ({ rootfs, logs: 0, localVolumes: 0 });
   const disk = { bytes: parts(usage), inodes: parts(1) };
-  const pressure = request === undefined ? undefined : { diskRequestBytes: request, disk, processes: 1 };
-  return podOf({ name, priority, usageBytes: usage, requestBytes: request, pressure });
+  const diskAndPids = request === undefined ? undefined : { diskRequestBytes: request, disk, processes: 1 };
+  return podOf({ name, priority, usageBytes: usage, requestBytes: request, diskAndPids });
 }
 
 const pods = [
@@ -45,14 +45,14 @@ function nodeIn({ available, hard = 100, soft, hourly, notReady }: Situation): R
     capacityBytes: capacity,
     allocatableBytes: capacity,
     workingSetBytes: capacity - available,
-    pressure: { layout: 'single', observations: { 'nodefs.available': { available, capacity } } },
+    diskAndPids: { layout: 'single', observations: { 'nodefs.available': { available, capacity } } },
   });
   const ranked = rankNode(node, undefined, {
     threshold: amount(hard),
-    pressure: { 'nodefs.available': amount(hard) },
+    diskAndPids: { 'nodefs.available': amount(hard) },
     ...(soft && {
       soft: { threshold: amount(soft), gracePeriod: '1m' },
-      softPressure: { 'nodefs.available': amount(soft) },
+      softDiskAndPids: { 'nodefs.available': amount(soft) },
     }),
   });
   const growth = hourly && projectGrowth([hourly / 6, hourly / 2]);

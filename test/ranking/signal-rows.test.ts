@@ -16,7 +16,7 @@ function user(name: string, { usageBytes = 1, rootfs = 0, logs = 0, files = 0, p
     bytes: { rootfs, logs, localVolumes: 0 },
     inodes: { rootfs: 0, logs: 0, localVolumes: files },
   };
-  return podOf({ name, usageBytes, pressure: { diskRequestBytes: 0, disk, processes } });
+  return podOf({ name, usageBytes, diskAndPids: { diskRequestBytes: 0, disk, processes } });
 }
 
 const users = [
@@ -31,9 +31,9 @@ function ranked(available = 500, pods = users) {
   const observed = { available, capacity: 1000 };
   const observations = { 'nodefs.available': observed, 'imagefs.available': observed };
   const value = parseThresholdStatement('nodefs.available', '20%')?.value;
-  return rankNode(nodeOf({ pods, pressure: { layout: 'single', observations } }), undefined, {
+  return rankNode(nodeOf({ pods, diskAndPids: { layout: 'single', observations } }), undefined, {
     threshold: settings.threshold,
-    pressure: value && { 'nodefs.available': value },
+    diskAndPids: value && { 'nodefs.available': value },
   });
 }
 

@@ -5,7 +5,7 @@ import { buildDemoCluster } from '../../demo/cluster/demo-cluster.ts';
 import { caseNodes } from '../../demo/cluster/demo-nodes.ts';
 import { withDiskIncident } from '../../demo/cluster/disk-incident.ts';
 import { hourMs, minuteMs } from '../../demo/cluster/units.ts';
-import type { Ladder } from '../../src/answers/ladder.ts';
+import type { MemoryOrder } from '../../src/answers/memory-order.ts';
 import type { NodeList } from '../../src/answers/nodes.ts';
 import type { PodList } from '../../src/answers/pods.ts';
 import { metrics } from '../../src/service/metrics/catalogue.ts';
@@ -133,7 +133,7 @@ describe('the service on the demo cluster', () => {
         new Set(['memory.available', 'allocatableMemory.available']),
       );
       for (const { node, headroomIsUpperBound } of ranked) {
-        const { pods } = await other.json<Ladder>(`/api/v1/nodes/${node}`);
+        const { pods } = await other.json<MemoryOrder>(`/api/v1/nodes/${node}`);
         const distances = pods.filter(({ rank }) => rank !== null).map(({ distanceBytes }) => distanceBytes);
         expect([node, headroomIsUpperBound, distances.includes(null)]).toEqual([node, false, false]);
       }

@@ -3,7 +3,7 @@ import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { mi } from '../../demo/cluster/units.ts';
 import type { WrittenSeries } from '../../demo/remote-write.ts';
 import { findTool } from '../../demo/tools.ts';
-import type { Ladder } from '../../src/answers/ladder.ts';
+import type { MemoryOrder } from '../../src/answers/memory-order.ts';
 import type { PodList } from '../../src/answers/pods.ts';
 import { quoteString } from '../../src/prometheus/promql.ts';
 import { startPrometheusWith, type TestPrometheus } from '../support/prometheus.ts';
@@ -82,7 +82,7 @@ const rows = wildNames.map((name, i) => [JSON.stringify(name), name, i] as const
 describe('unusual names', () => {
   it.each(rows)('%s is ranked in its own cluster', async (_shown, name) => {
     const path = `/api/v1/nodes/${encodeURIComponent(`node ${name}`)}?cluster=${encodeURIComponent(name)}`;
-    const { node, pods } = await service.json<Ladder>(path);
+    const { node, pods } = await service.json<MemoryOrder>(path);
     expect(node).toBe(`node ${name}`);
     expect(pods.map(({ rank, namespace, pod }) => [rank, namespace, pod])).toEqual([
       [1, 'a', 'over'],

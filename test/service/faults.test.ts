@@ -1,6 +1,6 @@
 import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vitest';
 import { findFreePort } from '../../demo/loopback.ts';
-import type { Ladder } from '../../src/answers/ladder.ts';
+import type { MemoryOrder } from '../../src/answers/memory-order.ts';
 import { startHoldingProxy } from '../support/holding-proxy.ts';
 import { startPrometheusWith, type TestPrometheus } from '../support/prometheus.ts';
 import type { ServiceClient } from '../support/service.ts';
@@ -23,7 +23,7 @@ beforeAll(async () => {
 afterAll(() => prometheus?.stop());
 
 async function ranks(service: ServiceClient): Promise<unknown> {
-  const { pods } = await service.json<Ladder>('/api/v1/nodes/ip-10-0-0-1');
+  const { pods } = await service.json<MemoryOrder>('/api/v1/nodes/ip-10-0-0-1');
   return pods.map(({ rank, pod }) => [rank, pod]);
 }
 

@@ -2,7 +2,7 @@ import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import type { PodSpec } from '../../demo/cluster/pod.ts';
 import { mi } from '../../demo/cluster/units.ts';
 import type { WrittenSeries } from '../../demo/remote-write.ts';
-import type { Ladder } from '../../src/answers/ladder.ts';
+import type { MemoryOrder } from '../../src/answers/memory-order.ts';
 import type { NodeDetail } from '../../src/answers/nodes.ts';
 import { backends, type Store } from '../support/backends.ts';
 import type { ServiceClient } from '../support/service.ts';
@@ -141,7 +141,7 @@ describe.each(Object.entries(backends))('on %s', (name, start) => {
     Object.entries<Scenario>(scenarios).map(([id, scenario]) => [scenario.name, id, scenario] as const),
   )('a cluster %s is ranked correctly', async (_name, id, scenario) => {
     await serve(id, scenario);
-    const ladder = await service.json<Ladder>('/api/v1/nodes/ip-10-0-0-1');
+    const ladder = await service.json<MemoryOrder>('/api/v1/nodes/ip-10-0-0-1');
     expect(ladder).toMatchObject({ complete: true, availableBytes: expect.any(Number) });
     expect(
       ladder.pods.map(({ rank, pod, group, usageBytes, requestBytes }) => [
@@ -165,7 +165,7 @@ describe.each(Object.entries(backends))('on %s', (name, start) => {
     );
     expect((await service.get('/api/v1/nodes/ip-10-0-0-1')).status).toBe(400);
     const ranksOf = async (cluster: string) => {
-      const ladder = await service.json<Ladder>(`/api/v1/nodes/ip-10-0-0-1?cluster=${cluster}`);
+      const ladder = await service.json<MemoryOrder>(`/api/v1/nodes/ip-10-0-0-1?cluster=${cluster}`);
       return [ladder.complete, ...ladder.pods.map(({ rank, pod }) => `${rank} ${pod}`)];
     };
     expect(await ranksOf('plain')).toEqual([true, '1 over', '2 none', '3 within']);
@@ -207,7 +207,7 @@ describe.each(Object.entries(backends))('on %s', (name, start) => {
 
   it('pods that request only CPU have the priority from kube-scheduler, and no memory request', async () => {
     await serve('cpuOnly', broken.cpuOnly);
-    const ladder = await service.json<Ladder>('/api/v1/nodes/ip-10-0-0-1');
+    const ladder = await service.json<MemoryOrder>('/api/v1/nodes/ip-10-0-0-1');
     const facts = ladder.pods.map(({ pod, rank, priority, requestBytes }) => [
       pod,
       rank,
@@ -242,7 +242,7 @@ describe.each(Object.entries(backends))('on %s', (name, start) => {
 
   it('BestEffort pods are ranked if no pod requests anything', async () => {
     await serve('bestEffort', broken.bestEffort);
-    const ladder = await service.json<Ladder>('/api/v1/nodes/ip-10-0-0-1');
+    const ladder = await service.json<MemoryOrder>('/api/v1/nodes/ip-10-0-0-1');
     expect(ladder.pods.map(({ rank, pod, requestBytes }) => [rank, pod, requestBytes])).toEqual([
       [1, 'large', 0],
       [2, 'small', 0],
@@ -252,14 +252,14 @@ describe.each(Object.entries(backends))('on %s', (name, start) => {
 
   it('pods that have not started need no usage', async () => {
     await serve('starting', broken.starting);
-    const ladder = await service.json<Ladder>('/api/v1/nodes/ip-10-0-0-1');
+    const ladder = await service.json<MemoryOrder>('/api/v1/nodes/ip-10-0-0-1');
     expect(ladder).toMatchObject({ complete: true, pods: Array(3).fill({ group: 'no_stats' }) });
     expect((await service.statusWhen(() => true)).data?.problems).toEqual([]);
   });
 
   it('without requests nothing is ranked, because unknown is not zero', async () => {
     await serve('requests', broken.requests);
-    const ladder = await service.json<Ladder>('/api/v1/nodes/ip-10-0-0-1');
+    const ladder = await service.json<MemoryOrder>('/api/v1/nodes/ip-10-0-0-1');
     expect(ladder).toMatchObject({ complete: false });
     expect(
       Object.fromEntries(ladder.pods.map(({ pod, rank, requestBytes }) => [pod, [rank, requestBytes]])),
@@ -273,7 +273,7 @@ describe.each(Object.entries(backends))('on %s', (name, start) => {
     await serve('qos', broken.qos);
     const { data } = await service.statusWhen(() => true);
     expect(data?.inputs.find(({ id }) => id === 'pod_qos')?.source).toContain('derived');
-    const ladder = await service.json<Ladder>('/api/v1/nodes/ip-10-0-0-1');
+    const ladder = await service.json<MemoryOrder>('/api/v1/nodes/ip-10-0-0-1');
     expect(Object.fromEntries(ladder.pods.map(({ pod, qosClass }) => [pod, qosClass]))).toEqual({
       over: 'Burstable',
       none: 'BestEffort',
@@ -286,7 +286,7 @@ describe.each(Object.entries(backends))('on %s', (name, start) => {
 
   it('without pod cgroups, usage is the sum of the containers, without the pause container', async () => {
     await serve('containers', broken.containers);
-    const ladder = await service.json<Ladder>('/api/v1/nodes/ip-10-0-0-1');
+    const ladder = await service.json<MemoryOrder>('/api/v1/nodes/ip-10-0-0-1');
     expect(ladder.pods.map(({ pod, usageBytes }) => [pod, usageBytes])).toEqual([
       ['over', mi(300)],
       ['none', mi(50)],
@@ -296,7 +296,7 @@ describe.each(Object.entries(backends))('on %s', (name, start) => {
 
   it('a recreated pod is shown once, with the usage of its new generation', async () => {
     await serve('recreated', broken.recreated);
-    const ladder = await service.json<Ladder>('/api/v1/nodes/ip-10-0-0-1');
+    const ladder = await service.json<MemoryOrder>('/api/v1/nodes/ip-10-0-0-1');
     expect(ladder.pods.map(({ pod, usageBytes }) => [pod, usageBytes])).toEqual([
       ['over', mi(300) + pause],
       ['none', mi(50) + pause],

@@ -5,7 +5,7 @@ import { nodesInOrder, signalChoice, signalNamed } from '../../answers/signal-ch
 import { nodeOrders, requireLayout } from '../../answers/signal-order.ts';
 import { describeError, EvictrankError, UsageError } from '../../foundation/errors.ts';
 import type { FilesystemLayout } from '../../kubelet/disk-usage.ts';
-import { isPressureSignal } from '../../kubelet/threshold.ts';
+import { isDiskOrPidSignal } from '../../kubelet/threshold.ts';
 import type { Basis, RankedNode, Snapshot } from '../../ranking/snapshot.ts';
 import { type NodeHistory, readNodeHistory } from '../../sources/node-history.ts';
 import { isOfNow, type Source } from '../../sources/source.ts';
@@ -68,7 +68,7 @@ ${limitHelp}`,
     const { basis, imageFilesystem: layout } = given;
     const needsHistory = given.history ?? basis === 'peak';
     const source = chooseSource(given, context, { needsHistory });
-    if (basis === 'peak' && isPressureSignal(signal)) {
+    if (basis === 'peak' && isDiskOrPidSignal(signal)) {
       throw new UsageError(`only memory has peaks: omit --basis for ${signal}`);
     }
     if (needsHistory && isOfNow(source)) throw new UsageError(noPrometheus);

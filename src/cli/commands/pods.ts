@@ -2,8 +2,8 @@ import type { Command } from 'commander';
 import { namesWorkload, requireWorkload } from '../../advice/named-workload.ts';
 import { type LimitUse, nearLimits } from '../../advice/own-limits.ts';
 import { enumerate } from '../../advice/wording.ts';
+import { evictableRows } from '../../answers/disk-and-pids.ts';
 import { type PodHistory, podHistoryOf } from '../../answers/pod-history.ts';
-import { evictableRows } from '../../answers/pressure.ts';
 import { written } from '../../answers/schema.ts';
 import { signalChoice, signalGaps } from '../../answers/signal-choice.ts';
 import { type Pod, podFilter } from '../../cluster/pod.ts';
@@ -19,16 +19,16 @@ import { explainPod } from '../explain-pod.ts';
 import { suggestNamespace, workloadsIn } from '../known-namespace.ts';
 import { load, noteProblems, requireHistory } from '../load-source.ts';
 import { labelFilter } from '../pod-labels.ts';
-import { type PodOrder, sortOption, sortPods, sortPressureRows } from '../pod-order.ts';
+import { type PodOrder, sortOption, sortPlaceRows, sortPods } from '../pod-order.ts';
 import { addSelection, noteNamespace } from '../selection.ts';
 import { diskOrPidName, type SignalOptions, signalOption } from '../signal-option.ts';
 import { addSourceOptions, chooseSource, type SourceOptions } from '../source-options.ts';
 import { type Answer, addTableOptions, dataFormats, print, type TableOptions } from '../terminal/output.ts';
 import { limitHelp } from '../views/nodes.ts';
 import { distanceHelp, podFormats, podRow } from '../views/pods.ts';
-import { nearLimitLines } from '../views/pressure.ts';
-import { pressurePodFormats } from '../views/pressure-pods.ts';
 import type { Selection } from '../views/selection.ts';
+import { nearLimitLines } from '../views/signal-cells.ts';
+import { placeFormats } from '../views/signal-pods.ts';
 import { chosenWorkload, workloadHelp } from '../workload-choice.ts';
 
 interface PodsOptions extends SourceOptions, TableOptions, Selection, SignalOptions {
@@ -102,11 +102,11 @@ async function listPods(
   const limits = nearLimits(nodes, isSelected);
 
   if (signalOn !== undefined) for (const gap of signalGaps(nodes, signalOn)) context.note(gap);
-  const pressureRows = signalOn && nodes.flatMap((node) => evictableRows(node, signalOn(node), isSelected));
+  const placeRows = signalOn && nodes.flatMap((node) => evictableRows(node, signalOn(node), isSelected));
   const formats =
-    pressureRows === undefined
+    placeRows === undefined
       ? memoryFormats(sortPods(evictable, order), limits, withHistory)
-      : pressurePodFormats(sortPressureRows(pressureRows, order), limits);
+      : placeFormats(sortPlaceRows(placeRows, order), limits);
   print(context.terminal, output, formats, !given.headers);
   if (evictable.length === 0) noteEmptyList(selected, given, context);
   if (given.signal === undefined) noteWorseSignals(nodes, context);

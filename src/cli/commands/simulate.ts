@@ -15,7 +15,7 @@ import { diskOrPidName, type SignalOptions, signalOption } from '../signal-optio
 import { addSourceOptions, chooseSource, repeatable, type SourceOptions } from '../source-options.ts';
 import { csvText, dataFormats, type OutputOptions, outputOption, print } from '../terminal/output.ts';
 import { wrap } from '../terminal/table.ts';
-import { pressureSimulationFormats } from '../views/pressure-pods.ts';
+import { signalSimulationFormats } from '../views/signal-pods.ts';
 import { csvColumns, evictedText, simulateNodes, simulationText } from '../views/simulate.ts';
 
 interface SimulateOptions extends SourceOptions, OutputOptions, Selection, SignalOptions {
@@ -78,7 +78,7 @@ With --signal, QUANTITY is disk space, inodes or processes, and the order of the
       print(
         context.terminal,
         given.output,
-        pressureSimulationFormats(simulateSignal(nodes, signal, extra), asked, given),
+        signalSimulationFormats(simulateSignal(nodes, signal, extra), asked, given),
       );
       noteNamespace(snapshot, given, context);
       noteProblems(snapshot, nodes, context);

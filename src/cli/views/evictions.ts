@@ -65,7 +65,7 @@ export function evictionFormats(eviction: PastEviction): Answer {
     const { pressure } = eviction;
     return joinFindings([
       findingFormats({ head, notes: sentences(`${facts.join(', ')}. ${otherCause}`, pressure?.cause) }),
-      ...(pressure ? pressureFindings(pressure) : []),
+      ...(pressure ? shortageFindings(pressure) : []),
     ]);
   }
   const prevention = [...remedies, ...replay];
@@ -94,7 +94,7 @@ export function evictionFormats(eviction: PastEviction): Answer {
   ]);
 }
 
-function pressureFindings({ signal, why, order, points }: NonNullable<PastEviction['pressure']>): Answer[] {
+function shortageFindings({ signal, why, order, points }: NonNullable<PastEviction['pressure']>): Answer[] {
   const ofPod = findingFormats({
     head: 'Why this pod',
     notes: [why],

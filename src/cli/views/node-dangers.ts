@@ -5,23 +5,23 @@ import { diskUseOf } from '../../advice/disk-use.ts';
 import { enumerate, sentences } from '../../advice/wording.ts';
 import type { ListedNodes, NodeRow } from '../../answers/nodes.ts';
 import { fullName } from '../../cluster/names.ts';
-import { isPressureSignal, SIGNALS } from '../../kubelet/threshold.ts';
+import { isDiskOrPidSignal, SIGNALS } from '../../kubelet/threshold.ts';
 import { lacksGrowth } from '../../ranking/near-eviction.ts';
 import type { RowSignal } from '../../ranking/signal-row.ts';
 import type { RankedNode } from '../../ranking/snapshot.ts';
 import { wrap } from '../terminal/table.ts';
 import type { Layout } from '../terminal/terminal.ts';
-import { amountCell } from './pressure.ts';
+import { amountCell } from './signal-cells.ts';
 
-export interface PressureCells {
+export interface DiskOrPidCells {
   readonly headroom: string;
   readonly nextPod: string;
   readonly limitedBy: string;
 }
 
 /** Undefined if the row is about memory. */
-export function pressureCells({ signal, signals, nextPod }: NodeRow): PressureCells | undefined {
-  if (!isPressureSignal(signal)) return undefined;
+export function diskOrPidCells({ signal, signals, nextPod }: NodeRow): DiskOrPidCells | undefined {
+  if (!isDiskOrPidSignal(signal)) return undefined;
   const row = signals.find((one) => one.signal === signal);
   const noPod = row?.threshold === 0 ? '- (no threshold)' : '-';
   return {
@@ -32,13 +32,13 @@ export function pressureCells({ signal, signals, nextPod }: NodeRow): PressureCe
 }
 
 /** What fills the disk of a node in danger, and where to see more. */
-export function pressureLines(
+export function diskOrPidLines(
   ranked: RankedNode,
   signal: RowSignal,
   target: Target,
   layout: Layout,
 ): string[] {
-  if (!isPressureSignal(signal) || ranked.signals[signal]?.order === undefined) return [];
+  if (!isDiskOrPidSignal(signal) || ranked.signals[signal]?.order === undefined) return [];
   const use = SIGNALS[signal].resource === 'ephemeral-storage' ? diskUseOf(ranked) : undefined;
   return [
     ...(use === undefined ? [] : wrap(use.sentence, layout)),
@@ -57,7 +57,7 @@ export function notReadyLines(nodes: readonly RankedNode[], layout: Layout): str
 /** Says what "fine" doesn't cover. */
 export function uncoveredLines(nodes: ListedNodes['nodes'], layout: Layout): string[] {
   const rows = nodes.map(({ row }) => row);
-  const fine = rows.filter(({ state, signal }) => state === 'fine' && !isPressureSignal(signal));
+  const fine = rows.filter(({ state, signal }) => state === 'fine' && !isDiskOrPidSignal(signal));
   const gap = (signal: RowSignal, name: string): string | undefined => {
     const { length } = fine.filter(({ unknownSignals }) => unknownSignals.includes(signal));
     if (length === 0) return undefined;

@@ -1,13 +1,13 @@
 /** A node with the order for each resource that matters now. */
 import { nearLimits } from '../../advice/own-limits.ts';
 import { describePastConditions } from '../../advice/past-state.ts';
-import { describeConditions } from '../../advice/pressure-state.ts';
+import { describeConditions } from '../../advice/signal-sentences.ts';
 import type { SignalOrder } from '../../answers/signal-order.ts';
 import type { Basis, RankedNode } from '../../ranking/snapshot.ts';
 import { wrap } from '../terminal/table.ts';
 import type { Layout } from '../terminal/terminal.ts';
 import { rankTable } from './node.ts';
-import { nearLimitLines } from './pressure.ts';
+import { nearLimitLines } from './signal-cells.ts';
 
 export function nodeText(
   ranked: RankedNode,

@@ -10,7 +10,7 @@ import { actionLines, type Column, table, wrap } from '../terminal/table.ts';
 import type { Layout } from '../terminal/terminal.ts';
 import { nodeColumn } from './nodes.ts';
 import { podColumns } from './pods.ts';
-import { distanceCell } from './pressure.ts';
+import { distanceCell } from './signal-cells.ts';
 
 /** In display order. */
 const headings: Readonly<Record<ComparatorGroup | 'unknown', string>> = {
@@ -43,7 +43,7 @@ const amountColumns: Readonly<Record<StarvedResource, readonly Column<RankRow>[]
   pids: [{ title: 'PROCESSES', align: 'right', text: ({ processes }) => String(processes ?? '?') }],
 };
 
-function pressureDistance(signal: Signal): Column<RankRow> {
+function signalDistance(signal: Signal): Column<RankRow> {
   return {
     title: 'DISTANCE',
     align: 'right',
@@ -63,7 +63,7 @@ export function rankTable(order: SignalOrder, layout: Layout, basis: Basis): str
     ...amountColumns[resource].filter(
       (one) => one !== distance || (basis === 'now' && order.memoryException === null),
     ),
-    ...(resource === 'memory' ? [] : [pressureDistance(signal)]),
+    ...(resource === 'memory' ? [] : [signalDistance(signal)]),
     {
       title: 'AHEAD BY',
       dropOrder: 2,

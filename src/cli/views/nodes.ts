@@ -14,9 +14,9 @@ import type { Loaded } from '../../sources/source.ts';
 import { type Answer, csvText, dataFormats, nameLines } from '../terminal/output.ts';
 import { actionLines, type Column, mebibytes, table, wrap } from '../terminal/table.ts';
 import type { Layout } from '../terminal/terminal.ts';
-import { notReadyLines, pressureCells, pressureLines, uncoveredLines } from './node-dangers.ts';
+import { diskOrPidCells, diskOrPidLines, notReadyLines, uncoveredLines } from './node-dangers.ts';
 import { historyColumns } from './node-outlook.ts';
-import { nearLimitLines } from './pressure.ts';
+import { nearLimitLines } from './signal-cells.ts';
 
 export const limitHelp =
   'LIMITED BY is what runs out first: the memory of the node, or the part of it that pods can use (allocatable).';
@@ -71,7 +71,7 @@ function memoryOnlyLines(
   layout: Layout,
 ): string[] {
   const titles = columns.filter(({ isWide }) => layout.isWide || !isWide).map(({ title }) => title);
-  if (titles.length === 0 || rows.every((row) => pressureCells(row) === undefined)) return [];
+  if (titles.length === 0 || rows.every((row) => diskOrPidCells(row) === undefined)) return [];
   return ['', ...wrap(`These columns refer to memory in every row: ${titles.join(', ')}.`, layout)];
 }
 
@@ -99,7 +99,7 @@ function dangerLines(nodes: ListedNodes['nodes'], target: Target, layout: Layout
     .flatMap(({ ranked, row: { cluster, node, signal, sentence, actions } }) => [
       '',
       ...wrap(`${fullName({ cluster, name: node })}: ${sentence}`, layout).map(layout.colors.bold),
-      ...pressureLines(ranked, signal, target, layout),
+      ...diskOrPidLines(ranked, signal, target, layout),
       ...actionLines(actions, layout),
     ]);
 }
@@ -133,14 +133,14 @@ const amountColumns: readonly Column<NodeRow>[] = [
   {
     title: 'HEADROOM',
     align: 'right',
-    text: (row) => pressureCells(row)?.headroom ?? memoryHeadroomText(row),
+    text: (row) => diskOrPidCells(row)?.headroom ?? memoryHeadroomText(row),
   },
   {
     title: 'NEXT POD',
     text: (row) =>
-      pressureCells(row)?.nextPod ?? `${nextPodText(row)}${row.orderWarning === null ? '' : ' (uncertain)'}`,
+      diskOrPidCells(row)?.nextPod ?? `${nextPodText(row)}${row.orderWarning === null ? '' : ' (uncertain)'}`,
   },
-  { ...limitColumn, text: (row) => pressureCells(row)?.limitedBy ?? limitColumn.text(row) },
+  { ...limitColumn, text: (row) => diskOrPidCells(row)?.limitedBy ?? limitColumn.text(row) },
   wide('PODS', ({ pods }) => String(pods)),
 ];
 

@@ -1,5 +1,5 @@
 import { groupNames } from '../../advice/wording.ts';
-import { type LadderPod, ladderPodOf, nodeFacts } from '../../answers/ladder.ts';
+import { nodeFacts, type OrderedPod, orderedPodOf } from '../../answers/memory-order.ts';
 import type { NodeRow } from '../../answers/nodes.ts';
 import type { PodHistory } from '../../answers/pod-history.ts';
 import { clusterField, written } from '../../answers/schema.ts';
@@ -16,12 +16,12 @@ export const distanceHelp =
   "DISTANCE is how much more memory the node's pods can use before the kubelet evicts the pod.";
 
 /** A pod in a table of several nodes. It has its history only if that was requested. */
-export type PodRow = LadderPod & Partial<PodHistory> & Pick<NodeRow, 'cluster' | 'node' | 'limitedBy'>;
+export type PodRow = OrderedPod & Partial<PodHistory> & Pick<NodeRow, 'cluster' | 'node' | 'limitedBy'>;
 
 export function podRow(node: RankedNode, ranked: RankedPod): PodRow {
   const { limitedBy } = nodeFacts(node);
   const place = { ...clusterField(node.node.cluster), node: node.node.name, limitedBy };
-  return written<PodRow>({ ...place, ...ladderPodOf(ranked, 'now') });
+  return written<PodRow>({ ...place, ...orderedPodOf(ranked, 'now') });
 }
 
 /** The next to be evicted first, those with unknown distance last. */
@@ -66,7 +66,7 @@ export const podColumns = {
         : (formatBounds(distanceBytes ?? undefined, distanceAtMostBytes ?? undefined, formatMebibytes) ??
           '?'),
   },
-} as const satisfies Record<string, Column<LadderPod>>;
+} as const satisfies Record<string, Column<OrderedPod>>;
 
 const { name, priority, rank, distance, used, request } = podColumns;
 const columns: readonly Column<PodRow>[] = [

@@ -1,7 +1,7 @@
 import { type Scenario, ScenarioError } from '../../advice/scenario.ts';
 import { availableAt, missingMemory, type Simulation, simulateEvictions } from '../../advice/simulate.ts';
 import { count, enumerate, groupNames, limitNames } from '../../advice/wording.ts';
-import { ladderPodFields } from '../../answers/ladder.ts';
+import { orderedPodFields } from '../../answers/memory-order.ts';
 import { formatMebibytes, readableBytes } from '../../foundation/byte-text.ts';
 import type { RankedNode, RankedPod } from '../../ranking/snapshot.ts';
 import { type Column, table, wrap } from '../terminal/table.ts';
@@ -13,7 +13,7 @@ import type { Selection } from './selection.ts';
 export const csvColumns: readonly string[] = [
   'node',
   'limitedBy',
-  ...Object.keys(ladderPodFields),
+  ...Object.keys(orderedPodFields),
   'outcome',
   'availableBeforeBytes',
   'availableAfterBytes',

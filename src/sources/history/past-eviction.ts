@@ -1,11 +1,11 @@
+import { filesystemOf } from '../../cluster/disk-and-pids.ts';
 import { podSpecsRemedy } from '../../cluster/order-doubts.ts';
-import { filesystemOf } from '../../cluster/pressure-facts.ts';
 import { NotFoundError } from '../../foundation/errors.ts';
 import { hasSignal, isForMemory } from '../../history/evictions.ts';
 import { assumedSignalCaveat, probableCaveat } from '../../history/history-wording.ts';
 import { hoursOf, incidentPeriod } from '../../history/incident.ts';
 import { explainEviction, unexplainedBy } from '../../history/past-eviction.ts';
-import { explainPastPressure, type PastPressure, pressureSignalOf } from '../../history/past-pressure.ts';
+import { diskOrPidSignalOf, explainPastShortage, type PastShortage } from '../../history/past-shortage.ts';
 import type { ScrapedEviction } from '../../history/pod-end.ts';
 import type { Backend } from '../../inputs/ask-in-parts.ts';
 import { collectDiskHour, collectNodeHour, type NodeHour } from '../../inputs/node-hour.ts';
@@ -29,7 +29,7 @@ export async function nodeBefore(
 }
 
 export interface ExplainedEviction extends ReturnType<typeof explainEviction> {
-  readonly pressure: PastPressure | undefined;
+  readonly pressure: PastShortage | undefined;
   readonly caveats: string[];
 }
 
@@ -64,19 +64,19 @@ export async function explainPastEviction(
   ];
   if (!hasSignal(eviction)) caveats.unshift(assumedSignalCaveat(1));
   if (eviction.evidence === 'probable') caveats.unshift(probableCaveat);
-  return { ...explained, pressure: await pressureBefore(eviction, node, parts), caveats };
+  return { ...explained, pressure: await shortageBefore(eviction, node, parts), caveats };
 }
 
-async function pressureBefore(
+async function shortageBefore(
   eviction: ScrapedEviction,
   ranked: RankedNode,
   { client, scope }: Backend,
-): Promise<PastPressure | undefined> {
-  const signal = pressureSignalOf(eviction, ranked);
+): Promise<PastShortage | undefined> {
+  const signal = diskOrPidSignalOf(eviction, ranked);
   if (signal === undefined) return undefined;
   const filesystem = filesystemOf(signal);
   const hour =
     filesystem &&
     (await collectDiskHour(ranked.node, filesystem, { client, scope, timeMs: eviction.afterMs }));
-  return explainPastPressure(eviction, signal, ranked, hour ?? []);
+  return explainPastShortage(eviction, signal, ranked, hour ?? []);
 }

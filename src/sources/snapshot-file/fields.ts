@@ -17,9 +17,6 @@ export const sameFields = {
     'softThreshold',
     'days',
     'scheduling',
-    'pressureThresholds',
-    'softPressureThresholds',
-    'pressureSource',
     'diskGrowth',
     'alerts',
     'complete',
@@ -52,10 +49,9 @@ export const sameFields = {
     'orderDoubts',
     'conditions',
     'notReady',
-    'pressure',
     'restrictions',
   ],
-  nodePressure: [
+  nodeDiskAndPids: [
     'mounts',
     'hasOnlyPodTotals',
     'layout',
@@ -83,9 +79,8 @@ export const sameFields = {
     'rssBytes',
     'requestBytes',
     'isDoubted',
-    'pressure',
   ],
-  podPressure: ['diskRequestBytes', 'disk', 'processes', 'diskTotalBytes', 'limits'],
+  podDiskAndPids: ['diskRequestBytes', 'disk', 'processes', 'diskTotalBytes', 'limits'],
   workload: [
     'isStatic',
     'isDoubted',

@@ -39,6 +39,11 @@ function readRankedNode(ranked: StoredRankedNode): RankedNode {
         growth: { hourly: growth.hourlyBytes, expected: growth.expectedBytes, ending: growth.endingBytes },
       }),
       ...(days && { days: pick(days, sameFields.days) }),
+      ...('pressureThresholds' in ranked && {
+        diskAndPidThresholds: ranked.pressureThresholds,
+        softDiskAndPidThresholds: ranked.softPressureThresholds,
+        diskAndPidSource: ranked.pressureSource,
+      }),
       podCounts: pick(ranked.podCounts, sameFields.podCounts),
       pods: ranked.pods.map(readRankedPod),
       ...(scheduling && {
@@ -52,7 +57,9 @@ function readRankedNode(ranked: StoredRankedNode): RankedNode {
 
 function readNode(node: StoredNode): RankedNode['node'] {
   return extend(pick(node, sameFields.node), {
-    ...(node.pressure && { pressure: pick(node.pressure, sameFields.nodePressure) }),
+    ...('pressure' in node && {
+      diskAndPids: node.pressure && pick(node.pressure, sameFields.nodeDiskAndPids),
+    }),
     ...(node.restrictions && { restrictions: pick(node.restrictions, sameFields.restrictions) }),
   });
 }
@@ -99,7 +106,7 @@ function readPod(pod: StoredPod): Pod {
     usageBytes: pod.usageBytes,
     rssBytes: pod.rssBytes,
     requestBytes: pod.requestBytes,
-    pressure: pod.pressure && pick(pod.pressure, sameFields.podPressure),
+    diskAndPids: pod.pressure && pick(pod.pressure, sameFields.podDiskAndPids),
     ...(pod.isDoubted !== undefined && { isDoubted: pod.isDoubted }),
   };
 }

@@ -45,6 +45,11 @@ function storedRankedNode(ranked: RankedNode): StoredRankedNode {
       growth: { hourlyBytes: growth.hourly, expectedBytes: growth.expected, endingBytes: growth.ending },
     }),
     ...(days && { days: pick(days, sameFields.days) }),
+    ...('diskAndPidThresholds' in ranked && {
+      pressureThresholds: ranked.diskAndPidThresholds,
+      softPressureThresholds: ranked.softDiskAndPidThresholds,
+      pressureSource: ranked.diskAndPidSource,
+    }),
     podCounts: pick(ranked.podCounts, sameFields.podCounts),
     pods: ranked.pods.map(storedRankedPod),
     ...(scheduling && {
@@ -57,7 +62,9 @@ function storedRankedNode(ranked: RankedNode): StoredRankedNode {
 
 function storedNode(node: RankedNode['node']): StoredNode {
   return extend(pick(node, sameFields.node), {
-    ...(node.pressure && { pressure: pick(node.pressure, sameFields.nodePressure) }),
+    ...('diskAndPids' in node && {
+      pressure: node.diskAndPids && pick(node.diskAndPids, sameFields.nodeDiskAndPids),
+    }),
     ...(node.restrictions && { restrictions: pick(node.restrictions, sameFields.restrictions) }),
   });
 }
@@ -89,7 +96,9 @@ function storedPlace(place: PodOnBasis): StoredPlace {
 function storedPod(pod: Pod): StoredPod {
   return extend(pick(pod, sameFields.pod), {
     workload: { kind: pod.workload.kind, name: pod.workload.name },
-    ...(pod.pressure && { pressure: pick(pod.pressure, sameFields.podPressure) }),
+    ...('diskAndPids' in pod && {
+      pressure: pod.diskAndPids && pick(pod.diskAndPids, sameFields.podDiskAndPids),
+    }),
   });
 }
 

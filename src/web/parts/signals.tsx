@@ -47,8 +47,8 @@ export function Signals({ node, scope }: { readonly node: SignalFacts; readonly 
   );
 }
 
-type PastPressure = NonNullable<PastEviction['pressure']>;
-type Place = PastPressure['order'][number];
+type Shortage = NonNullable<PastEviction['pressure']>;
+type Place = Shortage['order'][number];
 
 interface OrderProps {
   readonly signal: Signal;
@@ -75,15 +75,9 @@ export function SignalOrder({ signal, pods, scope }: OrderProps) {
   );
 }
 
-export function PastShortage({
-  pressure,
-  scope,
-}: {
-  readonly pressure: PastPressure;
-  readonly scope: Scope;
-}) {
+export function PastShortage({ pressure, scope }: { readonly pressure: Shortage; readonly scope: Scope }) {
   const { signal, points, order } = pressure;
-  const columns: readonly Column<PastPressure['points'][number]>[] = [
+  const columns: readonly Column<Shortage['points'][number]>[] = [
     { label: 'Time', kind: 'name', value: ({ at }) => at.slice(11, 16) },
     { label: 'Available', kind: 'number', cell: ({ available }) => amountOf(available, signal) },
   ];

@@ -1,5 +1,5 @@
 /** Sentences about a node's disk and process IDs, and about the node as a whole. */
-import { mountOf } from '../cluster/pressure-facts.ts';
+import { mountOf } from '../cluster/disk-and-pids.ts';
 import { SIGNALS } from '../kubelet/threshold.ts';
 import {
   largestUser,
@@ -111,6 +111,6 @@ function describeNext({ node }: RankedNode, { signal, order }: SignalRow): strin
 
 /** ` on /var`; empty if the kubelet itself measured the signal. */
 export function mountText({ node }: RankedNode, signal: RowSignal): string {
-  const mount = mountOf(node.pressure, signal);
+  const mount = mountOf(node.diskAndPids, signal);
   return mount === undefined ? '' : ` on ${mount.isAssumed ? 'the assumed mount ' : ''}${mount.mountPoint}`;
 }

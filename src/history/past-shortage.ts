@@ -1,12 +1,12 @@
 /** Explains a past eviction for disk space, inodes or process IDs by the data of its own signal. */
 
 import { nameOf } from '../advice/node-order.ts';
-import { mountText } from '../advice/pressure-state.ts';
+import { mountText } from '../advice/signal-sentences.ts';
 import { amountText } from '../advice/signal-wording.ts';
 import { requestText, sentences } from '../advice/wording.ts';
-import { mountOf } from '../cluster/pressure-facts.ts';
+import { mountOf } from '../cluster/disk-and-pids.ts';
 import { availableField } from '../inputs/disk-inputs.ts';
-import { isPressureSignal, type PressureSignal } from '../kubelet/threshold.ts';
+import { type DiskOrPidSignal, isDiskOrPidSignal } from '../kubelet/threshold.ts';
 import type { Series } from '../prometheus/client.ts';
 import { settingOf } from '../ranking/signal-readings.ts';
 import { largestUser, type Place, rowOf } from '../ranking/signal-row.ts';
@@ -18,8 +18,8 @@ interface Point {
   readonly available: number;
 }
 
-export interface PastPressure {
-  readonly signal: PressureSignal;
+export interface PastShortage {
+  readonly signal: DiskOrPidSignal;
   readonly cause: string;
   readonly why: string;
   readonly points: readonly Point[];
@@ -27,24 +27,24 @@ export interface PastPressure {
 }
 
 /** The signal whose data explains the eviction; undefined for memory, a pod's own limit, or an unknown signal. */
-export function pressureSignalOf(
+export function diskOrPidSignalOf(
   { signal }: ScrapedEviction,
   { node }: RankedNode,
-): PressureSignal | undefined {
-  return signal !== undefined && isPressureSignal(signal)
-    ? settingOf(signal, node.pressure?.layout)
+): DiskOrPidSignal | undefined {
+  return signal !== undefined && isDiskOrPidSignal(signal)
+    ? settingOf(signal, node.diskAndPids?.layout)
     : undefined;
 }
 
 /** @param hour the mounts of the signal's filesystem before the eviction. */
-export function explainPastPressure(
+export function explainPastShortage(
   eviction: ScrapedEviction,
-  signal: PressureSignal,
+  signal: DiskOrPidSignal,
   ranked: RankedNode,
   hour: readonly Series[],
-): PastPressure {
+): PastShortage {
   const field = availableField(signal);
-  const mountPoint = mountOf(ranked.node.pressure, signal)?.mountPoint;
+  const mountPoint = mountOf(ranked.node.diskAndPids, signal)?.mountPoint;
   const found = hour.find(({ labels }) => labels.field === field && labels.mountpoint === mountPoint);
   const points = (found?.values ?? [])
     .map((available, i) => ({ at: new Date(found?.timesMs[i] ?? 0).toISOString(), available }))
@@ -68,7 +68,7 @@ export function explainPastPressure(
   };
 }
 
-function describeShortage(ranked: RankedNode, signal: PressureSignal, first: Point | undefined): string {
+function describeShortage(ranked: RankedNode, signal: DiskOrPidSignal, first: Point | undefined): string {
   const { available, threshold, thresholdSource } = rowOf(ranked, signal);
   if (available === undefined) return 'How much was available is unknown.';
   const fall =
@@ -84,7 +84,7 @@ function describeShortage(ranked: RankedNode, signal: PressureSignal, first: Poi
   ).join(' ');
 }
 
-function describePlace(place: Place | undefined, signal: PressureSignal): string {
+function describePlace(place: Place | undefined, signal: DiskOrPidSignal): string {
   if (place?.now.rank === undefined) {
     return 'Unknown: Prometheus does not have the usage or request of this pod for this signal. If the pod is still listed, kubectl evictrank pod explains its eviction message.';
   }

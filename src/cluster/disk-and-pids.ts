@@ -7,11 +7,11 @@ import { type FilesystemLayout, type PodDiskUsage, podDiskUsage } from '../kubel
 import { subtract } from '../kubelet/headroom.ts';
 import { podRequest } from '../kubelet/request.ts';
 import { type StorageLimit, storageLimits } from '../kubelet/storage-limits.ts';
-import type { PressureSignal, Signal } from '../kubelet/threshold.ts';
+import type { DiskOrPidSignal, Signal } from '../kubelet/threshold.ts';
 import type { KubernetesNode, KubernetesPod } from '../kubernetes/objects.ts';
 import { filesystemLayout, type NodeStats, type PodStats } from '../kubernetes/stats-summary.ts';
 
-export interface PodPressure {
+export interface PodDiskAndPids {
   /** Its ephemeral-storage request. */
   readonly diskRequestBytes: number;
   /** Undefined = the kubelet has no stats, like the next field. */
@@ -36,14 +36,14 @@ export interface Mount {
   readonly isAssumed: boolean;
 }
 
-export interface NodePressure {
+export interface NodeDiskAndPids {
   /** Undefined if the kubelet itself reported the sizes. */
   readonly mounts?: Readonly<Partial<Record<Filesystem, Mount>>> | undefined;
   /** True if pods have at most `diskTotalBytes`. */
   readonly hasOnlyPodTotals?: boolean;
   /** Undefined if the sizes of the filesystems are unknown. */
   readonly layout: FilesystemLayout | undefined;
-  readonly observations: Readonly<Partial<Record<PressureSignal, Observation>>>;
+  readonly observations: Readonly<Partial<Record<DiskOrPidSignal, Observation>>>;
   /** Reservations and the hard threshold of nodefs.available together, according to the node's status. */
   readonly withheldBytes?: number | undefined;
   /** In use on the node's filesystem. */
@@ -52,11 +52,11 @@ export interface NodePressure {
   readonly runtimeUsedBytes?: number | undefined;
 }
 
-export function podPressure(
+export function podDiskAndPids(
   { spec, volumes }: KubernetesPod,
   stats: PodStats | undefined,
   node?: NodeStats,
-): PodPressure {
+): PodDiskAndPids {
   return {
     diskRequestBytes: quantityToNumber(podRequest(spec, 'ephemeral-storage')),
     disk: stats && podDiskUsage(stats.disk, volumes),
@@ -65,13 +65,13 @@ export function podPressure(
   };
 }
 
-export function nodePressure(stats: NodeStats, object?: KubernetesNode): NodePressure {
+export function nodeDiskAndPids(stats: NodeStats, object?: KubernetesNode): NodeDiskAndPids {
   const filesystems = [
     ['nodefs', stats.fs],
     ['imagefs', stats.runtime?.imageFs],
     ['containerfs', stats.runtime?.containerFs],
   ] as const;
-  const observations: Partial<Record<PressureSignal, Observation>> = {};
+  const observations: Partial<Record<DiskOrPidSignal, Observation>> = {};
   for (const [name, sizes] of filesystems) {
     if (sizes === undefined) continue;
     observations[`${name}.available`] = { available: sizes.availableBytes, capacity: sizes.capacityBytes };
@@ -111,7 +111,7 @@ export function filesystemOf(signal: Signal): Filesystem | undefined {
   return (['nodefs', 'imagefs'] as const).find((name) => signal.startsWith(name));
 }
 
-export function mountOf(pressure: NodePressure | undefined, signal: Signal): Mount | undefined {
+export function mountOf(diskAndPids: NodeDiskAndPids | undefined, signal: Signal): Mount | undefined {
   const filesystem = filesystemOf(signal);
-  return filesystem && pressure?.mounts?.[filesystem];
+  return filesystem && diskAndPids?.mounts?.[filesystem];
 }

@@ -2,7 +2,7 @@
 import type { LimitUse } from '../../advice/own-limits.ts';
 import { amountText } from '../../advice/signal-wording.ts';
 import { count } from '../../advice/wording.ts';
-import type { PressureRow } from '../../answers/pressure.ts';
+import type { PlaceRow } from '../../answers/disk-and-pids.ts';
 import type { SignalSimulation } from '../../answers/signal-simulation.ts';
 import { podFilter } from '../../cluster/pod.ts';
 import type { Signal } from '../../kubelet/threshold.ts';
@@ -10,10 +10,10 @@ import type { RankedNode } from '../../ranking/snapshot.ts';
 import { type Answer, csvText, dataFormats } from '../terminal/output.ts';
 import { type Column, mebibytes, table, wrap } from '../terminal/table.ts';
 import { nodeColumn } from './nodes.ts';
-import { amountCell, distanceCell, nearLimitLines } from './pressure.ts';
 import type { Selection } from './selection.ts';
+import { amountCell, distanceCell, nearLimitLines } from './signal-cells.ts';
 
-const columns: readonly Column<PressureRow>[] = [
+const columns: readonly Column<PlaceRow>[] = [
   { title: 'POD', text: ({ namespace, pod }) => `${namespace}/${pod}` },
   { title: 'PRIORITY', align: 'right', dropOrder: 2, text: ({ priority }) => String(priority) },
   nodeColumn,
@@ -26,11 +26,11 @@ const columns: readonly Column<PressureRow>[] = [
 
 const csvFields = ['node', 'signal', 'rank', 'namespace', 'pod', 'priority', 'usage', 'request', 'distance'];
 
-function csvOf(rows: readonly PressureRow[]): string {
+function csvOf(rows: readonly PlaceRow[]): string {
   return csvText(rows[0]?.cluster === undefined ? csvFields : ['cluster', ...csvFields], rows);
 }
 
-export function pressurePodFormats(pods: readonly PressureRow[], nearLimits: readonly LimitUse[]): Answer {
+export function placeFormats(pods: readonly PlaceRow[], nearLimits: readonly LimitUse[]): Answer {
   return {
     table: (layout) =>
       [...table(columns, pods, layout), ...nearLimitLines(nearLimits, layout), ''].join('\n'),
@@ -46,7 +46,7 @@ interface SimulatedChange {
   readonly extra: number;
 }
 
-export function pressureSimulationFormats(
+export function signalSimulationFormats(
   simulation: SignalSimulation,
   { nodes, signal, extra }: SimulatedChange,
   { namespace, minPriority }: Selection,

@@ -24,7 +24,7 @@ import {
   written,
 } from './schema.ts';
 
-export const ladderPodFields = {
+export const orderedPodFields = {
   rank: z
     .int()
     .nullable()
@@ -46,10 +46,10 @@ export const ladderPodFields = {
     'The upper bound of distanceBytes, if evicted pods also free their page cache.',
   ),
 };
-export const ladderPod = z.object(ladderPodFields).register(answerSchemas, { id: 'LadderPod' });
-export type LadderPod = z.infer<typeof ladderPod>;
+export const orderedPod = z.object(orderedPodFields).register(answerSchemas, { id: 'LadderPod' });
+export type OrderedPod = z.infer<typeof orderedPod>;
 
-export function ladderPodOf(ranked: RankedPod, basis: Basis): Unwritten<LadderPod> {
+export function orderedPodOf(ranked: RankedPod, basis: Basis): Unwritten<OrderedPod> {
   const { pod } = ranked;
   const { distanceBytes, distanceAtMostBytes } = basis === 'now' ? ranked : {};
   const { rank, group, decidedBy, tied, usageBytes, overRequestBytes } = ranked[basis];
@@ -152,25 +152,25 @@ export const actions = z
   )
   .describe('Commands that help now. Empty if nothing is in danger.');
 
-const ladder = z.object({
+const orderSchema = z.object({
   ...nodeFields,
   pageCacheNote: z
     .string()
     .nullable()
     .describe('Set if most memory in use is page cache, which the kubelet counts and the kernel can free.'),
   actions,
-  pods: z.array(ladderPod),
+  pods: z.array(orderedPod),
 });
-export const { pageCacheNote: pageCacheField } = ladder.shape;
-export type Ladder = z.infer<typeof ladder>;
+export const { pageCacheNote: pageCacheField } = orderSchema.shape;
+export type MemoryOrder = z.infer<typeof orderSchema>;
 
 /** One node with its pods in eviction order, protected ones last. */
-export function ladderOf(ranked: RankedNode, basis: Basis, snapshot: Snapshot): Ladder {
-  return written<Ladder>({
+export function memoryOrderOf(ranked: RankedNode, basis: Basis, snapshot: Snapshot): MemoryOrder {
+  return written<MemoryOrder>({
     ...nodeFacts(ranked),
     pageCacheNote: pageCacheNote(ranked),
     actions: signalActions(ranked, ['memory.available'], snapshot),
-    pods: podsInOrder(ranked, basis).map((pod) => ladderPodOf(pod, basis)),
+    pods: podsInOrder(ranked, basis).map((pod) => orderedPodOf(pod, basis)),
   });
 }
 

@@ -2,7 +2,7 @@
 
 import { conditionOf } from '../kubelet/conditions.ts';
 import { isCriticalPod } from '../kubelet/critical.ts';
-import { isPressureSignal } from '../kubelet/threshold.ts';
+import { isDiskOrPidSignal } from '../kubelet/threshold.ts';
 import { rowOf } from '../ranking/signal-row.ts';
 import type { FoundPod } from '../ranking/snapshot.ts';
 import { isDanger, verdictsByCondition } from '../ranking/worst-signal.ts';
@@ -22,7 +22,7 @@ export function pressureWarnings(found: FoundPod, isPast = false): readonly stri
 function nodeWarnings({ ranked, node }: FoundPod, { is, reports }: Verbs): readonly string[] {
   return verdictsByCondition(node).flatMap(({ signal, state }) => {
     const row = rowOf(node, signal);
-    if (!(isPressureSignal(signal) && isDanger(state)) || row.isOff) return [];
+    if (!(isDiskOrPidSignal(signal) && isDanger(state)) || row.isOff) return [];
     const isMeasured = isDanger(row.state);
     const head = isMeasured
       ? `Its node ${is} low on ${signal}.`

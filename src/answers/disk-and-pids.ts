@@ -3,7 +3,7 @@ import { z } from 'zod';
 import { diskUseOf } from '../advice/disk-use.ts';
 import type { Pod } from '../cluster/pod.ts';
 import { STORAGE_LIMIT_KINDS } from '../kubelet/storage-limits.ts';
-import { isPressureSignal, PRESSURE_SIGNALS } from '../kubelet/threshold.ts';
+import { DISK_AND_PID_SIGNALS, isDiskOrPidSignal } from '../kubelet/threshold.ts';
 import { type Place, type RowSignal, rowOf, unknownPods } from '../ranking/signal-row.ts';
 import type { RankedNode } from '../ranking/snapshot.ts';
 import { nearestSignal, worstSignal } from '../ranking/worst-signal.ts';
@@ -26,7 +26,7 @@ export const storageLimit = z
   )
   .register(answerSchemas, { id: 'StorageLimit' });
 
-const pressurePod = z
+const signalPod = z
   .object({
     rank: z.int().nullable(),
     namespace: z.string(),
@@ -42,13 +42,13 @@ const pressurePod = z
       .describe('How much more the node can give, at least, before this pod is evicted.'),
   })
   .register(answerSchemas, { id: 'PressurePod' });
-export type PressurePod = z.infer<typeof pressurePod>;
+export type SignalPod = z.infer<typeof signalPod>;
 
-export const pressureFields = {
+export const diskAndPidFields = {
   pressureOrder: z
     .object({
       signal: rowSignal,
-      pods: z.array(pressurePod),
+      pods: z.array(signalPod),
       unknownPods: z
         .array(z.object({ namespace: z.string(), pod: z.string() }))
         .describe('Pods whose usage or request is unknown. They may be evicted at any time.'),
@@ -67,28 +67,28 @@ export const pressureFields = {
     .nullable()
     .describe("What fills the disk; null without the kubelet's stats summary."),
 };
-export type PressureFacts = z.infer<z.ZodObject<typeof pressureFields>>;
+export type DiskAndPidFacts = z.infer<z.ZodObject<typeof diskAndPidFields>>;
 
-export function pressureFacts(ranked: RankedNode): Unwritten<PressureFacts> {
+export function diskAndPidFacts(ranked: RankedNode): Unwritten<DiskAndPidFacts> {
   const worst = worstSignal(ranked).signal;
-  const signal = isPressureSignal(worst) ? worst : nearestSignal(ranked, PRESSURE_SIGNALS);
+  const signal = isDiskOrPidSignal(worst) ? worst : nearestSignal(ranked, DISK_AND_PID_SIGNALS);
   const { order } = rowOf(ranked, signal);
   const pressureOrder = order && {
     signal,
-    pods: order.filter(({ now }) => now.group !== undefined).map(pressurePodOf),
+    pods: order.filter(({ now }) => now.group !== undefined).map(signalPodOf),
     unknownPods: unknownPods(order).map(({ namespace, name }) => ({ namespace, pod: name })),
   };
   return { pressureOrder, diskUse: diskUseOf(ranked) };
 }
 
 /** For a pod whose group is known. */
-function pressurePodOf({ pod, now, usage, request = 0, distance }: Place): Unwritten<PressurePod> {
+function signalPodOf({ pod, now, usage, request = 0, distance }: Place): Unwritten<SignalPod> {
   const { namespace, name, priority } = pod;
   return {
     rank: now.rank,
     namespace,
     pod: name,
-    group: now.group as PressurePod['group'],
+    group: now.group as SignalPod['group'],
     tied: now.tied,
     priority,
     usage,
@@ -98,18 +98,18 @@ function pressurePodOf({ pod, now, usage, request = 0, distance }: Place): Unwri
 }
 
 /** A pod in a table of several nodes. */
-export interface PressureRow extends PressurePod {
+export interface PlaceRow extends SignalPod {
   readonly cluster?: string;
   readonly node: string;
   readonly signal: RowSignal;
 }
 
-export function placeRow({ node }: RankedNode, signal: RowSignal, place: Place): PressureRow {
-  return written<PressureRow>({
+export function placeRow({ node }: RankedNode, signal: RowSignal, place: Place): PlaceRow {
+  return written<PlaceRow>({
     ...clusterField(node.cluster),
     node: node.name,
     signal,
-    ...pressurePodOf(place),
+    ...signalPodOf(place),
   });
 }
 
@@ -118,7 +118,7 @@ export function evictableRows(
   ranked: RankedNode,
   signal: RowSignal,
   isSelected: (pod: Pod) => boolean,
-): PressureRow[] {
+): PlaceRow[] {
   return (rowOf(ranked, signal).order ?? [])
     .filter(({ pod, now }) => now.rank !== undefined && isSelected(pod))
     .map((place) => placeRow(ranked, signal, place));

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { describeWorstSignal } from '../../src/advice/pressure-state.ts';
+import { describeWorstSignal } from '../../src/advice/signal-sentences.ts';
 import { createKubeletThresholdReader } from '../../src/kubernetes/kubelet-thresholds.ts';
 import { rankNode } from '../../src/ranking/rank-node.ts';
 import { nodeOf } from './sample-snapshot.ts';
@@ -12,7 +12,7 @@ async function rankedWith(kubeletconfig: object) {
     'imagefs.available': images,
     'containerfs.available': images,
   };
-  const node = nodeOf({ pods: [], pressure: { layout: 'dedicated', observations } });
+  const node = nodeOf({ pods: [], diskAndPids: { layout: 'dedicated', observations } });
   return rankNode(node, undefined, values.get('n') ?? { threshold: undefined });
 }
 
@@ -20,7 +20,7 @@ it('gives containerfs the threshold of its filesystem, and an omitted signal non
   const ranked = await rankedWith({
     evictionHard: { 'imagefs.available': '75%', 'containerfs.available': '1%' },
   });
-  expect(ranked.pressureThresholds).toMatchObject({ 'nodefs.available': 0, 'containerfs.available': 1500 });
+  expect(ranked.diskAndPidThresholds).toMatchObject({ 'nodefs.available': 0, 'containerfs.available': 1500 });
   expect(describeWorstSignal(ranked)).toMatchObject({ state: 'evicting', signal: 'imagefs.available' });
 });
 

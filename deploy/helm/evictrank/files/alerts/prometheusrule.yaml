@@ -62,15 +62,7 @@ spec:
             dashboard_url: http://127.0.0.1:9896/#/nodes/{{ $labels.node }}{{ with $labels.cluster }}?cluster={{ . | urlquery }}{{ end }}
         - alert: EvictrankNodeNearDiskEviction
           expr: |-
-            (
-              min by (cluster, node) (evictrank_node_disk_headroom_ratio > 0) < 0.05
-              and predict_linear(min by (cluster, node) (evictrank_node_disk_headroom_ratio > 0)[1h:1m], 21600) < 0
-              and predict_linear(min by (cluster, node) (evictrank_node_disk_headroom_ratio > 0)[10m:1m], 21600) < 0
-              or
-              min by (cluster, node) (evictrank_node_disk_headroom_ratio > 0) < 0.25
-              and predict_linear(min by (cluster, node) (evictrank_node_disk_headroom_ratio > 0)[1h:1m], 3600) < 0
-              and predict_linear(min by (cluster, node) (evictrank_node_disk_headroom_ratio > 0)[10m:1m], 3600) < 0
-            )
+            min by (cluster, node) (evictrank_node_disk_headroom_ratio > 0 and on (cluster, node, signal) evictrank_node_disk_near_eviction == 1)
             unless max by (cluster, node) (evictrank_node_pressure{condition="DiskPressure"}) == 1
           for: 15m
           keep_firing_for: 5m

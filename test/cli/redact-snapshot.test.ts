@@ -77,6 +77,7 @@ const allowed = [
   /^(no_stats|exceeds_request|within_request|protected|priority|over_request|tie)$/,
   /^(evicting|tight|fine|unknown)$/,
   /^(kubelet|setting|default)$/,
+  /^memory\.available$/,
   /^(ok|failed|pods|kube_pod_info|node_without_usage|window_query_failed)$/,
   new RegExp(`^(${Object.keys(abstentions).join('|')})$`),
 ];

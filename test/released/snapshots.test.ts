@@ -13,6 +13,11 @@ function contentOf(file: string) {
   return JSON.parse(String(file.endsWith('.gz') ? gunzipSync(bytes) : bytes));
 }
 const withNulls = (value: unknown) => JSON.parse(JSON.stringify(value, (_key, one) => one ?? null));
+/** A stored node or pod with the field names that it has in memory. */
+const renamed = ({ pressure, ...rest }: Record<string, unknown>) => ({
+  ...rest,
+  ...(pressure !== undefined && { diskAndPids: pressure }),
+});
 const names = ['snapshot.json', 'snapshot.json.gz', 'snapshot-redacted.json', 'snapshot-peaks.json.gz'];
 
 describe.each(releases)('a snapshot of $commit', ({ commit }) => {
@@ -27,11 +32,16 @@ describe.each(releases)('a snapshot of $commit', ({ commit }) => {
     }
     for (const [i, { node, pods, complete, thresholdBytes, requestsBytes }] of nodes.entries()) {
       const { podsWithLostSamples, ...facts } = node;
-      expect(opened.nodes[i]).toMatchObject({ node: facts, complete, thresholdBytes, requestsBytes });
+      expect(opened.nodes[i]).toMatchObject({
+        node: renamed(facts),
+        complete,
+        thresholdBytes,
+        requestsBytes,
+      });
       expect(opened.nodes[i].pods).toHaveLength(pods.length);
       for (const [j, { pod, now, peak, timeOverRequestRatio }] of pods.entries()) {
         const history = rest.windowCoverageRatio === 1 ? { peak, timeOverRequestRatio } : {};
-        expect(opened.nodes[i].pods[j]).toMatchObject({ pod, now, ...history });
+        expect(opened.nodes[i].pods[j]).toMatchObject({ pod: renamed(pod), now, ...history });
       }
     }
   });

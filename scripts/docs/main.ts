@@ -1,6 +1,6 @@
 import { execFileSync } from 'node:child_process';
 import { readFileSync, writeFileSync } from 'node:fs';
-import { collectors } from '../../src/cli/check/collectors.ts';
+import { collectors } from '../../src/check/collectors.ts';
 import { addressPattern, fillAddresses } from './address.ts';
 import { fillTables } from './tables.ts';
 

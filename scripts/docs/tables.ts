@@ -1,5 +1,5 @@
 import { parameterTable } from '../../src/alerts/classic/parameters.ts';
-import { type Collector, collectors } from '../../src/cli/check/collectors.ts';
+import { type Collector, collectors } from '../../src/check/collectors.ts';
 import type { Option } from '../../src/config/load.ts';
 import { options } from '../../src/config/options.ts';
 import { inputCatalogue } from '../../src/inputs/catalogue.ts';

@@ -1,8 +1,8 @@
 /** The pods of a node in eviction order, as the API and `evictrank rank` show them. */
 
 import { z } from 'zod';
-import { signalActions } from '../advice/actions.ts';
 import { pageCacheNote } from '../advice/distance.ts';
+import { signalActions } from '../advice/planner/actions.ts';
 import { orderWarning } from '../cluster/order-doubts.ts';
 import { compareText } from '../foundation/text.ts';
 import { nearestThreshold } from '../kubelet/headroom.ts';

@@ -1,10 +1,10 @@
 import { z } from 'zod';
-import { nodeActions, signalActions } from '../advice/actions.ts';
 import type { Action } from '../advice/commands.ts';
 import { pageCacheNote } from '../advice/distance.ts';
 import { findOutsideUse } from '../advice/node-state.ts';
 import { nearLimits } from '../advice/own-limits.ts';
 import { describePast } from '../advice/past-state.ts';
+import { nodeActions, signalActions } from '../advice/planner/actions.ts';
 import { extend } from '../foundation/objects.ts';
 import { finishAtOnce, type Steps } from '../foundation/steps.ts';
 import { isEvictionOff } from '../ranking/memory-eviction.ts';

@@ -1,7 +1,7 @@
 /** Fields of a pod's explanation that only clients of earlier releases read. */
 import { fits, placesAfter, placeText } from '../advice/counterfactuals.ts';
-import type { BasisExplanation, PodExplanation } from '../advice/pod-explanation.ts';
-import type { ResourceExplanation } from '../advice/resources.ts';
+import type { BasisExplanation, PodExplanation } from '../advice/explain/pod-explanation.ts';
+import type { ResourceExplanation } from '../advice/explain/resources.ts';
 import { requestText, size } from '../advice/wording.ts';
 import type { Basis, FoundPod } from '../ranking/snapshot.ts';
 

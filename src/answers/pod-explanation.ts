@@ -1,6 +1,6 @@
 import { z } from 'zod';
+import { type ExplanationExtras, explainPod } from '../advice/explain/pod-explanation.ts';
 import { limitsOf } from '../advice/own-limits.ts';
-import { type ExplanationExtras, explainPod } from '../advice/pod-explanation.ts';
 import { pressureWarnings } from '../advice/pod-warnings.ts';
 import type { FoundPod, Snapshot } from '../ranking/snapshot.ts';
 import { storageLimit } from './disk-and-pids.ts';

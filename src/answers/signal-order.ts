@@ -1,7 +1,8 @@
 /** The pods of a node in eviction order, for any signal. */
-import { nodeActions, signalActions } from '../advice/actions.ts';
+
 import { type DiskUse, diskUseOf } from '../advice/disk-use.ts';
 import { describePastSignal } from '../advice/past-state.ts';
+import { nodeActions, signalActions } from '../advice/planner/actions.ts';
 import { describeSignal } from '../advice/signal-sentences.ts';
 import { UsageError } from '../foundation/errors.ts';
 import { conditionOf } from '../kubelet/conditions.ts';

@@ -4,8 +4,6 @@ import type { Snapshot } from '../ranking/snapshot.ts';
 import type { CommandContext } from './command-context.ts';
 import type { Selection } from './views/selection.ts';
 
-export type { Selection };
-
 export function addSelection(command: Command, pods: string): Command {
   return command
     .option('-n, --namespace <NAME>', `only ${pods} in this namespace`)

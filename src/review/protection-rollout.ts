@@ -1,6 +1,6 @@
 /** What it takes to apply a protection plan: patches and nodes. */
 
-import type { Protection } from '../advice/protection.ts';
+import type { Protection } from '../advice/planner/protection.ts';
 import type { WorkloadKey } from '../cluster/pod.ts';
 import { workloadText } from '../cluster/workload.ts';
 import { estimateNodes } from '../placement/nodes-needed.ts';

@@ -1,15 +1,15 @@
 import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
-import { nodeActions, podActions } from '../../src/advice/actions.ts';
 import { describeNode, findOutsideUse } from '../../src/advice/node-state.ts';
+import { nodeActions, podActions } from '../../src/advice/planner/actions.ts';
 import { nodeFacts } from '../../src/answers/memory-order.ts';
 import type { Pod } from '../../src/cluster/pod.ts';
 import { parseQuantity } from '../../src/foundation/quantity.ts';
 import type { RankedNode, Snapshot } from '../../src/ranking/snapshot.ts';
 import { assertProperty } from '../property.ts';
 import { nodeOf, podOf, snapshotOf } from '../ranking/sample-snapshot.ts';
+import { app, mi } from '../review/sample-review.ts';
 import { arbitrarySnapshot } from './arbitrary-nodes.ts';
-import { app, mi } from './review/sample-review.ts';
 
 const thumbnailer = podOf({
   name: 'thumbnailer-6gj',

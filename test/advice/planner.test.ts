@@ -1,8 +1,8 @@
 import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
-import { nodeActions, podActions, whyNoRequest } from '../../src/advice/actions.ts';
 import { findCounterfactuals } from '../../src/advice/counterfactuals.ts';
-import { planProtection } from '../../src/advice/protection.ts';
+import { nodeActions, podActions, whyNoRequest } from '../../src/advice/planner/actions.ts';
+import { planProtection } from '../../src/advice/planner/protection.ts';
 import { simulateScenario } from '../../src/advice/simulate.ts';
 import { reviewPatches } from '../../src/cli/review/patch.ts';
 import type { Pod } from '../../src/cluster/pod.ts';
@@ -17,8 +17,8 @@ import { noFacts } from '../../src/review/workload-sizing.ts';
 import type { Margin } from '../../src/sizing/margin.ts';
 import { assertProperty } from '../property.ts';
 import { nodeOf, podOf, snapshotOf } from '../ranking/sample-snapshot.ts';
+import { app, mi } from '../review/sample-review.ts';
 import { plainScope } from '../support/plain-scope.ts';
-import { app, mi } from './review/sample-review.ts';
 
 const minuteMs = 60_000;
 const headroomBytes = mi(50);

@@ -1,6 +1,6 @@
 import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
-import { explainPod, type PodExplanation } from '../../src/advice/pod-explanation.ts';
+import { explainPod, type PodExplanation } from '../../src/advice/explain/pod-explanation.ts';
 import type { Node } from '../../src/cluster/cluster.ts';
 import type { Pod } from '../../src/cluster/pod.ts';
 import { problem } from '../../src/cluster/problem.ts';

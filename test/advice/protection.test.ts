@@ -1,6 +1,6 @@
 import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
-import { type Protection, planProtection } from '../../src/advice/protection.ts';
+import { type Protection, planProtection } from '../../src/advice/planner/protection.ts';
 import { simulateScenario } from '../../src/advice/simulate.ts';
 import type { Pod } from '../../src/cluster/pod.ts';
 import { parseQuantity } from '../../src/foundation/quantity.ts';
@@ -8,7 +8,7 @@ import { nearestThreshold } from '../../src/kubelet/headroom.ts';
 import type { Snapshot } from '../../src/ranking/snapshot.ts';
 import { assertProperty } from '../property.ts';
 import { nodeOf, podOf, snapshotOf } from '../ranking/sample-snapshot.ts';
-import { mi } from './review/sample-review.ts';
+import { mi } from '../review/sample-review.ts';
 
 const settings = { threshold: { quantity: parseQuantity('1Mi') } };
 const classes: Readonly<Record<number, string | undefined>> = { 5: 'mid', 9: 'high' };

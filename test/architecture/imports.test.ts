@@ -22,6 +22,7 @@ const order = [
   'messages',
   'history',
   'sources',
+  'check',
   'answers',
   'service',
   'alerts',
@@ -169,11 +170,7 @@ describe('import circles, including those of types', () => {
   });
 
   it('do not exist between folders, nor between a folder and its subfolders', () => {
-    expect(
-      folderCircles(
-        edges.filter(([from]) => !assemblers.includes(from) && !/^src\/(advice|cli)\//.test(from)),
-      ),
-    ).toEqual([]);
+    expect(folderCircles(edges.filter(([from]) => !assemblers.includes(from)))).toEqual([]);
   });
 
   it.each([

@@ -1,6 +1,6 @@
 import { afterAll, describe, expect, it, vi } from 'vitest';
 import { findTool } from '../../demo/tools.ts';
-import type { SourceReport } from '../../src/cli/check/cluster.ts';
+import type { SourceReport } from '../../src/check/cluster.ts';
 import { withKubectl } from '../../src/kubernetes/kubectl.ts';
 import { createAuthority } from '../prometheus/certificates.ts';
 import { sendJson } from '../prometheus/wire-server.ts';

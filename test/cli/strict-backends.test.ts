@@ -1,6 +1,6 @@
 import { parser } from '@prometheus-io/lezer-promql';
 import { afterAll, beforeAll, expect, onTestFinished, test } from 'vitest';
-import { checkInputs } from '../../src/cli/check/report.ts';
+import { checkInputs } from '../../src/check/report.ts';
 import { loadConfig } from '../../src/config/options.ts';
 import { queryScope } from '../../src/inputs/scope.ts';
 import type { Answer, InstantQuery, Sample } from '../../src/prometheus/client.ts';

@@ -4,7 +4,7 @@ import { seriesOf } from '../../demo/cluster/cluster-series.ts';
 import type { PodSpec } from '../../demo/cluster/pod.ts';
 import { mi, minuteMs } from '../../demo/cluster/units.ts';
 import type { WrittenSeries } from '../../demo/remote-write.ts';
-import { nodeActions } from '../../src/advice/actions.ts';
+import { nodeActions } from '../../src/advice/planner/actions.ts';
 import { reviewPatches } from '../../src/cli/review/patch.ts';
 import { loadConfig } from '../../src/config/options.ts';
 import { withEvidence } from '../../src/inputs/evidence.ts';

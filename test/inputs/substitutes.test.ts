@@ -1,5 +1,5 @@
 import { afterAll, beforeAll, expect, it, vi } from 'vitest';
-import type { CheckReport } from '../../src/cli/check/report.ts';
+import type { CheckReport } from '../../src/check/report.ts';
 import { collectInputs } from '../../src/inputs/collect.ts';
 import { createInputCollector } from '../../src/inputs/refresh-inputs.ts';
 import { collectOomKills } from '../../src/inputs/sizing-inputs.ts';

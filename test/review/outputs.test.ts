@@ -11,8 +11,8 @@ import { chooseWorkloads, type SortKey } from '../../src/review/choice.ts';
 import { dangerOf, reviewCapacity, type WorkloadReview } from '../../src/review/review.ts';
 import { workloadFindings } from '../../src/review/workload-findings.ts';
 import { noFacts } from '../../src/review/workload-sizing.ts';
-import { app, mi, reviewOf, settings } from '../advice/review/sample-review.ts';
 import { nodeOf, podOf, snapshotOf } from '../ranking/sample-snapshot.ts';
+import { app, mi, reviewOf, settings } from './sample-review.ts';
 
 const pod = { name: 'api', requestBytes: mi(400), usageBytes: mi(90) };
 

@@ -2,8 +2,8 @@ import { expect, test } from 'vitest';
 import { reviewPatches } from '../../src/cli/review/patch.ts';
 import { reviewCapacity } from '../../src/review/review.ts';
 import { noFacts } from '../../src/review/workload-sizing.ts';
-import { app, mi, settings } from '../advice/review/sample-review.ts';
 import { nodeOf, podOf, snapshotOf } from '../ranking/sample-snapshot.ts';
+import { app, mi, settings } from './sample-review.ts';
 
 /** For one pod with a peak of 100Mi, which should request 115Mi. */
 function patchesOf(

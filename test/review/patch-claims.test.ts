@@ -3,8 +3,8 @@ import { reviewPatches } from '../../src/cli/review/patch.ts';
 import type { PodSpec } from '../../src/kubelet/pod-spec.ts';
 import { reviewCapacity } from '../../src/review/review.ts';
 import { noFacts } from '../../src/review/workload-sizing.ts';
-import { app, memory, mi, reviewOf, settings } from '../advice/review/sample-review.ts';
 import { nodeOf, podOf, snapshotOf } from '../ranking/sample-snapshot.ts';
+import { app, memory, mi, reviewOf, settings } from './sample-review.ts';
 
 /**
  * The loss evicts one pod. That is api, which uses 1000Mi and requests 200Mi, unless its request covers its usage. Then

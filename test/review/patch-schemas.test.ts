@@ -2,8 +2,8 @@ import { expect, test } from 'vitest';
 import { parseAllDocuments } from 'yaml';
 import { reviewPatches } from '../../src/cli/review/patch.ts';
 import type { PodSpec } from '../../src/kubelet/pod-spec.ts';
-import { memory, mi, reviewOf } from '../advice/review/sample-review.ts';
 import { KubernetesSchemas } from '../deploy/kubernetes-schemas.ts';
+import { memory, mi, reviewOf } from './sample-review.ts';
 
 type Fields = Readonly<Record<string, unknown>>;
 

@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import { parse } from 'yaml';
 import { reviewPatches } from '../../src/cli/review/patch.ts';
-import { app, memory, mi, reviewOf } from '../advice/review/sample-review.ts';
+import { app, memory, mi, reviewOf } from './sample-review.ts';
 
 const requests = (mebibytes: number) => ({ requests: { memory: `${mebibytes}Mi` } });
 const both = (mebibytes: number) => ({ ...requests(mebibytes), limits: { memory: `${mebibytes}Mi` } });

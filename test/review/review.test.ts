@@ -5,8 +5,8 @@ import { parseQuantity, quantityOfBytes } from '../../src/foundation/quantity.ts
 import type { PodSpec } from '../../src/kubelet/pod-spec.ts';
 import { reviewCapacity } from '../../src/review/review.ts';
 import { noFacts, type ReviewFacts } from '../../src/review/workload-sizing.ts';
-import { mi, settings } from '../advice/review/sample-review.ts';
 import { nodeOf, podOf, snapshotOf } from '../ranking/sample-snapshot.ts';
+import { mi, settings } from './sample-review.ts';
 
 /** Facts in which every pod requests one core, except for unknown pods. */
 function factsWith(options: {

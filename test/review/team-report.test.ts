@@ -10,8 +10,8 @@ import { totalsOf } from '../../src/review/totals.ts';
 import { noFacts } from '../../src/review/workload-sizing.ts';
 import { renderSnapshot } from '../../src/service/metrics/render.ts';
 import { limitToRaise } from '../../src/sizing/limit-to-raise.ts';
-import { app, mi, reviewOf, settings } from '../advice/review/sample-review.ts';
 import { nodeOf, podOf, snapshotOf } from '../ranking/sample-snapshot.ts';
+import { app, mi, reviewOf, settings } from './sample-review.ts';
 
 const pods = [
   podOf({ namespace: 'payments', name: 'api', requestBytes: mi(415), usageBytes: mi(90) }),

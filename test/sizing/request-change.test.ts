@@ -5,7 +5,7 @@ import { listContainers } from '../../src/kubelet/pod-spec.ts';
 import { podRequest } from '../../src/kubelet/request.ts';
 import { memoryOf } from '../../src/sizing/memory-amount.ts';
 import { highestRequest, raiseRequestTo } from '../../src/sizing/request-change.ts';
-import { app, memory, mi } from '../advice/review/sample-review.ts';
+import { app, memory, mi } from '../review/sample-review.ts';
 
 const size = fc.nat(300);
 const container = fc.record({ request: size, room: fc.option(size), usage: size, isSidecar: fc.boolean() });

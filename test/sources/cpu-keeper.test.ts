@@ -1,9 +1,9 @@
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { countSpareNodes } from '../../src/placement/node-loss.ts';
 import { createCpuKeeper } from '../../src/sources/cpu-keeper.ts';
-import { mi } from '../advice/review/sample-review.ts';
 import { clientFor } from '../prometheus/settings.ts';
 import { nodeOf, podOf, snapshotOf } from '../ranking/sample-snapshot.ts';
+import { mi } from '../review/sample-review.ts';
 import { plainScope as scope } from '../support/plain-scope.ts';
 import { startPrometheusWith, type TestPrometheus } from '../support/prometheus.ts';
 

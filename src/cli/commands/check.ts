@@ -1,11 +1,11 @@
 import type { Command } from 'commander';
 import { enumerate } from '../../advice/wording.ts';
+import { checkCluster } from '../../check/cluster.ts';
+import { isProblem } from '../../check/findings.ts';
+import { type CheckReport, checkInputs } from '../../check/report.ts';
 import { UsageError } from '../../foundation/errors.ts';
 import { readPodSpecs } from '../../sources/pod-specs.ts';
 import { refreshParts } from '../../sources/prometheus.ts';
-import { checkCluster } from '../check/cluster.ts';
-import { isProblem } from '../check/findings.ts';
-import { type CheckReport, checkInputs } from '../check/report.ts';
 import { addExamples, type CommandContext } from '../command-context.ts';
 import { sourceContext } from '../load-source.ts';
 import { withBackend } from '../prometheus-source.ts';

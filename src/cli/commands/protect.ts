@@ -1,6 +1,6 @@
 import type { Command } from 'commander';
 import { requireWorkload } from '../../advice/named-workload.ts';
-import { planProtection } from '../../advice/protection.ts';
+import { planProtection } from '../../advice/planner/protection.ts';
 import { asUsage, bytesOf } from '../../advice/scenario.ts';
 import { podFilter } from '../../cluster/pod.ts';
 import { UsageError } from '../../foundation/errors.ts';

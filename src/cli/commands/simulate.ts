@@ -10,11 +10,12 @@ import { noteAssumedThreshold } from '../assumed-threshold.ts';
 import { addExamples, bareName, type CommandContext, chooseNodes, choosePod } from '../command-context.ts';
 import { suggestNamespace, workloadsIn } from '../known-namespace.ts';
 import { load, noteProblems } from '../load-source.ts';
-import { addSelection, noteNamespace, type Selection } from '../selection.ts';
+import { addSelection, noteNamespace } from '../selection.ts';
 import { diskOrPidName, type SignalOptions, signalOption } from '../signal-option.ts';
 import { addSourceOptions, chooseSource, repeatable, type SourceOptions } from '../source-options.ts';
 import { csvText, dataFormats, type OutputOptions, outputOption, print } from '../terminal/output.ts';
 import { wrap } from '../terminal/table.ts';
+import type { Selection } from '../views/selection.ts';
 import { signalSimulationFormats } from '../views/signal-pods.ts';
 import { csvColumns, evictedText, simulateNodes, simulationText } from '../views/simulate.ts';
 

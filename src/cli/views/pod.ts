@@ -1,6 +1,6 @@
 import { placeText } from '../../advice/counterfactuals.ts';
-import type { BasisExplanation } from '../../advice/pod-explanation.ts';
-import type { ResourceExplanation } from '../../advice/resources.ts';
+import type { BasisExplanation } from '../../advice/explain/pod-explanation.ts';
+import type { ResourceExplanation } from '../../advice/explain/resources.ts';
 import { type Verbs, verbsFor } from '../../advice/tense.ts';
 import { enumerate, sentences } from '../../advice/wording.ts';
 import type { ExplainedPod } from '../../answers/pod-explanation.ts';

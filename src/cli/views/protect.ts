@@ -1,4 +1,4 @@
-import type { Protection } from '../../advice/protection.ts';
+import type { Protection } from '../../advice/planner/protection.ts';
 import { enumerate, sentences } from '../../advice/wording.ts';
 import { groupBy } from '../../foundation/maps.ts';
 import type { NodesNeeded, ProtectionPatch } from '../../review/protection-rollout.ts';

@@ -1,5 +1,5 @@
 import { z } from 'zod';
-import { planInSteps } from '../../advice/protection.ts';
+import { planInSteps } from '../../advice/planner/protection.ts';
 import { protection } from '../../answers/protection.ts';
 import { bytesInput, name } from '../../answers/schema.ts';
 import { podFilter } from '../../cluster/pod.ts';

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { planProtection } from '../../../src/advice/protection.ts';
+import { planProtection } from '../../../src/advice/planner/protection.ts';
 import { written } from '../../../src/answers/schema.ts';
 import { podFilter } from '../../../src/cluster/pod.ts';
 import type { ApiDeps } from '../../../src/service/routes/operation.ts';

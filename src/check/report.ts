@@ -1,20 +1,20 @@
-import { buildCluster, type JoinSettings } from '../../cluster/build.ts';
-import { clockProblems } from '../../cluster/clock-problems.ts';
-import type { Node } from '../../cluster/cluster.ts';
-import { clusterNames } from '../../cluster/names.ts';
-import { hasNoPods } from '../../cluster/nodes.ts';
-import { podSpecsRemedy } from '../../cluster/order-doubts.ts';
-import type { Pod } from '../../cluster/pod.ts';
-import type { InputProblem, ProblemKind } from '../../cluster/problem.ts';
-import { renamingProblems } from '../../cluster/store-problems.ts';
-import type { MemoryThreshold } from '../../config/schemas.ts';
-import { type InputId, inputCatalogue, inputIds } from '../../inputs/catalogue.ts';
-import { type CollectedInput, type CollectedInputs, collectInputs } from '../../inputs/collect.ts';
-import { withEvidence } from '../../inputs/evidence.ts';
-import type { InputSpec } from '../../inputs/source.ts';
-import { evictionProblems } from '../../ranking/eviction-problems.ts';
-import { thresholdLookup, thresholdProblems } from '../../ranking/node-thresholds.ts';
-import type { RefreshParts } from '../../sources/refresh.ts';
+import { buildCluster, type JoinSettings } from '../cluster/build.ts';
+import { clockProblems } from '../cluster/clock-problems.ts';
+import type { Node } from '../cluster/cluster.ts';
+import { clusterNames } from '../cluster/names.ts';
+import { hasNoPods } from '../cluster/nodes.ts';
+import { podSpecsRemedy } from '../cluster/order-doubts.ts';
+import type { Pod } from '../cluster/pod.ts';
+import type { InputProblem, ProblemKind } from '../cluster/problem.ts';
+import { renamingProblems } from '../cluster/store-problems.ts';
+import type { MemoryThreshold } from '../config/schemas.ts';
+import { type InputId, inputCatalogue, inputIds } from '../inputs/catalogue.ts';
+import { type CollectedInput, type CollectedInputs, collectInputs } from '../inputs/collect.ts';
+import { withEvidence } from '../inputs/evidence.ts';
+import type { InputSpec } from '../inputs/source.ts';
+import { evictionProblems } from '../ranking/eviction-problems.ts';
+import { thresholdLookup, thresholdProblems } from '../ranking/node-thresholds.ts';
+import type { RefreshParts } from '../sources/refresh.ts';
 import { countIfRead } from './counts.ts';
 import {
   type Finding,

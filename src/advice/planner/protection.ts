@@ -1,17 +1,18 @@
 /** Finds the smallest changes that keep the chosen pods from being evicted when a node loses memory. */
 
-import type { Pod, WorkloadKey } from '../cluster/pod.ts';
-import { ownerText, workloadText } from '../cluster/workload.ts';
-import { readableBytes } from '../foundation/byte-text.ts';
-import { NotFoundError, UsageError } from '../foundation/errors.ts';
-import { valueAt } from '../foundation/maps.ts';
-import { finishAtOnce, type Steps } from '../foundation/steps.ts';
-import { type Basis, isHistoryKnown, type RankedPod, type Snapshot } from '../ranking/snapshot.ts';
-import { fits } from './counterfactuals.ts';
-import { peakName } from './peak-name.ts';
-import { findChosen, type PodPlace, placeOf, type UnprotectedPod } from './planner/chosen-pods.ts';
-import { lossText, type ShortNode, shortageOf } from './planner/short-node.ts';
-import { insteadText, podNames, tryChanges } from './planner/trial.ts';
+import type { Pod, WorkloadKey } from '../../cluster/pod.ts';
+import { ownerText, workloadText } from '../../cluster/workload.ts';
+import { readableBytes } from '../../foundation/byte-text.ts';
+import { NotFoundError, UsageError } from '../../foundation/errors.ts';
+import { valueAt } from '../../foundation/maps.ts';
+import { finishAtOnce, type Steps } from '../../foundation/steps.ts';
+import { type Basis, isHistoryKnown, type RankedPod, type Snapshot } from '../../ranking/snapshot.ts';
+import { fits } from '../counterfactuals.ts';
+import { peakName } from '../peak-name.ts';
+import { count, enumerate, requestText, sentences } from '../wording.ts';
+import { findChosen, type PodPlace, placeOf, type UnprotectedPod } from './chosen-pods.ts';
+import { lossText, type ShortNode, shortageOf } from './short-node.ts';
+import { insteadText, podNames, tryChanges } from './trial.ts';
 import {
   type ChosenPod,
   changesByPod,
@@ -19,8 +20,7 @@ import {
   chosenEvicted,
   memoryToMove,
   type PlannedChange,
-} from './planner/workload-changes.ts';
-import { count, enumerate, requestText, sentences } from './wording.ts';
+} from './workload-changes.ts';
 
 export interface WorkloadChange extends WorkloadKey {
   readonly replicas: number;

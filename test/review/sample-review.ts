@@ -1,8 +1,8 @@
-import { quantityOfBytes } from '../../../src/foundation/quantity.ts';
-import type { PodSpec } from '../../../src/kubelet/pod-spec.ts';
-import { reviewCapacity } from '../../../src/review/review.ts';
-import { noFacts, type ReviewFacts } from '../../../src/review/workload-sizing.ts';
-import { nodeOf, podOf, snapshotOf } from '../../ranking/sample-snapshot.ts';
+import { quantityOfBytes } from '../../src/foundation/quantity.ts';
+import type { PodSpec } from '../../src/kubelet/pod-spec.ts';
+import { reviewCapacity } from '../../src/review/review.ts';
+import { noFacts, type ReviewFacts } from '../../src/review/workload-sizing.ts';
+import { nodeOf, podOf, snapshotOf } from '../ranking/sample-snapshot.ts';
 
 export const mi = (count: number): number => count * 1_048_576;
 export const memory = (count: number) => ({ memory: quantityOfBytes(mi(count)) });

@@ -1,6 +1,6 @@
-import { orderWarning } from '../cluster/order-doubts.ts';
-import type { PodDetail } from '../cluster/pod-detail.ts';
-import { explainQosClass } from '../kubelet/qos.ts';
+import { orderWarning } from '../../cluster/order-doubts.ts';
+import type { PodDetail } from '../../cluster/pod-detail.ts';
+import { explainQosClass } from '../../kubelet/qos.ts';
 import {
   type Basis,
   type FoundPod,
@@ -10,12 +10,11 @@ import {
   type RankedPod,
   type Snapshot,
   type WorkloadSummary,
-} from '../ranking/snapshot.ts';
-import { limitToRaise } from '../sizing/limit-to-raise.ts';
-import { podActions, whyNoRequest } from './actions.ts';
-import { findCounterfactuals } from './counterfactuals.ts';
-import { summaryOfPod } from './covering-request.ts';
-import { explainDistance, pageCacheNote } from './distance.ts';
+} from '../../ranking/snapshot.ts';
+import { limitToRaise } from '../../sizing/limit-to-raise.ts';
+import { findCounterfactuals } from '../counterfactuals.ts';
+import { summaryOfPod } from '../covering-request.ts';
+import { explainDistance, pageCacheNote } from '../distance.ts';
 import {
   comparedValues,
   evictableOf,
@@ -25,10 +24,11 @@ import {
   type NodeOrder,
   nameOf,
   rankNodeAgain,
-} from './node-order.ts';
+} from '../node-order.ts';
+import { podActions, whyNoRequest } from '../planner/actions.ts';
+import { summarize } from '../summary.ts';
+import { requestText, sentences } from '../wording.ts';
 import { explainResources, type MemoryQosChoice } from './resources.ts';
-import { summarize } from './summary.ts';
-import { requestText, sentences } from './wording.ts';
 
 export interface ExplanationExtras {
   /** The containers of the pod, or why they are unknown. */

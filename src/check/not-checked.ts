@@ -1,4 +1,4 @@
-import { PrometheusError } from '../../prometheus/failures.ts';
+import { PrometheusError } from '../prometheus/failures.ts';
 import type { Finding } from './findings.ts';
 
 /** A failed query proves nothing about the series, so it becomes a note of its own. Other errors are thrown again. */

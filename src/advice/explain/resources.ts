@@ -1,19 +1,19 @@
 /** What follows from a pod's containers: its QoS class, the kernel's order, and what Memory QoS would write. */
-import type { PodDetail } from '../cluster/pod-detail.ts';
-import { compareQuantities, formatQuantity, quantityOfBytes, wholeValue } from '../foundation/quantity.ts';
+import type { PodDetail } from '../../cluster/pod-detail.ts';
+import { compareQuantities, formatQuantity, quantityOfBytes, wholeValue } from '../../foundation/quantity.ts';
 import {
   ancestorMemoryQos,
   isSparedByOomKiller,
   type MemoryQosSettings,
   oomScorer,
   podMemoryQos,
-} from '../kubelet/kernel-memory.ts';
-import { rulesOfKubelet } from '../kubelet/kubelet-version.ts';
-import { listContainers, type PodSpec, type Resources } from '../kubelet/pod-spec.ts';
-import { explainQosClass, explainReportedClass, type QosClass } from '../kubelet/qos.ts';
-import { cgroupRequest, podRequest } from '../kubelet/request.ts';
-import type { FoundPod, RankedPod } from '../ranking/snapshot.ts';
-import { size } from './wording.ts';
+} from '../../kubelet/kernel-memory.ts';
+import { rulesOfKubelet } from '../../kubelet/kubelet-version.ts';
+import { listContainers, type PodSpec, type Resources } from '../../kubelet/pod-spec.ts';
+import { explainQosClass, explainReportedClass, type QosClass } from '../../kubelet/qos.ts';
+import { cgroupRequest, podRequest } from '../../kubelet/request.ts';
+import type { FoundPod, RankedPod } from '../../ranking/snapshot.ts';
+import { size } from '../wording.ts';
 
 export type ResourceExplanation = ReturnType<typeof explainResources>;
 

@@ -1,12 +1,12 @@
-import { joinKey, podKey } from '../../cluster/keys.ts';
-import type { Pod } from '../../cluster/pod.ts';
-import { askInParts, askSamples } from '../../inputs/ask-in-parts.ts';
-import { type InputId, inputCatalogue } from '../../inputs/catalogue.ts';
-import type { CollectedInputs } from '../../inputs/collect.ts';
-import { type LabelKeys, narrow } from '../../inputs/scope.ts';
-import type { InputSource } from '../../inputs/source.ts';
-import type { Sample } from '../../prometheus/client.ts';
-import { PrometheusError } from '../../prometheus/failures.ts';
+import { joinKey, podKey } from '../cluster/keys.ts';
+import type { Pod } from '../cluster/pod.ts';
+import { askInParts, askSamples } from '../inputs/ask-in-parts.ts';
+import { type InputId, inputCatalogue } from '../inputs/catalogue.ts';
+import type { CollectedInputs } from '../inputs/collect.ts';
+import { type LabelKeys, narrow } from '../inputs/scope.ts';
+import type { InputSource } from '../inputs/source.ts';
+import type { Sample } from '../prometheus/client.ts';
+import { PrometheusError } from '../prometheus/failures.ts';
 import type { Probing } from './findings.ts';
 
 /** What one source of an input has, whether or not it is used. After an error, the counts are unknown. */

@@ -1,24 +1,24 @@
 /** What to do about a node or a pod in danger: commands to copy, each tried in the simulator first. */
 
-import { hasInputDoubt } from '../cluster/order-doubts.ts';
-import { conditionOf } from '../kubelet/conditions.ts';
-import { type RowSignal, rowOf } from '../ranking/signal-row.ts';
-import type { FoundPod, RankedNode, Snapshot } from '../ranking/snapshot.ts';
-import { isDanger, verdictsByCondition } from '../ranking/worst-signal.ts';
+import { hasInputDoubt } from '../../cluster/order-doubts.ts';
+import { conditionOf } from '../../kubelet/conditions.ts';
+import { type RowSignal, rowOf } from '../../ranking/signal-row.ts';
+import type { FoundPod, RankedNode, Snapshot } from '../../ranking/snapshot.ts';
+import { isDanger, verdictsByCondition } from '../../ranking/worst-signal.ts';
 import {
   explainsRequest,
   highestRequest,
   type MeasuredSpec,
   raiseRequestTo,
-} from '../sizing/request-change.ts';
-import { type Action, cordon, deletePod, listServices, requestActions } from './commands.ts';
-import { fits, placeText } from './counterfactuals.ts';
-import { findOutsideUse, isInDanger } from './node-state.ts';
-import { obstacleTexts, planRequest } from './planner/pod-request.ts';
-import { planRemoval, type Removal } from './planner/removal.ts';
-import { podNames } from './planner/trial.ts';
-import { amountText } from './signal-wording.ts';
-import { count, ordinal } from './wording.ts';
+} from '../../sizing/request-change.ts';
+import { type Action, cordon, deletePod, listServices, requestActions } from '../commands.ts';
+import { fits, placeText } from '../counterfactuals.ts';
+import { findOutsideUse, isInDanger } from '../node-state.ts';
+import { amountText } from '../signal-wording.ts';
+import { count, ordinal } from '../wording.ts';
+import { obstacleTexts, planRequest } from './pod-request.ts';
+import { planRemoval, type Removal } from './removal.ts';
+import { podNames } from './trial.ts';
 
 /**
  * Actions for a node that evicts pods for any signal, or soon will; empty for others.

@@ -50,7 +50,9 @@ export function auditNodes(nodes: readonly Node[], inputs: CollectedInputs): Mar
   const { pods: evidence } = inputs.evidence ?? {};
   const isMixed = mixedClusterProblems(inputs).length > 0;
   // Between mixed clusters, contradictions are only consequences.
-  const signs = evidence === undefined || isMixed ? [] : findSigns(nodes, inputs, evidence);
+  const isCompared = evidence !== undefined && !isMixed;
+  const withoutStats = isCompared ? podsWithoutStats(nodes, inputs, evidence) : [];
+  const signs = isCompared ? findSigns(nodes, inputs, { ...evidence, withoutStats }) : [];
   const everywhere: InputDoubt[] = [];
   if (isMixed) everywhere.push('clusters_mixed');
   if (hasBackendWarning(inputs)) everywhere.push('backend_warning');
@@ -58,7 +60,7 @@ export function auditNodes(nodes: readonly Node[], inputs: CollectedInputs): Mar
   const doubtsOf = new Map<Sign['node'], Set<InputDoubt>>();
   for (const { node, doubt } of signs) valueAt(doubtsOf, node, () => new Set()).add(doubt);
   const anywhere = doubtsOf.get(undefined) ?? [];
-  const doubted = new Set(signs.map(({ pod }) => pod));
+  const doubted = new Set([...signs.map(({ pod }) => pod), ...withMeasuredSibling(withoutStats, nodes)]);
   const unlisted = signs.filter(({ doubt }) => doubt === 'pods_unlisted').map(({ name }) => name);
   const owners = new Set(unlisted.flatMap(possibleOwners));
   const isDoubted = (pod: Pod): boolean =>
@@ -67,7 +69,7 @@ export function auditNodes(nodes: readonly Node[], inputs: CollectedInputs): Mar
     (owners.size > 0 && owners.has(`${pod.namespace}/${pod.workload.name}`));
   const marked = nodes.map((node) => {
     const found = [...everywhere, ...anywhere, ...(doubtsOf.get(node) ?? [])];
-    if (found.length === 0 && (signs.length === 0 || !node.pods.some(isDoubted))) return node;
+    if (found.length === 0 && (doubted.size === 0 || !node.pods.some(isDoubted))) return node;
     const all = new Set([...(node.orderDoubts ?? []), ...found]);
     return {
       ...node,
@@ -92,8 +94,36 @@ function hasBackendWarning({ rows }: CollectedInputs): boolean {
   );
 }
 
-function findSigns(nodes: readonly Node[], { rows }: CollectedInputs, evidence: PodEvidence): Sign[] {
-  const { unexplained, strays, unmeasured, ambiguous } = evidence;
+/** Pods that have been running for minutes, and never had a series of usage. */
+function podsWithoutStats(
+  nodes: readonly Node[],
+  { rows }: CollectedInputs,
+  { withoutStats }: PodEvidence,
+): Pod[] {
+  const { keys } = rows.pods;
+  const known = podsNamed(nodes, new Set(withoutStats.map(({ labels }) => labels[keys.pod])));
+  return withoutStats.flatMap((sample) => {
+    const { labels } = sample;
+    const pod = known.get(clusterOf(sample, keys), labels[keys.namespace], labels[keys.pod]);
+    return pod?.isRunning && pod.uid === labels[keys.uid] && pod.usageBytes === undefined ? [pod] : [];
+  });
+}
+
+/** Their workloads would be sized by the other pods alone, which may be the standbys of a leader. */
+function withMeasuredSibling(pods: readonly Pod[], nodes: readonly Node[]): Pod[] {
+  if (pods.length === 0) return [];
+  const keyOf = ({ cluster, namespace, workload }: Pod): string =>
+    [cluster, namespace, workload.kind, workload.name].join('/');
+  const names = new Set(pods.map(({ workload }) => workload.name));
+  const isMeasured = (pod: Pod): boolean => pod.usageBytes !== undefined && names.has(pod.workload.name);
+  const measured = new Set(nodes.flatMap((node) => node.pods.filter(isMeasured).map(keyOf)));
+  return pods.filter((pod) => measured.has(keyOf(pod)));
+}
+
+type Clues = Omit<PodEvidence, 'withoutStats'> & { readonly withoutStats: readonly Pod[] };
+
+function findSigns(nodes: readonly Node[], { rows }: CollectedInputs, evidence: Clues): Sign[] {
+  const { unexplained, strays, unmeasured, withoutStats, ambiguous } = evidence;
   const aboutPods = [...strays, ...unmeasured, ...ambiguous];
   if (aboutPods.length + unexplained.length === 0) return [];
   const { keys } = rows.pods;
@@ -129,12 +159,23 @@ function findSigns(nodes: readonly Node[], { rows }: CollectedInputs, evidence: 
     const node = pod && listedOn(pod);
     // A node without any usage is not ranked, and is reported for that.
     if (pod?.isRunning && pod.uid === sample.labels[keys.uid] && node?.hasUsageData && !node.platform) {
-      signs.push({ doubt: 'usage_missing', name: nameOf(sample), node });
+      // While a pod's sample is only late, its peak is known.
+      const unsized = pod.usageBytes === undefined ? pod : undefined;
+      signs.push({ doubt: 'usage_missing', name: nameOf(sample), node, pod: unsized });
     }
   }
+  const withoutStatsOn = groupBy(withoutStats, (pod) => joinKey(pod.cluster, pod.node));
   for (const sample of unexplained) {
     const node = measuredOn(sample);
-    if (node !== undefined && sample.value > explainableBytes(node)) {
+    if (node === undefined) continue;
+    // Such a pod is a likelier owner of the memory than the page cache, so it needs no allowance for that.
+    const suspects =
+      sample.value > leastUnexplainedBytes && node.hasUsageData
+        ? (withoutStatsOn.get(joinKey(node.cluster, node.name)) ?? [])
+        : [];
+    for (const pod of suspects)
+      signs.push({ doubt: 'usage_missing', name: `${pod.namespace}/${pod.name}`, node, pod });
+    if (suspects.length === 0 && sample.value > explainableBytes(node)) {
       signs.push({ doubt: 'memory_unexplained', name: node.name, node });
     }
   }

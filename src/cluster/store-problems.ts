@@ -65,11 +65,16 @@ export function mixedClusterProblems({ evidence }: CollectedInputs): InputProble
   for (const label of usualClusterLabels) {
     const values = evidence?.clusterLabels.flatMap(({ labels }) => labels[label] || []);
     const names = [...new Set(values)].sort(compareText);
-    if (names.length < 2) continue;
+    const hasUnlabeled = evidence?.hasUnlabeledCluster === true;
+    if (names.length < (hasUnlabeled ? 1 : 2)) continue;
+    const found =
+      names.length === 1
+        ? `the label ${label} (${names[0]}) only for some nodes`
+        : `${names.length} values of the label ${label} (${firstFew(names)})`;
     return [
       problem('clusters_mixed', {
         subject: 'cluster',
-        message: `kube_pod_info has ${names.length} values of the label ${label} (${firstFew(names)}): nodes, pods and workloads with the same name are mixed up`,
+        message: `kube_pod_info has ${found}: nodes, pods and workloads with the same name are mixed up`,
         remedy: `set --labels.cluster=${label}, or --prometheus.selector='${label}="${names[0]}"' for one of them`,
       }),
     ];

@@ -110,6 +110,13 @@ export function clusterLabelsQuery(scope: QueryScope): string {
   return groupBy(usualClusterLabels, series(scope, 'kube_pod_info'));
 }
 
+/** One series if the nodes without any of those labels are other nodes than those with one, and not copies of them. */
+export function unlabeledClusterQuery(scope: QueryScope): string {
+  const unlabeled = series(scope, 'kube_node_info', ...usualClusterLabels.map((label) => `${label}=""`));
+  const labeled = `(${series(scope, 'kube_node_info')} unless ${unlabeled})`;
+  return `group(${unlabeled}) and group(${labeled}) unless group(${unlabeled} and on (${scope.labels.ksm.node}) ${labeled})`;
+}
+
 /** Of the receivers for the kubelet and the cluster, with and without the translation to Prometheus' conventions. */
 const openTelemetryNames = [
   'k8s_pod_memory_working_set_bytes',

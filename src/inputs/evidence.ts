@@ -4,7 +4,13 @@ import type { Sample } from '../prometheus/client.ts';
 import { PrometheusError } from '../prometheus/failures.ts';
 import { groupBy, labelMatcher, oneOf, quoteRegex } from '../prometheus/promql.ts';
 import { askByName, askInParts, askSamples, mostByName, type Question } from './ask-in-parts.ts';
-import { auditQueries, clusterLabelsQuery, earlierSeconds, openTelemetryQuery } from './audit-queries.ts';
+import {
+  auditQueries,
+  clusterLabelsQuery,
+  earlierSeconds,
+  openTelemetryQuery,
+  unlabeledClusterQuery,
+} from './audit-queries.ts';
 import type { CollectedInputs } from './collect.ts';
 import { valuesOf } from './owner-inputs.ts';
 import { renamedLabels } from './renamed-labels.ts';
@@ -16,6 +22,8 @@ export interface Evidence {
   /** As set by the user. The inputs may have been read with other label names. */
   readonly givenLabels: QueryScope['labels'];
   readonly clusterLabels: readonly Sample[];
+  /** Whether other nodes than those have no such label. */
+  readonly hasUnlabeledCluster: boolean;
   readonly openTelemetry: readonly Sample[];
   /** Undefined without pods or usage. */
   readonly pods: PodEvidence | undefined;
@@ -28,7 +36,10 @@ export interface PodEvidence {
   readonly unexplained: readonly Sample[];
   readonly strays: readonly Sample[];
   readonly gone: readonly Sample[];
+  /** Running pods whose series of usage were lost. */
   readonly unmeasured: readonly Sample[];
+  /** The other running pods without usage. The kubelet itself may have no stats of them. */
+  readonly withoutStats: readonly Sample[];
   /** Pods with two usages, requests or nodes. */
   readonly ambiguous: readonly Sample[];
 }
@@ -98,7 +109,12 @@ async function collectEvidence(
     canCompare ? [] : attempt(askSamples('audit_names', openTelemetryQuery(scope), question)),
     canCompare ? collectPodEvidence({ inputs, question, source, node, attempt }) : undefined,
   ]);
-  return { clusterLabels, openTelemetry, pods, failures };
+  const mayBeTwo =
+    clusterLabels.length > 1 && clusterLabels.some(({ labels }) => !Object.values(labels).some(Boolean));
+  const unlabeled = mayBeTwo
+    ? await attempt(askSamples('audit_clusters', unlabeledClusterQuery(scope), question))
+    : [];
+  return { clusterLabels, hasUnlabeledCluster: unlabeled.length > 0, openTelemetry, pods, failures };
 }
 
 interface Comparison {
@@ -160,23 +176,22 @@ async function collectPodEvidence(comparison: Comparison): Promise<PodEvidence> 
     kubelets.some(({ labels }) => nodes.has(labels[ksm.node] ?? ''));
   const requestsAt = (atMs: number): Rows =>
     aboutPods('audit_requests', ({ twoRequests }) => twoRequests, atMs);
-  const [unexplained, strays, gone, unmeasured, ...ambiguous] = await Promise.all([
+  const [unexplained, strays, gone, withoutUsage, ...ambiguous] = await Promise.all([
     lasting(
       kubelets.filter(({ value }) => value > leastUnexplainedBytes),
       unexplainedAt,
     ),
     aboutPods('audit_strays', ({ strays }) => strays(comparesNodes)),
     proven('audit_gone', 'gone'),
-    attempt(
-      aboutPods('audit_unmeasured', ({ unmeasured }) => unmeasured).then((rows) =>
-        withLostSeries(rows, comparison),
-      ),
-    ),
+    aboutPods('audit_unmeasured', ({ unmeasured }) => unmeasured),
     proven('audit_usages', 'twoUsages'),
     requestsAt(timeMs).then((now) => lasting(now, requestsAt)),
     hasNameTwice(inputs.rows.pod_created) ? aboutPods('audit_nodes', ({ twoNodes }) => twoNodes) : [],
   ]);
-  return { unexplained, strays, gone, unmeasured, ambiguous: ambiguous.flat() };
+  const unmeasured = await attempt(withLostSeries(withoutUsage, comparison));
+  const lost = new Set(unmeasured);
+  const withoutStats = withoutUsage.filter((row) => !lost.has(row));
+  return { unexplained, strays, gone, unmeasured, withoutStats, ambiguous: ambiguous.flat() };
 }
 
 function hasNameTwice({ samples, keys }: CollectedInputs['rows']['pod_created']): boolean {

@@ -121,6 +121,8 @@ const stores = {
   invisible: { changes: [where(of('hog-0'), drop)] },
   staleUsage: { changes: [where(of('db-0', isUsage), endBefore(4))] },
   noStats: { changes: [where(of('log-1', isUsage), drop)] },
+  noStatsAtAll: { more: [podOf('shop/ghost-0', n2, 10, 20)], changes: [where(of('ghost-0', isUsage), drop)] },
+  hiddenUsage: { changes: [where(of('pay-0', isUsage), drop)] },
   lostUsage: { changes: [where(of('log-1', isUsage), endBefore(9))] },
   lostNamespace: { more: [podOf('own/small-0', n2, 10, 20)], changes: [where(of('small-0', isUsage), drop)] },
   twoUsages: { changes: [where(of('db-0', isUsage), double({ job: 'other' }, 3))] },
@@ -135,6 +137,15 @@ const stores = {
   unmarked: { changes: [where(of('hog-1'), endBefore(3))] },
   exported: { changes: [exportNode] },
   clusters: { changes: [relabel(() => ({ cluster: 'prod' })), double({ cluster: 'stage' })] },
+  labeledCopy: { changes: [double({ cluster: 'prod' })] },
+  unlabeledCluster: {
+    changes: [
+      where(
+        ({ node, pod = '' }) => node === n2 || pods.some((one) => one.name === pod && one.node === n2),
+        relabel(() => ({ cluster: 'stage' })),
+      ),
+    ],
+  },
   otel: {
     changes: [
       where(
@@ -223,7 +234,7 @@ const unsized = ({ workloads }: Snapshot) =>
 const advisesDeletion = (snapshot: Snapshot) =>
   nodeActions(snapshot.nodes[0] as RankedNode, snapshot).some(({ command }) => command.includes('delete'));
 
-test.each(['whole', 'churn', 'lateState', 'replicas', 'byAddress', 'noStats'])(
+test.each(['whole', 'churn', 'lateState', 'replicas', 'labeledCopy', 'byAddress', 'noStatsAtAll'])(
   'a healthy cluster is quiet: %s',
   async (id) => {
     const snapshot = await read(id);
@@ -239,8 +250,9 @@ test.each([
   ['namespaces', ['', 'pods_unlisted'], []],
   ['invisible', ['memory_unexplained', ''], []],
   ['staleUsage', ['', 'usage_missing'], []],
-  ['lostUsage', ['', 'usage_missing'], []],
-  ['lostNamespace', ['', 'usage_missing'], []],
+  ['lostUsage', ['', 'usage_missing'], ['log']],
+  ['hiddenUsage', ['usage_missing', ''], ['pay']],
+  ['lostNamespace', ['', 'usage_missing'], ['small']],
   ['twoUsages', ['', 'two_values'], ['db']],
   ['elsewhere', ['node_differs', 'node_differs'], []],
 ])('doubts only the nodes and workloads concerned: %s', async (id, doubts, workloads) => {
@@ -259,6 +271,20 @@ test('names the pod of a missing shard, and advises no deletion of another', asy
   expect(snapshot.problems[0]?.message).toContain('does not list: shop/hog-0');
   expect(doubtsOf(await read('shard', { node: n1 }))).toEqual(['pods_unlisted']);
   expect(doubtsOf(await read('shard', { node: n2 }))).toEqual(['']);
+});
+
+test('does not size a workload by its other pods if one runs without stats', async () => {
+  const snapshot = await read('noStats');
+  expect(doubtsOf(snapshot)).toEqual(['', '']);
+  expect(snapshot.problems).toEqual([]);
+  expect(unsized(snapshot)).toEqual(['log']);
+});
+
+test('notices a second cluster if only one of the two has a label', async () => {
+  const snapshot = await read('unlabeledCluster');
+  expect(doubtsOf(snapshot)).toEqual(['clusters_mixed', 'clusters_mixed']);
+  expect(unsized(snapshot)).toHaveLength(snapshot.workloads.length);
+  expect(snapshot.problems[0]?.message).toContain('the label cluster (stage) only for some nodes');
 });
 
 test('leaves out a deleted pod in a store without staleness markers', async () => {
@@ -339,8 +365,12 @@ test('whatever part of the series is damaged, the order of each node is the true
     for (const [name, order] of Object.entries(trueOrders)) {
       const ranked = snapshot?.nodes.find(({ node }) => node.name === name);
       const isReported = snapshot?.problems.some(({ kind }) => kind === 'sources_disagree') ?? true;
-      // One pod that never had any series looks like a pod of which the kubelet has no stats, and is shown as one.
-      const isWithoutStats = ranked?.pods[0]?.now.group === 'no_stats' && /^(dropped|renamed)$/.test(fault);
+      // One small pod that never had any series looks like a pod of which the kubelet has no stats, and is shown as one.
+      const first = ranked?.pods[0];
+      const isWithoutStats =
+        first?.now.group === 'no_stats' &&
+        first.pod.name.startsWith('log') &&
+        /^(dropped|renamed)$/.test(fault);
       if (isWithoutStats && metric === 'container_') outcomes.marked++;
       else if (ranked === undefined ? isReported : !ranked.complete || ranked.node.orderDoubts)
         outcomes.marked++;

@@ -1,8 +1,9 @@
 /** The audit of the inputs: attaches each contradiction between the sources to the nodes and workloads that it concerns. */
 import { groupBy, valueAt } from '../foundation/maps.ts';
+import type { PodEvidence } from '../inputs/audit-answers.ts';
 import { inputCatalogue, inputIds } from '../inputs/catalogue.ts';
 import type { CollectedInputs } from '../inputs/collect.ts';
-import { leastUnexplainedBytes, type PodEvidence } from '../inputs/evidence.ts';
+import { leastUnexplainedBytes } from '../inputs/evidence.ts';
 import type { Sample } from '../prometheus/client.ts';
 import type { Node } from './cluster.ts';
 import { clusterOf, generationKey, joinKey } from './keys.ts';

@@ -2,6 +2,7 @@ import type { Sample, SharedNames } from '../prometheus/client.ts';
 import { isCanceled, PrometheusError } from '../prometheus/failures.ts';
 import { labelMatcher, oneOf } from '../prometheus/promql.ts';
 import { askByName, askInParts, type Question } from './ask-in-parts.ts';
+import type { Evidence } from './audit-answers.ts';
 import {
   type AnyInputId,
   allInputs,
@@ -12,7 +13,6 @@ import {
   type ReviewInputId,
   reviewInputIds,
 } from './catalogue.ts';
-import type { Evidence } from './evidence.ts';
 import { collectResting, type RestingInputs, valuesOf } from './owner-inputs.ts';
 import { type LabelKeys, narrow, series } from './scope.ts';
 import type { InputSource, InputSpec } from './source.ts';

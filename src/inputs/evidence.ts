@@ -4,6 +4,7 @@ import type { Sample } from '../prometheus/client.ts';
 import { PrometheusError } from '../prometheus/failures.ts';
 import { groupBy, labelMatcher, oneOf, quoteRegex } from '../prometheus/promql.ts';
 import { askByName, askInParts, askSamples, mostByName, type Question } from './ask-in-parts.ts';
+import type { Evidence, PodEvidence } from './audit-answers.ts';
 import {
   auditQueries,
   clusterLabelsQuery,
@@ -16,33 +17,6 @@ import { valuesOf } from './owner-inputs.ts';
 import { renamedLabels } from './renamed-labels.ts';
 import { type LabelKeys, narrow, type QueryScope } from './scope.ts';
 import { containerSeries, podUsageSources, type UsageSource, usageKeys } from './usage-sources.ts';
-
-/** The answers to audit-queries.ts, which explains them. */
-export interface Evidence {
-  /** As set by the user. The inputs may have been read with other label names. */
-  readonly givenLabels: QueryScope['labels'];
-  readonly clusterLabels: readonly Sample[];
-  /** Whether other nodes than those have no such label. */
-  readonly hasUnlabeledCluster: boolean;
-  readonly openTelemetry: readonly Sample[];
-  /** Undefined without pods or usage. */
-  readonly pods: PodEvidence | undefined;
-  /** Each of these queries counts as having found nothing. */
-  readonly failures: readonly PrometheusError[];
-}
-
-export interface PodEvidence {
-  /** The smaller of the amounts now and a few minutes ago. */
-  readonly unexplained: readonly Sample[];
-  readonly strays: readonly Sample[];
-  readonly gone: readonly Sample[];
-  /** Running pods whose series of usage were lost. */
-  readonly unmeasured: readonly Sample[];
-  /** The other running pods without usage. The kubelet itself may have no stats of them. */
-  readonly withoutStats: readonly Sample[];
-  /** Pods with two usages, requests or nodes. */
-  readonly ambiguous: readonly Sample[];
-}
 
 export interface AuditedInputs extends CollectedInputs {
   readonly evidence: Evidence;

@@ -166,7 +166,7 @@ describe('import circles, including those of types', () => {
     .map(({ file, target }): Edge => [file, join(dirname(file), target)]);
 
   it('do not exist between files', () => {
-    expect(fileCircles(edges.filter(([from]) => folderOf(from) !== 'inputs'))).toEqual([]);
+    expect(fileCircles(edges)).toEqual([]);
   });
 
   it('do not exist between folders, nor between a folder and its subfolders', () => {

@@ -13,10 +13,10 @@ export const nodeOutlookPanels = [
   stat({
     title: 'Near eviction',
     description:
-      'The condition of the alert: less than 3% of the memory is left, or growth uses up the rest within an hour. Pods grow only up to their own limits.',
+      'The condition of the alerts: less than 3% of the memory is left, or growth soon uses up the memory, disk space or inodes. Pods grow only up to their own limits.',
     noValue,
     width: 3,
-    expr: nodeValue(metrics.nodeNearEviction, onNode),
+    expr: `(${nodeValue(metrics.nodeDiskNearEviction, onNode)} == 1) or ${nodeValue(metrics.nodeNearEviction, onNode)}`,
     shown: yesIsBad,
   }),
   stat({

@@ -31,8 +31,14 @@ export interface Rejected extends EndingAdvice {
 /** What the message of an evicted pod means. */
 export type EvictionMeaning = Evicted<'node_pressure'> | Evicted<'storage_limit'> | Rejected;
 
-/** The bytes that a request has to cover. */
-type PeakOf = (named: NamedUsage) => number;
+/** What the rest of a text shows about a container or pod in a message. */
+export interface UsageFacts {
+  /** What a request has to cover. */
+  readonly peakBytes: number;
+  readonly memoryLimit: string | undefined;
+}
+
+type FactsOf = (named: NamedUsage) => UsageFacts;
 
 export const uncheckedAdvice = 'This advice is unchecked: a message is not enough to simulate the node.';
 
@@ -51,10 +57,10 @@ export function explainEvictionMessage(text: string): EvictionMeaning | undefine
 
 export function explainKubeletMessage(
   message: KubeletMessage,
-  peakOf: PeakOf = ({ usage }) => amountOf(usage),
+  factsOf: FactsOf = ({ usage }) => ({ peakBytes: amountOf(usage), memoryLimit: undefined }),
 ): EvictionMeaning {
   if (message.kind === 'storage_limit') return explainStorageLimit(message);
-  return message.kind === 'rejected' ? explainRejection(message) : explainNodePressure(message, peakOf);
+  return message.kind === 'rejected' ? explainRejection(message) : explainNodePressure(message, factsOf);
 }
 
 /** Evicted because the pod exceeded its own limit. */
@@ -107,9 +113,9 @@ function explainRejection({ conditions }: RejectionMessage): Rejected {
 }
 
 /** Evicted because the node ran low on a resource. */
-function explainNodePressure(message: PressureMessage, peakOf: PeakOf): EvictionMeaning {
+function explainNodePressure(message: PressureMessage, factsOf: FactsOf): EvictionMeaning {
   const { kind, resource, threshold, named, missing } = message;
-  const choice = explainChoice(message, peakOf);
+  const choice = explainChoice(message, factsOf);
   return {
     kind,
     summary:
@@ -137,14 +143,14 @@ function levelText(resource: string, threshold: PressureMessage['threshold']): s
   return `: ${available} available, ${relation} threshold of ${quantity}`;
 }
 
-function explainChoice({ resource, named, missing }: PressureMessage, peakOf: PeakOf): Choice {
+function explainChoice({ resource, named, missing }: PressureMessage, factsOf: FactsOf): Choice {
   const unread = { ...unproven, reasons: named.map(usageSentence), remedies: [], caveats: [] };
   if (resource === undefined) return unread;
   if (isCounted(resource)) return explainCounted(resource);
   if (resource !== 'memory') return explainDisk(named);
   // The sentence about the whole pod comes first, and overrules those about its containers.
   if (missing === 'start') return unread;
-  if (named.length > 0) return explainMemory(named, peakOf);
+  if (named.length > 0) return explainMemory(named, factsOf);
   return missing === undefined ? unnamedMemory : unread;
 }
 
@@ -179,7 +185,7 @@ function explainDisk(named: readonly NamedUsage[]): Choice {
  * The message compares containers, but the ranking compares pods: a pod within its request may have a container above
  * its own, so containers alone don't show the group. If the message is about the pod, it names the request that ranks it.
  */
-function explainMemory(named: readonly NamedUsage[], peakOf: PeakOf): Choice {
+function explainMemory(named: readonly NamedUsage[], factsOf: FactsOf): Choice {
   // Containers are named only if they exceed their request; pods are always named.
   const pod = named.find(({ what }) => what === 'pod');
   if (pod !== undefined && !isAbove(pod)) return withinRequest;
@@ -193,7 +199,7 @@ function explainMemory(named: readonly NamedUsage[], peakOf: PeakOf): Choice {
       ...above.map(usageSentence),
       `The pod was ${pod === undefined ? 'probably ' : ''}over its request, and the kubelet evicts such pods first.`,
     ],
-    remedies: above.map((one) => requestRemedy(one, peakOf(one))),
+    remedies: above.map((one) => requestRemedy(one, factsOf(one))),
     caveats: sentences(
       pod === undefined &&
         'The message compares each container with its own request, but the kubelet ranks whole pods. If the pod has other containers or init containers, it may have been within its request: then its priority decided.',
@@ -201,10 +207,14 @@ function explainMemory(named: readonly NamedUsage[], peakOf: PeakOf): Choice {
   };
 }
 
-function requestRemedy({ name, usage }: NamedUsage, peakBytes: number): string {
+function requestRemedy({ name, usage }: NamedUsage, { peakBytes, memoryLimit }: UsageFacts): string {
   const basis = peakBytes > amountOf(usage) ? 'its highest usage in these evictions' : 'its usage';
-  const request = requestText(withMargin(peakBytes, 'auto'));
-  return `Request ${request} of memory for ${name} (${basis}, ${requestText(peakBytes)}, plus the default margin), or make it use less.`;
+  const bytes = withMargin(peakBytes, 'auto');
+  const request = requestText(bytes);
+  const advice = `Request ${request} of memory for ${name} (${basis}, ${requestText(peakBytes)}, plus the default margin), or make it use less.`;
+  return memoryLimit === undefined || bytes <= amountOf(memoryLimit)
+    ? advice
+    : `${advice} With that request, also raise the memory limit from ${memoryLimit} to at least ${request}: the API server refuses a request above the limit.`;
 }
 
 const withinRequest: Choice = {

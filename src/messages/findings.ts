@@ -3,11 +3,20 @@
 import { sentences } from '../advice/wording.ts';
 import { controllerNameOf } from '../cluster/generated-name.ts';
 import { amountOf } from './amounts.ts';
-import { type EvictionMeaning, explainKubeletMessage, uncheckedAdvice } from './eviction-message.ts';
+import { noLimit, type PodFacts } from './containers.ts';
+import {
+  type EvictionMeaning,
+  explainKubeletMessage,
+  type UsageFacts,
+  uncheckedAdvice,
+} from './eviction-message.ts';
 import { explainKubeletLog, type Logged, type RankedPods } from './kubelet-log.ts';
 import { findKubeletMessages, type KubeletMessage, type NamedUsage } from './kubelet-messages.ts';
+import { askForMore } from './next-text.ts';
+import { explainNodeSigns } from './node-signs.ts';
+import { explainKernelKill, explainOomKills, findKernelKills } from './oom-kills.ts';
 import { explainOtherCauses, explainWeakSigns, type OtherCause } from './other-causes.ts';
-import { passagesOf } from './passages.ts';
+import { joinedByPod, type PodPassage, passagesOf } from './passages.ts';
 import { plainText, squeezed } from './plain-text.ts';
 
 interface AboutPod {
@@ -19,14 +28,17 @@ export type Finding = ((EvictionMeaning | OtherCause) & AboutPod) | Logged | Ran
 type PodMessage = KubeletMessage & AboutPod;
 
 /**
- * The kubelet's messages, then its log, then other causes. What is repeated counts once.
+ * The kubelet's messages, then its log, then other causes, then the state of nodes. What is repeated counts once.
  * @throws QuantityError if a number in a message is not one.
  */
 export function explainPastedText(text: string): Finding[] {
-  const passages = passagesOf(text).map(({ pod, text }) => ({ pod, text: squeezed(text) }));
-  const inPassages = <T>(find: (text: string) => readonly T[]): (T & AboutPod)[] =>
-    distinct(passages.flatMap(({ pod, text }) => find(text).map((one) => ({ ...one, pod }))));
-  const evictions = explainMessages(withoutHeadlines(inPassages(findKubeletMessages)));
+  const parts = passagesOf(text);
+  const passages = joinedByPod(parts);
+  const inPassages = <T>(find: (text: string, facts: PodFacts) => readonly T[]): (T & AboutPod)[] =>
+    distinct(
+      passages.flatMap(({ pod, text, facts }) => find(squeezed(text), facts).map((one) => ({ ...one, pod }))),
+    );
+  const evictions = explainMessages(withoutHeadlines(inPassages(findKubeletMessages)), passages);
   const resources = new Set(evictions.map((one) => ('resource' in one ? one.resource : undefined)));
   const withMessage = new Set(evictions.map((one) => ('pod' in one ? one.pod : undefined)));
   const isRepeat = (one: Logged | RankedPods): boolean =>
@@ -34,14 +46,32 @@ export function explainPastedText(text: string): Finding[] {
       ? one.pod !== undefined && withMessage.has(one.pod)
       : one.kind === 'reclaim' && resources.has(one.resource);
   const logged = distinct(explainKubeletLog(plainText(text))).filter((one) => !isRepeat(one));
-  const found = [...evictions, ...logged, ...inPassages(explainOtherCauses)];
-  const weak = inPassages((text) => [explainWeakSigns(text)].filter((one) => one !== undefined));
-  if (found.length === 0) return weak;
+  const kernelKills = distinct(findKernelKills(parts.map((one) => one.text).join('\n')));
+  const found = [
+    ...evictions,
+    ...logged,
+    ...kernelKills.map(explainKernelKill).map(aboutNoPod),
+    ...inPassages((text, facts) => [
+      ...explainOomKills(text, facts, kernelKills),
+      ...explainOtherCauses(text),
+    ]),
+  ];
+  const shortages = new Set([...resources, ...logged.map(({ resource }) => resource)]);
+  const nodeSigns = distinct(parts.flatMap((one) => explainNodeSigns(one, shortages))).map(aboutNoPod);
+  const nextStep = `To find the cause, ${askForMore(text)}.`;
+  const weak = inPassages((text) => explainWeakSigns(text, nextStep));
+  if (found.length === 0) return [...weak, ...nodeSigns];
   const explained = new Set(found.map((one) => ('pod' in one ? bareName(one.pod) : undefined)));
   const unexplained = weak.filter(
     ({ cause, pod }) => cause === 'unknown' && pod && !explained.has(bareName(pod)),
   );
-  return [...found, ...unexplained];
+  // A message without a name, as grep prints it, is probably that of a listed pod.
+  const unnamed = evictions.filter((one) => 'pod' in one && one.pod === undefined);
+  return [...found, ...(unexplained.length > unnamed.length ? unexplained : []), ...nodeSigns];
+}
+
+function aboutNoPod(cause: OtherCause): Finding {
+  return { ...cause, pod: undefined };
 }
 
 /** Moves the first logged order to the front, for a comparison with the predicted one. */
@@ -79,7 +109,19 @@ function replicaKey({ pod = '' }: AboutPod, { name, request }: NamedUsage): stri
   return `${controllerNameOf(pod) ?? pod} ${name} ${request}`;
 }
 
-function explainMessages(messages: readonly PodMessage[]): Finding[] {
+/** The request of a container is bounded by its own limit, or else by that of its pod. */
+function limitOf({ what, name }: NamedUsage, pod: PodFacts | undefined): string | undefined {
+  const own = pod?.containers.find((one) => what === 'container' && (one.name ?? name) === name);
+  const limit = own?.memoryLimit ?? pod?.memoryLimit;
+  return limit === noLimit ? undefined : limit;
+}
+
+function explainMessages(messages: readonly PodMessage[], passages: readonly PodPassage[]): Finding[] {
+  const described = passages.filter(({ facts }) => facts.containers.length > 0 || facts.memoryLimit);
+  const byPod = new Map(described.filter(({ pod }) => pod).map(({ pod, facts }) => [pod, facts]));
+  // A message without the name of its pod belongs to the only pod that the text describes.
+  const [only, another] = described;
+  if (only !== undefined && another === undefined) byPod.set(undefined, only.facts);
   const peaks = new Map<string, number>();
   for (const message of messages) {
     if (message.kind !== 'node_pressure' || message.resource !== 'memory') continue;
@@ -89,9 +131,11 @@ function explainMessages(messages: readonly PodMessage[]): Finding[] {
     }
   }
   return messages.map((message) => {
-    const peakOf = (named: NamedUsage): number =>
-      peaks.get(replicaKey(message, named)) ?? amountOf(named.usage);
-    const meaning = explainKubeletMessage(message, peakOf);
+    const factsOf = (named: NamedUsage): UsageFacts => ({
+      peakBytes: peaks.get(replicaKey(message, named)) ?? amountOf(named.usage),
+      memoryLimit: limitOf(named, byPod.get(message.pod)),
+    });
+    const meaning = explainKubeletMessage(message, factsOf);
     const caveats = sentences(
       ...meaning.caveats,
       mayLackContainers(message) && 'If the text was cut off, the sentences about containers are missing.',

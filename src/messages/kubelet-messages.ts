@@ -62,7 +62,7 @@ const USAGE = pattern(
   (?:, has larger consumption of (${RESOURCE}))? \\.?`,
 );
 const UNFINISHED = pattern(
-  `^(?:… | ,h | Thr | (?:Container|Pod) (?:${NAME_OR_PLACEHOLDER})? (?:was us | ["'…] | $))`,
+  `^(?:… | ,h | Thr | (?:Container|Pod) (?:${NAME_OR_PLACEHOLDER})? (?:was us | ["'…;] | $))`,
 );
 const REJECTION = squeezedPattern(
   /^[Nn]ode (?:had condition:? \[?|was low on resource: \[)(?:([A-Za-z,]{1,60})\])?/,

@@ -1,5 +1,6 @@
 /** Recognizes what is often mistaken for an eviction by the kubelet. */
 import type { EndingAdvice } from '../advice/ending-advice.ts';
+import { comparableSizes } from './amounts.ts';
 import { squeezedPattern } from './plain-text.ts';
 
 export const otherCauses = [
@@ -15,6 +16,9 @@ export const otherCauses = [
   'unscheduled',
   'not_evictable',
   'unknown',
+  'probe_failed',
+  'under_pressure',
+  'image_gc_failed',
 ] as const;
 
 export interface OtherCause extends EndingAdvice {
@@ -25,26 +29,29 @@ export interface OtherCause extends EndingAdvice {
 interface Sign {
   readonly cause: OtherCause['cause'];
   readonly pattern: RegExp;
-  readonly summary: string;
-  readonly remedy: string;
+  /** A function gets the named groups of the pattern. */
+  readonly summary: string | ((groups: Groups) => string);
+  /** Undefined if only another text can help. */
+  readonly remedy: string | undefined;
 }
 
-const noEviction = 'This was not an eviction by the kubelet';
+type Groups = Readonly<Record<string, string | undefined>>;
+
+export const noEviction = 'This was not an eviction by the kubelet';
 const budget = 'Limit how many replicas are removed at once with a PodDisruptionBudget.';
+const morePods =
+  "Add nodes, remove pods from the node, or raise the kubelet's maxPods if the network has addresses for more.";
+const checkProbe =
+  'Find why the probe fails (kubectl logs --previous). If the container is only slow, give the probe more time or add a startup probe.';
 
 /** For each cause, the first sign that matches counts. */
 const signs = compiled([
   {
-    cause: 'oom_killed',
-    pattern: /System OOM|Out of memory: Kill|global_oom/,
-    summary: `${noEviction}, but an OOM kill: the node ran out of memory, and the kernel killed a process.`,
-    remedy: "Set memory limits, and raise the kubelet's reserved memory or eviction threshold.",
-  },
-  {
-    cause: 'oom_killed',
-    pattern: /OOMKill(?:ed(?!"?[:=]false)|ing)|cgroup out of memory|invoked oom-killer|oom-kill:/i,
-    summary: `${noEviction}, but an OOM kill: a container reached its memory limit, or the node ran out of memory.`,
-    remedy: 'If the container reached its memory limit, raise the limit or make it use less.',
+    cause: 'probe_failed',
+    pattern: /Container (?<name>[a-z\d-]{1,63}?)? failed (?<probe>liveness|startup) probe/,
+    summary: ({ name, probe }) =>
+      `${noEviction}: ${name ? `container ${name}` : 'a container'} was killed because its ${probe} probe failed.`,
+    remedy: checkProbe,
   },
   {
     cause: 'preempted',
@@ -72,6 +79,19 @@ const signs = compiled([
     remedy: 'Check kubectl get pdb, then add ready replicas or relax the budget.',
   },
   {
+    cause: 'drain_blocked',
+    pattern: /by sigs\.k8s\.io\/descheduler failed/,
+    summary: 'The descheduler tried to remove the pod, but failed. The pod was not evicted.',
+    remedy: "If the pod should move, check the descheduler's eviction limits and kubectl get pdb.",
+  },
+  {
+    cause: 'drained',
+    pattern: /Deleting the pod to accommodate the terminationTime/,
+    summary: `${noEviction}: Karpenter deleted the pod because the time to drain its node ran out. That bypasses PodDisruptionBudgets and karpenter.sh/do-not-disrupt.`,
+    remedy:
+      'Raise terminationGracePeriod in the NodePool, or find what kept the pod from being drained earlier.',
+  },
+  {
     cause: 'drained',
     pattern: /Evicted pod: (?:Underutilized|Empty|Drifted|Expired|Forceful)|Disrupting Node(?:Claim)?:/,
     summary: `${noEviction}: Karpenter drained the node to remove or replace it.`,
@@ -85,14 +105,14 @@ const signs = compiled([
   },
   {
     cause: 'drained',
-    pattern: /evicted by VPA/i,
+    pattern: /evicted by VPA|VPA Updater evicted Pod/i,
     summary: `${noEviction}: the Vertical Pod Autoscaler (VPA) removed the pod to change its requests.`,
     remedy: 'Check the updateMode of its VerticalPodAutoscaler.',
   },
   {
     cause: 'drained',
     pattern:
-      /EvictionByEvictionAPI|Eviction API: evicting|(?<!when)evicting pod (?:"|[a-z\d-]{1,63}\/)|pod\/[a-z\d.-]{1,253} evicted(?:$|pod\/|node\/)|node\/[a-z\d.-]{1,253} drained|Evicted pod(?![/a-z])|karpenter Evicted pod|by sigs\.k8s\.io\/descheduler/,
+      /EvictionByEvictionAPI|Eviction API: evicting|(?<!when)evicting pod (?:"|[a-z\d-]{1,63}\/)|pod\/[a-z\d.-]{1,253} evicted(?:$|pod\/|node\/)|node\/[a-z\d.-]{1,253} drained|Evicted pod(?![/a-z])|karpenter Evicted pod|by sigs\.k8s\.io\/descheduler(?! failed)/,
     summary: `${noEviction}: kubectl drain, Karpenter, autoscalers and deschedulers remove pods through the Eviction API.`,
     remedy: budget,
   },
@@ -117,7 +137,25 @@ const signs = compiled([
   },
   {
     cause: 'rejected',
-    pattern: /Node didn.{1,2}t have enough resource|OutOf(?:memory|cpu|pods|ephemeral)/,
+    pattern:
+      /enough resource: pods, requested: \d{1,9}, used: (?<used>\d{1,9}),|enough resource: pods|OutOf pods(?!.{0,400}enough resource: pods)/,
+    summary: ({ used }) =>
+      `Never started: the node already ran its maximum number of pods${used ? ` (${used})` : ''}, so the kubelet rejected the pod.`,
+    remedy: `${morePods} If the pod sets nodeName, let the scheduler place it instead.`,
+  },
+  {
+    cause: 'rejected',
+    pattern:
+      /enough resource: (?<resource>[\w./-]{1,100}), requested: (?<requested>\d{1,18}), used: (?<used>\d{1,18}),/,
+    summary: ({ resource = '', requested = '0', used = '0' }) => {
+      const [own, others] = amountsOf(resource, requested, used);
+      return `Never started: the kubelet rejected the pod because its request for ${resource} (${own}) did not fit on the node, where other pods requested ${others}.`;
+    },
+    remedy: 'Lower that request or add nodes. If the pod sets nodeName, let the scheduler place it instead.',
+  },
+  {
+    cause: 'rejected',
+    pattern: /Node didn.{1,2}t have enough resource|OutOf(?:memory|cpu|ephemeral)/,
     summary: 'Never started: the kubelet rejected the pod because its requests did not fit on the node.',
     remedy: 'Lower its requests or add nodes. If it sets nodeName, let the scheduler place it instead.',
   },
@@ -136,14 +174,32 @@ const weakSigns = compiled([
     cause: 'unknown',
     pattern: /[Rr]eason"?: "?Evicted|\d\/\d{1,3} Evicted|Warning Evicted/,
     summary: 'The status is Evicted, but the message that says why is missing or unreadable.',
-    remedy: 'Pass the output of kubectl describe pod NAME.',
+    remedy: undefined,
+  },
+  {
+    cause: 'probe_failed',
+    pattern: /(?:Liveness|Startup) probe (?:failed|errored)/,
+    summary: `${noEviction}: a liveness or startup probe failed. After several failures in a row, the container is killed.`,
+    remedy: checkProbe,
   },
   {
     cause: 'killed',
     pattern: /exit code"?:? 137/i,
     summary:
       'Exit code 137 means that the container was killed. An OOM kill, a failed liveness probe and an eviction can all cause it.',
-    remedy: 'Pass the whole output of kubectl describe pod NAME.',
+    remedy: undefined,
+  },
+  {
+    cause: 'probe_failed',
+    pattern: /Readiness probe (?:failed|errored)/,
+    summary: `${noEviction}: a readiness probe failed. The pod keeps running, but gets no traffic from Services.`,
+    remedy: 'Find why the probe fails (kubectl logs).',
+  },
+  {
+    cause: 'unscheduled',
+    pattern: /nodes are available: \d{1,6} Too many pods\./,
+    summary: `${noEviction}: the scheduler found no node for the pod, because each runs its maximum number of pods.`,
+    remedy: morePods,
   },
   {
     cause: 'unscheduled',
@@ -157,18 +213,27 @@ function compiled(all: readonly Sign[]): readonly Sign[] {
   return all.map((sign) => ({ ...sign, pattern: squeezedPattern(sign.pattern) }));
 }
 
-function matching(all: readonly Sign[], text: string): OtherCause[] {
+/** The kubelet counts CPU in millicores. */
+function amountsOf(resource: string, ...amounts: [string, string]): string[] {
+  if (/^(?:memory$|ephemeral-storage$|hugepages-)/.test(resource)) return comparableSizes(...amounts);
+  return amounts.map((amount) => (resource === 'cpu' ? `${amount}m` : amount));
+}
+
+export function otherCause(cause: OtherCause['cause'], summary: string, remedy: string): OtherCause {
+  return { kind: 'other_cause', cause, summary, reasons: [], remedies: [remedy], caveats: [] };
+}
+
+function matching(all: readonly Sign[], text: string, nextStep = ''): OtherCause[] {
   return all
     .filter(({ pattern }) => pattern.test(text))
     .filter(({ cause }, i, found) => found.findIndex((one) => one.cause === cause) === i)
-    .map(({ cause, summary, remedy }) => ({
-      kind: 'other_cause',
-      cause,
-      summary,
-      reasons: [],
-      remedies: [remedy],
-      caveats: [],
-    }));
+    .map(({ cause, pattern, summary, remedy = nextStep }) =>
+      otherCause(
+        cause,
+        typeof summary === 'string' ? summary : summary(pattern.exec(text)?.groups ?? {}),
+        remedy,
+      ),
+    );
 }
 
 /** @param text plain and squeezed. */
@@ -177,6 +242,6 @@ export function explainOtherCauses(text: string): OtherCause[] {
 }
 
 /** What a text without a known cause still shows. @param text plain and squeezed. */
-export function explainWeakSigns(text: string): OtherCause | undefined {
-  return matching(weakSigns, text)[0];
+export function explainWeakSigns(text: string, nextStep: string): OtherCause[] {
+  return matching(weakSigns, text, nextStep).slice(0, 1);
 }

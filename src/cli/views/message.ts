@@ -3,6 +3,7 @@ import { sentences } from '../../advice/wording.ts';
 import { NotFoundError } from '../../foundation/errors.ts';
 import { explainPastedText, type Finding, orderFirst } from '../../messages/findings.ts';
 import { compareOrder } from '../../messages/kubelet-log.ts';
+import { askForMore } from '../../messages/next-text.ts';
 import type { RankedNode } from '../../ranking/snapshot.ts';
 import type { Answer } from '../terminal/output.ts';
 import { dataFormats } from '../terminal/output.ts';
@@ -15,7 +16,7 @@ export function meaningFormats(message: string, nodes: readonly RankedNode[] | u
   const [first, ...others] = nodes === undefined ? found : orderFirst(found);
   if (first === undefined) {
     throw new NotFoundError('not an eviction message ("The node was low on resource: …")', {
-      remedy: 'pass the output of kubectl describe pod, kubectl get events or journalctl -u kubelet',
+      remedy: askForMore(message),
     });
   }
   const isOrder = first.kind === 'ranked_pods';

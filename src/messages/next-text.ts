@@ -1,0 +1,19 @@
+/** What to ask for if a text doesn't show a cause. */
+
+const sources = [
+  {
+    command: 'kubectl describe pod NAME',
+    // A pod as YAML or JSON shows no more than its description.
+    sign: /^\s{0,80}(?:Containers|QoS Class):|\b(?:containerStatuses|qosClass)"?:/m,
+  },
+  { command: 'kubectl get events', sign: /LAST SEEN|\b(?:involvedObject|regarding)"?:|^\s{0,80}Events:/m },
+  { command: 'journalctl -u kubelet', sign: /\bkubelet\[\d+\]|\w\.go:\d+/ },
+] as const;
+
+/** The next step, without the texts that were already given. */
+export function askForMore(text: string): string {
+  const command = sources.find(({ sign }) => !sign.test(text))?.command;
+  return command === undefined
+    ? 'list the evictions of the cluster with evictrank evictions'
+    : `pass the output of ${command}`;
+}

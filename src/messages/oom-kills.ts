@@ -1,0 +1,135 @@
+/** Reads OOM kills from the kernel's log (mm/oom_kill.c) and from the states of containers. */
+// cspell:ignore memcg
+import { requestText, sentences } from '../advice/wording.ts';
+import { type ContainerFacts, noLimit, type PodFacts } from './containers.ts';
+import { noEviction, type OtherCause, otherCause } from './other-causes.ts';
+import { squeezed, squeezedPattern } from './plain-text.ts';
+
+/** Whose memory ran out. */
+type Scope = 'node' | 'all_pods' | 'class' | 'pod' | 'container' | 'other';
+
+export interface KernelKill {
+  readonly scope: Scope;
+  readonly process: string | undefined;
+  readonly limitBytes: number | undefined;
+}
+
+const REPORT = squeezedPattern(
+  /memory: usage \d{1,18}kB, limit (?<limit>\d{1,15})kB|(?:oom_memcg=(?<cgroup>[^,]{1,500})|global_oom),(?:task_memcg=[^,]{1,500},task=(?<process>[\w.:/-]{1,32}),)?/g,
+);
+/** Before Linux 4.19, the limit follows the cgroup. */
+const OLD_REPORT =
+  /killed as a result of limit of (\S{1,500})(?:\s[^\n]{0,200}?memory: usage \d{1,18}kB, limit (\d{1,15})kB)?/g;
+const NODE_WIDE = squeezedPattern(/System OOM|Out of memory: Kill|global_oom/);
+const IN_STATUS = /OOMKilled(?!"?[:=]false)/i;
+const IN_LOG = squeezedPattern(/OOMKilling|cgroup out of memory|invoked oom-killer|oom-kill:/i);
+
+/** The paths are those of the cgroupfs and systemd drivers (pkg/kubelet/cm). */
+function scopeOf(cgroup: string): Scope {
+  if (/kubepods(?:\.slice)?\/?$/.test(cgroup)) return 'all_pods';
+  if (/kubepods[/-](?:burstable|besteffort)(?:\.slice)?\/?$/.test(cgroup)) return 'class';
+  if (!cgroup.includes('kubepods')) return 'other';
+  return /[/-]pod[^/:]*\/?$/.test(cgroup) ? 'pod' : 'container';
+}
+
+function bytesOf(kibibytes: string | undefined): number | undefined {
+  return kibibytes === undefined ? undefined : Number(kibibytes) * 1024;
+}
+
+/** @param plain the whole text. */
+export function findKernelKills(plain: string): KernelKill[] {
+  const text = squeezed(plain);
+  const kills: KernelKill[] = [...plain.matchAll(OLD_REPORT)].map(([, cgroup = '', limit]) => ({
+    scope: scopeOf(cgroup),
+    process: undefined,
+    limitBytes: bytesOf(limit),
+  }));
+  let limitBytes: number | undefined;
+  for (const { groups: { limit, cgroup, process } = {} } of text.matchAll(REPORT)) {
+    if (limit === undefined) kills.push({ scope: cgroup ? scopeOf(cgroup) : 'node', process, limitBytes });
+    limitBytes = bytesOf(limit);
+  }
+  if (NODE_WIDE.test(text) && !kills.some(({ scope }) => scope === 'node'))
+    kills.push({ scope: 'node', process: undefined, limitBytes: undefined });
+  return kills;
+}
+
+const oomKill = `${noEviction}, but an OOM kill`;
+const fitRequests =
+  'Request what each pod uses, so that the scheduler puts fewer on the node. To find the pods over their request: evictrank rank --node NODE.';
+
+const scopes: Readonly<Record<Scope, { readonly what: string; readonly remedy: string }>> = {
+  node: {
+    what: 'the node ran out of memory',
+    remedy: "Set memory limits, and raise the kubelet's reserved memory or eviction threshold.",
+  },
+  all_pods: {
+    what: 'all pods together used up the memory that the node has for pods',
+    remedy: `${fitRequests} A higher eviction threshold gives the kubelet more time to evict first.`,
+  },
+  class: { what: 'the pods of one QoS class together used up their memory', remedy: fitRequests },
+  pod: {
+    what: 'a pod reached its memory limit',
+    remedy:
+      'Raise the memory limits of its containers, which add up to that of the pod, or its pod-level limit. Or make it use less, also in emptyDir volumes in memory.',
+  },
+  container: { what: 'a container reached its memory limit', remedy: 'Raise the limit or make it use less.' },
+  other: {
+    what: 'a cgroup that belongs to no pod reached its memory limit',
+    remedy: 'Check the limit of the service or container that the log names as the cgroup (oom_memcg).',
+  },
+};
+
+export function explainKernelKill({ scope, process, limitBytes }: KernelKill): OtherCause {
+  const { what, remedy } = scopes[scope];
+  const limit = limitBytes === undefined || scope === 'node' ? '' : ` (${requestText(limitBytes)})`;
+  const victim = process === undefined ? 'a process' : `the process ${process}`;
+  return otherCause('oom_killed', `${oomKill}: ${what}${limit}, and the kernel killed ${victim}.`, remedy);
+}
+
+/**
+ * The kills in a passage, except those of the kernel's log.
+ * @param text plain and squeezed. @param kernelKills of the whole text.
+ */
+export function explainOomKills(
+  text: string,
+  pod: PodFacts,
+  kernelKills: readonly KernelKill[],
+): OtherCause[] {
+  const killed = pod.containers.filter(({ wasOomKilled }) => wasOomKilled);
+  if (killed.length > 0) return killed.map((one) => explainContainer(one, pod, kernelKills));
+  if (!IN_STATUS.test(text) && (kernelKills.length > 0 || !IN_LOG.test(text))) return [];
+  const unknown = { name: undefined, memoryLimit: undefined, wasOomKilled: true };
+  return [explainContainer(unknown, pod, kernelKills)];
+}
+
+/** The status is OOMKilled whichever limit was reached. Only the kernel's log tells them apart. */
+function explainContainer(
+  { name, memoryLimit }: ContainerFacts,
+  pod: PodFacts,
+  kernelKills: readonly KernelKill[],
+): OtherCause {
+  const who = name === undefined ? 'a container' : `container ${name}`;
+  if (memoryLimit === noLimit) {
+    const summary = `${oomKill}: ${who} has no memory limit, so the node ran out of memory.`;
+    return otherCause('oom_killed', summary, fitRequests);
+  }
+  const podLimit = pod.memoryLimit && `the pod's memory limit of ${pod.memoryLimit}`;
+  const limit = memoryLimit ? `its memory limit of ${memoryLimit}` : (podLimit ?? 'its memory limit');
+  const isShared = ({ scope }: KernelKill): boolean => ['node', 'all_pods', 'class'].includes(scope);
+  if (kernelKills.length > 0 && kernelKills.every(isShared)) {
+    const summary = `${oomKill}: ${who} was killed. The text shows that the node ran out of memory, so ${limit} is probably not the cause.`;
+    return otherCause('oom_killed', summary, fitRequests);
+  }
+  return {
+    ...otherCause(
+      'oom_killed',
+      `${oomKill}: ${who} reached ${limit}, or the node ran out of memory.`,
+      `If ${name ?? 'the container'} reached ${limit}, raise the limit or make it use less.`,
+    ),
+    caveats: sentences(
+      kernelKills.length === 0 &&
+        "The line with oom-kill in the node's kernel log (dmesg) shows which it was.",
+    ),
+  };
+}

@@ -33,7 +33,7 @@ export function weeksOf(series: readonly number[]): Week[] {
 function recommend({ hours, hourly }: Week, requestBytes?: number): Recommendation {
   const isLeaking = findLeak(hours) !== undefined;
   const onePod = { isStatic: false, replicas: 1, seenReplicas: 1, requestBytes };
-  return recommendRequest({ ...onePod, hourly, isLeaking, margin: 'auto', windowHours: WEEK_HOURS });
+  return recommendRequest({ ...onePod, hourly, isLeaking, margin: 'auto' });
 }
 
 function dailyPeaks(hours: readonly number[]): number[] {

@@ -122,7 +122,6 @@ function reviewOf(snapshot: Snapshot): ReviewedSnapshot {
 function reviewSnapshot(snapshot: Snapshot) {
   const { workloads, nodes } = reviewCapacity(snapshot, noFacts, {
     margin: snapshot.requestMargin,
-    windowHours: snapshot.windowSeconds / 3600,
     changesLimits: false,
   });
   const reviewed = snapshot.workloads.map((summary, i) => {

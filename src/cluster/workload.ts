@@ -2,7 +2,7 @@ import { valueAt } from '../foundation/maps.ts';
 import { type HourRange, hourMs } from '../inputs/hours.ts';
 import type { OwnerInputs } from '../inputs/owner-inputs.ts';
 import type { LabelKeys } from '../inputs/scope.ts';
-import type { MemoryAutoscalerInputs, OomKillInputs } from '../inputs/sizing-inputs.ts';
+import type { MemoryAutoscalerInputs } from '../inputs/sizing-inputs.ts';
 import type { Sample, Series } from '../prometheus/client.ts';
 import { clusterOf, joinKey, podKey } from './keys.ts';
 import { NameMap } from './name-map.ts';
@@ -58,10 +58,20 @@ function given(label: string | undefined): string | undefined {
   return label === '<none>' ? undefined : label || undefined;
 }
 
+/** A container that was OOM-killed in the window while it had a limit. */
+export interface KilledContainer {
+  readonly name: string;
+  /** The highest limit at which it was killed. */
+  readonly limitBytes: number;
+  /** True if its limit is higher today, or gone. */
+  readonly isLimitRaised: boolean;
+}
+
 /** Data for recommended requests in addition to peaks. Unknown values are undefined. */
 export interface SizingFacts {
   /** OOM kills of its containers in the window, including deleted pods. */
   oomKills(workload: WorkloadKey): number | undefined;
+  killedContainers(workload: WorkloadKey): readonly KilledContainer[];
   /** Whether a HorizontalPodAutoscaler scales it by memory. */
   hasMemoryAutoscaler(workload: WorkloadKey): boolean | undefined;
   /** Memory limit of one pod. */
@@ -71,49 +81,10 @@ export interface SizingFacts {
 /** Used if nothing was queried or available. */
 export const noSizingFacts: SizingFacts = {
   oomKills: () => undefined,
+  killedContainers: () => [],
   hasMemoryAutoscaler: () => undefined,
   limitBytes: () => undefined,
 };
-
-/**
- * Sums OOM kills by workload.
- * @param pods existing pods; the owners of deleted ones are in the inputs.
- */
-export function joinOomKills(
-  { kills, events, owners, keys }: OomKillInputs,
-  pods: readonly OwnedPod[],
-): SizingFacts['oomKills'] {
-  const byPod = new Map<string, number>();
-  for (const sample of kills ?? []) {
-    const key = podKey(sample, keys) ?? '';
-    byPod.set(key, (byPod.get(key) ?? 0) + sample.value);
-  }
-  // The maximum, not the sum: a kill that ended the container may also be an event.
-  for (const sample of events.samples) {
-    const key = podKey(sample, events.keys) ?? '';
-    byPod.set(key, Math.max(byPod.get(key) ?? 0, sample.value));
-  }
-  const workloads = new Map<string, string>();
-  if (owners !== undefined) {
-    const workloadOf = workloadLookup(owners);
-    for (const sample of owners.rows.pods.samples) {
-      const { [keys.namespace]: namespace = '' } = sample.labels;
-      const workload = { cluster: clusterOf(sample, keys), namespace, ...workloadOf(sample) };
-      workloads.set(podKey(sample, keys) ?? '', workloadText(workload));
-    }
-  }
-  for (const pod of pods) {
-    const key = joinKey(pod.cluster, pod.namespace, pod.name);
-    if (byPod.has(key)) workloads.set(key, ownerText(pod));
-  }
-  const sums = new Map<string, number>();
-  for (const [pod, count] of byPod) {
-    const workload = workloads.get(pod);
-    if (workload !== undefined) sums.set(workload, (sums.get(workload) ?? 0) + count);
-  }
-  const none = kills === undefined ? undefined : 0;
-  return (workload) => sums.get(workloadText(workload)) ?? none;
-}
 
 /** Finds workloads with a memory autoscaler. */
 export function joinMemoryAutoscalers({

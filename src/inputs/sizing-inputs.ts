@@ -27,16 +27,28 @@ export interface SizingInputQuery extends Question {
 
 export interface OomKillInputs {
   readonly keys: LabelKeys;
-  /** OOM kills by container in the window. Containers without any have no sample. Undefined if the metric has no series. */
-  readonly kills: readonly Sample[] | undefined;
-  /** OOM kills by pod that didn't end a container. Existing pods only. */
+  /** False if containers without a sample may have been killed, too, because a metric has no series. */
+  readonly isKnown: boolean;
+  /** OOM kills in the window that a restart followed, by container. */
+  readonly restarted: readonly Sample[];
+  /** Containers that an OOM kill ended in the window. Those of Jobs often don't restart. */
+  readonly ended: readonly Sample[];
+  /** The highest limit of each container at one of these restarts. */
+  readonly limitsAtRestarts: readonly Sample[];
+  /** The last limit of each container of the killed pods. */
+  readonly lastLimits: readonly Sample[];
+  /** OOM kills by container, also those that didn't end it. Existing pods only. */
   readonly events: { readonly keys: LabelKeys; readonly samples: readonly Sample[] };
-  /** Owners of the deleted pods in `kills`; undefined if there are none. */
+  /** Owners of the deleted pods with kills; undefined if there are none. */
   readonly owners: OwnerInputs | undefined;
 }
 
-const reasonMetric = 'kube_pod_container_status_last_terminated_reason';
-const restartsMetric = 'kube_pod_container_status_restarts_total';
+/** kube-state-metrics has separate metrics for init containers, which include sidecars. */
+type Family = 'kube_pod_container' | 'kube_pod_init_container';
+
+const reasonMetric = (family: Family): string => `${family}_status_last_terminated_reason`;
+const restartsMetric = (family: Family): string => `${family}_status_restarts_total`;
+const isOom = 'reason="OOMKilled"';
 
 /** Restarts are counted in steps of so many seconds. All restarts in one step get the same reason. */
 const killStep = 300;
@@ -51,34 +63,112 @@ export async function collectOomKills(
   const { scope, windowMs, isLiving } = query;
   const keys = scope.labels.ksm;
   const range = formatDuration(windowMs);
-  const reasons = overRange(series(scope, reasonMetric, 'reason="OOMKilled"'), range);
-  const [known, killed, events] = await Promise.all([
-    askSamples('termination_reasons', `count(${series(scope, reasonMetric)})`, query),
-    askSamples('oom_killed_pods', `${maxBy([keys.cluster, keys.namespace, keys.pod], reasons)} == 1`, query),
+  const hasSeries = async (id: string, metric: string): Promise<boolean> =>
+    (await askSamples(id, `count(${series(scope, metric)})`, query)).length > 0;
+  const [hasReasons, main, sidecars, ended, events] = await Promise.all([
+    hasSeries('termination_reasons', reasonMetric('kube_pod_container')),
+    collectRestarts(query, 'kube_pod_container', range),
+    collectRestarts(query, 'kube_pod_init_container', range),
+    askSamples('oom_ended_containers', endedQuery(scope, range), query),
     collectOomEvents(query, range),
   ]);
-  if (killed.length === 0) {
-    return { keys, kills: known.length > 0 ? [] : undefined, events, owners: undefined };
-  }
+  const restarted = [...main.kills, ...sidecars.kills];
+  const killed = [...restarted, ...ended];
   const podNames = valuesOf(
     killed.filter((pod) => !isLiving(pod)),
     keys.pod,
   );
-  const [restarts, kills, owners] = await Promise.all([
-    askSamples('container_restarts', `count(${series(scope, restartsMetric)})`, query),
-    askByName(valuesOf(killed, keys.pod), (names) =>
-      askSamples('oom_kills', oomKillsQuery(scope, oneOf(keys.pod, names), range), query),
-    ),
+  const names = new Set([...valuesOf(killed, keys.pod), ...valuesOf(events.samples, events.keys.pod)]);
+  const [isKnown, lastLimits, owners] = await Promise.all([
+    (hasReasons || restarted.length > 0) &&
+      hasSeries('container_restarts', restartsMetric('kube_pod_container')),
+    collectContainerLimits(query, [...names], range),
     podNames.length === 0 ? undefined : collectOwners({ ...query, podNames, range }),
   ]);
-  return { keys, kills: restarts.length > 0 ? kills : undefined, events, owners };
+  const limitsAtRestarts = [...main.limits, ...sidecars.limits];
+  return { keys, isKnown, restarted, ended, limitsAtRestarts, lastLimits, events, owners };
+}
+
+interface Restarts {
+  readonly kills: readonly Sample[];
+  readonly limits: readonly Sample[];
+}
+
+async function collectRestarts(query: SizingInputQuery, family: Family, range: string): Promise<Restarts> {
+  const { scope } = query;
+  const keys = scope.labels.ksm;
+  const reasons = overRange(series(scope, reasonMetric(family), isOom), range);
+  const byPod = maxBy([keys.cluster, keys.namespace, keys.pod], reasons);
+  const names = valuesOf(await askSamples('oom_killed_pods', `${byPod} == 1`, query), keys.pod);
+  const ask = (id: string, build: typeof oomKillsQuery): Promise<readonly Sample[]> =>
+    askByName(names, (some) => {
+      const pods = oneOf(keys.pod, some);
+      return askSamples(id, ifLasting(scope, family, build(scope, family, pods, range), pods, range), query);
+    });
+  const [kills, limits] = await Promise.all([
+    ask('oom_kills', oomKillsQuery),
+    ask('limits_at_oom_kills', limitsAtKillsQuery),
+  ]);
+  return { kills, limits };
+}
+
+/** Leaves out init containers that end before the others start: recommendations don't size them. */
+function ifLasting(scope: QueryScope, family: Family, query: string, pods: string, range: string): string {
+  if (family === 'kube_pod_container') return query;
+  const by = labelNames(scope.labels.ksm, ofContainer);
+  const sidecars = overRange(series(scope, `${family}_info`, 'restart_policy="Always"', pods), range);
+  return `${query} and on (${labelList(by)}) ${groupBy(by, sidecars)}`;
+}
+
+/** A finished pod keeps its reason until it is deleted, so the kill may be older than the window. */
+function endedQuery(scope: QueryScope, range: string): string {
+  const by = labelNames(scope.labels.ksm, ofContainer);
+  const reason = series(scope, 'kube_pod_container_status_terminated_reason', isOom);
+  return `${maxBy(by, overRange(reason, range))} == 1 unless ${maxBy(by, `${reason} offset ${range}`)} == 1`;
+}
+
+/** A pod can be resized in place, often right after a kill, so the lowest limit around each restart counts. */
+function limitsAtKillsQuery(scope: QueryScope, family: Family, podMatcher: string, range: string): string {
+  const by = labelNames(scope.labels.ksm, ofContainer);
+  const on = `and on (${labelList(by)})`;
+  const around = `[${2 * killStep}s]`;
+  const limits = series(scope, `${family}_resource_limits`, 'resource="memory"', podMatcher);
+  const restarted = `changes(${series(scope, restartsMetric(family), podMatcher)}${around}) > 0`;
+  const reason = `${series(scope, reasonMetric(family), isOom, podMatcher)} == 1`;
+  const atKills = `${maxBy(by, `min_over_time(${limits}${around})`)} ${on} (${restarted}) ${on} (${reason})`;
+  return `max_over_time((${atKills})[${range}:${killStep}s])`;
+}
+
+/**
+ * Memory limits of the containers of pods, by name.
+ * @param range includes deleted pods, with their last limits.
+ * @throws PrometheusError
+ */
+export function collectContainerLimits(
+  question: Question,
+  names: readonly string[],
+  range?: string,
+): Promise<readonly Sample[]> {
+  const { scope } = question;
+  const keys = scope.labels.ksm;
+  return askByName(names, (some) => {
+    const limitsOf = (family: Family): string => {
+      const limits = series(scope, `${family}_resource_limits`, 'resource="memory"', oneOf(keys.pod, some));
+      return maxBy(
+        labelNames(keys, ofContainer),
+        range === undefined ? limits : `last_over_time(${limits}[${range}])`,
+      );
+    };
+    const query = `${limitsOf('kube_pod_container')} or ${limitsOf('kube_pod_init_container')}`;
+    return askSamples('container_limits', query, question);
+  });
 }
 
 /** Queries the window only for the few pods with OOM events. */
 async function collectOomEvents(query: SizingInputQuery, range: string): Promise<OomKillInputs['events']> {
   const { scope } = query;
   const keys = scope.labels.cadvisor;
-  const labels = labelList(usageKeys(scope));
+  const labels = labelList([...usageKeys(scope), keys.container]);
   const events = (...matchers: readonly string[]) =>
     series(scope, oomEventsMetric, `${keys.pod}!=""`, ...matchers);
   const found = await askSamples('pods_with_oom_events', `group by (${labels}) (${events()} > 0)`, query);
@@ -93,14 +183,14 @@ async function collectOomEvents(query: SizingInputQuery, range: string): Promise
  * Restarts that were followed by the reason OOMKilled. The reason alone is not enough: it stays until the container ends
  * again, so it may be older than the window.
  */
-function oomKillsQuery(scope: QueryScope, podMatcher: string, range: string): string {
+function oomKillsQuery(scope: QueryScope, family: Family, podMatcher: string, range: string): string {
   const by = labelNames(scope.labels.ksm, ofContainer);
-  const restarts = series(scope, restartsMetric, podMatcher);
+  const restarts = series(scope, restartsMetric(family), podMatcher);
   // In its first minutes, a pod had no restarts before.
   const isNew = `time() - ${creationTime((metric) => highest(scope, metric, ofPod, podMatcher))} <= ${killStep}`;
   const none = `0 * ${maxBy(by, restarts)} and on (${labelList(labelNames(scope.labels.ksm, ofPod))}) ${isNew}`;
   const increase = `${maxBy(by, restarts)} - (${maxBy(by, `${restarts} offset ${killStep}s`)} or ${none}) > 0`;
-  const reason = `${highest(scope, reasonMetric, ofContainer, 'reason="OOMKilled"', podMatcher)} == 1`;
+  const reason = `${highest(scope, reasonMetric(family), ofContainer, isOom, podMatcher)} == 1`;
   return `sum_over_time(((${increase}) and on (${labelList(by)}) (${reason}))[${range}:${killStep}s])`;
 }
 

@@ -59,7 +59,7 @@ export function* rankCluster(
   const workloads = yield* summarizeWorkloads(
     nodes,
     { window, sizing, initNeedBytes: cluster.initNeedBytes },
-    { margin: requestMargin, windowHours: windowMs / 3_600_000 },
+    { margin: requestMargin },
   );
   const ofThresholds = [
     ...(kubelets === undefined ? [] : thresholdProblems(kubelets, cluster.nodes)),

@@ -99,8 +99,7 @@ export interface FoundPod {
   readonly node: RankedNode;
 }
 
-export interface WorkloadSummary
-  extends Omit<SizingFacts, 'margin' | 'windowHours' | 'isLeaking' | 'isHistoryRead'> {
+export interface WorkloadSummary extends Omit<SizingFacts, 'margin' | 'isLeaking' | 'isHistoryRead'> {
   readonly workload: WorkloadKey;
   readonly peakBytes: number | undefined;
   /** The worst of its pods; undefined = none found. */

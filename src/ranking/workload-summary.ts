@@ -5,7 +5,9 @@ import { workloadText } from '../cluster/workload.ts';
 import { extend } from '../foundation/objects.ts';
 import type { Steps } from '../foundation/steps.ts';
 import { compareText } from '../foundation/text.ts';
+import { killedLimitsOf } from '../sizing/kills.ts';
 import { type Margin, marginShare } from '../sizing/margin.ts';
+import { type NodeBounds, nodeBoundsLookup } from '../sizing/node-bounds.ts';
 import type { Recommendation } from '../sizing/recommendation.ts';
 import { type HourlyPeaks, recommendRequest, summarizeHourlyPeaks } from '../sizing/recommendation.ts';
 import type { SizingKnowledge } from '../sizing/sizing-knowledge.ts';
@@ -25,7 +27,6 @@ interface Tally {
 
 export interface SizingRule {
   readonly margin: Margin;
-  readonly windowHours: number;
 }
 
 interface SizingParts {
@@ -57,10 +58,11 @@ export function* summarizeWorkloads(
       count(tally, ranked);
     }
   }
+  const boundsOf = nodeBoundsLookup(nodes);
   const summaries: WorkloadSummary[] = [];
   for (const tally of tallies.values()) {
     if (summaries.length % workloadsAtOnce === 0) yield;
-    summaries.push(summarize(tally, known, rule));
+    summaries.push(summarize(tally, known, rule, boundsOf(tally.workload)));
   }
   yield;
   return summaries.sort((a, b) => compareWorkloads(a.workload, b.workload));
@@ -99,16 +101,22 @@ function summarize(
   { podPeaks, ...tally }: Tally,
   { window, sizing, initNeedBytes }: SizingParts,
   rule: SizingRule,
+  { largestNodeBytes, nodeRoomBytes }: NodeBounds,
 ): WorkloadSummary {
   const { workload, requestBytes } = tally;
   const isHistoryRead = isHistoryKnown(window.coverageRatio);
   const hours = isHistoryRead ? window.workloadHours(workload) : undefined;
   const hourly = hours === undefined ? undefined : summarizeHourlyPeaks(hours, requestBytes);
+  const { killedAtLimitBytes, isLimitRaised } = killedLimitsOf(sizing.killedContainers(workload));
   const known = extend(tally, {
     hourly,
     limitBytes: sizing.limitBytes(workload),
     usualPeakBytes: hours && hourly && peakWithoutSpike(hours, hourly, { podPeaks, ...tally }, rule),
     oomKills: sizing.oomKills(workload),
+    killedAtLimitBytes,
+    isLimitRaised,
+    largestNodeBytes,
+    nodeRoomBytes,
     hasMemoryAutoscaler: sizing.hasMemoryAutoscaler(workload),
     initNeedBytes: initNeedBytes.get(workloadText(workload)),
     leak: sizing.leakOf(workload),
@@ -135,11 +143,11 @@ export type MeasuredWorkload = Omit<
 /** A snapshot keeps only the result, to save memory. The review asks again, for the reasons behind it. */
 export function recommendForWorkload(
   measured: MeasuredWorkload,
-  { margin, windowHours }: SizingRule,
+  { margin }: SizingRule,
   isHistoryRead: boolean,
 ): Recommendation {
   return recommendRequest(
-    extend(measured, { isLeaking: measured.leak !== undefined, isHistoryRead, margin, windowHours }),
+    extend(measured, { isLeaking: measured.leak !== undefined, isHistoryRead, margin }),
   );
 }
 

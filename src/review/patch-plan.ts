@@ -3,6 +3,7 @@ import { quantityToNumber } from '../foundation/quantity.ts';
 import { isCriticalPod } from '../kubelet/critical.ts';
 import { podRequest } from '../kubelet/request.ts';
 import { applySizing, type ContainerSizing } from '../sizing/container-sizing.ts';
+import { wasKilled } from '../sizing/gate.ts';
 import { injectorOf } from '../sizing/injected-containers.ts';
 import { coversDay } from '../sizing/recommendation.ts';
 import {
@@ -41,7 +42,9 @@ export function planReviewPatch(review: WorkloadReview): ReviewPatch | undefined
   const { recommendation, requestBytes, workload, podLevel, spec } = review;
   if (recommendation.abstention !== undefined || requestBytes === undefined) return undefined;
   const after = review.patchedRequestBytes ?? recommendation.requestBytes;
-  if (recommendation.requestBytes === requestBytes) return undefined;
+  // A killed container may need more, although its pod requests enough.
+  if (recommendation.requestBytes === requestBytes && (after === requestBytes || !wasKilled(review)))
+    return undefined;
   if (after < requestBytes && !coversDay(review.hourly)) return undefined;
   const containers = sizedParts(review).filter(
     (one) => one.requestBytes !== one.recommendedRequestBytes || limitChangeOf(one) !== 0,

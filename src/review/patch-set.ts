@@ -3,6 +3,8 @@ import { enumerate } from '../advice/wording.ts';
 import { joinKey } from '../cluster/keys.ts';
 import { UsageError } from '../foundation/errors.ts';
 import { groupBy } from '../foundation/maps.ts';
+import { fitsNodes, mayLowerLimits } from '../sizing/gate.ts';
+import type { Abstention } from '../sizing/recommendation.ts';
 import { planNewRequests, type RequestsPlan } from './new-requests.ts';
 import { limitChangeOf, planReviewPatch, type ReviewPatch, sizedParts } from './patch-plan.ts';
 import { nameOf, type Review, type WorkloadReview } from './review.ts';
@@ -20,13 +22,28 @@ export interface PatchSet {
   readonly held: readonly WorkloadReview[];
   /** Workloads that are left out because their series are in doubt. */
   readonly doubted: readonly WorkloadReview[];
+  /** Workloads that are left out because their peak can't be true. */
+  readonly impossible: readonly WorkloadReview[];
+  /** Workloads that are left out because their pods would no longer fit on their nodes. */
+  readonly tooLarge: readonly WorkloadReview[];
+  /** Workloads whose limits are not lowered, because their OOM kills are unknown. */
+  readonly killsUnknown: readonly WorkloadReview[];
   /** How many changes are left out because they are not worth a restart. */
   readonly small: number;
 }
 
 /** @throws UsageError if patches for several clusters would overwrite each other */
 export function planPatchSet({ workloads, rankedNodes }: Review, { includesSmall }: PatchChoice): PatchSet {
-  const planned = workloads.flatMap((one) => planReviewPatch(one) ?? []);
+  const withheld = (reason: Abstention): WorkloadReview[] =>
+    workloads.filter(({ recommendation }) => recommendation.abstention === reason);
+  const proposed = workloads.flatMap((one) => planReviewPatch(one) ?? []);
+  // The containers of a pod can add up to more than its recommendation.
+  const fits = ({ review, newRequestBytes, patchedBytes = 0 }: ReviewPatch): boolean =>
+    fitsNodes(review, Math.max(newRequestBytes, patchedBytes));
+  const planned = proposed.filter(fits);
+  const limited = workloads.filter((one) => sizedParts(one).some(({ isLimitHeld }) => isLimitHeld));
+  const isHeldByGate = (one: WorkloadReview): boolean =>
+    !mayLowerLimits(one) && (one.recommendation.requestBytes ?? 0) < (one.requestBytes ?? 0);
   const worthwhile = planned.filter(({ isSmall }) => includesSmall || !isSmall);
   const plan = planNewRequests(worthwhile, rankedNodes);
   requireDistinctTargets(plan.accepted);
@@ -35,8 +52,14 @@ export function planPatchSet({ workloads, rankedNodes }: Review, { includesSmall
     risky: plan.accepted.filter(
       ({ own, patch }) => patch !== undefined && own.some((one) => limitChangeOf(one) < 0),
     ),
-    held: workloads.filter((one) => sizedParts(one).some(({ isLimitHeld }) => isLimitHeld)),
-    doubted: workloads.filter(({ recommendation }) => recommendation.abstention === 'doubtful_inputs'),
+    held: limited.filter((one) => !isHeldByGate(one)),
+    killsUnknown: limited.filter(isHeldByGate),
+    doubted: withheld('doubtful_inputs'),
+    impossible: withheld('impossible_peak'),
+    tooLarge: [
+      ...withheld('too_large_for_nodes'),
+      ...proposed.filter((one) => !fits(one)).map(({ review }) => review),
+    ],
     small: planned.length - worthwhile.length,
   };
 }

@@ -14,6 +14,8 @@ import {
   type Snapshot,
 } from '../ranking/snapshot.ts';
 import { groupPods } from '../ranking/workload-pods.ts';
+import { killedLimitsOf } from '../sizing/kills.ts';
+import { nodeBoundsLookup } from '../sizing/node-bounds.ts';
 import { summarizeHourlyPeaks } from '../sizing/recommendation.ts';
 import type { Finding, NodeMemory } from './findings.ts';
 import { clusterFindings, findAll, isWhole, memoryOfNode, nodeFindings, sumMemory } from './findings.ts';
@@ -83,7 +85,7 @@ export function reviewCapacity(
   const outliversOf = outlivers(nodes, unmapped);
   const capacities = new Map(nodes.map(({ node }) => [joinKey(node.cluster, node.name), node.capacityBytes]));
   const isMixed = problems.some(({ kind }) => kind === 'clusters_mixed');
-  const resting = summarizeResting(workloads, facts).map((one) =>
+  const resting = summarizeResting(workloads, nodes, facts).map((one) =>
     isMixed ? { ...one, isDoubted: true } : one,
   );
   const reviewed = [...workloads, ...resting].map((summary) => {
@@ -167,9 +169,11 @@ export function dangerOf({ isInDanger, oomKills = 0, evictedAfterBytes, effect }
 /** CronJobs between two runs and Deployments scaled to zero: they have no pod now, but a request, and peaks in the window. */
 function summarizeResting(
   workloads: readonly SummarizedWorkload[],
-  { restingWorkloads, workloadHours, oomKills, hasMemoryAutoscaler }: ReviewFacts,
+  nodes: readonly RankedNode[],
+  { restingWorkloads, workloadHours, oomKills, killedContainers, hasMemoryAutoscaler }: ReviewFacts,
 ): SummarizedWorkload[] {
   const living = new Set(workloads.map(({ workload }) => workloadText(workload)));
+  const boundsOf = nodeBoundsLookup(nodes);
   return restingWorkloads
     .filter(({ workload }) => !living.has(workloadText(workload)))
     .map(({ workload, requestBytes }) => ({
@@ -180,6 +184,8 @@ function summarizeResting(
       requestBytes,
       hourly: summarizeHourlyPeaks(workloadHours(workload) ?? [], requestBytes),
       oomKills: oomKills(workload),
+      ...killedLimitsOf(killedContainers(workload)),
+      ...boundsOf(workload),
       hasMemoryAutoscaler: hasMemoryAutoscaler(workload),
       leak: undefined,
     }));

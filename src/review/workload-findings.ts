@@ -4,8 +4,9 @@ import { formatMebibytes, readableBytes } from '../foundation/byte-text.ts';
 import { mebibyte } from '../foundation/byte-units.ts';
 import { groupBy } from '../foundation/maps.ts';
 import type { RankedPod } from '../ranking/snapshot.ts';
+import { killedNeedBytes } from '../sizing/gate.ts';
 import type { Margin } from '../sizing/margin.ts';
-import { coversDay, withMargin } from '../sizing/recommendation.ts';
+import { abstentions, coversDay, withMargin } from '../sizing/recommendation.ts';
 import { type ClassSubject, classFindings } from './class-findings.ts';
 import {
   type clusterFindings,
@@ -51,21 +52,21 @@ export const workloadFindings = {
     find: ({ requestBytes, recommendation, hourly, effect }) =>
       requestBytes === 0 && {
         numbers: `uses up to ${sizeOf(hourly?.peakBytes)} and requests nothing, so any usage exceeds its request`,
-        remedy: requestText(recommendation.requestBytes, effect),
+        remedy: requestText(recommendation, effect),
       },
   },
   oom_killed: {
     title: 'OOM-killed',
-    find: ({ oomKills = 0, limitBytes, containers, hourly, recommendation, effect }) => {
+    find: (subject) => {
+      const { oomKills = 0, hourly, recommendation, effect, requestBytes } = subject;
       if (oomKills === 0) return undefined;
-      const known = new Set(containers.map((one) => one.limitBytes !== undefined));
-      // Undefined = unknown: the killed container may be one without a limit.
-      const isLimited = limitBytes !== undefined || (known.size === 1 ? known.has(true) : undefined);
-      const limit = limitBytes === undefined ? 'its limit' : `its limit of ${readableBytes(limitBytes)}`;
-      const cause = isLimited ? ` at ${limit}` : ' without a limit, because its node ran out of memory';
+      const { cause, isLimitTooLow } = causeOfKills(subject);
+      const isKept =
+        recommendation.requestBytes !== undefined && recommendation.requestBytes === requestBytes;
+      const request = isKept ? 'keep the request' : requestText(recommendation, effect);
       return {
-        numbers: `killed ${oomKills === 1 ? 'once' : `${oomKills} times`}${isLimited === undefined ? '' : cause}; peak ${sizeOf(hourly?.peakBytes)}`,
-        remedy: `${isLimited ? 'raise the limit, because it cut off the peak; ' : ''}${requestText(recommendation.requestBytes, effect)}`,
+        numbers: `killed ${oomKills === 1 ? 'once' : `${oomKills} times`}${cause}; peak ${sizeOf(hourly?.peakBytes)}`,
+        remedy: `${isLimitTooLow ? 'raise the limit, because it cut off the peak; ' : ''}${request}`,
       };
     },
     explainedBy: ['leak_trend'],
@@ -78,7 +79,7 @@ export const workloadFindings = {
         requestBytes > 0 &&
         (hourly?.timeOverRequestRatio ?? 0) >= overRequestTimeRatio && {
           numbers: `over its request of ${readableBytes(requestBytes)} in ${percent(hourly?.timeOverRequestRatio ?? 0)} of the hours, up to ${sizeOf(hourly?.peakBytes)}`,
-          remedy: requestText(recommendation.requestBytes, effect, limitToRaiseOf(subject)),
+          remedy: requestText(recommendation, effect, limitToRaiseOf(subject)),
         }
       );
     },
@@ -92,7 +93,7 @@ export const workloadFindings = {
       requestBytes > recommended * overRequestedRatio &&
       -(effect?.changeBytes ?? 0) >= worthwhileBytes && {
         numbers: `requests ${readableBytes(requestBytes)} and never used more than ${sizeOf(hourly?.peakBytes)}`,
-        remedy: `${requestText(recommended)}; frees ${readableBytes(-(effect?.changeBytes ?? 0))}`,
+        remedy: `request ${formatMebibytes(recommended)}; frees ${readableBytes(-(effect?.changeBytes ?? 0))}`,
       },
   },
   differs_by_node: {
@@ -168,11 +169,40 @@ function sizeOf(bytes: number | undefined): string {
   return bytes === undefined ? 'an unknown amount' : readableBytes(bytes);
 }
 
+interface KillCause {
+  readonly cause: string;
+  readonly isLimitTooLow: boolean;
+}
+
+function causeOfKills(subject: WorkloadSubject): KillCause {
+  const { containers, killedAtLimitBytes, isLimitRaised } = subject;
+  if (killedAtLimitBytes !== undefined) {
+    const limit = readableBytes(killedAtLimitBytes);
+    if (killedNeedBytes(subject) === undefined)
+      return {
+        cause: `, because its node ran out of memory before its limit of ${limit}`,
+        isLimitTooLow: false,
+      };
+    return isLimitRaised
+      ? { cause: ` at an earlier limit of ${limit}, and not since it was raised`, isLimitTooLow: false }
+      : { cause: ` at its limit of ${limit}`, isLimitTooLow: true };
+  }
+  // The limit of that time is unknown, or there was none.
+  const known = new Set(containers.map((one) => one.limitBytes !== undefined));
+  const isUnlimited = known.size === 1 && known.has(false);
+  return {
+    cause: isUnlimited ? ' without a limit, because its node ran out of memory' : '',
+    isLimitTooLow: false,
+  };
+}
+
 function requestText(
-  bytes: number | undefined,
+  { requestBytes: bytes, abstention }: WorkloadSubject['recommendation'],
   effect?: WorkloadSubject['effect'],
   limitBytes?: number,
 ): string {
+  if (abstention === 'too_large_for_nodes' || abstention === 'impossible_peak')
+    return abstentions[abstention];
   if (bytes === undefined) return 'no request can be recommended yet';
   const leaving = effect?.podsLeavingFirstGroup ?? 0;
   const gain = `; ${count(leaving, 'pod')} will then be within the request`;

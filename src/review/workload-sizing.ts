@@ -10,6 +10,7 @@ import type { RankedPod, WorkloadSummary } from '../ranking/snapshot.ts';
 import type { MeasuredWorkload, SizingRule } from '../ranking/workload-summary.ts';
 import { recommendForWorkload } from '../ranking/workload-summary.ts';
 import { type ContainerSizing, sizeSpec } from '../sizing/container-sizing.ts';
+import { killedNeedBytes, mayLowerLimits, wasKilled } from '../sizing/gate.ts';
 import type { Recommendation } from '../sizing/recommendation.ts';
 import { explainsRequest } from '../sizing/request-change.ts';
 
@@ -86,7 +87,8 @@ export function sizeWorkload(
   const isHistoryRead = summary.abstention !== 'history_unread';
   const recommendation = recommendForWorkload({ ...summary, hasMemoryAutoscaler }, settings, isHistoryRead);
   const observedHours = summary.hourly?.observedHours ?? 0;
-  const { changesLimits, onlyRaisesLimits } = settings;
+  const { changesLimits } = settings;
+  const killed = killedNeedBytes(summary) === undefined ? [] : facts.killedContainers(workload);
   const need =
     recommendation.abstention === undefined
       ? {
@@ -94,7 +96,8 @@ export function sizeWorkload(
           containerMargin: settings.margin,
           observedHours,
           changesLimits,
-          onlyRaisesLimits,
+          onlyRaisesLimits: settings.onlyRaisesLimits || !mayLowerLimits(summary),
+          killed: wasKilled(summary) ? killed : undefined,
         }
       : undefined;
   const distances = pods.flatMap(({ distanceBytes }) => distanceBytes ?? []);

@@ -1,4 +1,5 @@
 /** The requests and limits of a pod's containers, from what the whole pod needs. */
+import type { KilledContainer } from '../cluster/workload.ts';
 import { quantityOfBytes, quantityToNumber } from '../foundation/quantity.ts';
 import {
   type ContainerSpec,
@@ -37,6 +38,8 @@ interface PodNeed {
   readonly observedHours: number;
   readonly changesLimits: boolean;
   readonly onlyRaisesLimits?: boolean | undefined;
+  /** Set if the pod was OOM-killed, so that nothing is lowered. Has the containers whose limit of that time is known. */
+  readonly killed?: readonly KilledContainer[] | undefined;
   /** If it is `limit`, each container requests as much as its limit. If it is `current_request`, none changes. */
   readonly setBy?: string | undefined;
 }
@@ -88,6 +91,8 @@ interface RunningContainer {
   readonly peaks: HourlyPeaks | undefined;
   /** True if its peaks cover about as much time as those of the pod. */
   readonly isKnown: boolean;
+  /** The limit at which it was killed. It needs more than that, whatever its peaks are. */
+  readonly killedAtBytes: number | undefined;
 }
 
 /**
@@ -107,17 +112,22 @@ export function sizeContainers(
     .filter(({ kind }) => kind !== 'init')
     .toSorted((a, b) => Number(b.kind === 'sidecar') - Number(a.kind === 'sidecar'))
     .map(({ container, kind }, _index, { length }): RunningContainer => {
-      const peaks = summarizeHourlyPeaks(hours.get(container.name) ?? [], undefined);
+      const seen = summarizeHourlyPeaks(hours.get(container.name) ?? [], undefined);
+      // In a sandbox such as gVisor, all memory counts for the pod, and each container reads 0.
+      const peaks = seen?.peakBytes === 0 ? undefined : seen;
+      const killedAtBytes = need?.killed?.find(({ name }) => name === container.name)?.limitBytes;
       // A single container has the peaks of the pod.
       const isKnown = length === 1 || (peaks !== undefined && peaks.observedHours >= wantedHours);
-      return { container, isSidecar: kind === 'sidecar', peaks, isKnown };
+      return { container, isSidecar: kind === 'sidecar', peaks, isKnown, killedAtBytes };
     });
   const shares = need && sharesOf(Math.max(0, need.neededBytes - (memoryOf(spec.overhead) ?? 0)), running);
   return running.map((one, index) => sizeContainer(one, shares?.[index], need));
 }
 
 function sharesOf(totalBytes: number, running: readonly RunningContainer[]): number[] {
-  const peaks = running.map(({ isKnown, peaks }) => (isKnown ? peaks?.peakBytes : undefined));
+  const peaks = running.map(({ isKnown, peaks, killedAtBytes = 0 }) =>
+    isKnown && peaks ? Math.max(peaks.peakBytes, killedAtBytes) : undefined,
+  );
   const weights = peaks.every((bytes) => bytes !== undefined)
     ? peaks
     : running.map(({ container }) => memoryOf(container.requests) ?? 0);
@@ -126,11 +136,20 @@ function sharesOf(totalBytes: number, running: readonly RunningContainer[]): num
   return splitAmongContainers(totalBytes, claims, (bytes) => totalBytes && roundUp(Math.max(bytes, 1)));
 }
 
+/** In a pod that was killed, each container keeps its request, and covers its own peak and the limit of its kills. */
+function leastAfterKill({ container, peaks, killedAtBytes }: RunningContainer, need: PodNeed): number {
+  if (need.killed === undefined) return 0;
+  const margins = killedAtBytes === undefined ? [0] : [need.margin, need.containerMargin ?? 0];
+  const bytes = Math.max(peaks?.peakBytes ?? 0, killedAtBytes ?? 0);
+  return Math.max(memoryOf(container.requests) ?? 0, ...margins.map((margin) => withMargin(bytes, margin)));
+}
+
 function sizeContainer(
-  { container, isSidecar, peaks, isKnown }: RunningContainer,
+  running: RunningContainer,
   shareBytes: number | undefined,
   need: PodNeed | undefined,
 ): ContainerSizing {
+  const { container, isSidecar, peaks, isKnown } = running;
   const requestBytes = memoryOf(container.requests);
   const limitBytes = memoryOf(container.limits);
   const { peakBytes, p99Bytes, p95Bytes } = peaks ?? {};
@@ -147,7 +166,8 @@ function sizeContainer(
     isLimitHeld: false,
   };
   if (need === undefined || shareBytes === undefined || need.setBy === 'current_request') return kept;
-  const wantedBytes = (need.setBy === 'limit' ? limitBytes : undefined) ?? shareBytes;
+  const wantedBytes =
+    (need.setBy === 'limit' ? limitBytes : undefined) ?? Math.max(shareBytes, leastAfterKill(running, need));
   if (limitBytes === undefined || limitFor(wantedBytes, requestBytes, limitBytes) === undefined)
     return { ...kept, recommendedRequestBytes: wantedBytes };
   if (!need.changesLimits)

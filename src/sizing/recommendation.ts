@@ -1,4 +1,12 @@
 import { mebibyte } from '../foundation/byte-units.ts';
+import {
+  fitsNodes,
+  type GateFacts,
+  isPossiblePeak,
+  killedNeedBytes,
+  lowestRequestBytes,
+  wasKilled,
+} from './gate.ts';
 import { type Margin, marginShare } from './margin.ts';
 
 /** The hourly peaks of a workload over the window. */
@@ -100,6 +108,9 @@ export const abstentions = {
   memory_autoscaler:
     'scaled on memory by a HorizontalPodAutoscaler: another request changes the number of pods',
   leak: 'its memory grows until it is restarted, so no request is enough',
+  impossible_peak:
+    'its peak is above its limit of that time or the memory of any node, so its series are wrong',
+  too_large_for_nodes: 'the request that it needs does not fit on the nodes that it must run on',
 } as const;
 
 export type Abstention = keyof typeof abstentions;
@@ -111,6 +122,7 @@ export const requestSetters = {
   limit: 'its limit',
   one_spike: 'without one spike',
   current_request: 'unchanged',
+  oom_kill: 'kept after a kill',
 } as const;
 
 export const confidences = ['high', 'medium', 'low'] as const;
@@ -119,7 +131,7 @@ export type Confidence = (typeof confidences)[number];
 export type Recommendation =
   | {
       readonly requestBytes: number;
-      /** Before `minimum` and `init_container` raise it. */
+      /** Before `minimum`, `init_container` and `oom_kill` raise it. */
       readonly neededBytes: number;
       /** As a share of the peak, 0.15 = 15%. */
       readonly margin: number;
@@ -134,7 +146,7 @@ export type Recommendation =
       readonly abstention: Abstention;
     };
 
-export interface SizingFacts {
+export interface SizingFacts extends GateFacts {
   /** Its pods are static: they are sized in manifests on their nodes. */
   readonly isStatic: boolean;
   readonly replicas: number;
@@ -142,15 +154,11 @@ export interface SizingFacts {
   readonly seenReplicas: number;
   readonly hourly: HourlyPeaks | undefined;
   readonly margin: Margin;
-  readonly windowHours: number;
   // Undefined = unknown, which changes nothing.
-  /** Largest request of any current replica. */
-  readonly requestBytes?: number | undefined;
   /** Memory limit of one of its pods; undefined = unknown, or a container has none. */
   readonly limitBytes?: number | undefined;
   /** Peak without one short spike of a single pod; undefined if there was none. */
   readonly usualPeakBytes?: number | undefined;
-  readonly oomKills?: number | undefined;
   /** Largest need of init containers, with the sidecars that run next to them and the overhead of the pod. */
   readonly initNeedBytes?: number | undefined;
   /** The audit of the inputs doubts one of its pods. */
@@ -167,8 +175,22 @@ export interface SizingFacts {
 export function recommendRequest(facts: SizingFacts): Recommendation {
   const { hourly } = facts;
   const abstention = abstentionOf(facts);
-  if (abstention !== undefined) return { requestBytes: undefined, confidence: undefined, abstention };
-  if (hourly === undefined) return { requestBytes: undefined, confidence: undefined, abstention: 'no_data' };
+  if (abstention !== undefined) return withheld(abstention);
+  if (hourly === undefined) return withheld('no_data');
+  const proposed = proposeRequest(facts, hourly);
+  return fitsNodes(facts, proposed.requestBytes ?? 0) ? proposed : withheld('too_large_for_nodes');
+}
+
+function withheld(abstention: Abstention): Recommendation {
+  return { requestBytes: undefined, confidence: undefined, abstention };
+}
+
+/** The peak, or the limit of a kill if the samples show less. */
+function measuredNeedBytes(facts: SizingFacts, { peakBytes }: HourlyPeaks): number {
+  return Math.max(peakBytes, killedNeedBytes(facts) ?? 0);
+}
+
+function proposeRequest(facts: SizingFacts, hourly: HourlyPeaks): Recommendation {
   const margin = marginOf(facts, hourly);
   const needed = neededRequest(facts, hourly, margin);
   const kept = needed.setBy === undefined ? keptRequest(facts, hourly, needed.bytes) : undefined;
@@ -177,6 +199,7 @@ export function recommendRequest(facts: SizingFacts): Recommendation {
     needed,
     { setBy: 'minimum', bytes: MINIMUM_REQUEST_BYTES } as const,
     { setBy: 'init_container', bytes: roundUp(facts.initNeedBytes ?? 0) } as const,
+    { setBy: 'oom_kill', bytes: lowestRequestBytes(facts) } as const,
   ].reduce((a, b) => (b.bytes > a.bytes ? b : a));
   return {
     requestBytes: highest.bytes,
@@ -217,29 +240,29 @@ function keptRequest(
   };
 }
 
-function marginOf(facts: SizingFacts, { peakBytes }: HourlyPeaks): number {
+function marginOf(facts: SizingFacts, hourly: HourlyPeaks): number {
+  const peakBytes = measuredNeedBytes(facts, hourly);
   const { limitBytes, requestBytes = 0 } = facts;
   const margin = marginShare(peakBytes, facts.margin);
-  if (!wasKilled(facts)) return margin;
+  // Under a raised limit, the peak is no longer cut off.
+  if (!wasKilled(facts) || facts.isLimitRaised === true) return margin;
   const larger = margin * OOM_MARGIN_FACTOR;
-  const wasNearLimit = peakBytes >= (limitBytes ?? Infinity) * NEAR_LIMIT_RATIO;
+  const wasNearLimit =
+    killedNeedBytes(facts) !== undefined || peakBytes >= (limitBytes ?? Infinity) * NEAR_LIMIT_RATIO;
   if (wasNearLimit || requestBytes < peakBytes) return larger;
   // The node caused the kill, or a burst that no margin covers. Neither is a reason to raise a sufficient request.
   const current = requestBytes / peakBytes - 1;
   return Math.min(larger, Math.max(margin, current));
 }
 
-function wasKilled({ oomKills = 0 }: SizingFacts): boolean {
-  return oomKills > 0;
-}
-
 function neededRequest(
   facts: SizingFacts,
-  { peakBytes, medianBytes }: HourlyPeaks,
+  hourly: HourlyPeaks,
   margin: number,
 ): { readonly bytes: number; readonly setBy: 'limit' | 'one_spike' | undefined } {
+  const peakBytes = measuredNeedBytes(facts, hourly);
   const { limitBytes, requestBytes = 0, usualPeakBytes = peakBytes } = facts;
-  const isAtPlateau = medianBytes >= (limitBytes ?? Infinity) * PLATEAU_RATIO && !wasKilled(facts);
+  const isAtPlateau = hourly.medianBytes >= (limitBytes ?? Infinity) * PLATEAU_RATIO && !wasKilled(facts);
   if (limitBytes !== undefined && (facts.isLeaking === true || isAtPlateau)) {
     return { bytes: limitBytes, setBy: 'limit' };
   }
@@ -259,6 +282,7 @@ function abstentionOf(facts: SizingFacts): Abstention | undefined {
     ['history_unread', facts.isHistoryRead === false],
     // The sandbox of a pod that never started uses less than this.
     ['no_data', (hourly?.peakBytes ?? 0) < mebibyte],
+    ['impossible_peak', !isPossiblePeak(facts, hourly?.peakBytes ?? 0)],
     ['short_history', isTooShort && (hourly?.peakBytes ?? 0) <= requestBytes],
     ['leak', facts.isLeaking === true && limitBytes === undefined],
     ['memory_autoscaler', facts.hasMemoryAutoscaler === true],
@@ -266,14 +290,17 @@ function abstentionOf(facts: SizingFacts): Abstention | undefined {
   return reasons.find(([, holds]) => holds)?.[0];
 }
 
+/** Confidence compares the data with a week, not with the window: the same data must give the same advice. */
+const WEEK_HOURS = 168;
+
 /**
  * High if at least six of seven days have data and the peaks are stable. Missing replicas count like missing hours.
  * A workload that runs only occasionally has hours without data; if it was seen over that many days, it is medium.
  */
 function confidenceOf(facts: SizingFacts, hourly: HourlyPeaks): Confidence {
-  const { replicas, seenReplicas, windowHours, margin } = facts;
+  const { replicas, seenReplicas, margin } = facts;
   const { observedHours, spanHours } = hourly;
-  const seenRatio = (replicas === 0 ? 1 : seenReplicas / replicas) / windowHours;
+  const seenRatio = (replicas === 0 ? 1 : seenReplicas / replicas) / WEEK_HOURS;
   if (observedHours * seenRatio >= 0.85 && hasStablePeaks(hourly, margin)) return 'high';
   const isSeenOverDays = coversDay(hourly) && spanHours * seenRatio >= 0.85;
   return isSeenOverDays || observedHours * seenRatio >= 0.4 ? 'medium' : 'low';

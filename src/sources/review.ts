@@ -57,6 +57,7 @@ export async function readForReview(
       source: 'prometheus',
       gaps: [...joined.gaps, ...containers.gaps],
       oomKills: sizing.oomKills,
+      killedContainers: sizing.killedContainers,
       hasMemoryAutoscaler: sizing.hasMemoryAutoscaler,
       limitBytes: sizing.limitBytes,
       workloadHours: window.workloadHours,

@@ -1,8 +1,8 @@
 import { joinKey, podKey } from '../cluster/keys.ts';
+import { joinOomKills, type KillFacts, killFactsOf } from '../cluster/oom-kills.ts';
 import type { Pod } from '../cluster/pod.ts';
 import {
   joinMemoryAutoscalers,
-  joinOomKills,
   joinPodLimits,
   noSizingFacts,
   ownerText,
@@ -11,6 +11,7 @@ import {
 import { finishInTurns } from '../foundation/steps.ts';
 import { stagedInputs } from '../inputs/detail-inputs.ts';
 import {
+  collectContainerLimits,
   collectMemoryAutoscalers,
   collectOomKills,
   collectPodLimits,
@@ -39,7 +40,7 @@ function about(what: string, cost: string): KeptQuestion {
 export function createSizingKeeper(
   source: Pick<SizingInputQuery, 'client' | 'scope' | 'windowMs'>,
 ): SizingKeeper {
-  const oomKills = keepAnswer(about('OOM kills', stagedInputs.oom_kills.cost), noSizingFacts.oomKills);
+  const oomKills = keepAnswer<KillFacts>(about('OOM kills', stagedInputs.oom_kills.cost), noSizingFacts);
   const autoscalers = keepAnswer(
     about('autoscalers on memory', stagedInputs.memory_autoscalers.cost),
     noSizingFacts.hasMemoryAutoscaler,
@@ -51,14 +52,7 @@ export function createSizingKeeper(
     async update({ evaluatedAtMs, pods, window }) {
       const query = { ...source, timeMs: evaluatedAtMs };
       await Promise.all([
-        oomKills.update(evaluatedAtMs, async () => {
-          const living = new Set(
-            pods.map(({ cluster, namespace, name }) => joinKey(cluster, namespace, name)),
-          );
-          const isLiving = (pod: Parameters<typeof podKey>[0]): boolean =>
-            living.has(podKey(pod, source.scope.labels.ksm) ?? '');
-          return joinOomKills(await collectOomKills({ ...query, isLiving }), pods);
-        }),
+        oomKills.update(evaluatedAtMs, () => askKills(query, pods)),
         autoscalers.update(evaluatedAtMs, async () =>
           joinMemoryAutoscalers(await collectMemoryAutoscalers(query)),
         ),
@@ -73,7 +67,8 @@ export function createSizingKeeper(
       }
       const { value: leaksByWorkload } = leaks;
       return {
-        oomKills: oomKills.value,
+        oomKills: oomKills.value.oomKills,
+        killedContainers: oomKills.value.killedContainers,
         hasMemoryAutoscaler: autoscalers.value,
         limitBytes: limits.value,
         leakOf: (workload) => leaksByWorkload.get(workloadText(workload)),
@@ -81,6 +76,17 @@ export function createSizingKeeper(
       };
     },
   };
+}
+
+async function askKills(query: SizingInputQuery, pods: readonly Pod[]): Promise<KillFacts> {
+  const living = new Set(pods.map(({ cluster, namespace, name }) => joinKey(cluster, namespace, name)));
+  const isLiving = (pod: Parameters<typeof podKey>[0]): boolean =>
+    living.has(podKey(pod, query.scope.labels.ksm) ?? '');
+  const inputs = await collectOomKills({ ...query, isLiving });
+  const kills = joinOomKills(inputs, pods);
+  const current = kills.size === 0 ? [] : onePodOfEach(pods.filter((pod) => kills.has(ownerText(pod))));
+  const names = current.map(({ name }) => name);
+  return killFactsOf(kills, inputs, { pods: current, limits: await collectContainerLimits(query, names) });
 }
 
 /** The pods of a workload have the same limits, except during a rollout. */

@@ -78,10 +78,14 @@ it.each([
   ],
 ])('OOM kills %s', async (_what, missing, expected) => {
   const instant = async ({ query }: { readonly query: string }) => ({
-    rows: query.includes(missing) ? [] : [{ labels: { namespace: 'shop', pod: 'api-1' }, value: 1 }],
+    rows:
+      query.includes(missing) || query.includes('_init_')
+        ? []
+        : [{ labels: { namespace: 'shop', pod: 'api-1' }, value: 1 }],
     notices: [],
   });
   const client = { instant } as unknown as PrometheusClient;
   const question = { client, scope, timeMs, windowMs: 86_400_000, isLiving: () => true };
-  expect((await collectOomKills(question)).kills?.length).toBe(expected);
+  const { isKnown, restarted } = await collectOomKills(question);
+  expect(isKnown ? restarted.length : undefined).toBe(expected);
 });

@@ -81,7 +81,7 @@ it('tells recreated pods apart by their start on OpenShift', async () => {
 
 it('counts the OOM kills in the first minutes of a pod on OpenShift', async () => {
   const question = { ...questionFor('openshift', endMs), windowMs: 3_600_000, isLiving: () => true };
-  expect((await collectOomKills(question)).kills).toMatchObject([{ labels: { pod: 'new' }, value: 2 }]);
+  expect((await collectOomKills(question)).restarted).toMatchObject([{ labels: { pod: 'new' }, value: 2 }]);
 });
 
 it('adds no query to a steady refresh of other clusters', async () => {

@@ -186,7 +186,7 @@ test('findings about nodes and the cluster are left out if workloads are filtere
 });
 
 test.each<[string, PodSpec, RegExp, boolean]>([
-  ['its limit', app(400, 512), /^killed once at its limit; /, true],
+  ['its limit', app(400, 512), /^killed once at its limit of 512 MiB; /, true],
   [
     'the memory of its node, if it has no limit',
     app(400),
@@ -199,6 +199,7 @@ test.each<[string, PodSpec, RegExp, boolean]>([
   const subject = {
     ...(one as WorkloadReview),
     oomKills: 1,
+    killedAtLimitBytes: raisesLimit ? mi(512) : undefined,
     outlivedBy: 0,
     nodeSizes: [],
     defaultRequestsBytes: [],

@@ -20,7 +20,6 @@ function factsOf(facts: Partial<SizingFacts> & { readonly hours?: readonly numbe
     seenReplicas: 4,
     hourly: summarizeHourlyPeaks(hours, mi(200)),
     margin: 0.15,
-    windowHours: 168,
     requestBytes: mi(200),
     ...rest,
   };
@@ -29,7 +28,8 @@ function factsOf(facts: Partial<SizingFacts> & { readonly hours?: readonly numbe
 describe('a recommended request', () => {
   test.each<[string, Parameters<typeof factsOf>[0], number, string | undefined]>([
     ['is the peak with its margin', {}, mi(115), undefined],
-    ['has twice the margin after an OOM kill', { oomKills: 1 }, mi(130), undefined],
+    ['has twice the margin after an OOM kill', { oomKills: 1, requestBytes: mi(50) }, mi(130), undefined],
+    ['is not lowered after an OOM kill', { oomKills: 1 }, mi(200), 'oom_kill'],
     ['is not raised by an OOM kill of the node', { oomKills: 1, requestBytes: mi(120) }, mi(120), undefined],
     [
       'is not raised by an OOM kill far below the limit',
@@ -94,7 +94,7 @@ describe('a recommended request', () => {
     ['is the limit if usage stays just below it', { limitBytes: mi(105) }, mi(105), 'limit'],
     [
       'is more than a limit that caused an OOM kill',
-      { limitBytes: mi(105), oomKills: 1 },
+      { limitBytes: mi(105), oomKills: 1, requestBytes: mi(105) },
       mi(130),
       undefined,
     ],
@@ -138,11 +138,7 @@ describe('a recommended request', () => {
       'high',
     ],
     ['medium if one day stands out', { hours: nightly((day) => (day === 2 ? 900 : 200)) }, 'medium'],
-    [
-      'medium if one day is all that is known of a peak',
-      { hours: nightly(() => 900).slice(-24), windowHours: 24 },
-      'medium',
-    ],
+    ['low if one day is all that is known', { hours: nightly(() => 900).slice(-24) }, 'low'],
     ['medium below', { hours: hoursOf(142) }, 'medium'],
     ['medium from 40% on', { hours: hoursOf(68) }, 'medium'],
     ['low below', { hours: hoursOf(67) }, 'low'],

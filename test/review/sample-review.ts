@@ -9,7 +9,6 @@ export const memory = (count: number) => ({ memory: quantityOfBytes(mi(count)) }
 
 export const settings = {
   margin: 0.15,
-  windowHours: 168,
   changesLimits: false,
 };
 
@@ -27,7 +26,7 @@ export function reviewOf(
     },
   );
   return reviewCapacity(
-    snapshot,
+    { ...snapshot, workloads: snapshot.workloads.map((one) => ({ ...one, oomKills: 0 })) },
     { ...noFacts, source: 'prometheus', gaps: [], nodeCpuCores: () => 4, specOf: () => spec, ...facts },
     { ...settings, changesLimits },
   );

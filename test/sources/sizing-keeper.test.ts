@@ -58,6 +58,12 @@ const cluster = {
       restarting('killed-at-start', [{ atMs: nowMs - 9 * hourMs, reason: 'OOMKilled' }], {
         createdMs: nowMs - 9 * hourMs - 3 * minuteMs,
       }),
+      restarting('raised', ended('OOMKilled', 9), { deletedMs: nowMs - 5 * hourMs }),
+      podNamed('raised-1', 'raised', { containers: [{ request: mi(100), limit: mi(800) }] }),
+      podNamed('once-0', 'once', { deletedMs: nowMs - 5 * hourMs }),
+      podNamed('ended-long-ago-0', 'ended-long-ago', {}),
+      podNamed('meshed-0', 'meshed', {}),
+      podNamed('resized-0', 'resized', { containers: [{ request: mi(100) }] }),
       podNamed('calm-0', 'calm', {}),
       podNamed('forking-0', 'forking', {}),
     ],
@@ -78,6 +84,34 @@ const oomEvents: WrittenSeries = {
   timesMs: times,
   values: times.map((timeMs) => [30, 9, 2].filter((hours) => timeMs >= nowMs - hours * hourMs).length),
 };
+/** A series of a container in kube-state-metrics, by the hours before now. Undefined = no sample. */
+function stateOf(
+  metric: string,
+  labels: object,
+  valueAt: (hoursAgo: number) => number | undefined,
+): WrittenSeries {
+  const valueOfTime = (timeMs: number) => valueAt((nowMs - timeMs) / hourMs);
+  const timesMs = times.filter((timeMs) => valueOfTime(timeMs) !== undefined);
+  return {
+    labels: { __name__: `kube_pod_${metric}`, namespace: 'shop', container: 'other', ...labels },
+    timesMs,
+    values: timesMs.map((timeMs) => valueOfTime(timeMs) ?? 0),
+  };
+}
+const since = (hours: number) => (hoursAgo: number) => (hoursAgo <= hours ? 1 : undefined);
+const killedNineHoursAgo = (family: string, pod: string, limitAt: (hoursAgo: number) => number) => [
+  stateOf(`${family}_status_restarts_total`, { pod }, (hoursAgo) => Number(hoursAgo <= 9)),
+  stateOf(`${family}_status_last_terminated_reason`, { pod, reason: 'OOMKilled' }, since(9)),
+  stateOf(`${family}_resource_limits`, { pod, resource: 'memory' }, limitAt),
+];
+const otherKills = [
+  stateOf('container_status_terminated_reason', { pod: 'once-0', reason: 'OOMKilled' }, since(9)),
+  stateOf('container_resource_limits', { pod: 'once-0', resource: 'memory' }, () => mi(300)),
+  stateOf('container_status_terminated_reason', { pod: 'ended-long-ago-0', reason: 'OOMKilled' }, since(40)),
+  stateOf('init_container_info', { pod: 'meshed-0', restart_policy: 'Always' }, () => 1),
+  ...killedNineHoursAgo('init_container', 'meshed-0', () => mi(64)),
+  ...killedNineHoursAgo('container', 'resized-0', (hoursAgo) => mi(hoursAgo <= 9 ? 900 : 400)),
+];
 const keyOf = (name: string, kind = 'StatefulSet') => ({ cluster: undefined, namespace: 'shop', kind, name });
 
 describe('the inputs of recommended requests, in a real Prometheus', () => {
@@ -91,6 +125,7 @@ describe('the inputs of recommended requests, in a real Prometheus', () => {
         stateStepMs: minuteMs,
       }),
       oomEvents,
+      ...otherKills,
     ]);
   });
   afterAll(() => prometheus.stop());
@@ -114,9 +149,25 @@ describe('the inputs of recommended requests, in a real Prometheus', () => {
     ['the pod of a deleted ReplicaSet counts for its Deployment', 'rolled-out', 1, 'Deployment'],
     ['the pod of a deleted Job counts for its CronJob', 'nightly', 1, 'CronJob'],
     ['a killed child process counts, even if its container keeps running', 'forking', 2],
+    ['a kill without a restart counts', 'once', 1],
+    ['a pod that ended before the window does not count', 'ended-long-ago', 0],
+    ['a killed sidecar counts', 'meshed', 1],
     ['a workload without kills has none', 'calm', 0],
   ])('%s', async (_what, name, kills, kind) => {
     expect((await lookAt()).oomKills(keyOf(name, kind))).toBe(kills);
+  });
+
+  test.each([
+    ['killed', 200, false],
+    ['killed-at-start', 200, false],
+    ['once', 300, false],
+    ['meshed', 64, false],
+    ['raised', 200, true],
+    ['resized', 400, true],
+  ])('the kills of %s have the limit of their time', async (name, limitMi, isLimitRaised) => {
+    expect((await lookAt()).killedContainers(keyOf(name))).toMatchObject([
+      { limitBytes: mi(limitMi), isLimitRaised },
+    ]);
   });
 
   test('a memory autoscaler is found only at its target', async () => {
@@ -160,7 +211,7 @@ describe('the sizing keeper', () => {
     }
     const inFirstHour = client.questions;
     await keeper.update({ evaluatedAtMs: start + hourMs, pods: [], window: noWindow });
-    expect([inFirstHour, client.questions]).toEqual([4, 8]);
+    expect([inFirstHour, client.questions]).toEqual([6, 12]);
   });
 
   test('knows no OOM kills if their metric is missing', async () => {

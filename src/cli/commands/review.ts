@@ -87,7 +87,6 @@ More options:
     requireHistory(snapshot);
     const review = reviewCapacity(snapshot, facts, {
       margin: snapshot.requestMargin,
-      windowHours: snapshot.windowSeconds / 3600,
       changesLimits: given.limits === true || given.raiseLimits === true,
       onlyRaisesLimits: given.raiseLimits,
       includesMemoryAutoscaled: given.includeMemoryAutoscaled === true,

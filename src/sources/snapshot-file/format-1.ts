@@ -179,7 +179,6 @@ function migrateWorkload(stored: StoredWorkload, snapshot: StoredSnapshot): Work
   const { requestBytes, confidence, abstention } = recommendRequest({
     ...workload,
     margin: snapshot.requestMargin,
-    windowHours: snapshot.windowSeconds / 3600,
     isLeaking: workload.leak !== undefined,
     isHistoryRead: isHistoryKnown(snapshot.windowCoverageRatio),
   });

@@ -33,6 +33,8 @@ type Abstention =
   | 'no_data'
   | 'short_history'
   | 'memory_autoscaler'
+  | 'impossible_peak'
+  | 'too_large_for_nodes'
   | 'leak';
 type ProblemKind =
   | 'input_empty'
@@ -267,6 +269,11 @@ export interface StoredWorkload {
   readonly limitBytes?: number | undefined;
   readonly usualPeakBytes?: number | undefined;
   readonly oomKills?: number | undefined;
+  readonly killedAtLimitBytes?: number | undefined;
+  readonly isLimitRaised?: boolean | undefined;
+  readonly largestNodeBytes?: number | undefined;
+  readonly nodeRoomBytes?: number | undefined;
+  readonly isPeakAboveLimit?: boolean | undefined;
   readonly hasMemoryAutoscaler?: boolean | undefined;
   readonly initNeedBytes?: number | undefined;
   readonly leak: { readonly growthBytesPerHour: number; readonly resets: number } | undefined;

@@ -82,7 +82,9 @@ describe('a counterfactual', () => {
       podOf({ name: 'it', usageBytes: 300 * mebibyte, requestBytes: 0 }),
       podOf({ name: 'other', priority: -1 }),
     ];
-    const snapshot = snapshotOf([nodeOf({ pods })], { peaks });
+    const snapshot = snapshotOf([nodeOf({ pods, capacityBytes: 2 ** 32, allocatableBytes: 2 ** 32 })], {
+      peaks,
+    });
     everyPod(snapshot, (ranked, node) => {
       const [found] = findCounterfactuals(ranked, node, snapshot);
       if (ranked.pod.name === 'it') expect(found?.change.requestBytes).toBe(expectedMi * mebibyte);

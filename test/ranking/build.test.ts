@@ -125,7 +125,12 @@ describe('a snapshot', () => {
   it('sums up workloads over nodes', () => {
     const workload = { kind: 'Deployment', name: 'api' };
     const on = (node: string, requestBytes: number) =>
-      nodeOf({ name: node, pods: [podOf({ name: `api-${node}`, node, workload, requestBytes })] });
+      nodeOf({
+        name: node,
+        capacityBytes: undefined,
+        allocatableBytes: undefined,
+        pods: [podOf({ name: `api-${node}`, node, workload, requestBytes })],
+      });
     const { workloads } = snapshotOf([on('n1', 100), on('n2', 300)], { peaks: { api: 1_048_576 } });
     expect(workloads).toEqual([
       {

@@ -18,7 +18,11 @@ describe('GET /api/v1/workloads', () => {
   test('lists each workload once, as JSON', async () => {
     const peakBytes = 9 * 2 ** 20;
     const changeBytes = 2 * 16 * 2 ** 20 - 400;
-    const api = await startApi(snapshotOf([nodeOf({ pods })], { peaks: { a: peakBytes } }));
+    const api = await startApi(
+      snapshotOf([nodeOf({ pods, capacityBytes: undefined, allocatableBytes: undefined })], {
+        peaks: { a: peakBytes },
+      }),
+    );
     expect((await api.get('/api/v1/workloads?namespace=default')).body).toEqual({
       nearestNamespace: null,
       totals: {

@@ -60,7 +60,10 @@ export const wireRules: readonly WireRule[] = [
     matches: / or 0 \* group by /,
     rows: ({ nodes }) => nodes.map(({ name, ip }) => [{ instance: `${ip}:10250`, node: name }, 0]),
   },
-  { matches: /exported_node|timestamp\(|^group\(max by | != min by |\bcluster_name\b/, rows: () => [] },
+  {
+    matches: /exported_node|timestamp\(|^group\(max by |^group without | != min by |\bcluster_name\b/,
+    rows: () => [],
+  },
   ...nodeRules,
   { matches: /^sum by .*kube_pod_container_resource_limits\{[^}]*pod=/, rows: limits(identityOf) },
   { matches: /^max by .*kube_pod_container_resource_limits\{[^}]*pod=/, rows: limits(containerOf) },

@@ -13,7 +13,7 @@ import { type InputDoubt, inputDoubts, orderDoubtKinds } from './order-doubts.ts
 import type { Pod } from './pod.ts';
 import type { PodSeries } from './pod-series.ts';
 import { firstFew, type InputProblem, problem } from './problem.ts';
-import { mixedClusterProblems, storeProblems } from './store-problems.ts';
+import { hasMisreadPodNames, mixedClusterProblems, storeProblems } from './store-problems.ts';
 import type { MarkedNodes } from './uncertain-nodes.ts';
 
 const remedies = {
@@ -78,7 +78,8 @@ export function auditNodes(nodes: readonly Node[], inputs: CollectedInputs): Mar
       pods: node.pods.map((pod) => (isDoubted(pod) ? { ...pod, isDoubted: true } : pod)),
     };
   });
-  return { nodes: marked, problems: [...storeProblems(inputs), ...signProblems(signs)] };
+  const disagreements = hasMisreadPodNames(inputs) ? [] : signProblems(signs);
+  return { nodes: marked, problems: [...storeProblems(inputs), ...disagreements] };
 }
 
 /** Controllers add one or two parts to their own name. The peak of the unlisted pod is missing from its workload's. */
@@ -193,8 +194,8 @@ function podsNamed(nodes: readonly Node[], names: ReadonlySet<string | undefined
 }
 
 /** The cgroup of all pods also holds the page cache and kernel memory of deleted pods. */
-function explainableBytes({ capacityBytes = 0, activeCacheBytes = 0.15 * capacityBytes }: Node): number {
-  return Math.max(leastUnexplainedBytes, 0.1 * capacityBytes) + activeCacheBytes;
+function explainableBytes({ capacityBytes = 0, activeCacheBytes = 0.1 * capacityBytes }: Node): number {
+  return Math.max(leastUnexplainedBytes, 0.05 * capacityBytes) + activeCacheBytes;
 }
 
 /** One problem for each kind of sign and cluster. */

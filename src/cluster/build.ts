@@ -15,6 +15,7 @@ import { type createKnownPods, gatherPods } from './pod-series.ts';
 import { createPodMaker } from './pods.ts';
 import { priorityClassProblems } from './priority.ts';
 import { type InputProblem, type ProblemKind, problem } from './problem.ts';
+import { hasMisreadPodNames } from './store-problems.ts';
 import { markUncertainNodes } from './uncertain-nodes.ts';
 
 export interface JoinSettings {
@@ -62,7 +63,7 @@ export function* joinCluster(inputs: CollectedInputs, settings: JoinSettings): S
       ...maker.problems().filter(({ kind }) => kind !== 'pod_generations_overlap' || !isMixed),
       ...marked.problems,
       ...disks.problems,
-      ...nodes.flatMap(nodeProblems),
+      ...(hasMisreadPodNames(inputs) ? [] : nodes.flatMap(nodeProblems)),
       ...hugePageProblems(nodes),
     ],
   };

@@ -2,7 +2,7 @@
 import { usualClusterLabels } from '../config/cluster-selector.ts';
 import { compareText } from '../foundation/text.ts';
 import type { CollectedInputs } from '../inputs/collect.ts';
-import { labeledMetrics, renamedLabels } from '../inputs/renamed-labels.ts';
+import { labeledMetrics, renamedLabels, type SettableLabel } from '../inputs/renamed-labels.ts';
 import type { Exporter } from '../inputs/scope.ts';
 import { firstFew, type InputProblem, problem } from './problem.ts';
 
@@ -27,10 +27,20 @@ export function storeProblems(inputs: CollectedInputs): InputProblem[] {
 }
 
 /** Labels that a scrape renamed, unless the settings name them. */
-export function renamingProblems({ rows, evidence }: CollectedInputs, exporter: Exporter): InputProblem[] {
-  const renamed = renamedLabels(rows.renamed_labels.samples, exporter).filter(
+function misreadLabels({ rows, evidence }: CollectedInputs, exporter: Exporter): SettableLabel[] {
+  return renamedLabels(rows.renamed_labels.samples, exporter).filter(
     (label) => evidence?.givenLabels[exporter][label] === label,
   );
+}
+
+/** Then pods don't find their usage, although every scrape works. */
+export function hasMisreadPodNames(inputs: CollectedInputs): boolean {
+  const labels = [...misreadLabels(inputs, 'ksm'), ...misreadLabels(inputs, 'cadvisor')];
+  return labels.includes('namespace') || labels.includes('pod');
+}
+
+export function renamingProblems(inputs: CollectedInputs, exporter: Exporter): InputProblem[] {
+  const renamed = misreadLabels(inputs, exporter);
   const [first] = renamed;
   if (first === undefined) return [];
   const flags = renamed.map((label) => `--labels.${exporter}.${label}=exported_${label}`);
@@ -62,22 +72,24 @@ export function openTelemetryProblems({ evidence }: CollectedInputs): InputProbl
 
 /** Several clusters in one store, without a setting that tells them apart. */
 export function mixedClusterProblems({ evidence }: CollectedInputs): InputProblem[] {
-  for (const label of usualClusterLabels) {
-    const values = evidence?.clusterLabels.flatMap(({ labels }) => labels[label] || []);
-    const names = [...new Set(values)].sort(compareText);
-    const hasUnlabeled = evidence?.hasUnlabeledCluster === true;
-    if (names.length < (hasUnlabeled ? 1 : 2)) continue;
-    const found =
-      names.length === 1
-        ? `the label ${label} (${names[0]}) only for some nodes`
-        : `${names.length} values of the label ${label} (${firstFew(names)})`;
-    return [
-      problem('clusters_mixed', {
-        subject: 'cluster',
-        message: `kube_pod_info has ${found}: nodes, pods and workloads with the same name are mixed up`,
-        remedy: `set --labels.cluster=${label}, or --prometheus.selector='${label}="${names[0]}"' for one of them`,
-      }),
-    ];
-  }
-  return [];
+  if (evidence === undefined) return [];
+  const usual = usualClusterLabels.map((label) => {
+    const named = new Set(evidence.clusterLabels.flatMap(({ labels }) => labels[label] || []));
+    return { label, values: [...named, ...(evidence.hasUnlabeledCluster ? [''] : [])] };
+  });
+  const mixed = usual.find(({ values }) => values.length > 1) ?? evidence.unusualClusters;
+  if (mixed === undefined) return [];
+  const { label } = mixed;
+  const names = mixed.values.filter(Boolean).sort(compareText);
+  const found =
+    names.length === 1
+      ? `the label ${label} (${names[0]}) only for some nodes`
+      : `${names.length} values of the label ${label} (${firstFew(names)})`;
+  return [
+    problem('clusters_mixed', {
+      subject: 'cluster',
+      message: `kube_pod_info has ${found}: nodes, pods and workloads with the same name are mixed up`,
+      remedy: `set --labels.cluster=${label}, or --prometheus.selector='${label}="${names[0]}"' for one of them`,
+    }),
+  ];
 }

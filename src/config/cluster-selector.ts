@@ -8,8 +8,13 @@ export const usualClusterLabels: readonly string[] = [
   'cluster',
   'cluster_name',
   'cluster_id',
+  'k8s_cluster',
   'k8s_cluster_name',
 ];
+
+/** These may differ within one cluster. */
+export const targetLabel =
+  /^(?:__name__|job|instance|endpoint|service|namespace|pod|container|node|uid)$|replica|shard|\W/;
 
 interface Matcher {
   readonly label: string;

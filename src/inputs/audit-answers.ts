@@ -9,11 +9,19 @@ export interface Evidence {
   readonly clusterLabels: readonly Sample[];
   /** Whether other nodes than those have no such label. */
   readonly hasUnlabeledCluster: boolean;
+  /** Another label that is proven to separate clusters. */
+  readonly unusualClusters: LabelValues | undefined;
   readonly openTelemetry: readonly Sample[];
   /** Undefined without pods or usage. */
   readonly pods: PodEvidence | undefined;
   /** Each of these queries counts as having found nothing. */
   readonly failures: readonly PrometheusError[];
+}
+
+export interface LabelValues {
+  readonly label: string;
+  /** Includes '' if some series lack the label. */
+  readonly values: readonly string[];
 }
 
 export interface PodEvidence {

@@ -16,6 +16,7 @@ import type { CollectedInputs } from './collect.ts';
 import { valuesOf } from './owner-inputs.ts';
 import { renamedLabels } from './renamed-labels.ts';
 import { type LabelKeys, narrow, type QueryScope } from './scope.ts';
+import { findUnusualClusters } from './unusual-clusters.ts';
 import { containerSeries, podUsageSources, type UsageSource, usageKeys } from './usage-sources.ts';
 
 export interface AuditedInputs extends CollectedInputs {
@@ -76,19 +77,18 @@ async function collectEvidence(
     });
   const source = podUsageSources.find(({ metric }) => metric === usage.source?.metric);
   const canCompare = listed.outcome === 'ok' && source !== undefined;
-  const [clusterLabels, openTelemetry, pods] = await Promise.all([
-    scope.labels.ksm.cluster === undefined
-      ? attempt(askSamples('audit_clusters', clusterLabelsQuery(scope), question))
-      : [],
+  const mayBeMixed = scope.labels.ksm.cluster === undefined;
+  const askClusters = (query: string): Rows => attempt(askSamples('audit_clusters', query, question));
+  const [clusterLabels, unusualClusters, openTelemetry, pods] = await Promise.all([
+    mayBeMixed ? askClusters(clusterLabelsQuery(scope)) : [],
+    mayBeMixed ? findUnusualClusters(scope, askClusters) : undefined,
     canCompare ? [] : attempt(askSamples('audit_names', openTelemetryQuery(scope), question)),
     canCompare ? collectPodEvidence({ inputs, question, source, node, attempt }) : undefined,
   ]);
   const mayBeTwo =
     clusterLabels.length > 1 && clusterLabels.some(({ labels }) => !Object.values(labels).some(Boolean));
-  const unlabeled = mayBeTwo
-    ? await attempt(askSamples('audit_clusters', unlabeledClusterQuery(scope), question))
-    : [];
-  return { clusterLabels, hasUnlabeledCluster: unlabeled.length > 0, openTelemetry, pods, failures };
+  const hasUnlabeledCluster = mayBeTwo && (await askClusters(unlabeledClusterQuery(scope))).length > 0;
+  return { clusterLabels, hasUnlabeledCluster, unusualClusters, openTelemetry, pods, failures };
 }
 
 interface Comparison {

@@ -35,6 +35,8 @@ export interface InstantQuery {
   readonly signal?: AbortSignal | undefined;
   /** Used and filled while the answer is read. */
   readonly names?: SharedNames | undefined;
+  /** See history-client.ts. A range query always is. */
+  readonly isHistory?: boolean;
 }
 
 export interface RangeQuery extends Pick<InstantQuery, 'id' | 'query' | 'signal'> {

@@ -23,6 +23,8 @@ interface BackendRules extends Pick<Dialect, 'partialWarning'> {
 const storageFailed =
   /^(?!PromQL (warning|info): ).*(remote_read|store|partial|incomplete|truncated|error|fail|unavailable|refused|deadline|timeout|timed out|(receive|fetch) series)/is;
 
+export const notAboutQuery = /^(?!PromQL (warning|info): )/;
+
 const backends: Readonly<Record<PrometheusSettings['prometheusDialect'], BackendRules>> = {
   prometheus: { parameters: () => ({ stats: 'all' }), partialWarning: storageFailed },
   thanos: {
@@ -35,7 +37,7 @@ const backends: Readonly<Record<PrometheusSettings['prometheusDialect'], Backend
     }),
     // Some components return partial data anyway, and if no store matches, only a warning says so ("No StoreAPIs matched
     // for this query", `pkg/store/proxy.go`).
-    partialWarning: /^(?!PromQL (warning|info): )/,
+    partialWarning: notAboutQuery,
   },
   // Grafana Mimir and Cortex.
   mimir: { parameters: () => ({ stats: 'all' }), partialWarning: storageFailed },

@@ -6,7 +6,7 @@ import type { Answer, PrometheusClient, QueryObserver, Sample, Series } from './
 import { clockAhead } from './clock-difference.ts';
 import type { Credential } from './connection.ts';
 import { createConnection } from './connection.ts';
-import { createDialect } from './dialects.ts';
+import { createDialect, notAboutQuery } from './dialects.ts';
 import { PrometheusError, requestFailure } from './failures.ts';
 import { restoreCase } from './label-case.ts';
 import { deniedRemedy } from './logins/denied-remedy.ts';
@@ -23,6 +23,7 @@ interface Call<Row> {
   readonly parameters: QueryParameters & { readonly query: string };
   readonly readRow: RowReader<Row>;
   readonly signal: AbortSignal | undefined;
+  readonly isHistory: boolean;
 }
 
 export interface ClientOptions {
@@ -68,7 +69,7 @@ export function createPrometheusClient(
     const { response, clear } = await connection.send(query, credential, signal);
     const clockAheadMs = clockAhead(response.headers.date, sentMs, Date.now());
     try {
-      const { partialWarning } = dialect;
+      const partialWarning = call.isHistory ? notAboutQuery : dialect.partialWarning;
       const reading = { url: query.url, readRow: call.readRow, longestBody, partialWarning, clear };
       return { ...(await readResponse(response, reading)), clockAheadMs };
     } catch (error) {
@@ -119,15 +120,17 @@ export function createPrometheusClient(
   }
 
   return {
-    instant({ id, query, timeMs, signal, names }) {
+    instant({ id, query, timeMs, signal, names, isHistory = false }) {
       const readRow = names === undefined ? readSample : readSampleSharing(names);
       const parameters = { query, time: seconds(timeMs) };
-      return limit(() => ask({ id, path: 'query', parameters, readRow, signal }));
+      return limit(() => ask({ id, path: 'query', parameters, readRow, signal, isHistory }));
     },
     range({ id, query, startMs, endMs, stepMs, signal }) {
       const times = { start: seconds(startMs), end: seconds(endMs), step: seconds(stepMs) };
       const parameters = { query, ...times };
-      return limit(() => ask({ id, path: 'query_range', parameters, readRow: readSeries, signal }));
+      return limit(() =>
+        ask({ id, path: 'query_range', parameters, readRow: readSeries, signal, isHistory: true }),
+      );
     },
     close() {
       isClosed = true;

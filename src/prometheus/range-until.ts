@@ -27,7 +27,7 @@ export async function rangeUntil(client: PrometheusClient, range: RangeQuery): P
   const whole = wholeSteps(range);
   const [past, latest] = await Promise.all([
     whole.startMs > whole.endMs ? undefined : client.range({ ...range, ...whole }),
-    whole.endMs === endMs ? undefined : client.instant({ id, query, timeMs: endMs, signal }),
+    whole.endMs === endMs ? undefined : client.instant({ id, query, timeMs: endMs, signal, isHistory: true }),
   ]);
   return withLatest(past?.rows ?? [], latest?.rows ?? [], endMs);
 }

@@ -8,6 +8,7 @@ import {
 } from '../kubernetes/kubelet-thresholds.ts';
 import { type ClassValues, createPriorityClassReader } from '../kubernetes/priority-classes.ts';
 import type { PrometheusClient } from '../prometheus/client.ts';
+import { forHistory } from '../prometheus/history-client.ts';
 import { snapshotSettings } from '../ranking/build-snapshot.ts';
 import { createPodsWindow } from '../window/hourly-window.ts';
 import { noWindowKeeper, type PeakWindowKeeper } from '../window/peak-window.ts';
@@ -42,7 +43,7 @@ export function createPipeline(
   const history =
     window === undefined
       ? { window: noWindowKeeper }
-      : { window, sizing: createSizingKeeper({ ...backend, windowMs }) };
+      : { window, sizing: createSizingKeeper({ client: forHistory(backend.client), scope, windowMs }) };
   // Commands use the service account too: `helm test` ranks pods with the settings of the service.
   const api = serviceAccountApi(process.env);
   const readPriorityClasses = createPriorityClassReader(

@@ -8,6 +8,7 @@ import { type HourRange, hourMs } from '../inputs/hours.ts';
 import { narrow } from '../inputs/scope.ts';
 import { podUsageSources } from '../inputs/usage-sources.ts';
 import { PrometheusError } from '../prometheus/failures.ts';
+import { forHistory } from '../prometheus/history-client.ts';
 import { oneOf } from '../prometheus/promql.ts';
 import { watchDroppedPeaks } from './dropped-peaks.ts';
 import { createOwnHours } from './own-hours.ts';
@@ -48,7 +49,8 @@ const lateMs = 2 * 60_000;
  * so is the history before the start, newest hours first.
  */
 export function createHourlyWindow(deps: HourlyWindowDeps): RestorableWindowKeeper {
-  const { client, scope, historyMs, followMs = 0, logger = silentLogger } = deps;
+  const { scope, historyMs, followMs = 0, logger = silentLogger } = deps;
+  const client = forHistory(deps.client);
   /** Completed hours and the current one. */
   const hoursKept = Math.max(1, Math.ceil(deps.windowMs / hourMs)) + 1;
   let rows = createPeakRows(hoursKept);

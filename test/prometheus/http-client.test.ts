@@ -37,12 +37,12 @@ test('sends a range query with start, end and step in seconds', async () => {
   const result = [{ metric: { pod: 'a' }, values: [[1.5, '2']] }];
   const data = { resultType: 'matrix', result, stats: { samples: { totalQueryableSamples: 7 } } };
   const server = await startWireServer((response) =>
-    sendJson(response, { status: 'success', warnings: ['w'], infos: ['i'], data }),
+    sendJson(response, { status: 'success', warnings: ['PromQL warning: w'], infos: ['i'], data }),
   );
   const query = { id: 'peaks', query: 'up', startMs: 1_500, endMs: 121_500, stepMs: 60_000 };
   expect(await clientFor(server.url).range(query)).toMatchObject({
     rows: [{ labels: { pod: 'a' }, timesMs: [1_500], values: [2] }],
-    notices: ['w', 'i'],
+    notices: ['PromQL warning: w', 'i'],
     samplesRead: 7,
   });
   expect(server.requests[0]?.path).toBe('/api/v1/query_range');

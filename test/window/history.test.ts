@@ -75,17 +75,28 @@ describe('the history', () => {
     expect(pods.map((pod) => peakOf(window, pod))).toEqual(pods.map(() => 1_012));
   });
 
-  it('is continued by the next refresh after a failed query', async () => {
+  it.each(['remote_read: remote server http://old returned HTTP status 502', 'zone b is left out'])(
+    'is continued by the next refresh after the warning "%s"',
+    async (warning) => {
+      const standIn = await startStandIn([hourly('db-0', 50)], { leftOpen: false });
+      standIn.refuse = ({ timesMs }) => (timesMs.includes(noonMs - 30 * hourMs) ? { warning } : undefined);
+      const keeper = windowOver(standIn.url, { windowMs: 48 * hourMs });
+      const window = await keeper.update(refreshAt(noonMs + 3 * minuteMs, [podOf('db-0')]));
+      expect(window.coverageRatio).toBe(26 / 48);
+      expect(window.problems).toMatchObject([{ message: expect.stringContaining('partial') }]);
+      standIn.refuse = () => undefined;
+      const later = await keeper.update(refreshAt(noonMs + 4 * minuteMs, [podOf('db-0')]));
+      expect(later).toMatchObject({ coverageRatio: 1, problems: [] });
+    },
+  );
+
+  it('takes no peak of the current hour from an answer with an unknown warning', async () => {
     const standIn = await startStandIn([hourly('db-0', 50)], { leftOpen: false });
-    const warning = 'remote_read: remote server http://old returned HTTP status 502';
-    standIn.refuse = ({ timesMs }) => (timesMs.includes(noonMs - 30 * hourMs) ? { warning } : undefined);
-    const keeper = windowOver(standIn.url, { windowMs: 48 * hourMs });
-    const window = await keeper.update(refreshAt(noonMs + 3 * minuteMs, [podOf('db-0')]));
-    expect(window.coverageRatio).toBe(26 / 48);
-    expect(window.problems).toMatchObject([{ message: expect.stringContaining('partial') }]);
-    standIn.refuse = () => undefined;
-    const later = await keeper.update(refreshAt(noonMs + 4 * minuteMs, [podOf('db-0')]));
-    expect(later).toMatchObject({ coverageRatio: 1, problems: [] });
+    const nowMs = noonMs + 3 * minuteMs;
+    standIn.refuse = ({ timesMs }) =>
+      timesMs.includes(nowMs) ? { warning: 'zone b is left out' } : undefined;
+    const window = await windowOver(standIn.url).update(refreshAt(nowMs, [podOf('db-0')]));
+    expect(window.problems).toMatchObject([{ message: expect.stringContaining('zone b is left out') }]);
   });
 
   it('includes the hours before a source started', async () => {

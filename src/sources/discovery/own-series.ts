@@ -1,6 +1,7 @@
 /** Finds the series of one cluster in a store that may have several, or only others. */
 
 import { enumerate } from '../../advice/wording.ts';
+import { targetLabel, usualClusterLabels } from '../../config/cluster-selector.ts';
 import { EvictrankError } from '../../foundation/errors.ts';
 import { groupBy } from '../../foundation/maps.ts';
 import { askSamples, type Question } from '../../inputs/ask-in-parts.ts';
@@ -31,10 +32,6 @@ interface Namesakes {
 type Label = readonly [name: string, value: string];
 
 const usageMetrics = ['container_memory_working_set_bytes', 'pod_memory_working_set_bytes'];
-const usualClusterLabels = ['cluster', 'cluster_name', 'cluster_id', 'k8s_cluster', 'k8s_cluster_name'];
-/** These may differ within one cluster. */
-const targetLabel =
-  /^(?:__name__|job|instance|endpoint|service|namespace|pod|container|node|uid)$|replica|shard|\W/;
 /** The series of a deleted pod may outlive it by this long. */
 const overlapMs = 600_000;
 /** Nodes that were just deleted still have series. A larger share of unknown nodes is another cluster. */

@@ -96,14 +96,15 @@ function hasBackendWarning({ rows }: CollectedInputs): boolean {
   );
 }
 
-/** Pods that have been running for minutes, and never had a series of usage. */
+/** Pods that have been running for minutes, and never had a series of usage. A node without any usage is reported for that. */
 function podsWithoutStats(
   nodes: readonly Node[],
   { rows }: CollectedInputs,
   { withoutStats }: PodEvidence,
 ): Pod[] {
   const { keys } = rows.pods;
-  const known = podsNamed(nodes, new Set(withoutStats.map(({ labels }) => labels[keys.pod])));
+  const measured = nodes.filter(({ hasUsageData, platform }) => hasUsageData && !platform);
+  const known = podsNamed(measured, new Set(withoutStats.map(({ labels }) => labels[keys.pod])));
   return withoutStats.flatMap((sample) => {
     const { labels } = sample;
     const pod = known.get(clusterOf(sample, keys), labels[keys.namespace], labels[keys.pod]);
@@ -172,7 +173,7 @@ function findSigns(nodes: readonly Node[], { rows }: CollectedInputs, evidence: 
     if (node === undefined) continue;
     // Such a pod is a likelier owner of the memory than the page cache, so it needs no allowance for that.
     const suspects =
-      sample.value > leastUnexplainedBytes && node.hasUsageData
+      sample.value > leastUnexplainedBytes
         ? (withoutStatsOn.get(joinKey(node.cluster, node.name)) ?? [])
         : [];
     for (const pod of suspects)

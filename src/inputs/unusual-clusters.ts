@@ -6,6 +6,7 @@ import { countBy, groupBy, labelList } from '../prometheus/promql.ts';
 import type { LabelValues } from './audit-answers.ts';
 import { type QueryScope, series } from './scope.ts';
 
+// cspell:ignore kubeproxy
 /** What kube-state-metrics itself says in kube_node_info. */
 const nodeFacts = [
   'container_runtime_version',

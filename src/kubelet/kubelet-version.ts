@@ -17,6 +17,10 @@ export interface KubeletRules {
   readonly subtractsHugePages: boolean;
   /** Whether the kubelet supports mergeDefaultEvictionSettings. Older ones ignore it. */
   readonly canMergeDefaults: boolean;
+  /** Whether the API server fills in pod-level resources after admission, also without a pod-level limit (pkg/api/pod/util.go). */
+  readonly defaultsPodLevelLate: boolean;
+  /** Whether `resources: {}` in a pod's spec makes it BestEffort, whatever its containers request (`ComputePodQOS`). */
+  readonly isEmptyPodLevelBestEffort: boolean;
 }
 
 /** Kubernetes 1.20, the oldest version that is tested against the real code. */
@@ -29,6 +33,8 @@ export const OLDEST_RULES: KubeletRules = {
   throttlesPods: false,
   subtractsHugePages: false,
   canMergeDefaults: false,
+  defaultsPodLevelLate: false,
+  isEmptyPodLevelBestEffort: false,
 };
 
 /** Changes by minor version, oldest first. None was backported. */
@@ -38,9 +44,12 @@ const CHANGES: readonly (readonly [sinceMinor: number, rules: Partial<KubeletRul
   [22, { sparedByOomKiller: 'node_critical' }], // #99729
   [30, { hasImagefsInodesDefault: true }], // #121834
   [33, { canMergeDefaults: true }], // #127577
+  [34, { isEmptyPodLevelBestEffort: true }], // feature gate PodLevelResources
+  [37, { isEmptyPodLevelBestEffort: false }], // not tested with 1.35 and 1.36
   [37, { defaultThrottlingFactor: undefined }], // #140007
   [37, { throttlesPods: true }], // #140262
   [37, { subtractsHugePages: true }], // #138127
+  [37, { defaultsPodLevelLate: true }], // feature gate PodLevelResourcesFixDefaulting
 ];
 
 /** The rules of the newest version known. */
@@ -59,6 +68,12 @@ export function rulesOfKubelet(version: string | undefined): KubeletRules {
 export function minorVersion(version: string | undefined): number | undefined {
   const minor = /^v?1\.(\d{1,3})(?!\d)/.exec(version ?? '')?.[1];
   return minor === undefined ? undefined : Number(minor);
+}
+
+/** The API server is at least as new as every kubelet, and usually of the same version as the newest. */
+export function rulesOfApiServer(kubeletVersions: readonly (string | undefined)[]): KubeletRules {
+  const minors = new Set(kubeletVersions.flatMap((version) => minorVersion(version) ?? []));
+  return minors.size === 0 ? CURRENT_RULES : rulesOfMinor(Math.max(...minors));
 }
 
 function rulesOfMinor(minor: number): KubeletRules {

@@ -90,6 +90,16 @@ export function containersRequest(spec: PodSpec, resource: string): Quantity {
   return toQuantity(sumOfContainers(partsOf(spec, 'requests', resource), 0n));
 }
 
+/** The requests and limits of the whole pod, without overhead. A resource is missing if nothing sets it. */
+export function podTotals(spec: PodSpec): Resources {
+  const totals = (side: keyof Resources): ResourceList => {
+    const holders = [spec.resources ?? {}, ...spec.containers, ...spec.initContainers];
+    const names = holders.flatMap((one) => Object.keys(one[side] ?? {}));
+    return Object.fromEntries(names.map((name) => [name, toQuantity(cgroupSum(spec, side, name), name)]));
+  };
+  return { requests: totals('requests'), limits: totals('limits') };
+}
+
 function cgroupSum(spec: PodSpec, side: keyof Resources, resource: string): bigint {
   return spec.resources?.[side]?.[resource]?.nanos ?? sumOfContainers(partsOf(spec, side, resource), 0n);
 }
@@ -104,8 +114,8 @@ function partsOf({ containers, initContainers }: PodSpec, side: keyof Resources,
   };
 }
 
-function toQuantity(nanos: bigint): Quantity {
-  return { nanos, format: 'BinarySI' };
+function toQuantity(nanos: bigint, resource?: string): Quantity {
+  return { nanos, format: resource === 'cpu' ? 'DecimalSI' : 'BinarySI' };
 }
 
 /**
@@ -119,10 +129,28 @@ export function withApiDefaults(spec: PodSpec): PodSpec {
     containers: spec.containers.map(defaultToLimits),
     initContainers: spec.initContainers.map(defaultToLimits),
   };
-  const { resources } = spec;
-  if (Object.keys(resources?.limits ?? {}).length === 0) return defaulted;
-  const requests = mergeRequests(requestedByContainers(defaulted), resources?.requests);
-  return { ...defaulted, resources: defaultToLimits({ ...resources, requests }) };
+  if (Object.keys(spec.resources?.limits ?? {}).length === 0) return defaulted;
+  return { ...defaulted, resources: withPodLevelRequests(defaulted) };
+}
+
+/**
+ * The pod-level defaults since Kubernetes 1.37, which follow those of LimitRanges (`DefaultPodLevelResources` in
+ * pkg/api/pod/util.go). Any pod-level value triggers them, and a resource that every container limits gets a limit.
+ */
+export function withLateDefaults(spec: PodSpec): PodSpec {
+  if (!hasPodLevelResources(spec)) return spec;
+  const { requests = {}, limits } = withPodLevelRequests(spec);
+  const sums = Object.entries(requests).flatMap(([name, request]) => {
+    if (listContainers(spec).some(({ container }) => container.limits?.[name] === undefined)) return [];
+    const sum = sumOfContainers(partsOf(spec, 'limits', name), 0n);
+    return [[name, request !== undefined && request.nanos > sum ? request : toQuantity(sum, name)]];
+  });
+  return { ...spec, resources: { requests, limits: { ...Object.fromEntries(sums), ...limits } } };
+}
+
+function withPodLevelRequests(spec: PodSpec): Resources {
+  const requests = mergeRequests(requestedByContainers(spec), spec.resources?.requests);
+  return defaultToLimits({ ...spec.resources, requests });
 }
 
 function defaultToLimits<T extends Resources>(one: T): T {

@@ -4,13 +4,14 @@ import { describeError, EvictrankError } from '../foundation/errors.ts';
 import { isDenied } from './api.ts';
 import { DocumentError, type DocumentProblem, parseIncluded, parseList } from './documents.ts';
 import { eventKind } from './events.ts';
+import { includedPolicies, joinPolicies } from './namespace-policies.ts';
 import { readObjectFile } from './object-files.ts';
 import { kinds, type ObjectKind } from './objects.ts';
 import { parseStatsSummary } from './stats-summary.ts';
 
 /** Documents to read: files written by kubectl, or API paths. */
 export interface DocumentNames {
-  /** May include Jobs and events, as written by `kubectl get pods,jobs,events`. */
+  /** May include Jobs, events and the policies of namespaces, as written by `kubectl get pods,jobs,events`. */
   readonly pods: readonly string[];
   readonly jobs?: readonly string[];
   readonly events?: readonly string[];
@@ -74,6 +75,7 @@ export async function readClusterObjects(
         pods: parseList(content, kinds.pods),
         jobs: parseIncluded(content, kinds.jobs),
         events: parseIncluded(content, eventKind),
+        ...includedPolicies(content),
       },
     ],
     kinds.pods,
@@ -88,6 +90,7 @@ export async function readClusterObjects(
     priorityClasses: await readLists(names.priorityClasses, kinds.priorityClasses),
     summaries: await readEach(names.summaries, (content) => [parseStatsSummary(content)]),
     unusable,
+    ...(podLists.length > 0 && { policies: joinPolicies(podLists) }),
   };
 }
 

@@ -16,6 +16,9 @@ const uses: Readonly<Record<string, string>> = {
   'get services': 'without it, --prometheus.service needs a port',
   'list jobs': 'without it, ranks are right, but workloads are shown as Jobs instead of CronJobs',
   'list events': 'without it, evictions of deleted pods are missing',
+  'list limitranges': 'without it, their defaults and bounds are not checked',
+  'list resourcequotas': 'without it, quotas are not checked',
+  'list horizontalpodautoscalers': 'without it, their minimum is not checked',
   'list priorityclasses': 'without it, only the priority classes of existing pods are known',
 };
 

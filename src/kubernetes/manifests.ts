@@ -3,9 +3,11 @@
 import { z } from 'zod';
 import { FileError, fileTitle } from '../foundation/file-limits.ts';
 import { objectsOf, parseDocuments } from '../foundation/parse-documents.ts';
+import type { Resources } from '../kubelet/pod-spec.ts';
 import { DocumentError, parseObject } from './documents.ts';
 import { resourceMistake } from './manifest-resources.ts';
-import { type KubernetesPod, kinds, list, optional, priority } from './objects.ts';
+import { joinPolicies, type Policies, policyKinds, scaledObject } from './namespace-policies.ts';
+import { type KubernetesPod, kinds, list, optional, priority, resources } from './objects.ts';
 import { mayStartPods } from './podless-kinds.ts';
 import { needsWindows, unevaluatedRules } from './scheduling-rules.ts';
 
@@ -15,6 +17,10 @@ export interface ManifestObject {
   readonly name: string;
 }
 
+export function manifestName({ namespace, kind, name }: ManifestObject): string {
+  return `${namespace}/${kind}/${name}`;
+}
+
 export interface ManifestWorkload extends ManifestObject {
   /** Undefined if the manifest leaves it open. */
   readonly replicas: number | undefined;
@@ -22,6 +28,8 @@ export interface ManifestWorkload extends ManifestObject {
   readonly isUnnamed: boolean;
   /** The pod that its template describes. */
   readonly pod: KubernetesPod;
+  /** Its pod-level resources without defaults, which depend on the version. */
+  readonly podResources: Resources | undefined;
   readonly uncheckedRules: readonly string[];
 }
 
@@ -36,10 +44,12 @@ export interface ManifestClass {
   readonly globalDefault: boolean | undefined;
 }
 
-export interface Manifests {
+export interface Manifests extends Policies {
   readonly workloads: readonly ManifestWorkload[];
   readonly unchecked: readonly UncheckedObject[];
   readonly priorityClasses: readonly ManifestClass[];
+  /** Left out, because only `helm test` creates them. */
+  readonly helmTests: readonly ManifestObject[];
 }
 
 /** Of all workloads together; stated in docs/reliability.md. */
@@ -63,6 +73,15 @@ const header = z.object({
   apiVersion: text,
   kind: text,
   metadata: optional(z.object({ name: text, namespace: text })),
+});
+const helmTest = z.object({
+  metadata: z.object({
+    annotations: z.object({
+      'helm.sh/hook': z
+        .string()
+        .refine((hooks) => hooks.split(',').every((hook) => /^test(-success|-failure)?$/i.test(hook.trim()))),
+    }),
+  }),
 });
 const wholeNumber = z.int('must be a whole number').min(0, 'must not be negative');
 const replicas = optional(wholeNumber.max(maxReplicas, `is more than ${replicaLimit}`));
@@ -100,6 +119,8 @@ export function parseManifests(file: string, content: string, defaultNamespace: 
 
 function concatenate(parts: readonly Partial<Manifests>[]): Manifests {
   return {
+    ...joinPolicies(parts),
+    helmTests: parts.flatMap(({ helmTests = [] }) => helmTests),
     workloads: parts.flatMap(({ workloads = [] }) => workloads),
     unchecked: parts.flatMap(({ unchecked = [] }) => unchecked),
     priorityClasses: parts.flatMap(({ priorityClasses = [] }) => priorityClasses),
@@ -121,14 +142,22 @@ export function joinManifests(paths: readonly string[], parts: readonly Manifest
   const workloads = [...byName.values()];
   const subject = paths.map(fileTitle).join(', ');
   if (workloads.length + all.unchecked.length === 0) {
-    throw new DocumentError(`${subject}: has none of the kinds ${workloadKinds.join(', ')}`);
+    const apart = all.helmTests.length > 0 ? ', apart from Helm tests' : '';
+    throw new DocumentError(`${subject}: has none of the kinds ${workloadKinds.join(', ')}${apart}`);
   }
-  if (workloads.reduce((sum, one) => sum + (one.replicas ?? 1), 0) > maxReplicas) {
-    throw new DocumentError(`${subject}: has more than ${replicaLimit} in all`, {
-      remedy: 'check fewer workloads at once',
-    });
-  }
+  requireFewReplicas(
+    subject,
+    workloads.map((one) => one.replicas ?? 1),
+  );
   return { ...all, workloads };
+}
+
+/** @throws DocumentError */
+export function requireFewReplicas(subject: string, counts: readonly number[]): void {
+  if (counts.reduce((sum, count) => sum + count, 0) <= maxReplicas) return;
+  throw new DocumentError(`${subject}: has more than ${replicaLimit} in all`, {
+    remedy: 'check fewer workloads at once',
+  });
 }
 
 function readObject(object: unknown, defaultNamespace: string, file: string): Partial<Manifests> {
@@ -142,9 +171,17 @@ function readObject(object: unknown, defaultNamespace: string, file: string): Pa
   // Jobs may have a generateName instead.
   const named = { namespace, kind, name: metadata?.name || 'unnamed' };
   const skip = (reason: string): Partial<Manifests> => ({ unchecked: [{ ...named, reason }] });
+  if (helmTest.safeParse(object).success) return { helmTests: [named] };
   if (kind === 'PriorityClass')
     return { priorityClasses: [{ name: named.name, ...parseObject(object, priorityClass, [kind]) }] };
-  if (kind === 'HorizontalPodAutoscaler') return skip('it may add replicas');
+  const policy = { ...object, metadata: named };
+  if (kind === 'LimitRange')
+    return { limitRanges: [parseObject(policy, policyKinds.limitRanges.schema, [kind])] };
+  if (kind === 'ResourceQuota') return { quotas: [parseObject(policy, policyKinds.quotas.schema, [kind])] };
+  if (kind === 'HorizontalPodAutoscaler' || kind === 'ScaledObject') {
+    const schema = kind === 'ScaledObject' ? scaledObject : policyKinds.autoscalers.schema;
+    return { autoscalers: [parseObject(policy, schema, [kind])], ...skip('it may add replicas') };
+  }
   if (!workloadKinds.includes(kind)) return mayStartPods(kind, apiVersion) ? skip('unsupported kind') : {};
   if (withReference.safeParse(object).success) return skip('its pod template is in another object');
   const pods =
@@ -158,7 +195,9 @@ function readObject(object: unknown, defaultNamespace: string, file: string): Pa
   throw new DocumentError(`${kind} ${named.name} has no pod template`);
 }
 
-type TemplateFacts = Pick<ManifestWorkload, 'pod' | 'uncheckedRules'> & { readonly isForWindows: boolean };
+type TemplateFacts = Pick<ManifestWorkload, 'pod' | 'podResources' | 'uncheckedRules'> & {
+  readonly isForWindows: boolean;
+};
 type ControllerFacts = TemplateFacts & Pick<ManifestWorkload, 'replicas'>;
 
 /** Undefined if there is no pod template. */
@@ -186,6 +225,7 @@ function readTemplate(
   if (mistake !== undefined) throw new DocumentError(`${kind} ${name}: ${mistake}`);
   return {
     pod,
+    podResources: parseObject(spec.resources, resources),
     isForWindows: parseObject(spec, needsWindows, [kind, name, 'spec']),
     uncheckedRules: parseObject(spec, unevaluatedRules, [kind, name, 'spec']),
   };

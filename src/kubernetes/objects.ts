@@ -5,6 +5,7 @@ import { evictionEvidence } from '../kubelet/eviction-evidence.ts';
 import { allocatedSpec, type ContainerSpec } from '../kubelet/pod-spec.ts';
 import { withApiDefaults } from '../kubelet/request.ts';
 import { endStatus, lastTerminations } from './end-status.ts';
+import { containerPorts, hostPortsOf } from './host-ports.ts';
 import { labelMap, ruleFields, schedulingRules, taint } from './scheduling-rules.ts';
 
 /** In Kubernetes JSON, null means absent. */
@@ -106,11 +107,17 @@ const nodeObject = z
 
 export type KubernetesNode = z.output<typeof nodeObject>;
 
-const resources = optional(z.object({ requests: quantities, limits: quantities }));
+export const resources = optional(z.object({ requests: quantities, limits: quantities }));
 const resizePolicy = list(
   z.object({ resourceName: optional(z.string()), restartPolicy: optional(z.string()) }),
 );
-const container = z.object({ name, restartPolicy: optional(z.string()), resources, resizePolicy });
+const container = z.object({
+  name,
+  restartPolicy: optional(z.string()),
+  resources,
+  resizePolicy,
+  ports: containerPorts,
+});
 const reported = { allocatedResources: quantities, resources };
 const containerState = optional(
   z.object({
@@ -153,6 +160,8 @@ const podObject = z
       priority: optional(priority),
       priorityClassName: optional(z.string()),
       restartPolicy: optional(z.string()),
+      activeDeadlineSeconds: optional(z.number()),
+      hostNetwork: optional(z.boolean()),
       containers: list(container),
       initContainers: list(container),
       overhead: quantities,
@@ -188,13 +197,14 @@ const podObject = z
     priorityClass: spec.priorityClassName,
     phase: status?.phase,
     restartPolicy: spec.restartPolicy,
+    hasDeadline: spec.activeDeadlineSeconds !== undefined,
     end,
     terminations: status === undefined ? [] : lastTerminations(status),
     evictionMessage: end && evictionEvidence(end) ? (end.message ?? '') : undefined,
     qosClass: status?.qosClass,
     startedAtMs: status?.startTime,
     volumes: spec.volumes,
-    rules: schedulingRules(spec),
+    rules: { ...schedulingRules(spec), hostPorts: hostPortsOf(spec) },
     /** With allocated resources and API defaults, like the kubelet. */
     spec: withApiDefaults(
       allocatedSpec(

@@ -1,6 +1,6 @@
 /** Any custom resource may start pods through its operator, so the list is of the kinds that are known not to. */
 const podlessKinds: ReadonlySet<string> = new Set([
-  ...['ConfigMap', 'Secret', 'Namespace', 'ServiceAccount', 'LimitRange', 'ResourceQuota', 'PodTemplate'],
+  ...['ConfigMap', 'Secret', 'Namespace', 'ServiceAccount', 'PodTemplate'],
   ...['Service', 'Endpoints', 'EndpointSlice', 'Ingress', 'IngressClass', 'NetworkPolicy'],
   ...['PersistentVolume', 'PersistentVolumeClaim', 'StorageClass', 'CSIDriver'],
   ...[

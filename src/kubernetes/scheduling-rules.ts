@@ -1,5 +1,6 @@
 /** The fields of pods and nodes that the scheduler filters by. */
 import { z } from 'zod';
+import type { HostPort } from './host-ports.ts';
 
 const text = z.string().nullish();
 export const labelMap = z.record(z.string(), z.string());
@@ -62,6 +63,8 @@ export interface SchedulingRules {
   readonly nodeTerms: readonly NodeTerm[] | undefined;
   readonly tolerations: readonly Toleration[];
   readonly antiAffinity: readonly PodTerm[];
+  /** Undefined = unknown, as in a snapshot of an earlier release. */
+  readonly hostPorts?: readonly HostPort[] | undefined;
 }
 
 export function schedulingRules({
@@ -100,7 +103,7 @@ export const unevaluatedRules = z
   .object({
     affinity: z.object({ podAffinity: required(z.array(podTerm)) }).nullish(),
     topologySpreadConstraints: entries,
-    containers: z.array(z.object({ ports: entries })).min(1, 'must have a container'),
+    containers: z.array(z.object({})).min(1, 'must have a container'),
     volumes: entries,
     resourceClaims: entries,
     runtimeClassName: text,
@@ -111,7 +114,6 @@ export const unevaluatedRules = z
       'topology spread': spec.topologySpreadConstraints?.some(
         (one) => one.whenUnsatisfiable === 'DoNotSchedule',
       ),
-      'host ports': spec.containers.some(({ ports }) => ports?.some(({ hostPort }) => hostPort)),
       'volume claims': spec.volumes?.some((one) => one.persistentVolumeClaim ?? one.ephemeral),
       'resource claims': spec.resourceClaims?.length,
       RuntimeClass: spec.runtimeClassName,

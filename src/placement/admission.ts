@@ -3,6 +3,7 @@
 import type { Pod, WorkloadKey } from '../cluster/pod.ts';
 import type { PodScheduling, SchedulingFacts } from '../cluster/scheduling.ts';
 import { groupBy, valueAt } from '../foundation/maps.ts';
+import { manifestName } from '../kubernetes/manifests.ts';
 import { keptScheduling } from '../ranking/kept-scheduling.ts';
 import type { RankedNode, RankedPod } from '../ranking/snapshot.ts';
 import { type HostOutcome, leastHeadroomFirst, simulateArrivals } from './host-outcome.ts';
@@ -22,6 +23,8 @@ import {
   type Placement,
   placePods,
 } from './place-pods.ts';
+import type { Creation } from './pod-creation.ts';
+import { createQuotaLedger } from './quotas.ts';
 import { type PlacementLimits, placementLimits } from './unknown-facts.ts';
 
 /** A workload as defined in its manifest. */
@@ -39,6 +42,7 @@ export interface WantedWorkload {
   readonly scheduling?: PodScheduling;
   readonly nodeName?: string | undefined;
   readonly uncheckedRules?: readonly string[];
+  readonly creation?: Omit<Creation, 'uncheckedRules'>;
 }
 
 interface ExpectedUsage {
@@ -56,6 +60,13 @@ export interface Admission extends ExpectedUsage, PlacementLimits, Pick<Placemen
   readonly workload: WorkloadKey;
   readonly verdict: 'passes' | 'fails';
   readonly replicas: number;
+  /** Set if an autoscaler changes `replicas`. */
+  readonly scaledBy: string | undefined;
+  /** The LimitRanges that add a request or limit. */
+  readonly defaultsFrom: readonly string[];
+  /** Pods that the API server would not create. */
+  readonly refused: number;
+  readonly refusals: readonly string[];
   readonly moved: number;
   readonly pending: number;
   /** Why pods are pending. */
@@ -65,10 +76,6 @@ export interface Admission extends ExpectedUsage, PlacementLimits, Pick<Placemen
   readonly evicted: number | undefined;
   /** Rules of the manifest that were not evaluated. */
   readonly uncheckedRules: readonly string[];
-}
-
-export function manifestName({ namespace, kind, name }: Omit<WorkloadKey, 'cluster'>): string {
-  return `${namespace}/${kind}/${name}`;
 }
 
 function ownerOf({ namespace, workload }: Pod): string {
@@ -85,13 +92,23 @@ export function admitWorkloads(
     nodes.flatMap(({ pods }) => pods),
     ({ pod }) => ownerOf(pod),
   );
+  const grant = createQuotaLedger();
   const plans = workloads.map((wanted) => {
     const name = manifestName(wanted.workload);
     const current = running.get(name) ?? [];
     const usage = expectedUsage(wanted, current);
-    return { name, wanted, usage, pods: newPods(wanted, usage, { nodes, facts, current }) };
+    const { replicas, scaledBy } = scaled(wanted, current.length);
+    const all = newPods({ ...wanted, replicas }, usage, { nodes, facts, current });
+    const { refusals: invalid = [], charges = [] } = wanted.creation ?? {};
+    const { created, refusals } =
+      invalid.length > 0 && all.length > 0 ? { created: 0, refusals: invalid } : grant(charges, all.length);
+    const pods = all.slice(0, created);
+    return { name, wanted, usage, pods, scaledBy, refused: all.length - created, refusals };
   });
-  const known = plans.filter(({ usage }) => usage.usageBytes !== undefined);
+  // If all new pods are refused, the old ones keep running.
+  const known = plans.filter(
+    ({ usage, pods, refused }) => usage.usageBytes !== undefined && (pods.length > 0 || refused === 0),
+  );
   const replaced = new Set(known.map(({ name }) => name));
   const isReplaced = (pod: Pod): boolean => replaced.has(ownerOf(pod));
   const placement = placePods(
@@ -108,7 +125,7 @@ export function admitWorkloads(
     facts,
   );
 
-  return plans.map(({ name, wanted, usage, pods }): Admission => {
+  return plans.map(({ name, wanted, usage, pods, scaledBy, refused, refusals }): Admission => {
     const hosts = leastHeadroomFirst(hostsOf.get(name) ?? []);
     const pending = pendingOf.get(name) ?? [];
     const isUnknown = usage.usageBytes === undefined && pods.length > 0;
@@ -117,8 +134,12 @@ export function admitWorkloads(
       (usage.isLimitBelowPeak && pods.length > 0) || hosts.some(({ isOutOfMemory }) => isOutOfMemory);
     return {
       workload: { ...wanted.workload, cluster: nodes[0]?.node.cluster },
-      verdict: evicted === 0 && pending.length === 0 && !isKilled ? 'passes' : 'fails',
-      replicas: pods.length,
+      verdict: evicted === 0 && pending.length + refused === 0 && !isKilled ? 'passes' : 'fails',
+      replicas: pods.length + refused,
+      scaledBy,
+      defaultsFrom: wanted.creation?.defaultsFrom ?? [],
+      refused,
+      refusals,
       moved: hosts.reduce((sum, { arrived }) => sum + arrived, 0),
       pending: pending.length,
       obstacles: wanted.workload.kind === 'DaemonSet' ? sumObstacles(pending) : (pending[0]?.obstacles ?? []),
@@ -130,6 +151,19 @@ export function admitWorkloads(
       ...limits,
     };
   });
+}
+
+interface Scale {
+  readonly replicas: number;
+  readonly scaledBy: string | undefined;
+}
+
+function scaled({ replicas: given, creation }: WantedWorkload, running: number): Scale {
+  const unscaled = given ?? Math.max(1, running);
+  const { name, minReplicas = 0, maxReplicas = Number.POSITIVE_INFINITY } = creation?.autoscaler ?? {};
+  // Scaling a workload to zero turns its autoscaler off.
+  const replicas = unscaled === 0 ? 0 : Math.max(minReplicas, Math.min(maxReplicas, unscaled));
+  return { replicas, scaledBy: replicas === unscaled ? undefined : name };
 }
 
 function outcomesByWorkload(
@@ -183,12 +217,12 @@ interface Surroundings {
 }
 
 function newPods(
-  wanted: WantedWorkload,
+  wanted: WantedWorkload & Pick<Scale, 'replicas'>,
   { usageBytes }: ExpectedUsage,
   surroundings: Surroundings,
 ): readonly NewPod[] {
-  const { nodes, current } = surroundings;
-  const { workload, replicas = Math.max(1, current.length) } = wanted;
+  const { nodes } = surroundings;
+  const { workload, replicas } = wanted;
   const isDaemon = workload.kind === 'DaemonSet';
   const scheduling = withTolerations(wanted.scheduling ?? {}, [
     ...(isDaemon ? daemonTolerations : []),

@@ -4,6 +4,7 @@ import { canSimulate } from '../advice/simulate.ts';
 import { comparePods, type Pod } from '../cluster/pod.ts';
 import type { NodeScheduling, PodScheduling, SchedulingFacts } from '../cluster/scheduling.ts';
 import { groupBy, valueAt } from '../foundation/maps.ts';
+import { arePortsInConflict, type HostPort } from '../kubernetes/host-ports.ts';
 import type { LabelMap } from '../kubernetes/scheduling-rules.ts';
 import type { RankedNode } from '../ranking/snapshot.ts';
 import { createAntiAffinity } from './anti-affinity.ts';
@@ -56,6 +57,7 @@ interface Host extends Arrivals {
   freePods: number;
   /** All other resources. */
   readonly free: Map<string, number>;
+  readonly takenPorts: HostPort[];
   /** Nodes only fill up, so the other replicas of a refused pod need no check. */
   lastRefused: PodScheduling | undefined;
 }
@@ -150,6 +152,7 @@ function emptyHost(node: RankedNode, scheduling: NodeScheduling): Host {
     freeBytes: allocatableBytes,
     freePods: scheduling.allocatable?.get('pods') ?? Number.POSITIVE_INFINITY,
     free: new Map(scheduling.allocatable),
+    takenPorts: [],
     lastRefused: undefined,
   };
 }
@@ -157,6 +160,7 @@ function emptyHost(node: RankedNode, scheduling: NodeScheduling): Host {
 function reserve(host: Host, pod: Pod, scheduling: PodScheduling): void {
   host.freeBytes -= requestedBytes(pod, scheduling);
   host.freePods--;
+  for (const port of scheduling.rules?.hostPorts ?? []) host.takenPorts.push(port);
   for (const [resource, amount] of scheduling.requests ?? []) {
     const free = host.free.get(resource);
     if (free !== undefined) host.free.set(resource, free - amount);
@@ -174,6 +178,10 @@ function hostObstacle(host: Host, one: NewPod): string | undefined {
   if (notReady !== undefined) return 'not ready';
   if ((one.needsWindows ?? false) !== (platform === 'windows')) return 'operating system';
   if (host.seemsReserved && one.nodeName === undefined) return 'assumed taint';
+  const taken = one.scheduling.rules?.hostPorts?.find((own) =>
+    host.takenPorts.some((other) => arePortsInConflict(own, other)),
+  );
+  if (taken !== undefined) return `host port ${taken.port}`;
   return host.isKnown ? resourceObstacle(host, one) : 'missing memory data';
 }
 

@@ -22,6 +22,9 @@ export function placementLimits(
   const lacks = (fact: keyof NodeScheduling): boolean => hosts.some((host) => host[fact] === undefined);
   const requested = new Set(['pods', ...pods.flatMap(({ requests }) => [...(requests?.keys() ?? ['cpu'])])]);
   requested.delete('memory');
+  const needsPorts = pods.some(({ rules }) => rules?.hostPorts?.length);
+  const lacksRules = ({ rules }: PodScheduling): boolean =>
+    rules === undefined || (needsPorts && rules.hostPorts === undefined);
   const unknownFacts = sentences(
     ...[...requested]
       .filter((resource) => hosts.some((host) => !host.listsAllResources && !host.allocatable?.has(resource)))
@@ -31,11 +34,11 @@ export function placementLimits(
     lacks('labels') &&
       pods.some((pod) => selectsNodes(pod) || pod.rules?.antiAffinity.length) &&
       'node labels',
-    nodes.some((node) => node.pods.some(({ pod }) => facts.ofPod(pod).rules === undefined)) &&
+    nodes.some((node) => node.pods.some(({ pod }) => lacksRules(facts.ofPod(pod)))) &&
       'the scheduling rules of running pods',
   );
   const leftOut = sentences(
-    'This is an estimate: pod affinity, topology spread, host ports, volumes and preemption are ignored.',
+    'This is an estimate: pod affinity, topology spread, volumes and preemption are ignored.',
     unknownFacts.length > 0 && `Unknown in this source, and not checked: ${enumerate(unknownFacts, 10)}.`,
     lacks('taints') && 'Nodes that run only DaemonSets and static pods get no other pods.',
   );

@@ -2,12 +2,14 @@ import { classPriorities } from '../cluster/priority.ts';
 import type { InputProblem } from '../cluster/problem.ts';
 import { podScheduling } from '../cluster/scheduling.ts';
 import { quantityToNumber } from '../foundation/quantity.ts';
-import { computeQosClass } from '../kubelet/qos.ts';
+import { rulesOfApiServer } from '../kubelet/kubelet-version.ts';
 import { memoryLimit, podRequest } from '../kubelet/request.ts';
 import { unsizedContainers } from '../kubernetes/manifest-resources.ts';
-import type { Manifests } from '../kubernetes/manifests.ts';
+import { type Manifests, manifestName, requireFewReplicas } from '../kubernetes/manifests.ts';
+import type { NamespaceObjects } from '../kubernetes/namespace-policies.ts';
 import type { Snapshot } from '../ranking/snapshot.ts';
-import { manifestName, type WantedWorkload } from './admission.ts';
+import type { WantedWorkload } from './admission.ts';
+import { podCreation } from './pod-creation.ts';
 
 export interface WantedWorkloads {
   readonly wanted: readonly WantedWorkload[];
@@ -15,26 +17,34 @@ export interface WantedWorkloads {
   readonly problems: readonly InputProblem[];
 }
 
-/** The request, QoS class and priority that the pods of manifests would have in this cluster. */
+/**
+ * The request, QoS class and priority that the pods of manifests would have in this cluster.
+ * @throws DocumentError if autoscalers ask for too many pods.
+ */
 export function wantedWorkloads(
   manifests: Manifests,
-  { priorities, workloads }: Pick<Snapshot, 'priorities' | 'workloads'>,
+  { priorities, workloads, nodes }: Pick<Snapshot, 'priorities' | 'workloads' | 'nodes'>,
   priorityClasses: ReadonlyMap<string, number>,
+  objects?: NamespaceObjects,
 ): WantedWorkloads {
   const ofPods = priorities.map((one) => [one.priorityClass ?? '', one.priority] as const);
   const ofManifests = manifests.priorityClasses.map(({ name, value }) => [name, value] as const);
   const { priorityOf, problems } = classPriorities(new Map([...ofPods, ...priorityClasses, ...ofManifests]));
   const defaultClass = manifests.priorityClasses.findLast(({ globalDefault }) => globalDefault)?.name;
   const peaks = new Map(workloads.map(({ workload, peakBytes }) => [manifestName(workload), peakBytes]));
+  const rules = rulesOfApiServer(nodes.map(({ node }) => node.kubeletVersion));
+  const create = podCreation(manifests, { nodes, objects, rules });
   const wanted = manifests.workloads.map((one): WantedWorkload => {
-    const { namespace, kind, name, replicas, pod, uncheckedRules } = one;
-    const priorityClass = pod.priorityClass || defaultClass;
+    const { namespace, kind, name, replicas } = one;
+    const priorityClass = one.pod.priorityClass || defaultClass;
+    const { uncheckedRules, ...creation } = create(one, priorityClass);
+    const pod = { ...one.pod, spec: creation.spec };
     return {
       workload: { cluster: undefined, namespace, kind, name },
       replicas,
       pod: {
         requestBytes: quantityToNumber(podRequest(pod.spec, 'memory')),
-        qosClass: computeQosClass(pod.spec),
+        qosClass: creation.qosClass,
         priority: pod.priority ?? priorityOf(priorityClass),
         priorityClass,
       },
@@ -43,9 +53,14 @@ export function wantedWorkloads(
       windowPeakBytes: peaks.get(manifestName(one)),
       scheduling: podScheduling(pod),
       nodeName: pod.node || undefined,
-      uncheckedRules,
+      uncheckedRules: [...one.uncheckedRules, ...uncheckedRules],
+      creation,
     };
   });
+  requireFewReplicas(
+    'with the minimums of autoscalers, the manifest',
+    wanted.map(({ replicas = 0, creation }) => Math.max(replicas, creation?.autoscaler?.minReplicas ?? 0)),
+  );
   const unknownClasses = new Set<string | undefined>(problems().map(({ subject }) => subject));
   return {
     wanted: wanted.map((one) =>

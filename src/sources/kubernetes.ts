@@ -11,6 +11,7 @@ import type { DocumentProblem } from '../kubernetes/documents.ts';
 import { withKubectl } from '../kubernetes/kubectl.ts';
 import type { KubeletThresholds } from '../kubernetes/kubelet-thresholds.ts';
 import { type LiveScope, readLiveCluster } from '../kubernetes/live-cluster.ts';
+import { joinPolicies } from '../kubernetes/namespace-policies.ts';
 import { buildSnapshot, snapshotSettings } from '../ranking/build-snapshot.ts';
 import { noSizingKnowledge } from '../sizing/sizing-knowledge.ts';
 import { noWindow } from '../window/peak-window.ts';
@@ -99,7 +100,21 @@ export function joinObjects(
     { cluster: kubernetes.cluster, window: noWindow, sizing, inputs: [], kubelets },
     { ...snapshotSettings(config), hasClusterLabel: false },
   );
-  return { snapshot, kubernetes, ends: endsInObjects(objects), priorityClasses, notes, hasUnusableFiles };
+  const namespaceObjects = {
+    ...joinPolicies([objects.policies ?? {}]),
+    pods,
+    jobs: objects.jobs,
+    unread: [],
+  };
+  return {
+    snapshot,
+    kubernetes,
+    ends: endsInObjects(objects),
+    priorityClasses,
+    notes,
+    hasUnusableFiles,
+    ...(kind === 'files' && { namespaceObjects }),
+  };
 }
 
 /** Describes how the files don't match. */

@@ -6,6 +6,7 @@ import type { Clock } from '../foundation/time.ts';
 import type { PodEnd } from '../history/pod-end.ts';
 import type { DocumentNames } from '../kubernetes/cluster-objects.ts';
 import type { LiveScope } from '../kubernetes/live-cluster.ts';
+import type { NamespaceObjects } from '../kubernetes/namespace-policies.ts';
 import type { Snapshot } from '../ranking/snapshot.ts';
 
 export interface PrometheusSource {
@@ -83,6 +84,8 @@ export interface Loaded {
   readonly kubernetes: KubernetesCluster | undefined;
   /** How pods ended, according to these objects. */
   readonly ends?: readonly PodEnd[];
+  /** Only from files. Those of a running cluster are read when they are needed. */
+  readonly namespaceObjects?: NamespaceObjects;
   /** Known values by name, also of classes that no pod uses. */
   readonly priorityClasses: ReadonlyMap<string, number>;
 }

@@ -14,6 +14,8 @@ const snapshot = snapshotOf([nodeOf({ name: 'n1', pods: [podOf({ name: 'old', no
 const items = [
   ...['Deployment', 'DaemonSet', 'Rollout'].map((kind, i) => ({ ...workloads[i], kind })),
   { kind: 'PriorityClass', metadata: { name: 'gold' }, value: 5000 },
+  { kind: 'LimitRange', spec: { limits: [{ type: 'Container', maxLimitRequestRatio: { cpu: '9' } }] } },
+  { kind: 'ResourceQuota', spec: { hard: { pods: '9' }, scopes: ['NotTerminating'] } },
 ];
 
 test.each([

@@ -1,14 +1,16 @@
 import type { Command } from 'commander';
-import { sentences } from '../../advice/wording.ts';
+import { enumerate, sentences } from '../../advice/wording.ts';
 import { readManifests } from '../../kubernetes/manifest-files.ts';
+import { manifestName } from '../../kubernetes/manifests.ts';
 import { admitWorkloads, isPartlyChecked } from '../../placement/admission.ts';
 import { wantedWorkloads } from '../../placement/wanted-workloads.ts';
 import { clustersIn } from '../../ranking/snapshot.ts';
+import { readNamespaceObjects } from '../../sources/namespace-objects.ts';
 import { readingText } from '../../sources/source.ts';
 import { assumedThresholdText, noteAssumedThreshold } from '../assumed-threshold.ts';
 import { addExamples, type CommandContext } from '../command-context.ts';
 import { loadForPlacement, requireHosts } from '../load-placement.ts';
-import { noteProblems } from '../load-source.ts';
+import { noteProblems, sourceContext } from '../load-source.ts';
 import { addSourceOptions, chooseSource, type SourceOptions } from '../source-options.ts';
 import { withClusterHead } from '../terminal/cluster-head.ts';
 import { type OutputOptions, outputOption, print } from '../terminal/output.ts';
@@ -37,7 +39,7 @@ export function define(command: Command, context: CommandContext): void {
   command.addHelpText(
     'after',
     `
-Exit code 1: a pod would be evicted or OOM-killed, a new one fits on no node, or its memory usage is unknown.`,
+Exit code 1: a pod would be evicted or OOM-killed, a new one is refused or fits on no node, or its memory usage is unknown.`,
   );
   addExamples(command, [
     'evictrank admit -f deploy.yaml',
@@ -48,11 +50,28 @@ Exit code 1: a pod would be evicted or OOM-killed, a new one fits on no node, or
     context.terminal.progress?.show(readingText(filename.includes('-') ? '-' : 'manifests'));
     const manifests = await readManifests(filename, { namespace, isRecursive });
     const source = chooseSource(given, context);
-    const { snapshot, priorityClasses, scheduling } = await loadForPlacement(source, context, {
-      needsWindow: true,
-    });
+    const { snapshot, priorityClasses, scheduling, namespaceObjects } = await loadForPlacement(
+      source,
+      context,
+      {
+        needsWindow: true,
+      },
+    );
     requireHosts(snapshot, source);
-    const { wanted, problems } = wantedWorkloads(manifests, snapshot, priorityClasses);
+    const namespaces = [...new Set(manifests.workloads.map((one) => one.namespace))];
+    const objects =
+      source.kind === 'live'
+        ? await readNamespaceObjects(source.flags, namespaces, sourceContext(context))
+        : namespaceObjects;
+    const { wanted, problems } = wantedWorkloads(manifests, snapshot, priorityClasses, objects);
+    if (objects === undefined)
+      context.note(
+        'the LimitRanges and ResourceQuotas of the cluster are not read from this source; add them with -f',
+      );
+    if (manifests.helmTests.length > 0)
+      context.note(
+        `left out, because only helm test creates them: ${enumerate(manifests.helmTests.map(manifestName))}`,
+      );
     for (const { message, remedy } of problems) context.note(`${message} (${remedy})`);
     const admissions = admitWorkloads(snapshot.nodes, wanted, scheduling);
     if (admissions.length === 0 || admissions.some(({ verdict }) => verdict === 'fails'))

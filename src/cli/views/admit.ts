@@ -1,7 +1,7 @@
 import { count, enumerate, sentences } from '../../advice/wording.ts';
 import { readableBytes } from '../../foundation/byte-text.ts';
-import type { UncheckedObject } from '../../kubernetes/manifests.ts';
-import { type Admission, manifestName } from '../../placement/admission.ts';
+import { manifestName, type UncheckedObject } from '../../kubernetes/manifests.ts';
+import type { Admission } from '../../placement/admission.ts';
 import { type Answer, dataFormats, findingFormats, joinFindings } from '../terminal/output.ts';
 import { estimateNotes, hostColumns, obstaclesText } from './lose-node.ts';
 
@@ -34,6 +34,7 @@ function uncheckedRow({ reason, ...workload }: UncheckedObject): object {
     verdict: 'not_checked',
     reason,
     replicas: null,
+    refused: null,
     moved: null,
     pending: null,
     hosts: [],
@@ -48,6 +49,7 @@ function uncheckedRow({ reason, ...workload }: UncheckedObject): object {
 function workloadFinding(admission: Admission, isAlone: boolean): Answer {
   const {
     replicas,
+    refused,
     moved,
     hosts,
     evicted = 0,
@@ -63,6 +65,10 @@ function workloadFinding(admission: Admission, isAlone: boolean): Answer {
       head: `${name}: no pod would start.`,
       notes: isAlone ? estimateNotes(admission) : [],
     });
+  const refusal = refused > 0 && `The API server would refuse ${refused} of ${count(replicas, 'pod')}.`;
+  const creation = creationNotes(admission);
+  if (refused === replicas)
+    return findingFormats({ head: `${name}: no pod would start. ${refusal}`, notes: creation });
   if (usageBytes === undefined) {
     const unsized = admission.unsizedContainers?.map((container) => `container ${container}`);
     const reason =
@@ -70,15 +76,17 @@ function workloadFinding(admission: Admission, isAlone: boolean): Answer {
         ? 'no memory request or limit is set'
         : `no memory request of 1Mi or more is set for ${enumerate(unsized)}`;
     const head = `${name}: not checked. Its memory usage is unknown, because ${reason}.`;
-    return findingFormats({ head });
+    return findingFormats({ head: sentences(head, refusal).join(' '), notes: creation });
   }
   return findingFormats({
     head: sentences(
       `${name}: ${count(moved, 'pod')} would start on ${count(hosts.length, 'node')}, and ${count(evicted, 'pod')} would be evicted.`,
+      refusal,
       pending > 0 && `${count(pending, 'pod')} would fit on no node.`,
       limitWarning(admission),
     ).join(' '),
     notes: sentences(
+      ...creation,
       pending > 0 && `Ruled out by: ${obstaclesText(obstacles)}.`,
       `Each new pod is assumed to use ${readableBytes(usageBytes)}, ${usageSource}.`,
       uncheckedRules.length > 0 && `Not checked: its ${enumerate(uncheckedRules, 10)}.`,
@@ -87,6 +95,15 @@ function workloadFinding(admission: Admission, isAlone: boolean): Answer {
     columns: hostColumns,
     rows: hosts,
   });
+}
+
+function creationNotes({ refusals, scaledBy, replicas, defaultsFrom }: Admission): readonly string[] {
+  return sentences(
+    ...refusals.map((reason) => `Refused: ${reason}.`),
+    scaledBy !== undefined && `The autoscaler ${scaledBy} scales it to ${count(replicas, 'pod')}.`,
+    defaultsFrom.length > 0 &&
+      `Missing requests and limits are the defaults of ${enumerate(defaultsFrom.map((name) => `LimitRange ${name}`))}.`,
+  );
 }
 
 function limitWarning({ isLimitBelowPeak, limitBytes, peakBytes }: Admission): string | false {

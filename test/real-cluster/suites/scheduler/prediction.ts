@@ -44,7 +44,11 @@ export function predict(recording: Recording): readonly Admission[] {
   const ranked = kubernetes.cluster.nodes.map((node) => rankNode(node, undefined, { threshold }));
   return recording.trials.flatMap(({ workload }) => {
     const manifests = parseManifests('generated', JSON.stringify(workload), 'default');
-    const { wanted } = wantedWorkloads(manifests, { priorities: [], workloads: [] }, new Map());
+    const { wanted } = wantedWorkloads(
+      manifests,
+      { priorities: [], workloads: [], nodes: ranked },
+      new Map(),
+    );
     return admitWorkloads(ranked, wanted, objectScheduling(kubernetes));
   });
 }

@@ -1,0 +1,124 @@
+/** What LimitRanges do to a new pod (plugin/pkg/admission/limitranger/admission.go). */
+
+import { formatQuantity, type Quantity, quantityToNumber } from '../foundation/quantity.ts';
+import {
+  type ContainerSpec,
+  listContainers,
+  type PodSpec,
+  type ResourceList,
+  type Resources,
+} from '../kubelet/pod-spec.ts';
+import { podTotals } from '../kubelet/request.ts';
+import type { LimitRange } from '../kubernetes/namespace-policies.ts';
+
+type Limit = LimitRange['limits'][number];
+
+export interface DefaultedSpec {
+  readonly spec: PodSpec;
+  /** The LimitRanges that added a request or limit. */
+  readonly defaultsFrom: readonly string[];
+  /** Several have different defaults for it, and the API server may apply any of them. */
+  readonly isAmbiguous: boolean;
+}
+
+/** A missing default is the maximum, and a missing default request the default or the minimum (`SetDefaults_LimitRangeItem`). */
+function defaultsOf({ limits }: LimitRange): Resources {
+  const limit = limits.findLast(({ type }) => type === 'Container');
+  const defaults = { ...limit?.max, ...limit?.default };
+  return { limits: defaults, requests: { ...limit?.min, ...defaults, ...limit?.defaultRequest } };
+}
+
+/** @param given with the requests that default to the containers' own limits. */
+export function withRangeDefaults(given: PodSpec, ranges: readonly LimitRange[]): DefaultedSpec {
+  const defaultsFrom = new Set<string>();
+  let isAmbiguous = false;
+  const fill = (own: ResourceList = {}, side: keyof Resources): ResourceList => {
+    const filled = { ...own };
+    for (const range of ranges) {
+      for (const [resource, amount] of Object.entries(defaultsOf(range)[side] ?? {})) {
+        if (own[resource] !== undefined) continue;
+        if (filled[resource] === undefined) defaultsFrom.add(range.name);
+        filled[resource] ??= amount;
+        isAmbiguous ||= filled[resource]?.nanos !== amount?.nanos;
+      }
+    }
+    return filled;
+  };
+  const withDefaults = (container: ContainerSpec): ContainerSpec => ({
+    ...container,
+    requests: fill(container.requests, 'requests'),
+    limits: fill(container.limits, 'limits'),
+  });
+  const spec = {
+    ...given,
+    containers: given.containers.map(withDefaults),
+    initContainers: given.initContainers.map(withDefaults),
+  };
+  return { spec, defaultsFrom: [...defaultsFrom], isAmbiguous };
+}
+
+/** Why the API server refuses the pod: each bound that it breaks. */
+export function brokenBounds(spec: PodSpec, ranges: readonly LimitRange[]): readonly string[] {
+  const subjects = (type: string): readonly (readonly [string, Resources])[] => {
+    if (type === 'Pod') return [['the pod', podTotals(spec)]];
+    if (type !== 'Container') return [];
+    return listContainers(spec).map(({ container }) => [`container ${container.name}`, container]);
+  };
+  return ranges.flatMap(({ name, limits }) =>
+    limits.flatMap((limit) =>
+      subjects(limit.type).flatMap(([subject, resources]) =>
+        breaches(resources, limit).map((breach) => `LimitRange ${name}: ${subject} has ${breach}`),
+      ),
+    ),
+  );
+}
+
+function breaches({ requests = {}, limits = {} }: Resources, limit: Limit): readonly string[] {
+  const check = (bounds: ResourceList = {}, title: string, breach: Breach): string[] =>
+    Object.entries(bounds).flatMap(([resource, bound]) => {
+      const found =
+        bound && breach({ resource, request: requests[resource], limit: limits[resource] }, bound);
+      return found ? [`${found}, but the ${title} is ${formatQuantity(bound)}`] : [];
+    });
+  return [
+    ...check(limit.min, 'minimum', belowMinimum),
+    ...check(limit.max, 'maximum', aboveMaximum),
+    ...check(limit.maxLimitRequestRatio, 'highest ratio of limit to request', aboveRatio),
+  ];
+}
+
+interface Amounts {
+  readonly resource: string;
+  readonly request: Quantity | undefined;
+  readonly limit: Quantity | undefined;
+}
+
+type Breach = (amounts: Amounts, bound: Quantity) => string | undefined;
+
+function describe(amounts: Amounts, side: 'request' | 'limit'): string {
+  const amount = amounts[side];
+  const subject = `${amounts.resource} ${side}`;
+  return amount === undefined ? `no ${subject}` : `the ${subject} ${formatQuantity(amount)}`;
+}
+
+const belowMinimum: Breach = (amounts, { nanos }) => {
+  const { request, limit } = amounts;
+  if (request === undefined || request.nanos < nanos) return describe(amounts, 'request');
+  return limit !== undefined && limit.nanos < nanos ? describe(amounts, 'limit') : undefined;
+};
+
+const aboveMaximum: Breach = (amounts, { nanos }) => {
+  const { request, limit } = amounts;
+  if (limit === undefined || limit.nanos > nanos) return describe(amounts, 'limit');
+  return request !== undefined && request.nanos > nanos ? describe(amounts, 'request') : undefined;
+};
+
+const aboveRatio: Breach = (amounts, bound) => {
+  const { request, limit } = amounts;
+  if (!request?.nanos) return describe(amounts, 'request');
+  if (!limit?.nanos) return describe(amounts, 'limit');
+  // The API server divides floating-point thousandths, which decides the case of an exact ratio.
+  const thousandths = (amount: Quantity): number => Math.round(1000 * quantityToNumber(amount));
+  const isAbove = (thousandths(limit) / thousandths(request)) * 1000 > thousandths(bound);
+  return isAbove ? `${describe(amounts, 'limit')} and ${describe(amounts, 'request')}` : undefined;
+};

@@ -11,6 +11,7 @@ import { describeFailures, withLiveApi } from '../sources/kubernetes.ts';
 import type { SourceContext } from '../sources/source.ts';
 import { countIfRead, type InputOutcome } from './counts.ts';
 import type { Finding } from './findings.ts';
+import { findNewerKubelets } from './kubelet-versions.ts';
 import { type CheckReport, type InputReport, problemFinding } from './report.ts';
 
 export type InputRow = Pick<InputReport, 'source' | 'series' | 'coverage' | 'isRequired'> & {
@@ -98,6 +99,7 @@ export async function checkCluster(
         }),
       ),
       ...evictionProblems(cluster.nodes, thresholdLookup(threshold, kubelets)).map(problemFinding),
+      ...findNewerKubelets(cluster.nodes),
     ],
   };
 }

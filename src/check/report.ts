@@ -26,6 +26,7 @@ import {
   type Probing,
 } from './findings.ts';
 import { findHistoryLimits } from './history.ts';
+import { findNewerKubelets } from './kubelet-versions.ts';
 import { notChecked } from './not-checked.ts';
 import { countCovered, reportSources } from './sources.ts';
 
@@ -105,6 +106,7 @@ export async function checkInputs(
   const consequences = [
     ...cluster.problems.map(problemFinding),
     ...evictionProblems(cluster.nodes, thresholdLookup(threshold, kubelets)).map(problemFinding),
+    ...findNewerKubelets(cluster.nodes),
     ...(kubelets === undefined ? [] : thresholdProblems(kubelets, cluster.nodes).map(problemFinding)),
     ...missing.flat(),
   ];

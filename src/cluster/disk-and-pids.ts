@@ -5,6 +5,7 @@ import { quantityToNumber } from '../foundation/quantity.ts';
 import { PRESSURE_CONDITIONS, type PressureCondition } from '../kubelet/conditions.ts';
 import { type FilesystemLayout, type PodDiskUsage, podDiskUsage } from '../kubelet/disk-usage.ts';
 import { subtract } from '../kubelet/headroom.ts';
+import type { KubeletRules } from '../kubelet/kubelet-version.ts';
 import { podRequest } from '../kubelet/request.ts';
 import { type StorageLimit, storageLimits } from '../kubelet/storage-limits.ts';
 import type { DiskOrPidSignal, Signal } from '../kubelet/threshold.ts';
@@ -55,13 +56,16 @@ export interface NodeDiskAndPids {
 export function podDiskAndPids(
   { spec, volumes }: KubernetesPod,
   stats: PodStats | undefined,
-  node?: NodeStats,
+  { nodeStats, rules }: { readonly nodeStats: NodeStats | undefined; readonly rules: KubeletRules },
 ): PodDiskAndPids {
   return {
-    diskRequestBytes: quantityToNumber(podRequest(spec, 'ephemeral-storage')),
+    diskRequestBytes: quantityToNumber(podRequest(spec, 'ephemeral-storage', rules)),
     disk: stats && podDiskUsage(stats.disk, volumes),
     processes: stats && (stats.processes ?? 0),
-    limits: storageLimits({ spec, volumes }, stats?.disk, node && filesystemLayout(node)),
+    limits: storageLimits({ spec, volumes }, stats?.disk, {
+      layout: nodeStats && filesystemLayout(nodeStats),
+      rules,
+    }),
   };
 }
 

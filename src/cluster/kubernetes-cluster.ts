@@ -3,6 +3,7 @@ import { quantityToNumber } from '../foundation/quantity.ts';
 import { compareText } from '../foundation/text.ts';
 import { isCriticalPod } from '../kubelet/critical.ts';
 import { withheldMemory } from '../kubelet/headroom.ts';
+import { type KubeletRules, rulesOfKubelet } from '../kubelet/kubelet-version.ts';
 import { computeQosClass } from '../kubelet/qos.ts';
 import { podRequest } from '../kubelet/request.ts';
 import type { ClusterObjects } from '../kubernetes/cluster-objects.ts';
@@ -50,6 +51,9 @@ export function buildKubernetesCluster(
   const pods = new Map(objects.pods.map((pod) => [`${pod.namespace}/${pod.name}`, pod]));
   const priorities = classPriorities(settings.priorityClasses);
   const workloadOf = objectWorkloadLookup(objects.jobs);
+  const rules = new Map(
+    objects.nodes.map(({ name, kubeletVersion }) => [name, rulesOfKubelet(kubeletVersion)]),
+  );
   const leftOut = new Map<string, string[]>();
   const unmentioned: string[] = [];
   const resources = new Map<string, PodResources[]>();
@@ -76,6 +80,7 @@ export function buildKubernetesCluster(
       workload: workloadOf(object),
       stats,
       nodeStats: summary?.node,
+      rules: rules.get(node) ?? rulesOfKubelet(undefined),
       priorities,
     });
     valueAt(resources, node, () => []).push({ pod, object, stats });
@@ -132,10 +137,14 @@ interface PodFacts {
   readonly workload: WorkloadRef;
   readonly stats: PodStats | undefined;
   readonly nodeStats: NodeStats | undefined;
+  readonly rules: KubeletRules;
   readonly priorities: ReturnType<typeof classPriorities>;
 }
 
-function podOf(object: KubernetesPod, { node, workload, stats, nodeStats, priorities }: PodFacts): Pod {
+function podOf(
+  object: KubernetesPod,
+  { node, workload, stats, nodeStats, rules, priorities }: PodFacts,
+): Pod {
   return {
     cluster: undefined,
     namespace: object.namespace,
@@ -152,8 +161,8 @@ function podOf(object: KubernetesPod, { node, workload, stats, nodeStats, priori
     workload,
     usageBytes: stats?.workingSetBytes,
     rssBytes: stats?.rssBytes,
-    requestBytes: quantityToNumber(podRequest(object.spec, 'memory')),
-    diskAndPids: podDiskAndPids(object, stats, nodeStats),
+    requestBytes: quantityToNumber(podRequest(object.spec, 'memory', rules)),
+    diskAndPids: podDiskAndPids(object, stats, { nodeStats, rules }),
   };
 }
 

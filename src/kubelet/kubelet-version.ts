@@ -21,6 +21,10 @@ export interface KubeletRules {
   readonly defaultsPodLevelLate: boolean;
   /** Whether `resources: {}` in a pod's spec makes it BestEffort, whatever its containers request (`ComputePodQOS`). */
   readonly isEmptyPodLevelBestEffort: boolean;
+  /** Whether a sidecar's own storage limit evicts its pod (pkg/kubelet/eviction/eviction_manager.go). */
+  readonly limitsSidecarStorage: boolean;
+  /** Whether ranking uses the containers' requests for a resource that the pod level leaves out (pkg/api/v1/resource/helpers.go). */
+  readonly fallsBackToContainers: boolean;
 }
 
 /** Kubernetes 1.20, the oldest version that is tested against the real code. */
@@ -35,6 +39,8 @@ export const OLDEST_RULES: KubeletRules = {
   canMergeDefaults: false,
   defaultsPodLevelLate: false,
   isEmptyPodLevelBestEffort: false,
+  limitsSidecarStorage: false,
+  fallsBackToContainers: false,
 };
 
 /** Changes by minor version, oldest first. None was backported. */
@@ -50,14 +56,19 @@ const CHANGES: readonly (readonly [sinceMinor: number, rules: Partial<KubeletRul
   [37, { throttlesPods: true }], // #140262
   [37, { subtractsHugePages: true }], // #138127
   [37, { defaultsPodLevelLate: true }], // feature gate PodLevelResourcesFixDefaulting
+  [37, { limitsSidecarStorage: true }], // #138462
+  [38, { fallsBackToContainers: true }], // as of 1.38.0-rc.0
 ];
 
-/** The rules of the newest version known. */
-export const CURRENT_RULES: KubeletRules = rulesOfMinor(Number.POSITIVE_INFINITY);
+/** The newest version whose source the table was compared with. */
+export const NEWEST_MINOR = 38;
+
+/** The rules of the newest stable release. */
+export const CURRENT_RULES: KubeletRules = rulesOfMinor(37);
 
 /**
  * The rules of a kubelet version as in `status.nodeInfo.kubeletVersion`: `v1.20.2`, `v1.30.1-eks-036c24b`. Defaults to
- * the newest if the version is unknown.
+ * the newest stable release if the version is unknown.
  */
 export function rulesOfKubelet(version: string | undefined): KubeletRules {
   const minor = minorVersion(version);

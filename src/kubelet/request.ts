@@ -1,4 +1,5 @@
 import { type Quantity, quantityToNumber } from '../foundation/quantity.ts';
+import { CURRENT_RULES, type KubeletRules } from './kubelet-version.ts';
 import {
   hasPodLevelResources,
   listContainers,
@@ -55,11 +56,12 @@ function add<A extends number | bigint>(a: A, b: A): A {
   return ((a as number) + (b as number)) as A;
 }
 
-/** The same for a spec, exact. With any pod-level resource set, all requests of containers are ignored. */
-export function podRequest(spec: PodSpec, resource: string): Quantity {
-  const request = hasPodLevelResources(spec)
-    ? (spec.resources.requests?.[resource]?.nanos ?? 0n)
-    : sumOfContainers(partsOf(spec, 'requests', resource), 0n);
+/** The same for a spec, exact. Before 1.38, any pod-level resource hides all requests of containers. */
+export function podRequest(spec: PodSpec, resource: string, rules: KubeletRules = CURRENT_RULES): Quantity {
+  const request =
+    hasPodLevelResources(spec) && !rules.fallsBackToContainers
+      ? (spec.resources.requests?.[resource]?.nanos ?? 0n)
+      : cgroupSum(spec, 'requests', resource);
   return toQuantity(request === 0n ? 0n : request + (spec.overhead?.[resource]?.nanos ?? 0n));
 }
 

@@ -1,7 +1,8 @@
 /** A pod's own storage limits, which evict it on any node (`localStorageEviction` in pkg/kubelet/eviction/eviction_manager.go). */
 import { type Quantity, quantityToNumber } from '../foundation/quantity.ts';
 import type { FilesystemLayout, PodDiskStats, VolumeSpec } from './disk-usage.ts';
-import { listContainers, type PodSpec } from './pod-spec.ts';
+import type { KubeletRules } from './kubelet-version.ts';
+import { type ContainerSpec, listContainers, type PodSpec } from './pod-spec.ts';
 import { cgroupLimit } from './request.ts';
 
 /** In the order in which the kubelet checks them. */
@@ -21,9 +22,14 @@ const RESOURCE = 'ephemeral-storage';
 export function storageLimits(
   { spec, volumes }: { readonly spec: PodSpec; readonly volumes: readonly VolumeSpec[] },
   stats: PodDiskStats | undefined,
-  layout: FilesystemLayout | undefined,
+  { layout, rules }: { readonly layout: FilesystemLayout | undefined; readonly rules: KubeletRules },
 ): readonly StorageLimit[] {
-  return [...volumeLimits(volumes, stats), ...podLimit(spec, stats), ...containerLimits(spec, stats, layout)];
+  const sidecars = spec.initContainers.filter(({ isSidecar }) => isSidecar && rules.limitsSidecarStorage);
+  return [
+    ...volumeLimits(volumes, stats),
+    ...podLimit(spec, stats),
+    ...containerLimits([...spec.containers, ...sidecars], stats, layout),
+  ];
 }
 
 /** A volume in memory is mounted with its limit as its size, so writes fail instead. */
@@ -45,11 +51,11 @@ function podLimit(spec: PodSpec, stats: PodDiskStats | undefined): StorageLimit[
 
 /** If images have their own filesystem, only the logs of a container count. */
 function containerLimits(
-  spec: PodSpec,
+  containers: readonly ContainerSpec[],
   stats: PodDiskStats | undefined,
   layout: FilesystemLayout = 'single',
 ): StorageLimit[] {
-  return spec.containers.flatMap(({ name, limits }) => {
+  return containers.flatMap(({ name, limits }) => {
     const limitBytes = bytesOf(limits?.[RESOURCE]);
     if (limitBytes === 0) return [];
     const own = stats?.containers.find((one) => one.name === name);

@@ -8,7 +8,7 @@ import {
   oomScorer,
   podMemoryQos,
 } from '../../kubelet/kernel-memory.ts';
-import { rulesOfKubelet } from '../../kubelet/kubelet-version.ts';
+import { type KubeletRules, rulesOfKubelet } from '../../kubelet/kubelet-version.ts';
 import { listContainers, type PodSpec, type Resources } from '../../kubelet/pod-spec.ts';
 import { explainQosClass, explainReportedClass, type QosClass } from '../../kubelet/qos.ts';
 import { cgroupRequest, podRequest } from '../../kubelet/request.ts';
@@ -47,7 +47,7 @@ export function explainResources(
     },
     oomSentence: `${isSparedByOomKiller(pod, rules) ? 'As a critical pod it is among the last that the kernel kills' : orders[qosClass]}. ${apart}`,
     memoryQos: explainMemoryQos(found, { spec, qosClass }, memoryQos),
-    cautions: [...requestCaution(found.ranked, detail), ...detail.gaps],
+    cautions: [...requestCaution(found.ranked, detail, rules), ...detail.gaps],
   };
 }
 
@@ -59,9 +59,9 @@ function written(list: Resources['requests']): Readonly<Record<string, string>> 
   );
 }
 
-function requestCaution({ pod }: RankedPod, { spec }: PodDetail): readonly string[] {
+function requestCaution({ pod }: RankedPod, { spec }: PodDetail, rules: KubeletRules): readonly string[] {
   if (pod.requestBytes === undefined) return [];
-  const sum = podRequest(spec, 'memory');
+  const sum = podRequest(spec, 'memory', rules);
   if (compareQuantities(sum, quantityOfBytes(Math.round(pod.requestBytes))) === 0) return [];
   return [
     `The containers add up to a memory request of ${formatQuantity(sum)}, but the pod is ranked with ${size(pod.requestBytes)} (${pod.requestBytes} bytes). Pod-level resources, the order of its init containers or a pending resize may explain this.`,

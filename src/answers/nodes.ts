@@ -180,6 +180,7 @@ export const nodeDetail = z
     ...nodeFields,
     ...verdictFields,
     ...diskAndPidFields,
+    signalHeadroom: z.number().nullable().describe('The headroom of `signal`, in its unit.'),
     pageCacheNote: pageCacheField,
     actions,
     capacityBytes: bytesOrNull,
@@ -194,10 +195,12 @@ export type NodeDetail = z.infer<typeof nodeDetail>;
 
 export function nodeDetailOf(ranked: RankedNode, basis: Basis, snapshot: Snapshot): Unwritten<NodeDetail> {
   const { name, cluster } = ranked.node;
+  const verdict = verdictsOn(snapshot)(ranked);
   return {
     ...nodeFacts(ranked),
-    ...verdictsOn(snapshot)(ranked),
+    ...verdict,
     ...diskAndPidFacts(ranked),
+    signalHeadroom: rowOf(ranked, verdict.signal).headroom,
     pageCacheNote: pageCacheNote(ranked),
     actions: nodeActions(ranked, snapshot),
     capacityBytes: ranked.node.capacityBytes,

@@ -90,7 +90,41 @@ const withoutNodeLabel = where(
   relabel(() => ({ node: '' })),
 );
 
+/** Gives the series of each node and its pods their own value of a label. */
+const byNode = (label: string, part: Part = () => true): Change =>
+  where(
+    part,
+    relabel((labels) => ({
+      [label]: labels.node ?? pods.find(({ name }) => name === labels.pod)?.node ?? n1,
+    })),
+  );
+/** A second cluster with the same workloads on other nodes. */
+const secondCluster =
+  (label: string): Change =>
+  (one) => {
+    const { node, instance, uid } = one.labels;
+    const own = Object.entries({ node, instance, uid }).flatMap(([name, value]) =>
+      value ? [[name, `${value}b`]] : [],
+    );
+    return double({ ...Object.fromEntries(own), [label]: 'stage' })({
+      ...one,
+      labels: { ...one.labels, [label]: 'prod' },
+    });
+  };
+const exportNamespace = (part: Part) =>
+  where(
+    part,
+    relabel(({ namespace = '' }) => ({ namespace: 'monitoring', exported_namespace: namespace })),
+  );
+const web = [n1, n2].map((node, i) =>
+  podOf(`shop/web-7d9f${i}-x`, node, 50, 40, {
+    owner: { kind: 'ReplicaSet', name: `web-7d9f${i}` },
+    workload: { kind: 'Deployment', name: 'web' },
+  }),
+);
+
 interface Store {
+  readonly capacityMib?: number;
   readonly changes?: readonly Change[];
   readonly more?: readonly PodSpec[];
 }
@@ -122,6 +156,7 @@ const stores = {
   staleUsage: { changes: [where(of('db-0', isUsage), endBefore(4))] },
   noStats: { changes: [where(of('log-1', isUsage), drop)] },
   noStatsAtAll: { more: [podOf('shop/ghost-0', n2, 10, 20)], changes: [where(of('ghost-0', isUsage), drop)] },
+  unscrapedNode: { changes: [where((labels) => isUsage(labels) && labels.node === n2, drop)] },
   hiddenUsage: { changes: [where(of('pay-0', isUsage), drop)] },
   lostUsage: { changes: [where(of('log-1', isUsage), endBefore(9))] },
   lostNamespace: { more: [podOf('own/small-0', n2, 10, 20)], changes: [where(of('small-0', isUsage), drop)] },
@@ -137,6 +172,42 @@ const stores = {
   unmarked: { changes: [where(of('hog-1'), endBefore(3))] },
   exported: { changes: [exportNode] },
   clusters: { changes: [relabel(() => ({ cluster: 'prod' })), double({ cluster: 'stage' })] },
+  env: { changes: [secondCluster('env')] },
+  envOfDeployments: {
+    more: web,
+    changes: [
+      secondCluster('env'),
+      where(
+        ({ env, pod }) => env === 'stage' && pod !== undefined,
+        relabel(({ pod }) => ({ pod: `b${pod}` })),
+      ),
+    ],
+  },
+  k8s_cluster: { changes: [secondCluster('k8s_cluster')] },
+  envCopy: { more: web, changes: [double({ env: 'prod' })] },
+  zones: { changes: [byNode('zone')] },
+  // Each node is listed by another shard than its pods, and the Deployment by both.
+  shards: {
+    more: web,
+    changes: [
+      byNode('zone', isState),
+      where(
+        ({ __name__ }) => __name__ === 'kube_node_info',
+        relabel(({ node }) => ({ zone: node === n1 ? n2 : n1 })),
+      ),
+      where(
+        ({ __name__ }) => __name__ === 'kube_replicaset_owner',
+        double({ zone: n2, replicaset: 'web-old' }),
+      ),
+    ],
+  },
+  exportedByState: { changes: [exportNamespace(isState)] },
+  exportedByUsage: { changes: [exportNamespace(isUsage)] },
+  invisibleOnLarge: {
+    capacityMib: 8192,
+    more: [podOf('own/big-0', n2, 10, 1500)],
+    changes: [where(of('big-0'), drop), where(({ __name__ = '' }) => /active_file/i.test(__name__), drop)],
+  },
   labeledCopy: { changes: [double({ cluster: 'prod' })] },
   unlabeledCluster: {
     changes: [
@@ -190,8 +261,11 @@ const damages = fc.sample(
   { seed: 46, numRuns: 60 },
 );
 
-function* stored(id: string, { changes = [], more = [] }: Store): Generator<WrittenSeries> {
-  const nodes = [n1, n2].map((name) => ({ name, capacityBytes: mi(4096), system: () => mi(400) }));
+function* stored(
+  id: string,
+  { changes = [], more = [], capacityMib = 4096 }: Store,
+): Generator<WrittenSeries> {
+  const nodes = [n1, n2].map((name) => ({ name, capacityBytes: mi(capacityMib), system: () => mi(400) }));
   const times = {
     startMs: nowMs - 12 * minuteMs,
     endMs: nowMs,
@@ -234,21 +308,30 @@ const unsized = ({ workloads }: Snapshot) =>
 const advisesDeletion = (snapshot: Snapshot) =>
   nodeActions(snapshot.nodes[0] as RankedNode, snapshot).some(({ command }) => command.includes('delete'));
 
-test.each(['whole', 'churn', 'lateState', 'replicas', 'labeledCopy', 'byAddress', 'noStatsAtAll'])(
-  'a healthy cluster is quiet: %s',
-  async (id) => {
-    const snapshot = await read(id);
-    expect(doubtsOf(snapshot)).toEqual(['', '']);
-    expect(snapshot.problems.filter(({ kind }) => kind !== 'pod_generations_overlap')).toEqual([]);
-    expect(unsized(snapshot)).toEqual([]);
-  },
-);
+test.each([
+  'whole',
+  'churn',
+  'lateState',
+  'replicas',
+  'labeledCopy',
+  'envCopy',
+  'zones',
+  'shards',
+  'byAddress',
+  'noStatsAtAll',
+])('a healthy cluster is quiet: %s', async (id) => {
+  const snapshot = await read(id);
+  expect(doubtsOf(snapshot)).toEqual(['', '']);
+  expect(snapshot.problems.filter(({ kind }) => kind !== 'pod_generations_overlap')).toEqual([]);
+  expect(unsized(snapshot)).toEqual([]);
+});
 
 test.each([
   ['shard', ['pods_unlisted', ''], ['hog']],
   ['shardByAddress', ['pods_unlisted', ''], ['hog']],
   ['namespaces', ['', 'pods_unlisted'], []],
   ['invisible', ['memory_unexplained', ''], []],
+  ['invisibleOnLarge', ['', 'memory_unexplained'], []],
   ['staleUsage', ['', 'usage_missing'], []],
   ['lostUsage', ['', 'usage_missing'], ['log']],
   ['hiddenUsage', ['usage_missing', ''], ['pay']],
@@ -280,12 +363,38 @@ test('does not size a workload by its other pods if one runs without stats', asy
   expect(unsized(snapshot)).toEqual(['log']);
 });
 
+test('still sizes the workloads that have a pod on a node without usage', async () => {
+  const snapshot = await read('unscrapedNode');
+  expect(snapshot.problems.map(({ kind }) => kind)).toEqual(['node_without_usage']);
+  expect(unsized(snapshot)).toEqual([]);
+});
+
 test('notices a second cluster if only one of the two has a label', async () => {
   const snapshot = await read('unlabeledCluster');
   expect(doubtsOf(snapshot)).toEqual(['clusters_mixed', 'clusters_mixed']);
   expect(unsized(snapshot)).toHaveLength(snapshot.workloads.length);
   expect(snapshot.problems[0]?.message).toContain('the label cluster (stage) only for some nodes');
 });
+
+test.each([
+  ['env', 'env'],
+  ['envOfDeployments', 'env'],
+  ['k8s_cluster', 'k8s_cluster'],
+])('notices clusters that differ in another label: %s', async (id, label) => {
+  const snapshot = await read(id);
+  expect(doubtsOf(snapshot)).toEqual(Array(4).fill('clusters_mixed'));
+  expect(unsized(snapshot)).toHaveLength(snapshot.workloads.length);
+  expect(snapshot.problems[0]?.message).toContain(`2 values of the label ${label} (prod, stage)`);
+});
+
+test.each(['exportedByState', 'exportedByUsage'])(
+  'gives one remedy for a renamed namespace: %s',
+  async (id) => {
+    const { problems, nodes } = await read(id);
+    expect(problems).toMatchObject([{ remedy: expect.stringContaining('namespace=exported_namespace') }]);
+    expect(nodes.map(({ complete }) => complete)).toEqual([false, false]);
+  },
+);
 
 test('leaves out a deleted pod in a store without staleness markers', async () => {
   const snapshot = await read('unmarked');

@@ -3,8 +3,15 @@ import { stagedInputs } from '../../src/inputs/detail-inputs.ts';
 
 /** What reviews and other answers read in addition to the inputs of a refresh: input, who asks, metrics, cost. */
 export function reviewInputRows(): string[][] {
-  const { oom_kills, memory_autoscalers, pod_limits, cpu_requests, container_usage, ...others } =
-    stagedInputs;
+  const {
+    oom_kills,
+    memory_autoscalers,
+    pod_limits,
+    workload_past,
+    cpu_requests,
+    container_usage,
+    ...others
+  } = stagedInputs;
   const rowsOf = (inputs: Readonly<Record<string, { metric: string; cost: string }>>, readBy: string) =>
     Object.entries(inputs).map(([id, { metric, cost }]) => [
       `\`${id}\``,
@@ -20,7 +27,7 @@ export function reviewInputRows(): string[][] {
       }),
     );
   return [
-    ...rowsOf({ oom_kills, memory_autoscalers, pod_limits }, 'service, hourly; review'),
+    ...rowsOf({ oom_kills, memory_autoscalers, pod_limits, workload_past }, 'service, hourly; review'),
     ...rowsOf({ ...described(reviewInputIds), ...others }, 'review'),
     ...rowsOf({ cpu_requests }, 'service, hourly; admit, lose-node, snapshot'),
     ...rowsOf({ container_usage, ...described(['last_terminated', 'restart_policy']) }, 'pod'),

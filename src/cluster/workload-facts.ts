@@ -34,8 +34,11 @@ export function joinWorkloadFacts(collected: CollectedReview) {
     joinKey(clusterOf(sample, keys), sample.labels[label]);
   const cpu = new Map(rows.node_cpu.samples.map((sample) => [keyOf(sample, keys.node), sample.value]));
   const defaults = groupBy(rows.limit_ranges.samples, (sample) => keyOf(sample, keys.namespace));
+  const created = new Map(rows.pod_ages.samples.map((one) => [generationKey(one, keys), one.value * 1000]));
   return {
     specOf: specLookup(collected),
+    createdAtMs: ({ cluster, namespace, name, uid }: Pod): number | undefined =>
+      created.get(joinKey(cluster, namespace, name, uid)),
     defaultRequestsBytes: ({ cluster, namespace }: WorkloadKey): readonly number[] =>
       (defaults.get(joinKey(cluster, namespace)) ?? []).map(({ value }) => value),
     nodeCpuCores: ({ cluster, name }: Pick<Node, 'cluster' | 'name'>) => cpu.get(joinKey(cluster, name)),
@@ -70,8 +73,7 @@ function specLookup({ rows }: CollectedReview): (pod: Pod) => PodSpec | undefine
 }
 
 /**
- * CronJobs and Deployments without pods, with the largest request among the pods of the last Job, or of any ReplicaSet in
- * the window.
+ * Workloads without pods, with the largest request among their pods in the window. Of a CronJob, only the last Job counts.
  */
 function restingWorkloadsOf({ rows, resting }: CollectedReview) {
   if (resting instanceof PrometheusError) return [];

@@ -1,4 +1,5 @@
 /** How users name a workload: `api`, `deploy/api`, `shop/api` or `shop/Deployment/api`. */
+import { ownerNameOf } from './role.ts';
 
 /** Kinds that own pods, with the short names of `kubectl api-resources`. */
 const kinds = {
@@ -53,13 +54,15 @@ export interface InWorkload {
   readonly workload?: { readonly kind: string; readonly name: string } | undefined;
 }
 
-/** `jobs/report` has both meanings, because a namespace can have the name of a kind. */
+/** `jobs/report` has both meanings, because a namespace can have the name of a kind. An owner's name matches all its roles. */
 export function workloadMatcher(text: string): (subject: InWorkload) => boolean {
   const { namespace, kind, name } = readWorkloadName(text.toLowerCase());
   const prefix = kind ?? namespace;
   const isKind = kindMatcher(prefix ?? '');
   return ({ namespace: own, workload }) => {
-    if (workload?.name.toLowerCase() !== name) return false;
+    if (workload === undefined) return false;
+    const ownName = workload.name.toLowerCase();
+    if (ownName !== name && ownerNameOf(ownName) !== name) return false;
     if (namespace !== undefined && kind !== undefined) return own === namespace && isKind(workload.kind);
     return prefix === undefined || own === prefix || isKind(workload.kind);
   };

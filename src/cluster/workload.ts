@@ -25,6 +25,7 @@ export function ownerText({ cluster, namespace, workload }: Omit<OwnedPod, 'name
 export function workloadLookup({ rows }: OwnerInputs): (pod: Pick<Sample, 'labels'>) => WorkloadRef {
   const owners = {
     ReplicaSet: ownersBy(rows.replicaset_owner, 'replicaset'),
+    ReplicationController: ownersBy(rows.replicaset_owner, 'replicationcontroller'),
     Job: ownersBy(rows.job_owner, 'job_name'),
   };
   const keys = rows.pods.keys;
@@ -37,7 +38,7 @@ export function workloadLookup({ rows }: OwnerInputs): (pod: Pick<Sample, 'label
     const top = topController(pod.labels[keys.pod] ?? '', controller, (ownedKind, owned) =>
       owners[ownedKind].get(cluster, namespace, owned),
     );
-    return top === controller ? valueAt(others, joinKey(cluster, namespace, kind, name), () => top) : top;
+    return top.kind === kind ? valueAt(others, joinKey(cluster, namespace, kind, top.name), () => top) : top;
   };
 }
 
@@ -46,8 +47,8 @@ function ownersBy({ samples, keys }: OwnerInputs['rows']['pods'], label: string)
   for (const sample of samples) {
     const kind = given(sample.labels.owner_kind);
     const name = given(sample.labels.owner_name);
-    if (kind === undefined || name === undefined) continue;
-    const { [keys.namespace]: namespace, [label]: owned = '' } = sample.labels;
+    const { [keys.namespace]: namespace, [label]: owned } = sample.labels;
+    if (kind === undefined || name === undefined || owned === undefined) continue;
     owners.within(clusterOf(sample, keys), namespace).set(owned, { kind, name });
   }
   return owners;

@@ -31,7 +31,13 @@ export const containerInputIds = [
 export const podDetailInputIds = [...containerInputIds, 'last_terminated', 'restart_policy'] as const;
 
 /** Queried for the whole cluster by a capacity review. */
-export const reviewInputIds = [...containerInputIds, 'waiting_requests', 'node_cpu', 'limit_ranges'] as const;
+export const reviewInputIds = [
+  ...containerInputIds,
+  'waiting_requests',
+  'node_cpu',
+  'pod_ages',
+  'limit_ranges',
+] as const;
 
 export type ContainerInputId = (typeof containerInputIds)[number];
 export type PodDetailInputId = (typeof podDetailInputIds)[number];

@@ -57,6 +57,10 @@ export const detailInputs = inputTable(
         },
       ],
     },
+    pod_ages: {
+      cost: 'A workload whose pods have different containers, as in a rollout, gets no patch.',
+      sources: [ksm('kube_pod_created', ofPod)],
+    },
     limit_ranges: {
       identity: ['namespace'],
       cost: 'Requests that match the default of a LimitRange are not reported.',
@@ -93,9 +97,15 @@ export const stagedInputs = {
     metric: 'kube_pod_container_resource_limits, kube_pod_container_info, kube_pod_init_container_info',
     cost: 'Workloads that leak get no recommended request, and those that fill their limit are not recognized.',
   },
+  workload_past: {
+    metric:
+      'container_memory_rss, container_memory_working_set_bytes, kube_pod_container_info, kube_pod_init_container_info',
+    cost: 'Leaks are not judged on anonymous memory, and removed containers count for the peak.',
+  },
   resting_workloads: {
-    metric: 'kube_job_owner, kube_replicaset_owner, kube_pod_info, kube_pod_container_resource_requests',
-    cost: 'CronJobs between runs and Deployments scaled to zero are not reviewed.',
+    metric:
+      'kube_job_owner, kube_replicaset_owner, kube_statefulset_replicas, kube_pod_info, kube_pod_container_resource_requests',
+    cost: 'CronJobs between runs and workloads scaled to zero are not reviewed.',
   },
   cpu_requests: {
     metric: 'kube_pod_container_resource_requests, kube_node_status_allocatable',

@@ -15,10 +15,14 @@ export interface OwnerInputs {
   readonly rows: Readonly<Record<'pods' | 'replicaset_owner' | 'job_owner', OwnerInput>>;
 }
 
-const ownerMetrics = { replicaset: 'kube_replicaset_owner', job_name: 'kube_job_owner' } as const;
+const ownerMetrics = {
+  replicaset: 'kube_replicaset_owner',
+  replicationcontroller: 'kube_replicationcontroller_owner',
+  job_name: 'kube_job_owner',
+} as const;
 
 /**
- * The owners of ReplicaSets or Jobs.
+ * The owners of ReplicaSets, ReplicationControllers or Jobs.
  * @param range includes all that existed in the range before the evaluation time.
  */
 export function ownerQuery(scope: QueryScope, owned: keyof typeof ownerMetrics, range?: string): string {
@@ -27,6 +31,11 @@ export function ownerQuery(scope: QueryScope, owned: keyof typeof ownerMetrics, 
     [cluster, namespace, owned, 'owner_kind', 'owner_name'],
     overRange(series(scope, ownerMetrics[owned], 'owner_is_controller="true"'), range),
   );
+}
+
+/** ReplicationControllers are to OpenShift's DeploymentConfigs what ReplicaSets are to Deployments. */
+export function revisionOwnerQuery(scope: QueryScope): string {
+  return `${ownerQuery(scope, 'replicaset')} or ${ownerQuery(scope, 'replicationcontroller')}`;
 }
 
 function podCreatorQuery(scope: QueryScope, range: string): string {
@@ -65,22 +74,24 @@ export async function collectOwners(
     const names = podNames && valuesOf(created, 'created_by_name');
     return ask(label, names, (part) => ownerQuery(part, label, range));
   };
-  const [replicaSets, jobs] = await Promise.all([
+  const [replicaSets, controllers, jobs] = await Promise.all([
     askOwners('ReplicaSet', 'replicaset'),
+    pods.some(({ labels }) => labels.created_by_kind === 'ReplicationController')
+      ? askOwners('ReplicationController', 'replicationcontroller')
+      : [],
     askOwners('Job', 'job_name'),
   ]);
   return {
     rows: {
       pods: { samples: pods, keys },
-      replicaset_owner: { samples: replicaSets, keys },
+      replicaset_owner: { samples: replicaSets.concat(controllers), keys },
       job_owner: { samples: jobs, keys },
     },
   };
 }
 
 /**
- * CronJobs between runs and Deployments scaled to zero have no pods. Only the requests of their last Job or ReplicaSets are
- * known.
+ * CronJobs between runs and workloads scaled to zero have no pods. Only the requests of their earlier pods are known.
  */
 export type RestingInputs = Awaited<ReturnType<typeof collectResting>>;
 
@@ -96,18 +107,19 @@ export async function collectResting(
   const keys = scope.labels.ksm;
   const range = formatDuration(windowMs);
   const ask = (query: string) => askSamples('resting_workloads', query, question);
-  const [jobs, replicaSets] = await Promise.all([
+  const [jobs, replicaSets, statefulSets] = await Promise.all([
     ask(ownerQuery(narrow(scope, ['owner_kind="CronJob"']), 'job_name', range)),
     // Kubernetes keeps some ReplicaSets until the Deployment is deleted.
-    ask(ownerQuery(narrow(scope, ['owner_kind="Deployment"']), 'replicaset')),
+    ask(revisionOwnerQuery(narrow(scope, ['owner_kind=~"Deployment|DeploymentConfig|Rollout"']))),
+    askStatefulSets(scope, range, ask),
   ]);
   const resting = (creators: readonly Sample[]) => creators.filter((one) => !isRunning(one));
-  /** Last Jobs and ReplicaSets. `owner_name` is the CronJob or Deployment. */
-  const creators = [...lastOfEach(resting(jobs), keys), ...resting(replicaSets)];
+  /** What creates pods: last Jobs, ReplicaSets and StatefulSets. `owner_name` is the workload. */
+  const creators = [...lastOfEach(resting(jobs), keys), ...resting(replicaSets), ...resting(statefulSets)];
   const podLabels = [keys.cluster, keys.namespace, keys.pod];
-  /** Their pods. `created_by_name` is the Job or ReplicaSet. */
+  /** Their pods. `created_by_name` is the creator. */
   const pods = await askByName([...new Set(creators.map(creatorName))], (names) => {
-    const kinds = 'created_by_kind=~"Job|ReplicaSet"';
+    const kinds = 'created_by_kind=~"Job|ReplicaSet|ReplicationController|StatefulSet"';
     const info = series(scope, 'kube_pod_info', kinds, oneOf('created_by_name', names));
     return ask(groupBy([...podLabels, 'created_by_name'], overRange(info, range)));
   });
@@ -120,9 +132,32 @@ export async function collectResting(
   return { keys, creators, pods, requests };
 }
 
-/** The name of a Job or ReplicaSet. */
+/** StatefulSets that had pods in the range, as their own owners. Deleted ones are left out, if the store shows which exist. */
+async function askStatefulSets(
+  scope: QueryScope,
+  range: string,
+  ask: (query: string) => Promise<readonly Sample[]>,
+): Promise<Sample[]> {
+  const { cluster, namespace } = scope.labels.ksm;
+  const pods = overRange(series(scope, 'kube_pod_info', 'created_by_kind="StatefulSet"'), range);
+  const [seen, existing] = await Promise.all([
+    ask(groupBy([cluster, namespace, 'created_by_name'], pods)),
+    ask(groupBy([cluster, namespace, 'statefulset'], series(scope, 'kube_statefulset_replicas'))),
+  ]);
+  const keyOf = ({ labels }: Sample, name: string): string =>
+    [labels[cluster ?? ''], labels[namespace], labels[name]].join('\0');
+  const kept = new Set(existing.map((one) => keyOf(one, 'statefulset')));
+  return seen
+    .filter((one) => kept.size === 0 || kept.has(keyOf(one, 'created_by_name')))
+    .map((one) => ({
+      ...one,
+      labels: { ...one.labels, owner_kind: 'StatefulSet', owner_name: one.labels.created_by_name ?? '' },
+    }));
+}
+
+/** The name of what creates pods. */
 export function creatorName({ labels }: Sample): string {
-  return labels.job_name ?? labels.replicaset ?? '';
+  return labels.job_name ?? labels.replicaset ?? labels.replicationcontroller ?? labels.created_by_name ?? '';
 }
 
 /** Job names end with the scheduled minute, so the last Job has the highest name. */

@@ -1,6 +1,6 @@
 import { countBy, labelList, maxBy, sumBy } from '../prometheus/promql.ts';
 import { creationQuery } from './lifetimes.ts';
-import { ownerQuery } from './owner-inputs.ts';
+import { ownerQuery, revisionOwnerQuery } from './owner-inputs.ts';
 import { renamedLabelsQuery } from './renamed-labels.ts';
 import { limitDisagreement, schedulerDisagreement } from './request-signs.ts';
 import { labelNames, type QueryScope, series } from './scope.ts';
@@ -273,9 +273,7 @@ export const podInputs = inputTable(aboutPods, {
   replicaset_owner: {
     identity: ['namespace'],
     cost: 'Workloads are shown as ReplicaSets instead of Deployments.',
-    sources: [
-      { metric: 'kube_replicaset_owner', exporter: 'ksm', query: (scope) => ownerQuery(scope, 'replicaset') },
-    ],
+    sources: [{ metric: 'kube_replicaset_owner', exporter: 'ksm', query: revisionOwnerQuery }],
   },
   job_owner: {
     identity: ['namespace'],

@@ -105,7 +105,8 @@ function summarize(
 ): WorkloadSummary {
   const { workload, requestBytes } = tally;
   const isHistoryRead = isHistoryKnown(window.coverageRatio);
-  const hours = isHistoryRead ? window.workloadHours(workload) : undefined;
+  const measured = isHistoryRead ? window.workloadHours(workload) : undefined;
+  const hours = measured && sizing.neededHours(workload, measured);
   const hourly = hours === undefined ? undefined : summarizeHourlyPeaks(hours, requestBytes);
   const { killedAtLimitBytes, isLimitRaised } = killedLimitsOf(sizing.killedContainers(workload));
   const known = extend(tally, {
@@ -115,6 +116,7 @@ function summarize(
     oomKills: sizing.oomKills(workload),
     killedAtLimitBytes,
     isLimitRaised,
+    areKillsFixed: sizing.areKillsFixed(workload) || undefined,
     largestNodeBytes,
     nodeRoomBytes,
     hasMemoryAutoscaler: sizing.hasMemoryAutoscaler(workload),

@@ -59,7 +59,7 @@ export const workloadFindings = {
     title: 'OOM-killed',
     find: (subject) => {
       const { oomKills = 0, hourly, recommendation, effect, requestBytes } = subject;
-      if (oomKills === 0) return undefined;
+      if (oomKills === 0 || subject.areKillsFixed) return undefined;
       const { cause, isLimitTooLow } = causeOfKills(subject);
       const isKept =
         recommendation.requestBytes !== undefined && recommendation.requestBytes === requestBytes;

@@ -12,7 +12,7 @@ import { recommendForWorkload } from '../ranking/workload-summary.ts';
 import { type ContainerSizing, sizeSpec } from '../sizing/container-sizing.ts';
 import { killedNeedBytes, mayLowerLimits, wasKilled } from '../sizing/gate.ts';
 import type { Recommendation } from '../sizing/recommendation.ts';
-import { explainsRequest } from '../sizing/request-change.ts';
+import { currentSpec } from './current-template.ts';
 
 /** What the review knows in addition to a snapshot. Undefined = unknown. */
 export interface ReviewFacts extends WorkloadFacts, SizingFacts {
@@ -27,6 +27,7 @@ export const noFacts: ReviewFacts = {
   ...noSizingFacts,
   source: 'snapshot',
   specOf: () => undefined,
+  createdAtMs: () => undefined,
   nodeCpuCores: () => undefined,
   defaultRequestsBytes: () => [],
   waitingPods: [],
@@ -134,16 +135,13 @@ export function sizeWorkload(
   };
 }
 
-/**
- * Undefined if the containers don't add up to the request of the pod: it has pod-level resources that the source
- * doesn't show, and changing its containers has no effect.
- */
 function specOf(pods: readonly RankedPod[], facts: ReviewFacts): PodSpec | undefined {
-  for (const { pod } of pods) {
-    const spec = facts.specOf(pod);
-    if (spec !== undefined && explainsRequest(spec, pod)) return spec;
-  }
-  return undefined;
+  return currentSpec(
+    pods.flatMap(({ pod }) => {
+      const spec = facts.specOf(pod);
+      return spec === undefined ? [] : { pod, spec, createdAtMs: facts.createdAtMs(pod) };
+    }),
+  );
 }
 
 /** QoS class after the change if the containers are unknown. */

@@ -8,6 +8,8 @@ export interface GateFacts {
   readonly killedAtLimitBytes?: number | undefined;
   /** True if none of these limits is still that low. */
   readonly isLimitRaised?: boolean | undefined;
+  /** True if all kills were due to a leak that is fixed. They still keep the request from being lowered. */
+  readonly areKillsFixed?: boolean | undefined;
   /** Memory of the largest node of its cluster. */
   readonly largestNodeBytes?: number | undefined;
   /** The largest request with which its pods fit on the nodes that they must run on. */

@@ -1,6 +1,6 @@
 import type { Pod } from '../cluster/pod.ts';
-import { ownerText } from '../cluster/workload.ts';
 import type { Steps } from '../foundation/steps.ts';
+import { compareText } from '../foundation/text.ts';
 import type { PeakWindow } from '../window/peak-window.ts';
 
 /** A pod whose memory grows until it restarts. */
@@ -150,15 +150,23 @@ function fitLine(values: readonly number[]): Line {
 /** Pods per step, about 20 ms. */
 const podsAtOnce = 2_000;
 
-/** The worst leak of each workload that has one, by `workloadText`. */
-export function* findLeaks(pods: readonly Pod[], window: PeakWindow): Steps<ReadonlyMap<string, LeakTrend>> {
-  const leaks = new Map<string, LeakTrend>();
+/** A pod whose working set grows like a leak. */
+export interface GrowingPod {
+  readonly pod: Pod;
+  readonly leak: LeakTrend;
+  readonly hours: readonly number[];
+}
+
+/** The fastest growth first. */
+export function* findLeaks(pods: readonly Pod[], window: PeakWindow): Steps<GrowingPod[]> {
+  const growing: GrowingPod[] = [];
   for (const [i, pod] of pods.entries()) {
     if (i % podsAtOnce === 0) yield;
-    const leak = findLeak(window.hoursOfName(pod) ?? []);
-    if (leak === undefined) continue;
-    const key = ownerText(pod);
-    if (leak.growthBytesPerHour > (leaks.get(key)?.growthBytesPerHour ?? 0)) leaks.set(key, leak);
+    const hours = window.hoursOfName(pod) ?? [];
+    const leak = findLeak(hours);
+    if (leak !== undefined) growing.push({ pod, leak, hours });
   }
-  return leaks;
+  return growing.sort(
+    (a, b) => b.leak.growthBytesPerHour - a.leak.growthBytesPerHour || compareText(a.pod.name, b.pod.name),
+  );
 }

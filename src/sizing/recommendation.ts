@@ -245,7 +245,7 @@ function marginOf(facts: SizingFacts, hourly: HourlyPeaks): number {
   const { limitBytes, requestBytes = 0 } = facts;
   const margin = marginShare(peakBytes, facts.margin);
   // Under a raised limit, the peak is no longer cut off.
-  if (!wasKilled(facts) || facts.isLimitRaised === true) return margin;
+  if (!wasKilled(facts) || facts.isLimitRaised === true || facts.areKillsFixed === true) return margin;
   const larger = margin * OOM_MARGIN_FACTOR;
   const wasNearLimit =
     killedNeedBytes(facts) !== undefined || peakBytes >= (limitBytes ?? Infinity) * NEAR_LIMIT_RATIO;

@@ -7,7 +7,17 @@ import type { LeakTrend } from './leaks.ts';
 export interface SizingKnowledge extends SizingFacts {
   /** The worst leak of its pods; undefined if none was found. */
   leakOf(workload: WorkloadKey): LeakTrend | undefined;
+  /** The hourly peaks of a workload in the window of this refresh, without removed containers and fixed leaks. */
+  neededHours(workload: WorkloadKey, hours: readonly number[]): readonly number[];
+  /** True if all its OOM kills were due to a leak that is fixed. */
+  areKillsFixed(workload: WorkloadKey): boolean;
   readonly problems: readonly InputProblem[];
 }
 
-export const noSizingKnowledge: SizingKnowledge = { ...noSizingFacts, leakOf: () => undefined, problems: [] };
+export const noSizingKnowledge: SizingKnowledge = {
+  ...noSizingFacts,
+  leakOf: () => undefined,
+  areKillsFixed: () => false,
+  neededHours: (_workload, hours) => hours,
+  problems: [],
+};

@@ -1,4 +1,5 @@
 import type { WorkloadKey } from '../cluster/pod.ts';
+import { hasRole } from '../cluster/role.ts';
 import { formatQuantity, quantityOfBytes } from '../foundation/quantity.ts';
 
 export interface MemoryList {
@@ -76,17 +77,17 @@ function resourcesPatch({ requestBytes, limitBytes }: MemoryChange): ResourcesPa
   return { requests: memoryList(requestBytes), ...limits };
 }
 
-export function isPatchable({ kind }: WorkloadKey): boolean {
-  return templates[kind] !== undefined;
+export function isPatchable({ kind, name }: WorkloadKey): boolean {
+  return templates[kind] !== undefined && !hasRole(name);
 }
 
-/** Undefined for a kind that can't be changed, or without a change. */
+/** Undefined for a kind that can't be changed, for pods of another template, or without a change. */
 export function workloadPatch(
   { kind, name, namespace }: WorkloadKey,
   podSpec: PodSpecPatch,
 ): WorkloadPatch | undefined {
   const template = templates[kind];
-  if (template === undefined || Object.keys(podSpec).length === 0) return undefined;
+  if (template === undefined || hasRole(name) || Object.keys(podSpec).length === 0) return undefined;
   const spec = template.path.reduceRight<object>((inner, key) => ({ [key]: inner }), podSpec);
   return { apiVersion: template.apiVersion, kind, metadata: { name, namespace }, spec };
 }

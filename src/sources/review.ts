@@ -60,8 +60,16 @@ export async function readForReview(
       killedContainers: sizing.killedContainers,
       hasMemoryAutoscaler: sizing.hasMemoryAutoscaler,
       limitBytes: sizing.limitBytes,
-      workloadHours: window.workloadHours,
-      containerHours: containers.hoursOf,
+      workloadHours(workload) {
+        const hours = window.workloadHours(workload);
+        return hours && sizing.neededHours(workload, hours);
+      },
+      containerHours(workload) {
+        // Containers lack the running hour.
+        const needed = (hours: readonly number[]) =>
+          sizing.neededHours(workload, [...hours, Number.NaN]).slice(0, -1);
+        return new Map([...containers.hoursOf(workload)].map(([name, hours]) => [name, needed(hours)]));
+      },
     };
     return { snapshot, facts };
   });

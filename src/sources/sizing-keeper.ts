@@ -8,8 +8,9 @@ import {
   ownerText,
   workloadText,
 } from '../cluster/workload.ts';
-import { finishInTurns } from '../foundation/steps.ts';
 import { stagedInputs } from '../inputs/detail-inputs.ts';
+import { hourMs } from '../inputs/hours.ts';
+import { inCluster, narrow } from '../inputs/scope.ts';
 import {
   collectContainerLimits,
   collectMemoryAutoscalers,
@@ -17,11 +18,12 @@ import {
   collectPodLimits,
   type SizingInputQuery,
 } from '../inputs/sizing-inputs.ts';
+import { labelMatcher } from '../prometheus/promql.ts';
 import { isHistoryKnown } from '../ranking/snapshot.ts';
-import { findLeaks, type LeakTrend } from '../sizing/leaks.ts';
 import type { SizingKnowledge } from '../sizing/sizing-knowledge.ts';
 import type { PeakWindow } from '../window/peak-window.ts';
 import { type KeptQuestion, keepAnswer } from './kept-answer.ts';
+import { correctHours, noPast, readWorkloadPast, type WorkloadPast } from './workload-past.ts';
 
 /** Updates the knowledge once an hour, because it covers the whole window. Don't call `update` concurrently. */
 export interface SizingKeeper {
@@ -46,7 +48,10 @@ export function createSizingKeeper(
     noSizingFacts.hasMemoryAutoscaler,
   );
   const limits = keepAnswer(about('memory limits', stagedInputs.pod_limits.cost), noSizingFacts.limitBytes);
-  const leaks = keepAnswer<ReadonlyMap<string, LeakTrend>>(about('leaks', ''), new Map());
+  const past = keepAnswer(about('leaks and earlier revisions', stagedInputs.workload_past.cost), {
+    ...noPast,
+    withFixedKills: new Set<string>(),
+  });
 
   return {
     async update({ evaluatedAtMs, pods, window }) {
@@ -63,16 +68,32 @@ export function createSizingKeeper(
         }),
       ]);
       if (isHistoryKnown(window.coverageRatio)) {
-        await leaks.update(evaluatedAtMs, () => finishInTurns(findLeaks(pods, window)));
+        await past.update(evaluatedAtMs, async () => {
+          const found = await readWorkloadPast(query, pods, window);
+          return { ...found, withFixedKills: await askFixedKills(query, pods, found, oomKills.value) };
+        });
       }
-      const { value: leaksByWorkload } = leaks;
+      const { leaks, corrections, withFixedKills } = past.value;
+      const kills = oomKills.value;
       return {
-        oomKills: oomKills.value.oomKills,
-        killedContainers: oomKills.value.killedContainers,
+        oomKills: kills.oomKills,
+        killedContainers(workload) {
+          const killed = kills.killedContainers(workload);
+          if (killed.length === 0) return killed;
+          const key = workloadText(workload);
+          return killed.filter(
+            ({ name }) => !withFixedKills.has(key) && !corrections.get(key)?.removed?.has(name),
+          );
+        },
+        areKillsFixed: (workload) => withFixedKills.has(workloadText(workload)),
         hasMemoryAutoscaler: autoscalers.value,
         limitBytes: limits.value,
-        leakOf: (workload) => leaksByWorkload.get(workloadText(workload)),
-        problems: [...oomKills.problems, ...autoscalers.problems, ...limits.problems],
+        leakOf: (workload) => leaks.get(workloadText(workload)),
+        neededHours(workload, hours) {
+          const correction = corrections.get(workloadText(workload));
+          return correction === undefined ? hours : correctHours(hours, correction, evaluatedAtMs);
+        },
+        problems: [...oomKills.problems, ...autoscalers.problems, ...limits.problems, ...past.problems],
       };
     },
   };
@@ -87,6 +108,31 @@ async function askKills(query: SizingInputQuery, pods: readonly Pod[]): Promise<
   const current = kills.size === 0 ? [] : onePodOfEach(pods.filter((pod) => kills.has(ownerText(pod))));
   const names = current.map(({ name }) => name);
   return killFactsOf(kills, inputs, { pods: current, limits: await collectContainerLimits(query, names) });
+}
+
+/** The workloads that were killed in the window, but not since their leak was fixed. By `workloadText`. */
+async function askFixedKills(
+  query: SizingInputQuery,
+  pods: readonly Pod[],
+  { corrections }: WorkloadPast,
+  { oomKills }: KillFacts,
+): Promise<Set<string>> {
+  const fixed = new Set<string>();
+  if (corrections.size === 0) return fixed;
+  for (const pod of onePodOfEach(pods)) {
+    const { cluster, namespace } = pod;
+    const workload = { cluster, namespace, ...pod.workload };
+    const firstHour = corrections.get(ownerText(pod))?.firstHour;
+    if (firstHour === undefined || !oomKills(workload)) continue;
+    const { ksm, cadvisor } = query.scope.labels;
+    const matchers =
+      ksm.namespace === cadvisor.namespace ? [labelMatcher(ksm.namespace, '=', namespace)] : [];
+    const scope = narrow(inCluster(query.scope, cluster), matchers);
+    const since = await askKills({ ...query, scope, windowMs: query.timeMs - firstHour * hourMs }, pods);
+    // The earlier kills show that kills are exported, even if no pod has ended since.
+    if (!since.oomKills(workload)) fixed.add(ownerText(pod));
+  }
+  return fixed;
 }
 
 /** The pods of a workload have the same limits, except during a rollout. */

@@ -55,7 +55,8 @@ const cluster = clusterOf({
     run('busy', 3, 500),
   ],
 });
-const isRunning = ({ labels }: { labels: Readonly<Record<string, string>> }) => labels.owner_name === 'busy';
+const isRunning = ({ labels }: { labels: Readonly<Record<string, string>> }) =>
+  ['busy', 'web'].includes(labels.owner_name ?? '');
 
 let free: TestPrometheus;
 /** The sample limit of a query: less than one sample per container. */

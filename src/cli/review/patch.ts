@@ -1,6 +1,7 @@
 import { lossText } from '../../advice/planner/short-node.ts';
 import { insteadText, podNames } from '../../advice/planner/trial.ts';
 import { count, enumerate, sentences } from '../../advice/wording.ts';
+import { hasRole } from '../../cluster/role.ts';
 import { formatMebibytes } from '../../foundation/byte-text.ts';
 import type { RankedPod } from '../../ranking/snapshot.ts';
 import type { RequestsPlan } from '../../review/new-requests.ts';
@@ -95,11 +96,13 @@ function notesOf({ review, requestBytes, newRequestBytes, own, injected }: Revie
   const { workload, effect } = review;
   const title = `${nameOf(review)}: ${formatMebibytes(requestBytes)} → ${formatMebibytes(newRequestBytes)} per pod`;
   const left = injected.map(injectedNote);
+  if (hasRole(workload.name))
+    return [title, 'an operator creates these pods: change this role in its settings'];
   if (!isPatchable(workload)) return [title, `a ${workload.kind} can't be changed: change it at its source`];
   if (own.length === 0 && injected.length === 0)
     return [
       title,
-      'its containers are unknown, or it has pod-level resources: set it by hand, or use --kubernetes.pod-specs=true',
+      'its containers are unknown or differ between its pods, or it has pod-level resources: set it by hand, or use --kubernetes.pod-specs=true',
     ];
   return [
     title,

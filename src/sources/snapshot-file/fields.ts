@@ -92,6 +92,7 @@ export const sameFields = {
     'oomKills',
     'killedAtLimitBytes',
     'isLimitRaised',
+    'areKillsFixed',
     'largestNodeBytes',
     'nodeRoomBytes',
     'isPeakAboveLimit',

@@ -271,6 +271,7 @@ export interface StoredWorkload {
   readonly oomKills?: number | undefined;
   readonly killedAtLimitBytes?: number | undefined;
   readonly isLimitRaised?: boolean | undefined;
+  readonly areKillsFixed?: boolean | undefined;
   readonly largestNodeBytes?: number | undefined;
   readonly nodeRoomBytes?: number | undefined;
   readonly isPeakAboveLimit?: boolean | undefined;

@@ -1,6 +1,7 @@
 import { compareText } from '../foundation/text.ts';
 import { formatDuration } from '../foundation/time.ts';
 import type { Sample } from '../prometheus/client.ts';
+import { isTooLarge } from '../prometheus/failures.ts';
 import { groupBy, maxBy, oneOf, overRange, sumBy } from '../prometheus/promql.ts';
 import { askByName, askInParts, askSamples, type Question } from './ask-in-parts.ts';
 import { type LabelKeys, narrow, type QueryScope, series } from './scope.ts';
@@ -132,32 +133,37 @@ export async function collectResting(
   return { keys, creators, pods, requests };
 }
 
-/** StatefulSets that had pods in the range, as their own owners. Deleted ones are left out, if the store shows which exist. */
+/**
+ * StatefulSets, as their own owners. If the store doesn't list them, those that had pods in the range are used, as long as
+ * the backend allows that query.
+ */
 async function askStatefulSets(
   scope: QueryScope,
   range: string,
   ask: (query: string) => Promise<readonly Sample[]>,
 ): Promise<Sample[]> {
   const { cluster, namespace } = scope.labels.ksm;
+  const existing = series(scope, 'kube_statefulset_replicas');
+  const listed = await ask(groupBy([cluster, namespace, 'statefulset'], existing));
   const pods = overRange(series(scope, 'kube_pod_info', 'created_by_kind="StatefulSet"'), range);
-  const [seen, existing] = await Promise.all([
-    ask(groupBy([cluster, namespace, 'created_by_name'], pods)),
-    ask(groupBy([cluster, namespace, 'statefulset'], series(scope, 'kube_statefulset_replicas'))),
-  ]);
-  const keyOf = ({ labels }: Sample, name: string): string =>
-    [labels[cluster ?? ''], labels[namespace], labels[name]].join('\0');
-  const kept = new Set(existing.map((one) => keyOf(one, 'statefulset')));
-  return seen
-    .filter((one) => kept.size === 0 || kept.has(keyOf(one, 'created_by_name')))
-    .map((one) => ({
-      ...one,
-      labels: { ...one.labels, owner_kind: 'StatefulSet', owner_name: one.labels.created_by_name ?? '' },
-    }));
+  const askSeen = (): Promise<readonly Sample[]> =>
+    ask(groupBy([cluster, namespace, 'created_by_name'], pods)).catch((error: unknown) => {
+      if (isTooLarge(error)) return [];
+      throw error;
+    });
+  return (listed.length > 0 ? listed : await askSeen()).map((one) => ({
+    ...one,
+    labels: {
+      ...one.labels,
+      owner_kind: 'StatefulSet',
+      owner_name: one.labels.statefulset ?? one.labels.created_by_name ?? '',
+    },
+  }));
 }
 
 /** The name of what creates pods. */
 export function creatorName({ labels }: Sample): string {
-  return labels.job_name ?? labels.replicaset ?? labels.replicationcontroller ?? labels.created_by_name ?? '';
+  return labels.job_name ?? labels.replicaset ?? labels.replicationcontroller ?? labels.owner_name ?? '';
 }
 
 /** Job names end with the scheduled minute, so the last Job has the highest name. */

@@ -35,6 +35,7 @@ export function objectWorkloadLookup(jobs: readonly KubernetesJob[]): (pod: Kube
   };
 }
 
+// cspell:ignore deploymentconfig
 /** OpenShift labels the pods of a DeploymentConfig with its name, and with that of their ReplicationController. */
 function deploymentConfigOf(controller: string, { labels }: KubernetesPod): WorkloadRef | undefined {
   const name = labels.deploymentconfig;

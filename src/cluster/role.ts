@@ -1,4 +1,5 @@
 /** A role is the pods of one template. If an owner has several, each is a workload, named `owner:role`. */
+// cspell:ignore Flink aeiou
 
 /** No Kubernetes object with pods has this in its name. */
 const separator = ':';

@@ -1,3 +1,4 @@
+// cspell:ignore flink taskmanager
 import { expect, test } from 'vitest';
 import { topController } from '../../src/cluster/owner.ts';
 import { workloadMatcher } from '../../src/cluster/workload-name.ts';
@@ -9,7 +10,7 @@ test.each([
   ['train-head-x7k2p', 'RayCluster/train', 'train:head'],
   ['train-gpu-worker-bcdfg', 'RayCluster/train', 'train:gpu-worker'],
   ['train-a100-worker-bcdf2', 'RayCluster/train', 'train:a100-worker'],
-  ['mnist-ps-0', 'TFJob/mnist', 'mnist:ps'],
+  ['model-ps-0', 'TFJob/model', 'model:ps'],
   ['main-2', 'Cluster/main', 'main'],
   ['web-7f9c8d6b5-x7k2p', 'CloneSet/web', 'web'],
   ['build-pod', 'TaskRun/build', 'build'],

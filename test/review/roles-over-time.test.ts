@@ -1,3 +1,4 @@
+// cspell:ignore flink taskmanager
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { seriesOf } from '../../demo/cluster/cluster-series.ts';
 import type { ContainerSpec, PodSpec } from '../../demo/cluster/pod.ts';

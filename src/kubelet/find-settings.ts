@@ -3,14 +3,16 @@ import { FileError } from '../foundation/file-limits.ts';
 import { objectsOf, parseDocuments } from '../foundation/parse-documents.ts';
 import { printable } from '../foundation/text.ts';
 import type { KubeletSettings } from './kubelet-config.ts';
+import { type Flag, fieldOfFlag, findFlags, hasEvictionField, settingsOfFlags } from './kubelet-flags.ts';
 import {
-  type Flag,
-  fieldOfFlag,
-  findFlags,
-  flagsInFields,
-  hasEvictionField,
-  settingsOfFlags,
-} from './kubelet-flags.ts';
+  isMapping,
+  isPlaceholder,
+  knownSettings,
+  type UnknownSetting,
+  withPlainPlaceholders,
+} from './placeholders.ts';
+import { type Entry, scanSettings, unreadLines } from './scan-settings.ts';
+import { ANY_SIGNAL, type SettingName, settingOf, signalOf } from './setting-names.ts';
 
 export interface FoundSettings {
   /** Such as `ConfigMap kubelet-config, data.kubelet`. */
@@ -18,10 +20,18 @@ export interface FoundSettings {
   /** `active` is what a kubelet runs with. A `fragment` and `flags` are combined with settings from elsewhere. */
   readonly form: 'active' | 'file' | 'fragment' | 'flags';
   readonly settings: KubeletSettings;
+  readonly unknown: readonly UnknownSetting[];
 }
 
-interface Found extends FoundSettings {
-  readonly owner: Place['owner'];
+export interface Search {
+  readonly found: readonly FoundSettings[];
+  /** Lines with a value of a signal that is in none of the settings. */
+  readonly unreadLines: readonly number[];
+}
+
+interface Found extends Omit<FoundSettings, 'unknown'>, Pick<Place, 'owner' | 'path'> {
+  /** Signals have an installer's names, so the kubelet doesn't get these settings as they are. */
+  readonly isTranslated?: boolean;
 }
 
 interface Place {
@@ -33,29 +43,53 @@ interface Place {
 }
 
 const deepestEmbedding = 3;
-const MENTION = /eviction|KubeletConfiguration|enforce-node-allocatable/;
+const MENTION = /eviction|KubeletConfiguration|enforce-node-allocatable/i;
+const SIGNAL = new RegExp(ANY_SIGNAL, 'i');
 /** The lines around a document in a script, a MIME message or Markdown. */
 const FENCE =
   /^(?:--(?![a-z-]+(?:=|$))\S+|---|```.*|Content-Type:.*|.*<<-? ?["']?[A-Z]{2}.*|[A-Z_]{3,20}|\$ .*)$/m;
 
 /** @throws FileError if nothing is found in a malformed text, KubeletConfigError */
-export function findKubeletSettings(text: string): FoundSettings[] {
-  return withFlagsApplied(searchText(text, { owner: {}, path: '', embedding: 0 }));
+export function findKubeletSettings(template: string): Search {
+  const text = withPlainPlaceholders(template);
+  const all = searchText(text, { owner: {}, path: '', embedding: 0 });
+  return {
+    found: withFlagsApplied(all).map(({ place, form, settings, isTranslated = false }) => ({
+      place,
+      form,
+      ...knownSettings(settings, isTranslated),
+    })),
+    unreadLines: unreadLines(
+      text,
+      all.map(({ settings }) => settings),
+    ),
+  };
 }
 
-function isMapping(value: unknown): value is KubeletSettings {
-  return typeof value === 'object' && value !== null && !Array.isArray(value);
+function within(place: Place, key: string, separator = '.'): Place {
+  const isFirst = place.path === '' || key === '' || key.startsWith('[');
+  return { ...place, path: place.path + (isFirst ? '' : separator) + key };
 }
 
 function foundAt({ owner, path }: Place, form: Found['form'], settings: KubeletSettings): Found {
   const object = [owner.kind, owner.name].filter((part) => typeof part === 'string').join(' ');
   const where = printable([object, path].filter(Boolean).join(', '));
   const place = form === 'flags' ? `flags${where && ` of ${where}`}` : where || 'the top level';
-  return { owner, place, form, settings };
+  return { owner, path, place, form, settings };
 }
 
+/** k3d appends the nodes that a flag is for, as in `@agent:*`. */
 function foundFlags(place: Place, flags: readonly Flag[]): Found[] {
-  return flags.length === 0 ? [] : [foundAt(place, 'flags', settingsOfFlags(flags))];
+  const byNodes = new Map<string, Flag[]>();
+  for (const [name, text] of flags) {
+    const [value = '', nodes = ''] = text.split('@');
+    const same = byNodes.get(nodes) ?? [];
+    same.push([name, value]);
+    byNodes.set(nodes, same);
+  }
+  return [...byNodes].map(([nodes, same]) =>
+    foundAt(within(place, nodes, ', '), 'flags', settingsOfFlags(same)),
+  );
 }
 
 /** Returns a syntax error, and throws if a limit is exceeded. */
@@ -75,17 +109,23 @@ function searchText(text: string, place: Place): Found[] {
   if (structured.length > 0) return structured;
   const parts = text.split(FENCE).filter((part) => MENTION.test(part));
   const found: Found[] = [];
-  const unstructured: string[] = [];
+  let unstructured = '';
+  let end = 0;
   for (const part of parts) {
     const inner = part === text ? documents : tryToParse(part);
     // The flags alone would be a wrong answer if the fields next to them cannot be read.
-    if (inner instanceof FileError && /^[ \t]*"?eviction[A-Z]\w+"?:/m.test(part))
+    if (inner instanceof FileError && /^[ \t]*(?:"eviction[A-Z]\w+":|eviction[A-Z]\w+:(?! *\{))/m.test(part))
       throw documents instanceof FileError ? documents : inner;
     const inPart = Array.isArray(inner) && part !== text ? searchDocuments(inner, place) : [];
-    if (inPart.length === 0) unstructured.push(part);
+    if (inPart.length === 0) continue;
+    const start = text.indexOf(part, end);
+    unstructured += text.slice(end, start) + part.replaceAll(/.+/g, '');
+    end = start + part.length;
     found.push(...inPart);
   }
-  found.push(...foundFlags(place, unstructured.flatMap(findFlags)), ...searchTables(text, place));
+  const blocks = scanSettings(unstructured + text.slice(end));
+  for (const { line, entries } of blocks)
+    found.push(...searchEntries(entries, blocks.length > 1 ? within(place, `line ${line}`, ', ') : place));
   if (found.length === 0 && place.embedding === 0 && documents instanceof FileError) throw documents;
   return found;
 }
@@ -94,21 +134,6 @@ function searchText(text: string, place: Place): Found[] {
 function loggedFlags(log: string): Flag[] {
   const given = [...new Map(findFlags(log))].filter(([, value]) => /^\w/.test(value));
   return given.some(([name]) => name === 'eviction-hard' || name === 'eviction-soft') ? given : [];
-}
-
-/** TOML tables that are named after flags, as in Bottlerocket. */
-function searchTables(text: string, place: Place): Found[] {
-  const fields = [...text.matchAll(/^ *\[[\w.]{0,80}(eviction-[a-z-]{1,40})\]([^[]*)/gm)].flatMap(
-    ([, name = '', body = '']) => {
-      const field = fieldOfFlag(name);
-      const entries = [...body.matchAll(/^ *"([\w.]+)" *= *["'](.*?)["']/gm)].map(([, key, value]) => [
-        key,
-        value,
-      ]);
-      return field === undefined ? [] : [[field, Object.fromEntries(entries)]];
-    },
-  );
-  return fields.length === 0 ? [] : [foundAt(place, 'fragment', Object.fromEntries(fields))];
 }
 
 function searchDocuments(documents: readonly unknown[], place: Place): Found[] {
@@ -126,8 +151,7 @@ function formOf(value: KubeletSettings, { path }: Place): Found['form'] | undefi
   // The output of `jq .kubeletconfig` has no kind. A file always has one, and rarely sets enableServer.
   if (path === 'kubeletconfig' || (value.kind === undefined && value.enableServer !== undefined))
     return 'active';
-  if (value.kind === 'KubeletConfiguration') return 'file';
-  return hasEvictionField(value) ? 'fragment' : undefined;
+  return value.kind === 'KubeletConfiguration' ? 'file' : undefined;
 }
 
 function search(value: unknown, place: Place): Found[] {
@@ -138,47 +162,89 @@ function search(value: unknown, place: Place): Found[] {
   if (Array.isArray(value)) return searchEntries(argumentEntries(value), place);
   if (!isMapping(value)) return [];
   const form = formOf(value, place);
-  if (form === undefined) return searchEntries(Object.entries(value), place);
-  const asFlags = form === 'fragment' ? settingsOfFlags(flagsInFields(value)) : {};
-  return [foundAt(place, form, { ...value, ...asFlags })];
+  return form === undefined ? searchEntries(Object.entries(value), place) : [foundAt(place, form, value)];
 }
-
-type Entry = readonly [key: string, value: unknown];
 
 function flagName(key: unknown): string | undefined {
   const name = typeof key === 'string' ? key.replace(/^--/, '') : '';
   return fieldOfFlag(name) === undefined ? undefined : name;
 }
 
-/** A list may hold a flag as two items, or as kubeadm's `{name, value}`. */
+/** A list may hold a flag as two items, as kubeadm's `{name, value}`, or as k3d's `{arg, nodeFilters}`. */
 function argumentEntries(items: readonly unknown[]): Entry[] {
-  return items.map((item, i) => {
-    const [key, value] = isMapping(item) ? [item.name, item.value] : [item, items[i + 1]];
-    const name = flagName(key);
-    return name === undefined ? [`[${i}]`, item] : [name, value];
+  return items.flatMap((item, i): Entry[] => {
+    const name = flagName(item);
+    if (name !== undefined) return [[name, items[i + 1]]];
+    if (!isMapping(item)) return [[`[${i}]`, item]];
+    if (typeof item.name === 'string' && 'value' in item && settingOf(item.name))
+      return [[item.name, item.value]];
+    if (typeof item.arg !== 'string' || !Array.isArray(item.nodeFilters)) return [[`[${i}]`, item]];
+    return findFlags(item.arg).map(([flag, value]) => [flag, `${value}@${flagText(item.nodeFilters)}`]);
   });
 }
 
-/** The flags in one list or mapping belong to one kubelet. */
+/** The settings in one list or mapping belong to one kubelet. */
 function searchEntries(entries: readonly Entry[], place: Place): Found[] {
   const flags: Flag[] = [];
-  const fields: Record<string, unknown> = {};
+  const variants = new Map<string, Field[]>();
+  const others: Entry[] = [];
   const deeper: Found[] = [];
   for (const [key, value] of entries) {
     // This annotation repeats an earlier state of the object.
     if (key.endsWith('/last-applied-configuration')) continue;
-    const name = flagName(key);
-    const isLine = typeof value === 'string' && !/\n.|^\s*\{/.test(value);
-    if (name !== undefined && isMapping(value)) fields[fieldOfFlag(name) ?? name] = value;
-    else if (name !== undefined) flags.push([name, flagText(value)]);
-    else if (isLine) flags.push(...findFlags(value));
-    else {
-      const separator = place.path === '' || key.startsWith('[') ? '' : '.';
-      deeper.push(...search(value, { ...place, path: place.path + separator + key }));
+    const flag = isMapping(value) ? undefined : flagName(key);
+    const name = settingOf(key);
+    if (flag !== undefined) flags.push([flag, flagText(value)]);
+    else if (name !== undefined && isSetting(key, name, value)) {
+      const fields = variants.get(name.variant) ?? [];
+      fields.push({ ...name, value });
+      variants.set(name.variant, fields);
+    } else {
+      others.push([key, value]);
+      if (typeof value === 'string' && !/\n.|^\s*\{/.test(value)) flags.push(...findFlags(value));
+      else deeper.push(...search(value, within(place, key)));
     }
   }
-  const own = hasEvictionField(fields) ? [foundAt(place, 'fragment', fields)] : [];
-  return [...own, ...foundFlags(place, flags), ...deeper];
+  const own = [...variants].map(([variant, fields]) =>
+    fragmentOf(fields, others, within(place, variant, ', ')),
+  );
+  return [
+    ...own.filter(({ settings }) => hasEvictionField(settings)),
+    ...foundFlags(place, flags),
+    ...deeper,
+  ];
+}
+
+interface Field extends SettingName {
+  readonly value: unknown;
+}
+
+/** Under another name than the kubelet's, an empty value means "not set", and the key may be about something else. */
+function isSetting(key: string, { flag, signal, variant }: SettingName, value: unknown): boolean {
+  if (key === fieldOfFlag(flag) || flagName(key) !== undefined) return true;
+  if (value === null || value === '') return false;
+  if (signal !== undefined) return typeof value !== 'object';
+  if (variant === '' && (isPlaceholder(value) || /max-pod|transition/.test(flag))) return true;
+  return SIGNAL.test(isMapping(value) ? Object.keys(value).join() : flagText(value));
+}
+
+function fragmentOf(fields: readonly Field[], others: readonly Entry[], place: Place): Found {
+  const settings: Record<string, unknown> = Object.fromEntries(others);
+  let isTranslated = false;
+  for (const { flag, signal, value: given } of fields) {
+    const field = fieldOfFlag(flag) ?? flag;
+    const value = signal === undefined ? given : { [signal]: given };
+    // kOps writes fields in the syntax of flags.
+    if (typeof value === 'string') Object.assign(settings, settingsOfFlags([[flag, value]]));
+    else if (!isMapping(value)) settings[field] = value;
+    else {
+      const entries = Object.entries(value).map(([key, amount]) => [signalOf(key) ?? key, amount]);
+      isTranslated ||= Object.keys(value).some((key) => key !== (signalOf(key) ?? key));
+      const earlier = settings[field];
+      settings[field] = { ...(isMapping(earlier) && earlier), ...Object.fromEntries(entries) };
+    }
+  }
+  return { ...foundAt(place, 'fragment', settings), isTranslated };
 }
 
 /** OpenShift 3 has a list of values for each flag. */
@@ -189,6 +255,12 @@ function flagText(value: unknown): string {
     .join(',');
 }
 
+/** Two items of a list, or two blocks of a script, are usually two node pools. */
+function areApart(first: Found, second: Found): boolean {
+  const [a, b] = [first, second].map(({ path }) => /^(.*?)(?:\[|\bline )(\d+)/.exec(path));
+  return first.form === 'fragment' && a?.[1] === b?.[1] && a?.[2] !== b?.[2];
+}
+
 /** Flags override the configuration next to them, if it is clear which one that is. */
 function withFlagsApplied(found: readonly Found[]): Found[] {
   const configurations = found.filter(({ form }) => form !== 'flags');
@@ -196,9 +268,10 @@ function withFlagsApplied(found: readonly Found[]): Found[] {
   const applied = found.map((one) => {
     if (one.form !== 'flags') return one;
     const [base, another] = configurations.filter(({ owner }) => owner.name === one.owner.name);
-    if (base === undefined || another !== undefined) return one;
+    if (base === undefined || another !== undefined || areApart(base, one)) return one;
     overridden.add(base);
     return {
+      ...base,
       ...one,
       place: `${base.place}, overridden by ${one.place}`,
       settings: { ...base.settings, ...one.settings },

@@ -4,6 +4,7 @@ import { z } from 'zod';
 import { describeError, EvictrankError } from '../foundation/errors.ts';
 import { parseGoDuration } from '../foundation/go-syntax.ts';
 import { parseDocuments } from '../foundation/parse-documents.ts';
+import { formatQuantity, quantityToNumber } from '../foundation/quantity.ts';
 import { CURRENT_RULES, type KubeletRules } from './kubelet-version.ts';
 import {
   DEFAULT_EVICTION_HARD,
@@ -11,6 +12,7 @@ import {
   parseGracePeriod,
   parseMinimumReclaim,
   parseThresholdStatement,
+  SIGNALS,
   type Signal,
   type Threshold,
 } from './threshold.ts';
@@ -130,7 +132,11 @@ export function kubeletConfigOf(configuration: KubeletSettings, rules: KubeletRu
     /** Default thresholds that setting another one disabled. The kubelet evicts nothing for these signals. */
     droppedDefaults,
     /** Valid settings that are probably a mistake, one sentence each. */
-    warnings: [...Object.keys(configuration).flatMap(misspelled), ...warnOfDropped(droppedDefaults, rules)],
+    warnings: [
+      ...Object.keys(configuration).flatMap(misspelled),
+      ...warnOfDropped(droppedDefaults, rules),
+      ...own.flatMap(warnOfByteUnit),
+    ],
   };
   if (problems.length > 0) throw new KubeletConfigError(problems);
   return config;
@@ -195,6 +201,21 @@ function warnOfDropped(dropped: readonly Signal[], { canMergeDefaults }: Kubelet
   return [
     `evictionHard is set, which disables the default thresholds it omits: ${dropped.join(', ')}. ` +
       `Set them too${canMergeDefaults ? ', or set mergeDefaultEvictionSettings: true' : ''}`,
+  ];
+}
+
+/** Inodes and processes are counted, but the kubelet accepts any quantity. */
+function warnOfByteUnit({ signal, value }: Threshold): string[] {
+  const { resource } = SIGNALS[signal];
+  if (!('quantity' in value) || (resource !== 'inodes' && resource !== 'pids')) return [];
+  const written = formatQuantity(value.quantity);
+  if (!/(?:i|\d\dM|G|T|P|E)$/.test(written)) return [];
+  const count = quantityToNumber(value.quantity).toLocaleString('en-US', {
+    notation: 'compact',
+    compactDisplay: 'long',
+  });
+  return [
+    `${signal} counts ${resource}, not bytes: ${written} means ${count}. A node with fewer free ${resource} is always under pressure. Write a percentage or a number without a unit`,
   ];
 }
 

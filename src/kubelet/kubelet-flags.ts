@@ -1,5 +1,6 @@
 /** The kubelet's eviction flags as fields of its configuration (cmd/kubelet/app/options/options.go). */
 import { KubeletConfigError, type KubeletSettings } from './kubelet-config.ts';
+import { isPlaceholder } from './placeholders.ts';
 
 export type Flag = readonly [name: string, value: string];
 
@@ -13,20 +14,29 @@ const rules: ReadonlyMap<string, FlagRule> = new Map<string, FlagRule>([
   ['eviction-soft', { field: 'evictionSoft', read: pairs('<') }],
   ['eviction-soft-grace-period', { field: 'evictionSoftGracePeriod', read: pairs('=') }],
   ['eviction-minimum-reclaim', { field: 'evictionMinimumReclaim', read: pairs('=') }],
-  ['eviction-max-pod-grace-period', { field: 'evictionMaxPodGracePeriod', read: Number }],
+  [
+    'eviction-max-pod-grace-period',
+    { field: 'evictionMaxPodGracePeriod', read: (value) => (isPlaceholder(value) ? value : Number(value)) },
+  ],
   ['eviction-pressure-transition-period', { field: 'evictionPressureTransitionPeriod', read: String }],
   ['enforce-node-allocatable', { field: 'enforceNodeAllocatable', read: (value) => value.split(',') }],
 ]);
 
+export const flagNames: readonly string[] = [...rules.keys()];
+
 const FLAG = new RegExp(
-  `(?<![\\w-])(--)?(${[...rules.keys()].join('|')})(=| +)(?:(["'])(\\w[^"'\\n]*)\\4|((?:, +(?=\\w+\\.)|[^\\s"';\\]])*))`,
+  `(?<![\\w-])(--)?(${flagNames.join('|')})(=| +)(?:(["'])([\\w$][^"'\\n]*)\\4|((?:, +(?=\\w+\\.)|[^\\s"';\\]])*))`,
   'g',
 );
+const FLAG_HERE = new RegExp(FLAG, 'y');
 
 function pairs(separator: string): FlagRule['read'] {
   return (text, name) => {
     const entries = text.split(',').filter((entry) => entry.trim() !== '');
-    const split = entries.map((entry) => entry.split(separator).map((part) => part.trim()));
+    const split = entries
+      .map((entry) => entry.split(separator).map((part) => part.trim()))
+      // A placeholder may stand for whole entries.
+      .map((parts) => (parts.length === 1 && isPlaceholder(parts[0]) ? [...parts, ...parts] : parts));
     if (split.every(({ length }) => length === 2)) return Object.fromEntries(split);
     throw new KubeletConfigError([`--${name}: write each entry as SIGNAL${separator}VALUE`]);
   };
@@ -36,17 +46,41 @@ export function fieldOfFlag(name: string): string | undefined {
   return rules.get(name)?.field;
 }
 
-/** In a command line, script, unit file or log. k3s writes them without dashes. */
+/** Without comments and escapes. A continued line is joined, and later lines keep their numbers. */
+export function plainCode(text: string): string {
+  let joined = 0;
+  return (
+    text
+      .replaceAll(/(?:^|[ \t])#.*|^[ \t]{0,80}\/\/.*|\r/gm, '')
+      .replaceAll(/\\u003c|&lt;/g, '<')
+      .replaceAll(/\\?\n/g, (end) => {
+        joined++;
+        if (end !== '\n') return '';
+        const lines = '\n'.repeat(joined);
+        joined = 0;
+        return lines;
+      })
+      // NUL is the separator in /proc/PID/cmdline.
+      .replaceAll(/\\n|\0/g, ' ')
+      .replaceAll('\\', '')
+  );
+}
+
+/** k3s writes flags without dashes. */
+function flagOf([, dashes, name = '', separator, , quoted, bare = '']: RegExpExecArray): Flag | undefined {
+  return dashes !== undefined || separator === '=' ? [name, quoted ?? bare] : undefined;
+}
+
+/** @param plain from `plainCode`. */
+export function flagAt(plain: string, index: number): Flag | undefined {
+  FLAG_HERE.lastIndex = index;
+  const match = FLAG_HERE.exec(plain);
+  return match === null ? undefined : flagOf(match);
+}
+
+/** In a command line or log. */
 export function findFlags(text: string): Flag[] {
-  const plain = text
-    .replaceAll(/(?:^|[ \t])#.*/gm, '')
-    .replaceAll(/\\u003c|&lt;/g, '<')
-    .replaceAll(/\\\n?/g, '')
-    // The separator in /proc/PID/cmdline.
-    .replaceAll('\0', ' ');
-  return [...plain.matchAll(FLAG)]
-    .filter(([, dashes, , separator]) => dashes !== undefined || separator === '=')
-    .map(([, , name = '', , , quoted, bare = '']) => [name, quoted ?? bare]);
+  return [...plainCode(text).matchAll(FLAG)].map(flagOf).filter((flag) => flag !== undefined);
 }
 
 /** Repeated flags add to a map, and replace other values. @throws KubeletConfigError */
@@ -61,14 +95,6 @@ export function settingsOfFlags(flags: readonly Flag[]): KubeletSettings {
   }
   // The kubelet merges its defaults into the file, before the flag replaces the whole map.
   return 'evictionHard' in settings ? { ...settings, mergeDefaultEvictionSettings: false } : settings;
-}
-
-/** Fields in the syntax of flags, as kOps writes them. */
-export function flagsInFields(settings: KubeletSettings): Flag[] {
-  return [...rules].flatMap(([name, { field }]): Flag[] => {
-    const value = settings[field];
-    return typeof value === 'string' ? [[name, value]] : [];
-  });
 }
 
 export function hasEvictionField(settings: KubeletSettings): boolean {

@@ -1,3 +1,4 @@
+// cspell:ignore nindent
 import { afterAll, expect, test } from 'vitest';
 import { startSession } from './session.ts';
 
@@ -59,12 +60,50 @@ test.each([
     `kubeletExtraArgs:\n- { name: eviction-hard, value: "${value}" }\n---\n${file.replace('260', '1')}`,
     'KubeletConfiguration, overridden by flags of kubeletExtraArgs',
   ],
+  [
+    'k3d arguments',
+    `k3d cluster create --k3s-arg '--kubelet-arg=eviction-hard=${value}@agent:*'`,
+    'flags of agent:*',
+  ],
+  ['Gardener', 'kubelet:\n  evictionHard: { memoryAvailable: 260Mi, nodeFSAvailable: 13% }', 'kubelet'],
+  [
+    'Kubespray',
+    `${field.replace('evictionHard', 'eviction_hard')}\neviction_hard_control_plane: {}`,
+    'the top level',
+  ],
+  ['a variable', `#!/bin/sh\nexport KUBELET_EVICTION_HARD="${value}"`, 'the top level'],
+  [
+    'one key per signal',
+    'eviction_hard_memory_available: 260Mi\neviction_hard_nodefs_available: 13%',
+    'the top level',
+  ],
+  [
+    'a Terraform map',
+    'locals {\n  evictionHard = {\n    "memory.available" = "260Mi"\n    "nodefs.available" = "13%"\n  }\n}',
+    'the top level',
+  ],
+  [
+    'a Terraform block',
+    'kubelet {\n  eviction_hard {\n    memory_available = "260Mi"\n    nodefs_available = "13%"\n  }\n}',
+    'the top level',
+  ],
+  [
+    'source code',
+    "const a = f({\n  b: 1,\n  evictionHard: { 'memory.available': '260Mi', 'nodefs.available': '13%' },\n});",
+    'the top level',
+  ],
+  [
+    'repeated flags in a list',
+    'args = [\n  "eviction-hard=memory.available<260Mi",\n  "eviction-hard=nodefs.available<13%",\n]',
+    'flags',
+  ],
 ])('finds the thresholds in %s', async (_name, text, foundIn) => {
   const { stdout, stderr, status } = await run(text, '-o', 'json');
   expect(status, stderr).toBe(0);
   expect(JSON.parse(stdout)).toMatchObject({
     foundIn,
     others: [],
+    unreadLines: [],
     thresholds: [
       { signal: 'memory.available', threshold: { quantity: '260Mi' } },
       { signal: 'nodefs.available', threshold: { fraction: Math.fround(0.13) } },
@@ -76,6 +115,73 @@ test.each([
 test('keeps node pools apart', async () => {
   const { stdout } = await run(`pools:\n- ${field}\n- ${field.replace('260', '500')}`);
   expect(stdout).toMatch(/^Found in pools\[0\]:.*260Mi.*Found in pools\[1\]:.*500Mi/s);
+});
+
+const large = value.replace('260', '880');
+test.each([
+  [
+    `pools = [\n  { args = ["eviction-hard=${value}"] },\n  { args = ["eviction-hard=${large}"] },\n]`,
+    'line 3',
+  ],
+  [`kubelet \\\n --eviction-hard=${value}\nkubelet --eviction-hard=${large}`, 'line 3'],
+  [`k3d --k3s-arg eviction-hard=${value}@server:0 --k3s-arg eviction-hard=${large}@agent:*`, 'agent:*'],
+  [`eviction_hard: ${value}\neviction_hard_control_plane: ${large}`, 'control_plane'],
+  [`${field}\npools:\n- ${field.replace('260', '880')}`, 'pools[0]'],
+  [`pools:\n- ${field}\n- args: --eviction-hard=${large}`, 'pools[1]'],
+])('shows both places of %j', async (text, place) => {
+  const { stdout } = await run(text);
+  expect(stdout.split(`${place}:\n`)).toEqual([
+    expect.stringContaining('260Mi'),
+    expect.stringContaining('880Mi'),
+  ]);
+});
+
+test("joins k3d's arguments for the same nodes", async () => {
+  const items = ['soft=memory.available<1Gi', 'soft-grace-period=memory.available=45s'].map(
+    (flag) => `- arg: --kubelet-arg=eviction-${flag}\n  nodeFilters: ["agent:*"]`,
+  );
+  expect((await run(items.join('\n'))).stdout).toMatch(/memory.available +soft +1024Mi +45s/);
+});
+
+test.each([
+  `kubelet "--eviction-hard=memory.available<\${spare},nodefs.available<9%"`,
+  'kubelet --eviction-hard=$spare,nodefs.available<9%',
+  'kubelet --eviction-hard=memory.available<<spare>,nodefs.available<9%',
+  'kind: KubeletConfiguration\n{% if a %}\nevictionHard:\n  memory.available: {{ spare | default(1) }}Mi\n  nodefs.available: 9%\n{% endif %}',
+  'evictionHard = {\n  "memory.available" = var.spare\n  "nodefs.available" = "9%"\n}',
+])('calls the placeholder in %j one, and reads the rest', async (text) => {
+  const { status, stdout, stderr } = await run(text);
+  expect(status, stderr).toBe(0);
+  expect(stdout).toMatch(
+    /nodefs.available +hard +9%.*\nNot checked: evictionHard.*placeholder \((var\.)?spare\)/,
+  );
+  expect(stderr).not.toContain('omits: memory.available');
+});
+
+test('does not take a placeholder for no thresholds', async () => {
+  const { stdout } = await run(
+    'kind: KubeletConfiguration\nevictionHard:\n  {{- toYaml .Values.hard | nindent 2 }}',
+  );
+  expect(stdout).toMatch(/^Not checked: evictionHard: .*\(\.Values\.hard\)/);
+});
+
+test('leaves the grace period to an installer with its own names', async () => {
+  const { status, stdout } = await run('evictionSoft: { memoryAvailable: 200Mi }');
+  expect([status, stdout]).toEqual([0, expect.stringMatching(/evictionSoft.memory.available: .*200Mi/)]);
+});
+
+test('names the line of a value that it did not read', async () => {
+  const { stderr } = await run(`${field}\n# memory.available: 1Gi\nlimits: { memory.available: 2Gi }`);
+  expect(stderr).toContain('lacks a value in line 3.');
+});
+
+test.each([
+  ['200Mi', '200Mi means 210 million'],
+  ['"200000"', undefined],
+  ['5%', undefined],
+])('checks the unit of the inode threshold %s', async (amount, warning) => {
+  const { stderr } = await run(`evictionHard: { nodefs.inodesFree: ${amount} }`);
+  expect(/\w+ means \d+ \w+/.exec(stderr)?.[0]).toBe(warning);
 });
 
 test.each([

@@ -27,7 +27,7 @@ it.each([
   {
     name: 'thresholds',
     read: (text: string) =>
-      findKubeletSettings(text).map(({ settings }) => kubeletConfigOf(settings, CURRENT_RULES)),
+      findKubeletSettings(text).found.map(({ settings }) => kubeletConfigOf(settings, CURRENT_RULES)),
     text: `data: |\n  evictionHard:\n    memory.available: 5%\n---\nargs: kubelet ${flag}`,
     object: {
       kind: 'NodeConfig',

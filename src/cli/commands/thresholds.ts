@@ -5,9 +5,10 @@ import { softThresholdWarnings, type ThresholdFacts, thresholdFacts } from '../.
 import { UsageError } from '../../foundation/errors.ts';
 import { FileError, fileTitle, inFile } from '../../foundation/file-limits.ts';
 import { readText } from '../../foundation/files.ts';
-import { type FoundSettings, findKubeletSettings } from '../../kubelet/find-settings.ts';
+import { type FoundSettings, findKubeletSettings, type Search } from '../../kubelet/find-settings.ts';
 import { kubeletConfigOf } from '../../kubelet/kubelet-config.ts';
 import { type KubeletRules, minorVersion, rulesOfKubelet } from '../../kubelet/kubelet-version.ts';
+import type { UnknownSetting } from '../../kubelet/placeholders.ts';
 import { isSignal, SIGNALS, type Signal } from '../../kubelet/threshold.ts';
 import { addExamples, type CommandContext } from '../command-context.ts';
 import { repeatable } from '../source-options.ts';
@@ -38,30 +39,37 @@ export function define(command: Command, context: CommandContext): void {
   command.action(async (file: string, given: ThresholdsOptions) => {
     const capacities = new Map((given.capacity ?? []).map(capacityOf));
     const rules = rulesOfKubelet(checkedVersion(given.kubeletVersion));
-    const answers = (await readSettings(file)).map((found) => answerOf(found, rules, capacities));
+    const { found, unreadLines } = await readSettings(file);
+    const answers = found.map((one) => answerOf(one, rules, capacities));
     const [first, ...others] = answers;
     for (const { foundIn, warnings } of answers) {
       for (const warning of warnings)
         context.note(`${others.length > 0 ? foundIn : fileTitle(file)}: ${warning}`);
     }
+    if (unreadLines.length > 0) context.note(`${fileTitle(file)}: ${unreadText(unreadLines)}`);
     const headOf = ({ foundIn }: ThresholdsAnswer): string =>
       others.length === 0 && /^kubeletconfig(?:uration)?$/i.test(foundIn) ? '' : `Found in ${foundIn}:\n`;
     print(context.terminal, given.output, {
       table: (layout) =>
-        answers.map((one) => headOf(one) + thresholdsText(one.thresholds, layout)).join('\n'),
-      ...dataFormats({ ...first, others }),
+        answers.map((one) => headOf(one) + thresholdsText(one.thresholds, one.unknown, layout)).join('\n'),
+      ...dataFormats({ ...first, others, unreadLines }),
     });
   });
 }
 
 const activeSettings = 'kubectl get --raw /api/v1/nodes/NODE/proxy/configz | evictrank thresholds -';
 
+function unreadText(lines: readonly number[]): string {
+  const shown = [...lines.slice(0, 10), ...(lines.length > 10 ? ['…'] : [])].join(', ');
+  return `the answer is incomplete: it lacks a value in ${lines.length > 1 ? 'lines' : 'line'} ${shown}. Pass that part alone, or check with ${activeSettings}`;
+}
+
 /** @throws FileError, KubeletConfigError */
-async function readSettings(file: string): Promise<FoundSettings[]> {
+async function readSettings(file: string): Promise<Search> {
   const text = await readText(file);
   try {
-    const found = findKubeletSettings(text);
-    if (found.length > 0) return found;
+    const search = findKubeletSettings(text);
+    if (search.found.length > 0) return search;
     throw new FileError(
       'has no KubeletConfiguration, and no setting such as evictionHard or --eviction-hard',
       {
@@ -80,10 +88,11 @@ interface ThresholdsAnswer {
   readonly pressureTransitionPeriodSeconds: number;
   readonly droppedDefaults: readonly Signal[];
   readonly warnings: readonly string[];
+  readonly unknown: readonly UnknownSetting[];
 }
 
 function answerOf(
-  { place, form, settings }: FoundSettings,
+  { place, form, settings, unknown }: FoundSettings,
   rules: KubeletRules,
   capacities: ReadonlyMap<Signal, number>,
 ): ThresholdsAnswer {
@@ -105,9 +114,11 @@ function answerOf(
       isPart &&
         `this assumes that nothing else is set, but installers and other files can add thresholds. Check with ${activeSettings}`,
       form === 'file' &&
+        unknown.length === 0 &&
         !thresholds.some(({ signal }) => signal === 'memory.available') &&
         `flags of the kubelet, such as --eviction-hard, take precedence over this file. Check with ${activeSettings}`,
     ),
+    unknown,
   };
 }
 

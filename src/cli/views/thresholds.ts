@@ -1,6 +1,8 @@
 import type { ThresholdAmount, ThresholdFacts } from '../../answers/thresholds.ts';
 import { formatMebibytes } from '../../foundation/byte-text.ts';
+import { printable } from '../../foundation/text.ts';
 import { formatDuration } from '../../foundation/time.ts';
+import type { UnknownSetting } from '../../kubelet/placeholders.ts';
 import { SIGNALS } from '../../kubelet/threshold.ts';
 import { type Column, table } from '../terminal/table.ts';
 import type { Layout } from '../terminal/terminal.ts';
@@ -25,11 +27,17 @@ const columns: readonly Column<ThresholdFacts>[] = [
   },
 ];
 
-export function thresholdsText(thresholds: readonly ThresholdFacts[], layout: Layout): string {
-  if (thresholds.length === 0) {
+export function thresholdsText(
+  thresholds: readonly ThresholdFacts[],
+  unknown: readonly UnknownSetting[],
+  layout: Layout,
+): string {
+  if (thresholds.length === 0 && unknown.length === 0) {
     return 'No threshold is set: this kubelet evicts no pods if memory, disk or processes run short.\n';
   }
-  return `${table(columns, thresholds, layout).join('\n')}\n`;
+  const rows = thresholds.length === 0 ? [] : table(columns, thresholds, layout);
+  const notes = unknown.map(({ setting, reason }) => printable(`Not checked: ${setting}: ${reason}.`));
+  return `${[...rows, ...notes].join('\n')}\n`;
 }
 
 /** `100Mi`, or `10% = 614Mi`. */

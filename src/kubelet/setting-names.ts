@@ -1,0 +1,36 @@
+/** The names of settings and signals in any spelling: `evictionHard`, `eviction_hard`, `nodeFSAvailable`. */
+import { flagNames } from './kubelet-flags.ts';
+import { SIGNALS, type Signal } from './threshold.ts';
+
+export interface SettingName {
+  readonly flag: string;
+  /** The rest of the key, such as `control_plane`. Settings with the same variant belong together. */
+  readonly variant: string;
+  /** Of a key such as `eviction_hard_memory_available`. */
+  readonly signal: Signal | undefined;
+}
+
+const spellings = flagNames.map((flag) => flag.replaceAll('-', '[-_]?')).sort((a, b) => b.length - a.length);
+const KEY = new RegExp(`^([\\w.-]{0,60}?)(${spellings.join('|')})(?:[-_]?seconds)?([\\w.-]{0,60})$`, 'i');
+const flags = new Map(flagNames.map((flag) => [folded(flag), flag]));
+const signals = new Map((Object.keys(SIGNALS) as Signal[]).map((signal) => [folded(signal), signal]));
+
+/** Matches each signal, if case is ignored. */
+export const ANY_SIGNAL = '[a-z]{3,20}[._-]?(?:available|inodes[_-]?free)';
+
+function folded(name: string): string {
+  return name.toLowerCase().replaceAll(/[._-]/g, '');
+}
+
+export function signalOf(key: string): Signal | undefined {
+  return signals.get(folded(key));
+}
+
+export function settingOf(key: string): SettingName | undefined {
+  const [, prefix = '', name = '', suffix = ''] = KEY.exec(key) ?? [];
+  const flag = flags.get(folded(name));
+  if (flag === undefined) return undefined;
+  const signal = signalOf(suffix);
+  const rest = `${prefix.replace(/kubelet|settings\.kubernetes/i, '')}${signal ? '' : suffix}`;
+  return { flag, variant: rest.replaceAll(/^[._-]+|[._-]+$/g, ''), signal };
+}

@@ -5,6 +5,12 @@ import { type KubernetesJob, type KubernetesPod, list, name, optional, quantitie
 
 const metadata = z.object({ name, namespace: z.string().min(1).default('default') });
 
+/** The API server also accepts types with a domain. */
+const limitType = name.regex(
+  /^(?:Container|Pod|PersistentVolumeClaim|.+\/.+)$/,
+  'must be Container, Pod or PersistentVolumeClaim',
+);
+
 const limitRange = z
   .object({
     metadata,
@@ -12,7 +18,7 @@ const limitRange = z
       z.object({
         limits: list(
           z.object({
-            type: name,
+            type: limitType,
             min: quantities,
             max: quantities,
             default: quantities,

@@ -85,6 +85,11 @@ describe('LimitRanges', () => {
     );
   });
 
+  test('with a misspelled type are an error', async () => {
+    const { stderr } = await admit([bare, range({ type: 'container' })]);
+    expect(stderr).toContain('LimitRange.spec.limits[0].type: must be Container, Pod');
+  });
+
   test('with different defaults are not checked', async () => {
     const { uncheckedRules } = await firstRow([bare, defaults, range({ max: { memory: '1Gi' } }, 'other')]);
     expect(uncheckedRules).toEqual(['conflicting LimitRange defaults']);

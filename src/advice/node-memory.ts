@@ -1,37 +1,32 @@
 import { readableBytes } from '../foundation/byte-text.ts';
 import { mebibyte } from '../foundation/byte-units.ts';
 import { minutesUntil, type NodeHour } from '../inputs/node-hour.ts';
-import { add, subtract } from '../kubelet/headroom.ts';
-import type { Series } from '../prometheus/client.ts';
+import { add, nearestThreshold, subtract } from '../kubelet/headroom.ts';
 import { timesUntil } from '../prometheus/range-until.ts';
 import type { RankedNode } from '../ranking/snapshot.ts';
+import { type Amount, highest, type NodeSums, sumUpNode } from './node-sums.ts';
 
 /** Smaller growth is not reported as a cause. */
 export const notableBytes = 128 * mebibyte;
 
-type Amount = number | undefined;
+/** For this many minutes, a pod that starts takes the memory that it needs anyway. */
+const startMinutes = 2;
 
 /** Memory usage of a node over an hour, and what grew: often not the evicted pod. */
 export function explainNodeHour(hour: NodeHour, { node, headroom, pods }: RankedNode, isPast = false) {
   const times = timesUntil(minutesUntil(hour.endMs));
-  const { namespace, pod: name } = hour.keys;
-  const ofPods = pods.map(({ pod }) => {
-    const own = hour.pods.filter(
-      ({ labels }) => labels[namespace] === pod.namespace && labels[name] === pod.name,
-    );
-    return { namespace: pod.namespace, pod: pod.name, values: highest(own, times) };
-  });
-  const [used, together, cache] = [hour.node, hour.allPods, hour.cache].map((all) => highest(all, times));
-  const points = times.map((atMs, i) => {
-    // If no pod has usage data, the sum is unknown, not 0.
-    const isKnown = pods.length === 0 || ofPods.some(({ values }) => values[i] !== undefined);
-    const summedBytes = isKnown ? ofPods.reduce((sum, { values }) => sum + (values[i] ?? 0), 0) : undefined;
-    const podsBytes = together?.[i] ?? summedBytes;
-    const nodeBytes = used?.[i];
-    // The two are measured at different times, so the pods can seem to use more than the node.
-    const outsideBytes = (podsBytes ?? 0) > (nodeBytes ?? 0) ? undefined : subtract(nodeBytes, podsBytes);
-    return { at: new Date(atMs).toISOString(), nodeBytes, podsBytes, outsideBytes, cacheBytes: cache?.[i] };
-  });
+  const sums = sumUpNode([hour], times, pods.length > 0);
+  const ofPods = pods.map(({ pod }) => ({
+    namespace: pod.namespace,
+    pod: pod.name,
+    values: withoutStarts(sums.ofPods.get(`${pod.namespace}/${pod.name}`) ?? []),
+  }));
+  const cache = highest(hour.cache, times);
+  const points = sums.totals.map((totals, i) => ({
+    at: new Date(times[i] ?? 0).toISOString(),
+    ...totals,
+    cacheBytes: cache[i],
+  }));
   const outside = {
     namespace: undefined,
     pod: undefined,
@@ -40,7 +35,9 @@ export function explainNodeHour(hour: NodeHour, { node, headroom, pods }: Ranked
   const grew = [outside, ...ofPods]
     .map(({ values, ...whose }) => ({ ...whose, ...growthOf(values, times) }))
     .toSorted((a, b) => b.grownBytes - a.grownBytes);
-  const cause = causeOf(grew, hour.usualOutsideBytes, growthOf(cache ?? [], times).grownBytes);
+  const cause = causeOf(grew, hour.usualOutsideBytes, growthOf(cache, times).grownBytes);
+  const isFull = (nearestThreshold(headroom)?.bytes ?? notableBytes) < notableBytes;
+  const newcomer = isFull ? newcomerText(sums, times, isPast) : undefined;
   return {
     points,
     /** The kubelet evicts as soon as the node, or its pods together, use more than this. */
@@ -48,8 +45,39 @@ export function explainNodeHour(hour: NodeHour, { node, headroom, pods }: Ranked
     podsLimitBytes: add(node.podsWorkingSetBytes, headroom.podsBytes),
     grew: grew.filter(({ grownBytes }) => grownBytes > 0).slice(0, 5),
     usualOutsideBytes: hour.usualOutsideBytes,
-    cause: cause && causeText(cause, isPast),
+    cause: cause === undefined ? newcomer : causeText(cause, isPast),
   };
+}
+
+/** Leaves out the first minutes of a pod and those after a restart, which frees nearly everything. The last value stays. */
+function withoutStarts(values: readonly Amount[]): readonly Amount[] {
+  const first = values.findIndex((bytes) => bytes !== undefined);
+  const starts = values.flatMap((bytes, i) =>
+    (i === first && i > 0) || (bytes !== undefined && bytes < (values[i - 1] ?? 0) / 10) ? i : [],
+  );
+  const isStarting = (i: number): boolean => starts.some((start) => i >= start && i < start + startMinutes);
+  return values.map((bytes, i) => (isStarting(i) && i < values.length - 1 ? undefined : bytes));
+}
+
+/** The largest pod that is still starting, on a node that was sampled before it. */
+function newcomerText(
+  { ofPods, totals }: NodeSums,
+  times: readonly number[],
+  isPast: boolean,
+): string | undefined {
+  const [largest] = [...ofPods]
+    .map(([name, values]) => ({
+      name,
+      first: values.findIndex((bytes) => bytes !== undefined),
+      bytes: values.at(-1) ?? 0,
+    }))
+    .filter(({ first, bytes }) => bytes >= notableBytes && first >= times.length - 1 - startMinutes)
+    .filter(({ first }) => totals.slice(0, first).some(({ nodeBytes }) => nodeBytes !== undefined))
+    .toSorted((a, b) => b.bytes - a.bytes);
+  if (largest === undefined) return undefined;
+  const since = new Date(times[largest.first] ?? 0).toISOString().slice(11, 16);
+  const [uses, is] = isPast ? ['used', 'was'] : ['uses', 'is'];
+  return `Pod ${largest.name} ${uses} ${readableBytes(largest.bytes)}; it ${is} new since ${since} UTC.`;
 }
 
 /** A point of an answer, where null means unknown. */
@@ -118,15 +146,4 @@ function growthOf(values: readonly Amount[], times: readonly number[]) {
   const grownBytes = usedBytes - lowest;
   const since = values.findLastIndex((bytes) => bytes !== undefined && bytes <= lowest + grownBytes / 20);
   return { usedBytes, grownBytes, since: new Date(times[Math.max(0, since)] ?? 0).toISOString() };
-}
-
-/** The highest value of all series at each time; undefined if there is none. */
-export function highest(all: readonly Series[], times: readonly number[]): readonly Amount[] {
-  const values = new Map<number, number>();
-  for (const series of all) {
-    for (const [i, time] of series.timesMs.entries()) {
-      values.set(time, Math.max(values.get(time) ?? 0, series.values[i] ?? 0));
-    }
-  }
-  return times.map((time) => values.get(time));
 }

@@ -29,6 +29,17 @@ function explainWithPod({ report }: PodEnd): PodMeaning | undefined {
   return meaning.group === undefined ? againstPodRequest(meaning, object.spec) : meaning;
 }
 
+/** The least that the pod used at its eviction, by the kubelet's message. Undefined if that names no container. */
+export function reportedUsage({ report }: PodEnd): number | undefined {
+  const meaning = readMessage(report?.message ?? '');
+  if (meaning?.kind !== 'node_pressure' || meaning.resource !== 'memory') return undefined;
+  return meaning.named.length === 0 ? undefined : namedUsage(meaning);
+}
+
+function namedUsage({ named }: PressureMeaning): number {
+  return named.reduce((sum, { usage }) => sum + quantityToNumber(parseQuantity(usage)), 0);
+}
+
 function readMessage(message: string): PodMeaning | undefined {
   try {
     return explainEvictionMessage(message);
@@ -67,7 +78,7 @@ function againstPodRequest(meaning: PressureMeaning, spec: PodSpec): PressureMea
     initContainers: spec.initContainers.map(asRanked),
   };
   const requestBytes = quantityToNumber(podRequest(ranked, 'memory'));
-  const usedBytes = named.reduce((sum, { usage }) => sum + quantityToNumber(parseQuantity(usage)), 0);
+  const usedBytes = namedUsage(meaning);
   const usages = named.map(usageSentence);
   if (usedBytes > requestBytes) {
     return {

@@ -1,8 +1,10 @@
 import { clusterOf, generationKey, joinKey } from '../cluster/keys.ts';
 import { groupBy } from '../foundation/maps.ts';
+import { compareText } from '../foundation/text.ts';
 import type { EvictionInputs } from '../inputs/history/eviction-inputs.ts';
 import { createdLabel, type PeriodInputs, type PodTimes } from '../inputs/history/eviction-period.ts';
 import type { LabelKeys } from '../inputs/scope.ts';
+import { subtract } from '../kubelet/headroom.ts';
 import type { Sample, Series } from '../prometheus/client.ts';
 import type { Interval, Suspect } from './eviction-matching.ts';
 
@@ -53,30 +55,45 @@ function suspectsIn(period: PeriodInputs, keys: LabelKeys): readonly SuspectPod[
       groupBy(period.pods[fact], (pod) => idOf(pod, keys)),
     ]),
   );
-  const families = groupBy(period.pods.firstSeen, (pod) => familyOf(pod, keys));
   const states = new Map(
     [period.cordoned, period.notReady, period.underPressure].map((state) => [
       state,
       groupBy(state, (one) => nodeKeyOf(one, keys)),
     ]),
   );
-  return period.pods.lastSeen.flatMap((pod): SuspectPod[] => {
-    const timeOf = (fact: keyof PodTimes, pick = Math.min): number | undefined => {
+  const timesOf =
+    (pod: Sample) =>
+    (fact: keyof PodTimes, pick = Math.min): number | undefined => {
       const samples = facts.get(fact)?.get(idOf(pod, keys));
       return samples && Math.round(pick(...samples.map(({ value }) => value)) * 1000);
     };
+  const arrivalOf = (pod: Sample): Arrival => ({
+    name: pod.labels[keys.pod] ?? '',
+    createdAtMs: timesOf(pod)('created'),
+    firstSeenMs: timesOf(pod)('firstSeen') ?? 0,
+  });
+  const families = new Map(
+    [...groupBy(period.pods.firstSeen, (pod) => familyOf(pod, keys))].map(([family, pods]) => [
+      family,
+      pods.map(arrivalOf).sort((a, b) => compareArrivals(a, b) || compareText(a.name, b.name)),
+    ]),
+  );
+  return period.pods.lastSeen.flatMap((pod): SuspectPod[] => {
+    const timeOf = timesOf(pod);
     const hasCondition = timeOf('terminated') !== undefined;
     // A pod can be evicted before its first scrape. Unlike a rejected pod, it then has the condition.
     const isNew = hasCondition && (timeOf('created') ?? 0) > period.startMs;
     const afterMs = timeOf('lastAlive', Math.max) ?? (isNew ? timeOf('created') : undefined);
     // It ended earlier, or the kubelet rejected it, which also gives the reason Evicted.
     if (afterMs === undefined) return [];
-    const replacement = replacementOf(pod, afterMs, families.get(familyOf(pod, keys)) ?? [], keys);
+    const replacement = hasController(pod)
+      ? replacementOf(arrivalOf(pod), afterMs, families.get(familyOf(pod, keys)) ?? [])
+      : undefined;
     const ends = [timeOf('evicted'), timeOf('terminated'), timeOf('finished')].filter(
       (atMs) => atMs !== undefined,
     );
     // A pod that disappears without a replacement was deleted with its controller or node.
-    const beforeMs = ends.length > 0 ? Math.min(...ends) : Math.round((replacement?.value ?? 0) * 1000);
+    const beforeMs = ends.length > 0 ? Math.min(...ends) : (replacement?.firstSeenMs ?? 0);
     if (beforeMs <= afterMs) return [];
 
     const holdsThen = ({ timesMs }: Series, delayMs = reportDelayMs): boolean =>
@@ -114,7 +131,7 @@ function suspectsIn(period: PeriodInputs, keys: LabelKeys): readonly SuspectPod[
         afterMs,
         beforeMs,
         ended,
-        replacement: replacement?.labels[keys.pod],
+        replacement: replacement?.name,
         wasUnderPressure: nodeWas(period.underPressure, pressureDelayMs),
       },
     ];
@@ -138,17 +155,22 @@ function familyOf({ labels }: Sample, keys: LabelKeys): string {
   return joinKey(...same.map((label) => labels[label]));
 }
 
-/** The next pod created by the same controller. */
-function replacementOf(
-  pod: Sample,
-  afterMs: number,
-  siblings: readonly Sample[],
-  keys: LabelKeys,
-): Sample | undefined {
-  const creator = pod.labels.created_by_name;
-  if (!creator || creator === '<none>') return undefined;
-  const older = new Set(
-    siblings.filter(({ value }) => Math.round(value * 1000) <= afterMs).map((one) => idOf(one, keys)),
-  );
-  return siblings.toSorted((a, b) => a.value - b.value).find((other) => !older.has(idOf(other, keys)));
+function hasController({ labels }: Sample): boolean {
+  return !['', '<none>'].includes(labels.created_by_name ?? '');
+}
+
+interface Arrival {
+  readonly name: string;
+  readonly createdAtMs: number | undefined;
+  readonly firstSeenMs: number;
+}
+
+/** One scrape can show several new pods. */
+function compareArrivals(a: Arrival, b: Arrival): number {
+  return a.firstSeenMs - b.firstSeenMs || (subtract(a.createdAtMs, b.createdAtMs) ?? 0);
+}
+
+/** The next pod created by the same controller. @param siblings oldest first. */
+function replacementOf(pod: Arrival, afterMs: number, siblings: readonly Arrival[]): Arrival | undefined {
+  return siblings.find((other) => other.firstSeenMs > afterMs && compareArrivals(other, pod) > 0);
 }

@@ -37,6 +37,8 @@ export function gapCaveat(gap: HistoryGap): string {
 export const probableCaveat =
   '"Probable" is an inference: the pod ended when its node counted an eviction or was under pressure, but its own series do not say that it was evicted.';
 
+export const noRemedyText = 'The data shows no change that would have been enough.';
+
 export function assumedSignalCaveat(evictions: number): string {
   return `The signal of ${count(evictions, 'eviction')} is unknown. Memory is assumed; ranks do not apply if the cause was disk or process IDs.`;
 }

@@ -1,20 +1,21 @@
 /** Reconstructs the memory that a node would have needed after an eviction, had it kept its pods. */
 
-import { highest } from '../advice/node-memory.ts';
 import { nameOf } from '../advice/node-order.ts';
+import { sumUpNode } from '../advice/node-sums.ts';
 import type { Shortage } from '../advice/planner/trial.ts';
-import { groupBy } from '../foundation/maps.ts';
 import { hourMs } from '../inputs/hours.ts';
 import type { NodeHour } from '../inputs/node-hour.ts';
 import { leastFreed, nearestThreshold, subtract } from '../kubelet/headroom.ts';
 import { timesUntil } from '../prometheus/range-until.ts';
 import type { RankedNode, RankedPod } from '../ranking/snapshot.ts';
 import { isForMemory } from './evictions.ts';
-import type { ScrapedEviction } from './pod-end.ts';
+import { mayBeSamePod, type ScrapedEviction } from './pod-end.ts';
 
 const minuteMs = 60_000;
 /** An incident is over when its node has evicted no pod for this long. */
 const calmMs = 30 * minuteMs;
+/** By then, every series has a sample from after an eviction. */
+const aftermathMs = 2 * minuteMs;
 /** Bounds the queries for a node that evicts pods all day. */
 const longestMs = 6 * hourMs;
 
@@ -61,62 +62,79 @@ export function hoursOf({ startMs, endMs }: IncidentPeriod): readonly number[] {
   return Array.from({ length: Math.ceil((endMs - startMs) / hourMs) }, (_, i) => endMs - i * hourMs);
 }
 
+function evictionOf({ pod }: RankedPod, { evictions }: IncidentPeriod): ScrapedEviction | undefined {
+  return evictions.find((one) => mayBeSamePod(pod, one));
+}
+
 /** Scrapes miss short peaks. But the last eviction proves that the earlier ones had not freed enough. */
-export function provenShortage({ evictions }: Incident, { pods, headroom }: RankedNode): Shortage {
-  const times = new Map(evictions.map((one) => [nameOf(one), one.beforeMs]));
-  const timeOf = ({ pod }: RankedPod): number => times.get(nameOf(pod)) ?? 0;
+export function provenShortage(incident: Incident, { pods, headroom }: RankedNode): Shortage {
+  const timeOf = (ranked: RankedPod): number => evictionOf(ranked, incident)?.beforeMs ?? 0;
   const freedBytes = pods
-    .filter(({ pod }) => times.has(nameOf(pod)))
+    .filter((ranked) => evictionOf(ranked, incident) !== undefined)
     .toSorted((a, b) => timeOf(a) - timeOf(b))
     .slice(0, -1)
     .reduce((sum, { pod }) => sum + leastFreed({ usage: pod.usageBytes, rss: pod.rssBytes }), 0);
   return { extraPodUsageBytes: (nearestThreshold(headroom)?.bytes ?? 0) + freedBytes + 1 };
 }
 
+export interface SampledShortage extends Shortage {
+  readonly atMs: number;
+  readonly usage: ReadonlyMap<RankedPod, number | undefined>;
+  readonly extraNodeUsageBytes: number;
+  /** Used outside of pods; undefined if it is unknown. */
+  readonly outsideBytes: number | undefined;
+}
+
 /**
- * One for the start, each whole minute, and the end. An evicted pod keeps its highest usage, and its replacement never starts.
+ * One for the start, each whole minute, and the end. An evicted pod keeps its highest usage, and its replacement never
+ * starts. Samples that add up to more than the node are left out.
  * @param node at the start of the incident.
  */
-export function sampledShortages(
-  { startMs, endMs, hours, evictions }: Incident,
-  node: RankedNode,
-): readonly Shortage[] {
-  const keys = hours[0]?.keys;
-  if (keys === undefined) return [];
+export function sampledShortages(incident: Incident, node: RankedNode): readonly SampledShortage[] {
+  const { startMs, endMs, hours, evictions } = incident;
+  if (hours.length === 0) return [];
   const times = [...new Set([startMs, ...timesUntil({ startMs, endMs, stepMs: minuteMs })])];
-  const seriesOfPods = groupBy(
-    hours.flatMap(({ pods }) => pods),
-    ({ labels }) => `${labels[keys.namespace]}/${labels[keys.pod]}`,
-  );
-  const ofPods = new Map([...seriesOfPods].map(([name, series]) => [name, highest(series, times)]));
-  const sumAt = (names: readonly string[], minute: number): number =>
-    names.reduce((sum, name) => sum + (ofPods.get(name)?.[minute] ?? 0), 0);
-  const together = highest(
-    hours.flatMap(({ allPods }) => allPods),
-    times,
-  );
-  const outside = highest(
-    hours.flatMap((hour) => hour.node),
-    times,
-  ).map((bytes, minute) => subtract(bytes, together[minute] ?? sumAt([...ofPods.keys()], minute)));
-  const evicted = new Set(evictions.map(nameOf));
+  const { ofPods, totals } = sumUpNode(hours, times, false);
+  const evicted = new Set(node.pods.filter((ranked) => evictionOf(ranked, incident) !== undefined));
   const accounted = new Set([
     ...node.pods.map(({ pod }) => nameOf(pod)),
     ...evictions.flatMap(({ namespace, replacement: name }) => (name ? nameOf({ namespace, name }) : [])),
   ]);
-  const arrived = [...ofPods].flatMap(([name, [first]]) =>
-    accounted.has(name) || first !== undefined ? [] : name,
+  const arrived = [...ofPods].flatMap(([name, values]) =>
+    accounted.has(name) || values[0] !== undefined ? [] : [values],
   );
-  const usageAt = ({ pod }: RankedPod, minute: number): number | undefined => {
+  const usageAt = (ranked: RankedPod, minute: number): number | undefined => {
+    const { pod } = ranked;
     const values = ofPods.get(nameOf(pod));
     if (values === undefined || pod.usageBytes === undefined) return values?.[minute] ?? pod.usageBytes;
-    if (!evicted.has(nameOf(pod))) return values[minute] ?? 0;
+    if (!evicted.has(ranked)) return values[minute] ?? 0;
     return Math.max(pod.usageBytes, ...values.slice(0, minute + 1).map((bytes) => bytes ?? 0));
   };
-  return times.map((_time, minute) => ({
-    usage: new Map(node.pods.map((ranked) => [ranked, usageAt(ranked, minute)])),
-    extraPodUsageBytes: sumAt(arrived, minute),
-    extraNodeUsageBytes:
-      node.headroom.nodeBytes === undefined ? 0 : (subtract(outside[minute], outside[0]) ?? 0),
-  }));
+  const restBytes = subtract(totals[0]?.nodeBytes, totals[0]?.podsBytes);
+  const outsideBefore =
+    node.headroom.nodeBytes === undefined || restBytes === undefined ? undefined : Math.max(0, restBytes);
+  return totals.flatMap(({ podsBytes = 0, outsideBytes }, minute) =>
+    podsBytes > (node.node.capacityBytes ?? podsBytes)
+      ? []
+      : {
+          atMs: times[minute] ?? startMs,
+          usage: new Map(node.pods.map((ranked) => [ranked, usageAt(ranked, minute)])),
+          extraPodUsageBytes: arrived.reduce((sum, values) => sum + (values[minute] ?? 0), 0),
+          extraNodeUsageBytes: subtract(outsideBytes, outsideBefore) ?? 0,
+          outsideBytes,
+        },
+  );
+}
+
+/** The first samples after an eviction. Later ones may show another shortage. */
+export function justAfter(
+  { beforeMs }: ScrapedEviction,
+  shortages: readonly SampledShortage[],
+): readonly SampledShortage[] {
+  return shortages.filter(({ atMs }) => atMs >= beforeMs && atMs <= beforeMs + aftermathMs);
+}
+
+/** Memory outside of pods does not count for the allocatable signal. */
+export function mayBeCausedOutsidePods({ signal }: ScrapedEviction): boolean {
+  return signal !== 'allocatableMemory.available';
 }

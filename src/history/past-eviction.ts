@@ -1,18 +1,20 @@
 import { explainNodeHour, notableBytes } from '../advice/node-memory.ts';
-import { isRanked, rankNodeAgain } from '../advice/node-order.ts';
+import { isRanked, nameOf, rankNodeAgain } from '../advice/node-order.ts';
 import { summarize } from '../advice/summary.ts';
 import { sentences } from '../advice/wording.ts';
 import type { PodIdentity } from '../cluster/pod-identity.ts';
 import { readableBytes } from '../foundation/byte-text.ts';
 import type { NodeHour } from '../inputs/node-hour.ts';
+import { nearestThreshold, subtract } from '../kubelet/headroom.ts';
 import type { Place } from '../ranking/signal-row.ts';
 import type { RankedNode, RankedPod, Snapshot } from '../ranking/snapshot.ts';
 import { isForMemory } from './evictions.ts';
-import type { Incident } from './incident.ts';
+import { type Incident, justAfter, mayBeCausedOutsidePods, sampledShortages } from './incident.ts';
 import { planPastRemedies } from './past-remedies.ts';
 import { diskOrPidSignalOf } from './past-shortage.ts';
 import type { ScrapedEviction } from './pod-end.ts';
 import { mayBeSamePod } from './pod-end.ts';
+import { splitBySamples } from './sampled-pods.ts';
 
 /**
  * Rank of a pod just before its eviction, among the pods left: several may be evicted between two scrapes.
@@ -34,7 +36,7 @@ export function rankBefore(
   return rankWithout(gone, eviction, node);
 }
 
-/** Rank in the order of the eviction's signal. Undefined if that order is unknown, or for a pod's own limit. */
+/** Rank in the order of the eviction's signal. Undefined if that order is unknown, if the pod was not sampled, or for a pod's own limit. */
 export function rankWithout(
   gone: readonly PodIdentity[],
   eviction: ScrapedEviction,
@@ -42,7 +44,7 @@ export function rankWithout(
 ): number | undefined {
   const signal = diskOrPidSignalOf(eviction, node);
   const order: readonly Pick<Place, 'pod' | 'now'>[] | undefined = isForMemory(eviction)
-    ? node.pods
+    ? splitBySamples(eviction, node).node.pods
     : signal && node.signals[signal]?.order;
   const rankOf = (ended: PodIdentity): number | undefined =>
     order?.find(({ pod }) => mayBeSamePod(pod, ended))?.now.rank;
@@ -68,27 +70,58 @@ interface EvictionData {
 export function explainEviction(
   eviction: ScrapedEviction,
   evictions: readonly ScrapedEviction[],
-  { snapshot, node, hour, incident }: EvictionData,
+  { snapshot, node: whole, hour, incident: after }: EvictionData,
 ) {
+  const { node, unsampled } = splitBySamples(eviction, whole);
   // For disks and processes, the kubelet ranks by other values.
   const ranked = isForMemory(eviction) ? findEvicted(eviction, node) : undefined;
   const memory = explainNodeHour(hour, node, true);
-  const hours = [hour, ...incident.hours];
+  const incident = { ...after, hours: [hour, ...after.hours] };
   const [most] = memory.grew;
   const wasGrowing =
     most?.pod === eviction.name && most.namespace === eviction.namespace && most.grownBytes >= notableBytes;
+  const rise = isForMemory(eviction) ? lastRise(eviction, incident, node) : undefined;
+  const isRiseLarger =
+    rise !== undefined && (memory.cause === undefined || rise.bytes > (most?.grownBytes ?? 0));
+  const isUnsampled = isForMemory(eviction) && unsampled.some(({ pod }) => mayBeSamePod(pod, eviction));
   return {
     eviction,
-    node,
+    node: { ...node, pods: [...node.pods, ...unsampled] },
     rank: ranked && rankBefore(eviction, evictions, node),
-    why:
-      ranked &&
-      summarize(ranked, node, isRanked(node) ? rankNodeAgain(node, 'now') : undefined, { isGone: true }),
-    memory,
+    why: isUnsampled
+      ? 'Its rank is unknown: Prometheus has no sample of its memory from before the eviction.'
+      : ranked &&
+        summarize(ranked, node, isRanked(node) ? rankNodeAgain(node, 'now') : undefined, { isGone: true }),
+    memory: isRiseLarger ? { ...memory, cause: rise.text } : memory,
     ...(ranked === undefined
       ? { remedies: [], replay: [] }
-      : planPastRemedies({ ranked, node }, { snapshot, incident: { ...incident, hours }, wasGrowing })),
+      : planPastRemedies({ ranked, node }, { snapshot, eviction, incident, wasGrowing })),
   };
+}
+
+interface Rise {
+  readonly bytes: number;
+  readonly text: string;
+}
+
+/** What grew after the last scrape, if that alone used up the headroom. The next scrapes show it. */
+function lastRise(eviction: ScrapedEviction, incident: Incident, node: RankedNode): Rise | undefined {
+  const leastBytes = Math.max(notableBytes, nearestThreshold(node.headroom)?.bytes ?? 0);
+  const riseOf = (who: string, usedBytes: number | undefined, bytes: number): Rise[] => {
+    if (usedBytes === undefined || bytes < leastBytes) return [];
+    const text = `${who} used ${readableBytes(usedBytes)}; up ${readableBytes(bytes)} since the last scrape before the eviction.`;
+    return [{ bytes, text }];
+  };
+  return justAfter(eviction, sampledShortages(incident, node))
+    .flatMap(({ usage, outsideBytes, extraNodeUsageBytes }) => [
+      ...(mayBeCausedOutsidePods(eviction)
+        ? riseOf('System services', outsideBytes, extraNodeUsageBytes)
+        : []),
+      ...[...usage].flatMap(([{ pod }, bytes]) =>
+        riseOf(`Pod ${nameOf(pod)}`, bytes, subtract(bytes, pod.usageBytes) ?? 0),
+      ),
+    ])
+    .toSorted((a, b) => b.bytes - a.bytes)[0];
 }
 
 /** What the last scrape before an eviction for memory does not explain. */

@@ -15,12 +15,20 @@ import { type Change, proposeChanges } from '../advice/proposals.ts';
 import { requestText, sentences } from '../advice/wording.ts';
 import { readableBytes } from '../foundation/byte-text.ts';
 import { mebibyte } from '../foundation/byte-units.ts';
-import { subtract } from '../kubelet/headroom.ts';
+import { nearestThreshold, subtract } from '../kubelet/headroom.ts';
 import type { FoundPod, Snapshot } from '../ranking/snapshot.ts';
-import { type Incident, provenShortage, sampledShortages } from './incident.ts';
+import { reportedUsage } from './evicted-pod.ts';
+import {
+  type Incident,
+  justAfter,
+  mayBeCausedOutsidePods,
+  provenShortage,
+  sampledShortages,
+} from './incident.ts';
+import type { ScrapedEviction } from './pod-end.ts';
 
 export interface PastRemedies {
-  /** Each one is enough. */
+  /** Each one is enough. The one that removes the cause is first. */
   readonly remedies: readonly string[];
   /** What they were tested against, and what did not help. */
   readonly replay: readonly string[];
@@ -29,6 +37,7 @@ export interface PastRemedies {
 interface Circumstances {
   /** At the start of the incident. */
   readonly snapshot: Snapshot;
+  readonly eviction: ScrapedEviction;
   readonly incident: Incident;
   /** True if the evicted pod grew more than anything else on its node. */
   readonly wasGrowing: boolean;
@@ -38,7 +47,7 @@ const lastScrape: Shortage = { extraPodUsageBytes: 0 };
 
 export function planPastRemedies(
   found: FoundPod,
-  { snapshot, incident, wasGrowing }: Circumstances,
+  { snapshot, eviction, incident, wasGrowing }: Circumstances,
 ): PastRemedies {
   const { ranked, node } = found;
   const first = shortageThatEvicts(found);
@@ -53,15 +62,29 @@ export function planPastRemedies(
       'A running container. Pods without memory stats are evicted first, whatever their priority.';
     return { remedies: [remedy], replay: [] };
   }
-  const measured = [lastScrape, ...sampledShortages(incident, node)];
-  const shortages = [first, provenShortage(incident, node), ...measured];
+  const sampled = sampledShortages(incident, node);
+  const measured = [lastScrape, ...sampled];
+  const proven = provenShortage(incident, node);
+  const shortages = [first, proven, ...measured];
   const missingBytes = missingMemory(found, shortages);
-  const isMeasured = missingMemory(found, measured) === missingBytes;
+  const isSeen = evictedBy(node, [lastScrape, ...justAfter(eviction, sampled)]).size > 0;
+  const isMeasured = isSeen && missingMemory(found, measured) === missingBytes;
+  const reportedBytes = reportedUsage(eviction);
   const workload = workloadOfPod(ranked, snapshot);
-  const usageBytes = Math.max(highestUsage(ranked), ...shortages.map(({ usage }) => usage?.get(ranked) ?? 0));
+  const usageBytes = Math.max(
+    highestUsage(ranked),
+    reportedBytes ?? 0,
+    ...shortages.map(({ usage }) => usage?.get(ranked) ?? 0),
+  );
   const isCovered = usageBytes <= (ranked.pod.requestBytes ?? Number.POSITIVE_INFINITY);
   const requestBytes = isCovered ? undefined : coveringRequest(usageBytes, workload, snapshot.requestMargin);
-  const helpful = proposeChanges(ranked, { ...workload, requestBytes }, snapshot)
+  // If nothing shows who used up the headroom, it may have been this pod.
+  const mayHaveUsedBytes = (ranked.pod.usageBytes ?? 0) + (nearestThreshold(node.headroom)?.bytes ?? 0);
+  const isUsageKnown =
+    isSeen ||
+    reportedBytes !== undefined ||
+    mayHaveUsedBytes <= (requestBytes ?? ranked.pod.requestBytes ?? 0);
+  const helpful = (isUsageKnown ? proposeChanges(ranked, { ...workload, requestBytes }, snapshot) : [])
     .map((change) => {
       const changes = new Map(workload.replicas.map((replica) => [replica, change]));
       return { change, trial: tryChanges(node, shortages, changes) };
@@ -69,22 +92,31 @@ export function planPastRemedies(
     .find(({ trial }) => trial.saved.includes(ranked));
   const isLeaking = workload.summary?.leak !== undefined;
   const until = new Date(incident.endMs).toISOString().slice(11, 16);
+  const lessSystem =
+    isMeasured && mayBeCausedOutsidePods(eviction) ? lessSystemUsage(found, measured) : undefined;
+  const grownBytes = Math.max(...shortages.map(growthOf));
+  // Pods that took turns can add up to more than the node ever had.
+  const isPossible = grownBytes <= (node.node.capacityBytes ?? grownBytes);
   return {
     remedies: sentences(
+      lessSystem,
       helpful && changeText(found, helpful.change, helpful.trial),
-      isMeasured && (lessSystemUsage(found, shortages) ?? moreMemoryText(missingBytes)),
+      isMeasured && lessSystem === undefined && moreMemoryText(missingBytes),
     ),
     replay: sentences(
       isLeaking &&
         'The workload has a memory leak. Fix that first: a higher priority would only evict healthy pods.',
+      !isUsageKnown &&
+        'No request or priority is named, because the pod may have used much more than its last sample shows.',
       helpful === undefined &&
+        isUsageKnown &&
         !isLeaking &&
         'A request that covers its usage was not enough, even with the highest priority class on the node: too little else could be evicted first.',
       helpful?.change.requestBytes !== undefined &&
         'The request covers only the usage on this node up to this incident. evictrank review covers all replicas until today, so it may name another one.',
       wasGrowing && 'The pod itself was growing. The replay assumes that it would have grown no further.',
-      !isMeasured && assumedShortageText(missingBytes),
-      `Replayed until ${until} UTC, with up to ${readableBytes(Math.max(...shortages.map(growthOf)))} more memory in use than at the last scrape.`,
+      !isMeasured && assumedShortageText(missingMemory(found, [first, proven])),
+      `Replayed until ${until} UTC${isPossible ? `, with up to ${readableBytes(grownBytes)} more memory in use than at the last scrape` : ''}.`,
       !incident.isOver && 'The incident may have continued after that.',
     ),
   };
@@ -122,7 +154,7 @@ function lessSystemUsage(found: FoundPod, shortages: readonly Shortage[]): strin
   const outsideBytes = subtract(node.workingSetBytes, node.podsWorkingSetBytes);
   if (reservedBytes === undefined || outsideBytes === undefined) return undefined;
   const mostBytes = outsideBytes + Math.max(...shortages.map((one) => one.extraNodeUsageBytes ?? 0));
-  if (mostBytes - reservedBytes < notableBytes) return undefined;
+  if (mostBytes - reservedBytes < notableBytes || mostBytes > (node.capacityBytes ?? 0)) return undefined;
   const bytes = leastRelief(found, shortages, 'extraNodeUsageBytes', mostBytes - Math.max(0, reservedBytes));
   if (bytes === undefined) return undefined;
   return `${requestText(bytes)} less memory used by system services. They used up to ${readableBytes(mostBytes)}, with ${readableBytes(Math.max(0, reservedBytes))} reserved (systemReserved and kubeReserved of the kubelet).`;

@@ -1,6 +1,6 @@
 import type { Filesystem } from '../config/disk-settings.ts';
 import type { Series } from '../prometheus/client.ts';
-import { groupBy, labelMatcher, oneOf, overRange, quoteRegex } from '../prometheus/promql.ts';
+import { groupBy, labelList, labelMatcher, oneOf, overRange, quoteRegex } from '../prometheus/promql.ts';
 import { rangeUntil, type Steps } from '../prometheus/range-until.ts';
 import { askByName, askSamples, type Question } from './ask-in-parts.ts';
 import { inputCatalogue } from './catalogue.ts';
@@ -9,7 +9,8 @@ import { askOfEach, creationQuery, podsCreatedIn, scopeOfName, withoutNames } fr
 import { nodeInputs } from './node-inputs.ts';
 import { staysCurrentMs } from './own-usage.ts';
 import { valuesOf } from './owner-inputs.ts';
-import { inCluster, type LabelKeys, narrow, series } from './scope.ts';
+import { inCluster, type LabelKeys, labelNames, narrow, type QueryScope, series } from './scope.ts';
+import { ofPod } from './source.ts';
 import { creationTime } from './substitutes.ts';
 import { podUsageSources, type UsageSource } from './usage-sources.ts';
 
@@ -23,7 +24,7 @@ export interface NodeHour {
   readonly allPods: readonly Series[];
   /** Active page cache of pods and other processes. */
   readonly cache: readonly Series[];
-  /** Without the samples of earlier pods with the same name. */
+  /** Without the samples of earlier pods with the same name, and of pods that had ended. */
   readonly pods: readonly Series[];
   /** Memory used outside of pods on the median node. */
   readonly usualOutsideBytes: number | undefined;
@@ -86,17 +87,51 @@ export async function collectNodeHour(node: NodeName, question: Question): Promi
     ]);
     return [...withoutNames(newPods, byName, cadvisor), ...ofNewPods];
   }
+  const livingPods = (some: readonly string[]): string => {
+    const named = oneOf(ksm.pod, some);
+    const ended = series(scope, 'kube_pod_status_phase', named, 'phase=~"Failed|Succeeded"');
+    const living = `${series(scope, 'kube_pod_info', isOnNode, named)} unless on (${labelList(labelNames(ksm, ofPod))}) ${ended} == 1`;
+    return groupBy([ksm.namespace, ksm.pod], living);
+  };
   // Both are from cAdvisor, so their labels match.
   const [root, kubepods] = [nodeInputs.node_working_set.sources[1], nodeInputs.pods_working_set.sources[0]];
-  const [whole, allPods, cache, each, usual] = await Promise.all([
+  const [whole, allPods, cache, sampled, living, listed, usual] = await Promise.all([
     firstWithData(queriesOf('node_working_set'), look),
     firstWithData(queriesOf('pods_working_set'), look),
     firstWithData(queriesOf('node_active_cache'), look),
     firstWithData(podUsageSources, usageOfPods),
+    askByName(valuesOf(pods, ksm.pod), (some) => look(livingPods(some))),
+    look(`group(${series(scope, 'kube_node_info', isOnNode)})`),
     root === undefined ? [] : ask(`quantile(0.5, ${root.query(scope)} - ${kubepods.query(scope)})`),
   ]);
+  const each = whileLiving(sampled, living, listed[0]?.timesMs ?? [], scope.labels);
   const usualOutsideBytes = usual[0]?.value;
   return { keys: cadvisor, endMs: timeMs, node: whole, allPods, cache, pods: each, usualOutsideBytes };
+}
+
+/**
+ * Series of usage have their own timestamps, so they get no staleness marker and outlive their pod by five minutes.
+ * @param listedMs the times at which kube-state-metrics answered. At others, nothing shows that a pod had ended.
+ */
+function whileLiving(
+  usage: readonly Series[],
+  living: readonly Series[],
+  listedMs: readonly number[],
+  { ksm, cadvisor }: QueryScope['labels'],
+): readonly Series[] {
+  const nameIn = ({ labels }: Series, keys: LabelKeys): string =>
+    `${labels[keys.namespace]}/${labels[keys.pod]}`;
+  const lives = new Map(living.map((one) => [nameIn(one, ksm), new Set(one.timesMs)]));
+  const listed = new Set(listedMs);
+  return usage.map((one) => {
+    const life = lives.get(nameIn(one, cadvisor));
+    // A new pod can be sampled before it is listed.
+    const counts = one.timesMs.map(
+      (atMs, i) => !listed.has(atMs) || life?.has(atMs) || life?.has(one.timesMs[i + 1] ?? atMs),
+    );
+    const counted = (_value: number, i: number): boolean => counts[i] === true;
+    return { labels: one.labels, timesMs: one.timesMs.filter(counted), values: one.values.filter(counted) };
+  });
 }
 
 /** The sizes of the mounts that may hold a filesystem, every ten minutes of the hour before. @throws PrometheusError */

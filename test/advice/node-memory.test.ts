@@ -1,6 +1,7 @@
 import { expect, test } from 'vitest';
 import { describeWithoutCause, explainNodeHour } from '../../src/advice/node-memory.ts';
 import { nodeOf, podOf, snapshotOf } from '../ranking/sample-snapshot.ts';
+import { plainScope } from '../support/plain-scope.ts';
 
 test('reports unknown pod usage, and no cause outside pods, if no pod has usage data', () => {
   const endMs = Date.parse('2026-01-01T12:00:00Z');
@@ -39,4 +40,25 @@ test.each([
   ['growth of unknown pods', [flat, { nodeBytes: 3 * GiB, podsBytes: 2 * GiB }], /^Usage rose by 1 GiB/],
 ])('describes an hour without a cause and with %s', (_name, points, text) => {
   expect(describeWithoutCause(points)).toMatch(text);
+});
+
+test.each([
+  ['started and stayed flat', [0, 900, 900, 900, 900, 900], undefined],
+  ['restarted', [900, 900, 900, 1, 900, 900, 900], undefined],
+  ['grew after its start', [0, 300, 300, 500, 700, 900], 'uses 900 MiB; up 600 MiB since 11:57 UTC.'],
+  ['has just filled the node', [0, 900], 'uses 900 MiB; it is new since 11:59 UTC.'],
+])('judges the growth of a pod that %s', (_name, mebibytes, text) => {
+  const endMs = Date.parse('2026-01-01T12:00:00Z');
+  const [ranked] = snapshotOf([nodeOf({ pods: [podOf({ name: 'a' })] })]).nodes;
+  if (ranked === undefined) throw new Error('a snapshot of one node has one');
+  const pod = {
+    labels: { namespace: 'default', pod: 'a' },
+    timesMs: mebibytes.map((_amount, i) => endMs - (mebibytes.length - 1 - i) * 60_000),
+    values: mebibytes.map((amount) => amount * 2 ** 20),
+  };
+  const node = [{ labels: {}, timesMs: [endMs - 600_000], values: [0] }];
+  const hour = { endMs, keys: plainScope.labels.cadvisor, node, allPods: [], cache: [], pods: [pod] };
+  const full = { ...ranked, headroom: { ...ranked.headroom, nodeBytes: 0 } };
+  const { cause } = explainNodeHour({ ...hour, usualOutsideBytes: undefined }, full);
+  expect(cause).toBe(text && `Pod default/a ${text}`);
 });

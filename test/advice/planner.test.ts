@@ -125,6 +125,7 @@ function pastPlanOf(
   snapshot: Snapshot,
   grownBytes: number,
   later: readonly ScrapedEviction[] = [],
+  message?: string,
 ) {
   const series = (...values: number[]) => [{ labels: {}, timesMs: [0, minuteMs, 2 * minuteMs], values }];
   const hour = {
@@ -137,9 +138,12 @@ function pastPlanOf(
     },
     ...{ node: series(0, grownBytes, 0), allPods: series(0, 0, 0) },
   };
-  const eviction = evictionOf(found.ranked.pod);
+  const eviction = {
+    ...evictionOf(found.ranked.pod),
+    report: { atMs: 0, evidence: 'status', message },
+  } as const;
   const incident = { ...incidentPeriod(eviction, [eviction, ...later], hour.endMs), hours: [hour] };
-  return planPastRemedies(found, { snapshot, incident, wasGrowing: false });
+  return planPastRemedies(found, { snapshot, eviction, incident, wasGrowing: false });
 }
 
 const remediesOf = (...given: Parameters<typeof pastPlanOf>) => pastPlanOf(...given).remedies;
@@ -323,8 +327,15 @@ describe('the memory that would have prevented an eviction', () => {
 
   test('is stated if a sample shows the shortage', () => {
     const { remedies, replay } = pastPlanOf(found, snapshot, headroomBytes + mi(20));
-    expect(remedies.at(-1)).toMatch(/^20Mi /);
+    expect(remedies).toContainEqual(expect.stringMatching(/^20Mi /));
     expect(replay.join()).not.toContain('No sample');
+  });
+
+  test("is a request that covers the usage in the kubelet's message", () => {
+    const message =
+      'The node was low on resource: memory. Threshold quantity: 100Mi, available: 90Mi. Container api was using 700Mi, request is 10Mi, has larger consumption of memory. ';
+    const [remedy = ''] = remediesOf(found, snapshot, 0, [], message);
+    expect(mebibytesIn(remedy, /request of (\d+)Mi/)).toBeGreaterThan(700 * 2 ** 20);
   });
 
   test.each([

@@ -107,7 +107,7 @@ describe('the evictions of the demo', () => {
         /^System services used 1\d(\.\d)? GiB, (4|5)\d\d(\.\d)? MiB on other nodes; up 2\.\d GiB since \d\d:\d\d UTC\.$/,
       );
       expect(explained.why).toMatch(/ it (used|requested) .* had a lower priority\.$/);
-      expect(explained.remedies.at(-1)).toMatch(/^\d+Mi less memory used by system services/);
+      expect(explained.remedies[0]).toMatch(/^\d+Mi less memory used by system services/);
     }
     const markdown = await run(
       'evictions',

@@ -25,9 +25,9 @@ export function readRecordedObjects(): RecordedObjects {
   return JSON.parse(gunzipSync(readFileSync(objectsFile)).toString()) as RecordedObjects;
 }
 
-export function readRecordedSeries(): readonly Series[] {
+export function readRecordedSeries(path: string | URL = seriesFile): readonly Series[] {
   const all = new Map<string, { labels: Record<string, string>; timesMs: number[]; values: number[] }>();
-  for (const line of gunzipSync(readFileSync(seriesFile)).toString().split('\n')) {
+  for (const line of gunzipSync(readFileSync(path)).toString().split('\n')) {
     const [, id = '', value, seconds] = /^(\w+\{.*\}) (\S+) (\S+)$/.exec(line) ?? [];
     if (id === '') continue;
     let series = all.get(id);

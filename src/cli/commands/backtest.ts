@@ -43,9 +43,11 @@ export function define(command: Command, context: CommandContext): void {
     });
     const { evictions: rows, rankedFirst, warnedOf, medianLeadSeconds: median, alerts, falseAlerts } = result;
     const byNode = groupBy(falseAlerts, ({ cluster, node }) => joinKey(cluster, node));
+    const unranked = rows.filter(({ rank }) => rank === null).length;
     const summary = sentences(
-      `${rankedFirst} of ${count(rows.length, 'pod')} evicted for lack of memory had rank 1 just before.`,
-      `The alert ${replayedAlertName} would have fired before ${warnedOf} of them${median === undefined ? '' : `, a median of ${minutesText(median)} earlier`}.`,
+      `${rankedFirst} of ${count(rows.length - unranked, 'pod')} evicted for lack of memory had rank 1 just before.`,
+      unranked > 0 && `The rank of ${unranked} more is unknown.`,
+      `The alert ${replayedAlertName} would have fired before ${warnedOf} of ${unranked > 0 ? `all ${rows.length}` : 'them'}${median === undefined ? '' : `, a median of ${minutesText(median)} earlier`}.`,
       alerts > 0 &&
         `${falseAlerts.length} of ${count(alerts, 'alert')} would have been false: no eviction followed within an hour.`,
       result.unattributed.length > 0 && `${unattributedTitle(result.unattributed)}.`,

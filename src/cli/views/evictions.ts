@@ -2,7 +2,7 @@ import { describeWithoutCause } from '../../advice/node-memory.ts';
 import { amountText } from '../../advice/signal-wording.ts';
 import { periodText, sentences } from '../../advice/wording.ts';
 import type { EvictionRow, PastEviction } from '../../answers/past.ts';
-import { otherCauseText, signalText } from '../../history/history-wording.ts';
+import { noRemedyText, otherCauseText, signalText } from '../../history/history-wording.ts';
 import { type Answer, findingFormats, joinFindings } from '../terminal/output.ts';
 import { type Column, mebibytes } from '../terminal/table.ts';
 import { nodeColumn } from './nodes.ts';
@@ -68,7 +68,6 @@ export function evictionFormats(eviction: PastEviction): Answer {
       ...(pressure ? shortageFindings(pressure) : []),
     ]);
   }
-  const prevention = [...remedies, ...replay];
   const cause = memory.cause ?? describeWithoutCause(memory.points);
   return joinFindings([
     findingFormats({
@@ -89,8 +88,9 @@ export function evictionFormats(eviction: PastEviction): Answer {
     }),
     findingFormats({
       head: 'What would have prevented it',
-      notes: prevention.length === 0 ? ['Unknown: data of the pod is missing.'] : prevention,
+      notes: remedies.length > 0 ? remedies : [noRemedyText],
     }),
+    ...(replay.length === 0 ? [] : [findingFormats({ head: 'How this was tested', notes: replay })]),
   ]);
 }
 

@@ -17,12 +17,13 @@ import {
   type HistoryGap,
   reasonMetric,
 } from './eviction-series.ts';
+import { collectStarts, restartsOf, withRestarts } from './kubelet-restarts.ts';
 
 /** Evidence of evictions in Prometheus. */
 export interface EvictionInputs {
   readonly keys: LabelKeys;
   readonly sinceMs: number;
-  /** Evictions by node and signal, with the labels of kube-state-metrics. Every scrape around a change is included. */
+  /** Evictions by node and signal, with the labels of kube-state-metrics. Every scrape around a change is included, and a 0 at each restart. */
   readonly counters: readonly Series[];
   readonly periods: readonly PeriodInputs[];
   readonly owners: Awaited<ReturnType<typeof collectOwners>>;
@@ -57,10 +58,12 @@ export async function collectEvictions(
       signal,
     });
 
+  // A node may be deleted before the next step.
+  const lastInStep = (selector: string): string => `last_over_time(${selector}[${step}])`;
+
   const [listed, counted, gapsNow] = await Promise.all([
     askInParts(keys.pod, (part) => ask(`${maxBy([keys.pod], overRange(reason(...part), range))} == 1`)),
-    // A node may be deleted before the next step.
-    look(counterQuery(scope, (counter) => `last_over_time(${counter}[${step}])`)),
+    look(counterQuery(scope, lastInStep)),
     findHistoryGaps(question),
   ]);
   const newlyListed = await askByName(valuesOf(listed, keys.pod), (some) => {
@@ -75,15 +78,12 @@ export async function collectEvictions(
   });
   const nodeOf = await counterNodes(counted, range, question);
   const nameOf = (counter: Series): string => nodeOf(counter) ?? counter.labels.instance ?? '';
+  const starts = await collectStarts(counted, scope, lastInStep, look);
   const changes = [
     ...newlyListed.flatMap(({ labels, timesMs }) =>
       timesMs.map((atMs) => ({ node: labels[keys.node] ?? '', atMs })),
     ),
-    ...counted.flatMap((one) =>
-      one.timesMs.flatMap((atMs, i) =>
-        one.values[i] === (one.values[i - 1] ?? 0) ? [] : [{ node: nameOf(one), atMs }],
-      ),
-    ),
+    ...counted.flatMap((one) => changesOf(one, starts).map((atMs) => ({ node: nameOf(one), atMs }))),
   ].filter(({ atMs }) => atMs > sinceMs);
   const limit = pLimit(periodsAtOnce);
   const periods = await Promise.all(
@@ -96,17 +96,29 @@ export async function collectEvictions(
   const gaps = gapsNow.filter(
     (gap) => !(gap === 'reason' && listed.length > 0) && !(gap === 'counter' && counted.length > 0),
   );
+  const scrapedStarts = withScrapes(starts, periods, 'starts');
   return {
     keys,
     sinceMs,
     periods,
-    counters: withScrapes(counted, periods).map((one) => ({
-      ...one,
+    counters: withScrapes(counted, periods, 'counters').map((one) => ({
+      ...withRestarts(one, scrapedStarts),
       labels: { ...one.labels, [keys.node]: nameOf(one) },
     })),
     owners: await collectOwners({ ...question, podNames, range }),
     gaps: counted.every(nodeOf) ? gaps : [...gaps, 'counter_node'],
   };
+}
+
+/** The steps at which a counter may have risen. After a restart or a gap, it may have done so to the same value. */
+function changesOf(counter: Series, starts: readonly Series[]): readonly number[] {
+  const { timesMs, values } = counter;
+  return [
+    ...timesMs.filter(
+      (atMs, i) => values[i] !== (values[i - 1] ?? 0) || atMs - (timesMs[i - 1] ?? atMs) > counterStepMs,
+    ),
+    ...restartsOf(counter, starts).map(({ seenMs }) => seenMs),
+  ];
 }
 
 /** Finds the node of a counter by its label, or by the name or address in `instance`. Includes deleted nodes. */
@@ -160,9 +172,13 @@ function periodsAround(
 }
 
 /** Replaces the steps within the periods by the scrapes. */
-function withScrapes(counters: readonly Series[], periods: readonly PeriodInputs[]): readonly Series[] {
+function withScrapes(
+  counters: readonly Series[],
+  periods: readonly PeriodInputs[],
+  field: 'counters' | 'starts',
+): readonly Series[] {
   const scrapes = groupItems(
-    periods.flatMap((period) => period.counters),
+    periods.flatMap((period) => period[field]),
     ({ labels }) => JSON.stringify(labels),
   );
   const pointsOf = ({ timesMs, values }: Series) => timesMs.map((atMs, i) => [atMs, values[i] ?? 0] as const);

@@ -7,6 +7,7 @@ import { valuesOf } from '../owner-inputs.ts';
 import { series } from '../scope.ts';
 import { creationTime } from '../substitutes.ts';
 import { counterQuery, endedByKubelet, reasonMetric } from './eviction-series.ts';
+import { collectStarts } from './kubelet-restarts.ts';
 
 /** A time in which these nodes may have evicted pods. */
 export interface Period {
@@ -26,6 +27,7 @@ export interface PodTimes {
   readonly evicted: readonly Sample[];
   readonly terminated: readonly Sample[];
   readonly finished: readonly Sample[];
+  /** Also of pods that may be replacements. */
   readonly created: readonly Sample[];
   /** When the containers exited. */
   readonly completed: readonly Sample[];
@@ -38,6 +40,8 @@ export interface PeriodInputs extends Period {
   readonly pods: PodTimes;
   /** At the times of their scrapes. */
   readonly counters: readonly Series[];
+  /** When their kubelets started, at the same times. */
+  readonly starts: readonly Series[];
   /** These have points only while they hold. */
   readonly rollouts: readonly Series[];
   readonly cordoned: readonly Series[];
@@ -84,6 +88,7 @@ export async function collectPeriod(period: Period, question: Question): Promise
     ...period,
     pods,
     counters: atScrapes(counts, scrapes),
+    starts: atScrapes(await collectStarts(counts, scope, (selector) => selector, look), scrapes),
     cordoned,
     underPressure,
     notReady,
@@ -170,8 +175,8 @@ async function collectPodTimes({ startMs, endMs, nodes }: Period, question: Ques
   const siblings = await podsWith('created_by_name', valuesOf(movable, 'created_by_name'));
   const firstWith = (metric: string, ...matchers: readonly string[]): Promise<readonly Sample[]> =>
     edge('min', ended, (select) => `and ${on} ${select(metric, ...matchers)} > 0`);
-  const timeIn = (time: (select: Select) => string): Promise<readonly Sample[]> =>
-    edge('max', ended, (select) => `* 0 + ${on} group_left () ${maxBy(identity, time(select))}`);
+  const timeIn = (pods: readonly Sample[], time: (select: Select) => string): Promise<readonly Sample[]> =>
+    edge('max', pods, (select) => `* 0 + ${on} group_left () ${maxBy(identity, time(select))}`);
   const [firstSeen, lastAlive, evicted, terminated, finished, creations, completed, disrupted, deleted] =
     await Promise.all([
       edge('min', [...all, ...siblings]),
@@ -179,8 +184,8 @@ async function collectPodTimes({ startMs, endMs, nodes }: Period, question: Ques
       firstWith(reasonMetric, oneOf('reason', [evictedReason])),
       firstWith(reasonMetric, oneOf('reason', [terminatedByKubelet])),
       firstWith(...finalPhase),
-      timeIn(creationTime),
-      timeIn((select) => select('kube_pod_completion_time')),
+      timeIn([...ended, ...siblings], creationTime),
+      timeIn(ended, (select) => select('kube_pod_completion_time')),
       firstWith(reasonMetric, `reason!~"${evictedReason}|${terminatedByKubelet}|SchedulingGated"`),
       firstWith('kube_pod_deletion_timestamp'),
     ]);

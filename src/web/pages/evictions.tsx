@@ -1,6 +1,12 @@
 import { count, noEvictions, periodText } from '../../advice/wording.ts';
 import type { EvictionList, EvictionRow, PastEviction, UnattributedRow } from '../../answers/past.ts';
-import { countedText, otherCauseText, signalText, unattributedTitle } from '../../history/history-wording.ts';
+import {
+  countedText,
+  noRemedyText,
+  otherCauseText,
+  signalText,
+  unattributedTitle,
+} from '../../history/history-wording.ts';
 import { type Address, apiPath, formatAddress, replaceParameters, viewAddress } from '../address.ts';
 import { Unknown } from '../parts/amount.tsx';
 import { ClusterField, useCluster } from '../parts/cluster-choice.tsx';
@@ -123,7 +129,6 @@ export function EvictionPage({ address }: { readonly address: Address }) {
 function Explained({ eviction }: { readonly eviction: PastEviction }) {
   const { namespace, cluster, node, after, signal, rank, replacement, pressure, memory, remedies, caveats } =
     eviction;
-  const prevention = [...remedies, ...eviction.replay];
   const scope = { cluster, at: after };
   const why = pressure?.why ?? eviction.why;
   const otherCause = otherCauseText(eviction);
@@ -169,9 +174,10 @@ function Explained({ eviction }: { readonly eviction: PastEviction }) {
             <LastHour memory={memory} scope={scope} signal={signal} />
           </Card>
         )}
-        {prevention.length > 0 && (
+        {remedies.length + eviction.replay.length > 0 && (
           <Card title="What would have prevented it">
-            <Sentences sentences={prevention} />
+            {remedies.length > 0 ? <Sentences sentences={remedies} /> : <p>{noRemedyText}</p>}
+            {eviction.replay.length > 0 && <p>{eviction.replay.join(' ')}</p>}
           </Card>
         )}
       </div>

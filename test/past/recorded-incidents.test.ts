@@ -1,0 +1,116 @@
+import { afterAll, beforeAll, expect, it } from 'vitest';
+import { remoteWrite, type WrittenSeries } from '../../demo/remote-write.ts';
+import type { Backtest } from '../../src/alerts/backtest.ts';
+import type { EvictionList, PastEviction } from '../../src/answers/past.ts';
+import type { Series } from '../../src/prometheus/client.ts';
+import { startSession } from '../cli/session.ts';
+import { readRecordedSeries } from '../real-cluster/recording.ts';
+import { startPrometheusWith, type TestPrometheus } from '../support/prometheus.ts';
+
+const scrapeMs = 30_000;
+
+/** Splits a series at its gaps, where Prometheus had written a staleness marker. It writes none for series with their own timestamps. */
+function stretchesOf(series: Series): WrittenSeries[] {
+  const { labels, timesMs, values } = { ...series, timesMs: series.timesMs.map(Math.round) };
+  if (/cadvisor|resource/.test(labels.metrics_path ?? '')) return [{ labels, timesMs, values }];
+  const ends = timesMs.flatMap((atMs, i) =>
+    (timesMs[i + 1] ?? Infinity) - atMs > 1.6 * scrapeMs ? i + 1 : [],
+  );
+  return ends.map((end, i) => ({
+    labels,
+    timesMs: timesMs.slice(ends[i - 1], end),
+    values: values.slice(ends[i - 1], end),
+    staleAtMs: (timesMs[end - 1] ?? 0) + scrapeMs,
+  }));
+}
+
+let prometheus: TestPrometheus;
+beforeAll(async () => {
+  const file = new URL('recorded-incidents/series.openmetrics.gz', import.meta.url);
+  const all = readRecordedSeries(file).map(stretchesOf);
+  prometheus = await startPrometheusWith([]);
+  for (let i = 0; all.some((stretches) => i < stretches.length); i++) {
+    await remoteWrite(
+      all.flatMap((stretches) => stretches[i] ?? []),
+      { url: prometheus.url },
+    );
+  }
+});
+afterAll(() => prometheus?.stop());
+
+async function runAt(time: string, ...words: string[]): Promise<string> {
+  const session = startSession({ nowMs: Date.parse(`2026-12-25T${time}Z`), columns: 400 });
+  const source = [`--prometheus.url=${prometheus.url}`, '--priority-classes=low=-100,high=1000'];
+  const { status, stdout, stderr } = await session.run(...words, '--since=3h', ...source);
+  session.end();
+  expect(status, stderr).toBe(0);
+  return stdout;
+}
+const explain = async (name: string, time = '22:15:00'): Promise<PastEviction> =>
+  JSON.parse(await runAt(time, 'evictions', name, '-o', 'json'));
+const list = async (time = '22:15:00'): Promise<EvictionList> =>
+  JSON.parse(await runAt(time, 'evictions', '-o', 'json'));
+
+it.each(['leak/api', 'leak/cache'])('blames the leak for %s, not a pod that had started', async (name) => {
+  const { memory } = await explain(name);
+  expect(memory.cause).toMatch(/^Pod leak\/api-\S+ used 5\d\d MiB; up 2\d\d MiB/);
+  expect(memory.grew.filter(({ pod, grownBytes }) => pod === 'db-0' && grownBytes > 2 ** 21)).toEqual([]);
+});
+
+it('finds a service that grew after the last scrape, and does not count deleted pods', async () => {
+  const { memory, remedies, replay } = await explain('spike/one');
+  expect(memory.cause).toMatch(/^System services used 67\d MiB; up 67\d MiB/);
+  expect(remedies).toEqual([expect.stringMatching(/^5[01]Mi less memory used by system services/)]);
+  expect(replay.join()).toMatch(/up to 67\d MiB more memory in use/);
+});
+
+it('gives no rank and no remedy to a pod that was not sampled', async () => {
+  const { rank, why, order, remedies } = await explain('job/early');
+  expect({ rank, remedies }).toEqual({ rank: null, remedies: [] });
+  expect(why).toMatch(/^Its rank is unknown/);
+  expect(order.find(({ pod }) => pod === 'early')?.rank).toBeNull();
+});
+
+it('counts such a pod as neither hit nor miss', async () => {
+  const { evictions, rankedFirst }: Backtest = JSON.parse(await runAt('22:15:00', 'backtest', '-o', 'json'));
+  expect(evictions.find(({ pod }) => pod === 'early')?.rank).toBeNull();
+  const ranked = evictions.filter(({ rank }) => rank !== null).length;
+  expect(await runAt('22:15:00', 'backtest')).toContain(
+    `${rankedFirst} of ${ranked} pods evicted for lack of memory had rank 1 just before. The rank of ${evictions.length - ranked} more is unknown.`,
+  );
+});
+
+it.each(['21:59:45', '22:15:00'])(
+  'names no amount at %s for a pod that grew between scrapes',
+  async (time) => {
+    const { pod, remedies, replay } = await explain('job/crunch', time);
+    expect({ pod, remedies }).toEqual({ pod: 'crunch-92xzd', remedies: [] });
+    expect(replay[0]).toMatch(/may have used much more than its last sample/);
+  },
+);
+
+it('explains a settled incident in the same way at any time', async () => {
+  const early = await explain('job/crunch', '22:40:07');
+  expect(early.replay.join()).not.toContain('may have continued');
+  expect(await explain('job/crunch', '23:51:33')).toEqual(early);
+});
+
+it('counts every eviction across restarts of the kubelet', async () => {
+  const { evictions, unattributed } = await list();
+  const listed = evictions.filter(({ node }) => node === 'job');
+  expect(listed.filter(({ before }) => before.includes('T21:51'))).toMatchObject([{ pod: 'queue-0' }]);
+  const counts = unattributed.filter(({ node }) => node === 'job').map(({ count }) => count);
+  expect(counts.reduce((sum, count) => sum + count, listed.length)).toBe(16);
+});
+
+it.each(['21:53:00', '22:15:00'])('names the next pod as the replacement at %s', async (time) => {
+  const loop = (await list(time)).evictions.filter(({ pod }) => pod.startsWith('loop-'));
+  const replacements = loop.map(({ pod, replacement }) => [pod.slice(-5), replacement?.slice(-5)]);
+  expect(Object.fromEntries(replacements)).toEqual({
+    r84q9: 'v8ngb',
+    v8ngb: 'pmtkx',
+    pmtkx: 'g9xfj',
+    g9xfj: '26l4l',
+    '26l4l': 'cpcx6',
+  });
+});

@@ -1,3 +1,4 @@
+// cspell:ignore pmtkx cpcx
 import { afterAll, beforeAll, expect, it } from 'vitest';
 import { remoteWrite, type WrittenSeries } from '../../demo/remote-write.ts';
 import type { Backtest } from '../../src/alerts/backtest.ts';

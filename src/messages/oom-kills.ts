@@ -10,12 +10,12 @@ type Scope = 'node' | 'all_pods' | 'class' | 'pod' | 'container' | 'other';
 
 export interface KernelKill {
   readonly scope: Scope;
-  readonly process: string | undefined;
+  readonly task: string | undefined;
   readonly limitBytes: number | undefined;
 }
 
 const REPORT = squeezedPattern(
-  /memory: usage \d{1,18}kB, limit (?<limit>\d{1,15})kB|(?:oom_memcg=(?<cgroup>[^,]{1,500})|global_oom),(?:task_memcg=[^,]{1,500},task=(?<process>[\w.:/-]{1,32}),)?/g,
+  /memory: usage \d{1,18}kB, limit (?<limit>\d{1,15})kB|(?:oom_memcg=(?<cgroup>[^,]{1,500})|global_oom),(?:task_memcg=[^,]{1,500},task=(?<task>[\w.:/-]{1,32}),)?/g,
 );
 /** Before Linux 4.19, the limit follows the cgroup. */
 const OLD_REPORT =
@@ -41,16 +41,16 @@ export function findKernelKills(plain: string): KernelKill[] {
   const text = squeezed(plain);
   const kills: KernelKill[] = [...plain.matchAll(OLD_REPORT)].map(([, cgroup = '', limit]) => ({
     scope: scopeOf(cgroup),
-    process: undefined,
+    task: undefined,
     limitBytes: bytesOf(limit),
   }));
   let limitBytes: number | undefined;
-  for (const { groups: { limit, cgroup, process } = {} } of text.matchAll(REPORT)) {
-    if (limit === undefined) kills.push({ scope: cgroup ? scopeOf(cgroup) : 'node', process, limitBytes });
+  for (const { groups: { limit, cgroup, task } = {} } of text.matchAll(REPORT)) {
+    if (limit === undefined) kills.push({ scope: cgroup ? scopeOf(cgroup) : 'node', task, limitBytes });
     limitBytes = bytesOf(limit);
   }
   if (NODE_WIDE.test(text) && !kills.some(({ scope }) => scope === 'node'))
-    kills.push({ scope: 'node', process: undefined, limitBytes: undefined });
+    kills.push({ scope: 'node', task: undefined, limitBytes: undefined });
   return kills;
 }
 
@@ -80,10 +80,10 @@ const scopes: Readonly<Record<Scope, { readonly what: string; readonly remedy: s
   },
 };
 
-export function explainKernelKill({ scope, process, limitBytes }: KernelKill): OtherCause {
+export function explainKernelKill({ scope, task, limitBytes }: KernelKill): OtherCause {
   const { what, remedy } = scopes[scope];
   const limit = limitBytes === undefined || scope === 'node' ? '' : ` (${requestText(limitBytes)})`;
-  const victim = process === undefined ? 'a process' : `the process ${process}`;
+  const victim = task === undefined ? 'a process' : `the process ${task}`;
   return otherCause('oom_killed', `${oomKill}: ${what}${limit}, and the kernel killed ${victim}.`, remedy);
 }
 

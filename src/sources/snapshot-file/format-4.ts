@@ -239,6 +239,7 @@ export interface StoredRules {
   readonly nodeTerms: readonly { matchExpressions?: Requirements; matchFields?: Requirements }[] | undefined;
   readonly tolerations: readonly Some<'key' | 'operator' | 'value' | 'effect', Given<string>>[];
   readonly antiAffinity: readonly PodTerm[];
+  readonly hostPorts?: readonly { port: number; protocol: string; address: string }[] | undefined;
 }
 
 type Given<Value> = Value | null | undefined;

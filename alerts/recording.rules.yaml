@@ -9,7 +9,7 @@ groups:
           or
           max by (cluster, namespace, pod) (max_over_time(container_memory_working_set_bytes{container="",pod!="",image=""}[1h]))
           or
-          max_over_time((sum by (cluster, namespace, pod) (max by (cluster, namespace, pod, container) (container_memory_working_set_bytes{container!="",container!="POD"})))[1h:1m])
+          max_over_time((sum by (cluster, namespace, pod) (max by (cluster, namespace, pod, container) (container_memory_working_set_bytes{container!="",container!="POD"}) unless max by (cluster, namespace, pod, container) (kube_pod_init_container_status_running) == 0))[1h:1m])
   - name: evictrank-recording
     rules:
       - record: namespace:evictrank_pod_memory_request_bytes:sum

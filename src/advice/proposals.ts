@@ -1,6 +1,7 @@
 /** The changes of a workload that are worth a trial. */
 import { SYSTEM_CRITICAL_PRIORITY } from '../kubelet/critical.ts';
 import type { RankedPod, Snapshot, WorkloadSummary } from '../ranking/snapshot.ts';
+import { fitsNodes } from '../sizing/gate.ts';
 
 /** What changes for the pods of a workload; empty = nothing. */
 export interface Change {
@@ -28,7 +29,7 @@ export function proposeChanges(
   { summary, requestBytes }: Need,
   known: KnownClasses,
 ): readonly Change[] {
-  if (leaksWithoutLimit(summary)) return [];
+  if (leaksWithoutLimit(summary) || isTooLargeDaemon(summary, requestBytes)) return [];
   const covering = requestBytes === undefined ? {} : { requestBytes };
   const classes = summary?.leak === undefined ? higherClasses(ranked, known) : [];
   return [
@@ -40,6 +41,11 @@ export function proposeChanges(
 /** Such a workload outgrows any request. */
 export function leaksWithoutLimit(summary: WorkloadSummary | undefined): boolean {
   return summary?.leak !== undefined && summary.limitBytes === undefined;
+}
+
+/** A DaemonSet can't move to a larger node, so with such a request it would stop running on the smallest. */
+export function isTooLargeDaemon(summary: WorkloadSummary | undefined, requestBytes = 0): boolean {
+  return summary?.workload.kind === 'DaemonSet' && !fitsNodes(summary, requestBytes);
 }
 
 export function otherPriorities(

@@ -230,3 +230,29 @@ export function collectPodLimits(question: Question, names: readonly string[]): 
     return askSamples('pod_limits', query, question);
   });
 }
+
+/**
+ * The most that pods were allowed to use at any time in the window: the highest limits of all their containers, and their
+ * overhead. Omits pods with a container that has no limit.
+ * @throws PrometheusError
+ */
+export function collectHighestLimits(query: SizingInputQuery, names: readonly string[]): Promise<readonly Sample[]> {
+  const { scope, windowMs } = query;
+  const keys = scope.labels.ksm;
+  const byPod = [keys.cluster, keys.namespace, keys.pod];
+  const by = [...byPod, keys.container];
+  const range = formatDuration(windowMs);
+  return askByName(names, async (some) => {
+    const pods = oneOf(keys.pod, some);
+    const limits = (family: Family): string => series(scope, `${family}_resource_limits`, 'resource="memory"', pods);
+    const unlimited = (family: Family): string =>
+      `unless on (${labelList(byPod)}) (${groupBy(by, series(scope, `${family}_info`, pods))} unless ${groupBy(by, limits(family))})`;
+    const parts = [
+      limits('kube_pod_container'),
+      limits('kube_pod_init_container'),
+      series(scope, 'kube_pod_overhead_memory_bytes', pods),
+    ].map((selector) => maxBy(by, overRange(selector, range)));
+    const sum = `${sumBy(byPod, parts.join(' or '))} ${unlimited('kube_pod_container')} ${unlimited('kube_pod_init_container')}`;
+    return askSamples('highest_limits', sum, query);
+  });
+}

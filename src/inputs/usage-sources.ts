@@ -1,5 +1,5 @@
 import { formatDuration } from '../foundation/time.ts';
-import { maxBy, minBy, sumBy } from '../prometheus/promql.ts';
+import { labelList, maxBy, minBy, sumBy } from '../prometheus/promql.ts';
 import { labelNames, type QueryScope, series } from './scope.ts';
 import type { InputSource } from './source.ts';
 
@@ -49,6 +49,18 @@ function sumOfContainers(scope: QueryScope, sinceMs?: number): string {
   );
 }
 
+/**
+ * The last sample of an init container stays current for minutes after it has ended, next to those of the containers that
+ * follow it. kube-state-metrics shows that it has ended, if both exporters have the same label names.
+ */
+function sumOfRunningContainers(scope: QueryScope, sinceMs?: number): string {
+  const names = ['cluster', 'namespace', 'pod', 'container'];
+  const by = labelNames(scope.labels.cadvisor, names);
+  if (labelList(by) !== labelList(labelNames(scope.labels.ksm, names))) return sumOfContainers(scope, sinceMs);
+  const ended = `${maxBy(by, series(scope, 'kube_pod_init_container_status_running'))} == 0`;
+  return sumBy(usageKeys(scope), `${maxBy(by, sampledSince(containerSeries(scope), sinceMs))} unless ${ended}`);
+}
+
 const rootCgroup = (scope: QueryScope): string => series(scope, workingSet, 'id="/"');
 
 /** A source with one series per pod. */
@@ -89,7 +101,7 @@ export const podUsageSources: readonly [UsageSource, UsageSource, UsageSource] =
     query: sumOfContainers,
     // The containers peak at different times, so they are summed at each step first.
     peakQuery: (scope, range, sinceMs) =>
-      `max_over_time((${sumOfContainers(scope, sinceMs)})[${range}:${formatDuration(sumStepMs)}])`,
+      `max_over_time((${sumOfRunningContainers(scope, sinceMs)})[${range}:${formatDuration(sumStepMs)}])`,
     // Prometheus 2.42 needs 360 samples at once per pod and hour: three containers, twice, at each step. Its limit is 50
     // million (`--query.max-samples`), and this value limits one query to two fifths of that.
     hourCost: 36,

@@ -1,5 +1,6 @@
 import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
+import { proposeChanges } from '../../src/advice/proposals.ts';
 import { reviewPatches } from '../../src/cli/review/patch.ts';
 import type { KilledContainer } from '../../src/cluster/workload.ts';
 import type { PodSpec } from '../../src/kubelet/pod-spec.ts';
@@ -166,6 +167,26 @@ test.each([
       ? { abstention: 'too_large_for_nodes' }
       : { recommendedRequestBytes: mi(recommendedMi) },
   );
+});
+
+test('a patch says why it leaves a workload out, and if its confidence is low', () => {
+  const guaranteed = [{ request: 1000, limit: 1000, peak: 100 }];
+  expect(reviewPatches(reviewOf(guaranteed, { oomKills: undefined }))).toContain('OOM kills are unknown');
+  expect(reviewPatches(reviewOf(guaranteed, {}, 25))).toContain('low confidence: based on 25 hours of data');
+  expect(reviewPatches(reviewOf(guaranteed))).not.toContain('confidence');
+  const growing = [{ request: 100, limit: 4000, peak: 2000 }];
+  expect(reviewPatches(reviewOf(growing, { nodeRoomBytes: mi(1500) }))).toContain('would not fit on the nodes');
+});
+
+test.each([
+  [1500, 1],
+  [1501, 0],
+])('protection proposes a request of %iMi only if a DaemonSet has room for it', (requestMi, length) => {
+  const [one] = reviewOf([{ request: 100, limit: 4000, peak: 1000 }]).workloads;
+  const snapshot = snapshotOf([nodeOf({ pods: [podOf({ name: 'a', workload: { kind: 'DaemonSet', name: 'a' } })] })]);
+  const summary = { ...(snapshot.workloads[0] as WorkloadSummary), nodeRoomBytes: mi(1500) };
+  const need = { summary, requestBytes: mi(requestMi) };
+  expect(one?.pods.flatMap((ranked) => proposeChanges(ranked, need, snapshot))).toHaveLength(length);
 });
 
 test('no patch lowers anything in a killed pod or exceeds its nodes, and healthy pods get a recommendation', () => {

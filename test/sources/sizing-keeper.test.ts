@@ -6,6 +6,7 @@ import type { WrittenSeries } from '../../demo/remote-write.ts';
 import type { Answer, PrometheusClient, Sample } from '../../src/prometheus/client.ts';
 import { PrometheusError } from '../../src/prometheus/failures.ts';
 import type { SizingKnowledge } from '../../src/sizing/sizing-knowledge.ts';
+import { findPeaksAboveLimits } from '../../src/sources/impossible-peaks.ts';
 import { createSizingKeeper } from '../../src/sources/sizing-keeper.ts';
 import { noWindow, type PeakWindow } from '../../src/window/peak-window.ts';
 import { clientFor } from '../prometheus/settings.ts';
@@ -64,6 +65,7 @@ const cluster = {
       podNamed('ended-long-ago-0', 'ended-long-ago', {}),
       podNamed('meshed-0', 'meshed', {}),
       podNamed('resized-0', 'resized', { containers: [{ request: mi(100) }] }),
+      podNamed('shrunk-0', 'shrunk', {}),
       podNamed('calm-0', 'calm', {}),
       podNamed('forking-0', 'forking', {}),
     ],
@@ -105,6 +107,7 @@ const killedNineHoursAgo = (family: string, pod: string, limitAt: (hoursAgo: num
   stateOf(`${family}_resource_limits`, { pod, resource: 'memory' }, limitAt),
 ];
 const otherKills = [
+  stateOf('container_resource_limits', { pod: 'shrunk-0', resource: 'memory' }, (hoursAgo) => mi(hoursAgo > 9 ? 900 : 10)),
   stateOf('container_status_terminated_reason', { pod: 'once-0', reason: 'OOMKilled' }, since(9)),
   stateOf('container_resource_limits', { pod: 'once-0', resource: 'memory' }, () => mi(300)),
   stateOf('container_status_terminated_reason', { pod: 'ended-long-ago-0', reason: 'OOMKilled' }, since(40)),
@@ -168,6 +171,19 @@ describe('the inputs of recommended requests, in a real Prometheus', () => {
     expect((await lookAt()).killedContainers(keyOf(name))).toMatchObject([
       { limitBytes: mi(limitMi), isLimitRaised },
     ]);
+  });
+
+  test.each([
+    ['calm', 210, false],
+    ['calm', 400, true],
+    ['shrunk', 400, false],
+    ['shrunk', 1300, true],
+  ])('a peak of %s at %iMi is above the limit of its time: %s', async (name, peakMi, isAbove) => {
+    const peak = { peakBytes: mi(peakMi), timeOverRequestRatio: 1, observedHours: 24 };
+    const pods = [podOf({ namespace: 'shop', name: `${name}-0`, workload: { kind: 'StatefulSet', name } })];
+    const query = { client: clientFor(prometheus.url), scope, windowMs, timeMs: nowMs };
+    const found = await findPeaksAboveLimits(query, pods, { ...noWindow, podPeak: () => peak }, () => mi(200));
+    expect(found.size).toBe(Number(isAbove));
   });
 
   test('a memory autoscaler is found only at its target', async () => {

@@ -3,7 +3,7 @@ import type { FoundPod, RankedPod, Snapshot } from '../../ranking/snapshot.ts';
 import { placesAfter } from '../counterfactuals.ts';
 import { coveringRequestOfPod, highestUsage, summaryOfPod } from '../covering-request.ts';
 import type { Place } from '../node-order.ts';
-import { leaksWithoutLimit } from '../proposals.ts';
+import { isTooLargeDaemon, leaksWithoutLimit } from '../proposals.ts';
 import { shortageThatEvicts, tryChanges } from './trial.ts';
 
 export interface HelpfulRequest {
@@ -16,6 +16,7 @@ export interface HelpfulRequest {
 export const obstacleTexts = {
   leak: 'No request helps for long: its memory grows until it is restarted. Fix the leak, or set a memory limit.',
   limit: 'Its memory limits leave no room for a request that covers its usage. Raise them first.',
+  nodes: 'With a request that covers its usage, its DaemonSet would not fit on all its nodes. Use a DaemonSet for each node pool.',
   order:
     'A request that covers its usage is not enough: too little else on the node would be evicted first. Move it to a node with more free memory.',
 } as const;
@@ -37,6 +38,7 @@ export function planRequest(
   if (leaksWithoutLimit(summaryOfPod(ranked, snapshot))) return { obstacle: 'leak' };
   const requestBytes = Math.min(coveringRequestOfPod(ranked, snapshot), mostBytes);
   if (requestBytes < highestUsage(ranked)) return { obstacle: 'limit' };
+  if (isTooLargeDaemon(summaryOfPod(ranked, snapshot), requestBytes)) return { obstacle: 'nodes' };
   const place = placesAfter(ranked, node, { requestBytes }).now;
   const shortage = shortageThatEvicts(found);
   const trial = shortage && tryChanges(node, [shortage], new Map([[ranked, { requestBytes }]]));

@@ -86,15 +86,16 @@ export const detailInputs = inputTable(
 export const stagedInputs = {
   oom_kills: {
     metric:
-      'kube_pod_container_status_last_terminated_reason, kube_pod_container_status_restarts_total, kube_pod_info, kube_replicaset_owner, kube_job_owner, container_oom_events_total',
-    cost: 'OOM kills are unknown and do not raise the margin.',
+      'kube_pod_container_status_last_terminated_reason, kube_pod_container_status_restarts_total, kube_pod_container_status_terminated_reason, kube_pod_container_resource_limits, kube_pod_init_container_status_last_terminated_reason, kube_pod_init_container_status_restarts_total, kube_pod_init_container_resource_limits, kube_pod_init_container_info, kube_pod_info, kube_replicaset_owner, kube_job_owner, container_oom_events_total',
+    cost: 'OOM kills are unknown: they raise no request, and no limit is lowered.',
   },
   memory_autoscalers: {
     metric: 'kube_horizontalpodautoscaler_info, kube_horizontalpodautoscaler_spec_target_metric',
     cost: 'Workloads scaled on memory get a recommended request like others.',
   },
   pod_limits: {
-    metric: 'kube_pod_container_resource_limits, kube_pod_container_info, kube_pod_init_container_info',
+    metric:
+      'kube_pod_container_resource_limits, kube_pod_container_info, kube_pod_init_container_info, kube_pod_init_container_resource_limits, kube_pod_overhead_memory_bytes',
     cost: 'Workloads that leak get no recommended request, and those that fill their limit are not recognized.',
   },
   workload_past: {

@@ -236,7 +236,10 @@ export function collectPodLimits(question: Question, names: readonly string[]): 
  * overhead. Omits pods with a container that has no limit.
  * @throws PrometheusError
  */
-export function collectHighestLimits(query: SizingInputQuery, names: readonly string[]): Promise<readonly Sample[]> {
+export function collectHighestLimits(
+  query: SizingInputQuery,
+  names: readonly string[],
+): Promise<readonly Sample[]> {
   const { scope, windowMs } = query;
   const keys = scope.labels.ksm;
   const byPod = [keys.cluster, keys.namespace, keys.pod];
@@ -244,7 +247,8 @@ export function collectHighestLimits(query: SizingInputQuery, names: readonly st
   const range = formatDuration(windowMs);
   return askByName(names, async (some) => {
     const pods = oneOf(keys.pod, some);
-    const limits = (family: Family): string => series(scope, `${family}_resource_limits`, 'resource="memory"', pods);
+    const limits = (family: Family): string =>
+      series(scope, `${family}_resource_limits`, 'resource="memory"', pods);
     const unlimited = (family: Family): string =>
       `unless on (${labelList(byPod)}) (${groupBy(by, series(scope, `${family}_info`, pods))} unless ${groupBy(by, limits(family))})`;
     const parts = [

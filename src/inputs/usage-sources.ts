@@ -56,9 +56,13 @@ function sumOfContainers(scope: QueryScope, sinceMs?: number): string {
 function sumOfRunningContainers(scope: QueryScope, sinceMs?: number): string {
   const names = ['cluster', 'namespace', 'pod', 'container'];
   const by = labelNames(scope.labels.cadvisor, names);
-  if (labelList(by) !== labelList(labelNames(scope.labels.ksm, names))) return sumOfContainers(scope, sinceMs);
+  if (labelList(by) !== labelList(labelNames(scope.labels.ksm, names)))
+    return sumOfContainers(scope, sinceMs);
   const ended = `${maxBy(by, series(scope, 'kube_pod_init_container_status_running'))} == 0`;
-  return sumBy(usageKeys(scope), `${maxBy(by, sampledSince(containerSeries(scope), sinceMs))} unless ${ended}`);
+  return sumBy(
+    usageKeys(scope),
+    `${maxBy(by, sampledSince(containerSeries(scope), sinceMs))} unless ${ended}`,
+  );
 }
 
 const rootCgroup = (scope: QueryScope): string => series(scope, workingSet, 'id="/"');

@@ -119,6 +119,7 @@ function summarize(
     areKillsFixed: sizing.areKillsFixed(workload) || undefined,
     largestNodeBytes,
     nodeRoomBytes,
+    isPeakAboveLimit: sizing.isPeakAboveLimit(workload) || undefined,
     hasMemoryAutoscaler: sizing.hasMemoryAutoscaler(workload),
     initNeedBytes: initNeedBytes.get(workloadText(workload)),
     leak: sizing.leakOf(workload),

@@ -11,12 +11,15 @@ export interface SizingKnowledge extends SizingFacts {
   neededHours(workload: WorkloadKey, hours: readonly number[]): readonly number[];
   /** True if all its OOM kills were due to a leak that is fixed. */
   areKillsFixed(workload: WorkloadKey): boolean;
+  /** True if a current pod has a peak above every limit that it had. */
+  isPeakAboveLimit(workload: WorkloadKey): boolean;
   readonly problems: readonly InputProblem[];
 }
 
 export const noSizingKnowledge: SizingKnowledge = {
   ...noSizingFacts,
   leakOf: () => undefined,
+  isPeakAboveLimit: () => false,
   areKillsFixed: () => false,
   neededHours: (_workload, hours) => hours,
   problems: [],

@@ -24,9 +24,14 @@ export async function findPeaksAboveLimits(
   const suspects = pods.filter((pod) =>
     exceeds(pod, limitBytes({ cluster: pod.cluster, namespace: pod.namespace, ...pod.workload })),
   );
-  const samples = await collectHighestLimits(query, suspects.map(({ name }) => name));
+  const samples = await collectHighestLimits(
+    query,
+    suspects.map(({ name }) => name),
+  );
   const highest = new Map(samples.map((sample) => [podKey(sample, query.scope.labels.ksm), sample.value]));
   return new Set(
-    suspects.filter((pod) => exceeds(pod, highest.get(joinKey(pod.cluster, pod.namespace, pod.name)))).map(ownerText),
+    suspects
+      .filter((pod) => exceeds(pod, highest.get(joinKey(pod.cluster, pod.namespace, pod.name))))
+      .map(ownerText),
   );
 }

@@ -22,6 +22,7 @@ import { labelMatcher } from '../prometheus/promql.ts';
 import { isHistoryKnown } from '../ranking/snapshot.ts';
 import type { SizingKnowledge } from '../sizing/sizing-knowledge.ts';
 import type { PeakWindow } from '../window/peak-window.ts';
+import { findPeaksAboveLimits } from './impossible-peaks.ts';
 import { type KeptQuestion, keepAnswer } from './kept-answer.ts';
 import { correctHours, noPast, readWorkloadPast, type WorkloadPast } from './workload-past.ts';
 
@@ -52,6 +53,10 @@ export function createSizingKeeper(
     ...noPast,
     withFixedKills: new Set<string>(),
   });
+  const aboveLimits = keepAnswer<ReadonlySet<string>>(
+    about('earlier memory limits', 'Peaks above a limit are not noticed.'),
+    new Set(),
+  );
 
   return {
     async update({ evaluatedAtMs, pods, window }) {
@@ -68,6 +73,9 @@ export function createSizingKeeper(
         }),
       ]);
       if (isHistoryKnown(window.coverageRatio)) {
+        await aboveLimits.update(evaluatedAtMs, () =>
+          findPeaksAboveLimits(query, pods, window, limits.value),
+        );
         await past.update(evaluatedAtMs, async () => {
           const found = await readWorkloadPast(query, pods, window);
           return { ...found, withFixedKills: await askFixedKills(query, pods, found, oomKills.value) };
@@ -88,12 +96,19 @@ export function createSizingKeeper(
         areKillsFixed: (workload) => withFixedKills.has(workloadText(workload)),
         hasMemoryAutoscaler: autoscalers.value,
         limitBytes: limits.value,
+        isPeakAboveLimit: (workload) => aboveLimits.value.has(workloadText(workload)),
         leakOf: (workload) => leaks.get(workloadText(workload)),
         neededHours(workload, hours) {
           const correction = corrections.get(workloadText(workload));
           return correction === undefined ? hours : correctHours(hours, correction, evaluatedAtMs);
         },
-        problems: [...oomKills.problems, ...autoscalers.problems, ...limits.problems, ...past.problems],
+        problems: [
+          ...oomKills.problems,
+          ...autoscalers.problems,
+          ...limits.problems,
+          ...aboveLimits.problems,
+          ...past.problems,
+        ],
       };
     },
   };

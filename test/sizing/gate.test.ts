@@ -175,7 +175,9 @@ test('a patch says why it leaves a workload out, and if its confidence is low', 
   expect(reviewPatches(reviewOf(guaranteed, {}, 25))).toContain('low confidence: based on 25 hours of data');
   expect(reviewPatches(reviewOf(guaranteed))).not.toContain('confidence');
   const growing = [{ request: 100, limit: 4000, peak: 2000 }];
-  expect(reviewPatches(reviewOf(growing, { nodeRoomBytes: mi(1500) }))).toContain('would not fit on the nodes');
+  expect(reviewPatches(reviewOf(growing, { nodeRoomBytes: mi(1500) }))).toContain(
+    'would not fit on the nodes',
+  );
 });
 
 test.each([
@@ -183,7 +185,9 @@ test.each([
   [1501, 0],
 ])('protection proposes a request of %iMi only if a DaemonSet has room for it', (requestMi, length) => {
   const [one] = reviewOf([{ request: 100, limit: 4000, peak: 1000 }]).workloads;
-  const snapshot = snapshotOf([nodeOf({ pods: [podOf({ name: 'a', workload: { kind: 'DaemonSet', name: 'a' } })] })]);
+  const snapshot = snapshotOf([
+    nodeOf({ pods: [podOf({ name: 'a', workload: { kind: 'DaemonSet', name: 'a' } })] }),
+  ]);
   const summary = { ...(snapshot.workloads[0] as WorkloadSummary), nodeRoomBytes: mi(1500) };
   const need = { summary, requestBytes: mi(requestMi) };
   expect(one?.pods.flatMap((ranked) => proposeChanges(ranked, need, snapshot))).toHaveLength(length);

@@ -107,7 +107,9 @@ const killedNineHoursAgo = (family: string, pod: string, limitAt: (hoursAgo: num
   stateOf(`${family}_resource_limits`, { pod, resource: 'memory' }, limitAt),
 ];
 const otherKills = [
-  stateOf('container_resource_limits', { pod: 'shrunk-0', resource: 'memory' }, (hoursAgo) => mi(hoursAgo > 9 ? 900 : 10)),
+  stateOf('container_resource_limits', { pod: 'shrunk-0', resource: 'memory' }, (hoursAgo) =>
+    mi(hoursAgo > 9 ? 900 : 10),
+  ),
   stateOf('container_status_terminated_reason', { pod: 'once-0', reason: 'OOMKilled' }, since(9)),
   stateOf('container_resource_limits', { pod: 'once-0', resource: 'memory' }, () => mi(300)),
   stateOf('container_status_terminated_reason', { pod: 'ended-long-ago-0', reason: 'OOMKilled' }, since(40)),
@@ -182,7 +184,9 @@ describe('the inputs of recommended requests, in a real Prometheus', () => {
     const peak = { peakBytes: mi(peakMi), timeOverRequestRatio: 1, observedHours: 24 };
     const pods = [podOf({ namespace: 'shop', name: `${name}-0`, workload: { kind: 'StatefulSet', name } })];
     const query = { client: clientFor(prometheus.url), scope, windowMs, timeMs: nowMs };
-    const found = await findPeaksAboveLimits(query, pods, { ...noWindow, podPeak: () => peak }, () => mi(200));
+    const found = await findPeaksAboveLimits(query, pods, { ...noWindow, podPeak: () => peak }, () =>
+      mi(200),
+    );
     expect(found.size).toBe(Number(isAbove));
   });
 

@@ -16,7 +16,8 @@ export interface HelpfulRequest {
 export const obstacleTexts = {
   leak: 'No request helps for long: its memory grows until it is restarted. Fix the leak, or set a memory limit.',
   limit: 'Its memory limits leave no room for a request that covers its usage. Raise them first.',
-  nodes: 'With a request that covers its usage, its DaemonSet would not fit on all its nodes. Use a DaemonSet for each node pool.',
+  nodes:
+    'With a request that covers its usage, its DaemonSet would not fit on all its nodes. Use a DaemonSet for each node pool.',
   order:
     'A request that covers its usage is not enough: too little else on the node would be evicted first. Move it to a node with more free memory.',
 } as const;

@@ -17,11 +17,20 @@ import { resizeText, sumsOf } from './text.ts';
 
 /** Strategic merge patches for kustomize, one document per workload. Comments say what is left out. */
 export function reviewPatches(review: Review, choice: PatchChoice = {}): string {
-  const { plan, held, small, risky, doubted } = planPatchSet(review, choice);
+  const { plan, held, small, risky, doubted, impossible, tooLarge, killsUnknown } = planPatchSet(
+    review,
+    choice,
+  );
   const { accepted: changed, crowding, displaced } = plan;
   const head = sentences(
     doubted.length > 0 &&
       `Left out: ${count(doubted.length, 'workload')} with incomplete or contradictory series (see evictrank check).`,
+    impossible.length > 0 &&
+      `Left out, because the peak is above the limit of its time or the memory of any node: ${listOf(impossible)}.`,
+    tooLarge.length > 0 &&
+      `Left out, because the pods would not fit on the nodes that they must run on: ${listOf(tooLarge)}. Use larger nodes, or a DaemonSet for each node pool.`,
+    killsUnknown.length > 0 &&
+      `Limits are not lowered, because OOM kills are unknown (see evictrank check): ${listOf(killsUnknown)}.`,
     risky.length > 0 &&
       `Risk: this lowers the limits of ${namesOf(risky)}. To keep them, use --raise-limits instead of --limits.`,
     ...review.gaps.map((gap) => `Incomplete: ${gap}`),
@@ -31,12 +40,30 @@ export function reviewPatches(review: Review, choice: PatchChoice = {}): string 
     crowding.length > 0 &&
       `Not lowered, because the scheduler would add pods to nodes that lack the memory for them: ${namesOf(crowding)}.${displaced.length > 0 ? ` That would evict ${podNames(displaced)}.` : ''}`,
   );
-  if (changed.length === 0) return patchFile(doubted.length > 0 ? head : [...head, 'Nothing to change.'], []);
+  const isWithheld = doubted.length + impossible.length + tooLarge.length > 0;
+  if (changed.length === 0) return patchFile(isWithheld ? head : [...head, 'Nothing to change.'], []);
   const exposed = new Set(plan.evictedInstead);
   const isRaised = changed.some((one) => (one.review.effect?.changeBytes ?? 0) > 0);
   return patchFile(
     sentences(...totalsOf(changed), isRaised && resizeText, ...trialNotes(plan), ...head),
-    changed.map((one) => ({ notes: [...notesOf(one), ...exposureNotes(one, exposed)], patch: one.patch })),
+    changed.map((one) => ({
+      notes: [...notesOf(one), ...confidenceNotes(one), ...exposureNotes(one, exposed)],
+      patch: one.patch,
+    })),
+  );
+}
+
+function listOf(workloads: readonly WorkloadReview[]): string {
+  return workloads.map(nameOf).join(', ');
+}
+
+/** Whoever merges a patch may not have seen the report. */
+function confidenceNotes({ review }: ReviewPatch): readonly string[] {
+  const { confidence, hourly, replicas, seenReplicas } = review;
+  const pods = seenReplicas < replicas ? `, and ${seenReplicas} of ${replicas} pods` : '';
+  return sentences(
+    confidence === 'low' &&
+      `low confidence: based on ${count(hourly?.observedHours ?? 0, 'hour')} of data${pods}`,
   );
 }
 

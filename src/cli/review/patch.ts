@@ -57,7 +57,7 @@ function listOf(workloads: readonly WorkloadReview[]): string {
   return workloads.map(nameOf).join(', ');
 }
 
-/** Whoever merges a patch may not have seen the report. */
+/** Users who merge a patch may not have seen the report. */
 function confidenceNotes({ review }: ReviewPatch): readonly string[] {
   const { confidence, hourly, replicas, seenReplicas } = review;
   const pods = seenReplicas < replicas ? `, and ${seenReplicas} of ${replicas} pods` : '';

@@ -36,6 +36,8 @@ export interface UsageFacts {
   /** What a request has to cover. */
   readonly peakBytes: number;
   readonly memoryLimit: string | undefined;
+  /** True if that limit is in the pod-level resources. */
+  readonly isPodLimit?: boolean;
 }
 
 type FactsOf = (named: NamedUsage) => UsageFacts;
@@ -207,14 +209,15 @@ function explainMemory(named: readonly NamedUsage[], factsOf: FactsOf): Choice {
   };
 }
 
-function requestRemedy({ name, usage }: NamedUsage, { peakBytes, memoryLimit }: UsageFacts): string {
+function requestRemedy({ name, usage }: NamedUsage, facts: UsageFacts): string {
+  const { peakBytes, memoryLimit, isPodLimit } = facts;
   const basis = peakBytes > amountOf(usage) ? 'its highest usage in these evictions' : 'its usage';
   const bytes = withMargin(peakBytes, 'auto');
   const request = requestText(bytes);
   const advice = `Request ${request} of memory for ${name} (${basis}, ${requestText(peakBytes)}, plus the default margin), or make it use less.`;
   return memoryLimit === undefined || bytes <= amountOf(memoryLimit)
     ? advice
-    : `${advice} With that request, also raise the memory limit from ${memoryLimit} to at least ${request}: the API server refuses a request above the limit.`;
+    : `${advice} With that request, also raise the ${isPodLimit ? 'pod-level ' : ''}memory limit from ${memoryLimit} to at least ${request}: the API server refuses a request above the limit.`;
 }
 
 const withinRequest: Choice = {

@@ -110,10 +110,10 @@ function replicaKey({ pod = '' }: AboutPod, { name, request }: NamedUsage): stri
 }
 
 /** The request of a container is bounded by its own limit, or else by that of its pod. */
-function limitOf({ what, name }: NamedUsage, pod: PodFacts | undefined): string | undefined {
+function limitOf({ what, name }: NamedUsage, pod: PodFacts | undefined): Omit<UsageFacts, 'peakBytes'> {
   const own = pod?.containers.find((one) => what === 'container' && (one.name ?? name) === name);
   const limit = own?.memoryLimit ?? pod?.memoryLimit;
-  return limit === noLimit ? undefined : limit;
+  return { memoryLimit: limit === noLimit ? undefined : limit, isPodLimit: own?.memoryLimit === undefined };
 }
 
 function explainMessages(messages: readonly PodMessage[], passages: readonly PodPassage[]): Finding[] {
@@ -133,7 +133,7 @@ function explainMessages(messages: readonly PodMessage[], passages: readonly Pod
   return messages.map((message) => {
     const factsOf = (named: NamedUsage): UsageFacts => ({
       peakBytes: peaks.get(replicaKey(message, named)) ?? amountOf(named.usage),
-      memoryLimit: limitOf(named, byPod.get(message.pod)),
+      ...limitOf(named, byPod.get(message.pod)),
     });
     const meaning = explainKubeletMessage(message, factsOf);
     const caveats = sentences(

@@ -203,6 +203,13 @@ const weakSigns = compiled([
   },
   {
     cause: 'unscheduled',
+    pattern: /nodes are available:.{0,500}node\.kubernetes\.io\/(?:memory|disk|pid)-pressure/,
+    summary: `${noEviction}: the scheduler found no node for the pod.`,
+    remedy:
+      'End the pressure on the nodes, or add nodes. Do not tolerate their taints: the pod could be evicted.',
+  },
+  {
+    cause: 'unscheduled',
     pattern: /FailedScheduling|0\/\d{1,6} nodes are available/,
     summary: `${noEviction}: the scheduler found no node for the pod.`,
     remedy: 'Compare its requests and tolerations with the nodes, or add nodes.',

@@ -136,7 +136,13 @@ test.each([
 test('names the pressure that keeps a pod from being scheduled', () => {
   expect(
     answers('0/2 nodes are available: 2 node(s) had untolerated taint {node.kubernetes.io/disk-pressure: }.'),
-  ).toEqual(matching(/scheduler found no node/, /short of disk space/));
+  ).toEqual(matching(/scheduler found no node.*End the pressure/, /short of disk space/));
+});
+
+test('says that the limit to raise is at pod level', () => {
+  const spec = { resources: { limits: { memory: '1Gi' } }, containers: [{ name: 'api' }] };
+  const text = JSON.stringify({ metadata: { name: 'ledger' }, spec, status: { message: evicted } });
+  expect(answers(text)).toEqual(matching(/raise the pod-level memory limit from 1Gi to at least 1304Mi/));
 });
 
 test.each([

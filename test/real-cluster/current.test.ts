@@ -87,14 +87,16 @@ describe(`the evictions of Kubernetes ${recording.versions.Kubernetes}`, () => {
 
   it('had rank 1 in the backtest, except on nodes that need pod specs', async () => {
     const uncertain = (await withoutSpecs()).map(({ scenario }) => scenario);
-    const misses = await findBacktestMisses(recording, prometheus);
-    expect(misses.filter((name) => !uncertain.some((node) => name.startsWith(`${node}/`)))).toEqual([]);
+    const { misses, unknown } = await findBacktestMisses(recording, prometheus);
+    expect([...misses, ...unknown].filter((name) => !uncertain.some((node) => name.startsWith(`${node}/`)))).toEqual([]);
   });
 
   it('can be backtested although some pods and nodes were not scraped before', async () => {
     const sparse = await startPrometheusWithParts(withStaleness(scrapedLessOften(scraped, 4)));
-    const misses = await findBacktestMisses(recording, sparse).finally(() => sparse.stop());
-    expect(misses.length).toBeLessThan(total / 2);
+    const { misses, unknown } = await findBacktestMisses(recording, sparse).finally(() => sparse.stop());
+    expect(misses).toEqual([]);
+    // A pod without a sample is neither a hit nor a miss. Many of these pods lived for less than a minute.
+    expect(unknown.length).toBeLessThan(0.55 * total);
   });
 
   it('are explained with what the last scrape does not show', async () => {

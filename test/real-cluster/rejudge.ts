@@ -110,12 +110,14 @@ export async function historyFromObjects(recording: FullRecording): Promise<Hist
 export async function findBacktestMisses(
   { endMs }: FullRecording,
   { url }: TestPrometheus,
-): Promise<readonly string[]> {
+): Promise<{ readonly misses: readonly string[]; readonly unknown: readonly string[] }> {
   const { evictions } = await ask<{ evictions: (EvictionRow & { rank: number | null })[] }>(
     endMs,
     async () => ['backtest', '--since=2h', `--prometheus.url=${url}`],
   );
-  return evictions.filter(({ rank }) => rank !== 1).map(({ node, pod }) => `${node}/${pod}`);
+  const namesOf = (is: (rank: number | null) => boolean) =>
+    evictions.filter(({ rank }) => is(rank)).map(({ node, pod }) => `${node}/${pod}`);
+  return { misses: namesOf((rank) => rank !== null && rank !== 1), unknown: namesOf((rank) => rank === null) };
 }
 
 export function explainRecorded(

@@ -66,7 +66,7 @@ export async function collectOomKills(
   const hasSeries = async (id: string, metric: string): Promise<boolean> =>
     (await askSamples(id, `count(${series(scope, metric)})`, query)).length > 0;
   const [hasReasons, main, sidecars, ended, events] = await Promise.all([
-    hasSeries('termination_reasons', reasonMetric('kube_pod_container')),
+    hasReasonsOfRestarts(query, range),
     collectRestarts(query, 'kube_pod_container', range),
     collectRestarts(query, 'kube_pod_init_container', range),
     askSamples('oom_ended_containers', endedQuery(scope, range), query),
@@ -87,6 +87,16 @@ export async function collectOomKills(
   ]);
   const limitsAtRestarts = [...main.limits, ...sidecars.limits];
   return { keys, isKnown, restarted, ended, limitsAtRestarts, lastLimits, events, owners };
+}
+
+/** The reasons have no series until a container restarts, so none is missing if there was no restart in the window. */
+async function hasReasonsOfRestarts(query: SizingInputQuery, range: string): Promise<boolean> {
+  const reasons = series(query.scope, reasonMetric('kube_pod_container'));
+  const restarts = series(query.scope, restartsMetric('kube_pod_container'));
+  const [now] = await askSamples('termination_reasons', `count(${reasons}) or max(${restarts}) == 0`, query);
+  if (now?.value !== 0) return now !== undefined;
+  const none = await askSamples('no_restarts', `max(max_over_time(${restarts}[${range}])) == 0`, query);
+  return none.length > 0;
 }
 
 interface Restarts {

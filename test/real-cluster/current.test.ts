@@ -88,7 +88,9 @@ describe(`the evictions of Kubernetes ${recording.versions.Kubernetes}`, () => {
   it('had rank 1 in the backtest, except on nodes that need pod specs', async () => {
     const uncertain = (await withoutSpecs()).map(({ scenario }) => scenario);
     const { misses, unknown } = await findBacktestMisses(recording, prometheus);
-    expect([...misses, ...unknown].filter((name) => !uncertain.some((node) => name.startsWith(`${node}/`)))).toEqual([]);
+    expect(
+      [...misses, ...unknown].filter((name) => !uncertain.some((node) => name.startsWith(`${node}/`))),
+    ).toEqual([]);
   });
 
   it('can be backtested although some pods and nodes were not scraped before', async () => {

@@ -117,7 +117,10 @@ export async function findBacktestMisses(
   );
   const namesOf = (is: (rank: number | null) => boolean) =>
     evictions.filter(({ rank }) => is(rank)).map(({ node, pod }) => `${node}/${pod}`);
-  return { misses: namesOf((rank) => rank !== null && rank !== 1), unknown: namesOf((rank) => rank === null) };
+  return {
+    misses: namesOf((rank) => rank !== null && rank !== 1),
+    unknown: namesOf((rank) => rank === null),
+  };
 }
 
 export function explainRecorded(

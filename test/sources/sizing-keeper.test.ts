@@ -218,6 +218,21 @@ function windowWith(coverageRatio: number, isLeaking: boolean): PeakWindow {
   return { ...noWindow, coverageRatio, hoursOfName: () => hours };
 }
 
+test.each([
+  ['none if no container restarted', () => 0, 0],
+  ['unknown if a container restarted', () => 1, undefined],
+  ['unknown if a deleted one restarted', (hoursAgo: number) => (hoursAgo > 5 ? 1 : undefined), undefined],
+])('without termination reasons, OOM kills are %s', async (_name, restartsAt, kills) => {
+  const prometheus = await startPrometheusWith([
+    stateOf('container_status_restarts_total', { pod: 'calm-0' }, () => 0),
+    stateOf('container_status_restarts_total', { pod: 'other-0' }, restartsAt),
+  ]);
+  const known = await createSizingKeeper({ client: clientFor(prometheus.url), scope, windowMs })
+    .update({ evaluatedAtMs: nowMs, pods: [], window: noWindow })
+    .finally(() => prometheus.stop());
+  expect([known.problems, known.oomKills(keyOf('calm'))]).toEqual([[], kills]);
+});
+
 describe('the sizing keeper', () => {
   const pod = podOf({ name: 'a-0', workload: { kind: 'StatefulSet', name: 'a' } });
   const workload = { cluster: undefined, namespace: 'default', kind: 'StatefulSet', name: 'a' };

@@ -63,7 +63,8 @@ describe('with several clusters', () => {
   );
 
   it('review writes no patches that overwrite each other', async () => {
-    const { status, stdout, stderr } = await run('review --patch');
+    // With the default margin, the pods would not fit on their nodes, and get no patch.
+    const { status, stdout, stderr } = await run('review --patch --review.margin=5%');
     expect([status, stdout]).toEqual([2, '']);
     expect(stderr).toContain('choose a cluster with --prometheus.selector');
   });

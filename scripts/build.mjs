@@ -38,6 +38,8 @@ try {
       minify: false,
       rolldownOptions: {
         input: entries,
+        // Without a comment for each source file, which would only enlarge the package.
+        experimental: { attachDebugInfo: 'none' },
         // Shared chunks are next to the threads and as deep as in src/, so that relative URLs to the threads and
         // dist/web/ work.
         output: {

@@ -3,6 +3,7 @@
 
 /** No Kubernetes object with pods has this in its name. */
 const separator = ':';
+const roleSuffix = /:[a-z\d.-]+$/;
 
 /** All their pods come from one template. */
 const oneTemplateKinds: ReadonlySet<string> = new Set([
@@ -34,11 +35,10 @@ export function nameWithRole(podName: string, kind: string, owner: string): stri
 
 /** The name of the Kubernetes object behind a workload name. */
 export function ownerNameOf(workloadName: string): string {
-  const at = workloadName.indexOf(separator);
-  return at < 0 ? workloadName : workloadName.slice(0, at);
+  return workloadName.replace(roleSuffix, '');
 }
 
 /** True if the pods don't come from the owner's own pod template. */
 export function hasRole(workloadName: string): boolean {
-  return workloadName.includes(separator);
+  return roleSuffix.test(workloadName);
 }

@@ -36,7 +36,9 @@ describe('the service', () => {
     const { lastRefresh, data } = await service.statusWhen(() => true);
     expect(lastRefresh.outcome).toBe('ok');
     expect(data?.problems.map(({ message }) => message)).toContainEqual(
-      expect.stringMatching(/^The query for OOM kills failed: .*do not raise the margin/),
+      expect.stringMatching(
+        /^The query for OOM kills failed: .*they raise no request, and no limit is lowered/,
+      ),
     );
     expect(await ranks(service)).toHaveLength(3);
   });

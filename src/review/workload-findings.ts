@@ -117,11 +117,11 @@ export const workloadFindings = {
   },
   fills_limit: {
     title: 'fills its limit',
-    find: ({ leak, recommendation, limitBytes }) =>
+    find: ({ leak, recommendation, limitBytes, oomKills }) =>
       leak === undefined &&
       recommendation.abstention === undefined &&
       recommendation.setBy === 'limit' && {
-        numbers: `stays close to its limit of ${sizeOf(limitBytes)} without being killed, as a JVM or a cache does`,
+        numbers: `stays close to its limit of ${sizeOf(limitBytes)}${oomKills === 0 ? ' without being killed' : ''}, as a JVM or a cache does`,
         remedy:
           'its usage does not show its need: request as much as its limit; to save memory, reduce its heap or cache first, then request and limit',
       },

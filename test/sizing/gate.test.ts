@@ -223,3 +223,12 @@ test('no patch lowers anything in a killed pod or exceeds its nodes, and healthy
     { seed: 1, numRuns: 200 },
   );
 });
+
+test.each([
+  [0, true],
+  [undefined, false],
+])('a workload at its limit with %s kills is said not to be killed: %s', (oomKills, isSaid) => {
+  const [workload] = reviewOf([{ request: 300, limit: 600, peak: 550 }], { oomKills }).workloads;
+  const finding = workload?.findings.find(({ id }) => id === 'fills_limit');
+  expect(finding?.numbers.includes('without being killed')).toBe(isSaid);
+});

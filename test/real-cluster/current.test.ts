@@ -98,7 +98,7 @@ describe(`the evictions of Kubernetes ${recording.versions.Kubernetes}`, () => {
     const { misses, unknown } = await findBacktestMisses(recording, sparse).finally(() => sparse.stop());
     expect(misses).toEqual([]);
     // A pod without a sample is neither a hit nor a miss. Many of these pods lived for less than a minute.
-    expect(unknown.length).toBeLessThan(0.55 * total);
+    expect(unknown.length).toBeLessThanOrEqual(Math.ceil(total / 2));
   });
 
   it('are explained with what the last scrape does not show', async () => {

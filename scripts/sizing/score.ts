@@ -1,13 +1,9 @@
 /** Sizes each week of a trace with the code of `review`, and judges it by the days that follow. */
 import { mebibyte } from '../../src/foundation/byte-units.ts';
+import { type HourlyPeaks, summarizeHourlyPeaks } from '../../src/sizing/hourly-peaks.ts';
 import { findLeak } from '../../src/sizing/leaks.ts';
-import {
-  type HourlyPeaks,
-  type Recommendation,
-  recommendRequest,
-  summarizeHourlyPeaks,
-  withMargin,
-} from '../../src/sizing/recommendation.ts';
+import { withMargin } from '../../src/sizing/margin.ts';
+import { type Recommendation, recommendRequest } from '../../src/sizing/recommendation.ts';
 
 const WEEK_HOURS = 168;
 const LEAST_LATER_HOURS = 72;

@@ -2,7 +2,7 @@
 import { ownerText, workloadText } from '../cluster/workload.ts';
 import type { RankedPod, Snapshot, WorkloadSummary } from '../ranking/snapshot.ts';
 import type { Margin } from '../sizing/margin.ts';
-import { withMargin } from '../sizing/recommendation.ts';
+import { withMargin } from '../sizing/margin.ts';
 
 export interface KnownWorkload {
   readonly summary: WorkloadSummary | undefined;

@@ -1,7 +1,7 @@
 import type { EndingAdvice } from '../advice/ending-advice.ts';
 import { requestText, sentences } from '../advice/wording.ts';
 import type { ComparatorGroup } from '../kubelet/rank.ts';
-import { withMargin } from '../sizing/recommendation.ts';
+import { withMargin } from '../sizing/margin.ts';
 import { amountOf, comparableSizes } from './amounts.ts';
 import {
   findKubeletMessages,

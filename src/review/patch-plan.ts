@@ -4,8 +4,8 @@ import { isCriticalPod } from '../kubelet/critical.ts';
 import { podRequest } from '../kubelet/request.ts';
 import { applySizing, type ContainerSizing } from '../sizing/container-sizing.ts';
 import { wasKilled } from '../sizing/gate.ts';
+import { coversDay } from '../sizing/hourly-peaks.ts';
 import { injectorOf } from '../sizing/injected-containers.ts';
-import { coversDay } from '../sizing/recommendation.ts';
 import {
   type ContainerChange,
   containersPatch,

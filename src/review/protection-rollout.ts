@@ -6,7 +6,7 @@ import { workloadText } from '../cluster/workload.ts';
 import { estimateNodes } from '../placement/nodes-needed.ts';
 import type { RankedPod, Snapshot } from '../ranking/snapshot.ts';
 import { groupPods } from '../ranking/workload-pods.ts';
-import { summarizeHourlyPeaks } from '../sizing/recommendation.ts';
+import { summarizeHourlyPeaks } from '../sizing/hourly-peaks.ts';
 import {
   explainsRequest,
   highestRequest,

@@ -14,9 +14,9 @@ import {
   type Snapshot,
 } from '../ranking/snapshot.ts';
 import { groupPods } from '../ranking/workload-pods.ts';
+import { summarizeHourlyPeaks } from '../sizing/hourly-peaks.ts';
 import { killedLimitsOf } from '../sizing/kills.ts';
 import { nodeBoundsLookup } from '../sizing/node-bounds.ts';
-import { summarizeHourlyPeaks } from '../sizing/recommendation.ts';
 import type { Finding, NodeMemory } from './findings.ts';
 import { clusterFindings, findAll, isWhole, memoryOfNode, nodeFindings, sumMemory } from './findings.ts';
 import { isDanger, needsByNodeSize, workloadFindings } from './workload-findings.ts';

@@ -2,7 +2,8 @@
 
 import type { WorkloadKey } from '../cluster/pod.ts';
 import type { WorkloadSummary } from '../ranking/snapshot.ts';
-import { type Confidence, type HourlyPeaks, summarizeHourlyPeaks } from '../sizing/recommendation.ts';
+import { type HourlyPeaks, summarizeHourlyPeaks } from '../sizing/hourly-peaks.ts';
+import type { Confidence } from '../sizing/recommendation.ts';
 
 export type Outcome = 'within' | 'exceeded' | 'unknown';
 

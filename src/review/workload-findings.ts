@@ -5,8 +5,10 @@ import { mebibyte } from '../foundation/byte-units.ts';
 import { groupBy } from '../foundation/maps.ts';
 import type { RankedPod } from '../ranking/snapshot.ts';
 import { killedNeedBytes } from '../sizing/gate.ts';
+import { coversDay } from '../sizing/hourly-peaks.ts';
 import type { Margin } from '../sizing/margin.ts';
-import { abstentions, coversDay, withMargin } from '../sizing/recommendation.ts';
+import { withMargin } from '../sizing/margin.ts';
+import { abstentions } from '../sizing/recommendation.ts';
 import { type ClassSubject, classFindings } from './class-findings.ts';
 import {
   type clusterFindings,

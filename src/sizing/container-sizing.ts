@@ -10,9 +10,10 @@ import {
 } from '../kubelet/pod-spec.ts';
 import { containersRequest } from '../kubelet/request.ts';
 import { splitAmongContainers } from './container-split.ts';
+import { type HourlyPeaks, summarizeHourlyPeaks } from './hourly-peaks.ts';
 import type { Margin } from './margin.ts';
-import { memoryOf } from './memory-amount.ts';
-import { type HourlyPeaks, roundUp, summarizeHourlyPeaks, withMargin } from './recommendation.ts';
+import { withMargin } from './margin.ts';
+import { memoryOf, roundUp } from './memory-amount.ts';
 
 export interface ContainerSizing {
   readonly name: string;

@@ -1,4 +1,5 @@
-import { roundUp, type SizingFacts } from './recommendation.ts';
+import { roundUp } from './memory-amount.ts';
+import type { SizingFacts } from './recommendation.ts';
 
 interface LimitFacts extends Pick<SizingFacts, 'requestBytes' | 'limitBytes' | 'initNeedBytes'> {
   readonly recommendedRequestBytes: number | undefined;

@@ -1,6 +1,11 @@
+import { mebibyte } from '../foundation/byte-units.ts';
 import { quantityToNumber } from '../foundation/quantity.ts';
 import type { ContainerSpec } from '../kubelet/pod-spec.ts';
 
 export function memoryOf(list: ContainerSpec['requests']): number | undefined {
   return list?.memory === undefined ? undefined : quantityToNumber(list.memory);
+}
+
+export function roundUp(bytes: number): number {
+  return Math.ceil(bytes / mebibyte) * mebibyte;
 }

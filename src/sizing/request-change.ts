@@ -7,8 +7,7 @@ import { hasPodLevelResources, listContainers, type PodSpec, type Resources } fr
 import { containersRequest, podRequest } from '../kubelet/request.ts';
 import { splitAmongContainers } from './container-split.ts';
 import { injectorOf } from './injected-containers.ts';
-import { memoryOf } from './memory-amount.ts';
-import { roundUp } from './recommendation.ts';
+import { memoryOf, roundUp } from './memory-amount.ts';
 import { type ContainerChange, containersPatch, type PodSpecPatch, podLevelPatch } from './workload-patch.ts';
 
 export interface MeasuredSpec extends PodSpec {

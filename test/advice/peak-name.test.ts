@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import { peakName } from '../../src/advice/peak-name.ts';
-import { summarizeHourlyPeaks } from '../../src/sizing/recommendation.ts';
+import { summarizeHourlyPeaks } from '../../src/sizing/hourly-peaks.ts';
 
 test.each([
   [168, '7-day peak'],

@@ -4,7 +4,7 @@ import type { ContainerSpec, PodSpec } from '../../demo/cluster/pod.ts';
 import { dayMs, gi, hourMs, mi } from '../../demo/cluster/units.ts';
 import type { WorkloadSummary } from '../../src/ranking/snapshot.ts';
 import { trySizing } from '../../src/review/sizing-trial.ts';
-import { summarizeHourlyPeaks } from '../../src/sizing/recommendation.ts';
+import { summarizeHourlyPeaks } from '../../src/sizing/hourly-peaks.ts';
 import { clusterOf } from '../support/cluster.ts';
 import { fixedMoment } from '../support/moment.ts';
 import { startPrometheusWith, type TestPrometheus } from '../support/prometheus.ts';

@@ -1,12 +1,12 @@
 import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
+import { summarizeHourlyPeaks } from '../../src/sizing/hourly-peaks.ts';
 import {
   type Abstention,
   type Confidence,
   MINIMUM_REQUEST_BYTES,
   recommendRequest,
   type SizingFacts,
-  summarizeHourlyPeaks,
 } from '../../src/sizing/recommendation.ts';
 
 const mi = (count: number): number => count * 1_048_576;

@@ -8,8 +8,8 @@ import type { WorkloadSummary } from '../../src/ranking/snapshot.ts';
 import { planPatchSet } from '../../src/review/patch-set.ts';
 import { reviewCapacity } from '../../src/review/review.ts';
 import { noFacts } from '../../src/review/workload-sizing.ts';
+import { summarizeHourlyPeaks } from '../../src/sizing/hourly-peaks.ts';
 import { killedLimitsOf } from '../../src/sizing/kills.ts';
-import { summarizeHourlyPeaks } from '../../src/sizing/recommendation.ts';
 import { nodeOf, podOf, snapshotOf } from '../ranking/sample-snapshot.ts';
 import { memory, mi } from '../review/sample-review.ts';
 

@@ -8,7 +8,7 @@ import { leastFreed } from '../../kubelet/headroom.ts';
 import { compareByPolicy, memoryPolicy } from '../../kubelet/rank.ts';
 import type { RankedPod, Snapshot, WorkloadSummary } from '../../ranking/snapshot.ts';
 import { groupPods } from '../../ranking/workload-pods.ts';
-import { roundUp } from '../../sizing/recommendation.ts';
+import { roundUp } from '../../sizing/memory-amount.ts';
 import { coveringRequest } from '../covering-request.ts';
 import { type Change, proposeChanges } from '../proposals.ts';
 import { type ShortNode, shortageOf } from './short-node.ts';

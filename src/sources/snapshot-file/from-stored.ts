@@ -3,7 +3,7 @@ import type { Pod } from '../../cluster/pod.ts';
 import { extend } from '../../foundation/objects.ts';
 import { withSignalRows } from '../../ranking/signal-rows.ts';
 import type { PodOnBasis, RankedNode, RankedPod, Snapshot, WorkloadSummary } from '../../ranking/snapshot.ts';
-import type { HourlyPeaks } from '../../sizing/recommendation.ts';
+import type { HourlyPeaks } from '../../sizing/hourly-peaks.ts';
 import { pick, sameFields } from './fields.ts';
 import type {
   StoredHourlyPeaks,

@@ -1,0 +1,73 @@
+/** The hourly peaks of a workload over the window. */
+export interface HourlyPeaks {
+  readonly peakBytes: number;
+  /** Percentiles by nearest rank, so each is a peak that was seen. */
+  readonly medianBytes: number;
+  readonly p95Bytes: number;
+  readonly p99Bytes: number;
+  /** The median of the daily peaks; of the hourly ones if there are too few days. */
+  readonly typicalPeakBytes: number;
+  readonly observedHours: number;
+  /** Hours from the first with data to the last. */
+  readonly spanHours: number;
+  /** Share of the observed hours whose peak exceeded the request. */
+  readonly timeOverRequestRatio: number | undefined;
+}
+
+/**
+ * @param hours peak of each hour, oldest first; NaN = no data.
+ * @returns undefined if no hour has data.
+ */
+export function summarizeHourlyPeaks(
+  hours: readonly number[],
+  requestBytes: number | undefined,
+): HourlyPeaks | undefined {
+  // Typed arrays sort NaN last.
+  const all = new Float64Array(hours).sort();
+  const sorted = all.subarray(0, all.findLastIndex((bytes) => !Number.isNaN(bytes)) + 1);
+  const peakBytes = sorted.at(-1);
+  if (peakBytes === undefined) return undefined;
+  const first = hours.findIndex((bytes) => !Number.isNaN(bytes));
+  const last = hours.findLastIndex((bytes) => !Number.isNaN(bytes));
+  const days = sortedDailyPeaks(hours);
+  return {
+    peakBytes,
+    medianBytes: nearestRank(sorted, 0.5),
+    p95Bytes: nearestRank(sorted, 0.95),
+    p99Bytes: nearestRank(sorted, 0.99),
+    typicalPeakBytes: nearestRank(days.length < LEAST_DAYS ? sorted : days, 0.5),
+    observedHours: sorted.length,
+    spanHours: last - first + 1,
+    timeOverRequestRatio:
+      requestBytes === undefined
+        ? undefined
+        : hours.reduce((count, bytes) => (bytes > requestBytes ? count + 1 : count), 0) / sorted.length,
+  };
+}
+
+/** Fewer days don't show what a typical day is. */
+const LEAST_DAYS = 3;
+
+/** Whole days, counted back from the last hour. Those without data are left out. */
+function sortedDailyPeaks(hours: readonly number[]): Float64Array {
+  const peaks: number[] = [];
+  for (let end = hours.length; end >= 24; end -= 24) {
+    let peakBytes = -1;
+    for (let hour = end - 24; hour < end; hour++) {
+      const bytes = hours[hour] ?? Number.NaN;
+      if (bytes > peakBytes) peakBytes = bytes;
+    }
+    if (peakBytes >= 0) peaks.push(peakBytes);
+  }
+  return Float64Array.from(peaks).sort();
+}
+
+/** The smallest value that at least this share of all values does not exceed. */
+function nearestRank(sorted: Float64Array, share: number): number {
+  return sorted[Math.max(0, Math.ceil(share * sorted.length) - 1)] ?? Number.NaN;
+}
+
+/** Less than a day is enough to raise a request, but not to lower it: the workload may need more at night. */
+export function coversDay(hourly: HourlyPeaks | undefined): boolean {
+  return hourly !== undefined && hourly.observedHours >= 24;
+}

@@ -46,6 +46,12 @@ try {
           entryFileNames: '[name].js',
           chunkFileNames: 'service/[name].js',
           comments: { legal: true, annotation: false, jsdoc: false },
+          // Functions and classes keep their names, and statements their lines, so that a stack trace can be read.
+          minify: {
+            compress: { keepNames: { function: true, class: true } },
+            mangle: { keepNames: true },
+            codegen: { removeWhitespace: false },
+          },
         },
       },
     },

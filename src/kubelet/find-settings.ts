@@ -2,12 +2,13 @@
 import { FileError } from '../foundation/file-limits.ts';
 import { objectsOf, parseDocuments } from '../foundation/parse-documents.ts';
 import { printable } from '../foundation/text.ts';
-import type { KubeletSettings } from './kubelet-config.ts';
+import { KubeletConfigError, type KubeletSettings } from './kubelet-config.ts';
 import { type Flag, fieldOfFlag, findFlags, hasEvictionField, settingsOfFlags } from './kubelet-flags.ts';
 import {
   isMapping,
   isPlaceholder,
   knownSettings,
+  type Origin,
   type UnknownSetting,
   withPlainPlaceholders,
 } from './placeholders.ts';
@@ -21,6 +22,8 @@ export interface FoundSettings {
   readonly form: 'active' | 'file' | 'fragment' | 'flags';
   readonly settings: KubeletSettings;
   readonly unknown: readonly UnknownSetting[];
+  /** Flags with a wrong syntax, which are not in `settings`. */
+  readonly problems?: readonly string[] | undefined;
 }
 
 export interface Search {
@@ -29,10 +32,7 @@ export interface Search {
   readonly unreadLines: readonly number[];
 }
 
-interface Found extends Omit<FoundSettings, 'unknown'>, Pick<Place, 'owner' | 'path'> {
-  /** Signals have an installer's names, so the kubelet doesn't get these settings as they are. */
-  readonly isTranslated?: boolean;
-}
+interface Found extends Omit<FoundSettings, 'unknown'>, Pick<Place, 'owner' | 'path'>, Origin {}
 
 interface Place {
   /** The top-level object. */
@@ -49,15 +49,16 @@ const SIGNAL = new RegExp(ANY_SIGNAL, 'i');
 const FENCE =
   /^(?:--(?![a-z-]+(?:=|$))\S+|---|```.*|Content-Type:.*|.*<<-? ?["']?[A-Z]{2}.*|[A-Z_]{3,20}|\$ .*)$/m;
 
-/** @throws FileError if nothing is found in a malformed text, KubeletConfigError */
+/** @throws FileError if nothing is found in a malformed text */
 export function findKubeletSettings(template: string): Search {
   const text = withPlainPlaceholders(template);
   const all = searchText(text, { owner: {}, path: '', embedding: 0 });
   return {
-    found: withFlagsApplied(all).map(({ place, form, settings, isTranslated = false }) => ({
+    found: withFlagsApplied(withGracePeriods(all)).map(({ place, form, settings, problems, ...origin }) => ({
       place,
       form,
-      ...knownSettings(settings, isTranslated),
+      problems,
+      ...knownSettings(settings, origin),
     })),
     unreadLines: unreadLines(
       text,
@@ -87,9 +88,20 @@ function foundFlags(place: Place, flags: readonly Flag[]): Found[] {
     same.push([name, value]);
     byNodes.set(nodes, same);
   }
-  return [...byNodes].map(([nodes, same]) =>
-    foundAt(within(place, nodes, ', '), 'flags', settingsOfFlags(same)),
-  );
+  return [...byNodes].map(([nodes, same]) => {
+    const own = within(place, nodes, ', ');
+    return orInvalid(own, () => foundAt(own, 'flags', settingsOfFlags(same)));
+  });
+}
+
+/** A mistake in one node pool must not hide the others. */
+function orInvalid(place: Place, read: () => Found): Found {
+  try {
+    return read();
+  } catch (error) {
+    if (!(error instanceof KubeletConfigError)) throw error;
+    return { ...foundAt(place, 'flags', {}), problems: error.problems };
+  }
 }
 
 /** Returns a syntax error, and throws if a limit is exceeded. */
@@ -205,11 +217,12 @@ function searchEntries(entries: readonly Entry[], place: Place): Found[] {
       else deeper.push(...search(value, within(place, key)));
     }
   }
-  const own = [...variants].map(([variant, fields]) =>
-    fragmentOf(fields, others, within(place, variant, ', ')),
-  );
+  const own = [...variants].map(([variant, fields]) => {
+    const at = within(place, variant, ', ');
+    return orInvalid(at, () => fragmentOf(fields, others, at));
+  });
   return [
-    ...own.filter(({ settings }) => hasEvictionField(settings)),
+    ...own.filter(({ settings, problems }) => problems !== undefined || hasEvictionField(settings)),
     ...foundFlags(place, flags),
     ...deeper,
   ];
@@ -253,6 +266,23 @@ function flagText(value: unknown): string {
     .flat()
     .map((part) => (typeof part === 'string' ? part : JSON.stringify(part)))
     .join(',');
+}
+
+/** A script can build one command line from several lists, so grace periods alone are no node pool. */
+function withGracePeriods(found: readonly Found[]): readonly Found[] {
+  const blocks = found.filter(({ path }) => /\bline \d+/.test(path));
+  const having = (field: string, other: string): Found[] =>
+    blocks.filter(({ settings }) => settings[field] !== undefined && settings[other] === undefined);
+  const lacking = having('evictionSoft', 'evictionSoftGracePeriod');
+  const [periods, another] = having('evictionSoftGracePeriod', 'evictionSoft');
+  if (periods === undefined || lacking.length === 0) return found;
+  const isClear = another === undefined && periods.settings.evictionHard === undefined;
+  return found.flatMap((one) => {
+    if (!lacking.includes(one)) return isClear && one === periods ? [] : one;
+    return isClear
+      ? { ...one, settings: { ...periods.settings, ...one.settings } }
+      : { ...one, hasPeriodsElsewhere: true };
+  });
 }
 
 /** Two items of a list, or two blocks of a script, are usually two node pools. */

@@ -25,6 +25,8 @@ export interface KubeletRules {
   readonly limitsSidecarStorage: boolean;
   /** Whether ranking uses the containers' requests for a resource that the pod level leaves out (pkg/api/v1/resource/helpers.go). */
   readonly fallsBackToContainers: boolean;
+  /** Whether ranking adds the memory of resource claims to the request (pkg/api/v1/resource/helpers.go). */
+  readonly countsClaimedMemory: boolean;
 }
 
 /** Kubernetes 1.20, the oldest version that is tested against the real code. */
@@ -41,6 +43,7 @@ export const OLDEST_RULES: KubeletRules = {
   isEmptyPodLevelBestEffort: false,
   limitsSidecarStorage: false,
   fallsBackToContainers: false,
+  countsClaimedMemory: false,
 };
 
 /** Changes by minor version, oldest first. None was backported. */
@@ -57,7 +60,7 @@ const CHANGES: readonly (readonly [sinceMinor: number, rules: Partial<KubeletRul
   [37, { subtractsHugePages: true }], // #138127
   [37, { defaultsPodLevelLate: true }], // feature gate PodLevelResourcesFixDefaulting
   [37, { limitsSidecarStorage: true }], // #138462
-  [38, { fallsBackToContainers: true }], // as of 1.38.0-rc.0
+  [38, { fallsBackToContainers: true, countsClaimedMemory: true }], // as of 1.38.0-rc.0
 ];
 
 /** The newest version whose source the table was compared with. */

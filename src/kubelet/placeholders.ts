@@ -36,15 +36,27 @@ export function isMapping(value: unknown): value is KubeletSettings {
   return typeof value === 'object' && value !== null && !Array.isArray(value);
 }
 
+export interface Origin {
+  /**
+   * Signals have an installer's names, so it writes the kubelet's settings, with its own defaults for thresholds and grace
+   * periods (`evictionHardDefaults` in gardener/gardener).
+   */
+  readonly isTranslated?: boolean;
+  /** Another part of the script has grace periods without thresholds. */
+  readonly hasPeriodsElsewhere?: boolean;
+}
+
 /** A disabled threshold gets no row, and doesn't count as omitted. */
 const disabled = '0%';
 const noDefaults = Object.fromEntries(Object.keys(DEFAULT_EVICTION_HARD).map((signal) => [signal, disabled]));
 
 /**
  * Separates what can be checked from what is not known yet.
- * @param hasOwnDefaults whether an installer turns these settings into the kubelet's, and adds grace periods.
  */
-export function knownSettings(given: KubeletSettings, hasOwnDefaults: boolean): KnownSettings {
+export function knownSettings(
+  given: KubeletSettings,
+  { isTranslated, hasPeriodsElsewhere }: Origin,
+): KnownSettings {
   const settings: Record<string, unknown> = { ...given };
   const unknown: UnknownSetting[] = [];
   const note = (setting: string, value: string): void => {
@@ -66,8 +78,16 @@ export function knownSettings(given: KubeletSettings, hasOwnDefaults: boolean): 
       settings[field] = { ...(isOpen && noDefaults), ...Object.fromEntries(entries) };
     }
   }
+  if (isTranslated) {
+    const hard = isMapping(settings.evictionHard) ? settings.evictionHard : {};
+    const omitted = Object.keys(noDefaults).filter((signal) => !(signal in hard));
+    const reason = `the installer has its own defaults for ${omitted.join(', ')}`;
+    if (omitted.length > 0) unknown.push({ setting: 'evictionHard', reason });
+    settings.evictionHard = { ...noDefaults, ...hard };
+  }
   const { evictionSoft: soft, evictionSoftGracePeriod: periods } = settings;
-  const mayGetPeriods = hasOwnDefaults || unknown.some(({ setting }) => setting.includes('GracePeriod'));
+  const mayGetPeriods =
+    isTranslated || hasPeriodsElsewhere || unknown.some(({ setting }) => setting.includes('GracePeriod'));
   if (!mayGetPeriods || !isMapping(soft)) return { settings, unknown };
   const hasPeriod = ([signal]: [string, unknown]): boolean => isMapping(periods) && signal in periods;
   for (const [signal, amount] of Object.entries(soft).filter((entry) => !hasPeriod(entry))) {

@@ -23,6 +23,15 @@ export interface PodSpec {
   readonly overhead?: ResourceList | undefined;
   /** spec.resources: pod-level resources. */
   readonly resources?: Resources | undefined;
+  readonly claimedMemory?: ClaimedMemory | undefined;
+}
+
+/** From resource claims (DRA), in addition to the requests of the containers. */
+export interface ClaimedMemory {
+  /** For as long as the pod runs. */
+  readonly podNanos: bigint;
+  /** While the container with this name runs. */
+  readonly containerNanos: ReadonlyMap<string, bigint>;
 }
 
 export type ContainerKind = 'main' | 'init' | 'sidecar';

@@ -1,6 +1,7 @@
 import { type Quantity, quantityToNumber } from '../foundation/quantity.ts';
 import { CURRENT_RULES, type KubeletRules } from './kubelet-version.ts';
 import {
+  type ContainerSpec,
   hasPodLevelResources,
   listContainers,
   POD_LEVEL_RESOURCE,
@@ -61,8 +62,27 @@ export function podRequest(spec: PodSpec, resource: string, rules: KubeletRules 
   const request =
     hasPodLevelResources(spec) && !rules.fallsBackToContainers
       ? (spec.resources.requests?.[resource]?.nanos ?? 0n)
-      : cgroupSum(spec, 'requests', resource);
+      : rules.countsClaimedMemory && resource === 'memory'
+        ? memoryWithClaims(spec)
+        : cgroupSum(spec, 'requests', resource);
   return toQuantity(request === 0n ? 0n : request + (spec.overhead?.[resource]?.nanos ?? 0n));
+}
+
+/** A pod-level request includes the claims. */
+function memoryWithClaims(spec: PodSpec): bigint {
+  const { claimedMemory: claimed } = spec;
+  if (claimed === undefined || spec.resources?.requests?.memory !== undefined)
+    return cgroupSum(spec, 'requests', 'memory');
+  const nanosOf = ({ name, requests }: ContainerSpec): bigint =>
+    (requests?.memory?.nanos ?? 0n) + (claimed.containerNanos.get(name) ?? 0n);
+  const parts = {
+    containers: spec.containers.map(nanosOf),
+    initContainers: spec.initContainers.map((one) => ({
+      request: nanosOf(one),
+      isSidecar: one.isSidecar ?? false,
+    })),
+  };
+  return sumOfContainers(parts, 0n) + claimed.podNanos;
 }
 
 /**

@@ -4,6 +4,7 @@ import { parseQuantity, type Quantity, quantityToNumber, wholeValue } from '../f
 import { evictionEvidence } from '../kubelet/eviction-evidence.ts';
 import { allocatedSpec, type ContainerSpec } from '../kubelet/pod-spec.ts';
 import { withApiDefaults } from '../kubelet/request.ts';
+import { claimedMemory } from './claimed-memory.ts';
 import { endStatus, lastTerminations } from './end-status.ts';
 import { containerPorts, hostPortsOf } from './host-ports.ts';
 import { labelMap, ruleFields, schedulingRules, taint } from './scheduling-rules.ts';
@@ -179,6 +180,7 @@ const podObject = z
         containerStatuses: list(containerStatus),
         initContainerStatuses: list(containerStatus),
         conditions: list(condition),
+        additionalNodeAllocatableResources: claimedMemory(quantity),
         ...reported,
       }),
     ),
@@ -213,6 +215,9 @@ const podObject = z
           initContainers: spec.initContainers.map(containerSpec),
           overhead: spec.overhead,
           resources: spec.resources,
+          ...(status?.additionalNodeAllocatableResources && {
+            claimedMemory: status.additionalNodeAllocatableResources,
+          }),
         },
         {
           ...status,

@@ -1,5 +1,6 @@
 /** What a description or an object shows about the containers of a pod. */
 import { z } from 'zod';
+import { amountOf } from './amounts.ts';
 
 export interface ContainerFacts {
   /** Undefined in an excerpt that starts below the name. */
@@ -13,6 +14,14 @@ export interface PodFacts {
   readonly containers: readonly ContainerFacts[];
   /** From the pod-level resources. */
   readonly memoryLimit: string | undefined;
+  /** Undefined unless the text shows the memory requests of all containers, and nothing else adds to them. */
+  readonly requests?: PodRequests | undefined;
+}
+
+export interface PodRequests {
+  readonly bytesByContainer: ReadonlyMap<string, number>;
+  /** Init containers that have ended don't add up, so the pod may request less than the sum. */
+  readonly hasInitContainers: boolean;
 }
 
 export const noLimit = 'none';
@@ -26,6 +35,26 @@ const MEMORY_LIMIT = new RegExp(
   `\\b(?:Limits|limits):\\s{1,80}(?:(?!requests:)[a-z][\\w./-]{0,99}: {1,80}\\S{1,40}\\s{1,80}){0,9}?memory: {1,80}["']?(${QUANTITY})(?![\\w.…])`,
   'g',
 );
+
+const MEMORY_REQUEST = new RegExp(
+  `\\bRequests:\\s{1,80}(?:[a-z][\\w./-]{0,99}: {1,80}\\S{1,40}\\s{1,80}){0,9}?memory: {1,80}(?:(${QUANTITY})(?![\\w.…]))?`,
+);
+/** Pod-level resources replace the requests of containers, and a runtime class may add overhead. */
+const OTHER_REQUESTS = /^ {0,80}(?:Resources|Runtime Class Name):/m;
+
+function describedRequests(head: string, named: readonly string[]): PodRequests | undefined {
+  const isWhole = /^Name:/m.test(head) && AFTER_CONTAINERS.test(named.at(-1) ?? '');
+  if (!isWhole || OTHER_REQUESTS.test(head) || named.some((part) => /^ {0,80}…/m.test(part)))
+    return undefined;
+  const bytesByContainer = new Map<string, number>();
+  for (let i = 0; i < named.length; i += 2) {
+    const [block = ''] = (named[i + 1] ?? '').split(AFTER_CONTAINERS, 1);
+    const [line, request] = MEMORY_REQUEST.exec(block) ?? [];
+    if (line !== undefined && request === undefined) return undefined;
+    bytesByContainer.set(named[i] ?? '', amountOf(request ?? '0'));
+  }
+  return { bytesByContainer, hasInitContainers: /^ {0,80}Init Containers:/m.test(head) };
+}
 
 function limitsIn(text: string): string[] {
   return [...text.matchAll(MEMORY_LIMIT)].map(([, limit = '']) => limit);
@@ -48,7 +77,7 @@ export function describedFacts(text: string): PodFacts {
       wasOomKilled: /Reason: {1,80}OOMKilled/.test(block),
     });
   }
-  return { containers, memoryLimit };
+  return { containers, memoryLimit, requests: describedRequests(head, named) };
 }
 
 /** Without names, a limit counts only if there is no sign of a second container. */
@@ -60,13 +89,14 @@ function excerptFacts(text: string): ContainerFacts[] {
 }
 
 const quantity = z.coerce.string().regex(new RegExp(`^${QUANTITY}$`));
-const resources = z.object({ limits: z.object({ memory: quantity.optional() }).nullish() }).nullish();
+const amounts = z.object({ memory: quantity.optional() }).nullish();
+const resources = z.object({ limits: amounts, requests: amounts }).nullish();
 const state = z.object({ terminated: z.object({ reason: z.string().optional() }).nullish() }).nullish();
 const list = z
   .array(z.object({ name: z.string().regex(/^[a-z\d-]{1,63}$/), resources, state, lastState: state }))
   .default([]);
 const podObject = z.object({
-  spec: z.object({ containers: list, initContainers: list, resources }).optional(),
+  spec: z.object({ containers: list, initContainers: list, resources, overhead: amounts }).optional(),
   status: z.object({ containerStatuses: list, initContainerStatuses: list }).optional(),
 });
 
@@ -88,7 +118,19 @@ export function objectFacts(object: unknown): PodFacts {
       wasOomKilled: [state, lastState].some((one) => one?.terminated?.reason === 'OOMKilled'),
     };
   });
-  return { containers, memoryLimit };
+  if (spec === undefined || specs.size === 0 || spec.resources || spec.overhead)
+    return { containers, memoryLimit };
+  const bytesByContainer = new Map(
+    [...specs].map(([name, { resources: wanted }]) => {
+      const applied = statuses.get(name)?.resources?.requests?.memory;
+      return [name, amountOf(applied ?? wanted?.requests?.memory ?? wanted?.limits?.memory ?? '0')];
+    }),
+  );
+  return {
+    containers,
+    memoryLimit,
+    requests: { bytesByContainer, hasInitContainers: spec.initContainers.length > 0 },
+  };
 }
 
 function byName<T extends { readonly name: string }>(all: readonly T[]): Map<string, T> {

@@ -3,6 +3,7 @@ import { requestText, sentences } from '../advice/wording.ts';
 import type { ComparatorGroup } from '../kubelet/rank.ts';
 import { withMargin } from '../sizing/margin.ts';
 import { amountOf, comparableSizes } from './amounts.ts';
+import type { PodRequests } from './containers.ts';
 import {
   findKubeletMessages,
   type KubeletMessage,
@@ -60,9 +61,12 @@ export function explainEvictionMessage(text: string): EvictionMeaning | undefine
 export function explainKubeletMessage(
   message: KubeletMessage,
   factsOf: FactsOf = ({ usage }) => ({ peakBytes: amountOf(usage), memoryLimit: undefined }),
+  requests?: PodRequests,
 ): EvictionMeaning {
   if (message.kind === 'storage_limit') return explainStorageLimit(message);
-  return message.kind === 'rejected' ? explainRejection(message) : explainNodePressure(message, factsOf);
+  return message.kind === 'rejected'
+    ? explainRejection(message)
+    : explainNodePressure(message, factsOf, requests);
 }
 
 /** Evicted because the pod exceeded its own limit. */
@@ -115,9 +119,13 @@ function explainRejection({ conditions }: RejectionMessage): Rejected {
 }
 
 /** Evicted because the node ran low on a resource. */
-function explainNodePressure(message: PressureMessage, factsOf: FactsOf): EvictionMeaning {
+function explainNodePressure(
+  message: PressureMessage,
+  factsOf: FactsOf,
+  requests?: PodRequests,
+): EvictionMeaning {
   const { kind, resource, threshold, named, missing } = message;
-  const choice = explainChoice(message, factsOf);
+  const choice = explainChoice(message, factsOf, requests);
   return {
     kind,
     summary:
@@ -145,14 +153,20 @@ function levelText(resource: string, threshold: PressureMessage['threshold']): s
   return `: ${available} available, ${relation} threshold of ${quantity}`;
 }
 
-function explainChoice({ resource, named, missing }: PressureMessage, factsOf: FactsOf): Choice {
+function explainChoice(
+  { resource, named, missing }: PressureMessage,
+  factsOf: FactsOf,
+  requests?: PodRequests,
+): Choice {
   const unread = { ...unproven, reasons: named.map(usageSentence), remedies: [], caveats: [] };
   if (resource === undefined) return unread;
   if (isCounted(resource)) return explainCounted(resource);
   if (resource !== 'memory') return explainDisk(named);
   // The sentence about the whole pod comes first, and overrules those about its containers.
   if (missing === 'start') return unread;
-  if (named.length > 0) return explainMemory(named, factsOf);
+  const request = podRequestOf(named, requests);
+  if (named.length > 0) return explainMemory(named, factsOf, request);
+  if (request?.atMostBytes === 0) return withoutRequest;
   return missing === undefined ? unnamedMemory : unread;
 }
 
@@ -183,27 +197,63 @@ function explainDisk(named: readonly NamedUsage[]): Choice {
   };
 }
 
+interface PodRequest {
+  readonly atMostBytes: number;
+  readonly isExact: boolean;
+}
+
+/** Undefined if the message has other requests than the pod, as after a resize. */
+function podRequestOf(
+  named: readonly NamedUsage[],
+  requests: PodRequests | undefined,
+): PodRequest | undefined {
+  if (requests === undefined) return undefined;
+  const { bytesByContainer, hasInitContainers } = requests;
+  if (named.some(({ name, request }) => bytesByContainer.get(name) !== amountOf(request))) return undefined;
+  const atMostBytes = [...bytesByContainer.values()].reduce((sum, bytes) => sum + bytes, 0);
+  return { atMostBytes, isExact: !hasInitContainers };
+}
+
 /**
  * The message compares containers, but the ranking compares pods: a pod within its request may have a container above
  * its own, so containers alone don't show the group. If the message is about the pod, it names the request that ranks it.
  */
-function explainMemory(named: readonly NamedUsage[], factsOf: FactsOf): Choice {
+function explainMemory(
+  named: readonly NamedUsage[],
+  factsOf: FactsOf,
+  request: PodRequest | undefined,
+): Choice {
   // Containers are named only if they exceed their request; pods are always named.
   const pod = named.find(({ what }) => what === 'pod');
   if (pod !== undefined && !isAbove(pod)) return withinRequest;
   const above = pod === undefined ? named.filter(isAbove) : [pod];
   if (above.length === 0) return unnamedMemory;
-  const group = pod && 'exceeds_request';
+  const usedBytes = above.reduce((sum, { usage }) => sum + amountOf(usage), 0);
+  const isProven = pod !== undefined || usedBytes > (request?.atMostBytes ?? Infinity);
+  const remedies = above.map((one) => requestRemedy(one, factsOf(one)));
+  if (!isProven && request?.isExact) {
+    const [total, rest] = [request.atMostBytes, request.atMostBytes - usedBytes].map(requestText);
+    return {
+      ...unproven,
+      reasons: [
+        ...above.map(usageSentence),
+        `The kubelet ranks whole pods, and this one requests ${total}. It was over its request only if the rest of the pod used more than ${rest}. Otherwise its priority decided.`,
+      ],
+      remedies: [...remedies, 'If the pod was within its request, give it a higher priority.'],
+      caveats: [],
+    };
+  }
+  const group = isProven ? 'exceeds_request' : undefined;
   return {
     group,
     decidedBy: group,
     reasons: [
       ...above.map(usageSentence),
-      `The pod was ${pod === undefined ? 'probably ' : ''}over its request, and the kubelet evicts such pods first.`,
+      `The pod was ${isProven ? '' : 'probably '}over its request, and the kubelet evicts such pods first.`,
     ],
-    remedies: above.map((one) => requestRemedy(one, factsOf(one))),
+    remedies,
     caveats: sentences(
-      pod === undefined &&
+      !isProven &&
         'The message compares each container with its own request, but the kubelet ranks whole pods. If the pod has other containers or init containers, it may have been within its request: then its priority decided.',
     ),
   };
@@ -227,6 +277,16 @@ const withinRequest: Choice = {
     'The pod was within its memory request, so its priority decided: no remaining pod had a lower one.',
   ],
   remedies: ['Give it a higher priority, or find which pods use most memory.'],
+  caveats: [],
+};
+
+/** Without stats, such a pod is evicted first too, so the group is not proven. */
+const withoutRequest: Choice = {
+  ...unproven,
+  reasons: [
+    'The pod requests no memory, so any usage is over its request, and the kubelet evicts such pods first.',
+  ],
+  remedies: ['Request memory for its containers: evictrank review recommends an amount.'],
   caveats: [],
 };
 

@@ -13,7 +13,7 @@ import {
 import { explainKubeletLog, type Logged, type RankedPods } from './kubelet-log.ts';
 import { findKubeletMessages, type KubeletMessage, type NamedUsage } from './kubelet-messages.ts';
 import { askForMore } from './next-text.ts';
-import { explainNodeSigns } from './node-signs.ts';
+import { explainNodeSigns, explainNoPressure } from './node-signs.ts';
 import { explainKernelKill, explainOomKills, findKernelKills } from './oom-kills.ts';
 import { explainOtherCauses, explainWeakSigns, type OtherCause } from './other-causes.ts';
 import { joinedByPod, type PodPassage, passagesOf } from './passages.ts';
@@ -60,6 +60,8 @@ export function explainPastedText(text: string): Finding[] {
   const nodeSigns = distinct(parts.flatMap((one) => explainNodeSigns(one, shortages))).map(aboutNoPod);
   const nextStep = `To find the cause, ${askForMore(text)}.`;
   const weak = inPassages((text) => explainWeakSigns(text, nextStep));
+  if (found.length + weak.length + nodeSigns.length === 0)
+    return distinct(parts.flatMap(explainNoPressure)).map(aboutNoPod);
   if (found.length === 0) return [...weak, ...nodeSigns];
   const explained = new Set(found.map((one) => ('pod' in one ? bareName(one.pod) : undefined)));
   const unexplained = weak.filter(
@@ -135,7 +137,7 @@ function explainMessages(messages: readonly PodMessage[], passages: readonly Pod
       peakBytes: peaks.get(replicaKey(message, named)) ?? amountOf(named.usage),
       ...limitOf(named, byPod.get(message.pod)),
     });
-    const meaning = explainKubeletMessage(message, factsOf);
+    const meaning = explainKubeletMessage(message, factsOf, byPod.get(message.pod)?.requests);
     const caveats = sentences(
       ...meaning.caveats,
       mayLackContainers(message) && 'If the text was cut off, the sentences about containers are missing.',

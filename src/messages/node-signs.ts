@@ -1,4 +1,5 @@
 /** Reads what comes before an eviction: conditions, taints, events and alerts of a node. */
+import { enumerate } from '../advice/wording.ts';
 import { isSignal, SIGNALS } from '../kubelet/threshold.ts';
 import { nodeRemedy } from './eviction-message.ts';
 import { type OtherCause, otherCause } from './other-causes.ts';
@@ -7,14 +8,27 @@ import { squeezed } from './plain-text.ts';
 
 /** The reasons are those of the kubelet, after `Kubelet` in conditions and `Node` in events. */
 const pressures = [
-  { name: 'Memory', reason: 'HasInsufficientMemory', what: 'memory', resources: ['memory'] },
+  {
+    name: 'Memory',
+    reason: 'HasInsufficientMemory',
+    relief: 'HasSufficientMemory',
+    what: 'memory',
+    resources: ['memory'],
+  },
   {
     name: 'Disk',
     reason: 'HasDiskPressure',
+    relief: 'HasNoDiskPressure',
     what: 'disk space or inodes',
     resources: ['ephemeral-storage', 'inodes'],
   },
-  { name: 'PID', reason: 'HasInsufficientPID', what: 'process IDs', resources: ['pids'] },
+  {
+    name: 'PID',
+    reason: 'HasInsufficientPID',
+    relief: 'HasSufficientPID',
+    what: 'process IDs',
+    resources: ['pids'],
+  },
 ].map((one) => ({
   ...one,
   present: pattern(
@@ -26,6 +40,7 @@ const pressures = [
     `taints?"?[:{] (?:(?!tolerations).){0,400}? node\\.kubernetes\\.io/${one.name}-pressure (?!:NoSchedule op=)`,
   ),
   past: pattern(`Node${one.reason}`),
+  absent: pattern(`(?:Node|Kubelet)${one.relief}`),
 }));
 
 /** KubeNodeEviction of the kubernetes-mixin. */
@@ -74,6 +89,17 @@ export function explainNodeSigns(
     ...alerts,
     ...shortages,
     ...(IMAGE_COLLECTION.test(text) ? [explainImageCollection(node, text)] : []),
+  ];
+}
+
+/** For a text that shows nothing else. */
+export function explainNoPressure({ node, text }: Passage): OtherCause[] {
+  const plain = squeezed(text);
+  const absent = pressures.filter((one) => one.absent.test(plain)).map(({ name }) => `${name}Pressure`);
+  if (absent.length === 0) return [];
+  const summary = `${nodeText(node)} reported no ${enumerate(absent).replace(' and ', ' or ')}. This is not an eviction: a kubelet reports it when it starts, and after a shortage has ended.`;
+  return [
+    otherCause('no_pressure', summary, 'To see whether pods were evicted before that: evictrank evictions.'),
   ];
 }
 

@@ -19,6 +19,7 @@ export const otherCauses = [
   'probe_failed',
   'under_pressure',
   'image_gc_failed',
+  'no_pressure',
 ] as const;
 
 export interface OtherCause extends EndingAdvice {

@@ -211,3 +211,36 @@ test.each([
   );
   expect([status, /never acts|add --capacity/.exec(stderr)?.[0]]).toEqual([0, warning]);
 });
+
+test.each([
+  'evictionHard: { memory.available: lots }',
+  'evictionSoft: { memory.available: 1Gi }',
+  'args: --eviction-hard=memory.available=1Gi',
+  'evictionHard: memory.available=1Gi',
+])('shows the valid pool next to one with %s', async (invalid) => {
+  const text = `pools:\n- ${invalid}\n- ${field}`;
+  expect(await run(text)).toEqual({
+    status: 1,
+    stdout: expect.stringMatching(/^Found in pools\[1\]:.*260Mi/s),
+    stderr: expect.stringMatching(/not a valid KubeletConfiguration: .*pools\[0\]/),
+  });
+  expect(JSON.parse((await run(text, '-o', 'json')).stdout).invalid).toHaveLength(1);
+});
+
+const softList = 'args += ["--eviction-soft=memory.available<1Gi"]\n';
+const periodList = 'args += ["--eviction-soft-grace-period=memory.available=45s"]\n';
+test.each([
+  [softList + periodList, /^Found in [^\n]+\n(?!.*Found in).*soft +1024Mi +45s/s],
+  [softList + periodList + periodList.replace('45s', '2m'), /Not checked: evictionSoft.memory.available/],
+])('accepts a grace period in another list of %j', async (text, answer) => {
+  expect(await run(text)).toMatchObject({ status: 0, stdout: expect.stringMatching(answer) });
+});
+
+test.each(['evictionHard', 'evictionSoft'])(
+  "assumes none of the kubelet's defaults for Gardener's %s",
+  async (name) => {
+    const { stdout, stderr } = await run(`kubelet:\n  ${name}: { memoryAvailable: 350Mi }`);
+    expect(stdout).toMatch(/installer has its own defaults for .*nodefs.available/);
+    expect(stdout + stderr).not.toMatch(/disables the default|10%/);
+  },
+);

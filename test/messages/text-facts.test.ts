@@ -145,11 +145,59 @@ test('says that the limit to raise is at pod level', () => {
   expect(answers(text)).toEqual(matching(/raise the pod-level memory limit from 1Gi to at least 1304Mi/));
 });
 
+test('does not take a toleration for pressure', () => {
+  expect(answers('Tolerations: node.kubernetes.io/disk-pressure:NoSchedule op=Exists')).toEqual([]);
+});
+
 test.each([
-  'Tolerations: node.kubernetes.io/disk-pressure:NoSchedule op=Exists',
-  'Taints: <none>\nDiskPressure False KubeletHasNoDiskPressure kubelet has no disk pressure',
-])('sees no pressure in %j', (text) => {
-  expect(answers(text)).toEqual([]);
+  ['NodeHasNoDiskPressure', /^A node reported no DiskPressure\. This is not an eviction/],
+  [
+    '5m Normal NodeHasSufficientMemory node/n1 Node n1 status is now: NodeHasSufficientMemory',
+    /^Node n1 reported no MemoryPressure/,
+  ],
+  [
+    'Taints: <none>\nDiskPressure False KubeletHasNoDiskPressure kubelet has no disk pressure',
+    /reported no DiskPressure/,
+  ],
+  ['NodeHasDiskPressure\nNodeHasNoDiskPressure', /was short of disk space/],
+  [`NodeHasSufficientPID\n${evicted}`, /low on memory/],
+])('reports the absence of pressure only if %j shows nothing else', (text, answer) => {
+  expect(answers(text)).toEqual(matching(answer));
+});
+
+describe('the requests of a described pod', () => {
+  const large = container('web').replace('256Mi', '2Gi');
+  const first = (text: string) => explainPastedText(text)[0];
+  const reasons = (pattern: RegExp) => expect.arrayContaining(matching(pattern));
+
+  test.each([
+    ['one container', description(container('api'), evicted)],
+    ['a small neighbor', description(container('web') + container('api'), evicted)],
+    ['an object', object({ message: evicted }).replace('"limits"', '"requests":{"memory":"256Mi"},"limits"')],
+  ])('prove that it was over its request, given %s', (_name, text) => {
+    expect(first(text)).toMatchObject({ group: 'exceeds_request', reasons: reasons(/^The pod was over/) });
+  });
+
+  test('show how much the other containers must have used', () => {
+    expect(first(description(large + container('api'), evicted))).toMatchObject({
+      group: undefined,
+      reasons: reasons(/requests 2304Mi\. .* more than 1326Mi\. Otherwise its priority decided/),
+    });
+  });
+
+  test.each([
+    ['is cut off', description(container('api'), evicted).split('QoS')[0] ?? ''],
+    ['has a runtime class', description(container('api'), `${evicted}\nRuntime Class Name:  kata`)],
+    ['has another request', description(container('api').replace('256Mi', '300Mi'), evicted)],
+    ['has a large init container', description(container('api'), `${evicted}\nInit Containers:\n${large}`)],
+  ])('prove nothing if the description %s', (_name, text) => {
+    expect(first(text)).toMatchObject({ group: undefined, reasons: reasons(/probably over/) });
+  });
+
+  test('explain a message without containers if there are none', () => {
+    const text = description('  api:\n    Image:  app:1\n', 'Message: The node was low on resource: memory.');
+    expect(first(text)).toMatchObject({ reasons: reasons(/requests no memory/) });
+  });
 });
 
 test('reads the conditions of a node of Kubernetes 1.34', () => {
@@ -157,7 +205,9 @@ test('reads the conditions of a node of Kubernetes 1.34', () => {
     gunzipSync(
       readFileSync(new URL(`../kubernetes-1.34/not-running/${time}/nodes.json.gz`, import.meta.url)),
     ).toString();
-  expect(answers(nodes('before'))).toEqual([]);
+  expect(answers(nodes('before'))).toEqual(
+    matching(/reported no MemoryPressure, DiskPressure,? or PIDPressure/),
+  );
   expect(answers(nodes('after'))).toEqual(matching(/^Node \S+ is short of memory/));
 });
 

@@ -6,7 +6,7 @@ import { UsageError } from '../../foundation/errors.ts';
 import { FileError, fileTitle, inFile } from '../../foundation/file-limits.ts';
 import { readText } from '../../foundation/files.ts';
 import { type FoundSettings, findKubeletSettings, type Search } from '../../kubelet/find-settings.ts';
-import { kubeletConfigOf } from '../../kubelet/kubelet-config.ts';
+import { KubeletConfigError, kubeletConfigOf } from '../../kubelet/kubelet-config.ts';
 import { type KubeletRules, minorVersion, rulesOfKubelet } from '../../kubelet/kubelet-version.ts';
 import type { UnknownSetting } from '../../kubelet/placeholders.ts';
 import { isSignal, SIGNALS, type Signal } from '../../kubelet/threshold.ts';
@@ -40,20 +40,27 @@ export function define(command: Command, context: CommandContext): void {
     const capacities = new Map((given.capacity ?? []).map(capacityOf));
     const rules = rulesOfKubelet(checkedVersion(given.kubeletVersion));
     const { found, unreadLines } = await readSettings(file);
-    const answers = found.map((one) => answerOf(one, rules, capacities));
+    const results = found.map((one) => checkedAnswer(one, rules, capacities));
+    const answers = results.filter((one) => 'thresholds' in one);
+    const invalid = results.filter((one) => 'problems' in one);
+    const isAlone = results.length === 1;
+    const problems = invalid.flatMap((one) =>
+      one.problems.map((problem) => (isAlone ? problem : `${one.foundIn}: ${problem}`)),
+    );
     const [first, ...others] = answers;
+    if (first === undefined) throw new KubeletConfigError(problems);
     for (const { foundIn, warnings } of answers) {
-      for (const warning of warnings)
-        context.note(`${others.length > 0 ? foundIn : fileTitle(file)}: ${warning}`);
+      for (const warning of warnings) context.note(`${isAlone ? fileTitle(file) : foundIn}: ${warning}`);
     }
     if (unreadLines.length > 0) context.note(`${fileTitle(file)}: ${unreadText(unreadLines)}`);
     const headOf = ({ foundIn }: ThresholdsAnswer): string =>
-      others.length === 0 && /^kubeletconfig(?:uration)?$/i.test(foundIn) ? '' : `Found in ${foundIn}:\n`;
+      isAlone && /^kubeletconfig(?:uration)?$/i.test(foundIn) ? '' : `Found in ${foundIn}:\n`;
     print(context.terminal, given.output, {
       table: (layout) =>
         answers.map((one) => headOf(one) + thresholdsText(one.thresholds, one.unknown, layout)).join('\n'),
-      ...dataFormats({ ...first, others, unreadLines }),
+      ...dataFormats({ ...first, others, unreadLines, invalid }),
     });
+    if (problems.length > 0) throw new KubeletConfigError(problems);
   });
 }
 
@@ -64,7 +71,7 @@ function unreadText(lines: readonly number[]): string {
   return `the answer is incomplete: it lacks a value in ${lines.length > 1 ? 'lines' : 'line'} ${shown}. Pass that part alone, or check with ${activeSettings}`;
 }
 
-/** @throws FileError, KubeletConfigError */
+/** @throws FileError */
 async function readSettings(file: string): Promise<Search> {
   const text = await readText(file);
   try {
@@ -91,6 +98,22 @@ interface ThresholdsAnswer {
   readonly unknown: readonly UnknownSetting[];
 }
 
+interface InvalidSettings {
+  readonly foundIn: string;
+  readonly problems: readonly string[];
+}
+
+function checkedAnswer(...given: Parameters<typeof answerOf>): ThresholdsAnswer | InvalidSettings {
+  const [{ place: foundIn, problems }] = given;
+  try {
+    return problems === undefined ? answerOf(...given) : { foundIn, problems };
+  } catch (error) {
+    if (error instanceof KubeletConfigError) return { foundIn, problems: error.problems };
+    throw error;
+  }
+}
+
+/** @throws KubeletConfigError */
 function answerOf(
   { place, form, settings, unknown }: FoundSettings,
   rules: KubeletRules,

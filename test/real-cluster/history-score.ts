@@ -1,6 +1,7 @@
 import type { EvictionList, EvictionRow } from '../../src/answers/past.ts';
-import type { FullRecording } from './full-recording.ts';
-import { repeatsInLog } from './kubelet-log.ts';
+import type { Series } from '../../src/prometheus/client.ts';
+import type { NodeRecord } from './judge.ts';
+import { type LoggedEviction, repeatsInLog } from './kubelet-log.ts';
 
 /** An answer of `evictrank evictions`, compared with the kubelets' logs. Pods are written NODE/POD. */
 export interface HistoryScore {
@@ -23,19 +24,24 @@ export interface HistoryScore {
 const killMs = 30_000;
 const roundingMs = 1000;
 
-export function scoreHistory(answer: EvictionList, { nodes, series }: FullRecording): HistoryScore {
+interface LoggedHistory {
+  readonly nodes: readonly Pick<NodeRecord, 'scenario' | 'evictions' | 'log'>[];
+  /** They include the kubelets' counters of evictions. */
+  readonly series: readonly Pick<Series, 'labels'>[];
+}
+
+export function isDuring({ timeMs }: LoggedEviction, { after, before }: EvictionRow): boolean {
+  return timeMs >= Date.parse(after) - killMs && timeMs <= Date.parse(before) + roundingMs;
+}
+
+export function scoreHistory(answer: EvictionList, { nodes, series }: LoggedHistory): HistoryScore {
   const left = new Set(
     nodes.flatMap(({ scenario, evictions }) => evictions.map((one) => ({ ...one, node: scenario }))),
   );
   const listed: EvictionRow[] = [];
   const invented: string[] = [];
   for (const row of answer.evictions) {
-    const real = [...left].find(
-      (one) =>
-        nameOf(one) === nameOf(row) &&
-        one.timeMs >= Date.parse(row.after) - killMs &&
-        one.timeMs <= Date.parse(row.before) + roundingMs,
-    );
+    const real = [...left].find((one) => nameOf(one) === nameOf(row) && isDuring(one, row));
     if (real !== undefined && left.delete(real)) listed.push(row);
     else invented.push(nameOf(row));
   }

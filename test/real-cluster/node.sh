@@ -47,7 +47,14 @@ for _ in $(seq 1200); do
   sleep 0.1
 done
 ctr --namespace k8s.io images import "$HOG_IMAGE" >/dev/null
-kubelet --config="$folder/kubelet.json" --kubeconfig="$folder/../../kubeconfig" --hostname-override="$name" \
-  --node-ip="$NODE_IP" --container-runtime-endpoint=unix:///run/containerd/containerd.sock \
-  --kernel-memcg-notification --housekeeping-interval=1s --v=3 "$@" >"$folder/kubelet.log" 2>&1 &
-wait
+# A number written to this pipe stops the kubelet for that many seconds.
+mkfifo "$folder/kubelet.pause"
+while :; do
+  kubelet --config="$folder/kubelet.json" --kubeconfig="$folder/../../kubeconfig" --hostname-override="$name" \
+    --node-ip="$NODE_IP" --container-runtime-endpoint=unix:///run/containerd/containerd.sock \
+    --kernel-memcg-notification --housekeeping-interval=1s --v=3 "$@" >>"$folder/kubelet.log" 2>&1 &
+  seconds=$(cat "$folder/kubelet.pause")
+  kill $!
+  wait $! || true
+  sleep "$seconds"
+done

@@ -19,6 +19,10 @@ export interface ObserverOptions {
   /** Default: `scrapeMs`. */
   readonly intervalMs?: number;
   readonly ruleFiles?: readonly string[];
+  /** Its host and port. */
+  readonly alertmanager?: string;
+  /** The `metric_relabel_configs` of the job for cAdvisor. */
+  readonly cadvisorRelabeling?: readonly object[];
 }
 
 export const scrapeMs = 5_000;
@@ -27,13 +31,12 @@ export const prometheusUrl = 'http://127.0.0.1:9090';
 
 const evictrank = fileURLToPath(new URL('../../dist/main.js', import.meta.url));
 
+export const priorityFlag = `--priority-classes=${Object.entries(priorityClasses)
+  .map(([name, value]) => `${name}=${value}`)
+  .join(',')}`;
+
 /** Flags that describe the test's cluster to evictrank. */
-export const clusterFlags: readonly string[] = [
-  `--kubelet.memory-threshold=${thresholdMib}Mi`,
-  `--priority-classes=${Object.entries(priorityClasses)
-    .map(([name, value]) => `${name}=${value}`)
-    .join(',')}`,
-];
+export const clusterFlags: readonly string[] = [`--kubelet.memory-threshold=${thresholdMib}Mi`, priorityFlag];
 
 /** Starts kube-state-metrics, Prometheus and evictrank. */
 export async function startObservers(folder: string, options: ObserverOptions): Promise<void> {
@@ -93,6 +96,8 @@ function prometheusConfig({
   kubeletTls,
   moreJobs = [],
   ruleFiles = [],
+  alertmanager,
+  cadvisorRelabeling = [],
   intervalMs = scrapeMs,
 }: ObserverOptions): object {
   const kubelet = (path: string): object => ({
@@ -101,6 +106,7 @@ function prometheusConfig({
     scheme: 'https',
     tls_config: { insecure_skip_verify: true, ...kubeletTls },
     metrics_path: path,
+    metric_relabel_configs: path === '/metrics/cadvisor' ? cadvisorRelabeling : [],
     static_configs: nodes.map(({ node, ip }) => ({
       targets: [`${ip}:10250`],
       labels: {
@@ -116,6 +122,7 @@ function prometheusConfig({
       evaluation_interval: '15s',
     },
     rule_files: ruleFiles,
+    alerting: { alertmanagers: alertmanager ? [{ static_configs: [{ targets: [alertmanager] }] }] : [] },
     scrape_configs: [
       ...moreJobs,
       ...['/metrics', '/metrics/cadvisor', '/metrics/resource'].map(kubelet),

@@ -24,7 +24,7 @@ function wantedRequest(usageBytes: number, { summary, replicas }: KnownWorkload,
   const { recommendedRequestBytes: recommended, requestBytes = 0, peakBytes = 0 } = summary ?? {};
   if (recommended !== undefined && recommended >= usageBytes) return Math.max(recommended, requestBytes);
   const mostBytes = replicas.reduce((most, one) => Math.max(most, highestUsage(one)), usageBytes);
-  return Math.max(withMargin(Math.max(mostBytes, peakBytes), margin), requestBytes);
+  return Math.max(withMargin(Math.max(mostBytes, peakBytes), margin, summary?.hourly), requestBytes);
 }
 
 export function coveringRequestOfPod(ranked: RankedPod, snapshot: Snapshot): number {

@@ -109,7 +109,7 @@ export const options = {
     value: 'SHARE',
     default: 'auto',
     schema: schema.margin,
-    help: 'Margin that recommended requests add to the peak, such as 15%. auto is 7% plus 256 MiB, but at most 50%.',
+    help: 'Margin that recommended requests add to the peak, such as 15%. With auto, steady workloads get less than those whose usage swings.',
   }),
   listen: option({
     flag: 'web.listen-address',

@@ -166,14 +166,15 @@ const SPIKE_HOURS_RATIO = 0.02;
  */
 function peakWithoutSpike(
   hours: readonly number[],
-  { peakBytes, observedHours }: HourlyPeaks,
+  hourly: HourlyPeaks,
   { podPeaks: [highestBytes, nextBytes], replicas }: Pick<Tally, 'podPeaks' | 'replicas'>,
   { margin }: SizingRule,
 ): number | undefined {
+  const { peakBytes, observedHours } = hourly;
   if (replicas < LEAST_PODS) return undefined;
   // The peak of a replaced pod says nothing about the pods next to it, which were replaced, too.
   if (peakBytes > highestBytes) return undefined;
-  const coveredBytes = nextBytes * (1 + marginShare(nextBytes, margin));
+  const coveredBytes = nextBytes * (1 + marginShare(nextBytes, margin, hourly));
   const above = hours.filter((bytes) => bytes > coveredBytes).length;
   return above > 0 && above <= observedHours * SPIKE_HOURS_RATIO ? nextBytes : undefined;
 }

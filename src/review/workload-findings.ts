@@ -100,8 +100,12 @@ export const workloadFindings = {
   },
   differs_by_node: {
     title: 'differs by node pool',
-    find: ({ nodeSizes, margin }) => {
-      const needs = nodeSizes.map(({ peakBytes }) => withMargin(peakBytes, margin));
+    find: ({ nodeSizes, margin, hourly }) => {
+      const needs = nodeSizes.map(({ peakBytes }) => {
+        // Each pool is taken to swing by the same share of its peak as the highest.
+        const own = hourly && { ...hourly, medianBytes: (hourly.medianBytes * peakBytes) / hourly.peakBytes };
+        return withMargin(peakBytes, margin, own);
+      });
       const spareBytes = nodeSizes.reduce(
         (sum, { pods }, i) => sum + ((needs[0] ?? 0) - (needs[i] ?? 0)) * pods,
         0,

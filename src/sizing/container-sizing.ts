@@ -122,7 +122,9 @@ export function sizeContainers(
       return { container, isSidecar: kind === 'sidecar', peaks, isKnown, killedAtBytes };
     });
   const shares = need && sharesOf(Math.max(0, need.neededBytes - (memoryOf(spec.overhead) ?? 0)), running);
-  return running.map((one, index) => sizeContainer(one, shares?.[index], need));
+  // The margin of the pod is already that of its only container.
+  const ownNeed = need && running.length === 1 ? { ...need, containerMargin: 0 } : need;
+  return running.map((one, index) => sizeContainer(one, shares?.[index], ownNeed));
 }
 
 function sharesOf(totalBytes: number, running: readonly RunningContainer[]): number[] {
@@ -177,7 +179,7 @@ function sizeContainer(
   const recommendedRequestBytes = Math.max(
     isLimitHeld ? limitBytes : wantedBytes,
     withMargin(peakBytes ?? 0, need.margin),
-    withMargin(peakBytes ?? 0, need.containerMargin ?? 0),
+    withMargin(peakBytes ?? 0, need.containerMargin ?? 0, peaks),
   );
   const recommendedLimitBytes = limitFor(recommendedRequestBytes, requestBytes, limitBytes);
   return { ...kept, recommendedRequestBytes, recommendedLimitBytes, isLimitHeld };

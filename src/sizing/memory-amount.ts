@@ -9,3 +9,7 @@ export function memoryOf(list: ContainerSpec['requests']): number | undefined {
 export function roundUp(bytes: number): number {
   return Math.ceil(bytes / mebibyte) * mebibyte;
 }
+
+export function roundDown(bytes: number): number {
+  return Math.floor(bytes / mebibyte) * mebibyte;
+}

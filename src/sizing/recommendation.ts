@@ -8,8 +8,8 @@ import {
   wasKilled,
 } from './gate.ts';
 import { coversDay, type HourlyPeaks } from './hourly-peaks.ts';
-import { type Margin, marginShare, withMargin } from './margin.ts';
-import { roundUp } from './memory-amount.ts';
+import { type Margin, marginShare, roundAmount, withMargin } from './margin.ts';
+import { roundDown, roundUp } from './memory-amount.ts';
 
 /** With less history, only workloads over their request get a recommendation. */
 const MINIMUM_OBSERVED_HOURS = 6;
@@ -97,7 +97,7 @@ export interface SizingFacts extends GateFacts {
 }
 
 /**
- * The memory request that each pod of a workload should have: peak + margin, rounded up to a whole MiB; or why there is none.
+ * The memory request that each pod of a workload should have: peak + margin, rounded up; or why there is none.
  * Metrics, API and review all get it from here.
  */
 export function recommendRequest(facts: SizingFacts): Recommendation {
@@ -140,7 +140,7 @@ function proposeRequest(facts: SizingFacts, hourly: HourlyPeaks): Recommendation
 }
 
 /**
- * The automatic margin is generous to small pods. Raising all their requests would cost nodes, so one that would itself be
+ * The automatic margin is generous to small pods and daily swings. Raising all their requests would cost nodes, so one that would itself be
  * recommended with high confidence stays.
  */
 function keptRequest(
@@ -171,10 +171,11 @@ function keptRequest(
 function marginOf(facts: SizingFacts, hourly: HourlyPeaks): number {
   const peakBytes = measuredNeedBytes(facts, hourly);
   const { limitBytes, requestBytes = 0 } = facts;
-  const margin = marginShare(peakBytes, facts.margin);
+  const margin = marginShare(peakBytes, facts.margin, hourly);
   // Under a raised limit, the peak is no longer cut off.
   if (!wasKilled(facts) || facts.isLimitRaised === true || facts.areKillsFixed === true) return margin;
-  const larger = margin * OOM_MARGIN_FACTOR;
+  // The kills cut off the swing, too.
+  const larger = marginShare(peakBytes, facts.margin) * OOM_MARGIN_FACTOR;
   const wasNearLimit =
     killedNeedBytes(facts) !== undefined || peakBytes >= (limitBytes ?? Infinity) * NEAR_LIMIT_RATIO;
   if (wasNearLimit || requestBytes < peakBytes) return larger;
@@ -194,11 +195,22 @@ function neededRequest(
   if (limitBytes !== undefined && (facts.isLeaking === true || isAtPlateau)) {
     return { bytes: limitBytes, setBy: 'limit' };
   }
-  const bytes = withMargin(peakBytes, margin);
-  const usualBytes = wasKilled(facts) ? bytes : withMargin(usualPeakBytes, facts.margin);
+  const bytes = requestFor(peakBytes, margin, facts);
+  const usualMargin = marginShare(usualPeakBytes, facts.margin, hourly);
+  const usualBytes = wasKilled(facts) ? bytes : requestFor(usualPeakBytes, usualMargin, facts);
   // One spike of one pod doesn't raise the request of all pods, and a request that covers it stays.
   const keptBytes = Math.max(usualBytes, requestBytes);
   return keptBytes < bytes ? { bytes: keptBytes, setBy: 'one_spike' } : { bytes, setBy: undefined };
+}
+
+/** Rounding alone doesn't raise a request, nor take it above the limit or the room on its nodes. */
+function requestFor(peakBytes: number, share: number, facts: SizingFacts): number {
+  const bytes = withMargin(peakBytes, share);
+  if (facts.margin !== 'auto') return bytes;
+  const stops = [facts.requestBytes, facts.limitBytes, facts.nodeRoomBytes].map((stop = 0) =>
+    roundDown(stop),
+  );
+  return Math.min(roundAmount(bytes, peakBytes * share), ...stops.filter((stop) => stop >= bytes));
 }
 
 function abstentionOf(facts: SizingFacts): Abstention | undefined {
@@ -234,6 +246,8 @@ function confidenceOf(facts: SizingFacts, hourly: HourlyPeaks): Confidence {
   return isSeenOverDays || observedHours * seenRatio >= 0.4 ? 'medium' : 'low';
 }
 
-function hasStablePeaks({ peakBytes, typicalPeakBytes }: HourlyPeaks, margin: Margin): boolean {
-  return peakBytes - typicalPeakBytes <= peakBytes * marginShare(peakBytes, margin) * STABLE_SHARE_OF_MARGIN;
+function hasStablePeaks(hourly: HourlyPeaks, margin: Margin): boolean {
+  const { peakBytes, typicalPeakBytes } = hourly;
+  const marginBytes = peakBytes * marginShare(peakBytes, margin, hourly);
+  return peakBytes - typicalPeakBytes <= marginBytes * STABLE_SHARE_OF_MARGIN;
 }

@@ -1,13 +1,12 @@
 /** Which parts of a pod's spec change so that the pod requests more memory. */
 
 import type { Pod } from '../cluster/pod.ts';
-import { mebibyte } from '../foundation/byte-units.ts';
 import { quantityOfBytes, quantityToNumber } from '../foundation/quantity.ts';
 import { hasPodLevelResources, listContainers, type PodSpec, type Resources } from '../kubelet/pod-spec.ts';
 import { containersRequest, podRequest } from '../kubelet/request.ts';
 import { splitAmongContainers } from './container-split.ts';
 import { injectorOf } from './injected-containers.ts';
-import { memoryOf, roundUp } from './memory-amount.ts';
+import { memoryOf, roundDown, roundUp } from './memory-amount.ts';
 import { type ContainerChange, containersPatch, type PodSpecPatch, podLevelPatch } from './workload-patch.ts';
 
 export interface MeasuredSpec extends PodSpec {
@@ -124,7 +123,6 @@ function withRequest<Owner extends Resources>(owner: Owner, bytes: number): Owne
   return { ...owner, requests: { ...owner.requests, memory: quantityOfBytes(bytes) } };
 }
 
-const roundDown = (bytes: number): number => Math.floor(bytes / mebibyte) * mebibyte;
 const limitOf = ({ limits }: Resources): number => roundDown(memoryOf(limits) ?? Number.POSITIVE_INFINITY);
 const overheadOf = ({ overhead }: PodSpec): number => memoryOf(overhead) ?? 0;
 const sumOf = (values: readonly number[]): number => values.reduce((sum, value) => sum + value, 0);

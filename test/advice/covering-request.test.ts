@@ -13,14 +13,14 @@ test('pod and protect both advise the usage of 780Mi plus the margin', async () 
   const files = seedFiles(session);
   const pod = await session.run('pod', 'ingress/ingress-nginx', '--verbose', ...files);
   const protect = await session.run('protect', '-n', 'ingress', '-o', 'json', ...files);
-  expect(pod.stdout).toContain('A memory request of 1091Mi');
-  expect(JSON.parse(protect.stdout).changes).toMatchObject([{ newRequestBytes: 1091 * 2 ** 20 }]);
+  expect(pod.stdout).toContain('A memory request of 1152Mi');
+  expect(JSON.parse(protect.stdout).changes).toMatchObject([{ newRequestBytes: 1152 * 2 ** 20 }]);
 });
 
 test.each([
   ['15%', 897],
   ['0', 780],
-  ['auto', 1091],
+  ['auto', 1152],
 ])('a snapshot keeps the margin %s', async (margin, requestMi) => {
   const saved = await session.run('snapshot', '-', `--review.margin=${margin}`, ...seedFiles(session));
   const file = session.file(`margin-${requestMi}.json`, saved.stdout);
@@ -64,7 +64,7 @@ test('on a running cluster, the request for a pod covers its replica on another 
     } else answerRecorded(response, request, count);
   });
   const { stdout, stderr } = await session.run('pod', 'shop/db-0', '--kubeconfig', kubeconfig);
-  expect(stdout, stderr).toContain('--requests=memory=600Mi');
+  expect(stdout, stderr).toContain('--requests=memory=608Mi');
 });
 
 test.each([

@@ -30,7 +30,7 @@ describe('evictrank explain', () => {
           memory than it requests, batch/batch-import does not.
 
       What would change it
-        - A memory request of 1091Mi would cover what it uses now: it would be 6th of 6.
+        - A memory request of 1152Mi would cover what it uses now: it would be 6th of 6.
 
         WITH PRIORITY CLASS  PRIORITY  PLACE NOW
         (none)                    500  2nd of 6
@@ -154,7 +154,7 @@ describe('evictrank explain-message', () => {
         - The pod was probably over its request, and the kubelet evicts such pods first.
 
       What would have helped
-        - Request 1763Mi of memory for api (its usage, 1408Mi, plus the default margin), or make it use
+        - Request 1792Mi of memory for api (its usage, 1408Mi, plus the default margin), or make it use
           less.
 
       Caveats

@@ -12,11 +12,11 @@ test('protect says what it takes to keep the pods of a namespace', async () => {
     "If a node loses 1.2 GiB, with current use because there is no history, 1 of 1 chosen pod would be
     evicted.
     Would be evicted: ingress/ingress-nginx.
-    Change 1 workload: then none would be evicted. Cost: 835 MiB more requested.
+    Change 1 workload: then none would be evicted. Cost: 896 MiB more requested.
     Evicted instead: batch/batch-import.
 
     WORKLOAD                   PODS  REQUEST  NEW REQUEST  NEW CLASS  ADDED
-    ingress/Pod/ingress-nginx     1    256Mi       1091Mi  same       835Mi
+    ingress/Pod/ingress-nginx     1    256Mi       1152Mi  same       896Mi
     "
   `);
 });
@@ -38,9 +38,9 @@ test('protect writes patches for the containers of the workloads', async () => {
   expect(stdout).toMatchInlineSnapshot(`
     "# If a node loses 1.2 GiB, with current use because there is no history, 1 of 1 chosen pod would be evicted.
     # Would be evicted: ingress/ingress-nginx.
-    # Change 1 workload: then none would be evicted. Cost: 835 MiB more requested.
+    # Change 1 workload: then none would be evicted. Cost: 896 MiB more requested.
     # Evicted instead: batch/batch-import.
-    # ingress/Pod/ingress-nginx: request 1091Mi for each pod, to be set by hand
+    # ingress/Pod/ingress-nginx: request 1152Mi for each pod, to be set by hand
     "
   `);
 });

@@ -24,22 +24,22 @@ test('protect raises the request where the memory is used, within limits', async
   expect(
     Object.fromEntries(patches.map(({ metadata, spec }) => [metadata.name, spec.template.spec])),
   ).toEqual({
-    podlevel: request('242Mi'),
-    side: { initContainers: [{ name: 'side-0', ...request('253Mi') }] },
+    podlevel: request('256Mi'),
+    side: { initContainers: [{ name: 'side-0', ...request('254Mi') }] },
     db: {
       containers: [
-        { name: 'main', ...request('180Mi') },
-        { name: 'more-0', ...request('93Mi') },
+        { name: 'main', ...request('189Mi') },
+        { name: 'more-0', ...request('99Mi') },
       ],
     },
     web: { containers: [{ name: 'main', ...request('200Mi') }] },
     besteffort: { containers: [{ name: 'main', ...request('152Mi') }] },
-    restarts: { containers: [{ name: 'main', ...request('212Mi') }] },
+    restarts: { containers: [{ name: 'main', ...request('224Mi') }] },
   });
 });
 
 test('pod resizes a sidecar that uses 171Mi with a margin', async () => {
-  const spec = { initContainers: [{ name: 'side-0', ...request('253Mi') }] };
+  const spec = { initContainers: [{ name: 'side-0', ...request('254Mi') }] };
   expect((await actionsOf('side-68f4696866-klswx')).map(({ command }) => command)).toEqual([
     `kubectl patch pod -n shop side-68f4696866-klswx --subresource resize --patch '${JSON.stringify({ spec })}'`,
     `kubectl patch -n shop deployment side --patch '${JSON.stringify({ spec: { template: { spec } } })}'`,

@@ -21,7 +21,7 @@ describe('an eviction message', () => {
         'The pod was probably over its request, and the kubelet evicts such pods first.',
       ],
       remedies: [
-        'Request 1763Mi of memory for api (its usage, 1408Mi, plus the default margin), or make it use less.',
+        'Request 1792Mi of memory for api (its usage, 1408Mi, plus the default margin), or make it use less.',
       ],
       caveats: [expect.stringContaining('it may have been within its request')],
     });

@@ -55,8 +55,8 @@ test('does not take a word of five letters for the suffix of a replica', () => {
     ([pod, usage]) => `9m  Warning  Evicted  pod/${pod}  ${low}${using('Container main', usage, '0')}`,
   );
   expect(explain(rows.join('\n'))).toMatchObject([
-    { pod: 'batch-small', remedies: [expect.stringContaining('150Mi')] },
-    { pod: 'batch-large', remedies: [expect.stringContaining('9022Mi')] },
+    { pod: 'batch-small', remedies: [expect.stringContaining('152Mi')] },
+    { pod: 'batch-large', remedies: [expect.stringContaining('9088Mi')] },
   ]);
 });
 
@@ -74,7 +74,7 @@ test.each([
     'The node was low on resource: inodes. Threshold quantity: 320Ki, available: 18. ',
     /18 available.* 327680\./,
   ],
-  [low.replace('70124Ki', '150Mi'), /150 MiB available, with a threshold of 100 MiB/],
+  [low.replace('70124Ki', '152Mi'), /150 MiB available, with a threshold of 100 MiB/],
   ['Pod The node was low on resource: [DiskPressure]. ', /^Never started.*DiskPressure/],
   ['Pod was rejected: The node had condition: [PIDPressure]. ', /^Never started.*PIDPressure/],
   ["Pod was rejected: Node didn't have enough resource: memory", /^Never started.*did not fit/],

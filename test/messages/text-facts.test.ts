@@ -37,14 +37,14 @@ describe('an advised request', () => {
       description(container('api'), `${evicted}\nResources:\n  Limits:\n    memory:  1Gi`),
     ],
   ])('comes with a higher limit, given %s', (_name, text) => {
-    expect(answers(text)).toEqual(matching(/Request 1304Mi .* limit from 1Gi to at least 1304Mi/));
+    expect(answers(text)).toEqual(matching(/Request 1344Mi .* limit from 1Gi to at least 1344Mi/));
   });
 
   test.each([
     ['a limit that is high enough', container('api', '2Gi')],
     ['the limit of another container', container('api') + container('web', '1Gi')],
   ])('leaves %s alone', (_name, containers) => {
-    expect(answers(description(containers, evicted))).toEqual(matching(/Request 1304Mi .* use less\.$/));
+    expect(answers(description(containers, evicted))).toEqual(matching(/Request 1344Mi .* use less\.$/));
   });
 });
 
@@ -142,7 +142,7 @@ test('names the pressure that keeps a pod from being scheduled', () => {
 test('says that the limit to raise is at pod level', () => {
   const spec = { resources: { limits: { memory: '1Gi' } }, containers: [{ name: 'api' }] };
   const text = JSON.stringify({ metadata: { name: 'ledger' }, spec, status: { message: evicted } });
-  expect(answers(text)).toEqual(matching(/raise the pod-level memory limit from 1Gi to at least 1304Mi/));
+  expect(answers(text)).toEqual(matching(/raise the pod-level memory limit from 1Gi to at least 1344Mi/));
 });
 
 test('does not take a toleration for pressure', () => {

@@ -59,7 +59,7 @@ test('sizes from seven of ten days, and judges by the other three only', async (
     sizedAt: new Date(splitMs).toISOString(),
     earlierHours: 168,
     laterHours: 72,
-    recommended: { within: 2, exceeded: 1, unknown: 1, requestsBytes: mi(4 * 151 + 601) },
+    recommended: { within: 2, exceeded: 1, unknown: 1, requestsBytes: mi(4 * 128 + 608) },
     actual: { within: 2, exceeded: 1, unknown: 1, requestsBytes: mi(1560) },
     notCompared: 1,
     workloads: [

@@ -108,7 +108,7 @@ describe('the review of the demo cluster', () => {
 
   test('recommends the limit for a leaking workload, and has low confidence for a short-lived one', () => {
     expect(named('search/indexer')).toMatchObject({ recommendedRequestBytes: mi(4608), setBy: 'limit' });
-    expect(named('ci/preview-412')).toMatchObject({ recommendedRequestBytes: mi(594), confidence: 'low' });
+    expect(named('ci/preview-412')).toMatchObject({ recommendedRequestBytes: mi(608), confidence: 'low' });
   });
 
   test('finds the node that is full by requests, and those that are full by usage', () => {
@@ -267,7 +267,8 @@ describe('protect on the demo cluster', () => {
 
 describe('a request that a limit holds back', () => {
   test('is explained in the report and in the patch', async () => {
-    const review = (...flags: string[]) => reviewOutput(cluster, prometheus.url, ['-n', 'shop', ...flags]);
+    const review = (...flags: string[]) =>
+      reviewOutput(cluster, prometheus.url, ['-n', 'shop', '--review.margin=50%', ...flags]);
     const report = (await review()).replaceAll(/\s+/g, ' ');
     expect(report).toContain('needs a higher limit for a container of shop/Deployment/cart');
     expect(report).not.toContain('frees 0 B');

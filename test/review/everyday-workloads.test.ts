@@ -121,11 +121,11 @@ describe('the review of common workloads', () => {
   afterAll(() => prometheus.stop());
 
   test.each([
-    ['ignores one spike of one of ten pods', 'worker', 121, 'medium', ['one_spike']],
+    ['ignores one spike of one of ten pods', 'worker', 108, 'medium', ['one_spike']],
     [
       'does not report a cache that filled up days ago as a leak',
       'full-cache',
-      1541,
+      1344,
       'high',
       ['under_requested'],
     ],
@@ -134,14 +134,14 @@ describe('the review of common workloads', () => {
     [
       'sizes a new workload over its request at once',
       'new',
-      451,
+      480,
       'low',
       ['under_requested', 'short_history'],
     ],
-    ['sizes a workload that runs in office hours', 'office', 301, 'medium', ['under_requested']],
-    ['does not take a peak of all replaced pods for a spike of one', 'weekly', 1220, 'medium', ['spiky']],
-    ['sizes a workload without current pods', 'asleep', 151, 'low', []],
-    ['finds differences between node pools', 'agent', 899, 'high', ['differs_by_node']],
+    ['sizes a workload that runs in office hours', 'office', 240, 'medium', ['under_requested']],
+    ['does not take a peak of all replaced pods for a spike of one', 'weekly', 1280, 'medium', ['spiky']],
+    ['sizes a workload without current pods', 'asleep', 128, 'low', []],
+    ['finds differences between node pools', 'agent', 688, 'high', ['differs_by_node']],
   ])('%s', (_what, name, recommendedMi, confidence, findings) => {
     const found = review.workloads.find(({ workload }) => workload === name);
     expect(found).toMatchObject({ recommendedRequestBytes: mi(recommendedMi), confidence });

@@ -25,6 +25,8 @@ function factsOf(facts: Partial<SizingFacts> & { readonly hours?: readonly numbe
   };
 }
 
+const flat470 = { margin: 'auto', hours: hoursOf(168, mi(470)) } as const;
+
 describe('a recommended request', () => {
   test.each<[string, Parameters<typeof factsOf>[0], number, string | undefined]>([
     ['is the peak with its margin', {}, mi(115), undefined],
@@ -44,29 +46,35 @@ describe('a recommended request', () => {
       undefined,
     ],
     ['is rounded up to a whole MiB', { hours: hoursOf(24, mi(100) + 1) }, mi(116), undefined],
-    ['adds half to a small peak', { margin: 'auto', hours: hoursOf(168, mi(30)) }, mi(45), undefined],
+    ['adds half to a small peak', { margin: 'auto', hours: hoursOf(168, mi(30)) }, mi(46), undefined],
+    ['adds 10% and 16Mi to a flat line', flat470, mi(536), undefined],
+    ['adds the swing, too', { ...flat470, hours: [...hoursOf(167, mi(400)), mi(470)] }, mi(608), undefined],
+    ['adds at most 7% and 256Mi', { margin: 'auto', hours: nightly(() => 1000) }, mi(1344), undefined],
+    ['adds the most on the first day', { ...flat470, hours: hoursOf(23, mi(470)) }, mi(736), undefined],
+    ['is not raised by rounding alone', { ...flat470, requestBytes: mi(535) }, mi(535), undefined],
+    ['is not rounded above the limit', { ...flat470, limitBytes: mi(534) }, mi(534), undefined],
     [
-      'adds 7% and 256Mi to a larger one',
-      { margin: 'auto', hours: hoursOf(168, mi(1000)) },
-      mi(1326),
+      'is not rounded above the room on its nodes',
+      { ...flat470, nodeRoomBytes: mi(533.5) },
+      mi(533),
       undefined,
     ],
     [
       'adds gigabytes to a database',
       { margin: 'auto', hours: hoursOf(168, mi(60_000)) },
-      mi(64_456),
+      mi(63 * 1024),
       undefined,
     ],
     [
       'doubles the automatic margin after an OOM kill',
       { margin: 'auto', hours: hoursOf(168, mi(1000)), oomKills: 1 },
-      mi(1652),
+      mi(1664),
       undefined,
     ],
     [
       'has the margin of the usual peak, not of a spike',
       { margin: 'auto', hours: [...hoursOf(167), mi(9000)], usualPeakBytes: mi(100), requestBytes: mi(50) },
-      mi(150),
+      mi(128),
       'one_spike',
     ],
     [
@@ -75,12 +83,12 @@ describe('a recommended request', () => {
       mi(120),
       'current_request',
     ],
-    ['is raised if it is close to them', { margin: 'auto', requestBytes: mi(119) }, mi(150), undefined],
+    ['is raised if it is close to them', { margin: 'auto', requestBytes: mi(119) }, mi(128), undefined],
     ['is raised to an explicit margin', { margin: 0.5, requestBytes: mi(120) }, mi(150), undefined],
     [
       'is raised if peaks vary',
       { margin: 'auto', requestBytes: mi(120), hours: [...hoursOf(167, mi(90)), mi(100)] },
-      mi(150),
+      mi(136),
       undefined,
     ],
     ['has a minimum', { hours: hoursOf(24, mi(2)) }, mi(16), 'minimum'],

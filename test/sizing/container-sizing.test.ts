@@ -112,7 +112,7 @@ describe('the containers of a pod', () => {
     } as const;
 
     test('get limits with the margin for their own size', () => {
-      expect(sizeContainers(spec, hours, need)[1]?.recommendedLimitBytes).toBe(mi(45));
+      expect(sizeContainers(spec, hours, need)[1]?.recommendedLimitBytes).toBe(mi(46));
     });
 
     test('do not change if the request of the pod stays', () => {

@@ -83,9 +83,9 @@ describe.skipIf(missingBuild())(`one cluster from every source${missingBuild()}`
 
     it('advises one request for a pod and for its workload: the usage and the margin', async () => {
       const { changes } = knownToAll(await api(`pods/shop/${largerApi}`));
-      expect(changes[0]?.change.requestBytes).toBe(mi(1006));
+      expect(changes[0]?.change.requestBytes).toBe(mi(1024));
       expect(await api('protection?workload=api')).toMatchObject({
-        changes: [{ newRequestBytes: mi(1006) }],
+        changes: [{ newRequestBytes: mi(1024) }],
       });
     });
 

@@ -6,6 +6,7 @@
 import { createHash } from 'node:crypto';
 import { basename } from 'node:path';
 import { type FiredAlert, firingPeriods } from '../src/alerts/replay.ts';
+import { outrunsWait } from '../src/alerts/wait.ts';
 import { readText } from '../src/foundation/files.ts';
 import { hourMs } from '../src/inputs/hours.ts';
 import { isNearEviction, projectGrowth, spanMinutes } from '../src/ranking/near-eviction.ts';
@@ -40,7 +41,7 @@ function simulateNode(traces: readonly Trace[], node: number): Trace {
 
 function alertsOf(shares: Trace, capacityBytes: number): readonly FiredAlert[] {
   const usableBytes = capacityBytes - 100 * 2 ** 20;
-  const timesMs = shares.flatMap((share, step) => {
+  const minutes = shares.flatMap((share, step) => {
     const grownBytes = spanMinutes
       .map((span) => (share - (shares[step - span / stepMinutes] ?? Number.NaN)) * usableBytes)
       .map((bytes) => (Number.isNaN(bytes) ? undefined : bytes));
@@ -51,9 +52,13 @@ function alertsOf(shares: Trace, capacityBytes: number): readonly FiredAlert[] {
     };
     // Beyond the threshold, it is too late for a warning.
     if (share > 1 || !isNearEviction(trend)) return [];
-    return Array.from({ length: stepMinutes }, (_, minute) => step * stepMs + minute * 60_000);
+    const isUrgent = outrunsWait((before) => 1 - (shares[step - before / stepMinutes] ?? Number.NaN));
+    return Array.from({ length: stepMinutes }, (_, minute) => ({
+      atMs: step * stepMs + minute * 60_000,
+      isUrgent,
+    }));
   });
-  return firingPeriods({ cluster: undefined, name: 'simulated' }, timesMs);
+  return firingPeriods({ cluster: undefined, name: 'simulated' }, minutes);
 }
 
 function score(nodes: readonly Trace[], capacityBytes: number): string {

@@ -71,6 +71,8 @@ export function growth(vector: (offset: string) => string): string {
 export const externalMetrics = {
   kubelet_evictions: 'kubelet /metrics',
   up: 'Prometheus',
+  kube_pod_container_info: 'kube-state-metrics',
+  kube_pod_info: 'kube-state-metrics',
   kube_pod_status_reason: 'kube-state-metrics',
   process_resident_memory_bytes: 'evictrank (prom-client)',
   process_cpu_seconds_total: 'evictrank (prom-client)',

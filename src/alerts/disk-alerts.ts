@@ -1,14 +1,21 @@
 import { maxBy, minBy, select } from '../prometheus/promql.ts';
 import { metrics } from '../service/metrics/catalogue.ts';
 import type { Alert } from './alert.ts';
-import { nearEvictionTiming } from './node-alerts.ts';
 import { nodeKey, onWatchedNodes, type RuleSettings } from './promql.ts';
+import { keepFiringMinutes, waited } from './wait.ts';
 import { listOf, podsByRank, theNode } from './wording.ts';
 
+const wait = waited({
+  alert: 'EvictrankNodeNearDiskEviction',
+  key: `${nodeKey}, signal`,
+  near: metrics.nodeDiskNearEviction.name,
+  headroom: metrics.nodeDiskHeadroomRatio.name,
+});
 /** A threshold that is passed without DiskPressure was assumed wrongly, so the next one counts. */
 const nearShare = minBy(
   nodeKey,
-  `${metrics.nodeDiskHeadroomRatio.name} > 0 and on (${nodeKey}, signal) ${metrics.nodeDiskNearEviction.name} == 1`,
+  `${metrics.nodeDiskHeadroomRatio.name} > 0 and on (${nodeKey}, signal) ${metrics.nodeDiskNearEviction.name} == 1${wait}
+`,
 );
 const isUnderPressure = `${maxBy(nodeKey, select(metrics.nodePressure.name, 'condition="DiskPressure"'))} == 1`;
 
@@ -40,7 +47,7 @@ export function diskAlerts(settings: RuleSettings): readonly Alert[] {
       severity: 'warning',
       expr: `${nearShare}
 unless ${isUnderPressure}${onWatchedNodes(settings)}`,
-      ...nearEvictionTiming,
+      keepFiringFor: `${keepFiringMinutes}m`,
       summary: 'The disk of a node is filling up.',
       description: `${theNode} has {{ $value | humanizePercentage }} of its disk left before the threshold of ${nearestSignal(' > 0')}, and usage is rising. Next if space is short: ${next}. ${nextStep}`,
       page: 'node',

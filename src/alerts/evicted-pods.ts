@@ -1,6 +1,9 @@
 import { evictedReason, terminatedByKubelet } from '../kubelet/eviction-evidence.ts';
 import { oneOf } from '../prometheus/promql.ts';
 
+/** A pod that the kubelet rejected has the reason Evicted too, but no series of this metric. */
+export const admittedMetric = 'kube_pod_container_info';
+
 /**
  * Listed pods that were evicted, as PromQL.
  * @param withReason selects `kube_pod_status_reason` with a matcher.

@@ -1,7 +1,7 @@
 import { maxBy, select } from '../prometheus/promql.ts';
 import { metrics } from '../service/metrics/catalogue.ts';
 import type { Alert } from './alert.ts';
-import { evictedPods } from './evicted-pods.ts';
+import { admittedMetric, evictedPods } from './evicted-pods.ts';
 import {
   evictionsIn,
   headroom,
@@ -11,17 +11,34 @@ import {
   podNameKey,
   type RuleSettings,
 } from './promql.ts';
+import { keepFiringMinutes, waited } from './wait.ts';
 import { bytes, ifNodeEvicts, listOf, nextPods, theNode } from './wording.ts';
 
-/** Of the alert about a node near an eviction, which the backtest replays. */
-export const nearEvictionTiming = { for: '15m', keepFiringFor: '5m' } as const;
+/** The pods of the alert's node that were evicted in the last 20 minutes, and are still listed. */
+function lastEvicted(settings: RuleSettings): string {
+  const ofPods = (vector: string): string => ownLabels(settings, ['namespace', 'pod'], vector);
+  const evicted = (offset: string): string =>
+    evictedPods((reason) => ofPods(`${select('kube_pod_status_reason', reason)}${offset}`));
+  // evictrank misses a pod that ends between two refreshes, and kube-state-metrics may have its node in another label.
+  const listed = ofPods(select('kube_pod_info', `${settings.clusterLabel}=%q`, 'node=%q'));
+  const admitted = `${listed} and on (${podNameKey}) ${ofPods(admittedMetric)}`;
+  const ranked = `last_over_time(${select(metrics.podInfo.name, 'cluster=%q', 'node=%q')}[20m])`;
+  const fresh = `${evicted('')} unless on (${podNameKey}) ${evicted(' offset 20m')}`;
+  return listOf(
+    `max by (namespace, pod) ((${admitted} or ${ranked}) and on (${podNameKey}) (${fresh}))`,
+    ['cluster', 'node', 'cluster', 'node'],
+    { each: '{{ $one.Labels.namespace }}/{{ $one.Labels.pod }}', otherwise: 'unknown' },
+  );
+}
 
 /** One alert per node and stage: about to evict, evicting, has evicted. */
 export function nodeAlerts(settings: RuleSettings): readonly Alert[] {
-  const evicted = evictedPods((reason) =>
-    ownLabels(settings, ['namespace', 'pod'], select('kube_pod_status_reason', reason)),
-  );
-  const lastPods = `last_over_time(${select(metrics.podInfo.name, 'cluster=%q', 'node=%q')}[20m])`;
+  const wait = waited({
+    alert: 'EvictrankNodeNearEviction',
+    key: nodeKey,
+    near: metrics.nodeNearEviction.name,
+    headroom: metrics.nodeEvictionHeadroom.name,
+  });
   return [
     {
       alert: 'EvictrankNodeUnderMemoryPressure',
@@ -39,8 +56,8 @@ export function nodeAlerts(settings: RuleSettings): readonly Alert[] {
       severity: 'warning',
       // The service applies the rule, because it needs the growth and the limit of each pod.
       expr: `${headroom} >= 0
-and ${maxBy(nodeKey, metrics.nodeNearEviction.name)} == 1${onWatchedNodes(settings)}`,
-      ...nearEvictionTiming,
+and ${maxBy(nodeKey, metrics.nodeNearEviction.name)} == 1${wait}${onWatchedNodes(settings)}`,
+      keepFiringFor: `${keepFiringMinutes}m`,
       summary: 'A node is close to running out of memory.',
       description: `${theNode} ${ifNodeEvicts(`evicts its first pod if its pods use another ${bytes}. Next: ${nextPods(settings)}`)}. See what grows and what to do on the page, or with \`kubectl evictrank node {{ $labels.node }} --history\`.`,
       page: 'node',
@@ -57,11 +74,7 @@ last_over_time(ALERTS{alertname=~"EvictrankNodeUnder(Memory|Disk)Pressure",alert
       for: '5m',
       keepFiringFor: '5m',
       summary: 'The kubelet evicted pods.',
-      description: `${theNode} evicted pods ({{ $value }} in 15 minutes). Evicted: ${listOf(
-        `max by (namespace, pod) (${lastPods} and on (${podNameKey}) ${evicted})`,
-        ['cluster', 'node'],
-        { each: '{{ $one.Labels.namespace }}/{{ $one.Labels.pod }}', otherwise: 'no longer listed' },
-      )}. \`evictrank evictions\` shows the signal and the cause of each: memory, disk, process IDs, or a storage limit of the pod.`,
+      description: `${theNode} evicted pods ({{ $value }} in 15 minutes). Evicted: ${lastEvicted(settings)}. \`evictrank evictions\` shows the signal and the cause of each: memory, disk, process IDs, or a storage limit of the pod.`,
       page: 'evictions',
     },
   ];

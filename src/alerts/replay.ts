@@ -1,4 +1,4 @@
-import { formatDuration, parseDurationMs } from '../foundation/time.ts';
+import { formatDuration } from '../foundation/time.ts';
 import type { Backend } from '../inputs/ask-in-parts.ts';
 import { askSamples } from '../inputs/ask-in-parts.ts';
 import { hourMs } from '../inputs/hours.ts';
@@ -16,8 +16,8 @@ import {
   type Trend,
 } from '../ranking/near-eviction.ts';
 import type { RankedNode } from '../ranking/snapshot.ts';
-import { nearEvictionTiming } from './node-alerts.ts';
 import { readContainers, valuesByTime } from './replay-containers.ts';
+import { keepFiringMinutes, outrunsWait, waitMinutes } from './wait.ts';
 
 export interface ReplayRange {
   readonly sinceMs: number;
@@ -31,10 +31,6 @@ export interface FiredAlert {
   readonly fromMs: number;
   untilMs: number;
 }
-
-const [pendingMs = 0, keepFiringMs = 0] = [nearEvictionTiming.for, nearEvictionTiming.keepFiringFor].map(
-  parseDurationMs,
-);
 
 export const replayedAlertName = 'EvictrankNodeNearEviction';
 
@@ -79,7 +75,7 @@ export async function replayAlert(
       const [most] = await askSamples('backtest', `max_over_time(${used}[${range}:5m])`, question);
       if (most === undefined) continue;
       const bytes = `label_replace(${limitBytes} - ${used}, "id", "${id}", "", "")`;
-      return [{ bytes, leastBytes: (limitBytes ?? 0) - most.value }];
+      return [{ id, bytes, leastBytes: (limitBytes ?? 0) - most.value }];
     }
     return [];
   }
@@ -93,8 +89,11 @@ export async function replayAlert(
   const capacityBytes = node.capacityBytes ?? node.allocatableBytes ?? 0;
   const isResized = signals.length > 0 && grown.pods_working_set !== '0';
   if (!isResized && signals.every(({ leastBytes }) => leastBytes > nearShare * capacityBytes)) return [];
+  /** How far the soft threshold is above the hard one. */
+  const softBytes = subtract(headroom.nodeBytes, softThreshold?.headroomBytes);
   const queries = {
     headroom: `min(${signals.map(({ bytes }) => bytes).join(' or ')})`,
+    hardHeadroom: `min(${signals.map(({ id, bytes }) => (id === 'node_working_set' && softBytes ? `${bytes} + ${softBytes}` : bytes)).join(' or ')})`,
     capacity: `vector(${capacityBytes}) + ${grown.node_working_set}`,
   };
   const firstMs = Math.ceil(sinceMs / minuteMs) * minuteMs;
@@ -115,10 +114,10 @@ interface Minute extends Trend {
 /** The minutes of a period in which the node was near an eviction, or below its threshold. */
 async function nearMinutes(
   node: RankedNode['node'],
-  queries: { readonly headroom: string; readonly capacity: string },
+  queries: Readonly<Record<'headroom' | 'hardHeadroom' | 'capacity', string>>,
   backend: Backend,
   { startMs, endMs }: { readonly startMs: number; readonly endMs: number },
-): Promise<readonly number[]> {
+): Promise<readonly NearMinute[]> {
   const period = { startMs: startMs - Math.max(...spanMinutes) * minuteMs, endMs, stepMs: minuteMs };
   async function byTime(query: string): Promise<ReadonlyMap<number, number>> {
     const [row] = (await backend.client.range({ id: 'backtest', query, ...period })).rows;
@@ -143,26 +142,34 @@ async function nearMinutes(
   const containersAt = withoutLimits.some(dependsOnLimits)
     ? await readContainers(node, backend, period)
     : () => [];
+  // The alert sees only the hard threshold fall.
+  const hard = queries.hardHeadroom === queries.headroom ? headroom : await byTime(queries.hardHeadroom);
   return withoutLimits
     .filter((minute) =>
       isNearEviction({ ...minute, growth: projectGrowth(minute.grownBytes, containersAt(minute.atMs)) }),
     )
-    .map(({ atMs }) => atMs);
+    .map(({ atMs }) => ({ atMs, isUrgent: outrunsWait((minutes) => hard.get(atMs - minutes * minuteMs)) }));
 }
 
-/** Applies `for` and `keep_firing_for` to the minutes in which the expression was true. */
+export interface NearMinute {
+  readonly atMs: number;
+  /** The threshold is nearer than the end of the wait. */
+  readonly isUrgent: boolean;
+}
+
+/** Applies the wait and `keep_firing_for` to the minutes in which a node was near an eviction. */
 export function firingPeriods(
   node: Pick<RankedNode['node'], 'cluster' | 'name'>,
-  timesMs: readonly number[],
+  minutes: readonly NearMinute[],
 ): readonly FiredAlert[] {
   const fired: FiredAlert[] = [];
   let [pendingFromMs, lastMs] = [0, 0];
-  for (const atMs of [...new Set(timesMs)].toSorted((a, b) => a - b)) {
+  for (const { atMs, isUrgent } of minutes.toSorted((a, b) => a.atMs - b.atMs)) {
     if (atMs - lastMs > minuteMs) pendingFromMs = atMs;
     lastMs = atMs;
     const last = fired.at(-1);
-    if (last !== undefined && atMs - last.untilMs <= keepFiringMs) last.untilMs = atMs;
-    else if (atMs - pendingFromMs >= pendingMs)
+    if (last !== undefined && atMs - last.untilMs <= keepFiringMinutes * minuteMs) last.untilMs = atMs;
+    else if (isUrgent || atMs - pendingFromMs >= waitMinutes * minuteMs)
       fired.push({ cluster: node.cluster, node: node.name, fromMs: atMs, untilMs: atMs });
   }
   return fired;

@@ -1,4 +1,5 @@
 import type { Alert, AlertSetting } from './alert.ts';
+import { withoutDefaultWait } from './wait.ts';
 
 // The chart does the same in templates/_rules.tpl. test/deploy/alert-settings.test.ts compares the results.
 
@@ -40,7 +41,7 @@ export function tuned(alerts: readonly Alert[], ...overrides: readonly Overrides
     if (enabled === 'false') return [];
     const expr = Object.entries(alert.thresholds ?? {}).reduce(
       (text, [name, threshold]) => text.replaceAll(`@${name}@`, toPromql(values[name] ?? threshold.default)),
-      alert.expr,
+      duration ? withoutDefaultWait(alert.expr) : alert.expr,
     );
     return [{ ...alert, expr, severity, keepFiringFor, ...(duration && { for: duration }) }];
   });

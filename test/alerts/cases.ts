@@ -43,6 +43,54 @@ evictrank_node_near_eviction{node="n1"} 1`,
     },
   },
   {
+    alert: 'EvictrankNodeNearEviction',
+    // A leak from minute 30 reaches the threshold in minute 50.
+    series: `${headroom('memory.available', '2000x29 2000-100x20 0x70 stale')}
+evictrank_node_near_eviction{node="n1"} 0x36 1x83 stale`,
+    firesAt: 39,
+    labels: { node: 'n1' },
+    silentIf: { 'the leak ends at a limit': ['1x83', '0x83'] },
+  },
+  {
+    alert: 'EvictrankNodeNearEviction',
+    // A single step, however large, gets the whole wait.
+    series: `${headroom('memory.available', '2000x29 10x90 stale')}
+evictrank_node_near_eviction{node="n1"} 0x29 1x90 stale`,
+    firesAt: 45,
+    labels: { node: 'n1' },
+    silentIf: {},
+  },
+  {
+    alert: 'EvictrankNodeNearDiskEviction',
+    series: `evictrank_node_disk_headroom_ratio{node="n1",signal="nodefs.available"} 0.2x29 0.2-0.01x19 0.01x70 stale
+evictrank_node_disk_near_eviction{node="n1",signal="nodefs.available"} 0x36 1x83 stale`,
+    firesAt: 39,
+    labels: { node: 'n1' },
+    silentIf: {},
+  },
+  {
+    alert: 'EvictrankPodsEvicted',
+    // The kubelet restarts, and reaches its old count by the next scrape.
+    series: `up{${target}} 1
+process_start_time_seconds{${target}} -9000x29 1790x90 stale
+kubelet_evictions{node="n1",eviction_signal="memory.available",${target}} 3x29 3x90 stale`,
+    firesAt: 35,
+    labels: { node: 'n1' },
+    silentIf: {
+      'only the clock was corrected': ['1790x90', '-8999x90'],
+      'the old counter lingers without a staleness marker': ['3x90 stale', '_x90'],
+    },
+  },
+  {
+    alert: 'EvictrankPodsEvicted',
+    // The kubelet evicts while its scrapes fail.
+    series: `up{${target}} 1x21 0x7 1x90
+kubelet_evictions{node="n1",eviction_signal="memory.available",${target}} 3x21 stale _x7 4x90 stale`,
+    firesAt: 35,
+    labels: { node: 'n1' },
+    silentIf: { 'the count is the same afterwards': ['4x90', '3x90'] },
+  },
+  {
     alert: 'EvictrankPodsEvicted',
     // The series of a signal begins with its first eviction.
     series: `up{${target}} 1
@@ -71,12 +119,12 @@ kubelet_evictions{eviction_signal="allocatableMemory.available",instance="n1:102
   {
     alert: 'EvictrankPodsEvicted',
     // The node joins in minute 28, evicts a pod two minutes later, and is deleted after two more.
-    series: `up{${target}} _x28 1x4 stale
-process_start_time_seconds{${target}} _x28 1680x4 stale
+    series: `up{${target}} _x30 1x2 stale
+process_start_time_seconds{${target}} _x30 1680x2 stale
 kubelet_evictions{node="n1",eviction_signal="memory.available",${target}} _x30 1x2 stale`,
     firesAt: 35,
     labels: { node: 'n1' },
-    silentIf: { 'the kubelet ran long before its first scrape': ['1680x4', '60x4'] },
+    silentIf: { 'the kubelet ran long before its first scrape': ['1680x2', '60x2'] },
   },
   ...['nodefs.available', 'emptydirfs.limit'].map((signal) => ({
     alert: 'EvictrankPodsEvicted',

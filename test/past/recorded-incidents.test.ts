@@ -2,6 +2,7 @@
 import { afterAll, beforeAll, expect, it } from 'vitest';
 import { remoteWrite, type WrittenSeries } from '../../demo/remote-write.ts';
 import type { Backtest } from '../../src/alerts/backtest.ts';
+import { alertsOf, defaultRuleSettings } from '../../src/alerts/rules.ts';
 import type { EvictionList, PastEviction } from '../../src/answers/past.ts';
 import type { Series } from '../../src/prometheus/client.ts';
 import { startSession } from '../cli/session.ts';
@@ -114,4 +115,34 @@ it.each(['21:53:00', '22:15:00'])('names the next pod as the replacement at %s',
     g9xfj: '26l4l',
     '26l4l': 'cpcx6',
   });
+});
+
+const alertNamed = (name: string) => alertsOf(defaultRuleSettings).find(({ alert }) => alert === name);
+const queryAt = (time: string, query = '') => prometheus.query(query, Date.parse(`2026-12-25T${time}Z`));
+
+it.each([
+  ['21:53:10', 2],
+  ['22:08:10', 13],
+  ['22:09:10', 14],
+  ['22:25:10', undefined],
+])('counts the evictions of 15 minutes before %s in the alert, across restarts', async (time, count) => {
+  const nodes = await queryAt(time, alertNamed('EvictrankPodsEvicted')?.expr);
+  expect(nodes.find(({ labels }) => labels.node === 'job')?.value).toBe(count);
+});
+
+it('names all pods that were evicted in a row in the alert, but no rejected pod and no old eviction', async () => {
+  const [, template = ''] =
+    /printf `(.+?)`/.exec(alertNamed('EvictrankPodsEvicted')?.description ?? '') ?? [];
+  const query = template.replaceAll('cluster=%q', 'cluster=""').replaceAll('node=%q', 'node="storm"');
+  const pods = (await queryAt('21:55:00', query)).map(({ labels }) => labels.pod?.slice(-5));
+  expect(pods.sort()).toEqual(['26l4l', 'g9xfj', 'pmtkx', 'r84q9', 'v8ngb']);
+  expect(await queryAt('22:15:00', query)).toEqual([]);
+});
+
+it('announces the leak ten minutes before its first eviction, in the alert and in the backtest', async () => {
+  const { expr } = alertNamed('EvictrankNodeNearEviction') ?? {};
+  expect(await queryAt('21:55:00', expr)).toEqual([]);
+  expect(await queryAt('21:59:00', expr)).toMatchObject([{ labels: { node: 'leak' } }]);
+  const { evictions }: Backtest = JSON.parse(await runAt('22:15:00', 'backtest', '-o', 'json'));
+  expect(evictions.find(({ pod }) => pod.startsWith('cache-'))?.alertLeadSeconds).toBeGreaterThanOrEqual(540);
 });

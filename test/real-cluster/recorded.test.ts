@@ -150,6 +150,7 @@ describe('the evictions of a real kubelet', () => {
 });
 
 async function countedEvictions(): Promise<Readonly<Record<string, number>>> {
-  const nodes = await after.query(`sum by (node) (${evictionsIn('15m')})`, Date.now());
+  // The expression counts at full minutes.
+  const nodes = await after.query(`sum by (node) (${evictionsIn('15m')})`, Date.now() + 60_000);
   return Object.fromEntries(nodes.map(({ labels, value }) => [labels.node, value]));
 }

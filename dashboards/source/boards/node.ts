@@ -1,4 +1,4 @@
-import { evictedPods } from '../../../src/alerts/evicted-pods.ts';
+import { admittedMetric, evictedPods } from '../../../src/alerts/evicted-pods.ts';
 import { evictionsIn, nodeKey, podKey, podNameKey } from '../../../src/alerts/promql.ts';
 import { maxBy, select, sumBy } from '../../../src/prometheus/promql.ts';
 import { metrics } from '../../../src/service/metrics/catalogue.ts';
@@ -181,11 +181,12 @@ const evictions = [
   table({
     title: 'Evicted pods',
     description:
-      'Evicted pods that are still listed, with their last memory values from evictrank within the time range. Evicted pods of a DaemonSet are deleted at once and are missing here.',
+      'Evicted pods that are still listed, with their last memory values from evictrank within the time range. A pod that ended between two refreshes has none. Evicted pods of a DaemonSet are deleted at once and are missing here.',
     noValue: 'No pod that was evicted within the time range is still listed',
     width: 12,
     height: 8,
     sortBy: 'Pod',
+    labels: `${maxBy(podNameKey, select('kube_pod_info', onNode))} and on (${podNameKey}) ${select(admittedMetric, inClusters)} and on (${podNameKey}) ${evicted}`,
     columns: {
       'Memory rank': { expr: before(metrics.podEvictionRiskRank, 'basis="now"') },
       Namespace: { label: 'namespace' },

@@ -7,7 +7,7 @@ import { type QueryScope, series } from '../scope.ts';
 import { counterMetric } from './eviction-series.ts';
 
 /** The start time is derived from the boot time, which moves when the clock is corrected. */
-const jitterSeconds = 5;
+export const startJitterSeconds = 5;
 
 /**
  * When the kubelet behind each counter started, in seconds, with the labels of the counter.
@@ -42,7 +42,7 @@ export function restartsOf({ labels }: Series, starts: readonly Series[]): reado
   const key = JSON.stringify(labels);
   const { timesMs = [], values = [] } = starts.find((one) => JSON.stringify(one.labels) === key) ?? {};
   return values.flatMap((seconds, i) =>
-    seconds - (values[i - 1] ?? seconds) > jitterSeconds
+    seconds - (values[i - 1] ?? seconds) > startJitterSeconds
       ? { startedMs: Math.round(seconds * 1000), seenMs: timesMs[i] ?? 0 }
       : [],
   );

@@ -72,6 +72,7 @@ Takes the root context and the text of the PrometheusRule. Returns JSON.
     {{- $value := get $given $key | default $threshold.default | replace "Mi" " * 1024^2" | replace "Gi" " * 1024^3" }}
     {{- $expr = replace (printf "@%s@" $key) $value $expr }}
   {{- end }}
+  {{- if $given.for }}{{ $expr = regexReplaceAll "\n.* # the default wait" $expr "" }}{{ end }}
   {{- $_ := set $rule "expr" $expr }}
   {{- with $given.for }}{{ $_ := set $rule "for" . }}{{ end }}
   {{- with $given.keepFiringFor }}{{ $_ := set $rule "keep_firing_for" . }}{{ end }}

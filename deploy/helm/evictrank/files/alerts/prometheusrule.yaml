@@ -24,7 +24,7 @@ spec:
           expr: |-
             min by (cluster, node) (evictrank_node_eviction_headroom_bytes) >= 0
             and max by (cluster, node) (evictrank_node_near_eviction) == 1
-          for: 15m
+            and on (cluster, node) (min by (cluster, node) (min_over_time(evictrank_node_near_eviction[15m])) == 1 and min by (cluster, node) (evictrank_node_near_eviction offset 15m) == 1 or min by (cluster, node) (evictrank_node_eviction_headroom_bytes) < 3 * (min by (cluster, node) (evictrank_node_eviction_headroom_bytes offset 5m) - min by (cluster, node) (evictrank_node_eviction_headroom_bytes)) and min by (cluster, node) (evictrank_node_eviction_headroom_bytes) < 3 * (min by (cluster, node) (evictrank_node_eviction_headroom_bytes offset 10m) - min by (cluster, node) (evictrank_node_eviction_headroom_bytes offset 5m)) or min by (cluster, node) (evictrank_node_near_eviction) and on (cluster, node) ALERTS{alertname="EvictrankNodeNearEviction",alertstate="firing"}) # the default wait
           keep_firing_for: 5m
           labels:
             severity: warning
@@ -36,7 +36,7 @@ spec:
         - alert: EvictrankPodsEvicted
           expr: |-
             sum by (cluster, node) (
-              max by (cluster, node, eviction_signal) (label_replace(label_join((kubelet_evictions or last_over_time(kubelet_evictions[15m])) - (kubelet_evictions offset 15m <= (kubelet_evictions or last_over_time(kubelet_evictions[15m])) or 0 * (kubelet_evictions or last_over_time(kubelet_evictions[15m]))) and on (cluster, job, instance) (up offset 15m == 1 or last_over_time(process_start_time_seconds{job=~".*kubelet.*|kubernetes-nodes"}[15m]) > time() - 900), "node", "/", "node", "instance"), "node", "$1$2", "node", "([^/]+)/.*|/(.+?)(:[0-9]+)?"))
+              max by (cluster, node, eviction_signal) (label_replace(label_join(sum_over_time(((kubelet_evictions or last_over_time(kubelet_evictions[1m])) - ((kubelet_evictions offset 1m or last_over_time(kubelet_evictions[900s] offset 1m) unless on (cluster, job, instance) min by (cluster, job, instance) (up offset 1m) == 1) unless timestamp(kubelet_evictions) > on (cluster, job, instance) group_left () max by (cluster, job, instance) (process_start_time_seconds{job=~".*kubelet.*|kubernetes-nodes"} > last_over_time(process_start_time_seconds{job=~".*kubelet.*|kubernetes-nodes"}[900s] offset 1m) + 5)) >= 0 or 1 * (kubelet_evictions or last_over_time(kubelet_evictions[1m])) and on (cluster, job, instance) ((kubelet_evictions offset 1m or last_over_time(kubelet_evictions[900s] offset 1m) unless on (cluster, job, instance) min by (cluster, job, instance) (up offset 1m) == 1) or min by (cluster, job, instance) (up offset 1m) == 1 or last_over_time(process_start_time_seconds{job=~".*kubelet.*|kubernetes-nodes"}[1m]) > time() - 60 - 900))[15m:1m]), "node", "/", "node", "instance"), "node", "$1$2", "node", "([^/]+)/.*|/(.+?)(:[0-9]+)?"))
             ) > 0
             unless on (cluster, node)
             last_over_time(ALERTS{alertname=~"EvictrankNodeUnder(Memory|Disk)Pressure",alertstate="firing"}[20m])
@@ -46,7 +46,7 @@ spec:
             severity: warning
           annotations:
             summary: The kubelet evicted pods.
-            description: 'Node {{ $labels.node }}{{ with $labels.cluster }} of cluster {{ . }}{{ end }} evicted pods ({{ $value }} in 15 minutes). Evicted: {{ range $index, $one := printf `max by (namespace, pod) (last_over_time(evictrank_pod_info{cluster=%q,node=%q}[20m]) and on (cluster, namespace, pod) label_replace(label_replace(kube_pod_status_reason{reason=~"Evicted|TerminationByKubelet"}, "namespace", "$1", "exported_namespace", "(.+)"), "pod", "$1", "exported_pod", "(.+)") == 1)` $labels.cluster $labels.node | query }}{{ if $index }}, {{ end }}{{ $one.Labels.namespace }}/{{ $one.Labels.pod }}{{ else }}no longer listed{{ end }}. `evictrank evictions` shows the signal and the cause of each: memory, disk, process IDs, or a storage limit of the pod.'
+            description: 'Node {{ $labels.node }}{{ with $labels.cluster }} of cluster {{ . }}{{ end }} evicted pods ({{ $value }} in 15 minutes). Evicted: {{ range $index, $one := printf `max by (namespace, pod) ((label_replace(label_replace(kube_pod_info{cluster=%q,node=%q}, "namespace", "$1", "exported_namespace", "(.+)"), "pod", "$1", "exported_pod", "(.+)") and on (cluster, namespace, pod) label_replace(label_replace(kube_pod_container_info, "namespace", "$1", "exported_namespace", "(.+)"), "pod", "$1", "exported_pod", "(.+)") or last_over_time(evictrank_pod_info{cluster=%q,node=%q}[20m])) and on (cluster, namespace, pod) (label_replace(label_replace(kube_pod_status_reason{reason=~"Evicted|TerminationByKubelet"}, "namespace", "$1", "exported_namespace", "(.+)"), "pod", "$1", "exported_pod", "(.+)") == 1 unless on (cluster, namespace, pod) label_replace(label_replace(kube_pod_status_reason{reason=~"Evicted|TerminationByKubelet"} offset 20m, "namespace", "$1", "exported_namespace", "(.+)"), "pod", "$1", "exported_pod", "(.+)") == 1))` $labels.cluster $labels.node $labels.cluster $labels.node | query }}{{ if $index }}, {{ end }}{{ $one.Labels.namespace }}/{{ $one.Labels.pod }}{{ else }}unknown{{ end }}. `evictrank evictions` shows the signal and the cause of each: memory, disk, process IDs, or a storage limit of the pod.'
             runbook_url: http://127.0.0.1:9896/runbook/EvictrankPodsEvicted
             dashboard_url: http://127.0.0.1:9896/#/evictions{{ with $labels.cluster }}?cluster={{ . | urlquery }}{{ end }}
         - alert: EvictrankNodeUnderDiskPressure
@@ -62,9 +62,10 @@ spec:
             dashboard_url: http://127.0.0.1:9896/#/nodes/{{ $labels.node }}{{ with $labels.cluster }}?cluster={{ . | urlquery }}{{ end }}
         - alert: EvictrankNodeNearDiskEviction
           expr: |-
-            min by (cluster, node) (evictrank_node_disk_headroom_ratio > 0 and on (cluster, node, signal) evictrank_node_disk_near_eviction == 1)
+            min by (cluster, node) (evictrank_node_disk_headroom_ratio > 0 and on (cluster, node, signal) evictrank_node_disk_near_eviction == 1
+            and on (cluster, node, signal) (min by (cluster, node, signal) (min_over_time(evictrank_node_disk_near_eviction[15m])) == 1 and min by (cluster, node, signal) (evictrank_node_disk_near_eviction offset 15m) == 1 or min by (cluster, node, signal) (evictrank_node_disk_headroom_ratio) < 3 * (min by (cluster, node, signal) (evictrank_node_disk_headroom_ratio offset 5m) - min by (cluster, node, signal) (evictrank_node_disk_headroom_ratio)) and min by (cluster, node, signal) (evictrank_node_disk_headroom_ratio) < 3 * (min by (cluster, node, signal) (evictrank_node_disk_headroom_ratio offset 10m) - min by (cluster, node, signal) (evictrank_node_disk_headroom_ratio offset 5m)) or min by (cluster, node, signal) (evictrank_node_disk_near_eviction) and on (cluster, node) ALERTS{alertname="EvictrankNodeNearDiskEviction",alertstate="firing"}) # the default wait
+            )
             unless max by (cluster, node) (evictrank_node_pressure{condition="DiskPressure"}) == 1
-          for: 15m
           keep_firing_for: 5m
           labels:
             severity: warning

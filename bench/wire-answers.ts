@@ -65,6 +65,19 @@ export const wireRules: readonly WireRule[] = [
     rows: () => [],
   },
   ...nodeRules,
+  {
+    matches: /container_memory_rss.*"lent"/,
+    stored: {
+      metric: 'container_memory_rss',
+      behind: ([labels, score]) =>
+        ['app', 'proxy'].map((container) => [{ container, ...labels }, -3 * score]),
+    },
+    rows: perPodWhere(
+      ({ hasSidecar }) => hasSidecar,
+      nameOf,
+      ({ requestBytes }) => -requestBytes / 4,
+    ),
+  },
   { matches: /^sum by .*kube_pod_container_resource_limits\{[^}]*pod=/, rows: limits(identityOf) },
   { matches: /^max by .*kube_pod_container_resource_limits\{[^}]*pod=/, rows: limits(containerOf) },
   {

@@ -4,6 +4,7 @@ import { exceptionReasons, isEvictionOff } from '../ranking/memory-eviction.ts';
 import type { NodeState } from '../ranking/signal-row.ts';
 import { isHeadroomUpperBound } from '../ranking/signal-state.ts';
 import type { RankedNode } from '../ranking/snapshot.ts';
+import { describeKernelVictim } from './kernel-victim.ts';
 import { nameOf } from './node-order.ts';
 import { describeGrowth } from './node-outlook.ts';
 import { sentences } from './wording.ts';
@@ -36,7 +37,14 @@ export function describeNode(ranked: RankedNode): { readonly state: NodeState; r
     return { state, sentence: `Its headroom is unknown: ${exceptionReasons[node.platform]}.` };
   }
   if (isEvictionOff(ranked))
-    return { state, sentence: sentences(describeWithoutThreshold(ranked), describeGrowth(row)).join(' ') };
+    return {
+      state,
+      sentence: sentences(
+        describeWithoutThreshold(ranked),
+        describeGrowth(row),
+        describeKernelVictim(ranked),
+      ).join(' '),
+    };
   if (nearest === undefined) {
     return { state, sentence: `Its headroom is unknown: memory data is missing. ${next}` };
   }

@@ -2,10 +2,12 @@
 
 import { z } from 'zod';
 import { pageCacheNote } from '../advice/distance.ts';
+import { describeKernelVictim } from '../advice/kernel-victim.ts';
 import { signalActions } from '../advice/planner/actions.ts';
 import { orderWarning } from '../cluster/order-doubts.ts';
 import { compareText } from '../foundation/text.ts';
 import { nearestThreshold } from '../kubelet/headroom.ts';
+import { kernelRankLookup } from '../ranking/kernel-order.ts';
 import { memoryExceptionOf, memoryExceptions } from '../ranking/memory-eviction.ts';
 import { thresholdSources } from '../ranking/node-thresholds.ts';
 import { isHeadroomUpperBound } from '../ranking/signal-state.ts';
@@ -48,6 +50,18 @@ export const orderedPodFields = {
 };
 export const orderedPod = z.object(orderedPodFields).register(answerSchemas, { id: 'LadderPod' });
 export type OrderedPod = z.infer<typeof orderedPod>;
+
+export const kernelRank = z
+  .int()
+  .nullable()
+  .describe(
+    "Place in the kernel's order if the node runs out of memory at current usage; 1 is killed first. An estimate if containers have several processes. Null if the pod is not running or its score is unknown.",
+  );
+
+export const kernelNote = z
+  .string()
+  .nullable()
+  .describe('The pod that the kernel kills first, as a sentence.');
 
 export function orderedPodOf(ranked: RankedPod, basis: Basis): Unwritten<OrderedPod> {
   const { pod } = ranked;
@@ -158,19 +172,25 @@ const orderSchema = z.object({
     .string()
     .nullable()
     .describe('Set if most memory in use is page cache, which the kubelet counts and the kernel can free.'),
+  kernelNote,
   actions,
-  pods: z.array(orderedPod),
+  pods: z.array(orderedPod.extend({ kernelRank })),
 });
 export const { pageCacheNote: pageCacheField } = orderSchema.shape;
 export type MemoryOrder = z.infer<typeof orderSchema>;
 
 /** One node with its pods in eviction order, protected ones last. */
 export function memoryOrderOf(ranked: RankedNode, basis: Basis, snapshot: Snapshot): MemoryOrder {
+  const kernelRankOf = kernelRankLookup();
   return written<MemoryOrder>({
     ...nodeFacts(ranked),
     pageCacheNote: pageCacheNote(ranked),
+    kernelNote: describeKernelVictim(ranked, snapshot.isPast),
     actions: signalActions(ranked, ['memory.available'], snapshot),
-    pods: podsInOrder(ranked, basis).map((pod) => orderedPodOf(pod, basis)),
+    pods: podsInOrder(ranked, basis).map((one) => ({
+      ...orderedPodOf(one, basis),
+      kernelRank: kernelRankOf(ranked, one.pod),
+    })),
   });
 }
 

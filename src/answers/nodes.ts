@@ -1,12 +1,14 @@
 import { z } from 'zod';
 import type { Action } from '../advice/commands.ts';
 import { pageCacheNote } from '../advice/distance.ts';
+import { describeKernelVictim } from '../advice/kernel-victim.ts';
 import { findOutsideUse } from '../advice/node-state.ts';
 import { nearLimits } from '../advice/own-limits.ts';
 import { describePast } from '../advice/past-state.ts';
 import { nodeActions, signalActions } from '../advice/planner/actions.ts';
 import { extend } from '../foundation/objects.ts';
 import { finishAtOnce, type Steps } from '../foundation/steps.ts';
+import { kernelRankLookup } from '../ranking/kernel-order.ts';
 import { isEvictionOff } from '../ranking/memory-eviction.ts';
 import { countQosClasses, countQosInversions } from '../ranking/qos-classes.ts';
 import { rowOf } from '../ranking/signal-row.ts';
@@ -15,6 +17,8 @@ import { firstMet, worstSignal } from '../ranking/worst-signal.ts';
 import { diskAndPidFacts, diskAndPidFields, storageLimit } from './disk-and-pids.ts';
 import {
   actions,
+  kernelNote,
+  kernelRank,
   nodeFacts,
   nodeFields,
   orderedPodFields,
@@ -172,6 +176,7 @@ const nodePod = z
     usagePeakBytes: bytesOrNull,
     phase: z.enum(['Running', 'Pending']).nullable(),
     isStatic: z.boolean().describe('Static and mirror pods are never evicted.'),
+    kernelRank,
   })
   .register(answerSchemas, { id: 'NodePod' });
 
@@ -182,6 +187,7 @@ export const nodeDetail = z
     ...diskAndPidFields,
     signalHeadroom: z.number().nullable().describe('The headroom of `signal`, in its unit.'),
     pageCacheNote: pageCacheField,
+    kernelNote,
     actions,
     capacityBytes: bytesOrNull,
     allocatableBytes: bytesOrNull,
@@ -196,12 +202,14 @@ export type NodeDetail = z.infer<typeof nodeDetail>;
 export function nodeDetailOf(ranked: RankedNode, basis: Basis, snapshot: Snapshot): Unwritten<NodeDetail> {
   const { name, cluster } = ranked.node;
   const verdict = verdictsOn(snapshot)(ranked);
+  const kernelRankOf = kernelRankLookup();
   return {
     ...nodeFacts(ranked),
     ...verdict,
     ...diskAndPidFacts(ranked),
     signalHeadroom: rowOf(ranked, verdict.signal).headroom,
     pageCacheNote: pageCacheNote(ranked),
+    kernelNote: describeKernelVictim(ranked, snapshot.isPast),
     actions: nodeActions(ranked, snapshot),
     capacityBytes: ranked.node.capacityBytes,
     allocatableBytes: ranked.node.allocatableBytes,
@@ -218,6 +226,7 @@ export function nodeDetailOf(ranked: RankedNode, basis: Basis, snapshot: Snapsho
       usagePeakBytes: one.peak.usageBytes,
       phase: one.pod.phase,
       isStatic: one.pod.isStatic,
+      kernelRank: kernelRankOf(ranked, one.pod),
     })),
   };
 }

@@ -4,8 +4,9 @@ import { searchMatcher } from '../cluster/workload-name.ts';
 import { sortBy } from '../foundation/sort.ts';
 import { isCriticalPod } from '../kubelet/critical.ts';
 import { nearestThreshold } from '../kubelet/headroom.ts';
+import { kernelRankLookup } from '../ranking/kernel-order.ts';
 import type { Basis, RankedNode, RankedPod, Snapshot } from '../ranking/snapshot.ts';
-import { orderedPodFields, orderedPodOf } from './memory-order.ts';
+import { kernelRank, orderedPodFields, orderedPodOf } from './memory-order.ts';
 import { indexAfter, type PodCursor, readCursor, type SortKey, writeCursor } from './pod-cursor.ts';
 import { podHistory, podHistoryOf } from './pod-history.ts';
 import {
@@ -79,7 +80,14 @@ const priorityFields = { priority: z.int(), priorityClass: z.string().nullable()
 export const podList = z
   .object({
     pods: z.array(
-      z.object({ cluster, node: z.string(), ...orderedPodFields, ...priorityFields, ...podHistory.shape }),
+      z.object({
+        cluster,
+        node: z.string(),
+        ...orderedPodFields,
+        ...priorityFields,
+        ...podHistory.shape,
+        kernelRank,
+      }),
     ),
     nextCursor: z.string().nullable().describe('The cursor of the next page; null on the last page.'),
     total: z.int().describe('Matching pods on all pages.'),
@@ -120,6 +128,8 @@ export function podListOf({ nodes, evaluatedAtMs }: Snapshot, query: PodListQuer
   const start = offset + (after === undefined ? 0 : indexAfter(after, pods, keyOf));
   const end = start + limit;
   const last = end < pods.length ? pods[end - 1] : undefined;
+  const kernelRankOf = kernelRankLookup();
+  const byName = new Map(nodes.map((one) => [`${one.node.cluster}/${one.node.name}`, one]));
   return {
     pods: pods.slice(start, end).map((ranked) => ({
       ...clusterField(ranked.pod.cluster),
@@ -127,6 +137,10 @@ export function podListOf({ nodes, evaluatedAtMs }: Snapshot, query: PodListQuer
       ...orderedPodOf(ranked, wanted.basis),
       priorityClass: ranked.pod.priorityClass,
       ...podHistoryOf(ranked),
+      kernelRank: kernelRankOf(
+        byName.get(`${ranked.pod.cluster}/${ranked.pod.node}`) as RankedNode,
+        ranked.pod,
+      ),
     })),
     nextCursor: last && writeCursor(last.pod, sort, keyOf(last)),
     total: pods.length,

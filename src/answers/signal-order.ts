@@ -24,6 +24,8 @@ export interface RankRow extends OrderedPod {
   readonly processes?: number | null;
   /** In the unit of the signal, at least. */
   readonly distance?: number | null;
+  /** Only for memory. */
+  readonly kernelRank?: number | null;
 }
 
 export interface SignalOrder extends Omit<MemoryOrder, 'pods'> {
@@ -87,6 +89,7 @@ const memoryOnlyFields = {
   softThreshold: null,
   memoryException: null,
   pageCacheNote: null,
+  kernelNote: null,
 } as const;
 
 function diskOrPidOrder(

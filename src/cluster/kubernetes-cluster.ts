@@ -10,6 +10,7 @@ import type { ClusterObjects } from '../kubernetes/cluster-objects.ts';
 import type { KubernetesNode, KubernetesPod } from '../kubernetes/objects.ts';
 import type { NodeStats, PodStats, StatsSummary } from '../kubernetes/stats-summary.ts';
 import type { Cluster, Node } from './cluster.ts';
+import { highestOomScore } from './container-scores.ts';
 import { nodeDiskAndPids, notReadyStatus, podDiskAndPids, pressureConditions } from './disk-and-pids.ts';
 import { objectWorkloadLookup } from './owner.ts';
 import { distributionOf, platformOf } from './platform.ts';
@@ -161,6 +162,10 @@ function podOf(
     workload,
     usageBytes: stats?.workingSetBytes,
     rssBytes: stats?.rssBytes,
+    oomScoreBytes: highestOomScore(object, stats, {
+      memoryCapacityBytes: nodeMemory(nodeStats)?.capacityBytes,
+      rules,
+    }),
     requestBytes: quantityToNumber(podRequest(object.spec, 'memory', rules)),
     diskAndPids: podDiskAndPids(object, stats, { nodeStats, rules }),
   };

@@ -31,6 +31,7 @@ export class PodSeries {
   priority: number | undefined;
   usageBytes: number | undefined;
   rssBytes: number | undefined;
+  oomScoreBytes: number | undefined;
   /** As reported by the source, possibly without init containers and overhead. */
   requestBytes: number | undefined;
   overheadBytes: number | undefined;
@@ -86,6 +87,9 @@ const takers: Partial<Record<InputId, Take>> = {
     pod.cgroups = [...pod.cgroups, sample];
   },
   pod_rss: highest('rssBytes'),
+  container_oom_score(pod, { value }) {
+    pod.oomScoreBytes = value;
+  },
   pod_request(pod, sample, keys) {
     highest('requestBytes')(pod, sample, keys);
     // Only kube-scheduler's series have it.

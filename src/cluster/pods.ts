@@ -1,4 +1,5 @@
 import type { CollectedInputs } from '../inputs/collect.ts';
+import { isNodeCriticalPod } from '../kubelet/critical.ts';
 import type { QosClass } from '../kubelet/qos.ts';
 import type { InitRequest } from '../kubelet/request.ts';
 import type { PodSpecs } from '../kubernetes/pod-specs.ts';
@@ -93,6 +94,12 @@ export function createPodMaker(
       const spec = specs?.byUid.get(series.uid);
       const signs: OrderDoubt[] = [];
       const isStatic = series.isStatic || labels.created_by_kind === 'Node';
+      const priority = spec?.priority ?? series.priority ?? classes.priorityOf(priorityClass);
+      // The query scores containers by their own requests, which is not what the kubelet does for these pods.
+      const isScoredAsPod =
+        series.qosClass === 'Guaranteed' ||
+        series.hasPodLevelResources ||
+        isNodeCriticalPod({ priority, priorityClass, isStatic });
       const pod: Pod = {
         cluster,
         namespace,
@@ -105,12 +112,13 @@ export function createPodMaker(
         isRunning: !series.isStopped && (series.phase === 'Running' || usageBytes !== undefined),
         phase: series.phase === 'Running' ? 'Running' : 'Pending',
         qosClass: qosClasses.find((name) => name === series.qosClass),
-        priority: spec?.priority ?? series.priority ?? classes.priorityOf(priorityClass),
+        priority,
         priorityClass,
         isStatic,
         usageBytes,
         // If other pods have this metric, nothing is certain to be freed for a pod without it.
         rssBytes: withRss.has(cluster) ? (series.rssBytes ?? 0) : undefined,
+        oomScoreBytes: isScoredAsPod ? undefined : series.oomScoreBytes,
         requestBytes: spec?.requestBytes ?? requestOf(series, inits, signs),
         // Set by `withDiskFacts`. Named here, so that all pods have one shape.
         diskAndPids: undefined,

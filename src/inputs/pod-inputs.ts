@@ -1,4 +1,5 @@
 import { countBy, labelList, maxBy, sumBy } from '../prometheus/promql.ts';
+import { oomScoreQuery } from './container-memory.ts';
 import { creationQuery } from './lifetimes.ts';
 import { ownerQuery, revisionOwnerQuery } from './owner-inputs.ts';
 import { renamedLabelsQuery } from './renamed-labels.ts';
@@ -161,6 +162,12 @@ export const podInputs = inputTable(aboutPods, {
     cost: 'Evicted pods are assumed to free all their memory. If their page cache stays, the next pod is evicted earlier.',
     remedy: cadvisorRemedy,
     sources: podRssSources,
+  },
+  container_oom_score: {
+    whenEmpty: 'good',
+    cost: "In the kernel's order, a pod with several containers counts as one container.",
+    remedy: cadvisorRemedy,
+    sources: [{ metric: `container_memory_rss, ${requestMetric}`, exporter: 'ksm', query: oomScoreQuery }],
   },
   // Only for pods without a running container: in a crash loop, waiting for an image, or still starting.
   pods_not_running: {

@@ -12,7 +12,7 @@ import {
 import type { QosClass } from './qos.ts';
 import { cgroupLimit, cgroupRequest, containersRequest } from './request.ts';
 
-/** pkg/kubelet/qos/policy.go. The kernel adds this to a process's own score and kills the highest first. */
+/** pkg/kubelet/qos/policy.go. oom-score.ts has what the kernel does with it. */
 const GUARANTEED_SCORE = -997;
 const BEST_EFFORT_SCORE = 1000;
 
@@ -37,15 +37,35 @@ export function oomScorer(
   if (memoryCapacityBytes <= 0) return () => undefined;
   const shareBytes = podLevelShare(spec);
   const scoreOf = ({ requests }: ContainerSpec) =>
-    1000 - Math.trunc((1000 * (bytesOf(requests?.memory) + shareBytes)) / memoryCapacityBytes);
+    burstableScore(bytesOf(requests?.memory) + shareBytes, memoryCapacityBytes);
   // A sidecar must not be killed before the containers it serves (`minRegularContainerMemory`).
   const highestMainScore = Math.max(...spec.containers.map(scoreOf));
   return (container, kind) => {
     const own = scoreOf(container);
-    const score = kind === 'sidecar' ? Math.min(own, highestMainScore) : own;
-    // Above every Guaranteed container, below every BestEffort one.
-    return Math.min(Math.max(score, 1000 + GUARANTEED_SCORE), BEST_EFFORT_SCORE - 1);
+    return kind === 'sidecar' ? Math.min(own, highestMainScore) : own;
   };
+}
+
+interface SoleContainerPod extends CriticalityFacts {
+  readonly qosClass: QosClass | undefined;
+  readonly requestBytes: number | undefined;
+}
+
+/** The same for a pod with one container. Undefined if its request is needed but unknown. */
+export function soleOomScoreAdj(
+  pod: SoleContainerPod,
+  capacityBytes: number,
+  rules: KubeletRules,
+): number | undefined {
+  if (isSparedByOomKiller(pod, rules) || pod.qosClass === 'Guaranteed') return GUARANTEED_SCORE;
+  if (pod.qosClass === 'BestEffort') return BEST_EFFORT_SCORE;
+  return pod.requestBytes === undefined ? undefined : burstableScore(pod.requestBytes, capacityBytes);
+}
+
+function burstableScore(requestBytes: number, capacityBytes: number): number {
+  const score = 1000 - Math.trunc((1000 * requestBytes) / capacityBytes);
+  // Above every Guaranteed container, below every BestEffort one.
+  return Math.min(Math.max(score, 1000 + GUARANTEED_SCORE), BEST_EFFORT_SCORE - 1);
 }
 
 /** The part of the pod-level request beyond the containers' own, split evenly (`remainingPodMemReqPerContainer`). */

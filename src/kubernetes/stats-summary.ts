@@ -54,6 +54,7 @@ const podStats = z
       rssBytes: anonymous.some((one) => one?.rssBytes !== undefined)
         ? anonymous.reduce((sum, one) => sum + (one?.rssBytes ?? 0), 0)
         : undefined,
+      containers: pod.containers,
       disk: {
         containers: pod.containers,
         volumes: pod.volume,

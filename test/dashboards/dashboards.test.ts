@@ -93,6 +93,7 @@ describe('the committed dashboards', () => {
 /** Queries without data on the demo cluster, with the reason. */
 const emptyByDesign: Readonly<Record<string, string>> = {
   'cluster.json, variable cluster': 'the store holds one cluster and no label says which',
+  'cluster.json, Killed first by the kernel, A': 'every node has a memory threshold',
   'workloads.json, Requests too high, F': 'a lower request needs no higher limit',
   'workloads.json, Never evicted, F': 'none of them needs a higher limit',
 };
@@ -143,7 +144,7 @@ describe('on a real Prometheus with the demo cluster', () => {
   const tables = [...boards.keys()].flatMap((file) =>
     panelsOf(file).flatMap((panel) => (panel.type === 'table' ? [[file, panel.title, panel] as const] : [])),
   );
-  test.each(tables)(
+  test.each(tables.filter(([file, title]) => !(`${file}, ${title}, A` in emptyByDesign)))(
     '%s: the table "%s" has one row per subject, and its columns in order',
     async (_, _title, panel) => {
       const { columns, rows } = await shown(panel);

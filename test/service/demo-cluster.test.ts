@@ -81,7 +81,7 @@ describe('the service on the demo cluster', () => {
       .map(({ name }) => name)
       .filter((name) => !new RegExp(`^${name}(_count)?(\\{.*\\})? `, 'm').test(metricsText));
     // All nodes of the demo run Linux and have a memory threshold.
-    expect(silent).toEqual([metrics.nodeMemoryException.name]);
+    expect(silent).toEqual([metrics.podKernelRank.name, metrics.nodeMemoryException.name]);
   });
 
   it('omits the metrics named by --metrics.disable', async ({ onTestFinished }) => {

@@ -5,6 +5,7 @@ import { clusterDiskPanels } from '../disk-panels.ts';
 import { layOut, variables } from '../layout.ts';
 import { links } from '../links.ts';
 import { dataStates, groups, yesIsBad } from '../look.ts';
+import { kernelPanel } from '../oom-panels.ts';
 import { stat, timeSeries } from '../panels.ts';
 import { qosTable } from '../qos-panel.ts';
 import { headroomOf, inClusters, inNamespaces, nodeValue, podValue, withLabels } from '../queries.ts';
@@ -159,5 +160,10 @@ export const cluster = layOut({
   description: 'Which nodes run out of memory or disk, and which important pods are closest to eviction?',
   from: 'now-6h',
   variables: [variables.cluster, variables.namespace, variables.priority],
-  rows: { 'Which nodes?': nodePanels, 'Which disks?': clusterDiskPanels, 'Which important pods?': podPanels },
+  rows: {
+    'Which nodes?': nodePanels,
+    'Which disks?': clusterDiskPanels,
+    'Which important pods?': podPanels,
+    'Which OOM kills?': [kernelPanel],
+  },
 });

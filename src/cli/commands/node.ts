@@ -55,6 +55,7 @@ export function define(command: Command, context: CommandContext): void {
 Pods that share a rank are marked "=". OVER is usage minus request.
 AHEAD BY is what the kubelet compares to put a pod before the next one: group (pods over their request are evicted \
 first), priority (lower first), amount (higher OVER first).
+KERNEL is the rank in the kernel's order, on nodes without a memory threshold.
 ${distanceHelp}
 ${limitHelp}`,
   );
@@ -99,7 +100,15 @@ ${limitHelp}`,
       ...(others.length > 0 && { otherSignals: others }),
     }));
     const pods = orders.flatMap(({ cluster, node, complete, limitedBy, pods }) =>
-      pods.map((pod) => ({ ...clusterField(cluster), node, complete, ...pod, limitedBy })),
+      // The order of the fields is that of the CSV columns.
+      pods.map(({ kernelRank, ...pod }) => ({
+        ...clusterField(cluster),
+        node,
+        complete,
+        ...pod,
+        limitedBy,
+        ...(kernelRank !== undefined && { kernelRank }),
+      })),
     );
     const isBare = !given.headers;
     const formats = {

@@ -11,6 +11,7 @@ import { UsageError } from '../../foundation/errors.ts';
 import { groupBy } from '../../foundation/maps.ts';
 import { isCriticalPod } from '../../kubelet/critical.ts';
 import { readSelector } from '../../kubernetes/label-selector.ts';
+import { kernelRankLookup } from '../../ranking/kernel-order.ts';
 import { type FoundPod, isHistoryKnown, type RankedNode, type Snapshot } from '../../ranking/snapshot.ts';
 import { worstSignal } from '../../ranking/worst-signal.ts';
 import { objectLabels } from '../../sources/object-labels.ts';
@@ -152,9 +153,11 @@ function memoryFormats(
   limits: readonly LimitUse[],
   withHistory: boolean,
 ): Answer {
+  const kernelRankOf = kernelRankLookup();
   const pods = found.map(({ node, ranked }) => ({
     ...podRow(node, ranked),
     ...(withHistory && written<PodHistory>(podHistoryOf(ranked))),
+    kernelRank: kernelRankOf(node, ranked.pod) ?? null,
   }));
   const formats = podFormats(pods, { withHistory });
   return {

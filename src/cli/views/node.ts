@@ -32,6 +32,12 @@ const over: Column<RankRow> = {
     overRequestBytes === null ? '?' : formatMebibyteDifference(overRequestBytes),
 };
 
+const kernel: Column<RankRow> = {
+  title: 'KERNEL',
+  align: 'right',
+  text: ({ kernelRank }) => String(kernelRank ?? '-'),
+};
+
 /** What the kubelet compares, by the resource that runs short. */
 const amountColumns: Readonly<Record<StarvedResource, readonly Column<RankRow>[]>> = {
   memory: [used, request, over, distance],
@@ -56,6 +62,7 @@ export function rankTable(order: SignalOrder, layout: Layout, basis: Basis): str
   const { resource } = SIGNALS[signal];
   const titles = resource === 'memory' ? headings : { ...headings, unknown: unknownUsage };
   const headingOf = ({ group }: RankRow): string => titles[group ?? 'unknown'];
+  const isOff = order.memoryException === 'threshold_off';
   const columns: readonly Column<RankRow>[] = [
     ...[rank, name, priority],
     { title: 'QOS', dropOrder: 1, text: ({ qosClass }) => qosClass ?? '' },
@@ -63,6 +70,7 @@ export function rankTable(order: SignalOrder, layout: Layout, basis: Basis): str
     ...amountColumns[resource].filter(
       (one) => one !== distance || (basis === 'now' && order.memoryException === null),
     ),
+    ...(isOff ? [kernel] : []),
     ...(resource === 'memory' ? [] : [signalDistance(signal)]),
     {
       title: 'AHEAD BY',
@@ -74,8 +82,12 @@ export function rankTable(order: SignalOrder, layout: Layout, basis: Basis): str
   const lines = wrap(titleOf(order), layout, { hang: 2 }).map(layout.colors.bold);
   lines.push(...sentences(order.sentence, order.diskUse?.sentence).flatMap((text) => wrap(text, layout)));
   if (softThreshold !== null) lines.push(...wrap(`${softText(softThreshold)}.`, layout));
-  if (order.memoryException === 'threshold_off') {
-    lines.push(...wrap('This order applies only once the kubelet has a memory threshold.', layout));
+  const kernelLines = sentences(order.kernelNote ?? undefined).flatMap((text) => wrap(text, layout));
+  if (isOff) {
+    lines.push(
+      ...kernelLines,
+      ...wrap('The order in # applies only once the kubelet has a memory threshold.', layout),
+    );
   }
   if (order.orderWarning) lines.push(...wrap(order.orderWarning, layout).map(layout.colors.yellow));
   if (pageCacheNote !== null) lines.push(...wrap(pageCacheNote, layout));
@@ -96,6 +108,7 @@ export function rankTable(order: SignalOrder, layout: Layout, basis: Basis): str
     );
     lines.push(...table(columns, grouped, layout, headingOf));
   }
+  if (!isOff) lines.push(...kernelLines);
   lines.push(...actionLines(actions, layout));
   return `${lines.join('\n')}\n`;
 }

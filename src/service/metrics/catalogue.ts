@@ -1,4 +1,5 @@
 import { clusterGauges, totalGauges } from './cluster-gauges.ts';
+import { kernelGauges } from './kernel-gauges.ts';
 import { nodeGauges } from './node-gauges.ts';
 import { podGauges } from './pod-gauges.ts';
 import { servedClusterGauges, serviceEvents, serviceGauges } from './service-families.ts';
@@ -9,6 +10,7 @@ export type { MetricFamily } from './gauge.ts';
 /** Every exported metric, one row each. Alerts, dashboards and docs take the names from here. */
 export const metrics = {
   ...podGauges,
+  ...kernelGauges,
   ...nodeGauges,
   ...workloadGauges,
   ...clusterGauges,

@@ -1,5 +1,6 @@
 import { clusterGauges, totalGauges } from './cluster-gauges.ts';
 import type { Gauge } from './gauge.ts';
+import { kernelGauges } from './kernel-gauges.ts';
 import { nodeGauges } from './node-gauges.ts';
 import { podGauges } from './pod-gauges.ts';
 import { workloadGauges } from './workload-gauges.ts';
@@ -19,7 +20,14 @@ export function enabledGauges<Subject>(
 
 /** A warning for each name in `--metrics.disable` that has no effect. */
 export function disabledMetricWarnings(disabled: readonly string[] = []): readonly string[] {
-  const gauges = { ...podGauges, ...nodeGauges, ...workloadGauges, ...clusterGauges, ...totalGauges };
+  const gauges = {
+    ...podGauges,
+    ...kernelGauges,
+    ...nodeGauges,
+    ...workloadGauges,
+    ...clusterGauges,
+    ...totalGauges,
+  };
   const known = [classic, ...Object.values(gauges).map(({ name }) => name)];
   return disabled
     .filter((name) => !known.includes(name))

@@ -1,10 +1,13 @@
 import { groupBy } from '../../foundation/maps.ts';
 import { extend } from '../../foundation/objects.ts';
 import type { Labels } from '../../prometheus/client.ts';
+import { kernelOrder } from '../../ranking/kernel-order.ts';
+import { isEvictionOff } from '../../ranking/memory-eviction.ts';
 import type { RankedPod, Snapshot } from '../../ranking/snapshot.ts';
 import { clusterGauges, totalGauges } from './cluster-gauges.ts';
 import { enabledGauges } from './disabled.ts';
 import type { Gauge } from './gauge.ts';
+import { kernelGauges } from './kernel-gauges.ts';
 import { nodeGauges } from './node-gauges.ts';
 import { type PackedText, packText } from './packed-text.ts';
 import { podGauges } from './pod-gauges.ts';
@@ -37,6 +40,14 @@ export function* renderSnapshot(
   yield* renderGauges(
     enabledGauges(podGauges, disabled),
     nodes.flatMap((node) => node.pods).filter((pod) => isExported(pod, maxRank)),
+    ({ pod: { cluster, namespace, name, node } }) => within(cluster, { namespace, pod: name, node }),
+    text,
+  );
+  yield* renderGauges(
+    enabledGauges(kernelGauges, disabled),
+    nodes
+      .filter(isEvictionOff)
+      .flatMap((node) => kernelOrder(node).filter(({ rank }) => maxRank === 0 || rank <= maxRank)),
     ({ pod: { cluster, namespace, name, node } }) => within(cluster, { namespace, pod: name, node }),
     text,
   );

@@ -77,6 +77,7 @@ export const sameFields = {
     'isStatic',
     'usageBytes',
     'rssBytes',
+    'oomScoreBytes',
     'requestBytes',
     'isDoubted',
   ],

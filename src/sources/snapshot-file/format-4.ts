@@ -197,6 +197,7 @@ export interface StoredPod {
   readonly workload: { readonly kind: string; readonly name: string };
   readonly usageBytes: Amount;
   readonly rssBytes: Amount;
+  readonly oomScoreBytes?: Amount;
   readonly requestBytes: Amount;
   readonly isDoubted?: boolean;
   readonly pressure?: StoredPodPressure | undefined;

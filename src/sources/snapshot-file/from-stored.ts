@@ -107,6 +107,7 @@ function readPod(pod: StoredPod): Pod {
     rssBytes: pod.rssBytes,
     requestBytes: pod.requestBytes,
     diskAndPids: pod.pressure && pick(pod.pressure, sameFields.podDiskAndPids),
+    ...('oomScoreBytes' in pod && { oomScoreBytes: pod.oomScoreBytes }),
     ...(pod.isDoubted !== undefined && { isDoubted: pod.isDoubted }),
   };
 }

@@ -93,11 +93,17 @@ function Verdict({
           {cause}
         </p>
       )}
-      {[node.pageCacheNote ?? [], ...node.notes.map(sentence)].flat().map((note) => (
-        <p key={note} class="minor">
-          {note}
-        </p>
-      ))}
+      {[
+        node.pageCacheNote ?? [],
+        (node.memoryException === null && node.kernelNote) || [],
+        ...node.notes.map(sentence),
+      ]
+        .flat()
+        .map((note) => (
+          <p key={note} class="minor">
+            {note}
+          </p>
+        ))}
     </section>
   );
 }

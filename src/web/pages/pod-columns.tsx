@@ -8,7 +8,8 @@ import { Bytes, differenceText, Unknown } from '../parts/amount.tsx';
 import { GroupChip, NodeLink, PodLink } from '../parts/names.tsx';
 import { bytesColumn, type Column } from '../parts/table.tsx';
 
-type PodRow = Omit<PodList['pods'][number], 'priorityClass' | 'cluster' | keyof PodHistory> & Scope;
+type PodRow = Omit<PodList['pods'][number], 'priorityClass' | 'cluster' | 'kernelRank' | keyof PodHistory> &
+  Scope;
 
 type ListedPod = PodRow & PodHistory;
 

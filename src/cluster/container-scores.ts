@@ -1,0 +1,33 @@
+/** The OOM score of a pod from the stats of its containers. */
+import { oomScorer } from '../kubelet/kernel-memory.ts';
+import type { KubeletRules } from '../kubelet/kubelet-version.ts';
+import { oomScoreBytes } from '../kubelet/oom-score.ts';
+import { listContainers } from '../kubelet/pod-spec.ts';
+import { computeQosClass } from '../kubelet/qos.ts';
+import type { KubernetesPod } from '../kubernetes/objects.ts';
+import type { PodStats } from '../kubernetes/stats-summary.ts';
+
+interface ScoringNode {
+  readonly memoryCapacityBytes: number | undefined;
+  readonly rules: KubeletRules;
+}
+
+/** Undefined if no container has stats, or the node's memory is unknown. */
+export function highestOomScore(
+  object: KubernetesPod,
+  stats: PodStats | undefined,
+  node: ScoringNode,
+): number | undefined {
+  const { memoryCapacityBytes: totalBytes } = node;
+  if (stats === undefined || !totalBytes) return undefined;
+  const { spec, qosClass = computeQosClass(spec) } = object;
+  const adjustmentOf = oomScorer(spec, { ...object, qosClass, isStatic: object.isOwnedByNode }, node);
+  const scores = listContainers(spec).flatMap(({ container, kind }) => {
+    const memory = stats.containers.find(({ name }) => name === container.name)?.memory;
+    const memoryBytes = memory?.rssBytes || memory?.workingSetBytes;
+    const oomScoreAdj = adjustmentOf(container, kind);
+    if (!memoryBytes || oomScoreAdj === undefined) return [];
+    return [oomScoreBytes({ memoryBytes, oomScoreAdj }, totalBytes)];
+  });
+  return scores.length === 0 ? undefined : scores.reduce((a, b) => Math.max(a, b));
+}

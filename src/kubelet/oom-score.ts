@@ -1,0 +1,14 @@
+/** How the kernel chooses a process to kill when a node, or the cgroup of all its pods, runs out of memory. */
+
+export interface ScoredProcess {
+  readonly memoryBytes: number;
+  readonly oomScoreAdj: number;
+}
+
+/**
+ * `oom_badness` in mm/oom_kill.c: memory + oom_score_adj × total / 1000. The highest is killed. The total is subtracted
+ * here, so that the score of a Burstable container is about its memory minus its request, on a node of any size.
+ */
+export function oomScoreBytes({ memoryBytes, oomScoreAdj }: ScoredProcess, totalBytes: number): number {
+  return Math.round(memoryBytes + ((oomScoreAdj - 1000) * totalBytes) / 1000);
+}

@@ -1,0 +1,55 @@
+/** The order in which the kernel kills the pods of a node that runs out of memory. Computed on demand. */
+import type { Pod } from '../cluster/pod.ts';
+import { valueAt } from '../foundation/maps.ts';
+import { soleOomScoreAdj } from '../kubelet/kernel-memory.ts';
+import { type KubeletRules, rulesOfKubelet } from '../kubelet/kubelet-version.ts';
+import { oomScoreBytes } from '../kubelet/oom-score.ts';
+import type { RankedNode } from './snapshot.ts';
+
+export interface KernelPlace {
+  readonly pod: Pod;
+  /** 1 is killed first. Tied pods share a rank. */
+  readonly rank: number;
+}
+
+/** Running pods whose score is known, including those that are never evicted. Each container counts as one process. */
+export function kernelOrder({ node, pods, complete }: RankedNode): readonly KernelPlace[] {
+  const { capacityBytes, platform, kubeletVersion } = node;
+  if (!complete || platform !== undefined || !capacityBytes) return [];
+  const rules = rulesOfKubelet(kubeletVersion);
+  const scored = pods
+    .map(({ pod }) => ({ pod, score: scoreOf(pod, capacityBytes, rules) }))
+    .filter((one): one is { pod: Pod; score: number } => one.score !== undefined)
+    .sort((a, b) => b.score - a.score);
+  let rank = 0;
+  return scored.map(({ pod, score }, i) => {
+    if (score !== scored[i - 1]?.score) rank = i + 1;
+    return { pod, rank };
+  });
+}
+
+function scoreOf(pod: Pod, capacityBytes: number, rules: KubeletRules): number | undefined {
+  if (pod.usageBytes === undefined) return undefined;
+  if (pod.oomScoreBytes !== undefined) return pod.oomScoreBytes;
+  const oomScoreAdj = soleOomScoreAdj(pod, capacityBytes, rules);
+  if (oomScoreAdj === undefined) return undefined;
+  // No running process has 0 bytes, so its series is missing.
+  return oomScoreBytes({ memoryBytes: pod.rssBytes || pod.usageBytes, oomScoreAdj }, capacityBytes);
+}
+
+/** Undefined if a running pod has no score, because that may be the one. */
+export function firstKilled(ranked: RankedNode): Pod | undefined {
+  const order = kernelOrder(ranked);
+  const running = ranked.pods.filter(({ pod }) => pod.usageBytes !== undefined);
+  return order.length === running.length ? order[0]?.pod : undefined;
+}
+
+export type KernelRankOf = (node: RankedNode, pod: Pod) => number | undefined;
+
+/** For the pods of one answer. Orders each node once. */
+export function kernelRankLookup(): KernelRankOf {
+  const byNode = new Map<RankedNode, ReadonlyMap<Pod, number>>();
+  const ranksOn = (node: RankedNode): ReadonlyMap<Pod, number> =>
+    new Map(kernelOrder(node).map(({ pod, rank }) => [pod, rank]));
+  return (node, pod) => valueAt(byNode, node, () => ranksOn(node)).get(pod);
+}

@@ -1,0 +1,41 @@
+import { afterAll, beforeAll, expect, it } from 'vitest';
+import { collectInputs } from '../../src/inputs/collect.ts';
+import { clientFor } from '../prometheus/settings.ts';
+import { startPrometheusWithParts } from '../real-cluster/scrapes.ts';
+import { plainScope } from '../support/plain-scope.ts';
+import type { TestPrometheus } from '../support/prometheus.ts';
+
+const timeMs = Math.floor(Date.now() / 60_000) * 60_000 - 60_000;
+const row = (metric: string, name: string, value: number, more = {}) => {
+  const [pod = '', container = ''] = name.split('/');
+  return {
+    labels: { __name__: metric, namespace: 'a', pod, container, ...more },
+    timesMs: [timeMs],
+    values: [value],
+  };
+};
+const rss = (name: string, value: number, id = '1') => row('container_memory_rss', name, value, { id });
+const request = (name: string, value: number, kind = 'container') =>
+  row(`kube_pod_${kind}_resource_requests`, name, value, { resource: 'memory' });
+
+let prometheus: TestPrometheus;
+beforeAll(async () => {
+  prometheus = await startPrometheusWithParts([
+    ...[rss('plain/app', 300), request('plain/app', 100), request('plain/init', 50, 'init_container')],
+    ...[rss('two/app', 300), request('two/app', 1000), rss('two/proxy', 70), rss('two/proxy', 900, 'killed')],
+    ...[rss('init/app', 300), request('init/app', 100), request('init/migrate', 800, 'init_container')],
+    ...[rss('native/app', 300), request('native/app', 400), rss('native/proxy', 350)],
+    row('kube_pod_init_container_info', 'native/proxy', 1, { restart_policy: 'Always' }),
+  ]);
+});
+afterAll(() => prometheus?.stop());
+
+it('scores the containers of those pods whose sums mislead', async () => {
+  const question = { client: clientFor(prometheus.url), scope: plainScope, timeMs };
+  const { samples } = (await collectInputs(['container_oom_score'], question)).rows.container_oom_score;
+  expect(Object.fromEntries(samples.map(({ labels, value }) => [labels.pod, value]))).toEqual({
+    two: 70,
+    init: 200,
+    native: -50,
+  });
+});

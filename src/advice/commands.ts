@@ -73,12 +73,14 @@ export interface RequestOffer {
   readonly effect: string;
   /** Whether the node can reserve it; undefined = unknown. */
   readonly hasRoom: boolean | undefined;
+  /** Why the API server would refuse it for this pod, and for all pods of its workload. */
+  readonly exceeded?: { readonly byPod: readonly string[]; readonly byWorkload: readonly string[] };
 }
 
 /** Changes a request in place if the kubelet supports that, and in the pod's workload. */
 export function requestActions(found: FoundPod, offer: RequestOffer, target: Target): readonly Action[] {
   const { pod } = found.ranked;
-  const { change, hasRoom } = offer;
+  const { change, hasRoom, exceeded } = offer;
   const effect = change.isSplitByRequests
     ? `${offer.effect}; the usage of each container is unknown, so the largest request is raised`
     : offer.effect;
@@ -87,13 +89,20 @@ export function requestActions(found: FoundPod, offer: RequestOffer, target: Tar
   const names = [pod.namespace, ...change.containers.map(({ name }) => name)];
   const resize = ifValid([...names, pod.name], {
     command: kubectl(resizeWords(pod, change), target),
-    effect: `${effect}; ${resizeRestarts(change)}`,
+    effect: withWarnings(`${effect}; ${resizeRestarts(change)}`, exceeded?.byPod),
   });
   const rollout = ifValid([...names, pod.workload.name], {
     command: kubectl(rolloutWords(pod, change), target),
-    effect: isResized ? 'changes all its pods permanently; restarts them' : `${effect}; ${restart}`,
+    effect: withWarnings(
+      isResized ? 'changes all its pods permanently; restarts them' : `${effect}; ${restart}`,
+      exceeded?.byWorkload,
+    ),
   });
   return [...(isResized ? resize : []), ...(rollingKinds.has(pod.workload.kind) ? rollout : [])];
+}
+
+function withWarnings(effect: string, warnings: readonly string[] = []): string {
+  return [effect, ...warnings.map((warning) => warning.replace(/\.$/, ''))].join('. ');
 }
 
 /** Kinds that replace their pods when the template changes. */

@@ -5,11 +5,12 @@ import { NotFoundError, UsageError } from '../foundation/errors.ts';
 import { rulesOfKubelet } from '../kubelet/kubelet-version.ts';
 import type { FoundPod } from '../ranking/snapshot.ts';
 import { findEndedPod, findPodInObjects } from '../sources/history/ended-pod.ts';
+import { readObjectBounds } from '../sources/namespace-bounds.ts';
 import { askForPodDetail, detailFromObjects, type PodDetailOutcome } from '../sources/pod-detail.ts';
 import { replicaNeeds } from '../sources/replicas.ts';
 import type { Loaded, Source } from '../sources/source.ts';
 import { type CommandContext, choosePod } from './command-context.ts';
-import { historyContext, load, readKubeletConfig } from './load-source.ts';
+import { historyContext, load, readKubeletConfig, sourceContext } from './load-source.ts';
 import { withBackend } from './prometheus-source.ts';
 import { chooseSource, noSummary, type SourceOptions } from './source-options.ts';
 import { withClusterHead } from './terminal/cluster-head.ts';
@@ -83,5 +84,12 @@ async function detailOf(
       askForPodDetail(ranked.pod, { ...backend, clock: context.clock }),
     );
   }
-  return detailFromObjects(ranked.pod, loaded);
+  const detail = detailFromObjects(ranked.pod, loaded);
+  if ('unavailable' in detail || ranked.now.group !== 'exceeds_request') return detail;
+  const boundsOf = await readObjectBounds(
+    [ranked.pod.namespace],
+    { ...loaded, source },
+    sourceContext(context),
+  );
+  return { ...detail, bounds: boundsOf(ranked.pod) };
 }

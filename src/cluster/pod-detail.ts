@@ -5,9 +5,10 @@ import { allInputs, type ContainerInputId } from '../inputs/catalogue.ts';
 import type { CollectedPodDetail } from '../inputs/collect.ts';
 import type { ContainerSpec, PodSpec, ResourceList } from '../kubelet/pod-spec.ts';
 import type { Sample } from '../prometheus/client.ts';
+import type { NamespaceBounds } from './namespace-bounds.ts';
 
 /** Pod data that is not in the snapshot. */
-export type PodDetail = ReturnType<typeof buildPodDetail>;
+export type PodDetail = ReturnType<typeof buildPodDetail> & { readonly bounds?: NamespaceBounds | undefined };
 
 const notVisible =
   'kube-state-metrics does not export pod-level resources (spec.resources) or the order of init containers; both are assumed to be absent.';

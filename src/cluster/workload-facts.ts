@@ -14,6 +14,7 @@ import type { Sample } from '../prometheus/client.ts';
 import { PrometheusError } from '../prometheus/failures.ts';
 import type { Node } from './cluster.ts';
 import { clusterOf, generationKey, joinKey, podKey } from './keys.ts';
+import { boundsFromSeries } from './namespace-bounds.ts';
 import type { Pod, WorkloadKey } from './pod.ts';
 import { podSpecOf } from './pod-detail.ts';
 import { workloadText } from './workload.ts';
@@ -41,6 +42,9 @@ export function joinWorkloadFacts(collected: CollectedReview) {
       created.get(joinKey(cluster, namespace, name, uid)),
     defaultRequestsBytes: ({ cluster, namespace }: WorkloadKey): readonly number[] =>
       (defaults.get(joinKey(cluster, namespace)) ?? []).map(({ value }) => value),
+    ...(rows.quotas.samples.length + rows.limit_maxima.samples.length > 0 && {
+      boundsOf: boundsFromSeries(rows),
+    }),
     nodeCpuCores: ({ cluster, name }: Pick<Node, 'cluster' | 'name'>) => cpu.get(joinKey(cluster, name)),
     waitingPods: rows.waiting_requests.samples.map(
       (sample): WaitingPod => ({

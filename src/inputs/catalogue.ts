@@ -1,3 +1,4 @@
+import { boundInputs } from './bound-inputs.ts';
 import { detailInputs } from './detail-inputs.ts';
 import { diskInputs } from './disk-inputs.ts';
 import { nodeInputs } from './node-inputs.ts';
@@ -12,7 +13,7 @@ export type InputId = keyof typeof inputCatalogue;
 export const inputIds = Object.keys(inputCatalogue) as readonly InputId[];
 
 /** All inputs, including those queried on demand. */
-export const allInputs = { ...inputCatalogue, ...detailInputs };
+export const allInputs = { ...inputCatalogue, ...detailInputs, ...boundInputs };
 
 export type AnyInputId = keyof typeof allInputs;
 
@@ -30,6 +31,9 @@ export const containerInputIds = [
 /** Queried for one pod when a user opens it. */
 export const podDetailInputIds = [...containerInputIds, 'last_terminated', 'restart_policy'] as const;
 
+/** Queried for the namespace of a pod whose request may be raised. */
+export const boundInputIds = ['quotas', 'limit_maxima'] as const;
+
 /** Queried for the whole cluster by a capacity review. */
 export const reviewInputIds = [
   ...containerInputIds,
@@ -37,6 +41,7 @@ export const reviewInputIds = [
   'node_cpu',
   'pod_ages',
   'limit_ranges',
+  ...boundInputIds,
 ] as const;
 
 export type ContainerInputId = (typeof containerInputIds)[number];

@@ -6,6 +6,7 @@ import type { Evidence } from './audit-answers.ts';
 import {
   type AnyInputId,
   allInputs,
+  boundInputIds,
   type InputId,
   inputIds,
   type PodDetailInputId,
@@ -208,6 +209,23 @@ export async function collectPodDetail(
     return rows.length > 0 ? [] : [metric];
   });
   return { ...collected, missingMetrics: (await Promise.all(missing)).flat() };
+}
+
+export type CollectedBounds = Collected<(typeof boundInputIds)[number]>['rows'];
+
+/** The quotas and maxima of one namespace. A query that fails has no samples. */
+export async function collectBounds(
+  { cluster, namespace }: { readonly cluster: string | undefined; readonly namespace: string },
+  question: Question,
+): Promise<CollectedBounds> {
+  const keys = question.scope.labels.ksm;
+  const scope = narrow(question.scope, [
+    labelMatcher(keys.namespace, '=', namespace),
+    ...(keys.cluster === undefined || cluster === undefined
+      ? []
+      : [labelMatcher(keys.cluster, '=', cluster)]),
+  ]);
+  return (await collectInputs(boundInputIds, { ...question, scope, isOptional: true })).rows;
 }
 
 export interface CollectedReview {

@@ -49,10 +49,12 @@ const quota = z
         scopeSelector: optional(z.object({ matchExpressions: list(scope) })),
       }),
     ),
+    status: optional(z.object({ used: quantities })),
   })
-  .transform(({ metadata, spec }) => ({
+  .transform(({ metadata, spec, status }) => ({
     ...metadata,
     hard: spec?.hard ?? {},
+    ...(status?.used && { used: status.used }),
     /** A pod counts if it matches all of them. */
     scopes: [
       ...(spec?.scopes ?? []).map((scopeName): QuotaScope => ({ scopeName, operator: 'Exists', values: [] })),

@@ -1,5 +1,6 @@
 /** Which workloads a report shows, and in which order. */
 import { sentences } from '../advice/wording.ts';
+import type { BoundsLookup } from '../cluster/namespace-bounds.ts';
 import type { WaitingPod } from '../cluster/workload-facts.ts';
 import { kindMatcher, workloadMatcher } from '../cluster/workload-name.ts';
 import { sortBy } from '../foundation/sort.ts';
@@ -20,6 +21,8 @@ export interface ScopedReview extends Review {
   readonly filters?: ReviewFilters;
   /** All workloads that pass the filters. With `--top`, `workloads` has fewer. */
   readonly matching?: readonly WorkloadReview[];
+  /** Absent if quotas and LimitRanges are unknown. */
+  readonly boundsOf?: BoundsLookup | undefined;
 }
 
 export interface ReviewChoice extends ReviewFilters {

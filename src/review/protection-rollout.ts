@@ -1,12 +1,14 @@
 /** What it takes to apply a protection plan: patches and nodes. */
 
 import type { Protection } from '../advice/planner/protection.ts';
+import type { BoundsLookup } from '../cluster/namespace-bounds.ts';
 import type { WorkloadKey } from '../cluster/pod.ts';
 import { workloadText } from '../cluster/workload.ts';
 import { estimateNodes } from '../placement/nodes-needed.ts';
 import type { RankedPod, Snapshot } from '../ranking/snapshot.ts';
 import { groupPods } from '../ranking/workload-pods.ts';
 import { summarizeHourlyPeaks } from '../sizing/hourly-peaks.ts';
+import { exceededBounds, type Raise } from '../sizing/namespace-gate.ts';
 import {
   explainsRequest,
   highestRequest,
@@ -49,6 +51,34 @@ export function protectionPatches(
     const isLimited = !isByHand && allowedBytes < (newRequestBytes ?? 0);
     return { change, patch, isByHand, limitedToBytes: isLimited ? allowedBytes : undefined };
   });
+}
+
+export function boundsExceededByProtection(
+  { changes }: Protection,
+  { nodes }: Snapshot,
+  facts: ReviewFacts,
+  boundsOf: BoundsLookup,
+): string[] {
+  const podsOf = groupPods(nodes);
+  const raises = changes.flatMap((change): Raise[] => {
+    const { cluster, namespace, kind, name, newRequestBytes } = change;
+    if (newRequestBytes === undefined) return [];
+    const pods = podsOf.get(workloadText(change)) ?? [];
+    const before = busiestSpec(change, pods, facts);
+    const after = before && raiseRequestTo(before, Math.min(newRequestBytes, highestRequest(before)))?.spec;
+    return [
+      {
+        cluster,
+        namespace,
+        subject: `${kind}/${name}`,
+        bounds: boundsOf(change),
+        requestsBytes: pods.map(({ pod }) => pod.requestBytes ?? newRequestBytes),
+        newRequestBytes,
+        specs: before && after && { before, after },
+      },
+    ];
+  });
+  return exceededBounds(raises);
 }
 
 /**

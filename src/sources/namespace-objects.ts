@@ -33,20 +33,33 @@ export async function readNamespaceObjects(
   };
 }
 
+function pathIn(namespace: string, path: string): string {
+  return path.replace(/\w+$/, (list) => `namespaces/${encodeURIComponent(namespace)}/${list}`);
+}
+
+/** @throws KubernetesApiError, DocumentError */
+export async function listInNamespace<Schema extends z.ZodType>(
+  api: KubernetesApi,
+  namespace: string,
+  wanted: ObjectKind<Schema>,
+): Promise<z.output<Schema>[]> {
+  const objects: z.output<Schema>[] = [];
+  for await (const page of pagesOf(api, pathIn(namespace, wanted.path)))
+    objects.push(...parseList(page, wanted));
+  return objects;
+}
+
 async function readNamespace(
   api: KubernetesApi,
   namespace: string,
   failures: DocumentProblem[],
 ): Promise<NamespaceObjects> {
   async function read<Schema extends z.ZodType>(wanted: ObjectKind<Schema>) {
-    const path = wanted.path.replace(/\w+$/, (list) => `namespaces/${encodeURIComponent(namespace)}/${list}`);
-    const objects: z.output<Schema>[] = [];
     try {
-      for await (const page of pagesOf(api, path)) objects.push(...parseList(page, wanted));
-      return objects;
+      return await listInNamespace(api, namespace, wanted);
     } catch (error) {
       if (!(error instanceof EvictrankError)) throw error;
-      failures.push({ file: path, message: describeError(error) });
+      failures.push({ file: pathIn(namespace, wanted.path), message: describeError(error) });
       return undefined;
     }
   }

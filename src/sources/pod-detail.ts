@@ -1,10 +1,11 @@
 import { joinKey } from '../cluster/keys.ts';
+import { boundsFromSeries } from '../cluster/namespace-bounds.ts';
 import type { Pod } from '../cluster/pod.ts';
 import { buildPodDetail, type PodDetail } from '../cluster/pod-detail.ts';
 import { describeError, EvictrankError } from '../foundation/errors.ts';
 import type { Clock } from '../foundation/time.ts';
 import type { Backend, Question } from '../inputs/ask-in-parts.ts';
-import { collectPodDetail } from '../inputs/collect.ts';
+import { collectBounds, collectPodDetail } from '../inputs/collect.ts';
 import { collectContainerUsage } from '../inputs/container-usage.ts';
 import { listContainers, type PodSpec } from '../kubelet/pod-spec.ts';
 import { canceledBy } from '../prometheus/cancellation.ts';
@@ -30,7 +31,11 @@ export async function askForPodDetail(pod: Pod, backend: PodDetailBackend): Prom
     const signal = AbortSignal.timeout(timeoutMs);
     const question = { client, scope, timeMs: clock(), signal };
     const detail = buildPodDetail(await collectPodDetail({ ...question, pod }));
-    return { ...detail, spec: await measure(detail.spec, pod, question) };
+    const [spec, bounds] = await Promise.all([
+      measure(detail.spec, pod, question),
+      readBounds(pod, question),
+    ]);
+    return { ...detail, spec, bounds };
   } catch (error) {
     if (!(error instanceof EvictrankError)) throw error;
     const why = isCanceled(error)
@@ -42,6 +47,15 @@ export async function askForPodDetail(pod: Pod, backend: PodDetailBackend): Prom
 
 function withoutContainers(why: string): PodDetailOutcome {
   return { unavailable: `Its containers are not shown: ${why}.` };
+}
+
+async function readBounds(pod: Pod, question: Question): Promise<PodDetail['bounds']> {
+  try {
+    return boundsFromSeries(await collectBounds(pod, question))(pod);
+  } catch (error) {
+    if (error instanceof PrometheusError) return undefined;
+    throw error;
+  }
 }
 
 /** Usage decides which of several containers gets a higher request. If it is unknown, the advice says so. */

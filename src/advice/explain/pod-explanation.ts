@@ -55,7 +55,9 @@ export function explainPod(
     now: explainBasis(ranked, 'now', now, isPast),
     peak: explainBasis(ranked, 'peak', hasPeaks ? rankNodeAgain(node, 'peak') : undefined, isPast),
     distance: explainDistance(ranked, node, now, isPast),
-    actions: podActions({ ranked, node }, snapshot, isKnown ? detail.spec : undefined),
+    actions: isKnown
+      ? podActions({ ranked, node }, snapshot, detail.spec, detail.bounds)
+      : podActions({ ranked, node }, snapshot),
     whyNoRequest: whyNoRequest({ ranked, node }, snapshot, isKnown ? detail.spec : undefined),
     counterfactuals: findCounterfactuals(ranked, node, snapshot),
     resources: isKnown ? explainResources({ ranked, node }, detail, memoryQos) : undefined,

@@ -1,10 +1,12 @@
 /** What to do about a node or a pod in danger: commands to copy, each tried in the simulator first. */
 
+import { type NamespaceBounds, noBounds } from '../../cluster/namespace-bounds.ts';
 import { hasInputDoubt } from '../../cluster/order-doubts.ts';
 import { conditionOf } from '../../kubelet/conditions.ts';
 import { type RowSignal, rowOf } from '../../ranking/signal-row.ts';
-import type { FoundPod, RankedNode, Snapshot } from '../../ranking/snapshot.ts';
+import type { FoundPod, RankedNode, RankedPod, Snapshot } from '../../ranking/snapshot.ts';
 import { isDanger, verdictsByCondition } from '../../ranking/worst-signal.ts';
+import { exceededBounds } from '../../sizing/namespace-gate.ts';
 import {
   explainsRequest,
   highestRequest,
@@ -13,6 +15,7 @@ import {
 } from '../../sizing/request-change.ts';
 import { type Action, cordon, deletePod, listServices, requestActions } from '../commands.ts';
 import { fits, placeText } from '../counterfactuals.ts';
+import { workloadOfPod } from '../covering-request.ts';
 import { findOutsideUse, isInDanger } from '../node-state.ts';
 import { amountText } from '../signal-wording.ts';
 import { count, ordinal } from '../wording.ts';
@@ -77,12 +80,17 @@ function removalActions(removal: Removal, signal: RowSignal, snapshot: Snapshot)
  * What keeps a pod from being evicted: a request that covers its usage, or deleting a less important pod.
  * @param spec the pod's containers; without them no request can be changed.
  */
-export function podActions(found: FoundPod, snapshot: Snapshot, spec?: MeasuredSpec): readonly Action[] {
+export function podActions(
+  found: FoundPod,
+  snapshot: Snapshot,
+  spec?: MeasuredSpec,
+  bounds: NamespaceBounds = noBounds,
+): readonly Action[] {
   const { ranked, node } = found;
   if (snapshot.isPast || ranked.now.rank === undefined || isDoubted(found)) return [];
   const removal = isInDanger(node) ? planRemoval(node.signals['memory.available']) : undefined;
   return [
-    ...(spec === undefined ? [] : raiseRequest(found, snapshot, spec)),
+    ...(spec === undefined ? [] : raiseRequest(found, snapshot, spec, bounds)),
     ...(removal?.saved.includes(ranked.pod) ? removalActions(removal, 'memory.available', snapshot) : []),
   ];
 }
@@ -92,7 +100,12 @@ function isDoubted({ ranked, node }: FoundPod): boolean {
 }
 
 /** For a pod that exceeds its request, now or at its peak: in place if the kubelet supports it, and in its workload. */
-function raiseRequest({ ranked, node }: FoundPod, snapshot: Snapshot, spec: MeasuredSpec): readonly Action[] {
+function raiseRequest(
+  { ranked, node }: FoundPod,
+  snapshot: Snapshot,
+  spec: MeasuredSpec,
+  bounds: NamespaceBounds,
+): readonly Action[] {
   if (!explainsRequest(spec, ranked.pod)) return [];
   const plan = planRequest({ ranked, node }, snapshot, highestRequest(spec));
   if (plan === undefined || 'obstacle' in plan) return [];
@@ -102,9 +115,21 @@ function raiseRequest({ ranked, node }: FoundPod, snapshot: Snapshot, spec: Meas
   const instead =
     evictedInstead.length === 0 ? '' : `; the kubelet evicts ${podNames(evictedInstead)} in its place`;
   const effect = `covers its usage: ${placeText(place)} to be evicted instead of ${ordinal(ranked.now.rank ?? 0)}${instead}`;
+  const { cluster, namespace, name, workload } = ranked.pod;
+  const specs = { before: spec, after: change.spec };
+  const exceededBy = (subject: string, pods: readonly RankedPod[]): string[] => {
+    const requestsBytes = pods.map(({ pod }) => pod.requestBytes ?? requestBytes);
+    return exceededBounds([
+      { cluster, namespace, subject, bounds, requestsBytes, newRequestBytes: requestBytes, specs },
+    ]);
+  };
+  const exceeded = {
+    byPod: exceededBy(name, [ranked]),
+    byWorkload: exceededBy(`${workload.kind}/${workload.name}`, workloadOfPod(ranked, snapshot).replicas),
+  };
   return requestActions(
     { ranked, node },
-    { change, effect, hasRoom: fits(ranked, node, requestBytes) },
+    { change, effect, hasRoom: fits(ranked, node, requestBytes), exceeded },
     snapshot,
   );
 }

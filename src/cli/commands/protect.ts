@@ -2,11 +2,17 @@ import type { Command } from 'commander';
 import { requireWorkload } from '../../advice/named-workload.ts';
 import { planProtection } from '../../advice/planner/protection.ts';
 import { asUsage, bytesOf } from '../../advice/scenario.ts';
+import { type BoundsLookup, noBounds } from '../../cluster/namespace-bounds.ts';
 import { podFilter } from '../../cluster/pod.ts';
 import { UsageError } from '../../foundation/errors.ts';
 import { readSelector } from '../../kubernetes/label-selector.ts';
 import { clustersIn } from '../../ranking/snapshot.ts';
-import { nodesNeeded, protectionPatches } from '../../review/protection-rollout.ts';
+import {
+  boundsExceededByProtection,
+  nodesNeeded,
+  protectionPatches,
+} from '../../review/protection-rollout.ts';
+import { readObjectBounds } from '../../sources/namespace-bounds.ts';
 import { objectLabels } from '../../sources/object-labels.ts';
 import { factsFromObjects } from '../../sources/review.ts';
 import { isOfNow, type Source } from '../../sources/source.ts';
@@ -14,7 +20,7 @@ import { noteAssumedThreshold } from '../assumed-threshold.ts';
 import { addExamples, type CommandContext, requireOneCluster } from '../command-context.ts';
 import { requireNamespace, workloadsIn } from '../known-namespace.ts';
 import { loadReview } from '../load-review.ts';
-import { load, noteProblems } from '../load-source.ts';
+import { load, noteProblems, sourceContext } from '../load-source.ts';
 import { labelFilter } from '../pod-labels.ts';
 import { addSelection } from '../selection.ts';
 import { addSourceOptions, chooseSource, type SourceOptions } from '../source-options.ts';
@@ -66,13 +72,18 @@ free by moving to other nodes. The simulator checks the result.`,
     const labels = readSelector(selector);
     const lossBytes = loss ? asUsage('--loss', () => bytesOf(loss)) : undefined;
     const source = chooseSource(given, context);
-    const { snapshot, facts, labelsOf } = await loadFacts(source, context);
+    const { snapshot, facts, labelsOf, boundsIn } = await loadFacts(source, context);
     requireOneCluster(snapshot);
     await requireNamespace(given.namespace, workloadsIn(snapshot), source, context);
     if (workload !== undefined) requireWorkload(snapshot, workload, namespace);
     const hasLabels = await labelFilter(labels, { source, context, labelsOf });
     const isNamed = podFilter({ namespace, workload, minPriority });
-    const plan = planProtection(snapshot, (pod) => isNamed(pod) && hasLabels(pod), lossBytes);
+    const planned = planProtection(snapshot, (pod) => isNamed(pod) && hasLabels(pod), lossBytes);
+    const raisedIn = planned.changes.flatMap((one) =>
+      one.newRequestBytes === undefined ? [] : one.namespace,
+    );
+    const exceeded = boundsExceededByProtection(planned, snapshot, facts, await boundsIn(raisedIn));
+    const plan = { ...planned, notes: [...planned.notes, ...exceeded] };
     const notes = protectionNotes(plan, nodesNeeded(plan, snapshot, facts));
     const [cluster] = clustersIn(snapshot.nodes);
     print(
@@ -91,12 +102,21 @@ free by moving to other nodes. The simulator checks the result.`,
 
 async function loadFacts(source: Source, context: CommandContext) {
   if (!isOfNow(source)) {
-    const { snapshot, facts } = await loadReview(source, context);
-    return { snapshot, facts, labelsOf: objectLabels({ snapshot, kubernetes: undefined }) };
+    const reading = await readHistory(source, context);
+    const { snapshot } = reading;
+    return { ...reading, labelsOf: objectLabels({ snapshot, kubernetes: undefined }) };
   }
-  const { snapshot, kubernetes, fallback } = await load(source, context);
-  if (fallback !== undefined) return { ...(await loadReview(fallback, context)), labelsOf: undefined };
+  const { snapshot, kubernetes, fallback, namespaceObjects } = await load(source, context);
+  if (fallback !== undefined) return { ...(await readHistory(fallback, context)), labelsOf: undefined };
   noteUnusedHistory(source, 'plan with peaks', context);
   const facts = factsFromObjects({ kubernetes });
-  return { snapshot, facts, labelsOf: objectLabels({ snapshot, kubernetes }) };
+  const boundsIn = (namespaces: readonly string[]): Promise<BoundsLookup> =>
+    readObjectBounds(namespaces, { source, namespaceObjects }, sourceContext(context));
+  return { snapshot, facts, boundsIn, labelsOf: objectLabels({ snapshot, kubernetes }) };
+}
+
+async function readHistory(...given: Parameters<typeof loadReview>) {
+  const { snapshot, facts } = await loadReview(...given);
+  const { boundsOf = () => noBounds } = facts;
+  return { snapshot, facts, boundsIn: (_namespaces: readonly string[]) => Promise.resolve(boundsOf) };
 }

@@ -91,7 +91,7 @@ More options:
       onlyRaisesLimits: given.raiseLimits,
       includesMemoryAutoscaled: given.includeMemoryAutoscaled === true,
     });
-    const chosen = chooseWorkloads(review, choice, facts.waitingPods);
+    const chosen = { ...chooseWorkloads(review, choice, facts.waitingPods), boundsOf: facts.boundsOf };
     const { evaluatedAtMs, hasClusterLabel } = snapshot;
     print(context.terminal, given.patch === true ? 'patch' : given.output, {
       table: (layout) => reviewTable(chosen, layout),

@@ -2,6 +2,7 @@
 
 import { clusterField } from '../../answers/schema.ts';
 import type { ScopedReview } from '../../review/choice.ts';
+import { boundsExceededByReview } from '../../review/raises.ts';
 import type { WorkloadReview } from '../../review/review.ts';
 import { limitToRaiseOf } from '../../review/workload-amounts.ts';
 import { abstentions } from '../../sizing/recommendation.ts';
@@ -52,6 +53,7 @@ export function reviewDocument(review: ScopedReview, evaluatedAtMs: number) {
     filters: review.filters ?? null,
     totals: reviewTotals(review),
     gaps: [...gaps, ...findingGaps],
+    exceededBounds: boundsExceededByReview(review),
     cluster: { ...memory, ...sums },
     nodes: nodes.map(({ cluster: ofNode, name, ...node }) => ({
       ...clusterField(ofNode),

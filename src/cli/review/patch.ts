@@ -4,10 +4,12 @@ import { count, enumerate, sentences } from '../../advice/wording.ts';
 import { hasRole } from '../../cluster/role.ts';
 import { formatMebibytes } from '../../foundation/byte-text.ts';
 import type { RankedPod } from '../../ranking/snapshot.ts';
+import type { ScopedReview } from '../../review/choice.ts';
 import type { RequestsPlan } from '../../review/new-requests.ts';
 import { limitChangeOf, type ReviewPatch, sizedParts } from '../../review/patch-plan.ts';
 import { namesOf, type PatchChoice, planPatchSet } from '../../review/patch-set.ts';
-import type { Review, WorkloadReview } from '../../review/review.ts';
+import { boundsExceededByPatches } from '../../review/raises.ts';
+import type { WorkloadReview } from '../../review/review.ts';
 import { nameOf } from '../../review/review.ts';
 import type { ContainerSizing } from '../../sizing/container-sizing.ts';
 import { injectorOf } from '../../sizing/injected-containers.ts';
@@ -16,7 +18,7 @@ import { patchFile } from '../terminal/patch-file.ts';
 import { resizeText, sumsOf } from './text.ts';
 
 /** Strategic merge patches for kustomize, one document per workload. Comments say what is left out. */
-export function reviewPatches(review: Review, choice: PatchChoice = {}): string {
+export function reviewPatches(review: ScopedReview, choice: PatchChoice = {}): string {
   const { plan, held, small, risky, doubted, impossible, tooLarge, killsUnknown } = planPatchSet(
     review,
     choice,
@@ -45,7 +47,13 @@ export function reviewPatches(review: Review, choice: PatchChoice = {}): string 
   const exposed = new Set(plan.evictedInstead);
   const isRaised = changed.some((one) => (one.review.effect?.changeBytes ?? 0) > 0);
   return patchFile(
-    sentences(...totalsOf(changed), isRaised && resizeText, ...trialNotes(plan), ...head),
+    sentences(
+      ...totalsOf(changed),
+      ...boundsExceededByPatches(changed, review),
+      isRaised && resizeText,
+      ...trialNotes(plan),
+      ...head,
+    ),
     changed.map((one) => ({
       notes: [...notesOf(one), ...confidenceNotes(one), ...exposureNotes(one, exposed)],
       patch: one.patch,

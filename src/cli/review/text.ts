@@ -7,6 +7,7 @@ import { sortBy } from '../../foundation/sort.ts';
 import { printable } from '../../foundation/text.ts';
 import type { ScopedReview } from '../../review/choice.ts';
 import { type Finding, percent } from '../../review/findings.ts';
+import { boundsExceededByReview } from '../../review/raises.ts';
 import type { ClusterReview, WorkloadReview } from '../../review/review.ts';
 import { nameOf } from '../../review/review.ts';
 import { aboveLimitText, type Totals } from '../../review/totals.ts';
@@ -141,6 +142,7 @@ export function reviewHead(review: ScopedReview) {
         `${aboveLimitText(aboveLimit)}${review.source === 'snapshot' ? '' : ' For patches that do, use --patch --raise-limits.'}`,
       aboveContainerLimit.length > 0 &&
         `The recommended request needs a higher limit for a container of ${enumerate(aboveContainerLimit)}: use --patch --raise-limits.`,
+      ...boundsExceededByReview(review),
       low > 0 &&
         `${count(low, 'recommendation')} with low confidence, because the history is short: they may rise.`,
       matching.some((one) => changeOf(one) > 0) && resizeText,

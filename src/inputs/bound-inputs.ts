@@ -1,0 +1,29 @@
+import { aboutPods, inputTable, ksm } from './source.ts';
+
+/** What limits the memory of a namespace. Queried when a higher request may be advised, but not at every refresh. */
+export const boundInputs = inputTable(
+  { ...aboutPods, identity: ['namespace'] },
+  {
+    quotas: {
+      cost: 'A raise that exceeds a ResourceQuota is not reported.',
+      sources: [
+        ksm(
+          'kube_resourcequota',
+          ['cluster', 'namespace', 'resourcequota', 'resource', 'type'],
+          'resource=~"memory|requests.memory|limits.memory"',
+        ),
+      ],
+    },
+    limit_maxima: {
+      cost: 'A raise that exceeds the maximum of a LimitRange is not reported.',
+      sources: [
+        ksm(
+          'kube_limitrange',
+          ['cluster', 'namespace', 'limitrange', 'type'],
+          'resource="memory"',
+          'constraint="max"',
+        ),
+      ],
+    },
+  },
+);

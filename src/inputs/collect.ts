@@ -211,7 +211,7 @@ export async function collectPodDetail(
   return { ...collected, missingMetrics: (await Promise.all(missing)).flat() };
 }
 
-export type CollectedBounds = Collected<(typeof boundInputIds)[number]>['rows'];
+export type CollectedBounds = Readonly<Record<(typeof boundInputIds)[number], CollectedInput<AnyInputId>>>;
 
 /** The quotas and maxima of one namespace. A query that fails has no samples. */
 export async function collectBounds(

@@ -71,7 +71,8 @@ describe('with the series of kube-state-metrics', () => {
   });
   const sample = (value: number, labels: Record<string, string>) => ({
     labels: { namespace: 'shop', ...labels },
-    samples: [[nowMs - 30_000, value] as const],
+    timesMs: [nowMs - 30_000],
+    values: [value],
   });
   const quota = { __name__: 'kube_resourcequota', resourcequota: 'team', resource: 'requests.memory' };
   let prometheus: TestPrometheus;
@@ -140,7 +141,7 @@ test('the resize command names a quota in the files of kubectl', async () => {
     `--summary=${session.file('n1.json', summary)}`,
   );
   session.end();
-  expect(JSON.parse(stdout).actions).toContainEqual({
+  expect(JSON.parse(stdout).explanation.actions).toContainEqual({
     command: expect.stringContaining('--subresource resize'),
     effect: expect.stringMatching(exceeded),
   });

@@ -207,7 +207,7 @@ describe('the queries', () => {
     await read(podOf({ name: 'a"} or up{b="\\', uid: undefined }));
     for (const { form } of server.requests) {
       const query = form.get('query') ?? '';
-      if (query.startsWith('count')) continue;
+      if (/^count|kube_resourcequota|kube_limitrange/.test(query)) continue;
       expect(query).toContain('pod="a\\"} or up{b=\\"\\\\"');
       expect(query).not.toContain('uid=');
     }

@@ -1,6 +1,7 @@
 import { explainEvictedPod } from '../history/evicted-pod.ts';
 import type { PodEnd } from '../history/pod-end.ts';
 import { type EndReport, momentOf } from '../history/pod-end.ts';
+import { type KillCause, killCause } from '../kubelet/kill-cause.ts';
 import { clusterField } from './schema.ts';
 
 /** Has the fields of an eviction from Prometheus, so that scripts can read both. */
@@ -17,6 +18,8 @@ export interface EndingRow
   readonly resource: string | undefined;
   /** The pod exceeded its own storage limit. */
   readonly isOwnLimit: boolean | undefined;
+  /** Only for an OOM kill. */
+  readonly killCause?: KillCause;
 }
 
 export function endingRow(ending: PodEnd): EndingRow {
@@ -42,5 +45,6 @@ export function endingRow(ending: PodEnd): EndingRow {
     message,
     container,
     preemptor,
+    ...(cause === 'oom_killed' && { killCause: killCause(ending.kill ?? {}) }),
   };
 }

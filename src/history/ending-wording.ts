@@ -1,6 +1,8 @@
 import type { EndingAdvice } from '../advice/ending-advice.ts';
+import { howToTell, killRemedies, killSentence } from '../advice/kill-wording.ts';
 import { sentences } from '../advice/wording.ts';
 import type { EndingCause } from '../kubelet/ending-cause.ts';
+import { killCause } from '../kubelet/kill-cause.ts';
 import type { PodEnd } from './pod-end.ts';
 
 interface CauseWords {
@@ -14,9 +16,7 @@ const words: Readonly<Record<EndingCause, CauseWords>> = {
   evicted: { verb: 'evicted from', summary: 'Its kubelet evicted it.' },
   oom_killed: {
     verb: 'OOM-killed on',
-    summary:
-      'This was not an eviction: the kernel killed a process because a memory limit was reached or the node ran out of memory.',
-    remedy: 'If it reached its memory limit, raise the limit or make it use less.',
+    summary: 'This was not an eviction: the kernel killed a process.',
   },
   preempted: {
     verb: 'preempted on',
@@ -55,9 +55,22 @@ export function endingTitle({ namespace, name, node = 'its node', cause, evidenc
   return `${namespace}/${name} was ${evidence === 'probable' ? 'probably ' : ''}${words[cause].verb} ${node}.`;
 }
 
-export function explainEnding({ cause, evidence, container, report }: PodEnd): EndingAdvice {
+export function explainEnding(end: PodEnd): EndingAdvice {
+  const { cause, evidence, container, report, kill = {} } = end;
   const { preemptor, message } = report ?? {};
   const { summary, remedy } = words[cause];
+  if (cause === 'oom_killed') {
+    return {
+      summary,
+      reasons: sentences(
+        container !== undefined && `Container ${container} was OOM-killed.`,
+        killSentence(kill),
+        killCause(kill) === 'unknown' && howToTell,
+      ),
+      remedies: killRemedies(kill, end),
+      caveats: [],
+    };
+  }
   if (cause === 'drained' && evidence === 'probable') {
     return {
       summary: 'It was deleted while its node was cordoned, and nothing shows an eviction by the kubelet.',
@@ -69,7 +82,6 @@ export function explainEnding({ cause, evidence, container, report }: PodEnd): E
   return {
     summary,
     reasons: sentences(
-      container !== undefined && `Container ${container} ended with the reason OOMKilled.`,
       preemptor !== undefined && `The scheduler made room for ${preemptor}.`,
       preemptor === undefined && Boolean(message) && `Kubernetes reports: ${message}`,
     ),

@@ -4,15 +4,17 @@ import { controllerNameOf } from '../cluster/generated-name.ts';
 import { objectWorkloadLookup } from '../cluster/owner.ts';
 import type { WorkloadRef } from '../cluster/pod.ts';
 import { groupBy } from '../foundation/maps.ts';
-import { type EndingCause, endingCause, oomKilledReason } from '../kubelet/ending-cause.ts';
+import { type EndingCause, endingCause } from '../kubelet/ending-cause.ts';
 import { evictedReason, evictionEvidence } from '../kubelet/eviction-evidence.ts';
+import { systemOomReason } from '../kubelet/kill-cause.ts';
 import type { ClusterObjects } from '../kubernetes/cluster-objects.ts';
 import type { KubernetesEvent } from '../kubernetes/events.ts';
 import type { KubernetesPod } from '../kubernetes/objects.ts';
+import { type Kill, killsOfPod } from './kills.ts';
 import { type EndReport, newestFirst, type PodEnd } from './pod-end.ts';
 
 /** An end while its reports are being joined. */
-type Told = Pick<PodEnd, 'namespace' | 'name' | 'uid' | 'node' | 'cause' | 'container'> & EndReport;
+type Told = Pick<PodEnd, 'namespace' | 'name' | 'uid' | 'node' | 'cause' | 'container' | 'kill'> & EndReport;
 
 type Identity = Readonly<Record<'namespace' | 'name' | 'uid', string | undefined>>;
 type WorkloadLookup = (pod: KubernetesPod) => WorkloadRef;
@@ -28,8 +30,9 @@ export function endsInObjects({
 }: Pick<ClusterObjects, 'pods' | 'events' | 'jobs'>): PodEnd[] {
   const objects = new Map(pods.map((pod) => [idOf(pod), pod]));
   const endings = new Map<string, Told>();
+  const systemOomEvents = events.filter(isSystemOom);
   for (const [id, pod] of objects) {
-    const ending = endingOfPod(pod);
+    const ending = endingOfPod(pod, systemOomEvents);
     if (ending !== undefined) endings.set(id, ending);
   }
   const podEvents = events.filter(({ subject }) => subject.kind === 'Pod');
@@ -55,6 +58,23 @@ export function endsInObjects({
     .sort(newestFirst);
 }
 
+/** The last OOM kill of each container, newest first. */
+export function killsInObjects({
+  pods,
+  events,
+  jobs,
+}: Pick<ClusterObjects, 'pods' | 'events' | 'jobs'>): Kill[] {
+  const workloadOf = objectWorkloadLookup(jobs);
+  const systemOomEvents = events.filter(isSystemOom);
+  return pods
+    .flatMap((pod) =>
+      killsOfPod(pod, systemOomEvents).map((kill) => ({ ...kill, workload: workloadOf(pod) })),
+    )
+    .sort(newestFirst);
+}
+
+const isSystemOom = ({ reason }: KubernetesEvent): boolean => reason === systemOomReason;
+
 function asPodEnd({ atMs, evidence, message, preemptor, object, ...end }: Told): PodEnd {
   const report = { atMs, evidence, message, preemptor, object };
   return { ...end, afterMs: atMs, beforeMs: atMs, evidence, report };
@@ -64,18 +84,29 @@ function latestFirst(a: Pick<Told, 'atMs'>, b: Pick<Told, 'atMs'>): number {
   return (b.atMs ?? 0) - (a.atMs ?? 0);
 }
 
-function endingOfPod(object: KubernetesPod): Told | undefined {
-  const { namespace, name, uid, node, end, terminations } = object;
+function endingOfPod(object: KubernetesPod, systemOomEvents: readonly KubernetesEvent[]): Told | undefined {
+  const { namespace, name, uid, node, end } = object;
   const cause = end && endingCause(end);
   if (end !== undefined && cause !== undefined) {
     const [statusReason] = end.reasons;
     const evidence = evictionEvidence(end) ?? (statusReason === undefined ? 'condition' : 'status');
     return { namespace, name, uid, node, object, cause, evidence, atMs: end.atMs, message: end.message };
   }
-  const [kill] = terminations.filter(({ reason }) => reason === oomKilledReason).sort(latestFirst);
-  if (kill === undefined) return undefined;
-  const { container, atMs } = kill;
-  return { namespace, name, uid, node, object, cause: 'oom_killed', evidence: 'status', container, atMs };
+  const [last] = killsOfPod(object, systemOomEvents);
+  if (last === undefined) return undefined;
+  const { container, kill, beforeMs: atMs } = last;
+  return {
+    namespace,
+    name,
+    uid,
+    node,
+    object,
+    cause: 'oom_killed',
+    evidence: 'status',
+    container,
+    kill,
+    atMs,
+  };
 }
 
 function endingOfEvent(event: KubernetesEvent, object: KubernetesPod | undefined): Told | undefined {

@@ -2,6 +2,7 @@ import type { WorkloadRef } from '../cluster/pod.ts';
 import { isSamePod, type PodIdentity } from '../cluster/pod-identity.ts';
 import type { EndingCause } from '../kubelet/ending-cause.ts';
 import type { EvictionEvidence } from '../kubelet/eviction-evidence.ts';
+import type { KillEvidence } from '../kubelet/kill-cause.ts';
 import type { KubernetesPod } from '../kubernetes/objects.ts';
 
 /** What the pod's object and its events say about an end. */
@@ -35,6 +36,8 @@ export interface PodEnd extends PodIdentity {
   readonly possibleSignals?: readonly string[];
   /** The pod that replaced it. */
   readonly replacement?: string | undefined;
+  /** For an OOM kill, what shows its cause. */
+  readonly kill?: KillEvidence | undefined;
   /** Undefined if only series show this end. */
   readonly report?: EndReport | undefined;
 }

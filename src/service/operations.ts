@@ -1,4 +1,5 @@
 import { explainMessage } from './routes/eviction-message.ts';
+import { listKills } from './routes/kills.ts';
 import { getNode, listNodes } from './routes/nodes.ts';
 import type { Operation } from './routes/operation.ts';
 import { getEviction, getNodeMemory, listEvictions } from './routes/past.ts';
@@ -22,6 +23,7 @@ export const operations: readonly Operation[] = [
   getProtection,
   simulate,
   listEvictions,
+  listKills,
   getEviction,
   explainMessage,
 ];

@@ -1,4 +1,6 @@
 import type { Command } from 'commander';
+import { sentences } from '../../advice/wording.ts';
+import { type KillList, killListOf } from '../../answers/kills.ts';
 import {
   type EvictionList,
   evictionListOf,
@@ -11,6 +13,7 @@ import { readWorkloadName } from '../../cluster/workload-name.ts';
 import { UsageError } from '../../foundation/errors.ts';
 import { isEviction } from '../../history/pod-end.ts';
 import { type FoundEvictions, listEvictions } from '../../sources/history/eviction-list.ts';
+import { listKills } from '../../sources/history/kill-list.ts';
 import { findNamedEnd } from '../../sources/history/named-end.ts';
 import type { ExplainedEviction } from '../../sources/history/past-eviction.ts';
 import { addExamples, type CommandContext } from '../command-context.ts';
@@ -30,10 +33,12 @@ import { noteUnusedHistory } from '../unused-history.ts';
 import { endingFormats, endingListFormats } from '../views/endings.ts';
 import { evictionListFormats } from '../views/eviction-list.ts';
 import { evictionFormats } from '../views/evictions.ts';
+import { killListFormats, killsNote, lastKillFormats } from '../views/kills.ts';
 
 interface EvictionsOptions extends SourceOptions, OutputOptions {
   readonly namespace?: string;
   readonly since: string;
+  readonly kills?: true;
 }
 
 /** `evictrank evictions`: which pods were evicted, and why one of them was. */
@@ -46,10 +51,12 @@ export function define(command: Command, context: CommandContext): void {
     )
     .option('-n, --namespace <NAME>', 'only pods in this namespace')
     .option('--since <DURATION>', 'how far back, at most 31d; default: 7d', '7d')
+    .option('--kills', 'list OOM kills and their causes instead of evictions')
     .addOption(outputOption('csv', 'markdown'));
   addSourceOptions(command);
   addExamples(command, [
     'evictrank evictions -n shop',
+    'evictrank evictions --kills -n shop',
     'evictrank evictions --since 12h --prometheus.url=http://localhost:9090',
     'evictrank evictions shop/api-7d9f --output markdown --prometheus.url=http://localhost:9090 > postmortem.md',
   ]);
@@ -64,13 +71,27 @@ export function define(command: Command, context: CommandContext): void {
     const sinceMs = sinceOf(given.since, nowMs);
     const { namespace, name } = readSubject(wanted, given.namespace);
     const search = { namespace, sinceMs, nowMs };
+    if (given.kills) {
+      const { kills, caveats } = await listKills(source, { ...search, name }, historyContext(context));
+      const list = written<KillList>(killListOf(kills, caveats));
+      list.caveats.forEach(context.note);
+      await suggestNamespace(namespace, kills, source, context);
+      print(terminal, given.output, killListFormats(list));
+      return;
+    }
     if (name === undefined) {
       const found = await listEvictions(source, search, historyContext(context));
       await suggestNamespace(namespace, found.seen, source, context);
       print(terminal, given.output, listAnswer(found, namespace, context));
       return;
     }
-    const { end, explained } = await findNamedEnd(source, { ...search, name }, historyContext(context));
+    const named = await findNamedEnd(source, { ...search, name }, historyContext(context));
+    const { end, explained, killed } = named;
+    if (killed !== undefined) {
+      print(terminal, given.output, lastKillFormats(end, killed));
+      if (named.isOnlyKilled) context.markFailed();
+      return;
+    }
     if (isEviction(end) && end.report !== undefined)
       noteUnusedHistory(source, 'see the node before the eviction', context);
     print(terminal, given.output, explained ? explainedAnswer(explained, context) : endingFormats(end));
@@ -78,13 +99,13 @@ export function define(command: Command, context: CommandContext): void {
 }
 
 function listAnswer(
-  { history, onlyReported, caveats }: FoundEvictions,
+  { history, onlyReported, kills, caveats }: FoundEvictions,
   namespace: string | undefined,
   { note }: CommandContext,
 ): Answer {
   const list = history && written<EvictionList>(evictionListOf(history, { namespace }));
   const all = [...(list?.caveats ?? []), ...caveats];
-  all.forEach(note);
+  sentences(...all, killsNote(kills)).forEach(note);
   return list
     ? evictionListFormats({ ...list, caveats: all }, onlyReported)
     : endingListFormats(onlyReported, all);

@@ -39,12 +39,12 @@ export function endingListFormats(evictions: readonly PodEnd[], caveats: readonl
   };
 }
 
-/** How one pod ended. */
-export function endingFormats(ending: PodEnd): Answer {
+/** How one pod ended. @param lead replaces the summary and the time. */
+export function endingFormats(ending: PodEnd, lead?: readonly string[]): Answer {
   const advice = explainEvictedPod(ending) ?? explainEnding(ending);
   const [head, row] = [endingTitle(ending), endingRow(ending)];
   const atMs = momentOf(ending);
-  const notes = sentences(advice.summary, atMs !== undefined && `Time: ${formatMoment(atMs)}.`);
+  const notes = lead ?? sentences(advice.summary, atMs !== undefined && `Time: ${formatMoment(atMs)}.`);
   return withClusterHead(ending.cluster, {
     ...joinFindings([{ head, notes }, ...adviceSections(advice)].map((one) => findingFormats(one))),
     table: (layout) =>

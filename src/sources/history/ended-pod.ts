@@ -7,6 +7,7 @@ import type { Backend } from '../../inputs/ask-in-parts.ts';
 import type { WantedPod } from '../../inputs/history/last-samples.ts';
 import { withPrometheus } from '../backend.ts';
 import type { Loaded, Source, SourceContext, SourceOfNow } from '../source.ts';
+import { findKills } from './kill-list.ts';
 import { type HistoryContext, readObjectEnds } from './object-ends.ts';
 import { findEndHistory, findLives, findSampledEnd } from './series-ends.ts';
 
@@ -55,11 +56,15 @@ async function endInSeries(backend: Backend, wanted: WantedPod, nowMs: number): 
   if (lives.length === 0) return undefined;
   const sampled = await findSampledEnd(backend, lives, nowMs);
   const { ends } = await findEndHistory(backend, range, sampled && [sampled]);
-  return lastEndOfPod(
+  const end = lastEndOfPod(
     ends.filter(
       ({ namespace, name }) => name === wanted.name && namespace === (wanted.namespace ?? namespace),
     ),
   );
+  if (end?.cause !== 'oom_killed') return end;
+  const isWanted = (kill: PodEnd): boolean => kill.name === end.name;
+  const { kills } = await findKills(backend, { ...range, namespace: end.namespace }, { isWanted });
+  return kills[0] ?? end;
 }
 
 export interface PodInObjects {

@@ -1,6 +1,8 @@
 import { count, sentences } from '../../advice/wording.ts';
 import type { EvictionHistory } from '../../history/evictions.ts';
+import { type Kill, mergeKills } from '../../history/kills.ts';
 import { isEviction, type PodEnd } from '../../history/pod-end.ts';
+import { PrometheusError } from '../../prometheus/failures.ts';
 import { withPrometheus } from '../backend.ts';
 import type { PrometheusSource, SourceContext, SourceOfNow } from '../source.ts';
 import type { HistoryContext } from './object-ends.ts';
@@ -12,12 +14,15 @@ import {
   readOwnObjects,
 } from './records.ts';
 import { findEndHistory } from './series-ends.ts';
+import { findScrapedKills } from './series-kills.ts';
 
 export interface FoundEvictions {
   /** Of all namespaces. Undefined without a Prometheus. */
   readonly history: EvictionHistory | undefined;
   /** Those that only pods and events show, newest first. */
   readonly onlyReported: readonly PodEnd[];
+  /** Without evidence of their cause. The list only points to them. */
+  readonly kills: readonly Kill[];
   /** About pods and events. */
   readonly caveats: readonly string[];
   /** Pods that were read, which show that their namespaces exist. */
@@ -33,8 +38,19 @@ export async function listEvictions(
   if (source.kind === 'prometheus') return listFromBoth(source, search, context);
   const both = await ifPrometheusIsFound(source, context, (found) => listFromBoth(found, search, context));
   if (both !== undefined) return both;
-  const { ends, found, active, gaps, limit } = await readOwnObjects(source, search, isEviction, context);
-  return { history: undefined, onlyReported: found, caveats: [...gaps, limit], seen: [...ends, ...active] };
+  const { ends, kills, found, active, gaps, limit } = await readOwnObjects(
+    source,
+    search,
+    isEviction,
+    context,
+  );
+  return {
+    history: undefined,
+    onlyReported: found,
+    kills: kills.filter(inPeriod(search)),
+    caveats: [...gaps, limit],
+    seen: [...ends, ...active],
+  };
 }
 
 function listFromBoth(
@@ -53,6 +69,12 @@ function listFromBoth(
       onlyReported.length > 0 &&
         `Pods and events show ${count(onlyReported.length, 'eviction')} that Prometheus does not name. Such evictions are too recent or were not scraped, and may also be counted as unattributed.`,
     );
-    return { history, onlyReported, caveats, seen: history.ends };
+    const scraped = await findScrapedKills(backend, search).catch((error: unknown) => {
+      // The evictions are the answer.
+      if (error instanceof PrometheusError) return [];
+      throw error;
+    });
+    const kills = mergeKills(scraped, reported.kills.filter(inPeriod(search)));
+    return { history, onlyReported, kills, caveats, seen: history.ends };
   });
 }

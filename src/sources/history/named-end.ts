@@ -8,12 +8,14 @@ import { withPrometheus } from '../backend.ts';
 import { refreshParts } from '../prometheus.ts';
 import { UnusableInputsError } from '../refresh.ts';
 import type { PrometheusSource, SourceContext, SourceOfNow } from '../source.ts';
+import { type FoundKills, findKills, reportedKills } from './kill-list.ts';
 import type { HistoryContext } from './object-ends.ts';
 import { type ExplainedEviction, explainPastEviction } from './past-eviction.ts';
 import {
   type EndSearch,
   ifPrometheusIsFound,
   inPeriod,
+  type ReportedEnds,
   readObjectsBehind,
   readOwnObjects,
 } from './records.ts';
@@ -28,6 +30,10 @@ export interface NamedEnd {
   readonly end: PodEnd;
   /** Set if the end is explained from the node before it. */
   readonly explained?: ExplainedEviction;
+  /** Set if there were only OOM kills. `end` is the last one. */
+  readonly killed?: FoundKills;
+  /** Set if only the history of kills has the name. That counts as not found for the exit code. */
+  readonly isOnlyKilled?: boolean;
 }
 
 /** @throws NotFoundError, UsageError, PrometheusError, SourceError, KubernetesApiError */
@@ -37,12 +43,17 @@ export async function findNamedEnd(
   context: HistoryContext,
 ): Promise<NamedEnd> {
   if (source.kind === 'prometheus') return findInBoth(source, search, context);
-  const { ends, found, gaps, limit } = await readOwnObjects(source, search, matcherOf(search), context);
+  const { ends, kills, found, gaps, limit } = await readOwnObjects(
+    source,
+    search,
+    matcherOf(search),
+    context,
+  );
   for (const gap of gaps) context.note(gap);
   const end = lastEvictionOrEnd(found);
   if (end !== undefined && isFinal(end, search)) return { end };
   const inBoth = await ifPrometheusIsFound(source, context, (prometheus) =>
-    findInBoth(prometheus, search, context, ends),
+    findInBoth(prometheus, search, context, { ends, kills, gaps: [] }),
   ).catch((error: unknown) => {
     if (end === undefined || !isMissingHistory(error)) throw error;
     context.note(`An eviction that only Prometheus has may be missing: ${describeError(error)}`);
@@ -50,7 +61,7 @@ export async function findNamedEnd(
   });
   if (inBoth !== undefined) return inBoth;
   if (end === undefined) throw noEvictionError(search, limit);
-  return { end };
+  return end.cause === 'oom_killed' ? { end, killed: reportedKills(kills, search) } : { end };
 }
 
 /** @param own the ends in pods and events, if those are the chosen source. Their report is then the explanation. */
@@ -58,16 +69,21 @@ function findInBoth(
   prometheus: PrometheusSource,
   search: NamedSearch,
   context: SourceContext,
-  own?: readonly PodEnd[],
+  own?: ReportedEnds,
 ): Promise<NamedEnd> {
   const { namespace, name, nowMs } = search;
   return withPrometheus(prometheus, context, async (backend) => {
-    const reported = own ? { ends: own, gaps: [] } : await readObjectsBehind(prometheus, search, context);
+    const reported = own ?? (await readObjectsBehind(prometheus, search, context));
     for (const gap of reported.gaps) context.note(gap);
     const { ends, evictions } = await findEndHistory(backend, search, reported.ends);
     const end =
       lastEvictionOrEnd(ends.filter(matcherOf(search)).filter(inPeriod(search))) ??
       (await findSampledEnd(backend, await findLives(backend, asPodName(name, namespace), search), nowMs));
+    if (end === undefined || end.cause === 'oom_killed') {
+      const killed = await findKills(backend, search, { reported: reported.kills });
+      const [last] = killed.kills;
+      if (last !== undefined) return { end: last, killed, isOnlyKilled: end === undefined };
+    }
     if (end === undefined) throw noEvictionError(search);
     if (!isScrapedEviction(end) || (own !== undefined && end.report !== undefined)) return { end };
     const parts = await refreshParts(prometheus, backend);

@@ -1,4 +1,5 @@
-import { endsInObjects } from '../../history/object-ends.ts';
+import type { Kill } from '../../history/kills.ts';
+import { endsInObjects, killsInObjects } from '../../history/object-ends.ts';
 import type { PodEnd } from '../../history/pod-end.ts';
 import { readClusterFiles } from '../../kubernetes/cluster-objects.ts';
 import { type EndingScope, readLiveEndings } from '../../kubernetes/live-endings.ts';
@@ -14,6 +15,8 @@ export interface HistoryContext extends SourceContext {
 export interface ObjectEnds {
   /** Newest first. */
   readonly ends: readonly PodEnd[];
+  /** The last one of each container, newest first. */
+  readonly kills: readonly Kill[];
   /** Pods that are on a node and have not finished. An end may be that of an earlier pod with the same name. */
   readonly active: readonly KubernetesPod[];
   /** Documents that could not be read. */
@@ -43,8 +46,10 @@ export async function readObjectEnds(
     throw new SourceError(failures.join('\n'));
   const hasEvents =
     source.kind === 'live' || objects.events.length > 0 || Boolean(source.files.events?.length);
+  const isInScope = ({ namespace }: PodEnd): boolean => namespace === (scope.namespace ?? namespace);
   return {
-    ends: endsInObjects(objects).filter(({ namespace }) => namespace === (scope.namespace ?? namespace)),
+    ends: endsInObjects(objects).filter(isInScope),
+    kills: killsInObjects(objects).filter(isInScope),
     active: objects.pods.filter(
       ({ node, phase }) => node !== undefined && phase !== 'Failed' && phase !== 'Succeeded',
     ),

@@ -17,7 +17,7 @@ export interface EndSearch extends EndingScope {
   readonly nowMs: number;
 }
 
-export interface ReportedEnds {
+export interface ReportedEnds extends Pick<ObjectEnds, 'kills'> {
   /** Also from before the period, because a scrape in the period may show the same end. */
   readonly ends: readonly PodEnd[];
   /** What could not be read, or was left out. */
@@ -56,16 +56,19 @@ export async function readObjectsBehind(
   { namespace }: EndSearch,
   context: SourceContext,
 ): Promise<ReportedEnds> {
-  if (service === undefined) return { ends: [], gaps: [] };
+  if (service === undefined) return { ends: [], kills: [], gaps: [] };
   const live = { kind: 'live', config, flags } as const;
-  const { ends, failures } = await readObjectEnds(live, context, { namespace }).catch((error: unknown) => {
-    if (!(error instanceof SourceError || error instanceof KubernetesApiError)) throw error;
-    return { ends: [], failures: [describeError(error)] };
-  });
+  const { ends, kills, failures } = await readObjectEnds(live, context, { namespace }).catch(
+    (error: unknown) => {
+      if (!(error instanceof SourceError || error instanceof KubernetesApiError)) throw error;
+      return { ends: [], kills: [], failures: [describeError(error)] };
+    },
+  );
   const gaps = failures.map((one) => `Evictions that Prometheus has not scraped may be missing: ${one}`);
   // Objects are of the present, also if the question is about a past time.
   const untilMs = context.presentMs === undefined ? Infinity : context.clock();
-  return { ends: ends.filter(({ afterMs = 0 }) => afterMs <= untilMs), gaps };
+  const isPast = ({ afterMs = 0 }: PodEnd): boolean => afterMs <= untilMs;
+  return { ends: ends.filter(isPast), kills: kills.filter(isPast), gaps };
 }
 
 /** An end without a time may be in any period. Scraped ones were searched for in this period. */

@@ -52,6 +52,8 @@ const calls: readonly (readonly [id: string, status: number, path: string, body?
   ['getNodeMemory', 404, 'nodes/n9/memory'],
   ['listEvictions', 200, 'evictions?node=n1'],
   ['listEvictions', 400, 'evictions?since=yesterday'],
+  ['listKills', 200, 'kills?node=n1'],
+  ['listKills', 400, 'kills?since=yesterday'],
   ['explainEviction', 200, 'evictions/default/batch'],
   ['explainEviction', 400, 'evictions/default/batch?since=99d'],
   ['explainEviction', 404, 'evictions/default/nobody'],

@@ -101,6 +101,10 @@ export const samplePast: PastReader = {
         caveats: [],
       }),
       memory: explainNodeHour(hour, node),
+      kills: {
+        kills: [{ ...sampleEviction, cause: 'oom_killed', container: 'main', kill: {} }],
+        caveats: [],
+      },
     };
     return answers[key.split(' ')[0] ?? ''] as Answer;
   },

@@ -1,0 +1,52 @@
+/** What every output says about the cause of an OOM kill, and about its remedy. */
+import { readableBytes } from '../foundation/byte-text.ts';
+import { type KillCause, type KillEvidence, killCause, killProof } from '../kubelet/kill-cause.ts';
+import { sentences } from './wording.ts';
+
+export const killCauseNames: Readonly<Record<KillCause, string>> = {
+  limit: 'its limit',
+  node: 'node out of memory',
+  unknown: 'limit or node',
+};
+
+export const howToTell =
+  "The line with oom-kill in the node's kernel log (dmesg) shows which it was: evictrank message reads it.";
+
+export const nodeKillRemedy =
+  'Request what each pod on the node uses, so that the scheduler puts fewer there. A higher limit does not help.';
+
+/** One sentence about the container, as "it". */
+export function killSentence(evidence: KillEvidence): string {
+  const { limitBytes, usedBytes } = evidence;
+  const limit = `its memory limit${Number.isFinite(limitBytes) ? ` of ${readableBytes(limitBytes ?? 0)}` : ''}`;
+  const used = usedBytes === undefined ? '' : readableBytes(usedBytes);
+  switch (killProof(evidence)) {
+    case 'no_limit':
+      return 'It has no memory limit, so the node ran out of memory.';
+    case 'limit_above_node':
+      return `The node ran out of memory: ${limit} is more than the node has.`;
+    case 'node_report':
+      return 'The node ran out of memory: its kernel reported a system OOM at that time.';
+    case 'near_limit':
+      return `It reached ${limit}: it used ${used} just before.`;
+    case 'both':
+      return `It reached ${limit}, or the node ran out of memory: both were nearly used up.`;
+    case 'nothing':
+      return `It reached ${limit}, or the node ran out of memory.${used && ` Its highest sample just before was ${used}.`}`;
+  }
+}
+
+/** @param where undefined parts leave out the command that needs them. */
+export function killRemedies(
+  evidence: KillEvidence,
+  where: { readonly namespace?: string | undefined; readonly node?: string | undefined },
+): string[] {
+  const cause = killCause(evidence);
+  const review = `evictrank review --namespace ${where.namespace ?? 'NAMESPACE'} --patch --raise-limits`;
+  return sentences(
+    cause !== 'node' &&
+      `${cause === 'limit' ? 'Raise' : 'If it reached its limit, raise'} the limit or make it use less. For the amount, run ${review}.`,
+    cause !== 'limit' &&
+      `${cause === 'node' ? nodeKillRemedy : 'If the node ran out of memory, request what each pod on it uses.'} To find the pods over their request, run evictrank rank --node ${where.node ?? 'NODE'}.`,
+  );
+}

@@ -1,0 +1,70 @@
+import { killCauseNames } from '../../advice/kill-wording.ts';
+import { count, enumerate, sentences } from '../../advice/wording.ts';
+import { endingRow } from '../../answers/endings.ts';
+import { type KillList, type KillRow, killRowOf } from '../../answers/kills.ts';
+import { readableBytes } from '../../foundation/byte-text.ts';
+import { groupBy } from '../../foundation/maps.ts';
+import { formatMoment } from '../../foundation/time.ts';
+import { explainEnding } from '../../history/ending-wording.ts';
+import type { Kill } from '../../history/kills.ts';
+import { momentOf, type PodEnd } from '../../history/pod-end.ts';
+import { killCause } from '../../kubelet/kill-cause.ts';
+import type { FoundKills } from '../../sources/history/kill-list.ts';
+import { type Answer, csvText, dataFormats } from '../terminal/output.ts';
+import { type Column, markdownTable, table } from '../terminal/table.ts';
+import { endingFormats } from './endings.ts';
+import { nodeColumn } from './nodes.ts';
+
+const amount = (bytes: number | null): string => (bytes === null ? '-' : readableBytes(bytes));
+
+const columns: readonly Column<KillRow>[] = [
+  { title: 'WHEN (UTC)', text: ({ time }) => time?.slice(0, 19).replace('T', ' ') ?? '?' },
+  { title: 'POD', text: ({ namespace, pod }) => `${namespace}/${pod}` },
+  { title: 'CONTAINER', text: ({ container }) => container },
+  { title: 'NODE', dropOrder: 3, text: (row) => nodeColumn.text({ ...row, node: row.node ?? '?' }) },
+  { title: 'CAUSE', text: ({ cause }) => killCauseNames[cause] },
+  { title: 'USED', align: 'right', dropOrder: 1, text: ({ usedBytes }) => amount(usedBytes) },
+  { title: 'LIMIT', align: 'right', dropOrder: 2, text: ({ limitBytes }) => amount(limitBytes) },
+];
+
+const csvColumns = ['time', 'namespace', 'pod', 'container', 'node', 'cause', 'usedBytes', 'limitBytes'];
+
+export function killListFormats(list: KillList): Answer {
+  const { kills } = list;
+  const text = (lines: () => readonly string[]): string =>
+    `${kills.length === 0 ? 'No OOM kills found in this period.' : lines().join('\n')}\n`;
+  return {
+    table: (layout) => text(() => table(columns, kills, layout)),
+    markdown: () => text(() => markdownTable(columns, kills)),
+    csv: () => csvText([...csvColumns, 'cluster'], kills),
+    ...dataFormats(list),
+  };
+}
+
+/** The last kill of a pod or workload that was not evicted, and how often it was killed. */
+export function lastKillFormats(last: PodEnd, { kills, isComplete }: FoundKills): Answer {
+  const atMs = momentOf(last);
+  const times = `${isComplete ? '' : 'at least '}${kills.length === 1 ? 'once' : `${kills.length} times`}`;
+  const when =
+    atMs === undefined ? '' : `, ${isComplete && kills.length === 1 ? '' : 'last '}at ${formatMoment(atMs)}`;
+  const causes = [...groupBy(kills, ({ kill }) => killCauseNames[killCause(kill)])].map(
+    ([cause, same]) => `${cause} (${same.length})`,
+  );
+  const lead = sentences(
+    `Not evicted, but OOM-killed ${times}${when}.`,
+    causes.length > 1 && `Causes: ${causes.join(', ')}. Add --kills to list them.`,
+  );
+  return {
+    ...endingFormats(last, lead),
+    ...dataFormats({ ...endingRow(last), ...explainEnding(last), kills: kills.map(killRowOf) }),
+  };
+}
+
+/** For the list of evictions, which has no kills. */
+export function killsNote(kills: readonly Kill[]): string | undefined {
+  if (kills.length === 0) return undefined;
+  const names = new Set(
+    kills.map(({ namespace, name, workload }) => `${namespace}/${workload?.name ?? name}`),
+  );
+  return `This period also has ${count(kills.length, 'OOM kill')}, of ${enumerate([...names], 3)}. To list them, add --kills.`;
+}

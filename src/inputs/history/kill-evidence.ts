@@ -1,0 +1,77 @@
+/** Containers and their nodes at the time of a kill. */
+import { type KillEvidence, nearRatio } from '../../kubelet/kill-cause.ts';
+import { maxBy, minBy, oneOf, overRange } from '../../prometheus/promql.ts';
+import { askSamples, type Question } from '../ask-in-parts.ts';
+import { inCluster, type LabelKeys, series } from '../scope.ts';
+import { oomEventsMetric } from '../sizing-inputs.ts';
+
+export interface KilledAt {
+  readonly cluster?: string | undefined;
+  readonly namespace: string;
+  readonly name: string;
+  readonly container: string;
+  readonly node: string | undefined;
+  /** When a scrape first showed the kill. */
+  readonly beforeMs: number;
+}
+
+const factLabel = 'evictrank_fact';
+/** The kubelet may be scraped later than kube-state-metrics. */
+const laterMs = 30_000;
+/** Covers that, the step and the scrape in which the kill was found, and the sample before it. */
+const around = '3m';
+
+/** One query. @throws PrometheusError */
+export async function collectKillEvidence(kill: KilledAt, question: Question): Promise<KillEvidence> {
+  const scope = inCluster(question.scope, kill.cluster);
+  const { ksm, cadvisor } = scope.labels;
+  const ofPod = (keys: LabelKeys): string[] => [
+    oneOf(keys.namespace, [kill.namespace]),
+    oneOf(keys.pod, [kill.name]),
+  ];
+  const own = (keys: LabelKeys): string[] => [...ofPod(keys), oneOf(keys.container, [kill.container])];
+  const highest = (metric: string, ...matchers: readonly string[]): string =>
+    maxBy([], overRange(series(scope, metric, ...matchers), around));
+  // A pod is often resized in place right after a kill.
+  const limit = (family: string): string =>
+    minBy(
+      [],
+      `min_over_time(${series(scope, `${family}_resource_limits`, 'resource="memory"', ...own(ksm))}[${around}])`,
+    );
+  const onNode = (keys: LabelKeys): string => oneOf(keys.node, [kill.node ?? '?']);
+  const root = (metric: string): string => series(scope, metric, 'id="/"', onNode(cadvisor));
+  const ofContainer = (metric: string): string => series(scope, metric, ...own(cadvisor));
+  const workingSet = 'container_memory_working_set_bytes';
+  const withoutCache = `${ofContainer(workingSet)} - ${ofContainer('container_memory_total_active_file_bytes')}`;
+  const hasClass = (matcher: string): string =>
+    `${highest('kube_pod_status_qos_class', matcher, ...ofPod(ksm))} == 1`;
+  const facts = {
+    // Limits are stored if the node has one, or if a rarely used metric shows that there is no allow-list.
+    areLimitsStored: `${highest('kube_pod_container_resource_limits', onNode(ksm))} or ${highest('kube_pod_service_account', ...ofPod(ksm))}`,
+    // Pod-level resources have no series. They show in a class that the containers don't explain.
+    mayHavePodLimit: `${hasClass('qos_class="Guaranteed"')} or ${hasClass('qos_class="Burstable"')} unless ${highest('kube_pod_container_resource_requests', ...ofPod(ksm))}`,
+    limit: `${limit('kube_pod_container')} or ${limit('kube_pod_init_container')}`,
+    used: `${maxBy([], `max_over_time((${withoutCache})[${around}:5s])`)} or ${highest(workingSet, ...own(cadvisor))}`,
+    capacity: highest('kube_node_status_capacity', 'resource="memory"', onNode(ksm)),
+    allocatable: highest('kube_node_status_allocatable', 'resource="memory"', onNode(ksm)),
+    nodeUsed: `${highest('node_memory_working_set_bytes', onNode(cadvisor))} or ${maxBy([], overRange(root(workingSet), around))}`,
+    // cAdvisor counts a kill for the root cgroup only if the whole machine ran out of memory.
+    nodeKills: maxBy([], `increase(${root(oomEventsMetric)}[2m])`),
+  };
+  const query = Object.entries(facts)
+    .map(([fact, one]) => `label_replace(${one}, "${factLabel}", "${fact}", "${factLabel}", "")`)
+    .join(' or ');
+  const timeMs = Math.min(question.timeMs, kill.beforeMs + laterMs);
+  const samples = await askSamples('oom_kill_evidence', query, { ...question, timeMs });
+  const factOf = (fact: keyof typeof facts): number | undefined =>
+    samples.find(({ labels }) => labels[factLabel] === fact)?.value;
+  const isMissingNone = factOf('areLimitsStored') !== undefined && factOf('mayHavePodLimit') === undefined;
+  return {
+    // Kubernetes takes a limit of 0 for none.
+    limitBytes: factOf('limit') || (isMissingNone ? Infinity : undefined),
+    usedBytes: factOf('used'),
+    nodeCapacityBytes: factOf('capacity'),
+    isNodeOomReported: (factOf('nodeKills') ?? 0) > 0,
+    wasNodeFull: (factOf('nodeUsed') ?? 0) >= nearRatio * (factOf('allocatable') ?? Infinity),
+  };
+}

@@ -1,0 +1,57 @@
+/**
+ * Why the kernel killed a container. Kubernetes reports OOMKilled both at a limit and on a full node. A node that had memory
+ * at its last scrape proves nothing, because a spike fills it between two scrapes.
+ */
+
+export const killCauses = ['limit', 'node', 'unknown'] as const;
+export type KillCause = (typeof killCauses)[number];
+
+/** The event in which a kubelet reports that its whole machine ran out of memory (pkg/kubelet/oom). */
+export const systemOomReason = 'SystemOOM';
+
+/** What is known of the time of a kill. Undefined is unknown. */
+export interface KillEvidence {
+  /** The limit of the container, or else of its pod. Infinity if neither has one. */
+  readonly limitBytes?: number | undefined;
+  /** Its highest sample just before, without page cache that is known. */
+  readonly usedBytes?: number | undefined;
+  readonly nodeCapacityBytes?: number | undefined;
+  /** A SystemOOM event, the node's counter or the kernel's log shows that the node ran out of memory. */
+  readonly isNodeOomReported?: boolean | undefined;
+  /** The samples of the node show it nearly full. That alone proves no cause. */
+  readonly wasNodeFull?: boolean | undefined;
+}
+
+/** What decides the cause. `both` and `nothing` leave it open. */
+export type KillProof = 'no_limit' | 'limit_above_node' | 'node_report' | 'near_limit' | 'both' | 'nothing';
+
+const causes: Readonly<Record<KillProof, KillCause>> = {
+  no_limit: 'node',
+  limit_above_node: 'node',
+  node_report: 'node',
+  near_limit: 'limit',
+  both: 'unknown',
+  nothing: 'unknown',
+};
+
+/** From this share on, a container is near its limit, and a node is nearly full. */
+export const nearRatio = 0.9;
+
+export function killProof(evidence: KillEvidence): KillProof {
+  const {
+    limitBytes,
+    usedBytes = 0,
+    nodeCapacityBytes = Infinity,
+    isNodeOomReported,
+    wasNodeFull,
+  } = evidence;
+  if (limitBytes === Infinity) return 'no_limit';
+  if (limitBytes !== undefined && limitBytes >= nodeCapacityBytes) return 'limit_above_node';
+  if (limitBytes !== undefined && usedBytes >= nearRatio * limitBytes)
+    return isNodeOomReported || wasNodeFull ? 'both' : 'near_limit';
+  return isNodeOomReported ? 'node_report' : 'nothing';
+}
+
+export function killCause(evidence: KillEvidence): KillCause {
+  return causes[killProof(evidence)];
+}

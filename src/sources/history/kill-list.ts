@@ -1,0 +1,81 @@
+/** OOM kills from each record that a source has. */
+import { sentences } from '../../advice/wording.ts';
+import { podOrWorkloadMatcher } from '../../cluster/workload-name.ts';
+import { type Kill, mergeKills, type ScrapedKill } from '../../history/kills.ts';
+import type { Backend } from '../../inputs/ask-in-parts.ts';
+import { withPrometheus } from '../backend.ts';
+import type { PrometheusSource, SourceOfNow } from '../source.ts';
+import { type HistoryContext, readObjectEnds } from './object-ends.ts';
+import { type EndSearch, ifPrometheusIsFound, inPeriod, readObjectsBehind } from './records.ts';
+import { examineKills, findScrapedKills, mostExamined } from './series-kills.ts';
+
+export interface FoundKills {
+  /** Newest first. */
+  readonly kills: readonly Kill[];
+  readonly caveats: readonly string[];
+  /** False if only the last kill of each container is known. */
+  readonly isComplete: boolean;
+}
+
+const onlyLast =
+  'Pods show only the last OOM kill of each container, and deleted pods show none. For all kills, use --prometheus.url.';
+
+/** @param search its `name` is that of a pod or workload. @throws PrometheusError, SourceError, KubernetesApiError */
+export async function listKills(
+  source: PrometheusSource | SourceOfNow,
+  search: EndSearch,
+  context: HistoryContext,
+): Promise<FoundKills> {
+  const fromBoth = (prometheus: PrometheusSource): Promise<FoundKills> =>
+    withPrometheus(prometheus, context, async (backend) => {
+      const reported = await readObjectsBehind(prometheus, search, context);
+      return findKills(backend, search, { reported: reported.kills });
+    });
+  if (source.kind === 'prometheus') return fromBoth(source);
+  const both = await ifPrometheusIsFound(source, context, fromBoth);
+  if (both !== undefined) return both;
+  const { kills, failures } = await readObjectEnds(source, context, { namespace: search.namespace });
+  if (source.kind === 'files' && failures.length > 0) context.markFailed();
+  return reportedKills(kills, search, failures);
+}
+
+/** The wanted kills among those that pods show. */
+export function reportedKills(
+  kills: readonly Kill[],
+  search: EndSearch,
+  gaps: readonly string[] = [],
+): FoundKills {
+  return { kills: kills.filter(matcherOf(search)), caveats: [...gaps, onlyLast], isComplete: false };
+}
+
+interface KillRecords {
+  /** What pods show. */
+  readonly reported?: readonly Kill[];
+  readonly isWanted?: (kill: Kill) => boolean;
+}
+
+/** @throws PrometheusError */
+export async function findKills(
+  backend: Backend,
+  search: EndSearch,
+  { reported = [], isWanted = () => true }: KillRecords = {},
+): Promise<FoundKills> {
+  const wanted: readonly ScrapedKill[] = (await findScrapedKills(backend, search))
+    .filter(matcherOf(search))
+    .filter(isWanted);
+  return {
+    kills: mergeKills(await examineKills(backend, wanted, search), reported.filter(matcherOf(search))),
+    caveats: sentences(
+      wanted.length > mostExamined &&
+        `The cause was examined for only ${mostExamined} kills. For the others, choose a namespace or a shorter period.`,
+    ),
+    isComplete: true,
+  };
+}
+
+function matcherOf(search: EndSearch): (kill: Kill) => boolean {
+  const isNamed = search.name === undefined ? () => true : podOrWorkloadMatcher(search.name);
+  const isInPeriod = inPeriod(search);
+  return (kill) =>
+    kill.namespace === (search.namespace ?? kill.namespace) && isNamed(kill) && isInPeriod(kill);
+}

@@ -1,0 +1,83 @@
+/** OOM kills according to Prometheus. */
+import pLimit from 'p-limit';
+import { clusterOf, joinKey } from '../../cluster/keys.ts';
+import { workloadLookup } from '../../cluster/workload.ts';
+import { groupBy as groupItems } from '../../foundation/maps.ts';
+import { killsInSteps, type ScrapedKill } from '../../history/kills.ts';
+import { askByName, askSamples, type Backend } from '../../inputs/ask-in-parts.ts';
+import { collectKillEvidence } from '../../inputs/history/kill-evidence.ts';
+import { collectKillSteps, type KillQuestion } from '../../inputs/history/kill-series.ts';
+import type { SearchRange } from '../../inputs/history/last-samples.ts';
+import { collectOwners } from '../../inputs/owner-inputs.ts';
+import { labelNames, series } from '../../inputs/scope.ts';
+import { ofPod } from '../../inputs/source.ts';
+import { groupBy, oneOf, overRange } from '../../prometheus/promql.ts';
+
+export interface KillSearch extends SearchRange {
+  readonly namespace?: string | undefined;
+}
+
+const questionOf = ({ client, scope }: Backend, { sinceMs, nowMs, namespace }: KillSearch): KillQuestion => ({
+  client,
+  scope,
+  timeMs: nowMs,
+  sinceMs,
+  namespace,
+});
+
+/** Newest first, without evidence of their cause. @throws PrometheusError */
+export async function findScrapedKills(backend: Backend, search: KillSearch): Promise<ScrapedKill[]> {
+  const question = questionOf(backend, search);
+  const kills = killsInSteps(await collectKillSteps(question));
+  if (kills.length === 0) return kills;
+  const keys = backend.scope.labels.ksm;
+  const range = `${Math.ceil((search.nowMs - search.sinceMs) / 1000)}s`;
+  const podNames = [...new Set(kills.map(({ name }) => name))];
+  const by = labelNames(keys, [...ofPod, 'node', 'created_by_kind', 'created_by_name']);
+  const [owners, pods] = await Promise.all([
+    collectOwners({ ...question, podNames, range }),
+    askByName(podNames, (some) => {
+      const info = series(backend.scope, 'kube_pod_info', oneOf(keys.pod, some), `${keys.node}!=""`);
+      return askSamples('oom_kill_history', groupBy(by, overRange(info, range)), question);
+    }),
+  ]);
+  const workloadOf = workloadLookup(owners);
+  const byName = groupItems(pods, (pod) =>
+    joinKey(clusterOf(pod, keys), pod.labels[keys.namespace], pod.labels[keys.pod]),
+  );
+  return kills.map((kill) => {
+    const lives = (byName.get(joinKey(kill.cluster, kill.namespace, kill.name)) ?? []).filter(
+      ({ labels }) => kill.uid === undefined || labels[keys.uid] === kill.uid,
+    );
+    // Without a uid, the pods of one name may have run on several nodes.
+    const nodes = [...new Set(lives.map(({ labels }) => labels[keys.node]))];
+    const [pod] = lives;
+    return { ...kill, node: nodes.length === 1 ? nodes[0] : undefined, workload: pod && workloadOf(pod) };
+  });
+}
+
+/** Each examined kill costs a query. */
+export const mostExamined = 200;
+const examinedAtOnce = 4;
+
+/**
+ * Adds the evidence. The last kill of each container comes first, so that a crash loop doesn't crowd out the others.
+ * @param kills newest first.
+ * @throws PrometheusError
+ */
+export async function examineKills(
+  backend: Backend,
+  kills: readonly ScrapedKill[],
+  search: KillSearch,
+): Promise<ScrapedKill[]> {
+  const question = questionOf(backend, search);
+  const containers = groupItems(kills, (one) => joinKey(one.cluster, one.namespace, one.name, one.container));
+  const lasts = [...containers.values()].flatMap((own) => own.slice(0, 1));
+  const examined = new Set([...new Set([...lasts, ...kills])].slice(0, mostExamined));
+  const limit = pLimit(examinedAtOnce);
+  return Promise.all(
+    kills.map(async (one) =>
+      examined.has(one) ? { ...one, kill: await limit(() => collectKillEvidence(one, question)) } : one,
+    ),
+  );
+}

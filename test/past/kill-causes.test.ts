@@ -1,0 +1,85 @@
+import { afterAll, beforeAll, expect, it } from 'vitest';
+import type { KillList } from '../../src/answers/kills.ts';
+import { startSession } from '../cli/session.ts';
+import { startPrometheusWith, type TestPrometheus } from '../support/prometheus.ts';
+
+const nowMs = Math.floor(Date.now() / 60_000) * 60_000;
+const session = startSession({ nowMs });
+const mi = 2 ** 20;
+
+/** A sample every minute for half an hour. `value` gets how many minutes ago; undefined is no sample. */
+function series(name: string, labels: Record<string, string>, value: (ago: number) => number | undefined) {
+  const minutes = Array.from({ length: 31 }, (_, i) => 30 - i).filter((ago) => value(ago) !== undefined);
+  const timesMs = minutes.map((ago) => nowMs - ago * 60_000);
+  return { labels: { __name__: name, ...labels }, timesMs, values: minutes.map((ago) => value(ago) ?? 0) };
+}
+
+const stepAt = (minute: number) => (ago: number) => Number(ago <= minute);
+
+/** A pod with its own node of 1000 MiB. It restarted 10 minutes ago. */
+function killed(
+  pod: string,
+  {
+    limit = 200,
+    used = 195,
+    cache = 0,
+    nodeUsed = 300,
+    nodeKillAt = -1,
+    restartAt = 10,
+    eventAt = -1,
+    reason = 'OOMKilled',
+  },
+) {
+  const [own, node] = [{ namespace: 'a', pod, container: 'main' }, { node: pod }];
+  const memory = { resource: 'memory' };
+  return [
+    series('kube_pod_info', { namespace: 'a', pod, ...node }, () => 1),
+    series('kube_pod_container_status_restarts_total', own, stepAt(restartAt)),
+    series('kube_pod_container_status_last_terminated_reason', { ...own, reason }, (ago) =>
+      ago <= Math.max(restartAt, 0) ? 1 : undefined,
+    ),
+    series(
+      'kube_pod_container_resource_limits',
+      { ...own, ...memory },
+      (ago) => (ago > 9 ? limit : 900) * mi,
+    ),
+    series('container_memory_working_set_bytes', own, (ago) => (ago > 10 ? used : 20) * mi),
+    series('container_memory_total_active_file_bytes', own, (ago) => (ago > 10 ? cache : 0) * mi),
+    series('container_oom_events_total', { ...own, id: pod }, stepAt(eventAt)),
+    series('container_oom_events_total', { ...node, id: '/' }, stepAt(nodeKillAt)),
+    series('kube_node_status_capacity', { ...node, ...memory }, () => 1000 * mi),
+    series('kube_node_status_allocatable', { ...node, ...memory }, () => 900 * mi),
+    series('node_memory_working_set_bytes', node, () => nodeUsed * mi),
+  ];
+}
+
+const cases = [
+  ['near a limit that was raised afterwards', {}, ['limit']],
+  ['far from its limit on a node with memory', { used: 100 }, ['unknown']],
+  ['near its limit only with page cache', { cache: 120 }, ['unknown']],
+  ['near its limit on a full node', { nodeUsed: 890 }, ['unknown']],
+  ['far from its limit on a full node', { used: 100, nodeUsed: 890 }, ['unknown']],
+  ['while the node counted a kill', { used: 100, nodeKillAt: 10 }, ['node']],
+  ['long after the node counted a kill', { used: 100, nodeKillAt: 20 }, ['unknown']],
+  ['near its limit while the node counted a kill', { nodeKillAt: 10 }, ['unknown']],
+  ['that cAdvisor counted too', { eventAt: 11 }, ['limit']],
+  ['of a child process', { restartAt: -1, eventAt: 10, reason: 'Error' }, ['limit']],
+  ['from before the period', { restartAt: 30 }, []],
+] as const;
+
+let prometheus: TestPrometheus;
+let list: KillList;
+beforeAll(async () => {
+  prometheus = await startPrometheusWith(cases.flatMap(([, facts], i) => killed(`p${i}`, facts)));
+  const words = ['evictions', '--kills', '--since=25m', '-o', 'json', `--prometheus.url=${prometheus.url}`];
+  list = JSON.parse((await session.run(...words)).stdout);
+});
+afterAll(() => prometheus?.stop());
+afterAll(session.end);
+
+it.each(cases.map(([name, , causes], i) => ({ name, causes, i })))(
+  'a kill $name: $causes',
+  ({ causes, i }) => {
+    expect(list.kills.filter(({ pod }) => pod === `p${i}`).map(({ cause }) => cause)).toEqual(causes);
+  },
+);

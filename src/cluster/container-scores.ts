@@ -1,7 +1,7 @@
 /** The OOM score of a pod from the stats of its containers. */
 import { oomScorer } from '../kubelet/kernel-memory.ts';
 import type { KubeletRules } from '../kubelet/kubelet-version.ts';
-import { oomScoreBytes } from '../kubelet/oom-score.ts';
+import { oomScoreBytes, scoredTotalBytes } from '../kubelet/oom-score.ts';
 import { listContainers } from '../kubelet/pod-spec.ts';
 import { computeQosClass } from '../kubelet/qos.ts';
 import type { KubernetesPod } from '../kubernetes/objects.ts';
@@ -9,6 +9,8 @@ import type { PodStats } from '../kubernetes/stats-summary.ts';
 
 interface ScoringNode {
   readonly memoryCapacityBytes: number | undefined;
+  /** Limit of the cgroup of all pods. */
+  readonly podsLimitBytes: number | undefined;
   readonly rules: KubeletRules;
 }
 
@@ -18,8 +20,8 @@ export function highestOomScore(
   stats: PodStats | undefined,
   node: ScoringNode,
 ): number | undefined {
-  const { memoryCapacityBytes: totalBytes } = node;
-  if (stats === undefined || !totalBytes) return undefined;
+  if (stats === undefined || !node.memoryCapacityBytes) return undefined;
+  const totalBytes = scoredTotalBytes(node.memoryCapacityBytes, node.podsLimitBytes);
   const { spec, qosClass = computeQosClass(spec) } = object;
   const adjustmentOf = oomScorer(spec, { ...object, qosClass, isStatic: object.isOwnedByNode }, node);
   const scores = listContainers(spec).flatMap(({ container, kind }) => {

@@ -164,6 +164,7 @@ function podOf(
     rssBytes: stats?.rssBytes,
     oomScoreBytes: highestOomScore(object, stats, {
       memoryCapacityBytes: nodeMemory(nodeStats)?.capacityBytes,
+      podsLimitBytes: podsMemory(nodeStats)?.capacityBytes,
       rules,
     }),
     requestBytes: quantityToNumber(podRequest(object.spec, 'memory', rules)),
@@ -183,7 +184,7 @@ function nodeOf(
   resources: readonly PodResources[] = [],
 ): Node {
   const memory = nodeMemory(summary?.node);
-  const ofPods = nodeMemory(summary?.node.systemContainers.find((one) => one.name === podsContainer));
+  const ofPods = podsMemory(summary?.node);
   const isWindows = summary?.node.systemContainers.some((one) => one.name === commitContainer);
   return {
     cluster: undefined,
@@ -208,6 +209,10 @@ function nodeOf(
     notReady: notReadyStatus(object?.conditions?.find(({ type }) => type === 'Ready')?.status),
     pods: resources.map(({ pod }) => pod),
   };
+}
+
+function podsMemory(stats: NodeStats | undefined): ReturnType<typeof nodeMemory> {
+  return nodeMemory(stats?.systemContainers.find((one) => one.name === podsContainer));
 }
 
 /** The kubelet uses available + working set as the capacity (`makeSignalObservations` in pkg/kubelet/eviction/helpers.go). */

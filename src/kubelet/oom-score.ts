@@ -12,3 +12,11 @@ export interface ScoredProcess {
 export function oomScoreBytes({ memoryBytes, oomScoreAdj }: ScoredProcess, totalBytes: number): number {
   return Math.round(memoryBytes + ((oomScoreAdj - 1000) * totalBytes) / 1000);
 }
+
+/**
+ * The total in the score is the limit of whatever is full (`constrained_alloc` in mm/oom_kill.c). If memory is reserved for
+ * the system, growing pods fill their own cgroup before the node.
+ */
+export function scoredTotalBytes(capacityBytes: number, podsLimitBytes: number | undefined): number {
+  return Math.min(capacityBytes, podsLimitBytes || Infinity);
+}

@@ -3,7 +3,7 @@ import type { Pod } from '../cluster/pod.ts';
 import { valueAt } from '../foundation/maps.ts';
 import { soleOomScoreAdj } from '../kubelet/kernel-memory.ts';
 import { type KubeletRules, rulesOfKubelet } from '../kubelet/kubelet-version.ts';
-import { oomScoreBytes } from '../kubelet/oom-score.ts';
+import { oomScoreBytes, scoredTotalBytes } from '../kubelet/oom-score.ts';
 import type { RankedNode } from './snapshot.ts';
 
 export interface KernelPlace {
@@ -14,11 +14,12 @@ export interface KernelPlace {
 
 /** Running pods whose score is known, including those that are never evicted. Each container counts as one process. */
 export function kernelOrder({ node, pods, complete }: RankedNode): readonly KernelPlace[] {
-  const { capacityBytes, platform, kubeletVersion } = node;
+  const { capacityBytes, podsLimitBytes, platform, kubeletVersion } = node;
   if (!complete || platform !== undefined || !capacityBytes) return [];
   const rules = rulesOfKubelet(kubeletVersion);
+  const totalBytes = scoredTotalBytes(capacityBytes, podsLimitBytes);
   const scored = pods
-    .map(({ pod }) => ({ pod, score: scoreOf(pod, capacityBytes, rules) }))
+    .map(({ pod }) => ({ pod, score: scoreOf(pod, { capacityBytes, totalBytes, rules }) }))
     .filter((one): one is { pod: Pod; score: number } => one.score !== undefined)
     .sort((a, b) => b.score - a.score);
   let rank = 0;
@@ -28,13 +29,19 @@ export function kernelOrder({ node, pods, complete }: RankedNode): readonly Kern
   });
 }
 
-function scoreOf(pod: Pod, capacityBytes: number, rules: KubeletRules): number | undefined {
+interface ScoringNode {
+  readonly capacityBytes: number;
+  readonly totalBytes: number;
+  readonly rules: KubeletRules;
+}
+
+function scoreOf(pod: Pod, { capacityBytes, totalBytes, rules }: ScoringNode): number | undefined {
   if (pod.usageBytes === undefined) return undefined;
   if (pod.oomScoreBytes !== undefined) return pod.oomScoreBytes;
   const oomScoreAdj = soleOomScoreAdj(pod, capacityBytes, rules);
   if (oomScoreAdj === undefined) return undefined;
   // No running process has 0 bytes, so its series is missing.
-  return oomScoreBytes({ memoryBytes: pod.rssBytes || pod.usageBytes, oomScoreAdj }, capacityBytes);
+  return oomScoreBytes({ memoryBytes: pod.rssBytes || pod.usageBytes, oomScoreAdj }, totalBytes);
 }
 
 /** Undefined if a running pod has no score, because that may be the one. */

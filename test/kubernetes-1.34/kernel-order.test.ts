@@ -55,3 +55,17 @@ it('scores each container, so that the large request of one does not hide anothe
   });
   expect(order((await json('pods', ...withSidecar)).pods)).toEqual(['spiker', 'api', 'batch', 'tiny']);
 });
+
+it('counts requests for less if the cgroup of all pods is smaller than the node', async () => {
+  // api uses 250 MiB and requests 100 MiB. With half of the node reserved, its score rises by 50 MiB.
+  const withTiny = (podsShare: number) =>
+    files('kernel-k3s', ({ summary }) => {
+      const tiny = summary.pods.find(({ podRef }: Json) => podRef.name.startsWith('tiny'));
+      tiny.containers[0].memory.rssBytes = 175 * 2 ** 20;
+      const { memory } = summary.node.systemContainers.find(({ name }: Json) => name === 'pods');
+      memory.workingSetBytes *= podsShare;
+      memory.availableBytes *= podsShare;
+    });
+  expect(order((await json('pods', ...withTiny(1))).pods)[0]).toBe('tiny');
+  expect(order((await json('pods', ...withTiny(0.5))).pods)[0]).toBe('api');
+});

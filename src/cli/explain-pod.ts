@@ -1,7 +1,9 @@
 import { closestPodOf, namesWorkload } from '../advice/named-workload.ts';
+import { tieredReservationEffect } from '../advice/side-effects.ts';
 import { explainedPod } from '../answers/pod-explanation.ts';
 import { readWorkloadName } from '../cluster/workload-name.ts';
 import { NotFoundError, UsageError } from '../foundation/errors.ts';
+import { oomKilledReason } from '../kubelet/ending-cause.ts';
 import { rulesOfKubelet } from '../kubelet/kubelet-version.ts';
 import type { FoundPod } from '../ranking/snapshot.ts';
 import { findEndedPod, findPodInObjects } from '../sources/history/ended-pod.ts';
@@ -11,6 +13,7 @@ import { replicaNeeds } from '../sources/replicas.ts';
 import type { Loaded, Source } from '../sources/source.ts';
 import { type CommandContext, choosePod } from './command-context.ts';
 import { historyContext, load, readKubeletConfig, sourceContext } from './load-source.ts';
+import { describeKills } from './pod-kills.ts';
 import { withBackend } from './prometheus-source.ts';
 import { chooseSource, noSummary, type SourceOptions } from './source-options.ts';
 import { withClusterHead } from './terminal/cluster-head.ts';
@@ -63,12 +66,27 @@ export async function explainPod(name: string, given: PodOptions, context: Comma
       reservationPolicy: settings.memoryReservationPolicy,
     },
   });
+  if (settings?.memoryReservationPolicy === 'TieredReservation' && found.ranked.pod.qosClass === 'Guaranteed')
+    context.note(tieredReservationEffect);
+  const killed = (explained.explanation.resources?.containers ?? [])
+    .filter(({ lastTerminatedReason }) => lastTerminatedReason === oomKilledReason)
+    .map(({ name }) => name);
+  const kills = await describeKills(found.ranked.pod, killed, {
+    source: loaded.fallback ?? source,
+    loaded,
+    context,
+  });
   print(
     context.terminal,
     given.output,
     withClusterHead(found.node.node.cluster, {
       table: (layout) =>
-        explanationText(explained, { ...layout, isWide: given.verbose === true }, loaded.snapshot.isPast),
+        explanationText(
+          explained,
+          { ...layout, isWide: given.verbose === true },
+          loaded.snapshot.isPast,
+          kills,
+        ),
       ...dataFormats(explained),
     }),
   );

@@ -1,6 +1,8 @@
 /** Reads OOM kills from the kernel's log (mm/oom_kill.c) and from the states of containers. */
 // cspell:ignore memcg
+import { howToTell, nodeKillRemedy } from '../advice/kill-wording.ts';
 import { requestText, sentences } from '../advice/wording.ts';
+import { killProof } from '../kubelet/kill-cause.ts';
 import { type ContainerFacts, noLimit, type PodFacts } from './containers.ts';
 import { noEviction, type OtherCause, otherCause } from './other-causes.ts';
 import { squeezed, squeezedPattern } from './plain-text.ts';
@@ -55,8 +57,7 @@ export function findKernelKills(plain: string): KernelKill[] {
 }
 
 const oomKill = `${noEviction}, but an OOM kill`;
-const fitRequests =
-  'Request what each pod uses, so that the scheduler puts fewer on the node. To find the pods over their request: evictrank rank --node NODE.';
+const fitRequests = `${nodeKillRemedy} To find the pods over their request, run evictrank rank --node NODE.`;
 
 const scopes: Readonly<Record<Scope, { readonly what: string; readonly remedy: string }>> = {
   node: {
@@ -110,14 +111,18 @@ function explainContainer(
   kernelKills: readonly KernelKill[],
 ): OtherCause {
   const who = name === undefined ? 'a container' : `container ${name}`;
-  if (memoryLimit === noLimit) {
+  const isShared = ({ scope }: KernelKill): boolean => ['node', 'all_pods', 'class'].includes(scope);
+  const proof = killProof({
+    limitBytes: memoryLimit === noLimit ? Infinity : undefined,
+    isNodeOomReported: kernelKills.length > 0 && kernelKills.every(isShared),
+  });
+  if (proof === 'no_limit') {
     const summary = `${oomKill}: ${who} has no memory limit, so the node ran out of memory.`;
     return otherCause('oom_killed', summary, fitRequests);
   }
   const podLimit = pod.memoryLimit && `the pod's memory limit of ${pod.memoryLimit}`;
   const limit = memoryLimit ? `its memory limit of ${memoryLimit}` : (podLimit ?? 'its memory limit');
-  const isShared = ({ scope }: KernelKill): boolean => ['node', 'all_pods', 'class'].includes(scope);
-  if (kernelKills.length > 0 && kernelKills.every(isShared)) {
+  if (proof === 'node_report') {
     const summary = `${oomKill}: ${who} was killed. The text shows that the node ran out of memory, so ${limit} is probably not the cause.`;
     return otherCause('oom_killed', summary, fitRequests);
   }
@@ -127,9 +132,6 @@ function explainContainer(
       `${oomKill}: ${who} reached ${limit}, or the node ran out of memory.`,
       `If ${name ?? 'the container'} reached ${limit}, raise the limit or make it use less.`,
     ),
-    caveats: sentences(
-      kernelKills.length === 0 &&
-        "The line with oom-kill in the node's kernel log (dmesg) shows which it was.",
-    ),
+    caveats: sentences(kernelKills.length === 0 && howToTell),
   };
 }

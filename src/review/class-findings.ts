@@ -28,7 +28,7 @@ export const classFindings = {
           numbers: `${own} by its own containers, ${actual} with ${names.join(', ')}`,
           remedy:
             own === 'Guaranteed'
-              ? `for Guaranteed, set requests equal to limits in ${[...new Set(names.map(injectorOf))].join(', ')}`
+              ? `for Guaranteed, set requests equal to limits in ${[...new Set(names.map(injectorOf))].join(', ')}; their CPU limits can then throttle them`
               : 'set requests for its own containers, which have none',
         }
       );

@@ -43,6 +43,7 @@ describe('evictrank explain', () => {
           the request, 100m.
         - controller: memory request 256Mi, but no limit. To be Guaranteed: controller: set the memory
           limit to the request, 256Mi.
+        - A CPU limit throttles a container, even if the node has CPU to spare.
 
       The kernel's out-of-memory (OOM) killer
         - The kernel kills its containers after those of BestEffort pods; the more one requests, the

@@ -1,19 +1,27 @@
 import { placeText } from '../../advice/counterfactuals.ts';
 import type { BasisExplanation } from '../../advice/explain/pod-explanation.ts';
 import type { ResourceExplanation } from '../../advice/explain/resources.ts';
+import { preemptionEffect, throttlingEffect } from '../../advice/side-effects.ts';
 import { type Verbs, verbsFor } from '../../advice/tense.ts';
 import { enumerate, sentences } from '../../advice/wording.ts';
 import type { ExplainedPod } from '../../answers/pod-explanation.ts';
 import { readableBytes } from '../../foundation/byte-text.ts';
-import { oomKilledReason } from '../../kubelet/ending-cause.ts';
 import { actionLines, bullets, type Column, table, wrap } from '../terminal/table.ts';
 import { type Layout, printable } from '../terminal/terminal.ts';
 
-/** `isWide` is `--verbose`. */
-export function explanationText(explained: ExplainedPod, layout: Layout, isPast = false): string {
+/** `isWide` is `--verbose`. @param kills sentences about its OOM kills. */
+export function explanationText(
+  explained: ExplainedPod,
+  layout: Layout,
+  isPast = false,
+  kills: readonly string[] = [],
+): string {
   const verbs = verbsFor(isPast);
   const { namespace, pod, explanation, storageLimits, pressureWarnings } = explained;
   const { summary, now, peak, distance, actions, counterfactuals, resources, cautions } = explanation;
+  const offersHigherPriority = counterfactuals.some(
+    ({ change }) => (change.priority ?? -Infinity) > (now.values?.priority ?? Infinity),
+  );
   const sections: readonly (readonly [title: string, lines: readonly string[]])[] = [
     [
       'Place',
@@ -39,6 +47,7 @@ export function explanationText(explained: ExplainedPod, layout: Layout, isPast 
           layout,
         ),
         ...priorityTable(counterfactuals, layout, isPast),
+        ...bullets(sentences(offersHigherPriority && preemptionEffect), layout),
       ],
     ],
     ...(layout.isWide && resources !== undefined ? resourceSections(resources, layout) : []),
@@ -55,21 +64,12 @@ export function explanationText(explained: ExplainedPod, layout: Layout, isPast 
     layout.colors.bold(printable(`${namespace}/${pod}`)),
     ...pressureWarnings.flatMap((text) => wrap(text, layout)).map(layout.colors.yellow),
     ...(pressureWarnings.length === 0 ? [] : ['', layout.colors.bold('For memory')]),
-    ...[summary, ...oomKills(resources)].flatMap((text) => wrap(text, layout)),
+    ...[summary, ...kills].flatMap((text) => wrap(text, layout)),
     ...sections
       .filter(([, content]) => content.length > 0)
       .flatMap(([title, content]) => ['', layout.colors.bold(title), ...content]),
   ];
   return `${lines.join('\n')}\n`;
-}
-
-function oomKills(resources: ResourceExplanation | undefined): string[] {
-  return (resources?.containers ?? [])
-    .filter(({ lastTerminatedReason }) => lastTerminatedReason === oomKilledReason)
-    .map(
-      ({ name }) =>
-        `Container ${name} was OOM-killed by the kernel. That was not an eviction: check its memory limit.`,
-    );
 }
 
 function standing(
@@ -130,6 +130,7 @@ function resourceSections(
           ...(qos.difference === undefined ? [] : [qos.difference]),
           qos.summary,
           ...qos.findings.map(({ reason, remedy }) => `${reason}. To be Guaranteed: ${remedy}.`),
+          ...sentences(qos.findings.some(({ resource }) => resource !== 'memory') && throttlingEffect),
         ],
         layout,
       ),

@@ -1,7 +1,7 @@
 /** The changes of a workload that are worth a trial. */
 import { SYSTEM_CRITICAL_PRIORITY } from '../kubelet/critical.ts';
 import type { RankedPod, Snapshot, WorkloadSummary } from '../ranking/snapshot.ts';
-import { fitsNodes } from '../sizing/gate.ts';
+import { fitsNodes, isPossiblePeak } from '../sizing/gate.ts';
 
 /** What changes for the pods of a workload; empty = nothing. */
 export interface Change {
@@ -29,7 +29,7 @@ export function proposeChanges(
   { summary, requestBytes }: Need,
   known: KnownClasses,
 ): readonly Change[] {
-  if (leaksWithoutLimit(summary) || isTooLargeDaemon(summary, requestBytes)) return [];
+  if (leaksWithoutLimit(summary) || failedCheck(summary, requestBytes) !== undefined) return [];
   const covering = requestBytes === undefined ? {} : { requestBytes };
   const classes = summary?.leak === undefined ? higherClasses(ranked, known) : [];
   return [
@@ -43,9 +43,16 @@ export function leaksWithoutLimit(summary: WorkloadSummary | undefined): boolean
   return summary?.leak !== undefined && summary.limitBytes === undefined;
 }
 
-/** A DaemonSet can't move to a larger node, so with such a request it would stop running on the smallest. */
-export function isTooLargeDaemon(summary: WorkloadSummary | undefined, requestBytes = 0): boolean {
-  return summary?.workload.kind === 'DaemonSet' && !fitsNodes(summary, requestBytes);
+export type FailedCheck = 'impossible_peak' | 'too_large_for_nodes';
+
+/** Why the gate withholds a request that covers the usage; undefined if it passes, or no request is needed. */
+export function failedCheck(
+  summary: WorkloadSummary | undefined,
+  requestBytes: number | undefined,
+): FailedCheck | undefined {
+  if (summary === undefined || requestBytes === undefined) return undefined;
+  if (!isPossiblePeak(summary, summary.peakBytes ?? 0)) return 'impossible_peak';
+  return fitsNodes(summary, requestBytes) ? undefined : 'too_large_for_nodes';
 }
 
 export function otherPriorities(

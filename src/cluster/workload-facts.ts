@@ -64,13 +64,15 @@ const neededForSpecs: readonly ReviewInputId[] = ['containers', 'requests', 'lim
 
 /** Resources in the specs of pods; undefined if requests or limits are unknown. */
 function specLookup({ rows }: CollectedReview): (pod: Pod) => PodSpec | undefined {
-  // If a metric is missing, it doesn't mean that no pod has requests or limits.
-  if (neededForSpecs.some((id) => rows[id].samples.length === 0)) return () => undefined;
+  if (rows.containers.samples.length === 0) return () => undefined;
+  const isComplete = neededForSpecs.every((id) => rows[id].samples.length > 0);
   const { keys } = rows.containers;
   const samples = new Map(
     containerInputIds.map((id) => [id, groupBy(rows[id].samples, (sample) => generationKey(sample, keys))]),
   );
-  return ({ cluster, namespace, name, uid }) => {
+  return ({ cluster, namespace, name, uid, qosClass, requestBytes }) => {
+    // If a metric is missing, only a pod that is known to be BestEffort is sure to have no requests and limits.
+    if (!isComplete && (qosClass !== 'BestEffort' || requestBytes !== 0)) return undefined;
     const key = joinKey(cluster, namespace, name, uid);
     return podSpecOf((id: ContainerInputId) => samples.get(id)?.get(key) ?? [], keys.container);
   };

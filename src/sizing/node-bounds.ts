@@ -1,6 +1,8 @@
 import type { Node } from '../cluster/cluster.ts';
 import type { Pod, WorkloadKey } from '../cluster/pod.ts';
 import { ownerText, workloadText } from '../cluster/workload.ts';
+import { groupBy, valueAt } from '../foundation/maps.ts';
+import { statePrefix, type Taint } from '../kubernetes/scheduling-rules.ts';
 import type { GateFacts } from './gate.ts';
 
 export type NodeBounds = Pick<GateFacts, 'largestNodeBytes' | 'nodeRoomBytes'>;
@@ -10,38 +12,96 @@ interface NodeWithPods {
   readonly pods: readonly { readonly pod: Pod }[];
 }
 
+/** Infinity = unknown. */
+interface NodeSize {
+  readonly capacityBytes: number;
+  /** Other pods can move away to make room, except those of DaemonSets and static ones. */
+  readonly roomBytes: number;
+}
+
 const isDaemon = ({ workload }: Pod): boolean => workload.kind === 'DaemonSet';
 
-/**
- * A DaemonSet must fit on each of its nodes, any other workload on one node of its cluster. Other pods can move away to
- * make room, except those of DaemonSets and static ones.
- */
+export function sizeOfNode({ node, pods }: NodeWithPods): NodeSize {
+  // A node that runs a pod larger than itself doesn't report its true size, which then bounds nothing.
+  const isTrue = pods.every(({ pod }) => (pod.requestBytes ?? 0) <= (node.capacityBytes ?? Infinity));
+  const { capacityBytes = Infinity, allocatableBytes = Infinity } = isTrue ? node : {};
+  const roomBytes = pods.reduce(
+    (left, { pod }) => (pod.isStatic || isDaemon(pod) ? left - (pod.requestBytes ?? 0) : left),
+    allocatableBytes,
+  );
+  return { capacityBytes, roomBytes: Math.max(0, roomBytes) };
+}
+
+/** The taints that keep pods away for good, unlike those for the state of a node. */
+export function lastingTaints({ restrictions }: NodeWithPods['node']): readonly Taint[] {
+  return (restrictions?.taints ?? []).filter(
+    ({ key, effect }) => effect !== 'PreferNoSchedule' && !key.startsWith(statePrefix),
+  );
+}
+
+/** A DaemonSet must fit on each of its nodes, any other workload on one node of its cluster whose taints it tolerates. */
 export function nodeBoundsLookup(nodes: readonly NodeWithPods[]): (workload: WorkloadKey) => NodeBounds {
-  const clusters = new Map<string | undefined, { largestBytes: number; roomBytes: number }>();
+  const lookups = new Map(
+    [...groupBy(nodes, ({ node }) => node.cluster ?? '')].map(([cluster, own]) => [cluster, inCluster(own)]),
+  );
+  return (workload) =>
+    lookups.get(workload.cluster ?? '')?.(workload) ?? {
+      largestNodeBytes: undefined,
+      nodeRoomBytes: undefined,
+    };
+}
+
+interface SizedNode extends NodeSize, Pick<NodeWithPods, 'pods'> {
+  readonly taints: readonly string[];
+}
+
+function inCluster(nodes: readonly NodeWithPods[]): (workload: WorkloadKey) => NodeBounds {
+  const sized = nodes.map(
+    (one): SizedNode => ({
+      ...sizeOfNode(one),
+      pods: one.pods,
+      taints: lastingTaints(one.node).map(({ key, value = '' }) => `${key}=${value}`),
+    }),
+  );
+  const largestNodeBytes = ifKnown(sized.reduce((most, one) => Math.max(most, one.capacityBytes), 0));
   const daemonRooms = new Map<string, number>();
-  for (const { node, pods } of nodes) {
-    const { cluster } = node;
-    // A node that runs a pod larger than itself doesn't report its true size, which then bounds nothing.
-    const isTrue = pods.every(({ pod }) => (pod.requestBytes ?? 0) <= (node.capacityBytes ?? Infinity));
-    const { capacityBytes = Infinity, allocatableBytes = Infinity } = isTrue ? node : {};
-    const bound = pods.map(({ pod }) => pod).filter((pod) => pod.isStatic || isDaemon(pod));
-    const roomBytes = bound.reduce((left, { requestBytes = 0 }) => left - requestBytes, allocatableBytes);
-    const others = clusters.get(cluster);
-    clusters.set(cluster, {
-      largestBytes: Math.max(capacityBytes, others?.largestBytes ?? 0),
-      roomBytes: Math.max(roomBytes, others?.roomBytes ?? 0),
-    });
-    for (const pod of bound.filter(isDaemon)) {
+  for (const { pods, roomBytes } of sized) {
+    for (const { pod } of pods) {
+      if (!isDaemon(pod)) continue;
       const key = ownerText(pod);
-      const ownBytes = Math.max(0, roomBytes + (pod.requestBytes ?? 0));
-      daemonRooms.set(key, Math.min(ownBytes, daemonRooms.get(key) ?? Infinity));
+      daemonRooms.set(key, Math.min(roomBytes + (pod.requestBytes ?? 0), daemonRooms.get(key) ?? Infinity));
     }
   }
+  const roomOf = toleratedRoomLookup(sized);
   return (workload) => {
-    const { largestBytes, roomBytes } = clusters.get(workload.cluster) ?? {};
     const daemonBytes = workload.kind === 'DaemonSet' ? daemonRooms.get(workloadText(workload)) : undefined;
-    return { largestNodeBytes: ifKnown(largestBytes), nodeRoomBytes: ifKnown(daemonBytes ?? roomBytes) };
+    return { largestNodeBytes, nodeRoomBytes: ifKnown(daemonBytes ?? roomOf(workload)) };
   };
 }
 
-const ifKnown = (bytes: number | undefined): number | undefined => (bytes === Infinity ? undefined : bytes);
+/** No series has tolerations, so a workload is taken to tolerate the taints of the nodes on which it runs. */
+function toleratedRoomLookup(nodes: readonly SizedNode[]): (workload: WorkloadKey) => number {
+  const pools = [...groupBy(nodes, ({ taints }) => taints.join()).values()]
+    .map((pool) => pool.reduce((a, b) => (b.roomBytes > a.roomBytes ? b : a)))
+    .sort((a, b) => b.roomBytes - a.roomBytes || a.taints.length - b.taints.length);
+  const [largest] = pools;
+  if (largest === undefined || largest.taints.length === 0) return () => largest?.roomBytes ?? Infinity;
+  const tolerated = new Map<string, readonly string[]>();
+  for (const { pods, taints } of nodes) {
+    for (const { pod } of pods) {
+      const key = ownerText(pod);
+      const known = valueAt(tolerated, key, () => taints);
+      if (taints.some((taint) => !known.includes(taint))) tolerated.set(key, [...known, ...taints]);
+    }
+  }
+  return (workload) => {
+    const own = tolerated.get(workloadText(workload));
+    // Without pods, it may tolerate any taint.
+    return (
+      (own && pools.find(({ taints }) => taints.every((one) => own.includes(one))))?.roomBytes ??
+      largest.roomBytes
+    );
+  };
+}
+
+const ifKnown = (bytes: number): number | undefined => (bytes === Infinity ? undefined : bytes);

@@ -12,6 +12,7 @@ import { withKubectl } from '../kubernetes/kubectl.ts';
 import type { KubeletThresholds } from '../kubernetes/kubelet-thresholds.ts';
 import { type LiveScope, readLiveCluster } from '../kubernetes/live-cluster.ts';
 import { joinPolicies } from '../kubernetes/namespace-policies.ts';
+import { withEligibleRoom } from '../placement/eligible-room.ts';
 import { buildSnapshot, snapshotSettings } from '../ranking/build-snapshot.ts';
 import { noSizingKnowledge } from '../sizing/sizing-knowledge.ts';
 import { noWindow } from '../window/peak-window.ts';
@@ -96,10 +97,14 @@ export function joinObjects(
   const objectsOfPods = [...kubernetes.resources.values()].flat();
   const limits = new Map(objectsOfPods.map(({ pod, object }) => [ownerText(pod), memoryLimit(object.spec)]));
   const sizing = { ...noSizingKnowledge, limitBytes: (one: WorkloadKey) => limits.get(workloadText(one)) };
-  const snapshot = buildSnapshot(
+  const ranked = buildSnapshot(
     { cluster: kubernetes.cluster, window: noWindow, sizing, inputs: [], kubelets },
     { ...snapshotSettings(config), hasClusterLabel: false },
   );
+  const snapshot = withEligibleRoom(ranked, {
+    rules: new Map(objectsOfPods.map(({ pod, object }) => [ownerText(pod), object.rules])),
+    labelsOf: (node) => kubernetes.nodeObjects.get(node)?.scheduling.labels,
+  });
   const namespaceObjects = {
     ...joinPolicies([objects.policies ?? {}]),
     pods,

@@ -114,7 +114,9 @@ describe('the counterfactuals of one pod', () => {
     podOf({ name: 'batch', usageBytes: 400, requestBytes: 0, priority: -10, priorityClass: 'low' }),
     podOf({ name: 'web', usageBytes: 100, requestBytes: 200, priority: 9, priorityClass: 'high' }),
   ];
-  const snapshot = snapshotOf([nodeOf({ pods, allocatableBytes: 450 })], { peaks: { api: 700 } });
+  const snapshot = snapshotOf([nodeOf({ pods, capacityBytes: 2 ** 21, allocatableBytes: 2 ** 20 })], {
+    peaks: { api: 700 },
+  });
   const [node] = snapshot.nodes;
   const of = (name: string) => {
     const ranked = node?.pods.find(({ pod }) => pod.name === name);

@@ -169,6 +169,25 @@ test.each([
   );
 });
 
+test.each([
+  ['dedicated', 'large', 3450],
+  ['dedicated', 'small', undefined],
+  ['node.kubernetes.io/memory-pressure', 'small', 3450],
+])('with the taint %s on the large node, a pod on the %s one gets %sMi', (key, own, recommendedMi) => {
+  const nodes = Object.entries({ large: 8000, small: 2000 }).map(([name, size]) => {
+    const taints = name === 'large' ? [{ key, effect: 'NoSchedule' }] : [];
+    return nodeOf({
+      name,
+      capacityBytes: mi(size + 1500),
+      allocatableBytes: mi(size),
+      restrictions: { maxPods: undefined, isCordoned: false, taints },
+      pods: name === own ? [podOf({ name: 'app', node: name, requestBytes: mi(256) })] : [],
+    });
+  });
+  const [app] = snapshotOf(nodes, { peaks: { app: mi(3000) } }).workloads;
+  expect(app?.recommendedRequestBytes).toBe(recommendedMi && mi(recommendedMi));
+});
+
 test('a patch says why it leaves a workload out, and if its confidence is low', () => {
   const guaranteed = [{ request: 1000, limit: 1000, peak: 100 }];
   expect(reviewPatches(reviewOf(guaranteed, { oomKills: undefined }))).toContain('OOM kills are unknown');
@@ -183,10 +202,10 @@ test('a patch says why it leaves a workload out, and if its confidence is low', 
 test.each([
   [1500, 1],
   [1501, 0],
-])('protection proposes a request of %iMi only if a DaemonSet has room for it', (requestMi, length) => {
+])('protection proposes a request of %iMi only if its nodes have room for it', (requestMi, length) => {
   const [one] = reviewOf([{ request: 100, limit: 4000, peak: 1000 }]).workloads;
   const snapshot = snapshotOf([
-    nodeOf({ pods: [podOf({ name: 'a', workload: { kind: 'DaemonSet', name: 'a' } })] }),
+    nodeOf({ pods: [podOf({ name: 'a', workload: { kind: 'Deployment', name: 'a' } })] }),
   ]);
   const summary = { ...(snapshot.workloads[0] as WorkloadSummary), nodeRoomBytes: mi(1500) };
   const need = { summary, requestBytes: mi(requestMi) };

@@ -3,7 +3,7 @@ import type { FoundPod, RankedPod, Snapshot } from '../../ranking/snapshot.ts';
 import { placesAfter } from '../counterfactuals.ts';
 import { coveringRequestOfPod, highestUsage, summaryOfPod } from '../covering-request.ts';
 import type { Place } from '../node-order.ts';
-import { isTooLargeDaemon, leaksWithoutLimit } from '../proposals.ts';
+import { failedCheck, leaksWithoutLimit } from '../proposals.ts';
 import { shortageThatEvicts, tryChanges } from './trial.ts';
 
 export interface HelpfulRequest {
@@ -18,6 +18,8 @@ export const obstacleTexts = {
   limit: 'Its memory limits leave no room for a request that covers its usage. Raise them first.',
   nodes:
     'With a request that covers its usage, its DaemonSet would not fit on all its nodes. Use a DaemonSet for each node pool.',
+  node: 'With a request that covers its usage, it would not fit on its node, even if other pods moved away. Use a larger node.',
+  peak: 'No request is advised: its peak is above its limit of that time or the memory of its node, so its series are wrong.',
   order:
     'A request that covers its usage is not enough: too little else on the node would be evicted first. Move it to a node with more free memory.',
 } as const;
@@ -36,10 +38,13 @@ export function planRequest(
   const { ranked, node } = found;
   if (ranked.now.rank === undefined) return undefined;
   if (ranked.now.group !== 'exceeds_request' && ranked.peak.group !== 'exceeds_request') return undefined;
-  if (leaksWithoutLimit(summaryOfPod(ranked, snapshot))) return { obstacle: 'leak' };
+  const summary = summaryOfPod(ranked, snapshot);
+  if (leaksWithoutLimit(summary)) return { obstacle: 'leak' };
   const requestBytes = Math.min(coveringRequestOfPod(ranked, snapshot), mostBytes);
+  const failed = failedCheck(summary, requestBytes);
+  if (failed === 'impossible_peak') return { obstacle: 'peak' };
   if (requestBytes < highestUsage(ranked)) return { obstacle: 'limit' };
-  if (isTooLargeDaemon(summaryOfPod(ranked, snapshot), requestBytes)) return { obstacle: 'nodes' };
+  if (failed !== undefined) return { obstacle: ranked.pod.workload.kind === 'DaemonSet' ? 'nodes' : 'node' };
   const place = placesAfter(ranked, node, { requestBytes }).now;
   const shortage = shortageThatEvicts(found);
   const trial = shortage && tryChanges(node, [shortage], new Map([[ranked, { requestBytes }]]));

@@ -6,9 +6,19 @@ import { readableBytes } from '../../foundation/byte-text.ts';
 import { NotFoundError, UsageError } from '../../foundation/errors.ts';
 import { valueAt } from '../../foundation/maps.ts';
 import { finishAtOnce, type Steps } from '../../foundation/steps.ts';
-import { type Basis, isHistoryKnown, type RankedPod, type Snapshot } from '../../ranking/snapshot.ts';
+import {
+  type Basis,
+  isHistoryKnown,
+  type RankedPod,
+  type Snapshot,
+  type WorkloadSummary,
+} from '../../ranking/snapshot.ts';
+import { groupPods } from '../../ranking/workload-pods.ts';
+import { abstentions } from '../../sizing/recommendation.ts';
 import { fits } from '../counterfactuals.ts';
+import { coveringRequest, highestUsage } from '../covering-request.ts';
 import { peakName } from '../peak-name.ts';
+import { type FailedCheck, failedCheck } from '../proposals.ts';
 import { count, enumerate, requestText, sentences } from '../wording.ts';
 import { findChosen, type PodPlace, placeOf, type UnprotectedPod } from './chosen-pods.ts';
 import { lossText, type ShortNode, shortageOf } from './short-node.ts';
@@ -129,6 +139,7 @@ export function* planInSteps(
       evicted.length > 0 && `Would be evicted: ${podNames(evicted)}.`,
       leaking.length > 0 &&
         `Find the memory leak of ${enumerate(leaking)} first. A leak gets no higher priority, which would evict healthy pods, and a higher request only if a limit stops its growth.`,
+      ...withheldRequests(after, summaries, snapshot),
       rows.length + reserved.length === 0 && chosen.length > 0 && 'No request or priority needs to change.',
       rows.length > 0 &&
         `Change ${count(rows.length, 'workload')}: then ${after.length === 0 ? 'none would be evicted' : `${after.length} would be evicted instead of ${before.length}`}. Cost: ${readableBytes(addedBytes)} more requested.`,
@@ -186,6 +197,29 @@ function isMostlyChosen(chosen: readonly ChosenPod[]): boolean {
       1,
       nodes.reduce((sum, { others }) => sum + others.length, 0),
     )
+  );
+}
+
+/** Names the workloads of these pods whose request the gate withholds, by reason. */
+function withheldRequests(
+  evicted: readonly RankedPod[],
+  summaries: ReadonlyMap<string, WorkloadSummary>,
+  { nodes, requestMargin }: Snapshot,
+): readonly string[] {
+  const exceeding = evicted.filter((ranked) => highestUsage(ranked) > (ranked.pod.requestBytes ?? Infinity));
+  if (exceeding.length === 0) return [];
+  const podsOf = groupPods(nodes);
+  const withheld = new Map<FailedCheck, string[]>();
+  for (const [key, ranked] of new Map(exceeding.map((one) => [ownerText(one.pod), one]))) {
+    const workload = { summary: summaries.get(key), replicas: podsOf.get(key) ?? [] };
+    const failed = failedCheck(
+      workload.summary,
+      coveringRequest(highestUsage(ranked), workload, requestMargin),
+    );
+    if (failed !== undefined) valueAt(withheld, failed, () => []).push(ranked.pod.workload.name);
+  }
+  return [...withheld].map(
+    ([failed, names]) => `No request for ${enumerate(names)}: ${abstentions[failed]}.`,
   );
 }
 

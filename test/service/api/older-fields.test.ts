@@ -9,7 +9,9 @@ const pods = [
   podOf({ name: 'c', usageBytes: 250 }),
   podOf({ name: 'static', isStatic: true }),
 ];
-const snapshot = snapshotOf([nodeOf({ pods })], { peaks: { b: 500 } });
+const snapshot = snapshotOf([nodeOf({ pods, capacityBytes: 2 ** 22, allocatableBytes: 2 ** 21 })], {
+  peaks: { b: 500 },
+});
 
 it('an explanation has exact requests, the peak of the pod alone, and both spellings of neighbors', async () => {
   const { body } = await (await startApi(snapshot)).get('/api/v1/pods/default/b');

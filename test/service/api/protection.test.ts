@@ -7,7 +7,7 @@ import { getProtection } from '../../../src/service/routes/protection.ts';
 import { nodeOf, podOf, snapshotOf } from '../../ranking/sample-snapshot.ts';
 import { startApi } from './api-server.ts';
 
-const memory = { capacityBytes: 30_000, allocatableBytes: 30_000, workingSetBytes: 20_000 };
+const memory = { capacityBytes: 2 ** 21, allocatableBytes: 2 ** 21, workingSetBytes: 2 ** 21 - 10_000 };
 
 function clusterOf(nodes: number, podsOfNode: number) {
   const pods = Array.from({ length: nodes * podsOfNode }, (_, i) =>

@@ -19,6 +19,7 @@ import { fits } from '../counterfactuals.ts';
 import { coveringRequest, highestUsage } from '../covering-request.ts';
 import { peakName } from '../peak-name.ts';
 import { type FailedCheck, failedCheck } from '../proposals.ts';
+import { preemptionEffect } from '../side-effects.ts';
 import { count, enumerate, requestText, sentences } from '../wording.ts';
 import { findChosen, type PodPlace, placeOf, type UnprotectedPod } from './chosen-pods.ts';
 import { lossText, type ShortNode, shortageOf } from './short-node.ts';
@@ -144,6 +145,7 @@ export function* planInSteps(
       rows.length > 0 &&
         `Change ${count(rows.length, 'workload')}: then ${after.length === 0 ? 'none would be evicted' : `${after.length} would be evicted instead of ${before.length}`}. Cost: ${readableBytes(addedBytes)} more requested.`,
       insteadText(instead),
+      rows.some(({ newPriorityClass }) => newPriorityClass !== undefined) && preemptionEffect,
       ...differencesFromReview(changes),
       lackOfRoom(changes),
       rows.length === 0 &&

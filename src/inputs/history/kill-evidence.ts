@@ -21,7 +21,7 @@ const laterMs = 30_000;
 /** Covers that, the step and the scrape in which the kill was found, and the sample before it. */
 const around = '3m';
 
-/** One query. @throws PrometheusError */
+/** One query, or two for a container without a limit on a node without limits. @throws PrometheusError */
 export async function collectKillEvidence(kill: KilledAt, question: Question): Promise<KillEvidence> {
   const scope = inCluster(question.scope, kill.cluster);
   const { ksm, cadvisor } = scope.labels;
@@ -40,7 +40,10 @@ export async function collectKillEvidence(kill: KilledAt, question: Question): P
     );
   const onNode = (keys: LabelKeys): string => oneOf(keys.node, [kill.node ?? '?']);
   const root = (metric: string): string => series(scope, metric, 'id="/"', onNode(cadvisor));
-  const ofContainer = (metric: string): string => series(scope, metric, ...own(cadvisor));
+  // A container may wait for 5 minutes before the restart that shows its kill.
+  const ofContainer = (metric: string): string =>
+    `last_over_time(${series(scope, metric, ...own(cadvisor))}[5m])`;
+  const peakOf = (usage: string): string => maxBy([], `max_over_time((${usage})[${around}:5s])`);
   const workingSet = 'container_memory_working_set_bytes';
   const withoutCache = `${ofContainer(workingSet)} - ${ofContainer('container_memory_total_active_file_bytes')}`;
   const hasClass = (matcher: string): string =>
@@ -51,7 +54,7 @@ export async function collectKillEvidence(kill: KilledAt, question: Question): P
     // Pod-level resources have no series. They show in a class that the containers don't explain.
     mayHavePodLimit: `${hasClass('qos_class="Guaranteed"')} or ${hasClass('qos_class="Burstable"')} unless ${highest('kube_pod_container_resource_requests', ...ofPod(ksm))}`,
     limit: `${limit('kube_pod_container')} or ${limit('kube_pod_init_container')}`,
-    used: `${maxBy([], `max_over_time((${withoutCache})[${around}:5s])`)} or ${highest(workingSet, ...own(cadvisor))}`,
+    used: `${peakOf(withoutCache)} or ${peakOf(ofContainer(workingSet))}`,
     capacity: highest('kube_node_status_capacity', 'resource="memory"', onNode(ksm)),
     allocatable: highest('kube_node_status_allocatable', 'resource="memory"', onNode(ksm)),
     nodeUsed: `${highest('node_memory_working_set_bytes', onNode(cadvisor))} or ${maxBy([], overRange(root(workingSet), around))}`,
@@ -65,7 +68,14 @@ export async function collectKillEvidence(kill: KilledAt, question: Question): P
   const samples = await askSamples('oom_kill_evidence', query, { ...question, timeMs });
   const factOf = (fact: keyof typeof facts): number | undefined =>
     samples.find(({ labels }) => labels[factLabel] === fact)?.value;
-  const isMissingNone = factOf('areLimitsStored') !== undefined && factOf('mayHavePodLimit') === undefined;
+  const hasAnyLimit = async (): Promise<boolean> => {
+    const any = `group(${series(scope, 'kube_pod_container_resource_limits')})`;
+    return (await askSamples('oom_kill_evidence', any, { ...question, timeMs })).length > 0;
+  };
+  const isMissingNone =
+    !factOf('limit') &&
+    factOf('mayHavePodLimit') === undefined &&
+    (factOf('areLimitsStored') !== undefined || (await hasAnyLimit()));
   return {
     // Kubernetes takes a limit of 0 for none.
     limitBytes: factOf('limit') || (isMissingNone ? Infinity : undefined),

@@ -81,6 +81,10 @@ export const options = {
     flag: 'kubernetes.kubelet-thresholds',
     help: 'Read the eviction threshold of each node from its kubelet every hour. It takes precedence over --kubelet.memory-threshold. evictrank must run in the cluster, with a service account that has get on nodes/proxy, which also allows running commands in every pod.',
   }),
+  kubernetesDirectKubelets: flagOption({
+    flag: 'kubernetes.direct-kubelets',
+    help: "With --kubernetes.kubelet-thresholds, connect to each kubelet instead of the API server's proxy. From Kubernetes 1.33 on, that needs only get on nodes and nodes/configz. The cluster's CA must have signed the kubelets' certificates.",
+  }),
   kubernetesPodSpecs: flagOption({
     flag: 'kubernetes.pod-specs',
     help: 'Read the requests and priorities of pods from the Kubernetes API, so that ranks are exact with pod-level resources, pending resizes and sidecars. The service needs a service account that may list and watch pods. Commands use kubectl. Not used for a past time.',

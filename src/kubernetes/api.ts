@@ -185,6 +185,8 @@ export function isForKubelet(path: string): boolean {
 /** In the words of `kubectl auth can-i`. */
 export function permissionFor(path: string): string {
   if (isForKubelet(path)) return 'get nodes/proxy';
+  if (path === '/configz') return 'get nodes/configz';
+  if (/^\/api\/v1\/nodes\/[^/?]+$/.test(path)) return 'get nodes';
   if (/\/namespaces\/[^/]+\/services\//.test(path)) return 'get services';
   const verb = path.includes('&watch=true') ? 'watch' : 'list';
   return `${verb} ${/(\w+)(?:\?|$)/.exec(path)?.[1]}`;

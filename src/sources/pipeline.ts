@@ -1,6 +1,7 @@
 import type { Config } from '../config/options.ts';
 import type { Backend } from '../inputs/ask-in-parts.ts';
 import { type KubernetesApi, serviceAccountApi } from '../kubernetes/api.ts';
+import { withDirectKubelets } from '../kubernetes/direct-kubelets.ts';
 import {
   createKubeletThresholdReader,
   type KubeletThresholdReader,
@@ -53,7 +54,9 @@ export function createPipeline(
   );
   const reader =
     access?.thresholds ??
-    (config.kubernetesKubeletThresholds ? createKubeletThresholdReader(api) : undefined);
+    (config.kubernetesKubeletThresholds
+      ? createKubeletThresholdReader(config.kubernetesDirectKubelets ? withDirectKubelets(api) : api)
+      : undefined);
 
   let lastClasses: Pick<RefreshParts, 'priorityClasses' | 'priorityClassFailure'> = {
     priorityClasses: config.priorityClasses,

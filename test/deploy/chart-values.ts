@@ -87,6 +87,7 @@ export const otherValues: Readonly<
   'priorityClasses.read': { value: false },
   'podSpecs.read': { value: true },
   'kubeletThresholds.read': { value: true },
+  'kubeletThresholds.direct': { value: true },
   replicas: { value: 2, required: { 'window.persistence.enabled': false } },
   'window.persistence.existingClaim': { value: 'own' },
   'prometheusRule.excludeNamespaces': { value: ['web'] },

@@ -161,6 +161,13 @@ describe.skipIf(missing !== '')(`the Helm chart${missing}`, () => {
     expect(() => helm.template(values)).toThrow(message);
   });
 
+  it('needs no nodes/proxy if it connects to kubelets directly', () => {
+    const objects = helm.objects({ ...requiredValues, kubeletThresholds: { read: true, direct: true } });
+    expect(settingsOf(objects)).toContain('kubernetes.direct-kubelets: true');
+    expect(JSON.stringify(objects)).toContain('"resources":["nodes","nodes/configz"]');
+    expect(JSON.stringify(only(objects, 'ClusterRole'))).not.toContain('nodes/proxy');
+  });
+
   // https://kubernetes.io/docs/concepts/security/pod-security-standards/, profile "restricted".
   it.each(cases)('creates a restricted pod with valid settings from %s', (_name, values) => {
     expect(

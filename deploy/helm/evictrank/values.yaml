@@ -29,6 +29,8 @@ priorityClasses:
 kubeletThresholds:
   # Read the eviction threshold of each node from its kubelet. Creates a ClusterRole that may `get` `nodes/proxy`, which also allows running commands in every pod. Setting `config.kubelet.memory-threshold` avoids that.
   read: false
+  # Connect to the kubelets directly, so that `get` on `nodes` and `nodes/configz` is enough. Needs Kubernetes 1.33, and kubelet certificates that the cluster's CA has signed.
+  direct: false
 
 podSpecs:
   # Read the requests of pods from the Kubernetes API, for exact ranks with pod-level resources, pending resizes and sidecars. Creates a ClusterRole that may `list` and `watch` pods, which includes their environment variables.

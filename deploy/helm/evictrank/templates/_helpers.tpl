@@ -64,6 +64,9 @@ prometheus.url: {{ include "evictrank.prometheusUrl" . | quote }}
 web.listen-address: ":9896"
 kubernetes.priority-classes: {{ .Values.priorityClasses.read }}
 kubernetes.kubelet-thresholds: {{ default false (.Values.kubeletThresholds).read }}
+{{- if (.Values.kubeletThresholds).direct }}
+kubernetes.direct-kubelets: true
+{{- end }}
 {{- if (.Values.podSpecs).read }}
 kubernetes.pod-specs: true
 {{- end }}

@@ -13,7 +13,7 @@ rules:
   {{- end }}
   {{- if (.Values.kubeletThresholds).read }}
   - apiGroups: [""]
-    resources: [nodes/proxy]
+    resources: [{{ ternary "nodes, nodes/configz" "nodes/proxy" (default false .Values.kubeletThresholds.direct) }}]
     verbs: [get]
   {{- end }}
   {{- if (.Values.podSpecs).read }}

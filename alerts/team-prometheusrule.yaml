@@ -94,6 +94,7 @@ spec:
                 and (
                   max by (cluster, namespace, pod, node) (evictrank_pod_memory_usage_request_ratio{basis="peak",namespace=~"TEAM|NAMESPACES"}) > 1.1
                   and max by (cluster, namespace, pod, node) (evictrank_pod_time_over_request_ratio{namespace=~"TEAM|NAMESPACES"}) > 0.25
+                  unless max by (cluster, namespace, pod, node) (evictrank_pod_memory_peak_bytes{namespace=~"TEAM|NAMESPACES"}) / max by (cluster, namespace, pod, node) (evictrank_pod_memory_request_bytes{namespace=~"TEAM|NAMESPACES"}) <= 1.1
                   or
                   max by (cluster, namespace, pod, node) (evictrank_pod_priority{namespace=~"TEAM|NAMESPACES"}) >= 1000
                   and max by (cluster, namespace, pod, node) (evictrank_pod_comparator_group{basis="now",group="exceeds_request",namespace=~"TEAM|NAMESPACES"})
@@ -119,6 +120,7 @@ spec:
             and max by (cluster, namespace, workload_kind, workload) (evictrank_workload_memory_peak_bytes{namespace=~"TEAM|NAMESPACES"})
               / max by (cluster, namespace, workload_kind, workload) (evictrank_workload_memory_request_bytes{namespace=~"TEAM|NAMESPACES"}) < 0.5
             and max by (cluster, namespace, workload_kind, workload) (evictrank_workload_window_coverage_ratio{namespace=~"TEAM|NAMESPACES"}) >= 0.98
+            unless max by (cluster, namespace, workload_kind, workload) (evictrank_workload_memory_peak_request_ratio{namespace=~"TEAM|NAMESPACES"}) >= 0.5
           for: 1h
           keep_firing_for: 1h
           labels:

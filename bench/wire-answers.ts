@@ -65,6 +65,8 @@ export const wireRules: readonly WireRule[] = [
     rows: () => [],
   },
   ...nodeRules,
+  // No pod was resized, or had other containers.
+  { matches: /"spec_part"|changes\(kube_pod_container_resource/, rows: () => [] },
   {
     matches: /container_memory_rss.*"lent"/,
     stored: {

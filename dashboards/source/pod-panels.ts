@@ -39,7 +39,7 @@ const withGroup = withLabels(listed, 'group', metrics.podComparatorGroup, 'basis
 
 const podTable = table({
   title: 'Pods',
-  description: `Peak and time over request cover the window of evictrank, 7 days by default. Excess is peak minus request. Rank 1 is evicted first on its node; rank at peak assumes that every pod is at its peak. Lists the ${mostPods} pods with the highest excess, without those that are never evicted.`,
+  description: `Peak and time over request cover the window of evictrank, 7 days by default. Peak / request and time over request use the request of each hour. Excess is peak minus the current request. Rank 1 is evicted first on its node; rank at peak assumes that every pod is at its peak. Lists the ${mostPods} pods with the highest excess, without those that are never evicted.`,
   noValue: 'No pod of the chosen workloads can be evicted, or evictrank is not scraped',
   width: 24,
   height: 13,

@@ -8,6 +8,7 @@ export function reviewInputRows(): string[][] {
     memory_autoscalers,
     pod_limits,
     workload_past,
+    earlier_specs,
     cpu_requests,
     container_usage,
     ...others
@@ -28,6 +29,7 @@ export function reviewInputRows(): string[][] {
     );
   return [
     ...rowsOf({ oom_kills, memory_autoscalers, pod_limits, workload_past }, 'service, hourly; review'),
+    ...rowsOf({ earlier_specs }, 'service, every 15 minutes; review'),
     ...rowsOf({ ...described(reviewInputIds), ...others }, 'review'),
     ...rowsOf({ cpu_requests }, 'service, hourly; admit, lose-node, snapshot'),
     ...rowsOf({ container_usage, ...described(['last_terminated', 'restart_policy']) }, 'pod'),

@@ -34,6 +34,7 @@ export function workloadAlerts(
     {
       alert: 'EvictrankWorkloadOverRequest',
       severity: 'warning',
+      // The ratios are about the request of each hour. The alert ends as soon as a resize covers the peak.
       expr: `${maxBy(
         workloadKey,
         `
@@ -44,6 +45,7 @@ export function workloadAlerts(
     and (
       ${pods(metrics.podMemoryUsageRequestRatio, 'basis="peak"')} > @ratio@
       and ${pods(metrics.podTimeOverRequest)} > @timeOver@
+      unless ${pods(metrics.podMemoryPeak)} / ${pods(metrics.podMemoryRequest)} <= @ratio@
       or
       ${pods(metrics.podPriority)} >= @priority@
       and ${pods(metrics.podComparatorGroup, 'basis="now"', 'group="exceeds_request"')}
@@ -77,7 +79,8 @@ export function workloadAlerts(
 ) * ${workloads(metrics.workloadReplicas)} > @unused@
 and ${workloads(metrics.workloadMemoryPeak)}
   / ${request} < @ratio@
-and ${workloads(metrics.workloadWindowCoverage)} >= @coverage@`,
+and ${workloads(metrics.workloadWindowCoverage)} >= @coverage@
+unless ${workloads(metrics.workloadMemoryPeakRequestRatio)} >= @ratio@`,
       thresholds: {
         ratio: { kind: 'share', default: '0.5', help: 'peak / request is below this' },
         unused: {

@@ -99,9 +99,13 @@ export const stagedInputs = {
     cost: 'Workloads that leak get no recommended request, and those that fill their limit are not recognized.',
   },
   workload_past: {
+    metric: 'container_memory_rss',
+    cost: 'Leaks are not judged on anonymous memory.',
+  },
+  earlier_specs: {
     metric:
-      'container_memory_rss, container_memory_working_set_bytes, kube_pod_container_info, kube_pod_init_container_info',
-    cost: 'Leaks are not judged on anonymous memory, and removed containers count for the peak.',
+      'kube_pod_container_resource_requests, kube_pod_container_info, kube_pod_init_container_resource_requests, kube_pod_init_container_info, kube_pod_overhead_memory_bytes, kube_pod_info, container_memory_working_set_bytes',
+    cost: 'Past hours are judged by the current request, and removed containers count for the peak.',
   },
   resting_workloads: {
     metric:

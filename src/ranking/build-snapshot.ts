@@ -55,7 +55,7 @@ export function* rankCluster(
   { threshold, diskThresholds, windowMs, requestMargin, hasClusterLabel }: SnapshotSettings,
 ): Steps<Snapshot> {
   const thresholdOf = thresholdLookup(threshold, kubelets);
-  const nodes = yield* rankNodes(cluster, window, thresholdOf, diskThresholds);
+  const nodes = yield* rankNodes(cluster, { window, sizing }, thresholdOf, diskThresholds);
   const workloads = yield* summarizeWorkloads(
     nodes,
     { window, sizing, initNeedBytes: cluster.initNeedBytes },
@@ -85,7 +85,7 @@ const nodesAtOnce = 250;
 /** Ranks the pods of every node by current usage and by peak. */
 function* rankNodes(
   { nodes }: Cluster,
-  window: PeakWindow,
+  { window, sizing }: { readonly window: PeakWindow; readonly sizing: SizingKnowledge },
   thresholdOf: ThresholdOf,
   diskThresholds: readonly DiskThreshold[] | undefined,
 ): Steps<RankedNode[]> {
@@ -94,7 +94,9 @@ function* rankNodes(
   for (const node of nodes) {
     if (ranked.length % nodesAtOnce === 0) yield;
     const kubelet = thresholdOf(node);
-    const peaks = hasPeaks ? node.pods.map((pod) => window.podPeak(pod)) : undefined;
+    const peaks = hasPeaks
+      ? node.pods.map((pod) => window.podPeak(pod, sizing.earlierRequests(pod)))
+      : undefined;
     const known = kubelet.diskAndPids === undefined ? givenDiskLimits(node, diskThresholds) : kubelet;
     const limits = extend(kubelet, diskAndPidLimitsOf(node, known));
     ranked.push(rankNode(node, peaks, limits));

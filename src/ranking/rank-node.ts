@@ -116,10 +116,15 @@ function rankedPod(
   peak: PodPeak | undefined,
   { now, peak: atPeak, distanceBytes, distanceAtMostBytes }: Places,
 ): RankedPod {
+  const current = onBasis(now, pod.usageBytes, pod.requestBytes);
+  const highest = onBasis(atPeak, peak?.peakBytes, pod.requestBytes);
   return {
     pod,
-    now: onBasis(now, pod.usageBytes, pod.requestBytes),
-    peak: onBasis(atPeak, peak?.peakBytes, pod.requestBytes),
+    now: current,
+    peak:
+      peak?.requestRatio === undefined || highest.usageRequestRatio === undefined
+        ? highest
+        : { ...highest, usageRequestRatio: Math.max(peak.requestRatio, current.usageRequestRatio ?? 0) },
     distanceBytes,
     distanceAtMostBytes,
     timeOverRequestRatio: peak?.timeOverRequestRatio,

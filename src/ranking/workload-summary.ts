@@ -108,7 +108,10 @@ function summarize(
   const isHistoryRead = isHistoryKnown(window.coverageRatio);
   const measured = isHistoryRead ? window.workloadHours(workload) : undefined;
   const hours = measured && sizing.neededHours(workload, measured);
-  const hourly = hours === undefined ? undefined : summarizeHourlyPeaks(hours, requestBytes);
+  const hourly =
+    hours === undefined
+      ? undefined
+      : summarizeHourlyPeaks(hours, requestBytes, sizing.requestRatios(workload, hours.length));
   const { killedAtLimitBytes, isLimitRaised } = killedLimitsOf(sizing.killedContainers(workload));
   const known = extend(tally, {
     hourly,

@@ -1,7 +1,7 @@
 import { sentences } from '../advice/wording.ts';
 import { joinKey } from '../cluster/keys.ts';
 import { fullName } from '../cluster/names.ts';
-import type { Pod } from '../cluster/pod.ts';
+import type { Pod, WorkloadKey } from '../cluster/pod.ts';
 import { workloadText } from '../cluster/workload.ts';
 import { isCriticalPod, SYSTEM_CRITICAL_PRIORITY } from '../kubelet/critical.ts';
 import type { NodesEstimate } from '../placement/nodes-needed.ts';
@@ -14,7 +14,7 @@ import {
   type Snapshot,
 } from '../ranking/snapshot.ts';
 import { groupPods } from '../ranking/workload-pods.ts';
-import { summarizeHourlyPeaks } from '../sizing/hourly-peaks.ts';
+import { type HourlyPeaks, summarizeHourlyPeaks } from '../sizing/hourly-peaks.ts';
 import { killedLimitsOf } from '../sizing/kills.ts';
 import { nodeBoundsLookup } from '../sizing/node-bounds.ts';
 import type { Finding, NodeMemory } from './findings.ts';
@@ -170,10 +170,21 @@ export function dangerOf({ isInDanger, oomKills = 0, evictedAfterBytes, effect }
 function summarizeResting(
   workloads: readonly SummarizedWorkload[],
   nodes: readonly RankedNode[],
-  { restingWorkloads, workloadHours, oomKills, killedContainers, hasMemoryAutoscaler }: ReviewFacts,
+  {
+    restingWorkloads,
+    workloadHours,
+    requestRatios,
+    oomKills,
+    killedContainers,
+    hasMemoryAutoscaler,
+  }: ReviewFacts,
 ): SummarizedWorkload[] {
   const living = new Set(workloads.map(({ workload }) => workloadText(workload)));
   const boundsOf = nodeBoundsLookup(nodes);
+  const hourlyOf = (workload: WorkloadKey, requestBytes: number): HourlyPeaks | undefined => {
+    const hours = workloadHours(workload) ?? [];
+    return summarizeHourlyPeaks(hours, requestBytes, requestRatios?.(workload, hours.length));
+  };
   return restingWorkloads
     .filter(({ workload }) => !living.has(workloadText(workload)))
     .map(({ workload, requestBytes }) => ({
@@ -182,7 +193,7 @@ function summarizeResting(
       replicas: 0,
       seenReplicas: 0,
       requestBytes,
-      hourly: summarizeHourlyPeaks(workloadHours(workload) ?? [], requestBytes),
+      hourly: hourlyOf(workload, requestBytes),
       oomKills: oomKills(workload),
       ...killedLimitsOf(killedContainers(workload)),
       ...boundsOf(workload),

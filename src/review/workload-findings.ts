@@ -77,10 +77,13 @@ export const workloadFindings = {
     title: 'under-requested',
     find: (subject) => {
       const { requestBytes = 0, hourly, recommendation, effect } = subject;
+      // Hours over an earlier request are no finding if today's covers them.
+      const overRatio = hourly?.uncoveredRatio ?? hourly?.timeOverRequestRatio ?? 0;
       return (
         requestBytes > 0 &&
-        (hourly?.timeOverRequestRatio ?? 0) >= overRequestTimeRatio && {
-          numbers: `over its request of ${readableBytes(requestBytes)} in ${percent(hourly?.timeOverRequestRatio ?? 0)} of the hours, up to ${sizeOf(hourly?.peakBytes)}`,
+        (hourly?.peakBytes ?? 0) > requestBytes &&
+        overRatio >= overRequestTimeRatio && {
+          numbers: `over its request of ${readableBytes(requestBytes)} in ${percent(overRatio)} of the hours, up to ${sizeOf(hourly?.peakBytes)}`,
           remedy: requestText(recommendation, effect, limitToRaiseOf(subject)),
         }
       );

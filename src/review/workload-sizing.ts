@@ -12,11 +12,13 @@ import { recommendForWorkload } from '../ranking/workload-summary.ts';
 import { type ContainerSizing, sizeSpec } from '../sizing/container-sizing.ts';
 import { killedNeedBytes, mayLowerLimits, wasKilled } from '../sizing/gate.ts';
 import type { Recommendation } from '../sizing/recommendation.ts';
+import type { SizingKnowledge } from '../sizing/sizing-knowledge.ts';
 import { currentSpec } from './current-template.ts';
 
 /** What the review knows in addition to a snapshot. Undefined = unknown. */
 export interface ReviewFacts extends WorkloadFacts, SizingFacts {
   readonly source: 'prometheus' | 'snapshot';
+  readonly requestRatios?: SizingKnowledge['requestRatios'];
   /** Peak of each hour of the window, oldest first; NaN = no data. */
   readonly workloadHours: (workload: WorkloadKey) => readonly number[] | undefined;
   /** The same for each container of the current pods. */

@@ -10,9 +10,16 @@ export interface HourlyPeaks {
   readonly observedHours: number;
   /** Hours from the first with data to the last. */
   readonly spanHours: number;
-  /** Share of the observed hours whose peak exceeded the request. */
+  /** Share of the observed hours whose peak exceeded the request of that hour. */
   readonly timeOverRequestRatio: number | undefined;
+  /** The same without the hours that today's request would cover. Only if pods had other requests. */
+  readonly uncoveredRatio?: number | undefined;
+  /** The highest ratio of an hour's peak to its request. Only if pods had other requests, and never none. */
+  readonly peakRequestRatio?: number | undefined;
 }
+
+/** The highest peak / request among a workload's pods in each hour; NaN = today's request applies. */
+export type RequestRatios = readonly number[] | 'unknown';
 
 /**
  * @param hours peak of each hour, oldest first; NaN = no data.
@@ -21,6 +28,7 @@ export interface HourlyPeaks {
 export function summarizeHourlyPeaks(
   hours: readonly number[],
   requestBytes: number | undefined,
+  ratios?: RequestRatios,
 ): HourlyPeaks | undefined {
   // Typed arrays sort NaN last.
   const all = new Float64Array(hours).sort();
@@ -30,7 +38,7 @@ export function summarizeHourlyPeaks(
   const first = hours.findIndex((bytes) => !Number.isNaN(bytes));
   const last = hours.findLastIndex((bytes) => !Number.isNaN(bytes));
   const days = sortedDailyPeaks(hours);
-  return {
+  const summary = {
     peakBytes,
     medianBytes: nearestRank(sorted, 0.5),
     p95Bytes: nearestRank(sorted, 0.95),
@@ -42,6 +50,31 @@ export function summarizeHourlyPeaks(
       requestBytes === undefined
         ? undefined
         : hours.reduce((count, bytes) => (bytes > requestBytes ? count + 1 : count), 0) / sorted.length,
+  };
+  if (ratios === undefined || requestBytes === undefined) return summary;
+  if (ratios === 'unknown') return { ...summary, timeOverRequestRatio: undefined };
+  return { ...summary, ...judgeHours(hours, requestBytes, ratios) };
+}
+
+function judgeHours(
+  hours: readonly number[],
+  requestBytes: number,
+  ratios: readonly number[],
+): Pick<HourlyPeaks, 'timeOverRequestRatio' | 'uncoveredRatio' | 'peakRequestRatio'> {
+  let [observed, over, uncovered, highest] = [0, 0, 0, 0];
+  for (const [i, bytes] of hours.entries()) {
+    if (Number.isNaN(bytes)) continue;
+    const own = ratios[i] ?? Number.NaN;
+    const ratio = Number.isNaN(own) ? bytes / requestBytes : own;
+    observed++;
+    if (ratio > 1) over++;
+    if (ratio > 1 && bytes > requestBytes) uncovered++;
+    if (ratio > highest) highest = ratio;
+  }
+  return {
+    timeOverRequestRatio: over / observed,
+    uncoveredRatio: uncovered / observed,
+    peakRequestRatio: Number.isFinite(highest) ? highest : undefined,
   };
 }
 

@@ -28,44 +28,6 @@ export function firstHourAfterLeak(hours: readonly number[], podHours: number): 
   return highest(calm) - Math.min(...calm) < leakedBytes * calmGrowthRatio ? calmFrom : undefined;
 }
 
-/** The hourly peaks of one pod's containers, by name. */
-export type ContainerHours = ReadonlyMap<string, readonly number[]>;
-
-/** The containers of the current pods. */
-export interface Template {
-  readonly containers: ReadonlySet<string>;
-  readonly initContainers: ReadonlySet<string>;
-}
-
-export function isRemoved(container: string, { containers, initContainers }: Template): boolean {
-  return !containers.has(container) && !initContainers.has(container);
-}
-
-/**
- * The most that a pod used in each hour without the containers that were removed since; NaN = the hour stays as it is.
- * If a pod lacked one of today's containers, another one may have done its work under an old name, so all of them count.
- */
-export function hoursWithoutRemoved(
-  pods: readonly ContainerHours[],
-  template: Template,
-  length: number,
-): number[] {
-  return Array.from({ length }, (_, hour) => {
-    let [peakBytes, isCorrected] = [0, false];
-    for (const pod of pods) {
-      const running = [...pod].filter(([, hours]) => (hours[hour] ?? Number.NaN) >= 0);
-      const isWhole = [...template.containers].every((name) => running.some(([own]) => own === name));
-      const counted = isWhole ? running.filter(([name]) => !isRemoved(name, template)) : running;
-      if (counted.length < running.length) isCorrected = true;
-      peakBytes = Math.max(
-        peakBytes,
-        counted.reduce((sum, [, hours]) => sum + (hours[hour] ?? 0), 0),
-      );
-    }
-    return isCorrected ? peakBytes : Number.NaN;
-  });
-}
-
 /** 0 if no hour has data. */
 export function highest(hours: readonly number[]): number {
   return hours.reduce((most, bytes) => Math.max(most, bytes || 0), 0);

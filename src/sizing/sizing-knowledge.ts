@@ -1,6 +1,8 @@
-import type { WorkloadKey } from '../cluster/pod.ts';
+import type { EarlierRequests } from '../cluster/hourly-specs.ts';
+import type { Pod, WorkloadKey } from '../cluster/pod.ts';
 import type { InputProblem } from '../cluster/problem.ts';
 import { noSizingFacts, type SizingFacts } from '../cluster/workload.ts';
+import type { RequestRatios } from './hourly-peaks.ts';
 import type { LeakTrend } from './leaks.ts';
 
 /** What a recommended request depends on in addition to peaks. */
@@ -9,6 +11,10 @@ export interface SizingKnowledge extends SizingFacts {
   leakOf(workload: WorkloadKey): LeakTrend | undefined;
   /** The hourly peaks of a workload in the window of this refresh, without removed containers and fixed leaks. */
   neededHours(workload: WorkloadKey, hours: readonly number[]): readonly number[];
+  /** For a window of so many hours. Undefined if all its pods had today's request. */
+  requestRatios(workload: WorkloadKey, length: number): RequestRatios | undefined;
+  /** Undefined if it was not resized in the window. */
+  earlierRequests(pod: Pod): EarlierRequests | undefined;
   /** True if all its OOM kills were due to a leak that is fixed. */
   areKillsFixed(workload: WorkloadKey): boolean;
   /** True if a current pod has a peak above every limit that it had. */
@@ -22,5 +28,7 @@ export const noSizingKnowledge: SizingKnowledge = {
   isPeakAboveLimit: () => false,
   areKillsFixed: () => false,
   neededHours: (_workload, hours) => hours,
+  requestRatios: () => undefined,
+  earlierRequests: () => undefined,
   problems: [],
 };

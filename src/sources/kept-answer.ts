@@ -21,8 +21,12 @@ export interface KeptAnswer<Value> {
 
 const retryMs = 600_000;
 
-/** Keeps an answer for an hour; after a failure, queries again in ten minutes. */
-export function keepAnswer<Value>({ subject, what, cost }: KeptQuestion, initial: Value): KeptAnswer<Value> {
+/** Keeps an answer for an hour by default; after a failure, queries again in ten minutes. */
+export function keepAnswer<Value>(
+  { subject, what, cost }: KeptQuestion,
+  initial: Value,
+  keptMs = hourMs,
+): KeptAnswer<Value> {
   let nextAtMs = Number.NEGATIVE_INFINITY;
   const kept = {
     value: initial,
@@ -32,7 +36,7 @@ export function keepAnswer<Value>({ subject, what, cost }: KeptQuestion, initial
         if (atMs >= nextAtMs) {
           kept.value = await ask();
           kept.problems = [];
-          nextAtMs = atMs + hourMs;
+          nextAtMs = atMs + keptMs;
         } else if (amend !== undefined) kept.value = await amend();
       } catch (error) {
         if (!(error instanceof PrometheusError)) throw error;

@@ -74,6 +74,8 @@ export interface RefreshParts extends Backend {
   readonly kubeletThresholds?: KubeletThresholdReader | undefined;
   /** What recommended requests depend on in addition to peaks; undefined if not needed. */
   readonly sizing?: SizingKeeper;
+  /** How long a refresh may read earlier revisions; omitted = until all are read. */
+  readonly revisionsMs?: number;
   /** Undefined if the last days of nodes are not needed. */
   readonly nodeDays?: NodeDaysKeeper | undefined;
   readonly settings: SnapshotSettings;
@@ -98,7 +100,14 @@ export async function refreshOnce(parts: RefreshParts, evaluatedAtMs: number): P
   const pods = cluster.nodes.flatMap((node) => node.pods);
   const view = await stages.measure('window', () => window.update({ evaluatedAtMs, pods, usageMetric }));
   const sizing = await stages.measure('size', () =>
-    parts.sizing?.update({ evaluatedAtMs, pods, window: view }),
+    parts.sizing?.update({
+      evaluatedAtMs,
+      pods,
+      usageMetric,
+      window: view,
+      isPartial: window.isPartial,
+      historyMs: parts.revisionsMs,
+    }),
   );
   parts.onHistory?.(view, sizing);
   const snapshot = await stages.measure('rank', () =>

@@ -27,6 +27,9 @@ const followMs = 5 * 60_000;
 /** How long one refresh may read past days of nodes. */
 const nodeDaysMs = 2_000;
 
+/** How long one refresh may read the hours of workloads with earlier containers or requests. */
+const revisionsMs = 5_000;
+
 /** A page of pods is much larger than the other answers of the Kubernetes API. */
 const podPageMs = 30_000;
 
@@ -43,6 +46,7 @@ export function createRefresher(config: Config, backend: Backend, logger: Logger
   const kept = {
     collect: withEvidence(createInputCollector()),
     knownPods: createKnownPods(),
+    revisionsMs,
     nodeDays: createNodeDaysKeeper(windowMs, nodeDaysMs),
   };
   return {

@@ -60,6 +60,7 @@ export async function readForReview(
       killedContainers: sizing.killedContainers,
       hasMemoryAutoscaler: sizing.hasMemoryAutoscaler,
       limitBytes: sizing.limitBytes,
+      requestRatios: sizing.requestRatios,
       workloadHours(workload) {
         const hours = window.workloadHours(workload);
         return hours && sizing.neededHours(workload, hours);

@@ -21,20 +21,20 @@ import {
 import { labelMatcher } from '../prometheus/promql.ts';
 import { isHistoryKnown } from '../ranking/snapshot.ts';
 import type { SizingKnowledge } from '../sizing/sizing-knowledge.ts';
-import type { PeakWindow } from '../window/peak-window.ts';
 import { findPeaksAboveLimits } from './impossible-peaks.ts';
 import { type KeptQuestion, keepAnswer } from './kept-answer.ts';
+import { alignHours } from './revised-hours.ts';
+import { createRevisionKeeper, type RevisionRefresh } from './revision-keeper.ts';
 import { correctHours, noPast, readWorkloadPast, type WorkloadPast } from './workload-past.ts';
 
 /** Updates the knowledge once an hour, because it covers the whole window. Don't call `update` concurrently. */
 export interface SizingKeeper {
   /** If a query fails, the last answer is kept and a problem reported; the refresh doesn't fail. */
-  update(refresh: {
-    readonly evaluatedAtMs: number;
-    readonly pods: readonly Pod[];
-    readonly window: PeakWindow;
-  }): Promise<SizingKnowledge>;
+  update(refresh: RevisionRefresh): Promise<SizingKnowledge>;
 }
+
+/** A change of a request is noticed well before the ratio alerts fire. */
+const followMs = 15 * 60_000;
 
 function about(what: string, cost: string): KeptQuestion {
   return { subject: 'workloads', what, cost };
@@ -57,9 +57,16 @@ export function createSizingKeeper(
     about('earlier memory limits', 'Peaks above a limit are not noticed.'),
     new Set(),
   );
+  const revisions = createRevisionKeeper(source);
+  const followed = keepAnswer<void>(
+    about('earlier containers and requests', stagedInputs.earlier_specs.cost),
+    undefined,
+    followMs,
+  );
 
   return {
-    async update({ evaluatedAtMs, pods, window }) {
+    async update(refresh) {
+      const { evaluatedAtMs, pods, window } = refresh;
       const query = { ...source, timeMs: evaluatedAtMs };
       await Promise.all([
         oomKills.update(evaluatedAtMs, () => askKills(query, pods)),
@@ -76,6 +83,8 @@ export function createSizingKeeper(
         await aboveLimits.update(evaluatedAtMs, () =>
           findPeaksAboveLimits(query, pods, window, limits.value),
         );
+        const read = (): Promise<void> => revisions.read(refresh);
+        await followed.update(evaluatedAtMs, () => revisions.follow(refresh).then(read), read);
         await past.update(evaluatedAtMs, async () => {
           const found = await readWorkloadPast(query, pods, window);
           return { ...found, withFixedKills: await askFixedKills(query, pods, found, oomKills.value) };
@@ -90,7 +99,7 @@ export function createSizingKeeper(
           if (killed.length === 0) return killed;
           const key = workloadText(workload);
           return killed.filter(
-            ({ name }) => !withFixedKills.has(key) && !corrections.get(key)?.removed?.has(name),
+            ({ name }) => !withFixedKills.has(key) && !revisions.hoursOf(workload)?.removed.includes(name),
           );
         },
         areKillsFixed: (workload) => withFixedKills.has(workloadText(workload)),
@@ -100,13 +109,24 @@ export function createSizingKeeper(
         leakOf: (workload) => leaks.get(workloadText(workload)),
         neededHours(workload, hours) {
           const correction = corrections.get(workloadText(workload));
-          return correction === undefined ? hours : correctHours(hours, correction, evaluatedAtMs);
+          const counted = correction === undefined ? hours : correctHours(hours, correction, evaluatedAtMs);
+          const revised = revisions.hoursOf(workload);
+          if (revised?.mostBytes === undefined) return counted;
+          const most = alignHours(revised.mostBytes, revised.firstHour, hours.length, evaluatedAtMs);
+          return counted.map((bytes, i) => Math.min(bytes, most[i] || bytes));
         },
+        requestRatios(workload, length) {
+          const revised = revisions.hoursOf(workload);
+          if (revised === undefined) return revisions.isUnread(workload) ? 'unknown' : undefined;
+          return alignHours(revised.ratios, revised.firstHour, length, evaluatedAtMs);
+        },
+        earlierRequests: revisions.earlierRequests,
         problems: [
           ...oomKills.problems,
           ...autoscalers.problems,
           ...limits.problems,
           ...aboveLimits.problems,
+          ...followed.problems,
           ...past.problems,
         ],
       };

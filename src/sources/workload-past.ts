@@ -1,34 +1,19 @@
-/** Finds out what in the hourly peaks of workloads is not their need: page cache, removed containers and fixed leaks. */
-import { podKey } from '../cluster/keys.ts';
+/** Finds out what in the hourly peaks of workloads is not their need: page cache and fixed leaks. */
 import type { Pod, WorkloadKey } from '../cluster/pod.ts';
-import { ownerNameOf } from '../cluster/role.ts';
 import { ownerText } from '../cluster/workload.ts';
-import { groupBy, valueAt } from '../foundation/maps.ts';
+import { groupBy } from '../foundation/maps.ts';
 import { finishInTurns, type Steps } from '../foundation/steps.ts';
-import { compareText } from '../foundation/text.ts';
 import type { Question } from '../inputs/ask-in-parts.ts';
 import { type HourRange, hourMs } from '../inputs/hours.ts';
-import { valuesOf } from '../inputs/owner-inputs.ts';
-import {
-  askEarlierContainers,
-  askOwnerContainerHours,
-  askRssHours,
-  askSpecContainers,
-  hoursOfSeries,
-} from '../inputs/revision-inputs.ts';
+import { askRssHours, hoursOfSeries } from '../inputs/revision-inputs.ts';
 import { findLeak, findLeaks, type LeakTrend } from '../sizing/leaks.ts';
-import { firstHourAfterLeak, highest, hoursWithoutRemoved, isRemoved } from '../sizing/revisions.ts';
-import { askPastPods } from '../window/past-hours.ts';
+import { firstHourAfterLeak, highest } from '../sizing/revisions.ts';
 import type { PeakWindow } from '../window/peak-window.ts';
 
 /** Hours are numbered as in `HourRange`, so that a correction stays valid while the window moves. */
 export interface Correction {
   /** Earlier hours had a leak that is fixed. */
   readonly firstHour?: number;
-  /** Containers that the template no longer has, and whose work no other one took over under a new name. */
-  readonly removed?: ReadonlySet<string>;
-  /** The most that the current containers used, in the hours in which removed ones ran. */
-  readonly mostBytes?: ReadonlyMap<number, number>;
 }
 
 /** By `workloadText`. */
@@ -39,22 +24,18 @@ export interface WorkloadPast {
 
 export const noPast: WorkloadPast = { leaks: new Map(), corrections: new Map() };
 
-/** Limits the queries of an hour. The largest leaks and differences come first. */
+/** Limits the queries of an hour. The largest leaks come first. */
 const mostAsked = 200;
-/** A peak of replaced pods this far above that of the current ones may be due to another template. */
+/** A peak of replaced pods this far above that of the current ones may be due to a leak that is fixed. */
 const apartRatio = 1.2;
-/** Enough to show the containers of a template, and few enough for one query. */
-const podsAsked = 20;
 /** Workloads per step, about 20 ms. */
 const workloadsAtOnce = 500;
 
 /** A workload whose peak is from pods that were replaced. */
 interface Changed {
   readonly key: string;
-  readonly pods: readonly [Pod, ...Pod[]];
   readonly hours: readonly number[];
   readonly podHours: number;
-  readonly excessBytes: number;
 }
 
 /** @throws PrometheusError */
@@ -65,14 +46,10 @@ export async function readWorkloadPast(
 ): Promise<WorkloadPast> {
   const corrections = new Map<string, Correction>();
   const changed = await finishInTurns(findChanged(pods, window));
-  for (const [i, one] of changed.entries()) {
+  for (const one of changed) {
     const range = completeHours(question.timeMs, one.hours);
     const fixedAt = firstHourAfterLeak(one.hours, one.podHours);
     if (fixedAt !== undefined) corrections.set(one.key, { firstHour: range.first + fixedAt });
-    else if (i < mostAsked) {
-      const correction = await askWithoutRemoved(question, one, range);
-      if (correction !== undefined) corrections.set(one.key, correction);
-    }
   }
   const leaks = new Map<string, LeakTrend>();
   const growing = await finishInTurns(findLeaks(pods, window));
@@ -88,13 +65,11 @@ export async function readWorkloadPast(
 /** @param hours of a window at `nowMs`. */
 export function correctHours(
   hours: readonly number[],
-  { firstHour = 0, mostBytes }: Correction,
+  { firstHour = 0 }: Correction,
   nowMs: number,
 ): number[] {
   const { first } = completeHours(nowMs, hours);
-  return hours.map((bytes, i) =>
-    first + i < firstHour ? Number.NaN : Math.min(bytes, mostBytes?.get(first + i) ?? bytes),
-  );
+  return hours.map((bytes, i) => (first + i < firstHour ? Number.NaN : bytes));
 }
 
 /** The last hour of a window is still running. */
@@ -119,54 +94,9 @@ function* findChanged(all: readonly Pod[], window: PeakWindow): Steps<Changed[]>
     const ownBytes = highest(peaks.map(({ peakBytes }) => peakBytes));
     if (peaks.length === 0 || highest(hours) <= ownBytes * apartRatio) continue;
     const podHours = highest(peaks.map(({ observedHours }) => observedHours));
-    changed.push({ key, pods, hours, podHours, excessBytes: highest(hours) - ownBytes });
+    changed.push({ key, hours, podHours });
   }
-  return changed.sort((a, b) => b.excessBytes - a.excessBytes || compareText(a.key, b.key));
-}
-
-/** Undefined if no container was removed since the peak, or that is unknown. */
-async function askWithoutRemoved(
-  question: Question,
-  { key, pods, hours }: Changed,
-  range: HourRange,
-): Promise<Correction | undefined> {
-  const [first, ...others] = pods;
-  const owner = { ...workloadOf(first), name: ownerNameOf(first.workload.name) };
-  const some = [first, ...others.slice(0, podsAsked - 1)] as const;
-  const peakMs = Math.min(question.timeMs, (range.first + hours.indexOf(highest(hours))) * hourMs);
-  const earlier = await askEarlierContainers({ ...question, timeMs: peakMs }, owner);
-  if (earlier.length < 2) return undefined;
-  const [containers, initContainers] = await Promise.all([
-    askSpecContainers(question, some, 'container'),
-    askSpecContainers(question, some, 'init_container'),
-  ]);
-  const template = { containers, initContainers };
-  if (containers.size === 0 || !earlier.some((name) => isRemoved(name, template))) return undefined;
-  const keys = question.scope.labels.cadvisor;
-  const rows = await askOwnerContainerHours(question, owner, range);
-  const owners = await askPastPods(question, range, valuesOf(rows, keys.pod));
-  const byPod = new Map<string, Map<string, number[]>>();
-  for (const row of rows) {
-    const name = podKey(row, keys) ?? '';
-    const pod = owners.get(name);
-    if (pod === undefined || ownerText(pod) !== key) continue;
-    valueAt(byPod, name, () => new Map()).set(row.labels[keys.container] ?? '', hoursOfSeries(row, range));
-  }
-  // A container that runs now is not removed, even if the pods that were asked about lack it.
-  const isStillRunning = [...byPod.values()].some((pod) =>
-    [...pod].some(([name, own]) => isRemoved(name, template) && (own.at(-1) ?? Number.NaN) >= 0),
-  );
-  if (isStillRunning) return undefined;
-  const most = hoursWithoutRemoved([...byPod.values()], template, hours.length - 1);
-  const whole = [...byPod.values()].filter((pod) => [...containers].every((name) => pod.has(name)));
-  const mostBytes = new Map(
-    most.flatMap((bytes, i) => (Number.isNaN(bytes) ? [] : [[range.first + i, bytes] as const])),
-  );
-  if (mostBytes.size === 0) return undefined;
-  const removed = new Set(
-    whole.flatMap((pod) => [...pod.keys()].filter((name) => isRemoved(name, template))),
-  );
-  return { mostBytes, removed };
+  return changed;
 }
 
 /** Share of a pod's hours for which its anonymous memory must be known. */

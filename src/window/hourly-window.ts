@@ -149,6 +149,7 @@ export function createHourlyWindow(deps: HourlyWindowDeps): RestorableWindowKeep
 export function createPodsWindow(deps: Omit<HourlyWindowDeps, 'historyMs'>): PeakWindowKeeper {
   const historyMs = { first: Number.POSITIVE_INFINITY, later: 0 };
   return {
+    isPartial: true,
     update(refresh) {
       const names = refresh.pods.map(({ name }) => name);
       if (names.length === 0) return noWindowKeeper.update(refresh);

@@ -2,7 +2,7 @@ import { clusterOf, joinKey } from '../cluster/keys.ts';
 import type { OwnedPod } from '../cluster/pod.ts';
 import { workloadLookup } from '../cluster/workload.ts';
 import { formatDuration } from '../foundation/time.ts';
-import { type Backend, mostByName } from '../inputs/ask-in-parts.ts';
+import { type Backend, mostByName, type Question } from '../inputs/ask-in-parts.ts';
 import { type HourRange, hourMs } from '../inputs/hours.ts';
 import { collectOwners } from '../inputs/owner-inputs.ts';
 import type { UsageSource } from '../inputs/usage-sources.ts';
@@ -35,14 +35,23 @@ export async function askPastPeaks(
 }
 
 /** Pods that existed in these hours, by key. @throws PrometheusError */
-export async function askPastPods(
-  { client, scope }: Backend,
+export function askPastPods(
+  backend: Backend,
   { first, last }: HourRange,
   podNames: readonly string[],
 ): Promise<ReadonlyMap<string, OwnedPod>> {
-  const keys = scope.labels.ksm;
   const range = formatDuration((last - first + 1) * hourMs);
-  const question = { client, scope, range, timeMs: last * hourMs };
+  return askPodsInRange({ ...backend, timeMs: last * hourMs }, range, podNames);
+}
+
+/** The same for a range that ends at any time. @throws PrometheusError */
+export async function askPodsInRange(
+  { client, scope, timeMs }: Question,
+  range: string,
+  podNames: readonly string[],
+): Promise<ReadonlyMap<string, OwnedPod>> {
+  const keys = scope.labels.ksm;
+  const question = { client, scope, range, timeMs };
   const owners = await collectOwners(podNames.length > mostByName ? question : { ...question, podNames });
   const workloadOf = workloadLookup(owners);
   const pods = new Map<string, OwnedPod>();

@@ -1,11 +1,14 @@
+import type { EarlierRequests } from '../cluster/hourly-specs.ts';
 import type { OwnedPod, Pod, WorkloadKey } from '../cluster/pod.ts';
 import type { InputProblem } from '../cluster/problem.ts';
 
 export interface PodPeak {
   /** Highest working set in the window. */
   readonly peakBytes: number;
-  /** Share of hours with a peak above the request, among hours with data; undefined if the request is unknown. */
+  /** Share of hours with a peak above their request, among hours with data; undefined if the request is unknown. */
   readonly timeOverRequestRatio: number | undefined;
+  /** The highest ratio of an hour's peak to its request. Only if the pod was resized. */
+  readonly requestRatio?: number | undefined;
   /** Hours with data. */
   readonly observedHours: number;
 }
@@ -18,7 +21,7 @@ export interface PeakWindow {
   readonly coverageRatio: number;
   readonly problems: readonly InputProblem[];
   /** Of the pod that had this name in the last update, within its lifetime. */
-  podPeak(pod: PodName & Pick<Pod, 'requestBytes'>): PodPeak | undefined;
+  podPeak(pod: PodName & Pick<Pod, 'requestBytes'>, earlier?: EarlierRequests): PodPeak | undefined;
   /**
    * The highest peak of any of the workload's pods in each hour, including deleted pods. Oldest hour first, the current one
    * last; NaN = no data. Undefined if nothing is known. Returns a copy.
@@ -38,6 +41,8 @@ export interface WindowRefresh {
 }
 
 export interface PeakWindowKeeper {
+  /** True if it has only the pods of the refresh, and not the deleted ones of their workloads. */
+  readonly isPartial?: boolean;
   /**
    * Updates the window to the evaluation time, and reads more history for a limited time. If a query fails, it is reported
    * as a problem and the refresh continues.

@@ -1,3 +1,4 @@
+import type { EarlierRequests } from '../cluster/hourly-specs.ts';
 import { joinKey } from '../cluster/keys.ts';
 import type { OwnedPod } from '../cluster/pod.ts';
 import { workloadText } from '../cluster/workload.ts';
@@ -20,9 +21,15 @@ export function viewWindow(
     living.get(pod) ?? rows.pods.get(joinKey(pod.cluster, pod.namespace, pod.name));
   return {
     coverageRatio: (hoursKept - 1 - unread) / (hoursKept - 1),
-    podPeak(pod) {
+    podPeak(pod, earlier) {
       const row = rowOf(pod);
-      return row && summarize(own.hoursOf(row, rows), pod.requestBytes);
+      const hours = row && own.hoursOf(row, rows);
+      const peak = hours && summarize(hours, pod.requestBytes);
+      if (!hours || !peak || earlier === undefined || pod.requestBytes === undefined) return peak;
+      const ratios = ratiosOf(hours, first, earlier, pod.requestBytes);
+      const over = ratios.filter((ratio) => ratio > 1).length;
+      const highest = Math.max(0, ...ratios.filter(Number.isFinite));
+      return { ...peak, timeOverRequestRatio: over / peak.observedHours, requestRatio: highest };
     },
     workloadHours: (workload) => listHours(rows.workloads.get(workloadText(workload))),
     hoursOfName: (pod) => listHours(rowOf(pod)),
@@ -35,6 +42,19 @@ function listHours(row: PeakRow | undefined): number[] | undefined {
   const hours = new Array<number>(row.hours.length);
   for (let i = 0; i < hours.length; i++) hours[i] = row.hours[i] ?? Number.NaN;
   return hours;
+}
+
+/** The peak of each hour divided by the request of that hour. */
+function ratiosOf(
+  hours: Float32Array,
+  firstHour: number,
+  earlier: EarlierRequests,
+  todayBytes: number,
+): number[] {
+  return Array.from(
+    hours,
+    (bytes, i) => bytes / (earlier.find(({ lastHour }) => lastHour >= firstHour + i)?.bytes ?? todayBytes),
+  );
 }
 
 /** A peak that equals the request is not above it. */

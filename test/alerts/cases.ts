@@ -160,12 +160,14 @@ evictrank_node_pressure{node="n1",condition="DiskPressure"} 0x120 stale`,
     series: `evictrank_workload_memory_request_bytes{${owner}} ${1000 * MiB}
 evictrank_workload_memory_peak_bytes{${owner}} ${300 * MiB}
 evictrank_workload_memory_recommended_request_bytes{${owner}} ${488 * MiB}
+evictrank_workload_memory_peak_request_ratio{${owner}} 0.3
 evictrank_workload_replicas{${owner}} 99
 evictrank_workload_window_coverage_ratio{${owner}} 0.98`,
     firesAt: 60,
     labels: workload,
     silentIf: {
       'the peak is half of the request': [`${300 * MiB}`, `${500 * MiB}`],
+      'it used most of an earlier request': ['} 0.3', '} 0.9'],
       'hours of the window are missing': ['} 0.98', '} 0.97'],
       'the coverage is unknown': ['window_coverage', 'other'],
       'only 1 GiB would be freed': ['} 99', '} 2'],
@@ -186,6 +188,7 @@ evictrank_pod_comparator_group{${pod},basis="now",group="within_request"} 1`,
     firesAt: 30,
     labels: workload,
     silentIf: {
+      'a resize has covered the peak': [`} ${1000 * MiB}`, `} ${1400 * MiB}`],
       'the peak is 10% above the request': ['} 1.5', '} 1.1'],
       'it is above the request in a quarter of the hours': ['} 0.5', '} 0.25'],
       'the pod is never evicted': ['within_request', 'protected'],

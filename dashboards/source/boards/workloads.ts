@@ -61,6 +61,11 @@ const sizing = (
       Recommended: { expr: only(recommended), ...bytes },
       'Limit to raise': { expr: only(workloadValue(metrics.workloadMemoryLimitToRaise)), ...bytes },
       'Hours with data': { expr: only(workloadValue(metrics.workloadWindowCoverage)), unit: 'percentunit' },
+      'Peak / request then': {
+        expr: only(workloadValue(metrics.workloadMemoryPeakRequestRatio)),
+        unit: 'percentunit',
+        level: 'ofRequest',
+      },
       'Time over request': {
         expr: only(workloadValue(metrics.workloadTimeOverRequest)),
         unit: 'percentunit',

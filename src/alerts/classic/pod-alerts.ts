@@ -27,7 +27,10 @@ function podOverRequest(parameters: Parameters): AlertDefinition {
     severity: 'warning',
     expr: `${maxBy(podKey, ours(parameters, metrics.podMemoryUsageRequestRatio, 'basis="peak"', watched))} > ${peakRatio}
 and on (${podKey})
-${maxBy(podKey, ours(parameters, metrics.podTimeOverRequest, watched))} > ${timeOverShare}`,
+${maxBy(podKey, ours(parameters, metrics.podTimeOverRequest, watched))} > ${timeOverShare}
+unless on (${podKey})
+${maxBy(podKey, ours(parameters, metrics.podMemoryPeak, watched))}
+/ ${maxBy(podKey, ours(parameters, metrics.podMemoryRequest, watched))} <= ${peakRatio}`,
     for: '30m',
     keepFiringFor: '15m',
     summary: 'A pod uses more memory than it requests for a good share of the window.',

@@ -57,7 +57,7 @@ export const podGauges = {
   podMemoryUsageRequestRatio: pod({
     name: 'evictrank_pod_memory_usage_request_ratio',
     labels: ['basis'],
-    help: 'Working set or peak divided by request. Absent if the request is 0.',
+    help: 'Working set or peak divided by the request of that time. Absent if the request is 0.',
     samples({ now, peak }, add) {
       add(shortened(now.usageRequestRatio), 'now');
       add(shortened(peak.usageRequestRatio), 'peak');
@@ -66,7 +66,7 @@ export const podGauges = {
   }),
   podTimeOverRequest: pod({
     name: 'evictrank_pod_time_over_request_ratio',
-    help: 'Share of the hours with data in which the pod exceeded its request.',
+    help: 'Share of the hours with data in which the pod exceeded its request of that hour.',
     samples: ({ timeOverRequestRatio }, add) => add(shortened(timeOverRequestRatio)),
   }),
   podPriority: pod({

@@ -8,6 +8,12 @@ const workload = gaugesOf<WorkloadSummary & { readonly windowHours: number }>(
   'workload',
 );
 
+function peakRequestRatio({ hourly, requestBytes }: WorkloadSummary): number | undefined {
+  if (hourly?.timeOverRequestRatio === undefined || !requestBytes) return undefined;
+  const hadOtherRequests = hourly.uncoveredRatio !== undefined;
+  return hadOtherRequests ? hourly.peakRequestRatio : hourly.peakBytes / requestBytes;
+}
+
 export const workloadGauges = {
   workloadMemoryPeak: workload({
     name: 'evictrank_workload_memory_peak_bytes',
@@ -37,8 +43,13 @@ export const workloadGauges = {
   }),
   workloadTimeOverRequest: workload({
     name: 'evictrank_workload_time_over_request_ratio',
-    help: 'Share of the hours with data in which a pod of the workload exceeded the request, replaced pods included.',
+    help: 'Share of the hours with data in which a pod of the workload exceeded its request of that hour, replaced pods included.',
     samples: ({ hourly }, add) => add(shortened(hourly?.timeOverRequestRatio)),
+  }),
+  workloadMemoryPeakRequestRatio: workload({
+    name: 'evictrank_workload_memory_peak_request_ratio',
+    help: 'Highest working set of a pod of the workload, divided by its request of that hour. Absent if a request was 0.',
+    samples: (summary, add) => add(shortened(peakRequestRatio(summary))),
   }),
   workloadReplicas: workload({
     name: 'evictrank_workload_replicas',

@@ -10,6 +10,7 @@
 - evictrank_pod_time_over_request_ratio
 - evictrank_pod_priority
 - evictrank_pod_info
+- evictrank_pod_kernel_rank
 - evictrank_node_disk_eviction_rank
 - evictrank_node_disk_pod_usage_bytes
 - evictrank_workload_memory_peak_bytes
@@ -18,4 +19,5 @@
 - evictrank_workload_memory_limit_to_raise_bytes
 - evictrank_workload_window_coverage_ratio
 - evictrank_workload_time_over_request_ratio
+- evictrank_workload_memory_peak_request_ratio
 - evictrank_workload_replicas

@@ -14,6 +14,9 @@ spec:
             max by (cluster, namespace, pod, node) (evictrank_pod_memory_usage_request_ratio{basis="peak",namespace!~"kube-system|kube-public|kube-node-lease"}) > 1.1
             and on (cluster, namespace, pod, node)
             max by (cluster, namespace, pod, node) (evictrank_pod_time_over_request_ratio{namespace!~"kube-system|kube-public|kube-node-lease"}) > 0.25
+            unless on (cluster, namespace, pod, node)
+            max by (cluster, namespace, pod, node) (evictrank_pod_memory_peak_bytes{namespace!~"kube-system|kube-public|kube-node-lease"})
+            / max by (cluster, namespace, pod, node) (evictrank_pod_memory_request_bytes{namespace!~"kube-system|kube-public|kube-node-lease"}) <= 1.1
           for: 30m
           keep_firing_for: 15m
           labels:

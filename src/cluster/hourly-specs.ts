@@ -1,0 +1,83 @@
+/** The containers and the request that a pod had in each hour. */
+import type { LabelKeys } from '../inputs/scope.ts';
+import type { HourlyRow, SpecPart } from '../inputs/spec-history.ts';
+import { requestFromSeries } from './series-request.ts';
+
+/** The containers of a workload's current pods. */
+export interface Template {
+  readonly containers: ReadonlySet<string>;
+  readonly initContainers: ReadonlySet<string>;
+}
+
+/** The requests of a pod that was resized in place, oldest first. After the last one, it had today's. */
+export type EarlierRequests = readonly { readonly lastHour: number; readonly bytes: number }[];
+
+const ofPart = (rows: readonly HourlyRow[], part: SpecPart): HourlyRow[] =>
+  rows.filter(({ labels }) => labels.spec_part === part);
+
+export function templateOf(rows: readonly HourlyRow[], keys: LabelKeys): Template {
+  const namesOf = (part: SpecPart): Set<string> =>
+    new Set(ofPart(rows, part).map(({ labels }) => labels[keys.container] ?? ''));
+  return { containers: namesOf('container'), initContainers: namesOf('init') };
+}
+
+/** False if the template is unknown. */
+export function isRemoved(container: string, { containers, initContainers }: Template): boolean {
+  return containers.size > 0 && !containers.has(container) && !initContainers.has(container);
+}
+
+/**
+ * The request of each hour; NaN if the pod didn't exist, or one of its requests has a gap.
+ * @param rows of one uid.
+ */
+export function requestHours(rows: readonly HourlyRow[], keys: LabelKeys): number[] {
+  const [requests, inits] = [ofPart(rows, 'request'), ofPart(rows, 'init_request')];
+  const [overhead] = ofPart(rows, 'overhead');
+  const sidecars = new Set(
+    rows
+      .filter(({ labels }) => labels.restart_policy === 'Always')
+      .map(({ labels }) => labels[keys.container]),
+  );
+  const needed = [...requests, ...inits];
+  return (rows[0]?.hours ?? []).map((_, i) => {
+    const at = ({ hours }: HourlyRow): number => hours[i] ?? Number.NaN;
+    const isKnown = (row: HourlyRow): boolean => at(row) >= 0;
+    if (!rows.some(isKnown) || !needed.every(isKnown)) return Number.NaN;
+    return requestFromSeries({
+      containers: requests.reduce((sum, row) => sum + at(row), 0),
+      inits: inits.map((row) => ({ request: at(row), isSidecar: sidecars.has(row.labels[keys.container]) })),
+      overhead: overhead && isKnown(overhead) ? at(overhead) : undefined,
+    });
+  });
+}
+
+/** Replaces what is known from `firstHour` on. Empty if the pod always had today's request. */
+export function extendRequests(
+  known: EarlierRequests,
+  { firstHour, hours }: { readonly firstHour: number; readonly hours: readonly number[] },
+  todayBytes: number | undefined,
+): EarlierRequests {
+  const read = hours.flatMap((bytes, i) => (bytes >= 0 ? [{ lastHour: firstHour + i, bytes }] : []));
+  const steps = [...known.filter(({ lastHour }) => lastHour < firstHour), ...read];
+  return steps.filter(({ bytes }, i) => bytes !== (steps[i + 1]?.bytes ?? todayBytes));
+}
+
+/**
+ * What a pod used in each hour without the containers that were removed since; NaN = none of them ran. If the pod lacked
+ * one of today's containers, another one may have done its work under an old name, so all of them count.
+ * @param containers hourly peaks by name.
+ */
+export function hoursWithoutRemoved(
+  containers: ReadonlyMap<string, readonly number[]>,
+  template: Template,
+): number[] {
+  const [some = []] = containers.values();
+  return some.map((_, hour) => {
+    const running = [...containers].filter(([, hours]) => (hours[hour] ?? Number.NaN) >= 0);
+    const isWhole = [...template.containers].every((name) => running.some(([own]) => own === name));
+    const kept = running.filter(([name]) => !isRemoved(name, template));
+    return isWhole && kept.length < running.length
+      ? kept.reduce((sum, [, hours]) => sum + (hours[hour] ?? 0), 0)
+      : Number.NaN;
+  });
+}

@@ -1,0 +1,281 @@
+/** Reads the hours of workloads whose pods differ in containers or requests, and judges each pod by its own. */
+import {
+  type EarlierRequests,
+  extendRequests,
+  hoursWithoutRemoved,
+  isRemoved,
+  requestHours,
+  type Template,
+  templateOf,
+} from '../cluster/hourly-specs.ts';
+import { joinKey, podKey } from '../cluster/keys.ts';
+import type { OwnedPod, Pod, WorkloadKey } from '../cluster/pod.ts';
+import { ownerNameOf } from '../cluster/role.ts';
+import { ownerText, workloadText } from '../cluster/workload.ts';
+import { groupBy } from '../foundation/maps.ts';
+import { compareText } from '../foundation/text.ts';
+import { formatDuration } from '../foundation/time.ts';
+import type { Question } from '../inputs/ask-in-parts.ts';
+import { hourMs } from '../inputs/hours.ts';
+import type { LabelKeys } from '../inputs/scope.ts';
+import {
+  askFewAtOnce,
+  askHoursOfContainers,
+  askPodHours,
+  askPodNames,
+  askSpecHours,
+  askSpecs,
+  type HourlyRow,
+  type HoursQuestion,
+} from '../inputs/spec-history.ts';
+import type { UsageSource } from '../inputs/usage-sources.ts';
+import { askPodsInRange } from '../window/past-hours.ts';
+
+/** All that is kept of a revised workload. Arrays begin at `firstHour`; NaN = unknown. */
+export interface RevisedHours {
+  readonly firstHour: number;
+  /** The highest peak / request among its pods. */
+  readonly ratios: Float32Array;
+  /** The highest peak without removed containers, in the hours in which those ran; undefined if there are none. */
+  readonly mostBytes: Float32Array | undefined;
+  /** Containers that the template no longer has, and whose work no other one took over under a new name. */
+  readonly removed: readonly string[];
+  /** Of its current pods that were resized, by `keyOfPod`. */
+  readonly requests: ReadonlyMap<string, EarlierRequests> | undefined;
+  /** What the hours were judged by. If it changes, they are read again. */
+  readonly premise: string;
+}
+
+export interface RevisedWorkload {
+  readonly workload: WorkloadKey;
+  readonly pods: readonly Pod[];
+  readonly known: RevisedHours | undefined;
+}
+
+export interface RevisedQuestion extends Question {
+  /** Of the window. */
+  readonly oldestHour: number;
+  readonly usage: UsageSource;
+  /** False if the window has only the current pods, as for one node. */
+  readonly hasDeletedPods: boolean;
+}
+
+export const keyOfPod = ({ cluster, namespace, name }: OwnedPod): string => joinKey(cluster, namespace, name);
+
+/** One value for each hour of a window of this length at `nowMs`. */
+export function alignHours(values: Float32Array, firstHour: number, length: number, nowMs: number): number[] {
+  const offset = Math.floor(nowMs / hourMs) + 2 - length - firstHour;
+  return Array.from({ length }, (_, i) => values[offset + i] ?? Number.NaN);
+}
+
+/** The hours of a workload while they are read. Arrays begin at the first hour of the question. */
+interface Tally extends RevisedWorkload {
+  readonly template: Template;
+  readonly premise: string;
+  /** False if the series don't add up to the request of a current pod, as with pod-level resources. */
+  readonly areRequestsKnown: boolean;
+  readonly ratios: Float32Array;
+  readonly mostBytes: Float32Array;
+  readonly corrected: Set<number>;
+  readonly removed: Set<string>;
+  readonly requests: Map<string, EarlierRequests>;
+}
+
+/** Continues what is known, or starts again if the containers have changed. By `workloadText`. @throws PrometheusError */
+export async function readRevisedHours(
+  question: RevisedQuestion,
+  workloads: readonly RevisedWorkload[],
+): Promise<Map<string, RevisedHours>> {
+  const { oldestHour, timeMs, scope } = question;
+  const current = workloads.flatMap(({ pods }) => pods.map(({ name }) => name));
+  const specs = byPod(await askSpecs(question, [...new Set(current)]), scope.labels.ksm);
+  const started = workloads.map((one) => {
+    const rowsOf = (pod: Pod): readonly HourlyRow[] =>
+      ofGeneration(specs.get(keyOfPod(pod)) ?? [], pod, scope.labels.ksm);
+    const template = templateOf(one.pods.flatMap(rowsOf), scope.labels.ksm);
+    const areRequestsKnown = one.pods.every(
+      (pod) =>
+        rowsOf(pod).length === 0 || requestHours(rowsOf(pod), scope.labels.ksm)[0] === pod.requestBytes,
+    );
+    const premise = `${[...template.containers].sort(compareText)}/${[...template.initContainers].sort(compareText)}/${areRequestsKnown}`;
+    const known = one.known?.premise === premise ? one.known : undefined;
+    return { ...one, template, known, areRequestsKnown, premise };
+  });
+  // The last hour was running, and the one before may have got late samples.
+  const nextHours = started.map(({ known }) => (known ? known.firstHour + known.ratios.length - 2 : 0));
+  const firstHour = Math.max(oldestHour, Math.min(...nextHours));
+  const unknown = (): Float32Array =>
+    new Float32Array(Math.floor(timeMs / hourMs) + 2 - firstHour).fill(Number.NaN);
+  const tallies = new Map(
+    started.map((one): [string, Tally] => [
+      workloadText(one.workload),
+      {
+        ...one,
+        ratios: unknown(),
+        mostBytes: unknown(),
+        corrected: new Set(),
+        removed: new Set(one.known?.removed),
+        requests: new Map(),
+      },
+    ]),
+  );
+  const hours = { ...question, firstHour };
+  const pods = await askPodsOf(hours, tallies);
+  const names = [...new Set([...pods.values()].map(({ name }) => name))];
+  await askFewAtOnce(names, async (some) => {
+    await addPods(hours, some, pods);
+    return [];
+  });
+  return new Map([...tallies].map(([key, tally]) => [key, finish(tally, hours)]));
+}
+
+function ofGeneration(rows: readonly HourlyRow[], { uid }: Pod, keys: LabelKeys): HourlyRow[] {
+  return rows.filter(({ labels }) => uid === undefined || (labels[keys.uid] ?? uid) === uid);
+}
+
+const byPod = (rows: readonly HourlyRow[], keys: LabelKeys): ReadonlyMap<string, HourlyRow[]> =>
+  groupBy(rows, (row) => podKey(row, keys) ?? '');
+
+interface TalliedPod {
+  readonly name: string;
+  readonly tally: Tally;
+  /** Undefined if it was deleted. */
+  readonly current?: Pod;
+}
+
+/** The current and the deleted pods of the workloads, by key. */
+async function askPodsOf(
+  question: RevisedQuestion & HoursQuestion,
+  tallies: ReadonlyMap<string, Tally>,
+): Promise<Map<string, TalliedPod>> {
+  const all = [...tallies.values()];
+  const owned: OwnedPod[] = [];
+  if (question.hasDeletedPods) {
+    const { firstHour: first, timeMs } = question;
+    const owners = [...new Set(all.map(({ workload }) => ownerNameOf(workload.name)))];
+    const range = formatDuration(timeMs - (first - 1) * hourMs);
+    const past = await askPodsInRange(question, range, await askPodNames(question, owners, range));
+    for (const pod of past.values()) owned.push(pod);
+  }
+  const pods = new Map<string, TalliedPod>();
+  for (const pod of owned) {
+    const tally = tallies.get(ownerText(pod));
+    if (tally !== undefined) pods.set(keyOfPod(pod), { name: pod.name, tally });
+  }
+  for (const tally of all) {
+    for (const current of tally.pods) pods.set(keyOfPod(current), { name: current.name, tally, current });
+  }
+  return pods;
+}
+
+async function addPods(
+  question: RevisedQuestion & HoursQuestion,
+  names: readonly string[],
+  pods: ReadonlyMap<string, TalliedPod>,
+): Promise<void> {
+  const { ksm, cadvisor } = question.scope.labels;
+  const [specRows, peaks] = await Promise.all([
+    askSpecHours(question, names),
+    askPodHours(question, names, question.usage),
+  ]);
+  const specs = byPod(specRows, ksm);
+  const withRemoved = specRows.filter((row) => {
+    const template = pods.get(podKey(row, ksm) ?? '')?.tally.template;
+    const name = row.labels[ksm.container];
+    return template !== undefined && name !== undefined && isRemoved(name, template);
+  });
+  const reduced = [...new Set(withRemoved.map(({ labels }) => labels[ksm.pod] ?? ''))];
+  const containers = byPod(
+    reduced.length === 0 ? [] : await askHoursOfContainers(question, reduced),
+    cadvisor,
+  );
+  for (const row of peaks) {
+    const key = podKey(row, cadvisor) ?? '';
+    const { tally, current } = pods.get(key) ?? {};
+    if (tally === undefined) continue;
+    if (tally.areRequestsKnown)
+      addRequests(tally, { current, peaks: row.hours, specs: specs.get(key) ?? [] }, question);
+    const own = (containers.get(key) ?? []).map(
+      ({ labels, hours }) => [labels[cadvisor.container] ?? '', hours] as const,
+    );
+    addContainers(tally, row.hours, new Map(own));
+  }
+}
+
+interface PodHours {
+  readonly current: Pod | undefined;
+  readonly peaks: readonly number[];
+  readonly specs: readonly HourlyRow[];
+}
+
+/** The hour of a change is judged by the higher request, because the peak may be from either side of it. */
+function addRequests(
+  tally: Tally,
+  { current: pod, peaks, specs }: PodHours,
+  { scope, firstHour }: HoursQuestion,
+): void {
+  const keys = scope.labels.ksm;
+  const requests = new Float64Array(peaks.length).fill(Number.NaN);
+  for (const rows of groupBy(specs, ({ labels }) => labels[keys.uid] ?? '').values()) {
+    raise(requests, requestHours(rows, keys));
+  }
+  raise(
+    tally.ratios,
+    peaks.map((bytes, i) => bytes / (requests[i] ?? Number.NaN)),
+  );
+  if (pod === undefined) return;
+  const key = keyOfPod(pod);
+  const hours = requestHours(ofGeneration(specs, pod, keys), keys);
+  const earlier = extendRequests(
+    tally.known?.requests?.get(key) ?? [],
+    { firstHour, hours },
+    pod.requestBytes,
+  );
+  if (earlier.length > 0) tally.requests.set(key, earlier);
+}
+
+function addContainers(
+  { template, mostBytes, corrected, removed }: Tally,
+  peaks: readonly number[],
+  containers: ReadonlyMap<string, readonly number[]>,
+): void {
+  const without = hoursWithoutRemoved(containers, template);
+  const isCorrected = (i: number): boolean => (without[i] ?? Number.NaN) >= 0;
+  raise(
+    mostBytes,
+    peaks.map((bytes, i) => (isCorrected(i) ? (without[i] ?? bytes) : bytes)),
+  );
+  for (const [name, hours] of containers) {
+    if (isRemoved(name, template) && hours.some((bytes, i) => bytes >= 0 && isCorrected(i)))
+      removed.add(name);
+  }
+  // The recording rule may count a peak for the next hour.
+  for (const i of without.keys()) if (isCorrected(i)) corrected.add(i).add(i + 1);
+}
+
+function raise(highest: Float32Array | Float64Array, values: readonly number[]): void {
+  for (const [i, value] of values.entries()) {
+    // `!(a >= b)` also replaces NaN.
+    if (value >= 0 && !((highest[i] ?? Number.NaN) >= value)) highest[i] = value;
+  }
+}
+
+function finish(tally: Tally, question: RevisedQuestion & HoursQuestion): RevisedHours {
+  const { known, removed, requests, corrected } = tally;
+  const { oldestHour, firstHour } = question;
+  const join = (before: Float32Array | undefined, read: Float32Array): Float32Array => {
+    const all = new Float32Array(firstHour - oldestHour + read.length).fill(Number.NaN);
+    if (known && before) all.set(before.subarray(oldestHour - known.firstHour, firstHour - known.firstHour));
+    all.set(read, firstHour - oldestHour);
+    return all;
+  };
+  const mostBytes = tally.mostBytes.map((bytes, i) => (corrected.has(i) ? bytes : Number.NaN));
+  return {
+    firstHour: oldestHour,
+    ratios: join(known?.ratios, tally.ratios),
+    mostBytes: removed.size === 0 ? undefined : join(known?.mostBytes, mostBytes),
+    removed: [...removed],
+    requests: requests.size === 0 ? undefined : requests,
+    premise: tally.premise,
+  };
+}

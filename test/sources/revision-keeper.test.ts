@@ -1,0 +1,157 @@
+import { afterAll, beforeAll, expect, test } from 'vitest';
+import { mi } from '../../demo/cluster/units.ts';
+import type { PrometheusClient } from '../../src/prometheus/client.ts';
+import { startPrometheusWith, type TestPrometheus } from '../support/prometheus.ts';
+import { lastingClient, type RevisedPod, refresherOf, seriesOfPod } from './revised-cluster.ts';
+
+type Containers = RevisedPod['containers'];
+const app = (request: number, use: number): Containers => ({ app: { request, use } });
+
+/** The change is on the hour, so 24 of the 49 hours are before it. */
+const change = 24.5;
+
+const rollout = (name: string, before: Containers, after: Containers, at = change): RevisedPod[] => [
+  { name: `${name}-a-1`, owner: `ReplicaSet/${name}-a`, to: at, containers: before },
+  { name: `${name}-b-1`, owner: `ReplicaSet/${name}-b`, from: at, containers: after },
+];
+const resized = (name: string, request: [number, number], use: [number, number], at = change): RevisedPod => {
+  const by =
+    ([before, after]: [number, number]) =>
+    (hoursAgo: number) =>
+      hoursAgo > at ? before : after;
+  return {
+    name: `${name}-0`,
+    owner: `StatefulSet/${name}`,
+    containers: { app: { request: by(request), use: by(use) } },
+  };
+};
+const crowd = Array.from({ length: 25 }, (_, i) => `crowd${i}`);
+
+const pods: RevisedPod[] = [
+  ...rollout('same', app(500, 400), app(500, 400)),
+  ...rollout('raised', app(200, 800), app(1000, 800)),
+  ...rollout('lowered', app(1000, 800), app(400, 800)),
+  ...rollout('shrunk', app(2500, 2000), app(500, 400)),
+  ...rollout('first', app(0, 400), app(500, 400)),
+  ...rollout('recent', app(1000, 800), app(400, 800), 0.25),
+  ...rollout('small', { ...app(500, 400), log: { use: 20 } }, app(500, 400)),
+  ...rollout(
+    'meshed',
+    { ...app(500, 400), proxy: { request: 500, use: 400, isSidecar: true } },
+    app(500, 400),
+  ),
+  ...rollout('renamed', { main: { request: 1000, use: 800 } }, app(500, 400)),
+  ...crowd.flatMap((name) =>
+    rollout(name, { ...app(500, 400), log: { request: 100, use: 50 } }, app(500, 400)),
+  ),
+  { name: 'back-a-1', owner: 'ReplicaSet/back-a', containers: app(400, 800) },
+  { name: 'back-b-1', owner: 'ReplicaSet/back-b', from: 9, to: 8, containers: app(4000, 3000) },
+  { name: 'canary-a-1', owner: 'ReplicaSet/canary-a', containers: app(400, 800) },
+  { name: 'canary-b-1', owner: 'ReplicaSet/canary-b', containers: app(1000, 800) },
+  { name: 'cron-1-x', owner: 'Job/cron-1', from: 30.3, to: 30.1, containers: app(1000, 800) },
+  { name: 'cron-2-x', owner: 'Job/cron-2', from: 0.2, containers: app(400, 800) },
+  {
+    name: 'store-0',
+    owner: 'StatefulSet/store',
+    to: change,
+    containers: { ...app(500, 400), index: { request: 3000, use: 2400 } },
+  },
+  { name: 'store-0', owner: 'StatefulSet/store', from: change, containers: app(500, 400) },
+  resized('up', [200, 1000], [800, 800]),
+  resized('down', [2500, 500], [2000, 400]),
+  resized('late', [2500, 500], [2000, 400], 0.25),
+];
+
+let prometheus: TestPrometheus;
+let client: ReturnType<typeof lastingClient>;
+type Reading = Awaited<ReturnType<ReturnType<typeof refresherOf>>>;
+const readings: Record<string, Reading> = {};
+
+beforeAll(async () => {
+  prometheus = await startPrometheusWith(pods.flatMap(seriesOfPod));
+  client = lastingClient(prometheus.url);
+  readings.command = await refresherOf(client)();
+  const refresh = refresherOf(client);
+  for (const hoursAgo of [26, 24, 23, 8.5, 0.4]) await refresh(hoursAgo);
+  readings.service = await refresh();
+});
+afterAll(() => {
+  client.close();
+  return prometheus.stop();
+});
+
+const each = <Row extends unknown[]>(rows: Row[]) =>
+  ['command', 'service'].flatMap((reader) => rows.map((row) => [reader, ...row] as [string, ...Row]));
+
+test.each(
+  each<[string, number, number, number | undefined, number]>([
+    ['raised', 24 / 49, 0, 4, 800],
+    ['lowered', 25 / 49, 25 / 49, 2, 800],
+    ['shrunk', 0, 0, 0.8, 2000],
+    ['first', 24 / 49, 0, undefined, 400],
+    ['recent', 1 / 49, 1 / 49, 2, 800],
+    ['small', 0, 0, 0.84, 400],
+    ['meshed', 0, 0, 0.8, 400],
+    ['renamed', 0, 0, 0.8, 800],
+    ['back', 1, 1, 2, 3000],
+    ['canary', 1, 0, 2, 800],
+    ['cron', 0.5, 0.5, 2, 800],
+    ['store', 0, 0, 0.8, 400],
+    ['up', 23 / 49, 0, 4, 800],
+    ['down', 0, 0, 0.8, 2000],
+  ]),
+)('the %s judges each hour of %s by its own request', (reader, name, over, uncovered, ratio, peakMi) => {
+  expect(readings[reader]?.workload(name)?.hourly).toMatchObject({
+    timeOverRequestRatio: over,
+    uncoveredRatio: uncovered,
+    peakRequestRatio: ratio && expect.closeTo(ratio),
+    peakBytes: mi(peakMi),
+  });
+});
+
+test.each(
+  each<[string, number, number]>([
+    ['up-0', 23 / 49, 4],
+    ['down-0', 0, 0.8],
+    ['late-0', 0, 0.8],
+    ['store-0', 0, 0.8],
+    ['lowered-b-1', 1, 2],
+  ]),
+)('the %s judges each hour of the pod %s by its own request', (reader, name, over, ratio) => {
+  expect(readings[reader]?.pod(name)).toMatchObject({
+    timeOverRequestRatio: over,
+    peak: { usageRequestRatio: expect.closeTo(ratio) },
+  });
+});
+
+test('a removed container is left out of every workload, however small it was', () => {
+  expect(crowd.map((name) => readings.command?.workload(name)?.peakBytes)).toEqual(crowd.map(() => mi(400)));
+});
+
+test('the hours of a workload that kept its containers and requests are not read again', async () => {
+  const queries: string[] = [];
+  const range: PrometheusClient['range'] = (query) => {
+    if (query.id === 'spec_hours') queries.push(query.query);
+    return client.range(query);
+  };
+  const refresh = refresherOf({ instant: (query) => client.instant(query), range });
+  await refresh(3);
+  expect([queries.join().includes('raised-a-1'), queries.join().includes('same-a-1')]).toEqual([true, false]);
+  await refresh(2);
+  queries.length = 0;
+  await refresh(1);
+  expect(queries.join()).not.toContain('raised');
+});
+
+test('time over request is unknown until the earlier requests are read', async () => {
+  const refresh = refresherOf(client, {}, { revisionsMs: 0 });
+  const unknown = async () =>
+    (await refresh()).snapshot.workloads.filter(({ hourly }) => hourly?.timeOverRequestRatio === undefined)
+      .length;
+  expect([await unknown(), await unknown()]).toEqual([20, 0]);
+});
+
+test('the pods of one node are judged alike', async () => {
+  const { pod } = await refresherOf(client, {}, { node: 'n1' })();
+  expect(pod('down-0')?.timeOverRequestRatio).toBe(0);
+});

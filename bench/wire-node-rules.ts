@@ -24,6 +24,8 @@ function amountRule(metric: string, resource: string, amount: (node: BenchNode) 
 
 /** They also answer queries about earlier times and the peaks of days. */
 export const nodeRules: readonly WireRule[] = [
+  // No node has a container that is near its limit.
+  { matches: /^topk\(.*container_memory_rss/, rows: () => [] },
   {
     matches: /kube_node_info/,
     stored: { metric: 'kube_node_info' },

@@ -1,6 +1,8 @@
+import { podKey } from '../../src/alerts/promql.ts';
+import { maxBy, select } from '../../src/prometheus/promql.ts';
 import { metrics } from '../../src/service/metrics/catalogue.ts';
 import { links } from './links.ts';
-import { inClusters, podValue } from './queries.ts';
+import { inClusters, inNamespaces, podValue } from './queries.ts';
 import { table } from './table.ts';
 
 export const kernelPanel = table({
@@ -16,5 +18,27 @@ export const kernelPanel = table({
     Node: { label: 'node', links: links.node },
     Namespace: { label: 'namespace' },
     Pod: { label: 'pod', links: links.pod },
+  },
+});
+
+const containerValue = ({ name }: { readonly name: string }): string =>
+  maxBy(`${podKey}, container`, select(name, inNamespaces));
+
+export const limitPanel = table({
+  title: 'Containers near their memory limit',
+  description:
+    "Containers above 90% of their limit, or growing into it. Page cache doesn't count, because the kernel frees it before it kills. Only growing containers have a time left.",
+  noValue: 'No container is known to be near its limit',
+  width: 24,
+  height: 8,
+  sortBy: 'Of limit',
+  descending: true,
+  columns: {
+    'Of limit': { expr: containerValue(metrics.containerLimitRatio), unit: 'percentunit' },
+    Namespace: { label: 'namespace' },
+    Pod: { label: 'pod', links: links.pod },
+    Container: { label: 'container' },
+    Distance: { expr: containerValue(metrics.containerLimitDistance), unit: 'bytes' },
+    'Time left': { expr: containerValue(metrics.containerLimitTimeLeft), unit: 's' },
   },
 });

@@ -1,8 +1,11 @@
 import { z } from 'zod';
 import { type ExplanationExtras, explainPod } from '../advice/explain/pod-explanation.ts';
+import { nearestLimitDanger } from '../advice/limit-danger.ts';
 import { limitsOf } from '../advice/own-limits.ts';
 import { pressureWarnings } from '../advice/pod-warnings.ts';
+import type { MemoryByContainer } from '../cluster/container-memory.ts';
 import type { FoundPod, Snapshot } from '../ranking/snapshot.ts';
+import { containerUse, containerUses, limitDanger } from './containers.ts';
 import { storageLimit } from './disk-and-pids.ts';
 import { actions, orderedPod, orderedPodOf } from './memory-order.ts';
 import { olderKinds, type WithOlderFields, withOlderFields } from './older-explanation.ts';
@@ -147,6 +150,8 @@ export const podExplanation = z
       .array(storageLimit)
       .nullable()
       .describe('Fullest first; null if the source does not have them.'),
+    containers: z.array(containerUse).nullable().describe('Null if the source does not have them.'),
+    limitDanger,
     pressureWarnings: sentences.describe(
       'Dangers other than memory: a storage limit, or the disk or process IDs of its node.',
     ),
@@ -173,8 +178,18 @@ export interface ExplainedPod extends Unwritten<Omit<PodExplanation, 'explanatio
   readonly explanation: WithOlderFields;
 }
 
-export function explainedPod(snapshot: Snapshot, found: FoundPod, extras: ExplanationExtras): ExplainedPod {
+export function explainedPod(
+  snapshot: Snapshot,
+  found: FoundPod,
+  extras: ExplanationExtras & {
+    readonly detail?:
+      | { readonly memory?: MemoryByContainer | undefined }
+      | { readonly unavailable: string }
+      | undefined;
+  },
+): ExplainedPod {
   const { pod, timeOverRequestRatio } = found.ranked;
+  const { detail } = extras;
   return {
     ...clusterField(pod.cluster),
     namespace: pod.namespace,
@@ -188,6 +203,11 @@ export function explainedPod(snapshot: Snapshot, found: FoundPod, extras: Explan
     now: orderedPodOf(found.ranked, 'now'),
     peak: orderedPodOf(found.ranked, 'peak'),
     storageLimits: pod.diskAndPids?.limits && limitsOf(pod),
+    containers:
+      detail && 'spec' in detail
+        ? containerUses(detail.spec, 'memory' in detail ? detail.memory : undefined)
+        : undefined,
+    limitDanger: nearestLimitDanger(found, snapshot.isPast),
     pressureWarnings: pressureWarnings(found, snapshot.isPast),
     explanation: withOlderFields(explainPod(snapshot, found, extras), found),
   };

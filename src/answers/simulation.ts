@@ -72,6 +72,9 @@ export const simulation = z
     thresholdBytes: bytes,
     underPressure: z.boolean(),
     oomLikely: z.boolean(),
+    oomKills: z
+      .array(z.object({ namespace: z.string(), pod: z.string(), limitBytes: bytes }))
+      .describe('Pods whose usage would exceed their memory limit. They count with that limit.'),
     notes: sentences,
   })
   .register(answerSchemas, { id: 'Simulation' });

@@ -93,13 +93,17 @@ export async function explainPod(name: string, given: PodOptions, context: Comma
 }
 
 /** The spec comes from Kubernetes or Prometheus; a snapshot doesn't have it. */
-async function detailOf(
+export async function detailOf(
   { ranked }: FoundPod,
   { source, loaded, context }: { source: Source; loaded: Loaded; context: CommandContext },
 ): Promise<PodDetailOutcome> {
   if (source.kind === 'prometheus') {
     return withBackend(source, context, (backend) =>
-      askForPodDetail(ranked.pod, { ...backend, clock: context.clock }),
+      askForPodDetail(ranked.pod, {
+        ...backend,
+        clock: context.clock,
+        windowMs: loaded.snapshot.windowSeconds * 1000,
+      }),
     );
   }
   const detail = detailFromObjects(ranked.pod, loaded);

@@ -2,6 +2,7 @@ import type { PressureCondition } from '../kubelet/conditions.ts';
 import type { NodeMemory } from '../kubelet/headroom.ts';
 import type { Taint } from '../kubernetes/scheduling-rules.ts';
 import type { NodeDiskAndPids } from './disk-and-pids.ts';
+import type { NearMemoryLimit } from './memory-limits.ts';
 import type { OrderDoubt } from './order-doubts.ts';
 import type { Distribution, Platform } from './platform.ts';
 import type { Pod } from './pod.ts';
@@ -44,6 +45,8 @@ export interface Node extends NodeMemory {
   /** The status of its condition Ready, unless that is true or missing. */
   readonly notReady?: 'False' | 'Unknown' | undefined;
   readonly restrictions?: NodeRestrictions | undefined;
+  /** Undefined if none is known. */
+  readonly nearMemoryLimits?: readonly NearMemoryLimit[] | undefined;
   /** Sorted by namespace, name. */
   readonly pods: readonly Pod[];
 }

@@ -83,7 +83,12 @@ async function runWorker(port: MessagePort, { config, version }: WorkerData): Pr
     version,
     intervalMs: config.refreshIntervalMs,
     // With their own clients, so that a pod's containers, the past and the refresh don't wait for each other.
-    readPodDetail: createPodDetailReader({ client: createClient(), scope, clock: systemClock }),
+    readPodDetail: createPodDetailReader({
+      client: createClient(),
+      scope,
+      windowMs: config.windowMs,
+      clock: systemClock,
+    }),
     podHours: window.podHours,
     past: createPastReader(createClient(), pastParts, systemClock),
     logger,

@@ -1,10 +1,11 @@
-/** Adds to the nodes of a snapshot what one moment doesn't show: growth and the last days. */
+/** Adds to the nodes of a snapshot what one moment doesn't show: growth, containers near their limits, and the last days. */
 import { type InputProblem, problem } from '../cluster/problem.ts';
 import { describeError } from '../foundation/errors.ts';
 import { isCanceled, PrometheusError } from '../prometheus/failures.ts';
 import { withSignalRows } from '../ranking/signal-rows.ts';
 import type { Snapshot } from '../ranking/snapshot.ts';
 import { readDiskGrowth } from './disk-growth.ts';
+import { readNearLimits } from './near-limits.ts';
 import type { NodeDaysKeeper } from './node-days-keeper.ts';
 import { readGrowth } from './node-growth.ts';
 import type { NodesQuestion } from './node-usage.ts';
@@ -24,18 +25,21 @@ export async function withOutlook(
     problems.push(problem('input_failed', { subject: 'nodes', message, remedy }));
     return undefined;
   };
-  const [growths, diskGrowths] = await Promise.all([
+  const [growths, diskGrowths, nearLimits] = await Promise.all([
     readGrowth(question).catch(report('the growth of nodes', 'Only their current headroom counts.')),
     readDiskGrowth(question).catch(report('the growth of disks', 'Only their current headroom counts.')),
+    readNearLimits(question).catch(report('the limits of containers', 'OOM kills are not announced.')),
     days?.update(question).catch(report('the daily peaks of nodes', 'Some days are unknown.')),
   ]);
   const nodes = snapshot.nodes.map((ranked) => {
     const growth = growths?.get(ranked);
     const diskGrowth = diskGrowths?.get(ranked);
+    const nearMemoryLimits = nearLimits?.get(ranked);
+    const limited = nearMemoryLimits ? { ...ranked, node: { ...ranked.node, nearMemoryLimits } } : ranked;
     const known =
       growth || diskGrowth
-        ? withSignalRows({ ...ranked, ...(growth && { growth }), ...(diskGrowth && { diskGrowth }) })
-        : ranked;
+        ? withSignalRows({ ...limited, ...(growth && { growth }), ...(diskGrowth && { diskGrowth }) })
+        : limited;
     return days?.withDays(known, question.timeMs) ?? known;
   });
   return Object.freeze({ ...snapshot, nodes: Object.freeze(nodes), problems: Object.freeze(problems) });

@@ -1,3 +1,4 @@
+import { type MemoryByContainer, memoryInStats } from '../cluster/container-memory.ts';
 import { joinKey } from '../cluster/keys.ts';
 import { boundsFromSeries } from '../cluster/namespace-bounds.ts';
 import type { Pod } from '../cluster/pod.ts';
@@ -11,17 +12,22 @@ import { listContainers, type PodSpec } from '../kubelet/pod-spec.ts';
 import { canceledBy } from '../prometheus/cancellation.ts';
 import { isCanceled, PrometheusError } from '../prometheus/failures.ts';
 import type { MeasuredSpec } from '../sizing/request-change.ts';
+import { readContainerMemory } from './container-memory.ts';
 import { measuredSpec } from './measured-spec.ts';
 import { BusyError, createSharedQuestions } from './shared-questions.ts';
 import type { Loaded } from './source.ts';
 
 /** The containers of a pod, or a sentence that explains why they are unknown. */
-export type PodDetailOutcome = PodDetail | { readonly unavailable: string };
+export type PodDetailOutcome =
+  | (PodDetail & { readonly memory?: MemoryByContainer | undefined })
+  | { readonly unavailable: string };
 
 export interface PodDetailBackend extends Backend {
   readonly clock: Clock;
   /** Longest wait for all queries of one pod: a user is waiting for the page. */
   readonly timeoutMs?: number;
+  /** Without it, containers have no peaks. */
+  readonly windowMs?: number;
 }
 
 /** Doesn't reject if the backend fails: an explanation without containers is better than none. */
@@ -31,11 +37,12 @@ export async function askForPodDetail(pod: Pod, backend: PodDetailBackend): Prom
     const signal = AbortSignal.timeout(timeoutMs);
     const question = { client, scope, timeMs: clock(), signal };
     const detail = buildPodDetail(await collectPodDetail({ ...question, pod }));
+    const memory = await readContainerMemory(pod, question, backend.windowMs);
     const [spec, bounds] = await Promise.all([
       measure(detail.spec, pod, question),
       readBounds(pod, question),
     ]);
-    return { ...detail, spec, bounds };
+    return { ...detail, memory, spec, bounds };
   } catch (error) {
     if (!(error instanceof EvictrankError)) throw error;
     const why = isCanceled(error)
@@ -110,6 +117,7 @@ export function detailFromObjects({ namespace, name, node }: Pod, { kubernetes }
   if (own === undefined) return { unavailable: 'Containers are missing: a snapshot does not have them.' };
   return {
     spec: measuredSpec(own),
+    memory: memoryInStats(own.stats),
     isQosClassReported: own.object.qosClass !== undefined,
     lastTerminations: own.object.terminations,
     restartPolicy: own.object.restartPolicy,

@@ -117,6 +117,14 @@ function replaceNames(snapshot: Snapshot, replace: (kind: NameKind, name: string
         ...(node.restrictions && {
           restrictions: { ...node.restrictions, taints: node.restrictions.taints?.map(taintOf) },
         }),
+        ...(node.nearMemoryLimits && {
+          nearMemoryLimits: node.nearMemoryLimits.map((limit) => ({
+            ...limit,
+            namespace: replace('namespace', limit.namespace),
+            pod: replace('pod', limit.pod),
+            container: replace('limit', limit.container),
+          })),
+        }),
         kubeletVersion: node.kubeletVersion && publicVersion(node.kubeletVersion),
         distribution: undefined,
       };

@@ -46,10 +46,9 @@ describe('evictrank explain', () => {
         - A CPU limit throttles a container, even if the node has CPU to spare.
 
       The kernel's out-of-memory (OOM) killer
-        - The kernel kills its containers after those of BestEffort pods; the more one requests, the
-          later. Containers with a higher oom_score_adj (-997 to 1000) are killed first. This is the
-          kernel's order, not the kubelet's. It applies when a container exceeds its own limit, or when
-          memory runs out faster than the kubelet can evict pods.
+        - If the node runs out of memory, it is number 1 of 6 in the kernel's order (an estimate if
+          containers have several processes). The kernel kills the process with the highest score: its
+          memory, plus oom_score_adj thousandths of the node's memory.
 
       Caveats
         - Peaks are unknown: they need the history in a Prometheus.

@@ -38,10 +38,14 @@ describe.each(['kernel-k3s', 'kernel-spike'])('before the kill in %s', (scenario
     expect(containers[0].oomScoreAdj).toBe(Number(/oom_score_adj:(\d+)/.exec(log)?.[1]));
   });
 
-  it('names the victim for the node', async () => {
+  it('names the victim for the node, and for the pod that survived', async () => {
     const lead = scenario === 'kernel-k3s' ? 'The' : 'In a sudden spike, the';
     expect(await text('node', ...files(scenario))).toContain(
       `${lead} kernel kills ${name} first (an estimate`,
+    );
+    const tiny = pods.find((one: Json) => one.name.startsWith('tiny'));
+    expect(await text('pod', `${tiny.namespace}/${tiny.name}`, '--verbose', ...files(scenario))).toContain(
+      `number 3 of 4 in the kernel's order, and ${name} is first`,
     );
   });
 });

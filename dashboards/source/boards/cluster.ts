@@ -5,7 +5,7 @@ import { clusterDiskPanels } from '../disk-panels.ts';
 import { layOut, variables } from '../layout.ts';
 import { links } from '../links.ts';
 import { dataStates, groups, yesIsBad } from '../look.ts';
-import { kernelPanel } from '../oom-panels.ts';
+import { kernelPanel, limitPanel } from '../oom-panels.ts';
 import { stat, timeSeries } from '../panels.ts';
 import { qosTable } from '../qos-panel.ts';
 import { headroomOf, inClusters, inNamespaces, nodeValue, podValue, withLabels } from '../queries.ts';
@@ -164,6 +164,6 @@ export const cluster = layOut({
     'Which nodes?': nodePanels,
     'Which disks?': clusterDiskPanels,
     'Which important pods?': podPanels,
-    'Which OOM kills?': [kernelPanel],
+    'Which OOM kills?': [limitPanel, kernelPanel],
   },
 });

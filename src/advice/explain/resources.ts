@@ -13,7 +13,8 @@ import { listContainers, type PodSpec, type Resources } from '../../kubelet/pod-
 import { explainQosClass, explainReportedClass, type QosClass } from '../../kubelet/qos.ts';
 import { cgroupRequest, podRequest } from '../../kubelet/request.ts';
 import type { FoundPod, RankedPod } from '../../ranking/snapshot.ts';
-import { size } from '../wording.ts';
+import { describeKernelPlace } from '../kernel-victim.ts';
+import { sentences, size } from '../wording.ts';
 
 export type ResourceExplanation = ReturnType<typeof explainResources>;
 
@@ -45,7 +46,11 @@ export function explainResources(
       reported,
       difference: reported === undefined ? undefined : explainReportedClass(derived.qosClass, reported),
     },
-    oomSentence: `${isSparedByOomKiller(pod, rules) ? 'As a critical pod it is among the last that the kernel kills' : orders[qosClass]}. ${apart}`,
+    oomSentence: sentences(
+      describeKernelPlace(found),
+      isSparedByOomKiller(pod, rules) && spared,
+      scoring,
+    ).join(' '),
     memoryQos: explainMemoryQos(found, { spec, qosClass }, memoryQos),
     cautions: [...requestCaution(found.ranked, detail, rules), ...detail.gaps],
   };
@@ -102,12 +107,7 @@ function explainMemoryQos(
   };
 }
 
-const apart =
-  "Containers with a higher oom_score_adj (-997 to 1000) are killed first. This is the kernel's order, not the kubelet's. It applies when a container exceeds its own limit, or when memory runs out faster than the kubelet can evict pods.";
+const spared = 'As a critical pod it has a very low oom_score_adj.';
 
-const orders: Readonly<Record<QosClass, string>> = {
-  Guaranteed: 'Its containers are among the last that the kernel kills',
-  Burstable:
-    'The kernel kills its containers after those of BestEffort pods; the more one requests, the later',
-  BestEffort: 'Its containers are the first that the kernel kills',
-};
+const scoring =
+  "The kernel kills the process with the highest score: its memory, plus oom_score_adj thousandths of the node's memory.";

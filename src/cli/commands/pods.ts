@@ -1,4 +1,5 @@
 import type { Command } from 'commander';
+import { nearestLimitDanger, soonestFirst } from '../../advice/limit-danger.ts';
 import { namesWorkload, requireWorkload } from '../../advice/named-workload.ts';
 import { type LimitUse, nearLimits } from '../../advice/own-limits.ts';
 import { enumerate } from '../../advice/wording.ts';
@@ -25,6 +26,7 @@ import { addSelection, noteNamespace } from '../selection.ts';
 import { diskOrPidName, type SignalOptions, signalOption } from '../signal-option.ts';
 import { addSourceOptions, chooseSource, type SourceOptions } from '../source-options.ts';
 import { type Answer, addTableOptions, dataFormats, print, type TableOptions } from '../terminal/output.ts';
+import { limitDangerLines } from '../views/containers.ts';
 import { limitHelp } from '../views/nodes.ts';
 import { distanceHelp, podFormats, podRow } from '../views/pods.ts';
 import type { Selection } from '../views/selection.ts';
@@ -106,7 +108,7 @@ async function listPods(
   const placeRows = signalOn && nodes.flatMap((node) => evictableRows(node, signalOn(node), isSelected));
   const formats =
     placeRows === undefined
-      ? memoryFormats(sortPods(evictable, order), limits, withHistory)
+      ? memoryFormats(sortPods(evictable, order), limits, { withHistory, isPast: snapshot.isPast })
       : placeFormats(sortPlaceRows(placeRows, order), limits);
   print(context.terminal, output, formats, !given.headers);
   if (evictable.length === 0) noteEmptyList(selected, given, context);
@@ -151,7 +153,7 @@ function noteEmptyList(
 function memoryFormats(
   found: readonly FoundPod[],
   limits: readonly LimitUse[],
-  withHistory: boolean,
+  { withHistory, isPast }: { readonly withHistory: boolean; readonly isPast: boolean | undefined },
 ): Answer {
   const kernelRankOf = kernelRankLookup();
   const pods = found.map(({ node, ranked }) => ({
@@ -159,11 +161,13 @@ function memoryFormats(
     ...(withHistory && written<PodHistory>(podHistoryOf(ranked))),
     kernelRank: kernelRankOf(node, ranked.pod) ?? null,
   }));
+  const dangers = found.flatMap((one) => nearestLimitDanger(one, isPast) ?? []).sort(soonestFirst);
   const formats = podFormats(pods, { withHistory });
   return {
     ...formats,
-    table: (layout) => `${formats.table?.(layout)}${[...nearLimitLines(limits, layout), ''].join('\n')}`,
-    ...dataFormats({ pods, nearLimits: limits }),
+    table: (layout) =>
+      `${formats.table?.(layout)}${[...limitDangerLines(dangers, layout), ...nearLimitLines(limits, layout), ''].join('\n')}`,
+    ...dataFormats({ pods, nearLimits: limits, nearMemoryLimits: dangers }),
   };
 }
 

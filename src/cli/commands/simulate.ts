@@ -1,13 +1,15 @@
 import { type Command, Option } from 'commander';
 import { scenarioOf } from '../../advice/scenario.ts';
-import { simulateScenario } from '../../advice/simulate.ts';
+import { describeKill, simulateWithinLimits } from '../../advice/scenario-limits.ts';
 import { enumerate, sentences } from '../../advice/wording.ts';
 import { clusterField } from '../../answers/schema.ts';
 import { signalChoice, signalGaps, signalNamed } from '../../answers/signal-choice.ts';
 import { extraUsageOf, simulateSignal } from '../../answers/signal-simulation.ts';
 import { fullName } from '../../cluster/names.ts';
+import { limitScenario } from '../../sources/limited-scenario.ts';
 import { noteAssumedThreshold } from '../assumed-threshold.ts';
 import { addExamples, bareName, type CommandContext, chooseNodes, choosePod } from '../command-context.ts';
+import { detailOf } from '../explain-pod.ts';
 import { suggestNamespace, workloadsIn } from '../known-namespace.ts';
 import { load, noteProblems } from '../load-source.ts';
 import { addSelection, noteNamespace } from '../selection.ts';
@@ -49,7 +51,7 @@ export function define(command: Command, context: CommandContext): void {
   command.addHelpText(
     'after',
     `
-Only hard thresholds are simulated. All other usage stays the same. Evicted pods free their anonymous memory and restart on no other node.
+Only hard thresholds are simulated. A pod grows at most to its memory limit. All other usage stays the same. Evicted pods free their anonymous memory and restart on no other node.
 BEFORE and AFTER show the headroom, which is negative while the kubelet evicts.
 With --signal, QUANTITY is disk space, inodes or processes, and the order of the pods stays as it is now.`,
   );
@@ -67,7 +69,8 @@ With --signal, QUANTITY is disk space, inodes or processes, and the order of the
     const name = given.node;
     const [changed] = scenario.pods ?? [];
     const podName = changed && `${changed.namespace}/${changed.pod}`;
-    const { snapshot } = await load(source, context, { scope: { node: name, pod: podName } });
+    const loaded = await load(source, context, { scope: { node: name, pod: podName } });
+    const { snapshot } = loaded;
     await suggestNamespace(given.namespace, workloadsIn(snapshot), source, context);
     const nodes =
       podName === undefined || name !== undefined
@@ -85,10 +88,15 @@ With --signal, QUANTITY is disk space, inodes or processes, and the order of the
       noteProblems(snapshot, nodes, context);
       return;
     }
+    const limited = await limitScenario(scenario, nodes, (found) =>
+      detailOf(found, { source: loaded.fallback ?? source, loaded, context }),
+    );
     const isFiltered = given.namespace !== undefined || given.minPriority !== undefined;
     const only = nodes.length === 1 && !isFiltered ? nodes[0] : undefined;
-    const single = only && { ...clusterField(only.node.cluster), ...simulateScenario(only, scenario) };
-    const simulated = simulateNodes(nodes, scenario, given);
+    const single = only && { ...clusterField(only.node.cluster), ...simulateWithinLimits(only, limited) };
+    const simulated = simulateNodes(nodes, limited.scenario, given);
+    if (single === undefined)
+      for (const note of [...limited.atLimit.map(describeKill), ...limited.notes]) context.note(note);
     const [first] = nodes;
     const place = first && nodes.length === 1 ? fullName(first.node) : 'each node, one node at a time,';
     print(context.terminal, given.output, {

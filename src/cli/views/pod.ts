@@ -8,6 +8,7 @@ import type { ExplainedPod } from '../../answers/pod-explanation.ts';
 import { readableBytes } from '../../foundation/byte-text.ts';
 import { actionLines, bullets, type Column, table, wrap } from '../terminal/table.ts';
 import { type Layout, printable } from '../terminal/terminal.ts';
+import { containerLines } from './containers.ts';
 
 /** `isWide` is `--verbose`. @param kills sentences about its OOM kills. */
 export function explanationText(
@@ -50,6 +51,7 @@ export function explanationText(
         ...bullets(sentences(offersHigherPriority && preemptionEffect), layout),
       ],
     ],
+    ['Containers', containerLines(explained.containers ?? [], layout)],
     ...(layout.isWide && resources !== undefined ? resourceSections(resources, layout) : []),
     [
       'Storage limits',
@@ -62,6 +64,9 @@ export function explanationText(
   ];
   const lines = [
     layout.colors.bold(printable(`${namespace}/${pod}`)),
+    ...sentences(explained.limitDanger?.sentence)
+      .flatMap((text) => wrap(text, layout))
+      .map(layout.colors.yellow),
     ...pressureWarnings.flatMap((text) => wrap(text, layout)).map(layout.colors.yellow),
     ...(pressureWarnings.length === 0 ? [] : ['', layout.colors.bold('For memory')]),
     ...[summary, ...kills].flatMap((text) => wrap(text, layout)),

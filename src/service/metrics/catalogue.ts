@@ -1,4 +1,5 @@
 import { clusterGauges, totalGauges } from './cluster-gauges.ts';
+import { containerGauges } from './container-gauges.ts';
 import { kernelGauges } from './kernel-gauges.ts';
 import { nodeGauges } from './node-gauges.ts';
 import { podGauges } from './pod-gauges.ts';
@@ -11,6 +12,7 @@ export type { MetricFamily } from './gauge.ts';
 export const metrics = {
   ...podGauges,
   ...kernelGauges,
+  ...containerGauges,
   ...nodeGauges,
   ...workloadGauges,
   ...clusterGauges,

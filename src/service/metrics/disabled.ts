@@ -1,4 +1,5 @@
 import { clusterGauges, totalGauges } from './cluster-gauges.ts';
+import { containerGauges } from './container-gauges.ts';
 import type { Gauge } from './gauge.ts';
 import { kernelGauges } from './kernel-gauges.ts';
 import { nodeGauges } from './node-gauges.ts';
@@ -23,6 +24,7 @@ export function disabledMetricWarnings(disabled: readonly string[] = []): readon
   const gauges = {
     ...podGauges,
     ...kernelGauges,
+    ...containerGauges,
     ...nodeGauges,
     ...workloadGauges,
     ...clusterGauges,

@@ -1,10 +1,12 @@
+import type { NearMemoryLimit } from '../../cluster/memory-limits.ts';
 import { groupBy } from '../../foundation/maps.ts';
 import { extend } from '../../foundation/objects.ts';
 import type { Labels } from '../../prometheus/client.ts';
 import { kernelOrder } from '../../ranking/kernel-order.ts';
 import { isEvictionOff } from '../../ranking/memory-eviction.ts';
-import type { RankedPod, Snapshot } from '../../ranking/snapshot.ts';
+import type { RankedNode, RankedPod, Snapshot } from '../../ranking/snapshot.ts';
 import { clusterGauges, totalGauges } from './cluster-gauges.ts';
+import { containerGauges } from './container-gauges.ts';
 import { enabledGauges } from './disabled.ts';
 import type { Gauge } from './gauge.ts';
 import { kernelGauges } from './kernel-gauges.ts';
@@ -49,6 +51,13 @@ export function* renderSnapshot(
       .filter(isEvictionOff)
       .flatMap((node) => kernelOrder(node).filter(({ rank }) => maxRank === 0 || rank <= maxRank)),
     ({ pod: { cluster, namespace, name, node } }) => within(cluster, { namespace, pod: name, node }),
+    text,
+  );
+  yield* renderGauges<NearMemoryLimit & Pick<RankedNode, 'node'>>(
+    enabledGauges(containerGauges, disabled),
+    nodes.flatMap(({ node }) => (node.nearMemoryLimits ?? []).map((limit) => ({ ...limit, node }))),
+    ({ namespace, pod, node, container }) =>
+      within(node.cluster, { namespace, pod, node: node.name, container }),
     text,
   );
   yield* renderGauges(

@@ -1,9 +1,10 @@
 import { z } from 'zod';
 import { ScenarioError } from '../../advice/scenario.ts';
-import { simulateScenario } from '../../advice/simulate.ts';
+import { simulateWithinLimits } from '../../advice/scenario-limits.ts';
 import { at, clusterField } from '../../answers/schema.ts';
 import { simulation, simulationRequest } from '../../answers/simulation.ts';
 import { UsageError } from '../../foundation/errors.ts';
+import { limitScenario } from '../../sources/limited-scenario.ts';
 import { HttpProblem } from '../shared/problem-details.ts';
 import { findNode, operation, snapshotAt } from './operation.ts';
 
@@ -17,9 +18,14 @@ export const simulate = operation({
   answer: simulation,
   problems: [404, 409],
   async answerTo({ node, cluster, at, ...scenario }, deps) {
-    const ranked = findNode(await snapshotAt(deps, at, { node, cluster }), node, cluster);
+    const snapshot = await snapshotAt(deps, at, { node, cluster });
+    const ranked = findNode(snapshot, node, cluster);
+    const atMs = snapshot.isPast ? snapshot.evaluatedAtMs : undefined;
+    const limited = await limitScenario(scenario, [ranked], (found) =>
+      deps.readPodDetail?.(found.ranked.pod, atMs),
+    );
     try {
-      return { ...clusterField(ranked.node.cluster), ...simulateScenario(ranked, scenario) };
+      return { ...clusterField(ranked.node.cluster), ...simulateWithinLimits(ranked, limited) };
     } catch (error) {
       if (error instanceof UsageError) throw new HttpProblem(400, 'Bad body', error.message);
       if (!(error instanceof ScenarioError)) throw error;

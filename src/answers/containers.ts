@@ -1,0 +1,69 @@
+/** The containers of a pod against their requests and limits. */
+import { z } from 'zod';
+import type { MemoryByContainer } from '../cluster/container-memory.ts';
+import { quantityToNumber } from '../foundation/quantity.ts';
+import { listContainers, type PodSpec } from '../kubelet/pod-spec.ts';
+import { bytes, bytesOrNull, type Unwritten } from './schema.ts';
+
+const ratio = (what: string) => z.number().nullable().describe(what);
+
+export const containerUse = z.object({
+  name: z.string(),
+  requestBytes: bytesOrNull,
+  limitBytes: bytesOrNull,
+  usageBytes: bytesOrNull.describe('Working set.'),
+  peakBytes: bytesOrNull.describe('Highest working set in the window.'),
+  requestRatio: ratio('Working set divided by request.'),
+  peakRequestRatio: ratio('The same at its peak.'),
+  limitRatio: ratio('Anonymous memory divided by limit. The kernel frees page cache before it kills.'),
+  peakLimitRatio: ratio('The same at its peak.'),
+  limitDistanceBytes: bytesOrNull.describe('Limit minus anonymous memory.'),
+});
+export type ContainerUse = z.infer<typeof containerUse>;
+
+export const limitDanger = z
+  .object({
+    namespace: z.string(),
+    pod: z.string(),
+    container: z.string(),
+    anonymousBytes: bytes,
+    limitBytes: bytes,
+    distanceBytes: bytes,
+    secondsLeft: z.number().nullable().describe('Null unless it is growing into its limit.'),
+    sentence: z.string(),
+  })
+  .nullable()
+  .describe(
+    'The container that is killed first at its memory limit, if one is above 90% of it or growing into it.',
+  );
+
+/** Main containers and sidecars. */
+export function containerUses(
+  spec: PodSpec,
+  memory: MemoryByContainer | undefined,
+): Unwritten<ContainerUse>[] {
+  const running = listContainers(spec).filter(({ kind }) => kind !== 'init');
+  return running.map(({ container: { name, requests, limits } }) => {
+    const [requestBytes, limitBytes] = [requests?.memory, limits?.memory].map(
+      (one) => (one && quantityToNumber(one)) || undefined,
+    );
+    const { usageBytes, peakBytes, anonymousBytes, peakAnonymousBytes } = memory?.get(name) ?? {};
+    return {
+      name,
+      requestBytes,
+      limitBytes,
+      usageBytes,
+      peakBytes,
+      requestRatio: share(usageBytes, requestBytes),
+      peakRequestRatio: share(peakBytes, requestBytes),
+      limitRatio: share(anonymousBytes, limitBytes),
+      peakLimitRatio: share(peakAnonymousBytes, limitBytes),
+      limitDistanceBytes:
+        limitBytes && anonymousBytes !== undefined ? Math.max(0, limitBytes - anonymousBytes) : undefined,
+    };
+  });
+}
+
+function share(part: number | undefined, whole: number | undefined): number | undefined {
+  return part === undefined || whole === undefined ? undefined : part / whole;
+}

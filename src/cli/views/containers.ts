@@ -1,0 +1,51 @@
+import type { LimitDanger } from '../../advice/limit-danger.ts';
+import { count } from '../../advice/wording.ts';
+import type { ContainerUse } from '../../answers/containers.ts';
+import type { Unwritten } from '../../answers/schema.ts';
+import { formatMebibytes } from '../../foundation/byte-text.ts';
+import { percentText } from '../../foundation/percent-text.ts';
+import { bullets, type Column, table, wrap } from '../terminal/table.ts';
+import type { Layout } from '../terminal/terminal.ts';
+
+type Row = Unwritten<ContainerUse>;
+
+const number = (
+  title: string,
+  field: Exclude<keyof Row, 'name'>,
+  format: (value: number) => string,
+): Column<Row> => ({
+  title,
+  align: 'right',
+  text: ({ [field]: value }) => (typeof value === 'number' ? format(value) : '-'),
+});
+
+const columns: readonly Column<Row>[] = [
+  { title: 'CONTAINER', text: ({ name }) => name },
+  number('REQUEST', 'requestBytes', formatMebibytes),
+  number('NOW', 'requestRatio', percentText),
+  number('PEAK', 'peakRequestRatio', percentText),
+  number('LIMIT', 'limitBytes', formatMebibytes),
+  number('NOW', 'limitRatio', percentText),
+  number('PEAK', 'peakLimitRatio', percentText),
+  number('TO LIMIT', 'limitDistanceBytes', formatMebibytes),
+];
+
+/** Nothing if no distance to a limit is known. */
+export function containerLines(containers: readonly Row[], layout: Layout): string[] {
+  if (!containers.some(({ limitRatio }) => typeof limitRatio === 'number')) return [];
+  return [...table(columns, containers, layout), "Page cache doesn't count toward the limit."].map(
+    (line) => `  ${line}`,
+  );
+}
+
+export function limitDangerLines(dangers: readonly LimitDanger[], layout: Layout): string[] {
+  if (dangers.length === 0 || layout.isBare) return [];
+  return [
+    '',
+    ...wrap(`${count(dangers.length, 'pod')} close to a memory limit:`, layout).map(layout.colors.bold),
+    ...bullets(
+      dangers.map(({ namespace, pod, sentence }) => `${namespace}/${pod}: ${sentence}`),
+      layout,
+    ),
+  ];
+}

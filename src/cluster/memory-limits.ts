@@ -1,0 +1,15 @@
+/** Containers that are close to their memory limit. */
+
+/** From this share of its limit on, a container is near it even if it doesn't grow. */
+export const nearLimitRatio = 0.9;
+
+export interface NearMemoryLimit {
+  readonly namespace: string;
+  readonly pod: string;
+  readonly container: string;
+  /** The kernel frees page cache before it kills, so that doesn't count. */
+  readonly anonymousBytes: number;
+  readonly limitBytes: number;
+  /** At the current rate. Set only if the container is growing into its limit. */
+  readonly secondsLeft?: number | undefined;
+}

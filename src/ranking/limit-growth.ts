@@ -1,0 +1,59 @@
+/** Whether a container is growing into its memory limit. The alert and its replay share this rule. */
+
+/** Below this share of the limit, growth is not judged. */
+export const watchedRatio = 0.75;
+
+/** Memory has to rise in each of three steps, and reach the limit within the horizon. Samples are `sampleMinutes` apart. */
+export const paces = [
+  { stepMinutes: 3, horizonMinutes: 15, lookBackMinutes: 120, sampleMinutes: 1 },
+  // Longer than a day, so that a daily rise is compared with yesterday's peak.
+  { stepMinutes: 20, horizonMinutes: 120, lookBackMinutes: 26 * 60, sampleMinutes: 10 },
+  { stepMinutes: 240, horizonMinutes: 720, lookBackMinutes: 36 * 60, sampleMinutes: 10 },
+] as const;
+
+/** A younger container is still starting. */
+const startMinutes = 10;
+
+/** Anonymous memory since the container's last start; undefined = no sample. */
+export type MemoryBefore = (minutesAgo: number) => number | undefined;
+
+/** Undefined unless the container is growing into its limit. */
+export function secondsUntilLimit(before: MemoryBefore, limitBytes: number): number | undefined {
+  const usedBytes = before(0) ?? 0;
+  if (usedBytes < watchedRatio * limitBytes || before(startMinutes) === undefined) return undefined;
+  const leftBytes = Math.max(0, limitBytes - usedBytes);
+  for (const pace of paces) {
+    const stepBytes = growthPerStep(before, leftBytes, pace);
+    if (stepBytes !== undefined && isNewHigh(before, usedBytes - noiseRatio * limitBytes, pace)) {
+      return Math.round((60 * pace.stepMinutes * leftBytes) / stepBytes);
+    }
+  }
+  return undefined;
+}
+
+type Pace = (typeof paces)[number];
+
+/** Less of the limit per step is noise, however little is left. */
+const noiseRatio = 0.002;
+
+function growthPerStep(before: MemoryBefore, leftBytes: number, pace: Pace): number | undefined {
+  const at = (step: number): number => before(step * pace.stepMinutes) ?? Number.NaN;
+  const [last, middle, first] = [at(0) - at(1), at(1) - at(2), at(2) - at(3)];
+  const least = Math.min(first, middle, last);
+  const isRising = least > noiseRatio * (at(0) + leftBytes);
+  if (!isRising || least * pace.horizonMinutes < leftBytes * pace.stepMinutes) return undefined;
+  // Long steps hide that growth has just ended, as at a daily peak. Short ones have too few samples to tell.
+  if (pace !== paces[0] && at(0) - at(1 / 4) < least / 8) return undefined;
+  // A heap or a cache that warms up grows less with each step. The sum of all further steps is a geometric series.
+  const slowing = Math.sqrt(last / first);
+  if (slowing < 1 && (last * slowing) / (1 - slowing) < leftBytes) return undefined;
+  return (first + middle + last) / 3;
+}
+
+/** A container that came down from this level before, as after a garbage collection, is expected to do so again. */
+function isNewHigh(before: MemoryBefore, usedBytes: number, pace: Pace): boolean {
+  for (let ago = 3 * pace.stepMinutes; ago <= pace.lookBackMinutes; ago += pace.sampleMinutes) {
+    if ((before(ago) ?? 0) > usedBytes) return false;
+  }
+  return true;
+}

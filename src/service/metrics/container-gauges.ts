@@ -1,0 +1,22 @@
+import type { NearMemoryLimit } from '../../cluster/memory-limits.ts';
+import { gaugesOf, shortened } from './gauge.ts';
+
+const container = gaugesOf<NearMemoryLimit>('namespace', 'pod', 'node', 'container');
+
+export const containerGauges = {
+  containerLimitDistance: container({
+    name: 'evictrank_container_limit_distance_bytes',
+    help: 'Memory limit minus anonymous memory. Only for containers above 90% of their limit, or growing into it.',
+    samples: ({ anonymousBytes, limitBytes }, add) => add(Math.max(0, limitBytes - anonymousBytes)),
+  }),
+  containerLimitRatio: container({
+    name: 'evictrank_container_limit_usage_ratio',
+    help: 'Anonymous memory divided by the memory limit, for the same containers.',
+    samples: ({ anonymousBytes, limitBytes }, add) => add(shortened(anonymousBytes / limitBytes)),
+  }),
+  containerLimitTimeLeft: container({
+    name: 'evictrank_container_limit_time_left_seconds',
+    help: 'Time until the container reaches its memory limit at the current rate. Only for containers that are growing into it.',
+    samples: ({ secondsLeft }, add) => add(secondsLeft),
+  }),
+} as const;

@@ -1,0 +1,40 @@
+import { afterAll, beforeAll, expect, it } from 'vitest';
+import { seriesOf } from '../../demo/cluster/cluster-series.ts';
+import { buildDemoCluster } from '../../demo/cluster/demo-cluster.ts';
+import { hourMs, minuteMs } from '../../demo/cluster/units.ts';
+import { startSession } from '../cli/session.ts';
+import { startPrometheusWith, type TestPrometheus } from '../support/prometheus.ts';
+
+const cluster = buildDemoCluster({ nowMs: Date.now(), nodes: 16, pods: 1 });
+const { nowMs } = cluster;
+const session = startSession({ nowMs, columns: 500 });
+
+let prometheus: TestPrometheus;
+beforeAll(async () => {
+  const period = { startMs: nowMs - 2 * hourMs, endMs: nowMs, usageStepMs: 4 * minuteMs };
+  prometheus = await startPrometheusWith(seriesOf(cluster, period));
+});
+afterAll(async () => {
+  session.end();
+  await prometheus?.stop();
+});
+
+const text = async (...args: string[]) =>
+  (await session.run(...args, `--prometheus.url=${prometheus.url}`, '--window.duration=1h')).stdout;
+const json = async (...args: string[]) => JSON.parse(await text(...args, '-ojson'));
+
+it('gives only the leaking container a time left, in the list and for the pod', async () => {
+  const { nearMemoryLimits } = await json('pods');
+  const growing = nearMemoryLimits.filter(({ secondsLeft }: { secondsLeft?: number }) => secondsLeft);
+  expect(growing).toMatchObject([{ namespace: 'search', limitBytes: 4608 * 2 ** 20 }]);
+  const shown = await text('pod', `search/${growing[0].pod}`);
+  expect(shown).toMatch(/below its memory limit of 4.5 GiB.* OOM-killed in about 1h/s);
+  expect(shown).toMatch(/ 4608Mi +8\d% +8\d% +\d+Mi/);
+});
+
+it('simulates an OOM kill, and no eviction, for usage above the limit', async () => {
+  const simulated = await json('simulate', '--pod=prod/api-7d9f,usage=2Gi');
+  expect(simulated).toMatchObject({ evictions: [], oomKills: [{ pod: 'api-7d9f', limitBytes: 2 ** 30 }] });
+  expect((await json('simulate', '--pod=prod/api-7d9f,usage=1Gi')).oomKills).toEqual([]);
+  expect((await json('simulate', '--pod=prod/api-7d9f,request=2Gi,usage=2Gi')).evictions).not.toEqual([]);
+});

@@ -15,7 +15,7 @@ export function describePast(ranked: RankedNode, signal: RowSignal): string {
 export function describePastSignal(ranked: RankedNode, signal: RowSignal): string {
   const row = rowOf(ranked, signal);
   const next = nextPodOf(row);
-  const largest = signal === 'memory.available' ? undefined : largestUser(row.order ?? []);
+  const largest = signal === 'memory.available' ? undefined : largestUser(row.order ?? [], signal);
   return sentences(
     describePastHeadroom(row, mountText(ranked, signal)),
     describeGrowth(row, true),

@@ -100,11 +100,13 @@ function describeNext({ node }: RankedNode, { signal, order }: SignalRow): strin
   const uses = ({ usage }: Place): string =>
     usage === undefined ? 'no stats' : `uses ${amountText(usage, signal)}`;
   const tie = next.now.tied ? ', tied with another pod' : '';
-  const largest = largestUser(order);
+  const largest = largestUser(order, signal);
   const unknown = unknownPods(order);
   return sentences(
     `Next: ${nameOf(next.pod)} (${uses(next)}, priority ${next.pod.priority}${tie}).`,
     largest !== undefined && largest !== next && `Largest: ${nameOf(largest.pod)} (${uses(largest)}).`,
+    signal === 'pid.available' &&
+      "The cause is the pod with the most threads, which the kubelet's stats don't show: see container_threads of cAdvisor.",
     unknown.length > 0 && `Unknown rank, so possibly earlier: ${enumerate(unknown.map(nameOf))}.`,
   ).join(' ');
 }

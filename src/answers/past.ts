@@ -187,6 +187,10 @@ export const pastEviction = z
       .nullable()
       .describe('Rank among the remaining pods just before the eviction; 1 is evicted first.'),
     why: z.string().nullable().describe('Why the pod had this rank.'),
+    repeats: z
+      .string()
+      .nullable()
+      .describe('How often its workload was evicted in the period; null if only once.'),
     order: z
       .array(orderedPod)
       .describe('Pods of the node in eviction order when the pod was last seen running.'),
@@ -195,7 +199,7 @@ export const pastEviction = z
       .nullable()
       .describe('For disk space, inodes and process IDs. The fields rank, why and order are about memory.'),
     remedies: sentences.describe(
-      'Changes that would each have kept the pod until the end of the incident, tested in the simulator.',
+      'Changes that would each have kept the pod until the end of the incident, the cause first. Those about memory are tested in the simulator.',
     ),
     replay: sentences.describe('What the remedies were tested against, and what did not help.'),
     caveats: sentences.describe('Problems with the data that may make this explanation wrong.'),

@@ -33,6 +33,10 @@ const nodeSignal = z
     threshold: amount.describe('Hard threshold; 0 if the kubelet has none.'),
     thresholdSource: z.enum(thresholdSources).nullable().describe('default: the threshold is assumed.'),
     headroom: amount.describe('Left until the hard threshold; negative if it is met.'),
+    softHeadroom: z
+      .number()
+      .optional()
+      .describe('Left until a soft threshold, if that is known and met first.'),
     nextPod,
   })
   .register(answerSchemas, { id: 'NodeSignal' });
@@ -72,7 +76,7 @@ export function signalFacts(ranked: RankedNode): Unwritten<SignalFacts> {
 
 export function nodeSignalOf(ranked: RankedNode, signal: RowSignal): Unwritten<NodeSignal> {
   const row = rowOf(ranked, signal);
-  const { state, capacity, available, threshold, thresholdSource, headroom } = row;
+  const { state, capacity, available, threshold, thresholdSource, headroom, softHeadroom } = row;
   const mount = mountOf(ranked.node.diskAndPids, signal);
   return {
     signal,
@@ -84,6 +88,7 @@ export function nodeSignalOf(ranked: RankedNode, signal: RowSignal): Unwritten<N
     threshold,
     thresholdSource,
     headroom,
+    ...(softHeadroom !== undefined && { softHeadroom }),
     nextPod: nextPodName(row),
   };
 }

@@ -42,19 +42,19 @@ export function formatDuration(ms: number): string {
 
 const dayMs = 86_400_000;
 
-/** Parses a time: `03:10` (the most recent one, UTC), `-6h`, or RFC 3339. @throws UsageError */
+/** Parses a time: `03:10` (the most recent one, UTC), `03:10+01:00`, `-6h`, or RFC 3339. @throws UsageError */
 export function parseMoment(text: string, nowMs: number): number {
-  const [, hours, minutes] = /^(\d\d?):(\d\d)$/.exec(text) ?? [];
-  const ofDayMs = (Number(hours) * 60 + Number(minutes)) * 60_000;
-  const todayMs = Math.floor(nowMs / dayMs) * dayMs + ofDayMs;
+  const [, hours = '', minutes, zone = 'Z'] = /^([01]?\d|2[0-3]):(\d\d)(Z|[+-]\d\d:\d\d)?$/.exec(text) ?? [];
+  const onFirstDayMs = minutes
+    ? Date.parse(`1970-01-01T${hours.padStart(2, '0')}:${minutes}${zone}`)
+    : Number.NaN;
   const agoMs = text.startsWith('-') ? parseDurationMs(text.slice(1)) : undefined;
   const isDate = /^\d{4}-\d\d-\d\dT\d\d:\d\d(:\d\d(\.\d+)?)?(Z|[+-]\d\d:\d\d)$/.test(text);
-  const momentMs =
-    ofDayMs < dayMs
-      ? todayMs - (todayMs > nowMs ? dayMs : 0)
-      : agoMs === undefined
-        ? Date.parse(isDate ? text : '')
-        : nowMs - agoMs;
+  const momentMs = Number.isFinite(onFirstDayMs)
+    ? onFirstDayMs + Math.floor((nowMs - onFirstDayMs) / dayMs) * dayMs
+    : agoMs === undefined
+      ? Date.parse(isDate ? text : '')
+      : nowMs - agoMs;
   if (momentMs <= nowMs) return momentMs;
   const isFuture = momentMs > nowMs;
   throw new UsageError(`${text} is ${isFuture ? 'in the future' : 'not a time'}`, {

@@ -73,5 +73,8 @@ export function otherCauseText(eviction: Signals): string | undefined {
   const signals = eviction.possibleSignals ?? [eviction.signal ?? 'memory'];
   if (signals.every(isMemorySignal)) return undefined;
   if (signals.every(isOwnLimitSignal)) return 'The pod exceeded its own limit for local storage.';
+  if (signals.every((signal) => /fs\.available$/.test(signal))) return 'The disk was almost full.';
+  if (signals.every((signal) => signal.endsWith('.inodesFree'))) return 'The disk was short of inodes.';
+  if (signals.every((signal) => signal === 'pid.available')) return 'The node was short of process IDs.';
   return `The kubelet acted on ${signalText(eviction)}.`;
 }

@@ -10,10 +10,11 @@ import type { Place } from '../ranking/signal-row.ts';
 import type { RankedNode, RankedPod, Snapshot } from '../ranking/snapshot.ts';
 import { isForMemory } from './evictions.ts';
 import { type Incident, justAfter, mayBeCausedOutsidePods, sampledShortages } from './incident.ts';
-import { planPastRemedies } from './past-remedies.ts';
+import { type Culprit, planPastRemedies } from './past-remedies.ts';
 import { diskOrPidSignalOf } from './past-shortage.ts';
 import type { ScrapedEviction } from './pod-end.ts';
 import { mayBeSamePod } from './pod-end.ts';
+import { describeRepeats } from './repeats.ts';
 import { splitBySamples } from './sampled-pods.ts';
 
 /**
@@ -83,6 +84,7 @@ export function explainEviction(
   const rise = isForMemory(eviction) ? lastRise(eviction, incident, node) : undefined;
   const isRiseLarger =
     rise !== undefined && (memory.cause === undefined || rise.bytes > (most?.grownBytes ?? 0));
+  const culprit = isRiseLarger ? rise.culprit : culpritOf(memory, node);
   const isUnsampled = isForMemory(eviction) && unsampled.some(({ pod }) => mayBeSamePod(pod, eviction));
   return {
     eviction,
@@ -92,16 +94,30 @@ export function explainEviction(
       ? 'Its rank is unknown: Prometheus has no sample of its memory from before the eviction.'
       : ranked &&
         summarize(ranked, node, isRanked(node) ? rankNodeAgain(node, 'now') : undefined, { isGone: true }),
+    repeats: describeRepeats(eviction, evictions),
     memory: isRiseLarger ? { ...memory, cause: rise.text } : memory,
     ...(ranked === undefined
       ? { remedies: [], replay: [] }
-      : planPastRemedies({ ranked, node }, { snapshot, eviction, incident, wasGrowing })),
+      : planPastRemedies({ ranked, node }, { snapshot, eviction, incident, wasGrowing, culprit })),
   };
+}
+
+/** The pod that the hour names as the cause. A pod that started in that hour did not grow. */
+function culpritOf(
+  { cause, grew: [most] }: ReturnType<typeof explainNodeHour>,
+  node: RankedNode,
+): Culprit | undefined {
+  const ranked = node.pods.find(({ pod }) => pod.name === most?.pod && pod.namespace === most.namespace);
+  if (cause === undefined || most === undefined || ranked === undefined) return undefined;
+  const fromBytes = most.usedBytes - most.grownBytes;
+  const explainsMost = most.grownBytes >= Math.max(notableBytes, nearestThreshold(node.headroom)?.bytes ?? 0);
+  return fromBytes > 0 && explainsMost ? { ranked, fromBytes } : undefined;
 }
 
 interface Rise {
   readonly bytes: number;
   readonly text: string;
+  readonly culprit?: Culprit | undefined;
 }
 
 /** What grew after the last scrape, if that alone used up the headroom. The next scrapes show it. */
@@ -117,9 +133,12 @@ function lastRise(eviction: ScrapedEviction, incident: Incident, node: RankedNod
       ...(mayBeCausedOutsidePods(eviction)
         ? riseOf('System services', outsideBytes, extraNodeUsageBytes)
         : []),
-      ...[...usage].flatMap(([{ pod }, bytes]) =>
-        riseOf(`Pod ${nameOf(pod)}`, bytes, subtract(bytes, pod.usageBytes) ?? 0),
-      ),
+      ...[...usage].flatMap(([ranked, bytes]) => {
+        const fromBytes = ranked.pod.usageBytes;
+        const culprit = fromBytes ? { ranked, fromBytes } : undefined;
+        const rises = riseOf(`Pod ${nameOf(ranked.pod)}`, bytes, subtract(bytes, fromBytes) ?? 0);
+        return rises.map((rise) => ({ ...rise, culprit }));
+      }),
     ])
     .toSorted((a, b) => b.bytes - a.bytes)[0];
 }

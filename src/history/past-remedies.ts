@@ -3,20 +3,22 @@
 import { fits } from '../advice/counterfactuals.ts';
 import { coveringRequest, highestUsage, workloadOfPod } from '../advice/covering-request.ts';
 import { notableBytes } from '../advice/node-memory.ts';
+import { nameOf } from '../advice/node-order.ts';
 import {
   evictedBy,
   insteadText,
+  podNames,
   type Shortage,
   shortageThatEvicts,
   type Trial,
   tryChanges,
 } from '../advice/planner/trial.ts';
-import { type Change, proposeChanges } from '../advice/proposals.ts';
+import { type Change, otherPriorities, proposeChanges } from '../advice/proposals.ts';
 import { requestText, sentences } from '../advice/wording.ts';
 import { readableBytes } from '../foundation/byte-text.ts';
 import { mebibyte } from '../foundation/byte-units.ts';
 import { nearestThreshold, subtract } from '../kubelet/headroom.ts';
-import type { FoundPod, Snapshot } from '../ranking/snapshot.ts';
+import type { FoundPod, RankedPod, Snapshot } from '../ranking/snapshot.ts';
 import { reportedUsage } from './evicted-pod.ts';
 import {
   type Incident,
@@ -34,6 +36,13 @@ export interface PastRemedies {
   readonly replay: readonly string[];
 }
 
+/** The pod whose growth used up the memory. */
+export interface Culprit {
+  readonly ranked: RankedPod;
+  /** Before it grew. */
+  readonly fromBytes: number;
+}
+
 interface Circumstances {
   /** At the start of the incident. */
   readonly snapshot: Snapshot;
@@ -41,13 +50,15 @@ interface Circumstances {
   readonly incident: Incident;
   /** True if the evicted pod grew more than anything else on its node. */
   readonly wasGrowing: boolean;
+  /** Undefined if the cause is not a pod. */
+  readonly culprit?: Culprit | undefined;
 }
 
 const lastScrape: Shortage = { extraPodUsageBytes: 0 };
 
 export function planPastRemedies(
   found: FoundPod,
-  { snapshot, eviction, incident, wasGrowing }: Circumstances,
+  { snapshot, eviction, incident, wasGrowing, culprit }: Circumstances,
 ): PastRemedies {
   const { ranked, node } = found;
   const first = shortageThatEvicts(found);
@@ -84,12 +95,14 @@ export function planPastRemedies(
     isSeen ||
     reportedBytes !== undefined ||
     mayHaveUsedBytes <= (requestBytes ?? ranked.pod.requestBytes ?? 0);
-  const helpful = (isUsageKnown ? proposeChanges(ranked, { ...workload, requestBytes }, snapshot) : [])
+  const saving = (isUsageKnown ? proposeChanges(ranked, { ...workload, requestBytes }, snapshot) : [])
     .map((change) => {
       const changes = new Map(workload.replicas.map((replica) => [replica, change]));
       return { change, trial: tryChanges(node, shortages, changes) };
     })
-    .find(({ trial }) => trial.saved.includes(ranked));
+    .filter(({ trial }) => trial.saved.includes(ranked));
+  const objections = saving.map(({ change, trial }) => objectionTo(change, trial, ranked, snapshot));
+  const helpful = saving[objections.indexOf(undefined)];
   const isLeaking = workload.summary?.leak !== undefined;
   const until = new Date(incident.endMs).toISOString().slice(11, 16);
   const lessSystem =
@@ -99,6 +112,7 @@ export function planPastRemedies(
   const isPossible = grownBytes <= (node.node.capacityBytes ?? grownBytes);
   return {
     remedies: sentences(
+      culprit && withoutGrowth(found, culprit, isMeasured ? measured : shortages),
       lessSystem,
       helpful && changeText(found, helpful.change, helpful.trial),
       isMeasured && lessSystem === undefined && moreMemoryText(missingBytes),
@@ -108,7 +122,8 @@ export function planPastRemedies(
         'The workload has a memory leak. Fix that first: a higher priority would only evict healthy pods.',
       !isUsageKnown &&
         'No request or priority is named, because the pod may have used much more than its last sample shows.',
-      helpful === undefined &&
+      helpful === undefined && objections[0],
+      saving.length === 0 &&
         isUsageKnown &&
         !isLeaking &&
         'A request that covers its usage was not enough, even with the highest priority class on the node: too little else could be evicted first.',
@@ -120,6 +135,44 @@ export function planPastRemedies(
       !incident.isOver && 'The incident may have continued after that.',
     ),
   };
+}
+
+const batchKinds: ReadonlySet<string> = new Set(['Job', 'CronJob']);
+
+/** Why a change that keeps the pod is no remedy; undefined if it is one. */
+function objectionTo(
+  { priority }: Change,
+  { evictedInstead }: Trial,
+  ranked: RankedPod,
+  snapshot: Snapshot,
+): string | undefined {
+  const { pod } = ranked;
+  const sacrificed = evictedInstead.filter((other) => other.pod.priority > pod.priority);
+  if (sacrificed.length > 0)
+    return `A higher request or priority would have had more important pods evicted instead: ${podNames(sacrificed)}.`;
+  const isTop =
+    priority !== undefined && otherPriorities(ranked, snapshot).every((one) => one.priority <= priority);
+  return isTop && batchKinds.has(pod.workload.kind)
+    ? 'Only the highest priority class on the node would have helped, which is too high for a batch job.'
+    : undefined;
+}
+
+/** Undefined if the pod would have been evicted anyway. */
+function withoutGrowth(
+  { ranked, node }: FoundPod,
+  { ranked: grower, fromBytes }: Culprit,
+  shortages: readonly Shortage[],
+): string | undefined {
+  const usageIn = ({ usage }: Shortage): number => usage?.get(grower) ?? grower.pod.usageBytes ?? 0;
+  const flat = shortages.map((one) => ({
+    ...one,
+    usage: new Map([...(one.usage ?? []), [grower, Math.min(fromBytes, usageIn(one))]]),
+  }));
+  if (evictedBy(node, flat).has(ranked)) return undefined;
+  const growth = `from ${readableBytes(fromBytes)} to ${readableBytes(Math.max(...shortages.map(usageIn)))}`;
+  return grower === ranked
+    ? `No growth of the pod itself, which went ${growth}.`
+    : `No growth of ${nameOf(grower.pod)}, which went ${growth}. A low enough memory limit would have stopped it before it harmed other pods.`;
 }
 
 function growthOf({ usage, extraPodUsageBytes, extraNodeUsageBytes = 0 }: Shortage): number {

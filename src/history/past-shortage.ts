@@ -2,14 +2,16 @@
 
 import { nameOf } from '../advice/node-order.ts';
 import { mountText } from '../advice/signal-sentences.ts';
-import { amountText } from '../advice/signal-wording.ts';
+import { amountText, unitOf } from '../advice/signal-wording.ts';
 import { requestText, sentences } from '../advice/wording.ts';
 import { mountOf } from '../cluster/disk-and-pids.ts';
 import { availableField } from '../inputs/disk-inputs.ts';
+import { isOwnLimitSignal } from '../kubelet/eviction-evidence.ts';
 import { type DiskOrPidSignal, isDiskOrPidSignal } from '../kubelet/threshold.ts';
 import type { Series } from '../prometheus/client.ts';
 import { settingOf } from '../ranking/signal-readings.ts';
 import { largestUser, type Place, rowOf } from '../ranking/signal-row.ts';
+import { tightAmount } from '../ranking/signal-state.ts';
 import type { RankedNode } from '../ranking/snapshot.ts';
 import type { ScrapedEviction } from './pod-end.ts';
 
@@ -51,7 +53,7 @@ export function explainPastShortage(
     // Times are shown in minutes, and the last scrape may be in the minute of the last step.
     .filter(({ at }, i, all) => at.slice(0, 16) !== all[i + 1]?.at.slice(0, 16));
   const order = rowOf(ranked, signal).order ?? [];
-  const largest = largestUser(order);
+  const largest = largestUser(order, signal);
   return {
     signal,
     cause: sentences(
@@ -68,8 +70,38 @@ export function explainPastShortage(
   };
 }
 
+/** For an eviction that was not for memory. The cause comes first. They are not simulated, because usage by pod is rarely stored. */
+export function otherRemedies(
+  eviction: ScrapedEviction,
+  shortage: PastShortage | undefined,
+): readonly string[] {
+  if (eviction.signal !== undefined && isOwnLimitSignal(eviction.signal))
+    return [
+      'Fewer files written by the pod, or a higher ephemeral-storage limit or sizeLimit of its emptyDir.',
+    ];
+  if (shortage === undefined) return [];
+  const { signal, order } = shortage;
+  if (signal === 'pid.available')
+    return [
+      'Fewer processes and threads on the node. The kubelet setting podPidsLimit limits those of each pod.',
+    ];
+  if (unitOf(signal) === 'inodes')
+    return ['Fewer files on the node, or a filesystem with more inodes. No request or limit covers inodes.'];
+  const largest = largestUser(order, signal);
+  const available = shortage.points.map((point) => point.available);
+  const fallenBytes = Math.max(...available) - (available.at(-1) ?? 0);
+  // A pod that holds little of what was lost is not the cause.
+  const filler = fallenBytes > 0 && (largest?.usage ?? 0) > fallenBytes / 2 ? largest : undefined;
+  return [
+    filler?.usage === undefined
+      ? 'Less written to the disk. An ephemeral-storage limit stops a pod before it fills the disk for others.'
+      : `Less disk use by ${nameOf(filler.pod)}, which held ${amountText(filler.usage, signal)}. An ephemeral-storage limit stops it before it fills the disk for others.`,
+    'A larger disk, or fewer images and logs on it.',
+  ];
+}
+
 function describeShortage(ranked: RankedNode, signal: DiskOrPidSignal, first: Point | undefined): string {
-  const { available, threshold, thresholdSource } = rowOf(ranked, signal);
+  const { available, threshold, thresholdSource, softHeadroom, size = 0 } = rowOf(ranked, signal);
   if (available === undefined) return 'How much was available is unknown.';
   const fall =
     first !== undefined && first.available > available
@@ -78,9 +110,12 @@ function describeShortage(ranked: RankedNode, signal: DiskOrPidSignal, first: Po
   const isAssumed = thresholdSource === 'default';
   return sentences(
     `The last scrape showed ${amountText(available, signal)} available${mountText(ranked, signal)}${fall}.`,
+    softHeadroom !== undefined && `The soft threshold is ${amountText(available - softHeadroom, signal)}.`,
     threshold !== undefined &&
       threshold > 0 &&
-      `The ${isAssumed ? 'assumed ' : ''}threshold is ${amountText(threshold, signal)}.`,
+      `The ${isAssumed ? 'assumed ' : ''}hard threshold is ${amountText(threshold, signal)}.`,
+    (softHeadroom ?? available - (threshold ?? 0)) > tightAmount(size) &&
+      'So usage rose after that scrape, or the kubelet has a higher threshold, such as a soft one.',
   ).join(' ');
 }
 

@@ -15,9 +15,10 @@ export interface SampledPods {
 
 /** @param node before the eviction. */
 export function splitBySamples(eviction: ScrapedEviction, node: RankedNode): SampledPods {
-  const isNew = eviction.afterMs - (eviction.createdAtMs ?? 0) < startingMs;
+  const createdAtMs = (pod: Pod): number | undefined =>
+    pod.createdAtMs ?? (mayBeSamePod(pod, eviction) ? eviction.createdAtMs : undefined);
   const mayHaveRun = (pod: Pod): boolean =>
-    pod.isRunning || (isNew && pod.phase === 'Pending' && mayBeSamePod(pod, eviction));
+    pod.isRunning || (pod.phase === 'Pending' && eviction.afterMs - (createdAtMs(pod) ?? 0) < startingMs);
   const unsampled = node.pods.filter(({ pod, now }) => now.group === 'no_stats' && mayHaveRun(pod));
   if (unsampled.length === 0) return { node, unsampled };
   const pods = node.pods

@@ -106,8 +106,9 @@ export function nextPodOf(row: SignalRow): Pod | undefined {
   return row.isOff ? undefined : row.order?.find(({ now }) => now.rank === 1)?.pod;
 }
 
-/** Undefined if no pod uses anything. */
-export function largestUser(order: readonly Place[]): Place | undefined {
+/** Undefined if no pod uses anything, and for process IDs: each thread takes one, but the kubelet's stats count only processes. */
+export function largestUser(order: readonly Place[], signal: RowSignal): Place | undefined {
+  if (signal === 'pid.available') return undefined;
   return order.reduce<Place | undefined>(
     (largest, one) => ((one.usage ?? 0) > (largest?.usage ?? 0) ? one : largest),
     undefined,

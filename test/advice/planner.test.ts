@@ -296,6 +296,18 @@ describe('no change is offered', () => {
     expect(plan.notes.join()).toMatch(/No change is advised.*Choose fewer pods, or add nodes/);
   });
 
+  test('after an eviction, if a more important pod would have been evicted instead', () => {
+    const vital = podOf({ name: 'vital', usageBytes: mi(400), requestBytes: mi(100), priority: 1000 });
+    const snapshot = clusterOf([api, vital]);
+    const { remedies, replay } = pastPlanOf(
+      everyPod(snapshot)[0] as FoundPod,
+      snapshot,
+      headroomBytes + mi(20),
+    );
+    expect(remedies.join()).not.toMatch(/request of|priority of/);
+    expect(replay[0]).toMatch(/more important pods evicted instead: default\/vital/);
+  });
+
   test('for a leak without a limit', () => {
     const healthy = clusterOf([api, batch]);
     const leak = { growthBytesPerHour: mi(10), resets: 2 };

@@ -92,8 +92,7 @@ describe('the evictions of the demo', () => {
     const last = { pod, before };
     expect(await json('evictions', `analytics/${workload.name}`)).toMatchObject(last);
     expect(await json('evictions', '-n', 'analytics', workload.name)).toMatchObject(last);
-    const { stderr } = await session.run('evictions', workload.name, `--prometheus.url=${prometheus.url}`);
-    expect(stderr).toMatch(/must be written NAMESPACE\/NAME/);
+    expect(await json('evictions', pod)).toMatchObject(last);
   });
 
   it('of last night are explained with their cause', async () => {

@@ -54,7 +54,8 @@ const list = async (time = '22:15:00'): Promise<EvictionList> =>
   JSON.parse(await runAt(time, 'evictions', '-o', 'json'));
 
 it.each(['leak/api', 'leak/cache'])('blames the leak for %s, not a pod that had started', async (name) => {
-  const { memory } = await explain(name);
+  const { memory, remedies } = await explain(name);
+  expect(remedies[0]).toMatch(/^No growth of (leak\/api-\S+|the pod itself), which went from 3\d\d MiB/);
   expect(memory.cause).toMatch(/^Pod leak\/api-\S+ used 5\d\d MiB; up 2\d\d MiB/);
   expect(memory.grew.filter(({ pod, grownBytes }) => pod === 'db-0' && grownBytes > 2 ** 21)).toEqual([]);
 });
@@ -85,7 +86,8 @@ it('counts such a pod as neither hit nor miss', async () => {
 it.each(['21:59:45', '22:15:00'])(
   'names no amount at %s for a pod that grew between scrapes',
   async (time) => {
-    const { pod, remedies, replay } = await explain('job/crunch', time);
+    const { pod, remedies, replay, repeats } = await explain('job/crunch', time);
+    expect(repeats).toMatch(/^Job job\/crunch was evicted 3 times since .* UTC, always from job\.$/);
     expect({ pod, remedies }).toEqual({ pod: 'crunch-92xzd', remedies: [] });
     expect(replay[0]).toMatch(/may have used much more than its last sample/);
   },
@@ -115,6 +117,25 @@ it.each(['21:53:00', '22:15:00'])('names the next pod as the replacement at %s',
     g9xfj: '26l4l',
     '26l4l': 'cpcx6',
   });
+});
+
+it('does not present a distant hard threshold as the one that evicted a pod, and names remedies', async () => {
+  const { pressure, remedies } = await explain('imagefs/volume-200');
+  expect(pressure?.cause).toMatch(/379 MiB available.*hard threshold is 97.3 MiB\. So .* a soft one\./);
+  expect(remedies[0]).toContain('ephemeral-storage limit');
+});
+
+it('invents no eviction for a pod that was deleted while its kubelet was stopped', async () => {
+  const { evictions, unattributed } = await list('22:25:00');
+  expect([...evictions, ...unattributed].filter(({ node }) => node === 'stop')).toEqual([]);
+});
+
+it('lists the evictions of one node, and explains a pod by its bare name', async () => {
+  const { evictions, unattributed }: EvictionList = JSON.parse(
+    await runAt('22:15:00', 'evictions', '--node=leak', '-ojson'),
+  );
+  expect([...evictions, ...unattributed].map(({ node }) => node)).toEqual(['leak', 'leak']);
+  expect(await explain('volume-200')).toMatchObject({ namespace: 'imagefs', pod: 'volume-200' });
 });
 
 const alertNamed = (name: string) => alertsOf(defaultRuleSettings).find(({ alert }) => alert === name);

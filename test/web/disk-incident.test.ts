@@ -47,6 +47,17 @@ it('explains the past eviction by disk', async () => {
   expect(pressure?.points).toHaveLength(7);
 });
 
+it.each([
+  ['#/pods/batch/preview-cache', 'This pod was evicted from'],
+  ['#/pods?search=preview-cache', 'The search matches'],
+  ['#/evictions?search=preview&namespace=batch', 'Replaced by'],
+  ['#/evictions/batch/preview-cache', 'What would have prevented it'],
+])('finds the evicted pod at %s', async (hash, text) => {
+  // The browser logs the 404 of a pod that is gone.
+  const page = await demo.open(hash, text, { mayComplain: true });
+  expect(await page.locator('main').textContent()).toMatch(/preview-cache|1 eviction/);
+});
+
 it('labels the memory values in the row of a node that is short of disk', async () => {
   const page = await demo.open('#/nodes', 'reports DiskPressure');
   for (const label of ['Lowest', 'At threshold', 'Outside pods', 'Over request']) {

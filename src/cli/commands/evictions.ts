@@ -37,6 +37,7 @@ import { killListFormats, killsNote, lastKillFormats } from '../views/kills.ts';
 
 interface EvictionsOptions extends SourceOptions, OutputOptions {
   readonly namespace?: string;
+  readonly node?: string;
   readonly since: string;
   readonly kills?: true;
 }
@@ -46,10 +47,11 @@ export function define(command: Command, context: CommandContext): void {
   const { terminal } = context;
   command
     .argument(
-      '[NAMESPACE/NAME]',
-      'explain the eviction of this pod, or the last one of a workload such as deploy/api',
+      '[NAME]',
+      'explain the eviction of this pod, as NAME or NAMESPACE/NAME, or the last one of a workload such as deploy/api',
     )
     .option('-n, --namespace <NAME>', 'only pods in this namespace')
+    .option('--node <NAME>', 'list only what happened on this node')
     .option('--since <DURATION>', 'how far back, at most 31d; default: 7d', '7d')
     .option('--kills', 'list OOM kills and their causes instead of evictions')
     .addOption(outputOption('csv', 'markdown'));
@@ -71,9 +73,15 @@ export function define(command: Command, context: CommandContext): void {
     const sinceMs = sinceOf(given.since, nowMs);
     const { namespace, name } = readSubject(wanted, given.namespace);
     const search = { namespace, sinceMs, nowMs };
+    const { node } = given;
+    if (node !== undefined && name !== undefined && !given.kills) {
+      throw new UsageError('--node filters the list, and does not work with a name', {
+        remedy: 'leave out one of them',
+      });
+    }
     if (given.kills) {
       const { kills, caveats } = await listKills(source, { ...search, name }, historyContext(context));
-      const list = written<KillList>(killListOf(kills, caveats));
+      const list = written<KillList>(killListOf(kills.filter(isOn(node)), caveats));
       list.caveats.forEach(context.note);
       await suggestNamespace(namespace, kills, source, context);
       print(terminal, given.output, killListFormats(list));
@@ -82,7 +90,7 @@ export function define(command: Command, context: CommandContext): void {
     if (name === undefined) {
       const found = await listEvictions(source, search, historyContext(context));
       await suggestNamespace(namespace, found.seen, source, context);
-      print(terminal, given.output, listAnswer(found, namespace, context));
+      print(terminal, given.output, listAnswer(found, { namespace, node }, context));
       return;
     }
     const named = await findNamedEnd(source, { ...search, name }, historyContext(context));
@@ -98,12 +106,20 @@ export function define(command: Command, context: CommandContext): void {
   });
 }
 
+type Place = Readonly<Record<'namespace' | 'node', string | undefined>>;
+
+function isOn(node: string | undefined): (end: { readonly node?: string | undefined }) => boolean {
+  return (end) => node === undefined || end.node === node;
+}
+
 function listAnswer(
-  { history, onlyReported, kills, caveats }: FoundEvictions,
-  namespace: string | undefined,
+  { history, caveats, ...found }: FoundEvictions,
+  place: Place,
   { note }: CommandContext,
 ): Answer {
-  const list = history && written<EvictionList>(evictionListOf(history, { namespace }));
+  const onlyReported = found.onlyReported.filter(isOn(place.node));
+  const kills = found.kills.filter(isOn(place.node));
+  const list = history && written<EvictionList>(evictionListOf(history, place));
   const all = [...(list?.caveats ?? []), ...caveats];
   sentences(...all, killsNote(kills)).forEach(note);
   return list
@@ -132,11 +148,12 @@ interface Subject {
   readonly name: string | undefined;
 }
 
-/** @throws UsageError if a name has no namespace. */
+/** @throws UsageError if a part of the name is empty. */
 function readSubject(wanted: string | undefined, chosenNamespace: string | undefined): Subject {
   if (wanted === undefined) return { namespace: chosenNamespace, name: undefined };
   const { namespace = chosenNamespace, kind, name } = readWorkloadName(wanted);
   if (kind !== undefined) return { namespace, name: `${kind}/${name}` };
-  if (!namespace) throw new UsageError(`"${wanted}" must be written NAMESPACE/NAME`);
+  if (namespace === '' || name === '')
+    throw new UsageError(`"${wanted}" must be written NAME or NAMESPACE/NAME`);
   return { namespace, name };
 }

@@ -2,7 +2,7 @@ import { type Command, Option } from 'commander';
 import { stringify as writeCsv } from 'csv-stringify/sync';
 import { nullForUnknown } from '../../foundation/json.ts';
 import { printable, printableJson, spreadsheetText } from '../../foundation/text.ts';
-import { type Column, escapeMarkdown, markdownTable, table, wrap } from './table.ts';
+import { bullets, type Column, escapeMarkdown, markdownTable, table, wrap } from './table.ts';
 import { type Layout, layoutOf, type Terminal } from './terminal.ts';
 import { yamlText } from './yaml-text.ts';
 
@@ -54,17 +54,25 @@ export function nameLines(kind: string, names: readonly string[]): string {
 interface Finding<Row> {
   readonly head: string;
   readonly notes?: readonly string[];
+  /** The notes are separate items, which need bullets in the terminal. */
+  readonly isList?: boolean;
   readonly columns?: readonly Column<Row>[];
   readonly rows?: readonly Row[];
 }
 
 /** A finding for the terminal, and in Markdown for a ticket or a pull request. */
-export function findingFormats<Row>({ head, notes = [], columns = [], rows = [] }: Finding<Row>): Answer {
+export function findingFormats<Row>({
+  head,
+  notes = [],
+  isList,
+  columns = [],
+  rows = [],
+}: Finding<Row>): Answer {
   return {
     table: (layout) =>
       [
         ...wrap(head, layout).map(layout.colors.bold),
-        ...notes.flatMap((note) => wrap(note, layout, { hang: 2 })),
+        ...(isList ? bullets(notes, layout) : notes.flatMap((note) => wrap(note, layout, { hang: 2 }))),
         ...(rows.length === 0 ? [] : ['', ...table(columns, rows, layout)]),
         '',
       ].join('\n'),

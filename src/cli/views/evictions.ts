@@ -60,20 +60,29 @@ export function evictionFormats(eviction: PastEviction): Answer {
     replacement !== null && `replaced by ${replacement}`,
   );
   const head = `${namespace}/${pod} was ${evidence === 'probable' ? 'probably ' : ''}evicted from ${node}`;
+  const repeats = eviction.repeats ?? false;
+  const prevention = findingFormats({
+    head: 'What would have prevented it',
+    notes: remedies.length > 0 ? remedies : [noRemedyText],
+    isList: remedies.length > 0,
+  });
   const otherCause = otherCauseText(eviction);
   if (otherCause !== undefined) {
     const { pressure } = eviction;
     return joinFindings([
-      findingFormats({ head, notes: sentences(`${facts.join(', ')}. ${otherCause}`, pressure?.cause) }),
+      findingFormats({
+        head,
+        notes: sentences(`${facts.join(', ')}. ${otherCause}`, pressure?.cause, repeats),
+      }),
       ...(pressure ? shortageFindings(pressure) : []),
+      ...(remedies.length > 0 ? [prevention] : []),
     ]);
   }
   const cause = memory.cause ?? describeWithoutCause(memory.points);
   return joinFindings([
     findingFormats({
       head,
-
-      notes: [`${facts.join(', ')}. ${cause}`],
+      notes: sentences(`${facts.join(', ')}. ${cause}`, repeats),
     }),
     findingFormats({
       head: 'Why this pod',
@@ -86,11 +95,10 @@ export function evictionFormats(eviction: PastEviction): Answer {
       columns: memoryColumns,
       rows: memory.points.filter((_point, i) => i % minutesApart === 0),
     }),
-    findingFormats({
-      head: 'What would have prevented it',
-      notes: remedies.length > 0 ? remedies : [noRemedyText],
-    }),
-    ...(replay.length === 0 ? [] : [findingFormats({ head: 'How this was tested', notes: replay })]),
+    prevention,
+    ...(replay.length === 0
+      ? []
+      : [findingFormats({ head: 'How this was tested', notes: [replay.join(' ')] })]),
   ]);
 }
 

@@ -24,10 +24,11 @@ export function diskOrPidCells({ signal, signals, nextPod }: NodeRow): DiskOrPid
   if (!isDiskOrPidSignal(signal)) return undefined;
   const row = signals.find((one) => one.signal === signal);
   const noPod = row?.threshold === 0 ? '- (no threshold)' : '-';
+  const assumed = row?.thresholdSource === 'default' ? ' (assumed)' : '';
   return {
-    headroom: amountCell(row?.headroom ?? null, signal),
+    headroom: amountCell(row?.softHeadroom ?? row?.headroom ?? null, signal),
     nextPod: nextPod === null ? noPod : `${nextPod.namespace}/${nextPod.pod}`,
-    limitedBy: row?.thresholdSource === 'default' ? `${signal} (assumed)` : signal,
+    limitedBy: `${signal}${row?.softHeadroom === undefined ? assumed : ' (soft)'}`,
   };
 }
 

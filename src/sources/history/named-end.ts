@@ -1,6 +1,7 @@
 /** The last eviction of a pod or workload, or else how it ended. */
+import { enumerate } from '../../advice/wording.ts';
 import { asPodName, podOrWorkloadMatcher } from '../../cluster/workload-name.ts';
-import { describeError, NotFoundError } from '../../foundation/errors.ts';
+import { describeError, NotFoundError, UsageError } from '../../foundation/errors.ts';
 import { lastEvictionOrEnd, noEvictionError } from '../../history/last-end.ts';
 import { isEviction, isScrapedEviction, type PodEnd } from '../../history/pod-end.ts';
 import { PrometheusError } from '../../prometheus/failures.ts';
@@ -50,7 +51,7 @@ export async function findNamedEnd(
     context,
   );
   for (const gap of gaps) context.note(gap);
-  const end = lastEvictionOrEnd(found);
+  const end = lastNamed(found, search);
   if (end !== undefined && isFinal(end, search)) return { end };
   const inBoth = await ifPrometheusIsFound(source, context, (prometheus) =>
     findInBoth(prometheus, search, context, { ends, kills, gaps: [] }),
@@ -77,7 +78,7 @@ function findInBoth(
     for (const gap of reported.gaps) context.note(gap);
     const { ends, evictions } = await findEndHistory(backend, search, reported.ends);
     const end =
-      lastEvictionOrEnd(ends.filter(matcherOf(search)).filter(inPeriod(search))) ??
+      lastNamed(ends.filter(matcherOf(search)).filter(inPeriod(search)), search) ??
       (await findSampledEnd(backend, await findLives(backend, asPodName(name, namespace), search), nowMs));
     if (end === undefined || end.cause === 'oom_killed') {
       const killed = await findKills(backend, search, { reported: reported.kills });
@@ -88,6 +89,15 @@ function findInBoth(
     if (!isScrapedEviction(end) || (own !== undefined && end.report !== undefined)) return { end };
     const parts = await refreshParts(prometheus, backend);
     return { end, explained: await explainPastEviction(end, evictions, parts, nowMs) };
+  });
+}
+
+/** @throws UsageError if a bare name is that of pods or workloads in several namespaces. */
+function lastNamed(ends: readonly PodEnd[], { name }: NamedSearch): PodEnd | undefined {
+  const namespaces = [...new Set(ends.map(({ namespace }) => namespace))];
+  if (name.includes('/') || namespaces.length < 2) return lastEvictionOrEnd(ends);
+  throw new UsageError(`${name} is in several namespaces: ${enumerate(namespaces)}`, {
+    remedy: 'add -n NAMESPACE',
   });
 }
 

@@ -5,11 +5,17 @@ import { hasSignal, isForMemory } from '../../history/evictions.ts';
 import { assumedSignalCaveat, probableCaveat } from '../../history/history-wording.ts';
 import { hoursOf, incidentPeriod } from '../../history/incident.ts';
 import { explainEviction, unexplainedBy } from '../../history/past-eviction.ts';
-import { diskOrPidSignalOf, explainPastShortage, type PastShortage } from '../../history/past-shortage.ts';
+import {
+  diskOrPidSignalOf,
+  explainPastShortage,
+  otherRemedies,
+  type PastShortage,
+} from '../../history/past-shortage.ts';
 import type { ScrapedEviction } from '../../history/pod-end.ts';
 import type { Backend } from '../../inputs/ask-in-parts.ts';
 import { collectDiskHour, collectNodeHour, type NodeHour } from '../../inputs/node-hour.ts';
 import { inCluster } from '../../inputs/scope.ts';
+import { forHistory } from '../../prometheus/history-client.ts';
 import type { RankedNode } from '../../ranking/snapshot.ts';
 import { pastSnapshot } from '../past.ts';
 import type { RefreshParts } from '../refresh.ts';
@@ -21,7 +27,11 @@ export async function nodeBefore(
   nowMs: number,
 ) {
   const scope = inCluster(parts.scope, cluster);
-  const snapshot = await pastSnapshot({ ...parts, scope, node }, afterMs, nowMs);
+  const snapshot = await pastSnapshot(
+    { ...parts, client: forHistory(parts.client), scope, node },
+    afterMs,
+    nowMs,
+  );
   const { nodes, problems } = snapshot;
   const ranked = nodes.find((one) => one.node.name === node && one.node.cluster === cluster);
   if (ranked === undefined) throw new NotFoundError(`Prometheus has no data of node ${node}`);
@@ -40,7 +50,8 @@ export async function explainPastEviction(
   parts: RefreshParts,
   nowMs: number,
 ): Promise<ExplainedEviction> {
-  const { client, scope } = parts;
+  const { scope } = parts;
+  const client = forHistory(parts.client);
   const hourUntil = (timeMs: number): Promise<NodeHour> =>
     collectNodeHour({ ...eviction, name: eviction.node }, { client, scope, timeMs });
   const period = incidentPeriod(eviction, evictions, nowMs);
@@ -64,7 +75,9 @@ export async function explainPastEviction(
   ];
   if (!hasSignal(eviction)) caveats.unshift(assumedSignalCaveat(1));
   if (eviction.evidence === 'probable') caveats.unshift(probableCaveat);
-  return { ...explained, pressure: await shortageBefore(eviction, node, parts), caveats };
+  const pressure = await shortageBefore(eviction, node, { client, scope });
+  const remedies = isForMemory(eviction) ? explained.remedies : otherRemedies(eviction, pressure);
+  return { ...explained, remedies, pressure, caveats };
 }
 
 async function shortageBefore(

@@ -14,6 +14,7 @@ import {
   type SearchRange,
   type WantedPod,
 } from '../../inputs/history/last-samples.ts';
+import { forHistory } from '../../prometheus/history-client.ts';
 
 /**
  * The evictions of a period, those without a known pod, and what can be missed.
@@ -25,13 +26,16 @@ export async function findEndHistory(
   { sinceMs, nowMs }: SearchRange,
   others: readonly PodEnd[] = [],
 ): Promise<EndHistory> {
-  return mergeEnds(joinEvictions(await collectEvictions({ client, scope, timeMs: nowMs, sinceMs })), others);
+  return mergeEnds(
+    joinEvictions(await collectEvictions({ client: forHistory(client), scope, timeMs: nowMs, sinceMs })),
+    others,
+  );
 }
 
 /** The pods that had a name, newest first. @throws UsageError if the name is ambiguous, PrometheusError */
 export async function findLives(backend: Backend, wanted: WantedPod, range: SearchRange): Promise<PodLife[]> {
   const keys = backend.scope.labels.ksm;
-  const lives = await collectPodLives(backend, wanted, range);
+  const lives = await collectPodLives({ ...backend, client: forHistory(backend.client) }, wanted, range);
   if (new Set(lives.map((life) => `${clusterOf(life, keys)}/${life.labels[keys.namespace]}`)).size < 2)
     return lives;
   throw new UsageError(`several pods were named ${wanted.name}`, {
@@ -50,7 +54,9 @@ export async function findSampledEnd(
 ): Promise<PodEnd | undefined> {
   const keys = backend.scope.labels.ksm;
   for (const life of lives.slice(0, mostLives)) {
-    const end = endInLastSamples(await collectLastSamples(backend, life, nowMs));
+    const end = endInLastSamples(
+      await collectLastSamples({ ...backend, client: forHistory(backend.client) }, life, nowMs),
+    );
     if (end === undefined) continue;
     const { [keys.namespace]: namespace = '', [keys.pod]: name = '', [keys.uid]: uid } = life.labels;
     return { cluster: clusterOf(life, keys), namespace, name, uid, node: life.labels[keys.node], ...end };

@@ -1,5 +1,7 @@
 import { count, noEvictions, periodText } from '../../advice/wording.ts';
 import type { EvictionList, EvictionRow, PastEviction, UnattributedRow } from '../../answers/past.ts';
+import { searchMatcher } from '../../cluster/workload-name.ts';
+import { compareText } from '../../foundation/text.ts';
 import {
   countedText,
   noRemedyText,
@@ -10,12 +12,12 @@ import {
 import { type Address, apiPath, formatAddress, replaceParameters, viewAddress } from '../address.ts';
 import { Unknown } from '../parts/amount.tsx';
 import { ClusterField, useCluster } from '../parts/cluster-choice.tsx';
-import { SelectField } from '../parts/fields.tsx';
+import { SearchField, SelectField } from '../parts/fields.tsx';
 import { LastHour } from '../parts/last-hour.tsx';
 import { Answer, Card, Facts, PageHead, Sentences } from '../parts/layout.tsx';
 import { SortedTable } from '../parts/long-table.tsx';
 import { NodeLink, PodLink } from '../parts/names.tsx';
-import { PastShortage } from '../parts/signals.tsx';
+import { ShortageHour, ShortageOrder } from '../parts/signals.tsx';
 import { type Column, Table } from '../parts/table.tsx';
 import { orderColumns } from './pod-columns.tsx';
 
@@ -43,28 +45,56 @@ export function EvictionsPage({ address }: { readonly address: Address }) {
         />
       </PageHead>
       <Answer to={apiPath(['evictions'], { since, cluster })} what="evictions">
-        {({ evictions, unattributed, caveats }: EvictionList) => (
-          <>
-            <p role="status">
-              {evictions.length + unattributed.length === 0
-                ? noEvictions
-                : count(
-                    unattributed.reduce((sum, row) => sum + row.count, evictions.length),
-                    'eviction',
-                  )}
-            </p>
-            {evictions.length > 0 && (
-              <SortedTable label="Evictions" address={address} columns={columnsOf(since)} rows={evictions} />
-            )}
-            {unattributed.length > 0 && (
-              <Card title={unattributedTitle(unattributed)}>
-                <Table label="Unattributed" columns={unattributedColumns} rows={unattributed} />
-              </Card>
-            )}
-            <Sentences sentences={caveats} />
-          </>
-        )}
+        {(list: EvictionList) => <Evictions address={address} list={list} />}
       </Answer>
+    </>
+  );
+}
+
+function Evictions({ address, list }: { readonly address: Address; readonly list: EvictionList }) {
+  const { unattributed, caveats } = list;
+  const search = address.parameters.get('search') ?? '';
+  const namespace = address.parameters.get('namespace') ?? '';
+  const isSearched = searchMatcher(search);
+  const evictions = list.evictions.filter(
+    (row) => (namespace === '' || row.namespace === namespace) && isSearched({ ...row, name: row.pod }),
+  );
+  const namespaces = new Set([...list.evictions.map((row) => row.namespace), namespace].filter(Boolean));
+  const total = unattributed.reduce((sum, row) => sum + row.count, list.evictions.length);
+  const ofTotal = search + namespace === '' ? '' : `${evictions.length} of `;
+  return (
+    <>
+      <div class="toolbar">
+        <SearchField
+          label="Search name or deploy/name"
+          value={search}
+          onChange={(text) => replaceParameters(address, { search: text })}
+        />
+        <SelectField
+          label="Namespace"
+          value={namespace}
+          options={[
+            ['', 'All namespaces'],
+            ...[...namespaces].sort(compareText).map((name) => [name, name] as const),
+          ]}
+          onChange={(next) => replaceParameters(address, { namespace: next })}
+        />
+        <p role="status">{total === 0 ? noEvictions : `${ofTotal}${count(total, 'eviction')}`}</p>
+      </div>
+      {evictions.length > 0 && (
+        <SortedTable
+          label="Evictions"
+          address={address}
+          columns={columnsOf(sinceOf(address))}
+          rows={evictions}
+        />
+      )}
+      {unattributed.length > 0 && (
+        <Card title={unattributedTitle(unattributed)}>
+          <Table label="Unattributed" columns={unattributedColumns} rows={unattributed} />
+        </Card>
+      )}
+      <Sentences sentences={caveats} />
     </>
   );
 }
@@ -143,6 +173,7 @@ function Explained({ eviction }: { readonly eviction: PastEviction }) {
               : `${node} was short of memory.`)}{' '}
           {otherCause === undefined ? memory.cause : pressure?.cause}
         </p>
+        {eviction.repeats !== null && <p>{eviction.repeats}</p>}
         {why !== null && (
           <p>
             <strong>Why this pod:</strong> {why}
@@ -167,8 +198,8 @@ function Explained({ eviction }: { readonly eviction: PastEviction }) {
             ),
         }}
       />
-      {pressure && <PastShortage pressure={pressure} scope={scope} />}
       <div class="columns">
+        {pressure && <ShortageHour pressure={pressure} />}
         {otherCause === undefined && (
           <Card title="The hour before (UTC)">
             <LastHour memory={memory} scope={scope} signal={signal} />
@@ -177,10 +208,16 @@ function Explained({ eviction }: { readonly eviction: PastEviction }) {
         {remedies.length + eviction.replay.length > 0 && (
           <Card title="What would have prevented it">
             {remedies.length > 0 ? <Sentences sentences={remedies} /> : <p>{noRemedyText}</p>}
-            {eviction.replay.length > 0 && <p>{eviction.replay.join(' ')}</p>}
+            {eviction.replay.length > 0 && (
+              <>
+                <h3>How this was tested</h3>
+                <p>{eviction.replay.join(' ')}</p>
+              </>
+            )}
           </Card>
         )}
       </div>
+      {pressure && <ShortageOrder pressure={pressure} scope={scope} />}
       {otherCause === undefined && (
         <Card title="Eviction order just before">
           <Table

@@ -7,6 +7,7 @@ import { type Address, apiPath, formatAddress, type Scope, viewAddress } from '.
 import { Actions } from '../parts/actions.tsx';
 import { Bytes, differenceText, priorityText, Unknown } from '../parts/amount.tsx';
 import { UsageBar } from '../parts/bars.tsx';
+import { EvictedPod } from '../parts/evicted-pods.tsx';
 import { Answer, Card, Facts, Notice, PageHead, Sentences } from '../parts/layout.tsx';
 import { GroupChip, NodeLink, StateChip } from '../parts/names.tsx';
 import { PastNotice } from '../parts/past-notice.tsx';
@@ -36,7 +37,11 @@ export function PodPage({ address }: { readonly address: Address }) {
         <TimePicker address={address} />
       </PageHead>
       <PastNotice address={address} />
-      <Answer to={apiPath(path, scope)} what="pod">
+      <Answer
+        to={apiPath(path, scope)}
+        what="pod"
+        ifMissing={<EvictedPod namespace={namespace} pod={pod} cluster={scope.cluster} />}
+      >
         {({ explanation, ...data }: PodExplanation) => (
           <>
             <Summary pod={{ explanation, ...data }} scope={scope} />

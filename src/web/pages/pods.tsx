@@ -5,6 +5,7 @@ import { type Address, apiPath, replaceParameters } from '../address.ts';
 import { priorityText, wholeText } from '../parts/amount.tsx';
 import { ClosestPod } from '../parts/closest-pod.tsx';
 import { ClusterField, useCluster } from '../parts/cluster-choice.tsx';
+import { EvictedMatches } from '../parts/evicted-pods.tsx';
 import { SearchField, SelectField } from '../parts/fields.tsx';
 import { Absent, PageHead } from '../parts/layout.tsx';
 import { LongTable } from '../parts/long-table.tsx';
@@ -78,6 +79,9 @@ export function PodsPage({ address }: { readonly address: Address }) {
           <p role="status">{list.total === 1 ? '1 pod' : `${wholeText(list.total)} pods`}</p>
         )}
       </div>
+      {list?.total === 0 && given('search') !== '' && (
+        <EvictedMatches search={given('search')} namespace={given('namespace')} cluster={cluster} />
+      )}
       {list === undefined ? (
         <Absent error={error} what="pods" />
       ) : (

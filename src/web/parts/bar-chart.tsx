@@ -11,6 +11,7 @@ export function BarChart({
   line,
   marks,
   words,
+  scaleText = bytesText,
   children,
 }: {
   /** Tone → bars, one per step. */
@@ -18,6 +19,8 @@ export function BarChart({
   readonly line: { readonly bytes: number; readonly text: string } | undefined;
   readonly marks: readonly (string | undefined)[];
   readonly words: string;
+  /** For amounts that are not bytes. */
+  readonly scaleText?: (amount: number) => string;
   readonly children: ComponentChildren;
 }) {
   const amounts = Object.values(layers).flatMap((reaches) => reaches.map(([, to]) => to));
@@ -26,8 +29,8 @@ export function BarChart({
   return (
     <figure class="chart">
       <div class="chart__scale" aria-hidden="true">
-        <span>{bytesText(topBytes)}</span>
-        <span>{bytesText(topBytes / 2)}</span>
+        <span>{scaleText(topBytes)}</span>
+        <span>{scaleText(topBytes / 2)}</span>
         <span>0</span>
       </div>
       <div class="chart__area">

@@ -5,6 +5,7 @@ import type { NodeSignal, SignalFacts } from '../../answers/signals.ts';
 import type { Signal } from '../../kubelet/threshold.ts';
 import type { Scope } from '../address.ts';
 import { Unknown } from './amount.tsx';
+import { BarChart } from './bar-chart.tsx';
 import { Card } from './layout.tsx';
 import { PodLink, StateChip } from './names.tsx';
 import { type Column, Table } from './table.tsx';
@@ -75,20 +76,28 @@ export function SignalOrder({ signal, pods, scope }: OrderProps) {
   );
 }
 
-export function PastShortage({ pressure, scope }: { readonly pressure: Shortage; readonly scope: Scope }) {
-  const { signal, points, order } = pressure;
-  const columns: readonly Column<Shortage['points'][number]>[] = [
-    { label: 'Time', kind: 'name', value: ({ at }) => at.slice(11, 16) },
-    { label: 'Available', kind: 'number', cell: ({ available }) => amountOf(available, signal) },
-  ];
+/** What was available in the hour before a past eviction. */
+export function ShortageHour({ pressure: { signal, points } }: { readonly pressure: Shortage }) {
+  const last = points.at(-1);
+  if (last === undefined) return null;
   return (
-    <>
-      {points.length > 0 && (
-        <Card title="The hour before (UTC)">
-          <Table label="The hour before" columns={columns} rows={points} />
-        </Card>
-      )}
-      {order.length > 0 && <SignalOrder signal={signal} pods={order} scope={scope} />}
-    </>
+    <Card title="The hour before (UTC)">
+      <BarChart
+        layers={{ within_request: points.map(({ available }) => [0, available]) }}
+        line={undefined}
+        marks={points.map(({ at }, i) =>
+          i % Math.ceil(points.length / 4) === 0 ? at.slice(11, 16) : undefined,
+        )}
+        words={`${signal} in this hour`}
+        scaleText={(amount) => amountText(amount, signal)}
+      >
+        Available: {amountText(last.available, signal)} at {last.at.slice(11, 16)}
+      </BarChart>
+    </Card>
   );
+}
+
+export function ShortageOrder({ pressure, scope }: { readonly pressure: Shortage; readonly scope: Scope }) {
+  const { signal, order } = pressure;
+  return order.length === 0 ? null : <SignalOrder signal={signal} pods={order} scope={scope} />;
 }

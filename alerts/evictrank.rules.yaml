@@ -139,6 +139,19 @@ groups:
           description: "A process of {{ $labels.workload_kind }} {{ $labels.namespace }}/{{ $labels.workload }}{{ with $labels.cluster }} of cluster {{ . }}{{ end }} was killed at the memory limit of its container while the node had memory to spare: this is not an eviction. Raise the limit or fix the leak: `kubectl describe pods --namespace {{ $labels.namespace }}` shows which container it was."
           runbook_url: http://127.0.0.1:9896/runbook/EvictrankWorkloadOomKilled
           dashboard_url: http://127.0.0.1:9896/#/workloads?search={{ $labels.namespace }}/{{ $labels.workload }}{{ with $labels.cluster }}&cluster={{ . | urlquery }}{{ end }}
+  - name: evictrank-containers
+    rules:
+      - alert: EvictrankContainerNearingLimit
+        expr: 60 * ceil(min by (cluster, namespace, pod, container) (evictrank_container_limit_time_left_seconds{namespace!="kube-system"}) / 60)
+        for: 2m
+        keep_firing_for: 10m
+        labels:
+          severity: warning
+        annotations:
+          summary: A container is growing into its memory limit.
+          description: Container {{ $labels.container }} of pod {{ $labels.namespace }}/{{ $labels.pod }}{{ with $labels.cluster }} of cluster {{ . }}{{ end }} is growing into its memory limit. At the current rate, it is OOM-killed in about {{ $value | humanizeDuration }}. Raise the limit, or restart the pod before then. `kubectl evictrank pod {{ $labels.namespace }}/{{ $labels.pod }}` shows its containers.
+          runbook_url: http://127.0.0.1:9896/runbook/EvictrankContainerNearingLimit
+          dashboard_url: http://127.0.0.1:9896/#/pods/{{ $labels.namespace }}/{{ $labels.pod }}{{ with $labels.cluster }}?cluster={{ . | urlquery }}{{ end }}
   - name: evictrank-service
     rules:
       - alert: EvictrankNoSpareNode

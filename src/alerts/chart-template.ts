@@ -1,3 +1,4 @@
+import { containerAlerts } from './container-alerts.ts';
 import { watchedNamespaces } from './promql.ts';
 import { alertsOf, defaultRuleSettings, toRule } from './rules.ts';
 import { commonSettings } from './tuning.ts';
@@ -17,6 +18,7 @@ export function chartTemplate(): string {
     thresholds: Object.fromEntries(thresholds),
     defaultMatcher: watchedNamespaces(settings),
     workloadRules: workloadAlerts(settings, '@namespaces@').map((alert) => toRule(settings, alert)),
+    containerRules: containerAlerts('@namespaces@').map((alert) => toRule(settings, alert)),
   };
   return `${JSON.stringify(template, null, 2)}\n`;
 }

@@ -6,6 +6,7 @@ import { oneOf } from '../prometheus/promql.ts';
 import type { Alert } from './alert.ts';
 import { readParameters } from './classic/parameters.ts';
 import { recordingGroup } from './classic/recording-rules.ts';
+import { containerAlerts } from './container-alerts.ts';
 import { diskAlerts } from './disk-alerts.ts';
 import { nodeAlerts } from './node-alerts.ts';
 import { type RuleSettings, watchedNamespaces } from './promql.ts';
@@ -48,6 +49,12 @@ function alertGroups(settings: RuleSettings, { teams, excludedNamespaces }: Tuni
       name: `workloads-${team.name}`,
       interval,
       alerts: workloadAlerts(settings, oneOf('namespace', team.namespaces)),
+      team,
+    })),
+    { name: 'containers', alerts: containerAlerts(others) },
+    ...teams.map((team) => ({
+      name: `containers-${team.name}`,
+      alerts: containerAlerts(oneOf('namespace', team.namespaces)),
       team,
     })),
     ...(settings.namespaces.length > 0 ? [] : [{ name: 'service', alerts: serviceAlerts() }]),

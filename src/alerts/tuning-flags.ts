@@ -2,6 +2,7 @@ import { closest } from 'fastest-levenshtein';
 import { UsageError } from '../foundation/errors.ts';
 import { sortBy } from '../foundation/sort.ts';
 import type { Alert } from './alert.ts';
+import { containerAlerts } from './container-alerts.ts';
 import type { RuleSettings } from './promql.ts';
 import { alertsOf } from './rules.ts';
 import { type Overrides, settingsOf, type Team, type Tuning } from './tuning.ts';
@@ -68,7 +69,10 @@ function addOverride(text: string, tuning: Tuning, settings: RuleSettings): void
     });
   }
   checkValue(findAlert(alertName, settings), key, value);
-  if (team !== undefined && !workloadAlerts(settings).some(({ alert }) => alert === alertName)) {
+  if (
+    team !== undefined &&
+    ![...workloadAlerts(settings), ...containerAlerts('')].some(({ alert }) => alert === alertName)
+  ) {
     throw new UsageError(`--set: ${alertName} is not about workloads, so a team can't change it`, {
       remedy: `set it for all teams with --set=${alertName}.${key}=${value}`,
     });

@@ -18,6 +18,7 @@ const clusterAfter = (separator: '?' | '&'): string =>
 /** Addresses on the page. They have no time, because only the present view offers actions. */
 export const pages = {
   node: `/#/nodes/{{ $labels.node }}${clusterAfter('?')}`,
+  pod: `/#/pods/{{ $labels.namespace }}/{{ $labels.pod }}${clusterAfter('?')}`,
   evictions: `/#/evictions${clusterAfter('?')}`,
   workload: `/#/workloads?search={{ $labels.namespace }}/{{ $labels.workload }}${clusterAfter('&')}`,
   nodes: '/#/nodes',

@@ -135,6 +135,17 @@ kubelet_evictions{node="n1",eviction_signal="${signal}",${target}} _x30 1x90 sta
     silentIf: {},
   })),
   {
+    alert: 'EvictrankContainerNearingLimit',
+    series: `evictrank_container_limit_time_left_seconds{${pod},container="app"} 480`,
+    firesAt: 2,
+    labels: { namespace: 'shop', pod: 'api-1', container: 'app' },
+    silentIf: {
+      'the container is near its limit, but not growing': ['time_left_seconds', 'distance_bytes'],
+      'it grows for one refresh only': ['} 480', '} 480 stale'],
+      'it runs in kube-system': ['"shop"', '"kube-system"'],
+    },
+  },
+  {
     alert: 'EvictrankNodeUnderDiskPressure',
     series: 'evictrank_node_pressure{node="n1",condition="DiskPressure"} 1',
     firesAt: 2,

@@ -17,6 +17,7 @@ interface ReceivedAlert {
 
 /** Everything the demo cluster was made to raise, one alert per cause. */
 const expected: readonly string[] = [
+  'EvictrankContainerNearingLimit',
   'EvictrankInputsIncomplete',
   'EvictrankNodeNearEviction ip-10-0-2-44',
   'EvictrankNodeUnderDiskPressure ip-10-0-2-101',

@@ -2,7 +2,10 @@ import { afterAll, beforeAll, expect, it } from 'vitest';
 import { seriesOf } from '../../demo/cluster/cluster-series.ts';
 import { buildDemoCluster } from '../../demo/cluster/demo-cluster.ts';
 import { hourMs, minuteMs } from '../../demo/cluster/units.ts';
+import { replayLimitAlert } from '../../src/alerts/replay-limits.ts';
 import { startSession } from '../cli/session.ts';
+import { clientFor } from '../prometheus/settings.ts';
+import { plainScope } from '../support/plain-scope.ts';
 import { startPrometheusWith, type TestPrometheus } from '../support/prometheus.ts';
 
 const cluster = buildDemoCluster({ nowMs: Date.now(), nodes: 16, pods: 1 });
@@ -22,6 +25,13 @@ afterAll(async () => {
 const text = async (...args: string[]) =>
   (await session.run(...args, `--prometheus.url=${prometheus.url}`, '--window.duration=1h')).stdout;
 const json = async (...args: string[]) => JSON.parse(await text(...args, '-ojson'));
+
+it("replays an alert for the demo's leak, and none for its healthy workloads", async () => {
+  const backend = { client: clientFor(prometheus.url), scope: plainScope };
+  const alerts = await replayLimitAlert(backend, { sinceMs: nowMs - 2 * hourMs, nowMs });
+  expect(new Set(alerts.map(({ pod }) => pod.split('-')[0]))).toEqual(new Set(['indexer']));
+  expect(alerts.at(-1)?.untilMs).toBeGreaterThan(nowMs - 2 * minuteMs);
+});
 
 it('gives only the leaking container a time left, in the list and for the pod', async () => {
   const { nearMemoryLimits } = await json('pods');

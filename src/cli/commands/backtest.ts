@@ -2,6 +2,7 @@ import type { Command } from 'commander';
 import { count, sentences } from '../../advice/wording.ts';
 import { type BacktestRow, backtest } from '../../alerts/backtest.ts';
 import { type FiredAlert, replayedAlertName } from '../../alerts/replay.ts';
+import { replayLimitAlert } from '../../alerts/replay-limits.ts';
 import { sinceOf } from '../../answers/past.ts';
 import { clusterField } from '../../answers/schema.ts';
 import { joinKey } from '../../cluster/keys.ts';
@@ -17,6 +18,7 @@ import { addPrometheusOptions, prometheusSource, type SettingOptions } from '../
 import { dataFormats, type OutputOptions, outputOption, print } from '../terminal/output.ts';
 import { type Column, table, wrap } from '../terminal/table.ts';
 import { evictionColumns } from '../views/evictions.ts';
+import { limitAlertDocument, limitAlertLines } from '../views/limit-alerts.ts';
 import { sizingDocument, sizingLines } from '../views/sizing-backtest.ts';
 
 interface BacktestOptions extends SettingOptions, OutputOptions {
@@ -37,9 +39,13 @@ export function define(command: Command, context: CommandContext): void {
     const source = prometheusSource(given, context);
     const nowMs = clock();
     const range = { sinceMs: sinceOf(given.since, nowMs), nowMs };
-    const { result, sizing } = await withBackend(source, context, async (backend) => {
+    const { result, sizing, limitAlerts } = await withBackend(source, context, async (backend) => {
       const parts = await refreshParts(source, backend);
-      return { result: await backtest(parts, range), sizing: await backtestSizing(source, backend, range) };
+      return {
+        result: await backtest(parts, range),
+        sizing: await backtestSizing(source, backend, range),
+        limitAlerts: await replayLimitAlert(backend, range),
+      };
     });
     const { evictions: rows, rankedFirst, warnedOf, medianLeadSeconds: median, alerts, falseAlerts } = result;
     const byNode = groupBy(falseAlerts, ({ cluster, node }) => joinKey(cluster, node));
@@ -61,6 +67,7 @@ export function define(command: Command, context: CommandContext): void {
           ...(rows.length === 0 ? [] : ['', ...table(columns, rows, layout)]),
           ...(falseAlerts.length === 0 ? [] : ['', ...table(alertColumns, [...byNode.values()], layout)]),
           '',
+          ...limitAlertLines(limitAlerts, layout),
           ...sizingLines(sizing, layout),
           '',
         ].join('\n'),
@@ -73,6 +80,7 @@ export function define(command: Command, context: CommandContext): void {
           until: new Date(untilMs).toISOString(),
         })),
         sizing: sizingDocument(sizing),
+        limitAlerts: limitAlerts.map(limitAlertDocument),
       }),
     });
   });

@@ -15,7 +15,7 @@ Takes the root context and the text of the PrometheusRule. Returns JSON.
 {{- /* Namespaces that the general alerts about workloads leave out. */}}
 {{- $taken := default list $values.excludeNamespaces }}
 {{- range $name, $team := $values.teams }}
-  {{- include "evictrank.checkAlerts" (dict "path" (printf "prometheusRule.teams.%s.alerts" $name) "alerts" $team.alerts "rules" $template.workloadRules "template" $template) }}
+  {{- include "evictrank.checkAlerts" (dict "path" (printf "prometheusRule.teams.%s.alerts" $name) "alerts" $team.alerts "rules" (concat $template.workloadRules $template.containerRules) "template" $template) }}
   {{- range $team.namespaces }}
     {{- if has . $taken }}
       {{- fail (printf "namespace %s of team %s is excluded or already has a team: list it only once" . $name) }}
@@ -33,10 +33,11 @@ Takes the root context and the text of the PrometheusRule. Returns JSON.
   {{- $matcher = printf "%s,namespace!~%q" $matcher (join "|" .) }}
 {{- end }}
 
+{{- $byNamespace := dict "evictrank-workloads" $template.workloadRules "evictrank-containers" $template.containerRules }}
 {{- $parts := list }}
 {{- range $group := $defaultGroups }}
-  {{- if eq .name "evictrank-workloads" }}
-    {{- $_ := set $group "rules" $template.workloadRules }}
+  {{- if hasKey $byNamespace .name }}
+    {{- $_ := set $group "rules" (get $byNamespace .name) }}
     {{- $parts = append $parts (dict "group" $group "matcher" $matcher) }}
     {{- range $name, $team := $values.teams }}
       {{- $parts = append $parts (dict "group" $group "matcher" (include "evictrank.namespaceMatcher" $team.namespaces) "team" $name "teamAlerts" $team.alerts) }}

@@ -1,0 +1,27 @@
+import { minBy, select } from '../prometheus/promql.ts';
+import { metrics } from '../service/metrics/catalogue.ts';
+import type { Alert } from './alert.ts';
+import { podNameKey } from './promql.ts';
+
+export const nearingLimit = {
+  name: 'EvictrankContainerNearingLimit',
+  waitMinutes: 2,
+  keepFiringMinutes: 10,
+} as const;
+
+/** @param namespaces a label matcher. */
+export function containerAlerts(namespaces: string): readonly Alert[] {
+  return [
+    {
+      alert: nearingLimit.name,
+      severity: 'warning',
+      expr: `60 * ceil(${minBy(`${podNameKey}, container`, select(metrics.containerLimitTimeLeft.name, namespaces))} / 60)`,
+      for: `${nearingLimit.waitMinutes}m`,
+      keepFiringFor: `${nearingLimit.keepFiringMinutes}m`,
+      summary: 'A container is growing into its memory limit.',
+      description:
+        'Container {{ $labels.container }} of pod {{ $labels.namespace }}/{{ $labels.pod }}{{ with $labels.cluster }} of cluster {{ . }}{{ end }} is growing into its memory limit. At the current rate, it is OOM-killed in about {{ $value | humanizeDuration }}. Raise the limit, or restart the pod before then. `kubectl evictrank pod {{ $labels.namespace }}/{{ $labels.pod }}` shows its containers.',
+      page: 'pod',
+    },
+  ];
+}

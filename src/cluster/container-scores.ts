@@ -21,7 +21,7 @@ export function highestOomScore(
   node: ScoringNode,
 ): number | undefined {
   if (stats === undefined || !node.memoryCapacityBytes) return undefined;
-  const totalBytes = scoredTotalBytes(node.memoryCapacityBytes, node.podsLimitBytes);
+  const totalBytes = scoredTotalBytes(node.memoryCapacityBytes, node);
   const { spec, qosClass = computeQosClass(spec) } = object;
   const adjustmentOf = oomScorer(spec, { ...object, qosClass, isStatic: object.isOwnedByNode }, node);
   const scores = listContainers(spec).flatMap(({ container, kind }) => {

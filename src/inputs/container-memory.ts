@@ -1,6 +1,6 @@
 /** Queries that join the memory of containers to their requests and limits, so that Prometheus returns few rows. */
-import { countBy, labelList, maxBy, minBy, sumBy } from '../prometheus/promql.ts';
-import { labelNames, type QueryScope } from './scope.ts';
+import { countBy, groupBy, labelList, maxBy, minBy, sumBy } from '../prometheus/promql.ts';
+import { labelNames, type QueryScope, series } from './scope.ts';
 import { highest } from './source.ts';
 import { containerSeries } from './usage-sources.ts';
 
@@ -17,15 +17,45 @@ function withKsmLabels({ labels: { ksm, cadvisor } }: QueryScope, vector: string
     );
 }
 
+/** After a restart, the series of the previous container stays current for minutes. Its samples are older. */
+function newestOfContainer(scope: QueryScope, metric: string): string {
+  const all = containerSeries(scope, metric);
+  const container = labelNames(scope.labels.cadvisor, byContainer);
+  const newest = maxBy(container, `timestamp(${all})`);
+  return `${all} and timestamp(${all}) == on (${labelList(container)}) group_left () ${newest}`;
+}
+
+/** For each pod with a request, the share of its node that pods can use (`scoredTotalBytes`); 1 if that is unknown. */
+function podsShare(scope: QueryScope): string {
+  const names = (labels: readonly string[]) => labelNames(scope.labels.ksm, labels);
+  const byNode = ['cluster', 'node'];
+  const memory = (metric: string): string => highest(scope, metric, byNode, 'resource="memory"');
+  const sizes = highest(
+    scope,
+    'kube_node_status_capacity',
+    [...byNode, 'resource'],
+    'resource=~"hugepages_.+"',
+  );
+  const allocatable = memory('kube_node_status_allocatable');
+  const share = `(${allocatable} + ${sumBy(names(byNode), sizes)} or ${allocatable}) / ${memory('kube_node_status_capacity')}`;
+  const requests = (kind: string): string =>
+    series(scope, `kube_pod_${kind}_resource_requests`, 'resource="memory"');
+  const placed = groupBy(
+    names([...byPod, 'node']),
+    `${requests('container')} or ${requests('init_container')}`,
+  );
+  const shares = `${placed} * on (${labelList(names(byNode))}) group_left () (${share} > 0 <= 1) or ${placed}`;
+  return minBy(names(byPod), shares);
+}
+
 /**
- * The highest OOM score among the containers of a pod: anonymous memory minus request (kubelet/oom-score.ts). Only for pods
- * whose own usage and request don't give it, because they have several containers or a larger init container.
+ * The highest OOM score among the containers of a pod: anonymous memory minus weighted request (kubelet/oom-score.ts).
+ * Only for pods whose own usage and request don't give it, because they have several containers or a larger init container.
  */
 export function oomScoreQuery(scope: QueryScope): string {
   const pod = labelList(labelNames(scope.labels.ksm, byPod));
   const container = labelNames(scope.labels.ksm, byContainer);
-  // After a restart, the series of the killed container may still be fresh.
-  const rss = minBy(container, withKsmLabels(scope, containerSeries(scope, 'container_memory_rss')));
+  const rss = minBy(container, withKsmLabels(scope, newestOfContainer(scope, 'container_memory_rss')));
   const requests = (kind: string, by = byContainer): string =>
     highest(scope, `kube_pod_${kind}_resource_requests`, by, 'resource="memory"');
   const sidecars = highest(scope, 'kube_pod_init_container_info', byContainer, 'restart_policy="Always"');
@@ -35,5 +65,5 @@ export function oomScoreQuery(scope: QueryScope): string {
   const init = requests('init_container', byPod);
   const differs = `${countBy(pod, rss)} > 1 or (${init} unless ${init} <= ${sumBy(pod, requests('container'))})`;
   const areRequestsStored = `on (${labelList([scope.labels.ksm.cluster])}) ${requests('container', ['cluster'])}`;
-  return `${maxBy(pod, `${rss} - ${request} or ${rss}`)} and (${differs}) and ${areRequestsStored}`;
+  return `${maxBy(pod, `${rss} - ${request} * on (${pod}) group_left () ${podsShare(scope)} or ${rss}`)} and (${differs}) and ${areRequestsStored}`;
 }

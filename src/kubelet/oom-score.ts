@@ -1,4 +1,5 @@
 /** How the kernel chooses a process to kill when a node, or the cgroup of all its pods, runs out of memory. */
+import type { NodeMemory } from './headroom.ts';
 
 export interface ScoredProcess {
   readonly memoryBytes: number;
@@ -16,7 +17,11 @@ export function oomScoreBytes({ memoryBytes, oomScoreAdj }: ScoredProcess, total
 /**
  * The total in the score is the limit of whatever is full (`constrained_alloc` in mm/oom_kill.c). If memory is reserved for
  * the system, growing pods fill their own cgroup before the node.
+ * Without that limit, the allocatable memory is close to it: it lacks only the hard threshold.
  */
-export function scoredTotalBytes(capacityBytes: number, podsLimitBytes: number | undefined): number {
-  return Math.min(capacityBytes, podsLimitBytes || Infinity);
+export function scoredTotalBytes(
+  capacityBytes: number,
+  { podsLimitBytes, allocatableBytes, hugePagesBytes = 0 }: Partial<NodeMemory>,
+): number {
+  return Math.min(capacityBytes, podsLimitBytes || (allocatableBytes || Infinity) + hugePagesBytes);
 }

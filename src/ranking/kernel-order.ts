@@ -14,10 +14,10 @@ export interface KernelPlace {
 
 /** Running pods whose score is known, including those that are never evicted. Each container counts as one process. */
 export function kernelOrder({ node, pods, complete }: RankedNode): readonly KernelPlace[] {
-  const { capacityBytes, podsLimitBytes, platform, kubeletVersion } = node;
+  const { capacityBytes, platform, kubeletVersion } = node;
   if (!complete || platform !== undefined || !capacityBytes) return [];
   const rules = rulesOfKubelet(kubeletVersion);
-  const totalBytes = scoredTotalBytes(capacityBytes, podsLimitBytes);
+  const totalBytes = scoredTotalBytes(capacityBytes, node);
   const scored = pods
     .map(({ pod }) => ({ pod, score: scoreOf(pod, { capacityBytes, totalBytes, rules }) }))
     .filter((one): one is { pod: Pod; score: number } => one.score !== undefined)

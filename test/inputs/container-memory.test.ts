@@ -23,6 +23,13 @@ beforeAll(async () => {
   prometheus = await startPrometheusWithParts([
     ...[rss('plain/app', 300), request('plain/app', 100), request('plain/init', 50, 'init_container')],
     ...[rss('two/app', 300), request('two/app', 1000), rss('two/proxy', 70), rss('two/proxy', 900, 'killed')],
+    ...[rss('regrown/app', 300), rss('regrown/proxy', 20)],
+    { ...rss('regrown/app', 40, 'killed'), timesMs: [timeMs - 30_000] },
+    ...[rss('reserved/app', 300), rss('reserved/proxy', 20)],
+    row('kube_pod_container_resource_requests', 'reserved/app', 200, { resource: 'memory', node: 'n' }),
+    row('kube_node_status_capacity', '', 1000, { resource: 'memory', node: 'n' }),
+    row('kube_node_status_capacity', '', 250, { resource: 'hugepages_2Mi', node: 'n' }),
+    row('kube_node_status_allocatable', '', 500, { resource: 'memory', node: 'n' }),
     ...[rss('init/app', 300), request('init/app', 100), request('init/migrate', 800, 'init_container')],
     ...[rss('native/app', 300), request('native/app', 400), rss('native/proxy', 350)],
     row('kube_pod_init_container_info', 'native/proxy', 1, { restart_policy: 'Always' }),
@@ -35,6 +42,8 @@ it('scores the containers of those pods whose sums mislead', async () => {
   const { samples } = (await collectInputs(['container_oom_score'], question)).rows.container_oom_score;
   expect(Object.fromEntries(samples.map(({ labels, value }) => [labels.pod, value]))).toEqual({
     two: 70,
+    reserved: 150,
+    regrown: 300,
     init: 200,
     native: -50,
   });

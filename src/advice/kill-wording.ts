@@ -31,6 +31,8 @@ export function killSentence(evidence: KillEvidence): string {
       return `It reached ${limit}: it used ${used} just before.`;
     case 'both':
       return `It reached ${limit}, or the node ran out of memory: both were nearly used up.`;
+    case 'steady':
+      return `It reached ${limit}, or the node ran out of memory: it was near that limit, but had stopped growing.`;
     case 'nothing':
       return `It reached ${limit}, or the node ran out of memory.${used && ` Its highest sample just before was ${used}.`}`;
   }

@@ -15,6 +15,8 @@ export interface KillEvidence {
   readonly limitBytes?: number | undefined;
   /** Its highest sample just before, without page cache that is known. */
   readonly usedBytes?: number | undefined;
+  /** Set if its usage stopped rising near its limit, and above its request. */
+  readonly steadyOverRequestBytes?: number | undefined;
   readonly nodeCapacityBytes?: number | undefined;
   /** A SystemOOM event, the node's counter or the kernel's log shows that the node ran out of memory. */
   readonly isNodeOomReported?: boolean | undefined;
@@ -22,8 +24,15 @@ export interface KillEvidence {
   readonly wasNodeFull?: boolean | undefined;
 }
 
-/** What decides the cause. `both` and `nothing` leave it open. */
-export type KillProof = 'no_limit' | 'limit_above_node' | 'node_report' | 'near_limit' | 'both' | 'nothing';
+/** What decides the cause. `both`, `steady` and `nothing` leave it open. */
+export type KillProof =
+  | 'no_limit'
+  | 'limit_above_node'
+  | 'node_report'
+  | 'near_limit'
+  | 'both'
+  | 'steady'
+  | 'nothing';
 
 const causes: Readonly<Record<KillProof, KillCause>> = {
   no_limit: 'node',
@@ -31,24 +40,31 @@ const causes: Readonly<Record<KillProof, KillCause>> = {
   node_report: 'node',
   near_limit: 'limit',
   both: 'unknown',
+  steady: 'unknown',
   nothing: 'unknown',
 };
 
 /** From this share on, a container is near its limit, and a node is nearly full. */
 export const nearRatio = 0.9;
 
+/** Steady usage below this share of the limit proves nothing: a spike on the node would hit such a container too. */
+const reachedRatio = 0.98;
+
 export function killProof(evidence: KillEvidence): KillProof {
   const {
     limitBytes,
     usedBytes = 0,
+    steadyOverRequestBytes = Infinity,
     nodeCapacityBytes = Infinity,
     isNodeOomReported,
     wasNodeFull,
   } = evidence;
   if (limitBytes === Infinity) return 'no_limit';
   if (limitBytes !== undefined && limitBytes >= nodeCapacityBytes) return 'limit_above_node';
-  if (limitBytes !== undefined && usedBytes >= nearRatio * limitBytes)
-    return isNodeOomReported || wasNodeFull ? 'both' : 'near_limit';
+  if (limitBytes !== undefined && usedBytes >= nearRatio * limitBytes) {
+    if (isNodeOomReported || wasNodeFull) return 'both';
+    return steadyOverRequestBytes < reachedRatio * limitBytes ? 'steady' : 'near_limit';
+  }
   return isNodeOomReported ? 'node_report' : 'nothing';
 }
 

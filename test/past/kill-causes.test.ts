@@ -21,7 +21,9 @@ function killed(
   pod: string,
   {
     limit = 200,
+    request = 200,
     used = 195,
+    growth = 0,
     cache = 0,
     nodeUsed = 300,
     nodeKillAt = -1,
@@ -43,7 +45,12 @@ function killed(
       { ...own, ...memory },
       (ago) => (ago > 9 ? limit : 900) * mi,
     ),
-    series('container_memory_working_set_bytes', own, (ago) => (ago > 10 ? used : 20) * mi),
+    series('kube_pod_container_resource_requests', { ...own, ...memory }, () => request * mi),
+    series(
+      'container_memory_working_set_bytes',
+      own,
+      (ago) => (ago > 10 ? used - growth * (ago - 11) : 20) * mi,
+    ),
     series('container_memory_total_active_file_bytes', own, (ago) => (ago > 10 ? cache : 0) * mi),
     series('container_oom_events_total', { ...own, id: pod }, stepAt(eventAt)),
     series('container_oom_events_total', { ...node, id: '/' }, stepAt(nodeKillAt)),
@@ -56,6 +63,9 @@ function killed(
 const cases = [
   ['near a limit that was raised afterwards', {}, ['limit']],
   ['far from its limit on a node with memory', { used: 100 }, ['unknown']],
+  ['steady near its limit and over its request', { request: 50, used: 190 }, ['unknown']],
+  ['steady at its limit and over its request', { request: 50, used: 199 }, ['limit']],
+  ['growing near its limit and over its request', { request: 50, used: 190, growth: 5 }, ['limit']],
   ['near its limit only with page cache', { cache: 120 }, ['unknown']],
   ['near its limit on a full node', { nodeUsed: 890 }, ['unknown']],
   ['far from its limit on a full node', { used: 100, nodeUsed: 890 }, ['unknown']],

@@ -54,8 +54,10 @@ export async function startNode(
   const namespaces = ['--mount', '--pid', '--fork', '--kill-child', '--mount-proc'];
   const pid = start(
     join(folder, 'node.log'),
-    'unshare',
+    // In a session of its own, so that it gets its own share of a busy machine's CPU.
+    'setsid',
     [
+      'unshare',
       ...namespaces,
       'sh',
       script,

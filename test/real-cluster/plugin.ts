@@ -29,7 +29,10 @@ export function installPlugin(root: string, kubeconfig: string): Plugin {
   return {
     run: (...words) =>
       new Promise((resolve) => {
-        execFile('kubectl', words, { env }, (_error, stdout, stderr) => resolve(stdout + stderr));
+        // In a session of its own, so that it does not share its CPU time with the control plane.
+        execFile('setsid', ['--wait', 'kubectl', ...words], { env }, (_error, stdout, stderr) =>
+          resolve(stdout + stderr),
+        );
       }),
   };
 }

@@ -4,6 +4,7 @@
 //	hog exit MIB                   uses MIB of memory and exits, as an init container
 //	hog hold FILE [CACHED MIB]     uses as many MiB of memory as the number in FILE; also writes MIB to the file CACHED and
 //	                               keeps reading it, so that it stays in the active page cache, which is in the working set
+//	hog fork FILE COUNT            starts COUNT processes that each run "hog hold FILE", and exits with 137 if one of them ends
 //
 // With HOG_GRACEFUL=1, it exits with 0 on SIGTERM, as most servers do.
 package main
@@ -103,6 +104,17 @@ func main() {
 	case len(args) == 2 && args[0] == "exit":
 		hold(number(args[1]))
 		time.Sleep(time.Second)
+	case len(args) == 3 && args[0] == "fork":
+		for range number(args[2]) {
+			if _, err := syscall.ForkExec("/hog", []string{"hog", "hold", args[1]}, &syscall.ProcAttr{Files: []uintptr{0, 1, 2}}); err != nil {
+				panic(err)
+			}
+		}
+		for {
+			if _, err := syscall.Wait4(-1, nil, 0, nil); err != syscall.EINTR {
+				os.Exit(137)
+			}
+		}
 	case len(args) >= 2 && args[0] == "hold":
 		if len(args) == 4 {
 			write(args[2], number(args[3]))

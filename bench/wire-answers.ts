@@ -55,18 +55,6 @@ const creatorOf = ({ createdBy }: BenchPod): Labels => ({
 
 /** The first match wins. Other queries get no series, as if nothing exported the metric. */
 export const wireRules: readonly WireRule[] = [
-  // The audit finds no contradiction, and has one row for each kubelet.
-  {
-    matches: / or 0 \* group by /,
-    rows: ({ nodes }) => nodes.map(({ name, ip }) => [{ instance: `${ip}:10250`, node: name }, 0]),
-  },
-  {
-    matches: /exported_node|timestamp\(|^group\(max by |^group without | != min by |\bcluster_name\b/,
-    rows: () => [],
-  },
-  ...nodeRules,
-  // No pod was resized, or had other containers.
-  { matches: /"spec_part"|changes\(kube_pod_container_resource/, rows: () => [] },
   {
     matches: /container_memory_rss.*"lent"/,
     stored: {
@@ -80,6 +68,18 @@ export const wireRules: readonly WireRule[] = [
       ({ requestBytes }) => -requestBytes / 4,
     ),
   },
+  // The audit finds no contradiction, and has one row for each kubelet.
+  {
+    matches: / or 0 \* group by /,
+    rows: ({ nodes }) => nodes.map(({ name, ip }) => [{ instance: `${ip}:10250`, node: name }, 0]),
+  },
+  {
+    matches: /exported_node|timestamp\(|^group\(max by |^group without | != min by |\bcluster_name\b/,
+    rows: () => [],
+  },
+  ...nodeRules,
+  // No pod was resized, or had other containers.
+  { matches: /"spec_part"|changes\(kube_pod_container_resource/, rows: () => [] },
   { matches: /^sum by .*kube_pod_container_resource_limits\{[^}]*pod=/, rows: limits(identityOf) },
   { matches: /^max by .*kube_pod_container_resource_limits\{[^}]*pod=/, rows: limits(containerOf) },
   {

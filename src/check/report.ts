@@ -29,6 +29,7 @@ import { findHistoryLimits } from './history.ts';
 import { findNewerKubelets } from './kubelet-versions.ts';
 import { notChecked } from './not-checked.ts';
 import { countCovered, reportSources } from './sources.ts';
+import { findUnexportedLabels } from './workload-labels.ts';
 
 export type CheckReport = Awaited<ReturnType<typeof checkInputs>>;
 export type InputReport = CheckReport['inputs'][number];
@@ -97,6 +98,7 @@ export async function checkInputs(
     ? await Promise.all([
         findMissingMetrics(probing, collected, collector).catch(notChecked('metrics', 'optional metrics')),
         findHistoryLimits(probing),
+        findUnexportedLabels(probing).catch(notChecked('labels', 'pod labels')),
       ])
     : [];
   const independent = [

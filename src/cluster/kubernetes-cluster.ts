@@ -1,3 +1,4 @@
+import type { WorkloadLabels } from '../config/workload-labels.ts';
 import { valueAt } from '../foundation/maps.ts';
 import { quantityToNumber } from '../foundation/quantity.ts';
 import { compareText } from '../foundation/text.ts';
@@ -45,13 +46,13 @@ export interface KubernetesCluster {
 /** Builds the same structure from Kubernetes objects as `buildCluster` does from series. */
 export function buildKubernetesCluster(
   objects: ClusterObjects,
-  settings: { readonly priorityClasses: ReadonlyMap<string, number>; readonly evaluatedAtMs: number },
+  settings: { readonly priorityClasses: ReadonlyMap<string, number>; readonly evaluatedAtMs: number; readonly workloadLabels?: WorkloadLabels | undefined },
 ): KubernetesCluster {
   // The last one counts if a node has two summaries, or a pod is listed twice.
   const summaries = new Map(objects.summaries.map((summary) => [summary.node.nodeName, summary]));
   const pods = new Map(objects.pods.map((pod) => [`${pod.namespace}/${pod.name}`, pod]));
   const priorities = classPriorities(settings.priorityClasses);
-  const workloadOf = objectWorkloadLookup(objects.jobs);
+  const workloadOf = objectWorkloadLookup(objects.jobs, objects.pods, settings.workloadLabels);
   const rules = new Map(
     objects.nodes.map(({ name, kubeletVersion }) => [name, rulesOfKubelet(kubeletVersion)]),
   );

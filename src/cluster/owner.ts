@@ -1,35 +1,80 @@
 /** Which workload a pod belongs to. Sources differ only in how they learn the owner of a controller. */
+import type { WorkloadLabels } from '../config/workload-labels.ts';
+import { oneTemplateKinds } from '../inputs/role-inputs.ts';
 import type { KubernetesJob, KubernetesPod } from '../kubernetes/objects.ts';
+import { joinKey } from './keys.ts';
 import type { WorkloadRef } from './pod.ts';
-import { nameWithRole } from './role.ts';
+import { groupName, nameWithRole, rolesByContainers, withRole } from './role.ts';
 
 /** Controllers that are usually made by another one. */
 type OwnedKind = 'ReplicaSet' | 'ReplicationController' | 'Job';
 
+/** What tells a pod apart from others with its owner, in addition to its name. Labels are `key=value`. */
+export interface PodTraits {
+  readonly groupLabels?: readonly string[];
+  readonly roleLabels?: readonly string[];
+  /** From `rolesByContainers`. */
+  readonly containerRole?: string | undefined;
+}
+
 /**
  * The owner of a pod's ReplicaSet, ReplicationController or Job, else its controller with the pod's role, else the pod itself.
+ * If that owner doesn't last, a group replaces its name.
  * @param ownerOf returns undefined if there is no owner, or if it is unknown.
  */
 export function topController(
   podName: string,
   controller: WorkloadRef | undefined,
   ownerOf: (kind: OwnedKind, name: string) => WorkloadRef | undefined,
+  traits: PodTraits = {},
 ): WorkloadRef {
-  if (controller === undefined) return { kind: 'Pod', name: podName };
-  const { kind, name } = controller;
-  const isOwned = kind === 'ReplicaSet' || kind === 'ReplicationController' || kind === 'Job';
-  if (isOwned) return ownerOf(kind, name) ?? controller;
-  const withRole = nameWithRole(podName, kind, name);
-  return withRole === name ? controller : { kind, name: withRole };
+  const top = controller === undefined ? { kind: 'Pod', name: podName } : (controllerOwner(controller, ownerOf) ?? roleOf(podName, controller, traits));
+  const group = groupName(top.kind, traits.groupLabels ?? []);
+  return group === undefined ? top : { kind: top.kind, name: group };
 }
 
-/** Only the Job itself names its CronJob: any Job can have a name like `report-29000000`. */
-export function objectWorkloadLookup(jobs: readonly KubernetesJob[]): (pod: KubernetesPod) => WorkloadRef {
+function controllerOwner({ kind, name }: WorkloadRef, ownerOf: Parameters<typeof topController>[2]): WorkloadRef | undefined {
+  return kind === 'ReplicaSet' || kind === 'ReplicationController' || kind === 'Job' ? ownerOf(kind, name) : undefined;
+}
+
+function roleOf(podName: string, controller: WorkloadRef, { roleLabels = [], containerRole }: PodTraits): WorkloadRef {
+  const named = nameWithRole(podName, controller.kind, controller.name, roleLabels);
+  const name = containerRole === undefined || roleLabels.length > 0 ? named : withRole(named, containerRole);
+  return name === controller.name ? controller : { kind: controller.kind, name };
+}
+
+/**
+ * Only the Job itself names its CronJob: any Job can have a name like `report-29000000`.
+ * @param pods all that are known, whose containers may show roles.
+ */
+export function objectWorkloadLookup(
+  jobs: readonly KubernetesJob[],
+  pods: readonly KubernetesPod[] = [],
+  keys?: WorkloadLabels,
+): (pod: KubernetesPod) => WorkloadRef {
   const jobOwners = new Map(jobs.map(({ namespace, name, owner }) => [`${namespace}/${name}`, owner]));
+  const roles = rolesByContainers(
+    pods.flatMap(({ namespace, name, owner, spec }) =>
+      owner === undefined || oneTemplateKinds.has(owner.kind)
+        ? []
+        : {
+            key: joinKey(namespace, name),
+            workload: joinKey(namespace, owner.kind, nameWithRole(name, owner.kind, owner.name)),
+            containers: spec.containers.map((container) => container.name),
+          },
+    ),
+  );
   return (pod) => {
-    const { kind, name } = topController(pod.name, pod.owner, (ownedKind, owned) => {
+    const labelsOf = (some: readonly string[] = []): string[] =>
+      some.flatMap((key) => (Object.hasOwn(pod.labels, key) && pod.labels[key] ? `${key}=${pod.labels[key]}` : []));
+    const ownerOf = (ownedKind: OwnedKind, owned: string): WorkloadRef | undefined => {
       if (ownedKind === 'Job') return jobOwners.get(`${pod.namespace}/${owned}`);
       return ownedKind === 'ReplicaSet' ? replicaSetOwner(owned, pod) : deploymentConfigOf(owned, pod);
+    };
+    const { kind, name } = topController(pod.name, pod.owner, ownerOf, {
+      groupLabels: labelsOf(keys?.group),
+      roleLabels: labelsOf(keys?.role),
+      containerRole: roles.get(joinKey(pod.namespace, pod.name)),
     });
     return { kind, name };
   };

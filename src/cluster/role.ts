@@ -1,36 +1,86 @@
-/** A role is the pods of one template. If an owner has several, each is a workload, named `owner:role`. */
+/**
+ * A role is the pods of one template. If an owner has several, each is a workload, named `owner:role`.
+ * Pods without a lasting owner can form a group, named `key=value`.
+ */
 // cspell:ignore Flink aeiou
+import { groupBy } from '../foundation/maps.ts';
+import { oneTemplateKinds } from '../inputs/role-inputs.ts';
 
 /** No Kubernetes object with pods has this in its name. */
 const separator = ':';
 const roleSuffix = /:[a-z\d.-]+$/;
 
-/** All their pods come from one template. */
-const oneTemplateKinds: ReadonlySet<string> = new Set([
-  'ReplicaSet',
-  'ReplicationController',
-  'StatefulSet',
-  'DaemonSet',
-  'Job',
-  'Node',
-]);
-
-/** Their own pods have a ReplicaSet or a Job in between, so a direct one was made by something else, such as Flink. */
-const indirectKinds: ReadonlySet<string> = new Set(['Deployment', 'CronJob']);
+/** They create no pods themselves, so a direct one was made by something else, such as Flink or a Spark driver. */
+const indirectKinds: ReadonlySet<string> = new Set(['Deployment', 'CronJob', 'Pod']);
 
 /** Ordinals, hashes, Kubernetes' random characters, which lack vowels, and parts that say nothing. */
 const noWord = /^(?:.?|pod|\d+|[^aeiou]{5,}|[\da-f]{6,}|.*\d[a-z].*)$/;
 
 /**
- * The workload name of a pod whose controller has no owner. Operators put the role between the owner's name and the pod's
- * number: `train-worker-2`. Only the name shows it in every source, and also for deleted pods.
+ * The workload name of a pod whose controller has no owner. Without a label, the name shows the role: operators put it
+ * between the owner's name and the pod's number, as in `train-worker-2`.
+ * @param labels the role labels that the pod has, as `key=value`.
  */
-export function nameWithRole(podName: string, kind: string, owner: string): string {
+export function nameWithRole(podName: string, kind: string, owner: string, labels: readonly string[] = []): string {
   if (oneTemplateKinds.has(kind)) return owner;
-  const parts = podName.startsWith(`${owner}-`) ? podName.slice(owner.length + 1).split('-') : [];
-  const role = parts.filter((part) => !noWord.test(part)).join('-');
-  if (role !== '') return `${owner}${separator}${role}`;
-  return indirectKinds.has(kind) ? `${owner}${separator}other` : owner;
+  if (labels.length > 0) return withRole(owner, labels.map((text) => text.slice(text.indexOf('=') + 1)).join('-'));
+  const isForeign = indirectKinds.has(kind);
+  const ownerParts = owner.split('-');
+  const parts = podName.split('-');
+  const shared = ownerParts.findIndex((part, i) => part !== parts[i]);
+  // Spark names executors after the application, and not after the driver that owns them.
+  const rest = shared < 0 ? parts.slice(ownerParts.length) : isForeign && shared > 0 ? parts.slice(shared) : [];
+  const role = rest.filter((part) => !noWord.test(part)).join('-');
+  if (role !== '') return withRole(owner, role);
+  return isForeign ? withRole(owner, 'other') : owner;
+}
+
+/** Adds to the role, if the name has one. */
+export function withRole(workloadName: string, role: string): string {
+  return `${workloadName}${hasRole(workloadName) ? '-' : separator}${role.toLowerCase().replaceAll('_', '-')}`;
+}
+
+/** A pod of an operator. */
+export interface PodWithContainers {
+  readonly key: string;
+  /** Equal for pods whose owners and names don't tell them apart. */
+  readonly workload: string;
+  readonly containers: readonly string[];
+}
+
+/**
+ * The roles of pods that differ only in their containers, by key. A role is named after its first container that not all
+ * pods have. If some pod has none, the others only have a sidecar more, and all remain one workload.
+ */
+export function rolesByContainers(pods: Iterable<PodWithContainers>): Map<string, string> {
+  const roles = new Map<string, string>();
+  for (const siblings of groupBy(pods, ({ workload }) => workload).values()) {
+    const holders = groupBy(siblings.flatMap(({ containers }) => containers), (name) => name);
+    const own = siblings.map(({ containers }) => containers.toSorted().find((name) => holders.get(name)?.length !== siblings.length));
+    if (own.includes(undefined)) continue;
+    for (const [i, { key }] of siblings.entries()) roles.set(key, own[i] ?? '');
+  }
+  return roles;
+}
+
+/** Their pods are replaced from a template, so they need no label to be a workload. */
+const lastingKinds: ReadonlySet<string> = new Set([
+  'Deployment', 'DeploymentConfig', 'Rollout', 'ReplicaSet', 'ReplicationController', 'StatefulSet', 'DaemonSet', 'CronJob', 'Node',
+]);
+
+/**
+ * The workload name of a pod without a lasting owner; undefined if it is in no group. Keys lose their prefix, because a
+ * slash separates kinds and namespaces from names.
+ * @param labels the group labels that the pod has, as `key=value`.
+ */
+export function groupName(kind: string, labels: readonly string[]): string | undefined {
+  if (labels.length === 0 || lastingKinds.has(kind)) return undefined;
+  return labels.map((text) => text.slice(text.indexOf('/') + 1)).join('+');
+}
+
+/** True if no Kubernetes object has this name, because its pods only share labels. */
+export function isGroup(workloadName: string): boolean {
+  return workloadName.includes('=');
 }
 
 /** The name of the Kubernetes object behind a workload name. */

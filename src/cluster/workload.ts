@@ -1,6 +1,7 @@
-import { valueAt } from '../foundation/maps.ts';
+import { groupBy, valueAt } from '../foundation/maps.ts';
 import { type HourRange, hourMs } from '../inputs/hours.ts';
 import type { OwnerInputs } from '../inputs/owner-inputs.ts';
+import { addedLabels } from '../inputs/role-inputs.ts';
 import type { LabelKeys } from '../inputs/scope.ts';
 import type { MemoryAutoscalerInputs } from '../inputs/sizing-inputs.ts';
 import type { Sample, Series } from '../prometheus/client.ts';
@@ -8,6 +9,7 @@ import { clusterOf, joinKey, podKey } from './keys.ts';
 import { NameMap } from './name-map.ts';
 import { topController } from './owner.ts';
 import type { OwnedPod, WorkloadKey, WorkloadRef } from './pod.ts';
+import { nameWithRole, rolesByContainers } from './role.ts';
 
 export function workloadText({ cluster, namespace, kind, name }: WorkloadKey): string {
   return joinKey(cluster, namespace, kind, name);
@@ -29,17 +31,33 @@ export function workloadLookup({ rows }: OwnerInputs): (pod: Pick<Sample, 'label
     Job: ownersBy(rows.job_owner, 'job_name'),
   };
   const keys = rows.pods.keys;
+  const roles = containerRoles(rows.pods);
   const others = new Map<string, WorkloadRef>();
   return (pod) => {
     const kind = given(pod.labels.created_by_kind);
     const name = given(pod.labels.created_by_name);
     const [cluster, namespace] = [clusterOf(pod, keys), pod.labels[keys.namespace]];
     const controller = kind === undefined || name === undefined ? undefined : { kind, name };
+    const traits = {
+      groupLabels: addedLabels(pod, 'pod_group'),
+      roleLabels: addedLabels(pod, 'pod_role'),
+      containerRole: roles.size === 0 ? undefined : roles.get(podKey(pod, keys) ?? ''),
+    };
     const top = topController(pod.labels[keys.pod] ?? '', controller, (ownedKind, owned) =>
-      owners[ownedKind].get(cluster, namespace, owned),
+      owners[ownedKind].get(cluster, namespace, owned), traits,
     );
     return top.kind === kind ? valueAt(others, joinKey(cluster, namespace, kind, top.name), () => top) : top;
   };
+}
+
+function containerRoles({ containers = [], keys }: OwnerInputs['rows']['pods']): ReadonlyMap<string, string> {
+  const pods = [...groupBy(containers, (sample) => podKey(sample, keys) ?? '')].map(([key, samples]) => {
+    const [{ labels }] = samples as [Sample];
+    const { created_by_kind: kind = '', created_by_name: owner = '', [keys.pod]: name = '' } = labels;
+    const workload = joinKey(clusterOf({ labels }, keys), labels[keys.namespace], kind, nameWithRole(name, kind, owner));
+    return { key, workload, containers: samples.map((sample) => sample.labels[keys.container] ?? '') };
+  });
+  return rolesByContainers(pods);
 }
 
 function ownersBy({ samples, keys }: OwnerInputs['rows']['pods'], label: string) {

@@ -12,6 +12,7 @@ import {
 import { flagOption, textOption } from './option-kinds.ts';
 import { prometheusCombinations, prometheusOptions } from './prometheus-settings.ts';
 import * as schema from './schemas.ts';
+import { workloadLabelOptions } from './workload-labels.ts';
 
 const exporters = {
   ksm: 'kube-state-metrics',
@@ -58,6 +59,7 @@ const labelOptions = {
 export const options = {
   ...prometheusOptions,
   ...labelOptions,
+  ...workloadLabelOptions,
   kubeletMemoryThreshold: option({
     flag: 'kubelet.memory-threshold',
     value: '[NODE=]THRESHOLD',

@@ -4,11 +4,14 @@ import type { Sample } from '../prometheus/client.ts';
 import { isTooLarge } from '../prometheus/failures.ts';
 import { groupBy, maxBy, oneOf, overRange, sumBy } from '../prometheus/promql.ts';
 import { askByName, askInParts, askSamples, type Question } from './ask-in-parts.ts';
+import { askOperatorContainers, withWorkloadLabels } from './role-inputs.ts';
 import { type LabelKeys, narrow, type QueryScope, series } from './scope.ts';
 
 interface OwnerInput {
   readonly samples: readonly Sample[];
   readonly keys: LabelKeys;
+  /** Only in `pods`: see `askOperatorContainers`. */
+  readonly containers?: readonly Sample[];
 }
 
 /** Inputs that show which workload a pod belongs to. */
@@ -41,10 +44,11 @@ export function revisionOwnerQuery(scope: QueryScope): string {
 
 function podCreatorQuery(scope: QueryScope, range: string): string {
   const { cluster, namespace, pod, node } = scope.labels.ksm;
-  return groupBy(
+  const pods = groupBy(
     [cluster, namespace, pod, 'created_by_kind', 'created_by_name'],
     overRange(series(scope, 'kube_pod_info', `${node}!=""`), range),
   );
+  return withWorkloadLabels(scope, pods, range);
 }
 
 /**
@@ -75,16 +79,17 @@ export async function collectOwners(
     const names = podNames && valuesOf(created, 'created_by_name');
     return ask(label, names, (part) => ownerQuery(part, label, range));
   };
-  const [replicaSets, controllers, jobs] = await Promise.all([
+  const [replicaSets, controllers, jobs, containers] = await Promise.all([
     askOwners('ReplicaSet', 'replicaset'),
     pods.some(({ labels }) => labels.created_by_kind === 'ReplicationController')
       ? askOwners('ReplicationController', 'replicationcontroller')
       : [],
     askOwners('Job', 'job_name'),
+    askOperatorContainers(past, pods, range),
   ]);
   return {
     rows: {
-      pods: { samples: pods, keys },
+      pods: { samples: pods, keys, containers },
       replicaset_owner: { samples: replicaSets.concat(controllers), keys },
       job_owner: { samples: jobs, keys },
     },

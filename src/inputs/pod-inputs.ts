@@ -4,6 +4,7 @@ import { creationQuery } from './lifetimes.ts';
 import { ownerQuery, revisionOwnerQuery } from './owner-inputs.ts';
 import { renamedLabelsQuery } from './renamed-labels.ts';
 import { limitDisagreement, schedulerDisagreement } from './request-signs.ts';
+import { withWorkloadLabels } from './role-inputs.ts';
 import { labelNames, type QueryScope, series } from './scope.ts';
 import { aboutPods, highest, type InputSource, inputTable, ksm, ofContainer, ofPod, only } from './source.ts';
 import { substitutes } from './substitutes.ts';
@@ -76,7 +77,7 @@ export const podInputs = inputTable(aboutPods, {
         exporter: 'ksm',
         query(scope) {
           const by = [...ofPod, 'node', 'priority_class', 'created_by_kind', 'created_by_name'];
-          return highest(scope, 'kube_pod_info', by, `${scope.labels.ksm.node}!=""`);
+          return withWorkloadLabels(scope, highest(scope, 'kube_pod_info', by, `${scope.labels.ksm.node}!=""`));
         },
       },
     ],

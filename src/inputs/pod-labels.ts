@@ -34,7 +34,7 @@ function matcherOf({ key, operator, values }: LabelRequirement): string {
 }
 
 /** `app.kubernetes.io/name` → `label_app_kubernetes_io_name` (internal/store/utils.go of kube-state-metrics). */
-function exportedName(label: string): string {
+export function exportedName(label: string): string {
   const plain = label.replaceAll(/\W/g, '_').replaceAll(/([a-z0-9])([A-Z])/g, '$1_$2');
   return `label_${plain.toLowerCase()}`;
 }

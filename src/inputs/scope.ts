@@ -1,5 +1,6 @@
 import type { DiskPaths } from '../config/disk-settings.ts';
 import type { Config } from '../config/options.ts';
+import { type WorkloadLabels, workloadLabelsOf } from '../config/workload-labels.ts';
 import { labelMatcher, select } from '../prometheus/promql.ts';
 
 /** Exporters, each with its own label names. */
@@ -21,6 +22,7 @@ export interface QueryScope {
   /** Matchers added to every selector, as PromQL; undefined = none. */
   readonly matchers: string | undefined;
   readonly diskPaths?: DiskPaths;
+  readonly workloadLabels?: WorkloadLabels | undefined;
 }
 
 /** `metric{matchers…}` within the scope. Matchers are PromQL text, already escaped. */
@@ -71,6 +73,7 @@ export function queryScope(config: Config): QueryScope {
       scheduler: { ...ksm, namespace: config.schedulerNamespaceLabel, pod: config.schedulerPodLabel },
     },
     matchers: config.prometheusSelector,
+    workloadLabels: workloadLabelsOf(config),
     diskPaths: { nodefs: config.kubeletNodefsPath, imagefs: config.kubeletImagefsPath },
   };
 }

@@ -1,3 +1,4 @@
+import { workloadLabelsOf } from '../config/workload-labels.ts';
 import { count, enumerate, sentences } from '../advice/wording.ts';
 import { buildKubernetesCluster, type KubernetesCluster } from '../cluster/kubernetes-cluster.ts';
 import type { WorkloadKey } from '../cluster/pod.ts';
@@ -91,7 +92,7 @@ export function joinObjects(
   const hasUnusableFiles = kind === 'files' && failures.length > 0;
   const classes = objects.priorityClasses.map(({ name, value }) => [name, value] as const);
   const priorityClasses = new Map([...classes, ...config.priorityClasses]);
-  const kubernetes = buildKubernetesCluster(objects, { priorityClasses, evaluatedAtMs });
+  const kubernetes = buildKubernetesCluster(objects, { priorityClasses, evaluatedAtMs, workloadLabels: workloadLabelsOf(config) });
   // In a running cluster, pods start and end between two answers.
   const notes = kind === 'live' ? failures : [...failures, ...joinNotes(kubernetes)];
   const objectsOfPods = [...kubernetes.resources.values()].flat();

@@ -14,6 +14,7 @@ import { type CollectedInputs, collectInputs, collectNodeInputs } from '../input
 import { type AuditedCollector, withEvidence } from '../inputs/evidence.ts';
 import { withOwnUsage } from '../inputs/own-usage.ts';
 import { renamedLabels } from '../inputs/renamed-labels.ts';
+import { askOperatorContainers } from '../inputs/role-inputs.ts';
 import type { QueryScope } from '../inputs/scope.ts';
 import type { KubeletThresholdReader } from '../kubernetes/kubelet-thresholds.ts';
 import type { PodSpecs } from '../kubernetes/pod-specs.ts';
@@ -144,7 +145,9 @@ async function collectAndJoin(
   const collector = node === undefined ? collect : withEvidence((own) => collectNodeInputs(node, own), node);
   const inputs = await stages.measure('collect', async () => {
     const byName = await collector(question);
-    return withOwnUsage(byName, { ...question, scope: byName.scope });
+    const asked = { ...question, scope: byName.scope };
+    const [own, containers] = await Promise.all([withOwnUsage(byName, asked), askOperatorContainers(asked, byName.rows.pods.samples)]);
+    return { ...own, rows: { ...own.rows, pods: { ...own.rows.pods, containers } } };
   });
   requirePods(inputs, scope.matchers);
   const cluster = await stages.measure('join', () =>

@@ -10,13 +10,15 @@ import {
 } from '../cluster/hourly-specs.ts';
 import { joinKey, podKey } from '../cluster/keys.ts';
 import type { OwnedPod, Pod, WorkloadKey } from '../cluster/pod.ts';
-import { ownerNameOf } from '../cluster/role.ts';
+import { isGroup, ownerNameOf } from '../cluster/role.ts';
 import { ownerText, workloadText } from '../cluster/workload.ts';
 import { groupBy } from '../foundation/maps.ts';
 import { compareText } from '../foundation/text.ts';
 import { formatDuration } from '../foundation/time.ts';
 import type { Question } from '../inputs/ask-in-parts.ts';
 import { hourMs } from '../inputs/hours.ts';
+import { valuesOf } from '../inputs/owner-inputs.ts';
+import { askGroupedPods } from '../inputs/role-inputs.ts';
 import type { LabelKeys } from '../inputs/scope.ts';
 import {
   askFewAtOnce,
@@ -154,7 +156,9 @@ async function askPodsOf(
     const { firstHour: first, timeMs } = question;
     const owners = [...new Set(all.map(({ workload }) => ownerNameOf(workload.name)))];
     const range = formatDuration(timeMs - (first - 1) * hourMs);
-    const past = await askPodsInRange(question, range, await askPodNames(question, owners, range));
+    const grouped = owners.some(isGroup) ? await askGroupedPods(question, range) : [];
+    const names = await askPodNames(question, owners, range);
+    const past = await askPodsInRange(question, range, names.concat(valuesOf(grouped, question.scope.labels.ksm.pod)));
     for (const pod of past.values()) owned.push(pod);
   }
   const pods = new Map<string, TalliedPod>();

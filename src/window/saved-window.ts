@@ -23,11 +23,11 @@ const shortestIntervalMs = 10 * 60_000;
 /** The hashed text is part of the file format: if it changes, saved files are set aside. */
 export function windowOrigin(config: Config): WindowOrigin {
   const hash = (text: string): string => createHash('sha256').update(text).digest('hex');
-  const { labels, matchers } = queryScope(config);
+  const { labels, matchers, workloadLabels } = queryScope(config);
   const { ksm, cadvisor, scheduler } = labels;
   const backend = `${config.prometheusUrl} ${config.prometheusTenant ?? ''}`;
   return {
-    fingerprint: hash(JSON.stringify([backend, { labels: { ksm, cadvisor, scheduler }, matchers }])),
+    fingerprint: hash(JSON.stringify([backend, { labels: { ksm, cadvisor, scheduler }, matchers, workloadLabels }])),
     tenant: hash(tenantOf(config) ?? ''),
   };
 }

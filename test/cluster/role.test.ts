@@ -14,6 +14,8 @@ test.each([
   ['main-2', 'Cluster/main', 'main'],
   ['web-7f9c8d6b5-x7k2p', 'CloneSet/web', 'web'],
   ['build-pod', 'TaskRun/build', 'build'],
+  ['pi-3f9a7c8d01b2e4f6-exec-12', 'Pod/pi-driver', 'pi-driver:exec'],
+  ['virt-launcher-vm-x7k2p', 'VirtualMachineInstance/vm', 'vm'],
   ['agent-abcde', 'DaemonSet/agent', 'agent'],
 ])('%s of %s belongs to %s', (pod, owner, workload) => {
   const [kind = '', name = ''] = owner.split('/');

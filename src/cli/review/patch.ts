@@ -1,7 +1,7 @@
 import { lossText } from '../../advice/planner/short-node.ts';
 import { insteadText, podNames } from '../../advice/planner/trial.ts';
 import { count, enumerate, sentences } from '../../advice/wording.ts';
-import { hasRole } from '../../cluster/role.ts';
+import { hasRole, isGroup } from '../../cluster/role.ts';
 import { formatMebibytes } from '../../foundation/byte-text.ts';
 import type { RankedPod } from '../../ranking/snapshot.ts';
 import type { ScopedReview } from '../../review/choice.ts';
@@ -131,6 +131,8 @@ function notesOf({ review, requestBytes, newRequestBytes, own, injected }: Revie
   const { workload, effect } = review;
   const title = `${nameOf(review)}: ${formatMebibytes(requestBytes)} → ${formatMebibytes(newRequestBytes)} per pod`;
   const left = injected.map(injectedNote);
+  if (isGroup(workload.name))
+    return [title, 'these pods have no template in the cluster: set the request where they are created'];
   if (hasRole(workload.name))
     return [title, 'an operator creates these pods: change this role in its settings'];
   if (!isPatchable(workload)) return [title, `a ${workload.kind} can't be changed: change it at its source`];

@@ -114,6 +114,8 @@ export const sameFields = {
     'observedHours',
     'spanHours',
     'timeOverRequestRatio',
+    'uncoveredRatio',
+    'peakRequestRatio',
   ],
   leak: ['growthBytesPerHour', 'resets'],
   priority: ['priority', 'priorityClass', 'pods'],

@@ -296,6 +296,9 @@ export interface StoredHourlyPeaks {
   readonly observedHours: number;
   readonly spanHours: number;
   readonly timeOverRequestRatio: Amount;
+  /** These two only if pods had other requests. */
+  readonly uncoveredRatio?: Amount;
+  readonly peakRequestRatio?: Amount;
 }
 
 export interface StoredPriority {

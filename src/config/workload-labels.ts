@@ -1,0 +1,41 @@
+import { z } from 'zod';
+import { option } from './load.ts';
+import { nameList } from './schemas.ts';
+
+/** Keys of pod labels that decide which workload a pod belongs to. */
+export interface WorkloadLabels {
+  readonly group: readonly string[];
+  readonly role: readonly string[];
+}
+
+const labelKey = /^(?:[a-z\d][a-z\d.-]*\/)?[a-zA-Z\d][\w.-]*$/;
+
+const labelKeys = nameList.pipe(
+  z
+    .array(z.string())
+    .readonly()
+    .refine((keys) => keys.every((key) => labelKey.test(key)), 'must be keys of labels, such as dag_id or ray.io/group'),
+);
+
+export const workloadLabelOptions = {
+  podGroupLabels: option({
+    flag: 'labels.pod-group',
+    value: 'KEY,…',
+    schema: labelKeys,
+    help: 'Pod labels that group pods without a lasting owner into workloads, such as dag_id,task_id for Airflow. kube-state-metrics must export them.',
+    isList: true,
+  }),
+  podRoleLabels: option({
+    flag: 'labels.pod-role',
+    value: 'KEY,…',
+    schema: labelKeys,
+    help: "Pod labels with the role of an operator's pods, such as ray.io/group. Without them, roles are read from the names and containers of the pods.",
+    isList: true,
+  }),
+} as const;
+
+/** Undefined if neither setting is used. */
+export function workloadLabelsOf(settings: Readonly<Record<keyof typeof workloadLabelOptions, readonly string[]>>): WorkloadLabels | undefined {
+  const { podGroupLabels: group, podRoleLabels: role } = settings;
+  return group.length + role.length === 0 ? undefined : { group, role };
+}

@@ -95,6 +95,7 @@ spec:
                 unless max by (cluster, namespace, pod, node) (evictrank_pod_comparator_group{basis="now",group="protected",namespace!="kube-system"})
               )
             )
+            unless max by (cluster, namespace, workload_kind, workload) (evictrank_workload_exception_info{exception="ignore",namespace!="kube-system"})
           for: 30m
           keep_firing_for: 30m
           labels:

@@ -102,6 +102,7 @@ spec:
                 unless max by (cluster, namespace, pod, node) (evictrank_pod_comparator_group{basis="now",group="protected",namespace=~"TEAM|NAMESPACES"})
               )
             )
+            unless max by (cluster, namespace, workload_kind, workload) (evictrank_workload_exception_info{exception="ignore",namespace=~"TEAM|NAMESPACES"})
           for: 30m
           keep_firing_for: 30m
           labels:

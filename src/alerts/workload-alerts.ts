@@ -53,7 +53,8 @@ export function workloadAlerts(
     unless ${pods(metrics.podComparatorGroup, 'basis="now"', 'group="protected"')}
   )
 `,
-      )}`,
+      )}
+unless ${maxBy(workloadKey, select(metrics.workloadException.name, 'exception="ignore"', watched))}`,
       thresholds: {
         ratio: { kind: 'factor', default: '1.1', help: 'peak / request is above this' },
         timeOver: { kind: 'share', default: '0.25', help: 'share of hours over the request is above this' },

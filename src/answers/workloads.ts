@@ -10,6 +10,7 @@ import { totalsOf } from '../review/totals.ts';
 import { amountsOf } from '../review/workload-amounts.ts';
 import { urgencyOf } from '../review/workload-findings.ts';
 import { noFacts } from '../review/workload-sizing.ts';
+import { exceptionText } from '../sizing/exceptions.ts';
 import { limitToRaise } from '../sizing/limit-to-raise.ts';
 import { abstentions, confidences } from '../sizing/recommendation.ts';
 import { answerSchemas, bytesOrNull, cluster, clusterField, time, type Unwritten } from './schema.ts';
@@ -40,6 +41,7 @@ const workloadRow = z.object({
   ),
   requestedBytes: bytesOrNull.describe('By all its pods.'),
   changeBytes: bytesOrNull.describe('What the recommendation adds for all its pods; negative = freed.'),
+  exception: z.string().nullable().describe('Its entry in the setting review.exception, with the reason.'),
 });
 export type WorkloadRow = z.infer<typeof workloadRow>;
 
@@ -61,6 +63,9 @@ export const workloadList = z
       .nullable()
       .describe('A similar name, if the given namespace has no workloads.'),
     nodeFindings: z.array(z.object({ cluster, node: z.string(), ...findingFields })),
+    unusedExceptions: z
+      .array(z.string())
+      .describe('Entries of review.exception that apply to no workload with pods.'),
     evaluatedAt: time,
   })
   .register(answerSchemas, { id: 'WorkloadList' });
@@ -76,7 +81,7 @@ export function workloadListOf(
   snapshot: Snapshot,
   { cluster, namespace, kind }: WorkloadChoice,
 ): Unwritten<WorkloadList> {
-  const { workloads: reviewed, nodes } = reviewOf(snapshot);
+  const { workloads: reviewed, nodes, unusedExceptions } = reviewOf(snapshot);
   const workloads = reviewed
     .filter(
       ({ summary: { workload } }) =>
@@ -90,6 +95,7 @@ export function workloadListOf(
       limitToRaiseBytes: limitToRaise(summary),
       requestedBytes: amounts?.requestedBytes ?? undefined,
       changeBytes: amounts?.changeBytes ?? undefined,
+      exception: exceptionText(summary),
     }));
   const namespaces = new Set(snapshot.workloads.map(({ workload }) => workload.namespace));
   const nodeFindings = nodes
@@ -105,6 +111,7 @@ export function workloadListOf(
         ? undefined
         : nearestName(namespace, [...namespaces]),
     nodeFindings: sortBy(nodeFindings, urgencyOf),
+    unusedExceptions: [...unusedExceptions],
     evaluatedAt: new Date(snapshot.evaluatedAtMs).toISOString(),
   };
 }
@@ -120,7 +127,7 @@ function reviewOf(snapshot: Snapshot): ReviewedSnapshot {
 }
 
 function reviewSnapshot(snapshot: Snapshot) {
-  const { workloads, nodes } = reviewCapacity(snapshot, noFacts, {
+  const { workloads, nodes, unusedExceptions } = reviewCapacity(snapshot, noFacts, {
     margin: snapshot.requestMargin,
     changesLimits: false,
   });
@@ -133,7 +140,11 @@ function reviewSnapshot(snapshot: Snapshot) {
       danger: review && dangerOf(review),
     };
   });
-  return { workloads: sortBy(reviewed, ({ danger }) => danger, { isDescending: true }), nodes };
+  return {
+    workloads: sortBy(reviewed, ({ danger }) => danger, { isDescending: true }),
+    nodes,
+    unusedExceptions,
+  };
 }
 
 /** With a header. Unknown numbers are empty; `cluster` is a column only if a cluster label is configured. */
@@ -147,7 +158,10 @@ export function workloadsCsv(rows: readonly Unwritten<WorkloadRow>[], { hasClust
 function rowOf(
   summary: WorkloadSummary,
   { windowCoverageRatio }: Snapshot,
-): Omit<Unwritten<WorkloadRow>, 'findings' | 'limitToRaiseBytes' | 'requestedBytes' | 'changeBytes'> {
+): Omit<
+  Unwritten<WorkloadRow>,
+  'findings' | 'limitToRaiseBytes' | 'requestedBytes' | 'changeBytes' | 'exception'
+> {
   const { workload, hourly, abstention } = summary;
   return {
     ...clusterField(workload.cluster),

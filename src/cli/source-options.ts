@@ -182,6 +182,17 @@ export function chooseSource(
   };
 }
 
+/** For a snapshot file, which needs no other setting. Undefined if none is set. @throws ConfigError */
+export function givenExceptions(
+  given: SettingOptions,
+  environment: Environment,
+): Config['reviewExceptions'] | undefined {
+  const { sources } = splitPriorityClasses(given, environment);
+  return isSet(options.reviewExceptions.flag, sources)
+    ? configWithoutUrl(sources).reviewExceptions
+    : undefined;
+}
+
 /** @throws UsageError if more than one option is given */
 function requireOneSource(options: readonly (string | false | undefined)[]): void {
   const names = options.flatMap((option) => (option ? optionName(option) : []));

@@ -15,6 +15,8 @@ export interface Option<Schema extends ZodType = ZodType> {
   /** What the setting does, and when to change it. */
   readonly help: string;
   readonly isList?: boolean;
+  /** In the file, the entries of the list may be mappings. The schema gets each as JSON. */
+  readonly hasMappings?: boolean;
 }
 
 export type OptionTable = Readonly<Record<string, Option>>;
@@ -75,7 +77,7 @@ export function loadSettings<Table extends OptionTable>(
   combinations: readonly Combination<Table>[] = [],
 ): Settings<Table> {
   const problems: string[] = [];
-  const file = readFile(sources.fileText, problems);
+  const file = readFile(sources.fileText, table, problems);
   const known = new Set(Object.values(table).map((row) => row.flag));
   for (const name of Object.keys(file)) {
     if (!known.has(name)) problems.push(`unknown setting "${name}" in the settings file`);
@@ -119,10 +121,10 @@ function toList(raw: Raw): readonly string[] {
   return typeof raw === 'string' ? raw.split('\n').filter((line) => line !== '') : raw;
 }
 
-function readFile(text: string | undefined, problems: string[]): Record<string, Raw> {
+function readFile(text: string | undefined, table: OptionTable, problems: string[]): Record<string, Raw> {
   if (text === undefined) return {};
   const { content, problem } = parseSecretYaml(text);
-  const parsed = fileSchema.safeParse(content ?? {});
+  const parsed = fileSchema.safeParse(withMappingsAsText(content ?? {}, table));
   if (problem !== undefined) problems.push(`the settings file ${problem}`);
   else if (!parsed.success) {
     problems.push('the settings file must map setting names to strings, numbers, booleans or lists');
@@ -133,6 +135,18 @@ function readFile(text: string | undefined, problems: string[]): Record<string, 
       Array.isArray(value) ? value.map(String) : String(value),
     ]),
   );
+}
+
+function withMappingsAsText(content: unknown, table: OptionTable): unknown {
+  const file = z.record(z.string(), z.unknown()).safeParse(content).data;
+  if (file === undefined) return content;
+  const lists = Object.values(table)
+    .filter(({ flag, hasMappings }) => hasMappings && flag in file)
+    .map(({ flag }) => [
+      flag,
+      [file[flag] ?? []].flat().map((one) => (typeof one === 'string' ? one : JSON.stringify(one))),
+    ]);
+  return { ...file, ...Object.fromEntries(lists) };
 }
 
 /**

@@ -1,6 +1,7 @@
 import { z } from 'zod';
 import { mayReadSeveralClusters } from './cluster-selector.ts';
 import { diskOptions } from './disk-settings.ts';
+import { exceptionOptions } from './exception-settings.ts';
 import {
   type Combination,
   loadSettings,
@@ -117,6 +118,7 @@ export const options = {
     schema: schema.margin,
     help: 'Margin that recommended requests add to the peak, such as 15%. With auto, steady workloads get less than those whose usage swings.',
   }),
+  ...exceptionOptions,
   listen: option({
     flag: 'web.listen-address',
     value: 'HOST:PORT',

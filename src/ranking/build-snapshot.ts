@@ -30,6 +30,7 @@ export function snapshotSettings(config: Config) {
     ...(config.kubeletDiskThresholds.length > 0 && { diskThresholds: config.kubeletDiskThresholds }),
     windowMs: config.windowMs,
     requestMargin: config.reviewMargin,
+    ...(config.reviewExceptions.length > 0 && { exceptions: config.reviewExceptions }),
     hasClusterLabel: config.clusterLabel !== undefined,
   };
 }
@@ -52,14 +53,14 @@ export function buildSnapshot(parts: SnapshotParts, settings: SnapshotSettings):
 /** The same in steps, because it takes seconds on the largest clusters. */
 export function* rankCluster(
   { cluster, window, sizing = noSizingKnowledge, inputs, kubelets }: SnapshotParts,
-  { threshold, diskThresholds, windowMs, requestMargin, hasClusterLabel }: SnapshotSettings,
+  { threshold, diskThresholds, windowMs, requestMargin, exceptions, hasClusterLabel }: SnapshotSettings,
 ): Steps<Snapshot> {
   const thresholdOf = thresholdLookup(threshold, kubelets);
   const nodes = yield* rankNodes(cluster, { window, sizing }, thresholdOf, diskThresholds);
   const workloads = yield* summarizeWorkloads(
     nodes,
     { window, sizing, initNeedBytes: cluster.initNeedBytes },
-    { margin: requestMargin },
+    { margin: requestMargin, exceptions },
   );
   const ofThresholds = [
     ...(kubelets === undefined ? [] : thresholdProblems(kubelets, cluster.nodes)),
@@ -70,6 +71,7 @@ export function* rankCluster(
     windowSeconds: windowMs / 1000,
     windowCoverageRatio: window.coverageRatio,
     requestMargin,
+    ...(exceptions && { exceptions }),
     hasClusterLabel,
     nodes: Object.freeze(nodes),
     workloads: Object.freeze(workloads),

@@ -2,6 +2,7 @@ import type { Node } from '../cluster/cluster.ts';
 import type { Pod, WorkloadKey } from '../cluster/pod.ts';
 import type { InputProblem } from '../cluster/problem.ts';
 import type { KeptScheduling } from '../cluster/scheduling.ts';
+import type { WorkloadException } from '../config/exception-settings.ts';
 import type { Headroom } from '../kubelet/headroom.ts';
 import type { ComparatorGroup, Standing } from '../kubelet/rank.ts';
 import type { LeakTrend } from '../sizing/leaks.ts';
@@ -107,6 +108,7 @@ export interface WorkloadSummary extends Omit<SizingFacts, 'margin' | 'isLeaking
   readonly recommendedRequestBytes: number | undefined;
   readonly confidence: Confidence | undefined;
   readonly abstention: Abstention | undefined;
+  readonly exception?: WorkloadException | undefined;
 }
 
 export interface InputState {
@@ -135,6 +137,8 @@ export interface Snapshot {
   readonly windowCoverageRatio: number;
   /** Margin of the recommended requests above the peak. */
   readonly requestMargin: Margin;
+  /** From the settings. Never stored: each workload has its own. */
+  readonly exceptions?: readonly WorkloadException[] | undefined;
   /** If true, every series has the label `cluster`. */
   readonly hasClusterLabel: boolean;
   readonly nodes: readonly RankedNode[];

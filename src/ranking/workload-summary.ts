@@ -2,9 +2,11 @@ import type { Cluster } from '../cluster/cluster.ts';
 import { joinKey } from '../cluster/keys.ts';
 import type { Pod, WorkloadKey, WorkloadRef } from '../cluster/pod.ts';
 import { workloadText } from '../cluster/workload.ts';
+import type { WorkloadException } from '../config/exception-settings.ts';
 import { extend } from '../foundation/objects.ts';
 import type { Steps } from '../foundation/steps.ts';
 import { compareText } from '../foundation/text.ts';
+import { exceptionLookup, recommendWithException } from '../sizing/exceptions.ts';
 import { type HourlyPeaks, summarizeHourlyPeaks } from '../sizing/hourly-peaks.ts';
 import { killedLimitsOf } from '../sizing/kills.ts';
 import { type Margin, marginShare } from '../sizing/margin.ts';
@@ -19,6 +21,7 @@ interface Tally {
   readonly workload: WorkloadKey;
   readonly isStatic: boolean;
   isDoubted?: true;
+  exception?: WorkloadException;
   replicas: number;
   seenReplicas: number;
   requestBytes: number | undefined;
@@ -28,6 +31,7 @@ interface Tally {
 
 export interface SizingRule {
   readonly margin: Margin;
+  readonly exceptions?: readonly WorkloadException[] | undefined;
 }
 
 interface SizingParts {
@@ -60,9 +64,12 @@ export function* summarizeWorkloads(
     }
   }
   const boundsOf = nodeBoundsLookup(nodes);
+  const exceptionOf = exceptionLookup(rule.exceptions);
   const summaries: WorkloadSummary[] = [];
   for (const tally of tallies.values()) {
     if (summaries.length % workloadsAtOnce === 0) yield;
+    const exception = exceptionOf(tally.workload);
+    if (exception !== undefined) tally.exception = exception;
     summaries.push(summarize(tally, known, rule, boundsOf(tally.workload)));
   }
   yield;
@@ -153,8 +160,9 @@ export function recommendForWorkload(
   { margin }: SizingRule,
   isHistoryRead: boolean,
 ): Recommendation {
-  return recommendRequest(
-    extend(measured, { isLeaking: measured.leak !== undefined, isHistoryRead, margin }),
+  const facts = extend(measured, { isLeaking: measured.leak !== undefined, isHistoryRead, margin });
+  return recommendWithException(facts, (nodeRoomBytes) =>
+    recommendRequest(nodeRoomBytes === facts.nodeRoomBytes ? facts : { ...facts, nodeRoomBytes }),
   );
 }
 

@@ -14,6 +14,7 @@ import {
   type Snapshot,
 } from '../ranking/snapshot.ts';
 import { groupPods } from '../ranking/workload-pods.ts';
+import { exceptionLookup } from '../sizing/exceptions.ts';
 import { type HourlyPeaks, summarizeHourlyPeaks } from '../sizing/hourly-peaks.ts';
 import { killedLimitsOf } from '../sizing/kills.ts';
 import { nodeBoundsLookup } from '../sizing/node-bounds.ts';
@@ -64,6 +65,8 @@ export interface Review {
   /** Missing data that affects findings, but no recommended request. */
   readonly findingGaps: readonly string[];
   readonly unmappedClasses: readonly (string | undefined)[];
+  /** The names in exceptions that apply to no workload. */
+  readonly unusedExceptions: readonly string[];
 }
 
 export function reviewCapacity(
@@ -72,7 +75,8 @@ export function reviewCapacity(
     workloads,
     priorities,
     problems,
-  }: Pick<Snapshot, 'nodes' | 'workloads' | 'priorities' | 'problems'>,
+    exceptions,
+  }: Pick<Snapshot, 'nodes' | 'workloads' | 'priorities' | 'problems' | 'exceptions'>,
   facts: ReviewFacts,
   settings: SizingSettings,
 ): Review {
@@ -88,7 +92,10 @@ export function reviewCapacity(
   const resting = summarizeResting(workloads, nodes, facts).map((one) =>
     isMixed ? { ...one, isDoubted: true } : one,
   );
-  const reviewed = [...workloads, ...resting].map((summary) => {
+  const exceptionOf = exceptionLookup(exceptions);
+  const reviewed = [...workloads, ...resting].map((known) => {
+    // Workloads without pods have no exception yet, and those from a file may have other ones.
+    const summary = exceptions === undefined ? known : { ...known, exception: exceptionOf(known.workload) };
     const pods = podsOf.get(workloadText(summary.workload)) ?? [];
     const sized = sizeWorkload(summary, pods, facts, settings);
     const subject = {
@@ -98,10 +105,12 @@ export function reviewCapacity(
       margin: settings.margin,
       defaultRequestsBytes: facts.defaultRequestsBytes(summary.workload),
     };
-    const findings = summary.isStatic ? [] : findAll(workloadFindings, subject);
+    const findings =
+      summary.isStatic || summary.exception?.isIgnored ? [] : findAll(workloadFindings, subject);
     const canEnd = (sized.oomKills ?? 0) > 0 || pods.some(({ pod }) => !isCriticalPod(pod));
     return { ...sized, findings, isInDanger: canEnd && findings.some(isDanger) };
   });
+  const used = new Set(reviewed.map(({ exception }) => exception));
   const allocatable = nodes.flatMap(({ node }) => node.allocatableBytes ?? []);
   const changes = reviewed.map(({ effect }) => effect?.changeBytes ?? 0);
   const memories = nodes.map(memoryOfNode);
@@ -146,6 +155,9 @@ export function reviewCapacity(
       unmappedClassesGap([...unmapped]),
     ),
     unmappedClasses: [...unmapped],
+    unusedExceptions: (exceptions ?? [])
+      .filter((one) => !used.has(one))
+      .map(({ cluster, workload }) => fullName({ cluster, name: workload })),
   };
 }
 

@@ -4,6 +4,7 @@ import { formatMebibytes, readableBytes } from '../foundation/byte-text.ts';
 import { mebibyte } from '../foundation/byte-units.ts';
 import { groupBy } from '../foundation/maps.ts';
 import type { RankedPod } from '../ranking/snapshot.ts';
+import { capOf } from '../sizing/exceptions.ts';
 import { killedNeedBytes } from '../sizing/gate.ts';
 import { coversDay } from '../sizing/hourly-peaks.ts';
 import type { Margin } from '../sizing/margin.ts';
@@ -73,6 +74,21 @@ export const workloadFindings = {
     },
     explainedBy: ['leak_trend'],
   },
+  above_cap: {
+    title: 'above its cap',
+    find: (subject) => {
+      const { hourly, requestBytes = 0, recommendation } = subject;
+      const capBytes = capOf(subject) ?? Infinity;
+      const peakBytes = hourly?.peakBytes ?? 0;
+      const isDue = (recommendation.requestBytes ?? 0) > requestBytes;
+      return (
+        peakBytes > capBytes && {
+          numbers: `peak ${readableBytes(peakBytes)}, but its request is capped at ${formatMebibytes(capBytes)}`,
+          remedy: `${isDue ? `${requestText(recommendation)}; ` : ''}the kubelet evicts pods over their request first: raise the cap, or make it use less`,
+        }
+      );
+    },
+  },
   under_requested: {
     title: 'under-requested',
     find: (subject) => {
@@ -88,7 +104,7 @@ export const workloadFindings = {
         }
       );
     },
-    explainedBy: ['leak_trend', 'oom_killed'],
+    explainedBy: ['leak_trend', 'oom_killed', 'above_cap'],
   },
   over_requested: {
     title: 'over-requested',
@@ -100,6 +116,7 @@ export const workloadFindings = {
         numbers: `requests ${readableBytes(requestBytes)} and never used more than ${sizeOf(hourly?.peakBytes)}`,
         remedy: `request ${formatMebibytes(recommended)}; frees ${readableBytes(-(effect?.changeBytes ?? 0))}`,
       },
+    explainedBy: ['above_cap'],
   },
   differs_by_node: {
     title: 'differs by node pool',
@@ -230,6 +247,7 @@ const mostUrgentFirst = {
   request_above_any_node: 'danger',
   no_request: 'danger',
   under_requested: 'danger',
+  above_cap: 'danger',
   guaranteed_low_priority: 'danger',
   scheduling_problem: 'waste',
   over_requested: 'waste',

@@ -101,6 +101,7 @@ export function sizeWorkload(
           changesLimits,
           onlyRaisesLimits: settings.onlyRaisesLimits || !mayLowerLimits(summary),
           killed: wasKilled(summary) ? killed : undefined,
+          ...(recommendation.setBy === 'cap' && underCap),
         }
       : undefined;
   const distances = pods.flatMap(({ distanceBytes }) => distanceBytes ?? []);
@@ -136,6 +137,9 @@ export function sizeWorkload(
     hours: facts.workloadHours(workload),
   };
 }
+
+/** A cap may be below the peak, so it lowers no limit. No margin takes a container above it. */
+const underCap = { margin: 0, containerMargin: 0, onlyRaisesLimits: true } as const;
 
 function specOf(pods: readonly RankedPod[], facts: ReviewFacts): PodSpec | undefined {
   return currentSpec(

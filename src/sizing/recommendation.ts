@@ -39,6 +39,7 @@ export const abstentions = {
   impossible_peak:
     'its peak is above its limit of that time or the memory of any node, so its series are wrong',
   too_large_for_nodes: 'the request that it needs does not fit on the nodes that it must run on',
+  ignored: 'ignored in the settings',
 } as const;
 
 export type Abstention = keyof typeof abstentions;
@@ -51,6 +52,8 @@ export const requestSetters = {
   one_spike: 'without one spike',
   current_request: 'unchanged',
   oom_kill: 'kept after a kill',
+  floor: 'floor',
+  cap: 'cap',
 } as const;
 
 export const confidences = ['high', 'medium', 'low'] as const;

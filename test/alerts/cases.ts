@@ -201,6 +201,10 @@ evictrank_pod_comparator_group{${pod},basis="now",group="within_request"} 1`,
     silentIf: {
       'a resize has covered the peak': [`} ${1000 * MiB}`, `} ${1400 * MiB}`],
       'the peak is 10% above the request': ['} 1.5', '} 1.1'],
+      'the settings ignore its workload': [
+        'evictrank_pod_time_over',
+        `evictrank_workload_exception_info{namespace="shop",workload_kind="${workload.workload_kind}",workload="${workload.workload}",exception="ignore"} 1\nevictrank_pod_time_over`,
+      ],
       'it is above the request in a quarter of the hours': ['} 0.5', '} 0.25'],
       'the pod is never evicted': ['within_request', 'protected'],
       'it belongs to the platform': ['"shop"', '"kube-system"'],

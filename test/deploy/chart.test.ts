@@ -161,6 +161,14 @@ describe.skipIf(missing !== '')(`the Helm chart${missing}`, () => {
     expect(() => helm.template(values)).toThrow(message);
   });
 
+  it('passes exceptions to the service', () => {
+    const config = { 'review.exception': [{ workload: 'shop/api', floor: '2Gi', reason: 'month end' }] };
+    const fileText = settingsOf(helm.objects({ ...requiredValues, config }));
+    expect(loadConfig({ flags: {}, environment: {}, fileText }).reviewExceptions).toMatchObject([
+      { workload: 'shop/api', floorBytes: gi(2), reason: 'month end' },
+    ]);
+  });
+
   it('needs no nodes/proxy if it connects to kubelets directly', () => {
     const objects = helm.objects({ ...requiredValues, kubeletThresholds: { read: true, direct: true } });
     expect(settingsOf(objects)).toContain('kubernetes.direct-kubelets: true');

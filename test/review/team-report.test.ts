@@ -118,7 +118,9 @@ describe('a recommendation above the limit', () => {
       expect(text).toContain('raise the limit, which is only 114Mi');
     }
     expect(reviewDocument(limited, 0).workloads[0]?.limitToRaiseBytes).toBe(mi(114));
-    expect(reviewCsv(limited, false)).toMatch(new RegExp(`,limitToRaiseBytes\\s+.*,${mi(114)}\\s+$`));
+    expect(reviewCsv(limited, false)).toMatch(
+      new RegExp(`,limitToRaiseBytes,exception\\s+.*,${mi(114)},\\s+$`),
+    );
   });
 
   test('is marked in the API and the metrics', () => {

@@ -80,8 +80,12 @@ describe('the service on the demo cluster', () => {
     const silent = Object.values(metrics)
       .map(({ name }) => name)
       .filter((name) => !new RegExp(`^${name}(_count)?(\\{.*\\})? `, 'm').test(metricsText));
-    // All nodes of the demo run Linux and have a memory threshold.
-    expect(silent).toEqual([metrics.podKernelRank.name, metrics.nodeMemoryException.name]);
+    // All nodes of the demo run Linux and have a memory threshold, and no workload has an exception.
+    expect(silent).toEqual([
+      metrics.podKernelRank.name,
+      metrics.nodeMemoryException.name,
+      metrics.workloadException.name,
+    ]);
   });
 
   it('omits the metrics named by --metrics.disable', async ({ onTestFinished }) => {

@@ -1,4 +1,5 @@
 import { workloadKey } from '../../../src/alerts/promql.ts';
+import { maxBy, select } from '../../../src/prometheus/promql.ts';
 import { metrics } from '../../../src/service/metrics/catalogue.ts';
 import { layOut, variables } from '../layout.ts';
 import { links } from '../links.ts';
@@ -9,6 +10,7 @@ import {
   evictablePods,
   inNamespaces,
   neverEvictedWorkloads,
+  ofChosenWorkloads,
   ofEvictableWorkloads,
   podOfWorkload,
   podValue,
@@ -20,6 +22,10 @@ const request = workloadValue(metrics.workloadMemoryRequest);
 const peak = workloadValue(metrics.workloadMemoryPeak);
 const recommended = workloadValue(metrics.workloadMemoryRecommendedRequest);
 const replicas = workloadValue(metrics.workloadReplicas);
+const ignored = maxBy(
+  workloadKey,
+  select(metrics.workloadException.name, 'exception="ignore"', ofChosenWorkloads),
+);
 const noRecommendation =
   'No recommendation yet: the history is too short or not read yet. See the dashboard "evictrank itself"';
 
@@ -128,7 +134,7 @@ const recommendations = [
       'Static and system-critical pods are never evicted. If they request too little, the scheduler overfills their node and other pods are evicted. Excess is peak minus request, summed over the current pods. The kind Node groups the static pods of a node.',
     column: 'Excess',
     // Pod by pod, because the static pods of a node are not replicas of each other.
-    first: `sum by (${workloadKey}) (${podOfWorkload(`${podValue(metrics.podMemoryPeak, inNamespaces)} - ${podRequest}`)}) and on (${workloadKey}) ${neverEvictedWorkloads}`,
+    first: `sum by (${workloadKey}) (${podOfWorkload(`${podValue(metrics.podMemoryPeak, inNamespaces)} - ${podRequest}`)}) and on (${workloadKey}) ${neverEvictedWorkloads} unless on (${workloadKey}) ${ignored}`,
   }),
 ];
 

@@ -11,6 +11,7 @@ import {
   type Snapshot,
   type WorkloadSummary,
 } from '../../ranking/snapshot.ts';
+import { exceptionText } from '../../sizing/exceptions.ts';
 import { limitToRaise } from '../../sizing/limit-to-raise.ts';
 import { findCounterfactuals } from '../counterfactuals.ts';
 import { summaryOfPod } from '../covering-request.ts';
@@ -129,6 +130,8 @@ function workloadCautions(summary: WorkloadSummary | undefined): readonly string
   return sentences(
     leak !== undefined &&
       'The memory use of its workload grows like a leak. Fix that first: a higher priority would only evict healthy pods.',
+    summary.exception !== undefined &&
+      `Its workload has an exception, which advice for one pod may exceed: ${exceptionText(summary)}`,
     limitBytes !== undefined &&
       `The review recommends a request of ${requestText(recommendedRequestBytes)}, which needs a higher limit than its ${requestText(limitBytes)}.`,
   );

@@ -5,6 +5,7 @@ import { UsageError } from '../../foundation/errors.ts';
 import { chooseWorkloads, mainSortKeys, olderSortKeys, sortKeys } from '../../review/choice.ts';
 import { reviewCapacity } from '../../review/review.ts';
 import { workloadFindings } from '../../review/workload-findings.ts';
+import { unusedExceptionText } from '../../sizing/exceptions.ts';
 import { isOfNow } from '../../sources/source.ts';
 import { addExamples, type CommandContext } from '../command-context.ts';
 import { requireNamespace, workloadsIn } from '../known-namespace.ts';
@@ -19,6 +20,7 @@ import { noteNamespace } from '../selection.ts';
 import {
   addSourceOptions,
   chooseSource,
+  givenExceptions,
   noPrometheus,
   repeatable,
   type SourceOptions,
@@ -85,7 +87,9 @@ More options:
     }));
     for (const name of names) if (!resting.some(workloadMatcher(name))) requireWorkload(snapshot, name);
     requireHistory(snapshot);
-    const review = reviewCapacity(snapshot, facts, {
+    const exceptions =
+      source.kind === 'snapshot' ? givenExceptions(given, context.terminal.environment) : snapshot.exceptions;
+    const review = reviewCapacity({ ...snapshot, exceptions }, facts, {
       margin: snapshot.requestMargin,
       changesLimits: given.limits === true || given.raiseLimits === true,
       onlyRaisesLimits: given.raiseLimits,
@@ -101,6 +105,8 @@ More options:
       html: () => reviewHtml(chosen, evaluatedAtMs),
       patch: () => reviewPatches(chosen, { includesSmall: given.includeSmall === true }),
     });
+    if (given.output === 'csv')
+      for (const name of review.unusedExceptions) context.note(unusedExceptionText(name));
     for (const namespace of choice.namespaces) noteNamespace(snapshot, { namespace }, context);
     noteProblems(snapshot, snapshot.nodes, context);
   });

@@ -5,6 +5,7 @@ import type { ScopedReview } from '../../review/choice.ts';
 import { boundsExceededByReview } from '../../review/raises.ts';
 import type { WorkloadReview } from '../../review/review.ts';
 import { limitToRaiseOf } from '../../review/workload-amounts.ts';
+import { exceptionText } from '../../sizing/exceptions.ts';
 import { abstentions } from '../../sizing/recommendation.ts';
 import { csvText } from '../terminal/output.ts';
 import { floorOf } from './older-names.ts';
@@ -54,6 +55,7 @@ export function reviewDocument(review: ScopedReview, evaluatedAtMs: number) {
     totals: reviewTotals(review),
     gaps: [...gaps, ...findingGaps],
     exceededBounds: boundsExceededByReview(review),
+    unusedExceptions: review.unusedExceptions,
     cluster: { ...memory, ...sums },
     nodes: nodes.map(({ cluster: ofNode, name, ...node }) => ({
       ...clusterField(ofNode),
@@ -65,6 +67,7 @@ export function reviewDocument(review: ScopedReview, evaluatedAtMs: number) {
       floor: floorOf(one),
       limitToRaiseBytes: limitToRaiseOf(one) ?? null,
       patchedRequestBytes: one.patchedRequestBytes ?? null,
+      exception: exceptionText(one) ?? null,
       containers: one.containers,
       findings: one.findings,
     })),
@@ -81,6 +84,7 @@ export function reviewCsv({ source, workloads }: ScopedReview, hasClusterLabel: 
       'findings',
       'floor',
       'limitToRaiseBytes',
+      'exception',
     ],
     workloads.map((one) => ({
       source,
@@ -88,6 +92,7 @@ export function reviewCsv({ source, workloads }: ScopedReview, hasClusterLabel: 
       findings: one.findings.map(({ id }) => id).join(' '),
       limitToRaiseBytes: limitToRaiseOf(one) ?? null,
       floor: floorOf(one),
+      exception: exceptionText(one) ?? null,
     })),
   );
 }

@@ -15,7 +15,7 @@ import type { ContainerSizing } from '../../sizing/container-sizing.ts';
 import { injectorOf } from '../../sizing/injected-containers.ts';
 import { isPatchable } from '../../sizing/workload-patch.ts';
 import { patchFile } from '../terminal/patch-file.ts';
-import { resizeText, sumsOf } from './text.ts';
+import { exceptionNotes, resizeText, sumsOf } from './text.ts';
 
 /** Strategic merge patches for kustomize, one document per workload. Comments say what is left out. */
 export function reviewPatches(review: ScopedReview, choice: PatchChoice = {}): string {
@@ -35,6 +35,7 @@ export function reviewPatches(review: ScopedReview, choice: PatchChoice = {}): s
       `Limits are not lowered, because OOM kills are unknown (see evictrank check): ${listOf(killsUnknown)}.`,
     risky.length > 0 &&
       `Risk: this lowers the limits of ${namesOf(risky)}. To keep them, use --raise-limits instead of --limits.`,
+    ...exceptionNotes(review.workloads, review),
     ...review.gaps.map((gap) => `Incomplete: ${gap}`),
     held.length > 0 &&
       `Held back by their limits (--raise-limits raises them, --limits also lowers them): ${held.map(nameOf).join(', ')}`,
@@ -55,7 +56,7 @@ export function reviewPatches(review: ScopedReview, choice: PatchChoice = {}): s
       ...head,
     ),
     changed.map((one) => ({
-      notes: [...notesOf(one), ...confidenceNotes(one), ...exposureNotes(one, exposed)],
+      notes: [...notesOf(one), ...confidenceNotes(one), ...capNotes(one), ...exposureNotes(one, exposed)],
       patch: one.patch,
     })),
   );
@@ -73,6 +74,10 @@ function confidenceNotes({ review }: ReviewPatch): readonly string[] {
     confidence === 'low' &&
       `low confidence: based on ${count(hourly?.observedHours ?? 0, 'hour')} of data${pods}`,
   );
+}
+
+function capNotes({ review }: ReviewPatch): readonly string[] {
+  return review.findings.filter(({ id }) => id === 'above_cap').map(({ numbers }) => `risk: ${numbers}`);
 }
 
 function trialNotes({

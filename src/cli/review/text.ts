@@ -13,6 +13,7 @@ import { nameOf } from '../../review/review.ts';
 import { aboveLimitText, type Totals } from '../../review/totals.ts';
 import { limitToRaiseOf } from '../../review/workload-amounts.ts';
 import { urgencyOf } from '../../review/workload-findings.ts';
+import { exceptionText, unusedExceptionText } from '../../sizing/exceptions.ts';
 import { requestSetters } from '../../sizing/recommendation.ts';
 import { type Column, escapeMarkdown, markdownTable, mebibytes, table, wrap } from '../terminal/table.ts';
 import type { Layout } from '../terminal/terminal.ts';
@@ -146,10 +147,21 @@ export function reviewHead(review: ScopedReview) {
       low > 0 &&
         `${count(low, 'recommendation')} with low confidence, because the history is short: they may rise.`,
       matching.some((one) => changeOf(one) > 0) && resizeText,
+      ...exceptionNotes(matching, review),
     ),
     /** Missing data and its effect. */
     gaps: [...gaps, ...findingGaps],
   };
+}
+
+export function exceptionNotes(
+  workloads: readonly WorkloadReview[],
+  { unusedExceptions }: Pick<ScopedReview, 'unusedExceptions'>,
+): readonly string[] {
+  return sentences(
+    ...workloads.map((one) => one.exception && `Exception for ${nameOf(one)}: ${exceptionText(one)}`),
+    ...unusedExceptions.map(unusedExceptionText),
+  );
 }
 
 /** The limit of the whole pod allows the recommendation, but that of one container doesn't. */

@@ -35,6 +35,16 @@ export const workloadGauges = {
     help: 'Memory limit of one pod of the workload. Present only if the recommended request is known to be above it.',
     samples: (summary, add) => add(limitToRaise(summary)),
   }),
+  workloadException: workload({
+    name: 'evictrank_workload_exception_info',
+    labels: ['exception'],
+    help: 'Present if the settings have an exception for the workload: ignore, floor or cap.',
+    samples: ({ exception }, add) => {
+      if (exception?.isIgnored) add(1, 'ignore');
+      if (exception?.floorBytes !== undefined) add(1, 'floor');
+      if (exception?.capBytes !== undefined) add(1, 'cap');
+    },
+  }),
   workloadWindowCoverage: workload({
     name: 'evictrank_workload_window_coverage_ratio',
     help: 'Share of the hours of the window in which the memory usage of the workload is known.',

@@ -104,6 +104,7 @@ export const sameFields = {
     'confidence',
     'abstention',
   ],
+  exception: ['workload', 'cluster', 'isIgnored', 'floorBytes', 'capBytes', 'reason'],
   workloadKey: ['cluster', 'namespace', 'kind', 'name'],
   hourly: [
     'peakBytes',

@@ -35,6 +35,7 @@ type Abstention =
   | 'memory_autoscaler'
   | 'impossible_peak'
   | 'too_large_for_nodes'
+  | 'ignored'
   | 'leak';
 type ProblemKind =
   | 'input_empty'
@@ -284,6 +285,16 @@ export interface StoredWorkload {
   readonly recommendedRequestBytes: Amount;
   readonly confidence: 'high' | 'medium' | 'low' | undefined;
   readonly abstention: Abstention | undefined;
+  readonly exception?: StoredException | undefined;
+}
+
+export interface StoredException {
+  readonly workload: string;
+  readonly cluster?: string | undefined;
+  readonly isIgnored: boolean;
+  readonly floorBytes?: number | undefined;
+  readonly capBytes?: number | undefined;
+  readonly reason: string;
 }
 
 export interface StoredHourlyPeaks {

@@ -118,6 +118,7 @@ function readWorkload(summary: StoredWorkload): WorkloadSummary {
     workload: pick(summary.workload, sameFields.workloadKey),
     hourly: hourly && readHourlyPeaks(hourly),
     leak: leak && pick(leak, sameFields.leak),
+    ...(summary.exception && { exception: pick(summary.exception, sameFields.exception) }),
   });
 }
 

@@ -108,5 +108,6 @@ function storedWorkload(summary: WorkloadSummary): StoredWorkload {
     workload: pick(summary.workload, sameFields.workloadKey),
     hourly: hourly && pick(hourly, sameFields.hourly),
     leak: leak && pick(leak, sameFields.leak),
+    ...(summary.exception && { exception: pick(summary.exception, sameFields.exception) }),
   });
 }

@@ -50,6 +50,7 @@ function Workloads({ list, address }: { readonly list: WorkloadList; readonly ad
       <UnknownNamespace address={address} workloads={list.workloads} />
       {rows.length === list.workloads.length && <NodeFindings findings={list.nodeFindings} />}
       {rows.length > 0 && <Totals rows={rows} />}
+      <Exceptions rows={rows} unused={list.unusedExceptions} />
       <div class="toolbar">
         <SearchField
           label="Search name or deploy/name"
@@ -106,6 +107,37 @@ function Totals({ rows }: { readonly rows: readonly WorkloadRow[] }) {
       />
       {aboveLimit > 0 && <p class="minor">{aboveLimitText(aboveLimit)}</p>}
     </>
+  );
+}
+
+/** The decisions in the settings, with their reasons. */
+function Exceptions({
+  rows,
+  unused,
+}: {
+  readonly rows: WorkloadList['workloads'];
+  readonly unused: readonly string[];
+}) {
+  const excepted = rows.filter(({ exception }) => exception !== null);
+  if (excepted.length + unused.length === 0) return null;
+  return (
+    <Card title="Exceptions">
+      <ul class="rows">
+        {excepted.map(({ cluster, namespace, workloadKind, workload, exception }) => (
+          <li key={`${cluster} ${namespace} ${workloadKind} ${workload}`}>
+            <strong>
+              {namespace}/{workload}
+            </strong>{' '}
+            {exception}
+          </li>
+        ))}
+        {unused.map((name) => (
+          <li key={name}>
+            <strong>{name}</strong> applies to no workload that has pods now
+          </li>
+        ))}
+      </ul>
+    </Card>
   );
 }
 

@@ -1,0 +1,94 @@
+import { z } from 'zod';
+import { mebibyte } from '../foundation/byte-units.ts';
+import { parseQuantity, QuantityError, quantityToNumber } from '../foundation/quantity.ts';
+import { option, parseSecretYaml } from './load.ts';
+
+/** A decision of the user about the recommendation for a workload. */
+export interface WorkloadException {
+  /** As on the command line, such as `shop/Deployment/api`. */
+  readonly workload: string;
+  /** Undefined = any. */
+  readonly cluster?: string | undefined;
+  readonly isIgnored: boolean;
+  /** Bounds of the request of one pod, in whole MiB. */
+  readonly floorBytes?: number | undefined;
+  readonly capBytes?: number | undefined;
+  readonly reason: string;
+}
+
+function bytesOf(text: string): number {
+  try {
+    return quantityToNumber(parseQuantity(text));
+  } catch (error) {
+    if (error instanceof QuantityError) return Number.NaN;
+    throw error;
+  }
+}
+
+const amountHint = 'must be an amount of memory from 1Mi to 64Ti, such as 512Mi';
+const amount = z
+  .union([z.string(), z.number()], amountHint)
+  .transform((value) => bytesOf(String(value)) / mebibyte)
+  .refine((mebibytes) => mebibytes >= 1 && mebibytes <= 2 ** 26, amountHint)
+  .optional();
+const nameHint = 'must name one workload, such as shop/api or shop/Deployment/api';
+const reasonHint = 'must say why, in at most 500 characters';
+const example = '{workload: shop/api, floor: 2Gi, reason: needed at the end of the month}';
+
+const entry = z
+  .strictObject(
+    {
+      workload: z.string(nameHint).regex(/^[\w.:-]+(?:\/[\w.:-]+){0,2}$/, nameHint),
+      cluster: z.string('must be a name').optional(),
+      ignore: z.boolean('must be true or false').default(false),
+      floor: amount,
+      cap: amount,
+      reason: z.string(reasonHint).trim().min(1, reasonHint).max(500, reasonHint),
+    },
+    {
+      error: (issue) =>
+        issue.code === 'unrecognized_keys'
+          ? `has the unknown key ${issue.keys.join(', ')}: use workload, cluster, ignore, floor, cap and reason`
+          : `must be written like ${example}`,
+    },
+  )
+  .refine(
+    ({ ignore, floor, cap }) => ignore === (floor === undefined && cap === undefined),
+    'needs either ignore: true, or a floor, a cap or both',
+  )
+  .refine(({ floor = 0, cap = Infinity }) => floor <= cap, 'has a floor above its cap')
+  .transform(
+    ({ workload, cluster, ignore, floor, cap, reason }): WorkloadException => ({
+      workload,
+      cluster,
+      isIgnored: ignore,
+      floorBytes: floor && Math.ceil(floor) * mebibyte,
+      capBytes: cap && Math.max(Math.floor(cap), Math.ceil(floor ?? 0)) * mebibyte,
+      reason: reason.replaceAll(/[\s\p{C}]+/gu, ' '),
+    }),
+  );
+
+const exceptions = z.array(z.string()).transform((texts, context): readonly WorkloadException[] => {
+  const names = new Set<string>();
+  return texts.flatMap((text, i) => {
+    const { data, error } = entry.safeParse(parseSecretYaml(text).content);
+    for (const { path, message } of error?.issues ?? [])
+      context.addIssue(`entry ${i + 1}${path.length === 0 ? '' : `: ${path.join('.')}`} ${message}`);
+    if (data === undefined) return [];
+    const name = `${data.cluster ?? ''} ${data.workload}`;
+    if (names.has(name)) context.addIssue(`entry ${i + 1} repeats ${data.workload}: join the two entries`);
+    names.add(name);
+    return data;
+  });
+});
+
+export const exceptionOptions = {
+  reviewExceptions: option({
+    flag: 'review.exception',
+    value: 'ENTRY',
+    schema: exceptions,
+    help: `Ignore a workload in recommendations, or give its request a floor or cap: ${example}. Can be repeated. See docs/capacity-review.md.`,
+    isList: true,
+    hasMappings: true,
+  }),
+} as const;

@@ -1,0 +1,92 @@
+/** How the exceptions in the settings change a recommendation. The gate still applies. */
+import type { WorkloadKey } from '../cluster/pod.ts';
+import { ownerNameOf } from '../cluster/role.ts';
+import { readWorkloadName, workloadMatcher } from '../cluster/workload-name.ts';
+import type { WorkloadException } from '../config/exception-settings.ts';
+import { formatMebibytes } from '../foundation/byte-text.ts';
+import { groupBy } from '../foundation/maps.ts';
+import { fitsNodes, type GateFacts, wasKilled } from './gate.ts';
+import { roundUp } from './memory-amount.ts';
+import type { Recommendation } from './recommendation.ts';
+
+export type ExceptionLookup = (workload: WorkloadKey) => WorkloadException | undefined;
+
+/** The first entry that matches counts. */
+export function exceptionLookup(all: readonly WorkloadException[] = []): ExceptionLookup {
+  if (all.length === 0) return () => undefined;
+  const entries = all.map((exception, place) => ({
+    exception,
+    place,
+    matches: workloadMatcher(exception.workload),
+  }));
+  const byName = groupBy(entries, ({ exception }) => readWorkloadName(exception.workload.toLowerCase()).name);
+  return (workload) => {
+    const name = workload.name.toLowerCase();
+    return [name, ownerNameOf(name)]
+      .flatMap((one) => byName.get(one) ?? [])
+      .sort((a, b) => a.place - b.place)
+      .find(
+        ({ exception: { cluster = workload.cluster }, matches }) =>
+          cluster === workload.cluster && matches({ namespace: workload.namespace, workload }),
+      )?.exception;
+  };
+}
+
+export interface ExceptedFacts extends GateFacts {
+  readonly exception?: WorkloadException | undefined;
+  readonly initNeedBytes?: number | undefined;
+}
+
+/** The cap in force. Samples don't show the need of a killed pod, so it has none. */
+export function capOf(facts: ExceptedFacts): number | undefined {
+  return wasKilled(facts) ? undefined : facts.exception?.capBytes;
+}
+
+/**
+ * @param recommend gets the room on the nodes, because a request that is too large for them may fit with its cap.
+ */
+export function recommendWithException(
+  facts: ExceptedFacts,
+  recommend: (nodeRoomBytes: number | undefined) => Recommendation,
+): Recommendation {
+  const { exception, nodeRoomBytes, initNeedBytes = 0 } = facts;
+  const none = { requestBytes: undefined, confidence: undefined };
+  if (exception?.isIgnored) return { ...none, abstention: 'ignored' };
+  const usual = recommend(nodeRoomBytes);
+  if (exception === undefined) return usual;
+  const wanted = usual.abstention === 'too_large_for_nodes' ? recommend(undefined) : usual;
+  if (wanted.abstention !== undefined) return wanted;
+  const { floorBytes = 0 } = exception;
+  const neededBytes = Math.min(Math.max(wanted.neededBytes, floorBytes), capOf(facts) ?? Infinity);
+  const isRaised = floorBytes > wanted.requestBytes;
+  // No patch changes init containers.
+  const requestBytes = Math.max(
+    Math.min(Math.max(wanted.requestBytes, floorBytes), capOf(facts) ?? Infinity),
+    roundUp(initNeedBytes),
+  );
+  if (!fitsNodes(facts, requestBytes)) return { ...none, abstention: 'too_large_for_nodes' };
+  if (requestBytes === wanted.requestBytes) return wanted;
+  const setBy = isRaised
+    ? 'floor'
+    : requestBytes > neededBytes && requestBytes === roundUp(initNeedBytes)
+      ? 'init_container'
+      : 'cap';
+  return { ...wanted, requestBytes, neededBytes, setBy };
+}
+
+/** `floor of 2048Mi: needed at the end of the month` */
+export function exceptionText(facts: ExceptedFacts): string | undefined {
+  if (facts.exception === undefined) return undefined;
+  const { isIgnored, floorBytes, capBytes, reason } = facts.exception;
+  const suspended = capOf(facts) === undefined ? ' (not applied after an OOM kill)' : '';
+  const parts = [
+    isIgnored && 'ignored',
+    floorBytes && `floor of ${formatMebibytes(floorBytes)}`,
+    capBytes && `cap of ${formatMebibytes(capBytes)}${suspended}`,
+  ];
+  return `${parts.filter(Boolean).join(', ')}: ${reason}`;
+}
+
+export function unusedExceptionText(name: string): string {
+  return `The exception for ${name} applies to no workload. Correct or remove it in review.exception.`;
+}

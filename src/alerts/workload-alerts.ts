@@ -1,12 +1,9 @@
-import { oomEventsBy, oomEventsMetric } from '../inputs/sizing-inputs.ts';
 import { maxBy, select } from '../prometheus/promql.ts';
 import { metrics } from '../service/metrics/catalogue.ts';
 import type { Alert } from './alert.ts';
+import { killAlert } from './kill-alert.ts';
 import {
-  nodeKey,
-  ownLabels,
   podKey,
-  podNameKey,
   type RuleSettings,
   watchedNamespaces,
   workloadKey,
@@ -27,9 +24,6 @@ export function workloadAlerts(
   const request = workloads(metrics.workloadMemoryRequest);
   const pods = (metric: { readonly name: string }, ...matchers: readonly string[]) =>
     maxBy(podKey, select(metric.name, ...matchers, watched));
-  const killed = 'kube_pod_container_status_last_terminated_reason{reason="OOMKilled"}';
-  const restarts = 'increase(kube_pod_container_status_restarts_total[15m])';
-  const events = `increase(${select(oomEventsMetric, 'pod!=""')}[15m])`;
   return [
     {
       alert: 'EvictrankWorkloadOverRequest',
@@ -98,30 +92,6 @@ unless ${workloads(metrics.workloadMemoryPeakRequestRatio)} >= @ratio@`,
       description: `${theWorkload} stayed far below its memory request in every measured hour. Its pods together request ${bytes} more than recommended, which no other pod can request. ${lowerRequest}`,
       page: 'workload',
     },
-    {
-      alert: 'EvictrankWorkloadOomKilled',
-      severity: 'warning',
-      expr: `${maxBy(
-        workloadKey,
-        `
-  ${select(metrics.podInfo.name, watched)}
-  * on (${podNameKey}) group_left ()
-  (
-    ${maxBy(podNameKey, `${ownLabels(settings, ['namespace', 'pod', 'container'], restarts)} >= 1 and on (${podNameKey}, container) ${ownLabels(settings, ['namespace', 'pod', 'container'], killed)} == 1`)}
-    or
-    ${oomEventsBy(podNameKey, ownLabels(settings, ['namespace', 'pod'], events))} >= 1
-  )
-  and on (${nodeKey})
-  min by (${nodeKey}) (min_over_time(${metrics.nodeEvictionHeadroom.name}[30m])) > 0
-  and on (${nodeKey})
-  ${metrics.nodeMemoryAvailable.name}
-`,
-      )}`,
-      // One notification for a leak that is killed every few hours.
-      keepFiringFor: '6h',
-      summary: 'A container reached its own memory limit and was killed.',
-      description: `A process of ${theWorkload} was killed at the memory limit of its container while the node had memory to spare: this is not an eviction. Raise the limit or fix the leak: \`kubectl describe pods --namespace {{ $labels.namespace }}\` shows which container it was.`,
-      page: 'workload',
-    },
+    killAlert(settings, watched),
   ];
 }

@@ -4,7 +4,7 @@ import { nodeKey } from './promql.ts';
 
 // Parts of annotations that query facts about the workload of the alert.
 
-const ofWorkload = 'cluster=%[1]q,namespace=%[2]q,workload_kind=%[3]q,workload=%[4]q';
+export const ofWorkload = 'cluster=%[1]q,namespace=%[2]q,workload_kind=%[3]q,workload=%[4]q';
 
 function query(expression: string): string {
   return `printf \`${expression}\` $labels.cluster $labels.namespace $labels.workload_kind $labels.workload | query`;
@@ -35,5 +35,8 @@ export const raiseRequest = [
   `{{ with ${query(mebibytesOf(metrics.workloadMemoryLimitToRaise))} }}That is above its limit of ${amount}, so raise the limit too. {{ end }}`,
   `${review} shows what to change.`,
 ].join('');
+
+/** Empty unless the recommendation is above the limit. */
+export const raiseLimit = `{{ with ${query(`${recommended} and ${mebibytesOf(metrics.workloadMemoryLimitToRaise)}`)} }}If it was the limit, raise request and limit to ${amount} per pod. {{ end }}`;
 
 export const lowerRequest = `{{ with ${query(recommended)} }}Lower the memory request to ${amount} per pod. {{ end }}${review} shows what to change.`;

@@ -1,11 +1,11 @@
 import { count } from '../advice/wording.ts';
+import { explainKills } from './kill-findings.ts';
 import type { Pod } from '../cluster/pod.ts';
 import { formatMebibytes, readableBytes } from '../foundation/byte-text.ts';
 import { mebibyte } from '../foundation/byte-units.ts';
 import { groupBy } from '../foundation/maps.ts';
 import type { RankedPod } from '../ranking/snapshot.ts';
 import { capOf } from '../sizing/exceptions.ts';
-import { killedNeedBytes } from '../sizing/gate.ts';
 import { coversDay } from '../sizing/hourly-peaks.ts';
 import type { Margin } from '../sizing/margin.ts';
 import { withMargin } from '../sizing/margin.ts';
@@ -41,9 +41,9 @@ const spikyRatio = 0.5;
 export const workloadFindings = {
   leak_trend: {
     title: 'leak',
-    find: ({ leak, requestBytes, recommendation }) =>
+    find: ({ leak, oomKills, requestBytes, recommendation }) =>
       leak !== undefined && {
-        numbers: `grows by ${readableBytes(leak.growthBytesPerHour)} an hour, restarted ${leak.resets} times in the window${requestBytes === undefined ? '' : `; request ${readableBytes(requestBytes)}`}`,
+        numbers: `grows by ${readableBytes(leak.growthBytesPerHour)} an hour, ${oomKills ? `OOM-killed ${timesText(oomKills)}` : `restarted ${timesText(leak.resets)} per pod`} in the window${requestBytes === undefined ? '' : `; request ${readableBytes(requestBytes)}`}`,
         remedy:
           recommendation.requestBytes === undefined
             ? 'find the leak; until it is fixed, set a limit, so that the pod restarts in time'
@@ -63,13 +63,13 @@ export const workloadFindings = {
     find: (subject) => {
       const { oomKills = 0, hourly, recommendation, effect, requestBytes } = subject;
       if (oomKills === 0 || subject.areKillsFixed) return undefined;
-      const { cause, isLimitTooLow } = causeOfKills(subject);
+      const { cause, remedy } = explainKills(subject);
       const isKept =
         recommendation.requestBytes !== undefined && recommendation.requestBytes === requestBytes;
       const request = isKept ? 'keep the request' : requestText(recommendation, effect);
       return {
-        numbers: `killed ${oomKills === 1 ? 'once' : `${oomKills} times`}${cause}; peak ${sizeOf(hourly?.peakBytes)}`,
-        remedy: `${isLimitTooLow ? 'raise the limit, because it cut off the peak; ' : ''}${request}`,
+        numbers: `killed ${timesText(oomKills)}${cause}; peak ${sizeOf(hourly?.peakBytes)}`,
+        remedy: `${remedy}${request}`,
       };
     },
     explainedBy: ['leak_trend'],
@@ -191,35 +191,12 @@ export const workloadFindings = {
   ...classFindings,
 } as const satisfies Record<string, FindingRule<WorkloadSubject>>;
 
+function timesText(times: number): string {
+  return times === 1 ? 'once' : `${times} times`;
+}
+
 function sizeOf(bytes: number | undefined): string {
   return bytes === undefined ? 'an unknown amount' : readableBytes(bytes);
-}
-
-interface KillCause {
-  readonly cause: string;
-  readonly isLimitTooLow: boolean;
-}
-
-function causeOfKills(subject: WorkloadSubject): KillCause {
-  const { containers, killedAtLimitBytes, isLimitRaised } = subject;
-  if (killedAtLimitBytes !== undefined) {
-    const limit = readableBytes(killedAtLimitBytes);
-    if (killedNeedBytes(subject) === undefined)
-      return {
-        cause: `, because its node ran out of memory before its limit of ${limit}`,
-        isLimitTooLow: false,
-      };
-    return isLimitRaised
-      ? { cause: ` at an earlier limit of ${limit}, and not since it was raised`, isLimitTooLow: false }
-      : { cause: ` at its limit of ${limit}`, isLimitTooLow: true };
-  }
-  // The limit of that time is unknown, or there was none.
-  const known = new Set(containers.map((one) => one.limitBytes !== undefined));
-  const isUnlimited = known.size === 1 && known.has(false);
-  return {
-    cause: isUnlimited ? ' without a limit, because its node ran out of memory' : '',
-    isLimitTooLow: false,
-  };
 }
 
 function requestText(

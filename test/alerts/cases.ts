@@ -236,8 +236,6 @@ kube_pod_container_status_last_terminated_reason{namespace="shop",pod="api-1",co
     labels: workload,
     silentIf: {
       'it ended for another reason': ['OOMKilled', 'Error'],
-      'the node was out of memory for a minute': [`${900 * MiB}x120`, `${900 * MiB}x15 -1 ${900 * MiB}x104`],
-      'the memory of the node is unknown': ['evictrank_node_memory_available_bytes', 'unknown'],
     },
   },
   {

@@ -2,6 +2,8 @@
 import { readFileSync } from 'node:fs';
 import { gunzipSync } from 'node:zlib';
 import { afterAll, beforeAll, expect, it } from 'vitest';
+import { killAlert } from '../../src/alerts/kill-alert.ts';
+import { defaultRuleSettings } from '../../src/alerts/rules.ts';
 import type { KillList } from '../../src/answers/kills.ts';
 import { startSession } from '../cli/session.ts';
 import type { TestPrometheus } from '../support/prometheus.ts';
@@ -67,6 +69,26 @@ it.each(['evictions', 'pod'])('%s names both causes for the pod of a Job', async
   const { stdout, status } = await run(command, 'limit/import-4plnv');
   expect(stdout).toContain('It reached its memory limit of 100 MiB, or the node ran out of memory.');
   expect(status).toBe(0);
+});
+
+it('pod says the same about a container that runs again', async () => {
+  const { stdout } = await run('pod', 'k3s/deploy/api', '--window.duration=1h');
+  expect(stdout.replaceAll('\n', ' ')).toMatch(
+    /OOM-killed at 2026-12-25 21:54.* It has no memory limit, so the node ran out of memory/,
+  );
+});
+
+it('alerts for each workload, the Job included', async () => {
+  const query = killAlert(defaultRuleSettings, 'namespace!=""').expr;
+  const body = new URLSearchParams({ query, time: '2026-12-25T21:57:31Z' });
+  const response = await fetch(`${prometheus.url}/api/v1/query`, { method: 'POST', body });
+  const { data } = (await response.json()) as { data: { result: { metric: Record<string, string> }[] } };
+  expect(data.result.map(({ metric }) => `${metric.namespace}/${metric.workload}`).sort()).toEqual([
+    'k3s/api',
+    'limit/import',
+    'limit/once',
+    'spike/api',
+  ]);
 });
 
 it('points from the evictions to the kills', async () => {

@@ -5,6 +5,7 @@ import { hasRole, isGroup } from '../../cluster/role.ts';
 import { formatMebibytes } from '../../foundation/byte-text.ts';
 import type { RankedPod } from '../../ranking/snapshot.ts';
 import type { ScopedReview } from '../../review/choice.ts';
+import { keptLimitText } from '../../review/kill-findings.ts';
 import type { RequestsPlan } from '../../review/new-requests.ts';
 import { limitChangeOf, type ReviewPatch, sizedParts } from '../../review/patch-plan.ts';
 import { namesOf, type PatchChoice, planPatchSet } from '../../review/patch-set.ts';
@@ -24,7 +25,12 @@ export function reviewPatches(review: ScopedReview, choice: PatchChoice = {}): s
     choice,
   );
   const { accepted: changed, crowding, displaced } = plan;
+  const killing = review.workloads.flatMap((one) => {
+    const text = keptLimitText(one);
+    return text === undefined ? [] : `${nameOf(one)} (${text})`;
+  });
   const head = sentences(
+    killing.length > 0 && `Warning: these keep the limit at which they were OOM-killed: ${killing.join(', ')}.`,
     doubted.length > 0 &&
       `Left out: ${count(doubted.length, 'workload')} with incomplete or contradictory series (see evictrank check).`,
     impossible.length > 0 &&

@@ -13,6 +13,7 @@ import { type Address, apiPath, formatAddress, replaceParameters, viewAddress } 
 import { Unknown } from '../parts/amount.tsx';
 import { ClusterField, useCluster } from '../parts/cluster-choice.tsx';
 import { SearchField, SelectField } from '../parts/fields.tsx';
+import { Kills } from '../parts/kills.tsx';
 import { LastHour } from '../parts/last-hour.tsx';
 import { Answer, Card, Facts, PageHead, Sentences } from '../parts/layout.tsx';
 import { SortedTable } from '../parts/long-table.tsx';
@@ -95,6 +96,7 @@ function Evictions({ address, list }: { readonly address: Address; readonly list
         </Card>
       )}
       <Sentences sentences={caveats} />
+<Kills cluster={cluster} since={since} />
     </>
   );
 }

@@ -1,3 +1,6 @@
+import { oomKilledReason } from '../../kubelet/ending-cause.ts';
+import { Kills } from '../parts/kills.tsx';
+import { preemptionEffect, throttlingEffect } from '../../advice/side-effects.ts';
 import type { ComponentChildren } from 'preact';
 import { requestText, windowName } from '../../advice/wording.ts';
 import type { NodeDetail } from '../../answers/nodes.ts';
@@ -82,8 +85,10 @@ export function PodPage({ address }: { readonly address: Address }) {
                   columns={changeColumns(['nodes', data.node, 'simulate'], `${namespace}/${pod}`, scope)}
                   rows={changes(explanation)}
                 />
+{explanation.counterfactuals.some(({ change }) => (change.priority ?? -Infinity) > (explanation.now.values?.priority ?? Infinity)) && <p class="minor">{preemptionEffect}</p>}
               </Card>
             )}
+{scope.at === null && explanation.resources?.containers.some((one) => one.lastTerminatedReason === oomKilledReason) && <Kills cluster={scope.cluster} namespace={namespace} name={pod} />}
             {explanation.resources !== null && <Resources resources={explanation.resources} />}
           </>
         )}
@@ -262,7 +267,7 @@ function Resources({ resources }: { readonly resources: ResourceExplanation }) {
       <Table label="Containers" columns={containerColumns} rows={containers} />
       <Sentences
         title="What would make it Guaranteed"
-        sentences={qos.findings.map(({ reason, remedy }) => `${reason}. ${remedy}.`)}
+        sentences={[...qos.findings.map(({ reason, remedy }) => `${reason}. ${remedy}.`), ...(qos.findings.some(({ resource }) => resource !== 'memory') ? [throttlingEffect] : [])]}
       />
       <p>{oomSentence}</p>
       <Sentences title="Caveats" sentences={cautions} />

@@ -9,6 +9,7 @@ import { type Address, apiPath, formatAddress, replaceParameters } from '../addr
 import { Bytes, differenceText, Unknown } from '../parts/amount.tsx';
 import { ClusterField, useCluster } from '../parts/cluster-choice.tsx';
 import { SearchField, SelectField } from '../parts/fields.tsx';
+import { Kills } from '../parts/kills.tsx';
 import { Answer, Card, Facts, PageHead, sentence } from '../parts/layout.tsx';
 import { SortedTable } from '../parts/long-table.tsx';
 import { NodeLink, WorkloadLink } from '../parts/names.tsx';
@@ -45,6 +46,7 @@ function Workloads({ list, address }: { readonly list: WorkloadList; readonly ad
         workload: { kind: row.workloadKind, name: row.workload },
       }),
     );
+  const only = rows.length === 1 ? rows[0] : undefined;
   return (
     <>
       <UnknownNamespace address={address} workloads={list.workloads} />
@@ -83,6 +85,7 @@ function Workloads({ list, address }: { readonly list: WorkloadList; readonly ad
         <p role="status">{count(rows.length, 'workload')}</p>
       </div>
       <SortedTable label="Workloads" address={address} columns={columns} rows={rows} />
+      {only?.oomKills ? <Kills cluster={only.cluster} namespace={only.namespace} name={only.workload} /> : null}
     </>
   );
 }

@@ -28,7 +28,7 @@ export interface WaitingPod extends Pick<Pod, 'cluster' | 'namespace' | 'name'> 
 export type WorkloadFacts = ReturnType<typeof joinWorkloadFacts>;
 
 /** Joins the answers; pure. */
-export function joinWorkloadFacts(collected: CollectedReview) {
+export function joinWorkloadFacts(collected: CollectedReview, pods: readonly Pod[] = []) {
   const { rows } = collected;
   const keys = rows.containers.keys;
   const keyOf = (sample: Sample, label: string): string =>
@@ -55,12 +55,15 @@ export function joinWorkloadFacts(collected: CollectedReview) {
       }),
     ),
     restingWorkloads: restingWorkloadsOf(collected),
-    gaps: gapsOf(collected),
+    gaps: gapsOf(collected, pods.length > 0 && pods.every(hasNoResources)),
   };
 }
 
 /** Without these inputs, containers are unknown. */
 const neededForSpecs: readonly ReviewInputId[] = ['containers', 'requests', 'limits'];
+
+const hasNoResources = ({ qosClass, requestBytes }: Pod): boolean =>
+  qosClass === 'BestEffort' && requestBytes === 0;
 
 /** Resources in the specs of pods; undefined if requests or limits are unknown. */
 function specLookup({ rows }: CollectedReview): (pod: Pod) => PodSpec | undefined {
@@ -70,9 +73,10 @@ function specLookup({ rows }: CollectedReview): (pod: Pod) => PodSpec | undefine
   const samples = new Map(
     containerInputIds.map((id) => [id, groupBy(rows[id].samples, (sample) => generationKey(sample, keys))]),
   );
-  return ({ cluster, namespace, name, uid, qosClass, requestBytes }) => {
+  return (pod) => {
+    const { cluster, namespace, name, uid } = pod;
     // If a metric is missing, only a pod that is known to be BestEffort is sure to have no requests and limits.
-    if (!isComplete && (qosClass !== 'BestEffort' || requestBytes !== 0)) return undefined;
+    if (!isComplete && !hasNoResources(pod)) return undefined;
     const key = joinKey(cluster, namespace, name, uid);
     return podSpecOf((id: ContainerInputId) => samples.get(id)?.get(key) ?? [], keys.container);
   };
@@ -104,13 +108,14 @@ function restingWorkloadsOf({ rows, resting }: CollectedReview) {
 }
 
 /** What was not answered and what that costs, one sentence each. */
-function gapsOf({ rows, resting }: CollectedReview): string[] {
+function gapsOf({ rows, resting }: CollectedReview, areAllBestEffort: boolean): string[] {
   const gaps = reviewInputIds.flatMap((id) => {
     const { outcome, error } = rows[id];
     const name = id.replaceAll('_', ' ');
     const { cost } = allInputs[id];
     if (error !== undefined) return [failedText(name, cost, error)];
-    const isMissing = outcome === 'empty' && neededForSpecs.includes(id);
+    const isMissing =
+      outcome === 'empty' && (areAllBestEffort ? id === 'containers' : neededForSpecs.includes(id));
     return isMissing ? [`There are no series for ${name}. ${cost}`] : [];
   });
   if (!(resting instanceof PrometheusError)) return gaps;

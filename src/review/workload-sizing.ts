@@ -12,12 +12,14 @@ import { recommendForWorkload } from '../ranking/workload-summary.ts';
 import { type ContainerSizing, sizeSpec } from '../sizing/container-sizing.ts';
 import { killedNeedBytes, mayLowerLimits, wasKilled } from '../sizing/gate.ts';
 import type { Recommendation } from '../sizing/recommendation.ts';
+import type { RevisionNotes } from '../sizing/rollbacks.ts';
 import type { SizingKnowledge } from '../sizing/sizing-knowledge.ts';
 import { currentSpec } from './current-template.ts';
 
 /** What the review knows in addition to a snapshot. Undefined = unknown. */
 export interface ReviewFacts extends WorkloadFacts, SizingFacts {
   readonly source: 'prometheus' | 'snapshot';
+  readonly revisionNotes?: SizingKnowledge['revisionNotes'];
   readonly requestRatios?: SizingKnowledge['requestRatios'];
   /** Peak of each hour of the window, oldest first; NaN = no data. */
   readonly workloadHours: (workload: WorkloadKey) => readonly number[] | undefined;
@@ -75,6 +77,7 @@ export interface SizedWorkload extends SummarizedWorkload {
   /** How much more memory the pods of a node can use, at least, before the first pod of this workload is evicted. */
   readonly evictedAfterBytes: number | undefined;
   readonly effect: SizingEffect | undefined;
+  readonly revisions?: RevisionNotes | undefined;
   /** Peak of each hour of the window, oldest first; NaN = no data. */
   readonly hours: readonly number[] | undefined;
 }
@@ -135,6 +138,7 @@ export function sizeWorkload(
             qosAfter: patched === undefined ? qosBefore && classAfter[qosBefore] : computeQosClass(patched),
           },
     hours: facts.workloadHours(workload),
+    revisions: facts.revisionNotes?.(workload),
   };
 }
 

@@ -4,18 +4,21 @@ import type { InputProblem } from '../cluster/problem.ts';
 import { noSizingFacts, type SizingFacts } from '../cluster/workload.ts';
 import type { RequestRatios } from './hourly-peaks.ts';
 import type { LeakTrend } from './leaks.ts';
+import type { RevisionNotes } from './rollbacks.ts';
 
 /** What a recommended request depends on in addition to peaks. */
 export interface SizingKnowledge extends SizingFacts {
   /** The worst leak of its pods; undefined if none was found. */
   leakOf(workload: WorkloadKey): LeakTrend | undefined;
-  /** The hourly peaks of a workload in the window of this refresh, without removed containers and fixed leaks. */
+  /** The hourly peaks of a workload in the window of this refresh, without removed containers, fixed leaks and rolled-back releases. */
   neededHours(workload: WorkloadKey, hours: readonly number[]): readonly number[];
   /** For a window of so many hours. Undefined if all its pods had today's request. */
   requestRatios(workload: WorkloadKey, length: number): RequestRatios | undefined;
   /** Undefined if it was not resized in the window. */
   earlierRequests(pod: Pod): EarlierRequests | undefined;
-  /** True if all its OOM kills were due to a leak that is fixed. */
+  /** Undefined if no earlier revision is known to matter. */
+  revisionNotes(workload: WorkloadKey): RevisionNotes | undefined;
+  /** True if all its OOM kills were due to a leak that is fixed, or a release that was rolled back. */
   areKillsFixed(workload: WorkloadKey): boolean;
   /** True if a current pod has a peak above every limit that it had. */
   isPeakAboveLimit(workload: WorkloadKey): boolean;
@@ -27,6 +30,7 @@ export const noSizingKnowledge: SizingKnowledge = {
   leakOf: () => undefined,
   isPeakAboveLimit: () => false,
   areKillsFixed: () => false,
+  revisionNotes: () => undefined,
   neededHours: (_workload, hours) => hours,
   requestRatios: () => undefined,
   earlierRequests: () => undefined,

@@ -50,7 +50,7 @@ export async function readForReview(
       isRunning: runningLookup(snapshot, backend.scope),
     });
     const containers = await askContainers(snapshot, pods, backend);
-    const joined = joinWorkloadFacts(collected);
+    const joined = joinWorkloadFacts(collected, pods);
     const facts: ReviewFacts = {
       ...joined,
       specOf: (pod) => podSpecs?.byUid.get(pod.uid ?? '')?.podLevelSpec ?? joined.specOf(pod),
@@ -61,6 +61,7 @@ export async function readForReview(
       hasMemoryAutoscaler: sizing.hasMemoryAutoscaler,
       limitBytes: sizing.limitBytes,
       requestRatios: sizing.requestRatios,
+      revisionNotes: sizing.revisionNotes,
       workloadHours(workload) {
         const hours = window.workloadHours(workload);
         return hours && sizing.neededHours(workload, hours);

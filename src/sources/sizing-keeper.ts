@@ -1,6 +1,6 @@
 import { joinKey, podKey } from '../cluster/keys.ts';
 import { joinOomKills, type KillFacts, killFactsOf } from '../cluster/oom-kills.ts';
-import type { Pod } from '../cluster/pod.ts';
+import type { Pod, WorkloadKey } from '../cluster/pod.ts';
 import {
   joinMemoryAutoscalers,
   joinPodLimits,
@@ -25,6 +25,7 @@ import { findPeaksAboveLimits } from './impossible-peaks.ts';
 import { type KeptQuestion, keepAnswer } from './kept-answer.ts';
 import { alignHours } from './revised-hours.ts';
 import { createRevisionKeeper, type RevisionRefresh } from './revision-keeper.ts';
+import { keptPeriods, type Period, type Releases, readReleases, withoutRolledBack } from './rollbacks.ts';
 import { correctHours, noPast, readWorkloadPast, type WorkloadPast } from './workload-past.ts';
 
 /** Updates the knowledge once an hour, because it covers the whole window. Don't call `update` concurrently. */
@@ -51,6 +52,7 @@ export function createSizingKeeper(
   const limits = keepAnswer(about('memory limits', stagedInputs.pod_limits.cost), noSizingFacts.limitBytes);
   const past = keepAnswer(about('leaks and earlier revisions', stagedInputs.workload_past.cost), {
     ...noPast,
+    releases: new Map() as ReadonlyMap<string, Releases>,
     withFixedKills: new Set<string>(),
   });
   const aboveLimits = keepAnswer<ReadonlySet<string>>(
@@ -68,6 +70,19 @@ export function createSizingKeeper(
     async update(refresh) {
       const { evaluatedAtMs, pods, window } = refresh;
       const query = { ...source, timeMs: evaluatedAtMs };
+      /** Without fixed leaks and removed containers. */
+      const counted = (
+        { corrections }: WorkloadPast,
+        workload: WorkloadKey,
+        all: readonly number[],
+      ): readonly number[] => {
+        const correction = corrections.get(workloadText(workload));
+        const hours = correction === undefined ? all : correctHours(all, correction, evaluatedAtMs);
+        const revised = revisions.hoursOf(workload);
+        if (revised?.mostBytes === undefined) return hours;
+        const most = alignHours(revised.mostBytes, revised.firstHour, hours.length, evaluatedAtMs);
+        return hours.map((bytes, i) => Math.min(bytes, most[i] || bytes));
+      };
       await Promise.all([
         oomKills.update(evaluatedAtMs, () => askKills(query, pods)),
         autoscalers.update(evaluatedAtMs, async () =>
@@ -87,10 +102,17 @@ export function createSizingKeeper(
         await followed.update(evaluatedAtMs, () => revisions.follow(refresh).then(read), read);
         await past.update(evaluatedAtMs, async () => {
           const found = await readWorkloadPast(query, pods, window);
-          return { ...found, withFixedKills: await askFixedKills(query, pods, found, oomKills.value) };
+          const releases = await readReleases(query, pods, {
+            window,
+            oomKills: oomKills.value.oomKills,
+            countedHours: (workload, hours) => counted(found, workload, hours),
+          });
+          const known = { ...found, releases };
+          return { ...known, withFixedKills: await askFixedKills(query, pods, known, oomKills.value) };
         });
       }
-      const { leaks, corrections, withFixedKills } = past.value;
+      const found = past.value;
+      const { leaks, releases, withFixedKills } = found;
       const kills = oomKills.value;
       return {
         oomKills: kills.oomKills,
@@ -108,13 +130,11 @@ export function createSizingKeeper(
         isPeakAboveLimit: (workload) => aboveLimits.value.has(workloadText(workload)),
         leakOf: (workload) => leaks.get(workloadText(workload)),
         neededHours(workload, hours) {
-          const correction = corrections.get(workloadText(workload));
-          const counted = correction === undefined ? hours : correctHours(hours, correction, evaluatedAtMs);
-          const revised = revisions.hoursOf(workload);
-          if (revised?.mostBytes === undefined) return counted;
-          const most = alignHours(revised.mostBytes, revised.firstHour, hours.length, evaluatedAtMs);
-          return counted.map((bytes, i) => Math.min(bytes, most[i] || bytes));
+          const own = counted(found, workload, hours);
+          const otherPeaks = releases.get(workloadText(workload))?.otherPeaks;
+          return otherPeaks === undefined ? own : withoutRolledBack(own, otherPeaks, evaluatedAtMs);
         },
+        revisionNotes: (workload) => releases.get(workloadText(workload)),
         requestRatios(workload, length) {
           const revised = revisions.hoursOf(workload);
           if (revised === undefined) return revisions.isUnread(workload) ? 'unknown' : undefined;
@@ -145,27 +165,32 @@ async function askKills(query: SizingInputQuery, pods: readonly Pod[]): Promise<
   return killFactsOf(kills, inputs, { pods: current, limits: await collectContainerLimits(query, names) });
 }
 
-/** The workloads that were killed in the window, but not since their leak was fixed. By `workloadText`. */
+/** The workloads that were killed in the window, but only by a leak that is fixed or a release that was rolled back. By `workloadText`. */
 async function askFixedKills(
   query: SizingInputQuery,
   pods: readonly Pod[],
-  { corrections }: WorkloadPast,
+  { corrections, releases }: WorkloadPast & { readonly releases: ReadonlyMap<string, Releases> },
   { oomKills }: KillFacts,
 ): Promise<Set<string>> {
   const fixed = new Set<string>();
-  if (corrections.size === 0) return fixed;
+  if (corrections.size + releases.size === 0) return fixed;
   for (const pod of onePodOfEach(pods)) {
     const { cluster, namespace } = pod;
     const workload = { cluster, namespace, ...pod.workload };
     const firstHour = corrections.get(ownerText(pod))?.firstHour;
-    if (firstHour === undefined || !oomKills(workload)) continue;
+    const undone = releases.get(ownerText(pod))?.undoneHours ?? [];
+    if ((firstHour === undefined && undone.length === 0) || !oomKills(workload)) continue;
     const { ksm, cadvisor } = query.scope.labels;
     const matchers =
       ksm.namespace === cadvisor.namespace ? [labelMatcher(ksm.namespace, '=', namespace)] : [];
     const scope = narrow(inCluster(query.scope, cluster), matchers);
-    const since = await askKills({ ...query, scope, windowMs: query.timeMs - firstHour * hourMs }, pods);
-    // The earlier kills show that kills are exported, even if no pod has ended since.
-    if (!since.oomKills(workload)) fixed.add(ownerText(pod));
+    const fromMs = firstHour === undefined ? query.timeMs - query.windowMs : firstHour * hourMs;
+    const periods = keptPeriods({ fromMs, untilMs: query.timeMs }, undone);
+    const ask = ({ fromMs, untilMs }: Period): Promise<KillFacts> =>
+      askKills({ ...query, scope, timeMs: untilMs, windowMs: untilMs - fromMs }, pods);
+    // The other kills show that kills are exported, even if no pod ended in these periods.
+    const kills = await Promise.all(periods.map(ask));
+    if (!kills.some((one) => one.oomKills(workload))) fixed.add(ownerText(pod));
   }
   return fixed;
 }

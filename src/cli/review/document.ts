@@ -68,6 +68,8 @@ export function reviewDocument(review: ScopedReview, evaluatedAtMs: number) {
       limitToRaiseBytes: limitToRaiseOf(one) ?? null,
       patchedRequestBytes: one.patchedRequestBytes ?? null,
       exception: exceptionText(one) ?? null,
+      peakRevisions: one.revisions?.peakRevisions ?? [],
+      rolledBack: one.revisions?.rolledBack ?? [],
       containers: one.containers,
       findings: one.findings,
     })),

@@ -62,7 +62,13 @@ export function reviewPatches(review: ScopedReview, choice: PatchChoice = {}): s
       ...head,
     ),
     changed.map((one) => ({
-      notes: [...notesOf(one), ...confidenceNotes(one), ...capNotes(one), ...exposureNotes(one, exposed)],
+      notes: [
+        ...notesOf(one),
+        ...confidenceNotes(one),
+        ...revisionNotes(one),
+        ...capNotes(one),
+        ...exposureNotes(one, exposed),
+      ],
       patch: one.patch,
     })),
   );
@@ -84,6 +90,14 @@ function confidenceNotes({ review }: ReviewPatch): readonly string[] {
 
 function capNotes({ review }: ReviewPatch): readonly string[] {
   return review.findings.filter(({ id }) => id === 'above_cap').map(({ numbers }) => `risk: ${numbers}`);
+}
+
+function revisionNotes({ review: { revisions } }: ReviewPatch): readonly string[] {
+  const { peakRevisions = [], rolledBack = [] } = revisions ?? {};
+  return sentences(
+    peakRevisions.length > 0 && `the peak is from an earlier revision: ${peakRevisions.join(', ')}`,
+    rolledBack.length > 0 && `not counted, because it was rolled back: ${rolledBack.join(', ')}`,
+  );
 }
 
 function trialNotes({

@@ -144,6 +144,7 @@ export function reviewHead(review: ScopedReview) {
       aboveContainerLimit.length > 0 &&
         `The recommended request needs a higher limit for a container of ${enumerate(aboveContainerLimit)}: use --patch --raise-limits.`,
       ...boundsExceededByReview(review),
+      dataDaysText(matching),
       low > 0 &&
         `${count(low, 'recommendation')} with low confidence, because the history is short: they may rise.`,
       matching.some((one) => changeOf(one) > 0) && resizeText,
@@ -162,6 +163,20 @@ export function exceptionNotes(
     ...workloads.map((one) => one.exception && `Exception for ${nameOf(one)}: ${exceptionText(one)}`),
     ...unusedExceptions.map(unusedExceptionText),
   );
+}
+
+/** Undefined if each day of the window has data, or its hours are unknown. */
+function dataDaysText(workloads: readonly WorkloadReview[]): string | undefined {
+  const mostDays = (hoursOf: (one: WorkloadReview) => number): number =>
+    Math.ceil(workloads.reduce((most, one) => Math.max(most, hoursOf(one)), 0) / 24);
+  // The window has one more hour, which is still running.
+  const windowDays = mostDays(({ hours = [] }) => hours.length - 1);
+  const days = mostDays(({ hours = [] }) => {
+    const first = hours.findIndex((bytes) => !Number.isNaN(bytes));
+    return first < 0 ? 0 : Math.max(1, hours.length - 1 - first);
+  });
+  if (days === 0 || days >= windowDays) return undefined;
+  return `Only ${days} of ${windowDays} days ${days === 1 ? 'has' : 'have'} data.`;
 }
 
 /** The limit of the whole pod allows the recommendation, but that of one container doesn't. */

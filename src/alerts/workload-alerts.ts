@@ -2,12 +2,7 @@ import { maxBy, select } from '../prometheus/promql.ts';
 import { metrics } from '../service/metrics/catalogue.ts';
 import type { Alert } from './alert.ts';
 import { killAlert } from './kill-alert.ts';
-import {
-  podKey,
-  type RuleSettings,
-  watchedNamespaces,
-  workloadKey,
-} from './promql.ts';
+import { podKey, type RuleSettings, watchedNamespaces, workloadKey } from './promql.ts';
 import { bytes, theWorkload } from './wording.ts';
 import { lowerRequest, overRequestRisk, raiseRequest } from './workload-wording.ts';
 

@@ -46,7 +46,11 @@ export interface KubernetesCluster {
 /** Builds the same structure from Kubernetes objects as `buildCluster` does from series. */
 export function buildKubernetesCluster(
   objects: ClusterObjects,
-  settings: { readonly priorityClasses: ReadonlyMap<string, number>; readonly evaluatedAtMs: number; readonly workloadLabels?: WorkloadLabels | undefined },
+  settings: {
+    readonly priorityClasses: ReadonlyMap<string, number>;
+    readonly evaluatedAtMs: number;
+    readonly workloadLabels?: WorkloadLabels | undefined;
+  },
 ): KubernetesCluster {
   // The last one counts if a node has two summaries, or a pod is listed twice.
   const summaries = new Map(objects.summaries.map((summary) => [summary.node.nodeName, summary]));

@@ -28,16 +28,28 @@ export function topController(
   ownerOf: (kind: OwnedKind, name: string) => WorkloadRef | undefined,
   traits: PodTraits = {},
 ): WorkloadRef {
-  const top = controller === undefined ? { kind: 'Pod', name: podName } : (controllerOwner(controller, ownerOf) ?? roleOf(podName, controller, traits));
+  const top =
+    controller === undefined
+      ? { kind: 'Pod', name: podName }
+      : (controllerOwner(controller, ownerOf) ?? roleOf(podName, controller, traits));
   const group = groupName(top.kind, traits.groupLabels ?? []);
   return group === undefined ? top : { kind: top.kind, name: group };
 }
 
-function controllerOwner({ kind, name }: WorkloadRef, ownerOf: Parameters<typeof topController>[2]): WorkloadRef | undefined {
-  return kind === 'ReplicaSet' || kind === 'ReplicationController' || kind === 'Job' ? ownerOf(kind, name) : undefined;
+function controllerOwner(
+  { kind, name }: WorkloadRef,
+  ownerOf: Parameters<typeof topController>[2],
+): WorkloadRef | undefined {
+  return kind === 'ReplicaSet' || kind === 'ReplicationController' || kind === 'Job'
+    ? ownerOf(kind, name)
+    : undefined;
 }
 
-function roleOf(podName: string, controller: WorkloadRef, { roleLabels = [], containerRole }: PodTraits): WorkloadRef {
+function roleOf(
+  podName: string,
+  controller: WorkloadRef,
+  { roleLabels = [], containerRole }: PodTraits,
+): WorkloadRef {
   const named = nameWithRole(podName, controller.kind, controller.name, roleLabels);
   const name = containerRole === undefined || roleLabels.length > 0 ? named : withRole(named, containerRole);
   return name === controller.name ? controller : { kind: controller.kind, name };
@@ -66,7 +78,9 @@ export function objectWorkloadLookup(
   );
   return (pod) => {
     const labelsOf = (some: readonly string[] = []): string[] =>
-      some.flatMap((key) => (Object.hasOwn(pod.labels, key) && pod.labels[key] ? `${key}=${pod.labels[key]}` : []));
+      some.flatMap((key) =>
+        Object.hasOwn(pod.labels, key) && pod.labels[key] ? `${key}=${pod.labels[key]}` : [],
+      );
     const ownerOf = (ownedKind: OwnedKind, owned: string): WorkloadRef | undefined => {
       if (ownedKind === 'Job') return jobOwners.get(`${pod.namespace}/${owned}`);
       return ownedKind === 'ReplicaSet' ? replicaSetOwner(owned, pod) : deploymentConfigOf(owned, pod);

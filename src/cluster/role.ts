@@ -21,15 +21,22 @@ const noWord = /^(?:.?|pod|\d+|[^aeiou]{5,}|[\da-f]{6,}|.*\d[a-z].*)$/;
  * between the owner's name and the pod's number, as in `train-worker-2`.
  * @param labels the role labels that the pod has, as `key=value`.
  */
-export function nameWithRole(podName: string, kind: string, owner: string, labels: readonly string[] = []): string {
+export function nameWithRole(
+  podName: string,
+  kind: string,
+  owner: string,
+  labels: readonly string[] = [],
+): string {
   if (oneTemplateKinds.has(kind)) return owner;
-  if (labels.length > 0) return withRole(owner, labels.map((text) => text.slice(text.indexOf('=') + 1)).join('-'));
+  if (labels.length > 0)
+    return withRole(owner, labels.map((text) => text.slice(text.indexOf('=') + 1)).join('-'));
   const isForeign = indirectKinds.has(kind);
   const ownerParts = owner.split('-');
   const parts = podName.split('-');
   const shared = ownerParts.findIndex((part, i) => part !== parts[i]);
   // Spark names executors after the application, and not after the driver that owns them.
-  const rest = shared < 0 ? parts.slice(ownerParts.length) : isForeign && shared > 0 ? parts.slice(shared) : [];
+  const rest =
+    shared < 0 ? parts.slice(ownerParts.length) : isForeign && shared > 0 ? parts.slice(shared) : [];
   const role = rest.filter((part) => !noWord.test(part)).join('-');
   if (role !== '') return withRole(owner, role);
   return isForeign ? withRole(owner, 'other') : owner;
@@ -55,8 +62,13 @@ export interface PodWithContainers {
 export function rolesByContainers(pods: Iterable<PodWithContainers>): Map<string, string> {
   const roles = new Map<string, string>();
   for (const siblings of groupBy(pods, ({ workload }) => workload).values()) {
-    const holders = groupBy(siblings.flatMap(({ containers }) => containers), (name) => name);
-    const own = siblings.map(({ containers }) => containers.toSorted().find((name) => holders.get(name)?.length !== siblings.length));
+    const holders = groupBy(
+      siblings.flatMap(({ containers }) => containers),
+      (name) => name,
+    );
+    const own = siblings.map(({ containers }) =>
+      containers.toSorted().find((name) => holders.get(name)?.length !== siblings.length),
+    );
     if (own.includes(undefined)) continue;
     for (const [i, { key }] of siblings.entries()) roles.set(key, own[i] ?? '');
   }
@@ -65,7 +77,15 @@ export function rolesByContainers(pods: Iterable<PodWithContainers>): Map<string
 
 /** Their pods are replaced from a template, so they need no label to be a workload. */
 const lastingKinds: ReadonlySet<string> = new Set([
-  'Deployment', 'DeploymentConfig', 'Rollout', 'ReplicaSet', 'ReplicationController', 'StatefulSet', 'DaemonSet', 'CronJob', 'Node',
+  'Deployment',
+  'DeploymentConfig',
+  'Rollout',
+  'ReplicaSet',
+  'ReplicationController',
+  'StatefulSet',
+  'DaemonSet',
+  'CronJob',
+  'Node',
 ]);
 
 /**

@@ -43,8 +43,11 @@ export function workloadLookup({ rows }: OwnerInputs): (pod: Pick<Sample, 'label
       roleLabels: addedLabels(pod, 'pod_role'),
       containerRole: roles.size === 0 ? undefined : roles.get(podKey(pod, keys) ?? ''),
     };
-    const top = topController(pod.labels[keys.pod] ?? '', controller, (ownedKind, owned) =>
-      owners[ownedKind].get(cluster, namespace, owned), traits,
+    const top = topController(
+      pod.labels[keys.pod] ?? '',
+      controller,
+      (ownedKind, owned) => owners[ownedKind].get(cluster, namespace, owned),
+      traits,
     );
     return top.kind === kind ? valueAt(others, joinKey(cluster, namespace, kind, top.name), () => top) : top;
   };
@@ -54,7 +57,12 @@ function containerRoles({ containers = [], keys }: OwnerInputs['rows']['pods']):
   const pods = [...groupBy(containers, (sample) => podKey(sample, keys) ?? '')].map(([key, samples]) => {
     const [{ labels }] = samples as [Sample];
     const { created_by_kind: kind = '', created_by_name: owner = '', [keys.pod]: name = '' } = labels;
-    const workload = joinKey(clusterOf({ labels }, keys), labels[keys.namespace], kind, nameWithRole(name, kind, owner));
+    const workload = joinKey(
+      clusterOf({ labels }, keys),
+      labels[keys.namespace],
+      kind,
+      nameWithRole(name, kind, owner),
+    );
     return { key, workload, containers: samples.map((sample) => sample.labels[keys.container] ?? '') };
   });
   return rolesByContainers(pods);

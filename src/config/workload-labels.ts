@@ -14,7 +14,10 @@ const labelKeys = nameList.pipe(
   z
     .array(z.string())
     .readonly()
-    .refine((keys) => keys.every((key) => labelKey.test(key)), 'must be keys of labels, such as dag_id or ray.io/group'),
+    .refine(
+      (keys) => keys.every((key) => labelKey.test(key)),
+      'must be keys of labels, such as dag_id or ray.io/group',
+    ),
 );
 
 export const workloadLabelOptions = {
@@ -35,7 +38,9 @@ export const workloadLabelOptions = {
 } as const;
 
 /** Undefined if neither setting is used. */
-export function workloadLabelsOf(settings: Readonly<Record<keyof typeof workloadLabelOptions, readonly string[]>>): WorkloadLabels | undefined {
+export function workloadLabelsOf(
+  settings: Readonly<Record<keyof typeof workloadLabelOptions, readonly string[]>>,
+): WorkloadLabels | undefined {
   const { podGroupLabels: group, podRoleLabels: role } = settings;
   return group.length + role.length === 0 ? undefined : { group, role };
 }

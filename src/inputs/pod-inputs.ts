@@ -77,7 +77,10 @@ export const podInputs = inputTable(aboutPods, {
         exporter: 'ksm',
         query(scope) {
           const by = [...ofPod, 'node', 'priority_class', 'created_by_kind', 'created_by_name'];
-          return withWorkloadLabels(scope, highest(scope, 'kube_pod_info', by, `${scope.labels.ksm.node}!=""`));
+          return withWorkloadLabels(
+            scope,
+            highest(scope, 'kube_pod_info', by, `${scope.labels.ksm.node}!=""`),
+          );
         },
       },
     ],

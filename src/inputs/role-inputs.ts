@@ -28,7 +28,10 @@ export function withWorkloadLabels(scope: QueryScope, pods: string, range?: stri
   const stored = groupBy([name, ...exported], overRange(series(scope, 'kube_pod_labels'), range));
   // The labels of a pod can change, and the join needs one series for each.
   let labels = `topk by (${name}) (1, ${stored})`;
-  for (const [label, keys] of [['pod_group', group], ['pod_role', role]] as const) {
+  for (const [label, keys] of [
+    ['pod_group', group],
+    ['pod_role', role],
+  ] as const) {
     for (const [i, key] of keys.entries()) {
       labels = `label_replace(${labels}, "${label}_${i}", ${quoteString(`${key}=$1`)}, "${exportedName(key)}", "(.+)")`;
     }
@@ -39,7 +42,10 @@ export function withWorkloadLabels(scope: QueryScope, pods: string, range?: stri
 }
 
 /** What `withWorkloadLabels` added, as `KEY=VALUE` in the order of the setting. */
-export function addedLabels({ labels }: Pick<Sample, 'labels'>, label: 'pod_group' | 'pod_role'): readonly string[] {
+export function addedLabels(
+  { labels }: Pick<Sample, 'labels'>,
+  label: 'pod_group' | 'pod_role',
+): readonly string[] {
   return labels[label]?.match(/\S+/g) ?? none;
 }
 

@@ -1,5 +1,4 @@
 import { count } from '../advice/wording.ts';
-import { explainKills } from './kill-findings.ts';
 import type { Pod } from '../cluster/pod.ts';
 import { formatMebibytes, readableBytes } from '../foundation/byte-text.ts';
 import { mebibyte } from '../foundation/byte-units.ts';
@@ -18,6 +17,7 @@ import {
   type nodeFindings,
   percent,
 } from './findings.ts';
+import { explainKills } from './kill-findings.ts';
 import { limitToRaiseOf } from './workload-amounts.ts';
 import type { SizedWorkload } from './workload-sizing.ts';
 

@@ -1,8 +1,8 @@
-import { workloadLabelsOf } from '../config/workload-labels.ts';
 import { count, enumerate, sentences } from '../advice/wording.ts';
 import { buildKubernetesCluster, type KubernetesCluster } from '../cluster/kubernetes-cluster.ts';
 import type { WorkloadKey } from '../cluster/pod.ts';
 import { ownerText, workloadText } from '../cluster/workload.ts';
+import { workloadLabelsOf } from '../config/workload-labels.ts';
 import { groupBy } from '../foundation/maps.ts';
 import { endsInObjects } from '../history/object-ends.ts';
 import { memoryLimit } from '../kubelet/request.ts';
@@ -92,7 +92,11 @@ export function joinObjects(
   const hasUnusableFiles = kind === 'files' && failures.length > 0;
   const classes = objects.priorityClasses.map(({ name, value }) => [name, value] as const);
   const priorityClasses = new Map([...classes, ...config.priorityClasses]);
-  const kubernetes = buildKubernetesCluster(objects, { priorityClasses, evaluatedAtMs, workloadLabels: workloadLabelsOf(config) });
+  const kubernetes = buildKubernetesCluster(objects, {
+    priorityClasses,
+    evaluatedAtMs,
+    workloadLabels: workloadLabelsOf(config),
+  });
   // In a running cluster, pods start and end between two answers.
   const notes = kind === 'live' ? failures : [...failures, ...joinNotes(kubernetes)];
   const objectsOfPods = [...kubernetes.resources.values()].flat();

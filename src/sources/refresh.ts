@@ -146,7 +146,10 @@ async function collectAndJoin(
   const inputs = await stages.measure('collect', async () => {
     const byName = await collector(question);
     const asked = { ...question, scope: byName.scope };
-    const [own, containers] = await Promise.all([withOwnUsage(byName, asked), askOperatorContainers(asked, byName.rows.pods.samples)]);
+    const [own, containers] = await Promise.all([
+      withOwnUsage(byName, asked),
+      askOperatorContainers(asked, byName.rows.pods.samples),
+    ]);
     return { ...own, rows: { ...own.rows, pods: { ...own.rows.pods, containers } } };
   });
   requirePods(inputs, scope.matchers);

@@ -158,7 +158,11 @@ async function askPodsOf(
     const range = formatDuration(timeMs - (first - 1) * hourMs);
     const grouped = owners.some(isGroup) ? await askGroupedPods(question, range) : [];
     const names = await askPodNames(question, owners, range);
-    const past = await askPodsInRange(question, range, names.concat(valuesOf(grouped, question.scope.labels.ksm.pod)));
+    const past = await askPodsInRange(
+      question,
+      range,
+      names.concat(valuesOf(grouped, question.scope.labels.ksm.pod)),
+    );
     for (const pod of past.values()) owned.push(pod);
   }
   const pods = new Map<string, TalliedPod>();

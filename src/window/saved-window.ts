@@ -27,7 +27,9 @@ export function windowOrigin(config: Config): WindowOrigin {
   const { ksm, cadvisor, scheduler } = labels;
   const backend = `${config.prometheusUrl} ${config.prometheusTenant ?? ''}`;
   return {
-    fingerprint: hash(JSON.stringify([backend, { labels: { ksm, cadvisor, scheduler }, matchers, workloadLabels }])),
+    fingerprint: hash(
+      JSON.stringify([backend, { labels: { ksm, cadvisor, scheduler }, matchers, workloadLabels }]),
+    ),
     tenant: hash(tenantOf(config) ?? ''),
   };
 }

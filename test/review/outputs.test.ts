@@ -186,7 +186,12 @@ test('findings about nodes and the cluster are left out if workloads are filtere
 });
 
 test.each<[string, PodSpec, RegExp, boolean]>([
-  ['both causes, if its peak is far from its limit', app(400, 512), /^killed once at its limit of 512 MiB or on a full node; /, true],
+  [
+    'both causes, if its peak is far from its limit',
+    app(400, 512),
+    /^killed once at its limit of 512 MiB or on a full node; /,
+    true,
+  ],
   [
     'the memory of its node, if it has no limit',
     app(400),

@@ -15,14 +15,25 @@ const task = (dag: string) => ({ label_dag_id: dag, label_task_id: 'load' });
 const proxy = { proxy: { use: 10 } };
 
 const pods: RevisedPod[] = [
-  ...[40, 30, 20, 10].map((from) => ({ name: `load-${from}`, from, to: from - 2, labels: task('etl'), containers: use(3000, 'app', 4000) })),
+  ...[40, 30, 20, 10].map((from) => ({
+    name: `load-${from}`,
+    from,
+    to: from - 2,
+    labels: task('etl'),
+    containers: use(3000, 'app', 4000),
+  })),
   { name: 'load-0', from: 0.3, labels: task('etl'), containers: use(400) },
   { name: 'load-x', labels: task('other'), containers: use(100) },
   { name: 'run-1', owner: 'Job/run-1', to: 5, labels: { label_dagster_job: 'sync' }, containers: use(900) },
   { name: 'run-2', owner: 'Job/run-2', from: 1, labels: { label_dagster_job: 'sync' }, containers: use(200) },
   { name: 'web-a-1', owner: 'ReplicaSet/web-a', labels: task('etl'), containers: use(300) },
   { name: 'plain', containers: use(50) },
-  { name: 'train-0', owner: 'RayCluster/train', labels: { label_ray_io_group: 'Head' }, containers: use(5000) },
+  {
+    name: 'train-0',
+    owner: 'RayCluster/train',
+    labels: { label_ray_io_group: 'Head' },
+    containers: use(5000),
+  },
   { name: 'train-1', owner: 'RayCluster/train', labels: { label_ray_io_group: 'gpu' }, containers: use(600) },
   { name: 'db-0', owner: 'Cluster/db', containers: { ...use(2000, 'data'), ...proxy } },
   { name: 'db-1', owner: 'Cluster/db', containers: { ...use(100, 'arbiter'), ...proxy } },
@@ -53,19 +64,30 @@ afterAll(() => prometheus.stop());
 test('labels and containers decide the workload of current and deleted pods', async () => {
   const flags = { 'labels.pod-group': [keys.group.join()], 'labels.pod-role': keys.role };
   const { snapshot, workload } = await refresherOf(clientFor(prometheus.url), flags)();
-  const found = snapshot.workloads.map(({ workload: { kind, name }, peakBytes = 0 }) => [`${kind}/${name}`, peakBytes / mi(1)]);
+  const found = snapshot.workloads.map(({ workload: { kind, name }, peakBytes = 0 }) => [
+    `${kind}/${name}`,
+    peakBytes / mi(1),
+  ]);
   expect(Object.fromEntries(found)).toEqual(peaks);
   const group = workload('dag_id=etl+task_id=load');
   expect(group?.recommendedRequestBytes).toBeGreaterThan(mi(3000));
   expect(group?.hourly?.timeOverRequestRatio).toBe(0);
-  expect(snapshot.workloads.filter((one) => isPatchable(one.workload)).map((one) => one.workload.name)).toEqual(['web']);
+  expect(
+    snapshot.workloads.filter((one) => isPatchable(one.workload)).map((one) => one.workload.name),
+  ).toEqual(['web']);
 });
 
 test('pod objects have the same workloads', () => {
-  const keyOf: Record<string, string> = { label_dagster_job: 'dagster/job', label_ray_io_group: 'ray.io/group' };
+  const keyOf: Record<string, string> = {
+    label_dagster_job: 'dagster/job',
+    label_ray_io_group: 'ray.io/group',
+  };
   const objects = pods.map(({ name, owner, labels = {}, containers }) => {
     const [kind, ownerName] = owner?.split('/') ?? [];
-    const own = Object.entries(labels).map(([key, value]) => [keyOf[key] ?? key.replace('label_', ''), value]);
+    const own = Object.entries(labels).map(([key, value]) => [
+      keyOf[key] ?? key.replace('label_', ''),
+      value,
+    ]);
     return {
       namespace: 'shop',
       name,
@@ -74,14 +96,21 @@ test('pod objects have the same workloads', () => {
       spec: { containers: Object.keys(containers).map((one) => ({ name: one })) },
     } as unknown as KubernetesPod;
   });
-  const names = objects.map(objectWorkloadLookup([], objects, keys)).map(({ kind, name }) => `${kind}/${name}`);
+  const names = objects
+    .map(objectWorkloadLookup([], objects, keys))
+    .map(({ kind, name }) => `${kind}/${name}`);
   expect(new Set(names)).toEqual(new Set(Object.keys(peaks)));
 });
 
 test('check names a label that is not exported', async () => {
   const scope = { ...plainScope, workloadLabels: { group: ['dag_id', 'runner'], role: [] } };
-  expect(await findUnexportedLabels({ client: clientFor(prometheus.url), scope, evaluatedAtMs: nowMs })).toMatchObject([
-    { message: expect.stringContaining('the label runner'), remedy: expect.stringContaining('pods=[dag_id,runner]') },
+  expect(
+    await findUnexportedLabels({ client: clientFor(prometheus.url), scope, evaluatedAtMs: nowMs }),
+  ).toMatchObject([
+    {
+      message: expect.stringContaining('the label runner'),
+      remedy: expect.stringContaining('pods=[dag_id,runner]'),
+    },
   ]);
 });
 

@@ -30,7 +30,8 @@ export function reviewPatches(review: ScopedReview, choice: PatchChoice = {}): s
     return text === undefined ? [] : `${nameOf(one)} (${text})`;
   });
   const head = sentences(
-    killing.length > 0 && `Warning: these keep the limit at which they were OOM-killed: ${killing.join(', ')}.`,
+    killing.length > 0 &&
+      `Warning: these keep the limit at which they were OOM-killed: ${killing.join(', ')}.`,
     doubted.length > 0 &&
       `Left out: ${count(doubted.length, 'workload')} with incomplete or contradictory series (see evictrank check).`,
     impossible.length > 0 &&

@@ -54,6 +54,7 @@ export function EvictionsPage({ address }: { readonly address: Address }) {
 
 function Evictions({ address, list }: { readonly address: Address; readonly list: EvictionList }) {
   const { unattributed, caveats } = list;
+  const cluster = useCluster(address);
   const search = address.parameters.get('search') ?? '';
   const namespace = address.parameters.get('namespace') ?? '';
   const isSearched = searchMatcher(search);
@@ -96,7 +97,7 @@ function Evictions({ address, list }: { readonly address: Address; readonly list
         </Card>
       )}
       <Sentences sentences={caveats} />
-<Kills cluster={cluster} since={since} />
+      <Kills cluster={cluster} since={sinceOf(address)} namespace={namespace || undefined} />
     </>
   );
 }

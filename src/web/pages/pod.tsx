@@ -1,16 +1,16 @@
-import { oomKilledReason } from '../../kubelet/ending-cause.ts';
-import { Kills } from '../parts/kills.tsx';
-import { preemptionEffect, throttlingEffect } from '../../advice/side-effects.ts';
 import type { ComponentChildren } from 'preact';
+import { preemptionEffect, throttlingEffect } from '../../advice/side-effects.ts';
 import { requestText, windowName } from '../../advice/wording.ts';
 import type { NodeDetail } from '../../answers/nodes.ts';
 import type { PodExplanation } from '../../answers/pod-explanation.ts';
 import type { PodPeaks } from '../../answers/pods.ts';
+import { oomKilledReason } from '../../kubelet/ending-cause.ts';
 import { type Address, apiPath, formatAddress, type Scope, viewAddress } from '../address.ts';
 import { Actions } from '../parts/actions.tsx';
 import { Bytes, differenceText, priorityText, Unknown } from '../parts/amount.tsx';
 import { UsageBar } from '../parts/bars.tsx';
 import { EvictedPod } from '../parts/evicted-pods.tsx';
+import { Kills } from '../parts/kills.tsx';
 import { Answer, Card, Facts, Notice, PageHead, Sentences } from '../parts/layout.tsx';
 import { GroupChip, NodeLink, StateChip } from '../parts/names.tsx';
 import { PastNotice } from '../parts/past-notice.tsx';
@@ -85,10 +85,16 @@ export function PodPage({ address }: { readonly address: Address }) {
                   columns={changeColumns(['nodes', data.node, 'simulate'], `${namespace}/${pod}`, scope)}
                   rows={changes(explanation)}
                 />
-{explanation.counterfactuals.some(({ change }) => (change.priority ?? -Infinity) > (explanation.now.values?.priority ?? Infinity)) && <p class="minor">{preemptionEffect}</p>}
+                {explanation.counterfactuals.some(
+                  ({ change }) =>
+                    (change.priority ?? -Infinity) > (explanation.now.values?.priority ?? Infinity),
+                ) && <p class="minor">{preemptionEffect}</p>}
               </Card>
             )}
-{scope.at === null && explanation.resources?.containers.some((one) => one.lastTerminatedReason === oomKilledReason) && <Kills cluster={scope.cluster} namespace={namespace} name={pod} />}
+            {scope.at === null &&
+              explanation.resources?.containers.some(
+                (one) => one.lastTerminatedReason === oomKilledReason,
+              ) && <Kills cluster={scope.cluster} namespace={namespace} name={pod} />}
             {explanation.resources !== null && <Resources resources={explanation.resources} />}
           </>
         )}
@@ -267,7 +273,10 @@ function Resources({ resources }: { readonly resources: ResourceExplanation }) {
       <Table label="Containers" columns={containerColumns} rows={containers} />
       <Sentences
         title="What would make it Guaranteed"
-        sentences={[...qos.findings.map(({ reason, remedy }) => `${reason}. ${remedy}.`), ...(qos.findings.some(({ resource }) => resource !== 'memory') ? [throttlingEffect] : [])]}
+        sentences={[
+          ...qos.findings.map(({ reason, remedy }) => `${reason}. ${remedy}.`),
+          ...(qos.findings.some(({ resource }) => resource !== 'memory') ? [throttlingEffect] : []),
+        ]}
       />
       <p>{oomSentence}</p>
       <Sentences title="Caveats" sentences={cautions} />

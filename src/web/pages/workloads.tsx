@@ -85,7 +85,9 @@ function Workloads({ list, address }: { readonly list: WorkloadList; readonly ad
         <p role="status">{count(rows.length, 'workload')}</p>
       </div>
       <SortedTable label="Workloads" address={address} columns={columns} rows={rows} />
-      {only?.oomKills ? <Kills cluster={only.cluster} namespace={only.namespace} name={only.workload} /> : null}
+      {only?.oomKills ? (
+        <Kills cluster={only.cluster} namespace={only.namespace} name={only.workload} />
+      ) : null}
     </>
   );
 }

@@ -11,7 +11,7 @@ const mostShown = 10;
 interface KillChoice {
   readonly cluster: string | null | undefined;
   readonly since?: string;
-  readonly namespace?: string;
+  readonly namespace?: string | undefined;
   /** Of a pod or a workload. */
   readonly name?: string;
 }

@@ -83,12 +83,11 @@ it('alerts for each workload, the Job included', async () => {
   const body = new URLSearchParams({ query, time: '2026-12-25T21:57:31Z' });
   const response = await fetch(`${prometheus.url}/api/v1/query`, { method: 'POST', body });
   const { data } = (await response.json()) as { data: { result: { metric: Record<string, string> }[] } };
-  expect(data.result.map(({ metric }) => `${metric.namespace}/${metric.workload}`).sort((a, b) => a.localeCompare(b))).toEqual([
-    'k3s/api',
-    'limit/import',
-    'limit/once',
-    'spike/api',
-  ]);
+  expect(
+    data.result
+      .map(({ metric }) => `${metric.namespace}/${metric.workload}`)
+      .sort((a, b) => a.localeCompare(b)),
+  ).toEqual(['k3s/api', 'limit/import', 'limit/once', 'spike/api']);
 });
 
 it('points from the evictions to the kills', async () => {

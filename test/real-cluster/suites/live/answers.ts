@@ -1,0 +1,80 @@
+/** Asks a built evictrank about the series of a run. */
+import { execFile } from 'node:child_process';
+import { cpSync, mkdtempSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { promisify } from 'node:util';
+import { type ChildServer, startChildServer } from '../../../../demo/child-server.ts';
+import { findFreePort } from '../../../../demo/loopback.ts';
+import { obtainPrometheus } from '../../../../demo/prometheus-binary.ts';
+import type { EvictionList, EvictionRow, PastEviction } from '../../../../src/answers/past.ts';
+import { describeError } from '../../../../src/foundation/errors.ts';
+import { priorityFlag } from '../../observers.ts';
+import { seriesIn } from './recording.ts';
+
+export interface Explained {
+  readonly row: EvictionRow;
+  readonly answer?: PastEviction;
+  /** Why there is no answer. */
+  readonly error?: string;
+}
+
+export interface Answers {
+  readonly list: EvictionList;
+  readonly explained: readonly Explained[];
+  /** The series of `kubelet_evictions`. */
+  readonly counters: readonly { readonly labels: Readonly<Record<string, string>> }[];
+}
+
+/** @param product a folder with `dist`. */
+export async function askAboutRun(folder: string, product: string, endMs: number): Promise<Answers> {
+  const { url, stop } = await serveSeries(folder);
+  const evictions = async <Answer>(atMs: number, ...words: string[]): Promise<Answer> => {
+    const { stdout } = await promisify(execFile)(process.execPath, [
+      ...[join(product, 'dist/main.js'), 'evictions', ...words, '--output=json'],
+      ...[`--prometheus.url=${url}`, priorityFlag, `--at=${new Date(atMs).toISOString()}`],
+    ]);
+    return JSON.parse(stdout) as Answer;
+  };
+  try {
+    const list = await evictions<EvictionList>(endMs);
+    const explained: Explained[] = [];
+    for (const [index, row] of list.evictions.entries()) {
+      // A name stands for its last eviction, and a StatefulSet uses names again.
+      const next = list.evictions.slice(0, index).findLast(({ pod }) => pod === row.pod);
+      explained.push(
+        await evictions<PastEviction>(
+          next ? Date.parse(next.after) : endMs,
+          `${row.namespace}/${row.pod}`,
+        ).then(
+          (answer) => ({ row, answer }),
+          (error: unknown) => ({ row, error: describeError(error) }),
+        ),
+      );
+    }
+    const response = await fetch(`${url}/api/v1/series?match[]=kubelet_evictions`);
+    const { data } = (await response.json()) as { data: Record<string, string>[] };
+    return { list, explained, counters: data.map((labels) => ({ labels })) };
+  } finally {
+    await stop();
+  }
+}
+
+/** Starts a Prometheus on a copy of the series, so that the recording never changes. */
+async function serveSeries(folder: string): Promise<Pick<ChildServer, 'stop'> & { readonly url: string }> {
+  const copy = mkdtempSync(join(tmpdir(), 'evictrank-live-'));
+  cpSync(seriesIn(folder), seriesIn(copy), { recursive: true });
+  writeFileSync(join(copy, 'config'), '');
+  const [program, address] = [obtainPrometheus(), `127.0.0.1:${await findFreePort()}`];
+  const { stop } = await startChildServer({
+    name: 'Prometheus',
+    command: program.command,
+    args: [
+      ...[...program.argumentsBefore(copy), `--config.file=${join(copy, 'config')}`],
+      ...[`--storage.tsdb.path=${seriesIn(copy)}`, `--web.listen-address=${address}`],
+    ],
+    readyUrl: `http://${address}/-/ready`,
+    folder: copy,
+  });
+  return { url: `http://${address}`, stop };
+}

@@ -1,0 +1,134 @@
+/** Compares the answers of `evictrank evictions` with the truth. */
+import type { EvictionRow, PastEviction } from '../../../../src/answers/past.ts';
+import { mebibyte } from '../../../../src/foundation/byte-units.ts';
+import { isDuring, scoreHistory } from '../../history-score.ts';
+import type { LoggedEviction } from '../../kubelet-log.ts';
+import type { Answers } from './answers.ts';
+import { amountsIn, type Check, check, clockOf, isImpossible } from './check.ts';
+import { evictionsOn, type NodeTruth, systemService, type Truth, workloadOf } from './truth.ts';
+
+/** An explanation, and the eviction that it is about. */
+interface Case {
+  readonly answer: PastEviction;
+  readonly logged: LoggedEviction;
+  readonly node: NodeTruth;
+}
+
+/** What a pod uses in addition to what it was told to: its program, its sandbox and page tables. */
+const overheadMib = 12;
+
+export function judgeHistory(truth: Truth, { list, explained, counters }: Answers): readonly Check[] {
+  const nodes = truth.nodes.map((one) => ({ scenario: one.node, evictions: evictionsOn(one), log: one.log }));
+  const score = scoreHistory(list, { nodes, series: counters });
+  const cases = explained.flatMap(({ answer }): Case[] => {
+    const found = answer && findLogged(answer, truth);
+    return found ? [{ answer, ...found }] : [];
+  });
+  const withCause = cases.filter(({ answer }) => answer.memory.cause !== null);
+  return [
+    {
+      title: 'Each eviction is listed, or counted for its node',
+      judged: nodes.flatMap(({ evictions }) => evictions).length,
+      faults:
+        score.missed === 0 ? [] : Array(score.missed).fill(`missed one of ${score.notListed.join(', ')}`),
+      remark: `${score.listed} listed, ${score.unattributed} counted without a pod`,
+    },
+    {
+      title: 'No eviction or signal is invented',
+      judged: list.unattributed.reduce((sum, { count }) => sum + count, list.evictions.length),
+      faults: [...score.invented, ...score.wrongSignal],
+    },
+    check(
+      'A replacement is another and later pod of the same controller',
+      list.evictions.filter(({ replacement }) => replacement !== null),
+      (row) => replacementFault(row, truth),
+    ),
+    check(
+      'Each listed eviction is explained',
+      explained,
+      ({ row, answer, error }) =>
+        answer?.before !== row.before &&
+        `${row.pod} at ${row.before}: ${error ?? 'another eviction is explained'}`,
+    ),
+    {
+      ...check('A named cause is the real one', withCause, culpritFault),
+      remark: `no cause is named for ${cases.length - withCause.length}`,
+    },
+    check('The amounts of an explanation are possible', cases, amountFault),
+    check(
+      'A proposed request covers what the kubelet measured',
+      cases.filter((one) => proposedMib(one) !== undefined),
+      requestFault,
+    ),
+  ];
+}
+
+function findLogged(row: EvictionRow, { nodes }: Truth): Omit<Case, 'answer'> | undefined {
+  const node = nodes.find((one) => one.node === row.node);
+  const logged = node && evictionsOn(node).findLast((one) => one.pod === row.pod && isDuring(one, row));
+  return node && logged && { node, logged };
+}
+
+function titleOf({ node, logged }: Case): string {
+  return `${node.scenario}, ${logged.pod} at ${clockOf(logged.timeMs)}`;
+}
+
+function replacementFault(row: EvictionRow, truth: Truth): string | false {
+  const uid = findLogged(row, truth)?.logged.uid;
+  const [evicted, ...later] = truth.pods.slice(truth.pods.findIndex((pod) => pod.uid === uid));
+  const isReal = later.some(
+    ({ name, ownerUid }) => name === row.replacement && ownerUid !== '' && ownerUid === evicted?.ownerUid,
+  );
+  return !isReal && `${row.pod} was not replaced by ${row.replacement}`;
+}
+
+function culpritFault(one: Case): string | false {
+  const { answer, logged, node } = one;
+  const cause = answer.memory.cause ?? '';
+  const named = cause.startsWith('System services')
+    ? systemService
+    : workloadOf(/^Pod \S+\/(\S+)/.exec(cause)?.[1] ?? '');
+  // The kubelet may still evict a pod while the culprit frees its memory.
+  const culprit = node.episodes.findLast(({ fromMs }) => fromMs <= logged.timeMs)?.culprit;
+  return named !== culprit && `${titleOf(one)}: "${cause}", but it was ${culprit}`;
+}
+
+function amountFault(one: Case): string | false {
+  const { memory, order, why, remedies, replay, caveats } = one.answer;
+  const { capacityMib, peakMib } = one.node;
+  const exceedsPeak = (pod: string | null, bytes: number | null): boolean =>
+    (bytes ?? 0) / mebibyte > (peakMib[workloadOf(pod ?? systemService)] ?? 1) + overheadMib;
+  const impossible = [
+    ...[memory.cause, why, ...remedies, ...replay, ...caveats].filter((text) =>
+      amountsIn(text ?? '').some((mib) => isImpossible(mib, capacityMib)),
+    ),
+    ...memory.points.filter(({ at, ...amounts }) =>
+      Object.values(amounts).some((bytes) => isImpossible((bytes ?? 0) / mebibyte, capacityMib)),
+    ),
+    ...memory.points.filter(
+      ({ nodeBytes, podsBytes, outsideBytes }) =>
+        nodeBytes !== null &&
+        podsBytes !== null &&
+        outsideBytes !== null &&
+        Math.abs(podsBytes + outsideBytes - nodeBytes) > mebibyte,
+    ),
+    ...memory.points.filter(({ outsideBytes }) => exceedsPeak(null, outsideBytes)),
+    ...memory.grew.filter(
+      ({ pod, usedBytes, grownBytes }) => grownBytes > usedBytes || exceedsPeak(pod, usedBytes),
+    ),
+    ...order.filter(({ pod, usageBytes }) => exceedsPeak(pod, usageBytes)),
+  ];
+  return impossible.length > 0 && `${titleOf(one)}: ${JSON.stringify(impossible)}`;
+}
+
+function proposedMib({ answer }: Case): number | undefined {
+  return amountsIn(/memory request of (\S+)/.exec(answer.remedies.join(' '))?.[1] ?? '')[0];
+}
+
+function requestFault(one: Case): string | false {
+  const [usedMib = 0] = amountsIn(/was using (\S+),/.exec(one.logged.message)?.[1] ?? '');
+  const requestMib = proposedMib(one) ?? 0;
+  return (
+    requestMib < usedMib && `${titleOf(one)}: ${requestMib} MiB for a usage of ${Math.round(usedMib)} MiB`
+  );
+}

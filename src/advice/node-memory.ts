@@ -12,10 +12,13 @@ export const notableBytes = 128 * mebibyte;
 /** For this many minutes, a pod that starts takes the memory that it needs anyway. */
 const startMinutes = 2;
 
+/** Around an eviction, the usage outside pods can be unknown for this many minutes. */
+const unknownMinutes = 3;
+
 /** Memory usage of a node over an hour, and what grew: often not the evicted pod. */
 export function explainNodeHour(hour: NodeHour, { node, headroom, pods }: RankedNode, isPast = false) {
   const times = timesUntil(minutesUntil(hour.endMs));
-  const sums = sumUpNode([hour], times, pods.length > 0);
+  const sums = sumUpNode([hour], times, { hasPods: pods.length > 0, endsWithEviction: isPast });
   const ofPods = pods.map(({ pod }) => ({
     namespace: pod.namespace,
     pod: pod.name,
@@ -30,7 +33,7 @@ export function explainNodeHour(hour: NodeHour, { node, headroom, pods }: Ranked
   const outside = {
     namespace: undefined,
     pod: undefined,
-    values: points.map(({ outsideBytes }) => outsideBytes),
+    values: untilLastKnown(points.map(({ outsideBytes }) => outsideBytes)),
   };
   const grew = [outside, ...ofPods]
     .map(({ values, ...whose }) => ({ ...whose, ...growthOf(values, times) }))
@@ -47,6 +50,12 @@ export function explainNodeHour(hour: NodeHour, { node, headroom, pods }: Ranked
     usualOutsideBytes: hour.usualOutsideBytes,
     cause: cause === undefined ? newcomer : causeText(cause, isPast),
   };
+}
+
+/** Leaves out the last minutes if their usage is unknown, so that earlier growth still shows. */
+function untilLastKnown(values: readonly Amount[]): readonly Amount[] {
+  const end = values.findLastIndex((bytes) => bytes !== undefined) + 1;
+  return values.length - end <= unknownMinutes ? values.slice(0, end) : values;
 }
 
 /** Leaves out the first minutes of a pod and those after a restart, which frees nearly everything. The last value stays. */

@@ -3,6 +3,7 @@ import { groupBy } from '../foundation/maps.ts';
 import type { NodeHour } from '../inputs/node-hour.ts';
 import { subtract } from '../kubelet/headroom.ts';
 import type { Series } from '../prometheus/client.ts';
+import { type Difference, isOutsidePods } from './outside-pods.ts';
 
 /** Undefined is unknown. */
 export type Amount = number | undefined;
@@ -20,8 +21,17 @@ export interface NodeSums {
   readonly totals: readonly NodeTotals[];
 }
 
-/** @param hasPods if so, a time without any sample of a pod has an unknown sum, not 0. */
-export function sumUpNode(hours: readonly NodeHour[], times: readonly number[], hasPods: boolean): NodeSums {
+interface Circumstances {
+  /** If so, a time without any sample of a pod has an unknown sum, not 0. */
+  readonly hasPods?: boolean;
+  /** If so, a pod ended right after the last time. */
+  readonly endsWithEviction?: boolean;
+}
+
+/** The usual scrape interval of kubelets, and the time for which they keep a measurement. */
+const sampleAgeMs = 45_000;
+
+export function sumUpNode(hours: readonly NodeHour[], times: readonly number[], { hasPods = false, endsWithEviction = false }: Circumstances = {}): NodeSums {
   const seriesOfPods = groupBy(
     hours.flatMap(({ pods, keys }) => pods.map((series) => ({ series, keys }))),
     ({ series: { labels }, keys }) => `${labels[keys.namespace]}/${labels[keys.pod]}`,
@@ -44,23 +54,39 @@ export function sumUpNode(hours: readonly NodeHour[], times: readonly number[], 
     times,
   );
   const each = [...ofPods.values()];
-  const totals = times.map((_time, i): NodeTotals => {
-    const nodeBytes = used[i];
+  const pods = times.map((_time, i) => {
     const sampled = each.flatMap((values) => values[i] ?? []);
-    const podsBytes = together[i] ?? (hasPods && sampled.length === 0 ? undefined : sum(sampled));
-    const restBytes = subtract(nodeBytes, podsBytes);
-    // The sample of the node may still include pods that have just ended.
-    const ended = each.filter((values) => values[i] === undefined).map((values) => values[i - 1] ?? 0);
-    const doubtBytes = together[i] === undefined ? sum(ended) : 0;
-    // The two are measured at different times, so the pods can seem to use more than the node.
-    const isKnown = restBytes !== undefined && restBytes * toleratedDoubt >= doubtBytes;
-    return { nodeBytes, podsBytes, outsideBytes: isKnown ? restBytes : undefined };
+    return together[i] ?? (hasPods && sampled.length === 0 ? undefined : sum(sampled));
   });
+  const createdMs = hours.flatMap((hour) => hour.podsCreatedMs);
+  const differences = times.map((atMs, i): Difference | undefined => {
+    const restBytes = subtract(used[i], pods[i]);
+    if (restBytes === undefined || restBytes < 0) return undefined;
+    // The samples of the pods at these two times are from before and after that of the node.
+    const first = Math.max(0, times.findLastIndex((otherMs) => otherMs <= atMs - sampleAgeMs));
+    const later = times.findIndex((otherMs) => otherMs >= atMs + sampleAgeMs);
+    const around = (values: readonly Amount[]) => values.slice(first, later < 0 ? undefined : later + 1);
+    const amounts = around(pods).filter((bytes) => bytes !== undefined);
+    const ends = (values: readonly Amount[]): boolean =>
+      values.at(-1) === undefined && values.some((bytes) => bytes !== undefined);
+    return {
+      atMs,
+      restBytes,
+      changeBytes: Math.max(...amounts) - Math.min(...amounts),
+      hasTurnover:
+        (later < 0 && endsWithEviction) ||
+        each.map(around).some(ends) ||
+        createdMs.some((ms) => ms <= atMs && ms > atMs - 2 * sampleAgeMs),
+    };
+  });
+  const known = differences.filter((one) => one !== undefined);
+  const totals = differences.map((one, i) => ({
+    nodeBytes: used[i],
+    podsBytes: pods[i],
+    outsideBytes: one && isOutsidePods(one, known) ? one.restBytes : undefined,
+  }));
   return { ofPods, totals };
 }
-
-/** The share of the memory outside pods that may belong to pods. */
-const toleratedDoubt = 0.1;
 
 function sum(amounts: readonly number[]): number {
   return amounts.reduce((total, bytes) => total + bytes, 0);

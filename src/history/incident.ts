@@ -94,7 +94,7 @@ export function sampledShortages(incident: Incident, node: RankedNode): readonly
   const { startMs, endMs, hours, evictions } = incident;
   if (hours.length === 0) return [];
   const times = [...new Set([startMs, ...timesUntil({ startMs, endMs, stepMs: minuteMs })])];
-  const { ofPods, totals } = sumUpNode(hours, times, false);
+  const { ofPods, totals } = sumUpNode(hours, times);
   const evicted = new Set(node.pods.filter((ranked) => evictionOf(ranked, incident) !== undefined));
   const accounted = new Set([
     ...node.pods.map(({ pod }) => nameOf(pod)),

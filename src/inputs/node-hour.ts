@@ -1,6 +1,6 @@
 import type { Filesystem } from '../config/disk-settings.ts';
 import type { Series } from '../prometheus/client.ts';
-import { groupBy, labelList, labelMatcher, oneOf, overRange, quoteRegex } from '../prometheus/promql.ts';
+import { groupBy, labelList, labelMatcher, maxBy, oneOf, overRange, quoteRegex } from '../prometheus/promql.ts';
 import { rangeUntil, type Steps } from '../prometheus/range-until.ts';
 import { askByName, askSamples, type Question } from './ask-in-parts.ts';
 import { inputCatalogue } from './catalogue.ts';
@@ -26,6 +26,8 @@ export interface NodeHour {
   readonly cache: readonly Series[];
   /** Without the samples of earlier pods with the same name, and of pods that had ended. */
   readonly pods: readonly Series[];
+  /** Also of pods that were never sampled. */
+  readonly podsCreatedMs: readonly number[];
   /** Memory used outside of pods on the median node. */
   readonly usualOutsideBytes: number | undefined;
 }
@@ -93,20 +95,28 @@ export async function collectNodeHour(node: NodeName, question: Question): Promi
     const living = `${series(scope, 'kube_pod_info', isOnNode, named)} unless on (${labelList(labelNames(ksm, ofPod))}) ${ended} == 1`;
     return groupBy([ksm.namespace, ksm.pod], living);
   };
+  const creationsOf = (some: readonly string[]): string => {
+    const named = oneOf(ksm.pod, some);
+    const name = labelNames(ksm, ofPod);
+    const times = creationTime((metric) => maxBy(name, series(scope, metric, named)));
+    return `(${times}) and on (${labelList(name)}) ${series(scope, 'kube_pod_info', isOnNode, named)}`;
+  };
   // Both are from cAdvisor, so their labels match.
   const [root, kubepods] = [nodeInputs.node_working_set.sources[1], nodeInputs.pods_working_set.sources[0]];
-  const [whole, allPods, cache, sampled, living, listed, usual] = await Promise.all([
+  const [whole, allPods, cache, sampled, living, creations, listed, usual] = await Promise.all([
     firstWithData(queriesOf('node_working_set'), look),
     firstWithData(queriesOf('pods_working_set'), look),
     firstWithData(queriesOf('node_active_cache'), look),
     firstWithData(podUsageSources, usageOfPods),
     askByName(valuesOf(pods, ksm.pod), (some) => look(livingPods(some))),
+    askByName(valuesOf(pods, ksm.pod), (some) => look(creationsOf(some))),
     look(`group(${series(scope, 'kube_node_info', isOnNode)})`),
     root === undefined ? [] : ask(`quantile(0.5, ${root.query(scope)} - ${kubepods.query(scope)})`),
   ]);
   const each = whileLiving(sampled, living, listed[0]?.timesMs ?? [], scope.labels);
   const usualOutsideBytes = usual[0]?.value;
-  return { keys: cadvisor, endMs: timeMs, node: whole, allPods, cache, pods: each, usualOutsideBytes };
+  const podsCreatedMs = [...new Set(creations.flatMap(({ values }) => values))].map((seconds) => seconds * 1000);
+  return { keys: cadvisor, endMs: timeMs, node: whole, allPods, cache, pods: each, podsCreatedMs, usualOutsideBytes };
 }
 
 /**

@@ -1,9 +1,10 @@
 /** Asks a built evictrank about the series of a run. */
 import { execFile } from 'node:child_process';
 import { cpSync, mkdtempSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { availableParallelism, tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
+import pLimit from 'p-limit';
 import { type ChildServer, startChildServer } from '../../../../demo/child-server.ts';
 import { findFreePort } from '../../../../demo/loopback.ts';
 import { obtainPrometheus } from '../../../../demo/prometheus-binary.ts';
@@ -38,20 +39,14 @@ export async function askAboutRun(folder: string, product: string, endMs: number
   };
   try {
     const list = await evictions<EvictionList>(endMs);
-    const explained: Explained[] = [];
-    for (const [index, row] of list.evictions.entries()) {
+    const explained = await pLimit(availableParallelism()).map(list.evictions, (row, index): Promise<Explained> => {
       // A name stands for its last eviction, and a StatefulSet uses names again.
       const next = list.evictions.slice(0, index).findLast(({ pod }) => pod === row.pod);
-      explained.push(
-        await evictions<PastEviction>(
-          next ? Date.parse(next.after) : endMs,
-          `${row.namespace}/${row.pod}`,
-        ).then(
-          (answer) => ({ row, answer }),
-          (error: unknown) => ({ row, error: describeError(error) }),
-        ),
+      return evictions<PastEviction>(next ? Date.parse(next.after) : endMs, `${row.namespace}/${row.pod}`).then(
+        (answer) => ({ row, answer }),
+        (error: unknown) => ({ row, error: describeError(error) }),
       );
-    }
+    });
     const response = await fetch(`${url}/api/v1/series?match[]=kubelet_evictions`);
     const { data } = (await response.json()) as { data: Record<string, string>[] };
     return { list, explained, counters: data.map((labels) => ({ labels })) };

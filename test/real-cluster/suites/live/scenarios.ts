@@ -139,9 +139,10 @@ const neighbors: Scenario = async (stage, seconds) => {
       await stage.remove(deleted);
       await sleep(20);
       const byMib = (await stage.headroomMib()) + first + second + 18;
-      await stage.growUntilEvicted({ culprit, byMib, seconds: dice.between(20, 100) }, last);
+      const timing = { seconds: dice.between(20, 100), holdSeconds: dice.between(0, 150) };
+      await stage.growUntilEvicted({ culprit, byMib, ...timing }, last);
     };
-  return repeat(stage, seconds - 120, [displace(systemService), displace(neighbor)]);
+  return repeat(stage, seconds - 180, [displace(systemService), displace(neighbor)]);
 };
 
 async function leakIntoLimit(stage: Stage, seconds: number): Promise<Outcome> {

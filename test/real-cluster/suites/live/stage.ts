@@ -32,6 +32,8 @@ export interface Growth {
   readonly byMib: number;
   /** How long it takes to grow by `byMib`. */
   readonly seconds: number;
+  /** How long it keeps the memory afterward. */
+  readonly holdSeconds?: number;
 }
 
 interface ListedPod {
@@ -170,7 +172,7 @@ export class Stage {
   }
 
   /** Lets the culprit grow until `isDone`, and then returns it to its earlier usage. */
-  async grow({ culprit, byMib, seconds }: Growth, isDone: () => Promise<boolean>): Promise<void> {
+  async grow({ culprit, byMib, seconds, holdSeconds = 0 }: Growth, isDone: () => Promise<boolean>): Promise<void> {
     const [fromMs, baseMib] = [Date.now(), this.usedMib.get(culprit) ?? 1];
     this.say(`${culprit} grows by ${Math.round(byMib)} MiB in ${Math.round(seconds)} s`);
     try {
@@ -179,6 +181,7 @@ export class Stage {
         this.use(culprit, baseMib + share * byMib);
         return isDone();
       });
+      await sleep(holdSeconds);
     } finally {
       this.use(culprit, baseMib);
       this.episodes.push({ culprit, fromMs, untilMs: Date.now() });

@@ -31,7 +31,11 @@ interface Circumstances {
 /** The usual scrape interval of kubelets, and the time for which they keep a measurement. */
 const sampleAgeMs = 45_000;
 
-export function sumUpNode(hours: readonly NodeHour[], times: readonly number[], { hasPods = false, endsWithEviction = false }: Circumstances = {}): NodeSums {
+export function sumUpNode(
+  hours: readonly NodeHour[],
+  times: readonly number[],
+  { hasPods = false, endsWithEviction = false }: Circumstances = {},
+): NodeSums {
   const seriesOfPods = groupBy(
     hours.flatMap(({ pods, keys }) => pods.map((series) => ({ series, keys }))),
     ({ series: { labels }, keys }) => `${labels[keys.namespace]}/${labels[keys.pod]}`,
@@ -63,7 +67,10 @@ export function sumUpNode(hours: readonly NodeHour[], times: readonly number[], 
     const restBytes = subtract(used[i], pods[i]);
     if (restBytes === undefined || restBytes < 0) return undefined;
     // The samples of the pods at these two times are from before and after that of the node.
-    const first = Math.max(0, times.findLastIndex((otherMs) => otherMs <= atMs - sampleAgeMs));
+    const first = Math.max(
+      0,
+      times.findLastIndex((otherMs) => otherMs <= atMs - sampleAgeMs),
+    );
     const later = times.findIndex((otherMs) => otherMs >= atMs + sampleAgeMs);
     const around = (values: readonly Amount[]) => values.slice(first, later < 0 ? undefined : later + 1);
     const amounts = around(pods).filter((bytes) => bytes !== undefined);

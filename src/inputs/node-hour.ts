@@ -1,6 +1,14 @@
 import type { Filesystem } from '../config/disk-settings.ts';
 import type { Series } from '../prometheus/client.ts';
-import { groupBy, labelList, labelMatcher, maxBy, oneOf, overRange, quoteRegex } from '../prometheus/promql.ts';
+import {
+  groupBy,
+  labelList,
+  labelMatcher,
+  maxBy,
+  oneOf,
+  overRange,
+  quoteRegex,
+} from '../prometheus/promql.ts';
 import { rangeUntil, type Steps } from '../prometheus/range-until.ts';
 import { askByName, askSamples, type Question } from './ask-in-parts.ts';
 import { inputCatalogue } from './catalogue.ts';
@@ -115,8 +123,19 @@ export async function collectNodeHour(node: NodeName, question: Question): Promi
   ]);
   const each = whileLiving(sampled, living, listed[0]?.timesMs ?? [], scope.labels);
   const usualOutsideBytes = usual[0]?.value;
-  const podsCreatedMs = [...new Set(creations.flatMap(({ values }) => values))].map((seconds) => seconds * 1000);
-  return { keys: cadvisor, endMs: timeMs, node: whole, allPods, cache, pods: each, podsCreatedMs, usualOutsideBytes };
+  const podsCreatedMs = [...new Set(creations.flatMap(({ values }) => values))].map(
+    (seconds) => seconds * 1000,
+  );
+  return {
+    keys: cadvisor,
+    endMs: timeMs,
+    node: whole,
+    allPods,
+    cache,
+    pods: each,
+    podsCreatedMs,
+    usualOutsideBytes,
+  };
 }
 
 /**

@@ -1,5 +1,6 @@
 import { expect, test } from 'vitest';
 import { describeWithoutCause, explainNodeHour } from '../../src/advice/node-memory.ts';
+import { type Amount, sumUpNode } from '../../src/advice/node-sums.ts';
 import { nodeOf, podOf, snapshotOf } from '../ranking/sample-snapshot.ts';
 import { plainScope } from '../support/plain-scope.ts';
 
@@ -8,7 +9,14 @@ test('reports unknown pod usage, and no cause outside pods, if no pod has usage 
   const [node] = snapshotOf([nodeOf({ pods: [podOf({ name: 'a' })] })]).nodes;
   if (node === undefined) throw new Error('a snapshot of one node has one');
   const whole = { labels: {}, timesMs: [endMs], values: [8 * 2 ** 30] };
-  const hour = { endMs, node: [whole], allPods: [], cache: [], usualOutsideBytes: 2 ** 29 };
+  const hour = {
+    endMs,
+    node: [whole],
+    allPods: [],
+    cache: [],
+    podsCreatedMs: [],
+    usualOutsideBytes: 2 ** 29,
+  };
   const keys = { namespace: 'namespace', pod: 'pod', node: 'node', container: 'container', uid: 'uid' };
   const withKeys = { ...hour, keys: { cluster: undefined, ...keys } };
 
@@ -59,6 +67,60 @@ test.each([
   const node = [{ labels: {}, timesMs: [endMs - 600_000], values: [0] }];
   const hour = { endMs, keys: plainScope.labels.cadvisor, node, allPods: [], cache: [], pods: [pod] };
   const full = { ...ranked, headroom: { ...ranked.headroom, nodeBytes: 0 } };
-  const { cause } = explainNodeHour({ ...hour, usualOutsideBytes: undefined }, full);
+  const { cause } = explainNodeHour({ ...hour, podsCreatedMs: [], usualOutsideBytes: undefined }, full);
   expect(cause).toBe(text && `Pod default/a ${text}`);
+});
+
+const _ = undefined;
+/** MiB at each minute. The first three cases have the amounts of real nodes, whose services used 2 MiB. */
+test.each([
+  ['a pod grew after its sample', { node: [426, 426, 426, 814], pod: [27, 27, 27, 191] }, [2, 2, 2, _]],
+  [
+    'a pod ended before its next sample',
+    { node: [409, 409, 898, 399, 399], pod: [10, 10, _, _, _] },
+    [2, 2, _, 2, 2],
+  ],
+  [
+    'pods ended without a sample',
+    { node: [399, 399, 815, 815, 399], created: [1.5, 2.2, 2.8] },
+    [2, 2, _, _, 2],
+  ],
+  [
+    'the sample of the node is older than that of a pod',
+    { node: [999, 999, 999, 1399, 1399], pod: [0, 0, 400, 400, 400] },
+    [602, 602, _, 602, 602],
+  ],
+  ['a service grew next to steady pods', { node: [399, 599, 799, 799] }, [2, 202, 402, 402]],
+  [
+    'a service kept its memory after a pod ended',
+    { node: [426, 426, 826, 799, 799, 799], pod: [27, 27, 27, _, _, _] },
+    [2, 2, 402, 402, 402, 402],
+  ],
+  [
+    'a small pod starts every minute',
+    { node: [897, 907, 1297, 897], created: [-0.5, 0.5, 1.5, 2.5] },
+    [500, 510, _, 500],
+  ],
+])('knows the usage outside pods only from samples that agree if %s', (_name, samples, outside) => {
+  const { node, pod = [], created = [] } = samples as { node: number[]; pod?: Amount[]; created?: number[] };
+  const timesMs = node.map((_amount, minute) => minute * 60_000);
+  const seriesOf = (name: string, mebibytes: Amount[]) => ({
+    labels: { namespace: 'default', pod: name },
+    timesMs: timesMs.filter((_time, i) => mebibytes[i] !== undefined),
+    values: mebibytes.flatMap((amount) => (amount === undefined ? [] : amount * 2 ** 20)),
+  });
+  const hour = {
+    ...{ endMs: 0, keys: plainScope.labels.cadvisor, allPods: [], cache: [], usualOutsideBytes: undefined },
+    node: [seriesOf('', node)],
+    pods: [
+      seriesOf(
+        'db',
+        node.map(() => 397),
+      ),
+      seriesOf('changing', pod),
+    ],
+    podsCreatedMs: created.map((minute) => minute * 60_000),
+  };
+  const { totals } = sumUpNode([hour], timesMs, { endsWithEviction: true });
+  expect(totals.map(({ outsideBytes }) => outsideBytes && outsideBytes / 2 ** 20)).toEqual(outside);
 });

@@ -39,14 +39,20 @@ export async function askAboutRun(folder: string, product: string, endMs: number
   };
   try {
     const list = await evictions<EvictionList>(endMs);
-    const explained = await pLimit(availableParallelism()).map(list.evictions, (row, index): Promise<Explained> => {
-      // A name stands for its last eviction, and a StatefulSet uses names again.
-      const next = list.evictions.slice(0, index).findLast(({ pod }) => pod === row.pod);
-      return evictions<PastEviction>(next ? Date.parse(next.after) : endMs, `${row.namespace}/${row.pod}`).then(
-        (answer) => ({ row, answer }),
-        (error: unknown) => ({ row, error: describeError(error) }),
-      );
-    });
+    const explained = await pLimit(availableParallelism()).map(
+      list.evictions,
+      (row, index): Promise<Explained> => {
+        // A name stands for its last eviction, and a StatefulSet uses names again.
+        const next = list.evictions.slice(0, index).findLast(({ pod }) => pod === row.pod);
+        return evictions<PastEviction>(
+          next ? Date.parse(next.after) : endMs,
+          `${row.namespace}/${row.pod}`,
+        ).then(
+          (answer) => ({ row, answer }),
+          (error: unknown) => ({ row, error: describeError(error) }),
+        );
+      },
+    );
     const response = await fetch(`${url}/api/v1/series?match[]=kubelet_evictions`);
     const { data } = (await response.json()) as { data: Record<string, string>[] };
     return { list, explained, counters: data.map((labels) => ({ labels })) };

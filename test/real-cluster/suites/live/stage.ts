@@ -172,7 +172,10 @@ export class Stage {
   }
 
   /** Lets the culprit grow until `isDone`, and then returns it to its earlier usage. */
-  async grow({ culprit, byMib, seconds, holdSeconds = 0 }: Growth, isDone: () => Promise<boolean>): Promise<void> {
+  async grow(
+    { culprit, byMib, seconds, holdSeconds = 0 }: Growth,
+    isDone: () => Promise<boolean>,
+  ): Promise<void> {
     const [fromMs, baseMib] = [Date.now(), this.usedMib.get(culprit) ?? 1];
     this.say(`${culprit} grows by ${Math.round(byMib)} MiB in ${Math.round(seconds)} s`);
     try {

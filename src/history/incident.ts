@@ -1,7 +1,7 @@
 /** Reconstructs the memory that a node would have needed after an eviction, had it kept its pods. */
 
 import { nameOf } from '../advice/node-order.ts';
-import { sumUpNode } from '../advice/node-sums.ts';
+import { type NodeTotals, sumUpNode } from '../advice/node-sums.ts';
 import type { Shortage } from '../advice/planner/trial.ts';
 import { hourMs } from '../inputs/hours.ts';
 import type { NodeHour } from '../inputs/node-hour.ts';
@@ -124,6 +124,18 @@ export function sampledShortages(incident: Incident, node: RankedNode): readonly
           outsideBytes,
         },
   );
+}
+
+/** Memory that the node used at the start of the incident, and that neither the samples of its pods nor its services explain. */
+export function unexplainedBytes({ startMs, endMs, hours }: Incident): number {
+  const around = { startMs: startMs - 10 * minuteMs, endMs: Math.min(endMs, startMs + 10 * minuteMs) };
+  const times = [...new Set([startMs, ...timesUntil({ ...around, stepMs: minuteMs })])].sort((a, b) => a - b);
+  const { totals } = sumUpNode(hours, times);
+  const start = times.indexOf(startMs);
+  const isKnown = ({ outsideBytes }: NodeTotals): boolean => outsideBytes !== undefined;
+  const nearest = [totals.slice(0, start + 1).findLast(isKnown), totals.slice(start).find(isKnown)];
+  const restBytes = subtract(totals[start]?.nodeBytes, totals[start]?.podsBytes) ?? 0;
+  return Math.max(0, restBytes - Math.max(...nearest.map((one) => one?.outsideBytes ?? 0)));
 }
 
 /** The first samples after an eviction. Later ones may show another shortage. */

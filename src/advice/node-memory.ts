@@ -15,10 +15,19 @@ const startMinutes = 2;
 /** Around an eviction, the usage outside pods can be unknown for this many minutes. */
 const unknownMinutes = 3;
 
+interface HourEnd {
+  readonly isPast?: boolean | undefined;
+  readonly endsWithEviction?: boolean;
+}
+
 /** Memory usage of a node over an hour, and what grew: often not the evicted pod. */
-export function explainNodeHour(hour: NodeHour, { node, headroom, pods }: RankedNode, isPast = false) {
+export function explainNodeHour(
+  hour: NodeHour,
+  { node, headroom, pods }: RankedNode,
+  { isPast = false, endsWithEviction = false }: HourEnd = {},
+) {
   const times = timesUntil(minutesUntil(hour.endMs));
-  const sums = sumUpNode([hour], times, { hasPods: pods.length > 0, endsWithEviction: isPast });
+  const sums = sumUpNode([hour], times, { hasPods: pods.length > 0, endsWithEviction });
   const ofPods = pods.map(({ pod }) => ({
     namespace: pod.namespace,
     pod: pod.name,

@@ -76,7 +76,7 @@ export function explainEviction(
   const { node, unsampled } = splitBySamples(eviction, whole);
   // For disks and processes, the kubelet ranks by other values.
   const ranked = isForMemory(eviction) ? findEvicted(eviction, node) : undefined;
-  const memory = explainNodeHour(hour, node, true);
+  const memory = explainNodeHour(hour, node, { isPast: true, endsWithEviction: true });
   const incident = { ...after, hours: [hour, ...after.hours] };
   const [most] = memory.grew;
   const wasGrowing =

@@ -26,6 +26,7 @@ import {
   mayBeCausedOutsidePods,
   provenShortage,
   sampledShortages,
+  unexplainedBytes,
 } from './incident.ts';
 import type { ScrapedEviction } from './pod-end.ts';
 
@@ -90,11 +91,12 @@ export function planPastRemedies(
   const isCovered = usageBytes <= (ranked.pod.requestBytes ?? Number.POSITIVE_INFINITY);
   const requestBytes = isCovered ? undefined : coveringRequest(usageBytes, workload, snapshot.requestMargin);
   // If nothing shows who used up the headroom, it may have been this pod.
-  const mayHaveUsedBytes = (ranked.pod.usageBytes ?? 0) + (nearestThreshold(node.headroom)?.bytes ?? 0);
+  const unseenBytes =
+    unexplainedBytes(incident) + (isSeen ? 0 : (nearestThreshold(node.headroom)?.bytes ?? 0));
   const isUsageKnown =
-    isSeen ||
     reportedBytes !== undefined ||
-    mayHaveUsedBytes <= (requestBytes ?? ranked.pod.requestBytes ?? 0);
+    unseenBytes <= 0 ||
+    (ranked.pod.usageBytes ?? 0) + unseenBytes <= (requestBytes ?? ranked.pod.requestBytes ?? 0);
   const saving = (isUsageKnown ? proposeChanges(ranked, { ...workload, requestBytes }, snapshot) : [])
     .map((change) => {
       const changes = new Map(workload.replicas.map((replica) => [replica, change]));

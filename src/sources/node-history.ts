@@ -32,7 +32,7 @@ export async function readNodeHistory(
     ]);
     return {
       ranked: snapshot.nodes.find((one) => one.node.name === node.name) ?? ranked,
-      cause: explainNodeHour(hour, ranked, isPast).cause,
+      cause: explainNodeHour(hour, ranked, { isPast }).cause,
     };
   });
 }

@@ -134,6 +134,7 @@ function pastPlanOf(
       endMs: 2 * minuteMs,
       cache: [],
       pods: [],
+      podsCreatedMs: [],
       usualOutsideBytes: undefined,
     },
     ...{ node: series(0, grownBytes, 0), allPods: series(0, 0, 0) },

@@ -30,7 +30,9 @@ export const getNodeMemory = operation({
     const ranked = findNode(snapshot, node, cluster);
     const timeMs = snapshot.evaluatedAtMs;
     return deps.past.ask(`memory ${ranked.node.cluster} ${node} ${timeMs}`, async ({ client, scope }) =>
-      explainNodeHour(await collectNodeHour(ranked.node, { client, scope, timeMs }), ranked, snapshot.isPast),
+      explainNodeHour(await collectNodeHour(ranked.node, { client, scope, timeMs }), ranked, {
+        isPast: snapshot.isPast,
+      }),
     );
   },
 });

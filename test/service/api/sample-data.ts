@@ -91,6 +91,7 @@ export const samplePast: PastReader = {
       allPods: [],
       cache: [],
       pods: [],
+      podsCreatedMs: [],
       usualOutsideBytes: undefined,
     };
     const answers: Readonly<Record<string, unknown>> = {

@@ -24,9 +24,10 @@ const order = [
   'sources',
   'check',
   'answers',
+  'web',
+  'report',
   'service',
   'alerts',
-  'web',
   'cli',
 ];
 
@@ -41,7 +42,7 @@ const onlyUsers: Readonly<Record<string, string>> = {
   compression: 'service',
   pino: 'foundation',
   // The HTML report is drawn with the page's components.
-  preact: 'web|cli/review',
+  preact: 'web|report',
 };
 
 /** Folders without a clock, the network or files: everything between inputs and snapshot, and the rules. */

@@ -5,7 +5,7 @@ import { parseAllDocuments } from 'yaml';
 import { findTool } from '../../demo/tools.ts';
 import { cordon, shellWord } from '../../src/advice/commands.ts';
 import { printedFlags } from '../../src/cli/command-target.ts';
-import { patchFile } from '../../src/cli/terminal/patch-file.ts';
+import { patchFile } from '../../src/report/patch-file.ts';
 import { workloadPatch } from '../../src/sizing/workload-patch.ts';
 import type { Source } from '../../src/sources/source.ts';
 import { sendJson } from '../prometheus/wire-server.ts';

@@ -1,9 +1,9 @@
 import { describe, expect, test } from 'vitest';
 import { workloadListOf } from '../../src/answers/workloads.ts';
 import { reviewDocument } from '../../src/cli/review/document.ts';
-import { reviewPatches } from '../../src/cli/review/patch.ts';
 import { reviewMarkdown } from '../../src/cli/review/text.ts';
 import { loadConfig } from '../../src/config/options.ts';
+import { reviewPatches } from '../../src/report/patch.ts';
 import { reviewCapacity } from '../../src/review/review.ts';
 import { noFacts } from '../../src/review/workload-sizing.ts';
 import { renderSnapshot } from '../../src/service/metrics/render.ts';

@@ -1,12 +1,13 @@
 import { describe, expect, test } from 'vitest';
 import { parseAllDocuments } from 'yaml';
 import { choiceOf } from '../../src/cli/review/choice.ts';
-import { reviewHtml } from '../../src/cli/review/html.tsx';
-import { reviewPatches } from '../../src/cli/review/patch.ts';
-import { foundIn, reviewHead, reviewMarkdown } from '../../src/cli/review/text.ts';
+import { reviewMarkdown } from '../../src/cli/review/text.ts';
 import { quantityToNumber } from '../../src/foundation/quantity.ts';
 import type { PodSpec } from '../../src/kubelet/pod-spec.ts';
 import { podRequest } from '../../src/kubelet/request.ts';
+import { reviewHtml } from '../../src/report/html.tsx';
+import { reviewPatches } from '../../src/report/patch.ts';
+import { foundIn, reviewHead } from '../../src/report/text.ts';
 import { chooseWorkloads, type SortKey } from '../../src/review/choice.ts';
 import { dangerOf, reviewCapacity, type WorkloadReview } from '../../src/review/review.ts';
 import { workloadFindings } from '../../src/review/workload-findings.ts';

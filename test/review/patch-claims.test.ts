@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
-import { reviewPatches } from '../../src/cli/review/patch.ts';
 import type { PodSpec } from '../../src/kubelet/pod-spec.ts';
+import { reviewPatches } from '../../src/report/patch.ts';
 import { reviewCapacity } from '../../src/review/review.ts';
 import { noFacts } from '../../src/review/workload-sizing.ts';
 import { nodeOf, podOf, snapshotOf } from '../ranking/sample-snapshot.ts';

@@ -1,10 +1,10 @@
 import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { proposeChanges } from '../../src/advice/proposals.ts';
-import { reviewPatches } from '../../src/cli/review/patch.ts';
 import type { KilledContainer } from '../../src/cluster/workload.ts';
 import type { PodSpec } from '../../src/kubelet/pod-spec.ts';
 import type { WorkloadSummary } from '../../src/ranking/snapshot.ts';
+import { reviewPatches } from '../../src/report/patch.ts';
 import { planPatchSet } from '../../src/review/patch-set.ts';
 import { reviewCapacity } from '../../src/review/review.ts';
 import { noFacts } from '../../src/review/workload-sizing.ts';

@@ -2,6 +2,8 @@ import { type Command, InvalidArgumentError, Option } from 'commander';
 import { requireWorkload } from '../../advice/named-workload.ts';
 import { workloadMatcher } from '../../cluster/workload-name.ts';
 import { UsageError } from '../../foundation/errors.ts';
+import { reviewHtml } from '../../report/html.tsx';
+import { reviewPatches } from '../../report/patch.ts';
 import { chooseWorkloads, mainSortKeys, olderSortKeys, sortKeys } from '../../review/choice.ts';
 import { reviewCapacity } from '../../review/review.ts';
 import { workloadFindings } from '../../review/workload-findings.ts';
@@ -13,8 +15,6 @@ import { loadReview } from '../load-review.ts';
 import { noteProblems, requireHistory } from '../load-source.ts';
 import { type ChoiceOptions, choiceOf } from '../review/choice.ts';
 import { reviewCsv, reviewDocument } from '../review/document.ts';
-import { reviewHtml } from '../review/html.tsx';
-import { reviewPatches } from '../review/patch.ts';
 import { reviewMarkdown, reviewTable } from '../review/text.ts';
 import { noteNamespace } from '../selection.ts';
 import {

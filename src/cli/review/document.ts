@@ -1,6 +1,7 @@
 /** The review as JSON, YAML and CSV. */
 
 import { clusterField } from '../../answers/schema.ts';
+import { reviewTotals } from '../../report/scope.ts';
 import type { ScopedReview } from '../../review/choice.ts';
 import { boundsExceededByReview } from '../../review/raises.ts';
 import type { WorkloadReview } from '../../review/review.ts';
@@ -9,7 +10,6 @@ import { exceptionText } from '../../sizing/exceptions.ts';
 import { abstentions } from '../../sizing/recommendation.ts';
 import { csvText } from '../terminal/output.ts';
 import { floorOf } from './older-names.ts';
-import { reviewTotals } from './scope.ts';
 
 /** A workload in JSON and CSV. */
 const fields = {

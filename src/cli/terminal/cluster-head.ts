@@ -1,6 +1,6 @@
 import { printable } from '../../foundation/text.ts';
+import { patchFile } from '../../report/patch-file.ts';
 import type { Answer } from './output.ts';
-import { patchFile } from './patch-file.ts';
 import { escapeMarkdown } from './table.ts';
 
 /** Starts the formats for people with the cluster, for answers that have no column for it. */

@@ -2,9 +2,9 @@ import { type Command, Option } from 'commander';
 import { stringify as writeCsv } from 'csv-stringify/sync';
 import { nullForUnknown } from '../../foundation/json.ts';
 import { printable, printableJson, spreadsheetText } from '../../foundation/text.ts';
+import { yamlText } from '../../report/yaml-text.ts';
 import { bullets, type Column, escapeMarkdown, markdownTable, table, wrap } from './table.ts';
 import { type Layout, layoutOf, type Terminal } from './terminal.ts';
-import { yamlText } from './yaml-text.ts';
 
 /** An answer in each format of its command. Only the requested one is made. */
 export type Answer = Readonly<Record<string, (layout: Layout) => string>>;

@@ -1,9 +1,9 @@
 import type { Protection } from '../../advice/planner/protection.ts';
 import { enumerate, sentences } from '../../advice/wording.ts';
 import { groupBy } from '../../foundation/maps.ts';
+import { patchFile } from '../../report/patch-file.ts';
 import type { NodesNeeded, ProtectionPatch } from '../../review/protection-rollout.ts';
 import { nameOf } from '../../review/review.ts';
-import { patchFile } from '../terminal/patch-file.ts';
 import { type Column, mebibytes } from '../terminal/table.ts';
 
 function nodesText({ now, planned }: NodesNeeded): string {

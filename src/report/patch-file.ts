@@ -1,6 +1,6 @@
 /** A file of patches for kustomize. Names come from labels, so they can hold any character. */
 
-import type { WorkloadPatch } from '../../sizing/workload-patch.ts';
+import type { WorkloadPatch } from '../sizing/workload-patch.ts';
 import { unprintable, yamlText } from './yaml-text.ts';
 
 export interface PatchSection {

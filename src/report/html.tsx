@@ -2,20 +2,20 @@
 
 import type { ComponentChildren } from 'preact';
 import { renderToString } from 'preact-render-to-string';
-import { count } from '../../advice/wording.ts';
-import { fullName } from '../../cluster/names.ts';
-import { sortBy } from '../../foundation/sort.ts';
-import { formatMoment } from '../../foundation/time.ts';
-import { hourMs } from '../../inputs/hours.ts';
-import type { ScopedReview } from '../../review/choice.ts';
-import type { Finding } from '../../review/findings.ts';
-import type { WorkloadReview } from '../../review/review.ts';
-import { nameOf } from '../../review/review.ts';
-import { urgencyOf } from '../../review/workload-findings.ts';
-import { UsageBar } from '../../web/parts/bars.tsx';
-import { PeakChart } from '../../web/parts/peak-chart.tsx';
-import { type Column, Table } from '../../web/parts/table.tsx';
 import styles from '../../web/styles/report.css?inline';
+import { count } from '../advice/wording.ts';
+import { fullName } from '../cluster/names.ts';
+import { sortBy } from '../foundation/sort.ts';
+import { formatMoment } from '../foundation/time.ts';
+import { hourMs } from '../inputs/hours.ts';
+import type { ScopedReview } from '../review/choice.ts';
+import type { Finding } from '../review/findings.ts';
+import type { WorkloadReview } from '../review/review.ts';
+import { nameOf } from '../review/review.ts';
+import { urgencyOf } from '../review/workload-findings.ts';
+import { UsageBar } from '../web/parts/bars.tsx';
+import { PeakChart } from '../web/parts/peak-chart.tsx';
+import { type Column, Table } from '../web/parts/table.tsx';
 import { reviewTitle } from './scope.ts';
 import {
   foundIn,

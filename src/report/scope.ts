@@ -1,7 +1,7 @@
-import { enumerate } from '../../advice/wording.ts';
-import type { ScopedReview } from '../../review/choice.ts';
-import { type Totals, totalsOf } from '../../review/totals.ts';
-import { amountsOf } from '../../review/workload-amounts.ts';
+import { enumerate } from '../advice/wording.ts';
+import type { ScopedReview } from '../review/choice.ts';
+import { type Totals, totalsOf } from '../review/totals.ts';
+import { amountsOf } from '../review/workload-amounts.ts';
 
 /** Such as `namespace shop, kind Job`; undefined for the whole cluster. */
 export function scopeText({ filters }: ScopedReview): string | undefined {

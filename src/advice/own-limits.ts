@@ -23,9 +23,14 @@ export function limitsOf(pod: Pod): readonly LimitUse[] {
     namespace: pod.namespace,
     pod: pod.name,
     ...limit,
-    isNear: fillOf(limit) >= nearRatio,
+    isNear: isNear(limit),
     sentence: describeLimit(limit),
   }));
+}
+
+/** The fullest limit of a pod, if the pod is close to it. Builds nothing for the many pods that are not. */
+export function nearStorageLimit(pod: Pod): LimitUse | undefined {
+  return pod.diskAndPids?.limits?.some(isNear) ? limitsOf(pod)[0] : undefined;
 }
 
 /** The fullest limit of each pod that is close to one, fullest first. */
@@ -36,11 +41,15 @@ export function nearLimits(
   const found: LimitUse[] = [];
   for (const { pods } of nodes) {
     for (const { pod } of pods) {
-      const [fullest] = limitsOf(pod);
-      if (fullest?.isNear && isWanted(pod)) found.push(fullest);
+      const fullest = nearStorageLimit(pod);
+      if (fullest !== undefined && isWanted(pod)) found.push(fullest);
     }
   }
   return found.sort(fullestFirst);
+}
+
+function isNear(limit: StorageLimit): boolean {
+  return fillOf(limit) >= nearRatio;
 }
 
 function fullestFirst(a: StorageLimit, b: StorageLimit): number {

@@ -37,6 +37,8 @@ export const problem = z
   .object({ title: z.string(), detail: z.string(), status: z.int() })
   .describe('RFC 9457 problem details.')
   .register(answerSchemas, { id: 'Problem' });
+/** RFC 9457 problem details. */
+export type ProblemDetails = z.infer<typeof problem>;
 
 /** Bytes as a number or as a Kubernetes quantity (`1408Mi`); a fraction of a byte is rounded up. */
 export function bytesInput({ min }: { readonly min: number }) {

@@ -2,7 +2,6 @@
 
 import type { ComponentChildren } from 'preact';
 import { renderToString } from 'preact-render-to-string';
-import styles from '../../web/styles/report.css?inline';
 import { count } from '../advice/wording.ts';
 import { fullName } from '../cluster/names.ts';
 import { sortBy } from '../foundation/sort.ts';
@@ -16,6 +15,7 @@ import { urgencyOf } from '../review/workload-findings.ts';
 import { UsageBar } from '../web/parts/bars.tsx';
 import { PeakChart } from '../web/parts/peak-chart.tsx';
 import { type Column, Table } from '../web/parts/table.tsx';
+import styles from '../web/styles/report.css?inline';
 import { reviewTitle } from './scope.ts';
 import {
   foundIn,

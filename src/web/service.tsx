@@ -1,9 +1,9 @@
 /** Requests to the service: its status every few seconds, everything else whenever there is new data. */
 import { type ComponentChildren, createContext } from 'preact';
 import { useContext, useEffect, useState } from 'preact/hooks';
+import type { ProblemDetails } from '../answers/schema.ts';
 import type { Status } from '../answers/status.ts';
 import { isHistoryKnown } from '../ranking/snapshot.ts';
-import type { ProblemDetails } from '../service/shared/problem-details.ts';
 
 /** The service rejected a request and gave a reason. */
 export class ProblemError extends Error {

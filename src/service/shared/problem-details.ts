@@ -1,13 +1,9 @@
 import type { ErrorRequestHandler, Response } from 'express';
-import type { z } from 'zod';
-import type { problem } from '../../answers/schema.ts';
+import type { ProblemDetails } from '../../answers/schema.ts';
 import { describeError, NotFoundError, UsageError } from '../../foundation/errors.ts';
 import type { Logger } from '../../foundation/logger.ts';
 import { PrometheusError } from '../../prometheus/failures.ts';
 import { BusyError } from '../../sources/shared-questions.ts';
-
-/** RFC 9457 problem details. */
-export type ProblemDetails = z.infer<typeof problem>;
 
 /** Thrown while a request is handled. Each thread turns it into an answer in one place. */
 export class HttpProblem extends Error {

@@ -6,7 +6,7 @@ import type { Place } from '../ranking/signal-row.ts';
  * Pods of unknown rank are left out, because they are not known to free anything.
  * @param headroom the row's `untilEviction`, less what is used in addition.
  */
-export function evictedAt(order: readonly Place[], headroom: number): readonly Place[] {
+export function evictedAt(order: readonly Place[], headroom: number, minimumReclaim = 0): readonly Place[] {
   const ranked = order.flatMap((place) => {
     const { pod, now, usage, request = 0, freed } = place;
     if (now.group === undefined) return [];
@@ -25,5 +25,7 @@ export function evictedAt(order: readonly Place[], headroom: number): readonly P
     };
     return [{ candidate, standing: { ...now, group: now.group } }];
   });
-  return evictUntilRelieved(ranked, headroom).evictions.map(({ candidate }) => candidate.place);
+  return evictUntilRelieved(ranked, headroom, minimumReclaim).evictions.map(
+    ({ candidate }) => candidate.place,
+  );
 }

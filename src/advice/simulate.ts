@@ -28,7 +28,7 @@ import { type PodChange, type Scenario, ScenarioError } from './scenario.ts';
 import { count, sentences } from './wording.ts';
 
 interface SimulatedNode
-  extends Pick<RankedNode, 'complete' | 'thresholdBytes' | 'headroom' | 'softThreshold'> {
+  extends Pick<RankedNode, 'complete' | 'thresholdBytes' | 'headroom' | 'softThreshold' | 'minimumReclaims'> {
   readonly node: Pick<NodeMemory, 'capacityBytes' | 'availableBytes'> & {
     readonly name: string;
     readonly platform?: Platform | undefined;
@@ -108,7 +108,9 @@ export function simulateEvictions(node: SimulatedNode, scenario: Scenario): Simu
     (index) => changes.get(index),
   );
   const reclaimBytes =
-    scenario.minimumReclaim === undefined ? 0 : bytesOf(readMinimumReclaim(scenario.minimumReclaim));
+    scenario.minimumReclaim === undefined
+      ? (node.minimumReclaims?.['memory.available'] ?? 0)
+      : bytesOf(readMinimumReclaim(scenario.minimumReclaim));
   const order = rankCandidates(placed, memoryPolicy);
   const outcome =
     thresholdBytes === 0

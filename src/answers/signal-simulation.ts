@@ -32,10 +32,12 @@ export function simulateSignal(
   const choice = signalChoice(name);
   const unknownNodes: string[] = [];
   const evictions = nodes.flatMap((ranked) => {
-    const { signal, order, headroom, untilEviction } = rowOf(ranked, choice(ranked));
+    const { signal, order, headroom, untilEviction, minimumReclaim } = rowOf(ranked, choice(ranked));
     if (order === undefined || headroom === undefined) unknownNodes.push(ranked.node.name);
     if (order === undefined || untilEviction === undefined) return [];
-    return evictedAt(order, untilEviction - extra).map((place) => placeRow(ranked, signal, place));
+    return evictedAt(order, untilEviction - extra, minimumReclaim).map((place) =>
+      placeRow(ranked, signal, place),
+    );
   });
   if (unknownNodes.length === nodes.length) {
     throw new UsageError(

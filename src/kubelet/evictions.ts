@@ -7,23 +7,25 @@ import type { RankedCandidate } from './rank.ts';
  * unknown or protected.
  * @param ranked the result of `rankCandidates` for memory.
  * @param unplacedBytes usage of pods with an unknown rank: they may be evicted, and free it, at any time.
+ * @param minimumReclaimBytes evictions continue until this much is back, so later pods are nearer.
  */
 export function evictionDistances(
   ranked: readonly RankedCandidate<MemoryCandidate>[],
   headroom: Headroom,
   unplacedBytes = 0,
+  minimumReclaimBytes = 0,
 ) {
   const nearest = nearestThreshold(headroom);
   if (nearest === undefined) {
     const unknown = ranked.map(() => undefined);
     return { atLeastBytes: unknown, atMostBytes: unknown };
   }
-  const atMostBytes = distancesFrom(ranked, nearest.bytes + unplacedBytes, mostFreed);
+  const atMostBytes = distancesFrom(ranked, nearest.bytes + unplacedBytes, mostFreed, minimumReclaimBytes);
   return {
     // If memory.available is unknown, its threshold may already be met, so only a distance of 0 is certain.
     atLeastBytes: nearest.isUpperBound
       ? atMostBytes.map((bytes) => (bytes === 0 ? 0 : undefined))
-      : distancesFrom(ranked, nearest.bytes, leastFreed),
+      : distancesFrom(ranked, nearest.bytes, leastFreed, minimumReclaimBytes),
     atMostBytes: atMostBytes.map((bytes) => (bytes === Number.POSITIVE_INFINITY ? undefined : bytes)),
   };
 }
@@ -32,6 +34,7 @@ function distancesFrom(
   ranked: readonly RankedCandidate<MemoryCandidate>[],
   headroomBytes: number,
   freedBy: (candidate: MemoryCandidate) => number,
+  minimumReclaimBytes: number,
 ): (number | undefined)[] {
   /** Headroom after the evictions of all earlier ranks. */
   let reachBytes = headroomBytes;
@@ -46,7 +49,7 @@ function distancesFrom(
       rank = standing.rank;
     }
     rankBytes += freedBy(candidate);
-    return Math.max(0, reachBytes);
+    return Math.max(0, headroomBytes, reachBytes - minimumReclaimBytes);
   });
 }
 

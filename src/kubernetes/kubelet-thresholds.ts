@@ -5,6 +5,7 @@ import { OLDEST_RULES } from '../kubelet/kubelet-version.ts';
 import {
   DISK_AND_PID_SIGNALS,
   type DiskOrPidSignal,
+  parseMinimumReclaim,
   parseThresholdStatement,
   switchedOff,
   type ThresholdValue,
@@ -12,6 +13,8 @@ import {
 import { type KubernetesApi, KubernetesApiError } from './api.ts';
 
 export type DiskAndPidThresholds = Readonly<Partial<Record<DiskOrPidSignal, ThresholdValue>>>;
+
+type MinimumReclaims = Readonly<Partial<Record<'memory.available' | DiskOrPidSignal, ThresholdValue>>>;
 
 export interface KubeletLimits {
   /** Hard threshold of memory.available; `switchedOff` if there is none, undefined = unknown. */
@@ -24,6 +27,8 @@ export interface KubeletLimits {
   readonly diskAndPids?: DiskAndPidThresholds | undefined;
   /** Their soft thresholds; a missing one is not set. */
   readonly softDiskAndPids?: DiskAndPidThresholds | undefined;
+  /** `evictionMinimumReclaim`; undefined if none is set. */
+  readonly minimumReclaims?: MinimumReclaims | undefined;
 }
 
 export interface KubeletThresholds {
@@ -47,6 +52,7 @@ const configz = z.object({
     evictionHard: texts.default({}),
     evictionSoft: texts.default({}),
     evictionSoftGracePeriod: texts.default({}),
+    evictionMinimumReclaim: texts.optional(),
     // The kubelet omits an empty list.
     enforceNodeAllocatable: z.array(z.string()).default([]),
   }),
@@ -67,7 +73,17 @@ async function readKubeletLimits(api: KubernetesApi, node: string, signal?: Abor
     soft: soft && { threshold: soft, gracePeriod: evictionSoftGracePeriod[memory] ?? '0s' },
     diskAndPids: hardDiskAndPidThresholds(evictionHard),
     softDiskAndPids: readDiskAndPidThresholds(evictionSoft),
+    ...(config.evictionMinimumReclaim && { minimumReclaims: readReclaims(config.evictionMinimumReclaim) }),
   };
+}
+
+function readReclaims(statements: Readonly<Record<string, string>>): MinimumReclaims {
+  return Object.fromEntries(
+    ['memory.available', ...settableSignals].flatMap((signal) => {
+      const text = statements[signal];
+      return text === undefined ? [] : [[signal, parseMinimumReclaim(signal, text)]];
+    }),
+  );
 }
 
 /** The kubelet ignores settings for containerfs. */

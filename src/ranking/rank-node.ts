@@ -35,6 +35,10 @@ export function rankNode(
   const peaks = window && pods.map((pod, i) => withUsageNow(window[i], pod));
   const headroom = node.platform === undefined ? headroomOf(node, threshold, limitsPods) : noHeadroom;
   const thresholdBytes = memoryThreshold(node, threshold);
+  const minimumReclaims = limits.minimumReclaims && {
+    ...thresholdAmounts(limits.minimumReclaims, node.diskAndPids),
+    'memory.available': memoryThreshold(node, limits.minimumReclaims['memory.available']),
+  };
   const requests = pods.map((pod) => pod.requestBytes);
   const complete =
     node.hasUsageData &&
@@ -44,7 +48,7 @@ export function rankNode(
   // Without a hard threshold, no amount of memory is known to evict a pod.
   const untilEviction = thresholdBytes === 0 ? noHeadroom : headroom;
   const ranked = complete
-    ? rankOnBothBases(pods, peaks, untilEviction)
+    ? rankOnBothBases(pods, peaks, untilEviction, minimumReclaims?.['memory.available'])
     : pods.map((pod, i) => rankedPod(pod, peaks?.[i], {}));
   return withSignalRows({
     node: facts,
@@ -53,6 +57,7 @@ export function rankNode(
       softDiskAndPidThresholds: softDiskAndPids && thresholdAmounts(softDiskAndPids, node.diskAndPids),
       diskAndPidSource,
     }),
+    ...(minimumReclaims && { minimumReclaims }),
     complete,
     thresholdBytes,
     thresholdSource,
@@ -76,6 +81,7 @@ function rankOnBothBases(
   pods: readonly Pod[],
   peaks: readonly (PodPeak | undefined)[] | undefined,
   headroom: Headroom,
+  minimumReclaimBytes: number | undefined,
 ): readonly RankedPod[] {
   const { placed, unplaced } = memoryCandidates(pods);
   const peakStandings: Standing[] = [];
@@ -87,7 +93,7 @@ function rankOnBothBases(
   }
   const now = rankCandidates(placed, memoryPolicy);
   const unplacedBytes = unplaced.reduce((sum, i) => sum + (pods[i]?.usageBytes ?? 0), 0);
-  const distances = evictionDistances(now, headroom, unplacedBytes);
+  const distances = evictionDistances(now, headroom, unplacedBytes, minimumReclaimBytes);
   const ranked = now.map(({ candidate: { index }, standing }, i) =>
     rankedPod(pods[index] as Pod, peaks?.[index], {
       now: standing,

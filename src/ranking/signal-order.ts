@@ -8,14 +8,14 @@ import { evictionDistances } from '../kubelet/evictions.ts';
 import { leastFreed, type MemoryCandidate } from '../kubelet/headroom.ts';
 import { inodesPolicy, memoryPolicy, pidPolicy, rankCandidates } from '../kubelet/rank.ts';
 import { type DiskOrPidSignal, SIGNALS } from '../kubelet/threshold.ts';
-import type { Place } from './signal-row.ts';
+import type { Place, SignalRow } from './signal-row.ts';
 import type { RankedPod } from './snapshot.ts';
 
+/** Where evictions start and stop. */
+export type Reach = Pick<SignalRow, 'untilEviction' | 'minimumReclaim'>;
+
 /** Undefined if the order is unknown. */
-export type OrderOf = (
-  pods: readonly RankedPod[],
-  untilEviction: number | undefined,
-) => readonly Place[] | undefined;
+export type OrderOf = (pods: readonly RankedPod[], reach: Reach) => readonly Place[] | undefined;
 
 /** The snapshot holds the pods in this order, with their distances. */
 export function memoryOrder(pods: readonly RankedPod[]): readonly Place[] {
@@ -51,7 +51,7 @@ const ofTotals: Measure = {
 /** Undefined if the source doesn't tell what the kubelet compares. */
 export function orderFor(signal: DiskOrPidSignal, node: NodeDiskAndPids): OrderOf | undefined {
   const measure = measureOf(signal, node);
-  return measure && ((pods, untilEviction) => measuredOrder(pods, measure, untilEviction));
+  return measure && ((pods, reach) => measuredOrder(pods, measure, reach));
 }
 
 function measureOf(
@@ -76,7 +76,7 @@ function measureOf(
 function measuredOrder(
   pods: readonly RankedPod[],
   measure: Measure,
-  untilEviction: number | undefined,
+  { untilEviction, minimumReclaim }: Reach,
 ): readonly Place[] | undefined {
   const candidates: (MemoryCandidate & { readonly pod: Pod })[] = [];
   const unknown: Place[] = [];
@@ -95,7 +95,8 @@ function measuredOrder(
     return undefined;
   const ranked = rankCandidates(candidates, measure.policy);
   // There is no upper bound, because the kubelet first removes dead containers and unused images.
-  const { atLeastBytes } = evictionDistances(ranked, { nodeBytes: untilEviction, podsBytes: undefined });
+  const headroom = { nodeBytes: untilEviction, podsBytes: undefined };
+  const { atLeastBytes } = evictionDistances(ranked, headroom, 0, minimumReclaim);
   const places: Place[] = ranked.map(({ candidate, standing }, i) => ({
     pod: candidate.pod,
     now: standing,

@@ -63,6 +63,8 @@ export interface SignalRow extends SignalAmounts {
    * if it is unknown, or there is none.
    */
   readonly untilEviction: number | undefined;
+  /** Once that threshold is met, evictions continue until this much headroom is back. */
+  readonly minimumReclaim: number;
   readonly state: NodeState;
   /** Evictable pods in order, then those of unknown rank, then protected ones; undefined = unknown. Built on each read. */
   readonly order: readonly Place[] | undefined;
@@ -91,6 +93,7 @@ function unknownRow(signal: RowSignal): SignalRow {
     growth: undefined,
     isOff: false,
     untilEviction: undefined,
+    minimumReclaim: 0,
     state: 'unknown',
     order: undefined,
   };

@@ -3,7 +3,7 @@ import { extend } from '../foundation/objects.ts';
 import type { FilesystemLayout } from '../kubelet/disk-usage.ts';
 import { DISK_AND_PID_SIGNALS, SIGNALS } from '../kubelet/threshold.ts';
 import { isRunningOut, trendOf } from './near-eviction.ts';
-import type { OrderOf } from './signal-order.ts';
+import type { OrderOf, Reach } from './signal-order.ts';
 import { diskOrPidReading, memoryReading, type NodeWithoutRows, type Reading } from './signal-readings.ts';
 import type { NodeState, Place, RowSignal, SignalAmounts, SignalRow, SignalRows } from './signal-row.ts';
 import { tightAmount } from './signal-state.ts';
@@ -19,7 +19,7 @@ export function withSignalRows(ranked: NodeWithoutRows): RankedNode {
     const sharing = readings.filter(({ amounts }) =>
       sharesOrder(amounts.signal, reading.amounts.signal, diskAndPids?.layout),
     );
-    signals[reading.amounts.signal] = rowFrom(reading, sharing, ranked.pods);
+    signals[reading.amounts.signal] = rowFrom(reading, sharing, ranked);
   }
   return extend(ranked, { signals: signals as SignalRows });
 }
@@ -35,31 +35,35 @@ function sharesOrder(a: RowSignal, b: RowSignal, layout: FilesystemLayout | unde
   return a === b || (layout === 'single' && SIGNALS[a].resource === SIGNALS[b].resource);
 }
 
-function rowFrom(reading: Reading, sharing: readonly Reading[], pods: readonly RankedPod[]): SignalRow {
+function rowFrom(reading: Reading, sharing: readonly Reading[], ranked: NodeWithoutRows): SignalRow {
   const { amounts } = reading;
   const isOff = amounts.threshold === 0 && amounts.softHeadroom === undefined;
   const headrooms = sharing.flatMap(({ amounts: { threshold, headroom } }) =>
     threshold && headroom !== undefined ? [headroom] : [],
   );
   const untilEviction = headrooms.length === 0 ? undefined : Math.min(...headrooms);
-  const order = new OrderOnDemand(reading.orderOf, pods, untilEviction);
+  const first = sharing.find((one) => one.amounts.threshold && one.amounts.headroom === untilEviction);
+  const minimumReclaim = (first && ranked.minimumReclaims?.[first.amounts.signal]) ?? 0;
+  const order = new OrderOnDemand(reading.orderOf, ranked.pods, { untilEviction, minimumReclaim });
   return Object.assign(order, amounts, { isOff, state: stateOf(reading, isOff) });
 }
 
 /** Kept for all nodes, the orders for disk and process IDs would be a seventh of a snapshot. */
 class OrderOnDemand {
   readonly untilEviction: number | undefined;
+  readonly minimumReclaim: number;
   readonly #orderOf: OrderOf | undefined;
   readonly #pods: readonly RankedPod[];
 
-  constructor(orderOf: OrderOf | undefined, pods: readonly RankedPod[], untilEviction: number | undefined) {
-    this.untilEviction = untilEviction;
+  constructor(orderOf: OrderOf | undefined, pods: readonly RankedPod[], reach: Reach) {
+    this.untilEviction = reach.untilEviction;
+    this.minimumReclaim = reach.minimumReclaim;
     this.#orderOf = orderOf;
     this.#pods = pods;
   }
 
   get order(): readonly Place[] | undefined {
-    return this.#orderOf?.(this.#pods, this.untilEviction);
+    return this.#orderOf?.(this.#pods, this);
   }
 }
 

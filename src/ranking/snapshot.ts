@@ -9,7 +9,7 @@ import type { LeakTrend } from '../sizing/leaks.ts';
 import type { Margin } from '../sizing/margin.ts';
 import type { Abstention, Confidence, SizingFacts } from '../sizing/recommendation.ts';
 import type { ThresholdSource } from './node-thresholds.ts';
-import type { ByDiskOrPidSignal, Growth, SignalRows } from './signal-row.ts';
+import type { ByDiskOrPidSignal, Growth, RowSignal, SignalRows } from './signal-row.ts';
 
 /** `now` = current working set; `peak` = highest of the window. */
 export type Basis = 'now' | 'peak';
@@ -69,6 +69,8 @@ export interface RankedNode {
   /** Hard thresholds of disk and process IDs, in the unit of the signal; a missing one is unknown. */
   readonly diskAndPidThresholds?: Readonly<ByDiskOrPidSignal<number>> | undefined;
   readonly softDiskAndPidThresholds?: Readonly<ByDiskOrPidSignal<number>> | undefined;
+  /** Of all signals, in their units. Only if the kubelet was read, and has any. */
+  readonly minimumReclaims?: Readonly<Partial<Record<RowSignal, number | undefined>>> | undefined;
   readonly diskAndPidSource?: ThresholdSource | undefined;
   /** Read it with `keptScheduling`. */
   readonly scheduling?: KeptScheduling | undefined;

@@ -22,6 +22,28 @@ async function run(moment: string, words: string, settings = recordedJson('image
   return stdout;
 }
 
+// The kubelet evicted a third: its stats showed 100 MiB available both before and after the second eviction.
+it('evicts the two pods that free a minimum reclaim of 45Mi, and does not call that a bound', async () => {
+  const shown = await run('imagefs/hard', 'simulate 6Mi --signal imagefs.available --node imagefs');
+  expect(shown.match(/^imagefs\/\S+/gm)).toEqual(['imagefs/layer-30', 'imagefs/layer-20']);
+  expect(shown).toContain('the kubelet evicts about 2 pods.');
+  expect(shown).toMatch(/layer-20 .* ≥ 3Mi/);
+});
+
+it('applies the minimum reclaim of memory, also from a snapshot', async () => {
+  const settings = {
+    evictionHard: { 'memory.available': '100Mi' },
+    evictionMinimumReclaim: { 'memory.available': '50%' },
+  };
+  const snapshot = session.file('snapshot.json', await run('imagefs/hard', 'snapshot -', settings));
+  const evicted = async (...flags: string[]) => {
+    const { stdout } = await session.run('simulate', '263Mi', `--snapshot=${snapshot}`, '-ojson', ...flags);
+    return JSON.parse(stdout).evictions;
+  };
+  expect(await evicted()).toHaveLength(5);
+  expect(await evicted('--minimum-reclaim=0')).toHaveLength(1);
+});
+
 it('lists the headroom until a soft threshold that is met first', async () => {
   expect(await run('imagefs/soft', 'nodes')).toMatch(
     /^imagefs +tight +10(\.0)?Mi .*nodefs.available \(soft\)$/m,

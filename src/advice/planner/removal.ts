@@ -21,7 +21,7 @@ const notableShare = 0.01;
 
 /** Finds the pod whose deletion saves the most others: a less important one, or one that would be evicted anyway. */
 export function planRemoval(row: SignalRow): Removal | undefined {
-  const { order, untilEviction } = row;
+  const { order, untilEviction, minimumReclaim } = row;
   if (order === undefined || untilEviction === undefined) return undefined;
   // The node contradicts an assumed threshold.
   if (untilEviction < 0 && row.state !== 'evicting') return undefined;
@@ -30,8 +30,9 @@ export function planRemoval(row: SignalRow): Removal | undefined {
     evictedAt(
       order.filter((place) => place !== removed),
       untilEviction + removed.freed - extra,
+      minimumReclaim,
     );
-  const atRisk = evictedAt(order, untilEviction - growth);
+  const atRisk = evictedAt(order, untilEviction - growth, minimumReclaim);
   const notable = order.filter(({ freed }) => freed > notableShare * growth);
   const [best] = removable(notable, atRisk)
     .map((place) => ({ place, evicted: evictedWithout(place, growth) }))

@@ -87,6 +87,7 @@ export interface StoredRankedNode {
   readonly node: StoredNode;
   readonly pressureThresholds?: Some<Signal, number> | undefined;
   readonly softPressureThresholds?: Some<Signal, number> | undefined;
+  readonly minimumReclaims?: Some<Signal | 'memory.available', number | undefined> | undefined;
   readonly pressureSource?: ThresholdSource | undefined;
   readonly scheduling?: StoredScheduling | undefined;
   /** Alerts that fired. Earlier releases wrote them; they no longer affect a node's state. */

@@ -29,7 +29,7 @@ export function fromStored(stored: StoredSnapshot): Snapshot {
 }
 
 function readRankedNode(ranked: StoredRankedNode): RankedNode {
-  const { softThreshold, growth, days, scheduling } = ranked;
+  const { softThreshold, growth, days, scheduling, minimumReclaims } = ranked;
   return withSignalRows(
     extend(pick(ranked, sameFields.rankedNode), {
       node: readNode(ranked.node),
@@ -38,6 +38,7 @@ function readRankedNode(ranked: StoredRankedNode): RankedNode {
       ...(growth && {
         growth: { hourly: growth.hourlyBytes, expected: growth.expectedBytes, ending: growth.endingBytes },
       }),
+      ...(minimumReclaims && { minimumReclaims }),
       ...(days && { days: pick(days, sameFields.days) }),
       ...('pressureThresholds' in ranked && {
         diskAndPidThresholds: ranked.pressureThresholds,

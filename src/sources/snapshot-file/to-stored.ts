@@ -36,7 +36,7 @@ function storedWithoutNodes(snapshot: Snapshot): Omit<StoredSnapshot, 'nodes'> {
 }
 
 function storedRankedNode(ranked: RankedNode): StoredRankedNode {
-  const { softThreshold, growth, days, scheduling } = ranked;
+  const { softThreshold, growth, days, scheduling, minimumReclaims } = ranked;
   return extend(pick(ranked, sameFields.rankedNode), {
     node: storedNode(ranked.node),
     headroom: pick(ranked.headroom, sameFields.headroom),
@@ -44,6 +44,7 @@ function storedRankedNode(ranked: RankedNode): StoredRankedNode {
     ...(growth && {
       growth: { hourlyBytes: growth.hourly, expectedBytes: growth.expected, endingBytes: growth.ending },
     }),
+    ...(minimumReclaims && { minimumReclaims }),
     ...(days && { days: pick(days, sameFields.days) }),
     ...('diskAndPidThresholds' in ranked && {
       pressureThresholds: ranked.diskAndPidThresholds,

@@ -98,7 +98,7 @@ function describeNext({ pods }: RankedNode): string {
 }
 
 /** From this multiple of the median on, usage is unusual. */
-const unusualFactor = 3;
+export const unusualFactor = 3;
 
 /**
  * A sentence for nodes in danger that use far more memory outside pods than others: evicting pods does not help there.
@@ -121,7 +121,7 @@ export function isInDanger(ranked: RankedNode): boolean {
 }
 
 /** By the system, the kubelet and the container runtime. */
-function outsideBytes({ node }: RankedNode): number | undefined {
+export function outsideBytes({ node }: RankedNode): number | undefined {
   const { workingSetBytes, podsWorkingSetBytes } = node;
   if (workingSetBytes === undefined || podsWorkingSetBytes === undefined) return undefined;
   return Math.max(0, workingSetBytes - podsWorkingSetBytes);

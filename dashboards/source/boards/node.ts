@@ -59,9 +59,9 @@ const state = [
   }),
   stat({
     title: 'Used outside pods',
-    description: 'Memory of system services, their page cache, and reserved huge pages.',
+    description: 'Memory of system services and their page cache.',
     width: 5,
-    expr: outsidePods,
+    expr: nodeValue(metrics.nodeMemoryOutsidePods, onNode),
     ...bytes,
   }),
   stat({

@@ -44,7 +44,13 @@ const sizing = (
     description,
     column,
     first,
-  }: { readonly description: string; readonly column: string; readonly first: string },
+    showsLeaks,
+  }: {
+    readonly description: string;
+    readonly column: string;
+    readonly first: string;
+    readonly showsLeaks?: true;
+  },
 ) => {
   const found = `topk(200, ${first})`;
   const only = (vector: string): string => `${vector} and on (${workloadKey}) ${found}`;
@@ -77,6 +83,9 @@ const sizing = (
         unit: 'percentunit',
         level: 'timeOverRequest',
       },
+      ...(showsLeaks && {
+        'Leak per hour': { expr: only(workloadValue(metrics.workloadMemoryLeak)), ...bytes },
+      }),
     },
   });
 };
@@ -123,6 +132,7 @@ const recommendations = [
       'Raise these before you lower others: the kubelet evicts pods over their request first, whatever their priority. Request, peak and recommendation are per pod.',
     column: 'Requested too little',
     first: ofEvictableWorkloads(missing),
+    showsLeaks: true,
   }),
   sizing('Requests too high', {
     description: 'Workloads with the most memory requested beyond the recommendation.',

@@ -1,3 +1,4 @@
+import { outsideBytes } from '../../advice/node-state.ts';
 import { configurableDiskSignals } from '../../config/disk-settings.ts';
 import { PRESSURE_CONDITIONS } from '../../kubelet/conditions.ts';
 import { memoryExceptionOf } from '../../ranking/memory-eviction.ts';
@@ -60,6 +61,11 @@ export const nodeGauges = {
     name: 'evictrank_node_memory_allocatable_bytes',
     help: 'Allocatable memory of the node.',
     samples: ({ node: { allocatableBytes } }, add) => add(allocatableBytes),
+  }),
+  nodeMemoryOutsidePods: node({
+    name: 'evictrank_node_memory_outside_pods_bytes',
+    help: 'Working set of the node minus that of all its pods: the system, the kubelet and the container runtime.',
+    samples: (ranked, add) => add(outsideBytes(ranked)),
   }),
   nodeMemoryRequests: node({
     name: 'evictrank_node_memory_requests_bytes',

@@ -35,6 +35,11 @@ export const workloadGauges = {
     help: 'Memory limit of one pod of the workload. Present only if the recommended request is known to be above it.',
     samples: (summary, add) => add(limitToRaise(summary)),
   }),
+  workloadMemoryLeak: workload({
+    name: 'evictrank_workload_memory_leak_bytes',
+    help: 'By how much the working set of a pod of the workload grows in an hour. Present only if it grows like a leak.',
+    samples: ({ leak }, add) => add(leak && Math.round(leak.growthBytesPerHour)),
+  }),
   workloadException: workload({
     name: 'evictrank_workload_exception_info',
     labels: ['exception'],

@@ -17,6 +17,7 @@
 - evictrank_workload_memory_request_bytes
 - evictrank_workload_memory_recommended_request_bytes
 - evictrank_workload_memory_limit_to_raise_bytes
+- evictrank_workload_memory_leak_bytes
 - evictrank_workload_exception_info
 - evictrank_workload_window_coverage_ratio
 - evictrank_workload_time_over_request_ratio

@@ -2,11 +2,14 @@
 import type { LabelKeys } from '../inputs/scope.ts';
 import type { HourlyRow, SpecPart } from '../inputs/spec-history.ts';
 import { requestFromSeries } from './series-request.ts';
+import { type ContainerSizes, findSuccessors } from './successors.ts';
 
 /** The containers of a workload's current pods. */
 export interface Template {
   readonly containers: ReadonlySet<string>;
   readonly initContainers: ReadonlySet<string>;
+  /** Of the containers that keep running, so also of sidecars. */
+  readonly requests: ContainerSizes;
 }
 
 /** The requests of a pod that was resized in place, oldest first. After the last one, it had today's. */
@@ -18,7 +21,27 @@ const ofPart = (rows: readonly HourlyRow[], part: SpecPart): HourlyRow[] =>
 export function templateOf(rows: readonly HourlyRow[], keys: LabelKeys): Template {
   const namesOf = (part: SpecPart): Set<string> =>
     new Set(ofPart(rows, part).map(({ labels }) => labels[keys.container] ?? ''));
-  return { containers: namesOf('container'), initContainers: namesOf('init') };
+  return {
+    containers: namesOf('container'),
+    initContainers: namesOf('init'),
+    requests: requestsOf(rows, keys),
+  };
+}
+
+/** The highest request of each container and sidecar. */
+export function requestsOf(rows: readonly HourlyRow[], keys: LabelKeys): ContainerSizes {
+  const lasting = rows.filter(
+    ({ labels }) => labels.spec_part === 'container' || labels.restart_policy === 'Always',
+  );
+  const requests = new Map<string, number | undefined>(
+    lasting.map(({ labels }) => [labels[keys.container] ?? '', undefined]),
+  );
+  for (const { labels, hours } of [...ofPart(rows, 'request'), ...ofPart(rows, 'init_request')]) {
+    const name = labels[keys.container] ?? '';
+    if (requests.has(name))
+      requests.set(name, Math.max(requests.get(name) ?? 0, ...hours.filter((bytes) => bytes > 0)));
+  }
+  return requests;
 }
 
 /** False if the template is unknown. */
@@ -62,22 +85,37 @@ export function extendRequests(
   return steps.filter(({ bytes }, i) => bytes !== (steps[i + 1]?.bytes ?? todayBytes));
 }
 
+export interface ReducedHours {
+  /** What the pod used in each hour without them; NaN = none of them ran. */
+  readonly hours: readonly number[];
+  readonly removed: ReadonlySet<string>;
+}
+
 /**
- * What a pod used in each hour without the containers that were removed since; NaN = none of them ran. If the pod lacked
- * one of today's containers, another one may have done its work under an old name, so all of them count.
+ * Leaves out the containers of a pod that were removed since, and not just renamed.
  * @param containers hourly peaks by name.
+ * @param requests of these containers.
  */
 export function hoursWithoutRemoved(
   containers: ReadonlyMap<string, readonly number[]>,
+  requests: ContainerSizes,
   template: Template,
-): number[] {
+): ReducedHours {
+  const removed = new Set<string>();
   const [some = []] = containers.values();
-  return some.map((_, hour) => {
-    const running = [...containers].filter(([, hours]) => (hours[hour] ?? Number.NaN) >= 0);
-    const isWhole = [...template.containers].every((name) => running.some(([own]) => own === name));
-    const kept = running.filter(([name]) => !isRemoved(name, template));
-    return isWhole && kept.length < running.length
-      ? kept.reduce((sum, [, hours]) => sum + (hours[hour] ?? 0), 0)
-      : Number.NaN;
+  const hours = some.map((_, hour) => {
+    const running = [...containers]
+      .map(([name, own]) => ({ name, bytes: own[hour] ?? Number.NaN }))
+      .filter(({ bytes }) => bytes >= 0);
+    const successors = findSuccessors(
+      new Map(running.map(({ name }) => [name, requests.get(name)])),
+      template.requests,
+    );
+    const gone = running.filter(({ name }) => isRemoved(name, template) && !successors.has(name));
+    for (const { name } of gone) removed.add(name);
+    return gone.length === 0
+      ? Number.NaN
+      : running.reduce((sum, one) => (gone.includes(one) ? sum : sum + one.bytes), 0);
   });
+  return { hours, removed };
 }

@@ -13,7 +13,7 @@ import type { PodSpec } from '../kubelet/pod-spec.ts';
 import type { Sample } from '../prometheus/client.ts';
 import { PrometheusError } from '../prometheus/failures.ts';
 import type { Node } from './cluster.ts';
-import { clusterOf, generationKey, joinKey, podKey } from './keys.ts';
+import { clusterOf, generationKey, joinKey } from './keys.ts';
 import { boundsFromSeries } from './namespace-bounds.ts';
 import type { Pod, WorkloadKey } from './pod.ts';
 import { podSpecOf } from './pod-detail.ts';
@@ -83,26 +83,29 @@ function specLookup({ rows }: CollectedReview): (pod: Pod) => PodSpec | undefine
 }
 
 /**
- * Workloads without pods, with the largest request among their pods in the window. Of a CronJob, only the last Job counts.
+ * Workloads without pods, with the request of their last pod, or the largest if their ages are unknown.
  */
 function restingWorkloadsOf({ rows, resting }: CollectedReview) {
   if (resting instanceof PrometheusError) return [];
-  const { keys, creators, pods, requests } = resting;
-  const requestByPod = new Map(requests.map((sample) => [podKey(sample, keys), sample.value]));
+  const { keys, creators, pods, requests, created } = resting;
+  const requestByPod = new Map(requests.map((sample) => [generationKey(sample, keys), sample.value]));
+  const times = new Map(created.map((sample) => [generationKey(sample, keys), sample.value]));
+  const timeOf = (pod: Sample): number => times.get(generationKey(pod, keys)) ?? 0;
+  const requestOf = (pod: Sample): number | undefined => requestByPod.get(generationKey(pod, keys));
   const creatorKey = (sample: Sample, name: string | undefined): string =>
     joinKey(clusterOf(sample, keys), sample.labels[keys.namespace], name);
   const owners = new Map(creators.map((one) => [creatorKey(one, creatorName(one)), one]));
   const workloads = new Map<string, { readonly workload: WorkloadKey; readonly requestBytes: number }>();
-  for (const pod of pods) {
-    const key = podKey(pod, keys);
+  for (const pod of pods.toSorted(
+    (a, b) => timeOf(a) - timeOf(b) || (requestOf(a) ?? 0) - (requestOf(b) ?? 0),
+  )) {
     // A pod without a series has no request if other pods have one.
-    const bytes = requestByPod.get(key) ?? (rows.requests.samples.length > 0 ? 0 : undefined);
+    const bytes = requestOf(pod) ?? (rows.requests.samples.length > 0 ? 0 : undefined);
     const owner = owners.get(creatorKey(pod, pod.labels.created_by_name));
     const { owner_kind: kind, owner_name: name, [keys.namespace]: namespace } = owner?.labels ?? {};
     if (bytes === undefined || !kind || !name || !namespace) continue;
     const workload = { cluster: clusterOf(pod, keys), namespace, kind, name };
-    const known = workloads.get(workloadText(workload))?.requestBytes ?? 0;
-    workloads.set(workloadText(workload), { workload, requestBytes: Math.max(bytes, known) });
+    workloads.set(workloadText(workload), { workload, requestBytes: bytes });
   }
   return [...workloads.values()];
 }

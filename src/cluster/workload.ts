@@ -87,6 +87,7 @@ function given(label: string | undefined): string | undefined {
 
 /** A container that was OOM-killed in the window while it had a limit. */
 export interface KilledContainer {
+  /** Today's name, if it was renamed. */
   readonly name: string;
   /** The highest limit at which it was killed. */
   readonly limitBytes: number;

@@ -6,6 +6,7 @@ import { groupBy, maxBy, oneOf, overRange, sumBy } from '../prometheus/promql.ts
 import { askByName, askInParts, askSamples, type Question } from './ask-in-parts.ts';
 import { askOperatorContainers, withWorkloadLabels } from './role-inputs.ts';
 import { type LabelKeys, narrow, type QueryScope, series } from './scope.ts';
+import { creationTime } from './substitutes.ts';
 
 interface OwnerInput {
   readonly samples: readonly Sample[];
@@ -127,15 +128,34 @@ export async function collectResting(
   const pods = await askByName([...new Set(creators.map(creatorName))], (names) => {
     const kinds = 'created_by_kind=~"Job|ReplicaSet|ReplicationController|StatefulSet"';
     const info = series(scope, 'kube_pod_info', kinds, oneOf('created_by_name', names));
-    return ask(groupBy([...podLabels, 'created_by_name'], overRange(info, range)));
+    return ask(groupBy([...podLabels, keys.uid, 'created_by_name'], overRange(info, range)));
   });
   /** Memory requests of these pods. Pods without a request have no sample. */
   const requests = await askByName(valuesOf(pods, keys.pod), (names) => {
     const metric = 'kube_pod_container_resource_requests';
     const memory = overRange(series(scope, metric, 'resource="memory"', oneOf(keys.pod, names)), range);
-    return ask(sumBy(podLabels, maxBy([...podLabels, keys.container], memory)));
+    return ask(sumBy([...podLabels, keys.uid], maxBy([...podLabels, keys.uid, keys.container], memory)));
   });
-  return { keys, creators, pods, requests };
+  const created = await askCreationTimes(question, valuesOf(pods, keys.pod), range);
+  return { keys, creators, pods, requests, created };
+}
+
+/** When the pods of these names in a range were created, in seconds, by uid. @throws PrometheusError */
+export function askCreationTimes(
+  question: Question,
+  names: readonly string[],
+  range: string,
+): Promise<readonly Sample[]> {
+  const { scope } = question;
+  const keys = scope.labels.ksm;
+  return askByName(names, (some) => {
+    const of = (metric: string): string =>
+      maxBy(
+        [keys.cluster, keys.namespace, keys.pod, keys.uid],
+        overRange(series(scope, metric, oneOf(keys.pod, some)), range),
+      );
+    return askSamples('creation_times', creationTime(of), question);
+  });
 }
 
 /**

@@ -8,8 +8,8 @@ import { hourMs } from './hours.ts';
 import { inCluster, narrow, series } from './scope.ts';
 import { containerSeries, podCgroupSeries } from './usage-sources.ts';
 
-/** The label that tells revisions apart, and what follows the workload's name in the names of its pods. */
-const ofControllers = { metric: 'kube_pod_info', label: 'created_by_name', suffix: '-[^-]+-[^-]+' };
+/** The label that tells revisions apart, and what follows the workload's name and a dash in the names of its pods. */
+const ofControllers = { metric: 'kube_pod_info', label: 'created_by_name', suffix: '.+' };
 /** Their revision is only in a pod label, which is not exported by default. */
 const ofImages = { metric: 'kube_pod_container_info', label: 'image' };
 
@@ -17,9 +17,12 @@ const revisionSources = new Map([
   ['Deployment', ofControllers],
   ['Rollout', ofControllers],
   ['DeploymentConfig', ofControllers],
-  ['StatefulSet', { ...ofImages, suffix: '-[0-9]+' }],
-  ['DaemonSet', { ...ofImages, suffix: '-[^-]+' }],
+  ['StatefulSet', { ...ofImages, suffix: '[0-9]+' }],
+  ['DaemonSet', { ...ofImages, suffix: '[^-]+' }],
 ]);
+
+/** Kubernetes cuts a longer prefix of a generated name, also in the middle of a ReplicaSet's hash. */
+const longestPrefix = 58;
 
 export const hasRevisions = (kind: string): boolean => revisionSources.has(kind);
 
@@ -52,18 +55,22 @@ function sourceOf({ workload }: ReleaseQuestion): typeof ofControllers {
 function scopeOf(question: ReleaseQuestion, exporter: 'ksm' | 'cadvisor'): ReleaseQuestion['scope'] {
   const { scope, workload } = question;
   const keys = scope.labels[exporter];
+  const prefix = quoteRegex(`${workload.name}-`.slice(0, longestPrefix));
   return narrow(inCluster(scope, workload.cluster), [
     labelMatcher(keys.namespace, '=', workload.namespace),
-    labelMatcher(keys.pod, '=~', `${quoteRegex(workload.name)}${sourceOf(question).suffix}`),
+    labelMatcher(keys.pod, '=~', `${prefix}${sourceOf(question).suffix}`),
   ]);
 }
 
 function revisionSeries(question: ReleaseQuestion, ...matchers: readonly string[]): string {
   const { metric, label } = sourceOf(question);
-  // The pods of a DaemonSet `api-agent` have names like those of a Deployment `api`.
+  // The pods of `api-agent` have names like those of `api`.
   const own =
     label === ofControllers.label
-      ? [labelMatcher('created_by_kind', '=~', 'ReplicaSet|ReplicationController')]
+      ? [
+          labelMatcher('created_by_kind', '=~', 'ReplicaSet|ReplicationController'),
+          labelMatcher(label, '=~', `${quoteRegex(question.workload.name)}-[^-]+`),
+        ]
       : [];
   return series(scopeOf(question, 'ksm'), metric, `${label}!=""`, ...own, ...matchers);
 }
@@ -86,17 +93,21 @@ export async function askRevisionHours(question: ReleaseQuestion): Promise<Revis
   }));
 }
 
-/** The hours in which pods were of these revisions, with the labels of kube-state-metrics. @throws PrometheusError */
+/**
+ * The hours in which pods were of these revisions, with the labels of kube-state-metrics.
+ * @param names undefined = all revisions.
+ * @throws PrometheusError
+ */
 export function askPodsOfRevisions(
   question: ReleaseQuestion,
-  names: readonly string[],
+  names?: readonly string[],
 ): Promise<HourSample[]> {
-  const selector = revisionSeries(question, oneOf(sourceOf(question).label, names));
+  const selector = revisionSeries(question, ...(names ? [oneOf(sourceOf(question).label, names)] : []));
   const { pod } = question.scope.labels.ksm;
   return askHours(question, 'revision_pods', (range) => groupBy([pod], overRange(selector, range)));
 }
 
-/** The hourly peaks of each pod, with the labels of cAdvisor. @throws PrometheusError */
+/** The hourly peaks of each pod with a name like those of the workload, with the labels of cAdvisor. @throws PrometheusError */
 export function askPeaksOfPods(question: ReleaseQuestion): Promise<HourSample[]> {
   const scope = scopeOf(question, 'cadvisor');
   const { pod, container } = scope.labels.cadvisor;

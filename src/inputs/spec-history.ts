@@ -105,10 +105,18 @@ export async function askFewAtOnce<Row>(
   return rows;
 }
 
-/** The parts of existing pods, as rows of one hour. @throws PrometheusError */
-export async function askSpecs(question: Question, names: readonly string[]): Promise<HourlyRow[]> {
+/**
+ * The parts of existing pods, as rows of one hour.
+ * @param range includes deleted pods.
+ * @throws PrometheusError
+ */
+export async function askSpecs(
+  question: Question,
+  names: readonly string[],
+  range?: string,
+): Promise<HourlyRow[]> {
   const samples = await askFewAtOnce(names, (some) =>
-    askSamples('specs', partsQuery(ofPods(question.scope, some), allParts), question),
+    askSamples('specs', partsQuery(ofPods(question.scope, some), allParts, range), question),
   );
   return samples.map(({ labels, value }) => ({ labels, hours: [value] }));
 }

@@ -85,6 +85,8 @@ function podLevelNeed(spec: PodSpec, need: PodNeed): PodNeed {
 
 /** After a rollout, the peaks of containers cover less time than those of the pod, and may still be too low. */
 const ENOUGH_OF_HOURS = 0.9;
+/** From this many hours on, peaks show the proportions of containers better than their requests do. */
+const HOURS_FOR_SHARES = 6;
 
 interface RunningContainer {
   readonly container: ContainerSpec;
@@ -129,7 +131,9 @@ export function sizeContainers(
 
 function sharesOf(totalBytes: number, running: readonly RunningContainer[]): number[] {
   const peaks = running.map(({ isKnown, peaks, killedAtBytes = 0 }) =>
-    isKnown && peaks ? Math.max(peaks.peakBytes, killedAtBytes) : undefined,
+    peaks && (isKnown || peaks.observedHours >= HOURS_FOR_SHARES)
+      ? Math.max(peaks.peakBytes, killedAtBytes)
+      : undefined,
   );
   const weights = peaks.every((bytes) => bytes !== undefined)
     ? peaks

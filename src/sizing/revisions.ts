@@ -28,6 +28,27 @@ export function firstHourAfterLeak(hours: readonly number[], podHours: number): 
   return highest(calm) - Math.min(...calm) < leakedBytes * calmGrowthRatio ? calmFrom : undefined;
 }
 
+/** Covers a weekend. */
+const leastHoursAfterCut = 72;
+/** Earlier pods were above today's limit for at least so many hours… */
+const leastHoursBeforeCut = 12;
+/** …which are this share of their time. The others may be the starts of pods. */
+const aboveLimitShare = 0.9;
+
+/**
+ * The first hour after a change that cut the usage for good: it was always above today's limit, and has been well below for days.
+ * A peak that comes and goes is no such change, even if the limit was lowered since.
+ */
+export function firstHourAfterCut(hours: readonly number[], limitBytes: number): number | undefined {
+  const firstHour = hours.findLastIndex((bytes) => bytes > limitBytes) + 1;
+  const before = hours.slice(0, firstHour).filter((bytes) => bytes >= 0);
+  const after = hours.slice(firstHour).filter((bytes) => bytes >= 0);
+  const aboveHours = before.filter((bytes) => bytes > limitBytes).length;
+  const wasAlwaysAbove = aboveHours >= Math.max(leastHoursBeforeCut, before.length * aboveLimitShare);
+  const isCalm = after.length >= leastHoursAfterCut && highest(after) <= highest(before) * calmPeakRatio;
+  return wasAlwaysAbove && isCalm ? firstHour : undefined;
+}
+
 /** 0 if no hour has data. */
 export function highest(hours: readonly number[]): number {
   return hours.reduce((most, bytes) => Math.max(most, bytes || 0), 0);

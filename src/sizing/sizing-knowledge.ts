@@ -18,7 +18,7 @@ export interface SizingKnowledge extends SizingFacts {
   earlierRequests(pod: Pod): EarlierRequests | undefined;
   /** Undefined if no earlier revision is known to matter. */
   revisionNotes(workload: WorkloadKey): RevisionNotes | undefined;
-  /** True if all its OOM kills were due to a leak that is fixed, or a release that was rolled back. */
+  /** True if all its OOM kills were due to a leak that is fixed, a release that was rolled back, or a container that was removed. */
   areKillsFixed(workload: WorkloadKey): boolean;
   /** True if a current pod has a peak above every limit that it had. */
   isPeakAboveLimit(workload: WorkloadKey): boolean;

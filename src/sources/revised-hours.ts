@@ -4,7 +4,9 @@ import {
   extendRequests,
   hoursWithoutRemoved,
   isRemoved,
+  type ReducedHours,
   requestHours,
+  requestsOf,
   type Template,
   templateOf,
 } from '../cluster/hourly-specs.ts';
@@ -32,6 +34,7 @@ import {
 } from '../inputs/spec-history.ts';
 import type { UsageSource } from '../inputs/usage-sources.ts';
 import { askPodsInRange } from '../window/past-hours.ts';
+import { askLastPods } from './last-pods.ts';
 
 /** All that is kept of a revised workload. Arrays begin at `firstHour`; NaN = unknown. */
 export interface RevisedHours {
@@ -91,10 +94,14 @@ export async function readRevisedHours(
   const { oldestHour, timeMs, scope } = question;
   const current = workloads.flatMap(({ pods }) => pods.map(({ name }) => name));
   const specs = byPod(await askSpecs(question, [...new Set(current)]), scope.labels.ksm);
+  const lastSpecs = await askLastSpecs(question, workloads);
   const started = workloads.map((one) => {
     const rowsOf = (pod: Pod): readonly HourlyRow[] =>
       ofGeneration(specs.get(keyOfPod(pod)) ?? [], pod, scope.labels.ksm);
-    const template = templateOf(one.pods.flatMap(rowsOf), scope.labels.ksm);
+    const template = templateOf(
+      lastSpecs.get(workloadText(one.workload)) ?? one.pods.flatMap(rowsOf),
+      scope.labels.ksm,
+    );
     const areRequestsKnown = one.pods.every(
       (pod) =>
         rowsOf(pod).length === 0 || requestHours(rowsOf(pod), scope.labels.ksm)[0] === pod.requestBytes,
@@ -131,7 +138,27 @@ export async function readRevisedHours(
   return new Map([...tallies].map(([key, tally]) => [key, finish(tally, hours)]));
 }
 
-function ofGeneration(rows: readonly HourlyRow[], { uid }: Pod, keys: LabelKeys): HourlyRow[] {
+/** The parts of the last pod of the workloads that have none now. By `workloadText`. */
+async function askLastSpecs(
+  question: RevisedQuestion,
+  workloads: readonly RevisedWorkload[],
+): Promise<Map<string, HourlyRow[]>> {
+  const keys = question.scope.labels.ksm;
+  const range = formatDuration(question.timeMs - (question.oldestHour - 1) * hourMs);
+  const resting = workloads.filter(({ pods }) => pods.length === 0).map(({ workload }) => workload);
+  const last = [...(await askLastPods(question, resting, range))];
+  const specs = byPod(
+    await askSpecs(
+      question,
+      last.map(([, { name }]) => name),
+      range,
+    ),
+    keys,
+  );
+  return new Map(last.map(([key, pod]) => [key, ofGeneration(specs.get(keyOfPod(pod)) ?? [], pod, keys)]));
+}
+
+function ofGeneration(rows: readonly HourlyRow[], { uid }: Pick<Pod, 'uid'>, keys: LabelKeys): HourlyRow[] {
   return rows.filter(({ labels }) => uid === undefined || (labels[keys.uid] ?? uid) === uid);
 }
 
@@ -206,7 +233,8 @@ async function addPods(
     const own = (containers.get(key) ?? []).map(
       ({ labels, hours }) => [labels[cadvisor.container] ?? '', hours] as const,
     );
-    addContainers(tally, row.hours, new Map(own));
+    const requests = requestsOf(specs.get(key) ?? [], ksm);
+    addContainers(tally, row.hours, hoursWithoutRemoved(new Map(own), requests, tally.template));
   }
 }
 
@@ -243,20 +271,17 @@ function addRequests(
 }
 
 function addContainers(
-  { template, mostBytes, corrected, removed }: Tally,
+  { mostBytes, corrected, removed }: Tally,
   peaks: readonly number[],
-  containers: ReadonlyMap<string, readonly number[]>,
+  reduced: ReducedHours,
 ): void {
-  const without = hoursWithoutRemoved(containers, template);
+  const without = reduced.hours;
   const isCorrected = (i: number): boolean => (without[i] ?? Number.NaN) >= 0;
   raise(
     mostBytes,
     peaks.map((bytes, i) => (isCorrected(i) ? (without[i] ?? bytes) : bytes)),
   );
-  for (const [name, hours] of containers) {
-    if (isRemoved(name, template) && hours.some((bytes, i) => bytes >= 0 && isCorrected(i)))
-      removed.add(name);
-  }
+  for (const name of reduced.removed) removed.add(name);
   // The recording rule may count a peak for the next hour.
   for (const i of without.keys()) if (isCorrected(i)) corrected.add(i).add(i + 1);
 }

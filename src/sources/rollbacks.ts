@@ -148,7 +148,12 @@ async function askOtherPeaks(
   const firstHour = Math.max(question.firstHour, Math.min(...undone.map(({ hours }) => hours[0] ?? 0)));
   const since = { ...question, firstHour };
   const names = undone.map(({ name }) => name);
-  const [undonePods, peaks] = await Promise.all([askPodsOfRevisions(since, names), askPeaksOfPods(since)]);
+  const [undonePods, allPods, peaks] = await Promise.all([
+    askPodsOfRevisions(since, names),
+    askPodsOfRevisions(since),
+    askPeaksOfPods(since),
+  ]);
+  const ownPods = new Set(allPods.map(({ labels }) => labels[ksm.pod]));
   const otherPeaks = new Map<number, number>();
   const leftOut = new Set<string>();
   for (const { labels, hour } of undonePods) {
@@ -159,7 +164,8 @@ async function askOtherPeaks(
     }
   }
   for (const { labels, hour, value } of peaks) {
-    if (!otherPeaks.has(hour) || leftOut.has(joinKey(labels[cadvisor.pod], String(hour)))) continue;
+    const pod = labels[cadvisor.pod];
+    if (!ownPods.has(pod) || !otherPeaks.has(hour) || leftOut.has(joinKey(pod, String(hour)))) continue;
     otherPeaks.set(hour, Math.max(value, otherPeaks.get(hour) || 0));
   }
   // An hour that has not begun has no peaks yet.

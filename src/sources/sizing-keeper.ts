@@ -1,5 +1,11 @@
 import { joinKey, podKey } from '../cluster/keys.ts';
-import { joinOomKills, type KillFacts, killFactsOf } from '../cluster/oom-kills.ts';
+import {
+  joinOomKills,
+  type KillFacts,
+  type KillsByWorkload,
+  killFactsOf,
+  noKillFacts,
+} from '../cluster/oom-kills.ts';
 import type { Pod, WorkloadKey } from '../cluster/pod.ts';
 import {
   joinMemoryAutoscalers,
@@ -8,6 +14,7 @@ import {
   ownerText,
   workloadText,
 } from '../cluster/workload.ts';
+import { formatDuration } from '../foundation/time.ts';
 import { stagedInputs } from '../inputs/detail-inputs.ts';
 import { hourMs } from '../inputs/hours.ts';
 import { inCluster, narrow } from '../inputs/scope.ts';
@@ -16,14 +23,17 @@ import {
   collectMemoryAutoscalers,
   collectOomKills,
   collectPodLimits,
+  type OomKillInputs,
   type SizingInputQuery,
 } from '../inputs/sizing-inputs.ts';
+import type { Sample } from '../prometheus/client.ts';
 import { labelMatcher } from '../prometheus/promql.ts';
 import { isHistoryKnown } from '../ranking/snapshot.ts';
 import type { SizingKnowledge } from '../sizing/sizing-knowledge.ts';
 import { findPeaksAboveLimits } from './impossible-peaks.ts';
 import { type KeptQuestion, keepAnswer } from './kept-answer.ts';
-import { alignHours } from './revised-hours.ts';
+import { askLastPods } from './last-pods.ts';
+import { alignHours, keyOfPod } from './revised-hours.ts';
 import { createRevisionKeeper, type RevisionRefresh } from './revision-keeper.ts';
 import { keptPeriods, type Period, type Releases, readReleases, withoutRolledBack } from './rollbacks.ts';
 import { correctHours, noPast, readWorkloadPast, type WorkloadPast } from './workload-past.ts';
@@ -44,7 +54,7 @@ function about(what: string, cost: string): KeptQuestion {
 export function createSizingKeeper(
   source: Pick<SizingInputQuery, 'client' | 'scope' | 'windowMs'>,
 ): SizingKeeper {
-  const oomKills = keepAnswer<KillFacts>(about('OOM kills', stagedInputs.oom_kills.cost), noSizingFacts);
+  const oomKills = keepAnswer<KillFacts>(about('OOM kills', stagedInputs.oom_kills.cost), noKillFacts);
   const autoscalers = keepAnswer(
     about('autoscalers on memory', stagedInputs.memory_autoscalers.cost),
     noSizingFacts.hasMemoryAutoscaler,
@@ -84,7 +94,9 @@ export function createSizingKeeper(
         return hours.map((bytes, i) => Math.min(bytes, most[i] || bytes));
       };
       await Promise.all([
-        oomKills.update(evaluatedAtMs, () => askKills(query, pods)),
+        oomKills.update(evaluatedAtMs, () =>
+          askKills(query, pods).then((found) => compareLimits(query, pods, found)),
+        ),
         autoscalers.update(evaluatedAtMs, async () =>
           joinMemoryAutoscalers(await collectMemoryAutoscalers(query)),
         ),
@@ -101,7 +113,7 @@ export function createSizingKeeper(
         const read = (): Promise<void> => revisions.read(refresh);
         await followed.update(evaluatedAtMs, () => revisions.follow(refresh).then(read), read);
         await past.update(evaluatedAtMs, async () => {
-          const found = await readWorkloadPast(query, pods, window);
+          const found = await readWorkloadPast(query, pods, window, limits.value);
           const releases = await readReleases(query, pods, {
             window,
             oomKills: oomKills.value.oomKills,
@@ -114,17 +126,17 @@ export function createSizingKeeper(
       const found = past.value;
       const { leaks, releases, withFixedKills } = found;
       const kills = oomKills.value;
+      const removedOf = (workload: WorkloadKey): readonly string[] =>
+        revisions.hoursOf(workload)?.removed ?? [];
+      const areKillsFixed = (workload: WorkloadKey): boolean =>
+        Boolean(kills.oomKills(workload)) &&
+        (withFixedKills.has(workloadText(workload)) ||
+          kills.killedNames(workload).every((name) => removedOf(workload).includes(name)));
       return {
         oomKills: kills.oomKills,
-        killedContainers(workload) {
-          const killed = kills.killedContainers(workload);
-          if (killed.length === 0) return killed;
-          const key = workloadText(workload);
-          return killed.filter(
-            ({ name }) => !withFixedKills.has(key) && !revisions.hoursOf(workload)?.removed.includes(name),
-          );
-        },
-        areKillsFixed: (workload) => withFixedKills.has(workloadText(workload)),
+        killedContainers: (workload) =>
+          areKillsFixed(workload) ? [] : kills.killedContainers(workload, removedOf(workload)),
+        areKillsFixed,
         hasMemoryAutoscaler: autoscalers.value,
         limitBytes: limits.value,
         isPeakAboveLimit: (workload) => aboveLimits.value.has(workloadText(workload)),
@@ -154,15 +166,51 @@ export function createSizingKeeper(
   };
 }
 
-async function askKills(query: SizingInputQuery, pods: readonly Pod[]): Promise<KillFacts> {
+interface FoundKills {
+  readonly inputs: OomKillInputs;
+  readonly kills: KillsByWorkload;
+}
+
+async function askKills(query: SizingInputQuery, pods: readonly Pod[]): Promise<FoundKills> {
   const living = new Set(pods.map(({ cluster, namespace, name }) => joinKey(cluster, namespace, name)));
   const isLiving = (pod: Parameters<typeof podKey>[0]): boolean =>
     living.has(podKey(pod, query.scope.labels.ksm) ?? '');
   const inputs = await collectOomKills({ ...query, isLiving });
-  const kills = joinOomKills(inputs, pods);
+  return { inputs, kills: joinOomKills(inputs, pods) };
+}
+
+/** Compares the limits of kills with those of a current pod, or else of the last one. */
+async function compareLimits(
+  query: SizingInputQuery,
+  pods: readonly Pod[],
+  { inputs, kills }: FoundKills,
+): Promise<KillFacts> {
   const current = kills.size === 0 ? [] : onePodOfEach(pods.filter((pod) => kills.has(ownerText(pod))));
-  const names = current.map(({ name }) => name);
-  return killFactsOf(kills, inputs, { pods: current, limits: await collectContainerLimits(query, names) });
+  const running = new Set(current.map(ownerText));
+  const resting = [...kills].filter(([key]) => !running.has(key)).map(([, { workload }]) => workload);
+  const range = formatDuration(query.windowMs);
+  const last = [...(await askLastPods(query, resting, range)).values()];
+  const keys = query.scope.labels.ksm;
+  const uids = new Map(last.map((pod) => [keyOfPod(pod), pod.uid]));
+  const [limits, lastLimits] = await Promise.all([
+    collectContainerLimits(
+      query,
+      current.map(({ name }) => name),
+    ),
+    collectContainerLimits(
+      query,
+      last.map(({ name }) => name),
+      range,
+    ),
+  ]);
+  const isOfLast = (sample: Sample): boolean => {
+    const key = podKey(sample, keys) ?? '';
+    return uids.has(key) && (sample.labels[keys.uid] ?? uids.get(key)) === uids.get(key);
+  };
+  return killFactsOf(kills, inputs, {
+    pods: [...current, ...last],
+    limits: [...limits, ...lastLimits.filter(isOfLast)],
+  });
 }
 
 /** The workloads that were killed in the window, but only by a leak that is fixed or a release that was rolled back. By `workloadText`. */
@@ -186,11 +234,11 @@ async function askFixedKills(
     const scope = narrow(inCluster(query.scope, cluster), matchers);
     const fromMs = firstHour === undefined ? query.timeMs - query.windowMs : firstHour * hourMs;
     const periods = keptPeriods({ fromMs, untilMs: query.timeMs }, undone);
-    const ask = ({ fromMs, untilMs }: Period): Promise<KillFacts> =>
+    const ask = ({ fromMs, untilMs }: Period): Promise<FoundKills> =>
       askKills({ ...query, scope, timeMs: untilMs, windowMs: untilMs - fromMs }, pods);
     // The other kills show that kills are exported, even if no pod ended in these periods.
     const kills = await Promise.all(periods.map(ask));
-    if (!kills.some((one) => one.oomKills(workload))) fixed.add(ownerText(pod));
+    if (!kills.some((one) => one.kills.has(ownerText(pod)))) fixed.add(ownerText(pod));
   }
   return fixed;
 }

@@ -1,18 +1,18 @@
-/** Finds out what in the hourly peaks of workloads is not their need: page cache and fixed leaks. */
+/** Finds out what in the hourly peaks of workloads is not their need: page cache, fixed leaks, and usage that was cut for good. */
 import type { Pod, WorkloadKey } from '../cluster/pod.ts';
-import { ownerText } from '../cluster/workload.ts';
+import { ownerText, type SizingFacts } from '../cluster/workload.ts';
 import { groupBy } from '../foundation/maps.ts';
 import { finishInTurns, type Steps } from '../foundation/steps.ts';
 import type { Question } from '../inputs/ask-in-parts.ts';
 import { type HourRange, hourMs } from '../inputs/hours.ts';
 import { askRssHours, hoursOfSeries } from '../inputs/revision-inputs.ts';
 import { findLeak, findLeaks, type LeakTrend } from '../sizing/leaks.ts';
-import { firstHourAfterLeak, highest } from '../sizing/revisions.ts';
+import { firstHourAfterCut, firstHourAfterLeak, highest } from '../sizing/revisions.ts';
 import type { PeakWindow } from '../window/peak-window.ts';
 
 /** Hours are numbered as in `HourRange`, so that a correction stays valid while the window moves. */
 export interface Correction {
-  /** Earlier hours had a leak that is fixed. */
+  /** Earlier hours had a leak that is fixed, or usage that was cut for good. */
   readonly firstHour?: number;
 }
 
@@ -34,6 +34,7 @@ const workloadsAtOnce = 500;
 /** A workload whose peak is from pods that were replaced. */
 interface Changed {
   readonly key: string;
+  readonly workload: WorkloadKey;
   readonly hours: readonly number[];
   readonly podHours: number;
 }
@@ -43,19 +44,23 @@ export async function readWorkloadPast(
   question: Question,
   pods: readonly Pod[],
   window: PeakWindow,
+  limitOf: SizingFacts['limitBytes'],
 ): Promise<WorkloadPast> {
   const corrections = new Map<string, Correction>();
+  const fixedLeaks = new Set<string>();
   const changed = await finishInTurns(findChanged(pods, window));
   for (const one of changed) {
     const range = completeHours(question.timeMs, one.hours);
-    const fixedAt = firstHourAfterLeak(one.hours, one.podHours);
+    const afterLeak = firstHourAfterLeak(one.hours, one.podHours);
+    if (afterLeak !== undefined) fixedLeaks.add(one.key);
+    const fixedAt = afterLeak ?? firstHourAfterCut(one.hours, limitOf(one.workload) ?? Infinity);
     if (fixedAt !== undefined) corrections.set(one.key, { firstHour: range.first + fixedAt });
   }
   const leaks = new Map<string, LeakTrend>();
   const growing = await finishInTurns(findLeaks(pods, window));
   for (const [i, { pod, leak, hours }] of growing.entries()) {
     const key = ownerText(pod);
-    if (leaks.has(key) || corrections.get(key)?.firstHour !== undefined) continue;
+    if (leaks.has(key) || fixedLeaks.has(key)) continue;
     const rss = i < mostAsked ? await askRss(question, pod, hours) : undefined;
     if (rss === undefined || findLeak(rss) !== undefined) leaks.set(key, leak);
   }
@@ -94,7 +99,7 @@ function* findChanged(all: readonly Pod[], window: PeakWindow): Steps<Changed[]>
     const ownBytes = highest(peaks.map(({ peakBytes }) => peakBytes));
     if (peaks.length === 0 || highest(hours) <= ownBytes * apartRatio) continue;
     const podHours = highest(peaks.map(({ observedHours }) => observedHours));
-    changed.push({ key, hours, podHours });
+    changed.push({ key, workload: workloadOf(first), hours, podHours });
   }
   return changed;
 }

@@ -27,7 +27,7 @@ function collected(samples: typeof answered): CollectedReview {
   });
   return {
     rows: Object.fromEntries(rows) as CollectedReview['rows'],
-    resting: { keys, creators: [], pods: [], requests: [] },
+    resting: { keys, creators: [], pods: [], requests: [], created: [] },
   };
 }
 
@@ -41,4 +41,20 @@ test('limits that are not exported do not count as unset', () => {
   const facts = joinWorkloadFacts(collected({ ...answered, limits: [] }));
   expect(facts.specOf(podOf({ name: 'api' }))).toBeUndefined();
   expect(facts.gaps).toContainEqual(expect.stringMatching(/^There are no series for limits/));
+});
+
+test('a workload without pods has the request of its last pod', () => {
+  const base = collected(answered);
+  const of = (uid: string, value: number) => ({
+    labels: { namespace: 'shop', pod: 'db-0', uid, created_by_name: 'db' },
+    value,
+  });
+  const resting = {
+    keys: base.rows.containers.keys,
+    creators: [{ labels: { namespace: 'shop', owner_kind: 'StatefulSet', owner_name: 'db' }, value: 1 }],
+    pods: [of('new', 1), of('old', 1)],
+    requests: [of('new', 300), of('old', 2000)],
+    created: [of('new', 20), of('old', 10)],
+  };
+  expect(joinWorkloadFacts({ ...base, resting }).restingWorkloads).toMatchObject([{ requestBytes: 300 }]);
 });

@@ -160,6 +160,18 @@ describe('the containers of a pod', () => {
       );
     });
 
+    test('share the need by their peaks after a few hours', () => {
+      const containers = ['a', 'b'].map((name, i) => ({ name, requests: memory(mi(900 - 800 * i)) }));
+      const sizing = sizeContainers({ containers, initContainers: [] }, hoursOf(6), {
+        ...need,
+        neededBytes: mi(900),
+      });
+      expect(sizing.map(({ recommendedRequestBytes }) => recommendedRequestBytes)).toEqual([
+        mi(300),
+        mi(600),
+      ]);
+    });
+
     test('get lower limits once they have as much history', () => {
       const sizing = sizeContainers(guaranteed('a', 'b'), hoursOf(160), need);
       expect(sizing.map(({ isLimitHeld }) => isLimitHeld)).toEqual([false, false]);

@@ -1,8 +1,11 @@
 import { afterAll, beforeAll, expect, test } from 'vitest';
-import { mi } from '../../demo/cluster/units.ts';
+import { hourMs, mi } from '../../demo/cluster/units.ts';
+import { podUsageSources } from '../../src/inputs/usage-sources.ts';
 import type { PrometheusClient } from '../../src/prometheus/client.ts';
+import { readRevisedHours } from '../../src/sources/revised-hours.ts';
+import { plainScope } from '../support/plain-scope.ts';
 import { startPrometheusWith, type TestPrometheus } from '../support/prometheus.ts';
-import { lastingClient, type RevisedPod, refresherOf, seriesOfPod } from './revised-cluster.ts';
+import { lastingClient, nowMs, type RevisedPod, refresherOf, seriesOfPod } from './revised-cluster.ts';
 
 type Containers = RevisedPod['containers'];
 const app = (request: number, use: number): Containers => ({ app: { request, use } });
@@ -25,7 +28,9 @@ const resized = (name: string, request: [number, number], use: [number, number],
     containers: { app: { request: by(request), use: by(use) } },
   };
 };
-const crowd = Array.from({ length: 25 }, (_, i) => `crowd${i}`);
+/** Kubernetes cuts the names of its pods in the hash of the ReplicaSet. */
+const long = 'x'.repeat(56);
+const crowd = Array.from({ length: 22 }, (_, i) => `crowd${i}`);
 
 const pods: RevisedPod[] = [
   ...rollout('same', app(500, 400), app(500, 400)),
@@ -41,6 +46,26 @@ const pods: RevisedPod[] = [
     app(500, 400),
   ),
   ...rollout('renamed', { main: { request: 1000, use: 800 } }, app(500, 400)),
+  ...rollout(
+    'swapped',
+    { ...app(500, 400), log: { request: 1500, use: 1200 } },
+    { ...app(500, 400), ship: { request: 50, use: 40 } },
+  ),
+  ...rollout(
+    'both',
+    { main: { request: 500, use: 450 }, cache: { request: 3000, use: 2400 } },
+    app(500, 400),
+  ),
+  {
+    name: 'idle-a-1',
+    owner: 'ReplicaSet/idle-a',
+    to: change,
+    containers: { ...app(500, 450), cache: { request: 3000, use: 2400 } },
+  },
+  { name: 'idle-b-1', owner: 'ReplicaSet/idle-b', from: change, to: 5, containers: app(500, 400) },
+  { name: `${long}-axk2p9`, owner: `ReplicaSet/${long}-ab`, containers: app(400, 300) },
+  { name: `${long}-cw7r4z`, owner: `ReplicaSet/${long}-cd`, from: 9, to: 8, containers: app(400, 3000) },
+  { name: 'back-end-a-1', owner: 'ReplicaSet/back-end-a', containers: app(4000, 3500) },
   ...crowd.flatMap((name) =>
     rollout(name, { ...app(500, 400), log: { request: 100, use: 50 } }, app(500, 400)),
   ),
@@ -93,7 +118,9 @@ test.each(
     ['small', 0, 0, 0.84, 400],
     ['meshed', 0, 0, 0.8, 400],
     ['renamed', 0, 0, 0.8, 800],
-    ['back', 1, 1, 2, 3000],
+    ['swapped', 0, 0, 0.8, 440],
+    ['both', 0, 0, 2850 / 3500, 450],
+    ['back', 1, 1, 2, 800],
     ['canary', 1, 0, 2, 800],
     ['cron', 0.5, 0.5, 2, 800],
     ['store', 0, 0, 0.8, 400],
@@ -126,6 +153,25 @@ test.each(
 
 test('a removed container is left out of every workload, however small it was', () => {
   expect(crowd.map((name) => readings.command?.workload(name)?.peakBytes)).toEqual(crowd.map(() => mi(400)));
+});
+
+test('a release that was rolled back is found, however long the name of its workload is', () => {
+  expect(readings.command?.workload(long)?.peakBytes).toBe(mi(300));
+});
+
+test('a workload without pods has the containers of its last pod', async () => {
+  const workload = { cluster: undefined, namespace: 'shop', kind: 'Deployment', name: 'idle' };
+  const oldestHour = Math.floor(nowMs / hourMs) - 47;
+  const question = {
+    client,
+    scope: plainScope,
+    timeMs: nowMs,
+    oldestHour,
+    usage: podUsageSources.find(({ metric }) => metric.includes('pod cgroup')) ?? podUsageSources[0],
+    hasDeletedPods: true,
+  };
+  const [hours] = (await readRevisedHours(question, [{ workload, pods: [], known: undefined }])).values();
+  expect([hours?.removed, hours?.mostBytes?.[0]]).toEqual([['cache'], mi(450)]);
 });
 
 test('the hours of a workload that kept its containers and requests are not read again', async () => {

@@ -61,6 +61,16 @@ const cluster = {
       }),
       restarting('raised', ended('OOMKilled', 9), { deletedMs: nowMs - 5 * hourMs }),
       podNamed('raised-1', 'raised', { containers: [{ request: mi(100), limit: mi(800) }] }),
+      restarting('resting', ended('OOMKilled', 9), { deletedMs: nowMs - 8 * hourMs }),
+      podNamed('resting-1', 'resting', {
+        createdMs: nowMs - 7 * hourMs,
+        deletedMs: nowMs - 5 * hourMs,
+        containers: [{ request: mi(100), limit: mi(800) }],
+      }),
+      restarting('renamed', ended('OOMKilled', 9), { deletedMs: nowMs - 5 * hourMs }),
+      podNamed('renamed-1', 'renamed', {
+        containers: [{ name: 'server', request: mi(100), limit: mi(200) }],
+      }),
       podNamed('once-0', 'once', { deletedMs: nowMs - 5 * hourMs }),
       podNamed('ended-long-ago-0', 'ended-long-ago', {}),
       podNamed('meshed-0', 'meshed', {}),
@@ -169,6 +179,9 @@ describe('the inputs of recommended requests, in a real Prometheus', () => {
     ['meshed', 64, false],
     ['raised', 200, true],
     ['resized', 400, true],
+    ['resting', 200, true],
+    ['gone', 200, false],
+    ['renamed', 200, false],
   ])('the kills of %s have the limit of their time', async (name, limitMi, isLimitRaised) => {
     expect((await lookAt()).killedContainers(keyOf(name))).toMatchObject([
       { limitBytes: mi(limitMi), isLimitRaised },
@@ -188,6 +201,10 @@ describe('the inputs of recommended requests, in a real Prometheus', () => {
       mi(200),
     );
     expect(found.size).toBe(Number(isAbove));
+  });
+
+  test('the kills of a renamed container count for its new name', async () => {
+    expect((await lookAt()).killedContainers(keyOf('renamed'))).toMatchObject([{ name: 'server' }]);
   });
 
   test('a memory autoscaler is found only at its target', async () => {

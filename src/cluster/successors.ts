@@ -1,0 +1,36 @@
+/** Which of today's containers does the work of one that is gone. No series says so, but a renamed container keeps its size. */
+
+/** Requests or limits by container; undefined = it has none. */
+export type ContainerSizes = ReadonlyMap<string, number | undefined>;
+
+/** A container with less than this share of another one's size replaces it with a different program. */
+const leastShare = 0.25;
+
+/** Several containers were merged into one that has at least this share of their sum. */
+const mergedShare = 0.75;
+
+/**
+ * Today's name of each renamed container, by its earlier name. The most similar ones are paired first. If a size is unknown,
+ * they may be the same. A pod of which nothing else is left has at least one that was renamed.
+ * @param earlier all containers of an earlier pod.
+ */
+export function findSuccessors(earlier: ContainerSizes, today: ContainerSizes): Map<string, string> {
+  const gone = [...earlier].filter(([name]) => !today.has(name));
+  const added = [...today].filter(([name]) => !earlier.has(name));
+  const pairs = gone
+    .flatMap(([from, before]) =>
+      added.map(([to, now]) => ({ from, to, before, now, share: before && now ? now / before : 1 })),
+    )
+    .sort((a, b) => Math.abs(Math.log(a.share)) - Math.abs(Math.log(b.share)));
+  const successors = new Map<string, string>();
+  const takenBytes = new Map<string, number>();
+  for (const { from, to, before = 0, now = Infinity, share } of pairs) {
+    const taken = takenBytes.get(to);
+    const isNothingLeft = gone.length === earlier.size && successors.size === 0;
+    const fits = taken === undefined ? share >= leastShare : now >= (taken + before) * mergedShare;
+    if (successors.has(from) || !(fits || isNothingLeft)) continue;
+    successors.set(from, to);
+    takenBytes.set(to, (taken ?? 0) + before);
+  }
+  return successors;
+}

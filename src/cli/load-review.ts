@@ -7,6 +7,7 @@ import { sourceContext } from './load-source.ts';
 export function loadReview(
   source: Exclude<Source, SourceOfNow>,
   context: CommandContext,
+  needs: { readonly needsNodeDays?: boolean } = {},
 ): Promise<ReviewReading> {
-  return readForReview(source, sourceContext(context));
+  return readForReview(source, sourceContext(context), needs);
 }

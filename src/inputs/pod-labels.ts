@@ -27,6 +27,22 @@ export async function collectLabeledPods(
   return askSamples('pod_labels', groupBy([cluster, namespace, pod], matching), question);
 }
 
+/** The pods and namespaces that have a label. Its value is in the label `exportedName(key)`. @throws PrometheusError */
+export async function collectLabelValues(
+  key: string,
+  question: Question,
+): Promise<Readonly<Record<'pods' | 'namespaces', readonly Sample[]>>> {
+  const { scope } = question;
+  const { cluster, namespace, pod } = scope.labels.ksm;
+  const name = exportedName(key);
+  const ask = (metric: string, ...by: readonly string[]): Promise<readonly Sample[]> => {
+    const labeled = series(scope, metric, labelMatcher(name, '!=', ''));
+    return askSamples('pod_labels', groupBy([cluster, namespace, name, ...by], labeled), question);
+  };
+  const [pods, namespaces] = await Promise.all([ask('kube_pod_labels', pod), ask('kube_namespace_labels')]);
+  return { pods, namespaces };
+}
+
 const matchOperators = { In: '=~', NotIn: '!~', Exists: '!=', DoesNotExist: '=' } as const;
 
 function matcherOf({ key, operator, values }: LabelRequirement): string {

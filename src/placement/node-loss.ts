@@ -84,7 +84,7 @@ function isPrioritized({ priority }: Pick<Pod, 'priority'>): boolean {
 }
 
 /** A higher count would not change what to do, and takes longer to simulate. */
-const mostSpareNodes = 10;
+export const mostSpareNodes = 10;
 
 /**
  * Counts how many nodes can be lost at once, up to ten, before a prioritized pod is evicted or fits on no node. Nodes

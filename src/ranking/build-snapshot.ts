@@ -114,7 +114,7 @@ export function inputStates({ rows }: CollectedInputs): InputState[] {
   });
 }
 
-function countPriorities(nodes: readonly RankedNode[]): PriorityCount[] {
+export function countPriorities(nodes: readonly RankedNode[]): PriorityCount[] {
   const counts: { priority: number; priorityClass: string | undefined; pods: number }[] = [];
   for (const { pods } of nodes) {
     for (const { pod } of pods) {

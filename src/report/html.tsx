@@ -7,27 +7,28 @@ import { fullName } from '../cluster/names.ts';
 import { sortBy } from '../foundation/sort.ts';
 import { formatMoment } from '../foundation/time.ts';
 import { hourMs } from '../inputs/hours.ts';
-import type { ScopedReview } from '../review/choice.ts';
 import type { Finding } from '../review/findings.ts';
-import type { WorkloadReview } from '../review/review.ts';
+import type { NodeReview, WorkloadReview } from '../review/review.ts';
 import { nameOf } from '../review/review.ts';
-import { urgencyOf } from '../review/workload-findings.ts';
-import { UsageBar } from '../web/parts/bars.tsx';
+import { isDanger, urgencyOf } from '../review/workload-findings.ts';
+import { MemoryLegend, UsageBar } from '../web/parts/bars.tsx';
 import { PeakChart } from '../web/parts/peak-chart.tsx';
 import { type Column, Table } from '../web/parts/table.tsx';
 import styles from '../web/styles/report.css?inline';
+import { groupTable } from './group-totals.ts';
+import { reviewHead, reviewNotes } from './head.ts';
+import type { Report, Section } from './report.ts';
 import { reviewTitle } from './scope.ts';
 import {
   foundIn,
   ratioText,
   recommendationText,
   remedyText,
-  reviewHead,
-  totalText,
+  type Column as TextColumn,
   workloadColumns,
 } from './text.ts';
 
-export function reviewHtml(review: ScopedReview, evaluatedAtMs: number): string {
+export function reviewHtml(review: Report, evaluatedAtMs: number): string {
   return `<!doctype html>
 <html lang="en">
 <head>
@@ -37,64 +38,116 @@ export function reviewHtml(review: ScopedReview, evaluatedAtMs: number): string 
 ${renderToString(<title>{reviewTitle(review)}</title>)}
 <style>${styles}</style>
 </head>
-<body>${renderToString(<Report review={review} evaluatedAtMs={evaluatedAtMs} />)}</body>
+<body>${renderToString(<Page review={review} evaluatedAtMs={evaluatedAtMs} />)}</body>
 </html>
 `;
 }
 
-function Report({
-  review,
-  evaluatedAtMs,
-}: {
-  readonly review: ScopedReview;
-  readonly evaluatedAtMs: number;
-}) {
-  const { cluster, nodes, workloads, matching = workloads } = review;
+/** Further findings are listed without a chart. */
+const mostCharts = 9;
+
+function Page({ review, evaluatedAtMs }: { readonly review: Report; readonly evaluatedAtMs: number }) {
+  const { nodes, workloads, matching = workloads } = review;
   const tableTitle =
     workloads.length < matching.length
       ? `${workloads.length} of ${count(matching.length, 'workload')}`
       : 'All workloads';
-  const { gain, urgent, details, gaps } = reviewHead(review);
+  const { gain, state, gaps, sections } = reviewHead(review);
+  const groups = groupTable(review);
+  const fullNodes = mostUrgentFirst(nodes.filter(({ findings }) => findings.some(isDanger))).slice(
+    0,
+    mostCharts,
+  );
+  const charted = mostUrgentFirst(workloads).slice(0, mostCharts);
+  const shown = new Set<Finding>(
+    [...fullNodes, ...charted].flatMap(({ findings }): readonly Finding[] => findings),
+  );
+  const others = foundIn(review).filter(([, finding]) => !shown.has(finding));
+  const notes = reviewNotes(review);
   return (
     <main>
       <h1>{reviewTitle(review)}</h1>
       <p class="minor">As of {formatMoment(evaluatedAtMs)}</p>
       <p class="lead">{gain}</p>
-      <p>{urgent}</p>
+      <p>{state.join(' ')}</p>
       {gaps.map((gap) => (
         <p key={gap} class="notice tone-warning">
           Incomplete: {gap}
         </p>
       ))}
-      {details.map((line) => (
-        <p key={line} class="minor">
-          {line}
-        </p>
-      ))}
-      {foundIn(review).length > 0 && <h2>Findings</h2>}
-      <div class="cards">
-        {cluster.findings.length > 0 && (
-          <Card
-            title={review.filters === undefined ? 'Cluster' : 'Pending pods'}
-            findings={cluster.findings}
-          />
-        )}
-        {mostUrgentFirst(nodes).map((node) => (
-          <Card key={fullName(node)} title={fullName(node)} findings={node.findings}>
-            <UsageBar usageBytes={node.podsBytes} requestBytes={node.requestsBytes} />
-            <p class="minor">
-              Pods use {totalText(node.podsBytes)} of {totalText(node.requestsBytes)} requested;{' '}
-              {totalText(node.allocatableBytes)} is allocatable.
-            </p>
-          </Card>
+      <div class="sections">
+        {sections.map((section) => (
+          <SectionCard key={section.title} section={section} />
         ))}
-        {mostUrgentFirst(workloads).map((one) => (
+      </div>
+      {groups !== undefined && (
+        <>
+          <h2>{groups.title}</h2>
+          <Table label={groups.title} columns={htmlColumns(groups.columns)} rows={groups.rows} />
+        </>
+      )}
+      {shown.size + others.length > 0 && <h2>Findings</h2>}
+      <div class="cards">
+        {fullNodes.map((node) => (
+          <NodeCard key={fullName(node)} node={node} />
+        ))}
+      </div>
+      <div class="cards">
+        {charted.map((one) => (
           <WorkloadCard key={nameOf(one)} review={one} evaluatedAtMs={evaluatedAtMs} />
         ))}
       </div>
+      {others.length > 0 && (
+        <ul>
+          {others.map(([subject, finding]) => (
+            <li key={`${subject} ${finding.id}`}>
+              <strong>{subject}</strong>, {finding.title}: {finding.numbers}. {remedyText(finding)}
+            </li>
+          ))}
+        </ul>
+      )}
       <h2>{tableTitle}</h2>
-      <Table label={tableTitle} columns={columns} rows={workloads} />
+      <Table label={tableTitle} columns={htmlColumns(workloadColumns)} rows={workloads} />
+      {notes.length > 0 && <SectionCard section={{ title: 'Notes', lines: notes }} />}
     </main>
+  );
+}
+
+function SectionCard({ section: { title, lines, isOrdered } }: { readonly section: Section }) {
+  const List = isOrdered ? 'ol' : 'ul';
+  return (
+    <section class="card">
+      <h2>{title}</h2>
+      <List>
+        {lines.map((line) => (
+          <li key={line}>{line}</li>
+        ))}
+      </List>
+    </section>
+  );
+}
+
+/** The bar is the memory of the whole node, so that it is as full as the finding says. */
+function NodeCard({ node }: { readonly node: NodeReview }) {
+  const { capacityBytes = 0, workingSetBytes = 0, podsBytes } = node;
+  const parts = [
+    {
+      tone: 'system',
+      label: podsBytes === undefined ? 'in use' : 'outside pods',
+      bytes: workingSetBytes - (podsBytes ?? 0),
+    },
+    { tone: 'within_request', label: 'pods', bytes: podsBytes ?? 0 },
+  ] as const;
+  const used = parts.filter(({ bytes }) => bytes > 0);
+  return (
+    <Card title={`node ${fullName(node)}`} findings={node.findings}>
+      <div class="memory" aria-hidden="true">
+        {used.map(({ tone, bytes }) => (
+          <span key={tone} class={`tone-${tone}`} style={{ width: `${(100 * bytes) / capacityBytes}%` }} />
+        ))}
+      </div>
+      <MemoryLegend parts={used} />
+    </Card>
   );
 }
 
@@ -160,7 +213,9 @@ function mostUrgentFirst<Found extends { readonly findings: readonly Finding[] }
   return sortBy(found, ({ findings }) => Math.min(...findings.map(urgencyOf)));
 }
 
-const columns = workloadColumns.map(({ title, text, align }, i): Column<WorkloadReview> => {
-  const kind = i === 0 ? 'name' : align && 'number';
-  return { label: title, cell: text, ...(kind && { kind }) };
-});
+function htmlColumns<Row>(columns: readonly TextColumn<Row>[]): readonly Column<Row>[] {
+  return columns.map(({ title, text, align }, i) => {
+    const kind = i === 0 ? 'name' : align && 'number';
+    return { label: title, cell: text, ...(kind && { kind }) };
+  });
+}

@@ -8,6 +8,7 @@ export function scopeText({ filters }: ScopedReview): string | undefined {
   if (filters === undefined) return undefined;
   return Object.entries({
     namespace: filters.namespaces,
+    team: filters.teams ?? [],
     kind: filters.kinds,
     workload: filters.workloads ?? [],
     finding: filters.findings,

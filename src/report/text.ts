@@ -1,20 +1,17 @@
 /** The words and columns that all formats of the review share. */
 
-import { count, enumerate, sentences } from '../advice/wording.ts';
+import { sentences } from '../advice/wording.ts';
 import { fullName } from '../cluster/names.ts';
 import { formatMebibyteDifference, formatMebibytes, readableBytes } from '../foundation/byte-text.ts';
 import { sortBy } from '../foundation/sort.ts';
 import type { ScopedReview } from '../review/choice.ts';
 import { type Finding, percent } from '../review/findings.ts';
-import { boundsExceededByReview } from '../review/raises.ts';
-import type { ClusterReview, WorkloadReview } from '../review/review.ts';
+import type { WorkloadReview } from '../review/review.ts';
 import { nameOf } from '../review/review.ts';
-import { aboveLimitText, type Totals } from '../review/totals.ts';
 import { limitToRaiseOf } from '../review/workload-amounts.ts';
 import { urgencyOf } from '../review/workload-findings.ts';
 import { exceptionText, unusedExceptionText } from '../sizing/exceptions.ts';
 import { requestSetters } from '../sizing/recommendation.ts';
-import { reviewTotals, scopeText } from './scope.ts';
 
 export interface Column<Row> {
   readonly title: string;
@@ -57,9 +54,9 @@ export function recommendationText(review: WorkloadReview): string {
 
 export const workloadColumns: readonly Column<WorkloadReview>[] = [
   { title: 'Workload', text: nameOf },
-  { title: 'Pods', align: 'right', text: ({ replicas }) => String(replicas) },
+  { title: 'Pods', align: 'right', dropOrder: 8, text: ({ replicas }) => String(replicas) },
   { title: 'Request', align: 'right', text: ({ requestBytes }) => mebibytes(requestBytes) },
-  { title: 'Peak', align: 'right', text: ({ hourly }) => mebibytes(hourly?.peakBytes) },
+  { title: 'Peak', align: 'right', dropOrder: 9, text: ({ hourly }) => mebibytes(hourly?.peakBytes) },
   {
     title: 'Time over',
     align: 'right',
@@ -71,13 +68,12 @@ export const workloadColumns: readonly Column<WorkloadReview>[] = [
   {
     title: 'Change',
     align: 'right',
-    dropOrder: 8,
     text: ({ effect }) => (effect === undefined ? '' : formatMebibyteDifference(effect.changeBytes)),
   },
   {
     title: 'Evicted after',
     align: 'right',
-    dropOrder: 9,
+    dropOrder: 4,
     text: ({ evictedAfterBytes }) => mebibytes(evictedAfterBytes),
   },
   { title: 'Class', dropOrder: 3, text: classText },
@@ -113,56 +109,9 @@ export function sumsOf(changes: readonly number[]) {
   return { freed: sum(-1), added: sum(1) };
 }
 
-/** Most findings, and most subjects of each, named in the first lines. */
-const mostNamed = 3;
-
 /** Beta and on by default since 1.33 (KEP-1287). */
 export const resizeText =
   'From Kubernetes 1.33 on, running pods can take a higher request without a restart, unless it changes their QoS class. If that helps a pod now, evictrank pod prints the command.';
-
-/** The first lines of a review, in the order in which they are read. They include the workloads that `--top` hides. */
-export function reviewHead(review: ScopedReview) {
-  const { cluster, gaps, findingGaps, workloads, matching = workloads } = review;
-  const scope = scopeText(review);
-  const totals = reviewTotals(review);
-  const resting = matching.length - totals.workloads;
-  const aboveLimit = matching.filter((one) => limitToRaiseOf(one) !== undefined).length;
-  const aboveContainerLimit = matching.filter(isAboveContainerLimit).map(nameOf);
-  const found = foundIn({ ...review, workloads: [...matching] });
-  const titles = [...new Set(found.map(([, { title }]) => title))].slice(0, mostNamed);
-  const urgent = titles.map((title) => {
-    const subjects = found.filter(([, finding]) => finding.title === title).map(([subject]) => subject);
-    return `${title}: ${enumerate(subjects, mostNamed)}`;
-  });
-  const changeOf = ({ effect }: WorkloadReview): number => effect?.changeBytes ?? 0;
-  const { freed, added } = sumsOf(workloads.map(changeOf));
-  const low = matching.filter(({ confidence }) => confidence === 'low').length;
-  return {
-    /** What the recommendations save. */
-    gain: scope === undefined ? `${gainText(totals)}.${fitText(cluster)}` : `${gainText(totals, scope)}.`,
-    urgent: urgent.length === 0 ? 'No findings.' : `Most urgent: ${urgent.join('; ')}.`,
-    details: sentences(
-      requestedText(totals),
-      resting > 0 && `Not counted: ${count(resting, 'workload')} without pods now.`,
-      workloads.length < matching.length &&
-        `${workloads.length} of ${count(matching.length, 'workload')} shown: these alone free ${freed} and add ${added}.`,
-      scope === undefined && memoryText(cluster),
-      scope === undefined && packingText(cluster),
-      aboveLimit > 0 &&
-        `${aboveLimitText(aboveLimit)}${review.source === 'snapshot' ? '' : ' For patches that do, use --patch --raise-limits.'}`,
-      aboveContainerLimit.length > 0 &&
-        `The recommended request needs a higher limit for a container of ${enumerate(aboveContainerLimit)}: use --patch --raise-limits.`,
-      ...boundsExceededByReview(review),
-      dataDaysText(matching),
-      low > 0 &&
-        `${count(low, 'recommendation')} with low confidence, because the history is short: they may rise.`,
-      matching.some((one) => changeOf(one) > 0) && resizeText,
-      ...exceptionNotes(matching, review),
-    ),
-    /** Missing data and its effect. */
-    gaps: [...gaps, ...findingGaps],
-  };
-}
 
 export function exceptionNotes(
   workloads: readonly WorkloadReview[],
@@ -172,72 +121,4 @@ export function exceptionNotes(
     ...workloads.map((one) => one.exception && `Exception for ${nameOf(one)}: ${exceptionText(one)}`),
     ...unusedExceptions.map(unusedExceptionText),
   );
-}
-
-/** Undefined if each day of the window has data, or its hours are unknown. */
-function dataDaysText(workloads: readonly WorkloadReview[]): string | undefined {
-  const mostDays = (hoursOf: (one: WorkloadReview) => number): number =>
-    Math.ceil(workloads.reduce((most, one) => Math.max(most, hoursOf(one)), 0) / 24);
-  // The window has one more hour, which is still running.
-  const windowDays = mostDays(({ hours = [] }) => hours.length - 1);
-  const days = mostDays(({ hours = [] }) => {
-    const first = hours.findIndex((bytes) => !Number.isNaN(bytes));
-    return first < 0 ? 0 : Math.max(1, hours.length - 1 - first);
-  });
-  if (days === 0 || days >= windowDays) return undefined;
-  return `Only ${days} of ${windowDays} days ${days === 1 ? 'has' : 'have'} data.`;
-}
-
-/** The limit of the whole pod allows the recommendation, but that of one container doesn't. */
-function isAboveContainerLimit(review: WorkloadReview): boolean {
-  const { containers, recommendation, patchedRequestBytes = Infinity } = review;
-  return (
-    limitToRaiseOf(review) === undefined &&
-    containers.some(({ isLimitHeld }) => isLimitHeld) &&
-    patchedRequestBytes < (recommendation.requestBytes ?? 0)
-  );
-}
-
-function gainText({ workloads, freedBytes, addedBytes }: Totals, scope?: string): string {
-  const subject = scope === undefined ? '' : ` for ${scope}`;
-  if (workloads === 0) return `No running workloads found${subject}`;
-  if (freedBytes === null || addedBytes === null) return `No request can be recommended${subject}`;
-  if (freedBytes === 0 && addedBytes === 0) return `No change is recommended${subject}`;
-  const following = `Following every recommendation${subject}`;
-  if (freedBytes === 0)
-    return `${following} adds ${totalText(addedBytes)} to memory requests that are too low`;
-  if (addedBytes === 0) return `${following} frees ${totalText(freedBytes)} of memory requests`;
-  return `${following} frees ${totalText(freedBytes)} of memory requests and adds ${totalText(addedBytes)} where they are too low`;
-}
-
-function requestedText({ workloads, pods, requestedBytes, unknownRequests }: Totals): string {
-  const amount =
-    requestedBytes === null
-      ? 'an unknown amount'
-      : `${unknownRequests > 0 ? 'at least ' : ''}${totalText(requestedBytes)}`;
-  return `Requested now: ${amount}, by ${count(workloads, 'workload')} with ${count(pods, 'pod')}.`;
-}
-
-function fitText({ nodesNeeded, nodes }: ClusterReview): string {
-  if (nodesNeeded === undefined) return '';
-  const [before, after] = [nodesNeeded.now.nodes, nodesNeeded.recommended.nodes];
-  const change = before === after ? ', as today' : `. Today they need ${before}`;
-  return ` All pods would fit on ${after} of the ${nodes} nodes${change}.`;
-}
-
-function memoryText({ memory, nodes, measuredNodes }: ClusterReview): string {
-  const { allocatableBytes, requestsBytes, podsBytes } = memory;
-  const share = (bytes: number | undefined): string =>
-    bytes === undefined || !allocatableBytes
-      ? totalText(bytes)
-      : `${totalText(bytes)} (${percent(bytes / allocatableBytes)})`;
-  const missing = measuredNodes === nodes ? '' : ` (data of ${nodes - measuredNodes} more is incomplete)`;
-  return `Memory of ${count(measuredNodes, 'node')}${missing}: ${totalText(allocatableBytes)} allocatable, ${share(requestsBytes)} requested, ${share(podsBytes)} used by pods.`;
-}
-
-function packingText({ nodesNeeded }: ClusterReview): string | undefined {
-  if (nodesNeeded === undefined) return undefined;
-  const { now, recommended } = nodesNeeded;
-  const unplaced = ` Pods that fit on no node: ${now.unplaced} now, ${recommended.unplaced} as recommended.`;
-  return `The number of nodes is an estimate by memory and CPU requests, and by pod counts and taints if known. Node selectors, affinity and volumes are not checked.${now.unplaced + recommended.unplaced === 0 ? '' : unplaced}`;
 }

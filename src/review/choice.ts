@@ -1,6 +1,7 @@
 /** Which workloads a report shows, and in which order. */
 import { sentences } from '../advice/wording.ts';
 import type { BoundsLookup } from '../cluster/namespace-bounds.ts';
+import type { WorkloadKey } from '../cluster/pod.ts';
 import type { WaitingPod } from '../cluster/workload-facts.ts';
 import { kindMatcher, workloadMatcher } from '../cluster/workload-name.ts';
 import { sortBy } from '../foundation/sort.ts';
@@ -13,7 +14,17 @@ export interface ReviewFilters {
   readonly kinds: readonly string[];
   readonly findings: readonly string[];
   readonly workloads?: readonly string[];
+  readonly teams?: readonly string[];
 }
+
+/** True if the filters keep every workload of the namespaces that they allow. */
+export function isOfNamespaces(filters: ReviewFilters | undefined): boolean {
+  const { kinds = [], findings = [], workloads = [], teams = [] } = filters ?? {};
+  return kinds.length + findings.length + workloads.length + teams.length === 0;
+}
+
+/** Undefined for a workload without the team label. */
+export type TeamLookup = (workload: WorkloadKey) => string | undefined;
 
 /** A review, and what its report is about. */
 export interface ScopedReview extends Review {
@@ -23,11 +34,13 @@ export interface ScopedReview extends Review {
   readonly matching?: readonly WorkloadReview[];
   /** Absent if quotas and LimitRanges are unknown. */
   readonly boundsOf?: BoundsLookup | undefined;
+  readonly teamOf?: TeamLookup | undefined;
 }
 
 export interface ReviewChoice extends ReviewFilters {
   readonly sort: SortKey;
   readonly top: number | undefined;
+  readonly teamOf?: TeamLookup | undefined;
 }
 
 /** Largest first, unknown values last, ties by name. */
@@ -63,11 +76,12 @@ export function chooseWorkloads(
   const isIn = (wanted: readonly string[], ...values: readonly string[]): boolean =>
     wanted.length === 0 || wanted.some((one) => values.includes(one));
   const kinds = choice.kinds.map(kindMatcher);
-  const { workloads: names = [] } = choice;
+  const { workloads: names = [], teams = [], teamOf } = choice;
   const named = names.map(workloadMatcher);
   const chosen = review.workloads.filter(
     ({ workload, findings }) =>
       isIn(choice.namespaces, workload.namespace) &&
+      isIn(teams, teamOf?.(workload) ?? '') &&
       (kinds.length === 0 || kinds.some((isKind) => isKind(workload.kind))) &&
       (named.length === 0 || named.some((isNamed) => isNamed({ namespace: workload.namespace, workload }))) &&
       isIn(choice.findings, ...findings.map(({ id }) => id)),
@@ -79,20 +93,21 @@ export function chooseWorkloads(
       : [workloads];
   const selection = {
     ...review,
+    teamOf,
     matching: workloads,
     workloads: parts.flatMap((part) => part.slice(0, choice.top)),
   };
-  if ([...choice.namespaces, ...kinds, ...names, ...choice.findings].length === 0) return selection;
+  if (choice.namespaces.length === 0 && isOfNamespaces(choice)) return selection;
   const nodes = review.nodes.map((node) => ({ ...node, findings: [] }));
   const filters = {
     namespaces: choice.namespaces,
     kinds: choice.kinds,
     findings: choice.findings,
     ...(names.length > 0 && { workloads: names }),
+    ...(teams.length > 0 && { teams }),
   };
   const ownPods = waitingPods.filter(({ namespace }) => choice.namespaces.includes(namespace));
-  const findings =
-    kinds.length + names.length + choice.findings.length === 0 ? pendingFindings(review, ownPods) : [];
+  const findings = isOfNamespaces(choice) ? pendingFindings(review, ownPods) : [];
   const classes = new Set(chosen.flatMap(({ pods }) => pods.map(({ pod }) => pod.priorityClass)));
   const findingGaps = sentences(
     unmappedClassesGap(review.unmappedClasses.filter((name) => classes.has(name))),

@@ -250,6 +250,11 @@ export function isDanger({ id }: Finding): boolean {
   return mostUrgentFirst[id as FindingId] === 'danger';
 }
 
+/** Whether the finding is about memory that is requested, but not needed. */
+export function isWaste({ id }: Finding): boolean {
+  return mostUrgentFirst[id as FindingId] === 'waste';
+}
+
 /** Peaks within one node pool differ by less than this factor. */
 const apartRatio = 1.5;
 

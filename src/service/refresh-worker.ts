@@ -63,7 +63,11 @@ async function runWorker(port: MessagePort, { config, version }: WorkerData): Pr
   const createClient = (): PrometheusClient =>
     createPrometheusClient(config, { observer: { queryDone: (event) => queries.push(event) }, logger });
   const scope = queryScope(config);
-  const { refresh, window, pastParts } = createRefresher(config, { client: createClient(), scope }, logger);
+  const { refresh, window, pastParts, historyOf } = createRefresher(
+    config,
+    { client: createClient(), scope },
+    logger,
+  );
 
   const watchEvictions = createEvictionWatch({ client: createClient(), scope });
   const evictedRanks: string[] = [];
@@ -90,6 +94,7 @@ async function runWorker(port: MessagePort, { config, version }: WorkerData): Pr
       clock: systemClock,
     }),
     podHours: window.podHours,
+    historyOf,
     past: createPastReader(createClient(), pastParts, systemClock),
     logger,
   };

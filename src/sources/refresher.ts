@@ -7,18 +7,22 @@ import { createInputCollector } from '../inputs/refresh-inputs.ts';
 import { serviceAccountConnection } from '../kubernetes/api.ts';
 import { createPodSpecWatch } from '../kubernetes/pod-spec-watch.ts';
 import type { Snapshot } from '../ranking/snapshot.ts';
+import { noSizingKnowledge } from '../sizing/sizing-knowledge.ts';
 import { createHourlyWindow } from '../window/hourly-window.ts';
 import { type SavedWindowKeeper, withWindowFile } from '../window/saved-window.ts';
 import { createCpuKeeper } from './cpu-keeper.ts';
 import { createNodeDaysKeeper } from './node-days-keeper.ts';
 import { createPipeline, type Pipeline } from './pipeline.ts';
-import { refreshOnce, type StageTimes } from './refresh.ts';
+import { type RefreshParts, refreshOnce, type StageTimes } from './refresh.ts';
+import { mostReviewedPods, type SnapshotHistory } from './review.ts';
 
 /** Follows a Prometheus: each refresh builds on what the earlier ones read. */
 export interface Refresher extends Pick<Pipeline, 'pastParts'> {
   readonly window: SavedWindowKeeper;
   /** Don't call it concurrently. @throws PrometheusError, UnusableInputsError */
   refresh(evaluatedAtMs: number, stages: StageTimes): Promise<Snapshot>;
+  /** Undefined if the snapshot has too many pods to be reviewed. */
+  historyOf(snapshot: Snapshot): SnapshotHistory | undefined;
 }
 
 /** A short peak is seen this much later at most. Current usage counts at once. */
@@ -49,16 +53,22 @@ export function createRefresher(config: Config, backend: Backend, logger: Logger
     revisionsMs,
     nodeDays: createNodeDaysKeeper(windowMs, nodeDaysMs),
   };
+  const histories = new WeakMap<Snapshot, SnapshotHistory>();
   return {
+    historyOf: (snapshot) => histories.get(snapshot),
     window,
     pastParts,
     async refresh(evaluatedAtMs, stages) {
       const podSpecs = await readPodSpecs?.();
-      const snapshot = await refreshOnce(
-        { ...(await nextParts()), ...kept, podSpecs, stages },
-        evaluatedAtMs,
-      );
-      return withCpu(snapshot);
+      let history: SnapshotHistory | undefined;
+      const onHistory: RefreshParts['onHistory'] = (view, sizing = noSizingKnowledge) => {
+        history = { window: view, sizing, podSpecs };
+      };
+      const parts = { ...(await nextParts()), ...kept, podSpecs, stages, onHistory };
+      const snapshot = await withCpu(await refreshOnce(parts, evaluatedAtMs));
+      const pods = snapshot.nodes.reduce((sum, node) => sum + node.pods.length, 0);
+      if (history !== undefined && pods <= mostReviewedPods) histories.set(snapshot, history);
+      return snapshot;
     },
   };
 }

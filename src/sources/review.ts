@@ -7,6 +7,7 @@ import { collectReviewInputs } from '../inputs/collect.ts';
 import { stagedInputs } from '../inputs/detail-inputs.ts';
 import { askContainerHours, hourMs } from '../inputs/hours.ts';
 import type { QueryScope } from '../inputs/scope.ts';
+import type { PodSpecs } from '../kubernetes/pod-specs.ts';
 import type { Sample } from '../prometheus/client.ts';
 import { isCanceled, PrometheusError } from '../prometheus/failures.ts';
 import type { Snapshot } from '../ranking/snapshot.ts';
@@ -15,7 +16,7 @@ import { withPrometheus } from './backend.ts';
 import { loadSnapshot } from './load.ts';
 import { measuredSpec } from './measured-spec.ts';
 import { readPodSpecs } from './pod-specs.ts';
-import { readPrometheus } from './prometheus.ts';
+import { type PrometheusReading, readPrometheus } from './prometheus.ts';
 import type { Loaded, Source, SourceContext, SourceOfNow } from './source.ts';
 
 export interface ReviewReading {
@@ -30,51 +31,63 @@ export interface ReviewReading {
 export async function readForReview(
   source: Exclude<Source, SourceOfNow>,
   context: SourceContext,
+  { needsNodeDays = false } = {},
 ): Promise<ReviewReading> {
   if (source.kind === 'snapshot')
     return { snapshot: await loadSnapshot(source.file, context), facts: noFacts };
   const { clock } = context;
   const podSpecs = await readPodSpecs(source, context);
   return withPrometheus(source, context, async (backend) => {
-    const nowMs = clock();
-    const { snapshot, window, sizing } = await readPrometheus(source, backend, {
-      atMs: nowMs,
-      needsWindow: true,
-      podSpecs,
-    });
-    const pods = snapshot.nodes.flatMap((node) => node.pods.map(({ pod }) => pod));
-    const collected = await collectReviewInputs({
-      ...backend,
-      timeMs: nowMs,
-      windowMs: source.config.windowMs,
-      isRunning: runningLookup(snapshot, backend.scope),
-    });
-    const containers = await askContainers(snapshot, pods, backend);
-    const joined = joinWorkloadFacts(collected, pods);
-    const facts: ReviewFacts = {
-      ...joined,
-      specOf: (pod) => podSpecs?.byUid.get(pod.uid ?? '')?.podLevelSpec ?? joined.specOf(pod),
-      source: 'prometheus',
-      gaps: [...joined.gaps, ...containers.gaps],
-      oomKills: sizing.oomKills,
-      killedContainers: sizing.killedContainers,
-      hasMemoryAutoscaler: sizing.hasMemoryAutoscaler,
-      limitBytes: sizing.limitBytes,
-      requestRatios: sizing.requestRatios,
-      revisionNotes: sizing.revisionNotes,
-      workloadHours(workload) {
-        const hours = window.workloadHours(workload);
-        return hours && sizing.neededHours(workload, hours);
-      },
-      containerHours(workload) {
-        // Containers lack the running hour.
-        const needed = (hours: readonly number[]) =>
-          sizing.neededHours(workload, [...hours, Number.NaN]).slice(0, -1);
-        return new Map([...containers.hoursOf(workload)].map(([name, hours]) => [name, needed(hours)]));
-      },
-    };
-    return { snapshot, facts };
+    const question = { atMs: clock(), needsWindow: true, needsNodeDays, podSpecs };
+    const reading = await readPrometheus(source, backend, question);
+    return { snapshot: reading.snapshot, facts: await readReviewFacts({ ...reading, podSpecs }, backend) };
   });
+}
+
+/** What a snapshot was ranked with. */
+export interface SnapshotHistory extends Pick<PrometheusReading, 'window' | 'sizing'> {
+  readonly podSpecs: PodSpecs | undefined;
+}
+
+/** The service reviews no larger cluster, because it would hold the hours of every container. */
+export const mostReviewedPods = 10_000;
+
+/** @throws PrometheusError if it is canceled */
+export async function readReviewFacts(
+  { snapshot, window, sizing, podSpecs }: SnapshotHistory & { readonly snapshot: Snapshot },
+  backend: Backend,
+): Promise<ReviewFacts> {
+  const pods = snapshot.nodes.flatMap((node) => node.pods.map(({ pod }) => pod));
+  const collected = await collectReviewInputs({
+    ...backend,
+    timeMs: snapshot.evaluatedAtMs,
+    windowMs: snapshot.windowSeconds * 1000,
+    isRunning: runningLookup(snapshot, backend.scope),
+  });
+  const containers = await askContainers(snapshot, pods, backend);
+  const joined = joinWorkloadFacts(collected, pods);
+  return {
+    ...joined,
+    specOf: (pod) => podSpecs?.byUid.get(pod.uid ?? '')?.podLevelSpec ?? joined.specOf(pod),
+    source: 'prometheus',
+    gaps: [...joined.gaps, ...containers.gaps],
+    oomKills: sizing.oomKills,
+    killedContainers: sizing.killedContainers,
+    hasMemoryAutoscaler: sizing.hasMemoryAutoscaler,
+    limitBytes: sizing.limitBytes,
+    requestRatios: sizing.requestRatios,
+    revisionNotes: sizing.revisionNotes,
+    workloadHours(workload) {
+      const hours = window.workloadHours(workload);
+      return hours && sizing.neededHours(workload, hours);
+    },
+    containerHours(workload) {
+      // Containers lack the running hour.
+      const needed = (hours: readonly number[]) =>
+        sizing.neededHours(workload, [...hours, Number.NaN]).slice(0, -1);
+      return new Map([...containers.hoursOf(workload)].map(([name, hours]) => [name, needed(hours)]));
+    },
+  };
 }
 
 /** A running cluster and files have containers, but no history and not the CPU of nodes. */

@@ -27,10 +27,15 @@ async function request<T>(path: string, body?: string): Promise<T> {
     signal: AbortSignal.timeout(timeoutMs),
   });
   if (response.ok) return (await response.json()) as T;
+  throw await problemIn(response);
+}
+
+/** Why a request failed. */
+export async function problemIn(response: Response): Promise<ProblemError> {
   const { status, statusText, headers } = response;
   const isProblem = headers.get('content-type')?.startsWith('application/problem+json') === true;
   const detail = `A proxy answered ${status} ${statusText}.`;
-  throw new ProblemError(isProblem ? await response.json() : { status, title: 'Unexpected answer', detail });
+  return new ProblemError(isProblem ? await response.json() : { status, title: 'Unexpected answer', detail });
 }
 
 interface ServiceState {

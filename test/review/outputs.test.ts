@@ -5,9 +5,10 @@ import { reviewMarkdown } from '../../src/cli/review/text.ts';
 import { quantityToNumber } from '../../src/foundation/quantity.ts';
 import type { PodSpec } from '../../src/kubelet/pod-spec.ts';
 import { podRequest } from '../../src/kubelet/request.ts';
+import { reviewHead, reviewNotes } from '../../src/report/head.ts';
 import { reviewHtml } from '../../src/report/html.tsx';
 import { reviewPatches } from '../../src/report/patch.ts';
-import { foundIn, reviewHead } from '../../src/report/text.ts';
+import { foundIn } from '../../src/report/text.ts';
 import { chooseWorkloads, type SortKey } from '../../src/review/choice.ts';
 import { dangerOf, reviewCapacity, type WorkloadReview } from '../../src/review/review.ts';
 import { workloadFindings } from '../../src/review/workload-findings.ts';
@@ -233,10 +234,10 @@ test.each(Object.entries(workloadFindings))(
 
 test('a selection has its own sums, in addition to those of the cluster', () => {
   const review = reviewOf(pod, app(400));
-  const head = (one: typeof review) => reviewHead(one).details.join(' ');
-  expect(head(review)).not.toContain('shown');
+  const head = (one: typeof review) => reviewNotes(one).join(' ');
+  expect(head(review)).not.toContain('--top');
   expect(head(chooseWorkloads(review, choiceOf({ top: 0 })))).toContain(
-    '0 of 1 workload shown: these alone free 0 B and add 0 B.',
+    '--top leaves out 1 workload. The others alone free 0 B and add 0 B.',
   );
 });
 
@@ -250,9 +251,10 @@ test('the most urgent findings come first in every report', () => {
     },
   );
   expect(foundIn(review).map(([, { id }]) => id)).toEqual(['request_above_any_node', 'no_request']);
-  expect(reviewHead(review).urgent).toBe(
-    'Most urgent: request above any node: cluster; no request: default/Deployment/api.',
-  );
+  expect(reviewHead(review).sections[0]?.lines).toEqual([
+    expect.stringMatching(/^cluster: request above any node\. /),
+    expect.stringMatching(/^default\/Deployment\/api: no request\. Request 115Mi/),
+  ]);
 });
 
 test('without the facts of a review the sizing is the same', () => {

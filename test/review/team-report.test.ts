@@ -3,8 +3,9 @@ import { workloadListOf } from '../../src/answers/workloads.ts';
 import { choiceOf } from '../../src/cli/review/choice.ts';
 import { reviewCsv, reviewDocument } from '../../src/cli/review/document.ts';
 import { reviewMarkdown } from '../../src/cli/review/text.ts';
+import { reviewHead } from '../../src/report/head.ts';
 import { reviewHtml } from '../../src/report/html.tsx';
-import { foundIn, reviewHead } from '../../src/report/text.ts';
+import { foundIn } from '../../src/report/text.ts';
 import { chooseWorkloads } from '../../src/review/choice.ts';
 import { type Review, reviewCapacity } from '../../src/review/review.ts';
 import { totalsOf } from '../../src/review/totals.ts';
@@ -55,7 +56,7 @@ describe("a team's report", () => {
     expect(text).toContain('Requested now: 465 MiB, by 2 workloads with 2 pods.');
     expect(text).toContain('Not counted: 1 workload without pods now.');
     expect(text).toContain('payments/huge');
-    expect(text).not.toMatch(/shop|Memory of/);
+    expect(text).not.toMatch(/shop|Pods use|Spare nodes/);
   });
 
   test('has the totals of the API, however many workloads it shows', () => {
@@ -157,10 +158,7 @@ describe('--top', () => {
 
   test.each(['danger', 'name', 'freed'] as const)('keeps the first lines if sorted by %s', (sort) => {
     const short = chooseWorkloads(killed, choiceOf({ sort, top: 1 }));
-    const { details, ...head } = reviewHead(short);
-    expect({ ...head, details: details.filter((line) => !line.includes(' shown: ')) }).toEqual(
-      reviewHead(chooseWorkloads(killed, choiceOf({ sort }))),
-    );
+    expect(reviewHead(short)).toEqual(reviewHead(chooseWorkloads(killed, choiceOf({}))));
     expect(foundIn(short).filter(([, { id }]) => id === 'oom_killed')).toHaveLength(1);
   });
 

@@ -15,6 +15,13 @@ import { loadReview } from '../load-review.ts';
 import { noteProblems, requireHistory } from '../load-source.ts';
 import { type ChoiceOptions, choiceOf } from '../review/choice.ts';
 import { reviewCsv, reviewDocument } from '../review/document.ts';
+import {
+  addReportOptions,
+  loadReport,
+  loadTeams,
+  type ReportOptions,
+  reportWishes,
+} from '../review/report-options.ts';
 import { reviewMarkdown, reviewTable } from '../review/text.ts';
 import { noteNamespace } from '../selection.ts';
 import {
@@ -27,11 +34,10 @@ import {
 } from '../source-options.ts';
 import { dataFormats, type OutputOptions, outputOption, print } from '../terminal/output.ts';
 
-interface ReviewOptions extends SourceOptions, OutputOptions, ChoiceOptions {
+interface ReviewOptions extends SourceOptions, OutputOptions, ChoiceOptions, ReportOptions {
   readonly patch?: true;
   readonly limits?: true;
   readonly raiseLimits?: true;
-  readonly includeSmall?: true;
   readonly includeMemoryAutoscaled?: true;
 }
 
@@ -40,7 +46,7 @@ export function define(command: Command, context: CommandContext): void {
   const findings = Object.keys(workloadFindings);
   command
     .argument('[WORKLOAD...]', 'only these workloads, such as deploy/api')
-    .addOption(outputOption('csv', 'markdown', 'html'))
+    .addOption(outputOption('wide', 'csv', 'markdown', 'html'))
     .option('--patch', 'print patches for kustomize')
     .option('--limits', 'also change limits if a new request needs it')
     .addOption(new Option('--raise-limits', 'like --limits, but lower none').conflicts('limits'))
@@ -61,6 +67,7 @@ export function define(command: Command, context: CommandContext): void {
         `only workloads with this finding (${findings.join(', ')}); may be repeated`,
       ),
     );
+  addReportOptions(command);
   addSourceOptions(command);
   addExamples(command, [
     'evictrank review --sort freed --top 10',
@@ -78,7 +85,9 @@ More options:
     const source = chooseSource(given, context, { needsHistory: true });
     if (isOfNow(source)) throw new UsageError(noPrometheus);
     const choice = choiceOf({ ...given, workload: names });
-    const { snapshot, facts } = await loadReview(source, context);
+    const wishes = await reportWishes(given, context);
+    const isReport = given.patch !== true && given.output !== 'csv';
+    const { snapshot, facts } = await loadReview(source, context, { needsNodeDays: isReport });
     const seen = [...workloadsIn(snapshot), ...facts.restingWorkloads.map(({ workload }) => workload)];
     for (const namespace of choice.namespaces) await requireNamespace(namespace, seen, source, context);
     const resting = facts.restingWorkloads.map(({ workload }) => ({
@@ -95,14 +104,17 @@ More options:
       onlyRaisesLimits: given.raiseLimits,
       includesMemoryAutoscaled: given.includeMemoryAutoscaled === true,
     });
-    const chosen = { ...chooseWorkloads(review, choice, facts.waitingPods), boundsOf: facts.boundsOf };
+    const reading = { snapshot, source, context };
+    const byTeam = { ...choice, teams: wishes.teams, teamOf: await loadTeams(wishes, reading) };
+    const chosen = { ...chooseWorkloads(review, byTeam, facts.waitingPods), boundsOf: facts.boundsOf };
+    const report = isReport ? await loadReport(chosen, wishes, reading) : chosen;
     const { evaluatedAtMs, hasClusterLabel } = snapshot;
     print(context.terminal, given.patch === true ? 'patch' : given.output, {
-      table: (layout) => reviewTable(chosen, layout),
-      ...dataFormats(reviewDocument(chosen, evaluatedAtMs)),
+      table: (layout) => reviewTable(report, layout),
+      ...dataFormats(reviewDocument(report, evaluatedAtMs)),
       csv: () => reviewCsv(chosen, hasClusterLabel),
-      markdown: () => reviewMarkdown(chosen, evaluatedAtMs),
-      html: () => reviewHtml(chosen, evaluatedAtMs),
+      markdown: () => reviewMarkdown(report, evaluatedAtMs),
+      html: () => reviewHtml(report, evaluatedAtMs),
       patch: () => reviewPatches(chosen, { includesSmall: given.includeSmall === true }),
     });
     if (given.output === 'csv')

@@ -1,7 +1,11 @@
 /** The review as JSON, YAML and CSV. */
 
 import { clusterField } from '../../answers/schema.ts';
+import { firstChanges } from '../../report/first-changes.ts';
+import { costsOf, groupTotals } from '../../report/group-totals.ts';
+import type { Report } from '../../report/report.ts';
 import { reviewTotals } from '../../report/scope.ts';
+import { windowEventsOf } from '../../report/window-events.ts';
 import type { ScopedReview } from '../../review/choice.ts';
 import { boundsExceededByReview } from '../../review/raises.ts';
 import type { WorkloadReview } from '../../review/review.ts';
@@ -45,18 +49,28 @@ function reviewRow(review: WorkloadReview): ReviewRow & { readonly cluster?: str
   return { ...clusterField(review.workload.cluster), ...(Object.fromEntries(row) as ReviewRow) };
 }
 
-export function reviewDocument(review: ScopedReview, evaluatedAtMs: number) {
-  const { source, workloads, nodes, cluster, gaps, findingGaps } = review;
+export function reviewDocument(review: Report, evaluatedAtMs: number) {
+  const { source, workloads, nodes, cluster, gaps, findingGaps, failures = [], price, teamOf } = review;
+  const totals = reviewTotals(review);
   const { memory, ...sums } = cluster;
   return {
     evaluatedAt: new Date(evaluatedAtMs).toISOString(),
     source,
     filters: review.filters ?? null,
-    totals: reviewTotals(review),
-    gaps: [...gaps, ...findingGaps],
+    totals,
+    gaps: [...gaps, ...findingGaps, ...failures],
     exceededBounds: boundsExceededByReview(review),
     unusedExceptions: review.unusedExceptions,
     cluster: { ...memory, ...sums },
+    changeFirst: firstChanges(review),
+    window: windowEventsOf(review),
+    spareNodes:
+      review.spareNodes?.map(({ cluster: name, ...spare }) => ({ ...clusterField(name), ...spare })) ?? null,
+    teamLabel: review.teamLabel ?? null,
+    groups: groupTotals(review),
+    costs: price === undefined ? null : { ...price, ...costsOf(totals, price) },
+    tradeOff: review.tradeOff ?? null,
+    trend: review.trend ?? null,
     nodes: nodes.map(({ cluster: ofNode, name, ...node }) => ({
       ...clusterField(ofNode),
       node: name,
@@ -70,6 +84,7 @@ export function reviewDocument(review: ScopedReview, evaluatedAtMs: number) {
       exception: exceptionText(one) ?? null,
       peakRevisions: one.revisions?.peakRevisions ?? [],
       rolledBack: one.revisions?.rolledBack ?? [],
+      ...(teamOf && { team: teamOf(one.workload) ?? null }),
       containers: one.containers,
       findings: one.findings,
     })),

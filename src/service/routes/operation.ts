@@ -4,6 +4,7 @@ import { type Clock, parseMoment } from '../../foundation/time.ts';
 import type { FoundPod, RankedNode, RankedPod, Snapshot } from '../../ranking/snapshot.ts';
 import type { PastReader, Whereabouts } from '../../sources/past.ts';
 import type { PodDetailReader } from '../../sources/pod-detail.ts';
+import type { Refresher } from '../../sources/refresher.ts';
 import type { HourlyWindowKeeper } from '../../window/peak-window.ts';
 import { HttpProblem } from '../shared/problem-details.ts';
 import type { RefreshState } from '../shared/refresh-state.ts';
@@ -18,6 +19,8 @@ export interface ApiDeps {
   readonly readPodDetail?: PodDetailReader | undefined;
   readonly podHours: HourlyWindowKeeper['podHours'];
   readonly past: PastReader;
+  /** Undefined refuses the downloads of a review. */
+  readonly historyOf?: Refresher['historyOf'] | undefined;
 }
 
 /** One route of the API. The dispatcher, /openapi.json and the table in the docs are generated from it. */

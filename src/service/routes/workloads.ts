@@ -2,6 +2,7 @@ import { z } from 'zod';
 import { name } from '../../answers/schema.ts';
 import { workloadList, workloadListOf, workloadsCsv } from '../../answers/workloads.ts';
 import { operation, snapshotOf } from './operation.ts';
+import { reviewDownload } from './review-download.ts';
 
 export const listWorkloads = operation({
   id: 'listWorkloads',
@@ -12,12 +13,17 @@ export const listWorkloads = operation({
     cluster: name.optional(),
     namespace: name.optional(),
     kind: name.optional().describe('Kind of the owner, such as Deployment; case-insensitive.'),
-    format: z.enum(['json', 'csv']).default('json'),
+    format: z
+      .enum(['json', 'csv', 'html', 'patch'])
+      .default('json')
+      .describe('html is the report of evictrank review, and patch its patches for kustomize.'),
   }),
   answer: workloadList,
-  otherMediaTypes: ['text/csv'],
+  otherMediaTypes: ['text/csv', 'text/html', 'application/yaml'],
+  problems: [404],
   isOfSnapshotAlone: true,
   answerTo({ format, ...choice }, deps) {
+    if (format === 'html' || format === 'patch') return reviewDownload({ format, ...choice }, deps);
     const snapshot = snapshotOf(deps);
     const list = workloadListOf(snapshot, choice);
     if (format === 'json') return list;

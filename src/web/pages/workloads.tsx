@@ -1,13 +1,14 @@
 import { count } from '../../advice/wording.ts';
 import type { WorkloadList, WorkloadRow } from '../../answers/workloads.ts';
 import { kindMatcher, searchMatcher } from '../../cluster/workload-name.ts';
-import { formatMebibytes } from '../../foundation/byte-text.ts';
+import { formatMebibyteDifference, formatMebibytes } from '../../foundation/byte-text.ts';
 import { groupBy } from '../../foundation/maps.ts';
 import { compareText } from '../../foundation/text.ts';
 import { aboveLimitText, totalsOf } from '../../review/totals.ts';
 import { type Address, apiPath, formatAddress, replaceParameters } from '../address.ts';
-import { Bytes, differenceText, Unknown } from '../parts/amount.tsx';
+import { Bytes, Unknown } from '../parts/amount.tsx';
 import { ClusterField, useCluster } from '../parts/cluster-choice.tsx';
+import { Download } from '../parts/download.tsx';
 import { SearchField, SelectField } from '../parts/fields.tsx';
 import { Kills } from '../parts/kills.tsx';
 import { Answer, Card, Facts, PageHead, sentence } from '../parts/layout.tsx';
@@ -46,7 +47,8 @@ function Workloads({ list, address }: { readonly list: WorkloadList; readonly ad
         workload: { kind: row.workloadKind, name: row.workload },
       }),
     );
-  const only = rows.length === 1 ? rows[0] : undefined;
+  const pathOf = (format: string): string => apiPath(['workloads'], { format, cluster, namespace, kind });
+  const only = rows.length === 1 ? rows[0] : rows.find((row) => namespace !== '' && row.workload === search);
   return (
     <>
       <UnknownNamespace address={address} workloads={list.workloads} />
@@ -72,13 +74,11 @@ function Workloads({ list, address }: { readonly list: WorkloadList; readonly ad
           options={[['', 'All kinds'], ...valuesOf(list.workloads, 'workloadKind')]}
           onChange={(text) => replaceParameters(address, { kind: text })}
         />
-        <a
-          class="button"
-          href={apiPath(['workloads'], { format: 'csv', cluster, namespace, kind })}
-          download="workloads.csv"
-        >
+        <a class="button" href={pathOf('csv')} download="workloads.csv">
           Download CSV
         </a>
+        <Download label="Download report" path={pathOf('html')} file="review.html" />
+        <Download label="Download patches" path={pathOf('patch')} file="memory.yaml" />
         <a class="button" href={formatAddress(['protect'], { namespace, cluster })}>
           Protect
         </a>
@@ -171,7 +171,17 @@ function NodeFindings({ findings }: { readonly findings: WorkloadList['nodeFindi
   );
 }
 
-function Findings({ row: { findings, noRecommendation, confidence } }: { readonly row: WorkloadRow }) {
+function Findings({ row }: { readonly row: WorkloadRow }) {
+  const {
+    findings,
+    noRecommendation,
+    confidence,
+    oomKills,
+    cluster,
+    namespace,
+    workloadKind: kind,
+    workload,
+  } = row;
   const [first, ...others] = findings;
   const doubt = noRecommendation ?? (confidence === 'low' ? 'recommended after a short history' : '');
   if (first === undefined) return <span class="small">{doubt}</span>;
@@ -179,11 +189,17 @@ function Findings({ row: { findings, noRecommendation, confidence } }: { readonl
   return (
     <span class="small">
       <strong>{sentence(first.title)}</strong> {sentence(first.numbers)} {sentence(first.remedy)}
-      {rest}
+      {rest}{' '}
+      {oomKills ? (
+        <a href={formatAddress(['workloads'], { cluster, namespace, kind, search: workload })}>
+          Cause of each kill
+        </a>
+      ) : null}
     </span>
   );
 }
 
+/** Amounts are in the unit of manifests, to be compared and copied. */
 const columns: readonly Column<WorkloadRow>[] = [
   {
     label: 'Workload',
@@ -195,14 +211,13 @@ const columns: readonly Column<WorkloadRow>[] = [
   { label: 'Findings', kind: 'long', cell: (row) => <Findings row={row} /> },
   { label: 'Kind', width: '118px', value: (row) => row.workloadKind },
   { label: 'Pods', kind: 'number', width: '60px', value: (row) => row.replicas },
-  bytesColumn('Peak', (row) => row.peakBytes),
-  bytesColumn('Request', (row) => row.requestBytes),
+  bytesColumn('Peak', (row) => row.peakBytes, { format: formatMebibytes }),
+  bytesColumn('Request', (row) => row.requestBytes, { format: formatMebibytes }),
   {
     label: 'Recommended',
     kind: 'number',
     width: '130px',
     value: (row) => row.recommendedRequestBytes,
-    // In the unit of manifests, to be copied.
     cell: ({ recommendedRequestBytes: bytes, noRecommendation, limitToRaiseBytes }) =>
       bytes === null ? (
         <Unknown text={noRecommendation ?? 'unknown'} />
@@ -215,5 +230,8 @@ const columns: readonly Column<WorkloadRow>[] = [
         </>
       ),
   },
-  bytesColumn('Total change', (row) => row.changeBytes, { width: '120px', format: differenceText }),
+  bytesColumn('Total change', (row) => row.changeBytes, {
+    width: '120px',
+    format: (bytes) => formatMebibyteDifference(bytes).replace('-', '−'),
+  }),
 ];

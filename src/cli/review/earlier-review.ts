@@ -1,0 +1,90 @@
+/** Reads what `review --output json` or `yaml` wrote, in any release. */
+import { z } from 'zod';
+import { workloadText } from '../../cluster/workload.ts';
+import { FileError } from '../../foundation/file-limits.ts';
+import { readText } from '../../foundation/files.ts';
+import { parseDocuments } from '../../foundation/parse-documents.ts';
+import { formatMoment } from '../../foundation/time.ts';
+import type { EarlierReview } from '../../report/trend.ts';
+import { isOfNamespaces } from '../../review/choice.ts';
+
+const amount = z.number().min(0).max(Number.MAX_SAFE_INTEGER);
+const bytes = amount.nullable().transform((value) => value ?? undefined);
+const names = z.array(z.string());
+
+const row = z.object({
+  cluster: z.string().nullish(),
+  namespace: z.string(),
+  workloadKind: z.string(),
+  workload: z.string(),
+  replicas: z.int().min(0),
+  requestBytes: bytes,
+  peakBytes: bytes,
+  recommendedRequestBytes: bytes,
+  patchedRequestBytes: bytes.optional(),
+  changeBytes: z.number().nullish(),
+});
+
+/** The first releases wrote neither `filters` nor `totals`. */
+const review = z.object({
+  evaluatedAt: z.iso.datetime({ offset: true }),
+  filters: z
+    .object({
+      namespaces: names,
+      kinds: names,
+      findings: names,
+      workloads: names.default([]),
+      teams: names.default([]),
+    })
+    .nullish(),
+  totals: z.object({ workloads: z.int() }).optional(),
+  cluster: z.object({ freedBytes: amount, addedBytes: amount }),
+  workloads: z.array(row),
+});
+
+const remedy = 'pass the output of evictrank review --output json';
+
+/** @throws FileError */
+export async function readEarlierReview(file: string, nowMs: number): Promise<EarlierReview> {
+  const documents = parseDocuments(await readText(file), file);
+  if (documents.length > 1)
+    throw new FileError(`has ${documents.length} documents instead of one`, { file, remedy });
+  const { data, error } = review.safeParse(documents[0]);
+  if (data === undefined) {
+    const { path = [], message = '' } = error?.issues[0] ?? {};
+    const where = path.length === 0 ? '' : `: ${path.join('.')}: ${message}`;
+    throw new FileError(`is not a review${where}`, { file, remedy });
+  }
+  const evaluatedAtMs = Date.parse(data.evaluatedAt);
+  if (evaluatedAtMs > nowMs) {
+    throw new FileError(`is from ${formatMoment(evaluatedAtMs)}, which is after this review`, {
+      file,
+      remedy: 'pass an earlier review',
+    });
+  }
+  const workloads = data.workloads.map(
+    ({ cluster, namespace, workloadKind: kind, workload: name, ...amounts }) => ({
+      ...amounts,
+      patchedRequestBytes: amounts.patchedRequestBytes,
+      workload: { cluster: cluster ?? undefined, namespace, kind, name },
+    }),
+  );
+  if (new Set(workloads.map(({ workload }) => workloadText(workload))).size < workloads.length)
+    throw new FileError('lists a workload twice', { file, remedy });
+  return { evaluatedAtMs, workloads, completeIn: completeIn(data) };
+}
+
+function completeIn({
+  filters,
+  totals,
+  cluster,
+  workloads,
+}: z.infer<typeof review>): EarlierReview['completeIn'] {
+  const changed = workloads.reduce((sum, { changeBytes }) => sum + Math.abs(changeBytes ?? 0), 0);
+  const isWhole =
+    totals === undefined
+      ? Math.abs(changed - cluster.freedBytes - cluster.addedBytes) < 1
+      : workloads.filter(({ replicas }) => replicas > 0).length === totals.workloads;
+  if (!isWhole || !isOfNamespaces(filters ?? undefined)) return [];
+  return filters?.namespaces ?? 'all';
+}

@@ -1,0 +1,105 @@
+/** The options of `review` that shape its report, and the data that they need. */
+import type { Command } from 'commander';
+import { enumerate } from '../../advice/wording.ts';
+import { NotFoundError, UsageError } from '../../foundation/errors.ts';
+import { finishAtOnce } from '../../foundation/steps.ts';
+import type { Snapshot } from '../../ranking/snapshot.ts';
+import { type Price, parsePrice } from '../../report/price.ts';
+import type { Report } from '../../report/report.ts';
+import { tradeOffInSteps } from '../../report/trade-off.ts';
+import { type EarlierReview, trendOf } from '../../report/trend.ts';
+import type { ScopedReview, TeamLookup } from '../../review/choice.ts';
+import { createCpuKeeper } from '../../sources/cpu-keeper.ts';
+import { readReportFacts, readTeams } from '../../sources/report-facts.ts';
+import type { Source, SourceOfNow } from '../../sources/source.ts';
+import type { CommandContext } from '../command-context.ts';
+import { withBackend } from '../prometheus-source.ts';
+import { repeatable } from '../source-options.ts';
+import { readEarlierReview } from './earlier-review.ts';
+
+export interface ReportOptions {
+  readonly teamLabel?: string;
+  readonly team?: readonly string[];
+  readonly compare?: string;
+  readonly pricePerGib?: string;
+  readonly includeSmall?: true;
+}
+
+export function addReportOptions(command: Command): void {
+  command
+    .option('--team-label <LABEL>', 'totals by this label of pods or namespaces, instead of by namespace')
+    .addOption(repeatable('--team <NAME>', 'only workloads with this value of --team-label; may be repeated'))
+    .option('--compare <FILE>', 'show the trend since this earlier --output json')
+    .option('--price-per-gib <PRICE>', 'also show money, at this price a month, such as 4.50EUR');
+}
+
+export interface ReportWishes extends Pick<ReportOptions, 'includeSmall'> {
+  readonly teamLabel: string | undefined;
+  readonly teams: readonly string[];
+  readonly price: Price | undefined;
+  readonly earlier: EarlierReview | undefined;
+}
+
+/** Checks the options before the history is read, which can take minutes. @throws UsageError, FileError */
+export async function reportWishes(given: ReportOptions, { clock }: CommandContext): Promise<ReportWishes> {
+  const { teamLabel, team: teams = [], compare, pricePerGib, includeSmall } = given;
+  if (teamLabel === undefined && teams.length > 0)
+    throw new UsageError('--team needs the name of its label', {
+      remedy: 'add --team-label, such as --team-label team',
+    });
+  if (teamLabel !== undefined && !/^[A-Za-z0-9][\w./-]*$/.test(teamLabel))
+    throw new UsageError('--team-label must be the name of a label, such as team or example.com/owner');
+  return {
+    ...(includeSmall && { includeSmall }),
+    teamLabel,
+    teams,
+    price: pricePerGib === undefined ? undefined : parsePrice(pricePerGib),
+    earlier: compare === undefined ? undefined : await readEarlierReview(compare, clock()),
+  };
+}
+
+interface Reading {
+  readonly snapshot: Snapshot;
+  readonly source: Exclude<Source, SourceOfNow>;
+  readonly context: CommandContext;
+}
+
+/** Undefined without `--team-label`. @throws UsageError, NotFoundError, PrometheusError */
+export async function loadTeams(
+  { teamLabel, teams }: ReportWishes,
+  { snapshot, source, context }: Reading,
+): Promise<TeamLookup | undefined> {
+  if (teamLabel === undefined) return undefined;
+  if (source.kind === 'snapshot')
+    throw new UsageError('--team-label needs a Prometheus', { remedy: 'use --namespace with a snapshot' });
+  const teamOf = await withBackend(source, context, (backend) => readTeams(teamLabel, snapshot, backend));
+  const known = new Set(snapshot.workloads.flatMap(({ workload }) => teamOf(workload) ?? []));
+  const unknown = teams.find((team) => !known.has(team));
+  if (unknown === undefined) return teamOf;
+  throw new NotFoundError(`no workload has the label ${teamLabel}=${unknown}`, {
+    remedy: `its values are ${enumerate([...known].sort(), 20) || 'only on namespaces without pods'}`,
+  });
+}
+
+/** @throws PrometheusError */
+export async function loadReport(
+  review: ScopedReview,
+  { teamLabel, price, earlier, includeSmall }: ReportWishes,
+  { snapshot, source, context }: Reading,
+): Promise<Report> {
+  const facts =
+    source.kind === 'snapshot'
+      ? undefined
+      : await withBackend(source, context, async (backend) =>
+          readReportFacts(await createCpuKeeper(backend)(snapshot), backend),
+        );
+  return {
+    ...review,
+    ...facts,
+    windowSeconds: snapshot.windowSeconds,
+    teamLabel,
+    price,
+    trend: earlier && trendOf(review, earlier),
+    tradeOff: finishAtOnce(tradeOffInSteps(review, snapshot, { includesSmall: includeSmall === true })),
+  };
+}

@@ -1,0 +1,116 @@
+/** Totals by namespace, or by the value of a team label. */
+import { fullName } from '../cluster/names.ts';
+import type { WorkloadKey } from '../cluster/pod.ts';
+import { groupBy } from '../foundation/maps.ts';
+import { sortBy } from '../foundation/sort.ts';
+import { compareText } from '../foundation/text.ts';
+import type { WorkloadReview } from '../review/review.ts';
+import { type Totals, totalsOf } from '../review/totals.ts';
+import { amountsOf } from '../review/workload-amounts.ts';
+import { costOf, moneyText, type Price } from './price.ts';
+import type { Report } from './report.ts';
+import { type Column, totalText } from './text.ts';
+import { killTally, mayMissEvictions, ownEvictions, tallyOf, workloadOf } from './window-events.ts';
+
+/** Of one month. */
+export interface Costs {
+  readonly requested: number | null;
+  readonly freed: number | null;
+  readonly added: number | null;
+}
+
+export interface GroupTotals extends Totals {
+  /** Null for the workloads without the team label. */
+  readonly name: string | null;
+  /** Those that were found; null if none were, but some may have been missed. */
+  readonly evictions: number | null;
+  readonly oomKills: number | null;
+  readonly costs: Costs | null;
+}
+
+export function costsOf({ requestedBytes, freedBytes, addedBytes }: Totals, price: Price): Costs {
+  const cost = (bytes: number | null): number | null => (bytes === null ? null : costOf(bytes, price));
+  return { requested: cost(requestedBytes), freed: cost(freedBytes), added: cost(addedBytes) };
+}
+
+/** The largest request first. @param mostRows if there are more groups, the last row has the sum of the rest. */
+export function groupTotals(report: Report, mostRows = Infinity): readonly GroupTotals[] {
+  const { teamOf, price, workloads, matching = workloads } = report;
+  const groupOf = (workload: WorkloadKey): string =>
+    teamOf ? (teamOf(workload) ?? '') : fullName({ cluster: workload.cluster, name: workload.namespace });
+  const members = groupBy(matching, ({ workload }) => groupOf(workload));
+  const evicted = groupBy(ownEvictions(report), (one) => groupOf(workloadOf(one)));
+  const rowOf = (name: string, groups: readonly string[]): GroupTotals => {
+    const own: readonly WorkloadReview[] = groups.flatMap((group) => members.get(group) ?? []);
+    const totals = totalsOf(own.map(amountsOf));
+    const evictions = groups.reduce((sum, group) => sum + (evicted.get(group)?.length ?? 0), 0);
+    return {
+      name: name || null,
+      ...totals,
+      evictions: tallyOf(evictions, mayMissEvictions(report)).count,
+      oomKills: killTally(own).count,
+      costs: price === undefined ? null : costsOf(totals, price),
+    };
+  };
+  const names = [...new Set([...members.keys(), ...evicted.keys()])].sort(compareText);
+  const rows = sortBy(
+    names.map((name) => rowOf(name, [name])),
+    ({ requestedBytes }) => requestedBytes,
+    { isDescending: true },
+  );
+  if (rows.length <= mostRows) return rows;
+  const rest = rows.slice(mostRows - 1).map(({ name }) => name ?? '');
+  return [...rows.slice(0, mostRows - 1), rowOf(`(${rest.length} others)`, rest)];
+}
+
+export interface GroupTable {
+  readonly title: string;
+  readonly columns: readonly Column<GroupTotals>[];
+  readonly rows: readonly GroupTotals[];
+}
+
+/** Undefined for a single group, whose totals are those of the report. */
+export function groupTable(report: Report, mostRows?: number): GroupTable | undefined {
+  const { teamLabel, price } = report;
+  const rows = groupTotals(report, mostRows);
+  if (rows.length < 2) return undefined;
+  const number = (
+    title: string,
+    text: Column<GroupTotals>['text'],
+    dropOrder?: number,
+  ): Column<GroupTotals> => ({
+    title,
+    text,
+    align: 'right',
+    ...(dropOrder !== undefined && { dropOrder }),
+  });
+  const bytes = (amount: number | null): string => (amount === 0 ? '0' : totalText(amount ?? undefined));
+  const bound = ({ unknownRequests, requestedBytes }: Totals): string =>
+    unknownRequests > 0 && requestedBytes !== null ? '≥ ' : '';
+  const columns = [
+    { title: teamLabel ? 'Team' : 'Namespace', text: ({ name }: GroupTotals) => name ?? '(no label)' },
+    number('Workloads', ({ workloads }) => String(workloads), 1),
+    number('Requested', (row) => bound(row) + bytes(row.requestedBytes)),
+    number('Too much', ({ freedBytes }) => bytes(freedBytes)),
+    number('Too little', ({ addedBytes }) => bytes(addedBytes)),
+    number('Evictions', ({ evictions }) => String(evictions ?? '?'), 4),
+    number('OOM kills', ({ oomKills }) => String(oomKills ?? '?'), 3),
+  ];
+  if (price !== undefined) {
+    columns.push(
+      number(
+        'A month',
+        (row) => (row.costs?.requested == null ? '?' : bound(row) + moneyText(row.costs.requested, price)),
+        2,
+      ),
+      number('Change', ({ costs }) => costChangeText(costs, price)),
+    );
+  }
+  return { title: teamLabel ? `By the label ${teamLabel}` : 'By namespace', columns, rows };
+}
+
+function costChangeText(costs: Costs | null, price: Price): string {
+  if (costs?.added == null || costs.freed === null) return '?';
+  const change = costs.added - costs.freed;
+  return `${change > 0 ? '+' : ''}${moneyText(change, price)}`;
+}

@@ -1,0 +1,144 @@
+/** The first screen of a report and its closing notes. Both include the workloads that `--top` hides. */
+import { count, enumerate, sentences } from '../advice/wording.ts';
+import { gapCaveat } from '../history/history-wording.ts';
+import { mostSpareNodes } from '../placement/node-loss.ts';
+import { percent } from '../review/findings.ts';
+import { boundsExceededByReview } from '../review/raises.ts';
+import { type ClusterReview, nameOf, type WorkloadReview } from '../review/review.ts';
+import { aboveLimitText, type Totals } from '../review/totals.ts';
+import { limitToRaiseOf } from '../review/workload-amounts.ts';
+import { firstChangesSection } from './first-changes.ts';
+import { costAside, moneyText, type Price } from './price.ts';
+import type { Report, Section } from './report.ts';
+import { reviewTotals, scopeText } from './scope.ts';
+import { exceptionNotes, sumsOf, totalText } from './text.ts';
+import { tradeOffLines } from './trade-off.ts';
+import { trendLines } from './trend.ts';
+import { windowSection } from './window-events.ts';
+
+export interface ReviewHead {
+  /** What the recommendations free and add. */
+  readonly gain: string;
+  /** What is requested now, and how many nodes are spare. */
+  readonly state: readonly string[];
+  /** Missing data that affects recommendations. */
+  readonly gaps: readonly string[];
+  readonly sections: readonly Section[];
+}
+
+export function reviewHead(report: Report): ReviewHead {
+  const { gaps, price, trend, tradeOff } = report;
+  const scope = scopeText(report);
+  const totals = reviewTotals(report);
+  const sections = [
+    firstChangesSection(report),
+    { title: 'In the way', lines: obstacles(report) },
+    windowSection(report),
+    { title: 'Who is evicted in a shortage', lines: tradeOff ? tradeOffLines(tradeOff) : [] },
+    { title: `Since ${trend?.since.slice(0, 10)}`, lines: trend ? trendLines(trend, price) : [] },
+  ];
+  return {
+    gain: `${gainText(totals, scope, price)}.`,
+    state: [requestedText(totals, price), ...(scope === undefined ? spareLines(report) : [])],
+    gaps,
+    sections: sections.filter(({ lines }) => lines.length > 0),
+  };
+}
+
+/** Limits and quotas that keep a recommendation from being applied. */
+function obstacles(report: Report): readonly string[] {
+  const { workloads, matching = workloads, source } = report;
+  const aboveLimit = matching.filter((one) => limitToRaiseOf(one) !== undefined).length;
+  const aboveContainerLimit = matching.filter(isAboveContainerLimit).map(nameOf).sort();
+  return sentences(
+    aboveLimit > 0 &&
+      `${aboveLimitText(aboveLimit)}${source === 'snapshot' ? '' : ' For patches that do, use --patch --raise-limits.'}`,
+    aboveContainerLimit.length > 0 &&
+      `The recommended request needs a higher limit for a container of ${enumerate(aboveContainerLimit)}: use --patch --raise-limits.`,
+    ...boundsExceededByReview(report),
+  );
+}
+
+export function reviewNotes(report: Report): readonly string[] {
+  const { cluster, filters, price, workloads, matching = workloads } = report;
+  const resting = matching.length - reviewTotals(report).workloads;
+  const { freed, added } = sumsOf(workloads.map(({ effect }) => effect?.changeBytes ?? 0));
+  const low = matching.filter(({ confidence }) => confidence === 'low').length;
+  return sentences(
+    workloads.length < matching.length &&
+      `--top leaves out ${count(matching.length - workloads.length, 'workload')}. The others alone free ${freed} and add ${added}.`,
+    resting > 0 && `Not counted: ${count(resting, 'workload')} without pods now.`,
+    low > 0 &&
+      `${count(low, 'recommendation')} with low confidence, because the history is short: they may rise.`,
+    filters === undefined && memoryText(cluster),
+    filters === undefined && packingText(cluster),
+    price !== undefined &&
+      `Money is ${moneyText(price.perGibMonth, price)} a month for each requested GiB. The bill changes only when nodes are removed or added.`,
+    ...exceptionNotes(matching, report),
+    ...report.findingGaps,
+    ...(report.failures ?? []),
+    ...(report.evictions?.gaps ?? []).map(gapCaveat),
+  );
+}
+
+/** The limit of the whole pod allows the recommendation, but that of one container doesn't. */
+function isAboveContainerLimit(review: WorkloadReview): boolean {
+  const { containers, recommendation, patchedRequestBytes = Infinity } = review;
+  return (
+    limitToRaiseOf(review) === undefined &&
+    containers.some(({ isLimitHeld }) => isLimitHeld) &&
+    patchedRequestBytes < (recommendation.requestBytes ?? 0)
+  );
+}
+
+function gainText({ workloads, freedBytes, addedBytes }: Totals, scope?: string, price?: Price): string {
+  const subject = scope === undefined ? '' : ` for ${scope}`;
+  if (workloads === 0) return `No running workloads found${subject}`;
+  if (freedBytes === null || addedBytes === null) return `No request can be recommended${subject}`;
+  if (freedBytes === 0 && addedBytes === 0) return `No change is recommended${subject}`;
+  const following = `Following every recommendation${subject}`;
+  const [freed, added] = [freedBytes, addedBytes].map((bytes) => totalText(bytes) + costAside(bytes, price));
+  if (freedBytes === 0) return `${following} adds ${added} to memory requests that are too low`;
+  if (addedBytes === 0) return `${following} frees ${freed} of memory requests`;
+  return `${following} frees ${freed} of memory requests and adds ${added} where they are too low`;
+}
+
+function requestedText({ workloads, pods, requestedBytes, unknownRequests }: Totals, price?: Price): string {
+  const amount =
+    requestedBytes === null
+      ? 'an unknown amount'
+      : `${unknownRequests > 0 ? 'at least ' : ''}${totalText(requestedBytes)}${costAside(requestedBytes, price)}`;
+  return `Requested now: ${amount}, by ${count(workloads, 'workload')} with ${count(pods, 'pod')}.`;
+}
+
+function spareLines({ spareNodes: clusters }: Report): readonly string[] {
+  if (clusters === undefined) return ['Spare nodes: unknown, because counting them needs a Prometheus.'];
+  return clusters.map(({ cluster, nodes, spareNodes }) => {
+    const title = `Spare nodes${cluster ? ` in ${cluster}` : ''}`;
+    if (spareNodes === undefined)
+      return `${title}: unknown, because no pod is known to have a priority above 0.`;
+    const harm = 'a pod with a priority above 0 is evicted or fits on no node';
+    if (spareNodes === 0) return `${title}: none of ${nodes}. If the fullest is lost, ${harm}.`;
+    if (spareNodes === mostSpareNodes) return `${title}: at least ${spareNodes} of ${nodes}.`;
+    return `${title}: ${spareNodes} of ${nodes}. With more lost at once, ${harm}.`;
+  });
+}
+
+function memoryText({
+  memory: { allocatableBytes, podsBytes },
+  nodes,
+  measuredNodes,
+}: ClusterReview): string | false {
+  if (podsBytes === undefined || !allocatableBytes) return false;
+  const where =
+    measuredNodes === nodes ? '' : ` on the ${measuredNodes} of ${nodes} nodes with complete data`;
+  return `Pods use ${totalText(podsBytes)} (${percent(podsBytes / allocatableBytes)}) of the ${totalText(allocatableBytes)} that is allocatable${where}.`;
+}
+
+/** Only the difference is a statement about the recommendations. */
+function packingText({ nodesNeeded }: ClusterReview): string | undefined {
+  if (nodesNeeded === undefined) return undefined;
+  const { now, recommended } = nodesNeeded;
+  const unplaced = ` Pods that fit on no node: ${now.unplaced} now, ${recommended.unplaced} as recommended.`;
+  return `Packed tightly by their requests, pods would fill ${count(now.nodes, 'node')} today and ${recommended.nodes} as recommended. That doesn't make the others spare: it takes the largest nodes first, and ignores usage above requests, selectors, affinity and volumes.${now.unplaced + recommended.unplaced === 0 ? '' : unplaced}`;
+}

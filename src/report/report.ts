@@ -1,0 +1,29 @@
+/** A review with what else its report shows. Without one of these facts, its part is unknown or left out. */
+import type { EvictionHistory } from '../history/evictions.ts';
+import type { ScopedReview } from '../review/choice.ts';
+import type { SpareNodes } from '../sources/report-facts.ts';
+import type { Price } from './price.ts';
+import type { TradeOff } from './trade-off.ts';
+import type { Trend } from './trend.ts';
+
+export interface Report extends ScopedReview {
+  readonly windowSeconds?: number | undefined;
+  /** Those of the window, in the whole cluster. */
+  readonly evictions?: EvictionHistory | undefined;
+  readonly spareNodes?: readonly SpareNodes[] | undefined;
+  /** Queries for the two above that failed. */
+  readonly failures?: readonly string[] | undefined;
+  /** The label behind `teamOf`. */
+  readonly teamLabel?: string | undefined;
+  readonly price?: Price | undefined;
+  readonly trend?: Trend | undefined;
+  readonly tradeOff?: TradeOff | undefined;
+}
+
+/** A part of the first screen. */
+export interface Section {
+  readonly title: string;
+  readonly lines: readonly string[];
+  /** The lines are steps, the most important first. */
+  readonly isOrdered?: boolean;
+}

@@ -1,0 +1,105 @@
+/** What the patches of a team do in a shortage, next to what `protect` says about the same pods. */
+import { type PodPlace, placeOf } from '../advice/planner/chosen-pods.ts';
+import { type Protection, planInSteps } from '../advice/planner/protection.ts';
+import { count, enumerate, sentences } from '../advice/wording.ts';
+import { ownerText, workloadText } from '../cluster/workload.ts';
+import type { Steps } from '../foundation/steps.ts';
+import { isCriticalPod } from '../kubelet/critical.ts';
+import { clustersIn, type RankedPod, type Snapshot } from '../ranking/snapshot.ts';
+import type { ScopedReview } from '../review/choice.ts';
+import { type PatchChoice, planPatchSet } from '../review/patch-set.ts';
+
+export interface TradeOff {
+  /** The answer of `protect` for the pods of the report. */
+  readonly protection: Pick<Protection, 'summary' | 'pods' | 'evictedBefore' | 'evictedAfter' | 'changes'>;
+  /** Chosen pods that `protect` can't simulate, or can't save. */
+  readonly unprotectedPods: number;
+  /** Null if no patch could be simulated. */
+  readonly patches: PatchTrial | null;
+}
+
+interface PatchTrial {
+  readonly raisesRequests: boolean;
+  readonly saved: readonly TriedPod[];
+  /** The highest priority first. */
+  readonly evictedInstead: readonly TriedPod[];
+}
+
+interface TriedPod extends PodPlace {
+  /** It belongs to a workload of the report. */
+  readonly isChosen: boolean;
+}
+
+/** On the nodes of the chosen pods. More would take a minute to plan for. */
+const mostPods = 20_000;
+
+/** Undefined for a whole cluster, several clusters, too many pods, or if no chosen pod can be evicted. */
+export function* tradeOffInSteps(
+  review: ScopedReview,
+  snapshot: Snapshot,
+  choice: PatchChoice = {},
+): Steps<TradeOff | undefined> {
+  const { filters, workloads, matching = workloads } = review;
+  if (filters === undefined || clustersIn(snapshot.nodes).length > 1) return undefined;
+  const chosen = new Set(matching.map(({ workload }) => workloadText(workload)));
+  const isChosen = (pod: RankedPod['pod']): boolean => chosen.has(ownerText(pod));
+  const nodes = snapshot.nodes.filter(({ pods }) =>
+    pods.some(({ pod }) => isChosen(pod) && !isCriticalPod(pod)),
+  );
+  if (nodes.length === 0 || nodes.reduce((sum, { pods }) => sum + pods.length, 0) > mostPods)
+    return undefined;
+  const { summary, pods, evictedBefore, evictedAfter, changes, unprotected } = yield* planInSteps(
+    snapshot,
+    isChosen,
+  );
+  const { plan } = planPatchSet({ ...review, workloads: matching }, choice);
+  const tried = (all: readonly RankedPod[]): readonly TriedPod[] =>
+    all
+      .toSorted((a, b) => b.pod.priority - a.pod.priority)
+      .map((ranked) => ({ ...placeOf(ranked), isChosen: isChosen(ranked.pod) }));
+  return {
+    protection: { summary, pods, evictedBefore, evictedAfter, changes },
+    unprotectedPods: unprotected.length,
+    patches:
+      plan.simulatedNodes === 0
+        ? null
+        : {
+            raisesRequests: plan.accepted.some(({ patchedChangeBytes }) => patchedChangeBytes > 0),
+            saved: tried(plan.saved),
+            evictedInstead: tried(plan.evictedInstead),
+          },
+  };
+}
+
+export function tradeOffLines({ protection, unprotectedPods, patches }: TradeOff): readonly string[] {
+  const { summary, evictedBefore, evictedAfter, changes } = protection;
+  const others =
+    unprotectedPods > 0
+      ? ` For ${count(unprotectedPods, 'pod')}, evictrank protect can't tell or can't help.`
+      : '';
+  const isFutile = changes.length === 0 && evictedBefore > 0;
+  return sentences(
+    summary + others,
+    patches !== null && patchesText(patches),
+    changes.length > 0 &&
+      `evictrank protect finds changes to ${enumerate(changes.map(({ name }) => name))} after which ${evictedAfter || 'none'} would be evicted.`,
+    isFutile &&
+      `evictrank protect advises no change, because it finds no request or priority that lowers this number.${patches?.raisesRequests ? ' The higher requests are still worth it: they keep the scheduler from overfilling nodes.' : ''}`,
+  );
+}
+
+function patchesText({ saved, evictedInstead }: PatchTrial): string {
+  if (saved.length + evictedInstead.length === 0)
+    return 'With the patches of this review, the same pods are evicted.';
+  const names = (pods: readonly TriedPod[]): string =>
+    enumerate(
+      pods.map(({ namespace, pod }) => `${namespace}/${pod}`),
+      3,
+    );
+  return sentences(
+    `The patches of this review save ${saved.length === 0 ? 'no pod' : names(saved)}.`,
+    evictedInstead.length > 0
+      ? `Evicted instead: ${names(evictedInstead)}.`
+      : 'No other pod is evicted instead.',
+  ).join(' ');
+}

@@ -1,0 +1,86 @@
+/** The report and the patches of `evictrank review`, from the history that the service already has. */
+import { NotFoundError, UsageError } from '../../foundation/errors.ts';
+import { finishInTurns } from '../../foundation/steps.ts';
+import type { Backend } from '../../inputs/ask-in-parts.ts';
+import { inCluster } from '../../inputs/scope.ts';
+import { countPriorities } from '../../ranking/build-snapshot.ts';
+import { historyProgress, isHistoryKnown, type Snapshot } from '../../ranking/snapshot.ts';
+import { reviewPatches } from '../../report/patch.ts';
+import { tradeOffInSteps } from '../../report/trade-off.ts';
+import { chooseWorkloads } from '../../review/choice.ts';
+import { reviewCapacity } from '../../review/review.ts';
+import { readReportFacts } from '../../sources/report-facts.ts';
+import { mostReviewedPods, readReviewFacts } from '../../sources/review.ts';
+import { HttpProblem } from '../shared/problem-details.ts';
+import { type ApiDeps, snapshotOf } from './operation.ts';
+
+const files = {
+  html: { name: 'review.html', type: 'text/html; charset=utf-8' },
+  patch: { name: 'memory.yaml', type: 'application/yaml' },
+} as const;
+
+interface Download {
+  readonly format: keyof typeof files;
+  readonly cluster?: string | undefined;
+  readonly namespace?: string | undefined;
+  readonly kind?: string | undefined;
+}
+
+/** @throws HttpProblem 503 until the history is read, UsageError, NotFoundError, BusyError, PrometheusError */
+export async function reviewDownload(wanted: Download, deps: ApiDeps): Promise<File> {
+  const { format, cluster, namespace, kind } = wanted;
+  const { windowCoverageRatio } = snapshotOf(deps);
+  if (!isHistoryKnown(windowCoverageRatio))
+    throw new HttpProblem(
+      503,
+      'No history yet',
+      `${historyProgress(windowCoverageRatio)}; try again in a few minutes`,
+    );
+  const text = await deps.past.ask(
+    JSON.stringify(['review', format, cluster, namespace, kind]),
+    ({ client, scope }) => writeReview(wanted, deps, { client, scope: inCluster(scope, cluster) }),
+  );
+  return new File([text], files[format].name, { type: files[format].type });
+}
+
+async function writeReview(wanted: Download, deps: ApiDeps, backend: Backend): Promise<string> {
+  const { format, cluster, namespace, kind } = wanted;
+  const whole = snapshotOf(deps);
+  const history = deps.historyOf?.(whole);
+  if (history === undefined) {
+    throw new UsageError(`the service reviews at most ${mostReviewedPods.toLocaleString('en-US')} pods`, {
+      remedy: `run evictrank review ${format === 'html' ? '--output html' : '--patch'}`,
+    });
+  }
+  const snapshot = cluster === undefined ? whole : partOf(whole, cluster);
+  const facts = await readReviewFacts({ ...history, snapshot }, backend);
+  const review = reviewCapacity(snapshot, facts, { margin: snapshot.requestMargin, changesLimits: false });
+  if (namespace !== undefined && !review.workloads.some(({ workload }) => workload.namespace === namespace))
+    throw new NotFoundError(`namespace ${namespace} has no workloads`);
+  const choice = {
+    namespaces: namespace === undefined ? [] : [namespace],
+    kinds: kind === undefined ? [] : [kind],
+    findings: [],
+    sort: 'danger',
+    top: undefined,
+  } as const;
+  const chosen = { ...chooseWorkloads(review, choice, facts.waitingPods), boundsOf: facts.boundsOf };
+  if (format === 'patch') return reviewPatches(chosen);
+  const report = {
+    ...chosen,
+    ...(await readReportFacts(snapshot, backend)),
+    windowSeconds: snapshot.windowSeconds,
+    tradeOff: await finishInTurns(tradeOffInSteps(chosen, snapshot)),
+  };
+  // Most services never need the renderer.
+  const { reviewHtml } = await import('../../report/html.tsx');
+  return reviewHtml(report, snapshot.evaluatedAtMs);
+}
+
+/** @throws NotFoundError */
+function partOf(snapshot: Snapshot, cluster: string): Snapshot {
+  const nodes = snapshot.nodes.filter(({ node }) => node.cluster === cluster);
+  if (nodes.length === 0) throw new NotFoundError(`cluster ${cluster} not found`);
+  const workloads = snapshot.workloads.filter(({ workload }) => workload.cluster === cluster);
+  return { ...snapshot, nodes, workloads, priorities: countPriorities(nodes) };
+}

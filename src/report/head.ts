@@ -1,5 +1,6 @@
 /** The first screen of a report and its closing notes. Both include the workloads that `--top` hides. */
 import { count, enumerate, sentences } from '../advice/wording.ts';
+import { compareText } from '../foundation/text.ts';
 import { gapCaveat } from '../history/history-wording.ts';
 import { mostSpareNodes } from '../placement/node-loss.ts';
 import { percent } from '../review/findings.ts';
@@ -32,7 +33,7 @@ export function reviewHead(report: Report): ReviewHead {
   const totals = reviewTotals(report);
   const sections = [
     firstChangesSection(report),
-    { title: 'In the way', lines: obstacles(report) },
+    { title: 'Above a quota or LimitRange', lines: boundsExceededByReview(report) },
     windowSection(report),
     { title: 'Who is evicted in a shortage', lines: tradeOff ? tradeOffLines(tradeOff) : [] },
     { title: `Since ${trend?.since.slice(0, 10)}`, lines: trend ? trendLines(trend, price) : [] },
@@ -45,17 +46,15 @@ export function reviewHead(report: Report): ReviewHead {
   };
 }
 
-/** Limits and quotas that keep a recommendation from being applied. */
-function obstacles(report: Report): readonly string[] {
+function limitNotes(report: Report): readonly string[] {
   const { workloads, matching = workloads, source } = report;
   const aboveLimit = matching.filter((one) => limitToRaiseOf(one) !== undefined).length;
-  const aboveContainerLimit = matching.filter(isAboveContainerLimit).map(nameOf).sort();
+  const aboveContainerLimit = matching.filter(isAboveContainerLimit).map(nameOf).sort(compareText);
   return sentences(
     aboveLimit > 0 &&
       `${aboveLimitText(aboveLimit)}${source === 'snapshot' ? '' : ' For patches that do, use --patch --raise-limits.'}`,
     aboveContainerLimit.length > 0 &&
       `The recommended request needs a higher limit for a container of ${enumerate(aboveContainerLimit)}: use --patch --raise-limits.`,
-    ...boundsExceededByReview(report),
   );
 }
 
@@ -65,8 +64,9 @@ export function reviewNotes(report: Report): readonly string[] {
   const { freed, added } = sumsOf(workloads.map(({ effect }) => effect?.changeBytes ?? 0));
   const low = matching.filter(({ confidence }) => confidence === 'low').length;
   return sentences(
+    ...limitNotes(report),
     workloads.length < matching.length &&
-      `--top leaves out ${count(matching.length - workloads.length, 'workload')}. The others alone free ${freed} and add ${added}.`,
+      `--top leaves out ${count(matching.length - workloads.length, 'workload')}. Those shown free ${freed} and add ${added}.`,
     resting > 0 && `Not counted: ${count(resting, 'workload')} without pods now.`,
     low > 0 &&
       `${count(low, 'recommendation')} with low confidence, because the history is short: they may rise.`,

@@ -3,6 +3,7 @@ import { type PodPlace, placeOf } from '../advice/planner/chosen-pods.ts';
 import { type Protection, planInSteps } from '../advice/planner/protection.ts';
 import { count, enumerate, sentences } from '../advice/wording.ts';
 import { ownerText, workloadText } from '../cluster/workload.ts';
+import { groupBy } from '../foundation/maps.ts';
 import type { Steps } from '../foundation/steps.ts';
 import { isCriticalPod } from '../kubelet/critical.ts';
 import { clustersIn, type RankedPod, type Snapshot } from '../ranking/snapshot.ts';
@@ -11,9 +12,10 @@ import { type PatchChoice, planPatchSet } from '../review/patch-set.ts';
 
 export interface TradeOff {
   /** The answer of `protect` for the pods of the report. */
-  readonly protection: Pick<Protection, 'summary' | 'pods' | 'evictedBefore' | 'evictedAfter' | 'changes'>;
-  /** Chosen pods that `protect` can't simulate, or can't save. */
-  readonly unprotectedPods: number;
+  readonly protection: Pick<
+    Protection,
+    'summary' | 'pods' | 'evictedBefore' | 'evictedAfter' | 'changes' | 'unprotected'
+  >;
   /** Null if no patch could be simulated. */
   readonly patches: PatchTrial | null;
 }
@@ -58,8 +60,7 @@ export function* tradeOffInSteps(
       .toSorted((a, b) => b.pod.priority - a.pod.priority)
       .map((ranked) => ({ ...placeOf(ranked), isChosen: isChosen(ranked.pod) }));
   return {
-    protection: { summary, pods, evictedBefore, evictedAfter, changes },
-    unprotectedPods: unprotected.length,
+    protection: { summary, pods, evictedBefore, evictedAfter, changes, unprotected },
     patches:
       plan.simulatedNodes === 0
         ? null
@@ -71,15 +72,14 @@ export function* tradeOffInSteps(
   };
 }
 
-export function tradeOffLines({ protection, unprotectedPods, patches }: TradeOff): readonly string[] {
-  const { summary, evictedBefore, evictedAfter, changes } = protection;
-  const others =
-    unprotectedPods > 0
-      ? ` For ${count(unprotectedPods, 'pod')}, evictrank protect can't tell or can't help.`
-      : '';
+export function tradeOffLines({ protection, patches }: TradeOff): readonly string[] {
+  const { summary, evictedBefore, evictedAfter, changes, unprotected } = protection;
+  const others = [...groupBy(unprotected, ({ reason }) => reason)].map(
+    ([reason, pods]) => `Not protected: ${count(pods.length, 'pod')}. Reason: ${reason}.`,
+  );
   const isFutile = changes.length === 0 && evictedBefore > 0;
   return sentences(
-    summary + others,
+    [summary, ...others].join(' '),
     patches !== null && patchesText(patches),
     changes.length > 0 &&
       `evictrank protect finds changes to ${enumerate(changes.map(({ name }) => name))} after which ${evictedAfter || 'none'} would be evicted.`,

@@ -237,7 +237,7 @@ test('a selection has its own sums, in addition to those of the cluster', () => 
   const head = (one: typeof review) => reviewNotes(one).join(' ');
   expect(head(review)).not.toContain('--top');
   expect(head(chooseWorkloads(review, choiceOf({ top: 0 })))).toContain(
-    '--top leaves out 1 workload. The others alone free 0 B and add 0 B.',
+    '--top leaves out 1 workload. Those shown free 0 B and add 0 B.',
   );
 });
 

@@ -1,4 +1,4 @@
-import { mkdtemp, rm, writeFile } from 'node:fs/promises';
+import { mkdtemp, readFile, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import type { Browser, Page } from 'playwright-core';
@@ -187,6 +187,37 @@ const unknownToSnapshots: ReadonlySet<string> = new Set([
   'limit_range_class',
   'request_above_any_node',
 ]);
+
+describe('the report', () => {
+  test('has the spare nodes of the metrics', async () => {
+    const [, spare] = /^evictrank_spare_nodes (\d+)$/m.exec((await service.get('/metrics')).body) ?? [];
+    expect(fromPrometheus.spareNodes).toEqual([{ nodes: 16, spareNodes: Number(spare) }]);
+  });
+
+  test('and the patches can be downloaded from the page', async () => {
+    const { page } = await openPage(browser, `${service.url}/#/workloads?namespace=payments`);
+    const download = async (name: string): Promise<string> => {
+      const [file] = await Promise.all([
+        page.waitForEvent('download'),
+        page.getByRole('button', { name }).click(),
+      ]);
+      return readFile(await file.path(), 'utf8');
+    };
+    const withoutComments = (text: string): string => text.replaceAll(/^#.*\n/gm, '');
+    const patches = await reviewOutput(cluster, prometheus.url, ['--namespace=payments', '--patch']);
+    expect(patches).toContain('name: fraud-scorer');
+    expect(withoutComments(await download('Download patches'))).toBe(withoutComments(patches));
+    expect(await download('Download report')).toMatch(
+      /review: namespace payments.*Who is evicted in a shortage/s,
+    );
+  });
+
+  test('is refused for an unknown namespace, with the reason', async () => {
+    const { page } = await openPage(browser, `${service.url}/#/workloads?namespace=nowhere`);
+    await page.getByRole('button', { name: 'Download report' }).click();
+    await page.getByText('No download: namespace nowhere has no workloads').waitFor();
+  });
+});
 
 describe('the review of a snapshot', () => {
   test.each([

@@ -3,6 +3,7 @@ import type { Command } from 'commander';
 import { enumerate } from '../../advice/wording.ts';
 import { NotFoundError, UsageError } from '../../foundation/errors.ts';
 import { finishAtOnce } from '../../foundation/steps.ts';
+import { compareText } from '../../foundation/text.ts';
 import type { Snapshot } from '../../ranking/snapshot.ts';
 import { type Price, parsePrice } from '../../report/price.ts';
 import type { Report } from '../../report/report.ts';
@@ -77,7 +78,7 @@ export async function loadTeams(
   const unknown = teams.find((team) => !known.has(team));
   if (unknown === undefined) return teamOf;
   throw new NotFoundError(`no workload has the label ${teamLabel}=${unknown}`, {
-    remedy: `its values are ${enumerate([...known].sort(), 20) || 'only on namespaces without pods'}`,
+    remedy: `its values are ${enumerate([...known].sort(compareText), 20) || 'only on namespaces without pods'}`,
   });
 }
 

@@ -1,0 +1,205 @@
+import { describe, expect, test } from 'vitest';
+import { planProtection } from '../../src/advice/planner/protection.ts';
+import { choiceOf } from '../../src/cli/review/choice.ts';
+import { reviewDocument } from '../../src/cli/review/document.ts';
+import { reviewMarkdown, reviewTable } from '../../src/cli/review/text.ts';
+import { layoutOf } from '../../src/cli/terminal/terminal.ts';
+import { finishAtOnce } from '../../src/foundation/steps.ts';
+import { firstChanges } from '../../src/report/first-changes.ts';
+import { groupTotals } from '../../src/report/group-totals.ts';
+import { reviewHead } from '../../src/report/head.ts';
+import { reviewHtml } from '../../src/report/html.tsx';
+import { reviewPatches } from '../../src/report/patch.ts';
+import { moneyText, parsePrice } from '../../src/report/price.ts';
+import type { Report } from '../../src/report/report.ts';
+import { tradeOffInSteps } from '../../src/report/trade-off.ts';
+import { windowSection } from '../../src/report/window-events.ts';
+import { chooseWorkloads } from '../../src/review/choice.ts';
+import { reviewCapacity } from '../../src/review/review.ts';
+import { noFacts } from '../../src/review/workload-sizing.ts';
+import { nodeOf, podOf, snapshotOf } from '../ranking/sample-snapshot.ts';
+import { app, mi, settings } from './sample-review.ts';
+
+const sizes = {
+  api: ['payments', 1024, 2000],
+  ledger: ['payments', 1150, 1000],
+  cart: ['shop', 3072, 1000],
+  search: ['shop', 2000, 2100],
+} as const;
+const pods = Object.entries(sizes).map(([name, [namespace, request, usage]]) =>
+  podOf({ namespace, name, requestBytes: mi(request), usageBytes: mi(usage) }),
+);
+const memory = { capacityBytes: mi(8192), allocatableBytes: mi(8000), workingSetBytes: mi(6200) };
+const measured = snapshotOf([nodeOf({ ...memory, podsWorkingSetBytes: mi(6100), pods })], {
+  peaks: Object.fromEntries(pods.map(({ name, usageBytes = 0 }) => [name, usageBytes])),
+});
+const snapshot = { ...measured, workloads: measured.workloads.map((one) => ({ ...one, oomKills: 0 })) };
+const review = reviewCapacity(
+  snapshot,
+  { ...noFacts, source: 'prometheus', gaps: [], specOf: (pod) => app((pod.requestBytes ?? 0) / mi(1)) },
+  settings,
+);
+const evicted = (namespace: string, name: string, signal = 'memory.available') =>
+  ({
+    ...{ cluster: undefined, namespace, name: `${name}-0`, uid: undefined, node: 'n1', signal },
+    ...{ workload: { kind: 'Deployment', name }, afterMs: 0, beforeMs: 1 },
+    ...({ cause: 'evicted', isScraped: true, evidence: 'status' } as const),
+  }) as const;
+const none = { evictions: [], unattributed: [], gaps: [] };
+const evictions = {
+  ...none,
+  evictions: [
+    evicted('shop', 'search'),
+    evicted('shop', 'search'),
+    evicted('payments', 'gone', 'nodefs.available'),
+  ],
+};
+const reportOf = (options = {}, facts: Partial<Report> = {}): Report => ({
+  ...chooseWorkloads(review, { ...choiceOf(options), teamOf: facts.teamOf }),
+  windowSeconds: 7 * 86_400,
+  evictions,
+  ...facts,
+});
+const terminal = layoutOf({ isOutputTerminal: false, environment: {}, columns: 100 });
+
+describe('what went wrong', () => {
+  const linesOf = (...given: Parameters<typeof reportOf>) => windowSection(reportOf(...given)).lines;
+  const counted = {
+    cluster: undefined,
+    node: 'n1',
+    signal: 'memory.available',
+    count: 4,
+    afterMs: 0,
+    beforeMs: 1,
+  };
+
+  test('includes workloads of the namespace that no longer exist', () => {
+    expect(linesOf()[0]).toMatch(/^Evictions: 3, of shop\/Deployment\/search \(2\) and payments/);
+    expect(linesOf({ namespace: ['payments'] })[0]).toBe(
+      'Evictions: 1, of payments/Deployment/gone (1). 1 was not for memory.',
+    );
+    expect(linesOf({ workload: ['api'] })[0]).toBe('Evictions: none.');
+  });
+
+  test.each<[Report['evictions'], string]>([
+    [undefined, 'Evictions: unknown.'],
+    [{ ...none, gaps: ['reason'] }, 'Evictions: none found, but some can be missed.'],
+    [{ ...evictions, gaps: ['counter'] }, 'Evictions: at least 3,'],
+    [{ ...none, unattributed: [counted] }, 'missed. Kubelets also counted 4 that no pod matches.'],
+  ])('does not call unknown evictions none: %#', (history, text) => {
+    expect(linesOf({}, { evictions: history })[0]).toContain(text);
+  });
+
+  test('does not call unknown kills or days none', () => {
+    const unknown = chooseWorkloads(reviewCapacity(measured, noFacts, settings), choiceOf({}));
+    expect(windowSection(unknown).lines.slice(1)).toEqual([
+      'OOM kills: unknown.',
+      'Nodes at their memory threshold: unknown.',
+    ]);
+    expect(reviewDocument(unknown, 0)).toMatchObject({
+      window: { evictions: { count: null }, oomKills: { count: null }, nodesAtThreshold: { count: null } },
+      groups: [{ evictions: null, oomKills: null }, {}],
+      spareNodes: null,
+    });
+  });
+
+  test('names the nodes that reached their threshold', () => {
+    const days = {
+      days: 7,
+      daysWithData: 7,
+      daysAtThreshold: 3,
+      lowestHeadroomBytes: -1,
+      isUpperBound: false,
+    };
+    const rankedNodes = review.rankedNodes.map((node) => ({ ...node, days }));
+    expect(linesOf({}, { rankedNodes })[2]).toMatch(/threshold: 1 of 1, namely \S+ \(3 days\)\.$/);
+  });
+});
+
+test('what ended pods is changed first, and the largest saving last', () => {
+  expect(firstChanges(reportOf()).map(({ subject, evictions: times }) => [subject, times])).toEqual([
+    ['shop/Deployment/search', 2],
+    ['payments/Deployment/api', 0],
+    ['shop/Deployment/cart', 0],
+  ]);
+});
+
+describe('totals', () => {
+  const teamOf = ({ name }: { name: string }) => ({ api: 'blue', cart: 'blue', search: '<b>' })[name];
+
+  test('by namespace add up to those of the report, also if rows are folded', () => {
+    expect(groupTotals(reportOf())).toMatchObject([
+      { name: 'shop', requestedBytes: mi(5072), freedBytes: mi(1922), evictions: 2 },
+      { name: 'payments', requestedBytes: mi(2174), addedBytes: mi(1276), evictions: 1 },
+    ]);
+    expect(groupTotals(reportOf(), 1)).toMatchObject([reviewDocument(reportOf(), 0).totals]);
+  });
+
+  test('by team keep the workloads without a label', () => {
+    const report = reportOf({}, { teamOf, teamLabel: 'team' });
+    expect(groupTotals(report).map(({ name, workloads }) => [name, workloads])).toEqual([
+      ['blue', 2],
+      ['<b>', 1],
+      [null, 1],
+    ]);
+    expect(reviewHtml(report, 0)).not.toContain('<b>');
+    const blue = chooseWorkloads(review, { ...choiceOf({ sort: 'name' }), teams: ['blue'], teamOf });
+    expect(blue.workloads.map(({ workload }) => workload.name)).toEqual(['api', 'cart']);
+    expect(reviewHead(blue).gain).toContain('for team blue');
+  });
+
+  test('are also money', () => {
+    const report = reportOf({ workload: ['cart'] }, { price: parsePrice('$4') });
+    expect(reviewHead(report).state).toEqual([
+      'Requested now: 3 GiB ($12.00 a month), by 1 workload with 1 pod.',
+    ]);
+    expect(reviewDocument(report, 0).costs).toEqual({
+      perGibMonth: 4,
+      currency: '$',
+      requested: 12,
+      freed: 7.51,
+      added: 0,
+    });
+  });
+});
+
+test.each([
+  ['4.5', '1,234'],
+  ['€4.50', '€1,234'],
+  ['4.50 eur', '1,234 EUR'],
+  ['CHF .5', '1,234 CHF'],
+])('the price %s is accepted', (text, money) => {
+  expect(moneyText(1234, parsePrice(text))).toBe(money);
+});
+
+test.each(['', '0', '-1', '4,50', '$4EUR', '1e3', '4GiB', '4/GiB'])('the price "%s" is refused', (text) => {
+  expect(() => parsePrice(text)).toThrow('--price-per-gib must be');
+});
+
+test("a team's report has the trade-off of its patches, and the answer of protect", () => {
+  const chosen = reportOf({ namespace: ['payments'] });
+  const text = reviewMarkdown({ ...chosen, tradeOff: finishAtOnce(tradeOffInSteps(chosen, snapshot)) }, 0);
+  expect(text).toContain(planProtection(snapshot, ({ namespace }) => namespace === 'payments').summary);
+  for (const output of [text, reviewPatches(chosen)])
+    expect(output).toMatch(/save payments\/api\.[\s#]+Evicted instead: shop\/search\./);
+  expect(finishAtOnce(tradeOffInSteps(reportOf(), snapshot))).toBeUndefined();
+});
+
+test.each([
+  [3, 'Spare nodes: 3 of 42. With more lost at once'],
+  [0, 'Spare nodes: none of 42.'],
+  [10, 'Spare nodes: at least 10 of 42.'],
+  [undefined, 'Spare nodes: unknown, because no pod'],
+])('says %s spare nodes in words', (spareNodes, text) => {
+  const { state } = reviewHead(reportOf({}, { spareNodes: [{ cluster: undefined, nodes: 42, spareNodes }] }));
+  expect(state[1]).toContain(text);
+});
+
+test('the terminal lists only changes, keeps their amount at 80 columns, and ends with the notes', () => {
+  const text = reviewTable(reportOf(), { ...terminal, width: 80 });
+  expect(text).toMatch(/^WORKLOAD .* CHANGE$/m);
+  expect(text).not.toContain('ledger');
+  expect(text.split('\n\n').at(-1)).toMatch(/^Notes\n {2}- Not listed: 1 workload/);
+  expect(reviewTable(reportOf(), { ...terminal, isWide: true })).toContain('ledger');
+  expect(reviewTable(reportOf({ workload: ['ledger'] }), terminal)).toContain('payments/Deployment/ledger');
+});

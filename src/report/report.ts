@@ -1,7 +1,7 @@
 /** A review with what else its report shows. Without one of these facts, its part is unknown or left out. */
 import type { EvictionHistory } from '../history/evictions.ts';
 import type { ScopedReview } from '../review/choice.ts';
-import type { SpareNodes } from '../sources/report-facts.ts';
+import type { SpareNodes } from '../sources/history/report-facts.ts';
 import type { Price } from './price.ts';
 import type { TradeOff } from './trade-off.ts';
 import type { Trend } from './trend.ts';

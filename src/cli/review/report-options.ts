@@ -11,7 +11,7 @@ import { tradeOffInSteps } from '../../report/trade-off.ts';
 import { type EarlierReview, trendOf } from '../../report/trend.ts';
 import type { ScopedReview, TeamLookup } from '../../review/choice.ts';
 import { createCpuKeeper } from '../../sources/cpu-keeper.ts';
-import { readReportFacts, readTeams } from '../../sources/report-facts.ts';
+import { readReportFacts, readTeams } from '../../sources/history/report-facts.ts';
 import type { Source, SourceOfNow } from '../../sources/source.ts';
 import type { CommandContext } from '../command-context.ts';
 import { withBackend } from '../prometheus-source.ts';

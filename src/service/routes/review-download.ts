@@ -9,7 +9,7 @@ import { reviewPatches } from '../../report/patch.ts';
 import { tradeOffInSteps } from '../../report/trade-off.ts';
 import { chooseWorkloads } from '../../review/choice.ts';
 import { reviewCapacity } from '../../review/review.ts';
-import { readReportFacts } from '../../sources/report-facts.ts';
+import { readReportFacts } from '../../sources/history/report-facts.ts';
 import { mostReviewedPods, readReviewFacts } from '../../sources/review.ts';
 import { HttpProblem } from '../shared/problem-details.ts';
 import { type ApiDeps, snapshotOf } from './operation.ts';

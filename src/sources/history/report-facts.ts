@@ -1,18 +1,18 @@
 /** What the report of a review needs besides the recommendations. */
-import { clusterOf, joinKey, podKey } from '../cluster/keys.ts';
-import type { Pod, WorkloadKey } from '../cluster/pod.ts';
-import { ownerText, workloadText } from '../cluster/workload.ts';
-import { describeError, NotFoundError } from '../foundation/errors.ts';
-import { groupBy } from '../foundation/maps.ts';
-import { sortBy } from '../foundation/sort.ts';
-import type { EvictionHistory } from '../history/evictions.ts';
-import type { Backend } from '../inputs/ask-in-parts.ts';
-import { collectLabelValues, exportedName } from '../inputs/pod-labels.ts';
-import { countSpareNodes } from '../placement/node-loss.ts';
-import { isCanceled, PrometheusError } from '../prometheus/failures.ts';
-import { clustersIn, type Snapshot } from '../ranking/snapshot.ts';
-import type { TeamLookup } from '../review/choice.ts';
-import { findEndHistory } from './history/series-ends.ts';
+import { clusterOf, joinKey, podKey } from '../../cluster/keys.ts';
+import type { Pod, WorkloadKey } from '../../cluster/pod.ts';
+import { ownerText, workloadText } from '../../cluster/workload.ts';
+import { describeError, NotFoundError } from '../../foundation/errors.ts';
+import { groupBy } from '../../foundation/maps.ts';
+import { sortBy } from '../../foundation/sort.ts';
+import type { EvictionHistory } from '../../history/evictions.ts';
+import type { Backend } from '../../inputs/ask-in-parts.ts';
+import { collectLabelValues, exportedName } from '../../inputs/pod-labels.ts';
+import { countSpareNodes } from '../../placement/node-loss.ts';
+import { isCanceled, PrometheusError } from '../../prometheus/failures.ts';
+import { clustersIn, type Snapshot } from '../../ranking/snapshot.ts';
+import type { TeamLookup } from '../../review/choice.ts';
+import { findEndHistory } from './series-ends.ts';
 
 /** The value of `evictrank_spare_nodes`. */
 export interface SpareNodes {

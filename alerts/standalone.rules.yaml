@@ -49,7 +49,6 @@ groups:
         annotations:
           summary: A pod uses more memory than it requests for a good share of the last seven days.
           description: "Pod {{ $labels.namespace }}/{{ $labels.pod }} on node {{ $labels.node }}{{ with $labels.cluster }} of cluster {{ . }}{{ end }} peaked at {{ $value | humanizePercentage }} of its memory request and was above the request in more than 25% of the observed hours: whenever it is, it is evicted before every pod that stays within its request. Raise its request, or find out with `kubectl top pod --namespace {{ $labels.namespace }} {{ $labels.pod }} --containers` what grew."
-          runbook_url: https://evictrank.example/alerts/RUNBOOK.md#evictrankstandalonepodoverrequest
   - name: evictrank-standalone-hourly
     interval: 1h
     rules:

@@ -5,8 +5,8 @@ import { marked } from 'marked';
 
 /** Writes a page for each alert of the runbook next to the built page, whose styles it uses. */
 export function buildRunbook(pageFolder) {
-  const text = readFileSync(fileURLToPath(new URL('../alerts/RUNBOOK.md', import.meta.url)), 'utf8');
-  const [introduction, ...sections] = text.split(/^(?=## )/m);
+  const read = (file) => readFileSync(fileURLToPath(new URL(`../alerts/${file}`, import.meta.url)), 'utf8');
+  const [introduction, ...sections] = read('RUNBOOK.md').split(/^(?=## )/m);
   const page = readFileSync(join(pageFolder, 'index.html'), 'utf8');
   const links = page.match(/<link rel="(?:icon|stylesheet)"[^>]*>/g)?.join('');
   const pageOf = (title, markdown) => `<!doctype html>
@@ -29,6 +29,12 @@ export function buildRunbook(pageFolder) {
   const names = sections.map((section) => /^## (\w+)/.exec(section)?.[1]);
   const list = names.map((name) => `- [${name}](${name})`).join('\n');
   writeFileSync(join(folder, 'index.html'), pageOf('Runbook', `${introduction}\n${list}`));
+  // The classic alerts link to sections of one page.
+  const classic = read('classic/RUNBOOK.md').replaceAll(
+    /^## (\w+)$/gm,
+    (_, name) => `<h2 id="${name.toLowerCase()}">${name}</h2>`,
+  );
+  writeFileSync(join(folder, 'classic.html'), pageOf('Runbook of the classic alerts', classic));
   for (const [i, section] of sections.entries()) {
     writeFileSync(
       join(folder, `${names[i]}.html`),

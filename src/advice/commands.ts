@@ -10,7 +10,7 @@ import { computeQosClass } from '../kubelet/qos.ts';
 import type { FoundPod, Snapshot } from '../ranking/snapshot.ts';
 import type { RequestChange } from '../sizing/request-change.ts';
 import { memoryList, workloadPatch } from '../sizing/workload-patch.ts';
-import { enumerate } from './wording.ts';
+import { enumerate, sentences } from './wording.ts';
 
 export interface Action {
   readonly command: string;
@@ -25,7 +25,7 @@ export type Target = Pick<Snapshot, 'kubectlFlags'>;
 /** RFC 1123 */
 const kubernetesName = /^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$/;
 
-function ifValid(names: readonly string[], action: Action): readonly Action[] {
+export function ifValid(names: readonly string[], action: Action): readonly Action[] {
   return names.every((name) => kubernetesName.test(name)) ? [action] : [];
 }
 
@@ -61,9 +61,26 @@ export function cordon(node: string, target: Target): readonly Action[] {
   });
 }
 
-export function deletePod({ namespace, name }: Pod, effect: string, target: Target): readonly Action[] {
+const notRetried = 'Its Job counts this as a failure, and may not start it again';
+
+/** For kinds whose pods don't simply start on another node. */
+const afterDeletion: ReadonlyMap<string, string> = new Map([
+  ['Pod', 'The pod will NOT come back: it has no controller'],
+  ['Job', notRetried],
+  ['CronJob', notRetried],
+  ['DaemonSet', 'It comes back on this node'],
+]);
+
+export function deletePod(
+  { namespace, name, workload }: Pod,
+  effect: string,
+  target: Target,
+): readonly Action[] {
   const command = kubectl(['delete', 'pod', '-n', namespace, name], target);
-  return ifValid([namespace, name], { command, effect });
+  return ifValid([namespace, name], {
+    command,
+    effect: withWarnings(effect, sentences(afterDeletion.get(workload.kind))),
+  });
 }
 
 /** A higher request that is worth offering. */
@@ -106,7 +123,7 @@ function withWarnings(effect: string, warnings: readonly string[] = []): string 
 }
 
 /** Kinds that replace their pods when the template changes. */
-const rollingKinds: ReadonlySet<string> = new Set(['Deployment', 'StatefulSet', 'DaemonSet']);
+export const rollingKinds: ReadonlySet<string> = new Set(['Deployment', 'StatefulSet', 'DaemonSet']);
 /** From this minor version on, the request of a running container or sidecar can be changed (KEP-1287). */
 const firstWithResize = 33;
 

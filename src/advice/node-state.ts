@@ -5,6 +5,7 @@ import type { NodeState } from '../ranking/signal-row.ts';
 import { isHeadroomUpperBound } from '../ranking/signal-state.ts';
 import type { RankedNode } from '../ranking/snapshot.ts';
 import { describeKernelVictim } from './kernel-victim.ts';
+import { describeWait } from './need-for-action.ts';
 import { nameOf } from './node-order.ts';
 import { describeGrowth } from './node-outlook.ts';
 import { sentences } from './wording.ts';
@@ -42,6 +43,7 @@ export function describeNode(ranked: RankedNode): { readonly state: NodeState; r
       sentence: sentences(
         describeWithoutThreshold(ranked),
         describeGrowth(row),
+        describeWait(ranked, row),
         describeKernelVictim(ranked),
       ).join(' '),
     };
@@ -62,7 +64,10 @@ export function describeNode(ranked: RankedNode): { readonly state: NodeState; r
       ? `Evictions start once its pods use another ${readableBytes(bytes)}`
       : softText(softThreshold);
   const caveat = isHeadroomUpperBound(ranked) ? ', or earlier: memory data is missing' : '';
-  return { state, sentence: sentences(`${start}${caveat}.`, describeGrowth(row), next).join(' ') };
+  return {
+    state,
+    sentence: sentences(`${start}${caveat}.`, describeGrowth(row), describeWait(ranked, row), next).join(' '),
+  };
 }
 
 function describeWithoutThreshold(ranked: RankedNode): string {

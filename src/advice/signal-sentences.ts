@@ -1,16 +1,11 @@
 /** Sentences about a node's disk and process IDs, and about the node as a whole. */
 import { mountOf } from '../cluster/disk-and-pids.ts';
 import { SIGNALS } from '../kubelet/threshold.ts';
-import {
-  largestUser,
-  type Place,
-  type RowSignal,
-  rowOf,
-  type SignalRow,
-  unknownPods,
-} from '../ranking/signal-row.ts';
+import { type Place, type RowSignal, rowOf, type SignalRow, unknownPods } from '../ranking/signal-row.ts';
 import type { RankedNode } from '../ranking/snapshot.ts';
 import { isDanger, type SignalVerdict, verdictsByCondition, worstSignal } from '../ranking/worst-signal.ts';
+import { diskCulpritOf } from './disk-culprit.ts';
+import { describeWait } from './need-for-action.ts';
 import { nameOf } from './node-order.ts';
 import { describeGrowth } from './node-outlook.ts';
 import { describeNode } from './node-state.ts';
@@ -64,7 +59,12 @@ export function describeSignal(ranked: RankedNode, signal: RowSignal): string {
   if (signal === 'memory.available') return describeNode(ranked).sentence;
   const row = rowOf(ranked, signal);
   const head = `${resourceTitles[SIGNALS[signal].resource]} (${signal}${mountText(ranked, signal)}): ${describeHeadroom(row)}.`;
-  return sentences(head, describeGrowth(row), !row.isOff && describeNext(ranked, row)).join(' ');
+  return sentences(
+    head,
+    describeGrowth(row),
+    describeWait(ranked, row),
+    !row.isOff && describeNext(ranked, row),
+  ).join(' ');
 }
 
 function describeHeadroom({
@@ -89,7 +89,8 @@ function describeHeadroom({
     : `${text(softHeadroom)} left until the soft threshold`;
 }
 
-function describeNext({ node }: RankedNode, { signal, order }: SignalRow): string {
+function describeNext(ranked: RankedNode, { signal, order }: SignalRow): string {
+  const { node } = ranked;
   if (order === undefined) {
     return node.hasUsageData
       ? `The next pod is unknown: this source has no usage by pod. On the running cluster, use kubectl evictrank node --signal ${signal}.`
@@ -100,11 +101,15 @@ function describeNext({ node }: RankedNode, { signal, order }: SignalRow): strin
   const uses = ({ usage }: Place): string =>
     usage === undefined ? 'no stats' : `uses ${amountText(usage, signal)}`;
   const tie = next.now.tied ? ', tied with another pod' : '';
-  const largest = largestUser(order, signal);
+  const culprit = diskCulpritOf(ranked, { signal, order });
   const unknown = unknownPods(order);
   return sentences(
     `Next: ${nameOf(next.pod)} (${uses(next)}, priority ${next.pod.priority}${tie}).`,
-    largest !== undefined && largest !== next && `Largest: ${nameOf(largest.pod)} (${uses(largest)}).`,
+    culprit?.hourlyBytes === undefined
+      ? culprit !== undefined &&
+          culprit.place !== next &&
+          `Largest: ${nameOf(culprit.place.pod)} (${uses(culprit.place)}).`
+      : `Cause: ${nameOf(culprit.place.pod)} ${uses(culprit.place)} and grows by ${amountText(culprit.hourlyBytes, signal)} an hour.`,
     signal === 'pid.available' &&
       "The cause is the pod with the most threads, which the kubelet's stats don't show: see container_threads of cAdvisor.",
     unknown.length > 0 && `Unknown rank, so possibly earlier: ${enumerate(unknown.map(nameOf))}.`,

@@ -1,4 +1,5 @@
-import { minBy, select } from '../prometheus/promql.ts';
+import { rollingKinds } from '../advice/commands.ts';
+import { minBy, oneOf, select } from '../prometheus/promql.ts';
 import { metrics } from '../service/metrics/catalogue.ts';
 import type { Alert } from './alert.ts';
 import { podNameKey } from './promql.ts';
@@ -8,6 +9,13 @@ export const nearingLimit = {
   waitMinutes: 2,
   keepFiringMinutes: 10,
 } as const;
+
+const rolling = select(
+  metrics.podInfo.name,
+  'cluster=%q,namespace=%q,pod=%q',
+  oneOf('workload_kind', [...rollingKinds]),
+);
+const restart = `{{ with printf \`${rolling}\` $labels.cluster $labels.namespace $labels.pod | query }}{{ with first . }}: \`kubectl rollout restart -n {{ $labels.namespace }} {{ .Labels.workload_kind | toLower }}/{{ .Labels.workload }}\`{{ end }}{{ end }}`;
 
 /** @param namespaces a label matcher. */
 export function containerAlerts(namespaces: string): readonly Alert[] {
@@ -19,8 +27,7 @@ export function containerAlerts(namespaces: string): readonly Alert[] {
       for: `${nearingLimit.waitMinutes}m`,
       keepFiringFor: `${nearingLimit.keepFiringMinutes}m`,
       summary: 'A container is growing into its memory limit.',
-      description:
-        'Container {{ $labels.container }} of pod {{ $labels.namespace }}/{{ $labels.pod }}{{ with $labels.cluster }} of cluster {{ . }}{{ end }} is growing into its memory limit. At the current rate, it is OOM-killed in about {{ $value | humanizeDuration }}. Raise the limit, or restart the pod before then. `kubectl evictrank pod {{ $labels.namespace }}/{{ $labels.pod }}` shows its containers.',
+      description: `Container {{ $labels.container }} of pod {{ $labels.namespace }}/{{ $labels.pod }}{{ with $labels.cluster }} of cluster {{ . }}{{ end }} is growing into its memory limit. At the current rate, it is OOM-killed in about {{ $value | humanizeDuration }}. \`kubectl evictrank pod {{ $labels.namespace }}/{{ $labels.pod }}\` shows its usage and limit. If it needs the memory, raise the limit. If it leaks, restart it before then${restart}.`,
       page: 'pod',
     },
   ];

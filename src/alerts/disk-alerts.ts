@@ -1,9 +1,10 @@
 import { maxBy, minBy, select } from '../prometheus/promql.ts';
 import { metrics } from '../service/metrics/catalogue.ts';
 import type { Alert } from './alert.ts';
+import { diskCause } from './causes.ts';
 import { nodeKey, onWatchedNodes, type RuleSettings } from './promql.ts';
 import { keepFiringMinutes, waited } from './wait.ts';
-import { listOf, podsByRank, theNode } from './wording.ts';
+import { evictingSteps, listOf, podsByRank, theNode } from './wording.ts';
 
 const wait = waited({
   alert: 'EvictrankNodeNearDiskEviction',
@@ -25,7 +26,7 @@ const nearestSignal = (comparison = ''): string =>
     ['cluster', 'node'],
     { each: '{{ $one.Labels.signal }}', otherwise: 'unknown' },
   );
-const nextStep = '`kubectl evictrank node {{ $labels.node }}` shows the order and what fills the disk.';
+const nextStep = 'The link and `kubectl evictrank node {{ $labels.node }}` show the commands that help.';
 
 /** One alert before disk pressure, and one during it. */
 export function diskAlerts(settings: RuleSettings): readonly Alert[] {
@@ -39,7 +40,7 @@ export function diskAlerts(settings: RuleSettings): readonly Alert[] {
       for: '2m',
       keepFiringFor: '5m',
       summary: 'A node is short of disk space or inodes.',
-      description: `${theNode} reports DiskPressure. The kubelet rejects new pods, and evicts pods unless deleting unused images frees enough. Nearest signal: ${nearestSignal()}. Next if space is short: ${next}. ${nextStep}`,
+      description: `${theNode} reports DiskPressure. The kubelet rejects new pods, and evicts pods unless deleting unused images frees enough. Nearest signal: ${nearestSignal()}.${diskCause(settings)} Next if space is short: ${next}. ${evictingSteps}`,
       page: 'node',
     },
     {
@@ -49,7 +50,7 @@ export function diskAlerts(settings: RuleSettings): readonly Alert[] {
 unless ${isUnderPressure}${onWatchedNodes(settings)}`,
       keepFiringFor: `${keepFiringMinutes}m`,
       summary: 'The disk of a node is filling up.',
-      description: `${theNode} has {{ $value | humanizePercentage }} of its disk left before the threshold of ${nearestSignal(' > 0')}, and usage is rising. Next if space is short: ${next}. ${nextStep}`,
+      description: `${theNode} has {{ $value | humanizePercentage }} of its disk left before the threshold of ${nearestSignal(' > 0')}, and usage is rising.${diskCause(settings)} Next if space is short: ${next}. ${nextStep}`,
       page: 'node',
     },
   ];

@@ -1,6 +1,7 @@
 import { maxBy, select } from '../prometheus/promql.ts';
 import { metrics } from '../service/metrics/catalogue.ts';
 import type { Alert } from './alert.ts';
+import { memoryCause } from './causes.ts';
 import { admittedMetric, evictedPods } from './evicted-pods.ts';
 import {
   evictionsIn,
@@ -12,7 +13,7 @@ import {
   type RuleSettings,
 } from './promql.ts';
 import { keepFiringMinutes, waited } from './wait.ts';
-import { bytes, ifNodeEvicts, listOf, nextPods, theNode } from './wording.ts';
+import { bytes, evictingSteps, ifNodeEvicts, listOf, nextPods, theNode } from './wording.ts';
 
 /** The pods of the alert's node that were evicted in the last 20 minutes, and are still listed. */
 function lastEvicted(settings: RuleSettings): string {
@@ -29,6 +30,13 @@ function lastEvicted(settings: RuleSettings): string {
     ['cluster', 'node', 'cluster', 'node'],
     { each: '{{ $one.Labels.namespace }}/{{ $one.Labels.pod }}', otherwise: 'unknown' },
   );
+}
+
+/** ` for memory.available`: the signals that the kubelet counted. */
+function evictionSignals(settings: RuleSettings): string {
+  const signals = `${evictionsIn('15m', settings).replaceAll(/\s+/g, ' ')} > 0`;
+  const isOwn = 'and (eq .Labels.node $labels.node) (eq .Labels.cluster $labels.cluster)';
+  return `{{ $word := " for" }}{{ range query \`${signals}\` }}{{ if ${isOwn} }}{{ $word }} {{ .Labels.eviction_signal }}{{ $word = " and" }}{{ end }}{{ end }}`;
 }
 
 /** One alert per node and stage: about to evict, evicting, has evicted. */
@@ -48,7 +56,7 @@ export function nodeAlerts(settings: RuleSettings): readonly Alert[] {
       for: '2m',
       keepFiringFor: '5m',
       summary: 'A node is out of memory and the kubelet is evicting pods.',
-      description: `${theNode} ${ifNodeEvicts(`is ${bytes} below its eviction threshold. Next: ${nextPods(settings)}`)}. Free memory now: \`kubectl cordon {{ $labels.node }}\`, then delete or scale down a pod you can spare. Once the node has recovered: \`kubectl uncordon {{ $labels.node }}\`.`,
+      description: `${theNode} ${ifNodeEvicts(`is ${bytes} below its eviction threshold. Next: ${nextPods(settings)}`)}.${memoryCause(settings)} ${evictingSteps}`,
       page: 'node',
     },
     {
@@ -59,7 +67,7 @@ export function nodeAlerts(settings: RuleSettings): readonly Alert[] {
 and ${maxBy(nodeKey, metrics.nodeNearEviction.name)} == 1${wait}${onWatchedNodes(settings)}`,
       keepFiringFor: `${keepFiringMinutes}m`,
       summary: 'A node is close to running out of memory.',
-      description: `${theNode} ${ifNodeEvicts(`evicts its first pod if its pods use another ${bytes}. Next: ${nextPods(settings)}`)}. See what grows and what to do on the page, or with \`kubectl evictrank node {{ $labels.node }} --history\`.`,
+      description: `${theNode} ${ifNodeEvicts(`evicts its first pod if its pods use another ${bytes}. Next: ${nextPods(settings)}`)}.${memoryCause(settings)} The link and \`kubectl evictrank node {{ $labels.node }} --history\` show the commands that help.`,
       page: 'node',
     },
     {
@@ -74,7 +82,7 @@ last_over_time(ALERTS{alertname=~"EvictrankNodeUnder(Memory|Disk)Pressure",alert
       for: '5m',
       keepFiringFor: '5m',
       summary: 'The kubelet evicted pods.',
-      description: `${theNode} evicted pods ({{ $value }} in 15 minutes). Evicted: ${lastEvicted(settings)}. \`evictrank evictions\` shows the signal and the cause of each: memory, disk, process IDs, or a storage limit of the pod.`,
+      description: `${theNode} evicted pods ({{ $value }} in 15 minutes)${evictionSignals(settings)}. Evicted: ${lastEvicted(settings)}. \`evictrank evictions --node {{ $labels.node }}\` shows the cause of each, and what would have prevented it.`,
       page: 'evictions',
     },
   ];

@@ -12,7 +12,7 @@ import { nodeAlerts } from './node-alerts.ts';
 import { type RuleSettings, watchedNamespaces } from './promql.ts';
 import { serviceAlerts } from './service-alerts.ts';
 import { type Team, type Tuning, tuned } from './tuning.ts';
-import { pages } from './wording.ts';
+import { pages, withTemplates } from './wording.ts';
 import { workloadAlerts } from './workload-alerts.ts';
 
 /** The alerts, the recording rules, or both as an object of the Prometheus operator. */
@@ -103,7 +103,7 @@ export function toRule({ labels, externalUrl }: RuleSettings, definition: Alert)
     labels: { severity, ...labels },
     annotations: {
       summary,
-      description,
+      description: withTemplates(description),
       runbook_url: `${externalUrl}/runbook/${alert}`,
       dashboard_url: `${externalUrl}${pages[page]}`,
     },

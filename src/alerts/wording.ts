@@ -5,12 +5,33 @@ import { watchedNamespaces } from './promql.ts';
 
 // Parts of annotations, in Prometheus' template language.
 
-const inCluster = '{{ with $labels.cluster }} of cluster {{ . }}{{ end }}';
+export const inCluster = '{{ with $labels.cluster }} of cluster {{ . }}{{ end }}';
 export const theNode = `Node {{ $labels.node }}${inCluster}`;
 export const theWorkload = `{{ $labels.workload_kind }} {{ $labels.namespace }}/{{ $labels.workload }}${inCluster}`;
 
-/** The value of the alert, such as `250MiB`. */
-export const bytes = '{{ $value | humanize1024 }}B';
+/** An amount as the page writes it, such as `250 MiB` or `5.2 GiB`. */
+export const bytesOf = (value: string): string => `{{ template "bytes" ${value} }}`;
+
+/** The value of the alert. */
+export const bytes = bytesOf('$value');
+
+/** Templates can't divide, so a query does. */
+const bytesTemplate = [
+  '{{ define "bytes" }}{{ $unit := "MiB" }}{{ $power := 20 }}',
+  '{{ if ge . 1048576000.0 }}{{ $unit = "GiB" }}{{ $power = 30 }}{{ end }}',
+  '{{ $amount := printf "vector(%f / 2^%d)" . $power | query | first | value }}',
+  '{{ if lt $amount 100.0 }}{{ printf "%.1f" $amount | reReplaceAll "[.]0" "" }}{{ else }}{{ printf "%.0f" $amount }}{{ end }}',
+  ' {{ $unit }}{{ end }}',
+].join('');
+
+/** The text with the definition of `bytesOf`, if it needs it. */
+export function withTemplates(text: string): string {
+  return text.includes('template "bytes"') ? `${text}${bytesTemplate}` : text;
+}
+
+/** The steps for a node that evicts pods, in the order of its page and of the runbook. */
+export const evictingSteps =
+  'Run `kubectl cordon {{ $labels.node }}`, then the commands that the link or `kubectl evictrank node {{ $labels.node }}` shows: they name the pod to delete, and warn if it will not come back. Once the node has recovered: `kubectl uncordon {{ $labels.node }}`.';
 
 const clusterAfter = (separator: '?' | '&'): string =>
   `{{ with $labels.cluster }}${separator}cluster={{ . | urlquery }}{{ end }}`;

@@ -4,7 +4,7 @@ import type { Alert } from './alert.ts';
 import { killAlert } from './kill-alert.ts';
 import { podKey, type RuleSettings, watchedNamespaces, workloadKey } from './promql.ts';
 import { bytes, theWorkload } from './wording.ts';
-import { lowerRequest, overRequestRisk, raiseRequest } from './workload-wording.ts';
+import { leakCause, lowerRequest, overRequestRisk, raiseRequest } from './workload-wording.ts';
 
 /**
  * One alert per workload, however many pods it has.
@@ -56,7 +56,7 @@ unless ${maxBy(workloadKey, select(metrics.workloadException.name, 'exception="i
       for: '30m',
       keepFiringFor: '30m',
       summary: 'A workload uses more memory than it requests.',
-      description: `${theWorkload} uses up to ${bytes} more memory per pod than it requests.${overRequestRisk} ${raiseRequest}`,
+      description: `${theWorkload} uses up to ${bytes} more memory per pod than it requests.${leakCause}${overRequestRisk} ${raiseRequest}`,
       page: 'workload',
     },
     {
@@ -84,7 +84,7 @@ unless ${workloads(metrics.workloadMemoryPeakRequestRatio)} >= @ratio@`,
       for: '1h',
       keepFiringFor: '1h',
       summary: 'A workload requests far more memory than it uses.',
-      description: `${theWorkload} stayed far below its memory request in every measured hour. Its pods together request ${bytes} more than recommended, which no other pod can request. ${lowerRequest}`,
+      description: `${theWorkload} stayed far below its memory request in every measured hour. Its pods together request ${bytes} more than recommended. The scheduler keeps that memory from other pods. ${lowerRequest}`,
       page: 'workload',
     },
     killAlert(settings, watched),

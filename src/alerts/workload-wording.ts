@@ -1,6 +1,7 @@
 import { select } from '../prometheus/promql.ts';
 import { type MetricFamily, metrics } from '../service/metrics/catalogue.ts';
 import { nodeKey } from './promql.ts';
+import { bytesOf } from './wording.ts';
 
 // Parts of annotations that query facts about the workload of the alert.
 
@@ -30,8 +31,13 @@ export const overRequestRisk = [
   '{{ if $off }} It has pods on nodes without a memory threshold, where the OOM killer acts instead of an eviction.{{ end }}',
 ].join('');
 
+const leak = query(`max(${select(metrics.workloadMemoryLeak.name, ofWorkload)})`);
+
+/** Empty unless the workload grows like a leak. */
+export const leakCause = `{{ with ${leak} }} It leaks ${bytesOf('(. | first | value)')} an hour: find the leak.{{ end }}`;
+
 export const raiseRequest = [
-  `{{ with ${query(`${recommended} > ${request}`)} }}Raise the memory request to ${amount} per pod. {{ end }}`,
+  `{{ with ${query(`${recommended} > ${request}`)} }}{{ if ${leak} }}Until it is fixed, raise{{ else }}Raise{{ end }} the memory request to ${amount} per pod. {{ end }}`,
   `{{ with ${query(mebibytesOf(metrics.workloadMemoryLimitToRaise))} }}That is above its limit of ${amount}, so raise the limit too. {{ end }}`,
   `${review} shows what to change.`,
 ].join('');

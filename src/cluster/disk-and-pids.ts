@@ -3,7 +3,12 @@
 import type { Filesystem } from '../config/disk-settings.ts';
 import { quantityToNumber } from '../foundation/quantity.ts';
 import { PRESSURE_CONDITIONS, type PressureCondition } from '../kubelet/conditions.ts';
-import { type FilesystemLayout, type PodDiskUsage, podDiskUsage } from '../kubelet/disk-usage.ts';
+import {
+  type FilesystemLayout,
+  type PodDiskStats,
+  type PodDiskUsage,
+  podDiskUsage,
+} from '../kubelet/disk-usage.ts';
 import { subtract } from '../kubelet/headroom.ts';
 import type { KubeletRules } from '../kubelet/kubelet-version.ts';
 import { podRequest } from '../kubelet/request.ts';
@@ -22,6 +27,21 @@ export interface PodDiskAndPids {
   readonly diskTotalBytes?: number | undefined;
   /** Undefined if the source doesn't tell them. */
   readonly limits?: readonly StorageLimit[] | undefined;
+  /** Where it stores most. Undefined if the source doesn't tell. */
+  readonly largestStore?: Store | undefined;
+}
+
+/** An emptyDir on disk, or the writable layer and the logs of a container. */
+export interface Store {
+  readonly kind: 'emptyDir' | 'container';
+  readonly name: string;
+}
+
+/** The pod whose files grow fastest, if it accounts for most of the disk's growth. */
+export interface FastestPod {
+  readonly namespace: string;
+  readonly name: string;
+  readonly hourlyBytes: number;
 }
 
 /** In the unit of the signal: bytes, inodes or processes. */
@@ -51,6 +71,8 @@ export interface NodeDiskAndPids {
   readonly nodefsUsedBytes?: number | undefined;
   /** What the container runtime stores on the image filesystem. */
   readonly runtimeUsedBytes?: number | undefined;
+  /** Only read from Prometheus, for a node that is short of disk space. */
+  readonly fastestPod?: FastestPod | undefined;
 }
 
 export function podDiskAndPids(
@@ -66,7 +88,26 @@ export function podDiskAndPids(
       layout: nodeStats && filesystemLayout(nodeStats),
       rules,
     }),
+    largestStore: stats && largestStore({ spec, volumes }, stats.disk),
   };
+}
+
+function largestStore(
+  { spec, volumes }: Pick<KubernetesPod, 'spec' | 'volumes'>,
+  stats: PodDiskStats,
+): Store | undefined {
+  const emptyDirs = stats.volumes
+    .filter(({ name }) => volumes.some((one) => one.name === name && one.emptyDir && !one.emptyDir.medium))
+    .map(({ name, usedBytes = 0 }) => ({ kind: 'emptyDir' as const, name, usedBytes }));
+  const containers = stats.containers
+    .filter(({ name }) => spec.containers.some((one) => one.name === name))
+    .map(({ name, rootfs, logs }) => ({
+      kind: 'container' as const,
+      name,
+      usedBytes: (rootfs?.usedBytes ?? 0) + (logs?.usedBytes ?? 0),
+    }));
+  const [largest] = [...emptyDirs, ...containers].sort((a, b) => b.usedBytes - a.usedBytes);
+  return largest && { kind: largest.kind, name: largest.name };
 }
 
 export function nodeDiskAndPids(stats: NodeStats, object?: KubernetesNode): NodeDiskAndPids {

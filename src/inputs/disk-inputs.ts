@@ -67,6 +67,13 @@ function mountsOf(filesystem: Filesystem): InputSource {
 const usageMetric = 'ephemeral_storage_pod_usage';
 const ofStorage = 'resource="ephemeral_storage"';
 
+export function podDiskUsageQuery(scope: QueryScope, ...matchers: readonly string[]): string {
+  return maxBy(
+    [scope.labels.cadvisor.cluster, 'node_name', 'pod_namespace', 'pod_name'],
+    series(scope, usageMetric, ...matchers),
+  );
+}
+
 /** Inputs about disks and the conditions of nodes, by id. The memory order needs none of them. */
 export const diskInputs = inputTable(
   { ...aboutPods, whenEmpty: 'good' },
@@ -120,11 +127,7 @@ export const diskInputs = inputTable(
         {
           metric: usageMetric,
           exporter: 'cadvisor',
-          query: (scope) =>
-            maxBy(
-              [scope.labels.cadvisor.cluster, 'node_name', 'pod_namespace', 'pod_name'],
-              series(scope, usageMetric),
-            ),
+          query: (scope) => podDiskUsageQuery(scope),
         },
       ],
     },

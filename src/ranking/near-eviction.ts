@@ -1,5 +1,6 @@
 /** The one rule for "near eviction", for any signal. A node's state, its metric, the alert and the backtest all follow from it. */
 
+import { mebibyte } from '../foundation/byte-units.ts';
 import { conditionOf } from '../kubelet/conditions.ts';
 import { subtract } from '../kubelet/headroom.ts';
 import type { Growth, SignalAmounts } from './signal-row.ts';
@@ -18,6 +19,9 @@ const collectedHours = 6;
 export const spanMinutes = [10, 30] as const;
 const horizonMinutes = 60;
 const negligibleShare = 0.1;
+
+/** A pod whose files grow by less in an hour is not named for its growth. */
+export const notableDiskGrowthBytes = 128 * mebibyte;
 
 /** Growth over each of `spanMinutes`; undefined = no data at its start. */
 export type Grown = readonly (number | undefined)[];

@@ -5,6 +5,7 @@ import { isCanceled, PrometheusError } from '../prometheus/failures.ts';
 import { withSignalRows } from '../ranking/signal-rows.ts';
 import type { Snapshot } from '../ranking/snapshot.ts';
 import { readDiskGrowth } from './disk-growth.ts';
+import { readFastestPods } from './disk-pod-growth.ts';
 import { readNearLimits } from './near-limits.ts';
 import type { NodeDaysKeeper } from './node-days-keeper.ts';
 import { readGrowth } from './node-growth.ts';
@@ -31,7 +32,7 @@ export async function withOutlook(
     readNearLimits(question).catch(report('the limits of containers', 'OOM kills are not announced.')),
     days?.update(question).catch(report('the daily peaks of nodes', 'Some days are unknown.')),
   ]);
-  const nodes = snapshot.nodes.map((ranked) => {
+  const grown = snapshot.nodes.map((ranked) => {
     const growth = growths?.get(ranked);
     const diskGrowth = diskGrowths?.get(ranked);
     const nearMemoryLimits = nearLimits?.get(ranked);
@@ -41,6 +42,16 @@ export async function withOutlook(
         ? withSignalRows({ ...limited, ...(growth && { growth }), ...(diskGrowth && { diskGrowth }) })
         : limited;
     return days?.withDays(known, question.timeMs) ?? known;
+  });
+  const fastestPods = await readFastestPods({ ...question, nodes: grown }).catch(
+    report('the growth of files', 'The largest pod is named instead of the one that grows.'),
+  );
+  const nodes = grown.map((ranked) => {
+    const { node } = ranked;
+    const fastestPod = fastestPods?.get(ranked);
+    return fastestPod && node.diskAndPids
+      ? { ...ranked, node: { ...node, diskAndPids: { ...node.diskAndPids, fastestPod } } }
+      : ranked;
   });
   return Object.freeze({ ...snapshot, nodes: Object.freeze(nodes), problems: Object.freeze(problems) });
 }

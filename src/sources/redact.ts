@@ -92,8 +92,10 @@ function replaceNames(snapshot: Snapshot, replace: (kind: NameKind, name: string
     ...snapshot,
     nodes: snapshot.nodes.map((ranked) => {
       const { node } = ranked;
+      const fastest = node.diskAndPids?.fastestPod;
       const pods = ranked.pods.map((one) => {
         const { pod } = one;
+        const store = pod.diskAndPids?.largestStore;
         const names = {
           ...placeOf(pod),
           name: replace('pod', pod.name),
@@ -105,6 +107,7 @@ function replaceNames(snapshot: Snapshot, replace: (kind: NameKind, name: string
             diskAndPids: {
               ...pod.diskAndPids,
               limits: pod.diskAndPids.limits.map((limit) => ({ ...limit, name: known('limit', limit.name) })),
+              largestStore: store && { ...store, name: replace('limit', store.name) },
             },
           }),
         };
@@ -113,7 +116,17 @@ function replaceNames(snapshot: Snapshot, replace: (kind: NameKind, name: string
       const names = {
         cluster: known('cluster', node.cluster),
         name: replace('node', node.name),
-        ...(node.diskAndPids?.mounts && { diskAndPids: { ...node.diskAndPids, mounts: undefined } }),
+        ...(node.diskAndPids?.mounts && {
+          diskAndPids: {
+            ...node.diskAndPids,
+            mounts: undefined,
+            fastestPod: fastest && {
+              ...fastest,
+              namespace: replace('namespace', fastest.namespace),
+              name: replace('pod', fastest.name),
+            },
+          },
+        }),
         ...(node.restrictions && {
           restrictions: { ...node.restrictions, taints: node.restrictions.taints?.map(taintOf) },
         }),

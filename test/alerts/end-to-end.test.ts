@@ -1,13 +1,19 @@
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import type { Browser } from 'playwright-core';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { type AlertmanagerServer, startAlertmanager } from '../../demo/alertmanager-server.ts';
+import { buildDemoCluster } from '../../demo/cluster/demo-cluster.ts';
 import { minuteMs } from '../../demo/cluster/units.ts';
 import { findTool } from '../../demo/tools.ts';
 import { compareText } from '../../src/foundation/text.ts';
+import { startSession } from '../cli/session.ts';
 import { type Store, startStore } from '../dashboards/store.ts';
 import { withoutWaiting } from '../support/eager-rules.ts';
+import { startTestService, type TestService } from '../support/service.ts';
+import { openPage, startBrowser } from '../web/browser.ts';
+import { forcedAlerts, rulesIn } from './forced-alerts.ts';
 
 interface ReceivedAlert {
   readonly endsAt: string;
@@ -36,6 +42,34 @@ const expected: readonly string[] = [
 /** Its leak ends about 40 MiB before the threshold. Without the waiting time, noise of other pods can raise it. */
 const borderline = 'EvictrankNodeNearEviction ip-10-0-3-52';
 
+const ruleFile = 'alerts/evictrank.rules.yaml';
+
+/** What the linked view must show, by the start of its address: a command, an amount, or a remedy. */
+const endings: Readonly<Record<string, RegExp>> = {
+  '#/nodes/': /What to do.*kubectl cordon ip-.*kubectl delete pod -n \w+ \S+/s,
+  '#/pods/': /limit.{0,40}\d\s?[MG]i/s,
+  '#/workloads': /Recommended.*\d+Mi/s,
+  '#/evictions': /thumbnailer/,
+  '#/nodes': /Needs attention/,
+  '#/data': /Problems \(\d+\)./,
+};
+
+const causes: Readonly<Record<string, RegExp>> = {
+  EvictrankNodeUnderMemoryPressure: /Cause: system services use 9\.\d GiB/,
+  'EvictrankNodeNearEviction ip-10-0-2-44': /Pod \w+\/\S+ grew most in the last hour, by [\d.]+ [MG]iB/,
+  EvictrankNodeUnderDiskPressure:
+    /accounts\/audit-spool uses 3\d(\.\d)? GiB and grows by 1\d(\.\d)? GiB an hour/,
+  'EvictrankWorkloadOverRequest indexer': /It leaks [\d.]+ [MG]iB an hour/,
+  EvictrankContainerNearingLimit: /`kubectl rollout restart -n \w+ \w+\/\S+`/,
+  EvictrankInputsIncomplete: /the value of a PriorityClass is unknown|a metric is missing/,
+  EvictrankNodesNotRanked: /unknown on 1 node: ip-/,
+  EvictrankNoSpareNode: /`evictrank lose-node ip-[\d-]+`/,
+};
+
+const stepsIn = (text: string): string[] => [
+  ...new Set(text.match(/systemd-cgtop|sudo du|\b(?:un)?cordon\b|delete pod/g)),
+];
+
 /** The committed rules over the demo cluster, without waiting times, and what an Alertmanager receives. */
 describe('an Alertmanager behind the demo cluster', () => {
   const folder = mkdtempSync(join(tmpdir(), 'evictrank-rules-'));
@@ -51,7 +85,7 @@ describe('an Alertmanager behind the demo cluster', () => {
     store = await startStore({
       // Includes the samples of the next minutes. With more, the test would wait for the demo's last OOM kill.
       nowMs: Date.now() + 6 * minuteMs,
-      ruleFiles: [withoutWaiting('alerts/evictrank.rules.yaml', folder)],
+      ruleFiles: [withoutWaiting(ruleFile, folder), forcedAlerts(ruleFile, folder)],
       alertmanagers: [alertmanager.address],
       intervalSeconds: 2,
       flags: ['--rules.alert.resend-delay=2s'],
@@ -66,7 +100,10 @@ describe('an Alertmanager behind the demo cluster', () => {
     const response = await fetch(`${alertmanager.url}/api/v2/alerts`);
     const received = (await response.json()) as readonly ReceivedAlert[];
     alerts = received.filter(({ endsAt }) => Date.parse(endsAt) > Date.now());
-    const summaries = alerts.map(summaryOf).sort(compareText);
+    const summaries = alerts
+      .filter(({ labels }) => !labels.forced)
+      .map(summaryOf)
+      .sort(compareText);
     return summaries.filter((summary) => summary !== borderline);
   };
 
@@ -89,7 +126,87 @@ describe('an Alertmanager behind the demo cluster', () => {
 
   it('gets no annotation whose template failed', () => {
     for (const { annotations } of alerts) {
-      expect(JSON.stringify(annotations)).not.toMatch(/error|<no value>|%!/i);
+      expect(JSON.stringify(annotations)).not.toMatch(/error expanding|<no value>|%!/i);
     }
+  });
+
+  it.each(Object.entries(causes))('receives the cause in %s', async (start, cause) => {
+    const description = async () => {
+      await receive();
+      return alerts.find((alert) => summaryOf(alert).startsWith(start))?.annotations.description;
+    };
+    await expect.poll(description).toMatch(cause);
+  });
+
+  describe('leads from each alert to an action', () => {
+    let service: TestService;
+    let browser: Browser;
+    const session = startSession({ nowMs: Date.now() });
+    const classes = Object.entries(buildDemoCluster({ nowMs: 0, nodes: 16, pods: 1 }).priorityClasses);
+    const flags = [
+      `--priority-classes=${classes.map((one) => one.join('=')).join()}`,
+      '--window.duration=25h',
+    ];
+    beforeAll(async () => {
+      [service, browser] = await Promise.all([
+        startTestService(store.prometheus.url, { flags: [...flags, '--refresh.interval=30m'] }),
+        startBrowser(),
+      ]);
+    });
+    afterAll(async () => {
+      session.end();
+      await Promise.all([service?.stop(), browser?.close()]);
+    });
+    const served = (url = '') => url.replace('http://127.0.0.1:9896', service.url);
+    const tried = new Set<string>();
+
+    it.each(rulesIn(ruleFile).map(({ alert }) => alert))('%s', async (name) => {
+      const own = alerts.filter(
+        (alert) => alert.labels.alertname === name && summaryOf(alert) !== borderline,
+      );
+      expect(own).not.toEqual([]);
+      const { page } = await openPage(browser, 'about:blank', { mayComplain: true });
+      for (const { annotations } of own) {
+        const { description = '', dashboard_url: link = '', runbook_url: runbookUrl } = annotations;
+        const commands = description.split('`').filter((_, i) => i % 2 === 1);
+        expect(commands, description).not.toEqual([]);
+        expect(description).not.toMatch(/\b(URL|NODE|POD|NAMESPACE|NAME|AMOUNT)\b|\.example|\d[KMG]iB| {2}/);
+
+        // Once for each subcommand.
+        for (const command of commands) {
+          const [first, ...words] = /^(?:kubectl )?evictrank (.+)/.exec(command)?.[1]?.split(' ') ?? [];
+          if (first === undefined || tried.has(first)) continue;
+          tried.add(first);
+          const given = words.filter((word) => !word.startsWith('--prometheus.service'));
+          const { status, stdout, stderr } = await session.run(
+            first,
+            ...given,
+            `--prometheus.url=${store.prometheus.url}`,
+            ...flags,
+          );
+          expect(status, stderr).toBeLessThan(first === 'check' ? 2 : 1);
+          expect(stdout, command).toMatch(/\d/);
+        }
+
+        const [, ending = /no such view/] =
+          Object.entries(endings).find(([start]) => link.includes(start)) ?? [];
+        await page.goto('about:blank');
+        await page.goto(served(link));
+        await expect.poll(() => page.locator('main').textContent()).toMatch(ending);
+        const runbook = await (await fetch(served(runbookUrl))).text();
+        expect(runbook).toContain('Do now');
+
+        if (!link.includes('#/nodes/')) continue;
+        const shown = await page.getByRole('table', { name: 'Actions' }).locator('code').allTextContents();
+        for (const steps of [stepsIn(description), stepsIn(shown.join('\n'))])
+          expect(stepsIn(runbook).filter((step) => steps.includes(step))).toEqual(steps);
+      }
+    });
+  });
+
+  it('receives the steps for an absent service in the text itself', () => {
+    const { description } =
+      alerts.find(({ labels }) => labels.alertname === 'EvictrankAbsent')?.annotations ?? {};
+    expect(description).toMatch(/1\. .*kubectl get pods.* 2\. .*kubectl logs.* 3\. .*\/targets/);
   });
 });

@@ -102,6 +102,11 @@ test.each<[string, Series, string]>([
     { ...sized, [ofShop('memory_limit_to_raise_bytes')]: 160 * MiB },
     `If a node ${evicts} Raise the memory request to 200Mi per pod. That is above its limit of 160Mi, so raise the limit too.`,
   ],
+  [
+    'a leak',
+    { ...sized, [ofShop('memory_leak_bytes')]: 5.215 * 1024 * MiB },
+    `It leaks 5.2 GiB an hour: find the leak. If a node ${evicts} Until it is fixed, raise the memory request to 200Mi per pod.`,
+  ],
   ['the OOM killer if no node evicts', off, kills],
   [
     'both if some nodes evict',
@@ -114,7 +119,7 @@ test.each<[string, Series, string]>([
     [],
     { ...podOver('shop', 1.5), ...series },
     [{ ...workload('shop'), severity: 'warning' }],
-    `Deployment shop/api uses up to 50MiB more memory per pod than it requests. ${text} ${review}`,
+    `Deployment shop/api uses up to 50 MiB more memory per pod than it requests. ${text} ${review}`,
   ),
 );
 
@@ -130,7 +135,7 @@ test('the alert about an unused request follows its thresholds and names the new
       [ofShop('window_coverage_ratio')]: 0.5,
     },
     [{ ...workload('shop'), severity: 'info' }],
-    `Deployment shop/api stayed far below its memory request in every measured hour. Its pods together request 150MiB more than recommended, which no other pod can request. Lower the memory request to 200Mi per pod. ${review}`,
+    `Deployment shop/api stayed far below its memory request in every measured hour. Its pods together request 150 MiB more than recommended. The scheduler keeps that memory from other pods. Lower the memory request to 200Mi per pod. ${review}`,
   ));
 
 test.each([

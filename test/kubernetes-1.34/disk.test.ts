@@ -28,7 +28,7 @@ const setFilesystem = ({ node }: Json, sizes: object) => {
   for (const one of [node.fs, node.runtime.imageFs, node.runtime.containerFs]) Object.assign(one, sizes);
 };
 
-/** The recorded pods have no controller, and such pods are never offered for deletion. */
+/** The recorded pods have no controller. */
 const owned = (victimPriority = 0) =>
   files('near', ({ pods }) => {
     specOf(pods, 'innocent').priority = victimPriority;
@@ -89,12 +89,18 @@ describe('35 MiB before an eviction for nodefs', () => {
         command: 'kubectl delete pod -n disk disk-emptydir',
         effect: expect.stringContaining('frees 620 MiB'),
       },
+      {
+        command: expect.stringMatching(
+          /^kubectl patch -n disk statefulset disk-emptydir .*"sizeLimit":"\d+Mi"/,
+        ),
+      },
     ]);
     expect((await json('node', ...owned())).nodes[0].actions).toEqual(actions);
   });
 
-  it('deletes neither a pod that frees next to nothing, nor a more important one for its sake', async () => {
-    expect((await nodeOf(...owned(-100))).actions).toMatchObject([{ command: 'kubectl cordon n4' }]);
+  it('says that the pod is more important than the victim, and that it will not come back', async () => {
+    expect((await nodeOf(...owned(-100))).actions[1].effect).toMatch(/more important .* than disk\/innocent/);
+    expect((await nodeOf(...files('near'))).actions.at(-1).effect).toContain('will NOT come back');
   });
 
   it('refuses changes that it cannot simulate', async () => {

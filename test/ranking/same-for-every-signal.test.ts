@@ -68,9 +68,9 @@ function answersFor(node: RankedNode, signal: RowSignal) {
     isOff,
     order: order.map(({ pod, now, distance }) => [pod.name, now.group, now.rank, now.decidedBy, distance]),
     unknown: unknownPods(order).map(({ name }) => name),
-    commands: signalActions(node, [signal], { ...snapshotOf([]), nodes: [node] }).map(
-      ({ command }) => command,
-    ),
+    commands: signalActions(node, [signal], { ...snapshotOf([]), nodes: [node] })
+      .map(({ command }) => command)
+      .filter((command) => command.startsWith('kubectl')),
     evicted: simulateSignal([node], signal, 300).evictions.map(({ pod }) => pod),
   };
 }
@@ -102,7 +102,7 @@ describe.each([
 
 it('offers to delete a pod from a node that evicts for disk', () => {
   const node = nodeIn({ available: 40 });
-  expect(signalActions(node, ['nodefs.available'], { ...snapshotOf([]), nodes: [node] })[1]).toEqual({
+  expect(signalActions(node, ['nodefs.available'], { ...snapshotOf([]), nodes: [node] }).at(-1)).toEqual({
     command: 'kubectl delete pod -n default batch',
     effect: 'frees 150 B by deleting its local files; then 90 B of headroom',
   });

@@ -3,9 +3,9 @@
 import { type NamespaceBounds, noBounds } from '../../cluster/namespace-bounds.ts';
 import { hasInputDoubt } from '../../cluster/order-doubts.ts';
 import { conditionOf } from '../../kubelet/conditions.ts';
-import { type RowSignal, rowOf } from '../../ranking/signal-row.ts';
+import { type RowSignal, rowOf, type SignalRow } from '../../ranking/signal-row.ts';
 import type { FoundPod, RankedNode, RankedPod, Snapshot } from '../../ranking/snapshot.ts';
-import { isDanger, verdictsByCondition } from '../../ranking/worst-signal.ts';
+import { verdictsByCondition } from '../../ranking/worst-signal.ts';
 import { exceededBounds } from '../../sizing/namespace-gate.ts';
 import {
   explainsRequest,
@@ -13,18 +13,20 @@ import {
   type MeasuredSpec,
   raiseRequestTo,
 } from '../../sizing/request-change.ts';
-import { type Action, cordon, deletePod, listServices, requestActions } from '../commands.ts';
+import { type Action, cordon, listServices, requestActions } from '../commands.ts';
 import { fits, placeText } from '../counterfactuals.ts';
 import { workloadOfPod } from '../covering-request.ts';
-import { findOutsideUse, isInDanger } from '../node-state.ts';
-import { amountText } from '../signal-wording.ts';
-import { count, ordinal } from '../wording.ts';
+import { needsAction } from '../need-for-action.ts';
+import { findOutsideUse } from '../node-state.ts';
+import { ordinal } from '../wording.ts';
+import { diskPodActions, kubeletCheck, outsidePodsActions } from './disk-actions.ts';
 import { obstacleTexts, planRequest } from './pod-request.ts';
-import { planRemoval, type Removal } from './removal.ts';
+import { planRemoval } from './removal.ts';
+import { removalActions } from './removal-action.ts';
 import { podNames } from './trial.ts';
 
 /**
- * Actions for a node that evicts pods for any signal, or soon will; empty for others.
+ * Actions for a node that evicts pods for any signal, or may soon; empty for others.
  * @param outsideUseOf compares all nodes, so calls for many nodes should share it.
  */
 export function nodeActions(
@@ -43,11 +45,19 @@ export function signalActions(
   snapshot: Snapshot,
   outsideUseOf = findOutsideUse(snapshot.nodes),
 ): readonly Action[] {
-  const rows = signals.map((signal) => rowOf(node, signal)).filter(({ state }) => isDanger(state));
-  if (snapshot.isPast || rows.length === 0) return [];
-  const { name } = node.node;
-  const outsideUse = signals.includes('memory.available') ? outsideUseOf(node) : undefined;
+  if (snapshot.isPast) return [];
+  const { name, conditions = [] } = node.node;
+  const all = signals.map((signal) => rowOf(node, signal));
+  const rows = all.filter((row) => needsAction(node, row));
+  const checks = all
+    .filter((row) => isDisk(row) && (rows.includes(row) || conditions.includes('DiskPressure')))
+    .flatMap((row) => kubeletCheck(node, row, snapshot));
+  if (rows.length === 0) return checks;
+  const outsideUse = rows.some(({ signal }) => signal === 'memory.available')
+    ? outsideUseOf(node)
+    : undefined;
   const removals = (hasInputDoubt(node.node) ? [] : rows).flatMap((row) => {
+    if (isDisk(row)) return diskPodActions(node, row, snapshot);
     const removal = planRemoval(row);
     return removal === undefined ? [] : removalActions(removal, row.signal, snapshot);
   });
@@ -55,29 +65,19 @@ export function signalActions(
     ...(outsideUse === undefined
       ? []
       : listServices(name, `shows which services use the memory. ${outsideUse}`)),
+    ...rows.filter(isDisk).flatMap((row) => outsidePodsActions(node, row)),
     ...cordon(name, snapshot),
     ...removals.filter(({ command }, i) => removals.findIndex((one) => one.command === command) === i),
+    ...checks,
   ];
 }
 
-function removalActions(removal: Removal, signal: RowSignal, snapshot: Snapshot): readonly Action[] {
-  const { place, headroom, stillEvicted } = removal;
-  const outcome =
-    stillEvicted === 0
-      ? `then ${amountText(headroom, signal)} of headroom`
-      : `${count(stillEvicted, 'pod')} still to be evicted`;
-  // Its page cache may stay on the node.
-  const bound = place.freed < (place.usage ?? 0) ? 'at least ' : '';
-  const files = conditionOf(signal) === 'DiskPressure' ? ' by deleting its local files' : '';
-  return deletePod(
-    place.pod,
-    `frees ${bound}${amountText(place.freed, signal)}${files}; ${outcome}`,
-    snapshot,
-  );
+function isDisk({ signal }: SignalRow): boolean {
+  return conditionOf(signal) === 'DiskPressure';
 }
 
 /**
- * What keeps a pod from being evicted: a request that covers its usage, or deleting a less important pod.
+ * What keeps a pod from being evicted: a request that covers its usage, or deleting a less important pod or the one that fills the disk.
  * @param spec the pod's containers; without them no request can be changed.
  */
 export function podActions(
@@ -87,9 +87,16 @@ export function podActions(
   bounds: NamespaceBounds = noBounds,
 ): readonly Action[] {
   const { ranked, node } = found;
-  if (snapshot.isPast || ranked.now.rank === undefined || isDoubted(found)) return [];
-  const removal = isInDanger(node) ? planRemoval(node.signals['memory.available']) : undefined;
+  if (snapshot.isPast || isDoubted(found)) return [];
+  const forDisk = verdictsByCondition(node)
+    .map(({ signal }) => rowOf(node, signal))
+    .filter((row) => isDisk(row) && needsAction(node, row))
+    .flatMap((row) => diskPodActions(node, row, snapshot, ranked.pod));
+  if (ranked.now.rank === undefined) return forDisk;
+  const memory = node.signals['memory.available'];
+  const removal = needsAction(node, memory) ? planRemoval(memory) : undefined;
   return [
+    ...forDisk,
     ...(spec === undefined ? [] : raiseRequest(found, snapshot, spec, bounds)),
     ...(removal?.saved.includes(ranked.pod) ? removalActions(removal, 'memory.available', snapshot) : []),
   ];

@@ -19,13 +19,18 @@ const unmovableKinds: ReadonlySet<string> = new Set(['DaemonSet', 'Node', 'Pod']
 /** A pod that frees less than this share of the expected growth makes no difference. */
 const notableShare = 0.01;
 
+/** The growth that a node should survive after a deletion. */
+export function plannedGrowth({ size = 0, growth }: SignalRow): number {
+  return Math.max(tightAmount(size), growth?.expected ?? 0);
+}
+
 /** Finds the pod whose deletion saves the most others: a less important one, or one that would be evicted anyway. */
 export function planRemoval(row: SignalRow): Removal | undefined {
   const { order, untilEviction, minimumReclaim } = row;
   if (order === undefined || untilEviction === undefined) return undefined;
   // The node contradicts an assumed threshold.
   if (untilEviction < 0 && row.state !== 'evicting') return undefined;
-  const growth = Math.max(tightAmount(row.size ?? 0), row.growth?.expected ?? 0);
+  const growth = plannedGrowth(row);
   const evictedWithout = (removed: Place, extra: number): readonly Place[] =>
     evictedAt(
       order.filter((place) => place !== removed),

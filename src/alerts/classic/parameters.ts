@@ -17,6 +17,9 @@ export class ParameterError extends EvictrankError {
   override readonly name = 'ParameterError';
 }
 
+/** Works with `kubectl port-forward`, like the links of the default alerts. */
+export const servedRunbook = 'http://127.0.0.1:9896/runbook/classic';
+
 /**
  * Everything a reader may set, one row each. Defaults are texts, as on the command line, so that they go
  * through the same checks. `docs/classic-alerts.md` has the same rows.
@@ -111,9 +114,9 @@ export const parameterTable = {
   staleSeconds: row('900', seconds, 'Age of the data above which the service is stale.'),
   coverageRatio: row('0.9', share, 'Share of the window that must have been read.'),
   runbookUrl: row(
-    'https://evictrank.example/alerts/RUNBOOK.md',
+    servedRunbook,
     z.url().regex(/^[^`#]*$/, 'expected an address without a fragment'),
-    'Where your team reads `alerts/classic/RUNBOOK.md`; the name of the alert is appended as `#fragment`.',
+    'Where your team reads `alerts/classic/RUNBOOK.md`; the name of the alert is appended as `#fragment`. The default is the copy that the service serves. The standalone alert has a link only if you set this.',
   ),
   labels: row('', alertLabels, 'Labels added to every alert, `name=value,name=value`.'),
   manifestLabels: row(

@@ -43,8 +43,12 @@ export interface RuleGroup {
   readonly rules: readonly Rule[];
 }
 
-/** The rule of an alert, with the labels and the runbook link every alert carries. */
-export function toAlertRule(parameters: Parameters, definition: AlertDefinition): Rule {
+/** The rule of an alert, with the labels and a link to the runbook. */
+export function toAlertRule(
+  parameters: Parameters,
+  definition: AlertDefinition,
+  { hasLink = true } = {},
+): Rule {
   return {
     alert: definition.alert,
     expr: definition.expr,
@@ -54,7 +58,7 @@ export function toAlertRule(parameters: Parameters, definition: AlertDefinition)
     annotations: {
       summary: definition.summary,
       description: definition.description,
-      runbook_url: `${parameters.runbookUrl}#${definition.alert.toLowerCase()}`,
+      ...(hasLink && { runbook_url: `${parameters.runbookUrl}#${definition.alert.toLowerCase()}` }),
     },
   };
 }

@@ -1,6 +1,6 @@
 import { maxBy, select } from '../../prometheus/promql.ts';
 import { podNameKey } from '../promql.ts';
-import type { Parameters } from './parameters.ts';
+import { type Parameters, servedRunbook } from './parameters.ts';
 import { restoreLabels, theirs, watchedNamespaces } from './promql.ts';
 import { type AlertDefinition, type RecordingDefinition, type RuleGroup, toAlertRule } from './rule.ts';
 import { formatShare, thePod, value } from './wording.ts';
@@ -25,7 +25,11 @@ export function standaloneGroups(parameters: Parameters): readonly RuleGroup[] {
   return [
     {
       name: 'evictrank-standalone',
-      rules: [requestRule(parameters), toAlertRule(parameters, alert(parameters))],
+      rules: [
+        requestRule(parameters),
+        // Without the service, nothing serves the runbook.
+        toAlertRule(parameters, alert(parameters), { hasLink: parameters.runbookUrl !== servedRunbook }),
+      ],
     },
     { name: 'evictrank-standalone-hourly', interval: '1h', rules: hourlyRules(parameters) },
   ];

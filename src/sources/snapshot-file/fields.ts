@@ -59,6 +59,7 @@ export const sameFields = {
     'withheldBytes',
     'nodefsUsedBytes',
     'runtimeUsedBytes',
+    'fastestPod',
   ],
   restrictions: ['maxPods', 'isCordoned', 'taints'],
   scheduling: ['allocatable', 'listsAllResources', 'labels'],
@@ -81,7 +82,7 @@ export const sameFields = {
     'requestBytes',
     'isDoubted',
   ],
-  podDiskAndPids: ['diskRequestBytes', 'disk', 'processes', 'diskTotalBytes', 'limits'],
+  podDiskAndPids: ['diskRequestBytes', 'disk', 'processes', 'diskTotalBytes', 'limits', 'largestStore'],
   workload: [
     'isStatic',
     'isDoubted',

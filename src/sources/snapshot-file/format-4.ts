@@ -156,6 +156,9 @@ export interface StoredNodePressure {
   readonly withheldBytes?: number | undefined;
   readonly nodefsUsedBytes?: number | undefined;
   readonly runtimeUsedBytes?: number | undefined;
+  readonly fastestPod?:
+    | { readonly namespace: string; readonly name: string; readonly hourlyBytes: number }
+    | undefined;
 }
 
 export interface StoredRestrictions {
@@ -213,6 +216,7 @@ export interface StoredPodPressure {
   readonly processes: Amount;
   readonly diskTotalBytes?: number | undefined;
   readonly limits?: readonly StoredStorageLimit[] | undefined;
+  readonly largestStore?: { readonly kind: 'emptyDir' | 'container'; readonly name: string } | undefined;
 }
 
 export interface StoredStorageLimit {

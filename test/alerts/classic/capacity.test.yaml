@@ -24,7 +24,7 @@ tests:
             exp_annotations: &text1
               summary: "A workload requests far more memory than it needed in the whole window."
               description: "Deployment shop/api requests 6GiB more than its pods need, more than 50% of the request. Lower the request to what `evictrank review` recommends."
-              runbook_url: "https://evictrank.example/alerts/RUNBOOK.md#evictrankworkloadrequestwaste"
+              runbook_url: "http://127.0.0.1:9896/runbook/classic#evictrankworkloadrequestwaste"
       - eval_time: 9h
         alertname: EvictrankWorkloadRequestWaste
         exp_alerts:
@@ -116,13 +116,13 @@ tests:
             exp_annotations:
               summary: "A workload requests far more memory than it needed in the whole window."
               description: "Deployment shop/api of cluster c1 requests 6GiB more than its pods need, more than 50% of the request. Lower the request to what `evictrank review` recommends."
-              runbook_url: "https://evictrank.example/alerts/RUNBOOK.md#evictrankworkloadrequestwaste"
+              runbook_url: "http://127.0.0.1:9896/runbook/classic#evictrankworkloadrequestwaste"
           - exp_labels:
               { severity: info, cluster: c2, namespace: shop, workload_kind: Deployment, workload: api }
             exp_annotations:
               summary: "A workload requests far more memory than it needed in the whole window."
               description: "Deployment shop/api of cluster c2 requests 6GiB more than its pods need, more than 50% of the request. Lower the request to what `evictrank review` recommends."
-              runbook_url: "https://evictrank.example/alerts/RUNBOOK.md#evictrankworkloadrequestwaste"
+              runbook_url: "http://127.0.0.1:9896/runbook/classic#evictrankworkloadrequestwaste"
   - name: "EvictrankPriorityInflation: fires, just before, gone"
     interval: 5m
     input_series:
@@ -146,7 +146,7 @@ tests:
             exp_annotations: &text2
               summary: "Most pods claim a high priority, so priority no longer protects any of them."
               description: "60% of the evictable pods have a priority of 1000 or more: the kubelet cannot tell the important ones apart by priority. See the classes with `evictrank review` and keep the high ones for the few that need them."
-              runbook_url: "https://evictrank.example/alerts/RUNBOOK.md#evictrankpriorityinflation"
+              runbook_url: "http://127.0.0.1:9896/runbook/classic#evictrankpriorityinflation"
       - eval_time: 9h
         alertname: EvictrankPriorityInflation
         exp_alerts:
@@ -203,9 +203,9 @@ tests:
             exp_annotations:
               summary: "Most pods claim a high priority, so priority no longer protects any of them."
               description: "60% of the evictable pods of cluster c1 have a priority of 1000 or more: the kubelet cannot tell the important ones apart by priority. See the classes with `evictrank review` and keep the high ones for the few that need them."
-              runbook_url: "https://evictrank.example/alerts/RUNBOOK.md#evictrankpriorityinflation"
+              runbook_url: "http://127.0.0.1:9896/runbook/classic#evictrankpriorityinflation"
           - exp_labels: { severity: info, cluster: c2 }
             exp_annotations:
               summary: "Most pods claim a high priority, so priority no longer protects any of them."
               description: "75% of the evictable pods of cluster c2 have a priority of 1000 or more: the kubelet cannot tell the important ones apart by priority. See the classes with `evictrank review` and keep the high ones for the few that need them."
-              runbook_url: "https://evictrank.example/alerts/RUNBOOK.md#evictrankpriorityinflation"
+              runbook_url: "http://127.0.0.1:9896/runbook/classic#evictrankpriorityinflation"

@@ -39,7 +39,7 @@ tests:
             exp_annotations:
               summary: "The kubelet evicted pods because a node ran out of memory."
               description: "Node n1 evicted 1 pods for memory in the last 15 minutes. Gone: no pod known so far. See who is next with `evictrank rank --node n1` and raise the requests of the pods that exceed them; `evictrank message` reads the message an evicted pod leaves behind."
-              runbook_url: "https://evictrank.example/alerts/RUNBOOK.md#evictrankpodsevicted"
+              runbook_url: "http://127.0.0.1:9896/runbook/classic#evictrankpodsevicted"
       - eval_time: 31m
         alertname: EvictrankPodsEvicted
         exp_alerts:
@@ -47,7 +47,7 @@ tests:
             exp_annotations:
               summary: "The kubelet evicted pods because a node ran out of memory."
               description: "Node n1 evicted 1 pods for memory in the last 15 minutes. Gone: shop/api-1 (Burstable). See who is next with `evictrank rank --node n1` and raise the requests of the pods that exceed them; `evictrank message` reads the message an evicted pod leaves behind."
-              runbook_url: "https://evictrank.example/alerts/RUNBOOK.md#evictrankpodsevicted"
+              runbook_url: "http://127.0.0.1:9896/runbook/classic#evictrankpodsevicted"
       - eval_time: 36m
         alertname: EvictrankPodsEvicted
         exp_alerts:
@@ -55,7 +55,7 @@ tests:
             exp_annotations:
               summary: "The kubelet evicted pods because a node ran out of memory."
               description: "Node n1 evicted 2 pods for memory in the last 15 minutes. Gone: ops/agent-1 (BestEffort), shop/api-1 (Burstable). See who is next with `evictrank rank --node n1` and raise the requests of the pods that exceed them; `evictrank message` reads the message an evicted pod leaves behind."
-              runbook_url: "https://evictrank.example/alerts/RUNBOOK.md#evictrankpodsevicted"
+              runbook_url: "http://127.0.0.1:9896/runbook/classic#evictrankpodsevicted"
       - eval_time: 59m
         alertname: EvictrankPodsEvicted
         exp_alerts:
@@ -63,7 +63,7 @@ tests:
             exp_annotations:
               summary: "The kubelet evicted pods because a node ran out of memory."
               description: "Node n1 evicted 1 pods for memory in the last 15 minutes. Gone: ops/agent-1 (BestEffort). See who is next with `evictrank rank --node n1` and raise the requests of the pods that exceed them; `evictrank message` reads the message an evicted pod leaves behind."
-              runbook_url: "https://evictrank.example/alerts/RUNBOOK.md#evictrankpodsevicted"
+              runbook_url: "http://127.0.0.1:9896/runbook/classic#evictrankpodsevicted"
       - eval_time: 90m
         alertname: EvictrankPodsEvicted
         exp_alerts: []
@@ -140,12 +140,12 @@ tests:
             exp_annotations:
               summary: "The kubelet evicted pods because a node ran out of memory."
               description: "Node n1 of cluster c1 evicted 2 pods for memory in the last 15 minutes. Gone: shop/api-1 (Burstable). See who is next with `evictrank rank --node n1` and raise the requests of the pods that exceed them; `evictrank message` reads the message an evicted pod leaves behind."
-              runbook_url: "https://evictrank.example/alerts/RUNBOOK.md#evictrankpodsevicted"
+              runbook_url: "http://127.0.0.1:9896/runbook/classic#evictrankpodsevicted"
           - exp_labels: { severity: warning, cluster: c2, node: n1 }
             exp_annotations:
               summary: "The kubelet evicted pods because a node ran out of memory."
               description: "Node n1 of cluster c2 evicted 1 pods for memory in the last 15 minutes. Gone: shop/api-1 (Burstable). See who is next with `evictrank rank --node n1` and raise the requests of the pods that exceed them; `evictrank message` reads the message an evicted pod leaves behind."
-              runbook_url: "https://evictrank.example/alerts/RUNBOOK.md#evictrankpodsevicted"
+              runbook_url: "http://127.0.0.1:9896/runbook/classic#evictrankpodsevicted"
   - name: "EvictrankPodOomKilledWithoutPressure: fires, just before, gone"
     interval: 1m
     input_series:
@@ -181,7 +181,7 @@ tests:
             exp_annotations: &text1
               summary: "A container was OOM-killed although its node had memory to spare."
               description: "Pod shop/api-1 on node n1 had a container killed by the kernel while the node never had less than 2GiB above its eviction threshold in the last 15 minutes: this is no eviction, the container hit its own memory limit. Raise the limit or fix the leak; see `kubectl describe pod --namespace shop api-1`."
-              runbook_url: "https://evictrank.example/alerts/RUNBOOK.md#evictrankpodoomkilledwithoutpressure"
+              runbook_url: "http://127.0.0.1:9896/runbook/classic#evictrankpodoomkilledwithoutpressure"
       - eval_time: 44m
         alertname: EvictrankPodOomKilledWithoutPressure
         exp_alerts:
@@ -278,9 +278,9 @@ tests:
             exp_annotations:
               summary: "A container was OOM-killed although its node had memory to spare."
               description: "Pod shop/api-1 on node n1 of cluster c1 had a container killed by the kernel while the node never had less than 2GiB above its eviction threshold in the last 15 minutes: this is no eviction, the container hit its own memory limit. Raise the limit or fix the leak; see `kubectl describe pod --namespace shop api-1`."
-              runbook_url: "https://evictrank.example/alerts/RUNBOOK.md#evictrankpodoomkilledwithoutpressure"
+              runbook_url: "http://127.0.0.1:9896/runbook/classic#evictrankpodoomkilledwithoutpressure"
           - exp_labels: { severity: warning, cluster: c2, namespace: shop, pod: api-1, node: n1 }
             exp_annotations:
               summary: "A container was OOM-killed although its node had memory to spare."
               description: "Pod shop/api-1 on node n1 of cluster c2 had a container killed by the kernel while the node never had less than 2GiB above its eviction threshold in the last 15 minutes: this is no eviction, the container hit its own memory limit. Raise the limit or fix the leak; see `kubectl describe pod --namespace shop api-1`."
-              runbook_url: "https://evictrank.example/alerts/RUNBOOK.md#evictrankpodoomkilledwithoutpressure"
+              runbook_url: "http://127.0.0.1:9896/runbook/classic#evictrankpodoomkilledwithoutpressure"

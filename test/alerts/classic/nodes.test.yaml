@@ -21,7 +21,7 @@ tests:
             exp_annotations:
               summary: "A node will cross its eviction threshold soon if its memory use keeps growing."
               description: "Node n1 reaches its eviction threshold in 44m 30s if memory keeps falling as in the last hour. Find the pods that grow with `evictrank rank --node n1` and move or restart one before the kubelet chooses."
-              runbook_url: "https://evictrank.example/alerts/RUNBOOK.md#evictranknodethresholdpredicted"
+              runbook_url: "http://127.0.0.1:9896/runbook/classic#evictranknodethresholdpredicted"
       - eval_time: 70m
         alertname: EvictrankNodeThresholdPredicted
         exp_alerts:
@@ -29,7 +29,7 @@ tests:
             exp_annotations:
               summary: "A node will cross its eviction threshold soon if its memory use keeps growing."
               description: "Node n1 reaches its eviction threshold in 30m 30s if memory keeps falling as in the last hour. Find the pods that grow with `evictrank rank --node n1` and move or restart one before the kubelet chooses."
-              runbook_url: "https://evictrank.example/alerts/RUNBOOK.md#evictranknodethresholdpredicted"
+              runbook_url: "http://127.0.0.1:9896/runbook/classic#evictranknodethresholdpredicted"
       - eval_time: 72m
         alertname: EvictrankNodeThresholdPredicted
         exp_alerts: []
@@ -135,12 +135,12 @@ tests:
             exp_annotations:
               summary: "A node will cross its eviction threshold soon if its memory use keeps growing."
               description: "Node n1 of cluster c1 reaches its eviction threshold in 44m 30s if memory keeps falling as in the last hour. Find the pods that grow with `evictrank rank --node n1` and move or restart one before the kubelet chooses."
-              runbook_url: "https://evictrank.example/alerts/RUNBOOK.md#evictranknodethresholdpredicted"
+              runbook_url: "http://127.0.0.1:9896/runbook/classic#evictranknodethresholdpredicted"
           - exp_labels: { severity: warning, cluster: c2, node: n1 }
             exp_annotations:
               summary: "A node will cross its eviction threshold soon if its memory use keeps growing."
               description: "Node n1 of cluster c2 reaches its eviction threshold in 44m 30s if memory keeps falling as in the last hour. Find the pods that grow with `evictrank rank --node n1` and move or restart one before the kubelet chooses."
-              runbook_url: "https://evictrank.example/alerts/RUNBOOK.md#evictranknodethresholdpredicted"
+              runbook_url: "http://127.0.0.1:9896/runbook/classic#evictranknodethresholdpredicted"
   - name: "EvictrankNodeUnderMemoryPressure: fires, just before, gone"
     interval: 1m
     input_series:
@@ -170,7 +170,7 @@ tests:
             exp_annotations: &text1
               summary: "A node is below its memory eviction threshold and the kubelet is evicting pods."
               description: "Node n1 is 16MiB below its eviction threshold. The next pods to go: shop/c-1, data/b-1, shop/a-1. Free memory now: cordon the node, then delete or scale down a pod you can spare; `evictrank simulate --node n1` shows where the evictions end."
-              runbook_url: "https://evictrank.example/alerts/RUNBOOK.md#evictranknodeundermemorypressure"
+              runbook_url: "http://127.0.0.1:9896/runbook/classic#evictranknodeundermemorypressure"
       - eval_time: 25m
         alertname: EvictrankNodeUnderMemoryPressure
         exp_alerts:
@@ -223,9 +223,9 @@ tests:
             exp_annotations:
               summary: "A node is below its memory eviction threshold and the kubelet is evicting pods."
               description: "Node n1 of cluster c1 is 16MiB below its eviction threshold. The next pods to go: shop/a-1, shop/b-1. Free memory now: cordon the node, then delete or scale down a pod you can spare; `evictrank simulate --node n1` shows where the evictions end."
-              runbook_url: "https://evictrank.example/alerts/RUNBOOK.md#evictranknodeundermemorypressure"
+              runbook_url: "http://127.0.0.1:9896/runbook/classic#evictranknodeundermemorypressure"
           - exp_labels: { severity: critical, cluster: c2, node: n1 }
             exp_annotations:
               summary: "A node is below its memory eviction threshold and the kubelet is evicting pods."
               description: "Node n1 of cluster c2 is 16MiB below its eviction threshold. The next pods to go: shop/z-1. Free memory now: cordon the node, then delete or scale down a pod you can spare; `evictrank simulate --node n1` shows where the evictions end."
-              runbook_url: "https://evictrank.example/alerts/RUNBOOK.md#evictranknodeundermemorypressure"
+              runbook_url: "http://127.0.0.1:9896/runbook/classic#evictranknodeundermemorypressure"

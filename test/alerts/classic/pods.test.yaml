@@ -29,7 +29,7 @@ tests:
             exp_annotations: &text1
               summary: "A pod uses more memory than it requests for a good share of the window."
               description: "Pod shop/api-1 on node n1 peaked at 150% of its memory request and was above the request in more than 25% of the observed hours: whenever it is, it is evicted before every pod that stays within its request. Raise the request to what `evictrank review` recommends, or find out with `evictrank explain shop/api-1` why it grew."
-              runbook_url: "https://evictrank.example/alerts/RUNBOOK.md#evictrankpodoverrequest"
+              runbook_url: "http://127.0.0.1:9896/runbook/classic#evictrankpodoverrequest"
       - eval_time: 75m
         alertname: EvictrankPodOverRequest
         exp_alerts:
@@ -87,12 +87,12 @@ tests:
             exp_annotations:
               summary: "A pod uses more memory than it requests for a good share of the window."
               description: "Pod shop/api-1 on node n1 of cluster c1 peaked at 150% of its memory request and was above the request in more than 25% of the observed hours: whenever it is, it is evicted before every pod that stays within its request. Raise the request to what `evictrank review` recommends, or find out with `evictrank explain shop/api-1` why it grew."
-              runbook_url: "https://evictrank.example/alerts/RUNBOOK.md#evictrankpodoverrequest"
+              runbook_url: "http://127.0.0.1:9896/runbook/classic#evictrankpodoverrequest"
           - exp_labels: { severity: warning, cluster: c2, namespace: shop, pod: api-1, node: n1 }
             exp_annotations:
               summary: "A pod uses more memory than it requests for a good share of the window."
               description: "Pod shop/api-1 on node n1 of cluster c2 peaked at 150% of its memory request and was above the request in more than 25% of the observed hours: whenever it is, it is evicted before every pod that stays within its request. Raise the request to what `evictrank review` recommends, or find out with `evictrank explain shop/api-1` why it grew."
-              runbook_url: "https://evictrank.example/alerts/RUNBOOK.md#evictrankpodoverrequest"
+              runbook_url: "http://127.0.0.1:9896/runbook/classic#evictrankpodoverrequest"
   - name: "EvictrankPodNextToGo: fires, just before, gone"
     interval: 1m
     input_series:
@@ -116,7 +116,7 @@ tests:
             exp_annotations: &text2
               summary: "A pod is about to be evicted because its node is nearly out of memory."
               description: "Pod shop/api-1 on node n1 is evicted once the node has lost another 300MiB of memory; the node has less than 5% of its allocatable memory left above the eviction threshold. See the order with `evictrank rank --node n1`, then move pods off the node or raise the request of this one."
-              runbook_url: "https://evictrank.example/alerts/RUNBOOK.md#evictrankpodnexttogo"
+              runbook_url: "http://127.0.0.1:9896/runbook/classic#evictrankpodnexttogo"
       - eval_time: 40m
         alertname: EvictrankPodNextToGo
         exp_alerts:
@@ -192,12 +192,12 @@ tests:
             exp_annotations:
               summary: "A pod is about to be evicted because its node is nearly out of memory."
               description: "Pod shop/api-1 on node n1 of cluster c1 is evicted once the node has lost another 300MiB of memory; the node has less than 5% of its allocatable memory left above the eviction threshold. See the order with `evictrank rank --node n1`, then move pods off the node or raise the request of this one."
-              runbook_url: "https://evictrank.example/alerts/RUNBOOK.md#evictrankpodnexttogo"
+              runbook_url: "http://127.0.0.1:9896/runbook/classic#evictrankpodnexttogo"
           - exp_labels: { severity: warning, cluster: c2, namespace: shop, pod: api-1, node: n1 }
             exp_annotations:
               summary: "A pod is about to be evicted because its node is nearly out of memory."
               description: "Pod shop/api-1 on node n1 of cluster c2 is evicted once the node has lost another 300MiB of memory; the node has less than 5% of its allocatable memory left above the eviction threshold. See the order with `evictrank rank --node n1`, then move pods off the node or raise the request of this one."
-              runbook_url: "https://evictrank.example/alerts/RUNBOOK.md#evictrankpodnexttogo"
+              runbook_url: "http://127.0.0.1:9896/runbook/classic#evictrankpodnexttogo"
   - name: "EvictrankGuaranteedPodRankedFirst: fires, just before, gone"
     interval: 1m
     input_series:
@@ -225,7 +225,7 @@ tests:
             exp_annotations: &text3
               summary: "A Guaranteed pod would be evicted before a Burstable or BestEffort one."
               description: "Pod shop/api-1 on node n1 is Guaranteed and yet number 3 in the eviction order, before pods of a lower QoS class: the kubelet compares priority and usage over request, never the class. Give it a higher priority class; `evictrank explain shop/api-1` names the comparator that decided."
-              runbook_url: "https://evictrank.example/alerts/RUNBOOK.md#evictrankguaranteedpodrankedfirst"
+              runbook_url: "http://127.0.0.1:9896/runbook/classic#evictrankguaranteedpodrankedfirst"
       - eval_time: 120m
         alertname: EvictrankGuaranteedPodRankedFirst
         exp_alerts:
@@ -309,12 +309,12 @@ tests:
             exp_annotations:
               summary: "A Guaranteed pod would be evicted before a Burstable or BestEffort one."
               description: "Pod shop/api-1 on node n1 of cluster c1 is Guaranteed and yet number 3 in the eviction order, before pods of a lower QoS class: the kubelet compares priority and usage over request, never the class. Give it a higher priority class; `evictrank explain shop/api-1` names the comparator that decided."
-              runbook_url: "https://evictrank.example/alerts/RUNBOOK.md#evictrankguaranteedpodrankedfirst"
+              runbook_url: "http://127.0.0.1:9896/runbook/classic#evictrankguaranteedpodrankedfirst"
           - exp_labels: { severity: info, cluster: c2, namespace: shop, pod: api-1, node: n1 }
             exp_annotations:
               summary: "A Guaranteed pod would be evicted before a Burstable or BestEffort one."
               description: "Pod shop/api-1 on node n1 of cluster c2 is Guaranteed and yet number 3 in the eviction order, before pods of a lower QoS class: the kubelet compares priority and usage over request, never the class. Give it a higher priority class; `evictrank explain shop/api-1` names the comparator that decided."
-              runbook_url: "https://evictrank.example/alerts/RUNBOOK.md#evictrankguaranteedpodrankedfirst"
+              runbook_url: "http://127.0.0.1:9896/runbook/classic#evictrankguaranteedpodrankedfirst"
   - name: "EvictrankImportantPodExceedsRequest: fires, just before, gone"
     interval: 1m
     input_series:
@@ -344,7 +344,7 @@ tests:
             exp_annotations: &text4
               summary: "A pod of high priority is in the group that is evicted first."
               description: "Pod shop/api-1 on node n1 has a priority of 1000 or more but uses 200MiB above its memory request, so the kubelet takes it before every pod within its request, whatever their priority. Raise its request; `evictrank explain shop/api-1` shows by how much."
-              runbook_url: "https://evictrank.example/alerts/RUNBOOK.md#evictrankimportantpodexceedsrequest"
+              runbook_url: "http://127.0.0.1:9896/runbook/classic#evictrankimportantpodexceedsrequest"
       - eval_time: 55m
         alertname: EvictrankImportantPodExceedsRequest
         exp_alerts:
@@ -415,12 +415,12 @@ tests:
             exp_annotations:
               summary: "A pod of high priority is in the group that is evicted first."
               description: "Pod shop/api-1 on node n1 of cluster c1 has a priority of 1000 or more but uses 200MiB above its memory request, so the kubelet takes it before every pod within its request, whatever their priority. Raise its request; `evictrank explain shop/api-1` shows by how much."
-              runbook_url: "https://evictrank.example/alerts/RUNBOOK.md#evictrankimportantpodexceedsrequest"
+              runbook_url: "http://127.0.0.1:9896/runbook/classic#evictrankimportantpodexceedsrequest"
           - exp_labels: { severity: warning, cluster: c2, namespace: shop, pod: api-1, node: n1 }
             exp_annotations:
               summary: "A pod of high priority is in the group that is evicted first."
               description: "Pod shop/api-1 on node n1 of cluster c2 has a priority of 1000 or more but uses 200MiB above its memory request, so the kubelet takes it before every pod within its request, whatever their priority. Raise its request; `evictrank explain shop/api-1` shows by how much."
-              runbook_url: "https://evictrank.example/alerts/RUNBOOK.md#evictrankimportantpodexceedsrequest"
+              runbook_url: "http://127.0.0.1:9896/runbook/classic#evictrankimportantpodexceedsrequest"
   - name: "EvictrankBestEffortPodInProtectedNamespace: fires, just before, gone"
     interval: 1m
     input_series:
@@ -439,7 +439,7 @@ tests:
             exp_annotations: &text5
               summary: "A pod in a protected namespace has no memory request and can be evicted."
               description: "Pod kube-system/agent-1 on node n1 is BestEffort and number 2 in the eviction order: without a request any usage exceeds it. Set a memory request (`evictrank review` recommends one), or a system priority class if it must never be evicted."
-              runbook_url: "https://evictrank.example/alerts/RUNBOOK.md#evictrankbesteffortpodinprotectednamespace"
+              runbook_url: "http://127.0.0.1:9896/runbook/classic#evictrankbesteffortpodinprotectednamespace"
       - eval_time: 55m
         alertname: EvictrankBestEffortPodInProtectedNamespace
         exp_alerts:
@@ -497,9 +497,9 @@ tests:
             exp_annotations:
               summary: "A pod in a protected namespace has no memory request and can be evicted."
               description: "Pod kube-system/agent-1 on node n1 of cluster c1 is BestEffort and number 2 in the eviction order: without a request any usage exceeds it. Set a memory request (`evictrank review` recommends one), or a system priority class if it must never be evicted."
-              runbook_url: "https://evictrank.example/alerts/RUNBOOK.md#evictrankbesteffortpodinprotectednamespace"
+              runbook_url: "http://127.0.0.1:9896/runbook/classic#evictrankbesteffortpodinprotectednamespace"
           - exp_labels: { severity: warning, cluster: c2, namespace: kube-system, pod: agent-1, node: n1 }
             exp_annotations:
               summary: "A pod in a protected namespace has no memory request and can be evicted."
               description: "Pod kube-system/agent-1 on node n1 of cluster c2 is BestEffort and number 2 in the eviction order: without a request any usage exceeds it. Set a memory request (`evictrank review` recommends one), or a system priority class if it must never be evicted."
-              runbook_url: "https://evictrank.example/alerts/RUNBOOK.md#evictrankbesteffortpodinprotectednamespace"
+              runbook_url: "http://127.0.0.1:9896/runbook/classic#evictrankbesteffortpodinprotectednamespace"

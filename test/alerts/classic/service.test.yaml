@@ -24,7 +24,7 @@ tests:
             exp_annotations: &text1
               summary: "evictrank is not being scraped, so evictions are not predicted."
               description: "Prometheus has no sample of evictrank: it is down, or no scrape job reaches it. Check its pod with `kubectl get pods --all-namespaces --selector app.kubernetes.io/name=evictrank` and its target on the page /targets of Prometheus."
-              runbook_url: "https://evictrank.example/alerts/RUNBOOK.md#evictrankabsent"
+              runbook_url: "http://127.0.0.1:9896/runbook/classic#evictrankabsent"
       - eval_time: 44m
         alertname: EvictrankAbsent
         exp_alerts:
@@ -103,7 +103,7 @@ tests:
             exp_annotations:
               summary: "evictrank serves old data."
               description: "evictrank at a:8080 serves data that are 21m 0s old. Its log names the reason; `evictrank check` asks the query backend for every input."
-              runbook_url: "https://evictrank.example/alerts/RUNBOOK.md#evictrankstale"
+              runbook_url: "http://127.0.0.1:9896/runbook/classic#evictrankstale"
       - eval_time: 45m
         alertname: EvictrankStale
         exp_alerts:
@@ -111,7 +111,7 @@ tests:
             exp_annotations:
               summary: "evictrank serves old data."
               description: "evictrank at a:8080 serves data that are 40m 0s old. Its log names the reason; `evictrank check` asks the query backend for every input."
-              runbook_url: "https://evictrank.example/alerts/RUNBOOK.md#evictrankstale"
+              runbook_url: "http://127.0.0.1:9896/runbook/classic#evictrankstale"
       - eval_time: 47m
         alertname: EvictrankStale
         exp_alerts: []
@@ -163,12 +163,12 @@ tests:
             exp_annotations:
               summary: "evictrank serves old data."
               description: "evictrank at a:8080 of cluster c1 serves data that are 21m 0s old. Its log names the reason; `evictrank check` asks the query backend for every input."
-              runbook_url: "https://evictrank.example/alerts/RUNBOOK.md#evictrankstale"
+              runbook_url: "http://127.0.0.1:9896/runbook/classic#evictrankstale"
           - exp_labels: { severity: warning, cluster: c2, instance: "a:8080" }
             exp_annotations:
               summary: "evictrank serves old data."
               description: "evictrank at a:8080 of cluster c2 serves data that are 21m 0s old. Its log names the reason; `evictrank check` asks the query backend for every input."
-              runbook_url: "https://evictrank.example/alerts/RUNBOOK.md#evictrankstale"
+              runbook_url: "http://127.0.0.1:9896/runbook/classic#evictrankstale"
   - name: "EvictrankSourceDown: fires, just before, gone"
     interval: 1m
     input_series:
@@ -185,7 +185,7 @@ tests:
             exp_annotations: &text2
               summary: "evictrank gets no answer from its query backend."
               description: "evictrank at a:8080 got no data from its query backend at the last refresh. Check the backend and its limits; `evictrank check` shows which query fails and why."
-              runbook_url: "https://evictrank.example/alerts/RUNBOOK.md#evictranksourcedown"
+              runbook_url: "http://127.0.0.1:9896/runbook/classic#evictranksourcedown"
       - eval_time: 45m
         alertname: EvictrankSourceDown
         exp_alerts:
@@ -228,12 +228,12 @@ tests:
             exp_annotations:
               summary: "evictrank gets no answer from its query backend."
               description: "evictrank at a:8080 of cluster c1 got no data from its query backend at the last refresh. Check the backend and its limits; `evictrank check` shows which query fails and why."
-              runbook_url: "https://evictrank.example/alerts/RUNBOOK.md#evictranksourcedown"
+              runbook_url: "http://127.0.0.1:9896/runbook/classic#evictranksourcedown"
           - exp_labels: { severity: warning, cluster: c2, instance: "a:8080" }
             exp_annotations:
               summary: "evictrank gets no answer from its query backend."
               description: "evictrank at a:8080 of cluster c2 got no data from its query backend at the last refresh. Check the backend and its limits; `evictrank check` shows which query fails and why."
-              runbook_url: "https://evictrank.example/alerts/RUNBOOK.md#evictranksourcedown"
+              runbook_url: "http://127.0.0.1:9896/runbook/classic#evictranksourcedown"
   - name: "EvictrankInputsIncomplete: fires, just before, gone"
     interval: 1m
     input_series:
@@ -250,7 +250,7 @@ tests:
             exp_annotations: &text3
               summary: "Inputs of evictrank are missing or odd, so some ranks may be wrong."
               description: "evictrank at a:8080 found 3 problems of kind missing_input in its inputs. `evictrank check` names each, what it makes wrong, and the setting that repairs it."
-              runbook_url: "https://evictrank.example/alerts/RUNBOOK.md#evictrankinputsincomplete"
+              runbook_url: "http://127.0.0.1:9896/runbook/classic#evictrankinputsincomplete"
       - eval_time: 105m
         alertname: EvictrankInputsIncomplete
         exp_alerts:
@@ -293,12 +293,12 @@ tests:
             exp_annotations:
               summary: "Inputs of evictrank are missing or odd, so some ranks may be wrong."
               description: "evictrank at a:8080 of cluster c1 found 3 problems of kind missing_input in its inputs. `evictrank check` names each, what it makes wrong, and the setting that repairs it."
-              runbook_url: "https://evictrank.example/alerts/RUNBOOK.md#evictrankinputsincomplete"
+              runbook_url: "http://127.0.0.1:9896/runbook/classic#evictrankinputsincomplete"
           - exp_labels: { severity: info, cluster: c2, instance: "a:8080", kind: "missing_input" }
             exp_annotations:
               summary: "Inputs of evictrank are missing or odd, so some ranks may be wrong."
               description: "evictrank at a:8080 of cluster c2 found 3 problems of kind missing_input in its inputs. `evictrank check` names each, what it makes wrong, and the setting that repairs it."
-              runbook_url: "https://evictrank.example/alerts/RUNBOOK.md#evictrankinputsincomplete"
+              runbook_url: "http://127.0.0.1:9896/runbook/classic#evictrankinputsincomplete"
   - name: "EvictrankWindowNotCovered: fires, just before, gone"
     interval: 1m
     input_series:
@@ -315,7 +315,7 @@ tests:
             exp_annotations: &text4
               summary: "evictrank has not read its whole window, so peaks may be too low."
               description: "evictrank at a:8080 has read 89% of its window and should have 90%. A backfill takes minutes: check with `evictrank check` whether the backend keeps enough history and answers range queries."
-              runbook_url: "https://evictrank.example/alerts/RUNBOOK.md#evictrankwindownotcovered"
+              runbook_url: "http://127.0.0.1:9896/runbook/classic#evictrankwindownotcovered"
       - eval_time: 165m
         alertname: EvictrankWindowNotCovered
         exp_alerts:
@@ -358,12 +358,12 @@ tests:
             exp_annotations:
               summary: "evictrank has not read its whole window, so peaks may be too low."
               description: "evictrank at a:8080 of cluster c1 has read 89% of its window and should have 90%. A backfill takes minutes: check with `evictrank check` whether the backend keeps enough history and answers range queries."
-              runbook_url: "https://evictrank.example/alerts/RUNBOOK.md#evictrankwindownotcovered"
+              runbook_url: "http://127.0.0.1:9896/runbook/classic#evictrankwindownotcovered"
           - exp_labels: { severity: info, cluster: c2, instance: "a:8080" }
             exp_annotations:
               summary: "evictrank has not read its whole window, so peaks may be too low."
               description: "evictrank at a:8080 of cluster c2 has read 89% of its window and should have 90%. A backfill takes minutes: check with `evictrank check` whether the backend keeps enough history and answers range queries."
-              runbook_url: "https://evictrank.example/alerts/RUNBOOK.md#evictrankwindownotcovered"
+              runbook_url: "http://127.0.0.1:9896/runbook/classic#evictrankwindownotcovered"
   - name: "EvictrankNodeWithoutUsageData: fires, just before, gone"
     interval: 1m
     input_series:
@@ -382,7 +382,7 @@ tests:
             exp_annotations: &text5
               summary: "A node has no usage data, so its pods are not ranked."
               description: "Node n1 has pods but no usage data for them: nothing is ranked there, so alerts that need the rank or usage of a pod cannot fire. Check that its kubelet is scraped; `evictrank check` names the missing input."
-              runbook_url: "https://evictrank.example/alerts/RUNBOOK.md#evictranknodewithoutusagedata"
+              runbook_url: "http://127.0.0.1:9896/runbook/classic#evictranknodewithoutusagedata"
       - eval_time: 50m
         alertname: EvictrankNodeWithoutUsageData
         exp_alerts:
@@ -436,12 +436,12 @@ tests:
             exp_annotations:
               summary: "A node has no usage data, so its pods are not ranked."
               description: "Node n1 of cluster c1 has pods but no usage data for them: nothing is ranked there, so alerts that need the rank or usage of a pod cannot fire. Check that its kubelet is scraped; `evictrank check` names the missing input."
-              runbook_url: "https://evictrank.example/alerts/RUNBOOK.md#evictranknodewithoutusagedata"
+              runbook_url: "http://127.0.0.1:9896/runbook/classic#evictranknodewithoutusagedata"
           - exp_labels: { severity: warning, cluster: c2, node: n1 }
             exp_annotations:
               summary: "A node has no usage data, so its pods are not ranked."
               description: "Node n1 of cluster c2 has pods but no usage data for them: nothing is ranked there, so alerts that need the rank or usage of a pod cannot fire. Check that its kubelet is scraped; `evictrank check` names the missing input."
-              runbook_url: "https://evictrank.example/alerts/RUNBOOK.md#evictranknodewithoutusagedata"
+              runbook_url: "http://127.0.0.1:9896/runbook/classic#evictranknodewithoutusagedata"
   - name: "EvictrankLabelsRenamed: fires, just before, gone"
     interval: 1m
     input_series:
@@ -460,7 +460,7 @@ tests:
             exp_annotations: &text6
               summary: "evictrank is scraped without honor_labels, so alerts name the wrong pods."
               description: "Scrape job evictrank renames the labels namespace and pod of evictrank to exported_namespace and exported_pod. Set `honor_labels: true` on the scrape job (`honorLabels: true` on the ServiceMonitor)."
-              runbook_url: "https://evictrank.example/alerts/RUNBOOK.md#evictranklabelsrenamed"
+              runbook_url: "http://127.0.0.1:9896/runbook/classic#evictranklabelsrenamed"
       - eval_time: 35m
         alertname: EvictrankLabelsRenamed
         exp_alerts:
@@ -501,9 +501,9 @@ tests:
             exp_annotations:
               summary: "evictrank is scraped without honor_labels, so alerts name the wrong pods."
               description: "Scrape job evictrank of cluster c1 renames the labels namespace and pod of evictrank to exported_namespace and exported_pod. Set `honor_labels: true` on the scrape job (`honorLabels: true` on the ServiceMonitor)."
-              runbook_url: "https://evictrank.example/alerts/RUNBOOK.md#evictranklabelsrenamed"
+              runbook_url: "http://127.0.0.1:9896/runbook/classic#evictranklabelsrenamed"
           - exp_labels: { severity: warning, cluster: c2, job: evictrank }
             exp_annotations:
               summary: "evictrank is scraped without honor_labels, so alerts name the wrong pods."
               description: "Scrape job evictrank of cluster c2 renames the labels namespace and pod of evictrank to exported_namespace and exported_pod. Set `honor_labels: true` on the scrape job (`honorLabels: true` on the ServiceMonitor)."
-              runbook_url: "https://evictrank.example/alerts/RUNBOOK.md#evictranklabelsrenamed"
+              runbook_url: "http://127.0.0.1:9896/runbook/classic#evictranklabelsrenamed"

@@ -35,7 +35,6 @@ tests:
             exp_annotations: &text1
               summary: "A pod uses more memory than it requests for a good share of the last seven days."
               description: "Pod shop/api-1 on node n1 peaked at 150% of its memory request and was above the request in more than 25% of the observed hours: whenever it is, it is evicted before every pod that stays within its request. Raise its request, or find out with `kubectl top pod --namespace shop api-1 --containers` what grew."
-              runbook_url: "https://evictrank.example/alerts/RUNBOOK.md#evictrankstandalonepodoverrequest"
       - eval_time: 31h
         alertname: EvictrankStandalonePodOverRequest
         exp_alerts:
@@ -156,12 +155,10 @@ tests:
             exp_annotations:
               summary: "A pod uses more memory than it requests for a good share of the last seven days."
               description: "Pod shop/api-1 on node n1 of cluster c1 peaked at 150% of its memory request and was above the request in more than 25% of the observed hours: whenever it is, it is evicted before every pod that stays within its request. Raise its request, or find out with `kubectl top pod --namespace shop api-1 --containers` what grew."
-              runbook_url: "https://evictrank.example/alerts/RUNBOOK.md#evictrankstandalonepodoverrequest"
           - exp_labels: { severity: warning, cluster: c2, namespace: shop, pod: api-1, node: n1 }
             exp_annotations:
               summary: "A pod uses more memory than it requests for a good share of the last seven days."
               description: "Pod shop/api-1 on node n1 of cluster c2 peaked at 150% of its memory request and was above the request in more than 25% of the observed hours: whenever it is, it is evicted before every pod that stays within its request. Raise its request, or find out with `kubectl top pod --namespace shop api-1 --containers` what grew."
-              runbook_url: "https://evictrank.example/alerts/RUNBOOK.md#evictrankstandalonepodoverrequest"
   - name: "recorded: effective requests of live pods"
     interval: 5m
     input_series:

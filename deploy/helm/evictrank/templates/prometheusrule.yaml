@@ -22,7 +22,8 @@
 {{- $rules = include "evictrank.file" (list $ "files/alerts/classic/prometheusrule.yaml") }}
 {{- end }}
 {{- with $url := .runbookUrl }}
-{{- $rules = replace "https://evictrank.example/alerts/RUNBOOK.md" $url $rules }}
+{{- /* A manifest that an earlier release wrote has the first address. */}}
+{{- $rules = $rules | replace "https://evictrank.example/alerts/RUNBOOK.md" $url | replace "http://127.0.0.1:9896/runbook/classic" $url }}
 {{- range regexFindAll `http://127\.0\.0\.1:9896/runbook/\w+\W?` $rules -1 }}
 {{- $rules = replace . (printf "%s#%s" $url (base . | lower)) $rules }}
 {{- end }}

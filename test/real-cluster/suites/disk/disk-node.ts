@@ -1,15 +1,15 @@
 import { execFileSync } from 'node:child_process';
 import { appendFileSync, existsSync, mkdirSync, readdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { startControlPlane } from '../../control-plane.ts';
+import { createNamespace, startControlPlane } from '../../control-plane.ts';
 import { nodeAddress, startNode } from '../../node.ts';
 import { installPlugin } from '../../plugin.ts';
 import { until } from '../../processes.ts';
 
 export const mib = 2 ** 20;
-const pods = '/api/v1/namespaces/disk/pods';
+export const pods = '/api/v1/namespaces/disk/pods';
 
-interface PodObject {
+export interface PodObject {
   metadata: { name: string; uid: string };
   status: { phase: string; reason?: string; message?: string };
 }
@@ -24,25 +24,36 @@ interface PodSetup {
 export type DiskNode = Awaited<ReturnType<typeof startDiskNode>>;
 
 /** A cluster of one node, whose kubelet and containerd share a filesystem of 512 MiB with 8192 inodes. */
-export async function startDiskNode(root: string, image: string) {
+export async function startDiskNode(
+  root: string,
+  image: string,
+  { hasControllers = false, settings = {} } = {},
+) {
   const lib = join(root, 'nodes/disk/lib');
   mkdirSync(lib, { recursive: true });
   execFileSync('mkfs.ext4', ['-q', '-m0', '-b4096', '-N8192', join(root, 'disk.img'), '512M']);
   execFileSync('mount', ['-o', 'loop', join(root, 'disk.img'), lib]);
-  const api = await startControlPlane(root, { hasScheduler: false, hasControllers: false });
-  await api.create('/api/v1/namespaces', { metadata: { name: 'disk' } });
-  await api.create('/api/v1/namespaces/disk/serviceaccounts', { metadata: { name: 'default' } });
+  const api = await startControlPlane(root, { hasScheduler: hasControllers, hasControllers });
+  if (hasControllers) await createNamespace('disk', api);
+  else {
+    await api.create('/api/v1/namespaces', { metadata: { name: 'disk' } });
+    await api.create('/api/v1/namespaces/disk/serviceaccounts', { metadata: { name: 'default' } });
+  }
   await api.create('/apis/scheduling.k8s.io/v1/priorityclasses', { metadata: { name: 'low' }, value: -100 });
   const kubelet = {
     evictionHard: { 'memory.available': '100Mi', 'nodefs.available': '20%', 'nodefs.inodesFree': '10%' },
     evictionPressureTransitionPeriod: '5s',
     volumeStatsAggPeriod: '3s',
+    ...settings,
   };
   const setup = { name: 'disk', pods: [], kubelet, kubeletFlags: ['--housekeeping-interval=5s'] };
   const node = await startNode(setup, nodeAddress('disk', 0), { root, image, api });
   const plugin = installPlugin(root, join(root, 'kubeconfig'));
   const log: string[] = [];
+  const emptyDirOf = (uid: string) => join(lib, 'kubelet/pods', uid, 'volumes/kubernetes.io~empty-dir/data');
   return {
+    api,
+    emptyDirOf,
     stop: node.stop,
     evictrank: (...words: string[]) => plugin.run('evictrank', ...words),
     /** Resolves to the folder of the pod's emptyDir once it runs. */
@@ -52,7 +63,7 @@ export async function startDiskNode(root: string, image: string) {
         const { metadata, status } = await api.get<PodObject>(`${pods}/${name}`);
         return status.phase === 'Running' ? metadata.uid : undefined;
       });
-      return join(lib, 'kubelet/pods', uid, 'volumes/kubernetes.io~empty-dir/data');
+      return emptyDirOf(uid);
     },
     /** The path of a file that a container wrote to its writable layer. */
     layerFile(name: string) {
@@ -79,7 +90,10 @@ export async function startDiskNode(root: string, image: string) {
   };
 }
 
-function podManifest(name: string, { priorityClassName, sizeLimit, containers = { main: {} } }: PodSetup) {
+export function podManifest(
+  name: string,
+  { priorityClassName, sizeLimit, containers = { main: {} } }: PodSetup,
+) {
   return {
     metadata: { name },
     spec: {

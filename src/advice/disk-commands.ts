@@ -1,0 +1,43 @@
+/** Writes the commands for a disk that fills up. */
+import type { Pod } from '../cluster/pod.ts';
+import { type Action, ifValid, kubectl, rollingKinds, type Target } from './commands.ts';
+
+export function listFolders(node: string, isAboutInodes: boolean, effect: string): readonly Action[] {
+  const command = `ssh ${node} sudo du -xh ${isAboutInodes ? '--inodes ' : ''}--max-depth=2 /var`;
+  return ifValid([node], { command, effect });
+}
+
+export function removeImages(node: string, effect: string): readonly Action[] {
+  return ifValid([node], { command: `ssh ${node} sudo crictl rmi --prune`, effect });
+}
+
+export function askKubelet(node: string, effect: string, target: Target): readonly Action[] {
+  return ifValid([node], {
+    command: kubectl(['evictrank', 'node', node, '--signal', 'disk'], target),
+    effect,
+  });
+}
+
+/** Limits what each pod of the workload stores: the emptyDir that holds most, or else the whole pod. */
+export function limitStorage(pod: Pod, limit: string, effect: string, target: Target): readonly Action[] {
+  const { namespace, workload, diskAndPids } = pod;
+  if (!rollingKinds.has(workload.kind)) return [];
+  const store = diskAndPids?.largestStore;
+  const object = ['-n', namespace, workload.kind.toLowerCase(), workload.name];
+  const names = [namespace, workload.name, ...(store === undefined ? [] : [store.name])];
+  if (store?.kind === 'emptyDir') {
+    const volumes = [{ name: store.name, emptyDir: { sizeLimit: limit } }];
+    const patch = JSON.stringify({ spec: { template: { spec: { volumes } } } });
+    return ifValid(names, { command: kubectl(['patch', ...object, '--patch', patch], target), effect });
+  }
+  const words = [
+    ...['set', 'resources', ...object],
+    ...(store === undefined ? [] : ['-c', store.name]),
+    `--limits=ephemeral-storage=${limit}`,
+    // Without a request, the limit would also be requested, and the pod might fit on no node.
+    ...(diskAndPids?.diskRequestBytes ? [] : ['--requests=ephemeral-storage=0']),
+  ];
+  const split =
+    store === undefined ? '. If the pod has several containers, divide the amount among them' : '';
+  return ifValid(names, { command: kubectl(words, target), effect: `${effect}${split}` });
+}

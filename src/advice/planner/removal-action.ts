@@ -1,0 +1,26 @@
+/** The command for a planned deletion, with what it achieves and costs. */
+import { conditionOf } from '../../kubelet/conditions.ts';
+import type { RowSignal } from '../../ranking/signal-row.ts';
+import { type Action, deletePod, type Target } from '../commands.ts';
+import { nameOf } from '../node-order.ts';
+import { amountText } from '../signal-wording.ts';
+import { count, enumerate } from '../wording.ts';
+import type { Removal } from './removal.ts';
+
+export function removalActions(removal: Removal, signal: RowSignal, target: Target): readonly Action[] {
+  const { place, saved, headroom, stillEvicted } = removal;
+  const outcome =
+    stillEvicted === 0
+      ? `then ${amountText(headroom, signal)} of headroom`
+      : `${count(stillEvicted, 'pod')} still to be evicted`;
+  // Its page cache may stay on the node.
+  const bound = place.freed < (place.usage ?? 0) ? 'at least ' : '';
+  const files = conditionOf(signal) === 'DiskPressure' ? ' by deleting its local files' : '';
+  const lower = saved.filter(({ priority }) => priority < place.pod.priority);
+  const importance =
+    lower.length === 0
+      ? ''
+      : `. It is more important (priority ${place.pod.priority}) than ${enumerate(lower.map(nameOf))}, which the kubelet evicts otherwise`;
+  const effect = `frees ${bound}${amountText(place.freed, signal)}${files}; ${outcome}${importance}`;
+  return deletePod(place.pod, effect, target);
+}

@@ -1,0 +1,33 @@
+import { readFileSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { parse, stringify } from 'yaml';
+import { caseNodes } from '../../demo/cluster/demo-nodes.ts';
+import { diskNode } from '../../demo/cluster/disk-incident.ts';
+
+const withLabel = (name: string, value: string) => `label_replace(vector(1), "${name}", "${value}", "", "")`;
+
+/** Expressions for the alerts that the demo doesn't raise, so that their texts and links can be followed too. */
+const forced: Readonly<Record<string, string>> = {
+  EvictrankNodeNearDiskEviction: `0.02 * ${withLabel('node', diskNode)}`,
+  EvictrankPodsEvicted: withLabel('node', caseNodes.underPressure),
+  EvictrankNoSpareNode: 'vector(0)',
+  EvictrankAbsent: 'vector(1)',
+  EvictrankClusterAbsent: withLabel('cluster', 'north'),
+  EvictrankStale: 'vector(0)',
+  EvictrankInputsDisagree: 'vector(1)',
+  EvictrankLabelsRenamed: withLabel('job', 'evictrank'),
+};
+
+export function rulesIn(file: string): { alert: string; annotations: object }[] {
+  return parse(readFileSync(file, 'utf8')).groups.flatMap(({ rules }: { rules: object[] }) => rules);
+}
+
+/** Writes these alerts with the label `forced`. Returns the path. */
+export function forcedAlerts(file: string, folder: string): string {
+  const rules = rulesIn(file).flatMap(({ alert, annotations }) =>
+    alert in forced ? { alert, expr: forced[alert], labels: { forced: 'true' }, annotations } : [],
+  );
+  const path = join(folder, 'forced.yaml');
+  writeFileSync(path, stringify({ groups: [{ name: 'forced', rules }] }));
+  return path;
+}

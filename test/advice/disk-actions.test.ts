@@ -116,7 +116,7 @@ describe('the pod that fills the disk', () => {
 
 describe('a disk that pods do not fill', () => {
   const du = 'ssh n1 sudo du -xh --max-depth=2 /var';
-  const pods = [storing('spool', 5, important)];
+  const pods = [storing('spool', 5, { workload: { kind: 'Pod', name: 'spool' } })];
 
   it('loses its unused images only before the kubelet removes them', () => {
     expect(adviceFor({ pods, available: 110 }).commands).toEqual([

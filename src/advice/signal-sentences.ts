@@ -4,7 +4,7 @@ import { SIGNALS } from '../kubelet/threshold.ts';
 import { type Place, type RowSignal, rowOf, type SignalRow, unknownPods } from '../ranking/signal-row.ts';
 import type { RankedNode } from '../ranking/snapshot.ts';
 import { isDanger, type SignalVerdict, verdictsByCondition, worstSignal } from '../ranking/worst-signal.ts';
-import { diskCulpritOf } from './disk-culprit.ts';
+import { type DiskCulprit, diskCulpritOf } from './disk-culprit.ts';
 import { describeWait } from './need-for-action.ts';
 import { nameOf } from './node-order.ts';
 import { describeGrowth } from './node-outlook.ts';
@@ -97,23 +97,35 @@ function describeNext(ranked: RankedNode, { signal, order }: SignalRow): string 
       : 'The next pod is unknown.';
   }
   const next = order.find(({ now }) => now.rank === 1);
-  if (next === undefined) return 'No pod can be evicted.';
-  const uses = ({ usage }: Place): string =>
-    usage === undefined ? 'no stats' : `uses ${amountText(usage, signal)}`;
+  const culprit = describeCulprit(diskCulpritOf(ranked, { signal, order }), signal, next);
+  if (next === undefined) return sentences('No pod can be evicted.', culprit).join(' ');
   const tie = next.now.tied ? ', tied with another pod' : '';
-  const culprit = diskCulpritOf(ranked, { signal, order });
   const unknown = unknownPods(order);
   return sentences(
-    `Next: ${nameOf(next.pod)} (${uses(next)}, priority ${next.pod.priority}${tie}).`,
-    culprit?.hourlyBytes === undefined
-      ? culprit !== undefined &&
-          culprit.place !== next &&
-          `Largest: ${nameOf(culprit.place.pod)} (${uses(culprit.place)}).`
-      : `Cause: ${nameOf(culprit.place.pod)} ${uses(culprit.place)} and grows by ${amountText(culprit.hourlyBytes, signal)} an hour.`,
+    `Next: ${nameOf(next.pod)} (${usageText(next, signal)}, priority ${next.pod.priority}${tie}).`,
+    culprit,
     signal === 'pid.available' &&
       "The cause is the pod with the most threads, which the kubelet's stats don't show: see container_threads of cAdvisor.",
     unknown.length > 0 && `Unknown rank, so possibly earlier: ${enumerate(unknown.map(nameOf))}.`,
   ).join(' ');
+}
+
+/** Undefined if it would only repeat the next pod. */
+function describeCulprit(
+  culprit: DiskCulprit | undefined,
+  signal: RowSignal,
+  next: Place | undefined,
+): string | undefined {
+  if (culprit === undefined) return undefined;
+  const { place, hourlyBytes } = culprit;
+  const uses = usageText(place, signal);
+  if (hourlyBytes !== undefined)
+    return `Cause: ${nameOf(place.pod)} ${uses} and grows by ${amountText(hourlyBytes, signal)} an hour.`;
+  return place === next ? undefined : `Largest: ${nameOf(place.pod)} (${uses}).`;
+}
+
+function usageText({ usage }: Place, signal: RowSignal): string {
+  return usage === undefined ? 'no stats' : `uses ${amountText(usage, signal)}`;
 }
 
 /** ` on /var`; empty if the kubelet itself measured the signal. */

@@ -110,7 +110,10 @@ describe('the pod that fills the disk', () => {
   });
 
   it('is not deleted if it is static', () => {
-    expect(adviceFor({ pods: [{ ...spool, isStatic: true }] }).commands).toEqual([cordon]);
+    expect(adviceFor({ pods: [{ ...spool, isStatic: true }] })).toMatchObject({
+      commands: [cordon],
+      sentence: expect.stringContaining('No pod can be evicted. Largest: default/spool'),
+    });
   });
 });
 

@@ -56,12 +56,13 @@ const endings: Readonly<Record<string, RegExp>> = {
 
 const causes: Readonly<Record<string, RegExp>> = {
   EvictrankNodeUnderMemoryPressure: /Cause: system services use 9\.\d GiB/,
-  'EvictrankNodeNearEviction ip-10-0-2-44': /Pod \w+\/\S+ grew most in the last hour, by [\d.]+ [MG]iB/,
+  'EvictrankNodeNearEviction ip-10-0-2-44': /Cause: system services use 9\.\d GiB/,
   EvictrankNodeUnderDiskPressure:
     /accounts\/audit-spool uses 3\d(\.\d)? GiB and grows by 1\d(\.\d)? GiB an hour/,
   'EvictrankWorkloadOverRequest indexer': /It leaks [\d.]+ [MG]iB an hour/,
   EvictrankContainerNearingLimit: /`kubectl rollout restart -n \w+ \w+\/\S+`/,
   EvictrankInputsIncomplete: /the value of a PriorityClass is unknown|a metric is missing/,
+  EvictrankPodsEvicted: /for memory\.available\. Evicted: media\/thumbnailer/,
   EvictrankNodesNotRanked: /unknown on 1 node: ip-/,
   EvictrankNoSpareNode: /`evictrank lose-node ip-[\d-]+`/,
 };

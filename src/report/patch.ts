@@ -8,28 +8,54 @@ import type { ScopedReview } from '../review/choice.ts';
 import { keptLimitText } from '../review/kill-findings.ts';
 import type { RequestsPlan } from '../review/new-requests.ts';
 import { limitChangeOf, type ReviewPatch, sizedParts } from '../review/patch-plan.ts';
-import { namesOf, type PatchChoice, planPatchSet } from '../review/patch-set.ts';
+import { namesOf, type PatchChoice, type PatchSet, planPatchSet } from '../review/patch-set.ts';
 import { boundsExceededByPatches } from '../review/raises.ts';
 import type { WorkloadReview } from '../review/review.ts';
 import { nameOf } from '../review/review.ts';
 import type { ContainerSizing } from '../sizing/container-sizing.ts';
 import { injectorOf } from '../sizing/injected-containers.ts';
 import { isPatchable } from '../sizing/workload-patch.ts';
-import { patchFile } from './patch-file.ts';
-import { exceptionNotes, resizeText, sumsOf } from './text.ts';
+import { type PatchSection, patchFile } from './patch-file.ts';
+import { exceptionNotes, sumsOf } from './text.ts';
 
 /** Strategic merge patches for kustomize, one document per workload. Comments say what is left out. */
 export function reviewPatches(review: ScopedReview, choice: PatchChoice = {}): string {
-  const { plan, held, small, risky, doubted, impossible, tooLarge, killsUnknown } = planPatchSet(
-    review,
-    choice,
-  );
-  const { accepted: changed, crowding, displaced } = plan;
+  const { head, sections } = patchSections(review, choice);
+  return patchFile(head, sections);
+}
+
+export interface PatchSections {
+  readonly head: readonly string[];
+  readonly sections: readonly PatchSection[];
+}
+
+export function patchSections(review: ScopedReview, choice: PatchChoice): PatchSections {
+  const set = planPatchSet(review, choice);
+  const { plan, doubted, impossible, tooLarge } = set;
+  const changed = plan.accepted;
+  const notes = withheldNotes(review, set);
+  const isWithheld = doubted.length + impossible.length + tooLarge.length > 0;
+  if (changed.length === 0)
+    return { head: isWithheld ? notes : [...notes, 'Nothing to change.'], sections: [] };
+  const exposed = new Set(plan.evictedInstead);
+  return {
+    head: [...totalsOf(changed), ...boundsExceededByPatches(changed, review), ...trialNotes(plan), ...notes],
+    sections: changed.map((one) => ({
+      notes: [...notesOf(one), ...confidenceNotes(one), ...riskNotes(one, exposed)],
+      patch: one.patch,
+    })),
+  };
+}
+
+/** What is left out, and the risks of the rest. */
+export function withheldNotes(review: ScopedReview, set: PatchSet): readonly string[] {
+  const { plan, held, small, risky, doubted, impossible, tooLarge, killsUnknown } = set;
+  const { crowding, displaced } = plan;
   const killing = review.workloads.flatMap((one) => {
     const text = keptLimitText(one);
     return text === undefined ? [] : `${nameOf(one)} (${text})`;
   });
-  const head = sentences(
+  return sentences(
     killing.length > 0 &&
       `Warning: these keep the limit at which they were OOM-killed: ${killing.join(', ')}.`,
     doubted.length > 0 &&
@@ -50,29 +76,6 @@ export function reviewPatches(review: ScopedReview, choice: PatchChoice = {}): s
     crowding.length > 0 &&
       `Not lowered, because the scheduler would add pods to nodes that lack the memory for them: ${namesOf(crowding)}.${displaced.length > 0 ? ` That would evict ${podNames(displaced)}.` : ''}`,
   );
-  const isWithheld = doubted.length + impossible.length + tooLarge.length > 0;
-  if (changed.length === 0) return patchFile(isWithheld ? head : [...head, 'Nothing to change.'], []);
-  const exposed = new Set(plan.evictedInstead);
-  const isRaised = changed.some((one) => (one.review.effect?.changeBytes ?? 0) > 0);
-  return patchFile(
-    sentences(
-      ...totalsOf(changed),
-      ...boundsExceededByPatches(changed, review),
-      isRaised && resizeText,
-      ...trialNotes(plan),
-      ...head,
-    ),
-    changed.map((one) => ({
-      notes: [
-        ...notesOf(one),
-        ...confidenceNotes(one),
-        ...revisionNotes(one),
-        ...capNotes(one),
-        ...exposureNotes(one, exposed),
-      ],
-      patch: one.patch,
-    })),
-  );
 }
 
 function listOf(workloads: readonly WorkloadReview[]): string {
@@ -89,6 +92,10 @@ function confidenceNotes({ review }: ReviewPatch): readonly string[] {
   );
 }
 
+export function riskNotes(change: ReviewPatch, exposed: ReadonlySet<RankedPod>): readonly string[] {
+  return [...revisionNotes(change), ...capNotes(change), ...exposureNotes(change, exposed)];
+}
+
 function capNotes({ review }: ReviewPatch): readonly string[] {
   return review.findings.filter(({ id }) => id === 'above_cap').map(({ numbers }) => `risk: ${numbers}`);
 }
@@ -101,7 +108,7 @@ function revisionNotes({ review: { revisions } }: ReviewPatch): readonly string[
   );
 }
 
-function trialNotes({
+export function trialNotes({
   accepted,
   simulatedNodes,
   uncheckedNodes,
@@ -133,13 +140,13 @@ function exposureNotes(
   );
 }
 
-function totalsOf(changed: readonly ReviewPatch[]): readonly string[] {
+export function totalsOf(changed: readonly ReviewPatch[]): readonly string[] {
   const totalOf = (changes: readonly number[], subject: string): string | false => {
     const { freed, added } = sumsOf(changes);
-    return (
-      changes.length > 0 &&
-      `${count(changes.length, 'workload')}${subject} frees ${freed} of requests and adds ${added}.`
-    );
+    const effect = changes.some((bytes) => bytes < 0)
+      ? `frees ${freed} of requests${changes.some((bytes) => bytes > 0) ? ` and adds ${added}` : ''}`
+      : `adds ${added} of requests`;
+    return changes.length > 0 && `${count(changes.length, 'workload')}${subject} ${effect}.`;
   };
   const byPatch = ({ patchedChangeBytes }: ReviewPatch): number => patchedChangeBytes;
   const byHand = (one: ReviewPatch): number => one.changeBytes - byPatch(one);
@@ -153,7 +160,13 @@ function totalsOf(changed: readonly ReviewPatch[]): readonly string[] {
   );
 }
 
-function notesOf({ review, requestBytes, newRequestBytes, own, injected }: ReviewPatch): readonly string[] {
+export function notesOf({
+  review,
+  requestBytes,
+  newRequestBytes,
+  own,
+  injected,
+}: ReviewPatch): readonly string[] {
   const { workload, effect } = review;
   const title = `${nameOf(review)}: ${formatMebibytes(requestBytes)} → ${formatMebibytes(newRequestBytes)} per pod`;
   const left = injected.map(injectedNote);

@@ -51,6 +51,12 @@ const templates: Readonly<Record<string, typeof podTemplate>> = {
   CronJob: { apiVersion: 'batch/v1', path: ['jobTemplate', 'spec', 'template', 'spec'] },
 };
 
+/** Undefined for a kind that can't be changed. */
+export function podSpecPath(kind: string): readonly string[] | undefined {
+  const path = templates[kind]?.path;
+  return path && ['spec', ...path];
+}
+
 export function memoryList(bytes: number): MemoryList {
   return { memory: formatQuantity(quantityOfBytes(bytes)) };
 }

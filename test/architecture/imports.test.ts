@@ -22,6 +22,7 @@ const order = [
   'messages',
   'history',
   'sources',
+  'repository',
   'check',
   'answers',
   'web',

@@ -85,8 +85,8 @@ describe('patches', () => {
     const bare = reviewOf({ ...pod, requestBytes: mi(15), workload: { kind: 'Pod', name: 'api' } }, app(15));
     const text = reviewPatches({ ...review, workloads: [...review.workloads, ...bare.workloads] });
     expect(text.split('\n').slice(0, 2)).toEqual([
-      '# 1 workload: together this frees 285 MiB of requests and adds 0 B.',
-      '# 1 workload without a patch: the change by hand frees 0 B of requests and adds 100 MiB.',
+      '# 1 workload: together this frees 285 MiB of requests.',
+      '# 1 workload without a patch: the change by hand adds 100 MiB of requests.',
     ]);
   });
 

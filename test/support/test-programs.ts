@@ -33,6 +33,13 @@ const programs = {
     version: 'v3.22.0',
     linkerFlags: `-X ${linterVersion}.k8sVersionMajor=1 -X ${linterVersion}.k8sVersionMinor=37`,
   },
+  kustomize: {
+    name: 'kustomize',
+    conda: 'kustomize=5.8.1',
+    module: 'sigs.k8s.io/kustomize/kustomize/v5',
+    path: '.',
+    version: 'v5.8.1',
+  },
   /** The library that docker compose uses to read its file. */
   composeLoader: {
     name: 'compose-go',

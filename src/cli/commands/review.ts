@@ -23,6 +23,7 @@ import {
   reportWishes,
 } from '../review/report-options.ts';
 import { reviewMarkdown, reviewTable } from '../review/text.ts';
+import { addWriteOptions, type WriteOptions, writeFiles, writesFiles } from '../review/write.ts';
 import { noteNamespace } from '../selection.ts';
 import {
   addSourceOptions,
@@ -34,7 +35,7 @@ import {
 } from '../source-options.ts';
 import { dataFormats, type OutputOptions, outputOption, print } from '../terminal/output.ts';
 
-interface ReviewOptions extends SourceOptions, OutputOptions, ChoiceOptions, ReportOptions {
+interface ReviewOptions extends SourceOptions, OutputOptions, ChoiceOptions, ReportOptions, WriteOptions {
   readonly patch?: true;
   readonly limits?: true;
   readonly raiseLimits?: true;
@@ -68,6 +69,7 @@ export function define(command: Command, context: CommandContext): void {
       ),
     );
   addReportOptions(command);
+  addWriteOptions(command);
   addSourceOptions(command);
   addExamples(command, [
     'evictrank review --sort freed --top 10',
@@ -84,9 +86,10 @@ More options:
   command.action(async (names: readonly string[], given: ReviewOptions) => {
     const source = chooseSource(given, context, { needsHistory: true });
     if (isOfNow(source)) throw new UsageError(noPrometheus);
+    const isWriting = writesFiles(given, source);
     const choice = choiceOf({ ...given, workload: names });
     const wishes = await reportWishes(given, context);
-    const isReport = given.patch !== true && given.output !== 'csv';
+    const isReport = !isWriting && given.patch !== true && given.output !== 'csv';
     const { snapshot, facts } = await loadReview(source, context, { needsNodeDays: isReport });
     const seen = [...workloadsIn(snapshot), ...facts.restingWorkloads.map(({ workload }) => workload)];
     for (const namespace of choice.namespaces) await requireNamespace(namespace, seen, source, context);
@@ -109,14 +112,16 @@ More options:
     const chosen = { ...chooseWorkloads(review, byTeam, facts.waitingPods), boundsOf: facts.boundsOf };
     const report = isReport ? await loadReport(chosen, wishes, reading) : chosen;
     const { evaluatedAtMs, hasClusterLabel } = snapshot;
-    print(context.terminal, given.patch === true ? 'patch' : given.output, {
-      table: (layout) => reviewTable(report, layout),
-      ...dataFormats(reviewDocument(report, evaluatedAtMs)),
-      csv: () => reviewCsv(chosen, hasClusterLabel),
-      markdown: () => reviewMarkdown(report, evaluatedAtMs),
-      html: () => reviewHtml(report, evaluatedAtMs),
-      patch: () => reviewPatches(chosen, { includesSmall: given.includeSmall === true }),
-    });
+    if (isWriting) await writeFiles(given, { source, snapshot, review, chosen }, context);
+    else
+      print(context.terminal, given.patch === true ? 'patch' : given.output, {
+        table: (layout) => reviewTable(report, layout),
+        ...dataFormats(reviewDocument(report, evaluatedAtMs)),
+        csv: () => reviewCsv(chosen, hasClusterLabel),
+        markdown: () => reviewMarkdown(report, evaluatedAtMs),
+        html: () => reviewHtml(report, evaluatedAtMs),
+        patch: () => reviewPatches(chosen, { includesSmall: given.includeSmall === true }),
+      });
     if (given.output === 'csv')
       for (const name of review.unusedExceptions) context.note(unusedExceptionText(name));
     for (const namespace of choice.namespaces) noteNamespace(snapshot, { namespace }, context);

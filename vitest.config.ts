@@ -1,6 +1,6 @@
 import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { defineConfig, type TestUserConfig } from 'vitest/config';
+import { defaultExclude, defineConfig, type TestUserConfig } from 'vitest/config';
 
 /** Calls that change or measure the process in which a test runs. */
 const usesProcess =
@@ -8,7 +8,7 @@ const usesProcess =
 
 const needOwnProcess: string[] = readdirSync(join(import.meta.dirname, 'test'), { recursive: true })
   .map((name) => `test/${name}`)
-  .filter((file) => file.endsWith('.test.ts'))
+  .filter((file) => file.endsWith('.test.ts') && !file.includes('node_modules'))
   .filter((file) => usesProcess.test(readFileSync(join(import.meta.dirname, file), 'utf8')));
 
 export const commonSettings: TestUserConfig = {
@@ -33,7 +33,7 @@ export default defineConfig({
           ...commonSettings,
           name: 'shared',
           include: ['test/**/*.test.ts'],
-          exclude: needOwnProcess,
+          exclude: [...defaultExclude, ...needOwnProcess],
           // Importing the program again for each file would take longer than most tests.
           isolate: false,
           execArgv: ['--max-semi-space-size=64'],

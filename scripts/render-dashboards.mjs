@@ -1,5 +1,5 @@
 // Draws every dashboard with Grafana's published components in headless Chromium, one picture each, from the demo cluster.
-// Usage: npm run render:dashboards -- [output folder] [node]
+// Usage: npm run render:dashboards -- [output folder] [node...]
 // The components are large and therefore installed separately: npm ci --prefix test/dashboards/render
 import { existsSync, mkdirSync, writeFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
@@ -15,12 +15,16 @@ if (!existsSync(join(harness, 'node_modules'))) {
   process.exit(1);
 }
 
-const { module } = await runnerImport(join(root, 'test/dashboards/store.ts'), {
-  configFile: false,
-  logLevel: 'warn',
-});
+const load = (file) => runnerImport(join(root, file), { configFile: false, logLevel: 'warn' });
+const { module } = await load('test/dashboards/store.ts');
+const { diskNode } = (await load('demo/cluster/disk-incident.ts')).module;
 const store = await module.startStore();
-const chosen = { ...module.choices, node: process.argv[3] ?? module.choices.node };
+const boards = module.readBoards();
+const [firstNode = diskNode, ...otherNodes] = process.argv.slice(3);
+const pictures = [
+  ...[...boards].map(([file, board]) => ({ name: file.replace('.json', ''), board, node: firstNode })),
+  ...otherNodes.map((node) => ({ name: `node-${node}`, board: boards.get('node.json'), node })),
+];
 let current;
 const config = {
   root: harness,
@@ -64,7 +68,8 @@ try {
   page.setDefaultTimeout(300_000);
   page.on('console', (message) => message.type() === 'error' && console.error(`console: ${message.text()}`));
   page.on('pageerror', (error) => console.error(`page: ${error.message}`));
-  for (const [file, board] of module.readBoards()) {
+  for (const { name, board, node } of pictures) {
+    const chosen = { ...module.choices, node };
     const panels = board.panels.filter(({ type }) => type !== 'row');
     const answers = {};
     for (const panel of panels) answers[panel.id] = await module.answersOf(store, panel, chosen);
@@ -78,7 +83,7 @@ try {
     await page.waitForFunction(() => document.querySelector('[data-done="false"]') === null);
     // Tables render only visible rows, after a short delay.
     await page.waitForTimeout(1000);
-    const picture = join(output, file.replace('.json', '.webp'));
+    const picture = join(output, `${name}.webp`);
     const png = await page.locator('#root').screenshot();
     writeFileSync(picture, Buffer.from(await page.evaluate(asWebp, png.toString('base64')), 'base64'));
     console.log(picture);

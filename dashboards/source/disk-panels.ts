@@ -2,85 +2,68 @@ import { nodeKey } from '../../src/alerts/promql.ts';
 import { maxBy, minBy, select } from '../../src/prometheus/promql.ts';
 import { metrics } from '../../src/service/metrics/catalogue.ts';
 import { links } from './links.ts';
-import { yesIsBad } from './look.ts';
 import { timeSeries } from './panels.ts';
-import { inClusters, nodeValue, onNode, podValue } from './queries.ts';
+import { onNode, podValue } from './queries.ts';
 import { table } from './table.ts';
 
-const noHeadroom = 'Disk headroom is unknown: scrape node-exporter, and check --kubelet.nodefs-path';
-const noOrder = 'Unknown without ephemeral_storage_pod_usage. Run kubectl evictrank node NODE';
+const noHeadroom = 'Unknown: scrape node-exporter, and check --kubelet.nodefs-path';
+const noOrder =
+  'Needs ephemeral_storage_pod_usage from the exporter k8s-ephemeral-storage-metrics, and a node with one filesystem. Or run kubectl evictrank node NODE';
 const assumed = "Unless thresholds and paths are set, the kubelet's defaults are assumed.";
 
-const share = minBy(nodeKey, select(metrics.nodeDiskHeadroomRatio.name, inClusters));
-const reported = (condition: string): string =>
-  nodeValue(metrics.nodePressure, `condition="${condition}"`, inClusters);
+/** Of the nearest threshold for space or inodes, as a share of the capacity. */
+export const diskShareOf = (matchers: string): string =>
+  minBy(nodeKey, select(metrics.nodeDiskHeadroomRatio.name, matchers));
 
-export const clusterDiskPanels = [
+export const diskHeadroomOfNode = timeSeries({
+  title: 'Disk headroom over time',
+  isHeadroom: true,
+  description: `Space or inodes left until the nearest threshold, as a share of the capacity. Below 0 the kubelet deletes unused images, then evicts pods. ${assumed}`,
+  noValue: noHeadroom,
+  width: 6,
+  height: 8,
+  unit: 'percentunit',
+  lines: { '{{cluster}} Disk': diskShareOf(onNode) },
+});
+
+export const diskByPod = timeSeries({
+  title: 'Disk by pod',
+  description: 'Ephemeral storage of the largest pods. The largest is often not evicted first.',
+  noValue: noOrder,
+  width: 12,
+  height: 8,
+  unit: 'bytes',
+  leading: { legend: '{{cluster}} {{namespace}}/{{pod}}', expr: podValue(metrics.nodeDiskPodUsage, onNode) },
+});
+
+const bySignal = ({ name }: { readonly name: string }): string =>
+  maxBy(`${nodeKey}, signal`, select(name, onNode));
+
+export const nodeDiskTables = [
   table({
-    title: 'Nodes by disk headroom',
-    description: `Space left until the nearest eviction threshold. The percentage is of the capacity, and also covers inodes. ${assumed}`,
+    title: 'Disk signals',
+    description: `Space and inodes left until each threshold. ${assumed}`,
     noValue: noHeadroom,
-    width: 11,
-    height: 9,
-    sortBy: 'Headroom %',
+    width: 12,
+    height: 6,
+    sortBy: 'Of capacity',
     columns: {
-      Node: { label: 'node', links: links.node },
-      DiskPressure: { expr: reported('DiskPressure'), shown: yesIsBad },
-      PIDPressure: { expr: reported('PIDPressure'), shown: yesIsBad },
-      Headroom: {
-        expr: minBy(nodeKey, select(metrics.nodeDiskHeadroom.name, inClusters)),
-        unit: 'bytes',
-        level: 'headroom',
+      Signal: { label: 'signal' },
+      'Of capacity': {
+        expr: bySignal(metrics.nodeDiskHeadroomRatio),
+        unit: 'percentunit',
+        level: 'headroomShare',
       },
-      'Headroom %': { expr: share, unit: 'percentunit', level: 'headroomShare' },
+      Headroom: { expr: bySignal(metrics.nodeDiskHeadroom), unit: 'bytes', level: 'headroom', pixels: 120 },
     },
-  }),
-  timeSeries({
-    title: 'Disk headroom over time',
-    isHeadroom: true,
-    description:
-      'The five nodes with the least headroom of space or inodes at each moment, as a share of the capacity.',
-    noValue: noHeadroom,
-    width: 13,
-    height: 9,
-    unit: 'percentunit',
-    lines: { '{{cluster}} {{node}}': `bottomk(5, ${share})` },
-  }),
-];
-
-export const nodeDiskPanels = [
-  timeSeries({
-    title: 'Disk headroom by signal',
-    isHeadroom: true,
-    description: `Space and inodes left until each threshold, as a share of the capacity. Below 0 the kubelet deletes unused images, then evicts pods. ${assumed}`,
-    noValue: noHeadroom,
-    width: 7,
-    height: 12,
-    unit: 'percentunit',
-    lines: {
-      '{{cluster}} {{signal}}': maxBy(
-        `${nodeKey}, signal`,
-        select(metrics.nodeDiskHeadroomRatio.name, onNode),
-      ),
-    },
-  }),
-  timeSeries({
-    title: 'Disk by pod',
-    description:
-      'Ephemeral storage of the three largest pods at each moment. The largest is often not evicted first.',
-    noValue: noOrder,
-    width: 7,
-    height: 12,
-    unit: 'bytes',
-    lines: { '{{cluster}} {{namespace}}/{{pod}}': podValue(metrics.nodeDiskPodUsage, onNode) },
   }),
   table({
     title: 'Next disk evictions',
     description:
       'Pods over their ephemeral-storage request come first, then the lowest priority, then the highest usage minus request.',
     noValue: noOrder,
-    width: 10,
-    height: 12,
+    width: 12,
+    height: 6,
     sortBy: 'Rank',
     columns: {
       Rank: { expr: podValue(metrics.nodeDiskEvictionRank, onNode) },

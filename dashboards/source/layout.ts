@@ -89,6 +89,8 @@ interface BoardSpec {
   readonly refresh?: string;
   readonly variables: readonly Builder<VariableModel>[];
   readonly annotations?: readonly AnnotationQueryBuilder[];
+  /** The answer to the dashboard's question, above all rows. It must fit on one screen. */
+  readonly answer: readonly Builder<Panel>[];
   /** Title → panels, from the top, left to right. */
   readonly rows: Readonly<Record<string, readonly Builder<Panel>[]>>;
 }
@@ -133,6 +135,7 @@ export function layOut(spec: BoardSpec): Dashboard {
         .keepTime(true),
       new DashboardLinkBuilder('Open in evictrank').type(DashboardLinkType.Link).icon('bolt').url('$page'),
     ]);
+  for (const panel of spec.answer) dashboard.withPanel(withId(panel.build()));
   for (const [row, panels] of Object.entries(spec.rows)) {
     dashboard.withRow(withId(new RowBuilder(row).build()));
     for (const panel of panels) dashboard.withPanel(withId(panel.build()));

@@ -39,10 +39,17 @@ function toPage(view: string, ...columns: readonly string[]): DataLink {
   return { title: 'Open in evictrank', url: `\${${'page'}}/#/${path}?at=${at}&cluster=${cell('Cluster')}` };
 }
 
+/** To the explanation of the pod's last eviction. */
+const toEviction: DataLink = {
+  title: 'Why was it evicted?',
+  url: `\${${'page'}}/#/evictions/${cell('Namespace')}/${cell('Pod')}?cluster=${cell('Cluster')}`,
+};
+
 /** Links of names in tables. */
 export const links = {
   node: [toBoard('node', { node: 'Node' }), toPage('nodes', 'Node')],
   pod: [toPage('pods', 'Namespace', 'Pod')],
   nextPod: [toPage('pods', 'Namespace', 'Next pod')],
+  eviction: [toEviction],
   workload: [toBoard('workloads', { namespace: 'Namespace', workload: 'Workload' })],
 } as const;

@@ -6,6 +6,7 @@ import {
   type ValueMapping,
 } from '@grafana/grafana-foundation-sdk/dashboard';
 import { groupNames } from '../../src/advice/wording.ts';
+import type { NodeState } from '../../src/ranking/signal-row.ts';
 import { tightRatio } from '../../src/ranking/signal-state.ts';
 
 /** The colors of the page (src/web/styles/colors.css), with the same meanings. A number or word always says the same. */
@@ -36,15 +37,35 @@ export const noRequestValue = 1e15;
 
 export const noRequest: Shown = { [noRequestValue]: { text: 'No request', color: colors.over } };
 
-export const dataStates: Shown = {
-  0: { text: 'missing', color: colors.bad },
-  1: { text: 'complete', color: colors.good },
-};
-
+/** "No" has no color: it answers one question, and doesn't mean that the node is fine. */
 export const yesIsBad: Shown = {
-  0: { text: 'no', color: colors.good },
+  0: { text: 'no', color: 'text' },
   1: { text: 'yes', color: colors.bad },
 };
+
+/** Numbers for states, so that tables can sort the worst first. */
+export const stateNumbers: Readonly<Record<NodeState, number>> = {
+  evicting: 1,
+  tight: 2,
+  unknown: 3,
+  fine: 4,
+};
+
+export const states: Shown = {
+  [stateNumbers.evicting]: { text: 'Evicting', color: colors.bad },
+  [stateNumbers.tight]: { text: 'Tight', color: colors.warning },
+  [stateNumbers.unknown]: { text: 'Unknown', color: colors.neutral },
+  [stateNumbers.fine]: { text: 'Fine', color: colors.good },
+};
+
+/** Signals keep the kubelet's names. */
+export const causes: Shown = {
+  memory_limit: { text: 'memory limit', color: 'text' },
+  storage_limit: { text: 'storage limit', color: 'text' },
+};
+
+/** For lines that only have to be told apart. Grafana's palette starts with green and includes red. */
+export const lineColors: readonly string[] = [colors.within, colors.other, '#3bb8d4', '#b08d57', '#d98fd0'];
 
 export const upDown: Shown = {
   0: { text: 'down', color: colors.bad },
@@ -57,51 +78,70 @@ export function mapping(table: Shown): ValueMapping {
   return { type: MappingType.ValueToText, options: Object.fromEntries(entries) };
 }
 
-/** The lowest value of each color; `null` is the start of the scale. */
+/**
+ * The lowest value of each color; `null` is the start of the scale. Grafana also gives the first color to a missing value, so
+ * that of a number is never green or red.
+ */
 const levels = {
   plain: [[null, 'text']],
   /** Headroom or distance in bytes: at 0 or below, the threshold is met. Above, the amount alone doesn't mean fine. */
   headroom: [
-    [null, colors.bad],
+    [null, 'text'],
+    [Number.MIN_SAFE_INTEGER, colors.bad],
     [1, 'text'],
   ],
-  /** Headroom as a share of allocatable memory. */
+  /** Headroom as a share of the capacity. */
   headroomShare: [
+    [null, 'text'],
+    [-1, colors.bad],
+    [0, colors.warning],
+    [tightRatio, 'text'],
+  ],
+  /** The background of a graph of headroom. */
+  belowThreshold: [
     [null, colors.bad],
-    [0.0001, colors.warning],
-    [tightRatio, colors.good],
+    [0, 'transparent'],
+  ],
+  anyIsWarning: [
+    [null, 'text'],
+    [1, colors.warning],
   ],
   noneIsGood: [
-    [null, colors.good],
+    [null, 'text'],
+    [0, colors.good],
     [1, colors.warning],
   ],
   noneIsGoodElseBad: [
-    [null, colors.good],
+    [null, 'text'],
+    [0, colors.good],
     [1, colors.bad],
   ],
   /** Usage or requests divided by the available amount. */
   fullness: [
-    [null, colors.good],
+    [null, 'text'],
     [0.9, colors.warning],
     [1.0001, colors.bad],
   ],
   /** Usage divided by request. */
   ofRequest: [
-    [null, colors.within],
+    [null, 'text'],
+    [0, colors.within],
     [1.0001, colors.over],
   ],
   timeOverRequest: [
-    [null, colors.within],
+    [null, 'text'],
+    [0, colors.within],
     [0.0001, colors.over],
   ],
   coverage: [
-    [null, colors.bad],
+    [null, 'text'],
+    [0, colors.bad],
     [0.9, colors.warning],
     [0.99, colors.good],
   ],
   /** Seconds: after three refreshes of a minute the service is not ready. */
   dataAge: [
-    [null, colors.good],
+    [null, 'text'],
     [120, colors.warning],
     [180, colors.bad],
   ],

@@ -1,46 +1,36 @@
 import { metrics } from '../../src/service/metrics/catalogue.ts';
 import { links } from './links.ts';
-import { yesIsBad } from './look.ts';
 import { stat } from './panels.ts';
 import { nodeValue, onNode, podValue } from './queries.ts';
 import { table } from './table.ts';
 
 const days = (threshold: string): string => nodeValue(metrics.nodeDays, `threshold="${threshold}"`, onNode);
-const noValue = 'Unknown';
+const noValue = 'Unknown until the history is read';
 
-/** Whether a node is near an eviction now, and how close it came on the days of the window. */
+/** How close a node came to its memory threshold on the days of the window. */
 export const nodeOutlookPanels = [
   stat({
-    title: 'Near eviction',
-    description:
-      'The condition of the alerts: less than 3% of the memory is left, or growth soon uses up the memory, disk space or inodes. Pods grow only up to their own limits.',
-    noValue,
-    width: 3,
-    expr: `(${nodeValue(metrics.nodeDiskNearEviction, onNode)} == 1) or ${nodeValue(metrics.nodeNearEviction, onNode)}`,
-    shown: yesIsBad,
-  }),
-  stat({
-    title: 'Lowest headroom',
+    title: 'Lowest memory headroom',
     description: 'The lowest measured headroom in the window, 7 days by default.',
     noValue,
-    width: 4,
+    width: 5,
     expr: nodeValue(metrics.nodeLowestHeadroom, onNode),
     unit: 'bytes',
     level: 'headroom',
   }),
   stat({
-    title: 'Days at threshold',
+    title: 'Days at memory threshold',
     description: 'Days of the window on which the node reached its memory threshold.',
     noValue,
-    width: 4,
+    width: 5,
     expr: days('reached'),
-    level: 'noneIsGood',
+    level: 'anyIsWarning',
   }),
   stat({
     title: 'Days with data',
     description: 'Days of the window with memory data of the node. The other days are unknown.',
     noValue,
-    width: 3,
+    width: 4,
     expr: `${days('reached')} + ${days('not_reached')}`,
   }),
   table({

@@ -5,6 +5,8 @@ import {
   BigValueGraphMode,
   BigValueTextMode,
   GraphDrawStyle,
+  GraphThresholdsStyleConfigBuilder,
+  GraphThresholdsStyleMode,
   LegendDisplayMode,
   LegendPlacement,
   ReduceDataOptionsBuilder,
@@ -25,7 +27,7 @@ import {
 import { DataqueryBuilder, PromQueryFormat } from '@grafana/grafana-foundation-sdk/prometheus';
 import { PanelBuilder as StatBuilder } from '@grafana/grafana-foundation-sdk/stat';
 import { PanelBuilder as TimeSeriesBuilder } from '@grafana/grafana-foundation-sdk/timeseries';
-import { type Level, mapping, type Shown, thresholds } from './look.ts';
+import { colors, type Level, lineColors, mapping, type Shown, thresholds } from './look.ts';
 
 export const datasource = { type: 'prometheus', uid: `\${${'datasource'}}` } as const;
 
@@ -121,47 +123,75 @@ export function stat({ expr, legend, isName = false, shown, ...spec }: Stat): St
 
 interface TimeSeries extends PanelSpec {
   /** Legend → query; a legend may hold labels: `{{node}}`. */
-  readonly lines: Readonly<Record<string, string>>;
+  readonly lines?: Readonly<Record<string, string>>;
+  /** Of this query, only the series with the highest values in the time range are drawn; of a headroom, the lowest. */
+  readonly leading?: { readonly legend: string; readonly expr: string };
   readonly style?: 'line' | 'area' | 'bars';
   /** Series name → look. */
   readonly shown?: Shown;
   /** End of a series name → color, for names that start with their cluster. */
   readonly colorsByEnding?: Readonly<Record<string, string>>;
-  /** Low values are the dangerous ones: the legend starts with them, and the axis includes 0. */
+  /** Low values are the dangerous ones: the legend starts with them, the axis includes 0, and below it is red. */
   readonly isHeadroom?: boolean;
+}
+
+interface Line {
+  readonly legend: string;
+  readonly expr: string;
+  readonly color?: string;
+}
+
+/** One query for each place, because Grafana can give a color to a query, but has no palette without red and green. */
+function leadingLines({ legend, expr }: Line, isLowest: boolean): Line[] {
+  const [pick, extreme] = isLowest ? ['bottomk', 'min'] : ['topk', 'max'];
+  const first = (count: number): string =>
+    `${pick}(${count}, ${extreme}_over_time((${expr})[$__range:$__interval] @ end()))`;
+  return lineColors.map((color, before) => ({
+    legend,
+    expr: `(${expr}) and ${first(before + 1)}${before === 0 ? '' : ` unless ${first(before)}`}`,
+    color,
+  }));
 }
 
 /** Lines, stacked areas or stacked bars over the time range. */
 export function timeSeries({
-  lines,
+  lines = {},
+  leading,
   style = 'line',
   shown,
   colorsByEnding = {},
   isHeadroom = false,
   ...spec
 }: TimeSeries): TimeSeriesBuilder {
-  const panel = common(new TimeSeriesBuilder(), spec)
-    // A color by name stays with its pod or node if others come and go.
-    .colorScheme(new FieldColorBuilder().mode(FieldColorModeId.PaletteClassicByName))
+  const panel = common(new TimeSeriesBuilder(), isHeadroom ? { ...spec, level: 'belowThreshold' } : spec)
+    .colorScheme(new FieldColorBuilder().mode(FieldColorModeId.Shades).fixedColor(colors.within))
     .lineWidth(style === 'line' ? 2 : 0)
-    .fillOpacity(style === 'line' ? 5 : 70)
+    .fillOpacity(style === 'line' ? 0 : 70)
     .showPoints(VisibilityMode.Never)
     .legend(
       new VizLegendOptionsBuilder()
         .displayMode(LegendDisplayMode.Table)
-        .placement(spec.width > 12 ? LegendPlacement.Right : LegendPlacement.Bottom)
+        .placement(spec.width >= 12 ? LegendPlacement.Right : LegendPlacement.Bottom)
         .showLegend(true)
-        .calcs(['lastNotNull', isHeadroom ? 'min' : 'max'])
-        .sortBy('Last *')
+        .calcs(style === 'bars' ? ['sum'] : ['lastNotNull', isHeadroom ? 'min' : 'max'])
+        .sortBy(style === 'bars' ? 'Total' : 'Last *')
         .sortDesc(!isHeadroom),
     )
     .tooltip(new VizTooltipOptionsBuilder().mode(TooltipDisplayMode.Multi).sort(SortOrder.Descending));
   if (style !== 'line')
     panel.stacking(new StackingConfigBuilder().mode(StackingMode.Normal).group('A')).min(0);
-  if (isHeadroom) panel.axisSoftMin(0);
+  panel.axisSoftMin(0);
+  if (isHeadroom)
+    panel.thresholdsStyle(new GraphThresholdsStyleConfigBuilder().mode(GraphThresholdsStyleMode.Area));
   if (style === 'bars') panel.drawStyle(GraphDrawStyle.Bars);
-  for (const [i, [legend, expr]] of Object.entries(lines).entries()) {
-    const target = query('ABCDEFGH'.charAt(i), expr).range().legendFormat(legend);
+  const all: readonly Line[] = [
+    ...(leading === undefined ? [] : leadingLines(leading, isHeadroom)),
+    ...Object.entries(lines).map(([legend, expr]) => ({ legend, expr })),
+  ];
+  for (const [i, { legend, expr, color }] of all.entries()) {
+    const refId = String.fromCharCode(65 + i);
+    const target = query(refId, expr).range().legendFormat(legend);
+    if (color !== undefined) panel.overrideByQuery(refId, [fixedColor(color)]);
     // Bars count rare events: each bar has those since the previous one.
     panel.withTarget(style === 'bars' ? target.interval('5m') : target);
   }

@@ -139,4 +139,4 @@ const classAgainstGroup = qosTable({
   },
 });
 
-export const podPanels = [podTable, peakAgainstRequest, distribution, classAgainstGroup];
+export const podPanels = [peakAgainstRequest, distribution, podTable, classAgainstGroup];

@@ -21,7 +21,7 @@ export function qosTable({ pods, warnings = {}, ...spec }: QosTable): PanelBuild
     ]),
     ...Object.entries(warnings).map(([title, vector]) => [
       title,
-      { expr: perClass(vector), level: 'noneIsGood' },
+      { expr: perClass(vector), level: 'anyIsWarning' },
     ]),
   ]);
   return table({ ...spec, sortBy: 'QoS class', columns: { 'QoS class': { label: 'qos_class' }, ...counts } });

@@ -58,23 +58,6 @@ export const neverEvictedWorkloads = `(${chosenPods} unless on (${workloadKey}) 
 export const ofEvictableWorkloads = (vector: string): string =>
   `(${vector}) unless on (${workloadKey}) ${neverEvictedWorkloads}`;
 
-/** Memory of the node that no pod uses: the system, its page cache, and reserved huge pages. */
-export const outsidePods = `${nodeValue(metrics.nodeMemoryCapacity, onNode)} - ${nodeValue(metrics.nodeMemoryAvailable, onNode)} - sum by (${nodeKey}) (${podValue(metrics.podMemoryUsage, onNode)})`;
-
-/** How much a value has grown within the time range. New series count from 0. */
-export function growth(vector: (offset: string) => string): string {
-  const now = vector('');
-  return `${now} - (${vector(' offset $__range')} or 0 * ${now})`;
-}
-
-/** Metrics of other exporters that the dashboards read. */
-export const externalMetrics = {
-  kubelet_evictions: 'kubelet /metrics',
-  up: 'Prometheus',
-  kube_pod_container_info: 'kube-state-metrics',
-  kube_pod_info: 'kube-state-metrics',
-  kube_pod_status_reason: 'kube-state-metrics',
-  process_resident_memory_bytes: 'evictrank (prom-client)',
-  process_cpu_seconds_total: 'evictrank (prom-client)',
-  nodejs_eventloop_lag_p99_seconds: 'evictrank (prom-client)',
-} as const;
+/** `vector` with one more label. */
+export const labeled = (vector: string, label: string, value: string): string =>
+  `label_replace(${vector}, "${label}", "${value}", "", "")`;

@@ -8,12 +8,12 @@ import { common, fixedColor, type PanelSpec, tableQuery } from './panels.ts';
 interface ColumnLook {
   readonly links?: readonly DataLink[];
   readonly shown?: Shown;
+  readonly pixels?: number;
 }
 
 /** A label of the rows. */
 interface LabelColumn extends ColumnLook {
   readonly label: string;
-  readonly pixels?: number;
 }
 
 /** The value of a query. */
@@ -49,6 +49,7 @@ const knownLabels = [
   'priority_class',
   'workload',
   'workload_kind',
+  'cause',
 ];
 
 /** Widths of columns whose content is short. Names share what is left of the row. */
@@ -58,13 +59,15 @@ const labelPixels: Readonly<Record<string, number>> = {
   group: 125,
   qos_class: 110,
   workload_kind: 120,
+  cause: 160,
 };
 
 const labelsRefId = 'Labels';
 
 /** Undefined = a share of what is left. */
 function pixelsOf(title: string, column: LabelColumn | ValueColumn): number | undefined {
-  if (!isValue(column)) return column.pixels ?? labelPixels[column.label];
+  if (column.pixels !== undefined) return column.pixels;
+  if (!isValue(column)) return labelPixels[column.label];
   return column.barColor === undefined ? Math.max(90, 34 + 8 * title.length) : undefined;
 }
 

@@ -4,9 +4,12 @@ import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { generateFiles } from '../../dashboards/source/generation.ts';
 import { colors } from '../../dashboards/source/look.ts';
 import { caseNodes } from '../../demo/cluster/demo-nodes.ts';
+import { diskNode } from '../../demo/cluster/disk-incident.ts';
+import { nodeDanger } from '../../src/advice/nearest-danger.ts';
 import { compareText } from '../../src/foundation/text.ts';
 import { isCriticalPod } from '../../src/kubelet/critical.ts';
 import { countQosInversions } from '../../src/ranking/qos-classes.ts';
+import { isDanger } from '../../src/ranking/worst-signal.ts';
 import { metrics } from '../../src/service/metrics/catalogue.ts';
 import { renderSnapshot } from '../../src/service/metrics/render.ts';
 import { startPrometheusWith } from '../support/prometheus.ts';
@@ -23,6 +26,12 @@ const grafana = createRequire(import.meta.url)('@grafana/data') as typeof import
 
 const boards = readBoards();
 const panelsOf = (file: string) => (boards.get(file)?.panels ?? []).filter(({ type }) => type !== 'row');
+
+function panelOf(file: string, title: string): Panel {
+  const panel = panelsOf(file).find((one) => one.title === title);
+  if (panel === undefined) throw new Error(`${file} has no panel "${title}"`);
+  return panel;
+}
 
 describe('the committed dashboards', () => {
   test('match dashboards/source (npm run build:dashboards)', () => {
@@ -43,6 +52,23 @@ describe('the committed dashboards', () => {
         options: { legend: { calcs: ['lastNotNull', 'min'], sortDesc: false } },
         fieldConfig: { defaults: { custom: { axisSoftMin: 0 } } },
       });
+    }
+  });
+
+  test.each([
+    ['cluster.json', ['Nodes in danger', 'Evicted pods', 'OOM kills', 'Age of the data']],
+    ['node.json', ['State', 'Nearest danger', 'Next pod', 'Disk by pod', 'Memory by pod', 'Age of the data']],
+    ['workloads.json', ['Requested', 'Requests to raise', 'Requests to lower', 'Age of the data']],
+  ])('%s has its answer within the first 20 grid rows', (file, titles) => {
+    const first = panelsOf(file).filter(({ gridPos: { y, h } }) => y + h <= 20);
+    expect(first.map(({ title }) => title)).toEqual(expect.arrayContaining(titles));
+  });
+
+  test('give neither red nor green to a line or a missing number', () => {
+    for (const { type, title, fieldConfig } of [...boards.keys()].flatMap(panelsOf)) {
+      if (type === 'timeseries') expect(fieldConfig.defaults.color, title).toMatchObject({ mode: 'shades' });
+      if (type === 'stat')
+        expect(fieldConfig.defaults, title).toHaveProperty('thresholds.steps.0.color', 'text');
     }
   });
 
@@ -93,9 +119,13 @@ describe('the committed dashboards', () => {
 /** Queries without data on the demo cluster, with the reason. */
 const emptyByDesign: Readonly<Record<string, string>> = {
   'cluster.json, variable cluster': 'the store holds one cluster and no label says which',
-  'cluster.json, Killed first by the kernel, A': 'every node has a memory threshold',
-  'workloads.json, Requests too high, F': 'a lower request needs no higher limit',
-  'workloads.json, Never evicted, F': 'none of them needs a higher limit',
+  ...Object.fromEntries([
+    ...[...'DE'].map((id) => [`cluster.json, Memory headroom over time, ${id}`, 'three nodes come close']),
+    ...[...'BCDE'].map((id) => [`cluster.json, Disk headroom over time, ${id}`, 'one node comes close']),
+  ]),
+  'node.json, OOM kills, A': 'this node evicts in time; the test of kills chooses another',
+  'node.json, Eviction order, G': 'every node has a memory threshold',
+  'workloads.json, Never evicted, G': 'none of them needs a higher limit',
 };
 
 describe('on a real Prometheus with the demo cluster', () => {
@@ -124,8 +154,7 @@ describe('on a real Prometheus with the demo cluster', () => {
   });
 
   /** The text of each cell by column, formatted by Grafana's own code. */
-  async function shown(panel: Panel | undefined, chosen?: Record<string, string>, from = store) {
-    if (panel === undefined) throw new Error('no such panel');
+  async function shown(panel: Panel, chosen?: Record<string, string>, from = store) {
     const answers = await answersOf(from, panel, chosen);
     const [frame, ...others] = await framesFor(grafana, panel, { answers, theme: grafana.createTheme() });
     expect(others).toEqual([]);
@@ -155,9 +184,9 @@ describe('on a real Prometheus with the demo cluster', () => {
     },
   );
 
-  async function rowsOf(file: string, title: string, from = store) {
-    const panel = panelsOf(file).find((one) => one.title === title);
-    const columns = Object.entries((await shown(panel, choices, from)).columns);
+  async function rowsOf(file: string, title: string, from = store, node: string = choices.node) {
+    const panel = panelOf(file, title);
+    const columns = Object.entries((await shown(panel, { ...choices, node }, from)).columns);
     return (columns[0]?.[1] ?? []).map((_, row) =>
       Object.fromEntries(columns.map(([name, cells]) => [name, cells[row]])),
     );
@@ -183,7 +212,7 @@ describe('on a real Prometheus with the demo cluster', () => {
   test('workloads that are never evicted have their own list', async () => {
     const names = async (title: string) => (await rowsOf('workloads.json', title)).map((row) => row.Workload);
     expect(await names('Never evicted')).toContain('kube-proxy');
-    for (const title of ['Requests too low', 'Requests too high', 'Peak against request'])
+    for (const title of ['Requests to raise', 'Requests to lower', 'Peak against request'])
       expect(await names(title)).not.toContain('kube-proxy');
   });
 
@@ -195,9 +224,69 @@ describe('on a real Prometheus with the demo cluster', () => {
     expect(rows.find((row) => row['QoS class'] === 'Guaranteed')?.['Over request']).toBe('0');
   });
 
-  test('each node names its next pod, and tells 0 from unknown', async () => {
-    const rows = await rowsOf('cluster.json', 'Nodes by headroom');
-    for (const { node, complete, pods, podCounts } of store.snapshot.nodes) {
+  test('Cluster lists every node in danger with its signal and next pod', async () => {
+    const rows = await rowsOf('cluster.json', 'Nodes in danger');
+    const wanted = store.snapshot.nodes.flatMap((ranked) => {
+      const { name } = ranked.node;
+      const { state, cause, pod } = nodeDanger(ranked);
+      return isDanger(state) ? [`${name} ${state} ${cause.replace('_', ' ')} ${pod?.name}`] : [];
+    });
+    const lines = rows.map(
+      (row) => `${row.Node} ${row.State?.toLowerCase()} ${row.Signal} ${row['Next pod']}`,
+    );
+    expect(lines.sort(compareText)).toEqual(wanted.sort(compareText));
+    expect(lines).toContain(`${diskNode} evicting imagefs.available report-scratch`);
+    expect(rows.find(({ Node }) => Node === diskNode)?.Headroom).toBe('-572.0 MiB');
+  });
+
+  test('Cluster counts disk among the dangers of important pods', async () => {
+    const rows = await rowsOf('cluster.json', 'Important pods by nearest danger');
+    expect(rows.find(({ Pod }) => Pod === 'audit-spool')?.Signal).toBe('imagefs.available');
+    expect(rows.find(({ Pod }) => Pod === 'ingress-nginx')).toMatchObject({
+      Signal: 'memory.available',
+      Distance: '1.1 GiB',
+    });
+  });
+
+  test('Cluster has the time of an eviction, and the workloads that were killed', async () => {
+    const panel = panelOf('cluster.json', 'Evicted pods');
+    const [answer] = await answersOf(store, panel);
+    const evicted = answer?.series.find(({ metric }) => metric.pod === 'preview-cache');
+    expect(evicted?.metric.node).toBe(diskNode);
+    const minutesAgo = (store.endSeconds - (evicted?.samples[0]?.[1] ?? 0) / 1000) / 60;
+    // 12 minutes ago, seen up to a scrape and a step later.
+    expect(minutesAgo).toBeLessThanOrEqual(12);
+    expect(minutesAgo).toBeGreaterThanOrEqual(3);
+    const kills = await rowsOf('cluster.json', 'OOM kills');
+    const indexer = kills.find(({ Pod }) => Pod?.startsWith('indexer'));
+    const [placed] = await ask(store, { expr: `kube_pod_info{pod="${indexer?.Pod}"}`, instant: true });
+    expect(await rowsOf('node.json', 'OOM kills', store, placed?.metric.node ?? '')).toContainEqual(indexer);
+  });
+
+  test('Node leads with the disk during a disk incident', async () => {
+    const stat = async (title: string) => {
+      const panel = panelOf('node.json', title);
+      return Object.entries((await shown(panel, { ...choices, node: diskNode })).columns).at(-1);
+    };
+    expect(await stat('State')).toEqual([diskNode, ['Evicting']]);
+    expect((await stat('Nearest danger'))?.[0]).toBe('imagefs.available');
+    expect((await stat('Headroom'))?.[1]).toEqual(['-572.0 MiB']);
+    expect((await stat('Next pod'))?.[0]).toBe('batch/report-scratch');
+    const pods = await rowsOf('node.json', 'Pods by nearest danger', store, diskNode);
+    expect(pods.find(({ Rank }) => Rank === '1')).toMatchObject({ Pod: 'report-scratch', Distance: '0.0 B' });
+  });
+
+  test('the age of the data keeps growing after the last scrape', async () => {
+    const panel = panelOf('cluster.json', 'Age of the data');
+    const [answer] = await answersOf({ ...store, endSeconds: store.endSeconds + 1200 }, panel);
+    expect(answer?.series.map(({ samples }) => samples[0]?.[1])).toEqual([1200]);
+  });
+
+  test('each other node names its next pod, and tells 0 from unknown', async () => {
+    const rows = await rowsOf('cluster.json', 'Nodes');
+    for (const ranked of store.snapshot.nodes) {
+      if (isDanger(nodeDanger(ranked).state)) continue;
+      const { node, complete, pods, podCounts } = ranked;
       const row = rows.find(({ Node }) => Node === node.name);
       const first = pods.filter(({ now }) => now.rank === 1).map(({ pod }) => pod.name);
       expect(first.length > 0 ? first : ['–']).toContain(row?.['Next pod']);
@@ -218,9 +307,11 @@ describe('on a real Prometheus with the demo cluster', () => {
 
     test.each([
       ['workloads.json', 'Pods'],
-      ['workloads.json', 'Requests too low'],
+      ['workloads.json', 'Requests to raise'],
       ['workloads.json', 'Never evicted'],
-      ['cluster.json', 'Nodes by headroom'],
+      ['cluster.json', 'Nodes'],
+      ['cluster.json', 'Nodes in danger'],
+      ['node.json', 'Pods by nearest danger'],
       ['node.json', 'Eviction order'],
     ])('%s: "%s" has each row once per cluster', async (file, title) => {
       const lines = (rows: readonly object[]) => rows.map((row) => JSON.stringify(row)).sort(compareText);
@@ -248,7 +339,7 @@ describe('on a real Prometheus with the demo cluster', () => {
   });
 
   test('the eviction order of a node matches the kubelet', async () => {
-    const order = panelsOf('node.json').find(({ title }) => title === 'Eviction order');
+    const order = panelOf('node.json', 'Eviction order');
     const { columns } = await shown(order, { cluster: '.*', node: caseNodes.seed });
     const lines = (columns.Rank ?? []).map((_, row) =>
       ['Rank', 'Pod', 'Group', 'Priority', 'Over request', 'Distance']

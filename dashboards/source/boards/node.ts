@@ -1,47 +1,29 @@
-import { admittedMetric, evictedPods } from '../../../src/alerts/evicted-pods.ts';
-import { evictionsIn, nodeKey, podKey, podNameKey } from '../../../src/alerts/promql.ts';
+import { nodeKey, podKey } from '../../../src/alerts/promql.ts';
 import { maxBy, select, sumBy } from '../../../src/prometheus/promql.ts';
 import { metrics } from '../../../src/service/metrics/catalogue.ts';
-import { nodeDiskPanels } from '../disk-panels.ts';
+import { dataAge } from '../age-panel.ts';
+import { nodeDangerStats, podsOfNodeByDanger } from '../danger-panels.ts';
+import { diskByPod, diskHeadroomOfNode, nodeDiskTables } from '../disk-panels.ts';
+import { nodeEndings } from '../ending-panels.ts';
 import { evictionMarks, layOut, variables } from '../layout.ts';
 import { links } from '../links.ts';
 import { colors, groups, yesIsBad } from '../look.ts';
 import { nodeOutlookPanels } from '../outlook-panels.ts';
 import { stat, timeSeries } from '../panels.ts';
-import {
-  growth,
-  headroomOf,
-  inClusters,
-  nodeValue,
-  onNode,
-  outsidePods,
-  podValue,
-  withLabels,
-} from '../queries.ts';
+import { headroomOf, labeled, nodeValue, onNode, podValue, withLabels } from '../queries.ts';
 import { table } from '../table.ts';
 
 const rank = podValue(metrics.podEvictionRiskRank, 'basis="now"', onNode);
 const usage = podValue(metrics.podMemoryUsage, onNode);
+const outsidePods = nodeValue(metrics.nodeMemoryOutsidePods, onNode);
 const request = podValue(metrics.podMemoryRequest, onNode);
 /** Of the pods that can be evicted. */
 const ranked = (vector: string): string => `${vector} and on (${podKey}) ${rank}`;
 const bytes = { unit: 'bytes' } as const;
-const here = `and on (${nodeKey}) ${nodeValue(metrics.nodeComplete, onNode)}`;
 
-/** The last values that evictrank exported for pods that were evicted and are still listed. */
-const evicted = maxBy(
-  podNameKey,
-  evictedPods(
-    (reason) => select('kube_pod_status_reason', inClusters, reason),
-    `${evictionsIn('$__range')} > 0 ${here}`,
-  ),
-);
-const before = (metric: { readonly name: string }, ...matchers: readonly string[]): string =>
-  `${maxBy(podNameKey, `last_over_time(${select(metric.name, ...matchers, onNode)}[$__range])`)} and on (${podNameKey}) ${evicted}`;
-
-const state = [
+const amounts = [
   stat({
-    title: 'Headroom',
+    title: 'Memory headroom',
     description:
       'How much more memory the pods can use before the kubelet evicts the first one. Negative while it evicts.',
     width: 5,
@@ -50,7 +32,7 @@ const state = [
     level: 'headroom',
   }),
   stat({
-    title: 'Available',
+    title: 'Memory available',
     description:
       'The eviction signal memory.available: memory of the machine minus the working set of the node. It differs from what `free` shows.',
     width: 5,
@@ -61,11 +43,11 @@ const state = [
     title: 'Used outside pods',
     description: 'Memory of system services and their page cache.',
     width: 5,
-    expr: nodeValue(metrics.nodeMemoryOutsidePods, onNode),
+    expr: outsidePods,
     ...bytes,
   }),
   stat({
-    title: 'Requested',
+    title: 'Memory requested',
     description: 'Memory requests of all pods, as a share of allocatable memory.',
     width: 5,
     expr: `${nodeValue(metrics.nodeMemoryRequests, onNode)} / ${nodeValue(metrics.nodeMemoryAllocatable, onNode)}`,
@@ -73,12 +55,12 @@ const state = [
     level: 'fullness',
   }),
   stat({
-    title: 'Disk or PID pressure',
+    title: 'Order uncertain',
     description:
-      'Whether the node reports DiskPressure or PIDPressure. The kubelet then evicts in a different order than for memory.',
-    noValue: 'Unknown without kube_node_status_condition',
+      'Whether the kubelet may rank the pods differently, because series are missing or contradict each other. `evictrank check` says why.',
+    noValue: 'The pods are not ranked',
     width: 4,
-    expr: nodeValue(metrics.nodePressure, 'condition!="MemoryPressure"', onNode),
+    expr: nodeValue(metrics.nodeOrderUncertain, onNode),
     shown: yesIsBad,
   }),
 ];
@@ -86,10 +68,10 @@ const state = [
 const order = table({
   title: 'Eviction order',
   description:
-    'The kubelet compares the group (no stats, over request, within request), then the priority (lower first), then usage minus request (more first). Distance is how much more memory the pods of the node can use before this one is evicted. Tied pods share a rank.',
+    'The kubelet compares the group (no stats, over request, within request), then the priority (lower first), then usage minus request (more first). Distance is how much more memory the pods of the node can use before this one is evicted. Tied pods share a rank. On a node without a memory threshold, the kernel kills in the order of Kernel rank instead.',
   noValue: 'No pod is ranked: the memory usage of this node is missing, or all its pods are protected',
   width: 24,
-  height: 13,
+  height: 11,
   sortBy: 'Rank',
   columns: {
     Rank: {
@@ -109,105 +91,93 @@ const order = table({
     Request: { expr: ranked(request), ...bytes },
     Distance: { expr: ranked(podValue(metrics.podEvictionDistance, onNode)), ...bytes, level: 'headroom' },
     'QoS class': { label: 'qos_class' },
+    'Kernel rank': { expr: ranked(podValue(metrics.podKernelRank, onNode)) },
   },
 });
 
-const memory = [
+const memoryHeadroom = timeSeries({
+  title: 'Memory headroom over time',
+  isHeadroom: true,
+  description:
+    'Memory left until the nearer of the two memory signals meets its threshold. Marks show evictions.',
+  noValue: 'Unknown without the memory usage of this node. Run evictrank check',
+  width: 6,
+  height: 8,
+  ...bytes,
+  lines: { '{{cluster}} Memory': headroomOf(onNode) },
+});
+
+const outside = { '{{cluster}} Outside pods': outsidePods };
+const outsideColor = { 'Outside pods': colors.neutral };
+
+const memoryByPod = timeSeries({
+  title: 'Memory by pod',
+  description: 'Working sets of the five largest pods of the time range, and the memory of system services.',
+  noValue: 'Unknown without the memory usage of the pods. Run evictrank check',
+  width: 12,
+  height: 8,
+  ...bytes,
+  leading: { legend: '{{cluster}} {{namespace}}/{{pod}}', expr: usage },
+  lines: outside,
+  colorsByEnding: outsideColor,
+});
+
+const usageSeries = select(metrics.podMemoryUsage.name, onNode);
+const atStart = ' offset $__range';
+/** What a pod needs to start is no growth, so a new pod counts from its lowest usage. */
+const podGrowth = `${usage} - (${maxBy(podKey, `${usageSeries}${atStart}`)} or min by (${podKey}) (min_over_time(${usageSeries}[$__range])))`;
+const outsideGrowth = labeled(
+  `${outsidePods} - ${maxBy(nodeKey, `${select(metrics.nodeMemoryOutsidePods.name, onNode)}${atStart}`)}`,
+  'pod',
+  'Outside pods',
+);
+
+const growth = [
   timeSeries({
     title: 'Memory of the node',
     description: 'What uses the memory of the machine. Marks show evictions.',
     width: 12,
-    height: 9,
+    height: 8,
     ...bytes,
     style: 'area',
-    lines: {
-      '{{cluster}} Outside pods': outsidePods,
-      '{{cluster}} Pods': sumBy(nodeKey, usage),
-      '{{cluster}} Available': nodeValue(metrics.nodeMemoryAvailable, onNode),
-    },
-    colorsByEnding: { 'Outside pods': colors.warning, Pods: colors.within, Available: colors.neutral },
-  }),
-  timeSeries({
-    title: 'Headroom by signal',
-    isHeadroom: true,
-    description:
-      'Memory left until each signal meets its threshold; the kubelet evicts as soon as one is below 0. memory.available is the memory of the node, allocatableMemory.available the limit on all its pods.',
-    width: 12,
-    height: 9,
-    ...bytes,
-    lines: {
-      '{{cluster}} {{signal}}': maxBy(
-        `${nodeKey}, signal`,
-        select(metrics.nodeEvictionHeadroom.name, onNode),
-      ),
-    },
+    lines: { ...outside, '{{cluster}} Pods': sumBy(nodeKey, usage) },
+    colorsByEnding: { ...outsideColor, Pods: colors.within },
   }),
   table({
     title: 'What grew',
-    description: 'Pods by how much more memory they use at the end of the time range than at its start.',
+    description:
+      'How much more memory is used at the end of the time range than at its start. A pod that started since counts from its lowest usage.',
+    noValue: 'Nothing is known to have grown',
     width: 12,
-    height: 9,
+    height: 8,
     sortBy: 'Growth',
     descending: true,
     columns: {
-      Growth: {
-        expr: `topk(20, ${growth((offset) => maxBy(podKey, `${select(metrics.podMemoryUsage.name, onNode)}${offset}`))})`,
-        ...bytes,
-      },
-      Namespace: { label: 'namespace' },
-      Pod: { label: 'pod', links: links.pod },
-    },
-  }),
-  timeSeries({
-    title: 'Memory by pod',
-    description: 'Working sets of the ten largest pods at each moment.',
-    width: 12,
-    height: 9,
-    ...bytes,
-    lines: { '{{cluster}} {{namespace}}/{{pod}}': `topk(10, ${usage})` },
-  }),
-];
-
-const evictions = [
-  timeSeries({
-    title: 'Evictions',
-    description: 'Evictions that the kubelet counted, by signal.',
-    noValue: 'The kubelet has evicted no pod since it started, or it is not scraped',
-    width: 12,
-    height: 8,
-    style: 'bars',
-    lines: { '{{cluster}} {{eviction_signal}}': `${evictionsIn('$__interval')} ${here}` },
-  }),
-  table({
-    title: 'Evicted pods',
-    description:
-      'Evicted pods that are still listed, with their last memory values from evictrank within the time range. A pod that ended between two refreshes has none. Evicted pods of a DaemonSet are deleted at once and are missing here.',
-    noValue: 'No pod that was evicted within the time range is still listed',
-    width: 12,
-    height: 8,
-    sortBy: 'Pod',
-    labels: `${maxBy(podNameKey, select('kube_pod_info', onNode))} and on (${podNameKey}) ${select(admittedMetric, inClusters)} and on (${podNameKey}) ${evicted}`,
-    columns: {
-      'Memory rank': { expr: before(metrics.podEvictionRiskRank, 'basis="now"') },
+      Growth: { expr: `topk(20, (${podGrowth} or ${outsideGrowth}) > 0)`, ...bytes },
       Namespace: { label: 'namespace' },
       Pod: { label: 'pod' },
-      'Memory usage': { expr: before(metrics.podMemoryUsage), ...bytes },
-      Request: { expr: before(metrics.podMemoryRequest), ...bytes },
     },
   }),
 ];
 
 export const node = layOut({
   board: 'node',
-  description: 'What uses the memory of this node, what grew, and which pods does the kubelet evict first?',
+  description: 'What is this node short of, what uses it, and which pods does the kubelet evict first?',
   from: 'now-6h',
   variables: [variables.cluster, variables.node],
   annotations: [evictionMarks],
+  answer: [
+    ...nodeDangerStats,
+    dataAge(3),
+    podsOfNodeByDanger,
+    memoryHeadroom,
+    diskHeadroomOfNode,
+    memoryByPod,
+    diskByPod,
+  ],
   rows: {
-    'Which pods are evicted first for memory?': [...state, order],
-    'How close does it get?': nodeOutlookPanels,
-    'What uses the memory?': memory,
-    'What fills the disk?': nodeDiskPanels,
-    Evictions: evictions,
+    'What was evicted or killed?': nodeEndings,
+    Memory: [...amounts, ...growth, order, ...nodeOutlookPanels],
+    Disk: nodeDiskTables,
   },
 });

@@ -1,8 +1,10 @@
 import { select, sumBy } from '../../../src/prometheus/promql.ts';
 import { metrics } from '../../../src/service/metrics/catalogue.ts';
+import { evictedRanks } from '../../../src/service/metrics/service-families.ts';
 import { layOut } from '../layout.ts';
 import { colors, upDown } from '../look.ts';
-import { stat, timeSeries } from '../panels.ts';
+import { barGauge, stat, timeSeries } from '../panels.ts';
+import { table } from '../table.ts';
 
 const half = { width: 12, height: 8 } as const;
 const third = { width: 8, height: 8 } as const;
@@ -53,33 +55,50 @@ const now = [
   }),
 ];
 
-const work = [
-  timeSeries({
-    title: 'Clusters served',
-    description: '1 while refreshes succeed. A line that ends is a cluster that no instance ranks.',
-    ...half,
-    lines: { 'cluster {{cluster}}': `min by (cluster) (${metrics.clusterUp.name})` },
-  }),
-  timeSeries({
-    title: 'Missing inputs by cluster',
-    description: 'Missing inputs and settings that may make the ranks of a cluster wrong.',
-    ...half,
-    lines: { 'cluster {{cluster}}': `max by (cluster) (${metrics.clusterInputProblems.name})` },
-  }),
-  timeSeries({
-    title: 'Evictions by previous rank',
-    description:
-      'Pods evicted per hour, by their rank just before for the resource that ran short. It should be 1. Unknown if the signal or its order is unknown.',
-    ...half,
-    lines: { 'rank {{rank}}': sumBy('rank', `increase(${metrics.evictions.name}[1h])`) },
-  }),
-  timeSeries({
+const completeness = [
+  table({
     title: 'Input problems',
     description: 'By kind. `evictrank check` explains each and how to solve it.',
-    ...half,
-    lines: { '{{kind}}': `max by (kind) (${metrics.inputProblems.name}) > 0` },
     noValue: 'No problems found',
+    ...third,
+    sortBy: 'Kind',
+    columns: {
+      Kind: { label: 'kind' },
+      Problems: { expr: `max by (kind) (${metrics.inputProblems.name}) > 0`, level: 'anyIsWarning' },
+    },
   }),
+  table({
+    title: 'Clusters',
+    description:
+      'Whether the last refresh of each cluster succeeded, and how many missing inputs and settings may make its ranks wrong.',
+    ...third,
+    sortBy: 'Refresh',
+    columns: {
+      Refresh: { expr: `min by (cluster) (${metrics.clusterUp.name})`, shown: upDown },
+      'Missing inputs': {
+        expr: `max by (cluster) (${metrics.clusterInputProblems.name})`,
+        level: 'anyIsWarning',
+      },
+    },
+  }),
+  barGauge({
+    title: 'Evictions by previous rank',
+    description:
+      'Pods evicted in the time range, by their rank just before for the resource that ran short. It should be 1. Unknown if the signal or its order is unknown.',
+    ...third,
+    bars: Object.fromEntries(
+      evictedRanks.map((rank) => [
+        `Rank ${rank}`,
+        {
+          expr: `round(sum(increase(${select(metrics.evictions.name, `rank="${rank}"`)}[$__range])))`,
+          color: colors.within,
+        },
+      ]),
+    ),
+  }),
+];
+
+const work = [
   timeSeries({
     title: 'Refresh duration',
     description: 'It should stay well below the refresh interval.',
@@ -89,6 +108,7 @@ const work = [
       '{{instance}} median': quantile(0.5, metrics.refreshDuration, 'instance'),
       '{{instance}} p99': quantile(0.99, metrics.refreshDuration, 'instance'),
     },
+    colorsByEnding: { median: colors.within, p99: colors.other },
   }),
   timeSeries({
     title: 'Refreshes by outcome',
@@ -101,18 +121,21 @@ const work = [
   }),
   timeSeries({
     title: 'Query duration (p90)',
-    description: 'By query, named as in `evictrank check`.',
+    description: 'The five slowest queries, named as in `evictrank check`.',
     ...half,
     unit: 's',
-    lines: { '{{query}}': quantile(0.9, metrics.queryDuration, 'query') },
+    leading: { legend: '{{query}}', expr: quantile(0.9, metrics.queryDuration, 'query') },
   }),
   timeSeries({
     title: 'Samples read',
-    description: 'Samples per second that Prometheus reads for the queries: the load on it.',
+    description: 'Samples per second that Prometheus reads for the five largest queries: the load on it.',
     noValue: 'The backend does not report samples; only Prometheus does',
     ...half,
     unit: 'cps',
-    lines: { '{{query}}': sumBy('query', `rate(${metrics.querySamples.name}[$__rate_interval])`) },
+    leading: {
+      legend: '{{query}}',
+      expr: sumBy('query', `rate(${metrics.querySamples.name}[$__rate_interval])`),
+    },
   }),
   timeSeries({
     title: 'Memory',
@@ -126,6 +149,7 @@ const work = [
     description: 'CPU time per second. It comes in bursts, one per refresh.',
     ...third,
     unit: 'percentunit',
+    decimals: 2,
     lines: { '{{instance}}': ofEvictrank('rate(process_cpu_seconds_total[$__rate_interval])') },
   }),
   timeSeries({
@@ -142,5 +166,6 @@ export const service = layOut({
   description: 'Are the numbers of the other dashboards fresh and complete, and what do they cost?',
   from: 'now-6h',
   variables: [],
-  rows: { Now: now, 'Refreshes, queries and process': work },
+  answer: [...now, ...completeness],
+  rows: { 'Refreshes, queries and process': work },
 });

@@ -1,13 +1,14 @@
+import type { PanelBuilder } from '@grafana/grafana-foundation-sdk/table';
 import { workloadKey } from '../../../src/alerts/promql.ts';
 import { maxBy, select } from '../../../src/prometheus/promql.ts';
 import { metrics } from '../../../src/service/metrics/catalogue.ts';
+import { dataAge } from '../age-panel.ts';
 import { layOut, variables } from '../layout.ts';
 import { links } from '../links.ts';
 import { colors } from '../look.ts';
 import { stat, timeSeries } from '../panels.ts';
 import { podPanels } from '../pod-panels.ts';
 import {
-  evictablePods,
   inNamespaces,
   neverEvictedWorkloads,
   ofChosenWorkloads,
@@ -16,7 +17,7 @@ import {
   podValue,
   workloadValue,
 } from '../queries.ts';
-import { table } from '../table.ts';
+import { type Columns, table } from '../table.ts';
 
 const request = workloadValue(metrics.workloadMemoryRequest);
 const peak = workloadValue(metrics.workloadMemoryPeak);
@@ -37,64 +38,50 @@ const podUsage = podValue(metrics.podMemoryUsage, inNamespaces);
 const podRequest = podValue(metrics.podMemoryRequest, inNamespaces);
 const bytes = { unit: 'bytes' } as const;
 
+interface Sizing {
+  readonly title: string;
+  readonly description: string;
+  /** Title of the column of `first`, by which workloads are chosen and sorted. */
+  readonly amount: string;
+  readonly first: string;
+  /** The last columns, given a function that selects a metric of the listed workloads. */
+  readonly more: (of: (metric: { readonly name: string }) => string) => Columns;
+}
+
 /** A table of the workloads that `first` finds. */
-const sizing = (
-  title: string,
-  {
-    description,
-    column,
-    first,
-    showsLeaks,
-  }: {
-    readonly description: string;
-    readonly column: string;
-    readonly first: string;
-    readonly showsLeaks?: true;
-  },
-) => {
+function sizing({ amount, first, more, ...spec }: Sizing): PanelBuilder {
   const found = `topk(200, ${first})`;
   const only = (vector: string): string => `${vector} and on (${workloadKey}) ${found}`;
   return table({
-    title,
-    description,
-    noValue: `No such workload. Or: ${noRecommendation}`,
+    ...spec,
+    noValue: 'No such workload, or the history is too short for a recommendation',
     width: 24,
-    height: 10,
-    sortBy: column,
+    height: 8,
+    sortBy: amount,
     descending: true,
     columns: {
-      [column]: { expr: found, ...bytes },
       Namespace: { label: 'namespace' },
-      Kind: { label: 'workload_kind' },
       Workload: { label: 'workload', links: links.workload },
-      Replicas: { expr: only(replicas) },
+      [amount]: { expr: found, ...bytes },
+      Pods: { expr: only(replicas), pixels: 80 },
       Request: { expr: only(request), ...bytes },
+      Recommended: { expr: only(recommended), ...bytes, pixels: 140 },
       Peak: { expr: only(peak), ...bytes },
-      Recommended: { expr: only(recommended), ...bytes },
-      'Limit to raise': { expr: only(workloadValue(metrics.workloadMemoryLimitToRaise)), ...bytes },
-      'Hours with data': { expr: only(workloadValue(metrics.workloadWindowCoverage)), unit: 'percentunit' },
-      'Peak / request then': {
+      'Peak / request': {
         expr: only(workloadValue(metrics.workloadMemoryPeakRequestRatio)),
         unit: 'percentunit',
         level: 'ofRequest',
       },
-      'Time over request': {
-        expr: only(workloadValue(metrics.workloadTimeOverRequest)),
-        unit: 'percentunit',
-        level: 'timeOverRequest',
-      },
-      ...(showsLeaks && {
-        'Leak per hour': { expr: only(workloadValue(metrics.workloadMemoryLeak)), ...bytes },
-      }),
+      ...more((metric) => only(workloadValue(metric))),
     },
   });
-};
+}
 
 const totals = [
   stat({
     title: 'Requested',
     description: 'Memory request of each chosen workload times its pods.',
-    width: 6,
+    width: 5,
     expr: `sum(${request} * ${replicas})`,
     ...bytes,
   }),
@@ -103,77 +90,82 @@ const totals = [
     description:
       'What they would request by the recommendation: the peak of the window plus a margin. Workloads without a recommendation keep their request.',
     noValue: noRecommendation,
-    width: 6,
+    width: 5,
     expr: `sum((${recommended} and ${request} or ${request}) * ${replicas}) and sum(${recommended})`,
     ...bytes,
   }),
   stat({
-    title: 'Requested too little',
+    title: 'To add',
     description: 'By how much requests are too low, including those of pods that are never evicted.',
     noValue: noRecommendation,
-    width: 6,
+    width: 5,
     expr: `sum(${missing}) or 0 * sum(${recommended})`,
     ...bytes,
-    level: 'noneIsGoodElseBad',
+    level: 'noneIsGood',
   }),
   stat({
-    title: 'Requested too much',
+    title: 'To free',
     description: 'By how much requests are too high: memory that no other pod can request.',
     noValue: noRecommendation,
-    width: 6,
+    width: 5,
     expr: `sum(${unused}) or 0 * sum(${recommended})`,
     ...bytes,
   }),
+  dataAge(4),
 ];
 
-const recommendations = [
-  sizing('Requests too low', {
+const changes = [
+  sizing({
+    title: 'Requests to raise',
     description:
-      'Raise these before you lower others: the kubelet evicts pods over their request first, whatever their priority. Request, peak and recommendation are per pod.',
-    column: 'Requested too little',
+      'Raise these before you lower others: the kubelet evicts pods over their request first, whatever their priority. A workload that never exceeded its request is listed if the request leaves too little margin. Request, recommendation and peak are per pod. Peak / request uses the request of that hour.',
+    amount: 'To add',
     first: ofEvictableWorkloads(missing),
-    showsLeaks: true,
+    more: (of) => ({
+      'Time over request': {
+        expr: of(metrics.workloadTimeOverRequest),
+        unit: 'percentunit',
+        level: 'timeOverRequest',
+      },
+      'Limit to raise': { expr: of(metrics.workloadMemoryLimitToRaise), ...bytes },
+      'Leak per hour': { expr: of(metrics.workloadMemoryLeak), ...bytes },
+    }),
   }),
-  sizing('Requests too high', {
-    description: 'Workloads with the most memory requested beyond the recommendation.',
-    column: 'Requested too much',
-    first: ofEvictableWorkloads(unused),
-  }),
-  sizing('Never evicted', {
+  sizing({
+    title: 'Requests to lower',
     description:
-      'Static and system-critical pods are never evicted. If they request too little, the scheduler overfills their node and other pods are evicted. Excess is peak minus request, summed over the current pods. The kind Node groups the static pods of a node.',
-    column: 'Excess',
-    // Pod by pod, because the static pods of a node are not replicas of each other.
-    first: `sum by (${workloadKey}) (${podOfWorkload(`${podValue(metrics.podMemoryPeak, inNamespaces)} - ${podRequest}`)}) and on (${workloadKey}) ${neverEvictedWorkloads} unless on (${workloadKey}) ${ignored}`,
+      'Workloads with the most memory requested beyond the recommendation. Request, recommendation and peak are per pod.',
+    amount: 'To free',
+    first: ofEvictableWorkloads(unused),
+    more: (of) => ({ 'Hours with data': { expr: of(metrics.workloadWindowCoverage), unit: 'percentunit' } }),
   }),
 ];
 
-const history = [
-  timeSeries({
-    title: 'Requests and usage',
-    description: 'Sums over the pods of the chosen workloads.',
-    width: 12,
-    height: 9,
-    ...bytes,
-    lines: { Requests: `sum(${podOfWorkload(podRequest)})`, Usage: `sum(${podOfWorkload(podUsage)})` },
-    shown: {
-      Requests: { text: 'Requests', color: colors.neutral },
-      Usage: { text: 'Usage', color: colors.within },
-    },
+const neverEvicted = sizing({
+  title: 'Never evicted',
+  description:
+    'Static and system-critical pods are never evicted. If they request too little, the scheduler overfills their node and other pods are evicted. Excess is peak minus request, summed over the current pods. Static pods are listed under the name of their node.',
+  amount: 'Excess',
+  // Pod by pod, because the static pods of a node are not replicas of each other.
+  first: `sum by (${workloadKey}) (${podOfWorkload(`${podValue(metrics.podMemoryPeak, inNamespaces)} - ${podRequest}`)}) and on (${workloadKey}) ${neverEvictedWorkloads} unless on (${workloadKey}) ${ignored}`,
+  more: (of) => ({
+    'Limit to raise': { expr: of(metrics.workloadMemoryLimitToRaise), ...bytes },
+    Kind: { label: 'workload_kind', shown: { Node: { text: 'Static pods', color: 'text' } } },
   }),
-  timeSeries({
-    title: 'Usage relative to request, by pod',
-    description:
-      'The twenty pods that use the largest share of their request at each moment. Above 100% they are evicted first.',
-    noValue: 'No pod of the chosen workloads has a memory request',
-    width: 12,
-    height: 9,
-    unit: 'percentunit',
-    lines: {
-      '{{cluster}} {{namespace}}/{{pod}}': `topk(20, ${podOfWorkload(`${podUsage} / (${podRequest} > 0) and ${evictablePods}`)})`,
-    },
-  }),
-];
+});
+
+const history = timeSeries({
+  title: 'Requests and usage',
+  description: 'Sums over the pods of the chosen workloads.',
+  width: 24,
+  height: 7,
+  ...bytes,
+  lines: { Requests: `sum(${podOfWorkload(podRequest)})`, Usage: `sum(${podOfWorkload(podUsage)})` },
+  shown: {
+    Requests: { text: 'Requests', color: colors.neutral },
+    Usage: { text: 'Usage', color: colors.within },
+  },
+});
 
 export const workloads = layOut({
   board: 'workloads',
@@ -182,10 +174,10 @@ export const workloads = layOut({
   // Its graphs read a week of every chosen pod.
   refresh: '15m',
   variables: [variables.cluster, variables.namespace, variables.workload],
+  answer: [...totals, ...changes],
   rows: {
-    'Peaks and requests': podPanels,
-    Totals: totals,
-    Recommendations: recommendations,
-    'Over time': history,
+    'How do peaks compare with requests?': podPanels,
+    'Which workloads are never evicted?': [neverEvicted],
+    'Over time': [history],
   },
 });

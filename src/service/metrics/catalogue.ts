@@ -1,5 +1,6 @@
 import { clusterGauges, totalGauges } from './cluster-gauges.ts';
 import { containerGauges } from './container-gauges.ts';
+import { nodeDangerGauges, podDangerGauges } from './danger-gauges.ts';
 import { kernelGauges } from './kernel-gauges.ts';
 import { nodeGauges } from './node-gauges.ts';
 import { podGauges } from './pod-gauges.ts';
@@ -13,6 +14,8 @@ export const metrics = {
   ...podGauges,
   ...kernelGauges,
   ...containerGauges,
+  ...podDangerGauges,
+  ...nodeDangerGauges,
   ...nodeGauges,
   ...workloadGauges,
   ...clusterGauges,

@@ -1,5 +1,6 @@
 import { clusterGauges, totalGauges } from './cluster-gauges.ts';
 import { containerGauges } from './container-gauges.ts';
+import { nodeDangerGauges, podDangerGauges } from './danger-gauges.ts';
 import type { Gauge } from './gauge.ts';
 import { kernelGauges } from './kernel-gauges.ts';
 import { nodeGauges } from './node-gauges.ts';
@@ -25,6 +26,8 @@ export function disabledMetricWarnings(disabled: readonly string[] = []): readon
     ...podGauges,
     ...kernelGauges,
     ...containerGauges,
+    ...podDangerGauges,
+    ...nodeDangerGauges,
     ...nodeGauges,
     ...workloadGauges,
     ...clusterGauges,

@@ -7,6 +7,7 @@ import { isEvictionOff } from '../../ranking/memory-eviction.ts';
 import type { RankedNode, RankedPod, Snapshot } from '../../ranking/snapshot.ts';
 import { clusterGauges, totalGauges } from './cluster-gauges.ts';
 import { containerGauges } from './container-gauges.ts';
+import { exportedPodsInDanger, nodeDangerGauges, podDangerGauges, withDangers } from './danger-gauges.ts';
 import { enabledGauges } from './disabled.ts';
 import type { Gauge } from './gauge.ts';
 import { kernelGauges } from './kernel-gauges.ts';
@@ -39,10 +40,12 @@ export function* renderSnapshot(
   const { nodes, workloads, hasClusterLabel } = snapshot;
   const within = (cluster: string | undefined, labels: Labels = {}): Labels =>
     hasClusterLabel ? { cluster: cluster ?? '', ...labels } : labels;
+  const labelsOfPod = ({ pod: { cluster, namespace, name, node } }: Pick<RankedPod, 'pod'>): Labels =>
+    within(cluster, { namespace, pod: name, node });
   yield* renderGauges(
     enabledGauges(podGauges, disabled),
     nodes.flatMap((node) => node.pods).filter((pod) => isExported(pod, maxRank)),
-    ({ pod: { cluster, namespace, name, node } }) => within(cluster, { namespace, pod: name, node }),
+    labelsOfPod,
     text,
   );
   yield* renderGauges(
@@ -50,7 +53,7 @@ export function* renderSnapshot(
     nodes
       .filter(isEvictionOff)
       .flatMap((node) => kernelOrder(node).filter(({ rank }) => maxRank === 0 || rank <= maxRank)),
-    ({ pod: { cluster, namespace, name, node } }) => within(cluster, { namespace, pod: name, node }),
+    labelsOfPod,
     text,
   );
   yield* renderGauges<NearMemoryLimit & Pick<RankedNode, 'node'>>(
@@ -58,6 +61,19 @@ export function* renderSnapshot(
     nodes.flatMap(({ node }) => (node.nearMemoryLimits ?? []).map((limit) => ({ ...limit, node }))),
     ({ namespace, pod, node, container }) =>
       within(node.cluster, { namespace, pod, node: node.name, container }),
+    text,
+  );
+  const dangers = withDangers(nodes);
+  yield* renderGauges(
+    enabledGauges(podDangerGauges, disabled),
+    exportedPodsInDanger(dangers, maxRank),
+    ({ ranked }) => labelsOfPod(ranked),
+    text,
+  );
+  yield* renderGauges(
+    enabledGauges(nodeDangerGauges, disabled),
+    dangers,
+    ({ ranked: { node } }) => within(node.cluster, { node: node.name }),
     text,
   );
   yield* renderGauges(

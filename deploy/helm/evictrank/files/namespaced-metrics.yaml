@@ -11,6 +11,13 @@
 - evictrank_pod_priority
 - evictrank_pod_info
 - evictrank_pod_kernel_rank
+- evictrank_container_limit_distance_bytes
+- evictrank_container_limit_usage_ratio
+- evictrank_container_limit_time_left_seconds
+- evictrank_pod_danger_info
+- evictrank_pod_danger_rank
+- evictrank_pod_danger_distance_bytes
+- evictrank_node_danger_pod_info
 - evictrank_node_disk_eviction_rank
 - evictrank_node_disk_pod_usage_bytes
 - evictrank_workload_memory_peak_bytes

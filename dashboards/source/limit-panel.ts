@@ -2,24 +2,8 @@ import { podKey } from '../../src/alerts/promql.ts';
 import { maxBy, select } from '../../src/prometheus/promql.ts';
 import { metrics } from '../../src/service/metrics/catalogue.ts';
 import { links } from './links.ts';
-import { inClusters, inNamespaces, podValue } from './queries.ts';
+import { inNamespaces } from './queries.ts';
 import { table } from './table.ts';
-
-export const kernelPanel = table({
-  title: 'Killed first by the kernel',
-  description:
-    'Nodes without a memory threshold evict nothing for memory. When one runs out, the kernel kills a container of this pod first. This is an estimate if containers have several processes.',
-  noValue: 'No node is known to lack a memory threshold',
-  width: 24,
-  height: 6,
-  sortBy: 'Node',
-  columns: {
-    'Kernel rank': { expr: `${podValue(metrics.podKernelRank, inClusters)} == 1` },
-    Node: { label: 'node', links: links.node },
-    Namespace: { label: 'namespace' },
-    Pod: { label: 'pod', links: links.pod },
-  },
-});
 
 const containerValue = ({ name }: { readonly name: string }): string =>
   maxBy(`${podKey}, container`, select(name, inNamespaces));
@@ -28,9 +12,9 @@ export const limitPanel = table({
   title: 'Containers near their memory limit',
   description:
     "Containers above 90% of their limit, or growing into it. Page cache doesn't count, because the kernel frees it before it kills. Only growing containers have a time left.",
-  noValue: 'No container is known to be near its limit',
+  noValue: 'No container is known to be near its limit. This needs the series of containers from cAdvisor',
   width: 24,
-  height: 8,
+  height: 6,
   sortBy: 'Of limit',
   descending: true,
   columns: {
@@ -38,6 +22,7 @@ export const limitPanel = table({
     Namespace: { label: 'namespace' },
     Pod: { label: 'pod', links: links.pod },
     Container: { label: 'container' },
+    Node: { label: 'node', links: links.node },
     Distance: { expr: containerValue(metrics.containerLimitDistance), unit: 'bytes' },
     'Time left': { expr: containerValue(metrics.containerLimitTimeLeft), unit: 's' },
   },

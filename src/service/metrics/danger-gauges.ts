@@ -1,0 +1,104 @@
+import {
+  type DangerCause,
+  isLimit,
+  type NodeDanger,
+  nodeDanger,
+  type PodInDanger,
+  podsInDanger,
+  unitOfCause,
+} from '../../advice/nearest-danger.ts';
+import { rowOf } from '../../ranking/signal-row.ts';
+import type { RankedNode } from '../../ranking/snapshot.ts';
+import { isDanger, urgencyOf } from '../../ranking/worst-signal.ts';
+import { gaugesOf, shortened } from './gauge.ts';
+
+export interface NodeWithDanger {
+  readonly ranked: RankedNode;
+  readonly danger: NodeDanger;
+}
+
+const node = gaugesOf<NodeWithDanger>('node');
+const pod = gaugesOf<PodInDanger>('namespace', 'pod', 'node');
+
+/** If most nodes of a large cluster are tight, nearly every pod is in danger. */
+export const mostPodsInDanger = 5000;
+
+export function withDangers(nodes: readonly RankedNode[]): readonly NodeWithDanger[] {
+  return nodes.map((ranked) => ({ ranked, danger: nodeDanger(ranked) }));
+}
+
+/**
+ * Those of evicting nodes first.
+ * @param maxRank 0 = all.
+ */
+export function exportedPodsInDanger(
+  nodes: readonly NodeWithDanger[],
+  maxRank: number,
+): readonly PodInDanger[] {
+  const worstFirst = nodes
+    .filter(({ danger }) => isDanger(danger.state))
+    .sort((a, b) => urgencyOf(a.danger.state) - urgencyOf(b.danger.state));
+  const pods: PodInDanger[] = [];
+  for (const { ranked } of worstFirst) {
+    if (pods.length >= mostPodsInDanger) break;
+    pods.push(...podsInDanger(ranked).filter(({ danger }) => maxRank === 0 || (danger.rank ?? 0) <= maxRank));
+  }
+  return pods.slice(0, mostPodsInDanger);
+}
+
+function bytesOf(cause: DangerCause, distance: number | undefined): number | undefined {
+  return unitOfCause(cause) === 'bytes' ? distance : undefined;
+}
+
+export const nodeDangerGauges = {
+  nodeDanger: node({
+    name: 'evictrank_node_danger_info',
+    labels: ['cause', 'state'],
+    help: 'Always 1. The nearest danger of the node. The cause is its worst eviction signal, or memory_limit or storage_limit of a pod; without any danger, memory.available. The state is evicting, tight, fine or unknown.',
+    samples: ({ danger: { cause, state } }, add) => add(1, cause, state),
+  }),
+  nodeDangerDistance: node({
+    name: 'evictrank_node_danger_distance_bytes',
+    labels: ['cause'],
+    help: 'What is left until that threshold or limit; negative below a threshold. Absent for inodes and process IDs.',
+    samples: ({ danger: { cause, distance } }, add) => add(bytesOf(cause, distance), cause),
+  }),
+  nodeDangerDistanceRatio: node({
+    name: 'evictrank_node_danger_distance_ratio',
+    labels: ['cause'],
+    help: 'What is left until that threshold, as a share of the capacity. Absent for limits.',
+    samples({ ranked, danger: { cause, distance } }, add) {
+      const size = isLimit(cause) ? undefined : rowOf(ranked, cause).size;
+      if (distance !== undefined && size) add(shortened(distance / size), cause);
+    },
+  }),
+  nodeDangerPod: node({
+    name: 'evictrank_node_danger_pod_info',
+    labels: ['namespace', 'pod'],
+    help: 'Always 1. The pod that the nearest danger ends first. Only for nodes that are evicting or tight.',
+    samples({ danger: { state, pod } }, add) {
+      if (pod !== undefined && isDanger(state)) add(1, pod.namespace, pod.name);
+    },
+  }),
+} as const;
+
+export const podDangerGauges = {
+  podDanger: pod({
+    name: 'evictrank_pod_danger_info',
+    labels: ['cause', 'state'],
+    help: `Always 1. The nearest danger of a pod that is near a limit, or whose node has a signal in danger. For at most ${mostPodsInDanger} pods, those of evicting nodes first.`,
+    samples: ({ danger: { cause, state } }, add) => add(1, cause, state),
+  }),
+  podDangerRank: pod({
+    name: 'evictrank_pod_danger_rank',
+    labels: ['cause'],
+    help: 'Rank in the eviction order of that signal, for the same pods. Absent for limits.',
+    samples: ({ danger: { cause, rank } }, add) => add(rank, cause),
+  }),
+  podDangerDistance: pod({
+    name: 'evictrank_pod_danger_distance_bytes',
+    labels: ['cause'],
+    help: 'How much more memory or disk space can be used, at least, before the pod is evicted or reaches its limit, for the same pods. 0 if it can happen now.',
+    samples: ({ danger: { cause, distance } }, add) => add(bytesOf(cause, distance), cause),
+  }),
+} as const;

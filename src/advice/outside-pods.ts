@@ -19,7 +19,7 @@ const reachMs = 10 * 60_000;
 
 /** The error that an amount may have. */
 function toleranceOf(bytes: number): number {
-  return Math.max(8 * mebibyte, 0.1 * bytes);
+  return Math.max(4 * mebibyte, 0.1 * bytes);
 }
 
 function isSteady({ restBytes, changeBytes }: Difference): boolean {

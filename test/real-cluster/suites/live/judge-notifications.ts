@@ -58,7 +58,7 @@ function judgeOutcome(node: NodeTruth, firing: readonly Notification[]): readonl
   const checks = [
     isLeak &&
       warning(
-        'A leak is announced 3 minutes before the first eviction',
+        `A leak of ${minutesOfLeak(node)} minutes is announced 3 minutes before the first eviction`,
         named('EvictrankNodeNearEviction').find((sent) => isAbout(sent, node)),
         firstEvictionMs(node),
         leastWarningMs,
@@ -115,6 +115,10 @@ function namesFault({ sent, node }: OnNode, { pods }: Truth): string | false {
   const words = textOf(sent).split(/[\s,./]+/);
   const others = pods.filter(({ name }) => words.includes(name) && !evicted.includes(name));
   return others.length > 0 && `${quote(sent)}, but not ${others.map(({ name }) => name).join(', ')}`;
+}
+
+function minutesOfLeak(node: NodeTruth): number {
+  return Math.round((firstEvictionMs(node) - (node.episodes[0]?.fromMs ?? 0)) / minuteMs);
 }
 
 function firstEvictionMs(node: NodeTruth): number {

@@ -55,8 +55,7 @@ const leak: Scenario = async (stage, seconds) => {
     { kind: 'Pod', use: stage.dice.between(4, 8), priority: 'low' },
     database(stage),
   );
-  await sleep(20);
-  const headroomMib = await stage.headroomMib();
+  const headroomMib = await stage.settledHeadroomMib();
   const byMib = headroomMib + 40;
   await stage.growUntilEvicted({ culprit, byMib, seconds: (seconds * byMib) / headroomMib });
   return { isLeak: true };

@@ -160,6 +160,14 @@ export class Stage {
     return (await this.summary()).node.memory.availableBytes / mebibyte - thresholdMib;
   }
 
+  /** Waits until all workloads use their memory, which can take long on a busy machine. None may have ended. */
+  async settledHeadroomMib(): Promise<number> {
+    const leftMib = [...this.usedMib.values()].reduce((left, mib) => left - mib, this.capacityMib - thresholdMib);
+    await until('the memory of the pods', 240, async () => (await this.headroomMib()) <= leftMib);
+    await sleep(10);
+    return this.headroomMib();
+  }
+
   async workingSetMib(name: string): Promise<number> {
     const pod = (await this.summary()).pods.find(({ podRef }) => workloadOf(podRef.name) === name);
     return (pod?.memory?.workingSetBytes ?? 0) / mebibyte;

@@ -36,19 +36,7 @@ export function sumUpNode(
   times: readonly number[],
   { hasPods = false, endsWithEviction = false }: Circumstances = {},
 ): NodeSums {
-  const seriesOfPods = groupBy(
-    hours.flatMap(({ pods, keys }) => pods.map((series) => ({ series, keys }))),
-    ({ series: { labels }, keys }) => `${labels[keys.namespace]}/${labels[keys.pod]}`,
-  );
-  const ofPods = new Map(
-    [...seriesOfPods].map(([name, own]) => [
-      name,
-      highest(
-        own.map(({ series }) => series),
-        times,
-      ),
-    ]),
-  );
+  const ofPods = byName(hours, times, ({ pods }) => pods);
   const used = highest(
     hours.flatMap(({ node }) => node),
     times,
@@ -57,7 +45,7 @@ export function sumUpNode(
     hours.flatMap(({ allPods }) => allPods),
     times,
   );
-  const each = [...ofPods.values()];
+  const each = [...byName(hours, times, ({ pods, earlierPods = [] }) => [...pods, ...earlierPods]).values()];
   const pods = times.map((_time, i) => {
     const sampled = each.flatMap((values) => values[i] ?? []);
     return together[i] ?? (hasPods && sampled.length === 0 ? undefined : sum(sampled));
@@ -93,6 +81,26 @@ export function sumUpNode(
     outsideBytes: one && isOutsidePods(one, known) ? one.restBytes : undefined,
   }));
   return { ofPods, totals };
+}
+
+function byName(
+  hours: readonly NodeHour[],
+  times: readonly number[],
+  seriesOf: (hour: NodeHour) => readonly Series[],
+): NodeSums['ofPods'] {
+  const named = groupBy(
+    hours.flatMap((hour) => seriesOf(hour).map((series) => ({ series, keys: hour.keys }))),
+    ({ series: { labels }, keys }) => `${labels[keys.namespace]}/${labels[keys.pod]}`,
+  );
+  return new Map(
+    [...named].map(([name, own]) => [
+      name,
+      highest(
+        own.map(({ series }) => series),
+        times,
+      ),
+    ]),
+  );
 }
 
 function sum(amounts: readonly number[]): number {

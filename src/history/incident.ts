@@ -134,8 +134,11 @@ export function unexplainedBytes({ startMs, endMs, hours }: Incident): number {
   const start = times.indexOf(startMs);
   const isKnown = ({ outsideBytes }: NodeTotals): boolean => outsideBytes !== undefined;
   const nearest = [totals.slice(0, start + 1).findLast(isKnown), totals.slice(start).find(isKnown)];
-  const restBytes = subtract(totals[start]?.nodeBytes, totals[start]?.podsBytes) ?? 0;
-  return Math.max(0, restBytes - Math.max(...nearest.map((one) => one?.outsideBytes ?? 0)));
+  const known = nearest.flatMap((one) => one?.outsideBytes ?? []);
+  const rests = totals.map(({ nodeBytes, podsBytes }) => subtract(nodeBytes, podsBytes));
+  const outsideBytes =
+    known.length > 0 ? Math.max(...known) : Math.min(...rests.filter((bytes) => bytes !== undefined));
+  return Math.max(0, (rests[start] ?? 0) - Math.max(0, outsideBytes));
 }
 
 /** The first samples after an eviction. Later ones may show another shortage. */

@@ -91,8 +91,10 @@ export function planPastRemedies(
   const isCovered = usageBytes <= (ranked.pod.requestBytes ?? Number.POSITIVE_INFINITY);
   const requestBytes = isCovered ? undefined : coveringRequest(usageBytes, workload, snapshot.requestMargin);
   // If nothing shows who used up the headroom, it may have been this pod.
+  const unexplained = unexplainedBytes(incident);
   const unseenBytes =
-    unexplainedBytes(incident) + (isSeen ? 0 : (nearestThreshold(node.headroom)?.bytes ?? 0));
+    (wasGrowing || unexplained >= notableBytes ? unexplained : 0) +
+    (isSeen ? 0 : (nearestThreshold(node.headroom)?.bytes ?? 0));
   const isUsageKnown =
     reportedBytes !== undefined ||
     unseenBytes <= 0 ||

@@ -13,7 +13,14 @@ import { rangeUntil, type Steps } from '../prometheus/range-until.ts';
 import { askByName, askSamples, type Question } from './ask-in-parts.ts';
 import { inputCatalogue } from './catalogue.ts';
 import { hourMs } from './hours.ts';
-import { askOfEach, creationQuery, podsCreatedIn, scopeOfName, withoutNames } from './lifetimes.ts';
+import {
+  askOfEach,
+  type CreatedPod,
+  creationQuery,
+  podsCreatedIn,
+  scopeOfName,
+  withoutNames,
+} from './lifetimes.ts';
 import { nodeInputs } from './node-inputs.ts';
 import { staysCurrentMs } from './own-usage.ts';
 import { valuesOf } from './owner-inputs.ts';
@@ -34,6 +41,8 @@ export interface NodeHour {
   readonly cache: readonly Series[];
   /** Without the samples of earlier pods with the same name, and of pods that had ended. */
   readonly pods: readonly Series[];
+  /** The samples of earlier pods with the same name. They count only for the sum of all pods. */
+  readonly earlierPods?: readonly Series[];
   /** Also of pods that were never sampled. */
   readonly podsCreatedMs: readonly number[];
   /** Memory used outside of pods on the median node. */
@@ -90,11 +99,13 @@ export async function collectNodeHour(node: NodeName, question: Question): Promi
     }
     return [];
   }
+  const earlier: Series[] = [];
   async function usageOfPods({ query }: UsageSource): Promise<readonly Series[]> {
     const [byName, ofNewPods] = await Promise.all([
       askByName(valuesOf(pods, ksm.pod), (some) => look(query(narrow(scope, [oneOf(cadvisor.pod, some)])))),
       askOfEach(newPods, (pod) => query(scopeOfName(question.scope, pod), pod.createdAtMs), look),
     ]);
+    earlier.push(...beforeCreation(byName, newPods, cadvisor));
     return [...withoutNames(newPods, byName, cadvisor), ...ofNewPods];
   }
   const livingPods = (some: readonly string[]): string => {
@@ -121,7 +132,8 @@ export async function collectNodeHour(node: NodeName, question: Question): Promi
     look(`group(${series(scope, 'kube_node_info', isOnNode)})`),
     root === undefined ? [] : ask(`quantile(0.5, ${root.query(scope)} - ${kubepods.query(scope)})`),
   ]);
-  const each = whileLiving(sampled, living, listed[0]?.timesMs ?? [], scope.labels);
+  const whileListed = (usage: readonly Series[]): readonly Series[] =>
+    whileLiving(usage, living, listed[0]?.timesMs ?? [], scope.labels);
   const usualOutsideBytes = usual[0]?.value;
   const podsCreatedMs = [...new Set(creations.flatMap(({ values }) => values))].map(
     (seconds) => seconds * 1000,
@@ -132,10 +144,27 @@ export async function collectNodeHour(node: NodeName, question: Question): Promi
     node: whole,
     allPods,
     cache,
-    pods: each,
+    pods: whileListed(sampled),
+    earlierPods: whileListed(earlier),
     podsCreatedMs,
     usualOutsideBytes,
   };
+}
+
+/** The samples that the names of new pods had before these were created. */
+function beforeCreation(
+  usage: readonly Series[],
+  newPods: readonly CreatedPod[],
+  keys: LabelKeys,
+): readonly Series[] {
+  return newPods.flatMap(({ namespace, name, createdAtMs }) =>
+    usage
+      .filter(({ labels }) => labels[keys.namespace] === namespace && labels[keys.pod] === name)
+      .map(({ labels, timesMs, values }) => {
+        const earlierMs = timesMs.filter((atMs) => atMs < createdAtMs);
+        return { labels, timesMs: earlierMs, values: values.slice(0, earlierMs.length) };
+      }),
+  );
 }
 
 /**

@@ -67,6 +67,14 @@ it('finds a service that grew after the last scrape, and does not count deleted 
   expect(replay.join()).toMatch(/up to 67\d MiB more memory in use/);
 });
 
+it('counts the earlier pods of a StatefulSet as pods, not as usage outside pods', async () => {
+  const { memory } = await explain('job/queue-0');
+  const outside = memory.points.flatMap(({ outsideBytes }) => outsideBytes ?? []);
+  expect(outside.length).toBeGreaterThan(5);
+  // The node's only service used 2 MiB.
+  expect(Math.max(...outside) / 2 ** 20).toBeLessThan(6);
+});
+
 it('gives no rank and no remedy to a pod that was not sampled', async () => {
   const { rank, why, order, remedies } = await explain('job/early');
   expect({ rank, remedies }).toEqual({ rank: null, remedies: [] });

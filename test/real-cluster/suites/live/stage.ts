@@ -162,7 +162,10 @@ export class Stage {
 
   /** Waits until all workloads use their memory, which can take long on a busy machine. None may have ended. */
   async settledHeadroomMib(): Promise<number> {
-    const leftMib = [...this.usedMib.values()].reduce((left, mib) => left - mib, this.capacityMib - thresholdMib);
+    const leftMib = [...this.usedMib.values()].reduce(
+      (left, mib) => left - mib,
+      this.capacityMib - thresholdMib,
+    );
     await until('the memory of the pods', 240, async () => (await this.headroomMib()) <= leftMib);
     await sleep(10);
     return this.headroomMib();

@@ -36,7 +36,9 @@ function coverUsage(ranked: RankedPod, node: RankedNode, snapshot: Snapshot) {
   const fitsOnNode = fits(ranked, node, requestBytes);
   const usage =
     basis === 'now' ? 'what it uses now' : `its ${peakName(snapshot.windowSeconds, [need.summary])}`;
-  const atPeak = places.peak && `, and ${placeText(places.peak)} with every pod at its peak`;
+  const isSame = placeText(places.peak) === placeText(places.now);
+  const atPeak =
+    places.peak && `, ${isSame ? 'also' : `and ${placeText(places.peak)}`} with every pod at its peak`;
   const room =
     fitsOnNode === false ? ' The node cannot reserve that much more, so the pod may not fit there.' : '';
   return [

@@ -67,7 +67,8 @@ function howFar(
   }
   const limit = limitNames[nearest.signal];
   const start = `${isPast ? 'It would have been evicted' : 'Evicted'} once the node's pods ${use} another ${size(bytes)}`;
-  if (before === 0) return `${start}, which ${is} all the headroom of the node (${limit}).`;
+  if (before === 0)
+    return `${start}, which ${is} all the headroom of the node${nearest.signal === 'memory.available' ? '' : ` (${limit})`}.`;
   const now =
     nearest.bytes < 0
       ? `the node ${is} ${size(nearest.bytes)} past its eviction threshold`

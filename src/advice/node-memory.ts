@@ -148,7 +148,7 @@ function causeOf(grew: readonly Growth[], usualBytes: Amount, cacheGrownBytes: n
 function causeText(cause: Cause, isPast: boolean): string {
   const { namespace, pod, usedBytes, usualBytes, grownBytes, since } = cause;
   const [who, uses] = pod === undefined ? ['System services', 'use'] : [`Pod ${namespace}/${pod}`, 'uses'];
-  const usual = usualBytes === undefined ? '' : `, ${readableBytes(usualBytes)} on other nodes`;
+  const usual = usualBytes === undefined ? '' : ` (typical: ${readableBytes(usualBytes)})`;
   const cache = cause.isMostlyCache ? ', mostly page cache' : '';
   const growth =
     grownBytes < notableBytes

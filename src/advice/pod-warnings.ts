@@ -1,26 +1,61 @@
-/** What threatens a pod other than memory. */
+/** What threatens a pod other than an eviction for memory. */
 
+import { readableBytes } from '../foundation/byte-text.ts';
 import { conditionOf } from '../kubelet/conditions.ts';
 import { isCriticalPod } from '../kubelet/critical.ts';
-import { isDiskOrPidSignal } from '../kubelet/threshold.ts';
-import { rowOf } from '../ranking/signal-row.ts';
+import { isDiskOrPidSignal, SIGNALS } from '../kubelet/threshold.ts';
+import { type Place, type RowSignal, rowOf } from '../ranking/signal-row.ts';
 import type { FoundPod } from '../ranking/snapshot.ts';
 import { isDanger, verdictsByCondition } from '../ranking/worst-signal.ts';
-import { limitsOf } from './own-limits.ts';
+import { nearestLimitDanger } from './limit-danger.ts';
+import { type DangerCause, nearestDanger } from './nearest-danger.ts';
+import { nearStorageLimit } from './own-limits.ts';
 import { amountText } from './signal-wording.ts';
 import { type Verbs, verbsFor } from './tense.ts';
-import { ordinal } from './wording.ts';
+import { ordinal, sentences } from './wording.ts';
+
+export interface PodWarning {
+  readonly cause: DangerCause;
+  readonly sentence: string;
+}
+
+interface PressureWarning extends PodWarning {
+  /** What the kubelet compares. */
+  readonly reason?: string | undefined;
+}
+
+/** Each limit that is near and each other signal in danger, with its reason. The nearest danger comes first. */
+export function podWarnings(found: FoundPod, isPast = false): readonly PodWarning[] {
+  const limit = nearestLimitDanger(found, isPast);
+  const all: PodWarning[] = [
+    ...(limit === undefined ? [] : [{ cause: 'memory_limit' as const, sentence: limit.sentence }]),
+    ...pressuresOn(found, verbsFor(isPast)).map(({ cause, sentence, reason }) => ({
+      cause,
+      sentence: sentences(sentence, reason).join(' '),
+    })),
+  ];
+  const nearest = nearestDanger(found)?.cause;
+  return all.sort((a, b) => Number(b.cause === nearest) - Number(a.cause === nearest));
+}
 
 /** Sentences on its fullest storage limit, if it is near, and on its rank for other signals that are in danger. */
 export function pressureWarnings(found: FoundPod, isPast = false): readonly string[] {
-  const { pod } = found.ranked;
-  if (isCriticalPod(pod)) return [];
-  const [fullest] = limitsOf(pod);
-  return [...(fullest?.isNear ? [fullest.sentence] : []), ...nodeWarnings(found, verbsFor(isPast))];
+  return pressuresOn(found, verbsFor(isPast)).map(({ sentence }) => sentence);
 }
 
-function nodeWarnings({ ranked, node }: FoundPod, { is, reports }: Verbs): readonly string[] {
-  return verdictsByCondition(node).flatMap(({ signal, state }) => {
+function pressuresOn(found: FoundPod, verbs: Verbs): readonly PressureWarning[] {
+  const { pod } = found.ranked;
+  if (isCriticalPod(pod)) return [];
+  const limit = nearStorageLimit(pod);
+  return [
+    ...(limit === undefined ? [] : [{ cause: 'storage_limit' as const, sentence: limit.sentence }]),
+    ...nodeWarnings(found, verbs),
+  ];
+}
+
+function nodeWarnings({ ranked, node }: FoundPod, verbs: Verbs): readonly PressureWarning[] {
+  const { is, reports } = verbs;
+  return verdictsByCondition(node).flatMap(({ signal, state }): PressureWarning[] => {
     const row = rowOf(node, signal);
     if (!(isDiskOrPidSignal(signal) && isDanger(state)) || row.isOff) return [];
     const isMeasured = isDanger(row.state);
@@ -28,9 +63,19 @@ function nodeWarnings({ ranked, node }: FoundPod, { is, reports }: Verbs): reado
       ? `Its node ${is} low on ${signal}.`
       : `Its node ${reports} ${conditionOf(signal)}.`;
     const place = row.order?.find(({ pod }) => pod === ranked.pod);
-    if (place?.now.rank === undefined) return `${head} The pod's rank for that is unknown.`;
+    if (place?.now.rank === undefined)
+      return [{ cause: signal, sentence: `${head} The pod's rank for that is unknown.` }];
     const { distance } = place;
     const when = distance ? `, after at least another ${amountText(distance, signal)}` : '';
-    return `${head} For that, the pod ${is} ${ordinal(place.now.rank)}${place.now.tied ? ' (tied)' : ''} to be evicted${when}.`;
+    const sentence = `${head} For that, the pod ${is} ${ordinal(place.now.rank)}${place.now.tied ? ' (tied)' : ''} to be evicted${when}.`;
+    const due = distance === 0 && `The threshold ${is} met.`;
+    return [{ cause: signal, sentence, reason: sentences(due, reasonOf(place, signal, verbs)).join(' ') }];
   });
+}
+
+function reasonOf({ pod, usage, request }: Place, signal: RowSignal, { uses, requests, has }: Verbs): string {
+  if (usage === undefined) return `The kubelet ${has} no stats for it.`;
+  const isRequested = SIGNALS[signal].resource === 'ephemeral-storage';
+  const requested = isRequested ? `, ${requests} ${request ? readableBytes(request) : 'no storage'},` : '';
+  return `It ${uses} ${amountText(usage, signal)}${requested} and ${has} priority ${pod.priority}.`;
 }

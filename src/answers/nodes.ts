@@ -14,6 +14,7 @@ import { countQosClasses, countQosInversions } from '../ranking/qos-classes.ts';
 import { rowOf } from '../ranking/signal-row.ts';
 import type { Basis, RankedNode, Snapshot } from '../ranking/snapshot.ts';
 import { firstMet, worstSignal } from '../ranking/worst-signal.ts';
+import { nodeDangerFacts, nodeDangerField } from './danger.ts';
 import { diskAndPidFacts, diskAndPidFields, storageLimit } from './disk-and-pids.ts';
 import {
   actions,
@@ -45,6 +46,7 @@ import { signalFacts, signalFields } from './signals.ts';
 const verdictFields = {
   ...signalFields,
   ...outlookFields,
+  danger: nodeDangerField,
   nearLimits: z
     .array(storageLimit)
     .describe('The fullest limit of each pod that is known to be close to one.'),
@@ -62,6 +64,7 @@ function verdictsOn({ nodes, isPast }: Snapshot): (ranked: RankedNode) => Verdic
     extend(signalFacts(ranked), {
       ...(isPast && { sentence: describePast(ranked, worstSignal(ranked).signal) }),
       ...outlookFacts(ranked),
+      danger: nodeDangerFacts(ranked),
       nearLimits: nearLimits([ranked]),
       outsideUse: outsideUseOf(ranked),
     });

@@ -1,11 +1,14 @@
 import { z } from 'zod';
 import { type ExplanationExtras, explainPod } from '../advice/explain/pod-explanation.ts';
 import { nearestLimitDanger } from '../advice/limit-danger.ts';
+import { nearestDanger } from '../advice/nearest-danger.ts';
 import { limitsOf } from '../advice/own-limits.ts';
-import { pressureWarnings } from '../advice/pod-warnings.ts';
+import { podWarnings, pressureWarnings } from '../advice/pod-warnings.ts';
 import type { MemoryByContainer } from '../cluster/container-memory.ts';
 import type { FoundPod, Snapshot } from '../ranking/snapshot.ts';
+import { verdictOf } from '../ranking/worst-signal.ts';
 import { containerUse, containerUses, limitDanger } from './containers.ts';
+import { dangerCause, podDangerFacts, podDangerField } from './danger.ts';
 import { storageLimit } from './disk-and-pids.ts';
 import { actions, orderedPod, orderedPodOf } from './memory-order.ts';
 import { olderKinds, type WithOlderFields, withOlderFields } from './older-explanation.ts';
@@ -152,6 +155,11 @@ export const podExplanation = z
       .describe('Fullest first; null if the source does not have them.'),
     containers: z.array(containerUse).nullable().describe('Null if the source does not have them.'),
     limitDanger,
+    danger: podDangerField,
+    isMemoryFine: z.boolean().describe('True if its node is known to have enough memory.'),
+    warnings: z
+      .array(z.object({ cause: dangerCause, sentence: z.string() }))
+      .describe('Each danger other than the eviction for memory, the nearest first.'),
     pressureWarnings: sentences.describe(
       'Dangers other than memory: a storage limit, or the disk or process IDs of its node.',
     ),
@@ -208,6 +216,9 @@ export function explainedPod(
         ? containerUses(detail.spec, 'memory' in detail ? detail.memory : undefined)
         : undefined,
     limitDanger: nearestLimitDanger(found, snapshot.isPast),
+    danger: podDangerFacts(nearestDanger(found)),
+    isMemoryFine: verdictOf(found.node, 'memory.available').state === 'fine',
+    warnings: podWarnings(found, snapshot.isPast),
     pressureWarnings: pressureWarnings(found, snapshot.isPast),
     explanation: withOlderFields(explainPod(snapshot, found, extras), found),
   };

@@ -6,6 +6,7 @@ import { isCriticalPod } from '../kubelet/critical.ts';
 import { nearestThreshold } from '../kubelet/headroom.ts';
 import { kernelRankLookup } from '../ranking/kernel-order.ts';
 import type { Basis, RankedNode, RankedPod, Snapshot } from '../ranking/snapshot.ts';
+import { dangerDistances, dangerLookup, podDangerFacts, podDangerField } from './danger.ts';
 import { kernelRank, orderedPodFields, orderedPodOf } from './memory-order.ts';
 import { indexAfter, type PodCursor, readCursor, type SortKey, writeCursor } from './pod-cursor.ts';
 import { podHistory, podHistoryOf } from './pod-history.ts';
@@ -45,7 +46,7 @@ export const podOrders = {
   peak_rank: ({ peak }) => peak.rank,
 } satisfies Readonly<Record<string, SortValue>>;
 type Order = keyof typeof podOrders;
-const orderNames = [...(Object.keys(podOrders) as Order[]), 'headroom' as const];
+const orderNames = [...(Object.keys(podOrders) as Order[]), 'headroom' as const, 'danger' as const];
 
 export const podListParameters = z.strictObject({
   cluster: name.optional(),
@@ -60,7 +61,7 @@ export const podListParameters = z.strictObject({
     .enum([...orderNames, ...orderNames.map((order) => `-${order}` as const)])
     .default('node')
     .describe(
-      'distance lists the pods that are evicted first at the top, headroom the pods of the node with the least headroom. A leading minus sorts in descending order.',
+      'danger lists the pods that are closest to their nearest danger at the top, distance those that are evicted first for memory, headroom the pods of the node with the least headroom. A leading minus sorts in descending order.',
     ),
   search: name.optional().describe('Part of namespace/name, or a workload such as deploy/api.'),
   limit: z.coerce.number().int().min(1).max(1000).default(100),
@@ -87,6 +88,7 @@ export const podList = z
         ...priorityFields,
         ...podHistory.shape,
         kernelRank,
+        danger: podDangerField,
       }),
     ),
     nextCursor: z.string().nullable().describe('The cursor of the next page; null on the last page.'),
@@ -129,19 +131,21 @@ export function podListOf({ nodes, evaluatedAtMs }: Snapshot, query: PodListQuer
   const end = start + limit;
   const last = end < pods.length ? pods[end - 1] : undefined;
   const kernelRankOf = kernelRankLookup();
+  const dangerOf = dangerLookup();
   const byName = new Map(nodes.map((one) => [`${one.node.cluster}/${one.node.name}`, one]));
   return {
-    pods: pods.slice(start, end).map((ranked) => ({
-      ...clusterField(ranked.pod.cluster),
-      node: ranked.pod.node,
-      ...orderedPodOf(ranked, wanted.basis),
-      priorityClass: ranked.pod.priorityClass,
-      ...podHistoryOf(ranked),
-      kernelRank: kernelRankOf(
-        byName.get(`${ranked.pod.cluster}/${ranked.pod.node}`) as RankedNode,
-        ranked.pod,
-      ),
-    })),
+    pods: pods.slice(start, end).map((ranked) => {
+      const node = byName.get(`${ranked.pod.cluster}/${ranked.pod.node}`) as RankedNode;
+      return {
+        ...clusterField(ranked.pod.cluster),
+        node: ranked.pod.node,
+        ...orderedPodOf(ranked, wanted.basis),
+        priorityClass: ranked.pod.priorityClass,
+        ...podHistoryOf(ranked),
+        kernelRank: kernelRankOf(node, ranked.pod),
+        danger: podDangerFacts(dangerOf({ node, ranked })),
+      };
+    }),
     nextCursor: last && writeCursor(last.pod, sort, keyOf(last)),
     total: pods.length,
     priorities: prioritiesOf(evictable),
@@ -153,6 +157,7 @@ function sortValueOf(sort: string, nodes: readonly RankedNode[], after: PodCurso
   // Equal values keep the order of the snapshot: by cluster, then by node.
   if (sort === 'node') return () => undefined;
   const order = sort.replace('-', '');
+  if (order === 'danger') return dangerDistances(nodes);
   if (order !== 'headroom') return podOrders[order as Order];
   const byNode = new Map<string, SortKey>(
     nodes.map(({ node, headroom }) => [`${node.cluster}/${node.name}`, nearestThreshold(headroom)?.bytes]),

@@ -84,8 +84,7 @@ export async function explainPod(name: string, given: PodOptions, context: Comma
         explanationText(
           explained,
           { ...layout, isWide: given.verbose === true },
-          loaded.snapshot.isPast,
-          kills,
+          { target: loaded.snapshot, isPast: loaded.snapshot.isPast, kills },
         ),
       ...dataFormats(explained),
     }),

@@ -6,6 +6,7 @@ import { formatMoment } from '../foundation/time.ts';
 import { parseKubeletConfig } from '../kubelet/kubelet-config.ts';
 import type { KubeletRules } from '../kubelet/kubelet-version.ts';
 import { clustersIn, isHistoryKnown, type RankedNode, type Snapshot } from '../ranking/snapshot.ts';
+import { isDanger, worstSignal } from '../ranking/worst-signal.ts';
 import type { HistoryContext } from '../sources/history/object-ends.ts';
 import { loadSource } from '../sources/load.ts';
 import type { Loaded, Needs, Source, SourceContext } from '../sources/source.ts';
@@ -60,22 +61,36 @@ function checkOneCluster({ nodes }: Snapshot, source: Source, { note }: CommandC
 
 const mostProblems = 5;
 
-/** Notes the problems with the data of these nodes, not those of other nodes or priority classes. */
+/** An answer about more nodes is a survey, which the data of one calm node hardly changes. */
+const fewNodes = 5;
+/** Counting so few would save nothing. */
+const fewProblems = 2;
+
+/** Notes the problems with the data that change an answer about these nodes, and counts the rest of theirs. */
 export function noteProblems(
   snapshot: Snapshot,
   nodes: readonly RankedNode[],
   context: Pick<CommandContext, 'note'>,
 ): void {
+  const problems = problemsOf(nodes, snapshot);
+  const isSurvey = nodes.length > fewNodes && problems.length > fewProblems;
+  const inDanger = (node: RankedNode): boolean => isDanger(worstSignal(node).state);
+  const shown = (isSurvey ? problemsOf(nodes.filter(inDanger), snapshot) : problems).slice(0, mostProblems);
+  for (const { message, remedy } of shown) context.note(`${message} (${remedy})`);
+  const more = problems.length - shown.length;
+  if (more === 0) return;
+  const counted = count(more, shown.length === 0 ? 'data problem' : 'more problem');
+  context.note(`${counted}: evictrank check with the same source lists all`);
+}
+
+/** Leaves out the problems of other nodes and of their priority classes. */
+function problemsOf(nodes: readonly RankedNode[], snapshot: Snapshot): Snapshot['problems'] {
   const subjectsOf = (some: readonly RankedNode[]) =>
     new Set(some.flatMap(({ node, pods }) => [node.name, ...pods.map(({ pod }) => pod.priorityClass)]));
   const [all, own] = [subjectsOf(snapshot.nodes), subjectsOf(nodes)];
-  const problems = snapshot.problems.filter(({ subject, nodes = [subject] }) =>
+  return snapshot.problems.filter(({ subject, nodes = [subject] }) =>
     nodes.some((name) => own.has(name) || !all.has(name)),
   );
-  for (const { message, remedy } of problems.slice(0, mostProblems)) context.note(`${message} (${remedy})`);
-  const more = problems.length - mostProblems;
-  if (more > 0)
-    context.note(`${count(more, 'more problem')}: evictrank check with the same source lists all`);
 }
 
 /** @throws CommandError if peaks are unknown. */

@@ -1,5 +1,7 @@
 /** `pods --sort-by`. As in `kubectl top`, amounts are sorted largest first; as in `kubectl get`, fields ascending. */
+
 import { InvalidArgumentError, Option } from 'commander';
+import { dangerDistances, dangerLookup } from '../answers/danger.ts';
 import type { PlaceRow } from '../answers/disk-and-pids.ts';
 import { podOrders } from '../answers/pods.ts';
 import { UsageError } from '../foundation/errors.ts';
@@ -68,6 +70,18 @@ export function sortPods(pods: readonly FoundPod[], order: PodOrder | undefined)
     sortBy(some, ({ ranked }) => by.ofMemory(ranked, 'now'), by);
   const nextFirst = sorted(sorted(pods, orders.rank), orders.distance);
   return order === undefined ? nextFirst : sorted(nextFirst, order);
+}
+
+/** The same with the rank and distance of each pod's nearest danger. */
+export function sortByDanger(pods: readonly FoundPod[], order: PodOrder | undefined): readonly FoundPod[] {
+  const dangerOf = dangerLookup();
+  const distanceOf = dangerDistances([...new Set(pods.map(({ node }) => node))]);
+  const byRank = (some: readonly FoundPod[]): FoundPod[] =>
+    sortBy(some, (found) => (dangerOf(found) ?? found.ranked.now).rank);
+  const nextFirst = sortBy(byRank(pods), ({ ranked }) => distanceOf(ranked));
+  if (order === undefined || order === orders.distance) return nextFirst;
+  if (order === orders.rank) return byRank(nextFirst);
+  return sortBy(nextFirst, ({ ranked }) => order.ofMemory(ranked, 'now'), order);
 }
 
 /** The same for disk and process IDs. @throws UsageError if only memory has the value. */

@@ -6,7 +6,7 @@ import { describeError, UsageError } from '../foundation/errors.ts';
 import { type Clock, parseMoment, systemClock } from '../foundation/time.ts';
 import type { CommandContext } from './command-context.ts';
 import { wrap } from './terminal/table.ts';
-import { layoutOf, printable, processTerminal, type Terminal } from './terminal/terminal.ts';
+import { layoutOf, processTerminal, type Terminal } from './terminal/terminal.ts';
 
 interface CommandFile {
   /** Adds the options of the command and what it does. */
@@ -65,6 +65,7 @@ function withCommand(words: readonly string[]): readonly string[] {
     if (words.some((word) => /^(?:-h|-V|--help|--version)$/.test(word))) return words;
     return [words.some((word) => /^(?:-n|--namespace)/.test(word)) ? 'pods' : 'nodes', ...words];
   }
+  if (name === 'version') return ['--version'];
   if (readWorkloadName(name).kind !== undefined && !/^pods?\//.test(name))
     return ['pods', name, ...options, ...more];
   const [, kind, own] = /^(node|pod)s?(?:\/(.+))?$/.exec(name) ?? [];
@@ -90,6 +91,7 @@ function checkCommand(program: Command, [first, second, ...more]: readonly strin
   let meant = `${isPod ? 'pod' : 'node'} ${word}`;
   // A verb of kubectl, such as in `get pods`.
   if (second !== undefined && names.includes(second)) meant = [second, ...more].join(' ');
+  else if (word === 'top') meant = 'pods';
   else if (distance(word, near) <= word.length / 3) meant = near;
   throw new UsageError(`unknown command ${word}; did you mean: ${program.name()} ${meant}`);
 }
@@ -122,7 +124,9 @@ export async function runProgram(
   let exitCode = 0;
   const notes: string[] = [];
   const tellNotes = (): void => {
-    for (const note of new Set(notes.splice(0))) terminal.note(`evictrank: ${printable(note)}\n`);
+    const width = terminal.isOutputTerminal ? terminal.columns : undefined;
+    for (const note of new Set(notes.splice(0)))
+      terminal.note(`${wrap(`evictrank: ${note}`, { ...layout, width }, { hang: 2 }).join('\n')}\n`);
   };
   const context: CommandContext = {
     terminal,

@@ -8,7 +8,7 @@ export interface SignalOptions {
 }
 
 export function signalOption(byDefault: string): Option {
-  return new Option('--signal <NAME>', `resource that runs short; default: ${byDefault}`).choices(
+  return new Option('--signal <NAME>', `resource that runs short (default: ${byDefault})`).choices(
     signalNames,
   );
 }

@@ -57,17 +57,21 @@ export async function withKubectl<T>(
   process.once('exit', end).once('SIGINT', interrupt).once('SIGTERM', interrupt).once('SIGHUP', interrupt);
   let isReady = false;
   let complaint = '';
+  let hasShown = false;
   proxy.stderr.setEncoding('utf8').on('data', (text: string) => {
     // kubectl may prompt for a login. Errors that end it are thrown below.
     if (!isReady && (complaint !== '' || /^error\b/i.test(text))) complaint += text;
-    else if (!logLine.test(text)) show(text);
+    else if (!logLine.test(text)) {
+      hasShown = true;
+      show(text);
+    }
   });
   try {
     await Promise.race([
       once(proxy.stdout, 'data'),
       once(proxy, 'close').then(() => {
         throw new KubernetesApiError(
-          `kubectl: ${complaint.trim().replace(/^error: /i, '') || 'exited without a message'}`,
+          `kubectl: ${complaint.trim().replace(/^error: /i, '') || (hasShown ? 'exited after the message above' : 'exited without a message')}`,
         );
       }),
     ]);

@@ -53,6 +53,21 @@ function decode(text: string): string {
   }
 }
 
+/** A dashboard's link has the time of its last refresh, which users mean as now. */
+const presentMs = 5 * 60_000;
+
+/** The address of a node or pod without a time of the last minutes. */
+export function withoutPresentTime(hash: string, nowMs: number): string {
+  const { path, parameters, scope } = parseAddress(hash);
+  const isPresent = Math.abs(nowMs - Date.parse(scope.at ?? '')) < presentMs;
+  if (!isPresent || (path[0] !== 'nodes' && path[0] !== 'pods')) return hash;
+  return formatAddress(path, { ...queryOf(parameters), at: null });
+}
+
+function queryOf(parameters: URLSearchParams): Query {
+  return Object.fromEntries([...parameters.keys()].map((name) => [name, parameters.getAll(name)]));
+}
+
 export function useAddress(): Address {
   const [hash, setHash] = useState(location.hash);
   useEffect(() => {
@@ -67,7 +82,6 @@ export function useAddress(): Address {
 
 /** Without a history entry: the back button would otherwise undo a search letter by letter. */
 export function replaceParameters({ path, parameters }: Address, query: Query): void {
-  const present = Object.fromEntries([...parameters.keys()].map((name) => [name, parameters.getAll(name)]));
-  history.replaceState(null, '', formatAddress(path, { ...present, ...query }));
+  history.replaceState(null, '', formatAddress(path, { ...queryOf(parameters), ...query }));
   dispatchEvent(new Event('hashchange'));
 }

@@ -2,7 +2,7 @@ import { type ComponentType, render } from 'preact';
 import { count, windowName } from '../advice/wording.ts';
 import type { Status } from '../answers/status.ts';
 import { historyProgress, isHistoryKnown } from '../ranking/snapshot.ts';
-import { type Address, useAddress, viewAddress } from './address.ts';
+import { type Address, useAddress, viewAddress, withoutPresentTime } from './address.ts';
 import { currentAddress } from './older-addresses.ts';
 import { DataPage } from './pages/data.tsx';
 import { EvictionPage, EvictionsPage } from './pages/evictions.tsx';
@@ -144,6 +144,9 @@ function ServiceNotice() {
 
 const root = document.getElementById('page');
 if (root !== null) {
+  // Only for links from elsewhere: the page's own links to a recent eviction mean that time.
+  const present = withoutPresentTime(location.hash, Date.now());
+  if (present !== location.hash) history.replaceState(null, '', present);
   render(
     <ServiceProvider>
       <App />

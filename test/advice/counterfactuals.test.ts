@@ -127,7 +127,7 @@ describe('the counterfactuals of one pod', () => {
   test('cover the peak of a pod over its request, and list every other class', () => {
     expect(of('batch').map(({ sentence }) => sentence)).toMatchInlineSnapshot(`
       [
-        "A memory request of 1Mi would cover its known peak: it would be 2nd of 3, and 2nd of 3 with every pod at its peak. The node cannot reserve that much more, so the pod may not fit there.",
+        "A memory request of 1Mi would cover its known peak: it would be 2nd of 3, also with every pod at its peak. The node cannot reserve that much more, so the pod may not fit there.",
         "With priority class high (9) it would be 2nd of 3.",
         "With priority class mid (5) it would be 1st of 3.",
       ]
@@ -136,7 +136,7 @@ describe('the counterfactuals of one pod', () => {
 
   test('combine a request that does not change the rank with a class that does', () => {
     expect(of('api').map(({ sentence }) => sentence)).toEqual([
-      'A memory request of 1Mi would cover its 7-day peak. With priority class high as well, it would be 3rd of 3, and 3rd of 3 with every pod at its peak. The node cannot reserve that much more, so the pod may not fit there.',
+      'A memory request of 1Mi would cover its 7-day peak. With priority class high as well, it would be 3rd of 3, also with every pod at its peak. The node cannot reserve that much more, so the pod may not fit there.',
       'With priority class high (9) it would be 2nd of 3.',
       'With priority class low (-10) it would be 2nd of 3.',
     ]);

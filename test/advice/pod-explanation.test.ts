@@ -267,7 +267,7 @@ describe('the distance in words', () => {
     [
       'the first pod has all of the headroom',
       [{ name: 'it' }],
-      "Evicted once the node's pods use another 400 B, which is all the headroom of the node (limited by the node).",
+      "Evicted once the node's pods use another 400 B, which is all the headroom of the node.",
     ],
     [
       'a later pod also has the memory of pods evicted before it',

@@ -32,11 +32,6 @@ describe('evictrank explain', () => {
       What would change it
         - A memory request of 1152Mi would cover what it uses now: it would be 6th of 6.
 
-        WITH PRIORITY CLASS  PRIORITY  PLACE NOW
-        (none)                    500  2nd of 6
-        (none)                      0  1st of 6
-        (none)                   -100  1st of 6
-
       QoS class Burstable
         - Some cpu or memory request or limit is set, but not every limit is set and equal to its request.
         - controller: cpu request 100m, but no limit. To be Guaranteed: controller: set the cpu limit to

@@ -103,7 +103,7 @@ describe('the evictions of the demo', () => {
       const explained = await json<PastEviction>('evictions', `${namespace}/${pod}`);
       expect(explained.rank, pod).toBe(1);
       expect(explained.memory.cause).toMatch(
-        /^System services used 1\d(\.\d)? GiB, (4|5)\d\d(\.\d)? MiB on other nodes; up 2\.\d GiB since \d\d:\d\d UTC\.$/,
+        /^System services used 1\d(\.\d)? GiB \(typical: (4|5)\d\d(\.\d)? MiB\); up 2\.\d GiB since \d\d:\d\d UTC\.$/,
       );
       expect(explained.why).toMatch(/ it (used|requested) .* had a lower priority\.$/);
       expect(explained.remedies[0]).toMatch(/^\d+Mi less memory used by system services/);

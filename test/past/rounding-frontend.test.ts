@@ -87,7 +87,7 @@ it('explains an eviction by the hour before it and the minutes after it', async 
 
 it('names what grew in node --history', async () => {
   expect(await run('node', caseNodes.underPressure, '--history')).toMatch(
-    /System services use .* on other nodes/,
+    /System services use .* \(typical: /,
   );
 });
 

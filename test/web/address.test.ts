@@ -1,7 +1,7 @@
 import fc from 'fast-check';
 import type { Browser } from 'playwright-core';
 import { afterAll, beforeAll, expect, it, onTestFinished } from 'vitest';
-import { formatAddress, parseAddress } from '../../src/web/address.ts';
+import { formatAddress, parseAddress, withoutPresentTime } from '../../src/web/address.ts';
 import { nodeOf, podOf, snapshotOf } from '../ranking/sample-snapshot.ts';
 import { startBrowser } from './browser.ts';
 import { servePage } from './page-server.ts';
@@ -40,4 +40,14 @@ it('follows an address that changes during the first render', async () => {
   await page.goto(`${server.url}/#/nodes`);
   await page.getByRole('heading', { level: 1, name: 'Workloads' }).waitFor();
   expect(page.url()).toContain('#/workloads');
+});
+
+it.each([
+  ['#/nodes/a?cluster=b&at=2026-01-01T11:58:00.000Z', '#/nodes/a?cluster=b'],
+  ['#/pods/a/b?at=2026-01-01T12:00:20Z', '#/pods/a/b'],
+  ['#/nodes/a?at=2026-01-01T11:50Z', '#/nodes/a?at=2026-01-01T11:50Z'],
+  ['#/nodes/a?at=yesterday', '#/nodes/a?at=yesterday'],
+  ['#/evictions/a/b?at=2026-01-01T11:58Z', '#/evictions/a/b?at=2026-01-01T11:58Z'],
+])('opens %s at noon as %s', (hash, expected) => {
+  expect(withoutPresentTime(hash, Date.parse('2026-01-01T12:00Z'))).toBe(expected);
 });

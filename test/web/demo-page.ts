@@ -14,7 +14,11 @@ import { openPage, startBrowser } from './browser.ts';
  */
 async function startDemoService(
   cluster: DemoCluster,
-): Promise<{ readonly service: TestService; stop(): Promise<void> }> {
+): Promise<{
+  readonly service: TestService;
+  readonly sourceFlags: readonly string[];
+  stop(): Promise<void>;
+}> {
   const classes = Object.entries(cluster.priorityClasses).map(([name, value]) => `${name}=${value}`);
   const { nowMs } = cluster;
   const prometheus = await startPrometheusWith(
@@ -26,11 +30,13 @@ async function startDemoService(
     }),
   );
   try {
+    const settings = [`--priority-classes=${classes.join(',')}`, '--window.duration=2h'];
     const service = await startTestService(prometheus.url, {
-      flags: [`--priority-classes=${classes.join(',')}`, '--window.duration=2h', '--refresh.interval=30m'],
+      flags: [...settings, '--refresh.interval=30m'],
     });
     return {
       service,
+      sourceFlags: [`--prometheus.url=${prometheus.url}`, ...settings],
       async stop() {
         await service.stop();
         await prometheus.stop();
@@ -44,9 +50,14 @@ async function startDemoService(
 
 /** The page of that service, in a browser. */
 export async function startDemoPage(cluster = buildDemoCluster({ nowMs: Date.now(), nodes: 16, pods: 1 })) {
-  const [browser, { service, stop }] = await Promise.all([startBrowser(), startDemoService(cluster)]);
+  const [browser, { service, sourceFlags, stop }] = await Promise.all([
+    startBrowser(),
+    startDemoService(cluster),
+  ]);
   return {
     service,
+    /** With these, a command reads the same data as the service. */
+    sourceFlags,
     /** Opens a view and waits until it shows the text. */
     async open(hash: string, text: string, options: Parameters<typeof openPage>[2] = {}): Promise<Page> {
       const { page } = await openPage(browser, `${service.url}/${hash}`, options);

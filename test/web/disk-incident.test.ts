@@ -1,13 +1,18 @@
-import { afterAll, beforeAll, expect, it } from 'vitest';
+import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { buildDemoCluster } from '../../demo/cluster/demo-cluster.ts';
+import { caseNodes } from '../../demo/cluster/demo-nodes.ts';
 import { diskNode, withDiskIncident } from '../../demo/cluster/disk-incident.ts';
+import type { NodeList } from '../../src/answers/nodes.ts';
 import type { PastEviction } from '../../src/answers/past.ts';
+import type { PodList } from '../../src/answers/pods.ts';
+import { startSession } from '../cli/session.ts';
+import { agrees, dangersInTable, dangersOnPage, type ShownDanger } from './danger-views.ts';
 import { startDemoPage } from './demo-page.ts';
 
 let demo: Awaited<ReturnType<typeof startDemoPage>>;
 beforeAll(async () => {
   const whole = withDiskIncident(buildDemoCluster({ nowMs: Date.now(), nodes: 16, pods: 1 }));
-  const names = [diskNode, 'ip-10-0-1-8'];
+  const names = [diskNode, 'ip-10-0-1-8', caseNodes.underPressure, 'ip-10-0-3-52'];
   demo = await startDemoPage({
     ...whole,
     nodes: whole.nodes.filter(({ name }) => names.includes(name)),
@@ -18,7 +23,7 @@ afterAll(() => demo?.stop());
 
 it('lists the node with the headroom and the next pod for disk', async () => {
   const page = await demo.open('#/nodes', 'reports DiskPressure');
-  expect(await page.locator('tbody tr').first().textContent()).toMatch(
+  expect(await page.locator('tbody tr', { hasText: diskNode }).textContent()).toMatch(
     /Disk.5\d\d\sMiB.*batch\/report-scratch/,
   );
 });
@@ -26,7 +31,7 @@ it('lists the node with the headroom and the next pod for disk', async () => {
 it('shows the pod that fills the disk, and what is assumed', async () => {
   const page = await demo.open(`#/nodes/${diskNode}`, 'Order for imagefs.available');
   expect(await page.getByRole('region', { name: 'State' }).textContent()).toContain('accounts/audit-spool');
-  expect(await page.getByRole('table', { name: 'Signals' }).textContent()).toContain(
+  expect(await page.getByRole('table', { name: 'Signals', exact: true }).textContent()).toContain(
     'assumed 15 GiB/ (assumed)',
   );
 });
@@ -65,6 +70,85 @@ it('labels the memory values in the row of a node that is short of disk', async 
     expect(
       cells.map((text) => text.endsWith('memory')),
       label,
-    ).toEqual([true, false]);
+    ).toEqual([false, true, false, false]);
   }
+});
+
+describe('the nearest danger', () => {
+  let pods: PodList['pods'];
+  let nodes: NodeList['nodes'];
+  let nowMs: number;
+  beforeAll(async () => {
+    const list = await demo.service.json<PodList>('/api/v1/pods?sort=danger&limit=1000');
+    const isNear = ({ danger }: { danger: { state: string } | null }) =>
+      /evicting|tight/.test(danger?.state ?? '');
+    pods = list.pods.filter(isNear);
+    nodes = (await demo.service.json<NodeList>('/api/v1/nodes')).nodes.filter(isNear);
+    nowMs = Date.parse(list.evaluatedAt);
+  });
+
+  async function run(words: readonly string[], terminal = {}) {
+    const session = startSession({ nowMs, environment: { NO_COLOR: '1' }, ...terminal });
+    const result = await session.run(...words, ...demo.sourceFlags);
+    session.end();
+    return result;
+  }
+
+  const podsThatDiffer = (shown: ReadonlyMap<string, ShownDanger>) =>
+    pods
+      .map(({ namespace, pod, danger }) => ({ pod, danger, shown: shown.get(`${namespace}/${pod}`) }))
+      .filter(({ danger, shown }) => !agrees(shown, danger?.cause ?? '', danger?.distance ?? Number.NaN));
+
+  /** A table of nodes is about their signals, and limits are listed next to it. */
+  const nodesThatDiffer = (shown: ReadonlyMap<string, ShownDanger>, withLimits = false) =>
+    nodes
+      .filter(({ danger }) => withLimits || !danger.cause.endsWith('_limit'))
+      .map(({ node, danger }) => ({ node, danger, shown: shown.get(node) }))
+      .filter(({ danger, shown }) => !agrees(shown, danger.cause, danger.distance ?? Number.NaN));
+
+  it('is memory, disk or a limit in the API', () => {
+    const causes = new Set(pods.map(({ danger }) => danger?.cause));
+    expect(causes).toEqual(new Set(['memory.available', 'imagefs.available', 'memory_limit']));
+    expect(pods.find(({ pod }) => pod === 'report-scratch')).toMatchObject({
+      danger: { cause: 'imagefs.available', state: 'evicting', rank: 1, distance: 0 },
+      distanceBytes: expect.toSatisfy((bytes: number) => bytes > 2 ** 33),
+    });
+  });
+
+  it('is the same in the commands', async () => {
+    expect(podsThatDiffer(dangersInTable((await run(['pods'])).stdout, 'DISTANCE'))).toEqual([]);
+    expect(nodesThatDiffer(dangersInTable((await run(['nodes'])).stdout, 'HEADROOM'))).toEqual([]);
+    const listed = JSON.parse((await run(['pods', '-ojson'])).stdout).pods;
+    expect(listed).toEqual(
+      expect.arrayContaining(pods.map(({ pod, danger }) => expect.objectContaining({ pod, danger }))),
+    );
+  });
+
+  it('is the same on the page', async () => {
+    const list = await demo.open('#/pods', 'report-scratch');
+    await list.setViewportSize({ width: 1366, height: 6000 });
+    await expect.poll(async () => podsThatDiffer(await dangersOnPage(list, 'Nearest danger'))).toEqual([]);
+    const page = await demo.open('#/nodes', 'reports DiskPressure');
+    expect(nodesThatDiffer(await dangersOnPage(page, 'Headroom'))).toEqual([]);
+  });
+
+  it('leads the page of a pod, which folds memory', async () => {
+    const page = await demo.open('#/pods/batch/report-scratch', 'low on imagefs.available');
+    expect(await page.locator('main section').first().textContent()).toMatch(/^disk #1 .* 1st to be evicted/);
+    expect(await page.getByRole('region', { name: 'Summary' }).isVisible()).toBe(false);
+  });
+
+  it('is all that a terminal shows, and piped output is complete', async () => {
+    const terminal = { isTerminal: true, columns: 100 };
+    for (const words of [
+      ['pod', 'batch/report-scratch'],
+      ['node', diskNode],
+    ]) {
+      const [folded, piped] = [(await run(words, terminal)).stdout, (await run(words)).stdout];
+      expect(folded).toMatch(/imagefs\.available.*(enough memory|Memory is fine)/s);
+      expect(piped.indexOf('imagefs.available')).toBeLessThan(piped.search(/Eviction for memory|: memory,/));
+    }
+    expect((await run(['pods'], terminal)).stdout).toMatch(/report-scratch .* 1 +0 +(disk|imagefs)/);
+    expect((await run(['nodes'], terminal)).stdout).toMatch(/report-scratch +(disk|imagefs)/);
+  });
 });

@@ -8,6 +8,7 @@ import type { NodeDetail, NodeList } from '../../src/answers/nodes.ts';
 import type { PodList } from '../../src/answers/pods.ts';
 import type { Protection } from '../../src/answers/protection.ts';
 import type { Simulation } from '../../src/answers/simulation.ts';
+import { readableBytes } from '../../src/foundation/byte-text.ts';
 import { tabTo } from './browser.ts';
 import { startDemoPage } from './demo-page.ts';
 
@@ -300,9 +301,9 @@ describe('the pods', () => {
   });
 
   it('show the important pod closest to eviction, and sort by every heading', async () => {
-    const [closest] = (await service.json<PodList>('/api/v1/pods?sort=distance&min_priority=1000')).pods;
+    const [closest] = (await service.json<PodList>('/api/v1/pods?sort=danger&min_priority=1000')).pods;
     const page = await open('#/nodes', 'closest to eviction');
-    const sentence = `${closest?.namespace}/${closest?.pod} is evicted if pods on ${closest?.node} use another `;
+    const sentence = `${closest?.namespace}/${closest?.pod} is ${readableBytes(closest?.danger?.distance ?? 0)} below its memory limit.`;
     const answer = page.getByRole('region', { name: 'Important pod closest to eviction' });
     expect(await answer.textContent()).toContain(sentence);
     await page.getByRole('link', { name: 'Pods', exact: true }).click();

@@ -17,7 +17,7 @@ import { addTableOptions, dataFormats, print, type TableOptions } from '../termi
 import type { Layout } from '../terminal/terminal.ts';
 import { rankTable } from '../views/node.ts';
 import { outlookText } from '../views/node-outlook.ts';
-import { nodeText } from '../views/node-signals.ts';
+import { foldedMemoryLines, nodeText } from '../views/node-signals.ts';
 import { limitHelp } from '../views/nodes.ts';
 import { distanceHelp, podFormats } from '../views/pods.ts';
 
@@ -34,7 +34,7 @@ export function define(command: Command, context: CommandContext): void {
     .argument('[NODE]', 'default: all nodes, those in danger first', bareName)
     .addOption(new Option('--node <NAME>').argParser(bareName).hideHelp())
     .option('--history', 'use Prometheus, which adds what grew on NODE and its last 7 days')
-    .addOption(signalOption('memory, and any other that is in danger'))
+    .addOption(signalOption('memory, and any other in danger'))
     .addOption(
       new Option('--basis <BASIS>', 'usage to rank by, current or highest of the window')
         .choices(['now', 'peak'])
@@ -115,12 +115,14 @@ ${limitHelp}`,
       ...podFormats(pods),
       table: (text: Layout) =>
         answers
-          .map(({ ranked, chosen, others, history }) =>
-            isBare
-              ? rankTable(chosen, text, basis)
-              : nodeText(ranked, [...others, chosen], text, { basis, isPast: snapshot.isPast }) +
-                outlookText(history, snapshot, text),
-          )
+          .map(({ ranked, chosen, others, history }) => {
+            if (isBare) return rankTable(chosen, text, basis);
+            const folded = needsHistory ? [] : foldedMemoryLines(ranked, others, text);
+            const moment = { basis, isPast: snapshot.isPast };
+            return folded.length > 0
+              ? `${nodeText(ranked, others, text, moment)}\n${folded.join('\n')}\n`
+              : nodeText(ranked, [...others, chosen], text, moment) + outlookText(history, snapshot, text);
+          })
           .join(isBare ? '' : '\n'),
       ...dataFormats({ nodes: orders }),
     };

@@ -1,22 +1,18 @@
-import { setTimeout as delay } from 'node:timers/promises';
 import type { Command } from 'commander';
 import { signalChoice } from '../../answers/signal-choice.ts';
-import { describeError, UsageError } from '../../foundation/errors.ts';
-import { isOfNow, type Loaded } from '../../sources/source.ts';
+import { UsageError } from '../../foundation/errors.ts';
+import { isOfNow } from '../../sources/source.ts';
 import { addExamples, type CommandContext } from '../command-context.ts';
-import { load, noteProblems } from '../load-source.ts';
+import { noteProblems } from '../load-source.ts';
 import { type SignalOptions, signalOption } from '../signal-option.ts';
 import { addSourceOptions, chooseSource, noPrometheus, type SourceOptions } from '../source-options.ts';
 import { addTableOptions, print, type TableOptions } from '../terminal/output.ts';
 import { limitHelp, nodeFormats } from '../views/nodes.ts';
+import { loadRounds, type WatchOptions, watchHelp } from '../watch.ts';
 
-const watchMs = 10_000;
-const clearScreen = '\u001B[H\u001B[2J';
-
-interface NodesOptions extends SourceOptions, TableOptions, SignalOptions {
+interface NodesOptions extends SourceOptions, TableOptions, SignalOptions, WatchOptions {
   readonly selector?: string;
   readonly history?: true;
-  readonly watch?: true;
 }
 
 /** `evictrank nodes`, and `evictrank` alone: how close each node is to an eviction, and which pod is next. */
@@ -25,7 +21,7 @@ export function define(command: Command, context: CommandContext): void {
     .option('-l, --selector <LABELS>', 'only nodes with these labels, such as pool=web')
     .addOption(signalOption('the worst of each node'))
     .option('--history', 'use Prometheus, and add the last 7 days of each node')
-    .option('-w, --watch', 'refresh every 10 seconds');
+    .option('-w, --watch', watchHelp);
   addSourceOptions(addTableOptions(command));
   command.addHelpText(
     'after',
@@ -47,22 +43,14 @@ FIRST AT PEAKS is evicted first if every pod is at its peak.`,
     if (given.history && isOfNow(source)) throw new UsageError(noPrometheus);
     const readsHistory = !isOfNow(source) && (given.history ?? given.output === 'wide');
     const needs = { scope, needsWindow: readsHistory, needsNodeDays: readsHistory };
-    let loaded: Loaded | undefined;
-    do {
-      loaded = await load(loaded?.fallback ?? source, context, needs).catch((error: unknown) => {
-        if (loaded === undefined) throw error;
-        context.note(`${describeError(error)}; showing the last data received`);
-        return loaded;
-      });
+    for await (const loaded of loadRounds(source, context, needs, given)) {
       const { snapshot } = loaded;
       // A snapshot of a running cluster has no history.
       const showsHistory = given.history ?? (readsHistory && snapshot.windowCoverageRatio > 0);
       const formats = nodeFormats(loaded, given.signal && signalChoice(given.signal), showsHistory);
-      if (given.watch && terminal.isOutputTerminal) terminal.write(clearScreen);
       print(terminal, given.output, formats, !given.headers);
       if (snapshot.nodes.length === 0) context.note('no nodes found');
       noteProblems(snapshot, snapshot.nodes, context);
-      context.tellNotes();
-    } while (given.watch && (await delay(watchMs, true)));
+    }
   });
 }

@@ -3,6 +3,7 @@ import { nearestLimitDanger, soonestFirst } from '../../advice/limit-danger.ts';
 import { namesWorkload, requireWorkload } from '../../advice/named-workload.ts';
 import { type LimitUse, nearLimits } from '../../advice/own-limits.ts';
 import { enumerate } from '../../advice/wording.ts';
+import { dangerLookup, type PodDangerFacts, podDangerFacts } from '../../answers/danger.ts';
 import { evictableRows } from '../../answers/disk-and-pids.ts';
 import { type PodHistory, podHistoryOf } from '../../answers/pod-history.ts';
 import { written } from '../../answers/schema.ts';
@@ -16,25 +17,27 @@ import { kernelRankLookup } from '../../ranking/kernel-order.ts';
 import { type FoundPod, isHistoryKnown, type RankedNode, type Snapshot } from '../../ranking/snapshot.ts';
 import { worstSignal } from '../../ranking/worst-signal.ts';
 import { objectLabels } from '../../sources/object-labels.ts';
+import type { Loaded, Source } from '../../sources/source.ts';
 import { addExamples, type CommandContext } from '../command-context.ts';
 import { explainPod } from '../explain-pod.ts';
 import { suggestNamespace, workloadsIn } from '../known-namespace.ts';
-import { load, noteProblems, requireHistory } from '../load-source.ts';
+import { noteProblems, requireHistory } from '../load-source.ts';
 import { labelFilter } from '../pod-labels.ts';
-import { type PodOrder, sortOption, sortPlaceRows, sortPods } from '../pod-order.ts';
+import { type PodOrder, sortByDanger, sortOption, sortPlaceRows, sortPods } from '../pod-order.ts';
 import { addSelection, noteNamespace } from '../selection.ts';
 import { diskOrPidName, type SignalOptions, signalOption } from '../signal-option.ts';
 import { addSourceOptions, chooseSource, type SourceOptions } from '../source-options.ts';
 import { type Answer, addTableOptions, dataFormats, print, type TableOptions } from '../terminal/output.ts';
 import { limitDangerLines } from '../views/containers.ts';
 import { limitHelp } from '../views/nodes.ts';
-import { distanceHelp, podFormats, podRow } from '../views/pods.ts';
+import { distanceHelp, type PodTableOptions, podFormats, podRow } from '../views/pods.ts';
 import type { Selection } from '../views/selection.ts';
 import { nearLimitLines } from '../views/signal-cells.ts';
 import { placeFormats } from '../views/signal-pods.ts';
+import { loadRounds, type WatchOptions, watchHelp } from '../watch.ts';
 import { chosenWorkload, workloadHelp } from '../workload-choice.ts';
 
-interface PodsOptions extends SourceOptions, TableOptions, Selection, SignalOptions {
+interface PodsOptions extends SourceOptions, TableOptions, Selection, SignalOptions, WatchOptions {
   readonly workload?: string;
   readonly selector?: string;
   readonly sortBy?: PodOrder;
@@ -49,7 +52,8 @@ export function define(command: Command, context: CommandContext): void {
     .option('-l, --selector <LABELS>', 'only pods with these labels, such as app=payments,tier!=web')
     .addOption(sortOption())
     .option('--peaks', 'add the peaks of the window to any format, as -o wide does')
-    .addOption(signalOption('memory'));
+    .addOption(signalOption('the nearest danger of each pod'))
+    .option('-w, --watch', watchHelp);
   addTableOptions(command);
   addSourceOptions(command);
   command.addHelpText(
@@ -57,6 +61,7 @@ export function define(command: Command, context: CommandContext): void {
     `
 ${distanceHelp}
 ${limitHelp}
+If a pod is closer to another signal or to its own limit, LIMITED BY names that, and # and DISTANCE refer to it.
 PEAK is the highest usage in the window, 7 days by default. TIME-OVER is the share of its hours in which the pod \
 exceeded its request. PEAK-RANK is the rank if every pod is at its peak. They need a Prometheus.`,
   );
@@ -74,22 +79,41 @@ async function listPods(
   given: PodsOptions,
   context: CommandContext,
 ): Promise<void> {
-  const { namespace, minPriority, sortBy: order } = given;
+  const { namespace } = given;
   const workload = chosenWorkload(named, given.workload);
   const labels = readSelector(given.selector);
+  const peaks = peakDemand(given);
+  const source = chooseSource(given, context, { needsHistory: peaks === 'required' });
+  const needs = { scope: { pod: namespace && `${namespace}/` }, needsWindow: peaks !== 'none' };
+  for await (const loaded of loadRounds(source, context, needs, given)) {
+    if (named !== undefined && namespace === undefined && !namesWorkload(loaded.snapshot, named))
+      return explainPod(named, given, context);
+    await printPods(loaded, { given, source, workload, labels, peaks }, context);
+  }
+}
+
+interface PodQuestion {
+  readonly given: PodsOptions;
+  readonly source: Source;
+  readonly workload: string | undefined;
+  readonly labels: ReturnType<typeof readSelector>;
+  readonly peaks: PeakDemand;
+}
+
+/** In these formats, the released fields are about memory, and so is the order of the pods. */
+const programFormats: readonly string[] = ['json', 'yaml', 'csv'];
+
+async function printPods(
+  loaded: Loaded,
+  { given, source, workload, labels, peaks }: PodQuestion,
+  context: CommandContext,
+): Promise<void> {
+  const { snapshot } = loaded;
+  const { namespace, minPriority, sortBy: order } = given;
   const signalName = diskOrPidName(given);
   const signalOn = signalName && signalChoice(signalName);
   // The sorted column is always shown.
   const output = given.output === 'table' && order?.isWide ? 'wide' : given.output;
-  const peaks = peakDemand(given);
-  const source = chooseSource(given, context, { needsHistory: peaks === 'required' });
-  const loaded = await load(source, context, {
-    scope: { pod: namespace && `${namespace}/` },
-    needsWindow: peaks !== 'none',
-  });
-  const { snapshot } = loaded;
-  if (named !== undefined && namespace === undefined && !namesWorkload(snapshot, named))
-    return explainPod(named, given, context);
   await suggestNamespace(namespace, workloadsIn(snapshot), source, context);
   if (workload !== undefined) requireWorkload(snapshot, workload, namespace);
   const withHistory = showsHistory(peaks, snapshot, context);
@@ -106,15 +130,18 @@ async function listPods(
 
   if (signalOn !== undefined) for (const gap of signalGaps(nodes, signalOn)) context.note(gap);
   const placeRows = signalOn && nodes.flatMap((node) => evictableRows(node, signalOn(node), isSelected));
+  const showsDanger = given.signal === undefined && !programFormats.includes(output);
+  const options = { withHistory, showsDanger, isNearestFirst: order === undefined, isPast: snapshot.isPast };
   const formats =
     placeRows === undefined
-      ? memoryFormats(sortPods(evictable, order), limits, { withHistory, isPast: snapshot.isPast })
+      ? listFormats((showsDanger ? sortByDanger : sortPods)(evictable, order), limits, options)
       : placeFormats(sortPlaceRows(placeRows, order), limits);
   print(context.terminal, output, formats, !given.headers);
   if (evictable.length === 0) noteEmptyList(selected, given, context);
-  if (given.signal === undefined) noteWorseSignals(nodes, context);
+  const ownNodes = [...new Set(selected.map(({ node }) => node))];
+  if (given.signal === undefined) noteWorseSignals(ownNodes, showsDanger, context);
   noteNamespace(snapshot, given, context);
-  noteProblems(snapshot, nodes, context);
+  noteProblems(snapshot, ownNodes, context);
 }
 
 type PeakDemand = 'required' | 'optional' | 'none';
@@ -150,31 +177,49 @@ function noteEmptyList(
   else if (selector !== undefined) note(`no pods found with the labels ${selector}`);
 }
 
-function memoryFormats(
+/** Lines for each kind of limit below a folded table. */
+const mostLimits = 3;
+
+function listFormats(
   found: readonly FoundPod[],
   limits: readonly LimitUse[],
-  { withHistory, isPast }: { readonly withHistory: boolean; readonly isPast: boolean | undefined },
+  options: PodTableOptions & { readonly isPast: boolean | undefined },
 ): Answer {
   const kernelRankOf = kernelRankLookup();
-  const pods = found.map(({ node, ranked }) => ({
-    ...podRow(node, ranked),
-    ...(withHistory && written<PodHistory>(podHistoryOf(ranked))),
-    kernelRank: kernelRankOf(node, ranked.pod) ?? null,
-  }));
-  const dangers = found.flatMap((one) => nearestLimitDanger(one, isPast) ?? []).sort(soonestFirst);
-  const formats = podFormats(pods, { withHistory });
+  const dangerOf = dangerLookup();
+  const pods = found.map(({ node, ranked }) => {
+    const danger = podDangerFacts(dangerOf({ node, ranked }));
+    return {
+      ...podRow(node, ranked),
+      ...(options.withHistory && written<PodHistory>(podHistoryOf(ranked))),
+      kernelRank: kernelRankOf(node, ranked.pod) ?? null,
+      danger: danger === undefined ? null : written<PodDangerFacts>(danger),
+    };
+  });
+  const dangers = found.flatMap((one) => nearestLimitDanger(one, options.isPast) ?? []).sort(soonestFirst);
+  const formats = podFormats(pods, options);
   return {
     ...formats,
-    table: (layout) =>
-      `${formats.table?.(layout)}${[...limitDangerLines(dangers, layout), ...nearLimitLines(limits, layout), ''].join('\n')}`,
+    table(layout) {
+      const most = layout.isFolded ? mostLimits : undefined;
+      const lines = [...limitDangerLines(dangers, layout, most), ...nearLimitLines(limits, layout, most), ''];
+      return `${formats.table?.(layout)}${lines.join('\n')}`;
+    },
     ...dataFormats({ pods, nearLimits: limits, nearMemoryLimits: dangers }),
   };
 }
 
-function noteWorseSignals(nodes: readonly RankedNode[], { note }: CommandContext): void {
+function noteWorseSignals(
+  nodes: readonly RankedNode[],
+  showsDanger: boolean,
+  { note }: CommandContext,
+): void {
   for (const [signal, affected] of groupBy(nodes, (node) => worstSignal(node).signal)) {
     if (signal === 'memory.available') continue;
     const names = enumerate(affected.map(({ node }) => node.name));
-    note(`this order is for memory, but another signal is worse on ${names}: add --signal ${signal}`);
+    const gap = showsDanger
+      ? `to see what the pods use on ${names}`
+      : `this order is for memory, but another signal is worse on ${names}`;
+    note(`${gap}: add --signal ${signal}`);
   }
 }

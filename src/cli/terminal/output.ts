@@ -35,7 +35,8 @@ export function addTableOptions(command: Command): Command {
 /** `wide` is the table with all its columns. */
 export function print(terminal: Terminal, format: string, answer: Answer, isBare = false): void {
   const isWide = format === 'wide';
-  const layout = { ...layoutOf(terminal), isBare, isWide, ...(isWide && { width: undefined }) };
+  const isFolded = terminal.isOutputTerminal && !isWide && !isBare;
+  const layout = { ...layoutOf(terminal), isBare, isWide, isFolded, ...(isWide && { width: undefined }) };
   terminal.write(answer[isWide ? 'table' : format]?.(layout) ?? '');
 }
 

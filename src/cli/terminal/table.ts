@@ -1,4 +1,5 @@
 import { formatMebibytes } from '../../foundation/byte-text.ts';
+import { mebibyte } from '../../foundation/byte-units.ts';
 import { printable, printableLine } from '../../foundation/text.ts';
 import type { Layout } from './terminal.ts';
 
@@ -6,6 +7,8 @@ import type { Layout } from './terminal.ts';
 export interface Column<Row> {
   readonly title: string;
   readonly text: (row: Row) => string;
+  /** Replaces `text` on a narrow terminal, before any column is omitted. */
+  readonly shortText?: (row: Row) => string;
   readonly align?: 'right';
   /** On a narrow terminal, columns are omitted in this order, 1 first; undefined = never. */
   readonly dropOrder?: number;
@@ -17,6 +20,14 @@ export interface Column<Row> {
 /** Always in Mi, so that the amounts of a column are easy to compare. */
 export function mebibytes(bytes: number | null | undefined): string {
   return bytes === null || bytes === undefined ? '?' : formatMebibytes(bytes);
+}
+
+const gibibyte = 1024 * mebibyte;
+
+/** For amounts that are not pasted into a manifest: `1408Mi`, and `36.2Gi` instead of five digits. */
+export function sizeCell(bytes: number | null | undefined): string {
+  const isLarge = typeof bytes === 'number' && Math.abs(bytes) >= 10 * gibibyte;
+  return isLarge ? `${Number((bytes / gibibyte).toFixed(1))}Gi` : mebibytes(bytes);
 }
 
 const gap = '  ';
@@ -33,16 +44,17 @@ export function table<Row>(
   headingOf: (row: Row) => string | undefined = () => undefined,
 ): string[] {
   if (rows.length === 0) return [];
-  let shown = columns
-    .filter(({ isWide }) => showsAll || isWide !== true)
-    .map((column) => {
-      const cells = rows.map((row) => printable(column.text(row)));
-      const titleWidth = isBare ? 0 : column.title.length;
-      const width = cells.reduce((most, cell) => Math.max(most, cell.length), titleWidth);
-      return { ...column, cells, width };
-    });
+  const measure = (column: Column<Row>, text = column.text) => {
+    const cells = rows.map((row) => printable(text(row)));
+    const titleWidth = isBare ? 0 : column.title.length;
+    const width = cells.reduce((most, cell) => Math.max(most, cell.length), titleWidth);
+    return { ...column, cells, width };
+  };
+  let shown = columns.filter(({ isWide }) => showsAll || isWide !== true).map((column) => measure(column));
   const isTooWide = (): boolean =>
     shown.reduce((sum, { width }) => sum + width + gap.length, -gap.length) > limit;
+  if (isTooWide())
+    shown = shown.map((column) => (column.shortText ? measure(column, column.shortText) : column));
   const dropOrder = columns.flatMap((column) => column.dropOrder ?? []).toSorted((a, b) => a - b);
   for (const next of dropOrder) {
     if (isTooWide()) shown = shown.filter((column) => column.dropOrder !== next);
@@ -125,6 +137,11 @@ export function actionLines(
       undo === undefined ? [] : `  Once the node has recovered: ${printable(undo)}`,
     ),
   ];
+}
+
+/** Says what a folded table leaves out. */
+export function foldedLines(text: string, layout: Layout): string[] {
+  return wrap(text, layout).map(layout.colors.dim);
 }
 
 export function bullets(texts: readonly string[], layout: Layout): string[] {

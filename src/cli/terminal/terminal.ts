@@ -26,6 +26,8 @@ export interface Layout {
   readonly isWide?: boolean;
   /** Without column titles, for other programs. */
   readonly isBare?: boolean;
+  /** A person reads it on a terminal, so what is fine is summed up in a line. */
+  readonly isFolded?: boolean;
   readonly colors: Readonly<Record<(typeof styles)[number], (text: string) => string>>;
 }
 

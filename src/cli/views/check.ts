@@ -2,12 +2,12 @@ import { count } from '../../advice/wording.ts';
 import type { InputRow, SourceReport } from '../../check/cluster.ts';
 import { type Finding, isProblem } from '../../check/findings.ts';
 import { csvText } from '../terminal/output.ts';
-import { type Column, table, wrap } from '../terminal/table.ts';
+import { type Column, foldedLines, table, wrap } from '../terminal/table.ts';
 import type { Layout } from '../terminal/terminal.ts';
 
 const columns: readonly Column<InputRow>[] = [
   { title: 'INPUT', text: ({ id }) => id },
-  { title: 'SOURCE', text: ({ source }) => source ?? '-' },
+  { title: 'SOURCE', dropOrder: 2, text: ({ source }) => source ?? '-' },
   {
     title: 'FOUND',
     align: 'right',
@@ -25,14 +25,24 @@ const columns: readonly Column<InputRow>[] = [
           ? '?'
           : `${Math.floor((100 * coverage.covered) / coverage.total)}% of ${coverage.of}`,
   },
-  {
-    title: 'STATE',
-    text: ({ outcome, coverage }) =>
-      outcome === 'ok' && coverage?.covered !== undefined && coverage.covered < coverage.total
-        ? 'incomplete'
-        : outcome,
-  },
+  { title: 'STATE', text: stateOf },
 ];
+
+function stateOf({ outcome, coverage }: InputRow): string {
+  const isIncomplete = coverage?.covered !== undefined && coverage.covered < coverage.total;
+  return outcome === 'ok' && isIncomplete ? 'incomplete' : outcome;
+}
+
+function inputLines(inputs: readonly InputRow[], layout: Layout): string[] {
+  // Not every cluster has series for every input.
+  const rows = inputs.filter(({ outcome, isRequired }) => outcome !== 'empty' || isRequired);
+  const shown = layout.isFolded ? rows.filter((row) => stateOf(row) !== 'ok') : rows;
+  const folded = `Complete: ${count(rows.length - shown.length, 'input')}. To list them, add -o csv.`;
+  return [
+    ...table(columns, shown, layout),
+    ...(shown.length < rows.length ? foldedLines(folded, layout) : []),
+  ];
+}
 
 export function reportCsv({ inputs }: SourceReport, clusters: readonly string[]): string {
   const place = clusters.length === 0 ? {} : { clusters: clusters.join(' ') };
@@ -70,12 +80,7 @@ export function reportText(
   const source = collector === undefined ? '' : `, collected by ${collector}`;
   const lines = [
     bold(`${sizeText(report)}${source}`),
-    // Not every cluster has series for every input.
-    ...table(
-      columns,
-      inputs.filter(({ outcome, isRequired }) => outcome !== 'empty' || isRequired),
-      layout,
-    ),
+    ...inputLines(inputs, layout),
     '',
     ...section(red('Problems: ranks are wrong or missing'), problems, layout),
     ...section(yellow('Notes'), notes, layout),

@@ -23,8 +23,8 @@ export const evictionColumns: readonly Column<EvictionRow>[] = [
   { title: 'WHEN (UTC)', text: periodText },
   { title: 'POD', text: ({ namespace, pod }) => `${namespace}/${pod}` },
   nodeColumn,
-  { title: 'SIGNAL', dropOrder: 2, text: (row) => signalText(row) ?? '?' },
-  { title: 'EVIDENCE', text: ({ evidence }) => evidence },
+  { title: 'SIGNAL', text: (row) => signalText(row) ?? '?' },
+  { title: 'EVIDENCE', dropOrder: 2, text: ({ evidence }) => evidence },
   { title: 'REPLACED BY', dropOrder: 1, text: ({ replacement }) => replacement ?? '-' },
 ];
 

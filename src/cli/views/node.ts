@@ -1,12 +1,12 @@
 import { softText } from '../../advice/node-state.ts';
 import { comparatorNames, limitNames, sentences } from '../../advice/wording.ts';
 import type { RankRow, SignalOrder } from '../../answers/signal-order.ts';
-import { formatBounds, formatMebibyteDifference, readableBytes } from '../../foundation/byte-text.ts';
+import { formatBounds, readableBytes } from '../../foundation/byte-text.ts';
 import type { ComparatorGroup } from '../../kubelet/rank.ts';
 import { SIGNALS, type Signal, type StarvedResource } from '../../kubelet/threshold.ts';
 import { exceptionNames, exceptionReasons } from '../../ranking/memory-eviction.ts';
 import type { Basis } from '../../ranking/snapshot.ts';
-import { actionLines, type Column, table, wrap } from '../terminal/table.ts';
+import { actionLines, type Column, sizeCell, table, wrap } from '../terminal/table.ts';
 import type { Layout } from '../terminal/terminal.ts';
 import { nodeColumn } from './nodes.ts';
 import { podColumns } from './pods.ts';
@@ -28,8 +28,7 @@ const over: Column<RankRow> = {
   title: 'OVER',
   align: 'right',
   dropOrder: 6,
-  text: ({ overRequestBytes }) =>
-    overRequestBytes === null ? '?' : formatMebibyteDifference(overRequestBytes),
+  text: ({ overRequestBytes }) => `${(overRequestBytes ?? 0) > 0 ? '+' : ''}${sizeCell(overRequestBytes)}`,
 };
 
 const kernel: Column<RankRow> = {

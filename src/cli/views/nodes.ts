@@ -1,19 +1,23 @@
 import { kubectl, type Target } from '../../advice/commands.ts';
+import { causeName } from '../../advice/danger-names.ts';
+import { nearestLimitDanger, soonestFirst } from '../../advice/limit-danger.ts';
 import { pastStateNames, stateNames } from '../../advice/node-state.ts';
 import { nearLimits } from '../../advice/own-limits.ts';
 import { count, enumerate } from '../../advice/wording.ts';
 import { type ListedNodes, listNodes, type NodeRow } from '../../answers/nodes.ts';
 import type { SignalChoice } from '../../answers/signal-choice.ts';
 import { fullName } from '../../cluster/names.ts';
-import { formatBounds, formatMebibytes } from '../../foundation/byte-text.ts';
+import { formatBounds } from '../../foundation/byte-text.ts';
 import type { MemorySignal } from '../../kubelet/headroom.ts';
 import type { KubernetesPod } from '../../kubernetes/objects.ts';
 import { exceptionNames } from '../../ranking/memory-eviction.ts';
+import type { RankedNode } from '../../ranking/snapshot.ts';
 import { isDanger } from '../../ranking/worst-signal.ts';
 import type { Loaded } from '../../sources/source.ts';
 import { type Answer, csvText, dataFormats, nameLines } from '../terminal/output.ts';
-import { actionLines, type Column, mebibytes, table, wrap } from '../terminal/table.ts';
+import { actionLines, type Column, foldedLines, sizeCell, table, wrap } from '../terminal/table.ts';
 import type { Layout } from '../terminal/terminal.ts';
+import { limitDangerLines } from './containers.ts';
 import { diskOrPidCells, diskOrPidLines, notReadyLines, uncoveredLines } from './node-dangers.ts';
 import { historyColumns } from './node-outlook.ts';
 import { nearLimitLines } from './signal-cells.ts';
@@ -27,18 +31,19 @@ export function nodeFormats(
   hasHistory = false,
 ): Answer {
   const memoryColumns = [...requestColumns, ...(hasHistory ? historyColumns : [])];
-  const columns = [nodeColumn, stateColumn(snapshot.isPast), ...amountColumns, ...memoryColumns];
   const { nodes, evaluatedAt } = listNodes(snapshot, choice);
   const rows = nodes.map(({ row }) => row);
   const ranked = nodes.map((one) => one.ranked);
+  const columns = [nodeColumn, stateColumn(snapshot.isPast), ...amountColumns(rows), ...memoryColumns];
   return {
     table: (layout: Layout) =>
       [
-        ...table(columns, rows, layout),
+        ...nodeTable(columns, rows, { ...layout, isFolded: layout.isFolded === true && !hasHistory }),
         ...(layout.isBare ? [] : memoryOnlyLines(memoryColumns, rows, layout)),
         ...(layout.isBare ? [] : evictedLines(kubernetes?.evicted ?? [], snapshot, layout)),
         ...(layout.isBare ? [] : dangerLines(nodes, snapshot, layout)),
         ...notReadyLines(ranked, layout),
+        ...(choice === undefined ? memoryLimitLines(ranked, snapshot.isPast, layout) : []),
         ...nearLimitLines(nearLimits(ranked), layout, mostLimits),
         ...(choice === undefined ? uncoveredLines(nodes, layout) : []),
         '',
@@ -62,6 +67,30 @@ export function nodeFormats(
         })),
       ),
   };
+}
+
+/** As many fine nodes stay in a folded table: those with the least headroom. */
+const mostFine = 5;
+
+function nodeTable(columns: readonly Column<NodeRow>[], rows: readonly NodeRow[], layout: Layout): string[] {
+  const fine = rows.filter(({ state }) => state === 'fine');
+  if (!layout.isFolded || fine.length <= 2 * mostFine) return table(columns, rows, layout);
+  const shown = [...rows.filter(({ state }) => state !== 'fine'), ...fine.slice(0, mostFine)];
+  return [
+    ...table(columns, shown, layout),
+    ...foldedLines(`${fine.length - mostFine} more nodes are fine. To list them, add -o wide.`, layout),
+  ];
+}
+
+function memoryLimitLines(
+  nodes: readonly RankedNode[],
+  isPast: boolean | undefined,
+  layout: Layout,
+): string[] {
+  const dangers = nodes
+    .filter(({ node }) => node.nearMemoryLimits !== undefined)
+    .flatMap((node) => node.pods.flatMap((ranked) => nearestLimitDanger({ node, ranked }, isPast) ?? []));
+  return limitDangerLines(dangers.sort(soonestFirst), layout, mostDangers);
 }
 
 /** Names the columns that do not follow the signal of their row. */
@@ -120,6 +149,13 @@ export const limitColumn: Column<Pick<NodeRow, 'limitedBy'>> = {
   text: ({ limitedBy }) => (limitedBy === null ? '' : limitCells[limitedBy]),
 };
 
+/** Never omitted: without it, an amount of disk space would be read as memory. */
+const signalColumn: Column<NodeRow> = {
+  title: limitColumn.title,
+  text: (row) => diskOrPidCells(row)?.limitedBy ?? limitColumn.text(row),
+  shortText: (row) => (row.signal === 'memory.available' ? limitColumn.text(row) : causeName(row.signal)),
+};
+
 function stateColumn(isPast = false): Column<NodeRow> {
   return {
     title: 'STATE',
@@ -129,7 +165,7 @@ function stateColumn(isPast = false): Column<NodeRow> {
   };
 }
 
-const amountColumns: readonly Column<NodeRow>[] = [
+const amountColumns = (rows: readonly NodeRow[]): readonly Column<NodeRow>[] => [
   {
     title: 'HEADROOM',
     align: 'right',
@@ -140,14 +176,14 @@ const amountColumns: readonly Column<NodeRow>[] = [
     text: (row) =>
       diskOrPidCells(row)?.nextPod ?? `${nextPodText(row)}${row.orderWarning === null ? '' : ' (uncertain)'}`,
   },
-  { ...limitColumn, text: (row) => diskOrPidCells(row)?.limitedBy ?? limitColumn.text(row) },
+  rows.every(({ signal }) => signal === 'memory.available') ? limitColumn : signalColumn,
   wide('PODS', ({ pods }) => String(pods)),
 ];
 
 const requestColumns: readonly Column<NodeRow>[] = [
   wide('OVER REQUEST', overRequestText),
-  wide('REQUESTED', ({ requestsBytes }) => mebibytes(requestsBytes)),
-  wide('ALLOCATABLE', ({ allocatableBytes }) => mebibytes(allocatableBytes)),
+  wide('REQUESTED', ({ requestsBytes }) => sizeCell(requestsBytes)),
+  wide('ALLOCATABLE', ({ allocatableBytes }) => sizeCell(allocatableBytes)),
 ];
 
 /** The pods of an unranked node have no group. */
@@ -156,7 +192,7 @@ function overRequestText({ pods, groups }: NodeRow): string {
 }
 
 function memoryHeadroomText({ headroomBytes: bytes, headroomIsUpperBound: isMost }: NodeRow): string {
-  return formatBounds(isMost ? undefined : (bytes ?? undefined), bytes ?? undefined, formatMebibytes) ?? '?';
+  return formatBounds(isMost ? undefined : (bytes ?? undefined), bytes ?? undefined, sizeCell) ?? '?';
 }
 
 function nextPodText({ firstToGo, memoryException }: NodeRow): string {

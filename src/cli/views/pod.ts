@@ -1,25 +1,37 @@
+import { kubectl, type Target } from '../../advice/commands.ts';
 import { placeText } from '../../advice/counterfactuals.ts';
 import type { BasisExplanation } from '../../advice/explain/pod-explanation.ts';
 import type { ResourceExplanation } from '../../advice/explain/resources.ts';
+import { isHelpful } from '../../advice/helpful-change.ts';
+import { isLimit } from '../../advice/nearest-danger.ts';
 import { preemptionEffect, throttlingEffect } from '../../advice/side-effects.ts';
 import { type Verbs, verbsFor } from '../../advice/tense.ts';
 import { enumerate, sentences } from '../../advice/wording.ts';
 import type { ExplainedPod } from '../../answers/pod-explanation.ts';
 import { readableBytes } from '../../foundation/byte-text.ts';
-import { actionLines, bullets, type Column, table, wrap } from '../terminal/table.ts';
+import { actionLines, bullets, type Column, foldedLines, table, wrap } from '../terminal/table.ts';
 import { type Layout, printable } from '../terminal/terminal.ts';
 import { containerLines } from './containers.ts';
 
-/** `isWide` is `--verbose`. @param kills sentences about its OOM kills. */
+interface Circumstances {
+  readonly target: Target;
+  readonly isPast: boolean | undefined;
+  /** Sentences about its OOM kills. */
+  readonly kills: readonly string[];
+}
+
+/** Leads with the nearest danger. `isWide` is `--verbose`. */
 export function explanationText(
   explained: ExplainedPod,
   layout: Layout,
-  isPast = false,
-  kills: readonly string[] = [],
+  { target, isPast = false, kills }: Circumstances,
 ): string {
   const verbs = verbsFor(isPast);
-  const { namespace, pod, explanation, storageLimits, pressureWarnings } = explained;
-  const { summary, now, peak, distance, actions, counterfactuals, resources, cautions } = explanation;
+  const { namespace, pod, node, explanation, storageLimits, danger, warnings, isMemoryFine } = explained;
+  const { summary, now, peak, distance, actions, resources, cautions } = explanation;
+  const counterfactuals = explanation.counterfactuals.filter(
+    (one) => one.kind !== 'priority' || isHelpful(one, explanation),
+  );
   const offersHigherPriority = counterfactuals.some(
     ({ change }) => (change.priority ?? -Infinity) > (now.values?.priority ?? Infinity),
   );
@@ -62,20 +74,47 @@ export function explanationText(
     ],
     ['Caveats', bullets(cautions, layout)],
   ];
-  const lines = [
-    layout.colors.bold(printable(`${namespace}/${pod}`)),
-    ...sentences(explained.limitDanger?.sentence)
-      .flatMap((text) => wrap(text, layout))
-      .map(layout.colors.yellow),
-    ...pressureWarnings.flatMap((text) => wrap(text, layout)).map(layout.colors.yellow),
-    ...(pressureWarnings.length === 0 ? [] : ['', layout.colors.bold('For memory')]),
-    ...[summary, ...kills].flatMap((text) => wrap(text, layout)),
-    ...sections
-      .filter(([, content]) => content.length > 0)
-      .flatMap(([title, content]) => ['', layout.colors.bold(title), ...content]),
+  const paragraphs = (texts: readonly string[]): string[] => texts.flatMap((text) => wrap(text, layout));
+  const warningLines = paragraphs(warnings.map(({ sentence }) => sentence)).map(layout.colors.yellow);
+  const sectionLines = (isShown: (title: string) => boolean): string[] =>
+    sections
+      .filter(([title, content]) => content.length > 0 && isShown(title))
+      .flatMap(([title, content]) => ['', layout.colors.bold(title), ...content]);
+  const text = (...lines: readonly string[]): string =>
+    `${[layout.colors.bold(printable(`${namespace}/${pod}`)), ...lines].join('\n')}\n`;
+  if (danger === undefined || danger === null || danger.cause === 'memory.available')
+    return text(...paragraphs([summary, ...kills]), ...warningLines, ...sectionLines(() => true));
+  const isOwn = (title: string): boolean => title === limitSections[danger.cause];
+  const lead = [
+    ...warningLines,
+    ...(isLimit(danger.cause) || isPast
+      ? []
+      : [`To see what to do: ${kubectl(['evictrank', 'node', node], target)}`]),
+    ...paragraphs(kills),
+    ...sectionLines(isOwn),
+    '',
   ];
-  return `${lines.join('\n')}\n`;
+  if (layout.isFolded && !layout.isWide && isMemoryFine)
+    return text(
+      ...lead,
+      ...foldedLines(
+        `Its node ${verbs.has} enough memory. To see the pod's rank for that, add --verbose.`,
+        layout,
+      ),
+    );
+  return text(
+    ...lead,
+    layout.colors.bold('Eviction for memory'),
+    ...paragraphs([summary]),
+    ...sectionLines((title) => !isOwn(title)),
+  );
 }
+
+/** The section that explains a limit. */
+const limitSections: Readonly<Record<string, string>> = {
+  memory_limit: 'Containers',
+  storage_limit: 'Storage limits',
+};
 
 function standing(
   { group, rank, rankedPods, usageBytes, values, tiedWith }: BasisExplanation,

@@ -1,22 +1,29 @@
+import { causeName } from '../../advice/danger-names.ts';
+import { isLimit } from '../../advice/nearest-danger.ts';
 import { groupNames } from '../../advice/wording.ts';
+import type { PodDangerFacts } from '../../answers/danger.ts';
 import { nodeFacts, type OrderedPod, orderedPodOf } from '../../answers/memory-order.ts';
 import type { NodeRow } from '../../answers/nodes.ts';
 import type { PodHistory } from '../../answers/pod-history.ts';
 import { clusterField, written } from '../../answers/schema.ts';
 import { podFilter } from '../../cluster/pod.ts';
-import { formatBounds, formatMebibytes } from '../../foundation/byte-text.ts';
+import { formatBounds } from '../../foundation/byte-text.ts';
 import { percentText } from '../../foundation/percent-text.ts';
 import type { RankedNode, RankedPod } from '../../ranking/snapshot.ts';
 import { type Answer, csvText, dataFormats, nameLines } from '../terminal/output.ts';
-import { type Column, mebibytes, table } from '../terminal/table.ts';
+import { type Column, foldedLines, sizeCell, table } from '../terminal/table.ts';
+import type { Layout } from '../terminal/terminal.ts';
 import { limitColumn, nodeColumn } from './nodes.ts';
 import type { Selection } from './selection.ts';
+import { distanceCell } from './signal-cells.ts';
 
 export const distanceHelp =
   "DISTANCE is how much more memory the node's pods can use before the kubelet evicts the pod.";
 
 /** A pod in a table of several nodes. It has its history only if that was requested. */
-export type PodRow = OrderedPod & Partial<PodHistory> & Pick<NodeRow, 'cluster' | 'node' | 'limitedBy'>;
+export type PodRow = OrderedPod &
+  Partial<PodHistory> &
+  Pick<NodeRow, 'cluster' | 'node' | 'limitedBy'> & { readonly danger?: PodDangerFacts | null };
 
 export function podRow(node: RankedNode, ranked: RankedPod): PodRow {
   const { limitedBy } = nodeFacts(node);
@@ -50,12 +57,12 @@ export const podColumns = {
   },
   name: { title: 'POD', text: ({ namespace, pod }) => `${namespace}/${pod}` },
   priority: { title: 'PRIORITY', align: 'right', dropOrder: 5, text: ({ priority }) => String(priority) },
-  used: { title: 'USED', align: 'right', dropOrder: 4, text: ({ usageBytes }) => mebibytes(usageBytes) },
+  used: { title: 'USED', align: 'right', dropOrder: 4, text: ({ usageBytes }) => sizeCell(usageBytes) },
   request: {
     title: 'REQUEST',
     align: 'right',
     dropOrder: 3,
-    text: ({ requestBytes }) => mebibytes(requestBytes),
+    text: ({ requestBytes }) => sizeCell(requestBytes),
   },
   distance: {
     title: 'DISTANCE',
@@ -63,14 +70,43 @@ export const podColumns = {
     text: ({ distanceBytes, distanceAtMostBytes, group }) =>
       group === 'protected'
         ? '-'
-        : (formatBounds(distanceBytes ?? undefined, distanceAtMostBytes ?? undefined, formatMebibytes) ??
-          '?'),
+        : (formatBounds(distanceBytes ?? undefined, distanceAtMostBytes ?? undefined, sizeCell) ?? '?'),
   },
 } as const satisfies Record<string, Column<OrderedPod>>;
 
 const { name, priority, rank, distance, used, request } = podColumns;
-const columns: readonly Column<PodRow>[] = [
-  ...[name, priority, nodeColumn, rank, distance, limitColumn],
+
+function otherDanger({ danger }: PodRow): PodDangerFacts | undefined {
+  return danger?.cause === 'memory.available' ? undefined : (danger ?? undefined);
+}
+
+/** A cell about the nearest danger; the one for memory is `column`. */
+function ofDanger(column: Column<PodRow>, text: (danger: PodDangerFacts) => string): Column<PodRow>['text'] {
+  return (row) => {
+    const danger = otherDanger(row);
+    return danger === undefined ? column.text(row) : text(danger);
+  };
+}
+
+const memoryColumns: readonly Column<PodRow>[] = [rank, distance, limitColumn];
+
+/** The cause is never omitted, and is one word, for awk and sort. */
+const dangerColumns: readonly Column<PodRow>[] = [
+  { ...rank, text: ofDanger(rank, ({ rank, tied }) => rankText(rank, tied)) },
+  {
+    ...distance,
+    text: ofDanger(distance, ({ cause, distance }) =>
+      isLimit(cause) ? sizeCell(distance) : distanceCell(distance, cause),
+    ),
+  },
+  {
+    title: limitColumn.title,
+    text: ofDanger(limitColumn, ({ cause }) => cause.replace('_', '-')),
+    shortText: ofDanger(limitColumn, ({ cause }) => causeName(cause).replace(' ', '-')),
+  },
+];
+
+const wideColumns: readonly Column<PodRow>[] = [
   ...[used, request].map((column) => ({ ...column, isWide: true as const })),
   { title: 'QOS', isWide: true, text: ({ qosClass }) => qosClass ?? '?' },
   // One word, for awk and sort.
@@ -82,7 +118,7 @@ const columns: readonly Column<PodRow>[] = [
 ];
 
 const historyColumns: readonly Column<PodRow>[] = [
-  { title: 'PEAK', align: 'right', text: ({ peakBytes }) => mebibytes(peakBytes) },
+  { title: 'PEAK', align: 'right', text: ({ peakBytes }) => sizeCell(peakBytes) },
   {
     title: 'PEAK/REQUEST',
     align: 'right',
@@ -97,16 +133,52 @@ const historyColumns: readonly Column<PodRow>[] = [
   },
 ];
 
-export function podFormats(pods: readonly PodRow[], { withHistory = false } = {}): Answer {
-  const shown = withHistory ? [...columns, ...historyColumns] : columns;
+export interface PodTableOptions {
+  readonly withHistory?: boolean;
+  /** Rank, distance and limit are those of each pod's nearest danger. */
+  readonly showsDanger?: boolean;
+  /** The nearest come first, so a folded table can leave out the end. */
+  readonly isNearestFirst?: boolean;
+}
+
+/** Rows of a folded table, unless more pods can be evicted now. */
+const mostPods = 20;
+
+function podTable(pods: readonly PodRow[], options: PodTableOptions, layout: Layout): string[] {
+  const hasOthers = options.showsDanger === true && pods.some(otherDanger);
+  const columns = [
+    ...[name, priority, nodeColumn],
+    ...(hasOthers ? dangerColumns : memoryColumns),
+    ...wideColumns,
+    ...(options.withHistory ? historyColumns : []),
+  ];
+  const most = Math.max(mostPods, pods.filter(({ danger }) => danger?.distance === 0).length);
+  if (!(layout.isFolded && options.isNearestFirst) || pods.length <= 2 * most)
+    return table(columns, pods, layout);
+  return [
+    ...table(columns, pods.slice(0, most), layout),
+    ...foldedLines(`${pods.length - most} more pods follow. To list them, add -o wide.`, layout),
+  ];
+}
+
+/** A cell holds one value, so the danger has three columns. */
+function csvRow({ danger, ...row }: PodRow): object {
+  if (danger === undefined) return row;
+  return { ...row, dangerCause: danger?.cause, dangerRank: danger?.rank, dangerDistance: danger?.distance };
+}
+
+export function podFormats(pods: readonly PodRow[], options: PodTableOptions = {}): Answer {
   return {
-    table: (layout) => [...table(shown, pods, layout), ''].join('\n'),
+    table: (layout) => [...podTable(pods, options, layout), ''].join('\n'),
     name: () =>
       nameLines(
         'pod',
         pods.map(({ pod }) => pod),
       ),
     ...dataFormats({ pods }),
-    csv: () => csvText(Object.keys(pods[0] ?? {}), pods),
+    csv: () => {
+      const rows = pods.map(csvRow);
+      return csvText(Object.keys(rows[0] ?? {}), rows);
+    },
   };
 }

@@ -3,11 +3,11 @@ import type { LimitUse } from '../../advice/own-limits.ts';
 import { unitOf } from '../../advice/signal-wording.ts';
 import { count } from '../../advice/wording.ts';
 import type { Signal } from '../../kubelet/threshold.ts';
-import { bullets, mebibytes, wrap } from '../terminal/table.ts';
+import { bullets, sizeCell, wrap } from '../terminal/table.ts';
 import type { Layout } from '../terminal/terminal.ts';
 
 export function amountCell(amount: number | null, signal: Signal): string {
-  return unitOf(signal) === 'bytes' ? mebibytes(amount) : String(amount ?? '?');
+  return unitOf(signal) === 'bytes' ? sizeCell(amount) : String(amount ?? '?');
 }
 
 /** Always a lower bound: the kubelet frees what it can before it evicts. */

@@ -1,4 +1,6 @@
 /** `pods` and `simulate` for disk and process IDs. */
+
+import { causeName } from '../../advice/danger-names.ts';
 import type { LimitUse } from '../../advice/own-limits.ts';
 import { amountText } from '../../advice/signal-wording.ts';
 import { count } from '../../advice/wording.ts';
@@ -8,7 +10,7 @@ import { podFilter } from '../../cluster/pod.ts';
 import type { Signal } from '../../kubelet/threshold.ts';
 import type { RankedNode } from '../../ranking/snapshot.ts';
 import { type Answer, csvText, dataFormats } from '../terminal/output.ts';
-import { type Column, mebibytes, table, wrap } from '../terminal/table.ts';
+import { type Column, sizeCell, table, wrap } from '../terminal/table.ts';
 import { nodeColumn } from './nodes.ts';
 import type { Selection } from './selection.ts';
 import { amountCell, distanceCell, nearLimitLines } from './signal-cells.ts';
@@ -20,8 +22,8 @@ const columns: readonly Column<PlaceRow>[] = [
   { title: '#', align: 'right', text: ({ rank, tied }) => `${rank}${tied ? '=' : ''}` },
   { title: 'DISTANCE', align: 'right', text: ({ distance, signal }) => distanceCell(distance, signal) },
   { title: 'USED', align: 'right', dropOrder: 3, text: ({ usage, signal }) => amountCell(usage, signal) },
-  { title: 'REQUEST', align: 'right', isWide: true, text: ({ request }) => mebibytes(request) },
-  { title: 'SIGNAL', dropOrder: 1, text: ({ signal }) => signal },
+  { title: 'REQUEST', align: 'right', isWide: true, text: ({ request }) => sizeCell(request) },
+  { title: 'SIGNAL', text: ({ signal }) => signal, shortText: ({ signal }) => causeName(signal) },
 ];
 
 const csvFields = ['node', 'signal', 'rank', 'namespace', 'pod', 'priority', 'usage', 'request', 'distance'];

@@ -1,3 +1,4 @@
+import { causeName } from '../../advice/danger-names.ts';
 import { describeDays } from '../../advice/node-outlook.ts';
 import { thresholdNames, windowName } from '../../advice/wording.ts';
 import type { NodeDetail, NodeRow } from '../../answers/nodes.ts';
@@ -5,11 +6,12 @@ import type { NodeMemory } from '../../answers/past.ts';
 import { conditionOf } from '../../kubelet/conditions.ts';
 import { type Address, apiPath, formatAddress, replaceParameters, viewAddress } from '../address.ts';
 import { Actions } from '../parts/actions.tsx';
-import { Bytes } from '../parts/amount.tsx';
+import { Bytes, bytesText } from '../parts/amount.tsx';
 import { MemoryBar, MemoryLegend, memoryParts } from '../parts/bars.tsx';
+import { isLimit } from '../parts/danger.tsx';
 import { SelectField } from '../parts/fields.tsx';
 import { LastHour } from '../parts/last-hour.tsx';
-import { Absent, Answer, Card, Facts, PageHead, sentence } from '../parts/layout.tsx';
+import { Absent, Answer, Card, Facts, Fold, PageHead, sentence } from '../parts/layout.tsx';
 import { PodLink, StateChip } from '../parts/names.tsx';
 import { PastNotice } from '../parts/past-notice.tsx';
 import { SignalOrder, Signals } from '../parts/signals.tsx';
@@ -39,19 +41,21 @@ export function NodePage({ address }: { readonly address: Address }) {
               at={scope.at}
               cause={isAboutMemory(node) ? (lastHour.data?.cause ?? node.outsideUse) : null}
             />
-            {!isAboutMemory(node) && <OtherSignals node={node} address={address} />}
             {scope.at === null && <Actions actions={node.actions} note="In this order:" />}
-            <div class="columns">
-              <Memory node={node} />
-              <Card title={scope.at === null ? 'The last hour (UTC)' : 'The hour before (UTC)'}>
-                {lastHour.data === undefined ? (
-                  <Absent error={lastHour.error} what="the last hour" />
-                ) : (
-                  <LastHour memory={lastHour.data} scope={scope} />
-                )}
-              </Card>
-            </div>
-            <EvictionOrder node={node} address={address} />
+            {!isAboutMemory(node) && <OtherSignals node={node} address={address} />}
+            <Fold {...memoryFold(node)}>
+              <div class="columns">
+                <Memory node={node} />
+                <Card title={scope.at === null ? 'The last hour (UTC)' : 'The hour before (UTC)'}>
+                  {lastHour.data === undefined ? (
+                    <Absent error={lastHour.error} what="the last hour" />
+                  ) : (
+                    <LastHour memory={lastHour.data} scope={scope} />
+                  )}
+                </Card>
+              </div>
+              <EvictionOrder node={node} address={address} />
+            </Fold>
             {isAboutMemory(node) && <OtherSignals node={node} address={address} />}
           </>
         )}
@@ -62,11 +66,40 @@ export function NodePage({ address }: { readonly address: Address }) {
 
 const isAboutMemory = ({ signal }: NodeDetail): boolean => signal === 'memory.available';
 
+/** Memory is tight only because of containers that reach their own limits first. */
+function isPassing(node: NodeDetail): boolean {
+  const { state, nearEviction, growth, conditions, actions } = node;
+  const endsAtLimits = growth !== null && growth.expectedBytes < growth.hourlyBytes;
+  const isOnlyTight = state === 'tight' && nearEviction === false && !conditions?.length;
+  const isRestFine = node.signals.every((one) => one.signal === 'memory.available' || one.state === 'fine');
+  return isOnlyTight && isRestFine && endsAtLimits && actions.length > 0;
+}
+
+/** While only another signal is in danger, memory takes one line. */
+function memoryFold(node: NodeDetail): { readonly title: string; readonly isFolded: boolean } {
+  const { state, headroom } = node.signals.find(({ signal }) => signal === 'memory.available') ?? {};
+  const isFine = state === 'fine' && !node.conditions?.includes('MemoryPressure');
+  return {
+    title: `Memory is fine: ${bytesText(headroom ?? 0)} of headroom`,
+    isFolded: isFine && !isAboutMemory(node),
+  };
+}
+
 function OtherSignals({ node, address }: { readonly node: NodeDetail; readonly address: Address }) {
   return (
     <>
       <Signals node={node} scope={address.scope} />
-      {node.pressureOrder && <SignalOrder {...node.pressureOrder} scope={address.scope} />}
+      {node.pressureOrder && (
+        <Fold
+          title={`Order for ${node.pressureOrder.signal}`}
+          isFolded={node.signals.some(
+            ({ signal, state }) =>
+              signal === node.pressureOrder?.signal && signal !== node.signal && state === 'fine',
+          )}
+        >
+          <SignalOrder {...node.pressureOrder} scope={address.scope} />
+        </Fold>
+      )}
     </>
   );
 }
@@ -86,6 +119,17 @@ function Verdict({
         <StateChip state={node.state} at={at} /> {node.sentence}
       </p>
       {at === null && <DiskSteps node={node} />}
+      {at === null && isPassing(node) && (
+        <p>
+          <strong>No eviction is expected.</strong> The commands below are needed only if other pods grow too.
+        </p>
+      )}
+      {isLimit(node.danger) && node.danger.pod !== null && (
+        <p>
+          <PodLink {...node.danger.pod} cluster={node.cluster} at={at} /> {at === null ? 'is' : 'was'}{' '}
+          <Bytes value={node.danger.distance} /> below its {causeName(node.danger.cause)}.
+        </p>
+      )}
       {node.orderWarning !== null && <p>{node.orderWarning}</p>}
       {cause !== null && (
         <p>
@@ -95,7 +139,7 @@ function Verdict({
       )}
       {[
         node.pageCacheNote ?? [],
-        (node.memoryException === null && node.kernelNote) || [],
+        (node.memoryException === null && isAboutMemory(node) && node.kernelNote) || [],
         ...node.notes.map(sentence),
       ]
         .flat()
@@ -172,8 +216,7 @@ function EvictionOrder({ node, address }: { readonly node: NodeDetail; readonly 
       }
     >
       <p class="minor">
-        Pods over their request first, then the lowest priority, then the highest usage compared with the
-        request.
+        Pods over their request first, then the lowest priority, then the most bytes over the request.
         {node.memoryException === 'threshold_off' &&
           ' This order applies only once the kubelet has a memory threshold.'}
       </p>

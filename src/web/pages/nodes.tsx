@@ -1,14 +1,16 @@
+import { causeName } from '../../advice/danger-names.ts';
 import { describeDays } from '../../advice/node-outlook.ts';
-import { amountText, resourceTitles } from '../../advice/signal-wording.ts';
+import { resourceTitles } from '../../advice/signal-wording.ts';
 import { count } from '../../advice/wording.ts';
 import type { NodeList, NodeRow } from '../../answers/nodes.ts';
 import { SIGNALS } from '../../kubelet/threshold.ts';
 import { exceptionNames } from '../../ranking/memory-eviction.ts';
 import { type Address, apiPath, replaceParameters } from '../address.ts';
-import { Bytes, Unknown, wholeText } from '../parts/amount.tsx';
+import { Bytes, signalAmountText, Unknown, wholeText } from '../parts/amount.tsx';
 import { MemoryBar, MemoryLegend, memoryParts } from '../parts/bars.tsx';
 import { ClosestPod } from '../parts/closest-pod.tsx';
 import { ClusterField, useCluster } from '../parts/cluster-choice.tsx';
+import { isLimit } from '../parts/danger.tsx';
 import { SearchField } from '../parts/fields.tsx';
 import { Answer, Card, PageHead } from '../parts/layout.tsx';
 import { SortedTable } from '../parts/long-table.tsx';
@@ -58,9 +60,11 @@ function matches({ node, cluster = '', nextPod }: NodeRow, search: string): bool
 }
 
 const mostShown = 5;
+const mostLimits = 3;
 
 function Attention({ nodes }: { readonly nodes: readonly NodeRow[] }) {
   const shown = nodes.filter(({ state }) => state !== 'fine');
+  const limited = nodes.filter(({ danger }) => isLimit(danger));
   return (
     <Card title="Needs attention">
       <ul class="rows">
@@ -74,6 +78,13 @@ function Attention({ nodes }: { readonly nodes: readonly NodeRow[] }) {
           </li>
         ))}
         {shown.length > mostShown && <li>{count(shown.length - mostShown, 'more node')}: see the table.</li>}
+        {limited.slice(0, mostLimits).map(({ cluster, node, danger: { pod, cause, distance } }) => (
+          <li key={`${cluster} ${node}`}>
+            {pod && <PodLink {...pod} cluster={cluster} />} is <Bytes value={distance} /> below its{' '}
+            {causeName(cause)}.
+          </li>
+        ))}
+        {limited.length > mostLimits && <li>More pods are near a limit: see Pods.</li>}
       </ul>
     </Card>
   );
@@ -94,7 +105,9 @@ function WorstHeadroom(row: WorstSignal) {
   const headroom = worstHeadroom(row);
   if (headroom === null) return <Unknown />;
   return (
-    <strong class={headroom < 0 ? 'alarming tone-evicting' : ''}>{amountText(headroom, row.signal)}</strong>
+    <strong class={headroom < 0 ? 'alarming tone-evicting' : ''}>
+      {signalAmountText(headroom, row.signal)}
+    </strong>
   );
 }
 
@@ -165,7 +178,7 @@ const columns: readonly Column<NodeRow>[] = [
     value: (row) => `${row.cluster ?? ''} ${row.node}`,
     cell: (row) => (
       <>
-        <NodeLink {...row} /> {row.state === 'unknown' && <StateChip state="unknown" />}
+        <NodeLink {...row} /> {row.state !== 'fine' && <StateChip state={row.state} />}{' '}
         {row.signal !== 'memory.available' && (
           <span class={`chip tone-${row.state}`} title={row.signal}>
             {resourceTitles[SIGNALS[row.signal].resource]}

@@ -5,13 +5,17 @@ import type { PodList } from '../../answers/pods.ts';
 import { percentText } from '../../foundation/percent-text.ts';
 import type { Scope } from '../address.ts';
 import { Bytes, differenceText, Unknown } from '../parts/amount.tsx';
+import { CauseChip, Distance, otherDanger } from '../parts/danger.tsx';
 import { GroupChip, NodeLink, PodLink } from '../parts/names.tsx';
 import { bytesColumn, type Column } from '../parts/table.tsx';
 
-type PodRow = Omit<PodList['pods'][number], 'priorityClass' | 'cluster' | 'kernelRank' | keyof PodHistory> &
+type PodRow = Omit<
+  PodList['pods'][number],
+  'priorityClass' | 'cluster' | 'kernelRank' | 'danger' | keyof PodHistory
+> &
   Scope;
 
-type ListedPod = PodRow & PodHistory;
+type ListedPod = PodRow & PodHistory & Pick<PodList['pods'][number], 'danger'>;
 
 const columns = {
   rank: {
@@ -55,6 +59,13 @@ export const orderColumns: readonly Column<PodRow>[] = Object.values(columns);
 /** A pod in the list of all nodes, with its history. The widths are for a dense table. */
 export const listColumns: readonly Column<ListedPod>[] = [
   columns.pod,
+  {
+    ...columns.distance,
+    label: 'Nearest danger',
+    width: '178px',
+    order: 'danger',
+    cell: (row) => <NearestDanger {...row} />,
+  },
   { ...columns.used, width: '70px' },
   { ...columns.request, width: '70px' },
   bytesColumn('Peak', ({ peakBytes }) => peakBytes, { width: '70px', order: 'peak' }),
@@ -76,7 +87,7 @@ export const listColumns: readonly Column<ListedPod>[] = [
   { ...columns.qosClass, width: '94px' },
   { ...columns.group, width: '122px' },
   { ...columns.priority, width: '78px' },
-  { ...columns.rank, label: 'Rank', width: '48px' },
+  { ...columns.rank, label: 'Memory rank', width: '66px' },
   {
     ...columns.rank,
     label: 'Rank at peak',
@@ -84,7 +95,6 @@ export const listColumns: readonly Column<ListedPod>[] = [
     order: 'peak_rank',
     cell: ({ peakRank, peakTied }) => rankCell(peakRank, peakTied),
   },
-  { ...columns.distance, width: '112px' },
   { label: 'Node', width: '108px', order: 'node', cell: (row) => <NodeLink {...row} /> },
 ];
 
@@ -101,6 +111,17 @@ function rankCell(rank: number | null, isTied: boolean): ComponentChildren {
 
 export function aheadBy({ decidedBy }: Pick<PodRow, 'decidedBy'>) {
   return decidedBy === null ? <Unknown text="last" /> : comparatorNames[decidedBy];
+}
+
+/** An amount without a name is memory. */
+function NearestDanger(row: ListedPod) {
+  const danger = otherDanger(row);
+  if (danger === undefined) return <EvictedAfter {...row} />;
+  return (
+    <>
+      <CauseChip danger={danger} /> <Distance danger={danger} />
+    </>
+  );
 }
 
 /** How much more memory the node's pods can use before this one is evicted. */

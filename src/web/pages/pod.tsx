@@ -1,4 +1,5 @@
 import type { ComponentChildren } from 'preact';
+import { isHelpful } from '../../advice/helpful-change.ts';
 import { preemptionEffect, throttlingEffect } from '../../advice/side-effects.ts';
 import { requestText, windowName } from '../../advice/wording.ts';
 import type { NodeDetail } from '../../answers/nodes.ts';
@@ -9,9 +10,11 @@ import { type Address, apiPath, formatAddress, type Scope, viewAddress } from '.
 import { Actions } from '../parts/actions.tsx';
 import { Bytes, differenceText, priorityText, Unknown } from '../parts/amount.tsx';
 import { UsageBar } from '../parts/bars.tsx';
+import { ContainerUses } from '../parts/container-use.tsx';
+import { CauseChip, isLimit, otherDanger } from '../parts/danger.tsx';
 import { EvictedPod } from '../parts/evicted-pods.tsx';
 import { Kills } from '../parts/kills.tsx';
-import { Answer, Card, Facts, Notice, PageHead, Sentences } from '../parts/layout.tsx';
+import { Answer, Card, Facts, Fold, Notice, PageHead, Sentences } from '../parts/layout.tsx';
 import { GroupChip, NodeLink, StateChip } from '../parts/names.tsx';
 import { PastNotice } from '../parts/past-notice.tsx';
 import { PeakChart } from '../parts/peak-chart.tsx';
@@ -47,50 +50,54 @@ export function PodPage({ address }: { readonly address: Address }) {
       >
         {({ explanation, ...data }: PodExplanation) => (
           <>
-            <Summary pod={{ explanation, ...data }} scope={scope} />
-            {scope.at === null && (
-              <Actions actions={explanation.actions} note="Each of these helps on its own." />
-            )}
-            {explanation.whyNoRequest !== null && <Notice>{explanation.whyNoRequest}</Notice>}
-            <div class="columns">
-              <Place
-                title={scope.at === null ? 'Now' : 'At that time'}
-                isPast={scope.at !== null}
-                place={data.now}
-                explanation={explanation.now}
-              />
-              {isHistoryKnown && (
-                <Place
-                  title={`With all pods at their ${windowName(windowSeconds)} peaks`}
-                  isPast={scope.at !== null}
-                  place={data.peak}
-                  explanation={explanation.peak}
-                >
-                  <OverRequest ratio={data.timeOverRequestRatio} />
-                </Place>
+            <NearestDanger pod={{ explanation, ...data }} scope={scope} />
+            <MemoryFold pod={{ explanation, ...data }} scope={scope}>
+              <Summary pod={{ explanation, ...data }} scope={scope} />
+              {scope.at === null && (
+                <Actions actions={explanation.actions} note="Each of these helps on its own." />
               )}
-            </div>
-            {/* Only the current window is kept. */}
-            {isHistoryKnown && scope.at === null && (
-              <Card title="Highest use in each hour">
-                <Answer to={apiPath([...path, 'peaks'], scope)} what="hours">
-                  {(peaks: PodPeaks) => <PeakChart {...peaks} />}
-                </Answer>
-              </Card>
-            )}
-            {changes(explanation).length > 0 && (
-              <Card title="What would change it">
-                <Table
-                  label="Changes"
-                  columns={changeColumns(['nodes', data.node, 'simulate'], `${namespace}/${pod}`, scope)}
-                  rows={changes(explanation)}
+              {explanation.whyNoRequest !== null && <Notice>{explanation.whyNoRequest}</Notice>}
+              <div class="columns">
+                <Place
+                  title={scope.at === null ? 'Now' : 'At that time'}
+                  isPast={scope.at !== null}
+                  place={data.now}
+                  explanation={explanation.now}
                 />
-                {explanation.counterfactuals.some(
-                  ({ change }) =>
-                    (change.priority ?? -Infinity) > (explanation.now.values?.priority ?? Infinity),
-                ) && <p class="minor">{preemptionEffect}</p>}
-              </Card>
-            )}
+                {isHistoryKnown && (
+                  <Place
+                    title={`With all pods at their ${windowName(windowSeconds)} peaks`}
+                    isPast={scope.at !== null}
+                    place={data.peak}
+                    explanation={explanation.peak}
+                  >
+                    <OverRequest ratio={data.timeOverRequestRatio} />
+                  </Place>
+                )}
+              </div>
+              {/* Only the current window is kept. */}
+              {isHistoryKnown && scope.at === null && (
+                <Card title="Highest use in each hour">
+                  <Answer to={apiPath([...path, 'peaks'], scope)} what="hours">
+                    {(peaks: PodPeaks) => <PeakChart {...peaks} />}
+                  </Answer>
+                </Card>
+              )}
+              {changes(explanation).length > 0 && (
+                <Card title="What would change it">
+                  <Table
+                    label="Changes"
+                    columns={changeColumns(['nodes', data.node, 'simulate'], `${namespace}/${pod}`, scope)}
+                    rows={changes(explanation)}
+                  />
+                  {explanation.counterfactuals.some(
+                    ({ change }) =>
+                      (change.priority ?? -Infinity) > (explanation.now.values?.priority ?? Infinity),
+                  ) && <p class="minor">{preemptionEffect}</p>}
+                </Card>
+              )}
+            </MemoryFold>
+            {data.danger?.cause !== 'memory_limit' && <ContainerUses containers={data.containers} />}
             {scope.at === null &&
               explanation.resources?.containers.some(
                 (one) => one.lastTerminatedReason === oomKilledReason,
@@ -100,6 +107,49 @@ export function PodPage({ address }: { readonly address: Address }) {
         )}
       </Answer>
     </>
+  );
+}
+
+interface PodProps {
+  readonly pod: PodExplanation;
+  readonly scope: Scope;
+}
+
+/** Nothing if it is the eviction for memory, which the summary explains. */
+function NearestDanger({ pod, scope }: PodProps) {
+  const danger = otherDanger(pod);
+  if (danger === undefined) return null;
+  const [nearest, ...others] = pod.warnings;
+  return (
+    <>
+      <section class={`card verdict tone-${danger.state}`} aria-label="Nearest danger">
+        <p class="lead">
+          <CauseChip danger={danger} /> {nearest?.sentence}
+        </p>
+        {others.map(({ cause, sentence }) => (
+          <p key={cause}>{sentence}</p>
+        ))}
+        {!isLimit(danger) && (
+          <p>
+            See the cause{scope.at === null && ' and what to do'} on <NodeLink node={pod.node} {...scope} />.
+          </p>
+        )}
+      </section>
+      {danger.cause === 'memory_limit' && <ContainerUses containers={pod.containers} />}
+    </>
+  );
+}
+
+/** While the pod's node is short only of something else, the eviction for memory takes one line. */
+function MemoryFold({ pod, scope, children }: PodProps & { readonly children: ComponentChildren }) {
+  const danger = otherDanger(pod);
+  return (
+    <Fold
+      title={`Eviction for memory: its node ${scope.at === null ? 'has' : 'had'} enough`}
+      isFolded={danger !== undefined && !isLimit(danger) && pod.isMemoryFine}
+    >
+      {children}
+    </Fold>
   );
 }
 
@@ -119,11 +169,6 @@ function Summary({
   const node = isShortOfOther ? undefined : data;
   return (
     <>
-      {pod.pressureWarnings.map((warning) => (
-        <Notice key={warning} tone="warning">
-          {warning}
-        </Notice>
-      ))}
       <section
         class={`card verdict tone-${explanation.distance.bytes === 0 ? 'evicting' : node?.state}`}
         aria-label="Summary"
@@ -145,6 +190,12 @@ function Summary({
         </p>
         <p>{explanation.distance.sentence}</p>
       </section>
+      {otherDanger(pod) === undefined &&
+        pod.warnings.map(({ cause, sentence }) => (
+          <Notice key={cause} tone="warning">
+            {sentence}
+          </Notice>
+        ))}
       {explanation.cautions.map((caution) => (
         <Notice key={caution} tone="warning">
           {caution}
@@ -219,11 +270,14 @@ function OverRequest({ ratio }: { readonly ratio: number | null }) {
   return <>It was over its request in {percent}% of the hours.</>;
 }
 
-/** Omits changes that don't affect the rank. */
-function changes({ counterfactuals, now }: PodExplanation['explanation']): readonly Counterfactual[] {
-  return counterfactuals
-    .filter(({ kind }) => kind === 'request' || kind === 'priority')
-    .filter(({ now: then }) => then.rank !== now.rank || then.group !== now.group);
+/** Omits changes that don't help. */
+function changes(explanation: PodExplanation['explanation']): readonly Counterfactual[] {
+  const { counterfactuals, now } = explanation;
+  return counterfactuals.filter((one) =>
+    one.kind === 'request'
+      ? one.now.rank !== now.rank || one.now.group !== now.group
+      : one.kind === 'priority' && isHelpful(one, explanation),
+  );
 }
 
 /** @param simulator path of the simulator of its node. */

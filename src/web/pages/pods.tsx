@@ -30,7 +30,7 @@ const filters = ['search', 'min_priority', ...choices.map(([name]) => name), ...
 export function PodsPage({ address }: { readonly address: Address }) {
   const given = (name: string) => address.parameters.get(name) ?? '';
   const set = (name: Parameter, value: string) => replaceParameters(address, { [name]: value });
-  const sort = given('sort') || 'distance';
+  const sort = given('sort') || 'danger';
   const cluster = useCluster(address);
   const query = {
     sort,

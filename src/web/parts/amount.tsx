@@ -1,9 +1,17 @@
+import { amountText, unitOf } from '../../advice/signal-wording.ts';
 import { formatBounds, readableBytes } from '../../foundation/byte-text.ts';
+import type { Signal } from '../../kubelet/threshold.ts';
 
 export type Format = (bytes: number) => string;
 
 /** With a real minus sign, which is as wide as a digit. */
 export const bytesText: Format = (bytes) => readableBytes(bytes).replace('-', '−');
+
+/** In the unit of the signal: `−528 MiB`, `5,825,920 inodes`. */
+export function signalAmountText(amount: number, signal: Signal): string {
+  if (unitOf(signal) === 'bytes') return bytesText(amount);
+  return amountText(amount, signal).replace(String(amount), wholeText(amount));
+}
 
 export const differenceText: Format = (bytes) => `${bytes > 0 ? '+' : ''}${bytesText(bytes)}`;
 

@@ -1,8 +1,10 @@
+import { causeName } from '../../advice/danger-names.ts';
 import { importantPriority } from '../../advice/node-state.ts';
 import type { PodList } from '../../answers/pods.ts';
 import { apiPath } from '../address.ts';
 import { useResource } from '../service.tsx';
 import { bytesText, priorityText, wholeText } from './amount.tsx';
+import { Distance, isLimit, otherDanger } from './danger.tsx';
 import { Card } from './layout.tsx';
 import { NodeLink, PodLink } from './names.tsx';
 
@@ -14,27 +16,45 @@ export function ClosestPod({
   readonly cluster: string | null;
   readonly minPriority?: number;
 }) {
-  const query = { cluster, sort: 'distance', limit: '1', min_priority: String(minPriority) };
+  const query = { cluster, sort: 'danger', limit: '1', min_priority: String(minPriority) };
   const [pod] = useResource<PodList>(apiPath(['pods'], query)).data?.pods ?? [];
-  const bytes = pod?.distanceBytes ?? pod?.distanceAtMostBytes ?? null;
-  if (pod === undefined || bytes === null) return null;
+  if (pod === undefined) return null;
+  const { distance } = otherDanger(pod) ?? { distance: pod.distanceBytes ?? pod.distanceAtMostBytes };
+  if (distance === null) return null;
   return (
-    <Card title="Important pod closest to eviction" tone={bytes === 0 ? 'evicting' : undefined}>
+    <Card title="Important pod closest to eviction or a limit" tone={distance === 0 ? 'evicting' : undefined}>
       <p>
-        <PodLink {...pod} />{' '}
-        {bytes === 0 ? (
-          <>
-            can be evicted now: <NodeLink {...pod} /> is out of memory.
-          </>
-        ) : (
-          <>
-            is evicted if pods on <NodeLink {...pod} /> use another <strong>{bytesText(bytes)}</strong>.
-          </>
-        )}{' '}
+        <PodLink {...pod} /> <Closeness pod={pod} distance={distance} />{' '}
         <span class="minor">
           Its priority is {priorityText(pod)}; {wholeText(minPriority)} and higher count as important.
         </span>
       </p>
     </Card>
+  );
+}
+
+function Closeness({ pod, distance }: { readonly pod: PodList['pods'][number]; readonly distance: number }) {
+  const danger = otherDanger(pod);
+  const name = causeName(danger?.cause ?? 'memory.available');
+  const amount = <strong>{danger === undefined ? bytesText(distance) : <Distance danger={danger} />}</strong>;
+  if (danger !== undefined && isLimit(danger))
+    return distance === 0 ? (
+      <>has reached its {name}.</>
+    ) : (
+      <>
+        is {amount} below its {name}.
+      </>
+    );
+  if (distance === 0)
+    return (
+      <>
+        can be evicted now: <NodeLink {...pod} /> is out of {name}.
+      </>
+    );
+  return (
+    <>
+      is evicted if pods on <NodeLink {...pod} /> use another {amount}
+      {danger && ` of ${name}`}.
+    </>
   );
 }

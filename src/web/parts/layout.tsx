@@ -79,6 +79,25 @@ export function Card({
   );
 }
 
+/** What is fine, in one line that opens. Without `isFolded`, only the content. */
+export function Fold({
+  title,
+  isFolded,
+  children,
+}: {
+  readonly title: string;
+  readonly isFolded: boolean;
+  readonly children: ComponentChildren;
+}) {
+  if (!isFolded) return <>{children}</>;
+  return (
+    <details class="fold">
+      <summary>{title}</summary>
+      <div>{children}</div>
+    </details>
+  );
+}
+
 export function Notice({
   tone,
   title,

@@ -4,14 +4,14 @@ import type { PastEviction } from '../../answers/past.ts';
 import type { NodeSignal, SignalFacts } from '../../answers/signals.ts';
 import type { Signal } from '../../kubelet/threshold.ts';
 import type { Scope } from '../address.ts';
-import { Unknown } from './amount.tsx';
+import { signalAmountText, Unknown } from './amount.tsx';
 import { BarChart } from './bar-chart.tsx';
-import { Card } from './layout.tsx';
+import { Card, Fold } from './layout.tsx';
 import { PodLink, StateChip } from './names.tsx';
 import { type Column, Table } from './table.tsx';
 
 function amountOf(amount: number | null, signal: Signal) {
-  return amount === null ? <Unknown /> : amountText(amount, signal);
+  return amount === null ? <Unknown /> : signalAmountText(amount, signal);
 }
 
 export function Signals({ node, scope }: { readonly node: SignalFacts; readonly scope: Scope }) {
@@ -40,9 +40,20 @@ export function Signals({ node, scope }: { readonly node: SignalFacts; readonly 
       cell: ({ nextPod }) => (nextPod === null ? <Unknown /> : <PodLink {...nextPod} {...scope} />),
     },
   ];
+  const worstFirst = node.signals.toSorted(
+    (a, b) => Number(b.signal === node.signal) - Number(a.signal === node.signal),
+  );
+  const fine = worstFirst.filter(({ state }) => state === 'fine');
+  const others = worstFirst.filter(({ state }) => state !== 'fine');
+  const hasTables = node.signals.length > 1;
   return (
     <Card title="Signals">
-      {node.signals.length > 1 && <Table label="Signals" columns={columns} rows={node.signals} />}
+      {hasTables && others.length > 0 && <Table label="Signals" columns={columns} rows={others} />}
+      {hasTables && fine.length > 0 && (
+        <Fold title={`Fine: ${fine.map(({ signal }) => signal).join(', ')}`} isFolded>
+          <Table label="Fine signals" columns={columns} rows={fine} />
+        </Fold>
+      )}
       {node.unknownSignals.length > 0 && <p class="minor">No data for {node.unknownSignals.join(', ')}.</p>}
     </Card>
   );
@@ -51,16 +62,32 @@ export function Signals({ node, scope }: { readonly node: SignalFacts; readonly 
 type Shortage = NonNullable<PastEviction['pressure']>;
 type Place = Shortage['order'][number];
 
+/** Only the present order has distances. */
+type Row = Place & { readonly distance?: number | null };
+
 interface OrderProps {
   readonly signal: Signal;
-  readonly pods: readonly Place[];
+  readonly pods: readonly Row[];
   readonly scope: Scope;
 }
 
+/** On a phone, each row is a card, so a long order is folded after these. */
+const firstPods = 5;
+
 export function SignalOrder({ signal, pods, scope }: OrderProps) {
-  const columns: readonly Column<Place>[] = [
+  const distance: Column<Row> = {
+    label: 'Evicted after',
+    kind: 'number',
+    cell: ({ rank, distance = null }) => {
+      if (rank === null) return 'never';
+      if (distance === 0) return scope.at ? 'at once' : 'now';
+      return distance === null ? <Unknown /> : `≥ ${signalAmountText(distance, signal)}`;
+    },
+  };
+  const columns: readonly Column<Row>[] = [
     { label: '#', kind: 'number', width: '40px', cell: ({ rank }) => rank ?? '–' },
     { label: 'Pod', kind: 'name', cell: (row) => <PodLink {...row} {...scope} /> },
+    ...(pods.some((pod) => 'distance' in pod) ? [distance] : []),
     { label: 'Priority', kind: 'number', value: ({ priority }) => priority },
     { label: 'Used', kind: 'number', cell: ({ usage }) => amountOf(usage, signal) },
     {
@@ -69,9 +96,15 @@ export function SignalOrder({ signal, pods, scope }: OrderProps) {
       cell: ({ request }) => (request === 0 ? 'none' : amountOf(request, 'nodefs.available')),
     },
   ];
+  const shown = pods.length > 2 * firstPods ? firstPods : pods.length;
   return (
     <Card title={`Order for ${signal}`}>
-      <Table label={`Order for ${signal}`} columns={columns} rows={pods} />
+      <Table label={`Order for ${signal}`} columns={columns} rows={pods.slice(0, shown)} />
+      {pods.length > shown && (
+        <Fold title={`${pods.length - shown} more pods`} isFolded>
+          <Table label={`Rest of the order for ${signal}`} columns={columns} rows={pods.slice(shown)} />
+        </Fold>
+      )}
     </Card>
   );
 }

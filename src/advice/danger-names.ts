@@ -1,0 +1,16 @@
+/** Short names of dangers, for narrow columns. */
+import { SIGNALS, type StarvedResource } from '../kubelet/threshold.ts';
+import type { DangerCause } from './nearest-danger.ts';
+
+const resourceNames: Readonly<Record<StarvedResource, string>> = {
+  memory: 'memory',
+  'ephemeral-storage': 'disk',
+  inodes: 'inodes',
+  pids: 'PIDs',
+};
+
+/** `disk`, `memory limit`. */
+export function causeName(cause: DangerCause): string {
+  if (cause === 'memory_limit' || cause === 'storage_limit') return cause.replace('_', ' ');
+  return resourceNames[SIGNALS[cause].resource];
+}

@@ -58,7 +58,12 @@ export function ownLabels(
 }
 
 /** The steps of the alert and of Grafana, each with its length in seconds. */
-const stepSeconds = { '1m': '60', $__range: '$__range_s', $__interval: '$__interval_ms / 1000' } as const;
+const stepSeconds = {
+  '1m': '60',
+  '15m': '900',
+  $__range: '$__range_s',
+  $__interval: '$__interval_ms / 1000',
+} as const;
 
 /** For how long a kubelet may go without a scrape, or a new one without its first. */
 const gapSeconds = 900;
@@ -87,17 +92,18 @@ function countedWithin(step: keyof typeof stepSeconds, clusterLabel: string): st
 }
 
 /**
- * Evictions that the kubelets counted within `window`, by node and signal. The alert's window is added up by the minute, so that
- * no restart loses a count. The node is in the label `node` or, without relabeling, in `instance`.
+ * Evictions that the kubelets counted within `window`, by node and signal. The alert's window is also added up by the minute, so that
+ * no restart loses a count. That sum lacks the running minute and gaps in scraping, so the larger count is taken.
+ * The node is in the label `node` or, without relabeling, in `instance`.
  */
 export function evictionsIn(
   window: '15m' | '$__range' | '$__interval',
   { clusterLabel = 'cluster' } = {},
 ): string {
-  const counted =
-    window === '15m'
-      ? `sum_over_time((${countedWithin('1m', clusterLabel)})[${window}:1m])`
-      : countedWithin(window, clusterLabel);
+  const whole = countedWithin(window, clusterLabel);
+  const byMinute = `sum_over_time((${countedWithin('1m', clusterLabel)})[${window}:1m])`;
+  // The label keeps `or` from dropping one of the two.
+  const counted = window === '15m' ? `${whole} or label_replace(${byMinute}, "by", "minute", "", "")` : whole;
   const named = `label_replace(label_join(${counted}, "node", "/", "node", "instance"), "node", "$1$2", "node", "([^/]+)/.*|/(.+?)(:[0-9]+)?")`;
   return `max by (${nodeKey}, eviction_signal) (${ownLabels({ clusterLabel }, [], named)})`;
 }

@@ -13,7 +13,8 @@ const waitComment = '# the default wait';
 export function outrunsWait(headroomBefore: (minutes: number) => number | undefined): boolean {
   const [now, before, first] = [0, fallMinutes, 2 * fallMinutes].map(headroomBefore);
   if (now === undefined || before === undefined || first === undefined) return false;
-  return now < (waitMinutes / fallMinutes) * Math.min(before - now, first - before);
+  // Below the threshold, there is nothing left to outrun.
+  return now >= 0 && now < (waitMinutes / fallMinutes) * Math.min(before - now, first - before);
 }
 
 interface Waiting {

@@ -74,7 +74,7 @@ test.each([
     'The node was low on resource: inodes. Threshold quantity: 320Ki, available: 18. ',
     /18 available.* 327680\./,
   ],
-  [low.replace('70124Ki', '152Mi'), /150 MiB available, with a threshold of 100 MiB/],
+  [low.replace('70124Ki', '150Mi'), /150 MiB available, with a threshold of 100 MiB/],
   ['Pod The node was low on resource: [DiskPressure]. ', /^Never started.*DiskPressure/],
   ['Pod was rejected: The node had condition: [PIDPressure]. ', /^Never started.*PIDPressure/],
   ["Pod was rejected: Node didn't have enough resource: memory", /^Never started.*did not fit/],

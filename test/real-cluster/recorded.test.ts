@@ -150,7 +150,6 @@ describe('the evictions of a real kubelet', () => {
 });
 
 async function countedEvictions(): Promise<Readonly<Record<string, number>>> {
-  // The expression counts at full minutes.
-  const nodes = await after.query(`sum by (node) (${evictionsIn('15m')})`, Date.now() + 60_000);
+  const nodes = await after.query(`sum by (node) (${evictionsIn('15m')})`, Date.now());
   return Object.fromEntries(nodes.map(({ labels, value }) => [labels.node, value]));
 }

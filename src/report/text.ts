@@ -109,10 +109,6 @@ export function sumsOf(changes: readonly number[]) {
   return { freed: sum(-1), added: sum(1) };
 }
 
-/** Beta and on by default since 1.33 (KEP-1287). */
-export const resizeText =
-  'From Kubernetes 1.33 on, running pods can take a higher request without a restart, unless it changes their QoS class. If that helps a pod now, evictrank pod prints the command.';
-
 export function exceptionNotes(
   workloads: readonly WorkloadReview[],
   { unusedExceptions }: Pick<ScopedReview, 'unusedExceptions'>,

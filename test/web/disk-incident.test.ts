@@ -36,11 +36,11 @@ it('shows the pod that fills the disk, and what is assumed', async () => {
   );
 });
 
-it('links to the steps for a full disk', async () => {
-  const page = await demo.open(`#/nodes/${diskNode}`, 'Order for imagefs.available');
-  await page.getByRole('link', { name: 'What to do about the disk' }).click();
-  await page.waitForURL('**/runbook/*');
-  expect(await page.locator('body').textContent()).toContain('Delete the pod that fills the disk');
+it('offers to delete the pod that fills the disk, and says what that costs', async () => {
+  const page = await demo.open(`#/nodes/${diskNode}`, 'What to do');
+  expect(await page.getByRole('table', { name: 'Actions' }).textContent()).toMatch(
+    /cordon.*delete pod -n accounts audit-spool.*more important.*NOT come back.*uncordon/,
+  );
 });
 
 it('explains the past eviction by disk', async () => {

@@ -3,7 +3,6 @@ import { describeDays } from '../../advice/node-outlook.ts';
 import { thresholdNames, windowName } from '../../advice/wording.ts';
 import type { NodeDetail, NodeRow } from '../../answers/nodes.ts';
 import type { NodeMemory } from '../../answers/past.ts';
-import { conditionOf } from '../../kubelet/conditions.ts';
 import { type Address, apiPath, formatAddress, replaceParameters, viewAddress } from '../address.ts';
 import { Actions } from '../parts/actions.tsx';
 import { Bytes, bytesText } from '../parts/amount.tsx';
@@ -66,15 +65,6 @@ export function NodePage({ address }: { readonly address: Address }) {
 
 const isAboutMemory = ({ signal }: NodeDetail): boolean => signal === 'memory.available';
 
-/** Memory is tight only because of containers that reach their own limits first. */
-function isPassing(node: NodeDetail): boolean {
-  const { state, nearEviction, growth, conditions, actions } = node;
-  const endsAtLimits = growth !== null && growth.expectedBytes < growth.hourlyBytes;
-  const isOnlyTight = state === 'tight' && nearEviction === false && !conditions?.length;
-  const isRestFine = node.signals.every((one) => one.signal === 'memory.available' || one.state === 'fine');
-  return isOnlyTight && isRestFine && endsAtLimits && actions.length > 0;
-}
-
 /** While only another signal is in danger, memory takes one line. */
 function memoryFold(node: NodeDetail): { readonly title: string; readonly isFolded: boolean } {
   const { state, headroom } = node.signals.find(({ signal }) => signal === 'memory.available') ?? {};
@@ -118,12 +108,6 @@ function Verdict({
       <p class="lead">
         <StateChip state={node.state} at={at} /> {node.sentence}
       </p>
-      {at === null && <DiskSteps node={node} />}
-      {at === null && isPassing(node) && (
-        <p>
-          <strong>No eviction is expected.</strong> The commands below are needed only if other pods grow too.
-        </p>
-      )}
       {isLimit(node.danger) && node.danger.pod !== null && (
         <p>
           <PodLink {...node.danger.pod} cluster={node.cluster} at={at} /> {at === null ? 'is' : 'was'}{' '}
@@ -149,17 +133,6 @@ function Verdict({
           </p>
         ))}
     </section>
-  );
-}
-
-/** The runbook has the steps that keep a pod's files. */
-function DiskSteps({ node: { signal, state } }: { readonly node: NodeDetail }) {
-  if (conditionOf(signal) !== 'DiskPressure' || (state !== 'evicting' && state !== 'tight')) return null;
-  const alert = state === 'evicting' ? 'EvictrankNodeUnderDiskPressure' : 'EvictrankNodeNearDiskEviction';
-  return (
-    <p>
-      <a href={`runbook/${alert}`}>What to do about the disk</a>
-    </p>
   );
 }
 

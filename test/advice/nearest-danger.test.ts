@@ -2,7 +2,9 @@ import { describe, expect, it } from 'vitest';
 import { dangersOn, nodeDanger, podsInDanger } from '../../src/advice/nearest-danger.ts';
 import { parseQuantity } from '../../src/foundation/quantity.ts';
 import { rankNode } from '../../src/ranking/rank-node.ts';
-import { nodeOf, podOf } from '../ranking/sample-snapshot.ts';
+import { fromStored } from '../../src/sources/snapshot-file/from-stored.ts';
+import { storedJson } from '../../src/sources/snapshot-file/to-stored.ts';
+import { nodeOf, podOf, snapshotOf } from '../ranking/sample-snapshot.ts';
 
 const capacity = 4000;
 const threshold = { quantity: parseQuantity('100') };
@@ -105,4 +107,10 @@ it.each([
 ])('the nearest danger of a node is a signal in danger, then a limit: %j', (situation, expected) => {
   const { cause, state, distance, pod } = nodeDanger(nodeWith(situation));
   expect([cause, state, distance, pod?.name]).toEqual(expected);
+});
+
+it('a snapshot file keeps the memory limits that are near', () => {
+  const stored = storedJson({ ...snapshotOf([]), nodes: [nodeWith({ left: { hungry: 30 } })] });
+  const { nodes } = fromStored(JSON.parse(stored));
+  expect(nodes.map(nodeDanger)).toMatchObject([{ cause: 'memory_limit', distance: 30 }]);
 });

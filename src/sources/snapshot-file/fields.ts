@@ -46,6 +46,7 @@ export const sameFields = {
     'withheldBytes',
     'kubeletVersion',
     'hasUsageData',
+    'nearMemoryLimits',
     'orderDoubts',
     'conditions',
     'notReady',

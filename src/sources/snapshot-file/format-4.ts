@@ -122,6 +122,15 @@ export interface StoredPodCounts {
   readonly firstToGo: { readonly namespace: string; readonly pod: string } | undefined;
 }
 
+export interface StoredNearMemoryLimit {
+  readonly namespace: string;
+  readonly pod: string;
+  readonly container: string;
+  readonly anonymousBytes: number;
+  readonly limitBytes: number;
+  readonly secondsLeft?: Amount;
+}
+
 export interface StoredNode {
   readonly cluster: string | undefined;
   readonly name: string;
@@ -143,6 +152,7 @@ export interface StoredNode {
   readonly pressure?: StoredNodePressure | undefined;
   readonly conditions?: readonly ('MemoryPressure' | 'DiskPressure' | 'PIDPressure')[] | undefined;
   readonly notReady?: 'False' | 'Unknown' | undefined;
+  readonly nearMemoryLimits?: readonly StoredNearMemoryLimit[] | undefined;
   readonly restrictions?: StoredRestrictions | undefined;
 }
 

@@ -78,6 +78,12 @@ export function mapping(table: Shown): ValueMapping {
   return { type: MappingType.ValueToText, options: Object.fromEntries(entries) };
 }
 
+/** The start of a scale with negative values. Grafana compares `null` as 0, and skips the steps after it for those. */
+const negativeIsBad = [
+  [Number.MIN_SAFE_INTEGER, 'text'],
+  [Number.MIN_SAFE_INTEGER + 1, colors.bad],
+] as const;
+
 /**
  * The lowest value of each color; `null` is the start of the scale. Grafana also gives the first color to a missing value, so
  * that of a number is never green or red.
@@ -85,18 +91,9 @@ export function mapping(table: Shown): ValueMapping {
 const levels = {
   plain: [[null, 'text']],
   /** Headroom or distance in bytes: at 0 or below, the threshold is met. Above, the amount alone doesn't mean fine. */
-  headroom: [
-    [null, 'text'],
-    [Number.MIN_SAFE_INTEGER, colors.bad],
-    [1, 'text'],
-  ],
+  headroom: [...negativeIsBad, [1, 'text']],
   /** Headroom as a share of the capacity. */
-  headroomShare: [
-    [null, 'text'],
-    [-1, colors.bad],
-    [0, colors.warning],
-    [tightRatio, 'text'],
-  ],
+  headroomShare: [...negativeIsBad, [0, colors.warning], [tightRatio, 'text']],
   /** The background of a graph of headroom. */
   belowThreshold: [
     [null, colors.bad],

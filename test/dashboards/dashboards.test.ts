@@ -72,6 +72,18 @@ describe('the committed dashboards', () => {
     }
   });
 
+  test('show a negative headroom in red', () => {
+    const { thresholds } = panelOf('node.json', 'Headroom').fieldConfig.defaults;
+    const { steps } = thresholds as import('@grafana/data').ThresholdsConfig;
+    const colorOf = (value: number) => grafana.getActiveThreshold(value, steps).color;
+    expect([-6e8, 0, 6e8, Number.NEGATIVE_INFINITY].map(colorOf)).toEqual([
+      colors.bad,
+      colors.bad,
+      'text',
+      'text',
+    ]);
+  });
+
   test('have distinct titles and uids that name the project', () => {
     const all = [...boards.values(), ...readBoards('classic').values()];
     for (const names of [all.map(({ title }) => title), all.map(({ uid }) => uid)]) {

@@ -44,7 +44,7 @@ export async function withOutlook(
     return days?.withDays(known, question.timeMs) ?? known;
   });
   const fastestPods = await readFastestPods({ ...question, nodes: grown }).catch(
-    report('the growth of files', 'The largest pod is named instead of the one that grows.'),
+    report('the growth of files', 'The largest pod is named instead of the fastest-growing pod.'),
   );
   const nodes = grown.map((ranked) => {
     const { node } = ranked;

@@ -12,9 +12,7 @@ import { openPage, startBrowser } from './browser.ts';
  * The built service on a small demo cluster in a real Prometheus: all case nodes, few ordinary pods, the last hours.
  * It refreshes once, so that the data stays the same during the tests.
  */
-async function startDemoService(
-  cluster: DemoCluster,
-): Promise<{
+async function startDemoService(cluster: DemoCluster): Promise<{
   readonly service: TestService;
   readonly sourceFlags: readonly string[];
   stop(): Promise<void>;

@@ -58,6 +58,7 @@ kubeScheduler:
         - kube_pod_created
         - kube_pod_overhead_memory_bytes
         - kube_limitrange
+        - kube_resourcequota
         - kube_horizontalpodautoscaler_info
         - kube_horizontalpodautoscaler_spec_target_metric
   kubelet:
@@ -85,7 +86,7 @@ kubeScheduler:
     place:
       'Set in the ConfigMap ama-metrics-settings-configmap of the namespace kube-system, below cluster-metrics if its schema-version is v2',
     settings: `default-targets-metrics-keep-list: |-
-  kubestate = "kube_pod_status_qos_class|kube_pod_overhead_memory_bytes|kube_job_owner|kube_limitrange|kube_horizontalpodautoscaler_info|kube_horizontalpodautoscaler_spec_target_metric"
+  kubestate = "kube_pod_status_qos_class|kube_pod_overhead_memory_bytes|kube_job_owner|kube_limitrange|kube_resourcequota|kube_horizontalpodautoscaler_info|kube_horizontalpodautoscaler_spec_target_metric"
   kubelet = "kubelet_evictions|kubelet_http_inflight_requests|process_start_time_seconds"
   cadvisor = "container_oom_events_total|container_memory_total_active_file_bytes|container_pressure_memory_waiting_seconds_total"
 `,
@@ -100,7 +101,7 @@ kubeScheduler:
     settings: `metricRelabeling:
   - action: keep
     sourceLabels: [__name__]
-    regex: kube_(limitrange|(pod|node|replicaset|job|horizontalpodautoscaler)_.+)
+    regex: kube_(limitrange|resourcequota|(pod|node|replicaset|job|horizontalpodautoscaler)_.+)
 `,
   },
   // The scraper configuration in the user guide of Amazon Managed Service for Prometheus, 2026

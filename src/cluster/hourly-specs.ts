@@ -85,6 +85,31 @@ export function extendRequests(
   return steps.filter(({ bytes }, i) => bytes !== (steps[i + 1]?.bytes ?? todayBytes));
 }
 
+/** The containers and sidecars that all these pods have. During a rollout, the others may be on their way out. */
+export function sharedContainers(pods: readonly (readonly HourlyRow[])[], keys: LabelKeys): string[] {
+  const [first, ...others] = pods.map((rows) => requestsOf(rows, keys)).filter(({ size }) => size > 0);
+  return [...(first?.keys() ?? [])].filter((name) => others.every((one) => one.has(name)));
+}
+
+/**
+ * For each hour, which of today's containers a pod didn't have, under any name. None if its containers of that hour are unknown.
+ * @param rows of the pod.
+ * @param today the containers to look for.
+ */
+export function lackedContainers(
+  rows: readonly HourlyRow[],
+  { today, template }: { readonly today: readonly string[]; readonly template: Template },
+  keys: LabelKeys,
+): string[][] {
+  return (rows[0]?.hours ?? []).map((_, hour) => {
+    const known = rows.filter(({ hours }) => (hours[hour] ?? Number.NaN) >= 0);
+    const lacked = today.filter((name) => !known.some(({ labels }) => labels[keys.container] === name));
+    if (lacked.length === 0 || ofPart(known, 'container').length === 0) return [];
+    const renamed = [...findSuccessors(requestsOf(known, keys), template.requests).values()];
+    return lacked.filter((name) => !renamed.includes(name));
+  });
+}
+
 export interface ReducedHours {
   /** What the pod used in each hour without them; NaN = none of them ran. */
   readonly hours: readonly number[];

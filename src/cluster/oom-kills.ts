@@ -17,7 +17,7 @@ import {
 /** The kills of one workload. */
 interface Kills {
   count: number;
-  /** The highest limit at which each container was killed; 0 = it had none. */
+  /** The highest limit at which each container was killed; 0 = it had none. Without plain init containers, which no patch changes. */
   readonly limits: Map<string, number>;
   /** The last limits of all containers of the killed pods. */
   readonly podLimits: Map<string, number>;
@@ -29,7 +29,7 @@ export type KillsByWorkload = ReadonlyMap<string, Readonly<Kills> & { readonly w
 export interface KillFacts extends Pick<SizingFacts, 'oomKills'> {
   /** @param removed containers that the template no longer has under any name. They are left out. */
   killedContainers(workload: WorkloadKey, removed: readonly string[]): readonly KilledContainer[];
-  /** The names that its killed containers had, with or without a limit. */
+  /** The names that its killed containers had, with or without a limit, except plain init containers. */
   killedNames(workload: WorkloadKey): readonly string[];
 }
 
@@ -51,6 +51,7 @@ export function joinOomKills(inputs: OomKillInputs, pods: readonly OwnedPod[]): 
   const sources = [{ keys, samples: restarted }, { keys, samples: ended }, events];
   const limitsAtKills = highestBy(inputs.limitsAtRestarts, keys);
   const lastLimits = highestBy(inputs.lastLimits, keys);
+  const plainInits = new Set(inputs.plainInits.map((sample) => containerKey(sample, keys)));
   const byPod = new Map<string, Kills>();
   for (const source of sources) {
     for (const [pod, samples] of groupBy(source.samples, (sample) => podKey(sample, source.keys) ?? '')) {
@@ -62,6 +63,7 @@ export function joinOomKills(inputs: OomKillInputs, pods: readonly OwnedPod[]): 
       );
       for (const sample of samples) {
         const key = containerKey(sample, source.keys);
+        if (plainInits.has(key)) continue;
         const bytes = limitsAtKills.get(key) ?? lastLimits.get(key) ?? 0;
         raise(kills.limits, sample.labels[source.keys.container] ?? '', bytes);
       }

@@ -55,7 +55,7 @@ export function joinWorkloadFacts(collected: CollectedReview, pods: readonly Pod
       }),
     ),
     restingWorkloads: restingWorkloadsOf(collected),
-    gaps: gapsOf(collected, pods.length > 0 && pods.every(hasNoResources)),
+    gaps: gapsOf(collected, neededFor(collected, pods)),
   };
 }
 
@@ -65,10 +65,22 @@ const neededForSpecs: readonly ReviewInputId[] = ['containers', 'requests', 'lim
 const hasNoResources = ({ qosClass, requestBytes }: Pod): boolean =>
   qosClass === 'BestEffort' && requestBytes === 0;
 
+/** Kubernetes copies a limit to a missing request. So if no container requests memory, none has a memory limit. */
+function isMemoryUnset({ rows: { requests } }: CollectedReview): boolean {
+  return requests.samples.length > 0 && requests.samples.every(({ labels }) => labels.resource !== 'memory');
+}
+
+/** The inputs that must have series for the containers of these pods to be known. */
+function neededFor(collected: CollectedReview, pods: readonly Pod[]): readonly ReviewInputId[] {
+  const areAllBestEffort = pods.length > 0 && pods.every(hasNoResources);
+  return areAllBestEffort || isMemoryUnset(collected) ? ['containers'] : neededForSpecs;
+}
+
 /** Resources in the specs of pods; undefined if requests or limits are unknown. */
-function specLookup({ rows }: CollectedReview): (pod: Pod) => PodSpec | undefined {
+function specLookup(collected: CollectedReview): (pod: Pod) => PodSpec | undefined {
+  const { rows } = collected;
   if (rows.containers.samples.length === 0) return () => undefined;
-  const isComplete = neededForSpecs.every((id) => rows[id].samples.length > 0);
+  const isComplete = isMemoryUnset(collected) || neededForSpecs.every((id) => rows[id].samples.length > 0);
   const { keys } = rows.containers;
   const samples = new Map(
     containerInputIds.map((id) => [id, groupBy(rows[id].samples, (sample) => generationKey(sample, keys))]),
@@ -111,14 +123,13 @@ function restingWorkloadsOf({ rows, resting }: CollectedReview) {
 }
 
 /** What was not answered and what that costs, one sentence each. */
-function gapsOf({ rows, resting }: CollectedReview, areAllBestEffort: boolean): string[] {
+function gapsOf({ rows, resting }: CollectedReview, needed: readonly ReviewInputId[]): string[] {
   const gaps = reviewInputIds.flatMap((id) => {
     const { outcome, error } = rows[id];
     const name = id.replaceAll('_', ' ');
     const { cost } = allInputs[id];
     if (error !== undefined) return [failedText(name, cost, error)];
-    const isMissing =
-      outcome === 'empty' && (areAllBestEffort ? id === 'containers' : neededForSpecs.includes(id));
+    const isMissing = outcome === 'empty' && needed.includes(id);
     return isMissing ? [`There are no series for ${name}. ${cost}`] : [];
   });
   if (!(resting instanceof PrometheusError)) return gaps;

@@ -86,7 +86,7 @@ export const detailInputs = inputTable(
 export const stagedInputs = {
   oom_kills: {
     metric:
-      'kube_pod_container_status_last_terminated_reason, kube_pod_container_status_restarts_total, kube_pod_container_status_terminated_reason, kube_pod_container_resource_limits, kube_pod_init_container_status_last_terminated_reason, kube_pod_init_container_status_restarts_total, kube_pod_init_container_resource_limits, kube_pod_init_container_info, kube_pod_info, kube_replicaset_owner, kube_job_owner, container_oom_events_total',
+      'kube_pod_container_status_last_terminated_reason, kube_pod_container_status_restarts_total, kube_pod_container_status_terminated_reason, kube_pod_container_resource_limits, kube_pod_init_container_status_last_terminated_reason, kube_pod_init_container_status_restarts_total, kube_pod_init_container_status_terminated_reason, kube_pod_init_container_resource_limits, kube_pod_init_container_info, kube_pod_info, kube_replicaset_owner, kube_job_owner, container_oom_events_total',
     cost: 'OOM kills are unknown: they raise no request, and no limit is lowered.',
   },
   memory_autoscalers: {

@@ -204,6 +204,12 @@ export const podInputs = inputTable(aboutPods, {
       // clusters don't scrape it.
       schedulerRequests,
       { metric: requestMetric, exporter: 'ksm', query: containerRequests },
+      // No pod requests memory. Requests of other resources show that the metric is not just missing.
+      {
+        metric: `${requestMetric} (other resources)`,
+        exporter: 'ksm',
+        query: (scope) => `0 * ${highest(scope, requestMetric, ofPod, 'resource!="memory"')}`,
+      },
     ],
   },
   // Only for pods whose class is not explained by the containers' requests: it comes from spec.resources, which

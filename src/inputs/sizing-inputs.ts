@@ -33,6 +33,8 @@ export interface OomKillInputs {
   readonly restarted: readonly Sample[];
   /** Containers that an OOM kill ended in the window. Those of Jobs often don't restart. */
   readonly ended: readonly Sample[];
+  /** Killed init containers that end before the others start. Recommendations don't size them. */
+  readonly plainInits: readonly Sample[];
   /** The highest limit of each container at one of these restarts. */
   readonly limitsAtRestarts: readonly Sample[];
   /** The last limit of each container of the killed pods. */
@@ -65,28 +67,29 @@ export async function collectOomKills(
   const range = formatDuration(windowMs);
   const hasSeries = async (id: string, metric: string): Promise<boolean> =>
     (await askSamples(id, `count(${series(scope, metric)})`, query)).length > 0;
-  const [hasReasons, main, sidecars, ended, events] = await Promise.all([
+  const [hasReasons, main, inits, events] = await Promise.all([
     hasReasonsOfRestarts(query, range),
-    collectRestarts(query, 'kube_pod_container', range),
-    collectRestarts(query, 'kube_pod_init_container', range),
-    askSamples('oom_ended_containers', endedQuery(scope, range), query),
+    collectKills(query, 'kube_pod_container', range),
+    collectKills(query, 'kube_pod_init_container', range),
     collectOomEvents(query, range),
   ]);
-  const restarted = [...main.kills, ...sidecars.kills];
+  const restarted = [...main.kills, ...inits.kills];
+  const ended = [...main.ended, ...inits.ended];
   const killed = [...restarted, ...ended];
   const podNames = valuesOf(
     killed.filter((pod) => !isLiving(pod)),
     keys.pod,
   );
   const names = new Set([...valuesOf(killed, keys.pod), ...valuesOf(events.samples, events.keys.pod)]);
-  const [isKnown, lastLimits, owners] = await Promise.all([
+  const [isKnown, plainInits, lastLimits, owners] = await Promise.all([
     (hasReasons || restarted.length > 0) &&
       hasSeries('container_restarts', restartsMetric('kube_pod_container')),
+    withoutSidecars(query, [...inits.kills, ...inits.ended], range),
     collectContainerLimits(query, [...names], range),
     podNames.length === 0 ? undefined : collectOwners({ ...query, podNames, range }),
   ]);
-  const limitsAtRestarts = [...main.limits, ...sidecars.limits];
-  return { keys, isKnown, restarted, ended, limitsAtRestarts, lastLimits, events, owners };
+  const limitsAtRestarts = [...main.limits, ...inits.limits];
+  return { keys, isKnown, restarted, ended, plainInits, limitsAtRestarts, lastLimits, events, owners };
 }
 
 /** The reasons have no series until a container restarts, so none is missing if there was no restart in the window. */
@@ -99,41 +102,55 @@ async function hasReasonsOfRestarts(query: SizingInputQuery, range: string): Pro
   return none.length > 0;
 }
 
-interface Restarts {
+interface FamilyKills {
+  /** With a restart. */
   readonly kills: readonly Sample[];
+  readonly ended: readonly Sample[];
   readonly limits: readonly Sample[];
 }
 
-async function collectRestarts(query: SizingInputQuery, family: Family, range: string): Promise<Restarts> {
+async function collectKills(query: SizingInputQuery, family: Family, range: string): Promise<FamilyKills> {
   const { scope } = query;
   const keys = scope.labels.ksm;
   const reasons = overRange(series(scope, reasonMetric(family), isOom), range);
   const byPod = maxBy([keys.cluster, keys.namespace, keys.pod], reasons);
   const names = valuesOf(await askSamples('oom_killed_pods', `${byPod} == 1`, query), keys.pod);
   const ask = (id: string, build: typeof oomKillsQuery): Promise<readonly Sample[]> =>
-    askByName(names, (some) => {
-      const pods = oneOf(keys.pod, some);
-      return askSamples(id, ifLasting(scope, family, build(scope, family, pods, range), pods, range), query);
-    });
-  const [kills, limits] = await Promise.all([
+    askByName(names, (some) => askSamples(id, build(scope, family, oneOf(keys.pod, some), range), query));
+  const [kills, limits, ended] = await Promise.all([
     ask('oom_kills', oomKillsQuery),
     ask('limits_at_oom_kills', limitsAtKillsQuery),
+    askSamples('oom_ended_containers', endedQuery(scope, family, range), query),
   ]);
-  return { kills, limits };
+  return { kills, limits, ended };
 }
 
-/** Leaves out init containers that end before the others start: recommendations don't size them. */
-function ifLasting(scope: QueryScope, family: Family, query: string, pods: string, range: string): string {
-  if (family === 'kube_pod_container') return query;
-  const by = labelNames(scope.labels.ksm, ofContainer);
-  const sidecars = overRange(series(scope, `${family}_info`, 'restart_policy="Always"', pods), range);
-  return `${query} and on (${labelList(by)}) ${groupBy(by, sidecars)}`;
+async function withoutSidecars(
+  query: SizingInputQuery,
+  inits: readonly Sample[],
+  range: string,
+): Promise<readonly Sample[]> {
+  const { scope } = query;
+  const keys = scope.labels.ksm;
+  const by = labelNames(keys, ofContainer);
+  const sidecars = await askByName(valuesOf(inits, keys.pod), (some) => {
+    const info = series(
+      scope,
+      'kube_pod_init_container_info',
+      'restart_policy="Always"',
+      oneOf(keys.pod, some),
+    );
+    return askSamples('killed_sidecars', groupBy(by, overRange(info, range)), query);
+  });
+  const keyOf = ({ labels }: Sample): string => by.map((name) => labels[name ?? '']).join('\0');
+  const lasting = new Set(sidecars.map(keyOf));
+  return inits.filter((one) => !lasting.has(keyOf(one)));
 }
 
 /** A finished pod keeps its reason until it is deleted, so the kill may be older than the window. */
-function endedQuery(scope: QueryScope, range: string): string {
+function endedQuery(scope: QueryScope, family: Family, range: string): string {
   const by = labelNames(scope.labels.ksm, ofContainer);
-  const reason = series(scope, 'kube_pod_container_status_terminated_reason', isOom);
+  const reason = series(scope, `${family}_status_terminated_reason`, isOom);
   return `${maxBy(by, overRange(reason, range))} == 1 unless ${maxBy(by, `${reason} offset ${range}`)} == 1`;
 }
 

@@ -49,7 +49,7 @@ export function patchSections(review: ScopedReview, choice: PatchChoice): PatchS
 
 /** What is left out, and the risks of the rest. */
 export function withheldNotes(review: ScopedReview, set: PatchSet): readonly string[] {
-  const { plan, held, small, risky, doubted, impossible, tooLarge, killsUnknown } = set;
+  const { plan, held, small, risky, doubted, impossible, tooLarge, crowdedOut, killsUnknown } = set;
   const { crowding, displaced } = plan;
   const killing = review.workloads.flatMap((one) => {
     const text = keptLimitText(one);
@@ -64,6 +64,8 @@ export function withheldNotes(review: ScopedReview, set: PatchSet): readonly str
       `Left out, because the peak is above the limit of its time or the memory of any node: ${listOf(impossible)}.`,
     tooLarge.length > 0 &&
       `Left out, because the pods would not fit on the nodes that they must run on: ${listOf(tooLarge)}. Use larger nodes, or a DaemonSet for each node pool.`,
+    crowdedOut.length > 0 &&
+      `Left out, because the pods would not fit on their nodes next to the DaemonSets that are raised here: ${namesOf(crowdedOut)}. Use larger nodes, or a DaemonSet for each node pool.`,
     killsUnknown.length > 0 &&
       `Limits are not lowered, because OOM kills are unknown (see evictrank check): ${listOf(killsUnknown)}.`,
     risky.length > 0 &&

@@ -73,6 +73,11 @@ export function planReviewPatch(review: WorkloadReview): ReviewPatch | undefined
   };
 }
 
+/** The most that one pod requests after the change. Its containers can add up to more than its recommendation. */
+export function highestBytes({ newRequestBytes, patchedBytes = 0 }: ReviewPatch): number {
+  return Math.max(newRequestBytes, patchedBytes);
+}
+
 /** The parts of a pod that have a recommended request. */
 export function sizedParts({ podLevel, containers }: WorkloadReview): readonly ContainerSizing[] {
   return podLevel === undefined ? containers : [podLevel];

@@ -6,8 +6,9 @@ import { groupBy } from '../foundation/maps.ts';
 import { fitsNodes, mayLowerLimits } from '../sizing/gate.ts';
 import type { Abstention } from '../sizing/recommendation.ts';
 import { planNewRequests, type RequestsPlan } from './new-requests.ts';
-import { limitChangeOf, planReviewPatch, type ReviewPatch, sizedParts } from './patch-plan.ts';
+import { highestBytes, limitChangeOf, planReviewPatch, type ReviewPatch, sizedParts } from './patch-plan.ts';
 import { nameOf, type Review, type WorkloadReview } from './review.ts';
+import { findCrowdedOut } from './shared-room.ts';
 
 export interface PatchChoice {
   /** Also changes that are not worth a restart. */
@@ -26,6 +27,8 @@ export interface PatchSet {
   readonly impossible: readonly WorkloadReview[];
   /** Workloads that are left out because their pods would no longer fit on their nodes. */
   readonly tooLarge: readonly WorkloadReview[];
+  /** Raises that are left out because they fit alone, but not next to the raised DaemonSets. */
+  readonly crowdedOut: readonly ReviewPatch[];
   /** Workloads whose limits are not lowered, because their OOM kills are unknown. */
   readonly killsUnknown: readonly WorkloadReview[];
   /** How many changes are left out because they are not worth a restart. */
@@ -37,15 +40,17 @@ export function planPatchSet({ workloads, rankedNodes }: Review, { includesSmall
   const withheld = (reason: Abstention): WorkloadReview[] =>
     workloads.filter(({ recommendation }) => recommendation.abstention === reason);
   const proposed = workloads.flatMap((one) => planReviewPatch(one) ?? []);
-  // The containers of a pod can add up to more than its recommendation.
-  const fits = ({ review, newRequestBytes, patchedBytes = 0 }: ReviewPatch): boolean =>
-    fitsNodes(review, Math.max(newRequestBytes, patchedBytes));
+  const fits = (one: ReviewPatch): boolean => fitsNodes(one.review, highestBytes(one));
   const planned = proposed.filter(fits);
   const limited = workloads.filter((one) => sizedParts(one).some(({ isLimitHeld }) => isLimitHeld));
   const isHeldByGate = (one: WorkloadReview): boolean =>
     !mayLowerLimits(one) && (one.recommendation.requestBytes ?? 0) < (one.requestBytes ?? 0);
   const worthwhile = planned.filter(({ isSmall }) => includesSmall || !isSmall);
-  const plan = planNewRequests(worthwhile, rankedNodes);
+  const crowdedOut = findCrowdedOut(worthwhile, rankedNodes);
+  const plan = planNewRequests(
+    worthwhile.filter((one) => !crowdedOut.includes(one)),
+    rankedNodes,
+  );
   requireDistinctTargets(plan.accepted);
   return {
     plan,
@@ -60,6 +65,7 @@ export function planPatchSet({ workloads, rankedNodes }: Review, { includesSmall
       ...withheld('too_large_for_nodes'),
       ...proposed.filter((one) => !fits(one)).map(({ review }) => review),
     ],
+    crowdedOut,
     small: planned.length - worthwhile.length,
   };
 }

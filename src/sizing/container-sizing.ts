@@ -13,7 +13,7 @@ import { splitAmongContainers } from './container-split.ts';
 import { type HourlyPeaks, summarizeHourlyPeaks } from './hourly-peaks.ts';
 import type { Margin } from './margin.ts';
 import { withMargin } from './margin.ts';
-import { memoryOf, roundUp } from './memory-amount.ts';
+import { memoryOf, roundDown, roundUp } from './memory-amount.ts';
 
 export interface ContainerSizing {
   readonly name: string;
@@ -41,7 +41,7 @@ interface PodNeed {
   readonly onlyRaisesLimits?: boolean | undefined;
   /** Set if the pod was OOM-killed, so that nothing is lowered. Has the containers whose limit of that time is known. */
   readonly killed?: readonly KilledContainer[] | undefined;
-  /** If it is `limit`, each container requests as much as its limit. If it is `current_request`, none changes. */
+  /** If it is `limit`, each container requests as much as its limit. If it is `current_request`, none changes. A `cap` bounds their sum. */
   readonly setBy?: string | undefined;
 }
 
@@ -123,7 +123,9 @@ export function sizeContainers(
       const isKnown = length === 1 || (peaks !== undefined && peaks.observedHours >= wantedHours);
       return { container, isSidecar: kind === 'sidecar', peaks, isKnown, killedAtBytes };
     });
-  const shares = need && sharesOf(Math.max(0, need.neededBytes - (memoryOf(spec.overhead) ?? 0)), running);
+  const totalBytes = Math.max(0, (need?.neededBytes ?? 0) - (memoryOf(spec.overhead) ?? 0));
+  const rounded = need && sharesOf(totalBytes, running);
+  const shares = rounded && need.setBy === 'cap' ? withinCap(rounded, totalBytes) : rounded;
   // The margin of the pod is already that of its only container.
   const ownNeed = need && running.length === 1 ? { ...need, containerMargin: 0 } : need;
   return running.map((one, index) => sizeContainer(one, shares?.[index], ownNeed));
@@ -141,6 +143,13 @@ function sharesOf(totalBytes: number, running: readonly RunningContainer[]): num
   const isEven = weights.every((weight) => weight === 0);
   const claims = weights.map((weight) => ({ weight: isEven ? 1 : weight }));
   return splitAmongContainers(totalBytes, claims, (bytes) => totalBytes && roundUp(Math.max(bytes, 1)));
+}
+
+/** The largest share gives back what rounding up has added. */
+function withinCap(shares: readonly number[], capBytes: number): number[] {
+  const excessBytes = shares.reduce((sum, bytes) => sum + bytes, 0) - roundDown(capBytes);
+  const largest = shares.indexOf(Math.max(...shares));
+  return shares.map((bytes, i) => (i === largest && bytes > excessBytes ? bytes - excessBytes : bytes));
 }
 
 /** In a pod that was killed, each container keeps its request, and covers its own peak and the limit of its kills. */

@@ -8,7 +8,7 @@ export interface GateFacts {
   readonly killedAtLimitBytes?: number | undefined;
   /** True if none of these limits is still that low. */
   readonly isLimitRaised?: boolean | undefined;
-  /** True if all kills were due to a fixed leak or a rolled-back release. They still keep the request from being lowered. */
+  /** True if all kills were due to a fixed leak or a rolled-back release, or of containers that are not sized. They still keep the request from being lowered. */
   readonly areKillsFixed?: boolean | undefined;
   /** Memory of the largest node of its cluster. */
   readonly largestNodeBytes?: number | undefined;

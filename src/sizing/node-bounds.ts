@@ -7,7 +7,7 @@ import type { GateFacts } from './gate.ts';
 
 export type NodeBounds = Pick<GateFacts, 'largestNodeBytes' | 'nodeRoomBytes'>;
 
-interface NodeWithPods {
+export interface NodeWithPods {
   readonly node: Omit<Node, 'pods'>;
   readonly pods: readonly { readonly pod: Pod }[];
 }

@@ -10,15 +10,17 @@ import type { RevisionNotes } from './rollbacks.ts';
 export interface SizingKnowledge extends SizingFacts {
   /** The worst leak of its pods; undefined if none was found. */
   leakOf(workload: WorkloadKey): LeakTrend | undefined;
-  /** The hourly peaks of a workload in the window of this refresh, without removed containers, fixed leaks and rolled-back releases. */
+  /** The hourly peaks of a workload in the window of this refresh, with added containers, and without removed ones, fixed leaks and rolled-back releases. */
   neededHours(workload: WorkloadKey, hours: readonly number[]): readonly number[];
+  /** The same for one of its containers, to which nothing is added. */
+  neededContainerHours(workload: WorkloadKey, hours: readonly number[]): readonly number[];
   /** For a window of so many hours. Undefined if all its pods had today's request. */
   requestRatios(workload: WorkloadKey, length: number): RequestRatios | undefined;
   /** Undefined if it was not resized in the window. */
   earlierRequests(pod: Pod): EarlierRequests | undefined;
   /** Undefined if no earlier revision is known to matter. */
   revisionNotes(workload: WorkloadKey): RevisionNotes | undefined;
-  /** True if all its OOM kills were due to a leak that is fixed, a release that was rolled back, or a container that was removed. */
+  /** True if all its OOM kills were due to a leak that is fixed, a release that was rolled back, a container that was removed, or an init container. */
   areKillsFixed(workload: WorkloadKey): boolean;
   /** True if a current pod has a peak above every limit that it had. */
   isPeakAboveLimit(workload: WorkloadKey): boolean;
@@ -32,6 +34,7 @@ export const noSizingKnowledge: SizingKnowledge = {
   areKillsFixed: () => false,
   revisionNotes: () => undefined,
   neededHours: (_workload, hours) => hours,
+  neededContainerHours: (_workload, hours) => hours,
   requestRatios: () => undefined,
   earlierRequests: () => undefined,
   problems: [],

@@ -84,7 +84,7 @@ export async function readReviewFacts(
     containerHours(workload) {
       // Containers lack the running hour.
       const needed = (hours: readonly number[]) =>
-        sizing.neededHours(workload, [...hours, Number.NaN]).slice(0, -1);
+        sizing.neededContainerHours(workload, [...hours, Number.NaN]).slice(0, -1);
       return new Map([...containers.hoursOf(workload)].map(([name, hours]) => [name, needed(hours)]));
     },
   };

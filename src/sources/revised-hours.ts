@@ -4,9 +4,11 @@ import {
   extendRequests,
   hoursWithoutRemoved,
   isRemoved,
+  lackedContainers,
   type ReducedHours,
   requestHours,
   requestsOf,
+  sharedContainers,
   type Template,
   templateOf,
 } from '../cluster/hourly-specs.ts';
@@ -14,7 +16,7 @@ import { joinKey, podKey } from '../cluster/keys.ts';
 import type { OwnedPod, Pod, WorkloadKey } from '../cluster/pod.ts';
 import { isGroup, ownerNameOf } from '../cluster/role.ts';
 import { ownerText, workloadText } from '../cluster/workload.ts';
-import { groupBy } from '../foundation/maps.ts';
+import { groupBy, valueAt } from '../foundation/maps.ts';
 import { compareText } from '../foundation/text.ts';
 import { formatDuration } from '../foundation/time.ts';
 import type { Question } from '../inputs/ask-in-parts.ts';
@@ -33,6 +35,7 @@ import {
   type HoursQuestion,
 } from '../inputs/spec-history.ts';
 import type { UsageSource } from '../inputs/usage-sources.ts';
+import { type AddedContainers, addedNames } from '../sizing/added-containers.ts';
 import { askPodsInRange } from '../window/past-hours.ts';
 import { askLastPods } from './last-pods.ts';
 
@@ -45,6 +48,8 @@ export interface RevisedHours {
   readonly mostBytes: Float32Array | undefined;
   /** Containers that the template no longer has, and whose work no other one took over under a new name. */
   readonly removed: readonly string[];
+  /** Undefined if all its pods had today's containers. */
+  readonly added: AddedContainers<Float32Array> | undefined;
   /** Of its current pods that were resized, by `keyOfPod`. */
   readonly requests: ReadonlyMap<string, EarlierRequests> | undefined;
   /** What the hours were judged by. If it changes, they are read again. */
@@ -76,6 +81,8 @@ export function alignHours(values: Float32Array, firstHour: number, length: numb
 /** The hours of a workload while they are read. Arrays begin at the first hour of the question. */
 interface Tally extends RevisedWorkload {
   readonly template: Template;
+  /** The containers that all current pods have. */
+  readonly today: readonly string[];
   readonly premise: string;
   /** False if the series don't add up to the request of a current pod, as with pod-level resources. */
   readonly areRequestsKnown: boolean;
@@ -83,6 +90,8 @@ interface Tally extends RevisedWorkload {
   readonly mostBytes: Float32Array;
   readonly corrected: Set<number>;
   readonly removed: Set<string>;
+  readonly podsWithout: Map<string, Float32Array>;
+  readonly addedHours: Map<string, Float32Array>;
   readonly requests: Map<string, EarlierRequests>;
 }
 
@@ -98,23 +107,22 @@ export async function readRevisedHours(
   const started = workloads.map((one) => {
     const rowsOf = (pod: Pod): readonly HourlyRow[] =>
       ofGeneration(specs.get(keyOfPod(pod)) ?? [], pod, scope.labels.ksm);
-    const template = templateOf(
-      lastSpecs.get(workloadText(one.workload)) ?? one.pods.flatMap(rowsOf),
-      scope.labels.ksm,
-    );
+    const last = lastSpecs.get(workloadText(one.workload));
+    const rows = last ? [last] : one.pods.map(rowsOf);
+    const template = templateOf(rows.flat(), scope.labels.ksm);
+    const today = sharedContainers(rows, scope.labels.ksm).sort(compareText);
     const areRequestsKnown = one.pods.every(
       (pod) =>
         rowsOf(pod).length === 0 || requestHours(rowsOf(pod), scope.labels.ksm)[0] === pod.requestBytes,
     );
-    const premise = `${[...template.containers].sort(compareText)}/${[...template.initContainers].sort(compareText)}/${areRequestsKnown}`;
+    const premise = `${[...template.containers].sort(compareText)}/${[...template.initContainers].sort(compareText)}/${today}/${areRequestsKnown}`;
     const known = one.known?.premise === premise ? one.known : undefined;
-    return { ...one, template, known, areRequestsKnown, premise };
+    return { ...one, template, today, known, areRequestsKnown, premise };
   });
   // The last hour was running, and the one before may have got late samples.
   const nextHours = started.map(({ known }) => (known ? known.firstHour + known.ratios.length - 2 : 0));
   const firstHour = Math.max(oldestHour, Math.min(...nextHours));
-  const unknown = (): Float32Array =>
-    new Float32Array(Math.floor(timeMs / hourMs) + 2 - firstHour).fill(Number.NaN);
+  const unknown = (): Float32Array => unknownHours(Math.floor(timeMs / hourMs) + 2 - firstHour);
   const tallies = new Map(
     started.map((one): [string, Tally] => [
       workloadText(one.workload),
@@ -124,6 +132,10 @@ export async function readRevisedHours(
         mostBytes: unknown(),
         corrected: new Set(),
         removed: new Set(one.known?.removed),
+        podsWithout: new Map(
+          [...(one.known?.added?.podsWithout.keys() ?? [])].map((names) => [names, unknown()]),
+        ),
+        addedHours: new Map(),
         requests: new Map(),
       },
     ]),
@@ -135,7 +147,31 @@ export async function readRevisedHours(
     await addPods(hours, some, pods);
     return [];
   });
+  await readAddedContainers(hours, pods);
   return new Map([...tallies].map(([key, tally]) => [key, finish(tally, hours)]));
+}
+
+const unknownHours = (length: number): Float32Array => new Float32Array(length).fill(Number.NaN);
+
+/** Reads the peaks of the containers that some pods lacked. */
+async function readAddedContainers(
+  question: HoursQuestion,
+  pods: ReadonlyMap<string, TalliedPod>,
+): Promise<void> {
+  const keys = question.scope.labels.cadvisor;
+  const names = [...pods.values()].filter(({ tally }) => tally.podsWithout.size > 0).map(({ name }) => name);
+  await askFewAtOnce([...new Set(names)], async (some) => {
+    for (const row of await askHoursOfContainers(question, some)) {
+      const tally = pods.get(podKey(row, keys) ?? '')?.tally;
+      const name = row.labels[keys.container] ?? '';
+      if (tally !== undefined && addedNames(tally).has(name))
+        raise(
+          valueAt(tally.addedHours, name, () => unknownHours(tally.ratios.length)),
+          row.hours,
+        );
+    }
+    return [];
+  });
 }
 
 /** The parts of the last pod of the workloads that have none now. By `workloadText`. */
@@ -234,7 +270,10 @@ async function addPods(
       ({ labels, hours }) => [labels[cadvisor.container] ?? '', hours] as const,
     );
     const requests = requestsOf(specs.get(key) ?? [], ksm);
-    addContainers(tally, row.hours, hoursWithoutRemoved(new Map(own), requests, tally.template));
+    const without = hoursWithoutRemoved(new Map(own), requests, tally.template);
+    addContainers(tally, row.hours, without);
+    const counted = row.hours.map((bytes, i) => without.hours[i] || bytes);
+    addLacked(tally, counted, lackedContainers(specs.get(key) ?? [], tally, ksm));
   }
 }
 
@@ -286,6 +325,22 @@ function addContainers(
   for (const i of without.keys()) if (isCorrected(i)) corrected.add(i).add(i + 1);
 }
 
+function addLacked(
+  { podsWithout }: Tally,
+  peaks: readonly number[],
+  lacked: readonly (readonly string[])[],
+): void {
+  const keys = lacked.map((names) => names.join());
+  for (const key of new Set(keys)) {
+    if (key === '') continue;
+    const own = peaks.map((bytes, i) => (keys[i] === key ? bytes : Number.NaN));
+    raise(
+      valueAt(podsWithout, key, () => unknownHours(peaks.length)),
+      own,
+    );
+  }
+}
+
 function raise(highest: Float32Array | Float64Array, values: readonly number[]): void {
   for (const [i, value] of values.entries()) {
     // `!(a >= b)` also replaces NaN.
@@ -297,17 +352,29 @@ function finish(tally: Tally, question: RevisedQuestion & HoursQuestion): Revise
   const { known, removed, requests, corrected } = tally;
   const { oldestHour, firstHour } = question;
   const join = (before: Float32Array | undefined, read: Float32Array): Float32Array => {
-    const all = new Float32Array(firstHour - oldestHour + read.length).fill(Number.NaN);
+    const all = unknownHours(firstHour - oldestHour + read.length);
     if (known && before) all.set(before.subarray(oldestHour - known.firstHour, firstHour - known.firstHour));
     all.set(read, firstHour - oldestHour);
     return all;
   };
   const mostBytes = tally.mostBytes.map((bytes, i) => (corrected.has(i) ? bytes : Number.NaN));
+  const podsWithout = new Map(
+    [...tally.podsWithout]
+      .map(([names, read]) => [names, join(known?.added?.podsWithout.get(names), read)] as const)
+      .filter(([, hours]) => hours.some((bytes) => bytes >= 0)),
+  );
+  const containers = new Map(
+    [...addedNames({ podsWithout })].map((name) => [
+      name,
+      join(known?.added?.containers.get(name), tally.addedHours.get(name) ?? unknownHours(mostBytes.length)),
+    ]),
+  );
   return {
     firstHour: oldestHour,
     ratios: join(known?.ratios, tally.ratios),
     mostBytes: removed.size === 0 ? undefined : join(known?.mostBytes, mostBytes),
     removed: [...removed],
+    added: podsWithout.size === 0 ? undefined : { podsWithout, containers },
     requests: requests.size === 0 ? undefined : requests,
     premise: tally.premise,
   };

@@ -141,6 +141,8 @@ export function createRevisionKeeper(source: Backend & { readonly windowMs: numb
       await followCurrent({ ...source, timeMs: nowMs }, pods, isNewHour);
       if (isNewHour) forget(refresh);
       for (const key of changed.keys()) due.add(key);
+      // The peak of an added container counts for earlier hours, and may still grow.
+      if (isNewHour) for (const [key, { added }] of revised) if (added !== undefined) due.add(key);
     },
     async read({ evaluatedAtMs: timeMs, pods, usageMetric, isPartial, historyMs = Infinity }) {
       if (due.size === 0) return;

@@ -29,6 +29,7 @@ import {
 import type { Sample } from '../prometheus/client.ts';
 import { labelMatcher } from '../prometheus/promql.ts';
 import { isHistoryKnown } from '../ranking/snapshot.ts';
+import { withAddedContainers } from '../sizing/added-containers.ts';
 import type { SizingKnowledge } from '../sizing/sizing-knowledge.ts';
 import { findPeaksAboveLimits } from './impossible-peaks.ts';
 import { type KeptQuestion, keepAnswer } from './kept-answer.ts';
@@ -93,6 +94,18 @@ export function createSizingKeeper(
         const most = alignHours(revised.mostBytes, revised.firstHour, hours.length, evaluatedAtMs);
         return hours.map((bytes, i) => Math.min(bytes, most[i] || bytes));
       };
+      const withAdded = (
+        workload: WorkloadKey,
+        all: readonly number[],
+        count: SizingKnowledge['neededHours'],
+      ): readonly number[] => {
+        const hours = count(workload, all);
+        const revised = revisions.hoursOf(workload);
+        if (revised?.added === undefined) return hours;
+        return withAddedContainers(hours, revised.added, (own) =>
+          count(workload, alignHours(own, revised.firstHour, hours.length, evaluatedAtMs)),
+        );
+      };
       await Promise.all([
         oomKills.update(evaluatedAtMs, () =>
           askKills(query, pods).then((found) => compareLimits(query, pods, found)),
@@ -117,7 +130,8 @@ export function createSizingKeeper(
           const releases = await readReleases(query, pods, {
             window,
             oomKills: oomKills.value.oomKills,
-            countedHours: (workload, hours) => counted(found, workload, hours),
+            countedHours: (workload, hours) =>
+              withAdded(workload, hours, (key, own) => counted(found, key, own)),
           });
           const known = { ...found, releases };
           return { ...known, withFixedKills: await askFixedKills(query, pods, known, oomKills.value) };
@@ -132,6 +146,12 @@ export function createSizingKeeper(
         Boolean(kills.oomKills(workload)) &&
         (withFixedKills.has(workloadText(workload)) ||
           kills.killedNames(workload).every((name) => removedOf(workload).includes(name)));
+      const kept: SizingKnowledge['neededHours'] = (workload, hours) => {
+        const otherPeaks = releases.get(workloadText(workload))?.otherPeaks;
+        return otherPeaks === undefined ? hours : withoutRolledBack(hours, otherPeaks, evaluatedAtMs);
+      };
+      const needed: SizingKnowledge['neededHours'] = (workload, hours) =>
+        kept(workload, counted(found, workload, hours));
       return {
         oomKills: kills.oomKills,
         killedContainers: (workload) =>
@@ -141,11 +161,9 @@ export function createSizingKeeper(
         limitBytes: limits.value,
         isPeakAboveLimit: (workload) => aboveLimits.value.has(workloadText(workload)),
         leakOf: (workload) => leaks.get(workloadText(workload)),
-        neededHours(workload, hours) {
-          const own = counted(found, workload, hours);
-          const otherPeaks = releases.get(workloadText(workload))?.otherPeaks;
-          return otherPeaks === undefined ? own : withoutRolledBack(own, otherPeaks, evaluatedAtMs);
-        },
+        // The pods that lacked a container may be those of the release that was rolled back.
+        neededHours: (workload, hours) => kept(workload, withAdded(workload, hours, needed)),
+        neededContainerHours: needed,
         revisionNotes: (workload) => releases.get(workloadText(workload)),
         requestRatios(workload, length) {
           const revised = revisions.hoursOf(workload);
@@ -238,7 +256,7 @@ async function askFixedKills(
       askKills({ ...query, scope, timeMs: untilMs, windowMs: untilMs - fromMs }, pods);
     // The other kills show that kills are exported, even if no pod ended in these periods.
     const kills = await Promise.all(periods.map(ask));
-    if (!kills.some((one) => one.kills.has(ownerText(pod)))) fixed.add(ownerText(pod));
+    if (!kills.some((one) => one.kills.get(ownerText(pod))?.limits.size)) fixed.add(ownerText(pod));
   }
   return fixed;
 }

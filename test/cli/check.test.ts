@@ -127,6 +127,10 @@ describe('check', () => {
     expect(input('pod_request').sources).toEqual([
       { metric: 'kube_pod_resource_request', series: 2, coveredPods: 2, error: null },
       { metric: 'kube_pod_container_resource_requests', series: 2, coveredPods: 2, error: null },
+      expect.objectContaining({
+        metric: 'kube_pod_container_resource_requests (other resources)',
+        error: null,
+      }),
     ]);
     expect(input('pod_priority').sources).toMatchObject([{ coveredPods: 2 }]);
   });

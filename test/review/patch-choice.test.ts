@@ -69,3 +69,28 @@ test('can raise limits without lowering any', () => {
   expect(patchesOf(400, { limit: 400, limits })).toMatch(/Nothing to change.\n$/);
   expect(patchesOf(50, { limit: 105, limits })).toContain('limit 105Mi → 115Mi\n');
 });
+
+test.each([
+  ['DaemonSet', 2000, ['a']],
+  ['DaemonSet', 2070, ['a', 'b']],
+  ['Deployment', 2000, ['a']],
+  ['Deployment', 2070, ['a', 'b']],
+])('raises a DaemonSet and a %s to 1035Mi each, as far as both fit in %iMi', (kind, roomMi, raised) => {
+  const pods = [
+    { kind, name: 'b' },
+    { kind: 'DaemonSet', name: 'a' },
+  ].map((workload) => podOf({ name: workload.name, workload, usageBytes: mi(200), requestBytes: mi(100) }));
+  const node = nodeOf({
+    capacityBytes: mi(2200),
+    allocatableBytes: mi(roomMi),
+    workingSetBytes: mi(500),
+    pods,
+  });
+  const snapshot = snapshotOf([node], { peaks: { a: mi(900), b: mi(900) } });
+  const text = reviewPatches(
+    reviewCapacity(snapshot, { ...noFacts, gaps: [], specOf: () => app(100) }, settings),
+  );
+  expect([...text.matchAll(/^ {2}name: (\w+)$/gm)].map(([, name]) => name).sort()).toEqual(raised);
+  expect(text).toContain('memory: 1035Mi');
+  expect(text.includes(`DaemonSets that are raised here: default/${kind}/b.`)).toBe(raised.length === 1);
+});

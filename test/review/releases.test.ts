@@ -141,3 +141,22 @@ describe('a cluster without requests, and without the series of pod cgroups', ()
     expect(month).toBe(week?.replace('2 of 7 days', '2 of 30 days'));
   });
 });
+
+test('a cluster whose pods request only CPU gets its first memory requests', async () => {
+  const cluster = clusterOf({
+    nowMs,
+    priorityClasses: { high: 1000 },
+    nodes: [{ name: 'n1' }],
+    pods: [pod('web-a1-x', [30], { request: undefined, cpuRequest: 0.1, usage: mi(400) })],
+  });
+  // Most clusters don't scrape kube-scheduler.
+  const onlyCpu = [...seriesOf(cluster, period)].filter(
+    ({ labels }) => labels.__name__ !== 'kube_pod_resource_request',
+  );
+  const prometheus = await startPrometheusWith(onlyCpu);
+  const patches = await reviewOutput(cluster, prometheus.url, ['--patch']).finally(() => prometheus.stop());
+  expect(parseAllDocuments(patches).map((one) => one.toJS()?.spec.template.spec)).toEqual([
+    { containers: [{ name: 'app', resources: { requests: { memory: '464Mi' } } }] },
+  ]);
+  expect(patches).not.toContain('Incomplete');
+});

@@ -43,6 +43,13 @@ test('limits that are not exported do not count as unset', () => {
   expect(facts.gaps).toContainEqual(expect.stringMatching(/^There are no series for limits/));
 });
 
+test('if no container requests memory, none has a memory limit', () => {
+  const requests = [{ labels: { ...ofApp, resource: 'cpu' }, value: 0.1 }];
+  const facts = joinWorkloadFacts(collected({ ...answered, requests, limits: [] }));
+  expect(facts.specOf(podOf({ name: 'api' }))?.containers.map(({ name }) => name)).toEqual(['app']);
+  expect(facts.gaps).toEqual([]);
+});
+
 test('a workload without pods has the request of its last pod', () => {
   const base = collected(answered);
   const of = (uid: string, value: number) => ({

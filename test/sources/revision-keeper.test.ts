@@ -30,7 +30,7 @@ const resized = (name: string, request: [number, number], use: [number, number],
 };
 /** Kubernetes cuts the names of its pods in the hash of the ReplicaSet. */
 const long = 'x'.repeat(56);
-const crowd = Array.from({ length: 22 }, (_, i) => `crowd${i}`);
+const crowd = Array.from({ length: 21 }, (_, i) => `crowd${i}`);
 
 const pods: RevisedPod[] = [
   ...rollout('same', app(500, 400), app(500, 400)),
@@ -56,6 +56,18 @@ const pods: RevisedPod[] = [
     { main: { request: 500, use: 450 }, cache: { request: 3000, use: 2400 } },
     app(500, 400),
   ),
+  {
+    name: 'added-a-1',
+    owner: 'ReplicaSet/added-a',
+    to: change,
+    containers: app(1200, 1000),
+  },
+  {
+    name: 'added-b-1',
+    owner: 'ReplicaSet/added-b',
+    from: change,
+    containers: { ...app(1200, 300), model: { request: 100, use: (hoursAgo) => (hoursAgo < 5 ? 600 : 200) } },
+  },
   {
     name: 'idle-a-1',
     owner: 'ReplicaSet/idle-a',
@@ -150,6 +162,13 @@ test.each(
     peak: { usageRequestRatio: expect.closeTo(ratio) },
   });
 });
+
+test.each(['command', 'service'])(
+  'the %s adds the peak of a new container to earlier revisions',
+  (reader) => {
+    expect(readings[reader]?.workload('added')?.peakBytes).toBe(mi(1600));
+  },
+);
 
 test('a removed container is left out of every workload, however small it was', () => {
   expect(crowd.map((name) => readings.command?.workload(name)?.peakBytes)).toEqual(crowd.map(() => mi(400)));

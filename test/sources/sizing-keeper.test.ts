@@ -74,6 +74,8 @@ const cluster = {
       podNamed('once-0', 'once', { deletedMs: nowMs - 5 * hourMs }),
       podNamed('ended-long-ago-0', 'ended-long-ago', {}),
       podNamed('meshed-0', 'meshed', {}),
+      podNamed('migrating-0', 'migrating', {}),
+      podNamed('never-started-0', 'never-started', {}),
       podNamed('resized-0', 'resized', { containers: [{ request: mi(100) }] }),
       podNamed('shrunk-0', 'shrunk', {}),
       podNamed('calm-0', 'calm', {}),
@@ -125,6 +127,12 @@ const otherKills = [
   stateOf('container_status_terminated_reason', { pod: 'ended-long-ago-0', reason: 'OOMKilled' }, since(40)),
   stateOf('init_container_info', { pod: 'meshed-0', restart_policy: 'Always' }, () => 1),
   ...killedNineHoursAgo('init_container', 'meshed-0', () => mi(64)),
+  ...killedNineHoursAgo('init_container', 'migrating-0', () => mi(256)),
+  stateOf(
+    'init_container_status_terminated_reason',
+    { pod: 'never-started-0', reason: 'OOMKilled' },
+    since(9),
+  ),
   ...killedNineHoursAgo('container', 'resized-0', (hoursAgo) => mi(hoursAgo <= 9 ? 900 : 400)),
 ];
 const keyOf = (name: string, kind = 'StatefulSet') => ({ cluster: undefined, namespace: 'shop', kind, name });
@@ -167,6 +175,8 @@ describe('the inputs of recommended requests, in a real Prometheus', () => {
     ['a kill without a restart counts', 'once', 1],
     ['a pod that ended before the window does not count', 'ended-long-ago', 0],
     ['a killed sidecar counts', 'meshed', 1],
+    ['a killed init container counts', 'migrating', 1],
+    ['an init container that was killed without a restart counts', 'never-started', 1],
     ['a workload without kills has none', 'calm', 0],
   ])('%s', async (_what, name, kills, kind) => {
     expect((await lookAt()).oomKills(keyOf(name, kind))).toBe(kills);
@@ -201,6 +211,11 @@ describe('the inputs of recommended requests, in a real Prometheus', () => {
       mi(200),
     );
     expect(found.size).toBe(Number(isAbove));
+  });
+
+  test('the kills of an init container raise no other container', async () => {
+    const { killedContainers, areKillsFixed } = await lookAt();
+    expect([killedContainers(keyOf('migrating')), areKillsFixed(keyOf('migrating'))]).toEqual([[], true]);
   });
 
   test('the kills of a renamed container count for its new name', async () => {
@@ -263,7 +278,7 @@ describe('the sizing keeper', () => {
     }
     const inFirstHour = client.questions;
     await keeper.update({ evaluatedAtMs: start + hourMs, pods: [], window: noWindow });
-    expect([inFirstHour, client.questions]).toEqual([6, 12]);
+    expect([inFirstHour, client.questions]).toEqual([7, 14]);
   });
 
   test('knows no OOM kills if their metric is missing', async () => {

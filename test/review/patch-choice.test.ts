@@ -90,7 +90,9 @@ test.each([
   const text = reviewPatches(
     reviewCapacity(snapshot, { ...noFacts, gaps: [], specOf: () => app(100) }, settings),
   );
-  expect([...text.matchAll(/^ {2}name: (\w+)$/gm)].map(([, name]) => name).sort()).toEqual(raised);
+  expect(
+    [...text.matchAll(/^ {2}name: (\w+)$/gm)].map(([, name]) => name).sort((a, b) => a.localeCompare(b)),
+  ).toEqual(raised);
   expect(text).toContain('memory: 1035Mi');
   expect(text.includes(`DaemonSets that are raised here: default/${kind}/b.`)).toBe(raised.length === 1);
 });

@@ -1,5 +1,7 @@
 /** Reads the nearest dangers from each output, in one form: the name of the cause, and the distance in bytes. */
+
 import type { Page } from 'playwright-core';
+import { answersOf, choices, type Panel, readBoards, type Store } from '../dashboards/store.ts';
 
 export interface ShownDanger {
   readonly cause: string;
@@ -42,6 +44,27 @@ export async function dangersOnPage(
     amountLabel,
   );
   return new Map(rows.map(({ name, cause, amount }) => [name, { cause, bytes: bytesIn(amount) }]));
+}
+
+/** The rows of a dashboard's table, by node, or by pod if a node is chosen. */
+export async function dangersInPanel(
+  store: Omit<Store, 'snapshot'>,
+  title: string,
+  node?: string,
+): Promise<ReadonlyMap<string, ShownDanger>> {
+  const panel = [...readBoards().values()].flatMap(({ panels }) => panels).find((one) => one.title === title);
+  const answers = await answersOf(store as Store, panel as Panel, { ...choices, node: node ?? '' });
+  const nameOf = (labels: Readonly<Record<string, string>>): string =>
+    node === undefined ? `${labels.node}` : `${labels.namespace}/${labels.pod}`;
+  const named = answers.flatMap(({ series }) => series).filter(({ metric }) => metric.cause !== undefined);
+  const causes = new Map(named.map(({ metric }) => [nameOf(metric), metric.cause ?? '']));
+  const amounts = answers.find(({ target }) => target.expr.includes('danger_distance_bytes'))?.series ?? [];
+  return new Map(
+    amounts.map(({ metric, samples }) => [
+      nameOf(metric),
+      { cause: causes.get(nameOf(metric)) ?? '', bytes: samples[0]?.[1] ?? Number.NaN },
+    ]),
+  );
 }
 
 /** The same cause, and the same distance but for rounding to two digits. */

@@ -1,4 +1,4 @@
-import { afterAll, beforeAll, describe, expect, it } from 'vitest';
+import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vitest';
 import { buildDemoCluster } from '../../demo/cluster/demo-cluster.ts';
 import { caseNodes } from '../../demo/cluster/demo-nodes.ts';
 import { diskNode, withDiskIncident } from '../../demo/cluster/disk-incident.ts';
@@ -6,7 +6,9 @@ import type { NodeList } from '../../src/answers/nodes.ts';
 import type { PastEviction } from '../../src/answers/past.ts';
 import type { PodList } from '../../src/answers/pods.ts';
 import { startSession } from '../cli/session.ts';
-import { agrees, dangersInTable, dangersOnPage, type ShownDanger } from './danger-views.ts';
+import { scrapedSeries } from '../dashboards/exported-history.ts';
+import { startPrometheusWith } from '../support/prometheus.ts';
+import { agrees, dangersInPanel, dangersInTable, dangersOnPage, type ShownDanger } from './danger-views.ts';
 import { startDemoPage } from './demo-page.ts';
 
 let demo: Awaited<ReturnType<typeof startDemoPage>>;
@@ -130,6 +132,19 @@ describe('the nearest danger', () => {
     await expect.poll(async () => podsThatDiffer(await dangersOnPage(list, 'Nearest danger'))).toEqual([]);
     const page = await demo.open('#/nodes', 'reports DiskPressure');
     expect(nodesThatDiffer(await dangersOnPage(page, 'Headroom'))).toEqual([]);
+  });
+
+  it('is the same on the dashboards', async () => {
+    const texts = [(await demo.service.get('/metrics')).body];
+    const prometheus = await startPrometheusWith(scrapedSeries([{ timeMs: nowMs, texts }]));
+    onTestFinished(() => prometheus.stop());
+    const store = { prometheus, endSeconds: Math.ceil(nowMs / 1000) };
+    const ofNodes = await dangersInPanel(store, 'Nodes in danger');
+    expect(nodesThatDiffer(ofNodes, true)).toEqual([]);
+    const ofPods = await Promise.all(
+      nodes.map(({ node }) => dangersInPanel(store, 'Pods by nearest danger', node)),
+    );
+    expect(podsThatDiffer(new Map(ofPods.flatMap((one) => [...one])))).toEqual([]);
   });
 
   it('leads the page of a pod, which folds memory', async () => {

@@ -161,7 +161,7 @@ describe('one recommendation for each workload', () => {
     const text =
       recommendedRequestBytes == null ? String(noRecommendation) : formatMebibytes(recommendedRequestBytes);
     expect(row).toContain(text);
-    for (const flags of [[], ['--output=markdown'], ['--output=html']]) {
+    for (const flags of [['--output=wide'], ['--output=markdown'], ['--output=html']]) {
       for (const report of [
         await reviewOutput(cluster, prometheus.url, ['--namespace', namespace, ...flags]),
         await ofSnapshot('--namespace', namespace, ...flags),
@@ -213,7 +213,9 @@ describe('the report', () => {
   });
 
   test('is refused for an unknown namespace, with the reason', async () => {
-    const { page } = await openPage(browser, `${service.url}/#/workloads?namespace=nowhere`);
+    const { page } = await openPage(browser, `${service.url}/#/workloads?namespace=nowhere`, {
+      mayComplain: true,
+    });
     await page.getByRole('button', { name: 'Download report' }).click();
     await page.getByText('No download: namespace nowhere has no workloads').waitFor();
   });

@@ -169,11 +169,13 @@ describe('the links of alerts', () => {
     node: caseNodes.underPressure,
     namespace: 'search',
     workload: 'indexer',
+    pod: 'indexer',
   };
   const targets = {
     [`#/nodes/${caseNodes.underPressure}`]: 'What to do',
     '#/evictions': 'thumbnailer',
     '#/workloads?search=search/indexer': 'indexer',
+    '#/pods/search/indexer': 'memory limit',
     '#/nodes': 'Needs attention',
     '#/data': 'History read',
   };

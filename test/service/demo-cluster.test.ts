@@ -80,10 +80,11 @@ describe('the service on the demo cluster', () => {
     const silent = Object.values(metrics)
       .map(({ name }) => name)
       .filter((name) => !new RegExp(`^${name}(_count)?(\\{.*\\})? `, 'm').test(metricsText));
-    // All nodes of the demo run Linux and have a memory threshold, and no workload has an exception.
+    // All nodes of the demo run Linux and have a memory threshold, no workload has an exception, and an hour shows no leak.
     expect(silent).toEqual([
       metrics.podKernelRank.name,
       metrics.nodeMemoryException.name,
+      metrics.workloadMemoryLeak.name,
       metrics.workloadException.name,
     ]);
   });

@@ -26,6 +26,9 @@ function knownToAll({ workload, node, now, explanation }: PodExplanation) {
   return { workload, node, now, why: explanation.now, distance: explanation.distance, changes };
 }
 
+/** Only a source with history can tell that a tight node is steady. */
+const steady = 'At the current rate no eviction is near, so the node needs no action now. ';
+
 function withoutHistory(row: object) {
   const ofHistory = /^(peak.+|timeOverRequestRatio|growth|history|firstAtPeaks)$/;
   return Object.fromEntries(Object.entries(row).filter(([field]) => !ofHistory.test(field)));
@@ -115,17 +118,29 @@ describe.skipIf(missingBuild())(`one cluster from every source${missingBuild()}`
         'allocatableMemory.available',
       ]);
       // This command reads no history.
-      const current = nodes.map(withoutHistory);
+      const current = nodes.map(({ sentence, ...node }) =>
+        withoutHistory({
+          ...node,
+          sentence: source.endsWith('series') ? sentence : sentence.replace(steady, ''),
+        }),
+      );
       expect(await run(source, 'nodes -o json')).toMatchObject({ nodes: current });
     });
 
     it.each(['n1', 'n2'])('on order and actions of %s', async (name) => {
       const { nodes } = await run(source, `node ${name} -o json`);
-      expect([await api(`nodes/${name}`)]).toMatchObject(
-        // The API has the cause in another answer.
-        nodes.map(({ cause: _cause, ...node }: Record<string, unknown>) =>
-          source.endsWith('series') ? node : withoutHistory(node),
-        ),
+      const served = await api<NodeDetail>(`nodes/${name}`);
+      // The API has the cause in another answer.
+      const [{ cause: _cause, ...node }] = nodes;
+      expect(nodes).toHaveLength(1);
+      if (source.endsWith('series')) return expect(served).toMatchObject(node);
+      const { actions, ...rest } = node as NodeDetail;
+      expect({ ...served, sentence: served.sentence.replace(steady, '') }).toMatchObject(
+        withoutHistory(rest),
+      );
+      expect(served.actions).toEqual([]);
+      expect(actions.map(({ command }) => command)).toEqual(
+        name === 'n1' ? ['kubectl cordon n1', `kubectl delete pod -n shop ${largerApi}`] : [],
       );
     });
 

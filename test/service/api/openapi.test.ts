@@ -78,6 +78,7 @@ const calls: readonly (readonly [id: string, status: number, path: string, body?
   ['listWorkloads', 200, 'workloads'],
   ['listWorkloads', 200, 'workloads?namespace=kube-system'],
   ['listWorkloads', 400, 'workloads?format=xls'],
+  ['listWorkloads', 404, 'workloads?format=html&namespace=nowhere'],
   ['getProtection', 200, 'protection?namespace=default&loss=1k'],
   ['getProtection', 200, 'protection?workload=Deployment/api&min_priority=-5'],
   ['getProtection', 400, 'protection'],

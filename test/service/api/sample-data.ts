@@ -2,6 +2,7 @@ import { explainNodeHour } from '../../../src/advice/node-memory.ts';
 import { pastEvictionOf } from '../../../src/answers/past.ts';
 import type { PodDetail } from '../../../src/cluster/pod-detail.ts';
 import { problem } from '../../../src/cluster/problem.ts';
+import { NotFoundError } from '../../../src/foundation/errors.ts';
 import { explainEviction } from '../../../src/history/past-eviction.ts';
 import type { ScrapedEviction } from '../../../src/history/pod-end.ts';
 import type { Snapshot } from '../../../src/ranking/snapshot.ts';
@@ -107,6 +108,8 @@ export const samplePast: PastReader = {
         caveats: [],
       },
     };
-    return answers[key.split(' ')[0] ?? ''] as Answer;
+    const answer = answers[key.split(' ')[0] ?? ''];
+    if (answer === undefined) throw new NotFoundError(`the sample has no ${key}`);
+    return answer as Answer;
   },
 };

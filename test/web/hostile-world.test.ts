@@ -18,7 +18,7 @@ const markup = '<img src=x onerror="document.title=1">';
 function hostileSnapshot(): Snapshot {
   const pods = [
     podOf({ name: markup, namespace: markup, node: markup, priorityClass: markup }),
-    podOf({ name: 'b' }),
+    podOf({ name: 'b', node: markup }),
   ];
   return {
     ...snapshotOf([nodeOf({ name: markup, pods })]),

@@ -39,6 +39,8 @@ export function gaugesOf<Subject>(
 /** Four digits are precise enough; more would add megabytes in large clusters. */
 export function shortened(ratio: number | undefined): number | undefined {
   if (!ratio) return ratio;
+  // A divisor of almost 0 is no measurement.
+  if (!Number.isFinite(ratio)) return undefined;
   // For usual ratios, arithmetic is several times faster than text.
   const scale = powersOfTen[3 - Math.floor(Math.log10(Math.abs(ratio)))];
   return scale === undefined ? Number(ratio.toPrecision(4)) : Math.round(ratio * scale) / scale;

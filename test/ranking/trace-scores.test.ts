@@ -7,10 +7,11 @@ const row = (name: string, at: (hour: number) => number) =>
 
 test('scores a week of a trace by the days after it', () => {
   const later = (peak: number) => row(`to-${peak}`, (hour) => (hour === 168 ? peak : 1000));
-  const trace = parseTrace([row('name', (hour) => hour * 60), later(1326), later(1327)].join('\n'));
+  // A flat line at 1000 MiB requests 1120 MiB, and 1150 MiB by KRR's formula.
+  const trace = parseTrace([row('name', (hour) => hour * 60), ...[1120, 1121, 1151].map(later)].join('\n'));
   expect(scoreRequests(trace)).toMatchObject({
-    evictrank: { weeks: 2, exceeded: '50.0%', memory: '115.3%' },
-    "KRR's formula": { exceeded: '100.0%', memory: '100.0%' },
+    evictrank: { weeks: 3, exceeded: '66.7%', memory: '97.4%' },
+    "KRR's formula": { exceeded: '33.3%', memory: '100.0%' },
   });
   expect(scoreLeaks(trace.flatMap(weeksOf))).toEqual({
     unchanged: '0.0%',

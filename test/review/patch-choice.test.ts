@@ -91,7 +91,7 @@ test.each([
     reviewCapacity(snapshot, { ...noFacts, gaps: [], specOf: () => app(100) }, settings),
   );
   expect(
-    [...text.matchAll(/^ {2}name: (\w+)$/gm)].map(([, name]) => name).sort((a, b) => a.localeCompare(b)),
+    [...text.matchAll(/^ {2}name: (\w+)$/gm)].map(([, name = '']) => name).sort((a, b) => a.localeCompare(b)),
   ).toEqual(raised);
   expect(text).toContain('memory: 1035Mi');
   expect(text.includes(`DaemonSets that are raised here: default/${kind}/b.`)).toBe(raised.length === 1);

@@ -169,26 +169,28 @@ describe('the links of alerts', () => {
     node: caseNodes.underPressure,
     namespace: 'search',
     workload: 'indexer',
-    pod: 'indexer',
   };
   const targets = {
     [`#/nodes/${caseNodes.underPressure}`]: 'What to do',
     '#/evictions': 'thumbnailer',
     '#/workloads?search=search/indexer': 'indexer',
-    '#/pods/search/indexer': 'memory limit',
     '#/nodes': 'Needs attention',
     '#/data': 'History read',
   };
 
   it('open views of the present', async () => {
+    const { pods } = await service.json<PodList>('/api/v1/pods?namespace=search&workload=indexer');
+    const pod = pods[0]?.pod ?? '';
+    const values: Record<string, string> = { ...labels, pod };
+    const expected = { ...targets, [`#/pods/search/${pod}`]: 'memory limit' };
     const hashes = [...linksOf('dashboard_url')].map((link) =>
       link
         .replace(/\{\{ with .*end \}\}/, '')
-        .replace(/\{\{ \$labels\.(\w+) \}\}/g, (_, name) => labels[name] ?? ''),
+        .replace(/\{\{ \$labels\.(\w+) \}\}/g, (_, name) => values[name] ?? ''),
     );
-    expect(new Set(hashes)).toEqual(new Set(Object.keys(targets)));
+    expect(new Set(hashes)).toEqual(new Set(Object.keys(expected)));
     const page = await open('#/message', 'Message');
-    for (const [hash, text] of Object.entries(targets)) {
+    for (const [hash, text] of Object.entries(expected)) {
       await page.goto(`${service.url}/${hash}`);
       await expect.poll(() => page.locator('main').textContent()).toContain(text);
     }

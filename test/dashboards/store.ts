@@ -23,6 +23,7 @@ export interface Panel {
     readonly overrides: readonly { readonly properties: readonly { readonly id: string }[] }[];
   };
   readonly targets: readonly Target[];
+  readonly maxDataPoints?: number;
   readonly transformations?: readonly {
     readonly id: string;
     readonly options: Readonly<Record<string, object>>;
@@ -114,7 +115,19 @@ export const choices = {
 } as const;
 
 /** Replaces variables as Grafana's Prometheus data source does. */
-function interpolate(expr: string, values: Readonly<Record<string, string>>): string {
+export function interpolate(
+  expr: string,
+  { rangeSeconds, stepSeconds }: { readonly rangeSeconds: number; readonly stepSeconds: number },
+  chosen: Readonly<Record<string, string>>,
+): string {
+  const values: Readonly<Record<string, string>> = {
+    ...chosen,
+    __range: `${rangeSeconds}s`,
+    __range_s: String(rangeSeconds),
+    __interval_ms: String(stepSeconds * 1000),
+    __interval: `${stepSeconds}s`,
+    __rate_interval: `${4 * stepSeconds}s`,
+  };
   return expr.replace(/\$([a-z_]\w*)/g, (name, key: string) => {
     const value = values[key];
     if (value === undefined) throw new Error(`unknown variable ${name}: ${expr}`);
@@ -134,14 +147,7 @@ export async function ask(
 ): Promise<readonly Series[]> {
   // Within the history, so that growth can be computed.
   const startSeconds = endSeconds - historyHours * 3600 + 600;
-  const query = interpolate(expr, {
-    ...chosen,
-    __range: `${endSeconds - startSeconds}s`,
-    __range_s: String(endSeconds - startSeconds),
-    __interval_ms: String(stepSeconds * 1000),
-    __interval: `${stepSeconds}s`,
-    __rate_interval: `${4 * stepSeconds}s`,
-  });
+  const query = interpolate(expr, { rangeSeconds: endSeconds - startSeconds, stepSeconds }, chosen);
   const time = instant
     ? { time: String(endSeconds) }
     : { start: String(startSeconds), end: String(endSeconds), step: String(stepSeconds) };

@@ -1,6 +1,6 @@
 # evictrank without Helm. Written by `npx vitest run test/deploy -u` from deploy/helm/evictrank.
 # Set the image, and prometheus.url to the address of your Prometheus, then run "kubectl apply --filename deploy/kubernetes.yaml".
-# Alert rules: alerts/prometheusrule.yaml. Dashboards: see docs/dashboards.md.
+# Alert rules: alerts/prometheusrule.yaml. Dashboards: see docs/reference/dashboards.md.
 apiVersion: v1
 kind: Namespace
 metadata:

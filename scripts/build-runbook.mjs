@@ -28,7 +28,8 @@ export function buildRunbook(pageFolder) {
   mkdirSync(folder, { recursive: true });
   const names = sections.map((section) => /^## (\w+)/.exec(section)?.[1]);
   const list = names.map((name) => `- [${name}](${name})`).join('\n');
-  writeFileSync(join(folder, 'index.html'), pageOf('Runbook', `${introduction}\n${list}`));
+  const index = `${introduction.replace('(classic/RUNBOOK.md)', '(classic)')}\n${list}`;
+  writeFileSync(join(folder, 'index.html'), pageOf('Runbook', index));
   // The classic alerts link to sections of one page.
   const classic = read('classic/RUNBOOK.md').replaceAll(
     /^## (\w+)$/gm,

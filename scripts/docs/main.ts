@@ -7,12 +7,12 @@ import { fillTables } from './tables.ts';
 /** Files whose tables come from the code. */
 const files = [
   'README.md',
-  'docs/metrics.md',
-  'docs/classic-alerts.md',
-  'docs/configuration.md',
-  'docs/inputs.md',
+  'docs/reference/metrics.md',
+  'docs/upgrading.md',
+  'docs/reference/settings.md',
+  'docs/reference/inputs.md',
   'deploy/helm/evictrank/README.md',
-  'docs/api.md',
+  'docs/reference/api.md',
 ];
 
 for (const file of files) update(file, fillTables);

@@ -1,4 +1,4 @@
-// The figures of docs/comparison.md. Runs compare-krr.mjs on a new Prometheus, which has no rules and no other clients.
+// The figures of docs/evidence.md. Runs compare-krr.mjs on a new Prometheus, which has no rules and no other clients.
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { Command } from 'commander';

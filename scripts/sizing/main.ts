@@ -1,4 +1,4 @@
-// The figures of docs/comparison.md for a trace file: node scripts/run.mjs scripts/sizing/main.ts TRACE.csv[.gz]
+// The figures of docs/evidence.md for a trace file: node scripts/run.mjs scripts/sizing/main.ts TRACE.csv[.gz]
 import { describeError } from '../../src/foundation/errors.ts';
 import { fileLimits } from '../../src/foundation/file-limits.ts';
 import { readText } from '../../src/foundation/files.ts';

@@ -1,4 +1,4 @@
-/** Reads a trace file. docs/comparison.md describes the format. */
+/** Reads a trace file. scripts/sizing/README.md describes the format. */
 import { mebibyte } from '../../src/foundation/byte-units.ts';
 import { EvictrankError } from '../../src/foundation/errors.ts';
 

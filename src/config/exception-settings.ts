@@ -87,7 +87,7 @@ export const exceptionOptions = {
     flag: 'review.exception',
     value: 'ENTRY',
     schema: exceptions,
-    help: `Ignore a workload in recommendations, or give its request a floor or cap: ${example}. Can be repeated. See docs/capacity-review.md.`,
+    help: `Ignore a workload in recommendations, or give its request a floor or cap: ${example}. Can be repeated. See docs/reference/recommendations.md.`,
     isList: true,
     hasMappings: true,
   }),

@@ -129,7 +129,7 @@ export const options = {
   webConfigFile: textOption({
     flag: 'web.config.file',
     value: 'FILE',
-    help: 'YAML file that turns on TLS, client certificates, basic auth and bearer tokens. Changes apply without a restart. See docs/security.md.',
+    help: 'YAML file that turns on TLS, client certificates, basic auth and bearer tokens. Changes apply without a restart. See docs/reference/security.md.',
   }),
   webMaxConnections: option({
     flag: 'web.max-connections',

@@ -2,7 +2,7 @@ import { readableBytes } from './byte-text.ts';
 import { mebibyte } from './byte-units.ts';
 import { EvictrankError } from './errors.ts';
 
-/** docs/reliability.md states these. Sizes are of unpacked data. */
+/** docs/reference/limits.md states these. Sizes are of unpacked data. */
 export const fileLimits = {
   /** Held whole: a log, manifests, a configuration, or one item of a list. */
   textBytes: 64 * mebibyte,

@@ -52,7 +52,7 @@ export interface Manifests extends Policies {
   readonly helmTests: readonly ManifestObject[];
 }
 
-/** Of all workloads together; stated in docs/reliability.md. */
+/** Of all workloads together; stated in docs/reference/limits.md. */
 export const maxReplicas = 20_000;
 const replicaLimit = `the limit of ${maxReplicas.toLocaleString('en-US')} replicas`;
 

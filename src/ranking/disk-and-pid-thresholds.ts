@@ -14,7 +14,7 @@ export interface DiskAndPidLimits extends Pick<KubeletLimits, 'diskAndPids'> {
 
 const onlyNodefs = hardDiskAndPidThresholds({ 'nodefs.available': '10%', 'nodefs.inodesFree': '5%' });
 
-/** A distribution's `evictionHard` turns off the signals that it leaves out. docs/platforms.md has the sources. */
+/** A distribution's `evictionHard` turns off the signals that it leaves out. docs/reference/nodes.md has the sources. */
 const defaultsOf: Readonly<Record<Distribution | 'kubelet', DiskAndPidLimits['diskAndPids']>> = {
   kubelet: hardDiskAndPidThresholds(DEFAULT_EVICTION_HARD),
   eks: onlyNodefs,

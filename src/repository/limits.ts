@@ -1,7 +1,7 @@
 import { mebibyte } from '../foundation/byte-units.ts';
 import { EvictrankError } from '../foundation/errors.ts';
 
-/** docs/into-git.md states these. */
+/** docs/reference/limits.md states these. */
 export const repositoryLimits = {
   files: 100_000,
   fileBytes: 16 * mebibyte,

@@ -1,4 +1,4 @@
-/** How much a request adds to the peak. docs/comparison.md has the measurements behind the constants. */
+/** How much a request adds to the peak. docs/evidence.md has the measurements behind the constants. */
 import { mebibyte } from '../foundation/byte-units.ts';
 import { coversDay, type HourlyPeaks } from './hourly-peaks.ts';
 import { roundUp } from './memory-amount.ts';

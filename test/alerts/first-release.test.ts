@@ -52,7 +52,7 @@ test('the standalone rules evaluate, and those that read raw series have data', 
   ]);
 });
 
-// They take the larger of the two headroom signals: see docs/classic-alerts.md.
+// They take the larger of the two headroom signals: see docs/upgrading.md.
 test('the released alerts evaluate, and find the cases that do not depend on low headroom', async () => {
   expect(await rulesWithData(`${released}/evictrank.rules.yaml`)).toMatchInlineSnapshot(`
     [

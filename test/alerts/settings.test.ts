@@ -168,7 +168,7 @@ test('the template of the chart is current (npm run build:alerts)', () => {
 });
 
 test('the docs have every threshold with its default', () => {
-  const docs = readFileSync('docs/alerts.md', 'utf8');
+  const docs = readFileSync('docs/reference/alerts.md', 'utf8');
   for (const { thresholds = {} } of alertsOf(defaultRuleSettings)) {
     for (const [name, one] of Object.entries(thresholds))
       expect(docs).toContain(`| \`${name}\` | \`${one.default}\` |`);

@@ -92,7 +92,7 @@ export function settingsOf(objects: readonly KubernetesObject[]): string {
 
 const plainHeader = `# evictrank without Helm. Written by \`npx vitest run test/deploy -u\` from deploy/helm/evictrank.
 # Set the image, and prometheus.url to the address of your Prometheus, then run "kubectl apply --filename deploy/kubernetes.yaml".
-# Alert rules: alerts/prometheusrule.yaml. Dashboards: see docs/dashboards.md.
+# Alert rules: alerts/prometheusrule.yaml. Dashboards: see docs/reference/dashboards.md.
 `;
 
 /** The text of deploy/kubernetes.yaml. It omits Helm's labels, and the checksum of the settings, which users edit. */

@@ -11,7 +11,7 @@ import { Helm, objectsOf, only, settingsOf } from './helm.ts';
 
 const missing = missingProgram('helm');
 const promtool = findTool('promtool');
-const recipes = readFileSync('docs/connecting.md', 'utf8')
+const recipes = readFileSync('docs/reference/backends.md', 'utf8')
   .split(/^##+ /m)
   .flatMap((text) =>
     [...text.matchAll(/```yaml\n(# values\.yaml[^`]*)```/g)].map(([, values = '']) => ({
@@ -21,7 +21,7 @@ const recipes = readFileSync('docs/connecting.md', 'utf8')
     })),
   );
 
-describe.skipIf(missing !== '')(`the chart values in docs/connecting.md${missing}`, () => {
+describe.skipIf(missing !== '')(`the chart values in docs/reference/backends.md${missing}`, () => {
   let helm: Helm;
   beforeAll(async () => {
     helm = await Helm.obtain();

@@ -3,7 +3,7 @@ import { afterAll, beforeAll, expect, test } from 'vitest';
 import { startSession } from '../cli/session.ts';
 
 /** Blocks marked `console` are a command and everything it prints, notes last; `…` at the end replaces the rest. */
-const examples = ['README.md', 'docs/cli.md', 'docs/explain.md'].flatMap((file) =>
+const examples = ['README.md', 'docs/reference/commands.md', 'docs/how-evictions-work.md'].flatMap((file) =>
   [...readFileSync(file, 'utf8').matchAll(/```console\n\$ evictrank (.*)\n([\s\S]*?)```/g)].map(
     ([, command = '', output = '']) => ({ file, command, output }),
   ),

@@ -6,7 +6,7 @@ import { parse } from 'yaml';
 import { allInputs } from '../../src/inputs/catalogue.ts';
 import { startSession } from '../cli/session.ts';
 
-const pages = execFileSync('git', ['ls-files', '*.md', ':!test'], { encoding: 'utf8' }).trim().split('\n');
+const pages = execFileSync('git', ['ls-files', '*.md'], { encoding: 'utf8' }).trim().split('\n');
 const session = startSession();
 afterAll(() => session.end());
 
@@ -38,11 +38,11 @@ it('every link leads to an existing file and heading', () => {
 
 it('the README links to every other page', () => {
   const linked = linksOf('README.md').map(({ target }) => target);
-  expect(pages.filter((page) => !linked.includes(page))).toEqual(['README.md']);
+  expect(pages.filter((page) => !page.startsWith('test/') && !linked.includes(page))).toEqual(['README.md']);
 });
 
 it('lists every input', () => {
-  const text = proseOf('docs/inputs.md');
+  const text = proseOf('docs/reference/inputs.md');
   expect(Object.keys(allInputs).filter((id) => !text.includes(`| \`${id}\` |`))).toEqual([]);
 });
 
@@ -52,7 +52,9 @@ it('lists every alert with its severity and duration', () => {
   const shipped = groups
     .flatMap(({ rules }) => rules.filter(({ alert }) => alert))
     .map((rule) => [rule.alert, rule.labels?.severity, rule.for ?? '0m']);
-  const rows = [...proseOf('docs/alerts.md').matchAll(/^\| `(Evictrank\w+)` \| (\w+) \|.+\| (\w+) \|$/gm)];
+  const rows = [
+    ...proseOf('docs/reference/alerts.md').matchAll(/^\| `(Evictrank\w+)` \| (\w+) \|.+\| (\w+) \|$/gm),
+  ];
   expect(new Set(rows.map((row) => row.slice(1)))).toEqual(new Set(shipped));
 });
 

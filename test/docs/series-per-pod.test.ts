@@ -12,7 +12,7 @@ const read = (file: string): string => readFileSync(file, 'utf8');
 
 it('the docs give the number of series per pod', () => {
   const [all, lean] = [podSeries().length, podSeries('classic').length];
-  expect(read('docs/metrics.md')).toContain(`up to ${all} series, or ${lean} with`);
+  expect(read('docs/reference/metrics.md')).toContain(`up to ${all} series, or ${lean} with`);
 });
 
 it('the default alerts and dashboards read no series that --metrics.disable=classic omits', () => {

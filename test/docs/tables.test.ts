@@ -7,14 +7,14 @@ import { collectors } from '../../src/check/collectors.ts';
 
 const homes: Readonly<Record<string, string>> = {
   unpublished: 'README.md',
-  metrics: 'docs/metrics.md',
-  options: 'docs/configuration.md',
-  inputs: 'docs/inputs.md',
-  collectors: 'docs/inputs.md',
-  review_inputs: 'docs/inputs.md',
-  classic_parameters: 'docs/classic-alerts.md',
+  metrics: 'docs/reference/metrics.md',
+  options: 'docs/reference/settings.md',
+  inputs: 'docs/reference/inputs.md',
+  collectors: 'docs/reference/inputs.md',
+  review_inputs: 'docs/reference/inputs.md',
+  classic_parameters: 'docs/upgrading.md',
   values: 'deploy/helm/evictrank/README.md',
-  operations: 'docs/api.md',
+  operations: 'docs/reference/api.md',
 };
 
 describe('the docs', () => {

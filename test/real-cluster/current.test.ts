@@ -133,7 +133,7 @@ describe(`the evictions of Kubernetes ${recording.versions.Kubernetes}`, () => {
       history,
       alert: await alert(),
     });
-    await expect(page).toMatchFileSnapshot('../../docs/proof.md');
+    await expect(page).toMatchFileSnapshot('./README.md');
     await expect(readme).toMatchFileSnapshot('../../README.md');
   });
 });

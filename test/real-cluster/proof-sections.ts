@@ -1,7 +1,7 @@
 import { readFileSync, writeFileSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
 
-export const proofFile = fileURLToPath(new URL('../../docs/proof.md', import.meta.url));
+export const proofFile = fileURLToPath(new URL('README.md', import.meta.url));
 
 /** The page with the text between `<!-- NAME -->` and `<!-- end -->` replaced. A new section is appended. */
 export function withSection(page: string, name: string, text: string): string {
@@ -10,7 +10,7 @@ export function withSection(page: string, name: string, text: string): string {
   return marked.test(page) ? page.replace(marked, () => section) : `${page}\n${section}\n`;
 }
 
-/** Writes a suite's section of docs/proof.md. The text starts with its heading. */
+/** Writes a suite's section of test/real-cluster/README.md. The text starts with its heading. */
 export function writeProofSection(suite: string, text: string): void {
   writeFileSync(proofFile, withSection(readFileSync(proofFile, 'utf8'), suite, text));
 }

@@ -23,7 +23,7 @@ interface ProofTexts {
   readonly readme: string;
 }
 
-/** docs/proof.md and the README, each with its section about evictions for memory replaced. */
+/** test/real-cluster/README.md and the README, each with its section about evictions for memory replaced. */
 export function proofTexts(recording: FullRecording, scores: Scores): ProofTexts {
   const run: Run = {
     date: new Date(recording.startMs).toISOString().slice(0, 10),
@@ -66,7 +66,7 @@ function readmeLines(run: Run, { withSpecs, withoutSpecs, history }: Scores): st
   const { listed, unattributed, missed, repeated, invented } = history[0]?.[1] ?? {};
   return `Real kubelets of Kubernetes ${run.versions.Kubernetes} evicted ${evictions} pods for memory. evictrank had ranked ${hits(run, 'wasFirst')} of them first on the live cluster,
 ${evictions - withSpecs.length} from Prometheus with pod specs, and ${evictions - withoutSpecs.length} from Prometheus alone. Afterwards it listed ${listed}, counted ${unattributed} without naming the pod,
-missed ${missed}, ${repeated ? `counted ${repeated} twice as its kubelet did, ` : ''}and invented ${invented?.length} ([proof](docs/proof.md)).`;
+missed ${missed}, ${repeated ? `counted ${repeated} twice as its kubelet did, ` : ''}and invented ${invented?.length} ([proof](test/real-cluster/README.md)).`;
 }
 
 function introduction({ date, versions }: Run, { nodes, startMs, endMs }: FullRecording): string {

@@ -33,6 +33,7 @@ export const releases = ['d30709b', '6876542', '8a00240'].map((commit) => ({
   commit,
   surface: read(`${commit}/surface.json`) as Surface,
   cases: read(`${commit}/cases.json`) as Case[],
+  alertLinks: read(`${commit}/alert-links.json`) as string[],
   openapi: read(`${commit}/openapi.json`),
 }));
 

@@ -19,6 +19,6 @@ annotations:
   artifacthub.io/license: Apache-2.0
   artifacthub.io/links: |
     - name: Documentation
-      url: https://github.com/OWNER/evictrank/blob/main/docs/deployment.md
+      url: https://github.com/OWNER/evictrank/blob/main/docs/install.md
     - name: Runbook of the alerts
       url: https://github.com/OWNER/evictrank/blob/main/alerts/RUNBOOK.md

@@ -16,7 +16,7 @@ image:
   # Secrets to pull the image with, as in a pod: `- name: NAME`.
   pullSecrets: []
 
-# Other settings, named as on the command line: `kubelet.memory-threshold: 500Mi`. Use a list for options that can be repeated. See docs/configuration.md.
+# Other settings, named as on the command line: `kubelet.memory-threshold: 500Mi`. Use a list for options that can be repeated. See docs/reference/settings.md.
 config: {}
 
 # Secrets with settings as environment variables, such as `EVICTRANK_PROMETHEUS_HEADER`.
@@ -50,7 +50,7 @@ window:
 # Replicas of the Deployment. One is enough. The alert rules handle the duplicate series of several.
 replicas: 1
 
-# Requests and limits of the container. For memory by cluster size, see docs/performance.md.
+# Requests and limits of the container. For memory by cluster size, see docs/evidence.md.
 resources:
   requests:
     cpu: 100m
@@ -77,7 +77,7 @@ serviceAccount:
   create: true
   # Name of the service account; empty = the release name.
   name: ""
-  # Annotations of the service account, such as those of a workload identity. See docs/connecting.md.
+  # Annotations of the service account, such as those of a workload identity. See docs/reference/backends.md.
   annotations: {}
   # Always mount its token, for a Prometheus that requires it (`config.prometheus.bearer-token-file`).
   mountToken: false
@@ -86,7 +86,7 @@ serviceAccount:
 externalUrl: "http://127.0.0.1:9896"
 
 ingress:
-  # Create an Ingress for the page and the API, and link alerts and dashboards to it. They have no password unless you set one: see docs/security.md.
+  # Create an Ingress for the page and the API, and link alerts and dashboards to it. They have no password unless you set one: see docs/reference/security.md.
   enabled: false
   # Host name of the page. Required.
   host: ""
@@ -109,7 +109,7 @@ httpRoute:
   # Annotations of the HTTPRoute.
   annotations: {}
 
-# `azure` or `google`: create the monitor and rules for that cloud's managed Prometheus instead of the Prometheus operator. See docs/connecting.md.
+# `azure` or `google`: create the monitor and rules for that cloud's managed Prometheus instead of the Prometheus operator. See docs/reference/backends.md.
 managedPrometheus: ""
 
 serviceMonitor:
@@ -123,7 +123,7 @@ serviceMonitor:
   metricRelabelings: []
   # Other fields of the endpoint, such as `scheme: https`, `tlsConfig`, `basicAuth` or `authorization`.
   endpoint: {}
-  # Restore the labels `namespace` and `pod` with recording rules, for a Prometheus that overrides `honorLabels`, as on OpenShift. Stores the series of pods and workloads twice. See docs/connecting.md.
+  # Restore the labels `namespace` and `pod` with recording rules, for a Prometheus that overrides `honorLabels`, as on OpenShift. Stores the series of pods and workloads twice. See docs/reference/backends.md.
   restoreLabels: false
 
 prometheusRule:

@@ -12,10 +12,10 @@ export function deniedRemedy(settings: PrometheusSettings): string {
     return 'check that the bearer token has not expired and may query, and the tenant';
   }
   if (needed !== undefined)
-    return `log in to ${loginMethods[needed].title} with ${loginFlag(needed)}: see docs/connecting.md`;
+    return `log in to ${loginMethods[needed].title} with ${loginFlag(needed)}: see docs/reference/backends.md`;
   if (settings.prometheusUsername !== undefined) return 'check the user, the password and the tenant';
   if (settings.prometheusCertFile !== undefined || Object.keys(settings.prometheusHeaders).length > 0) {
     return 'check the client certificate, the headers and the tenant';
   }
-  return 'set a login, such as --prometheus.bearer-token-file, or check the tenant: see docs/connecting.md';
+  return 'set a login, such as --prometheus.bearer-token-file, or check the tenant: see docs/reference/backends.md';
 }

@@ -25,7 +25,7 @@ interface Product extends Pick<Candidate, 'product' | 'dialect' | 'prefix'> {
 const mimir = { product: 'Mimir', dialect: 'mimir', prefix: '/prometheus', ports: [8080, 80] } as const;
 const victoria = { product: 'VictoriaMetrics', dialect: 'victoriametrics' } as const;
 
-/** Of two with equal history, the first is used. docs/connecting.md names the charts. */
+/** Of two with equal history, the first is used. docs/reference/backends.md names the charts. */
 const products: readonly Product[] = [
   {
     product: 'Prometheus',

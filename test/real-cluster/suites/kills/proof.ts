@@ -1,4 +1,4 @@
-/** The section of docs/proof.md. */
+/** The section of test/real-cluster/README.md. */
 import { groupBy } from '../../../../src/foundation/maps.ts';
 import { podsMib, scrapeSeconds, testNodes } from './plan.ts';
 import type { KillRecording } from './recording.ts';

@@ -31,7 +31,7 @@ describe('recorded OOM kills', () => {
     },
   );
 
-  it('has the figures of docs/proof.md', async () => {
+  it('has the figures of test/real-cluster/README.md', async () => {
     const page = withSection(readFileSync(proofFile, 'utf8'), 'kills', proofOf(recording, scores));
     await expect(page).toMatchFileSnapshot(proofFile);
   });

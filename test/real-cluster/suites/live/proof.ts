@@ -2,7 +2,7 @@ import type { Check } from './check.ts';
 import { tableOf } from './judge.ts';
 import type { Truth } from './truth.ts';
 
-/** The section of docs/proof.md about the last full run. */
+/** The section of test/real-cluster/README.md about the last full run. */
 export function proofOf({ seed, startMs, endMs, versions }: Truth, checks: readonly Check[]): string {
   return `### The last run
 

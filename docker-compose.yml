@@ -1,6 +1,6 @@
 # docker compose up                                                    a demo cluster with Prometheus, alerts and Grafana
 # PROMETHEUS_URL=http://… docker compose --profile real up             the same on top of your own Prometheus
-# Then open http://127.0.0.1:3000/ (Grafana). Every port is on loopback only. docs/install.md has more.
+# Then open http://127.0.0.1:3000/ (Grafana). Every port is on loopback only. docs/demo.md has more.
 name: evictrank
 
 x-service: &service

@@ -19,5 +19,5 @@ export function fillAddresses(text: string): string {
 /** What the README says until the project has an owner. */
 export function unpublishedNote(): string {
   if (isOwned) return '';
-  return 'No release is published yet: start with the demo, or [install from source](docs/install.md#from-source).';
+  return 'No image, chart or package is published yet. The [install guide](docs/install.md) builds them from the clone.';
 }

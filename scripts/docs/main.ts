@@ -7,6 +7,7 @@ import { fillTables } from './tables.ts';
 /** Files whose tables come from the code. */
 const files = [
   'README.md',
+  'docs/reference/commands.md',
   'docs/reference/metrics.md',
   'docs/upgrading.md',
   'docs/reference/settings.md',

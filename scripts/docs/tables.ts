@@ -1,5 +1,6 @@
 import { parameterTable } from '../../src/alerts/classic/parameters.ts';
 import { type Collector, collectors } from '../../src/check/collectors.ts';
+import { commands } from '../../src/cli/program.ts';
 import type { Option } from '../../src/config/load.ts';
 import { options } from '../../src/config/options.ts';
 import { inputCatalogue } from '../../src/inputs/catalogue.ts';
@@ -13,6 +14,14 @@ import { reviewInputRows } from './review-input-rows.ts';
 /** Markdown tables made from the tables in the code, by the name they have in the docs. */
 export const docTables: Readonly<Record<string, () => string>> = {
   unpublished: unpublishedNote,
+  commands: () =>
+    markdownTable(
+      ['Command', 'Purpose'],
+      Object.entries(commands).map(([name, [summary, , alias]]) => [
+        alias === undefined ? `\`${name}\`` : `\`${name}\`, \`${alias}\``,
+        summary,
+      ]),
+    ),
   metrics: () =>
     markdownTable(
       ['Metric', 'Type', 'Labels', 'Meaning'],

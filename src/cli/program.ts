@@ -17,7 +17,7 @@ interface CommandFile {
  * Each command with its file. Only the requested one is loaded, because loading the service takes longer than most
  * answers.
  */
-const commands: Readonly<
+export const commands: Readonly<
   Record<string, readonly [summary: string, load: () => Promise<CommandFile>, alias?: string]>
 > = {
   nodes: ['Show how close each node is to an eviction (default)', () => import('./commands/nodes.ts')],

@@ -1,9 +1,14 @@
-import { readFileSync } from 'node:fs';
+import { readdirSync, readFileSync } from 'node:fs';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { startSession } from '../cli/session.ts';
 
+const manual = readdirSync('docs', { recursive: true, encoding: 'utf8' }).filter((name) =>
+  name.endsWith('.md'),
+);
+const pages = ['README.md', ...manual.map((name) => `docs/${name}`)];
+
 /** Blocks marked `console` are a command and everything it prints, notes last; `…` at the end replaces the rest. */
-const examples = ['README.md', 'docs/reference/commands.md', 'docs/how-evictions-work.md'].flatMap((file) =>
+const examples = pages.flatMap((file) =>
   [...readFileSync(file, 'utf8').matchAll(/```console\n\$ evictrank (.*)\n([\s\S]*?)```/g)].map(
     ([, command = '', output = '']) => ({ file, command, output }),
   ),

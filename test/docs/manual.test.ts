@@ -36,9 +36,26 @@ it('every link leads to an existing file and heading', () => {
   expect(broken).toEqual([]);
 });
 
-it('the README links to every other page', () => {
-  const linked = linksOf('README.md').map(({ target }) => target);
-  expect(pages.filter((page) => !page.startsWith('test/') && !linked.includes(page))).toEqual(['README.md']);
+const guides = pages.filter((page) => /^docs\/(?!architecture|evidence|upgrading)[\w-]+\.md$/.test(page));
+const targetsOf = (page: string) => linksOf(page).map(({ target }) => target);
+
+it('the README links to every guide, and to a page that links to each other page', () => {
+  const linked = targetsOf('README.md').filter((target) => pages.includes(target));
+  expect(linked).toEqual(expect.arrayContaining(guides));
+  const reached = ['README.md', ...linked, ...linked.flatMap(targetsOf)];
+  expect(pages.filter((page) => !page.startsWith('test/') && !reached.includes(page))).toEqual([]);
+});
+
+it('the index of the reference links to each of its pages', () => {
+  const index = 'docs/reference/README.md';
+  const unlisted = pages.filter(
+    (page) => page.startsWith('docs/reference/') && !targetsOf(index).includes(page),
+  );
+  expect(unlisted).toEqual([index]);
+});
+
+it.each(guides)('%s can be read in five minutes', (guide) => {
+  expect(readFileSync(guide, 'utf8').match(/\S*\w\S*/g)?.length).toBeLessThanOrEqual(1000);
 });
 
 it('lists every input', () => {

@@ -7,6 +7,7 @@ import { collectors } from '../../src/check/collectors.ts';
 
 const homes: Readonly<Record<string, string>> = {
   unpublished: 'README.md',
+  commands: 'docs/reference/commands.md',
   metrics: 'docs/reference/metrics.md',
   options: 'docs/reference/settings.md',
   inputs: 'docs/reference/inputs.md',

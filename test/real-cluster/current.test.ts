@@ -127,7 +127,7 @@ describe(`the evictions of Kubernetes ${recording.versions.Kubernetes}`, () => {
     const history: [string, HistoryScore][] = [];
     for (const { name, score } of stores) history.push([name, await score()]);
     history.push(['Pods and events, without Prometheus', await fromEvents()]);
-    const { page, readme } = proofTexts(recording, {
+    const { page, readme, evidence } = proofTexts(recording, {
       withSpecs: await withSpecs(),
       withoutSpecs: await withoutSpecs(),
       history,
@@ -135,5 +135,6 @@ describe(`the evictions of Kubernetes ${recording.versions.Kubernetes}`, () => {
     });
     await expect(page).toMatchFileSnapshot('./README.md');
     await expect(readme).toMatchFileSnapshot('../../README.md');
+    await expect(evidence).toMatchFileSnapshot('../../docs/evidence.md');
   });
 });

@@ -21,9 +21,10 @@ export interface Scores {
 interface ProofTexts {
   readonly page: string;
   readonly readme: string;
+  readonly evidence: string;
 }
 
-/** test/real-cluster/README.md and the README, each with its section about evictions for memory replaced. */
+/** This folder's README, the project's, and docs/evidence.md, each with its figures about memory replaced. */
 export function proofTexts(recording: FullRecording, scores: Scores): ProofTexts {
   const run: Run = {
     date: new Date(recording.startMs).toISOString().slice(0, 10),
@@ -41,12 +42,13 @@ export function proofTexts(recording: FullRecording, scores: Scores): ProofTexts
   ];
   return {
     page: withSection(readFileSync(proofFile, 'utf8'), 'memory', parts.join('\n\n')),
-    readme: withSection(
-      readFileSync(new URL('../../README.md', import.meta.url), 'utf8'),
-      'proof',
-      readmeLines(run, scores),
-    ),
+    readme: withSection(read('README.md'), 'proof', readmeLines(run, scores)),
+    evidence: withSection(read('docs/evidence.md'), 'memory', evidenceTable(run, scores)),
   };
+}
+
+function read(file: string): string {
+  return readFileSync(new URL(`../../${file}`, import.meta.url), 'utf8');
 }
 
 function table(headings: readonly string[], rows: readonly (readonly unknown[])[]): string {
@@ -61,12 +63,28 @@ function listOf(names: readonly string[]): string {
   return new Intl.ListFormat('en').format([...new Set(names)].map((name) => `\`${name}\``));
 }
 
-function readmeLines(run: Run, { withSpecs, withoutSpecs, history }: Scores): string {
+function readmeLines(run: Run, { withoutSpecs }: Scores): string {
   const { evictions } = summaryOf(run);
-  const { listed, unattributed, missed, repeated, invented } = history[0]?.[1] ?? {};
-  return `Real kubelets of Kubernetes ${run.versions.Kubernetes} evicted ${evictions} pods for memory. evictrank had ranked ${hits(run, 'wasFirst')} of them first on the live cluster,
-${evictions - withSpecs.length} from Prometheus with pod specs, and ${evictions - withoutSpecs.length} from Prometheus alone. Afterwards it listed ${listed}, counted ${unattributed} without naming the pod,
-missed ${missed}, ${repeated ? `counted ${repeated} twice as its kubelet did, ` : ''}and invented ${invented?.length} ([proof](test/real-cluster/README.md)).`;
+  return `Real kubelets evicted ${evictions} pods for memory. The plugin had ranked ${hits(run, 'wasFirst')} of them first, and ${evictions - withoutSpecs.length} were first from Prometheus alone ([accuracy](docs/evidence.md#accuracy)).`;
+}
+
+function evidenceTable(run: Run, { withSpecs, withoutSpecs, history }: Scores): string {
+  const { evictions, measured, worstMib } = summaryOf(run);
+  const rightFor = (count: number): string => `Right for ${count} of ${evictions} evictions`;
+  const { listed, unattributed, invented } = history[0]?.[1] ?? {};
+  return table(
+    [`Evictions for memory on Kubernetes ${run.versions.Kubernetes}`, 'Result'],
+    [
+      ['The next pod, from `kubectl evictrank`', rightFor(hits(run, 'wasFirst'))],
+      ['The next pod, from Prometheus with pod specs', rightFor(evictions - withSpecs.length)],
+      ['The next pod, from Prometheus alone', rightFor(evictions - withoutSpecs.length)],
+      ['The distance', `Within ${worstMib} MiB in all ${measured} measurements`],
+      [
+        'The list of past evictions, from Prometheus',
+        `${listed} named, ${unattributed} counted without their pod, and ${invented?.length} false entries`,
+      ],
+    ],
+  );
 }
 
 function introduction({ date, versions }: Run, { nodes, startMs, endMs }: FullRecording): string {

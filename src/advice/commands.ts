@@ -17,6 +17,10 @@ export interface Action {
   readonly effect: string;
   /** The command that reverts a temporary action. */
   readonly undo?: string;
+  /** Set if nothing brings back what it removes. */
+  readonly isFinal?: true;
+  /** A way to the same result that removes less. */
+  readonly instead?: Pick<Action, 'command' | 'effect'>;
 }
 
 /** The cluster that commands are for. */
@@ -80,6 +84,42 @@ export function deletePod(
   return ifValid([namespace, name], {
     command,
     effect: withWarnings(effect, sentences(afterDeletion.get(workload.kind))),
+    ...(workload.kind === 'Pod' && { isFinal: true }),
+  });
+}
+
+export function restartWorkload(
+  { namespace, workload }: Pod,
+  effect: string,
+  target: Target,
+): readonly Action[] {
+  if (!rollingKinds.has(workload.kind)) return [];
+  const object = `${workload.kind.toLowerCase()}/${workload.name}`;
+  const command = kubectl(['rollout', 'restart', '-n', namespace, object], target);
+  return ifValid([namespace, workload.name], { command, effect });
+}
+
+/** A new request and limit of one container. */
+export interface LimitOffer {
+  readonly container: string;
+  readonly bytes: number;
+  readonly effect: string;
+  /** Why the API server would refuse it. */
+  readonly exceeded: readonly string[];
+}
+
+export function raiseLimit(
+  { namespace, workload }: Pod,
+  offer: LimitOffer,
+  target: Target,
+): readonly Action[] {
+  if (!rollingKinds.has(workload.kind)) return [];
+  const { memory } = memoryList(offer.bytes);
+  const object = ['-n', namespace, workload.kind.toLowerCase(), workload.name, '-c', offer.container];
+  const amounts = [`--requests=memory=${memory}`, `--limits=memory=${memory}`];
+  return ifValid([namespace, workload.name, offer.container], {
+    command: kubectl(['set', 'resources', ...object, ...amounts], target),
+    effect: withWarnings(offer.effect, offer.exceeded),
   });
 }
 

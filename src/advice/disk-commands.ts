@@ -18,6 +18,12 @@ export function askKubelet(node: string, effect: string, target: Target): readon
   });
 }
 
+/** The options of kubectl must come before `--`. */
+export function openShell({ namespace, name }: Pod, effect: string, target: Target): readonly Action[] {
+  const command = `${kubectl(['exec', '-it', '-n', namespace, name], target)} -- sh`;
+  return ifValid([namespace, name], { command, effect });
+}
+
 /** Limits what each pod of the workload stores: the emptyDir that holds most, or else the whole pod. */
 export function limitStorage(pod: Pod, limit: string, effect: string, target: Target): readonly Action[] {
   const { namespace, workload, diskAndPids } = pod;

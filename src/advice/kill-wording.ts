@@ -1,6 +1,9 @@
 /** What every output says about the cause of an OOM kill, and about its remedy. */
+import type { Pod } from '../cluster/pod.ts';
+import { hasRole } from '../cluster/role.ts';
 import { readableBytes } from '../foundation/byte-text.ts';
 import { type KillCause, type KillEvidence, killCause, killProof } from '../kubelet/kill-cause.ts';
+import { rollingKinds } from './commands.ts';
 import { sentences } from './wording.ts';
 
 export const killCauseNames: Readonly<Record<KillCause, string>> = {
@@ -38,13 +41,19 @@ export function killSentence(evidence: KillEvidence): string {
   }
 }
 
+interface KillPlace {
+  readonly namespace?: string | undefined;
+  readonly node?: string | undefined;
+  readonly workload?: Pod['workload'] | undefined;
+}
+
 /** @param where undefined parts leave out the command that needs them. */
-export function killRemedies(
-  evidence: KillEvidence,
-  where: { readonly namespace?: string | undefined; readonly node?: string | undefined },
-): string[] {
+export function killRemedies(evidence: KillEvidence, where: KillPlace): string[] {
   const cause = killCause(evidence);
-  const review = `evictrank review --namespace ${where.namespace ?? 'NAMESPACE'} --patch --raise-limits`;
+  const { workload } = where;
+  const isNamed = workload !== undefined && rollingKinds.has(workload.kind) && !hasRole(workload.name);
+  const object = isNamed ? ` ${workload.kind.toLowerCase()}/${workload.name}` : '';
+  const review = `evictrank review --namespace ${where.namespace ?? 'NAMESPACE'}${object} --patch --raise-limits`;
   return sentences(
     cause !== 'node' &&
       `${cause === 'limit' ? 'Raise' : 'If it reached its limit, raise'} the limit or make it use less. For the amount, run ${review}.`,

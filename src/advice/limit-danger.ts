@@ -1,12 +1,13 @@
 /** How close the containers of a pod are to being OOM-killed at their memory limits. */
 import type { NearMemoryLimit } from '../cluster/memory-limits.ts';
 import type { Pod } from '../cluster/pod.ts';
+import { isSamePod } from '../cluster/pod-identity.ts';
 import { readableBytes } from '../foundation/byte-text.ts';
 import { formatDuration } from '../foundation/time.ts';
 import type { FoundPod } from '../ranking/snapshot.ts';
 import { verbsFor } from './tense.ts';
 
-export interface LimitDanger extends NearMemoryLimit {
+export interface LimitDanger extends Omit<NearMemoryLimit, 'uid'> {
   readonly secondsLeft: number | undefined;
   readonly distanceBytes: number;
   readonly sentence: string;
@@ -19,16 +20,18 @@ export function nearestLimitDanger({ ranked, node }: FoundPod, isPast = false): 
     .sort(soonestFirst);
   if (nearest === undefined) return undefined;
   const distanceBytes = Math.max(0, nearest.limitBytes - nearest.anonymousBytes);
+  const { uid: _uid, ...limit } = nearest;
   return {
-    ...nearest,
+    ...limit,
     secondsLeft: nearest.secondsLeft,
     distanceBytes,
     sentence: describeDanger(nearest, distanceBytes, isPast),
   };
 }
 
-function isOf({ namespace, name }: Pod, limit: NearMemoryLimit): boolean {
-  return limit.pod === name && limit.namespace === namespace;
+function isOf({ namespace, name, uid }: Pod, limit: NearMemoryLimit): boolean {
+  const named = { namespace: limit.namespace, name: limit.pod, uid: limit.uid };
+  return isSamePod({ namespace, name, uid }, named) !== false;
 }
 
 /** Growing containers by the time left, then the others by their share of the limit. */

@@ -5,6 +5,7 @@ import { readWorkloadName, workloadMatcher } from '../cluster/workload-name.ts';
 import { NotFoundError, UsageError } from '../foundation/errors.ts';
 import { sortBy } from '../foundation/sort.ts';
 import type { RankedPod, Snapshot } from '../ranking/snapshot.ts';
+import { nearestFirst, podsInDanger } from './nearest-danger.ts';
 import { enumerate } from './wording.ts';
 
 function workloadPath({ namespace, workload }: Pod): string {
@@ -42,7 +43,7 @@ export function namesWorkload({ nodes }: Snapshot, wanted: string): boolean {
 }
 
 /**
- * `namespace/name` of the pod of a workload that is closest to eviction.
+ * `namespace/name` of the pod of a workload that is in the nearest danger, or else closest to an eviction for memory.
  * @throws NotFoundError if there is none, UsageError if several workloads have the name.
  */
 export function closestPodOf(snapshot: Snapshot, wanted: string, note: (text: string) => void): string {
@@ -55,11 +56,18 @@ export function closestPodOf(snapshot: Snapshot, wanted: string, note: (text: st
   }
   const distanceOf = (ranked: RankedPod): number | undefined =>
     ranked.distanceBytes ?? ranked.distanceAtMostBytes;
-  const first = sortBy(pods, distanceOf)[0] as RankedPod;
+  const own = new Set(pods);
+  const [inDanger] = snapshot.nodes
+    .filter((node) => node.pods.some((ranked) => own.has(ranked)))
+    .flatMap(podsInDanger)
+    .filter(({ ranked }) => own.has(ranked))
+    .sort((a, b) => nearestFirst(a.danger, b.danger));
+  const first = inDanger?.ranked ?? (sortBy(pods, distanceOf)[0] as RankedPod);
   if (pods.length > 1) {
-    const which = pods.every((one) => distanceOf(one) !== undefined)
+    const calm = pods.every((one) => distanceOf(one) !== undefined)
       ? 'the closest to eviction'
       : 'one of them';
+    const which = inDanger === undefined ? calm : 'the one in the nearest danger';
     note(`${paths[0]} has ${pods.length} pods, and this is ${which}`);
   }
   return `${first.pod.namespace}/${first.pod.name}`;

@@ -116,7 +116,7 @@ export function findOutsideUse(nodes: readonly RankedNode[]): (ranked: RankedNod
     if (bytes === undefined || !isInDanger(ranked)) return undefined;
     typical ??= medianOf(nodes.flatMap((node) => outsideBytes(node) ?? []));
     if (bytes < unusualFactor * typical) return undefined;
-    return `${readableBytes(bytes)} is used outside pods, ${readableBytes(typical)} on a typical node.`;
+    return `System services use ${readableBytes(bytes)} (typical: ${readableBytes(typical)}).`;
   };
 }
 

@@ -7,6 +7,7 @@ import { isDiskOrPidSignal, SIGNALS } from '../kubelet/threshold.ts';
 import { type Place, type RowSignal, rowOf } from '../ranking/signal-row.ts';
 import type { FoundPod } from '../ranking/snapshot.ts';
 import { isDanger, verdictsByCondition } from '../ranking/worst-signal.ts';
+import { diskCulpritOf } from './disk-culprit.ts';
 import { nearestLimitDanger } from './limit-danger.ts';
 import { type DangerCause, nearestDanger } from './nearest-danger.ts';
 import { nearStorageLimit } from './own-limits.ts';
@@ -69,7 +70,15 @@ function nodeWarnings({ ranked, node }: FoundPod, verbs: Verbs): readonly Pressu
     const when = distance ? `, after at least another ${amountText(distance, signal)}` : '';
     const sentence = `${head} For that, the pod ${is} ${ordinal(place.now.rank)}${place.now.tied ? ' (tied)' : ''} to be evicted${when}.`;
     const due = distance === 0 && `The threshold ${is} met.`;
-    return [{ cause: signal, sentence, reason: sentences(due, reasonOf(place, signal, verbs)).join(' ') }];
+    const culprit = diskCulpritOf(node, row);
+    const blame =
+      culprit?.place.pod === ranked.pod &&
+      (culprit.hourlyBytes === undefined
+        ? `It ${is} the largest pod on that disk.`
+        : `It ${is} the cause, growing by ${amountText(culprit.hourlyBytes, signal)} an hour.`);
+    return [
+      { cause: signal, sentence, reason: sentences(due, reasonOf(place, signal, verbs), blame).join(' ') },
+    ];
   });
 }
 

@@ -4,7 +4,7 @@ import { SIGNALS } from '../kubelet/threshold.ts';
 import { type Place, type RowSignal, rowOf, type SignalRow, unknownPods } from '../ranking/signal-row.ts';
 import type { RankedNode } from '../ranking/snapshot.ts';
 import { isDanger, type SignalVerdict, verdictsByCondition, worstSignal } from '../ranking/worst-signal.ts';
-import { type DiskCulprit, diskCulpritOf } from './disk-culprit.ts';
+import { diskCulpritOf } from './disk-culprit.ts';
 import { describeWait } from './need-for-action.ts';
 import { nameOf } from './node-order.ts';
 import { describeGrowth } from './node-outlook.ts';
@@ -16,8 +16,13 @@ export interface NodeVerdict extends SignalVerdict {
   readonly sentence: string;
 }
 
+interface Wording {
+  /** For a view that shows `describeDiskCulprit` on a line of its own. */
+  readonly omitsCulprit?: boolean;
+}
+
 /** The node's conditions, its worst signal, and then other resources in danger. */
-export function describeWorstSignal(ranked: RankedNode): NodeVerdict {
+export function describeWorstSignal(ranked: RankedNode, wording: Wording = {}): NodeVerdict {
   const worst = worstSignal(ranked);
   const others = verdictsByCondition(ranked).filter(
     ({ signal, state }) => signal !== worst.signal && isDanger(state),
@@ -25,7 +30,7 @@ export function describeWorstSignal(ranked: RankedNode): NodeVerdict {
   const ofSignals = [worst, ...others].map(({ signal }, i) =>
     i > 0 && signal === 'memory.available'
       ? `Memory: ${describeSignal(ranked, signal)}`
-      : describeSignal(ranked, signal),
+      : describeSignal(ranked, signal, i === 0 ? wording : {}),
   );
   return {
     signal: worst.signal,
@@ -55,7 +60,7 @@ function describeReportedPressure(ranked: RankedNode): string | undefined {
 }
 
 /** How much is left of one signal, and which pod is evicted next for it. */
-export function describeSignal(ranked: RankedNode, signal: RowSignal): string {
+export function describeSignal(ranked: RankedNode, signal: RowSignal, wording: Wording = {}): string {
   if (signal === 'memory.available') return describeNode(ranked).sentence;
   const row = rowOf(ranked, signal);
   const head = `${resourceTitles[SIGNALS[signal].resource]} (${signal}${mountText(ranked, signal)}): ${describeHeadroom(row)}.`;
@@ -63,7 +68,7 @@ export function describeSignal(ranked: RankedNode, signal: RowSignal): string {
     head,
     describeGrowth(row),
     describeWait(ranked, row),
-    !row.isOff && describeNext(ranked, row),
+    !row.isOff && describeNext(ranked, row, wording),
   ).join(' ');
 }
 
@@ -89,7 +94,7 @@ function describeHeadroom({
     : `${text(softHeadroom)} left until the soft threshold`;
 }
 
-function describeNext(ranked: RankedNode, { signal, order }: SignalRow): string {
+function describeNext(ranked: RankedNode, { signal, order }: SignalRow, { omitsCulprit }: Wording): string {
   const { node } = ranked;
   if (order === undefined) {
     return node.hasUsageData
@@ -97,7 +102,7 @@ function describeNext(ranked: RankedNode, { signal, order }: SignalRow): string 
       : 'The next pod is unknown.';
   }
   const next = order.find(({ now }) => now.rank === 1);
-  const culprit = describeCulprit(diskCulpritOf(ranked, { signal, order }), signal, next);
+  const culprit = !omitsCulprit && describeDiskCulprit(ranked, signal);
   if (next === undefined) return sentences('No pod can be evicted.', culprit).join(' ');
   const tie = next.now.tied ? ', tied with another pod' : '';
   const unknown = unknownPods(order);
@@ -110,12 +115,12 @@ function describeNext(ranked: RankedNode, { signal, order }: SignalRow): string 
   ).join(' ');
 }
 
-/** Undefined if it would only repeat the next pod. */
-function describeCulprit(
-  culprit: DiskCulprit | undefined,
-  signal: RowSignal,
-  next: Place | undefined,
-): string | undefined {
+/** Undefined for memory, and if it would only repeat the next pod. */
+export function describeDiskCulprit(ranked: RankedNode, signal: RowSignal): string | undefined {
+  if (signal === 'memory.available') return undefined;
+  const row = rowOf(ranked, signal);
+  const next = row.order?.find(({ now }) => now.rank === 1);
+  const culprit = row.isOff ? undefined : diskCulpritOf(ranked, row);
   if (culprit === undefined) return undefined;
   const { place, hourlyBytes } = culprit;
   const uses = usageText(place, signal);

@@ -162,6 +162,11 @@ export const actions = z
       command: z.string(),
       effect: z.string(),
       undo: z.string().optional().describe('The command that reverts a temporary action.'),
+      isFinal: z.literal(true).optional().describe('Set if nothing brings back what it removes.'),
+      instead: z
+        .object({ command: z.string(), effect: z.string() })
+        .optional()
+        .describe('A way to the same result that keeps the pod.'),
     }),
   )
   .describe('Commands that help now. Empty if nothing is in danger.');

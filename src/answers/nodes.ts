@@ -6,6 +6,7 @@ import { findOutsideUse } from '../advice/node-state.ts';
 import { nearLimits } from '../advice/own-limits.ts';
 import { describePast } from '../advice/past-state.ts';
 import { nodeActions, signalActions } from '../advice/planner/actions.ts';
+import { describeDiskCulprit, describeWorstSignal } from '../advice/signal-sentences.ts';
 import { extend } from '../foundation/objects.ts';
 import { finishAtOnce, type Steps } from '../foundation/steps.ts';
 import { kernelRankLookup } from '../ranking/kernel-order.ts';
@@ -189,6 +190,11 @@ export const nodeDetail = z
     ...verdictFields,
     ...diskAndPidFields,
     signalHeadroom: z.number().nullable().describe('The headroom of `signal`, in its unit.'),
+    headline: z.string().describe('`sentence` without `culprit`.'),
+    culprit: z
+      .string()
+      .nullable()
+      .describe('A sentence that names the pod that fills the disk, if it is not the next pod.'),
     pageCacheNote: pageCacheField,
     kernelNote,
     actions,
@@ -205,12 +211,16 @@ export type NodeDetail = z.infer<typeof nodeDetail>;
 export function nodeDetailOf(ranked: RankedNode, basis: Basis, snapshot: Snapshot): Unwritten<NodeDetail> {
   const { name, cluster } = ranked.node;
   const verdict = verdictsOn(snapshot)(ranked);
+  const culprit = snapshot.isPast ? undefined : describeDiskCulprit(ranked, verdict.signal);
   const kernelRankOf = kernelRankLookup();
   return {
     ...nodeFacts(ranked),
     ...verdict,
     ...diskAndPidFacts(ranked),
     signalHeadroom: rowOf(ranked, verdict.signal).headroom,
+    headline:
+      culprit === undefined ? verdict.sentence : describeWorstSignal(ranked, { omitsCulprit: true }).sentence,
+    culprit,
     pageCacheNote: pageCacheNote(ranked),
     kernelNote: describeKernelVictim(ranked, snapshot.isPast),
     actions: nodeActions(ranked, snapshot),

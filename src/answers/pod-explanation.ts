@@ -3,6 +3,7 @@ import { type ExplanationExtras, explainPod } from '../advice/explain/pod-explan
 import { nearestLimitDanger } from '../advice/limit-danger.ts';
 import { nearestDanger } from '../advice/nearest-danger.ts';
 import { limitsOf } from '../advice/own-limits.ts';
+import { limitActions } from '../advice/planner/limit-actions.ts';
 import { podWarnings, pressureWarnings } from '../advice/pod-warnings.ts';
 import type { MemoryByContainer } from '../cluster/container-memory.ts';
 import type { FoundPod, Snapshot } from '../ranking/snapshot.ts';
@@ -155,6 +156,9 @@ export const podExplanation = z
       .describe('Fullest first; null if the source does not have them.'),
     containers: z.array(containerUse).nullable().describe('Null if the source does not have them.'),
     limitDanger,
+    limitActions: actions.describe(
+      'Commands for a container that is close to its memory limit, or whose workload was killed at it.',
+    ),
     danger: podDangerField,
     isMemoryFine: z.boolean().describe('True if its node is known to have enough memory.'),
     warnings: z
@@ -216,6 +220,7 @@ export function explainedPod(
         ? containerUses(detail.spec, 'memory' in detail ? detail.memory : undefined)
         : undefined,
     limitDanger: nearestLimitDanger(found, snapshot.isPast),
+    limitActions: limitActions(found, snapshot, detail && 'spec' in detail ? detail : undefined),
     danger: podDangerFacts(nearestDanger(found)),
     isMemoryFine: verdictOf(found.node, 'memory.available').state === 'fine',
     warnings: podWarnings(found, snapshot.isPast),

@@ -5,7 +5,7 @@ import { sortBy } from '../foundation/sort.ts';
 import { isCriticalPod } from '../kubelet/critical.ts';
 import { nearestThreshold } from '../kubelet/headroom.ts';
 import { kernelRankLookup } from '../ranking/kernel-order.ts';
-import type { Basis, RankedNode, RankedPod, Snapshot } from '../ranking/snapshot.ts';
+import type { Basis, FoundPod, RankedNode, RankedPod, Snapshot } from '../ranking/snapshot.ts';
 import { dangerDistances, dangerLookup, podDangerFacts, podDangerField } from './danger.ts';
 import { kernelRank, orderedPodFields, orderedPodOf } from './memory-order.ts';
 import { indexAfter, type PodCursor, readCursor, type SortKey, writeCursor } from './pod-cursor.ts';
@@ -132,10 +132,8 @@ export function podListOf({ nodes, evaluatedAtMs }: Snapshot, query: PodListQuer
   const last = end < pods.length ? pods[end - 1] : undefined;
   const kernelRankOf = kernelRankLookup();
   const dangerOf = dangerLookup();
-  const byName = new Map(nodes.map((one) => [`${one.node.cluster}/${one.node.name}`, one]));
   return {
-    pods: pods.slice(start, end).map((ranked) => {
-      const node = byName.get(`${ranked.pod.cluster}/${ranked.pod.node}`) as RankedNode;
+    pods: withNodes(pods.slice(start, end), nodes).map(({ ranked, node }) => {
       return {
         ...clusterField(ranked.pod.cluster),
         node: ranked.pod.node,
@@ -151,6 +149,19 @@ export function podListOf({ nodes, evaluatedAtMs }: Snapshot, query: PodListQuer
     priorities: prioritiesOf(evictable),
     evaluatedAt: new Date(evaluatedAtMs).toISOString(),
   };
+}
+
+/** Each pod with the node that ranked it. Keeps no entry for the other pods of the cluster. */
+function withNodes(pods: readonly RankedPod[], nodes: readonly RankedNode[]): readonly FoundPod[] {
+  const positions = new Map(pods.map((ranked, i) => [ranked, i]));
+  const found: FoundPod[] = [];
+  for (const node of nodes) {
+    for (const ranked of node.pods) {
+      const position = positions.get(ranked);
+      if (position !== undefined) found[position] = { ranked, node };
+    }
+  }
+  return found;
 }
 
 function sortValueOf(sort: string, nodes: readonly RankedNode[], after: PodCursor | undefined): SortValue {

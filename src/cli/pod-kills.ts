@@ -38,6 +38,6 @@ export async function describeKills(
     const last = ends.find((one) => one.container === container);
     const atMs = last && momentOf(last);
     const when = atMs === undefined ? '' : ` at ${formatMoment(atMs)}`;
-    return `Container ${container} was OOM-killed${when}, which is not an eviction. ${killSentence(last?.kill ?? {})} For what to do, run evictrank evictions ${namespace}/${name}.`;
+    return `Container ${container} was OOM-killed${when}, which is not an eviction. ${killSentence(last?.kill ?? {})} For the evidence, run evictrank evictions ${namespace}/${name}.`;
   });
 }

@@ -6,6 +6,8 @@ export const nearLimitRatio = 0.9;
 export interface NearMemoryLimit {
   readonly namespace: string;
   readonly pod: string;
+  /** Of the pod, because a pod that has ended can have the same name. */
+  readonly uid?: string | undefined;
   readonly container: string;
   /** The kernel frees page cache before it kills, so that doesn't count. */
   readonly anonymousBytes: number;

@@ -15,7 +15,7 @@ import { tightAmount } from '../ranking/signal-state.ts';
 import type { RankedNode } from '../ranking/snapshot.ts';
 import type { ScrapedEviction } from './pod-end.ts';
 
-interface Point {
+export interface Point {
   readonly at: string;
   readonly available: number;
 }
@@ -38,6 +38,23 @@ export function diskOrPidSignalOf(
     : undefined;
 }
 
+/** What was available over time. @param hour the mounts of the signal's filesystem. */
+export function availablePoints(
+  { node }: RankedNode,
+  signal: DiskOrPidSignal,
+  hour: readonly Series[],
+): readonly Point[] {
+  const field = availableField(signal);
+  const mountPoint = mountOf(node.diskAndPids, signal)?.mountPoint;
+  const found = hour.find(({ labels }) => labels.field === field && labels.mountpoint === mountPoint);
+  return (
+    (found?.values ?? [])
+      .map((available, i) => ({ at: new Date(found?.timesMs[i] ?? 0).toISOString(), available }))
+      // Times are shown in minutes, and the last scrape may be in the minute of the last step.
+      .filter(({ at }, i, all) => at.slice(0, 16) !== all[i + 1]?.at.slice(0, 16))
+  );
+}
+
 /** @param hour the mounts of the signal's filesystem before the eviction. */
 export function explainPastShortage(
   eviction: ScrapedEviction,
@@ -45,13 +62,7 @@ export function explainPastShortage(
   ranked: RankedNode,
   hour: readonly Series[],
 ): PastShortage {
-  const field = availableField(signal);
-  const mountPoint = mountOf(ranked.node.diskAndPids, signal)?.mountPoint;
-  const found = hour.find(({ labels }) => labels.field === field && labels.mountpoint === mountPoint);
-  const points = (found?.values ?? [])
-    .map((available, i) => ({ at: new Date(found?.timesMs[i] ?? 0).toISOString(), available }))
-    // Times are shown in minutes, and the last scrape may be in the minute of the last step.
-    .filter(({ at }, i, all) => at.slice(0, 16) !== all[i + 1]?.at.slice(0, 16));
+  const points = availablePoints(ranked, signal, hour);
   const order = rowOf(ranked, signal).order ?? [];
   const largest = largestUser(order, signal);
   return {

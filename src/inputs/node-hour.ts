@@ -192,13 +192,14 @@ function whileLiving(
   });
 }
 
-/** The sizes of the mounts that may hold a filesystem, every ten minutes of the hour before. @throws PrometheusError */
+/** The sizes of the mounts that may hold a filesystem, at each step of the hour before. @throws PrometheusError */
 export async function collectDiskHour(
   node: NodeName,
   filesystem: Filesystem,
   question: Question,
+  stepMs = 600_000,
 ): Promise<readonly Series[]> {
   const { client, timeMs, signal } = question;
   const query = (await nodeQueries(node, question))(filesystem).join(' or ');
-  return rangeUntil(client, { id: 'node_hour', query, ...minutesUntil(timeMs), stepMs: 600_000, signal });
+  return rangeUntil(client, { id: 'node_hour', query, ...minutesUntil(timeMs), stepMs, signal });
 }

@@ -1,5 +1,6 @@
 import { explainMessage } from './routes/eviction-message.ts';
 import { listKills } from './routes/kills.ts';
+import { getNodeDisk } from './routes/node-disk.ts';
 import { getNode, listNodes } from './routes/nodes.ts';
 import type { Operation } from './routes/operation.ts';
 import { getEviction, getNodeMemory, listEvictions } from './routes/past.ts';
@@ -16,6 +17,7 @@ export const operations: readonly Operation[] = [
   listNodes,
   getNode,
   getNodeMemory,
+  getNodeDisk,
   listPods,
   getPod,
   getPodPeaks,

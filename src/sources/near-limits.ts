@@ -80,7 +80,7 @@ function byNode(
       const named = byName.get(pod.name);
       if (named === undefined || !pod.isRunning) continue;
       const own = named.filter(({ key }) => key === joinKey(pod.cluster, pod.namespace, pod.name));
-      for (const { limit } of own) valueAt(found, node, () => []).push(limit);
+      for (const { limit } of own) valueAt(found, node, () => []).push({ ...limit, uid: pod.uid });
     }
   }
   return found;

@@ -135,6 +135,7 @@ function replaceNames(snapshot: Snapshot, replace: (kind: NameKind, name: string
             ...limit,
             namespace: replace('namespace', limit.namespace),
             pod: replace('pod', limit.pod),
+            uid: known('uid', limit.uid),
             container: replace('limit', limit.container),
           })),
         }),

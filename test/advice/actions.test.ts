@@ -126,9 +126,7 @@ describe('the state of a node', () => {
   test('names memory outside pods only if other nodes use far less', () => {
     const used = nodeIn(worldOf(90, [thumbnailer]));
     const calm = nodeIn(worldOf(3000, [checkout]));
-    expect(findOutsideUse([used, calm, calm])(used)).toBe(
-      '3.5 GiB is used outside pods, 580 MiB on a typical node.',
-    );
+    expect(findOutsideUse([used, calm, calm])(used)).toBe('System services use 3.5 GiB (typical: 580 MiB).');
     expect(findOutsideUse([used, used, calm])(used)).toBeUndefined();
     expect(findOutsideUse([used, calm, calm])(calm)).toBeUndefined();
   });

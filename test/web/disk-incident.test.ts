@@ -41,7 +41,24 @@ it('shows the pod that fills the disk, and what is assumed', async () => {
 it('offers to delete the pod that fills the disk, and says what that costs', async () => {
   const page = await demo.open(`#/nodes/${diskNode}`, 'What to do');
   expect(await page.getByRole('table', { name: 'Actions' }).textContent()).toMatch(
-    /cordon.*delete pod -n accounts audit-spool.*more important.*NOT come back.*uncordon/,
+    /cordon.*Cannot be undone.*delete pod -n accounts audit-spool.*more important.*NOT come back.*keep the pod.*exec.*uncordon/,
+  );
+});
+
+it('shows how the disk filled up, and the pod that fills it in the order', async () => {
+  const page = await demo.open(`#/nodes/${diskNode}`, 'evictions begin below 15 GiB');
+  expect(await page.getByRole('region', { name: 'Available on /' }).textContent()).toMatch(
+    /From [23]\d(\.\d)?\sGiB at \d\d:\d\d to 1\d(\.\d)?\sGiB/,
+  );
+  const order = page.getByRole('table', { name: 'Order for imagefs.available', exact: true });
+  expect(await order.textContent()).toContain('accounts/audit-spool');
+});
+
+it('offers a restart on the page of a pod that grows into its limit', async () => {
+  const { pods } = await demo.service.json<PodList>('/api/v1/pods?workload=indexer&node=ip-10-0-3-52');
+  const page = await demo.open(`#/pods/search/${pods[0]?.pod}`, 'What to do about its memory limit');
+  expect(await page.getByRole('table', { name: 'Commands for the limit' }).textContent()).toContain(
+    'kubectl rollout restart -n search deployment/indexer',
   );
 });
 

@@ -64,7 +64,7 @@ export function signalActions(
   return [
     ...(outsideUse === undefined
       ? []
-      : listServices(name, `shows which services use the memory. ${outsideUse}`)),
+      : listServices(name, `shows which service uses the memory: restart that one. ${outsideUse}`)),
     ...rows.filter(isDisk).flatMap((row) => outsidePodsActions(node, row)),
     ...cordon(name, snapshot),
     ...removals.filter(({ command }, i) => removals.findIndex((one) => one.command === command) === i),

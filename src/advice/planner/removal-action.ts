@@ -2,6 +2,7 @@
 import { conditionOf } from '../../kubelet/conditions.ts';
 import type { RowSignal } from '../../ranking/signal-row.ts';
 import { type Action, deletePod, type Target } from '../commands.ts';
+import { openShell } from '../disk-commands.ts';
 import { nameOf } from '../node-order.ts';
 import { amountText } from '../signal-wording.ts';
 import { count, enumerate } from '../wording.ts';
@@ -15,12 +16,17 @@ export function removalActions(removal: Removal, signal: RowSignal, target: Targ
       : `${count(stillEvicted, 'pod')} still to be evicted`;
   // Its page cache may stay on the node.
   const bound = place.freed < (place.usage ?? 0) ? 'at least ' : '';
-  const files = conditionOf(signal) === 'DiskPressure' ? ' by deleting its local files' : '';
+  const isDisk = conditionOf(signal) === 'DiskPressure';
+  const files = isDisk ? ' by deleting its local files' : '';
   const lower = saved.filter(({ priority }) => priority < place.pod.priority);
   const importance =
     lower.length === 0
       ? ''
-      : `. It is more important (priority ${place.pod.priority}) than ${enumerate(lower.map(nameOf))}, which the kubelet evicts otherwise`;
+      : `. It is more important (priority ${place.pod.priority}) than ${enumerate(lower.map(nameOf), lower.length > 2 ? 1 : 2)}, which the kubelet evicts otherwise`;
   const effect = `frees ${bound}${amountText(place.freed, signal)}${files}; ${outcome}${importance}`;
-  return deletePod(place.pod, effect, target);
+  const keeping = 'opens a shell in it, if its image has one: delete files there';
+  const [instead] = isDisk ? openShell(place.pod, keeping, target) : [];
+  return deletePod(place.pod, effect, target).map((one) =>
+    one.isFinal && instead ? { ...one, instead } : one,
+  );
 }

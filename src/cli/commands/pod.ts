@@ -9,7 +9,7 @@ export function define(command: Command, context: CommandContext): void {
   command
     .argument(
       '<NAMESPACE/NAME>',
-      'pod, or its name with -n or if it is unique; for deploy/NAME, its pod closest to eviction',
+      'pod, or its name with -n or if it is unique; for deploy/NAME, its pod in the nearest danger',
       bareName,
     )
     .option('-n, --namespace <NAME>', 'namespace of the pod')

@@ -2,6 +2,7 @@ import { type Command, InvalidArgumentError, Option } from 'commander';
 import { requireWorkload } from '../../advice/named-workload.ts';
 import { workloadMatcher } from '../../cluster/workload-name.ts';
 import { UsageError } from '../../foundation/errors.ts';
+import type { RankedNode, Snapshot } from '../../ranking/snapshot.ts';
 import { reviewHtml } from '../../report/html.tsx';
 import { reviewPatches } from '../../report/patch.ts';
 import { chooseWorkloads, mainSortKeys, olderSortKeys, sortKeys } from '../../review/choice.ts';
@@ -125,8 +126,16 @@ More options:
     if (given.output === 'csv')
       for (const name of review.unusedExceptions) context.note(unusedExceptionText(name));
     for (const namespace of choice.namespaces) noteNamespace(snapshot, { namespace }, context);
-    noteProblems(snapshot, snapshot.nodes, context);
+    noteProblems(snapshot, nodesOfNamespaces(snapshot, choice.namespaces), context);
   });
+}
+
+/** With only the pods of these namespaces, because other pods don't change their recommendations. */
+function nodesOfNamespaces({ nodes }: Snapshot, namespaces: readonly string[]): readonly RankedNode[] {
+  if (namespaces.length === 0) return nodes;
+  return nodes
+    .map((node) => ({ ...node, pods: node.pods.filter(({ pod }) => namespaces.includes(pod.namespace)) }))
+    .filter(({ pods }) => pods.length > 0);
 }
 
 /** Accepts more keys than the help lists next to the option. */

@@ -1,3 +1,4 @@
+import type { Action } from '../../advice/commands.ts';
 import { formatMebibytes } from '../../foundation/byte-text.ts';
 import { mebibyte } from '../../foundation/byte-units.ts';
 import { printable, printableLine } from '../../foundation/text.ts';
@@ -117,21 +118,24 @@ export function wrap(text: string, { width }: Layout, { indent = 0, hang = 0 } =
   return [...lines, line];
 }
 
+/** As planned, or as read from an answer. */
+type ShownAction = Pick<Action, 'command' | 'effect'> & {
+  readonly [Key in keyof Action]?: Action[Key] | undefined;
+};
+
 /** Prints each command on its own line, so that it can be copied, with its effect below. */
-export function actionLines(
-  actions: readonly {
-    readonly command: string;
-    readonly effect: string;
-    readonly undo?: string | undefined;
-  }[],
-  layout: Layout,
-): string[] {
+export function actionLines(actions: readonly ShownAction[], layout: Layout): string[] {
   if (actions.length === 0) return [];
+  const linesOf = ({ command, effect }: ShownAction): string[] => [
+    `  ${printable(command)}`,
+    ...wrap(`→ ${effect}`, layout, { indent: 4, hang: 2 }),
+  ];
   return [
     layout.colors.cyan('What to do'),
-    ...actions.flatMap(({ command, effect }) => [
-      `  ${printable(command)}`,
-      ...wrap(`→ ${effect}`, layout, { indent: 4, hang: 2 }),
+    ...actions.flatMap((action) => [
+      ...(action.isFinal ? [`  ${layout.colors.red('This cannot be undone:')}`] : []),
+      ...linesOf(action),
+      ...(action.instead ? ['  Or, to keep the pod:', ...linesOf(action.instead)] : []),
     ]),
     ...actions.flatMap(({ undo }) =>
       undo === undefined ? [] : `  Once the node has recovered: ${printable(undo)}`,

@@ -23,7 +23,15 @@ export const evictionColumns: readonly Column<EvictionRow>[] = [
   { title: 'WHEN (UTC)', text: periodText },
   { title: 'POD', text: ({ namespace, pod }) => `${namespace}/${pod}` },
   nodeColumn,
-  { title: 'SIGNAL', text: (row) => signalText(row) ?? '?' },
+  {
+    title: 'SIGNAL',
+    text: (row) => signalText(row) ?? '?',
+    // An inference stays marked if EVIDENCE is omitted.
+    shortText: (row) => {
+      const text = signalText(row) ?? '?';
+      return row.evidence === 'probable' ? `${text.replaceAll('.available', '')} (probable)` : text;
+    },
+  },
   { title: 'EVIDENCE', dropOrder: 2, text: ({ evidence }) => evidence },
   { title: 'REPLACED BY', dropOrder: 1, text: ({ replacement }) => replacement ?? '-' },
 ];

@@ -6,7 +6,7 @@ import type { ComparatorGroup } from '../../kubelet/rank.ts';
 import { SIGNALS, type Signal, type StarvedResource } from '../../kubelet/threshold.ts';
 import { exceptionNames, exceptionReasons } from '../../ranking/memory-eviction.ts';
 import type { Basis } from '../../ranking/snapshot.ts';
-import { actionLines, type Column, sizeCell, table, wrap } from '../terminal/table.ts';
+import { actionLines, type Column, foldedLines, sizeCell, table, wrap } from '../terminal/table.ts';
 import type { Layout } from '../terminal/terminal.ts';
 import { nodeColumn } from './nodes.ts';
 import { podColumns } from './pods.ts';
@@ -105,11 +105,26 @@ export function rankTable(order: SignalOrder, layout: Layout, basis: Basis): str
     const grouped = Object.values(titles).flatMap((heading) =>
       pods.filter((pod) => headingOf(pod) === heading),
     );
-    lines.push(...table(columns, grouped, layout, headingOf));
+    const shown = layout.isFolded && resource !== 'memory' ? firstAndLargest(grouped) : grouped;
+    lines.push(...table(columns, shown, layout, headingOf));
+    if (shown.length < grouped.length)
+      lines.push(
+        ...foldedLines(`${grouped.length - shown.length} more pods. To list them, add -o wide.`, layout),
+      );
   }
   if (!isOff) lines.push(...kernelLines);
   lines.push(...actionLines(actions, layout));
   return `${lines.join('\n')}\n`;
+}
+
+const firstPods = 5;
+
+/** Most pods store only some logs, so a long order for disk says little after its first pods and the largest. */
+function firstAndLargest(pods: readonly RankRow[]): readonly RankRow[] {
+  if (pods.length <= 2 * firstPods) return pods;
+  const usageOf = ({ usageBytes, usageInodes }: RankRow): number => usageInodes ?? usageBytes ?? 0;
+  const largest = pods.reduce((a, b) => (usageOf(b) > usageOf(a) ? b : a));
+  return pods.filter((pod, i) => i < firstPods || pod === largest);
 }
 
 function titleOf(order: SignalOrder): string {

@@ -6,7 +6,7 @@ import { isHelpful } from '../../advice/helpful-change.ts';
 import { isLimit } from '../../advice/nearest-danger.ts';
 import { preemptionEffect, throttlingEffect } from '../../advice/side-effects.ts';
 import { type Verbs, verbsFor } from '../../advice/tense.ts';
-import { enumerate, sentences } from '../../advice/wording.ts';
+import { enumerate, limitActionsTitle, sentences } from '../../advice/wording.ts';
 import type { ExplainedPod } from '../../answers/pod-explanation.ts';
 import { readableBytes } from '../../foundation/byte-text.ts';
 import { actionLines, bullets, type Column, foldedLines, table, wrap } from '../terminal/table.ts';
@@ -80,10 +80,19 @@ export function explanationText(
     sections
       .filter(([title, content]) => content.length > 0 && isShown(title))
       .flatMap(([title, content]) => ['', layout.colors.bold(title), ...content]);
+  const limitLines =
+    explained.limitActions.length === 0
+      ? []
+      : ['', layout.colors.bold(limitActionsTitle), ...actionLines(explained.limitActions, layout).slice(1)];
   const text = (...lines: readonly string[]): string =>
     `${[layout.colors.bold(printable(`${namespace}/${pod}`)), ...lines].join('\n')}\n`;
   if (danger === undefined || danger === null || danger.cause === 'memory.available')
-    return text(...paragraphs([summary, ...kills]), ...warningLines, ...sectionLines(() => true));
+    return text(
+      ...paragraphs([summary, ...kills]),
+      ...warningLines,
+      ...limitLines,
+      ...sectionLines(() => true),
+    );
   const isOwn = (title: string): boolean => title === limitSections[danger.cause];
   const lead = [
     ...warningLines,
@@ -91,6 +100,7 @@ export function explanationText(
       ? []
       : [`To see what to do: ${kubectl(['evictrank', 'node', node], target)}`]),
     ...paragraphs(kills),
+    ...limitLines,
     ...sectionLines(isOwn),
     '',
   ];

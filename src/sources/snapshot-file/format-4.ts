@@ -125,6 +125,7 @@ export interface StoredPodCounts {
 export interface StoredNearMemoryLimit {
   readonly namespace: string;
   readonly pod: string;
+  readonly uid?: string | undefined;
   readonly container: string;
   readonly anonymousBytes: number;
   readonly limitBytes: number;

@@ -8,6 +8,7 @@ import { Actions } from '../parts/actions.tsx';
 import { Bytes, bytesText } from '../parts/amount.tsx';
 import { MemoryBar, MemoryLegend, memoryParts } from '../parts/bars.tsx';
 import { isLimit } from '../parts/danger.tsx';
+import { DiskHour } from '../parts/disk-hour.tsx';
 import { SelectField } from '../parts/fields.tsx';
 import { LastHour } from '../parts/last-hour.tsx';
 import { Absent, Answer, Card, Facts, Fold, PageHead, sentence } from '../parts/layout.tsx';
@@ -41,6 +42,7 @@ export function NodePage({ address }: { readonly address: Address }) {
               cause={isAboutMemory(node) ? (lastHour.data?.cause ?? node.outsideUse) : null}
             />
             {scope.at === null && <Actions actions={node.actions} note="In this order:" />}
+            <DiskHour node={node} scope={scope} />
             {!isAboutMemory(node) && <OtherSignals node={node} address={address} />}
             <Fold {...memoryFold(node)}>
               <div class="columns">
@@ -106,8 +108,13 @@ function Verdict({
   return (
     <section class={`card verdict tone-${node.state}`} aria-label="State">
       <p class="lead">
-        <StateChip state={node.state} at={at} /> {node.sentence}
+        <StateChip state={node.state} at={at} /> {node.headline}
       </p>
+      {node.culprit !== null && (
+        <p>
+          <strong>{node.culprit}</strong>
+        </p>
+      )}
       {isLimit(node.danger) && node.danger.pod !== null && (
         <p>
           <PodLink {...node.danger.pod} cluster={node.cluster} at={at} /> {at === null ? 'is' : 'was'}{' '}

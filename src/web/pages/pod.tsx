@@ -7,7 +7,7 @@ import type { PodExplanation } from '../../answers/pod-explanation.ts';
 import type { PodPeaks } from '../../answers/pods.ts';
 import { oomKilledReason } from '../../kubelet/ending-cause.ts';
 import { type Address, apiPath, formatAddress, type Scope, viewAddress } from '../address.ts';
-import { Actions } from '../parts/actions.tsx';
+import { Actions, LimitActions } from '../parts/actions.tsx';
 import { Bytes, differenceText, priorityText, Unknown } from '../parts/amount.tsx';
 import { UsageBar } from '../parts/bars.tsx';
 import { ContainerUses } from '../parts/container-use.tsx';
@@ -51,8 +51,10 @@ export function PodPage({ address }: { readonly address: Address }) {
         {({ explanation, ...data }: PodExplanation) => (
           <>
             <NearestDanger pod={{ explanation, ...data }} scope={scope} />
+            {data.danger?.cause === 'memory_limit' && <Peaks address={address} />}
             <MemoryFold pod={{ explanation, ...data }} scope={scope}>
               <Summary pod={{ explanation, ...data }} scope={scope} />
+              {otherDanger(data) === undefined && <LimitActions actions={data.limitActions} />}
               {scope.at === null && (
                 <Actions actions={explanation.actions} note="Each of these helps on its own." />
               )}
@@ -75,14 +77,7 @@ export function PodPage({ address }: { readonly address: Address }) {
                   </Place>
                 )}
               </div>
-              {/* Only the current window is kept. */}
-              {isHistoryKnown && scope.at === null && (
-                <Card title="Highest use in each hour">
-                  <Answer to={apiPath([...path, 'peaks'], scope)} what="hours">
-                    {(peaks: PodPeaks) => <PeakChart {...peaks} />}
-                  </Answer>
-                </Card>
-              )}
+              {data.danger?.cause !== 'memory_limit' && <Peaks address={address} />}
               {changes(explanation).length > 0 && (
                 <Card title="What would change it">
                   <Table
@@ -101,12 +96,24 @@ export function PodPage({ address }: { readonly address: Address }) {
             {scope.at === null &&
               explanation.resources?.containers.some(
                 (one) => one.lastTerminatedReason === oomKilledReason,
-              ) && <Kills cluster={scope.cluster} namespace={namespace} name={pod} />}
+              ) && <Kills cluster={scope.cluster} namespace={namespace} name={pod} isOfPod />}
             {explanation.resources !== null && <Resources resources={explanation.resources} />}
           </>
         )}
       </Answer>
     </>
+  );
+}
+
+/** Nothing for a past time, because only the current window is kept. */
+function Peaks({ address: { path, scope } }: { readonly address: Address }) {
+  if (!useHistoryKnown() || scope.at !== null) return null;
+  return (
+    <Card title="Highest use in each hour">
+      <Answer to={apiPath([...path, 'peaks'], scope)} what="hours">
+        {(peaks: PodPeaks) => <PeakChart {...peaks} />}
+      </Answer>
+    </Card>
   );
 }
 
@@ -134,19 +141,25 @@ function NearestDanger({ pod, scope }: PodProps) {
             See the cause{scope.at === null && ' and what to do'} on <NodeLink node={pod.node} {...scope} />.
           </p>
         )}
+        {isLimit(danger) && (
+          <p class="minor">
+            Node: <NodeLink node={pod.node} {...scope} />
+          </p>
+        )}
       </section>
+      <LimitActions actions={pod.limitActions} />
       {danger.cause === 'memory_limit' && <ContainerUses containers={pod.containers} />}
     </>
   );
 }
 
-/** While the pod's node is short only of something else, the eviction for memory takes one line. */
+/** While only something else threatens the pod, the eviction for memory takes one line. */
 function MemoryFold({ pod, scope, children }: PodProps & { readonly children: ComponentChildren }) {
   const danger = otherDanger(pod);
   return (
     <Fold
       title={`Eviction for memory: its node ${scope.at === null ? 'has' : 'had'} enough`}
-      isFolded={danger !== undefined && !isLimit(danger) && pod.isMemoryFine}
+      isFolded={danger !== undefined && pod.isMemoryFine}
     >
       {children}
     </Fold>

@@ -1,4 +1,6 @@
 import { count } from '../../advice/wording.ts';
+import type { PodExplanation } from '../../answers/pod-explanation.ts';
+import type { PodList } from '../../answers/pods.ts';
 import type { WorkloadList, WorkloadRow } from '../../answers/workloads.ts';
 import { kindMatcher, searchMatcher } from '../../cluster/workload-name.ts';
 import { formatMebibyteDifference, formatMebibytes } from '../../foundation/byte-text.ts';
@@ -6,6 +8,7 @@ import { groupBy } from '../../foundation/maps.ts';
 import { compareText } from '../../foundation/text.ts';
 import { aboveLimitText, totalsOf } from '../../review/totals.ts';
 import { type Address, apiPath, formatAddress, replaceParameters } from '../address.ts';
+import { LimitActions } from '../parts/actions.tsx';
 import { Bytes, Unknown } from '../parts/amount.tsx';
 import { ClusterField, useCluster } from '../parts/cluster-choice.tsx';
 import { Download } from '../parts/download.tsx';
@@ -16,6 +19,7 @@ import { SortedTable } from '../parts/long-table.tsx';
 import { NodeLink, WorkloadLink } from '../parts/names.tsx';
 import { bytesColumn, type Column } from '../parts/table.tsx';
 import { UnknownNamespace } from '../parts/unknown-namespace.tsx';
+import { useResource } from '../service.tsx';
 
 /** Findings and recommended requests, most urgent first. */
 export function WorkloadsPage({ address }: { readonly address: Address }) {
@@ -48,11 +52,14 @@ function Workloads({ list, address }: { readonly list: WorkloadList; readonly ad
       }),
     );
   const pathOf = (format: string): string => apiPath(['workloads'], { format, cluster, namespace, kind });
-  const only = rows.length === 1 ? rows[0] : rows.find((row) => namespace !== '' && row.workload === search);
+  const isNamed = (row: WorkloadRow): boolean =>
+    search === (namespace === '' ? `${row.namespace}/${row.workload}` : row.workload);
+  const only = rows.length === 1 ? rows[0] : rows.find(isNamed);
   return (
     <>
       <UnknownNamespace address={address} workloads={list.workloads} />
       {rows.length === list.workloads.length && <NodeFindings findings={list.nodeFindings} />}
+      {only?.oomKills ? <KillActions row={only} /> : null}
       {rows.length > 0 && <Totals rows={rows} />}
       <Exceptions rows={rows} unused={list.unusedExceptions} />
       <div class="toolbar">
@@ -89,6 +96,16 @@ function Workloads({ list, address }: { readonly list: WorkloadList; readonly ad
         <Kills cluster={only.cluster} namespace={only.namespace} name={only.workload} />
       ) : null}
     </>
+  );
+}
+
+/** The commands are those of its pod in the nearest danger. */
+function KillActions({ row: { cluster, namespace, workloadKind, workload } }: { readonly row: WorkloadRow }) {
+  const wanted = { cluster, namespace, workload: `${workloadKind}/${workload}`, sort: 'danger', limit: '1' };
+  const [first] = useResource<PodList>(apiPath(['pods'], wanted)).data?.pods ?? [];
+  const { data } = useResource<PodExplanation>(first && apiPath(['pods', namespace, first.pod], { cluster }));
+  return (
+    <LimitActions actions={data?.limitActions ?? []} title={`What to do about ${namespace}/${workload}`} />
   );
 }
 

@@ -16,7 +16,8 @@ export function BarChart({
 }: {
   /** Tone → bars, one per step. */
   readonly layers: Readonly<Record<string, readonly Reach[]>>;
-  readonly line: { readonly bytes: number; readonly text: string } | undefined;
+  /** `isFloor` puts its text below it, because the bars end above it. */
+  readonly line: { readonly bytes: number; readonly text: string; readonly isFloor?: true } | undefined;
   readonly marks: readonly (string | undefined)[];
   readonly words: string;
   /** For amounts that are not bytes. */
@@ -46,9 +47,13 @@ export function BarChart({
           ))}
         </svg>
         {line !== undefined && (
-          <span class="chart__line" style={{ top: `${y(line.bytes)}%` }} aria-hidden="true">
+          <span
+            class={`chart__line${line.isFloor ? ' chart__line--floor' : ''}`}
+            style={{ top: `${y(line.bytes)}%` }}
+            aria-hidden="true"
+          >
             <span>
-              {line.text} {bytesText(line.bytes)}
+              {line.text} {scaleText(line.bytes)}
             </span>
           </span>
         )}

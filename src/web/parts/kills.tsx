@@ -16,17 +16,26 @@ interface KillChoice {
   readonly name?: string;
 }
 
+interface KillsProps extends KillChoice {
+  /** Set if `name` is a pod, which the rows then don't repeat. */
+  readonly isOfPod?: true;
+}
+
 /** The last OOM kills and their causes. Nothing if there were none. */
-export function Kills(choice: KillChoice) {
+export function Kills({ isOfPod, ...choice }: KillsProps) {
   const { data, error } = useResource<KillList>(apiPath(['kills'], { ...choice }));
-  if (data === undefined) return error === undefined ? null : <Absent error={error} what="OOM kills" />;
+  if (data === undefined) return <Absent error={error} what="OOM kills" />;
   const { kills, caveats } = data;
   const [last] = kills;
   if (last === undefined) return null;
   return (
     <Card title={kills.length > mostShown ? `Last ${mostShown} of ${kills.length} OOM kills` : 'OOM kills'}>
       {choice.name !== undefined && <p>Last kill: {last.reason}</p>}
-      <Table label="OOM kills" columns={columns} rows={kills.slice(0, mostShown)} />
+      <Table
+        label="OOM kills"
+        columns={isOfPod ? columns.slice(1) : columns}
+        rows={kills.slice(0, mostShown)}
+      />
       <Sentences sentences={caveats} />
     </Card>
   );
@@ -34,7 +43,7 @@ export function Kills(choice: KillChoice) {
 
 const columns: readonly Column<KillRow>[] = [
   { label: 'Pod', kind: 'name', value: ({ namespace, pod }) => `${namespace}/${pod}` },
-  { label: 'Container', kind: 'long', width: '130px', value: ({ container }) => container },
+  { label: 'Container', width: '130px', value: ({ container }) => container },
   {
     label: 'Killed (UTC)',
     kind: 'long',
@@ -49,6 +58,6 @@ const columns: readonly Column<KillRow>[] = [
     cell: ({ node, cluster, time }) =>
       node !== null && <NodeLink node={node} cluster={cluster} at={time ?? undefined} />,
   },
-  { label: 'Cause', kind: 'long', width: '170px', value: ({ cause }) => killCauseNames[cause] },
+  { label: 'Cause', width: '170px', value: ({ cause }) => killCauseNames[cause] },
   bytesColumn('Used before', ({ usedBytes }) => usedBytes),
 ];

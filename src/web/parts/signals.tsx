@@ -71,7 +71,7 @@ interface OrderProps {
   readonly scope: Scope;
 }
 
-/** On a phone, each row is a card, so a long order is folded after these. */
+/** On a phone, each row is a card, so a long order shows only these and the largest pod. */
 const firstPods = 5;
 
 export function SignalOrder({ signal, pods, scope }: OrderProps) {
@@ -96,13 +96,16 @@ export function SignalOrder({ signal, pods, scope }: OrderProps) {
       cell: ({ request }) => (request === 0 ? 'none' : amountOf(request, 'nodefs.available')),
     },
   ];
-  const shown = pods.length > 2 * firstPods ? firstPods : pods.length;
+  const most = Math.max(...pods.map(({ usage }) => usage ?? 0));
+  const largest = pods.find(({ usage }) => usage === most);
+  const shown = pods.filter((pod, i) => pods.length <= 2 * firstPods || i < firstPods || pod === largest);
+  const rest = pods.filter((pod) => !shown.includes(pod));
   return (
     <Card title={`Order for ${signal}`}>
-      <Table label={`Order for ${signal}`} columns={columns} rows={pods.slice(0, shown)} />
-      {pods.length > shown && (
-        <Fold title={`${pods.length - shown} more pods`} isFolded>
-          <Table label={`Rest of the order for ${signal}`} columns={columns} rows={pods.slice(shown)} />
+      <Table label={`Order for ${signal}`} columns={columns} rows={shown} />
+      {rest.length > 0 && (
+        <Fold title={`${rest.length} more pods`} isFolded>
+          <Table label={`Rest of the order for ${signal}`} columns={columns} rows={rest} />
         </Fold>
       )}
     </Card>

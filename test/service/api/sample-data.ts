@@ -103,6 +103,7 @@ export const samplePast: PastReader = {
         caveats: [],
       }),
       memory: explainNodeHour(hour, node),
+      disk: { signal: 'imagefs.available', points: [{ at: '2023-11-14T22:13:00.000Z', available: 5 }] },
       kills: {
         kills: [{ ...sampleEviction, cause: 'oom_killed', container: 'main', kill: {} }],
         caveats: [],

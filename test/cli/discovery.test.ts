@@ -85,6 +85,13 @@ function pastEviction() {
   ];
 }
 
+/** Ten minutes before all contents, so that some step of a range query has data, whatever the time of day. */
+function earlierNode() {
+  const timesMs = Array.from({ length: 11 }, (_, i) => momentOf(contents.length) - (15 - i) * 60_000);
+  const labels = { __name__: 'kube_node_info', node: 'n1', instance: 'earlier', ...b };
+  return { labels, timesMs, values: timesMs.map(() => 1), staleAtMs: momentOf(contents.length) - 270_000 };
+}
+
 const environment = { PATH: `${findTool('kubectl')}/..:${process.env.PATH}` };
 const session = startSession({ environment, nowMs });
 let prometheus: TestPrometheus;
@@ -97,7 +104,7 @@ beforeAll(async () => {
       staleAtMs: momentOf(index) + 30_000,
     })),
   );
-  prometheus = await startPrometheusWith([...written, ...pastEviction()]);
+  prometheus = await startPrometheusWith([...written, ...pastEviction(), earlierNode()]);
 });
 afterAll(async () => {
   session.end();

@@ -3,6 +3,7 @@ import { Readable } from 'node:stream';
 import { pipeline } from 'node:stream/promises';
 import { isDeepStrictEqual, parseArgs } from 'node:util';
 import { createGzip } from 'node:zlib';
+import { groupBy } from '../src/foundation/maps.ts';
 import { briefPods, lastingPods, makeCluster } from './cluster.ts';
 import { measureParsing } from './floor.ts';
 import { matrixBody, ruleFor, vectorHead, vectorRows, vectorTail, wireRules } from './wire-answers.ts';
@@ -40,6 +41,7 @@ export async function run(args: string[]): Promise<void> {
   const head = await packed([vectorHead]);
   const nothing = Buffer.alloc(0);
   const byName = new Map(cluster.pods.map((pod) => [pod.name, pod]));
+  const byNode = groupBy(lasting.pods, ({ node }) => node);
   const refreshes: { readonly timeMs: number; readonly answers: (readonly Buffer[])[] }[] = [];
 
   function parsingAt(timeMs: number): string {
@@ -72,12 +74,12 @@ export async function run(args: string[]): Promise<void> {
     // Earlier times get other values, so that some nodes grow.
     const turn = refreshes.length + Number(timeMs !== refreshes.at(-1)?.timeMs);
     const brief = briefPods(cluster, timeMs);
-    // Only new pods are queried by uid.
-    const names = /(?:pod|uid)=~?"([^"]+)"/.exec(query)?.[1]?.split('|');
+    // Only new pods are queried by uid. The exporter of disk usage names the node.
+    const names = /(?:pod|uid|node_name)=~?"([^"]+)"/.exec(query)?.[1]?.replaceAll('\\', '').split('|');
     const named = new Set(names);
     const asked = names && [
-      ...names.flatMap((name) => byName.get(name) ?? []),
-      ...brief.pods.filter(({ name, uid }) => named.has(name) || named.has(uid)),
+      ...names.flatMap((name) => byName.get(name) ?? byNode.get(name) ?? []),
+      ...brief.pods.filter(({ name, uid, node }) => [name, uid, node].some((one) => named.has(one))),
     ];
     const rows = rule?.rows({ ...brief, pods: asked ?? brief.pods }, timeMs) ?? [];
     const lastingRows = names === undefined ? (bodies[turn % bodies.length] ?? nothing) : nothing;

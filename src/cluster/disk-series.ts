@@ -130,8 +130,8 @@ function podDiskJoiner(rows: Rows, noteUnknownOrder: (pod: Pod) => void): ((node
     const isMissing = diskTotalBytes === undefined && pod.isRunning && !isCriticalPod(pod);
     if (isMissing) return undefined;
     const requests = requestsOf(pod);
-    if (dependsOnInitOrder(requests)) noteUnknownOrder(pod);
-    const diskRequestBytes = requestFromSeries(requests);
+    if (requests !== undefined && dependsOnInitOrder(requests)) noteUnknownOrder(pod);
+    const diskRequestBytes = requests === undefined ? 0 : requestFromSeries(requests);
     return { diskRequestBytes, diskTotalBytes, disk: undefined, processes: undefined };
   };
   return ({ cluster, name, pods }) => {
@@ -144,7 +144,10 @@ function podDiskJoiner(rows: Rows, noteUnknownOrder: (pod: Pod) => void): ((node
   };
 }
 
-function diskRequestFinder(rows: Rows): (pod: Pod) => RequestSeries {
+const noSamples: readonly Sample[] = [];
+
+/** Undefined for a pod without any request, as most are. */
+function diskRequestFinder(rows: Rows): (pod: Pod) => RequestSeries | undefined {
   const byPod = ({ samples, keys }: CollectedInput) => {
     const groups = new NameMap<Sample[]>();
     for (const sample of samples) {
@@ -152,7 +155,8 @@ function diskRequestFinder(rows: Rows): (pod: Pod) => RequestSeries {
       valueAt(groups.within(clusterOf(sample, keys), namespace), name, () => []).push(sample);
     }
     return ({ cluster, namespace, name, uid }: Pod): readonly Sample[] => {
-      const named = groups.get(cluster, namespace, name) ?? [];
+      const named = groups.get(cluster, namespace, name);
+      if (named === undefined) return noSamples;
       const own = named.filter(({ labels }) => labels[keys.uid] === uid);
       return own.length > 0 ? own : named.filter(({ labels }) => !labels[keys.uid]);
     };
@@ -161,11 +165,16 @@ function diskRequestFinder(rows: Rows): (pod: Pod) => RequestSeries {
   const initOf = byPod(rows.init_disk_request);
   const sidecarsOf = byPod(rows.sidecars);
   const { container } = rows.sidecars.keys;
-  return (pod) => ({
-    containers: mainOf(pod).reduce((total, { value }) => total + value, 0),
-    inits: initOf(pod).map(({ labels, value }) => ({
-      request: value,
-      isSidecar: sidecarsOf(pod).some((one) => one.labels[container] === labels[container]),
-    })),
-  });
+  return (pod) => {
+    const main = mainOf(pod);
+    const inits = initOf(pod);
+    if (main.length + inits.length === 0) return undefined;
+    return {
+      containers: main.reduce((total, { value }) => total + value, 0),
+      inits: inits.map(({ labels, value }) => ({
+        request: value,
+        isSidecar: sidecarsOf(pod).some((one) => one.labels[container] === labels[container]),
+      })),
+    };
+  };
 }

@@ -106,7 +106,7 @@ function count(
 }
 
 function summarize(
-  { podPeaks, ...tally }: Tally,
+  tally: Tally,
   { window, sizing, initNeedBytes }: SizingParts,
   rule: SizingRule,
   { largestNodeBytes, nodeRoomBytes }: NodeBounds,
@@ -120,10 +120,18 @@ function summarize(
       ? undefined
       : summarizeHourlyPeaks(hours, requestBytes, sizing.requestRatios(workload, hours.length));
   const { killedAtLimitBytes, isLimitRaised } = killedLimitsOf(sizing.killedContainers(workload));
-  const known = extend(tally, {
+  // Field by field: a copy of this many fields would be a hash table, and ten times as large.
+  const summary: WorkloadSummary = {
+    workload,
+    isStatic: tally.isStatic,
+    isDoubted: tally.isDoubted,
+    exception: tally.exception,
+    replicas: tally.replicas,
+    seenReplicas: tally.seenReplicas,
+    requestBytes,
     hourly,
     limitBytes: sizing.limitBytes(workload),
-    usualPeakBytes: hours && hourly && peakWithoutSpike(hours, hourly, { podPeaks, ...tally }, rule),
+    usualPeakBytes: hours && hourly && peakWithoutSpike(hours, hourly, tally, rule),
     oomKills: sizing.oomKills(workload),
     killedAtLimitBytes,
     isLimitRaised,
@@ -134,18 +142,17 @@ function summarize(
     hasMemoryAutoscaler: sizing.hasMemoryAutoscaler(workload),
     initNeedBytes: initNeedBytes.get(workloadText(workload)),
     leak: sizing.leakOf(workload),
-  });
+    peakBytes: hourly?.peakBytes,
+    recommendedRequestBytes: undefined,
+    confidence: undefined,
+    abstention: undefined,
+  };
   const {
     requestBytes: recommendedRequestBytes,
     confidence,
     abstention,
-  } = recommendForWorkload(known, rule, isHistoryRead);
-  return extend(known, {
-    peakBytes: hourly?.peakBytes,
-    recommendedRequestBytes,
-    confidence,
-    abstention,
-  });
+  } = recommendForWorkload(summary, rule, isHistoryRead);
+  return Object.assign(summary, { recommendedRequestBytes, confidence, abstention });
 }
 
 /** What is known of a workload, without what is concluded from it. */

@@ -63,13 +63,22 @@ function mayHaveGrown(hours: readonly number[]): boolean {
   return notGrown.length <= 12;
 }
 
+/** Reused, because allocating it takes longer than sorting it. */
+const day = new Float64Array(24);
+
 /** Of the last days in a row that have data in half of their hours, oldest first. */
 function dailyMedians(hours: readonly number[]): number[] {
   const medians: number[] = [];
   for (let end = hours.length; end > 0 && medians.length < mostDays; end -= 24) {
-    const day = hours.slice(Math.max(0, end - 24), end).filter((bytes) => !Number.isNaN(bytes));
-    if (day.length < 12) break;
-    medians.unshift(new Float64Array(day).sort()[day.length >> 1] ?? 0);
+    let known = 0;
+    for (let hour = 0; hour < 24; hour++) {
+      const bytes = hours[end - 1 - hour] ?? Number.NaN;
+      day[hour] = bytes;
+      if (!Number.isNaN(bytes)) known++;
+    }
+    if (known < 12) break;
+    // Typed arrays sort NaN last.
+    medians.unshift(day.sort()[known >> 1] ?? 0);
   }
   return medians;
 }

@@ -4,6 +4,7 @@ import { PRESSURE_CONDITIONS } from '../../kubelet/conditions.ts';
 import { memoryExceptionOf } from '../../ranking/memory-eviction.ts';
 import { isSignalNearEviction } from '../../ranking/near-eviction.ts';
 import { countQosInversions } from '../../ranking/qos-classes.ts';
+import type { Place } from '../../ranking/signal-row.ts';
 import type { RankedNode } from '../../ranking/snapshot.ts';
 import { gaugesOf, shortened } from './gauge.ts';
 
@@ -11,6 +12,24 @@ const node = gaugesOf<RankedNode>('node');
 
 /** Disk metrics name only so many pods of each node. */
 const diskPodsPerNode = 3;
+
+interface DiskPods {
+  readonly first: readonly Place[];
+  readonly largest: readonly Place[];
+}
+
+/** Two gauges need the order for disk, which is built at each use. */
+const knownDiskPods = new WeakMap<RankedNode, DiskPods>();
+
+function diskPodsOf(ranked: RankedNode): DiskPods {
+  const known = knownDiskPods.get(ranked);
+  if (known !== undefined) return known;
+  const order = ranked.signals['nodefs.available']?.order ?? [];
+  const bySize = order.toSorted((a, b) => (b.usage ?? 0) - (a.usage ?? 0));
+  const pods = { first: order.slice(0, diskPodsPerNode), largest: bySize.slice(0, diskPodsPerNode) };
+  knownDiskPods.set(ranked, pods);
+  return pods;
+}
 
 export const nodeGauges = {
   nodeEvictionHeadroom: node({
@@ -161,20 +180,16 @@ export const nodeGauges = {
     name: 'evictrank_node_disk_eviction_rank',
     labels: ['namespace', 'pod'],
     help: 'Rank of the first three pods that the kubelet evicts for disk space. Absent if the order is unknown.',
-    samples({ signals }, add) {
-      const order = signals['nodefs.available']?.order ?? [];
-      for (const { pod, now } of order.slice(0, diskPodsPerNode)) add(now.rank, pod.namespace, pod.name);
+    samples(ranked, add) {
+      for (const { pod, now } of diskPodsOf(ranked).first) add(now.rank, pod.namespace, pod.name);
     },
   }),
   nodeDiskPodUsage: node({
     name: 'evictrank_node_disk_pod_usage_bytes',
     labels: ['namespace', 'pod'],
     help: 'Ephemeral storage of the three pods of the node that use the most. Absent if the order is unknown.',
-    samples({ signals }, add) {
-      const largest = (signals['nodefs.available']?.order ?? []).toSorted(
-        (a, b) => (b.usage ?? 0) - (a.usage ?? 0),
-      );
-      for (const { pod, usage } of largest.slice(0, diskPodsPerNode)) add(usage, pod.namespace, pod.name);
+    samples(ranked, add) {
+      for (const { pod, usage } of diskPodsOf(ranked).largest) add(usage, pod.namespace, pod.name);
     },
   }),
   nodeMemoryException: node({

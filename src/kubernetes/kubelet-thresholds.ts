@@ -40,6 +40,8 @@ export interface KubeletThresholds {
 /** Kubelet configurations rarely change, and usually with a new node. */
 const rereadMs = 3_600_000;
 const retryMs = 600_000;
+/** Known kubelets that one call reads again, so that thousands of nodes don't delay a single refresh. */
+const mostReread = 250;
 const parallelRequests = 8;
 /** After this many failures, the cause is not a single node. */
 const mostFailures = 10;
@@ -121,6 +123,16 @@ export function createKubeletThresholdReader(api: KubernetesApi, maxMs = 10_000)
     return ageMs < 0 || ageMs >= (failures.has(node) ? retryMs : rereadMs);
   }
 
+  /** Those without a current value, and of the others those that were read longest ago. */
+  function dueNow(nodes: readonly string[], nowMs: number): string[] {
+    const due = nodes.filter((node) => isDue(node, nowMs));
+    const isKnown = (node: string): boolean => values.has(node) && !failures.has(node);
+    const oldestFirst = due
+      .filter(isKnown)
+      .sort((a, b) => (requestedAtMs.get(a) ?? 0) - (requestedAtMs.get(b) ?? 0));
+    return [...due.filter((node) => !isKnown(node)), ...oldestFirst.slice(0, mostReread)];
+  }
+
   return {
     async read(nodes: readonly string[], nowMs: number): Promise<KubeletThresholds> {
       const living = new Set(nodes);
@@ -143,7 +155,7 @@ export function createKubeletThresholdReader(api: KubernetesApi, maxMs = 10_000)
         }
         requestedAtMs.set(node, nowMs);
       };
-      await Promise.all(nodes.filter((node) => isDue(node, nowMs)).map((node) => limit(read, node)));
+      await Promise.all(dueNow(nodes, nowMs).map((node) => limit(read, node)));
       return { values, failures };
     },
   };

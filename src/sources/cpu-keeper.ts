@@ -6,6 +6,7 @@ import { type PodScheduling, restrictionScheduling, type SchedulingFacts } from 
 import { nodesWithCpu, schedulingWithCpu } from '../cluster/scheduling-series.ts';
 import { ownerText } from '../cluster/workload.ts';
 import { valueAt } from '../foundation/maps.ts';
+import { allAtOnce, type Rota } from '../foundation/rota.ts';
 import { finishInTurns, type Steps } from '../foundation/steps.ts';
 import type { Backend } from '../inputs/ask-in-parts.ts';
 import { collectCpu, collectNodeCpu } from '../inputs/scheduling-inputs.ts';
@@ -27,10 +28,11 @@ interface KnownCpu {
 const podsAtOnce = 5_000;
 
 /** Reads the requests of pods once an hour, and the CPU of nodes also when a node is added. */
-export function createCpuKeeper(backend: Backend): CpuKeeper {
+export function createCpuKeeper(backend: Backend, rota: Rota = allAtOnce): CpuKeeper {
   const kept = keepAnswer<KnownCpu>(
     { subject: 'cpu', what: 'CPU', cost: 'spare nodes are counted without CPU' },
     { workloads: new Map(), ofNode: restrictionScheduling.ofNode },
+    { rota },
   );
   let askedNodes = new Set<string>();
 

@@ -1,5 +1,6 @@
 import { type InputProblem, problem } from '../cluster/problem.ts';
 import { describeError } from '../foundation/errors.ts';
+import { allAtOnce, type Rota } from '../foundation/rota.ts';
 import { hourMs } from '../inputs/hours.ts';
 import { PrometheusError } from '../prometheus/failures.ts';
 
@@ -19,13 +20,18 @@ export interface KeptAnswer<Value> {
   update(atMs: number, ask: () => Promise<Value>, amend?: () => Promise<Value>): Promise<void>;
 }
 
+export interface Schedule {
+  readonly keptMs?: number;
+  readonly rota?: Rota;
+}
+
 const retryMs = 600_000;
 
 /** Keeps an answer for an hour by default; after a failure, queries again in ten minutes. */
 export function keepAnswer<Value>(
   { subject, what, cost }: KeptQuestion,
   initial: Value,
-  keptMs = hourMs,
+  { keptMs = hourMs, rota = allAtOnce }: Schedule = {},
 ): KeptAnswer<Value> {
   let nextAtMs = Number.NEGATIVE_INFINITY;
   const kept = {
@@ -33,7 +39,7 @@ export function keepAnswer<Value>(
     problems: [] as readonly InputProblem[],
     async update(atMs: number, ask: () => Promise<Value>, amend?: () => Promise<Value>): Promise<void> {
       try {
-        if (atMs >= nextAtMs) {
+        if (rota.admits(nextAtMs, atMs)) {
           kept.value = await ask();
           kept.problems = [];
           nextAtMs = atMs + keptMs;

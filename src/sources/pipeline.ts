@@ -1,4 +1,5 @@
 import type { Config } from '../config/options.ts';
+import type { Rota } from '../foundation/rota.ts';
 import type { Backend } from '../inputs/ask-in-parts.ts';
 import { type KubernetesApi, serviceAccountApi } from '../kubernetes/api.ts';
 import { withDirectKubelets } from '../kubernetes/direct-kubelets.ts';
@@ -31,12 +32,17 @@ export interface ClusterAccess {
   readonly classesOfPods: () => Promise<ClassValues>;
 }
 
-/** @param window where peaks are kept; undefined = neither peaks nor recommended requests are needed. */
+export interface PipelineParts {
+  /** Where peaks are kept; undefined = neither peaks nor recommended requests are needed. */
+  readonly window?: PeakWindowKeeper | undefined;
+  readonly access?: ClusterAccess | undefined;
+  readonly rota?: Rota;
+}
+
 export function createPipeline(
   config: Config,
   backend: Backend,
-  window?: PeakWindowKeeper,
-  access?: ClusterAccess,
+  { window, access, rota }: PipelineParts = {},
 ): Pipeline {
   const { windowMs } = config;
   const { scope } = backend;
@@ -44,7 +50,7 @@ export function createPipeline(
   const history =
     window === undefined
       ? { window: noWindowKeeper }
-      : { window, sizing: createSizingKeeper({ client: forHistory(backend.client), scope, windowMs }) };
+      : { window, sizing: createSizingKeeper({ client: forHistory(backend.client), scope, windowMs }, rota) };
   // Commands use the service account too: `helm test` ranks pods with the settings of the service.
   const api = serviceAccountApi(process.env);
   const readPriorityClasses = createPriorityClassReader(

@@ -67,7 +67,7 @@ export async function refreshParts(
   window?: PeakWindowKeeper,
 ): Promise<RefreshParts> {
   const config = { ...source.config, priorityClasses: new Map(await priorityClassesOf(source)) };
-  return createPipeline(config, backend, window, backend.clusterAccess).nextParts();
+  return createPipeline(config, backend, { window, access: backend.clusterAccess }).nextParts();
 }
 
 /** Values by class name, from files and settings. @throws SourceError */

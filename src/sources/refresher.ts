@@ -1,6 +1,7 @@
 import { createKnownPods } from '../cluster/pod-series.ts';
 import type { Config } from '../config/options.ts';
 import type { Logger } from '../foundation/logger.ts';
+import { createRota } from '../foundation/rota.ts';
 import type { Backend } from '../inputs/ask-in-parts.ts';
 import { withEvidence } from '../inputs/evidence.ts';
 import { createInputCollector } from '../inputs/refresh-inputs.ts';
@@ -42,13 +43,14 @@ export function createRefresher(config: Config, backend: Backend, logger: Logger
   const historyMs = { first: 0, later: refreshIntervalMs };
   const hours = createHourlyWindow({ ...backend, windowMs, historyMs, followMs, logger });
   const window = withWindowFile(hours, config, logger);
-  const { nextParts, pastParts } = createPipeline(config, backend, window);
+  const rota = createRota();
+  const { nextParts, pastParts } = createPipeline(config, backend, { window, rota });
   const readPodSpecs = config.kubernetesPodSpecs
     ? createPodSpecWatch(serviceAccountConnection(process.env, { timeoutMs: podPageMs }))
     : undefined;
-  const withCpu = createCpuKeeper(backend);
+  const withCpu = createCpuKeeper(backend, rota);
   const kept = {
-    collect: withEvidence(createInputCollector()),
+    collect: withEvidence(createInputCollector(rota)),
     knownPods: createKnownPods(),
     revisionsMs,
     nodeDays: createNodeDaysKeeper(windowMs, nodeDaysMs),
@@ -59,6 +61,7 @@ export function createRefresher(config: Config, backend: Backend, logger: Logger
     window,
     pastParts,
     async refresh(evaluatedAtMs, stages) {
+      if (hours.isHourDue(evaluatedAtMs)) rota.reserve(evaluatedAtMs);
       const podSpecs = await readPodSpecs?.();
       let history: SnapshotHistory | undefined;
       const onHistory: RefreshParts['onHistory'] = (view, sizing = noSizingKnowledge) => {

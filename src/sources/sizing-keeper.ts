@@ -14,6 +14,7 @@ import {
   ownerText,
   workloadText,
 } from '../cluster/workload.ts';
+import { allAtOnce, type Rota } from '../foundation/rota.ts';
 import { formatDuration } from '../foundation/time.ts';
 import { stagedInputs } from '../inputs/detail-inputs.ts';
 import { hourMs } from '../inputs/hours.ts';
@@ -32,7 +33,7 @@ import { isHistoryKnown } from '../ranking/snapshot.ts';
 import { withAddedContainers } from '../sizing/added-containers.ts';
 import type { SizingKnowledge } from '../sizing/sizing-knowledge.ts';
 import { findPeaksAboveLimits } from './impossible-peaks.ts';
-import { type KeptQuestion, keepAnswer } from './kept-answer.ts';
+import { type KeptAnswer, type KeptQuestion, keepAnswer } from './kept-answer.ts';
 import { askLastPods } from './last-pods.ts';
 import { alignHours, keyOfPod } from './revised-hours.ts';
 import { createRevisionKeeper, type RevisionRefresh } from './revision-keeper.ts';
@@ -54,19 +55,22 @@ function about(what: string, cost: string): KeptQuestion {
 
 export function createSizingKeeper(
   source: Pick<SizingInputQuery, 'client' | 'scope' | 'windowMs'>,
+  rota: Rota = allAtOnce,
 ): SizingKeeper {
-  const oomKills = keepAnswer<KillFacts>(about('OOM kills', stagedInputs.oom_kills.cost), noKillFacts);
-  const autoscalers = keepAnswer(
+  const hourly = <Value>(question: KeptQuestion, initial: Value): KeptAnswer<Value> =>
+    keepAnswer(question, initial, { rota });
+  const oomKills = hourly<KillFacts>(about('OOM kills', stagedInputs.oom_kills.cost), noKillFacts);
+  const autoscalers = hourly(
     about('autoscalers on memory', stagedInputs.memory_autoscalers.cost),
     noSizingFacts.hasMemoryAutoscaler,
   );
-  const limits = keepAnswer(about('memory limits', stagedInputs.pod_limits.cost), noSizingFacts.limitBytes);
-  const past = keepAnswer(about('leaks and earlier revisions', stagedInputs.workload_past.cost), {
+  const limits = hourly(about('memory limits', stagedInputs.pod_limits.cost), noSizingFacts.limitBytes);
+  const past = hourly(about('leaks and earlier revisions', stagedInputs.workload_past.cost), {
     ...noPast,
     releases: new Map() as ReadonlyMap<string, Releases>,
     withFixedKills: new Set<string>(),
   });
-  const aboveLimits = keepAnswer<ReadonlySet<string>>(
+  const aboveLimits = hourly<ReadonlySet<string>>(
     about('earlier memory limits', 'Peaks above a limit are not noticed.'),
     new Set(),
   );
@@ -74,7 +78,7 @@ export function createSizingKeeper(
   const followed = keepAnswer<void>(
     about('earlier containers and requests', stagedInputs.earlier_specs.cost),
     undefined,
-    followMs,
+    { keptMs: followMs },
   );
 
   return {

@@ -39,10 +39,14 @@ export interface RestorableWindowKeeper extends HourlyWindowKeeper {
   state(): WindowState;
   /** Continues from a saved state. Call it before the first update. */
   restore(state: WindowState): void;
+  /** Whether an update at that time reads an hour that has just been completed. */
+  isHourDue(atMs: number): boolean;
 }
 
 /** Samples may arrive this late (one scrape interval), so completed hours are read after this delay. */
 const lateMs = 2 * 60_000;
+
+const lastCompleteHour = (atMs: number): number => Math.floor((atMs - lateMs) / hourMs);
 
 /**
  * Keeps hourly peaks in memory. Refreshes query the time since the last query. Completed hours are then read in full, and
@@ -77,7 +81,7 @@ export function createHourlyWindow(deps: HourlyWindowDeps): RestorableWindowKeep
       living.set(pod, rows.livingRow(pod));
     }
     own.follow(living, rows);
-    const over = { first: runningHour - hoursKept + 1, last: Math.floor((evaluatedAtMs - lateMs) / hourMs) };
+    const over = { first: runningHour - hoursKept + 1, last: lastCompleteHour(evaluatedAtMs) };
     const problems: InputProblem[] = [];
     try {
       await readDuePeaks(refresh, over);
@@ -126,6 +130,7 @@ export function createHourlyWindow(deps: HourlyWindowDeps): RestorableWindowKeep
 
   return {
     update,
+    isHourDue: (atMs) => !readHours.has(lastCompleteHour(atMs)),
     state: () => ({ rows, readHours }),
     restore(state) {
       ({ rows, readHours } = state);

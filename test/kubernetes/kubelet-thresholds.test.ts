@@ -60,6 +60,23 @@ describe('the eviction thresholds of the kubelets', () => {
     expect(asked).toEqual(['a', 'b', 'b']);
   });
 
+  it('are read again over several refreshes in a large cluster', async () => {
+    const { api, wire } = await startApi((response) => sendJson(response, configz()));
+    const reader = createKubeletThresholdReader(api, hourMs);
+    const nodes = Array.from({ length: 260 }, (_, i) => `node-${i}`);
+    const counts = [];
+    for (const [atMs, more] of [[0], [hourMs, 'new'], [hourMs + 1, 'new'], [hourMs + 2, 'new']] as const) {
+      const { values } = await reader.read(more ? [...nodes, more] : nodes, atMs);
+      counts.push([wire.requests.splice(0).length, values.size]);
+    }
+    expect(counts).toEqual([
+      [260, 260],
+      [251, 261],
+      [10, 261],
+      [0, 261],
+    ]);
+  });
+
   it('are kept if a kubelet does not answer, and read again after ten minutes', async () => {
     let isDown = false;
     const { api, wire } = await startApi((response) =>

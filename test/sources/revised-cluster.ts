@@ -95,7 +95,7 @@ export function refresherOf(client: PrometheusClient, flags = {}, own: Partial<R
   const window = own.node
     ? createPodsWindow(options)
     : createHourlyWindow({ ...options, historyMs: { first: Infinity, later: Infinity } });
-  const pipeline = createPipeline(config, options, window);
+  const pipeline = createPipeline(config, options, { window });
   return async (hoursAgo = 0) => {
     const snapshot = await refreshOnce(
       { ...(await pipeline.nextParts()), ...own },

@@ -37,10 +37,17 @@ export interface MeasuredService extends ChildServer {
 const longestRefreshMs = 600_000;
 const fileOf = (path: string): string => fileURLToPath(new URL(path, import.meta.url));
 
+/** What is measured; by default, this clone's program without further flags. */
+export interface ServiceChoice {
+  /** The path of `main.js`. */
+  readonly program?: string;
+  readonly flags?: readonly string[];
+}
+
 /** With everything that it can read from Kubernetes. */
 export async function startMeasuredService(
   { url: prometheusUrl, kubernetes }: WireServer,
-  options: { readonly refreshIntervalSeconds: number },
+  options: ServiceChoice & { readonly refreshIntervalSeconds: number },
 ): Promise<MeasuredService> {
   const [port, probePort] = [await findFreePort(), await findFreePort()];
   const url = `http://127.0.0.1:${port}`;
@@ -49,12 +56,13 @@ export async function startMeasuredService(
     command: process.execPath,
     args: [
       `--import=${fileOf('service-probe.mjs')}`,
-      fileOf('../dist/main.js'),
+      options.program ?? fileOf('../dist/main.js'),
       'serve',
       `--prometheus.url=${prometheusUrl}`,
       `--web.listen-address=127.0.0.1:${port}`,
       `--refresh.interval=${options.refreshIntervalSeconds}s`,
       ...['priority-classes', 'kubelet-thresholds', 'pod-specs'].map((name) => `--kubernetes.${name}=true`),
+      ...(options.flags ?? []),
     ],
     readyUrl: `${url}/-/healthy`,
     environment: {

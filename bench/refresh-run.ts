@@ -22,7 +22,9 @@ export interface RefreshFigures extends ClusterSize {
   readonly backfillSeconds: number;
   readonly steadyRefreshes: number;
   readonly refreshSeconds: { readonly median: number; readonly max: number };
-  /** The refresh that queries all pods again, reads the completed hour, and sizes workloads. */
+  /** A steady refresh while clients ask; the median. */
+  readonly busyRefreshSeconds: number;
+  /** The longest of the refreshes that share the hourly work, also while clients ask. */
   readonly hourlyRefreshSeconds: number;
   /** Of the refresh with the median CPU time. */
   readonly stageSeconds: Readonly<Partial<Record<RefreshStage, number>>>;
@@ -52,6 +54,8 @@ interface RunOptions {
 }
 
 const scrapePauseMs = 500;
+/** The hourly work takes eight refreshes, and the first may have begun before the clock moved. */
+const hourlyRefreshes = 9;
 
 /** `p1` is a part of many names, so that the search has to look at every pod. */
 const questionsTo = (url: string) => ({
@@ -98,15 +102,14 @@ async function measure(
   };
   for (let i = 0; i < refreshes; i++) await addBusy();
   await service.probe('skip-hour');
-  // The next refresh may have begun before the clock moved.
-  await addBusy();
-  await addBusy();
+  for (let i = 0; i < hourlyRefreshes; i++) await addBusy();
   const { maxRssBytes } = await service.probe();
   const page = new Uint8Array(await (await fetch(`${service.url}/metrics`)).arrayBuffer());
 
   const cpuSecondsPerRefresh = spread(quiet.map(({ cpuSeconds }) => cpuSeconds)).p50;
   const median = quiet.find(({ cpuSeconds }) => cpuSeconds === cpuSecondsPerRefresh) as QuietRefresh;
   const durations = spread(quiet.map(({ durationSeconds }) => durationSeconds));
+  const busySeconds = busy.map(({ durationSeconds }) => durationSeconds);
   const scrapes = busy.flatMap((refresh) => refresh.scrapes);
   return {
     page,
@@ -115,7 +118,8 @@ async function measure(
       ...start,
       steadyRefreshes: quiet.length,
       refreshSeconds: { median: durations.p50, max: durations.max },
-      hourlyRefreshSeconds: Math.max(...busy.slice(-2).map(({ durationSeconds }) => durationSeconds)),
+      hourlyRefreshSeconds: Math.max(...busySeconds.slice(refreshes)),
+      busyRefreshSeconds: spread(busySeconds.slice(0, refreshes)).p50,
       stageSeconds: median.stageSeconds,
       cpuSecondsPerRefresh,
       loopDelayMs: worst(busy.map(({ loopDelayMs }) => loopDelayMs)),
@@ -131,7 +135,7 @@ async function measure(
   };
 }
 
-async function fillWindow(
+export async function fillWindow(
   service: MeasuredService,
   say: RunOptions['say'],
 ): Promise<Pick<RefreshFigures, 'firstRefreshSeconds' | 'backfillSeconds'>> {
@@ -155,7 +159,7 @@ async function fillWindow(
 const mostWaits = 10;
 
 /** Kubelets and pods are read over several refreshes. If that fails, the service costs less than it should. */
-async function waitForKubernetes(
+export async function waitForKubernetes(
   service: MeasuredService,
   nodes: number,
   say: RunOptions['say'],
@@ -168,15 +172,16 @@ async function waitForKubernetes(
   }
 }
 
-type QuietRefresh = RefreshLine & Pick<ProbeFigures, 'cpuSeconds' | 'rssBytes'>;
+export type QuietRefresh = RefreshLine & Pick<ProbeFigures, 'cpuSeconds' | 'rssBytes' | 'maxRssBytes'>;
 
 /** Without requests, whose CPU time is not that of the refresh. */
-async function quietRefresh(service: MeasuredService, say: RunOptions['say']): Promise<QuietRefresh> {
+export async function quietRefresh(service: MeasuredService, say: RunOptions['say']): Promise<QuietRefresh> {
   const before = await service.probe();
   const line = await service.nextRefresh();
   const after = await service.probe();
   say(lineOf(line, after));
-  return { ...line, cpuSeconds: after.cpuSeconds - before.cpuSeconds, rssBytes: after.rssBytes };
+  const { rssBytes, maxRssBytes } = after;
+  return { ...line, cpuSeconds: after.cpuSeconds - before.cpuSeconds, rssBytes, maxRssBytes };
 }
 
 type BusyRefresh = RefreshLine & AskedMeanwhile & Pick<ProbeFigures, 'loopDelayMs'>;

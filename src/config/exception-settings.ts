@@ -1,7 +1,7 @@
 import { z } from 'zod';
 import { mebibyte } from '../foundation/byte-units.ts';
-import { parseQuantity, QuantityError, quantityToNumber } from '../foundation/quantity.ts';
 import { option, parseSecretYaml } from './load.ts';
+import { bytesOf } from './schemas.ts';
 
 /** A decision of the user about the recommendation for a workload. */
 export interface WorkloadException {
@@ -14,15 +14,6 @@ export interface WorkloadException {
   readonly floorBytes?: number | undefined;
   readonly capBytes?: number | undefined;
   readonly reason: string;
-}
-
-function bytesOf(text: string): number {
-  try {
-    return quantityToNumber(parseQuantity(text));
-  } catch (error) {
-    if (error instanceof QuantityError) return Number.NaN;
-    throw error;
-  }
 }
 
 const amountHint = 'must be an amount of memory from 1Mi to 64Ti, such as 512Mi';

@@ -99,6 +99,13 @@ export const options = {
     schema: schema.duration({ min: '5s', max: '1h' }),
     help: 'Time between refreshes. Intervals below the scrape interval of cAdvisor bring no newer data.',
   }),
+  refreshHeapLimit: option({
+    flag: 'refresh.heap-limit',
+    value: 'AMOUNT',
+    default: 'auto',
+    schema: schema.heapLimit,
+    help: "Largest heap of the thread that refreshes, such as 2Gi. A refresh that needs more fails. With auto, it is half of the container's memory limit, up to 1Gi, which is enough for 150,000 pods.",
+  }),
   windowMs: option({
     flag: 'window.duration',
     value: 'DURATION',

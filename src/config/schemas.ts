@@ -1,5 +1,6 @@
 import { z } from 'zod';
 import { describeError } from '../foundation/errors.ts';
+import { parseQuantity, QuantityError, quantityToNumber } from '../foundation/quantity.ts';
 import { parseDurationMs } from '../foundation/time.ts';
 import { DEFAULT_EVICTION_HARD, readThreshold, type ThresholdValue } from '../kubelet/threshold.ts';
 
@@ -29,6 +30,25 @@ export function wholeNumber(bounds: { min: number; max: number }) {
     return z.NEVER;
   });
 }
+
+/** NaN if the text is no quantity. */
+export function bytesOf(text: string): number {
+  try {
+    return quantityToNumber(parseQuantity(text));
+  } catch (error) {
+    if (error instanceof QuantityError) return Number.NaN;
+    throw error;
+  }
+}
+
+/** Whole MiB, or `auto`. */
+export const heapLimit = z.string().transform((value, context): number | 'auto' => {
+  if (value === 'auto') return value;
+  const mebibytes = Math.floor(bytesOf(value) / 2 ** 20);
+  if (mebibytes >= 16 && mebibytes <= 2 ** 16) return mebibytes;
+  context.addIssue('must be an amount of memory from 16Mi to 64Gi, such as 2Gi, or auto');
+  return z.NEVER;
+});
 
 /** `15%` or `0.15`, as a fraction. */
 export const share = z.string().transform((value, context) => {

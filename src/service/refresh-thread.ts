@@ -48,11 +48,19 @@ const isList = /^\/api\/v1\/(?:nodes|pods|workloads|status)(?:\?|$)/;
  * V8), so less costs CPU time. In a container, half of its memory is for other data. A refresh that needs more ends the
  * thread.
  */
-const maxHeapMebibytes = Math.min(1024, (process.constrainedMemory() || Number.POSITIVE_INFINITY) / 2 ** 21);
+const automaticHeapMebibytes = Math.min(
+  1024,
+  (process.constrainedMemory() || Number.POSITIVE_INFINITY) / 2 ** 21,
+);
 /** The default of Node.js 20 and 22. That of Node.js 24 is four times as large, which doesn't fit into a small container. */
 const youngMebibytes = 48;
 
+function isOutOfMemory(failure: unknown): boolean {
+  return failure instanceof Error && 'code' in failure && failure.code === 'ERR_WORKER_OUT_OF_MEMORY';
+}
+
 export function startRefreshThread({ config, version, logger, onRefresh }: RefreshThreadDeps): RefreshThread {
+  const heapMebibytes = config.refreshHeapLimit === 'auto' ? automaticHeapMebibytes : config.refreshHeapLimit;
   let state: RefreshState<SnapshotFacts> = {};
   let packed: PackedText | undefined;
   let stopping = false;
@@ -63,7 +71,7 @@ export function startRefreshThread({ config, version, logger, onRefresh }: Refre
   function spawn(): Worker {
     const spawned = new Worker(new URL('./refresh-worker.js', import.meta.url), {
       workerData: { config, version } satisfies WorkerData,
-      resourceLimits: { maxOldGenerationSizeMb: maxHeapMebibytes, maxYoungGenerationSizeMb: youngMebibytes },
+      resourceLimits: { maxOldGenerationSizeMb: heapMebibytes, maxYoungGenerationSizeMb: youngMebibytes },
     });
     let failure: unknown;
     spawned.on('message', (message: RefreshMessage) => {
@@ -83,7 +91,10 @@ export function startRefreshThread({ config, version, logger, onRefresh }: Refre
   }
 
   function restart(failure: unknown): void {
-    const lastError = `the refresh thread stopped: ${describeError(failure)}`;
+    const cause = isOutOfMemory(failure)
+      ? `its heap of ${Math.round(heapMebibytes)} MiB is full (raise --refresh.heap-limit, and the container's memory limit to twice that)`
+      : describeError(failure);
+    const lastError = `the refresh thread stopped: ${cause}`;
     logger.error({ error: lastError, restartDelayMs }, 'refresh failed');
     state = { ...state, lastOutcome: 'failed', lastError, lastFinishedAtMs: Date.now() };
     onRefresh(state, { queries: [], evictedRanks: [] });

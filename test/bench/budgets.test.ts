@@ -11,6 +11,7 @@ const largest: RefreshFigures = {
   backfillSeconds: 100,
   steadyRefreshes: 10,
   refreshSeconds: { median: 10, max: 13 },
+  busyRefreshSeconds: 10,
   hourlyRefreshSeconds: 20,
   stageSeconds: {},
   cpuSecondsPerRefresh: 16,

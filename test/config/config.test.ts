@@ -36,6 +36,16 @@ describe('the settings', () => {
     expect(config).toMatchObject({ refreshIntervalMs: 30_000, logLevel: 'error', reviewMargin: 0.2 });
   });
 
+  it('take the limit of the heap as an amount of memory', () => {
+    const limitOf = (flags: object) =>
+      loadConfig({ flags: { ...url, ...flags }, environment: {} }).refreshHeapLimit;
+    expect([limitOf({}), limitOf({ 'refresh.heap-limit': '1.5Gi' })]).toEqual(['auto', 1536]);
+    for (const value of ['2048', 'much', '-1Gi'])
+      expect(problemsOf({ ...url, 'refresh.heap-limit': value })).toEqual([
+        expect.stringContaining('--refresh.heap-limit must be an amount of memory from 16Mi to 64Gi'),
+      ]);
+  });
+
   it('are rejected with a list of all problems', () => {
     const problems = problemsOf({
       'refresh.interval': '1',

@@ -28,3 +28,17 @@ it('reports that the refreshing thread ended, and restarts it', async () => {
     problem: { status: 503, detail: expect.stringContaining('it will restart in a moment') },
   });
 });
+
+it('names the setting if the heap is too small', async () => {
+  const states: RefreshState<unknown>[] = [];
+  const config = loadConfig({ flags: { 'prometheus.url': 'http://127.0.0.1:1' }, environment: {} });
+  const thread = startRefreshThread({
+    // Less than the settings allow, so that loading the program fills it.
+    config: { ...config, refreshHeapLimit: 4 },
+    version: '1.2.3',
+    logger: silentLogger,
+    onRefresh: (state) => void states.push(state),
+  });
+  onTestFinished(() => thread.stop());
+  await expect.poll(() => states[0]?.lastError).toMatch(/heap of 4 MiB is full \(raise --refresh.heap-limit/);
+});

@@ -4,7 +4,8 @@ import { askByName, type Backend } from '../inputs/ask-in-parts.ts';
 import { limitsQuery } from '../inputs/limit-queries.ts';
 import type { Series } from '../prometheus/client.ts';
 import { readRuns, secondsLeftAt } from '../sources/container-runs.ts';
-import { candidatesQuery, podNames } from '../sources/near-limits.ts';
+import { askCandidates, askSuspectsSince } from '../sources/limit-candidates.ts';
+import { podNames } from '../sources/near-limits.ts';
 import { containerKey } from '../sources/node-growth.ts';
 import { nearingLimit } from './container-alerts.ts';
 import type { ReplayRange } from './replay.ts';
@@ -64,8 +65,10 @@ export async function replayLimitAlert(
     const endMs = Math.min(Math.floor(nowMs / minuteMs) * minuteMs, startMs + dayMs - minuteMs);
     const ask = async (query: string, stepMs: number): Promise<readonly Series[]> =>
       (await client.range({ id: 'backtest', query, startMs, endMs, stepMs })).rows;
-    const pods = podNames(await ask(candidatesQuery(scope), searchStepMs), scope);
-    const runs = await readRuns(pods, { ...backend, timeMs: endMs }, startMs);
+    const question = { ...backend, timeMs: endMs };
+    const suspects = await askSuspectsSince(startMs, question);
+    const pods = podNames(await askCandidates(suspects, scope, (query) => ask(query, searchStepMs)), scope);
+    const runs = await readRuns(pods, question, startMs);
     for (const row of await askByName(pods, (some) => ask(limitsQuery(scope, some), minuteMs))) {
       const own = runs.get(containerKey(row, keys));
       for (const [i, atMs] of row.timesMs.entries()) {

@@ -1,6 +1,6 @@
 /** Queries that compare the anonymous memory of containers with their limits. They have the labels of kube-state-metrics. */
 import { maxBy, minBy, oneOf } from '../prometheus/promql.ts';
-import { labelNames, narrow, type QueryScope } from './scope.ts';
+import { labelNames, narrow, type QueryScope, series } from './scope.ts';
 import { highest } from './source.ts';
 import { containerSeries } from './usage-sources.ts';
 
@@ -46,14 +46,38 @@ export interface Projection {
 }
 
 /** Containers that reach their limit within a horizon if they keep growing as in its span. */
-export function reachingLimitQuery(scope: QueryScope, projections: readonly Projection[]): string {
-  const now = anonymous(scope);
+export function reachingLimitQuery(
+  scope: QueryScope,
+  projections: readonly Projection[],
+  pods?: readonly string[],
+): string {
+  const now = anonymous(scope, pods);
   const projected = projections.map(({ spanMinutes, horizonMinutes }) => {
     const bytes = `${now} + (${now} - ${now} offset ${spanMinutes}m) * ${horizonMinutes} / ${spanMinutes}`;
     return `label_replace(${bytes}, "span", "${spanMinutes}", "", "")`;
   });
   const most = maxBy(labelNames(scope.labels.ksm, byContainer), withKsmLabels(scope, projected.join(' or ')));
-  return `${most} >= ${limitsQuery(scope)}`;
+  return `${most} >= ${limitsQuery(scope, pods)}`;
+}
+
+/**
+ * Includes every container that, at some time in the last minutes, was above a share of its limit and in `reachingLimitQuery`.
+ * It assumes the worst: the fastest growth from the lowest memory to the highest, and the lowest limit.
+ */
+export function mayReachLimitQuery(
+  scope: QueryScope,
+  projections: readonly Projection[],
+  { minutes, leastRatio }: { readonly minutes: number; readonly leastRatio: number },
+): string {
+  const by = labelNames(scope.labels.ksm, byContainer);
+  const longestSpan = Math.max(...projections.map(({ spanMinutes }) => spanMinutes));
+  const factor = Math.max(...projections.map((one) => one.horizonMinutes / one.spanMinutes));
+  const high = maxBy(by, withKsmLabels(scope, `max_over_time(${anonymous(scope)}[${minutes}m])`));
+  const low = perContainer(scope, `min_over_time(${anonymous(scope)}[${minutes + longestSpan}m])`);
+  const limitOf = (kind: string): string =>
+    `min_over_time(${series(scope, `kube_pod_${kind}_resource_limits`, 'resource="memory"')}[${minutes}m])`;
+  const limit = minBy(by, `${limitOf('container')} or ${limitOf('init_container')}`);
+  return `(${high} >= ${leastRatio} * ${limit}) * ${1 + factor} - ${factor} * ${low} >= ${limit}`;
 }
 
 /** Anonymous memory, with one series for each start of a container. */

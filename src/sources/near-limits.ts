@@ -3,26 +3,16 @@ import { joinKey, podKey } from '../cluster/keys.ts';
 import { type NearMemoryLimit, nearLimitRatio } from '../cluster/memory-limits.ts';
 import { groupBy, valueAt } from '../foundation/maps.ts';
 import { askByName, askSamples, mostByName, type Question } from '../inputs/ask-in-parts.ts';
-import { limitRatioQuery, limitsQuery, reachingLimitQuery } from '../inputs/limit-queries.ts';
+import { limitRatioQuery, limitsQuery } from '../inputs/limit-queries.ts';
 import type { QueryScope } from '../inputs/scope.ts';
 import type { Sample } from '../prometheus/client.ts';
-import { paces, watchedRatio } from '../ranking/limit-growth.ts';
+import { watchedRatio } from '../ranking/limit-growth.ts';
 import type { RankedNode } from '../ranking/snapshot.ts';
 import { readRuns, secondsLeftAt } from './container-runs.ts';
+import { askCandidates } from './limit-candidates.ts';
 import { containerKey } from './node-growth.ts';
 
 const id = 'near_limits';
-/** The history of this many containers is read, the fullest first. */
-const mostGrowing = 200;
-
-/** Containers that may be growing into their limit, with their share of it. `secondsUntilLimit` decides. */
-export function candidatesQuery(scope: QueryScope): string {
-  const projections = paces.map(({ stepMinutes, horizonMinutes }) => ({
-    spanMinutes: 3 * stepMinutes,
-    horizonMinutes,
-  }));
-  return `topk(${mostGrowing}, ${limitRatioQuery(scope)} >= ${watchedRatio} and ${reachingLimitQuery(scope, projections)})`;
-}
 
 /** The pods of a single node are queried by name. @throws PrometheusError */
 export async function readNearLimits(
@@ -41,7 +31,7 @@ export async function readNearLimits(
         fullest,
       );
   if (watched.length === 0) return new Map();
-  const candidates = isWholeCluster ? await ask(candidatesQuery(scope)) : watched;
+  const candidates = isWholeCluster ? await askCandidates(watched, scope, ask) : watched;
   const all = [...watched.filter(({ value }) => value >= nearLimitRatio), ...candidates];
   const [limits, runs] = await Promise.all([
     askByName(podNames(all, scope), (pods) => ask(limitsQuery(scope, pods))),

@@ -3,6 +3,7 @@ import { seriesOf } from '../../demo/cluster/cluster-series.ts';
 import { buildDemoCluster } from '../../demo/cluster/demo-cluster.ts';
 import { hourMs, minuteMs } from '../../demo/cluster/units.ts';
 import { replayLimitAlert } from '../../src/alerts/replay-limits.ts';
+import { askCandidates, askSuspectsSince } from '../../src/sources/limit-candidates.ts';
 import { startSession } from '../cli/session.ts';
 import { clientFor } from '../prometheus/settings.ts';
 import { plainScope } from '../support/plain-scope.ts';
@@ -47,4 +48,16 @@ it('simulates an OOM kill, and no eviction, for usage above the limit', async ()
   expect(simulated).toMatchObject({ evictions: [], oomKills: [{ pod: 'api-7d9f', limitBytes: 2 ** 30 }] });
   expect((await json('simulate', '--pod=prod/api-7d9f,usage=1Gi')).oomKills).toEqual([]);
   expect((await json('simulate', '--pod=prod/api-7d9f,request=2Gi,usage=2Gi')).evictions).not.toEqual([]);
+});
+
+it('finds the same candidates among the suspects as among all containers', async () => {
+  const [client, scope] = [clientFor(prometheus.url), plainScope];
+  const period = { startMs: nowMs - 2 * hourMs, endMs: nowMs, stepMs: 5 * minuteMs };
+  const ask = async (query: string) => (await client.range({ id: 'test', query, ...period })).rows;
+  const suspects = await askSuspectsSince(period.startMs, { client, scope, timeMs: nowMs });
+  const tooMany = Array.from({ length: 201 }, () => ({ labels: {}, value: 1 }));
+  const ofAll = await askCandidates(tooMany, scope, ask);
+  expect(ofAll).not.toEqual([]);
+  expect(new Set(await askCandidates(suspects, scope, ask))).toEqual(new Set(ofAll));
+  expect(suspects.length).toBeLessThan(20);
 });

@@ -63,7 +63,8 @@ export function oomScoreQuery(scope: QueryScope): string {
   const lent = `label_replace(${sidecars} * on (${pod}) group_left () ${minBy(pod, requests('container'))}, "lent", "1", "", "")`;
   const request = maxBy(container, `${requests('container')} or ${requests('init_container')} or ${lent}`);
   const init = requests('init_container', byPod);
-  const differs = `${countBy(pod, rss)} > 1 or (${init} unless ${init} <= ${sumBy(pod, requests('container'))})`;
+  const measured = groupBy(container, withKsmLabels(scope, containerSeries(scope, 'container_memory_rss')));
+  const differs = `${countBy(pod, measured)} > 1 or (${init} unless ${init} <= ${sumBy(pod, requests('container'))})`;
   const areRequestsStored = `on (${labelList([scope.labels.ksm.cluster])}) ${requests('container', ['cluster'])}`;
   return `${maxBy(pod, `${rss} - ${request} * on (${pod}) group_left () ${podsShare(scope)} or ${rss}`)} and (${differs}) and ${areRequestsStored}`;
 }

@@ -83,15 +83,17 @@ export async function collectKillSteps(question: KillQuestion): Promise<KillStep
     );
   }
   const ofFamilies = families.map(async (family) => {
-    const names = await namesOf(ksm, (part) =>
-      ['terminated', 'last_terminated']
-        .map((state) => series(scope, `${family}_status_${state}_reason`, isOom, ...part))
-        .map((reason) => `${overRange(reason, range)} == 1`)
-        .join(' or '),
-    );
+    const namesWith = (state: string): Promise<string[]> =>
+      namesOf(
+        ksm,
+        (part) =>
+          `${overRange(series(scope, `${family}_status_${state}_reason`, isOom, ...part), range)} == 1`,
+      );
+    const [ended, endedBefore] = await Promise.all([namesWith('terminated'), namesWith('last_terminated')]);
+    const names = [...new Set([...ended, ...endedBefore])];
     const steps = await Promise.all([
       look('restarted', names, (pods, step) => restartedQuery(scope, family, pods, step)),
-      look('ended', names, (pods, step) => endedQuery(scope, family, pods, step)),
+      look('ended', ended, (pods, step) => endedQuery(scope, family, pods, step)),
     ]);
     return steps.flat();
   });

@@ -10,7 +10,7 @@ const series = Array.from({ length: 20 }, (_, i) => ({
   values: [i, i],
 }));
 
-describe.skipIf(!hasThanos)('a real Thanos (skipped without THANOS_BIN)', () => {
+describe.skipIf(!hasThanos)('a real Thanos (skipped without thanos in PATH or THANOS_BIN)', () => {
   let thanos: ThanosPair;
   beforeAll(async () => {
     thanos = await startThanosWith(series);

@@ -72,19 +72,26 @@ export function obtainPackage(name: keyof typeof pythonPackages): Promise<string
 
 type ProgramName = keyof typeof programs;
 
+const variableOf = (name: string): string => `${name.toUpperCase().replaceAll('-', '_')}_BIN`;
+
+/** Path of a program that the machine has: from its variable, such as `HELM_BIN`, else from PATH. */
+export function findProgram(name: string): string | undefined {
+  return process.env[variableOf(name)] || findInPath([name], process.env.PATH);
+}
+
 /** For the titles of tests that run the program: why they are skipped, or empty if they can run. */
 export function missingProgram(key: ProgramName): string {
   const { name, conda }: TestProgram = programs[key];
   const isObtainable = missingGo === '' || (conda !== undefined && condaCommand !== undefined);
-  return isObtainable || findInPath([name], process.env.PATH)
+  return isObtainable || findProgram(name) !== undefined
     ? ''
-    : ` (skipped: needs ${name} or Go in PATH)`;
+    : ` (skipped: needs ${name} or Go in PATH, or ${variableOf(name)})`;
 }
 
-/** Path of the program: from PATH, else from conda-forge, else compiled. */
+/** Path of the program: from its variable or PATH, else from conda-forge, else from `go install`. */
 export async function obtainProgram(key: ProgramName, report?: Report): Promise<string> {
   const program: TestProgram = programs[key];
-  const installed = findInPath([program.name], process.env.PATH);
+  const installed = findProgram(program.name);
   if (installed !== undefined) return installed;
   if (program.conda !== undefined && condaCommand !== undefined) {
     try {

@@ -5,9 +5,10 @@ import { type ChildServer, startChildServer } from '../../demo/child-server.ts';
 import { findFreePort } from '../../demo/loopback.ts';
 import type { WrittenSeries } from '../../demo/remote-write.ts';
 import { startPrometheusWith } from './prometheus.ts';
+import { findProgram } from './test-programs.ts';
 
-/** Path of Thanos, which Debian doesn't package. Most machines don't have it. */
-const program = process.env.THANOS_BIN ?? '';
+/** Path of Thanos, if the machine has it. It is in neither Debian nor conda-forge, and `go install` refuses it. */
+const program = findProgram('thanos') ?? '';
 export const hasThanos = program !== '';
 
 const replicaLabel = 'prometheus_replica';

@@ -2,7 +2,7 @@ import { execFile, spawnSync } from 'node:child_process';
 import { existsSync } from 'node:fs';
 import { mkdir, mkdtemp, readFile, rename, rm, writeFile } from 'node:fs/promises';
 import { homedir } from 'node:os';
-import { basename, join } from 'node:path';
+import { basename, join, posix } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
 import { promisify } from 'node:util';
 import { isRunning } from './processes.ts';
@@ -36,27 +36,20 @@ export interface GoProgram {
   readonly isOptimized?: boolean;
 }
 
-/** Path of the program. Builds it if it is not in the cache, and rejects with the compiler's output if that fails. */
+/** Path of the program. Runs `go install` if it is not in the cache, and rejects with Go's output if that fails. */
 export async function obtainGoProgram(program: GoProgram): Promise<string> {
   const { name, module, path, version, toolchain } = program;
-  const file = basename(path);
-  const environment = {
-    CGO_ENABLED: '0',
-    GOFLAGS: '',
-    // Some modules contain a workspace file that refers to missing modules.
-    GOWORK: 'off',
-    ...(toolchain !== undefined && { GOTOOLCHAIN: toolchain }),
-  };
   const folder = await obtain(`${name}-${version}`, async (into) => {
-    const go = goCommand ?? 'go';
-    // Builds in the module's own folder, because `go install` rejects modules with `replace` directives, such as Thanos.
-    const { Dir } = JSON.parse(
-      await run(go, ['mod', 'download', '-json', `${module}@${version}`], environment),
-    ) as { Dir: string };
-    const build = ['build', '-C', Dir, '-o', join(into, file), ...buildFlags(program), `./${path}`];
-    await run(go, build, environment);
+    const target = `${posix.join(module, path)}@${version}`;
+    await run(goCommand ?? 'go', ['install', ...buildFlags(program), target], {
+      GOBIN: into,
+      CGO_ENABLED: '0',
+      GOFLAGS: '',
+      ...(toolchain !== undefined && { GOTOOLCHAIN: toolchain }),
+    });
   });
-  return join(folder, file);
+  // Go names the file after its package.
+  return join(folder, path === '.' ? name : basename(path));
 }
 
 function buildFlags({ tags = '', linkerFlags = '', isOptimized = false }: GoProgram): string[] {

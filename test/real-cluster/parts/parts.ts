@@ -104,7 +104,7 @@ export async function obtainObservers(report: (line: string) => void): Promise<P
   const image = await obtain(`hog-${program}`, async (folder) => {
     await run('sh', [here('image.sh'), folder, go]);
   });
-  const folders = [kubeStateMetrics, image, dirname(obtainPrometheus(report).command)];
+  const folders = [dirname(kubeStateMetrics), image, dirname(obtainPrometheus(report).command)];
   return { folders, image: join(image, 'hog.tar') };
 }
 

@@ -56,7 +56,11 @@ export async function remoteWrite(
   const underWay = new Set<Promise<void>>();
   let written: Written = { series: 0, samples: 0 };
   const send = async (batch: readonly WrittenSeries[], samples: number): Promise<void> => {
-    await post(options.url, encodeSamples(batch));
+    await post(options.url, encodeSamples(batch.map((one) => (isLong(one) ? slice(one, 0, -1) : one))));
+    const ends = batch.filter(isLong).map((one) => slice(one, -1));
+    if (ends.length > 0) {
+      await post(options.url, encodeSamples(ends));
+    }
     const markers = encodeMarkers(batch);
     if (markers !== undefined) {
       await post(options.url, markers);
@@ -73,6 +77,18 @@ export async function remoteWrite(
   }
   await Promise.all(underWay);
   return written;
+}
+
+/**
+ * Such a series gets its last sample in a request of its own. To isolate queries from writes, Prometheus keeps an entry
+ * for each sample of the last write to a series, and walks through them for every chunk that it reads
+ * (prometheus/prometheus `tsdb/head_read.go`). A scrape leaves one entry, and so does a staleness marker.
+ */
+const isLong = ({ values, staleAtMs }: WrittenSeries): boolean =>
+  values.length > 100 && staleAtMs === undefined;
+
+function slice({ labels, timesMs, values }: Series, start: number, end?: number): Series {
+  return { labels, timesMs: timesMs.slice(start, end), values: values.slice(start, end) };
 }
 
 function* batches(

@@ -1,6 +1,7 @@
 import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { defaultExclude, defineConfig, type TestUserConfig } from 'vitest/config';
+import { SlowFirst } from './test/support/slow-first.ts';
 
 /** Calls that change or measure the process in which a test runs. */
 const usesProcess =
@@ -25,6 +26,7 @@ export default defineConfig({
   test: {
     // Many files wait for real servers, so three workers keep two cores busy.
     maxWorkers: 3,
+    sequence: { sequencer: SlowFirst },
     coverage: { include: ['src/**/*.ts'], reporter: ['text-summary', 'html'] },
     projects: [
       { test: { ...commonSettings, name: 'isolated', include: needOwnProcess } },

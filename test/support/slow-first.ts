@@ -1,0 +1,36 @@
+import { BaseSequencer, type TestSpecification } from 'vitest/node';
+
+/** The longest first. On a new clone, Vitest knows only the sizes of files, and would end with these, on one core. */
+const slowFiles: readonly string[] = [
+  'deploy/package',
+  'web/views',
+  'real-cluster/current',
+  'alerts/end-to-end',
+  'alerts/classic/rules',
+  'web/one-recommendation',
+  'past/demo-night',
+  'demo/demo',
+  'past/recorded-incidents',
+  'past/rounding-frontend',
+  'deploy/release',
+  'deploy/compose',
+  'deploy/dockerfile',
+  'past/recorded',
+  'real-cluster/suites/kills/recorded',
+  'web/reading-history',
+  'service/settings',
+];
+
+function placeOf({ moduleId }: TestSpecification): number {
+  const place = slowFiles.findIndex((name) => moduleId.endsWith(`/test/${name}.test.ts`));
+  return place < 0 ? slowFiles.length : place;
+}
+
+/** Starts slow files first. The files of a project stay together, because they share processes. */
+export class SlowFirst extends BaseSequencer {
+  override async sort(files: TestSpecification[]): Promise<TestSpecification[]> {
+    return (await super.sort(files)).sort(
+      (a, b) => a.project.name.localeCompare(b.project.name) || placeOf(a) - placeOf(b),
+    );
+  }
+}

@@ -18,11 +18,13 @@ import { createPipeline } from '../../src/sources/pipeline.ts';
 import { type RefreshParts, refreshOnce, UnusableInputsError } from '../../src/sources/refresh.ts';
 import { clientFor } from '../prometheus/settings.ts';
 import { clusterOf } from '../support/cluster.ts';
+import { fixedMoment } from '../support/moment.ts';
 import { startPrometheusWith, type TestPrometheus } from '../support/prometheus.ts';
+import { remembering } from '../support/remembering-proxy.ts';
 import { startWireBackend } from '../support/wire-backend.ts';
 import { json } from '../support/wire-cluster.ts';
 
-const nowMs = Math.floor(Date.now() / minuteMs) * minuteMs;
+const nowMs = fixedMoment();
 const [n1, n2] = ['ip-10-0-0-1', 'ip-10-0-0-2'] as const;
 const podOf = (
   id: string,
@@ -286,7 +288,7 @@ beforeAll(async () => {
       const part: Part = (labels) => subject(labels) && (labels.__name__ ?? '').startsWith(metric);
       return [...stored(`${i}`, { changes: [where(part, fault), ...(isExported ? [exportNode] : [])] })];
     }),
-  ]);
+  ]).then(remembering);
 });
 afterAll(() => prometheus.stop());
 
@@ -485,4 +487,4 @@ test('whatever part of the series is damaged, the order of each node is the true
   }
   expect(outcomes.wrong).toEqual([]);
   expect(Math.min(outcomes.right, outcomes.marked)).toBeGreaterThan(20);
-}, 120_000);
+});

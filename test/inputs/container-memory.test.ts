@@ -2,10 +2,11 @@ import { afterAll, beforeAll, expect, it } from 'vitest';
 import { collectInputs } from '../../src/inputs/collect.ts';
 import { clientFor } from '../prometheus/settings.ts';
 import { startPrometheusWithParts } from '../real-cluster/scrapes.ts';
+import { fixedMoment } from '../support/moment.ts';
 import { plainScope } from '../support/plain-scope.ts';
 import type { TestPrometheus } from '../support/prometheus.ts';
 
-const timeMs = Math.floor(Date.now() / 60_000) * 60_000 - 60_000;
+const timeMs = fixedMoment() - 60_000;
 const row = (metric: string, name: string, value: number, more = {}) => {
   const [pod = '', container = ''] = name.split('/');
   return {

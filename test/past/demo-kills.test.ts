@@ -6,6 +6,7 @@ import type { KillList } from '../../src/answers/kills.ts';
 import { startSession } from '../cli/session.ts';
 import { fixedMoment } from '../support/moment.ts';
 import { startPrometheusWith, type TestPrometheus } from '../support/prometheus.ts';
+import { remembering } from '../support/remembering-proxy.ts';
 
 const whole = buildDemoCluster({ nowMs: fixedMoment() });
 const pods = whole.pods.filter(({ name }) => /^(transcoder|indexer|sessions)-/.test(name));
@@ -19,7 +20,9 @@ const session = startSession({ nowMs });
 
 let prometheus: TestPrometheus;
 beforeAll(async () => {
-  prometheus = await startPrometheusWith(seriesOf(cluster, { startMs: nowMs - weekMs, endMs: nowMs }));
+  prometheus = await startPrometheusWith(seriesOf(cluster, { startMs: nowMs - weekMs, endMs: nowMs })).then(
+    remembering,
+  );
 });
 afterAll(() => prometheus?.stop());
 afterAll(session.end);

@@ -15,6 +15,7 @@ import { createPodsWindow } from '../../src/window/hourly-window.ts';
 import { startSession } from '../cli/session.ts';
 import { fixedMoment } from '../support/moment.ts';
 import { startPrometheusWith, type TestPrometheus } from '../support/prometheus.ts';
+import { remembering } from '../support/remembering-proxy.ts';
 
 /** A few nodes: those that evicted pods, one with replacements, one close to an eviction, and some without events. */
 const whole = buildDemoCluster({ nowMs: fixedMoment() });
@@ -34,7 +35,9 @@ const classes = Object.entries(cluster.priorityClasses).map(([name, value]) => `
 let prometheus: TestPrometheus;
 let config: Config;
 beforeAll(async () => {
-  prometheus = await startPrometheusWith(seriesOf(cluster, { startMs: nowMs - weekMs, endMs: nowMs }));
+  prometheus = await startPrometheusWith(seriesOf(cluster, { startMs: nowMs - weekMs, endMs: nowMs })).then(
+    remembering,
+  );
   config = loadConfig({ flags: { 'prometheus.url': prometheus.url }, environment: {} });
 });
 afterAll(async () => {

@@ -1,42 +1,17 @@
 // cspell:ignore pmtkx cpcx
 import { afterAll, beforeAll, expect, it } from 'vitest';
-import { remoteWrite, type WrittenSeries } from '../../demo/remote-write.ts';
 import type { Backtest } from '../../src/alerts/backtest.ts';
 import { alertsOf, defaultRuleSettings } from '../../src/alerts/rules.ts';
 import type { EvictionList, PastEviction } from '../../src/answers/past.ts';
-import type { Series } from '../../src/prometheus/client.ts';
 import { startSession } from '../cli/session.ts';
-import { readRecordedSeries } from '../real-cluster/recording.ts';
-import { startPrometheusWith, type TestPrometheus } from '../support/prometheus.ts';
-
-const scrapeMs = 30_000;
-
-/** Splits a series at its gaps, where Prometheus had written a staleness marker. It writes none for series with their own timestamps. */
-function stretchesOf(series: Series): WrittenSeries[] {
-  const { labels, timesMs, values } = { ...series, timesMs: series.timesMs.map(Math.round) };
-  if (/cadvisor|resource/.test(labels.metrics_path ?? '')) return [{ labels, timesMs, values }];
-  const ends = timesMs.flatMap((atMs, i) =>
-    (timesMs[i + 1] ?? Infinity) - atMs > 1.6 * scrapeMs ? i + 1 : [],
-  );
-  return ends.map((end, i) => ({
-    labels,
-    timesMs: timesMs.slice(ends[i - 1], end),
-    values: values.slice(ends[i - 1], end),
-    staleAtMs: (timesMs[end - 1] ?? 0) + scrapeMs,
-  }));
-}
+import type { TestPrometheus } from '../support/prometheus.ts';
+import { startRecordedPrometheus } from './recorded-prometheus.ts';
 
 let prometheus: TestPrometheus;
 beforeAll(async () => {
-  const file = new URL('recorded-incidents/series.openmetrics.gz', import.meta.url);
-  const all = readRecordedSeries(file).map(stretchesOf);
-  prometheus = await startPrometheusWith([]);
-  for (let i = 0; all.some((stretches) => i < stretches.length); i++) {
-    await remoteWrite(
-      all.flatMap((stretches) => stretches[i] ?? []),
-      { url: prometheus.url },
-    );
-  }
+  prometheus = await startRecordedPrometheus(
+    new URL('recorded-incidents/series.openmetrics.gz', import.meta.url),
+  );
 });
 afterAll(() => prometheus?.stop());
 

@@ -1,7 +1,8 @@
-import { remoteWrite, type WrittenSeries } from '../../demo/remote-write.ts';
+import type { WrittenSeries } from '../../demo/remote-write.ts';
 import type { Series } from '../../src/prometheus/client.ts';
 import { readRecordedSeries } from '../real-cluster/recording.ts';
-import { startPrometheusWith, type TestPrometheus } from '../support/prometheus.ts';
+import { startPrometheusWithParts } from '../real-cluster/scrapes.ts';
+import type { TestPrometheus } from '../support/prometheus.ts';
 
 const scrapeMs = 30_000;
 
@@ -21,14 +22,6 @@ function stretchesOf(series: Series): WrittenSeries[] {
 }
 
 /** A Prometheus with a recording that was scraped every 30 seconds. */
-export async function startRecordedPrometheus(file: URL): Promise<TestPrometheus> {
-  const all = readRecordedSeries(file).map(stretchesOf);
-  const prometheus = await startPrometheusWith([]);
-  for (let i = 0; all.some((stretches) => i < stretches.length); i++) {
-    await remoteWrite(
-      all.flatMap((stretches) => stretches[i] ?? []),
-      { url: prometheus.url },
-    );
-  }
-  return prometheus;
+export function startRecordedPrometheus(file: URL): Promise<TestPrometheus> {
+  return startPrometheusWithParts(readRecordedSeries(file).flatMap(stretchesOf));
 }

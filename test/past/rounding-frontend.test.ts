@@ -11,6 +11,7 @@ import { clientFor } from '../prometheus/settings.ts';
 import { fixedMoment } from '../support/moment.ts';
 import { plainScope as scope } from '../support/plain-scope.ts';
 import { startPrometheusWith, type TestPrometheus } from '../support/prometheus.ts';
+import { remembering } from '../support/remembering-proxy.ts';
 import { type RoundingProxy, startRoundingProxy } from '../support/rounding-proxy.ts';
 
 const whole = buildDemoCluster({ nowMs: fixedMoment() });
@@ -39,7 +40,7 @@ beforeAll(async () => {
       timesMs: Array.from(one.timesMs, (atMs) => atMs + shiftMs),
       staleAtMs: one.staleAtMs && one.staleAtMs + shiftMs,
     })),
-  );
+  ).then(remembering);
   frontend = await startRoundingProxy(prometheus.url);
 });
 afterAll(async () => {

@@ -2,6 +2,7 @@ import { remoteWrite, type WrittenSeries } from '../../demo/remote-write.ts';
 import { groupBy } from '../../src/foundation/maps.ts';
 import type { Labels, Series } from '../../src/prometheus/client.ts';
 import { startPrometheusWith, type TestPrometheus } from '../support/prometheus.ts';
+import { remembering } from '../support/remembering-proxy.ts';
 
 const targetOf = ({ job, instance, metrics_path }: Labels): string => [job, instance, metrics_path].join();
 
@@ -40,7 +41,7 @@ export async function startPrometheusWithParts(all: readonly WrittenSeries[]): P
       { url: prometheus.url },
     );
   }
-  return prometheus;
+  return remembering(prometheus);
 }
 
 /** The series with only every nth scrape, counted back from the last successful one of each target. */

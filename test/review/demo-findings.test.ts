@@ -9,6 +9,7 @@ import { compareText } from '../../src/foundation/text.ts';
 import { startSession } from '../cli/session.ts';
 import { fixedMoment } from '../support/moment.ts';
 import { startPrometheusWith, type TestPrometheus } from '../support/prometheus.ts';
+import { remembering } from '../support/remembering-proxy.ts';
 import { commandOutput, type ReviewJson, reviewOutput, runReview } from '../support/review.ts';
 
 // All cases, and few ordinary pods.
@@ -37,7 +38,7 @@ beforeAll(async () => {
       timesMs: [nowMs],
       values: [mi(256)],
     },
-  ]);
+  ]).then(remembering);
   review = await runReview(cluster, prometheus.url);
   narrowReview = JSON.parse(await reviewOutput(cluster, prometheus.url, [narrowMargin, '--output=json']));
 });

@@ -36,9 +36,7 @@ it('every link leads to an existing file and heading', () => {
   expect(broken).toEqual([]);
 });
 
-const guides = pages.filter((page) =>
-  /^docs\/(?!architecture|evidence|upgrading|alerts|dashboards|p|reliability)[\w-]+\.md$/.test(page),
-);
+const guides = pages.filter((page) => /^docs\/(?!architecture|evidence|upgrading)[\w-]+\.md$/.test(page));
 const targetsOf = (page: string) => linksOf(page).map(({ target }) => target);
 
 it('the README links to every guide, and to a page that links to each other page', () => {

@@ -43,7 +43,7 @@ describe.skipIf(!hasThanos)('a real Thanos (skipped without thanos in PATH or TH
     const flags = [`--endpoint=${sidecar?.grpcAddress}`, '--query.replica-label=prometheus_replica'];
     const lenient = await startThanos('query', [...flags, `--endpoint=${gone}`]);
     onTestFinished(() => lenient.stop());
-    // The response doesn't show that a store is missing: see docs/reliability.md.
+    // The response doesn't show that a store is missing: see docs/reference/backends.md.
     await expect.poll(async () => (await ask(lenient.url).catch(() => undefined))?.rows.length).toBe(20);
     expect((await ask(lenient.url)).notices).toEqual([]);
     const strict = await startThanos('query', [...flags, `--endpoint-strict=${gone}`]);

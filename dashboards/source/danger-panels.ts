@@ -167,16 +167,19 @@ function dangersOfPods(pods: string, nodes: string): PodDangers {
   const exported = select(metrics.podDanger.name, pods);
   const ofOthers = (vector: string): string =>
     `${vector} unless on (${podKey}) ${exported} unless on (${nodeKey}) ${select(metrics.nodeMemoryException.name, nodes)}`;
-  const memoryRank = ofOthers(podValue(metrics.podEvictionRiskRank, 'basis="now"', pods));
+  const distance = podValue(metrics.podEvictionDistance, pods);
+  // With --metrics.compact, the danger of a pod without a distance may be another one.
+  const undetailed = `(${select(metrics.podComparatorGroup.name, 'workload!=""', pods)} unless on (${podKey}) ${distance})`;
+  const memoryRank = `${ofOthers(podValue(metrics.podEvictionRiskRank, 'basis="now"', pods))} unless on (${podKey}) ${undetailed}`;
   return {
     causes: `(${onePer(podKey, 'cause', exported)} or ${labeled(memoryRank, 'cause', 'memory.available')})`,
     rank: `(${podValue(metrics.podDangerRank, pods)} or ${memoryRank})`,
-    distance: `(${podValue(metrics.podDangerDistance, pods)} or ${ofOthers(podValue(metrics.podEvictionDistance, pods))})`,
+    distance: `(${podValue(metrics.podDangerDistance, pods)} or ${ofOthers(distance)})`,
   };
 }
 
 const distanceMeaning =
-  'Distance is how much more of that resource can be used, at least, before the pod is evicted or killed. Rank 1 is evicted first on its node. Rank and distance for disk need ephemeral_storage_pod_usage.';
+  'Distance is how much more of that resource can be used, at least, before the pod is evicted or killed. Rank 1 is evicted first on its node. Rank and distance for disk need ephemeral_storage_pod_usage. With --metrics.compact, only pods at risk are listed.';
 const podNames: Columns = { Namespace: { label: 'namespace' }, Pod: { label: 'pod', links: links.pod } };
 
 const here = dangersOfPods(onNode, onNode);

@@ -59,7 +59,7 @@ function choice(name: string, label: string, selector: string, kind: 'all' | 'on
 /** Each depends only on variables above it. */
 export const variables = {
   cluster: choice('cluster', 'Cluster', metrics.nodeComplete.name, 'all'),
-  namespace: choice('namespace', 'Namespace', select(metrics.podInfo.name, inClusters), 'all'),
+  namespace: choice('namespace', 'Namespace', select(metrics.workloadReplicas.name, inClusters), 'all'),
   node: choice('node', 'Node', select(metrics.nodeComplete.name, inClusters), 'one'),
   workload: choice('workload', 'Workload', select(metrics.workloadReplicas.name, inNamespaces), 'all'),
   priority: new TextBoxVariableBuilder('priority')

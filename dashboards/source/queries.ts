@@ -1,6 +1,6 @@
-import { nodeKey, podKey, workloadKey } from '../../src/alerts/promql.ts';
+import { everyPod, nodeKey, podKey, workloadKey } from '../../src/alerts/promql.ts';
 import { SYSTEM_CRITICAL_PRIORITY } from '../../src/kubelet/critical.ts';
-import { maxBy, select } from '../../src/prometheus/promql.ts';
+import { maxBy, select, sumBy } from '../../src/prometheus/promql.ts';
 import { metrics } from '../../src/service/metrics/catalogue.ts';
 
 // "All" is `.*` in every variable: unlike `.+` it matches an absent label too, so one expression serves stores with and
@@ -29,28 +29,34 @@ export const workloadValue = ({ name }: Named): string => maxBy(workloadKey, sel
 export const headroomOf = (matchers: string): string =>
   `min by (${nodeKey}) (${select(metrics.nodeEvictionHeadroom.name, matchers)})`;
 
-/** `vector`, one value per pod, with labels that another metric of the pod has. */
-export function withLabels(
-  vector: string,
-  labels: string,
-  { name }: Named,
-  ...matchers: readonly string[]
-): string {
+/** The comparator group of each pod. */
+export const groupOf = (matchers: string): string =>
+  select(metrics.podComparatorGroup.name, 'basis="now"', matchers);
+
+/** `vector`, one value per pod, with labels that `source` has for the pod. */
+export function withLabels(vector: string, labels: string, source: string): string {
   // topk keeps one whole series per pod. While two replicas disagree for a moment, a join with both would fail.
-  return `${vector} * on (${podKey}) group_left (${labels}) topk by (${podKey}) (1, ${select(name, ...matchers)})`;
+  return `${vector} * on (${podKey}) group_left (${labels}) topk by (${podKey}) (1, ${source})`;
 }
 
+export const chosenPods = everyPod(ofChosenWorkloads);
+
 /** Of each pod of the chosen workloads, with the labels of its workload. */
-export const podOfWorkload = (vector: string): string =>
-  withLabels(`(${vector})`, 'workload_kind, workload', metrics.podInfo, ofChosenWorkloads);
+const podOfWorkload = (vector: string): string =>
+  withLabels(`(${vector})`, 'workload_kind, workload', chosenPods);
+
+/** A sum over the pods of each chosen workload. With `--metrics.compact`, only `total` covers all of them. */
+export const sumOfWorkload = (total: Named, ofPods: string): string =>
+  `(${workloadValue(total)} or ${sumBy(workloadKey, podOfWorkload(ofPods))})`;
+
+/** Has a series for each cluster whose evictrank runs with `--metrics.compact`. */
+export const compactClusters = select(metrics.compact.name, inClusters);
 
 /** Pods on a node without data have no group, so their priority decides. */
 const neverEvicted = `(${select(metrics.podComparatorGroup.name, 'basis="now"', 'group="protected"', inNamespaces)} or ${select(metrics.podPriority.name, inNamespaces)} >= ${SYSTEM_CRITICAL_PRIORITY})`;
 
 /** 1 for each pod of the chosen workloads that the kubelet can evict. */
-export const evictablePods = `(${podValue(metrics.podInfo, ofChosenWorkloads)} unless on (${podKey}) ${neverEvicted})`;
-
-const chosenPods = select(metrics.podInfo.name, ofChosenWorkloads);
+export const evictablePods = `(${maxBy(podKey, chosenPods)} unless on (${podKey}) ${neverEvicted})`;
 
 /** Has series for each chosen workload that only has pods that are never evicted. */
 export const neverEvictedWorkloads = `(${chosenPods} unless on (${workloadKey}) (${chosenPods} unless on (${podKey}) ${neverEvicted}))`;

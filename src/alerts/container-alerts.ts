@@ -2,7 +2,7 @@ import { rollingKinds } from '../advice/commands.ts';
 import { minBy, oneOf, select } from '../prometheus/promql.ts';
 import { metrics } from '../service/metrics/catalogue.ts';
 import type { Alert } from './alert.ts';
-import { podNameKey } from './promql.ts';
+import { everyPod, podNameKey } from './promql.ts';
 
 export const nearingLimit = {
   name: 'EvictrankContainerNearingLimit',
@@ -10,10 +10,8 @@ export const nearingLimit = {
   keepFiringMinutes: 10,
 } as const;
 
-const rolling = select(
-  metrics.podInfo.name,
-  'cluster=%q,namespace=%q,pod=%q',
-  oneOf('workload_kind', [...rollingKinds]),
+const rolling = everyPod(
+  `cluster=%[1]q,namespace=%[2]q,pod=%[3]q,${oneOf('workload_kind', [...rollingKinds])}`,
 );
 const restart = `{{ with printf \`${rolling}\` $labels.cluster $labels.namespace $labels.pod | query }}{{ with first . }}: \`kubectl rollout restart -n {{ $labels.namespace }} {{ .Labels.workload_kind | toLower }}/{{ .Labels.workload }}\`{{ end }}{{ end }}`;
 

@@ -1,9 +1,8 @@
 import { oomEventsMetric } from '../inputs/sizing-inputs.ts';
 import { oomKilledReason } from '../kubelet/ending-cause.ts';
 import { groupBy, maxBy, select } from '../prometheus/promql.ts';
-import { metrics } from '../service/metrics/catalogue.ts';
 import type { Alert } from './alert.ts';
-import { ownLabels, podNameKey, type RuleSettings, workloadKey } from './promql.ts';
+import { everyPod, ownLabels, podNameKey, type RuleSettings, workloadKey } from './promql.ts';
 import { theWorkload } from './wording.ts';
 import { ofWorkload, raiseLimit } from './workload-wording.ts';
 
@@ -29,8 +28,7 @@ function killed(settings: RuleSettings, seconds: string, matcher = ''): string {
 }
 
 /** A finished pod leaves evictrank's series at once. */
-const recentPods = (matcher: string): string =>
-  `last_over_time(${select(metrics.podInfo.name, matcher)}[30m])`;
+const recentPods = (matcher: string): string => everyPod(matcher, '30m');
 
 const podsOfJobs = (settings: RuleSettings, matcher = ''): string =>
   ownLabels(settings, ['namespace', 'pod'], select('kube_pod_info', 'created_by_kind="Job"', matcher));

@@ -4,6 +4,7 @@ import type { Alert } from './alert.ts';
 import { memoryCause } from './causes.ts';
 import { admittedMetric, evictedPods } from './evicted-pods.ts';
 import {
+  everyPod,
   evictionsIn,
   headroom,
   nodeKey,
@@ -23,11 +24,11 @@ function lastEvicted(settings: RuleSettings): string {
   // evictrank misses a pod that ends between two refreshes, and kube-state-metrics may have its node in another label.
   const listed = ofPods(select('kube_pod_info', `${settings.clusterLabel}=%q`, 'node=%q'));
   const admitted = `${listed} and on (${podNameKey}) ${ofPods(admittedMetric)}`;
-  const ranked = `last_over_time(${select(metrics.podInfo.name, 'cluster=%q', 'node=%q')}[20m])`;
+  const ranked = everyPod('cluster=%[1]q,node=%[2]q', '20m');
   const fresh = `${evicted('')} unless on (${podNameKey}) ${evicted(' offset 20m')}`;
   return listOf(
     `max by (namespace, pod) ((${admitted} or ${ranked}) and on (${podNameKey}) (${fresh}))`,
-    ['cluster', 'node', 'cluster', 'node'],
+    ['cluster', 'node'],
     { each: '{{ $one.Labels.namespace }}/{{ $one.Labels.pod }}', otherwise: 'unknown' },
   );
 }

@@ -34,11 +34,23 @@ export function watchedNamespaces({ namespaces }: RuleSettings): string {
   return namespaces.length === 0 ? 'namespace!="kube-system"' : oneOf('namespace', namespaces);
 }
 
+/**
+ * One series for each pod, with the labels of its workload and its QoS class. With `--metrics.compact`, most pods have them
+ * only on their group.
+ * @param range includes the pods that existed within it.
+ */
+export function everyPod(matchers: string, range?: string): string {
+  const [info, group] = [
+    select(metrics.podInfo.name, matchers),
+    select(metrics.podComparatorGroup.name, 'workload!=""', matchers),
+  ].map((selector) => (range === undefined ? selector : `last_over_time(${selector}[${range}])`));
+  return `(${info} or on (${podKey}) ${group})`;
+}
+
 /** Restricts an alert about nodes to those that run pods of the team, or ran them until they were evicted. */
 export function onWatchedNodes(settings: RuleSettings): string {
   if (settings.namespaces.length === 0) return '';
-  const pods = select(metrics.podInfo.name, watchedNamespaces(settings));
-  return `\nand on (${nodeKey}) last_over_time(${pods}[15m])`;
+  return `\nand on (${nodeKey}) ${everyPod(watchedNamespaces(settings), '15m')}`;
 }
 
 /**

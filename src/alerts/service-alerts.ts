@@ -3,7 +3,7 @@ import { maxBy, select } from '../prometheus/promql.ts';
 import { metrics } from '../service/metrics/catalogue.ts';
 import type { Alert } from './alert.ts';
 import { problemName } from './problem-names.ts';
-import { nodeKey } from './promql.ts';
+import { everyPod, nodeKey } from './promql.ts';
 import { inCluster, listOf } from './wording.ts';
 
 /** Of the instances that name no cluster, because they have had no data yet. */
@@ -115,7 +115,7 @@ or min by (cluster) (${metrics.windowCoverage.name}) < 0.9`,
     {
       alert: 'EvictrankLabelsRenamed',
       severity: 'warning',
-      expr: `count by (cluster, job) (${select(metrics.podInfo.name, 'exported_namespace!=""')}) > 0`,
+      expr: `count by (cluster, job) ${everyPod('exported_namespace!=""')} > 0`,
       for: '10m',
       keepFiringFor: '5m',
       summary: 'evictrank is scraped without honor_labels, so alerts name the wrong pods.',

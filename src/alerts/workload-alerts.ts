@@ -1,5 +1,6 @@
 import { maxBy, select } from '../prometheus/promql.ts';
 import { metrics } from '../service/metrics/catalogue.ts';
+import { overRequestThresholds } from '../service/metrics/pods-at-risk.ts';
 import type { Alert } from './alert.ts';
 import { killAlert } from './kill-alert.ts';
 import { podKey, type RuleSettings, watchedNamespaces, workloadKey } from './promql.ts';
@@ -45,8 +46,16 @@ export function workloadAlerts(
       )}
 unless ${maxBy(workloadKey, select(metrics.workloadException.name, 'exception="ignore"', watched))}`,
       thresholds: {
-        ratio: { kind: 'factor', default: '1.1', help: 'peak / request is above this' },
-        timeOver: { kind: 'share', default: '0.25', help: 'share of hours over the request is above this' },
+        ratio: {
+          kind: 'factor',
+          default: String(overRequestThresholds.ratio),
+          help: 'peak / request is above this',
+        },
+        timeOver: {
+          kind: 'share',
+          default: String(overRequestThresholds.timeOver),
+          help: 'share of hours over the request is above this',
+        },
         priority: {
           kind: 'priority',
           default: String(settings.importantPriority),

@@ -1,6 +1,6 @@
 import { select } from '../prometheus/promql.ts';
 import { type MetricFamily, metrics } from '../service/metrics/catalogue.ts';
-import { nodeKey } from './promql.ts';
+import { everyPod, nodeKey } from './promql.ts';
 import { bytesOf } from './wording.ts';
 
 // Parts of annotations that query facts about the workload of the alert.
@@ -19,7 +19,7 @@ function mebibytesOf({ name }: MetricFamily): string {
 const amount = '{{ . | first | value | printf "%.0f" }}Mi';
 const recommended = mebibytesOf(metrics.workloadMemoryRecommendedRequest);
 const request = mebibytesOf(metrics.workloadMemoryRequest);
-const pods = select(metrics.podInfo.name, ofWorkload);
+const pods = everyPod(ofWorkload);
 const exceptions = metrics.nodeMemoryException.name;
 const review = '`evictrank review --namespace {{ $labels.namespace }}`';
 

@@ -33,7 +33,7 @@ export async function startApp(
     throw error;
   }
   logger.info({ url: web.url, version }, 'listening');
-  const service = createServiceMetrics({ version });
+  const service = createServiceMetrics({ version, isCompact: config.metricsCompact });
   // Not before listening, because Node can crash if it exits while a thread is starting.
   const thread = startRefreshThread({
     config,

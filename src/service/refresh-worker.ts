@@ -20,6 +20,7 @@ import { forClient } from './client-deps.ts';
 import { createEvictionWatch } from './eviction-watch.ts';
 import { limitGrowthOfLargeHeap } from './heap-growth.ts';
 import type { PackedText } from './metrics/packed-text.ts';
+import { createPodChooser } from './metrics/pods-at-risk.ts';
 import { packSnapshot } from './metrics/render.ts';
 import { listNodes } from './routes/nodes.ts';
 import { clientLeft } from './shared/problem-details.ts';
@@ -78,6 +79,7 @@ async function runWorker(port: MessagePort, { config, version }: WorkerData): Pr
       logger.error({ error: describeError(error) }, 'counting evictions failed');
     }
   }
+  const choosePods = config.metricsCompact ? createPodChooser() : undefined;
   let state: RefreshState = {};
   /** Since the last refresh, as by an open page. */
   let wasNodeListAsked = false;
@@ -126,7 +128,7 @@ async function runWorker(port: MessagePort, { config, version }: WorkerData): Pr
     try {
       const snapshot = await refresh(Date.now(), stages);
       packed = await stages.measure('render', () =>
-        packSnapshot(snapshot, config.metricsMaxRank, config.metricsDisable),
+        packSnapshot(snapshot, config.metricsMaxRank, config.metricsDisable, choosePods),
       );
       // Searching the history can take long, and new ranks matter most while pods are being evicted.
       counting = countEvictions(state.snapshot, snapshot.evaluatedAtMs);

@@ -13,6 +13,7 @@ import { isDanger } from '../../src/ranking/worst-signal.ts';
 import { metrics } from '../../src/service/metrics/catalogue.ts';
 import { renderSnapshot } from '../../src/service/metrics/render.ts';
 import { startPrometheusWith } from '../support/prometheus.ts';
+import { compactAnswers } from './compact-answers.ts';
 import { scrapedSeries } from './exported-history.ts';
 import { framesFor } from './frames.ts';
 import { answersOf, ask, choices, type Panel, readBoards, type Store, startStore } from './store.ts';
@@ -349,6 +350,8 @@ describe('on a real Prometheus with the demo cluster', () => {
       },
     );
   });
+
+  describe('with --metrics.compact', () => compactAnswers(() => store));
 
   test('the eviction order of a node matches the kubelet', async () => {
     const order = panelOf('node.json', 'Eviction order');

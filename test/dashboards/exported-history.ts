@@ -6,12 +6,20 @@ import { queryScope } from '../../src/inputs/scope.ts';
 import { createPrometheusClient } from '../../src/prometheus/http-client.ts';
 import type { Snapshot } from '../../src/ranking/snapshot.ts';
 import { createEvictionWatch } from '../../src/service/eviction-watch.ts';
+import { createPodChooser } from '../../src/service/metrics/pods-at-risk.ts';
 import { renderSnapshot } from '../../src/service/metrics/render.ts';
 import { createServiceMetrics } from '../../src/service/metrics/service-metrics.ts';
 import { createNodeDaysKeeper } from '../../src/sources/node-days-keeper.ts';
 import { refreshOnce } from '../../src/sources/refresh.ts';
 import { createSizingKeeper } from '../../src/sources/sizing-keeper.ts';
 import { createHourlyWindow } from '../../src/window/hourly-window.ts';
+
+interface ExportedHistory {
+  readonly series: readonly WrittenSeries[];
+  /** With `--metrics.compact`. */
+  readonly compactSeries: readonly WrittenSeries[];
+  readonly last: Snapshot;
+}
 
 /**
  * The metrics that evictrank would have exported at each time on the demo cluster, from real refreshes.
@@ -20,10 +28,18 @@ export async function exportedHistory(
   url: string,
   { priorityClasses }: Pick<DemoCluster, 'priorityClasses'>,
   { timesMs, windowMs }: { readonly timesMs: readonly number[]; readonly windowMs: number },
-): Promise<{ readonly series: readonly WrittenSeries[]; readonly last: Snapshot }> {
+): Promise<ExportedHistory> {
   const config = loadConfig({ flags: { 'prometheus.url': url }, environment: {} });
   const service = createServiceMetrics({ version: packageFile.version });
-  const client = createPrometheusClient(config, { observer: service });
+  const compactService = createServiceMetrics({ version: packageFile.version, isCompact: true });
+  const services = [service, compactService];
+  const client = createPrometheusClient(config, {
+    observer: {
+      queryDone(event) {
+        for (const one of services) one.queryDone(event);
+      },
+    },
+  });
   const scope = queryScope(config);
   // Enough to read the whole window at the first refresh.
   const historyMs = { first: 120_000, later: 120_000 };
@@ -43,18 +59,26 @@ export async function exportedHistory(
     },
   };
   const scrapes: Scrape[] = [];
+  const compactScrapes: Scrape[] = [];
+  const choosePods = createPodChooser();
   const watchEvictions = createEvictionWatch({ client, scope });
   let before: Snapshot | undefined;
   for (const timeMs of timesMs) {
     const startedAt = performance.now();
     const snapshot = await refreshOnce(parts, timeMs);
     const lastDurationSeconds = (performance.now() - startedAt) / 1000;
-    for (const rank of await watchEvictions(before, timeMs)) service.podEvicted(rank);
+    for (const rank of await watchEvictions(before, timeMs)) for (const one of services) one.podEvicted(rank);
     before = snapshot;
-    service.refreshDone({ snapshot, lastOutcome: 'ok', lastDurationSeconds });
+    for (const one of services) one.refreshDone({ snapshot, lastOutcome: 'ok', lastDurationSeconds });
     scrapes.push({ timeMs, texts: [...renderSnapshot(snapshot), await service.text()].map(String) });
+    const compact = [...renderSnapshot(snapshot, 0, [], choosePods), await compactService.text()];
+    compactScrapes.push({ timeMs, texts: compact.map(String) });
   }
-  return { series: scrapedSeries(scrapes), last: before as Snapshot };
+  return {
+    series: scrapedSeries(scrapes),
+    compactSeries: scrapedSeries(compactScrapes),
+    last: before as Snapshot,
+  };
 }
 
 interface Scrape {
@@ -77,7 +101,10 @@ export function scrapedSeries(scrapes: readonly Scrape[]): readonly WrittenSerie
       }
     }
   }
-  return [...found.values()];
+  return [...found.values()].map((series) => ({
+    ...series,
+    staleAtMs: scrapes.find(({ timeMs }) => timeMs > (series.timesMs.at(-1) ?? 0))?.timeMs,
+  }));
 }
 
 /** Labels of the demo cluster contain no quotes. */

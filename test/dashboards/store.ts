@@ -81,6 +81,9 @@ export interface Store {
 const stepMs = 4 * minuteMs;
 export const historyHours = 2;
 
+/** The store also has the metrics of `--metrics.compact`, under other names. This makes a query read them. */
+export const inCompact = (expr: string): string => expr.replaceAll(/\bevictrank_/g, 'compact_evictrank_');
+
 /** A real Prometheus with a day of the demo cluster, and two hours of evictrank's metrics about it. */
 export async function startStore({
   // A whole second, so that queries at the end see the last refresh.
@@ -101,7 +104,10 @@ export async function startStore({
   const steps = (historyHours * hourMs) / stepMs;
   const timesMs = Array.from({ length: steps + 1 }, (_, step) => nowMs - (steps - step) * stepMs);
   const exported = await exportedHistory(prometheus.url, cluster, { timesMs, windowMs: 25 * hourMs });
-  await remoteWrite(exported.series, { url: prometheus.url });
+  const compact = exported.compactSeries
+    .filter(({ labels }) => labels.__name__?.startsWith('evictrank_'))
+    .map((one) => ({ ...one, labels: { ...one.labels, __name__: inCompact(one.labels.__name__ ?? '') } }));
+  await remoteWrite([...exported.series, ...compact], { url: prometheus.url });
   return { prometheus, endSeconds: Math.floor(nowMs / 1000), snapshot: exported.last };
 }
 

@@ -9,6 +9,7 @@ import type { MemoryOrder } from '../../src/answers/memory-order.ts';
 import type { NodeList } from '../../src/answers/nodes.ts';
 import type { PodList } from '../../src/answers/pods.ts';
 import { metrics } from '../../src/service/metrics/catalogue.ts';
+import { compactGauges } from '../../src/service/metrics/compact-gauges.ts';
 import { startPrometheusWith, type TestPrometheus } from '../support/prometheus.ts';
 import { startTestService, type TestService } from '../support/service.ts';
 import { until } from '../support/until.ts';
@@ -86,6 +87,7 @@ describe('the service on the demo cluster', () => {
       metrics.nodeMemoryException.name,
       metrics.workloadMemoryLeak.name,
       metrics.workloadException.name,
+      ...Object.values(compactGauges).map(({ name }) => name),
     ]);
   });
 

@@ -1,4 +1,4 @@
-import { nodeKey, podKey } from '../../../src/alerts/promql.ts';
+import { everyPod, nodeKey, podKey } from '../../../src/alerts/promql.ts';
 import { maxBy, select, sumBy } from '../../../src/prometheus/promql.ts';
 import { metrics } from '../../../src/service/metrics/catalogue.ts';
 import { dataAge } from '../age-panel.ts';
@@ -10,7 +10,7 @@ import { links } from '../links.ts';
 import { colors, groups, yesIsBad } from '../look.ts';
 import { nodeOutlookPanels } from '../outlook-panels.ts';
 import { stat, timeSeries } from '../panels.ts';
-import { headroomOf, labeled, nodeValue, onNode, podValue, withLabels } from '../queries.ts';
+import { groupOf, headroomOf, labeled, nodeValue, onNode, podValue, withLabels } from '../queries.ts';
 import { table } from '../table.ts';
 
 const rank = podValue(metrics.podEvictionRiskRank, 'basis="now"', onNode);
@@ -68,19 +68,14 @@ const amounts = [
 const order = table({
   title: 'Eviction order',
   description:
-    'The kubelet compares the group (no stats, over request, within request), then the priority (lower first), then usage minus request (more first). Distance is how much more memory the pods of the node can use before this one is evicted. Tied pods share a rank. On a node without a memory threshold, the kernel kills in the order of Kernel rank instead.',
+    'The kubelet compares the group (no stats, over request, within request), then the priority (lower first), then usage minus request (more first). Distance is how much more memory the pods of the node can use before this one is evicted. Tied pods share a rank. On a node without a memory threshold, the kernel kills in the order of Kernel rank instead. With --metrics.compact, only pods at risk have amounts.',
   noValue: 'No pod is ranked: the memory usage of this node is missing, or all its pods are protected',
   width: 24,
   height: 11,
   sortBy: 'Rank',
   columns: {
     Rank: {
-      expr: withLabels(
-        withLabels(rank, 'group', metrics.podComparatorGroup, `basis="now",${onNode}`),
-        'qos_class',
-        metrics.podInfo,
-        onNode,
-      ),
+      expr: withLabels(withLabels(rank, 'group', groupOf(onNode)), 'qos_class', everyPod(onNode)),
     },
     Namespace: { label: 'namespace' },
     Pod: { label: 'pod', links: links.pod },
@@ -112,7 +107,8 @@ const outsideColor = { 'Outside pods': colors.neutral };
 
 const memoryByPod = timeSeries({
   title: 'Memory by pod',
-  description: 'Working sets of the five largest pods of the time range, and the memory of system services.',
+  description:
+    'Working sets of the five largest pods of the time range, and the memory of system services. With --metrics.compact, a pod has a line while it is one of the three largest or at risk.',
   noValue: 'Unknown without the memory usage of the pods. Run evictrank check',
   width: 12,
   height: 8,
@@ -140,13 +136,16 @@ const growth = [
     height: 8,
     ...bytes,
     style: 'area',
-    lines: { ...outside, '{{cluster}} Pods': sumBy(nodeKey, usage) },
+    lines: {
+      ...outside,
+      '{{cluster}} Pods': `${nodeValue(metrics.nodeTotalUsage, onNode)} or ${sumBy(nodeKey, usage)}`,
+    },
     colorsByEnding: { ...outsideColor, Pods: colors.within },
   }),
   table({
     title: 'What grew',
     description:
-      'How much more memory is used at the end of the time range than at its start. A pod that started since counts from its lowest usage.',
+      'How much more memory is used at the end of the time range than at its start. A pod that started since counts from its lowest usage. With --metrics.compact, this covers the largest pods and those at risk, each since it became one.',
     noValue: 'Nothing is known to have grown',
     width: 12,
     height: 8,

@@ -14,6 +14,9 @@ function quantile(q: number, { name }: { readonly name: string }, by: string): s
   return `histogram_quantile(${q}, sum by (${by}, le) (rate(${name}_bucket[$__rate_interval])))`;
 }
 
+const queryRate = (part: 'sum' | 'count'): string =>
+  sumBy('query', `rate(${metrics.queryDuration.name}_${part}[$__rate_interval])`);
+
 /** Node's own metrics, of the targets that are evictrank. */
 const ofEvictrank = (vector: string): string => `${vector} and on (job, instance) ${metrics.buildInfo.name}`;
 
@@ -120,11 +123,11 @@ const work = [
     shown: { ok: { text: 'ok', color: colors.good }, failed: { text: 'failed', color: colors.bad } },
   }),
   timeSeries({
-    title: 'Query duration (p90)',
+    title: 'Query duration (mean)',
     description: 'The five slowest queries, named as in `evictrank check`.',
     ...half,
     unit: 's',
-    leading: { legend: '{{query}}', expr: quantile(0.9, metrics.queryDuration, 'query') },
+    leading: { legend: '{{query}}', expr: `${queryRate('sum')} / (${queryRate('count')} > 0)` },
   }),
   timeSeries({
     title: 'Samples read',

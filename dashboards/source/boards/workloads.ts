@@ -13,8 +13,8 @@ import {
   neverEvictedWorkloads,
   ofChosenWorkloads,
   ofEvictableWorkloads,
-  podOfWorkload,
   podValue,
+  sumOfWorkload,
   workloadValue,
 } from '../queries.ts';
 import { type Columns, table } from '../table.ts';
@@ -147,7 +147,7 @@ const neverEvicted = sizing({
     'Static and system-critical pods are never evicted. If they request too little, the scheduler overfills their node and other pods are evicted. Excess is peak minus request, summed over the current pods. Static pods are listed under the name of their node.',
   amount: 'Excess',
   // Pod by pod, because the static pods of a node are not replicas of each other.
-  first: `sum by (${workloadKey}) (${podOfWorkload(`${podValue(metrics.podMemoryPeak, inNamespaces)} - ${podRequest}`)}) and on (${workloadKey}) ${neverEvictedWorkloads} unless on (${workloadKey}) ${ignored}`,
+  first: `${sumOfWorkload(metrics.workloadTotalExcess, `${podValue(metrics.podMemoryPeak, inNamespaces)} - ${podRequest}`)} and on (${workloadKey}) ${neverEvictedWorkloads} unless on (${workloadKey}) ${ignored}`,
   more: (of) => ({
     'Limit to raise': { expr: of(metrics.workloadMemoryLimitToRaise), ...bytes },
     Kind: { label: 'workload_kind', shown: { Node: { text: 'Static pods', color: 'text' } } },
@@ -160,7 +160,10 @@ const history = timeSeries({
   width: 24,
   height: 7,
   ...bytes,
-  lines: { Requests: `sum(${podOfWorkload(podRequest)})`, Usage: `sum(${podOfWorkload(podUsage)})` },
+  lines: {
+    Requests: `sum${sumOfWorkload(metrics.workloadTotalRequest, podRequest)}`,
+    Usage: `sum${sumOfWorkload(metrics.workloadTotalUsage, podUsage)}`,
+  },
   shown: {
     Requests: { text: 'Requests', color: colors.neutral },
     Usage: { text: 'Usage', color: colors.within },

@@ -1,4 +1,5 @@
 import { clusterGauges, totalGauges } from './cluster-gauges.ts';
+import { compactGauges } from './compact-gauges.ts';
 import { containerGauges } from './container-gauges.ts';
 import { nodeDangerGauges, podDangerGauges } from './danger-gauges.ts';
 import { kernelGauges } from './kernel-gauges.ts';
@@ -20,6 +21,7 @@ export const metrics = {
   ...workloadGauges,
   ...clusterGauges,
   ...totalGauges,
+  ...compactGauges,
   ...servedClusterGauges,
   ...serviceGauges,
   ...serviceEvents,

@@ -8,7 +8,7 @@ import {
   unitOfCause,
 } from '../../advice/nearest-danger.ts';
 import { rowOf } from '../../ranking/signal-row.ts';
-import type { RankedNode } from '../../ranking/snapshot.ts';
+import type { RankedNode, RankedPod } from '../../ranking/snapshot.ts';
 import { isDanger, urgencyOf } from '../../ranking/worst-signal.ts';
 import { gaugesOf, shortened } from './gauge.ts';
 
@@ -34,6 +34,7 @@ export function withDangers(nodes: readonly RankedNode[]): readonly NodeWithDang
 export function exportedPodsInDanger(
   nodes: readonly NodeWithDanger[],
   maxRank: number,
+  isWanted: (ranked: RankedPod) => boolean = () => true,
 ): readonly PodInDanger[] {
   const worstFirst = nodes
     .filter(({ danger }) => isDanger(danger.state))
@@ -41,7 +42,11 @@ export function exportedPodsInDanger(
   const pods: PodInDanger[] = [];
   for (const { ranked } of worstFirst) {
     if (pods.length >= mostPodsInDanger) break;
-    pods.push(...podsInDanger(ranked).filter(({ danger }) => maxRank === 0 || (danger.rank ?? 0) <= maxRank));
+    pods.push(
+      ...podsInDanger(ranked).filter(
+        (one) => (maxRank === 0 || (one.danger.rank ?? 0) <= maxRank) && isWanted(one.ranked),
+      ),
+    );
   }
   return pods.slice(0, mostPodsInDanger);
 }

@@ -1,4 +1,5 @@
 import { clusterGauges, totalGauges } from './cluster-gauges.ts';
+import { compactGauges } from './compact-gauges.ts';
 import { containerGauges } from './container-gauges.ts';
 import { nodeDangerGauges, podDangerGauges } from './danger-gauges.ts';
 import type { Gauge } from './gauge.ts';
@@ -8,7 +9,7 @@ import { podGauges } from './pod-gauges.ts';
 import { workloadGauges } from './workload-gauges.ts';
 
 /** In `--metrics.disable`: all series and labels that the default alerts and dashboards don't read. */
-const classic = 'classic';
+export const classic = 'classic';
 
 /** The gauges that remain with `--metrics.disable`. */
 export function enabledGauges<Subject>(
@@ -32,6 +33,7 @@ export function disabledMetricWarnings(disabled: readonly string[] = []): readon
     ...workloadGauges,
     ...clusterGauges,
     ...totalGauges,
+    ...compactGauges,
   };
   const known = [classic, ...Object.values(gauges).map(({ name }) => name)];
   return disabled

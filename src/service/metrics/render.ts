@@ -6,14 +6,22 @@ import { kernelOrder } from '../../ranking/kernel-order.ts';
 import { isEvictionOff } from '../../ranking/memory-eviction.ts';
 import type { RankedNode, RankedPod, Snapshot } from '../../ranking/snapshot.ts';
 import { clusterGauges, totalGauges } from './cluster-gauges.ts';
+import {
+  compactClusterGauges,
+  compactNodeGauges,
+  compactPodParts,
+  compactWorkloadGauges,
+  type PodPart,
+} from './compact-gauges.ts';
 import { containerGauges } from './container-gauges.ts';
 import { exportedPodsInDanger, nodeDangerGauges, podDangerGauges, withDangers } from './danger-gauges.ts';
-import { enabledGauges } from './disabled.ts';
+import { classic, enabledGauges } from './disabled.ts';
 import type { Gauge } from './gauge.ts';
 import { kernelGauges } from './kernel-gauges.ts';
 import { nodeGauges } from './node-gauges.ts';
 import { type PackedText, packText } from './packed-text.ts';
 import { podGauges } from './pod-gauges.ts';
+import type { ChoosePods } from './pods-at-risk.ts';
 import { TextWriter } from './text-writer.ts';
 import { workloadGauges } from './workload-gauges.ts';
 
@@ -22,19 +30,24 @@ export function packSnapshot(
   snapshot: Snapshot,
   maxRank: number,
   disabled: readonly string[],
+  choosePods?: ChoosePods,
 ): Promise<PackedText> {
-  return packText(renderSnapshot(snapshot, maxRank, disabled, new TextWriter({ reusesPieces: true })));
+  return packText(
+    renderSnapshot(snapshot, maxRank, disabled, choosePods, new TextWriter({ reusesPieces: true })),
+  );
 }
 
 /**
  * Everything about pods, nodes and workloads in the text format, piece by piece. prom-client takes many times as long.
  * @param maxRank only pods within this rank on either basis; 0 = all.
- * @param disabled the value of `--metrics.disable`.
+ * @param disabledNames the value of `--metrics.disable`.
+ * @param choosePods only with `--metrics.compact`.
  */
 export function* renderSnapshot(
   snapshot: Snapshot,
   maxRank = 0,
-  disabled: readonly string[] = [],
+  disabledNames: readonly string[] = [],
+  choosePods?: ChoosePods,
   text = new TextWriter(),
 ): Generator<Buffer, void> {
   const { nodes, workloads, hasClusterLabel } = snapshot;
@@ -42,12 +55,13 @@ export function* renderSnapshot(
     hasClusterLabel ? { cluster: cluster ?? '', ...labels } : labels;
   const labelsOfPod = ({ pod: { cluster, namespace, name, node } }: Pick<RankedPod, 'pod'>): Labels =>
     within(cluster, { namespace, pod: name, node });
-  yield* renderGauges(
-    enabledGauges(podGauges, disabled),
-    nodes.flatMap((node) => node.pods).filter((pod) => isExported(pod, maxRank)),
-    labelsOfPod,
-    text,
-  );
+  const dangers = withDangers(nodes);
+  const atRisk = choosePods?.(snapshot, dangers);
+  const disabled = atRisk ? [...disabledNames, classic] : disabledNames;
+  const pods = nodes.flatMap((node) => node.pods).filter((pod) => isExported(pod, maxRank));
+  const parts: readonly PodPart[] = atRisk ? compactPodParts(pods, atRisk) : [[podGauges, pods]];
+  for (const [gauges, some] of parts)
+    yield* renderGauges(enabledGauges(gauges, disabled), some, labelsOfPod, text);
   yield* renderGauges(
     enabledGauges(kernelGauges, disabled),
     nodes
@@ -63,10 +77,9 @@ export function* renderSnapshot(
       within(node.cluster, { namespace, pod, node: node.name, container }),
     text,
   );
-  const dangers = withDangers(nodes);
   yield* renderGauges(
     enabledGauges(podDangerGauges, disabled),
-    exportedPodsInDanger(dangers, maxRank),
+    exportedPodsInDanger(dangers, maxRank, atRisk && ((ranked) => atRisk.has(ranked, 'order'))),
     ({ ranked }) => labelsOfPod(ranked),
     text,
   );
@@ -77,7 +90,7 @@ export function* renderSnapshot(
     text,
   );
   yield* renderGauges(
-    enabledGauges(nodeGauges, disabled),
+    enabledGauges({ ...nodeGauges, ...(atRisk && compactNodeGauges) }, disabled),
     nodes,
     ({ node: { cluster, name } }) => within(cluster, { node: name }),
     text,
@@ -89,8 +102,20 @@ export function* renderSnapshot(
       within(cluster, { namespace, workload_kind: kind, workload: name }),
     text,
   );
+  if (atRisk) {
+    yield* renderGauges(
+      enabledGauges(compactWorkloadGauges, disabled),
+      atRisk.workloads,
+      ([
+        {
+          pod: { cluster, namespace, workload },
+        },
+      ]) => within(cluster, { namespace, workload_kind: workload.kind, workload: workload.name }),
+      text,
+    );
+  }
   yield* renderGauges(
-    enabledGauges(clusterGauges, disabled),
+    enabledGauges({ ...clusterGauges, ...(atRisk && compactClusterGauges) }, disabled),
     [...groupBy(nodes, ({ node }) => node.cluster ?? '').values()],
     ([first]) => within(first?.node.cluster),
     text,

@@ -35,8 +35,13 @@ function servedClusters(state: RefreshState<SnapshotFacts>): readonly ServedClus
   return (clusters.length === 0 ? [undefined] : clusters).map((name) => ({ name, state }));
 }
 
+interface ServiceSettings extends Pick<ServiceFacts, 'version'> {
+  /** `--metrics.compact`. */
+  readonly isCompact?: boolean | undefined;
+}
+
 /** Metrics about evictrank itself. */
-export function createServiceMetrics({ version }: Pick<ServiceFacts, 'version'>): ServiceMetrics {
+export function createServiceMetrics({ version, isCompact }: ServiceSettings): ServiceMetrics {
   const registry = new Registry();
   collectDefaultMetrics({ register: registry });
   for (const name of misnamedDefaults) registry.removeSingleMetric(name);
@@ -56,7 +61,8 @@ export function createServiceMetrics({ version }: Pick<ServiceFacts, 'version'>)
   for (const rank of evictedRanks) evictions.inc({ rank }, 0);
   const queryDuration = new Histogram({
     ...define(serviceEvents.queryDuration),
-    buckets: [0.01, 0.05, 0.1, 0.5, 1, 5, 10, 30, 60],
+    // On a small cluster, the buckets of all queries add up to a series per pod.
+    buckets: isCompact ? [] : [0.01, 0.05, 0.1, 0.5, 1, 5, 10, 30, 60],
   });
   const querySamples = new Counter(define(serviceEvents.querySamples));
   let state: RefreshState<SnapshotFacts> = {};

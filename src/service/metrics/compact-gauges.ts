@@ -1,0 +1,155 @@
+/** The gauges of `--metrics.compact`. */
+import { isCriticalPod } from '../../kubelet/critical.ts';
+import type { RankedNode, RankedPod } from '../../ranking/snapshot.ts';
+import { type Gauge, gaugesOf, shortened } from './gauge.ts';
+import { podGauges } from './pod-gauges.ts';
+import type { Detail, PodsAtRisk, Replicas } from './pods-at-risk.ts';
+
+type PodGauges = Readonly<Record<string, Gauge<RankedPod>>>;
+
+/** A pod has the gauge if it has one of these details. */
+const detailsOf = {
+  podEvictionDistance: ['order'],
+  podMemoryUsage: ['usage', 'order'],
+  podMemoryPeak: ['peak', 'sizing'],
+  podMemoryRequest: ['order', 'sizing'],
+  podMemoryUsageRequestRatio: ['sizing'],
+  podTimeOverRequest: ['sizing'],
+  podPriority: ['order', 'sizing'],
+  podInfo: ['sizing'],
+} as const satisfies Partial<Record<keyof typeof podGauges, readonly Detail[]>>;
+
+/** A pod on a node that is not ranked has no group. These say that it exists, and whether it can be evicted. */
+const withoutGroup: readonly string[] = ['podInfo', 'podPriority'];
+
+/** Gauges, and the pods for which they are written. */
+export type PodPart = readonly [gauges: PodGauges, pods: readonly RankedPod[]];
+
+/** In place of `podGauges`: the gauges of all pods, then those of the few at risk. */
+export function compactPodParts(pods: readonly RankedPod[], { has }: PodsAtRisk): readonly PodPart[] {
+  const { podEvictionRiskRank, podComparatorGroup } = podGauges;
+  const rank: Gauge<RankedPod> = {
+    ...podEvictionRiskRank,
+    samples(ranked, add) {
+      add(ranked.now.rank, 'now');
+      if (has(ranked, 'peak') || has(ranked, 'sizing')) add(ranked.peak.rank, 'peak');
+    },
+  };
+  // Alerts need the workload of every pod, and these labels cost no series.
+  const group: Gauge<RankedPod> = {
+    ...lean(podComparatorGroup),
+    ownLabels: [...podComparatorGroup.ownLabels, 'qos_class', 'workload_kind', 'workload'],
+    samples: ({ now, pod: { qosClass = '', workload } }, add) =>
+      now.group !== undefined && add(1, 'now', now.group, qosClass, workload.kind, workload.name),
+  };
+  const details = Object.entries(detailsOf).map(([key, wanted]): [string, Gauge<RankedPod>] => {
+    const gauge = lean(podGauges[key as keyof typeof detailsOf]);
+    const isWanted = (ranked: RankedPod): boolean =>
+      wanted.some((detail) => has(ranked, detail)) ||
+      (ranked.now.group === undefined && withoutGroup.includes(key));
+    return [key, { ...gauge, samples: (ranked, add) => isWanted(ranked) && gauge.samples(ranked, add) }];
+  });
+  return [
+    [{ rank, group }, pods],
+    [Object.fromEntries(details), pods.filter((ranked) => has(ranked) || ranked.now.group === undefined)],
+  ];
+}
+
+function lean({ withoutClassic, ...gauge }: Gauge<RankedPod>): Gauge<RankedPod> {
+  return { ...gauge, ...withoutClassic };
+}
+
+/** Of the values that are known, as `sum` in PromQL. */
+function sumOf(
+  pods: readonly RankedPod[],
+  amountOf: (ranked: RankedPod) => number | undefined,
+): number | undefined {
+  let sum: number | undefined;
+  for (const ranked of pods) {
+    const value = amountOf(ranked);
+    if (value !== undefined) sum = (sum ?? 0) + value;
+  }
+  return sum;
+}
+
+const node = gaugesOf<RankedNode>('node');
+const workload = gaugesOf<Replicas>('namespace', 'workload_kind', 'workload');
+const cluster = gaugesOf<readonly RankedNode[]>();
+const onlyCompact = 'Only with --metrics.compact.';
+
+// Sums that PromQL can't take from the pods at risk.
+
+export const compactNodeGauges = {
+  nodeTotalUsage: node({
+    name: 'evictrank_node_memory_total_usage_bytes',
+    help: `Sum of the working sets of the pods on the node. ${onlyCompact}`,
+    samples: ({ pods }, add) => add(sumOf(pods, ({ now }) => now.usageBytes)),
+  }),
+} as const;
+
+export const compactWorkloadGauges = {
+  workloadTotalUsage: workload({
+    name: 'evictrank_workload_memory_total_usage_bytes',
+    help: `Sum of the working sets of the pods of the workload. ${onlyCompact}`,
+    samples: (pods, add) => add(sumOf(pods, ({ now }) => now.usageBytes)),
+  }),
+  workloadTotalRequest: workload({
+    name: 'evictrank_workload_memory_total_request_bytes',
+    help: `Sum of the effective memory requests of the pods of the workload. ${onlyCompact}`,
+    samples: (pods, add) => add(sumOf(pods, ({ pod }) => pod.requestBytes)),
+  }),
+  workloadTotalExcess: workload({
+    name: 'evictrank_workload_memory_total_excess_bytes',
+    help: `Sum of peak minus request over the pods of a workload that is never evicted. ${onlyCompact}`,
+    samples(pods, add) {
+      if (!pods.every(({ pod }) => isCriticalPod(pod))) return;
+      add(
+        sumOf(pods, ({ pod: { requestBytes }, peak: { usageBytes } }) =>
+          usageBytes === undefined || requestBytes === undefined ? undefined : usageBytes - requestBytes,
+        ),
+      );
+    },
+  }),
+} as const;
+
+/** Each range of peak / request includes its upper end. */
+export const peakRangeEnds = [0.25, 0.5, 0.75, 1, 1.5, Number.POSITIVE_INFINITY] as const;
+
+export const peakRangeLabel = (end: number): string => (Number.isFinite(end) ? String(end) : '+Inf');
+
+export const compactClusterGauges = {
+  podsByPeak: cluster({
+    name: 'evictrank_pods_by_peak_request_ratio',
+    labels: ['up_to'],
+    help: `Pods that can be evicted, by peak / request: above the previous value of up_to, and at most this one. Pods without a request have up_to="no_request". ${onlyCompact}`,
+    samples(nodes, add) {
+      const counts = peakRangeEnds.map(() => 0);
+      let withoutRequest = 0;
+      let hasPeaks = false;
+      for (const { pods } of nodes) {
+        for (const { pod, peak } of pods) {
+          if (isCriticalPod(pod)) continue;
+          hasPeaks ||= peak.usageBytes !== undefined;
+          if (pod.requestBytes === 0) withoutRequest++;
+          const ratio = shortened(peak.usageRequestRatio);
+          if (ratio === undefined) continue;
+          const range = peakRangeEnds.findIndex((end) => ratio <= end);
+          counts[range] = (counts[range] ?? 0) + 1;
+        }
+      }
+      if (hasPeaks || withoutRequest > 0) add(withoutRequest, 'no_request');
+      if (hasPeaks) for (const [i, end] of peakRangeEnds.entries()) add(counts[i], peakRangeLabel(end));
+    },
+  }),
+  compact: cluster({
+    name: 'evictrank_metrics_compact',
+    help: `Always 1. Only pods at risk have more than a rank and a group, so don't add up other pod metrics. ${onlyCompact}`,
+    samples: (_, add) => add(1),
+  }),
+} as const;
+
+export const compactGauges = {
+  ...compactNodeGauges,
+  ...compactWorkloadGauges,
+  ...compactClusterGauges,
+} as const;

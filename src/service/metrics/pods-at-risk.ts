@@ -1,0 +1,207 @@
+/** Which pods have more than a rank and a group with `--metrics.compact`: those that the default alerts and panels name. */
+import {
+  comparableDistance,
+  dangersOn,
+  nearestFirst,
+  type PodInDanger,
+} from '../../advice/nearest-danger.ts';
+import { importantPriority } from '../../advice/node-state.ts';
+import type { Pod } from '../../cluster/pod.ts';
+import { groupBy } from '../../foundation/maps.ts';
+import { isCriticalPod } from '../../kubelet/critical.ts';
+import type { RankedNode, RankedPod, Snapshot } from '../../ranking/snapshot.ts';
+import { isDanger } from '../../ranking/worst-signal.ts';
+import type { NodeWithDanger } from './danger-gauges.ts';
+import { shortened } from './gauge.ts';
+
+/** A set of series that answers one question about a pod: see compact-gauges.ts. */
+export type Detail = 'usage' | 'order' | 'peak' | 'sizing';
+
+/** The default thresholds of EvictrankWorkloadOverRequest. */
+export const overRequestThresholds = { ratio: 1.1, timeOver: 0.25 } as const;
+
+/** A pod keeps a detail this long after its last reason, so that its series don't come and go. */
+export const holdMs = 3_600_000;
+
+/** How many pods are chosen at each refresh. */
+export const chosenPods = { largest: 3, first: 1, firstInDanger: 3, ofCluster: 10 } as const;
+
+/** Pods that take turns would all be held, so no more are admitted while this many of a node or workload have a detail. */
+export const mostHeld = { node: 6, workload: 3 } as const;
+
+/** The pods of one workload. */
+export type Replicas = readonly [RankedPod, ...RankedPod[]];
+
+export interface PodsAtRisk {
+  /** Without `detail`: any. */
+  has(ranked: RankedPod, detail?: Detail): boolean;
+  /** All pods, by workload. */
+  readonly workloads: readonly Replicas[];
+}
+
+/** Call it once for each snapshot. It remembers the pods that it chose. */
+export type ChoosePods = (snapshot: Snapshot, nodes: readonly NodeWithDanger[]) => PodsAtRisk;
+
+/** When each detail of a pod ends. */
+type Ends = Record<Detail, number>;
+
+interface Holder extends Pick<PodsAtRisk, 'has'> {
+  hold(ranked: RankedPod, detail: Detail): void;
+}
+
+export function createPodChooser(): ChoosePods {
+  const remembered = new Map<string, Ends>();
+  return ({ evaluatedAtMs }, nodes) => {
+    const pods = nodes.flatMap(({ ranked }) => ranked.pods);
+    const holder = holderAt(evaluatedAtMs, pods, remembered);
+    const workloads = [...groupBy(pods, ({ pod }) => workloadKeyOf(pod)).values()].filter(
+      (some): some is [RankedPod, ...RankedPod[]] => some.length > 0,
+    );
+    for (const node of nodes) chooseOnNode(node, holder);
+    for (const replicas of workloads) chooseInWorkload(replicas, holder);
+    for (const cluster of groupBy(nodes, ({ ranked }) => ranked.node.cluster ?? '').values()) {
+      chooseInCluster(
+        cluster.map(({ ranked }) => ranked),
+        holder,
+      );
+    }
+    return { has: holder.has, workloads };
+  };
+}
+
+const podKeyOf = ({ cluster = '', namespace, name }: Pod): string => `${cluster}/${namespace}/${name}`;
+const workloadKeyOf = ({ cluster = '', namespace, workload }: Pod): string =>
+  `${cluster}/${namespace}/${workload.kind}/${workload.name}`;
+
+function holderAt(nowMs: number, pods: readonly RankedPod[], remembered: Map<string, Ends>): Holder {
+  for (const [key, { usage, order, peak, sizing }] of remembered) {
+    if (Math.max(usage, order, peak, sizing) <= nowMs) remembered.delete(key);
+  }
+  const held = new Map<RankedPod, Ends>();
+  for (const ranked of pods) {
+    const ends = remembered.get(podKeyOf(ranked.pod));
+    if (ends !== undefined) held.set(ranked, ends);
+  }
+  return {
+    has: (ranked, detail) =>
+      detail === undefined ? held.has(ranked) : (held.get(ranked)?.[detail] ?? 0) > nowMs,
+    hold(ranked, detail) {
+      let ends = held.get(ranked);
+      if (ends === undefined) {
+        ends = { usage: 0, order: 0, peak: 0, sizing: 0 };
+        held.set(ranked, ends);
+        remembered.set(podKeyOf(ranked.pod), ends);
+      }
+      ends[detail] = nowMs + holdMs;
+    },
+  };
+}
+
+interface Choice {
+  readonly detail: Detail;
+  readonly chosen: readonly RankedPod[];
+  /** Their node or workload, and how many of its pods may have the detail. */
+  readonly among: readonly RankedPod[];
+  readonly most: number;
+}
+
+function admit({ has, hold }: Holder, { detail, chosen, among, most }: Choice): void {
+  let room: number | undefined;
+  for (const ranked of chosen) {
+    if (!has(ranked, detail)) {
+      room ??= most - among.filter((one) => has(one, detail)).length;
+      if (room-- <= 0) continue;
+    }
+    hold(ranked, detail);
+  }
+}
+
+/** The `count` items with the highest known score, without sorting all. */
+function highest<Item>(
+  items: readonly Item[],
+  count: number,
+  scoreOf: (item: Item) => number | undefined,
+): Item[] {
+  const best: { item: Item; score: number }[] = [];
+  for (const item of items) {
+    const score = scoreOf(item);
+    if (score === undefined || score <= (best[count - 1]?.score ?? Number.NEGATIVE_INFINITY)) continue;
+    best.splice(best.findLastIndex((one) => one.score >= score) + 1, 0, { item, score });
+    if (best.length > count) best.pop();
+  }
+  return best.map(({ item }) => item);
+}
+
+function dangersOfPods(node: RankedNode, pods: readonly RankedPod[]): PodInDanger[] {
+  const dangerOf = dangersOn(node);
+  return pods.flatMap((ranked) => {
+    const danger = dangerOf(ranked);
+    return danger === undefined ? [] : [{ ranked, danger }];
+  });
+}
+
+function chooseOnNode({ ranked: node, danger }: NodeWithDanger, holder: Holder): void {
+  const { pods } = node;
+  const onNode = { among: pods, most: mostHeld.node };
+  const first = pods.slice(0, chosenPods.first).filter(({ now }) => now.rank !== undefined);
+  const nearest = isDanger(danger.state)
+    ? dangersOfPods(node, pods)
+        .sort((a, b) => nearestFirst(a.danger, b.danger))
+        .slice(0, chosenPods.firstInDanger)
+        .map(({ ranked }) => ranked)
+    : [];
+  admit(holder, { detail: 'order', chosen: [...nearest, ...first], ...onNode });
+  admit(holder, { detail: 'peak', chosen: pods.filter(({ peak }) => peak.rank === 1), ...onNode });
+  // Any pod can be the one that fills the node, and the alert names it.
+  const watched = isDanger(node.signals['memory.available'].state)
+    ? pods
+    : highest(pods, chosenPods.largest, ({ now }) => now.usageBytes);
+  for (const ranked of watched) holder.hold(ranked, 'usage');
+}
+
+/** Undefined for a pod that is never evicted. */
+function excessOf({ pod, peak }: RankedPod): number | undefined {
+  if (peak.usageBytes === undefined || pod.requestBytes === undefined || isCriticalPod(pod)) return undefined;
+  return peak.usageBytes - pod.requestBytes;
+}
+
+/** The condition of EvictrankWorkloadOverRequest with its default thresholds, on the values as they are exported. */
+function meetsAlert({ pod, now, peak, timeOverRequestRatio }: RankedPod): boolean {
+  const { ratio, timeOver } = overRequestThresholds;
+  if (peak.usageBytes === undefined || pod.requestBytes === undefined || now.group === 'protected')
+    return false;
+  if (pod.priority >= importantPriority && now.group === 'exceeds_request') return true;
+  return (
+    !(peak.usageBytes / pod.requestBytes <= ratio) &&
+    (shortened(peak.usageRequestRatio) ?? 0) > ratio &&
+    (shortened(timeOverRequestRatio) ?? 0) > timeOver
+  );
+}
+
+/** One pod is enough for the alert about its workload, however many are over their request. */
+function chooseInWorkload(pods: readonly RankedPod[], holder: Holder): void {
+  const worstOf = (some: readonly RankedPod[]): RankedPod[] =>
+    highest(some, 1, ({ pod, peak }) => (peak.usageBytes ?? 0) - (pod.requestBytes ?? 0));
+  const alerting = pods.filter(meetsAlert);
+  // Below the default thresholds too, because users can lower them.
+  const chosen = worstOf(alerting.length > 0 ? alerting : pods.filter((one) => (excessOf(one) ?? 0) > 0));
+  admit(holder, { detail: 'sizing', chosen, among: pods, most: mostHeld.workload });
+  // The alert matters more than the bound, and must not lose its pod while the others wait for room.
+  const held = alerting.filter((one) => holder.has(one, 'sizing'));
+  for (const ranked of worstOf(held.length > 0 ? held : alerting)) holder.hold(ranked, 'sizing');
+}
+
+/** The first rows of the tables "Important pods by nearest danger" and "Pods". */
+function chooseInCluster(nodes: readonly RankedNode[], holder: Holder): void {
+  const { ofCluster } = chosenPods;
+  const important = nodes.flatMap((node) =>
+    dangersOfPods(
+      node,
+      node.pods.filter(({ pod }) => pod.priority >= importantPriority),
+    ),
+  );
+  const closest = highest(important, ofCluster, ({ danger }) => -comparableDistance(danger));
+  for (const { ranked } of closest) holder.hold(ranked, 'order');
+  const pods = nodes.flatMap((node) => node.pods);
+  for (const ranked of highest(pods, ofCluster, excessOf)) holder.hold(ranked, 'sizing');
+}

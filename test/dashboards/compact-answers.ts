@@ -1,0 +1,122 @@
+import { expect, test } from 'vitest';
+import { caseNodes } from '../../demo/cluster/demo-nodes.ts';
+import { diskNode } from '../../demo/cluster/disk-incident.ts';
+import { alertsOf, defaultRuleSettings } from '../../src/alerts/rules.ts';
+import { tuned } from '../../src/alerts/tuning.ts';
+import { compareText } from '../../src/foundation/text.ts';
+import { ask, choices, inCompact, readBoards, type Series, type Store, type Target } from './store.ts';
+
+/** Panels that list pods, of which the compact setting has fewer: how many of the first rows it has, and which come first. */
+const lists: Readonly<
+  Record<string, { readonly rows: number; readonly first: 'lowest' | 'highest'; readonly by: string }>
+> = {
+  'Important pods by nearest danger': { rows: 10, first: 'lowest', by: 'A' },
+  'Pods by nearest danger': { rows: 1, first: 'lowest', by: 'A' },
+  'Eviction order': { rows: 1, first: 'lowest', by: 'A' },
+  Pods: { rows: 10, first: 'highest', by: 'C' },
+};
+/** They show the pods that have a usage series, from the time that they got it. */
+const histories = ['Memory by pod', 'What grew'];
+
+const idOf = ({ metric: { __name__, ...labels } }: Series): string => JSON.stringify(labels);
+const podOf = ({ metric }: Series): string => `${metric.namespace}/${metric.pod}`;
+const lastValue = ({ samples }: Series): number => samples.at(-1)?.[1] ?? Number.NaN;
+const linesOf = (series: readonly Series[]): string[] =>
+  series
+    .map((one) => `${idOf(one)} ${one.samples.map(([, value]) => value.toPrecision(10))}`)
+    .sort(compareText);
+
+/** Compares the default alerts and dashboards on the metrics of both settings, which come from the same refreshes. */
+export function compactAnswers(storeOf: () => Store): void {
+  const both = (target: Pick<Target, 'expr' | 'instant'>, chosen: Record<string, string> = choices) =>
+    Promise.all(
+      [target.expr, inCompact(target.expr)].map((expr) => ask(storeOf(), { ...target, expr }, chosen)),
+    ) as Promise<[readonly Series[], readonly Series[]]>;
+
+  test.each([[[]], [['shop', 'batch']]])(
+    'each alert holds at the same times, for namespaces %j',
+    async (namespaces) => {
+      const holding: string[] = [];
+      for (const { alert, expr } of tuned(alertsOf({ ...defaultRuleSettings, namespaces }))) {
+        const [all, compact] = await both({ expr: expr.replaceAll(/#.*/g, '') });
+        expect(linesOf(compact), alert).toEqual(linesOf(all));
+        if (all.length > 0) holding.push(alert);
+      }
+      expect(holding).toContain('EvictrankWorkloadOverRequest');
+      if (namespaces.length === 0) {
+        expect(holding).toEqual(
+          expect.arrayContaining(['EvictrankWorkloadOomKilled', 'EvictrankNodeUnderMemoryPressure']),
+        );
+      }
+    },
+  );
+
+  const boards = readBoards();
+  test.each([
+    ['cluster.json', choices.node],
+    ['workloads.json', choices.node],
+    ...[caseNodes.underPressure, caseNodes.seed, diskNode].map((node) => ['node.json', node]),
+  ])('%s gives the same answers, or the same first rows (%s)', async (file, node) => {
+    for (const { title, targets = [] } of boards.get(file)?.panels ?? []) {
+      if (histories.includes(title)) continue;
+      // The others read the same series in both settings, and `topk` would take any of those that are tied.
+      if (!targets.some(({ expr }) => expr.includes('evictrank_pod_'))) continue;
+      const answers = await Promise.all(targets.map((target) => both(target, { ...choices, node })));
+      const list = lists[title];
+      const [sorting = []] = answers[targets.findIndex(({ refId }) => refId === list?.by)] ?? [];
+      const sign = list?.first === 'lowest' ? 1 : -1;
+      const sorted = sorting.toSorted((a, b) => sign * (lastValue(a) - lastValue(b)));
+      // Of rows that are tied with the next one, any may be shown.
+      const next = sorted[list?.rows ?? 0];
+      const first = sorted
+        .filter((one) => next === undefined || sign * (lastValue(one) - lastValue(next)) < 0)
+        .map(podOf);
+      const compared = (series: readonly Series[]) =>
+        linesOf(list === undefined ? series : series.filter((one) => first.includes(podOf(one))));
+      for (const [i, [all, compact]] of answers.entries()) {
+        const place = `${title}, ${targets[i]?.refId}`;
+        expect.soft(compared(compact), place).toEqual(compared(all));
+        if (list !== undefined)
+          expect.soft(linesOf(all), place).toEqual(expect.arrayContaining(linesOf(compact)));
+      }
+    }
+  });
+
+  const targetsOf = (file: string, title: string) =>
+    boards.get(file)?.panels.find((panel) => panel.title === title)?.targets ?? [];
+
+  test('a node shows its largest pods, and the pod that grew most if it is short of memory', async () => {
+    for (const target of targetsOf('node.json', 'Memory by pod').slice(0, 3)) {
+      const answers = await both(target, { ...choices, node: caseNodes.seed });
+      const [all, compact] = answers.map((series) => series.map((one) => [podOf(one), lastValue(one)]));
+      expect(all).toHaveLength(1);
+      expect(compact).toEqual(all);
+    }
+    const grown = await both(targetsOf('node.json', 'What grew')[0] as Target);
+    const [all, compact] = grown.map((series) =>
+      series.toSorted((a, b) => lastValue(b) - lastValue(a)).slice(0, 1),
+    );
+    expect(all).toHaveLength(1);
+    expect(compact?.map(podOf)).toEqual(all?.map(podOf));
+  });
+
+  test('every panel about evictrank itself has data', async () => {
+    for (const { title, targets: [target] = [] } of boards.get('evictrank-itself.json')?.panels ?? []) {
+      // The store has Node's own metrics only once.
+      if (target === undefined || /process_|nodejs_/.test(target.expr)) continue;
+      const [all, compact] = await both(target);
+      expect(compact.length, title).toBe(all.length);
+    }
+  });
+
+  test('the totals of one namespace are whole, or missing', async () => {
+    const chosen = { ...choices, namespace: 'shop' };
+    for (const target of targetsOf('workloads.json', 'Requests and usage')) {
+      const [all, compact] = await both(target, chosen);
+      expect(linesOf(compact)).toEqual(linesOf(all));
+    }
+    for (const target of targetsOf('workloads.json', 'Pods by peak / request')) {
+      expect((await both(target, chosen)).map(({ length }) => length)).toEqual([1, 0]);
+    }
+  });
+}

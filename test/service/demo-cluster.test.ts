@@ -104,6 +104,19 @@ describe('the service on the demo cluster', () => {
     expect(body).not.toMatch(/evictrank_pod_priority|evictrank_pod_memory_over_request_bytes|uid=/);
   });
 
+  it('exports every rank, and valid totals, with --metrics.compact', async ({ onTestFinished }) => {
+    const compact = await startTestService(prometheus.url, { flags: [...flags, '--metrics.compact'] });
+    onTestFinished(async () => {
+      await compact.stop();
+    });
+    await compact.statusWhen(({ data }) => data?.windowCoverageRatio === 1);
+    const { body } = await compact.get('/metrics');
+    const ranks = (text: string) => text.match(/^evictrank_pod_eviction_risk_rank.*"now"/gm)?.toSorted();
+    expect(ranks(body)).toEqual(ranks(metricsText));
+    for (const { name } of Object.values(compactGauges)) expect(body).toContain(`\n${name}`);
+    expect(execFileSync('promtool', ['check', 'metrics'], { input: body, encoding: 'utf8' })).toBe('');
+  });
+
   it('passes promtool check metrics', () => {
     expect(execFileSync('promtool', ['check', 'metrics'], { input: metricsText, encoding: 'utf8' })).toBe('');
   });

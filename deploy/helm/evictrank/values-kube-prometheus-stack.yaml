@@ -6,6 +6,10 @@ prometheus:
   # `kubectl get services --all-namespaces --selector app=kube-prometheus-stack-prometheus` shows yours.
   url: http://kube-prometheus-stack-prometheus.monitoring:9090
 
+config:
+  # A third of the series: only pods at risk have more than a rank and a group. No recording rules or classic dashboards are installed.
+  metrics.compact: true
+
 serviceMonitor:
   enabled: true
   labels:

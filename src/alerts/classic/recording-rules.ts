@@ -19,18 +19,21 @@ function recordingRules(parameters: Parameters): readonly RecordingDefinition[] 
     maxBy(podKey, ours(parameters, metric, ...matchers));
   const nodes = (metric: MetricFamily) => maxBy(nodeKey, ours(parameters, metric));
   const perNamespace = (pod: string) => `sum by (cluster, namespace) (${pod})`;
+  // With --metrics.compact, only the pods at risk have amounts.
+  const amountPerNamespace = (metric: MetricFamily) =>
+    `${perNamespace(pods(metric))}\nunless on (cluster) ${metrics.compact.name}`;
   return [
     {
       record: 'namespace:evictrank_pod_memory_request_bytes:sum',
-      expr: perNamespace(pods(metrics.podMemoryRequest)),
+      expr: amountPerNamespace(metrics.podMemoryRequest),
     },
     {
       record: 'namespace:evictrank_pod_memory_usage_bytes:sum',
-      expr: perNamespace(pods(metrics.podMemoryUsage)),
+      expr: amountPerNamespace(metrics.podMemoryUsage),
     },
     {
       record: 'namespace:evictrank_pod_memory_peak_bytes:sum',
-      expr: perNamespace(pods(metrics.podMemoryPeak)),
+      expr: amountPerNamespace(metrics.podMemoryPeak),
     },
     {
       record: 'namespace:evictrank_pod_exceeds_request:sum',

@@ -2,6 +2,7 @@
 import { isCriticalPod } from '../../kubelet/critical.ts';
 import type { RankedNode, RankedPod } from '../../ranking/snapshot.ts';
 import { type Gauge, gaugesOf, shortened } from './gauge.ts';
+import { nodeGauges } from './node-gauges.ts';
 import { podGauges } from './pod-gauges.ts';
 import type { Detail, PodsAtRisk, Replicas } from './pods-at-risk.ts';
 
@@ -77,15 +78,26 @@ const workload = gaugesOf<Replicas>('namespace', 'workload_kind', 'workload');
 const cluster = gaugesOf<readonly RankedNode[]>();
 const onlyCompact = 'Only with --metrics.compact.';
 
+/** In place of `nodeGauges.nodePods`. The group of each pod has its QoS class. */
+const nodePods: Gauge<RankedNode> = {
+  ...nodeGauges.nodePods,
+  ownLabels: ['group'],
+  samples({ podCounts }, add) {
+    for (const [group, pods] of Object.entries(podCounts.groups)) add(pods, group);
+  },
+};
+
 // Sums that PromQL can't take from the pods at risk.
 
-export const compactNodeGauges = {
+const nodeTotals = {
   nodeTotalUsage: node({
     name: 'evictrank_node_memory_total_usage_bytes',
     help: `Sum of the working sets of the pods on the node. ${onlyCompact}`,
     samples: ({ pods }, add) => add(sumOf(pods, ({ now }) => now.usageBytes)),
   }),
 } as const;
+
+export const compactNodeGauges = { ...nodeGauges, nodePods, ...nodeTotals } as const;
 
 export const compactWorkloadGauges = {
   workloadTotalUsage: workload({
@@ -148,8 +160,9 @@ export const compactClusterGauges = {
   }),
 } as const;
 
+/** The metrics that exist only with the setting. */
 export const compactGauges = {
-  ...compactNodeGauges,
+  ...nodeTotals,
   ...compactWorkloadGauges,
   ...compactClusterGauges,
 } as const;

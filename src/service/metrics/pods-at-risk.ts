@@ -26,8 +26,8 @@ export const holdMs = 3_600_000;
 /** How many pods are chosen at each refresh. */
 export const chosenPods = { largest: 3, first: 1, firstInDanger: 3, ofCluster: 10 } as const;
 
-/** Pods that take turns would all be held, so no more are admitted while this many of a node or workload have a detail. */
-export const mostHeld = { node: 6, workload: 3 } as const;
+/** Pods that take turns would all be held, so no more are admitted while this many of a node, workload or cluster have a detail. */
+export const mostHeld = { node: 6, workload: 3, cluster: 30 } as const;
 
 /** The pods of one workload. */
 export type Replicas = readonly [RankedPod, ...RankedPod[]];
@@ -42,11 +42,22 @@ export interface PodsAtRisk {
 /** Call it once for each snapshot. It remembers the pods that it chose. */
 export type ChoosePods = (snapshot: Snapshot, nodes: readonly NodeWithDanger[]) => PodsAtRisk;
 
-/** When each detail of a pod ends. */
-type Ends = Record<Detail, number>;
+/** Why a pod has a detail. Each has its own bound, so the choices of a cluster are apart from those of nodes and workloads. */
+type Reason = Detail | 'orderInCluster' | 'sizingInCluster';
+
+const reasonsFor: Readonly<Record<Detail, readonly Reason[]>> = {
+  usage: ['usage'],
+  order: ['order', 'orderInCluster'],
+  peak: ['peak'],
+  sizing: ['sizing', 'sizingInCluster'],
+};
+
+/** When each reason of a pod ends. */
+type Ends = Partial<Record<Reason, number>>;
 
 interface Holder extends Pick<PodsAtRisk, 'has'> {
-  hold(ranked: RankedPod, detail: Detail): void;
+  isHeld(ranked: RankedPod, reason: Reason): boolean;
+  hold(ranked: RankedPod, reason: Reason): void;
 }
 
 export function createPodChooser(): ChoosePods {
@@ -57,14 +68,13 @@ export function createPodChooser(): ChoosePods {
     const workloads = [...groupBy(pods, ({ pod }) => workloadKeyOf(pod)).values()].filter(
       (some): some is [RankedPod, ...RankedPod[]] => some.length > 0,
     );
+    const clusters = groupBy(
+      nodes.map(({ ranked }) => ranked),
+      ({ node }) => node.cluster ?? '',
+    );
     for (const node of nodes) chooseOnNode(node, holder);
     for (const replicas of workloads) chooseInWorkload(replicas, holder);
-    for (const cluster of groupBy(nodes, ({ ranked }) => ranked.node.cluster ?? '').values()) {
-      chooseInCluster(
-        cluster.map(({ ranked }) => ranked),
-        holder,
-      );
-    }
+    for (const cluster of clusters.values()) chooseInCluster(cluster, holder);
     return { has: holder.has, workloads };
   };
 }
@@ -74,45 +84,47 @@ const workloadKeyOf = ({ cluster = '', namespace, workload }: Pod): string =>
   `${cluster}/${namespace}/${workload.kind}/${workload.name}`;
 
 function holderAt(nowMs: number, pods: readonly RankedPod[], remembered: Map<string, Ends>): Holder {
-  for (const [key, { usage, order, peak, sizing }] of remembered) {
-    if (Math.max(usage, order, peak, sizing) <= nowMs) remembered.delete(key);
+  for (const [key, ends] of remembered) {
+    if (Math.max(...Object.values(ends)) <= nowMs) remembered.delete(key);
   }
   const held = new Map<RankedPod, Ends>();
   for (const ranked of pods) {
     const ends = remembered.get(podKeyOf(ranked.pod));
     if (ends !== undefined) held.set(ranked, ends);
   }
+  const isHeld = (ranked: RankedPod, reason: Reason): boolean => (held.get(ranked)?.[reason] ?? 0) > nowMs;
   return {
+    isHeld,
     has: (ranked, detail) =>
-      detail === undefined ? held.has(ranked) : (held.get(ranked)?.[detail] ?? 0) > nowMs,
-    hold(ranked, detail) {
+      held.has(ranked) && (detail === undefined || reasonsFor[detail].some((reason) => isHeld(ranked, reason))),
+    hold(ranked, reason) {
       let ends = held.get(ranked);
       if (ends === undefined) {
-        ends = { usage: 0, order: 0, peak: 0, sizing: 0 };
+        ends = {};
         held.set(ranked, ends);
         remembered.set(podKeyOf(ranked.pod), ends);
       }
-      ends[detail] = nowMs + holdMs;
+      ends[reason] = nowMs + holdMs;
     },
   };
 }
 
 interface Choice {
-  readonly detail: Detail;
+  readonly reason: Reason;
   readonly chosen: readonly RankedPod[];
-  /** Their node or workload, and how many of its pods may have the detail. */
+  /** The pods of their node, workload or cluster, and how many of them may be held for the reason. */
   readonly among: readonly RankedPod[];
   readonly most: number;
 }
 
-function admit({ has, hold }: Holder, { detail, chosen, among, most }: Choice): void {
+function admit({ isHeld, hold }: Holder, { reason, chosen, among, most }: Choice): void {
   let room: number | undefined;
   for (const ranked of chosen) {
-    if (!has(ranked, detail)) {
-      room ??= most - among.filter((one) => has(one, detail)).length;
+    if (!isHeld(ranked, reason)) {
+      room ??= most - among.filter((one) => isHeld(one, reason)).length;
       if (room-- <= 0) continue;
     }
-    hold(ranked, detail);
+    hold(ranked, reason);
   }
 }
 
@@ -150,8 +162,8 @@ function chooseOnNode({ ranked: node, danger }: NodeWithDanger, holder: Holder):
         .slice(0, chosenPods.firstInDanger)
         .map(({ ranked }) => ranked)
     : [];
-  admit(holder, { detail: 'order', chosen: [...nearest, ...first], ...onNode });
-  admit(holder, { detail: 'peak', chosen: pods.filter(({ peak }) => peak.rank === 1), ...onNode });
+  admit(holder, { reason: 'order', chosen: [...nearest, ...first], ...onNode });
+  admit(holder, { reason: 'peak', chosen: pods.filter(({ peak }) => peak.rank === 1), ...onNode });
   // Any pod can be the one that fills the node, and the alert names it.
   const watched = isDanger(node.signals['memory.available'].state)
     ? pods
@@ -185,9 +197,9 @@ function chooseInWorkload(pods: readonly RankedPod[], holder: Holder): void {
   const alerting = pods.filter(meetsAlert);
   // Below the default thresholds too, because users can lower them.
   const chosen = worstOf(alerting.length > 0 ? alerting : pods.filter((one) => (excessOf(one) ?? 0) > 0));
-  admit(holder, { detail: 'sizing', chosen, among: pods, most: mostHeld.workload });
+  admit(holder, { reason: 'sizing', chosen, among: pods, most: mostHeld.workload });
   // The alert matters more than the bound, and must not lose its pod while the others wait for room.
-  const held = alerting.filter((one) => holder.has(one, 'sizing'));
+  const held = alerting.filter((one) => holder.isHeld(one, 'sizing'));
   for (const ranked of worstOf(held.length > 0 ? held : alerting)) holder.hold(ranked, 'sizing');
 }
 
@@ -201,7 +213,7 @@ function chooseInCluster(nodes: readonly RankedNode[], holder: Holder): void {
     ),
   );
   const closest = highest(important, ofCluster, ({ danger }) => -comparableDistance(danger));
-  for (const { ranked } of closest) holder.hold(ranked, 'order');
-  const pods = nodes.flatMap((node) => node.pods);
-  for (const ranked of highest(pods, ofCluster, excessOf)) holder.hold(ranked, 'sizing');
+  const inCluster = { among: nodes.flatMap((node) => node.pods), most: mostHeld.cluster };
+  admit(holder, { reason: 'orderInCluster', chosen: closest.map(({ ranked }) => ranked), ...inCluster });
+  admit(holder, { reason: 'sizingInCluster', chosen: highest(inCluster.among, ofCluster, excessOf), ...inCluster });
 }

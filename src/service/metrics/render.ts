@@ -90,7 +90,7 @@ export function* renderSnapshot(
     text,
   );
   yield* renderGauges(
-    enabledGauges({ ...nodeGauges, ...(atRisk && compactNodeGauges) }, disabled),
+    enabledGauges(atRisk ? compactNodeGauges : nodeGauges, disabled),
     nodes,
     ({ node: { cluster, name } }) => within(cluster, { node: name }),
     text,

@@ -78,6 +78,11 @@ window.file: /var/lib/evictrank/window
 {{- end }}
 {{- end -}}
 
+{{/* Not empty with the compact metrics, which the classic dashboards and rules can't use. */}}
+{{- define "evictrank.isCompact" -}}
+{{- if eq (toString (get (default dict .Values.config) "metrics.compact")) "true" }}true{{ end -}}
+{{- end -}}
+
 {{/* The address of the page. `helm upgrade --reuse-values` omits the values that the installed version of the chart lacks. */}}
 {{- define "evictrank.externalUrl" -}}
 {{- $forwarded := "http://127.0.0.1:9896" -}}

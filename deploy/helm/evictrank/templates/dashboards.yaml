@@ -1,8 +1,12 @@
 {{- with .Values.dashboards }}
 {{- if .enabled }}
 {{- $settings := . }}
+{{- $isCompact := not (empty (include "evictrank.isCompact" $)) }}
 {{- /* `helm upgrade --reuse-values` omits `classic`, which must not remove dashboards. */}}
-{{- $pattern := ternary "files/dashboards/*.json" "files/dashboards/**.json" (eq (toString .classic) "false") }}
+{{- $pattern := ternary "files/dashboards/*.json" "files/dashboards/**.json" (or (eq (toString .classic) "false") $isCompact) }}
+{{- if and $isCompact (ne (toString .classic) "false") }}
+# The classic dashboards are not installed, because metrics.compact omits their series.
+{{- end }}
 {{- if not ($.Files.Glob "files/dashboards/*.json") }}
 {{- fail "the chart has no files/dashboards: copy the whole folder deploy/helm/evictrank, including files/" }}
 {{- end }}

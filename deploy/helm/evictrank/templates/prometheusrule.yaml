@@ -18,8 +18,20 @@
 {{- end }}
 {{- else if and .classic .namespaces }}
 {{- fail "the classic alerts cover the whole cluster: remove prometheusRule.namespaces or prometheusRule.classic" }}
+{{- else if and .classic (include "evictrank.isCompact" $) }}
+{{- fail "the classic alerts need series that metrics.compact omits: remove prometheusRule.classic, or set metrics.compact to false in config" }}
 {{- else if .classic }}
 {{- $rules = include "evictrank.file" (list $ "files/alerts/classic/prometheusrule.yaml") }}
+{{- end }}
+{{- if and (include "evictrank.isCompact" $) (not .manifest) }}
+# The recording rules are not installed, because they would add series that metrics.compact saves.
+{{- $groups := list }}
+{{- range (fromYaml $rules).spec.groups }}
+{{- if not (has .name (list "evictrank-hourly" "evictrank-recording")) }}
+{{- $groups = append $groups . }}
+{{- end }}
+{{- end }}
+{{- $rules = toYaml (dict "spec" (dict "groups" $groups)) }}
 {{- end }}
 {{- with $url := .runbookUrl }}
 {{- /* A manifest that an earlier release wrote has the first address. */}}

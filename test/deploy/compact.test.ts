@@ -1,0 +1,34 @@
+import { beforeAll, describe, expect, it } from 'vitest';
+import { missingProgram } from '../support/test-programs.ts';
+import { chart, Helm, objectsOf, only, requiredValues, settingsOf } from './helm.ts';
+
+const missing = missingProgram('helm');
+
+describe.skipIf(missing !== '')(`the Helm chart with metrics.compact${missing}`, () => {
+  let helm: Helm;
+  beforeAll(async () => {
+    helm = await Helm.obtain();
+  });
+  const compact = { ...requiredValues, config: { 'metrics.compact': true }, prometheusRule: { enabled: true } };
+
+  it('is what the values for kube-prometheus-stack install', () => {
+    const objects = helm.objects({}, `--values=${chart}/values-kube-prometheus-stack.yaml`);
+    expect(settingsOf(objects)).toContain('metrics.compact: true');
+  });
+
+  it('installs all alerts, and says that it leaves out recording rules and classic dashboards', () => {
+    const text = helm.template(compact);
+    const rulesIn = (manifest: string): { alert?: string }[] =>
+      only(objectsOf(manifest), 'PrometheusRule').spec.groups.flatMap(({ rules }: { rules: object[] }) => rules);
+    const all = rulesIn(helm.template({ ...compact, config: {} }));
+    expect(rulesIn(text)).toEqual(all.filter(({ alert }) => alert !== undefined));
+    expect(text).not.toContain('evictrank-classic');
+    expect(text).toContain('# The recording rules are not installed');
+    expect(text).toContain('# The classic dashboards are not installed');
+  });
+
+  it('refuses the classic alerts', () => {
+    const values = { ...compact, prometheusRule: { enabled: true, classic: true } };
+    expect(() => helm.template(values)).toThrow(/classic alerts need series that metrics.compact omits/);
+  });
+});

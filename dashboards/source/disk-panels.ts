@@ -60,7 +60,7 @@ export const nodeDiskTables = [
   table({
     title: 'Next disk evictions',
     description:
-      'Pods over their ephemeral-storage request come first, then the lowest priority, then the highest usage minus request.',
+      'Pods over their ephemeral-storage request come first, then the lowest priority, then the highest usage minus request. With --metrics.compact, this lists the first pod and those at risk.',
     noValue: noOrder,
     width: 12,
     height: 6,

@@ -13,6 +13,7 @@ const lists: Readonly<
   'Important pods by nearest danger': { rows: 10, first: 'lowest', by: 'A' },
   'Pods by nearest danger': { rows: 1, first: 'lowest', by: 'A' },
   'Eviction order': { rows: 1, first: 'lowest', by: 'A' },
+  'Next disk evictions': { rows: 1, first: 'lowest', by: 'A' },
   Pods: { rows: 10, first: 'highest', by: 'C' },
 };
 /** They show the pods that have a usage series, from the time that they got it. */
@@ -60,8 +61,8 @@ export function compactAnswers(storeOf: () => Store): void {
     for (const { title, targets = [] } of boards.get(file)?.panels ?? []) {
       if (histories.includes(title)) continue;
       // The others read the same series in both settings, and `topk` would take any of those that are tied.
-      if (!targets.some(({ expr }) => expr.includes('evictrank_pod_'))) continue;
-      const answers = await Promise.all(targets.map((target) => both(target, { ...choices, node })));
+      if (!targets.some(({ expr }) => /evictrank_(pod_|node_disk_eviction_rank)/.test(expr))) continue;
+      const answers = await Promise.all(targets.map(({ expr }) => both({ expr, instant: true }, { ...choices, node })));
       const list = lists[title];
       const [sorting = []] = answers[targets.findIndex(({ refId }) => refId === list?.by)] ?? [];
       const sign = list?.first === 'lowest' ? 1 : -1;
@@ -76,8 +77,9 @@ export function compactAnswers(storeOf: () => Store): void {
       for (const [i, [all, compact]] of answers.entries()) {
         const place = `${title}, ${targets[i]?.refId}`;
         expect.soft(compared(compact), place).toEqual(compared(all));
-        if (list !== undefined)
-          expect.soft(linesOf(all), place).toEqual(expect.arrayContaining(linesOf(compact)));
+        // The query with the labels of "Pods" has no amounts to show.
+        const amounts = compact.filter(({ metric }) => metric.qos_class === undefined);
+        if (list !== undefined) expect.soft(linesOf(all), place).toEqual(expect.arrayContaining(linesOf(amounts)));
       }
     }
   });
@@ -111,8 +113,8 @@ export function compactAnswers(storeOf: () => Store): void {
 
   test('the totals of one namespace are whole, or missing', async () => {
     const chosen = { ...choices, namespace: 'shop' };
-    for (const target of targetsOf('workloads.json', 'Requests and usage')) {
-      const [all, compact] = await both(target, chosen);
+    for (const { expr } of targetsOf('workloads.json', 'Requests and usage')) {
+      const [all, compact] = await both({ expr, instant: true }, chosen);
       expect(linesOf(compact)).toEqual(linesOf(all));
     }
     for (const target of targetsOf('workloads.json', 'Pods by peak / request')) {

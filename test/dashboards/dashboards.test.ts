@@ -144,7 +144,8 @@ const emptyByDesign: Readonly<Record<string, string>> = {
 describe('on a real Prometheus with the demo cluster', () => {
   let store: Store;
   beforeAll(async () => {
-    store = await startStore();
+    // The demo is moved by whole minutes, so every run samples the same usage.
+    store = await startStore({ nowMs: Math.floor(Date.now() / 60_000) * 60_000 });
   });
   afterAll(() => store?.prometheus.stop());
 

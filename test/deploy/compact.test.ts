@@ -9,7 +9,11 @@ describe.skipIf(missing !== '')(`the Helm chart with metrics.compact${missing}`,
   beforeAll(async () => {
     helm = await Helm.obtain();
   });
-  const compact = { ...requiredValues, config: { 'metrics.compact': true }, prometheusRule: { enabled: true } };
+  const compact = {
+    ...requiredValues,
+    config: { 'metrics.compact': true },
+    prometheusRule: { enabled: true },
+  };
 
   it('is what the values for kube-prometheus-stack install', () => {
     const objects = helm.objects({}, `--values=${chart}/values-kube-prometheus-stack.yaml`);
@@ -19,7 +23,9 @@ describe.skipIf(missing !== '')(`the Helm chart with metrics.compact${missing}`,
   it('installs all alerts, and says that it leaves out recording rules and classic dashboards', () => {
     const text = helm.template(compact);
     const rulesIn = (manifest: string): { alert?: string }[] =>
-      only(objectsOf(manifest), 'PrometheusRule').spec.groups.flatMap(({ rules }: { rules: object[] }) => rules);
+      only(objectsOf(manifest), 'PrometheusRule').spec.groups.flatMap(
+        ({ rules }: { rules: object[] }) => rules,
+      );
     const all = rulesIn(helm.template({ ...compact, config: {} }));
     expect(rulesIn(text)).toEqual(all.filter(({ alert }) => alert !== undefined));
     expect(text).not.toContain('evictrank-classic');

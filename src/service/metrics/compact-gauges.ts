@@ -78,15 +78,6 @@ const workload = gaugesOf<Replicas>('namespace', 'workload_kind', 'workload');
 const cluster = gaugesOf<readonly RankedNode[]>();
 const onlyCompact = 'Only with --metrics.compact.';
 
-/** In place of `nodeGauges.nodePods`. The group of each pod has its QoS class. */
-const nodePods: Gauge<RankedNode> = {
-  ...nodeGauges.nodePods,
-  ownLabels: ['group'],
-  samples({ podCounts }, add) {
-    for (const [group, pods] of Object.entries(podCounts.groups)) add(pods, group);
-  },
-};
-
 // Sums that PromQL can't take from the pods at risk.
 
 const nodeTotals = {
@@ -97,7 +88,31 @@ const nodeTotals = {
   }),
 } as const;
 
-export const compactNodeGauges = { ...nodeGauges, nodePods, ...nodeTotals } as const;
+/** In place of `nodeGauges`. */
+export function compactNodeGauges({ has }: PodsAtRisk): Readonly<Record<string, Gauge<RankedNode>>> {
+  return {
+    ...nodeGauges,
+    // The group of each pod has its QoS class.
+    nodePods: {
+      ...nodeGauges.nodePods,
+      ownLabels: ['group'],
+      samples({ podCounts }, add) {
+        for (const [group, pods] of Object.entries(podCounts.groups)) add(pods, group);
+      },
+    },
+    nodeDiskEvictionRank: {
+      ...nodeGauges.nodeDiskEvictionRank,
+      samples(ranked, add) {
+        const atRisk = ranked.pods.filter((one) => has(one, 'order'));
+        nodeGauges.nodeDiskEvictionRank.samples(ranked, (rank, namespace = '', name = '') => {
+          const isAtRisk = atRisk.some(({ pod }) => pod.name === name && pod.namespace === namespace);
+          if (rank === 1 || isAtRisk) add(rank, namespace, name);
+        });
+      },
+    },
+    ...nodeTotals,
+  };
+}
 
 export const compactWorkloadGauges = {
   workloadTotalUsage: workload({

@@ -96,7 +96,8 @@ function holderAt(nowMs: number, pods: readonly RankedPod[], remembered: Map<str
   return {
     isHeld,
     has: (ranked, detail) =>
-      held.has(ranked) && (detail === undefined || reasonsFor[detail].some((reason) => isHeld(ranked, reason))),
+      held.has(ranked) &&
+      (detail === undefined || reasonsFor[detail].some((reason) => isHeld(ranked, reason))),
     hold(ranked, reason) {
       let ends = held.get(ranked);
       if (ends === undefined) {
@@ -162,6 +163,8 @@ function chooseOnNode({ ranked: node, danger }: NodeWithDanger, holder: Holder):
         .slice(0, chosenPods.firstInDanger)
         .map(({ ranked }) => ranked)
     : [];
+  // The next pod of a node in danger matters more than the bound.
+  if (nearest[0] !== undefined) holder.hold(nearest[0], 'order');
   admit(holder, { reason: 'order', chosen: [...nearest, ...first], ...onNode });
   admit(holder, { reason: 'peak', chosen: pods.filter(({ peak }) => peak.rank === 1), ...onNode });
   // Any pod can be the one that fills the node, and the alert names it.
@@ -215,5 +218,9 @@ function chooseInCluster(nodes: readonly RankedNode[], holder: Holder): void {
   const closest = highest(important, ofCluster, ({ danger }) => -comparableDistance(danger));
   const inCluster = { among: nodes.flatMap((node) => node.pods), most: mostHeld.cluster };
   admit(holder, { reason: 'orderInCluster', chosen: closest.map(({ ranked }) => ranked), ...inCluster });
-  admit(holder, { reason: 'sizingInCluster', chosen: highest(inCluster.among, ofCluster, excessOf), ...inCluster });
+  admit(holder, {
+    reason: 'sizingInCluster',
+    chosen: highest(inCluster.among, ofCluster, excessOf),
+    ...inCluster,
+  });
 }

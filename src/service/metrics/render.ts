@@ -90,7 +90,7 @@ export function* renderSnapshot(
     text,
   );
   yield* renderGauges(
-    enabledGauges(atRisk ? compactNodeGauges : nodeGauges, disabled),
+    enabledGauges(atRisk ? compactNodeGauges(atRisk) : nodeGauges, disabled),
     nodes,
     ({ node: { cluster, name } }) => within(cluster, { node: name }),
     text,

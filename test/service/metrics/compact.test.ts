@@ -49,10 +49,14 @@ describe('--metrics.compact', () => {
   });
 
   it('omits the classic series, and what --metrics.disable and --metrics.max-rank omit', () => {
-    const series = startCompact(2, ['evictrank_pod_priority', 'evictrank_workload_memory_total_usage_bytes'])(calm);
+    const series = startCompact(2, ['evictrank_pod_priority', 'evictrank_workload_memory_total_usage_bytes'])(
+      calm,
+    );
     expect(podsWith(series, 'comparator_group')).toEqual(['p0', 'p1']);
     expect(podsWith(series, 'memory_usage_bytes')).toEqual(['p0', 'p1']);
-    expect(series.join('\n')).not.toMatch(/^(pod_priority|workload_memory_total_usage|priority_pods|pod_memory_over)/m);
+    expect(series.join('\n')).not.toMatch(
+      /^(pod_priority|workload_memory_total_usage|priority_pods|pod_memory_over)/m,
+    );
     expect(series.join('\n')).toMatch(/^workload_memory_total_request_bytes/m);
   });
 
@@ -74,12 +78,21 @@ describe('--metrics.compact', () => {
   };
   it.each<[string, Border]>([
     ['the first place', (noise) => ({ pod: (i) => (i < 3 ? { usageBytes: 170 + 5 * noise() } : {}) })],
-    ['the third largest', (noise) => ({ pod: (i) => (i >= 2 && i < 5 ? { usageBytes: 147 + noise() } : {}) })],
+    [
+      'the third largest',
+      (noise) => ({ pod: (i) => (i >= 2 && i < 5 ? { usageBytes: 147 + noise() } : {}) }),
+    ],
     [
       'the request of an important pod',
-      (noise) => ({ pod: (i) => (i < 2 ? { priority: 1000, usageBytes: 200 + noise() } : {}), peak: () => 201 }),
+      (noise) => ({
+        pod: (i) => (i < 2 ? { priority: 1000, usageBytes: 200 + noise() } : {}),
+        peak: () => 201,
+      }),
     ],
-    ['the request, at the peak', (noise) => ({ pod: () => ({}), peak: (i) => (i > 27 ? 200 + noise() : 160) })],
+    [
+      'the request, at the peak',
+      (noise) => ({ pod: () => ({}), peak: (i) => (i > 27 ? 200 + noise() : 160) }),
+    ],
     ['a tight node', (noise) => ({ pod: () => ({}), workingSetBytes: 950_000 - 100 + 50 * noise() })],
   ])('has no series that comes and goes while usage hovers at %s', (_, border) => {
     const random = randomFrom(54);
@@ -92,7 +105,9 @@ describe('--metrics.compact', () => {
       // A group or a danger is a state, which has to change as it does without the setting.
       return scrape(snapshot, minute).filter((one) => /^pod_(?!comparator_group|danger)/.test(one));
     });
-    const ended = scrapes.flatMap((series, i) => series.filter((one) => scrapes[i + 1]?.includes(one) === false));
+    const ended = scrapes.flatMap((series, i) =>
+      series.filter((one) => scrapes[i + 1]?.includes(one) === false),
+    );
     expect(ended).toEqual([]);
     expect(podsWith(scrapes.flat(), 'memory_request_bytes')).not.toContain('p20');
   });
@@ -109,7 +124,9 @@ describe('--metrics.compact', () => {
       const series = scrape(snapshotOf([nodeOf({ ...roomy, pods })], { peaks }), minute);
       const over = pods.filter(({ usageBytes = 0 }) => usageBytes > 200).map(({ name }) => name);
       expect(podsWith(series, 'info').some((name) => over.includes(name ?? ''))).toBe(true);
-      expect(podsWith(series, 'eviction_distance_bytes').length).toBeLessThanOrEqual(mostHeld.cluster + mostHeld.node);
+      expect(podsWith(series, 'eviction_distance_bytes').length).toBeLessThanOrEqual(
+        mostHeld.cluster + mostHeld.node,
+      );
       expect(series.length).toBeLessThan(5 * names.length);
     }
   });

@@ -272,11 +272,17 @@ spec:
     - name: evictrank-recording
       rules:
         - record: namespace:evictrank_pod_memory_request_bytes:sum
-          expr: sum by (cluster, namespace) (max by (cluster, namespace, pod, node) (evictrank_pod_memory_request_bytes))
+          expr: |-
+            sum by (cluster, namespace) (max by (cluster, namespace, pod, node) (evictrank_pod_memory_request_bytes))
+            unless on (cluster) evictrank_metrics_compact
         - record: namespace:evictrank_pod_memory_usage_bytes:sum
-          expr: sum by (cluster, namespace) (max by (cluster, namespace, pod, node) (evictrank_pod_memory_usage_bytes))
+          expr: |-
+            sum by (cluster, namespace) (max by (cluster, namespace, pod, node) (evictrank_pod_memory_usage_bytes))
+            unless on (cluster) evictrank_metrics_compact
         - record: namespace:evictrank_pod_memory_peak_bytes:sum
-          expr: sum by (cluster, namespace) (max by (cluster, namespace, pod, node) (evictrank_pod_memory_peak_bytes))
+          expr: |-
+            sum by (cluster, namespace) (max by (cluster, namespace, pod, node) (evictrank_pod_memory_peak_bytes))
+            unless on (cluster) evictrank_metrics_compact
         - record: namespace:evictrank_pod_exceeds_request:sum
           expr: sum by (cluster, namespace) (max by (cluster, namespace, pod, node) (evictrank_pod_comparator_group{basis="now",group="exceeds_request"}))
         - record: node:evictrank_node_eviction_headroom:ratio

@@ -30,3 +30,6 @@
 - evictrank_workload_time_over_request_ratio
 - evictrank_workload_memory_peak_request_ratio
 - evictrank_workload_replicas
+- evictrank_workload_memory_total_usage_bytes
+- evictrank_workload_memory_total_request_bytes
+- evictrank_workload_memory_total_excess_bytes

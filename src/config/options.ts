@@ -152,6 +152,10 @@ export const options = {
     schema: schema.duration({ min: '1s', max: '1h' }),
     help: 'Maximum time from a request to the last byte of its response. Raise it for scrapers on slow connections.',
   }),
+  metricsCompact: flagOption({
+    flag: 'metrics.compact',
+    help: 'Export a rank and a group for every pod, and other pod metrics only for pods at risk: a third of the series. The same default alerts fire. Implies --metrics.disable=classic.',
+  }),
   metricsDisable: option({
     flag: 'metrics.disable',
     value: 'NAME,…',

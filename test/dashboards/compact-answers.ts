@@ -62,7 +62,9 @@ export function compactAnswers(storeOf: () => Store): void {
       if (histories.includes(title)) continue;
       // The others read the same series in both settings, and `topk` would take any of those that are tied.
       if (!targets.some(({ expr }) => /evictrank_(pod_|node_disk_eviction_rank)/.test(expr))) continue;
-      const answers = await Promise.all(targets.map(({ expr }) => both({ expr, instant: true }, { ...choices, node })));
+      const answers = await Promise.all(
+        targets.map(({ expr }) => both({ expr, instant: true }, { ...choices, node })),
+      );
       const list = lists[title];
       const [sorting = []] = answers[targets.findIndex(({ refId }) => refId === list?.by)] ?? [];
       const sign = list?.first === 'lowest' ? 1 : -1;
@@ -79,7 +81,8 @@ export function compactAnswers(storeOf: () => Store): void {
         expect.soft(compared(compact), place).toEqual(compared(all));
         // The query with the labels of "Pods" has no amounts to show.
         const amounts = compact.filter(({ metric }) => metric.qos_class === undefined);
-        if (list !== undefined) expect.soft(linesOf(all), place).toEqual(expect.arrayContaining(linesOf(amounts)));
+        if (list !== undefined)
+          expect.soft(linesOf(all), place).toEqual(expect.arrayContaining(linesOf(amounts)));
       }
     }
   });

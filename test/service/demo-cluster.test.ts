@@ -105,7 +105,7 @@ describe('the service on the demo cluster', () => {
   });
 
   it('exports every rank, and valid totals, with --metrics.compact', async ({ onTestFinished }) => {
-    const compact = await startTestService(prometheus.url, { flags: [...flags, '--metrics.compact'] });
+    const compact = await startTestService(prometheus.url, { flags: [...flags, '--metrics.compact=true'] });
     onTestFinished(async () => {
       await compact.stop();
     });

@@ -20,7 +20,7 @@ export async function compareWith(
   const contenders = [
     { name: commit, program: buildCommit(commit, say) },
     { name: 'this clone' },
-    { name: 'this clone, compact', flags: ['--metrics.compact'] },
+    { name: 'this clone, compact', flags: ['--metrics.compact=true'] },
   ];
   return { ...size, figures: await measureInTurns(contenders, size, { rounds, say }) };
 }

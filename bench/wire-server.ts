@@ -4,7 +4,7 @@ import { pipeline } from 'node:stream/promises';
 import { isDeepStrictEqual, parseArgs } from 'node:util';
 import { createGzip } from 'node:zlib';
 import { groupBy } from '../src/foundation/maps.ts';
-import { briefPods, lastingPods, makeCluster } from './cluster.ts';
+import { type BenchPod, briefPods, lastingPods, makeCluster } from './cluster.ts';
 import { measureParsing } from './floor.ts';
 import { matrixBody, ruleFor, vectorHead, vectorRows, vectorTail, wireRules } from './wire-answers.ts';
 import { serveKubernetes } from './wire-kubernetes.ts';
@@ -49,6 +49,17 @@ export async function run(args: string[]): Promise<void> {
     return JSON.stringify(measureParsing(answers.map((parts) => Buffer.concat(parts))));
   }
 
+  /** Only new pods are queried by uid. The exporter of disk usage names the node. Undefined if the query is about all pods. */
+  function podsNamedIn(query: string, brief: readonly BenchPod[]): readonly BenchPod[] | undefined {
+    const names = /(?:pod|uid|node_name)=~?"([^"]+)"/.exec(query)?.[1]?.replaceAll('\\', '').split('|');
+    if (names === undefined) return undefined;
+    const named = new Set(names);
+    return [
+      ...names.flatMap((name) => byName.get(name) ?? byNode.get(name) ?? []),
+      ...brief.filter(({ name, uid, node }) => [name, uid, node].some((one) => named.has(one))),
+    ];
+  }
+
   async function answer(request: IncomingMessage, response: ServerResponse): Promise<void> {
     if (request.method === 'GET') {
       const [path, query] = (request.url ?? '').split('?');
@@ -63,7 +74,8 @@ export async function run(args: string[]): Promise<void> {
     response.setHeader('Content-Encoding', 'gzip');
     if (request.url === '/api/v1/query_range') {
       const [startMs, endMs] = ['start', 'end'].map((name) => Number(form.get(name)) * 1000);
-      const pieces = matrixBody(cluster, { startMs: startMs ?? 0, endMs: endMs ?? 0 });
+      const pods = podsNamedIn(query, []) ?? cluster.pods;
+      const pieces = matrixBody({ ...cluster, pods }, { startMs: startMs ?? 0, endMs: endMs ?? 0 });
       await pipeline(Readable.from(pieces), createGzip({ level: 1 }), response);
       return;
     }
@@ -74,15 +86,9 @@ export async function run(args: string[]): Promise<void> {
     // Earlier times get other values, so that some nodes grow.
     const turn = refreshes.length + Number(timeMs !== refreshes.at(-1)?.timeMs);
     const brief = briefPods(cluster, timeMs);
-    // Only new pods are queried by uid. The exporter of disk usage names the node.
-    const names = /(?:pod|uid|node_name)=~?"([^"]+)"/.exec(query)?.[1]?.replaceAll('\\', '').split('|');
-    const named = new Set(names);
-    const asked = names && [
-      ...names.flatMap((name) => byName.get(name) ?? byNode.get(name) ?? []),
-      ...brief.pods.filter(({ name, uid, node }) => [name, uid, node].some((one) => named.has(one))),
-    ];
+    const asked = podsNamedIn(query, brief.pods);
     const rows = rule?.rows({ ...brief, pods: asked ?? brief.pods }, timeMs) ?? [];
-    const lastingRows = names === undefined ? (bodies[turn % bodies.length] ?? nothing) : nothing;
+    const lastingRows = asked === undefined ? (bodies[turn % bodies.length] ?? nothing) : nothing;
     const separator = lastingRows.length > 0 ? ',' : '';
     const rest = await packed([...vectorRows(rows, timeMs, separator), vectorTail]);
     refreshes.at(-1)?.answers.push([head, lastingRows, rest]);

@@ -20,6 +20,21 @@ export function ownerText({ cluster, namespace, workload }: Omit<OwnedPod, 'name
   return workloadText({ cluster, namespace, kind: workload.kind, name: workload.name });
 }
 
+export type OwnerTextOf = typeof ownerText;
+
+/** `ownerText` for many pods. Most pods of a workload share one object, which is faster to look up than a new string. */
+export function ownerTextLookup(): OwnerTextOf {
+  const known = new Map<WorkloadRef, Omit<OwnedPod, 'name'> & { readonly text: string }>();
+  return (pod) => {
+    const { cluster, namespace, workload } = pod;
+    const last = known.get(workload);
+    if (last?.namespace === namespace && last.cluster === cluster) return last.text;
+    const text = ownerText(pod);
+    known.set(workload, { cluster, namespace, workload, text });
+    return text;
+  };
+}
+
 /**
  * Finds the top controller of a pod, or the pod itself. Pods of one workload share one object, which makes comparisons
  * fast.

@@ -1,8 +1,8 @@
 import type { Cluster } from '../cluster/cluster.ts';
-import { joinKey } from '../cluster/keys.ts';
-import type { Pod, WorkloadKey, WorkloadRef } from '../cluster/pod.ts';
-import { workloadText } from '../cluster/workload.ts';
+import type { Pod, WorkloadKey } from '../cluster/pod.ts';
+import { ownerTextLookup, workloadText } from '../cluster/workload.ts';
 import type { WorkloadException } from '../config/exception-settings.ts';
+import { valueAt } from '../foundation/maps.ts';
 import { extend } from '../foundation/objects.ts';
 import type { Steps } from '../foundation/steps.ts';
 import { compareText } from '../foundation/text.ts';
@@ -50,16 +50,10 @@ export function* summarizeWorkloads(
   rule: SizingRule,
 ): Steps<WorkloadSummary[]> {
   const tallies = new Map<string, Tally>();
-  // Most pods of a workload share one object, which is faster to look up than a string.
-  const byObject = new Map<WorkloadRef, Tally>();
+  const keyOf = ownerTextLookup();
   for (const { pods } of nodes) {
     for (const ranked of pods) {
-      const { pod } = ranked;
-      let tally = byObject.get(pod.workload);
-      if (tally?.workload.namespace !== pod.namespace || tally.workload.cluster !== pod.cluster) {
-        tally = tallyOf(pod, tallies);
-        byObject.set(pod.workload, tally);
-      }
+      const tally = valueAt(tallies, keyOf(ranked.pod), () => emptyTally(ranked.pod));
       count(tally, ranked);
     }
   }
@@ -76,9 +70,8 @@ export function* summarizeWorkloads(
   return summaries.sort((a, b) => compareWorkloads(a.workload, b.workload));
 }
 
-function tallyOf({ cluster, namespace, workload, isStatic }: Pod, tallies: Map<string, Tally>): Tally {
-  const key = joinKey(cluster, namespace, workload.kind, workload.name);
-  const tally = tallies.get(key) ?? {
+function emptyTally({ cluster, namespace, workload, isStatic }: Pod): Tally {
+  return {
     workload: { cluster, namespace, ...workload },
     isStatic,
     replicas: 0,
@@ -86,8 +79,6 @@ function tallyOf({ cluster, namespace, workload, isStatic }: Pod, tallies: Map<s
     requestBytes: undefined,
     podPeaks: [0, 0],
   };
-  tallies.set(key, tally);
-  return tally;
 }
 
 function count(

@@ -1,10 +1,9 @@
 /** Adds CPU to the snapshots of the service, for its count of spare nodes. */
 
 import { joinKey } from '../cluster/keys.ts';
-import type { WorkloadRef } from '../cluster/pod.ts';
 import { type PodScheduling, restrictionScheduling, type SchedulingFacts } from '../cluster/scheduling.ts';
 import { nodesWithCpu, schedulingWithCpu } from '../cluster/scheduling-series.ts';
-import { ownerText } from '../cluster/workload.ts';
+import { ownerText, ownerTextLookup } from '../cluster/workload.ts';
 import { valueAt } from '../foundation/maps.ts';
 import { allAtOnce, type Rota } from '../foundation/rota.ts';
 import { finishInTurns, type Steps } from '../foundation/steps.ts';
@@ -78,8 +77,6 @@ function* largestRequests({ nodes }: Snapshot, facts: SchedulingFacts): Steps<Wo
 }
 
 function podLookup(workloads: WorkloadCpu): SchedulingFacts['ofPod'] {
-  // Most pods of a workload share one object, which is faster to look up than a string.
-  const byObject = new Map<WorkloadRef, PodScheduling>();
-  return (pod) =>
-    valueAt(byObject, pod.workload, () => workloads.get(ownerText(pod)) ?? restrictionScheduling.ofPod(pod));
+  const keyOf = ownerTextLookup();
+  return (pod) => workloads.get(keyOf(pod)) ?? restrictionScheduling.ofPod(pod);
 }

@@ -1,6 +1,7 @@
 import { setImmediate as nextTurn } from 'node:timers/promises';
 import { joinKey } from '../cluster/keys.ts';
 import { type InputProblem, problem } from '../cluster/problem.ts';
+import { ownerTextLookup } from '../cluster/workload.ts';
 import { describeError } from '../foundation/errors.ts';
 import { type Logger, silentLogger } from '../foundation/logger.ts';
 import type { Backend } from '../inputs/ask-in-parts.ts';
@@ -76,9 +77,10 @@ export function createHourlyWindow(deps: HourlyWindowDeps): RestorableWindowKeep
     const runningHour = Math.floor(evaluatedAtMs / hourMs) + 1;
     rows.moveTo(runningHour);
     const living = new Map<WindowPod, PeakRow>();
+    const workloadKeyOf = ownerTextLookup();
     for (const [i, pod] of refresh.pods.entries()) {
       if (i % podsAtOnce === 0) await nextTurn();
-      living.set(pod, rows.livingRow(pod));
+      living.set(pod, rows.livingRow(pod, workloadKeyOf(pod)));
     }
     own.follow(living, rows);
     const over = { first: runningHour - hoursKept + 1, last: lastCompleteHour(evaluatedAtMs) };

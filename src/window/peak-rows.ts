@@ -99,10 +99,10 @@ export function createPeakRows(hoursKept: number) {
         hours.fill(Number.NaN, Math.max(0, hoursKept - distance));
       }
     },
-    livingRow(pod: OwnedPod): PeakRow {
+    livingRow(pod: OwnedPod, workloadKey = ownerText(pod)): PeakRow {
       const key = joinKey(pod.cluster, pod.namespace, pod.name);
       const row = valueAt(pods, key, () => createRow(mayNameReturn(pod.workload.kind)));
-      row.workload = workloadRow(ownerText(pod));
+      row.workload = workloadRow(workloadKey);
       return row;
     },
     /** The row of a deleted pod. If its name can't return, this is the row of its workload. */

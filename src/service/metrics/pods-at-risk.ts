@@ -6,7 +6,9 @@ import {
   type PodInDanger,
 } from '../../advice/nearest-danger.ts';
 import { importantPriority } from '../../advice/node-state.ts';
+import { NameMap } from '../../cluster/name-map.ts';
 import type { Pod } from '../../cluster/pod.ts';
+import { ownerTextLookup } from '../../cluster/workload.ts';
 import { groupBy } from '../../foundation/maps.ts';
 import { isCriticalPod } from '../../kubelet/critical.ts';
 import type { RankedNode, RankedPod, Snapshot } from '../../ranking/snapshot.ts';
@@ -55,19 +57,23 @@ const reasonsFor: Readonly<Record<Detail, readonly Reason[]>> = {
 /** When each reason of a pod ends. */
 type Ends = Partial<Record<Reason, number>>;
 
+/** By name, so that it holds for the next snapshot, and for a pod that returns. */
+interface Remembered extends Pick<Pod, 'cluster' | 'namespace' | 'name'> {
+  readonly ends: Ends;
+}
+
 interface Holder extends Pick<PodsAtRisk, 'has'> {
+  readonly remembered: readonly Remembered[];
   isHeld(ranked: RankedPod, reason: Reason): boolean;
   hold(ranked: RankedPod, reason: Reason): void;
 }
 
 export function createPodChooser(): ChoosePods {
-  const remembered = new Map<string, Ends>();
+  let remembered: readonly Remembered[] = [];
   return ({ evaluatedAtMs }, nodes) => {
     const pods = nodes.flatMap(({ ranked }) => ranked.pods);
     const holder = holderAt(evaluatedAtMs, pods, remembered);
-    const workloads = [...groupBy(pods, ({ pod }) => workloadKeyOf(pod)).values()].filter(
-      (some): some is [RankedPod, ...RankedPod[]] => some.length > 0,
-    );
+    const workloads = byWorkload(pods);
     const clusters = groupBy(
       nodes.map(({ ranked }) => ranked),
       ({ node }) => node.cluster ?? '',
@@ -75,25 +81,31 @@ export function createPodChooser(): ChoosePods {
     for (const node of nodes) chooseOnNode(node, holder);
     for (const replicas of workloads) chooseInWorkload(replicas, holder);
     for (const cluster of clusters.values()) chooseInCluster(cluster, holder);
+    remembered = holder.remembered;
     return { has: holder.has, workloads };
   };
 }
 
-const podKeyOf = ({ cluster = '', namespace, name }: Pod): string => `${cluster}/${namespace}/${name}`;
-const workloadKeyOf = ({ cluster = '', namespace, workload }: Pod): string =>
-  `${cluster}/${namespace}/${workload.kind}/${workload.name}`;
+function byWorkload(pods: readonly RankedPod[]): readonly Replicas[] {
+  const keyOf = ownerTextLookup();
+  return [...groupBy(pods, ({ pod }) => keyOf(pod)).values()].filter(
+    (some): some is [RankedPod, ...RankedPod[]] => some.length > 0,
+  );
+}
 
-function holderAt(nowMs: number, pods: readonly RankedPod[], remembered: Map<string, Ends>): Holder {
-  for (const [key, ends] of remembered) {
-    if (Math.max(...Object.values(ends)) <= nowMs) remembered.delete(key);
-  }
+function holderAt(nowMs: number, pods: readonly RankedPod[], earlier: readonly Remembered[]): Holder {
+  const remembered = earlier.filter(({ ends }) => Object.values(ends).some((endMs) => endMs > nowMs));
+  const byName = new NameMap<Ends>();
+  for (const { cluster, namespace, name, ends } of remembered)
+    byName.within(cluster, namespace).set(name, ends);
   const held = new Map<RankedPod, Ends>();
   for (const ranked of pods) {
-    const ends = remembered.get(podKeyOf(ranked.pod));
+    const ends = byName.get(ranked.pod.cluster, ranked.pod.namespace, ranked.pod.name);
     if (ends !== undefined) held.set(ranked, ends);
   }
   const isHeld = (ranked: RankedPod, reason: Reason): boolean => (held.get(ranked)?.[reason] ?? 0) > nowMs;
   return {
+    remembered,
     isHeld,
     has: (ranked, detail) =>
       held.has(ranked) &&
@@ -103,7 +115,8 @@ function holderAt(nowMs: number, pods: readonly RankedPod[], remembered: Map<str
       if (ends === undefined) {
         ends = {};
         held.set(ranked, ends);
-        remembered.set(podKeyOf(ranked.pod), ends);
+        const { cluster, namespace, name } = ranked.pod;
+        remembered.push({ cluster, namespace, name, ends });
       }
       ends[reason] = nowMs + holdMs;
     },

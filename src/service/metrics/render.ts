@@ -1,6 +1,6 @@
 import type { NearMemoryLimit } from '../../cluster/memory-limits.ts';
+import type { WorkloadKey } from '../../cluster/pod.ts';
 import { groupBy } from '../../foundation/maps.ts';
-import { extend } from '../../foundation/objects.ts';
 import type { Labels } from '../../prometheus/client.ts';
 import { kernelOrder } from '../../ranking/kernel-order.ts';
 import { isEvictionOff } from '../../ranking/memory-eviction.ts';
@@ -23,7 +23,7 @@ import { type PackedText, packText } from './packed-text.ts';
 import { podGauges } from './pod-gauges.ts';
 import type { ChoosePods } from './pods-at-risk.ts';
 import { TextWriter } from './text-writer.ts';
-import { workloadGauges } from './workload-gauges.ts';
+import { workloadGaugesFor } from './workload-gauges.ts';
 
 /** `renderSnapshot`, compressed. */
 export function packSnapshot(
@@ -55,6 +55,8 @@ export function* renderSnapshot(
     hasClusterLabel ? { cluster: cluster ?? '', ...labels } : labels;
   const labelsOfPod = ({ pod: { cluster, namespace, name, node } }: Pick<RankedPod, 'pod'>): Labels =>
     within(cluster, { namespace, pod: name, node });
+  const labelsOfWorkload = ({ cluster, namespace, kind, name }: WorkloadKey): Labels =>
+    within(cluster, { namespace, workload_kind: kind, workload: name });
   const dangers = withDangers(nodes);
   const atRisk = choosePods?.(snapshot, dangers);
   const disabled = atRisk ? [...disabledNames, classic] : disabledNames;
@@ -96,21 +98,16 @@ export function* renderSnapshot(
     text,
   );
   yield* renderGauges(
-    enabledGauges(workloadGauges, disabled),
-    workloads.map((summary) => extend(summary, { windowHours: snapshot.windowSeconds / 3600 })),
-    ({ workload: { cluster, namespace, kind, name } }) =>
-      within(cluster, { namespace, workload_kind: kind, workload: name }),
+    enabledGauges(workloadGaugesFor(snapshot.windowSeconds), disabled),
+    workloads,
+    ({ workload }) => labelsOfWorkload(workload),
     text,
   );
   if (atRisk) {
     yield* renderGauges(
       enabledGauges(compactWorkloadGauges, disabled),
       atRisk.workloads,
-      ([
-        {
-          pod: { cluster, namespace, workload },
-        },
-      ]) => within(cluster, { namespace, workload_kind: workload.kind, workload: workload.name }),
+      ([{ pod }]) => labelsOfWorkload({ cluster: pod.cluster, namespace: pod.namespace, ...pod.workload }),
       text,
     );
   }
@@ -140,7 +137,8 @@ export function* renderGauges<Subject>(
   const encoded = new TextWriter({ expectedLength: subjects.length * usualLabelsLength });
   const starts = new Uint32Array(subjects.length + 1);
   let metricName = new TextWriter();
-  let own: readonly string[] = [];
+  /** What comes before the value of each own label: `basis="`, then `",group="`. */
+  let prefixes: readonly string[] = [];
   let index = 0;
   const add = (value: number | undefined, ...values: readonly string[]): void => {
     if (value === undefined) return;
@@ -148,9 +146,15 @@ export function* renderGauges<Subject>(
     const end = starts[index + 1] as number;
     text.addPart(metricName, 0, metricName.length);
     text.addPart(encoded, start, end);
-    for (let i = 0; i < own.length; i++)
-      addLabel(text, own[i] as string, values[i] ?? '', i === 0 && start === end);
-    text.addAscii(own.length > 0 || end > start ? '} ' : ' ');
+    if (prefixes.length === 0) text.addAscii(start === end ? ' ' : '} ');
+    else {
+      text.addAscii(start === end ? '{' : ',');
+      for (let i = 0; i < prefixes.length; i++) {
+        text.addAscii(prefixes[i] as string);
+        text.addLabelValue(values[i] ?? '');
+      }
+      text.addAscii('"} ');
+    }
     text.addNumber(value);
     text.addAscii('\n');
   };
@@ -158,7 +162,8 @@ export function* renderGauges<Subject>(
     text.add(`# HELP ${name} ${help}\n# TYPE ${name} gauge\n`);
     metricName = new TextWriter();
     metricName.add(name);
-    own = ownLabels;
+    // `join` makes a flat string, whose characters are faster to read than those of a sum.
+    prefixes = ownLabels.map((label, i) => [i === 0 ? '' : '",', label, '="'].join(''));
     // Without an iterator, which would allocate an object for each of a million samples.
     for (index = 0; index < subjects.length; index++) {
       const subject = subjects[index] as Subject;
@@ -178,15 +183,13 @@ export function* renderGauges<Subject>(
 /** Leaves the brace open. */
 function addLabels(text: TextWriter, labels: Labels): void {
   const start = text.length;
-  for (const name in labels) addLabel(text, name, labels[name] as string, text.length === start);
-}
-
-function addLabel(text: TextWriter, name: string, value: string, isFirst: boolean): void {
-  text.addAscii(isFirst ? '{' : ',');
-  text.addAscii(name);
-  text.addAscii('="');
-  text.addLabelValue(value);
-  text.addAscii('"');
+  for (const name in labels) {
+    text.addAscii(text.length === start ? '{' : ',');
+    text.addAscii(name);
+    text.addAscii('="');
+    text.addLabelValue(labels[name] as string);
+    text.addAscii('"');
+  }
 }
 
 function isExported({ now, peak }: RankedPod, maxRank: number): boolean {

@@ -1,12 +1,8 @@
 import type { WorkloadSummary } from '../../ranking/snapshot.ts';
 import { limitToRaise } from '../../sizing/limit-to-raise.ts';
-import { gaugesOf, shortened } from './gauge.ts';
+import { type Gauge, gaugesOf, shortened } from './gauge.ts';
 
-const workload = gaugesOf<WorkloadSummary & { readonly windowHours: number }>(
-  'namespace',
-  'workload_kind',
-  'workload',
-);
+const workload = gaugesOf<WorkloadSummary>('namespace', 'workload_kind', 'workload');
 
 function peakRequestRatio({ hourly, requestBytes }: WorkloadSummary): number | undefined {
   if (hourly?.timeOverRequestRatio === undefined || !requestBytes) return undefined;
@@ -14,6 +10,19 @@ function peakRequestRatio({ hourly, requestBytes }: WorkloadSummary): number | u
   return hadOtherRequests ? hourly.peakRequestRatio : hourly.peakBytes / requestBytes;
 }
 
+function windowCoverage(windowHours: number): Gauge<WorkloadSummary> {
+  return workload({
+    name: 'evictrank_workload_window_coverage_ratio',
+    help: 'Share of the hours of the window in which the memory usage of the workload is known.',
+    samples: ({ hourly }, add) => add(hourly && shortened(Math.min(1, hourly.observedHours / windowHours))),
+  });
+}
+
+export function workloadGaugesFor(windowSeconds: number): typeof workloadGauges {
+  return { ...workloadGauges, workloadWindowCoverage: windowCoverage(windowSeconds / 3600) };
+}
+
+/** For the default window. */
 export const workloadGauges = {
   workloadMemoryPeak: workload({
     name: 'evictrank_workload_memory_peak_bytes',
@@ -50,12 +59,7 @@ export const workloadGauges = {
       if (exception?.capBytes !== undefined) add(1, 'cap');
     },
   }),
-  workloadWindowCoverage: workload({
-    name: 'evictrank_workload_window_coverage_ratio',
-    help: 'Share of the hours of the window in which the memory usage of the workload is known.',
-    samples: ({ hourly, windowHours }, add) =>
-      add(hourly && shortened(Math.min(1, hourly.observedHours / windowHours))),
-  }),
+  workloadWindowCoverage: windowCoverage(7 * 24),
   workloadTimeOverRequest: workload({
     name: 'evictrank_workload_time_over_request_ratio',
     help: 'Share of the hours with data in which a pod of the workload exceeded its request of that hour, replaced pods included.',

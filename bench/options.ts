@@ -9,23 +9,26 @@ function benchmark(name: string, description: string): Command {
     .exitOverride((error) => process.exit(error.exitCode === 0 ? 0 : 2));
 }
 
+/** In a smaller cluster, the special cases of the demo exceed the budgets. Prometheus holds the whole history in memory. */
+export const systemPods = { least: 1_000, usual: 3_000, most: 20_000 } as const;
+
 export interface SuiteOptions {
   readonly json?: string;
   readonly pods?: number;
   readonly nodes?: number;
   readonly refreshes: number;
   readonly withoutPrometheus: boolean;
-  readonly only?: 'service' | 'commands';
+  readonly only?: 'service' | 'commands' | 'system';
 }
 
 export function readSuiteOptions(args: readonly string[]): SuiteOptions {
   const command = benchmark(
     'bench',
-    'Measures the window, the refresh and the commands, and compares them with their budgets. Exit code 1 if one is exceeded.',
+    'Measures the window, the refresh, the commands and the load on Prometheus, and compares them with their budgets. Exit code 1 if one is exceeded.',
   )
     .option(
       '--pods <N>',
-      'only the service, with one cluster of that size (default: 10000, then 150000)',
+      `only the service, with one cluster of that size (default: 10000, then 150000); with --only system, its size (default: ${systemPods.usual})`,
       wholeNumber(1, 150_000),
     )
     .option('--nodes <N>', 'nodes of the cluster of --pods (default: one for 30 pods)', wholeNumber(1, 5_000))
@@ -35,13 +38,21 @@ export function readSuiteOptions(args: readonly string[]): SuiteOptions {
       wholeNumber(1, 1_000),
       3,
     )
-    .option('--without-prometheus', 'leave out the window on a real Prometheus', false)
-    .addOption(new Option('--only <PART>', 'only this part').choices(['service', 'commands']))
+    .option('--without-prometheus', 'leave out the parts that need a real Prometheus', false)
+    .addOption(new Option('--only <PART>', 'only this part').choices(['service', 'commands', 'system']))
     .parse(args, { from: 'user' });
   const options = command.opts<SuiteOptions>();
   if (options.nodes !== undefined && options.pods === undefined) command.error('error: --nodes needs --pods');
   if (options.only === 'commands' && options.pods !== undefined)
-    command.error('error: --pods applies only to the service');
+    command.error('error: --pods applies only to the service and the system');
+  if (options.only === 'system') {
+    if (options.withoutPrometheus) command.error('error: --only system needs Prometheus');
+    if (options.nodes !== undefined) command.error('error: --nodes applies only to the service');
+    if (options.pods !== undefined && (options.pods < systemPods.least || options.pods > systemPods.most))
+      command.error(
+        `error: with --only system, --pods must be from ${systemPods.least} to ${systemPods.most}`,
+      );
+  }
   return options;
 }
 

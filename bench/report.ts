@@ -28,9 +28,9 @@ export function table(titles: Line, lines: readonly Line[]): string {
   return textTable(columns, lines, plain).join('\n');
 }
 
-const seconds = (value: number): string => `${value.toFixed(value < 10 ? 2 : 1)} s`;
+export const seconds = (value: number): string => `${value.toFixed(value < 10 ? 2 : 1)} s`;
 const milliseconds = (value: number): string => `${value.toFixed(1)} ms`;
-const count = (value: number): string => value.toLocaleString('en-US');
+export const count = (value: number): string => value.toLocaleString('en-US');
 
 export function windowTable(cost: WindowCost): string {
   const line = (name: string, { samples, seconds: spent }: WindowCost['backfill']): Line => [

@@ -2,10 +2,12 @@ import { writeFile } from 'node:fs/promises';
 import { judge } from './budgets.ts';
 import { measureCommands } from './commands/measure.ts';
 import { commandTable, judgeCommands } from './commands/verdicts.ts';
-import { readSuiteOptions } from './options.ts';
+import { readSuiteOptions, systemPods } from './options.ts';
 import { measureRefreshes, type RefreshFigures } from './refresh-run.ts';
 import { describeMachine, refreshTable, verdictTable, windowTable } from './report.ts';
 import type { ClusterSize } from './start-wire-server.ts';
+import { measureSystem } from './system/measure.ts';
+import { judgeSystem, systemTables } from './system/verdicts.ts';
 import { measureWindowCost } from './window-cost.ts';
 
 const podsPerNode = 30;
@@ -24,8 +26,10 @@ export async function run(args: string[]): Promise<void> {
   const { pods, nodes, refreshes, json, withoutPrometheus, only } = readSuiteOptions(args);
   const say = (line: string): void => console.error(line);
   const sizes = pods === undefined ? defaultSizes : [{ pods, nodes: nodes ?? Math.ceil(pods / podsPerNode) }];
-  const hasService = only !== 'commands';
-  const hasCommands = only !== 'service' && pods === undefined;
+  const hasService = only === undefined || only === 'service';
+  const isWhole = only === undefined && pods === undefined;
+  const hasCommands = isWhole || only === 'commands';
+  const hasSystem = (isWhole && !withoutPrometheus) || only === 'system';
 
   const machine = describeMachine();
   const window = withoutPrometheus || !hasService ? undefined : await measureWindowCost(windowSize, say);
@@ -35,7 +39,12 @@ export async function run(args: string[]): Promise<void> {
     runs.push(await measureRefreshes(size, { refreshes, say }));
   }
   const commands = hasCommands ? await measureCommands(say) : undefined;
-  const verdicts = [...judge({ window, largest: runs.at(-1) }), ...(commands ? judgeCommands(commands) : [])];
+  const system = hasSystem ? await measureSystem(pods ?? systemPods.usual, say) : undefined;
+  const verdicts = [
+    ...judge({ window, largest: runs.at(-1) }),
+    ...(commands ? judgeCommands(commands) : []),
+    ...(system ? judgeSystem(system) : []),
+  ];
 
   console.log(machine);
   if (window !== undefined)
@@ -45,9 +54,13 @@ export async function run(args: string[]): Promise<void> {
       `\nA local server answers as Prometheus and Kubernetes would for such a cluster:\n\n${refreshTable(runs)}`,
     );
   if (commands !== undefined) console.log(`\n${commandTable(commands)}`);
+  if (system !== undefined) console.log(`\n${systemTables(system)}`);
   console.log(`\n${verdictTable(verdicts)}`);
   if (json !== undefined) {
-    await writeFile(json, `${JSON.stringify({ machine, window, runs, commands, verdicts }, null, 2)}\n`);
+    await writeFile(
+      json,
+      `${JSON.stringify({ machine, window, runs, commands, system, verdicts }, null, 2)}\n`,
+    );
   }
   if (verdicts.some(({ isMet }) => !isMet)) process.exitCode = 1;
 }

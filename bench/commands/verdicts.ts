@@ -46,6 +46,5 @@ export function commandTable({ commands }: CommandFigures): string {
     ),
     ...(['cpuSeconds', 'peakRssBytes'] as const).map((field) => `${growthOf(one, field).toFixed(1)} ×`),
   ]);
-  return `${table(['command', 'source', ...sizes, 'CPU time', 'memory'], lines)}
-Not measured: finding past evictions in a Prometheus. That needs a real one with the history of such a cluster.`;
+  return table(['command', 'source', ...sizes, 'CPU time', 'memory'], lines);
 }

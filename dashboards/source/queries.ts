@@ -49,6 +49,10 @@ const podOfWorkload = (vector: string): string =>
 export const sumOfWorkload = (total: Named, ofPods: string): string =>
   `(${workloadValue(total)} or ${sumBy(workloadKey, podOfWorkload(ofPods))})`;
 
+/** The sum of those over all chosen workloads. It costs half as much without the labels of each pod's workload. */
+export const sumOfChosen = (total: Named, ofPods: string): string =>
+  `sum(${workloadValue(total)} or on (cluster) (${ofPods} and on (${podKey}) ${chosenPods}))`;
+
 /** Has a series for each cluster whose evictrank runs with `--metrics.compact`. */
 export const compactClusters = select(metrics.compact.name, inClusters);
 

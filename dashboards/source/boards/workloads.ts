@@ -14,6 +14,7 @@ import {
   ofChosenWorkloads,
   ofEvictableWorkloads,
   podValue,
+  sumOfChosen,
   sumOfWorkload,
   workloadValue,
 } from '../queries.ts';
@@ -161,8 +162,8 @@ const history = timeSeries({
   height: 7,
   ...bytes,
   lines: {
-    Requests: `sum${sumOfWorkload(metrics.workloadTotalRequest, podRequest)}`,
-    Usage: `sum${sumOfWorkload(metrics.workloadTotalUsage, podUsage)}`,
+    Requests: sumOfChosen(metrics.workloadTotalRequest, podRequest),
+    Usage: sumOfChosen(metrics.workloadTotalUsage, podUsage),
   },
   shown: {
     Requests: { text: 'Requests', color: colors.neutral },

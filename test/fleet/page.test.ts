@@ -54,7 +54,6 @@ it.each([
   await page.getByText('Cluster south', { exact: true }).waitFor();
   await expect.poll(() => page.getByText(/^Loading /).count()).toBe(0);
   expect(await page.locator('a[href^="#/"]:not([href*="cluster=south"])').allTextContents()).toEqual([]);
-  await page.close();
 });
 
 it('lists the nodes of the chosen cluster, or of all', async () => {

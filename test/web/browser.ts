@@ -49,23 +49,49 @@ export interface TestPage {
   readonly complaints: readonly string[];
 }
 
-/** Opens a page that is closed after the test. The test fails if there were errors, unless `mayComplain` is set. */
+/** Blank tabs of earlier tests, with the options of their contexts. A new tab costs more than most views. */
+const idleTabs = new WeakMap<Browser, Map<string, Page>>();
+
+async function newTab(browser: Browser, options: BrowserContextOptions): Promise<Page> {
+  const context = await browser.newContext({ reducedMotion: 'reduce', ...options });
+  // Shorter than the timeout of a test, so that the failing step is reported.
+  context.setDefaultTimeout(60_000);
+  return context.newPage();
+}
+
+async function cleared(page: Page): Promise<Page> {
+  for (const event of ['pageerror', 'console', 'response']) page.removeAllListeners(event);
+  await page.goto('about:blank');
+  await page.mouse.move(0, 0);
+  const devTools = await page.context().newCDPSession(page);
+  await devTools.send('Network.clearBrowserCache');
+  await devTools.detach();
+  return page;
+}
+
+/**
+ * Loads a page in a tab that is cleared after the test. The test fails if there were errors, unless `mayComplain` is set.
+ * A test that changes more than the content of the tab, such as its routes, must close it.
+ */
 export async function openPage(
   browser: Browser,
   url: string,
   { mayComplain = false, ...options }: BrowserContextOptions & { readonly mayComplain?: boolean } = {},
 ): Promise<TestPage> {
-  const context = await browser.newContext({ reducedMotion: 'reduce', ...options });
-  // Shorter than the timeout of a test, so that the failing step is reported.
-  context.setDefaultTimeout(60_000);
-  const page = await context.newPage();
+  const idle = idleTabs.get(browser) ?? new Map<string, Page>();
+  idleTabs.set(browser, idle);
+  const kind = JSON.stringify(options);
+  const used = idle.get(kind);
+  idle.delete(kind);
+  const page = used ?? (await newTab(browser, options));
   const complaints: string[] = [];
   page.on('pageerror', (error) => complaints.push(error.message));
   page.on('console', (message) => {
     if (message.type() === 'error' || message.type() === 'warning') complaints.push(message.text());
   });
-  onTestFinished(async () => {
-    await context.close();
+  onTestFinished(async ({ task }) => {
+    if (page.isClosed() || idle.has(kind) || task.result?.state === 'fail') await page.context().close();
+    else idle.set(kind, await cleared(page));
     if (!mayComplain) expect(complaints).toEqual([]);
   });
   await page.goto(url);

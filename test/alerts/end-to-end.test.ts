@@ -1,4 +1,4 @@
-import { mkdtempSync, rmSync } from 'node:fs';
+import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import type { Browser } from 'playwright-core';
@@ -149,6 +149,13 @@ describe('an Alertmanager behind the demo cluster', () => {
       '--window.duration=25h',
     ];
     beforeAll(async () => {
+      // The alerts have arrived. Evaluating the rules so often would now only slow these tests down.
+      const config = join(store.prometheus.folder, 'prometheus.yml');
+      writeFileSync(
+        config,
+        readFileSync(config, 'utf8').replace('evaluation_interval: 2s', 'evaluation_interval: 1m'),
+      );
+      process.kill(store.prometheus.pid, 'SIGHUP');
       [service, browser] = await Promise.all([
         startTestService(store.prometheus.url, { flags: [...flags, '--refresh.interval=30m'] }),
         startBrowser(),

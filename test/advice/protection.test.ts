@@ -177,7 +177,7 @@ describe('a protection', () => {
     );
     expect(withClasses).toBeGreaterThan(10);
     expect(withRequests).toBeGreaterThan(10);
-  }, 60_000);
+  });
 
   test('expects new pods to reach the peak of those that they replaced', () => {
     const pods = [
@@ -269,9 +269,10 @@ describe('a protection', () => {
       }),
     );
     const snapshot = snapshotOf(nodes, { settings });
-    const startedMs = performance.now();
+    // CPU time, which a busy machine changes little.
+    const before = process.cpuUsage();
     expect(planProtection(snapshot, ({ namespace }) => namespace === 'a').unprotected).toEqual([]);
-    const tookMs = performance.now() - startedMs;
+    const tookMs = process.cpuUsage(before).user / 1000;
     expect(tookMs).toBeLessThan(20_000);
   });
 });

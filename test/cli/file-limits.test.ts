@@ -36,12 +36,12 @@ const lines = (length: number, line: (n: number) => string) =>
   Array.from({ length }, (_, n) => `${line(n)}\n`).join('');
 const [pods, snapshot, thresholds] = [['evictions', '--pods'], ['rank', '--snapshot'], ['thresholds']];
 
-describe.skipIf(missingBuild() !== '')(`the limits on files${missingBuild()}`, { timeout: 120_000 }, () => {
+describe.skipIf(missingBuild() !== '')(`the limits on files${missingBuild()}`, () => {
   // Machines differ, so the cap is a multiple of a run that reads nothing.
   let mostSeconds = 0;
   beforeAll(() => {
     mostSeconds = Math.max(2, 8 * run([...pods, saved('')]).seconds);
-  }, 60_000);
+  });
 
   test.each<[string, string, string[], () => string | Buffer | number]>([
     ['a large text', '64 MiB', thresholds, () => 65 * Mi],

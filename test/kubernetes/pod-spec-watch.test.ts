@@ -10,7 +10,6 @@ const pod = (uid: string, memory: string) => ({
   spec: { containers: [{ name: 'main', resources: { requests: { memory } } }] },
 });
 const event = (type: string, object: object) => `${JSON.stringify({ type, object })}\n`;
-const patience = { timeout: 20_000 };
 
 async function start(status = 200) {
   const server = {
@@ -46,7 +45,7 @@ it('lists once, follows changes and resumes at the last bookmark', async () => {
   server.watch?.end(
     event('ADDED', pod('c', '3')) + event('BOOKMARK', { metadata: { resourceVersion: '9' } }),
   );
-  await expect.poll(() => server.versions, patience).toEqual(['1', '9']);
+  await expect.poll(() => server.versions).toEqual(['1', '9']);
   expect(await requests()).toEqual(['a=5', 'c=3']);
   expect(server.lists).toBe(1);
 });
@@ -55,7 +54,7 @@ it.each([event('ERROR', { code: 410 }), '<html>\n'])('lists again after %j', asy
   const { server, read, requests } = await start();
   await read();
   server.watch?.write(event('ADDED', pod('c', '3')) + text);
-  await expect.poll(async () => [await requests(), server.lists], patience).toEqual([['a=1', 'b=2'], 2]);
+  await expect.poll(async () => [await requests(), server.lists]).toEqual([['a=1', 'b=2'], 2]);
 });
 
 it('has no specs while it may not watch, and recovers without another list', async () => {

@@ -6,11 +6,12 @@ import { clientFor } from '../prometheus/settings.ts';
 import { nodeOf, podOf, snapshotOf } from '../ranking/sample-snapshot.ts';
 import { backends, type Store } from '../support/backends.ts';
 import { collectorShapes } from '../support/collector-shapes.ts';
+import { fixedMoment } from '../support/moment.ts';
 import { plainScope } from '../support/plain-scope.ts';
 
 /** Times are numbers of scrapes. Each node is one case, and most pods end at scrape 22. */
 const [end, scrapes, stepMs] = [22, 50, 30_000];
-const nowMs = Math.floor(Date.now() / 300_000) * 300_000 - 1234;
+const nowMs = fixedMoment() - 1234;
 const sinceMs = nowMs - scrapes * stepMs;
 
 function series(

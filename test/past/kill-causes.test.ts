@@ -1,9 +1,10 @@
 import { afterAll, beforeAll, expect, it } from 'vitest';
 import type { KillList } from '../../src/answers/kills.ts';
 import { startSession } from '../cli/session.ts';
+import { fixedMoment } from '../support/moment.ts';
 import { startPrometheusWith, type TestPrometheus } from '../support/prometheus.ts';
 
-const nowMs = Math.floor(Date.now() / 60_000) * 60_000;
+const nowMs = fixedMoment();
 const session = startSession({ nowMs });
 const mi = 2 ** 20;
 

@@ -1,9 +1,10 @@
 import { afterAll, beforeAll, expect, it } from 'vitest';
 import { startSession } from '../cli/session.ts';
 import { recordedText } from '../kubernetes-1.34/recordings.ts';
+import { fixedMoment } from '../support/moment.ts';
 import { startPrometheusWith, type TestPrometheus } from '../support/prometheus.ts';
 
-const nowMs = Math.floor(Date.now() / 60_000) * 60_000;
+const nowMs = fixedMoment();
 const session = startSession({ nowMs });
 
 /** A sample every minute, from and until so many minutes ago. */

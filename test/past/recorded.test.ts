@@ -6,18 +6,20 @@ import { startSession } from '../cli/session.ts';
 import { readRun, stepMs } from '../real-cluster/recording.ts';
 import { worldAt } from '../real-cluster/replay.ts';
 import { priorityClasses, scenarios, thresholdMib } from '../real-cluster/scenarios.ts';
+import { fixedMoment } from '../support/moment.ts';
 import { startPrometheusWith, type TestPrometheus } from '../support/prometheus.ts';
+import { remembering } from '../support/remembering-proxy.ts';
 
 /** The recorded evictions of a real kubelet: each node as it was after its trial. */
 const run = readRun();
 /** Pods with the same name were evicted in different five-minute steps of the search. */
-const nowMs = Math.floor(Date.now() / counterStepMs - 1) * counterStepMs + 5 * stepMs;
+const nowMs = Math.floor(fixedMoment() / counterStepMs - 1) * counterStepMs + 5 * stepMs;
 const session = startSession({ nowMs });
 const classes = Object.entries(priorityClasses).map(([name, value]) => `${name}=${value}`);
 
 let prometheus: TestPrometheus;
 beforeAll(async () => {
-  prometheus = await startPrometheusWith(worldAt(run, ({ endedAtMs }) => endedAtMs, nowMs));
+  prometheus = await startPrometheusWith(worldAt(run, ({ endedAtMs }) => endedAtMs, nowMs)).then(remembering);
 });
 afterAll(async () => {
   session.end();

@@ -2,11 +2,12 @@ import { expect, it, onTestFinished } from 'vitest';
 import { replayAlert } from '../../src/alerts/replay.ts';
 import type { RankedNode } from '../../src/ranking/snapshot.ts';
 import { clientFor } from '../prometheus/settings.ts';
+import { fixedMoment } from '../support/moment.ts';
 import { plainScope as scope } from '../support/plain-scope.ts';
 import { startPrometheusWith } from '../support/prometheus.ts';
 
 it('replays the alert with the size that the node had at the time', async () => {
-  const nowMs = Math.floor(Date.now() / 60_000) * 60_000;
+  const nowMs = fixedMoment();
   const [sinceMs, resizedMs] = [nowMs - 3_600_000, nowMs - 1_800_000];
   const timesMs = Array.from({ length: 61 }, (_, i) => sinceMs + i * 60_000);
   const series = (metric: string, before: number, after: number) => ({

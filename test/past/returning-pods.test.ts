@@ -1,12 +1,12 @@
 import { afterAll, beforeAll, expect, it } from 'vitest';
-import { counterStepMs } from '../../src/inputs/history/eviction-inputs.ts';
 import { findEndHistory } from '../../src/sources/history/series-ends.ts';
 import { clientFor } from '../prometheus/settings.ts';
+import { fixedMoment } from '../support/moment.ts';
 import { plainScope as scope } from '../support/plain-scope.ts';
 import { startPrometheusWith, type TestPrometheus } from '../support/prometheus.ts';
 
 const stepMs = 30_000;
-const nowMs = Math.floor(Date.now() / counterStepMs) * counterStepMs;
+const nowMs = fixedMoment();
 const evictedMs = nowMs - 30 * 60_000;
 
 /** A sample every 30 s. */

@@ -133,7 +133,7 @@ describe('the evictions of a real kubelet', () => {
     );
     const evictions = counters.map(({ labels, values }) => [labels.node, values.at(-1)]);
     expect(counters.length).toBeGreaterThan(0);
-    await expect.poll(countedEvictions, { timeout: 60_000 }).toEqual(Object.fromEntries(evictions));
+    await expect.poll(countedEvictions).toEqual(Object.fromEntries(evictions));
   });
 
   it('are seen by a service that reads only new pods and what changes', async () => {

@@ -79,7 +79,7 @@ it('needs a Git working tree, and ends at its time limit', async () => {
   );
 });
 
-describe.skipIf(missing)(`writing${missing}`, { timeout: 60_000 }, () => {
+describe.skipIf(missing)(`writing${missing}`, () => {
   it('follows no link out of the repository, and skips ignored files', async () => {
     const outside = folderWith({ 'api.yaml': api });
     const root = repositoryWith({ '.gitignore': 'out/\n', 'out/api.yaml': api });

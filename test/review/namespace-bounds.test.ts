@@ -89,7 +89,7 @@ describe('with the series of kube-state-metrics', () => {
         constraint: 'max',
       }),
     ]);
-  }, 120_000);
+  });
   afterAll(() => prometheus.stop());
 
   test.each(['review', 'review --patch', 'review -o json', 'protect api --loss 3Gi', 'pod api-0'])(

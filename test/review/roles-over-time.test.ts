@@ -81,7 +81,7 @@ beforeAll(async () => {
     ),
   ]);
   review = await runReview(cluster, prometheus.url);
-}, 120_000);
+});
 afterAll(() => prometheus.stop());
 
 const rowOf = (name: string) => review.workloads.find(({ workload }) => workload === name);

@@ -4,10 +4,11 @@ import { createCpuKeeper } from '../../src/sources/cpu-keeper.ts';
 import { clientFor } from '../prometheus/settings.ts';
 import { nodeOf, podOf, snapshotOf } from '../ranking/sample-snapshot.ts';
 import { mi } from '../review/sample-review.ts';
+import { fixedMoment } from '../support/moment.ts';
 import { plainScope as scope } from '../support/plain-scope.ts';
 import { startPrometheusWith, type TestPrometheus } from '../support/prometheus.ts';
 
-const startMs = Math.floor(Date.now() / 1000) * 1000 - 120_000;
+const startMs = fixedMoment() - 120_000;
 const laterMs = startMs + 60_000;
 const cores = (__name__: string, labels: object, value: number, timeMs = startMs) => ({
   labels: { __name__, resource: 'cpu', ...labels },

@@ -2,10 +2,11 @@ import { afterAll, beforeAll, expect, it } from 'vitest';
 import { parseQuantity, quantityToNumber } from '../../src/foundation/quantity.ts';
 import { startSession } from '../cli/session.ts';
 import { recordedText } from '../kubernetes-1.34/recordings.ts';
+import { fixedMoment } from '../support/moment.ts';
 import { startPrometheusWith, type TestPrometheus } from '../support/prometheus.ts';
 
 // The recorded node just before a disk eviction. The series of the node and its disk are made from its Summary API.
-const nowMs = Math.floor(Date.now() / 60_000) * 60_000;
+const nowMs = fixedMoment();
 const session = startSession({ nowMs });
 const summary = JSON.parse(recordedText('disk/near/summary.json'));
 const [{ status }] = JSON.parse(recordedText('disk/near/nodes.json')).items;

@@ -1,12 +1,13 @@
 import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vitest';
 import { podUsageSources } from '../../src/inputs/usage-sources.ts';
 import { backends, type Store } from '../support/backends.ts';
+import { fixedMoment } from '../support/moment.ts';
 import { plainScope as scope } from '../support/plain-scope.ts';
 import { startPrometheusWith } from '../support/prometheus.ts';
 import { startStandIn, tooManySamples } from './stand-in-prometheus.ts';
 import { cgroupOf, hourMs, minuteMs } from './window-case.ts';
 
-const endMs = Math.floor(Date.now() / hourMs) * hourMs;
+const endMs = Math.floor(fixedMoment() / hourMs) * hourMs;
 /** Samples exactly on, just before and just after the hour, in two series of one pod and one of another. */
 const series = [
   cgroupOf('db-0', [

@@ -6,6 +6,7 @@ import { createPodDetailReader } from '../../../src/sources/pod-detail.ts';
 import { clientFor } from '../../prometheus/settings.ts';
 import { startWireServer } from '../../prometheus/wire-server.ts';
 import { nodeOf, podOf, snapshotOf } from '../../ranking/sample-snapshot.ts';
+import { fixedMoment } from '../../support/moment.ts';
 import { startPrometheusWith, type TestPrometheus } from '../../support/prometheus.ts';
 import { startApi } from './api-server.ts';
 
@@ -21,7 +22,7 @@ const scope: QueryScope = { labels: { ksm: keys, cadvisor: keys, scheduler: keys
 const MIB = 2 ** 20;
 
 /** The time of the samples below. */
-const nowMs = Math.floor(Date.now() / 1000) * 1000;
+const nowMs = fixedMoment();
 const readerFor = (url: string, timeoutMs = 5_000) =>
   createPodDetailReader({ client: clientFor(url), scope, clock: () => nowMs, timeoutMs });
 

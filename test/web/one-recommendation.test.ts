@@ -9,6 +9,7 @@ import { hourMs } from '../../demo/cluster/units.ts';
 import type { WorkloadRow } from '../../src/answers/workloads.ts';
 import { formatMebibytes } from '../../src/foundation/byte-text.ts';
 import { startPrometheusWith, type TestPrometheus } from '../support/prometheus.ts';
+import { remembering } from '../support/remembering-proxy.ts';
 import { commandOutput, type ReviewJson, reviewOutput } from '../support/review.ts';
 import { startTestService, type TestService } from '../support/service.ts';
 import { openPage, startBrowser } from './browser.ts';
@@ -35,7 +36,7 @@ beforeAll(async () => {
   snapshotFile = join(folder, 'snapshot.json');
   prometheus = await startPrometheusWith(
     seriesOf(cluster, { startMs: nowMs - 27 * hourMs, endMs: nowMs, usageStepMs: 4 * 60_000 }),
-  );
+  ).then(remembering);
   [browser, service] = await Promise.all([
     startBrowser(),
     startTestService(prometheus.url, {
@@ -106,6 +107,22 @@ const csvRecommendations = (text: string) =>
     })),
   );
 
+const cases = [
+  ['OOM-killed', 'media', 'Deployment', 'transcoder'],
+  ['with an init container that needs more', 'payments', 'Deployment', 'ledger'],
+  ['of two containers', 'shop', 'Deployment', 'cart'],
+  ['leaking', 'search', 'Deployment', 'indexer'],
+  ['scaled on memory', 'shop', 'Deployment', 'recommendations'],
+  ['short-lived', 'ci', 'Deployment', 'preview-412'],
+  ['without stats', 'platform', 'Deployment', 'ghost'],
+] as const;
+
+function expectedOf(id: string) {
+  const { recommendedRequestBytes: bytes, noRecommendation } =
+    recommendations(fromPrometheus.workloads)[id] ?? {};
+  return { isNone: bytes == null, text: bytes == null ? String(noRecommendation) : formatMebibytes(bytes) };
+}
+
 describe('one recommendation for each workload', () => {
   test('exists, or has a reason why not', () => {
     const all = Object.values(recommendations(fromPrometheus.workloads));
@@ -142,36 +159,12 @@ describe('one recommendation for each workload', () => {
     );
   });
 
-  test.each([
-    ['OOM-killed', 'media', 'Deployment', 'transcoder'],
-    ['with an init container that needs more', 'payments', 'Deployment', 'ledger'],
-    ['of two containers', 'shop', 'Deployment', 'cart'],
-    ['leaking', 'search', 'Deployment', 'indexer'],
-    ['scaled on memory', 'shop', 'Deployment', 'recommendations'],
-    ['short-lived', 'ci', 'Deployment', 'preview-412'],
-    ['without stats', 'platform', 'Deployment', 'ghost'],
-  ])('is the same on the page and in the reports: a workload %s', async (_what, namespace, kind, name) => {
-    const { recommendedRequestBytes, noRecommendation } =
-      recommendations(fromPrometheus.workloads)[`${namespace}/${kind}/${name}`] ?? {};
+  test.each(cases)('is the same on the page: a workload %s', async (_what, namespace, kind, name) => {
     const { page } = await openPage(
       browser,
       `${service.url}/#/workloads?search=${namespace}/${name}&kind=${kind}`,
     );
-    const row = await rowOf(page, name);
-    const text =
-      recommendedRequestBytes == null ? String(noRecommendation) : formatMebibytes(recommendedRequestBytes);
-    expect(row).toContain(text);
-    for (const flags of [['--output=wide'], ['--output=markdown'], ['--output=html']]) {
-      for (const report of [
-        await reviewOutput(cluster, prometheus.url, ['--namespace', namespace, ...flags]),
-        await ofSnapshot('--namespace', namespace, ...flags),
-      ]) {
-        const line = report
-          .split(/\n|<tr/)
-          .find((part) => new RegExp(`^(\\| | .*<th [^>]*>)?${namespace}/${kind}/${name}[ <]`).test(part));
-        expect(line).toMatch(recommendedRequestBytes == null ? /none: / : new RegExp(`\\b${text}\\b`));
-      }
-    }
+    expect(await rowOf(page, name)).toContain(expectedOf(`${namespace}/${kind}/${name}`).text);
   });
 });
 
@@ -218,6 +211,32 @@ describe('the report', () => {
     });
     await page.getByRole('button', { name: 'Download report' }).click();
     await page.getByText('No download: namespace nowhere has no workloads').waitFor();
+  });
+});
+
+// These are slow, so they follow the tests of the service, whose series become stale after five minutes.
+describe('a recommendation', () => {
+  const reports = new Map<string, readonly string[]>();
+
+  async function reportsOf(namespace: string): Promise<readonly string[]> {
+    const all: string[] = [];
+    for (const format of ['wide', 'markdown', 'html']) {
+      const flags = ['--namespace', namespace, `--output=${format}`];
+      all.push(await reviewOutput(cluster, prometheus.url, flags), await ofSnapshot(...flags));
+    }
+    reports.set(namespace, all);
+    return all;
+  }
+
+  test.each(cases)('is the same in the reports: a workload %s', async (_what, namespace, kind, name) => {
+    const id = `${namespace}/${kind}/${name}`;
+    const { isNone, text } = expectedOf(id);
+    for (const report of reports.get(namespace) ?? (await reportsOf(namespace))) {
+      const line = report
+        .split(/\n|<tr/)
+        .find((part) => new RegExp(`^(\\| | .*<th [^>]*>)?${id}[ <]`).test(part));
+      expect(line).toMatch(isNone ? /none: / : new RegExp(`\\b${text}\\b`));
+    }
   });
 });
 

@@ -1,11 +1,11 @@
 // Draws every dashboard with Grafana's published components in headless Chromium, one picture each, from the demo cluster.
 // Usage: npm run render:dashboards -- [output folder] [node...]
 // The components are large and therefore installed separately: npm ci --prefix test/dashboards/render
-import { existsSync, mkdirSync, writeFileSync } from 'node:fs';
+import { existsSync, mkdirSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { build, preview, runnerImport } from 'vite';
-import { launchChromium } from './chromium.mjs';
+import { launchChromium, writeWebp } from './chromium.mjs';
 
 const root = fileURLToPath(new URL('..', import.meta.url));
 const harness = join(root, 'test/dashboards/render');
@@ -48,16 +48,6 @@ const config = {
   ],
 };
 
-/** Runs in the browser, whose screenshots are PNG or JPEG only. WebP needs half the space. */
-async function asWebp(png) {
-  const image = await createImageBitmap(await (await fetch(`data:image/png;base64,${png}`)).blob());
-  const canvas = document.createElement('canvas');
-  canvas.width = image.width;
-  canvas.height = image.height;
-  canvas.getContext('2d').drawImage(image, 0, 0);
-  return canvas.toDataURL('image/webp', 0.8).split(',')[1];
-}
-
 await build(config);
 const server = await preview(config);
 const browser = await launchChromium();
@@ -83,10 +73,7 @@ try {
     await page.waitForFunction(() => document.querySelector('[data-done="false"]') === null);
     // Tables render only visible rows, after a short delay.
     await page.waitForTimeout(1000);
-    const picture = join(output, `${name}.webp`);
-    const png = await page.locator('#root').screenshot();
-    writeFileSync(picture, Buffer.from(await page.evaluate(asWebp, png.toString('base64')), 'base64'));
-    console.log(picture);
+    await writeWebp(browser, await page.locator('#root').screenshot(), join(output, `${name}.webp`));
   }
 } finally {
   await browser.close();

@@ -1,11 +1,11 @@
-// Takes the pictures of the page in docs/images. Without an address, it starts the demo and stops it afterwards.
+// Takes the pictures of the page and the review in docs/images. Without an address, it starts the demo and stops it afterwards.
 // Usage: node scripts/render-page.mjs [output folder] [address of a running demo's page]
 import { spawn } from 'node:child_process';
 import { join, resolve } from 'node:path';
 import { createInterface } from 'node:readline';
 import { setTimeout as delay } from 'node:timers/promises';
 import { fileURLToPath } from 'node:url';
-import { launchChromium } from './chromium.mjs';
+import { launchChromium, writeWebp } from './chromium.mjs';
 
 const root = fileURLToPath(new URL('..', import.meta.url));
 const [output = join(root, 'docs/images'), givenUrl] = process.argv.slice(2);
@@ -37,6 +37,16 @@ async function waitForHistory(url) {
   throw new Error(`${url} has not read its history in time`);
 }
 
+/** The first screen of the report, which is a file to download. */
+async function reviewScreenshot(browser, url) {
+  const response = await fetch(new URL('api/v1/workloads?format=html', url));
+  if (!response.ok) throw new Error(`the review failed to load: ${await response.text()}`);
+  const page = await browser.newPage({ viewport: { width: 1280, height: 900 } });
+  page.setDefaultTimeout(timeoutMs);
+  await page.setContent(await response.text());
+  return page.screenshot();
+}
+
 async function takePictures(url) {
   await waitForHistory(url);
   const browser = await launchChromium();
@@ -52,11 +62,10 @@ async function takePictures(url) {
         /^(?!.*Loading).+/s.test(document.querySelector('main')?.textContent ?? ''),
       );
       if (failures.length > 0) throw new Error(`the view ${view} failed to load ${failures.join(', ')}`);
-      const path = resolve(output, `page-${name}.png`);
-      await page.screenshot({ path });
+      await writeWebp(browser, await page.screenshot(), resolve(output, `page-${name}.webp`));
       await page.close();
-      console.log(path);
     }
+    await writeWebp(browser, await reviewScreenshot(browser, url), resolve(output, 'review.webp'));
   } finally {
     await browser.close();
   }

@@ -25,7 +25,7 @@ export function containerAlerts(namespaces: string): readonly Alert[] {
       for: `${nearingLimit.waitMinutes}m`,
       keepFiringFor: `${nearingLimit.keepFiringMinutes}m`,
       summary: 'A container is growing into its memory limit.',
-      description: `Container {{ $labels.container }} of pod {{ $labels.namespace }}/{{ $labels.pod }}{{ with $labels.cluster }} of cluster {{ . }}{{ end }} is growing into its memory limit. At the current rate, it is OOM-killed in about {{ $value | humanizeDuration }}. \`kubectl evictrank pod {{ $labels.namespace }}/{{ $labels.pod }}\` shows its usage and limit. If it needs the memory, raise the limit. If it leaks, restart it before then${restart}.`,
+      description: `Container {{ $labels.container }} of pod {{ $labels.namespace }}/{{ $labels.pod }}{{ with $labels.cluster }} of cluster {{ . }}{{ end }} is growing into its memory limit. At the current rate, it is OOM-killed in about {{ $value | humanizeDuration | reReplaceAll " 0s$" "" }}. \`kubectl evictrank pod {{ $labels.namespace }}/{{ $labels.pod }}\` shows its usage and limit. If it needs the memory, raise the limit. If it leaks, restart it before then${restart}.`,
       page: 'pod',
     },
   ];

@@ -50,10 +50,12 @@ function unrankedPods(settings: RuleSettings, watched: string): string {
 /** Sets `$last` to the containers of the workload that were killed, the latest first, with the time as the value. */
 function lastKills(settings: RuleSettings): string {
   const own = `${recentPods(ofWorkload)} or ${podsOfJobs(settings, 'created_by_name=~"%[4]s(-[0-9]+)?"')}`;
-  const format = `timestamp(${killed(settings, '%[6]d', '%[5]s=%[2]q')} and on (${podNameKey}) (${own}))`;
-  const within = (seconds: string): string =>
-    `(printf $format $labels.cluster $labels.namespace $labels.workload_kind $labels.workload $label ${seconds})`;
-  const latest = `printf "sort_desc(max_over_time(%s[15m:1m]) or %s)" ${within('60')} ${within(windowSeconds)} | query`;
+  const format = `timestamp(${killed(settings, '%[6]d', '%[5]s=%[2]q')})`;
+  const workload = '$labels.cluster $labels.namespace $labels.workload_kind $labels.workload';
+  const within = (seconds: string): string => `(printf $format ${workload} $label ${seconds})`;
+  // Outside the subquery, because evictrank may have started after the kill.
+  const ofOwn = `(printf \`${own.replaceAll(/\s+/g, ' ')}\` ${workload})`;
+  const latest = `printf "sort_desc((max_over_time(%s[15m:1m]) or %s) and on (${podNameKey}) (%s))" ${within('60')} ${within(windowSeconds)} ${ofOwn} | query`;
   // A scrape without honor_labels renames the label.
   return `{{ $format := \`${format.replaceAll(/\s+/g, ' ')}\` }}{{ $last := "" }}{{ range $label := args "namespace" "exported_namespace" }}{{ with ${latest} }}{{ $last = . }}{{ end }}{{ end }}`;
 }

@@ -83,7 +83,7 @@ last_over_time(ALERTS{alertname=~"EvictrankNodeUnder(Memory|Disk)Pressure",alert
       for: '5m',
       keepFiringFor: '5m',
       summary: 'The kubelet evicted pods.',
-      description: `${theNode} evicted pods ({{ $value }} in 15 minutes)${evictionSignals(settings)}. Evicted: ${lastEvicted(settings)}. \`evictrank evictions --node {{ $labels.node }}\` shows the cause of each, and what would have prevented it.`,
+      description: `${theNode} evicted pods ({{ $value }} in 15 minutes)${evictionSignals(settings)}. Evicted: ${lastEvicted(settings)}. \`evictrank evictions --node {{ $labels.node }}\` lists them. For the cause and what would have prevented it, open the link and choose a pod.`,
       page: 'evictions',
     },
   ];

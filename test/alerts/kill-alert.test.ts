@@ -56,6 +56,23 @@ test.each(['', 'exported_'])('names the last kill and the amount, with the label
   );
 });
 
+test('has the time of a kill from before evictrank started', () => {
+  const of = 'namespace="shop",pod="api-1",container="app"';
+  expectAlerts(
+    {
+      [`evictrank_pod_info{${ofApi},pod="api-1"}`]: '_x23 1x2',
+      [`kube_pod_container_status_restarts_total{${of}}`]: '0x16 1x9',
+      [`kube_pod_container_status_last_terminated_reason{${of},reason="OOMKilled"}`]: '1x25',
+    },
+    [
+      [
+        api,
+        `The kernel killed a process of Deployment shop/api: container app of pod api-1, at about 1970-01-01 00:17 UTC. ${noLimit} ${more('api-1')}`,
+      ],
+    ],
+  );
+});
+
 const pod = 'namespace="shop",pod="sum-7-x"';
 /** A pod without a limit that is first scraped after its kill, and that evictrank never ranked. */
 const shortJob = (startSeconds: number) => ({

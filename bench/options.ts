@@ -1,5 +1,6 @@
 import { Command, Option } from 'commander';
 import { wholeNumber } from '../demo/options.ts';
+import { findCommit } from './side-by-side/build-commit.ts';
 
 /** The command of a benchmark. `--help` and usage errors end the process with exit codes 0 and 2. */
 function benchmark(name: string, description: string): Command {
@@ -12,6 +13,9 @@ function benchmark(name: string, description: string): Command {
 /** In a smaller cluster, the special cases of the demo exceed the budgets. Prometheus holds the whole history in memory. */
 export const systemPods = { least: 1_000, usual: 3_000, most: 20_000 } as const;
 
+/** Large enough that the work for each pod decides, and small enough for three services at once. */
+export const comparedPods = 50_000;
+
 export interface SuiteOptions {
   readonly json?: string;
   readonly pods?: number;
@@ -19,6 +23,7 @@ export interface SuiteOptions {
   readonly refreshes: number;
   readonly withoutPrometheus: boolean;
   readonly only?: 'service' | 'commands' | 'system';
+  readonly against?: string;
 }
 
 export function readSuiteOptions(args: readonly string[]): SuiteOptions {
@@ -40,11 +45,21 @@ export function readSuiteOptions(args: readonly string[]): SuiteOptions {
     )
     .option('--without-prometheus', 'leave out the parts that need a real Prometheus', false)
     .addOption(new Option('--only <PART>', 'only this part').choices(['service', 'commands', 'system']))
+    .addOption(
+      new Option(
+        '--against <COMMIT>',
+        `only compare the steady refresh with that of this commit, on ${comparedPods} pods or --pods`,
+      ).conflicts('only'),
+    )
     .parse(args, { from: 'user' });
   const options = command.opts<SuiteOptions>();
   if (options.nodes !== undefined && options.pods === undefined) command.error('error: --nodes needs --pods');
   if (options.only === 'commands' && options.pods !== undefined)
     command.error('error: --pods applies only to the service and the system');
+  if (options.against !== undefined && findCommit(options.against) === undefined)
+    command.error(
+      `error: there is no commit ${options.against} (in a shallow clone, run git fetch --unshallow)`,
+    );
   if (options.only === 'system') {
     if (options.withoutPrometheus) command.error('error: --only system needs Prometheus');
     if (options.nodes !== undefined) command.error('error: --nodes applies only to the service');

@@ -71,7 +71,12 @@ const refreshRows: readonly Row[] = [
   { name: '  floor: JSON.parse of its answers', text: ({ floor }) => seconds(floor.parsing.cpuSeconds) },
   { name: '  floor: gzip of its /metrics', text: ({ floor }) => seconds(floor.gzip.cpuSeconds) },
   { name: '  compared with the floor', text: (figures) => `${floorRatio(figures).toFixed(1)} ×` },
+  { name: 'steady refresh while clients ask', text: ({ busyRefreshSeconds }) => seconds(busyRefreshSeconds) },
   { name: 'hourly refresh', text: ({ hourlyRefreshSeconds }) => seconds(hourlyRefreshSeconds) },
+  {
+    name: '  compared with that steady one',
+    text: (figures) => `${(figures.hourlyRefreshSeconds / figures.busyRefreshSeconds).toFixed(1)} ×`,
+  },
   { name: 'first refresh', text: ({ firstRefreshSeconds }) => seconds(firstRefreshSeconds) },
   { name: 'until the window is full', text: ({ backfillSeconds }) => seconds(backfillSeconds) },
   { name: 'event-loop delay p50 / p99 / max', text: ({ loopDelayMs }) => spreadText(loopDelayMs) },

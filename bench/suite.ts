@@ -2,9 +2,10 @@ import { writeFile } from 'node:fs/promises';
 import { judge } from './budgets.ts';
 import { measureCommands } from './commands/measure.ts';
 import { commandTable, judgeCommands } from './commands/verdicts.ts';
-import { readSuiteOptions, systemPods } from './options.ts';
+import { comparedPods, readSuiteOptions, type SuiteOptions, systemPods } from './options.ts';
 import { measureRefreshes, type RefreshFigures } from './refresh-run.ts';
 import { describeMachine, refreshTable, verdictTable, windowTable } from './report.ts';
+import { compareWith, comparisonTable } from './side-by-side/compare.ts';
 import type { ClusterSize } from './start-wire-server.ts';
 import { measureSystem } from './system/measure.ts';
 import { judgeSystem, systemTables } from './system/verdicts.ts';
@@ -21,11 +22,32 @@ const defaultSizes: readonly ClusterSize[] = [
 ];
 const windowSize: ClusterSize = { pods: 1_000, nodes: 34 };
 
-/** Measures and judges; see `readSuiteOptions`. */
+const say = (line: string): void => console.error(line);
+
+function sizeOf(pods: number, nodes = Math.ceil(pods / podsPerNode)): ClusterSize {
+  return { pods, nodes };
+}
+
+async function saveFigures(file: string | undefined, figures: object): Promise<void> {
+  if (file !== undefined) await writeFile(file, `${JSON.stringify(figures, null, 2)}\n`);
+}
+
+/** See `readSuiteOptions`. */
 export async function run(args: string[]): Promise<void> {
-  const { pods, nodes, refreshes, json, withoutPrometheus, only } = readSuiteOptions(args);
-  const say = (line: string): void => console.error(line);
-  const sizes = pods === undefined ? defaultSizes : [{ pods, nodes: nodes ?? Math.ceil(pods / podsPerNode) }];
+  const options = readSuiteOptions(args);
+  await (options.against === undefined ? measureAndJudge(options) : compare(options.against, options));
+}
+
+async function compare(commit: string, { pods = comparedPods, nodes, json }: SuiteOptions): Promise<void> {
+  const machine = describeMachine();
+  const comparison = await compareWith(commit, sizeOf(pods, nodes), say);
+  console.log(`${machine}\n\n${comparisonTable(comparison)}`);
+  await saveFigures(json, { machine, comparison });
+}
+
+async function measureAndJudge(options: SuiteOptions): Promise<void> {
+  const { pods, nodes, refreshes, json, withoutPrometheus, only } = options;
+  const sizes = pods === undefined ? defaultSizes : [sizeOf(pods, nodes)];
   const hasService = only === undefined || only === 'service';
   const isWhole = only === undefined && pods === undefined;
   const hasCommands = isWhole || only === 'commands';
@@ -56,11 +78,6 @@ export async function run(args: string[]): Promise<void> {
   if (commands !== undefined) console.log(`\n${commandTable(commands)}`);
   if (system !== undefined) console.log(`\n${systemTables(system)}`);
   console.log(`\n${verdictTable(verdicts)}`);
-  if (json !== undefined) {
-    await writeFile(
-      json,
-      `${JSON.stringify({ machine, window, runs, commands, system, verdicts }, null, 2)}\n`,
-    );
-  }
+  await saveFigures(json, { machine, window, runs, commands, system, verdicts });
   if (verdicts.some(({ isMet }) => !isMet)) process.exitCode = 1;
 }

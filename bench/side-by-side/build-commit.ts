@@ -1,14 +1,13 @@
-import { execFileSync } from 'node:child_process';
+import { execFileSync, spawnSync } from 'node:child_process';
 import { existsSync, mkdirSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import { UsageError } from '../../src/foundation/errors.ts';
 
 const root = fileURLToPath(new URL('../..', import.meta.url));
 
-/** Builds a commit of this repository once, in `.cache/`, and returns the path of its program. @throws UsageError */
+/** Builds a commit of this repository once, in `.cache/`, and returns the path of its program. */
 export function buildCommit(name: string, say: (line: string) => void): string {
-  const commit = resolveCommit(name);
+  const commit = findCommit(name) ?? name;
   const folder = join(root, '.cache', `commit-${commit}`);
   const program = join(folder, 'dist/main.js');
   if (existsSync(program)) return program;
@@ -23,13 +22,9 @@ export function buildCommit(name: string, say: (line: string) => void): string {
   return program;
 }
 
-function resolveCommit(name: string): string {
-  try {
-    const args = ['rev-parse', '--verify', '--quiet', '--end-of-options', `${name}^{commit}`];
-    return execFileSync('git', args, { cwd: root, encoding: 'utf8' }).trim();
-  } catch {
-    throw new UsageError(`this clone has no commit ${name}`, {
-      remedy: 'check the name; in a shallow clone, run git fetch --unshallow',
-    });
-  }
+/** The full name of a commit; undefined if this clone doesn't have it. */
+export function findCommit(name: string): string | undefined {
+  const args = ['rev-parse', '--verify', '--quiet', '--end-of-options', `${name}^{commit}`];
+  const { status, stdout } = spawnSync('git', args, { cwd: root, encoding: 'utf8' });
+  return status === 0 ? stdout.trim() : undefined;
 }

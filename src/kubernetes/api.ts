@@ -202,7 +202,10 @@ export function refusal(
   const why = reason === '' ? '' : `: ${reason}`;
   const remedy = status === 429 ? 'it is overloaded; try again later' : remedyFor(status, permission, why);
   const subject = status >= 500 && isForKubelet(path) ? 'the kubelet could not be read: ' : '';
-  return new KubernetesApiError(`${subject}${place} answered ${status} to "${permission}"${why}`, {
+  // The answer is that of `kubectl proxy`.
+  const isUnreachable = subject === '' && status >= 500 && reason.startsWith('dial tcp ');
+  const what = isUnreachable ? 'cannot be reached' : `answered ${status} to "${permission}"`;
+  return new KubernetesApiError(`${subject}${place} ${what}${why}`, {
     status,
     ...(remedy !== undefined && { remedy }),
   });

@@ -8,7 +8,7 @@ import type { ScopedReview } from '../review/choice.ts';
 import { keptLimitText } from '../review/kill-findings.ts';
 import type { RequestsPlan } from '../review/new-requests.ts';
 import { limitChangeOf, type ReviewPatch, sizedParts } from '../review/patch-plan.ts';
-import { namesOf, type PatchChoice, type PatchSet, planPatchSet } from '../review/patch-set.ts';
+import { namesOf, needsLess, type PatchChoice, type PatchSet, planPatchSet } from '../review/patch-set.ts';
 import { boundsExceededByPatches } from '../review/raises.ts';
 import type { WorkloadReview } from '../review/review.ts';
 import { nameOf } from '../review/review.ts';
@@ -69,14 +69,23 @@ export function withheldNotes(review: ScopedReview, set: PatchSet): readonly str
     killsUnknown.length > 0 &&
       `Limits are not lowered, because OOM kills are unknown (see evictrank check): ${listOf(killsUnknown)}.`,
     risky.length > 0 &&
-      `Risk: this lowers the limits of ${namesOf(risky)}. To keep them, use --raise-limits instead of --limits.`,
+      `Risk: this lowers the limits of ${namesOf(risky)}. To keep these limits and their requests, use --raise-limits instead of --limits.`,
     ...exceptionNotes(review.workloads, review),
     ...review.gaps.map((gap) => `Incomplete: ${gap}`),
-    held.length > 0 &&
-      `Held back by their limits (--raise-limits raises them, --limits also lowers them): ${held.map(nameOf).join(', ')}`,
+    ...heldNotes(held),
     small > 0 && `Left out: ${count(small, 'change')} too small to be worth a restart (see --include-small).`,
     crowding.length > 0 &&
       `Not lowered, because the scheduler would add pods to nodes that lack the memory for them: ${namesOf(crowding)}.${displaced.length > 0 ? ` That would evict ${podNames(displaced)}.` : ''}`,
+  );
+}
+
+function heldNotes(held: readonly WorkloadReview[]): readonly string[] {
+  const lower = held.filter(needsLess);
+  const higher = held.filter((one) => !needsLess(one));
+  return sentences(
+    higher.length > 0 && `Held back by their limits (--raise-limits raises them): ${listOf(higher)}`,
+    lower.length > 0 &&
+      `Held back by their limits (a request that equals its limit is only lowered with it, by --limits): ${listOf(lower)}`,
   );
 }
 
@@ -117,11 +126,14 @@ export function trialNotes({
   saved,
   evictedInstead,
 }: RequestsPlan<ReviewPatch>): readonly string[] {
-  const outcome = saved.length === 0 ? 'no pod' : podNames(saved);
+  const isSame = saved.length + evictedInstead.length === 0;
+  const outcome = isSame
+    ? 'the same pods are evicted with and without these patches'
+    : `these patches save ${saved.length === 0 ? 'no pod' : podNames(saved)}`;
   const manual = accepted.filter(({ patch, injected }) => patch === undefined || injected.length > 0);
   return sentences(
     simulatedNodes > 0 &&
-      `Simulated on ${count(simulatedNodes, 'node')}: if one loses ${lossText()}, these patches save ${outcome}.`,
+      `Simulated on ${count(simulatedNodes, 'node')}: if one loses ${lossText()}, ${outcome}.`,
     insteadText(evictedInstead),
     manual.length > 0 && `Not simulated: the changes by hand to ${namesOf(manual)}.`,
     uncheckedNodes.length > 0 &&

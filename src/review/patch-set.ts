@@ -43,8 +43,7 @@ export function planPatchSet({ workloads, rankedNodes }: Review, { includesSmall
   const fits = (one: ReviewPatch): boolean => fitsNodes(one.review, highestBytes(one));
   const planned = proposed.filter(fits);
   const limited = workloads.filter((one) => sizedParts(one).some(({ isLimitHeld }) => isLimitHeld));
-  const isHeldByGate = (one: WorkloadReview): boolean =>
-    !mayLowerLimits(one) && (one.recommendation.requestBytes ?? 0) < (one.requestBytes ?? 0);
+  const isHeldByGate = (one: WorkloadReview): boolean => !mayLowerLimits(one) && needsLess(one);
   const worthwhile = planned.filter(({ isSmall }) => includesSmall || !isSmall);
   const crowdedOut = findCrowdedOut(worthwhile, rankedNodes);
   const plan = planNewRequests(
@@ -68,6 +67,10 @@ export function planPatchSet({ workloads, rankedNodes }: Review, { includesSmall
     crowdedOut,
     small: planned.length - worthwhile.length,
   };
+}
+
+export function needsLess({ recommendation, requestBytes = 0 }: WorkloadReview): boolean {
+  return (recommendation.requestBytes ?? 0) < requestBytes;
 }
 
 /** A patch names no cluster, so the last one for a workload would win in all of them. @throws UsageError */

@@ -137,6 +137,13 @@ describe('a running cluster', () => {
     ['anything, because the login has expired', /./, 401, /^evictrank: nodes: .*\(log in again/],
     ['anything, because its server is down', /./, 500, /^evictrank: nodes: .*: etcd is gone\n$/],
     [
+      'anything, because nothing listens',
+      /./,
+      500,
+      /^evictrank: nodes: the Kubernetes API cannot be reached: dial tcp .*refused/,
+      'dial tcp 127.0.0.1:1: connect: connection refused',
+    ],
+    [
       'anything, because there is no kubeconfig',
       /./,
       500,

@@ -45,8 +45,9 @@ describe('patches', () => {
   test('keep limits by default, and list the workloads that they limit', () => {
     const patchesOf = (request: number, limit: number): string =>
       reviewPatches(reviewOf({ ...pod, requestBytes: mi(request) }, app(request, limit)));
-    const heldBack = /Held back by their limits .*: default\/Deployment\/api/;
-    expect(patchesOf(400, 400)).toMatch(heldBack);
+    const heldBack = /Held back by their limits \(--raise-limits raises them\): default\/Deployment\/api/;
+    expect(patchesOf(400, 400)).toMatch(/only lowered with it, by --limits\): default\/Deployment\/api/);
+    expect(patchesOf(400, 400)).not.toContain('--raise-limits');
     expect(parseAllDocuments(patchesOf(400, 400))[0]?.toJS() ?? null).toBeNull();
     expect(patchesOf(50, 60)).toMatch(heldBack);
     expect(patchesOf(50, 60)).toContain('memory: 60Mi');

@@ -47,7 +47,9 @@ test.each([
 
 test('claims no effect for the injected containers of a patched workload', () => {
   const text = patchesOf('Deployment', meshed(100, 100), { peaksMi: { app: 200, 'istio-proxy': 800 } });
-  expect(text).toMatch(/Simulated on 1 node: .* save no pod.\n# Not simulated: the changes by hand to/);
+  expect(text).toMatch(
+    /Simulated on 1 node: .* the same pods are evicted with and without these patches.\n# Not simulated: the changes by hand to/,
+  );
   expect(text.split('\n').slice(0, 2)).toEqual([
     '# 1 workload: together this adds 130 MiB of requests.',
     '# 1 workload with injected containers: the change by hand adds 820 MiB of requests.',

@@ -10,7 +10,7 @@ import { printable } from '../../foundation/text.ts';
 import type { EvictionHistory } from '../../history/evictions.ts';
 import { PrometheusError } from '../../prometheus/failures.ts';
 import type { Snapshot } from '../../ranking/snapshot.ts';
-import { patchSections } from '../../report/patch.ts';
+import { patchSections, withheldNotes } from '../../report/patch.ts';
 import { patchFolder } from '../../report/patch-folder.ts';
 import { listDownloadedCharts } from '../../repository/charts.ts';
 import { editRepository } from '../../repository/edit.ts';
@@ -117,6 +117,7 @@ export async function writeFiles(
     for (const { change, status, reason } of proposals)
       if (status !== 'proven')
         context.note(`${nameOf(change.review)}: ${status}${reason ? `: ${reason}` : ''}`);
+    for (const note of withheldNotes(chosen, set)) context.note(note);
     return;
   }
   const evictions = !isData && proposals.some(isEdited) ? await readEvictions(reviewed, context) : undefined;

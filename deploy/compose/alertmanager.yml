@@ -9,3 +9,6 @@ inhibit_rules:
   - source_matchers: [alertname="EvictrankNodeUnderMemoryPressure"]
     target_matchers: [alertname="EvictrankNodeNearEviction"]
     equal: [cluster, node]
+  - source_matchers: [alertname="EvictrankNodeUnderDiskPressure"]
+    target_matchers: [alertname="EvictrankNodeNearDiskEviction"]
+    equal: [cluster, node]

@@ -1,21 +1,12 @@
 /** Queries that join the memory of containers to their requests and limits, so that Prometheus returns few rows. */
 import { countBy, groupBy, labelList, maxBy, minBy, sumBy } from '../prometheus/promql.ts';
+import { withKsmLabels } from './limit-queries.ts';
 import { labelNames, type QueryScope, series } from './scope.ts';
 import { highest } from './source.ts';
 import { containerSeries } from './usage-sources.ts';
 
 const byPod = ['cluster', 'namespace', 'pod'];
 const byContainer = [...byPod, 'container'];
-
-/** Series of cAdvisor with the label names of kube-state-metrics. */
-function withKsmLabels({ labels: { ksm, cadvisor } }: QueryScope, vector: string): string {
-  return (['namespace', 'pod', 'container'] as const)
-    .filter((label) => cadvisor[label] !== ksm[label])
-    .reduce(
-      (query, label) => `label_replace(${query}, "${ksm[label]}", "$1", "${cadvisor[label]}", "(.*)")`,
-      vector,
-    );
-}
 
 /** After a restart, the series of the previous container stays current for minutes. Its samples are older. */
 function newestOfContainer(scope: QueryScope, metric: string): string {

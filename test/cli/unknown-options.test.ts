@@ -13,3 +13,9 @@ it.each([
   expect(stderr).not.toContain('S3cret');
   expect(status).toBe(2);
 });
+
+it('options takes --help like every command', async () => {
+  const asked = await session.run('options', '--help');
+  expect(asked.stdout).toContain('--prometheus.url');
+  expect(asked).toEqual(await session.run('options'));
+});

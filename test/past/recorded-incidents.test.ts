@@ -137,7 +137,9 @@ it.each([
 it('names all pods that were evicted in a row in the alert, but no rejected pod and no old eviction', async () => {
   const [, template = ''] =
     /printf `(.+?)`/.exec(alertNamed('EvictrankPodsEvicted')?.description ?? '') ?? [];
-  const query = template.replaceAll('cluster=%q', 'cluster=""').replaceAll('node=%q', 'node="storm"');
+  const query = template
+    .replaceAll(/cluster=%(\[1\])?q/g, 'cluster=""')
+    .replaceAll(/node=%(\[2\])?q/g, 'node="storm"');
   const pods = (await queryAt('21:55:00', query)).map(({ labels }) => labels.pod?.slice(-5));
   expect(pods.sort()).toEqual(['26l4l', 'g9xfj', 'pmtkx', 'r84q9', 'v8ngb']);
   expect(await queryAt('22:15:00', query)).toEqual([]);

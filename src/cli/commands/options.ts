@@ -1,4 +1,4 @@
-import type { Command } from 'commander';
+import { type Command, Option } from 'commander';
 import { hiddenOptionGroups, settingsHelp } from '../source-options.ts';
 
 /** `evictrank options`: lists the options that other commands hide from their help. */
@@ -7,7 +7,7 @@ export function define(command: Command): void {
     for (const option of group) command.addOption(option.hideHelp(false).helpGroup(title));
   }
   command
-    .helpOption(false)
+    .addHelpOption(new Option('-h, --help').hideHelp())
     .addHelpText('after', settingsHelp)
     .action(() => command.outputHelp());
 }

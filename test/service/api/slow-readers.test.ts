@@ -82,8 +82,9 @@ describe.each(schemes)('over %s, slow readers', (scheme) => {
     // Three clients share one body, so that two bodies are in memory.
     expect((await answerTo(web.url, '/shared')).length).toBeGreaterThan(text.length);
     for (const { socket } of slow) socket.resume();
-    const isWhole = async ({ text: received, closed }: ReturnType<typeof open>): Promise<boolean> => {
-      await Promise.race([closed, expect.poll(() => received().length).toBeGreaterThan(text.length)]);
+    const isWhole = async ({ text: received, socket }: ReturnType<typeof open>): Promise<boolean> => {
+      // A poll that outlived this test would advance the fake timers of the next.
+      await expect.poll(() => socket.closed || received().length > text.length).toBe(true);
       return received().length > text.length;
     };
     expect(await Promise.all(slow.map(isWhole))).toEqual([false, false, true, true, true, true]);

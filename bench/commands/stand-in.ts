@@ -4,6 +4,7 @@ import { createServer } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { Readable } from 'node:stream';
 import { text } from 'node:stream/consumers';
+import { groupBy } from '../../src/foundation/maps.ts';
 import type { BenchPod } from '../cluster.ts';
 import { matrixBody, ruleFor, usageMetric, vectorHead, vectorRows, vectorTail } from '../wire-answers.ts';
 import type { Row } from '../wire-rule.ts';
@@ -16,11 +17,16 @@ export interface StandIn {
 
 export async function startStandIn(cluster: CrowdedCluster): Promise<StandIn> {
   const byName = new Map(cluster.pods.map((pod) => [pod.name, pod]));
+  const byCreator = groupBy(cluster.pods, ({ createdBy }) => createdBy.name);
   const nodesByName = new Map(cluster.nodes.map((node) => [node.name, node]));
   const server = createServer(async (request, response) => {
     const form = new URLSearchParams(await text(request));
-    const names = /\bpod=~?"([^"]+)"/.exec(form.get('query') ?? '')?.[1]?.split('|');
-    const pods = names?.flatMap((name) => byName.get(name) ?? []) ?? cluster.pods;
+    const namesIn = (matcher: RegExp): string[] | undefined =>
+      matcher.exec(form.get('query') ?? '')?.[1]?.split('|');
+    const pods =
+      namesIn(/\bpod=~?"([^"]+)"/)?.flatMap((name) => byName.get(name) ?? []) ??
+      namesIn(/\bcreated_by_name=~?"([^"]+)"/)?.flatMap((name) => byCreator.get(name) ?? []) ??
+      cluster.pods;
     const node = nodesByName.get(/\bnode="([^"]+)"/.exec(form.get('query') ?? '')?.[1] ?? '');
     response.setHeader('Content-Type', 'application/json');
     Readable.from(answer({ ...cluster, pods }, form, node)).pipe(response);

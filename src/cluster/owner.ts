@@ -1,6 +1,6 @@
 /** Which workload a pod belongs to. Sources differ only in how they learn the owner of a controller. */
 import type { WorkloadLabels } from '../config/workload-labels.ts';
-import { oneTemplateKinds } from '../inputs/role-inputs.ts';
+import { oneTemplateKinds } from '../inputs/owner-kinds.ts';
 import type { KubernetesJob, KubernetesPod } from '../kubernetes/objects.ts';
 import { joinKey } from './keys.ts';
 import type { WorkloadRef } from './pod.ts';

@@ -102,17 +102,19 @@ function restingWorkloadsOf({ rows, resting }: CollectedReview) {
   const { keys, creators, pods, requests, created } = resting;
   const requestByPod = new Map(requests.map((sample) => [generationKey(sample, keys), sample.value]));
   const times = new Map(created.map((sample) => [generationKey(sample, keys), sample.value]));
-  const timeOf = (pod: Sample): number => times.get(generationKey(pod, keys)) ?? 0;
-  const requestOf = (pod: Sample): number | undefined => requestByPod.get(generationKey(pod, keys));
+  const oldestFirst = pods
+    .map((pod) => {
+      const key = generationKey(pod, keys);
+      return { pod, time: times.get(key) ?? 0, request: requestByPod.get(key) };
+    })
+    .sort((a, b) => a.time - b.time || (a.request ?? 0) - (b.request ?? 0));
   const creatorKey = (sample: Sample, name: string | undefined): string =>
     joinKey(clusterOf(sample, keys), sample.labels[keys.namespace], name);
   const owners = new Map(creators.map((one) => [creatorKey(one, creatorName(one)), one]));
   const workloads = new Map<string, { readonly workload: WorkloadKey; readonly requestBytes: number }>();
-  for (const pod of pods.toSorted(
-    (a, b) => timeOf(a) - timeOf(b) || (requestOf(a) ?? 0) - (requestOf(b) ?? 0),
-  )) {
+  for (const { pod, request } of oldestFirst) {
     // A pod without a series has no request if other pods have one.
-    const bytes = requestOf(pod) ?? (rows.requests.samples.length > 0 ? 0 : undefined);
+    const bytes = request ?? (rows.requests.samples.length > 0 ? 0 : undefined);
     const owner = owners.get(creatorKey(pod, pod.labels.created_by_name));
     const { owner_kind: kind, owner_name: name, [keys.namespace]: namespace } = owner?.labels ?? {};
     if (bytes === undefined || !kind || !name || !namespace) continue;

@@ -2,18 +2,9 @@
 import type { Sample } from '../prometheus/client.ts';
 import { groupBy, labelList, labelMatcher, oneOf, overRange, quoteString } from '../prometheus/promql.ts';
 import { askByName, askSamples, type Question } from './ask-in-parts.ts';
+import { oneTemplateKinds } from './owner-kinds.ts';
 import { exportedName } from './pod-labels.ts';
 import { type QueryScope, series } from './scope.ts';
-
-/** All their pods come from one template. */
-export const oneTemplateKinds: ReadonlySet<string> = new Set([
-  'ReplicaSet',
-  'ReplicationController',
-  'StatefulSet',
-  'DaemonSet',
-  'Job',
-  'Node',
-]);
 
 function podName({ labels: { ksm } }: QueryScope): string {
   return labelList([ksm.cluster, ksm.namespace, ksm.pod]);

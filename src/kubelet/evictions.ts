@@ -7,7 +7,7 @@ import type { RankedCandidate } from './rank.ts';
  * unknown or protected.
  * @param ranked the result of `rankCandidates` for memory.
  * @param unplacedBytes usage of pods with an unknown rank: they may be evicted, and free it, at any time.
- * @param minimumReclaimBytes evictions continue until this much is back, so later pods are nearer.
+ * @param minimumReclaimBytes evictions continue until this much is back, so later pods may be nearer.
  */
 export function evictionDistances(
   ranked: readonly RankedCandidate<MemoryCandidate>[],
@@ -20,7 +20,11 @@ export function evictionDistances(
     const unknown = ranked.map(() => undefined);
     return { atLeastBytes: unknown, atMostBytes: unknown };
   }
-  const atMostBytes = distancesFrom(ranked, nearest.bytes + unplacedBytes, mostFreed, minimumReclaimBytes);
+  const latest = (reclaimBytes: number): (number | undefined)[] =>
+    distancesFrom(ranked, nearest.bytes + unplacedBytes, mostFreed, reclaimBytes);
+  // If usage grows slowly, the kubelet reaches its minimum reclaim in between, and starts again only at the threshold.
+  const inOneGo = minimumReclaimBytes > 0 ? latest(minimumReclaimBytes) : [];
+  const atMostBytes = latest(0).map((bytes, i) => (inOneGo[i] === 0 ? 0 : bytes));
   return {
     // If memory.available is unknown, its threshold may already be met, so only a distance of 0 is certain.
     atLeastBytes: nearest.isUpperBound

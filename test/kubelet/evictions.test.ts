@@ -19,6 +19,18 @@ describe('eviction distance', () => {
   const [thirty, twenty, ten] = [pod('a', { usage: 30 }), pod('b', { usage: 20 }), pod('c', { usage: 10 })];
   const unknown = undefined;
 
+  test.each([
+    [100, [100, 105, 125], [100, 130, 150]],
+    [-10, [0, 0, 15], [0, 0, 40]],
+  ])(
+    'with a headroom of %i, has a minimum reclaim only where it is certain',
+    (nodeBytes, atLeastBytes, atMostBytes) => {
+      const ranked = rank([thirty, twenty, ten]);
+      const headroom = { nodeBytes, podsBytes: undefined };
+      expect(evictionDistances(ranked, headroom, 0, 25)).toEqual({ atLeastBytes, atMostBytes });
+    },
+  );
+
   test.each<[string, readonly MemoryCandidate[], Bounds, atLeast: Bounds, atMost?: Bounds]>([
     ['includes the usage of earlier pods', [thirty, twenty, ten], [100, 200], [100, 130, 150]],
     ['starts at the smaller headroom', [thirty, twenty], [100, 60], [60, 90]],

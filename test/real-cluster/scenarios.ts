@@ -293,7 +293,7 @@ export const scenarios: readonly Scenario[] = [
     shows: 'With a minimum reclaim, one crossing of the threshold may evict several pods.',
     kubelet: { evictionMinimumReclaim: { 'memory.available': '150Mi' } },
     distancesDiffer:
-      'evictrank does not know the minimum reclaim, so later pods are evicted up to 150 MiB earlier than predicted.',
+      'Later pods are evicted up to 150 MiB earlier if memory grows fast, so their distances are not compared.',
     pods: [
       { name: 'besteffort', use: 75 },
       { name: 'over', use: 250, request: 150 },

@@ -71,7 +71,7 @@ function withKills(pod: DemoPod, i: number): DemoPod {
   return { ...pod, containers: pod.containers.map((container) => ({ ...container, restarts })) };
 }
 
-/** The history in two parts, each of which must be written before the next. */
+/** The history in two parts. Write them in this order. */
 export function historyParts(cluster: DemoCluster): readonly Iterable<WrittenSeries>[] {
   const recentFromMs = endMs - recent.lengthMs;
   const steps = (stepMs: number) => ({ usageStepMs: stepMs, stateStepMs: stepMs });

@@ -6,7 +6,7 @@ import { tuned } from '../../src/alerts/tuning.ts';
 import { compareText } from '../../src/foundation/text.ts';
 import { ask, choices, inCompact, readBoards, type Series, type Store, type Target } from './store.ts';
 
-/** Panels that list pods, of which the compact setting has fewer: how many of the first rows it has, and which come first. */
+/** Panels that list fewer pods with the compact setting, with their order and the number of first rows that must match. */
 const lists: Readonly<
   Record<string, { readonly rows: number; readonly first: 'lowest' | 'highest'; readonly by: string }>
 > = {

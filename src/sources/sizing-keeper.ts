@@ -68,8 +68,9 @@ export function createSizingKeeper(
   const past = hourly(about('leaks and earlier revisions', stagedInputs.workload_past.cost), {
     ...noPast,
     releases: new Map() as ReadonlyMap<string, Releases>,
-    withFixedKills: new Set<string>(),
   });
+  /** Depends on both the kills and the past, which are read in different refreshes. */
+  let withFixedKills: ReadonlySet<string> = new Set();
   const aboveLimits = hourly<ReadonlySet<string>>(
     about('earlier memory limits', 'Peaks above a limit are not noticed.'),
     new Set(),
@@ -111,9 +112,11 @@ export function createSizingKeeper(
         );
       };
       await Promise.all([
-        oomKills.update(evaluatedAtMs, () =>
-          askKills(query, pods).then((found) => compareLimits(query, pods, found)),
-        ),
+        oomKills.update(evaluatedAtMs, async () => {
+          const kills = await compareLimits(query, pods, await askKills(query, pods));
+          withFixedKills = await askFixedKills(query, pods, past.value, kills);
+          return kills;
+        }),
         autoscalers.update(evaluatedAtMs, async () =>
           joinMemoryAutoscalers(await collectMemoryAutoscalers(query)),
         ),
@@ -138,11 +141,12 @@ export function createSizingKeeper(
               withAdded(workload, hours, (key, own) => counted(found, key, own)),
           });
           const known = { ...found, releases };
-          return { ...known, withFixedKills: await askFixedKills(query, pods, known, oomKills.value) };
+          withFixedKills = await askFixedKills(query, pods, known, oomKills.value);
+          return known;
         });
       }
       const found = past.value;
-      const { leaks, releases, withFixedKills } = found;
+      const { leaks, releases } = found;
       const kills = oomKills.value;
       const removedOf = (workload: WorkloadKey): readonly string[] =>
         revisions.hoursOf(workload)?.removed ?? [];

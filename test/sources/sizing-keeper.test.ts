@@ -3,6 +3,7 @@ import { seriesOf } from '../../demo/cluster/cluster-series.ts';
 import type { PodSpec } from '../../demo/cluster/pod.ts';
 import { hourMs, mi, minuteMs } from '../../demo/cluster/units.ts';
 import type { WrittenSeries } from '../../demo/remote-write.ts';
+import { createRota } from '../../src/foundation/rota.ts';
 import type { Answer, PrometheusClient, Sample } from '../../src/prometheus/client.ts';
 import { PrometheusError } from '../../src/prometheus/failures.ts';
 import type { SizingKnowledge } from '../../src/sizing/sizing-knowledge.ts';
@@ -44,6 +45,7 @@ const cluster = {
       restarting('crashing', ended('Error', 20, 9, 2)),
       // The reason stays for as long as the container does not end again.
       restarting('killed-long-ago', ended('OOMKilled', 40)),
+      restarting('relapsed', ended('OOMKilled', 40, 2)),
       restarting('mixed', [...ended('Error', 20, 15), ...ended('OOMKilled', 9), ...ended('Error', 2)]),
       restarting('gone', ended('OOMKilled', 9), { deletedMs: nowMs - 5 * hourMs }),
       restarting('rolled-out', ended('OOMKilled', 9), {
@@ -216,6 +218,21 @@ describe('the inputs of recommended requests, in a real Prometheus', () => {
   test('the kills of an init container raise no other container', async () => {
     const { killedContainers, areKillsFixed } = await lookAt();
     expect([killedContainers(keyOf('migrating')), areKillsFixed(keyOf('migrating'))]).toEqual([[], true]);
+  });
+
+  test('a new kill does not count as fixed, even if the hourly work takes turns', async () => {
+    const source = { client: clientFor(prometheus.url), scope, windowMs: 44 * hourMs };
+    const keeper = createSizingKeeper(source, createRota());
+    const hours = Array.from({ length: 78 }, (_, i) => (i < 48 ? mi(100 + 50 * i) : mi(100)));
+    const peak = { peakBytes: mi(100), timeOverRequestRatio: 0, observedHours: 30 };
+    const window = { ...noWindow, coverageRatio: 1, workloadHours: () => hours, podPeak: () => peak };
+    const pods = [podOf({ namespace: 'shop', name: 'relapsed-0', workload: keyOf('relapsed') })];
+    const killsAt = async (minutesAgo: number) => {
+      const known = await keeper.update({ evaluatedAtMs: nowMs - minutesAgo * minuteMs, pods, window });
+      return [known.oomKills(keyOf('relapsed')), known.areKillsFixed(keyOf('relapsed'))];
+    };
+    expect(await killsAt(150)).toEqual([1, true]);
+    expect(await killsAt(90)).toEqual([2, false]);
   });
 
   test('the kills of a renamed container count for its new name', async () => {

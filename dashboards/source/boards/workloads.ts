@@ -155,6 +155,9 @@ const neverEvicted = sizing({
   }),
 });
 
+/** One for each hour of a week. Every point joins all chosen pods, and Grafana would ask for one per pixel. */
+const historyPoints = 7 * 24;
+
 const history = timeSeries({
   title: 'Requests and usage',
   description: 'Sums over the pods of the chosen workloads.',
@@ -169,7 +172,7 @@ const history = timeSeries({
     Requests: { text: 'Requests', color: colors.neutral },
     Usage: { text: 'Usage', color: colors.within },
   },
-});
+}).maxDataPoints(historyPoints);
 
 export const workloads = layOut({
   board: 'workloads',

@@ -109,7 +109,7 @@ export const wireRules: readonly WireRule[] = [
     ),
   },
   {
-    matches: /^count\(kube_pod_(created|container_status_running)\b/,
+    matches: /^count\(kube_pod_(created|container_status_running|resource_request)\b/,
     rows: ({ pods }) => [[{}, pods.length]],
   },
   {

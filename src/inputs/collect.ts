@@ -56,7 +56,7 @@ interface Collection extends Question {
   /** True: one failure doesn't affect the other inputs. */
   readonly isOptional?: boolean;
   readonly names?: SharedNames;
-  /** Filled with the metrics that were looked for, so that the next collection doesn't look again. */
+  /** Filled with the metrics that were found, so that the next collection doesn't look again. */
   readonly storedMetrics?: StoredMetrics;
 }
 
@@ -94,6 +94,7 @@ async function collectInput<Id extends AnyInputId>(id: Id, given: Collection): P
   try {
     for (const source of spec.sources) {
       if (source.replaces && (await isStored(source.replaces, given, given.storedMetrics))) continue;
+      if (source.needs && !(await isStored(source.needs, given, given.storedMetrics))) continue;
       const ask = async (matchers: readonly string[]): Promise<readonly Sample[]> => {
         const query = source.query(narrow(scope, matchers));
         const answer = await client.instant({ id, query, timeMs, signal, names });

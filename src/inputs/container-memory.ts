@@ -57,5 +57,6 @@ export function oomScoreQuery(scope: QueryScope): string {
   const measured = groupBy(container, withKsmLabels(scope, containerSeries(scope, 'container_memory_rss')));
   const differs = `${countBy(pod, measured)} > 1 or (${init} unless ${init} <= ${sumBy(pod, requests('container'))})`;
   const areRequestsStored = `on (${labelList([scope.labels.ksm.cluster])}) ${requests('container', ['cluster'])}`;
-  return `${maxBy(pod, `${rss} - ${request} * on (${pod}) group_left () ${podsShare(scope)} or ${rss}`)} and (${differs}) and ${areRequestsStored}`;
+  const weighted = `${request} * on (${pod}) group_left () ${podsShare(scope)} or 0 * ${measured}`;
+  return `${maxBy(pod, `${rss} - (${weighted})`)} and (${differs}) and ${areRequestsStored}`;
 }

@@ -105,9 +105,9 @@ async function collectPodEvidence(comparison: Comparison): Promise<PodEvidence> 
   const { inputs, question, source, node, attempt } = comparison;
   const { scope, timeMs } = question;
   const { ksm, cadvisor } = scope.labels;
-  const parts = await podParts(comparison);
+  const allParts = await podParts(comparison);
 
-  function aboutPods(id: string, query: Query, atMs = timeMs): Rows {
+  function aboutPods(id: string, query: Query, { atMs = timeMs, parts = allParts } = {}): Rows {
     const ask = (matchers: readonly string[]): Rows => {
       const renamed = matchers.map((matcher) => cadvisor.pod + matcher.slice(ksm.pod.length));
       const scopes = { whole: scope, ksm: narrow(scope, matchers), cadvisor: narrow(scope, renamed) };
@@ -149,7 +149,8 @@ async function collectPodEvidence(comparison: Comparison): Promise<PodEvidence> 
     kubelets.every(({ labels }) => labels[ksm.node]) &&
     kubelets.some(({ labels }) => nodes.has(labels[ksm.node] ?? ''));
   const requestsAt = (atMs: number): Rows =>
-    aboutPods('audit_requests', ({ twoRequests }) => twoRequests, atMs);
+    aboutPods('audit_requests', ({ twoRequests }) => twoRequests, { atMs });
+  const twice = partsNaming(namesListedTwice(inputs.rows.pod_created), ksm);
   const [unexplained, strays, gone, withoutUsage, ...ambiguous] = await Promise.all([
     lasting(
       kubelets.filter(({ value }) => value > leastUnexplainedBytes),
@@ -160,7 +161,7 @@ async function collectPodEvidence(comparison: Comparison): Promise<PodEvidence> 
     aboutPods('audit_unmeasured', ({ unmeasured }) => unmeasured),
     proven('audit_usages', 'twoUsages'),
     requestsAt(timeMs).then((now) => lasting(now, requestsAt)),
-    hasNameTwice(inputs.rows.pod_created) ? aboutPods('audit_nodes', ({ twoNodes }) => twoNodes) : [],
+    aboutPods('audit_nodes', ({ twoNodes }) => twoNodes, { parts: twice.length > 1 ? allParts : twice }),
   ]);
   const unmeasured = await attempt(withLostSeries(withoutUsage, comparison));
   const lost = new Set(unmeasured);
@@ -168,11 +169,16 @@ async function collectPodEvidence(comparison: Comparison): Promise<PodEvidence> 
   return { unexplained, strays, gone, unmeasured, withoutStats, ambiguous: ambiguous.flat() };
 }
 
-function hasNameTwice({ samples, keys }: CollectedInputs['rows']['pod_created']): boolean {
-  const names = samples.map(({ labels }) =>
-    [labels[keys.cluster ?? ''], labels[keys.namespace], labels[keys.pod]].join(),
-  );
-  return new Set(names).size < names.length;
+function namesListedTwice({ samples, keys }: CollectedInputs['rows']['pod_created']): ReadonlySet<string> {
+  const seen = new Set<string>();
+  const twice = new Set<string>();
+  for (const { labels } of samples) {
+    const name = labels[keys.pod] ?? '';
+    const key = [labels[keys.cluster ?? ''], labels[keys.namespace], name].join();
+    if (seen.has(key)) twice.add(name);
+    seen.add(key);
+  }
+  return twice;
 }
 
 /**
@@ -212,6 +218,10 @@ async function podParts({ inputs, question, source, node, attempt }: Comparison)
     ...valuesOf(inputs.rows.pods.samples, ksm.pod),
     ...valuesOf(measured, cadvisor.pod),
   ]);
+  return partsNaming(names, ksm);
+}
+
+function partsNaming(names: ReadonlySet<string>, ksm: LabelKeys): string[][] {
   const chunks: string[][] = [];
   for (const name of names) {
     const last = chunks.at(-1);

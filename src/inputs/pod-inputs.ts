@@ -237,6 +237,7 @@ export const podInputs = inputTable(aboutPods, {
       {
         metric: `${schedulerMetric}, ${requestMetric}`,
         exporter: 'ksm',
+        needs: schedulerMetric,
         query: (scope) => schedulerDisagreement(scope, (matcher) => schedulerSeries(scope, matcher)),
       },
     ],
@@ -248,6 +249,7 @@ export const podInputs = inputTable(aboutPods, {
       {
         metric: 'container_spec_memory_limit_bytes, kube_pod_container_resource_limits',
         exporter: 'ksm',
+        needs: 'container_spec_memory_limit_bytes',
         query: limitDisagreement,
       },
     ],

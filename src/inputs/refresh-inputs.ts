@@ -29,7 +29,7 @@ export function createInputCollector(
   let uids = new Set<string | undefined>();
   let clusters = '';
   let readAtMs = 0;
-  const storedMetrics: StoredMetrics = new Map();
+  const storedMetrics: StoredMetrics = new Set();
   const names: SharedNames = new Map();
 
   async function keep(inputs: CollectedInputs): Promise<CollectedInputs> {

@@ -13,6 +13,8 @@ export interface InputSource {
   readonly isByUid?: true;
   /** Queried only if this metric has no series at all. For inputs whose first source is usually empty. */
   readonly replaces?: ReplaceableMetric;
+  /** Queried only if this metric has series. Prometheus would evaluate the rest of the query for nothing. */
+  readonly needs?: string;
 }
 
 /** An input: its sources in order of preference, and the effect if it is missing. */

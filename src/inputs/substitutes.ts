@@ -12,21 +12,21 @@ export const substitutes = {
 
 export type ReplaceableMetric = keyof typeof substitutes;
 
-/** Whether each metric had series when it was looked for. */
-export type StoredMetrics = Map<ReplaceableMetric, boolean>;
+/** The metrics that had series when they were looked for. Looking for the others again costs almost nothing. */
+export type StoredMetrics = Set<string>;
 
-/** Queries only if `known` has no answer, and adds the answer to it. */
+/** Queries only if the metric is not in `known`, and adds it if it has series. */
 export async function isStored(
-  metric: ReplaceableMetric,
+  metric: string,
   { client, scope, timeMs, signal }: Question,
-  known: StoredMetrics = new Map(),
+  known: StoredMetrics = new Set(),
 ): Promise<boolean> {
   if (!known.has(metric)) {
     const query = `count(${series(scope, metric)})`;
     const { rows } = await client.instant({ id: 'metric_exists', query, timeMs, signal });
-    known.set(metric, rows.length > 0);
+    if (rows.length > 0) known.add(metric);
   }
-  return known.get(metric) === true;
+  return known.has(metric);
 }
 
 /** When pods were created, or else when the kubelet accepted them. `of` makes the query for one metric. */

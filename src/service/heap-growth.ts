@@ -3,8 +3,10 @@ import { getHeapStatistics, setFlagsFromString } from 'node:v8';
 import vm from 'node:vm';
 import type { RefreshStage } from '../sources/refresh.ts';
 
-/** Reached with about 100,000 pods. */
+/** Including garbage. Reached with about 65,000 pods. */
 const largeHeapBytes = 350 * 2 ** 20;
+/** In percent: enough for a whole refresh. V8 would allow 60, and collect three times in two refreshes. */
+const growthOfSmallHeap = 100;
 let isLarge = false;
 let lowPointBytes = Number.POSITIVE_INFINITY;
 
@@ -25,12 +27,18 @@ const longestWaitMs = 5_000;
  */
 export async function limitGrowthOfLargeHeap(nextStage: RefreshStage): Promise<void> {
   isLarge ||= usedBytes() >= largeHeapBytes;
-  if (!isLarge) return;
+  if (!isLarge) {
+    // Only a whole refresh shows that the heap is small.
+    if (nextStage === 'render') allowGrowth(growthOfSmallHeap);
+    return;
+  }
   const percent = growthFromLowPoint[nextStage];
   if (percent !== undefined) {
     allowGrowth(percent);
     await collectGarbage();
     lowPointBytes = usedBytes();
+    // A small heap can get that large with garbage, while history is read.
+    isLarge = lowPointBytes * (1 + growthOfSmallHeap / 100) >= largeHeapBytes;
   }
   allowGrowth(growthOtherwise);
   if (nextStage === 'join' && usedBytes() > lowPointBytes * (1 + growthBeforeJoin / 100))

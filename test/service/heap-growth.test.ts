@@ -1,4 +1,5 @@
-import { expect, it } from 'vitest';
+import vm from 'node:vm';
+import { expect, it, vi } from 'vitest';
 import { limitGrowthOfLargeHeap } from '../../src/service/heap-growth.ts';
 
 const usedMebibytes = () => process.memoryUsage().heapUsed / 2 ** 20;
@@ -10,6 +11,15 @@ it('frees the garbage of a large heap before a refresh', async () => {
   mebibytes.length = 0;
   await limitGrowthOfLargeHeap('collect');
   expect(usedMebibytes()).toBeLessThan(200);
+});
+
+it('leaves a heap alone again if only garbage had made it large', async () => {
+  const garbage = Array.from({ length: 400 }, () => new Array(2 ** 17).fill(0.5));
+  await limitGrowthOfLargeHeap('size');
+  garbage.length = 0;
+  const collections = vi.spyOn(vm, 'measureMemory');
+  for (const stage of ['collect', 'window', 'collect'] as const) await limitGrowthOfLargeHeap(stage);
+  expect(collections).toHaveBeenCalledOnce();
 });
 
 it('frees garbage before the join if the queries left more of it than usual', async () => {

@@ -5,6 +5,7 @@ import { readWorkloadName } from '../cluster/workload-name.ts';
 import { describeError, UsageError } from '../foundation/errors.ts';
 import { type Clock, parseMoment, systemClock } from '../foundation/time.ts';
 import type { CommandContext } from './command-context.ts';
+import { withSwitchValues } from './switches.ts';
 import { wrap } from './terminal/table.ts';
 import { layoutOf, processTerminal, type Terminal } from './terminal/terminal.ts';
 
@@ -119,7 +120,7 @@ export async function runProgram(
   surroundings: { readonly terminal?: Terminal; readonly clock?: Clock; readonly name?: string } = {},
 ): Promise<number> {
   const { terminal = processTerminal(), clock = systemClock, name: programName = 'evictrank' } = surroundings;
-  const words = withCommand(given);
+  const words = withCommand(await withSwitchValues(given));
   const layout = { ...layoutOf(terminal), width: terminal.columns ?? 80 };
   let exitCode = 0;
   const notes: string[] = [];

@@ -102,8 +102,7 @@ function problemsOf(id: InputId, row: CollectedInput): InputProblem[] {
     report('input_failed', `${error?.message ?? 'the query failed'}. ${cost}`, error?.remedy ?? remedy);
   }
   const needed = source?.isByUid ? [] : identity;
-  const ignored = samples.find(({ labels }) => needed.some((label) => !labels[keys[label]]));
-  const unnamed = needed.filter((label) => ignored && !ignored.labels[keys[label]]);
+  const unnamed = needed.filter((label) => isMissingFromAny(samples, keys[label]));
   if (unnamed.length > 0) {
     report(
       'label_missing',
@@ -115,6 +114,10 @@ function problemsOf(id: InputId, row: CollectedInput): InputProblem[] {
     report('input_empty', `no series of ${metrics}. ${cost}`, remedy);
   }
   return found;
+}
+
+function isMissingFromAny(samples: CollectedInput['samples'], label: string): boolean {
+  return samples.some(({ labels }) => !labels[label]);
 }
 
 /**

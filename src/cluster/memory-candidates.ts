@@ -27,7 +27,8 @@ export function memoryCandidates(
   const placed: PodCandidate[] = [];
   /** Indexes of pods without a known request. Their rank is unknown. */
   const unplaced: number[] = [];
-  for (const [index, pod] of pods.entries()) {
+  for (const pod of pods) {
+    const index = placed.length + unplaced.length;
     const figures = figuresOf(index) ?? asMeasured;
     const { priority = pod.priority, usageBytes: usage = pod.usageBytes } = figures;
     const isProtected = isCriticalPod({ isStatic: pod.isStatic, priority });

@@ -67,7 +67,8 @@ const overRequest: Criterion = {
   decides: 'over_request',
   compare(a, b) {
     if (a.usage === undefined || b.usage === undefined) return 0;
-    const [aOver, bOver] = [a.usage - a.request, b.usage - b.request];
+    const aOver = a.usage - a.request;
+    const bOver = b.usage - b.request;
     // Not a subtraction: an unknown request can be infinite, and the difference NaN.
     if (aOver === bOver) return 0;
     return aOver > bOver ? -1 : 1;
@@ -112,7 +113,8 @@ export function rankCandidates<T extends EvictionCandidate>(
   const ranked: RankedCandidate<T>[] = [];
   let rank = 1;
   let decidedBefore: DecidedBy | undefined;
-  for (const [index, candidate] of ordered.entries()) {
+  for (const candidate of ordered) {
+    const index = ranked.length;
     if (candidate.isProtected) {
       ranked.push({ candidate, standing: PROTECTED });
       continue;
@@ -139,7 +141,10 @@ function groupOf(candidate: EvictionCandidate, policy: Policy): ComparatorGroup 
 
 /** The first criterion that distinguishes two pods, or `tie`. */
 export function decidingCriterion(a: EvictionCandidate, b: EvictionCandidate, policy: Policy): DecidedBy {
-  return policy.find((criterion) => criterion.compare(a, b) !== 0)?.decides ?? 'tie';
+  for (const criterion of policy) {
+    if (criterion.compare(a, b) !== 0) return criterion.decides;
+  }
+  return 'tie';
 }
 
 /** Negative: the kubelet evicts `a` before `b`; 0: tie. Ignores names and protection. */

@@ -107,9 +107,11 @@ function holderAt(nowMs: number, pods: readonly RankedPod[], earlier: readonly R
   return {
     remembered,
     isHeld,
-    has: (ranked, detail) =>
-      held.has(ranked) &&
-      (detail === undefined || reasonsFor[detail].some((reason) => isHeld(ranked, reason))),
+    has(ranked, detail) {
+      const ends = held.get(ranked);
+      if (ends === undefined) return false;
+      return detail === undefined || reasonsFor[detail].some((reason) => (ends[reason] ?? 0) > nowMs);
+    },
     hold(ranked, reason) {
       let ends = held.get(ranked);
       if (ends === undefined) {

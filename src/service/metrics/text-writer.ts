@@ -7,7 +7,7 @@ const backslash = '\\'.charCodeAt(0);
 const lineFeed = '\n'.charCodeAt(0);
 const lastAscii = 127;
 /** Bytes that `addPart` copies at once. Buffers have that much room after their text. */
-const wordLength = 4;
+const wordLength = 8;
 
 const viewOf = (bytes: Buffer): DataView => new DataView(bytes.buffer, bytes.byteOffset, bytes.length);
 
@@ -51,7 +51,8 @@ export class TextWriter {
     const from = source.#view;
     const to = this.#view;
     const shift = this.#length - start;
-    for (let i = start; i < end; i += wordLength) to.setInt32(i + shift, from.getInt32(i, true), true);
+    // No eight bytes of UTF-8 and zeros are a NaN, so each number keeps its bits.
+    for (let i = start; i < end; i += wordLength) to.setFloat64(i + shift, from.getFloat64(i, true), true);
     this.#length += end - start;
   }
 
@@ -110,7 +111,7 @@ export class TextWriter {
 
   #reserve(more: number): void {
     if (this.#length + more + wordLength <= this.#bytes.length) return;
-    const larger = Buffer.allocUnsafe(2 * this.#length + more + wordLength);
+    const larger = Buffer.alloc(2 * this.#length + more + wordLength);
     larger.set(this.#bytes.subarray(0, this.#length));
     this.#bytes = larger;
     this.#view = viewOf(larger);

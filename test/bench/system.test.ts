@@ -20,10 +20,19 @@ describe('the cluster', () => {
 });
 
 describe('the dashboards', () => {
-  it('are queried over their default range, with a point per pixel', () => {
-    const queries = queriesOf(readBoards().get('workloads.json') as Board);
+  const workloads = readBoards().get('workloads.json') as Board;
+  const withoutLimits = {
+    ...workloads,
+    panels: workloads.panels.map(({ maxDataPoints: _, ...panel }) => panel),
+  };
+
+  it.each([
+    ['as many points as their panel allows', workloads, 3_600],
+    ['otherwise a point per pixel', withoutLimits, 315],
+  ])('are queried over their default range, with %s', (_what, board, step) => {
+    const queries = queriesOf(board);
     const end = endMs / 1000;
-    expect(queries.map(({ times }) => times)).toContainEqual({ start: end - 7 * 86_400, end, step: 315 });
+    expect(queries.map(({ times }) => times)).toContainEqual({ start: end - 7 * 86_400, end, step });
     expect(queries.filter(({ query }) => /\$[a-z_]/.test(query))).toEqual([]);
   });
 

@@ -20,7 +20,8 @@ const say = (line: string): void => void process.stderr.write(`${line}\n`);
 /** Stops the started servers, newest last. */
 const stops: (() => Promise<void>)[] = [];
 
-const interrupted = Promise.race([once(process, 'SIGINT'), once(process, 'SIGTERM')]);
+/** The listeners stay, because Ctrl-C arrives twice: from the terminal, and from npm. */
+const interrupted = new Promise<void>((resolve) => process.on('SIGINT', resolve).on('SIGTERM', resolve));
 let exitCode = 0;
 try {
   await Promise.race([runDemo(), interrupted]);

@@ -1,6 +1,7 @@
 import { type ChildProcess, spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { createServer } from 'node:net';
+import { setTimeout as delay } from 'node:timers/promises';
 import { describe, expect, onTestFinished, test } from 'vitest';
 import { missingBuild } from '../support/build.ts';
 
@@ -57,6 +58,9 @@ describe.skipIf(needsBuild !== '')(`the demo${needsBuild}`, () => {
     const metrics = await (await fetch(`${page}metrics`)).text();
     expect(metrics).toMatch(/^evictrank_pod_eviction_risk_rank\{.*log-shipper.*basis="now".*\} 1$/m);
     expect(await demo.hasPrometheus()).toBe(true);
+    demo.child.kill('SIGINT');
+    // npm passes the signal on, while the servers are stopping.
+    await delay(10);
     demo.child.kill('SIGINT');
     expect(await demo.exitCode()).toBe(0);
     await expect(fetch(`${page}-/healthy`)).rejects.toThrow();

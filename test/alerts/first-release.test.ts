@@ -24,7 +24,8 @@ function queriesIn(file: string): Query[] {
 
 let store: Store;
 beforeAll(async () => {
-  store = await startStore();
+  // The trend that the released alerts see in the headroom depends on the time.
+  store = await startStore({ nowMs: Date.parse('2025-10-14T11:50:00Z') });
 });
 afterAll(() => store?.prometheus.stop());
 
@@ -54,13 +55,12 @@ test('the standalone rules evaluate, and those that read raw series have data', 
 
 // They take the larger of the two headroom signals: see docs/upgrading.md.
 test('the released alerts evaluate, and find the cases that do not depend on low headroom', async () => {
-  const found = await rulesWithData(`${released}/evictrank.rules.yaml`);
-  // This one follows the trend of that headroom, which varies with the time of day.
-  expect(found.filter((name) => name !== 'EvictrankNodeThresholdPredicted')).toMatchInlineSnapshot(`
+  expect(await rulesWithData(`${released}/evictrank.rules.yaml`)).toMatchInlineSnapshot(`
     [
       "EvictrankPodOverRequest",
       "EvictrankGuaranteedPodRankedFirst",
       "EvictrankImportantPodExceedsRequest",
+      "EvictrankNodeThresholdPredicted",
       "EvictrankPodsEvicted",
       "EvictrankPodOomKilledWithoutPressure",
       "EvictrankWorkloadRequestWaste",

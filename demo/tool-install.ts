@@ -33,6 +33,11 @@ read -r answer && [ "$answer" = y ]
 const succeeds = (program: string, args: readonly string[], cwd?: string): boolean =>
   spawnSync(program, args, { stdio: ['inherit', 2, 2], ...(cwd !== undefined && { cwd }) }).status === 0;
 
+/** Whether apt knows the package of a tool, without updating its lists. */
+export function isPackaged(name: ToolName): boolean {
+  return spawnSync('apt-cache', ['show', tools[name].aptPackage], { stdio: 'ignore' }).status === 0;
+}
+
 interface Invocation {
   readonly isRoot: boolean;
   readonly isTerminal: boolean;

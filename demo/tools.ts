@@ -13,6 +13,8 @@ export interface Tool {
   readonly aptPackage: string;
   /** True if the program needs no other package, so that it can be unpacked without root. */
   readonly isSelfContained: boolean;
+  /** True if it only makes the tests faster. */
+  readonly isOptional?: boolean;
 }
 
 /** Every such program, one row each. */
@@ -52,6 +54,13 @@ export const tools = {
     programs: ['chromium', 'chromium-browser', 'google-chrome', 'google-chrome-stable'],
     aptPackage: 'chromium',
     isSelfContained: false,
+  },
+  chromiumShell: {
+    environmentVariable: 'CHROMIUM_SHELL_BIN',
+    programs: ['chromium-headless-shell', 'chrome-headless-shell'],
+    aptPackage: 'chromium-headless-shell',
+    isSelfContained: false,
+    isOptional: true,
   },
 } as const satisfies Record<string, Tool>;
 

@@ -6,15 +6,19 @@ const load = async (path) => {
   const file = fileURLToPath(new URL(`../${path}`, import.meta.url));
   return (await runnerImport(file, { configFile: false, logLevel: 'error' })).module;
 };
-const { obtainTools } = await load('demo/tool-install.ts');
-const { tools } = await load('demo/tools.ts');
+const { isPackaged, obtainTools } = await load('demo/tool-install.ts');
+const { findTool, tools } = await load('demo/tools.ts');
 
-for (const name of obtainTools(Object.keys(tools), (line) => console.error(line))) {
+const required = Object.keys(tools).filter((name) => !tools[name].isOptional);
+for (const name of obtainTools(required, console.error)) {
   const { environmentVariable } = tools[name];
   console.error(
     `${name} is missing: its tests will fail. Install it, or set ${environmentVariable} to its path`,
   );
 }
+// Not every distribution has them, and none should be asked about at each run.
+const optional = Object.keys(tools).filter((name) => tools[name].isOptional && !findTool(name));
+obtainTools(optional.filter(isPackaged), console.error);
 
 const { obtainTestPrograms } = await load('test/support/test-programs.ts');
 await obtainTestPrograms((line) => console.log(line));

@@ -86,11 +86,15 @@ describe('an Alertmanager behind the demo cluster', () => {
     store = await startStore({
       // Includes the samples of the next minutes. With more, the test would wait for the demo's last OOM kill.
       nowMs: Date.now() + 6 * minuteMs,
-      ruleFiles: [withoutWaiting(ruleFile, folder), forcedAlerts(ruleFile, folder)],
+      ruleFiles: [join(folder, '*.yaml')],
       alertmanagers: [alertmanager.address],
       intervalSeconds: 2,
       flags: ['--rules.alert.resend-delay=2s'],
     });
+    // Only now, because evaluating the rules would slow the filling down.
+    withoutWaiting(ruleFile, folder);
+    forcedAlerts(ruleFile, folder);
+    process.kill(store.prometheus.pid, 'SIGHUP');
   });
   afterAll(async () => {
     for (const server of [store?.prometheus, alertmanager]) await server?.stop();

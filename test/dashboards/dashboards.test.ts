@@ -12,6 +12,7 @@ import { countQosInversions } from '../../src/ranking/qos-classes.ts';
 import { isDanger } from '../../src/ranking/worst-signal.ts';
 import { metrics } from '../../src/service/metrics/catalogue.ts';
 import { renderSnapshot } from '../../src/service/metrics/render.ts';
+import { testFirstRelease } from '../alerts/first-release.ts';
 import { startPrometheusWith } from '../support/prometheus.ts';
 import { compactAnswers } from './compact-answers.ts';
 import { scrapedSeries } from './exported-history.ts';
@@ -144,10 +145,12 @@ const emptyByDesign: Readonly<Record<string, string>> = {
 describe('on a real Prometheus with the demo cluster', () => {
   let store: Store;
   beforeAll(async () => {
-    // The demo is moved by whole minutes, so every run samples the same usage.
-    store = await startStore({ nowMs: Math.floor(Date.now() / 60_000) * 60_000 });
+    // Trends and hourly figures depend on the time of day.
+    store = await startStore({ nowMs: Date.parse('2025-10-14T11:50:00Z') });
   });
   afterAll(() => store?.prometheus.stop());
+
+  describe('the released rules and dashboards', () => testFirstRelease(() => store));
 
   test.each([...boards])('every query of %s has data', async (file, board) => {
     const variables = board.templating.list.flatMap(({ name, query }) => {

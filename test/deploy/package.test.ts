@@ -37,6 +37,9 @@ beforeAll(async () => {
   for (const file of files) cpSync(file, join(clone, file), { recursive: true, verbatimSymlinks: true });
   const author = ['-c', 'user.name=Test', '-c', 'user.email=test@example.com'];
   await runIn(clone, 'git', 'init');
+  // Each install clones it again, and would spend seconds compressing.
+  await runIn(clone, 'git', 'config', 'core.compression', '0');
+  await runIn(clone, 'git', 'config', 'pack.window', '0');
   await runIn(clone, 'git', 'add', '.');
   await runIn(clone, 'git', ...author, 'commit', '--no-gpg-sign', '--no-verify', '--message=Test');
 });

@@ -16,15 +16,12 @@ const beginning = '{"status":"success","data":{"resultType":"vector","result":['
 const row = '{"metric":{"namespace":"a","pod":"x"},"value":[1,"1"]},';
 
 /** More than a gibibyte, compressed to a few mebibytes: a gzip file may have several members. */
+const packedRows = Buffer.concat([
+  gzipSync(beginning),
+  ...Array<Buffer>(64).fill(gzipSync(row.repeat(2 ** 24 / row.length))),
+]);
 const bomb: RequestListener = (_request, response) =>
-  response
-    .writeHead(200, { 'Content-Encoding': 'gzip' })
-    .end(
-      Buffer.concat([
-        gzipSync(beginning),
-        ...Array<Buffer>(64).fill(gzipSync(row.repeat(2 ** 24 / row.length))),
-      ]),
-    );
+  response.writeHead(200, { 'Content-Encoding': 'gzip' }).end(packedRows);
 
 const endlessRow: RequestListener = (_request, response) => {
   response.write(`${beginning}{"metric":{"pod":"`);

@@ -1,6 +1,6 @@
 import { type Browser, type BrowserContextOptions, chromium, type Page } from 'playwright-core';
 import { expect, onTestFinished } from 'vitest';
-import { findTool } from '../../demo/tools.ts';
+import { findTool, tools } from '../../demo/tools.ts';
 
 /** Replaces Playwright's own list. */
 const disabledFeatures = [
@@ -36,11 +36,15 @@ const flags = [
   `--disable-features=${disabledFeatures.join()}`,
 ];
 
-/** The real Chromium; to be closed in `afterAll`. */
+/** Otherwise each visit to a blank page and back starts two processes. */
+const oneRenderer = ['--renderer-process-limit=1', '--disable-site-isolation-trials', '--process-per-site'];
+
+/** The real Chromium; to be closed in `afterAll`. Its headless shell is preferred, because it takes less CPU time. */
 export function startBrowser(): Promise<Browser> {
-  const executablePath = findTool('chromium');
+  const isChosen = Boolean(process.env[tools.chromium.environmentVariable]);
+  const executablePath = (isChosen ? undefined : findTool('chromiumShell')) ?? findTool('chromium');
   if (executablePath === undefined) throw new Error('there is no Chromium: see demo/tools.ts');
-  return chromium.launch({ executablePath, args: flags });
+  return chromium.launch({ executablePath, args: [...flags, ...oneRenderer] });
 }
 
 export interface TestPage {

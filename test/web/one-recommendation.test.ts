@@ -217,6 +217,8 @@ describe('the report', () => {
 // These are slow, so they follow the tests of the service, whose series become stale after five minutes.
 describe('a recommendation', () => {
   const reports = new Map<string, readonly string[]>();
+  // It would keep refreshing.
+  beforeAll(() => service.stop());
 
   async function reportsOf(namespace: string): Promise<readonly string[]> {
     const all: string[] = [];

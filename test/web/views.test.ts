@@ -47,6 +47,7 @@ const views = {
 } as const;
 
 type Violation = { readonly id: string; readonly nodes: readonly { readonly target: readonly string[] }[] };
+type Axe = { run(options: { resultTypes: string[] }): Promise<{ violations: Violation[] }> };
 
 describe('every view', () => {
   const looks = [
@@ -61,8 +62,9 @@ describe('every view', () => {
     const page = await open(hash, text, look);
     await page.evaluate(axeSource);
     const violations = await page.evaluate(async () => {
-      const { axe } = window as unknown as { axe: { run(): Promise<{ violations: Violation[] }> } };
-      const { violations } = await axe.run();
+      const { axe } = window as unknown as { axe: Axe };
+      // All rules run. Describing each element that passes would take longer than checking it.
+      const { violations } = await axe.run({ resultTypes: ['violations'] });
       return violations.map(({ id, nodes }) => `${id}: ${nodes.map(({ target }) => target).join(', ')}`);
     });
     expect(violations).toEqual([]);

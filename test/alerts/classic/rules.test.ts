@@ -1,18 +1,61 @@
 import { spawnSync } from 'node:child_process';
-import { mkdtempSync, readdirSync, readFileSync, rmSync } from 'node:fs';
+import { mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
-import { join } from 'node:path';
+import { dirname, join } from 'node:path';
 import { describe, expect, onTestFinished, test } from 'vitest';
+import { parse } from 'yaml';
 import { parameterTable, readParameters } from '../../../src/alerts/classic/parameters.ts';
 import { buildRuleFiles } from '../../../src/alerts/classic/rule-files.ts';
+import { groupBy } from '../../../src/foundation/maps.ts';
 
 const run = (command: string, ...args: string[]) => spawnSync(command, args, { encoding: 'utf8' });
 const built = buildRuleFiles(readParameters([]));
 
+function emptyFolder(): string {
+  const folder = mkdtempSync(join(tmpdir(), 'evictrank-rules-'));
+  onTestFinished(() => rmSync(folder, { recursive: true }));
+  return folder;
+}
+
+interface Case {
+  readonly alert_rule_test?: readonly { readonly alertname: string }[];
+}
+interface Group {
+  readonly rules: readonly { readonly alert?: string }[];
+}
+
+/**
+ * Writes the cases of a file again, each without the alerts that it doesn't check. promtool would evaluate all of them at
+ * every step. Returns the paths.
+ */
+function splitByAlerts(file: string): string[] {
+  const folder = emptyFolder();
+  const { rule_files, tests, ...settings } = parse(readFileSync(file, 'utf8'));
+  expect(rule_files).toHaveLength(1);
+  const text = readFileSync(join(dirname(file), rule_files[0]), 'utf8');
+  expect(text, 'an alert that reads another must be kept with it').not.toContain('ALERTS');
+  const groups: Group[] = parse(text).groups;
+  const checkedBy = ({ alert_rule_test = [] }: Case) => [
+    ...new Set(alert_rule_test.map(({ alertname }) => alertname)),
+  ];
+  return [...groupBy(tests as Case[], (one) => checkedBy(one).join()).values()].map((cases, index) => {
+    const checked = cases.flatMap(checkedBy);
+    const kept = groups.map((group) => ({
+      ...group,
+      rules: group.rules.filter(({ alert }) => alert === undefined || checked.includes(alert)),
+    }));
+    const [rules, path] = [join(folder, `${index}.rules.json`), join(folder, `${index}.test.json`)];
+    writeFileSync(rules, JSON.stringify({ groups: kept }));
+    writeFileSync(path, JSON.stringify({ ...settings, rule_files: [rules], tests: cases }));
+    return path;
+  });
+}
+
 test.each(readdirSync('test/alerts/classic').filter((name) => name.endsWith('.yaml')))(
   'promtool passes %s',
   (name) => {
-    const { status, stdout, stderr } = run('promtool', 'test', 'rules', `test/alerts/classic/${name}`);
+    const files = splitByAlerts(`test/alerts/classic/${name}`);
+    const { status, stdout, stderr } = run('promtool', 'test', 'rules', ...files);
     expect(status, stdout + stderr).toBe(0);
   },
 );
@@ -38,8 +81,7 @@ describe('npm run build:alerts', () => {
   const build = (...args: string[]) => run(process.execPath, 'scripts/build-alerts.mjs', ...args);
 
   test('writes rules with --set to --out, and compares them with --check', () => {
-    const out = mkdtempSync(join(tmpdir(), 'evictrank-rules-'));
-    onTestFinished(() => rmSync(out, { recursive: true }));
+    const out = emptyFolder();
     expect(build('--set=peakRatio=1.75', '--out', out).status).toBe(0);
     expect(readFileSync(join(out, 'evictrank.rules.yaml'), 'utf8')).toContain('> 1.75');
     expect(build('--set=peakRatio=2', '--out', out, '--check').status).toBe(1);

@@ -20,13 +20,13 @@ const record = 'evictrank_demo_filled_timestamp_seconds';
 
 const say = (line: string): void => void process.stderr.write(`${line}\n`);
 
-const { url, nodes, pods, follow } = addClusterSize(new Command('fill'))
+const { url, nodes, pods, days, follow } = addClusterSize(new Command('fill'))
   .description('Fills a running Prometheus with a week of the demo cluster, unless it is filled already.')
   .requiredOption('--url <URL>', 'base URL of a Prometheus with the remote write receiver')
   .option('--follow', 'then write current samples until a signal arrives', false)
   .exitOverride((error) => process.exit(error.exitCode === 0 ? 0 : 2))
   .parse()
-  .opts<{ url: string; nodes: number; pods: number; follow: boolean }>();
+  .opts<{ url: string; nodes: number; pods: number; days: number; follow: boolean }>();
 
 try {
   const cluster = await fillOnce();
@@ -47,7 +47,7 @@ async function fillOnce(): Promise<DemoCluster> {
     );
   }
   const cluster = buildDemoCluster({ nowMs: systemClock(), nodes, pods });
-  await writeHistory(url, cluster, say);
+  await writeHistory(url, cluster, say, days);
   const labels = { __name__: record, nodes: String(nodes), pods: String(pods) };
   await remoteWrite([{ labels, timesMs: [cluster.nowMs], values: [cluster.nowMs / 1000] }], { url });
   return cluster;

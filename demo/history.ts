@@ -1,21 +1,23 @@
 import { seriesOf } from './cluster/cluster-series.ts';
 import type { DemoCluster } from './cluster/description.ts';
 import { runsAt } from './cluster/pod.ts';
-import { weekMs } from './cluster/units.ts';
+import { dayMs } from './cluster/units.ts';
 import { remoteWrite } from './remote-write.ts';
 
 /** Series of a node take this many times as long as those of a pod. */
 const nodeWork = 26;
 
-/** Writes the week before the cluster's own time, and reports every quarter. */
+/** Writes the days before the cluster's own time, and reports every quarter. */
 export async function writeHistory(
   url: string,
   cluster: DemoCluster,
   report: (line: string) => void,
+  days = 7,
 ): Promise<void> {
   const { nowMs, nodes, pods } = cluster;
   const running = pods.filter((pod) => runsAt(pod, nowMs)).length;
-  report(`Writing a week of ${nodes.length} nodes and ${running} pods to ${url}`);
+  const period = { 1: 'a day', 7: 'a week' }[days] ?? `${days} days`;
+  report(`Writing ${period} of ${nodes.length} nodes and ${running} pods to ${url}`);
   const work = pods.length + nodeWork * nodes.length;
   let done = 0;
   let quarters = 0;
@@ -27,7 +29,7 @@ export async function writeHistory(
     }
   };
   const { samples, series } = await remoteWrite(
-    seriesOf(cluster, { startMs: nowMs - weekMs, endMs: nowMs, onPart }),
+    seriesOf(cluster, { startMs: nowMs - days * dayMs, endMs: nowMs, onPart }),
     { url },
   );
   report(`Wrote ${(samples / 1_000_000).toFixed(1)} million samples in ${series} series`);

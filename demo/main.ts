@@ -56,7 +56,7 @@ async function runDemo(): Promise<void> {
     ruleFiles: writeRuleFiles(`http://127.0.0.1:${port}`),
   });
   stops.push(prometheus.stop);
-  await writeHistory(prometheus.url, cluster, say);
+  await writeHistory(prometheus.url, cluster, say, options.days);
   const writer = startLiveWriter({
     url: prometheus.url,
     cluster,

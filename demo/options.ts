@@ -3,6 +3,8 @@ import { Command, InvalidArgumentError } from 'commander';
 export interface DemoOptions {
   readonly nodes: number;
   readonly pods: number;
+  /** Length of the history. */
+  readonly days: number;
   /** Port of the service; undefined = any free one. */
   readonly port: number | undefined;
   readonly prometheusPort: number | undefined;
@@ -28,7 +30,8 @@ export function readDemoOptions(argv: readonly string[]): DemoOptions {
 export function addClusterSize(command: Command): Command {
   return command
     .option('--nodes <N>', 'nodes of the cluster', wholeNumber(16, 500), 42)
-    .option('--pods <N>', 'running pods of the cluster', wholeNumber(1, 10_000), 860);
+    .option('--pods <N>', 'running pods of the cluster', wholeNumber(1, 10_000), 860)
+    .option('--days <N>', 'days of history; fewer are written sooner', wholeNumber(1, 7), 7);
 }
 
 /** Reads an option's number. @throws InvalidArgumentError */

@@ -8,7 +8,8 @@ import { installDependencies, requireNode, root } from './dependencies.mjs';
 requireNode();
 installDependencies();
 
-const env = { ...process.env };
+// The type checker is a Go program, and then spends less time collecting garbage.
+const env = { GOGC: '300', ...process.env };
 if (!process.stdout.isTTY) {
   // Plain text in logs: the counts at the end are read by people and by programs.
   delete env.FORCE_COLOR;

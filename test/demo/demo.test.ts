@@ -41,7 +41,7 @@ class Demo {
 
   /** Whether the Prometheus that it filled still answers. */
   async hasPrometheus(): Promise<boolean> {
-    const url = /^Writing a week .* to (http:\S+)$/m.exec(this.output)?.[1];
+    const url = /^Writing .* to (http:\S+)$/m.exec(this.output)?.[1];
     return fetch(`${url}/-/ready`).then(
       ({ ok }) => ok,
       () => false,
@@ -67,9 +67,10 @@ describe.skipIf(needsBuild !== '')(`the demo${needsBuild}`, () => {
     expect(await demo.hasPrometheus()).toBe(false);
   });
 
-  test('stops by itself with --exit', async () => {
-    const demo = new Demo('--exit');
+  test('stops by itself with --exit, and writes only the chosen days', async () => {
+    const demo = new Demo('--exit', '--days=1');
     expect(await demo.exitCode()).toBe(0);
+    expect(demo.output).toMatch(/Writing a day of .*Wrote [01]\.\d million samples/s);
     expect(demo.output).toContain('ingress/ingress-nginx');
     expect(demo.output).not.toContain('Ctrl-C');
     expect(await demo.hasPrometheus()).toBe(false);

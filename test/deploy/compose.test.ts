@@ -7,7 +7,7 @@ import { type NativeProject, startProject } from './native-project.ts';
 /** Starts the services as in the compose file, with the files that the Dockerfile copies into the images. */
 const needsBuild = missingBuild();
 
-const small = ['--nodes=16', '--pods=1'];
+const small = ['--nodes=16', '--pods=1', '--days=1'];
 
 describe.skipIf(needsBuild !== '')(
   `the services of docker-compose.yml, without containers${needsBuild}`,

@@ -1,7 +1,7 @@
 import { execFile } from 'node:child_process';
-import { cpSync, existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync } from 'node:fs';
+import { cpSync, existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
-import { join } from 'node:path';
+import { basename, join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { promisify } from 'node:util';
 import { afterAll, beforeAll, expect, it, onTestFinished } from 'vitest';
@@ -30,11 +30,23 @@ async function runIn(cwd: string, command: string, ...args: string[]) {
   return (await promisify(execFile)(command, args, { cwd, env })).stdout;
 }
 
+/** Adds the address of each archive, so that npm needn't read every list of versions. The checksums stay. */
+async function addAddresses(lockFile: string) {
+  const registry = (await runIn('.', 'npm', 'config', 'get', 'registry')).trim().replace(/\/$/, '');
+  const lock = JSON.parse(readFileSync(lockFile, 'utf8'));
+  for (const [path, entry] of Object.entries<Record<string, string>>(lock.packages)) {
+    const name = entry.name ?? path.replace(/.*node_modules\//, '');
+    if (path !== '') entry.resolved ??= `${registry}/${name}/-/${basename(name)}-${entry.version}.tgz`;
+  }
+  writeFileSync(lockFile, JSON.stringify(lock));
+}
+
 // What a clone would contain if the working tree were committed.
 beforeAll(async () => {
   const listed = await runIn('.', 'git', 'ls-files', '-z', '--cached', '--others', '--exclude-standard');
   files = listed.split('\0').filter((file) => existsSync(file));
   for (const file of files) cpSync(file, join(clone, file), { recursive: true, verbatimSymlinks: true });
+  await addAddresses(join(clone, 'package-lock.json'));
   const author = ['-c', 'user.name=Test', '-c', 'user.email=test@example.com'];
   await runIn(clone, 'git', 'init');
   // Each install clones it again, and would spend seconds compressing.

@@ -5,7 +5,7 @@ import { SlowFirst } from './test/support/slow-first.ts';
 
 /** Calls that change or measure the process in which a test runs. */
 const usesProcess =
-  /\bvi\.(mock|doMock|stub|useFakeTimers|setSystemTime|spyOn)|\bprocess\.(chdir|on|memoryUsage)\b|\bglobalThis\b/;
+  /\bvi\.(mock|doMock|stub|useFakeTimers|setSystemTime)|\bprocess\.(chdir|on|memoryUsage)\b|\bglobalThis\b/;
 
 const needOwnProcess: string[] = readdirSync(join(import.meta.dirname, 'test'), { recursive: true })
   .map((name) => `test/${name}`)
@@ -38,6 +38,7 @@ export default defineConfig({
           exclude: [...defaultExclude, ...needOwnProcess],
           // Importing the program again for each file would take longer than most tests.
           isolate: false,
+          restoreMocks: true,
           execArgv: ['--max-semi-space-size=64'],
         },
       },

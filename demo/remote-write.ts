@@ -1,8 +1,7 @@
 import pLimit from 'p-limit';
-import protobuf from 'protobufjs';
-import { compress } from 'snappyjs';
 import { EvictrankError } from '../src/foundation/errors.ts';
 import type { Series } from '../src/prometheus/client.ts';
+import { encodeRequest, type RequestSeries, stalenessMarker } from './write-request.ts';
 
 /** The receiver refused samples or could not be reached. */
 export class RemoteWriteError extends EvictrankError {
@@ -26,25 +25,6 @@ export interface Written {
 }
 
 /**
- * Remote write 1.0 (https://prometheus.io/docs/specs/prw/remote_write_spec/). The value of `Marker` is the same eight
- * bytes as that of `Sample`: JavaScript may change the bits of a NaN, and a staleness marker is a specific NaN
- * (prometheus/prometheus `model/value/value.go`).
- */
-const schema = protobuf.parse(`
-  syntax = "proto3";
-  message WriteRequest { repeated TimeSeries timeseries = 1; }
-  message TimeSeries { repeated Label labels = 1; repeated Sample samples = 2; }
-  message Label { string name = 1; string value = 2; }
-  message Sample { double value = 1; int64 timestamp = 2; }
-  message MarkerRequest { repeated MarkerSeries timeseries = 1; }
-  message MarkerSeries { repeated Label labels = 1; repeated Marker samples = 2; }
-  message Marker { fixed64 value = 1; int64 timestamp = 2; }
-`).root;
-const writeRequest = schema.lookupType('WriteRequest');
-const markerRequest = schema.lookupType('MarkerRequest');
-const stalenessMarker = { low: 0x00000002, high: 0x7ff00000, unsigned: true };
-
-/**
  * Writes all series and resolves with the totals. The iterable is read as fast as requests are accepted, so a
  * generator never builds up more than a few requests of samples. A refused request rejects at once.
  */
@@ -56,14 +36,11 @@ export async function remoteWrite(
   const underWay = new Set<Promise<void>>();
   let written: Written = { series: 0, samples: 0 };
   const send = async (batch: readonly WrittenSeries[], samples: number): Promise<void> => {
-    await post(options.url, encodeSamples(batch.map((one) => (isLong(one) ? slice(one, 0, -1) : one))));
+    const starts = batch.map((one) => (isLong(one) ? slice(one, 0, -1) : one));
     const ends = batch.filter(isLong).map((one) => slice(one, -1));
-    if (ends.length > 0) {
-      await post(options.url, encodeSamples(ends));
-    }
-    const markers = encodeMarkers(batch);
-    if (markers !== undefined) {
-      await post(options.url, markers);
+    for (const part of [starts, ends, batch.map(markerOf)]) {
+      const filled = part.filter(({ values }) => values.length > 0);
+      if (filled.length > 0) await post(options.url, encodeRequest(filled));
     }
     written = { series: written.series + batch.length, samples: written.samples + samples };
   };
@@ -91,6 +68,12 @@ function slice({ labels, timesMs, values }: Series, start: number, end?: number)
   return { labels, timesMs: timesMs.slice(start, end), values: values.slice(start, end) };
 }
 
+function markerOf({ labels, staleAtMs }: WrittenSeries): RequestSeries {
+  return staleAtMs === undefined
+    ? { labels, timesMs: [], values: [] }
+    : { labels, timesMs: [staleAtMs], values: [stalenessMarker] };
+}
+
 function* batches(
   allSeries: Iterable<WrittenSeries>,
   samplesPerRequest: number,
@@ -109,34 +92,6 @@ function* batches(
   if (batch.length > 0) {
     yield { batch, samples };
   }
-}
-
-function encodeSamples(batch: readonly WrittenSeries[]): Uint8Array<ArrayBuffer> {
-  const timeseries = batch
-    .filter(({ values }) => values.length > 0)
-    .map((series) => ({
-      labels: sortedLabels(series),
-      samples: series.timesMs.map((timestamp, index) => ({ timestamp, value: series.values[index] })),
-    }));
-  return compress(writeRequest.encode({ timeseries }).finish());
-}
-
-function encodeMarkers(batch: readonly WrittenSeries[]): Uint8Array<ArrayBuffer> | undefined {
-  const timeseries = batch
-    .filter((series) => series.staleAtMs !== undefined)
-    .map((series) => ({
-      labels: sortedLabels(series),
-      samples: [{ timestamp: series.staleAtMs, value: stalenessMarker }],
-    }));
-  return timeseries.length === 0 ? undefined : compress(markerRequest.encode({ timeseries }).finish());
-}
-
-/** The specification requires labels sorted by name, without empty ones. */
-function sortedLabels({ labels }: Series): { name: string; value: string }[] {
-  return Object.entries(labels)
-    .filter(([, value]) => value !== '')
-    .map(([name, value]) => ({ name, value }))
-    .sort((a, b) => (a.name < b.name ? -1 : 1));
 }
 
 async function post(url: string, body: Uint8Array<ArrayBuffer>): Promise<void> {

@@ -55,6 +55,15 @@ describe('remote write to a real Prometheus', () => {
     expect(await prometheus.query('gone', nowMs)).toHaveLength(0);
   });
 
+  test('stores any value at its exact time', async () => {
+    const values = [0, -1.5, 2 ** 53 - 1, 1e-300, Number.NaN];
+    // Around a time at which a byte of the timestamp overflows.
+    const timesMs = values.map((_, index) => nowMs - (nowMs % 2 ** 21) - 2 + index);
+    await remoteWrite([{ labels: { __name__: 'exact', word: 'größe' }, timesMs, values }], prometheus);
+    const stored = await Promise.all(timesMs.map((atMs) => prometheus.query('exact{word="größe"}', atMs)));
+    expect(stored.map(([sample]) => sample?.value)).toEqual(values);
+  });
+
   test('an empty label value is not written', async () => {
     const series = { labels: { __name__: 'bare', image: '' }, timesMs: [nowMs], values: [1] };
     await remoteWrite([series], { url: prometheus.url });

@@ -1,7 +1,7 @@
 version: 2
 updates:
   - package-ecosystem: npm
-    directory: /
+    directories: [/, /test/dashboards]
     schedule: { interval: weekly }
     # Most malicious releases are found within days.
     cooldown: { default-days: 7 }

@@ -14,18 +14,18 @@ export function requireNode() {
   }
 }
 
-/** Runs `npm ci` if packages are missing or don't match the lock file. */
-export function installDependencies() {
-  if (areInstalled()) {
+/** Runs `npm ci` if packages are missing or don't match the lock file. The folder ends with a slash. */
+export function installDependencies(folder = root) {
+  if (areInstalled(folder)) {
     return;
   }
-  console.error('Installing the npm packages of package-lock.json');
+  console.error(`Installing the npm packages of ${folder.slice(root.length)}package-lock.json`);
   const npm = process.env.npm_execpath;
   const [command, ...before] = npm === undefined ? ['npm'] : [process.execPath, npm];
   // The npm that runs this script passes its own options on, such as --global. Scripts would run this one again.
   const options = ['--ignore-scripts', '--include=dev', '--no-global', '--location=project', '--no-dry-run'];
   const { status } = spawnSync(command, [...before, 'ci', ...options], {
-    cwd: root,
+    cwd: folder,
     stdio: ['ignore', 2, 2],
   });
   if (status !== 0) {
@@ -35,9 +35,9 @@ export function installDependencies() {
 }
 
 /** npm keeps what it installed in `node_modules/.package-lock.json`; packages for other platforms are not in it. */
-function areInstalled() {
-  const wanted = packagesOf('package-lock.json');
-  const installed = packagesOf('node_modules/.package-lock.json');
+function areInstalled(folder) {
+  const wanted = packagesOf(`${folder}package-lock.json`);
+  const installed = packagesOf(`${folder}node_modules/.package-lock.json`);
   return (
     installed !== undefined &&
     Object.entries(wanted ?? {}).every(
@@ -49,7 +49,7 @@ function areInstalled() {
 
 function packagesOf(file) {
   try {
-    return JSON.parse(readFileSync(`${root}${file}`, 'utf8')).packages;
+    return JSON.parse(readFileSync(file, 'utf8')).packages;
   } catch {
     return undefined;
   }

@@ -3,10 +3,10 @@
 // Further arguments go to vitest: `npm test -- test/demo -t staleness`.
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
-import { installDependencies, requireNode, root } from './dependencies.mjs';
+import { requireNode, root } from './dependencies.mjs';
 
 requireNode();
-installDependencies();
+await import('./install-test-packages.mjs');
 
 // The type checker is a Go program, and then spends less time collecting garbage.
 const env = { GOGC: '300', ...process.env };

@@ -10,7 +10,6 @@ import type { ApiAnswer, ApiRequest } from './api.ts';
 import { metricsRoute } from './metrics/metrics-page.ts';
 import type { PackedText } from './metrics/packed-text.ts';
 import type { ServiceMetrics } from './metrics/service-metrics.ts';
-import { openApiDocument } from './openapi.ts';
 import type { ApiDeps } from './routes/operation.ts';
 import { createHeldAnswers, type HoldAnswer } from './shared/held-answers.ts';
 import { clientLeft, notFound, problemHandler } from './shared/problem-details.ts';
@@ -32,7 +31,6 @@ export interface WebDeps extends Pick<ApiDeps, 'clock' | 'version' | 'intervalMs
 export function createWebApp(deps: WebDeps): Express {
   const { access = () => openAccess, comparePassword } = deps;
   const hold = createHeldAnswers();
-  const openApi = openApiDocument(deps.version);
   const app = express();
   app.disable('x-powered-by');
   app.use(securityHeaders);
@@ -42,7 +40,7 @@ export function createWebApp(deps: WebDeps): Express {
   app.get('/metrics', metricsRoute({ ...deps, hold }));
   // The list of 5,000 nodes compresses well.
   app.use(compression());
-  app.get('/openapi.json', (_request, response) => void response.json(openApi));
+  app.get('/openapi.json', openApiRoute(deps.version));
   app.use('/api/v1', readBody, apiRoute(deps.ask, hold));
   app.use(pageFiles());
   app.use(({ path }) => {
@@ -67,6 +65,16 @@ function readiness(deps: WebDeps, access: () => WebConfig): RequestHandler {
       .status(isStale ? 503 : 200)
       .type('text')
       .send(isStale ? `evictrank is not ready${detail}\n` : 'evictrank is ready.\n');
+  };
+}
+
+/** Loaded on the first request: the operations bring the whole model with them, which this thread otherwise doesn't need. */
+function openApiRoute(version: string): RequestHandler {
+  let document: object | undefined;
+  return async (_request, response) => {
+    const { openApiDocument } = await import('./openapi.ts');
+    document ??= openApiDocument(version);
+    response.json(document);
   };
 }
 

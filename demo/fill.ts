@@ -21,7 +21,9 @@ const record = 'evictrank_demo_filled_timestamp_seconds';
 const say = (line: string): void => void process.stderr.write(`${line}\n`);
 
 const { url, nodes, pods, days, follow } = addClusterSize(new Command('fill'))
-  .description('Fills a running Prometheus with a week of the demo cluster, unless it is filled already.')
+  .description(
+    'Fills a running Prometheus with the history of the demo cluster, unless it is filled already.',
+  )
   .requiredOption('--url <URL>', 'base URL of a Prometheus with the remote write receiver')
   .option('--follow', 'then write current samples until a signal arrives', false)
   .exitOverride((error) => process.exit(error.exitCode === 0 ? 0 : 2))

@@ -16,7 +16,7 @@ export interface DemoOptions {
 export function readDemoOptions(argv: readonly string[]): DemoOptions {
   const command = addClusterSize(new Command('npm run demo --'))
     .description(
-      'Fills a real Prometheus with a week of a synthetic cluster and runs the service against it, on loopback only.',
+      'Fills a real Prometheus with the history of a synthetic cluster and runs the service against it, on loopback only.',
     )
     .option('--port <N>', 'port of the service (default: any free one)', wholeNumber(1, 65_535))
     .option('--prometheus-port <N>', 'port of Prometheus (default: any free one)', wholeNumber(1, 65_535))

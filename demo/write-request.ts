@@ -22,7 +22,7 @@ const schema = protobuf.parse(`
 const writeRequest = schema.lookupType('WriteRequest');
 const timeSeries = schema.lookupType('TimeSeries');
 
-/** The body of a request. Times must not be before 1970. */
+/** The body of a request. @throws RangeError if a sample has no time, or one before 1970. */
 export function encodeRequest(all: readonly RequestSeries[]): Uint8Array<ArrayBuffer> {
   const timeseries = all.map((one) =>
     Buffer.concat([timeSeries.encode({ labels: sortedLabels(one.labels) }).finish(), encodeSamples(one)]),
@@ -45,17 +45,21 @@ const longestSample = 20;
 const stalenessBits = 0x7ff0000000000002n;
 
 /** Without the library, whose objects for each sample would take longer than generating the samples. */
-function encodeSamples({ timesMs, values }: RequestSeries): Buffer {
+function encodeSamples({ labels, timesMs, values }: RequestSeries): Buffer {
   const bytes = Buffer.allocUnsafe(longestSample * values.length);
   let end = 0;
   values.forEach((value, index) => {
+    const timeMs = Math.floor(timesMs[index] ?? Number.NaN);
+    if (!Number.isSafeInteger(timeMs) || timeMs < 0) {
+      throw new RangeError(`a sample of ${labels.__name__} has the invalid time ${timesMs[index]}`);
+    }
     const start = end;
     bytes[start] = tags.sample;
     bytes[start + 2] = tags.value;
     if (value === stalenessMarker) bytes.writeBigUInt64LE(stalenessBits, start + 3);
     else bytes.writeDoubleLE(value, start + 3);
     bytes[start + 11] = tags.timestamp;
-    end = writeVarint(bytes, start + 12, Math.floor(timesMs[index] ?? 0));
+    end = writeVarint(bytes, start + 12, timeMs);
     bytes[start + 1] = end - start - 2;
   });
   return bytes.subarray(0, end);

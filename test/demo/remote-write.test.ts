@@ -64,6 +64,13 @@ describe('remote write to a real Prometheus', () => {
     expect(stored.map(([sample]) => sample?.value)).toEqual(values);
   });
 
+  test.each([-1, Number.NaN, Number.POSITIVE_INFINITY])('the time %d is refused', async (timeMs) => {
+    const series = { labels: { __name__: 'untimely' }, timesMs: [timeMs], values: [1] };
+    await expect(remoteWrite([series], prometheus)).rejects.toThrow(
+      `untimely has the invalid time ${timeMs}`,
+    );
+  });
+
   test('an empty label value is not written', async () => {
     const series = { labels: { __name__: 'bare', image: '' }, timesMs: [nowMs], values: [1] };
     await remoteWrite([series], { url: prometheus.url });

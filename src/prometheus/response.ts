@@ -1,11 +1,11 @@
-import type { Readable } from 'node:stream';
 import { retryAfterMs } from '../foundation/retry-after.ts';
 import { createAnswerReader, type RowReader } from './answer-reader.ts';
+import { readBody } from './body.ts';
 import type { Answer } from './client.ts';
 import { explanationIn, messageOf } from './explanation.ts';
 import { answerFailure, QueryFailure } from './failures.ts';
 import type { Redaction } from './redaction.ts';
-import { type HeaderValues, type HttpResponse, readBody } from './transport.ts';
+import type { HeaderValues, HttpResponse } from './transport.ts';
 
 export interface Reading<Row> {
   readonly url: URL;
@@ -21,9 +21,10 @@ const longestWaitMs = 86_400_000;
 
 /** The complete answer in a response of the backend. Throws if there is none. */
 export async function readResponse<Row>(
-  { status, headers, body }: HttpResponse,
+  response: HttpResponse,
   { url, readRow, longestBody, partialWarning, clear }: Reading<Row>,
 ): Promise<Answer<Row>> {
+  const { status, headers, body } = response;
   if (status >= 300 && status < 400) {
     body.destroy();
     // The rest of the URL may contain credentials.
@@ -31,10 +32,14 @@ export async function readResponse<Row>(
     throw new QueryFailure('redirected', `the backend answered ${status} and redirects to ${origin}`);
   }
   if (status !== 200) {
-    throw answerFailure(status, clear(explanationIn(await readErrorBody(body))), requestedWaitMs(headers));
+    throw answerFailure(
+      status,
+      clear(explanationIn(await readErrorBody(response))),
+      requestedWaitMs(headers),
+    );
   }
   const reader = createAnswerReader(readRow);
-  await readBody(body, longestBody, reader.write);
+  await readBody(response, longestBody, reader.write);
   const { rows, envelope, lastDroppedAtMs } = reader.end();
   if (envelope.status === 'error') throw answerFailure(status, clear(messageOf(envelope.error)));
   const warnings = envelope.warnings ?? [];
@@ -57,10 +62,10 @@ function requestedWaitMs(headers: HeaderValues): number | undefined {
 }
 
 /** Returns '' if the body is too long to be a message, or incomplete. */
-async function readErrorBody(body: Readable): Promise<string> {
+async function readErrorBody(response: HttpResponse): Promise<string> {
   let text = '';
   try {
-    await readBody(body, longestErrorBody, (piece) => {
+    await readBody(response, longestErrorBody, (piece) => {
       text += piece;
     });
   } catch {

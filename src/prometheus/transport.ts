@@ -1,7 +1,6 @@
 import type { Agent } from 'node:http';
 import { Agent as HttpsAgent } from 'node:https';
-import { pipeline, type Readable } from 'node:stream';
-import { createGunzip } from 'node:zlib';
+import type { Readable } from 'node:stream';
 import axios, { type AxiosResponse } from 'axios';
 import { QueryFailure, requestFailure } from './failures.ts';
 import type { HttpProxy } from './proxy.ts';
@@ -18,7 +17,7 @@ export interface HttpRequest {
 export interface HttpResponse<Body = Readable> {
   readonly status: number;
   readonly headers: HeaderValues;
-  /** Decompressed. */
+  /** As a stream, it may still be compressed: `readBody` reads it. */
   readonly body: Body;
 }
 
@@ -37,7 +36,7 @@ const http = axios.create({
   responseType: 'stream',
   // A signature covers the exact body.
   transformRequest: [],
-  // Unpacked below, in larger chunks: with 16 KiB each, unpacking takes twice as long.
+  // `readBody` does that faster.
   decompress: false,
   // A redirect could send the credentials to another host.
   maxRedirects: 0,
@@ -72,13 +71,12 @@ export async function send({ method, url, headers, body }: HttpRequest, route: R
     const kind = status >= 500 ? 'unavailable' : 'proxy_failed';
     throw new QueryFailure(kind, `the proxy ${proxy.origin} answered ${status}`);
   }
-  const isPacked = response.headers['content-encoding'] === 'gzip';
   return {
     status,
     headers: Object.fromEntries(
       Object.entries(response.headers).map(([name, value]) => [name, String(value)]),
     ),
-    body: isPacked ? pipeline(data, createGunzip({ chunkSize: 1 << 16 }), () => undefined) : data,
+    body: data,
   };
 }
 
@@ -86,19 +84,4 @@ export async function send({ method, url, headers, body }: HttpRequest, route: R
 function tunnelAgent({ agent, signal }: Route): HttpsAgent {
   const options = { ...(agent instanceof HttpsAgent && agent.options), signal };
   return new HttpsAgent(options);
-}
-
-/** Reads up to `longest` characters after decompression, then closes the connection. */
-export async function readBody(
-  body: Readable,
-  longest: number,
-  write: (text: string) => void,
-): Promise<void> {
-  let length = 0;
-  // Leaving the loop early destroys the stream and its connection.
-  for await (const text of body.setEncoding('utf8') as AsyncIterable<string>) {
-    length += text.length;
-    if (length > longest) throw new QueryFailure('too_large', `the answer is larger than ${longest} bytes`);
-    write(text);
-  }
 }

@@ -1,7 +1,8 @@
+import { readBody } from '../body.ts';
 import { explanationIn } from '../explanation.ts';
 import { proxyFor } from '../proxy.ts';
 import type { PrometheusSettings } from '../settings.ts';
-import { type HttpRequest, type HttpResponse, readBody, send } from '../transport.ts';
+import { type HttpRequest, type HttpResponse, send } from '../transport.ts';
 import type { Exchange } from './credential.ts';
 
 const longestBody = 1 << 20;
@@ -18,7 +19,7 @@ export function createExchange(
     for (const secret of [...secretsIn(request), ...(proxy?.secrets ?? [])]) hide(secret);
     const response = await send(request, { proxy, signal });
     let body = '';
-    await readBody(response.body, longestBody, (piece) => {
+    await readBody(response, longestBody, (piece) => {
       body += piece;
     });
     return { ...response, body };

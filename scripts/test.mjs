@@ -33,11 +33,14 @@ async function run(...step) {
   if (!(await passes(...step))) process.exit(1);
 }
 
+// With several threads, the type checker repeats part of its work in each.
+const types = (...args) => ['node_modules/typescript/bin/tsc', ['--singleThreaded', ...args]];
+
 const checks = await Promise.all([
   passes('format and lint', 'node_modules/@biomejs/biome/bin/biome', ['check', '.']),
   passes('spelling', 'node_modules/cspell/bin.mjs', ['lint', '--no-progress']),
-  passes('types', 'node_modules/typescript/bin/tsc', ['--noEmit']),
-  passes('types of the page', 'node_modules/typescript/bin/tsc', ['-p', 'src/web']),
+  passes('types', ...types('--noEmit')),
+  passes('types of the page', ...types('-p', 'src/web')),
 ]);
 if (checks.includes(false)) process.exit(1);
 await run('build', 'scripts/build.mjs');

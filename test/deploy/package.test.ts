@@ -41,19 +41,23 @@ async function addAddresses(lockFile: string) {
   writeFileSync(lockFile, JSON.stringify(lock));
 }
 
+async function commitAll(folder: string) {
+  const author = ['-c', 'user.name=Test', '-c', 'user.email=test@example.com'];
+  await runIn(folder, 'git', 'init');
+  // Each install clones it again, and would spend seconds compressing.
+  await runIn(folder, 'git', 'config', 'core.compression', '0');
+  await runIn(folder, 'git', 'config', 'pack.window', '0');
+  await runIn(folder, 'git', 'add', '.');
+  await runIn(folder, 'git', ...author, 'commit', '--no-gpg-sign', '--no-verify', '--message=Test');
+}
+
 // What a clone would contain if the working tree were committed.
 beforeAll(async () => {
   const listed = await runIn('.', 'git', 'ls-files', '-z', '--cached', '--others', '--exclude-standard');
   files = listed.split('\0').filter((file) => existsSync(file));
   for (const file of files) cpSync(file, join(clone, file), { recursive: true, verbatimSymlinks: true });
   await addAddresses(join(clone, 'package-lock.json'));
-  const author = ['-c', 'user.name=Test', '-c', 'user.email=test@example.com'];
-  await runIn(clone, 'git', 'init');
-  // Each install clones it again, and would spend seconds compressing.
-  await runIn(clone, 'git', 'config', 'core.compression', '0');
-  await runIn(clone, 'git', 'config', 'pack.window', '0');
-  await runIn(clone, 'git', 'add', '.');
-  await runIn(clone, 'git', ...author, 'commit', '--no-gpg-sign', '--no-verify', '--message=Test');
+  await commitAll(clone);
 });
 afterAll(() => rmSync(scratch, { recursive: true, force: true }));
 
@@ -125,6 +129,16 @@ it('a git URL installs into a project and serves ranks', { timeout }, async () =
 });
 
 it('a global install from a git URL, which npm cannot complete, says what to do instead', async () => {
-  const args = ['install', '--global', '--prefix', join(scratch, 'refused'), `git+${pathToFileURL(clone)}`];
+  // Without the packages, which npm would install before the script can refuse.
+  const bare = join(scratch, 'bare');
+  cpSync('scripts', join(bare, 'scripts'), { recursive: true });
+  const manifest = {
+    ...JSON.parse(readFileSync('package.json', 'utf8')),
+    dependencies: {},
+    devDependencies: {},
+  };
+  writeFileSync(join(bare, 'package.json'), JSON.stringify(manifest));
+  await commitAll(bare);
+  const args = ['install', '--global', '--prefix', join(scratch, 'refused'), `git+${pathToFileURL(bare)}`];
   await expect(runIn(scratch, 'npm', ...args)).rejects.toThrow('Run `npm pack GIT_URL`');
 });

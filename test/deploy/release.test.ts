@@ -24,7 +24,8 @@ describe.skipIf(missing || missingBuild())(`a release${missing}${missingBuild()}
   beforeAll(async () => {
     const helm = await obtainProgram('helm');
     const PATH = [dirname(helm), process.env.PATH].join(delimiter);
-    await run('npm', ['run', 'release:check'], { PATH });
+    // The quickest compression, for the executable of more than 100 MB.
+    await run('npm', ['run', 'release:check'], { PATH, GZIP: '-1' });
   });
 
   it('has an npm package of less than 1.4 MB that runs without other packages', async () => {

@@ -60,7 +60,8 @@ export async function startTestService(
     ],
     readyUrl: `${url}${options.until ?? '/-/ready'}`,
     startTimeoutMs: 180_000,
-    ...(options.environment === undefined ? {} : { environment: options.environment }),
+    // The machine's certificates are not needed on loopback, and Node would read them at each start.
+    environment: { NODE_EXTRA_CA_CERTS: undefined, ...options.environment },
   });
   return { ...server, ...serviceClient(url) };
 }

@@ -15,7 +15,7 @@ const cache = join(process.env.XDG_CACHE_HOME ?? join(homedir(), '.cache'), 'evi
 /** In PATH, or in the folder from Go's installation instructions. */
 export const goCommand = ['go', '/usr/local/go/bin/go'].find((command) => runs(command, ['version']));
 export const condaCommand = ['micromamba', 'mamba', 'conda'].find((command) => runs(command, ['--version']));
-const hasPip = runs('python3', ['-m', 'pip', '--version']);
+const hasPip = runs('python3', ['-c', 'import pip']);
 
 /** For the titles of tests that need Go: why they are skipped, or empty if they can run. */
 export const missingGo = goCommand === undefined ? ' (skipped: Go is missing)' : '';

@@ -23,7 +23,7 @@ export async function readBody(
 
 async function piecesOf({ headers, body }: HttpResponse): Promise<AsyncIterable<string> | Iterable<string>> {
   if (headers['content-encoding'] !== 'gzip') return body.setEncoding('utf8');
-  // Setting up a stream would take longer than the rest of such a query.
+  // Setting up a stream would take much longer than unpacking so little.
   if (Number(headers['content-length']) <= longestShortBody) return [await unpackAtOnce(body)];
   // With the default chunks of 16 KiB, unpacking takes twice as long.
   return pipeline(body, createGunzip({ chunkSize: 1 << 16 }), () => undefined).setEncoding('utf8');

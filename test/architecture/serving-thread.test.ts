@@ -1,0 +1,26 @@
+import { readFileSync } from 'node:fs';
+import { dirname, join } from 'node:path';
+import { expect, it } from 'vitest';
+
+/** The files and packages that are loaded with a file. Types and imports on demand are not. */
+function loadedWith(entry: string): string[] {
+  const loaded = new Set([entry]);
+  for (const file of loaded) {
+    if (!/\.tsx?$/.test(file)) continue;
+    const imports = readFileSync(file, 'utf8').matchAll(/^(?:import|export) (?!type )[^;]*?from '([^']+)'/gm);
+    for (const [, target = ''] of imports) {
+      loaded.add(target.startsWith('.') ? join(dirname(file), target) : target);
+    }
+  }
+  return [...loaded];
+}
+
+it.each(['axios', 'src/sources/refresh.ts', 'src/service/operations.ts'])(
+  'the service starts with %s only in its refreshing thread',
+  (name) => {
+    expect(loadedWith('src/service/refresh-worker.ts')).toContain(name);
+    const serving = loadedWith('src/cli/commands/serve.ts');
+    expect(serving).toContain('express');
+    expect(serving).not.toContain(name);
+  },
+);

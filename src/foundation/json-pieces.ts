@@ -5,8 +5,8 @@ export interface Piece {
   readonly value: unknown;
   /** The position in `items`; undefined for a document. */
   readonly index?: number;
-  /** The kind of an item's list, if it stands before the items. */
-  readonly listKind?: string | undefined;
+  /** `Pod` for the items of a PodList, if that kind stands before them. */
+  readonly itemKind?: string | undefined;
 }
 
 export interface JsonLimits {
@@ -30,6 +30,11 @@ export function startsLikeJson(text: string): boolean {
   return /^\s*[{[]/.test(text);
 }
 
+/** The items of a PodList have no kind of their own. Those of a List have. */
+export function itemKindOf(listKind: unknown): string | undefined {
+  return typeof listKind === 'string' ? /^(\w+)List$/.exec(listKind)?.[1] : undefined;
+}
+
 /** Finds where documents and their items end, and applies the limits. JSON.parse checks and reads each piece. */
 export class JsonSplitter {
   readonly #splitsItems: boolean;
@@ -37,7 +42,7 @@ export class JsonSplitter {
   #document: OpenPiece = { text: '', values: 0, line: 1 };
   #item: OpenPiece | undefined;
   #index = 0;
-  #listKind: string | undefined;
+  #itemKind: string | undefined;
   #depth = 0;
   #line = 1;
   #isInString = false;
@@ -72,7 +77,7 @@ export class JsonSplitter {
         if (!this.#startsItems(chunk, at)) continue;
         keepUpTo(at + 1);
         this.#index = 0;
-        this.#listKind = /"kind"\s*:\s*"(\w*List)"/.exec(this.#document.text)?.[1];
+        this.#itemKind = itemKindOf(/"kind"\s*:\s*"(\w*List)"/.exec(this.#document.text)?.[1]);
         this.#item = this.#newPiece();
       } else if (this.#item !== undefined && this.#depth === itemDepth) {
         keepUpTo(at);
@@ -156,7 +161,7 @@ export class JsonSplitter {
       this.#gap = { offset: this.#document.text.length, line: this.#line };
       if (this.#index === 0 && item.text.trim() === '') return [];
     }
-    return [{ value: parsePiece(item), index: this.#index++, listKind: this.#listKind }];
+    return [{ value: parsePiece(item), index: this.#index++, itemKind: this.#itemKind }];
   }
 
   #endDocument(): Piece {

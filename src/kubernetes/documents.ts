@@ -1,5 +1,6 @@
 import { z } from 'zod';
 import { EvictrankError } from '../foundation/errors.ts';
+import { groupBy } from '../foundation/maps.ts';
 import type { ObjectKind } from './objects.ts';
 
 export class DocumentError extends EvictrankError {
@@ -26,10 +27,14 @@ export interface FileObject {
 
 /** Some objects of a file that is read in pieces. The wanted kind may be in another part. */
 export class FilePart {
-  readonly objects: readonly FileObject[];
+  readonly #byKind: ReadonlyMap<string, readonly FileObject[]>;
 
   constructor(objects: readonly FileObject[]) {
-    this.objects = objects;
+    this.#byKind = groupBy(objects, ({ kind }) => (typeof kind === 'string' ? kind : ''));
+  }
+
+  ofKind(kind: string): readonly FileObject[] {
+    return this.#byKind.get(kind) ?? [];
   }
 }
 
@@ -73,9 +78,7 @@ export function parseIncluded<Schema extends z.ZodType>(
   { kind, schema }: ObjectKind<Schema>,
 ): readonly z.output<Schema>[] {
   if (content instanceof FilePart) {
-    return content.objects
-      .filter((one) => one.kind === kind)
-      .map(({ value, place }) => parseObject(value, schema, place));
+    return content.ofKind(kind).map(({ value, place }) => parseObject(value, schema, place));
   }
   return (list.safeParse(content).data?.items ?? []).flatMap((value, index) =>
     (value as { kind?: unknown } | null)?.kind === kind ? [parseObject(value, schema, ['items', index])] : [],

@@ -1,6 +1,7 @@
 import type { z } from 'zod';
 import { FileError, fileLimits, tooMany } from '../foundation/file-limits.ts';
 import { readPieces } from '../foundation/file-pieces.ts';
+import { itemKindOf } from '../foundation/json-pieces.ts';
 import { DocumentError, type FileObject, FilePart, listOf, notWanted } from './documents.ts';
 import type { ObjectKind } from './objects.ts';
 
@@ -36,9 +37,9 @@ async function* readDocuments(file: string): AsyncGenerator<unknown> {
 async function* readObjects(file: string, wanted: ObjectKind<z.ZodType>): AsyncGenerator<FilePart> {
   const search = new ObjectSearch(wanted);
   for await (const pieces of readPieces(file)) {
-    for (const { value, index, listKind } of pieces) {
+    for (const { value, index, itemKind } of pieces) {
       if (index === undefined) search.inDocument(value);
-      else search.inItem(value, ['items', index], listKind);
+      else search.inItem(value, ['items', index], itemKind);
     }
     yield search.takeFound();
   }
@@ -95,10 +96,8 @@ class ObjectSearch {
     this.#documents++;
   }
 
-  inItem(value: unknown, place: readonly PropertyKey[], listKind: unknown): void {
-    // The items of a PodList have no kind of their own.
-    const { kind = /^(\w+)List$/.exec(typeof listKind === 'string' ? listKind : '')?.[1], items }: Fields =
-      value ?? {};
+  inItem(value: unknown, place: readonly PropertyKey[], itemKind: string | undefined): void {
+    const { kind = itemKind, items }: Fields = value ?? {};
     if (Array.isArray(items)) {
       this.#inList(items, place, kind);
       return;
@@ -127,7 +126,8 @@ class ObjectSearch {
   }
 
   #inList(items: readonly unknown[], place: readonly PropertyKey[], kind: unknown): void {
-    for (const [index, item] of items.entries()) this.inItem(item, [...place, 'items', index], kind);
+    const itemKind = itemKindOf(kind);
+    for (const [index, item] of items.entries()) this.inItem(item, [...place, 'items', index], itemKind);
   }
 
   #notWanted(document: unknown): DocumentError {

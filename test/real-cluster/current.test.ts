@@ -1,4 +1,5 @@
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
+import type { EvictionRow } from '../../src/answers/past.ts';
 import { collectorShapes } from '../support/collector-shapes.ts';
 import type { TestPrometheus } from '../support/prometheus.ts';
 import { readFullRecording } from './full-recording.ts';
@@ -15,7 +16,7 @@ import {
   historyFromSeries,
   scoreAlert,
 } from './rejudge.ts';
-import { sampledWhileGrowing, scrapedLessOften, startPrometheusWithParts, withStaleness } from './scrapes.ts';
+import { scrapedLessOften, startPrometheusWithParts, usageSamples, withStaleness } from './scrapes.ts';
 
 const recording = readFullRecording();
 const total = recording.nodes.flatMap(({ evictions }) => evictions).length;
@@ -52,11 +53,7 @@ const stores = [
   score: once(() => historyFromSeries(recording, stored)),
 }));
 
-/** Those of the pods, as `node/pod`, whose node can be ranked without pod specs. */
-async function onCertainNodes(names: readonly string[]): Promise<string[]> {
-  const uncertain = (await withoutSpecs()).map(({ scenario }) => scenario);
-  return names.filter((name) => !uncertain.some((node) => name.startsWith(`${node}/`)));
-}
+const nameOf = ({ node, pod }: EvictionRow) => `${node}/${pod}`;
 
 describe(`the evictions of Kubernetes ${recording.versions.Kubernetes}`, () => {
   it('are at least 60, and each had a prediction', () => {
@@ -93,17 +90,23 @@ describe(`the evictions of Kubernetes ${recording.versions.Kubernetes}`, () => {
 
   it('had rank 1 in the backtest, except on nodes that need pod specs', async () => {
     const { misses, unknown } = await findBacktestMisses(recording, prometheus);
-    expect(await onCertainNodes([...misses, ...unknown])).toEqual([]);
+    const uncertain = (await withoutSpecs()).map(({ scenario }) => scenario);
+    expect([...misses, ...unknown].filter(({ node }) => !uncertain.includes(node)).map(nameOf)).toEqual([]);
   });
 
   it('can be backtested although some pods and nodes were not scraped before', async () => {
     const thinned = scrapedLessOften(scraped, 4);
     const sparse = await startPrometheusWithParts(withStaleness(thinned));
     const { misses, unknown } = await findBacktestMisses(recording, sparse).finally(() => sparse.stop());
-    // A sample from the start of a pod ranks it too late, until the next one.
-    const growing = sampledWhileGrowing(thinned, scraped);
-    expect(growing.size).toBeLessThan(total / 2);
-    expect(await onCertainNodes(misses.filter((name) => !growing.has(name)))).toEqual([]);
+    // A pod may be ranked too late if it grew by 10 MiB or more after the sample that the backtest used.
+    const grewUnseen = (eviction: EvictionRow) => {
+      const used = usageSamples(thinned, eviction).findLast(
+        ({ timeMs }) => timeMs <= Date.parse(eviction.after),
+      );
+      const next = usageSamples(scraped, eviction).find(({ timeMs }) => timeMs > Number(used?.timeMs));
+      return Number(next?.bytes) - Number(used?.bytes) >= 10 * 2 ** 20;
+    };
+    expect(misses.filter((eviction) => !grewUnseen(eviction)).map(nameOf)).toEqual([]);
     // A pod without a sample is neither a hit nor a miss. Many of these pods lived for less than a minute.
     expect(unknown.length).toBeLessThanOrEqual(Math.ceil(total / 2));
   });

@@ -110,16 +110,14 @@ export async function historyFromObjects(recording: FullRecording): Promise<Hist
 export async function findBacktestMisses(
   { endMs }: FullRecording,
   { url }: TestPrometheus,
-): Promise<{ readonly misses: readonly string[]; readonly unknown: readonly string[] }> {
+): Promise<{ readonly misses: readonly EvictionRow[]; readonly unknown: readonly EvictionRow[] }> {
   const { evictions } = await ask<{ evictions: (EvictionRow & { rank: number | null })[] }>(
     endMs,
     async () => ['backtest', '--since=2h', `--prometheus.url=${url}`],
   );
-  const namesOf = (is: (rank: number | null) => boolean) =>
-    evictions.filter(({ rank }) => is(rank)).map(({ node, pod }) => `${node}/${pod}`);
   return {
-    misses: namesOf((rank) => rank !== null && rank !== 1),
-    unknown: namesOf((rank) => rank === null),
+    misses: evictions.filter(({ rank }) => rank !== null && rank !== 1),
+    unknown: evictions.filter(({ rank }) => rank === null),
   };
 }
 

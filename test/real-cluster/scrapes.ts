@@ -60,21 +60,15 @@ export function scrapedLessOften(all: readonly Series[], nth: number): readonly 
   });
 }
 
-/** Pods, as `node/pod`, of which a kept sample is at least 10 MiB below the next recorded one. */
-export function sampledWhileGrowing(
-  kept: readonly Series[],
-  recorded: readonly Series[],
-): ReadonlySet<string> {
-  const isUsage = ({ labels }: Series): boolean => labels.__name__ === 'pod_memory_working_set_bytes';
-  const keptTimes = new Map(kept.filter(isUsage).map(({ labels, timesMs }) => [labels, timesMs]));
-  const growing = recorded
-    .filter(isUsage)
-    .filter(({ labels, timesMs, values }) =>
-      values.some(
-        (bytes, index) =>
-          keptTimes.get(labels)?.includes(timesMs[index] ?? 0) &&
-          Number(values[index + 1]) - bytes >= 10 * 2 ** 20,
-      ),
+/** The usage samples of a pod, oldest first. */
+export function usageSamples(
+  all: readonly Series[],
+  { node, pod }: { readonly node: string; readonly pod: string },
+): { readonly timeMs: number; readonly bytes: number }[] {
+  return all
+    .filter(({ labels }) => labels.__name__ === 'pod_memory_working_set_bytes')
+    .filter(({ labels }) => labels.node === node && labels.pod === pod)
+    .flatMap(({ timesMs, values }) =>
+      timesMs.map((timeMs, index) => ({ timeMs, bytes: Number(values[index]) })),
     );
-  return new Set(growing.map(({ labels }) => `${labels.node}/${labels.pod}`));
 }

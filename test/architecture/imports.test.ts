@@ -3,6 +3,7 @@ import { dirname, join, normalize, relative } from 'node:path';
 import { describe, expect, it } from 'vitest';
 import { type Edge, fileCircles, folderCircles } from './circles.ts';
 import { waysToEffects } from './effects.ts';
+import { type Import, importsOf } from './imports-of.ts';
 
 /** Left to right; a folder imports only from folders to its left, and from itself. */
 const order = [
@@ -68,20 +69,10 @@ const assemblers = [
   'src/web/app.tsx',
 ];
 
-interface Import {
-  readonly file: string;
-  readonly target: string;
-}
-
 const files = readdirSync('src', { recursive: true, encoding: 'utf8' })
   .filter((file) => /\.tsx?$/.test(file))
   .map((file) => join('src', file));
-const imports = files.flatMap((file): Import[] =>
-  [...readFileSync(file, 'utf8').matchAll(/(?:from|import)\s*\(?\s*'([^']+)'/g)].map((match) => ({
-    file,
-    target: match[1] ?? '',
-  })),
-);
+const imports = files.flatMap(importsOf);
 
 const folderOf = (file: string): string => relative('src', file).split('/')[0] ?? '';
 

@@ -1,14 +1,13 @@
-import { readFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { expect, it } from 'vitest';
+import { eagerImportsOf } from './imports-of.ts';
 
 /** The files and packages that are loaded with a file. Types and imports on demand are not. */
 function loadedWith(entry: string): string[] {
   const loaded = new Set([entry]);
   for (const file of loaded) {
     if (!/\.tsx?$/.test(file)) continue;
-    const imports = readFileSync(file, 'utf8').matchAll(/^(?:import|export) (?!type )[^;]*?from '([^']+)'/gm);
-    for (const [, target = ''] of imports) {
+    for (const { target } of eagerImportsOf(file)) {
       loaded.add(target.startsWith('.') ? join(dirname(file), target) : target);
     }
   }

@@ -15,12 +15,13 @@ const needsBuild = missingBuild();
 const session = startSession();
 afterAll(session.end);
 
-/** More than a pipe buffers. */
+/** More than a pipe or socket buffers. */
+const longOutputBytes = 256 * 1024;
 const pods = Array.from(
-  { length: 3_000 },
+  { length: 800 },
   (_, i): ListedPod => ({
-    namespace: 'a',
-    name: `pod-${i}`,
+    namespace: 'a'.repeat(63),
+    name: `pod-${i}-${'x'.repeat(240)}`,
     priority: 0,
     containers: [{ name: 'c', resources: { requests: { memory: '1Mi' } } }],
     stats: { memory: { workingSetBytes: i } },
@@ -57,6 +58,7 @@ describe.skipIf(needsBuild !== '')(`the built program${needsBuild}`, () => {
     const { status, stdout, stderr } = await outcome(evictrank(['rank', ...files, '--output', format]));
     expect(stderr).toBe('');
     expect(status).toBe(0);
+    expect(stdout.length).toBeGreaterThan(longOutputBytes);
     expect(stdout.match(/pod-\d+/g)).toHaveLength(pods.length);
   });
 

@@ -91,12 +91,12 @@ describe.skipIf(missing !== '')(`the Helm chart${missing}`, () => {
     const schemas = await KubernetesSchemas.obtain();
     expect(readYaml(`${chart}/Chart.yaml`).kubeVersion).toBe(`>=${schemas.versions[0]}.0-0`);
     expect(newestKubernetes).toBe(`${schemas.versions.at(-1)}.0`);
-    for (const [name, values] of cases) {
-      const builtIn = objectsOf(helm.template(values)).filter(
+    const builtIn = cases
+      .flatMap(([, values]) => objectsOf(helm.template(values)))
+      .filter(
         ({ apiVersion }) => !/^(monitoring\.coreos\.com|gateway\.networking\.k8s\.io)\//.test(apiVersion),
       );
-      expect(schemas.problemsOf(builtIn), name).toBe('');
-    }
+    expect(schemas.problemsOf(builtIn)).toBe('');
     const wrong = { apiVersion: 'v1', kind: 'Service', metadata: { name: 'a' }, spec: { prots: [] } };
     expect(schemas.problemsOf([wrong])).toContain('prots');
   });

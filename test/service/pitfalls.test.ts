@@ -6,7 +6,7 @@ import type { MemoryOrder } from '../../src/answers/memory-order.ts';
 import type { NodeDetail } from '../../src/answers/nodes.ts';
 import { backends, type Store } from '../support/backends.ts';
 import type { ServiceClient } from '../support/service.ts';
-import { startQuickService } from './quick-service.ts';
+import { serveRefreshed, startQuickService } from './quick-service.ts';
 import { repeated, type Scenario, scenarioSeries, threePods, unlabeled, without } from './scenarios.ts';
 
 const container = /^container_memory_working_set_bytes$/;
@@ -126,7 +126,7 @@ describe.each(Object.entries(backends))('on %s', (name, start) => {
   afterAll(() => store?.stop());
 
   function serveAll(...flags: readonly string[]): Promise<ServiceClient> {
-    return startQuickService(store.url, [
+    return serveRefreshed(store.url, [
       `--prometheus.dialect=${store.dialect}`,
       '--window.duration=1h',
       ...flags,

@@ -1,11 +1,17 @@
 import { onTestFinished } from 'vitest';
-import { loadConfig } from '../../src/config/options.ts';
+import { type Config, loadConfig } from '../../src/config/options.ts';
 import { silentLogger } from '../../src/foundation/logger.ts';
+import { queryScope } from '../../src/inputs/scope.ts';
+import { createPrometheusClient } from '../../src/prometheus/http-client.ts';
 import { listen } from '../../src/service/listen.ts';
+import { packSnapshot } from '../../src/service/metrics/render.ts';
 import { createServiceMetrics } from '../../src/service/metrics/service-metrics.ts';
 import type { startRefreshThread as StartRefreshThread } from '../../src/service/refresh-thread.ts';
 import { createWebApp } from '../../src/service/server.ts';
+import { createStageTimes } from '../../src/sources/refresh.ts';
+import { createRefresher } from '../../src/sources/refresher.ts';
 import { type ServiceClient, serviceClient } from '../support/service.ts';
+import { startApi } from './api/api-server.ts';
 
 /** The built module, because a thread needs a file that Node can run. */
 export const { startRefreshThread }: { startRefreshThread: typeof StartRefreshThread } = await import(
@@ -14,6 +20,33 @@ export const { startRefreshThread }: { startRefreshThread: typeof StartRefreshTh
 
 /** The data is stale after three intervals, which must be longer than a refresh on a busy machine. */
 const refreshIntervalMs = 1_000;
+
+function configOf(prometheusUrl: string, flags: readonly string[]): Config {
+  const given: Record<string, string[]> = {};
+  for (const flag of [`--prometheus.url=${prometheusUrl}`, '--log.level=silent', ...flags]) {
+    const [name = '', value = ''] = flag.slice(2).split(/=(.*)/s);
+    given[name] = [...(given[name] ?? []), value];
+  }
+  return loadConfig({ flags: given, environment: {} });
+}
+
+/**
+ * Serves the result of the service's first two refreshes, of which the second reads the history. For data that doesn't
+ * change: a thread would load the whole program again. It ends with the test.
+ */
+export async function serveRefreshed(
+  prometheusUrl: string,
+  flags: readonly string[],
+): Promise<ServiceClient> {
+  const config = configOf(prometheusUrl, flags);
+  const client = createPrometheusClient(config);
+  onTestFinished(() => client.close());
+  const { refresh } = createRefresher(config, { client, scope: queryScope(config) }, silentLogger);
+  await refresh(Date.now(), createStageTimes());
+  const snapshot = await refresh(Date.now(), createStageTimes());
+  const packed = await packSnapshot(snapshot, config.metricsMaxRank, config.metricsDisable);
+  return serviceClient((await startApi(snapshot, { packed: () => packed })).url);
+}
 
 /**
  * Runs the service with its threads in this process, with refreshes more frequent than the settings allow. It ends with
@@ -25,12 +58,7 @@ export async function startQuickService(
   flags: readonly string[] = [],
   until: Parameters<ServiceClient['statusWhen']>[0] = ({ data }) => data !== null,
 ): Promise<ServiceClient> {
-  const given: Record<string, string[]> = {};
-  for (const flag of [`--prometheus.url=${prometheusUrl}`, '--log.level=silent', ...flags]) {
-    const [name = '', value = ''] = flag.slice(2).split(/=(.*)/s);
-    given[name] = [...(given[name] ?? []), value];
-  }
-  const config = { ...loadConfig({ flags: given, environment: {} }), refreshIntervalMs };
+  const config = { ...configOf(prometheusUrl, flags), refreshIntervalMs };
   const service = createServiceMetrics({ version: '1.2.3' });
   const thread = startRefreshThread({
     config,

@@ -216,24 +216,21 @@ describe('the report', () => {
 
 // These are slow, so they follow the tests of the service, whose series become stale after five minutes.
 describe('a recommendation', () => {
-  const reports = new Map<string, readonly string[]>();
-  // It would keep refreshing.
-  beforeAll(() => service.stop());
-
-  async function reportsOf(namespace: string): Promise<readonly string[]> {
-    const all: string[] = [];
+  const reports: string[] = [];
+  beforeAll(async () => {
+    // It would keep refreshing.
+    await service.stop();
+    const namespaces = new Set(cases.map(([, namespace]) => `--namespace=${namespace}`));
     for (const format of ['wide', 'markdown', 'html']) {
-      const flags = ['--namespace', namespace, `--output=${format}`];
-      all.push(await reviewOutput(cluster, prometheus.url, flags), await ofSnapshot(...flags));
+      const flags = [...namespaces, `--output=${format}`];
+      reports.push(await reviewOutput(cluster, prometheus.url, flags), await ofSnapshot(...flags));
     }
-    reports.set(namespace, all);
-    return all;
-  }
+  });
 
-  test.each(cases)('is the same in the reports: a workload %s', async (_what, namespace, kind, name) => {
+  test.each(cases)('is the same in the reports: a workload %s', (_what, namespace, kind, name) => {
     const id = `${namespace}/${kind}/${name}`;
     const { isNone, text } = expectedOf(id);
-    for (const report of reports.get(namespace) ?? (await reportsOf(namespace))) {
+    for (const report of reports) {
       const line = report
         .split(/\n|<tr/)
         .find((part) => new RegExp(`^(\\| | .*<th [^>]*>)?${id}[ <]`).test(part));

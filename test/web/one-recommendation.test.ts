@@ -8,6 +8,7 @@ import { buildDemoCluster } from '../../demo/cluster/demo-cluster.ts';
 import { hourMs } from '../../demo/cluster/units.ts';
 import type { WorkloadRow } from '../../src/answers/workloads.ts';
 import { formatMebibytes } from '../../src/foundation/byte-text.ts';
+import { fixedMoment } from '../support/moment.ts';
 import { startPrometheusWith, type TestPrometheus } from '../support/prometheus.ts';
 import { remembering } from '../support/remembering-proxy.ts';
 import { commandOutput, type ReviewJson, reviewOutput } from '../support/review.ts';
@@ -15,7 +16,7 @@ import { startTestService, type TestService } from '../support/service.ts';
 import { openPage, startBrowser } from './browser.ts';
 
 // All cases, with few ordinary pods, and a little over a day, the minimum for all recommendations.
-const cluster = buildDemoCluster({ nowMs: Date.now(), nodes: 16, pods: 1 });
+const cluster = buildDemoCluster({ nowMs: fixedMoment(), nodes: 16, pods: 1 });
 const classes = Object.entries(cluster.priorityClasses).map(([name, value]) => `${name}=${value}`);
 
 let prometheus: TestPrometheus;
@@ -37,10 +38,15 @@ beforeAll(async () => {
   prometheus = await startPrometheusWith(
     seriesOf(cluster, { startMs: nowMs - 27 * hourMs, endMs: nowMs, usageStepMs: 4 * 60_000 }),
   ).then(remembering);
+  // The margin shrinks with each hour of data, so the service must be in the same hour as the commands.
+  const clock = join(folder, 'clock');
+  await writeFile(clock, String(nowMs - Date.now()));
+  const preload = new URL('../support/shifted-clock.mjs', import.meta.url);
   [browser, service] = await Promise.all([
     startBrowser(),
     startTestService(prometheus.url, {
       flags: [`--priority-classes=${classes.join(',')}`, '--refresh.interval=5s'],
+      environment: { NODE_OPTIONS: `--import=${preload}`, EVICTRANK_TEST_CLOCK: clock },
     }),
   ]);
   await service.statusWhen(({ data }) => data?.windowCoverageRatio === 1);

@@ -5,7 +5,7 @@ export interface Piece {
   readonly value: unknown;
   /** The position in `items`; undefined for a document. */
   readonly index?: number;
-  /** `Pod` for the items of a PodList, if that kind stands before them. */
+  /** `Pod` for the items of a PodList. Undefined if the list names its kind only after its items. */
   readonly itemKind?: string | undefined;
 }
 

@@ -107,6 +107,7 @@ describe(`the evictions of Kubernetes ${recording.versions.Kubernetes}`, () => {
       return Number(next?.bytes) - Number(used?.bytes) >= 10 * 2 ** 20;
     };
     expect(misses.filter((eviction) => !grewUnseen(eviction)).map(nameOf)).toEqual([]);
+    expect(misses.length).toBeLessThan(total / 2);
     // A pod without a sample is neither a hit nor a miss. Many of these pods lived for less than a minute.
     expect(unknown.length).toBeLessThanOrEqual(Math.ceil(total / 2));
   });

@@ -31,8 +31,8 @@ function configOf(prometheusUrl: string, flags: readonly string[]): Config {
 }
 
 /**
- * Serves the result of the service's first two refreshes, of which the second reads the history. For data that doesn't
- * change: a thread would load the whole program again. It ends with the test.
+ * Refreshes twice, because the first refresh reads no history, and serves the result until the test ends. Use it if the
+ * data doesn't change: it is quicker than a thread, which loads the whole program again.
  */
 export async function serveRefreshed(
   prometheusUrl: string,

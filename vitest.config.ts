@@ -1,16 +1,10 @@
-import { readdirSync, readFileSync } from 'node:fs';
-import { join } from 'node:path';
-import { defaultExclude, defineConfig, type TestUserConfig } from 'vitest/config';
+import { defineConfig, type TestUserConfig, type ViteUserConfig } from 'vitest/config';
 import { SlowFirst } from './test/support/slow-first.ts';
+import { isTestSet, testFilesOf, textOf } from './test/support/test-sets.ts';
 
 /** Calls that change or measure the process in which a test runs. */
 const usesProcess =
   /\bvi\.(mock|doMock|stub|useFakeTimers|setSystemTime)|\bprocess\.(chdir|on|memoryUsage)\b|\bglobalThis\b/;
-
-const needOwnProcess: string[] = readdirSync(join(import.meta.dirname, 'test'), { recursive: true })
-  .map((name) => `test/${name}`)
-  .filter((file) => file.endsWith('.test.ts') && !file.includes('node_modules'))
-  .filter((file) => usesProcess.test(readFileSync(join(import.meta.dirname, file), 'utf8')));
 
 export const commonSettings: TestUserConfig = {
   // Long enough for a busy machine, which may be ten times slower. They only end tests that hang.
@@ -22,26 +16,30 @@ export const commonSettings: TestUserConfig = {
   env: { GOGC: '300' },
 };
 
-export default defineConfig({
-  test: {
-    // Many files wait for real servers, so three workers keep two cores busy.
-    maxWorkers: 3,
-    sequence: { sequencer: SlowFirst },
-    coverage: { include: ['src/**/*.ts'], reporter: ['text-summary', 'html'] },
-    projects: [
-      { test: { ...commonSettings, name: 'isolated', include: needOwnProcess } },
-      {
-        test: {
-          ...commonSettings,
-          name: 'shared',
-          include: ['test/**/*.test.ts'],
-          exclude: [...defaultExclude, ...needOwnProcess],
-          // Importing the program again for each file would take longer than most tests.
-          isolate: false,
-          restoreMocks: true,
-          execArgv: ['--max-semi-space-size=64'],
+/** `--mode=fast`, `slow` or `unit` chooses a set of files. Without it, any file can be run. */
+export default defineConfig(({ mode }): ViteUserConfig => {
+  const files = testFilesOf(isTestSet(mode) ? mode : 'all');
+  const needOwnProcess = files.filter((file) => usesProcess.test(textOf(file)));
+  return {
+    test: {
+      // Many files wait for real servers, so three workers keep two cores busy.
+      maxWorkers: 3,
+      sequence: { sequencer: SlowFirst },
+      coverage: { include: ['src/**/*.ts'], reporter: ['text-summary', 'html'] },
+      projects: [
+        { test: { ...commonSettings, name: 'isolated', include: needOwnProcess } },
+        {
+          test: {
+            ...commonSettings,
+            name: 'shared',
+            include: files.filter((file) => !needOwnProcess.includes(file)),
+            // Importing the program again for each file would take longer than most tests.
+            isolate: false,
+            restoreMocks: true,
+            execArgv: ['--max-semi-space-size=64'],
+          },
         },
-      },
-    ],
-  },
+      ],
+    },
+  };
 });

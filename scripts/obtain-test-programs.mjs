@@ -1,4 +1,5 @@
-// Installs or builds every program that the tests run, once, so that none of it happens during a test.
+// Installs or builds every program that a set of tests runs, once, so that none of it happens during a test.
+// The first argument is the set. Without one, it obtains all programs.
 import { fileURLToPath } from 'node:url';
 import { runnerImport } from 'vite';
 
@@ -8,8 +9,11 @@ const load = async (path) => {
 };
 const { isPackaged, obtainTools } = await load('demo/tool-install.ts');
 const { findTool, tools } = await load('demo/tools.ts');
+const { isTestSet, programFilterOf } = await load('test/support/test-sets.ts');
 
-const required = Object.keys(tools).filter((name) => !tools[name].isOptional);
+const isNeeded = programFilterOf(process.argv.slice(2, 3).find(isTestSet) ?? 'all');
+const needed = Object.keys(tools).filter(isNeeded);
+const required = needed.filter((name) => !tools[name].isOptional);
 for (const name of obtainTools(required, console.error)) {
   const { environmentVariable } = tools[name];
   console.error(
@@ -17,8 +21,8 @@ for (const name of obtainTools(required, console.error)) {
   );
 }
 // Not every distribution has them, and none should be asked about at each run.
-const optional = Object.keys(tools).filter((name) => tools[name].isOptional && !findTool(name));
+const optional = needed.filter((name) => tools[name].isOptional && !findTool(name));
 obtainTools(optional.filter(isPackaged), console.error);
 
 const { obtainTestPrograms } = await load('test/support/test-programs.ts');
-await obtainTestPrograms((line) => console.log(line));
+await obtainTestPrograms((line) => console.log(line), isNeeded);

@@ -1,9 +1,16 @@
-// `npm test`: installs what the tests need, then checks format and lint, types and build, and runs every test.
+// `npm test` and `npm run test:slow`: installs what a set of tests needs, builds, and runs the set.
+// The first argument is the set: fast, slow or all. Except for slow, it first checks format, lint and types.
 // On a terminal it asks before it installs system packages; `npm test -- --yes` does not ask.
-// Further arguments go to vitest: `npm test -- test/demo -t staleness`.
+// Further arguments go to vitest: `npm test -- test/kubelet -t threshold`.
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { requireNode, root } from './dependencies.mjs';
+
+const [set, ...args] = process.argv.slice(2);
+if (!['fast', 'slow', 'all'].includes(set)) {
+  console.error('usage: node scripts/test.mjs fast|slow|all [--yes] [arguments of vitest]');
+  process.exit(2);
+}
 
 requireNode();
 await import('./install-test-packages.mjs');
@@ -36,19 +43,21 @@ async function run(...step) {
 // With several threads, the type checker repeats part of its work in each.
 const types = (...args) => ['node_modules/typescript/bin/tsc', ['--singleThreaded', ...args]];
 
-const checks = await Promise.all([
-  passes('format and lint', 'node_modules/@biomejs/biome/bin/biome', ['check', '.']),
-  passes('spelling', 'node_modules/cspell/bin.mjs', ['lint', '--no-progress']),
-  passes('types', ...types('--noEmit')),
-  passes('types of the page', ...types('-p', 'src/web')),
-]);
-if (checks.includes(false)) process.exit(1);
+if (set !== 'slow') {
+  const checks = await Promise.all([
+    passes('format and lint', 'node_modules/@biomejs/biome/bin/biome', ['check', '.']),
+    passes('spelling', 'node_modules/cspell/bin.mjs', ['lint', '--no-progress']),
+    passes('types', ...types('--noEmit')),
+    passes('types of the page', ...types('-p', 'src/web')),
+  ]);
+  if (checks.includes(false)) process.exit(1);
+}
 await run('build', 'scripts/build.mjs');
-const args = process.argv.slice(2);
-await run('programs that the tests run', 'scripts/obtain-test-programs.mjs', args);
+await run('programs that the tests run', 'scripts/obtain-test-programs.mjs', [set, ...args]);
 const reporters = ['--reporter=default', '--reporter=./scripts/skipped-reporter.mjs'];
 await run('tests', 'node_modules/vitest/vitest.mjs', [
   'run',
+  `--mode=${set}`,
   ...reporters,
   ...args.filter((arg) => arg !== '--yes'),
 ]);

@@ -14,6 +14,7 @@ jobs:
       fail-fast: false
       matrix:
         node: [20, 22, 24]
+        script: [test, "test:slow"]
     runs-on: ubuntu-24.04
     timeout-minutes: 60
     steps:
@@ -22,4 +23,4 @@ jobs:
         with:
           node-version: ${{ matrix.node }}
           cache: npm
-      - run: npm test
+      - run: npm run ${{ matrix.script }}

@@ -22,7 +22,7 @@ const slowFiles: readonly string[] = [
 ];
 
 function placeOf({ moduleId }: TestSpecification): number {
-  const place = slowFiles.findIndex((name) => moduleId.endsWith(`/test/${name}.test.ts`));
+  const place = slowFiles.findIndex((name) => moduleId.endsWith(`/test/${name}.slow.test.ts`));
   return place < 0 ? slowFiles.length : place;
 }
 

@@ -119,21 +119,23 @@ async function obtainNpmPackages(): Promise<string> {
   });
 }
 
-/** Obtains all of them before the tests, so that no download or build counts toward a test's timeout. */
-export async function obtainTestPrograms(report: Report): Promise<void> {
+/** Obtains those that are needed before the tests, so that no download or build counts toward a test's timeout. */
+export async function obtainTestPrograms(report: Report, isNeeded: (key: string) => boolean): Promise<void> {
   const steps = [
     ...(Object.keys(programs) as ProgramName[]).map((key) => ({
+      key,
       name: programs[key].name,
       missing: missingProgram(key),
       get: () => obtainProgram(key, report),
     })),
     ...(Object.keys(pythonPackages) as (keyof typeof pythonPackages)[]).map((name) => ({
+      key: name,
       name,
       missing: missingPip,
       get: () => obtainPackage(name),
     })),
-    { name: 'npm packages of a release', missing: '', get: obtainNpmPackages },
-  ];
+    { key: 'npm', name: 'npm packages of a release', missing: '', get: obtainNpmPackages },
+  ].filter(({ key }) => isNeeded(key));
   for (const [index, { name, missing, get }] of steps.entries()) {
     report(`[${index + 1}/${steps.length}] ${name}${missing}`);
     if (missing !== '') continue;

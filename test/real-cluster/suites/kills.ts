@@ -48,7 +48,7 @@ export const suite: Suite = {
       series,
     });
     // Judges the answers, and writes the proof.
-    const test = 'test/real-cluster/suites/kills/recorded.test.ts';
+    const test = 'test/real-cluster/suites/kills/recorded.slow.test.ts';
     execFileSync('node_modules/.bin/vitest', ['run', test, '--update'], { stdio: 'inherit' });
   },
 };

@@ -53,7 +53,7 @@ export const suite: Suite = {
     const series = await querySeries(startMs, endMs);
     writeFullRecording({ startMs, endMs, versions, nodes: judgement.nodes, after, series });
     // Judges the history and the alert, and writes the proof.
-    execFileSync('node_modules/.bin/vitest', ['run', 'test/real-cluster/current.test.ts', '--update'], {
+    execFileSync('node_modules/.bin/vitest', ['run', 'test/real-cluster/current.slow.test.ts', '--update'], {
       stdio: 'inherit',
     });
   },

@@ -10,6 +10,8 @@ const slowFiles: readonly string[] = [
   'web/one-recommendation',
   'past/demo-night',
   'demo/demo',
+  'dashboards/dashboards',
+  'service/bad-backends',
   'past/recorded-incidents',
   'past/rounding-frontend',
   'deploy/release',

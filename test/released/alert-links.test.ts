@@ -16,6 +16,7 @@ const views = found(read('alerts/evictrank.rules.yaml'), /dashboard_url: \S+(#\/
 const addresses = [
   ...sections.map((name) => `/runbook/${name}`),
   ...[...lowercase(sections), ...forwarded].map((anchor) => `/alerts/RUNBOOK.md#${anchor}`),
+  ...lowercase(classicSections).map((anchor) => `/runbook/classic#${anchor}`),
   ...views.map((view) => `/${view}`),
 ];
 

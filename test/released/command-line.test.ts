@@ -8,6 +8,10 @@ import { missing, recorded, releases } from './releases.ts';
 const session = startSession();
 afterAll(() => session.end());
 
+/** `--compare` refuses a review from the future, and that of a9cf021 is from December 26. */
+const laterSession = startSession({ nowMs: Date.parse('2026-12-27T00:00:00Z') });
+afterAll(() => laterSession.end());
+
 /** The command as the program defines it, with the options that its help hides. */
 async function commandNamed(name: string) {
   const parse = vi.spyOn(Command.prototype, 'parseAsync');
@@ -82,7 +86,9 @@ describe.each(releases)('the command line of $commit', ({ commit, surface, cases
       .map((word) =>
         word.startsWith('inputs/') || word.startsWith(`${commit}/`) ? `${recorded}/${word}` : word,
       );
-    const { status, stdout, stderr } = await session.run(...args);
+    const { status, stdout, stderr } = await (args.includes('--compare') ? laterSession : session).run(
+      ...args,
+    );
     expect(status, stderr).toBe(released.exit);
     expect(stderr).toContain(released.stderr ?? '');
     const fields = missing(released.fields ?? [], conflicts[args[0] ?? ''] ?? []);

@@ -2,8 +2,11 @@ import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import { describe, expect, it } from 'vitest';
 import { parse } from 'yaml';
 import { metrics } from '../../src/service/metrics/catalogue.ts';
+import { createPodChooser } from '../../src/service/metrics/pods-at-risk.ts';
+import { renderSnapshot } from '../../src/service/metrics/render.ts';
 import { createServiceMetrics } from '../../src/service/metrics/service-metrics.ts';
 import { openApiDocument } from '../../src/service/openapi.ts';
+import { nodeOf, podOf, snapshotOf } from '../ranking/sample-snapshot.ts';
 import { missing, releases } from './releases.ts';
 
 interface Schema {
@@ -71,6 +74,15 @@ const filesIn = (folder: string, ending: string) =>
     .filter((file) => file.endsWith(ending))
     .map((file) => `${folder}/${file}`);
 
+/** `--metrics.compact` gives some metrics labels that the catalog doesn't list. Each is returned as `name{label}`. */
+function compactLabels(): string[] {
+  const snapshot = snapshotOf([nodeOf({ pods: [podOf({ name: 'web' })] })]);
+  const text = [...renderSnapshot(snapshot, 0, [], createPodChooser())].join('');
+  return [...text.matchAll(/^(\w+)\{(.*)\}/gm)].flatMap(([, name, labels = '']) =>
+    (labels.match(/\w+(?==")/g) ?? []).map((label) => `${name}{${label}}`),
+  );
+}
+
 describe.each(releases)('the service of $commit', ({ surface, openapi }) => {
   it('keeps its routes, parameters and fields', () => {
     const released = namesOf(openapi);
@@ -87,7 +99,7 @@ describe.each(releases)('the service of $commit', ({ surface, openapi }) => {
       .filter(([name]) => name.startsWith('evictrank_'))
       .flatMap(([name, labels]) => withLabels(name, missing(labels, ['le'])));
     const current = Object.values(metrics).flatMap(({ name, labels }) => withLabels(name, labels));
-    expect(missing(released, current)).toEqual([]);
+    expect(missing(released, [...current, ...compactLabels()])).toEqual([]);
   });
 
   it.runIf(process.platform === 'linux')('keeps the metrics of its process (needs Linux)', async () => {

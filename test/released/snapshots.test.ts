@@ -58,12 +58,13 @@ describe.each(releases)('a snapshot of $commit', ({ commit }) => {
   );
 });
 
-describe('a snapshot of 8a00240', () => {
+describe.each([
   // The last two add what the others lack: a real kubelet, and taints, affinity and storage limits.
-  const all = [...names, 'snapshot-live.json.gz', 'snapshot-rules.json'];
-
+  ['8a00240', [...names, 'snapshot-live.json.gz', 'snapshot-rules.json']],
+  ['a9cf021', names],
+])('a snapshot of %s', (commit, all) => {
   it.each(all)('%s keeps every field, also when it is written again', async (name) => {
-    const [file, copy] = [`${recorded}/8a00240/${name}`, session.file('whole.json', '')];
+    const [file, copy] = [`${recorded}/${commit}/${name}`, session.file('whole.json', '')];
     const stored = contentOf(file).snapshot;
     // Nodes have other field names in memory. The copy shows that all were read.
     const { hasAutoMargin, nodes: _nodes, ...fields } = stored;

@@ -1,0 +1,31 @@
+import { afterAll, beforeAll, expect, it } from 'vitest';
+import { seriesOf } from '../../demo/cluster/cluster-series.ts';
+import { buildDemoCluster } from '../../demo/cluster/demo-cluster.ts';
+import { hourMs, minuteMs } from '../../demo/cluster/units.ts';
+import { startSession } from '../cli/session.ts';
+import { fixedMoment } from '../support/moment.ts';
+import { startPrometheusWith, type TestPrometheus } from '../support/prometheus.ts';
+import { brokenTables, releasedTables } from './tables.ts';
+
+const nowMs = fixedMoment();
+const session = startSession({ nowMs });
+let prometheus: TestPrometheus;
+
+beforeAll(async () => {
+  const cluster = buildDemoCluster({ nowMs, nodes: 16, pods: 1 });
+  const period = { startMs: nowMs - 27 * hourMs, endMs: nowMs, usageStepMs: 4 * minuteMs };
+  prometheus = await startPrometheusWith(seriesOf(cluster, period));
+});
+afterAll(async () => {
+  session.end();
+  await prometheus?.stop();
+});
+
+it.each(releasedTables('demo').map((one) => [one.args.join(' '), one] as const))(
+  'the piped tables of a9cf021 keep their columns and units with a Prometheus: %s',
+  async (_line, { args, tables }) => {
+    const { stdout } = await session.run(...args, `--prometheus.url=${prometheus.url}`);
+    expect(tables).not.toEqual([]);
+    expect(brokenTables(tables, stdout)).toEqual([]);
+  },
+);

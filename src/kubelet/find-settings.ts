@@ -14,6 +14,7 @@ import {
 } from './placeholders.ts';
 import { type Entry, scanSettings, unreadLines } from './scan-settings.ts';
 import { ANY_SIGNAL, type SettingName, settingOf, signalOf } from './setting-names.ts';
+import { loggedFlags } from './start-log.ts';
 
 export interface FoundSettings {
   /** Such as `ConfigMap kubelet-config, data.kubelet`. */
@@ -115,7 +116,9 @@ function tryToParse(text: string): unknown[] | FileError {
 }
 
 function searchText(text: string, place: Place): Found[] {
-  if (text.includes('FLAG: --')) return foundFlags(place, loggedFlags(text));
+  const logged = loggedFlags(text);
+  if (logged !== undefined)
+    return foundFlags(place, logged).map((one) => ({ ...one, place: "the kubelet's log" }));
   const documents = tryToParse(text);
   const structured = Array.isArray(documents) ? searchDocuments(documents, place) : [];
   if (structured.length > 0) return structured;
@@ -140,12 +143,6 @@ function searchText(text: string, place: Place): Found[] {
     found.push(...searchEntries(entries, blocks.length > 1 ? within(place, `line ${line}`, ', ') : place));
   if (found.length === 0 && place.embedding === 0 && documents instanceof FileError) throw documents;
   return found;
-}
-
-/** At each start, the kubelet logs all flags. Those that were not given are empty, which disables nothing. */
-function loggedFlags(log: string): Flag[] {
-  const given = [...new Map(findFlags(log))].filter(([, value]) => /^\w/.test(value));
-  return given.some(([name]) => name === 'eviction-hard' || name === 'eviction-soft') ? given : [];
 }
 
 function searchDocuments(documents: readonly unknown[], place: Place): Found[] {

@@ -111,10 +111,29 @@ export function parseManifests(file: string, content: string, defaultNamespace: 
         return readObject(object, defaultNamespace, file);
       } catch (error) {
         if (!(error instanceof DocumentError)) throw error;
+        const variable = variableBehind(error, object);
+        if (variable !== undefined) return withVariable(object, variable, defaultNamespace);
         throw new FileError(`object ${index + 1}: ${error.message}`, { file });
       }
     }),
   );
+}
+
+/** The name of a variable, such as Flux fills in, in the field that an error is about. */
+function variableBehind({ message }: DocumentError, object: unknown): string | undefined {
+  const fields = [...JSON.stringify(object).matchAll(/"([\w./-]{1,80})":"\$\{(\w+)/g)];
+  return fields.find(([, field]) => message.includes(`.${field}`))?.[2];
+}
+
+/** Its default is not used, because the cluster may set another value. */
+function withVariable(object: unknown, variable: string, defaultNamespace: string): Partial<Manifests> {
+  const { kind = 'Object', metadata } = header.safeParse(object).data ?? {};
+  const named = {
+    namespace: metadata?.namespace || defaultNamespace,
+    kind,
+    name: metadata?.name || 'unnamed',
+  };
+  return { unchecked: [{ ...named, reason: `it has the variable ${variable}: run flux envsubst first` }] };
 }
 
 function concatenate(parts: readonly Partial<Manifests>[]): Manifests {

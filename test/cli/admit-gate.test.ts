@@ -351,3 +351,19 @@ test.each([
     rows: [{ pending: 1, obstacles: [{ reason: `taint node.kubernetes.io/${taint}`, nodes: 1 }] }],
   });
 });
+
+test.each(['"replicas":1', '"memory":"96Mi"'])(
+  'a variable in %s leaves only its workload unchecked',
+  async (field) => {
+    const text = JSON.stringify({
+      items: [cart, workload('wishes', { containers: containers(96) }, 'Deployment', 1)],
+    });
+    const start = text.indexOf('wishes');
+    const variable = field.replace(/:.*/, () => `:"\${size:=2}"`);
+    const { stdout, stderr } = await admit(
+      text.slice(0, start) + text.slice(start).replace(field, () => variable),
+    );
+    expect(stdout).toMatch(/cart.*would start/);
+    expect(stdout + stderr).toMatch(/wishes.*it has the variable size/);
+  },
+);

@@ -11,6 +11,8 @@ const value = 'memory.available<260Mi,nodefs.available<13%';
 const field = 'evictionHard: { memory.available: 260Mi, nodefs.available: 13% }';
 const file = `kind: KubeletConfiguration\n${field}\n`;
 const block = (text: string) => `|\n${text.replaceAll(/^/gm, '    ')}`;
+const startLog = (memory: string) =>
+  `I0302 10:00:00.1 812 container_manager_linux.go:272] "Creating Container Manager object based on Node Config" nodeConfig={"HardEvictionThresholds":[{"Signal":"memory.available","Operator":"LessThan","Value":{"Quantity":"${memory}","Percentage":0},"GracePeriod":0},{"Signal":"nodefs.available","Operator":"LessThan","Value":{"Quantity":null,"Percentage":0.13},"GracePeriod":0}]}`;
 
 test.each([
   ['a command line', `kubelet --v=2 --eviction-hard=${value} --max-pods=50`, 'flags'],
@@ -23,7 +25,15 @@ test.each([
   [
     'a log',
     `I0302 10:00:01 flags.go:64] FLAG: --eviction-hard="${value}"\nI0302 10:00:01 flags.go:64] FLAG: --eviction-soft=""`,
-    'flags',
+    "the kubelet's log",
+  ],
+  ['a start log', startLog('260Mi'), "the kubelet's log"],
+  ['a log of two starts', `${startLog('1Mi')}\n${startLog('260Mi')}`, "the kubelet's log"],
+  ['a start log from the journal', JSON.stringify({ MESSAGE: startLog('260Mi') }), "the kubelet's log"],
+  [
+    'a start log before Kubernetes 1.28',
+    'nodeConfig={HardEvictionThresholds:[{Signal:memory.available Operator:LessThan Value:{Quantity:260Mi Percentage:0} GracePeriod:0s MinReclaim:<nil>} {Signal:nodefs.available Operator:LessThan Value:{Quantity:<nil> Percentage:0.13} GracePeriod:0s MinReclaim:<nil>}]}',
+    "the kubelet's log",
   ],
   ['k3s arguments', `k3s server --kubelet-arg='eviction-hard=${value}'`, 'flags'],
   ['a k3s file', `kubelet-arg:\n- eviction-hard=${value}`, 'flags of kubelet-arg'],

@@ -1,5 +1,5 @@
 import { execFile } from 'node:child_process';
-import { cpSync, lstatSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { cpSync, lstatSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
@@ -180,6 +180,16 @@ describe.skipIf(missing !== '')(`the Helm chart${missing}`, () => {
         ],
         { image, ...values },
       );
+
+    it('gives the same objects with the valuesFiles of the guide, which replace values.yaml', () => {
+      const guide = readFileSync('docs/install.md', 'utf8');
+      const files = [...guide.matchAll(/^ +- (deploy\/helm\/evictrank\/\S+)$/gm)].map(([, file]) => file);
+      const copy = copyOfChart();
+      const expected = render(copy);
+      writeFileSync(join(copy, 'values.yaml'), '');
+      const args = ['template', 'evictrank', copy, '--namespace=apps', kubeVersion];
+      expect(helm.run([...args, ...files.map((file) => `--values=${file}`)], { image })).toBe(expected);
+    });
 
     it(`is complete with ${stackValues}, and the same as in a cluster`, async () => {
       const copy = copyOfChart();

@@ -170,8 +170,12 @@ export function chooseSource(
   ]);
   if (given.at !== undefined) throw new UsageError(`--at needs --prometheus.url: ${own} has no history`);
   noteUnusedSettings({ flags: settingFlags(given), environment: {} }, context);
-  if (given.snapshot !== undefined) return { kind: 'snapshot', file: given.snapshot };
   const { sources, priorityClassFiles } = splitPriorityClasses(given, context.terminal.environment);
+  if (given.snapshot !== undefined) {
+    // A snapshot needs few settings, but a mistake in the file would hide them.
+    if (sources.fileText !== undefined) configWithoutUrl(sources);
+    return { kind: 'snapshot', file: given.snapshot };
+  }
   const config = configWithoutUrl(sources);
   if (pods.length === 0) throw new UsageError('--pods is missing (kubectl get pods -A -o json > pods.json)');
   if (needsUsage && summaries.length === 0) throw new UsageError(noSummary);

@@ -44,3 +44,17 @@ it('gives the same answer, and prints no value', async () => {
     stderr: `evictrank: ignoring --prometheus.header: only used with --prometheus.url\n${plain.stderr}`,
   });
 });
+
+it.each([
+  ['review.exception:\n\t- workload: shop/api\n', 'line 2'],
+  ['review.exceptions: []\n', 'unknown setting "review.exceptions"'],
+  ['```yaml\nreview.exception: []\n```\n', 'not valid YAML'],
+])('refuses the settings file %j with a snapshot', async (text, problem) => {
+  const { status, stderr } = await session.run(
+    'review',
+    '--snapshot=x',
+    '--config.file',
+    session.file('broken.yaml', text),
+  );
+  expect({ status, stderr }).toEqual({ status: 2, stderr: expect.stringContaining(problem) });
+});

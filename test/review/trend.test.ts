@@ -111,6 +111,8 @@ test.each([
   [{ evaluatedAt: '2030-01-01T00:00:00Z' }, 'which is after this review'],
   [{ workloads: [{ ...first, peakBytes: '1Gi' }] }, 'is not a review: workloads.0.peakBytes'],
   [{ workloads: [{ ...first, requestBytes: -1 }] }, 'is not a review: workloads.0.requestBytes'],
+  [{ workloads: [first, {}] }, 'is not a review: workloads.1.namespace'],
+  [{ filters: { namespaces: [1] } }, 'is not a review: filters.namespaces'],
   [{ workloads: [first, first] }, 'lists a workload twice'],
 ])('refuses %j', async (change, message) => {
   await expect(read({ ...documentOf(), ...change })).rejects.toThrow(message);

@@ -10,7 +10,10 @@ import { isOfNamespaces } from '../../review/choice.ts';
 
 const amount = z.number().min(0).max(Number.MAX_SAFE_INTEGER);
 const bytes = amount.nullable().transform((value) => value ?? undefined);
-const names = z.array(z.string());
+const names = z.custom<string[]>(
+  (value) => Array.isArray(value) && value.every((one) => typeof one === 'string'),
+  'must be a list of names',
+);
 
 const row = z.object({
   cluster: z.string().nullish(),
@@ -39,8 +42,13 @@ const review = z.object({
     .nullish(),
   totals: z.object({ workloads: z.int() }).optional(),
   cluster: z.object({ freedBytes: amount, addedBytes: amount }),
-  workloads: z.array(row),
+  // Rows are checked one by one, because the issues of all rows of a wrong file can fill the heap.
+  workloads: z.array(z.unknown()),
 });
+
+type Review = Omit<z.infer<typeof review>, 'workloads'> & {
+  readonly workloads: readonly z.infer<typeof row>[];
+};
 
 const remedy = 'pass the output of evictrank review --output json';
 
@@ -49,12 +57,11 @@ export async function readEarlierReview(file: string, nowMs: number): Promise<Ea
   const documents = parseDocuments(await readText(file), file);
   if (documents.length > 1)
     throw new FileError(`has ${documents.length} documents instead of one`, { file, remedy });
-  const { data, error } = review.safeParse(documents[0]);
-  if (data === undefined) {
-    const { path = [], message = '' } = error?.issues[0] ?? {};
-    const where = path.length === 0 ? '' : `: ${path.join('.')}: ${message}`;
-    throw new FileError(`is not a review${where}`, { file, remedy });
-  }
+  const head = parsePart(review, documents[0], [], file);
+  const data = {
+    ...head,
+    workloads: head.workloads.map((one, index) => parsePart(row, one, ['workloads', index], file)),
+  };
   const evaluatedAtMs = Date.parse(data.evaluatedAt);
   if (evaluatedAtMs > nowMs) {
     throw new FileError(`is from ${formatMoment(evaluatedAtMs)}, which is after this review`, {
@@ -74,12 +81,20 @@ export async function readEarlierReview(file: string, nowMs: number): Promise<Ea
   return { evaluatedAtMs, workloads, completeIn: completeIn(data) };
 }
 
-function completeIn({
-  filters,
-  totals,
-  cluster,
-  workloads,
-}: z.infer<typeof review>): EarlierReview['completeIn'] {
+function parsePart<Part>(
+  schema: z.ZodType<Part>,
+  value: unknown,
+  at: readonly PropertyKey[],
+  file: string,
+): Part {
+  const { data, error } = schema.safeParse(value);
+  if (data !== undefined) return data;
+  const { path = [], message = '' } = error?.issues[0] ?? {};
+  const where = [...at, ...path].join('.');
+  throw new FileError(`is not a review${where && `: ${where}: ${message}`}`, { file, remedy });
+}
+
+function completeIn({ filters, totals, cluster, workloads }: Review): EarlierReview['completeIn'] {
   const changed = workloads.reduce((sum, { changeBytes }) => sum + Math.abs(changeBytes ?? 0), 0);
   const isWhole =
     totals === undefined

@@ -5,6 +5,7 @@ import { renderToString } from 'preact-render-to-string';
 import { count } from '../advice/wording.ts';
 import { fullName } from '../cluster/names.ts';
 import { sortBy } from '../foundation/sort.ts';
+import { printableLine } from '../foundation/text.ts';
 import { formatMoment } from '../foundation/time.ts';
 import { hourMs } from '../inputs/hours.ts';
 import type { Finding } from '../review/findings.ts';
@@ -35,10 +36,10 @@ export function reviewHtml(review: Report, evaluatedAtMs: number): string {
 <meta charset="utf-8">
 <meta http-equiv="Content-Security-Policy" content="default-src 'none'; style-src 'unsafe-inline'">
 <meta name="viewport" content="width=device-width, initial-scale=1">
-${renderToString(<title>{reviewTitle(review)}</title>)}
+${printableLine(renderToString(<title>{reviewTitle(review)}</title>))}
 <style>${styles}</style>
 </head>
-<body>${renderToString(<Page review={review} evaluatedAtMs={evaluatedAtMs} />)}</body>
+<body>${printableLine(renderToString(<Page review={review} evaluatedAtMs={evaluatedAtMs} />))}</body>
 </html>
 `;
 }

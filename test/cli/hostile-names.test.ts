@@ -53,7 +53,7 @@ const commands: [string[], string[]][] = [
   ],
   [
     ['review', '--snapshot', snapshot],
-    ['table', 'csv', 'markdown'],
+    ['table', 'csv', 'markdown', 'html'],
   ],
 ];
 
@@ -76,6 +76,12 @@ test('JSON and YAML keep the exact name', async () => {
 test('Markdown has no mention or markup', () => {
   expect(marked.parseInline(escapeMarkdown('@org/team ~a~ &amp; <b> [x]'))).toBe(
     '<code>@org/team</code> ~a~ &amp;amp; &lt;b&gt; [x]',
+  );
+});
+
+test('Markdown makes no link of a name', () => {
+  expect(marked.parseInline(escapeMarkdown('www.e.example http://e.example'))).toBe(
+    'www.e.example http://e.example',
   );
 });
 

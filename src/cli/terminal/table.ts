@@ -92,8 +92,9 @@ export function markdownTable<Row>(columns: readonly Column<Row>[], rows: readon
 
 /** Names come from the cluster and must not become markup. A backslash doesn't stop a mention, but a code span does. */
 export function escapeMarkdown(text: string): string {
-  return printableLine(text).replaceAll(/[\\`*_[\]<>|#!~]|&(?=\w+;)|@[\w/@-]+/g, (found) =>
-    found.startsWith('@') ? `\`${found}\`` : `\\${found}`,
+  return printableLine(text).replaceAll(
+    /[\\`*_[\]<>|#!~]|&(?=\w+;)|@[\w/@-]+|(?<=\bwww)\.|:(?=\/\/)/g,
+    (found) => (found.startsWith('@') ? `\`${found}\`` : `\\${found}`),
   );
 }
 

@@ -1,9 +1,8 @@
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
-import { mkdtempSync, rmSync } from 'node:fs';
 import { request } from 'node:http';
-import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { inScratchFolder, withCleanup } from '../foundation/scratch-folder.ts';
 import { apiOver, type KubernetesApi, KubernetesApiError } from './api.ts';
 
 /** The effect of each missing permission. */
@@ -38,23 +37,23 @@ const logLine = /^(?:[EIW]\d{4}|\d{4}\/\d\d\/\d\d) /;
  * Runs `kubectl proxy` during `use`, so all login methods of kubectl work. Only this user can open its socket, and it
  * rejects all methods except GET.
  */
-export async function withKubectl<T>(
+export function withKubectl<T>(
+  options: KubectlOptions,
+  use: (api: KubernetesApi, socketPath: string) => Promise<T>,
+): Promise<T> {
+  return inScratchFolder((folder) => withProxy(join(folder, 'api'), options, use));
+}
+
+async function withProxy<T>(
+  socketPath: string,
   options: KubectlOptions,
   use: (api: KubernetesApi, socketPath: string) => Promise<T>,
   /** For servers with a path, such as Rancher. Supported since kubectl 1.23. */
   pathFlags: readonly string[] = ['--append-server-path'],
 ): Promise<T> {
   const { flags, environment, show, timeoutMs = 10_000 } = options;
-  const folder = mkdtempSync(join(tmpdir(), 'evictrank-'));
-  const socketPath = join(folder, 'api');
   const words = ['proxy', `--unix-socket=${socketPath}`, '--reject-methods=^[^G]', ...pathFlags, ...flags];
   const proxy = spawn('kubectl', words, { env: environment, stdio: ['inherit', 'pipe', 'pipe'] });
-  const end = (): void => {
-    proxy.kill();
-    rmSync(folder, { recursive: true, force: true });
-  };
-  const interrupt = (): void => process.exit(130);
-  process.once('exit', end).once('SIGINT', interrupt).once('SIGTERM', interrupt).once('SIGHUP', interrupt);
   let isReady = false;
   let complaint = '';
   let hasShown = false;
@@ -66,7 +65,7 @@ export async function withKubectl<T>(
       show(text);
     }
   });
-  try {
+  const run = async (): Promise<T> => {
     await Promise.race([
       once(proxy.stdout, 'data'),
       once(proxy, 'close').then(() => {
@@ -77,15 +76,16 @@ export async function withKubectl<T>(
     ]);
     isReady = true;
     return await use(apiOfProxy(socketPath, timeoutMs), socketPath);
+  };
+  try {
+    return await withCleanup(() => proxy.kill(), run);
   } catch (error) {
-    if (complaint.includes(`unknown flag: ${pathFlags[0]}`)) return await withKubectl(options, use, []);
+    if (complaint.includes(`unknown flag: ${pathFlags[0]}`))
+      return await withProxy(socketPath, options, use, []);
     if ((error as NodeJS.ErrnoException).code !== 'ENOENT') throw error;
     throw new KubernetesApiError('kubectl is not in the PATH, but is needed to access the cluster', {
       remedy: 'install it, or use --prometheus.url or --snapshot',
     });
-  } finally {
-    process.off('exit', end).off('SIGINT', interrupt).off('SIGTERM', interrupt).off('SIGHUP', interrupt);
-    end();
   }
 }
 

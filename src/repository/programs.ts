@@ -1,8 +1,10 @@
 /** Runs git, kustomize and helm: without a shell, a cluster, plugins or the secrets of the environment. */
-import { execFile } from 'node:child_process';
-import { accessSync, constants, mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { type ChildProcess, execFile } from 'node:child_process';
+import { accessSync, constants, mkdirSync, writeFileSync } from 'node:fs';
 import { devNull, tmpdir } from 'node:os';
 import { delimiter, dirname, isAbsolute, join } from 'node:path';
+import { describeFileFailure } from '../foundation/files.ts';
+import { inScratchFolder, withCleanup } from '../foundation/scratch-folder.ts';
 import { RenderError, RepositoryError, repositoryLimits } from './limits.ts';
 
 export type Environment = Readonly<Record<string, string | undefined>>;
@@ -66,8 +68,9 @@ export class Programs {
       killSignal: 'SIGKILL',
       maxBuffer: outputBytes,
     } as const;
-    return await new Promise((resolve, reject) => {
-      const child = execFile(program, args, settings, (error, stdout, stderr) => {
+    let child: ChildProcess | undefined;
+    const finished = new Promise<string>((resolve, reject) => {
+      child = execFile(program, args, settings, (error, stdout, stderr) => {
         if (error === null || error.code === options.alsoAccepts) return resolve(stdout);
         if (error.code === 'ERR_CHILD_PROCESS_STDIO_MAXBUFFER')
           return reject(new RenderError(`${name} prints too much`));
@@ -76,23 +79,32 @@ export class Programs {
       });
       child.stdin?.on('error', () => undefined).end(options.input);
     });
+    return await withCleanup(
+      () => child?.kill('SIGKILL'),
+      () => finished,
+    );
   }
 }
 
-/** Programs only see copies, so a trial never touches the repository. */
-export async function inScratchFolder<Result>(
+/** Programs only see copies, so a trial never touches the repository. @throws RepositoryError */
+export async function withCopies<Result>(
   contents: Contents,
   use: (folder: string) => Promise<Result>,
 ): Promise<Result> {
-  const folder = mkdtempSync(join(tmpdir(), 'evictrank-'));
   try {
-    for (const [path, content] of contents) {
-      mkdirSync(dirname(join(folder, path)), { recursive: true });
-      writeFileSync(join(folder, path), content);
-    }
-    return await use(folder);
-  } finally {
-    rmSync(folder, { recursive: true, force: true });
+    return await inScratchFolder((folder) => {
+      for (const [path, content] of contents) {
+        mkdirSync(dirname(join(folder, path)), { recursive: true });
+        writeFileSync(join(folder, path), content);
+      }
+      return use(folder);
+    });
+  } catch (error) {
+    if ((error as NodeJS.ErrnoException).syscall === undefined) throw error;
+    throw new RepositoryError(
+      `no file was changed, because copies can't be written to ${tmpdir()}: ${describeFileFailure(error)}`,
+      { remedy: 'set TMPDIR to another folder' },
+    );
   }
 }
 

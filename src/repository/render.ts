@@ -18,7 +18,7 @@ import {
 import { helmfileReleases, inflatedCharts } from './declarations.ts';
 import { closureOf, hasPatches, kustomizationIn } from './kustomization.ts';
 import { RenderError } from './limits.ts';
-import { type Contents, inScratchFolder, type Programs } from './programs.ts';
+import { type Contents, type Programs, withCopies } from './programs.ts';
 import {
   type KustomizeSource,
   type ManifestsSource,
@@ -151,7 +151,7 @@ export class Renderer {
     const hash = createHash('sha256').update(JSON.stringify(args));
     for (const [path, content] of contents) hash.update(`\0${path}\0`).update(content);
     return valueAt(this.#outputs, hash.digest('hex'), async () => {
-      const text = await inScratchFolder(contents, (folder) => this.#programs.run(program, args, { folder }));
+      const text = await withCopies(contents, (folder) => this.#programs.run(program, args, { folder }));
       return this.#parse(text, `the output of ${program}`);
     });
   }

@@ -1,42 +1,76 @@
 /** Writes the edits of a working tree, or shows them as a diff. */
 import { randomUUID } from 'node:crypto';
-import { chmodSync, lstatSync, readFileSync, realpathSync, renameSync, rmSync, writeFileSync } from 'node:fs';
+import {
+  chmodSync,
+  chownSync,
+  lstatSync,
+  readFileSync,
+  realpathSync,
+  renameSync,
+  rmSync,
+  writeFileSync,
+} from 'node:fs';
 import { devNull } from 'node:os';
 import { dirname, join } from 'node:path';
+import { setImmediate } from 'node:timers/promises';
 import { describeFileFailure } from '../foundation/files.ts';
+import { withCleanup } from '../foundation/scratch-folder.ts';
 import { RepositoryError } from './limits.ts';
-import { inScratchFolder, type Programs } from './programs.ts';
+import { type Programs, withCopies } from './programs.ts';
 import type { WorkingTree } from './working-tree.ts';
+
+interface Replacement {
+  readonly path: string;
+  readonly text: string;
+  readonly file: string;
+  readonly temporary: string;
+  /** Undefined for a new file. */
+  readonly original: Buffer | undefined;
+}
+
+/** What a killed run can leave. */
+const temporaryName = /(^|\/)\.evictrank-[\da-f-]{36}$/;
 
 /** Undefined for a new file. */
 function originalOf(tree: WorkingTree, path: string): Buffer | undefined {
-  return tree.under(path).includes(path) ? tree.original(path) : undefined;
+  return tree.isNew(path) ? undefined : tree.original(path);
 }
 
-/** All files or none: each is first written next to its place, and then all are renamed. @throws RepositoryError */
-export function saveEdits(tree: WorkingTree): void {
-  const files = [...tree.edits].map(([path, text]) => {
+/**
+ * All files or none: each is first written next to its place, and then all are renamed. Signals wait for the last one.
+ * @param announce prints the result. If that fails and ends the process, the files are restored.
+ * @throws RepositoryError
+ */
+export async function saveEdits(tree: WorkingTree, announce: () => void = () => undefined): Promise<void> {
+  const files = [...tree.edits].map(([path, text]): Replacement => {
     const file = join(tree.root, path);
     const temporary = join(dirname(file), `.evictrank-${randomUUID()}`);
     return { path, text, file, temporary, original: originalOf(tree, path) };
   });
-  const renamed: typeof files = [];
+  const leftovers = tree.under('.').filter((path) => temporaryName.test(path));
+  const restoreAfterError = (code: number): void => {
+    if (code === 1) restore(files);
+  };
+  await withCleanup(
+    () => process.off('exit', restoreAfterError),
+    async () => {
+      replaceAll(files);
+      process.prependListener('exit', restoreAfterError);
+      for (const path of leftovers) rmSync(join(tree.root, path), { force: true });
+      announce();
+      // A stream reports a failed write later.
+      await setImmediate();
+    },
+  );
+}
+
+function replaceAll(files: readonly Replacement[]): void {
+  const renamed: Replacement[] = [];
   let current = '';
   try {
-    for (const { path, text, file, temporary, original } of files) {
-      current = path;
-      const stats = lstatSync(file, { throwIfNoEntry: false });
-      const isAsRead =
-        original === undefined ? stats === undefined : stats?.isFile() && original.equals(readFileSync(file));
-      if (!isAsRead || realpathSync(dirname(file)) !== dirname(file)) {
-        const cause =
-          original === undefined ? 'exists, but is not in the repository' : 'changed in the meantime';
-        throw new RepositoryError(`no file was changed, because ${path} ${cause}`, {
-          remedy: 'check it, and run the command again',
-        });
-      }
-      writeFileSync(temporary, text, { flag: 'wx', mode: stats?.mode ?? 0o666 });
-      if (stats !== undefined) chmodSync(temporary, stats.mode);
+    for (const one of files) {
+      current = one.path;
+      writeTemporary(one);
     }
     for (const one of files) {
       current = one.path;
@@ -44,15 +78,36 @@ export function saveEdits(tree: WorkingTree): void {
       renamed.push(one);
     }
   } catch (error) {
-    for (const { file, original } of renamed) {
-      if (original === undefined) rmSync(file);
-      else writeFileSync(file, original);
-    }
+    restore(renamed);
     for (const { temporary } of files) rmSync(temporary, { force: true });
     if (error instanceof RepositoryError) throw error;
     throw new RepositoryError(
       `no file was changed, because ${current} can't be written: ${describeFileFailure(error)}`,
     );
+  }
+}
+
+function writeTemporary({ path, text, file, temporary, original }: Replacement): void {
+  const stats = lstatSync(file, { throwIfNoEntry: false });
+  const isAsRead =
+    original === undefined ? stats === undefined : stats?.isFile() && original.equals(readFileSync(file));
+  if (!isAsRead || realpathSync(dirname(file)) !== dirname(file)) {
+    const cause = original === undefined ? 'exists, but is not in the repository' : 'changed in the meantime';
+    throw new RepositoryError(`no file was changed, because ${path} ${cause}`, {
+      remedy: 'check it, and run the command again',
+    });
+  }
+  writeFileSync(temporary, text, { flag: 'wx', mode: stats?.mode ?? 0o666 });
+  // Many CI jobs run as root in a working tree of another user.
+  const { uid, gid } = stats ?? lstatSync(dirname(file));
+  if (process.getuid?.() === 0 && uid !== 0) chownSync(temporary, uid, gid);
+  if (stats !== undefined) chmodSync(temporary, stats.mode);
+}
+
+function restore(files: readonly Replacement[]): void {
+  for (const { file, original } of files) {
+    if (original === undefined) rmSync(file);
+    else writeFileSync(file, original);
   }
 }
 
@@ -79,5 +134,5 @@ export function diffOf(tree: WorkingTree, programs: Programs): Promise<string> {
     'a',
     'b',
   ];
-  return inScratchFolder(contents, (folder) => programs.run('git', args, { folder, alsoAccepts: 1 }));
+  return withCopies(contents, (folder) => programs.run('git', args, { folder, alsoAccepts: 1 }));
 }

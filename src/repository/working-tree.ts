@@ -48,6 +48,10 @@ export class WorkingTree {
     return this.#disk.files.has(path) || this.edits.has(path);
   }
 
+  isNew(path: string): boolean {
+    return !this.#disk.files.has(path);
+  }
+
   real(path: string): string {
     return this.#disk.files.get(path) ?? path;
   }

@@ -104,7 +104,9 @@ describe.skipIf(missing)(`writing${missing}`, () => {
     const root = repositoryWith({ 'a.yaml': api, 'b.yaml': api.replace('name: api', 'name: web') });
     const { tree } = await edit(root, [...wanted, running('shop/web', { app: [256, 600] })]);
     writeFileSync(join(root, 'b.yaml'), 'new');
-    expect(() => saveEdits(tree)).toThrow('no file was changed, because b.yaml changed in the meantime');
+    await expect(saveEdits(tree)).rejects.toThrow(
+      'no file was changed, because b.yaml changed in the meantime',
+    );
     expect(filesIn(root)).toEqual({ 'a.yaml': api, 'b.yaml': 'new' });
   });
 
@@ -125,15 +127,26 @@ describe.skipIf(missing)(`writing${missing}`, () => {
     ['the overlay', api, 'namespace: shop\n', 600],
     ['the base', api.replace('name: api', 'name: api\n  namespace: shop'), '', 600],
     ['the base of another workload', api.replace('name: api', 'name: api\n  namespace: test'), '', 256],
+    [
+      'a base of default, if the cluster has that workload',
+      api.replace('name: api', 'name: api\n  namespace: default'),
+      '',
+      256,
+    ],
   ])('--patch-dir works with the namespace in %s', async (_, manifest, field, mib) => {
     const spec = containersPatch([{ name: 'app', isSidecar: false, requestBytes: 600 * 2 ** 20 }]);
     const sections = ['api', 'elsewhere'].map((name) => ({
       notes: [],
       patch: workloadPatch({ cluster: undefined, namespace: 'shop', kind: 'Deployment', name }, spec),
     }));
+    const namespace = /namespace: (\w+)/.exec(manifest)?.[1] ?? 'shop';
+    const inCluster = [{ cluster: undefined, namespace, kind: 'Deployment', name: 'api' }];
     const root = folderWith({
       ...Object.fromEntries(
-        [...patchFolder({ head: [], sections })].map(([name, text]) => [`memory/${name}`, text]),
+        [...patchFolder({ head: [], sections }, inCluster).files].map(([name, text]) => [
+          `memory/${name}`,
+          text,
+        ]),
       ),
       'api.yaml': manifest,
       'kustomization.yaml': `${field}resources: [api.yaml]\ncomponents: [memory]\n`,

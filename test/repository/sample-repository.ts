@@ -88,7 +88,7 @@ export async function edit(path: string, workloads: readonly RunningWorkload[], 
 /** Returns the status of each workload, with its reason. */
 export async function write(path: string, workloads: readonly RunningWorkload[], charts?: string) {
   const { tree, outcomes } = await edit(path, workloads, charts);
-  saveEdits(tree);
+  await saveEdits(tree);
   return outcomes.map(({ status, reason }) => (reason === undefined ? status : `${status}: ${reason}`));
 }
 

@@ -1,11 +1,12 @@
 /** `review --write` and `review --patch-dir`: the recommendations as files. */
-import { mkdirSync, readdirSync, writeFileSync } from 'node:fs';
+import { mkdirSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { type Command, Option } from 'commander';
-import { count } from '../../advice/wording.ts';
+import { count, enumerate } from '../../advice/wording.ts';
 import { workloadText } from '../../cluster/workload.ts';
 import { UsageError } from '../../foundation/errors.ts';
 import { describeFileFailure } from '../../foundation/files.ts';
+import { withCleanup } from '../../foundation/scratch-folder.ts';
 import { printable } from '../../foundation/text.ts';
 import type { EvictionHistory } from '../../history/evictions.ts';
 import { PrometheusError } from '../../prometheus/failures.ts';
@@ -85,11 +86,16 @@ export async function writeFiles(
   const { snapshot, review, chosen } = reviewed;
   const choice = { includesSmall: given.includeSmall === true };
   if (given.patchDir !== undefined) {
-    const files = patchFolder(patchSections(chosen, choice));
-    writeFolder(given.patchDir, files);
+    const workloads = review.workloads.map(({ workload }) => workload);
+    const { files, needNamespace } = patchFolder(patchSections(chosen, choice), workloads);
+    await writeFolder(given.patchDir, files);
     context.note(
       `Wrote ${count(files.size - 1, 'patch file')}. List ${given.patchDir} under components in your kustomization.yaml.`,
     );
+    if (needNamespace.length > 0)
+      context.note(
+        `These apply only to manifests with a namespace, because another namespace has a workload of the same name: ${enumerate(needNamespace)}.`,
+      );
     return;
   }
   requireOneCluster(snapshot);
@@ -121,15 +127,17 @@ export async function writeFiles(
     return;
   }
   const evictions = !isData && proposals.some(isEdited) ? await readEvictions(reviewed, context) : undefined;
-  if (!given.dryRun) saveEdits(tree);
   const workloads = proposals.map(({ wanted: { workload, changes: amounts }, status, reason, files }) => {
     const { namespace, kind, name } = workload;
     return { namespace, kind, workload: name, status, reason, files, changes: amounts };
   });
-  print(context.terminal, isData ? given.output : 'markdown', {
-    ...dataFormats({ files: [...tree.edits.keys()], workloads, notRendered: failures }),
-    markdown: () => pullRequestText({ snapshot, review: chosen, set, proposals, failures, evictions }),
-  });
+  const announce = (): void =>
+    print(context.terminal, isData ? given.output : 'markdown', {
+      ...dataFormats({ files: [...tree.edits.keys()], workloads, notRendered: failures }),
+      markdown: () => pullRequestText({ snapshot, review: chosen, set, proposals, failures, evictions }),
+    });
+  if (given.dryRun) announce();
+  else await saveEdits(tree, announce);
 }
 
 async function readEvictions(
@@ -148,14 +156,25 @@ async function readEvictions(
 }
 
 /** Replaces nothing: once a patch is deployed, its workload needs no change, but would lose its request without the patch. */
-function writeFolder(folder: string, files: ReadonlyMap<string, string>): void {
+async function writeFolder(folder: string, files: ReadonlyMap<string, string>): Promise<void> {
+  const unfinished: string[] = [];
+  const removeUnfinished = (): void => {
+    for (const path of unfinished) rmSync(path, { recursive: true, force: true });
+  };
   try {
-    mkdirSync(folder, { recursive: true });
-    if (readdirSync(folder).length > 0)
-      throw new CommandError(`${folder} is not empty`, {
-        remedy: 'name a new folder, or update its patches with --write',
-      });
-    for (const [name, text] of files) writeFileSync(join(folder, name), text);
+    await withCleanup(removeUnfinished, () => {
+      const created = mkdirSync(folder, { recursive: true });
+      if (created !== undefined) unfinished.push(created);
+      if (readdirSync(folder).length > 0)
+        throw new CommandError(`${folder} is not empty`, {
+          remedy: 'name a new folder, or update its patches with --write',
+        });
+      for (const [name, text] of files) {
+        if (created === undefined) unfinished.push(join(folder, name));
+        writeFileSync(join(folder, name), text);
+      }
+      unfinished.length = 0;
+    });
   } catch (error) {
     if (error instanceof CommandError) throw error;
     throw new CommandError(`cannot write to ${folder}: ${describeFileFailure(error)}`);

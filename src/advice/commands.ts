@@ -3,6 +3,7 @@
  * anything, and a forged name must not run in a shell.
  */
 
+import type { Node } from '../cluster/cluster.ts';
 import type { Pod } from '../cluster/pod.ts';
 import { minorVersion } from '../kubelet/kubelet-version.ts';
 import { listContainers } from '../kubelet/pod-spec.ts';
@@ -50,17 +51,36 @@ export function kubectl(words: readonly string[], { kubectlFlags = [] }: Target)
   return ['kubectl', ...words, ...kubectlFlags].map(shellWord).join(' ');
 }
 
-export function listServices(node: string, effect: string): readonly Action[] {
-  return ifValid([node], {
-    command: `ssh ${node} systemd-cgtop --order=memory --batch --iterations=1`,
-    effect,
-  });
+export type NodeName = Pick<Node, 'name' | 'conditions'>;
+
+/** A program to run on a node, in a container of busybox and on the host. */
+interface NodeProgram {
+  readonly inContainer: string;
+  readonly onHost: string;
+  readonly effect: string;
+}
+
+/** Many managed nodes have no SSH. But under disk or PID pressure, the kubelet rejects the pod of `kubectl debug`. */
+export function runOnNode(
+  { name, conditions = [] }: NodeName,
+  program: NodeProgram,
+  target: Target,
+): readonly Action[] {
+  const command = conditions.some((condition) => condition !== 'MemoryPressure')
+    ? `ssh ${name} ${program.onHost}`
+    : `${kubectl(['debug', `node/${name}`, '-it', '--image=busybox'], target)} -- ${program.inContainer}`;
+  return ifValid([name], { command, effect: program.effect });
+}
+
+export function listProcesses(node: NodeName, target: Target): readonly Action[] {
+  const effect = "lists the node's processes by memory: restart the service that has grown";
+  return runOnNode(node, { inContainer: 'top -m', onHost: 'ps aux --sort=-rss', effect }, target);
 }
 
 export function cordon(node: string, target: Target): readonly Action[] {
   return ifValid([node], {
     command: kubectl(['cordon', node], target),
-    effect: 'new pods, including replacements of deleted ones, start on other nodes',
+    effect: 'keeps new pods off the node',
     undo: kubectl(['uncordon', node], target),
   });
 }

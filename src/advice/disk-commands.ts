@@ -1,14 +1,27 @@
 /** Writes the commands for a disk that fills up. */
 import type { Pod } from '../cluster/pod.ts';
-import { type Action, ifValid, kubectl, rollingKinds, type Target } from './commands.ts';
+import {
+  type Action,
+  ifValid,
+  kubectl,
+  type NodeName,
+  rollingKinds,
+  runOnNode,
+  type Target,
+} from './commands.ts';
 
-export function listFolders(node: string, isAboutInodes: boolean, effect: string): readonly Action[] {
-  const command = `ssh ${node} sudo du -xh ${isAboutInodes ? '--inodes ' : ''}--max-depth=2 /var`;
-  return ifValid([node], { command, effect });
-}
-
-export function removeImages(node: string, effect: string): readonly Action[] {
-  return ifValid([node], { command: `ssh ${node} sudo crictl rmi --prune`, effect });
+/** `kubectl debug` mounts the node's files at /host. */
+export function runAsRoot(
+  node: NodeName,
+  program: string,
+  effect: string,
+  target: Target,
+): readonly Action[] {
+  return runOnNode(
+    node,
+    { inContainer: `chroot /host ${program}`, onHost: `sudo ${program}`, effect },
+    target,
+  );
 }
 
 export function askKubelet(node: string, effect: string, target: Target): readonly Action[] {
@@ -19,7 +32,11 @@ export function askKubelet(node: string, effect: string, target: Target): readon
 }
 
 /** The options of kubectl must come before `--`. */
-export function openShell({ namespace, name }: Pod, effect: string, target: Target): readonly Action[] {
+export function openShell(
+  { namespace, name }: Pick<Pod, 'namespace' | 'name'>,
+  target: Target,
+): readonly Action[] {
+  const effect = 'opens a shell in it, if its image has one: delete the files that it does not need';
   const command = `${kubectl(['exec', '-it', '-n', namespace, name], target)} -- sh`;
   return ifValid([namespace, name], { command, effect });
 }

@@ -101,37 +101,3 @@ function describeNext({ pods }: RankedNode): string {
   }[now.group ?? 'protected'];
   return `Next: ${nameOf(pod)} (${standing}, priority ${pod.priority}${now.tied ? ', tied with another pod' : ''}).`;
 }
-
-/** From this multiple of the median on, usage is unusual. */
-export const unusualFactor = 3;
-
-/**
- * A sentence for nodes in danger that use far more memory outside pods than others: evicting pods does not help there.
- * @param nodes all nodes, for comparison.
- */
-export function findOutsideUse(nodes: readonly RankedNode[]): (ranked: RankedNode) => string | undefined {
-  let typical: number | undefined;
-  return (ranked) => {
-    const bytes = outsideBytes(ranked);
-    if (bytes === undefined || !isInDanger(ranked)) return undefined;
-    typical ??= medianOf(nodes.flatMap((node) => outsideBytes(node) ?? []));
-    if (bytes < unusualFactor * typical) return undefined;
-    return `System services use ${readableBytes(bytes)} (typical: ${readableBytes(typical)}).`;
-  };
-}
-
-export function isInDanger(ranked: RankedNode): boolean {
-  const { state } = ranked.signals['memory.available'];
-  return state === 'evicting' || state === 'tight';
-}
-
-/** By the system, the kubelet and the container runtime. */
-export function outsideBytes({ node }: RankedNode): number | undefined {
-  const { workingSetBytes, podsWorkingSetBytes } = node;
-  if (workingSetBytes === undefined || podsWorkingSetBytes === undefined) return undefined;
-  return Math.max(0, workingSetBytes - podsWorkingSetBytes);
-}
-
-function medianOf(values: readonly number[]): number {
-  return values.toSorted((a, b) => a - b)[Math.floor(values.length / 2)] ?? 0;
-}

@@ -1,6 +1,6 @@
 /** Parts of annotations that name what fills a node. They follow the rules of the node's page. */
 import { notableBytes } from '../advice/node-memory.ts';
-import { unusualFactor } from '../advice/node-state.ts';
+import { unusualFactor } from '../advice/system-use.ts';
 import { maxBy, select } from '../prometheus/promql.ts';
 import { notableDiskGrowthBytes, spanMinutes } from '../ranking/near-eviction.ts';
 import { type MetricFamily, metrics } from '../service/metrics/catalogue.ts';

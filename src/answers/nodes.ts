@@ -2,11 +2,11 @@ import { z } from 'zod';
 import type { Action } from '../advice/commands.ts';
 import { pageCacheNote } from '../advice/distance.ts';
 import { describeKernelVictim } from '../advice/kernel-victim.ts';
-import { findOutsideUse } from '../advice/node-state.ts';
 import { nearLimits } from '../advice/own-limits.ts';
 import { describePast } from '../advice/past-state.ts';
 import { nodeActions, signalActions } from '../advice/planner/actions.ts';
 import { describeDiskCulprit, describeWorstSignal } from '../advice/signal-sentences.ts';
+import { describeSystemUse, findSystemUse, type SystemUse } from '../advice/system-use.ts';
 import { extend } from '../foundation/objects.ts';
 import { finishAtOnce, type Steps } from '../foundation/steps.ts';
 import { kernelRankLookup } from '../ranking/kernel-order.ts';
@@ -60,15 +60,19 @@ const verdictFields = {
 type Verdict = Unwritten<Pick<NodeRow, keyof typeof verdictFields>>;
 
 function verdictsOn({ nodes, isPast }: Snapshot): (ranked: RankedNode) => Verdict {
-  const outsideUseOf = findOutsideUse(nodes);
+  const systemUseOf = findSystemUse(nodes);
   return (ranked: RankedNode) =>
     extend(signalFacts(ranked), {
       ...(isPast && { sentence: describePast(ranked, worstSignal(ranked).signal) }),
       ...outlookFacts(ranked),
       danger: nodeDangerFacts(ranked),
       nearLimits: nearLimits([ranked]),
-      outsideUse: outsideUseOf(ranked),
+      outsideUse: unusualUseText(systemUseOf(ranked)),
     });
+}
+
+function unusualUseText(use: SystemUse | undefined): string | undefined {
+  return use?.basis === 'typical' ? describeSystemUse(use) : undefined;
 }
 
 export const nodeList = z
@@ -122,13 +126,13 @@ export interface ListedNodes {
 
 export function listNodes(snapshot: Snapshot, choice?: SignalChoice): ListedNodes {
   const verdictOn = verdictsOn(snapshot);
-  const outsideUseOf = findOutsideUse(snapshot.nodes);
+  const systemUseOf = findSystemUse(snapshot.nodes);
   const nodes = nodesInOrder(snapshot.nodes, choice).map((ranked) => {
     const row = written<NodeRow>(nodeRowOf(ranked, verdictOn(ranked), choice, snapshot));
     const actions =
       choice === undefined
-        ? nodeActions(ranked, snapshot, outsideUseOf)
-        : signalActions(ranked, [firstMet(ranked, row.signal)], snapshot, outsideUseOf);
+        ? nodeActions(ranked, snapshot, systemUseOf)
+        : signalActions(ranked, [firstMet(ranked, row.signal)], snapshot, systemUseOf);
     return { ranked, row: { ...row, actions, signalHeadroom: rowOf(ranked, row.signal).headroom ?? null } };
   });
   return { nodes, evaluatedAt: new Date(snapshot.evaluatedAtMs).toISOString() };

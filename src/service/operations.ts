@@ -1,3 +1,4 @@
+import { listDangers } from './routes/dangers.ts';
 import { explainMessage } from './routes/eviction-message.ts';
 import { listKills } from './routes/kills.ts';
 import { getNodeDisk } from './routes/node-disk.ts';
@@ -14,6 +15,7 @@ import { listWorkloads } from './routes/workloads.ts';
 /** Every route below `/api/v1`. */
 export const operations: readonly Operation[] = [
   getStatus,
+  listDangers,
   listNodes,
   getNode,
   getNodeMemory,

@@ -4,6 +4,7 @@ import { setTimeout as delay } from 'node:timers/promises';
 import { type MessagePort, parentPort, workerData } from 'node:worker_threads';
 import { clusterNames } from '../cluster/names.ts';
 import type { Config } from '../config/options.ts';
+import type { WatchedSnapshot } from '../dangers/danger.ts';
 import { describeError } from '../foundation/errors.ts';
 import { createLogger, type Logger } from '../foundation/logger.ts';
 import { systemClock } from '../foundation/time.ts';
@@ -22,6 +23,7 @@ import { limitGrowthOfLargeHeap } from './heap-growth.ts';
 import type { PackedText } from './metrics/packed-text.ts';
 import { createPodChooser } from './metrics/pods-at-risk.ts';
 import { packSnapshot } from './metrics/render.ts';
+import { createRecentEndsKeeper } from './recent-ends.ts';
 import { listNodes } from './routes/nodes.ts';
 import { clientLeft } from './shared/problem-details.ts';
 import { countsOf, type RefreshState, type SnapshotFacts } from './shared/refresh-state.ts';
@@ -79,6 +81,9 @@ async function runWorker(port: MessagePort, { config, version }: WorkerData): Pr
       logger.error({ error: describeError(error) }, 'counting evictions failed');
     }
   }
+  const readRecentEnds = createRecentEndsKeeper({ client: createClient(), scope }, (error) =>
+    logger.error({ error: describeError(error) }, 'reading recent evictions and kills failed'),
+  );
   const choosePods = config.metricsCompact ? createPodChooser() : undefined;
   let state: RefreshState = {};
   /** Since the last refresh, as by an open page. */
@@ -126,7 +131,9 @@ async function runWorker(port: MessagePort, { config, version }: WorkerData): Pr
     let packed: PackedText | undefined;
     let counting: Promise<void> | undefined;
     try {
-      const snapshot = await refresh(Date.now(), stages);
+      const refreshed = await refresh(Date.now(), stages);
+      const recentEnds = await readRecentEnds(refreshed.evaluatedAtMs);
+      const snapshot: WatchedSnapshot = Object.freeze({ ...refreshed, recentEnds });
       packed = await stages.measure('render', () =>
         packSnapshot(snapshot, config.metricsMaxRank, config.metricsDisable, choosePods),
       );

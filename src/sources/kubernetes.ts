@@ -4,7 +4,7 @@ import type { WorkloadKey } from '../cluster/pod.ts';
 import { ownerText, workloadText } from '../cluster/workload.ts';
 import { workloadLabelsOf } from '../config/workload-labels.ts';
 import { groupBy } from '../foundation/maps.ts';
-import { endsInObjects } from '../history/object-ends.ts';
+import { endsInObjects, killsInObjects } from '../history/object-ends.ts';
 import { memoryLimit } from '../kubelet/request.ts';
 import { isForKubelet, type KubernetesApi } from '../kubernetes/api.ts';
 import type { ClusterObjects } from '../kubernetes/cluster-objects.ts';
@@ -120,6 +120,7 @@ export function joinObjects(
     snapshot,
     kubernetes,
     ends: endsInObjects(objects),
+    kills: killsInObjects(objects),
     priorityClasses,
     notes,
     hasUnusableFiles,

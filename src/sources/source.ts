@@ -84,6 +84,8 @@ export interface Loaded {
   readonly kubernetes: KubernetesCluster | undefined;
   /** How pods ended, according to these objects. */
   readonly ends?: readonly PodEnd[];
+  /** The last OOM kill of each container, according to these objects. */
+  readonly kills?: readonly PodEnd[];
   /** Only from files. Those of a running cluster are read when they are needed. */
   readonly namespaceObjects?: NamespaceObjects;
   /** Known values by name, also of classes that no pod uses. */

@@ -1,7 +1,8 @@
 import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
-import { describeNode, findOutsideUse } from '../../src/advice/node-state.ts';
+import { describeNode } from '../../src/advice/node-state.ts';
 import { nodeActions, podActions } from '../../src/advice/planner/actions.ts';
+import { describeSystemUse, findSystemUse } from '../../src/advice/system-use.ts';
 import { nodeFacts } from '../../src/answers/memory-order.ts';
 import type { Pod } from '../../src/cluster/pod.ts';
 import { parseQuantity } from '../../src/foundation/quantity.ts';
@@ -126,20 +127,23 @@ describe('the state of a node', () => {
   test('names memory outside pods only if other nodes use far less', () => {
     const used = nodeIn(worldOf(90, [thumbnailer]));
     const calm = nodeIn(worldOf(3000, [checkout]));
-    expect(findOutsideUse([used, calm, calm])(used)).toBe('System services use 3.5 GiB (typical: 580 MiB).');
-    expect(findOutsideUse([used, used, calm])(used)).toBeUndefined();
-    expect(findOutsideUse([used, calm, calm])(calm)).toBeUndefined();
+    const use = findSystemUse([used, calm, calm])(used);
+    expect(use && describeSystemUse(use)).toBe('System services use 3.5 GiB (typical: 580 MiB).');
+    expect(findSystemUse([used, used, calm])(used)).toBeUndefined();
+    expect(findSystemUse([used, calm, calm])(calm)).toBeUndefined();
   });
 });
 
 describe('the actions for a node', () => {
-  const commandsOf = (snapshot: Snapshot) => nodeActions(nodeIn(snapshot), snapshot);
+  // As if the system used as much on every node, so that it is not the cause.
+  const typical = () => undefined;
+  const commandsOf = (snapshot: Snapshot) => nodeActions(nodeIn(snapshot), snapshot, typical);
 
   test('delete the pod whose end saves the most others, and cordon the node', () => {
     expect(commandsOf(worldOf(90, [thumbnailer, checkout]))).toEqual([
       {
         command: 'kubectl cordon n1',
-        effect: 'new pods, including replacements of deleted ones, start on other nodes',
+        effect: 'keeps new pods off the node',
         undo: 'kubectl uncordon n1',
       },
       {
@@ -187,7 +191,9 @@ describe('the actions for a node', () => {
     let advised = 0;
     assertProperty(
       fcProperty((node, snapshot) => {
-        const deletion = nodeActions(node, snapshot).find(({ command }) => command.includes('delete'));
+        const deletion = nodeActions(node, snapshot, typical).find(({ command }) =>
+          command.includes('delete'),
+        );
         if (deletion === undefined) return;
         advised++;
         const [, namespace, name] = /-n (\S+) (\S+)$/.exec(deletion.command) ?? [];

@@ -163,13 +163,14 @@ describe('the pod that fills the disk', () => {
 });
 
 describe('a disk that pods do not fill', () => {
-  const du = 'ssh n1 sudo du -xh --max-depth=2 /var';
+  const onNode = 'kubectl debug node/n1 -it --image=busybox -- chroot /host';
+  const du = `${onNode} du -xh --max-depth=2 /var`;
   const pods = [storing('spool', 5, { workload: { kind: 'Pod', name: 'spool' } })];
 
   it('loses its unused images only before the kubelet removes them', () => {
     expect(adviceFor({ pods, available: 110 }).commands).toEqual([
       du,
-      'ssh n1 sudo crictl rmi --prune',
+      `${onNode} crictl rmi --prune`,
       cordon,
     ]);
     expect(adviceFor({ pods, available: 50 }).commands).toEqual([du, cordon]);

@@ -236,7 +236,9 @@ describe('a remedy, applied to a generated cluster, has the stated effect', () =
 
   test('node', () =>
     forClusters(function* (pods, snapshot) {
-      for (const { command, effect } of snapshot.nodes.flatMap((node) => nodeActions(node, snapshot))) {
+      // As if the system used as much on every node, so that it is not the cause.
+      const actions = snapshot.nodes.flatMap((node) => nodeActions(node, snapshot, () => undefined));
+      for (const { command, effect } of actions) {
         const deleted = pods.find(({ name }) => command === `kubectl delete pod -n default ${name}`);
         if (deleted === undefined) continue;
         expect(effect).toContain(

@@ -22,6 +22,7 @@ const order = [
   'review',
   'messages',
   'history',
+  'dangers',
   'sources',
   'repository',
   'check',
@@ -58,6 +59,7 @@ const pureFolders = [
   'review',
   'messages',
   'history',
+  'dangers',
   'answers',
 ];
 

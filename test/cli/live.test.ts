@@ -223,11 +223,13 @@ describe('a running cluster', () => {
     const live = await session.run(...words, '--kubeconfig', kubeconfig);
     expect(live.status, live.stderr).toBe(0);
     const saved = await session.run(...words, '--snapshot', file);
-    // A snapshot does not know the kubeconfig, and has no Prometheus to suggest.
+    // A snapshot knows neither the kubeconfig nor ends of pods, and has no Prometheus to suggest.
     expect(saved).toEqual({
       ...live,
       stderr: live.stderr.replace(/^.* to plan with peaks\n/m, ''),
-      stdout: live.stdout.replaceAll(` --kubeconfig=${kubeconfig}`, ''),
+      stdout: live.stdout
+        .replaceAll(` --kubeconfig=${kubeconfig}`, '')
+        .replace('"areEndsKnown": true', '"areEndsKnown": false'),
     });
   });
 
@@ -273,7 +275,7 @@ describe('a running cluster', () => {
       return nodes[0]?.actions.map(({ command }) => command);
     };
     const advice = await actionsOf();
-    expect(advice).toContainEqual(expect.stringContaining('systemd-cgtop'));
+    expect(advice).toContainEqual(expect.stringContaining('-- top -m'));
     expect(await actionsOf('node', 'mixed')).toEqual(advice);
   });
 

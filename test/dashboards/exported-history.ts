@@ -9,6 +9,7 @@ import { createEvictionWatch } from '../../src/service/eviction-watch.ts';
 import { createPodChooser } from '../../src/service/metrics/pods-at-risk.ts';
 import { renderSnapshot } from '../../src/service/metrics/render.ts';
 import { createServiceMetrics } from '../../src/service/metrics/service-metrics.ts';
+import { readRecentEnds } from '../../src/sources/history/recent-ends.ts';
 import { createNodeDaysKeeper } from '../../src/sources/node-days-keeper.ts';
 import { refreshOnce } from '../../src/sources/refresh.ts';
 import { createSizingKeeper } from '../../src/sources/sizing-keeper.ts';
@@ -65,7 +66,11 @@ export async function exportedHistory(
   let before: Snapshot | undefined;
   for (const timeMs of timesMs) {
     const startedAt = performance.now();
-    const snapshot = await refreshOnce(parts, timeMs);
+    const refreshed = await refreshOnce(parts, timeMs);
+    // Only for the last scrape, because the search is slow.
+    const isLast = timeMs === timesMs.at(-1);
+    const recentEnds = isLast ? await readRecentEnds({ client, scope }, timeMs) : undefined;
+    const snapshot = { ...refreshed, recentEnds };
     const lastDurationSeconds = (performance.now() - startedAt) / 1000;
     for (const rank of await watchEvictions(before, timeMs)) for (const one of services) one.podEvicted(rank);
     before = snapshot;

@@ -68,9 +68,10 @@ function answersFor(node: RankedNode, signal: RowSignal) {
     isOff,
     order: order.map(({ pod, now, distance }) => [pod.name, now.group, now.rank, now.decidedBy, distance]),
     unknown: unknownPods(order).map(({ name }) => name),
-    commands: signalActions(node, [signal], { ...snapshotOf([]), nodes: [node] })
+    // Usage outside pods has its own steps for each signal.
+    commands: signalActions(node, [signal], { ...snapshotOf([]), nodes: [node] }, () => undefined)
       .map(({ command }) => command)
-      .filter((command) => command.startsWith('kubectl')),
+      .filter((command) => !command.startsWith('kubectl debug')),
     evicted: simulateSignal([node], signal, 300).evictions.map(({ pod }) => pod),
   };
 }

@@ -3,6 +3,7 @@ import { maxBy, select, sumBy } from '../../../src/prometheus/promql.ts';
 import { tightRatio } from '../../../src/ranking/signal-state.ts';
 import { metrics } from '../../../src/service/metrics/catalogue.ts';
 import { dataAge } from '../age-panel.ts';
+import { dangerListPanel } from '../danger-list-panel.ts';
 import {
   clusterDangerStats,
   importantPodsByDanger,
@@ -93,7 +94,7 @@ export const cluster = layOut({
   answer: [...clusterDangerStats, spareNodes, dataAge(4), nodesInDanger, ...clusterEndings],
   rows: {
     'How did it develop?': trends,
-    'Which pods are in danger?': [importantPodsByDanger, limitPanel],
+    'Which pods are in danger?': [importantPodsByDanger, limitPanel, dangerListPanel],
     'All nodes': [allNodes],
   },
 });

@@ -13,11 +13,11 @@ import {
   type MeasuredSpec,
   raiseRequestTo,
 } from '../../sizing/request-change.ts';
-import { type Action, cordon, listServices, requestActions } from '../commands.ts';
+import { type Action, cordon, listProcesses, requestActions, type Target } from '../commands.ts';
 import { fits, placeText } from '../counterfactuals.ts';
 import { workloadOfPod } from '../covering-request.ts';
 import { needsAction } from '../need-for-action.ts';
-import { findOutsideUse } from '../node-state.ts';
+import { findSystemUse, type SystemUseOf } from '../system-use.ts';
 import { ordinal } from '../wording.ts';
 import { diskPodActions, kubeletCheck, outsidePodsActions } from './disk-actions.ts';
 import { obstacleTexts, planRequest } from './pod-request.ts';
@@ -27,15 +27,15 @@ import { podNames } from './trial.ts';
 
 /**
  * Actions for a node that evicts pods for any signal, or may soon; empty for others.
- * @param outsideUseOf compares all nodes, so calls for many nodes should share it.
+ * @param systemUseOf compares all nodes, so calls for many nodes should share it.
  */
 export function nodeActions(
   node: RankedNode,
   snapshot: Snapshot,
-  outsideUseOf = findOutsideUse(snapshot.nodes),
+  systemUseOf = findSystemUse(snapshot.nodes),
 ): readonly Action[] {
   const signals = verdictsByCondition(node).map(({ signal }) => signal);
-  return signalActions(node, signals, snapshot, outsideUseOf);
+  return signalActions(node, signals, snapshot, systemUseOf);
 }
 
 /** The same for some signals. */
@@ -43,33 +43,44 @@ export function signalActions(
   node: RankedNode,
   signals: readonly RowSignal[],
   snapshot: Snapshot,
-  outsideUseOf = findOutsideUse(snapshot.nodes),
+  systemUseOf = findSystemUse(snapshot.nodes),
 ): readonly Action[] {
   if (snapshot.isPast) return [];
-  const { name, conditions = [] } = node.node;
   const all = signals.map((signal) => rowOf(node, signal));
   const rows = all.filter((row) => needsAction(node, row));
   const checks = all
-    .filter((row) => isDisk(row) && (rows.includes(row) || conditions.includes('DiskPressure')))
+    .filter((row) => isDisk(row) && (rows.includes(row) || node.node.conditions?.includes('DiskPressure')))
     .flatMap((row) => kubeletCheck(node, row, snapshot));
-  if (rows.length === 0) return checks;
-  const outsideUse = rows.some(({ signal }) => signal === 'memory.available')
-    ? outsideUseOf(node)
-    : undefined;
   const removals = (hasInputDoubt(node.node) ? [] : rows).flatMap((row) => {
     if (isDisk(row)) return diskPodActions(node, row, snapshot);
-    const removal = planRemoval(row);
+    // No healthy pod is deleted for a system service.
+    const removal = isOfSystem(node, row, systemUseOf) ? undefined : planRemoval(row);
     return removal === undefined ? [] : removalActions(removal, row.signal, snapshot);
   });
   return [
-    ...(outsideUse === undefined
-      ? []
-      : listServices(name, `shows which service uses the memory: restart that one. ${outsideUse}`)),
-    ...rows.filter(isDisk).flatMap((row) => outsidePodsActions(node, row)),
-    ...cordon(name, snapshot),
+    ...safeActions(node, rows, snapshot, systemUseOf),
     ...removals.filter(({ command }, i) => removals.findIndex((one) => one.command === command) === i),
     ...checks,
   ];
+}
+
+/** Those that end no pod, and so need no simulation. @param rows the signals that need action. */
+export function safeActions(
+  node: RankedNode,
+  rows: readonly SignalRow[],
+  target: Target,
+  systemUseOf: SystemUseOf,
+): readonly Action[] {
+  if (rows.length === 0) return [];
+  return [
+    ...(rows.some((row) => isOfSystem(node, row, systemUseOf)) ? listProcesses(node.node, target) : []),
+    ...rows.filter(isDisk).flatMap((row) => outsidePodsActions(node, row, target)),
+    ...cordon(node.node.name, target),
+  ];
+}
+
+function isOfSystem(node: RankedNode, { signal }: SignalRow, systemUseOf: SystemUseOf): boolean {
+  return signal === 'memory.available' && systemUseOf(node) !== undefined;
 }
 
 function isDisk({ signal }: SignalRow): boolean {
@@ -94,7 +105,8 @@ export function podActions(
     .flatMap((row) => diskPodActions(node, row, snapshot, ranked.pod));
   if (ranked.now.rank === undefined) return forDisk;
   const memory = node.signals['memory.available'];
-  const removal = needsAction(node, memory) ? planRemoval(memory) : undefined;
+  const mayRemove = needsAction(node, memory) && findSystemUse(snapshot.nodes)(node) === undefined;
+  const removal = mayRemove ? planRemoval(memory) : undefined;
   return [
     ...forDisk,
     ...(spec === undefined ? [] : raiseRequest(found, snapshot, spec, bounds)),

@@ -10,7 +10,7 @@ import { tightAmount } from '../../ranking/signal-state.ts';
 import type { RankedNode } from '../../ranking/snapshot.ts';
 import { isDanger } from '../../ranking/worst-signal.ts';
 import type { Action, Target } from '../commands.ts';
-import { askKubelet, limitStorage, listFolders, removeImages } from '../disk-commands.ts';
+import { askKubelet, limitStorage, runAsRoot } from '../disk-commands.ts';
 import { diskCulpritOf } from '../disk-culprit.ts';
 import { diskUseOf } from '../disk-use.ts';
 import { amountText } from '../signal-wording.ts';
@@ -29,10 +29,10 @@ export function kubeletCheck({ node }: RankedNode, row: SignalRow, target: Targe
 }
 
 /** For a disk on which pods are not the largest part. These steps end no pod. */
-export function outsidePodsActions(ranked: RankedNode, row: SignalRow): readonly Action[] {
+export function outsidePodsActions(ranked: RankedNode, row: SignalRow, target: Target): readonly Action[] {
   const { signal, order, capacity, available } = row;
   if (order === undefined || capacity === undefined || available === undefined) return [];
-  const { name, conditions = [] } = ranked.node;
+  const { node } = ranked;
   const ofPods = order.reduce((sum, { usage = 0 }) => sum + usage, 0);
   const rest = capacity - available - ofPods;
   const isUnknown = order.some(({ now }) => now.group === undefined);
@@ -42,19 +42,22 @@ export function outsidePodsActions(ranked: RankedNode, row: SignalRow): readonly
   // Under pressure, the kubelet has already removed them.
   const mayHaveImages =
     row.state !== 'evicting' &&
-    !conditions.includes('DiskPressure') &&
+    !node.conditions?.includes('DiskPressure') &&
     (imagesBytes === undefined || isAboutInodes || imagesBytes >= tightAmount(capacity));
   const most = imagesBytes === undefined || isAboutInodes ? '' : `, at most ${readableBytes(imagesBytes)}`;
   return [
-    ...listFolders(
-      name,
-      isAboutInodes,
+    ...runAsRoot(
+      node,
+      `du -xh ${isAboutInodes ? '--inodes ' : ''}--max-depth=2 /var`,
       `shows what else fills the disk: pods use only ${amountText(ofPods, signal)} of ${amountText(ofPods + rest, signal)}`,
+      target,
     ),
     ...(mayHaveImages
-      ? removeImages(
-          name,
+      ? runAsRoot(
+          node,
+          'crictl rmi --prune',
           `removes the images that no container uses${most}; they are pulled again if needed`,
+          target,
         )
       : []),
   ];

@@ -24,8 +24,7 @@ export function removalActions(removal: Removal, signal: RowSignal, target: Targ
       ? ''
       : `. It is more important (priority ${place.pod.priority}) than ${enumerate(lower.map(nameOf), lower.length > 2 ? 1 : 2)}, which the kubelet evicts otherwise`;
   const effect = `frees ${bound}${amountText(place.freed, signal)}${files}; ${outcome}${importance}`;
-  const keeping = 'opens a shell in it, if its image has one: delete files there';
-  const [instead] = isDisk ? openShell(place.pod, keeping, target) : [];
+  const [instead] = isDisk ? openShell(place.pod, target) : [];
   return deletePod(place.pod, effect, target).map((one) =>
     one.isFinal && instead ? { ...one, instead } : one,
   );

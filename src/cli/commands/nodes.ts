@@ -1,9 +1,10 @@
 import type { Command } from 'commander';
 import { signalChoice } from '../../answers/signal-choice.ts';
 import { UsageError } from '../../foundation/errors.ts';
+import { withRecentEnds } from '../../sources/history/recent-ends.ts';
 import { isOfNow } from '../../sources/source.ts';
 import { addExamples, type CommandContext } from '../command-context.ts';
-import { noteProblems } from '../load-source.ts';
+import { noteProblems, sourceContext } from '../load-source.ts';
 import { type SignalOptions, signalOption } from '../signal-option.ts';
 import { addSourceOptions, chooseSource, noPrometheus, type SourceOptions } from '../source-options.ts';
 import { addTableOptions, print, type TableOptions } from '../terminal/output.ts';
@@ -44,10 +45,14 @@ FIRST AT PEAKS is evicted first if every pod is at its peak.`,
     const readsHistory = !isOfNow(source) && (given.history ?? given.output === 'wide');
     const needs = { scope, needsWindow: readsHistory, needsNodeDays: readsHistory };
     for await (const loaded of loadRounds(source, context, needs, given)) {
-      const { snapshot } = loaded;
+      const snapshot = await withRecentEnds(loaded, source, sourceContext(context));
       // A snapshot of a running cluster has no history.
       const showsHistory = given.history ?? (readsHistory && snapshot.windowCoverageRatio > 0);
-      const formats = nodeFormats(loaded, given.signal && signalChoice(given.signal), showsHistory);
+      const formats = nodeFormats(
+        { ...loaded, snapshot },
+        given.signal && signalChoice(given.signal),
+        showsHistory,
+      );
       print(terminal, given.output, formats, !given.headers);
       if (snapshot.nodes.length === 0) context.note('no nodes found');
       noteProblems(snapshot, snapshot.nodes, context);

@@ -4,6 +4,7 @@ import { nearestLimitDanger, soonestFirst } from '../../advice/limit-danger.ts';
 import { pastStateNames, stateNames } from '../../advice/node-state.ts';
 import { nearLimits } from '../../advice/own-limits.ts';
 import { count, enumerate } from '../../advice/wording.ts';
+import { dangerListOf } from '../../answers/dangers.ts';
 import { type ListedNodes, listNodes, type NodeRow } from '../../answers/nodes.ts';
 import type { SignalChoice } from '../../answers/signal-choice.ts';
 import { fullName } from '../../cluster/names.ts';
@@ -31,7 +32,7 @@ export function nodeFormats(
   hasHistory = false,
 ): Answer {
   const memoryColumns = [...requestColumns, ...(hasHistory ? historyColumns : [])];
-  const { nodes, evaluatedAt } = listNodes(snapshot, choice);
+  const { nodes } = listNodes(snapshot, choice);
   const rows = nodes.map(({ row }) => row);
   const ranked = nodes.map((one) => one.ranked);
   const columns = [nodeColumn, stateColumn(snapshot.isPast), ...amountColumns(rows), ...memoryColumns];
@@ -53,7 +54,7 @@ export function nodeFormats(
         'node',
         rows.map(({ node }) => node),
       ),
-    ...dataFormats({ nodes: rows, evaluatedAt }),
+    ...dataFormats({ nodes: rows, ...dangerListOf(snapshot) }),
     csv: () =>
       csvText(
         [

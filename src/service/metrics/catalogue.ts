@@ -2,6 +2,7 @@ import { clusterGauges, totalGauges } from './cluster-gauges.ts';
 import { compactGauges } from './compact-gauges.ts';
 import { containerGauges } from './container-gauges.ts';
 import { nodeDangerGauges, podDangerGauges } from './danger-gauges.ts';
+import { dangerListGauges } from './danger-list-gauges.ts';
 import { kernelGauges } from './kernel-gauges.ts';
 import { nodeGauges } from './node-gauges.ts';
 import { podGauges } from './pod-gauges.ts';
@@ -16,6 +17,7 @@ export const metrics = {
   ...kernelGauges,
   ...containerGauges,
   ...podDangerGauges,
+  ...dangerListGauges,
   ...nodeDangerGauges,
   ...nodeGauges,
   ...workloadGauges,

@@ -2,6 +2,7 @@ import { clusterGauges, totalGauges } from './cluster-gauges.ts';
 import { compactGauges } from './compact-gauges.ts';
 import { containerGauges } from './container-gauges.ts';
 import { nodeDangerGauges, podDangerGauges } from './danger-gauges.ts';
+import { dangerListGauges } from './danger-list-gauges.ts';
 import type { Gauge } from './gauge.ts';
 import { kernelGauges } from './kernel-gauges.ts';
 import { nodeGauges } from './node-gauges.ts';
@@ -28,6 +29,7 @@ export function disabledMetricWarnings(disabled: readonly string[] = []): readon
     ...kernelGauges,
     ...containerGauges,
     ...podDangerGauges,
+    ...dangerListGauges,
     ...nodeDangerGauges,
     ...nodeGauges,
     ...workloadGauges,

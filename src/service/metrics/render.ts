@@ -1,10 +1,11 @@
 import type { NearMemoryLimit } from '../../cluster/memory-limits.ts';
 import type { WorkloadKey } from '../../cluster/pod.ts';
+import type { WatchedSnapshot } from '../../dangers/danger.ts';
 import { groupBy } from '../../foundation/maps.ts';
 import type { Labels } from '../../prometheus/client.ts';
 import { kernelOrder } from '../../ranking/kernel-order.ts';
 import { isEvictionOff } from '../../ranking/memory-eviction.ts';
-import type { RankedNode, RankedPod, Snapshot } from '../../ranking/snapshot.ts';
+import type { RankedNode, RankedPod } from '../../ranking/snapshot.ts';
 import { clusterGauges, totalGauges } from './cluster-gauges.ts';
 import {
   compactClusterGauges,
@@ -15,6 +16,7 @@ import {
 } from './compact-gauges.ts';
 import { containerGauges } from './container-gauges.ts';
 import { exportedPodsInDanger, nodeDangerGauges, podDangerGauges, withDangers } from './danger-gauges.ts';
+import { dangerListGauges, listedDangers, subjectLabels } from './danger-list-gauges.ts';
 import { classic, enabledGauges } from './disabled.ts';
 import type { Gauge } from './gauge.ts';
 import { kernelGauges } from './kernel-gauges.ts';
@@ -27,7 +29,7 @@ import { workloadGaugesFor } from './workload-gauges.ts';
 
 /** `renderSnapshot`, compressed. */
 export function packSnapshot(
-  snapshot: Snapshot,
+  snapshot: WatchedSnapshot,
   maxRank: number,
   disabled: readonly string[],
   choosePods?: ChoosePods,
@@ -44,7 +46,7 @@ export function packSnapshot(
  * @param choosePods only with `--metrics.compact`.
  */
 export function* renderSnapshot(
-  snapshot: Snapshot,
+  snapshot: WatchedSnapshot,
   maxRank = 0,
   disabledNames: readonly string[] = [],
   choosePods?: ChoosePods,
@@ -83,6 +85,12 @@ export function* renderSnapshot(
     enabledGauges(podDangerGauges, disabled),
     exportedPodsInDanger(dangers, maxRank, atRisk && ((ranked) => atRisk.has(ranked, 'order'))),
     ({ ranked }) => labelsOfPod(ranked),
+    text,
+  );
+  yield* renderGauges(
+    enabledGauges(dangerListGauges, disabled),
+    listedDangers(snapshot),
+    ({ danger }) => within(danger.cluster, subjectLabels(danger)),
     text,
   );
   yield* renderGauges(

@@ -1,5 +1,6 @@
 import { z } from 'zod';
 import type { Unwritten } from '../../answers/schema.ts';
+import type { WatchedSnapshot } from '../../dangers/danger.ts';
 import { type Clock, parseMoment } from '../../foundation/time.ts';
 import type { FoundPod, RankedNode, RankedPod, Snapshot } from '../../ranking/snapshot.ts';
 import type { PastReader, Whereabouts } from '../../sources/past.ts';
@@ -75,7 +76,7 @@ export function operation<
 }
 
 /** @throws HttpProblem 503 before the first refresh has succeeded. */
-export function snapshotOf({ state }: ApiDeps): Snapshot {
+export function snapshotOf({ state }: ApiDeps): WatchedSnapshot {
   const { snapshot, lastError } = state();
   if (snapshot !== undefined) return snapshot;
   const why = lastError ?? 'the first refresh has not finished; try again in a moment';

@@ -1,9 +1,10 @@
 import type { InputProblem } from '../../cluster/problem.ts';
+import type { WatchedSnapshot } from '../../dangers/danger.ts';
 import type { Clock } from '../../foundation/time.ts';
 import type { Snapshot } from '../../ranking/snapshot.ts';
 
 /** The last good snapshot, or a few facts about it, and the outcome of the last refresh. Empty until it ends. */
-export interface RefreshState<Data = Snapshot> {
+export interface RefreshState<Data = WatchedSnapshot> {
   readonly snapshot?: Data | undefined;
   readonly lastOutcome?: 'ok' | 'failed';
   /** Why it failed, without secrets. */

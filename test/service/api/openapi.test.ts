@@ -38,6 +38,8 @@ const plainText = { method: 'POST', body: 'node=n1' };
 const calls: readonly (readonly [id: string, status: number, path: string, body?: unknown])[] = [
   ['getStatus', 200, 'status'],
   ['getStatus', 400, 'status?x=1'],
+  ['listDangers', 200, 'dangers'],
+  ['listDangers', 400, 'dangers?cluster='],
   ['listNodes', 200, 'nodes'],
   ['listNodes', 200, 'nodes?cluster=x'],
   ['listNodes', 400, 'nodes?cluster='],

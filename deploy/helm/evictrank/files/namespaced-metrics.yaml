@@ -17,6 +17,11 @@
 - evictrank_pod_danger_info
 - evictrank_pod_danger_rank
 - evictrank_pod_danger_distance_bytes
+- evictrank_danger_urgency
+- evictrank_danger_position
+- evictrank_danger_time_left_seconds
+- evictrank_danger_cause_bytes
+- evictrank_danger_last_end_timestamp_seconds
 - evictrank_node_danger_pod_info
 - evictrank_node_disk_eviction_rank
 - evictrank_node_disk_pod_usage_bytes

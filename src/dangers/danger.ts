@@ -1,0 +1,80 @@
+/** An entry of the list that commands, API, page, alerts and dashboards all show. */
+import type { WorkloadKey } from '../cluster/pod.ts';
+import type { PodEnd } from '../history/pod-end.ts';
+import type { RowSignal } from '../ranking/signal-row.ts';
+import type { RankedNode, RankedPod, Snapshot } from '../ranking/snapshot.ts';
+
+/** The first four and `evicted` are dangers of a node, the others of a workload. */
+export const dangerKinds = [
+  'memory',
+  'disk',
+  'inodes',
+  'pids',
+  'memory_limit',
+  'storage_limit',
+  'evicted',
+  'oom_killed',
+] as const;
+export type DangerKind = (typeof dangerKinds)[number];
+
+/**
+ * In the order of the list. `soon`: at the measured rate. `any_time`: a spike is enough. `past`: pods have just ended.
+ * `steady`: little is left, but usage is not heading there, so there is nothing to do.
+ */
+export const dangerTimes = ['now', 'soon', 'any_time', 'past', 'steady'] as const;
+export type DangerTime = (typeof dangerTimes)[number];
+
+/** `outside_pods`: system services, or images and other files. `none`: nothing stands out. */
+export const causeTypes = ['outside_pods', 'pod', 'pods', 'limit', 'node', 'none', 'unknown'] as const;
+
+export interface Cause {
+  readonly type: (typeof causeTypes)[number];
+  /** A few words without amounts, which stay the same while the danger lasts. */
+  readonly name: string;
+  /** What it uses, in the unit of the danger. */
+  readonly amount?: number | undefined;
+  /** The pod that contributes most. */
+  readonly pod?: HitPod | undefined;
+  readonly sentence: string;
+}
+
+export const unknownCause: Cause = { type: 'unknown', name: 'unknown', sentence: 'The cause is unknown.' };
+
+/** A running pod, or one that has ended. */
+export type HitPod = Pick<PodEnd, 'namespace' | 'name' | 'workload'>;
+
+export interface Danger {
+  readonly kind: DangerKind;
+  readonly cluster: string | undefined;
+  /** The subject, unless `workload` is set. Then it is the node of the first pod that is hit. */
+  readonly node: string | undefined;
+  readonly workload?: WorkloadKey | undefined;
+  readonly when: DangerTime;
+  /** At the measured rate. Only with `soon`, and unknown during the grace period of a soft threshold. */
+  readonly secondsLeft?: number | undefined;
+  /** Until the threshold or limit, in bytes, inodes or processes; negative = passed. */
+  readonly left?: number | undefined;
+  /** The same as a share of the capacity or limit. */
+  readonly leftRatio?: number | undefined;
+  /** A few words: `out of memory`, `94 MiB of memory left`. */
+  readonly problem: string;
+  readonly cause: Cause;
+  /** In the order in which they end; after the fact, newest first. Empty if that is unknown. */
+  readonly hit: readonly HitPod[];
+  /** Recent evictions from the node, or OOM kills of the workload. Newest first. */
+  readonly ends: readonly PodEnd[];
+  /** What the steps are planned from. Undefined after the fact. */
+  readonly place?: DangerPlace | undefined;
+}
+
+export type DangerPlace =
+  | { readonly node: RankedNode; readonly signal: RowSignal }
+  | { readonly node: RankedNode; readonly ranked: RankedPod };
+
+/** Evictions and kills stay in the list for this long. So do events in Kubernetes, by default. */
+export const recentMs = 3_600_000;
+
+export interface WatchedSnapshot extends Snapshot {
+  /** At least those of the last `recentMs`. Undefined = unknown. */
+  readonly recentEnds?: readonly PodEnd[] | undefined;
+}

@@ -1,0 +1,64 @@
+/** Evictions and OOM kills that have just happened. */
+import { killCauseNames, killSentence } from '../advice/kill-wording.ts';
+import { count, enumerate } from '../advice/wording.ts';
+import { joinKey } from '../cluster/keys.ts';
+import type { WorkloadKey } from '../cluster/pod.ts';
+import { workloadText } from '../cluster/workload.ts';
+import { groupBy } from '../foundation/maps.ts';
+import { endedFor } from '../history/ended-for.ts';
+import { isEviction, momentOf, newestFirst, type PodEnd } from '../history/pod-end.ts';
+import { killCause } from '../kubelet/kill-cause.ts';
+import { type Cause, type Danger, recentMs, unknownCause, type WatchedSnapshot } from './danger.ts';
+
+/** One for each node that evicted pods, and one for each workload that was killed. */
+export function endDangers({ recentEnds = [], evaluatedAtMs }: WatchedSnapshot): readonly Danger[] {
+  // An end without a time may be of any age.
+  const recent = recentEnds
+    .filter((end) => (momentOf(end) ?? 0) > evaluatedAtMs - recentMs)
+    .sort(newestFirst);
+  const evictions = groupBy(recent.filter(isEviction), ({ cluster, node }) => joinKey(cluster, node));
+  const kills = groupBy(
+    recent.filter(({ cause }) => cause === 'oom_killed'),
+    (end) => workloadText(workloadOf(end)),
+  );
+  return [...[...evictions.values()].map(evictedDanger), ...[...kills.values()].map(killedDanger)];
+}
+
+export function lastEndMs({ ends: [last] }: Danger): number | undefined {
+  return last && momentOf(last);
+}
+
+function workloadOf({ cluster, namespace, name, workload = { kind: 'Pod', name } }: PodEnd): WorkloadKey {
+  return { cluster, namespace, ...workload };
+}
+
+function afterTheFact(ends: readonly PodEnd[]): Pick<Danger, 'cluster' | 'node' | 'when' | 'hit' | 'ends'> {
+  const { cluster, node } = ends[0] as PodEnd;
+  const hit = [...new Map(ends.map((end) => [joinKey(end.namespace, end.name), end])).values()];
+  return { cluster, node, when: 'past', hit, ends };
+}
+
+function evictedDanger(ends: readonly PodEnd[]): Danger {
+  const isProven = ends.some(({ evidence }) => evidence !== 'probable');
+  const name = enumerate([...new Set(ends.flatMap((end) => endedFor(end) ?? []))]);
+  const cause: Cause = { type: 'node', name, sentence: `The kubelet evicted for ${name}.` };
+  return {
+    kind: 'evicted',
+    ...afterTheFact(ends),
+    problem: `${isProven ? '' : 'probably '}evicted ${count(ends.length, 'pod')}`,
+    cause: name === '' ? unknownCause : cause,
+  };
+}
+
+function killedDanger(ends: readonly PodEnd[]): Danger {
+  const last = ends[0] as PodEnd;
+  const { kill = {} } = last;
+  const type = killCause(kill);
+  return {
+    kind: 'oom_killed',
+    ...afterTheFact(ends),
+    workload: workloadOf(last),
+    problem: ends.length === 1 ? 'OOM-killed' : `OOM-killed ${ends.length} times`,
+    cause: { type, name: killCauseNames[type], amount: kill.usedBytes, sentence: killSentence(kill) },
+  };
+}

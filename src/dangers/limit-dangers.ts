@@ -1,0 +1,89 @@
+/** A workload whose pods are near a memory or storage limit of their own. */
+import { nearestLimitDanger } from '../advice/limit-danger.ts';
+import { nearStorageLimit } from '../advice/own-limits.ts';
+import { joinKey } from '../cluster/keys.ts';
+import { workloadText } from '../cluster/workload.ts';
+import { readableBytes } from '../foundation/byte-text.ts';
+import { groupBy } from '../foundation/maps.ts';
+import { compareValues } from '../foundation/sort.ts';
+import type { FoundPod, RankedNode } from '../ranking/snapshot.ts';
+import type { Danger } from './danger.ts';
+
+/** Replicas are one entry, with the amounts of the pod that is hit first. */
+export function limitDangers(nodes: readonly RankedNode[]): readonly Danger[] {
+  const ofPods: Danger[] = [];
+  for (const node of nodes) {
+    for (const ranked of node.pods) {
+      const memory = node.node.nearMemoryLimits && memoryLimitDanger({ node, ranked });
+      const storage = ranked.pod.diskAndPids?.limits && storageLimitDanger({ node, ranked });
+      if (memory) ofPods.push(memory);
+      if (storage) ofPods.push(storage);
+    }
+  }
+  ofPods.sort(
+    (a, b) =>
+      compareValues(a.secondsLeft, b.secondsLeft, false) || compareValues(a.leftRatio, b.leftRatio, false),
+  );
+  const replicas = groupBy(ofPods, ({ kind, workload }) => joinKey(kind, workload && workloadText(workload)));
+  return [...replicas.values()].map((same) => ({
+    ...(same[0] as Danger),
+    hit: same.flatMap(({ hit }) => hit),
+  }));
+}
+
+type Subject = Pick<Danger, 'cluster' | 'node' | 'workload' | 'hit' | 'ends' | 'place'>;
+
+function subjectOf(found: FoundPod): Subject {
+  const { pod } = found.ranked;
+  const { cluster, namespace, node, workload } = pod;
+  return { cluster, node, workload: { cluster, namespace, ...workload }, hit: [pod], ends: [], place: found };
+}
+
+function memoryLimitDanger(found: FoundPod): Danger | undefined {
+  const near = nearestLimitDanger(found);
+  if (near === undefined) return undefined;
+  const { container, anonymousBytes, limitBytes, distanceBytes, secondsLeft } = near;
+  const growth = secondsLeft
+    ? `, and grows by ${readableBytes((3600 * distanceBytes) / secondsLeft)} an hour`
+    : '';
+  return {
+    kind: 'memory_limit',
+    ...subjectOf(found),
+    when: secondsLeft === undefined ? 'steady' : 'soon',
+    secondsLeft,
+    left: distanceBytes,
+    leftRatio: distanceBytes / limitBytes,
+    problem: `${readableBytes(distanceBytes)} left until an OOM kill`,
+    cause: {
+      type: 'limit',
+      name: `container ${container}`,
+      amount: anonymousBytes,
+      pod: found.ranked.pod,
+      sentence: `Container ${container} uses ${readableBytes(anonymousBytes)} of its ${readableBytes(limitBytes)} limit${growth}.`,
+    },
+  };
+}
+
+/** The growth of volumes is not measured, so none is known to be steady. */
+function storageLimitDanger(found: FoundPod): Danger | undefined {
+  const near = nearStorageLimit(found.ranked.pod);
+  if (near?.usedBytes === undefined) return undefined;
+  const { kind, name, usedBytes, limitBytes } = near;
+  const left = limitBytes - usedBytes;
+  const user = kind === 'pod' ? 'pod' : `${kind} ${name}`;
+  return {
+    kind: 'storage_limit',
+    ...subjectOf(found),
+    when: left < 0 ? 'now' : 'any_time',
+    left,
+    leftRatio: left / Math.max(1, limitBytes),
+    problem: left < 0 ? 'over its storage limit' : `${readableBytes(left)} of its storage left`,
+    cause: {
+      type: 'limit',
+      name: user,
+      amount: usedBytes,
+      pod: found.ranked.pod,
+      sentence: `The ${user} holds ${readableBytes(usedBytes)}. Above its limit of ${readableBytes(limitBytes)}, the kubelet evicts the pod.`,
+    },
+  };
+}

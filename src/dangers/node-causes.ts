@@ -1,0 +1,69 @@
+/** What uses up a node. It is often not the pod that is evicted next. */
+import { diskCulpritOf } from '../advice/disk-culprit.ts';
+import { amountText } from '../advice/signal-wording.ts';
+import { describeSystemUse, type SystemUse } from '../advice/system-use.ts';
+import { readableBytes } from '../foundation/byte-text.ts';
+import { sortBy } from '../foundation/sort.ts';
+import type { SignalRow } from '../ranking/signal-row.ts';
+import type { RankedNode, RankedPod } from '../ranking/snapshot.ts';
+import { type Cause, unknownCause } from './danger.ts';
+import { workloadName } from './wording.ts';
+
+const overRequest = ({ now }: RankedPod): number => now.overRequestBytes ?? 0;
+
+/** The scheduler fills a node by requests, so only usage above them, or outside pods, can overfill it. */
+export function memoryCause({ pods, complete }: RankedNode, system: SystemUse | undefined): Cause {
+  if (system !== undefined) {
+    const sentence = describeSystemUse(system);
+    return { type: 'outside_pods', name: 'system services', amount: system.bytes, sentence };
+  }
+  const over = sortBy(pods, overRequest, { isDescending: true }).filter((one) => overRequest(one) > 0);
+  const [most] = over;
+  if (most === undefined) {
+    const sentence = 'No pod uses more than it requests: the node is simply full.';
+    return complete ? { type: 'none', name: 'a full node', sentence } : unknownCause;
+  }
+  const { pod } = most;
+  const name = workloadName(pod);
+  const overBytes = over.reduce((sum, one) => sum + overRequest(one), 0);
+  if (overRequest(most) < overBytes / 2) {
+    const sentence = `${over.length} pods use ${readableBytes(overBytes)} more than they request, most of all ${name}.`;
+    return { type: 'pods', name: 'pods over their request', amount: overBytes, pod, sentence };
+  }
+  const request = pod.requestBytes ? `only ${readableBytes(pod.requestBytes)}` : 'nothing';
+  const sentence = `${name} uses ${readableBytes(pod.usageBytes ?? 0)}, but requests ${request}.`;
+  return { type: 'pod', name, amount: pod.usageBytes, pod, sentence };
+}
+
+/** A pod that doesn't grow is the cause if it has this share of all that is used. */
+const notableShare = 0.25;
+
+export function diskCause(ranked: RankedNode, row: SignalRow): Cause {
+  const { signal, capacity, available, order } = row;
+  if (order === undefined || capacity === undefined || available === undefined) {
+    return { ...unknownCause, sentence: 'The cause is unknown: this source has no disk usage of pods.' };
+  }
+  const text = (amount: number): string => amountText(amount, signal);
+  const used = capacity - available;
+  const ofPods = order.reduce((sum, { usage = 0 }) => sum + usage, 0);
+  const { place, hourlyBytes } = diskCulpritOf(ranked, row) ?? {};
+  const amount = place?.usage ?? 0;
+  if (place !== undefined && (hourlyBytes !== undefined || amount >= notableShare * used)) {
+    const name = workloadName(place.pod);
+    const growth = hourlyBytes === undefined ? '' : ` and grows by ${text(hourlyBytes)} an hour`;
+    return { type: 'pod', name, amount, pod: place.pod, sentence: `${name} holds ${text(amount)}${growth}.` };
+  }
+  if (place !== undefined && ofPods >= used / 2) {
+    const sentence = `Pods hold ${text(ofPods)}, most of all ${workloadName(place.pod)} (${text(amount)}).`;
+    return { type: 'pods', name: 'files of pods', amount: ofPods, pod: place.pod, sentence };
+  }
+  if (order.some(({ now }) => now.group === undefined)) return unknownCause;
+  const sentence = `Images and other files outside pods hold ${text(used - ofPods)}, and pods ${text(ofPods)}.`;
+  return { type: 'outside_pods', name: 'files outside pods', amount: used - ofPods, sentence };
+}
+
+/** Each thread takes a process ID, but the kubelet's stats count only processes. */
+export const pidCause: Cause = {
+  ...unknownCause,
+  sentence: 'The cause is the pod with the most threads: see container_threads of cAdvisor.',
+};

@@ -1,0 +1,76 @@
+/** What to do about a danger: stop its cause, safest first. */
+import { type Action, ifValid, kubectl } from '../advice/commands.ts';
+import { openShell } from '../advice/disk-commands.ts';
+import { needsAction } from '../advice/need-for-action.ts';
+import { safeActions, signalActions } from '../advice/planner/actions.ts';
+import { kubeletCheck } from '../advice/planner/disk-actions.ts';
+import { limitActions } from '../advice/planner/limit-actions.ts';
+import { findSystemUse } from '../advice/system-use.ts';
+import { ownerNameOf } from '../cluster/role.ts';
+import { rowOf } from '../ranking/signal-row.ts';
+import type { Snapshot } from '../ranking/snapshot.ts';
+import type { Danger, HitPod } from './danger.ts';
+
+/**
+ * The safest command that helps. Undefined if none is needed or known.
+ * @param systemUseOf compares all nodes, so calls for many dangers should share it.
+ */
+export function stepFor(
+  danger: Danger,
+  snapshot: Snapshot,
+  systemUseOf = findSystemUse(snapshot.nodes),
+): Action | undefined {
+  const { when, place } = danger;
+  if (snapshot.isPast || when === 'steady') return undefined;
+  const [first] = againstCause(danger, snapshot);
+  if (first !== undefined || place === undefined || 'ranked' in place) return first;
+  const row = rowOf(place.node, place.signal);
+  return needsAction(place.node, row) ? safeActions(place.node, [row], snapshot, systemUseOf)[0] : undefined;
+}
+
+/** What remains if the step is not enough. What cannot be undone comes last. Deletions are simulated, which is slow. */
+export function furtherSteps(danger: Danger, snapshot: Snapshot): readonly Action[] {
+  const { place } = danger;
+  const first = stepFor(danger, snapshot);
+  if (first === undefined || place === undefined) return [];
+  const planned =
+    'ranked' in place ? againstCause(danger, snapshot) : signalActions(place.node, [place.signal], snapshot);
+  return planned
+    .flatMap(({ instead, ...action }): Action[] => (instead === undefined ? [action] : [instead, action]))
+    .filter(({ command }) => command !== first.command)
+    .sort((a, b) => Number(a.isFinal ?? false) - Number(b.isFinal ?? false));
+}
+
+/** Empty if the cause is outside pods: the planner's own first step is about that. */
+function againstCause({ kind, cause, place, hit: [first] }: Danger, snapshot: Snapshot): readonly Action[] {
+  if (place === undefined) {
+    if (kind === 'oom_killed') return askAbout(first, 'shows its kills and the amount to set', snapshot);
+    return first === undefined ? [] : askWhy(first, snapshot);
+  }
+  if ('ranked' in place) {
+    if (kind === 'storage_limit') return openShell(place.ranked.pod, snapshot);
+    const known = limitActions(place, snapshot);
+    return known.length > 0 ? known : askAbout(first, 'shows its week and the limit to set', snapshot);
+  }
+  if (kind === 'memory')
+    return askAbout(cause.pod, 'shows the request that covers its usage, and how to set it', snapshot);
+  if (cause.type === 'pod' && cause.pod !== undefined) return openShell(cause.pod, snapshot);
+  const isUnexplained = kind !== 'pids' && cause.type === 'unknown';
+  return isUnexplained ? kubeletCheck(place.node, rowOf(place.node, place.signal), snapshot) : [];
+}
+
+function askWhy({ namespace, name }: HitPod, snapshot: Snapshot): readonly Action[] {
+  const command = kubectl(['evictrank', 'evictions', `${namespace}/${name}`], snapshot);
+  return ifValid([namespace, name], { command, effect: 'shows why, and what would have prevented it' });
+}
+
+/** The amount needs the containers and the history of the workload, which a list of all dangers doesn't read. */
+function askAbout(pod: HitPod | undefined, effect: string, snapshot: Snapshot): readonly Action[] {
+  if (pod === undefined) return [];
+  const { namespace, workload } = pod;
+  const name = workload === undefined || workload.kind === 'Node' ? pod.name : ownerNameOf(workload.name);
+  return ifValid([namespace, name], {
+    command: kubectl(['evictrank', `${namespace}/${name}`], snapshot),
+    effect,
+  });
+}

@@ -1,0 +1,69 @@
+/** The list of dangers. The labels of an entry's subject stay the same while the danger lasts. */
+import type { Action } from '../../advice/commands.ts';
+import { findSystemUse } from '../../advice/system-use.ts';
+import { type Danger, dangerTimes, type WatchedSnapshot } from '../../dangers/danger.ts';
+import { lastEndMs } from '../../dangers/end-dangers.ts';
+import { findDangers, mostDetailed } from '../../dangers/list.ts';
+import { stepFor } from '../../dangers/steps.ts';
+import { workloadName } from '../../dangers/wording.ts';
+import type { Labels } from '../../prometheus/client.ts';
+import { gaugesOf } from './gauge.ts';
+
+export interface ListedDanger {
+  readonly danger: Danger;
+  /** From 1. */
+  readonly position: number;
+  readonly step: () => Action | undefined;
+}
+
+export function listedDangers(snapshot: WatchedSnapshot): readonly ListedDanger[] {
+  const systemUseOf = findSystemUse(snapshot.nodes);
+  return findDangers(snapshot).map((danger, i) => ({
+    danger,
+    position: i + 1,
+    step: () => stepFor(danger, snapshot, systemUseOf),
+  }));
+}
+
+export function subjectLabels({ kind, node = '', workload }: Danger): Labels {
+  return workload === undefined
+    ? { kind, node }
+    : { kind, namespace: workload.namespace, workload_kind: workload.kind, workload: workload.name };
+}
+
+const entry = gaugesOf<ListedDanger>('kind', 'node', 'namespace', 'workload_kind', 'workload');
+
+export const dangerListGauges = {
+  dangerUrgency: entry({
+    name: 'evictrank_danger_urgency',
+    help: 'One series for each entry of the list of dangers, with the labels of either a node or a workload. 4 = now, 3 = soon at the measured rate, 2 = at any spike, 1 = pods ended in the last hour, 0 = little is left, but there is nothing to do.',
+    samples: ({ danger }, add) => add(dangerTimes.length - 1 - dangerTimes.indexOf(danger.when)),
+  }),
+  dangerPosition: entry({
+    name: 'evictrank_danger_position',
+    labels: ['cause_type', 'cause', 'hit', 'step'],
+    help: `Place in the list, from 1, for the first ${mostDetailed} entries. The labels have the cause, the workload that is hit first, and the safest command that helps. They can change while the danger lasts.`,
+    samples({ danger: { cause, hit }, position, step }, add) {
+      if (position > mostDetailed) return;
+      add(position, cause.type, cause.name, hit[0] ? workloadName(hit[0]) : '', step()?.command ?? '');
+    },
+  }),
+  dangerTimeLeft: entry({
+    name: 'evictrank_danger_time_left_seconds',
+    help: 'Time until the threshold or limit at the measured rate. Only for dangers that come soon.',
+    samples: ({ danger }, add) => add(danger.secondsLeft),
+  }),
+  dangerCauseBytes: entry({
+    name: 'evictrank_danger_cause_bytes',
+    help: 'Memory or disk space that the cause of the danger uses.',
+    samples: ({ danger: { kind, cause } }, add) => add(kind === 'inodes' ? undefined : cause.amount),
+  }),
+  dangerLastEnd: entry({
+    name: 'evictrank_danger_last_end_timestamp_seconds',
+    help: 'Time of the last eviction from the node, or the last OOM kill of the workload, if it was in the last hour.',
+    samples({ danger }, add) {
+      const endMs = lastEndMs(danger);
+      if (endMs !== undefined) add(Math.round(endMs / 1000));
+    },
+  }),
+} as const;

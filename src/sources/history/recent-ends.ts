@@ -1,0 +1,48 @@
+/** The evictions and OOM kills that belong in the list of dangers. */
+import { joinKey } from '../../cluster/keys.ts';
+import { recentMs, type WatchedSnapshot } from '../../dangers/danger.ts';
+import { groupBy } from '../../foundation/maps.ts';
+import { isEviction, type PodEnd } from '../../history/pod-end.ts';
+import type { Backend } from '../../inputs/ask-in-parts.ts';
+import { PrometheusError } from '../../prometheus/failures.ts';
+import { withPrometheus } from '../backend.ts';
+import type { Loaded, Source, SourceContext } from '../source.ts';
+import { findEndHistory } from './series-ends.ts';
+import { examineKills, findScrapedKills } from './series-kills.ts';
+
+/** Finding the cause of a kill costs queries, and the list shows only that of each workload's last one. */
+const mostExamined = 10;
+
+/** Undefined if a query fails. */
+export async function readRecentEnds(backend: Backend, nowMs: number): Promise<PodEnd[] | undefined> {
+  const search = { sinceMs: nowMs - recentMs, nowMs };
+  try {
+    const [{ evictions }, kills] = await Promise.all([
+      findEndHistory(backend, search),
+      findScrapedKills(backend, search),
+    ]);
+    const ofWorkloads = groupBy(kills, (one) =>
+      joinKey(one.cluster, one.namespace, (one.workload ?? one).name),
+    );
+    const lasts = [...ofWorkloads.values()].flatMap((own) => own.slice(0, 1)).slice(0, mostExamined);
+    const examined = await examineKills(backend, lasts, search);
+    return [...evictions, ...examined, ...kills.filter((one) => !lasts.includes(one))];
+  } catch (error) {
+    if (error instanceof PrometheusError) return undefined;
+    throw error;
+  }
+}
+
+/** A snapshot file has no ends. @throws DiscoveryError, KubernetesApiError */
+export async function withRecentEnds(
+  { snapshot, fallback, ends, kills = [] }: Loaded,
+  source: Source,
+  context: SourceContext,
+): Promise<WatchedSnapshot> {
+  const read = fallback ?? source;
+  const recentEnds =
+    read.kind === 'prometheus'
+      ? await withPrometheus(read, context, (backend) => readRecentEnds(backend, snapshot.evaluatedAtMs))
+      : ends && [...ends.filter(isEviction), ...kills];
+  return { ...snapshot, recentEnds };
+}

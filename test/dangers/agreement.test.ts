@@ -1,0 +1,65 @@
+import * as fc from 'fast-check';
+import { afterAll, expect, test } from 'vitest';
+import type { DangerList } from '../../src/answers/dangers.ts';
+import { dangerKinds } from '../../src/dangers/danger.ts';
+import type { Snapshot } from '../../src/ranking/snapshot.ts';
+import { createPodChooser } from '../../src/service/metrics/pods-at-risk.ts';
+import { renderSnapshot } from '../../src/service/metrics/render.ts';
+import { serializeSnapshot } from '../../src/sources/snapshot-file/file.ts';
+import { startSession } from '../cli/session.ts';
+import { startApi } from '../service/api/api-server.ts';
+import { arbitraryCluster } from './sample-clusters.ts';
+
+const session = startSession();
+afterAll(session.end);
+
+const clusters = fc.sample(arbitraryCluster, { seed: 5, numRuns: 40 });
+const urgencies = ['steady', 'past', 'any_time', 'soon', 'now'];
+
+function seriesOf(text: string, name: string): { labels: Record<string, string>; value: number }[] {
+  return [...text.matchAll(new RegExp(`^${name}\\{(.*)\\} (\\S+)$`, 'gm'))].map(([, labels = '', value]) => ({
+    labels: Object.fromEntries([...labels.matchAll(/(\w+)="((?:[^"\\]|\\.)*)"/g)].map((one) => one.slice(1))),
+    value: Number(value),
+  }));
+}
+
+function exported(snapshot: Snapshot, isCompact: boolean): string[][] {
+  const text = [...renderSnapshot(snapshot, 0, [], isCompact ? createPodChooser() : undefined)].join('');
+  const idOf = (labels: Record<string, string>) =>
+    [labels.kind, labels.node, labels.namespace, labels.workload_kind, labels.workload].join();
+  const levels = seriesOf(text, 'evictrank_danger_urgency');
+  const urgency = new Map(levels.map(({ labels, value }) => [idOf(labels), value]));
+  expect(urgency.size, 'distinct series').toBe(levels.length);
+  return seriesOf(text, 'evictrank_danger_position')
+    .sort((a, b) => a.value - b.value)
+    .map(({ labels }) => [
+      labels.kind ?? '',
+      labels.node ?? `${labels.namespace}/${labels.workload}`,
+      urgencies[urgency.get(idOf(labels)) ?? -1] ?? '',
+      labels.cause ?? '',
+      labels.step ?? '',
+    ]);
+}
+
+test('command, API and metrics have the same dangers in the same order', async () => {
+  const seen = new Set<string>();
+  for (const snapshot of clusters) {
+    const api = await startApi(snapshot);
+    const { dangers } = (await api.get('/api/v1/dangers')).body as DangerList;
+    const file = session.file('snapshot.json', serializeSnapshot(snapshot, 'test'));
+    const printed = await session.run('--snapshot', file, '-o', 'json');
+    expect(JSON.parse(printed.stdout).dangers).toEqual(dangers);
+    const rows = dangers.map((one) => [
+      one.kind,
+      one.subject,
+      one.when,
+      one.cause.name,
+      one.step?.command ?? '',
+    ]);
+    expect(exported(snapshot, false)).toEqual(rows);
+    expect(exported(snapshot, true)).toEqual(rows);
+    for (const { kind } of dangers) seen.add(kind);
+  }
+  // The generated clusters count no inodes, and a snapshot file has no ends.
+  expect(dangerKinds.filter((kind) => !seen.has(kind))).toEqual(['inodes', 'evicted', 'oom_killed']);
+});

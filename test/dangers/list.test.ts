@@ -1,0 +1,208 @@
+import * as fc from 'fast-check';
+import { describe, expect, test } from 'vitest';
+import { dangerListOf } from '../../src/answers/dangers.ts';
+import type { WatchedSnapshot } from '../../src/dangers/danger.ts';
+import { findDangers } from '../../src/dangers/list.ts';
+import { furtherSteps, stepFor } from '../../src/dangers/steps.ts';
+import type { PodEnd } from '../../src/history/pod-end.ts';
+import { withSignalRows } from '../../src/ranking/signal-rows.ts';
+import type { Snapshot } from '../../src/ranking/snapshot.ts';
+import { isDanger, worstSignal } from '../../src/ranking/worst-signal.ts';
+import { arbitraryCluster, calmNodes, clusterWith, Mi, type NodeFacts } from './sample-clusters.ts';
+
+const linesOf = (snapshot: WatchedSnapshot): string[] =>
+  dangerListOf(snapshot).dangers.map(
+    ({ whenText, subject, problem }) => `${whenText}: ${subject} ${problem}`,
+  );
+const firstOf = (snapshot: WatchedSnapshot) => dangerListOf(snapshot).dangers[0];
+const commandsOf = (snapshot: Snapshot): string[] =>
+  findDangers(snapshot).flatMap((danger) =>
+    [stepFor(danger, snapshot), ...furtherSteps(danger, snapshot)].flatMap((one) => one?.command ?? []),
+  );
+
+const bySystem: NodeFacts = {
+  name: 'n1',
+  system: 3650,
+  pods: [
+    { name: 'small', request: 0 },
+    { name: 'b', memory: 200, request: 300 },
+  ],
+};
+const byPod: NodeFacts = {
+  name: 'n1',
+  pods: [
+    { name: 'small', request: 0 },
+    { name: 'hog', memory: 3650, priority: 1000 },
+  ],
+};
+const spool = { name: 'spool', disk: 3000, priority: 1000, workload: { kind: 'Pod', name: 'spool' } };
+const fullDisk: NodeFacts = { name: 'n2', disk: 50, pods: [{ name: 'scratch' }, spool] };
+
+function endOf(snapshot: Snapshot, minutesAgo: number, facts: Partial<PodEnd>): PodEnd {
+  const beforeMs = snapshot.evaluatedAtMs - minutesAgo * 60_000;
+  return {
+    cluster: undefined,
+    namespace: 'default',
+    name: 'gone',
+    uid: undefined,
+    node: 'n1',
+    afterMs: beforeMs,
+    beforeMs,
+    isScraped: true,
+    cause: 'evicted',
+    evidence: 'status',
+    signal: 'memory.available',
+    ...facts,
+  };
+}
+
+describe('the list', () => {
+  test('is empty for a healthy cluster', () => {
+    expect(linesOf(clusterWith(...calmNodes))).toEqual([]);
+  });
+
+  test('is sorted by time to impact', () => {
+    const limited = [
+      { name: 'cache', limitLeft: 20 },
+      { name: 'slow', limitLeft: 90, secondsLeft: 3000 },
+      { name: 'fast', limitLeft: 200, secondsLeft: 300 },
+      { name: 'logs', disk: 90, storageLimit: 100 },
+    ];
+    const snapshot = clusterWith(
+      { name: 'a', pods: limited },
+      { name: 'b', system: 3750, pods: [{ name: 'web' }] },
+      fullDisk,
+      { ...byPod, name: 'z' },
+    );
+    expect(linesOf({ ...snapshot, recentEnds: [endOf(snapshot, 5, { node: 'a' })] })).toEqual([
+      'now: z out of memory',
+      'now: n2 disk full',
+      'in ~5 min: default/fast 200 MiB left until an OOM kill',
+      'in ~50 min: default/slow 90 MiB left until an OOM kill',
+      'any time: b 50 MiB of memory left',
+      'any time: default/logs 10 MiB of its storage left',
+      '5 min ago: a evicted 1 pod',
+      'steady: default/cache 20 MiB left until an OOM kill',
+    ]);
+  });
+
+  test.each([
+    [600, 'in ~15 min'],
+    [0, 'steady'],
+  ])('dates a tight node that grows by %d Mi an hour: %s', (hourly, when) => {
+    const snapshot = clusterWith({ name: 'n1', system: 3650, pods: [{ name: 'web' }] });
+    const growth = { hourly: hourly * Mi, expected: hourly * Mi, ending: 0 };
+    const nodes = snapshot.nodes.map((node) => withSignalRows({ ...node, growth }));
+    expect(linesOf({ ...snapshot, nodes })).toEqual([`${when}: n1 150 MiB of memory left`]);
+  });
+
+  test('believes a node that reports disk pressure', () => {
+    const snapshot = clusterWith({ name: 'n1', conditions: ['DiskPressure'], pods: [{ name: 'web' }] });
+    expect(linesOf(snapshot)).toEqual(['now: n1 reports DiskPressure']);
+  });
+
+  test('folds replicas', () => {
+    const workload = { kind: 'Deployment', name: 'api' };
+    const pods = [3000, 300].map((secondsLeft) => ({
+      name: `api-${secondsLeft}`,
+      workload,
+      limitLeft: 50,
+      secondsLeft,
+    }));
+    expect(dangerListOf(clusterWith({ name: 'n1', pods })).dangers).toMatchObject([
+      { subject: 'default/api', secondsLeft: 300, hitText: '2 pods of default/api' },
+    ]);
+  });
+
+  test('has an entry for a node exactly if its state is evicting or tight', () => {
+    void fc.assert(
+      fc.property(arbitraryCluster, (snapshot) => {
+        const listed = findDangers(snapshot).flatMap(({ workload, node }) => (workload ? [] : node));
+        const inDanger = snapshot.nodes.filter((node) => isDanger(worstSignal(node).state));
+        expect(new Set(listed)).toEqual(new Set(inDanger.map(({ node }) => node.name)));
+      }),
+      { seed: 1, numRuns: 60 },
+    );
+  });
+
+  test('names what it does not know', () => {
+    const list = dangerListOf(clusterWith({ name: 'n1', notReady: 'Unknown', pods: [{ name: 'web' }] }));
+    expect(list).toMatchObject({ dangers: [], unknownNodes: [{ node: 'n1' }], areEndsKnown: false });
+  });
+});
+
+describe('evictions and kills', () => {
+  test('leave the list after an hour', () => {
+    const snapshot = clusterWith(...calmNodes);
+    const recentEnds = [59, 61].map((minutes) => endOf(snapshot, minutes, { name: `gone-${minutes}` }));
+    expect(firstOf({ ...snapshot, recentEnds })).toMatchObject({
+      hit: [{ pod: 'gone-59' }],
+      cause: { name: 'memory' },
+      step: { command: 'kubectl evictrank evictions default/gone-59' },
+    });
+  });
+
+  test('join the danger that still causes them', () => {
+    const snapshot = clusterWith(byPod, { name: 'n3', pods: [{ name: 'cache', limitLeft: 20 }] });
+    const kill = { cause: 'oom_killed', workload: { kind: 'Deployment', name: 'cache' } } as const;
+    const recentEnds = [endOf(snapshot, 2, {}), endOf(snapshot, 9, kill)];
+    expect(dangerListOf({ ...snapshot, recentEnds }).dangers).toMatchObject([
+      { kind: 'memory', when: 'now', ends: 1 },
+      { kind: 'memory_limit', when: 'any_time', ends: 1 },
+    ]);
+  });
+});
+
+describe('the cause and the steps', () => {
+  test.each([
+    ['other nodes', calmNodes, 'typical: 200 MiB'],
+    ['its reservation, if it is read alone', [], 'reserved: 100 MiB'],
+  ])('are about system services that use far more than %s', (_what, others, basis) => {
+    const snapshot = clusterWith(bySystem, ...others);
+    expect(firstOf(snapshot)).toMatchObject({
+      cause: { sentence: `System services use 3.6 GiB (${basis}).` },
+      hitText: 'default/small',
+    });
+    expect(commandsOf(snapshot)).toEqual([
+      'kubectl debug node/n1 -it --image=busybox -- top -m',
+      'kubectl cordon n1',
+    ]);
+  });
+
+  test('are about the pod over its request, not the next one', () => {
+    expect(firstOf(clusterWith(byPod))).toMatchObject({
+      cause: { sentence: 'default/hog uses 3.6 GiB, but requests only 100 MiB.' },
+      hitText: 'default/small',
+      step: { command: 'kubectl evictrank default/hog' },
+    });
+  });
+
+  test('put a deletion that cannot be undone last, behind the safe way', () => {
+    const snapshot = clusterWith(fullDisk);
+    expect(firstOf(snapshot)?.cause.sentence).toBe('default/spool holds 2.9 GiB.');
+    expect(commandsOf(snapshot)).toEqual([
+      'kubectl exec -it -n default spool -- sh',
+      'kubectl cordon n2',
+      'kubectl delete pod -n default spool',
+    ]);
+  });
+
+  test.each([
+    [[], 'kubectl debug node/n1 -it --image=busybox -- chroot /host du -xh --max-depth=2 /var'],
+    [['DiskPressure'], 'ssh n1 sudo du -xh --max-depth=2 /var'],
+  ] as const)('use a debug pod only if the kubelet admits it: %j', (conditions, command) => {
+    const snapshot = clusterWith({ name: 'n1', disk: 550, conditions, pods: [{ name: 'web' }] });
+    expect(firstOf(snapshot)).toMatchObject({ cause: { type: 'outside_pods' }, step: { command } });
+  });
+
+  test('never start with a deletion, and have none for the past', () => {
+    void fc.assert(
+      fc.property(arbitraryCluster, (snapshot) => {
+        for (const { step } of dangerListOf(snapshot).dangers)
+          expect(step?.command ?? '').not.toContain('delete');
+        expect(commandsOf({ ...snapshot, isPast: true })).toEqual([]);
+      }),
+      { seed: 2, numRuns: 60 },
+    );
+  });
+});

@@ -9,6 +9,7 @@ import type { Snapshot } from '../../src/ranking/snapshot.ts';
 import { assertProperty } from '../property.ts';
 import { nodeOf, podOf, snapshotOf } from '../ranking/sample-snapshot.ts';
 import { mi } from '../review/sample-review.ts';
+import { snapshotOfManyPods } from './many-pods.ts';
 
 const settings = { threshold: { quantity: parseQuantity('1Mi') } };
 const classes: Readonly<Record<number, string | undefined>> = { 5: 'mid', 9: 'high' };
@@ -246,33 +247,8 @@ describe('a protection', () => {
     );
   });
 
-  test('of 10,000 pods takes less than 20 seconds', () => {
-    const pods = Array.from({ length: 10_000 }, (_, i) =>
-      podOf({
-        name: `p${i}`,
-        namespace: i % 3 === 0 ? 'a' : 'b',
-        node: `n${i % 100}`,
-        workload: { kind: 'Deployment', name: `w${i % 700}` },
-        usageBytes: mi(50 + (i % 97)),
-        requestBytes: mi(i % 151),
-        priority: i % 5,
-        priorityClass: `class-${i % 5}`,
-      }),
-    );
-    const nodes = Array.from({ length: 100 }, (_, i) =>
-      nodeOf({
-        name: `n${i}`,
-        pods: pods.filter(({ node }) => node === `n${i}`),
-        capacityBytes: mi(16_000),
-        workingSetBytes: mi(12_000),
-        allocatableBytes: mi(15_000),
-      }),
-    );
-    const snapshot = snapshotOf(nodes, { settings });
-    // CPU time, which a busy machine changes little.
-    const before = process.cpuUsage();
+  test('of 10,000 pods protects all that are chosen', () => {
+    const snapshot = snapshotOfManyPods();
     expect(planProtection(snapshot, ({ namespace }) => namespace === 'a').unprotected).toEqual([]);
-    const tookMs = process.cpuUsage(before).user / 1000;
-    expect(tookMs).toBeLessThan(20_000);
   });
 });

@@ -2,25 +2,13 @@ import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { ConfigError } from '../../src/config/load.ts';
 import { loadConfig, options } from '../../src/config/options.ts';
-import { EvictrankError } from '../../src/foundation/errors.ts';
 import { parseGoDuration } from '../../src/foundation/go-syntax.ts';
 import { formatQuantity, parseQuantity, QuantityError } from '../../src/foundation/quantity.ts';
 import { parseKubeletConfig } from '../../src/kubelet/kubelet-config.ts';
 import { parseMinimumReclaim, parseThresholdStatement } from '../../src/kubelet/threshold.ts';
-import { explainPastedText } from '../../src/messages/findings.ts';
 import { assertProperty } from '../property.ts';
+import { errorOf } from './error-of.ts';
 import { nearlyText, runs } from './mutations.ts';
-
-/** Returns an expected error, if one is thrown. Throws all others, which fail the test. */
-function errorOf(attempt: () => unknown): EvictrankError | undefined {
-  try {
-    attempt();
-    return undefined;
-  } catch (error) {
-    if (error instanceof EvictrankError) return error;
-    throw error;
-  }
-}
 
 const numberLike = fc.stringMatching(/^[-+.0-9eEinumkKMGTP%]{0,12}$/);
 const anyText = fc.oneof(
@@ -81,43 +69,5 @@ describe('any text', () => {
       }),
       runs,
     );
-  });
-});
-
-/** Some regular expressions take seconds on long texts because of backtracking, and block all other requests. */
-describe('a long text is parsed quickly', () => {
-  const length = 99_000;
-  const starts = [
-    '',
-    'The node was low on resource: ',
-    'The node was low on resource: memory. Threshold quantity: 1',
-    'The node was low on resource: memory. Container c was using 1',
-    'Usage of EmptyDir volume "',
-    'pods ranked for eviction" pods=[',
-  ];
-  const fills = [...' \t\n("/9.%e', 'a ', ', '];
-  const ends = ['', 'x', 'x, available: 84Mi. ', 'x, request is 0, has larger consumption of memory. '];
-
-  it.each(starts)('if it begins with %j', (start) => {
-    for (const fill of fills) {
-      for (const end of ends) {
-        const text = start + fill.repeat(length / fill.length) + end;
-        const startedAt = performance.now();
-        errorOf(() => explainPastedText(text));
-        expect(performance.now() - startedAt, JSON.stringify([start, fill, end])).toBeLessThan(20_000);
-      }
-    }
-  });
-
-  it.each([
-    ['digits before another character', `${'1'.repeat(length)}x`],
-    ['a fraction before another character', `0.${'1'.repeat(length)}x`],
-    ['suffix letters', 'e'.repeat(length)],
-    ['a huge exponent', '1e'.concat('9'.repeat(length))],
-    ['digits', '9'.repeat(length)],
-  ])('as a quantity of %s', (_name, text) => {
-    const startedAt = performance.now();
-    errorOf(() => parseQuantity(text));
-    expect(performance.now() - startedAt).toBeLessThan(20_000);
   });
 });

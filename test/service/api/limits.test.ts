@@ -1,4 +1,4 @@
-import { setTimeout as delay } from 'node:timers/promises';
+import { once } from 'node:events';
 import { describe, expect, it } from 'vitest';
 import { clientLimits } from '../../../src/service/listen.ts';
 import { startApi } from './api-server.ts';
@@ -77,17 +77,15 @@ describe.each(schemes)('over %s, connections', (scheme) => {
       maxConnections: 3,
     });
     const held = [open(api.url), open(api.url), open(api.url)];
-    await delay(200);
+    await Promise.all(
+      held.map(({ socket }) => once(socket, scheme === 'https' ? 'secureConnect' : 'connect')),
+    );
     const refused = open(api.url);
     refused.socket.write('GET /-/healthy HTTP/1.1\r\nHost: x\r\n\r\n');
-    expect(await within(2_000, refused.closed)).toBe('in time');
+    await refused.closed;
     expect(refused.text()).toBe('');
     held[0]?.socket.destroy();
-    await delay(200);
-    const next = open(api.url);
-    next.socket.write('GET /-/healthy HTTP/1.1\r\nHost: x\r\nConnection: close\r\n\r\n');
-    await next.closed;
-    expect(next.text()).toMatch(/^HTTP\/1\.1 200 /);
+    await expect.poll(() => answerTo(api.url, '/-/healthy')).toMatch(/^HTTP\/1\.1 200 /);
   });
 
   it('that are idle are closed for new ones, so that they cannot make the liveness probe fail', async () => {

@@ -8,8 +8,9 @@ import { queryInstant, startPrometheusWith } from '../support/prometheus.ts';
 import { whileSuspended } from '../support/suspended.ts';
 import { until } from '../support/until.ts';
 import { startVictoriaMetricsWith } from '../support/victoriametrics.ts';
+import { VICTORIA_METRICS } from './scraping-victoriametrics.ts';
 import { clientFor, failureOf } from './settings.ts';
-import { type Backend, PROMETHEUS, startBackend, VICTORIA_METRICS } from './start-prometheus.ts';
+import { type Backend, PROMETHEUS, startBackend } from './start-prometheus.ts';
 
 const STRANGE_VALUES = [
   'plain',

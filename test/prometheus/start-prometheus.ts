@@ -20,7 +20,7 @@ export interface Backend {
   stop(): Promise<void>;
 }
 
-interface Program {
+export interface Program {
   readonly binary: string;
   arguments(options: { folder: string; config: string; port: number }): string[];
   /** Returns 200 once queries are served. */
@@ -35,16 +35,6 @@ export const PROMETHEUS: Program = {
     `--web.listen-address=127.0.0.1:${port}`,
   ],
   readyPath: '/-/ready',
-};
-
-export const VICTORIA_METRICS: Program = {
-  binary: findTool('victoriaMetrics') ?? 'victoria-metrics',
-  arguments: ({ folder, config, port }) => [
-    `-promscrape.config=${config}`,
-    `-storageDataPath=${join(folder, 'data')}`,
-    `-httpListenAddr=127.0.0.1:${port}`,
-  ],
-  readyPath: '/health',
 };
 
 async function startExporter(expositionOf: (path: string) => string): Promise<Server> {

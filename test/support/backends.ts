@@ -1,6 +1,6 @@
 import type { WrittenSeries } from '../../demo/remote-write.ts';
 import type { Config } from '../../src/config/options.ts';
-import { startPrometheusWith } from './prometheus.ts';
+import { majorVersion, startPrometheusWith } from './prometheus.ts';
 import { hasThanos, startThanosWith } from './thanos.ts';
 import { startVictoriaMetricsWith } from './victoriametrics.ts';
 
@@ -30,11 +30,3 @@ export const backends: Readonly<Record<string, (series: Iterable<WrittenSeries>)
     },
   }),
 };
-
-async function majorVersion(url: string): Promise<number> {
-  const response = await fetch(`${url}/api/v1/status/buildinfo`);
-  const { data } = (await response.json()) as { data: { version: string } };
-  const major = Number.parseInt(data.version, 10);
-  if (Number.isNaN(major)) throw new Error(`Prometheus at ${url} does not report its version`);
-  return major;
-}

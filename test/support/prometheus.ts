@@ -52,3 +52,11 @@ export async function queryInstant(
   }
   return answer.data.result.map(({ metric, value }) => ({ labels: metric, value: Number(value[1]) }));
 }
+
+export async function majorVersion(url: string): Promise<number> {
+  const response = await fetch(`${url}/api/v1/status/buildinfo`);
+  const { data } = (await response.json()) as { data: { version: string } };
+  const major = Number.parseInt(data.version, 10);
+  if (Number.isNaN(major)) throw new Error(`Prometheus at ${url} does not report its version`);
+  return major;
+}

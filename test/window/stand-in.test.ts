@@ -1,9 +1,8 @@
 import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vitest';
 import { podUsageSources } from '../../src/inputs/usage-sources.ts';
-import { backends, type Store } from '../support/backends.ts';
 import { fixedMoment } from '../support/moment.ts';
 import { plainScope as scope } from '../support/plain-scope.ts';
-import { startPrometheusWith } from '../support/prometheus.ts';
+import { majorVersion, startPrometheusWith, type TestPrometheus } from '../support/prometheus.ts';
 import { startStandIn, tooManySamples } from './stand-in-prometheus.ts';
 import { cgroupOf, hourMs, minuteMs } from './window-case.ts';
 
@@ -39,9 +38,9 @@ async function ask(url: string, path: string, form: Record<string, string>): Pro
 }
 
 describe('the stand-in returns the same as a real Prometheus for', () => {
-  let real: Store | undefined;
+  let real: TestPrometheus | undefined;
   beforeAll(async () => {
-    real = await backends.prometheus?.(series);
+    real = await startPrometheusWith(series);
   });
   afterAll(() => real?.stop());
 
@@ -57,7 +56,7 @@ describe('the stand-in returns the same as a real Prometheus for', () => {
       { query, start: seconds(endMs - 4 * hourMs), end: seconds(endMs + hourMs), step: '3600' },
     ],
   ])('%s', async (_name, path, form) => {
-    const standIn = await startStandIn(series, { leftOpen: real?.rangesAreClosed === false });
+    const standIn = await startStandIn(series, { leftOpen: (await majorVersion(real?.url ?? '')) >= 3 });
     expect(await ask(standIn.url, path, form)).toEqual(await ask(real?.url ?? '', path, form));
   });
 

@@ -10,13 +10,14 @@ import { findCandidates, namedCandidate } from '../../src/sources/discovery/cand
 import { findOwnSeries } from '../../src/sources/discovery/own-series.ts';
 import { lookalikes, service, stores } from '../kubernetes/chart-services.ts';
 import { sendJson } from '../prometheus/wire-server.ts';
+import { fixedMoment } from '../support/moment.ts';
 import { startPrometheusWith, type TestPrometheus } from '../support/prometheus.ts';
 import { startRecordedApi } from './recorded-api.ts';
 import { startSession } from './session.ts';
 
 const mi = 2 ** 20;
 const hourMs = 3_600_000;
-const nowMs = Math.floor(Date.now() / 60_000) * 60_000;
+const nowMs = fixedMoment();
 const pod = { namespace: 'shop', name: 'db-0', uid: 'own', startedAtMs: nowMs - 48 * hourMs };
 const other = { uid: 'other', startedAtMs: pod.startedAtMs + 5_000, usedMi: 900 };
 

@@ -1,0 +1,58 @@
+import { execFileSync } from 'node:child_process';
+import { readFileSync } from 'node:fs';
+import { beforeAll, describe, expect, it } from 'vitest';
+import { programFilterOf, testFilesOf } from '../support/test-sets.ts';
+
+const { scripts } = JSON.parse(readFileSync('package.json', 'utf8')) as { scripts: Record<string, string> };
+
+function linesOf(command: string, args: readonly string[]): string[] {
+  return execFileSync(command, args, { encoding: 'utf8' }).trim().split('\n');
+}
+
+/** The files that Vitest finds for a script of package.json. */
+function filesOf(script: string): string[] {
+  const set = /^node scripts\/test\.mjs (\w+)$/.exec(scripts[script] ?? '')?.[1];
+  const args = ['node_modules/vitest/vitest.mjs', 'list', '--filesOnly', `--mode=${set}`];
+  return linesOf(process.execPath, args).flatMap((line) => line.match(/\S+\.ts$/) ?? []);
+}
+
+describe('npm test and npm run test:slow', () => {
+  let run: string[];
+  beforeAll(() => {
+    run = [...filesOf('test'), ...filesOf('test:slow')];
+  });
+
+  it('run every test file, and none twice', () => {
+    const present = ['ls-files', '--cached', '--others', '--exclude-standard', '--deduplicate'];
+    const deleted = linesOf('git', ['ls-files', '--deleted']);
+    const files = linesOf('git', present).filter(
+      (file) => /\.(test|spec)\.[cm]?[jt]sx?$/.test(file) && !deleted.includes(file),
+    );
+    expect(new Set(run)).toEqual(new Set(files));
+    expect(run).toHaveLength(files.length);
+  });
+
+  it('are both called by CI', () => {
+    expect(readFileSync('.ci/run', 'utf8')).toMatch(/^npm test\b.*\nnpm run test:slow\b/m);
+    for (const name of ['pull-request', 'release']) {
+      const workflow = readFileSync(`.github/workflows/${name}.yaml`, 'utf8');
+      expect(workflow).toContain('script: [test, "test:slow"]');
+      expect(workflow).toMatch(/run: npm run \$\{\{ matrix\.script \}\}/);
+    }
+  });
+});
+
+it('npm test runs through each real part, and installs nothing that only slow tests use', () => {
+  const isNeeded = programFilterOf('fast');
+  const real = ['prometheus', 'promtool', 'kubectl', 'chromium', 'helm', 'kustomize'];
+  const slow = ['alertmanager', 'victoriaMetrics', 'krew', 'jsonnet', 'composeLoader', 'actionlint', 'npm'];
+  expect([...real, ...slow].filter(isNeeded)).toEqual(real);
+});
+
+it('npm run unit has pure files, and none that starts a server or a process through its imports', () => {
+  const unit = testFilesOf('unit');
+  expect(unit).toContain('test/kubelet/rank.test.ts');
+  expect(unit).not.toContain('test/demo/remote-write.test.ts');
+  expect(unit).not.toContain('test/service/api/openapi.test.ts');
+  expect(unit).not.toContain('test/cli/pods.test.ts');
+});

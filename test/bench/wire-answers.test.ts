@@ -5,11 +5,12 @@ import { matrixBody, ruleFor, vectorHead, vectorRows, vectorTail } from '../../b
 import { type InputId, inputCatalogue, inputIds } from '../../src/inputs/catalogue.ts';
 import type { InputSpec } from '../../src/inputs/source.ts';
 import { podUsageSources } from '../../src/inputs/usage-sources.ts';
+import { fixedMoment } from '../support/moment.ts';
 import { plainScope as scope } from '../support/plain-scope.ts';
 import { startPrometheusWith, type TestPrometheus } from '../support/prometheus.ts';
 
 const cluster = makeCluster({ pods: 60, nodes: 3 });
-const endMs = Math.floor(Date.now() / 3_600_000) * 3_600_000;
+const endMs = Math.floor(fixedMoment() / 3_600_000) * 3_600_000;
 
 interface Body {
   readonly status: string;

@@ -1,5 +1,6 @@
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { repeated, type Scenario, scenarioSeries, threePods, without } from '../service/scenarios.ts';
+import { fixedMoment } from '../support/moment.ts';
 import { startPrometheusWith, type TestPrometheus } from '../support/prometheus.ts';
 import { startSession } from './session.ts';
 
@@ -81,10 +82,10 @@ const faults: Readonly<
   },
 };
 
+const nowMs = fixedMoment();
 const session = startSession();
 let prometheus: TestPrometheus;
 beforeAll(async () => {
-  const nowMs = Date.now();
   prometheus = await startPrometheusWith(
     Object.entries(faults).flatMap(([id, fault]) => [...scenarioSeries(id, fault, nowMs)]),
   );
@@ -164,9 +165,9 @@ describe('check', () => {
   });
 });
 
-/** Uses the current time, because the store has only the last ten minutes. */
+/** Runs at the time of the store, which has only the last ten minutes. */
 async function live(...args: readonly string[]) {
-  const session = startSession({ nowMs: Date.now() });
+  const session = startSession({ nowMs });
   try {
     return await session.run('check', ...args);
   } finally {

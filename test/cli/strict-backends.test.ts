@@ -8,10 +8,11 @@ import { PrometheusError } from '../../src/prometheus/failures.ts';
 import { clientFor } from '../prometheus/settings.ts';
 import { sendJson, startWireServer } from '../prometheus/wire-server.ts';
 import { scenarioSeries, without } from '../service/scenarios.ts';
+import { fixedMoment } from '../support/moment.ts';
 import { startPrometheusWith, type TestPrometheus } from '../support/prometheus.ts';
 import { startSession } from './session.ts';
 
-const nowMs = Date.now();
+const nowMs = fixedMoment();
 let prometheus: TestPrometheus;
 beforeAll(async () => {
   prometheus = await startPrometheusWith([

@@ -1,8 +1,9 @@
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { RemoteWriteError, remoteWrite, type WrittenSeries } from '../../demo/remote-write.ts';
+import { fixedMoment } from '../support/moment.ts';
 import { startPrometheusWith, type TestPrometheus } from '../support/prometheus.ts';
 
-const nowMs = Math.floor(Date.now() / 60_000) * 60_000;
+const nowMs = fixedMoment();
 const weekMs = 7 * 24 * 3_600_000;
 
 function* weekOfMinutes(): Generator<WrittenSeries> {

@@ -1,9 +1,10 @@
 import { afterAll, describe, expect, it } from 'vitest';
 import { mayReadSeveralClusters, unnamedClusterWarnings } from '../../src/config/cluster-selector.ts';
 import { startSession } from '../cli/session.ts';
+import { fixedMoment } from '../support/moment.ts';
 import { fleetFlags, full, only, startFleetStore } from './store.ts';
 
-const nowMs = Date.now();
+const nowMs = fixedMoment();
 const store = await startFleetStore(nowMs);
 const session = startSession({ nowMs, columns: 200 });
 afterAll(async () => {

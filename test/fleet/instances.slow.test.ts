@@ -5,16 +5,17 @@ import { minuteMs } from '../../demo/cluster/units.ts';
 import { compareText } from '../../src/foundation/text.ts';
 import { totalGauges } from '../../src/service/metrics/cluster-gauges.ts';
 import { serviceEvents, serviceGauges } from '../../src/service/metrics/service-families.ts';
-import { startTestService } from '../support/service.ts';
+import { fixedMoment } from '../support/moment.ts';
+import { startServiceAt } from '../support/service.ts';
 import { fleetFlags, full, only, startFleetStore } from './store.ts';
 
-const nowMs = Date.now();
+const nowMs = fixedMoment();
 const store = await startFleetStore(nowMs);
 afterAll(() => store.stop());
 
 /** The samples that a real service exports. */
 async function exportOf(...flags: string[]) {
-  const service = await startTestService(store.url, { flags: [...fleetFlags, ...flags] });
+  const service = await startServiceAt(nowMs, store.url, [...fleetFlags, ...flags]);
   try {
     await service.statusWhen(({ data }) => data?.windowCoverageRatio === 1);
     return (await service.get('/metrics')).body.split('\n').filter((line) => line.startsWith('evictrank_'));

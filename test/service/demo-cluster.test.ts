@@ -10,12 +10,14 @@ import type { NodeList } from '../../src/answers/nodes.ts';
 import type { PodList } from '../../src/answers/pods.ts';
 import { metrics } from '../../src/service/metrics/catalogue.ts';
 import { compactGauges } from '../../src/service/metrics/compact-gauges.ts';
+import { fixedMoment } from '../support/moment.ts';
 import { startPrometheusWith, type TestPrometheus } from '../support/prometheus.ts';
-import { startTestService, type TestService } from '../support/service.ts';
+import { remembering } from '../support/remembering-proxy.ts';
+import { startServiceAt, type TestService } from '../support/service.ts';
 import { until } from '../support/until.ts';
 
 // All cases, with few ordinary pods.
-const cluster = withDiskIncident(buildDemoCluster({ nowMs: Date.now(), nodes: 16, pods: 1 }));
+const cluster = withDiskIncident(buildDemoCluster({ nowMs: fixedMoment(), nodes: 16, pods: 1 }));
 const classes = Object.entries(cluster.priorityClasses).map(([name, value]) => `${name}=${value}`);
 
 // One refresh is enough, because the store no longer changes.
@@ -29,8 +31,8 @@ beforeAll(async () => {
   const { nowMs } = cluster;
   prometheus = await startPrometheusWith(
     seriesOf(cluster, { startMs: nowMs - 2 * hourMs, endMs: nowMs, usageStepMs: 4 * minuteMs }),
-  );
-  service = await startTestService(prometheus.url, { flags });
+  ).then(remembering);
+  service = await startServiceAt(cluster.nowMs, prometheus.url, flags);
   await service.statusWhen(({ data }) => data?.windowCoverageRatio === 1);
   metricsText = (await service.get('/metrics')).body;
 });
@@ -92,9 +94,10 @@ describe('the service on the demo cluster', () => {
   });
 
   it('omits the metrics named by --metrics.disable', async ({ onTestFinished }) => {
-    const lean = await startTestService(prometheus.url, {
-      flags: [...flags, '--metrics.disable=classic,evictrank_pod_priority'],
-    });
+    const lean = await startServiceAt(cluster.nowMs, prometheus.url, [
+      ...flags,
+      '--metrics.disable=classic,evictrank_pod_priority',
+    ]);
     onTestFinished(async () => {
       await lean.stop();
     });
@@ -105,7 +108,7 @@ describe('the service on the demo cluster', () => {
   });
 
   it('exports every rank, and valid totals, with --metrics.compact', async ({ onTestFinished }) => {
-    const compact = await startTestService(prometheus.url, { flags: [...flags, '--metrics.compact=true'] });
+    const compact = await startServiceAt(cluster.nowMs, prometheus.url, [...flags, '--metrics.compact=true']);
     onTestFinished(async () => {
       await compact.stop();
     });
@@ -142,9 +145,10 @@ describe('the service on the demo cluster', () => {
   });
 
   it('knows headroom and distances on every ranked node if only node-exporter has its memory', async () => {
-    const other = await startTestService(prometheus.url, {
-      flags: [...flags, '--prometheus.selector=id!="/"'],
-    });
+    const other = await startServiceAt(cluster.nowMs, prometheus.url, [
+      ...flags,
+      '--prometheus.selector=id!="/"',
+    ]);
     try {
       const { nodes } = await other.json<NodeList>('/api/v1/nodes');
       const ranked = nodes.filter(({ complete }) => complete);

@@ -6,10 +6,11 @@ import { replayLimitAlert } from '../../src/alerts/replay-limits.ts';
 import { askCandidates, askSuspectsSince } from '../../src/sources/limit-candidates.ts';
 import { startSession } from '../cli/session.ts';
 import { clientFor } from '../prometheus/settings.ts';
+import { fixedMoment } from '../support/moment.ts';
 import { plainScope } from '../support/plain-scope.ts';
 import { startPrometheusWith, type TestPrometheus } from '../support/prometheus.ts';
 
-const cluster = buildDemoCluster({ nowMs: Date.now(), nodes: 16, pods: 1 });
+const cluster = buildDemoCluster({ nowMs: fixedMoment(), nodes: 16, pods: 1 });
 const { nowMs } = cluster;
 const session = startSession({ nowMs, columns: 500 });
 

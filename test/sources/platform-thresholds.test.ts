@@ -1,10 +1,11 @@
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { startSession } from '../cli/session.ts';
+import { fixedMoment } from '../support/moment.ts';
 import { startPrometheusWith, type TestPrometheus } from '../support/prometheus.ts';
-import { startTestService, type TestService } from '../support/service.ts';
+import { startServiceAt, type TestService } from '../support/service.ts';
 
 const GiB = 2 ** 30;
-const nowMs = Date.now();
+const nowMs = fixedMoment();
 const session = startSession({ nowMs });
 const signals = ['nodefs.available', 'imagefs.available', 'nodefs.inodesFree', 'imagefs.inodesFree'];
 /** One filesystem, with 13% of its space and half of its inodes free. */
@@ -78,7 +79,7 @@ let prometheus: TestPrometheus;
 let service: TestService;
 beforeAll(async () => {
   prometheus = await startPrometheusWith(nodes.flatMap(seriesOf));
-  service = await startTestService(prometheus.url, { flags: ['--window.duration=1h'] });
+  service = await startServiceAt(nowMs, prometheus.url, ['--window.duration=1h']);
 });
 afterAll(async () => {
   session.end();

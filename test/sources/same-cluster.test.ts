@@ -7,14 +7,16 @@ import type { Protection } from '../../src/answers/protection.ts';
 import type { WorkloadList } from '../../src/answers/workloads.ts';
 import { type Session, startSession } from '../cli/session.ts';
 import { missingBuild } from '../support/build.ts';
+import { fixedMoment } from '../support/moment.ts';
 import { startPrometheusWith } from '../support/prometheus.ts';
-import { startTestService, type TestService } from '../support/service.ts';
+import { remembering } from '../support/remembering-proxy.ts';
+import { startServiceAt, type TestService } from '../support/service.ts';
 import { asObjects, asSeries, sameCluster } from './same-cluster.ts';
 
 const sources = ['objects', 'series', 'snapshot of objects', 'snapshot of series'] as const;
 type Source = (typeof sources)[number];
 
-const cluster = sameCluster(Date.now());
+const cluster = sameCluster(fixedMoment());
 const report = cluster.pods.find(({ workload }) => workload.kind === 'CronJob')?.name;
 const [largerApi, smallerApi] = ['api-7d9f8c6b54-b2x4z', 'api-7d9f8c6b54-k8m5q'];
 
@@ -50,8 +52,8 @@ describe.skipIf(missingBuild())(`one cluster from every source${missingBuild()}`
   beforeAll(async () => {
     const classes = '--priority-classes=high=1000';
     session = startSession({ nowMs: cluster.nowMs });
-    prometheus = await startPrometheusWith(asSeries(cluster));
-    service = await startTestService(prometheus.url, { flags: [classes] });
+    prometheus = await startPrometheusWith(asSeries(cluster)).then(remembering);
+    service = await startServiceAt(cluster.nowMs, prometheus.url, [classes]);
     flags.objects = asObjects(cluster, session);
     flags.series = [`--prometheus.url=${prometheus.url}`, classes];
     for (const source of ['objects', 'series'] as const) {

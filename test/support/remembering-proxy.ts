@@ -40,6 +40,8 @@ export async function remembering(prometheus: TestPrometheus): Promise<TestProme
 
   // Idle connections stay open, because closing one could collide with its next query.
   const server = createServer({ keepAliveTimeout: 0 }, (incoming, outgoing) => {
+    // A service that runs at a fixed time would compare this header with its clock.
+    outgoing.sendDate = false;
     answerTo(incoming).then(
       ({ status, body }) => outgoing.writeHead(status, { 'content-type': 'application/json' }).end(body),
       () => outgoing.destroy(),

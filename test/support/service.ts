@@ -1,3 +1,6 @@
+import { mkdtemp, rm, writeFile } from 'node:fs/promises';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { type ChildServer, startChildServer } from '../../demo/child-server.ts';
 import { findFreePort } from '../../demo/loopback.ts';
@@ -64,6 +67,27 @@ export async function startTestService(
     environment: { NODE_EXTRA_CA_CERTS: undefined, ...options.environment },
   });
   return { ...server, ...serviceClient(url) };
+}
+
+/** Like `startTestService`, with a clock that starts at `nowMs`. Use `remembering`, or it reports that the clocks differ. */
+export async function startServiceAt(
+  nowMs: number,
+  prometheusUrl: string,
+  flags: readonly string[],
+): Promise<TestService> {
+  const folder = await mkdtemp(join(tmpdir(), 'evictrank-clock-'));
+  const clock = join(folder, 'off-by-ms');
+  const remove = (): Promise<void> => rm(folder, { recursive: true, force: true });
+  await writeFile(clock, String(nowMs - Date.now()));
+  const preload = new URL('./shifted-clock.mjs', import.meta.url);
+  const environment = { NODE_OPTIONS: `--import=${preload}`, EVICTRANK_TEST_CLOCK: clock };
+  try {
+    const service = await startTestService(prometheusUrl, { flags, environment });
+    return { ...service, stop: () => service.stop().then(remove) };
+  } catch (error) {
+    await remove();
+    throw error;
+  }
 }
 
 /** A client of a running service. */

@@ -4,8 +4,10 @@ import { seriesOf } from '../../demo/cluster/cluster-series.ts';
 import { buildDemoCluster } from '../../demo/cluster/demo-cluster.ts';
 import type { DemoCluster } from '../../demo/cluster/description.ts';
 import { hourMs, minuteMs } from '../../demo/cluster/units.ts';
+import { fixedMoment } from '../support/moment.ts';
 import { startPrometheusWith } from '../support/prometheus.ts';
-import { startTestService, type TestService } from '../support/service.ts';
+import { remembering } from '../support/remembering-proxy.ts';
+import { startServiceAt, type TestService } from '../support/service.ts';
 import { openPage, startBrowser } from './browser.ts';
 
 /**
@@ -26,12 +28,10 @@ async function startDemoService(cluster: DemoCluster): Promise<{
       endMs: nowMs + 20 * minuteMs,
       usageStepMs: 2 * minuteMs,
     }),
-  );
+  ).then(remembering);
   try {
     const settings = [`--priority-classes=${classes.join(',')}`, '--window.duration=2h'];
-    const service = await startTestService(prometheus.url, {
-      flags: [...settings, '--refresh.interval=30m'],
-    });
+    const service = await startServiceAt(nowMs, prometheus.url, [...settings, '--refresh.interval=30m']);
     return {
       service,
       sourceFlags: [`--prometheus.url=${prometheus.url}`, ...settings],
@@ -47,13 +47,16 @@ async function startDemoService(cluster: DemoCluster): Promise<{
 }
 
 /** The page of that service, in a browser. */
-export async function startDemoPage(cluster = buildDemoCluster({ nowMs: Date.now(), nodes: 16, pods: 1 })) {
+export async function startDemoPage(
+  cluster = buildDemoCluster({ nowMs: fixedMoment(), nodes: 16, pods: 1 }),
+) {
   const [browser, { service, sourceFlags, stop }] = await Promise.all([
     startBrowser(),
     startDemoService(cluster),
   ]);
   return {
     service,
+    nowMs: cluster.nowMs,
     /** With these, a command reads the same data as the service. */
     sourceFlags,
     /** Opens a view and waits until it shows the text. */

@@ -7,13 +7,14 @@ import type { PastEviction } from '../../src/answers/past.ts';
 import type { PodList } from '../../src/answers/pods.ts';
 import { startSession } from '../cli/session.ts';
 import { scrapedSeries } from '../dashboards/exported-history.ts';
+import { fixedMoment } from '../support/moment.ts';
 import { startPrometheusWith } from '../support/prometheus.ts';
 import { agrees, dangersInPanel, dangersInTable, dangersOnPage, type ShownDanger } from './danger-views.ts';
 import { startDemoPage } from './demo-page.ts';
 
 let demo: Awaited<ReturnType<typeof startDemoPage>>;
 beforeAll(async () => {
-  const whole = withDiskIncident(buildDemoCluster({ nowMs: Date.now(), nodes: 16, pods: 1 }));
+  const whole = withDiskIncident(buildDemoCluster({ nowMs: fixedMoment(), nodes: 16, pods: 1 }));
   const names = [diskNode, 'ip-10-0-1-8', caseNodes.underPressure, 'ip-10-0-3-52'];
   demo = await startDemoPage({
     ...whole,

@@ -5,14 +5,15 @@ import { hourMs, minuteMs } from '../../demo/cluster/units.ts';
 import type { NodeList } from '../../src/answers/nodes.ts';
 import type { WorkloadList } from '../../src/answers/workloads.ts';
 import { startHoldingProxy } from '../support/holding-proxy.ts';
+import { fixedMoment } from '../support/moment.ts';
 import { startPrometheusWith } from '../support/prometheus.ts';
-import { startTestService } from '../support/service.ts';
+import { startServiceAt } from '../support/service.ts';
 import { openPage, startBrowser } from './browser.ts';
 
 const ofPeaks = /^evictrank_(?:\w*peak\w*|\w*recommended\w*|pod_time_over\w*)\{|^evictrank_.*basis="peak"/gm;
 
 test('peaks and recommendations are unknown everywhere until the history has been read', async () => {
-  const cluster = buildDemoCluster({ nowMs: Date.now(), nodes: 16, pods: 1 });
+  const cluster = buildDemoCluster({ nowMs: fixedMoment(), nodes: 16, pods: 1 });
   const range = { startMs: cluster.nowMs - 27 * hourMs, endMs: cluster.nowMs };
   const prometheus = await startPrometheusWith(seriesOf(cluster, { ...range, usageStepMs: 12 * minuteMs }));
   onTestFinished(() => prometheus.stop());
@@ -24,9 +25,11 @@ test('peaks and recommendations are unknown everywhere until the history has bee
     ({ path, query }) =>
       path.startsWith('/api/v1/query_range') && query.includes('working_set') && asked++ > 0,
   );
-  const service = await startTestService(proxy.url, {
-    flags: ['--prometheus.timeout=1s', '--refresh.interval=5s', '--window.duration=26h'],
-  });
+  const service = await startServiceAt(cluster.nowMs, proxy.url, [
+    '--prometheus.timeout=1s',
+    '--refresh.interval=5s',
+    '--window.duration=26h',
+  ]);
   onTestFinished(() => service.stop());
 
   await service.statusWhen(({ data }) => (data?.windowCoverageRatio ?? 0) > 0);

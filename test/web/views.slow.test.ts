@@ -1,7 +1,7 @@
 import { readFileSync } from 'node:fs';
 import { createRequire } from 'node:module';
 import type { Page } from 'playwright-core';
-import { afterAll, beforeAll, describe, expect, it } from 'vitest';
+import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vitest';
 import { caseNodes } from '../../demo/cluster/demo-nodes.ts';
 import { writeRuleFiles } from '../../demo/rule-files.ts';
 import type { NodeDetail, NodeList } from '../../src/answers/nodes.ts';
@@ -152,6 +152,8 @@ describe('a node', () => {
 
   it('can be shown as it was an hour ago, with its pods, and then as it is now', async () => {
     const page = await open(seedNode, 'Ahead by');
+    onTestFinished(() => page.close());
+    await page.clock.setFixedTime(demo.nowMs);
     await page.getByRole('combobox', { name: 'Time' }).selectOption('1 hour ago…');
     await page.getByText('Prometheus does not store them').waitFor();
     expect(new URL(page.url()).hash).toMatch(/\?at=\d{4}-\d\d-\d\dT\d\d:\d\dZ$/);

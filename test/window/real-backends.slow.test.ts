@@ -5,6 +5,7 @@ import type { HourlyWindowDeps } from '../../src/window/hourly-window.ts';
 import type { PeakWindow } from '../../src/window/peak-window.ts';
 import { clientFor } from '../prometheus/settings.ts';
 import { backends, type Store } from '../support/backends.ts';
+import { fixedMoment } from '../support/moment.ts';
 import { plainScope as scope } from '../support/plain-scope.ts';
 import { queryInstant, startPrometheusWith, type TestPrometheus } from '../support/prometheus.ts';
 import { startVictoriaMetricsWith } from '../support/victoriametrics.ts';
@@ -22,7 +23,7 @@ import {
 } from './window-case.ts';
 
 const windowHours = 168;
-const endMs = Math.floor(Date.now() / hourMs) * hourMs;
+const endMs = Math.floor(fixedMoment() / hourMs) * hourMs;
 const startMs = endMs - windowHours * hourMs;
 
 const dayMs = 24 * hourMs;

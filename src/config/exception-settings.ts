@@ -1,6 +1,6 @@
 import { z } from 'zod';
 import { mebibyte } from '../foundation/byte-units.ts';
-import { option, parseSecretYaml } from './load.ts';
+import { entryList, option } from './load.ts';
 import { bytesOf } from './schemas.ts';
 
 /** A decision of the user about the recommendation for a workload. */
@@ -59,18 +59,13 @@ const entry = z
     }),
   );
 
-const exceptions = z.array(z.string()).transform((texts, context): readonly WorkloadException[] => {
+const exceptions = entryList(entry).superRefine((all, context) => {
   const names = new Set<string>();
-  return texts.flatMap((text, i) => {
-    const { data, error } = entry.safeParse(parseSecretYaml(text).content);
-    for (const { path, message } of error?.issues ?? [])
-      context.addIssue(`entry ${i + 1}${path.length === 0 ? '' : `: ${path.join('.')}`} ${message}`);
-    if (data === undefined) return [];
-    const name = `${data.cluster ?? ''} ${data.workload}`;
-    if (names.has(name)) context.addIssue(`entry ${i + 1} repeats ${data.workload}: join the two entries`);
-    names.add(name);
-    return data;
-  });
+  for (const [i, { cluster = '', workload }] of all.entries()) {
+    if (names.has(`${cluster} ${workload}`))
+      context.addIssue(`entry ${i + 1} repeats ${workload}: join the two entries`);
+    names.add(`${cluster} ${workload}`);
+  }
 });
 
 export const exceptionOptions = {

@@ -30,6 +30,18 @@ export function option<Schema extends ZodType>(row: Option<Schema>): Option<Sche
   return row;
 }
 
+/** The schema of a list whose entries are mappings in YAML. */
+export function entryList<Entry>(entry: ZodType<Entry>): ZodType<readonly Entry[]> {
+  return z.array(z.string()).transform((texts, context) =>
+    texts.flatMap((text, i) => {
+      const { data, error } = entry.safeParse(parseSecretYaml(text).content);
+      for (const { path, message } of error?.issues ?? [])
+        context.addIssue(`entry ${i + 1}${path.length === 0 ? '' : `: ${path.join('.')}`} ${message}`);
+      return data === undefined ? [] : [data];
+    }),
+  );
+}
+
 /** `--prometheus.url` → `EVICTRANK_PROMETHEUS_URL`. */
 export function environmentName(flag: string): string {
   return `EVICTRANK_${flag.replaceAll(/[.-]/g, '_').toUpperCase()}`;

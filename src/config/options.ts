@@ -12,6 +12,7 @@ import {
 } from './load.ts';
 import { flagOption, textOption } from './option-kinds.ts';
 import { prometheusCombinations, prometheusOptions } from './prometheus-settings.ts';
+import { releaseOptions } from './release-settings.ts';
 import * as schema from './schemas.ts';
 import { workloadLabelOptions } from './workload-labels.ts';
 
@@ -126,6 +127,7 @@ export const options = {
     help: 'Margin that recommended requests add to the peak, such as 15%. With auto, steady workloads get less than those whose usage swings.',
   }),
   ...exceptionOptions,
+  ...releaseOptions,
   listen: option({
     flag: 'web.listen-address',
     value: 'HOST:PORT',

@@ -81,7 +81,7 @@ function unreadable(file: string, error: unknown): unknown {
 }
 
 /** In Windows PowerShell, `>` writes UTF-16. Without a BOM, the zero bytes of ASCII characters show it. */
-function encodingOf([first, second, third, fourth]: Buffer): 'utf-8' | 'utf-16le' | 'utf-16be' {
+export function encodingOf([first, second, third, fourth]: Buffer): 'utf-8' | 'utf-16le' | 'utf-16be' {
   if ((first === 0xff && second === 0xfe) || (first !== 0 && second === 0 && fourth === 0)) return 'utf-16le';
   if ((first === 0xfe && second === 0xff) || (first === 0 && second !== 0 && third === 0)) return 'utf-16be';
   return 'utf-8';

@@ -154,7 +154,7 @@ function exposureNotes(
   );
 }
 
-export function totalsOf(changed: readonly ReviewPatch[]): readonly string[] {
+function totalsOf(changed: readonly ReviewPatch[]): readonly string[] {
   const totalOf = (changes: readonly number[], subject: string): string | false => {
     const { freed, added } = sumsOf(changes);
     const effect = changes.some((bytes) => bytes < 0)
@@ -174,16 +174,14 @@ export function totalsOf(changed: readonly ReviewPatch[]): readonly string[] {
   );
 }
 
-export function notesOf({
-  review,
-  requestBytes,
-  newRequestBytes,
-  own,
-  injected,
-}: ReviewPatch): readonly string[] {
-  const { workload, effect } = review;
-  const title = `${nameOf(review)}: ${formatMebibytes(requestBytes)} → ${formatMebibytes(newRequestBytes)} per pod`;
-  const left = injected.map(injectedNote);
+export function titleOfChange({ review, requestBytes, newRequestBytes }: ReviewPatch): string {
+  return `${nameOf(review)}: ${formatMebibytes(requestBytes)} → ${formatMebibytes(newRequestBytes)} per pod`;
+}
+
+export function notesOf(change: ReviewPatch): readonly string[] {
+  const { review, own, injected } = change;
+  const { workload } = review;
+  const title = titleOfChange(change);
   if (isGroup(workload.name))
     return [title, 'these pods have no template in the cluster: set the request where they are created'];
   if (hasRole(workload.name))
@@ -194,10 +192,14 @@ export function notesOf({
       title,
       'its containers are unknown or differ between its pods, or it has pod-level resources: set it by hand, or use --kubernetes.pod-specs=true',
     ];
+  return [title, ...changeNotes(change)];
+}
+
+export function changeNotes({ review, newRequestBytes, own, injected }: ReviewPatch): readonly string[] {
+  const { effect } = review;
   return [
-    title,
     ...own.map(containerNote),
-    ...left,
+    ...injected.map(injectedNote),
     ...shortfallNotes(review, newRequestBytes),
     ...(effect?.qosAfter === undefined || effect.qosAfter === effect.qosBefore
       ? []

@@ -1,79 +1,152 @@
 /** The edits that may give an amount its new value, the least intrusive first. None is trusted before it is rendered. */
 import { posix } from 'node:path';
 import { stringify } from 'yaml';
-import { mebibyte } from '../foundation/byte-units.ts';
 import { memoryList, podSpecPath } from '../sizing/workload-patch.ts';
-import { at, bytesOf, descendants, keyOf, listAt, type Path, textAt, withValue } from './data.ts';
-import { readableText, renderAgain, type State } from './environments.ts';
-import type { Goal, Place } from './find.ts';
-import { isGenerated } from './generated-files.ts';
+import {
+  at,
+  bytesOf,
+  descendants,
+  isMapping,
+  keyOf,
+  listAt,
+  type Mapping,
+  type Path,
+  textAt,
+  withValue,
+} from './data.ts';
+import type { State } from './environments.ts';
 import { kustomizationNames } from './kustomization.ts';
 import { RenderError } from './limits.ts';
-import { type Literal, literalsIn, withAmount } from './literals.ts';
+import { type Literal, withAmount } from './literals.ts';
+import { whyLocked } from './locked-files.ts';
+import { markerBytes } from './markers.ts';
+import { isOperated } from './matching-values.ts';
+import { isReached, type Target } from './place.ts';
+import { filesIn } from './releases.ts';
 import type { Renderer } from './render.ts';
-import { chainsOf, inputsOf, type ReleaseSource, valuesKind } from './source.ts';
-import { type Edits, isUnder, pathFrom } from './working-tree.ts';
+import { possibleSharer } from './sharing.ts';
+import { inputsOf, type ReleaseSource, valuesKind } from './source.ts';
+import { variableAt } from './variables.ts';
+import { hasPart } from './words.ts';
+import { type Edits, isUnder, pathFrom, readableText } from './working-tree.ts';
 import { amountPath, containerLists, ownerPath } from './workload.ts';
-import { editableDocuments, lineEndOf, withoutAliasesOf } from './yaml-edit.ts';
+import { editableDocuments, lineEndOf, withoutAliasesOf, type YamlDocument } from './yaml-edit.ts';
 
-export interface Search {
+export interface Search extends Target {
   readonly renderer: Renderer;
   readonly state: State;
   readonly scope: string;
-  /** As rendered in `state`. */
-  readonly place: Place;
-  readonly goal: Goal;
-  /** Hears of a generated file that has the amount. */
-  readonly onGenerated: (file: string) => void;
+  /** Those that decide the amount. */
+  readonly literals: readonly Literal[];
+  /** Hears why a file that would do can't be edited. */
+  readonly onRefused: (reason: string) => void;
 }
 
-/** A different, unusual amount for each suspect. One rendering then shows which of them arrives. */
-const markerBytes = (index: number): number => (1_000_001 + 2 * index) * mebibyte;
+/** A value, and where to set it. */
+interface Setting {
+  readonly path: Path;
+  readonly value: unknown;
+}
+
+interface WrittenDocument {
+  readonly file: string;
+  readonly document: YamlDocument;
+  /** Its name, before a prefix or suffix is added. */
+  readonly written: string;
+}
 
 export async function* candidatesFor(search: Search): AsyncGenerator<Edits> {
-  const { place, state } = search;
-  const { source } = place.chain[0];
-  const deciding = await decidingLiterals(search);
-  for (const { file } of deciding) if (isGenerated(state.tree, file)) search.onGenerated(file);
-  const literals = deciding.filter(({ file }) => mayEdit(search, file));
-  if (source.type !== 'release') {
-    yield* replacements(search, literals);
-    yield* manifestEdits(search);
-    yield* aliasEdits(search, literals);
-    yield* workloadPatches(search);
-    return;
+  const { source } = search.place.chain[0];
+  for await (const edits of source.type === 'release' ? releaseEdits(search, source) : objectEdits(search)) {
+    const refusal = [...edits].map(([file, text]) => refusalOf(search, file, text)).find(Boolean);
+    if (refusal === undefined) yield edits;
+    else search.onRefused(refusal);
   }
-  // The defaults of a chart may have users that the repository doesn't show.
-  const defaults = source.chart.folder === undefined ? [] : [pathFrom(source.chart.folder, 'values.yaml')];
-  const files = source.layers.flatMap((layer) => ('file' in layer ? layer.file : [])).reverse();
-  const isInChart = ({ file }: Literal): boolean =>
-    source.chart.folder !== undefined && isUnder(file, source.chart.folder) && !files.includes(file);
-  const own = literals.filter((one) => !isInChart(one));
-  yield* replacements(search, own);
-  if (files.length === 0) yield* replacements(search, literals.filter(isInChart));
-  const paths = await valuePaths(search, source);
-  for (const path of paths) yield* valuesEdits(search, files, path);
-  if (files.length > 0) yield* replacements(search, literals.filter(isInChart));
-  const [declaration] = source.declaredBy ?? [];
-  const declared =
-    source.valuesPath === undefined ? [] : paths.map((path) => [...(source.valuesPath ?? []), ...path]);
-  for (const path of declared) yield* documentEdits(search, declaration, () => path);
-  for (const path of paths) yield* valuesEdits(search, defaults, path);
-  yield* aliasEdits(search, literals);
-  // A patch would replace a list or a text as a whole.
-  for (const path of declared.filter(
-    (keys) => keys[1] === 'values' && keys.every((key) => typeof key === 'string'),
-  ))
-    yield* overlayPatches(search, declaration, withValue({}, path, amountOf(search)));
 }
 
-function amountOf({ goal }: Search): string {
+function refusalOf({ state, place, scope }: Search, file: string, text: string): string | undefined {
+  if (!isUnder(file, place.editable)) return `${file} is outside ${place.editable}`;
+  if (!state.tree.has(file)) return undefined;
+  const locked = whyLocked(state.tree, file);
+  const releases = place.chain.flatMap(({ source }) => (source.type === 'release' ? source : []));
+  return (
+    locked ??
+    releases
+      .map((source) => {
+        const { chart, layers, needsNewVersion } = source;
+        if (needsNewVersion && (isUnder(file, chart.folder ?? '') || filesIn(layers).includes(file)))
+          return `Flux deploys ${file} only with a new version of the chart`;
+        const sharer = possibleSharer({ source, file, text }, state, scope);
+        return (
+          sharer &&
+          `${sharer} may share ${file}: pass the values file of this cluster to --write, or set review.release`
+        );
+      })
+      .find(Boolean)
+  );
+}
+
+function* objectEdits(search: Search): Generator<Edits> {
+  const { place, goal, literals } = search;
+  yield* variableEdits(search);
+  yield* replacements(search, literals);
+  yield* documentEdits(search, place.object, (document) => {
+    const owner = ownerPath(document, goal.change.container);
+    const path = isOperated(place.object) ? goal.path : owner && amountPath(owner, goal.change.field);
+    return path && { path, value: amountOf(search) };
+  });
+  yield* aliasEdits(search, literals);
+  yield* patches(search, place.object, patchBody(search));
+}
+
+async function* releaseEdits(search: Search, source: ReleaseSource): AsyncGenerator<Edits> {
+  const { literals } = search;
+  const { folder } = source.chart;
+  // The defaults of a chart may have users that the repository doesn't show.
+  const defaults = folder === undefined ? [] : [pathFrom(folder, 'values.yaml')];
+  const files = filesIn(source.layers).reverse();
+  const inChart = literals.filter(
+    ({ file }) => folder !== undefined && isUnder(file, folder) && !files.includes(file),
+  );
+  yield* variableEdits(search);
+  yield* replacements(
+    search,
+    literals.filter((one) => !inChart.includes(one)),
+  );
+  if (files.length === 0) yield* replacements(search, inChart);
+  const settings = (await valuePaths(search, source)).flatMap((path) => settingsAt(search, path));
+  for (const setting of settings) yield* valuesEdits(search, files, setting);
+  yield* replacements(search, inChart);
+  const [declaration] = source.declaredBy ?? [];
+  const { valuesPath } = source;
+  const declared =
+    valuesPath === undefined
+      ? []
+      : settings.map(({ path, value }) => ({ path: [...valuesPath, ...path], value }));
+  for (const setting of declared) yield* documentEdits(search, declaration, () => setting);
+  for (const setting of settings) yield* valuesEdits(search, defaults, setting);
+  yield* aliasEdits(search, literals);
+  for (const { path, value } of declared.filter((one) => one.path[1] === 'values' && hasOnlyKeys(one.path)))
+    yield* patches(search, declaration, withValue({}, path, value));
+}
+
+/** A patch of a custom resource would replace a list as a whole. */
+function hasOnlyKeys(path: Path): boolean {
+  return path.every((key) => typeof key === 'string');
+}
+
+function amountOf({ goal }: Pick<Search, 'goal'>): string {
   return memoryList(goal.change.toBytes).memory;
 }
 
-function mayEdit({ state, place }: Search, file: string): boolean {
-  const { tree } = state;
-  return isUnder(file, place.editable) && tree.has(file) && !isGenerated(tree, file);
+/** The amount alone, or else with all rendered resources: some charts drop a preset as soon as one of them is set. */
+function settingsAt(search: Search, path: Path): Setting[] {
+  const { place, goal } = search;
+  const alone = { path, value: amountOf(search) };
+  const own = goal.path.slice(-2);
+  if (at(place.object, 'kind') === valuesKind || path.slice(-2).join() !== own.join()) return [alone];
+  const all = withValue(at(place.object, ...goal.path.slice(0, -2)), own, alone.value);
+  return [alone, { path: path.slice(0, -2), value: all }];
 }
 
 /** Those in the chosen folder first, and then patches before the bases that they change. */
@@ -82,41 +155,20 @@ function filesOf({ place, scope }: Search): string[] {
   return [...files.filter((file) => isUnder(file, scope)), ...files.filter((file) => !isUnder(file, scope))];
 }
 
-function amountIn(objects: readonly unknown[] | undefined, { place, goal }: Search): number | undefined {
-  const key = keyOf(place.object);
-  return bytesOf(
-    at(
-      objects?.find((one) => keyOf(one) === key),
-      ...goal.path,
-    ),
-  );
-}
-
-/** The literal that arrives in the rendering, or all with the amount if the markers don't show it. */
-async function decidingLiterals(search: Search): Promise<readonly Literal[]> {
-  const { renderer, state, place, goal } = search;
-  const bytes = bytesOf(at(place.object, ...goal.path));
-  if (bytes === undefined) return [];
-  const all = filesOf(search)
-    .filter((file) => !/\.(tgz|md)$/.test(file))
-    .flatMap((file) => literalsIn(file, readableText(state.tree, file), bytes));
-  if (all.length < 2) return all;
-  const marked = new Map<string, string>();
-  for (const [index, literal] of [...all.entries()].reverse()) {
-    const text = marked.get(literal.file) ?? state.tree.text(literal.file);
-    marked.set(literal.file, withAmount(text, literal, markerBytes(index)));
-  }
-  const own = { ...state, roots: place.chain.slice(-1) };
-  const { roots } = await renderAgain(renderer, own, state.tree.with(marked), new Set(marked.keys()));
-  const arrived = amountIn(chainsOf(roots).find(([{ id }]) => id === place.chain[0].id)?.[0].objects, search);
-  return arrived === bytes
-    ? []
-    : all.filter((_, index) => arrived === undefined || arrived === markerBytes(index));
-}
-
 function* replacements({ state, goal }: Search, literals: readonly Literal[]): Generator<Edits> {
   for (const literal of literals)
     yield new Map([[literal.file, withAmount(state.tree.text(literal.file), literal, goal.change.toBytes)]]);
+}
+
+/** Sets a Flux variable that has its default, in the Kustomization of this environment. */
+function* variableEdits(search: Search): Generator<Edits> {
+  const { source } = search.place.chain.find((one) => one.source.type === 'kustomize') ?? {};
+  if (source?.type !== 'kustomize' || !source.variables?.isOn) return;
+  for (const { file, start, isBare } of search.literals) {
+    const name = isBare ? undefined : variableAt(search.state.tree.text(file), start);
+    const setting = name && { path: ['spec', 'postBuild', 'substitute', name], value: amountOf(search) };
+    if (setting) yield* documentEdits(search, source.declaredBy?.[0], () => setting);
+  }
 }
 
 /** Changes an anchored amount, after its aliases got copies of the old one. */
@@ -127,46 +179,44 @@ function* aliasEdits({ state, goal }: Search, literals: readonly Literal[]): Gen
   }
 }
 
-function manifestEdits(search: Search): Generator<Edits> {
-  const { container, field } = search.goal.change;
-  return documentEdits(search, search.place.object, (document) => {
-    const owner = ownerPath(document, container);
-    return owner && amountPath(owner, field);
-  });
-}
-
-/** Sets the amount in each document that a rendered object may come from: its manifest, or a patch of it. */
+/** Sets a value in each document that a rendered object may come from: its manifest, or a patch of it. */
 function* documentEdits(
   search: Search,
   object: unknown,
-  pathIn: (document: unknown) => Path | undefined,
+  settingIn: (document: unknown) => Setting | undefined,
 ): Generator<Edits> {
   for (const { file, document } of documentsOf(search, object)) {
-    const path = mayEdit(search, file) ? pathIn(document.value) : undefined;
-    const text = path && document.set(path, amountOf(search));
+    const setting = settingIn(document.value);
+    const text = setting && document.set(setting.path, setting.value);
     if (text !== undefined) yield new Map([[file, text]]);
   }
 }
 
-/** A prefix or suffix may have been added to the name. */
-function* documentsOf(search: Search, object: unknown) {
+/** A prefix or suffix may have been added to the name, usually with a hyphen. */
+function documentsOf(search: Search, object: unknown): WrittenDocument[] {
   const [kind = '', name = ''] = [textAt(object, 'kind'), textAt(object, 'metadata', 'name')];
-  for (const file of filesOf(search)) {
+  const all = filesOf(search).flatMap((file) => {
     const text = readableText(search.state.tree, file);
-    const names = [...text.matchAll(/\bname"?: *(?:&\S+ )?["']?([\w.-]+)/g)];
-    if (!text.includes(kind) || !names.some(([, written = '']) => name.includes(written))) continue;
-    for (const document of editableDocuments(text)) {
+    const names = text.includes(kind) ? text.matchAll(/\bname"?: *(?:&\S+ )?["']?([\w.-]+)/g) : [];
+    if (![...names].some(([, written = '']) => name.includes(written))) return [];
+    return editableDocuments(text).flatMap((document) => {
       const written = textAt(document.value, 'metadata', 'name');
-      if (at(document.value, 'kind') === kind && written && name.includes(written))
-        yield { file, document, written };
-    }
-  }
+      return at(document.value, 'kind') === kind && written && name.includes(written)
+        ? { file, document, written }
+        : [];
+    });
+  });
+  const whole = all.filter(({ written }) => hasPart(name, written));
+  return whole.length > 0 ? whole : all;
 }
 
-function* valuesEdits(search: Search, files: readonly string[], path: Path): Generator<Edits> {
-  const { tree } = search.state;
-  for (const file of files.map((one) => tree.real(one)).filter((one) => mayEdit(search, one))) {
-    const text = editableDocuments(tree.text(file)).at(-1)?.set(path, amountOf(search));
+function* valuesEdits(
+  { state: { tree } }: Search,
+  files: readonly string[],
+  { path, value }: Setting,
+): Generator<Edits> {
+  for (const file of files.filter((one) => tree.has(one)).map((one) => tree.real(one))) {
+    const text = editableDocuments(tree.text(file)).at(-1)?.set(path, value);
     if (text !== undefined) yield new Map([[file, text]]);
   }
 }
@@ -199,53 +249,100 @@ async function valuePaths(search: Search, source: ReleaseSource): Promise<readon
       values,
     );
     const probe = { ...source, layers: [...source.layers, { text: JSON.stringify(marked) }] };
-    const arrived = amountIn((await renderer.render(probe, state.tree)).objects, search);
+    const { objects } = await renderer.render(probe, state.tree);
+    const arrived = bytesOf(
+      at(
+        objects.find((one) => keyOf(one) === keyOf(place.object)),
+        ...goal.path,
+      ),
+    );
     const found = paths.filter((_, index) => arrived === markerBytes(index));
     if (found.length > 0) return found;
   }
   return [];
 }
 
-/** The patch lists every container, because kustomize moves those of a patch to the front. */
-function workloadPatches(search: Search): Generator<Edits> {
-  const { object } = search.place;
-  const pod = podSpecPath(textAt(object, 'kind') ?? '') ?? [];
-  const list = containerLists.find((key) => key === search.goal.path[pod.length]);
-  const names = list && listAt(object, ...pod, list).map((one) => ({ name: at(one, 'name') }));
-  const frame = list === undefined ? {} : withValue({}, [...pod, list], names);
-  return overlayPatches(search, object, withValue(frame, search.goal.path, amountOf(search)));
+/** With all amounts of the workload. It lists every container, because kustomize moves those of a patch to the front. */
+function patchBody({ place: { object, goals } }: Search): unknown {
+  const pod = podSpecPath(textAt(object, 'kind') ?? '');
+  const open = goals.filter((goal) => !isReached(object, goal));
+  if (pod === undefined && !open.every(({ path }) => hasOnlyKeys(path))) return undefined;
+  const lists =
+    pod === undefined
+      ? []
+      : containerLists
+          .filter((key) => open.some(({ path }) => path[pod.length] === key))
+          .map((key) => [...pod, key]);
+  const frame = lists.reduce<unknown>(
+    (body, path) =>
+      withValue(
+        body,
+        path,
+        listAt(object, ...path).map((one) => ({ name: at(one, 'name') })),
+      ),
+    {},
+  );
+  return open.reduce((body, goal) => withValue(body, goal.path, amountOf({ goal })), frame);
 }
 
-/** A new patch file, listed in a kustomization: first the outermost one in the chosen folder. */
-function* overlayPatches(search: Search, object: unknown, body: unknown): Generator<Edits> {
-  const { tree } = search.state;
-  const [kind = '', name = ''] = [textAt(object, 'kind'), textAt(object, 'metadata', 'name')];
+/** A new patch: in a kustomization of the chosen folder, in the object that deploys it, or in another kustomization. */
+function* patches(search: Search, object: unknown, body: unknown): Generator<Edits> {
   const owner = search.place.chain.find(({ source }) => source.type === 'kustomize');
-  const all = (owner?.inputs ?? []).filter((file) => kustomizationNames.includes(posix.basename(file)));
-  const chosen = all.filter((file) => isUnder(file, search.scope));
-  const names = new Set(
-    [
-      ...[...documentsOf(search, object)].map(({ written }) => written).filter((one) => one !== name),
-      name,
-    ].reverse(),
-  );
-  for (const file of (chosen.length > 0 ? chosen : all).filter((one) => mayEdit(search, one)).slice(0, 3)) {
-    const text = tree.text(file);
+  if (owner?.source.type !== 'kustomize' || !isMapping(body)) return;
+  const all = patchEntries(search, object, body);
+  const files = owner.inputs.filter((file) => kustomizationNames.includes(posix.basename(file)));
+  const chosen = files.filter((file) => isUnder(file, search.scope));
+  const { patchesPath, declaredBy } = owner.source;
+  yield* patchFiles(search, chosen, all);
+  for (const value of patchesPath === undefined ? [] : all.filter(({ target }) => target !== undefined))
+    yield* documentEdits(
+      search,
+      declaredBy?.[0],
+      (document) =>
+        patchesPath && {
+          path: [...patchesPath, listAt(document, ...patchesPath).length],
+          value,
+        },
+    );
+  if (chosen.length === 0) yield* patchFiles(search, files, all);
+}
+
+interface PatchEntry {
+  readonly target?: { readonly kind: string; readonly name: string };
+  readonly patch: string;
+}
+
+/** First without a target, which kustomize applies ten times faster. That needs the name and namespace of the manifest. */
+function patchEntries(search: Search, object: unknown, body: Mapping): PatchEntry[] {
+  const [kind = '', name = ''] = [textAt(object, 'kind'), textAt(object, 'metadata', 'name')];
+  const patchOf = (metadata: object): string =>
+    stringify({ apiVersion: at(object, 'apiVersion'), kind, metadata, ...body }, { compat: 'yaml-1.1' });
+  const documents = documentsOf(search, object).reverse();
+  const manifest = documents.find(({ written }) => written === name) ?? documents[0];
+  const namespace = textAt(manifest?.document.value, 'metadata', 'namespace');
+  const names = new Set([name, ...documents.map(({ written }) => written)]);
+  return [
+    ...(manifest === undefined ? [] : [{ patch: patchOf({ name: manifest.written, namespace }) }]),
+    ...[...names].map((one) => ({ target: { kind, name: one }, patch: patchOf({ name: one }) })),
+  ];
+}
+
+/** @param kustomizations outermost first. */
+function* patchFiles(
+  search: Search,
+  kustomizations: readonly string[],
+  entries: readonly PatchEntry[],
+): Generator<Edits> {
+  for (const file of kustomizations.slice(0, 3)) {
+    const text = search.state.tree.text(file);
     const [document] = editableDocuments(text);
-    const patchName = freeName(search, posix.dirname(file), `memory-${name.replaceAll(/[^\w.-]/g, '-')}`);
-    for (const target of names) {
-      const patch = {
-        apiVersion: at(object, 'apiVersion'),
-        kind,
-        metadata: { name: target },
-        ...(body as object),
-      };
-      const entry = { path: patchName, target: { kind, name: target } };
-      const listed = document?.set(['patches', listAt(document.value, 'patches').length], entry);
+    const stem = `memory-${entries.find(({ target }) => target)?.target?.name.replaceAll(/[^\w.-]/g, '-')}`;
+    const path = freeName(search, posix.dirname(file), stem);
+    for (const { target, patch } of entries) {
+      const listed = document?.set(['patches', listAt(document.value, 'patches').length], { path, target });
       if (listed === undefined) continue;
-      const patchText = stringify(patch, { compat: 'yaml-1.1' }).replaceAll('\n', lineEndOf(text));
       yield new Map([
-        [pathFrom(posix.dirname(file), patchName), patchText],
+        [pathFrom(posix.dirname(file), path), patch.replaceAll('\n', lineEndOf(text))],
         [file, listed],
       ]);
     }

@@ -44,9 +44,10 @@ export function listDownloadedCharts(folder: string): DownloadedChart[] {
 /** @throws RenderError if the chart or a dependency is not available */
 export function packChart(
   tree: WorkingTree,
-  chart: ReleaseSource['chart'],
+  { chart, dropsDefaults }: ReleaseSource,
   downloaded: readonly DownloadedChart[],
 ): PackedChart {
+  if (chart.name === '') throw new RenderError('its chart is unknown (see review.release)');
   const contents = new Map<string, string | Buffer>();
   const inputs: string[] = [];
   const subcharts = new Map<string, string>();
@@ -95,6 +96,7 @@ export function packChart(
     chart.folder === undefined
       ? addDownloaded(chart.name, chart.version, 'chart')
       : addLocal(chart.folder, 'chart', 0);
+  if (dropsDefaults) contents.set('chart/values.yaml', '');
   return { path, contents, inputs, subcharts };
 }
 

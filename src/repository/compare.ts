@@ -36,7 +36,7 @@ export function byId(roots: readonly Rendering[]): ReadonlyMap<string, Chain> {
   return new Map(chainsOf(roots).map((chain) => [chain[0].id, chain]));
 }
 
-function changedPaths(a: unknown, b: unknown, path: Path): Path[] {
+export function changedPaths(a: unknown, b: unknown, path: Path): Path[] {
   if (Object.is(a, b)) return [];
   if (Array.isArray(a) && Array.isArray(b) && a.length === b.length)
     return a.flatMap((item, index) => changedPaths(item, b[index], [...path, index]));

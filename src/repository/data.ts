@@ -60,11 +60,19 @@ export function descendants(value: unknown, path: Path = []): Leaf[] {
   ]);
 }
 
-/** A copy with one value set. */
+/** A copy with every text changed. */
+export function mapTexts(value: unknown, change: (text: string) => string): unknown {
+  if (typeof value === 'string') return change(value);
+  if (Array.isArray(value)) return value.map((item) => mapTexts(item, change));
+  if (!isMapping(value)) return value;
+  return Object.fromEntries(Object.entries(value).map(([key, inner]) => [key, mapTexts(inner, change)]));
+}
+
+/** A copy with one value set. An index after the end of a list appends. */
 export function withValue(base: unknown, [key, ...rest]: Path, value: unknown): unknown {
   if (key === undefined) return value;
   const inner = withValue(at(base, key), rest, value);
-  if (Array.isArray(base) && typeof key === 'number' && key < base.length) return base.with(key, inner);
+  if (typeof key === 'number') return listAt(base).toSpliced(key, 1, inner);
   return { ...(isMapping(base) && base), [key]: inner };
 }
 

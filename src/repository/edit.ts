@@ -1,13 +1,15 @@
 /** Gives workloads their new amounts in a copy of the repository: find the place, change a candidate, render, compare. */
-import { candidatesFor } from './candidates.ts';
+import type { StatedRelease } from '../config/release-settings.ts';
 import type { DownloadedChart } from './charts.ts';
+import { byId } from './compare.ts';
 import { renderRepository, type State } from './environments.ts';
-import { findPlace, type Goal, type Place, titleOf, type Unplaced } from './find.ts';
-import { repositoryLimits } from './limits.ts';
+import { findPlaces } from './find.ts';
+import { isReached, type Match, objectIn, type Place, type Target, titleOf, type Unplaced } from './place.ts';
+import { type Pointer, pointerSearch } from './pointers.ts';
 import type { Programs } from './programs.ts';
-import { isReached, tryEdits } from './proof.ts';
 import { Renderer } from './render.ts';
-import { chainsOf } from './source.ts';
+import { type Chain, chainsOf, inputsOf } from './source.ts';
+import { type Failure, runTrial } from './trials.ts';
 import type { OpenedTree, WorkingTree } from './working-tree.ts';
 import type { RunningWorkload } from './workload.ts';
 
@@ -18,6 +20,8 @@ export interface Outcome {
   readonly files: readonly string[];
   /** Why it is unproven or left. */
   readonly reason: string | undefined;
+  /** Where a workload that is left probably has its amount. */
+  readonly pointers: readonly Pointer[];
 }
 
 export interface EditedRepository {
@@ -28,9 +32,16 @@ export interface EditedRepository {
   readonly failures: readonly string[];
 }
 
+export interface Tools {
+  readonly programs: Programs;
+  readonly charts: readonly DownloadedChart[];
+  readonly releases: readonly StatedRelease[];
+}
+
 interface Progress {
   readonly state: State;
-  readonly place: Place;
+  readonly files: ReadonlyMap<RunningWorkload, readonly string[]>;
+  readonly failed: ReadonlyMap<RunningWorkload, Failure>;
 }
 
 /**
@@ -39,69 +50,88 @@ interface Progress {
  * @throws RepositoryError
  */
 export async function editRepository(
-  { tree, scope }: OpenedTree,
+  opened: OpenedTree,
   running: readonly RunningWorkload[],
-  tools: { readonly programs: Programs; readonly charts: readonly DownloadedChart[] },
+  { programs, charts, releases }: Tools,
 ): Promise<EditedRepository> {
-  const changing = running.filter(({ changes }) => changes.length > 0);
-  if (changing.length === 0) return { tree, outcomes: [], failures: [] };
-  const renderer = new Renderer(tools.programs, tools.charts);
-  let state = await renderRepository(renderer, tree, scope);
-  const outcomes: Outcome[] = [];
-  for (const wanted of changing) {
-    tools.programs.requireTime();
-    const place = findPlace(wanted, running, state, scope);
-    let result: Progress | Unplaced = 'reason' in place ? place : { state, place };
-    for (const goal of 'reason' in place ? [] : place.goals)
-      if (!('reason' in result)) result = await reach(goal, result, renderer, scope);
-    outcomes.push(outcomeOf(wanted, state, result));
-    if ('state' in result) state = result.state;
-  }
-  const failures = chainsOf(state.roots)
+  const { tree, scope } = opened;
+  if (running.every(({ changes }) => changes.length === 0)) return { tree, outcomes: [], failures: [] };
+  const renderer = new Renderer(programs, charts);
+  const first = await renderRepository(renderer, opened, releases);
+  const found = findPlaces(running, first, scope);
+  const places = new Map(
+    [...found].flatMap(([wanted, place]) => ('chain' in place ? [[wanted, place]] : [])),
+  );
+  const { state, files, failed } = await reachWholly(places, first, renderer, scope);
+  const pointersTo = pointerSearch(first, scope);
+  const outcomes = [...found].map(([wanted, place]): Outcome => {
+    programs.requireTime();
+    const failure = failed.get(wanted);
+    if (failure === undefined && 'chain' in place) return success(wanted, place, files.get(wanted) ?? []);
+    const { reason, inputs }: Unplaced =
+      'chain' in place ? { reason: failure?.reason, inputs: inputsOf(place.chain) } : place;
+    const pointers = pointersTo(wanted, { inputs, literals: failure?.literals ?? [] });
+    const cause = reason ?? (pointers.length > 0 ? 'no rendering has a workload of this name' : undefined);
+    return { wanted, status: cause === undefined ? 'absent' : 'left', files: [], reason: cause, pointers };
+  });
+  const failures = chainsOf(first.roots)
     .filter(([{ failure, objects }]) => failure !== undefined && objects.length === 0)
     .map((chain) => `${titleOf(chain)}, because ${chain[0].failure}`);
   return { tree: state.tree, outcomes, failures: [...new Set(failures)] };
 }
 
-async function reach(
-  goal: Goal,
-  progress: Progress,
-  renderer: Renderer,
-  scope: string,
-): Promise<Progress | Unplaced> {
-  const { state, place } = progress;
-  if (isReached(place, goal)) return progress;
-  let reason: string | undefined;
-  const onGenerated = (file: string): void => {
-    reason = `${file} is generated: change its source`;
-  };
-  let attempts = 0;
-  for await (const edits of candidatesFor({ renderer, state, scope, place, goal, onGenerated })) {
-    const verdict = await tryEdits(renderer, state, { place, goal, edits });
-    if ('state' in verdict) return verdict;
-    if (verdict.sideEffect !== undefined)
-      reason ??= `an edit of ${[...edits.keys()].at(-1)} would also change ${verdict.sideEffect}`;
-    if (++attempts === repositoryLimits.attempts) break;
-  }
-  const { field, container = 'the pod' } = goal.change;
-  return {
-    reason:
-      reason ?? `no editable value of ${titleOf(place.chain)} sets the ${field.slice(0, -1)} of ${container}`,
-  };
+function success(wanted: RunningWorkload, { doubt }: Place, files: readonly string[]): Outcome {
+  if (files.length === 0) return { wanted, status: 'present', files, reason: undefined, pointers: [] };
+  return { wanted, status: doubt === undefined ? 'proven' : 'unproven', files, reason: doubt, pointers: [] };
 }
 
-function outcomeOf(wanted: RunningWorkload, before: State, result: Progress | Unplaced): Outcome {
-  if ('reason' in result)
-    return {
-      wanted,
-      status: result.isAbsent ? 'absent' : 'left',
-      files: [],
-      reason: result.isAbsent ? undefined : result.reason,
-    };
-  const files = [...result.state.tree.edits].flatMap(([file, text]) =>
-    before.tree.edits.get(file) === text ? [] : file,
+/** Starts again without the workloads that got only a part of their changes. */
+async function reachWholly(
+  places: ReadonlyMap<RunningWorkload, Place>,
+  first: State,
+  renderer: Renderer,
+  scope: string,
+): Promise<Progress> {
+  const progress = await reach(places, first, renderer, scope);
+  const { files, failed } = progress;
+  if (![...failed.keys()].some((wanted) => files.has(wanted))) return progress;
+  const rest = await reachWholly(
+    new Map([...places].filter(([wanted]) => !failed.has(wanted))),
+    first,
+    renderer,
+    scope,
   );
-  if (files.length === 0) return { wanted, status: 'present', files, reason: undefined };
-  const reason = result.place.chain.map(({ failure, source }) => failure ?? source.doubt).find(Boolean);
-  return { wanted, status: reason === undefined ? 'proven' : 'unproven', files, reason };
+  return { ...rest, failed: new Map([...failed, ...rest.failed]) };
+}
+
+/** Each trial has the next amount of every workload. */
+async function reach(
+  places: ReadonlyMap<RunningWorkload, Place>,
+  first: State,
+  renderer: Renderer,
+  scope: string,
+): Promise<Progress> {
+  const files = new Map<RunningWorkload, readonly string[]>();
+  const failed = new Map<RunningWorkload, Failure>();
+  for (let state = first; ; ) {
+    const chains = byId(state.roots);
+    const targets = new Map<Target, RunningWorkload>();
+    for (const [wanted, found] of places) {
+      const place = { ...found, ...moved(found, chains), twin: found.twin && moved(found.twin, chains) };
+      const goal = place.goals.find((one) => !isReached(place.object, one));
+      if (goal !== undefined && !failed.has(wanted)) targets.set({ place, goal }, wanted);
+    }
+    if (targets.size === 0) return { state, files, failed };
+    const trial = await runTrial(renderer, state, [...targets.keys()], scope);
+    for (const [target, wanted] of targets) {
+      const [edited, failure] = [trial.reached.get(target), trial.failed.get(target)];
+      if (edited !== undefined) files.set(wanted, [...new Set([...(files.get(wanted) ?? []), ...edited])]);
+      if (failure !== undefined) failed.set(wanted, failure);
+    }
+    state = trial.state;
+  }
+}
+
+function moved(match: Match, chains: ReadonlyMap<string, Chain>): Match {
+  return { chain: chains.get(match.chain[0].id) ?? match.chain, object: objectIn(chains, match) };
 }

@@ -2,124 +2,164 @@
 import { isDeepStrictEqual } from 'node:util';
 import { enumerate } from '../advice/wording.ts';
 import { formatMebibytes } from '../foundation/byte-text.ts';
-import { at, keyOf, type Path, textAt } from './data.ts';
-import { readableText, type State } from './environments.ts';
-import { matchValues, releaseNameLength } from './matching-values.ts';
-import { type Chain, chainsOf, inputsOf, type Source, unknownRelease, valuesKind } from './source.ts';
-import { isUnder } from './working-tree.ts';
+import { groupBy, valueAt } from '../foundation/maps.ts';
+import { at, keyOf, textAt } from './data.ts';
+import { doubtOf, undeclaredDoubt, unexplainedAmount } from './doubts.ts';
+import type { State } from './environments.ts';
 import {
-  type AmountChange,
-  amountPath,
-  effectiveBytes,
-  ownerPath,
-  type RunningWorkload,
-} from './workload.ts';
+  hasAnAmountOf,
+  isOperated,
+  matchValues,
+  releaseNameLength,
+  resourceNameLength,
+} from './matching-values.ts';
+import { type Goal, type Match, type Place, titleOf, type Unplaced } from './place.ts';
+import { type Chain, chainsOf, inputsOf, type Source, unknownRelease, valuesKind } from './source.ts';
+import { hasPart } from './words.ts';
+import { isUnder, readableText } from './working-tree.ts';
+import { amountPath, effectiveBytes, ownerPath, type RunningWorkload } from './workload.ts';
 
-/** One amount of a rendered object, and what it should become. */
-export interface Goal {
-  readonly change: AmountChange;
-  readonly path: Path;
+/** The renderings that a search covers. */
+interface Area {
+  readonly chains: readonly Chain[];
+  readonly matchesOf: (wanted: RunningWorkload) => readonly Match[];
 }
 
-export interface Place {
-  readonly chain: Chain;
-  readonly object: unknown;
+interface Found extends Match {
   readonly goals: readonly Goal[];
-  /** The same deployment, seen through a kustomization that includes the chosen one. */
-  readonly twin?: Chain | undefined;
-  /** Only files in this folder may change. */
-  readonly editable: string;
 }
 
-export interface Unplaced {
-  readonly reason: string;
-  /** Nothing in the folder resembles the workload. */
-  readonly isAbsent?: true;
-}
-
-interface Match {
-  readonly chain: Chain;
-  readonly object: unknown;
-}
-
-export function findPlace(
-  wanted: RunningWorkload,
+/** For each workload that changes. */
+export function findPlaces(
   running: readonly RunningWorkload[],
   state: State,
   scope: string,
-): Place | Unplaced {
+): ReadonlyMap<RunningWorkload, Place | Unplaced> {
   const all = chainsOf(state.roots);
-  const chosen = all.filter((chain) =>
-    chain.some(({ source }) => source.homes.some((home) => isUnder(home, scope))),
+  const chosen = areaOf(
+    all.filter((chain) => chain.some(({ source }) => source.homes.some((home) => isUnder(home, scope)))),
   );
-  const found = findAmong(chosen, wanted, running, state);
-  if ('chain' in found) return { ...found, editable: '.', twin: twinOf(found, wanted, all) };
-  if (!found.isAbsent) return found;
   // The folder may be a part of something larger, such as one application of a cluster.
-  const around = all.filter((chain) => inputsOf(chain).some((file) => isUnder(file, scope)));
-  const outer = findAmong(around, wanted, running, state);
-  return 'chain' in outer ? { ...outer, editable: scope } : outer;
+  const around = areaOf(all.filter((chain) => inputsOf(chain).some((file) => isUnder(file, scope))));
+  const including = new Map<string, Area>();
+  const includingArea = (file: string): Area =>
+    valueAt(including, file, () =>
+      areaOf(all.filter((chain) => chain.at(-1)?.inputs[0] !== file && inputsOf(chain).includes(file))),
+    );
+
+  const placeOf = (wanted: RunningWorkload): Place | Unplaced => {
+    const inner = findAmong(chosen, wanted, running, state);
+    const isOuter = 'reason' in inner && inner.reason === undefined;
+    const found = isOuter ? findAmong(around, wanted, running, state) : inner;
+    if ('reason' in found) return found;
+    const root = found.chain.at(-1) ?? found.chain[0];
+    const outer =
+      root.source.type === 'kustomize' ? includingArea(root.inputs[0] ?? '').matchesOf(wanted) : [];
+    const twin = twinAmong(outer, found);
+    const rival = outer.find(
+      (one) => one !== twin && (isIndirect(one, wanted) || hasAmounts(one, wanted, false)),
+    );
+    const doubt =
+      doubtOf(found) ??
+      (rival && `the cluster may be rendered from ${titleOf(rival.chain)}`) ??
+      undeclaredDoubt(found, state, scope);
+    const unexplained = unexplainedAmount(found, found.goals, wanted);
+    const obstacle = obstacleOf(found, state) ?? (doubt && unexplained && `${unexplained}, and ${doubt}`);
+    if (obstacle !== undefined) return { reason: obstacle, inputs: inputsOf(found.chain) };
+    return { ...found, editable: isOuter ? scope : '.', twin, doubt: doubt ?? unexplained };
+  };
+  return new Map(
+    running.filter(({ changes }) => changes.length > 0).map((wanted) => [wanted, placeOf(wanted)]),
+  );
 }
 
-export function titleOf([first, ...parents]: Chain): string {
-  const outer = first.source.type === 'release' ? parents[0] : parents.at(-1);
-  return outer === undefined ? first.source.title : `${first.source.title} (${outer.source.title})`;
+function obstacleOf({ chain }: Match, { tree }: State): string | undefined {
+  const [{ source, failure }] = chain;
+  const patches = source.type === 'release' && failure !== undefined ? (source.patches ?? []) : [];
+  if (patches.some((one) => /memory|resources/.test('file' in one ? readableText(tree, one.file) : one.text)))
+    return `patches may override the values of ${titleOf(chain)}, and ${failure}`;
+  return chain.map((link) => link.source.obstacle).find(Boolean);
 }
 
 function findAmong(
-  chains: readonly Chain[],
+  { chains, matchesOf }: Area,
   wanted: RunningWorkload,
   running: readonly RunningWorkload[],
   state: State,
-): Omit<Place, 'editable'> | Unplaced {
-  const matches = matchesIn(chains, wanted);
+): Found | Unplaced {
+  const matches = matchesOf(wanted);
   const certain = matches.filter(({ chain }) => !chain.some(({ source }) => source.isGuess));
   const candidates = certain.length > 0 ? certain : matches;
+  const left = (reason: string | undefined, related = candidates.map(({ chain }) => chain)): Unplaced => ({
+    reason,
+    inputs: related.flatMap(inputsOf),
+  });
   const blocked = chains.find((chain) => mayDeploy(chain, wanted, state));
   if (blocked !== undefined)
-    return {
-      reason: `${titleOf(blocked)} may deploy it, but can't be rendered, because ${blocked[0].failure}`,
-    };
-  if (candidates.length === 0) return { reason: 'not found', isAbsent: true };
+    return left(`${titleOf(blocked)} may deploy it, but can't be rendered, because ${blocked[0].failure}`, [
+      blocked,
+    ]);
+  if (candidates.length === 0) return left(undefined);
   const fitting = candidates.filter(
-    (one) => isValues(one) || hasAmounts(one, wanted, candidates.length === 1),
+    (one) => isIndirect(one, wanted) || hasAmounts(one, wanted, candidates.length === 1),
   );
   const [match, second] = fitting;
-  if (match === undefined) return { reason: driftText(candidates, wanted) };
+  if (
+    match === undefined &&
+    certain.length === 0 &&
+    candidates.every(({ chain }) => chain[0].source.type === 'release')
+  )
+    return left('no single values file gives it the running amounts: list its files in review.release', []);
+  if (match === undefined) return left(driftText(candidates, wanted));
   if (second !== undefined) {
     const titles = enumerate(fitting.map(({ chain }) => titleOf(chain)));
-    return { reason: `${titles} all deploy it: pass the folder or values file of this cluster to --write` };
+    return left(`${titles} all deploy it: pass the folder or values file of this cluster to --write`);
   }
-  if (isValues(match)) {
-    const siblings = running.filter((other) =>
-      matchesIn(chains, other).some(({ object }) => object === match.object),
-    );
+  const siblings = running.filter((other) => matchesOf(other).some(({ object }) => object === match.object));
+  if (isIndirect(match, wanted)) {
     const goals = matchValues(match.object, wanted, siblings);
-    return typeof goals === 'string'
-      ? { reason: `${titleOf(match.chain)} ${goals}, and ${match.chain[0].failure}` }
-      : { ...match, goals };
+    if (typeof goals !== 'string') return { ...match, goals };
+    const subject = isValues(match) ? titleOf(match.chain) : keyOf(match.object);
+    return left(`${subject} ${goals}${isValues(match) ? `, and ${match.chain[0].failure}` : ''}`);
   }
-  const rival = running.find(
+  const rival = siblings.find(
     (one) => one !== wanted && isManifestOf(match, one) && hasAmounts(match, one, true),
   );
-  if (rival !== undefined) {
-    const { namespace, name } = rival.workload;
-    return { reason: `${titleOf(match.chain)} may also deploy ${namespace}/${name}` };
-  }
-  return { ...match, goals: goalsOf(match, wanted) };
+  if (rival === undefined) return { ...match, goals: goalsOf(match, wanted) };
+  return left(`${titleOf(match.chain)} may also deploy ${rival.workload.namespace}/${rival.workload.name}`);
 }
 
-/** Manifests of the workload, and the releases with an unavailable chart whose name fits it best. */
-function matchesIn(chains: readonly Chain[], wanted: RunningWorkload): Match[] {
+function areaOf(chains: readonly Chain[]): Area {
   const all = chains.flatMap((chain) => chain[0].objects.map((object) => ({ chain, object })));
-  const manifests = all.filter((one) => isManifestOf(one, wanted));
-  if (manifests.some(({ chain }) => chain[0].source.type !== 'release' && !chain[0].source.isGuess))
-    return manifests;
-  const lengthOf = ({ chain: [{ source }], object }: Match): number =>
-    source.type === 'release' ? releaseNameLength(source, object, wanted.workload.name) : 0;
-  const releases = all.filter((one) => isValues(one) && isInNamespace(one, wanted) && lengthOf(one) > 0);
-  const longest = Math.max(...[...releases, ...manifests].map(lengthOf));
-  return [...manifests, ...releases.filter((one) => lengthOf(one) === longest)];
+  const byKind = groupBy(all, ({ object }) => textAt(object, 'kind') ?? '');
+  const operated = all.filter(({ object }) => isOperated(object));
+  const known = new Map<RunningWorkload, readonly Match[]>();
+
+  /** Manifests of the workload, and the releases without a chart or the custom resources whose name fits it best. */
+  const search = (wanted: RunningWorkload): readonly Match[] => {
+    const { kind, name } = wanted.workload;
+    const manifests = (byKind.get(kind) ?? []).filter((one) => isManifestOf(one, wanted));
+    if (manifests.some(({ chain: [{ source }] }) => source.type !== 'release' && !source.isGuess))
+      return manifests;
+    const lengthOf = ({ chain: [{ source }], object }: Match): number => {
+      if (at(object, 'kind') !== valuesKind && textAt(object, 'apiVersion')?.includes('.'))
+        return resourceNameLength(object, name);
+      return source.type === 'release' ? releaseNameLength(source, object, name) : 0;
+    };
+    const resources =
+      manifests.length > 0 ? [] : operated.filter(({ object }) => hasAnAmountOf(object, wanted));
+    const others = [...(byKind.get(valuesKind) ?? []), ...resources].filter(
+      (one) => isInNamespace(one, wanted) && lengthOf(one) > 0,
+    );
+    const longest = Math.max(...[...others, ...manifests].map(lengthOf));
+    return [...manifests, ...others.filter((one) => lengthOf(one) === longest)];
+  };
+  return { chains, matchesOf: (wanted) => valueAt(known, wanted, () => search(wanted)) };
+}
+
+/** True if a chart or an operator that is not available makes the workload from the object. */
+function isIndirect(match: Match, wanted: RunningWorkload): boolean {
+  return !isManifestOf(match, wanted);
 }
 
 function isValues({ object }: Match): boolean {
@@ -128,7 +168,10 @@ function isValues({ object }: Match): boolean {
 
 function isInNamespace({ chain, object }: Match, { workload }: RunningWorkload): boolean {
   const namespace = textAt(object, 'metadata', 'namespace') ?? chain[0].source.namespace;
-  return [undefined, unknownRelease.namespace, workload.namespace].includes(namespace);
+  return (
+    [undefined, unknownRelease.namespace, workload.namespace].includes(namespace) ||
+    namespace?.includes('${') === true
+  );
 }
 
 function isManifestOf(match: Match, wanted: RunningWorkload): boolean {
@@ -223,21 +266,14 @@ function mayDeploy(
   return inputs.some((file) => {
     const text = readableText(tree, file);
     const names = kind.test(text)
-      ? [...text.matchAll(/^(?: {1,4}|metadata: *\{ *)name: *(?:&\S+ )?["']?([\w.-]+)/gm)]
+      ? [...text.matchAll(/^(?:[ \t]{1,4}|metadata: *\{ *)name: *(?:&\S+ )?["']?([\w.-]+)/gm)]
       : [];
-    return names.some(([, name]) => `-${workload.name}-`.includes(`-${name}-`));
+    return names.some(([, name = '']) => hasPart(workload.name, name));
   });
 }
 
-function twinOf({ chain, object }: Match, wanted: RunningWorkload, all: readonly Chain[]): Chain | undefined {
-  const root = chain.at(-1);
-  if (root?.source.type !== 'kustomize') return undefined;
-  const including = all.filter(
-    (other) => other.at(-1) !== root && inputsOf(other).includes(root.inputs[0] ?? ''),
-  );
-  const [twin, second] = matchesIn(including, wanted);
+/** @param outer the workload in the kustomizations that include the one that was found. */
+function twinAmong([twin, second]: readonly Match[], { object }: Match): Match | undefined {
   const isSame = twin !== undefined && isDeepStrictEqual(at(twin.object, 'spec'), at(object, 'spec'));
-  return isSame && second === undefined && keyOf(twin.object).endsWith(keyOf(object))
-    ? twin.chain
-    : undefined;
+  return isSame && second === undefined && keyOf(twin.object).endsWith(keyOf(object)) ? twin : undefined;
 }

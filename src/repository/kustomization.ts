@@ -106,8 +106,14 @@ export function isComponent({ content }: Kustomization): boolean {
 }
 
 export function hasPatches({ content }: Kustomization): boolean {
-  const fields = ['patches', 'patchesStrategicMerge', 'patchesJson6902', 'replacements'];
+  const fields = ['patches', 'components', 'patchesStrategicMerge', 'patchesJson6902', 'replacements'];
   return (
     fields.some((field) => listAt(content, field).length > 0) || textsAt(content, 'transformers').length > 0
   );
+}
+
+/** The fields of a Flux Kustomization or an Application that can change a name or an amount. */
+export function overlayOf(options: unknown): Mapping {
+  const keys = ['namePrefix', 'nameSuffix', 'patches', 'components'];
+  return Object.fromEntries(keys.filter((key) => at(options, key)).map((key) => [key, at(options, key)]));
 }

@@ -5,6 +5,10 @@ import { EvictrankError } from '../foundation/errors.ts';
 export const repositoryLimits = {
   files: 100_000,
   fileBytes: 16 * mebibyte,
+  /** Larger files are not searched for the amount of a workload that is left. */
+  searchedBytes: mebibyte,
+  /** Of one generator of an ApplicationSet. */
+  applications: 5000,
   /** Of all files that are read. */
   totalBytes: 256 * mebibyte,
   /** Of one run of a program. */

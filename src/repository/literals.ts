@@ -8,19 +8,25 @@ export interface Literal {
   readonly file: string;
   readonly start: number;
   readonly end: number;
+  readonly bytes: number;
   /** A number of MiB, to which a template adds the unit. */
   readonly isBare: boolean;
 }
 
 const amount = /(?<![\w.])\d[\d.]{0,30}(?:[KMGT]i|[kMGTm]|[eE]\+?\d{1,2})?(?![\w.])/g;
 
-export function literalsIn(file: string, text: string, bytes: number): Literal[] {
+export function literalsIn(file: string, text: string): Literal[] {
   return [...text.matchAll(amount)].flatMap(({ 0: written, index: start }) => {
-    const isNumber = Number(written) * mebibyte === bytes;
-    if (!isNumber && bytesOf(written) !== bytes) return [];
-    const before = text.slice(text.lastIndexOf('\n', start) + 1, start);
-    if (/(^|\s)#/.test(before) || (isNumber && !/mem|ram|request|limit/i.test(before))) return [];
-    return { file, start, end: start + written.length, isBare: isNumber && bytes > 0 };
+    const isNumber = Number(written) < mebibyte;
+    const bytes = isNumber ? Number(written) * mebibyte : bytesOf(written);
+    const before =
+      text
+        .slice(Math.max(0, start - 300), start)
+        .split('\n')
+        .at(-1) ?? '';
+    if (bytes === undefined || /(^|\s)#|^\s*\/\//.test(before)) return [];
+    if (isNumber && !/mem|ram|request|limit/i.test(before)) return [];
+    return { file, start, end: start + written.length, bytes, isBare: isNumber && bytes > 0 };
   });
 }
 

@@ -1,8 +1,10 @@
-/** Without its chart, only the amount shows which value of a release is a request. */
+/** Without its chart or operator, only the amount shows which value of a release or custom resource is a request. */
 import { enumerate } from '../advice/wording.ts';
 import { formatMebibytes } from '../foundation/byte-text.ts';
-import { at, bytesOf, descendants, type Path, textAt } from './data.ts';
+import { at, bytesOf, descendants, type Leaf, type Path, textAt } from './data.ts';
+import { isDeclaration } from './declarations.ts';
 import type { ReleaseSource } from './source.ts';
+import { hasPart } from './words.ts';
 import type { AmountChange, RunningWorkload } from './workload.ts';
 
 export interface MatchedValue {
@@ -17,8 +19,38 @@ const otherWords =
 
 /** The length of the release's name if the workload is named after it, else 0. */
 export function releaseNameLength(source: ReleaseSource, values: unknown, workload: string): number {
-  const names = [source.name ?? source.chart.name, textAt(values, 'spec', 'fullnameOverride')];
+  const overrides = ['fullnameOverride', 'nameOverride'].map((key) => textAt(values, 'spec', key));
+  const own = source.name ?? source.chart.name;
+  const names = own === '' ? [...overrides, ...namesInPath(source.title)] : [own, overrides[0]];
   return Math.max(...names.map((name) => (name && `${workload}-`.startsWith(`${name}-`) ? name.length : 0)));
+}
+
+/** `shop` and `api` in `shop/api-values.yaml`. */
+function namesInPath(file: string): string[] {
+  return file.split(/[/.]|[-_]?values[-_]?/);
+}
+
+/** The length of a custom resource's name if the workload is named after it, with a point more for its kind. Else 0. */
+export function resourceNameLength(object: unknown, workload: string): number {
+  const name = textAt(object, 'metadata', 'name') ?? '';
+  if (!hasPart(workload, name)) return 0;
+  return name.length + Number(workload.includes(textAt(object, 'kind')?.toLowerCase() ?? '-'));
+}
+
+/** True for the resource of an operator with requests or limits for the pods that it makes. */
+export function isOperated(object: unknown): boolean {
+  if (!textAt(object, 'apiVersion')?.includes('.') || isDeclaration(object)) return false;
+  const isAmount = ({ path }: Leaf): boolean => /resources\.(requests|limits)\.memory$/i.test(path.join('.'));
+  return descendants(at(object, 'spec')).some(isAmount);
+}
+
+/** A namesake of another kind, such as the alerting of a database, usually has other amounts. */
+export function hasAnAmountOf(object: unknown, { containers, changes }: RunningWorkload): boolean {
+  const amounts = [
+    ...containers.map(({ requestBytes }) => requestBytes),
+    ...changes.map(({ toBytes }) => toBytes),
+  ];
+  return descendants(at(object, 'spec')).some(({ value }) => amounts.includes(bytesOf(value) ?? -1));
 }
 
 /**

@@ -1,40 +1,47 @@
-/** Accepts an edit only if the whole repository then renders as before, except for the intended amounts. */
+/** Accepts edits only if the whole repository then renders as before, except for the intended amounts. */
 import { isDeepStrictEqual } from 'node:util';
+import { groupBy } from '../foundation/maps.ts';
 import { byId, type Difference, differences } from './compare.ts';
 import { bytesOf, keyOf } from './data.ts';
 import { renderAgain, type State } from './environments.ts';
-import { type Goal, type Place, titleOf } from './find.ts';
+import { combined, type LineEdit } from './line-edits.ts';
+import { isReached, type Match, objectIn, type Target, titleOf } from './place.ts';
 import type { Renderer } from './render.ts';
-import type { Chain } from './source.ts';
-import type { Edits } from './working-tree.ts';
+import { type Chain, inputsOf } from './source.ts';
+import { wordsOf } from './words.ts';
 import { effectiveBytes } from './workload.ts';
 
-export type Verdict =
-  | { readonly state: State; readonly place: Place }
-  /** Undefined if the edit misses the amount. */
-  | { readonly sideEffect: string | undefined };
-
-export function isReached({ object }: Place, { path, change }: Goal): boolean {
-  return effectiveBytes(object, path) === change.toBytes;
+export interface Offer extends Target {
+  readonly edits: readonly LineEdit[];
 }
 
-export async function tryEdits(
+export interface Refusal {
+  /** The offers that are to blame, as far as the rendering shows it. */
+  readonly blamed: ReadonlyMap<Offer, Difference | undefined>;
+  /** Undefined if the only fault is that an amount is missed. */
+  readonly first: Difference | undefined;
+}
+
+/** Tries all offers in one rendering. */
+export async function tryOffers(
   renderer: Renderer,
   before: State,
-  { place, goal, edits }: { readonly place: Place; readonly goal: Goal; readonly edits: Edits },
-): Promise<Verdict> {
-  const changed = new Set(edits.keys());
-  const state = await renderAgain(renderer, before, before.tree.with(edits), changed);
+  offers: readonly Offer[],
+): Promise<State | Refusal> {
+  const edits = combined(
+    before.tree,
+    offers.flatMap((offer) => offer.edits),
+  );
+  const state = await renderAgain(renderer, before, edits);
   const chains = byId(state.roots);
-  const chain = chains.get(place.chain[0].id);
-  const object = chain?.[0].objects.find((one) => keyOf(one) === keyOf(place.object));
-  if (chain === undefined || !isReached({ ...place, object }, goal)) return { sideEffect: undefined };
-  const twin = place.twin && chains.get(place.twin[0].id);
-  const own = [place.chain, chain, place.twin, twin].filter((one) => one !== undefined);
-  let others = differences(before.roots, state.roots).filter((one) => !isIntended(one, place, own));
+  const missed = offers.filter(
+    (offer) => !matchesOf(offer).every((one) => isReached(objectIn(chains, one), offer.goal)),
+  );
+  const isIntended = intentionOf(offers, chains);
+  let others = differences(before.roots, state.roots).filter((one) => !isIntended(one));
   if (others.some((one) => one.chain[0].source.type === 'release' && one.chain[0].failure === undefined)) {
     // Charts can generate passwords and certificates, which differ in every rendering.
-    const repeated = await renderAgain(renderer.fresh(), state, before.tree, changed);
+    const repeated = await renderAgain(renderer.fresh(), state, edits, before.tree);
     const random = new Set(
       differences(before.roots, repeated.roots)
         .filter(({ object }) => object !== '')
@@ -42,39 +49,76 @@ export async function tryEdits(
     );
     others = others.filter((one) => !random.has(addressOf(one)));
   }
-  const [first] = others;
-  return first === undefined
-    ? { state, place: { ...place, chain, object, twin } }
-    : { sideEffect: describe(first, place) };
+  if (missed.length + others.length === 0) return state;
+  const blamed = new Map<Offer, Difference | undefined>();
+  for (const difference of others.toReversed())
+    for (const offer of causesOf(difference, offers)) blamed.set(offer, difference);
+  for (const offer of missed.filter((one) => hasNoEffect(one, chains))) blamed.set(offer, undefined);
+  return { blamed, first: missed.length > 0 ? undefined : others[0] };
 }
 
-function isIntended(
-  { chain, object, path, value }: Difference,
-  place: Place,
-  own: readonly Chain[],
-): boolean {
-  const [{ id, source }] = chain;
-  if (own.some(([first]) => first.id === id)) {
-    const isAmount = (goal: Goal): boolean =>
-      isDeepStrictEqual(goal.path, path) && bytesOf(value) === goal.change.toBytes;
-    return `/${object}`.endsWith(`/${keyOf(place.object)}`) && place.goals.some(isAmount);
-  }
-  // The defaults of a chart are no environment, if it is installed with other values.
-  if (source.type === 'release' && source.name === undefined && source.layers.length === 0) return true;
-  // Values pass through the objects that declare a release. Their effect shows in its rendering.
-  return own.some((links) =>
-    links.some(
-      (link, index) => links[index + 1]?.id === id && link.source.declaredBy?.map(keyOf).includes(object),
-    ),
+function matchesOf({ place }: Target): readonly Match[] {
+  return place.twin === undefined ? [place] : [place, place.twin];
+}
+
+/** An offer that misses its amount in another way may be the victim of another. */
+function hasNoEffect(offer: Offer, chains: ReadonlyMap<string, Chain>): boolean {
+  const { path } = offer.goal;
+  return matchesOf(offer).some((match) => {
+    const object = objectIn(chains, match);
+    return object !== undefined && effectiveBytes(object, path) === effectiveBytes(match.object, path);
+  });
+}
+
+function intentionOf(
+  offers: readonly Offer[],
+  chains: ReadonlyMap<string, Chain>,
+): (one: Difference) => boolean {
+  const own = offers.flatMap((offer) =>
+    matchesOf(offer).map((match) => ({ ...match, goals: offer.place.goals })),
   );
+  const amounts = groupBy(own, ({ chain, object }) => `${chain[0].id}\n${keyOf(object)}`);
+  // Values pass through the objects that declare a release. Their effect shows in its rendering.
+  const declarations = new Set(
+    own
+      .flatMap(({ chain }) => [chain, chains.get(chain[0].id) ?? chain])
+      .flatMap((links) =>
+        links.flatMap(({ source }, index) =>
+          (source.declaredBy ?? []).map((one) => `${links[index + 1]?.id}\n${keyOf(one)}`),
+        ),
+      ),
+  );
+  const rendered = new Set(own.map(({ chain }) => chain[0].id));
+  return ({ chain: [{ id, source }], object, path, value }) => {
+    const address = `${id}\n${object}`;
+    const goals = amounts.get(address)?.flatMap((one) => one.goals) ?? [];
+    if (goals.some((goal) => isDeepStrictEqual(goal.path, path) && bytesOf(value) === goal.change.toBytes))
+      return true;
+    // The defaults of a chart are no environment, if it is installed with other values.
+    const isDefaults = source.type === 'release' && source.isGuess === true && source.layers.length === 0;
+    return declarations.has(address) || (isDefaults && !rendered.has(id));
+  };
+}
+
+/** The offers that write this amount into a file of this rendering; of several, those with the most similar name. */
+function causesOf({ chain, object, value }: Difference, offers: readonly Offer[]): readonly Offer[] {
+  const [bytes, inputs, words] = [bytesOf(value), new Set(inputsOf(chain)), wordsOf(object)];
+  const possible = offers.filter(
+    ({ goal, edits }) => goal.change.toBytes === bytes && edits.some(({ file }) => inputs.has(file)),
+  );
+  const scores = possible.map(
+    ({ place }) => wordsOf(keyOf(place.object)).filter((word) => words.includes(word)).length,
+  );
+  const best = Math.max(...scores);
+  return possible.filter((_, index) => scores[index] === best);
 }
 
 function addressOf({ chain, object, path }: Difference): string {
   return JSON.stringify([chain[0].id, object, path]);
 }
 
-function describe({ chain, object, path }: Difference, place: Place): string {
-  const { id, failure } = chain[0];
-  if (id === place.chain[0].id) return `${path.join('.')} of ${object}`;
-  return failure === undefined ? titleOf(chain) : `${titleOf(chain)}, where ${failure}`;
+export function describe({ chain, object, path }: Difference, { place }: Target): string {
+  const { id, failure, objects } = chain[0];
+  if (id === place.chain[0].id && object !== '') return `${path.join('.')} of ${object}`;
+  return failure === undefined || objects.length > 0 ? titleOf(chain) : `${titleOf(chain)}, where ${failure}`;
 }

@@ -4,21 +4,13 @@ import { posix } from 'node:path';
 import pLimit from 'p-limit';
 import { valueAt } from '../foundation/maps.ts';
 import { type DownloadedChart, packChart } from './charts.ts';
-import {
-  at,
-  documentsIn,
-  isMapping,
-  listAt,
-  type Mapping,
-  merged,
-  textAt,
-  textsAt,
-  withValue,
-} from './data.ts';
-import { helmfileReleases, inflatedCharts } from './declarations.ts';
+import { at, documentsIn, keyOf, listAt, merged, textAt, textsAt, withValue } from './data.ts';
+import { declaredSources, inflatedCharts } from './declarations.ts';
+import { helmfileReleases } from './helmfile.ts';
 import { closureOf, hasPatches, kustomizationIn } from './kustomization.ts';
 import { RenderError } from './limits.ts';
 import { type Contents, type Programs, withCopies } from './programs.ts';
+import { filesIn } from './releases.ts';
 import {
   type KustomizeSource,
   type ManifestsSource,
@@ -26,9 +18,11 @@ import {
   type ReleaseSource,
   type Source,
   unknownRelease,
+  type ValuesLayer,
   valuesKind,
 } from './source.ts';
-import { pathFrom, type WorkingTree } from './working-tree.ts';
+import { openVariable, substituted } from './variables.ts';
+import { pathFrom, readableText, type WorkingTree } from './working-tree.ts';
 
 /** Holds the kustomization that Flux or Argo CD would generate. It exists only in copies. */
 const overlayFolder = '.evictrank';
@@ -59,15 +53,17 @@ export class Renderer {
         return {
           objects: source.type === 'release' ? valuesObject(source, tree) : [],
           failure: error.message,
+          sources: source.type === 'kustomize' ? foldersDeployedBy(inputs, tree) : [],
         };
       });
+      inputs.push(...(source.settingsFiles ?? []));
       return { ...output, inputs: inputs.filter((file) => tree.has(file)).map((file) => tree.real(file)) };
     });
   }
 
   /** The values of a chart and its subcharts, below those of the release. @throws RenderError */
   async allValues(source: ReleaseSource, tree: WorkingTree): Promise<unknown> {
-    const { path, contents, subcharts } = packChart(tree, source.chart, this.#downloaded);
+    const { path, contents, subcharts } = packChart(tree, source, this.#downloaded);
     const show = async (chart: string): Promise<unknown> =>
       (await this.#run('helm', ['show', 'values', `./${chart}`], contents))[0];
     let values: unknown = {};
@@ -87,9 +83,7 @@ export class Renderer {
     const parsed = files.map((file) => ({ file, objects: this.#parse(tree.text(file), file) }));
     return {
       objects: parsed.flatMap(({ objects }) => objects),
-      sources: parsed.flatMap(({ file, objects }) =>
-        objects.flatMap((one) => helmfileReleases(tree, file, one)),
-      ),
+      sources: parsed.flatMap(({ file, objects }) => helmfileReleases(tree, file, objects)),
     };
   }
 
@@ -104,12 +98,7 @@ export class Renderer {
     const inflating = kustomizations.filter(({ content }) => at(content, 'helmCharts') !== undefined);
     for (const { file, content } of inflating)
       contents.set(file, JSON.stringify({ resources: [], ...content, helmCharts: undefined }));
-    // As in Flux, files may be outside the folder. The closure has shown that they are in the repository.
-    const args = ['--load-restrictor=LoadRestrictionsNone', `./${folder}`];
-    const hasOnlyKubectl = !this.#programs.find('kustomize') && this.#programs.find('kubectl');
-    const objects = await (hasOnlyKubectl
-      ? this.#run('kubectl', ['kustomize', ...args], contents)
-      : this.#run('kustomize', ['build', ...args], contents));
+    const built = await this.#build(folder, contents);
     const { targetNamespace, variables } = source;
     const outer = {
       namespace:
@@ -118,23 +107,39 @@ export class Renderer {
         ? 'patches were not applied to the output of its chart'
         : undefined,
     };
+    const placed = built.map((one) =>
+      targetNamespace ? withValue(one, ['metadata', 'namespace'], targetNamespace) : one,
+    );
+    const objects = placed.map((one) => (variables ? substituted(one, variables) : one));
+    const doubts = placed.flatMap((one, index) => {
+      const name = variables && openVariable(one, variables);
+      return name === undefined
+        ? []
+        : [[keyOf(objects[index]), `the cluster may set the variable ${name}`] as const];
+    });
     return {
-      objects: objects
-        .map((one) => (targetNamespace ? withValue(one, ['metadata', 'namespace'], targetNamespace) : one))
-        .map((one) => (variables ? substituted(one, variables) : one)),
+      objects,
+      doubts: new Map(doubts),
       sources: inflating.flatMap((one) => inflatedCharts(tree, one, outer)),
     };
   }
 
+  #build(folder: string, contents: Contents): Promise<readonly unknown[]> {
+    // As in Flux, files may be outside the folder. The closure has shown that they are in the repository.
+    const args = ['--load-restrictor=LoadRestrictionsNone', `./${folder}`];
+    const hasOnlyKubectl = !this.#programs.find('kustomize') && this.#programs.find('kubectl');
+    return hasOnlyKubectl
+      ? this.#run('kubectl', ['kustomize', ...args], contents)
+      : this.#run('kustomize', ['build', ...args], contents);
+  }
+
   async #helm(source: ReleaseSource, tree: WorkingTree, inputs: string[]) {
-    const { chart, layers, parameters = [], name = unknownRelease.name, namespace } = source;
-    inputs.push(...layers.flatMap((layer) => ('file' in layer ? layer.file : [])).reverse());
+    const { chart, layers, parameters = [], patches = [], name = unknownRelease.name, namespace } = source;
+    inputs.push(...filesIn([...layers, ...patches]).reverse());
     if (chart.folder !== undefined) inputs.push(pathFrom(chart.folder, 'values.yaml'));
-    const packed = packChart(tree, chart, this.#downloaded);
+    const packed = packChart(tree, source, this.#downloaded);
     inputs.push(...packed.inputs);
-    const values = layers.map(
-      (layer, index) => [`${index}.yaml`, 'file' in layer ? tree.text(layer.file) : layer.text] as const,
-    );
+    const values = layers.map((layer, index) => [`${index}.yaml`, textOf(layer, tree)] as const);
     const args = [
       'template',
       // A schema can refer to addresses that helm would download.
@@ -144,7 +149,20 @@ export class Renderer {
       ...parameters.map((parameter) => `--set=${parameter}`),
       ...['--', name, `./${packed.path}`],
     ];
-    return { objects: await this.#run('helm', args, new Map([...packed.contents, ...values])) };
+    const objects = await this.#run('helm', args, new Map([...packed.contents, ...values]));
+    if (patches.length === 0) return { objects };
+    const entries = patches.map((one) => ({ patch: textOf(one, tree), target: one.target }));
+    const contents = new Map([
+      [
+        'all.yaml',
+        objects
+          .filter((one) => at(one, 'kind'))
+          .map((one) => JSON.stringify(one))
+          .join('\n---\n'),
+      ],
+      ['kustomization.yaml', JSON.stringify({ resources: ['all.yaml'], patches: entries })],
+    ]);
+    return { objects: await this.#build('.', contents) };
   }
 
   #run(program: string, args: readonly string[], contents: Contents): Promise<readonly unknown[]> {
@@ -191,18 +209,18 @@ function resourcesUnder(folder: string, tree: WorkingTree): string[] {
   return [...new Set(resources)];
 }
 
-/** Variables that are not in the repository stay as they are. */
-function substituted(value: unknown, variables: Mapping): unknown {
-  if (typeof value === 'string')
-    return value.replaceAll(
-      /\$\{(\w+)(?::?[-=][^}]*)?\}/g,
-      (all, name: string) => textAt(variables, name) ?? all,
+/** Without the kustomization that has these files, they still show which environments share a folder. */
+function foldersDeployedBy(files: readonly string[], tree: WorkingTree): Source[] {
+  const objects = files
+    .map((file) => readableText(tree, file))
+    .flatMap((text) =>
+      /kustomize\.toolkit\.fluxcd\.io|argoproj\.io/.test(text) ? (documentsIn(text) ?? []) : [],
     );
-  if (Array.isArray(value)) return value.map((item) => substituted(item, variables));
-  if (!isMapping(value)) return value;
-  return Object.fromEntries(
-    Object.entries(value).map(([key, inner]) => [key, substituted(inner, variables)]),
-  );
+  return declaredSources({ tree, objects: objects.filter((one) => at(one, 'kind') !== 'HelmRelease') });
+}
+
+function textOf(layer: ValuesLayer, tree: WorkingTree): string {
+  return 'file' in layer ? tree.text(layer.file) : layer.text;
 }
 
 /** Empty if a file of values can't be read. */
@@ -216,11 +234,15 @@ function valuesObject(source: ReleaseSource, tree: WorkingTree): unknown[] {
 }
 
 /** All values that the repository has for a release. @throws RenderError */
-function valuesOf({ chart, layers, parameters = [] }: ReleaseSource, tree: WorkingTree): unknown {
-  const defaults = chart.folder === undefined ? undefined : pathFrom(chart.folder, 'values.yaml');
+function valuesOf(
+  { chart, layers, parameters = [], dropsDefaults }: ReleaseSource,
+  tree: WorkingTree,
+): unknown {
+  const defaults =
+    chart.folder === undefined || dropsDefaults ? undefined : pathFrom(chart.folder, 'values.yaml');
   const all = defaults !== undefined && tree.has(defaults) ? [{ file: defaults }, ...layers] : layers;
   const values = all.reduce<unknown>((base, layer) => {
-    const documents = documentsIn('file' in layer ? tree.text(layer.file) : layer.text);
+    const documents = documentsIn(textOf(layer, tree));
     if (documents === undefined) throw new RenderError('its values are not valid YAML');
     return documents.reduce(merged, base);
   }, {});

@@ -1,5 +1,6 @@
 /** What can be rendered, and the result. */
 import type { Mapping, Path } from './data.ts';
+import type { WorkingTree } from './working-tree.ts';
 
 interface Common {
   /** For people. */
@@ -14,6 +15,10 @@ interface Common {
   readonly isGuess?: boolean;
   /** Why its rendering may differ from what is deployed. */
   readonly doubt?: string | undefined;
+  /** Why it must not be edited. It is rendered to show what other edits do to it. */
+  readonly obstacle?: string | undefined;
+  /** Files that describe it in addition to the objects. */
+  readonly settingsFiles?: readonly string[];
 }
 
 export interface ManifestsSource extends Common {
@@ -26,29 +31,56 @@ export interface KustomizeSource extends Common {
   readonly folder: string;
   /** Fields of a kustomization that Flux or Argo CD lays over the folder. */
   readonly overlay?: Mapping;
+  /** Where its declaration has patches, or could have them. */
+  readonly patchesPath?: Path | undefined;
   /** Replaces the namespace of every object. */
   readonly targetNamespace?: string | undefined;
-  /** Flux's `postBuild.substitute`. */
-  readonly variables?: Mapping | undefined;
+  readonly variables?: Variables;
+}
+
+/** Flux's `postBuild`. */
+export interface Variables {
+  readonly values: Mapping;
+  /** Flux substitutes only if a variable or a source of them is set. */
+  readonly isOn: boolean;
+  /** The cluster can't set others. */
+  readonly isComplete: boolean;
 }
 
 /** A file of the repository, or the values themselves as YAML. */
 export type ValuesLayer = { readonly file: string } | { readonly text: string };
 
+/** A patch of what helm prints, as kustomize applies it. */
+export type OutputPatch = ValuesLayer & { readonly target?: unknown };
+
 export interface ReleaseSource extends Common {
   readonly type: 'release';
   /** Undefined for a chart that nothing in the repository installs. */
   readonly name: string | undefined;
+  /** The name is empty if the chart is unknown. */
   readonly chart: { readonly name: string; readonly version?: string | undefined; readonly folder?: string };
   /** Later ones take precedence. */
   readonly layers: readonly ValuesLayer[];
   /** `name=value`, as for `helm --set`. */
   readonly parameters?: readonly string[];
   /** Where its declaration has values, or could have them. */
-  readonly valuesPath?: Path;
+  readonly valuesPath?: Path | undefined;
+  readonly patches?: readonly OutputPatch[];
+  /** The files replace the chart's `values.yaml`, as Flux's `valuesFiles` do. */
+  readonly dropsDefaults?: boolean;
+  /** Flux deploys a change of the chart or its values files only with a new version of the chart. */
+  readonly needsNewVersion?: boolean;
+  /** It is from the user's settings, which may omit other environments. */
+  readonly isStated?: boolean;
 }
 
 export type Source = ManifestsSource | KustomizeSource | ReleaseSource;
+
+export interface Surroundings {
+  readonly tree: WorkingTree;
+  /** The objects of the same rendering. */
+  readonly objects: readonly unknown[];
+}
 
 export interface Output {
   /** Real paths of the files that it depends on. */
@@ -56,6 +88,8 @@ export interface Output {
   readonly objects: readonly unknown[];
   /** Why it can't be rendered. A release then has its values as its only object. */
   readonly failure?: string | undefined;
+  /** Why single objects may be deployed differently, by their key. */
+  readonly doubts?: ReadonlyMap<string, string>;
   /** Sources that are declared in its files and not by an object. */
   readonly sources?: readonly Source[];
 }

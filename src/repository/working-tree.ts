@@ -2,8 +2,9 @@
 import { existsSync, readdirSync, readFileSync, realpathSync, statSync } from 'node:fs';
 import { dirname, isAbsolute, join, posix, relative, sep } from 'node:path';
 import { readableBytes } from '../foundation/byte-text.ts';
-import { describeFileFailure } from '../foundation/files.ts';
+import { describeFileFailure, encodingOf } from '../foundation/files.ts';
 import { valueAt } from '../foundation/maps.ts';
+import { compareText } from '../foundation/text.ts';
 import { RenderError, RepositoryError, repositoryLimits } from './limits.ts';
 import type { Programs } from './programs.ts';
 
@@ -17,7 +18,10 @@ interface Disk {
   /** Files that a commit would not include, and those that Git attributes mark as generated. */
   readonly foreign: ReadonlySet<string>;
   readonly remotes: readonly string[];
+  /** Undefined if none is checked out. */
+  readonly branch: string | undefined;
   readonly contents: Map<string, Buffer>;
+  readonly texts: Map<string, string>;
   readonly listings: Map<string, readonly string[]>;
   readBytes: number;
 }
@@ -38,6 +42,10 @@ export class WorkingTree {
   /** Addresses, which may contain credentials. */
   get remotes(): readonly string[] {
     return this.#disk.remotes;
+  }
+
+  get branch(): string | undefined {
+    return this.#disk.branch;
   }
 
   with(edits: Edits): WorkingTree {
@@ -66,9 +74,36 @@ export class WorkingTree {
     return valueAt(listings, folder, () => [...files.keys()].filter((path) => isUnder(path, folder)));
   }
 
+  /** All that have a file at any depth. */
+  folders(): readonly string[] {
+    return valueAt(this.#disk.listings, '/', () => {
+      const all = new Set<string>();
+      for (const file of this.under('.'))
+        for (let folder = posix.dirname(file); folder !== '.'; folder = posix.dirname(folder))
+          all.add(folder);
+      return [...all].sort(compareText);
+    });
+  }
+
+  isReadOnly(path: string): boolean {
+    return ((statSync(join(this.root, path), { throwIfNoEntry: false })?.mode ?? 0o200) & 0o200) === 0;
+  }
+
   /** @throws RenderError, RepositoryError */
   text(path: string): string {
-    return this.content(path).toString();
+    const real = this.real(path);
+    return this.edits.get(real) ?? valueAt(this.#disk.texts, real, () => decoded(this.original(path)));
+  }
+
+  /** For a search of all files, so nothing is kept. Empty for a file that is large, binary or unreadable. */
+  glance(path: string): string {
+    const file = join(this.root, path);
+    try {
+      const text = statSync(file).size > repositoryLimits.searchedBytes ? '' : decoded(readFileSync(file));
+      return text.includes('\0') ? '' : text;
+    } catch {
+      return '';
+    }
   }
 
   /** @throws RenderError, RepositoryError */
@@ -96,6 +131,21 @@ export class WorkingTree {
     this.#disk.readBytes += content.length;
     if (this.#disk.readBytes > totalBytes) throw tooLarge(`${readableBytes(totalBytes)} of manifests`);
     return content;
+  }
+}
+
+/** Keeps a byte order mark and the line ends, because an edit writes them back. */
+function decoded(content: Buffer): string {
+  return new TextDecoder(encodingOf(content), { ignoreBOM: true }).decode(content);
+}
+
+/** Empty for a file that is missing or too large. */
+export function readableText(tree: WorkingTree, file: string): string {
+  try {
+    return tree.text(file);
+  } catch (error) {
+    if (error instanceof RenderError) return '';
+    throw error;
   }
 }
 
@@ -129,12 +179,12 @@ export async function openWorkingTree(given: string, programs: Programs): Promis
         remedy: 'name a folder of a clone, or run git init there',
       });
   }
-  const git = async (args: readonly string[], input = ''): Promise<string[]> => {
+  const git = async (args: readonly string[], input = '', separator = '\0'): Promise<string[]> => {
     try {
       // A repository's settings can name a command as its file system monitor.
       const options = { folder: root, input, alsoAccepts: 1 };
       const output = await programs.run('git', ['-c', 'core.fsmonitor=false', ...args], options);
-      return output.split('\0').slice(0, -1);
+      return output.split(separator).slice(0, -1);
     } catch (error) {
       if (!(error instanceof RenderError)) throw error;
       throw new RepositoryError(`cannot list the files of ${given}, because ${error.message}`);
@@ -152,7 +202,9 @@ export async function openWorkingTree(given: string, programs: Programs): Promis
     ...attributes.filter((_, i) => i % 3 === 0 && ['set', 'true'].includes(attributes[i + 2] ?? '')),
   ]);
   const remotes = await git(['config', '-z', '--get-regexp', '^remote\\..*\\.url$']);
-  const disk = { root, files, foreign, remotes, contents: new Map(), listings: new Map(), readBytes: 0 };
+  const [branch] = await git(['symbolic-ref', '--short', '--quiet', 'HEAD'], '', '\n');
+  const caches = { contents: new Map(), texts: new Map(), listings: new Map(), readBytes: 0 };
+  const disk = { root, files, foreign, remotes, branch, ...caches };
   return { tree: new WorkingTree(disk), scope: insidePath(root, path) ?? '.' };
 }
 

@@ -24,12 +24,18 @@ export interface RunningWorkload {
   readonly workload: WorkloadKey;
   /** Without injected ones. */
   readonly containers: readonly RunningContainer[];
+  /** What the LimitRanges of its namespace give a container without a request. */
+  readonly defaultRequestsBytes: readonly number[];
   /** Empty if it stays as it is. Limits come first, because a missing request follows its limit. */
   readonly changes: readonly AmountChange[];
 }
 
-export function runningWorkload(review: WorkloadReview, change: ReviewPatch | undefined): RunningWorkload {
-  const changes = (change?.patch === undefined ? [] : change.own).flatMap((sizing) => {
+export function runningWorkload(
+  review: WorkloadReview,
+  change: ReviewPatch | undefined,
+  defaultRequestsBytes: readonly number[],
+): RunningWorkload {
+  const changes = (change?.own ?? []).flatMap((sizing) => {
     const container = sizing === review.podLevel ? undefined : sizing.name;
     const amounts = [
       ['limits', sizing.limitBytes, sizing.recommendedLimitBytes],
@@ -40,7 +46,7 @@ export function runningWorkload(review: WorkloadReview, change: ReviewPatch | un
     );
   });
   const containers = review.containers.filter(({ name }) => injectorOf(name) === undefined);
-  return { workload: review.workload, containers, changes };
+  return { workload: review.workload, containers, defaultRequestsBytes, changes };
 }
 
 export const containerLists = ['containers', 'initContainers'] as const;

@@ -3,6 +3,7 @@ import {
   type Alias,
   Document,
   isAlias,
+  isCollection,
   isMap,
   isScalar,
   isSeq,
@@ -14,6 +15,7 @@ import {
   visit,
   type YAMLMap,
 } from 'yaml';
+import { valueAt } from '../foundation/maps.ts';
 import { at, documentsIn, isMapping, type Path, withValue } from './data.ts';
 
 type ParsedPair = Pair<ParsedNode, ParsedNode | null>;
@@ -33,7 +35,16 @@ export function lineEndOf(text: string): string {
 }
 
 /** None for invalid YAML, and an empty mapping for a text without values. */
-export function editableDocuments(text: string): YamlDocument[] {
+export function editableDocuments(text: string): readonly YamlDocument[] {
+  if (recent.size > mostRecent) recent.clear();
+  return valueAt(recent, text, () => readDocuments(text));
+}
+
+/** Hundreds of workloads can be in one file. */
+const recent = new Map<string, readonly YamlDocument[]>();
+const mostRecent = 64;
+
+function readDocuments(text: string): YamlDocument[] {
   // This also applies the limits of size and nesting.
   const values = documentsIn(text);
   if (values === undefined) return [];
@@ -113,7 +124,7 @@ function setInMap(
   const [key = '', ...rest] = path;
   const pair = map.items.findLast((one) => isScalar(one.key) && String(one.key.value) === key);
   // A key may also come from a merge, and then keeps the rest of what it inherits.
-  const inner = rest.length === 1 && rest[0] === 0 ? [value] : withValue(at(current, key), rest, value);
+  const inner = withValue(at(current, key), rest, value);
   const step = stepOf(text, map);
   if (pair === undefined) {
     const last = map.items.at(-1);
@@ -125,7 +136,7 @@ function setInMap(
   }
   const node = pair.value;
   if (node === null) return undefined;
-  const isEmpty = isScalar(node) ? node.value === null : isMap(node) && node.items.length === 0;
+  const isEmpty = isScalar(node) ? node.value === null : isCollection(node) && node.items.length === 0;
   if (!isEmpty) return setIn(text, node, at(current, key), rest, value);
   if (map.flow)
     return replaced(text, node, text[pair.key.range[0]] === '"' ? JSON.stringify(inner) : flowText(inner));
@@ -207,5 +218,12 @@ function blockLines(value: unknown, indent: number): string[] {
 function flowText(value: unknown): string {
   const document = new Document(value, { compat: 'yaml-1.1', aliasDuplicateObjects: false });
   const style = isMapping(value) || Array.isArray(value) ? 'flow' : 'any';
-  return document.toString({ collectionStyle: style, flowCollectionPadding: false, lineWidth: 0 }).trimEnd();
+  return document
+    .toString({
+      collectionStyle: style,
+      flowCollectionPadding: false,
+      lineWidth: 0,
+      doubleQuotedAsJSON: true,
+    })
+    .trimEnd();
 }

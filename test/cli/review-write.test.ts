@@ -1,6 +1,11 @@
-import { afterAll, beforeAll, expect, it, onTestFinished } from 'vitest';
-import { filesIn, repositoryWith } from '../repository/sample-repository.ts';
+import { spawn } from 'node:child_process';
+import { once } from 'node:events';
+import { chmodSync, existsSync, openSync, readdirSync } from 'node:fs';
+import { join } from 'node:path';
+import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vitest';
+import { filesIn, folderWith, repositoryWith } from '../repository/sample-repository.ts';
 import { nowMs, seriesOfPod } from '../sources/revised-cluster.ts';
+import { missingBuild } from '../support/build.ts';
 import { startPrometheusWith, type TestPrometheus } from '../support/prometheus.ts';
 import { startSession } from './session.ts';
 
@@ -9,11 +14,26 @@ const podOf = (name: string, request: number, use: number) =>
 
 let prometheus: TestPrometheus;
 beforeAll(async () => {
-  const guaranteed = podOf('cache', 1024, 200);
-  const limits = guaranteed
-    .filter(({ labels }) => labels.__name__ === 'kube_pod_container_resource_requests')
-    .map((one) => ({ ...one, labels: { ...one.labels, __name__: 'kube_pod_container_resource_limits' } }));
-  prometheus = await startPrometheusWith([...podOf('api', 256, 470), ...guaranteed, ...limits]);
+  const limitsOf = (series: ReturnType<typeof podOf>) =>
+    series
+      .filter(({ labels }) => labels.__name__ === 'kube_pod_container_resource_requests')
+      .map((one) => ({ ...one, labels: { ...one.labels, __name__: 'kube_pod_container_resource_limits' } }));
+  const [guaranteed, broker] = [podOf('cache', 1024, 200), podOf('broker', 256, 470)];
+  const withValue = (resource: string, name: string, value: number) =>
+    limitsOf(broker).map((one) => ({
+      ...one,
+      labels: { ...one.labels, __name__: `kube_pod_container_resource_${name}`, resource },
+      values: one.values.map(() => value),
+    }));
+  prometheus = await startPrometheusWith([
+    ...podOf('api', 256, 470),
+    ...guaranteed,
+    ...limitsOf(guaranteed),
+    ...broker,
+    ...withValue('cpu', 'requests', 0.25),
+    ...withValue('cpu', 'limits', 1),
+    ...withValue('memory', 'limits', 2 ** 30),
+  ]);
 });
 afterAll(() => prometheus.stop());
 
@@ -31,12 +51,13 @@ spec:
               memory: 256Mi # a comment
 `;
 
-function startRepository() {
+function startRepository(others: Record<string, string> = {}) {
   const session = startSession({ nowMs, environment: { PATH: process.env.PATH ?? '' } });
   onTestFinished(() => session.end());
-  const root = repositoryWith({ 'api.yaml': manifest });
+  const root = repositoryWith({ 'api.yaml': manifest, ...others });
   const source = [`--prometheus.url=${prometheus.url}`, '--window.duration=48h'];
   return {
+    session,
     text: () => filesIn(root)['api.yaml'],
     write: (...flags: string[]) => session.run('review', '--write', root, ...source, ...flags),
   };
@@ -53,10 +74,85 @@ it('previews the edit, and says why another workload is left out', async () => {
 
 it('edits the file, and prints the text of a pull request', async () => {
   const { write, text } = startRepository();
-  const { stdout, status } = await write();
+  const { stdout, stderr, status } = await write();
   expect({ status, text: text() }).toEqual({ status: 0, text: manifest.replace('256Mi', '536Mi') });
-  expect(stdout).toMatch(/^# Change the memory requests of 1 workload\n/);
-  expect(stdout).toContain('### shop/Deployment/api: 256Mi → 536Mi per pod');
+  expect(stdout).toMatch(/^# Cover the memory peak of 1 workload\n\n.* adds 280 MiB to the requests/);
+  expect(stdout).toContain('## shop/Deployment/api: 256Mi → 536Mi per pod');
   expect(stdout).toMatch(/Peak of 470Mi in \d+ hours of data, over its request in 100% of them/);
   expect(stdout).toContain('Proven by rendering. Edited: api.yaml');
+  expect(stdout).not.toMatch(/broker|cache/);
+  expect(stderr).toContain('Not found: shop/Deployment/broker.');
+});
+
+it('gives all resources to paste, so that a preset of the chart is not lost', async () => {
+  const { write, session } = startRepository({ 'prod.yaml': 'resourcesPreset: small\n' });
+  const settings = session.file('settings.yaml', {
+    'review.release': [{ name: 'broker', chart: 'bitnami/rabbitmq', values: ['prod.yaml'] }],
+  });
+  expect((await write('--config.file', settings)).stderr).toContain(
+    'Set the resources of app to {requests: {cpu: 250m, memory: 536Mi}, limits: {cpu: 1000m, memory: 1Gi}}',
+  );
+});
+
+it('names the line of an amount that it cannot edit, also in JSON', async () => {
+  const { write } = startRepository({ 'broker.tf': 'requests = {\n  memory = "256Mi"\n}\n' });
+  expect((await write('--dry-run')).stderr).toContain(
+    'Change the request of app from 256Mi to 536Mi, probably at broker.tf:2.',
+  );
+  expect(JSON.parse((await write('-o', 'json')).stdout).workloads).toContainEqual(
+    expect.objectContaining({
+      workload: 'broker',
+      status: 'left',
+      pointers: [{ file: 'broker.tf', line: 2, hasAmount: true }],
+    }),
+  );
+});
+
+it('refuses a release with an unknown key', async () => {
+  const { status, stderr } = await startRepository().write(
+    '--review.release={name: a, chart: b, valueFiles: []}',
+  );
+  expect({ status, stderr }).toEqual({
+    status: 2,
+    stderr: expect.stringContaining('entry 1 has the unknown key valueFiles'),
+  });
+});
+
+describe.skipIf(missingBuild() !== '')(`the process${missingBuild()}`, () => {
+  const review = ['dist/main.js', 'review', '--window.duration=48h', `--at=${new Date(nowMs).toISOString()}`];
+  const args = (...more: string[]) => [...review, `--prometheus.url=${prometheus.url}`, ...more];
+
+  it('leaves no copies if a signal ends it while kustomize runs', async () => {
+    const bin = folderWith({ kustomize: '#!/bin/sh\ntouch "$0.ran"\nexec sleep 300\n' });
+    chmodSync(join(bin, 'kustomize'), 0o755);
+    const root = repositoryWith({ 'api.yaml': manifest, 'kustomization.yaml': 'resources: [api.yaml]' });
+    const env = { PATH: `${bin}:${process.env.PATH}`, TMPDIR: folderWith({}) };
+    const copies = () => readdirSync(env.TMPDIR).filter((name) => name.startsWith('evictrank-'));
+    const child = spawn(process.execPath, args('--write', root), { env, stdio: 'ignore' });
+    onTestFinished(() => void child.kill());
+    await expect.poll(() => existsSync(join(bin, 'kustomize.ran'))).toBe(true);
+    expect(copies()).toHaveLength(1);
+    child.kill('SIGTERM');
+    expect(await once(child, 'exit')).toEqual([130, null]);
+    expect(copies()).toEqual([]);
+  });
+
+  it.skipIf(!existsSync('/dev/full'))('changes no file if the text cannot be printed', async () => {
+    const root = repositoryWith({ 'api.yaml': manifest });
+    const child = spawn(process.execPath, args('--write', root), {
+      stdio: ['ignore', openSync('/dev/full', 'w'), 'pipe'],
+    });
+    const [stderr] = await Promise.all([child.stderr?.toArray(), once(child, 'exit')]);
+    expect(String(stderr)).toContain('cannot write (ENOSPC)');
+    expect(filesIn(root)).toEqual({ 'api.yaml': manifest });
+  });
+
+  it('removes its folder of patches if a file cannot be written', async () => {
+    const parent = folderWith({});
+    const limited = ['-c', 'trap "" XFSZ; ulimit -f 0; exec "$@"', 'sh', process.execPath];
+    const child = spawn('sh', [...limited, ...args('--patch-dir', join(parent, 'memory'))]);
+    const [stderr] = await Promise.all([child.stderr.toArray(), once(child, 'exit')]);
+    expect(String(stderr)).toContain('cannot write to');
+    expect(readdirSync(parent)).toEqual([]);
+  });
 });

@@ -1,7 +1,16 @@
 import { execFileSync } from 'node:child_process';
-import { chmodSync, existsSync, lstatSync, statSync, symlinkSync, writeFileSync } from 'node:fs';
+import { randomUUID } from 'node:crypto';
+import {
+  chmodSync,
+  existsSync,
+  lstatSync,
+  readFileSync,
+  statSync,
+  symlinkSync,
+  writeFileSync,
+} from 'node:fs';
 import { join } from 'node:path';
-import { describe, expect, it } from 'vitest';
+import { describe, expect, it, vi } from 'vitest';
 import { patchFolder } from '../../src/report/patch-folder.ts';
 import { editRepository } from '../../src/repository/edit.ts';
 import { closureOf } from '../../src/repository/kustomization.ts';
@@ -62,6 +71,7 @@ describe('before kustomize runs', () => {
     const { outcomes } = await editRepository(await openWorkingTree(root, programs), wanted, {
       programs,
       charts: [],
+      releases: [],
     });
     expect(outcomes).toMatchObject([
       { status: 'left', reason: expect.stringContaining('has a remote base') },
@@ -108,6 +118,60 @@ describe.skipIf(missing)(`writing${missing}`, () => {
       'no file was changed, because b.yaml changed in the meantime',
     );
     expect(filesIn(root)).toEqual({ 'a.yaml': api, 'b.yaml': 'new' });
+  });
+
+  it.each([
+    ['Latin-1', Buffer.from(`# Gr\xf6\xdfe\n${api}`, 'latin1'), 0o644, 'a.yaml is not UTF-8: convert it'],
+    ['UTF-16', Buffer.from(`\uFEFF${api}`, 'utf16le'), 0o644, 'a.yaml is not UTF-8: convert it'],
+    ['read-only', Buffer.from(api), 0o444, 'a.yaml is read-only'],
+  ])('leaves a file that is %s, and says so', async (_, content, mode, reason) => {
+    const root = repositoryWith({});
+    writeFileSync(join(root, 'a.yaml'), content, { mode });
+    expect(await write(root, wanted)).toEqual([expect.stringContaining(`left: ${reason} @ a.yaml:`)]);
+    expect(readFileSync(join(root, 'a.yaml'))).toEqual(content);
+  });
+
+  it('names a file that is too large', async () => {
+    const { failures } = await edit(repositoryWith({ 'a.yaml': '#'.repeat(17 * 2 ** 20) }), wanted);
+    expect(failures).toEqual(['a.yaml, because a.yaml is larger than 16 MiB']);
+  });
+
+  it('removes what a killed run left', async () => {
+    const root = repositoryWith({ 'a.yaml': api, [`.evictrank-${randomUUID()}`]: api });
+    await write(root, wanted);
+    expect(Object.keys(filesIn(root))).toEqual(['a.yaml']);
+  });
+
+  it('refuses a release of the settings whose file is missing', async () => {
+    const releases = [{ name: 'api', chart: 'api', values: ['prod.yml'] }];
+    await expect(edit(repositoryWith({ 'prod.yaml': '' }), wanted, { releases })).rejects.toThrow(
+      'entry 1 of review.release names prod.yml, which is not in the repository',
+    );
+  });
+
+  it.each([
+    ['their manifests', {}],
+    ['patches', { 'test/kustomization.yaml': 'namespace: test\nresources: [../base]\n' }],
+  ])('renders no more often for 30 workloads than for 3, if it edits %s', async (_, others) => {
+    const runsFor = async (length: number) => {
+      const names = Array.from({ length }, (_, index) => `api-${index}`);
+      const root = repositoryWith({
+        ...others,
+        ...Object.fromEntries(
+          names.map((name) => [`base/${name}.yaml`, deployment(name, { app: request('256Mi') })]),
+        ),
+        'base/kustomization.yaml': `resources: [${names.map((name) => `${name}.yaml`)}]\n`,
+        'prod/kustomization.yaml': 'namespace: shop\nresources: [../base]\n',
+      });
+      const run = vi.spyOn(Programs.prototype, 'run').mockClear();
+      const statuses = await write(
+        root,
+        names.map((name) => running(`shop/${name}`, { app: [256, 600] })),
+      );
+      expect(statuses).toEqual(names.map(() => 'proven'));
+      return run.mock.calls.length;
+    };
+    expect(await runsFor(30)).toBe(await runsFor(3));
   });
 
   it('prints a diff that git applies', async () => {

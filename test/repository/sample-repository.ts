@@ -12,6 +12,7 @@ import {
 import { tmpdir } from 'node:os';
 import { delimiter, dirname, join } from 'node:path';
 import { onTestFinished } from 'vitest';
+import type { StatedRelease } from '../../src/config/release-settings.ts';
 import { listDownloadedCharts } from '../../src/repository/charts.ts';
 import { editRepository } from '../../src/repository/edit.ts';
 import { Programs } from '../../src/repository/programs.ts';
@@ -52,7 +53,7 @@ export function filesIn(root: string) {
 type Amounts = readonly [
   request?: number | undefined,
   newRequest?: number,
-  limit?: number,
+  limit?: number | undefined,
   newLimit?: number,
 ];
 
@@ -70,6 +71,7 @@ export function running(id: string, containers: Record<string, Amounts>): Runnin
       requestBytes: amounts[0],
       limitBytes: amounts[2],
     })),
+    defaultRequestsBytes: [],
     changes: all.flatMap(([container, [request, newRequest, limit, newLimit]]) => [
       ...(newLimit ? [{ container, field: 'limits' as const, fromBytes: limit, toBytes: newLimit }] : []),
       ...(newRequest
@@ -79,17 +81,32 @@ export function running(id: string, containers: Record<string, Amounts>): Runnin
   };
 }
 
-export async function edit(path: string, workloads: readonly RunningWorkload[], charts?: string) {
+export interface Given {
+  /** A folder of downloaded charts. */
+  charts?: string | undefined;
+  releases?: readonly StatedRelease[] | undefined;
+}
+
+export async function edit(
+  path: string,
+  workloads: readonly RunningWorkload[],
+  { charts, releases = [] }: Given = {},
+) {
   const programs = new Programs(await environmentWithPrograms());
-  const tools = { programs, charts: charts === undefined ? [] : listDownloadedCharts(charts) };
+  const tools = { programs, releases, charts: charts === undefined ? [] : listDownloadedCharts(charts) };
   return { ...(await editRepository(await openWorkingTree(path, programs), workloads, tools)), programs };
 }
 
-/** Returns the status of each workload, with its reason. */
-export async function write(path: string, workloads: readonly RunningWorkload[], charts?: string) {
-  const { tree, outcomes } = await edit(path, workloads, charts);
+/** Returns the status of each workload, with its reason and the lines that it points to. */
+export async function write(path: string, workloads: readonly RunningWorkload[], given?: Given) {
+  const { tree, outcomes } = await edit(path, workloads, given);
   await saveEdits(tree);
-  return outcomes.map(({ status, reason }) => (reason === undefined ? status : `${status}: ${reason}`));
+  return outcomes.map(({ status, reason, pointers }) =>
+    [
+      reason === undefined ? status : `${status}: ${reason}`,
+      ...pointers.map(({ file, line }) => `${file}:${line}`),
+    ].join(' @ '),
+  );
 }
 
 /** Each container is given by the text after `resources:`, or by an empty one. */

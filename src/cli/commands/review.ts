@@ -113,7 +113,7 @@ More options:
     const chosen = { ...chooseWorkloads(review, byTeam, facts.waitingPods), boundsOf: facts.boundsOf };
     const report = isReport ? await loadReport(chosen, wishes, reading) : chosen;
     const { evaluatedAtMs, hasClusterLabel } = snapshot;
-    if (isWriting) await writeFiles(given, { source, snapshot, review, chosen }, context);
+    if (isWriting) await writeFiles(given, { source, snapshot, review, chosen, facts }, context);
     else
       print(context.terminal, given.patch === true ? 'patch' : given.output, {
         table: (layout) => reviewTable(report, layout),

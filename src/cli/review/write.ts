@@ -8,26 +8,29 @@ import { UsageError } from '../../foundation/errors.ts';
 import { describeFileFailure } from '../../foundation/files.ts';
 import { withCleanup } from '../../foundation/scratch-folder.ts';
 import { printable } from '../../foundation/text.ts';
-import type { EvictionHistory } from '../../history/evictions.ts';
+import type { Backend } from '../../inputs/ask-in-parts.ts';
 import { PrometheusError } from '../../prometheus/failures.ts';
 import type { Snapshot } from '../../ranking/snapshot.ts';
 import { patchSections, withheldNotes } from '../../report/patch.ts';
 import { patchFolder } from '../../report/patch-folder.ts';
 import { listDownloadedCharts } from '../../repository/charts.ts';
-import { editRepository } from '../../repository/edit.ts';
+import { type EditedRepository, editRepository } from '../../repository/edit.ts';
 import { Programs } from '../../repository/programs.ts';
 import { diffOf, saveEdits } from '../../repository/save.ts';
 import { openWorkingTree } from '../../repository/working-tree.ts';
 import { runningWorkload } from '../../repository/workload.ts';
 import type { ScopedReview } from '../../review/choice.ts';
-import { planPatchSet } from '../../review/patch-set.ts';
+import { type PatchChoice, type PatchSet, planPatchSet } from '../../review/patch-set.ts';
 import { nameOf, type Review } from '../../review/review.ts';
+import type { ReviewFacts } from '../../review/workload-sizing.ts';
 import { withPrometheus } from '../../sources/backend.ts';
 import { findEndHistory } from '../../sources/history/series-ends.ts';
+import { readOtherResources } from '../../sources/other-resources.ts';
 import type { Source } from '../../sources/source.ts';
 import { type CommandContext, CommandError, requireOneCluster } from '../command-context.ts';
 import { sourceContext } from '../load-source.ts';
 import { dataFormats, type OutputOptions, print } from '../terminal/output.ts';
+import { notEditedNotes, podToCopy } from './not-edited.ts';
 import { isEdited, type Proposal, pullRequestText, summaryOf } from './pull-request.ts';
 
 export interface WriteOptions extends OutputOptions {
@@ -44,6 +47,7 @@ interface Reviewed {
   /** Of the whole cluster. */
   readonly review: Review;
   readonly chosen: ScopedReview;
+  readonly facts: Pick<ReviewFacts, 'defaultRequestsBytes'>;
 }
 
 export function addWriteOptions(command: Command): void {
@@ -83,72 +87,125 @@ export async function writeFiles(
   reviewed: Reviewed,
   context: CommandContext,
 ): Promise<void> {
-  const { snapshot, review, chosen } = reviewed;
   const choice = { includesSmall: given.includeSmall === true };
-  if (given.patchDir !== undefined) {
-    const workloads = review.workloads.map(({ workload }) => workload);
-    const { files, needNamespace } = patchFolder(patchSections(chosen, choice), workloads);
-    await writeFolder(given.patchDir, files);
+  if (given.patchDir === undefined)
+    await writeEdits(given, reviewed, planPatchSet(reviewed.chosen, choice), context);
+  else await writePatches(given.patchDir, reviewed, choice, context);
+}
+
+async function writePatches(
+  folder: string,
+  { review, chosen }: Reviewed,
+  choice: PatchChoice,
+  context: CommandContext,
+): Promise<void> {
+  const workloads = review.workloads.map(({ workload }) => workload);
+  const { files, needNamespace } = patchFolder(patchSections(chosen, choice), workloads);
+  await writeFolder(folder, files);
+  context.note(
+    `Wrote ${count(files.size - 1, 'patch file')}. List ${folder} under components in your kustomization.yaml.`,
+  );
+  if (needNamespace.length > 0)
     context.note(
-      `Wrote ${count(files.size - 1, 'patch file')}. List ${given.patchDir} under components in your kustomization.yaml.`,
+      `These apply only to manifests with a namespace, because another namespace has a workload of the same name: ${enumerate(needNamespace)}.`,
     );
-    if (needNamespace.length > 0)
-      context.note(
-        `These apply only to manifests with a namespace, because another namespace has a workload of the same name: ${enumerate(needNamespace)}.`,
-      );
-    return;
-  }
+}
+
+async function writeEdits(
+  given: WriteOptions,
+  reviewed: Reviewed,
+  set: PatchSet,
+  context: CommandContext,
+): Promise<void> {
+  const { snapshot, chosen } = reviewed;
+  const { terminal } = context;
   requireOneCluster(snapshot);
-  const programs = new Programs(context.terminal.environment);
+  const programs = new Programs(terminal.environment);
+  const { tree, proposals, failures } = await propose(given, reviewed, set, programs);
+  const finish = async (announce: () => void): Promise<void> =>
+    given.dryRun ? announce() : await saveEdits(tree, announce);
+  if (given.output === 'json' || given.output === 'yaml') {
+    const data = { files: [...tree.edits.keys()], workloads: proposals.map(rowOf), notRendered: failures };
+    return await finish(() => print(terminal, given.output, dataFormats(data)));
+  }
+  const edited = proposals.filter(isEdited);
+  const nowMs = snapshot.evaluatedAtMs;
+  const pods = proposals.flatMap((one) => podToCopy(one) ?? []);
+  const otherResources =
+    pods.length === 0
+      ? undefined
+      : await askOptionally(reviewed, context, (backend) =>
+          readOtherResources(pods, { ...backend, timeMs: nowMs }),
+        );
+  const showsDiff = given.dryRun === true && given.output === 'table';
+  if (showsDiff) {
+    const diff = await diffOf(tree, programs);
+    // Git must get the exact bytes, but a terminal no control characters.
+    terminal.write(terminal.isOutputTerminal ? diff.split(/\r?\n/).map(printable).join('\n') : diff);
+  } else {
+    const range = { sinceMs: nowMs - 1000 * snapshot.windowSeconds, nowMs };
+    const evictions =
+      edited.length === 0
+        ? undefined
+        : await askOptionally(reviewed, context, (backend) => findEndHistory(backend, range));
+    const text = pullRequestText({ snapshot, review: chosen, edited, evictions });
+    await finish(() => terminal.write(text));
+  }
+  const proposed = new Set(proposals.map(({ change }) => change));
+  const manual = set.plan.accepted.filter((change) => !proposed.has(change));
+  const notes = [
+    `${given.dryRun ? 'Dry run. ' : ''}${summaryOf(proposals)}`,
+    ...edited.flatMap(({ change, reason }) =>
+      showsDiff && reason ? `Unproven: ${nameOf(change.review)}: ${reason}.` : [],
+    ),
+    ...notEditedNotes({ proposals, manual, failures, otherResources }),
+    ...withheldNotes(chosen, {
+      ...set,
+      risky: set.risky.filter((one) => edited.some(({ change }) => change === one)),
+    }),
+  ];
+  for (const note of notes) context.note(printable(note));
+}
+
+interface Proposed extends Omit<EditedRepository, 'outcomes'> {
+  readonly proposals: readonly Proposal[];
+}
+
+async function propose(
+  given: WriteOptions,
+  { source, review, facts }: Reviewed,
+  set: PatchSet,
+  programs: Programs,
+): Promise<Proposed> {
   const opened = await openWorkingTree(given.write ?? '.', programs);
   const charts = given.charts === undefined ? [] : listDownloadedCharts(given.charts);
-  const set = planPatchSet(chosen, choice);
+  const releases = source.kind === 'prometheus' ? source.config.reviewReleases : [];
   const changes = new Map(set.plan.accepted.map((one) => [workloadText(one.review.workload), one]));
   const running = review.workloads.map((one) =>
-    runningWorkload(one, changes.get(workloadText(one.workload))),
+    runningWorkload(one, changes.get(workloadText(one.workload)), facts.defaultRequestsBytes(one.workload)),
   );
-  const { tree, outcomes, failures } = await editRepository(opened, running, { programs, charts });
+  const { outcomes, ...rest } = await editRepository(opened, running, { programs, charts, releases });
   const proposals = outcomes.flatMap((outcome): Proposal[] => {
     const change = changes.get(workloadText(outcome.wanted.workload));
     return change === undefined ? [] : [{ ...outcome, change }];
   });
-  const isData = given.output === 'json' || given.output === 'yaml';
-  if (given.dryRun && given.output === 'table') {
-    const diff = await diffOf(tree, programs);
-    // Git must get the exact bytes, but a terminal no control characters.
-    context.terminal.write(
-      context.terminal.isOutputTerminal ? diff.split(/\r?\n/).map(printable).join('\n') : diff,
-    );
-    context.note(`Dry run. ${summaryOf(proposals)}`);
-    for (const { change, status, reason } of proposals)
-      if (status !== 'proven')
-        context.note(`${nameOf(change.review)}: ${status}${reason ? `: ${reason}` : ''}`);
-    for (const note of withheldNotes(chosen, set)) context.note(note);
-    return;
-  }
-  const evictions = !isData && proposals.some(isEdited) ? await readEvictions(reviewed, context) : undefined;
-  const workloads = proposals.map(({ wanted: { workload, changes: amounts }, status, reason, files }) => {
-    const { namespace, kind, name } = workload;
-    return { namespace, kind, workload: name, status, reason, files, changes: amounts };
-  });
-  const announce = (): void =>
-    print(context.terminal, isData ? given.output : 'markdown', {
-      ...dataFormats({ files: [...tree.edits.keys()], workloads, notRendered: failures }),
-      markdown: () => pullRequestText({ snapshot, review: chosen, set, proposals, failures, evictions }),
-    });
-  if (given.dryRun) announce();
-  else await saveEdits(tree, announce);
+  return { ...rest, proposals };
 }
 
-async function readEvictions(
-  { source, snapshot }: Reviewed,
+function rowOf({ wanted: { workload, changes }, status, reason, files, pointers }: Proposal): object {
+  const { namespace, kind, name } = workload;
+  return { namespace, kind, workload: name, status, reason, files, changes, pointers };
+}
+
+/** Undefined if the query fails. */
+async function askOptionally<Answer>(
+  { source }: Reviewed,
   context: CommandContext,
-): Promise<EvictionHistory | undefined> {
+  ask: (backend: Backend) => Promise<Answer>,
+): Promise<Answer | undefined> {
   if (source.kind !== 'prometheus') return undefined;
-  const nowMs = snapshot.evaluatedAtMs;
-  const range = { sinceMs: nowMs - 1000 * snapshot.windowSeconds, nowMs };
   try {
-    return await withPrometheus(source, sourceContext(context), (backend) => findEndHistory(backend, range));
+    return await withPrometheus(source, sourceContext(context), ask);
   } catch (error) {
     if (error instanceof PrometheusError) return undefined;
     throw error;

@@ -29,6 +29,7 @@ const rows: readonly PodRow[] = [
 const program = fileURLToPath(new URL('../../../dist/main.js', import.meta.url));
 const evictrank = `${shellWord(process.execPath)} ${shellWord(program)}`;
 const source = `--prometheus.url=${prometheusUrl} --review.margin=50% -n shop`;
+const release = `--review.release='{name: shop, namespace: shop, chart: ./chart}'`;
 
 export const suite: Suite = {
   async prepare(report) {
@@ -72,9 +73,9 @@ export const suite: Suite = {
     writeHistory(root, pods);
     await startMonitoring(root, { kubeconfig, nodes: [address] });
     const statuses = async (flags: string): Promise<string[]> =>
-      JSON.parse(await shell(`${evictrank} review --write chart ${flags} ${source} -o json`)).workloads.map(
-        ({ status }: { status: string }) => status,
-      );
+      JSON.parse(
+        await shell(`${evictrank} review --write chart ${release} ${flags} ${source} -o json`),
+      ).workloads.map(({ status }: { status: string }) => status);
     const allProven = rows.map(() => 'proven');
     await until('a review of all workloads', 90, async () => {
       assert.deepEqual(

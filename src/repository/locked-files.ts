@@ -1,6 +1,5 @@
-/** A rendering can't show that a file is generated: an edit would be proven, and lost at the next build. */
-import { isUtf8 } from 'node:buffer';
-import type { WorkingTree } from './working-tree.ts';
+/** Files that must not be edited. A rendering can't show it: an edit of a generated file would be lost at the next build. */
+import { readableText, type WorkingTree } from './working-tree.ts';
 
 const generatedFolder = /(^|\/)(generated|rendered|vendor|vendored|upstream)\/|[.-](gen|generated)\.\w+$/;
 const notice =
@@ -9,14 +8,21 @@ const helmOutput = /^# Source: \S+\/templates\//m;
 /** An edit would break the signature of a file that SOPS encrypted. */
 const encrypted = /^sops:\s*$/m;
 
-/** True for files that must not be edited. */
-export function isGenerated(tree: WorkingTree, path: string): boolean {
+/** Undefined if it may be edited. */
+export function whyLocked(tree: WorkingTree, path: string): string | undefined {
   const real = tree.real(path);
-  if (tree.edits.has(real)) return false;
-  if (tree.isForeign(real) || generatedFolder.test(real) || isJsonnetOutput(tree, real)) return true;
-  const content = tree.original(path);
-  const text = content.toString();
-  return !isUtf8(content) || notice.test(headerOf(text)) || helmOutput.test(text) || encrypted.test(text);
+  if (tree.edits.has(real)) return undefined;
+  if (isGenerated(tree, real)) return `${real} is generated or copied: change its source`;
+  const text = tree.text(real);
+  if (encrypted.test(text)) return `${real} is signed by SOPS: edit it with sops`;
+  if (!tree.original(real).equals(Buffer.from(text))) return `${real} is not UTF-8: convert it`;
+  return tree.isReadOnly(real) ? `${real} is read-only` : undefined;
+}
+
+export function isGenerated(tree: WorkingTree, path: string): boolean {
+  if (tree.isForeign(path) || generatedFolder.test(path) || isJsonnetOutput(tree, path)) return true;
+  const text = readableText(tree, path);
+  return notice.test(headerOf(text)) || helmOutput.test(text);
 }
 
 /** Jsonnet writes no notice. By convention, its output is next to the file of its package manager. */

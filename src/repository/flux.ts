@@ -1,0 +1,124 @@
+/** What HelmReleases and Flux Kustomizations deploy. */
+import { posix } from 'node:path';
+import { at, isMapping, listAt, type Mapping, textAt, textsAt } from './data.ts';
+import { overlayOf } from './kustomization.ts';
+import { isOwnAddress, revisionDoubt } from './origin.ts';
+import { chartOf, inline, release } from './releases.ts';
+import type { OutputPatch, ReleaseSource, Source, Surroundings } from './source.ts';
+import { pathFrom } from './working-tree.ts';
+
+export function helmRelease(object: unknown, surroundings: Surroundings): Source[] {
+  const spec = at(object, 'spec');
+  const name = textAt(object, 'metadata', 'name');
+  const chart = fluxChart(spec, surroundings);
+  if (name === undefined || chart === undefined) return [];
+  const target = textAt(spec, 'targetNamespace');
+  const references = listAt(spec, 'valuesFrom').map((reference) => {
+    const holder = referenced(reference, surroundings);
+    const key = textAt(reference, 'valuesKey') ?? 'values.yaml';
+    const text = at(reference, 'kind') === 'ConfigMap' ? textAt(holder, 'data', key) : undefined;
+    return { holder, text, path: textAt(reference, 'targetPath') };
+  });
+  const template = at(spec, 'chart', 'spec');
+  const isLocal = chart.folder !== undefined;
+  const files = textsAt(template, 'valuesFiles').map((file) =>
+    isLocal ? pathFrom('.', file) : `${chart.name}:${file}`,
+  );
+  const isComplete = references.every(({ text }) => text !== undefined);
+  return [
+    release(surroundings.tree, {
+      title: `HelmRelease ${name}`,
+      name: textAt(spec, 'releaseName') ?? (target === undefined ? name : `${target}-${name}`),
+      namespace: target ?? textAt(object, 'metadata', 'namespace'),
+      chart,
+      layers: [
+        ...files.map((file) => ({ file })),
+        ...references.flatMap(({ text, path }) => (text === undefined || path ? [] : { text })),
+        ...inline(at(spec, 'values')),
+      ],
+      dropsDefaults: isLocal && files.length > 0,
+      needsNewVersion: isLocal && at(template, 'reconcileStrategy') !== 'Revision',
+      parameters: references.flatMap(({ text, path }) => (text && path ? `${path}=${text}` : [])),
+      patches: listAt(spec, 'postRenderers').flatMap((one) => postPatches(at(one, 'kustomize'))),
+      valuesPath: ['spec', 'values'],
+      declaredBy: [object, ...references.flatMap(({ holder }) => holder ?? [])],
+      doubt: isComplete
+        ? delayOf(spec, isLocal ? at(template, 'sourceRef') : undefined, surroundings)
+        : 'some of its values come from a Secret or from outside the repository',
+    }),
+  ];
+}
+
+/** The last two lists are those of the API versions before v2. */
+function postPatches(kustomize: unknown): OutputPatch[] {
+  return [
+    ...listAt(kustomize, 'patches'),
+    ...listAt(kustomize, 'patchesStrategicMerge').map((patch) => ({ patch })),
+    ...listAt(kustomize, 'patchesJson6902'),
+  ].map((entry) => ({
+    text: textAt(entry, 'patch') ?? JSON.stringify(at(entry, 'patch') ?? null),
+    target: at(entry, 'target'),
+  }));
+}
+
+function fluxChart(spec: unknown, surroundings: Surroundings): ReleaseSource['chart'] | undefined {
+  const template = at(spec, 'chart', 'spec');
+  const path = textAt(template, 'chart');
+  if (path !== undefined) {
+    const isOwn =
+      textAt(template, 'sourceRef', 'kind') === 'GitRepository' &&
+      isOwnSource(at(template, 'sourceRef'), surroundings);
+    return chartOf(surroundings.tree, path, isOwn ? '.' : undefined, textAt(template, 'version'));
+  }
+  const origin = at(referenced(at(spec, 'chartRef'), surroundings), 'spec');
+  const name = textAt(origin, 'chart') ?? textAt(origin, 'url') ?? textAt(spec, 'chartRef', 'name');
+  const version = textAt(origin, 'ref', 'tag') ?? textAt(origin, 'version');
+  return name === undefined ? undefined : { name: posix.basename(name), version };
+}
+
+export function fluxKustomization(object: unknown, surroundings: Surroundings): Source[] {
+  const spec = at(object, 'spec');
+  const folder = pathFrom('.', textAt(spec, 'path') ?? '.');
+  const reference = at(spec, 'sourceRef');
+  if (reference === undefined || !isOwnSource(reference, surroundings)) return [];
+  if (surroundings.tree.under(folder).length === 0) return [];
+  const holders = listAt(spec, 'postBuild', 'substituteFrom').map((one) =>
+    at(one, 'kind') === 'ConfigMap' ? referenced(one, surroundings) : undefined,
+  );
+  const all = [...holders.map((one) => at(one, 'data')), at(spec, 'postBuild', 'substitute')];
+  const values: Mapping = Object.assign({}, ...all.filter(isMapping));
+  const isOn = holders.length + Object.keys(values).length > 0;
+  return [
+    {
+      type: 'kustomize',
+      title: folder,
+      homes: [folder],
+      folder,
+      overlay: overlayOf(spec),
+      patchesPath: ['spec', 'patches'],
+      targetNamespace: textAt(spec, 'targetNamespace'),
+      variables: { values, isOn, isComplete: isOn && !holders.includes(undefined) },
+      declaredBy: [object, ...holders.filter((one) => one !== undefined)],
+      doubt: delayOf(spec, reference, surroundings),
+    },
+  ];
+}
+
+/** Why a merge may not be deployed. */
+function delayOf(spec: unknown, reference: unknown, surroundings: Surroundings): string | undefined {
+  if (at(spec, 'suspend') === true) return 'Flux has suspended it';
+  const ref = at(referenced(reference, surroundings), 'spec', 'ref');
+  const revision = ['commit', 'name', 'semver', 'tag', 'branch'].map((key) => textAt(ref, key)).find(Boolean);
+  return revisionDoubt(revision, surroundings.tree);
+}
+
+function referenced(reference: unknown, { objects }: Surroundings): unknown {
+  const [kind, name] = [textAt(reference, 'kind'), textAt(reference, 'name')];
+  if (kind === undefined) return undefined;
+  return objects.find((one) => at(one, 'kind') === kind && textAt(one, 'metadata', 'name') === name);
+}
+
+function isOwnSource(reference: unknown, surroundings: Surroundings): boolean {
+  if (at(reference, 'kind') !== 'GitRepository') return true;
+  return isOwnAddress(textAt(referenced(reference, surroundings), 'spec', 'url'), surroundings.tree);
+}

@@ -1,0 +1,60 @@
+/** Which of several equal amounts decides a request: each gets a different marker, and one rendering shows which arrives. */
+import { mebibyte } from '../foundation/byte-units.ts';
+import { groupBy } from '../foundation/maps.ts';
+import { byId } from './compare.ts';
+import { at, bytesOf } from './data.ts';
+import { renderAgain, type State } from './environments.ts';
+import { type Literal, literalsIn, withAmount } from './literals.ts';
+import { objectIn, type Target } from './place.ts';
+import type { Renderer } from './render.ts';
+import { inputsOf } from './source.ts';
+import { readableText } from './working-tree.ts';
+
+export function markerBytes(index: number): number {
+  return (1_000_001 + 2 * index) * mebibyte;
+}
+
+function amountOf({ place, goal }: Target, object = place.object): number | undefined {
+  return bytesOf(at(object, ...goal.path));
+}
+
+/** For each target, the literal that arrives in the rendering, or all with its amount if the markers don't show it. */
+export async function decidingLiterals(
+  renderer: Renderer,
+  state: State,
+  targets: readonly Target[],
+): Promise<ReadonlyMap<Target, readonly Literal[]>> {
+  const { tree } = state;
+  const files = new Set(targets.flatMap(({ place }) => inputsOf(place.chain)));
+  const literals = [...files]
+    .filter((file) => !/\.(tgz|md)$/.test(file))
+    .flatMap((file) => literalsIn(file, readableText(tree, file)));
+  const byAmount = groupBy(literals, ({ bytes }) => String(bytes));
+  const suspects = targets.map((target) => {
+    const inputs = new Set(inputsOf(target.place.chain));
+    return {
+      target,
+      all: (byAmount.get(String(amountOf(target))) ?? []).filter(({ file }) => inputs.has(file)),
+    };
+  });
+  const unclear = suspects.filter(({ all }) => all.length > 1);
+  const marked = [...new Set(unclear.flatMap(({ all }) => all))].sort((a, b) => b.start - a.start);
+  const texts = new Map<string, string>();
+  for (const [index, literal] of marked.entries())
+    texts.set(
+      literal.file,
+      withAmount(texts.get(literal.file) ?? tree.text(literal.file), literal, markerBytes(index)),
+    );
+  const own = {
+    ...state,
+    roots: [...new Set(unclear.flatMap(({ target }) => target.place.chain.slice(-1)))],
+  };
+  const chains = byId((await renderAgain(renderer, own, texts)).roots);
+  const byMarker = new Map(marked.map((literal, index) => [markerBytes(index), literal]));
+  return new Map(
+    suspects.map(({ target, all }) => {
+      const arrived = all.length > 1 ? amountOf(target, objectIn(chains, target.place) ?? {}) : undefined;
+      return [target, arrived === undefined ? all : all.filter((one) => one === byMarker.get(arrived))];
+    }),
+  );
+}

@@ -1,0 +1,126 @@
+/** Tries the candidates of many targets side by side, so that the number of renderings doesn't grow with theirs. */
+import { candidatesFor } from './candidates.ts';
+import type { State } from './environments.ts';
+import { repositoryLimits } from './limits.ts';
+import { collide, lineEditsOf } from './line-edits.ts';
+import type { Literal } from './literals.ts';
+import { decidingLiterals } from './markers.ts';
+import { type Target, titleOf } from './place.ts';
+import { describe, type Offer, tryOffers } from './proof.ts';
+import type { Renderer } from './render.ts';
+import type { Edits } from './working-tree.ts';
+
+export interface Failure {
+  readonly reason: string;
+  /** Those that decide the amount. */
+  readonly literals: readonly Literal[];
+}
+
+/** A target that is in neither map collided with another, and needs a new trial. */
+export interface Trial {
+  readonly state: State;
+  /** With the edited files. */
+  readonly reached: ReadonlyMap<Target, readonly string[]>;
+  readonly failed: ReadonlyMap<Target, Failure>;
+}
+
+interface Contender {
+  readonly target: Target;
+  readonly candidates: AsyncGenerator<Edits>;
+  readonly tried: Set<string>;
+  /** The first one is reported. */
+  readonly reasons: string[];
+}
+
+export async function runTrial(
+  renderer: Renderer,
+  before: State,
+  targets: readonly Target[],
+  scope: string,
+): Promise<Trial> {
+  const deciding = await decidingLiterals(renderer, before, targets);
+  const accepted = new Map<Offer, Contender>();
+  const failed = new Map<Target, Failure>();
+  let state = before;
+
+  /** Returns the contenders that need another candidate. */
+  const settle = async (offers: ReadonlyMap<Offer, Contender>): Promise<Contender[]> => {
+    if (offers.size === 0) return [];
+    const verdict = await tryOffers(renderer, before, [...accepted.keys(), ...offers.keys()]);
+    if ('roots' in verdict) {
+      for (const [offer, contender] of offers) accepted.set(offer, contender);
+      state = verdict;
+      return [];
+    }
+    const all = [...offers];
+    const refused = all.filter(([offer]) => all.length === 1 || verdict.blamed.has(offer));
+    if (refused.length === 0) {
+      const half = Math.ceil(all.length / 2);
+      return [...(await settle(new Map(all.slice(0, half)))), ...(await settle(new Map(all.slice(half))))];
+    }
+    for (const [offer, { reasons }] of refused) {
+      const effect = verdict.blamed.has(offer) ? verdict.blamed.get(offer) : verdict.first;
+      if (effect)
+        reasons.push(`an edit of ${offer.edits.at(-1)?.file} would also change ${describe(effect, offer)}`);
+    }
+    const rest = new Map(all.filter((one) => !refused.includes(one)));
+    return [...refused.map(([, contender]) => contender), ...(await settle(rest))];
+  };
+
+  let contenders = targets.map((target): Contender => {
+    const reasons: string[] = [];
+    const onRefused = (reason: string): void => void reasons.push(reason);
+    const search = {
+      ...target,
+      renderer,
+      state: before,
+      scope,
+      literals: deciding.get(target) ?? [],
+      onRefused,
+    };
+    return { target, reasons, candidates: candidatesFor(search), tried: new Set() };
+  });
+  while (contenders.length > 0) {
+    const offers = new Map<Offer, Contender>();
+    const taken = [...accepted.keys()].flatMap(({ edits }) => edits);
+    for (const contender of contenders) {
+      const offer = await nextOffer(contender, before);
+      const { target } = contender;
+      if (offer === undefined)
+        failed.set(target, { reason: reasonOf(contender), literals: deciding.get(target) ?? [] });
+      else if (!offer.edits.some((edit) => taken.some((other) => collide(edit, other)))) {
+        offers.set(offer, contender);
+        taken.push(...offer.edits);
+      }
+    }
+    contenders = await settle(offers);
+  }
+  const reached = [...accepted].map(
+    ([{ edits }, { target }]) => [target, edits.map(({ file }) => file)] as const,
+  );
+  return { state, reached: new Map(reached), failed };
+}
+
+async function nextOffer(
+  { target, candidates, tried }: Contender,
+  { tree }: State,
+): Promise<Offer | undefined> {
+  while (tried.size < repositoryLimits.attempts) {
+    const { done, value } = await candidates.next();
+    if (done) break;
+    const edits = lineEditsOf(tree, value);
+    const key = JSON.stringify(edits);
+    if (tried.has(key)) continue;
+    tried.add(key);
+    return { ...target, edits };
+  }
+  return undefined;
+}
+
+function reasonOf({ target: { place, goal }, reasons }: Contender): string {
+  const { field, container = 'the pod' } = goal.change;
+  return (
+    reasons[0] ??
+    `no editable value of ${titleOf(place.chain)} sets the ${field.slice(0, -1)} of ${container}`
+  );
+}

@@ -154,28 +154,29 @@ export interface RequestOffer {
   readonly exceeded?: { readonly byPod: readonly string[]; readonly byWorkload: readonly string[] };
 }
 
-/** Changes a request in place if the kubelet supports that, and in the pod's workload. */
+/** Changes a request in the pod's workload, which lasts, and then in place if the kubelet supports that. */
 export function requestActions(found: FoundPod, offer: RequestOffer, target: Target): readonly Action[] {
   const { pod } = found.ranked;
   const { change, hasRoom, exceeded } = offer;
   const effect = change.isSplitByRequests
     ? `${offer.effect}; the usage of each container is unknown, so the largest request is raised`
     : offer.effect;
+  const isRolling = rollingKinds.has(pod.workload.kind);
   const isResized = hasRoom === true && canResize(found, change);
   const restart = hasRoom === false ? 'restarts its pods, which no longer fit here' : 'restarts its pods';
   const names = [pod.namespace, ...change.containers.map(({ name }) => name)];
   const resize = ifValid([...names, pod.name], {
     command: kubectl(resizeWords(pod, change), target),
-    effect: withWarnings(`${effect}; ${resizeRestarts(change)}`, exceeded?.byPod),
+    effect: withWarnings(
+      `${isRolling ? 'does the same for this pod only, until it is replaced' : effect}; ${resizeRestarts(change)}`,
+      exceeded?.byPod,
+    ),
   });
   const rollout = ifValid([...names, pod.workload.name], {
     command: kubectl(rolloutWords(pod, change), target),
-    effect: withWarnings(
-      isResized ? 'changes all its pods permanently; restarts them' : `${effect}; ${restart}`,
-      exceeded?.byWorkload,
-    ),
+    effect: withWarnings(`${effect}; ${restart}`, exceeded?.byWorkload),
   });
-  return [...(isResized ? resize : []), ...(rollingKinds.has(pod.workload.kind) ? rollout : [])];
+  return [...(isRolling ? rollout : []), ...(isResized ? resize : [])];
 }
 
 function withWarnings(effect: string, warnings: readonly string[] = []): string {

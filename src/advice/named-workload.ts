@@ -46,7 +46,7 @@ export function namesWorkload({ nodes }: Snapshot, wanted: string): boolean {
  * `namespace/name` of the pod of a workload that is in the nearest danger, or else closest to an eviction for memory.
  * @throws NotFoundError if there is none, UsageError if several workloads have the name.
  */
-export function closestPodOf(snapshot: Snapshot, wanted: string, note: (text: string) => void): string {
+export function closestPodOf(snapshot: Snapshot, wanted: string): string {
   const pods = requireWorkload(snapshot, wanted);
   const paths = [...new Set(pods.map(({ pod }) => workloadPath(pod)))];
   if (paths.length > 1) {
@@ -63,12 +63,5 @@ export function closestPodOf(snapshot: Snapshot, wanted: string, note: (text: st
     .filter(({ ranked }) => own.has(ranked))
     .sort((a, b) => nearestFirst(a.danger, b.danger));
   const first = inDanger?.ranked ?? (sortBy(pods, distanceOf)[0] as RankedPod);
-  if (pods.length > 1) {
-    const calm = pods.every((one) => distanceOf(one) !== undefined)
-      ? 'the closest to eviction'
-      : 'one of them';
-    const which = inDanger === undefined ? calm : 'the one in the nearest danger';
-    note(`${paths[0]} has ${pods.length} pods, and this is ${which}`);
-  }
   return `${first.pod.namespace}/${first.pod.name}`;
 }

@@ -119,23 +119,17 @@ export interface ListedNode extends NodeRow {
   readonly actions: readonly Action[];
 }
 
-export interface ListedNodes {
-  readonly nodes: readonly { readonly ranked: RankedNode; readonly row: ListedNode }[];
-  readonly evaluatedAt: string;
-}
-
-export function listNodes(snapshot: Snapshot, choice?: SignalChoice): ListedNodes {
+export function listNodes(snapshot: Snapshot, choice?: SignalChoice): readonly ListedNode[] {
   const verdictOn = verdictsOn(snapshot);
   const systemUseOf = findSystemUse(snapshot.nodes);
-  const nodes = nodesInOrder(snapshot.nodes, choice).map((ranked) => {
+  return nodesInOrder(snapshot.nodes, choice).map((ranked) => {
     const row = written<NodeRow>(nodeRowOf(ranked, verdictOn(ranked), choice, snapshot));
     const actions =
       choice === undefined
         ? nodeActions(ranked, snapshot, systemUseOf)
         : signalActions(ranked, [firstMet(ranked, row.signal)], snapshot, systemUseOf);
-    return { ranked, row: { ...row, actions, signalHeadroom: rowOf(ranked, row.signal).headroom ?? null } };
+    return { ...row, actions, signalHeadroom: rowOf(ranked, row.signal).headroom ?? null };
   });
-  return { nodes, evaluatedAt: new Date(snapshot.evaluatedAtMs).toISOString() };
 }
 
 const nodesAtOnce = 250;

@@ -1,7 +1,9 @@
+import { workloadOfPod } from '../advice/covering-request.ts';
 import { closestPodOf, namesWorkload } from '../advice/named-workload.ts';
 import { tieredReservationEffect } from '../advice/side-effects.ts';
 import { explainedPod } from '../answers/pod-explanation.ts';
 import { readWorkloadName } from '../cluster/workload-name.ts';
+import { podVerdict } from '../dangers/pod-verdict.ts';
 import { NotFoundError, UsageError } from '../foundation/errors.ts';
 import { oomKilledReason } from '../kubelet/ending-cause.ts';
 import { rulesOfKubelet } from '../kubelet/kubelet-version.ts';
@@ -12,12 +14,12 @@ import { askForPodDetail, detailFromObjects, type PodDetailOutcome } from '../so
 import { replicaNeeds } from '../sources/replicas.ts';
 import type { Loaded, Source } from '../sources/source.ts';
 import { type CommandContext, choosePod } from './command-context.ts';
-import { historyContext, load, readKubeletConfig, sourceContext } from './load-source.ts';
-import { describeKills } from './pod-kills.ts';
+import { historyContext, load, type Reading, readKubeletConfig, sourceContext } from './load-source.ts';
+import { readEvictions, readLastKills } from './pod-ends.ts';
 import { withBackend } from './prometheus-source.ts';
 import { chooseSource, noSummary, type SourceOptions } from './source-options.ts';
 import { withClusterHead } from './terminal/cluster-head.ts';
-import { dataFormats, type OutputOptions, print } from './terminal/output.ts';
+import { dataFormats, type OutputOptions, print, unfoldedIf } from './terminal/output.ts';
 import { endingFormats } from './views/endings.ts';
 import { explanationText } from './views/pod.ts';
 
@@ -27,10 +29,18 @@ export interface PodOptions extends SourceOptions, OutputOptions {
   readonly verbose?: true;
 }
 
-/** Prints when and why a pod is evicted, or why it ended. */
-export async function explainPod(name: string, given: PodOptions, context: CommandContext): Promise<void> {
+/**
+ * Prints when and why a pod is evicted, or why it ended.
+ * @param known what `evictrank NAME` has read. Its answer also has the evictions of the workload.
+ */
+export async function explainPod(
+  name: string,
+  given: PodOptions,
+  context: CommandContext,
+  known?: Reading,
+): Promise<void> {
   const named = given.namespace === undefined ? name : `${given.namespace}/${name}`;
-  const source = chooseSource(given, context, { needsUsage: false });
+  const source = known?.source ?? chooseSource(given, context, { needsUsage: false });
   if (source.kind === 'files' && source.files.summaries.length === 0) {
     const { isActive, end, limit } = await findPodInObjects(named, source, historyContext(context));
     if (isActive) throw new UsageError(`pod ${named} has not ended, and ${noSummary}`);
@@ -41,17 +51,17 @@ export async function explainPod(name: string, given: PodOptions, context: Comma
   const { namespace, kind } = readWorkloadName(named);
   // The pods of a workload can be on any node of its namespace.
   const scope = { pod: kind === undefined ? named : namespace && `${namespace}/` };
-  const ownNode = await load(source, context, { needsWindow: true, scope });
-  const wanted = namesWorkload(ownNode.snapshot, named)
-    ? closestPodOf(ownNode.snapshot, named, context.note)
-    : named;
+  // Only Prometheus has more to read, and standard input can be read only once.
+  const read = source.kind === 'prometheus' ? undefined : known?.loaded;
+  const ownNode = read ?? (await load(source, context, { needsWindow: true, scope }));
+  const wanted = namesWorkload(ownNode.snapshot, named) ? closestPodOf(ownNode.snapshot, named) : named;
   const ending = await findEndedPod(wanted, source, ownNode, historyContext(context));
   if (ending !== undefined) {
     print(context.terminal, given.output, endingFormats(ending));
     return;
   }
   const { ranked } = choosePod(ownNode.snapshot, wanted);
-  const needs = replicaNeeds(ranked, ownNode.fallback ?? source);
+  const needs = read ? undefined : replicaNeeds(ranked, ownNode.fallback ?? source);
   const loaded = needs === undefined ? ownNode : await load(source, context, needs);
   const found = choosePod(loaded.snapshot, wanted);
   const rules = rulesOfKubelet(found.node.node.kubeletVersion);
@@ -71,24 +81,27 @@ export async function explainPod(name: string, given: PodOptions, context: Comma
   const killed = (explained.explanation.resources?.containers ?? [])
     .filter(({ lastTerminatedReason }) => lastTerminatedReason === oomKilledReason)
     .map(({ name }) => name);
-  const kills = await describeKills(found.ranked.pod, killed, {
-    source: loaded.fallback ?? source,
-    loaded,
-    context,
+  const { snapshot, window } = loaded;
+  const { pod } = found.ranked;
+  const reading = { source: loaded.fallback ?? source, loaded };
+  const workload = workloadOfPod(found.ranked, snapshot);
+  const { summary } = workload;
+  const kills = await readLastKills(pod, killed, reading, context);
+  const facts = {
+    explained,
+    found,
+    workload,
+    snapshot,
+    verdict: podVerdict(found, summary, { ...snapshot, recentEnds: kills }),
+    hours: summary?.leak ? window?.hoursOfName(pod) : summary && window?.workloadHours(summary.workload),
+    kills,
+    evictions: known && given.output === 'table' ? await readEvictions(pod, reading, context) : undefined,
+  };
+  const formats = withClusterHead(pod.cluster, {
+    table: (layout) => explanationText(facts, { ...layout, isWide: given.verbose === true }),
+    ...dataFormats(explained),
   });
-  print(
-    context.terminal,
-    given.output,
-    withClusterHead(found.node.node.cluster, {
-      table: (layout) =>
-        explanationText(
-          explained,
-          { ...layout, isWide: given.verbose === true },
-          { target: loaded.snapshot, isPast: loaded.snapshot.isPast, kills },
-        ),
-      ...dataFormats(explained),
-    }),
-  );
+  print(context.terminal, given.output, unfoldedIf(given.verbose, formats));
 }
 
 /** The spec comes from Kubernetes or Prometheus; a snapshot doesn't have it. */

@@ -14,6 +14,12 @@ import { type CommandContext, CommandError } from './command-context.ts';
 import { printedFlags } from './command-target.ts';
 import { withProgress } from './terminal/progress.ts';
 
+/** A source, and what was read from it. */
+export interface Reading {
+  readonly source: Source;
+  readonly loaded: Loaded;
+}
+
 /** Lets a source show its progress and prompts in the terminal. */
 export function sourceContext({ clock, presentMs, terminal, note }: CommandContext): SourceContext {
   const { environment } = terminal;

@@ -1,13 +1,14 @@
 import { Command, CommanderError, type HelpConfiguration } from 'commander';
-import { closest, distance } from 'fastest-levenshtein';
 import packageFile from '../../package.json' with { type: 'json' };
 import { readWorkloadName } from '../cluster/workload-name.ts';
 import { describeError, UsageError } from '../foundation/errors.ts';
+import { sortBy } from '../foundation/sort.ts';
 import { type Clock, parseMoment, systemClock } from '../foundation/time.ts';
 import type { CommandContext } from './command-context.ts';
 import { withSwitchValues } from './switches.ts';
 import { wrap } from './terminal/table.ts';
 import { layoutOf, processTerminal, type Terminal } from './terminal/terminal.ts';
+import { commandNames, similarCommand } from './unknown-command.ts';
 
 interface CommandFile {
   /** Adds the options of the command and what it does. */
@@ -21,7 +22,8 @@ interface CommandFile {
 export const commands: Readonly<
   Record<string, readonly [summary: string, load: () => Promise<CommandFile>, alias?: string]>
 > = {
-  nodes: ['Show how close each node is to an eviction (default)', () => import('./commands/nodes.ts')],
+  why: ['The same as evictrank NAME', () => import('./commands/why.ts')],
+  nodes: ['Show how close each node is to an eviction', () => import('./commands/nodes.ts')],
   node: ['Show the pods of a node in eviction order', () => import('./commands/node.ts'), 'rank'],
   pods: ['Show the pods of all nodes, next to be evicted first', () => import('./commands/pods.ts')],
   pod: [
@@ -52,26 +54,53 @@ export const commands: Readonly<
   options: ['List connection options and other sources', () => import('./commands/options.ts')],
 };
 
+/** The commands in `--help`, by the user's question. `why` is not listed, because a name alone does the same. */
+const helpGroups: Readonly<Record<string, readonly string[]>> = {
+  'What is in danger now?': ['nodes', 'node', 'pods', 'pod'],
+  'What happened?': ['evictions', 'message'],
+  'What should I change?': ['review', 'protect'],
+  'What would happen if?': ['simulate', 'admit', 'lose-node'],
+  'Is the data right?': ['check', 'thresholds', 'backtest'],
+  'Run and set up:': ['serve', 'alerts', 'snapshot', 'completion', 'options'],
+};
+
+const helpOrder = [...Object.values(helpGroups).flat(), 'why'];
+
+/** Options of `pods` that a name alone doesn't have. */
+const listOption =
+  /^(?:-[Alow]|--(?:all-|min-|no-headers|output|peaks|selector|signal|sort-by|watch|workload))/;
+
 /** Options without a value, or with their value in the same word. */
 const singleWord =
   /^(?:-[AhVw]|--(?:all-namespaces|help|no-headers|peaks|verbose|version|watch|history)|-\w.+|.*=.*)$/;
 
 /** The words with the command first. As in kubectl, options may precede it, and plurals and TYPE/NAME work. */
-function withCommand(words: readonly string[]): readonly string[] {
+function withCommand(words: readonly string[], isOutputTerminal: boolean): readonly string[] {
   let at = 0;
   while (words[at]?.startsWith('-')) at += singleWord.test(words[at] ?? '') ? 1 : 2;
   const [name, ...more] = words.slice(at);
   const options = words.slice(0, at);
   if (name === undefined) {
     if (words.some((word) => /^(?:-h|-V|--help|--version)$/.test(word))) return words;
-    return [words.some((word) => /^(?:-n|--namespace)/.test(word)) ? 'pods' : 'nodes', ...words];
+    return words.some((word) => /^(?:-n|--namespace)/.test(word))
+      ? ['pods', ...words]
+      : ['nodes', '--overview', ...words];
   }
   if (name === 'version') return ['--version'];
-  if (readWorkloadName(name).kind !== undefined && !/^pods?\//.test(name))
-    return ['pods', name, ...options, ...more];
+  if (readWorkloadName(name).kind !== undefined && !/^pods?\//.test(name)) {
+    // Programs get the table of its pods, as released.
+    const isAsked = isOutputTerminal && !words.some((word) => listOption.test(word));
+    return [isAsked ? 'why' : 'pods', name, ...options, ...more];
+  }
   const [, kind, own] = /^(node|pod)s?(?:\/(.+))?$/.exec(name) ?? [];
   if (kind !== undefined && own !== undefined) return [kind, own, ...options, ...more];
+  if (!isCommand(name)) return ['why', name, ...options, ...more];
   return [kind !== undefined && hasName(more) ? kind : name, ...options, ...more];
+}
+
+function isCommand(word: string): boolean {
+  const aliases = Object.values(commands).map(([, , alias]) => alias);
+  return ['help', '__complete', ...Object.keys(commands), ...aliases].includes(word);
 }
 
 /** Whether the words after `nodes` or `pods` name one of them. `deploy/api` names several. */
@@ -82,19 +111,17 @@ function hasName([first, ...more]: readonly string[]): boolean {
   return hasName(more.slice(singleWord.test(first) ? 0 : 1));
 }
 
-/** @throws UsageError for an unknown command, also after `help`. */
-function checkCommand(program: Command, [first, second, ...more]: readonly string[]): void {
-  const word = first === 'help' ? second : first;
-  const names = ['help', ...program.commands.flatMap((one) => [one.name(), ...one.aliases()])];
-  if (word === undefined || word.startsWith('-') || names.includes(word)) return;
-  const near = closest(word, names);
-  const isPod = word.includes('/') || [second, ...more].some((one) => one?.startsWith('-n'));
-  let meant = `${isPod ? 'pod' : 'node'} ${word}`;
-  // A verb of kubectl, such as in `get pods`.
-  if (second !== undefined && names.includes(second)) meant = [second, ...more].join(' ');
-  else if (word === 'top') meant = 'pods';
-  else if (distance(word, near) <= word.length / 3) meant = near;
-  throw new UsageError(`unknown command ${word}; did you mean: ${program.name()} ${meant}`);
+/** @throws UsageError for an unknown command after `help`. */
+function checkHelpTopic(program: Command, [first, topic]: readonly string[]): void {
+  if (
+    first !== 'help' ||
+    topic === undefined ||
+    topic.startsWith('-') ||
+    commandNames(program).includes(topic)
+  )
+    return;
+  const meant = similarCommand(program, [topic]) ?? `${program.name()} --help`;
+  throw new UsageError(`unknown command ${topic}; did you mean: ${meant}`);
 }
 
 const helpLayout: HelpConfiguration = {
@@ -120,7 +147,7 @@ export async function runProgram(
   surroundings: { readonly terminal?: Terminal; readonly clock?: Clock; readonly name?: string } = {},
 ): Promise<number> {
   const { terminal = processTerminal(), clock = systemClock, name: programName = 'evictrank' } = surroundings;
-  const words = withCommand(await withSwitchValues(given));
+  const words = withCommand(await withSwitchValues(given), terminal.isOutputTerminal);
   const layout = { ...layoutOf(terminal), width: terminal.columns ?? 80 };
   let exitCode = 0;
   const notes: string[] = [];
@@ -142,6 +169,9 @@ export async function runProgram(
     .description(
       'Shows which pods the kubelet evicts first on each Kubernetes node, how close they are, and why.',
     )
+    .usage('[NAME | command] [options]')
+    .commandsGroup('Run and set up:')
+    .helpCommand(true)
     .version(packageFile.version)
     .exitOverride()
     .showHelpAfterError('(run with --help for usage)')
@@ -162,11 +192,11 @@ export async function runProgram(
       'after',
       `
 Examples:
-  $ evictrank
-  $ evictrank node node-7
-  $ evictrank pods -n prod
-  $ evictrank pod -n prod api-7d9f
-  $ evictrank simulate 2Gi
+  $ evictrank                 # what is in danger, and why
+  $ evictrank node-7          # any node, pod or workload, running or gone
+  $ evictrank shop/checkout
+  $ evictrank evictions       # what was evicted in the last 7 days
+  $ evictrank review          # which requests to change
 
 Exit codes: 0 done, 1 failed, 2 bad usage.`,
     );
@@ -182,8 +212,12 @@ Exit codes: 0 done, 1 failed, 2 bad usage.`,
     Object.assign(context, { presentMs, clock: () => atMs });
   });
   try {
-    for (const [name, [summary, load, alias]] of Object.entries(commands)) {
-      const command = program.command(name).description(summary);
+    for (const [name, [summary, load, alias]] of sortBy(Object.entries(commands), ([name]) =>
+      helpOrder.indexOf(name),
+    )) {
+      const group = Object.keys(helpGroups).find((title) => helpGroups[title]?.includes(name));
+      const command = program.command(name, { hidden: group === undefined }).description(summary);
+      if (group !== undefined) command.helpGroup(group);
       if (alias !== undefined) command.alias(alias);
       if (words.includes(name) || (alias !== undefined && words.includes(alias))) {
         (await load()).define(command, context);
@@ -193,7 +227,7 @@ Exit codes: 0 done, 1 failed, 2 bad usage.`,
       const { complete } = await import('./commands/completion.ts');
       terminal.write(await complete(program, words.slice(1), terminal.environment));
     } else {
-      checkCommand(program, words);
+      checkHelpTopic(program, words);
       await program.parseAsync(words, { from: 'user' });
     }
   } catch (error) {

@@ -58,6 +58,8 @@ export interface Danger {
   readonly leftRatio?: number | undefined;
   /** A few words: `out of memory`, `94 MiB of memory left`. */
   readonly problem: string;
+  /** The same as the rest of a sentence about the subject: `is out of memory`. */
+  readonly predicate: string;
   readonly cause: Cause;
   /** In the order in which they end; after the fact, newest first. Empty if that is unknown. */
   readonly hit: readonly HitPod[];

@@ -9,19 +9,22 @@ import { endedFor } from '../history/ended-for.ts';
 import { isEviction, momentOf, newestFirst, type PodEnd } from '../history/pod-end.ts';
 import { killCause } from '../kubelet/kill-cause.ts';
 import { type Cause, type Danger, recentMs, unknownCause, type WatchedSnapshot } from './danger.ts';
+import { being, doing } from './problem.ts';
 
 /** One for each node that evicted pods, and one for each workload that was killed. */
 export function endDangers({ recentEnds = [], evaluatedAtMs }: WatchedSnapshot): readonly Danger[] {
-  // An end without a time may be of any age.
-  const recent = recentEnds
-    .filter((end) => (momentOf(end) ?? 0) > evaluatedAtMs - recentMs)
-    .sort(newestFirst);
+  const recent = recentEnds.filter((end) => isRecent(end, evaluatedAtMs)).sort(newestFirst);
   const evictions = groupBy(recent.filter(isEviction), ({ cluster, node }) => joinKey(cluster, node));
   const kills = groupBy(
     recent.filter(({ cause }) => cause === 'oom_killed'),
     (end) => workloadText(workloadOf(end)),
   );
   return [...[...evictions.values()].map(evictedDanger), ...[...kills.values()].map(killedDanger)];
+}
+
+/** An end without a time may be of any age. */
+export function isRecent(end: PodEnd, nowMs: number): boolean {
+  return (momentOf(end) ?? 0) > nowMs - recentMs;
 }
 
 export function lastEndMs({ ends: [last] }: Danger): number | undefined {
@@ -45,7 +48,7 @@ function evictedDanger(ends: readonly PodEnd[]): Danger {
   return {
     kind: 'evicted',
     ...afterTheFact(ends),
-    problem: `${isProven ? '' : 'probably '}evicted ${count(ends.length, 'pod')}`,
+    ...doing(`${isProven ? '' : 'probably '}evicted ${count(ends.length, 'pod')}`),
     cause: name === '' ? unknownCause : cause,
   };
 }
@@ -58,7 +61,7 @@ function killedDanger(ends: readonly PodEnd[]): Danger {
     kind: 'oom_killed',
     ...afterTheFact(ends),
     workload: workloadOf(last),
-    problem: ends.length === 1 ? 'OOM-killed' : `OOM-killed ${ends.length} times`,
+    ...being(ends.length === 1 ? 'OOM-killed' : `OOM-killed ${ends.length} times`, 'was'),
     cause: { type, name: killCauseNames[type], amount: kill.usedBytes, sentence: killSentence(kill) },
   };
 }

@@ -8,6 +8,7 @@ import { groupBy } from '../foundation/maps.ts';
 import { compareValues } from '../foundation/sort.ts';
 import type { FoundPod, RankedNode } from '../ranking/snapshot.ts';
 import type { Danger } from './danger.ts';
+import { being, having } from './problem.ts';
 
 /** Replicas are one entry, with the amounts of the pod that is hit first. */
 export function limitDangers(nodes: readonly RankedNode[]): readonly Danger[] {
@@ -53,7 +54,7 @@ function memoryLimitDanger(found: FoundPod): Danger | undefined {
     secondsLeft,
     left: distanceBytes,
     leftRatio: distanceBytes / limitBytes,
-    problem: `${readableBytes(distanceBytes)} left until an OOM kill`,
+    ...having(`${readableBytes(distanceBytes)} left until an OOM kill`),
     cause: {
       type: 'limit',
       name: `container ${container}`,
@@ -68,22 +69,21 @@ function memoryLimitDanger(found: FoundPod): Danger | undefined {
 function storageLimitDanger(found: FoundPod): Danger | undefined {
   const near = nearStorageLimit(found.ranked.pod);
   if (near?.usedBytes === undefined) return undefined;
-  const { kind, name, usedBytes, limitBytes } = near;
+  const { kind, name, usedBytes, limitBytes, sentence } = near;
   const left = limitBytes - usedBytes;
-  const user = kind === 'pod' ? 'pod' : `${kind} ${name}`;
   return {
     kind: 'storage_limit',
     ...subjectOf(found),
     when: left < 0 ? 'now' : 'any_time',
     left,
     leftRatio: left / Math.max(1, limitBytes),
-    problem: left < 0 ? 'over its storage limit' : `${readableBytes(left)} of its storage left`,
+    ...(left < 0 ? being('over its storage limit') : having(`${readableBytes(left)} of its storage left`)),
     cause: {
       type: 'limit',
-      name: user,
+      name: kind === 'pod' ? 'its files' : `${kind} ${name}`,
       amount: usedBytes,
       pod: found.ranked.pod,
-      sentence: `The ${user} holds ${readableBytes(usedBytes)}. Above its limit of ${readableBytes(limitBytes)}, the kubelet evicts the pod.`,
+      sentence,
     },
   };
 }

@@ -4,7 +4,8 @@ import { joinKey } from '../cluster/keys.ts';
 import { workloadText } from '../cluster/workload.ts';
 import { compareValues } from '../foundation/sort.ts';
 import { compareText } from '../foundation/text.ts';
-import type { RankedNode } from '../ranking/snapshot.ts';
+import { trendOf } from '../ranking/near-eviction.ts';
+import type { RankedNode, Snapshot } from '../ranking/snapshot.ts';
 import { worstSignal } from '../ranking/worst-signal.ts';
 import { type Danger, dangerKinds, dangerTimes, type WatchedSnapshot } from './danger.ts';
 import { endDangers, lastEndMs } from './end-dangers.ts';
@@ -25,11 +26,16 @@ export function findDangers(snapshot: WatchedSnapshot): readonly Danger[] {
 }
 
 /** Nodes that have no entry only because data is missing or out of date. */
-export function unknownNodes({ nodes }: WatchedSnapshot): readonly RankedNode[] {
+export function unknownNodes({ nodes }: Snapshot): readonly RankedNode[] {
   return nodes.filter((ranked) => {
     const { state } = worstSignal(ranked);
     return state === 'unknown' || (state === 'fine' && ranked.node.notReady !== undefined);
   });
+}
+
+/** Until the first threshold, hard or soft. */
+export function memoryLeft({ signals }: RankedNode): number | undefined {
+  return trendOf(signals['memory.available'])?.headroom;
 }
 
 /** One problem is one entry: ends join the danger that is still causing them. */

@@ -67,3 +67,9 @@ export const pidCause: Cause = {
   ...unknownCause,
   sentence: 'The cause is the pod with the most threads: see container_threads of cAdvisor.',
 };
+
+/** A node reports pressure for five more minutes, by default. */
+export const overCause: Cause = {
+  ...unknownCause,
+  sentence: 'The measured usage is fine, so the shortage may be over.',
+};

@@ -12,20 +12,25 @@ import { type Place, rowOf, type SignalRow } from '../ranking/signal-row.ts';
 import type { RankedNode } from '../ranking/snapshot.ts';
 import { isDanger, verdictsByCondition } from '../ranking/worst-signal.ts';
 import { type Cause, type Danger, type DangerKind, unknownCause } from './danger.ts';
-import { diskCause, memoryCause, pidCause } from './node-causes.ts';
+import { diskCause, memoryCause, overCause, pidCause } from './node-causes.ts';
+import { being, doing, having, type Problem } from './problem.ts';
 
 interface ResourceWords {
   readonly kind: DangerKind;
-  readonly usedUp: string;
+  readonly usedUp: Problem;
   /** Follows an amount. */
   readonly left: string;
 }
 
 const resources: Readonly<Record<StarvedResource, ResourceWords>> = {
-  memory: { kind: 'memory', usedUp: 'out of memory', left: 'of memory left' },
-  'ephemeral-storage': { kind: 'disk', usedUp: 'disk full', left: 'of disk left' },
-  inodes: { kind: 'inodes', usedUp: 'out of inodes', left: 'left' },
-  pids: { kind: 'pids', usedUp: 'out of process IDs', left: 'left' },
+  memory: { kind: 'memory', usedUp: being('out of memory'), left: 'of memory left' },
+  'ephemeral-storage': {
+    kind: 'disk',
+    usedUp: { problem: 'disk full', predicate: 'has a full disk' },
+    left: 'of disk left',
+  },
+  inodes: { kind: 'inodes', usedUp: being('out of inodes'), left: 'left' },
+  pids: { kind: 'pids', usedUp: being('out of process IDs'), left: 'left' },
 };
 
 /** At most one each for memory, disk and process IDs. */
@@ -45,7 +50,7 @@ export function nodeDangers(ranked: RankedNode, systemUseOf: SystemUseOf): reado
         ...timeOf(ranked, row),
         left,
         leftRatio: left === undefined || !row.size ? undefined : left / row.size,
-        problem: problemOf(ranked, row),
+        ...problemOf(ranked, row),
         cause: causeOf(ranked, { ...row, order }, systemUseOf),
         hit: firstToEnd(ranked, row, order ?? []),
         ends: [],
@@ -55,6 +60,7 @@ export function nodeDangers(ranked: RankedNode, systemUseOf: SystemUseOf): reado
 }
 
 function causeOf(ranked: RankedNode, row: SignalRow, systemUseOf: SystemUseOf): Cause {
+  if (row.state === 'fine' && ranked.node.diskAndPids?.fastestPod === undefined) return overCause;
   if (row.signal === 'pid.available') return pidCause;
   if (row.signal !== 'memory.available') return diskCause(ranked, row);
   return isDanger(row.state) ? memoryCause(ranked, systemUseOf(ranked)) : unknownCause;
@@ -77,15 +83,17 @@ function timeOf(ranked: RankedNode, row: SignalRow): Pick<Danger, 'when' | 'seco
   return { when: isDanger(row.state) && !needsAction(ranked, row) ? 'steady' : 'any_time' };
 }
 
-function problemOf(ranked: RankedNode, row: SignalRow): string {
+function problemOf(ranked: RankedNode, row: SignalRow): Problem {
   const { signal, state, headroom, softHeadroom } = row;
   const { kind, usedUp, left } = resources[SIGNALS[signal].resource];
   if (state === 'evicting') return usedUp;
-  if (softHeadroom !== undefined && softHeadroom < 0) return `soft ${kind} threshold met`;
+  if (softHeadroom !== undefined && softHeadroom < 0) return being(`past its soft ${kind} threshold`);
   if (headroom === undefined || state !== 'tight' || isUnderPressure(ranked, row))
-    return `reports ${conditionOf(signal)}`;
-  if (headroom < 0) return row.isOff ? usedUp : `past the assumed ${kind} threshold`;
-  return `${row.isUpperBound ? 'at most ' : ''}${amountText(softHeadroom ?? headroom, signal)} ${left}`;
+    return doing(`reports ${conditionOf(signal)}`);
+  if (headroom < 0) return row.isOff ? usedUp : being(`past the assumed ${kind} threshold`);
+  return having(
+    `${row.isUpperBound ? 'at most ' : ''}${amountText(softHeadroom ?? headroom, signal)} ${left}`,
+  );
 }
 
 /** Those that must be evicted to end the shortage, or else the next one. Without a threshold, the kernel chooses. */

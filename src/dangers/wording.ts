@@ -1,12 +1,18 @@
 /** The subject, the time and the pods of a danger, in the words of every output. */
 import { count, enumerate } from '../advice/wording.ts';
 import { fullName } from '../cluster/names.ts';
+import { ownerNameOf } from '../cluster/role.ts';
 import type { Danger, DangerTime, HitPod } from './danger.ts';
 import { lastEndMs } from './end-dangers.ts';
 
 /** `shop/api` for any of its replicas, whose names change from one eviction to the next. */
 export function workloadName({ namespace, name, workload }: HitPod): string {
   return `${namespace}/${workload === undefined || workload.kind === 'Node' ? name : workload.name}`;
+}
+
+/** What `evictrank NAME` takes. */
+export function commandName({ node, workload }: Danger): string | undefined {
+  return workload === undefined ? node : `${workload.namespace}/${ownerNameOf(workload.name)}`;
 }
 
 export function subjectName({ cluster, node = 'an unknown node', workload }: Danger): string {

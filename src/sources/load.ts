@@ -53,8 +53,8 @@ export async function loadSource(
         priorityClasses: new Map(),
       };
     case 'prometheus': {
-      const { snapshot, priorityClasses } = await readNeededNodes(source, context, needs);
-      return { ...withoutObjects, snapshot, priorityClasses };
+      const { snapshot, priorityClasses, window } = await readNeededNodes(source, context, needs);
+      return { ...withoutObjects, snapshot, priorityClasses, window };
     }
   }
 }

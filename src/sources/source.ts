@@ -8,6 +8,7 @@ import type { DocumentNames } from '../kubernetes/cluster-objects.ts';
 import type { LiveScope } from '../kubernetes/live-cluster.ts';
 import type { NamespaceObjects } from '../kubernetes/namespace-policies.ts';
 import type { Snapshot } from '../ranking/snapshot.ts';
+import type { PeakWindow } from '../window/peak-window.ts';
 
 export interface PrometheusSource {
   readonly kind: 'prometheus';
@@ -86,6 +87,8 @@ export interface Loaded {
   readonly ends?: readonly PodEnd[];
   /** The last OOM kill of each container, according to these objects. */
   readonly kills?: readonly PodEnd[];
+  /** Only from a Prometheus. */
+  readonly window?: PeakWindow;
   /** Only from files. Those of a running cluster are read when they are needed. */
   readonly namespaceObjects?: NamespaceObjects;
   /** Known values by name, also of classes that no pod uses. */

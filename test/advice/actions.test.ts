@@ -220,16 +220,16 @@ describe('the actions for a pod', () => {
     return podActions({ ranked, node }, snapshot, spec);
   };
 
-  test('raise an exceeded request, in place and permanently', () => {
+  test('raise an exceeded request, permanently and in place', () => {
     expect(actionsFor('checkout-1', worldOf(2000, [thumbnailer, checkout, calm]))).toEqual([
       {
-        command: `kubectl patch pod -n shop checkout-1 --subresource resize --patch '{"spec":{"containers":[{"name":"app","resources":{"requests":{"memory":"483Mi"}}}]}}'`,
+        command: 'kubectl set resources -n shop deployment checkout -c app --requests=memory=483Mi',
         effect:
-          'covers its usage: 3rd of 3 to be evicted instead of 2nd; the kubelet evicts default/calm in its place; without a restart by default',
+          'covers its usage: 3rd of 3 to be evicted instead of 2nd; the kubelet evicts default/calm in its place; restarts its pods',
       },
       {
-        command: 'kubectl set resources -n shop deployment checkout -c app --requests=memory=483Mi',
-        effect: 'changes all its pods permanently; restarts them',
+        command: `kubectl patch pod -n shop checkout-1 --subresource resize --patch '{"spec":{"containers":[{"name":"app","resources":{"requests":{"memory":"483Mi"}}}]}}'`,
+        effect: 'does the same for this pod only, until it is replaced; without a restart by default',
       },
     ]);
   });
@@ -258,7 +258,7 @@ describe('the actions for a pod', () => {
 
   test('raise a request to the limit if that covers the usage, but not the whole margin', () => {
     const actions = actionsFor('checkout-1', worldOf(2000, [thumbnailer, checkout, calm]), app(192, 450));
-    expect(actions.at(-1)?.command).toMatch(/--requests=memory=450Mi$/);
+    expect(actions[0]?.command).toMatch(/--requests=memory=450Mi$/);
   });
 
   test('do not raise a request above the limit', () => {

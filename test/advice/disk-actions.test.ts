@@ -3,10 +3,6 @@ import { nodeActions, podActions } from '../../src/advice/planner/actions.ts';
 import { podWarnings } from '../../src/advice/pod-warnings.ts';
 import { describeWorstSignal } from '../../src/advice/signal-sentences.ts';
 import { nodeDetailOf } from '../../src/answers/nodes.ts';
-import { nodeOrders } from '../../src/answers/signal-order.ts';
-import { actionLines } from '../../src/cli/terminal/table.ts';
-import { layoutOf } from '../../src/cli/terminal/terminal.ts';
-import { rankTable } from '../../src/cli/views/node.ts';
 import type { NodeDiskAndPids, Store } from '../../src/cluster/disk-and-pids.ts';
 import type { Pod } from '../../src/cluster/pod.ts';
 import { parseQuantity } from '../../src/foundation/quantity.ts';
@@ -65,7 +61,6 @@ function adviceFor({ pods, available = 90, hourly, disk, isReported }: Situation
   };
 }
 
-const plain = layoutOf({ isOutputTerminal: false, environment: {}, columns: undefined });
 const important = { priority: 1000 };
 const small = storing('small', 5);
 const spool = storing('spool', 600, important);
@@ -119,16 +114,15 @@ describe('the pod that fills the disk', () => {
     expect(actions.at(-1)?.isFinal).toBe(kind === 'Pod' || undefined);
   });
 
-  it('can be kept if it would not come back, and the terminal says so before the command', () => {
+  it('can be kept if it would not come back', () => {
     const { actions } = adviceFor({ pods: [small, { ...spool, workload: { kind: 'Pod', name: 'spool' } }] });
-    expect(actionLines(actions, plain).filter((line) => !line.includes('→'))).toEqual([
-      'What to do',
-      `  ${cordon}`,
-      '  This cannot be undone:',
-      `  ${deleteSpool}`,
-      '  Or, to keep the pod:',
-      '  kubectl exec -it -n default spool -- sh',
-      '  Once the node has recovered: kubectl uncordon n1',
+    expect(actions).toMatchObject([
+      { command: cordon, undo: 'kubectl uncordon n1' },
+      {
+        command: deleteSpool,
+        isFinal: true,
+        instead: { command: 'kubectl exec -it -n default spool -- sh' },
+      },
     ]);
   });
 
@@ -143,15 +137,6 @@ describe('the pod that fills the disk', () => {
       podWarnings({ ranked, node })[0]?.sentence.includes('the largest pod'),
     );
     expect(blamed.map(({ pod }) => pod.name)).toEqual(['spool']);
-  });
-
-  it('stays in a long order that a terminal folds', () => {
-    const { node, snapshot } = adviceFor({ pods: many });
-    const { chosen } = nodeOrders(node, { signal: 'disk', basis: 'now', layout: 'auto' }, snapshot);
-    expect(rankTable(chosen, { ...plain, isFolded: true }, 'now')).toMatch(
-      /13 +default\/spool .*\n7 more pods/,
-    );
-    expect(rankTable(chosen, plain, 'now')).not.toContain('more pods');
   });
 
   it('is not deleted if it is static', () => {

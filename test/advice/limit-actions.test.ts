@@ -91,9 +91,7 @@ it('explains the pod of a workload that is near its limit, before one whose node
     nodeOf({ ...roomy, pods: [replica('api-1')], nearMemoryLimits: [near] }),
     nodeOf({ ...roomy, name: 'n2', workingSetBytes: mi(6000), pods: [replica('api-2', 'n2')] }),
   ]);
-  const notes: string[] = [];
-  expect(closestPodOf(snapshot, 'deploy/api', (note) => notes.push(note))).toBe('default/api-1');
-  expect(notes).toEqual(['default/Deployment/api has 2 pods, and this is the one in the nearest danger']);
+  expect(closestPodOf(snapshot, 'deploy/api')).toBe('default/api-1');
 });
 
 it('lists a pod with the danger on the node that ranked it, even if the pod names another node', () => {

@@ -114,11 +114,11 @@ test('a pod without stats is evicted first, as in the kubelet, and reported', as
 
 describe('usage errors end with exit code 2 and name the remedy', () => {
   test.each<[string[], RegExp]>([
-    [['mixed'], /unknown command mixed; did you mean: evictrank node mixed$/m],
-    [['prod/api'], /did you mean: evictrank pod prod\/api$/m],
+    [['nods', '--snapshot=x'], /unknown command nods; did you mean: evictrank nodes$/m],
+    [['reveiw', '--write', '.'], /did you mean: evictrank review$/m],
     [['help', 'nods'], /did you mean: evictrank nodes$/m],
     [['completion'], /bash\|zsh\|fish\|kubectl/],
-    [['-n', 'prod', 'api'], /did you mean: evictrank pod api$/m],
+    [['prod/api', '--frobnicate=secret'], /unexpected after a name: --frobnicate \(/],
     [['review', '--prometheus.service=none'], /needs the history in a Prometheus: use .* --prometheus\.url/],
     [['review', '--prometheus.service=a/b:80/../..', '--kubeconfig=x'], /must be auto, none or /],
     [

@@ -128,7 +128,7 @@ describe.skipIf(needsBuild !== '')(`the built program${needsBuild}`, () => {
     ['help of a command', ['help', 'rank'], 0],
     ['the version', ['--version'], 0],
     ['no command without a cluster', ['--kubeconfig', '/nowhere'], 1],
-    ['an unknown command', ['rnak'], 2],
+    ['an unknown command', ['rnak', '--snapshot=none'], 2],
     ['an unknown option', ['rank', '--nonsense'], 2],
     ['a missing source', ['rank', '--snapshot', '/nowhere'], 1],
   ])('ends %s with its exit code', async (_name, args, status) => {

@@ -14,16 +14,16 @@ describe('evictrank explain', () => {
     );
     expect({ status, stderr }).toEqual({ status: 0, stderr: '' });
     expect(stdout).toMatchInlineSnapshot(`
-      "ingress/ingress-nginx
-      Second of 6 on ip-10-0-1-8: it uses 524 MiB more than the 256 MiB it requests; evicted before it: 1
-      pod over its request with a lower priority.
+      "ingress/ingress-nginx on ip-10-0-1-8
+      SAFE FOR NOW: its node has 822 MiB of memory left.
+      order    Second of 6 on ip-10-0-1-8: it uses 524 MiB more than the 256 MiB it requests; evicted
+               before it: 1 pod over its request with a lower priority.
 
-      Place
-        - Now: 2nd of 6; it uses 780 MiB, 524 MiB above its request, priority 1000.
-        - Distance: Evicted once the node's pods use another 1.1 GiB: the node has 822 MiB of headroom
-          (limited by pods), and evicting the pod before it frees 300 MiB.
+      memory   █████████▒▒▒▒▒▒▒▒▒▒▒▒▒▒▒▒▒▒▒  uses 780 MiB, request 256 MiB (█), no limit
 
-      Why this position
+      Eviction for memory
+        - Evicted once the node's pods use another 1.1 GiB: the node has 822 MiB of headroom (limited by
+          pods), and evicting the pod before it frees 300 MiB.
         - logging/log-shipper is evicted before ingress/ingress-nginx: both use more than they request, so
           priority decides: logging/log-shipper has the lower one (0 against 1000).
         - ingress/ingress-nginx is evicted before batch/batch-import: ingress/ingress-nginx uses more
@@ -53,8 +53,8 @@ describe('evictrank explain', () => {
 
   test('omits the OOM killer by default', async () => {
     const { stdout } = await session.run('pod', 'ingress/ingress-nginx', ...files);
-    const titles = stdout.split('\n').filter((line, i, lines) => lines[i - 1] === '' && /^\w/.test(line));
-    expect(titles).toEqual(['Place', 'Why this position', 'What would change it', 'Caveats']);
+    const titles = stdout.split('\n').filter((line, i, lines) => lines[i - 1] === '' && /^[A-Z]/.test(line));
+    expect(titles).toEqual(['Eviction for memory', 'What would change it', 'Caveats']);
   });
 
   test('accepts a name that is unique, and prints JSON like the API', async () => {

@@ -40,16 +40,16 @@ describe('a running cluster', () => {
     [
       'a soft threshold with a pod',
       ['pod', 'soft-threshold/besteffort'],
-      /The node's soft threshold comes first: evictions start 2s after/,
+      /its node has 1\.2 GiB of memory left[\s\S]*soft threshold comes first: evictions start 2s after/,
     ],
     [
       'that a soft threshold would be met',
       ['simulate', '1300Mi', '--node', 'soft-threshold'],
       /Only the hard threshold is simulated\. The node's soft threshold is met: evictions start\s+after 2s/,
     ],
-    ['a pod after its options', ['-n', 'mixed', 'pod', 'api'], /^mixed\/api\n/],
-    ['a pod written as its type and name', ['pod/api', '-n', 'mixed'], /^mixed\/api\n/],
-    ['a pod after a plural and options', ['pods', '-n', 'mixed', 'api'], /^mixed\/api\n/],
+    ['a pod after its options', ['-n', 'mixed', 'pod', 'api'], /^mixed\/api on mixed\nSAFE: /],
+    ['a pod written as its type and name', ['pod/api', '-n', 'mixed'], /^mixed\/api on mixed\nSAFE: /],
+    ['a pod after a plural and options', ['pods', '-n', 'mixed', 'api'], /^mixed\/api on mixed\nSAFE: /],
     [
       'its permissions',
       ['check'],
@@ -60,7 +60,7 @@ describe('a running cluster', () => {
     [
       'why a pod has its rank',
       ['pod', '-n', 'mixed', 'pod/api'],
-      /^mixed\/api\nFourth of 6 on mixed: [\s\S]*Why this position/,
+      /^order +Fourth of 6 on mixed: [\s\S]*mixed\/batch is evicted before mixed\/api/m,
     ],
     [
       'the important pods that are evicted if any node needs more memory',
@@ -184,9 +184,10 @@ describe('a running cluster', () => {
     const { stdout } = await session.run('-A', '--kubeconfig', kubeconfig);
     expect(stdout).toMatch(/^mixed +tight +11\.\dMi/m);
     expect(stdout).toMatch(
-      /^mixed: Evictions start once its pods use another 11\.\d MiB\. Next: mixed\/log-shipper/m,
+      /^any time +mixed +11\.\d MiB of memory left\n[^:]*Next to go:\s+mixed\/log-shipper/m,
     );
-    expect(stdout).toContain(`What to do\n  kubectl cordon mixed --kubeconfig=${kubeconfig}\n`);
+    const { stdout: ofNode } = await session.run('mixed', '--kubeconfig', kubeconfig);
+    expect(ofNode).toContain(` kubectl cordon mixed --kubeconfig=${kubeconfig}\n`);
     const { stdout: json } = await session.run('-o', 'json', '--kubeconfig', kubeconfig);
     const [first] = (JSON.parse(json) as { nodes: unknown[] }).nodes;
     expect(first).toMatchObject({
@@ -289,9 +290,11 @@ describe('a running cluster', () => {
     const { stdout } = await session.run('--kubeconfig', kubeconfig);
     expect(stdout).toMatch(/^mixed +tight /m);
     expect(stdout).toMatch(
-      /^mixed: The node's soft threshold is met: evictions start after 90s\. Next: mixed\/log-shipper/m,
+      /^soon +mixed +past its soft memory threshold\n[^:]*Next to go:\s+mixed\/log-shipper/m,
     );
-    expect(stdout).not.toContain('Evictions start once');
+    expect(stdout).not.toContain('of memory left');
+    const { stdout: ofNode } = await session.run('mixed', '--kubeconfig', kubeconfig);
+    expect(ofNode).toContain('evictions start after 90s');
   });
 
   it('shows which pods were evicted, and why', async () => {
@@ -303,7 +306,7 @@ describe('a running cluster', () => {
       answeringRecorded((item) => (item.metadata.name === 'log-shipper' ? { ...item, status } : item)),
     );
     const { stdout } = await session.run('--kubeconfig', kubeconfig);
-    expect(stdout).toContain('\n1 evicted pod: mixed/log-shipper from mixed.\n');
+    expect(stdout).toContain('\nEvicted earlier: mixed/log-shipper.\n');
     const { stdout: why } = await session.run(
       'pod',
       '-n',

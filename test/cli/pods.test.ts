@@ -83,7 +83,7 @@ test.each(['pod', 'pods'])('%s jobs/NAME explains a pod in a namespace called jo
   const own = clusterFiles(session, [
     { namespace: 'jobs', name: 'a', containers: [{ name: 'c' }], stats: using(1) },
   ]);
-  expect((await session.run(command, 'jobs/a', ...own)).stdout).toMatch(/^jobs\/a\n/);
+  expect((await session.run(command, 'jobs/a', ...own)).stdout).toMatch(/^jobs\/a on node-1\n/);
 });
 
 test.each([

@@ -45,8 +45,10 @@ describe('35 MiB before an eviction for nodefs', () => {
     expect(node.signals[1]).toMatchObject({ threshold, thresholdSource: 'allocatable' });
     const shown = await text('nodes', ...files('near'));
     expect(shown).toMatch(/tight +35\.5Mi +disk\/innocent +nodefs\.available/);
-    expect(shown).toContain('Largest: disk/disk-emptydir (uses 620 MiB)');
-    expect(shown).toContain('On disk: emptyDirs 620 MiB, writable layers 100 MiB');
+    expect(shown).toContain('disk/disk-emptydir holds 620 MiB. Next to go: disk/innocent.');
+    expect(await text('n4', ...files('near'))).toContain(
+      'On disk: emptyDirs 620 MiB, writable layers 100 MiB',
+    );
   });
 
   it('keeps the meaning of the memory fields', async () => {
@@ -59,7 +61,7 @@ describe('35 MiB before an eviction for nodefs', () => {
   });
 
   it('shows the disk order first, and gives tied pods one distance', async () => {
-    expect(await text('node', ...files('near'))).toMatch(/^n4: nodefs\.available[\s\S]*\n\nn4: memory/);
+    expect(await text('node', ...files('near'))).toMatch(/\nn4: nodefs\.available[\s\S]*\n\nn4: memory/);
     const { pods } = await json('pods', '--signal=disk', ...files('near'));
     expect(names(pods).slice(0, 3)).toEqual(['innocent', 'disk-emptydir', 'disk-rootfs']);
     expect(pods.map(({ distance }: Json) => Math.floor(distance / mib))).toEqual([
@@ -68,7 +70,7 @@ describe('35 MiB before an eviction for nodefs', () => {
     expect(pods[3].distance).toBe(pods[4].distance);
     expect((await session.run('pods', ...files('near'))).stderr).toContain('add --signal nodefs.available');
     expect(await text('pod', 'disk/innocent', ...files('near'))).toMatch(
-      /1st to be evicted, after at least another\s35\.5 MiB/,
+      /1st to be evicted, after at least\s+another\s35\.5 MiB/,
     );
   });
 
@@ -127,7 +129,9 @@ it('does not call a node under DiskPressure fine', async () => {
     nodes.items[0].status.conditions.find(({ type }: Json) => type === 'DiskPressure').status = 'True';
   });
   expect(await nodeOf(...given)).toMatchObject({ state: 'tight', conditions: ['DiskPressure'] });
-  expect(await text('nodes', ...given)).toContain('The node reports DiskPressure');
+  expect(await text('nodes', ...given)).toMatch(
+    /^now +n4 +reports DiskPressure\n.*the shortage may be over/m,
+  );
 });
 
 it('trusts the conditions of a node over an assumed threshold', async () => {

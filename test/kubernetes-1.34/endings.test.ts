@@ -61,7 +61,7 @@ describe('from files', () => {
   });
 
   it('nodes counts evicted pods that ended as Succeeded', async () => {
-    expect((await session.run('nodes', ...filesOf('sidecars'))).stdout).toContain('7 evicted pods');
+    expect((await session.run('nodes', ...filesOf('sidecars'))).stdout).toContain('evicted 7 pods');
   });
 
   it('finds the workload of a deleted pod', async () => {

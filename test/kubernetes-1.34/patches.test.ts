@@ -41,13 +41,13 @@ test('protect raises the request where the memory is used, within limits', async
 test('pod resizes a sidecar that uses 171Mi with a margin', async () => {
   const spec = { initContainers: [{ name: 'side-0', ...request('254Mi') }] };
   expect((await actionsOf('side-68f4696866-klswx')).map(({ command }) => command)).toEqual([
-    `kubectl patch pod -n shop side-68f4696866-klswx --subresource resize --patch '${JSON.stringify({ spec })}'`,
     `kubectl patch -n shop deployment side --patch '${JSON.stringify({ spec: { template: { spec } } })}'`,
+    `kubectl patch pod -n shop side-68f4696866-klswx --subresource resize --patch '${JSON.stringify({ spec })}'`,
   ]);
 });
 
 test('pod says if a resize restarts a container', async () => {
-  const [resize] = await actionsOf('restarts-d4dccd976-wlbws');
+  const [, resize] = await actionsOf('restarts-d4dccd976-wlbws');
   expect(resize?.effect).toMatch(/; restarts main because of the resizePolicy$/);
 });
 

@@ -74,7 +74,7 @@ it.each(['evictions', 'pod'])('%s names both causes for the pod of a Job', async
 it('pod says the same about a container that runs again', async () => {
   const { stdout } = await run('pod', 'k3s/deploy/api', '--window.duration=1h');
   expect(stdout.replaceAll('\n', ' ')).toMatch(
-    /OOM-killed at 2026-12-25 21:54.* It has no memory limit, so the node ran out of memory/,
+    /OOM-killed 3 min ago\. It has no memory limit, so the node ran out of\s+memory/,
   );
 });
 

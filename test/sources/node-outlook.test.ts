@@ -141,7 +141,7 @@ it('describes the past as past', async () => {
 
 it('explains a pod and the growth of its node in the past tense', async () => {
   const { stdout } = await run('pod', 'shop/on-leaking', '--at=-24h');
-  expect(stdout).toContain('At that time: 1st of 1; it used 7.8 GiB');
+  expect(stdout).toMatch(/could evict: it used 7\.7 GiB more[\s\S]*used 7\.8 GiB, request 100 MiB/);
   expect(stdout).not.toMatch(/\b(now|uses|requests|is evicted)\b/i);
   expect((await run('node', 'leaking', '--at=-24h')).stdout).toContain('was growing by 1.8 GiB an hour.');
 });

@@ -11,7 +11,7 @@ import { exceededBounds } from '../../sizing/namespace-gate.ts';
 import { type Action, ifValid, kubectl, raiseLimit, restartWorkload, rollingKinds } from '../commands.ts';
 import { summaryOfPod, workloadOfPod } from '../covering-request.ts';
 import { nearestLimitDanger } from '../limit-danger.ts';
-import { count, requestText } from '../wording.ts';
+import { requestText } from '../wording.ts';
 
 /** The containers of a pod, and the quotas and limit ranges of its namespace. */
 export interface KnownSpec {
@@ -56,8 +56,7 @@ function higherLimit({ ranked }: FoundPod, snapshot: Snapshot, known?: KnownSpec
       specs: { before: known.spec, after: raised.spec },
     },
   ]);
-  const kills = summary?.oomKills ? `after ${count(summary.oomKills, 'OOM kill')} of its workload: ` : '';
-  const effect = `${kills}raises its limit from ${requestText(limitBytes)} to the recommended ${requestText(bytes)}, and its request too; restarts its pods. Copy the change to your manifests`;
+  const effect = `raises its limit from ${requestText(limitBytes)} to the recommended ${requestText(bytes)}, and its request too; restarts its pods`;
   return raiseLimit(ranked.pod, { container: raised.container, bytes, effect, exceeded }, snapshot);
 }
 

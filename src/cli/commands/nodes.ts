@@ -1,4 +1,4 @@
-import type { Command } from 'commander';
+import { type Command, Option } from 'commander';
 import { signalChoice } from '../../answers/signal-choice.ts';
 import { UsageError } from '../../foundation/errors.ts';
 import { withRecentEnds } from '../../sources/history/recent-ends.ts';
@@ -7,13 +7,16 @@ import { addExamples, type CommandContext } from '../command-context.ts';
 import { noteProblems, sourceContext } from '../load-source.ts';
 import { type SignalOptions, signalOption } from '../signal-option.ts';
 import { addSourceOptions, chooseSource, noPrometheus, type SourceOptions } from '../source-options.ts';
-import { addTableOptions, print, type TableOptions } from '../terminal/output.ts';
+import { addTableOptions, print, type TableOptions, unfoldedIf, verboseOption } from '../terminal/output.ts';
 import { limitHelp, nodeFormats } from '../views/nodes.ts';
 import { loadRounds, type WatchOptions, watchHelp } from '../watch.ts';
 
 interface NodesOptions extends SourceOptions, TableOptions, SignalOptions, WatchOptions {
   readonly selector?: string;
   readonly history?: true;
+  readonly verbose?: true;
+  /** Set by `evictrank` alone. */
+  readonly overview?: true;
 }
 
 /** `evictrank nodes`, and `evictrank` alone: how close each node is to an eviction, and which pod is next. */
@@ -22,7 +25,9 @@ export function define(command: Command, context: CommandContext): void {
     .option('-l, --selector <LABELS>', 'only nodes with these labels, such as pool=web')
     .addOption(signalOption('the worst of each node'))
     .option('--history', 'use Prometheus, and add the last 7 days of each node')
-    .option('-w, --watch', watchHelp);
+    .option('-w, --watch', watchHelp)
+    .addOption(verboseOption())
+    .addOption(new Option('--overview').hideHelp());
   addSourceOptions(addTableOptions(command));
   command.addHelpText(
     'after',
@@ -48,12 +53,12 @@ FIRST AT PEAKS is evicted first if every pod is at its peak.`,
       const snapshot = await withRecentEnds(loaded, source, sourceContext(context));
       // A snapshot of a running cluster has no history.
       const showsHistory = given.history ?? (readsHistory && snapshot.windowCoverageRatio > 0);
-      const formats = nodeFormats(
-        { ...loaded, snapshot },
-        given.signal && signalChoice(given.signal),
-        showsHistory,
-      );
-      print(terminal, given.output, formats, !given.headers);
+      const formats = nodeFormats(snapshot, {
+        choice: given.signal && signalChoice(given.signal),
+        hasHistory: showsHistory,
+        isOverview: given.overview === true && !showsHistory && given.signal === undefined,
+      });
+      print(terminal, given.output, unfoldedIf(given.verbose, formats), !given.headers);
       if (snapshot.nodes.length === 0) context.note('no nodes found');
       noteProblems(snapshot, snapshot.nodes, context);
     }

@@ -2,7 +2,7 @@ import type { Command } from 'commander';
 import { addExamples, bareName, type CommandContext } from '../command-context.ts';
 import { explainPod, type PodOptions } from '../explain-pod.ts';
 import { addSourceOptions } from '../source-options.ts';
-import { outputOption } from '../terminal/output.ts';
+import { outputOption, verboseOption } from '../terminal/output.ts';
 
 /** `evictrank pod`: when and why a pod is evicted, and what would change that. */
 export function define(command: Command, context: CommandContext): void {
@@ -14,7 +14,7 @@ export function define(command: Command, context: CommandContext): void {
     )
     .option('-n, --namespace <NAME>', 'namespace of the pod')
     .option('--kubelet-config <FILE>', 'KubeletConfiguration of the node, which adds Memory QoS to the JSON')
-    .option('--verbose', 'add the QoS class and the OOM killer')
+    .addOption(verboseOption())
     .addOption(outputOption());
   addSourceOptions(command);
   addExamples(command, [

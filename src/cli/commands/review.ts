@@ -1,15 +1,17 @@
 import { type Command, InvalidArgumentError, Option } from 'commander';
+import { kubectl } from '../../advice/commands.ts';
 import { requireWorkload } from '../../advice/named-workload.ts';
+import { sentences } from '../../advice/wording.ts';
 import { workloadMatcher } from '../../cluster/workload-name.ts';
 import { UsageError } from '../../foundation/errors.ts';
-import type { RankedNode, Snapshot } from '../../ranking/snapshot.ts';
+import { clustersIn, type RankedNode, type Snapshot } from '../../ranking/snapshot.ts';
 import { reviewHtml } from '../../report/html.tsx';
 import { reviewPatches } from '../../report/patch.ts';
 import { chooseWorkloads, mainSortKeys, olderSortKeys, sortKeys } from '../../review/choice.ts';
 import { reviewCapacity } from '../../review/review.ts';
 import { workloadFindings } from '../../review/workload-findings.ts';
 import { unusedExceptionText } from '../../sizing/exceptions.ts';
-import { isOfNow } from '../../sources/source.ts';
+import { isOfNow, type Source } from '../../sources/source.ts';
 import { addExamples, type CommandContext } from '../command-context.ts';
 import { requireNamespace, workloadsIn } from '../known-namespace.ts';
 import { loadReview } from '../load-review.ts';
@@ -23,6 +25,7 @@ import {
   type ReportOptions,
   reportWishes,
 } from '../review/report-options.ts';
+import { reviewScreen } from '../review/screen.ts';
 import { reviewMarkdown, reviewTable } from '../review/text.ts';
 import { addWriteOptions, type WriteOptions, writeFiles, writesFiles } from '../review/write.ts';
 import { noteNamespace } from '../selection.ts';
@@ -34,10 +37,11 @@ import {
   repeatable,
   type SourceOptions,
 } from '../source-options.ts';
-import { dataFormats, type OutputOptions, outputOption, print } from '../terminal/output.ts';
+import { dataFormats, type OutputOptions, outputOption, print, verboseOption } from '../terminal/output.ts';
 
 interface ReviewOptions extends SourceOptions, OutputOptions, ChoiceOptions, ReportOptions, WriteOptions {
   readonly patch?: true;
+  readonly verbose?: true;
   readonly limits?: true;
   readonly raiseLimits?: true;
   readonly includeMemoryAutoscaled?: true;
@@ -49,6 +53,7 @@ export function define(command: Command, context: CommandContext): void {
   command
     .argument('[WORKLOAD...]', 'only these workloads, such as deploy/api')
     .addOption(outputOption('wide', 'csv', 'markdown', 'html'))
+    .addOption(verboseOption())
     .option('--patch', 'print patches for kustomize')
     .option('--limits', 'also change limits if a new request needs it')
     .addOption(new Option('--raise-limits', 'like --limits, but lower none').conflicts('limits'))
@@ -81,8 +86,9 @@ export function define(command: Command, context: CommandContext): void {
     'after',
     `
 More options:
-  --sort ${Object.keys(olderSortKeys).join('|')}
-  --include-memory-autoscaled  also size workloads that are scaled on memory`,
+  --include-memory-autoscaled  also size workloads that are scaled on memory
+
+Older keys of --sort: ${Object.keys(olderSortKeys).join(', ')}.`,
   );
   command.action(async (names: readonly string[], given: ReviewOptions) => {
     const source = chooseSource(given, context, { needsHistory: true });
@@ -116,7 +122,15 @@ More options:
     if (isWriting) await writeFiles(given, { source, snapshot, review, chosen, facts }, context);
     else
       print(context.terminal, given.patch === true ? 'patch' : given.output, {
-        table: (layout) => reviewTable(report, layout),
+        table: (layout) =>
+          layout.isFolded && !given.verbose && isPlainQuestion(given, snapshot, source)
+            ? reviewScreen(
+                report,
+                { includesSmall: given.includeSmall === true },
+                writeCommand(names, given, snapshot),
+                layout,
+              )
+            : reviewTable(report, layout),
         ...dataFormats(reviewDocument(report, evaluatedAtMs)),
         csv: () => reviewCsv(chosen, hasClusterLabel),
         markdown: () => reviewMarkdown(report, evaluatedAtMs),
@@ -128,6 +142,28 @@ More options:
     for (const namespace of choice.namespaces) noteNamespace(snapshot, { namespace }, context);
     noteProblems(snapshot, nodesOfNamespaces(snapshot, choice.namespaces), context);
   });
+}
+
+/** The screen shows what `--write` does. That needs the containers of one cluster, and has no order, teams, trend or money. */
+function isPlainQuestion(given: ReviewOptions, { nodes }: Snapshot, source: Source): boolean {
+  const extras = [given.top, given.finding, given.teamLabel, given.compare, given.pricePerGib];
+  const hasPatches = source.kind === 'prometheus' && clustersIn(nodes).length < 2;
+  return hasPatches && given.sort === 'danger' && extras.every((one) => one === undefined);
+}
+
+/** Repeats the options that decide which changes are made. */
+function writeCommand(names: readonly string[], given: ReviewOptions, snapshot: Snapshot): string {
+  const flags = sentences(
+    given.limits && '--limits',
+    given.raiseLimits && '--raise-limits',
+    given.includeSmall && '--include-small',
+    given.includeMemoryAutoscaled && '--include-memory-autoscaled',
+  );
+  const filters = [
+    ...(given.namespace ?? []).flatMap((one) => ['-n', one]),
+    ...(given.kind ?? []).flatMap((one) => ['--kind', one]),
+  ];
+  return kubectl(['evictrank', 'review', ...filters, ...names, ...flags, '--write', '.'], snapshot);
 }
 
 /** With only the pods of these namespaces, because other pods don't change their recommendations. */

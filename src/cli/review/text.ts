@@ -9,6 +9,7 @@ import { reviewTitle } from '../../report/scope.ts';
 import { foundIn, remedyText, workloadColumns } from '../../report/text.ts';
 import type { Finding } from '../../review/findings.ts';
 import type { WorkloadReview } from '../../review/review.ts';
+import { screenText } from '../terminal/screen.ts';
 import { bullets, escapeMarkdown, markdownTable, table, wrap } from '../terminal/table.ts';
 import type { Layout } from '../terminal/terminal.ts';
 
@@ -57,7 +58,7 @@ export function reviewTable(report: Report, layout: Layout): string {
     ),
     titled('Notes', bullets(notes, layout)),
   ];
-  return joinBlocks(blocks);
+  return screenText(...blocks);
 }
 
 function isUnchanged({ recommendation, requestBytes, effect, isInDanger }: WorkloadReview): boolean {
@@ -74,7 +75,7 @@ export function reviewMarkdown(report: Report, evaluatedAtMs: number): string {
     lines.length === 0 ? [] : [`## ${escapeMarkdown(title)}`, '', ...lines];
   const items = (lines: readonly string[], isOrdered = false): readonly string[] =>
     lines.map((line, i) => `${isOrdered ? `${i + 1}.` : '-'} ${escapeMarkdown(line)}`);
-  return joinBlocks([
+  return screenText(
     [`# ${escapeMarkdown(reviewTitle(report))}`],
     [`As of ${new Date(evaluatedAtMs).toISOString()}.`],
     [`**${escapeMarkdown(gain)}**`],
@@ -85,10 +86,5 @@ export function reviewMarkdown(report: Report, evaluatedAtMs: number): string {
     titled('Findings', foundIn(report).map(findingLine)),
     titled('Workloads', markdownTable(workloadColumns, report.workloads)),
     titled('Notes', items(reviewNotes(report))),
-  ]);
-}
-
-function joinBlocks(blocks: readonly (readonly string[])[]): string {
-  const filled = blocks.filter((lines) => lines.length > 0);
-  return `${filled.map((lines) => lines.join('\n')).join('\n\n')}\n`;
+  );
 }

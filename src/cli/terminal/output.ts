@@ -25,6 +25,16 @@ export function outputOption(...more: readonly string[]): Option {
     .default('table');
 }
 
+export function verboseOption(): Option {
+  return new Option('--verbose', 'show everything, not one screen');
+}
+
+/** The answer as a pipe gets it, if `--verbose` is given. */
+export function unfoldedIf(isVerbose: boolean | undefined, answer: Answer): Answer {
+  const { table: text } = answer;
+  return isVerbose && text ? { ...answer, table: (layout) => text({ ...layout, isFolded: false }) } : answer;
+}
+
 /** For answers that are one table, like those of `kubectl get`. */
 export function addTableOptions(command: Command): Command {
   return command

@@ -1,5 +1,4 @@
-import type { Action } from '../../advice/commands.ts';
-import { formatMebibytes } from '../../foundation/byte-text.ts';
+import { formatMebibytes, readableBytes } from '../../foundation/byte-text.ts';
 import { mebibyte } from '../../foundation/byte-units.ts';
 import { printable, printableLine } from '../../foundation/text.ts';
 import type { Layout } from './terminal.ts';
@@ -10,6 +9,8 @@ export interface Column<Row> {
   readonly text: (row: Row) => string;
   /** Replaces `text` on a narrow terminal, before any column is omitted. */
   readonly shortText?: (row: Row) => string;
+  /** For a cell whose released form is for programs: how a person reads it on a folded screen. */
+  readonly plain?: (cell: string) => string;
   readonly align?: 'right';
   /** On a narrow terminal, columns are omitted in this order, 1 first; undefined = never. */
   readonly dropOrder?: number;
@@ -31,6 +32,11 @@ export function sizeCell(bytes: number | null | undefined): string {
   return isLarge ? `${Number((bytes / gibibyte).toFixed(1))}Gi` : mebibytes(bytes);
 }
 
+/** A `sizeCell` with Gi from 1024Mi on. */
+export function plainSize(cell: string): string {
+  return cell.replace(/\b(\d{4,})Mi/, (_all, units: string) => readableBytes(Number(units) * mebibyte));
+}
+
 const gap = '  ';
 
 /**
@@ -40,13 +46,21 @@ const gap = '  ';
 export function table<Row>(
   columns: readonly Column<Row>[],
   rows: readonly Row[],
-  { width: limit = Number.POSITIVE_INFINITY, colors, isWide: showsAll = false, isBare = false }: Layout,
+  {
+    width: limit = Number.POSITIVE_INFINITY,
+    colors,
+    isWide: showsAll = false,
+    isBare = false,
+    isFolded,
+    typography = String,
+  }: Layout,
   /** Printed above the first row of a group. */
   headingOf: (row: Row) => string | undefined = () => undefined,
 ): string[] {
   if (rows.length === 0) return [];
   const measure = (column: Column<Row>, text = column.text) => {
-    const cells = rows.map((row) => printable(text(row)));
+    const plain = (isFolded && column.plain) || String;
+    const cells = rows.map((row) => typography(printable(plain(text(row)))));
     const titleWidth = isBare ? 0 : column.title.length;
     const width = cells.reduce((most, cell) => Math.max(most, cell.length), titleWidth);
     return { ...column, cells, width };
@@ -105,9 +119,13 @@ const [narrowest, widest] = [40, 100];
  * Wraps text to the width of the terminal. Lines after the first are indented by `hang` more. Without a terminal, text
  * stays on one line, for grep.
  */
-export function wrap(text: string, { width }: Layout, { indent = 0, hang = 0 } = {}): string[] {
+export function wrap(
+  text: string,
+  { width, typography = String }: Layout,
+  { indent = 0, hang = 0 } = {},
+): string[] {
   const limit = width === undefined ? Number.POSITIVE_INFINITY : Math.max(narrowest, Math.min(width, widest));
-  const [first = '', ...words] = printable(text).split(' ');
+  const [first = '', ...words] = typography(printable(text)).split(' ');
   const lines: string[] = [];
   let line = ' '.repeat(indent) + first;
   for (const word of words) {
@@ -117,31 +135,6 @@ export function wrap(text: string, { width }: Layout, { indent = 0, hang = 0 } =
     } else line += ` ${word}`;
   }
   return [...lines, line];
-}
-
-/** As planned, or as read from an answer. */
-type ShownAction = Pick<Action, 'command' | 'effect'> & {
-  readonly [Key in keyof Action]?: Action[Key] | undefined;
-};
-
-/** Prints each command on its own line, so that it can be copied, with its effect below. */
-export function actionLines(actions: readonly ShownAction[], layout: Layout): string[] {
-  if (actions.length === 0) return [];
-  const linesOf = ({ command, effect }: ShownAction): string[] => [
-    `  ${printable(command)}`,
-    ...wrap(`→ ${effect}`, layout, { indent: 4, hang: 2 }),
-  ];
-  return [
-    layout.colors.cyan('What to do'),
-    ...actions.flatMap((action) => [
-      ...(action.isFinal ? [`  ${layout.colors.red('This cannot be undone:')}`] : []),
-      ...linesOf(action),
-      ...(action.instead ? ['  Or, to keep the pod:', ...linesOf(action.instead)] : []),
-    ]),
-    ...actions.flatMap(({ undo }) =>
-      undo === undefined ? [] : `  Once the node has recovered: ${printable(undo)}`,
-    ),
-  ];
 }
 
 /** Says what a folded table leaves out. */

@@ -1,6 +1,7 @@
 import { styleText } from 'node:util';
 import { printable } from '../../foundation/text.ts';
 import { type Progress, processProgress } from './progress.ts';
+import { typographyFor } from './typography.ts';
 
 /** Input and output of a command: those of the process, or of a test. */
 export interface Terminal {
@@ -18,6 +19,8 @@ export interface Terminal {
 
 const styles = ['bold', 'dim', 'red', 'green', 'yellow', 'cyan'] as const;
 
+export type Color = (typeof styles)[number];
+
 /** How text for people is laid out. */
 export interface Layout {
   /** Undefined = unlimited. */
@@ -26,9 +29,11 @@ export interface Layout {
   readonly isWide?: boolean;
   /** Without column titles, for other programs. */
   readonly isBare?: boolean;
-  /** A person reads it on a terminal, so what is fine is summed up in a line. */
+  /** A person reads it on a terminal, so it fits on one screen. */
   readonly isFolded?: boolean;
-  readonly colors: Readonly<Record<(typeof styles)[number], (text: string) => string>>;
+  readonly colors: Readonly<Record<Color, (text: string) => string>>;
+  /** Only on a terminal. It applies before text is wrapped or aligned. */
+  readonly typography?: (text: string) => string;
 }
 
 /** Colors only on a terminal, and not with NO_COLOR (https://no-color.org). */
@@ -42,7 +47,7 @@ export function layoutOf({
   const paint = (style: (typeof styles)[number]) => (text: string) =>
     isColored ? styleText(style, printable(text), { validateStream: false }) : printable(text);
   const colors = Object.fromEntries(styles.map((style) => [style, paint(style)])) as Layout['colors'];
-  return { width: columns, colors };
+  return { width: columns, colors, ...(isOutputTerminal && { typography: typographyFor(environment) }) };
 }
 
 /** The terminal of this process. If its reader ends early, as `head` does, the process ends without an error. */

@@ -2,9 +2,13 @@ import { describeWithoutCause } from '../../advice/node-memory.ts';
 import { amountText } from '../../advice/signal-wording.ts';
 import { periodText, sentences } from '../../advice/wording.ts';
 import type { EvictionRow, PastEviction } from '../../answers/past.ts';
+import { readableBytes } from '../../foundation/byte-text.ts';
 import { noRemedyText, otherCauseText, signalText } from '../../history/history-wording.ts';
+import { sparkline } from '../terminal/charts.ts';
 import { type Answer, findingFormats, joinFindings } from '../terminal/output.ts';
-import { type Column, mebibytes } from '../terminal/table.ts';
+import { field, screenText, verdictLines } from '../terminal/screen.ts';
+import { type Column, foldedLines, mebibytes } from '../terminal/table.ts';
+import type { Layout } from '../terminal/terminal.ts';
 import { nodeColumn } from './nodes.ts';
 import { podColumns } from './pods.ts';
 
@@ -59,8 +63,46 @@ function limitText({ signal, memory }: PastEviction): string {
   ).join(', or ');
 }
 
-/** For a terminal, or for a post-mortem. */
+/** One screen on a terminal, and otherwise all that a post-mortem needs. */
 export function evictionFormats(eviction: PastEviction): Answer {
+  const whole = postMortem(eviction);
+  return {
+    ...whole,
+    table: (layout) => (layout.isFolded ? evictionScreen(eviction, layout) : (whole.table?.(layout) ?? '')),
+  };
+}
+
+function evictionScreen(eviction: PastEviction, layout: Layout): string {
+  const { namespace, pod, node, evidence, why, memory, pressure, remedies, repeats } = eviction;
+  const otherCause = otherCauseText(eviction);
+  const cause =
+    otherCause === undefined
+      ? (memory.cause ?? describeWithoutCause(memory.points))
+      : sentences(otherCause, pressure?.cause).join(' ');
+  const word = evidence === 'probable' ? 'PROBABLY EVICTED' : 'EVICTED';
+  const used = memory.points.map(({ nodeBytes }) => nodeBytes ?? Number.NaN);
+  const known = used.filter(Number.isFinite);
+  const [first, last] = [known[0], known.at(-1)].map((bytes) => readableBytes(bytes ?? 0));
+  const hour = `${sparkline(used, { bottom: Math.min(...known) })}  the node's memory went from ${first} to ${last}`;
+  return screenText(
+    [
+      ...verdictLines(
+        word,
+        `: ${namespace}/${pod}, from ${node}, at ${periodText(eviction)} UTC.`,
+        'red',
+        layout,
+      ),
+      ...field('cause', cause, layout),
+      ...field('why it', otherCause === undefined ? (why ?? undefined) : pressure?.why, layout),
+      ...field('1 hour', otherCause === undefined && known.length > 1 && hour, layout),
+      ...field('before', repeats ?? undefined, layout),
+    ],
+    field('prevent', remedies[0] ?? (otherCause === undefined && noRemedyText), layout),
+    foldedLines('Add --verbose for the order of the pods, and how the remedy was tested.', layout),
+  );
+}
+
+function postMortem(eviction: PastEviction): Answer {
   const { namespace, pod, node, evidence, replacement, why, order, memory, remedies, replay } = eviction;
   const facts = sentences(
     `${periodText(eviction)} UTC`,

@@ -2,6 +2,8 @@ import { killCauseNames } from '../../advice/kill-wording.ts';
 import { count, enumerate, sentences } from '../../advice/wording.ts';
 import { endingRow } from '../../answers/endings.ts';
 import { type KillList, type KillRow, killRowOf } from '../../answers/kills.ts';
+import { joinKey } from '../../cluster/keys.ts';
+import { fullName } from '../../cluster/names.ts';
 import { readableBytes } from '../../foundation/byte-text.ts';
 import { groupBy } from '../../foundation/maps.ts';
 import { formatMoment } from '../../foundation/time.ts';
@@ -11,7 +13,8 @@ import { momentOf, type PodEnd } from '../../history/pod-end.ts';
 import { killCause } from '../../kubelet/kill-cause.ts';
 import type { FoundKills } from '../../sources/history/kill-list.ts';
 import { type Answer, csvText, dataFormats } from '../terminal/output.ts';
-import { type Column, markdownTable, table } from '../terminal/table.ts';
+import { type Column, foldedLines, markdownTable, table } from '../terminal/table.ts';
+import type { Layout } from '../terminal/terminal.ts';
 import { endingFormats } from './endings.ts';
 import { nodeColumn } from './nodes.ts';
 
@@ -29,12 +32,36 @@ const columns: readonly Column<KillRow>[] = [
 
 const csvColumns = ['time', 'namespace', 'pod', 'container', 'node', 'cause', 'usedBytes', 'limitBytes'];
 
+const mostListed = 15;
+
+/** A crash loop is one row. @param kills newest first. */
+function foldedKills(kills: readonly KillRow[], layout: Layout): string[] {
+  const nameOf = ({ namespace, pod, workload }: KillRow): string => `${namespace}/${workload?.name ?? pod}`;
+  const groups = groupBy(kills, (one) => joinKey(one.cluster, nameOf(one), one.container, one.cause));
+  const lasts = [...groups.values()].map((same) => ({ ...(same[0] as KillRow), kills: same.length }));
+  const folded: readonly Column<(typeof lasts)[number]>[] = [
+    { title: 'WORKLOAD', text: (row) => fullName({ cluster: row.cluster, name: nameOf(row) }) },
+    { title: 'KILLS', align: 'right', text: (row) => String(row.kills) },
+    { title: 'LAST (UTC)', text: ({ time }) => time?.slice(0, 16).replace('T', ' ') ?? '?' },
+    ...columns.filter(({ title }) => ['CONTAINER', 'CAUSE', 'LIMIT'].includes(title)),
+  ];
+  return [
+    ...table(folded, lasts, layout),
+    ...foldedLines('Add --verbose for each kill. For the amount to set, run evictrank WORKLOAD.', layout),
+  ];
+}
+
 export function killListFormats(list: KillList): Answer {
   const { kills } = list;
   const text = (lines: () => readonly string[]): string =>
     `${kills.length === 0 ? 'No OOM kills found in this period.' : lines().join('\n')}\n`;
   return {
-    table: (layout) => text(() => table(columns, kills, layout)),
+    table: (layout) =>
+      text(() =>
+        layout.isFolded && kills.length > mostListed
+          ? foldedKills(kills, layout)
+          : table(columns, kills, layout),
+      ),
     markdown: () => text(() => markdownTable(columns, kills)),
     csv: () => csvText([...csvColumns, 'cluster'], kills),
     ...dataFormats(list),

@@ -10,15 +10,14 @@ import { type Column, wrap } from '../terminal/table.ts';
 import type { Layout } from '../terminal/terminal.ts';
 
 /** What grew, and how the last days went. Empty for a source without history. */
-export function outlookText({ ranked, cause }: NodeHistory, { isPast }: Snapshot, layout: Layout): string {
+export function outlookLines({ ranked, cause }: NodeHistory, { isPast }: Snapshot, layout: Layout): string[] {
   const first = firstAtPeaks(ranked);
-  const lines = sentences(
+  return sentences(
     describeGrowth(ranked.signals['memory.available'], isPast),
     cause,
     ranked.days && describeDays(ranked.days),
     ranked.days && first && `First at peaks: ${nameOf(first)}.`,
   ).flatMap((text) => wrap(text, layout));
-  return lines.length === 0 ? '' : `\n${lines.join('\n')}\n`;
 }
 
 export const historyColumns: readonly Column<NodeRow>[] = [

@@ -1,4 +1,6 @@
 import { softText } from '../../advice/node-state.ts';
+import { describePastConditions } from '../../advice/past-state.ts';
+import { describeConditions } from '../../advice/signal-sentences.ts';
 import { comparatorNames, limitNames, sentences } from '../../advice/wording.ts';
 import type { RankRow, SignalOrder } from '../../answers/signal-order.ts';
 import { formatBounds, readableBytes } from '../../foundation/byte-text.ts';
@@ -6,8 +8,12 @@ import type { ComparatorGroup } from '../../kubelet/rank.ts';
 import { SIGNALS, type Signal, type StarvedResource } from '../../kubelet/threshold.ts';
 import { exceptionNames, exceptionReasons } from '../../ranking/memory-eviction.ts';
 import type { Basis } from '../../ranking/snapshot.ts';
-import { actionLines, type Column, foldedLines, sizeCell, table, wrap } from '../terminal/table.ts';
+import { screenText } from '../terminal/screen.ts';
+import { type Column, plainSize, sizeCell, table, wrap } from '../terminal/table.ts';
 import type { Layout } from '../terminal/terminal.ts';
+import { dangerLines } from './dangers.ts';
+import { outlookLines } from './node-outlook.ts';
+import { type NodeFacts, nodeDangerLines } from './node-screen.ts';
 import { nodeColumn } from './nodes.ts';
 import { podColumns } from './pods.ts';
 import { distanceCell } from './signal-cells.ts';
@@ -26,6 +32,7 @@ const unknownUsage = 'Not ranked: its usage or request is unknown';
 const { rank, name, priority, used, request, distance } = podColumns;
 const over: Column<RankRow> = {
   title: 'OVER',
+  plain: plainSize,
   align: 'right',
   dropOrder: 6,
   text: ({ overRequestBytes }) => `${(overRequestBytes ?? 0) > 0 ? '+' : ''}${sizeCell(overRequestBytes)}`,
@@ -56,8 +63,35 @@ function signalDistance(signal: Signal): Column<RankRow> {
   };
 }
 
+/** A node with its dangers, all their steps, and the whole order for each of these signals. */
+export function nodeText(
+  { ranked, history, dangers, snapshot }: NodeFacts,
+  orders: readonly SignalOrder[],
+  basis: Basis,
+  layout: Layout,
+): string {
+  const conditions = (snapshot.isPast ? describePastConditions : describeConditions)(ranked);
+  const own = dangers.filter(({ workload }) => workload === undefined);
+  const tables = orders.map((order) => {
+    // Next to another resource, the title of memory must say what it is about.
+    const titled = orders.length > 1 ? { signal: 'memory.available' as const, ...order } : order;
+    return [rankTable(titled, layout, basis).trimEnd()];
+  });
+  return screenText(
+    ...own.map((danger) => nodeDangerLines(danger, snapshot, layout)),
+    conditions === undefined ? [] : wrap(conditions, layout).map(layout.colors.yellow),
+    ...tables,
+    dangerLines(
+      dangers.filter(({ workload }) => workload !== undefined),
+      snapshot,
+      layout,
+    ),
+    outlookLines(history, snapshot, layout),
+  );
+}
+
 export function rankTable(order: SignalOrder, layout: Layout, basis: Basis): string {
-  const { pods, pageCacheNote, actions, softThreshold, signal = 'memory.available' } = order;
+  const { pods, pageCacheNote, softThreshold, signal = 'memory.available' } = order;
   const { resource } = SIGNALS[signal];
   const titles = resource === 'memory' ? headings : { ...headings, unknown: unknownUsage };
   const headingOf = ({ group }: RankRow): string => titles[group ?? 'unknown'];
@@ -105,26 +139,10 @@ export function rankTable(order: SignalOrder, layout: Layout, basis: Basis): str
     const grouped = Object.values(titles).flatMap((heading) =>
       pods.filter((pod) => headingOf(pod) === heading),
     );
-    const shown = layout.isFolded && resource !== 'memory' ? firstAndLargest(grouped) : grouped;
-    lines.push(...table(columns, shown, layout, headingOf));
-    if (shown.length < grouped.length)
-      lines.push(
-        ...foldedLines(`${grouped.length - shown.length} more pods. To list them, add -o wide.`, layout),
-      );
+    lines.push(...table(columns, grouped, layout, headingOf));
   }
   if (!isOff) lines.push(...kernelLines);
-  lines.push(...actionLines(actions, layout));
   return `${lines.join('\n')}\n`;
-}
-
-const firstPods = 5;
-
-/** Most pods store only some logs, so a long order for disk says little after its first pods and the largest. */
-function firstAndLargest(pods: readonly RankRow[]): readonly RankRow[] {
-  if (pods.length <= 2 * firstPods) return pods;
-  const usageOf = ({ usageBytes, usageInodes }: RankRow): number => usageInodes ?? usageBytes ?? 0;
-  const largest = pods.reduce((a, b) => (usageOf(b) > usageOf(a) ? b : a));
-  return pods.filter((pod, i) => i < firstPods || pod === largest);
 }
 
 function titleOf(order: SignalOrder): string {

@@ -1,54 +1,64 @@
-import { kubectl, type Target } from '../../advice/commands.ts';
 import { causeName } from '../../advice/danger-names.ts';
-import { nearestLimitDanger, soonestFirst } from '../../advice/limit-danger.ts';
 import { pastStateNames, stateNames } from '../../advice/node-state.ts';
-import { nearLimits } from '../../advice/own-limits.ts';
-import { count, enumerate } from '../../advice/wording.ts';
+import { sentences } from '../../advice/wording.ts';
 import { dangerListOf } from '../../answers/dangers.ts';
-import { type ListedNodes, listNodes, type NodeRow } from '../../answers/nodes.ts';
+import { listNodes, type NodeRow } from '../../answers/nodes.ts';
 import type { SignalChoice } from '../../answers/signal-choice.ts';
 import { fullName } from '../../cluster/names.ts';
+import type { WatchedSnapshot } from '../../dangers/danger.ts';
+import { findDangers } from '../../dangers/list.ts';
 import { formatBounds } from '../../foundation/byte-text.ts';
 import type { MemorySignal } from '../../kubelet/headroom.ts';
-import type { KubernetesPod } from '../../kubernetes/objects.ts';
 import { exceptionNames } from '../../ranking/memory-eviction.ts';
-import type { RankedNode } from '../../ranking/snapshot.ts';
 import { isDanger } from '../../ranking/worst-signal.ts';
-import type { Loaded } from '../../sources/source.ts';
 import { type Answer, csvText, dataFormats, nameLines } from '../terminal/output.ts';
-import { actionLines, type Column, foldedLines, sizeCell, table, wrap } from '../terminal/table.ts';
+import { screenText } from '../terminal/screen.ts';
+import { type Column, foldedLines, plainSize, sizeCell, table, wrap } from '../terminal/table.ts';
 import type { Layout } from '../terminal/terminal.ts';
-import { limitDangerLines } from './containers.ts';
-import { diskOrPidCells, diskOrPidLines, notReadyLines, uncoveredLines } from './node-dangers.ts';
+import { dangerLines, describeUnknown, describeUnmeasured, overviewText } from './dangers.ts';
+import { diskOrPidCells } from './node-cells.ts';
 import { historyColumns } from './node-outlook.ts';
-import { nearLimitLines } from './signal-cells.ts';
 
 export const limitHelp =
   'LIMITED BY is what runs out first: the memory of the node, or the part of it that pods can use (allocatable).';
 
+interface NodesView {
+  readonly choice?: SignalChoice | undefined;
+  readonly hasHistory: boolean;
+  /** A terminal then gets the dangers instead of the table. */
+  readonly isOverview: boolean;
+}
+
 export function nodeFormats(
-  { snapshot, kubernetes }: Loaded,
-  choice?: SignalChoice,
-  hasHistory = false,
+  snapshot: WatchedSnapshot,
+  { choice, hasHistory, isOverview }: NodesView,
 ): Answer {
   const memoryColumns = [...requestColumns, ...(hasHistory ? historyColumns : [])];
-  const { nodes } = listNodes(snapshot, choice);
-  const rows = nodes.map(({ row }) => row);
-  const ranked = nodes.map((one) => one.ranked);
+  const rows = listNodes(snapshot, choice);
   const columns = [nodeColumn, stateColumn(snapshot.isPast), ...amountColumns(rows), ...memoryColumns];
   return {
-    table: (layout: Layout) =>
-      [
-        ...nodeTable(columns, rows, { ...layout, isFolded: layout.isFolded === true && !hasHistory }),
-        ...(layout.isBare ? [] : memoryOnlyLines(memoryColumns, rows, layout)),
-        ...(layout.isBare ? [] : evictedLines(kubernetes?.evicted ?? [], snapshot, layout)),
-        ...(layout.isBare ? [] : dangerLines(nodes, snapshot, layout)),
-        ...notReadyLines(ranked, layout),
-        ...(choice === undefined ? memoryLimitLines(ranked, snapshot.isPast, layout) : []),
-        ...nearLimitLines(nearLimits(ranked), layout, mostLimits),
-        ...(choice === undefined ? uncoveredLines(nodes, layout) : []),
-        '',
-      ].join('\n'),
+    table(layout: Layout) {
+      if (layout.isFolded && isOverview && !snapshot.isPast) return overviewText(snapshot, layout);
+      const lines = nodeTable(columns, rows, {
+        ...layout,
+        isFolded: layout.isFolded === true && !hasHistory,
+      });
+      if (layout.isBare) return [...lines, ''].join('\n');
+      const remarks = sentences(
+        describeMemoryColumns(memoryColumns, rows, layout),
+        ...describeUnknown(snapshot),
+        choice === undefined && describeUnmeasured(snapshot),
+      );
+      return screenText(
+        lines,
+        snapshot.isPast
+          ? pastLines(rows, layout)
+          : layout.isFolded
+            ? []
+            : dangerLines(findDangers(snapshot), snapshot, layout),
+        remarks.flatMap((text) => wrap(text, layout)),
+      );
+    },
     name: () =>
       nameLines(
         'node',
@@ -83,55 +93,22 @@ function nodeTable(columns: readonly Column<NodeRow>[], rows: readonly NodeRow[]
   ];
 }
 
-function memoryLimitLines(
-  nodes: readonly RankedNode[],
-  isPast: boolean | undefined,
-  layout: Layout,
-): string[] {
-  const dangers = nodes
-    .filter(({ node }) => node.nearMemoryLimits !== undefined)
-    .flatMap((node) => node.pods.flatMap((ranked) => nearestLimitDanger({ node, ranked }, isPast) ?? []));
-  return limitDangerLines(dangers.sort(soonestFirst), layout, mostDangers);
+/** The list of dangers speaks of the present. */
+function pastLines(rows: readonly NodeRow[], layout: Layout): string[] {
+  return rows
+    .filter(({ state }) => isDanger(state))
+    .flatMap((row) => wrap(`${nodeColumn.text(row)}: ${row.sentence}`, layout, { hang: 2 }));
 }
 
 /** Names the columns that do not follow the signal of their row. */
-function memoryOnlyLines(
+function describeMemoryColumns(
   columns: readonly Column<NodeRow>[],
   rows: readonly NodeRow[],
   layout: Layout,
-): string[] {
+): string | undefined {
   const titles = columns.filter(({ isWide }) => layout.isWide || !isWide).map(({ title }) => title);
-  if (titles.length === 0 || rows.every((row) => diskOrPidCells(row) === undefined)) return [];
-  return ['', ...wrap(`These columns refer to memory in every row: ${titles.join(', ')}.`, layout)];
-}
-
-/** After an eviction the node has memory again, so its state doesn't show what happened. */
-function evictedLines(evicted: readonly KubernetesPod[], target: Target, layout: Layout): string[] {
-  const [first] = evicted;
-  if (first === undefined) return [];
-  const pods = evicted.map(({ namespace, name, node }) => `${namespace}/${name} from ${node}`);
-  return [
-    '',
-    ...wrap(`${count(evicted.length, 'evicted pod')}: ${enumerate(pods)}.`, layout).map(layout.colors.bold),
-    `To see why: ${kubectl(['evictrank', 'pod', `${first.namespace}/${first.name}`], target)}`,
-  ];
-}
-
-/** More would push the table off the screen; `evictrank node` shows them for any node. */
-const mostDangers = 3;
-const mostLimits = 5;
-
-/** What happens next on the tightest nodes in danger, and what to do about it. */
-function dangerLines(nodes: ListedNodes['nodes'], target: Target, layout: Layout): string[] {
-  return nodes
-    .filter(({ row }) => isDanger(row.state))
-    .slice(0, mostDangers)
-    .flatMap(({ ranked, row: { cluster, node, signal, sentence, actions } }) => [
-      '',
-      ...wrap(`${fullName({ cluster, name: node })}: ${sentence}`, layout).map(layout.colors.bold),
-      ...diskOrPidLines(ranked, signal, target, layout),
-      ...actionLines(actions, layout),
-    ]);
+  if (titles.length === 0 || rows.every((row) => diskOrPidCells(row) === undefined)) return undefined;
+  return `These columns refer to memory in every row: ${titles.join(', ')}.`;
 }
 
 export const nodeColumn: Column<Pick<NodeRow, 'cluster' | 'node'>> = {
@@ -144,8 +121,14 @@ const limitCells: Readonly<Record<MemorySignal, string>> = {
   'allocatableMemory.available': 'pods',
 };
 
+/** Both memory signals are just memory to a reader. */
+export function plainLimit(cell: string): string {
+  return Object.values(limitCells).includes(cell) ? 'memory' : cell;
+}
+
 export const limitColumn: Column<Pick<NodeRow, 'limitedBy'>> = {
   title: 'LIMITED BY',
+  plain: plainLimit,
   dropOrder: 1,
   text: ({ limitedBy }) => (limitedBy === null ? '' : limitCells[limitedBy]),
 };
@@ -153,6 +136,7 @@ export const limitColumn: Column<Pick<NodeRow, 'limitedBy'>> = {
 /** Never omitted: without it, an amount of disk space would be read as memory. */
 const signalColumn: Column<NodeRow> = {
   title: limitColumn.title,
+  plain: plainLimit,
   text: (row) => diskOrPidCells(row)?.limitedBy ?? limitColumn.text(row),
   shortText: (row) => (row.signal === 'memory.available' ? limitColumn.text(row) : causeName(row.signal)),
 };
@@ -169,6 +153,7 @@ function stateColumn(isPast = false): Column<NodeRow> {
 const amountColumns = (rows: readonly NodeRow[]): readonly Column<NodeRow>[] => [
   {
     title: 'HEADROOM',
+    plain: plainSize,
     align: 'right',
     text: (row) => diskOrPidCells(row)?.headroom ?? memoryHeadroomText(row),
   },

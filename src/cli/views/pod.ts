@@ -1,130 +1,84 @@
-import { kubectl, type Target } from '../../advice/commands.ts';
 import { placeText } from '../../advice/counterfactuals.ts';
 import type { BasisExplanation } from '../../advice/explain/pod-explanation.ts';
 import type { ResourceExplanation } from '../../advice/explain/resources.ts';
 import { isHelpful } from '../../advice/helpful-change.ts';
-import { isLimit } from '../../advice/nearest-danger.ts';
 import { preemptionEffect, throttlingEffect } from '../../advice/side-effects.ts';
 import { type Verbs, verbsFor } from '../../advice/tense.ts';
-import { enumerate, limitActionsTitle, sentences } from '../../advice/wording.ts';
+import { count, enumerate, sentences } from '../../advice/wording.ts';
 import type { ExplainedPod } from '../../answers/pod-explanation.ts';
 import { readableBytes } from '../../foundation/byte-text.ts';
-import { actionLines, bullets, type Column, foldedLines, table, wrap } from '../terminal/table.ts';
-import { type Layout, printable } from '../terminal/terminal.ts';
+import { screenText, stepLines } from '../terminal/screen.ts';
+import { bullets, type Column, foldedLines, table } from '../terminal/table.ts';
+import type { Layout } from '../terminal/terminal.ts';
 import { containerLines } from './containers.ts';
+import { orderSentence, type PodFacts, podBlocks, podSteps } from './pod-screen.ts';
 
-interface Circumstances {
-  readonly target: Target;
-  readonly isPast: boolean | undefined;
-  /** Sentences about its OOM kills. */
-  readonly kills: readonly string[];
-}
-
-/** Leads with the nearest danger. `isWide` is `--verbose`. */
-export function explanationText(
-  explained: ExplainedPod,
-  layout: Layout,
-  { target, isPast = false, kills }: Circumstances,
-): string {
-  const verbs = verbsFor(isPast);
-  const { namespace, pod, node, explanation, storageLimits, danger, warnings, isMemoryFine } = explained;
-  const { summary, now, peak, distance, actions, resources, cautions } = explanation;
+/** The screen, and unless that is folded, the reasons and alternatives. `isWide` is `--verbose`. */
+export function explanationText(facts: PodFacts, layout: Layout): string {
+  const { explained, snapshot } = facts;
+  const { explanation, storageLimits, warnings } = explained;
+  const { now, peak, distance, resources, cautions } = explanation;
+  const screen = podBlocks(facts, layout);
+  if (layout.isFolded) {
+    const caveats = cautions.length === 0 ? '' : ` and ${count(cautions.length, 'caveat')}`;
+    return screenText(...screen, foldedLines(`Add --verbose for other options${caveats}.`, layout));
+  }
+  const { isPast = false } = snapshot;
   const counterfactuals = explanation.counterfactuals.filter(
     (one) => one.kind !== 'priority' || isHelpful(one, explanation),
   );
   const offersHigherPriority = counterfactuals.some(
     ({ change }) => (change.priority ?? -Infinity) > (now.values?.priority ?? Infinity),
   );
-  const sections: readonly (readonly [title: string, lines: readonly string[]])[] = [
+  const listed = (all: readonly { readonly sentence: string }[]): string[] =>
+    bullets(
+      all.map(({ sentence }) => sentence),
+      layout,
+    );
+  const shown = orderSentence(facts);
+  const sections: readonly Section[] = [
     [
-      'Place',
+      'Other steps',
+      podSteps(facts)
+        .slice(1)
+        .flatMap((one) => stepLines('', one, layout)),
+    ],
+    [
+      'Dangers other than an eviction for memory',
+      listed(warnings.filter(({ sentence }) => sentence !== shown)),
+    ],
+    [
+      'Eviction for memory',
       bullets(
-        [
-          `${isPast ? 'At that time' : 'Now'}: ${standing(now, verbs)}`,
-          ...(peak.usageBytes === undefined ? [] : [`With every pod at its peak: ${standing(peak, verbs)}`]),
-          `Distance: ${distance.sentence}`,
-        ],
+        sentences(
+          explanation.summary !== shown && explanation.summary,
+          distance.sentence,
+          ...reasonsOf(now),
+          peak.usageBytes !== undefined && `With every pod at its peak: ${standing(peak, verbsFor(isPast))}`,
+        ),
         layout,
       ),
-    ],
-    ['Why this position', bullets(reasonsOf(now), layout)],
-    [
-      'What to do',
-      [...actionLines(actions, layout).slice(1), ...bullets(sentences(explanation.whyNoRequest), layout)],
     ],
     [
       'What would change it',
       [
-        ...bullets(
-          counterfactuals.filter(({ kind }) => kind === 'request').map(({ sentence }) => sentence),
-          layout,
-        ),
+        ...listed(counterfactuals.filter(({ kind }) => kind === 'request')),
         ...priorityTable(counterfactuals, layout, isPast),
         ...bullets(sentences(offersHigherPriority && preemptionEffect), layout),
       ],
     ],
     ['Containers', containerLines(explained.containers ?? [], layout)],
     ...(layout.isWide && resources !== undefined ? resourceSections(resources, layout) : []),
-    [
-      'Storage limits',
-      bullets(
-        (storageLimits ?? []).map(({ sentence }) => sentence),
-        layout,
-      ),
-    ],
+    ['Storage limits', listed(storageLimits ?? [])],
     ['Caveats', bullets(cautions, layout)],
   ];
-  const paragraphs = (texts: readonly string[]): string[] => texts.flatMap((text) => wrap(text, layout));
-  const warningLines = paragraphs(warnings.map(({ sentence }) => sentence)).map(layout.colors.yellow);
-  const sectionLines = (isShown: (title: string) => boolean): string[] =>
-    sections
-      .filter(([title, content]) => content.length > 0 && isShown(title))
-      .flatMap(([title, content]) => ['', layout.colors.bold(title), ...content]);
-  const limitLines =
-    explained.limitActions.length === 0
-      ? []
-      : ['', layout.colors.bold(limitActionsTitle), ...actionLines(explained.limitActions, layout).slice(1)];
-  const text = (...lines: readonly string[]): string =>
-    `${[layout.colors.bold(printable(`${namespace}/${pod}`)), ...lines].join('\n')}\n`;
-  if (danger === undefined || danger === null || danger.cause === 'memory.available')
-    return text(
-      ...paragraphs([summary, ...kills]),
-      ...warningLines,
-      ...limitLines,
-      ...sectionLines(() => true),
-    );
-  const isOwn = (title: string): boolean => title === limitSections[danger.cause];
-  const lead = [
-    ...warningLines,
-    ...(isLimit(danger.cause) || isPast
-      ? []
-      : [`To see what to do: ${kubectl(['evictrank', 'node', node], target)}`]),
-    ...paragraphs(kills),
-    ...limitLines,
-    ...sectionLines(isOwn),
-    '',
-  ];
-  if (layout.isFolded && !layout.isWide && isMemoryFine)
-    return text(
-      ...lead,
-      ...foldedLines(
-        `Its node ${verbs.has} enough memory. To see the pod's rank for that, add --verbose.`,
-        layout,
-      ),
-    );
-  return text(
-    ...lead,
-    layout.colors.bold('Eviction for memory'),
-    ...paragraphs([summary]),
-    ...sectionLines((title) => !isOwn(title)),
+  return screenText(
+    ...screen,
+    ...sections.map(([title, lines]) => (lines.length === 0 ? [] : [layout.colors.bold(title), ...lines])),
   );
 }
 
-/** The section that explains a limit. */
-const limitSections: Readonly<Record<string, string>> = {
-  memory_limit: 'Containers',
-  storage_limit: 'Storage limits',
-};
+type Section = readonly [title: string, lines: readonly string[]];
 
 function standing(
   { group, rank, rankedPods, usageBytes, values, tiedWith }: BasisExplanation,
@@ -175,7 +129,7 @@ function priorityTable(
 function resourceSections(
   { qos, oomSentence, cautions }: ResourceExplanation,
   layout: Layout,
-): readonly (readonly [title: string, lines: readonly string[]])[] {
+): readonly Section[] {
   return [
     [
       `QoS class ${qos.reported ?? qos.qosClass}`,

@@ -11,9 +11,9 @@ import { formatBounds } from '../../foundation/byte-text.ts';
 import { percentText } from '../../foundation/percent-text.ts';
 import type { RankedNode, RankedPod } from '../../ranking/snapshot.ts';
 import { type Answer, csvText, dataFormats, nameLines } from '../terminal/output.ts';
-import { type Column, foldedLines, sizeCell, table } from '../terminal/table.ts';
+import { type Column, foldedLines, plainSize, sizeCell, table } from '../terminal/table.ts';
 import type { Layout } from '../terminal/terminal.ts';
-import { limitColumn, nodeColumn } from './nodes.ts';
+import { limitColumn, nodeColumn, plainLimit } from './nodes.ts';
 import type { Selection } from './selection.ts';
 import { distanceCell } from './signal-cells.ts';
 
@@ -57,15 +57,23 @@ export const podColumns = {
   },
   name: { title: 'POD', text: ({ namespace, pod }) => `${namespace}/${pod}` },
   priority: { title: 'PRIORITY', align: 'right', dropOrder: 5, text: ({ priority }) => String(priority) },
-  used: { title: 'USED', align: 'right', dropOrder: 4, text: ({ usageBytes }) => sizeCell(usageBytes) },
+  used: {
+    title: 'USED',
+    plain: plainSize,
+    align: 'right',
+    dropOrder: 4,
+    text: ({ usageBytes }) => sizeCell(usageBytes),
+  },
   request: {
     title: 'REQUEST',
+    plain: plainSize,
     align: 'right',
     dropOrder: 3,
     text: ({ requestBytes }) => sizeCell(requestBytes),
   },
   distance: {
     title: 'DISTANCE',
+    plain: plainSize,
     align: 'right',
     text: ({ distanceBytes, distanceAtMostBytes, group }) =>
       group === 'protected'
@@ -101,6 +109,7 @@ const dangerColumns: readonly Column<PodRow>[] = [
   },
   {
     title: limitColumn.title,
+    plain: plainLimit,
     text: ofDanger(limitColumn, ({ cause }) => cause.replace('_', '-')),
     shortText: ofDanger(limitColumn, ({ cause }) => causeName(cause).replace(' ', '-')),
   },

@@ -1,0 +1,45 @@
+/** What a user means by a name alone. */
+import { closest } from 'fastest-levenshtein';
+import type { Pod } from '../cluster/pod.ts';
+import { ownerNameOf } from '../cluster/role.ts';
+import { workloadMatcher } from '../cluster/workload-name.ts';
+import { UsageError } from '../foundation/errors.ts';
+import type { Snapshot } from '../ranking/snapshot.ts';
+import { enumerate } from './wording.ts';
+
+export type NamedSubject =
+  | { readonly type: 'node' }
+  /** `namespace/name` of a pod, or `namespace/Kind/name` of a workload. */
+  | { readonly type: 'pod'; readonly path: string }
+  /** Nothing of this name is running. */
+  | { readonly type: 'none'; readonly remedy: string };
+
+const podPath = ({ namespace, name }: Pod): string => `${namespace}/${name}`;
+
+/** A pod with the name of its own workload is one match. @throws UsageError with the matches, if there are several. */
+export function findNamed({ nodes }: Snapshot, name: string, namespace: string | undefined): NamedSubject {
+  const pods = nodes
+    .flatMap((node) => node.pods.map(({ pod }) => pod))
+    .filter((pod) => pod.namespace === (namespace ?? pod.namespace));
+  if (pods.some((pod) => podPath(pod) === name)) return { type: 'pod', path: name };
+  const isInWorkload = workloadMatcher(name);
+  const paths = pods.flatMap((pod) => {
+    if (isInWorkload(pod) && !['Pod', 'Node'].includes(pod.workload.kind))
+      return `${pod.namespace}/${pod.workload.kind}/${ownerNameOf(pod.workload.name)}`;
+    return name === pod.name ? podPath(pod) : [];
+  });
+  const isNode = namespace === undefined && nodes.some(({ node }) => node.name === name);
+  const [first, ...others] = [...(isNode ? [`node/${name}`] : []), ...new Set(paths)];
+  if (first !== undefined && others.length > 0)
+    throw new UsageError(`several things are named ${name}: ${enumerate([first, ...others], 10)}`, {
+      remedy: 'use one of these names',
+    });
+  if (first !== undefined) return isNode ? { type: 'node' } : { type: 'pod', path: first };
+  if (pods.some((pod) => pod.namespace === name)) return { type: 'none', remedy: `did you mean -n ${name}?` };
+  const names = new Set([
+    ...nodes.map(({ node }) => node.name),
+    ...pods.map((pod) => `${pod.namespace}/${pod.workload.name}`),
+  ]);
+  const near = [...names].find((one) => one.includes(name)) ?? closest(name, [...names]);
+  return { type: 'none', remedy: near === undefined ? 'there are no nodes' : `did you mean ${near}?` };
+}

@@ -1,0 +1,86 @@
+import type { Command } from 'commander';
+import { findNamed } from '../../advice/named-subject.ts';
+import { readWorkloadName } from '../../cluster/workload-name.ts';
+import { NotFoundError, UsageError } from '../../foundation/errors.ts';
+import { addExamples, bareName, type CommandContext } from '../command-context.ts';
+import { explainEnd, listEndsOfNode } from '../explain-end.ts';
+import { explainNodes } from '../explain-node.ts';
+import { explainPod } from '../explain-pod.ts';
+import { load } from '../load-source.ts';
+import { addSourceOptions, chooseSource, type SourceOptions } from '../source-options.ts';
+import { type OutputOptions, outputOption, verboseOption } from '../terminal/output.ts';
+import { similarCommand } from '../unknown-command.ts';
+
+interface WhyOptions extends SourceOptions, OutputOptions {
+  readonly namespace?: string;
+  readonly verbose?: true;
+}
+
+/** `evictrank NAME`: the answer about a node, pod or workload, running or gone. */
+export function define(command: Command, context: CommandContext): void {
+  command
+    .argument('<NAME>', 'node, pod or workload, as NAME, NAMESPACE/NAME or KIND/NAME', bareName)
+    .option('-n, --namespace <NAME>', 'namespace of the pod or workload')
+    .addOption(verboseOption())
+    .addOption(outputOption())
+    // They show that the name is a misspelled command.
+    .allowUnknownOption()
+    .allowExcessArguments();
+  addSourceOptions(command);
+  addExamples(command, ['evictrank node-7', 'evictrank shop/checkout']);
+  command.action(async (name: string, given: WhyOptions) => {
+    const [, ...extra] = command.args;
+    const meant = command.parent ? similarCommand(command.parent, [name, ...extra]) : undefined;
+    const misspelled = meant && new UsageError(`unknown command ${name}; did you mean: ${meant}`);
+    if (extra.length > 0)
+      throw (
+        misspelled ||
+        new UsageError(`unexpected after a name: ${extra[0]?.replace(/=.*/s, '')}`, {
+          remedy: 'see evictrank why --help',
+        })
+      );
+    await explainName(name, given, context, misspelled || undefined);
+  });
+}
+
+/**
+ * @param misspelled thrown if the name cannot be found, for whatever reason.
+ * @throws UsageError if the name is unknown or ambiguous.
+ */
+async function explainName(
+  name: string,
+  given: WhyOptions,
+  context: CommandContext,
+  misspelled?: UsageError,
+): Promise<void> {
+  const source = chooseSource(given, context);
+  const { namespace = readWorkloadName(name).namespace } = given;
+  const loaded = await load(source, context, { scope: { pod: namespace && `${namespace}/` } }).catch(
+    (error: unknown) => {
+      throw misspelled ?? error;
+    },
+  );
+  const named = findNamed(loaded.snapshot, name, given.namespace);
+  const reading = { source: loaded.fallback ?? source, loaded };
+  if (named.type === 'node')
+    return explainNodes(
+      name,
+      { ...given, basis: 'now', imageFilesystem: 'auto', headers: true },
+      reading,
+      context,
+    );
+  if (named.type === 'pod') {
+    const { namespace: _named, ...options } = given;
+    return explainPod(named.path, options, context, reading);
+  }
+  const unknown =
+    misspelled ?? new UsageError(`no node, pod or workload is named ${name}`, { remedy: named.remedy });
+  if (reading.source.kind === 'snapshot') throw unknown;
+  const search = { ...given, since: '7d' };
+  try {
+    await explainEnd(name, search, reading.source, context);
+  } catch (error) {
+    if (!(error instanceof NotFoundError)) throw error;
+    if (name.includes('/') || !(await listEndsOfNode(name, search, reading.source, context))) throw unknown;
+  }
+}

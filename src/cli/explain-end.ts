@@ -1,0 +1,138 @@
+import { sentences } from '../advice/wording.ts';
+import {
+  type EvictionList,
+  evictionListOf,
+  type PastEviction,
+  pastEvictionOf,
+  sinceOf,
+} from '../answers/past.ts';
+import { clusterField, written } from '../answers/schema.ts';
+import { readWorkloadName } from '../cluster/workload-name.ts';
+import { UsageError } from '../foundation/errors.ts';
+import { isEviction } from '../history/pod-end.ts';
+import { type FoundEvictions, listEvictions } from '../sources/history/eviction-list.ts';
+import { findNamedEnd, type NamedEnd } from '../sources/history/named-end.ts';
+import type { ExplainedEviction } from '../sources/history/past-eviction.ts';
+import type { EndSearch } from '../sources/history/records.ts';
+import type { Source } from '../sources/source.ts';
+import type { CommandContext } from './command-context.ts';
+import { historyContext } from './load-source.ts';
+import { withClusterHead } from './terminal/cluster-head.ts';
+import {
+  type Answer,
+  csvText,
+  dataFormats,
+  type OutputOptions,
+  print,
+  unfoldedIf,
+} from './terminal/output.ts';
+import { noteUnusedHistory } from './unused-history.ts';
+import { endingFormats, endingListFormats } from './views/endings.ts';
+import { evictionListFormats } from './views/eviction-list.ts';
+import { evictionFormats } from './views/evictions.ts';
+import { killsNote, lastKillFormats } from './views/kills.ts';
+
+export interface EndOptions extends OutputOptions {
+  readonly namespace?: string;
+  readonly since: string;
+  readonly verbose?: true;
+}
+
+type SourceWithPast = Exclude<Source, { kind: 'snapshot' }>;
+
+/** @throws UsageError */
+export function searchOf(wanted: string | undefined, given: EndOptions, nowMs: number): EndSearch & Subject {
+  return { sinceMs: sinceOf(given.since, nowMs), nowMs, ...readSubject(wanted, given.namespace) };
+}
+
+/** Prints the last eviction of a pod or workload, or else how it ended. @throws NotFoundError */
+export async function explainEnd(
+  wanted: string,
+  given: EndOptions,
+  source: SourceWithPast,
+  context: CommandContext,
+): Promise<NamedEnd> {
+  const { name = wanted, ...search } = searchOf(wanted, given, context.clock());
+  const named = await findNamedEnd(source, { ...search, name }, historyContext(context));
+  const { end, explained, killed } = named;
+  if (killed === undefined && isEviction(end) && end.report !== undefined)
+    noteUnusedHistory(source, 'see the node before the eviction', context);
+  const answer = explained ? explainedAnswer(explained, context) : endingFormats(end);
+  print(
+    context.terminal,
+    given.output,
+    unfoldedIf(given.verbose, killed ? lastKillFormats(end, killed) : answer),
+  );
+  return named;
+}
+
+/** Prints the evictions from a node that is gone. False if it had none. */
+export async function listEndsOfNode(
+  node: string,
+  given: EndOptions,
+  source: SourceWithPast,
+  context: CommandContext,
+): Promise<boolean> {
+  const found = await listEvictions(
+    source,
+    searchOf(undefined, given, context.clock()),
+    historyContext(context),
+  );
+  if (![...(found.history?.evictions ?? []), ...found.onlyReported, ...found.kills].some(isOn(node)))
+    return false;
+  context.note(`node ${node} is gone`);
+  print(context.terminal, given.output, listAnswer(found, { namespace: given.namespace, node }, context));
+  return true;
+}
+
+type Place = Readonly<Record<'namespace' | 'node', string | undefined>>;
+
+export function isOn(node: string | undefined): (end: { readonly node?: string | undefined }) => boolean {
+  return (end) => node === undefined || end.node === node;
+}
+
+export function listAnswer(
+  { history, caveats, ...found }: FoundEvictions,
+  place: Place,
+  { note }: CommandContext,
+): Answer {
+  const onlyReported = found.onlyReported.filter(isOn(place.node));
+  const kills = found.kills.filter(isOn(place.node));
+  const list = history && written<EvictionList>(evictionListOf(history, place));
+  const all = [...(list?.caveats ?? []), ...caveats];
+  sentences(...all, killsNote(kills)).forEach(note);
+  return list
+    ? evictionListFormats({ ...list, caveats: all }, onlyReported)
+    : endingListFormats(onlyReported, all);
+}
+
+function explainedAnswer(explained: ExplainedEviction, { note }: CommandContext): Answer {
+  const answer = written<PastEviction>(pastEvictionOf(explained));
+  answer.caveats.forEach(note);
+  const cluster = clusterField(explained.eviction.cluster);
+  return withClusterHead(explained.eviction.cluster, {
+    ...evictionFormats(answer),
+    ...dataFormats(answer),
+    csv: () =>
+      csvText(
+        ['at', 'nodeBytes', 'podsBytes', 'outsideBytes', 'cacheBytes', ...Object.keys(cluster)],
+        answer.memory.points.map((point) => ({ ...point, ...cluster })),
+      ),
+  });
+}
+
+interface Subject {
+  readonly namespace: string | undefined;
+  /** Of a pod, or of a workload with or without its kind. */
+  readonly name: string | undefined;
+}
+
+/** @throws UsageError if a part of the name is empty. */
+function readSubject(wanted: string | undefined, chosenNamespace: string | undefined): Subject {
+  if (wanted === undefined) return { namespace: chosenNamespace, name: undefined };
+  const { namespace = chosenNamespace, kind, name } = readWorkloadName(wanted);
+  if (kind !== undefined) return { namespace, name: `${kind}/${name}` };
+  if (namespace === '' || name === '')
+    throw new UsageError(`"${wanted}" must be written NAME or NAMESPACE/NAME`);
+  return { namespace, name };
+}

@@ -1,0 +1,117 @@
+import { type OutlookFacts, outlookFacts } from '../answers/node-outlook.ts';
+import { clusterField, written } from '../answers/schema.ts';
+import { nodesInOrder, signalChoice } from '../answers/signal-choice.ts';
+import { nodeOrders, requireLayout } from '../answers/signal-order.ts';
+import { fullName } from '../cluster/names.ts';
+import { findDangers } from '../dangers/list.ts';
+import { describeError, EvictrankError } from '../foundation/errors.ts';
+import { groupBy } from '../foundation/maps.ts';
+import type { FilesystemLayout } from '../kubelet/disk-usage.ts';
+import type { Basis, RankedNode, Snapshot } from '../ranking/snapshot.ts';
+import { withRecentEnds } from '../sources/history/recent-ends.ts';
+import { type NodeHistory, readNodeHistory } from '../sources/node-history.ts';
+import { isOfNow, type Source } from '../sources/source.ts';
+import { type CommandContext, chooseNodes } from './command-context.ts';
+import { noteProblems, type Reading, sourceContext } from './load-source.ts';
+import type { SignalOptions } from './signal-option.ts';
+import { dataFormats, print, type TableOptions, unfoldedIf } from './terminal/output.ts';
+import type { Layout } from './terminal/terminal.ts';
+import { nodeText, rankTable } from './views/node.ts';
+import { nodeScreen } from './views/node-screen.ts';
+import { podFormats } from './views/pods.ts';
+
+export interface OrderOptions extends TableOptions, SignalOptions {
+  readonly basis: Basis;
+  readonly imageFilesystem: 'auto' | FilesystemLayout;
+  readonly verbose?: true;
+}
+
+/** Prints the state and the eviction order of a node, or of all. */
+export async function explainNodes(
+  node: string | undefined,
+  given: OrderOptions,
+  { source, loaded }: Reading,
+  context: CommandContext,
+): Promise<void> {
+  const { basis, imageFilesystem: layout } = given;
+  const { fallback } = loaded;
+  const isForPeople = given.headers && !loaded.snapshot.isPast && ['table', 'wide'].includes(given.output);
+  const snapshot = isForPeople
+    ? await withRecentEnds(loaded, source, sourceContext(context))
+    : loaded.snapshot;
+  const nodes = nodesInOrder(chooseNodes(snapshot, node), given.signal && signalChoice(given.signal));
+  const choice = { signal: given.signal, basis, layout };
+  if (isOfNow(source)) for (const one of nodes) requireLayout(one, choice);
+  const histories = await Promise.all(
+    nodes.map((ranked) =>
+      node === undefined ? { ranked } : historyOf(ranked, snapshot, fallback ?? source, context),
+    ),
+  );
+  const answers = nodes.map((ranked, i) => ({
+    ranked,
+    history: histories[i] as NodeHistory,
+    ...nodeOrders(ranked, choice, snapshot),
+  }));
+  const orders = answers.map(({ chosen, others, actions, history }) => ({
+    ...chosen,
+    actions,
+    ...written<OutlookFacts>(outlookFacts(history.ranked)),
+    cause: history.cause ?? null,
+    ...(others.length > 0 && { otherSignals: others }),
+  }));
+  const pods = orders.flatMap(({ cluster, node, complete, limitedBy, pods }) =>
+    // The order of the fields is that of the CSV columns.
+    pods.map(({ kernelRank, ...pod }) => ({
+      ...clusterField(cluster),
+      node,
+      complete,
+      ...pod,
+      limitedBy,
+      ...(kernelRank !== undefined && { kernelRank }),
+    })),
+  );
+  const isBare = !given.headers;
+  const isPlainQuestion =
+    node !== undefined &&
+    given.signal === undefined &&
+    basis === 'now' &&
+    layout === 'auto' &&
+    !snapshot.isPast;
+  const formats = {
+    ...podFormats(pods),
+    table(text: Layout) {
+      if (isBare) return answers.map(({ chosen }) => rankTable(chosen, text, basis)).join('');
+      const byNode = groupBy(snapshot.isPast ? [] : findDangers(snapshot), ({ cluster, node: name = '' }) =>
+        fullName({ cluster, name }),
+      );
+      return answers
+        .map(({ ranked, chosen, others, history }) => {
+          const facts = { ranked, history, snapshot, dangers: byNode.get(fullName(ranked.node)) ?? [] };
+          return text.isFolded && isPlainQuestion
+            ? nodeScreen(facts, text)
+            : nodeText(facts, [...others, chosen], basis, text);
+        })
+        .join('\n');
+    },
+    ...dataFormats({ nodes: orders }),
+  };
+  print(context.terminal, given.output, unfoldedIf(given.verbose, formats), isBare);
+  noteProblems(snapshot, nodes, context);
+}
+
+/** The order is shown even if the history cannot be read. */
+async function historyOf(
+  ranked: RankedNode,
+  snapshot: Snapshot,
+  source: Source,
+  context: CommandContext,
+): Promise<NodeHistory> {
+  if (source.kind !== 'prometheus' || ranked.pods.length === 0) return { ranked };
+  try {
+    return await readNodeHistory(ranked, snapshot, source, sourceContext(context));
+  } catch (error) {
+    if (!(error instanceof EvictrankError)) throw error;
+    context.note(`the history of ${ranked.node.name} is unknown: ${describeError(error)}`);
+    return { ranked };
+  }
+}

@@ -1,0 +1,73 @@
+import type { Pod } from '../cluster/pod.ts';
+import { ownerNameOf } from '../cluster/role.ts';
+import { describeError } from '../foundation/errors.ts';
+import { isEviction, mayBeSamePod, newestFirst, type PodEnd } from '../history/pod-end.ts';
+import { PrometheusError } from '../prometheus/failures.ts';
+import { listEvictions } from '../sources/history/eviction-list.ts';
+import { findKills } from '../sources/history/kill-list.ts';
+import type { CommandContext } from './command-context.ts';
+import { historyContext, type Reading } from './load-source.ts';
+import { withBackend } from './prometheus-source.ts';
+
+const searchedMs = 7 * 86_400_000;
+
+/** The last kill of each of these containers. One that no record has is of unknown time and cause. */
+export async function readLastKills(
+  pod: Pod,
+  containers: readonly string[],
+  { source, loaded }: Reading,
+  context: CommandContext,
+): Promise<readonly PodEnd[]> {
+  if (containers.length === 0) return [];
+  const { cluster, namespace, name } = pod;
+  const isWanted = (end: PodEnd): boolean => mayBeSamePod(end, { cluster, namespace, name });
+  const nowMs = context.clock();
+  const search = { namespace, name, sinceMs: nowMs - searchedMs, nowMs };
+  const ends: readonly PodEnd[] =
+    source.kind === 'prometheus'
+      ? await withBackend(source, context, (backend) =>
+          findKills(backend, search, { isWanted }).then(
+            ({ kills }) => kills,
+            (error: unknown) => {
+              // The cause is then left open.
+              if (error instanceof PrometheusError) return [];
+              throw error;
+            },
+          ),
+        )
+      : (loaded.kills ?? []).filter(isWanted);
+  const { uid, node, workload } = pod;
+  const unrecorded = { cluster, namespace, name, uid, node, afterMs: undefined, beforeMs: undefined };
+  return containers.map((container) => ({
+    ...(ends.find((one) => one.container === container) ?? {
+      ...unrecorded,
+      container,
+      cause: 'oom_killed',
+      evidence: 'status',
+    }),
+    workload,
+  }));
+}
+
+/** Those of the pod's workload, newest first. Undefined if they cannot be read. */
+export async function readEvictions(
+  { cluster, namespace, workload }: Pod,
+  { source, loaded }: Reading,
+  context: CommandContext,
+): Promise<readonly PodEnd[] | undefined> {
+  const isOwn = (end: PodEnd): boolean =>
+    (end.cluster ?? cluster) === cluster &&
+    end.namespace === namespace &&
+    ownerNameOf(end.workload?.name ?? '') === ownerNameOf(workload.name);
+  if (source.kind !== 'prometheus') return loaded.ends?.filter(isEviction).filter(isOwn);
+  const nowMs = context.clock();
+  try {
+    const search = { namespace, sinceMs: nowMs - searchedMs, nowMs };
+    const { history, onlyReported } = await listEvictions(source, search, historyContext(context));
+    return [...(history?.evictions ?? []), ...onlyReported].filter(isOwn).sort(newestFirst);
+  } catch (error) {
+    if (!(error instanceof PrometheusError)) throw error;
+    context.note(`its evictions are unknown: ${describeError(error)}`);
+    return undefined;
+  }
+}

@@ -1,0 +1,35 @@
+/** Amounts as bars, and time as a line. Each part has its own character, so they need no color. */
+
+export const fills = { solid: '█', shaded: '▒', empty: '·' } as const;
+
+export const chartWidth = 28;
+
+/** @param parts from left to right. One that is not 0 gets at least one character. */
+export function bar(parts: readonly (readonly [amount: number, fill: string])[], whole: number): string {
+  let [text, sum] = ['', 0];
+  for (const [amount, fill] of parts) {
+    if (amount <= 0) continue;
+    sum += amount;
+    text = text.padEnd(Math.max(text.length + 1, Math.round((chartWidth * sum) / whole)), fill);
+  }
+  return text.slice(-chartWidth).padEnd(chartWidth, fills.empty);
+}
+
+/** Without the full block, so that a flat line does not look like a bar. */
+const levels = '▁▂▃▄▅▆▇';
+
+/**
+ * The highest value of each stretch of time. A gap in the data is a dot.
+ * @param values oldest first; NaN = no data.
+ */
+export function sparkline(values: readonly number[], { bottom = 0, leastTop = 0 } = {}): string {
+  const width = Math.min(chartWidth, values.length);
+  const top = Math.max(leastTop, ...values.filter(Number.isFinite));
+  return Array.from({ length: width }, (_, i) => {
+    const [start, end] = [i, i + 1].map((at) => Math.floor((at * values.length) / width));
+    const known = values.slice(start, end).filter(Number.isFinite);
+    if (known.length === 0) return fills.empty;
+    const share = top > bottom ? (Math.max(...known) - bottom) / (top - bottom) : 0;
+    return levels[Math.round(share * (levels.length - 1))];
+  }).join('');
+}

@@ -1,0 +1,203 @@
+/** One node on one screen. */
+
+import { daysText } from '../../advice/node-outlook.ts';
+import { amountText } from '../../advice/signal-wording.ts';
+import { outsideBytes } from '../../advice/system-use.ts';
+import { count, sentences } from '../../advice/wording.ts';
+import { fullName } from '../../cluster/names.ts';
+import { orderWarning } from '../../cluster/order-doubts.ts';
+import type { Danger, WatchedSnapshot } from '../../dangers/danger.ts';
+import { memoryLeft } from '../../dangers/list.ts';
+import { furtherSteps, stepFor } from '../../dangers/steps.ts';
+import { hitText, subjectName, whenText, workloadName } from '../../dangers/wording.ts';
+import { readableBytes } from '../../foundation/byte-text.ts';
+import { groupBy } from '../../foundation/maps.ts';
+import { exceptionReasons, memoryExceptionOf } from '../../ranking/memory-eviction.ts';
+import { type Place, type RowSignal, rowOf, type SignalRow } from '../../ranking/signal-row.ts';
+import type { RankedNode } from '../../ranking/snapshot.ts';
+import type { NodeHistory } from '../../sources/node-history.ts';
+import { bar, fills } from '../terminal/charts.ts';
+import { field, screenText, stepLines, verdictLines } from '../terminal/screen.ts';
+import { type Column, foldedLines, table } from '../terminal/table.ts';
+import type { Layout } from '../terminal/terminal.ts';
+import { dangerLines, describeEnds, describeUnmeasured, timeColors } from './dangers.ts';
+
+export interface NodeFacts {
+  readonly ranked: RankedNode;
+  readonly history: NodeHistory;
+  /** Of the node, and of workloads on it. */
+  readonly dangers: readonly Danger[];
+  readonly snapshot: WatchedSnapshot;
+}
+
+const isOwn = ({ workload }: Danger): boolean => workload === undefined;
+
+export function nodeScreen(facts: NodeFacts, layout: Layout): string {
+  const { ranked, history, dangers, snapshot } = facts;
+  const first = dangers.find(isOwn);
+  const signal =
+    first?.place !== undefined && 'signal' in first.place ? first.place.signal : 'memory.available';
+  const row = rowOf(ranked, signal);
+  const others = dangers.filter((one) => one !== first && one.when !== 'steady').slice(0, 2);
+  const isOfMemory = signal === 'memory.available';
+  const { days } = history.ranked;
+  const exception = isOfMemory ? memoryExceptionOf(ranked) : undefined;
+  const more = first === undefined ? 0 : furtherSteps(first, snapshot).length;
+  return screenText(
+    first === undefined ? calmLines(ranked, layout) : nodeDangerLines(first, snapshot, layout),
+    [
+      ...field(first?.place ? first.kind : 'memory', usageText(ranked, row), layout),
+      ...field('grew', isOfMemory && first?.cause.type !== 'outside_pods' && history.cause, layout),
+      ...field(
+        'before',
+        isOfMemory && days !== undefined && days.daysAtThreshold > 0 && `Out of memory on ${daysText(days)}.`,
+        layout,
+      ),
+      ...field('note', exception && `This order does not apply: ${exceptionReasons[exception]}.`, layout),
+      ...field(
+        'note',
+        first && ranked.node.notReady && 'It is not ready, so its data may be out of date.',
+        layout,
+      ),
+      ...field('note', orderWarning(ranked.node.orderDoubts), layout),
+    ],
+    queueLines(row, first, layout),
+    dangerLines(others, snapshot, layout),
+    foldedLines(`Add --verbose for every pod${more > 0 ? ` and ${count(more, 'more step')}` : ''}.`, layout),
+  );
+}
+
+function calmLines(ranked: RankedNode, layout: Layout): string[] {
+  const { state } = ranked.signals['memory.available'];
+  const name = fullName(ranked.node);
+  if (ranked.node.notReady)
+    return verdictLines(
+      'UNKNOWN',
+      `: ${name} is not ready, so its data may be out of date.`,
+      'yellow',
+      layout,
+    );
+  if (state !== 'fine')
+    return verdictLines('UNKNOWN', `: ${name} has too little data. Run evictrank check.`, 'yellow', layout);
+  const rest = sentences(
+    `: ${name} has ${readableBytes(memoryLeft(ranked) ?? 0)} of memory left.`,
+    describeUnmeasured({ nodes: [ranked] }),
+  );
+  return verdictLines('FINE', rest.join(' '), 'green', layout);
+}
+
+function verdictOf(danger: Danger, nowMs: number): readonly [word: string, consequence: string] {
+  const { when, secondsLeft, place } = danger;
+  const state = place !== undefined && 'signal' in place ? rowOf(place.node, place.signal).state : undefined;
+  switch (when) {
+    case 'now':
+      return state === 'evicting' ? ['EVICTING NOW', ''] : ['UNDER PRESSURE', ', so it rejects new pods'];
+    case 'soon':
+      return secondsLeft === undefined
+        ? ['EVICTING SOON', ', so evictions start after the grace period']
+        : [`FULL ${whenText(danger, nowMs).toUpperCase()}`, ', and usage grows'];
+    case 'any_time':
+      return ['AT RISK', state === 'tight' ? ', so one spike can end a pod' : ''];
+    case 'past':
+      return ['EVICTED RECENTLY', ''];
+    case 'steady':
+      return ['STEADY', ', but usage is not heading there. Nothing to do'];
+  }
+}
+
+/** Verdict, cause, who is hit, and the step. The further steps are for a view that is not folded. */
+export function nodeDangerLines(danger: Danger, snapshot: WatchedSnapshot, layout: Layout): string[] {
+  const { when, predicate, cause } = danger;
+  const nowMs = snapshot.evaluatedAtMs;
+  const [word, consequence] = verdictOf(danger, nowMs);
+  const step = stepFor(danger, snapshot);
+  const further = layout.isFolded ? [] : furtherSteps(danger, snapshot);
+  const ends = describeEnds(danger, nowMs);
+  return [
+    ...verdictLines(word, `: ${subjectName(danger)} ${predicate}${consequence}.`, timeColors[when], layout),
+    ...field('cause', cause.sentence, layout),
+    ...field(when === 'past' ? 'evicted' : 'next', hitText(danger), layout),
+    ...field(when === 'past' ? 'when' : 'evicted', ends, layout),
+    ...(step === undefined ? [] : stepLines('do', step, layout)),
+    ...further.flatMap((one) => stepLines('then', one, layout)),
+  ];
+}
+
+/** The bar ends at the threshold. */
+function usageText(
+  ranked: RankedNode,
+  { signal, capacity, available, headroom, order }: SignalRow,
+): string | undefined {
+  if (capacity === undefined || available === undefined || headroom === undefined) return undefined;
+  const used = capacity - available;
+  const ofPods = order?.reduce((sum, { usage = 0 }) => sum + usage, 0);
+  const isCounted = signal !== 'pid.available' && ofPods !== undefined;
+  const outside =
+    signal === 'memory.available' ? outsideBytes(ranked) : isCounted ? used - ofPods : undefined;
+  const whole = used + Math.max(0, headroom);
+  const text = (amount: number): string => amountText(amount, signal);
+  if (outside === undefined || outside < 0)
+    return `${bar([[used, fills.solid]], whole)}  ${text(used)} of ${text(capacity)}`;
+  const parts = [
+    [outside, fills.shaded],
+    [used - outside, fills.solid],
+  ] as const;
+  const other = signal === 'memory.available' ? 'system' : 'other';
+  return `${bar(parts, whole)}  ${fills.shaded} ${other} ${text(outside)}  ${fills.solid} pods ${text(used - outside)}  of ${text(capacity)}`;
+}
+
+const mostRows = 6;
+
+/** Replicas share the row of the first one. The cause keeps its row, however late it is evicted. */
+function queueLines(
+  { signal, order = [], isOff }: SignalRow,
+  danger: Danger | undefined,
+  layout: Layout,
+): string[] {
+  const ranked = order.filter(({ now }) => now.rank !== undefined);
+  const rows = [...groupBy(ranked, ({ pod }) => workloadName(pod)).values()];
+  const shown = rows.filter((same, i) => i < mostRows || same.some(({ pod }) => pod === danger?.cause.pod));
+  const hidden = ranked.length - shown.flat().length;
+  const unranked = order.filter(({ now }) => now.group === undefined).length;
+  const rest = sentences(
+    hidden > 0 && `and ${count(hidden, 'more pod')}`,
+    unranked > 0 && `${count(unranked, 'pod')} of unknown rank`,
+  );
+  const columns = queueColumns(signal).slice(0, isOff ? -1 : undefined);
+  return [
+    ...table(columns, shown, layout),
+    ...(rest.length === 0 ? [] : foldedLines(rest.join('; '), layout)),
+  ];
+}
+
+function queueColumns(signal: RowSignal): readonly Column<readonly Place[]>[] {
+  const text = (amount: number | undefined): string =>
+    amount === undefined ? '?' : amountText(amount, signal);
+  const column = (title: string, cell: (first: Place) => string): Column<readonly Place[]> => ({
+    title,
+    align: 'right',
+    text: ([first]) => (first === undefined ? '' : cell(first)),
+  });
+  const hasRequests = signal === 'memory.available' || signal.endsWith('fs.available');
+  return [
+    column('#', ({ now }) => `${now.rank}${now.tied ? '=' : ''}`),
+    {
+      title: 'EVICTION ORDER',
+      text: ([first, ...others]) =>
+        `${first && workloadName(first.pod)}${others.length > 0 ? ` ×${others.length + 1}` : ''}`,
+    },
+    { ...column('PRIORITY', ({ pod }) => String(pod.priority)), dropOrder: 1 },
+    { ...column('USES', ({ usage }) => text(usage)), dropOrder: 3 },
+    ...(hasRequests
+      ? [
+          {
+            ...column('REQUESTS', ({ request }) => (request === 0 ? 'nothing' : text(request))),
+            dropOrder: 2,
+          },
+        ]
+      : []),
+    column('EVICTED AFTER', ({ distance }) =>
+      distance === 0 ? 'now' : distance === undefined ? '?' : `another ${text(distance)}`,
+    ),
+  ];
+}

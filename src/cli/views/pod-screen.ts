@@ -1,0 +1,221 @@
+/** One pod, or the pod of a workload that is in the nearest danger, on one screen. */
+import { type Action, kubectl, rollingKinds } from '../../advice/commands.ts';
+import { highestUsage, type KnownWorkload } from '../../advice/covering-request.ts';
+import { killRemedies, killSentence } from '../../advice/kill-wording.ts';
+import { verbsFor } from '../../advice/tense.ts';
+import { count, sentences } from '../../advice/wording.ts';
+import type { ExplainedPod } from '../../answers/pod-explanation.ts';
+import { hasRole, ownerNameOf } from '../../cluster/role.ts';
+import type { Danger } from '../../dangers/danger.ts';
+import type { PodVerdict } from '../../dangers/pod-verdict.ts';
+import { stepFor } from '../../dangers/steps.ts';
+import { spanText } from '../../dangers/wording.ts';
+import { formatMebibytes, readableBytes } from '../../foundation/byte-text.ts';
+import { percentText } from '../../foundation/percent-text.ts';
+import { momentOf, type PodEnd } from '../../history/pod-end.ts';
+import type { FoundPod, Snapshot } from '../../ranking/snapshot.ts';
+import { bar, chartWidth, fills, sparkline } from '../terminal/charts.ts';
+import { commandField, field, type ShownAction, stepLines, verdictLines } from '../terminal/screen.ts';
+import { wrap } from '../terminal/table.ts';
+import type { Color, Layout } from '../terminal/terminal.ts';
+
+export interface PodFacts {
+  readonly explained: ExplainedPod;
+  readonly found: FoundPod;
+  readonly workload: KnownWorkload;
+  readonly verdict: PodVerdict;
+  readonly snapshot: Snapshot;
+  /** The hourly peaks of its workload, or of the pod itself if it leaks; undefined without history. */
+  readonly hours: readonly number[] | undefined;
+  /** Of each container whose last end was an OOM kill. */
+  readonly kills: readonly PodEnd[];
+  /** Of its workload in the window, newest first; undefined = not read. */
+  readonly evictions: readonly PodEnd[] | undefined;
+}
+
+const colors: Readonly<Record<PodVerdict['level'], Color>> = { bad: 'red', watch: 'yellow', safe: 'green' };
+
+/** The verdict with its reasons, the amounts, and one step. */
+export function podBlocks(facts: PodFacts, layout: Layout): readonly (readonly string[])[] {
+  const { explained, found, workload, verdict, kills, snapshot } = facts;
+  const { namespace, pod, node } = explained;
+  const { length } = workload.replicas;
+  const title = `${namespace}/${pod} on ${node}${length > 1 ? `, one of ${length} pods` : ''}`;
+  const { danger } = verdict;
+  return [
+    [
+      ...wrap(title, layout),
+      ...(snapshot.isPast
+        ? []
+        : verdictLines(verdict.word, `: ${verdict.reason}`, colors[verdict.level], layout)),
+      ...field('cause', !snapshot.isPast && danger?.cause.sentence, layout),
+      ...kills.flatMap((end) => field('killed', killText(end, snapshot), layout)),
+      ...field('order', orderSentence(facts), layout),
+    ],
+    [
+      ...field('memory', usageText(facts), layout),
+      ...weekLines(facts, layout),
+      ...evictionLines(facts, layout),
+    ],
+    found.ranked.pod.isDoubted || snapshot.isPast ? [] : adviceLines(facts, layout),
+  ];
+}
+
+function killText(end: PodEnd, { evaluatedAtMs }: Snapshot): string {
+  const atMs = momentOf(end);
+  const when = atMs === undefined ? '' : ` ${spanText(evaluatedAtMs - atMs)} ago`;
+  return `Container ${end.container} was OOM-killed${when}. ${killSentence(end.kill ?? {})}`;
+}
+
+/** Its place in the order that the verdict is about. A limit has none. */
+export function orderSentence({
+  explained,
+  verdict: { danger, word },
+  snapshot,
+}: PodFacts): string | undefined {
+  const { explanation, warnings } = explained;
+  if (snapshot.isPast || danger?.kind === 'memory') return explanation.summary;
+  if (danger === undefined) return word === 'OOM-KILLED' ? undefined : explanation.summary;
+  const signal = danger.place !== undefined && 'signal' in danger.place ? danger.place.signal : undefined;
+  return warnings.find(({ cause }) => cause === signal)?.sentence;
+}
+
+/** The bar ends at the limit, or else at the request or the peak. */
+function usageText({ found: { ranked }, workload, explained, snapshot }: PodFacts): string | undefined {
+  const { usageBytes, requestBytes } = ranked.pod;
+  if (usageBytes === undefined || requestBytes === undefined) return undefined;
+  const limits = explained.containers?.map(({ limitBytes }) => limitBytes ?? Number.POSITIVE_INFINITY);
+  const limitBytes = limits?.reduce((sum, bytes) => sum + bytes, 0) ?? workload.summary?.limitBytes;
+  const hasLimit = limitBytes !== undefined && Number.isFinite(limitBytes);
+  const parts = [
+    [Math.min(usageBytes, requestBytes), fills.solid],
+    [usageBytes - requestBytes, fills.shaded],
+  ] as const;
+  const amounts = sentences(
+    `${verbsFor(snapshot.isPast).uses} ${readableBytes(usageBytes)}${explained.limitDanger ? ' with cache' : ''}`,
+    requestBytes === 0
+      ? 'no request'
+      : `request ${readableBytes(requestBytes)}${usageBytes > requestBytes ? ` (${fills.solid})` : ''}`,
+    limitBytes !== undefined && (hasLimit ? `limit ${readableBytes(limitBytes)}` : 'no limit'),
+  );
+  const whole = Math.max(hasLimit ? limitBytes : highestUsage(ranked), requestBytes, usageBytes, 1);
+  return `${bar(parts, whole)}  ${amounts.join(', ')}`;
+}
+
+function weekLines({ hours, workload: { summary }, snapshot, verdict }: PodFacts, layout: Layout): string[] {
+  if (summary?.hourly === undefined) return [];
+  const { peakBytes, timeOverRequestRatio: over } = summary.hourly;
+  const { leak, oomKills } = summary;
+  const ofWeek = sentences(
+    `peak ${readableBytes(peakBytes)}`,
+    leak === undefined && !!over && `over its request ${percentText(over)} of the time`,
+    oomKills !== undefined &&
+      verdict.word !== 'OOM-KILLED' &&
+      count(oomKills, 'OOM kill').replace(/^0/, 'no'),
+  ).join(', ');
+  const week = spanText(1000 * snapshot.windowSeconds);
+  // The line has the scale of the bar above it.
+  const leastTop = Math.max(summary.limitBytes ?? 0, summary.requestBytes ?? 0);
+  const drawn = (some: readonly number[] | undefined, text: string): string =>
+    some === undefined ? text : `${sparkline(some, { leastTop })}  ${text}`;
+  if (leak === undefined) return field(week, drawn(hours, ofWeek), layout);
+  // Drawn over a week, the restarts of a leak would merge into a flat line.
+  const lastHours = hours?.slice(-chartWidth);
+  const growth = `leaks ${readableBytes(leak.growthBytesPerHour)} an hour`;
+  return [
+    ...field(lastHours ? `${lastHours.length} h` : 'leak', drawn(lastHours, growth), layout),
+    ...field(week, ofWeek, layout),
+  ];
+}
+
+function evictionLines({ evictions: [last, ...earlier] = [], snapshot }: PodFacts, layout: Layout): string[] {
+  if (last === undefined) return [];
+  const atMs = momentOf(last);
+  const ago = atMs === undefined ? '' : `, last ${spanText(snapshot.evaluatedAtMs - atMs)} ago`;
+  const command = kubectl(
+    ['evictrank', 'evictions', `${last.namespace}/${last.workload?.name ?? last.name}`],
+    snapshot,
+  );
+  return field(
+    'evicted',
+    `${earlier.length === 0 ? 'Once' : `${earlier.length + 1} times`}${ago}. For the cause: ${command}`,
+    layout,
+  );
+}
+
+/** All steps for the pod, the one to take first. Its own limit comes before its place in the order. */
+export function podSteps({
+  explained,
+  verdict: { danger },
+  snapshot,
+  found,
+}: PodFacts): readonly ShownAction[] {
+  const isOwnFault =
+    danger?.kind === 'storage_limit' ||
+    (danger?.kind !== 'memory' && danger?.kind !== 'memory_limit' && danger?.cause.pod === found.ranked.pod);
+  const own = explained.explanation.actions.flatMap((one) => (one.instead ? [one.instead, one] : [one]));
+  const all: readonly ShownAction[] = [
+    ...(isOwnFault && danger ? [stepFor(danger, snapshot) ?? []].flat() : []),
+    ...explained.limitActions,
+    ...(danger === undefined || danger.kind === 'memory' ? own.filter((one) => !isDeletion(one)) : []),
+    ...(isOwnFault ? [] : askAboutNode(danger, snapshot)),
+    ...own,
+  ];
+  return all.filter(({ command }, i) => all.findIndex((one) => one.command === command) === i);
+}
+
+const isDeletion = ({ command }: ShownAction): boolean => command.startsWith('kubectl delete');
+
+function askAboutNode(danger: Danger | undefined, snapshot: Snapshot): readonly Action[] {
+  if (danger?.node === undefined || danger.workload !== undefined || danger.when === 'steady') return [];
+  return [
+    { command: kubectl(['evictrank', danger.node], snapshot), effect: 'shows what to do about the node' },
+  ];
+}
+
+function adviceLines(facts: PodFacts, layout: Layout): string[] {
+  const { explained, found, workload, verdict, snapshot } = facts;
+  const { namespace, workload: owner } = found.ranked.pod;
+  const [step] = podSteps(facts);
+  const { whyNoRequest } = explained.explanation;
+  const { recommendedRequestBytes: recommended, requestBytes = 0, leak } = workload.summary ?? {};
+  const isSetInGit =
+    recommended !== undefined && leak === undefined && rollingKinds.has(owner.kind) && !hasRole(owner.name);
+  const inGit = (...flags: readonly string[]): string[] =>
+    commandField(
+      'in Git',
+      kubectl(
+        ['evictrank', 'review', '-n', namespace, ownerNameOf(owner.name), ...flags, '--write', '.'],
+        snapshot,
+      ),
+      layout,
+    );
+  if (step !== undefined) {
+    const setsMemory = isSetInGit && step.command.includes('memory');
+    return [
+      ...field('note', explained.limitActions.length === 0 && whyNoRequest, layout),
+      ...stepLines('do', step, layout),
+      ...(setsMemory ? inGit(...(explained.limitActions.length > 0 ? ['--raise-limits'] : [])) : []),
+    ];
+  }
+  if (leak !== undefined)
+    return field('do', 'Find the leak, starting with a heap dump. More memory only delays its end.', layout);
+  const [kill] = facts.kills;
+  if (kill !== undefined && !workload.summary?.areKillsFixed)
+    return field('do', killRemedies(kill.kill ?? {}, kill)[0], layout);
+  if (verdict.word === 'OOM-KILLED') {
+    const command = kubectl(['evictrank', 'evictions', '--kills', `${namespace}/${owner.name}`], snapshot);
+    return stepLines('do', { command, effect: 'shows whether its limit or its node was the cause' }, layout);
+  }
+  if (whyNoRequest !== undefined) return field('do', whyNoRequest, layout);
+  if (isSetInGit && recommended < requestBytes / 2)
+    return [
+      ...field('do', `Nothing urgent. A request of ${formatMebibytes(recommended)} is enough.`, layout),
+      ...inGit(),
+    ];
+  return field(
+    'do',
+    verdict.level === 'safe' && found.ranked.now.group !== 'exceeds_request' && 'Nothing.',
+    layout,
+  );
+}

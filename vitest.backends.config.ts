@@ -6,7 +6,7 @@ export default defineConfig({
   test: {
     ...commonSettings,
     maxWorkers: 2,
-    include: ['window', 'prometheus', 'service', 'demo'].map((folder) => `test/${folder}/**/*.test.ts`),
+    include: ['ledger', 'prometheus', 'service', 'demo'].map((folder) => `test/${folder}/**/*.test.ts`),
     globalSetup: ['test/support/newer-servers.ts'],
     reporters: ['default', './scripts/skipped-reporter.mjs'],
   },

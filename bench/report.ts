@@ -62,11 +62,9 @@ const spreadText = ({ p50, p99, max }: RefreshFigures['loopDelayMs']): string =>
 const refreshRows: readonly Row[] = [
   { name: 'steady refresh, median', text: ({ refreshSeconds }) => seconds(refreshSeconds.median) },
   { name: 'steady refresh, worst', text: ({ refreshSeconds }) => seconds(refreshSeconds.max) },
-  ...refreshStages
-    .filter((stage) => stage !== 'size')
-    .map(
-      (stage): Row => ({ name: `  ${stage}`, text: ({ stageSeconds }) => seconds(stageSeconds[stage] ?? 0) }),
-    ),
+  ...refreshStages.map(
+    (stage): Row => ({ name: `  ${stage}`, text: ({ stageSeconds }) => seconds(stageSeconds[stage] ?? 0) }),
+  ),
   { name: 'CPU time of a steady refresh', text: (figures) => seconds(figures.cpuSecondsPerRefresh) },
   { name: '  floor: JSON.parse of its answers', text: ({ floor }) => seconds(floor.parsing.cpuSeconds) },
   { name: '  floor: gzip of its /metrics', text: ({ floor }) => seconds(floor.gzip.cpuSeconds) },

@@ -6,10 +6,8 @@ import { podUsageSources } from '../src/inputs/usage-sources.ts';
 import type { QueryObserver } from '../src/prometheus/client.ts';
 import { createPrometheusClient } from '../src/prometheus/http-client.ts';
 import type { Snapshot } from '../src/ranking/snapshot.ts';
+import { createLedgerReader } from '../src/sources/ledger/reader.ts';
 import { refreshOnce } from '../src/sources/refresh.ts';
-import { createSizingKeeper } from '../src/sources/sizing-keeper.ts';
-import { createHourlyWindow } from '../src/window/hourly-window.ts';
-import { noWindow } from '../src/window/peak-window.ts';
 import { plainScope as scope } from '../test/support/plain-scope.ts';
 import { type BenchCluster, makeCluster, usageBytesAt } from './cluster.ts';
 import { storedSeries } from './stored-series.ts';
@@ -37,7 +35,7 @@ export interface WindowCost {
   readonly steadyWindow: Cost;
   /** All queries of that refresh. */
   readonly steadyRefresh: Cost;
-  /** OOM kills and autoscalers, queried once an hour. One pod in a hundred is OOM-killed every day. */
+  /** The OOM kills of the window, queried at the start. One pod in a hundred is OOM-killed every day. */
   readonly sizing: Cost;
 }
 
@@ -82,20 +80,16 @@ async function ask(
       seconds: events.reduce((sum, { durationSeconds }) => sum + durationSeconds, 0),
     };
   };
-  const isOfWindow = (id: string): boolean => id.startsWith('pod_peak') || id === 'owner_history';
-  const window = createHourlyWindow({
-    client,
-    scope,
-    windowMs,
-    historyMs: { first: Number.POSITIVE_INFINITY, later: Number.POSITIVE_INFINITY },
-  });
+  const isOfKills = (id: string): boolean => id.startsWith('oom_kill');
+  const isOfWindow = (id: string): boolean => /_peak$|^pod_specs$|^owner_history$/.test(id);
+  const ledger = createLedgerReader({ client, scope, windowMs });
   const refreshAt = async (timeMs: number): Promise<Snapshot> => {
     asked = [];
     const snapshot = await refreshOnce(
       {
         client,
         scope,
-        window,
+        ledger,
         priorityClasses: new Map(),
         settings: { threshold: { percentage: 0.05 }, windowMs, requestMargin: 0.15, hasClusterLabel: false },
       },
@@ -104,27 +98,17 @@ async function ask(
     if (snapshot.windowCoverageRatio < 1) throw new Error('the window is not full');
     return snapshot;
   };
-  const sizeAt = async (evaluatedAtMs: number, { nodes }: Snapshot): Promise<Cost> => {
-    asked = [];
-    const pods = nodes.flatMap((node) => node.pods.map(({ pod }) => pod));
-    const keeper = createSizingKeeper({ client, scope, windowMs });
-    const { problems, oomKills } = await keeper.update({ evaluatedAtMs, pods, window: noWindow });
-    const kills = pods.reduce(
-      (sum, { cluster, namespace, workload }) => sum + (oomKills({ cluster, namespace, ...workload }) ?? 0),
-      0,
-    );
-    if (problems.length > 0 || kills === 0) throw new Error('OOM kills were not answered');
-    return costOf(() => true);
-  };
   try {
     const peakQuery = podUsageSources[0].peakQuery(scope, '7d');
     await client.instant({ id: 'plain', query: peakQuery, timeMs: endMs });
     const plainQuery = costOf((id) => id === 'plain');
     await refreshAt(endMs - minuteMs);
     const backfill = costOf(isOfWindow);
-    const snapshot = await refreshAt(endMs);
+    const sizing = costOf(isOfKills);
+    const { workloads } = await refreshAt(endMs);
+    if (!workloads.some(({ oomKills = 0 }) => oomKills > 0)) throw new Error('OOM kills were not answered');
     const steady = { steadyWindow: costOf(isOfWindow), steadyRefresh: costOf(() => true) };
-    return { plainQuery, backfill, ...steady, sizing: await sizeAt(endMs, snapshot) };
+    return { plainQuery, backfill, ...steady, sizing };
   } finally {
     client.close();
   }

@@ -1,7 +1,7 @@
 import { groupBy } from '../src/foundation/maps.ts';
-import { hourMs } from '../src/inputs/hours.ts';
 import { mayNameReturn } from '../src/inputs/lifetimes.ts';
 import { type BenchCluster, type BenchPod, usageBytesAt } from './cluster.ts';
+import { ledgerRows } from './wire-ledger.ts';
 import { nodeRules } from './wire-node-rules.ts';
 import type { Labels, Row, WireRule } from './wire-rule.ts';
 
@@ -78,9 +78,6 @@ export const wireRules: readonly WireRule[] = [
     rows: () => [],
   },
   ...nodeRules,
-  // No pod was resized, or had other containers.
-  { matches: /"spec_part"|changes\(kube_pod_container_resource/, rows: () => [] },
-  { matches: /^sum by .*kube_pod_container_resource_limits\{[^}]*pod=/, rows: limits(identityOf) },
   { matches: /^max by .*kube_pod_container_resource_limits\{[^}]*pod=/, rows: limits(containerOf) },
   {
     matches: /^max by \(namespace, pod, container\) \(container_memory_working_set/,
@@ -124,10 +121,6 @@ export const wireRules: readonly WireRule[] = [
   {
     matches: /kube_pod_(created|start_time)|, id\)|id="\/"| unless |hugepages|ephemeral_storage/,
     rows: () => [],
-  },
-  {
-    matches: /max_over_time\(kube_pod_info/,
-    rows: perPod((pod) => ({ ...creatorOf(pod), namespace: pod.namespace, pod: pod.name })),
   },
   {
     matches: /by \(.*node.*kube_pod_info/,
@@ -245,20 +238,21 @@ export function* vectorRows(rows: Iterable<Row>, timeMs: number, separator = '')
   yield text;
 }
 
-/** The body of a range query's answer: an hourly maximum of usage at each step. */
+/** The body of a range query's answer. Only the ledger's queries have series, with a point at each step. */
 export function* matrixBody(
-  { pods }: BenchCluster,
-  { startMs, endMs }: { readonly startMs: number; readonly endMs: number },
+  query: string,
+  cluster: BenchCluster,
+  { startMs, endMs, stepMs }: { readonly startMs: number; readonly endMs: number; readonly stepMs: number },
 ): Generator<string> {
+  const rowsAt: (timeMs: number) => Iterator<Row> = ledgerRows(query, cluster) ?? (() => [].values());
+  const timesMs = Array.from({ length: (endMs - startMs) / stepMs + 1 }, (_, i) => startMs + i * stepMs);
+  const steps = timesMs.map(rowsAt);
   let text = '{"status":"success","data":{"resultType":"matrix","result":[';
-  let separator = '';
-  for (const [i, pod] of pods.entries()) {
-    let points = '';
-    for (let timeMs = startMs; timeMs <= endMs; timeMs += hourMs) {
-      points += `${points === '' ? '' : ','}[${timeMs / 1000},"${usageBytesAt(pod, i, timeMs)}"]`;
-    }
-    text += `${separator}{"metric":${JSON.stringify(nameOf(pod))},"values":[${points}]}`;
-    separator = ',';
+  for (let separator = ''; ; separator = ',') {
+    const rows: (Row | undefined)[] = steps.map((step) => step.next().value);
+    if (rows[0] === undefined) break;
+    const points = rows.map((row, i) => `[${(timesMs[i] ?? 0) / 1000},"${row?.[1]}"]`);
+    text += `${separator}{"metric":${JSON.stringify(rows[0][0])},"values":[${points}]}`;
     if (text.length > pieceLength) {
       yield text;
       text = '';

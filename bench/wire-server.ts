@@ -8,6 +8,7 @@ import { type BenchPod, briefPods, lastingPods, makeCluster } from './cluster.ts
 import { measureParsing } from './floor.ts';
 import { matrixBody, ruleFor, vectorHead, vectorRows, vectorTail, wireRules } from './wire-answers.ts';
 import { serveKubernetes } from './wire-kubernetes.ts';
+import { ledgerRows } from './wire-ledger.ts';
 import type { WireRule } from './wire-rule.ts';
 
 /** Prepared answers to each instant query, for different times, one for each refresh in turn. */
@@ -73,10 +74,19 @@ export async function run(args: string[]): Promise<void> {
     response.setHeader('Content-Type', 'application/json');
     response.setHeader('Content-Encoding', 'gzip');
     if (request.url === '/api/v1/query_range') {
-      const [startMs, endMs] = ['start', 'end'].map((name) => Number(form.get(name)) * 1000);
-      const pods = podsNamedIn(query, []) ?? cluster.pods;
-      const pieces = matrixBody({ ...cluster, pods }, { startMs: startMs ?? 0, endMs: endMs ?? 0 });
+      const [startMs = 0, endMs = 0, stepMs = 1] = ['start', 'end', 'step'].map(
+        (name) => Number(form.get(name)) * 1000,
+      );
+      const pieces = matrixBody(query, cluster, { startMs, endMs, stepMs });
       await pipeline(Readable.from(pieces), createGzip({ level: 1 }), response);
+      return;
+    }
+    const ofLedger = ledgerRows(query, cluster);
+    if (ofLedger !== undefined) {
+      const atMs = Number(form.get('time')) * 1000;
+      const parts = [head, await packed([...vectorRows(ofLedger(atMs), atMs), vectorTail])];
+      refreshes.findLast((refresh) => refresh.timeMs === atMs)?.answers.push(parts);
+      response.end(Buffer.concat(parts));
       return;
     }
     const rule = ruleFor(query);

@@ -1,12 +1,16 @@
 /** Answers the queries of `check`, `review` and `backtest` like a Prometheus with a crowded cluster. It evaluates no PromQL. */
+
 import { once } from 'node:events';
 import { createServer } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { Readable } from 'node:stream';
 import { text } from 'node:stream/consumers';
 import { groupBy } from '../../src/foundation/maps.ts';
+import { podUsageSources } from '../../src/inputs/usage-sources.ts';
+import { plainScope } from '../../test/support/plain-scope.ts';
 import type { BenchPod } from '../cluster.ts';
-import { matrixBody, ruleFor, usageMetric, vectorHead, vectorRows, vectorTail } from '../wire-answers.ts';
+import { matrixBody, ruleFor, vectorHead, vectorRows, vectorTail } from '../wire-answers.ts';
+import { ledgerRows } from '../wire-ledger.ts';
 import type { Row } from '../wire-rule.ts';
 import type { CrowdedCluster, CrowdedNode } from './crowded-cluster.ts';
 
@@ -49,8 +53,14 @@ function* answer(
   if (form.has('step')) {
     // Any one series shows how long the history is.
     const isOfHistory = query.startsWith('count(kube_node_info');
-    const pods = query.includes(usageMetric) ? cluster.pods : cluster.pods.slice(0, Number(isOfHistory));
-    yield* matrixBody({ ...cluster, pods }, { startMs: timeMs('start'), endMs: timeMs('end') });
+    const steps = { startMs: timeMs('start'), endMs: timeMs('end'), stepMs: timeMs('step') };
+    yield* isOfHistory
+      ? matrixBody(
+          podUsageSources[0].peakQuery(plainScope, '1h'),
+          { ...cluster, pods: cluster.pods.slice(0, 1) },
+          steps,
+        )
+      : matrixBody(query, cluster, steps);
     return;
   }
   yield vectorHead;
@@ -61,6 +71,8 @@ function* answer(
 /** A refresh doesn't query containers, and its cluster has no nodes in danger. */
 function rowsFor(cluster: CrowdedCluster, query: string): Iterable<Row> {
   const { pods, nodes } = cluster;
+  const ofLedger = ledgerRows(query, cluster);
+  if (ofLedger !== undefined) return ofLedger(0);
   const rule = ruleFor(query);
   const [, ofContainers] =
     /^\w+ by \([^)]*container[^)]*\) \(kube_pod_container_(\w+)(?:\{\})?\)$/.exec(query) ?? [];

@@ -94,13 +94,18 @@ const families: readonly Family[] = [
     metric: 'kube_pod_status_unschedulable',
     rows: (pod) => (pod.node === undefined ? [{ valueAt: one }] : []),
   },
-  { metric: 'kube_pod_created', rows: (pod) => [{ valueAt: () => Math.floor(pod.createdMs / 1000) }] },
+  {
+    metric: 'kube_pod_created',
+    history: 'week',
+    rows: (pod) => [{ valueAt: () => Math.floor(pod.createdMs / 1000) }],
+  },
   {
     metric: 'kube_pod_start_time',
     rows: (pod) => (pod.node === undefined ? [] : [{ valueAt: () => Math.floor(pod.createdMs / 1000) }]),
   },
   {
     metric: 'kube_pod_overhead_memory_bytes',
+    history: 'week',
     rows: ({ overheadBytes }) => (overheadBytes === undefined ? [] : [{ valueAt: () => overheadBytes }]),
   },
   {
@@ -110,10 +115,12 @@ const families: readonly Family[] = [
   },
   {
     metric: 'kube_pod_container_info',
+    history: 'week',
     rows: (pod) => started(pod, 'main').flatMap((container) => infoRows(pod, container, {})),
   },
   {
     metric: 'kube_pod_init_container_info',
+    history: 'week',
     rows: (pod) =>
       started(pod, 'init').flatMap((container) =>
         infoRows(pod, container, { restart_policy: container.role === 'sidecar' ? 'Always' : '' }),
@@ -136,6 +143,7 @@ const families: readonly Family[] = [
   },
   {
     metric: 'kube_pod_init_container_resource_limits',
+    history: 'week',
     rows: (pod) => resourceRows(pod, 'init', ({ limits }) => limits),
   },
   { metric: 'kube_pod_container_status_running', rows: (pod) => runningRows(pod, 'main') },

@@ -9,6 +9,7 @@ export function reviewInputRows(): string[][] {
     pod_limits,
     workload_past,
     earlier_specs,
+    container_hours,
     cpu_requests,
     container_usage,
     ...others
@@ -28,8 +29,9 @@ export function reviewInputRows(): string[][] {
       }),
     );
   return [
-    ...rowsOf({ oom_kills, memory_autoscalers, pod_limits, workload_past }, 'service, hourly; review'),
-    ...rowsOf({ earlier_specs }, 'service, every 15 minutes; review'),
+    ...rowsOf({ oom_kills }, 'service, at each refresh; review'),
+    ...rowsOf({ earlier_specs, pod_limits, container_hours }, 'service, every 5 minutes; review'),
+    ...rowsOf({ memory_autoscalers, workload_past }, 'service, hourly; review'),
     ...rowsOf({ ...described(reviewInputIds), ...others }, 'review'),
     ...rowsOf({ cpu_requests }, 'service, hourly; admit, lose-node, snapshot'),
     ...rowsOf({ container_usage, ...described(['last_terminated', 'restart_policy']) }, 'pod'),

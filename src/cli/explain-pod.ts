@@ -2,7 +2,7 @@ import { workloadOfPod } from '../advice/covering-request.ts';
 import { closestPodOf, namesWorkload } from '../advice/named-workload.ts';
 import { tieredReservationEffect } from '../advice/side-effects.ts';
 import { explainedPod } from '../answers/pod-explanation.ts';
-import { readWorkloadName } from '../cluster/workload-name.ts';
+import { podOrWorkloadMatcher, readWorkloadName } from '../cluster/workload-name.ts';
 import { podVerdict } from '../dangers/pod-verdict.ts';
 import { NotFoundError, UsageError } from '../foundation/errors.ts';
 import { oomKilledReason } from '../kubelet/ending-cause.ts';
@@ -53,7 +53,8 @@ export async function explainPod(
   const scope = { pod: kind === undefined ? named : namespace && `${namespace}/` };
   // Only Prometheus has more to read, and standard input can be read only once.
   const read = source.kind === 'prometheus' ? undefined : known?.loaded;
-  const ownNode = read ?? (await load(source, context, { needsWindow: true, scope }));
+  const ownNode =
+    read ?? (await load(source, context, { needsWindow: true, isAbout: podOrWorkloadMatcher(named), scope }));
   const wanted = namesWorkload(ownNode.snapshot, named) ? closestPodOf(ownNode.snapshot, named) : named;
   const ending = await findEndedPod(wanted, source, ownNode, historyContext(context));
   if (ending !== undefined) {
@@ -81,7 +82,7 @@ export async function explainPod(
   const killed = (explained.explanation.resources?.containers ?? [])
     .filter(({ lastTerminatedReason }) => lastTerminatedReason === oomKilledReason)
     .map(({ name }) => name);
-  const { snapshot, window } = loaded;
+  const { snapshot, history } = loaded;
   const { pod } = found.ranked;
   const reading = { source: loaded.fallback ?? source, loaded };
   const workload = workloadOfPod(found.ranked, snapshot);
@@ -93,7 +94,9 @@ export async function explainPod(
     workload,
     snapshot,
     verdict: podVerdict(found, summary, { ...snapshot, recentEnds: kills }),
-    hours: summary?.leak ? window?.hoursOfName(pod) : summary && window?.workloadHours(summary.workload),
+    hours: summary?.leak
+      ? history?.hoursOfPod(pod)
+      : summary && history?.ofWorkload(summary.workload, [pod]).measuredHours,
     kills,
     evictions: known && given.output === 'table' ? await readEvictions(pod, reading, context) : undefined,
   };

@@ -1,10 +1,27 @@
 /** Which workload a pod belongs to. Sources differ only in how they learn the owner of a controller. */
+
 import type { WorkloadLabels } from '../config/workload-labels.ts';
 import { oneTemplateKinds } from '../inputs/owner-kinds.ts';
 import type { KubernetesJob, KubernetesPod } from '../kubernetes/objects.ts';
+import type { Sample } from '../prometheus/client.ts';
 import { joinKey } from './keys.ts';
 import type { WorkloadRef } from './pod.ts';
-import { groupName, nameWithRole, rolesByContainers, withRole } from './role.ts';
+import { groupName, nameStem, nameWithRole, rolesOfSiblings, withRole } from './role.ts';
+
+/** If there is no owner, kube-state-metrics exports '', or `<none>` in older versions. */
+function reference(kind = '', name = ''): WorkloadRef | undefined {
+  return [kind, name].some((label) => label === '' || label === '<none>') ? undefined : { kind, name };
+}
+
+/** From a series of `kube_pod_info`. */
+export function controllerOf({ labels }: Pick<Sample, 'labels'>): WorkloadRef | undefined {
+  return reference(labels.created_by_kind, labels.created_by_name);
+}
+
+/** From a series such as `kube_job_owner`. */
+export function ownerIn({ labels }: Pick<Sample, 'labels'>): WorkloadRef | undefined {
+  return reference(labels.owner_kind, labels.owner_name);
+}
 
 /** Controllers that are usually made by another one. */
 type OwnedKind = 'ReplicaSet' | 'ReplicationController' | 'Job';
@@ -13,7 +30,7 @@ type OwnedKind = 'ReplicaSet' | 'ReplicationController' | 'Job';
 export interface PodTraits {
   readonly groupLabels?: readonly string[];
   readonly roleLabels?: readonly string[];
-  /** From `rolesByContainers`. */
+  /** From `rolesOfSiblings`. */
   readonly containerRole?: string | undefined;
 }
 
@@ -65,13 +82,14 @@ export function objectWorkloadLookup(
   keys?: WorkloadLabels,
 ): (pod: KubernetesPod) => WorkloadRef {
   const jobOwners = new Map(jobs.map(({ namespace, name, owner }) => [`${namespace}/${name}`, owner]));
-  const roles = rolesByContainers(
+  const roles = rolesOfSiblings(
     pods.flatMap(({ namespace, name, owner, spec }) =>
       owner === undefined || oneTemplateKinds.has(owner.kind)
         ? []
         : {
             key: joinKey(namespace, name),
             workload: joinKey(namespace, owner.kind, nameWithRole(name, owner.kind, owner.name)),
+            stem: nameStem(name, owner.kind, owner.name) ?? '',
             containers: spec.containers.map((container) => container.name),
           },
     ),

@@ -26,8 +26,3 @@ export function isSamePod(a: PodIdentity, b: PodIdentity): boolean | undefined {
   if (a.createdAtMs === undefined || b.createdAtMs === undefined) return undefined;
   return a.createdAtMs === b.createdAtMs;
 }
-
-/** False only if the time is known to be outside. */
-export function isInLifetime(timeMs: number, { createdAtMs, endedAtMs }: Lifetime): boolean {
-  return timeMs >= (createdAtMs ?? timeMs) && timeMs <= (endedAtMs ?? timeMs);
-}

@@ -30,16 +30,35 @@ export function nameWithRole(
   if (oneTemplateKinds.has(kind)) return owner;
   if (labels.length > 0)
     return withRole(owner, labels.map((text) => text.slice(text.indexOf('=') + 1)).join('-'));
-  const isForeign = indirectKinds.has(kind);
+  const role = partsAfterOwner(podName, kind, owner)
+    .filter((part) => !noWord.test(part))
+    .join('-');
+  if (role !== '') return withRole(owner, role);
+  return indirectKinds.has(kind) ? withRole(owner, 'other') : owner;
+}
+
+function partsAfterOwner(podName: string, kind: string, owner: string): string[] {
   const ownerParts = owner.split('-');
   const parts = podName.split('-');
   const shared = ownerParts.findIndex((part, i) => part !== parts[i]);
+  if (shared < 0) return parts.slice(ownerParts.length);
   // Spark names executors after the application, and not after the driver that owns them.
-  const rest =
-    shared < 0 ? parts.slice(ownerParts.length) : isForeign && shared > 0 ? parts.slice(shared) : [];
-  const role = rest.filter((part) => !noWord.test(part)).join('-');
-  if (role !== '') return withRole(owner, role);
-  return isForeign ? withRole(owner, 'other') : owner;
+  return indirectKinds.has(kind) && shared > 0 ? parts.slice(shared) : [];
+}
+
+/** Kubernetes appends five of these characters to a name, and its hashes have at least eight. */
+const randomCharacters = /^[b-df-hj-np-tv-xz]+$/;
+
+/**
+ * The words in a pod's name that only look random, such as `httpd`. They name a role only if a sibling has other ones.
+ * Undefined if all pods of that kind of owner have one role.
+ */
+export function nameStem(podName: string, kind: string, owner: string): string | undefined {
+  if (oneTemplateKinds.has(kind)) return undefined;
+  const parts = partsAfterOwner(podName, kind, owner);
+  const isRandom = (part: string, i: number): boolean =>
+    randomCharacters.test(part) && (i === parts.length - 1 || part.length >= 8);
+  return parts.filter((part, i) => /^[^aeiou\d]{5,}$/.test(part) && !isRandom(part, i)).join('-');
 }
 
 /** Adds to the role, if the name has one. */
@@ -48,18 +67,19 @@ export function withRole(workloadName: string, role: string): string {
 }
 
 /** A pod of an operator. */
-export interface PodWithContainers {
+export interface Sibling {
   readonly key: string;
   /** Equal for pods whose owners and names don't tell them apart. */
   readonly workload: string;
+  readonly stem: string;
   readonly containers: readonly string[];
 }
 
 /**
- * The roles of pods that differ only in their containers, by key. A role is named after its first container that not all
- * pods have. If some pod has none, the others only have a sidecar more, and all remain one workload.
+ * The roles of pods that differ only in their containers or stems, by key. A role is named after its first container that not
+ * all pods have. If some pod has none, the others only have a sidecar more, and only their stems can tell them apart.
  */
-export function rolesByContainers(pods: Iterable<PodWithContainers>): Map<string, string> {
+export function rolesOfSiblings(pods: Iterable<Sibling>): Map<string, string> {
   const roles = new Map<string, string>();
   for (const siblings of groupBy(pods, ({ workload }) => workload).values()) {
     const holders = groupBy(
@@ -69,8 +89,12 @@ export function rolesByContainers(pods: Iterable<PodWithContainers>): Map<string
     const own = siblings.map(({ containers }) =>
       containers.toSorted().find((name) => holders.get(name)?.length !== siblings.length),
     );
-    if (own.includes(undefined)) continue;
-    for (const [i, { key }] of siblings.entries()) roles.set(key, own[i] ?? '');
+    const hasOwn = !own.includes(undefined);
+    if (!hasOwn && new Set(siblings.map(({ stem }) => stem)).size < 2) continue;
+    for (const [i, { key, stem }] of siblings.entries()) {
+      const role = hasOwn ? own[i] : stem;
+      if (role) roles.set(key, role);
+    }
   }
   return roles;
 }

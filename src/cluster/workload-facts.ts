@@ -8,7 +8,6 @@ import {
 } from '../inputs/catalogue.ts';
 import type { CollectedReview } from '../inputs/collect.ts';
 import { stagedInputs } from '../inputs/detail-inputs.ts';
-import { creatorName } from '../inputs/owner-inputs.ts';
 import type { PodSpec } from '../kubelet/pod-spec.ts';
 import type { Sample } from '../prometheus/client.ts';
 import { PrometheusError } from '../prometheus/failures.ts';
@@ -54,7 +53,7 @@ export function joinWorkloadFacts(collected: CollectedReview, pods: readonly Pod
         requestBytes: sample.value,
       }),
     ),
-    restingWorkloads: restingWorkloadsOf(collected),
+    stillExists: existenceLookup(collected),
     gaps: gapsOf(collected, neededFor(collected, pods)),
   };
 }
@@ -94,38 +93,25 @@ function specLookup(collected: CollectedReview): (pod: Pod) => PodSpec | undefin
   };
 }
 
-/**
- * Workloads without pods, with the request of their last pod, or the largest if their ages are unknown.
- */
-function restingWorkloadsOf({ rows, resting }: CollectedReview) {
-  if (resting instanceof PrometheusError) return [];
-  const { keys, creators, pods, requests, created } = resting;
-  const requestByPod = new Map(requests.map((sample) => [generationKey(sample, keys), sample.value]));
-  const times = new Map(created.map((sample) => [generationKey(sample, keys), sample.value]));
-  const oldestFirst = pods
-    .map((pod) => {
-      const key = generationKey(pod, keys);
-      return { pod, time: times.get(key) ?? 0, request: requestByPod.get(key) };
-    })
-    .sort((a, b) => a.time - b.time || (a.request ?? 0) - (b.request ?? 0));
-  const creatorKey = (sample: Sample, name: string | undefined): string =>
-    joinKey(clusterOf(sample, keys), sample.labels[keys.namespace], name);
-  const owners = new Map(creators.map((one) => [creatorKey(one, creatorName(one)), one]));
-  const workloads = new Map<string, { readonly workload: WorkloadKey; readonly requestBytes: number }>();
-  for (const { pod, request } of oldestFirst) {
-    // A pod without a series has no request if other pods have one.
-    const bytes = request ?? (rows.requests.samples.length > 0 ? 0 : undefined);
-    const owner = owners.get(creatorKey(pod, pod.labels.created_by_name));
-    const { owner_kind: kind, owner_name: name, [keys.namespace]: namespace } = owner?.labels ?? {};
-    if (bytes === undefined || !kind || !name || !namespace) continue;
-    const workload = { cluster: clusterOf(pod, keys), namespace, kind, name };
-    workloads.set(workloadText(workload), { workload, requestBytes: bytes });
-  }
-  return [...workloads.values()];
+/** Whether a workload without pods may get some again: a CronJob between runs, or one that is scaled to zero. */
+function existenceLookup({ lasting }: CollectedReview): (workload: WorkloadKey) => boolean {
+  if (lasting instanceof PrometheusError) return () => false;
+  const { keys, owners } = lasting;
+  const existing = new Set(
+    owners.map((one) => {
+      const { owner_kind, owner_name, [keys.namespace]: namespace } = one.labels;
+      return joinKey(clusterOf(one, keys), namespace, owner_kind, owner_name);
+    }),
+  );
+  const listsStatefulSets = owners.some(({ labels }) => labels.owner_kind === 'StatefulSet');
+  return (workload) =>
+    workload.kind === 'CronJob' ||
+    (workload.kind === 'StatefulSet' && !listsStatefulSets) ||
+    existing.has(workloadText(workload));
 }
 
 /** What was not answered and what that costs, one sentence each. */
-function gapsOf({ rows, resting }: CollectedReview, needed: readonly ReviewInputId[]): string[] {
+function gapsOf({ rows, lasting }: CollectedReview, needed: readonly ReviewInputId[]): string[] {
   const gaps = reviewInputIds.flatMap((id) => {
     const { outcome, error } = rows[id];
     const name = id.replaceAll('_', ' ');
@@ -134,8 +120,8 @@ function gapsOf({ rows, resting }: CollectedReview, needed: readonly ReviewInput
     const isMissing = outcome === 'empty' && needed.includes(id);
     return isMissing ? [`There are no series for ${name}. ${cost}`] : [];
   });
-  if (!(resting instanceof PrometheusError)) return gaps;
-  return [...gaps, failedText('workloads without a pod', stagedInputs.resting_workloads.cost, resting)];
+  if (!(lasting instanceof PrometheusError)) return gaps;
+  return [...gaps, failedText('workloads without a pod', stagedInputs.resting_workloads.cost, lasting)];
 }
 
 function failedText(name: string, cost: string, error: PrometheusError): string {

@@ -1,5 +1,6 @@
 /** OOM kills as ends of containers, from series and from objects. */
-import { clusterOf, joinKey } from '../cluster/keys.ts';
+
+import { joinKey } from '../cluster/keys.ts';
 import { groupBy } from '../foundation/maps.ts';
 import type { KillStep } from '../inputs/history/kill-series.ts';
 import { oomKilledReason } from '../kubelet/ending-cause.ts';
@@ -7,6 +8,7 @@ import type { KillEvidence } from '../kubelet/kill-cause.ts';
 import { listContainers } from '../kubelet/pod-spec.ts';
 import type { KubernetesEvent } from '../kubernetes/events.ts';
 import type { KubernetesPod } from '../kubernetes/objects.ts';
+import { killsIn, restartDelayMs } from '../ledger/kills.ts';
 import { memoryOf } from '../sizing/memory-amount.ts';
 import { mayBeSamePod, newestFirst, type PodEnd } from './pod-end.ts';
 
@@ -21,64 +23,28 @@ export interface ScrapedKill extends Kill {
   readonly beforeMs: number;
 }
 
-/** The longest wait of the kubelet before a restart is 5 minutes. A step and a scrape follow. */
-const restartDelayMs = 7 * 60_000;
-/** cAdvisor and kube-state-metrics are scraped at different times. */
-const scrapesApartMs = 120_000;
-
 const containerOf = ({ namespace, name, container }: PodEnd): string => joinKey(namespace, name, container);
 
 /** Each kill once, newest first, without node, workload and evidence. */
 export function killsInSteps(steps: readonly KillStep[]): ScrapedKill[] {
-  const ofContainer = ({ labels, keys }: KillStep): string =>
-    joinKey(clusterOf({ labels }, keys), labels[keys.namespace], labels[keys.pod], labels[keys.container]);
-  // Within one step, a restart precedes the end that is still visible.
-  const ordered = steps.toSorted(
-    (a, b) => a.atMs - b.atMs || Number(a.sign === 'ended') - Number(b.sign === 'ended'),
-  );
-  return [...groupBy(ordered, ofContainer).values()].flatMap(killsOfContainer).sort(newestFirst);
-}
-
-function killsOfContainer(steps: readonly KillStep[]): ScrapedKill[] {
-  const kills: ScrapedKill[] = [];
-  /** The end whose restart has not been seen yet. */
-  let ended: KillStep | undefined;
-  for (const step of steps.filter(({ sign }) => sign !== 'counted')) {
-    const isWaiting = ended !== undefined && uidOf(ended) === uidOf(step);
-    const count = step.sign === 'ended' ? 1 : step.count;
-    kills.push(...killsAt(step, isWaiting ? count - 1 : count));
-    ended = step.sign === 'ended' ? step : undefined;
-  }
-  // A kill counts once, however many processes of the container died.
-  const counted = steps.filter(
-    ({ sign, atMs }) =>
-      sign === 'counted' &&
-      !kills.some(({ beforeMs }) => beforeMs > atMs - scrapesApartMs && beforeMs < atMs + restartDelayMs),
-  );
-  return [...kills, ...counted.flatMap((step) => killsAt(step, 1))];
-}
-
-const uidOf = ({ labels, keys }: KillStep): string | undefined => labels[keys.uid];
-
-/** More than a container can restart within a step. A broken counter must not fill the memory. */
-const mostInStep = 20;
-
-function killsAt(step: KillStep, count: number): ScrapedKill[] {
-  const { labels, keys, atMs } = step;
-  return Array.from({ length: Math.min(count, mostInStep) }, () => ({
-    cluster: clusterOf(step, keys),
-    namespace: labels[keys.namespace] ?? '',
-    name: labels[keys.pod] ?? '',
-    uid: uidOf(step),
-    container: labels[keys.container] ?? '',
-    node: undefined,
-    afterMs: atMs - restartDelayMs,
-    beforeMs: atMs,
-    isScraped: true,
-    cause: 'oom_killed',
-    evidence: 'status',
-    kill: {},
-  }));
+  return killsIn(steps)
+    .map(
+      ({ cluster, namespace, name, uid, container, atMs, isAfterGap }): ScrapedKill => ({
+        cluster,
+        namespace,
+        name,
+        uid,
+        container,
+        node: undefined,
+        afterMs: isAfterGap ? undefined : atMs - restartDelayMs,
+        beforeMs: atMs,
+        isScraped: true,
+        cause: 'oom_killed',
+        evidence: 'status',
+        kill: {},
+      }),
+    )
+    .sort(newestFirst);
 }
 
 /** The kernel and the container runtime report the same kill within this time. */

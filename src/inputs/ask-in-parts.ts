@@ -28,6 +28,20 @@ const halves = ['[02468b-l]', '[014589b-fm-r]'] as const;
 /** 64 parts, by the last three characters. */
 const mostSplits = 6;
 
+const patternOf = (split: number): string => `.*${halves[split % 2]}.{${split >> 1}}`;
+
+/** The matchers of at least so many parts, and at most 64, for a label with names. Together they match all. */
+export function partsOfAll(count: number): ((label: string) => string[])[] {
+  const splits = Math.min(mostSplits, Math.ceil(Math.log2(Math.max(1, count))));
+  return Array.from(
+    { length: 2 ** splits },
+    (_, part) => (label) =>
+      Array.from({ length: splits }, (_, split) =>
+        labelMatcher(label, (part >> split) & 1 ? '!~' : '=~', patternOf(split)),
+      ),
+  );
+}
+
 /**
  * Queries all objects at once. If that is too much for the backend, splits them into halves by one character of the name.
  * @param label with the name.
@@ -42,38 +56,43 @@ export async function askInParts<Row>(
     return await ask(matchers);
   } catch (error) {
     if (!isTooLarge(error) || matchers.length === mostSplits) throw error;
-    const pattern = `.*${halves[matchers.length % 2]}.{${matchers.length >> 1}}`;
     const half = (operator: '=~' | '!~') =>
-      askInParts(label, ask, [...matchers, labelMatcher(label, operator, pattern)]);
+      askInParts(label, ask, [...matchers, labelMatcher(label, operator, patternOf(matchers.length))]);
     return [...(await half('=~')), ...(await half('!~'))];
   }
 }
 
-/**
- * Maximum length of the names in one query. A query repeats them up to four times, and VictoriaMetrics rejects queries over
- * 16 KiB.
- */
-const longestNamesBytes = 3_500;
+/** Most queries repeat the names up to four times, and VictoriaMetrics rejects queries over 16 KiB. */
+const usualNamesBytes = 3_500;
 const mostNames = 100;
 /** For more objects than this, one query about all of them is faster than queries by name. */
 export const mostByName = 1_000;
+
+/** As many names as fit into one query. */
+export function chunksOf(names: readonly string[], mostBytes = usualNamesBytes): string[][] {
+  const chunks: string[][] = [];
+  let bytes = mostBytes;
+  for (const name of names) {
+    const ownBytes = Buffer.byteLength(quoteRegex(name)) + 1;
+    bytes += ownBytes;
+    const last = chunks.at(-1);
+    if (last === undefined || bytes > mostBytes || last.length === mostNames) {
+      chunks.push([name]);
+      bytes = ownBytes;
+    } else last.push(name);
+  }
+  return chunks;
+}
+
+/** For a query that repeats the names up to twelve times. */
+export const fewNamesBytes = 1_000;
 
 /** Queries the names in chunks, and in halves if a chunk is too much. @throws PrometheusError */
 export async function askByName<Row>(
   names: readonly string[],
   ask: (names: readonly string[]) => Promise<readonly Row[]>,
+  mostBytes?: number,
 ): Promise<readonly Row[]> {
-  const chunks: string[][] = [];
-  let bytes = longestNamesBytes;
-  for (const name of names) {
-    const ownBytes = Buffer.byteLength(quoteRegex(name)) + 1;
-    bytes += ownBytes;
-    const last = chunks.at(-1);
-    if (last === undefined || bytes > longestNamesBytes || last.length === mostNames) {
-      chunks.push([name]);
-      bytes = ownBytes;
-    } else last.push(name);
-  }
   const askHalves = async (some: readonly string[]): Promise<readonly Row[]> => {
     try {
       return await ask(some);
@@ -83,5 +102,5 @@ export async function askByName<Row>(
       return [...(await askHalves(some.slice(0, middle))), ...(await askHalves(some.slice(middle)))];
     }
   };
-  return (await Promise.all(chunks.map(askHalves))).flat();
+  return (await Promise.all(chunksOf(names, mostBytes).map(askHalves))).flat();
 }

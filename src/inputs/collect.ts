@@ -14,7 +14,7 @@ import {
   type ReviewInputId,
   reviewInputIds,
 } from './catalogue.ts';
-import { collectResting, type RestingInputs, valuesOf } from './owner-inputs.ts';
+import { collectLastingOwners, type LastingOwners, valuesOf } from './owner-inputs.ts';
 import { type LabelKeys, narrow, series } from './scope.ts';
 import type { InputSource, InputSpec } from './source.ts';
 import { isStored, type StoredMetrics } from './substitutes.ts';
@@ -231,20 +231,18 @@ export async function collectBounds(
 
 export interface CollectedReview {
   readonly rows: Collected<ReviewInputId>['rows'];
-  /** Workloads without pods, or the error of their query. */
-  readonly resting: RestingInputs | PrometheusError;
+  /** Or the error of their query. */
+  readonly lasting: LastingOwners | PrometheusError;
 }
 
 /** Queries the inputs of a review. If one fails, the review continues without it. */
-export async function collectReviewInputs(
-  question: Collection & Parameters<typeof collectResting>[0],
-): Promise<CollectedReview> {
-  const [{ rows }, resting] = await Promise.all([
+export async function collectReviewInputs(question: Collection): Promise<CollectedReview> {
+  const [{ rows }, lasting] = await Promise.all([
     collectInputs(reviewInputIds, { ...question, isOptional: true }),
-    collectResting(question).catch((error: unknown) => {
+    collectLastingOwners(question).catch((error: unknown) => {
       if (error instanceof PrometheusError && !isCanceled(error)) return error;
       throw error;
     }),
   ]);
-  return { rows, resting };
+  return { rows, lasting };
 }

@@ -82,35 +82,37 @@ export const detailInputs = inputTable(
   },
 );
 
-/** Inputs that need several queries: see sizing-inputs.ts, owner-inputs.ts and hours.ts. */
+/** Inputs that need several queries: see ledger-inputs.ts, history/kill-series.ts and sizing-inputs.ts. */
 export const stagedInputs = {
   oom_kills: {
     metric:
-      'kube_pod_container_status_last_terminated_reason, kube_pod_container_status_restarts_total, kube_pod_container_status_terminated_reason, kube_pod_container_resource_limits, kube_pod_init_container_status_last_terminated_reason, kube_pod_init_container_status_restarts_total, kube_pod_init_container_status_terminated_reason, kube_pod_init_container_resource_limits, kube_pod_init_container_info, kube_pod_info, kube_replicaset_owner, kube_job_owner, container_oom_events_total',
+      'kube_pod_container_status_last_terminated_reason, kube_pod_container_status_restarts_total, kube_pod_container_status_terminated_reason, kube_pod_init_container_status_last_terminated_reason, kube_pod_init_container_status_restarts_total, kube_pod_init_container_status_terminated_reason, container_oom_events_total',
     cost: 'OOM kills are unknown: they raise no request, and no limit is lowered.',
+  },
+  earlier_specs: {
+    metric:
+      'kube_pod_info, kube_pod_created, kube_replicaset_owner, kube_job_owner, kube_pod_container_info, kube_pod_container_resource_requests, kube_pod_init_container_info, kube_pod_init_container_resource_requests, kube_pod_overhead_memory_bytes',
+    cost: 'Past hours are judged by the current request, and removed containers count for the peak.',
+  },
+  pod_limits: {
+    metric: 'kube_pod_container_resource_limits, kube_pod_init_container_resource_limits',
+    cost: 'Workloads that leak get no recommended request, and those that fill their limit are not recognized.',
+  },
+  container_hours: {
+    metric: 'container_memory_working_set_bytes',
+    cost: 'Container peaks are unknown, so patches split the request by current requests.',
   },
   memory_autoscalers: {
     metric: 'kube_horizontalpodautoscaler_info, kube_horizontalpodautoscaler_spec_target_metric',
     cost: 'Workloads scaled on memory get a recommended request like others.',
   },
-  pod_limits: {
-    metric:
-      'kube_pod_container_resource_limits, kube_pod_container_info, kube_pod_init_container_info, kube_pod_init_container_resource_limits, kube_pod_overhead_memory_bytes',
-    cost: 'Workloads that leak get no recommended request, and those that fill their limit are not recognized.',
-  },
   workload_past: {
     metric: 'container_memory_rss',
     cost: 'Leaks are not judged on anonymous memory.',
   },
-  earlier_specs: {
-    metric:
-      'kube_pod_container_resource_requests, kube_pod_container_info, kube_pod_init_container_resource_requests, kube_pod_init_container_info, kube_pod_overhead_memory_bytes, kube_pod_info, container_memory_working_set_bytes',
-    cost: 'Past hours are judged by the current request, and removed containers count for the peak.',
-  },
   resting_workloads: {
-    metric:
-      'kube_job_owner, kube_replicaset_owner, kube_statefulset_replicas, kube_pod_info, kube_pod_container_resource_requests',
-    cost: 'CronJobs between runs and workloads scaled to zero are not reviewed.',
+    metric: 'kube_replicaset_owner, kube_statefulset_replicas',
+    cost: 'Workloads that are scaled to zero are not reviewed.',
   },
   cpu_requests: {
     metric: 'kube_pod_container_resource_requests, kube_node_status_allocatable',
@@ -119,9 +121,5 @@ export const stagedInputs = {
   container_usage: {
     metric: 'container_memory_working_set_bytes',
     cost: 'Advice for a pod raises the request of its largest container.',
-  },
-  container_hours: {
-    metric: 'container_memory_working_set_bytes',
-    cost: 'Container peaks are unknown, so patches split the request by current requests.',
   },
 } as const;

@@ -1,9 +1,8 @@
-import type { Series } from '../prometheus/client.ts';
+import { formatDuration } from '../foundation/time.ts';
+import type { Labels } from '../prometheus/client.ts';
 import { PrometheusError } from '../prometheus/failures.ts';
-import { maxBy } from '../prometheus/promql.ts';
-import { askInParts, type Backend } from './ask-in-parts.ts';
-import { narrow } from './scope.ts';
-import { containerSeries, usageKeys } from './usage-sources.ts';
+import { askInParts, askSamples, type Question } from './ask-in-parts.ts';
+import { type Exporter, narrow, type QueryScope } from './scope.ts';
 
 export const hourMs = 3_600_000;
 
@@ -17,66 +16,88 @@ export interface HourRange {
   readonly last: number;
 }
 
-/** Maximum number of points in one response. */
-const mostPoints = 2_000_000;
-const mostHours = 24;
-
-/**
- * Queries every hour, newest first, as many per query as the backend allows. If a query is too large, halves its hours.
- * Splits a single hour by pod name. Yields completed hours.
- * @param options `seriesAtOnce`: expected number of series; `podLabel`: the label with the pod's name.
- * @throws PrometheusError
- */
-export async function* askHours<Row>(
-  { first, last }: HourRange,
-  options: { readonly seriesAtOnce: number; readonly podLabel: string },
-  ask: (hours: HourRange, matchers: readonly string[]) => Promise<readonly Row[]>,
-): AsyncGenerator<{ readonly hours: HourRange; readonly rows: readonly Row[] }> {
-  let atOnce = Math.min(mostHours, Math.max(1, Math.floor(mostPoints / Math.max(1, options.seriesAtOnce))));
-  for (let end = last; end >= first; ) {
-    const hours = { first: Math.max(first, end - atOnce + 1), last: end };
-    const isSingle = hours.first === end;
-    let rows: readonly Row[];
-    try {
-      rows = isSingle
-        ? await askInParts(options.podLabel, (matchers) => ask(hours, matchers))
-        : await ask(hours, []);
-    } catch (error) {
-      const isTooMuch = error instanceof PrometheusError && ['too_large', 'timeout'].includes(error.kind);
-      if (isSingle || !isTooMuch) throw error;
-      atOnce = Math.ceil((end - hours.first + 1) / 2);
-      continue;
-    }
-    yield { hours, rows };
-    end = hours.first - 1;
-  }
+/** The hour that is running at a time. */
+export function hourAt(timeMs: number): number {
+  return Math.floor(timeMs / hourMs) + 1;
 }
 
-/** Containers per pod, including sidecars. */
-const containersPerPod = 3;
+/** The last hour may be the running one. */
+export interface HoursQuestion extends Question {
+  readonly hours: HourRange;
+  /** Called with the time of a value that was dropped because it is invalid. */
+  readonly onDropped?: (timeMs: number) => void;
+}
+
+export interface HourlyQuery {
+  readonly id: string;
+  readonly exporter: Exporter;
+  /** Its value over a PromQL duration that ends at the evaluation time. */
+  text(scope: QueryScope, range: string): string;
+}
+
+/** `values[i]` belongs to `hours[i]`; hours ascend. One series may come in several such parts. */
+export interface HourlySeries {
+  readonly labels: Labels;
+  readonly hours: readonly number[];
+  readonly values: readonly number[];
+}
 
 /**
- * Hourly peaks of all containers, newest hours first, in pieces, so a week of a large cluster is never in memory at once.
- * Only for reviews, because there are about three times as many containers as pods.
- * @param podCount approximate number of pods.
+ * Evaluates a query for each hour. The running one has a query of its own, because later samples must not count.
  * @throws PrometheusError
  */
-export function askContainerHours(
-  { client, scope }: Backend,
-  podCount: number,
-  hours: HourRange,
-): AsyncIterable<{ readonly rows: readonly Series[] }> {
-  const keys = scope.labels.cadvisor;
-  const options = { seriesAtOnce: podCount * containersPerPod, podLabel: keys.pod };
-  return askHours(hours, options, async ({ first, last }, matchers) => {
-    const part = narrow(scope, [`${keys.pod}!=""`, ...matchers]);
-    const answer = await client.range({
-      id: 'container_hours',
-      query: maxBy([...usageKeys(scope), keys.container], `max_over_time(${containerSeries(part)}[1h])`),
+export async function askHours(query: HourlyQuery, question: HoursQuestion): Promise<HourlySeries[]> {
+  const { first, last } = question.hours;
+  const running = hourAt(question.timeMs);
+  const [ended, latest] = await Promise.all([
+    askEndedHours(query, question, { first, last: Math.min(last, running - 1) }),
+    last < running ? [] : askRunningHour(query, question),
+  ]);
+  return ended.concat(latest);
+}
+
+/** If the backend can't answer, halves the hours. A single hour is split by pod name. */
+async function askEndedHours(
+  query: HourlyQuery,
+  question: HoursQuestion,
+  { first, last }: HourRange,
+): Promise<readonly HourlySeries[]> {
+  const { client, scope, onDropped } = question;
+  async function ask(matchers: readonly string[]): Promise<HourlySeries[]> {
+    const { rows, lastDroppedAtMs } = await client.range({
+      id: query.id,
+      query: query.text(narrow(scope, matchers), '1h'),
       startMs: first * hourMs,
       endMs: last * hourMs,
       stepMs: hourMs,
     });
-    return answer.rows;
-  });
+    if (lastDroppedAtMs !== undefined) onDropped?.(lastDroppedAtMs);
+    // Some backends round times to the step.
+    return rows.map(({ labels, timesMs, values }) => ({
+      labels,
+      hours: timesMs.map((timeMs) => Math.round(timeMs / hourMs)),
+      values,
+    }));
+  }
+  if (first > last) return [];
+  if (first === last) return askInParts(scope.labels[query.exporter].pod, ask);
+  try {
+    return await ask([]);
+  } catch (error) {
+    if (!(error instanceof PrometheusError && ['too_large', 'timeout'].includes(error.kind))) throw error;
+    const middle = Math.floor((first + last) / 2);
+    const older = await askEndedHours(query, question, { first, last: middle });
+    return older.concat(await askEndedHours(query, question, { first: middle + 1, last }));
+  }
+}
+
+async function askRunningHour(query: HourlyQuery, question: Question): Promise<HourlySeries[]> {
+  const { scope, timeMs } = question;
+  if (timeMs % hourMs === 0) return [];
+  const range = formatDuration(timeMs % hourMs);
+  const samples = await askInParts(scope.labels[query.exporter].pod, (matchers) =>
+    askSamples(query.id, query.text(narrow(scope, matchers), range), question),
+  );
+  const hours = [hourAt(timeMs)];
+  return samples.map(({ labels, value }) => ({ labels, hours, values: [value] }));
 }

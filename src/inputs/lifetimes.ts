@@ -53,7 +53,7 @@ export function podsCreatedIn(
   return [...pods.values()];
 }
 
-type PodName = Omit<CreatedPod, 'createdAtMs'>;
+export type PodName = Omit<CreatedPod, 'createdAtMs'>;
 
 function nameIn(labels: Sample['labels'], keys: LabelKeys): PodName {
   const cluster = keys.cluster === undefined ? undefined : (labels[keys.cluster] ?? '');

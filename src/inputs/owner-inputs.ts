@@ -1,8 +1,6 @@
 import { compareText } from '../foundation/text.ts';
-import { formatDuration } from '../foundation/time.ts';
 import type { Sample } from '../prometheus/client.ts';
-import { isTooLarge } from '../prometheus/failures.ts';
-import { groupBy, maxBy, oneOf, overRange, sumBy } from '../prometheus/promql.ts';
+import { groupBy, maxBy, oneOf, overRange, withLabel } from '../prometheus/promql.ts';
 import { askByName, askInParts, askSamples, type Question } from './ask-in-parts.ts';
 import { askOperatorContainers, withWorkloadLabels } from './role-inputs.ts';
 import { type LabelKeys, narrow, type QueryScope, series } from './scope.ts';
@@ -97,47 +95,22 @@ export async function collectOwners(
   };
 }
 
-/**
- * CronJobs between runs and workloads scaled to zero have no pods. Only the requests of their earlier pods are known.
- */
-export type RestingInputs = Awaited<ReturnType<typeof collectResting>>;
+/** The kinds that are reviewed while they have no pods, if they still exist. */
+export interface LastingOwners {
+  readonly keys: LabelKeys;
+  /** With the labels `owner_kind` and `owner_name`. */
+  readonly owners: readonly Sample[];
+}
 
-/**
- * Queries only the last Job of each CronJob, which may have had thousands of pods in the window.
- * @param question `isRunning`: whether the owner of a Job or ReplicaSet has pods now.
- * @throws PrometheusError
- */
-export async function collectResting(
-  question: Question & { readonly windowMs: number; readonly isRunning: (creator: Sample) => boolean },
-) {
-  const { scope, windowMs, isRunning } = question;
+/** Kubernetes keeps some ReplicaSets until their Deployment is deleted. @throws PrometheusError */
+export async function collectLastingOwners(question: Question): Promise<LastingOwners> {
+  const { scope } = question;
   const keys = scope.labels.ksm;
-  const range = formatDuration(windowMs);
-  const ask = (query: string) => askSamples('resting_workloads', query, question);
-  const [jobs, replicaSets, statefulSets] = await Promise.all([
-    ask(ownerQuery(narrow(scope, ['owner_kind="CronJob"']), 'job_name', range)),
-    // Kubernetes keeps some ReplicaSets until the Deployment is deleted.
-    ask(revisionOwnerQuery(narrow(scope, ['owner_kind=~"Deployment|DeploymentConfig|Rollout"']))),
-    askStatefulSets(scope, range, ask),
-  ]);
-  const resting = (creators: readonly Sample[]) => creators.filter((one) => !isRunning(one));
-  /** What creates pods: last Jobs, ReplicaSets and StatefulSets. `owner_name` is the workload. */
-  const creators = [...lastOfEach(resting(jobs), keys), ...resting(replicaSets), ...resting(statefulSets)];
-  const podLabels = [keys.cluster, keys.namespace, keys.pod];
-  /** Their pods. `created_by_name` is the creator. */
-  const pods = await askByName([...new Set(creators.map(creatorName))], (names) => {
-    const kinds = 'created_by_kind=~"Job|ReplicaSet|ReplicationController|StatefulSet"';
-    const info = series(scope, 'kube_pod_info', kinds, oneOf('created_by_name', names));
-    return ask(groupBy([...podLabels, keys.uid, 'created_by_name'], overRange(info, range)));
-  });
-  /** Memory requests of these pods. Pods without a request have no sample. */
-  const requests = await askByName(valuesOf(pods, keys.pod), (names) => {
-    const metric = 'kube_pod_container_resource_requests';
-    const memory = overRange(series(scope, metric, 'resource="memory"', oneOf(keys.pod, names)), range);
-    return ask(sumBy([...podLabels, keys.uid], maxBy([...podLabels, keys.uid, keys.container], memory)));
-  });
-  const created = await askCreationTimes(question, valuesOf(pods, keys.pod), range);
-  return { keys, creators, pods, requests, created };
+  const by = [keys.cluster, keys.namespace, 'owner_kind', 'owner_name'];
+  const revisions = revisionOwnerQuery(narrow(scope, ['owner_kind=~"Deployment|DeploymentConfig|Rollout"']));
+  const sets = `label_replace(${series(scope, 'kube_statefulset_replicas')}, "owner_name", "$1", "statefulset", "(.*)")`;
+  const query = groupBy(by, `${revisions} or ${withLabel('owner_kind', 'StatefulSet', sets)}`);
+  return { keys, owners: await askSamples('resting_workloads', query, question) };
 }
 
 /** When the pods of these names in a range were created, in seconds, by uid. @throws PrometheusError */
@@ -156,53 +129,6 @@ export function askCreationTimes(
       );
     return askSamples('creation_times', creationTime(of), question);
   });
-}
-
-/**
- * StatefulSets, as their own owners. If the store doesn't list them, those that had pods in the range are used, as long as
- * the backend allows that query.
- */
-async function askStatefulSets(
-  scope: QueryScope,
-  range: string,
-  ask: (query: string) => Promise<readonly Sample[]>,
-): Promise<Sample[]> {
-  const { cluster, namespace } = scope.labels.ksm;
-  const existing = series(scope, 'kube_statefulset_replicas');
-  const listed = await ask(groupBy([cluster, namespace, 'statefulset'], existing));
-  const pods = overRange(series(scope, 'kube_pod_info', 'created_by_kind="StatefulSet"'), range);
-  const askSeen = (): Promise<readonly Sample[]> =>
-    ask(groupBy([cluster, namespace, 'created_by_name'], pods)).catch((error: unknown) => {
-      if (isTooLarge(error)) return [];
-      throw error;
-    });
-  return (listed.length > 0 ? listed : await askSeen()).map((one) => ({
-    ...one,
-    labels: {
-      ...one.labels,
-      owner_kind: 'StatefulSet',
-      owner_name: one.labels.statefulset ?? one.labels.created_by_name ?? '',
-    },
-  }));
-}
-
-/** The name of what creates pods. */
-export function creatorName({ labels }: Sample): string {
-  return labels.job_name ?? labels.replicaset ?? labels.replicationcontroller ?? labels.owner_name ?? '';
-}
-
-/** Job names end with the scheduled minute, so the last Job has the highest name. */
-function lastOfEach(jobs: readonly Sample[], keys: LabelKeys): Sample[] {
-  const last = new Map<string, Sample>();
-  const nameOf = ({ labels }: Sample): string => labels.job_name ?? '';
-  const oldestFirst = jobs.toSorted(
-    (a, b) => nameOf(a).length - nameOf(b).length || compareText(nameOf(a), nameOf(b)),
-  );
-  for (const job of oldestFirst) {
-    const { labels } = job;
-    last.set([labels[keys.cluster ?? ''], labels[keys.namespace], labels.owner_name].join('\0'), job);
-  }
-  return [...last.values()];
 }
 
 /** The distinct values of a label, sorted. */

@@ -1,6 +1,5 @@
 import { setImmediate as nextTurn } from 'node:timers/promises';
 import { extend } from '../foundation/objects.ts';
-import { allAtOnce, type Rota } from '../foundation/rota.ts';
 import { finishInTurns, type Steps } from '../foundation/steps.ts';
 import { compareText } from '../foundation/text.ts';
 import type { Sample, SharedNames } from '../prometheus/client.ts';
@@ -21,9 +20,7 @@ type Lasting = Pick<CollectedInputs['rows'], (typeof lastingIds)[number]>;
  * Collects the inputs of one refresh after another. What hardly ever changes is queried only for new pods, and once an hour
  * for all, which halves the responses in large clusters.
  */
-export function createInputCollector(
-  rota: Rota = allAtOnce,
-): (question: Question) => Promise<CollectedInputs> {
+export function createInputCollector(): (question: Question) => Promise<CollectedInputs> {
   /** Undefined: everything is queried. */
   let known: Lasting | undefined;
   let uids = new Set<string | undefined>();
@@ -47,8 +44,7 @@ export function createInputCollector(
   return async (question) => {
     if (
       known?.pods.keys.node !== question.scope.labels.ksm.node ||
-      question.timeMs <= readAtMs - hourMs ||
-      rota.admits(readAtMs + hourMs, question.timeMs)
+      Math.abs(question.timeMs - readAtMs) >= hourMs
     ) {
       storedMetrics.clear();
       await finishInTurns(keepOnlyNamesOf(known?.pods.samples ?? [], names));

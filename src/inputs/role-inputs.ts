@@ -1,6 +1,6 @@
 /** What tells the workload of a pod apart, in addition to its owner: labels, and the containers of an operator's pods. */
 import type { Sample } from '../prometheus/client.ts';
-import { groupBy, labelList, labelMatcher, oneOf, overRange, quoteString } from '../prometheus/promql.ts';
+import { groupBy, labelList, oneOf, overRange, quoteString } from '../prometheus/promql.ts';
 import { askByName, askSamples, type Question } from './ask-in-parts.ts';
 import { oneTemplateKinds } from './owner-kinds.ts';
 import { exportedName } from './pod-labels.ts';
@@ -41,16 +41,6 @@ export function addedLabels(
 }
 
 const none: readonly string[] = [];
-
-/** The names of the pods in a range that have a label of a group. @throws PrometheusError */
-export async function askGroupedPods(question: Question, range: string): Promise<readonly Sample[]> {
-  const { scope } = question;
-  const queries = (scope.workloadLabels?.group ?? []).map((key) => {
-    const labeled = series(scope, 'kube_pod_labels', labelMatcher(exportedName(key), '!=', ''));
-    return groupBy([scope.labels.ksm.pod], overRange(labeled, range));
-  });
-  return queries.length === 0 ? [] : askSamples('pod_labels', queries.join(' or '), question);
-}
 
 /**
  * The containers of all pods that operators of the same kinds as those of these pods created in their namespaces, with the

@@ -11,10 +11,16 @@ export interface UsageSource extends InputSource {
   readonly selector: (scope: QueryScope) => string;
   /** The series of the whole node in the same scrape. */
   readonly nodeSelector: (scope: QueryScope) => string;
-  /** Highest working set of each pod over a PromQL duration that ends at the evaluation time. It must not begin before `sinceMs`. */
-  readonly peakQuery: (scope: QueryScope, range: string, sinceMs?: number) => string;
-  /** Backend cost of one hour of a pod, relative to reading plain series. */
-  readonly hourCost: number;
+  /** Highest working set of each pod over a PromQL duration that ends at the evaluation time. */
+  readonly peakQuery: (scope: QueryScope, range: string, part?: PartOfRange) => string;
+}
+
+/** For the time in which a name belonged to one pod. */
+export interface PartOfRange {
+  /** Older samples don't count, although they are still current. */
+  readonly sinceMs: number;
+  /** Moves the end of the range: empty, or PromQL's modifier after a space. */
+  readonly offset: string;
 }
 
 /** Labels that identify a pod in series of cAdvisor and the kubelet, which have no uid. */
@@ -79,8 +85,8 @@ function onePerPod(
     selector,
     nodeSelector,
     query: (scope, sinceMs) => maxBy(usageKeys(scope), sampledSince(selector(scope), sinceMs)),
-    peakQuery: (scope, range) => maxBy(usageKeys(scope), `max_over_time(${selector(scope)}[${range}])`),
-    hourCost: 1,
+    peakQuery: (scope, range, part) =>
+      maxBy(usageKeys(scope), `max_over_time(${selector(scope)}[${range}]${part?.offset ?? ''})`),
   };
 }
 
@@ -104,18 +110,15 @@ export const podUsageSources: readonly [UsageSource, UsageSource, UsageSource] =
     nodeSelector: rootCgroup,
     query: sumOfContainers,
     // The containers peak at different times, so they are summed at each step first.
-    peakQuery: (scope, range, sinceMs) =>
-      `max_over_time((${sumOfRunningContainers(scope, sinceMs)})[${range}:${formatDuration(sumStepMs)}])`,
-    // Prometheus 2.42 needs 360 samples at once per pod and hour: three containers, twice, at each step. Its limit is 50
-    // million (`--query.max-samples`), and this value limits one query to two fifths of that.
-    hourCost: 36,
+    peakQuery: (scope, range, part) =>
+      `max_over_time((${sumOfRunningContainers(scope, part?.sinceMs)})[${range}:${formatDuration(sumStepMs)}]${part?.offset ?? ''})`,
   },
 ];
 
 const recorded = 'namespace_pod:memory_working_set_bytes:max1h';
 
 /**
- * Hourly peaks from the recording rule in alerts/recording.rules.yaml, which need 1/60 of the samples. The rule runs at any
+ * Hourly peaks from the recording rule in alerts/recording.rules.yaml, for hours whose samples are gone. The rule runs at any
  * minute of the hour, so a peak may count for the next hour.
  */
 export const recordedPeaks: UsageSource = {

@@ -3,6 +3,7 @@ import type { QueryParameters } from './query-request.ts';
 
 const resolutionMs = 300_000;
 const stringLiteral = /"(?:[^"\\]|\\.)*"/g;
+const addedLabel = /^label_replace\((.*), "", "", "", ""\)$/;
 const highestOfSelector = /^(?:max|group) by \([^()]*\) \(max_over_time\([\w:]+(?:\{[^{}]*\})?\[(\w+)\]\)\)$/;
 
 /**
@@ -11,8 +12,12 @@ const highestOfSelector = /^(?:max|group) by \([^()]*\) \(max_over_time\([\w:]+(
  * Most other queries would get averages, and a range that splits a period would get the maximum of other minutes.
  */
 export function isExactWhenDownsampled({ query = '', time, start, step = '0' }: QueryParameters): boolean {
-  const [, range = ''] = highestOfSelector.exec(query.replace(stringLiteral, '""')) ?? [];
-  const rangeMs = parseDurationMs(range);
-  if (rangeMs === undefined) return false;
-  return [rangeMs, Number(time ?? start) * 1000, Number(step) * 1000].every((ms) => ms % resolutionMs === 0);
+  const parts = query.replace(stringLiteral, '""').split(' or ');
+  const rangesMs = parts.map((part) => {
+    const [, range = ''] = highestOfSelector.exec(part.replace(addedLabel, '$1')) ?? [];
+    return parseDurationMs(range) ?? Number.NaN;
+  });
+  return [...rangesMs, Number(time ?? start) * 1000, Number(step) * 1000].every(
+    (ms) => ms % resolutionMs === 0,
+  );
 }

@@ -70,3 +70,8 @@ export const minBy = aggregate('min');
 export const groupBy = aggregate('group');
 export const sumBy = aggregate('sum');
 export const countBy = aggregate('count');
+
+/** Adds a label, so that several answers can be joined with `or` and told apart again. */
+export function withLabel(name: string, value: string, expression: string): string {
+  return `label_replace(${expression}, "${name}", ${quoteString(value)}, "", "")`;
+}

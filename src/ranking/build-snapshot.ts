@@ -6,8 +6,7 @@ import { finishAtOnce, type Steps } from '../foundation/steps.ts';
 import { inputIds } from '../inputs/catalogue.ts';
 import type { CollectedInputs } from '../inputs/collect.ts';
 import type { KubeletThresholds } from '../kubernetes/kubelet-thresholds.ts';
-import { noSizingKnowledge, type SizingKnowledge } from '../sizing/sizing-knowledge.ts';
-import type { PeakWindow } from '../window/peak-window.ts';
+import type { History } from '../sizing/history.ts';
 import { diskAndPidLimitsOf } from './disk-and-pid-thresholds.ts';
 import { givenDiskLimits } from './disk-threshold-setting.ts';
 import { evictionProblems } from './eviction-problems.ts';
@@ -37,9 +36,7 @@ export function snapshotSettings(config: Config) {
 
 interface SnapshotParts {
   readonly cluster: Cluster;
-  readonly window: PeakWindow;
-  /** Omitted if no recommendation is needed. */
-  readonly sizing?: SizingKnowledge | undefined;
+  readonly history: History;
   readonly inputs: readonly InputState[];
   /** Thresholds read from the kubelets; undefined = only the settings are used. */
   readonly kubelets?: KubeletThresholds | undefined;
@@ -52,14 +49,14 @@ export function buildSnapshot(parts: SnapshotParts, settings: SnapshotSettings):
 
 /** The same in steps, because it takes seconds on the largest clusters. */
 export function* rankCluster(
-  { cluster, window, sizing = noSizingKnowledge, inputs, kubelets }: SnapshotParts,
+  { cluster, history, inputs, kubelets }: SnapshotParts,
   { threshold, diskThresholds, windowMs, requestMargin, exceptions, hasClusterLabel }: SnapshotSettings,
 ): Steps<Snapshot> {
   const thresholdOf = thresholdLookup(threshold, kubelets);
-  const nodes = yield* rankNodes(cluster, { window, sizing }, thresholdOf, diskThresholds);
+  const nodes = yield* rankNodes(cluster, history, thresholdOf, diskThresholds);
   const workloads = yield* summarizeWorkloads(
     nodes,
-    { window, sizing, initNeedBytes: cluster.initNeedBytes },
+    { history, initNeedBytes: cluster.initNeedBytes },
     { margin: requestMargin, exceptions },
   );
   const ofThresholds = [
@@ -69,7 +66,7 @@ export function* rankCluster(
   return Object.freeze({
     evaluatedAtMs: cluster.evaluatedAtMs,
     windowSeconds: windowMs / 1000,
-    windowCoverageRatio: window.coverageRatio,
+    windowCoverageRatio: history.coverageRatio,
     requestMargin,
     ...(exceptions && { exceptions }),
     hasClusterLabel,
@@ -77,7 +74,7 @@ export function* rankCluster(
     workloads: Object.freeze(workloads),
     priorities: Object.freeze(countPriorities(nodes)),
     inputs: Object.freeze(inputs),
-    problems: Object.freeze([...cluster.problems, ...ofThresholds, ...window.problems, ...sizing.problems]),
+    problems: Object.freeze([...cluster.problems, ...ofThresholds, ...history.problems]),
   });
 }
 
@@ -87,18 +84,16 @@ const nodesAtOnce = 250;
 /** Ranks the pods of every node by current usage and by peak. */
 function* rankNodes(
   { nodes }: Cluster,
-  { window, sizing }: { readonly window: PeakWindow; readonly sizing: SizingKnowledge },
+  history: History,
   thresholdOf: ThresholdOf,
   diskThresholds: readonly DiskThreshold[] | undefined,
 ): Steps<RankedNode[]> {
-  const hasPeaks = isHistoryKnown(window.coverageRatio);
+  const hasPeaks = isHistoryKnown(history.coverageRatio);
   const ranked: RankedNode[] = [];
   for (const node of nodes) {
     if (ranked.length % nodesAtOnce === 0) yield;
     const kubelet = thresholdOf(node);
-    const peaks = hasPeaks
-      ? node.pods.map((pod) => window.podPeak(pod, sizing.earlierRequests(pod)))
-      : undefined;
+    const peaks = hasPeaks ? node.pods.map((pod) => history.ofPod(pod)) : undefined;
     const known = kubelet.diskAndPids === undefined ? givenDiskLimits(node, diskThresholds) : kubelet;
     const limits = extend(kubelet, diskAndPidLimitsOf(node, known));
     ranked.push(rankNode(node, peaks, limits));

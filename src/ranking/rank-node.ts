@@ -11,7 +11,7 @@ import {
 } from '../kubelet/headroom.ts';
 import { type ComparatorGroup, memoryPolicy, rankCandidates, type Standing } from '../kubelet/rank.ts';
 import type { KubeletLimits } from '../kubernetes/kubelet-thresholds.ts';
-import type { PodPeak } from '../window/peak-window.ts';
+import type { PodPeak } from '../ledger/pod-peaks.ts';
 import type { DiskAndPidLimits } from './disk-and-pid-thresholds.ts';
 import { thresholdAmounts } from './signal-readings.ts';
 import { withSignalRows } from './signal-rows.ts';

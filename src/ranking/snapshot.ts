@@ -4,6 +4,7 @@ import type { InputProblem } from '../cluster/problem.ts';
 import type { KeptScheduling } from '../cluster/scheduling.ts';
 import type { WorkloadException } from '../config/exception-settings.ts';
 import type { Headroom } from '../kubelet/headroom.ts';
+import type { KillProof } from '../kubelet/kill-cause.ts';
 import type { ComparatorGroup, Standing } from '../kubelet/rank.ts';
 import type { LeakTrend } from '../sizing/leaks.ts';
 import type { Margin } from '../sizing/margin.ts';
@@ -107,6 +108,8 @@ export interface WorkloadSummary extends Omit<SizingFacts, 'margin' | 'isLeaking
   readonly peakBytes: number | undefined;
   /** The worst of its pods; undefined = none found. */
   readonly leak: LeakTrend | undefined;
+  /** What shows the cause of its kills. */
+  readonly killProof?: KillProof | undefined;
   readonly recommendedRequestBytes: number | undefined;
   readonly confidence: Confidence | undefined;
   readonly abstention: Abstention | undefined;

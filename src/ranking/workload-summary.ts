@@ -7,14 +7,12 @@ import { extend } from '../foundation/objects.ts';
 import type { Steps } from '../foundation/steps.ts';
 import { compareText } from '../foundation/text.ts';
 import { exceptionLookup, recommendWithException } from '../sizing/exceptions.ts';
+import type { History } from '../sizing/history.ts';
 import { type HourlyPeaks, summarizeHourlyPeaks } from '../sizing/hourly-peaks.ts';
-import { killedLimitsOf } from '../sizing/kills.ts';
 import { type Margin, marginShare } from '../sizing/margin.ts';
 import { type NodeBounds, nodeBoundsLookup } from '../sizing/node-bounds.ts';
 import type { Recommendation } from '../sizing/recommendation.ts';
 import { recommendRequest } from '../sizing/recommendation.ts';
-import type { SizingKnowledge } from '../sizing/sizing-knowledge.ts';
-import type { PeakWindow } from '../window/peak-window.ts';
 import { isHistoryKnown, type RankedNode, type RankedPod, type WorkloadSummary } from './snapshot.ts';
 
 interface Tally {
@@ -22,7 +20,7 @@ interface Tally {
   readonly isStatic: boolean;
   isDoubted?: true;
   exception?: WorkloadException;
-  replicas: number;
+  readonly pods: Pod[];
   seenReplicas: number;
   requestBytes: number | undefined;
   /** The two highest. */
@@ -35,8 +33,7 @@ export interface SizingRule {
 }
 
 interface SizingParts {
-  readonly window: PeakWindow;
-  readonly sizing: SizingKnowledge;
+  readonly history: History;
   readonly initNeedBytes: Cluster['initNeedBytes'];
 }
 
@@ -74,19 +71,17 @@ function emptyTally({ cluster, namespace, workload, isStatic }: Pod): Tally {
   return {
     workload: { cluster, namespace, ...workload },
     isStatic,
-    replicas: 0,
+    pods: [],
     seenReplicas: 0,
     requestBytes: undefined,
     podPeaks: [0, 0],
   };
 }
 
-function count(
-  tally: Tally,
-  { pod: { requestBytes, usageBytes, isRunning, isDoubted }, peak }: RankedPod,
-): void {
+function count(tally: Tally, { pod, peak }: RankedPod): void {
+  const { requestBytes, usageBytes, isRunning, isDoubted } = pod;
   if (isDoubted) tally.isDoubted = true;
-  tally.replicas++;
+  tally.pods.push(pod);
   const [highest, next] = tally.podPeaks;
   const peakBytes = peak.usageBytes ?? 0;
   if (peakBytes > next) tally.podPeaks = peakBytes > highest ? [peakBytes, highest] : [highest, peakBytes];
@@ -98,41 +93,39 @@ function count(
 
 function summarize(
   tally: Tally,
-  { window, sizing, initNeedBytes }: SizingParts,
+  { history, initNeedBytes }: SizingParts,
   rule: SizingRule,
   { largestNodeBytes, nodeRoomBytes }: NodeBounds,
 ): WorkloadSummary {
   const { workload, requestBytes } = tally;
-  const isHistoryRead = isHistoryKnown(window.coverageRatio);
-  const measured = isHistoryRead ? window.workloadHours(workload) : undefined;
-  const hours = measured && sizing.neededHours(workload, measured);
+  const isHistoryRead = isHistoryKnown(history.coverageRatio);
+  const { facts, hours, requestRatios } = history.ofWorkload(workload, tally.pods);
   const hourly =
-    hours === undefined
-      ? undefined
-      : summarizeHourlyPeaks(hours, requestBytes, sizing.requestRatios(workload, hours.length));
-  const { killedAtLimitBytes, isLimitRaised } = killedLimitsOf(sizing.killedContainers(workload));
+    hours && isHistoryRead ? summarizeHourlyPeaks(hours, requestBytes, requestRatios) : undefined;
   // Field by field: a copy of this many fields would be a hash table, and ten times as large.
   const summary: WorkloadSummary = {
     workload,
     isStatic: tally.isStatic,
     isDoubted: tally.isDoubted,
     exception: tally.exception,
-    replicas: tally.replicas,
+    replicas: tally.pods.length,
     seenReplicas: tally.seenReplicas,
     requestBytes,
     hourly,
-    limitBytes: sizing.limitBytes(workload),
+    limitBytes: facts.limitBytes,
     usualPeakBytes: hours && hourly && peakWithoutSpike(hours, hourly, tally, rule),
-    oomKills: sizing.oomKills(workload),
-    killedAtLimitBytes,
-    isLimitRaised,
-    areKillsFixed: sizing.areKillsFixed(workload) || undefined,
+    oomKills: facts.oomKills,
+    killedAtLimitBytes: facts.killedAtLimitBytes,
+    isLimitRaised: facts.isLimitRaised,
+    areKillsFixed: facts.areKillsFixed,
+    killProof: facts.killProof,
     largestNodeBytes,
     nodeRoomBytes,
-    isPeakAboveLimit: sizing.isPeakAboveLimit(workload) || undefined,
-    hasMemoryAutoscaler: sizing.hasMemoryAutoscaler(workload),
+    isPeakAboveLimit: facts.isPeakAboveLimit,
+    isHistoryLate: facts.isHistoryLate,
+    hasMemoryAutoscaler: facts.hasMemoryAutoscaler,
     initNeedBytes: initNeedBytes.get(workloadText(workload)),
-    leak: sizing.leakOf(workload),
+    leak: facts.leak,
     peakBytes: hourly?.peakBytes,
     recommendedRequestBytes: undefined,
     confidence: undefined,
@@ -176,11 +169,11 @@ const SPIKE_HOURS_RATIO = 0.02;
 function peakWithoutSpike(
   hours: readonly number[],
   hourly: HourlyPeaks,
-  { podPeaks: [highestBytes, nextBytes], replicas }: Pick<Tally, 'podPeaks' | 'replicas'>,
+  { podPeaks: [highestBytes, nextBytes], pods }: Tally,
   { margin }: SizingRule,
 ): number | undefined {
   const { peakBytes, observedHours } = hourly;
-  if (replicas < LEAST_PODS) return undefined;
+  if (pods.length < LEAST_PODS) return undefined;
   // The peak of a replaced pod says nothing about the pods next to it, which were replaced, too.
   if (peakBytes > highestBytes) return undefined;
   const coveredBytes = nextBytes * (1 + marginShare(nextBytes, margin, hourly));

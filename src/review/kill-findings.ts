@@ -11,29 +11,31 @@ export interface KillExplanation {
   readonly remedy: string;
 }
 
-/** A review has the peak of the window instead of the samples before each kill. */
-function proofOf(workload: SizedWorkload): KillProof {
-  const { containers, killedAtLimitBytes, limitBytes, hourly, largestNodeBytes } = workload;
+const nodeCauses: Partial<Record<KillProof, string>> = {
+  no_limit: ' without a limit, because its node ran out of memory',
+  limit_above_node: ', because its node ran out of memory before its limit was reached',
+  node_report: ', because its node ran out of memory',
+};
+
+/** Snapshots of earlier releases have no proof, but limits alone may show the cause. */
+function proofOf({
+  killProof: proof,
+  containers,
+  podLevel,
+  killedAtLimitBytes,
+  largestNodeBytes,
+}: SizedWorkload): KillProof {
   const isUnlimited = containers.length > 0 && containers.every((one) => one.limitBytes === undefined);
-  // The peak of a pod says nothing about one of its several containers.
-  const isAlone = containers.length === 1 || (containers.length === 0 && limitBytes === killedAtLimitBytes);
-  const killed = containers.filter((one) => one.limitBytes === killedAtLimitBytes);
-  return killProof({
-    limitBytes: killedAtLimitBytes ?? workload.podLevel?.limitBytes ?? (isUnlimited ? Infinity : undefined),
-    usedBytes: isAlone ? hourly?.peakBytes : killed.length === 1 ? killed[0]?.peakBytes : undefined,
-    nodeCapacityBytes: largestNodeBytes,
-  });
+  const limitBytes = killedAtLimitBytes ?? podLevel?.limitBytes ?? (isUnlimited ? Infinity : undefined);
+  return proof ?? killProof({ limitBytes, nodeCapacityBytes: largestNodeBytes });
 }
 
 export function explainKills(workload: SizedWorkload): KillExplanation {
   const { killedAtLimitBytes, isLimitRaised } = workload;
   const proof = proofOf(workload);
-  if (proof === 'no_limit')
-    return { cause: ' without a limit, because its node ran out of memory', remedy: '' };
-  if (killedAtLimitBytes === undefined) return { cause: '', remedy: '' };
+  if (killedAtLimitBytes === undefined || proof in nodeCauses)
+    return { cause: nodeCauses[proof] ?? '', remedy: '' };
   const limit = readableBytes(killedAtLimitBytes);
-  if (proof === 'limit_above_node')
-    return { cause: `, because its node ran out of memory before its limit of ${limit}`, remedy: '' };
   const orNode = proof === 'near_limit' ? '' : ' or on a full node';
   if (isLimitRaised)
     return {

@@ -90,7 +90,7 @@ function busiestSpec(
   pods: readonly RankedPod[],
   facts: ReviewFacts,
 ): MeasuredSpec | undefined {
-  const peaks = [...facts.containerHours(workload)].flatMap(([name, hours]) => {
+  const peaks = [...(facts.historyOf(workload).containerHours?.() ?? [])].flatMap(([name, hours]) => {
     const hourly = summarizeHourlyPeaks(hours, undefined);
     return hourly === undefined ? [] : [[name, hourly.peakBytes] as const];
   });

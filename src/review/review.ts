@@ -1,7 +1,7 @@
 import { sentences } from '../advice/wording.ts';
 import { joinKey } from '../cluster/keys.ts';
 import { fullName } from '../cluster/names.ts';
-import type { Pod, WorkloadKey } from '../cluster/pod.ts';
+import type { Pod } from '../cluster/pod.ts';
 import { workloadText } from '../cluster/workload.ts';
 import { isCriticalPod, SYSTEM_CRITICAL_PRIORITY } from '../kubelet/critical.ts';
 import type { NodesEstimate } from '../placement/nodes-needed.ts';
@@ -15,8 +15,7 @@ import {
 } from '../ranking/snapshot.ts';
 import { groupPods } from '../ranking/workload-pods.ts';
 import { exceptionLookup } from '../sizing/exceptions.ts';
-import { type HourlyPeaks, summarizeHourlyPeaks } from '../sizing/hourly-peaks.ts';
-import { killedLimitsOf } from '../sizing/kills.ts';
+import { summarizeHourlyPeaks } from '../sizing/hourly-peaks.ts';
 import { nodeBoundsLookup } from '../sizing/node-bounds.ts';
 import type { Finding, NodeMemory } from './findings.ts';
 import { clusterFindings, findAll, isWhole, memoryOfNode, nodeFindings, sumMemory } from './findings.ts';
@@ -89,9 +88,7 @@ export function reviewCapacity(
   const outliversOf = outlivers(nodes, unmapped);
   const capacities = new Map(nodes.map(({ node }) => [joinKey(node.cluster, node.name), node.capacityBytes]));
   const isMixed = problems.some(({ kind }) => kind === 'clusters_mixed');
-  const resting = summarizeResting(workloads, nodes, facts).map((one) =>
-    isMixed ? { ...one, isDoubted: true } : one,
-  );
+  const resting = summarizeResting(nodes, facts).map((one) => (isMixed ? { ...one, isDoubted: true } : one));
   const exceptionOf = exceptionLookup(exceptions);
   const reviewed = [...workloads, ...resting].map((known) => {
     // Workloads without pods have no exception yet, and those from a file may have other ones.
@@ -180,38 +177,17 @@ export function dangerOf({ isInDanger, oomKills = 0, evictedAfterBytes, effect }
 
 /** CronJobs between two runs and Deployments scaled to zero: they have no pod now, but a request, and peaks in the window. */
 function summarizeResting(
-  workloads: readonly SummarizedWorkload[],
   nodes: readonly RankedNode[],
-  {
-    restingWorkloads,
-    workloadHours,
-    requestRatios,
-    oomKills,
-    killedContainers,
-    hasMemoryAutoscaler,
-  }: ReviewFacts,
+  { restingWorkloads, historyOf }: ReviewFacts,
 ): SummarizedWorkload[] {
-  const living = new Set(workloads.map(({ workload }) => workloadText(workload)));
   const boundsOf = nodeBoundsLookup(nodes);
-  const hourlyOf = (workload: WorkloadKey, requestBytes: number): HourlyPeaks | undefined => {
-    const hours = workloadHours(workload) ?? [];
-    return summarizeHourlyPeaks(hours, requestBytes, requestRatios?.(workload, hours.length));
-  };
-  return restingWorkloads
-    .filter(({ workload }) => !living.has(workloadText(workload)))
-    .map(({ workload, requestBytes }) => ({
-      workload,
-      isStatic: false,
-      replicas: 0,
-      seenReplicas: 0,
-      requestBytes,
-      hourly: hourlyOf(workload, requestBytes),
-      oomKills: oomKills(workload),
-      ...killedLimitsOf(killedContainers(workload)),
-      ...boundsOf(workload),
-      hasMemoryAutoscaler: hasMemoryAutoscaler(workload),
-      leak: undefined,
-    }));
+  return restingWorkloads.flatMap((workload) => {
+    const { facts, hours = [], requestRatios, lastRequestBytes: requestBytes } = historyOf(workload);
+    if (requestBytes === undefined) return [];
+    const hourly = summarizeHourlyPeaks(hours, requestBytes, requestRatios);
+    const withoutPods = { workload, isStatic: false, replicas: 0, seenReplicas: 0, leak: undefined };
+    return { ...facts, ...withoutPods, ...boundsOf(workload), requestBytes, hourly };
+  });
 }
 
 /** Finds the pods of a lower QoS class that the node evicts after a Guaranteed pod, because their priority is higher. */

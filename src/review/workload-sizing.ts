@@ -1,5 +1,4 @@
 import type { WorkloadKey } from '../cluster/pod.ts';
-import { noSizingFacts, type SizingFacts } from '../cluster/workload.ts';
 import type { WorkloadFacts } from '../cluster/workload-facts.ts';
 import { quantityToNumber } from '../foundation/quantity.ts';
 import type { PodSpec } from '../kubelet/pod-spec.ts';
@@ -11,24 +10,20 @@ import type { MeasuredWorkload, SizingRule } from '../ranking/workload-summary.t
 import { recommendForWorkload } from '../ranking/workload-summary.ts';
 import { type ContainerSizing, sizeSpec } from '../sizing/container-sizing.ts';
 import { killedNeedBytes, mayLowerLimits, wasKilled } from '../sizing/gate.ts';
+import { noWorkloadHistory, type WorkloadHistory } from '../sizing/history.ts';
 import type { Recommendation } from '../sizing/recommendation.ts';
 import type { RevisionNotes } from '../sizing/rollbacks.ts';
-import type { SizingKnowledge } from '../sizing/sizing-knowledge.ts';
 import { currentSpec } from './current-template.ts';
 
 /** What the review knows in addition to a snapshot. Undefined = unknown. */
-export interface ReviewFacts extends WorkloadFacts, SizingFacts {
+export interface ReviewFacts extends Omit<WorkloadFacts, 'stillExists'> {
   readonly source: 'prometheus' | 'snapshot';
-  readonly revisionNotes?: SizingKnowledge['revisionNotes'];
-  readonly requestRatios?: SizingKnowledge['requestRatios'];
-  /** Peak of each hour of the window, oldest first; NaN = no data. */
-  readonly workloadHours: (workload: WorkloadKey) => readonly number[] | undefined;
-  /** The same for each container of the current pods. */
-  readonly containerHours: (workload: WorkloadKey) => ReadonlyMap<string, readonly number[]>;
+  /** CronJobs between two runs, and workloads that are scaled to zero. */
+  readonly restingWorkloads: readonly WorkloadKey[];
+  historyOf(workload: WorkloadKey): WorkloadHistory;
 }
 
 export const noFacts: ReviewFacts = {
-  ...noSizingFacts,
   source: 'snapshot',
   specOf: () => undefined,
   createdAtMs: () => undefined,
@@ -39,8 +34,7 @@ export const noFacts: ReviewFacts = {
   gaps: [
     'Snapshot review: containers, CPU, pending pods and hourly data are not available, so patches, the node estimate and some findings are omitted.',
   ],
-  workloadHours: () => undefined,
-  containerHours: () => new Map(),
+  historyOf: () => noWorkloadHistory,
 };
 
 /** A workload without pods has no summary in the snapshot, and so no `abstention`. */
@@ -94,7 +88,8 @@ export function sizeWorkload(
   const recommendation = recommendForWorkload({ ...summary, hasMemoryAutoscaler }, settings, isHistoryRead);
   const observedHours = summary.hourly?.observedHours ?? 0;
   const { changesLimits } = settings;
-  const killed = killedNeedBytes(summary) === undefined ? [] : facts.killedContainers(workload);
+  const history = facts.historyOf(workload);
+  const killed = killedNeedBytes(summary) === undefined ? [] : (history.killedContainers ?? []);
   const need =
     recommendation.abstention === undefined
       ? {
@@ -103,13 +98,13 @@ export function sizeWorkload(
           observedHours,
           changesLimits,
           onlyRaisesLimits: settings.onlyRaisesLimits || !mayLowerLimits(summary),
-          killed: wasKilled(summary) ? killed : undefined,
+          killed: wasKilled(summary) || summary.isHistoryLate ? killed : undefined,
           ...(recommendation.setBy === 'cap' && underCap),
         }
       : undefined;
   const distances = pods.flatMap(({ distanceBytes }) => distanceBytes ?? []);
   const spec = specOf(pods, facts);
-  const { containers, podLevel, patched } = sizeSpec(spec, facts.containerHours(workload), need);
+  const { containers, podLevel, patched } = sizeSpec(spec, history.containerHours?.() ?? new Map(), need);
   const qosBefore = pods[0]?.pod.qosClass;
   return {
     ...summary,
@@ -137,8 +132,8 @@ export function sizeWorkload(
             qosBefore,
             qosAfter: patched === undefined ? qosBefore && classAfter[qosBefore] : computeQosClass(patched),
           },
-    hours: facts.workloadHours(workload),
-    revisions: facts.revisionNotes?.(workload),
+    hours: history.hours,
+    revisions: history.revisions,
   };
 }
 

@@ -1,5 +1,6 @@
 import { generationKey, joinKey } from '../cluster/keys.ts';
 import type { Pod } from '../cluster/pod.ts';
+import { groupBy } from '../foundation/maps.ts';
 import { hasSignal } from '../history/evictions.ts';
 import { rankWithout } from '../history/past-eviction.ts';
 import type { ScrapedEviction } from '../history/pod-end.ts';
@@ -45,6 +46,8 @@ export function createEvictionWatch({ client, scope }: Backend): EvictionWatch {
   const keys = scope.labels.ksm;
   const query = `${maxBy([...labelNames(keys, ofPod), 'reason'], series(scope, reasonMetric, endedByKubelet))} == 1`;
   let known: { readonly ids: ReadonlySet<string>; readonly timeMs: number } | undefined;
+  /** The newest and the oldest snapshot since the last answer. A pod that ended during a failed query is only in the older one. */
+  let earlier: readonly Snapshot[] = [];
   let waiting: readonly NoticedEnd[] = [];
 
   /** A pod waits until the history has its signal, which decides the order that it is judged against. */
@@ -68,6 +71,7 @@ export function createEvictionWatch({ client, scope }: Backend): EvictionWatch {
   }
 
   return async (before: Snapshot | undefined, timeMs: number): Promise<readonly string[]> => {
+    if (before !== undefined && before !== earlier[0]) earlier = [before, ...earlier.slice(-1)];
     const listed = await askSamples('evicted_pods', query, { client, scope, timeMs }).catch(ignoreBackend);
     if (listed === undefined) return [];
     const ids = new Set(listed.map((sample) => generationKey(sample, keys)));
@@ -80,12 +84,16 @@ export function createEvictionWatch({ client, scope }: Backend): EvictionWatch {
         .filter(({ labels }) => labels.reason === evictedReason)
         .map((sample) => generationKey(sample, keys)),
     );
-    const ended = findPods(fresh, before).map((one) => ({
-      ...one,
-      isProven: proven.has(idOf(one.pod)),
-      afterMs: old.timeMs,
-      atMs: timeMs,
-    }));
+    const found = earlier.flatMap((snapshot) => findPods(fresh, snapshot));
+    earlier = [];
+    const ended = [...groupBy(found, ({ pod }) => idOf(pod)).values()]
+      .flatMap((one) => one.slice(0, 1))
+      .map((one) => ({
+        ...one,
+        isProven: proven.has(idOf(one.pod)),
+        afterMs: old.timeMs,
+        atMs: timeMs,
+      }));
     waiting = [...waiting, ...ended];
     return takeSettled(timeMs);
   };
@@ -93,10 +101,10 @@ export function createEvictionWatch({ client, scope }: Backend): EvictionWatch {
 
 function findPods(
   ids: ReadonlySet<string>,
-  before: Snapshot | undefined,
+  before: Snapshot,
 ): readonly Pick<NoticedEnd, 'pod' | 'node' | 'gone'>[] {
   if (ids.size === 0) return [];
-  return (before?.nodes ?? []).flatMap((node) => {
+  return before.nodes.flatMap((node) => {
     const gone = node.pods.map(({ pod }) => pod).filter((pod) => ids.has(idOf(pod)));
     return gone.map((pod) => ({ pod, node, gone }));
   });

@@ -11,7 +11,7 @@ import { systemClock } from '../foundation/time.ts';
 import { queryScope } from '../inputs/scope.ts';
 import type { PrometheusClient, QueryObserver } from '../prometheus/client.ts';
 import { createPrometheusClient } from '../prometheus/http-client.ts';
-import { isHistoryKnown, type Snapshot } from '../ranking/snapshot.ts';
+import type { Snapshot } from '../ranking/snapshot.ts';
 import { createPastReader } from '../sources/past.ts';
 import { createPodDetailReader } from '../sources/pod-detail.ts';
 import { createStageTimes, problemsBehind } from '../sources/refresh.ts';
@@ -57,6 +57,9 @@ export interface RefreshMessage {
 /** Less than the serving thread waits for this one to end. If it is not enough, the previous window file stays. */
 const lastSaveMs = 4_000;
 
+/** Enough for the latest kills and peaks of most clusters. A slower query counts for the next refresh. */
+const patienceMs = 1_000;
+
 /** The refreshing thread: owns the snapshot and answers requests about it. */
 async function runWorker(port: MessagePort, { config, version }: WorkerData): Promise<never> {
   const logger = createLogger(config.logLevel, config.logFormat);
@@ -66,10 +69,11 @@ async function runWorker(port: MessagePort, { config, version }: WorkerData): Pr
   const createClient = (): PrometheusClient =>
     createPrometheusClient(config, { observer: { queryDone: (event) => queries.push(event) }, logger });
   const scope = queryScope(config);
-  const { refresh, window, pastParts, historyOf } = createRefresher(
+  const { refresh, ledger, firstReading, pastParts, historyOf } = createRefresher(
     config,
     { client: createClient(), scope },
     logger,
+    { client: createClient(), patienceMs },
   );
 
   const watchEvictions = createEvictionWatch({ client: createClient(), scope });
@@ -100,7 +104,7 @@ async function runWorker(port: MessagePort, { config, version }: WorkerData): Pr
       windowMs: config.windowMs,
       clock: systemClock,
     }),
-    podHours: window.podHours,
+    podHours: ledger.podHours,
     historyOf,
     past: createPastReader(createClient(), pastParts, systemClock),
     logger,
@@ -108,7 +112,7 @@ async function runWorker(port: MessagePort, { config, version }: WorkerData): Pr
   port.on('message', async (question: ApiQuestion | null) => {
     // The service is stopping.
     if (question === null) {
-      await Promise.race([window.save(), delay(lastSaveMs)]);
+      await Promise.race([ledger.save(), delay(lastSaveMs)]);
       process.exit();
     }
     const { request, port: asking } = question;
@@ -127,7 +131,6 @@ async function runWorker(port: MessagePort, { config, version }: WorkerData): Pr
       return limitGrowthOfLargeHeap(stage);
     });
     const elapsedSeconds = (): number => (performance.now() - startedMs) / 1000;
-    const coverageBefore = state.snapshot?.windowCoverageRatio ?? -1;
     let packed: PackedText | undefined;
     let counting: Promise<void> | undefined;
     try {
@@ -164,11 +167,10 @@ async function runWorker(port: MessagePort, { config, version }: WorkerData): Pr
     };
     port.postMessage(message, packed === undefined ? [] : [packed.deflated.buffer]);
     await counting;
-    // While history is missing, the next refresh begins at once, unless the last one read none.
-    const coverage = state.snapshot?.windowCoverageRatio ?? 0;
-    const isReading = packed !== undefined && !isHistoryKnown(coverage) && coverage > coverageBefore;
     // From start to start, to keep the interval constant.
-    await delay(isReading ? 0 : Math.max(0, config.refreshIntervalMs - elapsedSeconds() * 1000));
+    const pause = delay(Math.max(0, config.refreshIntervalMs - elapsedSeconds() * 1000));
+    // Once the history is read, the next refresh begins at once.
+    await Promise.race([pause, (packed && firstReading()) ?? pause]);
   }
 }
 

@@ -1,5 +1,5 @@
 /** The requests and limits of a pod's containers, from what the whole pod needs. */
-import type { KilledContainer } from '../cluster/workload.ts';
+
 import { quantityOfBytes, quantityToNumber } from '../foundation/quantity.ts';
 import {
   type ContainerSpec,
@@ -10,6 +10,7 @@ import {
 } from '../kubelet/pod-spec.ts';
 import { containersRequest } from '../kubelet/request.ts';
 import { splitAmongContainers } from './container-split.ts';
+import type { KilledContainer } from './history.ts';
 import { type HourlyPeaks, summarizeHourlyPeaks } from './hourly-peaks.ts';
 import type { Margin } from './margin.ts';
 import { withMargin } from './margin.ts';

@@ -16,6 +16,8 @@ export interface GateFacts {
   readonly nodeRoomBytes?: number | undefined;
   /** True if its peak is above the limit that the pod had at that time. */
   readonly isPeakAboveLimit?: boolean | undefined;
+  /** True if a kill or a peak may not have been read yet. */
+  readonly isHistoryLate?: boolean | undefined;
 }
 
 export function wasKilled({ oomKills = 0 }: GateFacts): boolean {
@@ -37,8 +39,8 @@ export function lowestRequestBytes(facts: GateFacts): number {
   return wasKilled(facts) ? (facts.requestBytes ?? 0) : 0;
 }
 
-export function mayLowerLimits({ oomKills }: GateFacts): boolean {
-  return oomKills === 0;
+export function mayLowerLimits({ oomKills, isHistoryLate }: GateFacts): boolean {
+  return oomKills === 0 && isHistoryLate !== true;
 }
 
 /** Pods that run today also fit with a request that is not higher. */

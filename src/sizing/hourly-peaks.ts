@@ -19,7 +19,7 @@ export interface HourlyPeaks {
 }
 
 /** The highest peak / request among a workload's pods in each hour; NaN = today's request applies. */
-export type RequestRatios = readonly number[] | 'unknown';
+export type RequestRatios = readonly number[];
 
 /**
  * @param hours peak of each hour, oldest first; NaN = no data.
@@ -52,7 +52,6 @@ export function summarizeHourlyPeaks(
         : hours.reduce((count, bytes) => (bytes > requestBytes ? count + 1 : count), 0) / sorted.length,
   };
   if (ratios === undefined || requestBytes === undefined) return summary;
-  if (ratios === 'unknown') return { ...summary, timeOverRequestRatio: undefined };
   return { ...summary, ...judgeHours(hours, requestBytes, ratios) };
 }
 

@@ -1,8 +1,3 @@
-import type { Pod } from '../cluster/pod.ts';
-import type { Steps } from '../foundation/steps.ts';
-import { compareText } from '../foundation/text.ts';
-import type { PeakWindow } from '../window/peak-window.ts';
-
 /** A pod whose memory grows until it restarts. */
 export interface LeakTrend {
   readonly growthBytesPerHour: number;
@@ -154,28 +149,4 @@ function fitLine(values: readonly number[]): Line {
     slope: covariance / timeVariance,
     correlation: covariance / Math.sqrt(timeVariance * variance),
   };
-}
-
-/** Pods per step, about 20 ms. */
-const podsAtOnce = 2_000;
-
-/** A pod whose working set grows like a leak. */
-export interface GrowingPod {
-  readonly pod: Pod;
-  readonly leak: LeakTrend;
-  readonly hours: readonly number[];
-}
-
-/** The fastest growth first. */
-export function* findLeaks(pods: readonly Pod[], window: PeakWindow): Steps<GrowingPod[]> {
-  const growing: GrowingPod[] = [];
-  for (const [i, pod] of pods.entries()) {
-    if (i % podsAtOnce === 0) yield;
-    const hours = window.hoursOfName(pod) ?? [];
-    const leak = findLeak(hours);
-    if (leak !== undefined) growing.push({ pod, leak, hours });
-  }
-  return growing.sort(
-    (a, b) => b.leak.growthBytesPerHour - a.leak.growthBytesPerHour || compareText(a.pod.name, b.pod.name),
-  );
 }

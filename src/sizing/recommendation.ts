@@ -31,6 +31,7 @@ export const abstentions = {
   static_pods: 'static pods are sized in the manifests on their node',
   doubtful_inputs: 'its series are incomplete or contradict each other; evictrank check says why',
   history_unread: 'its history has not been read',
+  history_late: 'its latest kills and peaks have not been read, so its request is not lowered',
   no_data: 'no memory usage is known',
   short_history: 'less than six hours of data',
   memory_autoscaler:
@@ -109,7 +110,9 @@ export function recommendRequest(facts: SizingFacts): Recommendation {
   if (abstention !== undefined) return withheld(abstention);
   if (hourly === undefined) return withheld('no_data');
   const proposed = proposeRequest(facts, hourly);
-  return fitsNodes(facts, proposed.requestBytes ?? 0) ? proposed : withheld('too_large_for_nodes');
+  const { requestBytes = 0 } = proposed;
+  if (facts.isHistoryLate && requestBytes < (facts.requestBytes ?? 0)) return withheld('history_late');
+  return fitsNodes(facts, requestBytes) ? proposed : withheld('too_large_for_nodes');
 }
 
 function withheld(abstention: Abstention): Recommendation {

@@ -1,4 +1,5 @@
 /** Earlier revisions of a workload count, unless a rollout changed its usage for good. All hours: oldest first; NaN = no data. */
+import { highest } from '../ledger/hour-rows.ts';
 import { findLeak } from './leaks.ts';
 
 /** A shorter calm may be the night of a leak that follows the traffic. */
@@ -47,9 +48,4 @@ export function firstHourAfterCut(hours: readonly number[], limitBytes: number):
   const wasAlwaysAbove = aboveHours >= Math.max(leastHoursBeforeCut, before.length * aboveLimitShare);
   const isCalm = after.length >= leastHoursAfterCut && highest(after) <= highest(before) * calmPeakRatio;
   return wasAlwaysAbove && isCalm ? firstHour : undefined;
-}
-
-/** 0 if no hour has data. */
-export function highest(hours: readonly number[]): number {
-  return hours.reduce((most, bytes) => Math.max(most, bytes || 0), 0);
 }

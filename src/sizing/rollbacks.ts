@@ -1,27 +1,34 @@
 /** Which revisions of a workload were rolled back. */
+import { joinKey } from '../cluster/keys.ts';
+import { valueAt } from '../foundation/maps.ts';
+import type { HourRange } from '../inputs/hours.ts';
+import { listHours } from '../ledger/hour-rows.ts';
+import type { Template } from '../ledger/ledger.ts';
+import type { WorkloadTemplates } from '../ledger/workloads.ts';
 
 /** A ReplicaSet, or the image of a container. */
 export interface Revision {
   readonly name: string;
   /** Revisions of one line replace each other: all ReplicaSets, or the images of one container. */
   readonly line: string;
-  /** The hours in which it had pods, oldest first. The present counts as one more hour after the last. */
+  /** The hours in which it ran, oldest first. The present counts as one more hour after the last. */
   readonly hours: readonly number[];
+  /** When it first had pods, which may be before those hours. */
+  readonly firstHour: number;
 }
 
 /** A release may be tried twice. One that returns more often is part of a schedule. */
 const mostTries = 2;
 
-const firstOf = ({ hours }: Revision): number => hours[0] ?? Infinity;
 const lastOf = ({ hours }: Revision): number => hours.at(-1) ?? -Infinity;
 
 /** Revisions that ended, and were followed only by ones that had run before them. That includes aborted canaries. */
-export function findRolledBack(revisions: readonly Revision[]): Revision[] {
+export function findRolledBack<One extends Revision>(revisions: readonly One[]): One[] {
   return revisions.filter((revision) => {
-    const { line, hours } = revision;
+    const { line, hours, firstHour } = revision;
     const next = revisions.filter((one) => one.line === line && one.hours.includes(lastOf(revision) + 1));
     const tries = hours.filter((hour, i) => hours[i - 1] !== hour - 1).length;
-    return tries <= mostTries && next.length > 0 && next.every((one) => firstOf(one) < firstOf(revision));
+    return tries <= mostTries && next.length > 0 && next.every((one) => one.firstHour < firstHour);
   });
 }
 
@@ -38,4 +45,57 @@ export interface RevisionNotes {
   readonly peakRevisions: readonly string[];
   /** Their usage doesn't count. */
   readonly rolledBack: readonly string[];
+}
+
+export interface Releases {
+  /** The templates of revisions that were rolled back. */
+  readonly undone: ReadonlySet<Template>;
+  /** @param peakAt the place of the peak among the hours of the window. */
+  notesFor(peakAt: number): RevisionNotes | undefined;
+}
+
+const noReleases: Releases = { undone: new Set(), notesFor: () => undefined };
+
+/** The revision of a StatefulSet or DaemonSet is only in a pod label, which is not exported by default. */
+function revisionsOf({ spec: { creator, containers } }: Template): Pick<Revision, 'name' | 'line'>[] {
+  if (['ReplicaSet', 'ReplicationController'].includes(creator.kind))
+    return [{ name: creator.name, line: '' }];
+  if (!['StatefulSet', 'DaemonSet'].includes(creator.kind)) return [];
+  return containers.flatMap(({ name, kind, image }) =>
+    kind === 'container' && image ? { name: image, line: name } : [],
+  );
+}
+
+interface TemplatesRevision extends Revision {
+  readonly templates: readonly Template[];
+}
+
+export function releasesOf({ all, current }: WorkloadTemplates, window: HourRange): Releases {
+  if (all.length < 2) return noReleases;
+  const ran = new Map(all.map((one) => [one, listHours(one.podPeaks, window).map((bytes) => bytes >= 0)]));
+  // Only hours with data are counted, so that a gap neither ends a revision nor makes it return.
+  const places = Array.from({ length: window.last - window.first + 1 }, (_, i) => i).filter((i) =>
+    all.some((one) => ran.get(one)?.[i]),
+  );
+  const named = new Map<string, Pick<Revision, 'name' | 'line'> & { readonly templates: Template[] }>();
+  for (const template of all) {
+    for (const one of revisionsOf(template))
+      valueAt(named, joinKey(one.line, one.name), () => ({ ...one, templates: [] })).templates.push(template);
+  }
+  const revisions = [...named.values()].map((one): TemplatesRevision => {
+    const hours = places.flatMap((place, i) => (one.templates.some((own) => ran.get(own)?.[place]) ? i : []));
+    const runsNow = one.templates.some((own) => current.includes(own));
+    const firstHour = Math.min(...one.templates.map((own) => own.firstHour));
+    return { ...one, hours: runsNow ? [...hours, places.length] : hours, firstHour };
+  });
+  const undone = findRolledBack(revisions);
+  return {
+    undone: new Set(undone.flatMap(({ templates }) => templates)),
+    notesFor(peakAt) {
+      const others = revisions.filter((one) => !undone.includes(one));
+      const peakRevisions = earlierRevisionsAt(others, places.indexOf(peakAt), places.length);
+      const rolledBack = undone.map(({ name }) => name);
+      return peakRevisions.length + rolledBack.length === 0 ? undefined : { peakRevisions, rolledBack };
+    },
+  };
 }

@@ -15,6 +15,8 @@ import type { PrometheusSource, SourceContext } from './source.ts';
 export interface SourceBackend extends Backend {
   /** Only for a Service of the running cluster. */
   readonly clusterAccess?: ClusterAccess;
+  /** Shows how much of the history has been read. */
+  readonly onProgress?: (done: number, total: number) => void;
 }
 
 /** A command may open its source several times, and must get the same Service each time. */
@@ -36,8 +38,9 @@ export function withPrometheus<T>(
   const scope = queryScope(config);
   return context.withProgress((show) => {
     if (service === undefined) {
-      const client = createPrometheusClient(config, { observer: progressOf(config.prometheusUrl, show) });
-      return ask({ client, scope }).finally(client.close);
+      const { observer, onProgress } = progressOf(config.prometheusUrl, show);
+      const client = createPrometheusClient(config, { observer });
+      return ask({ client, scope, onProgress }).finally(client.close);
     }
     // kubectl may ask for a login after this text.
     show('looking for a Prometheus in the cluster: ');
@@ -55,7 +58,7 @@ export function withPrometheus<T>(
         !config.kubeletMemoryThreshold.isAssumed,
         source.isFallback,
       );
-      const observer = progressOf(addressText(candidate), show);
+      const { observer, onProgress } = progressOf(addressText(candidate), show);
       const client = createProxyClient(candidate, config, { socketPath, observer });
       const classesOfPods = async (): Promise<ClassValues> => {
         const values = podClasses.get(config) ?? (await readClassesOfPods(api));
@@ -63,14 +66,24 @@ export function withPrometheus<T>(
         return values;
       };
       const clusterAccess = { api, thresholds, classesOfPods };
-      return ask({ client, scope: narrow(scope, matchers), clusterAccess }).finally(client.close);
+      return ask({ client, scope: narrow(scope, matchers), clusterAccess, onProgress }).finally(client.close);
     });
   });
 }
 
-function progressOf(name: string, show: (text: string) => void): QueryObserver {
+interface Progress extends Required<Pick<SourceBackend, 'onProgress'>> {
+  readonly observer: QueryObserver;
+}
+
+function progressOf(name: string, show: (text: string) => void): Progress {
   let answers = -1;
-  const queryDone = (): void => show(`querying ${name}: ${++answers} answers`);
+  let history: string | undefined;
+  const queryDone = (): void => show(`querying ${name}: ${history ?? `${++answers} answers`}`);
   queryDone();
-  return { queryDone };
+  return {
+    observer: { queryDone },
+    onProgress(done, total) {
+      history = done < total ? `history, step ${done + 1} of ${total}` : undefined;
+    },
+  };
 }

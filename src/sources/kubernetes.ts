@@ -1,6 +1,5 @@
 import { count, enumerate, sentences } from '../advice/wording.ts';
 import { buildKubernetesCluster, type KubernetesCluster } from '../cluster/kubernetes-cluster.ts';
-import type { WorkloadKey } from '../cluster/pod.ts';
 import { ownerText, workloadText } from '../cluster/workload.ts';
 import { workloadLabelsOf } from '../config/workload-labels.ts';
 import { groupBy } from '../foundation/maps.ts';
@@ -15,8 +14,7 @@ import { type LiveScope, readLiveCluster } from '../kubernetes/live-cluster.ts';
 import { joinPolicies } from '../kubernetes/namespace-policies.ts';
 import { withEligibleRoom } from '../placement/eligible-room.ts';
 import { buildSnapshot, snapshotSettings } from '../ranking/build-snapshot.ts';
-import { noSizingKnowledge } from '../sizing/sizing-knowledge.ts';
-import { noWindow } from '../window/peak-window.ts';
+import { type History, noHistory } from '../sizing/history.ts';
 import { type LoadOutcome, type SourceContext, SourceError, type SourceOfNow } from './source.ts';
 
 /** The objects of a running cluster, with the thresholds of its kubelets. */
@@ -101,9 +99,12 @@ export function joinObjects(
   const notes = kind === 'live' ? failures : [...failures, ...joinNotes(kubernetes)];
   const objectsOfPods = [...kubernetes.resources.values()].flat();
   const limits = new Map(objectsOfPods.map(({ pod, object }) => [ownerText(pod), memoryLimit(object.spec)]));
-  const sizing = { ...noSizingKnowledge, limitBytes: (one: WorkloadKey) => limits.get(workloadText(one)) };
+  const history: History = {
+    ...noHistory,
+    ofWorkload: (one) => ({ facts: { limitBytes: limits.get(workloadText(one)) } }),
+  };
   const ranked = buildSnapshot(
-    { cluster: kubernetes.cluster, window: noWindow, sizing, inputs: [], kubelets },
+    { cluster: kubernetes.cluster, history, inputs: [], kubelets },
     { ...snapshotSettings(config), hasClusterLabel: false },
   );
   const snapshot = withEligibleRoom(ranked, {

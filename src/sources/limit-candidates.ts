@@ -1,9 +1,8 @@
 /** Finds containers that may be growing into their limit. That is costly for all containers, so a cheaper query names suspects. */
-import { askSamples, type Question } from '../inputs/ask-in-parts.ts';
+import { askByName, askSamples, fewNamesBytes, type Question } from '../inputs/ask-in-parts.ts';
 import { limitRatioQuery, mayReachLimitQuery, reachingLimitQuery } from '../inputs/limit-queries.ts';
 import { valuesOf } from '../inputs/owner-inputs.ts';
 import type { QueryScope } from '../inputs/scope.ts';
-import { askFewAtOnce } from '../inputs/spec-history.ts';
 import type { Sample } from '../prometheus/client.ts';
 import { paces, watchedRatio } from '../ranking/limit-growth.ts';
 
@@ -30,7 +29,7 @@ export function askCandidates<Row>(
     );
   // Only a single query can choose the fullest of more.
   if (suspects.length > mostGrowing) return askAbout();
-  return askFewAtOnce(valuesOf(suspects, scope.labels.ksm.pod), askAbout);
+  return askByName(valuesOf(suspects, scope.labels.ksm.pod), askAbout, fewNamesBytes);
 }
 
 /** More than a backend looks back for the current sample. */

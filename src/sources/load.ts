@@ -53,8 +53,8 @@ export async function loadSource(
         priorityClasses: new Map(),
       };
     case 'prometheus': {
-      const { snapshot, priorityClasses, window } = await readNeededNodes(source, context, needs);
-      return { ...withoutObjects, snapshot, priorityClasses, window };
+      const { snapshot, priorityClasses, history } = await readNeededNodes(source, context, needs);
+      return { ...withoutObjects, snapshot, priorityClasses, history };
     }
   }
 }
@@ -70,7 +70,7 @@ export function loadSnapshot(file: string, { withProgress }: SourceContext): Pro
 async function readNeededNodes(
   source: PrometheusSource,
   context: SourceContext,
-  { needsWindow = false, needsNodeDays = false, scope }: Needs,
+  { needsWindow = false, isAbout, needsNodeDays = false, scope }: Needs,
 ): Promise<PrometheusReading> {
   const { clock, presentMs } = context;
   const podSpecs = await readPodSpecs(source, context);
@@ -80,6 +80,7 @@ async function readNeededNodes(
         atMs: clock(),
         presentMs,
         needsWindow,
+        isAbout,
         needsNodeDays,
         node,
         podSpecs,

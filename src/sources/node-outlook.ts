@@ -7,7 +7,7 @@ import type { Snapshot } from '../ranking/snapshot.ts';
 import { readDiskGrowth } from './disk-growth.ts';
 import { readFastestPods } from './disk-pod-growth.ts';
 import { readNearLimits } from './near-limits.ts';
-import type { NodeDaysKeeper } from './node-days-keeper.ts';
+import type { NodeDaysCache } from './node-days-cache.ts';
 import { readGrowth } from './node-growth.ts';
 import type { NodesQuestion } from './node-usage.ts';
 
@@ -15,7 +15,7 @@ import type { NodesQuestion } from './node-usage.ts';
 export async function withOutlook(
   snapshot: Snapshot,
   backend: Pick<NodesQuestion, 'client' | 'scope' | 'findNode'>,
-  days: NodeDaysKeeper | undefined,
+  days: NodeDaysCache | undefined,
 ): Promise<Snapshot> {
   const question = { ...backend, nodes: snapshot.nodes, timeMs: snapshot.evaluatedAtMs };
   const problems: InputProblem[] = [...snapshot.problems];

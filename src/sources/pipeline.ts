@@ -1,5 +1,4 @@
 import type { Config } from '../config/options.ts';
-import type { Rota } from '../foundation/rota.ts';
 import type { Backend } from '../inputs/ask-in-parts.ts';
 import { type KubernetesApi, serviceAccountApi } from '../kubernetes/api.ts';
 import { withDirectKubelets } from '../kubernetes/direct-kubelets.ts';
@@ -10,12 +9,9 @@ import {
 } from '../kubernetes/kubelet-thresholds.ts';
 import { type ClassValues, createPriorityClassReader } from '../kubernetes/priority-classes.ts';
 import type { PrometheusClient } from '../prometheus/client.ts';
-import { forHistory } from '../prometheus/history-client.ts';
 import { snapshotSettings } from '../ranking/build-snapshot.ts';
-import { createPodsWindow } from '../window/hourly-window.ts';
-import { noWindowKeeper, type PeakWindowKeeper } from '../window/peak-window.ts';
+import { createLedgerReader } from './ledger/reader.ts';
 import type { RefreshParts } from './refresh.ts';
-import { createSizingKeeper } from './sizing-keeper.ts';
 
 /** Turns the settings into the parts of a refresh, for the service and the command line alike. */
 export interface Pipeline {
@@ -32,25 +28,10 @@ export interface ClusterAccess {
   readonly classesOfPods: () => Promise<ClassValues>;
 }
 
-export interface PipelineParts {
-  /** Where peaks are kept; undefined = neither peaks nor recommended requests are needed. */
-  readonly window?: PeakWindowKeeper | undefined;
-  readonly access?: ClusterAccess | undefined;
-  readonly rota?: Rota;
-}
-
-export function createPipeline(
-  config: Config,
-  backend: Backend,
-  { window, access, rota }: PipelineParts = {},
-): Pipeline {
+export function createPipeline(config: Config, backend: Backend, access?: ClusterAccess): Pipeline {
   const { windowMs } = config;
   const { scope } = backend;
   const settings = snapshotSettings(config);
-  const history =
-    window === undefined
-      ? { window: noWindowKeeper }
-      : { window, sizing: createSizingKeeper({ client: forHistory(backend.client), scope, windowMs }, rota) };
   // Commands use the service account too: `helm test` ranks pods with the settings of the service.
   const api = serviceAccountApi(process.env);
   const readPriorityClasses = createPriorityClassReader(
@@ -78,7 +59,7 @@ export function createPipeline(
     async nextParts() {
       const { values, failure } = await readPriorityClasses();
       lastClasses = { priorityClasses: values, priorityClassFailure: failure };
-      return { ...backend, settings, ...history, ...lastClasses, kubeletThresholds };
+      return { ...backend, settings, ...lastClasses, kubeletThresholds };
     },
     pastParts(client) {
       const known = lastThresholds;
@@ -88,7 +69,7 @@ export function createPipeline(
         settings,
         ...lastClasses,
         kubeletThresholds: known && { read: () => Promise.resolve(known) },
-        window: createPodsWindow({ client, scope, windowMs }),
+        ledger: createLedgerReader({ client, scope, windowMs, subject: 'running' }),
       };
     },
   };

@@ -1,25 +1,24 @@
+import type { Pod } from '../cluster/pod.ts';
 import { readClusterFiles } from '../kubernetes/cluster-objects.ts';
 import { describeProblem } from '../kubernetes/documents.ts';
 import type { PodSpecs } from '../kubernetes/pod-specs.ts';
 import type { Snapshot } from '../ranking/snapshot.ts';
-import { noSizingKnowledge, type SizingKnowledge } from '../sizing/sizing-knowledge.ts';
-import { createHourlyWindow, createPodsWindow } from '../window/hourly-window.ts';
-import { noWindow, type PeakWindow, type PeakWindowKeeper } from '../window/peak-window.ts';
+import { type History, noHistory } from '../sizing/history.ts';
 import type { SourceBackend } from './backend.ts';
-import { createNodeDaysKeeper } from './node-days-keeper.ts';
+import { createLedgerReader } from './ledger/reader.ts';
+import { createNodeDaysCache } from './node-days-cache.ts';
 import { pastSnapshot } from './past.ts';
 import { createPipeline } from './pipeline.ts';
 import { type RefreshParts, refreshOnce } from './refresh.ts';
 import { type PrometheusSource, SourceError } from './source.ts';
-
-/** A command refreshes once, so it reads the whole window, however long that takes. */
-const wholeBackfill = { first: Number.POSITIVE_INFINITY, later: 0 };
 
 export interface PrometheusQuestion {
   readonly atMs: number;
   /** The current time, if `atMs` is in the past. */
   readonly presentMs?: number | undefined;
   readonly needsWindow: boolean;
+  /** The history is read only for the workloads of these pods, and for their nodes. */
+  readonly isAbout?: ((pod: Pod) => boolean) | undefined;
   readonly needsNodeDays?: boolean;
   readonly podSpecs?: PodSpecs | undefined;
   /** Only this node; undefined = all. */
@@ -29,8 +28,7 @@ export interface PrometheusQuestion {
 /** A snapshot, and what it was ranked with. */
 export interface PrometheusReading {
   readonly snapshot: Snapshot;
-  readonly window: PeakWindow;
-  readonly sizing: SizingKnowledge;
+  readonly history: History;
   readonly priorityClasses: ReadonlyMap<string, number>;
 }
 
@@ -38,36 +36,31 @@ export interface PrometheusReading {
 export async function readPrometheus(
   source: PrometheusSource,
   backend: SourceBackend,
-  { atMs, presentMs, needsWindow, needsNodeDays, node, podSpecs }: PrometheusQuestion,
+  { atMs, presentMs, needsWindow, isAbout, needsNodeDays, node, podSpecs }: PrometheusQuestion,
 ): Promise<PrometheusReading> {
-  const options = { ...backend, windowMs: source.config.windowMs };
-  const hours =
-    node === undefined
-      ? createHourlyWindow({ ...options, historyMs: wholeBackfill })
-      : createPodsWindow(options);
-  let history = { window: noWindow, sizing: noSizingKnowledge };
+  const { windowMs } = source.config;
+  const subject = node === undefined ? (isAbout ?? 'all') : 'running';
+  let history = noHistory;
   const parts: RefreshParts = {
-    ...(await refreshParts(source, backend, needsWindow ? hours : undefined)),
+    ...(await refreshParts(source, backend)),
+    ledger: needsWindow ? createLedgerReader({ ...backend, windowMs, subject }) : undefined,
     node,
     podSpecs,
-    nodeDays: needsNodeDays ? createNodeDaysKeeper(options.windowMs) : undefined,
-    onHistory(window, sizing = noSizingKnowledge) {
-      history = { window, sizing };
+    nodeDays: needsNodeDays ? createNodeDaysCache(windowMs) : undefined,
+    // Nothing advances this ledger again, so its history stays valid.
+    onHistory(read) {
+      history = read;
     },
   };
   const snapshot =
     presentMs === undefined ? await refreshOnce(parts, atMs) : await pastSnapshot(parts, atMs, presentMs);
-  return { snapshot, ...history, priorityClasses: parts.priorityClasses };
+  return { snapshot, history, priorityClasses: parts.priorityClasses };
 }
 
-/** @param window undefined = a refresh without peaks. @throws SourceError */
-export async function refreshParts(
-  source: PrometheusSource,
-  backend: SourceBackend,
-  window?: PeakWindowKeeper,
-): Promise<RefreshParts> {
+/** Without a ledger. @throws SourceError */
+export async function refreshParts(source: PrometheusSource, backend: SourceBackend): Promise<RefreshParts> {
   const config = { ...source.config, priorityClasses: new Map(await priorityClassesOf(source)) };
-  return createPipeline(config, backend, { window, access: backend.clusterAccess }).nextParts();
+  return createPipeline(config, backend, backend.clusterAccess).nextParts();
 }
 
 /** Values by class name, from files and settings. @throws SourceError */

@@ -21,14 +21,13 @@ import type { PodSpecs } from '../kubernetes/pod-specs.ts';
 import { PrometheusError } from '../prometheus/failures.ts';
 import { inputStates, rankCluster, type SnapshotSettings } from '../ranking/build-snapshot.ts';
 import type { InputState, Snapshot } from '../ranking/snapshot.ts';
-import type { SizingKnowledge } from '../sizing/sizing-knowledge.ts';
-import type { PeakWindow, PeakWindowKeeper } from '../window/peak-window.ts';
-import type { NodeDaysKeeper } from './node-days-keeper.ts';
+import { type History, noHistory } from '../sizing/history.ts';
+import type { LedgerReader } from './ledger/reader.ts';
+import type { NodeDaysCache } from './node-days-cache.ts';
 import { withOutlook } from './node-outlook.ts';
-import type { SizingKeeper } from './sizing-keeper.ts';
 
 /** Stages of a refresh, in order. */
-export const refreshStages = ['collect', 'join', 'window', 'size', 'rank', 'render'] as const;
+export const refreshStages = ['collect', 'join', 'window', 'rank', 'render'] as const;
 export type RefreshStage = (typeof refreshStages)[number];
 
 /** Measures how long each stage of a refresh takes. */
@@ -65,7 +64,8 @@ export interface RefreshParts extends Backend {
   readonly knownPods?: ReturnType<typeof createKnownPods>;
   /** Only this node; undefined = all. */
   readonly node?: string | undefined;
-  readonly window: PeakWindowKeeper;
+  /** Omitted if neither peaks nor recommended requests are needed. */
+  readonly ledger?: Pick<LedgerReader, 'advance' | 'read'> | undefined;
   readonly priorityClasses: ReadonlyMap<string, number>;
   /** Why the PriorityClasses of the cluster could not be read; undefined if there was no failure. */
   readonly priorityClassFailure?: string | undefined;
@@ -73,25 +73,21 @@ export interface RefreshParts extends Backend {
   readonly podSpecs?: PodSpecs | undefined;
   /** Reads thresholds from the kubelets; undefined = the settings are used. */
   readonly kubeletThresholds?: KubeletThresholdReader | undefined;
-  /** What recommended requests depend on in addition to peaks; undefined if not needed. */
-  readonly sizing?: SizingKeeper;
-  /** How long a refresh may read earlier revisions; omitted = until all are read. */
-  readonly revisionsMs?: number;
   /** Undefined if the last days of nodes are not needed. */
-  readonly nodeDays?: NodeDaysKeeper | undefined;
+  readonly nodeDays?: NodeDaysCache | undefined;
   readonly settings: SnapshotSettings;
   /** Records how long each stage takes. */
   readonly stages?: StageTimes;
-  /** Receives the history behind the snapshot, which holds only a summary of it. */
-  onHistory?(window: PeakWindow, sizing: SizingKnowledge | undefined): void;
+  /** Receives the history behind the snapshot, which holds only a summary of it. It is valid only during the call. */
+  onHistory?(history: History, snapshot: Snapshot): void;
 }
 
 /**
- * One refresh: collect at one evaluation time, join, update the window, rank.
+ * One refresh: collect at one evaluation time, join, advance the ledger, rank.
  * @throws PrometheusError naming the query that failed, or UnusableInputsError. The caller then keeps its last snapshot.
  */
 export async function refreshOnce(parts: RefreshParts, evaluatedAtMs: number): Promise<Snapshot> {
-  const { window, settings, stages = createStageTimes() } = parts;
+  const { ledger, settings, stages = createStageTimes() } = parts;
   const { cluster, inputs, usageMetric, findNode, scope } = await collectAndJoin(
     { ...parts, stages },
     evaluatedAtMs,
@@ -99,21 +95,13 @@ export async function refreshOnce(parts: RefreshParts, evaluatedAtMs: number): P
   const names = cluster.nodes.map(({ name }) => name);
   const kubelets = await parts.kubeletThresholds?.read(names, evaluatedAtMs);
   const pods = cluster.nodes.flatMap((node) => node.pods);
-  const view = await stages.measure('window', () => window.update({ evaluatedAtMs, pods, usageMetric }));
-  const sizing = await stages.measure('size', () =>
-    parts.sizing?.update({
-      evaluatedAtMs,
-      pods,
-      usageMetric,
-      window: view,
-      isPartial: window.isPartial,
-      historyMs: parts.revisionsMs,
-    }),
-  );
-  parts.onHistory?.(view, sizing);
-  const snapshot = await stages.measure('rank', () =>
-    finishInTurns(rankCluster({ cluster, window: view, sizing, inputs, kubelets }, settings)),
-  );
+  await stages.measure('window', () => ledger?.advance({ evaluatedAtMs, pods, usageMetric }));
+  async function rank(history: History): Promise<Snapshot> {
+    const ranked = await finishInTurns(rankCluster({ cluster, history, inputs, kubelets }, settings));
+    parts.onHistory?.(history, ranked);
+    return ranked;
+  }
+  const snapshot = await stages.measure('rank', () => ledger?.read(evaluatedAtMs, rank) ?? rank(noHistory));
   const { client, nodeDays } = parts;
   return stages.measure('rank', () => withOutlook(snapshot, { client, scope, findNode }, nodeDays));
 }

@@ -1,25 +1,28 @@
+import { setTimeout as delay } from 'node:timers/promises';
 import { createKnownPods } from '../cluster/pod-series.ts';
 import type { Config } from '../config/options.ts';
+import { describeError } from '../foundation/errors.ts';
 import type { Logger } from '../foundation/logger.ts';
-import { createRota } from '../foundation/rota.ts';
 import type { Backend } from '../inputs/ask-in-parts.ts';
 import { withEvidence } from '../inputs/evidence.ts';
 import { createInputCollector } from '../inputs/refresh-inputs.ts';
 import { serviceAccountConnection } from '../kubernetes/api.ts';
 import { createPodSpecWatch } from '../kubernetes/pod-spec-watch.ts';
+import type { PrometheusClient } from '../prometheus/client.ts';
 import type { Snapshot } from '../ranking/snapshot.ts';
-import { noSizingKnowledge } from '../sizing/sizing-knowledge.ts';
-import { createHourlyWindow } from '../window/hourly-window.ts';
-import { type SavedWindowKeeper, withWindowFile } from '../window/saved-window.ts';
-import { createCpuKeeper } from './cpu-keeper.ts';
-import { createNodeDaysKeeper } from './node-days-keeper.ts';
+import { createCpuCache } from './cpu-cache.ts';
+import { createLedgerReader, type LedgerReader } from './ledger/reader.ts';
+import { ledgerFileOf } from './ledger/saved-ledger.ts';
+import { createNodeDaysCache } from './node-days-cache.ts';
 import { createPipeline, type Pipeline } from './pipeline.ts';
 import { type RefreshParts, refreshOnce, type StageTimes } from './refresh.ts';
-import { mostReviewedPods, type SnapshotHistory } from './review.ts';
+import { copyHistory, mostReviewedPods, type SnapshotHistory } from './review.ts';
 
 /** Follows a Prometheus: each refresh builds on what the earlier ones read. */
 export interface Refresher extends Pick<Pipeline, 'pastParts'> {
-  readonly window: SavedWindowKeeper;
+  readonly ledger: Pick<LedgerReader, 'podHours' | 'save'>;
+  /** Undefined if the last refresh came after the first reading of the history. Otherwise resolves at the end of that. */
+  firstReading(): Promise<void> | undefined;
   /** Don't call it concurrently. @throws PrometheusError, UnusableInputsError */
   refresh(evaluatedAtMs: number, stages: StageTimes): Promise<Snapshot>;
   /** Undefined if the snapshot has too many pods to be reviewed. */
@@ -32,45 +35,77 @@ const followMs = 5 * 60_000;
 /** How long one refresh may read past days of nodes. */
 const nodeDaysMs = 2_000;
 
-/** How long one refresh may read the hours of workloads with earlier containers or requests. */
-const revisionsMs = 5_000;
-
 /** A page of pods is much larger than the other answers of the Kubernetes API. */
 const podPageMs = 30_000;
 
-export function createRefresher(config: Config, backend: Backend, logger: Logger): Refresher {
+/** How the history is read next to the refreshes. */
+export interface HistoryPace {
+  /** With connections of its own, so that no refresh waits for a free one. */
+  readonly client: PrometheusClient;
+  /** How long a refresh waits for the history before it ranks without the rest. */
+  readonly patienceMs: number;
+}
+
+/** @param pace omitted = each refresh waits until the history is read. */
+export function createRefresher(
+  config: Config,
+  backend: Backend,
+  logger: Logger,
+  pace?: HistoryPace,
+): Refresher {
   const { windowMs, refreshIntervalMs } = config;
-  const historyMs = { first: 0, later: refreshIntervalMs };
-  const hours = createHourlyWindow({ ...backend, windowMs, historyMs, followMs, logger });
-  const window = withWindowFile(hours, config, logger);
-  const rota = createRota();
-  const { nextParts, pastParts } = createPipeline(config, backend, { window, rota });
+  const ledger = createLedgerReader({
+    client: pace?.client ?? backend.client,
+    scope: backend.scope,
+    windowMs,
+    followMs,
+    // A refresh that doesn't wait has the kills of the one before, which may have taken longer than the interval.
+    slackMs: pace === undefined ? 0 : Math.max(followMs, 2 * refreshIntervalMs),
+    file: ledgerFileOf(config, logger),
+    logger,
+  });
+  let firstReading: Promise<void> | undefined;
+  let hasRead = false;
+  let wasRankedEarly = false;
+  const advance: LedgerReader['advance'] = async (refresh) => {
+    if (pace === undefined) return ledger.advance(refresh);
+    const reading = ledger
+      .advance(refresh)
+      .catch((error: unknown) => logger.error({ error: describeError(error) }, 'reading the history failed'))
+      .then(() => {
+        hasRead = true;
+      });
+    firstReading ??= reading;
+    await Promise.race([reading, delay(pace.patienceMs, undefined, { ref: false })]);
+    wasRankedEarly = !hasRead;
+  };
+  const { nextParts, pastParts } = createPipeline(config, backend);
   const readPodSpecs = config.kubernetesPodSpecs
     ? createPodSpecWatch(serviceAccountConnection(process.env, { timeoutMs: podPageMs }))
     : undefined;
-  const withCpu = createCpuKeeper(backend, rota);
+  const withCpu = createCpuCache(backend);
   const kept = {
-    collect: withEvidence(createInputCollector(rota)),
+    collect: withEvidence(createInputCollector()),
     knownPods: createKnownPods(),
-    revisionsMs,
-    nodeDays: createNodeDaysKeeper(windowMs, nodeDaysMs),
+    ledger: { advance, read: ledger.read },
+    nodeDays: createNodeDaysCache(windowMs, nodeDaysMs),
   };
   const histories = new WeakMap<Snapshot, SnapshotHistory>();
   return {
     historyOf: (snapshot) => histories.get(snapshot),
-    window,
+    ledger,
+    firstReading: () => (wasRankedEarly ? firstReading : undefined),
     pastParts,
     async refresh(evaluatedAtMs, stages) {
-      if (hours.isHourDue(evaluatedAtMs)) rota.reserve(evaluatedAtMs);
       const podSpecs = await readPodSpecs?.();
       let history: SnapshotHistory | undefined;
-      const onHistory: RefreshParts['onHistory'] = (view, sizing = noSizingKnowledge) => {
-        history = { window: view, sizing, podSpecs };
+      const onHistory: RefreshParts['onHistory'] = (read, ranked) => {
+        const pods = ranked.nodes.reduce((sum, node) => sum + node.pods.length, 0);
+        if (pods <= mostReviewedPods) history = { ...copyHistory(read, ranked), podSpecs };
       };
       const parts = { ...(await nextParts()), ...kept, podSpecs, stages, onHistory };
       const snapshot = await withCpu(await refreshOnce(parts, evaluatedAtMs));
-      const pods = snapshot.nodes.reduce((sum, node) => sum + node.pods.length, 0);
-      if (history !== undefined && pods <= mostReviewedPods) histories.set(snapshot, history);
+      if (history !== undefined) histories.set(snapshot, history);
       return snapshot;
     },
   };

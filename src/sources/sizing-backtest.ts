@@ -7,6 +7,7 @@ import { formatMoment } from '../foundation/time.ts';
 import { hourMs } from '../inputs/hours.ts';
 import { series } from '../inputs/scope.ts';
 import { isCanceled, PrometheusError } from '../prometheus/failures.ts';
+import { groupPods } from '../ranking/workload-pods.ts';
 import { type LaterUsage, type SizingTrial, trySizing } from '../review/sizing-trial.ts';
 import type { SourceBackend } from './backend.ts';
 import { type PrometheusReading, readPrometheus } from './prometheus.ts';
@@ -115,21 +116,28 @@ function ignoreNoPods(error: unknown): undefined {
   throw error;
 }
 
-function gapsOf({ window, sizing }: PrometheusReading): string[] {
-  return [...window.problems, ...sizing.problems].map(({ message }) => message);
+function gapsOf({ history }: PrometheusReading): string[] {
+  return history.problems.map(({ message }) => message);
 }
 
 function laterUsageLookup(reading: PrometheusReading): (workload: WorkloadKey) => LaterUsage {
-  const { snapshot, window, sizing } = reading;
+  const { snapshot, history } = reading;
   const isRead = gapsOf(reading).length === 0;
   const partlyMeasured = new Set(
     snapshot.workloads
       .filter(({ replicas, seenReplicas }) => seenReplicas < replicas)
       .map(({ workload }) => workloadText(workload)),
   );
-  return (workload) => ({
-    hours: window.workloadHours(workload) ?? [],
-    isComplete:
-      isRead && !partlyMeasured.has(workloadText(workload)) && (sizing.oomKills(workload) ?? 0) === 0,
-  });
+  const running = groupPods(snapshot.nodes);
+  return (workload) => {
+    const key = workloadText(workload);
+    const { facts, measuredHours = [] } = history.ofWorkload(
+      workload,
+      running.get(key)?.map(({ pod }) => pod) ?? [],
+    );
+    return {
+      hours: measuredHours,
+      isComplete: isRead && !partlyMeasured.has(key) && (facts.oomKills ?? 0) === 0,
+    };
+  };
 }

@@ -1,4 +1,5 @@
 import type { KubernetesCluster } from '../cluster/kubernetes-cluster.ts';
+import type { Pod } from '../cluster/pod.ts';
 import type { Config } from '../config/options.ts';
 import type { NamedService } from '../config/service-choice.ts';
 import { EvictrankError } from '../foundation/errors.ts';
@@ -8,7 +9,7 @@ import type { DocumentNames } from '../kubernetes/cluster-objects.ts';
 import type { LiveScope } from '../kubernetes/live-cluster.ts';
 import type { NamespaceObjects } from '../kubernetes/namespace-policies.ts';
 import type { Snapshot } from '../ranking/snapshot.ts';
-import type { PeakWindow } from '../window/peak-window.ts';
+import type { History } from '../sizing/history.ts';
 
 export interface PrometheusSource {
   readonly kind: 'prometheus';
@@ -72,6 +73,8 @@ export interface SourceContext {
 export interface Needs {
   /** Whether to read peaks, which takes longer. */
   readonly needsWindow?: boolean;
+  /** Peaks are read only for the workloads of these pods, and for their nodes. */
+  readonly isAbout?: ((pod: Pod) => boolean) | undefined;
   /** Whether to read how close each node came to its threshold on the days of the window. */
   readonly needsNodeDays?: boolean;
   readonly scope?: LiveScope;
@@ -88,7 +91,7 @@ export interface Loaded {
   /** The last OOM kill of each container, according to these objects. */
   readonly kills?: readonly PodEnd[];
   /** Only from a Prometheus. */
-  readonly window?: PeakWindow;
+  readonly history?: History;
   /** Only from files. Those of a running cluster are read when they are needed. */
   readonly namespaceObjects?: NamespaceObjects;
   /** Known values by name, also of classes that no pod uses. */

@@ -25,9 +25,9 @@ function rebuild(snapshot: Snapshot, changed: RankedPod, facts: Partial<Pod>): R
         problems: [],
         initNeedBytes: new Map(),
       },
-      window: {
+      history: {
         ...windowOf(),
-        podPeak(pod) {
+        ofPod(pod) {
           const peak = peaks.get(pod.name + pod.namespace);
           return peak === undefined
             ? undefined

@@ -14,7 +14,7 @@ const order = [
   'kubernetes',
   'inputs',
   'cluster',
-  'window',
+  'ledger',
   'sizing',
   'ranking',
   'advice',
@@ -52,6 +52,7 @@ const onlyUsers: Readonly<Record<string, string>> = {
 const pureFolders = [
   'kubelet',
   'cluster',
+  'ledger',
   'sizing',
   'ranking',
   'advice',

@@ -67,7 +67,9 @@ describe('the stand-in for Prometheus in the benchmarks', () => {
   it('answers a range query in the same form', async () => {
     const query = podUsageSources[0].peakQuery(scope, '1h');
     const seconds = String(endMs / 1000);
-    const ours = comparable([...matrixBody(cluster, { startMs: endMs, endMs })].join(''));
+    const ours = comparable(
+      [...matrixBody(query, cluster, { startMs: endMs, endMs, stepMs: 3_600_000 })].join(''),
+    );
     expect(ours).toEqual(await ask('query_range', { query, start: seconds, end: seconds, step: '3600' }));
   });
 });

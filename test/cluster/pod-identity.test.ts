@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { isInLifetime, isSamePod } from '../../src/cluster/pod-identity.ts';
+import { isSamePod } from '../../src/cluster/pod-identity.ts';
 
 const db = { namespace: 'shop', name: 'db-0' };
 
@@ -13,10 +13,4 @@ it.each([
   [{ uid: 'a', cluster: 'eu' }, { uid: 'a', cluster: 'us' }, false],
 ])('%o and %o are the same pod: %s', (a, b, expected) => {
   expect(isSamePod({ ...db, ...a }, { ...db, ...b })).toBe(expected);
-});
-
-it('includes both ends of a lifetime, and takes an unknown end as open', () => {
-  const lifetime = { createdAtMs: 10, endedAtMs: 20 };
-  expect([9, 10, 20, 21].map((ms) => isInLifetime(ms, lifetime))).toEqual([false, true, true, false]);
-  expect(isInLifetime(5, {})).toBe(true);
 });

@@ -10,10 +10,9 @@ import { createPodChooser } from '../../src/service/metrics/pods-at-risk.ts';
 import { renderSnapshot } from '../../src/service/metrics/render.ts';
 import { createServiceMetrics } from '../../src/service/metrics/service-metrics.ts';
 import { readRecentEnds } from '../../src/sources/history/recent-ends.ts';
-import { createNodeDaysKeeper } from '../../src/sources/node-days-keeper.ts';
+import { createLedgerReader } from '../../src/sources/ledger/reader.ts';
+import { createNodeDaysCache } from '../../src/sources/node-days-cache.ts';
 import { refreshOnce } from '../../src/sources/refresh.ts';
-import { createSizingKeeper } from '../../src/sources/sizing-keeper.ts';
-import { createHourlyWindow } from '../../src/window/hourly-window.ts';
 
 interface ExportedHistory {
   readonly series: readonly WrittenSeries[];
@@ -42,15 +41,11 @@ export async function exportedHistory(
     },
   });
   const scope = queryScope(config);
-  // Enough to read the whole window at the first refresh.
-  const historyMs = { first: 120_000, later: 120_000 };
-  const window = createHourlyWindow({ client, scope, windowMs, historyMs });
   const parts = {
     client,
     scope,
-    window,
-    nodeDays: createNodeDaysKeeper(windowMs),
-    sizing: createSizingKeeper({ client, scope, windowMs }),
+    ledger: createLedgerReader({ client, scope, windowMs }),
+    nodeDays: createNodeDaysCache(windowMs),
     priorityClasses: new Map(Object.entries(priorityClasses)),
     settings: {
       threshold: config.kubeletMemoryThreshold,

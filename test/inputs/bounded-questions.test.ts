@@ -1,19 +1,18 @@
-import { afterAll, beforeAll, describe, expect, test } from 'vitest';
+import { afterAll, beforeAll, describe, expect, test, vi } from 'vitest';
 import { seriesOf } from '../../demo/cluster/cluster-series.ts';
 import type { PodSpec } from '../../demo/cluster/pod.ts';
 import { hourMs, mi, minuteMs } from '../../demo/cluster/units.ts';
 import { joinWorkloadFacts } from '../../src/cluster/workload-facts.ts';
 import { collectReviewInputs } from '../../src/inputs/collect.ts';
-import { askContainerHours } from '../../src/inputs/hours.ts';
-import { collectResting } from '../../src/inputs/owner-inputs.ts';
+import { askContainerPeaks } from '../../src/inputs/ledger-inputs.ts';
 import { clientFor } from '../prometheus/settings.ts';
 import { clusterOf } from '../support/cluster.ts';
 import { fixedMoment } from '../support/moment.ts';
 import { plainScope as scope } from '../support/plain-scope.ts';
 import { startPrometheusWith, type TestPrometheus } from '../support/prometheus.ts';
+import { runReview } from '../support/review.ts';
 
 const nowMs = fixedMoment();
-const windowMs = 24 * hourMs;
 
 const podsOf = (namespace: string, count: number): PodSpec[] =>
   Array.from({ length: count }, (_, i) => ({
@@ -55,8 +54,6 @@ const cluster = clusterOf({
     run('busy', 3, 500),
   ],
 });
-const isRunning = ({ labels }: { labels: Readonly<Record<string, string>> }) =>
-  ['busy', 'web'].includes(labels.owner_name ?? '');
 
 let free: TestPrometheus;
 /** The sample limit of a query: less than one sample per container. */
@@ -76,29 +73,25 @@ afterAll(async () => {
 
 async function containerHoursFrom({ url }: TestPrometheus) {
   const hours = new Map<string, number>();
-  let pieces = 0;
   const last = Math.floor(nowMs / hourMs);
-  const backend = { client: clientFor(url), scope };
-  for await (const { rows } of askContainerHours(backend, 24, { first: last - 5, last })) {
-    pieces++;
-    for (const { labels, timesMs, values } of rows) {
-      for (const [i, timeMs] of timesMs.entries()) {
-        hours.set(
-          [labels.namespace, labels.pod, labels.container, timeMs].join('/'),
-          values[i] ?? Number.NaN,
-        );
-      }
-    }
+  const client = clientFor(url);
+  const range = vi.spyOn(client, 'range');
+  const question = { client, scope, timeMs: nowMs, hours: { first: last - 5, last } };
+  for (const { labels, ...series } of await askContainerPeaks(question)) {
+    for (const [i, hour] of series.hours.entries())
+      hours.set(
+        [labels.namespace, labels.pod, labels.container, hour].join('/'),
+        series.values[i] ?? Number.NaN,
+      );
   }
-  return { hours, pieces };
+  return { hours, queries: range.mock.calls.length };
 }
 
 describe('if the backend limits samples', () => {
   test('container hours are queried by hour, then by part of the pods, without gaps', async () => {
     const [whole, parts] = [await containerHoursFrom(free), await containerHoursFrom(limited)];
-    expect(whole.pieces).toBe(1);
-    // One hour per query.
-    expect(parts.pieces).toBe(6);
+    expect(whole.queries).toBe(1);
+    expect(parts.queries).toBeGreaterThan(12);
     expect(whole.hours.size).toBeGreaterThanOrEqual(24 * 2 * 6);
     expect(parts.hours).toEqual(whole.hours);
   });
@@ -109,8 +102,6 @@ describe('if the backend limits samples', () => {
         client: clientFor(url),
         scope,
         timeMs: nowMs,
-        windowMs,
-        isRunning,
       });
       expect(joinWorkloadFacts(collected).gaps.filter((gap) => gap.includes('failed'))).toEqual([]);
       return Object.entries(collected.rows).map(([id, { samples }]) => [
@@ -122,25 +113,10 @@ describe('if the backend limits samples', () => {
   });
 });
 
-describe('CronJobs between runs', () => {
-  test('have the request of their last run, or 0, and are excluded while they run', async () => {
-    const collected = await collectReviewInputs({
-      client: clientFor(free.url),
-      scope,
-      timeMs: nowMs,
-      windowMs,
-      isRunning,
-    });
-    const found = joinWorkloadFacts(collected).restingWorkloads.map(({ workload, requestBytes }) => [
-      workload.name,
-      requestBytes,
-    ]);
-    expect(Object.fromEntries(found)).toEqual({ etl: mi(200), bare: 0 });
-  });
-
-  test('are queried only by the pods of the last run', async () => {
-    const client = clientFor(free.url);
-    const { pods } = await collectResting({ client, scope, timeMs: nowMs, windowMs, isRunning });
-    expect(pods.map(({ labels }) => labels.pod).filter((name) => name?.startsWith('etl'))).toHaveLength(1);
-  });
+test('CronJobs between runs have the request of their last run, or 0', async () => {
+  const { workloads } = await runReview({ ...cluster, priorityClasses: { high: 1000 } }, free.url);
+  const found = workloads
+    .filter(({ workloadKind }) => workloadKind === 'CronJob')
+    .map((one) => [one.workload, one.requestBytes]);
+  expect(Object.fromEntries(found)).toEqual({ etl: mi(200), bare: 0, busy: mi(500) });
 });

@@ -1,7 +1,6 @@
 import { expect, it } from 'vitest';
 import { collectEvictions } from '../../src/inputs/history/eviction-inputs.ts';
 import { collectNodeHour } from '../../src/inputs/node-hour.ts';
-import { collectOomKills } from '../../src/inputs/sizing-inputs.ts';
 import type { PrometheusClient } from '../../src/prometheus/client.ts';
 import { createPastReader } from '../../src/sources/past.ts';
 import type { RefreshParts } from '../../src/sources/refresh.ts';
@@ -67,25 +66,4 @@ it('counters of the kubelets get the node label of kube-state-metrics', async ()
   const question = { client, scope: { labels, matchers: undefined }, timeMs, sinceMs: timeMs - 3_600_000 };
   const { counters } = await collectEvictions(question);
   expect(counters.map((one) => one.labels.exported_node)).toEqual(['n1']);
-});
-
-it.each([
-  ['are unknown without the restarts of containers', 'restarts_total', undefined],
-  [
-    'count if every killed pod is gone, so that no reason is exported now',
-    'count(kube_pod_container_status_last',
-    1,
-  ],
-])('OOM kills %s', async (_what, missing, expected) => {
-  const instant = async ({ query }: { readonly query: string }) => ({
-    rows:
-      query.includes(missing) || query.includes('_init_')
-        ? []
-        : [{ labels: { namespace: 'shop', pod: 'api-1' }, value: 1 }],
-    notices: [],
-  });
-  const client = { instant } as unknown as PrometheusClient;
-  const question = { client, scope, timeMs, windowMs: 86_400_000, isLiving: () => true };
-  const { isKnown, restarted } = await collectOomKills(question);
-  expect(isKnown ? restarted.length : undefined).toBe(expected);
 });

@@ -1,8 +1,9 @@
 import { afterAll, beforeAll, expect, it, vi } from 'vitest';
 import type { CheckReport } from '../../src/check/report.ts';
 import { collectInputs } from '../../src/inputs/collect.ts';
+import { collectKillSteps } from '../../src/inputs/history/kill-series.ts';
 import { createInputCollector } from '../../src/inputs/refresh-inputs.ts';
-import { collectOomKills } from '../../src/inputs/sizing-inputs.ts';
+import { killsIn } from '../../src/ledger/kills.ts';
 import { startSession } from '../cli/session.ts';
 import { clientFor } from '../prometheus/settings.ts';
 import { readFullRecording } from '../real-cluster/full-recording.ts';
@@ -80,8 +81,8 @@ it('tells recreated pods apart by their start on OpenShift', async () => {
 });
 
 it('counts the OOM kills in the first minutes of a pod on OpenShift', async () => {
-  const question = { ...questionFor('openshift', endMs), windowMs: 3_600_000, isLiving: () => true };
-  expect((await collectOomKills(question)).restarted).toMatchObject([{ labels: { pod: 'new' }, value: 2 }]);
+  const question = { ...questionFor('openshift', endMs), sinceMs: endMs - 3_600_000 };
+  expect(killsIn(await collectKillSteps(question)).map(({ name }) => name)).toEqual(['new', 'new']);
 });
 
 it('adds no query to a steady refresh of other clusters', async () => {

@@ -10,8 +10,8 @@ import { compareText } from '../../src/foundation/text.ts';
 import { queryScope } from '../../src/inputs/scope.ts';
 import { createPrometheusClient } from '../../src/prometheus/http-client.ts';
 import { answerApi } from '../../src/service/api.ts';
+import { createLedgerReader } from '../../src/sources/ledger/reader.ts';
 import { createPastReader } from '../../src/sources/past.ts';
-import { createPodsWindow } from '../../src/window/hourly-window.ts';
 import { startSession } from '../cli/session.ts';
 import { fixedMoment } from '../support/moment.ts';
 import { startPrometheusWith, type TestPrometheus } from '../support/prometheus.ts';
@@ -158,7 +158,7 @@ describe('the evictions of the demo', () => {
     const { client, scope } = { client: backend, scope: queryScope(config) };
     const parts = {
       ...{ client, scope, priorityClasses: new Map(Object.entries(cluster.priorityClasses)) },
-      window: createPodsWindow({ client, scope, windowMs: dayMs }),
+      ledger: createLedgerReader({ client, scope, windowMs: dayMs, subject: 'running' }),
       settings: {
         threshold: config.kubeletMemoryThreshold,
         windowMs: dayMs,

@@ -4,7 +4,7 @@ import { parseQuantity } from '../../src/foundation/quantity.ts';
 import { availableMemory } from '../../src/kubelet/headroom.ts';
 import { buildSnapshot, type SnapshotSettings } from '../../src/ranking/build-snapshot.ts';
 import type { Snapshot } from '../../src/ranking/snapshot.ts';
-import type { PeakWindow } from '../../src/window/peak-window.ts';
+import { type History, noHistory } from '../../src/sizing/history.ts';
 
 export const settings: SnapshotSettings = {
   threshold: { quantity: parseQuantity('100') },
@@ -60,18 +60,17 @@ const hoursOf = (peakBytes: number | undefined) =>
   peakBytes === undefined ? undefined : Array<number>(168).fill(peakBytes);
 
 /** A window that knows the peaks given, by pod name. */
-export function windowOf(peaks: Readonly<Record<string, number>> = {}): PeakWindow {
+export function windowOf(peaks: Readonly<Record<string, number>> = {}): History {
   return {
+    ...noHistory,
     coverageRatio: 1,
-    problems: [],
-    podPeak(pod) {
+    ofPod(pod) {
       const peakBytes = peaks[pod.name];
       return peakBytes === undefined
         ? undefined
         : { peakBytes, timeOverRequestRatio: 0.25, observedHours: 168 };
     },
-    workloadHours: ({ name }) => hoursOf(peaks[name]),
-    hoursOfName: ({ name }) => hoursOf(peaks[name]),
+    ofWorkload: ({ name }) => ({ facts: {}, hours: hoursOf(peaks[name]) }),
   };
 }
 
@@ -87,7 +86,7 @@ export function snapshotOf(
         initNeedBytes: new Map(),
         problems: [],
       },
-      window: windowOf(options.peaks),
+      history: windowOf(options.peaks),
       inputs: [],
     },
     { ...settings, ...options.settings },

@@ -4,7 +4,7 @@ import { KubernetesApiError } from '../../src/kubernetes/api.ts';
 import type { KubeletThresholds } from '../../src/kubernetes/kubelet-thresholds.ts';
 import { buildSnapshot, snapshotSettings } from '../../src/ranking/build-snapshot.ts';
 import { renderSnapshot } from '../../src/service/metrics/render.ts';
-import { noWindow } from '../../src/window/peak-window.ts';
+import { noHistory } from '../../src/sizing/history.ts';
 import { join } from '../cluster/collected.ts';
 
 const settings = snapshotSettings(
@@ -13,7 +13,7 @@ const settings = snapshotSettings(
 
 function rank(rows: Parameters<typeof join>[0], kubelets?: KubeletThresholds) {
   const cluster = join({ node_working_set: [[{ node: 'n1' }, 900]], ...rows });
-  const snapshot = buildSnapshot({ cluster, window: noWindow, inputs: [], kubelets }, settings);
+  const snapshot = buildSnapshot({ cluster, history: noHistory, inputs: [], kubelets }, settings);
   return {
     kinds: snapshot.problems.map(({ kind }) => kind),
     text: [...renderSnapshot(snapshot, undefined)].join(''),

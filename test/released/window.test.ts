@@ -1,38 +1,66 @@
 import { readFileSync } from 'node:fs';
 import { afterAll, expect, it } from 'vitest';
 import { loadConfig } from '../../src/config/options.ts';
-import { windowOrigin } from '../../src/window/saved-window.ts';
-import { readWindowFile, writeWindowFile } from '../../src/window/window-file.ts';
+import type { HourRange } from '../../src/inputs/hours.ts';
+import { listHours } from '../../src/ledger/hour-rows.ts';
+import type { Ledger } from '../../src/ledger/ledger.ts';
+import { windowOrigin } from '../../src/sources/ledger/saved-ledger.ts';
+import { readWindowFile, writeWindowFile } from '../../src/sources/ledger/window-file.ts';
 import { startSession } from '../cli/session.ts';
 import { recorded } from './releases.ts';
 
 const session = startSession();
 afterAll(() => session.end());
 
-const body = (bytes: Buffer): Buffer => bytes.subarray(bytes.indexOf('{"pods"'), -4);
+/** The names and rows of a file of format 1, read without the program. */
+function contentOf(file: string) {
+  const bytes = readFileSync(file);
+  const namesAt = bytes.indexOf('{"pods"');
+  const { newestHour, hoursKept, covered } = JSON.parse(
+    bytes.subarray(bytes.indexOf('{'), namesAt).toString(),
+  );
+  const rowsAt = bytes.indexOf(']}', bytes.indexOf('"workloads"', namesAt)) + 2;
+  const { pods, workloads } = JSON.parse(bytes.subarray(namesAt, rowsAt).toString());
+  const rows = [...pods.map(([key]: [string]) => key), ...workloads].map((key, row) => [
+    key,
+    Array.from({ length: hoursKept }, (_, i) =>
+      bytes.readDoubleLE(rowsAt + (hoursKept * row + ((newestHour + 1 + i) % hoursKept)) * 8),
+    ),
+  ]);
+  return { rows, covered, hours: { first: newestHour - hoursKept + 1, last: newestHour } };
+}
 
-it('opens the window of 8a00240 whole, and writes the same names and rows', async () => {
-  const [file, copy] = [`${recorded}/8a00240/window.bin`, session.file('window', '')];
-  const flags = { 'prometheus.url': 'http://127.0.0.1:56349/f', 'window.duration': '3h' };
-  const origin = windowOrigin(loadConfig({ flags, environment: {} }));
-  const state = await readWindowFile(file, { origin, hoursKept: 4 });
-  if (state === undefined) throw new Error('not read');
-  expect(state.rows.pods.size).toBe(253);
-  expect([...state.readHours]).toEqual([499508, 499509, 499510]);
-  await writeWindowFile(copy, state, origin);
-  expect(body(readFileSync(copy)).equals(body(readFileSync(file)))).toBe(true);
-});
+function rowsOf({ pods, templates }: Ledger, hours: HourRange) {
+  return [
+    ...[...pods].map(([key, { peaks }]) => [key, listHours(peaks, hours)]),
+    ...[...templates.values()].map(({ spec: { namespace, creator }, podPeaks }) => [
+      ['', namespace, creator.kind, creator.name].join('\0'),
+      listHours(podPeaks, hours),
+    ]),
+  ];
+}
 
-it('opens the window of a9cf021 whole, and writes the same names and rows', async () => {
-  const [file, copy] = [`${recorded}/a9cf021/window.bin`, session.file('window', '')];
-  const flags = {
-    'prometheus.url': 'http://127.0.0.1:29190',
-    'prometheus.selector': 'c="soak"',
-    'window.duration': '1d',
-  };
-  const origin = windowOrigin(loadConfig({ flags, environment: {} }));
-  const state = await readWindowFile(file, { origin, hoursKept: 25 });
-  if (state === undefined) throw new Error('not read');
-  await writeWindowFile(copy, state, origin);
-  expect(body(readFileSync(copy)).equals(body(readFileSync(file)))).toBe(true);
+it.each([
+  ['d30709b', { 'prometheus.url': 'http://127.0.0.1:19090', 'window.duration': '3h' }],
+  ['8a00240', { 'prometheus.url': 'http://127.0.0.1:56349/f', 'window.duration': '3h' }],
+  [
+    'a9cf021',
+    {
+      'prometheus.url': 'http://127.0.0.1:29190',
+      'prometheus.selector': 'c="soak"',
+      'window.duration': '1d',
+    },
+  ],
+])('opens the window of %s whole, also after saving it again', async (release, flags) => {
+  const [file, copy] = [`${recorded}/${release}/window.bin`, session.file('window', '')];
+  const config = loadConfig({ flags, environment: {} });
+  const expected = { origin: windowOrigin(config), windowMs: config.windowMs };
+  const { rows, covered, hours } = contentOf(file);
+  const ledger = (await readWindowFile(file, expected)) as Ledger;
+  await writeWindowFile(copy, ledger, expected.origin);
+  expect(rows.length).toBeGreaterThan(1);
+  for (const one of [ledger, (await readWindowFile(copy, expected)) as Ledger]) {
+    expect([...one.summaryHours]).toEqual(covered);
+    expect(rowsOf(one, hours)).toEqual(rows);
+  }
 });

@@ -70,13 +70,14 @@ describe('the review of the demo cluster', () => {
     expect(idsOf(name)).toEqual([id]);
   });
 
-  test.each(['shop/gateway', 'data/postgres', 'batch/hourly-etl'])(
-    'notes only the short history of %s',
-    (name) => {
-      expect(named(name).observedHours).toBeLessThan(24);
-      expect(idsOf(name)).toEqual(['short_history']);
-    },
-  );
+  test('counts every run of a CronJob, also the one that ended in the running hour', () => {
+    expect([named('batch/hourly-etl').observedHours, idsOf('batch/hourly-etl')]).toEqual([24, []]);
+  });
+
+  test.each(['shop/gateway', 'data/postgres'])('notes only the short history of %s', (name) => {
+    expect(named(name).observedHours).toBeLessThan(24);
+    expect(idsOf(name)).toEqual(['short_history']);
+  });
 
   test('finds nothing in well-configured workloads', () => {
     const calm = [

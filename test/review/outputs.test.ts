@@ -248,7 +248,6 @@ test('the most urgent findings come first in every report', () => {
     { containers: [{ name: 'app' }], initContainers: [] },
     {
       waitingPods: [{ cluster: undefined, namespace: 'a', name: 'huge', requestBytes: mi(99_999) }],
-      oomKills: () => 1,
     },
   );
   expect(foundIn(review).map(([, { id }]) => id)).toEqual(['request_above_any_node', 'no_request']);

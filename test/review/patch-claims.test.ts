@@ -20,7 +20,12 @@ function patchesOf(kind: string, spec: PodSpec | undefined, { peaksMi = {}, free
   const hours = Object.entries<number>(peaksMi).map(
     ([name, peak]) => [name, Array(168).fill(mi(peak))] as const,
   );
-  const facts = { ...noFacts, gaps: [], specOf: () => spec, containerHours: () => new Map(hours) };
+  const facts = {
+    ...noFacts,
+    gaps: [],
+    specOf: () => spec,
+    historyOf: () => ({ facts: {}, containerHours: () => new Map(hours) }),
+  };
   return reviewPatches(reviewCapacity(snapshot, facts, settings));
 }
 

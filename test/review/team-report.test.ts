@@ -36,7 +36,7 @@ const snapshot = {
 const nightly = { cluster: undefined, namespace: 'payments', kind: 'CronJob', name: 'nightly' };
 const review = reviewCapacity(
   snapshot,
-  { ...noFacts, restingWorkloads: [{ workload: nightly, requestBytes: mi(64) }] },
+  { ...noFacts, restingWorkloads: [nightly], historyOf: () => ({ facts: {}, lastRequestBytes: mi(64) }) },
   settings,
 );
 const waiting = ['payments', 'shop'].map((namespace) => ({

@@ -27,7 +27,7 @@ function collected(samples: typeof answered): CollectedReview {
   });
   return {
     rows: Object.fromEntries(rows) as CollectedReview['rows'],
-    resting: { keys, creators: [], pods: [], requests: [], created: [] },
+    lasting: { keys, owners: [] },
   };
 }
 
@@ -48,20 +48,4 @@ test('if no container requests memory, none has a memory limit', () => {
   const facts = joinWorkloadFacts(collected({ ...answered, requests, limits: [] }));
   expect(facts.specOf(podOf({ name: 'api' }))?.containers.map(({ name }) => name)).toEqual(['app']);
   expect(facts.gaps).toEqual([]);
-});
-
-test('a workload without pods has the request of its last pod', () => {
-  const base = collected(answered);
-  const of = (uid: string, value: number) => ({
-    labels: { namespace: 'shop', pod: 'db-0', uid, created_by_name: 'db' },
-    value,
-  });
-  const resting = {
-    keys: base.rows.containers.keys,
-    creators: [{ labels: { namespace: 'shop', owner_kind: 'StatefulSet', owner_name: 'db' }, value: 1 }],
-    pods: [of('new', 1), of('old', 1)],
-    requests: [of('new', 300), of('old', 2000)],
-    created: [of('new', 20), of('old', 10)],
-  };
-  expect(joinWorkloadFacts({ ...base, resting }).restingWorkloads).toMatchObject([{ requestBytes: 300 }]);
 });

@@ -3,7 +3,6 @@ import { loadConfig } from '../../src/config/options.ts';
 import type { Snapshot } from '../../src/ranking/snapshot.ts';
 import { renderSnapshot } from '../../src/service/metrics/render.ts';
 import { refreshOnce } from '../../src/sources/refresh.ts';
-import { noWindowKeeper } from '../../src/window/peak-window.ts';
 import { startSession } from '../cli/session.ts';
 import { clientFor } from '../prometheus/settings.ts';
 import { plainScope } from '../support/plain-scope.ts';
@@ -34,7 +33,7 @@ async function snapshotOf(url: string): Promise<Snapshot> {
     requestMargin: 0.15,
     hasClusterLabel: false,
   };
-  const parts = { client: clientFor(url), scope: plainScope, window: noWindowKeeper, settings };
+  const parts = { client: clientFor(url), scope: plainScope, settings };
   return refreshOnce({ ...parts, priorityClasses: new Map() }, 1_700_000_000_000);
 }
 

@@ -15,7 +15,7 @@ it('frees the garbage of a large heap before a refresh', async () => {
 
 it('leaves a heap alone again if only garbage had made it large', async () => {
   const garbage = Array.from({ length: 400 }, () => new Array(2 ** 17).fill(0.5));
-  await limitGrowthOfLargeHeap('size');
+  await limitGrowthOfLargeHeap('rank');
   garbage.length = 0;
   const collections = vi.spyOn(vm, 'measureMemory');
   for (const stage of ['collect', 'window', 'collect'] as const) await limitGrowthOfLargeHeap(stage);

@@ -1,15 +1,14 @@
 import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { proposeChanges } from '../../src/advice/proposals.ts';
-import type { KilledContainer } from '../../src/cluster/workload.ts';
 import type { PodSpec } from '../../src/kubelet/pod-spec.ts';
 import type { WorkloadSummary } from '../../src/ranking/snapshot.ts';
 import { reviewPatches } from '../../src/report/patch.ts';
 import { planPatchSet } from '../../src/review/patch-set.ts';
 import { reviewCapacity } from '../../src/review/review.ts';
 import { noFacts } from '../../src/review/workload-sizing.ts';
+import type { KilledContainer } from '../../src/sizing/history.ts';
 import { summarizeHourlyPeaks } from '../../src/sizing/hourly-peaks.ts';
-import { killedLimitsOf } from '../../src/sizing/kills.ts';
 import { nodeOf, podOf, snapshotOf } from '../ranking/sample-snapshot.ts';
 import { memory, mi } from '../review/sample-review.ts';
 
@@ -52,15 +51,21 @@ function reviewOf(containers: readonly Container[], more: Partial<WorkloadSummar
     hourly: summarizeHourlyPeaks(flat(total('peak')), total('request')),
     limitBytes: total('limit'),
     oomKills: killed.length,
-    ...killedLimitsOf(killed),
+    ...(killed.length > 0 && {
+      killedAtLimitBytes: killed.reduce((sum, { limitBytes }) => sum + limitBytes, 0),
+      isLimitRaised: killed.every(({ isLimitRaised }) => isLimitRaised),
+    }),
     ...more,
   }));
   const facts = {
     ...noFacts,
     gaps: [],
     specOf: () => spec,
-    killedContainers: () => killed,
-    containerHours: () => new Map(containers.map(({ peak }, i) => [`c${i}`, flat(mi(peak))])),
+    historyOf: () => ({
+      facts: {},
+      killedContainers: killed,
+      containerHours: () => new Map(containers.map(({ peak }, i) => [`c${i}`, flat(mi(peak))])),
+    }),
   };
   return reviewCapacity({ ...snapshot, workloads }, facts, { margin: 0.15, changesLimits: true });
 }

@@ -7,6 +7,7 @@ function revisionsOf(text: string, line = '') {
   return [...new Set(words.join(''))].map((name) => ({
     name,
     line,
+    firstHour: words.findIndex((word) => word.includes(name)),
     hours: words.flatMap((word, hour) => (word.includes(name) ? hour : [])),
   }));
 }

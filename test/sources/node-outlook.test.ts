@@ -5,7 +5,7 @@ import { loadConfig } from '../../src/config/options.ts';
 import { queryScope } from '../../src/inputs/scope.ts';
 import type { InstantQuery } from '../../src/prometheus/client.ts';
 import { createPrometheusClient } from '../../src/prometheus/http-client.ts';
-import { createNodeDaysKeeper } from '../../src/sources/node-days-keeper.ts';
+import { createNodeDaysCache } from '../../src/sources/node-days-cache.ts';
 import { createPipeline } from '../../src/sources/pipeline.ts';
 import { refreshOnce } from '../../src/sources/refresh.ts';
 import { clusterFlags } from '../cli/placement-cluster.ts';
@@ -175,7 +175,7 @@ it('reads only the last minutes in a steady refresh, and keeps the days across m
     return real.instant(query);
   };
   const pipeline = createPipeline(config, { client: { ...real, instant }, scope: queryScope(config) });
-  const parts = { ...(await pipeline.nextParts()), nodeDays: createNodeDaysKeeper(config.windowMs) };
+  const parts = { ...(await pipeline.nextParts()), nodeDays: createNodeDaysCache(config.windowMs) };
   const refresh = (ago: number) => {
     ranges.clear();
     return refreshOnce(parts, nowMs - ago * minuteMs);

@@ -5,9 +5,9 @@ import { loadConfig } from '../../src/config/options.ts';
 import { queryScope } from '../../src/inputs/scope.ts';
 import type { PrometheusClient } from '../../src/prometheus/client.ts';
 import { createPrometheusClient } from '../../src/prometheus/http-client.ts';
+import { createLedgerReader } from '../../src/sources/ledger/reader.ts';
 import { createPipeline } from '../../src/sources/pipeline.ts';
 import { type RefreshParts, refreshOnce } from '../../src/sources/refresh.ts';
-import { createHourlyWindow, createPodsWindow } from '../../src/window/hourly-window.ts';
 import { fixedMoment } from '../support/moment.ts';
 
 /** Half past, so that the window has 48 complete hours and a running one. */
@@ -92,17 +92,16 @@ export function refresherOf(client: PrometheusClient, flags = {}, own: Partial<R
     environment: {},
   });
   const options = { client, scope: queryScope(config), windowMs: config.windowMs };
-  const window = own.node
-    ? createPodsWindow(options)
-    : createHourlyWindow({ ...options, historyMs: { first: Infinity, later: Infinity } });
-  const pipeline = createPipeline(config, options, { window });
+  const ledger = createLedgerReader({ ...options, subject: own.node ? 'running' : 'all' });
+  const pipeline = createPipeline(config, options);
   return async (hoursAgo = 0) => {
     const snapshot = await refreshOnce(
-      { ...(await pipeline.nextParts()), ...own },
+      { ...(await pipeline.nextParts()), ledger, ...own },
       nowMs - hoursAgo * hourMs,
     );
     return {
       snapshot,
+      history: await ledger.read(snapshot.evaluatedAtMs, (history) => history),
       workload: (name: string) => snapshot.workloads.find(({ workload }) => workload.name === name),
       pod: (name: string) => snapshot.nodes.flatMap(({ pods }) => pods).find(({ pod }) => pod.name === name),
     };

@@ -98,9 +98,9 @@ Older keys of --sort: ${Object.keys(olderSortKeys).join(', ')}.`,
     const wishes = await reportWishes(given, context);
     const isReport = !isWriting && given.patch !== true && given.output !== 'csv';
     const { snapshot, facts } = await loadReview(source, context, { needsNodeDays: isReport });
-    const seen = [...workloadsIn(snapshot), ...facts.restingWorkloads.map(({ workload }) => workload)];
+    const seen = [...workloadsIn(snapshot), ...facts.restingWorkloads];
     for (const namespace of choice.namespaces) await requireNamespace(namespace, seen, source, context);
-    const resting = facts.restingWorkloads.map(({ workload }) => ({
+    const resting = facts.restingWorkloads.map((workload) => ({
       namespace: workload.namespace,
       workload,
     }));

@@ -10,7 +10,7 @@ import type { Report } from '../../report/report.ts';
 import { tradeOffInSteps } from '../../report/trade-off.ts';
 import { type EarlierReview, trendOf } from '../../report/trend.ts';
 import type { ScopedReview, TeamLookup } from '../../review/choice.ts';
-import { createCpuKeeper } from '../../sources/cpu-keeper.ts';
+import { createCpuCache } from '../../sources/cpu-cache.ts';
 import { readReportFacts, readTeams } from '../../sources/history/report-facts.ts';
 import type { Source, SourceOfNow } from '../../sources/source.ts';
 import type { CommandContext } from '../command-context.ts';
@@ -92,7 +92,7 @@ export async function loadReport(
     source.kind === 'snapshot'
       ? undefined
       : await withBackend(source, context, async (backend) =>
-          readReportFacts(await createCpuKeeper(backend)(snapshot), backend),
+          readReportFacts(await createCpuCache(backend)(snapshot), backend),
         );
   return {
     ...review,

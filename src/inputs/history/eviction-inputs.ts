@@ -4,6 +4,7 @@ import { formatDuration } from '../../foundation/time.ts';
 import type { Sample, Series } from '../../prometheus/client.ts';
 import { groupBy, labelList, maxBy, oneOf, overRange } from '../../prometheus/promql.ts';
 import { rangeUntil } from '../../prometheus/range-until.ts';
+import { together } from '../../prometheus/together.ts';
 import { askByName, askInParts, askSamples, type Question } from '../ask-in-parts.ts';
 import { hourMs } from '../hours.ts';
 import { collectOwners, valuesOf } from '../owner-inputs.ts';
@@ -87,7 +88,9 @@ export async function collectEvictions(
   ].filter(({ atMs }) => atMs > sinceMs);
   const limit = pLimit(periodsAtOnce);
   const periods = await Promise.all(
-    periodsAround(changes, timeMs).map((period) => limit(() => collectPeriod(period, question))),
+    periodsAround(changes, timeMs).map((period) =>
+      limit(() => collectPeriod(period, { ...question, client: together(client) })),
+    ),
   );
   const podNames = valuesOf(
     periods.flatMap(({ pods }) => pods.lastSeen),

@@ -1,6 +1,6 @@
 /** Containers and their nodes at the time of a kill. */
 import { type KillEvidence, nearRatio } from '../../kubelet/kill-cause.ts';
-import { maxBy, minBy, oneOf, overRange } from '../../prometheus/promql.ts';
+import { maxBy, minBy, oneOf, overRange, withLabel } from '../../prometheus/promql.ts';
 import { askSamples, type Question } from '../ask-in-parts.ts';
 import { inCluster, type LabelKeys, series } from '../scope.ts';
 import { oomEventsMetric } from '../sizing-inputs.ts';
@@ -33,11 +33,13 @@ export async function collectKillEvidence(kill: KilledAt, question: Question): P
   const highest = (metric: string, ...matchers: readonly string[]): string =>
     maxBy([], overRange(series(scope, metric, ...matchers), around));
   // A pod is often resized in place right after a kill.
-  const limit = (family: string): string =>
-    minBy(
+  const limit = (family: string): string => {
+    const limits = series(scope, `${family}_resource_limits`, 'resource="memory"', ...own(ksm));
+    return minBy(
       [],
-      `min_over_time(${series(scope, `${family}_resource_limits`, 'resource="memory"', ...own(ksm))}[${around}])`,
+      `min_over_time(${limits}[${around}]) or ${withLabel(factLabel, 'before', `${limits} offset ${around}`)}`,
     );
+  };
   const onNode = (keys: LabelKeys): string => oneOf(keys.node, [kill.node ?? '?']);
   const root = (metric: string): string => series(scope, metric, 'id="/"', onNode(cadvisor));
   // A container may wait for 5 minutes before the restart that shows its kill.
@@ -62,7 +64,7 @@ export async function collectKillEvidence(kill: KilledAt, question: Question): P
     nodeKills: maxBy([], `increase(${root(oomEventsMetric)}[2m])`),
   };
   const query = Object.entries(facts)
-    .map(([fact, one]) => `label_replace(${one}, "${factLabel}", "${fact}", "${factLabel}", "")`)
+    .map(([fact, one]) => withLabel(factLabel, fact, one))
     .join(' or ');
   const timeMs = Math.min(question.timeMs, kill.beforeMs + laterMs);
   const samples = await askSamples('oom_kill_evidence', query, { ...question, timeMs });

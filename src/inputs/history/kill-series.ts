@@ -1,18 +1,31 @@
 /** When containers were OOM-killed. The queries return only the steps with a kill. */
+import { formatDuration } from '../../foundation/time.ts';
 import { oomKilledReason } from '../../kubelet/ending-cause.ts';
 import type { Labels, Series } from '../../prometheus/client.ts';
-import { groupBy, labelList, labelMatcher, maxBy, oneOf, overRange } from '../../prometheus/promql.ts';
-import { askByName, askInParts, askSamples, type Question } from '../ask-in-parts.ts';
+import {
+  groupBy,
+  labelList,
+  labelMatcher,
+  maxBy,
+  oneOf,
+  overRange,
+  withLabel,
+} from '../../prometheus/promql.ts';
+import { askByName, askInParts, askSamples, fewNamesBytes, type Question } from '../ask-in-parts.ts';
 import { hourMs } from '../hours.ts';
 import { valuesOf } from '../owner-inputs.ts';
 import { type LabelKeys, labelNames, type QueryScope, series } from '../scope.ts';
-import { oomEventsBy, oomEventsMetric } from '../sizing-inputs.ts';
+import { oomEventsMetric } from '../sizing-inputs.ts';
 import { highest, ofContainer, ofPod } from '../source.ts';
 import { creationTime } from '../substitutes.ts';
 
 export interface KillQuestion extends Question {
   readonly sinceMs: number;
+  /** Later kills are dated to seconds, earlier ones to the minute. Default: the last hour. */
+  readonly exactSinceMs?: number;
   readonly namespace?: string | undefined;
+  /** Only pods that match these. Gets the label with their name. */
+  readonly pods?: ((label: string) => readonly string[]) | undefined;
 }
 
 /**
@@ -23,11 +36,149 @@ export type KillSign = 'restarted' | 'ended' | 'counted';
 
 export interface KillStep {
   readonly sign: KillSign;
-  readonly keys: LabelKeys;
-  readonly labels: Labels;
+  readonly cluster: string | undefined;
+  readonly namespace: string;
+  readonly name: string;
+  readonly uid: string | undefined;
+  readonly container: string;
   /** The end of the step in which a scrape showed it. */
   readonly atMs: number;
   readonly count: number;
+  /** The scrapes before are missing, so it may be much older. */
+  readonly isAfterGap?: true | undefined;
+}
+
+/** One way in which kills show. Queries get matchers for some pods, and the step. */
+interface Search {
+  readonly sign: KillSign;
+  /** The series of the few pods that may have such kills. */
+  suspects(scope: QueryScope, matchers: readonly string[]): string[];
+  /** The number of kills in a step. After a gap it is a counter, with the label `after_gap`. */
+  steps(scope: QueryScope, pods: readonly string[], step: string): string;
+  /** That counter before the gap. */
+  beforeGap?(scope: QueryScope, pods: readonly string[], step: string): string;
+}
+
+const families = ['kube_pod_container', 'kube_pod_init_container'] as const;
+type Family = (typeof families)[number];
+
+const isOom = labelMatcher('reason', '=', oomKilledReason);
+const reasonOf = (scope: QueryScope, family: Family, state: string, ...matchers: readonly string[]): string =>
+  series(scope, `${family}_status_${state}_reason`, isOom, ...matchers);
+
+const searches: readonly Search[] = [
+  ...families.flatMap((family): Search[] => [
+    {
+      sign: 'restarted',
+      suspects: (scope, matchers) =>
+        ['terminated', 'last_terminated'].map((state) => reasonOf(scope, family, state, ...matchers)),
+      steps: (scope, pods, step) => restartedQuery(scope, family, pods, step),
+      beforeGap: (scope, pods, step) => restartsBefore(scope, family, pods, { step, ...longGap }),
+    },
+    {
+      sign: 'ended',
+      suspects: (scope, matchers) => [reasonOf(scope, family, 'terminated', ...matchers)],
+      steps: (scope, pods, step) => endedQuery(scope, family, pods, step),
+    },
+  ]),
+  {
+    sign: 'counted',
+    suspects: (scope, matchers) => [
+      series(scope, oomEventsMetric, `${scope.labels.cadvisor.pod}!=""`, ...matchers),
+    ],
+    steps: countedQuery,
+    beforeGap: (scope, pods, step) => eventsBefore(scope, pods, { step, ...longGap }),
+  },
+];
+
+const keysOf = ({ labels }: QueryScope, { sign }: Search): LabelKeys =>
+  sign === 'counted' ? labels.cadvisor : labels.ksm;
+
+const inNamespace = ({ namespace }: KillQuestion, keys: LabelKeys): string =>
+  namespace === undefined ? '' : labelMatcher(keys.namespace, '=', namespace);
+
+/** First finds the few pods with kills, so that no query counts those of all containers. @throws PrometheusError */
+export async function collectKillSteps(question: KillQuestion): Promise<KillStep[]> {
+  const { scope, timeMs, sinceMs, pods = () => [] } = question;
+  const range = `${Math.ceil((timeMs - sinceMs) / 1000)}s`;
+  const { ksm, cadvisor } = scope.labels;
+  // Both exporters in one query, if their pods can be split alike.
+  const found = await Promise.all(
+    [...new Set([ksm.pod, cadvisor.pod])].map((label) =>
+      askInParts(label, (part) => {
+        const queries = searches.flatMap((search, i) => {
+          const keys = keysOf(scope, search);
+          if (keys.pod !== label) return [];
+          const selectors = search.suspects(scope, [inNamespace(question, keys), ...pods(label), ...part]);
+          const any = selectors.map((selector) => `${overRange(selector, range)} > 0`).join(' or ');
+          return withLabel('search', String(i), groupBy([label], any));
+        });
+        return askSamples('oom_kill_history', queries.join(' or '), question);
+      }),
+    ),
+  );
+  const steps = searches.map((search, i) => {
+    const own = found.flat().filter(({ labels }) => labels.search === String(i));
+    return searchPods(search, valuesOf(own, keysOf(scope, search).pod), question);
+  });
+  return (await Promise.all(steps)).flat();
+}
+
+async function searchPods(
+  search: Search,
+  names: readonly string[],
+  question: KillQuestion,
+): Promise<KillStep[]> {
+  const { client, scope, signal } = question;
+  const keys = keysOf(scope, search);
+  const steps: KillStep[] = [];
+  for (const stretch of stretchesOf(question)) {
+    const step = formatDuration(stretch.stepMs);
+    const ask = async (some: readonly string[]): Promise<readonly Series[]> => {
+      const query = search.steps(scope, [inNamespace(question, keys), oneOf(keys.pod, some)], step);
+      return (await client.range({ id: 'oom_kill_history', query, ...stretch, signal })).rows;
+    };
+    for (const { labels, timesMs, values } of await askByName(names, ask, fewNamesBytes)) {
+      const container = containerIn(labels, keys);
+      const isAfterGap = labels.after_gap === undefined ? undefined : true;
+      for (const [i, timeMs] of timesMs.entries()) {
+        const value = values[i] ?? 1;
+        const before = isAfterGap ? await askBeforeGap(search, labels, step, { ...question, timeMs }) : 0;
+        const atMs = Math.min(timeMs, question.timeMs);
+        if (before !== undefined && value > before)
+          steps.push({ sign: search.sign, ...container, atMs, count: value - before, isAfterGap });
+      }
+    }
+  }
+  return steps;
+}
+
+function containerIn(
+  labels: Labels,
+  keys: LabelKeys,
+): Pick<KillStep, 'cluster' | 'namespace' | 'name' | 'uid' | 'container'> {
+  return {
+    cluster: keys.cluster === undefined ? undefined : (labels[keys.cluster] ?? ''),
+    namespace: labels[keys.namespace] ?? '',
+    name: labels[keys.pod] ?? '',
+    uid: labels[keys.uid],
+    container: labels[keys.container] ?? '',
+  };
+}
+
+/** Undefined if the series has no earlier samples, so that its kills can't be dated. */
+async function askBeforeGap(
+  search: Search,
+  { after_gap: _, ...labels }: Labels,
+  step: string,
+  question: Question,
+): Promise<number | undefined> {
+  const keys = keysOf(question.scope, search);
+  const pod = [keys.namespace, keys.pod].map((label) => labelMatcher(label, '=', labels[label] ?? ''));
+  const query = search.beforeGap?.(question.scope, pod, step);
+  const samples = query === undefined ? [] : await askSamples('oom_kill_history', query, question);
+  return samples.find((one) => Object.entries(labels).every(([label, value]) => one.labels[label] === value))
+    ?.value;
 }
 
 interface Stretch {
@@ -36,112 +187,75 @@ interface Stretch {
   readonly stepMs: number;
 }
 
-const families = ['kube_pod_container', 'kube_pod_init_container'] as const;
-type Family = (typeof families)[number];
-
-const isOom = labelMatcher('reason', '=', oomKilledReason);
 const coarseStepMs = 60_000;
-/** For the last hour. Short enough to see every scrape. */
+/** Short enough to see every scrape. */
 const fineStepMs = 5_000;
 /** Prometheus returns at most 11,000 points per series. */
 const longestStretchMs = 10_800 * coarseStepMs;
-/** A query repeats the names seven times, and VictoriaMetrics rejects queries over 16 KiB. */
-const mostNames = 25;
 
-/** First finds the few pods with kills, so that no query reads the period of all containers. @throws PrometheusError */
-export async function collectKillSteps(question: KillQuestion): Promise<KillStep[]> {
-  const { client, scope, signal, timeMs, sinceMs, namespace } = question;
-  const { ksm, cadvisor } = scope.labels;
-  const range = `${Math.ceil((timeMs - sinceMs) / 1000)}s`;
-  const within = (keys: LabelKeys): string =>
-    namespace === undefined ? '' : labelMatcher(keys.namespace, '=', namespace);
-  const namesOf = async (keys: LabelKeys, query: (part: readonly string[]) => string): Promise<string[]> =>
-    valuesOf(
-      await askInParts(keys.pod, (part) =>
-        askSamples('oom_kill_history', groupBy([keys.pod], query([within(keys), ...part])), question),
-      ),
-      keys.pod,
-    );
-  async function look(
-    sign: KillSign,
-    names: readonly string[],
-    query: (pods: readonly string[], step: string) => string,
-  ): Promise<KillStep[]> {
-    const keys = sign === 'counted' ? cadvisor : ksm;
-    const rows: Series[] = [];
-    for (let i = 0; i < names.length; i += mostNames) {
-      for (const stretch of stretchesOf(question)) {
-        const found = await askByName(names.slice(i, i + mostNames), async (some) => {
-          const text = query([within(keys), oneOf(keys.pod, some)], `${stretch.stepMs / 1000}s`);
-          return (await client.range({ id: 'oom_kill_history', query: text, ...stretch, signal })).rows;
-        });
-        rows.push(...found);
-      }
-    }
-    return rows.flatMap(({ labels, timesMs, values }) =>
-      timesMs.map((atMs, i) => ({ sign, keys, labels, atMs: Math.min(atMs, timeMs), count: values[i] ?? 1 })),
-    );
-  }
-  const ofFamilies = families.map(async (family) => {
-    const namesWith = (state: string): Promise<string[]> =>
-      namesOf(
-        ksm,
-        (part) =>
-          `${overRange(series(scope, `${family}_status_${state}_reason`, isOom, ...part), range)} == 1`,
-      );
-    const [ended, endedBefore] = await Promise.all([namesWith('terminated'), namesWith('last_terminated')]);
-    const names = [...new Set([...ended, ...endedBefore])];
-    const steps = await Promise.all([
-      look('restarted', names, (pods, step) => restartedQuery(scope, family, pods, step)),
-      look('ended', ended, (pods, step) => endedQuery(scope, family, pods, step)),
-    ]);
-    return steps.flat();
-  });
-  const counted = namesOf(
-    cadvisor,
-    (part) => `${series(scope, oomEventsMetric, `${cadvisor.pod}!=""`, ...part)} > 0`,
-  ).then((names) => look('counted', names, (pods, step) => countedQuery(scope, pods, step)));
-  return (await Promise.all([...ofFamilies, counted])).flat();
-}
+/** The steps of a search begin after this time. */
+export const minuteOf = (timeMs: number): number => timeMs - (timeMs % coarseStepMs);
 
 /** Steps that cover the period once. They are multiples of their length, because a query frontend may round other times. */
-function stretchesOf({ sinceMs, timeMs }: KillQuestion): Stretch[] {
-  const minuteOf = (ms: number): number => ms - (ms % coarseStepMs);
-  const fineFromMs = minuteOf(Math.max(sinceMs, timeMs - hourMs));
+function stretchesOf({ sinceMs, timeMs, exactSinceMs = timeMs - hourMs }: KillQuestion): Stretch[] {
+  const fineFromMs = minuteOf(Math.max(sinceMs, Math.min(timeMs, exactSinceMs)));
   const endMs = Math.ceil(timeMs / fineStepMs) * fineStepMs;
   const stretches = [{ startMs: fineFromMs + fineStepMs, endMs, stepMs: fineStepMs }];
   for (let fromMs = minuteOf(sinceMs); fromMs < fineFromMs; fromMs += longestStretchMs) {
     const untilMs = Math.min(fineFromMs, fromMs + longestStretchMs);
     stretches.push({ startMs: fromMs + coarseStepMs, endMs: untilMs, stepMs: coarseStepMs });
   }
-  return stretches;
+  return stretches.filter((stretch) => stretch.startMs <= stretch.endMs);
 }
 
 /** Includes a series that ended within the step. */
 const inStep = (selector: string, step: string): string =>
   `${selector} or last_over_time(${selector}[${step}])`;
 
-/** A pod that is first scraped within this time had no restarts before. */
-const newPodSeconds = 300;
+/** How far before a step a counter is looked for. A pod that is younger than `newSeconds` began at 0. */
+interface LookBack {
+  readonly step: string;
+  readonly range: string;
+  readonly newSeconds: number;
+}
 
-/** The reason alone is not enough: it stays until the container ends again. */
-function restartedQuery(scope: QueryScope, family: Family, pods: readonly string[], step: string): string {
+/** Failed scrapes are bridged at each step. */
+const shortGap = { range: '10m', newSeconds: 300 };
+/** That would read too many samples for an exporter that was down, so only the step after it looks this far. */
+const longGap = { range: '1d', newSeconds: 86_400 };
+
+function restartsBefore(scope: QueryScope, family: Family, pods: readonly string[], back: LookBack): string {
   const by = labelNames(scope.labels.ksm, ofContainer);
   const restarts = series(scope, `${family}_status_restarts_total`, ...pods);
-  const now = maxBy(by, inStep(restarts, step));
-  const isNew = `time() - ${creationTime((metric) => highest(scope, metric, ofPod, ...pods))} <= ${newPodSeconds}`;
+  const isNew = `time() - ${creationTime((metric) => highest(scope, metric, ofPod, ...pods))} <= ${back.newSeconds}`;
   const none = `0 * ${maxBy(by, restarts)} and on (${labelList(labelNames(scope.labels.ksm, ofPod))}) ${isNew}`;
-  // Bridges failed scrapes, during which the container may have restarted.
-  const before = maxBy(by, `last_over_time(${restarts}[10m] offset ${step})`);
-  const reason = (state: string): string =>
-    `${maxBy(by, inStep(series(scope, `${family}_status_${state}_reason`, isOom), step))} == 1`;
-  return `${now} - (${before} or ${none}) > 0 and (${reason('last_terminated')} or ${reason('terminated')})`;
+  return `${maxBy(by, `last_over_time(${restarts}[${back.range}] offset ${back.step})`)} or ${none}`;
+}
+
+/** The increase of a counter, or the counter itself if it has no sample shortly before. */
+function increaseQuery(now: string, before: string): string {
+  return `${now} - (${before}) > 0 or ${withLabel('after_gap', 'true', `${now} > 0 unless (${before})`)}`;
+}
+
+/** The reason alone is not enough: it stays until the container ends again, which may be the restart of this step. */
+function restartedQuery(scope: QueryScope, family: Family, pods: readonly string[], step: string): string {
+  const by = labelNames(scope.labels.ksm, ofContainer);
+  const on = `on (${labelList(by)})`;
+  const restarts = series(scope, `${family}_status_restarts_total`, ...pods);
+  const increase = increaseQuery(
+    maxBy(by, inStep(restarts, step)),
+    restartsBefore(scope, family, pods, { step, ...shortGap }),
+  );
+  const [last, current] = [reasonOf(scope, family, 'last_terminated'), reasonOf(scope, family, 'terminated')];
+  const isSet = (reason: string): string => `${maxBy(by, reason)} == 1`;
+  const isReplaced = `(${isSet(`${last} offset ${step}`)} unless ${isSet(last)}) and ${on} ${restarts}`;
+  return `(${increase}) and ${on} (${isSet(inStep(last, step))} unless (${isReplaced}) or ${isSet(inStep(current, step))})`;
 }
 
 /** A finished pod keeps its reason until it is deleted, so only the first step counts. */
 function endedQuery(scope: QueryScope, family: Family, pods: readonly string[], step: string): string {
   const by = labelNames(scope.labels.ksm, ofContainer);
-  const reason = series(scope, `${family}_status_terminated_reason`, isOom, ...pods);
+  const reason = reasonOf(scope, family, 'terminated', ...pods);
   const restarts = series(scope, `${family}_status_restarts_total`, ...pods);
   const hasRestarted = `${maxBy(by, restarts)} unless ${maxBy(by, reason)} == 1`;
   const wasEnded = `${maxBy(by, `last_over_time(${reason}[10m] offset ${step})`)} == 1`;
@@ -149,8 +263,16 @@ function endedQuery(scope: QueryScope, family: Family, pods: readonly string[], 
   return `${maxBy(by, inStep(reason, step))} == 1 unless (${hasRestarted}) unless (${isSameRun}) unless (${maxBy(by, `${reason} offset ${step}`)} == 1)`;
 }
 
-function countedQuery(scope: QueryScope, pods: readonly string[], step: string): string {
+/** Each start of a container has a cgroup, and so a counter, of its own. */
+const byCgroup = ({ labels }: QueryScope): (string | undefined)[] =>
+  labelNames(labels.cadvisor, ['cluster', 'namespace', 'pod', 'container', 'id']);
+
+function eventsBefore(scope: QueryScope, pods: readonly string[], { range, step }: LookBack): string {
   const events = series(scope, oomEventsMetric, ...pods);
-  const by = labelList(labelNames(scope.labels.cadvisor, ['cluster', 'namespace', 'pod', 'container']));
-  return oomEventsBy(by, `${events} - ${events} offset ${step} > 0`);
+  return maxBy(byCgroup(scope), `last_over_time(${events}[${range}] offset ${step})`);
+}
+
+function countedQuery(scope: QueryScope, pods: readonly string[], step: string): string {
+  const now = maxBy(byCgroup(scope), series(scope, oomEventsMetric, ...pods));
+  return increaseQuery(now, eventsBefore(scope, pods, { step, ...shortGap }));
 }

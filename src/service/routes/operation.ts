@@ -3,10 +3,10 @@ import type { Unwritten } from '../../answers/schema.ts';
 import type { WatchedSnapshot } from '../../dangers/danger.ts';
 import { type Clock, parseMoment } from '../../foundation/time.ts';
 import type { FoundPod, RankedNode, RankedPod, Snapshot } from '../../ranking/snapshot.ts';
+import type { LedgerReader } from '../../sources/ledger/reader.ts';
 import type { PastReader, Whereabouts } from '../../sources/past.ts';
 import type { PodDetailReader } from '../../sources/pod-detail.ts';
 import type { Refresher } from '../../sources/refresher.ts';
-import type { HourlyWindowKeeper } from '../../window/peak-window.ts';
 import { HttpProblem } from '../shared/problem-details.ts';
 import type { RefreshState } from '../shared/refresh-state.ts';
 
@@ -18,7 +18,7 @@ export interface ApiDeps {
   readonly intervalMs: number;
   /** Reads the containers of a pod; undefined omits them. */
   readonly readPodDetail?: PodDetailReader | undefined;
-  readonly podHours: HourlyWindowKeeper['podHours'];
+  readonly podHours: LedgerReader['podHours'];
   readonly past: PastReader;
   /** Undefined refuses the downloads of a review. */
   readonly historyOf?: Refresher['historyOf'] | undefined;

@@ -1,18 +1,17 @@
 /** OOM kills according to Prometheus. */
+
 import pLimit from 'p-limit';
 import { clusterOf, joinKey } from '../../cluster/keys.ts';
 import { workloadLookup } from '../../cluster/workload.ts';
 import { groupBy as groupItems } from '../../foundation/maps.ts';
 import { killsInSteps, type ScrapedKill } from '../../history/kills.ts';
 import { askByName, askSamples, type Backend } from '../../inputs/ask-in-parts.ts';
-import { collectKillEvidence } from '../../inputs/history/kill-evidence.ts';
+import { examinedAtOnce, examineKill } from '../../inputs/history/examine-kill.ts';
 import { collectKillSteps, type KillQuestion } from '../../inputs/history/kill-series.ts';
 import type { SearchRange } from '../../inputs/history/last-samples.ts';
-import { collectSteadyUsage } from '../../inputs/history/steady-usage.ts';
 import { collectOwners } from '../../inputs/owner-inputs.ts';
 import { labelNames, series } from '../../inputs/scope.ts';
 import { ofPod } from '../../inputs/source.ts';
-import { type KillEvidence, killProof } from '../../kubelet/kill-cause.ts';
 import { groupBy, oneOf, overRange } from '../../prometheus/promql.ts';
 
 export interface KillSearch extends SearchRange {
@@ -60,7 +59,6 @@ export async function findScrapedKills(backend: Backend, search: KillSearch): Pr
 
 /** Each examined kill costs one or two queries. */
 export const mostExamined = 200;
-const examinedAtOnce = 4;
 
 /**
  * Adds the evidence. The last kill of each container comes first, so that a crash loop doesn't crowd out the others.
@@ -79,14 +77,7 @@ export async function examineKills(
   const limit = pLimit(examinedAtOnce);
   return Promise.all(
     kills.map(async (one) =>
-      examined.has(one) ? { ...one, kill: await limit(() => evidenceOf(one, question)) } : one,
+      examined.has(one) ? { ...one, kill: await limit(() => examineKill(one, question)) } : one,
     ),
   );
-}
-
-async function evidenceOf(kill: ScrapedKill, question: KillQuestion): Promise<KillEvidence> {
-  const evidence = await collectKillEvidence(kill, question);
-  const { limitBytes } = evidence;
-  if (limitBytes === undefined || killProof(evidence) !== 'near_limit') return evidence;
-  return { ...evidence, steadyOverRequestBytes: await collectSteadyUsage(kill, limitBytes, question) };
 }

@@ -99,6 +99,8 @@ export const sameFields = {
     'largestNodeBytes',
     'nodeRoomBytes',
     'isPeakAboveLimit',
+    'isHistoryLate',
+    'killProof',
     'hasMemoryAutoscaler',
     'initNeedBytes',
     'peakBytes',

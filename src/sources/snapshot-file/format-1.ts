@@ -7,6 +7,7 @@ import type { Node } from '../../cluster/cluster.ts';
 import type { Pod } from '../../cluster/pod.ts';
 import { problemKinds } from '../../cluster/problem.ts';
 import { quantityOfBytes } from '../../foundation/quantity.ts';
+import type { PodPeak } from '../../ledger/pod-peaks.ts';
 import { countPods, rankNode } from '../../ranking/rank-node.ts';
 import { withSignalRows } from '../../ranking/signal-rows.ts';
 import {
@@ -17,7 +18,6 @@ import {
   type WorkloadSummary,
 } from '../../ranking/snapshot.ts';
 import { recommendRequest } from '../../sizing/recommendation.ts';
-import type { PodPeak } from '../../window/peak-window.ts';
 import { readHourlyPeaks } from './from-stored.ts';
 
 function known<Value>(schema: z.ZodType<Value>): z.ZodType<Value | undefined> {

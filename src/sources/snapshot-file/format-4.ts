@@ -30,6 +30,7 @@ type Abstention =
   | 'static_pods'
   | 'doubtful_inputs'
   | 'history_unread'
+  | 'history_late'
   | 'no_data'
   | 'short_history'
   | 'memory_autoscaler'
@@ -37,6 +38,14 @@ type Abstention =
   | 'too_large_for_nodes'
   | 'ignored'
   | 'leak';
+type StoredKillProof =
+  | 'no_limit'
+  | 'limit_above_node'
+  | 'node_report'
+  | 'near_limit'
+  | 'both'
+  | 'steady'
+  | 'nothing';
 type ProblemKind =
   | 'input_empty'
   | 'input_failed'
@@ -294,6 +303,8 @@ export interface StoredWorkload {
   readonly largestNodeBytes?: number | undefined;
   readonly nodeRoomBytes?: number | undefined;
   readonly isPeakAboveLimit?: boolean | undefined;
+  readonly isHistoryLate?: boolean | undefined;
+  readonly killProof?: StoredKillProof | undefined;
   readonly hasMemoryAutoscaler?: boolean | undefined;
   readonly initNeedBytes?: number | undefined;
   readonly leak: { readonly growthBytesPerHour: number; readonly resets: number } | undefined;

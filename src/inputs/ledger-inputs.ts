@@ -1,0 +1,202 @@
+/** What the ledger reads for each hour: the specs of pods, their owners, and the peaks of pods and containers. */
+import { formatDuration } from '../foundation/time.ts';
+import type { Sample } from '../prometheus/client.ts';
+import { groupBy, maxBy, oneOf, overRange, sumBy, withLabel } from '../prometheus/promql.ts';
+import { askByName, askInParts, askSamples, mostByName, type Question } from './ask-in-parts.ts';
+import { askHours, type HourlySeries, type HoursQuestion, hourMs } from './hours.ts';
+import { type PodName, scopeOfName } from './lifetimes.ts';
+import { ownerQuery } from './owner-inputs.ts';
+import { withWorkloadLabels } from './role-inputs.ts';
+import { labelNames, narrow, type QueryScope, series } from './scope.ts';
+import { ofContainer, ofPod } from './source.ts';
+import {
+  containerSeries,
+  podCgroupSeries,
+  podUsageSources,
+  recordedPeaks,
+  type UsageSource,
+  usageKeys,
+} from './usage-sources.ts';
+
+const isMemory = 'resource="memory"';
+
+/** The series that describe a pod next to `kube_pod_info`, by the value of the label `spec_part`. */
+const specParts = {
+  container: ['kube_pod_container_info', ''],
+  request: ['kube_pod_container_resource_requests', isMemory],
+  limit: ['kube_pod_container_resource_limits', isMemory],
+  init_container: ['kube_pod_init_container_info', ''],
+  init_request: ['kube_pod_init_container_resource_requests', isMemory],
+  init_limit: ['kube_pod_init_container_resource_limits', isMemory],
+  overhead: ['kube_pod_overhead_memory_bytes', ''],
+} as const;
+
+export type SpecPart = keyof typeof specParts | 'pod';
+
+const resizableParts = ['request', 'limit', 'init_request', 'init_limit'] as const;
+
+function partQuery(scope: QueryScope, part: keyof typeof specParts, range?: string): string {
+  const [metric, matcher] = specParts[part];
+  const by = labelNames(scope.labels.ksm, [...ofContainer, 'image', 'restart_policy']);
+  // The value of an info series may be NaN.
+  const aggregate = metric.endsWith('_info') ? groupBy : maxBy;
+  return aggregate(by, overRange(series(scope, metric, matcher), range));
+}
+
+function specQuery(scope: QueryScope, range?: string): string {
+  const keys = scope.labels.ksm;
+  const pods = groupBy(
+    labelNames(keys, [...ofPod, 'node', 'created_by_kind', 'created_by_name']),
+    overRange(series(scope, 'kube_pod_info', `${keys.node}!=""`), range),
+  );
+  const parts = Object.keys(specParts) as (keyof typeof specParts)[];
+  return [
+    withLabel('spec_part', 'pod', withWorkloadLabels(scope, pods, range)),
+    ...parts.map((part) => withLabel('spec_part', part, partQuery(scope, part, range))),
+  ].join(' or ');
+}
+
+/**
+ * The pods of each hour with their containers. An hour has the highest of its requests and limits, because its peak may be
+ * from either side of a resize.
+ * @throws PrometheusError
+ */
+export function askSpecs(question: HoursQuestion): Promise<HourlySeries[]> {
+  return askHours({ id: 'pod_specs', exporter: 'ksm', text: specQuery }, question);
+}
+
+/** Requests and limits that are lower now than earlier in the running hour. @throws PrometheusError */
+export function askLoweredSpecs(question: Question): Promise<readonly Sample[]> {
+  const range = formatDuration(question.timeMs % hourMs || hourMs);
+  return askInParts(question.scope.labels.ksm.pod, (matchers) => {
+    const scope = narrow(question.scope, matchers);
+    const parts = resizableParts.map((part) =>
+      withLabel('spec_part', part, `${partQuery(scope, part)} < ${partQuery(scope, part, range)}`),
+    );
+    return askSamples('pod_specs', parts.join(' or '), question);
+  });
+}
+
+/** The same as `askSpecs` at every twelfth hour only, which reads almost no samples. @throws PrometheusError */
+export async function askSomeSpecs({ client, scope, hours }: HoursQuestion): Promise<HourlySeries[]> {
+  const stepHours = 12;
+  const atStep = (hour: number): number => Math.floor(hour / stepHours) * stepHours * hourMs;
+  const { rows } = await client.range({
+    id: 'pod_specs',
+    query: specQuery(scope),
+    startMs: atStep(hours.first),
+    endMs: atStep(hours.last),
+    stepMs: stepHours * hourMs,
+  });
+  return rows.map(({ labels, timesMs, values }) => ({
+    labels,
+    hours: timesMs.map((timeMs) => Math.round(timeMs / hourMs)),
+    values,
+  }));
+}
+
+/** The label with the name of a controller in the series of its owner, by its kind. */
+export const ownedLabels = {
+  ReplicaSet: 'replicaset',
+  ReplicationController: 'replicationcontroller',
+  Job: 'job_name',
+} as const;
+
+export type OwnedKind = keyof typeof ownedLabels;
+
+/** The owners that controllers had in these hours. @throws PrometheusError */
+export function askOwners(
+  question: HoursQuestion,
+  kind: OwnedKind,
+  names: readonly string[],
+): Promise<readonly Sample[]> {
+  const { hours, scope } = question;
+  const label = ownedLabels[kind];
+  const timeMs = Math.min(question.timeMs, hours.last * hourMs);
+  const range = formatDuration((hours.last - hours.first + 1) * hourMs);
+  const ask = (matchers: readonly string[]): Promise<readonly Sample[]> =>
+    askSamples('owner_history', ownerQuery(narrow(scope, matchers), label, range), { ...question, timeMs });
+  return names.length > mostByName
+    ? askInParts(label, ask)
+    : askByName(names, (some) => ask([oneOf(label, some)]));
+}
+
+/** The highest usage of pods. If a source started later, the hours before come from the others. @throws PrometheusError */
+export async function askPodPeaks(question: HoursQuestion, usage: UsageSource): Promise<HourlySeries[]> {
+  const { first } = question.hours;
+  const recorded = question.scope.labels.cadvisor.cluster === undefined ? [recordedPeaks] : [];
+  let found: HourlySeries[] = [];
+  let { last } = question.hours;
+  for (const { peakQuery } of new Set([usage, ...podUsageSources, ...recorded])) {
+    const query = { id: 'pod_peak', exporter: 'cadvisor', text: peakQuery } as const;
+    const rows = await askHours(query, { ...question, hours: { first, last } });
+    found = found.concat(rows);
+    for (const { hours } of rows) last = Math.min(last, (hours[0] ?? Infinity) - 1);
+    if (last < first) break;
+  }
+  return found;
+}
+
+function containerPeakQuery(scope: QueryScope, range: string, offset = ''): string {
+  const { pod, container } = scope.labels.cadvisor;
+  const selector = containerSeries(narrow(scope, [`${pod}!=""`]));
+  return maxBy([...usageKeys(scope), container], `max_over_time(${selector}[${range}]${offset})`);
+}
+
+/** The highest usage of containers. @throws PrometheusError */
+export function askContainerPeaks(question: HoursQuestion): Promise<HourlySeries[]> {
+  return askHours({ id: 'container_peak', exporter: 'cadvisor', text: containerPeakQuery }, question);
+}
+
+/** The part of an hour in which a name belonged to one pod. Series of usage have no uid. */
+export interface Slice extends PodName {
+  readonly afterMs: number;
+  readonly untilMs: number;
+}
+
+/** Keeps a query below the 16 KiB of VictoriaMetrics, even with the longest names. */
+const slicesPerQuery = 6;
+
+/** For each slice, the peaks of the pod and of its containers. @throws PrometheusError */
+export async function askSlicePeaks(
+  question: Question,
+  usage: UsageSource,
+  slices: readonly Slice[],
+): Promise<Sample[][]> {
+  const peaks = slices.map((): Sample[] => []);
+  const queries = slices.map((slice, i) => {
+    const scope = scopeOfName(question.scope, slice);
+    // Prometheus 2 includes the start of a range, where the last sample of the predecessor may be.
+    const range = formatDuration(Math.max(1, slice.untilMs - slice.afterMs - 1));
+    const agoMs = question.timeMs - slice.untilMs;
+    const offset = agoMs > 0 ? ` offset ${formatDuration(agoMs)}` : '';
+    const ofPod = usage.peakQuery(scope, range, { sinceMs: slice.afterMs, offset });
+    return withLabel('slice', String(i), `${ofPod} or ${containerPeakQuery(scope, range, offset)}`);
+  });
+  for (let from = 0; from < queries.length; from += slicesPerQuery) {
+    const query = queries.slice(from, from + slicesPerQuery).join(' or ');
+    for (const sample of await askSamples('pod_peak', query, question))
+      peaks[Number(sample.labels.slice)]?.push(sample);
+  }
+  return peaks;
+}
+
+/** The highest anonymous memory of some pods. @throws PrometheusError */
+export function askRssPeaks(
+  question: HoursQuestion,
+  names: readonly string[],
+): Promise<readonly HourlySeries[]> {
+  const { pod, container } = question.scope.labels.cadvisor;
+  const text = (scope: QueryScope, range: string): string => {
+    const metric = 'container_memory_rss';
+    const by = usageKeys(scope);
+    const ofContainers = maxBy([...by, container], overRange(containerSeries(scope, metric), range));
+    return `${maxBy(by, overRange(podCgroupSeries(scope, metric), range))} or ${sumBy(by, ofContainers)}`;
+  };
+  return askByName(names, (some) =>
+    askHours(
+      { id: 'rss_peak', exporter: 'cadvisor', text },
+      { ...question, scope: narrow(question.scope, [oneOf(pod, some)]) },
+    ),
+  );
+}

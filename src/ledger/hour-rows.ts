@@ -1,0 +1,87 @@
+import type { HourRange } from '../inputs/hours.ts';
+
+/** The peaks of the last hours. An hour is at its number modulo the length, so nothing moves when a new one begins. */
+export interface HourRow {
+  /** NaN = no data. Whole pages fit exactly up to 64 GiB. */
+  readonly slots: Float32Array;
+  /** The newest hour with data; 0 = none. */
+  lastHour: number;
+}
+
+/** Rows share larger arrays: with 150,000 separate ones, garbage collection takes half a second. */
+export interface RowPool {
+  readonly hoursKept: number;
+  take(): HourRow;
+  release(row: HourRow): void;
+}
+
+const rowsPerBlock = 1024;
+
+export function createRowPool(hoursKept: number): RowPool {
+  const free: Float32Array[] = [];
+  return {
+    hoursKept,
+    take() {
+      if (free.length === 0) {
+        const block = new Float32Array(rowsPerBlock * hoursKept).fill(Number.NaN);
+        for (let at = 0; at < block.length; at += hoursKept) free.push(block.subarray(at, at + hoursKept));
+      }
+      return { slots: free.pop() as Float32Array, lastHour: 0 };
+    },
+    release({ slots }) {
+      free.push(slots.fill(Number.NaN));
+    },
+  };
+}
+
+/** NaN = no data. */
+export function peakAt({ slots, lastHour }: HourRow, hour: number): number {
+  return hour > lastHour || hour <= lastHour - slots.length
+    ? Number.NaN
+    : (slots[hour % slots.length] as number);
+}
+
+/** Sets the peak of an hour, unless a higher one is known. */
+export function raise(row: HourRow, hour: number, bytes: number): void {
+  const { slots } = row;
+  if (!(bytes >= 0) || hour <= row.lastHour - slots.length) return;
+  for (let later = Math.max(row.lastHour, hour - slots.length) + 1; later <= hour; later++)
+    slots[later % slots.length] = Number.NaN;
+  row.lastHour = Math.max(row.lastHour, hour);
+  // Rounded down where 32 bits are not enough, so that a full pod doesn't seem to exceed its request.
+  const kept = bytes > 2 ** 36 && Math.fround(bytes) !== bytes ? bytes * (1 - 2 ** -24) : bytes;
+  // `!(a >= b)` also replaces NaN.
+  if (!(peakAt(row, hour) >= kept)) slots[hour % slots.length] = kept;
+}
+
+/** Forgets this hour and all later ones. */
+export function discardFrom(row: HourRow, hour: number): void {
+  const { slots } = row;
+  for (let later = Math.max(hour, row.lastHour - slots.length + 1); later <= row.lastHour; later++)
+    slots[later % slots.length] = Number.NaN;
+  row.lastHour = Math.min(row.lastHour, hour - 1);
+}
+
+/** One value for each hour of the range, oldest first; NaN = no data. */
+export function listHours(row: HourRow | undefined, { first, last }: HourRange): number[] {
+  const hours = new Array<number>(last - first + 1).fill(Number.NaN);
+  if (row === undefined) return hours;
+  const { slots, lastHour } = row;
+  const from = Math.max(first, lastHour - slots.length + 1);
+  // Without a division for each hour, because the largest clusters have 25 million.
+  for (let hour = from, at = from % slots.length; hour <= Math.min(last, lastHour); hour++) {
+    hours[hour - first] = slots[at] as number;
+    at = at + 1 === slots.length ? 0 : at + 1;
+  }
+  return hours;
+}
+
+/** The higher value of each hour; NaN only if neither has one. */
+export function higherHours(a: readonly number[], b: readonly number[]): number[] {
+  return a.map((bytes, i) => (bytes >= (b[i] as number) || Number.isNaN(b[i]) ? bytes : (b[i] as number)));
+}
+
+/** 0 if no hour has data. */
+export function highest(hours: readonly number[]): number {
+  return hours.reduce((most, bytes) => Math.max(most, bytes || 0), 0);
+}

@@ -1,0 +1,177 @@
+/**
+ * All that is known about the past of pods and containers. Facts are stored under keys that never change, so workloads, roles
+ * and rollbacks are decided when the ledger is read.
+ */
+import type { WorkloadRef } from '../cluster/pod.ts';
+import { valueAt } from '../foundation/maps.ts';
+import type { KillStep } from '../inputs/history/kill-series.ts';
+import { type HourRange, hourAt, hourMs } from '../inputs/hours.ts';
+import type { KillEvidence } from '../kubelet/kill-cause.ts';
+import { createRowPool, type HourRow, type RowPool } from './hour-rows.ts';
+
+/** Undefined = it has none, or that is unknown. */
+export interface TemplateContainer {
+  readonly name: string;
+  readonly kind: 'container' | 'sidecar' | 'init';
+  /** Undefined if the container is known only from its request or limit. */
+  readonly image?: string | undefined;
+  readonly requestBytes?: number | undefined;
+  readonly limitBytes?: number | undefined;
+}
+
+/** What pods have in common. All of it is the key, so a pod that is resized changes to another template. */
+export interface TemplateSpec {
+  readonly cluster: string | undefined;
+  readonly namespace: string;
+  /** Their controller with their role or group. The runs of a CronJob share one. */
+  readonly creator: WorkloadRef;
+  /** What the names of an operator's pods say about their role. */
+  readonly stem?: string | undefined;
+  /** By name. */
+  readonly containers: readonly TemplateContainer[];
+  readonly overheadBytes?: number | undefined;
+  /** From a window file of format 1, which has only the peaks of whole workloads. */
+  readonly isSummary?: true;
+}
+
+export interface Template {
+  readonly spec: TemplateSpec;
+  /** When it had pods. The first hour may be before the window. */
+  firstHour: number;
+  lastHour: number;
+  /** The highest of its pods. Undefined until one is measured. */
+  podPeaks?: HourRow | undefined;
+  /** The same by container. */
+  readonly containerPeaks: Map<string, HourRow>;
+}
+
+/** One pod. Without uids, all pods of a name are one life. */
+export interface Life {
+  readonly uid: string | undefined;
+  /** Empty if pods without a uid ran on several. */
+  node?: string | undefined;
+  /** Only read if the name may have had another pod in that hour. */
+  createdAtMs?: number | undefined;
+  /** Its own peaks in the hours around its creation, by hour; NaN = it has none. */
+  firstPeaks?: Record<number, number> | undefined;
+  /** Oldest first. */
+  specs: readonly { readonly fromHour: number; readonly template: Template }[];
+  lastHour: number;
+}
+
+/** The pods of one name. Series of usage have no uid, so peaks are kept by name. */
+export interface NamedPods {
+  lives: readonly Life[];
+  /** Undefined for a pod that was gone when it was read, and whose name can't return. */
+  peaks?: HourRow | undefined;
+  /** Whether a later pod can have this name. */
+  mayReturn: boolean;
+}
+
+/** How far something has been read. */
+export interface Cursor {
+  /** Complete hours that were read in full. */
+  readonly hours: Set<number>;
+  /** The hours that are not complete were read until this time. */
+  untilMs: number;
+}
+
+export interface ExaminedKill {
+  readonly evidence: KillEvidence;
+  readonly examinedAtMs: number;
+}
+
+export interface Ledger {
+  readonly rows: RowPool;
+  /** By `templateKey`. */
+  readonly templates: Map<string, Template>;
+  /** By cluster, namespace and name. */
+  readonly pods: Map<string, NamedPods>;
+  /** The owners of ReplicaSets, ReplicationControllers and Jobs, by the `workloadText` of those. */
+  readonly owners: Map<string, WorkloadRef>;
+  /** What scrapes showed, and the kills that follow from it. Set both with `recordKills`. */
+  killSteps: readonly KillStep[];
+  kills: readonly KillStep[];
+  /** By `killKey`. */
+  readonly examinedKills: Map<string, ExaminedKill>;
+  readonly cursors: Readonly<Record<'usage' | 'kills', Cursor>>;
+  /** Hours whose peaks come from a window file of format 1. They count as covered, but are read again. */
+  readonly summaryHours: Set<number>;
+}
+
+export function createLedger(windowMs: number): Ledger {
+  return {
+    // The complete hours and the running one.
+    rows: createRowPool(Math.max(1, Math.ceil(windowMs / hourMs)) + 1),
+    templates: new Map(),
+    pods: new Map(),
+    owners: new Map(),
+    killSteps: [],
+    kills: [],
+    examinedKills: new Map(),
+    cursors: { usage: { hours: new Set(), untilMs: 0 }, kills: { hours: new Set(), untilMs: 0 } },
+    summaryHours: new Set(),
+  };
+}
+
+/** The hours of the window at a time. The last is the running one. */
+export function windowAt({ rows }: Ledger, timeMs: number): HourRange {
+  return { first: hourAt(timeMs) - rows.hoursKept + 1, last: hourAt(timeMs) };
+}
+
+/** Samples may arrive this late (one scrape interval). */
+export const lateMs = 2 * 60_000;
+
+/** Later hours may still get samples. */
+export function lastCompleteHour(timeMs: number): number {
+  return hourAt(timeMs - lateMs) - 1;
+}
+
+/** The revision to which a release was rolled back may have last run so many hours before the window. */
+export const earlierHours = 72;
+
+export function templateKey(spec: TemplateSpec): string {
+  return JSON.stringify(spec);
+}
+
+/** Notes that a template had pods in these hours, and adds it if it is new. */
+export function noteTemplate(ledger: Ledger, spec: TemplateSpec, { first, last }: HourRange): Template {
+  const template = valueAt(ledger.templates, templateKey(spec), () => ({
+    spec,
+    firstHour: first,
+    lastHour: last,
+    podPeaks: undefined,
+    containerPeaks: new Map(),
+  }));
+  template.firstHour = Math.min(template.firstHour, first);
+  template.lastHour = Math.max(template.lastHour, last);
+  return template;
+}
+
+/** Adds the name if it is new. */
+export function podsNamed(ledger: Ledger, key: string): NamedPods {
+  return valueAt(ledger.pods, key, () => ({ lives: [], peaks: undefined, mayReturn: false }));
+}
+
+/** A uid that only one side knows matches the last life. */
+export function findLife(named: NamedPods | undefined, uid: string | undefined): Life | undefined {
+  return named?.lives.findLast((life) => uid === undefined || (life.uid ?? uid) === uid);
+}
+
+/** Adds the life if it is new. */
+export function lifeOf(named: NamedPods, uid: string | undefined): Life {
+  const known = findLife(named, uid);
+  if (known !== undefined) return known;
+  const life = { uid, specs: [], lastHour: 0 };
+  named.lives = [...named.lives, life];
+  return life;
+}
+
+export function firstHourOf({ specs }: Life): number {
+  return specs[0]?.fromHour ?? Infinity;
+}
+
+/** Before its first known hour, a pod had its first known template. */
+export function templateAt({ specs }: Life, hour: number): Template | undefined {
+  return (specs.findLast(({ fromHour }) => fromHour <= hour) ?? specs[0])?.template;
+}

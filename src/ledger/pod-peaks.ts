@@ -1,0 +1,95 @@
+/** The peaks of one running pod. */
+import { joinKey } from '../cluster/keys.ts';
+import type { Pod } from '../cluster/pod.ts';
+import { requestFromSeries } from '../cluster/series-request.ts';
+import type { HourRange } from '../inputs/hours.ts';
+import { listHours } from './hour-rows.ts';
+import { findLife, type Ledger, type Life, type NamedPods, type TemplateSpec, templateAt } from './ledger.ts';
+import { hoursAroundCreation } from './record-peaks.ts';
+
+export interface PodPeak {
+  /** Highest working set in the window. */
+  readonly peakBytes: number;
+  /** Share of hours with a peak above their request, among hours with data; undefined if the request is unknown. */
+  readonly timeOverRequestRatio: number | undefined;
+  /** The highest ratio of an hour's peak to its request. Only if the pod was resized. */
+  readonly requestRatio?: number | undefined;
+  /** Hours with data. */
+  readonly observedHours: number;
+}
+
+export type RunningPod = Pick<Pod, 'cluster' | 'namespace' | 'name' | 'uid' | 'createdAtMs' | 'requestBytes'>;
+
+export function keyOfPod({ cluster, namespace, name }: Pick<Pod, 'cluster' | 'namespace' | 'name'>): string {
+  return joinKey(cluster, namespace, name);
+}
+
+/** The request of one pod; undefined if its containers are unknown. */
+export function requestOfSpec({ containers, overheadBytes }: TemplateSpec): number | undefined {
+  if (containers.length === 0) return undefined;
+  const inits = containers.filter(({ kind }) => kind !== 'container');
+  return requestFromSeries({
+    containers: containers.reduce(
+      (sum, { kind, requestBytes = 0 }) => (kind === 'container' ? sum + requestBytes : sum),
+      0,
+    ),
+    inits: inits.map(({ kind, requestBytes = 0 }) => ({
+      request: requestBytes,
+      isSidecar: kind === 'sidecar',
+    })),
+    overhead: overheadBytes,
+  });
+}
+
+/** The peak of each hour since the pod was created, oldest first; NaN = no data. Undefined if its name has none. */
+export function hoursOfPod({ pods }: Ledger, pod: RunningPod, window: HourRange): number[] | undefined {
+  return ownHours(pods.get(keyOfPod(pod)), pod, window);
+}
+
+function ownHours(named: NamedPods | undefined, pod: RunningPod, window: HourRange): number[] | undefined {
+  if (named?.peaks === undefined) return undefined;
+  const hours = listHours(named.peaks, window);
+  if (pod.createdAtMs === undefined) return hours;
+  const life = findLife(named, pod.uid);
+  const own = life?.createdAtMs === pod.createdAtMs ? life.firstPeaks : undefined;
+  const around = hoursAroundCreation(pod.createdAtMs);
+  const createdAt = Math.max(0, Math.min(...around) - window.first);
+  const hasPredecessor = hours.slice(0, createdAt).some((bytes) => bytes >= 0);
+  hours.fill(Number.NaN, 0, createdAt);
+  for (const hour of around.filter((one) => one >= window.first && one <= window.last)) {
+    const bytes = own?.[hour] ?? (hasPredecessor ? Number.NaN : undefined);
+    if (bytes !== undefined) hours[hour - window.first] = bytes;
+  }
+  return hours;
+}
+
+export function peakOfPod({ pods }: Ledger, pod: RunningPod, window: HourRange): PodPeak | undefined {
+  const named = pods.get(keyOfPod(pod));
+  const hours = ownHours(named, pod, window) ?? [];
+  const { requestBytes } = pod;
+  const resized = resizedLife(named, pod);
+  let [peakBytes, observedHours, over, requestRatio] = [0, 0, 0, 0];
+  // An iterator is slower, and the largest clusters have 25 million hours.
+  for (let i = 0; i < hours.length; i++) {
+    const bytes = hours[i] as number;
+    if (Number.isNaN(bytes)) continue;
+    const template = resized && templateAt(resized, window.first + i);
+    const ofHour = (template && requestOfSpec(template.spec)) ?? requestBytes ?? Infinity;
+    observedHours++;
+    if (bytes > peakBytes) peakBytes = bytes;
+    if (bytes > ofHour) over++;
+    if (resized && ofHour > 0) requestRatio = Math.max(requestRatio, bytes / ofHour);
+  }
+  if (observedHours === 0) return undefined;
+  const timeOverRequestRatio = requestBytes === undefined ? undefined : over / observedHours;
+  const peak = { peakBytes, timeOverRequestRatio, observedHours };
+  return resized === undefined ? peak : { ...peak, requestRatio };
+}
+
+/** Undefined if the pod always had one request, or its containers don't add up to it, as with pod-level resources. */
+function resizedLife(named: NamedPods | undefined, { uid, requestBytes }: RunningPod): Life | undefined {
+  const life = findLife(named, uid);
+  if (life === undefined || life.specs.length < 2) return undefined;
+  const requests = life.specs.map(({ template }) => requestOfSpec(template.spec));
+  return requests.at(-1) === requestBytes && new Set(requests).size > 1 ? life : undefined;
+}

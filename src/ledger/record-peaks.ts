@@ -1,0 +1,164 @@
+/** Adds usage to the pods of each name, and to the templates that they had in that hour. */
+import { clusterOf, podKey } from '../cluster/keys.ts';
+import { groupBy, valueAt } from '../foundation/maps.ts';
+import type { Steps } from '../foundation/steps.ts';
+import { type HourlySeries, hourAt, hourMs } from '../inputs/hours.ts';
+import type { Slice } from '../inputs/ledger-inputs.ts';
+import type { LabelKeys } from '../inputs/scope.ts';
+import type { Sample } from '../prometheus/client.ts';
+import { raise } from './hour-rows.ts';
+import {
+  firstHourOf,
+  type Ledger,
+  type Life,
+  lastCompleteHour,
+  type NamedPods,
+  podsNamed,
+  templateAt,
+} from './ledger.ts';
+
+export interface PeakAnswers {
+  readonly keys: LabelKeys;
+  readonly timeMs: number;
+  readonly podPeaks: readonly HourlySeries[];
+  readonly containerPeaks: readonly HourlySeries[];
+}
+
+/** The part of an hour that belongs to one life. */
+export interface LifeSlice extends Slice {
+  readonly life: Life;
+  readonly hour: number;
+  /** Whether it replaces the peaks of the whole hour, because the name had several pods in it. */
+  readonly isShared: boolean;
+}
+
+/** A deleted pod's last sample stays current for this long. */
+const lookBackMs = 5 * 60_000;
+
+/** The hours that may have samples of a predecessor. */
+export function hoursAroundCreation(createdAtMs: number): number[] {
+  return [...new Set([hourAt(createdAtMs), hourAt(createdAtMs + lookBackMs)])];
+}
+
+function listedIn({ lives }: NamedPods, hour: number): Life[] {
+  return lives.filter((life) => firstHourOf(life) <= hour && hour <= life.lastHour);
+}
+
+/** In an hour without kube-state-metrics, a name still belongs to its last pod. */
+function livesIn(named: NamedPods, hour: number): readonly Life[] {
+  if (named.lives.length < 2) return named.lives;
+  const listed = listedIn(named, hour);
+  if (listed.length > 0) return listed;
+  const oldestFirst = named.lives.toSorted((a, b) => firstHourOf(a) - firstHourOf(b));
+  return [oldestFirst.findLast((life) => firstHourOf(life) <= hour) ?? (oldestFirst[0] as Life)];
+}
+
+/** The names that had several pods in one hour, and whose creation times are needed to tell them apart. */
+export function namesWithoutCreation({ pods }: Ledger, { keys, podPeaks }: PeakAnswers): string[] {
+  const needy = podPeaks.filter((series) => {
+    const named = pods.get(podKey(series, keys) ?? '');
+    if (named === undefined || named.lives.length < 2) return false;
+    const shared = series.hours.map((hour) => listedIn(named, hour)).filter(({ length }) => length > 1);
+    return shared.flat().some(({ createdAtMs }) => createdAtMs === undefined);
+  });
+  return [...new Set(needy.map(({ labels }) => labels[keys.pod] ?? ''))];
+}
+
+/** The hours that must be read again for single lives. */
+export function slicesOf({ pods }: Ledger, { keys, podPeaks, timeMs }: PeakAnswers): LifeSlice[] {
+  return podPeaks.flatMap((series) => {
+    const named = pods.get(podKey(series, keys) ?? '');
+    if (!named?.lives.some(({ createdAtMs }) => createdAtMs !== undefined)) return [];
+    const { [keys.namespace]: namespace = '', [keys.pod]: name = '' } = series.labels;
+    const pod = { cluster: clusterOf(series, keys), namespace, name };
+    return series.hours.flatMap((hour) =>
+      slicesOfHour(named, hour, timeMs).map((one) => ({ ...pod, ...one })),
+    );
+  });
+}
+
+type Period = Omit<LifeSlice, 'cluster' | 'namespace' | 'name'>;
+
+function slicesOfHour(named: NamedPods, hour: number, timeMs: number): Period[] {
+  const createdAt = ({ createdAtMs = 0 }: Life): number => createdAtMs;
+  const listed = listedIn(named, hour).sort((a, b) => createdAt(a) - createdAt(b));
+  const isShared = listed.length > 1 && listed.slice(1).every(createdAt);
+  const lives = isShared
+    ? listed
+    : named.lives.filter((life) => hoursAroundCreation(createdAt(life)).includes(hour));
+  return lives
+    .map((life, i) => {
+      const next = isShared ? lives[i + 1] : undefined;
+      const afterMs = Math.max((hour - 1) * hourMs, createdAt(life));
+      return {
+        life,
+        hour,
+        isShared,
+        afterMs,
+        untilMs: Math.min(timeMs, hour * hourMs, (next?.createdAtMs ?? Infinity) - 1),
+      };
+    })
+    .filter(({ afterMs, untilMs }) => afterMs < untilMs);
+}
+
+export interface SlicePeaks {
+  readonly slice: LifeSlice;
+  /** Of the pod and its containers. */
+  readonly samples: readonly Sample[];
+}
+
+/** Series per step, about 20 ms. */
+const seriesAtOnce = 2_000;
+
+/** @param running the keys of the pods that run now. */
+export function* recordPeaks(
+  ledger: Ledger,
+  { keys, podPeaks, containerPeaks, timeMs }: PeakAnswers,
+  { slices, running }: { readonly slices: readonly SlicePeaks[]; readonly running: ReadonlySet<string> },
+): Steps<void> {
+  for (const { slice, samples } of slices) {
+    const { life, hour, isShared, afterMs } = slice;
+    const ofPod = samples.find(({ labels }) => labels[keys.container] === undefined);
+    if (afterMs < (life.createdAtMs ?? 0) + lookBackMs)
+      life.firstPeaks = { ...life.firstPeaks, [hour]: ofPod?.value ?? Number.NaN };
+    for (const { labels, value } of isShared ? samples : [])
+      raiseTemplate(ledger, life, labels[keys.container], hour, value);
+  }
+  const sliced = groupBy(slices, ({ slice }) => (slice.isShared ? slice.name : ''));
+  for (const [index, series] of podPeaks.concat(containerPeaks).entries()) {
+    if (index % seriesAtOnce === 0) yield;
+    const key = podKey(series, keys);
+    if (key === undefined) continue;
+    const { hours, values, labels } = series;
+    const container = index < podPeaks.length ? undefined : (labels[keys.container] ?? '');
+    const named = podsNamed(ledger, key);
+    const mayRun = running.has(key) || (hours.at(-1) ?? 0) >= lastCompleteHour(timeMs);
+    if (container === undefined && (mayRun || named.mayReturn)) named.peaks ??= ledger.rows.take();
+    const own = sliced.get(labels[keys.pod] ?? '');
+    for (const [i, hour] of hours.entries()) {
+      const bytes = values[i] ?? Number.NaN;
+      if (container === undefined && named.peaks !== undefined) raise(named.peaks, hour, bytes);
+      if (own?.some(({ slice }) => slice.hour === hour && named.lives.includes(slice.life))) continue;
+      for (const life of livesIn(named, hour)) raiseTemplate(ledger, life, container, hour, bytes);
+    }
+  }
+}
+
+/** @param container undefined = the whole pod. */
+function raiseTemplate(
+  { rows }: Ledger,
+  life: Life,
+  container: string | undefined,
+  hour: number,
+  bytes: number,
+): void {
+  const template = templateAt(life, hour);
+  if (template === undefined) return;
+  template.lastHour = Math.max(template.lastHour, hour);
+  if (container !== undefined) {
+    raise(valueAt(template.containerPeaks, container, rows.take), hour, bytes);
+    return;
+  }
+  template.podPeaks ??= rows.take();
+  raise(template.podPeaks, hour, bytes);
+}

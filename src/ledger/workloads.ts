@@ -1,0 +1,76 @@
+/** Which templates make up a workload. */
+import type { Pod, WorkloadKey } from '../cluster/pod.ts';
+import { rolesOfSiblings } from '../cluster/role.ts';
+import { workloadText } from '../cluster/workload.ts';
+import { groupBy } from '../foundation/maps.ts';
+import type { HourRange } from '../inputs/hours.ts';
+import { listHours } from './hour-rows.ts';
+import { findLife, type Ledger, type Life, type Template } from './ledger.ts';
+import { keyOfPod } from './pod-peaks.ts';
+
+export interface WorkloadTemplates {
+  readonly all: readonly Template[];
+  /** Those of its running pods, or else the one that ran last. */
+  readonly current: readonly Template[];
+  /** The lives of its running pods, in their order; undefined = not read yet. */
+  readonly lives: readonly (Life | undefined)[];
+}
+
+export interface WorkloadIndex {
+  /** The top controllers of all templates. */
+  owners(): WorkloadKey[];
+  templatesOf(workload: WorkloadKey, running: readonly Pod[]): WorkloadTemplates;
+}
+
+export function indexWorkloads(ledger: Ledger, window: HourRange): WorkloadIndex {
+  const ownerOf = ({ spec: { cluster, namespace, creator } }: Template): WorkloadKey => {
+    const own = { cluster, namespace, ...creator };
+    return { ...own, ...ledger.owners.get(workloadText(own)) };
+  };
+  const byOwner = groupBy(ledger.templates.values(), (template) => workloadText(ownerOf(template)));
+  return {
+    owners: () => [...byOwner.values()].flatMap(([some]) => (some ? ownerOf(some) : [])),
+    templatesOf(workload, running) {
+      const lives = running.map((pod) => findLife(ledger.pods.get(keyOfPod(pod)), pod.uid));
+      const current = [...new Set(lives.flatMap((life) => life?.specs.at(-1)?.template ?? []))];
+      // The name of a workload depends on which of its siblings run, so its pods lead to its templates.
+      const keys = new Set([workloadText(workload), ...current.map((one) => workloadText(ownerOf(one)))]);
+      const owned = [...keys].flatMap((key) => byOwner.get(key) ?? []);
+      const all = withoutOtherRoles(owned, current, window);
+      return { all, current: running.length > 0 ? current : lastOf(all), lives };
+    },
+  };
+}
+
+function lastOf(templates: readonly Template[]): Template[] {
+  const read = templates.filter(({ spec }) => spec.isSummary === undefined);
+  return read.sort((a, b) => a.lastHour - b.lastHour || a.firstHour - b.firstHour).slice(-1);
+}
+
+/** A rollout may touch two hours. */
+const mostRolloutHours = 2;
+
+/** Templates of an operator that differ and ran side by side are roles. One that followed the other was renamed. */
+function withoutOtherRoles(owned: Template[], current: readonly Template[], window: HourRange): Template[] {
+  const [own] = current;
+  if (own?.spec.stem === undefined) return owned;
+  const differs = (other: Template): boolean =>
+    rolesOfSiblings(
+      [own, other].map(({ spec }, i) => ({
+        key: String(i),
+        workload: '',
+        stem: spec.stem ?? '',
+        containers: spec.containers.filter(({ kind }) => kind === 'container').map(({ name }) => name),
+      })),
+    ).size > 0;
+  const others = new Set(
+    owned.filter((one) => !current.includes(one) && !one.spec.isSummary && differs(one)),
+  );
+  const ownHours = owned.filter((one) => !others.has(one)).map((one) => listHours(one.podPeaks, window));
+  return owned.filter((one) => {
+    if (!others.has(one)) return true;
+    const measured = listHours(one.podPeaks, window).flatMap((bytes, i) => (bytes >= 0 ? i : []));
+    const together = measured.filter((i) => ownHours.some((hours) => (hours[i] ?? -1) >= 0));
+    return together.length <= mostRolloutHours && together.length < measured.length;
+  });
+}

@@ -1,0 +1,65 @@
+/** Sends queries with the same id and times as one. Each request has a cost of its own, and some backends bill for it. */
+import { valueAt } from '../foundation/maps.ts';
+import type { Answer, InstantQuery, Labels, PrometheusClient, RangeQuery } from './client.ts';
+import { isTooLarge } from './failures.ts';
+import { withLabel } from './promql.ts';
+
+/** VictoriaMetrics rejects queries over 16 KiB. */
+const mostCharacters = 12_000;
+const partLabel = 'evictrank_part';
+
+interface Waiting<Query, Row> {
+  readonly asked: Query;
+  resolve(answer: Promise<Answer<Row>>): void;
+}
+
+/** For small answers. Joins the queries that are asked in the same turn of the event loop. */
+export function together(client: PrometheusClient): PrometheusClient {
+  return {
+    instant: joining((query: InstantQuery) => client.instant(query)),
+    range: joining((query: RangeQuery) => client.range(query)),
+  };
+}
+
+function joining<Query extends InstantQuery | RangeQuery, Row extends { readonly labels: Labels }>(
+  send: (query: Query) => Promise<Answer<Row>>,
+): (query: Query) => Promise<Answer<Row>> {
+  const batches = new Map<string, Waiting<Query, Row>[][]>();
+
+  function sendBatch(batch: readonly Waiting<Query, Row>[]): void {
+    const [first, second] = batch;
+    if (first === undefined || second === undefined) {
+      first?.resolve(send(first.asked));
+      return;
+    }
+    const query = batch.map(({ asked }, i) => withLabel(partLabel, String(i), asked.query)).join(' or ');
+    const joined = send({ ...first.asked, query });
+    for (const [i, { asked, resolve }] of batch.entries()) {
+      const alone = (error: unknown): Promise<Answer<Row>> =>
+        isTooLarge(error) ? send(asked) : Promise.reject(error);
+      resolve(joined.then((answer) => ({ ...answer, rows: rowsOfPart(answer.rows, String(i)) }), alone));
+    }
+  }
+
+  function sendAll(): void {
+    for (const batch of [...batches.values()].flat()) sendBatch(batch);
+    batches.clear();
+  }
+
+  return (asked) =>
+    new Promise((resolve) => {
+      if (batches.size === 0) setImmediate(sendAll);
+      const own = valueAt(batches, JSON.stringify({ ...asked, query: '' }), () => []);
+      const last = own.at(-1);
+      const length = last?.reduce((sum, one) => sum + one.asked.query.length, asked.query.length) ?? Infinity;
+      if (length > mostCharacters) own.push([]);
+      own.at(-1)?.push({ asked, resolve });
+    });
+}
+
+function rowsOfPart<Row extends { readonly labels: Labels }>(rows: readonly Row[], part: string): Row[] {
+  return rows.flatMap((row) => {
+    const { [partLabel]: own, ...labels } = row.labels;
+    return own === part ? { ...row, labels } : [];
+  });
+}

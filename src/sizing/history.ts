@@ -1,0 +1,75 @@
+/** What the ledger says at one time, for ranks and recommended requests. */
+import type { Pod, WorkloadKey } from '../cluster/pod.ts';
+import type { InputProblem } from '../cluster/problem.ts';
+import type { KillProof } from '../kubelet/kill-cause.ts';
+import type { PodPeak, RunningPod } from '../ledger/pod-peaks.ts';
+import type { GateFacts } from './gate.ts';
+import type { LeakTrend } from './leaks.ts';
+import type { RevisionNotes } from './rollbacks.ts';
+
+/** A container that was OOM-killed in the window while it had a limit. */
+export interface KilledContainer {
+  /** Today's name, if it was renamed. */
+  readonly name: string;
+  /** The highest limit at which it was killed. */
+  readonly limitBytes: number;
+  /** True if its limit is higher today, or gone. */
+  readonly isLimitRaised: boolean;
+}
+
+/** What a recommended request depends on in addition to peaks. Undefined is unknown. */
+export interface PastFacts extends Omit<GateFacts, 'requestBytes' | 'largestNodeBytes' | 'nodeRoomBytes'> {
+  /** Memory limit of one of its pods; undefined = unknown, or a container has none. */
+  readonly limitBytes?: number | undefined;
+  /** What shows the cause of its kills. */
+  readonly killProof?: KillProof | undefined;
+  /** Whether a HorizontalPodAutoscaler scales it by memory. */
+  readonly hasMemoryAutoscaler?: boolean | undefined;
+  /** The worst of its pods; undefined = none found. */
+  readonly leak?: LeakTrend | undefined;
+}
+
+/** All hours are those of the window, oldest first; NaN = no data. Undefined is unknown. */
+export interface WorkloadHistory {
+  readonly facts: PastFacts;
+  /** The highest peak of its pods. */
+  readonly measuredHours?: readonly number[] | undefined;
+  /** The same as today's pods would have it: with added containers, and without removed ones, fixed leaks and rolled-back releases. */
+  readonly hours?: readonly number[] | undefined;
+  /** The same for each container, by today's name. */
+  readonly containerHours?: (() => ReadonlyMap<string, readonly number[]>) | undefined;
+  /** The highest peak / request among its pods. Undefined if they all had today's containers and request. */
+  readonly requestRatios?: readonly number[] | undefined;
+  /** Of its last pod. */
+  readonly lastRequestBytes?: number | undefined;
+  readonly killedContainers?: readonly KilledContainer[] | undefined;
+  /** Undefined if no earlier revision matters. */
+  readonly revisions?: RevisionNotes | undefined;
+}
+
+/** Sends no queries. Valid until the ledger changes. */
+export interface History {
+  /** Share of the window's hours that have been read, 0 to 1. */
+  readonly coverageRatio: number;
+  readonly problems: readonly InputProblem[];
+  /** Within its lifetime. */
+  ofPod(pod: RunningPod): PodPeak | undefined;
+  /** The peak of each hour of its lifetime, oldest first; NaN = no data. */
+  hoursOfPod(pod: RunningPod): readonly number[] | undefined;
+  /** Including deleted pods. @param running its pods of now. */
+  ofWorkload(workload: WorkloadKey, running: readonly Pod[]): WorkloadHistory;
+  /** The top controllers of all pods in the window. */
+  owners(): readonly WorkloadKey[];
+}
+
+export const noWorkloadHistory: WorkloadHistory = { facts: {} };
+
+/** For sources without a history, and commands that don't need one. */
+export const noHistory: History = {
+  coverageRatio: 0,
+  problems: [],
+  ofPod: () => undefined,
+  hoursOfPod: () => undefined,
+  ofWorkload: () => noWorkloadHistory,
+  owners: () => [],
+};

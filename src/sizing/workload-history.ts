@@ -1,0 +1,231 @@
+/** Decides what in the past of a workload is its need today. Each rule is a filter on templates or hours. */
+import type { Pod, WorkloadKey } from '../cluster/pod.ts';
+import type { KillStep } from '../inputs/history/kill-series.ts';
+import { type HourRange, hourMs } from '../inputs/hours.ts';
+import { higherHours, highest, listHours } from '../ledger/hour-rows.ts';
+import { killKey, killsByTemplate } from '../ledger/kills.ts';
+import type { Ledger, Template, TemplateContainer } from '../ledger/ledger.ts';
+import { hoursOfPod, keyOfPod, peakOfPod, requestOfSpec } from '../ledger/pod-peaks.ts';
+import { indexWorkloads, type WorkloadIndex, type WorkloadTemplates } from '../ledger/workloads.ts';
+import type { History, WorkloadHistory } from './history.ts';
+import { judgeKills } from './kills.ts';
+import type { LeakTrend } from './leaks.ts';
+import { firstHourAfterCut, firstHourAfterLeak } from './revisions.ts';
+import { releasesOf } from './rollbacks.ts';
+import {
+  addedBytes,
+  type CountedTemplate,
+  compareContainers,
+  hoursOfContainers,
+  hoursWithoutRemoved,
+} from './todays-containers.ts';
+
+/** What is read next to the ledger, and how far the ledger can be trusted. */
+export interface Circumstances {
+  readonly window: HourRange;
+  /** False if a container without a sign of a kill may have been killed, too. */
+  readonly areKillsKnown: boolean;
+  /** True if some hours or the last minutes have not been read. */
+  readonly isLate: boolean;
+  /** By the key of a pod. */
+  readonly leaks: ReadonlyMap<string, LeakTrend>;
+  hasMemoryAutoscaler(workload: WorkloadKey): boolean | undefined;
+}
+
+interface Reading extends Circumstances {
+  readonly ledger: Ledger;
+  readonly index: WorkloadIndex;
+  readonly kills: ReadonlyMap<Template | undefined, readonly KillStep[]>;
+}
+
+export function readLedger(
+  ledger: Ledger,
+  circumstances: Circumstances,
+): Omit<History, 'coverageRatio' | 'problems'> {
+  const { window } = circumstances;
+  const index = indexWorkloads(ledger, window);
+  const kills = killsByTemplate(ledger, (window.first - 1) * hourMs);
+  const reading = { ...circumstances, ledger, index, kills };
+  return {
+    ofPod: (pod) => peakOfPod(ledger, pod, window),
+    hoursOfPod: (pod) => hoursOfPod(ledger, pod, window),
+    ofWorkload: (workload, running) => historyOf(workload, running, reading),
+    owners: index.owners,
+  };
+}
+
+function historyOf(workload: WorkloadKey, running: readonly Pod[], reading: Reading): WorkloadHistory {
+  const { ledger, window } = reading;
+  const templates = reading.index.templatesOf(workload, running);
+  const { all, current } = templates;
+  const { undone, notesFor } = releasesOf(templates, window);
+  const counted = all
+    .filter((template) => !undone.has(template) && !template.spec.isSummary)
+    .map((template): CountedTemplate => ({ template, changes: compareContainers(template, current) }));
+  const limitBytes = lowestLimitOf(current);
+  const measured = measure(all, window);
+  const kept = counted.map((one) => hoursWithoutRemoved(one, window));
+  const fix = findFix(kept.reduce(higherHours, measured.summary), running, limitBytes, reading);
+  const sinceFix = (hours: readonly number[]): number[] =>
+    hours.map((bytes, i) => (i < fix.at ? Number.NaN : bytes));
+  let containers: ReadonlyMap<string, readonly number[]> | undefined;
+  const containerHours = (): ReadonlyMap<string, readonly number[]> => {
+    containers ??= new Map(
+      [...hoursOfContainers(counted, window)].map(([name, own]) => [name, sinceFix(own)]),
+    );
+    return containers;
+  };
+  const needs = counted.map((one, i) => {
+    const added = addedBytes(one, containerHours);
+    return (kept[i] ?? []).map((bytes) => bytes + added);
+  });
+  const hours = sinceFix(needs.reduce(higherHours, measured.summary));
+  const killsOf = (template: Template): readonly KillStep[] => reading.kills.get(template) ?? [];
+  const oomKills = all.reduce((sum, template) => sum + killsOf(template).length, 0);
+  const fixedAtMs = (window.first + fix.at - 1) * hourMs;
+  const killed =
+    oomKills === 0
+      ? undefined
+      : judgeKills(
+          counted.map((one) => ({
+            ...one,
+            kills: killsOf(one.template).filter(({ atMs }) => atMs > fixedAtMs),
+          })),
+          current,
+          (kill) => ledger.examinedKills.get(killKey(kill))?.evidence,
+        );
+  return {
+    facts: {
+      oomKills: oomKills > 0 || reading.areKillsKnown ? oomKills : undefined,
+      ...killed?.facts,
+      limitBytes,
+      isPeakAboveLimit: isPeakAboveLimit(templates, running, reading) || undefined,
+      isHistoryLate: reading.isLate || undefined,
+      hasMemoryAutoscaler: reading.hasMemoryAutoscaler(workload),
+      leak: fix.wasLeak ? undefined : worstLeak(running, reading),
+    },
+    measuredHours: measured.all,
+    hours,
+    containerHours,
+    requestRatios: requestRatios(counted, templates, running, window),
+    lastRequestBytes: current[0] && (requestOfSpec(current[0].spec) ?? undefined),
+    killedContainers: killed?.containers,
+    revisions: notesFor(hours.lastIndexOf(highest(hours))),
+  };
+}
+
+interface Measured {
+  readonly all: number[];
+  /** The peaks of an old window file, in the hours in which Prometheus no longer shows as much. */
+  readonly summary: number[];
+}
+
+function measure(templates: readonly Template[], window: HourRange): Measured {
+  const most = (isSummary: true | undefined): number[] =>
+    templates
+      .filter(({ spec }) => spec.isSummary === isSummary)
+      .reduce(
+        (hours, { podPeaks }) => higherHours(hours, listHours(podPeaks, window)),
+        listHours(undefined, window),
+      );
+  const [read, summary] = [most(undefined), most(true)];
+  return {
+    all: higherHours(read, summary),
+    summary: summary.map((bytes, i) => ((read[i] ?? Number.NaN) >= bytes ? Number.NaN : bytes)),
+  };
+}
+
+/** A peak of replaced pods this far above that of the current ones may be due to something that is fixed. */
+const apartRatio = 1.2;
+
+interface Fix {
+  /** The place of the first hour that counts. */
+  readonly at: number;
+  readonly wasLeak: boolean;
+}
+
+/** Earlier hours don't count if they had a leak that is fixed, or usage that was cut for good. */
+function findFix(
+  hours: readonly number[],
+  running: readonly Pod[],
+  limitBytes: number | undefined,
+  reading: Reading,
+): Fix {
+  const none = { at: 0, wasLeak: false };
+  const peakBytes = highest(hours);
+  let podHours = 0;
+  for (const pod of running) {
+    const own = peakOfPod(reading.ledger, pod, reading.window);
+    if (own !== undefined && peakBytes <= own.peakBytes * apartRatio) return none;
+    podHours = Math.max(podHours, own?.observedHours ?? 0);
+  }
+  if (podHours === 0) return none;
+  const afterLeak = firstHourAfterLeak(hours, podHours);
+  return {
+    at: afterLeak ?? firstHourAfterCut(hours, limitBytes ?? Infinity) ?? 0,
+    wasLeak: afterLeak !== undefined,
+  };
+}
+
+function worstLeak(running: readonly Pod[], { leaks }: Reading): LeakTrend | undefined {
+  if (leaks.size === 0) return undefined;
+  const own = running.flatMap((pod) => leaks.get(keyOfPod(pod)) ?? []);
+  return own.sort((a, b) => b.growthBytesPerHour - a.growthBytesPerHour)[0];
+}
+
+/** Infinity if one of them has no limit, or they are not all known. */
+function sumOfLimits(containers: readonly TemplateContainer[]): number {
+  if (containers.every(({ image }) => image === undefined)) return Infinity;
+  return containers.reduce((sum, { limitBytes = Infinity }) => sum + limitBytes, 0);
+}
+
+/** Of one pod. The pods of a workload have the same limits, except during a rollout. */
+function lowestLimitOf(current: readonly Template[]): number | undefined {
+  const limits = current.map(({ spec }) =>
+    sumOfLimits(spec.containers.filter(({ kind }) => kind !== 'init')),
+  );
+  return limits.length === 0 || limits.includes(Infinity) ? undefined : Math.min(...limits);
+}
+
+/** The working set of a pod also has its sandbox, and the kernel lets it pass a limit for a moment. */
+const toleratedRatio = 1.1;
+
+/** Whether a running pod has a peak above every limit that it had. */
+function isPeakAboveLimit(
+  { current, lives }: WorkloadTemplates,
+  running: readonly Pod[],
+  reading: Reading,
+): boolean {
+  const { ledger, window } = reading;
+  const mostOf = ({ spec }: Template): number =>
+    (sumOfLimits(spec.containers) + (spec.overheadBytes ?? 0)) * toleratedRatio;
+  if (current.every((one) => highest(listHours(one.podPeaks, window)) <= mostOf(one))) return false;
+  return running.some((pod, i) => {
+    const limits = lives[i]?.specs.map(({ template }) => mostOf(template)) ?? [];
+    return limits.length > 0 && (peakOfPod(ledger, pod, window)?.peakBytes ?? 0) > Math.max(...limits);
+  });
+}
+
+/** Each hour is judged by the request of that hour. */
+function requestRatios(
+  counted: readonly CountedTemplate[],
+  { all, lives }: WorkloadTemplates,
+  running: readonly Pod[],
+  window: HourRange,
+): number[] | undefined {
+  const requests = new Map(all.map((one) => [one, requestOfSpec(one.spec)]));
+  const hasOtherRequests = new Set([...requests.values()].filter((bytes) => bytes !== undefined)).size > 1;
+  if (!hasOtherRequests && counted.every(({ changes }) => !changes.hasRemoved && changes.added.length === 0))
+    return undefined;
+  // Pod-level requests have no series, and so no history.
+  const addsUp = running.every(({ requestBytes }, i) => {
+    const template = lives[i]?.specs.at(-1)?.template;
+    return template === undefined || (requests.get(template) ?? requestBytes) === requestBytes;
+  });
+  if (!addsUp) return undefined;
+  return counted
+    .map(({ template }) =>
+      listHours(template.podPeaks, window).map((bytes) => bytes / (requests.get(template) ?? Number.NaN)),
+    )
+    .reduce(higherHours, listHours(undefined, window));
+}

@@ -1,0 +1,53 @@
+import { podKey } from '../../cluster/keys.ts';
+import { finishInTurns, type Steps } from '../../foundation/steps.ts';
+import type { HourRange, HoursQuestion } from '../../inputs/hours.ts';
+import { askRssPeaks } from '../../inputs/ledger-inputs.ts';
+import { listHours } from '../../ledger/hour-rows.ts';
+import type { Ledger } from '../../ledger/ledger.ts';
+import { findLeak, type LeakTrend } from '../../sizing/leaks.ts';
+
+/** Share of a pod's hours for which its anonymous memory must be known. */
+const enoughRssRatio = 0.9;
+/** Pods per step, about 20 ms. */
+const podsAtOnce = 2_000;
+
+interface Growing {
+  readonly leak: LeakTrend;
+  readonly knownHours: number;
+  /** Its anonymous memory. */
+  readonly rss: number[];
+}
+
+/**
+ * The pods whose working set grows like a leak, by key, unless that is page cache. A leak may show only over several pods
+ * with one name.
+ * @throws PrometheusError
+ */
+export async function readLeaks(ledger: Ledger, question: HoursQuestion): Promise<Map<string, LeakTrend>> {
+  const { hours, scope } = question;
+  const growing = await finishInTurns(findGrowing(ledger, hours));
+  const names = new Set([...growing.keys()].map((key) => key.slice(key.lastIndexOf('\0') + 1)));
+  for (const series of await askRssPeaks(question, [...names])) {
+    const rss = growing.get(podKey(series, scope.labels.cadvisor) ?? '')?.rss ?? [];
+    for (const [i, hour] of series.hours.entries()) rss[hour - hours.first] = series.values[i] ?? Number.NaN;
+  }
+  const leaking = [...growing].filter(
+    ([, { knownHours, rss }]) => countKnown(rss) < knownHours * enoughRssRatio || findLeak(rss) !== undefined,
+  );
+  return new Map(leaking.map(([key, { leak }]) => [key, leak]));
+}
+
+const countKnown = (hours: readonly number[]): number => hours.filter((bytes) => bytes >= 0).length;
+
+function* findGrowing({ pods }: Ledger, range: HourRange): Steps<Map<string, Growing>> {
+  const growing = new Map<string, Growing>();
+  let count = 0;
+  for (const [key, { peaks }] of pods) {
+    if (count++ % podsAtOnce === 0) yield;
+    const hours = listHours(peaks, range);
+    const leak = findLeak(hours);
+    if (leak !== undefined)
+      growing.set(key, { leak, knownHours: countKnown(hours), rss: listHours(undefined, range) });
+  }
+  return growing;
+}

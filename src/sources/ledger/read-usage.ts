@@ -1,0 +1,118 @@
+/** Reads the specs and peaks of some hours into the ledger. */
+import { podKey } from '../../cluster/keys.ts';
+import type { Pod } from '../../cluster/pod.ts';
+import type { Steps } from '../../foundation/steps.ts';
+import { formatDuration } from '../../foundation/time.ts';
+import { type HoursQuestion, hourAt, hourMs } from '../../inputs/hours.ts';
+import {
+  askContainerPeaks,
+  askLoweredSpecs,
+  askOwners,
+  askPodPeaks,
+  askSlicePeaks,
+  askSomeSpecs,
+  askSpecs,
+  type OwnedKind,
+  ownedLabels,
+} from '../../inputs/ledger-inputs.ts';
+import { askCreationTimes } from '../../inputs/owner-inputs.ts';
+import type { UsageSource } from '../../inputs/usage-sources.ts';
+import { findLife, type Ledger, lifeOf, podsNamed } from '../../ledger/ledger.ts';
+import { keyOfPod } from '../../ledger/pod-peaks.ts';
+import { namesWithoutCreation, type PeakAnswers, recordPeaks, slicesOf } from '../../ledger/record-peaks.ts';
+import { recordOwners, recordSpecs, type SpecAnswers, withoutOwner } from '../../ledger/record-specs.ts';
+import { type Part, scopeOfPart } from './selection.ts';
+
+export interface LedgerAccess {
+  readonly ledger: Ledger;
+  /** Changes the ledger while nothing reads it. */
+  change(steps: () => Steps<void> | void): Promise<void>;
+}
+
+export interface UsageQuestion extends HoursQuestion, LedgerAccess {
+  readonly usage: UsageSource;
+  /** The keys of the pods that run now. */
+  readonly running: ReadonlySet<string>;
+}
+
+/** Notes when the running pods were created whose name may have had a predecessor. */
+export function noteCreations(ledger: Ledger, pods: readonly Pod[]): void {
+  for (const pod of pods) {
+    if (pod.createdAtMs === undefined) continue;
+    const named = podsNamed(ledger, keyOfPod(pod));
+    const life = lifeOf(named, pod.uid);
+    named.mayReturn = true;
+    if (life.createdAtMs !== pod.createdAtMs) life.firstPeaks = undefined;
+    life.createdAtMs = pod.createdAtMs;
+  }
+}
+
+/** @throws PrometheusError */
+export async function readUsage(question: UsageQuestion, part: Part): Promise<void> {
+  const { ledger, change, scope, timeMs, usage, running } = question;
+  const ofUsage = { ...question, scope: scopeOfPart(scope, 'cadvisor', part) };
+  const [podPeaks, containerPeaks] = await allOrFirstError([
+    askPodPeaks(ofUsage, usage),
+    part.isOnlyPeaks ? [] : askContainerPeaks(ofUsage),
+    part.isOnlyPeaks ? undefined : readSpecs(question, part),
+  ]);
+  const answers = { keys: scope.labels.cadvisor, timeMs, podPeaks, containerPeaks };
+  await readCreationTimes(question, answers);
+  const wanted = slicesOf(ledger, answers);
+  const found = await askSlicePeaks(question, usage, wanted);
+  const slices = wanted.map((slice, i) => ({ slice, samples: found[i] ?? [] }));
+  await change(() => recordPeaks(ledger, answers, { slices, running }));
+}
+
+/** Waits for all, so that nothing changes the ledger after its step has failed. */
+async function allOrFirstError<Tasks extends readonly unknown[] | []>(
+  tasks: Tasks,
+): Promise<{ -readonly [Place in keyof Tasks]: Awaited<Tasks[Place]> }> {
+  await Promise.allSettled(tasks);
+  return Promise.all(tasks);
+}
+
+async function readSpecs(question: UsageQuestion, part: Part): Promise<void> {
+  const { scope, hours, timeMs } = question;
+  const ofSpecs = { ...question, scope: scopeOfPart(scope, 'ksm', part) };
+  const [specs, lowered] = await Promise.all([
+    askSpecs(ofSpecs),
+    hours.last === hourAt(timeMs) ? askLoweredSpecs(ofSpecs) : undefined,
+  ]);
+  await addSpecs(question, { keys: scope.labels.ksm, hours, specs, lowered });
+}
+
+/** Which revisions ran before the window. @throws PrometheusError */
+export async function readEarlierSpecs(question: HoursQuestion & LedgerAccess, part: Part): Promise<void> {
+  const { scope, hours } = question;
+  const specs = await askSomeSpecs({ ...question, scope: scopeOfPart(scope, 'ksm', part) });
+  await addSpecs(question, { keys: scope.labels.ksm, hours, specs });
+}
+
+async function addSpecs(question: HoursQuestion & LedgerAccess, answers: SpecAnswers): Promise<void> {
+  const { ledger, change } = question;
+  const { keys, specs } = answers;
+  const kinds = Object.keys(ownedLabels) as OwnedKind[];
+  const owners = await Promise.all(
+    kinds.map((kind) => askOwners(question, kind, withoutOwner(ledger, specs, keys, kind))),
+  );
+  await change(() => {
+    for (const [i, kind] of kinds.entries()) recordOwners(ledger, owners[i] ?? [], keys, kind);
+    return recordSpecs(ledger, answers);
+  });
+}
+
+async function readCreationTimes(question: UsageQuestion, answers: PeakAnswers): Promise<void> {
+  const { ledger, change, hours, scope } = question;
+  const keys = scope.labels.ksm;
+  const timeMs = Math.min(question.timeMs, hours.last * hourMs);
+  const range = formatDuration((hours.last - hours.first + 1) * hourMs);
+  const times = await askCreationTimes({ ...question, timeMs }, namesWithoutCreation(ledger, answers), range);
+  if (times.length === 0) return;
+  await change(() => {
+    for (const sample of times) {
+      const life = findLife(ledger.pods.get(podKey(sample, keys) ?? ''), sample.labels[keys.uid]);
+      if (life !== undefined) life.createdAtMs ??= sample.value * 1000;
+    }
+  });
+}

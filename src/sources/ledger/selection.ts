@@ -1,0 +1,92 @@
+/** Which pods a question is about, in parts that are small enough for one answer. */
+
+import type { Pod } from '../../cluster/pod.ts';
+import { ownerNameOf } from '../../cluster/role.ts';
+import { ownerText } from '../../cluster/workload.ts';
+import { groupBy } from '../../foundation/maps.ts';
+import { chunksOf, fewNamesBytes, partsOfAll } from '../../inputs/ask-in-parts.ts';
+import { type Exporter, narrow, type QueryScope } from '../../inputs/scope.ts';
+import { labelMatcher, oneOf, quoteRegex } from '../../prometheus/promql.ts';
+
+/**
+ * `all`: every pod of the window. `running`: only the pods of the refresh, as for one node. A function: the workloads of the
+ * pods that it accepts, and the peaks of the other pods on their nodes.
+ */
+export type Subject = 'all' | 'running' | ((pod: Pod) => boolean);
+
+export interface Part {
+  readonly namespace?: string | undefined;
+  /** Matchers for the label with the name of a pod. */
+  readonly pods: (label: string) => readonly string[];
+  /** True if neither specs nor containers nor kills are needed. */
+  readonly isOnlyPeaks?: true;
+}
+
+export function scopeOfPart(scope: QueryScope, exporter: Exporter, { namespace, pods }: Part): QueryScope {
+  const keys = scope.labels[exporter];
+  const inNamespace = namespace === undefined ? [] : [labelMatcher(keys.namespace, '=', namespace)];
+  return narrow(scope, [...inNamespace, ...pods(keys.pod)]);
+}
+
+/** Hours of pods in one answer. With their specs and containers, that is about 50 MB. */
+const mostPodHours = 120_000;
+/** Fewer would repeat the labels of each series too often. */
+const leastHours = 12;
+/** Kubernetes cuts a longer prefix of a generated name. */
+const longestPrefix = 58;
+
+export interface Selection {
+  /** How many hours one step reads. */
+  readonly hoursAtOnce: number;
+  /** @param hours the length of the period. */
+  partsFor(hours: number): readonly Part[];
+}
+
+export function partsByName(names: readonly string[]): Part[] {
+  return chunksOf([...new Set(names)], fewNamesBytes).map((some) => ({
+    pods: (label) => [oneOf(label, some)],
+  }));
+}
+
+export function select(subject: Subject, pods: readonly Pod[]): Selection {
+  if (subject === 'all') {
+    return {
+      hoursAtOnce: Math.max(leastHours, Math.floor(mostPodHours / Math.max(1, pods.length))),
+      partsFor: (hours) => splitAll((pods.length * hours) / mostPodHours),
+    };
+  }
+  if (subject === 'running') return few(partsByName(pods.map(({ name }) => name)));
+  const workloadKeys = new Set(pods.filter(subject).map(ownerText));
+  const own = pods.filter((pod) => workloadKeys.has(ownerText(pod)));
+  const nodes = new Set(own.map(({ node }) => node));
+  const neighbors = pods
+    .filter((pod) => nodes.has(pod.node) && !workloadKeys.has(ownerText(pod)))
+    .map(({ name }) => name);
+  const byName = chunksOf([...new Set(neighbors)]).map(
+    (some): Part => ({ pods: (label) => [oneOf(label, some)] }),
+  );
+  // Most of the cluster is read faster without names.
+  const around =
+    neighbors.length > pods.length / 2 ? splitAll((pods.length * leastHours) / mostPodHours) : byName;
+  const workloads = [...groupBy(own, ({ namespace }) => namespace)].map(partOfWorkloads);
+  return {
+    ...few([...workloads, ...around.map((part): Part => ({ ...part, isOnlyPeaks: true }))]),
+    hoursAtOnce: Math.max(leastHours, Math.floor(mostPodHours / Math.max(1, own.length + neighbors.length))),
+  };
+}
+
+function few(parts: readonly Part[]): Selection {
+  return { hoursAtOnce: Infinity, partsFor: () => parts };
+}
+
+function splitAll(count: number): Part[] {
+  return partsOfAll(count).map((pods) => ({ pods }));
+}
+
+/** Most controllers name their pods after the workload. Otherwise, the whole namespace is read. */
+function partOfWorkloads([namespace, pods]: readonly [string, readonly Pod[]]): Part {
+  const prefixOf = ({ workload }: Pod): string => ownerNameOf(workload.name).slice(0, longestPrefix);
+  const pattern = `(${[...new Set(pods.map(prefixOf))].map(quoteRegex).join('|')}).*`;
+  const isNamed = pattern.length < fewNamesBytes && pods.every((pod) => pod.name.startsWith(prefixOf(pod)));
+  return { namespace, pods: (label) => (isNamed ? [labelMatcher(label, '=~', pattern)] : []) };
+}

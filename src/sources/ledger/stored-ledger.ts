@@ -1,0 +1,184 @@
+/** The facts of a ledger in a window file of format 2. Rows are stored next to them, in the order in which they are named here. */
+import { z } from 'zod';
+import { joinKey } from '../../cluster/keys.ts';
+import { hourMs } from '../../inputs/hours.ts';
+import type { HourRow } from '../../ledger/hour-rows.ts';
+import { recordKills } from '../../ledger/kills.ts';
+import { type Ledger, type Life, noteTemplate, podsNamed, type TemplateSpec } from '../../ledger/ledger.ts';
+
+const text = z.string();
+const hour = z.int();
+/** JSON has no undefined and no NaN. */
+const nothing = <Value>(value: Value | null | undefined): Value | undefined => value ?? undefined;
+const optionalText = text.nullish().transform(nothing);
+const optionalNumber = z.number().nullish().transform(nothing);
+const reference = z.object({ kind: text, name: text });
+
+/** A spec is its own key, so it keeps all its fields, in their order. */
+const storedSpec = z.custom<TemplateSpec>(
+  (spec) =>
+    z
+      .object({ namespace: text, creator: reference, containers: z.array(z.object({ name: text })) })
+      .safeParse(spec).success,
+);
+
+const storedLife = z.tuple([
+  optionalText,
+  optionalText,
+  optionalNumber,
+  hour,
+  z.array(z.tuple([hour, z.int()])),
+  z.record(text, optionalNumber).nullable(),
+]);
+
+const storedCursor = z.object({ hours: z.array(hour), untilMs: z.number() });
+
+export const factsSchema = z.object({
+  templates: z.array(z.object({ spec: storedSpec, first: hour, last: hour, containers: z.array(text) })),
+  /** Key, whether the name may return, whether it has a row, and lives. Tuples, because there are many. */
+  pods: z.array(z.tuple([text, z.boolean(), z.boolean(), z.array(storedLife)])),
+  owners: z.array(z.tuple([text, reference])),
+  killSteps: z.array(
+    z.object({
+      sign: z.enum(['restarted', 'ended', 'counted']),
+      cluster: optionalText,
+      namespace: text,
+      name: text,
+      uid: optionalText,
+      container: text,
+      atMs: z.number(),
+      count: z.number(),
+      isAfterGap: z.literal(true).optional(),
+    }),
+  ),
+  /** JSON would lose a limit of Infinity. */
+  examinedKills: z.array(
+    z.tuple([text, z.number(), z.record(text, z.union([z.number(), z.boolean(), z.literal('none')]))]),
+  ),
+  cursors: z.object({ usage: storedCursor, kills: storedCursor }),
+  summaryHours: z.array(hour),
+});
+
+export interface StoredLedger {
+  readonly facts: z.input<typeof factsSchema>;
+  /** Undefined = a row without data. */
+  readonly rows: readonly (HourRow | undefined)[];
+}
+
+export function storeLedger(ledger: Ledger): StoredLedger {
+  const templates = [...ledger.templates.values()];
+  const places = new Map(templates.map((template, i) => [template, i]));
+  const storeLife = (life: Life): z.input<typeof storedLife> => [
+    life.uid,
+    life.node,
+    life.createdAtMs,
+    life.lastHour,
+    life.specs.map(({ fromHour, template }) => [fromHour, places.get(template) ?? -1]),
+    life.firstPeaks ?? null,
+  ];
+  const { usage, kills } = ledger.cursors;
+  const facts: StoredLedger['facts'] = {
+    templates: templates.map(({ spec, firstHour, lastHour, containerPeaks }) => {
+      return { spec, first: firstHour, last: lastHour, containers: [...containerPeaks.keys()] };
+    }),
+    pods: [...ledger.pods].map(([key, one]) => [
+      key,
+      one.mayReturn,
+      one.peaks !== undefined,
+      one.lives.map(storeLife),
+    ]),
+    owners: [...ledger.owners],
+    killSteps: [...ledger.killSteps],
+    examinedKills: [...ledger.examinedKills].map(([key, { examinedAtMs, evidence }]) => {
+      const known = Object.entries(evidence).map(([name, value]) => [
+        name,
+        value === Infinity ? 'none' : value,
+      ]);
+      return [key, examinedAtMs, Object.fromEntries(known)];
+    }),
+    cursors: { usage: { ...usage, hours: [...usage.hours] }, kills: { ...kills, hours: [...kills.hours] } },
+    summaryHours: [...ledger.summaryHours],
+  };
+  const rows = [
+    ...templates.flatMap(({ podPeaks, containerPeaks }) => [podPeaks, ...containerPeaks.values()]),
+    ...[...ledger.pods.values()].flatMap(({ peaks }) => peaks ?? []),
+  ];
+  return { facts, rows };
+}
+
+/** Fills an empty ledger. @returns its rows, which are still empty. */
+export function restoreLedger(ledger: Ledger, facts: z.output<typeof factsSchema>): HourRow[] {
+  const rows: HourRow[] = [];
+  const nextRow = (): HourRow => rows[rows.push(ledger.rows.take()) - 1] as HourRow;
+  const templates = facts.templates.map(({ spec, first, last, containers }) => {
+    const template = noteTemplate(ledger, spec, { first, last });
+    template.podPeaks = nextRow();
+    for (const name of containers) template.containerPeaks.set(name, nextRow());
+    return template;
+  });
+  for (const [key, mayReturn, hasRow, stored] of facts.pods) {
+    const lives = stored.map(([uid, node, createdAtMs, lastHour, specs, firstPeaks]): Life => {
+      const peaks = firstPeaks && Object.entries(firstPeaks).map(([at, bytes]) => [at, bytes ?? Number.NaN]);
+      return {
+        uid,
+        node,
+        createdAtMs,
+        lastHour,
+        specs: specs.flatMap(([fromHour, at]) =>
+          templates[at] ? { fromHour, template: templates[at] } : [],
+        ),
+        firstPeaks: peaks ? Object.fromEntries(peaks) : undefined,
+      };
+    });
+    ledger.pods.set(key, { lives, peaks: hasRow ? nextRow() : undefined, mayReturn });
+  }
+  for (const [key, owner] of facts.owners) ledger.owners.set(key, owner);
+  recordKills(ledger, { afterMs: 0, untilMs: 0 }, facts.killSteps);
+  for (const [key, examinedAtMs, stored] of facts.examinedKills) {
+    const known = Object.entries(stored).map(([name, value]) => [name, value === 'none' ? Infinity : value]);
+    ledger.examinedKills.set(key, { examinedAtMs, evidence: Object.fromEntries(known) });
+  }
+  for (const name of ['usage', 'kills'] as const) {
+    ledger.cursors[name].untilMs = facts.cursors[name].untilMs;
+    for (const one of facts.cursors[name].hours) ledger.cursors[name].hours.add(one);
+  }
+  for (const one of facts.summaryHours) ledger.summaryHours.add(one);
+  return rows;
+}
+
+export const namesSchema = z.object({
+  /** Key, and index of the workload. */
+  pods: z.array(z.tuple([text, z.int()])),
+  workloads: z.array(text),
+});
+
+/**
+ * Format 1 has only the peaks of pods and of whole workloads. They count until they leave the window, and all else is read
+ * again.
+ * @returns the rows of pods and then of workloads, which are still empty.
+ */
+export function restoreFormat1(
+  ledger: Ledger,
+  { pods, workloads }: z.output<typeof namesSchema>,
+  { newestHour, covered }: { readonly newestHour: number; readonly covered: readonly number[] },
+): HourRow[] {
+  for (const one of covered) if (one < newestHour) ledger.summaryHours.add(one);
+  // So that a step back of the clock is noticed.
+  ledger.cursors.usage.untilMs = (newestHour - 1) * hourMs;
+  const ofPods = pods.map(
+    ([key]) => Object.assign(podsNamed(ledger, key), { peaks: ledger.rows.take(), mayReturn: true }).peaks,
+  );
+  const ofWorkloads = workloads.map((key) => {
+    const [cluster, namespace = '', kind = '', name = ''] = key.split(joinKey('', ''));
+    const spec = {
+      cluster: cluster || undefined,
+      namespace,
+      creator: { kind, name },
+      containers: [],
+      isSummary: true,
+    } as const;
+    const template = noteTemplate(ledger, spec, { first: newestHour, last: newestHour });
+    return Object.assign(template, { podPeaks: ledger.rows.take() }).podPeaks;
+  });
+  return [...ofPods, ...ofWorkloads];
+}

@@ -1,0 +1,91 @@
+import {
+  type FileHandle,
+  mkdir,
+  open,
+  readdir,
+  readlink,
+  realpath,
+  rename,
+  rm,
+  stat,
+  writeFile,
+} from 'node:fs/promises';
+import { basename, dirname, join, resolve } from 'node:path';
+import type { Ledger } from '../../ledger/ledger.ts';
+import {
+  decodeWindow,
+  type ExpectedWindow,
+  encodeWindow,
+  WindowFileError,
+  type WindowOrigin,
+} from './window-format.ts';
+
+/** Older ones are deleted, so that they can't fill the disk. */
+const setAsideFilesKept = 2;
+
+/** @returns undefined if there is no file yet. @throws WindowFileError, and errors of the file system */
+export async function readWindowFile(file: string, expected: ExpectedWindow): Promise<Ledger | undefined> {
+  const handle = await open(await regularPath(file)).catch(ignoreMissing);
+  if (handle === undefined) return undefined;
+  try {
+    const { size } = await handle.stat();
+    return await decodeWindow({ sizeBytes: size, read: (length) => readNext(handle, length) }, expected);
+  } finally {
+    await handle.close();
+  }
+}
+
+/** Replaces the file in one step. If that fails, the previous file is unchanged. */
+export async function writeWindowFile(file: string, ledger: Ledger, origin: WindowOrigin): Promise<void> {
+  const path = await regularPath(file);
+  const temporary = `${path}.tmp`;
+  await mkdir(dirname(path), { recursive: true });
+  // A process that was killed while saving leaves one behind.
+  await rm(temporary, { force: true });
+  try {
+    await writeFile(temporary, encodeWindow(ledger, origin), { flag: 'wx', mode: 0o600, flush: true });
+    await rename(temporary, path);
+  } finally {
+    await rm(temporary, { force: true });
+  }
+}
+
+/** Renames a file that can't be used, so that the next save doesn't replace it. @returns its new path */
+export async function setWindowFileAside(file: string, nowMs: number): Promise<string> {
+  const path = await regularPath(file);
+  const folder = dirname(path);
+  const prefix = `${basename(path)}.damaged-`;
+  const earlier = (await readdir(folder))
+    .filter((name) => name.startsWith(prefix))
+    .sort()
+    .reverse();
+  const movedTo = join(folder, prefix + new Date(nowMs).toISOString().replaceAll(/[:.]/g, '-'));
+  await rename(path, movedTo);
+  for (const name of earlier.slice(setAsideFilesKept - 1)) await rm(join(folder, name), { force: true });
+  return movedTo;
+}
+
+/** Follows links, and refuses folders, pipes and devices: a rename would replace them. */
+async function regularPath(file: string): Promise<string> {
+  const found = await stat(file).catch(ignoreMissing);
+  if (found?.isFile()) return realpath(file);
+  if (found !== undefined) throw new WindowFileError('it is not a regular file');
+  const target = await readlink(file).catch(ignoreMissing);
+  return target === undefined ? file : regularPath(resolve(await realpath(dirname(file)), target));
+}
+
+function ignoreMissing(error: NodeJS.ErrnoException): undefined {
+  if (error.code !== 'ENOENT') throw error;
+  return undefined;
+}
+
+async function readNext(handle: FileHandle, length: number): Promise<Buffer> {
+  const bytes = Buffer.alloc(length);
+  let filled = 0;
+  while (filled < length) {
+    const { bytesRead } = await handle.read(bytes, filled, length - filled);
+    if (bytesRead === 0) break;
+    filled += bytesRead;
+  }
+  return bytes.subarray(0, filled);
+}

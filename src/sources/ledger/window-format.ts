@@ -1,0 +1,175 @@
+import { endianness } from 'node:os';
+import { crc32 } from 'node:zlib';
+import { z } from 'zod';
+import { EvictrankError } from '../../foundation/errors.ts';
+import { type HourRow, peakAt, raise } from '../../ledger/hour-rows.ts';
+import { createLedger, type Ledger } from '../../ledger/ledger.ts';
+import { factsSchema, namesSchema, restoreFormat1, restoreLedger, storeLedger } from './stored-ledger.ts';
+
+/**
+ * A window file is this line, the length of the header, the header and the facts (both JSON), the rows, and the CRC-32 of all
+ * that. A row has one float per hour, at the hour's number modulo the row length: 32 bits in format 2, and 64 in format 1.
+ * It is not compressed, because it must be written in the few seconds that a process has to stop.
+ */
+const firstLine = Buffer.from('evictrank window\n');
+const formatVersion = 2;
+const maxHeaderBytes = 65_536;
+const rowsAtOnce = 1024;
+
+const count = z.int().nonnegative();
+const anyHeader = z.object({
+  byteOrder: z.literal(endianness()),
+  fingerprint: z.string(),
+  /** Not in every file. */
+  tenant: z.string().optional(),
+  hoursKept: z.int().positive().max(10_000),
+  newestHour: count,
+  namesBytes: count,
+});
+const headerSchema = z.discriminatedUnion('version', [
+  anyHeader.extend({ version: z.literal(1), covered: z.array(z.int()), podRows: count, workloadRows: count }),
+  anyHeader.extend({ version: z.literal(formatVersion), rows: count }),
+]);
+type Header = z.output<typeof headerSchema>;
+
+const rowCountOf = (header: Header): number =>
+  header.version === 1 ? header.podRows + header.workloadRows : header.rows;
+const floatsOf = ({ version }: Header): typeof Float32Array | typeof Float64Array =>
+  version === 1 ? Float64Array : Float32Array;
+
+/** Hashes of where the peaks were read. Peaks of another origin are not used. */
+export interface WindowOrigin {
+  readonly fingerprint: string;
+  readonly tenant: string;
+}
+
+export interface ExpectedWindow {
+  readonly origin: WindowOrigin;
+  /** May differ from the file's: the hours that both have are used. */
+  readonly windowMs: number;
+}
+
+export interface ByteSource {
+  readonly sizeBytes: number;
+  /** The next bytes, in a buffer of their own. Fewer at the end. */
+  read(length: number): Promise<Buffer>;
+}
+
+export class WindowFileError extends EvictrankError {
+  override readonly name = 'WindowFileError';
+}
+
+/** The bytes of the file, part by part. The ledger must not change until the last one. */
+export function* encodeWindow(ledger: Ledger, origin: WindowOrigin): Generator<Uint8Array> {
+  let checksum = 0;
+  for (const part of encodeParts(ledger, origin)) {
+    checksum = crc32(part, checksum);
+    yield part;
+  }
+  yield uint32(checksum);
+}
+
+function* encodeParts(ledger: Ledger, origin: WindowOrigin): Generator<Uint8Array> {
+  const { hoursKept } = ledger.rows;
+  const { facts, rows } = storeLedger(ledger);
+  const names = Buffer.from(JSON.stringify(facts));
+  const newestHour = rows.reduce((newest, row) => Math.max(newest, row?.lastHour ?? 0), hoursKept);
+  const header = Buffer.from(
+    JSON.stringify({
+      version: formatVersion,
+      byteOrder: endianness(),
+      ...origin,
+      hoursKept,
+      newestHour,
+      rows: rows.length,
+      namesBytes: names.length,
+    } satisfies Header),
+  );
+  yield Buffer.concat([firstLine, uint32(header.length), header]);
+  yield names;
+  for (let from = 0; from < rows.length; from += rowsAtOnce) {
+    const some = rows.slice(from, from + rowsAtOnce);
+    const slots = new Float32Array(some.length * hoursKept).fill(Number.NaN);
+    for (const [i, row] of some.entries()) {
+      for (let hour = newestHour - hoursKept + 1; row !== undefined && hour <= row.lastHour; hour++)
+        slots[i * hoursKept + (hour % hoursKept)] = peakAt(row, hour);
+    }
+    yield new Uint8Array(slots.buffer);
+  }
+}
+
+function uint32(value: number): Buffer {
+  const bytes = Buffer.alloc(4);
+  bytes.writeUInt32LE(value);
+  return bytes;
+}
+
+/** @throws WindowFileError if the bytes are damaged, or of another origin. */
+export async function decodeWindow(source: ByteSource, expected: ExpectedWindow): Promise<Ledger> {
+  let checksum = 0;
+  async function read(length: number): Promise<Buffer> {
+    const bytes = await source.read(length);
+    if (bytes.length < length) throw new WindowFileError('it is cut off');
+    checksum = crc32(bytes, checksum);
+    return bytes;
+  }
+
+  const header = await readHeader({ sizeBytes: source.sizeBytes, read });
+  const { fingerprint, tenant } = expected.origin;
+  if (header.fingerprint !== fingerprint || (header.tenant ?? tenant) !== tenant) {
+    throw new WindowFileError('it was saved with another URL, tenant, selector or label names');
+  }
+  const ledger = createLedger(expected.windowMs);
+  const names = await read(header.namesBytes);
+  const rows =
+    header.version === 1
+      ? restoreFormat1(ledger, parse(namesSchema, names, 'list of names'), header)
+      : restoreLedger(ledger, parse(factsSchema, names, 'list of names'));
+  if (rows.length !== rowCountOf(header)) throw new WindowFileError('its names do not match its rows');
+  await readRows(read, header, rows);
+  // A longer window than that of the file must not take the hours before it for read.
+  for (const { hours } of Object.values(ledger.cursors))
+    for (const hour of hours) if (hour <= header.newestHour - header.hoursKept) hours.delete(hour);
+  const computed = checksum;
+  if ((await read(4)).readUInt32LE() !== computed) throw new WindowFileError('its checksum is wrong');
+  return ledger;
+}
+
+async function readHeader({ read, sizeBytes }: ByteSource): Promise<Header> {
+  if (!(await read(firstLine.length)).equals(firstLine)) throw new WindowFileError('it is not a window file');
+  const headerBytes = (await read(4)).readUInt32LE();
+  if (headerBytes > maxHeaderBytes) throw new WindowFileError('its header is damaged');
+  const bytes = await read(headerBytes);
+  const { version } = parse(z.object({ version: z.number() }), bytes, 'header');
+  if (version > formatVersion) throw new WindowFileError(`it has format ${version}, not ${formatVersion}`);
+  const header = parse(headerSchema, bytes, 'header');
+  const rowBytes = rowCountOf(header) * header.hoursKept * floatsOf(header).BYTES_PER_ELEMENT;
+  const writtenBytes = firstLine.length + 4 + headerBytes + header.namesBytes + rowBytes + 4;
+  if (sizeBytes !== writtenBytes) throw new WindowFileError(`it has ${sizeBytes} bytes, not ${writtenBytes}`);
+  return header;
+}
+
+async function readRows(read: ByteSource['read'], header: Header, rows: readonly HourRow[]): Promise<void> {
+  const { hoursKept, newestHour } = header;
+  const Floats = floatsOf(header);
+  for (let from = 0; from < rows.length; from += rowsAtOnce) {
+    const some = rows.slice(from, from + rowsAtOnce);
+    const slots = new Floats(
+      (await read(some.length * hoursKept * Floats.BYTES_PER_ELEMENT)).buffer as ArrayBuffer,
+    );
+    for (const [i, row] of some.entries()) {
+      for (let hour = newestHour - hoursKept + 1; hour <= newestHour; hour++) {
+        const bytes = slots[i * hoursKept + (hour % hoursKept)] ?? Number.NaN;
+        if (Number.isFinite(bytes)) raise(row, hour, bytes);
+      }
+    }
+  }
+}
+
+function parse<Output>(schema: z.ZodType<Output>, bytes: Buffer, what: string): Output {
+  try {
+    return schema.parse(JSON.parse(bytes.toString()));
+  } catch {
+    throw new WindowFileError(`its ${what} is damaged`);
+  }
+}

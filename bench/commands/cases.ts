@@ -28,14 +28,14 @@ export const commandCases: readonly CommandCase[] = [
     name: 'node',
     source: 'snapshot',
     args: ({ nodes }) => ['node', `${nodes[0]?.name}`],
-    proof: /What to do/,
+    proof: /^do +kubectl /m,
   },
   { name: 'pods', source: 'snapshot', args: () => ['pods', '--all-namespaces'], proof: /payment-service/ },
   {
     name: 'pod',
     source: 'snapshot',
     args: ({ pods }) => ['pod', `${pods[30]?.name}`],
-    proof: /Distance: Evicted/,
+    proof: /Evicted once/,
   },
   { name: 'simulate', source: 'snapshot', args: () => ['simulate', '8Gi'], proof: /payment-service/ },
   {

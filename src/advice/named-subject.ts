@@ -1,5 +1,6 @@
 /** What a user means by a name alone. */
 import { closest } from 'fastest-levenshtein';
+import { fullName } from '../cluster/names.ts';
 import type { Pod } from '../cluster/pod.ts';
 import { ownerNameOf } from '../cluster/role.ts';
 import { workloadMatcher } from '../cluster/workload-name.ts';
@@ -8,7 +9,7 @@ import type { Snapshot } from '../ranking/snapshot.ts';
 import { enumerate } from './wording.ts';
 
 export type NamedSubject =
-  | { readonly type: 'node' }
+  | { readonly type: 'node'; readonly name: string }
   /** `namespace/name` of a pod, or `namespace/Kind/name` of a workload. */
   | { readonly type: 'pod'; readonly path: string }
   /** Nothing of this name is running. */
@@ -28,16 +29,19 @@ export function findNamed({ nodes }: Snapshot, name: string, namespace: string |
       return `${pod.namespace}/${pod.workload.kind}/${ownerNameOf(pod.workload.name)}`;
     return name === pod.name ? podPath(pod) : [];
   });
-  const isNode = namespace === undefined && nodes.some(({ node }) => node.name === name);
-  const [first, ...others] = [...(isNode ? [`node/${name}`] : []), ...new Set(paths)];
+  const node =
+    namespace === undefined
+      ? nodes.find((one) => [one.node.name, fullName(one.node)].includes(name))?.node
+      : undefined;
+  const [first, ...others] = [...(node ? [`node/${name}`] : []), ...new Set(paths)];
   if (first !== undefined && others.length > 0)
     throw new UsageError(`several things are named ${name}: ${enumerate([first, ...others], 10)}`, {
       remedy: 'use one of these names',
     });
-  if (first !== undefined) return isNode ? { type: 'node' } : { type: 'pod', path: first };
+  if (first !== undefined) return node ? { type: 'node', name: node.name } : { type: 'pod', path: first };
   if (pods.some((pod) => pod.namespace === name)) return { type: 'none', remedy: `did you mean -n ${name}?` };
   const names = new Set([
-    ...nodes.map(({ node }) => node.name),
+    ...nodes.map((one) => one.node.name),
     ...pods.map((pod) => `${pod.namespace}/${pod.workload.name}`),
   ]);
   const near = [...names].find((one) => one.includes(name)) ?? closest(name, [...names]);

@@ -29,7 +29,7 @@ export function memoryCause(settings: RuleSettings): string {
   const usage = podsOf(metrics.podMemoryUsage, settings);
   return withFirst(
     `max(${select(outside, ofNode)}) >= ${unusualFactor} * ${typical} > ${notableBytes}`,
-    ` Cause: system services use ${bytesOf('.Value')}, far more than on a typical node. \`ssh {{ $labels.node }} systemd-cgtop --order=memory --batch --iterations=1\` shows which.`,
+    ` Cause: system services use ${bytesOf('.Value')}, far more than on a typical node. \`kubectl debug node/{{ $labels.node }} -it --image=busybox -- top -m\` shows which.`,
     withFirst(
       `topk(1, ${byPod(`${usage} - min_over_time(${usage}[1h])`)} >= ${notableBytes})`,
       ` Pod ${thePod} grew most in the last hour, by ${bytesOf('.Value')}.`,

@@ -46,7 +46,7 @@ const ruleFile = 'alerts/evictrank.rules.yaml';
 
 /** What the linked view must show, by the start of its address: a command, an amount, or a remedy. */
 const endings: Readonly<Record<string, RegExp>> = {
-  '#/nodes/': /What to do.*kubectl cordon ip-.*kubectl delete pod -n \w+ \S+/s,
+  '#/nodes/': /What to do.*(top -m.*kubectl cordon ip-|kubectl cordon ip-.*kubectl delete pod -n \w+ \S+)/s,
   '#/pods/': /limit.{0,40}\d\s?[MG]i/s,
   '#/workloads': /Recommended.*\d+Mi/s,
   '#/evictions': /thumbnailer/,
@@ -68,7 +68,7 @@ const causes: Readonly<Record<string, RegExp>> = {
 };
 
 const stepsIn = (text: string): string[] => [
-  ...new Set(text.match(/systemd-cgtop|sudo du|\b(?:un)?cordon\b|delete pod/g)),
+  ...new Set(text.match(/top -m|sudo du|\b(?:un)?cordon\b|delete pod/g)),
 ];
 
 /** The committed rules over the demo cluster, without waiting times, and what an Alertmanager receives. */

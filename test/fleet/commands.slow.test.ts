@@ -73,7 +73,7 @@ describe('with several clusters', () => {
 
 describe('--context next to a URL', () => {
   it('is added to every printed command', async () => {
-    const { stdout, stderr } = await run('nodes --context=prod', only('north'));
+    const { stdout, stderr } = await run(`north/${full} --context=prod`, only('north'));
     expect(stdout).toContain(`kubectl cordon ${full} --context=prod`);
     expect(stdout.match(/kubectl (?!.*--context=prod).*/g)).toBeNull();
     expect(stderr).toContain('--context: only used in printed kubectl commands');

@@ -1,8 +1,12 @@
 import { afterAll, beforeAll, expect, it } from 'vitest';
+import { parseAllDocuments } from 'yaml';
 import { seriesOf } from '../../demo/cluster/cluster-series.ts';
 import { buildDemoCluster } from '../../demo/cluster/demo-cluster.ts';
 import { weekMs } from '../../demo/cluster/units.ts';
+import type { DangerList } from '../../src/answers/dangers.ts';
 import type { KillList } from '../../src/answers/kills.ts';
+import { parseQuantity, quantityToNumber } from '../../src/foundation/quantity.ts';
+import { compareText } from '../../src/foundation/text.ts';
 import { startSession } from '../cli/session.ts';
 import { fixedMoment } from '../support/moment.ts';
 import { startPrometheusWith, type TestPrometheus } from '../support/prometheus.ts';
@@ -62,3 +66,55 @@ it('gives the same number and cause in the list and the review', async () => {
   expect(causesOf('sessions')).toEqual(['node']);
   expect(review).toContain('killed once without a limit, because its node ran out of memory');
 });
+
+const terminal = startSession({ nowMs, isTerminal: true, columns: 200, environment: { NO_COLOR: '1' } });
+afterAll(terminal.end);
+const screen = (...words: string[]) => terminal.run(...words, `--prometheus.url=${prometheus.url}`);
+
+it('answers a name with its kills, its week and the limit to set', async () => {
+  const { stdout, status } = await screen('transcoder');
+  expect(status).toBe(0);
+  expect(stdout.split('\n')[1]).toBe('OOM-KILLED: 8 kills of this workload in the last 7 days.');
+  expect(stdout).toMatch(/^7 days +[▁-▇]{28} {2}peak 511Mi/m);
+  expect(stdout).toMatch(/^do +kubectl set resources -n media deployment transcoder .*--limits=memory=1Gi$/m);
+});
+
+it('has a step for a leak, and for a kill of an earlier pod', async () => {
+  expect((await screen('indexer')).stdout).toMatch(/leaks \d+Mi an hour[\s\S]*^do [\s\S]*heap dump/m);
+  expect((await screen('sessions')).stdout).toMatch(
+    /^do +kubectl evictrank evictions --kills accounts\/sessions$/m,
+  );
+});
+
+it('has the kills of the last hour among the dangers', async () => {
+  const { kills }: KillList = JSON.parse(await run('evictions --kills --since=1h -o json'));
+  const { dangers }: DangerList = JSON.parse(await run('-o json'));
+  const listed = dangers.flatMap(({ workload, ends }) => Array<string>(ends).fill(workload?.name ?? ''));
+  expect(listed).toContain('transcoder');
+  expect(listed.sort(compareText)).toEqual(
+    kills.map(({ workload }) => workload?.name ?? '').sort(compareText),
+  );
+});
+
+it('folds the kills of a workload on a terminal', async () => {
+  expect((await screen('evictions', '--kills')).stdout).toMatch(
+    /^media\/transcoder +8 .* its limit +512Mi$/m,
+  );
+});
+
+it.each([[[]], [['--raise-limits']]])(
+  'heads the review with the changes that it makes: %j',
+  async (flags) => {
+    const { stdout } = await screen('review', ...flags);
+    const patched = parseAllDocuments((await screen('review', '--patch', ...flags)).stdout).flatMap(
+      (one) => one.toJS() ?? [],
+    );
+    expect(stdout).toMatch(new RegExp(`^Change ${patched.length} of 3 workloads\\.`));
+    for (const { metadata, spec } of patched) {
+      const { memory } = spec.template.spec.containers[0].resources.requests;
+      const mebibytes = quantityToNumber(parseQuantity(memory)) / 2 ** 20;
+      expect(stdout).toMatch(new RegExp(`/${metadata.name} +\\S+ +→ ${mebibytes}Mi `));
+    }
+    expect(stdout).toContain(`apply    ${['kubectl evictrank review', ...flags].join(' ')} --write .\n`);
+  },
+);

@@ -1,4 +1,4 @@
-import { afterAll, beforeAll, describe, expect, it } from 'vitest';
+import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vitest';
 import { seriesOf } from '../../demo/cluster/cluster-series.ts';
 import { buildDemoCluster } from '../../demo/cluster/demo-cluster.ts';
 import { caseNodes } from '../../demo/cluster/demo-nodes.ts';
@@ -62,6 +62,19 @@ const evictedAt: ReadonlyMap<string, number> = new Map(
     return atMs === undefined || atMs > nowMs ? [] : [[`${pod.namespace}/${pod.name}`, atMs] as const];
   }),
 );
+
+it('answers for the name of a pod that is gone, on one screen', async () => {
+  const terminal = startSession({ nowMs, isTerminal: true, columns: 100, environment: { NO_COLOR: '1' } });
+  onTestFinished(terminal.end);
+  const name = [...evictedAt.keys()].find((one) => one.includes('profiler')) ?? '';
+  const { status, stdout } = await terminal.run(name, `--prometheus.url=${prometheus.url}`);
+  expect(status).toBe(0);
+  expect(stdout).toMatch(
+    new RegExp(`^PROBABLY EVICTED: ${name}, from [\\s\\S]*^cause +System services`, 'm'),
+  );
+  expect(stdout.split('\n').length).toBeLessThan(20);
+  expect(await run('search/reindex')).toMatch(/^evicted +Once, last \d+ h ago/m);
+});
 
 describe('the evictions of the demo', () => {
   it('are all found with the right time, and no others', async () => {

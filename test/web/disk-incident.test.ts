@@ -178,7 +178,8 @@ describe('the nearest danger', () => {
       ['node', diskNode],
     ]) {
       const [folded, piped] = [(await run(words, terminal)).stdout, (await run(words)).stdout];
-      expect(folded).toMatch(/imagefs\.available.*(enough memory|Memory is fine)/s);
+      expect(folded).toMatch(/has a full disk\.\ncause +accounts\/audit-spool holds/);
+      expect(folded).not.toMatch(/Eviction for memory|: memory,/);
       expect(piped.indexOf('imagefs.available')).toBeLessThan(piped.search(/Eviction for memory|: memory,/));
     }
     expect((await run(['pods'], terminal)).stdout).toMatch(/report-scratch .* 1 +0 +(disk|imagefs)/);

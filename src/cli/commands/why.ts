@@ -64,7 +64,7 @@ async function explainName(
   const reading = { source: loaded.fallback ?? source, loaded };
   if (named.type === 'node')
     return explainNodes(
-      name,
+      named.name,
       { ...given, basis: 'now', imageFilesystem: 'auto', headers: true },
       reading,
       context,

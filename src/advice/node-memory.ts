@@ -3,14 +3,12 @@ import { mebibyte } from '../foundation/byte-units.ts';
 import { minutesUntil, type NodeHour } from '../inputs/node-hour.ts';
 import { add, nearestThreshold, subtract } from '../kubelet/headroom.ts';
 import { timesUntil } from '../prometheus/range-until.ts';
+import { startMinutes } from '../ranking/near-eviction.ts';
 import type { RankedNode } from '../ranking/snapshot.ts';
 import { type Amount, highest, type NodeSums, sumUpNode } from './node-sums.ts';
 
 /** Smaller growth is not reported as a cause. */
 export const notableBytes = 128 * mebibyte;
-
-/** For this many minutes, a pod that starts takes the memory that it needs anyway. */
-const startMinutes = 2;
 
 /** Around an eviction, the usage outside pods can be unknown for this many minutes. */
 const unknownMinutes = 3;

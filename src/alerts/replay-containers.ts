@@ -4,7 +4,7 @@ import { containerLimitQuery, containerUsageQuery } from '../inputs/container-li
 import { inCluster, series } from '../inputs/scope.ts';
 import type { RangeQuery, Series } from '../prometheus/client.ts';
 import { groupBy, labelMatcher } from '../prometheus/promql.ts';
-import { type GrowingContainer, growingContainer, spanMinutes } from '../ranking/near-eviction.ts';
+import { type GrowingContainer, growingContainer } from '../ranking/near-eviction.ts';
 import type { RankedNode } from '../ranking/snapshot.ts';
 import { containerKey } from '../sources/node-growth.ts';
 
@@ -24,7 +24,7 @@ export async function readContainers(
   const info = series(scope, 'kube_pod_info', labelMatcher(ksm.node, '=', node.name));
   const onNode = await ask(groupBy([ksm.cluster, ksm.namespace, ksm.pod], info));
   const limited = await askByName(namesIn(onNode), (names) => ask(containerLimitQuery(scope, names)));
-  const used = await askByName(namesIn(limited), (names) => ask(containerUsageQuery(scope, names)));
+  const used = await askByName(namesIn(onNode), (names) => ask(containerUsageQuery(scope, names)));
   const presence = new Map(onNode.map((row) => [podKey(row, ksm), new Set(row.timesMs)]));
   const limitsOf = new Map(limited.map((row) => [containerKey(row, ksm), valuesByTime(row)]));
   const containers = used.map((row) => ({
@@ -35,10 +35,9 @@ export async function readContainers(
   return (atMs) =>
     containers
       .filter(({ timesOnNode }) => timesOnNode?.has(atMs))
-      .map(({ usage, limits }) => {
-        const usedBefore = spanMinutes.map((minutes) => usage.get(atMs - minutes * 60_000));
-        return growingContainer(usage.get(atMs), usedBefore, limits?.get(atMs));
-      });
+      .map(({ usage, limits }) =>
+        growingContainer((minutes) => usage.get(atMs - minutes * 60_000), limits?.get(atMs)),
+      );
 }
 
 export function valuesByTime(row: Series | undefined): ReadonlyMap<number, number> {

@@ -7,7 +7,7 @@ import { inCluster, series } from '../inputs/scope.ts';
 import { add, subtract } from '../kubelet/headroom.ts';
 import { labelMatcher } from '../prometheus/promql.ts';
 import {
-  dependsOnLimits,
+  dependsOnContainers,
   type Grown,
   isNearEviction,
   nearShare,
@@ -139,7 +139,7 @@ async function nearMinutes(
       };
     })
     .filter(isNearEviction);
-  const containersAt = withoutLimits.some(dependsOnLimits)
+  const containersAt = withoutLimits.some(dependsOnContainers)
     ? await readContainers(node, backend, period)
     : () => [];
   // The alert sees only the hard threshold fall.

@@ -63,7 +63,7 @@ export function* joinCluster(inputs: CollectedInputs, settings: JoinSettings): S
       ...maker.problems().filter(({ kind }) => kind !== 'pod_generations_overlap' || !isMixed),
       ...marked.problems,
       ...disks.problems,
-      ...(hasMisreadPodNames(inputs) ? [] : nodes.flatMap(nodeProblems)),
+      ...(hasMisreadPodNames(inputs) ? [] : disks.nodes.flatMap(nodeProblems)),
       ...hugePageProblems(nodes),
     ],
   };

@@ -172,6 +172,7 @@ function diskRequestFinder(rows: Rows): (pod: Pod) => RequestSeries | undefined 
     return {
       containers: main.reduce((total, { value }) => total + value, 0),
       inits: inits.map(({ labels, value }) => ({
+        name: labels[container],
         request: value,
         isSidecar: sidecarsOf(pod).some((one) => one.labels[container] === labels[container]),
       })),

@@ -2,6 +2,7 @@ import { groupBy } from '../foundation/maps.ts';
 import type { Steps } from '../foundation/steps.ts';
 import { compareText } from '../foundation/text.ts';
 import type { CollectedInput, CollectedInputs } from '../inputs/collect.ts';
+import { shortHostName } from '../inputs/host-name.ts';
 import type { LabelKeys } from '../inputs/scope.ts';
 import { availableMemory, withheldMemory } from '../kubelet/headroom.ts';
 import { rulesOfKubelet } from '../kubelet/kubelet-version.ts';
@@ -107,9 +108,9 @@ function seriesByNode(living: readonly PodSeries[], keys: LabelKeys): ReadonlyMa
 /** Returns the key of a sample's node. */
 export type FindNode = (sample: Sample, keys: LabelKeys) => string | undefined;
 
-/** Finds nodes by name, internal address (`instance="10.0.1.8:10250"`), or the host name that node-exporter reports. */
+/** Finds nodes by name, with or without its domain, by internal address (`instance="10.0.1.8:10250"`), or by the host name that node-exporter reports. */
 export function nodeFinder(info: CollectedInput, hosts: CollectedInput): FindNode {
-  const names = new Map<string, string>();
+  const names = nodesByShortName(info);
   for (const sample of info.samples) {
     const node = sample.labels[info.keys.node];
     if (node === undefined) continue;
@@ -129,6 +130,18 @@ export function nodeFinder(info: CollectedInput, hosts: CollectedInput): FindNod
     const node = names.get(joinKey(cluster, label || hostOf(sample))) ?? (label || undefined);
     return node === undefined ? undefined : joinKey(cluster, node);
   };
+}
+
+/** Without the short names that several nodes share. */
+function nodesByShortName({ samples, keys }: CollectedInput): Map<string, string> {
+  const nodeOf = ({ labels }: Sample): string => labels[keys.node] ?? '';
+  const groups = groupBy(samples, (one) => joinKey(clusterOf(one, keys), shortHostName(nodeOf(one))));
+  const names = new Map<string, string>();
+  for (const [key, own] of groups) {
+    const [node, ...others] = new Set(own.map(nodeOf));
+    if (node && others.length === 0) names.set(key, node);
+  }
+  return names;
 }
 
 /** `instance="10.0.1.8:9100"` → `10.0.1.8`. */
@@ -196,8 +209,8 @@ export function hugePageProblems(nodes: readonly Node[]): InputProblem[] {
 export function nodeProblems(node: Node): InputProblem[] {
   // If the pods of the cluster are missing, that input is reported instead.
   if (node.hasUsageData || node.pods.length === 0) return [];
-  // Windows and virtual nodes have no cAdvisor to scrape.
-  if (node.platform !== undefined) return [];
+  // Windows and virtual nodes have no cAdvisor to scrape. A node that starts or shuts down is reported as not ready.
+  if (node.platform !== undefined || node.notReady !== undefined) return [];
   return [
     problem('node_without_usage', {
       subject: node.name,

@@ -6,6 +6,7 @@ import type { CollectedPodDetail } from '../inputs/collect.ts';
 import type { ContainerSpec, PodSpec, ResourceList } from '../kubelet/pod-spec.ts';
 import type { Sample } from '../prometheus/client.ts';
 import type { NamespaceBounds } from './namespace-bounds.ts';
+import { inStartOrder } from './series-request.ts';
 
 /** Pod data that is not in the snapshot. */
 export type PodDetail = ReturnType<typeof buildPodDetail> & { readonly bounds?: NamespaceBounds | undefined };
@@ -48,8 +49,7 @@ export function buildPodDetail({ rows, missingMetrics }: CollectedPodDetail) {
 }
 
 /**
- * The resources of a pod's spec; undefined if its containers are unknown. The order of init containers is unknown, so
- * sidecars are assumed to come first.
+ * The resources of a pod's spec; undefined if its containers are unknown.
  * @param samplesOf returns the pod's samples of an input.
  */
 export function podSpecOf(
@@ -83,9 +83,12 @@ export function podSpecOf(
   const [overhead] = samplesOf('pod_overhead');
   return {
     containers,
-    initContainers: containersOf('init_containers', 'init_requests', 'init_limits')
-      .map((container) => ({ ...container, isSidecar: sidecars.includes(container.name) }))
-      .toSorted((a, b) => Number(b.isSidecar) - Number(a.isSidecar)),
+    initContainers: inStartOrder(
+      containersOf('init_containers', 'init_requests', 'init_limits').map((container) => ({
+        ...container,
+        isSidecar: sidecars.includes(container.name),
+      })),
+    ),
     ...(overhead === undefined ? {} : { overhead: { memory: quantityOf('memory', overhead.value) } }),
   };
 }

@@ -1,7 +1,6 @@
 import type { CollectedInputs } from '../inputs/collect.ts';
 import { isNodeCriticalPod } from '../kubelet/critical.ts';
 import type { QosClass } from '../kubelet/qos.ts';
-import type { InitRequest } from '../kubelet/request.ts';
 import type { PodSpecs } from '../kubernetes/pod-specs.ts';
 import { clusterOf, clustersOf } from './keys.ts';
 import { type OrderDoubt, podSpecsRemedy } from './order-doubts.ts';
@@ -10,7 +9,7 @@ import { assumptionProblems } from './pod-assumptions.ts';
 import type { PodSeries } from './pod-series.ts';
 import { classPriorities } from './priority.ts';
 import { firstFew, type InputProblem, problem } from './problem.ts';
-import { dependsOnInitOrder, requestFromSeries } from './series-request.ts';
+import { dependsOnInitOrder, type NamedInitRequest, requestFromSeries } from './series-request.ts';
 import { ownerText, workloadLookup } from './workload.ts';
 
 /** Builds pods from their series, and collects problems. */
@@ -38,7 +37,7 @@ export function createPodMaker(
   /** The request as computed by the kubelet; undefined = unknown. Adds reasons to doubt it to `signs`. */
   function requestOf(
     series: PodSeries,
-    inits: readonly InitRequest[],
+    inits: readonly NamedInitRequest[],
     signs: OrderDoubt[],
   ): number | undefined {
     const { labels, requestBytes, overheadBytes: overhead } = series;
@@ -146,9 +145,13 @@ function creationOf({ createdSeconds }: PodSeries, nowMs: number): number | unde
 
 const qosClasses: readonly QosClass[] = ['Guaranteed', 'Burstable', 'BestEffort'];
 
-function initsOf({ initRequests, sidecars }: PodSeries): readonly InitRequest[] {
+function initsOf({ initRequests, sidecars }: PodSeries): readonly NamedInitRequest[] {
   if (initRequests.length === 0) return [];
-  return initRequests.map(({ container, request }) => ({ request, isSidecar: sidecars.includes(container) }));
+  return initRequests.map(({ container, request }) => ({
+    name: container,
+    request,
+    isSidecar: sidecars.includes(container),
+  }));
 }
 
 /**

@@ -4,6 +4,7 @@ import { compareText } from '../foundation/text.ts';
 import type { CollectedInputs } from '../inputs/collect.ts';
 import { labeledMetrics, renamedLabels, type SettableLabel } from '../inputs/renamed-labels.ts';
 import type { Exporter } from '../inputs/scope.ts';
+import type { Sample } from '../prometheus/client.ts';
 import { firstFew, type InputProblem, problem } from './problem.ts';
 
 export function storeProblems(inputs: CollectedInputs): InputProblem[] {
@@ -58,7 +59,12 @@ export function renamingProblems(inputs: CollectedInputs, exporter: Exporter): I
 }
 
 export function openTelemetryProblems({ evidence }: CollectedInputs): InputProblem[] {
-  const metrics = evidence?.openTelemetry.flatMap(({ labels }) => labels.metric ?? []) ?? [];
+  return unsupportedNames(evidence?.openTelemetry ?? []);
+}
+
+/** @param found the answer to `openTelemetryQuery`. */
+export function unsupportedNames(found: readonly Sample[]): InputProblem[] {
+  const metrics = found.flatMap(({ labels }) => labels.metric ?? []);
   if (metrics.length === 0) return [];
   return [
     problem('names_unsupported', {

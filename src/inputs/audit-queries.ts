@@ -21,6 +21,9 @@ const freshSeconds = 150;
 /** More than a usual scrape interval, because remote write delivers the samples of one scrape at different times. */
 const missedScrapeSeconds = 90;
 
+/** A runtime can leak the cgroup of a container that has ended. With this little, it holds no program. */
+const emptyCgroupBytes = mebibyte;
+
 const earlier = `offset ${earlierSeconds}s`;
 const byName = ['cluster', 'namespace', 'pod'];
 
@@ -51,7 +54,7 @@ export function auditQueries(scopes: AuditScopes, source: UsageSource) {
   const usage = source.selector(scopes.cadvisor);
   // With the values of that earlier time.
   const settled = relabeled(
-    `(${usage} offset ${settledSeconds}s and (timestamp(${usage}) > time() - ${freshSeconds}))`,
+    `(${usage} offset ${settledSeconds}s > ${emptyCgroupBytes} and (timestamp(${usage}) > time() - ${freshSeconds}))`,
   );
   const ofContainers = `${name}, ${cadvisor.container}`;
   const differing = (values: string): string =>

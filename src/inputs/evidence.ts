@@ -2,7 +2,7 @@
 import { mebibyte } from '../foundation/byte-units.ts';
 import type { Sample } from '../prometheus/client.ts';
 import { PrometheusError } from '../prometheus/failures.ts';
-import { groupBy, labelMatcher, oneOf, quoteRegex } from '../prometheus/promql.ts';
+import { groupBy, oneOf, quoteRegex } from '../prometheus/promql.ts';
 import { askByName, askInParts, askSamples, mostByName, type Question } from './ask-in-parts.ts';
 import type { Evidence, PodEvidence } from './audit-answers.ts';
 import {
@@ -13,6 +13,7 @@ import {
   unlabeledClusterQuery,
 } from './audit-queries.ts';
 import type { CollectedInputs } from './collect.ts';
+import { onKubelets } from './host-name.ts';
 import { valuesOf } from './owner-inputs.ts';
 import { renamedLabels } from './renamed-labels.ts';
 import { type LabelKeys, narrow, type QueryScope } from './scope.ts';
@@ -118,7 +119,7 @@ async function collectPodEvidence(comparison: Comparison): Promise<PodEvidence> 
   }
 
   function unexplainedAt(atMs: number): Rows {
-    const own = narrow(scope, node === undefined ? [] : [labelMatcher(cadvisor.node, '=', node)]);
+    const own = narrow(scope, node === undefined ? [] : [onKubelets(cadvisor.node, [node])]);
     const { unexplained } = auditQueries({ whole: scope, ksm: scope, cadvisor: own }, source);
     return attempt(askSamples('audit_unexplained', unexplained, { ...question, timeMs: atMs }));
   }
@@ -212,7 +213,7 @@ const longestNamesBytes = 1_200;
 async function podParts({ inputs, question, source, node, attempt }: Comparison): Promise<string[][]> {
   if (node === undefined) return [[]];
   const { ksm, cadvisor } = question.scope.labels;
-  const usage = source.selector(narrow(question.scope, [labelMatcher(cadvisor.node, '=', node)]));
+  const usage = source.selector(narrow(question.scope, [onKubelets(cadvisor.node, [node])]));
   const measured = await attempt(askSamples('audit_pods', groupBy(cadvisor.pod, usage), question));
   const names = new Set([
     ...valuesOf(inputs.rows.pods.samples, ksm.pod),

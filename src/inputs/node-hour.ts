@@ -12,6 +12,7 @@ import {
 import { rangeUntil, type Steps } from '../prometheus/range-until.ts';
 import { askByName, askSamples, type Question } from './ask-in-parts.ts';
 import { inputCatalogue } from './catalogue.ts';
+import { onKubelets } from './host-name.ts';
 import { hourMs } from './hours.ts';
 import {
   askOfEach,
@@ -67,7 +68,7 @@ export async function nodeQueries(
   const addresses = await askSamples('node_hour', groupBy(['internal_ip'], info), question);
   // Series have either the node's name or its address.
   const instances = [node, ...valuesOf(addresses, 'internal_ip').filter(Boolean)].map(quoteRegex).join('|');
-  const byName = narrow(scope, [labelMatcher(scope.labels.cadvisor.node, '=', node)]);
+  const byName = narrow(scope, [onKubelets(scope.labels.cadvisor.node, [node])]);
   const byInstance = narrow(scope, [labelMatcher('instance', '=~', `(?:${instances})(?::[0-9]+)?`)]);
   return (id) => inputCatalogue[id].sources.map(({ query }) => `(${query(byName)} or ${query(byInstance)})`);
 }

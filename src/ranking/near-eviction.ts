@@ -17,6 +17,10 @@ const collectedHours = 6;
 
 /** Growth is measured over both, and the slower one counts: it must have lasted, and must not have stopped. */
 export const spanMinutes = [10, 30] as const;
+/** For this many minutes, a pod that starts takes the memory that it needs anyway. */
+export const startMinutes = 2;
+/** A new container grows only if it did so in both periods between these times and now, because one may be its start. */
+export const recentMinutes = [startMinutes, 2 * startMinutes] as const;
 const horizonMinutes = 60;
 const negligibleShare = 0.1;
 
@@ -28,6 +32,8 @@ export type Grown = readonly (number | undefined)[];
 
 export interface GrowingContainer {
   readonly grownBytes: Grown;
+  /** What it took by starting, which is not growth. */
+  readonly startedBytes: Grown;
   /** Left until its own memory limit. */
   readonly roomBytes: number;
 }
@@ -42,16 +48,45 @@ export interface Trend {
   readonly isCollected?: boolean;
 }
 
-/** @param usedBefore at the start of each span. A container without a known limit can grow without end. */
-export function growingContainer(
-  usedBytes: number | undefined,
-  usedBefore: Grown,
-  limitBytes: number | undefined,
-): GrowingContainer {
+/** A container's usage so many minutes ago; undefined = no sample. */
+export type UsageAgo = (minutes: number) => number | undefined;
+
+/** A container without a known limit can grow without end. */
+export function growingContainer(usedAgo: UsageAgo, limitBytes: number | undefined): GrowingContainer {
+  const usedBytes = usedAgo(0);
+  const roomBytes = Math.max(0, subtract(limitBytes, usedBytes) ?? Number.POSITIVE_INFINITY);
+  if (usedBytes === undefined || !isNewContainer(usedAgo)) {
+    const grownBytes = spanMinutes.map((minutes) => subtract(usedBytes, usedAgo(minutes)));
+    return { grownBytes, startedBytes: [], roomBytes };
+  }
+  const rate = recentRate(usedAgo);
+  const gained = spanMinutes.map((minutes) => usedBytes - (usedAgo(minutes) ?? 0));
+  const grownBytes = spanMinutes.map((minutes, span) =>
+    rate === undefined ? undefined : Math.min(gained[span] ?? 0, rate * minutes),
+  );
   return {
-    grownBytes: usedBefore.map((bytes) => subtract(usedBytes, bytes)),
-    roomBytes: Math.max(0, subtract(limitBytes, usedBytes) ?? Number.POSITIVE_INFINITY),
+    grownBytes,
+    startedBytes: gained.map((bytes, span) => bytes - (grownBytes[span] ?? 0)),
+    roomBytes,
   };
+}
+
+export function isNewContainer(usedAgo: UsageAgo): boolean {
+  return spanMinutes.some((minutes) => usedAgo(minutes) === undefined);
+}
+
+/** In bytes per minute; undefined if the container is too new. */
+function recentRate(usedAgo: UsageAgo): number | undefined {
+  const [now, last, first] = [0, ...recentMinutes].map(usedAgo);
+  if (now === undefined || last === undefined || first === undefined) return undefined;
+  return Math.max(0, Math.min(now - last, last - first)) / startMinutes;
+}
+
+/** A new pod may have replaced one that left, so its start must not hide the growth of other containers. */
+function withoutStarts(fallenBytes: number, containers: readonly GrowingContainer[], span: number): number {
+  const sum = (field: 'grownBytes' | 'startedBytes'): number =>
+    containers.reduce((total, container) => total + (container[field][span] ?? 0), 0);
+  return Math.max(fallenBytes - sum('startedBytes'), Math.min(fallenBytes, sum('grownBytes')));
 }
 
 /** @param fallen by how much the headroom fell. Returns undefined if that is unknown. */
@@ -60,17 +95,19 @@ export function projectGrowth(
   containers: readonly GrowingContainer[] = [],
 ): Growth | undefined {
   const projections = spanMinutes.flatMap((minutes, span): Growth[] => {
-    if (fallen[span] === undefined) return [];
-    const hourly = (grown: Grown): number => Math.round(((grown[span] ?? 0) * horizonMinutes) / minutes);
-    const ending = containers.filter((container) => hourly(container.grownBytes) > container.roomBytes);
-    const endingBytes = ending.reduce((sum, container) => sum + hourly(container.grownBytes), 0);
+    const fallenBytes = fallen[span];
+    if (fallenBytes === undefined) return [];
+    const perHour = (bytes = 0): number => Math.round((bytes * horizonMinutes) / minutes);
+    const hourly = perHour(withoutStarts(fallenBytes, containers, span));
+    const ending = containers.filter(({ grownBytes, roomBytes }) => perHour(grownBytes[span]) > roomBytes);
+    const endingBytes = ending.reduce((sum, { grownBytes }) => sum + perHour(grownBytes[span]), 0);
     const roomBytes = ending.reduce((sum, container) => sum + container.roomBytes, 0);
-    const otherBytes = hourly(fallen) - endingBytes;
+    const otherBytes = hourly - endingBytes;
     // Growth that is almost all theirs ends when they are killed at their limits, which frees their memory.
     const isTheirs = otherBytes > 0 && otherBytes < negligibleShare * endingBytes;
     const shareOfHour = isTheirs ? roomBytes / endingBytes : 1;
     const expected = Math.round(roomBytes + shareOfHour * otherBytes);
-    return [{ hourly: hourly(fallen), expected, ending: endingBytes }];
+    return [{ hourly, expected, ending: endingBytes }];
   });
   if (projections.length === 0) return undefined;
   const least = (field: keyof Growth): number => Math.min(...projections.map((one) => one[field]));
@@ -99,8 +136,8 @@ function isLow(trend: Trend): boolean {
   return headroom + passing < lowShare * capacity;
 }
 
-/** Limits can only clear a node that grows and is near an eviction without them. */
-export function dependsOnLimits(trend: Trend): boolean {
+/** The limits and starts of containers can only clear a node that grows and is near an eviction without them. */
+export function dependsOnContainers(trend: Trend): boolean {
   return trend.headroom >= 0 && (trend.growth?.hourly ?? 0) > 0 && isNearEviction(trend);
 }
 

@@ -4,18 +4,22 @@ import type { Pod } from '../cluster/pod.ts';
 import { valueAt } from '../foundation/maps.ts';
 import { askByName, askSamples, mostByName, type Question } from '../inputs/ask-in-parts.ts';
 import { containerLimitQuery, containerUsageQuery } from '../inputs/container-limits.ts';
+import { valuesOf } from '../inputs/owner-inputs.ts';
 import type { LabelKeys } from '../inputs/scope.ts';
 import { add, nearestThreshold, subtract } from '../kubelet/headroom.ts';
 import type { Sample } from '../prometheus/client.ts';
 import {
-  dependsOnLimits,
+  dependsOnContainers,
   type GrowingContainer,
   type Grown,
   growingContainer,
+  isNewContainer,
   isWithinReach,
   projectGrowth,
+  recentMinutes,
   spanMinutes,
   trendOf,
+  type UsageAgo,
 } from '../ranking/near-eviction.ts';
 import { headroomWith, type NodeUsage } from '../ranking/node-days.ts';
 import type { Growth } from '../ranking/signal-row.ts';
@@ -42,7 +46,7 @@ export async function readGrowth(
     earlier.map((usage) => fallSince(ranked, usage.get(keyOfNode(ranked)) ?? {}));
   const undecided = close.filter(({ ranked, trend }) => {
     const growth = projectGrowth(fallOf(ranked));
-    return growth === undefined || dependsOnLimits({ ...trend, growth });
+    return growth === undefined || dependsOnContainers({ ...trend, growth });
   });
   // Pods beyond the maximum count as having no limit, which errs toward a warning.
   const pods = undecided.flatMap(({ ranked }) => ranked.pods.map(({ pod }) => pod)).slice(0, mostByName);
@@ -82,30 +86,41 @@ function summedGrowth(containers: readonly GrowingContainer[], span: number): nu
 }
 
 async function readPodsGrowth(pods: readonly Pod[], question: Question): Promise<PodsGrowth> {
-  const names = pods.map(({ name }) => name);
-  const { ksm, cadvisor } = question.scope.labels;
-  async function ask(
-    query: typeof containerUsageQuery,
-    keys: LabelKeys,
-    when: Question,
-  ): Promise<ReadonlyMap<string, Sample>> {
+  const { scope, timeMs } = question;
+  const { ksm, cadvisor } = scope.labels;
+  const usage = new Map<number, ReadonlyMap<string, Sample>>();
+  async function readUsage(names: readonly string[], minutes: number): Promise<void> {
+    const then = { ...question, timeMs: timeMs - minutes * 60_000 };
     const samples = await askByName(names, (some) =>
-      askSamples('node_growth', query(when.scope, some), when),
+      askSamples('node_growth', containerUsageQuery(scope, some), then),
     );
-    return new Map(samples.map((sample) => [containerKey(sample, keys), sample]));
+    usage.set(minutes, byContainer(samples, cadvisor));
   }
-  const [limits, now, earlier] = await Promise.all([
-    ask(containerLimitQuery, ksm, question),
-    ask(containerUsageQuery, cadvisor, question),
-    atSpanStarts(question, (then) => ask(containerUsageQuery, cadvisor, then)),
+  const usageOf =
+    (key: string): UsageAgo =>
+    (minutes) =>
+      usage.get(minutes)?.get(key)?.value;
+
+  const names = pods.map(({ name }) => name);
+  const [limitSamples] = await Promise.all([
+    askByName(names, (some) => askSamples('node_growth', containerLimitQuery(scope, some), question)),
+    ...[0, ...spanMinutes].map((minutes) => readUsage(names, minutes)),
   ]);
+  const now = [...(usage.get(0) ?? [])];
+  const newOnes = now.filter(([key]) => isNewContainer(usageOf(key))).map(([, sample]) => sample);
+  await Promise.all(recentMinutes.map((minutes) => readUsage(valuesOf(newOnes, cadvisor.pod), minutes)));
+
+  const limits = byContainer(limitSamples, ksm);
   const byPod = new Map<string | undefined, GrowingContainer[]>();
   for (const [key, sample] of now) {
-    const usedBefore = earlier.map((usage) => usage.get(key)?.value);
-    const container = growingContainer(sample.value, usedBefore, limits.get(key)?.value);
+    const container = growingContainer(usageOf(key), limits.get(key)?.value);
     valueAt(byPod, podKey(sample, cadvisor), () => []).push(container);
   }
   return byPod;
+}
+
+function byContainer(samples: readonly Sample[], keys: LabelKeys): ReadonlyMap<string, Sample> {
+  return new Map(samples.map((sample) => [containerKey(sample, keys), sample]));
 }
 
 export function containerKey(row: Pick<Sample, 'labels'>, keys: LabelKeys): string {

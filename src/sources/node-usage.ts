@@ -1,9 +1,9 @@
 import { joinKey } from '../cluster/keys.ts';
 import type { FindNode } from '../cluster/nodes.ts';
 import { askInParts, askSamples, type Question } from '../inputs/ask-in-parts.ts';
+import { onKubelets } from '../inputs/host-name.ts';
 import { nodeUsageQueries } from '../inputs/node-peaks.ts';
 import { narrow } from '../inputs/scope.ts';
-import { oneOf } from '../prometheus/promql.ts';
 import type { NodeUsage } from '../ranking/node-days.ts';
 import type { RankedNode } from '../ranking/snapshot.ts';
 
@@ -60,7 +60,7 @@ const mostNamed = 20;
 /** Series that name their node by address have no such label, and match the empty value. */
 function onlyFew(nodes: readonly RankedNode[], label: string): readonly string[] {
   if (nodes.length > mostNamed || label === 'instance') return [];
-  return [oneOf(label, ['', ...nodes.map(({ node }) => node.name)])];
+  return [onKubelets(label, ['', ...nodes.map(({ node }) => node.name)])];
 }
 
 /** Keeps the higher of each value. */

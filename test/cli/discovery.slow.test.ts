@@ -23,7 +23,13 @@ const other = { uid: 'other', startedAtMs: pod.startedAtMs + 5_000, usedMi: 900 
 
 /** One node with one pod. All clusters use the same names, unless `differences` has others. */
 function cluster(external: object, differences = {}) {
-  const { name, uid, node, startedAtMs, usedMi } = { ...pod, node: 'n1', usedMi: 300, ...differences };
+  const { name, uid, node, startedAtMs, usedMi, kind } = {
+    ...pod,
+    node: 'n1',
+    usedMi: 300,
+    kind: '',
+    ...differences,
+  };
   const own = { namespace: 'shop', pod: name };
   const state = { ...own, ...(uid && { uid }) };
   const rows: [string, object, number][] = [
@@ -31,7 +37,7 @@ function cluster(external: object, differences = {}) {
     ['kube_node_status_capacity', { node, resource: 'memory' }, 4096 * mi],
     ['kube_node_status_allocatable', { node, resource: 'memory' }, 3500 * mi],
     ['node_memory_working_set_bytes', { node }, 1000 * mi],
-    ['kube_pod_info', { ...state, node, priority_class: 'high' }, 1],
+    ['kube_pod_info', { ...state, node, priority_class: 'high', ...(kind && { created_by_kind: kind }) }, 1],
     ['kube_pod_start_time', state, startedAtMs / 1000],
     ['kube_pod_status_phase', { ...state, phase: 'Running' }, 1],
     ['kube_pod_container_resource_requests', { ...state, container: 'db', resource: 'memory' }, 100 * mi],
@@ -58,6 +64,16 @@ const contents: [string, ReturnType<typeof cluster>[], string[] | RegExp][] = [
     'usage only of the other cluster',
     [cluster(b, { usedMi: 0 }), cluster(a, other)],
     /not their memory usage/,
+  ],
+  [
+    'a deleted node that was drained',
+    [cluster({}), cluster({}, { name: 'x', node: 'gone', kind: 'DaemonSet' })],
+    [],
+  ],
+  [
+    'one deleted node of three',
+    [cluster({}), cluster({}, { name: 'x', node: 'gone' }), cluster({}, { name: 'y', node: 'n3' })],
+    [],
   ],
   ['nothing', [], /no current series of kube_pod_info/],
 ];
@@ -143,10 +159,10 @@ it.each(contents)('selects this cluster, or refuses, in a store with %s', async 
   const config = loadConfig({ flags: { 'prometheus.url': prometheus.url }, environment: {} });
   const client = createPrometheusClient(config);
   const timeMs = momentOf(contents.findIndex(([one]) => one === name));
-  const identity = { nodes: new Set(['n1']), pods: [pod] };
+  const identity = { nodes: new Set(['n1', 'n3']), pods: [pod] };
   const own = findOwnSeries(identity, { client, scope: queryScope(config), timeMs }).finally(client.close);
   if (expected instanceof RegExp) await expect(own).rejects.toThrow(expected);
-  else expect(await own).toEqual({ matchers: expected, strangers: [] });
+  else expect(await own).toEqual({ matchers: expected, strangers: name.includes('deleted') ? ['gone'] : [] });
 });
 
 /** An API server that proxies every Service to the Prometheus. `blind` requests get no series, `silent` ones no answer. */

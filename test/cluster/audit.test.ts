@@ -1,5 +1,5 @@
 import * as fc from 'fast-check';
-import { afterAll, beforeAll, describe, expect, test } from 'vitest';
+import { afterAll, beforeAll, describe, expect, onTestFinished, test } from 'vitest';
 import { seriesOf } from '../../demo/cluster/cluster-series.ts';
 import type { PodSpec } from '../../demo/cluster/pod.ts';
 import { mi, minuteMs } from '../../demo/cluster/units.ts';
@@ -16,6 +16,7 @@ import { reviewCapacity } from '../../src/review/review.ts';
 import { noFacts } from '../../src/review/workload-sizing.ts';
 import { createPipeline } from '../../src/sources/pipeline.ts';
 import { type RefreshParts, refreshOnce, UnusableInputsError } from '../../src/sources/refresh.ts';
+import { startSession } from '../cli/session.ts';
 import { clientFor } from '../prometheus/settings.ts';
 import { clusterOf } from '../support/cluster.ts';
 import { fixedMoment } from '../support/moment.ts';
@@ -151,6 +152,27 @@ const stores = {
   },
   replicas: { changes: [double({ replica: 'b' })] },
   byAddress: { changes: [withoutNodeLabel] },
+  shortHostName: {
+    changes: [
+      where(
+        isState,
+        relabel(({ node }) => (node === undefined ? {} : { node: `${node}.ec2.internal` })),
+      ),
+    ],
+  },
+  emptyCgroup: {
+    more: [podOf('shop/hog-7', n2, 10, 0)],
+    changes: [where(of('hog-7', isState), drop)],
+  },
+  nodeShutDown: {
+    changes: [
+      where((labels) => isUsage(labels) && labels.node === n2, drop),
+      where(
+        ({ node, condition }) => node === n2 && condition === 'Ready',
+        relabel(({ status }) => ({ status: status === 'true' ? 'unknown' : 'true' })),
+      ),
+    ],
+  },
   shard: { changes: [where(of('hog-0', isState), drop)] },
   shardByAddress: { changes: [where(of('hog-0', isState), drop), withoutNodeLabel] },
   namespaces: { changes: [where((labels) => isState(labels) && labels.namespace === 'data', drop)] },
@@ -217,6 +239,12 @@ const stores = {
         ({ node, pod = '' }) => node === n2 || pods.some((one) => one.name === pod && one.node === n2),
         relabel(() => ({ cluster: 'stage' })),
       ),
+    ],
+  },
+  onlyOtel: {
+    changes: [
+      where(({ __name__ }) => __name__ !== 'kube_pod_info', drop),
+      relabel(() => ({ __name__: 'k8s_pod_phase' })),
     ],
   },
   otel: {
@@ -320,6 +348,9 @@ test.each([
   'zones',
   'shards',
   'byAddress',
+  'shortHostName',
+  'emptyCgroup',
+  'nodeShutDown',
   'noStatsAtAll',
 ])('a healthy cluster is quiet: %s', async (id) => {
   const snapshot = await read(id);
@@ -356,6 +387,13 @@ test('names the pod of a missing shard, and advises no deletion of another', asy
   expect(snapshot.problems[0]?.message).toContain('does not list: shop/hog-0');
   expect(doubtsOf(await read('shard', { node: n1 }))).toEqual(['pods_unlisted']);
   expect(doubtsOf(await read('shard', { node: n2 }))).toEqual(['']);
+});
+
+test('finds the memory of a node by its short host name', async () => {
+  const headrooms = ({ nodes }: Snapshot) => nodes.map(({ headroom }) => headroom);
+  const whole = headrooms(await read('whole'));
+  expect(headrooms(await read('shortHostName'))).toEqual(whole);
+  expect(headrooms(await read('shortHostName', { node: `${n2}.ec2.internal` }))).toEqual(whole.slice(1));
 });
 
 test('does not size a workload by its other pods if one runs without stats', async () => {
@@ -431,6 +469,29 @@ test("says that the store has OpenTelemetry's names", async () => {
     /OpenTelemetry.*k8s_pod_memory_working_set_bytes/,
   );
 });
+
+test.each([[[]], [['--kills']], [['shop/hog-0']]])(
+  'evictions %s refuses a store without pods',
+  async (words) => {
+    const session = startSession({ nowMs });
+    onTestFinished(() => session.end());
+    const run = (id: string) =>
+      session.run(
+        'evictions',
+        ...words,
+        `--prometheus.url=${prometheus.url}`,
+        `--prometheus.selector=store="${id}"`,
+      );
+    expect(await run('onlyOtel')).toMatchObject({
+      stdout: '',
+      stderr: expect.stringContaining("OpenTelemetry's"),
+    });
+    expect(await run('none')).toMatchObject({
+      stdout: '',
+      stderr: expect.stringContaining('no series of kube_pod_info'),
+    });
+  },
+);
 
 describe('with the default dialect', () => {
   async function warningProxy(warning: string, pattern: RegExp): Promise<string> {

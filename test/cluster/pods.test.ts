@@ -144,6 +144,13 @@ describe('the request of a pod', () => {
     expect(first(rows, {})?.requestBytes).toBe(bytes);
   });
 
+  it.each(['istio', 'linkerd'])('knows that %s starts its setup, its proxy and then the template', (mesh) => {
+    const own = [init(`${mesh}-proxy`, 100), init(`${mesh}-init`, 100)];
+    const proxy = [[{ ...api, container: `${mesh}-proxy` }]] as const;
+    expect(first({ init_request: own, sidecars: proxy })?.requestBytes).toBe(110);
+    expect(first({ init_request: [init('migrate', 500), ...own], sidecars: proxy })?.requestBytes).toBe(600);
+  });
+
   it('counts sidecars before plain init containers, as in service meshes', () => {
     expect(first({ init_request: [init('migrate', 500), init('a', 100)], sidecars })?.requestBytes).toBe(600);
   });

@@ -31,10 +31,8 @@ it.each(cases)(
     for (const unit of [8e6, 32e6, 128e6]) {
       const scaled = (amount: number | undefined) => amount && amount * unit;
       const [hourly, room] = own;
-      const before = steady(hourly).map((amount) => (500 - amount) * unit);
       const container = growingContainer(
-        500 * unit,
-        before,
+        (minutes) => (500 - (hourly * minutes) / 60) * unit,
         room === undefined ? undefined : (500 + room) * unit,
       );
       const growth = projectGrowth(grown.map(scaled), [container]);
@@ -42,6 +40,31 @@ it.each(cases)(
     }
   },
 );
+
+/** Takes 100 in its first two minutes, and then `hourly`. */
+const started =
+  (age: number, hourly = 0) =>
+  (ago: number) =>
+    ago > age ? undefined : Math.min(100, 50 * (age - ago)) + (hourly * Math.max(0, age - ago - 2)) / 60;
+const oldLeak = (ago: number) => 500 - 4 * ago;
+
+it.each([
+  ['new pods have leveled off', false, [3, 5, 9, 11, 14].map((age) => started(age)), 0],
+  ['a pod is starting', false, [started(1), started(20)], 0],
+  ['a new pod keeps growing', true, [started(8, 600)], 0],
+  ['an old pod grows next to a new one', true, [oldLeak, started(5)], 0],
+  ['an old pod grows, and a new one replaced another', true, [oldLeak, started(5)], -100],
+  ['a service of the node grows next to a new pod', true, [started(5)], 100],
+])('if %s, near eviction is %s without any limit', (_, expected, usages, otherChange) => {
+  const fallen = [10, 30].map((ago) =>
+    usages.reduce((sum, used) => sum + (used(0) ?? 0) - (used(ago) ?? 0), otherChange),
+  );
+  const growth = projectGrowth(
+    fallen,
+    usages.map((used) => growingContainer(used, undefined)),
+  );
+  expect(isNearEviction({ headroom: 150, capacity: 1000, growth })).toBe(expected);
+});
 
 it.each([
   ['is steady just above its threshold', false, 10, 0],

@@ -55,6 +55,13 @@ function nodeWithDisk(node: string, available: Curve) {
   ];
 }
 
+/** Its pod started eight minutes ago, and has no limit that would stop it. */
+function nodeWithNewPod(node: string, used: Curve) {
+  return nodeWith(node, (ago) => (ago > 8 ? 0 : used(ago))).map((one) =>
+    'pod' in one.labels ? { ...one, timesMs: one.timesMs.slice(-5), values: one.values.slice(-5) } : one,
+  );
+}
+
 /** 1000 MiB are left, now and a day ago. */
 const leak: Curve = (ago) => Math.max(1000, 8000 - 30 * (ago % day));
 const session = startSession({ nowMs, columns: 200 });
@@ -69,6 +76,8 @@ beforeAll(async () => {
     ...nodeWith('limited', leak, 8100),
     ...nodeWith('bare', leak),
     ...nodeWith('spiky', (ago) => ([day, day + 60, 2 * day].includes(ago) ? 9050 : 1000)),
+    ...nodeWithNewPod('filled-up', () => 8000),
+    ...nodeWithNewPod('newly-leaking', (ago) => 8000 - 30 * ago),
     ...nodeWith('full', () => 8900),
     ...nodeWith('brief', () => 1000),
     series(
@@ -104,6 +113,11 @@ it('knows that a container stops at its limit, also in the backtest', async () =
   });
   const { falseAlerts } = JSON.parse((await run('backtest', '--since=30h', '-o', 'json')).stdout);
   expect(falseAlerts).toMatchObject([{ node: 'full' }, { node: 'leaking' }]);
+});
+
+it('counts the growth of a new pod, but not its start', () => {
+  expect(row('filled-up')).toMatchObject({ state: 'fine', nearEviction: false });
+  expect(row('newly-leaking')).toMatchObject({ nearEviction: true, growth: { expectedBytes: mi(1800) } });
 });
 
 it('gives a node the same state whichever alerts fire', () => {

@@ -1,7 +1,9 @@
 /** Containers and their nodes at the time of a kill. */
+
 import { type KillEvidence, nearRatio } from '../../kubelet/kill-cause.ts';
 import { maxBy, minBy, oneOf, overRange, withLabel } from '../../prometheus/promql.ts';
 import { askSamples, type Question } from '../ask-in-parts.ts';
+import { onKubelets } from '../host-name.ts';
 import { inCluster, type LabelKeys, series } from '../scope.ts';
 import { oomEventsMetric } from '../sizing-inputs.ts';
 
@@ -40,7 +42,7 @@ export async function collectKillEvidence(kill: KilledAt, question: Question): P
       `min_over_time(${limits}[${around}]) or ${withLabel(factLabel, 'before', `${limits} offset ${around}`)}`,
     );
   };
-  const onNode = (keys: LabelKeys): string => oneOf(keys.node, [kill.node ?? '?']);
+  const onNode = (keys: LabelKeys): string => onKubelets(keys.node, [kill.node ?? '?']);
   const root = (metric: string): string => series(scope, metric, 'id="/"', onNode(cadvisor));
   // A container may wait for 5 minutes before the restart that shows its kill.
   const ofContainer = (metric: string): string =>

@@ -6,7 +6,8 @@ import { EvictrankError } from '../../foundation/errors.ts';
 import { groupBy } from '../../foundation/maps.ts';
 import { askSamples, type Question } from '../../inputs/ask-in-parts.ts';
 import { inputCatalogue } from '../../inputs/catalogue.ts';
-import { type LabelKeys, series } from '../../inputs/scope.ts';
+import { valuesOf } from '../../inputs/owner-inputs.ts';
+import { type LabelKeys, narrow, series } from '../../inputs/scope.ts';
 import type { ClusterIdentity, KnownPod } from '../../kubernetes/cluster-identity.ts';
 import type { Sample } from '../../prometheus/client.ts';
 import { countBy, labelMatcher, oneOf } from '../../prometheus/promql.ts';
@@ -34,7 +35,7 @@ type Label = readonly [name: string, value: string];
 const usageMetrics = ['container_memory_working_set_bytes', 'pod_memory_working_set_bytes'];
 /** The series of a deleted pod may outlive it by this long. */
 const overlapMs = 600_000;
-/** Nodes that were just deleted still have series. A larger share of unknown nodes is another cluster. */
+/** Nodes that were just deleted still have series. A larger share of unknown nodes needs evidence for that. */
 const mostStrangersRatio = 0.2;
 
 /** @throws WrongStoreError, PrometheusError */
@@ -49,7 +50,10 @@ export async function findOwnSeries(identity: ClusterIdentity, question: Questio
   if (own === undefined) throw await whyMissing(question);
 
   const shared = await askSharedLabels(own, clusterLabels, question);
-  const nodeQuery = countBy([keys.node, ...shared.map(([name]) => name)], series(scope, 'kube_node_info'));
+  const nodeQuery = countBy(
+    [keys.node, 'instance', ...shared.map(([name]) => name)],
+    series(scope, 'kube_node_info'),
+  );
   let nodes = await askSamples('discovery_nodes', nodeQuery, question);
   let { foreign } = namesakes;
   const matchers: string[] = [];
@@ -63,10 +67,9 @@ export async function findOwnSeries(identity: ClusterIdentity, question: Questio
     foreign = foreign.filter(has(label));
   }
 
-  const strangers = nodes
-    .map(({ labels }) => labels[keys.node] ?? '')
-    .filter((name) => !identity.nodes.has(name));
-  if (foreign.length === 0 && strangers.length <= mostStrangersRatio * nodes.length)
+  const strangers = valuesOf(nodes, keys.node).filter((name) => !identity.nodes.has(name));
+  const selected = { ...question, scope: narrow(scope, matchers) };
+  if (foreign.length === 0 && (await mayBeDeleted(strangers, nodes, selected)))
     return { matchers, strangers };
   const others =
     foreign.length > 0
@@ -75,6 +78,28 @@ export async function findOwnSeries(identity: ClusterIdentity, question: Questio
   throw new WrongStoreError(`it seems to mix several clusters, because it has ${others}`, {
     remedy: 'select this cluster with --prometheus.selector',
   });
+}
+
+/** Another cluster would have a kube-state-metrics of its own, and pods other than those that stay on a drained node. */
+async function mayBeDeleted(
+  strangers: readonly string[],
+  listed: readonly Sample[],
+  question: Question,
+): Promise<boolean> {
+  const { scope } = question;
+  const { node } = scope.labels.ksm;
+  const ratio = strangers.length / Math.max(1, valuesOf(listed, node).length);
+  if (ratio <= mostStrangersRatio) return true;
+  const unknown = new Set(strangers);
+  const ownExporters = valuesOf(
+    listed.filter(({ labels }) => !unknown.has(labels[node] ?? '')),
+    'instance',
+  );
+  // Clusters can share the address of an exporter, so this excuses only a minority.
+  if (ratio < 0.5 && listed.every(({ labels }) => ownExporters.includes(labels.instance ?? ''))) return true;
+  const movable = series(scope, 'kube_pod_info', 'created_by_kind!~"DaemonSet|Node"');
+  const busy = await askSamples('discovery_nodes', countBy([node], movable), question);
+  return !valuesOf(busy, node).some((name) => unknown.has(name));
 }
 
 function has([name, value]: Label): (sample: Sample) => boolean {

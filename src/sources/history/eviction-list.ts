@@ -15,6 +15,7 @@ import {
 } from './records.ts';
 import { findEndHistory } from './series-ends.ts';
 import { findScrapedKills } from './series-kills.ts';
+import { requireStoredPods } from './stored-pods.ts';
 
 export interface FoundEvictions {
   /** Of all namespaces. Undefined without a Prometheus. */
@@ -75,6 +76,8 @@ function listFromBoth(
       throw error;
     });
     const kills = mergeKills(scraped, reported.kills.filter(inPeriod(search)));
+    if (history.ends.length + history.unattributed.length + kills.length === 0)
+      await requireStoredPods(backend, search);
     return { history, onlyReported, kills, caveats, seen: history.ends };
   });
 }

@@ -8,6 +8,7 @@ import type { PrometheusSource, SourceOfNow } from '../source.ts';
 import { type HistoryContext, readObjectEnds } from './object-ends.ts';
 import { type EndSearch, ifPrometheusIsFound, inPeriod, readObjectsBehind } from './records.ts';
 import { examineKills, findScrapedKills, mostExamined } from './series-kills.ts';
+import { requireStoredPods } from './stored-pods.ts';
 
 export interface FoundKills {
   /** Newest first. */
@@ -29,7 +30,9 @@ export async function listKills(
   const fromBoth = (prometheus: PrometheusSource): Promise<FoundKills> =>
     withPrometheus(prometheus, context, async (backend) => {
       const reported = await readObjectsBehind(prometheus, search, context);
-      return findKills(backend, search, { reported: reported.kills });
+      const found = await findKills(backend, search, { reported: reported.kills });
+      if (found.kills.length === 0) await requireStoredPods(backend, search);
+      return found;
     });
   if (source.kind === 'prometheus') return fromBoth(source);
   const both = await ifPrometheusIsFound(source, context, fromBoth);

@@ -21,6 +21,7 @@ import {
   readOwnObjects,
 } from './records.ts';
 import { findEndHistory, findLives, findSampledEnd } from './series-ends.ts';
+import { requireStoredPods } from './stored-pods.ts';
 
 export interface NamedSearch extends EndSearch {
   /** Of a pod, or of a workload with or without its kind. */
@@ -85,7 +86,10 @@ function findInBoth(
       const [last] = killed.kills;
       if (last !== undefined) return { end: last, killed, isOnlyKilled: end === undefined };
     }
-    if (end === undefined) throw noEvictionError(search);
+    if (end === undefined) {
+      await requireStoredPods(backend, search);
+      throw noEvictionError(search);
+    }
     if (!isScrapedEviction(end) || (own !== undefined && end.report !== undefined)) return { end };
     const parts = await refreshParts(prometheus, backend);
     return { end, explained: await explainPastEviction(end, evictions, parts, nowMs) };

@@ -11,6 +11,10 @@ import { nodePools } from './node-pools.ts';
 export interface NodesEstimate {
   readonly now: Packing;
   readonly recommended: Packing;
+  /** The shares of what nodes can allocate that pods request now. */
+  readonly requestedRatios: Readonly<Record<'memory' | 'cpu', number>>;
+  /** Freeing more memory than this empties no node, because CPU requests then fill them. */
+  readonly bindingMemoryBytes: number;
 }
 
 /**
@@ -63,7 +67,22 @@ export function estimateNodes(
     );
     return packFirstFit(demands, rooms);
   };
-  return { now: pack(memoryOf), recommended: pack((pod) => recommended.get(pod) ?? memoryOf(pod)) };
+  // Virtual nodes report a size that no machine has.
+  const machines = nodes.filter(({ node }) => node.platform !== 'virtual');
+  const hosted = machines.flatMap((node) => node.pods.map(({ pod }) => pod));
+  const allocatableBytes = total(machines.map(({ node }) => node.allocatableBytes));
+  const memory = total(hosted.map(memoryOf)) / allocatableBytes || 0;
+  const cpu = total(hosted.map(coresOf)) / total(machines.map(({ node }) => facts.nodeCpuCores(node))) || 0;
+  return {
+    now: pack(memoryOf),
+    recommended: pack((pod) => recommended.get(pod) ?? memoryOf(pod)),
+    requestedRatios: { memory, cpu },
+    bindingMemoryBytes: Math.round(Math.max(0, memory - cpu) * allocatableBytes),
+  };
+}
+
+function total(amounts: readonly (number | undefined)[]): number {
+  return amounts.reduce<number>((sum, amount = 0) => sum + amount, 0);
 }
 
 /** Pods with pod-level resources count with their usage, because kube-state-metrics doesn't export their requests. */

@@ -7,8 +7,8 @@ import { isForMemory } from '../history/evictions.ts';
 import type { Finding } from '../review/findings.ts';
 import { dangerOf, nameOf } from '../review/review.ts';
 import { isDanger, isWaste, urgencyOf } from '../review/workload-findings.ts';
-import { costAside } from './price.ts';
 import type { Report, Section } from './report.ts';
+import { savingAside } from './savings.ts';
 import { remedyText } from './text.ts';
 import { ownEvictions, workloadOf } from './window-events.ts';
 
@@ -73,7 +73,7 @@ export function firstChangesSection(report: Report): Section {
       oomKills > 0 && count(oomKills, 'OOM kill'),
     );
     const why = finding.id === 'oom_killed' ? harm : [finding.title, ...harm];
-    const saving = finding.id === 'over_requested' ? costAside(-changeBytes, report.price) : '';
+    const saving = finding.id === 'over_requested' ? savingAside(-changeBytes, report) : '';
     return `${subject}: ${why.join(', ')}. ${remedyText({ ...finding, remedy: finding.remedy + saving })}`;
   });
   const isOrdered = lines.length > 0;

@@ -4,11 +4,12 @@ import type { WorkloadKey } from '../cluster/pod.ts';
 import { groupBy } from '../foundation/maps.ts';
 import { sortBy } from '../foundation/sort.ts';
 import { compareText } from '../foundation/text.ts';
-import type { WorkloadReview } from '../review/review.ts';
+import type { ClusterReview, WorkloadReview } from '../review/review.ts';
 import { type Totals, totalsOf } from '../review/totals.ts';
 import { amountsOf } from '../review/workload-amounts.ts';
 import { costOf, moneyText, type Price } from './price.ts';
 import type { Report } from './report.ts';
+import { savedBytes } from './savings.ts';
 import { type Column, totalText } from './text.ts';
 import { killTally, mayMissEvictions, ownEvictions, tallyOf, workloadOf } from './window-events.ts';
 
@@ -17,6 +18,8 @@ export interface Costs {
   readonly requested: number | null;
   readonly freed: number | null;
   readonly added: number | null;
+  /** The part of `freed` that can empty nodes. */
+  readonly saved: number | null;
 }
 
 export interface GroupTotals extends Totals {
@@ -28,9 +31,18 @@ export interface GroupTotals extends Totals {
   readonly costs: Costs | null;
 }
 
-export function costsOf({ requestedBytes, freedBytes, addedBytes }: Totals, price: Price): Costs {
+export function costsOf(
+  { requestedBytes, freedBytes, addedBytes }: Totals,
+  price: Price,
+  cluster: ClusterReview,
+): Costs {
   const cost = (bytes: number | null): number | null => (bytes === null ? null : costOf(bytes, price));
-  return { requested: cost(requestedBytes), freed: cost(freedBytes), added: cost(addedBytes) };
+  return {
+    requested: cost(requestedBytes),
+    freed: cost(freedBytes),
+    added: cost(addedBytes),
+    saved: cost(freedBytes && savedBytes(freedBytes, cluster)),
+  };
 }
 
 /** The largest request first. @param mostRows if there are more groups, the last row has the sum of the rest. */
@@ -49,7 +61,7 @@ export function groupTotals(report: Report, mostRows = Infinity): readonly Group
       ...totals,
       evictions: tallyOf(evictions, mayMissEvictions(report)).count,
       oomKills: killTally(own).count,
-      costs: price === undefined ? null : costsOf(totals, price),
+      costs: price === undefined ? null : costsOf(totals, price, report.cluster),
     };
   };
   const names = [...new Set([...members.keys(), ...evicted.keys()])].sort(compareText);
@@ -110,7 +122,7 @@ export function groupTable(report: Report, mostRows?: number): GroupTable | unde
 }
 
 function costChangeText(costs: Costs | null, price: Price): string {
-  if (costs?.added == null || costs.freed === null) return '?';
-  const change = costs.added - costs.freed;
+  if (costs?.added == null || costs.saved === null) return '?';
+  const change = costs.added - costs.saved;
   return `${change > 0 ? '+' : ''}${moneyText(change, price)}`;
 }

@@ -11,6 +11,7 @@ import { limitToRaiseOf } from '../review/workload-amounts.ts';
 import { firstChangesSection } from './first-changes.ts';
 import { costAside, moneyText, type Price } from './price.ts';
 import type { Report, Section } from './report.ts';
+import { bindingText, savingAside } from './savings.ts';
 import { reviewTotals, scopeText } from './scope.ts';
 import { exceptionNotes, sumsOf, totalText } from './text.ts';
 import { tradeOffLines } from './trade-off.ts';
@@ -39,8 +40,12 @@ export function reviewHead(report: Report): ReviewHead {
     { title: `Since ${trend?.since.slice(0, 10)}`, lines: trend ? trendLines(trend, price) : [] },
   ];
   return {
-    gain: `${gainText(totals, scope, price)}.`,
-    state: [requestedText(totals, price), ...(scope === undefined ? spareLines(report) : [])],
+    gain: `${gainText(totals, scope, report)}.`,
+    state: sentences(
+      requestedText(totals, price),
+      (scope === undefined || price !== undefined) && bindingText(report.cluster),
+      ...(scope === undefined ? spareLines(report) : []),
+    ),
     gaps,
     sections: sections.filter(({ lines }) => lines.length > 0),
   };
@@ -91,13 +96,18 @@ function isAboveContainerLimit(review: WorkloadReview): boolean {
   );
 }
 
-function gainText({ workloads, freedBytes, addedBytes }: Totals, scope?: string, price?: Price): string {
+function gainText(
+  { workloads, freedBytes, addedBytes }: Totals,
+  scope: string | undefined,
+  report: Report,
+): string {
   const subject = scope === undefined ? '' : ` for ${scope}`;
   if (workloads === 0) return `No running workloads found${subject}`;
   if (freedBytes === null || addedBytes === null) return `No request can be recommended${subject}`;
   if (freedBytes === 0 && addedBytes === 0) return `No change is recommended${subject}`;
   const following = `Following every recommendation${subject}`;
-  const [freed, added] = [freedBytes, addedBytes].map((bytes) => totalText(bytes) + costAside(bytes, price));
+  const freed = totalText(freedBytes) + savingAside(freedBytes, report);
+  const added = totalText(addedBytes) + costAside(addedBytes, report.price);
   if (freedBytes === 0) return `${following} adds ${added} to memory requests that are too low`;
   if (addedBytes === 0) return `${following} frees ${freed} of memory requests`;
   return `${following} frees ${freed} of memory requests and adds ${added} where they are too low`;

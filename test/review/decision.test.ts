@@ -4,6 +4,8 @@ import { choiceOf } from '../../src/cli/review/choice.ts';
 import { reviewDocument } from '../../src/cli/review/document.ts';
 import { reviewMarkdown, reviewTable } from '../../src/cli/review/text.ts';
 import { layoutOf } from '../../src/cli/terminal/terminal.ts';
+import type { Pod } from '../../src/cluster/pod.ts';
+import { quantityOfBytes } from '../../src/foundation/quantity.ts';
 import { finishAtOnce } from '../../src/foundation/steps.ts';
 import { firstChanges } from '../../src/report/first-changes.ts';
 import { groupTotals } from '../../src/report/group-totals.ts';
@@ -159,7 +161,34 @@ describe('totals', () => {
       requested: 12,
       freed: 7.51,
       added: 0,
+      saved: 7.51,
     });
+    expect(reviewHead(report).gain).toContain('(at most $7.51 a month)');
+  });
+
+  // Four pods request 7246 of 8000 MiB, and 1 CPU each.
+  test.each([
+    [40, '10% of the CPU: memory fills the nodes.', 7.51],
+    [5, '80% of the CPU: memory fills the nodes until 846 MiB is freed, then CPU does.', 3.3],
+    [4, '100% of the CPU: CPU fills the nodes, so freed memory saves none.', 0],
+  ])('promise money only for memory that fills nodes with %i CPUs', (cores, binding, saved) => {
+    const specOf = ({ requestBytes = 0 }: Pod) => ({
+      containers: [
+        { name: 'app', requests: { memory: quantityOfBytes(requestBytes), cpu: quantityOfBytes(1) } },
+      ],
+      initContainers: [],
+    });
+    const facts = { ...noFacts, source: 'prometheus', gaps: [], specOf, nodeCpuCores: () => cores } as const;
+    const chosen = chooseWorkloads(
+      reviewCapacity(snapshot, facts, settings),
+      choiceOf({ sort: 'name', workload: ['cart'] }),
+    );
+    const report = { ...chosen, price: parsePrice('$4') };
+    const { gain, state, sections } = reviewHead(report);
+    expect(state).toContain(`Pods request 91% of the memory and ${binding}`);
+    expect(reviewDocument(report, 0).costs?.saved).toBe(saved);
+    for (const text of [gain, sections[0]?.lines.join()])
+      expect(/\$([\d.]+) a month/.exec(text ?? '')?.[1]).toBe(saved === 0 ? undefined : saved.toFixed(2));
   });
 });
 

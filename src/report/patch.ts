@@ -41,7 +41,7 @@ export function patchSections(review: ScopedReview, choice: PatchChoice): PatchS
   return {
     head: [...totalsOf(changed), ...boundsExceededByPatches(changed, review), ...trialNotes(plan), ...notes],
     sections: changed.map((one) => ({
-      notes: [...notesOf(one), ...confidenceNotes(one), ...riskNotes(one, exposed)],
+      notes: [...notesOf(one), ...reachNotes(one), ...confidenceNotes(one), ...riskNotes(one, exposed)],
       patch: one.patch,
     })),
   };
@@ -91,6 +91,17 @@ function heldNotes(held: readonly WorkloadReview[]): readonly string[] {
 
 function listOf(workloads: readonly WorkloadReview[]): string {
   return workloads.map(nameOf).join(', ');
+}
+
+function reachNotes({ review: { reach }, own, patch }: ReviewPatch): readonly string[] {
+  const doubted = reach.mayBeInjected.filter((name) => own.some((one) => one.name === name));
+  if (reach.owner !== undefined) return [`an operator would revert a patch: set this in ${reach.owner}`];
+  if (patch === undefined) return [];
+  return sentences(
+    reach.mayBeOwned && "if an operator owns it, set this in the operator's resource instead",
+    doubted.length > 0 &&
+      `if a webhook injects ${enumerate(doubted)}, set that there and remove it from this patch`,
+  );
 }
 
 /** Users who merge a patch may not have seen the report. */
@@ -230,7 +241,7 @@ function containerNote(container: ContainerSizing): string {
 }
 
 function injectedNote({ name, recommendedRequestBytes }: ContainerSizing): string {
-  return `  ${name}: ${bytesOrNone(recommendedRequestBytes)}, to be set in ${injectorOf(name)}`;
+  return `  ${name}: ${bytesOrNone(recommendedRequestBytes)}, to be set in ${injectorOf(name) ?? 'the webhook or template that adds it'}`;
 }
 
 function bytesOrNone(bytes: number | undefined): string {

@@ -25,6 +25,7 @@ export function bindingText({ nodesNeeded, freedBytes }: ClusterReview): string 
   const { requestedRatios, bindingMemoryBytes } = nodesNeeded;
   const shares = `Pods request ${percent(requestedRatios.memory)} of the memory and ${percent(requestedRatios.cpu)} of the CPU`;
   if (bindingMemoryBytes === 0) return `${shares}: CPU fills the nodes, so freed memory saves none.`;
-  const until = freedBytes > bindingMemoryBytes ? ` until ${totalText(bindingMemoryBytes)} is freed, then CPU does` : '';
+  const until =
+    freedBytes > bindingMemoryBytes ? ` until ${totalText(bindingMemoryBytes)} is freed, then CPU does` : '';
   return `${shares}: memory fills the nodes${until}.`;
 }

@@ -2,7 +2,6 @@
 import type { WorkloadKey } from '../cluster/pod.ts';
 import type { ReviewPatch } from '../review/patch-plan.ts';
 import type { WorkloadReview } from '../review/review.ts';
-import { injectorOf } from '../sizing/injected-containers.ts';
 import { podSpecPath } from '../sizing/workload-patch.ts';
 import { at, bytesOf, listAt, type Path, textAt } from './data.ts';
 
@@ -45,7 +44,7 @@ export function runningWorkload(
       toBytes === undefined || toBytes === fromBytes ? [] : { container, field, fromBytes, toBytes },
     );
   });
-  const containers = review.containers.filter(({ name }) => injectorOf(name) === undefined);
+  const containers = review.containers.filter(({ name }) => !review.reach.injected.includes(name));
   return { workload: review.workload, containers, defaultRequestsBytes, changes };
 }
 

@@ -5,7 +5,6 @@ import { podRequest } from '../kubelet/request.ts';
 import { applySizing, type ContainerSizing } from '../sizing/container-sizing.ts';
 import { wasKilled } from '../sizing/gate.ts';
 import { coversDay } from '../sizing/hourly-peaks.ts';
-import { injectorOf } from '../sizing/injected-containers.ts';
 import {
   type ContainerChange,
   containersPatch,
@@ -39,7 +38,7 @@ const WORTHWHILE_BYTES = 64 * mebibyte;
 
 /** Undefined if the workload should stay as it is. */
 export function planReviewPatch(review: WorkloadReview): ReviewPatch | undefined {
-  const { recommendation, requestBytes, workload, podLevel, spec } = review;
+  const { recommendation, requestBytes, workload, podLevel, spec, reach } = review;
   if (recommendation.abstention !== undefined || requestBytes === undefined) return undefined;
   const after = review.patchedRequestBytes ?? recommendation.requestBytes;
   // A killed container may need more, although its pod requests enough.
@@ -50,12 +49,10 @@ export function planReviewPatch(review: WorkloadReview): ReviewPatch | undefined
     (one) => one.requestBytes !== one.recommendedRequestBytes || limitChangeOf(one) !== 0,
   );
   if (containers.length === 0 && review.containers.length > 0) return undefined;
-  const own = containers.filter(({ name }) => injectorOf(name) === undefined);
+  const own = containers.filter(({ name }) => !reach.injected.includes(name));
   const injected = containers.filter((container) => !own.includes(container));
-  const patch = workloadPatch(
-    workload,
-    podLevel ? podLevelPatch(changeOf(podLevel)) : containersPatch(own.map(changeOf)),
-  );
+  const change = podLevel ? podLevelPatch(changeOf(podLevel)) : containersPatch(own.map(changeOf));
+  const patch = reach.owner === undefined ? workloadPatch(workload, change) : undefined;
   const ownBytes =
     spec && injected.length > 0 ? quantityToNumber(podRequest(applySizing(spec, own), 'memory')) : after;
   return {

@@ -19,6 +19,7 @@ import { summarizeHourlyPeaks } from '../sizing/hourly-peaks.ts';
 import { nodeBoundsLookup } from '../sizing/node-bounds.ts';
 import type { Finding, NodeMemory } from './findings.ts';
 import { clusterFindings, findAll, isWhole, memoryOfNode, nodeFindings, sumMemory } from './findings.ts';
+import { type PatchReach, patchReachLookup } from './patch-reach.ts';
 import { isDanger, needsByNodeSize, workloadFindings } from './workload-findings.ts';
 import type { SizedWorkload } from './workload-sizing.ts';
 import {
@@ -31,6 +32,7 @@ import {
 export interface WorkloadReview extends SizedWorkload {
   readonly findings: readonly Finding<keyof typeof workloadFindings>[];
   readonly isInDanger: boolean;
+  readonly reach: PatchReach;
 }
 
 export interface NodeReview extends NodeMemory {
@@ -107,6 +109,7 @@ export function reviewCapacity(
     const canEnd = (sized.oomKills ?? 0) > 0 || pods.some(({ pod }) => !isCriticalPod(pod));
     return { ...sized, findings, isInDanger: canEnd && findings.some(isDanger) };
   });
+  const reachOf = patchReachLookup(reviewed, facts.templateOf);
   const used = new Set(reviewed.map(({ exception }) => exception));
   const allocatable = nodes.flatMap(({ node }) => node.allocatableBytes ?? []);
   const changes = reviewed.map(({ effect }) => effect?.changeBytes ?? 0);
@@ -117,7 +120,7 @@ export function reviewCapacity(
   const estimate = isEstimated ? estimateNodes(nodes, reviewed, facts) : undefined;
   return {
     source: facts.source,
-    workloads: reviewed,
+    workloads: reviewed.map((one) => ({ ...one, reach: reachOf(one) })),
     rankedNodes: nodes,
     nodes: nodes.map((node, i) => {
       const own = memories[i] ?? memoryOfNode(node);

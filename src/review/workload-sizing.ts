@@ -14,10 +14,12 @@ import { noWorkloadHistory, type WorkloadHistory } from '../sizing/history.ts';
 import type { Recommendation } from '../sizing/recommendation.ts';
 import type { RevisionNotes } from '../sizing/rollbacks.ts';
 import { currentSpec } from './current-template.ts';
+import type { TemplateLookup } from './patch-reach.ts';
 
 /** What the review knows in addition to a snapshot. Undefined = unknown. */
 export interface ReviewFacts extends Omit<WorkloadFacts, 'stillExists'> {
   readonly source: 'prometheus' | 'snapshot';
+  readonly templateOf?: TemplateLookup | undefined;
   /** CronJobs between two runs, and workloads that are scaled to zero. */
   readonly restingWorkloads: readonly WorkloadKey[];
   historyOf(workload: WorkloadKey): WorkloadHistory;

@@ -178,7 +178,7 @@ describe('totals', () => {
       ],
       initContainers: [],
     });
-    const facts = { ...noFacts, source: 'prometheus', gaps: [], specOf, nodeCpuCores: () => cores } as const;
+    const facts = { ...noFacts, source: 'prometheus' as const, gaps: [], specOf, nodeCpuCores: () => cores };
     const chosen = chooseWorkloads(
       reviewCapacity(snapshot, facts, settings),
       choiceOf({ sort: 'name', workload: ['cart'] }),

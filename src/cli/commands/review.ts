@@ -12,10 +12,11 @@ import { reviewCapacity } from '../../review/review.ts';
 import { workloadFindings } from '../../review/workload-findings.ts';
 import { unusedExceptionText } from '../../sizing/exceptions.ts';
 import { isOfNow, type Source } from '../../sources/source.ts';
+import { readTemplates } from '../../sources/workload-templates.ts';
 import { addExamples, type CommandContext } from '../command-context.ts';
 import { requireNamespace, workloadsIn } from '../known-namespace.ts';
 import { loadReview } from '../load-review.ts';
-import { noteProblems, requireHistory } from '../load-source.ts';
+import { noteProblems, requireHistory, sourceContext } from '../load-source.ts';
 import { type ChoiceOptions, choiceOf } from '../review/choice.ts';
 import { reviewCsv, reviewDocument } from '../review/document.ts';
 import {
@@ -108,12 +109,18 @@ Older keys of --sort: ${Object.keys(olderSortKeys).join(', ')}.`,
     requireHistory(snapshot);
     const exceptions =
       source.kind === 'snapshot' ? givenExceptions(given, context.terminal.environment) : snapshot.exceptions;
-    const review = reviewCapacity({ ...snapshot, exceptions }, facts, {
-      margin: snapshot.requestMargin,
-      changesLimits: given.limits === true || given.raiseLimits === true,
-      onlyRaisesLimits: given.raiseLimits,
-      includesMemoryAutoscaled: given.includeMemoryAutoscaled === true,
-    });
+    const templateOf =
+      isWriting || given.patch ? await readTemplates(source, sourceContext(context)) : undefined;
+    const review = reviewCapacity(
+      { ...snapshot, exceptions },
+      { ...facts, templateOf },
+      {
+        margin: snapshot.requestMargin,
+        changesLimits: given.limits === true || given.raiseLimits === true,
+        onlyRaisesLimits: given.raiseLimits,
+        includesMemoryAutoscaled: given.includeMemoryAutoscaled === true,
+      },
+    );
     const reading = { snapshot, source, context };
     const byTeam = { ...choice, teams: wishes.teams, teamOf: await loadTeams(wishes, reading) };
     const chosen = { ...chooseWorkloads(review, byTeam, facts.waitingPods), boundsOf: facts.boundsOf };

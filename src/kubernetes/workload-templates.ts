@@ -1,0 +1,64 @@
+/** What a pod doesn't show about its workload: which containers the template has, and who owns the workload. */
+import { z } from 'zod';
+import type { KubernetesApi } from './api.ts';
+import { parseList } from './documents.ts';
+import { pagesOf } from './live-cluster.ts';
+import { list } from './objects.ts';
+
+export interface WorkloadTemplate {
+  readonly kind: string;
+  readonly namespace: string;
+  readonly name: string;
+  /** Including init containers. */
+  readonly containers: readonly string[];
+  /** Its controller, such as `Prometheus/main`. */
+  readonly owner: string | undefined;
+}
+
+const named = z.object({ name: z.string() });
+const withTemplate = z.object({
+  template: z.object({ spec: z.object({ containers: list(named), initContainers: list(named) }) }),
+});
+const schema = z.object({
+  metadata: named.extend({
+    namespace: z.string(),
+    ownerReferences: list(named.extend({ kind: z.string(), controller: z.boolean().nullish() })),
+  }),
+  spec: z.union([withTemplate, z.object({ jobTemplate: z.object({ spec: withTemplate }) })]),
+});
+
+export const templatePaths = {
+  Deployment: '/apis/apps/v1/deployments',
+  StatefulSet: '/apis/apps/v1/statefulsets',
+  DaemonSet: '/apis/apps/v1/daemonsets',
+  CronJob: '/apis/batch/v1/cronjobs',
+} as const;
+
+/** Of all namespaces. @throws KubernetesApiError, DocumentError */
+export async function listTemplates(
+  api: KubernetesApi,
+  kind: keyof typeof templatePaths,
+): Promise<WorkloadTemplate[]> {
+  const path = templatePaths[kind];
+  const found: WorkloadTemplate[] = [];
+  for await (const page of pagesOf(api, path)) {
+    for (const { metadata, spec } of parseList(page, {
+      kind,
+      path,
+      schema,
+      command: `kubectl get --raw ${path}`,
+    })) {
+      const { containers, initContainers } = ('template' in spec ? spec : spec.jobTemplate.spec).template
+        .spec;
+      const owner = metadata.ownerReferences.find(({ controller }) => controller);
+      found.push({
+        kind,
+        namespace: metadata.namespace,
+        name: metadata.name,
+        containers: [...containers, ...initContainers].map(({ name }) => name),
+        owner: owner && `${owner.kind}/${owner.name}`,
+      });
+    }
+  }
+  return found;
+}

@@ -1,0 +1,87 @@
+/** What a patch of a workload can change. Webhooks add containers that its template lacks, and operators revert patches. */
+import { joinKey } from '../cluster/keys.ts';
+import type { WorkloadKey } from '../cluster/pod.ts';
+import { groupBy } from '../foundation/maps.ts';
+import type { WorkloadTemplate } from '../kubernetes/workload-templates.ts';
+import type { ContainerSizing } from '../sizing/container-sizing.ts';
+import { injectorOf } from '../sizing/injected-containers.ts';
+
+export type TemplateLookup = (workload: WorkloadKey) => WorkloadTemplate | undefined;
+
+export interface PatchReach {
+  /** The names of the containers that the template lacks. */
+  readonly injected: readonly string[];
+  /** The controller of the workload itself, such as `Prometheus/main`. */
+  readonly owner: string | undefined;
+  /** What series can't rule out. With the template, there is no such doubt. */
+  readonly mayBeInjected: readonly string[];
+  readonly mayBeOwned: boolean;
+}
+
+interface Subject {
+  readonly workload: WorkloadKey;
+  readonly containers: readonly ContainerSizing[];
+}
+
+/** A sidecar with the same name and resources in so many workloads, and in several namespaces, is taken as injected. */
+const leastSharing = 3;
+
+/** @param all the workloads of the review, because without a template, only the others show what is injected. */
+export function patchReachLookup(
+  all: readonly Subject[],
+  templateOf?: TemplateLookup,
+): (subject: Subject) => PatchReach {
+  const shared = sharedSidecars(all);
+  const operated = new Set(
+    all.flatMap(({ workload }) => /([^-]+)-operator\b/.exec(workload.name)?.[1] ?? []),
+  );
+  return (subject) => {
+    const { workload, containers } = subject;
+    const template = templateOf?.(workload);
+    if (template !== undefined) {
+      const injected = namesOf(containers).filter((name) => !template.containers.includes(name));
+      return { injected, owner: template.owner, mayBeInjected: [], mayBeOwned: false };
+    }
+    const isInjected = (one: ContainerSizing): boolean =>
+      injectorOf(one.name) !== undefined || (containers.length > 1 && shared.has(sidecarKey(workload, one)));
+    const others = containers.filter((one) => !isInjected(one));
+    const words = [workload.name, ...namesOf(containers)].flatMap((name) => name.split('-'));
+    return {
+      injected: namesOf(containers.filter(isInjected)),
+      owner: undefined,
+      mayBeInjected: namesOf(sidecarsOf({ workload, containers: others })),
+      // No series has the owner of a workload. Operators mostly make StatefulSets, or are named after what they run.
+      mayBeOwned:
+        workload.kind === 'StatefulSet' ||
+        (!words.includes('operator') && words.some((word) => operated.has(word))),
+    };
+  };
+}
+
+/** By `sidecarKey`. */
+function sharedSidecars(all: readonly Subject[]): ReadonlySet<string> {
+  const uses = all.flatMap((subject) =>
+    sidecarsOf(subject).map((one) => ({ ...subject.workload, key: sidecarKey(subject.workload, one) })),
+  );
+  const isShared = (own: readonly WorkloadKey[]): boolean =>
+    new Set(own.map(({ name }) => name)).size >= leastSharing &&
+    new Set(own.map(({ namespace }) => namespace)).size > 1;
+  return new Set([...groupBy(uses, ({ key }) => key)].flatMap(([key, own]) => (isShared(own) ? key : [])));
+}
+
+/** All containers but the application: the one with the workload's name, or else the one that uses the most. */
+function sidecarsOf({ workload, containers }: Subject): readonly ContainerSizing[] {
+  const sizeOf = ({ peakBytes, requestBytes }: ContainerSizing): number => peakBytes ?? requestBytes ?? 0;
+  const main =
+    containers.find(({ name }) => name === workload.name) ??
+    containers.filter(({ isSidecar }) => !isSidecar).sort((a, b) => sizeOf(b) - sizeOf(a))[0];
+  return containers.filter((one) => one !== main);
+}
+
+function sidecarKey({ cluster }: WorkloadKey, { name, requestBytes, limitBytes }: ContainerSizing): string {
+  return joinKey(cluster, name, String(requestBytes), String(limitBytes));
+}
+
+function namesOf(containers: readonly ContainerSizing[]): string[] {
+  return containers.map(({ name }) => name);
+}

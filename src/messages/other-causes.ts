@@ -20,6 +20,7 @@ export const otherCauses = [
   'under_pressure',
   'image_gc_failed',
   'no_pressure',
+  'heap_exhausted',
 ] as const;
 
 export interface OtherCause extends EndingAdvice {
@@ -47,6 +48,25 @@ const checkProbe =
 
 /** For each cause, the first sign that matches counts. */
 const signs = compiled([
+  {
+    cause: 'oom_killed',
+    pattern: /container init was OOM-killed/,
+    summary: `${noEviction}, but an OOM kill: the container's memory limit is too low for it to start.`,
+    remedy: 'Raise the limit, and check its unit: 128m is less than a byte, unlike 128Mi.',
+  },
+  {
+    cause: 'oom_killed',
+    pattern: /Sending SIGKILL to cgroup.{0,200}OOMController/,
+    summary: `${noEviction}: the OOM handler of Talos killed the pod because the node was under memory pressure.`,
+    remedy: 'Set memory requests and limits that cover the usage of the pods on the node, or add nodes.',
+  },
+  {
+    cause: 'heap_exhausted',
+    pattern: /OutOfMemoryError: (?:Java heap space|GC overhead limit exceeded)|JavaScript heap out of memory/,
+    summary: `${noEviction}, and not an OOM kill: the program filled the heap that its own settings allow.`,
+    remedy:
+      'Raise its heap size (-Xmx or -XX:MaxRAMPercentage for Java, --max-old-space-size for Node.js) and keep the memory limit above it, or look for a leak. A higher request does not help.',
+  },
   {
     cause: 'probe_failed',
     pattern: /Container (?<name>[a-z\d-]{1,63}?)? failed (?<probe>liveness|startup) probe/,

@@ -6,6 +6,7 @@ export function reviewInputRows(): string[][] {
   const {
     oom_kills,
     memory_autoscalers,
+    node_lives,
     pod_limits,
     workload_past,
     earlier_specs,
@@ -31,7 +32,7 @@ export function reviewInputRows(): string[][] {
   return [
     ...rowsOf({ oom_kills }, 'service, at each refresh; review'),
     ...rowsOf({ earlier_specs, pod_limits, container_hours }, 'service, every 5 minutes; review'),
-    ...rowsOf({ memory_autoscalers, workload_past }, 'service, hourly; review'),
+    ...rowsOf({ memory_autoscalers, node_lives, workload_past }, 'service, hourly; review'),
     ...rowsOf({ ...described(reviewInputIds), ...others }, 'review'),
     ...rowsOf({ cpu_requests }, 'service, hourly; admit, lose-node, snapshot'),
     ...rowsOf({ container_usage, ...described(['last_terminated', 'restart_policy']) }, 'pod'),

@@ -15,6 +15,15 @@ export interface NodeRestrictions {
   readonly taints: readonly Taint[] | undefined;
 }
 
+/** The nodes that a cluster had in the window and no longer has. Amounts are allocatable memory. */
+export interface PastNodes {
+  readonly largestBytes: number;
+  /** Of those that also joined in the window, and so may come again; 0 = none. */
+  readonly largestPassingBytes: number;
+  /** Nodes are added and removed as needed. */
+  readonly comeAndGo: boolean;
+}
+
 /** A node and its pods. Unknown values are `undefined`, never 0. */
 export interface Node extends NodeMemory {
   readonly cluster: string | undefined;
@@ -45,6 +54,8 @@ export interface Node extends NodeMemory {
   /** The status of its condition Ready, unless that is true or missing. */
   readonly notReady?: 'False' | 'Unknown' | undefined;
   readonly restrictions?: NodeRestrictions | undefined;
+  /** The same for all nodes of a cluster; undefined = none, or not read. */
+  readonly pastNodes?: PastNodes | undefined;
   /** Undefined if none is known. */
   readonly nearMemoryLimits?: readonly NearMemoryLimit[] | undefined;
   /** Sorted by namespace, name. */

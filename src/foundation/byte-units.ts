@@ -1,1 +1,2 @@
 export const mebibyte = 2 ** 20;
+export const gibibyte = 2 ** 30;

@@ -106,6 +106,10 @@ export const stagedInputs = {
     metric: 'kube_horizontalpodautoscaler_info, kube_horizontalpodautoscaler_spec_target_metric',
     cost: 'Workloads scaled on memory get a recommended request like others.',
   },
+  node_lives: {
+    metric: 'kube_node_status_allocatable',
+    cost: "Only today's nodes count, as if the cluster did not scale.",
+  },
   workload_past: {
     metric: 'container_memory_rss',
     cost: 'Leaks are not judged on anonymous memory.',

@@ -33,7 +33,8 @@ export function requestOfSpec({ containers, overheadBytes }: TemplateSpec): numb
       (sum, { kind, requestBytes = 0 }) => (kind === 'container' ? sum + requestBytes : sum),
       0,
     ),
-    inits: inits.map(({ kind, requestBytes = 0 }) => ({
+    inits: inits.map(({ name, kind, requestBytes = 0 }) => ({
+      name,
       request: requestBytes,
       isSidecar: kind === 'sidecar',
     })),

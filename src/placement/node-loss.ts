@@ -1,5 +1,6 @@
 /** Where the pods of lost nodes start again, and which pods are evicted there. */
 
+import { isAddedOnDemand, isMadeForPod } from '../cluster/node-supply.ts';
 import type { Pod } from '../cluster/pod.ts';
 import type { SchedulingFacts } from '../cluster/scheduling.ts';
 import { isCriticalPod } from '../kubelet/critical.ts';
@@ -17,10 +18,16 @@ import { isOfNode, memoryOf } from './nodes-needed.ts';
 import { type NewPod, type Obstacle, type Placement, placePods } from './place-pods.ts';
 import { type PlacementLimits, placementLimits } from './unknown-facts.ts';
 
+/** It fits on no remaining node. */
+interface PendingPod extends PodSummary {
+  readonly obstacles: readonly Obstacle[];
+  /** Set if nodes like its own are added on demand. */
+  readonly waitsForNode?: true;
+}
+
 interface Move extends Pick<Placement, 'unknownNodes'> {
   readonly moved: number;
-  /** They fit on no remaining node. */
-  readonly pending: readonly (PodSummary & { readonly obstacles: readonly Obstacle[] })[];
+  readonly pending: readonly PendingPod[];
   /** The least headroom first. */
   readonly hosts: readonly HostOutcome[];
 }
@@ -53,15 +60,33 @@ function movingPods({ pods }: RankedNode): readonly Pod[] {
   return pods.map(({ pod }) => pod).filter((pod) => !isOfNode(pod));
 }
 
+// cspell:ignore nodepool
+/** Shows that nodes are added on demand, in a source that has labels but no history. */
+const karpenterLabel = 'karpenter.sh/nodepool';
+
 /** Each pod keeps its current usage. */
 function movePods(nodes: readonly RankedNode[], lost: readonly RankedNode[], facts: SchedulingFacts): Move {
-  const pods = lost.flatMap((node) => recreatedPods(node, facts));
+  const isShared = ({ node }: RankedNode): boolean => !isMadeForPod(node);
+  const pods = lost.filter(isShared).flatMap((node) => recreatedPods(node, facts));
+  const withOwnNode = lost
+    .filter((node) => !isShared(node))
+    .flatMap(movingPods)
+    .filter(isOwned);
+  const isReplaced = ({ node }: RankedNode): boolean =>
+    isAddedOnDemand(node) || facts.ofNode(node).labels?.[karpenterLabel] !== undefined;
+  const replaced = new Set(lost.filter(isReplaced).map(({ node }) => node.name));
   const gone = new Set(lost);
-  const remaining = nodes.filter((node) => !gone.has(node));
+  const remaining = nodes.filter((node) => !gone.has(node) && isShared(node));
   const { hosts, pending, unknownNodes } = placePods(remaining, pods, facts);
   return {
     moved: pods.length - pending.length,
-    pending: pending.map(({ pod, obstacles }) => ({ ...summarize(pod), obstacles })),
+    pending: [...pending, ...withOwnNode.map((pod) => ({ pod, obstacles: [] }))].map(
+      ({ pod, obstacles }) => ({
+        ...summarize(pod),
+        obstacles,
+        ...(replaced.has(pod.node) && { waitsForNode: true as const }),
+      }),
+    ),
     hosts: leastHeadroomFirst(hosts.map((host) => simulateArrivals(host)(host.arrived))),
     unknownNodes,
   };
@@ -90,11 +115,11 @@ export const mostSpareNodes = 10;
  * Counts how many nodes can be lost at once, up to ten, before a prioritized pod is evicted or fits on no node. Nodes
  * whose pods request the most are lost first.
  * @param all the nodes of one cluster.
- * @returns undefined if no pod is known to be prioritized: PriorityClasses may be unknown.
+ * @returns undefined if nodes are added on demand, or if no pod is known to be prioritized: PriorityClasses may be unknown.
  */
 export function countSpareNodes(all: readonly RankedNode[]): number | undefined {
   // Pods of Windows and virtual nodes don't compete for the Linux nodes.
-  const nodes = all.filter(({ node }) => node.platform === undefined);
+  const nodes = all.filter(({ node }) => node.platform === undefined && !isAddedOnDemand(node));
   const isAtStake = (pod: Pod): boolean => isPrioritized(pod) && !isCriticalPod(pod);
   if (!nodes.some(({ pods }) => pods.some(({ pod }) => isAtStake(pod)))) return undefined;
   const fullestFirst = nodes

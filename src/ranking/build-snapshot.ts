@@ -96,7 +96,8 @@ function* rankNodes(
     const peaks = hasPeaks ? node.pods.map((pod) => history.ofPod(pod)) : undefined;
     const known = kubelet.diskAndPids === undefined ? givenDiskLimits(node, diskThresholds) : kubelet;
     const limits = extend(kubelet, diskAndPidLimitsOf(node, known));
-    ranked.push(rankNode(node, peaks, limits));
+    const pastNodes = history.pastNodesOf?.(node.cluster);
+    ranked.push(rankNode(pastNodes ? extend(node, { pastNodes }) : node, peaks, limits));
   }
   return ranked;
 }

@@ -123,8 +123,9 @@ function requestedText({ workloads, pods, requestedBytes, unknownRequests }: Tot
 
 function spareLines({ spareNodes: clusters }: Report): readonly string[] {
   if (clusters === undefined) return ['Spare nodes: unknown, because counting them needs a Prometheus.'];
-  return clusters.map(({ cluster, nodes, spareNodes }) => {
+  return clusters.map(({ cluster, nodes, spareNodes, addsNodes }) => {
     const title = `Spare nodes${cluster ? ` in ${cluster}` : ''}`;
+    if (addsNodes) return `${title}: not counted, because nodes are added on demand.`;
     if (spareNodes === undefined)
       return `${title}: unknown, because no pod is known to have a priority above 0.`;
     const harm = 'a pod with a priority above 0 is evicted or fits on no node';

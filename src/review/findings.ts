@@ -160,7 +160,7 @@ export const clusterFindings = {
       );
       return {
         numbers: `${names.join(', ')}: the largest node has ${readableBytes(largestAllocatableBytes)} allocatable`,
-        remedy: 'it will never be scheduled: lower the request or add larger nodes',
+        remedy: 'it waits for a larger node: lower the request or add one',
       };
     },
   },

@@ -1,6 +1,7 @@
 import { sentences } from '../advice/wording.ts';
 import { joinKey } from '../cluster/keys.ts';
 import { fullName } from '../cluster/names.ts';
+import { largestLike } from '../cluster/node-supply.ts';
 import type { Pod } from '../cluster/pod.ts';
 import { workloadText } from '../cluster/workload.ts';
 import { isCriticalPod, SYSTEM_CRITICAL_PRIORITY } from '../kubelet/critical.ts';
@@ -111,7 +112,7 @@ export function reviewCapacity(
   });
   const reachOf = patchReachLookup(reviewed, facts.templateOf);
   const used = new Set(reviewed.map(({ exception }) => exception));
-  const allocatable = nodes.flatMap(({ node }) => node.allocatableBytes ?? []);
+  const allocatable = nodes.flatMap(({ node }) => largestLike(node) ?? []);
   const changes = reviewed.map(({ effect }) => effect?.changeBytes ?? 0);
   const memories = nodes.map(memoryOfNode);
   const memory = sumMemory(memories);

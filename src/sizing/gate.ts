@@ -10,7 +10,7 @@ export interface GateFacts {
   readonly isLimitRaised?: boolean | undefined;
   /** True if all kills were due to a fixed leak or a rolled-back release, or of containers that are not sized. They still keep the request from being lowered. */
   readonly areKillsFixed?: boolean | undefined;
-  /** Memory of the largest node of its cluster. */
+  /** Memory of the largest node that its cluster had in the window. */
   readonly largestNodeBytes?: number | undefined;
   /** The largest request with which its pods fit on the nodes that they must run on. */
   readonly nodeRoomBytes?: number | undefined;

@@ -1,4 +1,5 @@
 /** What the ledger says at one time, for ranks and recommended requests. */
+import type { PastNodesLookup } from '../cluster/node-supply.ts';
 import type { Pod, WorkloadKey } from '../cluster/pod.ts';
 import type { InputProblem } from '../cluster/problem.ts';
 import type { KillProof } from '../kubelet/kill-cause.ts';
@@ -52,6 +53,7 @@ export interface History {
   /** Share of the window's hours that have been read, 0 to 1. */
   readonly coverageRatio: number;
   readonly problems: readonly InputProblem[];
+  readonly pastNodesOf?: PastNodesLookup;
   /** Within its lifetime. */
   ofPod(pod: RunningPod): PodPeak | undefined;
   /** The peak of each hour of its lifetime, oldest first; NaN = no data. */

@@ -1,4 +1,5 @@
 import type { Node } from '../cluster/cluster.ts';
+import { isMadeForPod, largestNodeForPodBytes } from '../cluster/node-supply.ts';
 import type { Pod, WorkloadKey } from '../cluster/pod.ts';
 import { ownerText, workloadText } from '../cluster/workload.ts';
 import { groupBy, valueAt } from '../foundation/maps.ts';
@@ -22,6 +23,7 @@ interface NodeSize {
 const isDaemon = ({ workload }: Pod): boolean => workload.kind === 'DaemonSet';
 
 export function sizeOfNode({ node, pods }: NodeWithPods): NodeSize {
+  if (isMadeForPod(node)) return { capacityBytes: largestNodeForPodBytes, roomBytes: largestNodeForPodBytes };
   // A node that runs a pod larger than itself doesn't report its true size, which then bounds nothing.
   const isTrue = pods.every(({ pod }) => (pod.requestBytes ?? 0) <= (node.capacityBytes ?? Infinity));
   const { capacityBytes = Infinity, allocatableBytes = Infinity } = isTrue ? node : {};
@@ -63,7 +65,12 @@ function inCluster(nodes: readonly NodeWithPods[]): (workload: WorkloadKey) => N
       taints: lastingTaints(one.node).map(({ key, value = '' }) => `${key}=${value}`),
     }),
   );
-  const largestNodeBytes = ifKnown(sized.reduce((most, one) => Math.max(most, one.capacityBytes), 0));
+  const largestNodeBytes = ifKnown(
+    sized.reduce(
+      (most, one) => Math.max(most, one.capacityBytes),
+      nodes[0]?.node.pastNodes?.largestBytes ?? 0,
+    ),
+  );
   const daemonRooms = new Map<string, number>();
   for (const { pods, roomBytes } of sized) {
     for (const { pod } of pods) {
@@ -73,10 +80,25 @@ function inCluster(nodes: readonly NodeWithPods[]): (workload: WorkloadKey) => N
     }
   }
   const roomOf = toleratedRoomLookup(sized);
+  const passingBytes = passingRoomBytes(nodes);
   return (workload) => {
     const daemonBytes = workload.kind === 'DaemonSet' ? daemonRooms.get(workloadText(workload)) : undefined;
-    return { largestNodeBytes, nodeRoomBytes: ifKnown(daemonBytes ?? roomOf(workload)) };
+    return {
+      largestNodeBytes,
+      nodeRoomBytes: ifKnown(daemonBytes ?? Math.max(roomOf(workload), passingBytes)),
+    };
   };
+}
+
+/**
+ * The room on a node that came and went, if it is larger than all of today. Its taints are unknown, and it is taken to
+ * run the same DaemonSets as the largest of them.
+ */
+function passingRoomBytes(nodes: readonly NodeWithPods[]): number {
+  const allocatableOf = ({ node }: NodeWithPods): number => node.allocatableBytes ?? Infinity;
+  const largest = nodes.reduce((a, b) => (allocatableOf(b) > allocatableOf(a) ? b : a));
+  const moreBytes = (largest.node.pastNodes?.largestPassingBytes ?? 0) - allocatableOf(largest);
+  return moreBytes > 0 ? sizeOfNode(largest).roomBytes + moreBytes : 0;
 }
 
 /** No series has tolerations, so a workload is taken to tolerate the taints of the nodes on which it runs. */

@@ -3,9 +3,10 @@ import { clusterField } from '../../answers/schema.ts';
 import { groupBy } from '../../foundation/maps.ts';
 import { loseNodes } from '../../placement/node-loss.ts';
 import { clustersIn } from '../../ranking/snapshot.ts';
+import { withPastNodes } from '../../sources/scheduling.ts';
 import { addExamples, bareName, type CommandContext, chooseNodes } from '../command-context.ts';
 import { loadForPlacement, requireHosts } from '../load-placement.ts';
-import { noteProblems } from '../load-source.ts';
+import { noteProblems, sourceContext } from '../load-source.ts';
 import { addSourceOptions, chooseSource, type SourceOptions } from '../source-options.ts';
 import { withClusterHead } from '../terminal/cluster-head.ts';
 import { dataFormats, type OutputOptions, outputOption, print } from '../terminal/output.ts';
@@ -25,7 +26,8 @@ export function define(command: Command, context: CommandContext): void {
   ]);
   command.action(async (names: readonly string[], given: LoseNodeOptions) => {
     const source = chooseSource(given, context);
-    const { snapshot, scheduling } = await loadForPlacement(source, context);
+    const { scheduling, ...loaded } = await loadForPlacement(source, context);
+    const snapshot = await withPastNodes(loaded.snapshot, loaded.fallback ?? source, sourceContext(context));
     const byName = groupBy(snapshot.nodes, ({ node }) => node.name);
     const lost = names.map(bareName).flatMap((name) => byName.get(name) ?? chooseNodes(snapshot, name));
     const result = loseNodes(snapshot.nodes, [...new Set(lost)], scheduling);

@@ -26,9 +26,18 @@ export function obstaclesText(obstacles: readonly Obstacle[]): string {
 
 /** Pods with the same obstacles share a sentence. */
 function pendingNotes(pending: NodeLoss['pending']): readonly string[] {
-  return [...groupBy(pending, ({ obstacles }) => obstaclesText(obstacles))].map(
-    ([obstacles, pods]) =>
-      `${count(pods.length, 'pod')} would fit on no node (priority): ${namesOf(pods)}. Ruled out by: ${obstacles}.`,
+  const waiting = pending.filter(({ waitsForNode }) => waitsForNode);
+  const stuck = groupBy(
+    pending.filter(({ waitsForNode }) => !waitsForNode),
+    ({ obstacles }) => obstaclesText(obstacles),
+  );
+  return sentences(
+    waiting.length > 0 &&
+      `${count(waiting.length, 'pod')} would wait for a new node, because this cluster adds nodes on demand (priority): ${namesOf(waiting)}.`,
+    ...[...stuck].map(
+      ([obstacles, pods]) =>
+        `${count(pods.length, 'pod')} would fit on no node (priority): ${namesOf(pods)}. Ruled out by: ${obstacles}.`,
+    ),
   );
 }
 

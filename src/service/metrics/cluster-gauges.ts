@@ -9,7 +9,7 @@ const total = gaugesOf<Snapshot>();
 export const clusterGauges = {
   spareNodes: cluster({
     name: 'evictrank_spare_nodes',
-    help: 'Nodes that the cluster can lose at once before a pod with a priority above 0 is evicted or fits on no node, if the fullest are lost first. At most 10. Node selectors and affinity are not checked. Absent if there are no such pods.',
+    help: 'Nodes that the cluster can lose at once before a pod with a priority above 0 is evicted or fits on no node, if the fullest are lost first. At most 10. Node selectors and affinity are not checked. Absent if there are no such pods, or if nodes are added on demand.',
     samples: (nodes, add) => add(countSpareNodes(nodes)),
   }),
 } as const;

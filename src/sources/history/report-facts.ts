@@ -1,5 +1,6 @@
 /** What the report of a review needs besides the recommendations. */
 import { clusterOf, joinKey, podKey } from '../../cluster/keys.ts';
+import { isAddedOnDemand } from '../../cluster/node-supply.ts';
 import type { Pod, WorkloadKey } from '../../cluster/pod.ts';
 import { ownerText, workloadText } from '../../cluster/workload.ts';
 import { describeError, NotFoundError } from '../../foundation/errors.ts';
@@ -18,8 +19,9 @@ import { findEndHistory } from './series-ends.ts';
 export interface SpareNodes {
   readonly cluster: string | undefined;
   readonly nodes: number;
-  /** Undefined if no pod is known to have a priority above 0. */
+  /** Undefined if no pod is known to have a priority above 0, or if nodes are added on demand. */
   readonly spareNodes: number | undefined;
+  readonly addsNodes?: true;
 }
 
 export interface ReportFacts {
@@ -42,7 +44,8 @@ export async function readReportFacts(snapshot: Snapshot, backend: Backend): Pro
   );
   const spareNodes = clustersIn(nodes).map((cluster) => {
     const own = nodes.filter(({ node }) => node.cluster === cluster);
-    return { cluster, nodes: own.length, spareNodes: countSpareNodes(own) };
+    const addsNodes = own.every(({ node }) => isAddedOnDemand(node));
+    return { cluster, nodes: own.length, spareNodes: countSpareNodes(own), ...(addsNodes && { addsNodes }) };
   });
   return { evictions, spareNodes, failures };
 }

@@ -1,6 +1,7 @@
 /** The only code that advances the ledger. It runs next to the refresh, which ranks with whatever has been read. */
 
 import pLimit from 'p-limit';
+import { pastNodesLookup } from '../../cluster/node-supply.ts';
 import { type InputProblem, problem } from '../../cluster/problem.ts';
 import { workloadText } from '../../cluster/workload.ts';
 import { describeError } from '../../foundation/errors.ts';
@@ -177,6 +178,7 @@ export function createLedgerReader(settings: ReaderSettings): LedgerReader {
         leaks: facts.leaks ?? new Map(),
         hasMemoryAutoscaler: (workload) => facts.autoscaled?.has(workloadText(workload)),
       }),
+      pastNodesOf: pastNodesLookup(facts.nodes?.values() ?? []),
       coverageRatio: hours.length === 0 ? Number(usage.untilMs > 0) : 1 - uncovered.length / hours.length,
       problems: [
         ...[...failures].map(([kind, { error }]) => failureProblem(kind, error)),

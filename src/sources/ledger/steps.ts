@@ -11,6 +11,7 @@ import { keyOfPod } from '../../ledger/pod-peaks.ts';
 import type { LeakTrend } from '../../sizing/leaks.ts';
 import { examineKills, readKills, unexaminedKills } from './read-kills.ts';
 import { readLeaks } from './read-leaks.ts';
+import { type NodeLives, readNodeLives } from './read-nodes.ts';
 import {
   type LedgerAccess,
   noteCreations,
@@ -34,6 +35,7 @@ export interface HourlyFacts {
   areKillsExported?: boolean;
   /** By the key of a pod. */
   leaks?: ReadonlyMap<string, LeakTrend>;
+  nodes?: NodeLives;
   /** The last complete hour at that time. */
   readonly readAt: Partial<Record<StepKind, number>>;
   /** The newest peak that was dropped because it is invalid. */
@@ -54,6 +56,7 @@ export const stepKinds = {
   kills: 'OOM kills',
   evidence: 'the causes of OOM kills',
   settings: 'autoscalers on memory and termination reasons',
+  nodes: 'earlier nodes',
   leaks: 'leaks',
   revisions: 'earlier revisions',
 } as const;
@@ -98,6 +101,7 @@ export function dueSteps(reading: Reading, goal: Goal): Step[] {
     ...ofHours.map(({ step }) => step),
     ...(kills.length === 0 ? [] : [{ kind: 'evidence', run: examine } as const]),
     ...hourly('settings', () => readSettings(reading, timeMs)),
+    ...hourly('nodes', () => readNodes(reading, timeMs)),
     ...hourly('leaks', () => findLeaks(reading, goal)),
     ...hourly('revisions', () => readRevisions(reading, goal), facts.readAt.revisions === undefined),
   ];
@@ -201,6 +205,11 @@ async function readSettings(reading: Reading, timeMs: number): Promise<void> {
       return joinKey(clusterOf(sample, keys), namespace, scaletargetref_kind, scaletargetref_name);
     }),
   );
+}
+
+async function readNodes(reading: Reading, timeMs: number): Promise<void> {
+  const { ledger, facts } = reading;
+  facts.nodes = await readNodeLives({ ...reading, timeMs, hours: windowAt(ledger, timeMs) }, facts.nodes);
 }
 
 async function findLeaks(reading: Reading, { evaluatedAtMs: timeMs }: Goal): Promise<void> {

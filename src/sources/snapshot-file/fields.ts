@@ -51,6 +51,7 @@ export const sameFields = {
     'conditions',
     'notReady',
     'restrictions',
+    'pastNodes',
   ],
   nodeDiskAndPids: [
     'mounts',

@@ -164,6 +164,9 @@ export interface StoredNode {
   readonly notReady?: 'False' | 'Unknown' | undefined;
   readonly nearMemoryLimits?: readonly StoredNearMemoryLimit[] | undefined;
   readonly restrictions?: StoredRestrictions | undefined;
+  readonly pastNodes?:
+    | { readonly largestBytes: number; readonly largestPassingBytes: number; readonly comeAndGo: boolean }
+    | undefined;
 }
 
 export interface StoredNodePressure {

@@ -156,3 +156,11 @@ describe.skipIf(missingBuild() !== '')(`the process${missingBuild()}`, () => {
     expect(readdirSync(parent)).toEqual([]);
   });
 });
+
+it('names a file that could not be read', async () => {
+  const { write } = startRepository({
+    'set.yaml': 'kind: ApplicationSet\nspec: [a',
+    'broker.tf': 'memory = "256Mi"',
+  });
+  expect((await write()).stderr).toContain('Not read: (set.yaml, because set.yaml is not valid YAML)');
+});

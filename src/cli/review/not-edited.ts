@@ -30,9 +30,9 @@ export function notEditedNotes({ proposals, manual, failures, otherResources }: 
     proposals.filter((one) => one.status === status);
   const namesOf = (all: readonly Proposal[]): string =>
     all.map(({ change }) => nameOf(change.review)).join(', ');
-  const [present, absent] = [withStatus('present'), withStatus('absent')];
+  const [present, absent, left] = [withStatus('present'), withStatus('absent'), withStatus('left')];
   return sentences(
-    ...withStatus('left').map((one) => leftNote(one, otherResources)),
+    ...left.map((one) => leftNote(one, otherResources)),
     ...manual.map(
       (one) =>
         `Left: ${notesOf(one)
@@ -42,7 +42,7 @@ export function notEditedNotes({ proposals, manual, failures, otherResources }: 
     present.length > 0 && `In the repository, but not yet in the cluster: ${namesOf(present)}.`,
     absent.length > 0 &&
       `Not found${failures.length > 0 ? ' in what could be read' : ''}: ${namesOf(absent)}.`,
-    absent.length > 0 &&
+    absent.length + left.length > 0 &&
       failures.length > 0 &&
       `Not read: ${enumerate(
         failures.map((one) => `(${one})`),

@@ -62,6 +62,7 @@ export function auditNodes(nodes: readonly Node[], inputs: CollectedInputs): Mar
   for (const { node, doubt } of signs) valueAt(doubtsOf, node, () => new Set()).add(doubt);
   const anywhere = doubtsOf.get(undefined) ?? [];
   const doubted = new Set([...signs.map(({ pod }) => pod), ...withMeasuredSibling(withoutStats, nodes)]);
+  const ambiguous = new Set(signs.filter(({ doubt }) => doubt === 'two_values').map(({ pod }) => pod));
   const unlisted = signs.filter(({ doubt }) => doubt === 'pods_unlisted').map(({ name }) => name);
   const owners = new Set(unlisted.flatMap(possibleOwners));
   const isDoubted = (pod: Pod): boolean =>
@@ -75,7 +76,9 @@ export function auditNodes(nodes: readonly Node[], inputs: CollectedInputs): Mar
     return {
       ...node,
       orderDoubts: all.size === 0 ? undefined : orderDoubtKinds.filter((kind) => all.has(kind)),
-      pods: node.pods.map((pod) => (isDoubted(pod) ? { ...pod, isDoubted: true } : pod)),
+      pods: node.pods.map((pod) =>
+        isDoubted(pod) ? { ...pod, isDoubted: true, ...(ambiguous.has(pod) && { hasTwoValues: true }) } : pod,
+      ),
     };
   });
   const disagreements = hasMisreadPodNames(inputs) ? [] : signProblems(signs);

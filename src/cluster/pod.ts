@@ -51,6 +51,8 @@ export interface Pod {
   readonly requestBytes: number | undefined;
   /** The audit of the inputs found a contradiction that concerns its workload. */
   readonly isDoubted?: boolean;
+  /** Other series have its name, so its peaks may be those of something else. */
+  readonly hasTwoValues?: boolean;
   /** Disk and processes; undefined if the source knows only memory. */
   readonly diskAndPids?: PodDiskAndPids | undefined;
 }

@@ -93,7 +93,9 @@ function* rankNodes(
   for (const node of nodes) {
     if (ranked.length % nodesAtOnce === 0) yield;
     const kubelet = thresholdOf(node);
-    const peaks = hasPeaks ? node.pods.map((pod) => history.ofPod(pod)) : undefined;
+    const peaks = hasPeaks
+      ? node.pods.map((pod) => (pod.hasTwoValues ? undefined : history.ofPod(pod)))
+      : undefined;
     const known = kubelet.diskAndPids === undefined ? givenDiskLimits(node, diskThresholds) : kubelet;
     const limits = extend(kubelet, diskAndPidLimitsOf(node, known));
     const pastNodes = history.pastNodesOf?.(node.cluster);

@@ -100,8 +100,9 @@ function summarize(
   const { workload, requestBytes } = tally;
   const isHistoryRead = isHistoryKnown(history.coverageRatio);
   const { facts, hours, requestRatios } = history.ofWorkload(workload, tally.pods);
+  const arePeaksKnown = isHistoryRead && !tally.pods.some(({ hasTwoValues }) => hasTwoValues);
   const hourly =
-    hours && isHistoryRead ? summarizeHourlyPeaks(hours, requestBytes, requestRatios) : undefined;
+    hours && arePeaksKnown ? summarizeHourlyPeaks(hours, requestBytes, requestRatios) : undefined;
   // Field by field: a copy of this many fields would be a hash table, and ten times as large.
   const summary: WorkloadSummary = {
     workload,

@@ -95,7 +95,6 @@ function listOf(workloads: readonly WorkloadReview[]): string {
 
 function reachNotes({ review: { reach }, own, patch }: ReviewPatch): readonly string[] {
   const doubted = reach.mayBeInjected.filter((name) => own.some((one) => one.name === name));
-  if (reach.owner !== undefined) return [`an operator would revert a patch: set this in ${reach.owner}`];
   if (patch === undefined) return [];
   return sentences(
     reach.mayBeOwned && "if an operator owns it, set this in the operator's resource instead",
@@ -203,7 +202,12 @@ export function notesOf(change: ReviewPatch): readonly string[] {
       title,
       'its containers are unknown or differ between its pods, or it has pod-level resources: set it by hand, or use --kubernetes.pod-specs=true',
     ];
-  return [title, ...changeNotes(change)];
+  const { owner } = review.reach;
+  return sentences(
+    title,
+    ...changeNotes(change),
+    owner !== undefined && `an operator would revert a patch: set this in ${owner}`,
+  );
 }
 
 export function changeNotes({ review, newRequestBytes, own, injected }: ReviewPatch): readonly string[] {

@@ -22,6 +22,7 @@ import { clusterOf } from '../support/cluster.ts';
 import { fixedMoment } from '../support/moment.ts';
 import { startPrometheusWith, type TestPrometheus } from '../support/prometheus.ts';
 import { remembering } from '../support/remembering-proxy.ts';
+import { commandOutput, type ReviewJson } from '../support/review.ts';
 import { startWireBackend } from '../support/wire-backend.ts';
 import { json } from '../support/wire-cluster.ts';
 
@@ -387,6 +388,16 @@ test('names the pod of a missing shard, and advises no deletion of another', asy
   expect(snapshot.problems[0]?.message).toContain('does not list: shop/hog-0');
   expect(doubtsOf(await read('shard', { node: n1 }))).toEqual(['pods_unlisted']);
   expect(doubtsOf(await read('shard', { node: n2 }))).toEqual(['']);
+});
+
+test('knows no peak of a pod whose name other series have too', async () => {
+  const flags = [`--prometheus.url=${prometheus.url}`, '--prometheus.selector=store="twoUsages"'];
+  const { workloads }: ReviewJson = JSON.parse(
+    await commandOutput(nowMs, ['review', '-o', 'json', ...flags]),
+  );
+  const rowOf = (name: string) => workloads.find(({ workload }) => workload === name);
+  expect(rowOf('db')).toMatchObject({ peakBytes: null, timeOverRequestRatio: null, findings: [] });
+  expect(rowOf('pay')?.peakBytes).toBeGreaterThanOrEqual(mi(550));
 });
 
 test('finds the memory of a node by its short host name', async () => {

@@ -109,8 +109,7 @@ Older keys of --sort: ${Object.keys(olderSortKeys).join(', ')}.`,
     requireHistory(snapshot);
     const exceptions =
       source.kind === 'snapshot' ? givenExceptions(given, context.terminal.environment) : snapshot.exceptions;
-    const templateOf =
-      isWriting || given.patch ? await readTemplates(source, sourceContext(context)) : undefined;
+    const templateOf = await readTemplates(source, sourceContext(context));
     const review = reviewCapacity(
       { ...snapshot, exceptions },
       { ...facts, templateOf },

@@ -9,6 +9,7 @@ import { percentText } from '../../foundation/percent-text.ts';
 import { sortBy } from '../../foundation/sort.ts';
 import { isForMemory } from '../../history/evictions.ts';
 import type { Report } from '../../report/report.ts';
+import { bindingText } from '../../report/savings.ts';
 import { reviewTotals } from '../../report/scope.ts';
 import { foundIn } from '../../report/text.ts';
 import { ownEvictions, workloadOf } from '../../report/window-events.ts';
@@ -63,6 +64,7 @@ export function reviewScreen(report: Report, choice: PatchChoice, command: strin
       ...(requestedBytes && changes.length > 0
         ? barLines(requestedBytes, requestedBytes + added - freed, layout)
         : []),
+      ...sentences(freed > 0 && bindingText(report.cluster)).flatMap((text) => wrap(text, layout)),
     ],
     table(
       columns,

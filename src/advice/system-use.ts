@@ -1,5 +1,6 @@
 /** Whether system services are what fills the memory of a node. Evicting pods does not help then. */
 import { readableBytes } from '../foundation/byte-text.ts';
+import { valueAt } from '../foundation/maps.ts';
 import { nearestThreshold } from '../kubelet/headroom.ts';
 import type { RankedNode } from '../ranking/snapshot.ts';
 import { isDanger } from '../ranking/worst-signal.ts';
@@ -20,13 +21,17 @@ export interface SystemUse {
 /** Undefined unless the node's memory is in danger, and system services are the cause. */
 export type SystemUseOf = (ranked: RankedNode) => SystemUse | undefined;
 
+/** Sorted once for each snapshot, because every node in danger is compared with it. */
+const sortedUse = new WeakMap<readonly RankedNode[], readonly number[]>();
+
 /** @param nodes all nodes, for comparison. */
 export function findSystemUse(nodes: readonly RankedNode[]): SystemUseOf {
-  let known: readonly number[] | undefined;
   return (ranked) => {
     const bytes = outsideBytes(ranked);
     if (bytes === undefined || !isDanger(ranked.signals['memory.available'].state)) return undefined;
-    known ??= nodes.flatMap((node) => outsideBytes(node) ?? []).sort((a, b) => a - b);
+    const known = valueAt(sortedUse, nodes, () =>
+      nodes.flatMap((node) => outsideBytes(node) ?? []).sort((a, b) => a - b),
+    );
     if (known.length < fewestPeers) return beyondReservation(ranked, bytes);
     const expectedBytes = known[Math.floor(known.length / 2)] ?? 0;
     return bytes > 0 && bytes >= unusualFactor * expectedBytes

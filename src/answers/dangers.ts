@@ -1,7 +1,6 @@
 /** The list of dangers, as the API and `-o json` serve it. */
 import { z } from 'zod';
 import { signalUnits, unitOf } from '../advice/signal-wording.ts';
-import { findSystemUse } from '../advice/system-use.ts';
 import {
   causeTypes,
   type Danger,
@@ -74,12 +73,11 @@ export type DangerList = z.infer<typeof dangerList>;
 export function dangerListOf(snapshot: WatchedSnapshot, inCluster?: string): Unwritten<DangerList> {
   const isWanted = (one: Pick<Danger, 'cluster'>): boolean => one.cluster === (inCluster ?? one.cluster);
   const dangers = findDangers(snapshot).filter(isWanted);
-  const systemUseOf = findSystemUse(snapshot.nodes);
   const counts = dangerTimes.map((when) => [when, dangers.filter((one) => one.when === when).length]);
   return {
     dangers: dangers.slice(0, mostDetailed).map((danger) => ({
       ...factsOf(danger, snapshot),
-      step: stepFor(danger, snapshot, systemUseOf),
+      step: stepFor(danger, snapshot),
     })),
     dangerCounts: Object.fromEntries(counts),
     unknownNodes: unknownNodes(snapshot)

@@ -121,13 +121,12 @@ export interface ListedNode extends NodeRow {
 
 export function listNodes(snapshot: Snapshot, choice?: SignalChoice): readonly ListedNode[] {
   const verdictOn = verdictsOn(snapshot);
-  const systemUseOf = findSystemUse(snapshot.nodes);
   return nodesInOrder(snapshot.nodes, choice).map((ranked) => {
     const row = written<NodeRow>(nodeRowOf(ranked, verdictOn(ranked), choice, snapshot));
     const actions =
       choice === undefined
-        ? nodeActions(ranked, snapshot, systemUseOf)
-        : signalActions(ranked, [firstMet(ranked, row.signal)], snapshot, systemUseOf);
+        ? nodeActions(ranked, snapshot)
+        : signalActions(ranked, [firstMet(ranked, row.signal)], snapshot);
     return { ...row, actions, signalHeadroom: rowOf(ranked, row.signal).headroom ?? null };
   });
 }

@@ -11,21 +11,16 @@ import { rowOf } from '../ranking/signal-row.ts';
 import type { Snapshot } from '../ranking/snapshot.ts';
 import type { Danger, HitPod } from './danger.ts';
 
-/**
- * The safest command that helps. Undefined if none is needed or known.
- * @param systemUseOf compares all nodes, so calls for many dangers should share it.
- */
-export function stepFor(
-  danger: Danger,
-  snapshot: Snapshot,
-  systemUseOf = findSystemUse(snapshot.nodes),
-): Action | undefined {
+/** The safest command that helps. Undefined if none is needed or known. */
+export function stepFor(danger: Danger, snapshot: Snapshot): Action | undefined {
   const { when, place } = danger;
   if (snapshot.isPast || when === 'steady') return undefined;
   const [first] = againstCause(danger, snapshot);
   if (first !== undefined || place === undefined || 'ranked' in place) return first;
   const row = rowOf(place.node, place.signal);
-  return needsAction(place.node, row) ? safeActions(place.node, [row], snapshot, systemUseOf)[0] : undefined;
+  return needsAction(place.node, row)
+    ? safeActions(place.node, [row], snapshot, findSystemUse(snapshot.nodes))[0]
+    : undefined;
 }
 
 /** What remains if the step is not enough. What cannot be undone comes last. Deletions are simulated, which is slow. */

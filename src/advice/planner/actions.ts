@@ -27,7 +27,6 @@ import { podNames } from './trial.ts';
 
 /**
  * Actions for a node that evicts pods for any signal, or may soon; empty for others.
- * @param systemUseOf compares all nodes, so calls for many nodes should share it.
  */
 export function nodeActions(
   node: RankedNode,

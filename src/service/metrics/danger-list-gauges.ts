@@ -1,6 +1,5 @@
 /** The list of dangers. The labels of an entry's subject stay the same while the danger lasts. */
 import type { Action } from '../../advice/commands.ts';
-import { findSystemUse } from '../../advice/system-use.ts';
 import { type Danger, dangerTimes, type WatchedSnapshot } from '../../dangers/danger.ts';
 import { lastEndMs } from '../../dangers/end-dangers.ts';
 import { findDangers, mostDetailed } from '../../dangers/list.ts';
@@ -17,11 +16,10 @@ export interface ListedDanger {
 }
 
 export function listedDangers(snapshot: WatchedSnapshot): readonly ListedDanger[] {
-  const systemUseOf = findSystemUse(snapshot.nodes);
   return findDangers(snapshot).map((danger, i) => ({
     danger,
     position: i + 1,
-    step: () => stepFor(danger, snapshot, systemUseOf),
+    step: () => stepFor(danger, snapshot),
   }));
 }
 

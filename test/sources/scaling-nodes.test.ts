@@ -1,3 +1,4 @@
+import fc from 'fast-check';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { gi, hourMs, minuteMs } from '../../demo/cluster/units.ts';
 import type { WrittenSeries } from '../../demo/remote-write.ts';
@@ -66,7 +67,25 @@ const nightly = (request: number): WrittenSeries[] =>
     ...nodeOf(`big-${i}`, 64, life),
     ...podOf('train', `big-${i}`, [request, 22], life),
   ]);
+/** Pools of any size that run a job twice. Its request and need are in percent of the node. */
+const pools = fc.sample(
+  fc.noBias(
+    fc.record({
+      size: fc.constantFrom(32, 64, 256),
+      request: fc.integer({ min: 10, max: 95 }),
+      need: fc.integer({ min: 10, max: 70 }),
+      hours: fc.integer({ min: 5, max: 14 }),
+    }),
+  ),
+  { seed: 64, numRuns: 5 },
+);
+const poolOf = ({ size, request, need, hours }: (typeof pools)[number]): WrittenSeries[] =>
+  [42, 18].flatMap((from) => [
+    ...nodeOf(`pool-${from}`, size, [from, from - hours]),
+    ...podOf('train', `pool-${from}`, [(size * request) / 100, (size * need) / 100], [from, from - hours]),
+  ]);
 const stores = {
+  ...Object.fromEntries(pools.map((pool, i) => [`pool${i}`, [...packed, ...poolOf(pool)]])),
   fixed: packed,
   upgraded: [
     ...nodeOf('n0', 16, [50, 20]),
@@ -110,6 +129,13 @@ test.each([
   expect(row?.noRecommendation).toBeNull();
   expect(row?.recommendedRequestBytes).toBeGreaterThan(gi(peak * 1.07));
   expect(row?.recommendedRequestBytes).toBeLessThan(gi(peak * 1.5));
+});
+
+test.each(pools)('covers the need of a job on a generated pool: %j', async (pool) => {
+  const { workloads } = await reviewOf(`pool${pools.indexOf(pool)}`);
+  const bytes = workloads.find(({ workload }) => workload === 'train')?.recommendedRequestBytes;
+  expect(bytes).toBeGreaterThan(gi((pool.size * pool.need) / 100));
+  expect(bytes).toBeLessThan(gi(pool.size));
 });
 
 test.each(['fixed', 'upgraded'])('a full cluster that is %s has no spare node', async (store) => {

@@ -33,8 +33,8 @@ const overRequest = maxBy(
 const spareNodes = stat({
   title: 'Spare nodes',
   description:
-    'Nodes that the cluster can lose at once before a pod with a priority above 0 is evicted or fits on no node. At most 10.',
-  noValue: 'Needs pods with a priority above 0',
+    'Nodes that the cluster can lose at once before a pod with a priority above 0 is evicted or fits on no node. At most 10. Not counted if nodes are added on demand.',
+  noValue: 'Needs fixed nodes and priorities',
   width: 5,
   expr: `min(${select(metrics.spareNodes.name, inClusters)})`,
 });

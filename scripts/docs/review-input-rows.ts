@@ -11,6 +11,7 @@ export function reviewInputRows(): string[][] {
     workload_past,
     earlier_specs,
     container_hours,
+    pod_restarts,
     cpu_requests,
     container_usage,
     ...others
@@ -31,7 +32,10 @@ export function reviewInputRows(): string[][] {
     );
   return [
     ...rowsOf({ oom_kills }, 'service, at each refresh; review'),
-    ...rowsOf({ earlier_specs, pod_limits, container_hours }, 'service, every 5 minutes; review'),
+    ...rowsOf(
+      { earlier_specs, pod_limits, container_hours, pod_restarts },
+      'service, every 5 minutes; review',
+    ),
     ...rowsOf({ memory_autoscalers, node_lives, workload_past }, 'service, hourly; review'),
     ...rowsOf({ ...described(reviewInputIds), ...others }, 'review'),
     ...rowsOf({ cpu_requests }, 'service, hourly; admit, lose-node, snapshot'),

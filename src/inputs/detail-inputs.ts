@@ -102,6 +102,10 @@ export const stagedInputs = {
     metric: 'container_memory_working_set_bytes',
     cost: 'Container peaks are unknown, so patches split the request by current requests.',
   },
+  pod_restarts: {
+    metric: 'kube_pod_container_status_restarts_total',
+    cost: 'Samples of a crash loop count as the need of a workload.',
+  },
   memory_autoscalers: {
     metric: 'kube_horizontalpodautoscaler_info, kube_horizontalpodautoscaler_spec_target_metric',
     cost: 'Workloads scaled on memory get a recommended request like others.',

@@ -64,8 +64,8 @@ function forgetPods(ledger: Ledger, { first, mostSpare, running }: Retention): v
   }
 }
 
-function rowsOf({ podPeaks, containerPeaks }: Template): HourRow[] {
-  return [...(podPeaks === undefined ? [] : [podPeaks]), ...containerPeaks.values()];
+function rowsOf({ podPeaks, containerPeaks, columns }: Template): HourRow[] {
+  return [...(podPeaks === undefined ? [] : [podPeaks]), ...containerPeaks.values(), ...columns.values()];
 }
 
 /** Bare pods, single Jobs and the pods of workflows each have a template, and most never run again. */

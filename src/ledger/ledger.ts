@@ -43,6 +43,8 @@ export interface Template {
   podPeaks?: HourRow | undefined;
   /** The same by container. */
   readonly containerPeaks: Map<string, HourRow>;
+  /** By `ColumnName`. */
+  readonly columns: Map<string, HourRow>;
 }
 
 /** One pod. Without uids, all pods of a name are one life. */
@@ -130,6 +132,13 @@ export function lastCompleteHour(timeMs: number): number {
 /** The revision to which a release was rolled back may have last run so many hours before the window. */
 export const earlierHours = 72;
 
+const serviceKinds = ['ReplicaSet', 'ReplicationController', 'StatefulSet', 'DaemonSet'];
+
+/** Whether its pods are meant to keep running. Others may do all their work in a short run. */
+export function isService({ spec }: Template): boolean {
+  return serviceKinds.includes(spec.creator.kind);
+}
+
 export function templateKey(spec: TemplateSpec): string {
   return JSON.stringify(spec);
 }
@@ -142,6 +151,7 @@ export function noteTemplate(ledger: Ledger, spec: TemplateSpec, { first, last }
     lastHour: last,
     podPeaks: undefined,
     containerPeaks: new Map(),
+    columns: new Map(),
   }));
   template.firstHour = Math.min(template.firstHour, first);
   template.lastHour = Math.max(template.lastHour, last);

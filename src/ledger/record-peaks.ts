@@ -1,19 +1,23 @@
 /** Adds usage to the pods of each name, and to the templates that they had in that hour. */
+
 import { clusterOf, podKey } from '../cluster/keys.ts';
 import { groupBy, valueAt } from '../foundation/maps.ts';
 import type { Steps } from '../foundation/steps.ts';
 import { type HourlySeries, hourAt, hourMs } from '../inputs/hours.ts';
+import type { ColumnName } from '../inputs/ledger-columns.ts';
 import type { Slice } from '../inputs/ledger-inputs.ts';
 import type { LabelKeys } from '../inputs/scope.ts';
 import type { Sample } from '../prometheus/client.ts';
 import { raise } from './hour-rows.ts';
 import {
   firstHourOf,
+  isService,
   type Ledger,
   type Life,
   lastCompleteHour,
   type NamedPods,
   podsNamed,
+  type Template,
   templateAt,
 } from './ledger.ts';
 
@@ -161,4 +165,43 @@ function raiseTemplate(
   }
   template.podPeaks ??= rows.take();
   raise(template.podPeaks, hour, bytes);
+  raise(valueAt(template.columns, 'age' satisfies ColumnName, rows.take), hour, hour - firstHourOf(life));
+}
+
+export interface ColumnAnswer {
+  readonly name: string;
+  readonly keys: LabelKeys;
+  readonly series: readonly HourlySeries[];
+}
+
+export function recordColumn({ pods, rows }: Ledger, { name, keys, series }: ColumnAnswer): void {
+  for (const one of series) {
+    const named = pods.get(podKey(one, keys) ?? '');
+    for (const [i, hour] of one.hours.entries()) {
+      for (const life of named === undefined ? [] : livesIn(named, hour)) {
+        const columns = templateAt(life, hour)?.columns;
+        if (columns !== undefined)
+          raise(valueAt(columns, name, rows.take), hour, one.values[i] ?? Number.NaN);
+      }
+    }
+  }
+}
+
+/** A CronJob may have thousands, and a few of them show what its runs are like. */
+const mostShortRuns = 20;
+
+/** The names of the newest pods of each template that are no service, and were measured in at most two hours. */
+export function shortRuns({ pods }: Ledger, { keys, podPeaks }: PeakAnswers): string[] {
+  const byTemplate = new Map<Template, HourlySeries[]>();
+  for (const series of podPeaks) {
+    const named = pods.get(podKey(series, keys) ?? '');
+    const hour = series.hours[0] ?? 0;
+    const [life] = named === undefined ? [] : livesIn(named, hour);
+    const template =
+      life && hour - firstHourOf(life) < 2 && series.hours.length <= 2 && templateAt(life, hour);
+    if (template && !isService(template)) valueAt(byTemplate, template, () => []).push(series);
+  }
+  return [...byTemplate.values()]
+    .flatMap((own) => own.sort((a, b) => (b.hours[0] ?? 0) - (a.hours[0] ?? 0)).slice(0, mostShortRuns))
+    .map(({ labels }) => labels[keys.pod] ?? '');
 }

@@ -123,7 +123,7 @@ function summarize(
     largestNodeBytes,
     nodeRoomBytes,
     isPeakAboveLimit: facts.isPeakAboveLimit,
-    isHistoryLate: facts.isHistoryLate,
+    missingEvidence: facts.missingEvidence,
     hasMemoryAutoscaler: facts.hasMemoryAutoscaler,
     initNeedBytes: initNeedBytes.get(workloadText(workload)),
     leak: facts.leak,

@@ -100,7 +100,7 @@ export function sizeWorkload(
           observedHours,
           changesLimits,
           onlyRaisesLimits: settings.onlyRaisesLimits || !mayLowerLimits(summary),
-          killed: wasKilled(summary) || summary.isHistoryLate ? killed : undefined,
+          killed: wasKilled(summary) || summary.missingEvidence ? killed : undefined,
           ...(recommendation.setBy === 'cap' && underCap),
         }
       : undefined;

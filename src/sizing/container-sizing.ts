@@ -14,7 +14,7 @@ import type { KilledContainer } from './history.ts';
 import { type HourlyPeaks, summarizeHourlyPeaks } from './hourly-peaks.ts';
 import type { Margin } from './margin.ts';
 import { withMargin } from './margin.ts';
-import { memoryOf, roundDown, roundUp } from './memory-amount.ts';
+import { MINIMUM_REQUEST_BYTES, memoryOf, roundDown, roundUp } from './memory-amount.ts';
 
 export interface ContainerSizing {
   readonly name: string;
@@ -40,7 +40,7 @@ interface PodNeed {
   readonly observedHours: number;
   readonly changesLimits: boolean;
   readonly onlyRaisesLimits?: boolean | undefined;
-  /** Set if the pod was OOM-killed, so that nothing is lowered. Has the containers whose limit of that time is known. */
+  /** Set if nothing may be lowered, as after an OOM kill. Has the killed containers whose limit of that time is known. */
   readonly killed?: readonly KilledContainer[] | undefined;
   /** If it is `limit`, each container requests as much as its limit. If it is `current_request`, none changes. A `cap` bounds their sum. */
   readonly setBy?: string | undefined;
@@ -184,7 +184,8 @@ function sizeContainer(
   };
   if (need === undefined || shareBytes === undefined || need.setBy === 'current_request') return kept;
   const wantedBytes =
-    (need.setBy === 'limit' ? limitBytes : undefined) ?? Math.max(shareBytes, leastAfterKill(running, need));
+    (need.setBy === 'limit' ? limitBytes : undefined) ??
+    Math.max(shareBytes, leastAfterKill(running, need), Math.min(requestBytes ?? 0, MINIMUM_REQUEST_BYTES));
   if (limitBytes === undefined || limitFor(wantedBytes, requestBytes, limitBytes) === undefined)
     return { ...kept, recommendedRequestBytes: wantedBytes };
   if (!need.changesLimits)

@@ -1,5 +1,13 @@
 /** The checks that every recommended request and every patch passes. Unknown bounds fail no check; unknown kills do. */
 
+/** Why samples may not show what a workload needs. Each is an abstention. */
+export type MissingEvidence =
+  | 'history_late'
+  | 'crashing'
+  | 'few_samples'
+  | 'short_lives'
+  | 'container_unseen';
+
 export interface GateFacts {
   /** Largest request of any current replica. */
   readonly requestBytes?: number | undefined;
@@ -16,8 +24,8 @@ export interface GateFacts {
   readonly nodeRoomBytes?: number | undefined;
   /** True if its peak is above the limit that the pod had at that time. */
   readonly isPeakAboveLimit?: boolean | undefined;
-  /** True if a kill or a peak may not have been read yet. */
-  readonly isHistoryLate?: boolean | undefined;
+  /** Set if nothing may be lowered, although no kill is known. */
+  readonly missingEvidence?: MissingEvidence | undefined;
 }
 
 export function wasKilled({ oomKills = 0 }: GateFacts): boolean {
@@ -39,8 +47,8 @@ export function lowestRequestBytes(facts: GateFacts): number {
   return wasKilled(facts) ? (facts.requestBytes ?? 0) : 0;
 }
 
-export function mayLowerLimits({ oomKills, isHistoryLate }: GateFacts): boolean {
-  return oomKills === 0 && isHistoryLate !== true;
+export function mayLowerLimits({ oomKills, missingEvidence }: GateFacts): boolean {
+  return oomKills === 0 && missingEvidence === undefined;
 }
 
 /** Pods that run today also fit with a request that is not higher. */

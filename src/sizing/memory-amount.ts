@@ -13,3 +13,6 @@ export function roundUp(bytes: number): number {
 export function roundDown(bytes: number): number {
   return Math.floor(bytes / mebibyte) * mebibyte;
 }
+
+/** The container runtime alone uses part of this. */
+export const MINIMUM_REQUEST_BYTES = 16 * mebibyte;

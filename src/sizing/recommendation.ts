@@ -9,12 +9,10 @@ import {
 } from './gate.ts';
 import { coversDay, type HourlyPeaks } from './hourly-peaks.ts';
 import { type Margin, marginShare, roundAmount, withMargin } from './margin.ts';
-import { roundDown, roundUp } from './memory-amount.ts';
+import { MINIMUM_REQUEST_BYTES, roundDown, roundUp } from './memory-amount.ts';
 
 /** With less history, only workloads over their request get a recommendation. */
 const MINIMUM_OBSERVED_HOURS = 6;
-/** The container runtime alone uses part of this. */
-export const MINIMUM_REQUEST_BYTES = 16 * mebibyte;
 /** After an OOM kill the need is unknown, because the limit cut off the peak: the margin is this many times larger. */
 const OOM_MARGIN_FACTOR = 2;
 /** Scrapes miss the last growth before a kill, so a peak above this share of the limit may have reached it. */
@@ -32,6 +30,10 @@ export const abstentions = {
   doubtful_inputs: 'its series are incomplete or contradict each other; evictrank check says why',
   history_unread: 'its history has not been read',
   history_late: 'its latest kills and peaks have not been read, so its request is not lowered',
+  crashing: 'it crashes soon after each start, so what it needs is unknown and nothing is lowered',
+  few_samples: 'its runs have too few samples to show their peak, so nothing is lowered',
+  short_lives: 'its pods ran too briefly to show what they need, as a canary does, so nothing is lowered',
+  container_unseen: 'one of its containers was never seen running, so nothing is lowered',
   no_data: 'no memory usage is known',
   short_history: 'less than six hours of data',
   memory_autoscaler:
@@ -63,7 +65,7 @@ export type Confidence = (typeof confidences)[number];
 export type Recommendation =
   | {
       readonly requestBytes: number;
-      /** Before `minimum`, `init_container` and `oom_kill` raise it. */
+      /** Before `init_container` and `oom_kill` raise it. */
       readonly neededBytes: number;
       /** As a share of the peak, 0.15 = 15%. */
       readonly margin: number;
@@ -111,7 +113,8 @@ export function recommendRequest(facts: SizingFacts): Recommendation {
   if (hourly === undefined) return withheld('no_data');
   const proposed = proposeRequest(facts, hourly);
   const { requestBytes = 0 } = proposed;
-  if (facts.isHistoryLate && requestBytes < (facts.requestBytes ?? 0)) return withheld('history_late');
+  if (facts.missingEvidence && requestBytes < (facts.requestBytes ?? 0))
+    return withheld(facts.missingEvidence);
   return fitsNodes(facts, requestBytes) ? proposed : withheld('too_large_for_nodes');
 }
 
@@ -137,7 +140,7 @@ function proposeRequest(facts: SizingFacts, hourly: HourlyPeaks): Recommendation
   ].reduce((a, b) => (b.bytes > a.bytes ? b : a));
   return {
     requestBytes: highest.bytes,
-    neededBytes: needed.bytes,
+    neededBytes: Math.max(needed.bytes, MINIMUM_REQUEST_BYTES),
     margin,
     setBy: highest.setBy,
     confidence: confidenceOf(facts, hourly),

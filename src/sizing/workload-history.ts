@@ -1,4 +1,5 @@
 /** Decides what in the past of a workload is its need today. Each rule is a filter on templates or hours. */
+
 import type { Pod, WorkloadKey } from '../cluster/pod.ts';
 import type { KillStep } from '../inputs/history/kill-series.ts';
 import { type HourRange, hourMs } from '../inputs/hours.ts';
@@ -7,6 +8,7 @@ import { killKey, killsByTemplate } from '../ledger/kills.ts';
 import type { Ledger, Template, TemplateContainer } from '../ledger/ledger.ts';
 import { hoursOfPod, keyOfPod, peakOfPod, requestOfSpec } from '../ledger/pod-peaks.ts';
 import { indexWorkloads, type WorkloadIndex, type WorkloadTemplates } from '../ledger/workloads.ts';
+import { missingEvidence } from './evidence-of-work.ts';
 import type { History, WorkloadHistory } from './history.ts';
 import { judgeKills } from './kills.ts';
 import type { LeakTrend } from './leaks.ts';
@@ -100,7 +102,9 @@ function historyOf(workload: WorkloadKey, running: readonly Pod[], reading: Read
       ...killed?.facts,
       limitBytes,
       isPeakAboveLimit: isPeakAboveLimit(templates, running, reading) || undefined,
-      isHistoryLate: reading.isLate || undefined,
+      missingEvidence: reading.isLate
+        ? 'history_late'
+        : missingEvidence(counted, current, { neededHours: hours, window }),
       hasMemoryAutoscaler: reading.hasMemoryAutoscaler(workload),
       leak: fix.wasLeak ? undefined : worstLeak(running, reading),
     },

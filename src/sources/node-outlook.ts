@@ -1,9 +1,10 @@
 /** Adds to the nodes of a snapshot what one moment doesn't show: growth, containers near their limits, and the last days. */
+import type { Pod } from '../cluster/pod.ts';
 import { type InputProblem, problem } from '../cluster/problem.ts';
 import { describeError } from '../foundation/errors.ts';
 import { isCanceled, PrometheusError } from '../prometheus/failures.ts';
 import { withSignalRows } from '../ranking/signal-rows.ts';
-import type { Snapshot } from '../ranking/snapshot.ts';
+import type { RankedNode, Snapshot } from '../ranking/snapshot.ts';
 import { readDiskGrowth } from './disk-growth.ts';
 import { readFastestPods } from './disk-pod-growth.ts';
 import { readNearLimits } from './near-limits.ts';
@@ -11,13 +12,20 @@ import type { NodeDaysCache } from './node-days-cache.ts';
 import { readGrowth } from './node-growth.ts';
 import type { NodesQuestion } from './node-usage.ts';
 
+interface OutlookQuestion extends Pick<NodesQuestion, 'client' | 'scope' | 'findNode'> {
+  /** Only the nodes of these pods; undefined = all. */
+  readonly isAbout?: ((pod: Pod) => boolean) | undefined;
+}
+
 /** A query that fails is reported as a problem. The refresh doesn't fail. */
 export async function withOutlook(
   snapshot: Snapshot,
-  backend: Pick<NodesQuestion, 'client' | 'scope' | 'findNode'>,
+  { isAbout, ...backend }: OutlookQuestion,
   days: NodeDaysCache | undefined,
 ): Promise<Snapshot> {
-  const question = { ...backend, nodes: snapshot.nodes, timeMs: snapshot.evaluatedAtMs };
+  const isWanted = ({ pods }: RankedNode): boolean =>
+    isAbout === undefined || pods.some(({ pod }) => isAbout(pod));
+  const question = { ...backend, nodes: snapshot.nodes.filter(isWanted), timeMs: snapshot.evaluatedAtMs };
   const problems: InputProblem[] = [...snapshot.problems];
   const report = (what: string, cost: string) => (error: unknown) => {
     if (!(error instanceof PrometheusError) || isCanceled(error)) throw error;
@@ -43,7 +51,7 @@ export async function withOutlook(
         : limited;
     return days?.withDays(known, question.timeMs) ?? known;
   });
-  const fastestPods = await readFastestPods({ ...question, nodes: grown }).catch(
+  const fastestPods = await readFastestPods({ ...question, nodes: grown.filter(isWanted) }).catch(
     report('the growth of files', 'The largest pod is named instead of the fastest-growing pod.'),
   );
   const nodes = grown.map((ranked) => {

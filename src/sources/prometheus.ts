@@ -45,6 +45,7 @@ export async function readPrometheus(
     ...(await refreshParts(source, backend)),
     ledger: needsWindow ? createLedgerReader({ ...backend, windowMs, subject }) : undefined,
     node,
+    isAbout,
     podSpecs,
     nodeDays: needsNodeDays ? createNodeDaysCache(windowMs) : undefined,
     // Nothing advances this ledger again, so its history stays valid.

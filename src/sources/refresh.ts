@@ -3,6 +3,7 @@ import { joinCluster } from '../cluster/build.ts';
 import { clockProblems } from '../cluster/clock-problems.ts';
 import type { Cluster } from '../cluster/cluster.ts';
 import { type FindNode, hasNoPods, nodeFinder } from '../cluster/nodes.ts';
+import type { Pod } from '../cluster/pod.ts';
 import type { createKnownPods } from '../cluster/pod-series.ts';
 import { type InputProblem, problem } from '../cluster/problem.ts';
 import { openTelemetryProblems, renamingProblems } from '../cluster/store-problems.ts';
@@ -64,6 +65,8 @@ export interface RefreshParts extends Backend {
   readonly knownPods?: ReturnType<typeof createKnownPods>;
   /** Only this node; undefined = all. */
   readonly node?: string | undefined;
+  /** Growth and limits are read only for the nodes of these pods; undefined = all. */
+  readonly isAbout?: ((pod: Pod) => boolean) | undefined;
   /** Omitted if neither peaks nor recommended requests are needed. */
   readonly ledger?: Pick<LedgerReader, 'advance' | 'read'> | undefined;
   readonly priorityClasses: ReadonlyMap<string, number>;
@@ -102,8 +105,8 @@ export async function refreshOnce(parts: RefreshParts, evaluatedAtMs: number): P
     return ranked;
   }
   const snapshot = await stages.measure('rank', () => ledger?.read(evaluatedAtMs, rank) ?? rank(noHistory));
-  const { client, nodeDays } = parts;
-  return stages.measure('rank', () => withOutlook(snapshot, { client, scope, findNode }, nodeDays));
+  const { client, nodeDays, isAbout } = parts;
+  return stages.measure('rank', () => withOutlook(snapshot, { client, scope, findNode, isAbout }, nodeDays));
 }
 
 interface Joined {

@@ -4,7 +4,7 @@ import { expect, it } from 'vitest';
 
 /** Rows of the table in CONTRIBUTING.md: what to add, the files to edit, and an example. */
 const additions = [
-  ...readFileSync('CONTRIBUTING.md', 'utf8').matchAll(/^\| (an? \w+) \| (.+?) \|.*\| `([\w-]+)` \|$/gm),
+  ...readFileSync('CONTRIBUTING.md', 'utf8').matchAll(/^\| (an? [\w ]+) \| (.+?) \|.*\| `([\w-]+)` \|$/gm),
 ].map(([, what = '', edits = '', example = '']) => ({
   what,
   example,
@@ -21,6 +21,7 @@ it('CONTRIBUTING.md says how to add each kind of thing', () => {
   expect(additions.map(({ what }) => what)).toEqual([
     'a metric',
     'an input',
+    'a fact about the past',
     'an alert',
     'a setting',
     'a command',

@@ -186,7 +186,7 @@ test('a running service equals a fresh review at every step', async () => {
     for (const own of snapshot.workloads) {
       const { oomKills, peakBytes, recommendedRequestBytes, confidence } = fresh.get(own.workload.name) ?? {};
       const where = `${own.workload.name}, ${(nowMs - timeMs) / minuteMs} minutes before the end`;
-      if (own.isHistoryLate) {
+      if (own.missingEvidence === 'history_late') {
         counts.late++;
         expect(
           snapshot.problems.map(({ subject }) => subject),

@@ -115,6 +115,64 @@ function podsOf(week: Week): PodSpec[] {
   return kind === 'RayCluster' ? [...pods, { ...(pods.at(-1) as PodSpec), ...worker }] : pods;
 }
 
+/** Workloads whose samples may not show their need, and healthy ones that look similar. All request twice their need. */
+const habits = {
+  'crash loop': /crashes/,
+  'short job': /too few samples/,
+  canary: /too briefly/,
+  'stuck container': /never seen/,
+  'job of minutes': undefined,
+  'crashed last week': undefined,
+  'runs by day': undefined,
+} as const;
+const partlySeen = Object.entries(habits).flatMap(([habit, reason], i) =>
+  fc
+    .sample(fc.noBias(fc.tuple(fc.integer({ min: 300, max: 3000 }), fc.integer({ min: 0, max: 59 }))), 2)
+    .map(([need, minute], j) => ({
+      habit: habit as keyof typeof habits,
+      reason,
+      need,
+      minute,
+      name: `p${i}x${j}`,
+    })),
+);
+
+function runsOf({ habit, need, minute, name }: (typeof partlySeen)[number]): PodSpec[] {
+  const [starting, working] = [mi(need / 10), mi(need)];
+  const isJob = habit.includes('job');
+  const pod = (run: number, fromMs: number, minutes: number, ...containers: ContainerSpec[]): PodSpec => ({
+    namespace: 'shop',
+    name: `${name}-${run}-x`,
+    node: 'large',
+    owner: isJob ? { kind: 'Job', name: `${name}-${run}` } : { kind: 'ReplicaSet', name: `${name}-a1` },
+    workload: { kind: isJob ? 'CronJob' : 'Deployment', name },
+    containers: containers.map((one) => ({ request: 2 * working, limit: 2 * working, ...one })),
+    createdMs: fromMs,
+    deletedMs: fromMs + minutes * minuteMs,
+  });
+  const runs = (everyHours: number, minutes: number, usage: number) =>
+    Array.from({ length: Math.floor(150 / everyHours) }, (_, run) =>
+      pod(run, ago(2 + run * everyHours) + minute * minuteMs, minutes, { usage }),
+    );
+  const crashes = (from: number, until: number) =>
+    Array.from({ length: (from - until) * 4 }, (_, i) => ({
+      atMs: ago(from - i / 4),
+      reason: 'Error' as const,
+    }));
+  const lasting = (...containers: ContainerSpec[]) => [
+    pod(0, ago(60) + minute * minuteMs, 1e6, ...containers),
+  ];
+  return {
+    'crash loop': () => lasting({ usage: starting, restarts: crashes(59, 0) }),
+    'short job': () => runs(5, 6, starting),
+    canary: () => runs(5, 20, starting),
+    'stuck container': () => lasting({ usage: starting }, { name: 'worker', usage: 'none' }),
+    'job of minutes': () => runs(5, 15, working),
+    'crashed last week': () => lasting({ usage: working, restarts: crashes(59, 50) }),
+    'runs by day': () => runs(24, 600, working),
+  }[habit]();
+}
+
 const tooLarge = weeks.filter(({ event }) => event === 'too large');
 const cluster = clusterOf({
   nowMs,
@@ -123,7 +181,7 @@ const cluster = clusterOf({
     name,
     capacityBytes: mi(size),
   })),
-  pods: weeks.flatMap(podsOf),
+  pods: [...weeks.flatMap(podsOf), ...partlySeen.flatMap(runsOf)],
 });
 
 /** cAdvisor is not scraped for three hours. */
@@ -149,11 +207,7 @@ let review: ReviewJson;
 let patches: ReadonlyMap<string, readonly PatchedContainer[]>;
 beforeAll(async () => {
   const period = { startMs: ago(oldestHours), endMs: nowMs, usageStepMs: 4 * minuteMs };
-  // The demo has images only for the last hours, unless it is asked for more.
-  const hasImages = ({ labels }: WrittenSeries) => labels.__name__ === 'kube_pod_container_info';
-  const images = [...seriesOf(cluster, { ...period, recentMs: 108 * hourMs })].filter(hasImages);
-  const others = [...seriesOf(cluster, period)].filter((one) => !hasImages(one));
-  prometheus = await startPrometheusWith([...others.map(withGap), ...images]);
+  prometheus = await startPrometheusWith([...seriesOf(cluster, period)].map(withGap));
   review = await runReview(cluster, prometheus.url);
   const text = await reviewOutput(cluster, prometheus.url, ['--patch', '--limits', '--include-small']);
   const documents = parseAllDocuments(text).flatMap((one) => one.toJS() ?? []);
@@ -194,6 +248,20 @@ test.each(fitting)('$kind, $event: its patch passes the gate', (week) => {
   }
 });
 
+test.each(partlySeen)('$habit: nothing is lowered without evidence', ({ name, need, reason }) => {
+  const row = review.workloads.find(({ workload }) => workload === name);
+  if (reason === undefined) {
+    expect(row?.recommendedRequestBytes).toBeGreaterThan(mi(need));
+    expect(row?.recommendedRequestBytes).toBeLessThan(mi(2 * need));
+    return;
+  }
+  expect(row).toMatchObject({
+    recommendedRequestBytes: null,
+    noRecommendation: expect.stringMatching(reason),
+  });
+  expect(patches.has(name)).toBe(false);
+});
+
 test('a DaemonSet that would outgrow its node gets no advice, and a role no patch', () => {
   expect(tooLarge.map((week) => rowOf(week)?.noRecommendation)).toEqual(
     tooLarge.map(() => expect.stringContaining('does not fit')),
@@ -214,6 +282,10 @@ test('the snapshot behind metrics, API and page has the same requests, even with
     ],
   );
   expect(Object.fromEntries(stored)).toEqual(
-    Object.fromEntries(review.workloads.map((one) => [one.workload, one.recommendedRequestBytes])),
+    Object.fromEntries(
+      review.workloads
+        .filter(({ replicas }) => replicas > 0)
+        .map((one) => [one.workload, one.recommendedRequestBytes]),
+    ),
   );
 });

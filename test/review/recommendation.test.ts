@@ -1,10 +1,10 @@
 import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { summarizeHourlyPeaks } from '../../src/sizing/hourly-peaks.ts';
+import { MINIMUM_REQUEST_BYTES } from '../../src/sizing/memory-amount.ts';
 import {
   type Abstention,
   type Confidence,
-  MINIMUM_REQUEST_BYTES,
   recommendRequest,
   type SizingFacts,
 } from '../../src/sizing/recommendation.ts';

@@ -50,7 +50,15 @@ describe('the containers of a pod', () => {
         const request = quantityToNumber(podRequest(applySizing(spec, sizing), 'memory'));
         expect(request).toBeGreaterThanOrEqual(need.neededBytes);
         if (sizing.every(({ recommendedLimitBytes }) => recommendedLimitBytes === undefined)) {
-          expect(request).toBeLessThanOrEqual(need.neededBytes + mi(hours.size));
+          // A container that is kept at the minimum gets more than its share.
+          const kept = sizing.filter(
+            (one) => one.recommendedRequestBytes === Math.min(one.requestBytes ?? 0, mi(16)),
+          );
+          const keptBytes = kept.reduce(
+            (sum, { recommendedRequestBytes = 0 }) => sum + recommendedRequestBytes,
+            0,
+          );
+          expect(request - keptBytes).toBeLessThanOrEqual(need.neededBytes + mi(hours.size));
         }
       }),
     );

@@ -256,3 +256,13 @@ test.each([
   const finding = workload?.findings.find(({ id }) => id === 'fills_limit');
   expect(finding?.numbers.includes('without being killed')).toBe(isSaid);
 });
+
+test('no request or limit is lowered below the minimum', () => {
+  const amounts = patched(
+    reviewOf([
+      { request: 2048, limit: 2048, peak: 2 },
+      { request: 512, limit: 512, peak: 1 },
+    ]),
+  );
+  expect(amounts).toEqual({ c0: [16, 16], c1: [16, 16] });
+});

@@ -1,9 +1,12 @@
 /** Reads the specs and peaks of some hours into the ledger. */
+
 import { podKey } from '../../cluster/keys.ts';
 import type { Pod } from '../../cluster/pod.ts';
 import type { Steps } from '../../foundation/steps.ts';
 import { formatDuration } from '../../foundation/time.ts';
-import { type HoursQuestion, hourAt, hourMs } from '../../inputs/hours.ts';
+import { askByName } from '../../inputs/ask-in-parts.ts';
+import { askHours, type HourlySeries, type HoursQuestion, hourAt, hourMs } from '../../inputs/hours.ts';
+import { type LedgerColumn, ledgerColumns } from '../../inputs/ledger-columns.ts';
 import {
   askContainerPeaks,
   askLoweredSpecs,
@@ -16,11 +19,20 @@ import {
   ownedLabels,
 } from '../../inputs/ledger-inputs.ts';
 import { askCreationTimes } from '../../inputs/owner-inputs.ts';
+import { narrow, type QueryScope } from '../../inputs/scope.ts';
 import type { UsageSource } from '../../inputs/usage-sources.ts';
 import { findLife, type Ledger, lifeOf, podsNamed } from '../../ledger/ledger.ts';
 import { keyOfPod } from '../../ledger/pod-peaks.ts';
-import { namesWithoutCreation, type PeakAnswers, recordPeaks, slicesOf } from '../../ledger/record-peaks.ts';
+import {
+  namesWithoutCreation,
+  type PeakAnswers,
+  recordColumn,
+  recordPeaks,
+  shortRuns,
+  slicesOf,
+} from '../../ledger/record-peaks.ts';
 import { recordOwners, recordSpecs, type SpecAnswers, withoutOwner } from '../../ledger/record-specs.ts';
+import { oneOf } from '../../prometheus/promql.ts';
 import { type Part, scopeOfPart } from './selection.ts';
 
 export interface LedgerAccess {
@@ -62,6 +74,25 @@ export async function readUsage(question: UsageQuestion, part: Part): Promise<vo
   const found = await askSlicePeaks(question, usage, wanted);
   const slices = wanted.map((slice, i) => ({ slice, samples: found[i] ?? [] }));
   await change(() => recordPeaks(ledger, answers, { slices, running }));
+  if (!part.isOnlyPeaks) await readColumns(question, part, shortRuns(ledger, answers));
+}
+
+async function readColumns(
+  question: UsageQuestion,
+  part: Part,
+  shortRunNames: readonly string[],
+): Promise<void> {
+  const { ledger, change, scope } = question;
+  const answers = Object.entries<LedgerColumn>(ledgerColumns).map(async ([name, column]) => {
+    const keys = scope.labels[column.exporter];
+    const ask = (own: QueryScope): Promise<HourlySeries[]> =>
+      askHours({ ...column, id: `pod_${name}` }, { ...question, scope: own });
+    const series = await (column.isOfShortRuns
+      ? askByName(shortRunNames, (some) => ask(narrow(scope, [oneOf(keys.pod, some)])))
+      : ask(scopeOfPart(scope, column.exporter, part)));
+    return { name, keys, series };
+  });
+  for (const answer of await Promise.all(answers)) await change(() => recordColumn(ledger, answer));
 }
 
 /** Waits for all, so that nothing changes the ledger after its step has failed. */

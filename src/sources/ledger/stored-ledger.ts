@@ -34,7 +34,15 @@ const storedLife = z.tuple([
 const storedCursor = z.object({ hours: z.array(hour), untilMs: z.number() });
 
 export const factsSchema = z.object({
-  templates: z.array(z.object({ spec: storedSpec, first: hour, last: hour, containers: z.array(text) })),
+  templates: z.array(
+    z.object({
+      spec: storedSpec,
+      first: hour,
+      last: hour,
+      containers: z.array(text),
+      columns: z.array(text),
+    }),
+  ),
   /** Key, whether the name may return, whether it has a row, and lives. Tuples, because there are many. */
   pods: z.array(z.tuple([text, z.boolean(), z.boolean(), z.array(storedLife)])),
   owners: z.array(z.tuple([text, reference])),
@@ -78,8 +86,14 @@ export function storeLedger(ledger: Ledger): StoredLedger {
   ];
   const { usage, kills } = ledger.cursors;
   const facts: StoredLedger['facts'] = {
-    templates: templates.map(({ spec, firstHour, lastHour, containerPeaks }) => {
-      return { spec, first: firstHour, last: lastHour, containers: [...containerPeaks.keys()] };
+    templates: templates.map(({ spec, firstHour, lastHour, containerPeaks, columns }) => {
+      return {
+        spec,
+        first: firstHour,
+        last: lastHour,
+        containers: [...containerPeaks.keys()],
+        columns: [...columns.keys()],
+      };
     }),
     pods: [...ledger.pods].map(([key, one]) => [
       key,
@@ -100,7 +114,11 @@ export function storeLedger(ledger: Ledger): StoredLedger {
     summaryHours: [...ledger.summaryHours],
   };
   const rows = [
-    ...templates.flatMap(({ podPeaks, containerPeaks }) => [podPeaks, ...containerPeaks.values()]),
+    ...templates.flatMap(({ podPeaks, containerPeaks, columns }) => [
+      podPeaks,
+      ...containerPeaks.values(),
+      ...columns.values(),
+    ]),
     ...[...ledger.pods.values()].flatMap(({ peaks }) => peaks ?? []),
   ];
   return { facts, rows };
@@ -110,10 +128,11 @@ export function storeLedger(ledger: Ledger): StoredLedger {
 export function restoreLedger(ledger: Ledger, facts: z.output<typeof factsSchema>): HourRow[] {
   const rows: HourRow[] = [];
   const nextRow = (): HourRow => rows[rows.push(ledger.rows.take()) - 1] as HourRow;
-  const templates = facts.templates.map(({ spec, first, last, containers }) => {
+  const templates = facts.templates.map(({ spec, first, last, containers, columns }) => {
     const template = noteTemplate(ledger, spec, { first, last });
     template.podPeaks = nextRow();
     for (const name of containers) template.containerPeaks.set(name, nextRow());
+    for (const name of columns) template.columns.set(name, nextRow());
     return template;
   });
   for (const [key, mayReturn, hasRow, stored] of facts.pods) {

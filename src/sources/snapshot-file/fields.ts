@@ -100,7 +100,7 @@ export const sameFields = {
     'largestNodeBytes',
     'nodeRoomBytes',
     'isPeakAboveLimit',
-    'isHistoryLate',
+    'missingEvidence',
     'killProof',
     'hasMemoryAutoscaler',
     'initNeedBytes',

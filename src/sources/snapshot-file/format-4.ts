@@ -26,11 +26,12 @@ type Doubt =
   | 'memory_unexplained'
   | 'clusters_mixed'
   | 'backend_warning';
+type MissingEvidence = 'history_late' | 'crashing' | 'few_samples' | 'short_lives' | 'container_unseen';
 type Abstention =
   | 'static_pods'
   | 'doubtful_inputs'
   | 'history_unread'
-  | 'history_late'
+  | MissingEvidence
   | 'no_data'
   | 'short_history'
   | 'memory_autoscaler'
@@ -306,7 +307,7 @@ export interface StoredWorkload {
   readonly largestNodeBytes?: number | undefined;
   readonly nodeRoomBytes?: number | undefined;
   readonly isPeakAboveLimit?: boolean | undefined;
-  readonly isHistoryLate?: boolean | undefined;
+  readonly missingEvidence?: MissingEvidence | undefined;
   readonly killProof?: StoredKillProof | undefined;
   readonly hasMemoryAutoscaler?: boolean | undefined;
   readonly initNeedBytes?: number | undefined;

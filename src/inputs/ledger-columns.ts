@@ -1,0 +1,49 @@
+/** What the ledger keeps about the pods of a template next to their peaks: the highest value of each hour. */
+import { maxBy } from '../prometheus/promql.ts';
+import type { HourlyQuery } from './hours.ts';
+import { labelNames, series } from './scope.ts';
+import { ofContainer } from './source.ts';
+import { containerSeries, podCgroupSeries, usageKeys } from './usage-sources.ts';
+
+export interface LedgerColumn extends Omit<HourlyQuery, 'id'> {
+  /** Read only for some pods of each template that ended within two hours, or are not older. */
+  readonly isOfShortRuns?: true;
+}
+
+/** The kubelet waits at most five minutes before a restart, so a crash loop has many more. */
+export const crashesPerHour = 3;
+
+/** Each query has one series per pod. */
+export const ledgerColumns = {
+  /** Only in hours with a crash loop. */
+  restarts: {
+    exporter: 'ksm',
+    text(scope) {
+      const keys = scope.labels.ksm;
+      const restarts = (offset = ''): string =>
+        maxBy(
+          labelNames(keys, ofContainer),
+          `${series(scope, 'kube_pod_container_status_restarts_total')}${offset}`,
+        );
+      const increase = `${restarts()} - (${restarts(' offset 1h')} or 0 * ${restarts()})`;
+      return maxBy([keys.cluster, keys.namespace, keys.pod], `${increase} >= ${crashesPerHour}`);
+    },
+  },
+  /** Of the whole run. */
+  samples: {
+    exporter: 'cadvisor',
+    isOfShortRuns: true,
+    text(scope) {
+      const count = (selector: string): string => maxBy(usageKeys(scope), `count_over_time(${selector}[2h])`);
+      const sources = [
+        containerSeries(scope),
+        podCgroupSeries(scope),
+        series(scope, 'pod_memory_working_set_bytes'),
+      ];
+      return sources.map(count).join(' or ');
+    },
+  },
+} as const satisfies Record<string, LedgerColumn>;
+
+/** `age` needs no query: for how many hours the pod had been listed. */
+export type ColumnName = keyof typeof ledgerColumns | 'age';

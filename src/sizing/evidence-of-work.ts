@@ -1,0 +1,45 @@
+/** Whether samples show what a workload needs. Not every sample does: a container may die, or end, before it gets that far. */
+import type { HourRange } from '../inputs/hours.ts';
+import { type ColumnName, crashesPerHour } from '../inputs/ledger-columns.ts';
+import { listHours } from '../ledger/hour-rows.ts';
+import { isService, type Template } from '../ledger/ledger.ts';
+import type { MissingEvidence } from './gate.ts';
+import type { CountedTemplate } from './todays-containers.ts';
+
+/** A pod in its third hour has run for at least one. */
+const leastAgeHours = 2;
+/** The last of three samples is from the last third of a run. */
+const leastSamples = 3;
+/** One hour may be the odd one out, such as the first of a crash loop. */
+const leastHoursAtWork = 3;
+
+/** @param neededHours those that count for the peak. Undefined if nothing is missing. */
+export function missingEvidence(
+  counted: readonly CountedTemplate[],
+  current: readonly Template[],
+  { neededHours, window }: { readonly neededHours: readonly number[]; readonly window: HourRange },
+): MissingEvidence | undefined {
+  const [atWork, crashing] = [new Set<number>(), new Set<number>()];
+  for (const { template } of counted) {
+    const column = (name: ColumnName): number[] => listHours(template.columns.get(name), window);
+    const [ages, samples, restarts] = [column('age'), column('samples'), column('restarts')];
+    for (const [i, bytes] of neededHours.entries()) {
+      if (Number.isNaN(bytes)) continue;
+      if ((restarts[i] ?? 0) >= crashesPerHour) crashing.add(i);
+      else if ((ages[i] ?? 0) >= leastAgeHours || (samples[i] ?? 0) >= leastSamples) atWork.add(i);
+    }
+  }
+  if (atWork.size >= leastHoursAtWork)
+    return hasUnseenContainer(counted, current) ? 'container_unseen' : undefined;
+  if (crashing.size >= leastHoursAtWork) return 'crashing';
+  return current.some(isService) ? 'short_lives' : 'few_samples';
+}
+
+/** A store without the usage of containers shows none, which says nothing. */
+function hasUnseenContainer(counted: readonly CountedTemplate[], current: readonly Template[]): boolean {
+  const seen = new Set(
+    counted.flatMap(({ template, changes }) => [...template.containerPeaks.keys()].map(changes.todaysName)),
+  );
+  const lasting = current.flatMap(({ spec }) => spec.containers).filter(({ kind }) => kind !== 'init');
+  return seen.size > 0 && lasting.some(({ name }) => !seen.has(name));
+}

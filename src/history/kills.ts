@@ -8,7 +8,9 @@ import type { KillEvidence } from '../kubelet/kill-cause.ts';
 import { listContainers } from '../kubelet/pod-spec.ts';
 import type { KubernetesEvent } from '../kubernetes/events.ts';
 import type { KubernetesPod } from '../kubernetes/objects.ts';
-import { killsIn, restartDelayMs } from '../ledger/kills.ts';
+import { killKey, killsByTemplate, killsIn, nodeOfKill, restartDelayMs } from '../ledger/kills.ts';
+import type { Ledger } from '../ledger/ledger.ts';
+import { ownerOfTemplate } from '../ledger/workloads.ts';
 import { memoryOf } from '../sizing/memory-amount.ts';
 import { mayBeSamePod, newestFirst, type PodEnd } from './pod-end.ts';
 
@@ -27,24 +29,38 @@ const containerOf = ({ namespace, name, container }: PodEnd): string => joinKey(
 
 /** Each kill once, newest first, without node, workload and evidence. */
 export function killsInSteps(steps: readonly KillStep[]): ScrapedKill[] {
-  return killsIn(steps)
-    .map(
-      ({ cluster, namespace, name, uid, container, atMs, isAfterGap }): ScrapedKill => ({
-        cluster,
-        namespace,
-        name,
-        uid,
-        container,
-        node: undefined,
-        afterMs: isAfterGap ? undefined : atMs - restartDelayMs,
-        beforeMs: atMs,
-        isScraped: true,
-        cause: 'oom_killed',
-        evidence: 'status',
-        kill: {},
-      }),
-    )
-    .sort(newestFirst);
+  return killsIn(steps).map(endOf).sort(newestFirst);
+}
+
+/** The kills in a ledger after a time, newest first. The last of each container has its evidence. */
+export function describeKills(ledger: Ledger, afterMs: number): ScrapedKill[] {
+  const kills = [...killsByTemplate(ledger, afterMs)].flatMap(([template, own]) => {
+    const owner = template && ownerOfTemplate(ledger, template);
+    return own.map((kill) => ({
+      ...endOf(kill),
+      node: nodeOfKill(ledger, kill),
+      workload: owner && { kind: owner.kind, name: owner.name },
+      kill: ledger.examinedKills.get(killKey(kill))?.evidence ?? {},
+    }));
+  });
+  return kills.sort(newestFirst);
+}
+
+function endOf({ cluster, namespace, name, uid, container, atMs, isAfterGap }: KillStep): ScrapedKill {
+  return {
+    cluster,
+    namespace,
+    name,
+    uid,
+    container,
+    node: undefined,
+    afterMs: isAfterGap ? undefined : atMs - restartDelayMs,
+    beforeMs: atMs,
+    isScraped: true,
+    cause: 'oom_killed',
+    evidence: 'status',
+    kill: {},
+  };
 }
 
 /** The kernel and the container runtime report the same kill within this time. */

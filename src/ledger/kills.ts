@@ -3,7 +3,7 @@ import { joinKey } from '../cluster/keys.ts';
 import { groupBy, valueAt } from '../foundation/maps.ts';
 import type { KillStep } from '../inputs/history/kill-series.ts';
 import { hourAt } from '../inputs/hours.ts';
-import { findLife, type Ledger, type Template, templateAt } from './ledger.ts';
+import { findLife, type Ledger, type Life, type Template, templateAt } from './ledger.ts';
 
 /** The longest wait of the kubelet before a restart is 5 minutes. A step and a scrape follow. */
 export const restartDelayMs = 7 * 60_000;
@@ -63,7 +63,7 @@ export function recordKills(
 }
 
 /** Undefined until the pod's spec has been read. */
-export function templateOfKill({ pods }: Ledger, kill: KillStep): Template | undefined {
+function lifeOfKill({ pods }: Ledger, kill: KillStep): Life | undefined {
   const named = pods.get(keyOfKilled(kill));
   const hour = hourAt(kill.atMs - 1);
   // cAdvisor's counter has no uid.
@@ -72,8 +72,16 @@ export function templateOfKill({ pods }: Ledger, kill: KillStep): Template | und
       (specs[0]?.fromHour ?? Infinity) <= hour && hour <= lastHour && createdAtMs <= kill.atMs,
   );
   const newest = atThatTime?.sort((a, b) => (a.createdAtMs ?? 0) - (b.createdAtMs ?? 0)).at(-1);
-  const life = (kill.uid === undefined ? newest : undefined) ?? findLife(named, kill.uid);
-  return life && templateAt(life, hour);
+  return (kill.uid === undefined ? newest : undefined) ?? findLife(named, kill.uid);
+}
+
+function templateOfKill(ledger: Ledger, kill: KillStep): Template | undefined {
+  const life = lifeOfKill(ledger, kill);
+  return life && templateAt(life, hourAt(kill.atMs - 1));
+}
+
+export function nodeOfKill(ledger: Ledger, kill: KillStep): string | undefined {
+  return lifeOfKill(ledger, kill)?.node || undefined;
 }
 
 /** The kills after a time, oldest first, by the template of their pod. */

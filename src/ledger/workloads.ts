@@ -22,11 +22,17 @@ export interface WorkloadIndex {
   templatesOf(workload: WorkloadKey, running: readonly Pod[]): WorkloadTemplates;
 }
 
+/** The top controller of its pods, as far as it is known now. */
+export function ownerOfTemplate(
+  { owners }: Ledger,
+  { spec: { cluster, namespace, creator } }: Template,
+): WorkloadKey {
+  const own = { cluster, namespace, ...creator };
+  return { ...own, ...owners.get(workloadText(own)) };
+}
+
 export function indexWorkloads(ledger: Ledger, window: HourRange): WorkloadIndex {
-  const ownerOf = ({ spec: { cluster, namespace, creator } }: Template): WorkloadKey => {
-    const own = { cluster, namespace, ...creator };
-    return { ...own, ...ledger.owners.get(workloadText(own)) };
-  };
+  const ownerOf = (template: Template): WorkloadKey => ownerOfTemplate(ledger, template);
   const byOwner = groupBy(ledger.templates.values(), (template) => workloadText(ownerOf(template)));
   return {
     owners: () => [...byOwner.values()].flatMap(([some]) => (some ? ownerOf(some) : [])),

@@ -23,7 +23,7 @@ import { limitGrowthOfLargeHeap } from './heap-growth.ts';
 import type { PackedText } from './metrics/packed-text.ts';
 import { createPodChooser } from './metrics/pods-at-risk.ts';
 import { packSnapshot } from './metrics/render.ts';
-import { createRecentEndsKeeper } from './recent-ends.ts';
+import { createRecentEndsReader } from './recent-ends.ts';
 import { listNodes } from './routes/nodes.ts';
 import { clientLeft } from './shared/problem-details.ts';
 import { countsOf, type RefreshState, type SnapshotFacts } from './shared/refresh-state.ts';
@@ -85,8 +85,8 @@ async function runWorker(port: MessagePort, { config, version }: WorkerData): Pr
       logger.error({ error: describeError(error) }, 'counting evictions failed');
     }
   }
-  const readRecentEnds = createRecentEndsKeeper({ client: createClient(), scope }, (error) =>
-    logger.error({ error: describeError(error) }, 'reading recent evictions and kills failed'),
+  const readRecentEnds = createRecentEndsReader({ client: createClient(), scope }, ledger, (error) =>
+    logger.warn({ error: describeError(error) }, 'reading recent evictions failed'),
   );
   const choosePods = config.metricsCompact ? createPodChooser() : undefined;
   let state: RefreshState = {};

@@ -20,7 +20,7 @@ import { copyHistory, mostReviewedPods, type SnapshotHistory } from './review.ts
 
 /** Follows a Prometheus: each refresh builds on what the earlier ones read. */
 export interface Refresher extends Pick<Pipeline, 'pastParts'> {
-  readonly ledger: Pick<LedgerReader, 'podHours' | 'save'>;
+  readonly ledger: Pick<LedgerReader, 'podHours' | 'killsSince' | 'save'>;
   /** Undefined if the last refresh came after the first reading of the history. Otherwise resolves at the end of that. */
   firstReading(): Promise<void> | undefined;
   /** Don't call it concurrently. @throws PrometheusError, UnusableInputsError */
@@ -90,9 +90,10 @@ export function createRefresher(
     ledger: { advance, read: ledger.read },
     nodeDays: createNodeDaysCache(windowMs, nodeDaysMs),
   };
-  const histories = new WeakMap<Snapshot, SnapshotHistory>();
+  /** By the nodes, which a copy of a snapshot shares. */
+  const histories = new WeakMap<Snapshot['nodes'], SnapshotHistory>();
   return {
-    historyOf: (snapshot) => histories.get(snapshot),
+    historyOf: (snapshot) => histories.get(snapshot.nodes),
     ledger,
     firstReading: () => (wasRankedEarly ? firstReading : undefined),
     pastParts,
@@ -105,7 +106,7 @@ export function createRefresher(
       };
       const parts = { ...(await nextParts()), ...kept, podSpecs, stages, onHistory };
       const snapshot = await withCpu(await refreshOnce(parts, evaluatedAtMs));
-      if (history !== undefined) histories.set(snapshot, history);
+      if (history !== undefined) histories.set(snapshot.nodes, history);
       return snapshot;
     },
   };

@@ -1,4 +1,5 @@
 /** Situations in which two readings of the past could disagree. */
+
 import { setTimeout as delay } from 'node:timers/promises';
 import { expect, test } from 'vitest';
 import type { PodSpec } from '../../demo/cluster/pod.ts';
@@ -10,6 +11,7 @@ import type { PrometheusClient } from '../../src/prometheus/client.ts';
 import { reviewPatches } from '../../src/report/patch.ts';
 import { chooseWorkloads } from '../../src/review/choice.ts';
 import { reviewCapacity } from '../../src/review/review.ts';
+import { readRecentEnds } from '../../src/sources/history/recent-ends.ts';
 import { createStageTimes } from '../../src/sources/refresh.ts';
 import { createRefresher } from '../../src/sources/refresher.ts';
 import { readReviewFacts, type SnapshotHistory } from '../../src/sources/review.ts';
@@ -44,7 +46,9 @@ test('the service and its download raise a request at the first refresh after a 
   const { url } = await world([deployed('api-a1-x', [99], { ...roomy, restarts: killed(50 / 60) })]);
   const { at, refresher, backend } = await service(url, nowMs - 51 * minuteMs);
   const snapshot = await at(nowMs - 49 * minuteMs);
-  const history = refresher.historyOf(snapshot) as SnapshotHistory;
+  const history = refresher.historyOf({ ...snapshot }) as SnapshotHistory;
+  const recent = (await readRecentEnds(backend, nowMs - 49 * minuteMs)) ?? [];
+  expect([recent.length, refresher.ledger.killsSince(ago(2))]).toEqual([1, recent]);
   // A download doesn't change with later refreshes.
   await at(nowMs + 200 * hourMs).catch(() => undefined);
   const facts = await readReviewFacts({ ...history, snapshot }, backend);

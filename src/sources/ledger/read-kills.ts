@@ -4,9 +4,8 @@ import type { Question } from '../../inputs/ask-in-parts.ts';
 import { examinedAtOnce, examineKill } from '../../inputs/history/examine-kill.ts';
 import { collectKillSteps, type KillStep, minuteOf } from '../../inputs/history/kill-series.ts';
 import { hourMs } from '../../inputs/hours.ts';
-import { killKey, killsByTemplate, lastKills, recordKills } from '../../ledger/kills.ts';
-import { findLife, type Ledger, lateMs, windowAt } from '../../ledger/ledger.ts';
-import { keyOfPod } from '../../ledger/pod-peaks.ts';
+import { killKey, killsByTemplate, lastKills, nodeOfKill, recordKills } from '../../ledger/kills.ts';
+import { type Ledger, lateMs, windowAt } from '../../ledger/ledger.ts';
 import type { LedgerAccess } from './read-usage.ts';
 import type { Part } from './selection.ts';
 
@@ -51,7 +50,7 @@ export async function examineKills(
 ): Promise<void> {
   const { ledger, timeMs } = question;
   const examined = await pLimit(examinedAtOnce).map(kills, async (kill) => {
-    const node = findLife(ledger.pods.get(keyOfPod(kill)), kill.uid)?.node || undefined;
+    const node = nodeOfKill(ledger, kill);
     const evidence = await examineKill({ ...kill, node, beforeMs: kill.atMs }, question);
     return [killKey(kill), { evidence, examinedAtMs: timeMs }] as const;
   });

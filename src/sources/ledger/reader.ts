@@ -7,6 +7,7 @@ import { workloadText } from '../../cluster/workload.ts';
 import { describeError } from '../../foundation/errors.ts';
 import { type Logger, silentLogger } from '../../foundation/logger.ts';
 import { finishInTurns } from '../../foundation/steps.ts';
+import { describeKills, type ScrapedKill } from '../../history/kills.ts';
 import type { Backend } from '../../inputs/ask-in-parts.ts';
 import { hourMs } from '../../inputs/hours.ts';
 import { discardAfter } from '../../ledger/forget.ts';
@@ -57,6 +58,8 @@ export interface LedgerReader {
   read<Result>(timeMs: number, task: (history: History) => Result | Promise<Result>): Promise<Result>;
   /** The hours of one pod within its lifetime. The newest one is still incomplete. */
   podHours(pod: RunningPod): readonly PodHour[] | undefined;
+  /** Newest first. Undefined if they are not known. */
+  killsSince(afterMs: number): readonly ScrapedKill[] | undefined;
   /** A failure is logged, not thrown. */
   save(): Promise<void>;
 }
@@ -71,6 +74,9 @@ interface Failure {
 function retryAtMs(failure: Failure | undefined): number {
   return failure === undefined ? 0 : failure.atMs + 1 + Math.min(10, 2 ** (failure.count - 1) - 1) * 60_000;
 }
+
+/** Of the first reading. Causes, leaks and revisions follow, and no amount is shown without them. */
+const shareOfHours = 0.8;
 
 export function createLedgerReader(settings: ReaderSettings): LedgerReader {
   const {
@@ -102,6 +108,7 @@ export function createLedgerReader(settings: ReaderSettings): LedgerReader {
   let work = Promise.resolve();
   let isWorking = false;
   let isLoaded = false;
+  let hasFinishedOnce = false;
   let latestMs = 0;
 
   // Before the first refresh, the file has more than the memory.
@@ -127,6 +134,7 @@ export function createLedgerReader(settings: ReaderSettings): LedgerReader {
     const [step] = steps;
     onProgress?.(done, done + steps.length);
     if (step === undefined) {
+      hasFinishedOnce = true;
       if (file?.isDue(reading.ledger, atMs)) await save();
       return false;
     }
@@ -168,6 +176,7 @@ export function createLedgerReader(settings: ReaderSettings): LedgerReader {
       timeMs - cursor.untilMs > allowedMs + (settings.slackMs ?? 0) ||
       hours.some((hour) => !cursor.hours.has(hour));
     const uncovered = hours.filter((hour) => !usage.hours.has(hour) && !ledger.summaryHours.has(hour));
+    const covered = hours.length === 0 ? Number(usage.untilMs > 0) : 1 - uncovered.length / hours.length;
     const hasFailed = failures.has('usage') || failures.has('kills');
     return {
       ...readLedger(ledger, {
@@ -179,7 +188,7 @@ export function createLedgerReader(settings: ReaderSettings): LedgerReader {
         hasMemoryAutoscaler: (workload) => facts.autoscaled?.has(workloadText(workload)),
       }),
       pastNodesOf: pastNodesLookup(facts.nodes?.values() ?? []),
-      coverageRatio: hours.length === 0 ? Number(usage.untilMs > 0) : 1 - uncovered.length / hours.length,
+      coverageRatio: hasFinishedOnce ? covered : covered * shareOfHours,
       problems: [
         ...[...failures].map(([kind, { error }]) => failureProblem(kind, error)),
         ...droppedProblems(facts.droppedAtMs, window.first * hourMs),
@@ -195,6 +204,8 @@ export function createLedgerReader(settings: ReaderSettings): LedgerReader {
       return work;
     },
     read: (timeMs, task) => alone(() => task(historyAt(timeMs))),
+    killsSince: (afterMs) =>
+      failures.has('kills') || !hasFinishedOnce ? undefined : describeKills(reading.ledger, afterMs),
     podHours(pod) {
       const window = windowAt(reading.ledger, latestMs);
       return hoursOfPod(reading.ledger, pod, window)?.map((bytes, i) => ({

@@ -180,7 +180,7 @@ function killStep(reading: Reading, goal: Goal, hours: HourRange): Step {
     // A pod may be killed before the next read of usage has seen it, or its last resize.
     const usageUntilMs = ledger.cursors.usage.untilMs;
     const unseen = isFollowing
-      ? ledger.kills.filter(({ atMs }) => atMs > Math.max(usageUntilMs, cursor.untilMs))
+      ? ledger.kills.filter(({ atMs }) => atMs > Math.max(usageUntilMs, sinceMs))
       : [];
     if (unseen.length > 0 && timeMs - usageUntilMs < reading.followMs) {
       const question = usageQuestion(reading, goal, hours);

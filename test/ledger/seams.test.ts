@@ -1,4 +1,5 @@
 /** Situations in which two readings of the past could disagree. */
+// cspell:ignore bcdfg hjklm
 
 import { setTimeout as delay } from 'node:timers/promises';
 import { expect, test } from 'vitest';

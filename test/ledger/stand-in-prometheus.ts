@@ -70,7 +70,7 @@ export async function startStandIn(
     const times = timesOf(form);
     const selected = standIn.series.filter(({ labels }) => query.selects(labels));
     const asked: AskedQuery = { ...query, expression, timesMs: times, series: selected.length };
-    const isOfUsage = !query.isGroup && !query.by.includes('container');
+    const isOfUsage = query.by.includes('pod') && !query.isGroup && !query.by.includes('container');
     if (isOfUsage) standIn.asked.push(asked);
     const refusal = isOfUsage ? standIn.refuse(asked) : undefined;
     if (refusal !== undefined && 'status' in refusal) {

@@ -33,12 +33,10 @@ describe('the service', () => {
     onTestFinished(() => proxy.stop());
     void proxy.hold(({ query }) => query.includes('last_terminated_reason'));
     const service = await startQuickService(proxy.url, flags);
-    const { lastRefresh, data } = await service.statusWhen(() => true);
+    const { lastRefresh, data } = await service.statusWhen((status) => Boolean(status.data?.problems.length));
     expect(lastRefresh.outcome).toBe('ok');
     expect(data?.problems.map(({ message }) => message)).toContainEqual(
-      expect.stringMatching(
-        /^The query for OOM kills failed: .*they raise no request, and no limit is lowered/,
-      ),
+      expect.stringMatching(/^The query for OOM kills failed: .*no request or limit is lowered/),
     );
     expect(await ranks(service)).toHaveLength(3);
   });

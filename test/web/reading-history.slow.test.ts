@@ -19,20 +19,16 @@ test('peaks and recommendations are unknown everywhere until the history has bee
   onTestFinished(() => prometheus.stop());
   const proxy = await startHoldingProxy(prometheus.url);
   onTestFinished(() => proxy.stop());
-  // Only the query for the newest hours is answered.
-  let asked = 0;
   void proxy.hold(
-    ({ path, query }) =>
-      path.startsWith('/api/v1/query_range') && query.includes('working_set') && asked++ > 0,
+    ({ path, query }) => path.startsWith('/api/v1/query_range') && query.includes('max_over_time'),
   );
   const service = await startServiceAt(cluster.nowMs, proxy.url, [
-    '--prometheus.timeout=1s',
     '--refresh.interval=5s',
     '--window.duration=26h',
   ]);
   onTestFinished(() => service.stop());
 
-  await service.statusWhen(({ data }) => (data?.windowCoverageRatio ?? 0) > 0);
+  await service.statusWhen(({ data }) => data !== null);
   expect((await service.get('/metrics')).body.match(ofPeaks)).toBeNull();
   const { nodes } = await service.json<NodeList>('/api/v1/nodes');
   expect(new Set(nodes.map(({ peakBytes }) => peakBytes))).toEqual(new Set([null]));

@@ -177,7 +177,7 @@ export function createLedgerReader(settings: ReaderSettings): LedgerReader {
       hours.some((hour) => !cursor.hours.has(hour));
     const uncovered = hours.filter((hour) => !usage.hours.has(hour) && !ledger.summaryHours.has(hour));
     const covered = hours.length === 0 ? Number(usage.untilMs > 0) : 1 - uncovered.length / hours.length;
-    const hasFailed = failures.has('usage') || failures.has('kills');
+    const hasFailed = (['usage', 'kills', 'settings', 'leaks'] as const).some((kind) => failures.has(kind));
     return {
       ...readLedger(ledger, {
         window,
@@ -220,10 +220,10 @@ export function createLedgerReader(settings: ReaderSettings): LedgerReader {
 function failureProblem(kind: StepKind, error: PrometheusError): InputProblem {
   const remedy = error.remedy ?? 'see the error of the backend; the query is retried within ten minutes';
   if (kind === 'usage') {
-    const message = `${error.message}. Peaks may be missing until it succeeds.`;
+    const message = `${error.message}. ${stepKinds.usage.cost}`;
     return problem('window_query_failed', { subject: 'pod_peak', message, remedy });
   }
-  const message = `The query for ${stepKinds[kind]} failed: ${error.message}.`;
+  const message = `The query for ${stepKinds[kind].what} failed: ${error.message}. ${stepKinds[kind].cost}`;
   return problem('input_failed', { subject: 'workloads', message, remedy });
 }
 

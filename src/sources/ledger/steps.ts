@@ -50,15 +50,20 @@ export interface Reading extends Backend, LedgerAccess {
   readonly facts: HourlyFacts;
 }
 
-/** What a failure of each kind of step is about. */
+const lowersNothing = 'Until it succeeds, no request or limit is lowered.';
+
+/** What each kind of step reads, and what its failure costs. */
 export const stepKinds = {
-  usage: 'peaks',
-  kills: 'OOM kills',
-  evidence: 'the causes of OOM kills',
-  settings: 'autoscalers on memory and termination reasons',
-  nodes: 'earlier nodes',
-  leaks: 'leaks',
-  revisions: 'earlier revisions',
+  usage: { what: 'peaks', cost: 'Peaks may be missing until it succeeds.' },
+  kills: { what: 'OOM kills', cost: lowersNothing },
+  evidence: { what: 'the causes of OOM kills', cost: 'Their limits are taken for the cause.' },
+  settings: { what: 'autoscalers on memory and termination reasons', cost: lowersNothing },
+  nodes: { what: 'earlier nodes', cost: 'Only the current nodes may count.' },
+  leaks: { what: 'leaks', cost: lowersNothing },
+  revisions: {
+    what: 'earlier revisions',
+    cost: 'A release from before the window may count although it was rolled back.',
+  },
 } as const;
 
 export type StepKind = keyof typeof stepKinds;

@@ -36,7 +36,7 @@ export function openShell(
   { namespace, name }: Pick<Pod, 'namespace' | 'name'>,
   target: Target,
 ): readonly Action[] {
-  const effect = 'opens a shell in it, if its image has one: delete the files that it does not need';
+  const effect = 'opens a shell in it: find its large files with du, and ask its owner which can go';
   const command = `${kubectl(['exec', '-it', '-n', namespace, name], target)} -- sh`;
   return ifValid([namespace, name], { command, effect });
 }

@@ -32,7 +32,7 @@ export function podVerdict(
   );
   if (danger !== undefined && danger.when !== 'steady') return { ...inDanger(danger, found), danger };
   if (summary?.oomKills && !summary.areKillsFixed) {
-    const reason = `${count(summary.oomKills, 'kill')} of this workload in the last ${spanText(1000 * snapshot.windowSeconds)}.`;
+    const reason = `${count(summary.oomKills, 'kill')} of this workload in the last ${spanText(1000 * snapshot.windowSeconds)}${summary.leak ? ', and it leaks memory' : ''}.`;
     return { word: 'OOM-KILLED', level: 'bad', reason };
   }
   if (

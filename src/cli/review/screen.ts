@@ -31,7 +31,7 @@ interface Row {
 }
 
 const headings = {
-  harmed: 'Stop kills and evictions',
+  harmed: 'Killed or evicted',
   raised: 'Cover their usage, so that they are not evicted first',
   lowered: 'Free memory',
 } as const;

@@ -136,14 +136,15 @@ function usageText(
     signal === 'memory.available' ? outsideBytes(ranked) : isCounted ? used - ofPods : undefined;
   const whole = used + Math.max(0, headroom);
   const text = (amount: number): string => amountText(amount, signal);
+  const end = signal.endsWith('fs.available') ? `evicts at ${text(used + headroom)}` : `of ${text(capacity)}`;
   if (outside === undefined || outside < 0)
-    return `${bar([[used, fills.solid]], whole)}  ${text(used)} of ${text(capacity)}`;
+    return `${bar([[used, fills.solid]], whole)}  ${text(used)} ${end}`;
   const parts = [
     [outside, fills.shaded],
     [used - outside, fills.solid],
   ] as const;
-  const other = signal === 'memory.available' ? 'system' : 'other';
-  return `${bar(parts, whole)}  ${fills.shaded} ${other} ${text(outside)}  ${fills.solid} pods ${text(used - outside)}  of ${text(capacity)}`;
+  const other = signal === 'memory.available' ? 'system' : 'images, OS';
+  return `${bar(parts, whole)}  ${fills.shaded} ${other} ${text(outside)}  ${fills.solid} pods ${text(used - outside)}  ${end}`;
 }
 
 const mostRows = 6;

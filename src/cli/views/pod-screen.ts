@@ -179,8 +179,7 @@ function adviceLines(facts: PodFacts, layout: Layout): string[] {
   const [step] = podSteps(facts);
   const { whyNoRequest } = explained.explanation;
   const { recommendedRequestBytes: recommended, requestBytes = 0, leak } = workload.summary ?? {};
-  const isSetInGit =
-    recommended !== undefined && leak === undefined && rollingKinds.has(owner.kind) && !hasRole(owner.name);
+  const isSetInGit = recommended !== undefined && rollingKinds.has(owner.kind) && !hasRole(owner.name);
   const inGit = (...flags: readonly string[]): string[] =>
     commandField(
       'in Git',
@@ -191,7 +190,7 @@ function adviceLines(facts: PodFacts, layout: Layout): string[] {
       layout,
     );
   if (step !== undefined) {
-    const setsMemory = isSetInGit && step.command.includes('memory');
+    const setsMemory = isSetInGit && leak === undefined && step.command.includes('memory');
     return [
       ...field('note', explained.limitActions.length === 0 && whyNoRequest, layout),
       ...stepLines('do', step, layout),
@@ -199,7 +198,23 @@ function adviceLines(facts: PodFacts, layout: Layout): string[] {
     ];
   }
   if (leak !== undefined)
-    return field('do', 'Find the leak, starting with a heap dump. More memory only delays its end.', layout);
+    return [
+      ...field(
+        'do',
+        'Ask its owner to find the leak with a heap dump. More memory only delays its end.',
+        layout,
+      ),
+      ...(isSetInGit && recommended > requestBytes
+        ? [
+            ...field(
+              'for now',
+              `Request ${formatMebibytes(recommended)}, so that it does not fill its node.`,
+              layout,
+            ),
+            ...inGit(),
+          ]
+        : []),
+    ];
   const [kill] = facts.kills;
   if (kill !== undefined && !workload.summary?.areKillsFixed)
     return field('do', killRemedies(kill.kill ?? {}, kill)[0], layout);

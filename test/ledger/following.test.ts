@@ -246,3 +246,27 @@ it('the peak of a large pod is never above its real usage, and at most 0.0001% b
   expect(Math.max(...ratios)).toBeLessThanOrEqual(1);
   expect(Math.min(...ratios)).toBeGreaterThan(1 - 1e-6);
 });
+
+it('after a long pause, the history is late until the last missed hour is read', async () => {
+  const standIn = await startStandIn([hourly('db-0', 160)], { leftOpen: false });
+  const pod = podOf('db-0');
+  const seen: Promise<readonly [number, string | undefined]>[] = [];
+  let isWatched = false;
+  const look = (history: History) => {
+    const { facts } = history.ofWorkload({ cluster: undefined, namespace: 'shop', ...pod.workload }, [pod]);
+    return [history.coverageRatio, facts.missingEvidence] as const;
+  };
+  const reader = windowOver(standIn.url, {
+    onProgress: () => void (isWatched && seen.push(reader.read(noonMs, look))),
+  });
+  // With so many pods, the missed hours are read in several pieces.
+  const pods = Array.from({ length: 10_000 }, (_, i) => podOf(`db-${i}`));
+  await reader.update(refreshAt(noonMs - 100 * hourMs, pods));
+  isWatched = true;
+  await reader.update(refreshAt(noonMs, pods));
+  const states = await Promise.all(seen);
+  const incomplete = states.filter(([covered]) => covered < 1);
+  expect(incomplete.length).toBeGreaterThan(2);
+  expect(new Set(incomplete.map(([, missing]) => missing))).toEqual(new Set(['history_late']));
+  expect(states.at(-1)?.[1]).not.toBe('history_late');
+});

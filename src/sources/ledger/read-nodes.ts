@@ -20,16 +20,17 @@ const allocatable: HourlyQuery = {
   },
 };
 
-/** @param known from an earlier call. Only the hours since then are read. @throws PrometheusError */
+/** @param known from an earlier call, which read until `untilHour`. Only the hours since then are read. @throws PrometheusError */
 export async function readNodeLives(
   question: HoursQuestion,
   known: NodeLives = new Map(),
+  untilHour = 0,
 ): Promise<NodeLives> {
   const keys = question.scope.labels.ksm;
   const { first, last } = question.hours;
   const lives = new Map([...known].filter(([, { lastHour }]) => lastHour >= first && lastHour <= last));
-  // The hour before may have had late samples.
-  const since = [...lives.values()].reduce((hour, { lastHour }) => Math.max(hour, lastHour - 1), first);
+  // If that hour is in the future, the clock was set back.
+  const since = untilHour >= last ? first : Math.max(first, untilHour + 1);
   for (const { labels, hours, values } of await askHours(allocatable, {
     ...question,
     hours: { first: since, last },

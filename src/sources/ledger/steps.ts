@@ -214,7 +214,8 @@ async function readSettings(reading: Reading, timeMs: number): Promise<void> {
 
 async function readNodes(reading: Reading, timeMs: number): Promise<void> {
   const { ledger, facts } = reading;
-  facts.nodes = await readNodeLives({ ...reading, timeMs, hours: windowAt(ledger, timeMs) }, facts.nodes);
+  const question = { ...reading, timeMs, hours: windowAt(ledger, timeMs) };
+  facts.nodes = await readNodeLives(question, facts.nodes, facts.readAt.nodes);
 }
 
 async function findLeaks(reading: Reading, { evaluatedAtMs: timeMs }: Goal): Promise<void> {

@@ -2,7 +2,7 @@ import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vites
 import { buildDemoCluster } from '../../demo/cluster/demo-cluster.ts';
 import { caseNodes } from '../../demo/cluster/demo-nodes.ts';
 import { diskNode, withDiskIncident } from '../../demo/cluster/disk-incident.ts';
-import type { NodeList } from '../../src/answers/nodes.ts';
+import type { NodeDetail, NodeList } from '../../src/answers/nodes.ts';
 import type { PastEviction } from '../../src/answers/past.ts';
 import type { PodList } from '../../src/answers/pods.ts';
 import { startSession } from '../cli/session.ts';
@@ -11,6 +11,7 @@ import { fixedMoment } from '../support/moment.ts';
 import { startPrometheusWith } from '../support/prometheus.ts';
 import { agrees, dangersInPanel, dangersInTable, dangersOnPage, type ShownDanger } from './danger-views.ts';
 import { startDemoPage } from './demo-page.ts';
+import { expectQueue } from './queue-views.ts';
 
 let demo: Awaited<ReturnType<typeof startDemoPage>>;
 beforeAll(async () => {
@@ -33,7 +34,7 @@ it('lists the node with the headroom and the next pod for disk', async () => {
 
 it('shows the pod that fills the disk, and what is assumed', async () => {
   const page = await demo.open(`#/nodes/${diskNode}`, 'Order for imagefs.available');
-  expect(await page.getByRole('region', { name: 'State' }).textContent()).toContain('accounts/audit-spool');
+  expect(await page.getByRole('region', { name: 'Danger' }).textContent()).toContain('accounts/audit-spool');
   expect(await page.getByRole('table', { name: 'Signals', exact: true }).textContent()).toContain(
     'assumed 15 GiB/ (assumed)',
   );
@@ -41,6 +42,8 @@ it('shows the pod that fills the disk, and what is assumed', async () => {
 
 it('offers to delete the pod that fills the disk, and says what that costs', async () => {
   const page = await demo.open(`#/nodes/${diskNode}`, 'What to do');
+  expect(await page.getByRole('region', { name: 'Danger' }).textContent()).toMatch(/exec.*audit-spool/);
+  await page.getByText('If that is not enough').click();
   expect(await page.getByRole('table', { name: 'Actions' }).textContent()).toMatch(
     /cordon.*Cannot be undone.*delete pod -n accounts audit-spool.*more important.*NOT come back.*keep the pod.*exec.*uncordon/,
   );
@@ -53,6 +56,40 @@ it('shows how the disk filled up, and the pod that fills it in the order', async
   );
   const order = page.getByRole('table', { name: 'Order for imagefs.available', exact: true });
   expect(await order.textContent()).toContain('accounts/audit-spool');
+});
+
+describe('the queue', () => {
+  it.each([
+    ['ip-10-0-1-8', 'memory.available'],
+    [caseNodes.underPressure, 'memory.available'],
+    [diskNode, 'imagefs.available'],
+  ])('of %s has the order and proportions of the API for %s', async (name, signal) => {
+    const node = await demo.service.json<NodeDetail>(`/api/v1/nodes/${name}`);
+    const { capacity, available, headroom } = node.signals.find((one) => one.signal === signal) ?? {};
+    const order =
+      signal === 'memory.available'
+        ? node.pods.map((pod) => ({ ...pod, usage: pod.usageBytes, request: pod.requestBytes }))
+        : (node.pressureOrder?.pods ?? []);
+    expect(order.length).toBeGreaterThan(5);
+    const page = await demo.open(`#/nodes/${name}`, 'evictions start');
+    await expectQueue(page.locator('.queue__bar'), {
+      pods: order.map(({ namespace, pod, group, usage, request }) => ({
+        name: `${namespace}/${pod}`,
+        usage: Number(usage),
+        over: group === 'exceeds_request' ? Number(usage) - Number(request) : 0,
+      })),
+      used: Number(capacity) - Number(available),
+      headroom: Number(headroom),
+    });
+  });
+
+  it('names the next pod, and then the block that is tapped', async () => {
+    const page = await demo.open('#/nodes/ip-10-0-1-8', 'evictions start', { hasTouch: true });
+    const named = () => page.locator('.queue__pod').textContent();
+    expect(await named()).toBe('#1 logging/log-shipper 300 MiB, no request');
+    await page.locator('[data-pod="ingress/ingress-nginx"]').tap();
+    await expect.poll(named).toBe('#2 ingress/ingress-nginx 780 MiB, 524 MiB over its request');
+  });
 });
 
 it('offers a restart on the page of a pod that grows into its limit', async () => {

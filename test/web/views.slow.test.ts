@@ -4,6 +4,7 @@ import type { Page } from 'playwright-core';
 import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vitest';
 import { caseNodes } from '../../demo/cluster/demo-nodes.ts';
 import { writeRuleFiles } from '../../demo/rule-files.ts';
+import type { DangerList } from '../../src/answers/dangers.ts';
 import type { NodeDetail, NodeList } from '../../src/answers/nodes.ts';
 import type { PodList } from '../../src/answers/pods.ts';
 import type { Protection } from '../../src/answers/protection.ts';
@@ -27,7 +28,8 @@ const seedNode = `#/nodes/${caseNodes.seed}`;
 /** Every view, with a text that it shows once it is rendered. */
 const views = {
   'the nodes': ['#/nodes', 'Next eviction'],
-  'a node': [seedNode, 'Ahead by'],
+  'a node': [seedNode, 'Evicted after'],
+  'a node in danger': [`#/nodes/${caseNodes.underPressure}`, 'evictions begin at'],
   'a scenario': [
     `${seedNode}/simulate?extra-node-usage=2088Mi&pod=prod/api-7d9f,priority=-1000`,
     'evicts 3 pods',
@@ -136,22 +138,23 @@ describe('a node', () => {
     }
   });
 
-  it('in danger shows its state, the cause, and commands to run', async () => {
+  it('in danger shows its entry of the list, with the command to run', async () => {
     const node = caseNodes.underPressure;
-    const { sentence, actions } = await service.json<NodeDetail>(`/api/v1/nodes/${node}`);
+    const { dangers } = await service.json<DangerList>('/api/v1/dangers');
+    const { cause, hitText, step } = dangers.find(({ subject }) => subject === node) ?? {};
     const page = await open(`#/nodes/${node}`, 'evictions begin at', {
       permissions: ['clipboard-read', 'clipboard-write'],
     });
-    const state = await page.getByRole('region', { name: 'State' }).textContent();
-    expect(state).toContain(`evicting now ${sentence}Cause: `);
+    const state = await page.getByRole('region', { name: 'Danger' }).textContent();
+    expect(state).toContain(`now Out of memory${cause?.sentence} First in line: ${hitText}.`);
     await page.getByRole('button', { name: 'Copy' }).first().click();
     await page.getByRole('button', { name: 'Copied' }).waitFor();
-    expect(await page.evaluate(() => navigator.clipboard.readText())).toBe(actions[0]?.command);
+    expect(await page.evaluate(() => navigator.clipboard.readText())).toBe(step?.command);
     expect(await page.locator('del').count()).toBe(0);
   });
 
   it('can be shown as it was an hour ago, with its pods, and then as it is now', async () => {
-    const page = await open(seedNode, 'Ahead by');
+    const page = await open(seedNode, 'Evicted after');
     onTestFinished(() => page.close());
     await page.clock.setFixedTime(demo.nowMs);
     await page.getByRole('combobox', { name: 'Time' }).selectOption('1 hour ago…');
@@ -175,7 +178,7 @@ describe('the links of alerts', () => {
     workload: 'indexer',
   };
   const targets = {
-    [`#/nodes/${caseNodes.underPressure}`]: 'What to do',
+    [`#/nodes/${caseNodes.underPressure}`]: 'Out of memory',
     '#/evictions': 'thumbnailer',
     '#/workloads?search=search/indexer': 'indexer',
     '#/nodes': 'Needs attention',

@@ -1,29 +1,40 @@
 import { causeName } from '../../advice/danger-names.ts';
 import { describeDays } from '../../advice/node-outlook.ts';
 import { thresholdNames, windowName } from '../../advice/wording.ts';
-import type { NodeDetail, NodeRow } from '../../answers/nodes.ts';
+import type { DangerRow } from '../../answers/dangers.ts';
+import type { NodeDetail } from '../../answers/nodes.ts';
 import type { NodeMemory } from '../../answers/past.ts';
-import { type Address, apiPath, formatAddress, replaceParameters, viewAddress } from '../address.ts';
+import {
+  type Address,
+  apiPath,
+  formatAddress,
+  replaceParameters,
+  type Scope,
+  viewAddress,
+} from '../address.ts';
 import { Actions } from '../parts/actions.tsx';
 import { Bytes, bytesText } from '../parts/amount.tsx';
-import { MemoryBar, MemoryLegend, memoryParts } from '../parts/bars.tsx';
 import { isLimit } from '../parts/danger.tsx';
+import { DangerLead, useDangers } from '../parts/danger-lead.tsx';
 import { DiskHour } from '../parts/disk-hour.tsx';
 import { SelectField } from '../parts/fields.tsx';
 import { LastHour } from '../parts/last-hour.tsx';
 import { Absent, Answer, Card, Facts, Fold, PageHead, sentence } from '../parts/layout.tsx';
 import { PodLink, StateChip } from '../parts/names.tsx';
 import { PastNotice } from '../parts/past-notice.tsx';
+import { Queue } from '../parts/queue.tsx';
+import { dangerQueue, queueLayout } from '../parts/queue-layout.ts';
 import { SignalOrder, Signals } from '../parts/signals.tsx';
 import { Table } from '../parts/table.tsx';
 import { TimePicker } from '../parts/time.tsx';
 import { useHistoryKnown, useResource } from '../service.tsx';
 import { orderColumns } from './pod-columns.tsx';
 
-/** State and cause, what to do, what uses the memory, and the eviction order. */
+/** The danger with its queue and one step, then the last hour and the eviction order. */
 export function NodePage({ address }: { readonly address: Address }) {
   const { path, scope } = address;
   const lastHour = useResource<NodeMemory>(apiPath([...path, 'memory'], scope));
+  const dangers = useDangers(address);
   return (
     <>
       <PageHead title={path[1] ?? ''} trail={[['Nodes', viewAddress('nodes', scope)]]}>
@@ -34,32 +45,27 @@ export function NodePage({ address }: { readonly address: Address }) {
       </PageHead>
       <PastNotice address={address} />
       <Answer to={apiPath(path, scope)} what="node">
-        {(node: NodeDetail) => (
-          <>
-            <Verdict
-              node={node}
-              at={scope.at}
-              cause={isAboutMemory(node) ? (lastHour.data?.cause ?? node.outsideUse) : null}
-            />
-            {scope.at === null && <Actions actions={node.actions} note="In this order:" />}
-            <DiskHour node={node} scope={scope} />
-            {!isAboutMemory(node) && <OtherSignals node={node} address={address} />}
-            <Fold {...memoryFold(node)}>
-              <div class="columns">
-                <Memory node={node} />
+        {(node: NodeDetail) =>
+          dangers && (
+            <>
+              <Lead node={node} dangers={dangers} scope={scope} grown={lastHour.data?.cause} />
+              <DiskHour node={node} scope={scope} />
+              {!isAboutMemory(node) && <OtherSignals node={node} address={address} />}
+              <Fold {...memoryFold(node)}>
                 <Card title={scope.at === null ? 'The last hour (UTC)' : 'The hour before (UTC)'}>
                   {lastHour.data === undefined ? (
                     <Absent error={lastHour.error} what="the last hour" />
                   ) : (
                     <LastHour memory={lastHour.data} scope={scope} />
                   )}
+                  <Memory node={node} />
                 </Card>
-              </div>
-              <EvictionOrder node={node} address={address} />
-            </Fold>
-            {isAboutMemory(node) && <OtherSignals node={node} address={address} />}
-          </>
-        )}
+                <EvictionOrder node={node} address={address} />
+              </Fold>
+              {isAboutMemory(node) && <OtherSignals node={node} address={address} />}
+            </>
+          )
+        }
       </Answer>
     </>
   );
@@ -96,79 +102,104 @@ function OtherSignals({ node, address }: { readonly node: NodeDetail; readonly a
   );
 }
 
-function Verdict({
-  node,
-  at,
-  cause,
-}: {
+interface LeadProps {
   readonly node: NodeDetail;
-  readonly at: string | null;
-  readonly cause: string | null;
-}) {
+  readonly dangers: readonly DangerRow[];
+  readonly scope: Scope;
+  /** What grew in the last hour, as a sentence. */
+  readonly grown: string | null | undefined;
+}
+
+function Lead({ node, dangers, scope, grown }: LeadProps) {
+  const own = dangers.filter(
+    (one) =>
+      one.workload === null && one.when !== 'past' && one.node === node.node && one.cluster === node.cluster,
+  );
+  const further = node.actions.filter(({ command }) => !own.some(({ step }) => step?.command === command));
+  return (
+    <>
+      {own.length === 0 && <State node={node} scope={scope} grown={grown} />}
+      {own.map((danger, i) => {
+        const queue = dangerQueue(node, danger.kind);
+        return (
+          <DangerLead key={danger.kind} danger={danger}>
+            {queue && <Queue queue={queue} scope={scope} />}
+            {i === 0 && <Remarks node={node} scope={scope} />}
+          </DangerLead>
+        );
+      })}
+      {scope.at === null && further.length > 0 && (
+        <Fold title="If that is not enough" isFolded={own.some(({ step }) => step !== null)}>
+          <Actions actions={further} note="In this order:" />
+        </Fold>
+      )}
+    </>
+  );
+}
+
+/** Of a node that is not in the list of dangers, or at a past time. */
+function State({ node, scope, grown }: Omit<LeadProps, 'dangers'>) {
+  const queue = queueLayout(node, node.signal);
+  const cause = isAboutMemory(node) ? (grown ?? node.outsideUse) : null;
   return (
     <section class={`card verdict tone-${node.state}`} aria-label="State">
       <p class="lead">
-        <StateChip state={node.state} at={at} /> {node.headline}
+        <StateChip state={node.state} at={scope.at} /> {node.headline}
       </p>
-      {node.culprit !== null && (
-        <p>
-          <strong>{node.culprit}</strong>
-        </p>
-      )}
-      {isLimit(node.danger) && node.danger.pod !== null && (
-        <p>
-          <PodLink {...node.danger.pod} cluster={node.cluster} at={at} /> {at === null ? 'is' : 'was'}{' '}
-          <Bytes value={node.danger.distance} /> below its {causeName(node.danger.cause)}.
-        </p>
-      )}
-      {node.orderWarning !== null && <p>{node.orderWarning}</p>}
+      {node.culprit !== null && <p>{node.culprit}</p>}
       {cause !== null && (
         <p>
           <strong>{node.state === 'evicting' || node.state === 'tight' ? 'Cause' : 'What grew'}:</strong>{' '}
           {cause}
         </p>
       )}
-      {[
-        node.pageCacheNote ?? [],
-        (node.memoryException === null && isAboutMemory(node) && node.kernelNote) || [],
-        ...node.notes.map(sentence),
-      ]
-        .flat()
-        .map((note) => (
-          <p key={note} class="minor">
-            {note}
-          </p>
-        ))}
+      {queue && <Queue queue={queue} scope={scope} />}
+      <Remarks node={node} scope={scope} />
     </section>
+  );
+}
+
+function Remarks({ node, scope }: Pick<LeadProps, 'node' | 'scope'>) {
+  const notes = [
+    node.pageCacheNote ?? [],
+    (node.memoryException === null && isAboutMemory(node) && node.kernelNote) || [],
+    ...node.notes.map(sentence),
+  ].flat();
+  return (
+    <>
+      {isLimit(node.danger) && node.danger.pod !== null && (
+        <p>
+          <PodLink {...node.danger.pod} cluster={node.cluster} at={scope.at} />{' '}
+          {scope.at === null ? 'is' : 'was'} <Bytes value={node.danger.distance} /> below its{' '}
+          {causeName(node.danger.cause)}.
+        </p>
+      )}
+      {node.orderWarning !== null && <p>{node.orderWarning}</p>}
+      {notes.map((note) => (
+        <p key={note} class="minor">
+          {note}
+        </p>
+      ))}
+    </>
   );
 }
 
 function Memory({ node }: { readonly node: NodeDetail }) {
   const { thresholdSource } = node;
-  const groupUsageBytes: NodeRow['groupUsageBytes'] = {};
-  for (const { group, usageNowBytes } of node.pods) {
-    if (group !== null) groupUsageBytes[group] = (groupUsageBytes[group] ?? 0) + (usageNowBytes ?? 0);
-  }
   const threshold = `Eviction threshold${thresholdSource === null ? '' : `, ${thresholdNames[thresholdSource]}`}`;
   return (
-    <Card title="Memory">
-      <MemoryBar node={{ ...node, groupUsageBytes }} />
-      <MemoryLegend parts={memoryParts([{ ...node, groupUsageBytes }])} />
+    <>
       <Facts
         facts={{
           [threshold]: node.thresholdBytes === 0 ? 'Off' : <Bytes value={node.thresholdBytes} />,
           Capacity: <Bytes value={node.capacityBytes} />,
           Allocatable: <Bytes value={node.allocatableBytes} />,
+          [`First at ${windowName(node.windowSeconds)} peaks`]: node.history !== null &&
+            node.firstAtPeaks !== null && <PodLink {...node.firstAtPeaks} cluster={node.cluster} />,
         }}
       />
       {node.history !== null && <p>{describeDays(node.history)}</p>}
-      {node.history !== null && node.firstAtPeaks !== null && (
-        <p>
-          First at {windowName(node.windowSeconds)} peaks:{' '}
-          <PodLink {...node.firstAtPeaks} cluster={node.cluster} />
-        </p>
-      )}
-    </Card>
+    </>
   );
 }
 

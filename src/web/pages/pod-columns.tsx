@@ -50,7 +50,6 @@ const columns = {
     format: differenceText,
   }),
   qosClass: { label: 'QoS class', width: '112px', order: 'qos_class', value: ({ qosClass }) => qosClass },
-  aheadBy: { label: 'Ahead by', width: '80px', cell: aheadBy },
 } satisfies Record<string, Column<PodRow>>;
 
 /** A pod in the eviction order of its node, with what the kubelet compares. */

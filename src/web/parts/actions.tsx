@@ -33,7 +33,7 @@ const columns: readonly Column<Row>[] = [
 ];
 
 /** Breaks only between words, so that it can be retyped. */
-function Command({ text }: { readonly text: string }) {
+export function Command({ text }: { readonly text: string }) {
   return (
     <code>
       {text.split(' ').map((word, i) => (

@@ -200,9 +200,13 @@ export function Facts({ facts }: { readonly facts: Readonly<Record<string, Compo
   );
 }
 
+export function capitalized(text: string): string {
+  return `${text.charAt(0).toUpperCase()}${text.slice(1)}`;
+}
+
 /** Turns a lower-case phrase of the API into a sentence. */
 export function sentence(text: string): string {
-  return `${text.charAt(0).toUpperCase()}${text.slice(1)}.`;
+  return `${capitalized(text)}.`;
 }
 
 export function Sentences({

@@ -9,6 +9,7 @@ import { EvictionPage, EvictionsPage } from './pages/evictions.tsx';
 import { MessagePage } from './pages/message.tsx';
 import { NodePage } from './pages/node.tsx';
 import { NodesPage } from './pages/nodes.tsx';
+import { OverviewPage } from './pages/overview.tsx';
 import { PodPage } from './pages/pod.tsx';
 import { PodsPage } from './pages/pods.tsx';
 import { ProtectPage } from './pages/protect.tsx';
@@ -19,10 +20,17 @@ import { OtherClusterNotice } from './parts/cluster-choice.tsx';
 import { Notice, PageHead } from './parts/layout.tsx';
 import { ServiceProvider, useService } from './service.tsx';
 
-const tabs = { nodes: 'Nodes', pods: 'Pods', workloads: 'Workloads', evictions: 'Evictions' };
+const tabs = {
+  overview: 'Overview',
+  nodes: 'Nodes',
+  pods: 'Pods',
+  workloads: 'Workloads',
+  evictions: 'Evictions',
+};
 
 /** By path; `*` matches any name. */
 const pages = new Map<string, ComponentType<{ readonly address: Address }>>([
+  ['overview', OverviewPage],
   ['nodes', NodesPage],
   ['nodes/*', NodePage],
   ['nodes/*/*', SimulatePage],
@@ -39,7 +47,7 @@ const NoPage = () => <PageHead title="Page not found" />;
 
 function App() {
   const address = currentAddress(useAddress());
-  const [view = 'nodes', ...names] = address.path;
+  const [view = 'overview', ...names] = address.path;
   const Page = pages.get([view, ...names.map(() => '*')].join('/')) ?? NoPage;
   return (
     <>
@@ -48,7 +56,7 @@ function App() {
         Skip to content
       </button>
       <header class="top">
-        <a href={viewAddress('nodes', address.scope)} class="brand">
+        <a href={viewAddress('overview', address.scope)} class="brand">
           evictrank
         </a>
         <nav aria-label="Views">

@@ -18,8 +18,11 @@ const headings: Readonly<Record<string, string>> = {
 };
 
 export function currentAddress(address: Address): Address {
-  const { path } = address;
-  const [view = 'nodes'] = path;
+  // The list of nodes was the first view.
+  const isOfNodes =
+    address.path.length === 0 && ['search', 'sort'].some((name) => address.parameters.has(name));
+  const path = isOfNodes ? ['nodes'] : address.path;
+  const [view] = path;
   const parameters = new URLSearchParams(address.parameters);
   if (view === 'nodes' && path.length === 2 && scenarioParameters.some((name) => parameters.has(name))) {
     return { ...address, path: [...path, 'simulate'] };
@@ -27,5 +30,5 @@ export function currentAddress(address: Address): Address {
   const [, sign, name] = /^(-?)(.*)/.exec(parameters.get('sort') ?? '') ?? [];
   const heading = headings[`${view} ${name}`];
   if (heading !== undefined) parameters.set('sort', `${sign}${heading}`);
-  return { ...address, parameters };
+  return { ...address, path, parameters };
 }

@@ -1,6 +1,6 @@
 /** Requests to the service: its status every few seconds, everything else whenever there is new data. */
 import { type ComponentChildren, createContext } from 'preact';
-import { useContext, useEffect, useState } from 'preact/hooks';
+import { useContext, useEffect, useRef, useState } from 'preact/hooks';
 import type { ProblemDetails } from '../answers/schema.ts';
 import type { Status } from '../answers/status.ts';
 import { isHistoryKnown } from '../ranking/snapshot.ts';
@@ -104,11 +104,16 @@ export interface Resource<T> {
 
 const nothing = { data: undefined, error: undefined };
 
-/** An answer of the API, requested again whenever there is new data. Without a path, nothing is requested. */
-export function useResource<T>(path: string | undefined, body?: string): Resource<T> {
+/**
+ * An answer of the API, requested again whenever there is new data. Without a path, nothing is requested.
+ * @param version for costly answers: a good one is kept until this changes.
+ */
+export function useResource<T>(path: string | undefined, body?: string, version?: string): Resource<T> {
   const { generation } = useService();
   const question = `${path} ${body}`;
   const [answer, setAnswer] = useState<Resource<T> & { readonly question?: string }>(nothing);
+  const failedIn = useRef('');
+  if (answer.error !== undefined) failedIn.current = generation;
   // biome-ignore lint/correctness/useExhaustiveDependencies: a new generation may have another answer
   useEffect(() => {
     if (path === undefined) return undefined;
@@ -125,6 +130,6 @@ export function useResource<T>(path: string | undefined, body?: string): Resourc
     return () => {
       isSuperseded = true;
     };
-  }, [question, generation]);
+  }, [question, version === undefined ? generation : `${version} ${failedIn.current}`]);
   return answer.question === question ? answer : nothing;
 }

@@ -50,7 +50,7 @@ const endings: Readonly<Record<string, RegExp>> = {
   '#/pods/': /limit.{0,40}\d\s?[MG]i/s,
   '#/workloads': /Recommended.*\d+Mi/s,
   '#/evictions': /thumbnailer/,
-  '#/nodes': /Needs attention/,
+  '#/nodes': /Next eviction/,
   '#/data': /Problems \(\d+\)./,
 };
 

@@ -1,5 +1,6 @@
 import * as fc from 'fast-check';
-import { afterAll, expect, test } from 'vitest';
+import type { Page } from 'playwright-core';
+import { afterAll, expect, onTestFinished, test } from 'vitest';
 import type { DangerList } from '../../src/answers/dangers.ts';
 import { dangerKinds } from '../../src/dangers/danger.ts';
 import type { Snapshot } from '../../src/ranking/snapshot.ts';
@@ -8,10 +9,14 @@ import { renderSnapshot } from '../../src/service/metrics/render.ts';
 import { serializeSnapshot } from '../../src/sources/snapshot-file/file.ts';
 import { startSession } from '../cli/session.ts';
 import { startApi } from '../service/api/api-server.ts';
+import { openPage, startBrowser } from '../web/browser.ts';
+import { servePage } from '../web/page-server.ts';
 import { arbitraryCluster } from './sample-clusters.ts';
 
 const session = startSession();
 afterAll(session.end);
+const browser = await startBrowser();
+afterAll(() => browser.close());
 
 const clusters = fc.sample(arbitraryCluster, { seed: 5, numRuns: 40 });
 const urgencies = ['steady', 'past', 'any_time', 'soon', 'now'];
@@ -62,4 +67,42 @@ test('command, API and metrics have the same dangers in the same order', async (
   }
   // The generated clusters count no inodes, and a snapshot file has no ends.
   expect(dangerKinds.filter((kind) => !seen.has(kind))).toEqual(['inodes', 'evicted', 'oom_killed']);
+});
+
+/** Opens every row of the overview. */
+async function shownOn(page: Page): Promise<string[][]> {
+  await page.getByRole('region', { name: 'Dangers' }).waitFor();
+  const more = page.getByRole('button', { name: /^\d+ more$/ });
+  while ((await more.count()) > 0) await more.dispatchEvent('click');
+  await page.locator('.danger > button').evaluateAll((all: HTMLElement[]) => {
+    for (const button of all) button.click();
+  });
+  const parts = ['.danger__name strong', '.danger__name a', '.when', '.danger__step > p', 'code'];
+  return page
+    .locator('.danger')
+    .evaluateAll(
+      (rows, selectors) =>
+        rows.map((row) => selectors.map((one) => row.querySelector(one)?.textContent?.trim() ?? '')),
+      parts,
+    );
+}
+
+test('the page has the dangers of the API in the same order', async () => {
+  // The week needs a Prometheus, which these services don't have.
+  const { page } = await openPage(browser, 'about:blank', { mayComplain: true });
+  let compared = 0;
+  for (const snapshot of clusters) {
+    const server = await servePage(() => snapshot);
+    onTestFinished(() => server.close());
+    const { dangers } = (await (await fetch(`${server.url}/api/v1/dangers`)).json()) as DangerList;
+    await page.goto(server.url);
+    expect(await shownOn(page)).toEqual(
+      dangers.map(({ problem, subject, whenText, cause, step }) => [
+        problem.replace(/^./, (first) => first.toUpperCase()),
+        ...[subject, whenText, cause.sentence, step?.command ?? ''],
+      ]),
+    );
+    compared += dangers.length;
+  }
+  expect(compared).toBeGreaterThan(clusters.length);
 });

@@ -47,7 +47,7 @@ it('keeps the cluster from an alert to Protect, and reports one that it does not
 
 it.each([
   ...['nodes', `nodes/${full}`, `nodes/${full}/simulate`, 'pods', 'pods/shop/api', 'workloads', 'protect'],
-  ...['evictions', 'evictions/shop/batch', 'message', 'data'],
+  ...['overview', 'evictions', 'evictions/shop/batch', 'message', 'data'],
 ])('keeps the chosen cluster in every link of %s', async (path) => {
   await service.statusWhen(({ data }) => data?.windowCoverageRatio === 1);
   const { page } = await openPage(browser, `${service.url}/#/${path}?cluster=south`);

@@ -26,7 +26,7 @@ beforeAll(async () => {
 afterAll(() => demo?.stop());
 
 it('lists the node with the headroom and the next pod for disk', async () => {
-  const page = await demo.open('#/nodes', 'reports DiskPressure');
+  const page = await demo.open('#/nodes', diskNode);
   expect(await page.locator('tbody tr', { hasText: diskNode }).textContent()).toMatch(
     /Disk.5\d\d\sMiB.*batch\/report-scratch/,
   );
@@ -121,7 +121,7 @@ it.each([
 });
 
 it('labels the memory values in the row of a node that is short of disk', async () => {
-  const page = await demo.open('#/nodes', 'reports DiskPressure');
+  const page = await demo.open('#/nodes', diskNode);
   for (const label of ['Lowest', 'At threshold', 'Outside pods', 'Over request']) {
     const cells = await page.locator(`td[data-label="${label}"]`).allTextContents();
     expect(
@@ -185,7 +185,7 @@ describe('the nearest danger', () => {
     const list = await demo.open('#/pods', 'report-scratch');
     await list.setViewportSize({ width: 1366, height: 6000 });
     await expect.poll(async () => podsThatDiffer(await dangersOnPage(list, 'Nearest danger'))).toEqual([]);
-    const page = await demo.open('#/nodes', 'reports DiskPressure');
+    const page = await demo.open('#/nodes', diskNode);
     expect(nodesThatDiffer(await dangersOnPage(page, 'Headroom'))).toEqual([]);
   });
 

@@ -42,6 +42,34 @@ describe('names with markup', () => {
   );
 });
 
+describe('the overview', () => {
+  // The week needs a Prometheus, which this service doesn't have.
+  async function overviewOf(snapshot: Snapshot) {
+    const server = await servePage(() => snapshot);
+    onTestFinished(() => server.close());
+    return (await openPage(browser, server.url, { mayComplain: true })).page;
+  }
+
+  it('shows names with markup as text', async () => {
+    const [ranked] = hostileSnapshot().nodes;
+    const pods = ranked?.pods.map(({ pod }) => pod) ?? [];
+    const full = nodeOf({ name: markup, pods, capacityBytes: 2 ** 33, workingSetBytes: 2 ** 33 });
+    const page = await overviewOf(snapshotOf([full]));
+    await page.getByRole('link', { name: markup }).waitFor();
+    await page.getByRole('button', { name: /Fix|Why/ }).click();
+    expect(await page.locator('img').count()).toBe(0);
+  });
+
+  it('says that nothing is in danger, but does not call an unknown week empty', async () => {
+    const page = await overviewOf(snapshotOf([nodeOf({ name: 'calm', pods: [podOf({ name: 'a' })] })]));
+    await page.getByText('Nothing is in danger.').waitFor();
+    await expect
+      .poll(() => page.locator('.figure strong').allTextContents())
+      .toEqual(['0', '0', '–unknown', '–unknown']);
+    expect(await page.locator('main').textContent()).not.toContain('None found');
+  });
+});
+
 describe('the page', () => {
   it('allows only its own files and the API', async () => {
     const server = await servePage(hostileSnapshot);
@@ -80,7 +108,7 @@ describe('the page', () => {
       caching.set(pathname, response.headers()['cache-control']);
       sizes.set(pathname, (await response.request().sizes()).responseBodySize);
     });
-    await page.goto(server.url, { waitUntil: 'networkidle' });
+    await page.goto(`${server.url}/#/nodes`, { waitUntil: 'networkidle' });
     const total = [...sizes.values()].reduce((sum, size) => sum + size, 0);
     expect(total).toBeGreaterThan(10_000);
     expect(total).toBeLessThan(100_000);

@@ -73,10 +73,19 @@ describe('with 5,000 nodes and 150,000 pods', () => {
     expect(await rows.count()).toBeGreaterThan(10);
   });
 
+  it('the overview draws all nodes with a few elements, the fullest first', async () => {
+    // The week needs a Prometheus, which this service doesn't have.
+    const { page } = await openPage(browser, server.url, { mayComplain: true });
+    const grid = page.getByRole('img', { name: 'All nodes' });
+    expect((await grid.locator('.node-cell--fine').getAttribute('d'))?.match(/M/g)).toHaveLength(nodeCount);
+    expect(await page.locator('main *').count()).toBeLessThan(mostRows);
+    await grid.click({ position: { x: 1, y: 2 } });
+    await page.getByRole('heading', { level: 1, name: lastNode }).waitFor();
+  });
+
   it('a pod is found by part of its name', async () => {
     const { page } = await openPage(browser, `${server.url}/#/pods?search=pod-4321-7`);
     await page.getByText('1 pod', { exact: true }).waitFor();
-    // Also linked above the list, among the important pods.
     const list = page.getByRole('table', { name: 'Pods', exact: true });
     await list.getByRole('link', { name: /pod-4321-7$/ }).click();
     await page.getByRole('heading', { name: 'pod-4321-7' }).waitFor();

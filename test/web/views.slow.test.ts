@@ -5,11 +5,12 @@ import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vites
 import { caseNodes } from '../../demo/cluster/demo-nodes.ts';
 import { writeRuleFiles } from '../../demo/rule-files.ts';
 import type { DangerList } from '../../src/answers/dangers.ts';
+import type { KillList } from '../../src/answers/kills.ts';
 import type { NodeDetail, NodeList } from '../../src/answers/nodes.ts';
+import type { EvictionList } from '../../src/answers/past.ts';
 import type { PodList } from '../../src/answers/pods.ts';
 import type { Protection } from '../../src/answers/protection.ts';
 import type { Simulation } from '../../src/answers/simulation.ts';
-import { readableBytes } from '../../src/foundation/byte-text.ts';
 import { tabTo } from './browser.ts';
 import { startDemoPage } from './demo-page.ts';
 
@@ -27,6 +28,7 @@ const seedNode = `#/nodes/${caseNodes.seed}`;
 
 /** Every view, with a text that it shows once it is rendered. */
 const views = {
+  'the overview': ['#/', '7 days ago'],
   'the nodes': ['#/nodes', 'Next eviction'],
   'a node': [seedNode, 'Evicted after'],
   'a node in danger': [`#/nodes/${caseNodes.underPressure}`, 'evictions begin at'],
@@ -35,7 +37,7 @@ const views = {
     'evicts 3 pods',
   ],
   'a node without data': [`#/nodes/${caseNodes.scrapeHole}`, 'data is missing'],
-  'the pods': ['#/pods', 'closest to eviction'],
+  'the pods': ['#/pods', 'QoS class'],
   'a pod': ['#/pods/ingress/ingress-nginx', 'What would change it'],
   'the workloads': ['#/workloads', 'Recommended'],
   'the changes that protect a namespace': ['#/protect?namespace=ingress&loss=2Gi', 'Smallest changes'],
@@ -101,10 +103,60 @@ describe('an address of an earlier release', () => {
 
   it.each([
     ['#/nodes?sort=-headroom', 'Headroom'],
+    ['#/?sort=-headroom', 'Headroom'],
     ['#/workloads?sort=-effect', 'Total change'],
   ])('keeps its order: %s', async (hash, heading) => {
     const page = await open(hash, heading);
     expect(await page.locator('[aria-sort=descending]').textContent()).toBe(heading);
+  });
+});
+
+describe('the overview', () => {
+  async function openOverview(): Promise<Page> {
+    const page = await open(...views['the overview']);
+    await expect.poll(() => page.getByText(/^Loading /).count()).toBe(0);
+    await page.locator('.danger [data-pod]').first().waitFor({ state: 'attached' });
+    return page;
+  }
+
+  it('has the figures of the API, in at most 100 words', async () => {
+    const { dangerCounts } = await service.json<DangerList>('/api/v1/dangers');
+    const { evictions, unattributed } = await service.json<EvictionList>('/api/v1/evictions');
+    const { kills } = await service.json<KillList>('/api/v1/kills');
+    const evicted = unattributed.reduce((sum, { count }) => sum + count, evictions.length);
+    const page = await openOverview();
+    expect(await page.locator('.figure').allTextContents()).toEqual([
+      `${dangerCounts.now} critical now`,
+      `${dangerCounts.soon + dangerCounts.any_time} at risk`,
+      `${evicted} evictions this week`,
+      `${kills.length} OOM kills this week`,
+    ]);
+    const lanes = await page
+      .locator('.timeline__lane')
+      .evaluateAll((all) => all.map((lane) => lane.ariaLabel));
+    const sum = (i: number) => lanes.reduce((total, text) => total + Number(text?.match(/\d+/g)?.[i]), 0);
+    expect([sum(0), sum(1)]).toEqual([evicted, kills.length]);
+    // biome-ignore lint/performance/useDomNodeTextContent: only visible words count
+    const words = (await page.locator('main').innerText()).split(/\s+/).filter((word) => /\w/.test(word));
+    expect(words.length).toBeLessThanOrEqual(100);
+  });
+
+  it('shows the step of a danger with the keyboard only', async () => {
+    const [first] = (await service.json<DangerList>('/api/v1/dangers')).dangers;
+    const page = await openOverview();
+    await tabTo(page, 'Fix');
+    await page.keyboard.press('Enter');
+    expect((await page.locator('.step code').textContent())?.trim()).toBe(first?.step?.command);
+  });
+
+  it('names the node of a cell, and opens it', async () => {
+    const page = await openOverview();
+    const grid = page.getByRole('region', { name: 'Nodes' });
+    expect(await grid.textContent()).toContain('1 unknown');
+    await grid.getByText('?', { exact: true }).hover();
+    await grid.getByRole('link', { name: caseNodes.scrapeHole }).waitFor();
+    await grid.getByText('?', { exact: true }).click();
+    await page.getByRole('heading', { level: 1, name: caseNodes.scrapeHole }).waitFor();
   });
 });
 
@@ -114,9 +166,7 @@ describe('the nodes', () => {
     const evicting = nodes.filter(({ state }) => state === 'evicting');
     expect(evicting.length).toBeGreaterThan(0);
     const page = await open('#/nodes', 'Next eviction', { viewport: { width: 1280, height: 1600 } });
-    const attention = await page.getByRole('region', { name: 'Needs attention' }).textContent();
-    for (const { node, sentence } of evicting)
-      expect(attention).toContain(`${node} evicting now ${sentence}`);
+    expect((await names(page)).slice(0, evicting.length)).toEqual(evicting.map(({ node }) => node));
     expect(await names(page)).toEqual(nodes.map(({ node }) => node));
     await page.getByRole('button', { name: 'Node' }).click();
     await expect.poll(() => names(page)).toEqual(nodes.map(({ node }) => node).sort());
@@ -181,7 +231,7 @@ describe('the links of alerts', () => {
     [`#/nodes/${caseNodes.underPressure}`]: 'Out of memory',
     '#/evictions': 'thumbnailer',
     '#/workloads?search=search/indexer': 'indexer',
-    '#/nodes': 'Needs attention',
+    '#/nodes': 'Next eviction',
     '#/data': 'History read',
   };
 
@@ -311,14 +361,8 @@ describe('the pods', () => {
     expect(new URL(page.url()).hash).toBe('#/pods?group=exceeds_request&search=ingress');
   });
 
-  it('show the important pod closest to eviction, and sort by every heading', async () => {
-    const [closest] = (await service.json<PodList>('/api/v1/pods?sort=danger&min_priority=1000')).pods;
-    const page = await open('#/nodes', 'closest to eviction');
-    const sentence = `${closest?.namespace}/${closest?.pod} is ${readableBytes(closest?.danger?.distance ?? 0)} below its memory limit.`;
-    const answer = page.getByRole('region', { name: 'Important pod closest to eviction' });
-    expect(await answer.textContent()).toContain(sentence);
-    await page.getByRole('link', { name: 'Pods', exact: true }).click();
-    await expect.poll(() => answer.textContent()).toContain(sentence);
+  it('can be filtered by priority, and sorted by a heading', async () => {
+    const page = await open('#/pods', 'QoS class');
     const { pods } = await service.json<PodList>('/api/v1/pods?sort=-usage&min_priority=100&limit=5');
     await page.getByRole('combobox', { name: 'Priority' }).selectOption('100');
     await page.getByRole('button', { name: 'Used' }).click();

@@ -1,4 +1,3 @@
-import { causeName } from '../../advice/danger-names.ts';
 import { describeDays } from '../../advice/node-outlook.ts';
 import { resourceTitles } from '../../advice/signal-wording.ts';
 import { count } from '../../advice/wording.ts';
@@ -8,16 +7,14 @@ import { exceptionNames } from '../../ranking/memory-eviction.ts';
 import { type Address, apiPath, replaceParameters } from '../address.ts';
 import { Bytes, signalAmountText, Unknown, wholeText } from '../parts/amount.tsx';
 import { MemoryBar, MemoryLegend, memoryParts } from '../parts/bars.tsx';
-import { ClosestPod } from '../parts/closest-pod.tsx';
 import { ClusterField, useCluster } from '../parts/cluster-choice.tsx';
-import { isLimit } from '../parts/danger.tsx';
 import { SearchField } from '../parts/fields.tsx';
-import { Answer, Card, PageHead } from '../parts/layout.tsx';
+import { Answer, PageHead } from '../parts/layout.tsx';
 import { SortedTable } from '../parts/long-table.tsx';
 import { NodeLink, PodLink, StateChip } from '../parts/names.tsx';
 import { bytesColumn, type Column } from '../parts/table.tsx';
 
-/** Nodes that need attention, then all nodes, least headroom first. */
+/** All nodes: those in danger, then the least headroom first. */
 export function NodesPage({ address }: { readonly address: Address }) {
   const cluster = useCluster(address);
   const search = address.parameters.get('search') ?? '';
@@ -31,8 +28,6 @@ export function NodesPage({ address }: { readonly address: Address }) {
           const rows = nodes.filter((row) => matches(row, search));
           return (
             <>
-              {nodes.length > 0 && <Attention nodes={nodes} />}
-              <ClosestPod cluster={cluster} />
               <div class="toolbar">
                 <SearchField
                   label="Search nodes and next pods"
@@ -57,37 +52,6 @@ export function NodesPage({ address }: { readonly address: Address }) {
 function matches({ node, cluster = '', nextPod }: NodeRow, search: string): boolean {
   const next = nextPod === null ? '' : `${nextPod.namespace}/${nextPod.pod}`;
   return `${cluster} ${node} ${next}`.toLowerCase().includes(search.trim().toLowerCase());
-}
-
-const mostShown = 5;
-const mostLimits = 3;
-
-function Attention({ nodes }: { readonly nodes: readonly NodeRow[] }) {
-  const shown = nodes.filter(({ state }) => state !== 'fine');
-  const limited = nodes.filter(({ danger }) => isLimit(danger));
-  return (
-    <Card title="Needs attention">
-      <ul class="rows">
-        {shown.length === 0 && <li>No node is close to evicting pods.</li>}
-        {shown.slice(0, mostShown).map((node) => (
-          <li key={`${node.cluster} ${node.node}`}>
-            <strong>
-              <NodeLink {...node} />
-            </strong>{' '}
-            <StateChip state={node.state} /> {node.sentence} {node.outsideUse}
-          </li>
-        ))}
-        {shown.length > mostShown && <li>{count(shown.length - mostShown, 'more node')}: see the table.</li>}
-        {limited.slice(0, mostLimits).map(({ cluster, node, danger: { pod, cause, distance } }) => (
-          <li key={`${cluster} ${node}`}>
-            {pod && <PodLink {...pod} cluster={cluster} />} is <Bytes value={distance} /> below its{' '}
-            {causeName(cause)}.
-          </li>
-        ))}
-        {limited.length > mostLimits && <li>More pods are near a limit: see Pods.</li>}
-      </ul>
-    </Card>
-  );
 }
 
 /** Mostly used by the system, the kubelet and the container runtime. */

@@ -3,7 +3,6 @@ import { groupNames } from '../../advice/wording.ts';
 import type { PodList, PodListParameters } from '../../answers/pods.ts';
 import { type Address, apiPath, replaceParameters } from '../address.ts';
 import { priorityText, wholeText } from '../parts/amount.tsx';
-import { ClosestPod } from '../parts/closest-pod.tsx';
 import { ClusterField, useCluster } from '../parts/cluster-choice.tsx';
 import { EvictedMatches } from '../parts/evicted-pods.tsx';
 import { SearchField, SelectField } from '../parts/fields.tsx';
@@ -43,10 +42,6 @@ export function PodsPage({ address }: { readonly address: Address }) {
       <PageHead title="Pods">
         <ClusterField address={address} />
       </PageHead>
-      <ClosestPod
-        cluster={cluster}
-        {...(given('min_priority') && { minPriority: Number(given('min_priority')) })}
-      />
       <div class="toolbar">
         <SearchField
           label="Search name or deploy/name"

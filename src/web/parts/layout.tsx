@@ -10,12 +10,15 @@ export function PageHead({
   title,
   subject,
   trail = [],
+  isHidden,
   children,
 }: {
   readonly title: string;
   /** Follows the title. A filter may change it without losing the focus. */
   readonly subject?: string | undefined;
   readonly trail?: readonly (readonly [text: string, address: string])[];
+  /** Only screen readers get the heading. */
+  readonly isHidden?: true;
   readonly children?: ComponentChildren;
 }) {
   const heading = useRef<HTMLHeadingElement>(null);
@@ -33,7 +36,7 @@ export function PageHead({
     hasMoved = true;
   }, [title]);
   return (
-    <div class="page-head">
+    <div class={`page-head${isHidden ? ' page-head--hidden' : ''}`}>
       <div>
         {trail.length > 0 && (
           <nav aria-label="Path" class="minor">
@@ -45,7 +48,7 @@ export function PageHead({
             ))}
           </nav>
         )}
-        <h1 ref={heading} tabIndex={-1}>
+        <h1 ref={heading} tabIndex={-1} class={isHidden && 'only-read'}>
           {fullTitle}
         </h1>
       </div>

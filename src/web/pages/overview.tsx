@@ -1,0 +1,63 @@
+import type { DangerList } from '../../answers/dangers.ts';
+import type { NodeList } from '../../answers/nodes.ts';
+import { type Address, apiPath, viewAddress } from '../address.ts';
+import { wholeText } from '../parts/amount.tsx';
+import { ClusterField, useCluster } from '../parts/cluster-choice.tsx';
+import { DangerRows } from '../parts/danger-rows.tsx';
+import { Figure } from '../parts/figure.tsx';
+import { Absent, Answer, PageHead } from '../parts/layout.tsx';
+import { NodeGrid } from '../parts/node-grid.tsx';
+import { DayBars, Timeline } from '../parts/timeline.tsx';
+import { useWeek, type WeekOfEnds } from '../parts/week.ts';
+import { useResource } from '../service.tsx';
+
+/** A few figures, the dangers, all nodes, and the evictions and kills of the week. */
+export function OverviewPage({ address }: { readonly address: Address }) {
+  const cluster = useCluster(address);
+  return (
+    <>
+      <PageHead title="Overview" isHidden>
+        <ClusterField address={address} />
+      </PageHead>
+      <Answer to={apiPath(['dangers'], { cluster })} what="dangers">
+        {(list: DangerList) => <Overview list={list} cluster={cluster} />}
+      </Answer>
+    </>
+  );
+}
+
+function Overview({ list, cluster }: { readonly list: DangerList; readonly cluster: string | null }) {
+  const nodes = useResource<NodeList>(apiPath(['nodes'], { cluster }));
+  const week = useWeek(list, cluster);
+  const { now, soon, any_time: anyTime } = list.dangerCounts;
+  const atRisk = soon + anyTime;
+  const history = viewAddress('evictions', { cluster });
+  const ended = (label: string, { ends, error }: WeekOfEnds, tone: string) => (
+    <Figure
+      value={ends ? wholeText(ends.reduce((sum, { count }) => sum + count, 0)) : error ? null : '…'}
+      label={`${label} this week`}
+      href={history}
+    >
+      {ends && <DayBars ends={ends} nowMs={week.nowMs} tone={tone} />}
+    </Figure>
+  );
+  return (
+    <>
+      <div class="figures">
+        <Figure value={wholeText(now)} label="critical now" tone={now > 0 ? 'evicting' : undefined} />
+        <Figure value={wholeText(atRisk)} label="at risk" tone={atRisk > 0 ? 'tight' : undefined} />
+        {ended('evictions', week.evictions, 'evicting')}
+        {ended('OOM kills', week.kills, 'exceeds_request')}
+      </div>
+      <DangerRows list={list} hasNodes={nodes.data?.nodes.length !== 0} />
+      <div class="columns">
+        {nodes.data === undefined ? (
+          <Absent error={nodes.error} what="nodes" />
+        ) : (
+          <NodeGrid nodes={nodes.data.nodes} unknownNodes={list.unknownNodes} cluster={cluster} />
+        )}
+        <Timeline week={week} cluster={cluster} />
+      </div>
+    </>
+  );
+}

@@ -1,0 +1,135 @@
+/** The list of dangers, each with its picture. */
+import { useState } from 'preact/hooks';
+import { count } from '../../advice/wording.ts';
+import type { DangerList, DangerRow } from '../../answers/dangers.ts';
+import type { NodeDetail } from '../../answers/nodes.ts';
+import { apiPath, formatAddress } from '../address.ts';
+import { useResource } from '../service.tsx';
+import { bytesText, wholeText } from './amount.tsx';
+import { Step, WhenChip } from './danger-lead.tsx';
+import { capitalized } from './layout.tsx';
+import { SmallQueue } from './queue.tsx';
+import { dangerQueue } from './queue-layout.ts';
+
+/** They fit on the first screen. */
+const firstRows = 4;
+/** Each row of a node makes a request. */
+const moreRows = 20;
+
+export function DangerRows({ list, hasNodes }: { readonly list: DangerList; readonly hasNodes: boolean }) {
+  const [most, setMost] = useState(firstRows);
+  const { dangers, dangerCounts, unknownNodes, areEndsKnown } = list;
+  const hidden =
+    Object.values(dangerCounts).reduce((sum, one) => sum + one, 0) - Math.min(most, dangers.length);
+  return (
+    <section class="card dangers" aria-label="Dangers">
+      {dangers.length === 0 ? (
+        <p class="headline">{hasNodes ? calmText(unknownNodes.length) : 'No nodes found.'}</p>
+      ) : (
+        <ol>
+          {dangers.slice(0, most).map((danger) => (
+            <Row key={`${danger.kind} ${danger.subject} ${danger.workload?.kind}`} danger={danger} />
+          ))}
+        </ol>
+      )}
+      {most < dangers.length ? (
+        <button type="button" class="dangers__more" onClick={() => setMost(most + moreRows)}>
+          {wholeText(hidden)} more
+        </button>
+      ) : (
+        hidden > 0 && <p class="minor">{wholeText(hidden)} more are not listed.</p>
+      )}
+      {!areEndsKnown && <p class="minor">Recent evictions and kills are unknown.</p>}
+    </section>
+  );
+}
+
+function calmText(unknownNodes: number): string {
+  return unknownNodes === 0
+    ? 'Nothing is in danger.'
+    : `No known danger, but data is missing for ${count(unknownNodes, 'node')}.`;
+}
+
+function Row({ danger }: { readonly danger: DangerRow }) {
+  const [isOpen, setOpen] = useState(false);
+  const { problem, subject, cause, step } = danger;
+  return (
+    <li class="danger">
+      <WhenChip danger={danger} />
+      <p class="danger__name">
+        <strong>{capitalized(problem)}</strong> <a href={addressOf(danger)}>{subject}</a>
+      </p>
+      <div class="danger__picture">
+        <Picture danger={danger} />
+      </div>
+      <button type="button" class="button" aria-expanded={isOpen} onClick={() => setOpen(!isOpen)}>
+        {step === null ? 'Why' : 'Fix'}
+      </button>
+      {isOpen && (
+        <div class="danger__step">
+          <p>{cause.sentence}</p>
+          <Step danger={danger} />
+        </div>
+      )}
+    </li>
+  );
+}
+
+/** A pod that has ended may have no page, so its workload or node stands for it. */
+function addressOf({ cluster, node, namespace, workload, when, hit: [first] }: DangerRow): string {
+  if (workload === null) return formatAddress(node === null ? ['evictions'] : ['nodes', node], { cluster });
+  return when === 'past' || first === undefined
+    ? formatAddress(['workloads'], { cluster, namespace, kind: workload.kind, search: workload.name })
+    : formatAddress(['pods', first.namespace, first.pod], { cluster });
+}
+
+function Picture({ danger }: { readonly danger: DangerRow }) {
+  const { kind, cluster, node, workload, when, cause, left } = danger;
+  const hasQueue = workload === null && when !== 'past' && node !== null;
+  const { data } = useResource<NodeDetail>(hasQueue ? apiPath(['nodes', node], { cluster }) : undefined);
+  const queue = data && dangerQueue(data, kind);
+  const caption = <Caption danger={danger} />;
+  if (queue !== undefined)
+    return (
+      <SmallQueue queue={queue} scope={{ cluster }}>
+        {caption}
+      </SmallQueue>
+    );
+  return (
+    <figure class="queue">
+      <figcaption>{caption}</figcaption>
+      {cause.type === 'limit' && cause.amount !== null && left !== null && (
+        <LimitBar usedBytes={cause.amount} limitBytes={cause.amount + left} />
+      )}
+    </figure>
+  );
+}
+
+function Caption({ danger: { cause, unit, when, workload, hitText } }: { readonly danger: DangerRow }) {
+  const isPast = when === 'past';
+  return (
+    <>
+      <span>
+        {(isPast || cause.amount === null) && 'Cause: '}
+        <strong>{cause.name}</strong>
+        {!isPast && cause.amount !== null && ` ${(unit === 'bytes' ? bytesText : wholeText)(cause.amount)}`}
+      </span>{' '}
+      {workload === null && hitText !== null && (
+        <span>
+          {isPast ? 'evicted' : 'next'}: <strong>{hitText}</strong>
+        </span>
+      )}
+    </>
+  );
+}
+
+function LimitBar({ usedBytes, limitBytes }: Readonly<Record<'usedBytes' | 'limitBytes', number>>) {
+  const percent = (bytes: number): string => `${(100 * bytes) / Math.max(1, usedBytes, limitBytes)}%`;
+  const words = `${bytesText(usedBytes)} of a limit of ${bytesText(limitBytes)}`;
+  return (
+    <div class="queue__bar" role="img" aria-label={words} title={words}>
+      <span class="fill-within" style={{ width: percent(usedBytes) }} />
+      <span class="queue__line" style={{ left: percent(limitBytes) }} />
+    </div>
+  );
+}

@@ -92,12 +92,12 @@ describe('the queue', () => {
   });
 });
 
-it('offers a restart on the page of a pod that grows into its limit', async () => {
+it('leads the page of a pod that grows into its limit with its curve and a restart', async () => {
   const { pods } = await demo.service.json<PodList>('/api/v1/pods?workload=indexer&node=ip-10-0-3-52');
-  const page = await demo.open(`#/pods/search/${pods[0]?.pod}`, 'What to do about its memory limit');
-  expect(await page.getByRole('table', { name: 'Commands for the limit' }).textContent()).toContain(
-    'kubectl rollout restart -n search deployment/indexer',
-  );
+  const page = await demo.open(`#/pods/search/${pods[0]?.pod}`, 'hours have data');
+  const lead = await page.locator('main section').first().textContent();
+  expect(lead).toMatch(/^in ~\d+ min It has .* left until an OOM kill.*request 2 GiB.*limit 4.5 GiB/);
+  expect(lead).toContain('kubectl rollout restart -n search deployment/indexer');
 });
 
 it('explains the past eviction by disk', async () => {
@@ -204,7 +204,8 @@ describe('the nearest danger', () => {
 
   it('leads the page of a pod, which folds memory', async () => {
     const page = await demo.open('#/pods/batch/report-scratch', 'low on imagefs.available');
-    expect(await page.locator('main section').first().textContent()).toMatch(/^disk #1 .* 1st to be evicted/);
+    expect(await page.locator('main section').first().textContent()).toMatch(/^now Its node has a full disk.* 1st to be evicted/);
+    expect(await page.locator('.queue__pod').textContent()).toContain('#1 batch/report-scratch');
     expect(await page.getByRole('region', { name: 'Summary' }).isVisible()).toBe(false);
   });
 

@@ -1,6 +1,6 @@
 import type { ComponentChildren } from 'preact';
 import { isHelpful } from '../../advice/helpful-change.ts';
-import { preemptionEffect, throttlingEffect } from '../../advice/side-effects.ts';
+import { preemptionEffect } from '../../advice/side-effects.ts';
 import { requestText, windowName } from '../../advice/wording.ts';
 import type { NodeDetail } from '../../answers/nodes.ts';
 import type { PodExplanation } from '../../answers/pod-explanation.ts';
@@ -13,9 +13,13 @@ import { UsageBar } from '../parts/bars.tsx';
 import { ContainerUses } from '../parts/container-use.tsx';
 import { CauseChip, isLimit, otherDanger } from '../parts/danger.tsx';
 import { EvictedPod } from '../parts/evicted-pods.tsx';
+import type { DangerRow } from '../../answers/dangers.ts';
+import { DangerLead, useDangers } from '../parts/danger-lead.tsx';
+import { Queue } from '../parts/queue.tsx';
+import { dangerQueue } from '../parts/queue-layout.ts';
 import { Kills } from '../parts/kills.tsx';
 import { Answer, Card, Facts, Fold, Notice, PageHead, Sentences } from '../parts/layout.tsx';
-import { GroupChip, NodeLink, StateChip } from '../parts/names.tsx';
+import { GroupChip, NodeLink } from '../parts/names.tsx';
 import { PastNotice } from '../parts/past-notice.tsx';
 import { PeakChart } from '../parts/peak-chart.tsx';
 import { type Column, Table } from '../parts/table.tsx';
@@ -25,12 +29,11 @@ import { podParameter } from './simulate.tsx';
 
 type Counterfactual = PodExplanation['explanation']['counterfactuals'][number];
 
-/** Why a pod has its rank, how close its eviction is, and what would change that. */
+/** The danger of a pod and one step, then why it has its rank and what would change that. */
 export function PodPage({ address }: { readonly address: Address }) {
   const { path, scope } = address;
   const [, namespace = '', pod = ''] = path;
-  const isHistoryKnown = useHistoryKnown();
-  const windowSeconds = useService().status?.data?.windowSeconds ?? 0;
+  const dangers = useDangers(address);
   return (
     <>
       <PageHead
@@ -48,72 +51,9 @@ export function PodPage({ address }: { readonly address: Address }) {
         what="pod"
         ifMissing={<EvictedPod namespace={namespace} pod={pod} cluster={scope.cluster} />}
       >
-        {({ explanation, ...data }: PodExplanation) => (
-          <>
-            <NearestDanger pod={{ explanation, ...data }} scope={scope} />
-            {data.danger?.cause === 'memory_limit' && <Peaks address={address} />}
-            <MemoryFold pod={{ explanation, ...data }} scope={scope}>
-              <Summary pod={{ explanation, ...data }} scope={scope} />
-              {otherDanger(data) === undefined && <LimitActions actions={data.limitActions} />}
-              {scope.at === null && (
-                <Actions actions={explanation.actions} note="Each of these helps on its own." />
-              )}
-              {explanation.whyNoRequest !== null && <Notice>{explanation.whyNoRequest}</Notice>}
-              <div class="columns">
-                <Place
-                  title={scope.at === null ? 'Now' : 'At that time'}
-                  isPast={scope.at !== null}
-                  place={data.now}
-                  explanation={explanation.now}
-                />
-                {isHistoryKnown && (
-                  <Place
-                    title={`With all pods at their ${windowName(windowSeconds)} peaks`}
-                    isPast={scope.at !== null}
-                    place={data.peak}
-                    explanation={explanation.peak}
-                  >
-                    <OverRequest ratio={data.timeOverRequestRatio} />
-                  </Place>
-                )}
-              </div>
-              {data.danger?.cause !== 'memory_limit' && <Peaks address={address} />}
-              {changes(explanation).length > 0 && (
-                <Card title="What would change it">
-                  <Table
-                    label="Changes"
-                    columns={changeColumns(['nodes', data.node, 'simulate'], `${namespace}/${pod}`, scope)}
-                    rows={changes(explanation)}
-                  />
-                  {explanation.counterfactuals.some(
-                    ({ change }) =>
-                      (change.priority ?? -Infinity) > (explanation.now.values?.priority ?? Infinity),
-                  ) && <p class="minor">{preemptionEffect}</p>}
-                </Card>
-              )}
-            </MemoryFold>
-            {data.danger?.cause !== 'memory_limit' && <ContainerUses containers={data.containers} />}
-            {scope.at === null &&
-              explanation.resources?.containers.some(
-                (one) => one.lastTerminatedReason === oomKilledReason,
-              ) && <Kills cluster={scope.cluster} namespace={namespace} name={pod} isOfPod />}
-            {explanation.resources !== null && <Resources resources={explanation.resources} />}
-          </>
-        )}
+        {(data: PodExplanation) => dangers && <Explained pod={data} entry={entryOf(data, dangers)} scope={scope} />}
       </Answer>
     </>
-  );
-}
-
-/** Nothing for a past time, because only the current window is kept. */
-function Peaks({ address: { path, scope } }: { readonly address: Address }) {
-  if (!useHistoryKnown() || scope.at !== null) return null;
-  return (
-    <Card title="Highest use in each hour">
-      <Answer to={apiPath([...path, 'peaks'], scope)} what="hours">
-        {(peaks: PodPeaks) => <PeakChart {...peaks} />}
-      </Answer>
-    </Card>
   );
 }
 
@@ -122,13 +62,131 @@ interface PodProps {
   readonly scope: Scope;
 }
 
-/** Nothing if it is the eviction for memory, which the summary explains. */
+/** The first entry that is about this pod, its node, or the kills of its workload. */
+function entryOf(own: PodExplanation, dangers: readonly DangerRow[]): DangerRow | undefined {
+  return dangers.find(({ kind, cluster, node, namespace, workload, when, hit: [first] }) => {
+    if (cluster !== own.cluster) return false;
+    if (workload === null) return node === own.node && when !== 'past' && own.now.group !== 'protected';
+    if (namespace !== own.namespace) return false;
+    // The amounts of a limit are those of the first pod only.
+    return kind === 'oom_killed'
+      ? workload.kind === own.workload.kind && workload.name === own.workload.name
+      : first?.pod === own.pod;
+  });
+}
+
+function Explained({ pod, entry, scope }: PodProps & { readonly entry: DangerRow | undefined }) {
+  const { explanation, namespace } = pod;
+  const isAboutLimit = entry?.kind === 'memory_limit' || entry?.kind === 'oom_killed';
+  const peaks = <Peaks pod={pod} scope={scope} />;
+  const wasKilled = explanation.resources?.containers.some((one) => one.lastTerminatedReason === oomKilledReason);
+  const limitActions = pod.limitActions.filter(({ command }) => command !== entry?.step?.command);
+  return (
+    <>
+      {entry === undefined ? (
+        <NearestDanger pod={pod} scope={scope} />
+      ) : (
+        <DangerLead danger={entry} title={titleOf(entry)}>
+          {isAboutLimit ? peaks : <OwnQueue pod={pod} scope={scope} kind={entry.kind} />}
+          {pod.warnings
+            .filter(({ cause }) => cause !== entry.kind)
+            .map(({ cause, sentence }) => (
+              <p key={cause}>{sentence}</p>
+            ))}
+        </DangerLead>
+      )}
+      {entry !== undefined && <Whereabouts pod={pod} scope={scope} />}
+      {limitActions.length > 0 && (
+        <Fold title="If that is not enough" isFolded={entry?.step != null && isAboutLimit}>
+          <LimitActions actions={limitActions} />
+        </Fold>
+      )}
+      <Fold
+        title={`Eviction for memory: its node ${scope.at === null ? 'has' : 'had'} enough`}
+        isFolded={(entry ?? otherDanger(pod)) !== undefined && pod.isMemoryFine}
+      >
+        <Summary pod={pod} scope={scope} isLead={entry === undefined} />
+        <MemoryOrder pod={pod} scope={scope} />
+      </Fold>
+      {!isAboutLimit && <Card title="Highest use in each hour">{peaks}</Card>}
+      <ContainerUses containers={pod.containers} />
+      {scope.at === null && wasKilled && (
+        <Kills cluster={scope.cluster} namespace={namespace} name={pod.pod} isOfPod />
+      )}
+      {explanation.resources !== null && <Resources resources={explanation.resources} />}
+    </>
+  );
+}
+
+function titleOf({ kind, workload, predicate }: DangerRow): string {
+  const subject = workload === null ? 'Its node' : kind === 'oom_killed' ? 'Its workload' : 'It';
+  return `${subject} ${predicate}`;
+}
+
+/** The queue of its node, with this pod marked. */
+function OwnQueue({ pod, scope, kind }: PodProps & { readonly kind: DangerRow['kind'] }) {
+  const { data } = useResource<NodeDetail>(apiPath(['nodes', pod.node], scope));
+  const queue = data && dangerQueue(data, kind);
+  return queue ? <Queue queue={queue} scope={scope} subject={`${pod.namespace}/${pod.pod}`} /> : null;
+}
+
+/** Only the current window is kept, so a past time has none. */
+function Peaks({ pod: { namespace, pod, containers }, scope }: PodProps) {
+  if (!useHistoryKnown() || scope.at !== null) return <p class="minor">Hourly peaks are not available.</p>;
+  const limitBytes = containers?.every((one) => one.limitBytes !== null)
+    ? containers.reduce((sum, one) => sum + (one.limitBytes ?? 0), 0)
+    : 0;
+  return (
+    <Answer to={apiPath(['pods', namespace, pod, 'peaks'], scope)} what="hours">
+      {(peaks: PodPeaks) => <PeakChart {...peaks} limitBytes={limitBytes || undefined} />}
+    </Answer>
+  );
+}
+
+/** What helps, and why the pod has its rank now and at peaks. */
+function MemoryOrder({ pod: { explanation, ...pod }, scope }: PodProps) {
+  const isHistoryKnown = useHistoryKnown();
+  const windowSeconds = useService().status?.data?.windowSeconds ?? 0;
+  const isPast = scope.at !== null;
+  return (
+    <>
+      {!isPast && <Actions actions={explanation.actions} note="Each of these helps on its own." />}
+      {explanation.whyNoRequest !== null && <Notice>{explanation.whyNoRequest}</Notice>}
+      <div class="columns">
+        <Place title={isPast ? 'At that time' : 'Now'} isPast={isPast} place={pod.now} explanation={explanation.now} />
+        {isHistoryKnown && (
+          <Place
+            title={`With all pods at their ${windowName(windowSeconds)} peaks`}
+            isPast={isPast}
+            place={pod.peak}
+            explanation={explanation.peak}
+          >
+            <OverRequest ratio={pod.timeOverRequestRatio} />
+          </Place>
+        )}
+      </div>
+      {changes(explanation).length > 0 && (
+        <Card title="What would change it">
+          <Table
+            label="Changes"
+            columns={changeColumns(['nodes', pod.node, 'simulate'], `${pod.namespace}/${pod.pod}`, scope)}
+            rows={changes(explanation)}
+          />
+          {explanation.counterfactuals.some(
+            ({ change }) => (change.priority ?? -Infinity) > (explanation.now.values?.priority ?? Infinity),
+          ) && <p class="minor">{preemptionEffect}</p>}
+        </Card>
+      )}
+    </>
+  );
+}
+
+/** For a pod without an entry in the list. Nothing if it is the eviction for memory, which the summary explains. */
 function NearestDanger({ pod, scope }: PodProps) {
   const danger = otherDanger(pod);
   if (danger === undefined) return null;
   const [nearest, ...others] = pod.warnings;
   return (
-    <>
       <section class={`card verdict tone-${danger.state}`} aria-label="Nearest danger">
         <p class="lead">
           <CauseChip danger={danger} /> {nearest?.sentence}
@@ -147,73 +205,36 @@ function NearestDanger({ pod, scope }: PodProps) {
           </p>
         )}
       </section>
-      <LimitActions actions={pod.limitActions} />
-      {danger.cause === 'memory_limit' && <ContainerUses containers={pod.containers} />}
+  );
+}
+
+/** @param isLead the list has no entry for the pod, so this comes first. */
+function Summary({ pod, scope, isLead }: PodProps & { readonly isLead: boolean }) {
+  const { summary, distance, cautions } = pod.explanation;
+  const warnings = isLead && otherDanger(pod) === undefined ? pod.warnings.map(({ sentence }) => sentence) : [];
+  return (
+    <>
+      <section class={`card verdict${distance.bytes === 0 ? ' tone-evicting' : ''}`} aria-label="Summary">
+        <p class="lead">
+          {scope.at && 'At that time: '}
+          {summary}
+        </p>
+        {isLead && <OwnQueue pod={pod} scope={scope} kind="memory" />}
+        <p class="minor">{distance.sentence}</p>
+      </section>
+      {[...warnings, ...cautions].map((text) => (
+        <Notice key={text} tone="warning">
+          {text}
+        </Notice>
+      ))}
+      {isLead && <Whereabouts pod={pod} scope={scope} />}
     </>
   );
 }
 
-/** While only something else threatens the pod, the eviction for memory takes one line. */
-function MemoryFold({ pod, scope, children }: PodProps & { readonly children: ComponentChildren }) {
-  const danger = otherDanger(pod);
-  return (
-    <Fold
-      title={`Eviction for memory: its node ${scope.at === null ? 'has' : 'had'} enough`}
-      isFolded={danger !== undefined && pod.isMemoryFine}
-    >
-      {children}
-    </Fold>
-  );
-}
-
-function Summary({
-  pod: { explanation, now, workload, ...pod },
-  scope,
-}: {
-  readonly pod: PodExplanation;
-  readonly scope: Scope;
-}) {
+function Whereabouts({ pod: { now, workload, ...pod }, scope }: PodProps) {
   const { namespace, cluster } = pod;
-  const isNext = now.rank === 1;
-  const { data } = useResource<NodeDetail>(isNext ? apiPath(['nodes', pod.node], scope) : undefined);
-  // The rank is for memory, so the state of another signal says nothing about it.
-  const isShortOfOther = data !== undefined && data.signal !== 'memory.available';
-  const headline = isShortOfOther ? 'Evicted first for memory.' : 'Evicted next.';
-  const node = isShortOfOther ? undefined : data;
   return (
-    <>
-      <section
-        class={`card verdict tone-${explanation.distance.bytes === 0 ? 'evicting' : node?.state}`}
-        aria-label="Summary"
-      >
-        {isNext && (
-          <p>
-            <strong>{scope.at ? 'Ranked first for memory.' : headline}</strong>{' '}
-            {node && (
-              <>
-                Its node {!scope.at && 'is '}
-                <StateChip state={node.state} at={scope.at} />
-              </>
-            )}
-          </p>
-        )}
-        <p class="lead">
-          {scope.at && 'At that time: '}
-          {explanation.summary}
-        </p>
-        <p>{explanation.distance.sentence}</p>
-      </section>
-      {otherDanger(pod) === undefined &&
-        pod.warnings.map(({ cause, sentence }) => (
-          <Notice key={cause} tone="warning">
-            {sentence}
-          </Notice>
-        ))}
-      {explanation.cautions.map((caution) => (
-        <Notice key={caution} tone="warning">
-          {caution}
-        </Notice>
-      ))}
       <Facts
         facts={{
           Node: <NodeLink node={pod.node} {...scope} />,
@@ -237,7 +258,6 @@ function Summary({
           ),
         }}
       />
-    </>
   );
 }
 
@@ -333,21 +353,14 @@ type ResourceExplanation = NonNullable<PodExplanation['explanation']['resources'
 function Resources({ resources }: { readonly resources: ResourceExplanation }) {
   const { containers, qos, oomSentence, cautions } = resources;
   return (
-    <Card title={`Why it is ${qos.qosClass}`}>
+    <Fold title={`Why it is ${qos.qosClass}`} isFolded>
       <p>
         {qos.summary} {qos.difference}
       </p>
       <Table label="Containers" columns={containerColumns} rows={containers} />
-      <Sentences
-        title="What would make it Guaranteed"
-        sentences={[
-          ...qos.findings.map(({ reason, remedy }) => `${reason}. ${remedy}.`),
-          ...(qos.findings.some(({ resource }) => resource !== 'memory') ? [throttlingEffect] : []),
-        ]}
-      />
       <p>{oomSentence}</p>
       <Sentences title="Caveats" sentences={cautions} />
-    </Card>
+    </Fold>
   );
 }
 

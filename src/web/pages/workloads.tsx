@@ -4,19 +4,21 @@ import type { PodList } from '../../answers/pods.ts';
 import type { WorkloadList, WorkloadRow } from '../../answers/workloads.ts';
 import { kindMatcher, searchMatcher } from '../../cluster/workload-name.ts';
 import { formatMebibyteDifference, formatMebibytes } from '../../foundation/byte-text.ts';
-import { groupBy } from '../../foundation/maps.ts';
 import { compareText } from '../../foundation/text.ts';
 import { aboveLimitText, totalsOf } from '../../review/totals.ts';
 import { type Address, apiPath, formatAddress, replaceParameters } from '../address.ts';
 import { LimitActions } from '../parts/actions.tsx';
-import { Bytes, Unknown } from '../parts/amount.tsx';
+import { Bytes, bytesText, Unknown } from '../parts/amount.tsx';
+import { UsageBar } from '../parts/bars.tsx';
+import { Figure } from '../parts/figure.tsx';
+
 import { ClusterField, useCluster } from '../parts/cluster-choice.tsx';
 import { Download } from '../parts/download.tsx';
 import { SearchField, SelectField } from '../parts/fields.tsx';
 import { Kills } from '../parts/kills.tsx';
-import { Answer, Card, Facts, PageHead, sentence } from '../parts/layout.tsx';
+import { Answer, Card, PageHead, capitalized, sentence } from '../parts/layout.tsx';
 import { SortedTable } from '../parts/long-table.tsx';
-import { NodeLink, WorkloadLink } from '../parts/names.tsx';
+import { WorkloadLink } from '../parts/names.tsx';
 import { bytesColumn, type Column } from '../parts/table.tsx';
 import { UnknownNamespace } from '../parts/unknown-namespace.tsx';
 import { useResource } from '../service.tsx';
@@ -58,7 +60,6 @@ function Workloads({ list, address }: { readonly list: WorkloadList; readonly ad
   return (
     <>
       <UnknownNamespace address={address} workloads={list.workloads} />
-      {rows.length === list.workloads.length && <NodeFindings findings={list.nodeFindings} />}
       {only?.oomKills ? <KillActions row={only} /> : null}
       {rows.length > 0 && <Totals rows={rows} />}
       <Exceptions rows={rows} unused={list.unusedExceptions} />
@@ -117,16 +118,14 @@ export function valuesOf(rows: readonly WorkloadRow[], field: 'namespace' | 'wor
 function Totals({ rows }: { readonly rows: readonly WorkloadRow[] }) {
   const { requestedBytes, unknownRequests, freedBytes, addedBytes } = totalsOf(rows);
   const aboveLimit = rows.filter(({ limitToRaiseBytes }) => limitToRaiseBytes !== null).length;
-  const amount = (bytes: number | null) => (bytes === null ? null : <Bytes value={bytes} />);
+  const amount = (bytes: number | null) => (bytes === null ? null : bytesText(bytes));
   return (
     <>
-      <Facts
-        facts={{
-          [unknownRequests > 0 ? 'Requested, at least' : 'Requested']: amount(requestedBytes),
-          'Requested too much': amount(freedBytes),
-          'Requested too little': amount(addedBytes),
-        }}
-      />
+      <div class="figures">
+        <Figure value={amount(requestedBytes)} label={unknownRequests > 0 ? 'requested, at least' : 'requested'} />
+        <Figure value={amount(freedBytes)} label="requested too much" />
+        <Figure value={amount(addedBytes)} label="requested too little" />
+      </div>
       {aboveLimit > 0 && <p class="minor">{aboveLimitText(aboveLimit)}</p>}
     </>
   );
@@ -163,31 +162,6 @@ function Exceptions({
   );
 }
 
-const mostShown = 5;
-
-/** Nodes whose requests and usage differ a lot. */
-function NodeFindings({ findings }: { readonly findings: WorkloadList['nodeFindings'] }) {
-  if (findings.length === 0) return null;
-  return (
-    <Card title="Nodes">
-      <ul class="rows">
-        {[...groupBy(findings, ({ title }) => title)].map(([title, alike]) => (
-          <li key={title}>
-            <strong>{sentence(title)}</strong>{' '}
-            {alike.slice(0, mostShown).map(({ numbers, ...node }) => (
-              <span key={`${node.cluster} ${node.node}`}>
-                <NodeLink {...node} /> {numbers}.{' '}
-              </span>
-            ))}
-            {alike.length > mostShown && `${count(alike.length - mostShown, 'more node')}.`}
-            <p class="minor">{sentence(alike[0]?.remedy ?? '')}</p>
-          </li>
-        ))}
-      </ul>
-    </Card>
-  );
-}
-
 function Findings({ row }: { readonly row: WorkloadRow }) {
   const {
     findings,
@@ -204,15 +178,21 @@ function Findings({ row }: { readonly row: WorkloadRow }) {
   if (first === undefined) return <span class="small">{doubt}</span>;
   const rest = others.map(({ title }) => ` Also ${title}.`).join('');
   return (
-    <span class="small">
-      <strong>{sentence(first.title)}</strong> {sentence(first.numbers)} {sentence(first.remedy)}
-      {rest}{' '}
-      {oomKills ? (
-        <a href={formatAddress(['workloads'], { cluster, namespace, kind, search: workload })}>
-          Cause of each kill
-        </a>
-      ) : null}
-    </span>
+    <details class="finding">
+      <summary>
+        {capitalized(first.title)}
+        {others.length > 0 && <span class="minor"> +{others.length}</span>}
+      </summary>
+      <span class="small">
+        {sentence(first.numbers)} {sentence(first.remedy)}
+        {rest}{' '}
+        {oomKills ? (
+          <a href={formatAddress(['workloads'], { cluster, namespace, kind, search: workload })}>
+            Cause of each kill
+          </a>
+        ) : null}
+      </span>
+    </details>
   );
 }
 
@@ -228,24 +208,29 @@ const columns: readonly Column<WorkloadRow>[] = [
   { label: 'Findings', kind: 'long', cell: (row) => <Findings row={row} /> },
   { label: 'Kind', width: '118px', value: (row) => row.workloadKind },
   { label: 'Pods', kind: 'number', width: '60px', value: (row) => row.replicas },
-  bytesColumn('Peak', (row) => row.peakBytes, { format: formatMebibytes }),
+  {
+    label: 'Peak',
+    kind: 'long',
+    width: '19%',
+    value: (row) => row.peakBytes,
+    cell: ({ peakBytes, requestBytes }) => (
+      <div class="peak">
+        <UsageBar usageBytes={peakBytes} requestBytes={requestBytes} />
+        <Bytes value={peakBytes} format={formatMebibytes} />
+      </div>
+    ),
+  },
   bytesColumn('Request', (row) => row.requestBytes, { format: formatMebibytes }),
   {
     label: 'Recommended',
-    kind: 'number',
     width: '130px',
     value: (row) => row.recommendedRequestBytes,
-    cell: ({ recommendedRequestBytes: bytes, noRecommendation, limitToRaiseBytes }) =>
-      bytes === null ? (
-        <Unknown text={noRecommendation ?? 'unknown'} />
-      ) : (
-        <>
-          <strong>{formatMebibytes(bytes)}</strong>
-          {limitToRaiseBytes !== null && (
-            <div class="small">&gt; limit {formatMebibytes(limitToRaiseBytes)}</div>
-          )}
-        </>
-      ),
+    cell: ({ recommendedRequestBytes: bytes, noRecommendation, limitToRaiseBytes }) => (
+      <>
+        {bytes === null ? <Unknown text={noRecommendation ?? 'unknown'} /> : <strong class="amount">→ {formatMebibytes(bytes)}</strong>}
+        {limitToRaiseBytes !== null && <div class="small">&gt; limit {formatMebibytes(limitToRaiseBytes)}</div>}
+      </>
+    ),
   },
   bytesColumn('Total change', (row) => row.changeBytes, {
     width: '120px',

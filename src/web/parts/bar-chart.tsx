@@ -9,6 +9,7 @@ type Reach = readonly [fromBytes: number, toBytes: number];
 export function BarChart({
   layers,
   line,
+  limitBytes,
   marks,
   words,
   scaleText = bytesText,
@@ -18,6 +19,8 @@ export function BarChart({
   readonly layers: Readonly<Record<string, readonly Reach[]>>;
   /** `isFloor` puts its text below it, because the bars end above it. */
   readonly line: { readonly bytes: number; readonly text: string; readonly isFloor?: true } | undefined;
+  /** A second line, at which the kernel kills. */
+  readonly limitBytes?: number | undefined;
   readonly marks: readonly (string | undefined)[];
   readonly words: string;
   /** For amounts that are not bytes. */
@@ -25,7 +28,7 @@ export function BarChart({
   readonly children: ComponentChildren;
 }) {
   const amounts = Object.values(layers).flatMap((reaches) => reaches.map(([, to]) => to));
-  const topBytes = roundTop(Math.max(line?.bytes ?? 0, ...amounts.filter(Number.isFinite)));
+  const topBytes = roundTop(Math.max(line?.bytes ?? 0, limitBytes ?? 0, ...amounts.filter(Number.isFinite)));
   const y = (bytes: number) => Math.round(1000 * (1 - Math.min(1, bytes / topBytes))) / 10;
   return (
     <figure class="chart">
@@ -55,6 +58,11 @@ export function BarChart({
             <span>
               {line.text} {scaleText(line.bytes)}
             </span>
+          </span>
+        )}
+        {limitBytes !== undefined && (
+          <span class="chart__line chart__line--limit" style={{ top: `${y(limitBytes)}%` }}>
+            <span>limit {scaleText(limitBytes)}</span>
           </span>
         )}
         {marks.map(

@@ -4,8 +4,12 @@ import { BarChart } from './bar-chart.tsx';
 
 const hourMs = 3_600_000;
 
+interface PeakChartProps extends Pick<PodPeaks, 'hours' | 'requestBytes'> {
+  readonly limitBytes?: number | undefined;
+}
+
 /** The memory peak of each hour, compared with the request. */
-export function PeakChart({ hours, requestBytes }: Pick<PodPeaks, 'hours' | 'requestBytes'>) {
+export function PeakChart({ hours, requestBytes, limitBytes }: PeakChartProps) {
   const known = hours.flatMap(({ endsAt, peakBytes }) => (peakBytes === null ? [] : [{ endsAt, peakBytes }]));
   const [first] = known;
   if (first === undefined) return <p class="minor">No hour of the window has data yet.</p>;
@@ -28,6 +32,7 @@ export function PeakChart({ hours, requestBytes }: Pick<PodPeaks, 'hours' | 'req
         exceeds_request: hours.map(({ peakBytes }) => [within(peakBytes), peakBytes ?? 0]),
       }}
       line={requestBytes === null ? undefined : { bytes: requestBytes, text: 'request' }}
+      limitBytes={limitBytes}
       marks={hours.map(({ endsAt }) =>
         startOf(endsAt).includes(' 00:') ? startOf(endsAt).slice(0, 3) : undefined,
       )}

@@ -16,9 +16,9 @@ interface QueueProps {
 const nameOf = ({ namespace, pod }: QueuedPod): string => `${namespace}/${pod}`;
 const restName = ({ isComplete }: QueueLayout): string => (isComplete ? 'outside pods' : 'other use');
 
-/** With names, amounts and a legend. */
-export function Queue({ queue, scope }: QueueProps) {
-  const [pointed, point] = useState<string>();
+/** With names, amounts and a legend. It names `subject` at first, or else the next pod. */
+export function Queue({ queue, scope, subject }: QueueProps & { readonly subject?: string }) {
+  const [pointed, point] = useState(subject);
   const { pods, unknownPods } = queue;
   const named = pods.find((pod) => nameOf(pod) === pointed) ?? pods.findLast(({ rank }) => rank === 1);
   return (

@@ -66,16 +66,22 @@ export function firstChanges(report: Report): readonly FirstChange[] {
   return [...dangers.slice(0, savings.length === 0 ? most : most - 1), ...savings].slice(0, most);
 }
 
+/** Why the subject is listed, and the remedy. */
+export function changeText({ finding, evictions, oomKills, changeBytes = 0 }: FirstChange, report: Report): string {
+  const harm = sentences(
+    evictions > 0 && count(evictions, 'eviction'),
+    oomKills > 0 && count(oomKills, 'OOM kill'),
+  );
+  const why = finding.id === 'oom_killed' ? harm : [finding.title, ...harm];
+  const saving = finding.id === 'over_requested' ? savingAside(-changeBytes, report) : '';
+  return `${why.join(', ')}. ${remedyText({ ...finding, remedy: finding.remedy + saving })}`;
+}
+
+export const firstChangesTitle = 'Change first';
+export const noChangeText = 'No finding calls for a change.';
+
 export function firstChangesSection(report: Report): Section {
-  const lines = firstChanges(report).map(({ subject, finding, evictions, oomKills, changeBytes = 0 }) => {
-    const harm = sentences(
-      evictions > 0 && count(evictions, 'eviction'),
-      oomKills > 0 && count(oomKills, 'OOM kill'),
-    );
-    const why = finding.id === 'oom_killed' ? harm : [finding.title, ...harm];
-    const saving = finding.id === 'over_requested' ? savingAside(-changeBytes, report) : '';
-    return `${subject}: ${why.join(', ')}. ${remedyText({ ...finding, remedy: finding.remedy + saving })}`;
-  });
+  const lines = firstChanges(report).map((change) => `${change.subject}: ${changeText(change, report)}`);
   const isOrdered = lines.length > 0;
-  return { title: 'Change first', lines: isOrdered ? lines : ['No finding calls for a change.'], isOrdered };
+  return { title: firstChangesTitle, lines: isOrdered ? lines : [noChangeText], isOrdered };
 }

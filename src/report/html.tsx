@@ -16,6 +16,8 @@ import { MemoryLegend, UsageBar } from '../web/parts/bars.tsx';
 import { PeakChart } from '../web/parts/peak-chart.tsx';
 import { type Column, Table } from '../web/parts/table.tsx';
 import styles from '../web/styles/report.css?inline';
+import { firstChangesTitle } from './first-changes.ts';
+import { FirstScreen } from './first-screen.tsx';
 import { groupTable } from './group-totals.ts';
 import { reviewHead, reviewNotes } from './head.ts';
 import type { Report, Section } from './report.ts';
@@ -69,15 +71,15 @@ function Page({ review, evaluatedAtMs }: { readonly review: Report; readonly eva
     <main>
       <h1>{reviewTitle(review)}</h1>
       <p class="minor">As of {formatMoment(evaluatedAtMs)}</p>
-      <p class="lead">{gain}</p>
-      <p>{state.join(' ')}</p>
       {gaps.map((gap) => (
         <p key={gap} class="notice tone-warning">
           Incomplete: {gap}
         </p>
       ))}
+      <FirstScreen report={review} />
       <div class="sections">
-        {sections.map((section) => (
+        <SectionCard section={{ title: 'In total', lines: [gain, ...state] }} />
+        {sections.filter(({ title }) => title !== firstChangesTitle).map((section) => (
           <SectionCard key={section.title} section={section} />
         ))}
       </div>
@@ -114,16 +116,15 @@ function Page({ review, evaluatedAtMs }: { readonly review: Report; readonly eva
   );
 }
 
-function SectionCard({ section: { title, lines, isOrdered } }: { readonly section: Section }) {
-  const List = isOrdered ? 'ol' : 'ul';
+function SectionCard({ section: { title, lines } }: { readonly section: Section }) {
   return (
     <section class="card">
       <h2>{title}</h2>
-      <List>
+      <ul>
         {lines.map((line) => (
           <li key={line}>{line}</li>
         ))}
-      </List>
+      </ul>
     </section>
   );
 }

@@ -8,9 +8,9 @@ import { compareText } from '../../foundation/text.ts';
 import { aboveLimitText, totalsOf } from '../../review/totals.ts';
 import { type Address, apiPath, formatAddress, replaceParameters } from '../address.ts';
 import { LimitActions } from '../parts/actions.tsx';
-import { Bytes, bytesText, Unknown } from '../parts/amount.tsx';
+import { Bytes, Unknown } from '../parts/amount.tsx';
 import { UsageBar } from '../parts/bars.tsx';
-import { Figure } from '../parts/figure.tsx';
+import { TotalFigures } from '../parts/figure.tsx';
 
 import { ClusterField, useCluster } from '../parts/cluster-choice.tsx';
 import { Download } from '../parts/download.tsx';
@@ -116,16 +116,10 @@ export function valuesOf(rows: readonly WorkloadRow[], field: 'namespace' | 'wor
 }
 
 function Totals({ rows }: { readonly rows: readonly WorkloadRow[] }) {
-  const { requestedBytes, unknownRequests, freedBytes, addedBytes } = totalsOf(rows);
   const aboveLimit = rows.filter(({ limitToRaiseBytes }) => limitToRaiseBytes !== null).length;
-  const amount = (bytes: number | null) => (bytes === null ? null : bytesText(bytes));
   return (
     <>
-      <div class="figures">
-        <Figure value={amount(requestedBytes)} label={unknownRequests > 0 ? 'requested, at least' : 'requested'} />
-        <Figure value={amount(freedBytes)} label="requested too much" />
-        <Figure value={amount(addedBytes)} label="requested too little" />
-      </div>
+      <TotalFigures totals={totalsOf(rows)} />
       {aboveLimit > 0 && <p class="minor">{aboveLimitText(aboveLimit)}</p>}
     </>
   );

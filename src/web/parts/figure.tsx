@@ -1,5 +1,6 @@
 import type { ComponentChildren } from 'preact';
-import { Unknown } from './amount.tsx';
+import type { Totals } from '../../review/totals.ts';
+import { bytesText, Unknown } from './amount.tsx';
 
 interface FigureProps {
   /** null = unknown. */
@@ -26,6 +27,19 @@ export function Figure({ value, label, tone, href, children }: FigureProps) {
         )}
       </p>
       {children}
+    </div>
+  );
+}
+
+/** What workloads request, and how far that is from the recommendations. */
+export function TotalFigures({ totals }: { readonly totals: Totals }) {
+  const { requestedBytes, unknownRequests, freedBytes, addedBytes } = totals;
+  const amount = (bytes: number | null): string | null => (bytes === null ? null : bytesText(bytes));
+  return (
+    <div class="figures">
+      <Figure value={amount(requestedBytes)} label={unknownRequests > 0 ? 'requested, at least' : 'requested'} />
+      <Figure value={amount(freedBytes)} label="requested too much" />
+      <Figure value={amount(addedBytes)} label="requested too little" />
     </div>
   );
 }

@@ -1,0 +1,94 @@
+/** The top of the HTML report: three figures, the changes to make first, and a bar for each team. */
+import { formatMebibytes } from '../foundation/byte-text.ts';
+import { nameOf, type WorkloadReview } from '../review/review.ts';
+import { TotalFigures } from '../web/parts/figure.tsx';
+import { changeText, firstChanges, firstChangesTitle, noChangeText } from './first-changes.ts';
+import { type GroupTotals, groupTable } from './group-totals.ts';
+import type { Report } from './report.ts';
+import { reviewTotals } from './scope.ts';
+import { totalText } from './text.ts';
+
+const mostBars = 12;
+
+export function FirstScreen({ report }: { readonly report: Report }) {
+  const { workloads, matching = workloads } = report;
+  const changes = firstChanges(report);
+  const groups = groupTable(report, mostBars);
+  return (
+    <>
+      <TotalFigures totals={reviewTotals(report)} />
+      <div class="first-screen">
+        <section class="card">
+          <h2>{firstChangesTitle}</h2>
+          {changes.length === 0 && <p>{noChangeText}</p>}
+          <ol class="changes">
+            {changes.map((change) => (
+              <li key={change.subject}>
+                <strong>{change.subject}</strong>{' '}
+                <RequestChange workload={matching.find((one) => nameOf(one) === change.subject)} />
+                <p class="minor">{changeText(change, report)}</p>
+              </li>
+            ))}
+          </ol>
+        </section>
+        {groups !== undefined && <GroupBars title={groups.title} rows={groups.rows} />}
+      </div>
+    </>
+  );
+}
+
+/** Nothing unless another request is recommended. */
+function RequestChange({ workload }: { readonly workload: WorkloadReview | undefined }) {
+  const [from, to] = [workload?.requestBytes, workload?.recommendation.requestBytes];
+  if (from === undefined || to === undefined || from === to) return null;
+  return (
+    <span class="amount">
+      <span class="minor">request</span> {from === 0 ? 'none' : formatMebibytes(from)} →{' '}
+      <strong>{formatMebibytes(to)}</strong>
+    </span>
+  );
+}
+
+const parts = [
+  { name: 'stays', style: 'fill-within' },
+  { name: 'too much', style: 'fill-rest' },
+  { name: 'too little', style: 'fill-over' },
+] as const;
+
+/** In the order of `parts`. An unknown amount has no length. */
+function partBytes({ requestedBytes, freedBytes, addedBytes }: GroupTotals): readonly number[] {
+  return [Math.max(0, (requestedBytes ?? 0) - (freedBytes ?? 0)), freedBytes ?? 0, addedBytes ?? 0];
+}
+
+function GroupBars({ title, rows }: { readonly title: string; readonly rows: readonly GroupTotals[] }) {
+  const longest = Math.max(1, ...rows.map((row) => partBytes(row).reduce((sum, bytes) => sum + bytes)));
+  return (
+    <section class="card">
+      <h2>{title}</h2>
+      <dl class="group-bars">
+        {rows.map((row) => (
+          <div key={row.name}>
+            <dt>{row.name ?? '(no label)'}</dt>
+            <dd class="group-bars__bar" aria-hidden="true">
+              {partBytes(row).map((bytes, i) => (
+                <span key={parts[i]?.name} class={parts[i]?.style} style={{ width: `${(100 * bytes) / longest}%` }} />
+              ))}
+            </dd>
+            <dd class="amount">
+              {row.unknownRequests > 0 && row.requestedBytes !== null && '≥ '}
+              {totalText(row.requestedBytes ?? undefined)}
+            </dd>
+          </div>
+        ))}
+      </dl>
+      <ul class="legend">
+        {parts.map(({ name, style }) => (
+          <li key={name}>
+            <span class={`dot ${style}`} aria-hidden="true" />
+            {name}
+          </li>
+        ))}
+      </ul>
+    </section>
+  );
+}

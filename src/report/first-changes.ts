@@ -67,7 +67,10 @@ export function firstChanges(report: Report): readonly FirstChange[] {
 }
 
 /** Why the subject is listed, and the remedy. */
-export function changeText({ finding, evictions, oomKills, changeBytes = 0 }: FirstChange, report: Report): string {
+export function changeText(
+  { finding, evictions, oomKills, changeBytes = 0 }: FirstChange,
+  report: Report,
+): string {
   const harm = sentences(
     evictions > 0 && count(evictions, 'eviction'),
     oomKills > 0 && count(oomKills, 'OOM kill'),

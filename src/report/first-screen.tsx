@@ -71,7 +71,11 @@ function GroupBars({ title, rows }: { readonly title: string; readonly rows: rea
             <dt>{row.name ?? '(no label)'}</dt>
             <dd class="group-bars__bar" aria-hidden="true">
               {partBytes(row).map((bytes, i) => (
-                <span key={parts[i]?.name} class={parts[i]?.style} style={{ width: `${(100 * bytes) / longest}%` }} />
+                <span
+                  key={parts[i]?.name}
+                  class={parts[i]?.style}
+                  style={{ width: `${(100 * bytes) / longest}%` }}
+                />
               ))}
             </dd>
             <dd class="amount">

@@ -79,9 +79,11 @@ function Page({ review, evaluatedAtMs }: { readonly review: Report; readonly eva
       <FirstScreen report={review} />
       <div class="sections">
         <SectionCard section={{ title: 'In total', lines: [gain, ...state] }} />
-        {sections.filter(({ title }) => title !== firstChangesTitle).map((section) => (
-          <SectionCard key={section.title} section={section} />
-        ))}
+        {sections
+          .filter(({ title }) => title !== firstChangesTitle)
+          .map((section) => (
+            <SectionCard key={section.title} section={section} />
+          ))}
       </div>
       {groups !== undefined && (
         <>

@@ -204,7 +204,9 @@ describe('the nearest danger', () => {
 
   it('leads the page of a pod, which folds memory', async () => {
     const page = await demo.open('#/pods/batch/report-scratch', 'low on imagefs.available');
-    expect(await page.locator('main section').first().textContent()).toMatch(/^now Its node has a full disk.* 1st to be evicted/);
+    expect(await page.locator('main section').first().textContent()).toMatch(
+      /^now Its node has a full disk.* 1st to be evicted/,
+    );
     expect(await page.locator('.queue__pod').textContent()).toContain('#1 batch/report-scratch');
     expect(await page.getByRole('region', { name: 'Summary' }).isVisible()).toBe(false);
   });

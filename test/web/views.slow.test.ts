@@ -11,6 +11,7 @@ import type { EvictionList } from '../../src/answers/past.ts';
 import type { PodList } from '../../src/answers/pods.ts';
 import type { Protection } from '../../src/answers/protection.ts';
 import type { Simulation } from '../../src/answers/simulation.ts';
+import type { WorkloadList } from '../../src/answers/workloads.ts';
 import { tabTo } from './browser.ts';
 import { startDemoPage } from './demo-page.ts';
 
@@ -406,6 +407,17 @@ describe('a pod', () => {
 });
 
 describe('the workloads', () => {
+  it('have a bar of peak against request, and the recommendation next to the request', async () => {
+    const page = await open('#/workloads?namespace=ingress', 'Recommended');
+    const [row] = (await service.json<WorkloadList>('/api/v1/workloads?namespace=ingress')).workloads;
+    const widths = await page
+      .locator('tbody .usage > span')
+      .evaluateAll((all) => all.map((part) => part.getBoundingClientRect().width));
+    const [request = 0, , over = 0] = widths;
+    expect(request / (request + over)).toBeCloseTo(Number(row?.requestBytes) / Number(row?.peakBytes), 2);
+    expect(await page.locator('td[data-label=Request] + td').getAttribute('data-label')).toBe('Recommended');
+  });
+
   it('of a mistyped namespace lead to the nearest one', async () => {
     const page = await open('#/workloads?namespace=Ingress', 'No pods found in namespace Ingress.');
     await page.getByRole('button', { name: 'Show ingress' }).click();

@@ -2,6 +2,7 @@ import type { ComponentChildren } from 'preact';
 import { isHelpful } from '../../advice/helpful-change.ts';
 import { preemptionEffect } from '../../advice/side-effects.ts';
 import { requestText, windowName } from '../../advice/wording.ts';
+import type { DangerRow } from '../../answers/dangers.ts';
 import type { NodeDetail } from '../../answers/nodes.ts';
 import type { PodExplanation } from '../../answers/pod-explanation.ts';
 import type { PodPeaks } from '../../answers/pods.ts';
@@ -12,16 +13,15 @@ import { Bytes, differenceText, priorityText, Unknown } from '../parts/amount.ts
 import { UsageBar } from '../parts/bars.tsx';
 import { ContainerUses } from '../parts/container-use.tsx';
 import { CauseChip, isLimit, otherDanger } from '../parts/danger.tsx';
-import { EvictedPod } from '../parts/evicted-pods.tsx';
-import type { DangerRow } from '../../answers/dangers.ts';
 import { DangerLead, useDangers } from '../parts/danger-lead.tsx';
-import { Queue } from '../parts/queue.tsx';
-import { dangerQueue } from '../parts/queue-layout.ts';
+import { EvictedPod } from '../parts/evicted-pods.tsx';
 import { Kills } from '../parts/kills.tsx';
 import { Answer, Card, Facts, Fold, Notice, PageHead, Sentences } from '../parts/layout.tsx';
 import { GroupChip, NodeLink } from '../parts/names.tsx';
 import { PastNotice } from '../parts/past-notice.tsx';
 import { PeakChart } from '../parts/peak-chart.tsx';
+import { Queue } from '../parts/queue.tsx';
+import { dangerQueue } from '../parts/queue-layout.ts';
 import { type Column, Table } from '../parts/table.tsx';
 import { TimePicker } from '../parts/time.tsx';
 import { useHistoryKnown, useResource, useService } from '../service.tsx';
@@ -51,7 +51,9 @@ export function PodPage({ address }: { readonly address: Address }) {
         what="pod"
         ifMissing={<EvictedPod namespace={namespace} pod={pod} cluster={scope.cluster} />}
       >
-        {(data: PodExplanation) => dangers && <Explained pod={data} entry={entryOf(data, dangers)} scope={scope} />}
+        {(data: PodExplanation) =>
+          dangers && <Explained pod={data} entry={entryOf(data, dangers)} scope={scope} />
+        }
       </Answer>
     </>
   );
@@ -78,8 +80,11 @@ function entryOf(own: PodExplanation, dangers: readonly DangerRow[]): DangerRow 
 function Explained({ pod, entry, scope }: PodProps & { readonly entry: DangerRow | undefined }) {
   const { explanation, namespace } = pod;
   const isAboutLimit = entry?.kind === 'memory_limit' || entry?.kind === 'oom_killed';
-  const peaks = <Peaks pod={pod} scope={scope} />;
-  const wasKilled = explanation.resources?.containers.some((one) => one.lastTerminatedReason === oomKilledReason);
+  // Only the current window is kept, so a past time has no peaks.
+  const peaks = useHistoryKnown() && scope.at === null && <Peaks pod={pod} scope={scope} />;
+  const wasKilled = explanation.resources?.containers.some(
+    (one) => one.lastTerminatedReason === oomKilledReason,
+  );
   const limitActions = pod.limitActions.filter(({ command }) => command !== entry?.step?.command);
   return (
     <>
@@ -108,7 +113,7 @@ function Explained({ pod, entry, scope }: PodProps & { readonly entry: DangerRow
         <Summary pod={pod} scope={scope} isLead={entry === undefined} />
         <MemoryOrder pod={pod} scope={scope} />
       </Fold>
-      {!isAboutLimit && <Card title="Highest use in each hour">{peaks}</Card>}
+      {!isAboutLimit && peaks && <Card title="Highest use in each hour">{peaks}</Card>}
       <ContainerUses containers={pod.containers} />
       {scope.at === null && wasKilled && (
         <Kills cluster={scope.cluster} namespace={namespace} name={pod.pod} isOfPod />
@@ -130,9 +135,7 @@ function OwnQueue({ pod, scope, kind }: PodProps & { readonly kind: DangerRow['k
   return queue ? <Queue queue={queue} scope={scope} subject={`${pod.namespace}/${pod.pod}`} /> : null;
 }
 
-/** Only the current window is kept, so a past time has none. */
 function Peaks({ pod: { namespace, pod, containers }, scope }: PodProps) {
-  if (!useHistoryKnown() || scope.at !== null) return <p class="minor">Hourly peaks are not available.</p>;
   const limitBytes = containers?.every((one) => one.limitBytes !== null)
     ? containers.reduce((sum, one) => sum + (one.limitBytes ?? 0), 0)
     : 0;
@@ -153,7 +156,12 @@ function MemoryOrder({ pod: { explanation, ...pod }, scope }: PodProps) {
       {!isPast && <Actions actions={explanation.actions} note="Each of these helps on its own." />}
       {explanation.whyNoRequest !== null && <Notice>{explanation.whyNoRequest}</Notice>}
       <div class="columns">
-        <Place title={isPast ? 'At that time' : 'Now'} isPast={isPast} place={pod.now} explanation={explanation.now} />
+        <Place
+          title={isPast ? 'At that time' : 'Now'}
+          isPast={isPast}
+          place={pod.now}
+          explanation={explanation.now}
+        />
         {isHistoryKnown && (
           <Place
             title={`With all pods at their ${windowName(windowSeconds)} peaks`}
@@ -187,31 +195,32 @@ function NearestDanger({ pod, scope }: PodProps) {
   if (danger === undefined) return null;
   const [nearest, ...others] = pod.warnings;
   return (
-      <section class={`card verdict tone-${danger.state}`} aria-label="Nearest danger">
-        <p class="lead">
-          <CauseChip danger={danger} /> {nearest?.sentence}
+    <section class={`card verdict tone-${danger.state}`} aria-label="Nearest danger">
+      <p class="lead">
+        <CauseChip danger={danger} /> {nearest?.sentence}
+      </p>
+      {others.map(({ cause, sentence }) => (
+        <p key={cause}>{sentence}</p>
+      ))}
+      {!isLimit(danger) && (
+        <p>
+          See the cause{scope.at === null && ' and what to do'} on <NodeLink node={pod.node} {...scope} />.
         </p>
-        {others.map(({ cause, sentence }) => (
-          <p key={cause}>{sentence}</p>
-        ))}
-        {!isLimit(danger) && (
-          <p>
-            See the cause{scope.at === null && ' and what to do'} on <NodeLink node={pod.node} {...scope} />.
-          </p>
-        )}
-        {isLimit(danger) && (
-          <p class="minor">
-            Node: <NodeLink node={pod.node} {...scope} />
-          </p>
-        )}
-      </section>
+      )}
+      {isLimit(danger) && (
+        <p class="minor">
+          Node: <NodeLink node={pod.node} {...scope} />
+        </p>
+      )}
+    </section>
   );
 }
 
 /** @param isLead the list has no entry for the pod, so this comes first. */
 function Summary({ pod, scope, isLead }: PodProps & { readonly isLead: boolean }) {
   const { summary, distance, cautions } = pod.explanation;
-  const warnings = isLead && otherDanger(pod) === undefined ? pod.warnings.map(({ sentence }) => sentence) : [];
+  const warnings =
+    isLead && otherDanger(pod) === undefined ? pod.warnings.map(({ sentence }) => sentence) : [];
   return (
     <>
       <section class={`card verdict${distance.bytes === 0 ? ' tone-evicting' : ''}`} aria-label="Summary">
@@ -235,29 +244,29 @@ function Summary({ pod, scope, isLead }: PodProps & { readonly isLead: boolean }
 function Whereabouts({ pod: { now, workload, ...pod }, scope }: PodProps) {
   const { namespace, cluster } = pod;
   return (
-      <Facts
-        facts={{
-          Node: <NodeLink node={pod.node} {...scope} />,
-          Workload: (
-            <a href={formatAddress(['pods'], { namespace, workload: workload.name, cluster })}>
-              {workload.kind} {workload.name}
-            </a>
-          ),
-          'QoS class': now.qosClass,
-          Priority: priorityText({ ...now, ...pod }),
-          'If it must not be evicted': scope.at === null && now.group !== 'protected' && (
-            <a
-              href={formatAddress(['protect'], {
-                cluster,
-                namespace,
-                workload: `${workload.kind}/${workload.name}`,
-              })}
-            >
-              Protect this workload
-            </a>
-          ),
-        }}
-      />
+    <Facts
+      facts={{
+        Node: <NodeLink node={pod.node} {...scope} />,
+        Workload: (
+          <a href={formatAddress(['pods'], { namespace, workload: workload.name, cluster })}>
+            {workload.kind} {workload.name}
+          </a>
+        ),
+        'QoS class': now.qosClass,
+        Priority: priorityText({ ...now, ...pod }),
+        'If it must not be evicted': scope.at === null && now.group !== 'protected' && (
+          <a
+            href={formatAddress(['protect'], {
+              cluster,
+              namespace,
+              workload: `${workload.kind}/${workload.name}`,
+            })}
+          >
+            Protect this workload
+          </a>
+        ),
+      }}
+    />
   );
 }
 

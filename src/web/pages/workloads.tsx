@@ -10,13 +10,12 @@ import { type Address, apiPath, formatAddress, replaceParameters } from '../addr
 import { LimitActions } from '../parts/actions.tsx';
 import { Bytes, Unknown } from '../parts/amount.tsx';
 import { UsageBar } from '../parts/bars.tsx';
-import { TotalFigures } from '../parts/figure.tsx';
-
 import { ClusterField, useCluster } from '../parts/cluster-choice.tsx';
 import { Download } from '../parts/download.tsx';
 import { SearchField, SelectField } from '../parts/fields.tsx';
+import { TotalFigures } from '../parts/figure.tsx';
 import { Kills } from '../parts/kills.tsx';
-import { Answer, Card, PageHead, capitalized, sentence } from '../parts/layout.tsx';
+import { Answer, Card, capitalized, PageHead, sentence } from '../parts/layout.tsx';
 import { SortedTable } from '../parts/long-table.tsx';
 import { WorkloadLink } from '../parts/names.tsx';
 import { bytesColumn, type Column } from '../parts/table.tsx';
@@ -200,8 +199,6 @@ const columns: readonly Column<WorkloadRow>[] = [
     cell: (row) => <WorkloadLink {...row} />,
   },
   { label: 'Findings', kind: 'long', cell: (row) => <Findings row={row} /> },
-  { label: 'Kind', width: '118px', value: (row) => row.workloadKind },
-  { label: 'Pods', kind: 'number', width: '60px', value: (row) => row.replicas },
   {
     label: 'Peak',
     kind: 'long',
@@ -219,10 +216,18 @@ const columns: readonly Column<WorkloadRow>[] = [
     label: 'Recommended',
     width: '130px',
     value: (row) => row.recommendedRequestBytes,
-    cell: ({ recommendedRequestBytes: bytes, noRecommendation, limitToRaiseBytes }) => (
+    cell: ({ recommendedRequestBytes: bytes, changeBytes, noRecommendation, limitToRaiseBytes }) => (
       <>
-        {bytes === null ? <Unknown text={noRecommendation ?? 'unknown'} /> : <strong class="amount">→ {formatMebibytes(bytes)}</strong>}
-        {limitToRaiseBytes !== null && <div class="small">&gt; limit {formatMebibytes(limitToRaiseBytes)}</div>}
+        {bytes === null ? (
+          <Unknown text={noRecommendation ?? 'unknown'} />
+        ) : changeBytes === 0 ? (
+          <span class="minor">keep {formatMebibytes(bytes)}</span>
+        ) : (
+          <strong class="amount">→ {formatMebibytes(bytes)}</strong>
+        )}
+        {limitToRaiseBytes !== null && (
+          <div class="small">&gt; limit {formatMebibytes(limitToRaiseBytes)}</div>
+        )}
       </>
     ),
   },
@@ -230,4 +235,6 @@ const columns: readonly Column<WorkloadRow>[] = [
     width: '120px',
     format: (bytes) => formatMebibyteDifference(bytes).replace('-', '−'),
   }),
+  { label: 'Kind', width: '118px', value: (row) => row.workloadKind },
+  { label: 'Pods', kind: 'number', width: '60px', value: (row) => row.replicas },
 ];

@@ -37,7 +37,10 @@ export function TotalFigures({ totals }: { readonly totals: Totals }) {
   const amount = (bytes: number | null): string | null => (bytes === null ? null : bytesText(bytes));
   return (
     <div class="figures">
-      <Figure value={amount(requestedBytes)} label={unknownRequests > 0 ? 'requested, at least' : 'requested'} />
+      <Figure
+        value={amount(requestedBytes)}
+        label={unknownRequests > 0 ? 'requested, at least' : 'requested'}
+      />
       <Figure value={amount(freedBytes)} label="requested too much" />
       <Figure value={amount(addedBytes)} label="requested too little" />
     </div>

@@ -13,11 +13,11 @@ const timeoutMs = 600_000;
 
 /** Name → view and height in pixels. The nodes are those of demo/cluster/demo-nodes.ts. */
 const pictures = {
-  nodes: ['nodes', 896],
-  node: ['nodes/ip-10-0-1-61', 1290],
+  overview: ['overview', 760],
+  node: ['nodes/ip-10-0-1-61', 530],
   eviction: ['evictions/search/reindex-whc4zsrtw8-jfss2', 829],
   simulate: ['nodes/ip-10-0-1-8/simulate?extra-node-usage=2088Mi', 828],
-  pod: ['pods/ingress/ingress-nginx', 1250],
+  pod: ['pods/ingress/ingress-nginx', 800],
   pods: ['pods', 750],
 };
 
@@ -41,7 +41,7 @@ async function waitForHistory(url) {
 async function reviewScreenshot(browser, url) {
   const response = await fetch(new URL('api/v1/workloads?format=html', url));
   if (!response.ok) throw new Error(`the review failed to load: ${await response.text()}`);
-  const page = await browser.newPage({ viewport: { width: 1280, height: 887 } });
+  const page = await browser.newPage({ viewport: { width: 1280, height: 670 } });
   page.setDefaultTimeout(timeoutMs);
   await page.setContent(await response.text());
   return page.screenshot();

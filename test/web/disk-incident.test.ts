@@ -2,6 +2,7 @@ import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vites
 import { buildDemoCluster } from '../../demo/cluster/demo-cluster.ts';
 import { caseNodes } from '../../demo/cluster/demo-nodes.ts';
 import { diskNode, withDiskIncident } from '../../demo/cluster/disk-incident.ts';
+import type { DangerList } from '../../src/answers/dangers.ts';
 import type { NodeDetail, NodeList } from '../../src/answers/nodes.ts';
 import type { PastEviction } from '../../src/answers/past.ts';
 import type { PodList } from '../../src/answers/pods.ts';
@@ -92,12 +93,17 @@ describe('the queue', () => {
   });
 });
 
-it('leads the page of a pod that grows into its limit with its curve and a restart', async () => {
+it('leads the page of a pod that grows into its limit with its curve and step, and offers a restart', async () => {
   const { pods } = await demo.service.json<PodList>('/api/v1/pods?workload=indexer&node=ip-10-0-3-52');
   const page = await demo.open(`#/pods/search/${pods[0]?.pod}`, 'hours have data');
   const lead = await page.locator('main section').first().textContent();
   expect(lead).toMatch(/^in ~\d+ min It has .* left until an OOM kill.*request 2 GiB.*limit 4.5 GiB/);
-  expect(lead).toContain('kubectl rollout restart -n search deployment/indexer');
+  const { dangers } = await demo.service.json<DangerList>('/api/v1/dangers');
+  expect(lead).toContain(dangers.find(({ subject }) => subject === 'search/indexer')?.step?.command);
+  await page.getByText('If that is not enough').click();
+  expect(await page.getByRole('table', { name: 'Commands for the limit' }).textContent()).toContain(
+    'kubectl rollout restart -n search deployment/indexer',
+  );
 });
 
 it('explains the past eviction by disk', async () => {

@@ -63,6 +63,7 @@ describe('the overview', () => {
   it('says that nothing is in danger, but does not call an unknown week empty', async () => {
     const page = await overviewOf(snapshotOf([nodeOf({ name: 'calm', pods: [podOf({ name: 'a' })] })]));
     await page.getByText('Nothing is in danger.').waitFor();
+    expect(await page.getByText('Not checked on every node').textContent()).toContain('nodefs.available');
     await expect
       .poll(() => page.locator('.figure strong').allTextContents())
       .toEqual(['0', '0', '–unknown', '–unknown']);

@@ -386,7 +386,7 @@ describe('an eviction', () => {
 describe('a pod', () => {
   it('shows its rank, its neighbors, its peaks and what would change it', async () => {
     // If Prometheus is busy, the containers may be queried again at the next refresh.
-    const page = await open('#/pods/ingress/ingress-nginx', 'memory request 256Mi, but no limit');
+    const page = await open('#/pods/ingress/ingress-nginx', 'oom_score_adj');
     const text = () => page.locator('main').textContent();
     await expect.poll(text).toMatch(/(\d) of 3 hours have data, \1 of them above the request of 256 MiB/);
     expect(await text()).toContain('Rank 2 of 6');

@@ -49,7 +49,7 @@ function Overview({ list, cluster }: { readonly list: DangerList; readonly clust
         {ended('evictions', week.evictions, 'evicting')}
         {ended('OOM kills', week.kills, 'exceeds_request')}
       </div>
-      <DangerRows list={list} hasNodes={nodes.data?.nodes.length !== 0} />
+      <DangerRows list={list} nodes={nodes.data?.nodes} />
       <div class="columns">
         {nodes.data === undefined ? (
           <Absent error={nodes.error} what="nodes" />

@@ -216,11 +216,11 @@ const columns: readonly Column<WorkloadRow>[] = [
     label: 'Recommended',
     width: '130px',
     value: (row) => row.recommendedRequestBytes,
-    cell: ({ recommendedRequestBytes: bytes, changeBytes, noRecommendation, limitToRaiseBytes }) => (
+    cell: ({ recommendedRequestBytes: bytes, requestBytes, noRecommendation, limitToRaiseBytes }) => (
       <>
         {bytes === null ? (
           <Unknown text={noRecommendation ?? 'unknown'} />
-        ) : changeBytes === 0 ? (
+        ) : bytes === requestBytes ? (
           <span class="minor">keep {formatMebibytes(bytes)}</span>
         ) : (
           <strong class="amount">→ {formatMebibytes(bytes)}</strong>

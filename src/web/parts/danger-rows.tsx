@@ -2,7 +2,7 @@
 import { useState } from 'preact/hooks';
 import { count } from '../../advice/wording.ts';
 import type { DangerList, DangerRow } from '../../answers/dangers.ts';
-import type { NodeDetail } from '../../answers/nodes.ts';
+import type { NodeDetail, NodeRow } from '../../answers/nodes.ts';
 import { apiPath, formatAddress } from '../address.ts';
 import { useResource } from '../service.tsx';
 import { bytesText, wholeText } from './amount.tsx';
@@ -16,15 +16,21 @@ const firstRows = 4;
 /** Each row of a node makes a request. */
 const moreRows = 20;
 
-export function DangerRows({ list, hasNodes }: { readonly list: DangerList; readonly hasNodes: boolean }) {
+interface RowsProps {
+  readonly list: DangerList;
+  /** Undefined while loading. */
+  readonly nodes: readonly NodeRow[] | undefined;
+}
+
+export function DangerRows({ list, nodes }: RowsProps) {
   const [most, setMost] = useState(firstRows);
-  const { dangers, dangerCounts, unknownNodes, areEndsKnown } = list;
+  const { dangers, dangerCounts, areEndsKnown } = list;
   const hidden =
     Object.values(dangerCounts).reduce((sum, one) => sum + one, 0) - Math.min(most, dangers.length);
   return (
     <section class="card dangers" aria-label="Dangers">
       {dangers.length === 0 ? (
-        <p class="headline">{hasNodes ? calmText(unknownNodes.length) : 'No nodes found.'}</p>
+        <Calm list={list} nodes={nodes} />
       ) : (
         <ol>
           {dangers.slice(0, most).map((danger) => (
@@ -44,10 +50,23 @@ export function DangerRows({ list, hasNodes }: { readonly list: DangerList; read
   );
 }
 
-function calmText(unknownNodes: number): string {
-  return unknownNodes === 0
-    ? 'Nothing is in danger.'
-    : `No known danger, but data is missing for ${count(unknownNodes, 'node')}.`;
+/** An empty list is good news only for the nodes and signals that have data. */
+function Calm({ list: { unknownNodes }, nodes }: RowsProps) {
+  if (nodes === undefined) return <p class="headline">No known danger.</p>;
+  if (nodes.length === 0) return <p class="headline">No nodes found.</p>;
+  const unknownSignals = [...new Set(nodes.flatMap((node) => node.unknownSignals))];
+  return (
+    <>
+      <p class="headline">
+        {unknownNodes.length === 0
+          ? 'Nothing is in danger.'
+          : `No known danger, but data is missing for ${count(unknownNodes.length, 'node')}.`}
+      </p>
+      {unknownSignals.length > 0 && (
+        <p class="minor">Not checked on every node: {unknownSignals.join(', ')}.</p>
+      )}
+    </>
+  );
 }
 
 function Row({ danger }: { readonly danger: DangerRow }) {

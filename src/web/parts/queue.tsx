@@ -14,7 +14,8 @@ interface QueueProps {
 }
 
 const nameOf = ({ namespace, pod }: QueuedPod): string => `${namespace}/${pod}`;
-const restName = ({ isComplete }: QueueLayout): string => (isComplete ? 'outside pods' : 'other use');
+const restName = ({ isComplete, pods }: QueueLayout): string =>
+  isComplete ? 'outside pods' : pods.length === 0 ? 'in use' : 'other use';
 
 /** With names, amounts and a legend. It names `subject` at first, or else the next pod. */
 export function Queue({ queue, scope, subject }: QueueProps & { readonly subject?: string }) {

@@ -46,7 +46,8 @@ const ruleFile = 'alerts/evictrank.rules.yaml';
 
 /** What the linked view must show, by the start of its address: a command, an amount, or a remedy. */
 const endings: Readonly<Record<string, RegExp>> = {
-  '#/nodes/': /What to do.*(top -m.*kubectl cordon ip-|kubectl cordon ip-.*kubectl delete pod -n \w+ \S+)/s,
+  '#/nodes/':
+    /(top -m.*What to do.*kubectl cordon ip-|What to do.*kubectl cordon ip-.*kubectl delete pod -n \w+ \S+)/s,
   '#/pods/': /limit.{0,40}\d\s?[MG]i/s,
   '#/workloads': /Recommended.*\d+Mi/s,
   '#/evictions': /thumbnailer/,
@@ -209,7 +210,8 @@ describe('an Alertmanager behind the demo cluster', () => {
         expect(runbook).toContain('Do now');
 
         if (!link.includes('#/nodes/')) continue;
-        const shown = await page.getByRole('table', { name: 'Actions' }).locator('code').allTextContents();
+        const shown = await page.locator('.step code, .actions code').allTextContents();
+        expect(shown).not.toEqual([]);
         for (const steps of [stepsIn(description), stepsIn(shown.join('\n'))])
           expect(stepsIn(runbook).filter((step) => steps.includes(step))).toEqual(steps);
       }

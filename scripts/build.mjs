@@ -16,6 +16,12 @@ const entries = {
   'service/password-worker': 'src/service/access/password-worker.ts',
 };
 
+/** The tables of Asian character sets, a tenth of the package. Only express imports them, for parsers that are not used. */
+const withoutCharacterTables = {
+  name: 'without-character-tables',
+  load: (id) => (/iconv-lite.encodings.dbcs-data\.js$/.test(id) ? 'module.exports = {};' : undefined),
+};
+
 const license = { fileName: 'licenses.json' };
 
 // Built in a temporary folder and moved into place when complete, so that programs running from dist/ find their
@@ -29,6 +35,7 @@ try {
     configFile: false,
     logLevel: 'warn',
     ssr: { noExternal: true },
+    plugins: [withoutCharacterTables],
     build: {
       ssr: true,
       license,

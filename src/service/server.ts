@@ -1,6 +1,7 @@
 import { fileURLToPath } from 'node:url';
+import { MIMEType } from 'node:util';
 import compression from 'compression';
-import express, { type Express, type RequestHandler } from 'express';
+import express, { type Express, type Request, type RequestHandler } from 'express';
 import helmet from 'helmet';
 import type { Logger } from '../foundation/logger.ts';
 import { authentication } from './access/authentication.ts';
@@ -12,7 +13,7 @@ import type { PackedText } from './metrics/packed-text.ts';
 import type { ServiceMetrics } from './metrics/service-metrics.ts';
 import type { ApiDeps } from './routes/operation.ts';
 import { createHeldAnswers, type HoldAnswer } from './shared/held-answers.ts';
-import { clientLeft, notFound, problemHandler } from './shared/problem-details.ts';
+import { clientLeft, HttpProblem, notFound, problemHandler } from './shared/problem-details.ts';
 import { freshnessOf, type RefreshState, type SnapshotFacts } from './shared/refresh-state.ts';
 
 export interface WebDeps extends Pick<ApiDeps, 'clock' | 'version' | 'intervalMs'> {
@@ -83,6 +84,7 @@ function apiRoute(ask: WebDeps['ask'], hold: HoldAnswer): RequestHandler {
   return async (request, response) => {
     // It can have left while its password was checked.
     if (request.socket.destroyed) return;
+    const text = textOf(request);
     const client = new AbortController();
     const leave = (): void => client.abort(clientLeft());
     // Not the response's event: a pipelined request has none until it is the first.
@@ -91,7 +93,7 @@ function apiRoute(ask: WebDeps['ask'], hold: HoldAnswer): RequestHandler {
       method: request.method,
       url: request.originalUrl,
       ifNoneMatch: request.headers['if-none-match'],
-      body: request.body as string | undefined,
+      body: text,
     };
     const { status, headers, body } = await ask(asked, client.signal).finally(() =>
       request.socket.off('close', leave),
@@ -104,7 +106,18 @@ function apiRoute(ask: WebDeps['ask'], hold: HoldAnswer): RequestHandler {
 
 /** Largest body: a scenario of 1000 pods, or a log line of 250, with room to spare. */
 const largestBodyBytes = 256 * 1024;
-const readBody = express.text({ type: 'application/json', limit: largestBodyBytes });
+const readBody = express.raw({ type: 'application/json', limit: largestBodyBytes });
+
+/** Node.js decodes it, so the build can leave out the large character tables of express. */
+function textOf({ body, headers }: Request): string | undefined {
+  if (!Buffer.isBuffer(body)) return undefined;
+  const charset = new MIMEType(headers['content-type'] ?? '').params.get('charset') ?? 'utf-8';
+  try {
+    return new TextDecoder(charset).decode(body);
+  } catch {
+    throw new HttpProblem(415, 'Unsupported media type', 'the charset is unknown: send the body as UTF-8');
+  }
+}
 
 /** Where the build puts the page; `src/` and `dist/` are equally deep, so both find it. */
 const builtPage = fileURLToPath(new URL('../../dist/web/', import.meta.url));

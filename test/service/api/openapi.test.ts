@@ -197,3 +197,14 @@ describe('/openapi.json', () => {
     ).toEqual([]);
   });
 });
+
+test.each([
+  ['utf-16le', Buffer.from('{"node":"n1"}', 'utf16le'), 200],
+  ['gbk', Buffer.from('{"node":"n1"}'), 200],
+  ['none', Buffer.from('{"node":"n1"}'), 415],
+])('a body in the charset %s', async (charset, body, status) => {
+  const api = await startApi(sampleSnapshot());
+  const headers = { 'content-type': `application/json; charset=${charset}` };
+  const reply = await api.send('/api/v1/simulations', { method: 'POST', headers, body });
+  expect(reply.status, reply.text).toBe(status);
+});

@@ -10,17 +10,22 @@ import { gaugesOf } from './gauge.ts';
 
 export interface ListedDanger {
   readonly danger: Danger;
-  /** From 1. */
-  readonly position: number;
+  /** Within its cluster, from 1. Undefined for an entry that is too late in the list to be detailed. */
+  readonly position: number | undefined;
   readonly step: () => Action | undefined;
 }
 
 export function listedDangers(snapshot: WatchedSnapshot): readonly ListedDanger[] {
-  return findDangers(snapshot).map((danger, i) => ({
-    danger,
-    position: i + 1,
-    step: () => stepFor(danger, snapshot),
-  }));
+  const counts = new Map<string | undefined, number>();
+  return findDangers(snapshot).map((danger, i) => {
+    const position = (counts.get(danger.cluster) ?? 0) + 1;
+    counts.set(danger.cluster, position);
+    return {
+      danger,
+      position: i < mostDetailed ? position : undefined,
+      step: () => stepFor(danger, snapshot),
+    };
+  });
 }
 
 export function subjectLabels({ kind, node = '', workload }: Danger): Labels {
@@ -40,9 +45,9 @@ export const dangerListGauges = {
   dangerPosition: entry({
     name: 'evictrank_danger_position',
     labels: ['cause_type', 'cause', 'hit', 'step'],
-    help: `Place in the list, from 1, for the first ${mostDetailed} entries. The labels have the cause, the workload that is hit first, and the safest command that helps. They can change while the danger lasts.`,
+    help: `Place in the list of its cluster, from 1, for the first ${mostDetailed} entries. The labels have the cause, the workload that is hit first, and the safest command that helps. They can change while the danger lasts.`,
     samples({ danger: { cause, hit }, position, step }, add) {
-      if (position > mostDetailed) return;
+      if (position === undefined) return;
       add(position, cause.type, cause.name, hit[0] ? workloadName(hit[0]) : '', step()?.command ?? '');
     },
   }),

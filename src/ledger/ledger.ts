@@ -172,8 +172,9 @@ export function findLife(named: NamedPods | undefined, uid: string | undefined):
 export function lifeOf(named: NamedPods, uid: string | undefined): Life {
   const known = findLife(named, uid);
   if (known !== undefined) return known;
-  const life = { uid, specs: [], lastHour: 0 };
-  named.lives = [...named.lives, life];
+  const life = { uid, node: undefined, specs: [], lastHour: 0 };
+  // Unlike a spread, this reserves no room for more.
+  named.lives = named.lives.concat(life);
   return life;
 }
 

@@ -121,12 +121,14 @@ function recordLife(ledger: Ledger, life: Life, { own, infos }: LifeSeries, answ
     return { fromHour, template: noteTemplate(ledger, spec, { first: fromHour, last }) };
   });
   const resumed = lowered === undefined && life.lastHour > hours.last && templateAt(life, hours.last + 1);
-  life.specs = [
+  const specs = [
     ...life.specs.filter(({ fromHour }) => fromHour < (read[0]?.fromHour ?? hours.first)),
     ...read,
     ...(resumed ? [{ fromHour: hours.last + 1, template: resumed }] : []),
     ...(resumed ? life.specs.filter(({ fromHour }) => fromHour > hours.last + 1) : []),
   ].filter(({ template }, i, all) => template !== all[i - 1]?.template);
+  // A filtered list reserves room for 16 more, and its copy doesn't.
+  life.specs = specs.slice();
   life.lastHour = Math.max(life.lastHour, lastHour);
   for (const { labels } of infos)
     life.node = (life.node ?? labels[keys.node]) === labels[keys.node] ? labels[keys.node] : '';

@@ -105,8 +105,8 @@ export function createLedgerReader(settings: ReaderSettings): LedgerReader {
   };
   const failures = new Map<StepKind, Failure>();
   let goal: Goal | undefined;
+  let underWay: Goal | undefined;
   let work = Promise.resolve();
-  let isWorking = false;
   let isLoaded = false;
   let hasFinishedOnce = false;
   let latestMs = 0;
@@ -151,15 +151,15 @@ export function createLedgerReader(settings: ReaderSettings): LedgerReader {
   }
 
   async function workOff(): Promise<void> {
-    isWorking = true;
     try {
       for (let done = 0; goal !== undefined; done++) {
         const current = goal;
+        underWay = current;
         // The pods of a refresh must not outlive it.
         if (!(await takeStep(current, done)) && goal === current) goal = undefined;
       }
     } finally {
-      isWorking = false;
+      underWay = undefined;
     }
   }
 
@@ -200,7 +200,8 @@ export function createLedgerReader(settings: ReaderSettings): LedgerReader {
   return {
     advance(refresh) {
       goal = goalOf(refresh, subject);
-      if (!isWorking) work = workOff();
+      if (underWay === undefined) work = workOff();
+      else underWay.pods = refresh.pods;
       return work;
     },
     read: (timeMs, task) => alone(() => task(historyAt(timeMs))),

@@ -30,8 +30,8 @@ export function scopeOfPart(scope: QueryScope, exporter: Exporter, { namespace, 
 
 /** Hours of pods in one answer. With their specs and containers, that is about 50 MB. */
 const mostPodHours = 120_000;
-/** Fewer would repeat the labels of each series too often. */
-const leastHours = 12;
+/** The labels of a pod's series need as much memory as so many hours of its peaks. */
+export const leastHours = 24;
 /** Kubernetes cuts a longer prefix of a generated name. */
 const longestPrefix = 58;
 
@@ -50,9 +50,10 @@ export function partsByName(names: readonly string[]): Part[] {
 
 export function select(subject: Subject, pods: readonly Pod[]): Selection {
   if (subject === 'all') {
+    const { length } = pods;
     return {
-      hoursAtOnce: Math.max(leastHours, Math.floor(mostPodHours / Math.max(1, pods.length))),
-      partsFor: (hours) => splitAll((pods.length * hours) / mostPodHours),
+      hoursAtOnce: Math.max(leastHours, Math.floor(mostPodHours / Math.max(1, length))),
+      partsFor: (hours) => splitAll((length * hours) / mostPodHours),
     };
   }
   if (subject === 'running') return few(partsByName(pods.map(({ name }) => name)));

@@ -19,7 +19,7 @@ import {
   readUsage,
   type UsageQuestion,
 } from './read-usage.ts';
-import { partsByName, type Selection, type Subject, select } from './selection.ts';
+import { leastHours, partsByName, type Selection, type Subject, select } from './selection.ts';
 
 export interface LedgerRefresh {
   readonly evaluatedAtMs: number;
@@ -76,6 +76,8 @@ export interface Step {
 
 /** A refresh, and what follows from its pods. */
 export interface Goal extends LedgerRefresh {
+  /** Replaced by those of a later refresh, so that a long step doesn't keep both in memory. */
+  pods: LedgerRefresh['pods'];
   readonly selection: Selection;
   running?: ReadonlySet<string>;
 }
@@ -151,15 +153,12 @@ function usageQuestion(reading: Reading, goal: Goal, hours: HourRange): UsageQue
   };
 }
 
-/** The labels of a series weigh as much as so many of its hours. */
-const hoursPerSeries = 4;
-
 function usageStep(reading: Reading, goal: Goal, hours: HourRange): Step {
   const { ledger, change } = reading;
   async function run(): Promise<void> {
     const question = usageQuestion(reading, goal, hours);
     await change(() => noteCreations(ledger, goal.pods));
-    for (const part of goal.selection.partsFor(Math.max(hoursPerSeries, hours.last - hours.first + 1)))
+    for (const part of goal.selection.partsFor(Math.max(leastHours, hours.last - hours.first + 1)))
       await readUsage(question, part);
     await change(() => {
       const before = ledger.cursors.usage.hours.size;
@@ -229,7 +228,7 @@ async function readRevisions(reading: Reading, { evaluatedAtMs: timeMs, selectio
   if (reading.subject === 'running') return;
   const { first } = windowAt(reading.ledger, timeMs);
   const hours = { first: first - earlierHours, last: first - 1 };
-  for (const part of selection.partsFor(2 * hoursPerSeries)) {
+  for (const part of selection.partsFor(leastHours)) {
     if (!part.isOnlyPeaks) await readEarlierSpecs({ ...reading, timeMs, hours }, part);
   }
 }

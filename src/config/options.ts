@@ -105,7 +105,7 @@ export const options = {
     value: 'AMOUNT',
     default: 'auto',
     schema: schema.heapLimit,
-    help: "Largest heap of the thread that refreshes, such as 2Gi. A refresh that needs more fails. With auto, it is half of the container's memory limit, up to 1Gi, which is enough for 150,000 pods.",
+    help: "Largest heap of the thread that refreshes, such as 2Gi. A refresh that needs more fails. With auto, it is half of the container's memory limit, up to 1Gi.",
   }),
   windowMs: option({
     flag: 'window.duration',

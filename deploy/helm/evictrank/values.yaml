@@ -56,7 +56,7 @@ resources:
     cpu: 100m
     memory: 512Mi
   limits:
-    memory: 512Mi
+    memory: 1Gi
 
 probes:
   # Set `HTTPS` if `config.web.config.file` turns on TLS. Probes need no password.

@@ -12,11 +12,6 @@ import { highest } from './source.ts';
  */
 export const oomEventsMetric = 'container_oom_events_total';
 
-/** Number of OOM events by pod or container. @param increase of the metric's series, over any range */
-export function oomEventsBy(labels: string, increase: string): string {
-  return `sum by (${labels}) (max by (${labels}, id) (${increase}))`;
-}
-
 /**
  * Whether a container without a sign of a kill was not killed. The reasons have no series until a container restarts, so none
  * is missing if there was no restart in the window.

@@ -54,11 +54,16 @@ describe('the containers of a pod', () => {
           const kept = sizing.filter(
             (one) => one.recommendedRequestBytes === Math.min(one.requestBytes ?? 0, mi(16)),
           );
-          const keptBytes = kept.reduce(
-            (sum, { recommendedRequestBytes = 0 }) => sum + recommendedRequestBytes,
+          const peakOf = (name: string) => Math.max(...(hours.get(name) ?? []));
+          const allPeaks = [...hours.keys()].reduce((sum, name) => sum + peakOf(name), 0);
+          const shared =
+            need.neededBytes - (spec.overhead?.memory ? quantityToNumber(spec.overhead.memory) : 0);
+          const aboveShares = kept.reduce(
+            (sum, { name, recommendedRequestBytes = 0 }) =>
+              sum + Math.max(0, recommendedRequestBytes - (shared * peakOf(name)) / allPeaks),
             0,
           );
-          expect(request - keptBytes).toBeLessThanOrEqual(need.neededBytes + mi(hours.size));
+          expect(request - aboveShares).toBeLessThanOrEqual(need.neededBytes + mi(hours.size));
         }
       }),
     );

@@ -143,7 +143,9 @@ function usageText(
     [outside, fills.shaded],
     [used - outside, fills.solid],
   ] as const;
-  const other = signal === 'memory.available' ? 'system' : 'images, OS';
+  // The rest of a disk includes the pods that are not measured.
+  const restOfDisk = order?.every(({ usage }) => usage !== undefined) ? 'images, OS' : 'other';
+  const other = signal === 'memory.available' ? 'system' : restOfDisk;
   return `${bar(parts, whole)}  ${fills.shaded} ${other} ${text(outside)}  ${fills.solid} pods ${text(used - outside)}  ${end}`;
 }
 

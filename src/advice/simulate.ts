@@ -186,13 +186,7 @@ export function simulateScenario(node: SimulatedNode, scenario: Scenario): Simul
       availableBeforeBytes: availableAt(run, eviction.headroomBeforeBytes),
       availableAfterBytes: availableAt(run, eviction.headroomAfterBytes),
     })),
-    survivors: run.survivors
-      .map(simulatedPod)
-      .toSpliced(
-        evictable,
-        0,
-        ...unplaced.map(({ namespace, name }) => ({ namespace, pod: name, group: null, decidedBy: null })),
-      ),
+    survivors: run.survivors.map(simulatedPod).toSpliced(evictable, 0, ...unplaced.map(unplacedPod)),
     headroomBytes,
     limitedBy: nearest.signal,
     availableBytes: availableAt(run, headroomBytes),
@@ -217,11 +211,27 @@ interface SimulatedPod {
   readonly pod: string;
   readonly group: ComparatorGroup | null;
   readonly decidedBy: DecidedBy | null;
+  readonly rank: number | null;
+  readonly usageBytes: number | null;
+  readonly requestBytes: number | null;
 }
 
 function simulatedPod({ candidate, standing }: RankedCandidate<PodCandidate>): SimulatedPod {
-  const { group, decidedBy = null } = standing;
-  return { namespace: candidate.namespace, pod: candidate.name, group, decidedBy };
+  const { group, decidedBy = null, rank = null } = standing;
+  const { namespace, name: pod, usage: usageBytes = null, request: requestBytes } = candidate;
+  return { namespace, pod, group, decidedBy, rank, usageBytes, requestBytes };
+}
+
+function unplacedPod({ namespace, name: pod, usageBytes }: RankablePod): SimulatedPod {
+  return {
+    namespace,
+    pod,
+    group: null,
+    decidedBy: null,
+    rank: null,
+    usageBytes: usageBytes ?? null,
+    requestBytes: null,
+  };
 }
 
 /** By how much the usage exceeds the memory of the node or of its pods; 0 or less if it doesn't. */

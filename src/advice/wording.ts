@@ -60,8 +60,6 @@ export function enumerate(names: readonly string[], limit = 5): string {
   return shown.length < 2 ? last : `${shown.slice(0, -1).join(', ')} and ${last}`;
 }
 
-export const limitActionsTitle = 'What to do about its memory limit';
-
 export const groupNames: Readonly<Record<ComparatorGroup, string>> = {
   no_stats: 'no stats',
   exceeds_request: 'over request',

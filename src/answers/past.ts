@@ -18,11 +18,13 @@ import {
   bytesOrNull,
   cluster,
   clusterField,
+  group,
   sentences,
   time,
   type Unwritten,
   workload,
 } from './schema.ts';
+import { nodeSignal, nodeSignalOf } from './signals.ts';
 
 export const nodeMemory = z
   .object({
@@ -171,6 +173,7 @@ const pastShortage = z.object({
         rank: z.int().nullable(),
         namespace: z.string(),
         pod: z.string(),
+        group: group.nullable(),
         priority: z.int(),
         usage: bytesOrNull,
         request: bytesOrNull,
@@ -194,6 +197,7 @@ export const pastEviction = z
     order: z
       .array(orderedPod)
       .describe('Pods of the node in eviction order when the pod was last seen running.'),
+    lastReading: nodeSignal.describe('Of the signal of pressure, or else of memory, at the time of order.'),
     memory: nodeMemory,
     pressure: pastShortage
       .nullable()
@@ -208,7 +212,7 @@ export const pastEviction = z
 export type PastEviction = z.infer<typeof pastEviction>;
 
 interface EvictionWithReasons
-  extends Unwritten<Omit<PastEviction, keyof EvictionRow | 'order' | 'pressure'>> {
+  extends Unwritten<Omit<PastEviction, keyof EvictionRow | 'order' | 'pressure' | 'lastReading'>> {
   readonly pressure: PastShortage | undefined;
   readonly eviction: ScrapedEviction;
   /** As it was when the pod was last seen running. */
@@ -221,7 +225,15 @@ function placeOf({
   usage,
   request,
 }: Place): Unwritten<z.infer<typeof pastShortage>['order'][number]> {
-  return { rank: now.rank, namespace: pod.namespace, pod: pod.name, priority: pod.priority, usage, request };
+  return {
+    rank: now.rank,
+    group: now.group,
+    namespace: pod.namespace,
+    pod: pod.name,
+    priority: pod.priority,
+    usage,
+    request,
+  };
 }
 
 export function pastEvictionOf(explained: EvictionWithReasons): Unwritten<PastEviction> {
@@ -230,6 +242,7 @@ export function pastEvictionOf(explained: EvictionWithReasons): Unwritten<PastEv
     ...evictionRow(eviction),
     ...rest,
     pressure: pressure && { ...pressure, order: pressure.order.map(placeOf) },
+    lastReading: nodeSignalOf(node, pressure?.signal ?? 'memory.available'),
     order: node.pods.map((pod) => orderedPodOf(pod, 'now')),
   };
 }

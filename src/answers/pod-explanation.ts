@@ -13,6 +13,7 @@ import { dangerCause, podDangerFacts, podDangerField } from './danger.ts';
 import { storageLimit } from './disk-and-pids.ts';
 import { actions, orderedPod, orderedPodOf } from './memory-order.ts';
 import { olderKinds, type WithOlderFields, withOlderFields } from './older-explanation.ts';
+import { podLead } from './pod-lead.ts';
 import {
   answerSchemas,
   basis,
@@ -160,6 +161,9 @@ export const podExplanation = z
       'Commands for a container that is close to its memory limit, or whose workload was killed at it.',
     ),
     danger: podDangerField,
+    verdict: podLead
+      .nullable()
+      .describe('What the list of dangers means for this pod; null for a past time.'),
     isMemoryFine: z.boolean().describe('True if its node is known to have enough memory.'),
     warnings: z
       .array(z.object({ cause: dangerCause, sentence: z.string() }))
@@ -186,7 +190,7 @@ export const podExplanation = z
 export type PodExplanation = z.infer<typeof podExplanation>;
 
 /** A pod with the reasons for its rank. */
-export interface ExplainedPod extends Unwritten<Omit<PodExplanation, 'explanation'>> {
+export interface ExplainedPod extends Unwritten<Omit<PodExplanation, 'explanation' | 'verdict'>> {
   readonly explanation: WithOlderFields;
 }
 

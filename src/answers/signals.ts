@@ -19,7 +19,7 @@ export const rowSignal = z.enum(rowSignals);
 const nextPod = z.object({ namespace: z.string(), pod: z.string() }).nullable();
 const amount = z.number().nullable();
 
-const nodeSignal = z
+export const nodeSignal = z
   .object({
     signal: rowSignal.describe('memory.available stands for both memory signals.'),
     state: z.enum(nodeStates),

@@ -48,6 +48,9 @@ const simulatedPodFields = {
   pod: z.string(),
   group: group.nullable().describe('null if the rank of the pod is unknown.'),
   decidedBy: decidedBy.nullable(),
+  rank: z.int().nullable().describe('With the changes, like usage and request.'),
+  usageBytes: bytesOrNull,
+  requestBytes: bytesOrNull,
 };
 
 export const simulation = z

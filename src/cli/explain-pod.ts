@@ -2,6 +2,7 @@ import { workloadOfPod } from '../advice/covering-request.ts';
 import { closestPodOf, namesWorkload } from '../advice/named-workload.ts';
 import { tieredReservationEffect } from '../advice/side-effects.ts';
 import { explainedPod } from '../answers/pod-explanation.ts';
+import { podLeadOf } from '../answers/pod-lead.ts';
 import { podOrWorkloadMatcher, readWorkloadName } from '../cluster/workload-name.ts';
 import { podVerdict } from '../dangers/pod-verdict.ts';
 import { NotFoundError, UsageError } from '../foundation/errors.ts';
@@ -102,7 +103,7 @@ export async function explainPod(
   };
   const formats = withClusterHead(pod.cluster, {
     table: (layout) => explanationText(facts, { ...layout, isWide: given.verbose === true }),
-    ...dataFormats(explained),
+    ...dataFormats({ ...explained, verdict: podLeadOf(facts) }),
   });
   print(context.terminal, given.output, unfoldedIf(given.verbose, formats));
 }

@@ -18,6 +18,11 @@ export function endedFor(end: PodEnd): string | undefined {
   if (meaning?.kind === 'storage_limit') return ownLimit;
   const resource = meaning?.kind === 'node_pressure' ? meaning.resource : undefined;
   const names = resource === undefined ? (end.possibleSignals ?? [end.signal ?? '']) : [resource];
+  return shortageName(names);
+}
+
+/** `memory`, `disk space or inodes`. @param names the kubelet's names of signals or resources. */
+export function shortageName(names: readonly string[]): string | undefined {
   const words = names.flatMap((name) =>
     isOwnLimitSignal(name) ? ownLimit : (plainWords.find(([part]) => part.test(name))?.[1] ?? []),
   );

@@ -13,7 +13,7 @@ import { mayBeSamePod, type ScrapedEviction } from './pod-end.ts';
 
 const minuteMs = 60_000;
 /** An incident is over when its node has evicted no pod for this long. */
-const calmMs = 30 * minuteMs;
+export const calmMs = 30 * minuteMs;
 /** By then, every series has a sample from after an eviction. */
 const aftermathMs = 2 * minuteMs;
 /** Bounds the queries for a node that evicts pods all day. */

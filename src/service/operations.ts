@@ -8,6 +8,7 @@ import { getEviction, getNodeMemory, listEvictions } from './routes/past.ts';
 import { getPod } from './routes/pod-explanation.ts';
 import { getPodPeaks, listPods } from './routes/pods.ts';
 import { getProtection } from './routes/protection.ts';
+import { search } from './routes/search.ts';
 import { simulate } from './routes/simulation.ts';
 import { getStatus } from './routes/status.ts';
 import { listWorkloads } from './routes/workloads.ts';
@@ -16,6 +17,7 @@ import { listWorkloads } from './routes/workloads.ts';
 export const operations: readonly Operation[] = [
   getStatus,
   listDangers,
+  search,
   listNodes,
   getNode,
   getNodeMemory,

@@ -5,7 +5,8 @@ import { historyProgress, isHistoryKnown } from '../ranking/snapshot.ts';
 import { type Address, useAddress, viewAddress, withoutPresentTime } from './address.ts';
 import { currentAddress } from './older-addresses.ts';
 import { DataPage } from './pages/data.tsx';
-import { EvictionPage, EvictionsPage } from './pages/evictions.tsx';
+import { EvictionPage } from './pages/eviction.tsx';
+import { HistoryPage } from './pages/history.tsx';
 import { MessagePage } from './pages/message.tsx';
 import { NodePage } from './pages/node.tsx';
 import { NodesPage } from './pages/nodes.tsx';
@@ -16,7 +17,8 @@ import { ProtectPage } from './pages/protect.tsx';
 import { SimulatePage } from './pages/simulate.tsx';
 import { WorkloadsPage } from './pages/workloads.tsx';
 import { durationText } from './parts/amount.tsx';
-import { OtherClusterNotice } from './parts/cluster-choice.tsx';
+import { OtherClusterNotice, useCluster } from './parts/cluster-choice.tsx';
+import { Finder } from './parts/finder.tsx';
 import { Notice, PageHead } from './parts/layout.tsx';
 import { ServiceProvider, useService } from './service.tsx';
 
@@ -25,7 +27,7 @@ const tabs = {
   nodes: 'Nodes',
   pods: 'Pods',
   workloads: 'Workloads',
-  evictions: 'Evictions',
+  evictions: 'History',
 };
 
 /** By path; `*` matches any name. */
@@ -38,7 +40,7 @@ const pages = new Map<string, ComponentType<{ readonly address: Address }>>([
   ['pods/*/*', PodPage],
   ['workloads', WorkloadsPage],
   ['protect', ProtectPage],
-  ['evictions', EvictionsPage],
+  ['evictions', HistoryPage],
   ['evictions/*/*', EvictionPage],
   ['message', MessagePage],
   ['data', DataPage],
@@ -47,6 +49,7 @@ const NoPage = () => <PageHead title="Page not found" />;
 
 function App() {
   const address = currentAddress(useAddress());
+  const cluster = useCluster(address);
   const [view = 'overview', ...names] = address.path;
   const Page = pages.get([view, ...names.map(() => '*')].join('/')) ?? NoPage;
   return (
@@ -71,6 +74,7 @@ function App() {
           ))}
         </nav>
         <Clusters chosen={address.scope.cluster} />
+        <Finder cluster={cluster} />
         <Freshness address={address} />
       </header>
       <main id="content" class="content" tabIndex={-1}>
@@ -103,7 +107,7 @@ function Freshness({ address }: { readonly address: Address }) {
       class={`freshness tone-${lostSinceMs !== undefined ? 'failed' : isFresh ? 'ok' : 'warning'}`}
     >
       {lostSinceMs === undefined ? ageText(status) : 'No response'}
-      {problems > 0 && <span class="chip tone-warning">{count(problems, 'problem')}</span>}
+      {problems > 0 && <span class="chip tone-warning">{count(problems, 'data gap')}</span>}
     </a>
   );
 }

@@ -49,6 +49,9 @@ describe('a simulation', () => {
       {
         namespace: 'default',
         pod: 'b',
+        rank: 1,
+        usageBytes: 601,
+        requestBytes: 400,
         group: 'exceeds_request',
         decidedBy: 'over_request',
         isCertain: true,

@@ -106,3 +106,27 @@ test('the page has the dangers of the API in the same order', async () => {
   }
   expect(compared).toBeGreaterThan(clusters.length);
 });
+
+test("a pod's page leads with the verdict and the step of the command", async () => {
+  const { page } = await openPage(browser, 'about:blank');
+  const words = new Set<string>();
+  const plain = (text: string): string => text.replaceAll(/[\s:\\]/g, '').toLowerCase();
+  for (const snapshot of clusters.slice(0, 12)) {
+    const server = await servePage(() => snapshot);
+    onTestFinished(() => server.close());
+    const file = session.file('snapshot.json', serializeSnapshot(snapshot, 'test'));
+    for (const { pod } of snapshot.nodes.slice(0, 2).flatMap(({ pods }) => pods.slice(0, 1))) {
+      const name = `${pod.namespace}/${pod.name}`;
+      const { stdout } = await session.run('pod', name, '--snapshot', file);
+      await page.goto(`${server.url}/#/pods/${name}`);
+      await page.getByRole('heading', { level: 1, name: pod.name, exact: true }).waitFor();
+      const lead = page.getByRole('region', { name: 'Verdict' });
+      words.add(`${await lead.locator('.when').textContent()}`);
+      const [verdict = '', command] = await lead.locator('h2, code').allTextContents();
+      expect(plain(stdout)).toContain(plain(verdict));
+      if (command !== undefined)
+        expect(plain(stdout).replace(/onlyasalastresort.*?undone/, '')).toContain(plain(`do ${command}`));
+    }
+  }
+  expect(words.size).toBeGreaterThan(2);
+});

@@ -2,17 +2,17 @@ import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vites
 import { buildDemoCluster } from '../../demo/cluster/demo-cluster.ts';
 import { caseNodes } from '../../demo/cluster/demo-nodes.ts';
 import { diskNode, withDiskIncident } from '../../demo/cluster/disk-incident.ts';
-import type { DangerList } from '../../src/answers/dangers.ts';
 import type { NodeDetail, NodeList } from '../../src/answers/nodes.ts';
 import type { PastEviction } from '../../src/answers/past.ts';
 import type { PodList } from '../../src/answers/pods.ts';
+import type { Simulation } from '../../src/answers/simulation.ts';
 import { startSession } from '../cli/session.ts';
 import { scrapedSeries } from '../dashboards/exported-history.ts';
 import { fixedMoment } from '../support/moment.ts';
 import { startPrometheusWith } from '../support/prometheus.ts';
 import { agrees, dangersInPanel, dangersInTable, dangersOnPage, type ShownDanger } from './danger-views.ts';
 import { startDemoPage } from './demo-page.ts';
-import { expectQueue } from './queue-views.ts';
+import { blockOf, expectQueue } from './queue-views.ts';
 
 let demo: Awaited<ReturnType<typeof startDemoPage>>;
 beforeAll(async () => {
@@ -45,8 +45,8 @@ it('offers to delete the pod that fills the disk, and says what that costs', asy
   const page = await demo.open(`#/nodes/${diskNode}`, 'What to do');
   expect(await page.getByRole('region', { name: 'Danger' }).textContent()).toMatch(/exec.*audit-spool/);
   await page.getByText('If that is not enough').click();
-  expect(await page.getByRole('table', { name: 'Actions' }).textContent()).toMatch(
-    /cordon.*Cannot be undone.*delete pod -n accounts audit-spool.*more important.*NOT come back.*keep the pod.*exec.*uncordon/,
+  expect(await page.getByRole('region', { name: 'What to do' }).textContent()).toMatch(
+    /cordon.*exec.*Cannot be undone.*delete pod -n accounts audit-spool.*more important.*NOT come back.*uncordon/,
   );
 });
 
@@ -74,15 +74,47 @@ describe('the queue', () => {
     expect(order.length).toBeGreaterThan(5);
     const page = await demo.open(`#/nodes/${name}`, 'evictions start');
     await expectQueue(page.locator('.queue__bar'), {
-      pods: order.map(({ namespace, pod, group, usage, request }) => ({
-        name: `${namespace}/${pod}`,
-        usage: Number(usage),
-        over: group === 'exceeds_request' ? Number(usage) - Number(request) : 0,
-      })),
+      pods: order.map(blockOf),
       used: Number(capacity) - Number(available),
       headroom: Number(headroom),
     });
   });
+
+  it('of the simulator pushes pods over the line while the slider is dragged', async () => {
+    const node = await demo.service.json<NodeDetail>('/api/v1/nodes/ip-10-0-1-8');
+    const page = await demo.open('#/nodes/ip-10-0-1-8/simulate', 'evictions start');
+    expect(await page.locator('[data-evicted]').count()).toBe(0);
+    const answered = page.waitForResponse('**/simulations');
+    await page.getByRole('slider').hover();
+    await page.mouse.down();
+    const { evictions } = (await (await answered).json()) as Simulation;
+    const added = Number(await page.getByRole('slider').inputValue()) * 2 ** 20;
+    expect(evictions.map(({ pod }) => pod)).toEqual(['log-shipper', 'ingress-nginx']);
+    await expect.poll(() => page.locator('[data-evicted]').count()).toBe(2);
+    await expectQueue(page.locator('.queue__bar'), {
+      pods: node.pods.map((pod) => blockOf({ ...pod, usage: pod.usageBytes, request: pod.requestBytes })),
+      used: Number(node.capacityBytes) - Number(node.availableBytes) + added,
+      headroom: Number(node.headroomBytes) - added,
+    });
+  });
+
+  it.each(['batch/preview-cache', 'media/thumbnailer'])(
+    'of the eviction of %s is that of the last scrape',
+    async (name) => {
+      const { namespace, pod, pressure, order, lastReading } = await demo.service.json<PastEviction>(
+        `/api/v1/evictions/${name}`,
+      );
+      const listed =
+        pressure?.order ?? order.map((one) => ({ ...one, usage: one.usageBytes, request: one.requestBytes }));
+      const page = await demo.open(`#/evictions/${name}`, 'evictions start');
+      await expectQueue(page.locator('.queue__bar'), {
+        pods: listed.map(blockOf),
+        used: Number(lastReading.capacity) - Number(lastReading.available),
+        headroom: Number(lastReading.headroom),
+      });
+      expect(await page.locator('[data-evicted]').getAttribute('data-pod')).toBe(`${namespace}/${pod}`);
+    },
+  );
 
   it('names the next pod, and then the block that is tapped', async () => {
     const page = await demo.open('#/nodes/ip-10-0-1-8', 'evictions start', { hasTouch: true });
@@ -97,13 +129,40 @@ it('leads the page of a pod that grows into its limit with its curve and step, a
   const { pods } = await demo.service.json<PodList>('/api/v1/pods?workload=indexer&node=ip-10-0-3-52');
   const page = await demo.open(`#/pods/search/${pods[0]?.pod}`, 'hours have data');
   const lead = await page.locator('main section').first().textContent();
-  expect(lead).toMatch(/^in ~\d+ min It has .* left until an OOM kill.*request 2 GiB.*limit 4.5 GiB/);
-  const { dangers } = await demo.service.json<DangerList>('/api/v1/dangers');
-  expect(lead).toContain(dangers.find(({ subject }) => subject === 'search/indexer')?.step?.command);
-  await page.getByText('If that is not enough').click();
-  expect(await page.getByRole('table', { name: 'Commands for the limit' }).textContent()).toContain(
+  expect(lead).toMatch(
+    /^OOM KILL IN ~\d+ MIN It is growing into its memory limit.*request 2 GiB.*limit 4.5 GiB/,
+  );
+  expect(lead).toMatch(/kubectl set resources -n search deployment indexer .*--limits=memory=/);
+  expect(await page.locator('details', { hasText: 'Other steps' }).textContent()).toContain(
     'kubectl rollout restart -n search deployment/indexer',
   );
+});
+
+it('has one row for the evictions that recur on a node, and each row has its cause', async () => {
+  const page = await demo.open('#/evictions', 'accounts/audit-spool');
+  await expect
+    .poll(() => page.locator('.incident__text', { hasText: 'thumbnailer' }).allTextContents())
+    .toEqual([expect.stringMatching(/^\d evictions for memory on ip-10-0-1-61: .*system services/i)]);
+});
+
+describe('the search box', () => {
+  it.each([
+    ['0-1-8', '#/nodes/ip-10-0-1-8'],
+    ['deploy/indexer', '#/pods?namespace=search&workload=indexer'],
+    ['Audit-Sp', '#/pods/accounts/audit-spool'],
+    ['preview-cache', '#/evictions?search=preview-cache'],
+  ])('leads from %s to %s with the keyboard', async (text, hash) => {
+    const page = await demo.open('#/nodes', diskNode);
+    await page.keyboard.type(`/${text}\n`);
+    await expect.poll(() => new URL(page.url()).hash).toBe(hash);
+  });
+
+  it('opens the match that is clicked', async () => {
+    const page = await demo.open('#/nodes', diskNode);
+    await page.getByRole('combobox', { name: 'Find' }).fill('ingress');
+    await page.getByRole('option', { name: 'ingress/ingress-nginx pod' }).click();
+    await page.getByRole('heading', { level: 1, name: 'ingress-nginx' }).waitFor();
+  });
 });
 
 it('explains the past eviction by disk', async () => {
@@ -118,7 +177,7 @@ it('explains the past eviction by disk', async () => {
 it.each([
   ['#/pods/batch/preview-cache', 'This pod was evicted from'],
   ['#/pods?search=preview-cache', 'The search matches'],
-  ['#/evictions?search=preview&namespace=batch', 'Replaced by'],
+  ['#/evictions?search=preview&namespace=batch', '1 eviction for disk space'],
   ['#/evictions/batch/preview-cache', 'What would have prevented it'],
 ])('finds the evicted pod at %s', async (hash, text) => {
   // The browser logs the 404 of a pod that is gone.
@@ -211,10 +270,10 @@ describe('the nearest danger', () => {
   it('leads the page of a pod, which folds memory', async () => {
     const page = await demo.open('#/pods/batch/report-scratch', 'low on imagefs.available');
     expect(await page.locator('main section').first().textContent()).toMatch(
-      /^now Its node has a full disk.* 1st to be evicted/,
+      /^EVICTED NEXT Its node has a full disk.* 1st to be evicted/,
     );
     expect(await page.locator('.queue__pod').textContent()).toContain('#1 batch/report-scratch');
-    expect(await page.getByRole('region', { name: 'Summary' }).isVisible()).toBe(false);
+    expect(await page.getByRole('region', { name: 'Now' }).isVisible()).toBe(false);
   });
 
   it('is all that a terminal shows, and piped output is complete', async () => {

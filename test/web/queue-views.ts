@@ -9,6 +9,23 @@ export interface ExpectedQueue {
   readonly headroom: number;
 }
 
+interface OrderedPod extends Readonly<Record<'usage' | 'request', number | null>> {
+  readonly namespace: string;
+  readonly pod: string;
+  readonly group: string | null;
+}
+
+export function blockOf({
+  namespace,
+  pod,
+  group,
+  usage,
+  request,
+}: OrderedPod): ExpectedQueue['pods'][number] {
+  const over = group === 'exceeds_request' ? Number(usage) - Number(request) : 0;
+  return { name: `${namespace}/${pod}`, usage: Number(usage), over };
+}
+
 /** Browsers round each width down to a 64th of a pixel, which adds up. */
 const tolerancePx = 1;
 

@@ -46,7 +46,8 @@ const views = {
     '#/protect?namespace=ingress&workload=Deployment/ingress',
     'Protect Deployment/ingress',
   ],
-  'the evictions': ['#/evictions', 'Replaced by'],
+  'the history': ['#/evictions', 'evictions for memory'],
+  'an eviction': ['#/evictions/media/thumbnailer', 'evictions start'],
   'a message': ['#/message', 'Message of an evicted pod'],
   'the data': ['#/data', 'History read'],
 } as const;
@@ -212,7 +213,7 @@ describe('a node', () => {
     await page.getByText('Prometheus does not store them').waitFor();
     expect(new URL(page.url()).hash).toMatch(/\?at=\d{4}-\d\d-\d\dT\d\d:\d\dZ$/);
     await page.getByRole('link', { name: 'logging/log-shipper' }).last().click();
-    await page.getByText('Rank 1 of').first().waitFor();
+    await page.getByText(/^At that time: .*first/i).waitFor();
     await page.getByRole('button', { name: 'Now' }).click();
     await expect.poll(() => new URL(page.url()).hash).toBe('#/pods/logging/log-shipper');
   });
@@ -373,9 +374,17 @@ describe('the pods', () => {
   });
 });
 
+it('the history has every OOM kill of the API in a row with its cause', async () => {
+  const { kills } = await service.json<KillList>('/api/v1/kills');
+  const page = await open('#/evictions', `${kills[0]?.reason}`);
+  const rows = await page.locator('.incident__text', { hasText: 'OOM kill' }).allTextContents();
+  expect(rows.reduce((sum, row) => sum + Number.parseInt(row, 10), 0)).toBe(kills.length);
+});
+
 describe('an eviction', () => {
   it('is explained on one screen', async () => {
-    const page = await open('#/evictions', 'Replaced by');
+    const page = await open(...views['the history']);
+    await page.locator('.incident', { hasText: 'for memory' }).getByRole('button').first().click();
     await page.locator('tbody th a').first().click();
     await page.getByRole('heading', { level: 1, name: /^Why was .* evicted/ }).waitFor();
     await page.getByText('Eviction order just before').waitFor();
@@ -395,6 +404,7 @@ describe('a pod', () => {
     expect(await protection.getAttribute('href')).toBe(
       '#/protect?namespace=ingress&workload=Deployment/ingress',
     );
+    await page.getByText('Why it has its rank').click();
     await page.getByRole('link', { name: /^Simulate ?: A memory request of .* would cover/ }).click();
     await expect.poll(() => page.getByLabel('Request').first().inputValue()).toMatch(/^\d+Mi$/);
     expect(new URL(page.url()).hash).toContain(`${seedNode}/simulate?pod=ingress/ingress-nginx,request=`);

@@ -1,21 +1,20 @@
 /** One pod, or the pod of a workload that is in the nearest danger, on one screen. */
-import { type Action, kubectl, rollingKinds } from '../../advice/commands.ts';
+import { kubectl, rollingKinds } from '../../advice/commands.ts';
 import { highestUsage, type KnownWorkload } from '../../advice/covering-request.ts';
 import { killRemedies, killSentence } from '../../advice/kill-wording.ts';
 import { verbsFor } from '../../advice/tense.ts';
 import { count, sentences } from '../../advice/wording.ts';
 import type { ExplainedPod } from '../../answers/pod-explanation.ts';
+import { orderSentence, podSteps } from '../../answers/pod-lead.ts';
 import { hasRole, ownerNameOf } from '../../cluster/role.ts';
-import type { Danger } from '../../dangers/danger.ts';
 import type { PodVerdict } from '../../dangers/pod-verdict.ts';
-import { stepFor } from '../../dangers/steps.ts';
 import { spanText } from '../../dangers/wording.ts';
 import { formatMebibytes, readableBytes } from '../../foundation/byte-text.ts';
 import { percentText } from '../../foundation/percent-text.ts';
 import { momentOf, type PodEnd } from '../../history/pod-end.ts';
 import type { FoundPod, Snapshot } from '../../ranking/snapshot.ts';
 import { bar, chartWidth, fills, sparkline } from '../terminal/charts.ts';
-import { commandField, field, type ShownAction, stepLines, verdictLines } from '../terminal/screen.ts';
+import { commandField, field, stepLines, verdictLines } from '../terminal/screen.ts';
 import { wrap } from '../terminal/table.ts';
 import type { Color, Layout } from '../terminal/terminal.ts';
 
@@ -65,19 +64,6 @@ function killText(end: PodEnd, { evaluatedAtMs }: Snapshot): string {
   const atMs = momentOf(end);
   const when = atMs === undefined ? '' : ` ${spanText(evaluatedAtMs - atMs)} ago`;
   return `Container ${end.container} was OOM-killed${when}. ${killSentence(end.kill ?? {})}`;
-}
-
-/** Its place in the order that the verdict is about. A limit has none. */
-export function orderSentence({
-  explained,
-  verdict: { danger, word },
-  snapshot,
-}: PodFacts): string | undefined {
-  const { explanation, warnings } = explained;
-  if (snapshot.isPast || danger?.kind === 'memory') return explanation.summary;
-  if (danger === undefined) return word === 'OOM-KILLED' ? undefined : explanation.summary;
-  const signal = danger.place !== undefined && 'signal' in danger.place ? danger.place.signal : undefined;
-  return warnings.find(({ cause }) => cause === signal)?.sentence;
 }
 
 /** The bar ends at the limit, or else at the request or the peak. */
@@ -141,36 +127,6 @@ function evictionLines({ evictions: [last, ...earlier] = [], snapshot }: PodFact
     `${earlier.length === 0 ? 'Once' : `${earlier.length + 1} times`}${ago}. For the cause: ${command}`,
     layout,
   );
-}
-
-/** All steps for the pod, the one to take first. Its own limit comes before its place in the order. */
-export function podSteps({
-  explained,
-  verdict: { danger },
-  snapshot,
-  found,
-}: PodFacts): readonly ShownAction[] {
-  const isOwnFault =
-    danger?.kind === 'storage_limit' ||
-    (danger?.kind !== 'memory' && danger?.kind !== 'memory_limit' && danger?.cause.pod === found.ranked.pod);
-  const own = explained.explanation.actions.flatMap((one) => (one.instead ? [one.instead, one] : [one]));
-  const all: readonly ShownAction[] = [
-    ...(isOwnFault && danger ? [stepFor(danger, snapshot) ?? []].flat() : []),
-    ...explained.limitActions,
-    ...(danger === undefined || danger.kind === 'memory' ? own.filter((one) => !isDeletion(one)) : []),
-    ...(isOwnFault ? [] : askAboutNode(danger, snapshot)),
-    ...own,
-  ];
-  return all.filter(({ command }, i) => all.findIndex((one) => one.command === command) === i);
-}
-
-const isDeletion = ({ command }: ShownAction): boolean => command.startsWith('kubectl delete');
-
-function askAboutNode(danger: Danger | undefined, snapshot: Snapshot): readonly Action[] {
-  if (danger?.node === undefined || danger.workload !== undefined || danger.when === 'steady') return [];
-  return [
-    { command: kubectl(['evictrank', danger.node], snapshot), effect: 'shows what to do about the node' },
-  ];
 }
 
 function adviceLines(facts: PodFacts, layout: Layout): string[] {

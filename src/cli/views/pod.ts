@@ -6,12 +6,13 @@ import { preemptionEffect, throttlingEffect } from '../../advice/side-effects.ts
 import { type Verbs, verbsFor } from '../../advice/tense.ts';
 import { count, enumerate, sentences } from '../../advice/wording.ts';
 import type { ExplainedPod } from '../../answers/pod-explanation.ts';
+import { orderSentence, podSteps } from '../../answers/pod-lead.ts';
 import { readableBytes } from '../../foundation/byte-text.ts';
 import { screenText, stepLines } from '../terminal/screen.ts';
 import { bullets, type Column, foldedLines, table } from '../terminal/table.ts';
 import type { Layout } from '../terminal/terminal.ts';
 import { containerLines } from './containers.ts';
-import { orderSentence, type PodFacts, podBlocks, podSteps } from './pod-screen.ts';
+import { type PodFacts, podBlocks } from './pod-screen.ts';
 
 /** The screen, and unless that is folded, the reasons and alternatives. `isWide` is `--verbose`. */
 export function explanationText(facts: PodFacts, layout: Layout): string {

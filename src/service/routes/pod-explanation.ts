@@ -1,5 +1,8 @@
+import { workloadOfPod } from '../../advice/covering-request.ts';
 import { explainedPod, podExplanation } from '../../answers/pod-explanation.ts';
+import { podLeadOf } from '../../answers/pod-lead.ts';
 import { clusterAndTime, podPath } from '../../answers/schema.ts';
+import { podVerdict } from '../../dangers/pod-verdict.ts';
 import { findPod, operation, snapshotAt } from './operation.ts';
 
 export const getPod = operation({
@@ -15,6 +18,10 @@ export const getPod = operation({
     const snapshot = await snapshotAt(deps, at, given);
     const found = findPod(snapshot, given);
     const atMs = at === undefined ? undefined : snapshot.evaluatedAtMs;
-    return explainedPod(snapshot, found, { detail: await deps.readPodDetail?.(found.ranked.pod, atMs) });
+    const explained = explainedPod(snapshot, found, {
+      detail: await deps.readPodDetail?.(found.ranked.pod, atMs),
+    });
+    const verdict = podVerdict(found, workloadOfPod(found.ranked, snapshot).summary, snapshot);
+    return { ...explained, verdict: podLeadOf({ explained, found, verdict, snapshot }) };
   },
 });

@@ -14,7 +14,7 @@ export function MessagePage({ address }: { readonly address: Address }): JSX.Ele
   );
   return (
     <>
-      <PageHead title="Explain a message" trail={[['Evictions', viewAddress('evictions', address.scope)]]} />
+      <PageHead title="Explain a message" trail={[['History', viewAddress('evictions', address.scope)]]} />
       <form
         class="card"
         onSubmit={(event) => {

@@ -130,7 +130,7 @@ function Lead({ node, dangers, scope, grown }: LeadProps) {
       })}
       {scope.at === null && further.length > 0 && (
         <Fold title="If that is not enough" isFolded={own.some(({ step }) => step !== null)}>
-          <Actions actions={further} note="In this order:" />
+          <Actions actions={further} />
         </Fold>
       )}
     </>
@@ -160,11 +160,7 @@ function State({ node, scope, grown }: Omit<LeadProps, 'dangers'>) {
 }
 
 function Remarks({ node, scope }: Pick<LeadProps, 'node' | 'scope'>) {
-  const notes = [
-    node.pageCacheNote ?? [],
-    (node.memoryException === null && isAboutMemory(node) && node.kernelNote) || [],
-    ...node.notes.map(sentence),
-  ].flat();
+  const notes = [node.pageCacheNote ?? [], ...node.notes.map(sentence)].flat();
   return (
     <>
       {isLimit(node.danger) && node.danger.pod !== null && (
@@ -229,7 +225,8 @@ function EvictionOrder({ node, address }: { readonly node: NodeDetail; readonly 
       <p class="minor">
         Pods over their request first, then the lowest priority, then the most bytes over the request.
         {node.memoryException === 'threshold_off' &&
-          ' This order applies only once the kubelet has a memory threshold.'}
+          ' This order applies only once the kubelet has a memory threshold.'}{' '}
+        {node.memoryException === null && node.kernelNote}
       </p>
       {shown === undefined ? (
         <Absent error={atPeaks.error} what="order" />

@@ -1,5 +1,4 @@
 import type { ComponentChildren } from 'preact';
-import { comparatorNames } from '../../advice/wording.ts';
 import type { PodHistory } from '../../answers/pod-history.ts';
 import type { PodList } from '../../answers/pods.ts';
 import { percentText } from '../../foundation/percent-text.ts';
@@ -106,10 +105,6 @@ function percentCell(ratio: number | null, overAbove: number): ComponentChildren
 
 function rankCell(rank: number | null, isTied: boolean): ComponentChildren {
   return rank === null ? <Unknown text="no rank" /> : `${rank}${isTied ? '=' : ''}`;
-}
-
-export function aheadBy({ decidedBy }: Pick<PodRow, 'decidedBy'>) {
-  return decidedBy === null ? <Unknown text="last" /> : comparatorNames[decidedBy];
 }
 
 /** An amount without a name is memory. */

@@ -11,7 +11,7 @@ import { NodeLink, PodLink, WorkloadLink } from '../parts/names.tsx';
 import { bytesColumn, type Column, Table } from '../parts/table.tsx';
 import { useResource } from '../service.tsx';
 import { priorityOptions } from './pods.tsx';
-import { commandLine } from './simulate.tsx';
+import { commandLine } from './scenario.tsx';
 import { valuesOf } from './workloads.tsx';
 
 const losses = ['1Gi', '2Gi', '4Gi', '8Gi', '16Gi', '32Gi'];

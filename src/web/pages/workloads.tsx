@@ -7,7 +7,7 @@ import { formatMebibyteDifference, formatMebibytes } from '../../foundation/byte
 import { compareText } from '../../foundation/text.ts';
 import { aboveLimitText, totalsOf } from '../../review/totals.ts';
 import { type Address, apiPath, formatAddress, replaceParameters } from '../address.ts';
-import { LimitActions } from '../parts/actions.tsx';
+import { CommandStep } from '../parts/actions.tsx';
 import { Bytes, Unknown } from '../parts/amount.tsx';
 import { UsageBar } from '../parts/bars.tsx';
 import { ClusterField, useCluster } from '../parts/cluster-choice.tsx';
@@ -99,13 +99,17 @@ function Workloads({ list, address }: { readonly list: WorkloadList; readonly ad
   );
 }
 
-/** The commands are those of its pod in the nearest danger. */
+/** The command is that of its pod in the nearest danger. */
 function KillActions({ row: { cluster, namespace, workloadKind, workload } }: { readonly row: WorkloadRow }) {
   const wanted = { cluster, namespace, workload: `${workloadKind}/${workload}`, sort: 'danger', limit: '1' };
   const [first] = useResource<PodList>(apiPath(['pods'], wanted)).data?.pods ?? [];
   const { data } = useResource<PodExplanation>(first && apiPath(['pods', namespace, first.pod], { cluster }));
+  const [step] = data?.limitActions ?? [];
+  if (step === undefined) return null;
   return (
-    <LimitActions actions={data?.limitActions ?? []} title={`What to do about ${namespace}/${workload}`} />
+    <Card title={`What to do about ${namespace}/${workload}`}>
+      <CommandStep step={step} />
+    </Card>
   );
 }
 

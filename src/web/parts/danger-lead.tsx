@@ -1,13 +1,12 @@
-/** An entry of the list of dangers, as the page of its node or pod shows it. */
+/** An entry of the list of dangers, as the page of its node shows it. */
 import type { ComponentChildren } from 'preact';
 import type { DangerList, DangerRow } from '../../answers/dangers.ts';
 import type { DangerTime } from '../../dangers/danger.ts';
 import { type Address, apiPath } from '../address.ts';
 import { useResource } from '../service.tsx';
-import { Command } from './actions.tsx';
+import { CommandStep } from './actions.tsx';
 import { useCluster } from './cluster-choice.tsx';
-import { CopyButton } from './fields.tsx';
-import { capitalized, sentence } from './layout.tsx';
+import { capitalized } from './layout.tsx';
 
 export const timeTones: Readonly<Record<DangerTime, string>> = {
   now: 'evicting',
@@ -31,19 +30,17 @@ export function WhenChip({ danger: { when, whenText } }: { readonly danger: Dang
 
 interface LeadProps {
   readonly danger: DangerRow;
-  /** Instead of the problem alone. */
-  readonly title?: ComponentChildren;
   /** The picture. */
   readonly children?: ComponentChildren;
 }
 
 /** Verdict, cause, who is hit, and one step. */
-export function DangerLead({ danger, title, children }: LeadProps) {
+export function DangerLead({ danger, children }: LeadProps) {
   const { when, problem, cause, hitText, workload } = danger;
   return (
     <section class={`card verdict tone-${timeTones[when]}`} aria-label={`Danger: ${problem}`}>
       <h2 class="headline">
-        <WhenChip danger={danger} /> {title ?? capitalized(problem)}
+        <WhenChip danger={danger} /> {capitalized(problem)}
       </h2>
       <p>
         {cause.sentence}
@@ -62,13 +59,5 @@ export function DangerLead({ danger, title, children }: LeadProps) {
 
 export function Step({ danger: { step, when } }: { readonly danger: DangerRow }) {
   if (step === null) return when === 'steady' ? <p>Usage is not heading there: nothing to do.</p> : null;
-  return (
-    <div class="step">
-      <div>
-        <Command text={step.command} />
-        <p class="minor">{sentence(step.effect)}</p>
-      </div>
-      <CopyButton label="Copy" text={step.command} />
-    </div>
-  );
+  return <CommandStep step={step} />;
 }

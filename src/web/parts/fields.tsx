@@ -1,6 +1,6 @@
 import { useEffect, useState } from 'preact/hooks';
 
-const settleMs = 150;
+export const settleMs = 150;
 
 /** Applies the text once typing has paused. */
 export function SearchField({

@@ -1,8 +1,9 @@
 import { killCauseNames } from '../../advice/kill-wording.ts';
+import { count } from '../../advice/wording.ts';
 import type { KillList, KillRow } from '../../answers/kills.ts';
 import { apiPath } from '../address.ts';
 import { useResource } from '../service.tsx';
-import { Absent, Card, Sentences } from './layout.tsx';
+import { Absent, Fold, Sentences } from './layout.tsx';
 import { NodeLink } from './names.tsx';
 import { bytesColumn, type Column, Table } from './table.tsx';
 
@@ -10,34 +11,31 @@ const mostShown = 10;
 
 interface KillChoice {
   readonly cluster: string | null | undefined;
-  readonly since?: string;
-  readonly namespace?: string | undefined;
-  /** Of a pod or a workload. */
-  readonly name?: string;
+  readonly namespace: string;
+  readonly name: string;
 }
 
-interface KillsProps extends KillChoice {
-  /** Set if `name` is a pod, which the rows then don't repeat. */
-  readonly isOfPod?: true;
-}
-
-/** The last OOM kills and their causes. Nothing if there were none. */
-export function Kills({ isOfPod, ...choice }: KillsProps) {
+/** The OOM kills of one pod or workload. Nothing if there were none. */
+export function Kills(choice: KillChoice) {
   const { data, error } = useResource<KillList>(apiPath(['kills'], { ...choice }));
   if (data === undefined) return <Absent error={error} what="OOM kills" />;
   const { kills, caveats } = data;
-  const [last] = kills;
-  if (last === undefined) return null;
+  if (kills.length === 0) return null;
   return (
-    <Card title={kills.length > mostShown ? `Last ${mostShown} of ${kills.length} OOM kills` : 'OOM kills'}>
-      {choice.name !== undefined && <p>Last kill: {last.reason}</p>}
-      <Table
-        label="OOM kills"
-        columns={isOfPod ? columns.slice(1) : columns}
-        rows={kills.slice(0, mostShown)}
-      />
+    <Fold title={count(kills.length, 'OOM kill')} isFolded>
+      <p>Last kill: {kills[0]?.reason}</p>
+      <KillTable kills={kills} />
       <Sentences sentences={caveats} />
-    </Card>
+    </Fold>
+  );
+}
+
+export function KillTable({ kills }: { readonly kills: readonly KillRow[] }) {
+  return (
+    <>
+      <Table label="OOM kills" columns={columns} rows={kills.slice(0, mostShown)} />
+      {kills.length > mostShown && <p class="minor">And {kills.length - mostShown} earlier ones.</p>}
+    </>
   );
 }
 

@@ -174,12 +174,21 @@ export function Answer<T>({
 }
 
 /** The answer in one sentence, and what else to know. */
-export function Result({ lead, notes }: { readonly lead: string; readonly notes: readonly string[] }) {
+export function Result({
+  lead,
+  notes,
+  children,
+}: {
+  readonly lead: string;
+  readonly notes: readonly string[];
+  readonly children?: ComponentChildren;
+}) {
   return (
     <section class="card verdict" aria-label="Result">
       <p class="lead" role="status">
         {lead}
       </p>
+      {children}
       {notes.map((note) => (
         <p key={note}>{note}</p>
       ))}

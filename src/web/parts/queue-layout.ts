@@ -1,7 +1,10 @@
 /** Where the pods of a node are in the picture of its queue. */
 import type { NodeDetail } from '../../answers/nodes.ts';
+import type { PastEviction } from '../../answers/past.ts';
 import type { NodeSignal } from '../../answers/signals.ts';
+import type { Simulation } from '../../answers/simulation.ts';
 import type { DangerKind } from '../../dangers/danger.ts';
+import type { ComparatorGroup } from '../../kubelet/rank.ts';
 import { SIGNALS, type Signal, type StarvedResource } from '../../kubelet/threshold.ts';
 
 export interface QueuedPod {
@@ -12,6 +15,7 @@ export interface QueuedPod {
   readonly usage: number;
   /** The part of `usage` above the request. */
   readonly over: number;
+  readonly isEvicted?: boolean;
 }
 
 /** Amounts are in the unit of the signal. */
@@ -19,6 +23,8 @@ export interface QueueLayout {
   readonly signal: Signal;
   /** In use, but by none of `pods`. */
   readonly rest: number;
+  /** What a simulation adds, beside `rest` and `pods`. */
+  readonly added?: number;
   /** False if pods may be part of `rest`. */
   readonly isComplete: boolean;
   /** From left to right: the last one is evicted first. */
@@ -33,30 +39,95 @@ export interface QueueLayout {
   readonly lineName: string;
 }
 
-type ListedPod = Omit<QueuedPod, 'usage'> & { readonly usage: number | null };
+/** A pod of any order of the API. */
+interface ListedPod extends Pick<QueuedPod, 'namespace' | 'pod' | 'rank' | 'isEvicted'> {
+  readonly group: ComparatorGroup | null;
+  readonly usage: number | null;
+  readonly request: number | null;
+}
+
+type MemoryPod = Omit<ListedPod, 'usage' | 'request'> &
+  Readonly<Record<'usageBytes' | 'requestBytes', number | null>>;
+
+const byMemory = (pod: MemoryPod): ListedPod => ({
+  ...pod,
+  usage: pod.usageBytes,
+  request: pod.requestBytes,
+});
+
+function blockOf({ namespace, pod, rank, group, usage, request, isEvicted = false }: ListedPod): QueuedPod[] {
+  if (usage === null) return [];
+  const over = group === 'exceeds_request' ? Math.max(0, usage - (request ?? usage)) : 0;
+  return [{ namespace, pod, rank, isProtected: group === 'protected', isEvicted, usage, over }];
+}
 
 /** Undefined if the node's own usage is unknown. */
-export function queueLayout(node: NodeDetail, signal: Signal): QueueLayout | undefined {
-  const row = node.signals.find((one) => one.signal === signal);
+function layOut(row: NodeSignal | undefined, listed: readonly ListedPod[]): QueueLayout | undefined {
   if (row === undefined || row.capacity === null || row.available === null) return undefined;
-  const isMemory = signal === 'memory.available';
-  const listed = isMemory ? memoryPods(node) : pressurePods(node, signal);
-  const pods = listed.flatMap(({ usage, ...pod }) => (usage === null ? [] : [{ ...pod, usage }])).reverse();
+  const pods = listed.flatMap(blockOf).reverse();
   const ofPods = pods.reduce((sum, { usage }) => sum + usage, 0);
   // Node and pods are measured at slightly different times, so the difference may be negative.
   const rest = Math.max(0, row.capacity - row.available - ofPods);
   const unknownPods = listed.length - pods.length;
   return {
-    signal,
+    signal: row.signal,
     rest,
-    isComplete: unknownPods === 0 && (isMemory ? node.complete : listed.length > 0),
+    isComplete: unknownPods === 0 && listed.length > 0,
     pods,
     unknownPods,
     used: rest + ofPods,
     left: row.softHeadroom ?? row.headroom,
-    isUpperBound: isMemory && node.headroomIsUpperBound,
+    isUpperBound: false,
     lineName: lineName(row),
   };
+}
+
+export function queueLayout(node: NodeDetail, signal: Signal): QueueLayout | undefined {
+  const row = node.signals.find((one) => one.signal === signal);
+  if (signal !== 'memory.available') return layOut(row, pressurePods(node, signal));
+  const queue = layOut(row, node.pods.map(byMemory));
+  return (
+    queue && {
+      ...queue,
+      isComplete: queue.unknownPods === 0 && node.complete,
+      isUpperBound: node.headroomIsUpperBound,
+    }
+  );
+}
+
+/** At the last scrape before the eviction. */
+export function evictionQueue({
+  namespace,
+  pod,
+  lastReading,
+  pressure,
+  order,
+}: PastEviction): QueueLayout | undefined {
+  const listed: readonly ListedPod[] = pressure?.order ?? order.map(byMemory);
+  const marked = listed.map((one) => ({ ...one, isEvicted: one.namespace === namespace && one.pod === pod }));
+  const queue = layOut(lastReading, marked);
+  // The answer does not say whether the order has all pods.
+  return queue && { ...queue, isComplete: false };
+}
+
+/** With the changes, before the first eviction. Only the hard threshold is simulated. */
+export function simulatedQueue(node: NodeDetail, result: Simulation): QueueLayout | undefined {
+  const measured = queueLayout(node, 'memory.available');
+  const row = node.signals.find(({ signal }) => signal === 'memory.available');
+  if (measured === undefined || row === undefined) return undefined;
+  const [first] = result.evictions;
+  const changed = {
+    ...row,
+    available: first ? first.availableBeforeBytes : result.availableBytes,
+    headroom: first ? first.headroomBeforeBytes : result.headroomBytes,
+    threshold: result.thresholdBytes,
+    softHeadroom: undefined,
+  };
+  const evicted = result.evictions.map((one) => ({ ...one, isEvicted: true }));
+  const queue = layOut(changed, [...evicted, ...result.survivors].map(byMemory));
+  if (queue === undefined) return undefined;
+  const added = Math.max(0, queue.rest - measured.rest);
+  return { ...queue, rest: queue.rest - added, added, isUpperBound: measured.isUpperBound };
 }
 
 const resources: Readonly<Partial<Record<DangerKind, StarvedResource>>> = {
@@ -79,21 +150,8 @@ function lineName({ threshold, softHeadroom }: NodeSignal): string {
   return threshold === 0 ? 'nothing left' : 'evictions start';
 }
 
-function memoryPods({ pods }: NodeDetail): readonly ListedPod[] {
-  return pods.map(({ namespace, pod, rank, group, usageBytes, overRequestBytes }) => ({
-    ...{ namespace, pod, rank, isProtected: group === 'protected' },
-    usage: usageBytes,
-    over: Math.max(0, overRequestBytes ?? 0),
-  }));
-}
-
 function pressurePods({ pressureOrder: order }: NodeDetail, signal: Signal): readonly ListedPod[] {
   if (order?.signal !== signal) return [];
-  return [
-    ...order.pods.map(({ namespace, pod, rank, group, usage, request }) => ({
-      ...{ namespace, pod, rank, isProtected: group === 'protected', usage },
-      over: group === 'exceeds_request' ? Math.max(0, (usage ?? 0) - request) : 0,
-    })),
-    ...order.unknownPods.map((name) => ({ ...name, rank: null, isProtected: false, usage: null, over: 0 })),
-  ];
+  const unknown = { rank: null, group: null, usage: null, request: null };
+  return [...order.pods, ...order.unknownPods.map((name) => ({ ...name, ...unknown }))];
 }

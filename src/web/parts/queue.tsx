@@ -18,13 +18,19 @@ const restName = ({ isComplete, pods }: QueueLayout): string =>
   isComplete ? 'outside pods' : pods.length === 0 ? 'in use' : 'other use';
 
 /** With names, amounts and a legend. It names `subject` at first, or else the next pod. */
-export function Queue({ queue, scope, subject }: QueueProps & { readonly subject?: string }) {
+export function Queue({
+  queue,
+  scope,
+  subject,
+  when,
+}: QueueProps & { readonly subject?: string; readonly when?: string }) {
   const [pointed, point] = useState(subject);
   const { pods, unknownPods } = queue;
   const named = pods.find((pod) => nameOf(pod) === pointed) ?? pods.findLast(({ rank }) => rank === 1);
   return (
     <figure class="queue queue--large">
       <p class="queue__gap">
+        {when}
         {leftText(queue)}
         {queue.left !== null && <strong> {queue.lineName}</strong>}
       </p>
@@ -38,6 +44,7 @@ export function Queue({ queue, scope, subject }: QueueProps & { readonly subject
             </>
           )}
           {pods.some(({ isProtected }) => isProtected) && <Key kind="protected">never evicted</Key>}
+          {pods.some(({ isEvicted }) => isEvicted) && <li>↓ evicted</li>}
           <Key kind="rest">{restName(queue)}</Key>
           {unknownPods > 0 && <li>Not drawn: {count(unknownPods, 'pod')} with unknown usage</li>}
         </ul>
@@ -78,7 +85,7 @@ interface BlocksProps {
 
 /** One image for keyboards and screen readers: the table of the order has the same pods. */
 function Blocks({ queue, named, onPoint, hasLabels }: BlocksProps) {
-  const { signal, rest, pods, used, left } = queue;
+  const { signal, rest, added = 0, pods, used, left } = queue;
   const whole = Math.max(1, used + Math.max(0, left ?? 0));
   const percent = (amount: number): string => `${(100 * amount) / whole}%`;
   const label = (name: string, amount: number, rank: number | null = null) =>
@@ -91,17 +98,23 @@ function Blocks({ queue, named, onPoint, hasLabels }: BlocksProps) {
         <span>{signalAmountText(amount, signal)}</span>
       </span>
     );
-  const words = `${restName(queue)} ${signalAmountText(rest, signal)}, ${count(pods.length, 'pod')} ${signalAmountText(used - rest, signal)}. ${leftText(queue)}.`;
+  const words = `${restName(queue)} ${signalAmountText(rest, signal)}, ${count(pods.length, 'pod')} ${signalAmountText(used - rest - added, signal)}. ${leftText(queue)}.`;
   return (
     <div class="queue__bar" role="img" aria-label={words}>
       <span class="queue__block fill-rest" style={{ width: percent(rest) }}>
         {label(restName(queue), rest)}
       </span>
+      {added > 0 && (
+        <span class="queue__block queue__block--added" style={{ width: percent(added) }}>
+          {label('added', added)}
+        </span>
+      )}
       {pods.map((pod) => (
         <span
           key={nameOf(pod)}
           class={`queue__block fill-${pod.isProtected ? 'protected' : 'within'}${pod === named ? ' queue__block--named' : ''}`}
           data-pod={nameOf(pod)}
+          data-evicted={pod.isEvicted || undefined}
           style={{ width: percent(pod.usage) }}
           onPointerEnter={() => onPoint(nameOf(pod))}
         >
@@ -122,6 +135,7 @@ function PodLine({ pod, queue: { signal }, scope }: QueueProps & { readonly pod:
       {pod.rank !== null && <strong>#{pod.rank} </strong>}
       <PodLink {...pod} {...scope} /> {signalAmountText(pod.usage, signal)}
       {remarkOn(pod, signal)}
+      {pod.isEvicted && <strong>: evicted</strong>}
     </p>
   );
 }

@@ -1,0 +1,86 @@
+/** What the command and the page say first about a pod. */
+import { z } from 'zod';
+import { type Action, kubectl } from '../advice/commands.ts';
+import { type Danger, dangerKinds } from '../dangers/danger.ts';
+import type { PodVerdict } from '../dangers/pod-verdict.ts';
+import { stepFor } from '../dangers/steps.ts';
+import type { FoundPod, Snapshot } from '../ranking/snapshot.ts';
+import { actions } from './memory-order.ts';
+import type { Unwritten } from './schema.ts';
+
+export const podLead = z.object({
+  word: z.string().describe('In capitals, such as SAFE or AT RISK.'),
+  level: z.enum(['bad', 'watch', 'safe']),
+  reason: z.string().describe('Follows the word and a colon.'),
+  kind: z.enum(dangerKinds).nullable().describe('Of the entry of the list of dangers that it follows from.'),
+  cause: z.string().nullable(),
+  order: z.string().nullable().describe('Its place in the order that the verdict is about.'),
+  steps: actions.describe('The first one is the one to take.'),
+});
+export type PodLead = z.infer<typeof podLead>;
+
+type PodStep = Unwritten<PodLead['steps'][number]>;
+
+interface LeadFacts {
+  readonly explained: {
+    readonly explanation: { readonly summary: string; readonly actions: readonly Action[] };
+    readonly warnings: readonly { readonly cause: string; readonly sentence: string }[];
+    readonly limitActions: readonly PodStep[];
+  };
+  readonly found: FoundPod;
+  readonly verdict: PodVerdict;
+  readonly snapshot: Snapshot;
+}
+
+/** Undefined for a past time. */
+export function podLeadOf(facts: LeadFacts): Unwritten<PodLead> | undefined {
+  if (facts.snapshot.isPast) return undefined;
+  const { word, level, reason, danger } = facts.verdict;
+  return {
+    word,
+    level,
+    reason,
+    kind: danger?.kind,
+    cause: danger?.cause.sentence,
+    order: orderSentence(facts),
+    steps: facts.found.ranked.pod.isDoubted ? [] : podSteps(facts),
+  };
+}
+
+/** Its place in the order that the verdict is about. A limit has none. */
+export function orderSentence({
+  explained,
+  verdict: { danger, word },
+  snapshot,
+}: LeadFacts): string | undefined {
+  const { explanation, warnings } = explained;
+  if (snapshot.isPast || danger?.kind === 'memory') return explanation.summary;
+  if (danger === undefined) return word === 'OOM-KILLED' ? undefined : explanation.summary;
+  const signal = danger.place !== undefined && 'signal' in danger.place ? danger.place.signal : undefined;
+  return warnings.find(({ cause }) => cause === signal)?.sentence;
+}
+
+/** All steps for the pod, the one to take first. Its own limit comes before its place in the order. */
+export function podSteps({ explained, verdict: { danger }, snapshot, found }: LeadFacts): readonly PodStep[] {
+  const isOwnFault =
+    danger?.kind === 'storage_limit' ||
+    (danger?.kind !== 'memory' && danger?.kind !== 'memory_limit' && danger?.cause.pod === found.ranked.pod);
+  const own = explained.explanation.actions.flatMap((one) => (one.instead ? [one.instead, one] : [one]));
+  const all: readonly PodStep[] = [
+    ...(isOwnFault && danger ? [stepFor(danger, snapshot) ?? []].flat() : []),
+    ...explained.limitActions,
+    ...(danger === undefined || danger.kind === 'memory' ? own.filter((one) => !isDeletion(one)) : []),
+    ...(isOwnFault ? [] : askAboutNode(danger, snapshot)),
+    ...own,
+  ];
+  return all.filter(({ command }, i) => all.findIndex((one) => one.command === command) === i);
+}
+
+const isDeletion = ({ command }: PodStep): boolean => command.startsWith('kubectl delete');
+
+function askAboutNode(danger: Danger | undefined, snapshot: Snapshot): readonly Action[] {
+  if (danger?.node === undefined || danger.workload !== undefined || danger.when === 'steady') return [];
+  return [
+    { command: kubectl(['evictrank', danger.node], snapshot), effect: 'shows what to do about the node' },
+  ];
+}

@@ -9,7 +9,7 @@ import { measureParsing } from './floor.ts';
 import { matrixBody, ruleFor, vectorHead, vectorRows, vectorTail, wireRules } from './wire-answers.ts';
 import { serveKubernetes } from './wire-kubernetes.ts';
 import { ledgerRows } from './wire-ledger.ts';
-import type { WireRule } from './wire-rule.ts';
+import type { Row, WireRule } from './wire-rule.ts';
 
 /** Prepared answers to each instant query, for different times, one for each refresh in turn. */
 const variants = 3;
@@ -61,6 +61,16 @@ export async function run(args: string[]): Promise<void> {
     ];
   }
 
+  /** Earlier times get other values, so that some nodes grow. */
+  function rowsOfPart(query: string, part: number, brief: readonly BenchPod[], timeMs: number): Row[] {
+    const pods = podsNamedIn(query, brief) ?? [];
+    const atMs = timeMs - 60_000 * Number(/ offset (\d+)m/.exec(query)?.[1] ?? 0);
+    const namespaces = /namespace=~?"([^"]+)"/.exec(query)?.[1]?.replaceAll('\\', '').split('|');
+    return [...(ruleFor(query)?.rows({ ...cluster, pods }, atMs) ?? [])]
+      .filter(([{ namespace = '' }]) => namespaces?.includes(namespace) ?? true)
+      .map(([labels, value]) => [{ ...labels, evictrank_part: String(part) }, value]);
+  }
+
   async function answer(request: IncomingMessage, response: ServerResponse): Promise<void> {
     if (request.method === 'GET') {
       const [path, query] = (request.url ?? '').split('?');
@@ -89,15 +99,17 @@ export async function run(args: string[]): Promise<void> {
       response.end(Buffer.concat(parts));
       return;
     }
-    const rule = ruleFor(query);
+    const joined = partsOf(query);
+    const rule = joined.length > 0 ? undefined : ruleFor(query);
     const bodies = (rule && prepared.get(rule)) ?? [];
     const timeMs = Number(form.get('time')) * 1000;
     if (timeMs > (refreshes.at(-1)?.timeMs ?? 0)) refreshes.push({ timeMs, answers: [] });
-    // Earlier times get other values, so that some nodes grow.
-    const turn = refreshes.length + Number(timeMs !== refreshes.at(-1)?.timeMs);
+    const turn = refreshes.length;
     const brief = briefPods(cluster, timeMs);
     const asked = podsNamedIn(query, brief.pods);
-    const rows = rule?.rows({ ...brief, pods: asked ?? brief.pods }, timeMs) ?? [];
+    const rows =
+      rule?.rows({ ...brief, pods: asked ?? brief.pods }, timeMs) ??
+      joined.flatMap((part, i) => rowsOfPart(part, i, brief.pods, timeMs));
     const lastingRows = asked === undefined ? (bodies[turn % bodies.length] ?? nothing) : nothing;
     const separator = lastingRows.length > 0 ? ',' : '';
     const rest = await packed([...vectorRows(rows, timeMs, separator), vectorTail]);
@@ -110,6 +122,12 @@ export async function run(args: string[]): Promise<void> {
     answer(request, response).catch((error: unknown) => response.destroy(error as Error));
   });
   server.listen(Number(values.port), '127.0.0.1');
+}
+
+/** The queries that share a request; none if it has only one. */
+function partsOf(query: string): string[] {
+  const parts = query.split(/, "evictrank_part", "\d+", "", ""\)(?: or )?/).slice(0, -1);
+  return parts.map((part) => part.slice('label_replace('.length));
 }
 
 function isChanging({ rows }: WireRule): boolean {

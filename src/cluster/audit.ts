@@ -3,7 +3,7 @@ import { groupBy, valueAt } from '../foundation/maps.ts';
 import type { PodEvidence } from '../inputs/audit-answers.ts';
 import { inputCatalogue, inputIds } from '../inputs/catalogue.ts';
 import type { CollectedInputs } from '../inputs/collect.ts';
-import { leastUnexplainedBytes } from '../inputs/evidence.ts';
+import { leastUnexplainedBytes } from '../inputs/pod-evidence.ts';
 import type { Sample } from '../prometheus/client.ts';
 import type { Node } from './cluster.ts';
 import { clusterOf, generationKey, joinKey } from './keys.ts';

@@ -87,6 +87,12 @@ export function chunksOf(names: readonly string[], mostBytes = usualNamesBytes):
 /** For a query that repeats the names up to twelve times. */
 export const fewNamesBytes = 1_000;
 
+/** How long the names may be that each selector of this query repeats. */
+export function namesBytesFor(queryOf: (matcher: string) => string): number {
+  const repeats = queryOf('\0').split('\0').length - 1;
+  return Math.min(usualNamesBytes, (12 * fewNamesBytes) / repeats);
+}
+
 /** Queries the names in chunks, and in halves if a chunk is too much. @throws PrometheusError */
 export async function askByName<Row>(
   names: readonly string[],

@@ -25,6 +25,8 @@ export interface LabelValues {
 }
 
 export interface PodEvidence {
+  /** Whether kubelets name their nodes as kube-state-metrics does. */
+  readonly comparesNodes: boolean;
   /** The smaller of the amounts now and a few minutes ago. */
   readonly unexplained: readonly Sample[];
   readonly strays: readonly Sample[];

@@ -92,14 +92,14 @@ export function auditQueries(scopes: AuditScopes, source: UsageSource) {
       `${groupBy(onKubelet, settled)} unless on (${comparesNodes ? place : name}) (${listed} or ${justListed})`,
     /** Pods that the latest scrapes of both sources no longer have. */
     gone: {
-      sign: `group(${missed})`,
+      signs: [`min(${listedAt}) < time() - ${missedScrapeSeconds}`, `group(${missed})`],
       proof: `${groupBy(generation, missed)} unless on (${name}) ${measured(missedScrapeSeconds)}`,
     },
     /** Pods that have been running for minutes and are not being deleted, without a current sample of their usage. */
     unmeasured: `${groupBy(generation, `min_over_time(${running}[${earlierSeconds}s]) == 1 and ${running} ${earlier}`)} unless on (${name}) (${measured(freshSeconds)} or ${state('kube_pod_deletion_timestamp')})`,
     /** Pods with two series of usage that are far apart. */
     twoUsages: {
-      sign: `group(${differing(relabeled(usage))})`,
+      signs: [`group(${differing(relabeled(usage))})`],
       proof: `${groupBy(onKubelet, settled)} and on (${name}) (${differing(settled)} and ${differing(relabeled(usage))})`,
     },
     /** Names that are measured on two nodes at once. */

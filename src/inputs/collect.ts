@@ -1,7 +1,7 @@
 import type { Sample, SharedNames } from '../prometheus/client.ts';
 import { isCanceled, PrometheusError } from '../prometheus/failures.ts';
 import { labelMatcher, oneOf } from '../prometheus/promql.ts';
-import { askByName, askInParts, type Question } from './ask-in-parts.ts';
+import { askByName, askInParts, namesBytesFor, type Question } from './ask-in-parts.ts';
 import type { Evidence } from './audit-answers.ts';
 import {
   type AnyInputId,
@@ -17,7 +17,7 @@ import {
 import { collectLastingOwners, type LastingOwners, valuesOf } from './owner-inputs.ts';
 import { type LabelKeys, narrow, series } from './scope.ts';
 import type { InputSource, InputSpec } from './source.ts';
-import { isStored, type StoredMetrics } from './substitutes.ts';
+import { isStored, type Stored } from './substitutes.ts';
 
 /** The result of one input, with its label names. */
 export interface CollectedInput<Id extends AnyInputId = InputId> {
@@ -48,16 +48,21 @@ export interface CollectedInputs extends Collected<InputId> {
   readonly evidence?: Evidence;
 }
 
-interface Collection extends Question {
+export interface PodRef {
+  readonly namespace: string;
+  readonly name: string;
+}
+
+export interface Collection extends Question {
   /** Limits inputs about pods to these pods. */
-  readonly onlyPods?: readonly { readonly namespace: string; readonly name: string }[];
+  readonly onlyPods?: readonly PodRef[];
   /** The same by uid, for series that have it. */
   readonly onlyUids?: readonly string[];
   /** True: one failure doesn't affect the other inputs. */
   readonly isOptional?: boolean;
   readonly names?: SharedNames;
-  /** Filled with the metrics that were found, so that the next collection doesn't look again. */
-  readonly storedMetrics?: StoredMetrics;
+  /** Filled with what was found and what was not, so that the next collection doesn't look again. */
+  readonly stored?: Stored;
 }
 
 /**
@@ -85,7 +90,7 @@ export async function collectInputs<Id extends AnyInputId>(
 
 async function collectInput<Id extends AnyInputId>(id: Id, given: Collection): Promise<CollectedInput<Id>> {
   const spec = allInputs[id];
-  const { client, scope, timeMs, signal, names, isOptional = false } = given;
+  const { client, scope, timeMs, signal, names, stored, isOptional = false } = given;
   const notices: string[] = [];
   let clockAheadMs: number | undefined;
   const keys = scope.labels[spec.sources[0].exporter];
@@ -93,8 +98,9 @@ async function collectInput<Id extends AnyInputId>(id: Id, given: Collection): P
   const answers: { readonly source: InputSource; readonly samples: readonly Sample[] }[] = [];
   try {
     for (const source of spec.sources) {
-      if (source.replaces && (await isStored(source.replaces, given, given.storedMetrics))) continue;
-      if (source.needs && !(await isStored(source.needs, given, given.storedMetrics))) continue;
+      if (stored?.get(source) === false) continue;
+      if (source.replaces && (await isStored(source.replaces, given, stored))) continue;
+      if (source.needs && !(await isStored(source.needs, given, stored))) continue;
       const ask = async (matchers: readonly string[]): Promise<readonly Sample[]> => {
         const query = source.query(narrow(scope, matchers));
         const answer = await client.instant({ id, query, timeMs, signal, names });
@@ -102,7 +108,8 @@ async function collectInput<Id extends AnyInputId>(id: Id, given: Collection): P
         clockAheadMs = answer.clockAheadMs;
         return answer.rows;
       };
-      const samples = await askAbout(given, spec.identity, scope.labels[source.exporter], ask);
+      const samples = await askAbout(given, spec.identity, source, ask);
+      if (spec.pace === 'stored' && !stored?.has(source)) stored?.set(source, samples.length > 0);
       if (samples.length === 0) continue;
       answers.push({ source, samples });
       if (spec.combinesSources !== true) break;
@@ -128,18 +135,36 @@ async function collectInput<Id extends AnyInputId>(id: Id, given: Collection): P
 
 /** Queries everything, or only some pods. */
 function askAbout(
-  { onlyPods, onlyUids }: Collection,
+  { scope, onlyPods, onlyUids }: Collection,
   identity: InputSpec['identity'],
-  keys: LabelKeys,
+  source: InputSource,
   ask: (matchers: readonly string[]) => Promise<readonly Sample[]>,
 ): Promise<readonly Sample[]> {
-  if (onlyUids !== undefined) return askByName(onlyUids, (some) => ask([oneOf(keys.uid, some)]));
+  const keys = scope.labels[source.exporter];
+  const bytes = namesBytesFor((matcher) => source.query(narrow(scope, [matcher])));
+  if (onlyUids !== undefined) return askByName(onlyUids, (some) => ask([oneOf(keys.uid, some)]), bytes);
   const isOfPods = identity.includes('pod');
   if (onlyPods === undefined || !identity.includes('namespace')) {
     return isOfPods ? askInParts(keys.pod, ask) : ask([]);
   }
-  const names = new Set(onlyPods.map((pod) => (isOfPods ? pod.name : pod.namespace)));
-  return askByName([...names], (some) => ask([oneOf(isOfPods ? keys.pod : keys.namespace, some)]));
+  const { label, values } = selectionOf(onlyPods, identity, keys);
+  return askByName([...values], (some) => ask([oneOf(label, some)]), bytes);
+}
+
+export interface LabelSelection {
+  readonly label: string;
+  readonly values: ReadonlySet<string>;
+}
+
+/** What an input is limited to for some pods: their names, or else their namespaces. */
+export function selectionOf(
+  pods: readonly PodRef[],
+  identity: InputSpec['identity'],
+  keys: LabelKeys,
+): LabelSelection {
+  return identity.includes('pod')
+    ? { label: keys.pod, values: new Set(pods.map(({ name }) => name)) }
+    : { label: keys.namespace, values: new Set(pods.map(({ namespace }) => namespace)) };
 }
 
 /** Inputs whose series have the node's name. */

@@ -68,6 +68,7 @@ const isLiving = 'phase=~"Running|Pending"';
 /** Inputs about pods, by id. */
 export const podInputs = inputTable(aboutPods, {
   pods: {
+    pace: 'pod',
     onFailure: 'abort',
     whenEmpty: 'problem',
     cost: 'Nothing can be ranked.',
@@ -87,6 +88,7 @@ export const podInputs = inputTable(aboutPods, {
   },
   // Without honor_labels, `pod` and `namespace` refer to kube-state-metrics, and the pod's own labels are renamed.
   renamed_labels: {
+    pace: 'node',
     identity: [],
     onFailure: 'abort',
     whenEmpty: 'good',
@@ -123,6 +125,7 @@ export const podInputs = inputTable(aboutPods, {
   },
   // Only for pods whose name may return, as in a StatefulSet.
   pod_created: {
+    pace: 'pod',
     whenEmpty: 'good',
     cost: 'If a pod is recreated with the same name, it gets the peaks of the old one, which may be shown for up to five minutes.',
     sources: [
@@ -131,6 +134,7 @@ export const podInputs = inputTable(aboutPods, {
     ],
   },
   pod_qos: {
+    pace: 'pod',
     whenEmpty: 'problem',
     cost: 'The QoS class is unknown. It does not affect the eviction order.',
     sources: [
@@ -139,6 +143,7 @@ export const podInputs = inputTable(aboutPods, {
     ],
   },
   pod_usage: {
+    pace: 'stored',
     onFailure: 'abort',
     whenEmpty: 'problem',
     cost: 'No memory usage is known, so no node can be ranked.',
@@ -147,6 +152,7 @@ export const podInputs = inputTable(aboutPods, {
   },
   // Two cgroups with the same pod name. Their ids contain different uids.
   pod_usage_overlap: {
+    pace: 'pod',
     whenEmpty: 'good',
     cost: 'If a pod is recreated with the same name, the larger usage of the two may be shown for up to five minutes.',
     remedy: cadvisorRemedy,
@@ -163,6 +169,7 @@ export const podInputs = inputTable(aboutPods, {
     ],
   },
   pod_rss: {
+    pace: 'stored',
     cost: 'Evicted pods are assumed to free all their memory. If their page cache stays, the next pod is evicted earlier.',
     remedy: cadvisorRemedy,
     sources: podRssSources,
@@ -196,6 +203,7 @@ export const podInputs = inputTable(aboutPods, {
     ],
   },
   pod_request: {
+    pace: 'stored',
     onFailure: 'abort',
     whenEmpty: 'problem',
     cost: 'No memory request is known, so no node can be ranked.',
@@ -215,6 +223,7 @@ export const podInputs = inputTable(aboutPods, {
   // Only for pods whose class is not explained by the containers' requests: it comes from spec.resources, which
   // kube-state-metrics doesn't export. Limits don't matter, because the API server adds a request for each.
   pod_level_resources: {
+    pace: 'pod',
     whenEmpty: 'good',
     cost: 'Pods with pod-level resources count as if they requested nothing.',
     sources: [
@@ -231,6 +240,7 @@ export const podInputs = inputTable(aboutPods, {
     ],
   },
   request_mismatch: {
+    pace: 'pod',
     whenEmpty: 'good',
     cost: 'A pod-level request of CPU alone is not noticed.',
     sources: [
@@ -243,6 +253,7 @@ export const podInputs = inputTable(aboutPods, {
     ],
   },
   limit_mismatch: {
+    pace: 'pod',
     whenEmpty: 'good',
     cost: 'Pod-level limits and pending resizes of limits are not noticed.',
     sources: [
@@ -260,17 +271,20 @@ export const podInputs = inputTable(aboutPods, {
     sources: [ksm('kube_pod_init_container_resource_requests', ofContainer, 'resource="memory"')],
   },
   sidecars: {
+    pace: 'pod',
     onFailure: 'abort',
     cost: 'Sidecars count as plain init containers.',
     sources: [ksm('kube_pod_init_container_info', ofContainer, 'restart_policy="Always"')],
   },
   pod_overhead: {
+    pace: 'pod',
     onFailure: 'abort',
     cost: 'RuntimeClass overhead counts as 0.',
     sources: [ksm('kube_pod_overhead_memory_bytes', ofPod)],
   },
   // Shows whether kube-scheduler reports priorities, with one series for each. That of a pod comes with pod_request.
   pod_priority: {
+    pace: 'node',
     identity: [],
     whenEmpty: 'good',
     cost: 'Priorities that kube-scheduler does not report come from the names of PriorityClasses.',
@@ -285,16 +299,19 @@ export const podInputs = inputTable(aboutPods, {
     ],
   },
   static_pods: {
+    pace: 'pod',
     onFailure: 'abort',
     cost: 'Static pods may be ranked, although they are never evicted.',
     sources: [ksm('kube_pod_owner', ofPod, 'owner_kind="Node"')],
   },
   replicaset_owner: {
+    pace: 'pod',
     identity: ['namespace'],
     cost: 'Workloads are shown as ReplicaSets instead of Deployments.',
     sources: [{ metric: 'kube_replicaset_owner', exporter: 'ksm', query: revisionOwnerQuery }],
   },
   job_owner: {
+    pace: 'pod',
     identity: ['namespace'],
     cost: 'Workloads are shown as Jobs instead of CronJobs.',
     sources: [{ metric: 'kube_job_owner', exporter: 'ksm', query: (scope) => ownerQuery(scope, 'job_name') }],

@@ -21,13 +21,16 @@ export interface QueryScope {
   readonly labels: Readonly<Record<Exporter, LabelKeys>>;
   /** Matchers added to every selector, as PromQL; undefined = none. */
   readonly matchers: string | undefined;
+  /** Moves every selector so far into the past, as a PromQL duration. Only for queries without ranges. */
+  readonly offset?: string;
   readonly diskPaths?: DiskPaths;
   readonly workloadLabels?: WorkloadLabels | undefined;
 }
 
 /** `metric{matchers…}` within the scope. Matchers are PromQL text, already escaped. */
 export function series(scope: QueryScope, metric: string, ...matchers: readonly string[]): string {
-  return select(metric, ...matchers, scope.matchers ?? '');
+  const selector = select(metric, ...matchers, scope.matchers ?? '');
+  return scope.offset === undefined ? selector : `${selector} offset ${scope.offset}`;
 }
 
 /** The configured label names of an exporter. Labels without a setting keep their names. */

@@ -17,8 +17,18 @@ export interface InputSource {
   readonly needs?: string;
 }
 
+/**
+ * When the service reads an input between two surveys.
+ * - `refresh`: at every refresh.
+ * - `stored`: the same, but without the sources that never had series. For inputs that have some whenever they are exported.
+ * - `pod`: for pods that are new or were resized.
+ * - `node`: when the list of nodes has changed.
+ */
+export type Pace = 'refresh' | 'stored' | 'pod' | 'node';
+
 /** An input: its sources in order of preference, and the effect if it is missing. */
 export interface InputSpec {
+  readonly pace: Pace;
   /**
    * If the query fails: `abort` = the refresh fails, and the last data stays; `degrade` = the refresh continues and reports
    * it.
@@ -51,6 +61,7 @@ export function inputTable<Id extends string>(
 
 /** Defaults of the inputs about pods. */
 export const aboutPods = {
+  pace: 'refresh',
   identity: ['namespace', 'pod'],
   onFailure: 'degrade',
   whenEmpty: 'normal',

@@ -12,21 +12,26 @@ export const substitutes = {
 
 export type ReplaceableMetric = keyof typeof substitutes;
 
-/** The metrics that had series when they were looked for. Looking for the others again costs almost nothing. */
-export type StoredMetrics = Set<string>;
+/** Whether a metric has series, or a source of an input ever had some. A failed scrape doesn't change that. */
+export type Stored = Map<string | object, boolean>;
 
-/** Queries only if the metric is not in `known`, and adds it if it has series. */
+/** Sources without series are then asked again, and all metrics are looked for, because one that is gone may have a substitute. */
+export function forgetMissing(stored: Stored): void {
+  for (const [key, hasSeries] of stored) if (!hasSeries || typeof key === 'string') stored.delete(key);
+}
+
+/** Queries only if the metric is not in `known`, and adds it. */
 export async function isStored(
   metric: string,
   { client, scope, timeMs, signal }: Question,
-  known: StoredMetrics = new Set(),
+  known: Stored = new Map(),
 ): Promise<boolean> {
   if (!known.has(metric)) {
     const query = `count(${series(scope, metric)})`;
     const { rows } = await client.instant({ id: 'metric_exists', query, timeMs, signal });
-    if (rows.length > 0) known.add(metric);
+    known.set(metric, rows.length > 0);
   }
-  return known.has(metric);
+  return known.get(metric) === true;
 }
 
 /** When pods were created, or else when the kubelet accepted them. `of` makes the query for one metric. */

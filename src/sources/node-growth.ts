@@ -67,9 +67,12 @@ export function atSpanStarts<Asked extends Question, Answer>(
   question: Asked,
   ask: (then: Asked) => Promise<Answer>,
 ): Promise<Answer[]> {
-  return Promise.all(
-    spanMinutes.map((span) => ask({ ...question, timeMs: question.timeMs - span * 60_000 })),
-  );
+  return Promise.all(spanMinutes.map((span) => ask(minutesAgo(question, span))));
+}
+
+/** The evaluation time stays, so that queries about several times can share a request. */
+function minutesAgo<Asked extends Question>(question: Asked, minutes: number): Asked {
+  return minutes === 0 ? question : { ...question, scope: { ...question.scope, offset: `${minutes}m` } };
 }
 
 function fallSince(ranked: RankedNode, usage: NodeUsage): number | undefined {
@@ -86,13 +89,13 @@ function summedGrowth(containers: readonly GrowingContainer[], span: number): nu
 }
 
 async function readPodsGrowth(pods: readonly Pod[], question: Question): Promise<PodsGrowth> {
-  const { scope, timeMs } = question;
+  const { scope } = question;
   const { ksm, cadvisor } = scope.labels;
   const usage = new Map<number, ReadonlyMap<string, Sample>>();
   async function readUsage(names: readonly string[], minutes: number): Promise<void> {
-    const then = { ...question, timeMs: timeMs - minutes * 60_000 };
+    const then = minutesAgo(question, minutes);
     const samples = await askByName(names, (some) =>
-      askSamples('node_growth', containerUsageQuery(scope, some), then),
+      askSamples('node_growth', containerUsageQuery(then.scope, some), then),
     );
     usage.set(minutes, byContainer(samples, cadvisor));
   }

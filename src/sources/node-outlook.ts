@@ -3,6 +3,7 @@ import type { Pod } from '../cluster/pod.ts';
 import { type InputProblem, problem } from '../cluster/problem.ts';
 import { describeError } from '../foundation/errors.ts';
 import { isCanceled, PrometheusError } from '../prometheus/failures.ts';
+import { together } from '../prometheus/together.ts';
 import { withSignalRows } from '../ranking/signal-rows.ts';
 import type { RankedNode, Snapshot } from '../ranking/snapshot.ts';
 import { readDiskGrowth } from './disk-growth.ts';
@@ -26,6 +27,7 @@ export async function withOutlook(
   const isWanted = ({ pods }: RankedNode): boolean =>
     isAbout === undefined || pods.some(({ pod }) => isAbout(pod));
   const question = { ...backend, nodes: snapshot.nodes.filter(isWanted), timeMs: snapshot.evaluatedAtMs };
+  const joined = { ...question, client: together(question.client) };
   const problems: InputProblem[] = [...snapshot.problems];
   const report = (what: string, cost: string) => (error: unknown) => {
     if (!(error instanceof PrometheusError) || isCanceled(error)) throw error;
@@ -35,8 +37,8 @@ export async function withOutlook(
     return undefined;
   };
   const [growths, diskGrowths, nearLimits] = await Promise.all([
-    readGrowth(question).catch(report('the growth of nodes', 'Only their current headroom counts.')),
-    readDiskGrowth(question).catch(report('the growth of disks', 'Only their current headroom counts.')),
+    readGrowth(joined).catch(report('the growth of nodes', 'Only their current headroom counts.')),
+    readDiskGrowth(joined).catch(report('the growth of disks', 'Only their current headroom counts.')),
     readNearLimits(question).catch(report('the limits of containers', 'OOM kills are not announced.')),
     days?.update(question).catch(report('the daily peaks of nodes', 'Some days are unknown.')),
   ]);
@@ -51,7 +53,7 @@ export async function withOutlook(
         : limited;
     return days?.withDays(known, question.timeMs) ?? known;
   });
-  const fastestPods = await readFastestPods({ ...question, nodes: grown.filter(isWanted) }).catch(
+  const fastestPods = await readFastestPods({ ...joined, nodes: grown.filter(isWanted) }).catch(
     report('the growth of files', 'The largest pod is named instead of the fastest-growing pod.'),
   );
   const nodes = grown.map((ranked) => {

@@ -93,11 +93,7 @@ it('adds no query to a steady refresh of other clusters', async () => {
   await collect(question);
   const asked = instant.mock.calls.map(([{ id, query }]) => (id === 'metric_exists' ? query : id));
   expect(asked.filter((one) => /pod_created|pods_not_running|^count\(|_mismatch/.test(one))).toEqual([
-    'pod_created',
     'pods_not_running',
-    // In place of the queries that compare them with requests and limits, because this store has neither metric.
-    'count(kube_pod_resource_request{store="recorded"})',
-    'count(container_spec_memory_limit_bytes{store="recorded"})',
   ]);
 });
 

@@ -1,0 +1,176 @@
+// A service that reads each input at its own pace, against one that reads everything each minute.
+import { afterAll, beforeAll, expect, test, vi } from 'vitest';
+import { seriesOf } from '../../demo/cluster/cluster-series.ts';
+import type { PodSpec } from '../../demo/cluster/pod.ts';
+import { mi, minuteMs } from '../../demo/cluster/units.ts';
+import type { WrittenSeries } from '../../demo/remote-write.ts';
+import { buildCluster } from '../../src/cluster/build.ts';
+import { withEvidence } from '../../src/inputs/evidence.ts';
+import { createInputCollector } from '../../src/inputs/refresh-inputs.ts';
+import { narrow } from '../../src/inputs/scope.ts';
+import { createSurveySchedule, refreshesPerSurvey } from '../../src/inputs/survey.ts';
+import type { Labels } from '../../src/prometheus/client.ts';
+import { clientFor } from '../prometheus/settings.ts';
+import { clusterOf } from '../support/cluster.ts';
+import { fixedMoment } from '../support/moment.ts';
+import { plainScope } from '../support/plain-scope.ts';
+import { startPrometheusWith, type TestPrometheus } from '../support/prometheus.ts';
+
+const nowMs = fixedMoment();
+const at = (minute: number) => nowMs + (minute - refreshesPerSurvey) * minuteMs;
+const [n1, n2] = ['ip-10-0-0-1', 'ip-10-0-0-2'] as const;
+const app = { request: mi(100), usage: mi(150) };
+const pod = (name: string, more: Partial<PodSpec> = {}): PodSpec => ({
+  ...{ namespace: 'shop', name, node: n1, containers: [app] },
+  owner: { kind: 'StatefulSet', name: name.replace(/-\d$/, '') },
+  ...more,
+});
+
+type Change = (series: WrittenSeries) => readonly WrittenSeries[];
+function during(from: number, until: number, one: WrittenSeries, isMarked = true): WrittenSeries {
+  const isKept = (_: number, i: number) =>
+    (one.timesMs[i] ?? 0) >= at(from) && (one.timesMs[i] ?? 0) < at(until);
+  const staleAtMs = isMarked && at(until) < nowMs ? at(until) : undefined;
+  return { ...one, timesMs: one.timesMs.filter(isKept), values: one.values.filter(isKept), staleAtMs };
+}
+const where =
+  (metric: RegExp, wanted: Labels, change: Change): Change =>
+  (one) =>
+    metric.test(one.labels.__name__ ?? '') &&
+    Object.entries(wanted).every(([key, value]) => one.labels[key] === value)
+      ? change(one)
+      : [one];
+const begins: Change = (one) => [during(2, 99, one)];
+const ends: Change = (one) => [during(-99, 2, one)];
+const createdMs = at(1.5);
+
+const atOnce: Record<string, { more?: PodSpec[]; change?: Change }> = {
+  'new pods': {
+    more: [
+      pod('web-7d9f-x', {
+        createdMs,
+        owner: { kind: 'ReplicaSet', name: 'web-7d9f' },
+        workload: { kind: 'Deployment', name: 'web' },
+        containers: [app, { name: 'proxy', role: 'sidecar', request: mi(64) }],
+        overheadBytes: mi(20),
+      }),
+      pod('whole-0', {
+        createdMs: at(4.5),
+        containers: [{ usage: mi(50) }],
+        podLevel: { requests: { memoryBytes: mi(80) }, limits: {} },
+      }),
+    ],
+  },
+  'a name that returns': {
+    more: [
+      pod('cache-0', { deletedMs: createdMs, endsUnmarked: true }),
+      pod('cache-0', {
+        createdMs,
+        incarnation: 'new',
+        containers: [{ ...app, usage: (ms) => mi(20) + (ms - createdMs) }],
+      }),
+    ],
+  },
+  'a resize': {
+    change: where(/resource_requests/, { pod: 'db-0', resource: 'memory' }, (one) => [
+      { ...one, values: one.timesMs.map((timeMs) => mi(timeMs < at(2) ? 100 : 300)) },
+    ]),
+  },
+  'a new node': { change: where(/./, { node: n2 }, begins) },
+  'a lost shard': { change: where(/^kube_/, { pod: 'db-0' }, ends) },
+  'a shard that returns': { change: where(/^kube_/, { pod: 'db-0' }, begins) },
+  'lost usage': { change: where(/^container_/, { pod: 'db-0' }, ends) },
+  'usage that arrives': { change: where(/^container_/, { pod: 'db-0' }, begins) },
+  'the first scrape of the kubelets': { change: where(/^container_/, {}, begins) },
+  'a deletion without staleness markers': {
+    change: where(/./, { pod: 'db-0' }, (one) => [during(-99, 2, one, false)]),
+  },
+};
+const atSurvey: typeof atOnce = {
+  'an optional metric that appears': { change: where(/memory_rss/, {}, begins) },
+  'a second series of usage': {
+    change: where(/^container_/, { pod: 'db-0' }, (one) => [
+      one,
+      ...begins({
+        ...one,
+        labels: { ...one.labels, job: 'other' },
+        values: one.values.map((bytes) => 4 * bytes),
+      }),
+    ]),
+  },
+};
+
+let prometheus: TestPrometheus;
+beforeAll(async () => {
+  const nodes = [n1, n2].map((name) => ({ name, capacityBytes: mi(4096), system: () => mi(400) }));
+  const times = { startMs: at(-10), endMs: nowMs, usageStepMs: minuteMs, stateStepMs: minuteMs };
+  const stores: typeof atOnce = { ...atOnce, ...atSurvey, steady: {} };
+  prometheus = await startPrometheusWith(
+    Object.entries(stores).flatMap(([store, { more = [], change = (one: WrittenSeries) => [one] }]) => {
+      const pods = [pod('db-0'), pod('log-0'), pod('log-1', { node: n2 }), ...more];
+      const all = seriesOf(clusterOf({ nowMs, nodes, pods }), { ...times, externalLabels: { store } });
+      return [...all].flatMap(change);
+    }),
+  );
+});
+afterAll(() => prometheus.stop());
+
+function createReader(store: string, client = clientFor(prometheus.url)) {
+  const collect = withEvidence(createInputCollector());
+  const scope = narrow(plainScope, [`store="${store}"`]);
+  return async (minute: number) => {
+    const inputs = await collect({ client, scope, timeMs: at(minute) });
+    const { nodes, problems } = buildCluster(inputs, { priorityClasses: new Map() });
+    return { nodes, problems };
+  };
+}
+
+test.each(Object.keys(atOnce))('notices %s in the same minute', async (store) => {
+  const read = createReader(store);
+  const first = await read(0);
+  for (let minute = 1; minute < 9; minute++)
+    expect(await read(minute), `minute ${minute}`).toEqual(await createReader(store)(minute));
+  expect(await read(9)).not.toEqual(first);
+});
+
+test.each(Object.keys(atSurvey))('notices %s in the next survey, and keeps it', async (store) => {
+  const read = createReader(store);
+  for (let minute = -1; minute < refreshesPerSurvey - 2; minute++) await read(minute);
+  const before = await read(refreshesPerSurvey - 2);
+  for (const minute of [refreshesPerSurvey - 1, refreshesPerSurvey]) {
+    const found = await read(minute);
+    expect(found).toEqual(await createReader(store)(minute));
+    expect(found).not.toEqual(before);
+  }
+});
+
+test('a steady cluster is asked only for what changes', async () => {
+  const client = clientFor(prometheus.url);
+  const read = createReader('steady', client);
+  await read(0);
+  const instant = vi.spyOn(client, 'instant');
+  await read(1);
+  expect(instant.mock.calls.map(([{ id }]) => id).sort()).toMatchInlineSnapshot(`
+    [
+      "audit_gone",
+      "container_oom_score",
+      "init_request",
+      "node_conditions",
+      "node_info",
+      "node_taints",
+      "node_working_set",
+      "node_working_set",
+      "pod_phase",
+      "pod_request",
+      "pod_rss",
+      "pod_usage",
+      "pods_not_running",
+      "pods_working_set",
+    ]
+  `);
+});
+
+test('a survey is also due after an hour, and if the clock is set back', () => {
+  const isDue = createSurveySchedule();
+  expect([0, 30, 60, 61, 59].map((minute) => isDue(at(minute)))).toEqual([true, false, true, false, true]);
+});

@@ -1,4 +1,4 @@
-# Written by `evictrank alerts`, which also prints rules for other addresses or for single namespaces.
+# Written by `evictrank alerts`, whose --help has the settings.
 groups:
   - name: evictrank-hourly
     interval: 1h

@@ -6,10 +6,10 @@
 import { createHash } from 'node:crypto';
 import { basename } from 'node:path';
 import { type FiredAlert, firingPeriods } from '../src/alerts/replay.ts';
-import { outrunsWait } from '../src/alerts/wait.ts';
 import { readText } from '../src/foundation/files.ts';
 import { hourMs } from '../src/inputs/hours.ts';
-import { isNearEviction, projectGrowth, spanMinutes } from '../src/ranking/near-eviction.ts';
+import { projectGrowth, spanMinutes } from '../src/ranking/near-eviction.ts';
+import { holdMinutes } from '../src/ranking/warning-wait.ts';
 
 /** NaN = no sample. */
 type Trace = readonly number[];
@@ -50,19 +50,25 @@ function alertsOf(shares: Trace, capacityBytes: number): readonly FiredAlert[] {
       capacity: capacityBytes,
       growth: projectGrowth(grownBytes),
     };
-    // Beyond the threshold, it is too late for a warning.
-    if (share > 1 || !isNearEviction(trend)) return [];
-    const isUrgent = outrunsWait((before) => 1 - (shares[step - before / stepMinutes] ?? Number.NaN));
+    if (Number.isNaN(share)) return [];
     return Array.from({ length: stepMinutes }, (_, minute) => ({
       atMs: step * stepMs + minute * 60_000,
-      isUrgent,
+      ...trend,
     }));
   });
   return firingPeriods({ cluster: undefined, name: 'simulated' }, minutes);
 }
 
 function score(nodes: readonly Trace[], capacityBytes: number): string {
-  const total = { crossings: 0, announced: 0, alerts: 0, followed: 0 };
+  const total = {
+    crossings: 0,
+    announced: 0,
+    alerts: 0,
+    followed: 0,
+    first: 0,
+    firstAnnounced: 0,
+    firingMs: 0,
+  };
   const precedes = ({ fromMs, untilMs }: FiredAlert, atMs: number): boolean =>
     fromMs < atMs && atMs <= untilMs + hourMs;
   for (const shares of nodes) {
@@ -70,12 +76,23 @@ function score(nodes: readonly Trace[], capacityBytes: number): string {
     const crossingsMs = overMs.filter((atMs, i) => atMs - (overMs[i - 1] ?? -hourMs) > hourMs);
     const alerts = alertsOf(shares, capacityBytes);
     total.crossings += crossingsMs.length;
-    total.announced += crossingsMs.filter((atMs) => alerts.some((alert) => precedes(alert, atMs))).length;
+    const isAnnounced = (atMs: number): boolean => alerts.some((alert) => precedes(alert, atMs));
+    const firstOfDayMs = overMs.filter((atMs, i) => atMs - (overMs[i - 1] ?? -Infinity) > 24 * hourMs);
+    total.announced += crossingsMs.filter(isAnnounced).length;
+    total.first += firstOfDayMs.length;
+    total.firstAnnounced += firstOfDayMs.filter(isAnnounced).length;
+    for (const { fromMs, untilMs } of alerts) total.firingMs += untilMs - fromMs + holdMinutes * 60_000;
     total.alerts += alerts.length;
     total.followed += alerts.filter((alert) => overMs.some((atMs) => precedes(alert, atMs))).length;
   }
   const share = (part: number, all: number): string => `${Math.round((100 * part) / all)}% of ${all}`;
-  return `${share(total.announced, total.crossings)} crossings announced, ${share(total.followed, total.alerts)} alerts followed by one`;
+  const allMs = nodes.reduce((sum, { length }) => sum + length * stepMs, 0);
+  return [
+    `${share(total.announced, total.crossings)} crossings announced`,
+    `${share(total.firstAnnounced, total.first)} first ones in a day`,
+    `${share(total.followed, total.alerts)} alerts followed by one`,
+    `firing ${((100 * total.firingMs) / allMs).toFixed(1)}% of the time`,
+  ].join(', ');
 }
 
 for (const file of process.argv.slice(2)) {

@@ -20,9 +20,9 @@ export interface Alert {
   /** How long the expression must hold; none for an event. */
   readonly for?: string;
   readonly keepFiringFor: string;
-  /** Without labels, because it is the title of grouped notifications. */
+  /** Names the node or workload, without a lookup. */
   readonly summary: string;
-  /** What happened and to whom, then the next step. */
+  /** The cause, who is hit and the first step. It must be true if every lookup is empty. */
   readonly description: string;
   readonly page: keyof typeof pages;
 }

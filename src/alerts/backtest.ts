@@ -32,6 +32,9 @@ export interface Backtest extends Pick<EvictionList, 'unattributed' | 'caveats'>
   readonly falseAlerts: readonly FiredAlert[];
 }
 
+/** Every minute of a node is in memory while it is replayed. */
+const nodesAtOnce = 8;
+
 /** Compares past evictions with the order just before them, and with the alerts that would have fired. */
 export async function backtest(parts: RefreshParts, range: ReplayRange): Promise<Backtest> {
   const { nowMs } = range;
@@ -58,7 +61,11 @@ export async function backtest(parts: RefreshParts, range: ReplayRange): Promise
     ...nodes.map((ranked) => ({ ranked, timeMs: nowMs })),
   ];
   const each = new Map(all.map((one) => [joinKey(one.ranked.node.cluster, one.ranked.node.name), one]));
-  const alerts = (await Promise.all([...each.values()].map((one) => replayAlert(one, parts, range)))).flat();
+  const alerts: FiredAlert[] = [];
+  for (const waiting = [...each.values()]; waiting.length > 0; ) {
+    const some = waiting.splice(0, nodesAtOnce);
+    alerts.push(...(await Promise.all(some.map((one) => replayAlert(one, parts, range)))).flat());
+  }
   const [alertsOn, evictionsOn] = [nodeLookup(alerts), nodeLookup(evictions)];
   const rows = before.map(({ eviction, ranked }) => {
     const alert = alertsOn(eviction).find((one) => precedes(one, eviction));

@@ -1,4 +1,5 @@
 import { containerAlerts } from './container-alerts.ts';
+import { coveringAlerts } from './default-lines.ts';
 import { watchedNamespaces } from './promql.ts';
 import { alertsOf, defaultRuleSettings, toRule } from './rules.ts';
 import { commonSettings } from './tuning.ts';
@@ -15,6 +16,7 @@ export function chartTemplate(): string {
     comment: 'Written by `npm run build:alerts` for the Helm chart. Not a rule file.',
     valueKinds,
     commonSettings,
+    coveringAlerts,
     thresholds: Object.fromEntries(thresholds),
     defaultMatcher: watchedNamespaces(settings),
     workloadRules: workloadAlerts(settings, '@namespaces@').map((alert) => toRule(settings, alert)),

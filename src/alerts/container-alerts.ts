@@ -1,8 +1,8 @@
-import { rollingKinds } from '../advice/commands.ts';
-import { minBy, oneOf, select } from '../prometheus/promql.ts';
+import { minBy, select } from '../prometheus/promql.ts';
 import { metrics } from '../service/metrics/catalogue.ts';
 import type { Alert } from './alert.ts';
-import { everyPod, podNameKey } from './promql.ts';
+import { podNameKey } from './promql.ts';
+import { inCluster, lookUp, run, runStep, subjectBy } from './wording.ts';
 
 export const nearingLimit = {
   name: 'EvictrankContainerNearingLimit',
@@ -10,10 +10,10 @@ export const nearingLimit = {
   keepFiringMinutes: 10,
 } as const;
 
-const rolling = everyPod(
-  `cluster=%[1]q,namespace=%[2]q,pod=%[3]q,${oneOf('workload_kind', [...rollingKinds])}`,
-);
-const restart = `{{ with printf \`${rolling}\` $labels.cluster $labels.namespace $labels.pod | query }}{{ with first . }}: \`kubectl rollout restart -n {{ $labels.namespace }} {{ .Labels.workload_kind | toLower }}/{{ .Labels.workload }}\`{{ end }}{{ end }}`;
+const pod = '{{ $labels.namespace }}/{{ $labels.pod }}';
+
+/** The danger is one of the pod's workload, which is on one of two series, depending on `--metrics.compact`. */
+const danger = `${metrics.dangerPosition.name}{kind="memory_limit"} and on (cluster, namespace, workload) (${metrics.podInfo.name}{%s} or ${metrics.podComparatorGroup.name}{%[1]s})`;
 
 /** @param namespaces a label matcher. */
 export function containerAlerts(namespaces: string): readonly Alert[] {
@@ -24,8 +24,13 @@ export function containerAlerts(namespaces: string): readonly Alert[] {
       expr: `60 * ceil(${minBy(`${podNameKey}, container`, select(metrics.containerLimitTimeLeft.name, namespaces))} / 60)`,
       for: `${nearingLimit.waitMinutes}m`,
       keepFiringFor: `${nearingLimit.keepFiringMinutes}m`,
-      summary: 'A container is growing into its memory limit.',
-      description: `Container {{ $labels.container }} of pod {{ $labels.namespace }}/{{ $labels.pod }}{{ with $labels.cluster }} of cluster {{ . }}{{ end }} is growing into its memory limit. At the current rate, it is OOM-killed in about {{ $value | humanizeDuration | reReplaceAll " 0s$" "" }}. \`kubectl evictrank pod {{ $labels.namespace }}/{{ $labels.pod }}\` shows its usage and limit. If it needs the memory, raise the limit. If it leaks, restart it before then${restart}.`,
+      summary: `Pod ${pod}${inCluster} is growing into its memory limit.`,
+      description: [
+        subjectBy(podNameKey),
+        `At the current rate, container {{ $labels.container }} of pod ${pod} is OOM-killed in about {{ $value | humanizeDuration | reReplaceAll " 0s$" "" }}.`,
+        ' Raise the limit, or restart it if it leaks.',
+        lookUp(danger, runStep, run(`kubectl evictrank ${pod}`)),
+      ].join(''),
       page: 'pod',
     },
   ];

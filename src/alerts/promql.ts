@@ -50,8 +50,19 @@ export function everyPod(matchers: string, range?: string): string {
 /** Restricts an alert about nodes to those that run pods of the team, or ran them until they were evicted. */
 export function onWatchedNodes(settings: RuleSettings): string {
   if (settings.namespaces.length === 0) return '';
-  return `\nand on (${nodeKey}) ${everyPod(watchedNamespaces(settings), '15m')}`;
+  return `\nand on (${nodeKey}) ${everyPod(watchedNamespaces(settings), silence)}`;
 }
+
+/** Longer than the alerts about evictrank wait. */
+const silence = '20m';
+
+/** The last value by node, so that missing data is no recovery. Restrict it, or it outlasts a node that was removed. */
+export function lastKnown(byNode: string): string {
+  return `last_over_time(${byNode}[${silence}:1m])`;
+}
+
+/** Restricts `lastKnown` to clusters that evictrank has no data of. */
+export const whileSilent = `unless on (cluster) ${metrics.clusterUp.name} # silence is no recovery`;
 
 /**
  * Restores labels of kube-state-metrics and cAdvisor that a scrape without `honor_labels` renames to `exported_…`.

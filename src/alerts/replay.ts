@@ -9,15 +9,14 @@ import { labelMatcher } from '../prometheus/promql.ts';
 import {
   dependsOnContainers,
   type Grown,
-  isNearEviction,
   nearShare,
   projectGrowth,
   spanMinutes,
   type Trend,
 } from '../ranking/near-eviction.ts';
 import type { RankedNode } from '../ranking/snapshot.ts';
+import { advanceWait, holdMinutes, noWait } from '../ranking/warning-wait.ts';
 import { readContainers, valuesByTime } from './replay-containers.ts';
-import { keepFiringMinutes, outrunsWait, waitMinutes } from './wait.ts';
 
 export interface ReplayRange {
   readonly sinceMs: number;
@@ -93,7 +92,6 @@ export async function replayAlert(
   const softBytes = subtract(headroom.nodeBytes, softThreshold?.headroomBytes);
   const queries = {
     headroom: `min(${signals.map(({ bytes }) => bytes).join(' or ')})`,
-    hardHeadroom: `min(${signals.map(({ id, bytes }) => (id === 'node_working_set' && softBytes ? `${bytes} + ${softBytes}` : bytes)).join(' or ')})`,
     capacity: `vector(${capacityBytes}) + ${grown.node_working_set}`,
   };
   const firstMs = Math.ceil(sinceMs / minuteMs) * minuteMs;
@@ -101,23 +99,26 @@ export async function replayAlert(
   const days = Array.from({ length: Math.ceil((nowMs - firstMs) / dayMs) }, (_, day) => {
     const startMs = firstMs + day * dayMs;
     const endMs = Math.min(nowMs, startMs + dayMs - minuteMs);
-    return nearMinutes(node, queries, { client, scope }, { startMs, endMs });
+    return readMinutes(node, queries, { client, scope }, { startMs, endMs });
   });
-  return firingPeriods(node, (await Promise.all(days)).flat());
+  return firingPeriods(node, (await Promise.all(days)).flat(), softBytes);
 }
 
-interface Minute extends Trend {
+export interface TimedTrend extends Trend {
   readonly atMs: number;
+}
+
+interface Minute extends TimedTrend {
   readonly grownBytes: Grown;
 }
 
-/** The minutes of a period in which the node was near an eviction, or below its threshold. */
-async function nearMinutes(
+/** What the service would have measured in each minute of a period. */
+async function readMinutes(
   node: RankedNode['node'],
-  queries: Readonly<Record<'headroom' | 'hardHeadroom' | 'capacity', string>>,
+  queries: Readonly<Record<'headroom' | 'capacity', string>>,
   backend: Backend,
   { startMs, endMs }: { readonly startMs: number; readonly endMs: number },
-): Promise<readonly NearMinute[]> {
+): Promise<readonly TimedTrend[]> {
   const period = { startMs: startMs - Math.max(...spanMinutes) * minuteMs, endMs, stepMs: minuteMs };
   async function byTime(query: string): Promise<ReadonlyMap<number, number>> {
     const [row] = (await backend.client.range({ id: 'backtest', query, ...period })).rows;
@@ -137,40 +138,36 @@ async function nearMinutes(
         grownBytes,
         growth: projectGrowth(grownBytes),
       };
-    })
-    .filter(isNearEviction);
+    });
   const containersAt = withoutLimits.some(dependsOnContainers)
     ? await readContainers(node, backend, period)
     : () => [];
-  // The alert sees only the hard threshold fall.
-  const hard = queries.hardHeadroom === queries.headroom ? headroom : await byTime(queries.hardHeadroom);
-  return withoutLimits
-    .filter((minute) =>
-      isNearEviction({ ...minute, growth: projectGrowth(minute.grownBytes, containersAt(minute.atMs)) }),
-    )
-    .map(({ atMs }) => ({ atMs, isUrgent: outrunsWait((minutes) => hard.get(atMs - minutes * minuteMs)) }));
+  return withoutLimits.map((minute) =>
+    dependsOnContainers(minute)
+      ? { ...minute, growth: projectGrowth(minute.grownBytes, containersAt(minute.atMs)) }
+      : minute,
+  );
 }
 
-export interface NearMinute {
-  readonly atMs: number;
-  /** The threshold is nearer than the end of the wait. */
-  readonly isUrgent: boolean;
-}
-
-/** Applies the wait and `keep_firing_for` to the minutes in which a node was near an eviction. */
+/**
+ * Joins the times at which a warning was due, as `keep_firing_for` does.
+ * @param trends oldest first.
+ * @param softBytes how far the headroom can be below 0 until the hard threshold, where it is too late for a warning.
+ */
 export function firingPeriods(
   node: Pick<RankedNode['node'], 'cluster' | 'name'>,
-  minutes: readonly NearMinute[],
+  trends: readonly TimedTrend[],
+  softBytes = 0,
 ): readonly FiredAlert[] {
   const fired: FiredAlert[] = [];
-  let [pendingFromMs, lastMs] = [0, 0];
-  for (const { atMs, isUrgent } of minutes.toSorted((a, b) => a.atMs - b.atMs)) {
-    if (atMs - lastMs > minuteMs) pendingFromMs = atMs;
-    lastMs = atMs;
+  let wait = noWait;
+  for (const trend of trends) {
+    const { atMs, headroom } = trend;
+    wait = advanceWait(wait, trend, atMs);
+    if (!wait.isDue || headroom < -softBytes) continue;
     const last = fired.at(-1);
-    if (last !== undefined && atMs - last.untilMs <= keepFiringMinutes * minuteMs) last.untilMs = atMs;
-    else if (isUrgent || atMs - pendingFromMs >= waitMinutes * minuteMs)
-      fired.push({ cluster: node.cluster, node: node.name, fromMs: atMs, untilMs: atMs });
+    if (last !== undefined && atMs - last.untilMs <= holdMinutes * minuteMs) last.untilMs = atMs;
+    else fired.push({ cluster: node.cluster, node: node.name, fromMs: atMs, untilMs: atMs });
   }
   return fired;
 }

@@ -12,7 +12,7 @@ import { nodeAlerts } from './node-alerts.ts';
 import { type RuleSettings, watchedNamespaces } from './promql.ts';
 import { serviceAlerts } from './service-alerts.ts';
 import { type Team, type Tuning, tuned } from './tuning.ts';
-import { pages, withTemplates } from './wording.ts';
+import { pages } from './wording.ts';
 import { workloadAlerts } from './workload-alerts.ts';
 
 /** The alerts, the recording rules, or both as an object of the Prometheus operator. */
@@ -103,7 +103,7 @@ export function toRule({ labels, externalUrl }: RuleSettings, definition: Alert)
     labels: { severity, ...labels },
     annotations: {
       summary,
-      description: withTemplates(description),
+      description,
       runbook_url: `${externalUrl}/runbook/${alert}`,
       dashboard_url: `${externalUrl}${pages[page]}`,
     },
@@ -130,5 +130,5 @@ function hourlyRule({ clusterLabel }: RuleSettings) {
 /** Without folding lines, so that expressions stay readable. */
 function toYaml(document: unknown): string {
   const body = stringify(document, { lineWidth: 0, aliasDuplicateObjects: false, blockQuote: 'literal' });
-  return `# Written by \`evictrank alerts\`, which also prints rules for other addresses or for single namespaces.\n${body}`;
+  return `# Written by \`evictrank alerts\`, whose --help has the settings.\n${body}`;
 }

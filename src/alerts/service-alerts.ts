@@ -2,7 +2,6 @@ import { quietKinds } from '../cluster/problem.ts';
 import { maxBy, select } from '../prometheus/promql.ts';
 import { metrics } from '../service/metrics/catalogue.ts';
 import type { Alert } from './alert.ts';
-import { problemName } from './problem-names.ts';
 import { everyPod, nodeKey } from './promql.ts';
 import { inCluster, listOf } from './wording.ts';
 
@@ -11,17 +10,9 @@ const withoutData = (vector: string): string =>
   `${vector} unless on (job, instance) ${metrics.clusterUp.name}`;
 
 const check = '`kubectl evictrank check --prometheus.service=auto`';
-const findPod = '`kubectl get pods --all-namespaces --selector app.kubernetes.io/name=evictrank`';
+const findPod = '`kubectl get pods -A -l app.kubernetes.io/name=evictrank`';
 
-/** Problems have no cluster label of their own, so those of the cluster's instances are named. */
-function problemsOf(matcher: string, otherwise: string): string {
-  const kinds = `${select(metrics.inputProblems.name, matcher)} > 0`;
-  const instances = `${select(metrics.clusterUp.name, 'cluster=%[1]q')} or ${select(metrics.sourceUp.name, 'cluster=%[1]q')}`;
-  const own = `max by (kind) (${kinds} and on (job, instance) (${instances}))`;
-  return listOf(own, ['cluster'], { each: problemName, otherwise });
-}
-
-const fullest = `printf \`topk(1, ${maxBy('node', select(metrics.nodeMemoryRequests.name, 'cluster=%q'))})\` $labels.cluster | query`;
+const fullest = `printf \`topk(1, ${select(metrics.nodeMemoryRequests.name, 'cluster=%q')})\` $labels.cluster | query`;
 
 /** Alerts that teams don't get: about the whole cluster, and about evictrank itself, which the others depend on. */
 export function serviceAlerts(): readonly Alert[] {
@@ -36,8 +27,8 @@ export function serviceAlerts(): readonly Alert[] {
       expr: `min by (cluster) (${metrics.spareNodes.name}) < 1`,
       for: '1h',
       keepFiringFor: '30m',
-      summary: 'If one node is lost, pods with a priority above 0 are evicted or fit on no node.',
-      description: `If the fullest node${inCluster} is lost, its pods start on other nodes. Pods with a priority above 0 would be evicted there, or fit on no node. {{ with ${fullest} }}\`evictrank lose-node {{ . | first | label "node" }}\` shows which. {{ end }}Add a node, or lower the requests that \`evictrank review\` finds too high.`,
+      summary: 'The cluster has no spare node.',
+      description: `If the fullest node${inCluster} is lost, pods with a priority above 0 are evicted or fit on no node. {{ range ${fullest} }}\`evictrank lose-node {{ .Labels.node }}\` shows which. {{ end }}Add a node, or lower the requests that \`evictrank review\` finds too high.`,
       page: 'nodes',
     },
     {
@@ -46,8 +37,8 @@ export function serviceAlerts(): readonly Alert[] {
       expr: `absent(${metrics.buildInfo.name})`,
       for: '10m',
       keepFiringFor: '5m',
-      summary: 'evictrank is not scraped, so evictions are not predicted.',
-      description: `Prometheus has no samples of evictrank. The links of this alert may be down with it, so these are all the steps. 1. Find its pod: ${findPod}. 2. If it is not ready, \`kubectl describe\` and \`kubectl logs --previous\` of that pod show why. 3. If it is ready, look for its target on the page /targets of Prometheus. If there is none, the ServiceMonitor or scrape job selects by the wrong labels.`,
+      summary: 'evictrank is not scraped.',
+      description: `The links may be down too. 1. Find evictrank's pod: ${findPod}. 2. If it is not ready, read \`kubectl logs --previous\`. 3. If it is, look for it on the page /targets of Prometheus.`,
       page: 'service',
     },
     {
@@ -59,20 +50,21 @@ unless on (cluster) ${metrics.clusterUp.name}
 and on () ${metrics.buildInfo.name}`,
       for: '10m',
       keepFiringFor: '5m',
-      summary: 'A cluster is no longer ranked, so its evictions are not predicted.',
-      description: `No evictrank reports cluster {{ $labels.cluster }}, although one did within the last day. 1. Check that its instance runs: ${findPod}. 2. Look for its target on the page /targets of Prometheus. 3. Check that the cluster still writes to the store. If it was removed on purpose, silence this alert for a day.`,
+      summary: 'Cluster {{ $labels.cluster }} is no longer ranked.',
+      description: `Check that the evictrank of cluster {{ $labels.cluster }} runs (${findPod}), is scraped, and has data. If the cluster was removed, silence this alert for a day.`,
       page: 'service',
     },
     {
       alert: 'EvictrankStale',
       severity: 'warning',
-      // The refresh interval may be up to an hour.
+      // The refresh interval may be up to an hour. The last line keeps restarts from resetting the wait.
       expr: `min by (cluster) (${metrics.clusterUp.name} or (${withoutData(metrics.sourceUp.name)})) < 1
-or time() - min by (cluster) (${metrics.lastRefreshTimestamp.name}) > 4000`,
+or time() - min by (cluster) (${metrics.lastRefreshTimestamp.name}) > 4000
+or group by (cluster) (last_over_time(${metrics.buildInfo.name}[10m])) unless on () ${metrics.clusterUp.name}`,
       for: '10m',
       keepFiringFor: '5m',
       summary: 'evictrank gets no new data.',
-      description: `evictrank has had no answer from Prometheus for 10 minutes and still serves the last data it received. The link shows the error of the last refresh, and ${check} runs every query.`,
+      description: `Other alerts${inCluster} may be missing or out of date. The link shows why refreshes fail, and so does ${check}.`,
       page: 'service',
     },
     {
@@ -81,12 +73,8 @@ or time() - min by (cluster) (${metrics.lastRefreshTimestamp.name}) > 4000`,
       expr: `count by (cluster) (${complete()} < 1)`,
       for: '15m',
       keepFiringFor: '10m',
-      summary: 'Some nodes are not ranked, because the memory usage of their pods is unknown.',
-      description: `The memory usage of pods is unknown on {{ $value }} node{{ if gt $value 1.0 }}s{{ end }}${inCluster}{{ if gt $value 5.0 }}, such as{{ else }}:{{ end }} ${listOf(
-        `topk(5, ${complete('cluster=%q')} < 1)`,
-        ['cluster'],
-        { each: '{{ $one.Labels.node }}', otherwise: 'none left' },
-      )}. Check that Prometheus scrapes the kubelet there. The link and ${check} name the missing metric.`,
+      summary: 'Some nodes are not ranked.',
+      description: `The memory usage of pods is unknown on {{ $value }} node{{ if gt $value 1.0 }}s{{ end }}${inCluster}${listOf(`topk(5, ${complete('cluster=%q')} < 1)`, '{{ .Labels.node }}')}. Their kubelets may not be scraped. Run ${check}.`,
       page: 'service',
     },
     {
@@ -95,9 +83,8 @@ or time() - min by (cluster) (${metrics.lastRefreshTimestamp.name}) > 4000`,
       expr: `${maxBy('cluster', select(metrics.inputProblems.name, contradictions))} > 0`,
       for: '15m',
       keepFiringFor: '10m',
-      summary:
-        'The inputs of evictrank contradict each other, so the eviction order of some nodes is uncertain.',
-      description: `The inputs${inCluster} contradict each other: ${problemsOf(contradictions, 'the details are no longer known')}. The link and ${check} name the nodes, the pods and the remedy.`,
+      summary: 'The inputs of evictrank contradict each other.',
+      description: `Exporters${inCluster} disagree about pods, or clusters are mixed, so ranks are uncertain. Run ${check}.`,
       page: 'service',
     },
     {
@@ -108,8 +95,8 @@ or sum by (cluster) (${maxBy('cluster, kind', withoutData(problems))}) > 0
 or min by (cluster) (${metrics.windowCoverage.name}) < 0.9`,
       for: '2h',
       keepFiringFor: '30m',
-      summary: 'Some data that evictrank needs is missing, so some pods may be ranked wrongly.',
-      description: `Data${inCluster} is incomplete: ${problemsOf(notQuiet, 'less than 90% of the history could be read')}. The link and ${check} name each missing metric or setting, and how to add it.`,
+      summary: 'evictrank lacks some data.',
+      description: `Metrics, settings or history${inCluster} are missing, so ranks may be wrong. Run ${check}.`,
       page: 'service',
     },
     {
@@ -118,9 +105,9 @@ or min by (cluster) (${metrics.windowCoverage.name}) < 0.9`,
       expr: `count by (cluster, job) ${everyPod('exported_namespace!=""')} > 0`,
       for: '10m',
       keepFiringFor: '5m',
-      summary: 'evictrank is scraped without honor_labels, so alerts name the wrong pods.',
+      summary: 'evictrank is scraped without honor_labels.',
       description:
-        'Scrape job {{ $labels.job }} renames the labels namespace and pod of evictrank to exported_namespace and exported_pod. Set `honor_labels: true` in the scrape job, or `honorLabels: true` in the ServiceMonitor. If Prometheus overrides that, as on OpenShift, set `serviceMonitor.restoreLabels` in the chart.',
+        'Scrape job {{ $labels.job }} renames the labels namespace and pod, so alerts name the wrong pods. Set `honor_labels: true` there, or `honorLabels: true` in the ServiceMonitor. On OpenShift, set `serviceMonitor.restoreLabels` in the chart.',
       page: 'service',
     },
   ];

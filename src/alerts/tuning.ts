@@ -1,5 +1,5 @@
 import type { Alert, AlertSetting } from './alert.ts';
-import { withoutDefaultWait } from './wait.ts';
+import { coveringAlerts, withoutCover, withoutDefaultWait } from './default-lines.ts';
 
 // The chart does the same in templates/_rules.tpl. test/deploy/alert-settings.test.ts compares the results.
 
@@ -35,13 +35,17 @@ export function settingsOf({ thresholds }: Alert): Readonly<Record<string, Alert
 
 /** The enabled alerts with their settings in place. Later overrides win. */
 export function tuned(alerts: readonly Alert[], ...overrides: readonly Overrides[]): readonly Alert[] {
+  const valuesOf = (name: string): Record<string, string> =>
+    Object.fromEntries(overrides.flatMap((one) => Object.entries(one[name] ?? {})));
+  const isCovered = coveringAlerts.map(valuesOf).every((one) => one.enabled !== 'false' && !one.for);
   return alerts.flatMap((alert) => {
-    const values = Object.fromEntries(overrides.flatMap((one) => Object.entries(one[alert.alert] ?? {})));
+    const values = valuesOf(alert.alert);
     const { enabled, severity = alert.severity, keepFiringFor = alert.keepFiringFor, for: duration } = values;
     if (enabled === 'false') return [];
+    const whole = isCovered ? alert.expr : withoutCover(alert.expr);
     const expr = Object.entries(alert.thresholds ?? {}).reduce(
       (text, [name, threshold]) => text.replaceAll(`@${name}@`, toPromql(values[name] ?? threshold.default)),
-      duration ? withoutDefaultWait(alert.expr) : alert.expr,
+      duration ? withoutDefaultWait(whole) : whole,
     );
     return [{ ...alert, expr, severity, keepFiringFor, ...(duration && { for: duration }) }];
   });

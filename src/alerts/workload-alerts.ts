@@ -2,10 +2,9 @@ import { maxBy, select } from '../prometheus/promql.ts';
 import { metrics } from '../service/metrics/catalogue.ts';
 import { overRequestThresholds } from '../service/metrics/pods-at-risk.ts';
 import type { Alert } from './alert.ts';
-import { killAlert } from './kill-alert.ts';
-import { podKey, type RuleSettings, watchedNamespaces, workloadKey } from './promql.ts';
-import { bytes, theWorkload } from './wording.ts';
-import { leakCause, lowerRequest, overRequestRisk, raiseRequest } from './workload-wording.ts';
+import { type RuleSettings, watchedNamespaces, workloadKey } from './promql.ts';
+import { theWorkload } from './wording.ts';
+import { belowRequestText, killedText, overRequestText } from './workload-wording.ts';
 
 /**
  * One alert per workload, however many pods it has.
@@ -15,36 +14,21 @@ export function workloadAlerts(
   settings: RuleSettings,
   watched: string = watchedNamespaces(settings),
 ): readonly Alert[] {
-  const workloads = (metric: { readonly name: string }): string =>
-    maxBy(workloadKey, select(metric.name, watched));
-  const request = workloads(metrics.workloadMemoryRequest);
-  const pods = (metric: { readonly name: string }, ...matchers: readonly string[]) =>
-    maxBy(podKey, select(metric.name, ...matchers, watched));
+  const request = metrics.workloadMemoryRequest.name;
   return [
     {
       alert: 'EvictrankWorkloadOverRequest',
       severity: 'warning',
-      // The ratios are about the request of each hour. The alert ends as soon as a resize covers the peak.
-      expr: `${maxBy(
+      expr: maxBy(
         workloadKey,
         `
-  ${select(metrics.podInfo.name, watched)}
-  * on (${podKey}) group_left ()
-  (
-    ${pods(metrics.podMemoryPeak)} - ${pods(metrics.podMemoryRequest)}
-    and (
-      ${pods(metrics.podMemoryUsageRequestRatio, 'basis="peak"')} > @ratio@
-      and ${pods(metrics.podTimeOverRequest)} > @timeOver@
-      unless ${pods(metrics.podMemoryPeak)} / ${pods(metrics.podMemoryRequest)} <= @ratio@
-      or
-      ${pods(metrics.podPriority)} >= @priority@
-      and ${pods(metrics.podComparatorGroup, 'basis="now"', 'group="exceeds_request"')}
-    )
-    unless ${pods(metrics.podComparatorGroup, 'basis="now"', 'group="protected"')}
+  ${select(metrics.workloadExcess.name, watched)}
+  and (
+    ${metrics.workloadExcessRatio.name} > @ratio@ and ${metrics.workloadTimeOverRequest.name} > @timeOver@
+    or ${metrics.workloadExcessPriority.name} >= @priority@
   )
 `,
-      )}
-unless ${maxBy(workloadKey, select(metrics.workloadException.name, 'exception="ignore"', watched))}`,
+      ),
       thresholds: {
         ratio: {
           kind: 'factor',
@@ -63,23 +47,26 @@ unless ${maxBy(workloadKey, select(metrics.workloadException.name, 'exception="i
         },
       },
       for: '30m',
-      keepFiringFor: '30m',
-      summary: 'A workload uses more memory than it requests.',
-      description: `${theWorkload} uses up to ${bytes} more memory per pod than it requests.${leakCause}${overRequestRisk} ${raiseRequest}`,
+      // One alert for an important workload that is over its request at each daily peak.
+      keepFiringFor: '24h',
+      summary: `${theWorkload} exceeds its memory request.`,
+      description: overRequestText,
       page: 'workload',
     },
     {
       alert: 'EvictrankWorkloadFarBelowRequest',
       severity: 'info',
       // Compares with the recommendation too, because that can be far above the peak, as for init containers.
-      expr: `(
-  ${request}
-  - ${workloads(metrics.workloadMemoryRecommendedRequest)} > @unusedPerPod@
-) * ${workloads(metrics.workloadReplicas)} > @unused@
-and ${workloads(metrics.workloadMemoryPeak)}
-  / ${request} < @ratio@
-and ${workloads(metrics.workloadWindowCoverage)} >= @coverage@
-unless ${workloads(metrics.workloadMemoryPeakRequestRatio)} >= @ratio@`,
+      expr: maxBy(
+        workloadKey,
+        `
+  (${select(request, watched)} - ${metrics.workloadMemoryRecommendedRequest.name} > @unusedPerPod@)
+  * ${metrics.workloadReplicas.name} > @unused@
+  and ${metrics.workloadMemoryPeak.name} / ${request} < @ratio@
+  and ${metrics.workloadWindowCoverage.name} >= @coverage@
+  unless ${metrics.workloadMemoryPeakRequestRatio.name} >= @ratio@
+`,
+      ),
       thresholds: {
         ratio: { kind: 'share', default: '0.5', help: 'peak / request is below this' },
         unused: {
@@ -92,10 +79,19 @@ unless ${workloads(metrics.workloadMemoryPeakRequestRatio)} >= @ratio@`,
       },
       for: '1h',
       keepFiringFor: '1h',
-      summary: 'A workload requests far more memory than it uses.',
-      description: `${theWorkload} stayed far below its memory request in every measured hour. Its pods together request ${bytes} more than recommended. The scheduler keeps that memory from other pods. ${lowerRequest}`,
+      summary: `${theWorkload} requests too much memory.`,
+      description: belowRequestText,
       page: 'workload',
     },
-    killAlert(settings, watched),
+    {
+      alert: 'EvictrankWorkloadOomKilled',
+      severity: 'warning',
+      expr: `${maxBy(workloadKey, select(metrics.workloadRecentKills.name, watched))} > 0`,
+      // One notification for a leak that is killed every few hours.
+      keepFiringFor: '6h',
+      summary: `${theWorkload} was OOM-killed.`,
+      description: killedText,
+      page: 'workload',
+    },
   ];
 }

@@ -1,48 +1,37 @@
-import { select } from '../prometheus/promql.ts';
+/** Descriptions of the alerts about workloads. */
 import { type MetricFamily, metrics } from '../service/metrics/catalogue.ts';
-import { everyPod, nodeKey } from './promql.ts';
-import { bytesOf } from './wording.ts';
+import { workloadKey } from './promql.ts';
+import { bytes, lookUp, run, runStep, subjectBy } from './wording.ts';
 
-// Parts of annotations that query facts about the workload of the alert.
+const opening = `${subjectBy(workloadKey)}{{ $labels.namespace }}/{{ $labels.workload }}`;
+const own = ({ name }: MetricFamily): string => `${name}{%s}`;
+const review = run('kubectl evictrank review -n {{ $labels.namespace }}');
 
-export const ofWorkload = 'cluster=%[1]q,namespace=%[2]q,workload_kind=%[3]q,workload=%[4]q';
+/** In the unit of manifests. */
+const recommended = lookUp(
+  `${own(metrics.workloadMemoryRecommendedRequest)} / 2^20`,
+  ' Recommended: {{ printf "%.0f" .Value }}Mi per pod.',
+);
 
-function query(expression: string): string {
-  return `printf \`${expression}\` $labels.cluster $labels.namespace $labels.workload_kind $labels.workload | query`;
-}
-
-function mebibytesOf({ name }: MetricFamily): string {
-  return `ceil(max(${select(name, ofWorkload)}) / 1024^2)`;
-}
-
-/** The result of the enclosing query, in the unit of manifests. */
-const amount = '{{ . | first | value | printf "%.0f" }}Mi';
-const recommended = mebibytesOf(metrics.workloadMemoryRecommendedRequest);
-const request = mebibytesOf(metrics.workloadMemoryRequest);
-const pods = everyPod(ofWorkload);
-const exceptions = metrics.nodeMemoryException.name;
-const review = '`evictrank review --namespace {{ $labels.namespace }}`';
-
-/** What happens to pods over their request. A workload may run on both kinds of node. */
-export const overRequestRisk = [
-  `{{ $off := ${query(`count(${pods} and on (${nodeKey}) ${select(exceptions, 'reason="threshold_off"')})`)} }}`,
-  `{{ if ${query(`count(${pods} unless on (${nodeKey}) ${exceptions})`)} }}`,
-  ' If a node{{ if $off }} with a memory threshold{{ end }} runs out of memory, the kubelet evicts these pods before all pods within their requests, whatever their priority.{{ end }}',
-  '{{ if $off }} It has pods on nodes without a memory threshold, where the OOM killer acts instead of an eviction.{{ end }}',
+export const overRequestText = [
+  `${opening} was up to ${bytes} over its request, so a full node ends its pods early.`,
+  lookUp(own(metrics.workloadMemoryLeak), ' It grows like a leak.'),
+  recommended,
+  review,
 ].join('');
 
-const leak = query(`max(${select(metrics.workloadMemoryLeak.name, ofWorkload)})`);
-
-/** Empty unless the workload grows like a leak. */
-export const leakCause = `{{ with ${leak} }} It leaks ${bytesOf('(. | first | value)')} an hour: find the leak.{{ end }}`;
-
-export const raiseRequest = [
-  `{{ with ${query(`${recommended} > ${request}`)} }}{{ if ${leak} }}Until it is fixed, raise{{ else }}Raise{{ end }} the memory request to ${amount} per pod. {{ end }}`,
-  `{{ with ${query(mebibytesOf(metrics.workloadMemoryLimitToRaise))} }}That is above its limit of ${amount}, so raise the limit too. {{ end }}`,
-  `${review} shows what to change.`,
+export const belowRequestText = [
+  `${opening} could free ${bytes}, unless usage spikes.`,
+  recommended,
+  lookUp(own(metrics.workloadMemoryUnused), ' Confidence: {{ .Labels.confidence }}.'),
+  review,
 ].join('');
 
-/** Empty unless the recommendation is above the limit. */
-export const raiseLimit = `{{ with ${query(`${recommended} and ${mebibytesOf(metrics.workloadMemoryLimitToRaise)}`)} }}If it was the limit, raise request and limit to ${amount} per pod. {{ end }}`;
-
-export const lowerRequest = `{{ with ${query(recommended)} }}Lower the memory request to ${amount} per pod. {{ end }}${review} shows what to change.`;
+export const killedText = [
+  `${opening} was OOM-killed`,
+  lookUp(
+    own(metrics.workloadRecentKills),
+    `: {{ with .Labels.container }}container {{ . }} of {{ end }}pod {{ .Labels.pod }}. Cause: {{ .Labels.cause }}.${runStep}`,
+    `.${run('kubectl evictrank evictions --kills -n {{ $labels.namespace }}')}`,
+  ),
+].join('');

@@ -41,9 +41,14 @@ function afterTheFact(ends: readonly PodEnd[]): Pick<Danger, 'cluster' | 'node' 
   return { cluster, node, when: 'past', hit, ends };
 }
 
+/** `memory and disk space`. Empty if that is unknown. */
+export function evictedFor(ends: readonly PodEnd[]): string {
+  return enumerate([...new Set(ends.flatMap((end) => endedFor(end) ?? []))]);
+}
+
 function evictedDanger(ends: readonly PodEnd[]): Danger {
   const isProven = ends.some(({ evidence }) => evidence !== 'probable');
-  const name = enumerate([...new Set(ends.flatMap((end) => endedFor(end) ?? []))]);
+  const name = evictedFor(ends);
   const cause: Cause = { type: 'node', name, sentence: `The kubelet evicted for ${name}.` };
   return {
     kind: 'evicted',

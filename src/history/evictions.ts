@@ -3,8 +3,8 @@ import { workloadLookup } from '../cluster/workload.ts';
 import { groupBy } from '../foundation/maps.ts';
 import type { EvictionInputs } from '../inputs/history/eviction-inputs.ts';
 import type { HistoryGap } from '../inputs/history/eviction-series.ts';
+import type { Counter } from '../inputs/history/kubelet-restarts.ts';
 import { type EvictionEvidence, isMemorySignal } from '../kubelet/eviction-evidence.ts';
-import type { Series } from '../prometheus/client.ts';
 import { matchEvictions, type Rise } from './eviction-matching.ts';
 import { findSuspects, nodeKeyOf, type SuspectPod } from './eviction-suspects.ts';
 import type { ScrapedEviction } from './pod-end.ts';
@@ -108,7 +108,7 @@ interface NodeRise extends Rise, Pick<ScrapedEviction, 'cluster' | 'node'> {
 const assumedScrapeIntervalMs = 60_000;
 
 function risesOf(
-  { labels, timesMs, values }: Series,
+  { labels, timesMs, values, isNew }: Counter,
   { keys, sinceMs }: EvictionInputs,
 ): readonly NodeRise[] {
   const where = {
@@ -124,7 +124,13 @@ function risesOf(
     if (count === 0) return [];
     const intervalMs = (timesMs[i + 1] ?? beforeMs + assumedScrapeIntervalMs) - beforeMs;
     return [
-      { ...where, count, afterMs: timesMs[i - 1] ?? beforeMs - intervalMs, beforeMs, isFirst: i === 0 },
+      {
+        ...where,
+        count,
+        afterMs: timesMs[i - 1] ?? beforeMs - intervalMs,
+        beforeMs,
+        isFirst: i === 0 && !isNew,
+      },
     ];
   });
 }

@@ -5,15 +5,12 @@ import { hasSignal } from '../history/evictions.ts';
 import { rankWithout } from '../history/past-eviction.ts';
 import type { ScrapedEviction } from '../history/pod-end.ts';
 import { mayBeSamePod } from '../history/pod-end.ts';
-import { askSamples, type Backend } from '../inputs/ask-in-parts.ts';
-import { endedByKubelet, reasonMetric } from '../inputs/history/eviction-series.ts';
-import { labelNames, series } from '../inputs/scope.ts';
-import { ofPod } from '../inputs/source.ts';
+import type { Backend } from '../inputs/ask-in-parts.ts';
 import { evictedReason } from '../kubelet/eviction-evidence.ts';
 import { PrometheusError } from '../prometheus/failures.ts';
-import { maxBy } from '../prometheus/promql.ts';
 import type { RankedNode, Snapshot } from '../ranking/snapshot.ts';
 import { findEndHistory } from '../sources/history/series-ends.ts';
+import { createEvictionSigns, type EvictionSigns } from './eviction-signs.ts';
 
 /** Higher ranks count as `later`. */
 const lastRank = 3;
@@ -42,9 +39,11 @@ const idOf = (pod: Pod): string => joinKey(pod.cluster, pod.namespace, pod.name,
  * Finds pods evicted since the last refresh, with their rank at that time among the remaining pods. This shows how well
  * evictrank predicts evictions on the user's own cluster.
  */
-export function createEvictionWatch({ client, scope }: Backend): EvictionWatch {
+export function createEvictionWatch(
+  { client, scope }: Backend,
+  readSigns: EvictionSigns = createEvictionSigns({ client, scope }),
+): EvictionWatch {
   const keys = scope.labels.ksm;
-  const query = `${maxBy([...labelNames(keys, ofPod), 'reason'], series(scope, reasonMetric, endedByKubelet))} == 1`;
   let known: { readonly ids: ReadonlySet<string>; readonly timeMs: number } | undefined;
   /** The newest and the oldest snapshot since the last answer. A pod that ended during a failed query is only in the older one. */
   let earlier: readonly Snapshot[] = [];
@@ -64,7 +63,8 @@ export function createEvictionWatch({ client, scope }: Backend): EvictionWatch {
       );
       if (eviction !== undefined && hasSignal(eviction)) ranks.push(rankLabel(ended, eviction));
       else if (nowMs - ended.atMs < longestWaitMs) left.push(ended);
-      else if (ended.isProven || eviction !== undefined) ranks.push('unknown');
+      // A rejected pod has the reason Evicted too, but never ran.
+      else if ((ended.isProven && ended.pod.isRunning) || eviction !== undefined) ranks.push('unknown');
     }
     waiting = left;
     return ranks;
@@ -72,7 +72,7 @@ export function createEvictionWatch({ client, scope }: Backend): EvictionWatch {
 
   return async (before: Snapshot | undefined, timeMs: number): Promise<readonly string[]> => {
     if (before !== undefined && before !== earlier[0]) earlier = [before, ...earlier.slice(-1)];
-    const listed = await askSamples('evicted_pods', query, { client, scope, timeMs }).catch(ignoreBackend);
+    const listed = (await readSigns(timeMs).catch(ignoreBackend))?.filter(({ labels }) => labels.reason);
     if (listed === undefined) return [];
     const ids = new Set(listed.map((sample) => generationKey(sample, keys)));
     // The first answer lists only old evictions.

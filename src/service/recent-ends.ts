@@ -1,34 +1,65 @@
 import { setTimeout as delay } from 'node:timers/promises';
 import { recentMs } from '../dangers/danger.ts';
-import type { PodEnd } from '../history/pod-end.ts';
+import type { RecentEnds } from '../dangers/news.ts';
+import type { EvictionHistory } from '../history/evictions.ts';
 import type { Backend } from '../inputs/ask-in-parts.ts';
 import { findEndHistory } from '../sources/history/series-ends.ts';
 import type { LedgerReader } from '../sources/ledger/reader.ts';
+import { createEvictionSigns, type EvictionSigns } from './eviction-signs.ts';
+
+/** The pod, its signal and its replacement can show in later scrapes than the first sign. */
+const settleMs = 5 * 60_000;
+/** A sign may come and go between two refreshes. */
+const longestPauseMs = 10 * 60_000;
+
+/** Resolves to at least the evictions of the last `recentMs`. @throws PrometheusError */
+export type EvictionSearch = (nowMs: number) => Promise<EvictionHistory>;
+
+/** Keeps its last answer while there is no sign of a new eviction. */
+export function createEvictionSearch(
+  backend: Backend,
+  readSigns: EvictionSigns = createEvictionSigns(backend),
+): EvictionSearch {
+  let last: { readonly history: EvictionHistory; readonly atMs: number } | undefined;
+  let known: ReadonlySet<string> | undefined;
+  let changedAtMs = 0;
+  return async (nowMs) => {
+    const signs = (await readSigns(nowMs)).map(({ labels, value }) => JSON.stringify([labels, value]));
+    if (signs.some((sign) => known?.has(sign) === false)) changedAtMs = nowMs;
+    known = new Set(signs);
+    const isSettled = nowMs - changedAtMs >= settleMs;
+    if (
+      last === undefined ||
+      !isSettled ||
+      last.atMs < changedAtMs ||
+      Math.abs(nowMs - last.atMs) >= longestPauseMs
+    )
+      last = { history: await findEndHistory(backend, { sinceMs: nowMs - recentMs, nowMs }), atMs: nowMs };
+    return last.history;
+  };
+}
 
 /** Searching the history can take long, and new ranks matter most while pods are being evicted. */
 const longestWaitMs = 3_000;
 
-/** Resolves to the evictions of the last search that has finished, and the kills of the ledger. Undefined if either is unknown. */
-export type RecentEndsReader = (nowMs: number) => Promise<readonly PodEnd[] | undefined>;
+/** Resolves to the evictions of the last search that has finished, and the kills of the ledger. */
+export type RecentEndsReader = (nowMs: number) => Promise<RecentEnds>;
 
 export function createRecentEndsReader(
-  backend: Backend,
+  findEvictions: EvictionSearch,
   ledger: Pick<LedgerReader, 'killsSince'>,
   onError: (error: unknown) => void,
 ): RecentEndsReader {
-  let evictions: readonly PodEnd[] | undefined;
+  let history: EvictionHistory | undefined;
   let searching: Promise<void> | undefined;
   async function search(nowMs: number): Promise<void> {
-    evictions = await findEndHistory(backend, { sinceMs: nowMs - recentMs, nowMs }).then(
-      (history) => history.evictions,
-      (error: unknown) => void onError(error),
-    );
+    history = await findEvictions(nowMs).catch((error: unknown) => void onError(error));
     searching = undefined;
   }
   return async (nowMs) => {
     searching ??= search(nowMs);
     await Promise.race([searching, delay(longestWaitMs, undefined, { ref: false })]);
     const kills = ledger.killsSince(nowMs - recentMs);
-    return evictions && kills && [...evictions, ...kills];
+    return { evictions: history?.evictions, unattributed: history?.unattributed, kills };
   };
 }

@@ -4,7 +4,7 @@ import { setTimeout as delay } from 'node:timers/promises';
 import { type MessagePort, parentPort, workerData } from 'node:worker_threads';
 import { clusterNames } from '../cluster/names.ts';
 import type { Config } from '../config/options.ts';
-import type { WatchedSnapshot } from '../dangers/danger.ts';
+import { type News, withNews } from '../dangers/news.ts';
 import { describeError } from '../foundation/errors.ts';
 import { createLogger, type Logger } from '../foundation/logger.ts';
 import { systemClock } from '../foundation/time.ts';
@@ -18,12 +18,13 @@ import { createStageTimes, problemsBehind } from '../sources/refresh.ts';
 import { createRefresher } from '../sources/refresher.ts';
 import { type ApiAnswer, type ApiRequest, answerApi, prepareNodeList } from './api.ts';
 import { forClient } from './client-deps.ts';
+import { createEvictionSigns } from './eviction-signs.ts';
 import { createEvictionWatch } from './eviction-watch.ts';
 import { limitGrowthOfLargeHeap } from './heap-growth.ts';
 import type { PackedText } from './metrics/packed-text.ts';
 import { createPodChooser } from './metrics/pods-at-risk.ts';
 import { packSnapshot } from './metrics/render.ts';
-import { createRecentEndsReader } from './recent-ends.ts';
+import { createEvictionSearch, createRecentEndsReader } from './recent-ends.ts';
 import { listNodes } from './routes/nodes.ts';
 import { clientLeft } from './shared/problem-details.ts';
 import { countsOf, type RefreshState, type SnapshotFacts } from './shared/refresh-state.ts';
@@ -76,7 +77,9 @@ async function runWorker(port: MessagePort, { config, version }: WorkerData): Pr
     { client: createClient(), patienceMs },
   );
 
-  const watchEvictions = createEvictionWatch({ client: createClient(), scope });
+  const watching = { client: createClient(), scope };
+  const readSigns = createEvictionSigns(watching);
+  const watchEvictions = createEvictionWatch(watching, readSigns);
   const evictedRanks: string[] = [];
   async function countEvictions(before: Snapshot | undefined, timeMs: number): Promise<void> {
     try {
@@ -85,10 +88,12 @@ async function runWorker(port: MessagePort, { config, version }: WorkerData): Pr
       logger.error({ error: describeError(error) }, 'counting evictions failed');
     }
   }
-  const readRecentEnds = createRecentEndsReader({ client: createClient(), scope }, ledger, (error) =>
+  const findEvictions = createEvictionSearch({ client: createClient(), scope }, readSigns);
+  const readRecentEnds = createRecentEndsReader(findEvictions, ledger, (error) =>
     logger.warn({ error: describeError(error) }, 'reading recent evictions failed'),
   );
   const choosePods = config.metricsCompact ? createPodChooser() : undefined;
+  let news: News | undefined;
   let state: RefreshState = {};
   /** Since the last refresh, as by an open page. */
   let wasNodeListAsked = false;
@@ -136,7 +141,8 @@ async function runWorker(port: MessagePort, { config, version }: WorkerData): Pr
     try {
       const refreshed = await refresh(Date.now(), stages);
       const recentEnds = await readRecentEnds(refreshed.evaluatedAtMs);
-      const snapshot: WatchedSnapshot = Object.freeze({ ...refreshed, recentEnds });
+      const snapshot = withNews(refreshed, recentEnds, news);
+      news = snapshot.news;
       packed = await stages.measure('render', () =>
         packSnapshot(snapshot, config.metricsMaxRank, config.metricsDisable, choosePods),
       );

@@ -14,11 +14,10 @@ export interface AlertCase {
 const MiB = 2 ** 20;
 const pod = 'namespace="shop",pod="api-1",node="n1"';
 const workload = { namespace: 'shop', workload_kind: 'Deployment', workload: 'api' };
-const info = `evictrank_pod_info{${pod},qos_class="Burstable",workload_kind="Deployment",workload="api"} 1`;
 const headroom = (signal: string, value: string | number): string =>
   `evictrank_node_eviction_headroom_bytes{node="n1",signal="${signal}"} ${value}`;
 const owner = 'namespace="shop",workload_kind="Deployment",workload="api"';
-const target = 'instance="10.0.0.1:10250",job="kubelet"';
+const target = 'node="n1",instance="10.0.0.1:10250",job="kubelet"';
 
 export const alertCases: readonly AlertCase[] = [
   {
@@ -33,7 +32,8 @@ ${headroom('allocatableMemory.available', -100)}`,
     alert: 'EvictrankNodeNearEviction',
     series: `${headroom('memory.available', 900 * MiB)}
 ${headroom('allocatableMemory.available', 300 * MiB)}
-evictrank_node_near_eviction{node="n1"} 1`,
+evictrank_node_near_eviction{node="n1"} 1
+evictrank_node_warning_due{node="n1",signal="memory.available"} 0x14 1x105 stale`,
     firesAt: 15,
     labels: { node: 'n1' },
     silentIf: {
@@ -43,59 +43,19 @@ evictrank_node_near_eviction{node="n1"} 1`,
     },
   },
   {
-    alert: 'EvictrankNodeNearEviction',
-    // A leak from minute 30 reaches the threshold in minute 50.
-    series: `${headroom('memory.available', '2000x29 2000-100x20 0x70 stale')}
-evictrank_node_near_eviction{node="n1"} 0x36 1x83 stale`,
-    firesAt: 39,
-    labels: { node: 'n1' },
-    silentIf: { 'the leak ends at a limit': ['1x83', '0x83'] },
-  },
-  {
-    alert: 'EvictrankNodeNearEviction',
-    // A single step, however large, gets the whole wait.
-    series: `${headroom('memory.available', '2000x29 10x90 stale')}
-evictrank_node_near_eviction{node="n1"} 0x29 1x90 stale`,
-    firesAt: 45,
+    alert: 'EvictrankPodsEvicted',
+    series:
+      'evictrank_node_recent_evictions{node="n1",pods="shop/a"} 1x2 stale\nevictrank_node_recent_evictions{node="n1",pods="shop/b, shop/a"} _x3 2x12 stale',
+    firesAt: 5,
     labels: { node: 'n1' },
     silentIf: {},
-  },
-  {
-    alert: 'EvictrankNodeNearDiskEviction',
-    series: `evictrank_node_disk_headroom_ratio{node="n1",signal="nodefs.available"} 0.2x29 0.2-0.01x19 0.01x70 stale
-evictrank_node_disk_near_eviction{node="n1",signal="nodefs.available"} 0x36 1x83 stale`,
-    firesAt: 39,
-    labels: { node: 'n1' },
-    silentIf: {},
-  },
-  {
-    alert: 'EvictrankPodsEvicted',
-    // The kubelet restarts, and reaches its old count by the next scrape.
-    series: `up{${target}} 1
-process_start_time_seconds{${target}} -9000x29 1790x90 stale
-kubelet_evictions{node="n1",eviction_signal="memory.available",${target}} 3x29 3x90 stale`,
-    firesAt: 35,
-    labels: { node: 'n1' },
-    silentIf: {
-      'only the clock was corrected': ['1790x90', '-8999x90'],
-      'the old counter lingers without a staleness marker': ['3x90 stale', '_x90'],
-    },
-  },
-  {
-    alert: 'EvictrankPodsEvicted',
-    // The kubelet evicts while its scrapes fail.
-    series: `up{${target}} 1x21 0x7 1x90
-kubelet_evictions{node="n1",eviction_signal="memory.available",${target}} 3x21 stale _x7 4x90 stale`,
-    firesAt: 35,
-    labels: { node: 'n1' },
-    silentIf: { 'the count is the same afterwards': ['4x90', '3x90'] },
   },
   {
     alert: 'EvictrankPodsEvicted',
     // The series of a signal begins with its first eviction.
     series: `up{${target}} 1
-kubelet_evictions{node="n1",eviction_signal="memory.available",${target}} _x30 1x90 stale
-${headroom('memory.available', '500x20 400x100 stale')}`,
+kubelet_evictions{eviction_signal="memory.available",${target}} _x30 1x90 stale
+evictrank_node_pressure_duration_seconds{node="n1"} _x30 0+60x2 stale`,
     firesAt: 35,
     labels: { node: 'n1' },
     silentIf: {
@@ -104,32 +64,22 @@ ${headroom('memory.available', '500x20 400x100 stale')}`,
         `${target}} _x30 1x90`,
       ],
       'the counter did not change': ['_x30 1x90', '1x120'],
-      'the node is still out of memory, which is an alert of its own': ['400x100', '-1x100'],
+      'the node is still out of memory, which is an alert of its own': ['60x2', '60x9'],
     },
   },
   {
     alert: 'EvictrankPodsEvicted',
-    // The node is only in `instance`, and the kubelet restarts before it evicts again.
+    // The node is only in `instance`.
     series: `up{instance="n1:10250",job="kubelet"} 1
-kubelet_evictions{eviction_signal="allocatableMemory.available",instance="n1:10250",job="kubelet"} 9x29 1x90 stale`,
+kubelet_evictions{eviction_signal="allocatableMemory.available",instance="n1:10250",job="kubelet"} 9x29 10x90 stale`,
     firesAt: 35,
     labels: { node: 'n1' },
-    silentIf: { 'the kubelet did not count': ['9x29 1x90', '9x120'] },
-  },
-  {
-    alert: 'EvictrankPodsEvicted',
-    // The node joins in minute 28, evicts a pod two minutes later, and is deleted after two more.
-    series: `up{${target}} _x30 1x2 stale
-process_start_time_seconds{${target}} _x30 1680x2 stale
-kubelet_evictions{node="n1",eviction_signal="memory.available",${target}} _x30 1x2 stale`,
-    firesAt: 35,
-    labels: { node: 'n1' },
-    silentIf: { 'the kubelet ran long before its first scrape': ['1680x2', '60x2'] },
+    silentIf: { 'the kubelet did not count': ['9x29 10x90', '9x120'] },
   },
   ...['nodefs.available', 'emptydirfs.limit'].map((signal) => ({
     alert: 'EvictrankPodsEvicted',
     series: `up{${target}} 1
-kubelet_evictions{node="n1",eviction_signal="${signal}",${target}} _x30 1x90 stale`,
+kubelet_evictions{eviction_signal="${signal}",${target}} _x30 1x90 stale`,
     firesAt: 35,
     labels: { node: 'n1' },
     silentIf: {},
@@ -156,6 +106,7 @@ kubelet_evictions{node="n1",eviction_signal="${signal}",${target}} _x30 1x90 sta
     alert: 'EvictrankNodeNearDiskEviction',
     series: `evictrank_node_disk_headroom_ratio{node="n1",signal="nodefs.inodesFree"} 0.04
 evictrank_node_disk_near_eviction{node="n1",signal="nodefs.inodesFree"} 1
+evictrank_node_warning_due{node="n1",signal="nodefs.inodesFree"} 0x14 1x105 stale
 evictrank_node_pressure{node="n1",condition="DiskPressure"} 0x120 stale`,
     firesAt: 15,
     labels: { node: 'n1' },
@@ -190,64 +141,23 @@ evictrank_workload_window_coverage_ratio{${owner}} 0.98`,
   },
   {
     alert: 'EvictrankWorkloadOverRequest',
-    series: `${info}
-evictrank_pod_memory_peak_bytes{${pod}} ${1500 * MiB}
-evictrank_pod_memory_request_bytes{${pod}} ${1000 * MiB}
-evictrank_pod_memory_usage_request_ratio{${pod},basis="peak"} 1.5
-evictrank_pod_time_over_request_ratio{${pod}} 0.5
-evictrank_pod_comparator_group{${pod},basis="now",group="within_request"} 1`,
+    series: `evictrank_workload_memory_excess_bytes{${owner}} ${500 * MiB}
+evictrank_workload_memory_excess_ratio{${owner}} 1.5
+evictrank_workload_time_over_request_ratio{${owner}} 0.5`,
     firesAt: 30,
     labels: workload,
     silentIf: {
-      'a resize has covered the peak': [`} ${1000 * MiB}`, `} ${1400 * MiB}`],
       'the peak is 10% above the request': ['} 1.5', '} 1.1'],
-      'the settings ignore its workload': [
-        'evictrank_pod_time_over',
-        `evictrank_workload_exception_info{namespace="shop",workload_kind="${workload.workload_kind}",workload="${workload.workload}",exception="ignore"} 1\nevictrank_pod_time_over`,
-      ],
       'it is above the request in a quarter of the hours': ['} 0.5', '} 0.25'],
-      'the pod is never evicted': ['within_request', 'protected'],
       'it belongs to the platform': ['"shop"', '"kube-system"'],
     },
   },
   {
-    alert: 'EvictrankWorkloadOverRequest',
-    series: `${info}
-evictrank_pod_memory_peak_bytes{${pod}} ${1500 * MiB}
-evictrank_pod_memory_request_bytes{${pod}} 0
-evictrank_pod_priority{${pod}} 1000
-evictrank_pod_comparator_group{${pod},basis="now",group="exceeds_request"} 1`,
-    firesAt: 30,
-    labels: workload,
-    silentIf: {
-      'only its peak exceeds its request': ['basis="now"', 'basis="peak"'],
-      'the pod is not important': ['} 1000', '} 999'],
-      'it is within its request now': ['exceeds_request', 'within_request'],
-    },
-  },
-  {
     alert: 'EvictrankWorkloadOomKilled',
-    series: `${info}
-${headroom('memory.available', `${900 * MiB}x120 stale`)}
-evictrank_node_memory_available_bytes{node="n1"} ${1000 * MiB}
-kube_pod_container_status_restarts_total{namespace="shop",pod="api-1",container="app"} 4x19 5x100 stale
-kube_pod_container_status_last_terminated_reason{namespace="shop",pod="api-1",container="app",reason="OOMKilled"} 1`,
+    series: `evictrank_workload_recent_oom_kills{${owner},pod="api-1"} _x20 1x14 stale`,
     firesAt: 20,
     labels: workload,
-    silentIf: {
-      'it ended for another reason': ['OOMKilled', 'Error'],
-    },
-  },
-  {
-    alert: 'EvictrankWorkloadOomKilled',
-    // A child process was killed: the container runs on. The scrape has no honor_labels.
-    series: `${info}
-${headroom('memory.available', 900 * MiB)}
-evictrank_node_memory_available_bytes{node="n1"} ${1000 * MiB}
-container_oom_events_total{exported_namespace="shop",exported_pod="api-1",namespace="x",pod="y",id="/a"} 0x19 1x100 stale`,
-    firesAt: 20,
-    labels: workload,
-    silentIf: { 'nothing was killed': ['0x19 1x100', '1x120'] },
+    silentIf: { 'it belongs to the platform': ['"shop"', '"kube-system"'] },
   },
   {
     alert: 'EvictrankNoSpareNode',

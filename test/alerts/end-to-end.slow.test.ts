@@ -2,24 +2,28 @@ import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import type { Browser } from 'playwright-core';
-import { afterAll, beforeAll, describe, expect, it } from 'vitest';
+import { afterAll, beforeAll, describe, expect, it, vi } from 'vitest';
 import { type AlertmanagerServer, startAlertmanager } from '../../demo/alertmanager-server.ts';
 import { buildDemoCluster } from '../../demo/cluster/demo-cluster.ts';
 import { minuteMs } from '../../demo/cluster/units.ts';
 import { findTool } from '../../demo/tools.ts';
+import { withoutDefaultWait } from '../../src/alerts/default-lines.ts';
 import { compareText } from '../../src/foundation/text.ts';
 import { startSession } from '../cli/session.ts';
-import { type Store, startStore } from '../dashboards/store.ts';
+import { inCompact, type Store, startStore } from '../dashboards/store.ts';
 import { withoutWaiting } from '../support/eager-rules.ts';
 import { startTestService, type TestService } from '../support/service.ts';
 import { openPage, startBrowser } from '../web/browser.ts';
-import { forcedAlerts, rulesIn } from './forced-alerts.ts';
+import { forcedAlerts, prefixedAlerts, rulesIn } from './forced-alerts.ts';
 
 interface ReceivedAlert {
   readonly endsAt: string;
   readonly labels: Readonly<Record<string, string>>;
   readonly annotations: Readonly<Record<string, string>>;
 }
+
+/** Its pod was over its request until it was evicted. The rules of 0.3.0 judge only the new one. */
+const replaced = 'EvictrankWorkloadOverRequest profiler';
 
 /** Everything the demo cluster was made to raise, one alert per cause. */
 const expected: readonly string[] = [
@@ -36,6 +40,7 @@ const expected: readonly string[] = [
   'EvictrankWorkloadOverRequest fraud-scorer',
   'EvictrankWorkloadOverRequest indexer',
   'EvictrankWorkloadOverRequest ingress',
+  replaced,
   'EvictrankWorkloadOverRequest reindex',
 ];
 
@@ -56,14 +61,14 @@ const endings: Readonly<Record<string, RegExp>> = {
 };
 
 const causes: Readonly<Record<string, RegExp>> = {
-  EvictrankNodeUnderMemoryPressure: /Cause: system services use 9\.\d GiB/,
-  'EvictrankNodeNearEviction ip-10-0-2-44': /Cause: system services use 9\.\d GiB/,
-  EvictrankNodeUnderDiskPressure:
-    /accounts\/audit-spool uses 3\d(\.\d)? GiB and grows by 1\d(\.\d)? GiB an hour/,
-  'EvictrankWorkloadOverRequest indexer': /It leaks [\d.]+ [MG]iB an hour/,
+  EvictrankNodeUnderMemoryPressure: /Cause: system services \(9\.\dGi\)/,
+  'EvictrankNodeNearEviction ip-10-0-2-44': /Cause: system services \(9\.\dGi\)/,
+  EvictrankNodeUnderDiskPressure: /Cause: accounts\/audit-spool \(3\d(\.\d)?Gi\)/,
+  'EvictrankWorkloadOverRequest indexer': /It grows like a leak/,
+  EvictrankWorkloadFarBelowRequest: /Recommended: \d+Mi per pod\. Confidence: low/,
+  EvictrankWorkloadOomKilled: /container \S+ of pod transcoder-\S+ Cause: (its limit|limit or node)\./,
   EvictrankContainerNearingLimit: /`kubectl rollout restart -n \w+ \w+\/\S+`/,
-  EvictrankInputsIncomplete: /the value of a PriorityClass is unknown|a metric is missing/,
-  EvictrankPodsEvicted: /for memory\.available\. Evicted: media\/thumbnailer/,
+  EvictrankPodsEvicted: /for memory\. Evicted: media\/thumbnailer/,
   EvictrankNodesNotRanked: /unknown on 1 node: ip-/,
   EvictrankNoSpareNode: /`evictrank lose-node ip-[\d-]+`/,
 };
@@ -77,9 +82,10 @@ describe('an Alertmanager behind the demo cluster', () => {
   const folder = mkdtempSync(join(tmpdir(), 'evictrank-rules-'));
   let alertmanager: AlertmanagerServer;
   let store: Store;
+  let all: readonly ReceivedAlert[] = [];
   let alerts: readonly ReceivedAlert[] = [];
 
-  const summaryOf = ({ labels }: ReceivedAlert): string =>
+  const summaryOf = ({ labels }: Pick<ReceivedAlert, 'labels'>): string =>
     [labels.alertname, labels.node ?? labels.workload].filter((part) => part !== undefined).join(' ');
 
   beforeAll(async () => {
@@ -93,7 +99,9 @@ describe('an Alertmanager behind the demo cluster', () => {
       flags: ['--rules.alert.resend-delay=2s'],
     });
     // Only now, because evaluating the rules would slow the filling down.
-    withoutWaiting(ruleFile, folder);
+    const eager = withoutWaiting(ruleFile, folder);
+    // The store has no metrics with the second prefix.
+    for (const prefix of ['compact', 'stopped']) prefixedAlerts(eager, prefix, folder);
     forcedAlerts(ruleFile, folder);
     process.kill(store.prometheus.pid, 'SIGHUP');
   });
@@ -105,7 +113,8 @@ describe('an Alertmanager behind the demo cluster', () => {
   const receive = async (): Promise<readonly string[]> => {
     const response = await fetch(`${alertmanager.url}/api/v2/alerts`);
     const received = (await response.json()) as readonly ReceivedAlert[];
-    alerts = received.filter(({ endsAt }) => Date.parse(endsAt) > Date.now());
+    all = received.filter(({ endsAt }) => Date.parse(endsAt) > Date.now());
+    alerts = all.filter(({ labels: { forced = 'true' } }) => forced === 'true');
     const summaries = alerts
       .filter(({ labels }) => !labels.forced)
       .map(summaryOf)
@@ -117,6 +126,40 @@ describe('an Alertmanager behind the demo cluster', () => {
     await expect.poll(receive).toEqual(expected);
   });
 
+  const textsOf = (forced: string | undefined): string[] =>
+    all
+      .filter(({ labels }) => labels.forced === forced)
+      .map((alert) => `${summaryOf(alert)}: ${alert.annotations.description}`)
+      .sort(compareText);
+
+  it('receives the same alerts and texts from compact metrics', () =>
+    vi.waitFor(
+      async () => {
+        await receive();
+        expect(textsOf('compact')).toEqual(textsOf(undefined));
+      },
+      { timeout: 60_000, interval: 500 },
+    ));
+
+  it('receives evictions without the metrics of the service', async () => {
+    await expect
+      .poll(() => receive().then(() => textsOf('stopped').join()))
+      .toMatch(/ip-10-0-1-61 evicted pods \(at least \d+ in/);
+  });
+
+  it('would receive the same alerts from the rules of 0.3.0', async () => {
+    for (const read of [String, inCompact]) {
+      const holding: string[] = [];
+      for (const { alert, expr } of rulesIn('test/alerts/0.3.0.rules.yaml')) {
+        for (const { labels } of await store.prometheus.query(read(withoutDefaultWait(expr)), Date.now()))
+          holding.push(summaryOf({ labels: { ...labels, alertname: alert } }));
+      }
+      expect(holding.filter((one) => one !== borderline).sort(compareText)).toEqual(
+        expected.filter((one) => one !== replaced),
+      );
+    }
+  });
+
   it('receives the next pods, and links', async () => {
     const pressure = async () => {
       await receive();
@@ -125,7 +168,7 @@ describe('an Alertmanager behind the demo cluster', () => {
     };
     // The first texts may be older than the last samples.
     await expect.poll(pressure).toMatchObject({
-      description: expect.stringMatching(/Next: 1\. \w+\/\S+, 2\. \w+\/\S+, 3\. \w+\/\S+\./),
+      description: expect.stringMatching(/Next: media\/thumbnailer\. Run `kubectl debug node/),
       dashboard_url: expect.stringMatching(/#\/nodes\/ip-10-0-1-61$/),
     });
   });
@@ -182,6 +225,7 @@ describe('an Alertmanager behind the demo cluster', () => {
       for (const { annotations } of own) {
         const { description = '', dashboard_url: link = '', runbook_url: runbookUrl } = annotations;
         const commands = description.split('`').filter((_, i) => i % 2 === 1);
+        expect(description.split(' ').length, description).toBeLessThanOrEqual(45);
         expect(commands, description).not.toEqual([]);
         expect(description).not.toMatch(/\b(URL|NODE|POD|NAMESPACE|NAME|AMOUNT)\b|\.example|\d[KMG]iB| {2}/);
 

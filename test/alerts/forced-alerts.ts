@@ -18,8 +18,17 @@ const forced: Readonly<Record<string, string>> = {
   EvictrankLabelsRenamed: withLabel('job', 'evictrank'),
 };
 
-export function rulesIn(file: string): { alert: string; annotations: object }[] {
+export function rulesIn(file: string): { alert: string; expr: string; annotations: object }[] {
   return parse(readFileSync(file, 'utf8')).groups.flatMap(({ rules }: { rules: object[] }) => rules);
+}
+
+/** Writes the rules again with the label `forced: PREFIX`. They read evictrank's metrics with that prefix. */
+export function prefixedAlerts(file: string, prefix: string, folder: string): void {
+  const rules = rulesIn(file).map((rule) => ({ ...rule, labels: { forced: prefix } }));
+  const text = JSON.stringify({ groups: [{ name: prefix, rules }] }, (_, value) =>
+    typeof value === 'string' ? value.replaceAll(/\bevictrank_/g, `${prefix}_evictrank_`) : value,
+  );
+  writeFileSync(join(folder, `${prefix}.yaml`), text);
 }
 
 /** Writes these alerts with the label `forced`. Returns the path. */

@@ -4,7 +4,6 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, describe, expect, test } from 'vitest';
 import { parse, stringify } from 'yaml';
-import { ifNodeEvicts } from '../../src/alerts/wording.ts';
 import { startSession } from '../cli/session.ts';
 import { type AlertCase, alertCases } from './cases.ts';
 
@@ -36,8 +35,7 @@ function promtool(...args: readonly string[]): void {
 /** Runs test groups on the rules they are about, without their annotations, which promtool would compare too. */
 function testRules(text: string, tests: readonly object[]): void {
   const document = parse(text) as { groups: { rules: { alert?: string; annotations?: unknown }[] }[] };
-  // EvictrankPodsEvicted is silent while the first one fires.
-  const wanted = `EvictrankNodeUnderMemoryPressure ${JSON.stringify(tests)}`;
+  const wanted = JSON.stringify(tests);
   for (const group of document.groups) {
     group.rules = group.rules.filter(({ alert = '' }) => wanted.includes(alert));
     for (const rule of group.rules) delete rule.annotations;
@@ -67,8 +65,8 @@ function inputSeries(text: string) {
 function groupsOf({ alert, series, firesAt, labels, silentIf }: AlertCase) {
   const rule = rules.find((one) => one.alert === alert);
   const kept = rule?.keep_firing_for ?? '';
-  // Counters rise for 15 minutes after their last event.
-  const goneAt = 140 + Number.parseInt(kept, 10) * (kept.endsWith('h') ? 60 : 1);
+  // Without evictrank, the last values count for 20 minutes.
+  const goneAt = 141 + Number.parseInt(kept, 10) * (kept.endsWith('h') ? 60 : 1);
   const firing = [{}, { cluster: 'c2' }].map((cluster) => ({
     exp_labels: { ...rule?.labels, ...labels, ...cluster },
   }));
@@ -133,25 +131,6 @@ describe('the alerts', () => {
           { series: 'evictrank_cluster_up{instance="b",cluster="south"}', values: '1x19 stale' },
         ],
         alert_rule_test: [check(29, []), check(30, ['south']), check(70, [])],
-      },
-    ]);
-  });
-
-  test('name the OOM killer only on nodes without a memory threshold', () => {
-    const rule = { alert: 'Low', expr: 'low', labels: { text: ifNodeEvicts('evicts') } };
-    const oom =
-      'is running out of memory. Its kubelet has no memory threshold, so the OOM killer acts instead of an eviction';
-    const series = [
-      'low{node="a"}',
-      'low{node="b"}',
-      'evictrank_node_memory_exception{node="b",reason="threshold_off"}',
-    ];
-    const alerts = [{ exp_labels: { node: 'a', text: 'evicts' } }, { exp_labels: { node: 'b', text: oom } }];
-    testRules(stringify({ groups: [{ name: 'nodes', rules: [rule] }] }), [
-      {
-        interval: '1m',
-        input_series: series.map((one) => ({ series: one, values: '1x2' })),
-        alert_rule_test: [{ eval_time: '1m', alertname: 'Low', exp_alerts: alerts }],
       },
     ]);
   });

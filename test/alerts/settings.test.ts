@@ -23,14 +23,12 @@ const workload = (namespace: string) => ({ namespace, workload_kind: 'Deployment
 const ofShop = (name: string) =>
   `evictrank_workload_${name}{namespace="shop",workload_kind="Deployment",workload="api"}`;
 
-function podOver(namespace: string, ratio: number, node = 'n1'): Series {
-  const pod = `namespace="${namespace}",pod="api-${node}",node="${node}"`;
+function podOver(namespace: string, ratio: number): Series {
+  const labels = `namespace="${namespace}",workload_kind="Deployment",workload="api"`;
   return {
-    [`evictrank_pod_info{${pod},workload_kind="Deployment",workload="api"}`]: 1,
-    [`evictrank_pod_memory_peak_bytes{${pod}}`]: 100 * ratio * MiB,
-    [`evictrank_pod_memory_request_bytes{${pod}}`]: 100 * MiB,
-    [`evictrank_pod_memory_usage_request_ratio{${pod},basis="peak"}`]: ratio,
-    [`evictrank_pod_time_over_request_ratio{${pod}}`]: 0.5,
+    [`evictrank_workload_memory_excess_bytes{${labels}}`]: 100 * (ratio - 1) * MiB,
+    [`evictrank_workload_memory_excess_ratio{${labels}}`]: ratio,
+    [`evictrank_workload_time_over_request_ratio{${labels}}`]: 0.5,
   };
 }
 
@@ -84,34 +82,30 @@ test("a team's settings replace the general ones in its namespaces, and nothing 
     ],
   ));
 
-const evicts =
-  'runs out of memory, the kubelet evicts these pods before all pods within their requests, whatever their priority.';
-const kills =
-  'It has pods on nodes without a memory threshold, where the OOM killer acts instead of an eviction.';
-const review = '`evictrank review --namespace shop` shows what to change.';
-const off = { 'evictrank_node_memory_exception{node="n1",reason="threshold_off"}': 1 };
+test("the user's wait for a disk replaces that of the service", () =>
+  expectAlerts(
+    'EvictrankNodeNearDiskEviction',
+    [],
+    {
+      'evictrank_node_disk_headroom_ratio{node="n1"}': 0.02,
+      'evictrank_node_disk_near_eviction{node="n1"}': 1,
+      'evictrank_node_warning_due{node="n1"}': 0,
+    },
+    [{ node: 'n1', severity: 'warning' }],
+  ));
+
+const review = 'Run `kubectl evictrank review -n shop`.';
 const sized = {
   [ofShop('memory_request_bytes')]: 100 * MiB,
   [ofShop('memory_recommended_request_bytes')]: 200 * MiB,
 };
 
 test.each<[string, Series, string]>([
-  ['the new request', sized, `If a node ${evicts} Raise the memory request to 200Mi per pod.`],
-  [
-    'a limit below it',
-    { ...sized, [ofShop('memory_limit_to_raise_bytes')]: 160 * MiB },
-    `If a node ${evicts} Raise the memory request to 200Mi per pod. That is above its limit of 160Mi, so raise the limit too.`,
-  ],
+  ['the new request', sized, 'Recommended: 200Mi per pod.'],
   [
     'a leak',
-    { ...sized, [ofShop('memory_leak_bytes')]: 5.215 * 1024 * MiB },
-    `It leaks 5.2 GiB an hour: find the leak. If a node ${evicts} Until it is fixed, raise the memory request to 200Mi per pod.`,
-  ],
-  ['the OOM killer if no node evicts', off, kills],
-  [
-    'both if some nodes evict',
-    { ...off, ...podOver('shop', 1.5, 'n2') },
-    `If a node with a memory threshold ${evicts} ${kills}`,
+    { ...sized, [ofShop('memory_leak_bytes')]: MiB },
+    'It grows like a leak. Recommended: 200Mi per pod.',
   ],
 ])('the alert about an exceeded request names %s', (_, series, text) =>
   expectAlerts(
@@ -119,7 +113,7 @@ test.each<[string, Series, string]>([
     [],
     { ...podOver('shop', 1.5), ...series },
     [{ ...workload('shop'), severity: 'warning' }],
-    `Deployment shop/api uses up to 50 MiB more memory per pod than it requests. ${text} ${review}`,
+    `shop/api was up to 50Mi over its request, so a full node ends its pods early. ${text} ${review}`,
   ),
 );
 
@@ -131,11 +125,12 @@ test('the alert about an unused request follows its thresholds and names the new
       ...sized,
       [ofShop('memory_request_bytes')]: 250 * MiB,
       [ofShop('memory_peak_bytes')]: 150 * MiB,
-      [ofShop('replicas')]: 3,
+      [ofShop('replicas')]: 9,
+      [ofShop('memory_unused_bytes').replace('}', ',confidence="low"}')]: 450 * MiB,
       [ofShop('window_coverage_ratio')]: 0.5,
     },
     [{ ...workload('shop'), severity: 'info' }],
-    `Deployment shop/api stayed far below its memory request in every measured hour. Its pods together request 150 MiB more than recommended. The scheduler keeps that memory from other pods. Lower the memory request to 200Mi per pod. ${review}`,
+    `shop/api could free 450Mi, unless usage spikes. Recommended: 200Mi per pod. Confidence: low. ${review}`,
   ));
 
 test.each([

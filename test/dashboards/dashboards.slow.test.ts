@@ -105,9 +105,12 @@ describe('the committed dashboards', () => {
     expect(Object.values(colors).filter((color) => !css.includes(color))).toEqual([]);
   });
 
-  test('show every exported metric', () => {
+  test('show every exported metric that no alert reads', () => {
     const text = JSON.stringify([...boards.values(), ...readBoards('classic').values()]);
-    expect(Object.values(metrics).filter(({ name }) => !text.includes(name))).toEqual([]);
+    const rules = readFileSync('alerts/evictrank.rules.yaml', 'utf8');
+    expect(
+      Object.values(metrics).filter(({ name }) => !text.includes(name) && !rules.includes(name)),
+    ).toEqual([]);
   });
 
   test.each([...boards.keys()])(

@@ -2,6 +2,9 @@ import type { DemoCluster } from '../../demo/cluster/description.ts';
 import type { WrittenSeries } from '../../demo/remote-write.ts';
 import packageFile from '../../package.json' with { type: 'json' };
 import { loadConfig } from '../../src/config/options.ts';
+import { recentMs } from '../../src/dangers/danger.ts';
+import { type ServedSnapshot, withNews } from '../../src/dangers/news.ts';
+import { isEviction } from '../../src/history/pod-end.ts';
 import { queryScope } from '../../src/inputs/scope.ts';
 import { createPrometheusClient } from '../../src/prometheus/http-client.ts';
 import type { Snapshot } from '../../src/ranking/snapshot.ts';
@@ -58,14 +61,18 @@ export async function exportedHistory(
   const compactScrapes: Scrape[] = [];
   const choosePods = createPodChooser();
   const watchEvictions = createEvictionWatch({ client, scope });
-  let before: Snapshot | undefined;
+  let before: ServedSnapshot | undefined;
   for (const timeMs of timesMs) {
     const startedAt = performance.now();
     const refreshed = await refreshOnce(parts, timeMs);
-    // Only for the last scrape, because the search is slow.
-    const isLast = timeMs === timesMs.at(-1);
+    // Only for the last scrapes, because the search is slow.
+    const isLast = timesMs.slice(-3).includes(timeMs);
     const recentEnds = isLast ? await readRecentEnds({ client, scope }, timeMs) : undefined;
-    const snapshot = { ...refreshed, recentEnds };
+    const ends = {
+      evictions: recentEnds?.filter(isEviction),
+      kills: parts.ledger.killsSince(timeMs - recentMs),
+    };
+    const snapshot = withNews(refreshed, ends, before?.news);
     const lastDurationSeconds = (performance.now() - startedAt) / 1000;
     for (const rank of await watchEvictions(before, timeMs)) for (const one of services) one.podEvicted(rank);
     before = snapshot;

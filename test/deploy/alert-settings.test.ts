@@ -45,6 +45,16 @@ function flagsOf({ namespaces = [], excludeNamespaces = [], alerts, teams = {} }
 describe.skipIf(missing !== '')(`the settings of alerts in the chart${missing}`, () => {
   const off = { enabled: false };
   it.each<[string, RuleValues]>([
+    ['a critical alert that is off', { alerts: { EvictrankNodeUnderDiskPressure: off } }],
+    [
+      'other waits',
+      {
+        alerts: {
+          EvictrankNodeUnderMemoryPressure: { for: '9m' },
+          EvictrankNodeNearDiskEviction: { for: '1m' },
+        },
+      },
+    ],
     [
       'the cluster',
       {

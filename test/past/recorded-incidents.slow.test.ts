@@ -3,6 +3,7 @@ import { afterAll, beforeAll, expect, it } from 'vitest';
 import type { Backtest } from '../../src/alerts/backtest.ts';
 import { alertsOf, defaultRuleSettings } from '../../src/alerts/rules.ts';
 import type { EvictionList, PastEviction } from '../../src/answers/past.ts';
+import { serveAt, storeServed } from '../alerts/served.ts';
 import { startSession } from '../cli/session.ts';
 import type { TestPrometheus } from '../support/prometheus.ts';
 import { startRecordedPrometheus } from './recorded-prometheus.ts';
@@ -12,6 +13,9 @@ beforeAll(async () => {
   prometheus = await startRecordedPrometheus(
     new URL('recorded-incidents/series.openmetrics.gz', import.meta.url),
   );
+  const minutes = [...Array(12).keys(), 21, 22, 27];
+  const timesMs = minutes.map((minute) => Date.parse('2026-12-25T21:47:10Z') + minute * 60_000);
+  await storeServed(prometheus.url, await serveAt(prometheus.url, timesMs));
 });
 afterAll(() => prometheus?.stop());
 
@@ -126,7 +130,7 @@ const queryAt = (time: string, query = '') => prometheus.query(query, Date.parse
 
 it.each([
   ['21:53:10', 2],
-  ['22:08:10', 13],
+  ['22:08:10', 14],
   ['22:09:10', 14],
   ['22:25:10', undefined],
 ])('counts the evictions of 15 minutes before %s in the alert, across restarts', async (time, count) => {
@@ -135,14 +139,21 @@ it.each([
 });
 
 it('names all pods that were evicted in a row in the alert, but no rejected pod and no old eviction', async () => {
-  const [, template = ''] =
-    /printf `(.+?)`/.exec(alertNamed('EvictrankPodsEvicted')?.description ?? '') ?? [];
-  const query = template
-    .replaceAll(/cluster=%(\[1\])?q/g, 'cluster=""')
-    .replaceAll(/node=%(\[2\])?q/g, 'node="storm"');
-  const pods = (await queryAt('21:55:00', query)).map(({ labels }) => labels.pod?.slice(-5));
-  expect(pods.sort()).toEqual(['26l4l', 'g9xfj', 'pmtkx', 'r84q9', 'v8ngb']);
-  expect(await queryAt('22:15:00', query)).toEqual([]);
+  const query = 'evictrank_node_recent_evictions{node="storm"}';
+  const [served] = await serveAt(prometheus.url, [Date.parse('2026-12-25T21:55:00Z')]);
+  const ends = served?.news?.evictions.find(({ node }) => node === 'storm')?.ends ?? [];
+  expect(ends.map(({ name }) => name.slice(-5)).sort()).toEqual([
+    '26l4l',
+    'g9xfj',
+    'pmtkx',
+    'r84q9',
+    'v8ngb',
+  ]);
+  expect((await queryAt('21:55:10', query))[0]?.labels.pods).toMatch(/^(storm\/\S+ ){3}and 2 more$/);
+  // The kubelet counted these two at 21:59:42 and 22:05:42.
+  expect((await queryAt('22:15:00', query))[0]?.labels.pods).toMatch(
+    /^(storm\/agent-\w+ \(probably\)(, )?){2}$/,
+  );
 });
 
 it('announces the leak ten minutes before its first eviction, in the alert and in the backtest', async () => {

@@ -2,9 +2,9 @@
 import { readFileSync } from 'node:fs';
 import { gunzipSync } from 'node:zlib';
 import { afterAll, beforeAll, expect, it } from 'vitest';
-import { killAlert } from '../../src/alerts/kill-alert.ts';
-import { defaultRuleSettings } from '../../src/alerts/rules.ts';
+import { alertsOf, defaultRuleSettings } from '../../src/alerts/rules.ts';
 import type { KillList } from '../../src/answers/kills.ts';
+import { serveAt, storeServed } from '../alerts/served.ts';
 import { startSession } from '../cli/session.ts';
 import type { TestPrometheus } from '../support/prometheus.ts';
 import { startRecordedPrometheus } from './recorded-prometheus.ts';
@@ -79,7 +79,8 @@ it('pod says the same about a container that runs again', async () => {
 });
 
 it('alerts for each workload, the Job included', async () => {
-  const query = killAlert(defaultRuleSettings, 'namespace!=""').expr;
+  await storeServed(prometheus.url, await serveAt(prometheus.url, [Date.parse('2026-12-25T21:57:31Z')]));
+  const query = alertsOf(defaultRuleSettings).find(({ alert }) => alert.endsWith('OomKilled'))?.expr ?? '';
   const body = new URLSearchParams({ query, time: '2026-12-25T21:57:31Z' });
   const response = await fetch(`${prometheus.url}/api/v1/query`, { method: 'POST', body });
   const { data } = (await response.json()) as { data: { result: { metric: Record<string, string> }[] } };

@@ -18,7 +18,7 @@ it('replays the alert with the size that the node had at the time', async () => 
   const prometheus = await startPrometheusWith([
     series('kube_node_status_capacity', 4e9, 16e9),
     series('kube_node_status_allocatable', 3e9, 15e9),
-    series('node_memory_working_set_bytes', 3.95e9, 4e9),
+    series('node_memory_working_set_bytes', 3.85e9, 4e9),
   ]);
   onTestFinished(() => prometheus.stop());
   const node = { name: 'n1', capacityBytes: 16e9, allocatableBytes: 15e9, workingSetBytes: 4e9 };

@@ -1,8 +1,8 @@
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { findFreePort } from '../../demo/loopback.ts';
-import { evictionsIn } from '../../src/alerts/promql.ts';
 import { buildCluster } from '../../src/cluster/build.ts';
 import { createInputCollector } from '../../src/inputs/refresh-inputs.ts';
+import { servedEvictions } from '../alerts/served.ts';
 import { startSession } from '../cli/session.ts';
 import { clientFor } from '../prometheus/settings.ts';
 import { plainScope } from '../support/plain-scope.ts';
@@ -133,7 +133,7 @@ describe('the evictions of a real kubelet', () => {
     );
     const evictions = counters.map(({ labels, values }) => [labels.node, values.at(-1)]);
     expect(counters.length).toBeGreaterThan(0);
-    await expect.poll(countedEvictions).toEqual(Object.fromEntries(evictions));
+    await expect.poll(() => servedEvictions(after.url, Date.now())).toEqual(Object.fromEntries(evictions));
   });
 
   it('are seen by a service that reads only new pods and what changes', async () => {
@@ -148,8 +148,3 @@ describe('the evictions of a real kubelet', () => {
     expect(left.nodes).not.toEqual(nodes);
   });
 });
-
-async function countedEvictions(): Promise<Readonly<Record<string, number>>> {
-  const nodes = await after.query(`sum by (node) (${evictionsIn('15m')})`, Date.now());
-  return Object.fromEntries(nodes.map(({ labels, value }) => [labels.node, value]));
-}

@@ -4,6 +4,7 @@ import { parse } from 'yaml';
 import type { WrittenSeries } from '../../demo/remote-write.ts';
 import { findTool } from '../../demo/tools.ts';
 import type { EvictionList, EvictionRow, PastEviction } from '../../src/answers/past.ts';
+import { servedEvictions } from '../alerts/served.ts';
 import { startRecordedApi } from '../cli/recorded-api.ts';
 import { type Session, startSession } from '../cli/session.ts';
 import { sendJson } from '../prometheus/wire-server.ts';
@@ -152,8 +153,13 @@ export async function scoreAlert(
     groups.flatMap(({ rules }) => rules).find(({ alert }) => alert === evictionAlert) ?? {};
   return Promise.all(
     nodes.map(async ({ scenario, evictions, log, stoppedAtMs }) => {
-      const valueAt = async (timeMs: number): Promise<number> =>
-        (await prometheus.query(expr, timeMs)).find(({ labels }) => labels.node === scenario)?.value ?? 0;
+      const valueAt = async (timeMs: number): Promise<number> => {
+        // The recording has no series of this version of the service.
+        const count = (await servedEvictions(prometheus.url, timeMs))[scenario] ?? 0;
+        const served = `label_replace(vector(${count}), "node", "${scenario}", "", "")`;
+        const found = await prometheus.query(expr.replace('evictrank_node_recent_evictions', served), timeMs);
+        return found.find(({ labels }) => labels.node === scenario)?.value ?? 0;
+      };
       // A sample has the time at which its scrape began.
       const before = await valueAt((evictions[0]?.timeMs ?? stoppedAtMs) - 5000);
       return {

@@ -18,14 +18,14 @@ import {
   type HistoryGap,
   reasonMetric,
 } from './eviction-series.ts';
-import { collectStarts, restartsOf, withRestarts } from './kubelet-restarts.ts';
+import { type Counter, collectStarts, restartsOf, withRestarts } from './kubelet-restarts.ts';
 
 /** Evidence of evictions in Prometheus. */
 export interface EvictionInputs {
   readonly keys: LabelKeys;
   readonly sinceMs: number;
   /** Evictions by node and signal, with the labels of kube-state-metrics. Every scrape around a change is included, and a 0 at each restart. */
-  readonly counters: readonly Series[];
+  readonly counters: readonly Counter[];
   readonly periods: readonly PeriodInputs[];
   readonly owners: Awaited<ReturnType<typeof collectOwners>>;
   readonly gaps: readonly HistoryGap[];

@@ -176,7 +176,8 @@ async function askBeforeGap(
   const keys = keysOf(question.scope, search);
   const pod = [keys.namespace, keys.pod].map((label) => labelMatcher(label, '=', labels[label] ?? ''));
   const query = search.beforeGap?.(question.scope, pod, step);
-  const samples = query === undefined ? [] : await askSamples('oom_kill_history', query, question);
+  if (query === undefined) return 0;
+  const samples = await askSamples('oom_kill_history', query, question);
   return samples.find((one) => Object.entries(labels).every(([label, value]) => one.labels[label] === value))
     ?.value;
 }
@@ -260,7 +261,9 @@ function endedQuery(scope: QueryScope, family: Family, pods: readonly string[], 
   const hasRestarted = `${maxBy(by, restarts)} unless ${maxBy(by, reason)} == 1`;
   const wasEnded = `${maxBy(by, `last_over_time(${reason}[10m] offset ${step})`)} == 1`;
   const isSameRun = `${wasEnded} unless ${maxBy(by, `changes(${restarts}[11m])`)} > 0`;
-  return `${maxBy(by, inStep(reason, step))} == 1 unless (${hasRestarted}) unless (${isSameRun}) unless (${maxBy(by, `${reason} offset ${step}`)} == 1)`;
+  const ended = `${maxBy(by, inStep(reason, step))} == 1 unless (${hasRestarted}) unless (${isSameRun}) unless (${maxBy(by, `${reason} offset ${step}`)} == 1)`;
+  const wasSeen = restartsBefore(scope, family, pods, { step, ...shortGap });
+  return `${ended} and (${wasSeen}) or ignoring (after_gap) ${withLabel('after_gap', 'true', ended)}`;
 }
 
 /** Each start of a container has a cgroup, and so a counter, of its own. */

@@ -48,8 +48,22 @@ export function restartsOf({ labels }: Series, starts: readonly Series[]): reado
   );
 }
 
+export interface Counter extends Series {
+  /** Its kubelet started just before the first point, so that has no old evictions. */
+  readonly isNew?: boolean;
+}
+
+/** For how long a new kubelet may go without its first scrape. */
+const firstScrapeMs = 15 * 60_000;
+
+function isNew({ labels, timesMs: [firstMs = 0] }: Series, starts: readonly Series[]): boolean {
+  const key = JSON.stringify(labels);
+  const seconds = starts.find((one) => JSON.stringify(one.labels) === key)?.values[0];
+  return seconds !== undefined && firstMs - 1000 * seconds < firstScrapeMs;
+}
+
 /** Adds the 0 that each restart began with. */
-export function withRestarts(counter: Series, starts: readonly Series[]): Series {
+export function withRestarts(counter: Series, starts: readonly Series[]): Counter {
   const started = new Map(restartsOf(counter, starts).map(({ seenMs, startedMs }) => [seenMs, startedMs]));
   const points = counter.timesMs.flatMap((atMs, i) => {
     const point = { atMs, value: counter.values[i] ?? 0 };
@@ -59,5 +73,10 @@ export function withRestarts(counter: Series, starts: readonly Series[]): Series
     const isBetween = startedMs > (counter.timesMs[i - 1] ?? 0) && startedMs < atMs;
     return [{ atMs: isBetween ? startedMs : (counter.timesMs[i - 1] ?? 0) + 1, value: 0 }, point];
   });
-  return { ...counter, timesMs: points.map(({ atMs }) => atMs), values: points.map(({ value }) => value) };
+  return {
+    ...counter,
+    isNew: isNew(counter, starts),
+    timesMs: points.map(({ atMs }) => atMs),
+    values: points.map(({ value }) => value),
+  };
 }

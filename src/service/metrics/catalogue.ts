@@ -3,7 +3,9 @@ import { compactGauges } from './compact-gauges.ts';
 import { containerGauges } from './container-gauges.ts';
 import { nodeDangerGauges, podDangerGauges } from './danger-gauges.ts';
 import { dangerListGauges } from './danger-list-gauges.ts';
+import { excessGauges } from './excess-gauges.ts';
 import { kernelGauges } from './kernel-gauges.ts';
+import { evictionGauges, killGauges, waitGauges } from './news-gauges.ts';
 import { nodeGauges } from './node-gauges.ts';
 import { podGauges } from './pod-gauges.ts';
 import { servedClusterGauges, serviceEvents, serviceGauges } from './service-families.ts';
@@ -20,7 +22,11 @@ export const metrics = {
   ...dangerListGauges,
   ...nodeDangerGauges,
   ...nodeGauges,
+  ...waitGauges,
+  ...evictionGauges,
   ...workloadGauges,
+  ...excessGauges,
+  ...killGauges,
   ...clusterGauges,
   ...totalGauges,
   ...compactGauges,

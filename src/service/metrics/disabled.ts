@@ -3,8 +3,10 @@ import { compactGauges } from './compact-gauges.ts';
 import { containerGauges } from './container-gauges.ts';
 import { nodeDangerGauges, podDangerGauges } from './danger-gauges.ts';
 import { dangerListGauges } from './danger-list-gauges.ts';
+import { excessGauges } from './excess-gauges.ts';
 import type { Gauge } from './gauge.ts';
 import { kernelGauges } from './kernel-gauges.ts';
+import { evictionGauges, killGauges, waitGauges } from './news-gauges.ts';
 import { nodeGauges } from './node-gauges.ts';
 import { podGauges } from './pod-gauges.ts';
 import { workloadGauges } from './workload-gauges.ts';
@@ -32,7 +34,11 @@ export function disabledMetricWarnings(disabled: readonly string[] = []): readon
     ...dangerListGauges,
     ...nodeDangerGauges,
     ...nodeGauges,
+    ...waitGauges,
+    ...evictionGauges,
     ...workloadGauges,
+    ...excessGauges,
+    ...killGauges,
     ...clusterGauges,
     ...totalGauges,
     ...compactGauges,

@@ -1,6 +1,8 @@
 import type { NearMemoryLimit } from '../../cluster/memory-limits.ts';
 import type { WorkloadKey } from '../../cluster/pod.ts';
-import type { WatchedSnapshot } from '../../dangers/danger.ts';
+import { endDangers } from '../../dangers/end-dangers.ts';
+import { noNews, type ServedSnapshot } from '../../dangers/news.ts';
+import { stepFor } from '../../dangers/steps.ts';
 import { groupBy } from '../../foundation/maps.ts';
 import type { Labels } from '../../prometheus/client.ts';
 import { kernelOrder } from '../../ranking/kernel-order.ts';
@@ -18,8 +20,10 @@ import { containerGauges } from './container-gauges.ts';
 import { exportedPodsInDanger, nodeDangerGauges, podDangerGauges, withDangers } from './danger-gauges.ts';
 import { dangerListGauges, listedDangers, subjectLabels } from './danger-list-gauges.ts';
 import { classic, enabledGauges } from './disabled.ts';
+import { exceedingWorkloads, excessGauges } from './excess-gauges.ts';
 import type { Gauge } from './gauge.ts';
 import { kernelGauges } from './kernel-gauges.ts';
+import { evictionGauges, killGauges, waitGauges } from './news-gauges.ts';
 import { nodeGauges } from './node-gauges.ts';
 import { type PackedText, packText } from './packed-text.ts';
 import { podGauges } from './pod-gauges.ts';
@@ -29,7 +33,7 @@ import { workloadGaugesFor } from './workload-gauges.ts';
 
 /** `renderSnapshot`, compressed. */
 export function packSnapshot(
-  snapshot: WatchedSnapshot,
+  snapshot: ServedSnapshot,
   maxRank: number,
   disabled: readonly string[],
   choosePods?: ChoosePods,
@@ -46,13 +50,13 @@ export function packSnapshot(
  * @param choosePods only with `--metrics.compact`.
  */
 export function* renderSnapshot(
-  snapshot: WatchedSnapshot,
+  snapshot: ServedSnapshot,
   maxRank = 0,
   disabledNames: readonly string[] = [],
   choosePods?: ChoosePods,
   text = new TextWriter(),
 ): Generator<Buffer, void> {
-  const { nodes, workloads, hasClusterLabel } = snapshot;
+  const { nodes, workloads, hasClusterLabel, news = noNews } = snapshot;
   const within = (cluster: string | undefined, labels: Labels = {}): Labels =>
     hasClusterLabel ? { cluster: cluster ?? '', ...labels } : labels;
   const labelsOfPod = ({ pod: { cluster, namespace, name, node } }: Pick<RankedPod, 'pod'>): Labels =>
@@ -106,9 +110,36 @@ export function* renderSnapshot(
     text,
   );
   yield* renderGauges(
+    enabledGauges(waitGauges, disabled),
+    news.nodes,
+    ({ cluster, node }) => within(cluster, { node }),
+    text,
+  );
+  yield* renderGauges(
+    enabledGauges(evictionGauges, disabled),
+    news.evictions,
+    ({ cluster, node }) => within(cluster, { node }),
+    text,
+  );
+  yield* renderGauges(
     enabledGauges(workloadGaugesFor(snapshot.windowSeconds), disabled),
     workloads,
     ({ workload }) => labelsOfWorkload(workload),
+    text,
+  );
+  yield* renderGauges(
+    enabledGauges(excessGauges, disabled),
+    exceedingWorkloads(snapshot),
+    ({ summary }) => labelsOfWorkload(summary.workload),
+    text,
+  );
+  yield* renderGauges(
+    enabledGauges(killGauges, disabled),
+    endDangers({ ...snapshot, recentEnds: news.kills }).map((danger) => ({
+      danger,
+      step: stepFor(danger, snapshot),
+    })),
+    ({ danger }) => labelsOfWorkload(danger.workload as WorkloadKey),
     text,
   );
   if (atRisk) {

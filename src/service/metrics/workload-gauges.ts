@@ -1,14 +1,18 @@
+import { mebibyte } from '../../foundation/byte-units.ts';
 import type { WorkloadSummary } from '../../ranking/snapshot.ts';
 import { limitToRaise } from '../../sizing/limit-to-raise.ts';
 import { type Gauge, gaugesOf, shortened } from './gauge.ts';
 
 const workload = gaugesOf<WorkloadSummary>('namespace', 'workload_kind', 'workload');
 
-function peakRequestRatio({ hourly, requestBytes }: WorkloadSummary): number | undefined {
+export function peakRequestRatio({ hourly, requestBytes }: WorkloadSummary): number | undefined {
   if (hourly?.timeOverRequestRatio === undefined || !requestBytes) return undefined;
   const hadOtherRequests = hourly.uncoveredRatio !== undefined;
   return hadOtherRequests ? hourly.peakRequestRatio : hourly.peakBytes / requestBytes;
 }
+
+/** Nearly every workload could request a little less, and each would take a series. */
+const leastUnusedMib = 256;
 
 function windowCoverage(windowHours: number): Gauge<WorkloadSummary> {
   return workload({
@@ -38,6 +42,16 @@ export const workloadGauges = {
     name: 'evictrank_workload_memory_recommended_request_bytes',
     help: 'Recommended memory request for each pod of the workload: the peak of the window plus a margin.',
     samples: ({ recommendedRequestBytes }, add) => add(recommendedRequestBytes),
+  }),
+  workloadMemoryUnused: workload({
+    name: 'evictrank_workload_memory_unused_bytes',
+    labels: ['confidence'],
+    help: `What the recommended request frees over all pods of the workload, if that is at least ${leastUnusedMib} MiB. The confidence of the recommendation is high, medium or low.`,
+    samples({ requestBytes, recommendedRequestBytes, replicas, confidence = '' }, add) {
+      if (requestBytes === undefined || recommendedRequestBytes === undefined) return;
+      const bytes = (requestBytes - recommendedRequestBytes) * replicas;
+      if (bytes >= leastUnusedMib * mebibyte) add(bytes, confidence);
+    },
   }),
   workloadMemoryLimitToRaise: workload({
     name: 'evictrank_workload_memory_limit_to_raise_bytes',

@@ -28,6 +28,7 @@
 - evictrank_workload_memory_peak_bytes
 - evictrank_workload_memory_request_bytes
 - evictrank_workload_memory_recommended_request_bytes
+- evictrank_workload_memory_unused_bytes
 - evictrank_workload_memory_limit_to_raise_bytes
 - evictrank_workload_memory_leak_bytes
 - evictrank_workload_exception_info
@@ -35,6 +36,10 @@
 - evictrank_workload_time_over_request_ratio
 - evictrank_workload_memory_peak_request_ratio
 - evictrank_workload_replicas
+- evictrank_workload_memory_excess_bytes
+- evictrank_workload_memory_excess_ratio
+- evictrank_workload_excess_priority
+- evictrank_workload_recent_oom_kills
 - evictrank_workload_memory_total_usage_bytes
 - evictrank_workload_memory_total_request_bytes
 - evictrank_workload_memory_total_excess_bytes

@@ -74,6 +74,12 @@ Takes the root context and the text of the PrometheusRule. Returns JSON.
     {{- $expr = replace (printf "@%s@" $key) $value $expr }}
   {{- end }}
   {{- if $given.for }}{{ $expr = regexReplaceAll "\n.* # the default wait" $expr "" }}{{ end }}
+  {{- range $.template.coveringAlerts }}
+    {{- $critical := get (default dict $.alerts) . | default dict }}
+    {{- if or $critical.for (eq (toString $critical.enabled) "false") }}
+      {{- $expr = regexReplaceAll "\n.* # critical" $expr "" }}
+    {{- end }}
+  {{- end }}
   {{- $_ := set $rule "expr" $expr }}
   {{- with $given.for }}{{ $_ := set $rule "for" . }}{{ end }}
   {{- with $given.keepFiringFor }}{{ $_ := set $rule "keep_firing_for" . }}{{ end }}

@@ -1,0 +1,46 @@
+/** For how long nodes have been in danger, which no single snapshot shows. */
+import { joinKey } from '../cluster/keys.ts';
+import { configurableDiskSignals } from '../config/disk-settings.ts';
+import { trendOf } from '../ranking/near-eviction.ts';
+import type { RowSignal } from '../ranking/signal-row.ts';
+import type { RankedNode, Snapshot } from '../ranking/snapshot.ts';
+import { advanceWait, noWait, type Wait } from '../ranking/warning-wait.ts';
+
+export const warnedSignals: readonly RowSignal[] = ['memory.available', ...configurableDiskSignals];
+
+export interface WatchedNode {
+  readonly cluster: string | undefined;
+  readonly node: string;
+  readonly waits: Readonly<Partial<Record<RowSignal, Wait>>>;
+  /** Undefined unless the node is out of memory or reports DiskPressure. */
+  readonly pressure: { readonly sinceMs: number; readonly untilMs: number } | undefined;
+}
+
+/** Nodes that are gone are forgotten. */
+export function watchNodes(
+  before: readonly WatchedNode[],
+  { nodes, evaluatedAtMs }: Snapshot,
+): readonly WatchedNode[] {
+  const known = new Map(before.map((one) => [joinKey(one.cluster, one.node), one]));
+  return nodes.map((ranked) => {
+    const { cluster, name } = ranked.node;
+    const earlier = known.get(joinKey(cluster, name));
+    const waits: Partial<Record<RowSignal, Wait>> = {};
+    for (const signal of warnedSignals) {
+      const row = ranked.signals[signal];
+      const trend = row && trendOf(row);
+      // A failed scrape of the node doesn't restart its wait.
+      const wait = earlier?.waits[signal] ?? noWait;
+      waits[signal] = trend === undefined ? wait : advanceWait(wait, trend, evaluatedAtMs);
+    }
+    const sinceMs = earlier?.pressure?.sinceMs ?? evaluatedAtMs;
+    const pressure = isCritical(ranked) ? { sinceMs, untilMs: evaluatedAtMs } : undefined;
+    return { cluster, node: name, waits, pressure };
+  });
+}
+
+function isCritical({ signals, node }: RankedNode): boolean {
+  return (
+    (signals['memory.available'].headroom ?? 0) < 0 || node.conditions?.includes('DiskPressure') === true
+  );
+}

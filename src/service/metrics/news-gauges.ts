@@ -1,0 +1,68 @@
+/** Waits, evictions and kills, for the alerts. A healthy cluster has none of these series. */
+import type { Action } from '../../advice/commands.ts';
+import type { Danger } from '../../dangers/danger.ts';
+import { evictedFor } from '../../dangers/end-dangers.ts';
+import { type WatchedNode, warnedSignals } from '../../dangers/lasting.ts';
+import { type NodeEvictions, newsMinutes } from '../../dangers/news.ts';
+import type { PodEnd } from '../../history/pod-end.ts';
+import { waitMinutes } from '../../ranking/warning-wait.ts';
+import { gaugesOf } from './gauge.ts';
+
+export interface KilledWorkload {
+  readonly danger: Danger;
+  readonly step: Action | undefined;
+}
+
+const watched = gaugesOf<WatchedNode>('node');
+const evicting = gaugesOf<NodeEvictions>('node');
+const killed = gaugesOf<KilledWorkload>('namespace', 'workload_kind', 'workload');
+
+export const waitGauges = {
+  nodeWarningDue: watched({
+    name: 'evictrank_node_warning_due',
+    labels: ['signal'],
+    help: `1 if the signal has been near an eviction for ${waitMinutes} minutes, falls too fast to wait that long, or is near again soon after a warning, else 0. Only for signals near an eviction.`,
+    samples({ waits }, add) {
+      for (const signal of warnedSignals) {
+        const wait = waits[signal];
+        if (wait?.nearSinceMs !== undefined) add(Number(wait.isDue), signal);
+      }
+    },
+  }),
+  nodePressureDuration: watched({
+    name: 'evictrank_node_pressure_duration_seconds',
+    help: 'For how long this instance has seen the node out of memory or with DiskPressure. Only for such nodes.',
+    samples: ({ pressure }, add) => add(pressure && Math.round((pressure.untilMs - pressure.sinceMs) / 1000)),
+  }),
+} as const;
+
+const mostNamed = 3;
+
+function podNames(ends: readonly PodEnd[]): string {
+  const names = ends.map(
+    ({ namespace, name, evidence }) => `${namespace}/${name}${evidence === 'probable' ? ' (probably)' : ''}`,
+  );
+  const unique = [...new Set(names)];
+  const others = unique.length - mostNamed;
+  return `${unique.slice(0, mostNamed).join(', ')}${others > 0 ? ` and ${others} more` : ''}`;
+}
+
+export const evictionGauges = {
+  nodeRecentEvictions: evicting({
+    name: 'evictrank_node_recent_evictions',
+    labels: ['cause', 'pods'],
+    help: `Evictions from the node in the last ${newsMinutes} minutes, if there were any. The labels say what they were for, and name the last ${mostNamed} pods that are known.`,
+    samples: ({ count, ends }, add) => add(count, evictedFor(ends), podNames(ends)),
+  }),
+} as const;
+
+export const killGauges = {
+  workloadRecentKills: killed({
+    name: 'evictrank_workload_recent_oom_kills',
+    labels: ['pod', 'container', 'cause', 'step'],
+    help: `OOM kills of the workload in the last ${newsMinutes} minutes, if there were any; just after a restart or an outage, in up to an hour. The labels describe the last one.`,
+    samples({ danger: { ends, cause }, step }, add) {
+      add(ends.length, ends[0]?.name ?? '', ends[0]?.container ?? '', cause.name, step?.command ?? '');
+    },
+  }),
+} as const;

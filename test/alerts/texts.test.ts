@@ -1,0 +1,99 @@
+import { afterAll, expect, it, onTestFinished } from 'vitest';
+import { parse } from 'yaml';
+import { startSession } from '../cli/session.ts';
+import { scrapedSeries } from '../dashboards/exported-history.ts';
+import { startPrometheusWith } from '../support/prometheus.ts';
+
+const session = startSession();
+afterAll(session.end);
+
+type Texts = Record<string, Record<string, string>>;
+const subject = {
+  cluster: 'c1',
+  node: 'n1',
+  namespace: 'shop',
+  workload_kind: 'Deployment',
+  workload: 'api',
+  pod: 'api-1',
+  container: 'app',
+  job: 'pods',
+};
+const expr = Object.entries(subject).reduce(
+  (inner, [name, value]) => `label_replace(${inner}, "${name}", "${value}", "", "")`,
+  'vector(2048)',
+);
+
+/** The annotations of every alert, from a Prometheus that has only these series. */
+async function expand(series: string, ...flags: string[]): Promise<Texts> {
+  const { groups } = parse((await session.run('alerts', ...flags)).stdout);
+  const rules = groups.flatMap((group: { rules: object[] }) =>
+    group.rules.map((rule) => ({ ...rule, expr, for: '0s' })),
+  );
+  const prometheus = await startPrometheusWith(scrapedSeries([{ timeMs: Date.now(), texts: [series] }]), {
+    ruleFiles: [session.file('rules.json', { groups: [{ name: 'all', rules }] })],
+    intervalSeconds: 1,
+  });
+  onTestFinished(() => prometheus.stop());
+  const filledAt = Date.now() / 1000;
+  await expect
+    .poll(() => prometheus.query(`timestamp(ALERTS) > ${filledAt}`, Date.now()))
+    .toHaveLength(rules.length);
+  const { data } = (await (await fetch(`${prometheus.url}/api/v1/alerts`)).json()) as {
+    data: { alerts: Texts[] };
+  };
+  return Object.fromEntries(data.alerts.map(({ labels, annotations }) => [labels?.alertname, annotations]));
+}
+
+it.each([[[]], [['--namespace=shop']]])('every text is whole with empty lookups, for %j', async (flags) => {
+  for (const [name, texts] of Object.entries(await expand('', ...flags))) {
+    const { summary, description = '', dashboard_url: link } = texts;
+    expect(Object.values(texts).join('\n'), name).not.toMatch(
+      /error expanding|no value|%!|\{\{| {2}|[ :]\.|\(\)/i,
+    );
+    expect(description, name).toMatch(/`.+`.*\.$/);
+    expect(description.split(' ').length, name).toBeLessThanOrEqual(45);
+    expect(link).toMatch(/^http:\S+#\/\S+$/);
+    for (const text of [summary, description]) {
+      if (/Node(Under|Near)|PodsEvicted/.test(name)) expect(text).toContain('Node n1');
+      if (/Workload|Container/.test(name)) expect(text).toContain('shop/api');
+    }
+  }
+});
+
+const node = 'cluster="c1",node="n1"';
+const series = `evictrank_danger_position{${node},kind="memory",cause="bank/db",hit="bank/web",step="look"} 1
+evictrank_danger_position{${node},kind="memory",cause="bank/db",hit="bank/web",step="look",replica="b"} 1
+evictrank_danger_cause_bytes{${node},kind="memory"} ${5.215 * 2 ** 30}
+evictrank_pod_eviction_risk_rank{${node},basis="now",namespace="bank",pod="web-1"} 1
+evictrank_pod_eviction_risk_rank{${node},basis="now",namespace="shop",pod="api-1"} 4
+evictrank_node_recent_evictions{${node},cause="memory",pods="shop/a, shop/b"} 2`;
+
+it('has the cause, who is hit and the step once, whatever the number of replicas', async () => {
+  expect(await expand(series)).toMatchObject({
+    EvictrankNodeNearEviction: {
+      description: expect.stringMatching(
+        / left\. Cause: bank\/db \(5\.2Gi\)\. Next: bank\/web\. Run `look`\.$/,
+      ),
+    },
+    EvictrankPodsEvicted: {
+      description: expect.stringContaining('(2048 in 15 minutes) for memory. Evicted: shop/a, shop/b. Run'),
+    },
+  });
+});
+
+it('warns a team only of its own pods', async () => {
+  const { EvictrankNodeNearEviction: texts } = await expand(series, '--namespace=shop');
+  expect(texts?.description).toMatch(/ left\. Your next pod: shop\/api-1, with rank 4\. Run/);
+});
+
+it('the rules stay short enough to review, and none reads another', async () => {
+  const { stdout } = await session.run('alerts');
+  expect(stdout.length).toBeLessThanOrEqual(20_000);
+  expect(stdout).not.toContain('ALERTS');
+  for (const { rules } of parse(stdout).groups) {
+    for (const rule of rules) {
+      expect(rule.expr.length, rule.alert).toBeLessThanOrEqual(450);
+      expect(rule.annotations.description.length, rule.alert).toBeLessThanOrEqual(700);
+    }
+  }
+});

@@ -1,5 +1,5 @@
 /** Whom the kernel kills when a node runs out of memory, in words. */
-import { firstKilled, kernelOrder } from '../ranking/kernel-order.ts';
+import { firstKilled, kernelOrder, otherVictim } from '../ranking/kernel-order.ts';
 import { isEvictionOff } from '../ranking/memory-eviction.ts';
 import type { FoundPod, RankedNode } from '../ranking/snapshot.ts';
 import { nameOf } from './node-order.ts';
@@ -9,7 +9,11 @@ const estimate = 'an estimate if containers have several processes';
 export function describeKernelVictim(ranked: RankedNode, isPast = false): string | undefined {
   const pod = firstKilled(ranked);
   if (pod === undefined) return undefined;
-  const kills = `${isPast ? 'would have killed' : 'kills'} ${nameOf(pod)} first (${estimate}).`;
+  const other = otherVictim(ranked, pod);
+  const whom = other
+    ? `${nameOf(pod)} or ${nameOf(other)} first, depending on their shared memory`
+    : `${nameOf(pod)} first (${estimate})`;
+  const kills = `${isPast ? 'would have killed' : 'kills'} ${whom}.`;
   return isEvictionOff(ranked) ? `The kernel ${kills}` : `In a sudden spike, the kernel ${kills}`;
 }
 

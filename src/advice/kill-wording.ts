@@ -32,6 +32,10 @@ export function killSentence(evidence: KillEvidence): string {
       return 'The node ran out of memory: its kernel reported a system OOM at that time.';
     case 'near_limit':
       return `It reached ${limit}: it used ${used} just before.`;
+    case 'limit_reached':
+      return `It reached ${limit}, by the kernel's record of its pod's peak.`;
+    case 'limit_not_reached':
+      return `The node ran out of memory: its pod never used more than ${readableBytes(evidence.highWaterBytes ?? 0)}, which is below ${limit}.`;
     case 'both':
       return `It reached ${limit}, or the node ran out of memory: both were nearly used up.`;
     case 'steady':

@@ -1,5 +1,5 @@
 /** How close the containers of a pod are to being OOM-killed at their memory limits. */
-import type { NearMemoryLimit } from '../cluster/memory-limits.ts';
+import { heldOf, type NearMemoryLimit } from '../cluster/memory-limits.ts';
 import type { Pod } from '../cluster/pod.ts';
 import { isSamePod } from '../cluster/pod-identity.ts';
 import { readableBytes } from '../foundation/byte-text.ts';
@@ -10,6 +10,8 @@ import { verbsFor } from './tense.ts';
 export interface LimitDanger extends Omit<NearMemoryLimit, 'uid'> {
   readonly secondsLeft: number | undefined;
   readonly distanceBytes: number;
+  /** Less than `distanceBytes` if shared memory can't be told from page cache. */
+  readonly leastDistanceBytes: number;
   readonly sentence: string;
 }
 
@@ -19,14 +21,24 @@ export function nearestLimitDanger({ ranked, node }: FoundPod, isPast = false): 
     .filter((one) => isOf(ranked.pod, one))
     .sort(soonestFirst);
   if (nearest === undefined) return undefined;
-  const distanceBytes = Math.max(0, nearest.limitBytes - nearest.anonymousBytes);
+  const distanceBytes = Math.max(0, nearest.limitBytes - heldOf(nearest));
+  const leastDistanceBytes = Math.max(0, nearest.limitBytes - (nearest.mostHeldBytes ?? heldOf(nearest)));
   const { uid: _uid, ...limit } = nearest;
   return {
     ...limit,
     secondsLeft: nearest.secondsLeft,
     distanceBytes,
-    sentence: describeDanger(nearest, distanceBytes, isPast),
+    leastDistanceBytes,
+    sentence: describeDanger(nearest, distanceText({ distanceBytes, leastDistanceBytes }), isPast),
   };
+}
+
+/** `2 MiB`, or `2 MiB to 78 MiB`. */
+export function distanceText({
+  leastDistanceBytes,
+  distanceBytes,
+}: Pick<LimitDanger, 'distanceBytes' | 'leastDistanceBytes'>): string {
+  return [...new Set([readableBytes(leastDistanceBytes), readableBytes(distanceBytes)])].join(' to ');
 }
 
 function isOf({ namespace, name, uid }: Pod, limit: NearMemoryLimit): boolean {
@@ -38,16 +50,16 @@ function isOf({ namespace, name, uid }: Pod, limit: NearMemoryLimit): boolean {
 export function soonestFirst(a: NearMemoryLimit, b: NearMemoryLimit): number {
   return (
     (a.secondsLeft ?? Number.MAX_SAFE_INTEGER) - (b.secondsLeft ?? Number.MAX_SAFE_INTEGER) ||
-    b.anonymousBytes / b.limitBytes - a.anonymousBytes / a.limitBytes
+    heldOf(b) / b.limitBytes - heldOf(a) / a.limitBytes
   );
 }
 
 function describeDanger(
   { container, limitBytes, secondsLeft }: NearMemoryLimit,
-  distanceBytes: number,
+  distance: string,
   isPast: boolean,
 ): string {
-  const near = `Container ${container} ${verbsFor(isPast).is} ${readableBytes(distanceBytes)} below its memory limit of ${readableBytes(limitBytes)}, not counting page cache.`;
+  const near = `Container ${container} ${verbsFor(isPast).is} ${distance} below its memory limit of ${readableBytes(limitBytes)}, not counting page cache.`;
   if (secondsLeft === undefined) return near;
   const left = formatDuration(Math.max(1, Math.round(secondsLeft / 60)) * 60_000);
   return `${near} At ${isPast ? 'that rate, it would have been' : 'the current rate, it is'} OOM-killed in about ${left}.`;

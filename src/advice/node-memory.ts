@@ -47,7 +47,7 @@ export function explainNodeHour(
     .toSorted((a, b) => b.grownBytes - a.grownBytes);
   const cause = causeOf(grew, hour.usualOutsideBytes, growthOf(cache, times).grownBytes);
   const isFull = (nearestThreshold(headroom)?.bytes ?? notableBytes) < notableBytes;
-  const newcomer = isFull ? newcomerText(sums, times, isPast) : undefined;
+  const newcomer = isFull ? findNewcomer(sums, times, isPast) : undefined;
   return {
     points,
     /** The kubelet evicts as soon as the node, or its pods together, use more than this. */
@@ -55,7 +55,9 @@ export function explainNodeHour(
     podsLimitBytes: add(node.podsWorkingSetBytes, headroom.podsBytes),
     grew: grew.filter(({ grownBytes }) => grownBytes > 0).slice(0, 5),
     usualOutsideBytes: hour.usualOutsideBytes,
-    cause: cause === undefined ? newcomer : causeText(cause, isPast),
+    cause: cause === undefined ? newcomer?.text : causeText(cause, isPast),
+    /** `namespace/name` of the pod that the cause names. */
+    causingPod: cause === undefined ? newcomer?.name : cause.pod && `${cause.namespace}/${cause.pod}`,
   };
 }
 
@@ -75,12 +77,17 @@ function withoutStarts(values: readonly Amount[]): readonly Amount[] {
   return values.map((bytes, i) => (isStarting(i) && i < values.length - 1 ? undefined : bytes));
 }
 
+interface Newcomer {
+  readonly name: string;
+  readonly text: string;
+}
+
 /** The largest pod that is still starting, on a node that was sampled before it. */
-function newcomerText(
+function findNewcomer(
   { ofPods, totals }: NodeSums,
   times: readonly number[],
   isPast: boolean,
-): string | undefined {
+): Newcomer | undefined {
   const [largest] = [...ofPods]
     .map(([name, values]) => ({
       name,
@@ -93,7 +100,8 @@ function newcomerText(
   if (largest === undefined) return undefined;
   const since = new Date(times[largest.first] ?? 0).toISOString().slice(11, 16);
   const [uses, is] = isPast ? ['used', 'was'] : ['uses', 'is'];
-  return `Pod ${largest.name} ${uses} ${readableBytes(largest.bytes)}; it ${is} new since ${since} UTC.`;
+  const text = `Pod ${largest.name} ${uses} ${readableBytes(largest.bytes)}; it ${is} new since ${since} UTC.`;
+  return { name: largest.name, text };
 }
 
 /** A point of an answer, where null means unknown. */

@@ -1,11 +1,15 @@
 /** The containers of a pod against their requests and limits. */
+
 import { z } from 'zod';
 import type { MemoryByContainer } from '../cluster/container-memory.ts';
 import { quantityToNumber } from '../foundation/quantity.ts';
+import { heldMemory } from '../kubelet/memory-kinds.ts';
 import { listContainers, type PodSpec } from '../kubelet/pod-spec.ts';
 import { bytes, bytesOrNull, type Unwritten } from './schema.ts';
 
 const ratio = (what: string) => z.number().nullable().describe(what);
+
+const ifShared = 'The distance if all that may be shared memory is.';
 
 export const containerUse = z.object({
   name: z.string(),
@@ -15,9 +19,12 @@ export const containerUse = z.object({
   peakBytes: bytesOrNull.describe('Highest working set in the window.'),
   requestRatio: ratio('Working set divided by request.'),
   peakRequestRatio: ratio('The same at its peak.'),
-  limitRatio: ratio('Anonymous memory divided by limit. The kernel frees page cache before it kills.'),
+  limitRatio: ratio(
+    'Anonymous and known shared memory, divided by limit. The kernel frees page cache before it kills.',
+  ),
   peakLimitRatio: ratio('The same at its peak.'),
-  limitDistanceBytes: bytesOrNull.describe('Limit minus anonymous memory.'),
+  limitDistanceBytes: bytesOrNull.describe('Limit minus anonymous and known shared memory.'),
+  leastLimitDistanceBytes: bytesOrNull.describe(ifShared),
 });
 export type ContainerUse = z.infer<typeof containerUse>;
 
@@ -29,6 +36,7 @@ export const limitDanger = z
     anonymousBytes: bytes,
     limitBytes: bytes,
     distanceBytes: bytes,
+    leastDistanceBytes: bytes.describe(ifShared),
     secondsLeft: z.number().nullable().describe('Null unless it is growing into its limit.'),
     sentence: z.string(),
   })
@@ -47,7 +55,9 @@ export function containerUses(
     const [requestBytes, limitBytes] = [requests?.memory, limits?.memory].map(
       (one) => (one && quantityToNumber(one)) || undefined,
     );
-    const { usageBytes, peakBytes, anonymousBytes, peakAnonymousBytes } = memory?.get(name) ?? {};
+    const own = memory?.get(name) ?? {};
+    const { usageBytes, peakBytes, peakHeldBytes } = own;
+    const held = heldMemory(own);
     return {
       name,
       requestBytes,
@@ -56,10 +66,10 @@ export function containerUses(
       peakBytes,
       requestRatio: share(usageBytes, requestBytes),
       peakRequestRatio: share(peakBytes, requestBytes),
-      limitRatio: share(anonymousBytes, limitBytes),
-      peakLimitRatio: share(peakAnonymousBytes, limitBytes),
-      limitDistanceBytes:
-        limitBytes && anonymousBytes !== undefined ? Math.max(0, limitBytes - anonymousBytes) : undefined,
+      limitRatio: share(held?.leastBytes, limitBytes),
+      peakLimitRatio: share(peakHeldBytes && Math.max(peakHeldBytes, held?.leastBytes ?? 0), limitBytes),
+      limitDistanceBytes: limitBytes && held && Math.max(0, limitBytes - held.leastBytes),
+      leastLimitDistanceBytes: limitBytes && held && Math.max(0, limitBytes - held.mostBytes),
     };
   });
 }

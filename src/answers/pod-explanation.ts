@@ -129,6 +129,7 @@ const resources = z
           throttlingFactor: z.number().nullable(),
           reservationPolicy: z.enum(['None', 'TieredReservation']),
         }),
+        areSettingsAssumed: z.boolean().describe('False only if they are from --kubelet-config.'),
         pod: cgroupMemory,
         containers: z.array(z.object({ ...cgroupFields, container: z.string(), isInit: z.boolean() })),
         ancestors: z.object({ kubepods: cgroupMemory, burstable: cgroupMemory }).nullable(),

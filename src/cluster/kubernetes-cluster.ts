@@ -11,6 +11,7 @@ import type { ClusterObjects } from '../kubernetes/cluster-objects.ts';
 import type { KubernetesNode, KubernetesPod } from '../kubernetes/objects.ts';
 import type { NodeStats, PodStats, StatsSummary } from '../kubernetes/stats-summary.ts';
 import type { Cluster, Node } from './cluster.ts';
+import { memoryVolumeBytesOf } from './container-memory.ts';
 import { highestOomScore } from './container-scores.ts';
 import { nodeDiskAndPids, notReadyStatus, podDiskAndPids, pressureConditions } from './disk-and-pids.ts';
 import { objectWorkloadLookup } from './owner.ts';
@@ -167,6 +168,7 @@ function podOf(
     workload,
     usageBytes: stats?.workingSetBytes,
     rssBytes: stats?.rssBytes,
+    memoryVolumeBytes: memoryVolumeBytesOf(stats, object.volumes),
     oomScoreBytes: highestOomScore(object, stats, {
       memoryCapacityBytes: nodeMemory(nodeStats)?.capacityBytes,
       podsLimitBytes: podsMemory(nodeStats)?.capacityBytes,

@@ -1,5 +1,6 @@
 import { isCriticalPod } from '../kubelet/critical.ts';
-import type { MemoryCandidate } from '../kubelet/headroom.ts';
+import { add, type MemoryCandidate } from '../kubelet/headroom.ts';
+import { heldMemory } from '../kubelet/memory-kinds.ts';
 import type { Pod } from './pod.ts';
 
 /** The data of a pod that matters for memory evictions. */
@@ -47,7 +48,7 @@ export function memoryCandidates(
     }
     // Additional assumed usage is anonymous memory.
     const addedBytes = Math.max(0, (usage ?? 0) - (pod.usageBytes ?? 0));
-    const rss = pod.rssBytes === undefined ? undefined : pod.rssBytes + addedBytes;
+    const rss = add(heldMemory(pod)?.leastBytes, addedBytes);
     const { namespace, name, isRunning } = pod;
     placed.push({ index, namespace, name, priority, usage, request, isProtected, rss, isRunning });
   }

@@ -9,9 +9,16 @@ export interface NearMemoryLimit {
   /** Of the pod, because a pod that has ended can have the same name. */
   readonly uid?: string | undefined;
   readonly container: string;
-  /** The kernel frees page cache before it kills, so that doesn't count. */
   readonly anonymousBytes: number;
+  /** The range of `heldMemory`. Snapshots of earlier releases don't have it. */
+  readonly heldBytes?: number | undefined;
+  readonly mostHeldBytes?: number | undefined;
   readonly limitBytes: number;
   /** At the current rate. Set only if the container is growing into its limit. */
   readonly secondsLeft?: number | undefined;
+}
+
+/** What certainly counts toward the limit. */
+export function heldOf({ heldBytes, anonymousBytes }: NearMemoryLimit): number {
+  return heldBytes ?? anonymousBytes;
 }

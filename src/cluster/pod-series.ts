@@ -31,6 +31,7 @@ export class PodSeries {
   priority: number | undefined;
   usageBytes: number | undefined;
   rssBytes: number | undefined;
+  sharedBytes: number | undefined;
   oomScoreBytes: number | undefined;
   /** As reported by the source, possibly without init containers and overhead. */
   requestBytes: number | undefined;
@@ -50,7 +51,13 @@ export class PodSeries {
 
 type Take = (pod: PodSeries, sample: Sample, keys: LabelKeys) => void;
 
-type Numbers = 'createdSeconds' | 'usageBytes' | 'rssBytes' | 'requestBytes' | 'overheadBytes';
+type Numbers =
+  | 'createdSeconds'
+  | 'usageBytes'
+  | 'rssBytes'
+  | 'sharedBytes'
+  | 'requestBytes'
+  | 'overheadBytes';
 
 /** Each pod should have one series after aggregation. If there are two, the larger value counts. */
 const highest =
@@ -87,6 +94,7 @@ const takers: Partial<Record<InputId, Take>> = {
     pod.cgroups = [...pod.cgroups, sample];
   },
   pod_rss: highest('rssBytes'),
+  pod_shared: highest('sharedBytes'),
   container_oom_score(pod, { value }) {
     pod.oomScoreBytes = value;
   },

@@ -45,6 +45,9 @@ export interface Pod {
   readonly usageBytes: number | undefined;
   /** Anonymous memory, which an eviction certainly frees; undefined = no source has it. */
   readonly rssBytes: number | undefined;
+  /** See kubelet/memory-kinds.ts. Series have the first, and the kubelet's summary has the second. */
+  readonly sharedBytes?: number | undefined;
+  readonly memoryVolumeBytes?: number | undefined;
   /** The highest OOM score of its containers (kubelet/oom-score.ts); undefined = the pod is scored as one container. */
   readonly oomScoreBytes?: number | undefined;
   /** Memory request as computed by the kubelet; undefined = unknown, for example with pod-level resources. */

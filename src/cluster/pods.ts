@@ -20,6 +20,7 @@ export function createPodMaker(
 ) {
   const { keys } = rows.pods;
   const withRss = clustersOf(rows.pod_rss);
+  const withShared = clustersOf(rows.pod_shared);
   // A pod without a series has no request if other pods have one. If none has, the metric is missing, and requests are
   // unknown.
   const withRequests = clustersOf(rows.pod_request);
@@ -117,6 +118,7 @@ export function createPodMaker(
         usageBytes,
         // If other pods have this metric, nothing is certain to be freed for a pod without it.
         rssBytes: withRss.has(cluster) ? (series.rssBytes ?? 0) : undefined,
+        sharedBytes: withShared.has(cluster) ? (series.sharedBytes ?? 0) : undefined,
         oomScoreBytes: isScoredAsPod ? undefined : series.oomScoreBytes,
         requestBytes: spec?.requestBytes ?? requestOf(series, inits, signs),
         // Set by `withDiskFacts`. Named here, so that all pods have one shape.

@@ -1,7 +1,9 @@
 /** A workload whose pods are near a memory or storage limit of their own. */
-import { nearestLimitDanger } from '../advice/limit-danger.ts';
+
+import { distanceText, nearestLimitDanger } from '../advice/limit-danger.ts';
 import { nearStorageLimit } from '../advice/own-limits.ts';
 import { joinKey } from '../cluster/keys.ts';
+import { heldOf } from '../cluster/memory-limits.ts';
 import { workloadText } from '../cluster/workload.ts';
 import { readableBytes } from '../foundation/byte-text.ts';
 import { groupBy } from '../foundation/maps.ts';
@@ -43,7 +45,7 @@ function subjectOf(found: FoundPod): Subject {
 function memoryLimitDanger(found: FoundPod): Danger | undefined {
   const near = nearestLimitDanger(found);
   if (near === undefined) return undefined;
-  const { container, anonymousBytes, limitBytes, distanceBytes, secondsLeft } = near;
+  const { container, limitBytes, distanceBytes, secondsLeft } = near;
   const growth = secondsLeft
     ? `, and grows by ${readableBytes((3600 * distanceBytes) / secondsLeft)} an hour`
     : '';
@@ -54,13 +56,13 @@ function memoryLimitDanger(found: FoundPod): Danger | undefined {
     secondsLeft,
     left: distanceBytes,
     leftRatio: distanceBytes / limitBytes,
-    ...having(`${readableBytes(distanceBytes)} left until an OOM kill`),
+    ...having(`${distanceText(near)} left until an OOM kill`),
     cause: {
       type: 'limit',
       name: `container ${container}`,
-      amount: anonymousBytes,
+      amount: heldOf(near),
       pod: found.ranked.pod,
-      sentence: `Container ${container} uses ${readableBytes(anonymousBytes)} of its ${readableBytes(limitBytes)} limit${growth}.`,
+      sentence: `Container ${container} uses ${readableBytes(heldOf(near))} of its ${readableBytes(limitBytes)} limit${growth}.`,
     },
   };
 }

@@ -84,8 +84,10 @@ function suspectsIn(period: PeriodInputs, keys: LabelKeys): readonly SuspectPod[
     // A pod can be evicted before its first scrape. Unlike a rejected pod, it then has the condition.
     const isNew = hasCondition && (timeOf('created') ?? 0) > period.startMs;
     const afterMs = timeOf('lastAlive', Math.max) ?? (isNew ? timeOf('created') : undefined);
+    const wasAdmitted = hasCondition || (timeOf('admitted') ?? timeOf('completed')) !== undefined;
     // It ended earlier, or the kubelet rejected it, which also gives the reason Evicted.
-    if (afterMs === undefined) return [];
+    if (afterMs === undefined || (!wasAdmitted && (timeOf('lastPending', Math.max) ?? 0) >= afterMs))
+      return [];
     const replacement = hasController(pod)
       ? replacementOf(arrivalOf(pod), afterMs, families.get(familyOf(pod, keys)) ?? [])
       : undefined;

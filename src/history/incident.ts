@@ -6,6 +6,7 @@ import type { Shortage } from '../advice/planner/trial.ts';
 import { hourMs } from '../inputs/hours.ts';
 import type { NodeHour } from '../inputs/node-hour.ts';
 import { leastFreed, nearestThreshold, subtract } from '../kubelet/headroom.ts';
+import { heldMemory } from '../kubelet/memory-kinds.ts';
 import { timesUntil } from '../prometheus/range-until.ts';
 import type { RankedNode, RankedPod } from '../ranking/snapshot.ts';
 import { isForMemory } from './evictions.ts';
@@ -73,7 +74,10 @@ export function provenShortage(incident: Incident, { pods, headroom }: RankedNod
     .filter((ranked) => evictionOf(ranked, incident) !== undefined)
     .toSorted((a, b) => timeOf(a) - timeOf(b))
     .slice(0, -1)
-    .reduce((sum, { pod }) => sum + leastFreed({ usage: pod.usageBytes, rss: pod.rssBytes }), 0);
+    .reduce(
+      (sum, { pod }) => sum + leastFreed({ usage: pod.usageBytes, rss: heldMemory(pod)?.leastBytes }),
+      0,
+    );
   return { extraPodUsageBytes: (nearestThreshold(headroom)?.bytes ?? 0) + freedBytes + 1 };
 }
 

@@ -4,13 +4,15 @@ import { summarize } from '../advice/summary.ts';
 import { sentences } from '../advice/wording.ts';
 import type { PodIdentity } from '../cluster/pod-identity.ts';
 import { readableBytes } from '../foundation/byte-text.ts';
+import type { CloseSamples } from '../inputs/history/close-samples.ts';
 import type { NodeHour } from '../inputs/node-hour.ts';
-import { nearestThreshold, subtract } from '../kubelet/headroom.ts';
 import type { Place } from '../ranking/signal-row.ts';
 import type { RankedNode, RankedPod, Snapshot } from '../ranking/snapshot.ts';
+import { type EvictionCause, findCause } from './eviction-cause.ts';
 import { isForMemory } from './evictions.ts';
-import { type Incident, justAfter, mayBeCausedOutsidePods, sampledShortages } from './incident.ts';
-import { type Culprit, planPastRemedies } from './past-remedies.ts';
+import { type Incident, unexplainedBytes } from './incident.ts';
+import { headroomBytesOf, type LastMoments, lastGrowth } from './last-moments.ts';
+import { planPastRemedies } from './past-remedies.ts';
 import { diskOrPidSignalOf } from './past-shortage.ts';
 import type { ScrapedEviction } from './pod-end.ts';
 import { mayBeSamePod } from './pod-end.ts';
@@ -65,82 +67,68 @@ interface EvictionData {
   /** Before and after that. */
   readonly hour: NodeHour;
   readonly incident: Incident;
+  readonly samples?: CloseSamples | undefined;
 }
 
 /** Why this pod was evicted, what used up the memory, and what would have prevented it. */
 export function explainEviction(
   eviction: ScrapedEviction,
   evictions: readonly ScrapedEviction[],
-  { snapshot, node: whole, hour, incident: after }: EvictionData,
+  { snapshot, node: whole, hour, incident: after, samples = { node: [], pods: new Map() } }: EvictionData,
 ) {
   const { node, unsampled } = splitBySamples(eviction, whole);
   // For disks and processes, the kubelet ranks by other values.
   const ranked = isForMemory(eviction) ? findEvicted(eviction, node) : undefined;
   const memory = explainNodeHour(hour, node, { isPast: true, endsWithEviction: true });
   const incident = { ...after, hours: [hour, ...after.hours] };
-  const [most] = memory.grew;
-  const wasGrowing =
-    most?.pod === eviction.name && most.namespace === eviction.namespace && most.grownBytes >= notableBytes;
-  const rise = isForMemory(eviction) ? lastRise(eviction, incident, node) : undefined;
-  const isRiseLarger =
-    rise !== undefined && (memory.cause === undefined || rise.bytes > (most?.grownBytes ?? 0));
-  const culprit = isRiseLarger ? rise.culprit : culpritOf(memory, node);
+  const podsCreatedMs = incident.hours.flatMap((one) => one.podsCreatedMs);
+  const moments = { eviction, node, samples, podsCreatedMs };
+  const cause = isForMemory(eviction) ? findCause(memory, incident, moments) : undefined;
+  const laterWhy = isForMemory(eviction)
+    ? whyByLastMoments({ ...moments, node: whole }, incident, cause)
+    : undefined;
+  const wasGrowing = cause?.pod === nameOf(eviction);
+  const seenBytes = lastGrowth(eviction, moments)?.usedBytes;
   const isUnsampled = isForMemory(eviction) && unsampled.some(({ pod }) => mayBeSamePod(pod, eviction));
   return {
     eviction,
     node: { ...node, pods: [...node.pods, ...unsampled] },
     rank: ranked && rankBefore(eviction, evictions, node),
-    why: isUnsampled
-      ? 'Its rank is unknown: Prometheus has no sample of its memory from before the eviction.'
-      : ranked &&
-        summarize(ranked, node, isRanked(node) ? rankNodeAgain(node, 'now') : undefined, { isGone: true }),
+    why:
+      laterWhy ??
+      (isUnsampled
+        ? 'Its rank is unknown: Prometheus has no sample of its memory from before the eviction.'
+        : ranked &&
+          summarize(ranked, node, isRanked(node) ? rankNodeAgain(node, 'now') : undefined, { isGone: true })),
     repeats: describeRepeats(eviction, evictions),
-    memory: isRiseLarger ? { ...memory, cause: rise.text } : memory,
+    memory: isForMemory(eviction) ? { ...memory, cause: cause?.text } : memory,
     ...(ranked === undefined
       ? { remedies: [], replay: [] }
-      : planPastRemedies({ ranked, node }, { snapshot, eviction, incident, wasGrowing, culprit })),
+      : planPastRemedies(
+          { ranked, node },
+          { snapshot, eviction, incident, wasGrowing, seenBytes, culprit: cause?.culprit },
+        )),
   };
 }
 
-/** The pod that the hour names as the cause. A pod that started in that hour did not grow. */
-function culpritOf(
-  { cause, grew: [most] }: ReturnType<typeof explainNodeHour>,
-  node: RankedNode,
-): Culprit | undefined {
-  const ranked = node.pods.find(({ pod }) => pod.name === most?.pod && pod.namespace === most.namespace);
-  if (cause === undefined || most === undefined || ranked === undefined) return undefined;
-  const fromBytes = most.usedBytes - most.grownBytes;
-  const explainsMost = most.grownBytes >= Math.max(notableBytes, nearestThreshold(node.headroom)?.bytes ?? 0);
-  return fromBytes > 0 && explainsMost ? { ranked, fromBytes } : undefined;
-}
-
-interface Rise {
-  readonly bytes: number;
-  readonly text: string;
-  readonly culprit?: Culprit | undefined;
-}
-
-/** What grew after the last scrape, if that alone used up the headroom. The next scrapes show it. */
-function lastRise(eviction: ScrapedEviction, incident: Incident, node: RankedNode): Rise | undefined {
-  const leastBytes = Math.max(notableBytes, nearestThreshold(node.headroom)?.bytes ?? 0);
-  const riseOf = (who: string, usedBytes: number | undefined, bytes: number): Rise[] => {
-    if (usedBytes === undefined || bytes < leastBytes) return [];
-    const text = `${who} used ${readableBytes(usedBytes)}; up ${readableBytes(bytes)} since the last scrape before the eviction.`;
-    return [{ bytes, text }];
-  };
-  return justAfter(eviction, sampledShortages(incident, node))
-    .flatMap(({ usage, outsideBytes, extraNodeUsageBytes }) => [
-      ...(mayBeCausedOutsidePods(eviction)
-        ? riseOf('System services', outsideBytes, extraNodeUsageBytes)
-        : []),
-      ...[...usage].flatMap(([ranked, bytes]) => {
-        const fromBytes = ranked.pod.usageBytes;
-        const culprit = fromBytes ? { ranked, fromBytes } : undefined;
-        const rises = riseOf(`Pod ${nameOf(ranked.pod)}`, bytes, subtract(bytes, fromBytes) ?? 0);
-        return rises.map((rise) => ({ ...rise, culprit }));
-      }),
-    ])
-    .toSorted((a, b) => b.bytes - a.bytes)[0];
+/** The reason for its rank if the last scrape doesn't show it; otherwise undefined. */
+function whyByLastMoments(
+  moments: LastMoments,
+  incident: Incident,
+  cause: EvictionCause | undefined,
+): string | undefined {
+  const { eviction, node } = moments;
+  const { usageBytes, requestBytes } = findEvicted(eviction, node)?.pod ?? {};
+  const usedBytes = lastGrowth(eviction, moments)?.usedBytes ?? 0;
+  if (requestBytes === undefined) return undefined;
+  const wasOver = (usageBytes ?? 0) > requestBytes;
+  if (usedBytes > (wasOver ? (usageBytes ?? 0) + notableBytes : requestBytes))
+    return `It used at least ${readableBytes(usedBytes)} with a request of ${readableBytes(requestBytes)}, and the kubelet evicts pods over their request first.`;
+  if (usageBytes === undefined || wasOver) return undefined;
+  const isOthersFault = cause !== undefined && cause.pod !== nameOf(eviction);
+  if (isOthersFault || usageBytes + headroomBytesOf(node) + unexplainedBytes(incident) <= requestBytes)
+    return undefined;
+  return 'Its rank is unknown: it may have grown over its request after its last sample.';
 }
 
 /** What the last scrape before an eviction for memory does not explain. */

@@ -51,6 +51,8 @@ interface Circumstances {
   readonly incident: Incident;
   /** True if the evicted pod grew more than anything else on its node. */
   readonly wasGrowing: boolean;
+  /** Its highest usage in the last moments. */
+  readonly seenBytes?: number | undefined;
   /** Undefined if the cause is not a pod. */
   readonly culprit?: Culprit | undefined;
 }
@@ -59,7 +61,7 @@ const lastScrape: Shortage = { extraPodUsageBytes: 0 };
 
 export function planPastRemedies(
   found: FoundPod,
-  { snapshot, eviction, incident, wasGrowing, culprit }: Circumstances,
+  { snapshot, eviction, incident, wasGrowing, seenBytes = 0, culprit }: Circumstances,
 ): PastRemedies {
   const { ranked, node } = found;
   const first = shortageThatEvicts(found);
@@ -86,6 +88,7 @@ export function planPastRemedies(
   const usageBytes = Math.max(
     highestUsage(ranked),
     reportedBytes ?? 0,
+    seenBytes,
     ...shortages.map(({ usage }) => usage?.get(ranked) ?? 0),
   );
   const isCovered = usageBytes <= (ranked.pod.requestBytes ?? Number.POSITIVE_INFINITY);

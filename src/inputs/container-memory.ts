@@ -1,9 +1,11 @@
 /** Queries that join the memory of containers to their requests and limits, so that Prometheus returns few rows. */
+import { mebibyte } from '../foundation/byte-units.ts';
 import { countBy, groupBy, labelList, maxBy, minBy, sumBy } from '../prometheus/promql.ts';
 import { withKsmLabels } from './limit-queries.ts';
+import { activeCacheMetric, cacheMetric, inactiveCacheMetric, sharedQuery } from './memory-kinds.ts';
 import { labelNames, type QueryScope, series } from './scope.ts';
-import { highest } from './source.ts';
-import { containerSeries } from './usage-sources.ts';
+import { highest, type InputSource } from './source.ts';
+import { containerSeries, podCgroupSeries, usageKeys } from './usage-sources.ts';
 
 const byPod = ['cluster', 'namespace', 'pod'];
 const byContainer = [...byPod, 'container'];
@@ -60,3 +62,13 @@ export function oomScoreQuery(scope: QueryScope): string {
   const weighted = `${request} * on (${pod}) group_left () ${podsShare(scope)} or 0 * ${measured}`;
   return `${maxBy(pod, `${rss} - (${weighted})`)} and (${differs}) and ${areRequestsStored}`;
 }
+
+/** Only for the few pods that have shared memory. */
+export const sharedMemorySource: InputSource = {
+  metric: [cacheMetric, activeCacheMetric, inactiveCacheMetric].join(', '),
+  exporter: 'cadvisor',
+  query(scope) {
+    const shared = sharedQuery((metric) => podCgroupSeries(scope, metric));
+    return `${minBy(usageKeys(scope), shared)} > ${mebibyte}`;
+  },
+};

@@ -1,10 +1,12 @@
 /** What the ledger reads for each hour: the specs of pods, their owners, and the peaks of pods and containers. */
+
 import { formatDuration } from '../foundation/time.ts';
 import type { Sample } from '../prometheus/client.ts';
 import { groupBy, maxBy, oneOf, overRange, sumBy, withLabel } from '../prometheus/promql.ts';
 import { askByName, askInParts, askSamples, mostByName, type Question } from './ask-in-parts.ts';
 import { askHours, type HourlySeries, type HoursQuestion, hourMs } from './hours.ts';
 import { type PodName, scopeOfName } from './lifetimes.ts';
+import { withoutCacheQuery } from './memory-kinds.ts';
 import { ownerQuery } from './owner-inputs.ts';
 import { withWorkloadLabels } from './role-inputs.ts';
 import { labelNames, narrow, type QueryScope, series } from './scope.ts';
@@ -181,7 +183,7 @@ export async function askSlicePeaks(
   return peaks;
 }
 
-/** The highest anonymous memory of some pods. @throws PrometheusError */
+/** The highest held memory of some pods, or else its anonymous part. @throws PrometheusError */
 export function askRssPeaks(
   question: HoursQuestion,
   names: readonly string[],
@@ -191,7 +193,8 @@ export function askRssPeaks(
     const metric = 'container_memory_rss';
     const by = usageKeys(scope);
     const ofContainers = maxBy([...by, container], overRange(containerSeries(scope, metric), range));
-    return `${maxBy(by, overRange(podCgroupSeries(scope, metric), range))} or ${sumBy(by, ofContainers)}`;
+    const held = withoutCacheQuery((name) => podCgroupSeries(scope, name));
+    return `${maxBy(by, `max_over_time(${held}[${range}:5m])`)} or ${maxBy(by, overRange(podCgroupSeries(scope, metric), range))} or ${sumBy(by, ofContainers)}`;
   };
   return askByName(names, (some) =>
     askHours(

@@ -1,5 +1,14 @@
-/** Queries that compare the anonymous memory of containers with their limits. They have the labels of kube-state-metrics. */
-import { maxBy, minBy, oneOf } from '../prometheus/promql.ts';
+/** Queries that compare the held memory of containers with their limits. They have the labels of kube-state-metrics. */
+
+import { maxBy, minBy, oneOf, withLabel } from '../prometheus/promql.ts';
+import {
+  anonymousMetric,
+  fieldsQuery,
+  heldQuery,
+  kindQueries,
+  type SelectMetric,
+  workingSetMetric,
+} from './memory-kinds.ts';
 import { labelNames, narrow, type QueryScope, series } from './scope.ts';
 import { highest } from './source.ts';
 import { containerSeries } from './usage-sources.ts';
@@ -16,10 +25,10 @@ export function withKsmLabels({ labels: { ksm, cadvisor } }: QueryScope, vector:
     );
 }
 
-/** Anonymous memory of containers. @param pods undefined = all. */
-function anonymous(scope: QueryScope, pods?: readonly string[]): string {
+/** @param pods undefined = all. */
+function ofContainers(scope: QueryScope, pods?: readonly string[], modifier = ''): SelectMetric {
   const matchers = pods === undefined ? [] : [oneOf(scope.labels.cadvisor.pod, pods)];
-  return containerSeries(narrow(scope, matchers), 'container_memory_rss');
+  return (metric) => containerSeries(narrow(scope, matchers), metric) + modifier;
 }
 
 /** Memory limits of containers and sidecars, by container. */
@@ -35,9 +44,20 @@ function perContainer(scope: QueryScope, vector: string): string {
   return minBy(labelNames(scope.labels.ksm, byContainer), withKsmLabels(scope, vector));
 }
 
-/** Anonymous memory as a share of the limit, by container. */
+/** Held memory as a share of the limit, by container. */
 export function limitRatioQuery(scope: QueryScope, pods?: readonly string[]): string {
-  return `${perContainer(scope, anonymous(scope, pods))} / ${limitsQuery(scope, pods)}`;
+  return `${perContainer(scope, heldQuery(ofContainers(scope, pods)))} / ${limitsQuery(scope, pods)}`;
+}
+
+/** Has one series for each start of a container. */
+function perRun(scope: QueryScope, vector: string): string {
+  return maxBy(labelNames(scope.labels.ksm, [...byContainer, 'id']), withKsmLabels(scope, vector));
+}
+
+/** The fields of `MemoryKinds` for each start of a container, and `limitBytes` for each container. */
+export function kindsAndLimitsQuery(scope: QueryScope, pods: readonly string[]): string {
+  const kinds = kindQueries((metric) => perRun(scope, ofContainers(scope, pods)(metric)));
+  return fieldsQuery({ ...kinds, limitBytes: limitsQuery(scope, pods) });
 }
 
 export interface Projection {
@@ -45,23 +65,26 @@ export interface Projection {
   readonly horizonMinutes: number;
 }
 
-/** Containers that reach their limit within a horizon if they keep growing as in its span. */
-export function reachingLimitQuery(
+function largestFactor(projections: readonly Projection[]): number {
+  return Math.max(...projections.map((one) => one.horizonMinutes / one.spanMinutes));
+}
+
+/** At least the share of its limit that a container reaches within a horizon, if it keeps growing as in its span. */
+export function projectedRatioQuery(
   scope: QueryScope,
   projections: readonly Projection[],
   pods?: readonly string[],
 ): string {
-  const now = anonymous(scope, pods);
-  const projected = projections.map(({ spanMinutes, horizonMinutes }) => {
-    const bytes = `${now} + (${now} - ${now} offset ${spanMinutes}m) * ${horizonMinutes} / ${spanMinutes}`;
-    return `label_replace(${bytes}, "span", "${spanMinutes}", "", "")`;
-  });
-  const most = maxBy(labelNames(scope.labels.ksm, byContainer), withKsmLabels(scope, projected.join(' or ')));
-  return `${most} >= ${limitsQuery(scope, pods)}`;
+  const factor = largestFactor(projections);
+  const earlier = projections.map(({ spanMinutes }) =>
+    withLabel('span', `${spanMinutes}`, heldQuery(ofContainers(scope, pods, ` offset ${spanMinutes}m`))),
+  );
+  const bytes = `${1 + factor} * ${heldQuery(ofContainers(scope, pods))} - ${factor} * min without (span) (${earlier.join(' or ')})`;
+  return `${maxBy(labelNames(scope.labels.ksm, byContainer), withKsmLabels(scope, bytes))} / ${limitsQuery(scope, pods)}`;
 }
 
 /**
- * Includes every container that, at some time in the last minutes, was above a share of its limit and in `reachingLimitQuery`.
+ * Includes every container that, at some time in the last minutes, was above a share of its limit and projected to reach it.
  * It assumes the worst: the fastest growth from the lowest memory to the highest, and the lowest limit.
  */
 export function mayReachLimitQuery(
@@ -71,19 +94,17 @@ export function mayReachLimitQuery(
 ): string {
   const by = labelNames(scope.labels.ksm, byContainer);
   const longestSpan = Math.max(...projections.map(({ spanMinutes }) => spanMinutes));
-  const factor = Math.max(...projections.map((one) => one.horizonMinutes / one.spanMinutes));
-  const high = maxBy(by, withKsmLabels(scope, `max_over_time(${anonymous(scope)}[${minutes}m])`));
-  const low = perContainer(scope, `min_over_time(${anonymous(scope)}[${minutes + longestSpan}m])`);
+  const factor = largestFactor(projections);
+  const all = ofContainers(scope);
+  const high = maxBy(by, withKsmLabels(scope, `max_over_time(${all(workingSetMetric)}[${minutes}m])`));
+  const low = perContainer(scope, `min_over_time(${all(anonymousMetric)}[${minutes + longestSpan}m])`);
   const limitOf = (kind: string): string =>
     `min_over_time(${series(scope, `kube_pod_${kind}_resource_limits`, 'resource="memory"')}[${minutes}m])`;
   const limit = minBy(by, `${limitOf('container')} or ${limitOf('init_container')}`);
   return `(${high} >= ${leastRatio} * ${limit}) * ${1 + factor} - ${factor} * ${low} >= ${limit}`;
 }
 
-/** Anonymous memory, with one series for each start of a container. */
+/** Held memory for each start of a container. */
 export function containerRunsQuery(scope: QueryScope, pods: readonly string[]): string {
-  return maxBy(
-    labelNames(scope.labels.ksm, [...byContainer, 'id']),
-    withKsmLabels(scope, anonymous(scope, pods)),
-  );
+  return perRun(scope, heldQuery(ofContainers(scope, pods)));
 }

@@ -1,5 +1,5 @@
 import { countBy, labelList, maxBy, sumBy } from '../prometheus/promql.ts';
-import { oomScoreQuery } from './container-memory.ts';
+import { oomScoreQuery, sharedMemorySource } from './container-memory.ts';
 import { creationQuery } from './lifetimes.ts';
 import { ownerQuery, revisionOwnerQuery } from './owner-inputs.ts';
 import { renamedLabelsQuery } from './renamed-labels.ts';
@@ -173,6 +173,12 @@ export const podInputs = inputTable(aboutPods, {
     cost: 'Evicted pods are assumed to free all their memory. If their page cache stays, the next pod is evicted earlier.',
     remedy: cadvisorRemedy,
     sources: podRssSources,
+  },
+  pod_shared: {
+    whenEmpty: 'good',
+    cost: "Shared memory can't be told from page cache: distances are ranges, and its growth into a limit is not announced.",
+    remedy: cadvisorRemedy,
+    sources: [sharedMemorySource],
   },
   container_oom_score: {
     whenEmpty: 'good',

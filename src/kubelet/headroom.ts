@@ -111,13 +111,13 @@ export function nearestThreshold({ nodeBytes, podsBytes }: Headroom): NearestThr
 
 /** A pod and the memory that its eviction frees. */
 export interface MemoryCandidate extends EvictionCandidate {
-  /** Anonymous memory; undefined = no source has it, so all usage is assumed to be freed. */
+  /** Anonymous and known shared memory; undefined = no source has it, so all usage is assumed to be freed. */
   readonly rss?: number | undefined;
   /** False: no container is running, so there is nothing to free. */
   readonly isRunning: boolean;
 }
 
-/** Only anonymous memory is certain to be freed: the page cache of files that outlive the pod stays. */
+/** Only held memory is certain to be freed: the page cache of files that outlive the pod stays. */
 export function leastFreed({ usage = 0, rss = usage }: Pick<MemoryCandidate, 'usage' | 'rss'>): number {
   return Math.min(usage, rss);
 }

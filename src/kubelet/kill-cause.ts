@@ -15,8 +15,14 @@ export interface KillEvidence {
   readonly limitBytes?: number | undefined;
   /** Its highest sample just before, without page cache that is known. */
   readonly usedBytes?: number | undefined;
-  /** Set if its usage stopped rising near its limit, and above its request. */
-  readonly steadyOverRequestBytes?: number | undefined;
+  /** Set if its usage stopped rising near its limit. */
+  readonly steadyBytes?: number | undefined;
+  /** True if the kernel recorded that its pod ran into this limit at that time, without page cache to free. */
+  readonly wasLimitHit?: boolean | undefined;
+  /** The most that its pod ever used, as recorded by the kernel and read after the kill. */
+  readonly highWaterBytes?: number | undefined;
+  /** True if series were read, and none shows the usage of the node. */
+  readonly isNodeUnseen?: boolean | undefined;
   readonly nodeCapacityBytes?: number | undefined;
   /** A SystemOOM event, the node's counter or the kernel's log shows that the node ran out of memory. */
   readonly isNodeOomReported?: boolean | undefined;
@@ -30,15 +36,19 @@ export type KillProof =
   | 'limit_above_node'
   | 'node_report'
   | 'near_limit'
+  | 'limit_reached'
+  | 'limit_not_reached'
   | 'both'
   | 'steady'
   | 'nothing';
 
-const causes: Readonly<Record<KillProof, KillCause>> = {
+export const causeByProof: Readonly<Record<KillProof, KillCause>> = {
   no_limit: 'node',
   limit_above_node: 'node',
   node_report: 'node',
   near_limit: 'limit',
+  limit_reached: 'limit',
+  limit_not_reached: 'node',
   both: 'unknown',
   steady: 'unknown',
   nothing: 'unknown',
@@ -48,26 +58,32 @@ const causes: Readonly<Record<KillProof, KillCause>> = {
 export const nearRatio = 0.9;
 
 /** Steady usage below this share of the limit proves nothing: a spike on the node would hit such a container too. */
-const reachedRatio = 0.98;
+export const reachedRatio = 0.98;
 
 export function killProof(evidence: KillEvidence): KillProof {
   const {
     limitBytes,
     usedBytes = 0,
-    steadyOverRequestBytes = Infinity,
+    steadyBytes,
+    highWaterBytes = Infinity,
     nodeCapacityBytes = Infinity,
     isNodeOomReported,
     wasNodeFull,
   } = evidence;
   if (limitBytes === Infinity) return 'no_limit';
   if (limitBytes !== undefined && limitBytes >= nodeCapacityBytes) return 'limit_above_node';
+  if (limitBytes !== undefined && highWaterBytes < reachedRatio * limitBytes) return 'limit_not_reached';
+  if (evidence.wasLimitHit) return isNodeOomReported ? 'both' : 'limit_reached';
   if (limitBytes !== undefined && usedBytes >= nearRatio * limitBytes) {
     if (isNodeOomReported || wasNodeFull) return 'both';
-    return steadyOverRequestBytes < reachedRatio * limitBytes ? 'steady' : 'near_limit';
+    if (evidence.isNodeUnseen) return 'nothing';
+    const isSteady =
+      steadyBytes !== undefined && Math.min(steadyBytes, usedBytes) < reachedRatio * limitBytes;
+    return isSteady ? 'steady' : 'near_limit';
   }
   return isNodeOomReported ? 'node_report' : 'nothing';
 }
 
 export function killCause(evidence: KillEvidence): KillCause {
-  return causes[killProof(evidence)];
+  return causeByProof[killProof(evidence)];
 }

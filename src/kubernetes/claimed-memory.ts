@@ -3,10 +3,15 @@ import { z } from 'zod';
 import type { Quantity } from '../foundation/quantity.ts';
 import type { ClaimedMemory } from '../kubelet/pod-spec.ts';
 
-/** `status.additionalNodeAllocatableResources` of Kubernetes 1.38. Undefined without memory. */
+/**
+ * `status.extraNodeAllocatableResources` of Kubernetes 1.38, whose entry without a container has the requests of the whole pod.
+ * Its prereleases have one entry per claim, with `mapping` and `overhead`. Undefined without memory.
+ */
 export function claimedMemory(quantity: z.ZodType<Quantity>): z.ZodType<ClaimedMemory | undefined> {
   const amount = quantity.nullish();
   const claim = z.object({
+    containerName: z.string().nullish(),
+    requests: z.object({ memory: amount }).nullish(),
     containers: z.array(z.string()).nullish(),
     mapping: z.array(z.object({ name: z.string(), quantity: amount })).nullish(),
     overhead: z.array(z.object({ name: z.string(), perPod: amount, perContainer: amount })).nullish(),
@@ -19,7 +24,8 @@ export function claimedMemory(quantity: z.ZodType<Quantity>): z.ZodType<ClaimedM
       if (!claims) return undefined;
       let podNanos = 0n;
       const containerNanos = new Map<string, bigint>();
-      for (const { containers, mapping, overhead } of claims) {
+      for (const { containerName, requests, containers, mapping, overhead } of claims) {
+        if (!containerName) podNanos += requests?.memory?.nanos ?? 0n;
         podNanos += mapping?.find(isMemory)?.quantity?.nanos ?? 0n;
         const { perPod, perContainer } = overhead?.find(isMemory) ?? {};
         podNanos += perPod?.nanos ?? 0n;

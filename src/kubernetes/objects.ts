@@ -180,6 +180,7 @@ const podObject = z
         containerStatuses: list(containerStatus),
         initContainerStatuses: list(containerStatus),
         conditions: list(condition),
+        extraNodeAllocatableResources: claimedMemory(quantity),
         additionalNodeAllocatableResources: claimedMemory(quantity),
         ...reported,
       }),
@@ -215,6 +216,9 @@ const podObject = z
           initContainers: spec.initContainers.map(containerSpec),
           overhead: spec.overhead,
           resources: spec.resources,
+          ...(status?.extraNodeAllocatableResources && {
+            claimedMemory: status.extraNodeAllocatableResources,
+          }),
           ...(status?.additionalNodeAllocatableResources && {
             claimedMemory: status.additionalNodeAllocatableResources,
           }),

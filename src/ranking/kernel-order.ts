@@ -1,8 +1,11 @@
 /** The order in which the kernel kills the pods of a node that runs out of memory. Computed on demand. */
+
 import type { Pod } from '../cluster/pod.ts';
 import { valueAt } from '../foundation/maps.ts';
+import { add } from '../kubelet/headroom.ts';
 import { soleOomScoreAdj } from '../kubelet/kernel-memory.ts';
 import { type KubeletRules, rulesOfKubelet } from '../kubelet/kubelet-version.ts';
+import { mostMappedBytes } from '../kubelet/memory-kinds.ts';
 import { oomScoreBytes, scoredTotalBytes } from '../kubelet/oom-score.ts';
 import type { RankedNode } from './snapshot.ts';
 
@@ -12,14 +15,25 @@ export interface KernelPlace {
   readonly rank: number;
 }
 
+/** How much shared memory counts for the score of a pod. */
+type MappedBytes = (pod: Pod) => number;
+
+const knownShared: MappedBytes = ({ sharedBytes = 0 }) => sharedBytes;
+
 /** Running pods whose score is known, including those that are never evicted. Each container counts as one process. */
-export function kernelOrder({ node, pods, complete }: RankedNode): readonly KernelPlace[] {
+export function kernelOrder(
+  { node, pods, complete }: RankedNode,
+  mappedBytes: MappedBytes = knownShared,
+): readonly KernelPlace[] {
   const { capacityBytes, platform, kubeletVersion } = node;
   if (!complete || platform !== undefined || !capacityBytes) return [];
   const rules = rulesOfKubelet(kubeletVersion);
   const totalBytes = scoredTotalBytes(capacityBytes, node);
   const scored = pods
-    .map(({ pod }) => ({ pod, score: scoreOf(pod, { capacityBytes, totalBytes, rules }) }))
+    .map(({ pod }) => ({
+      pod,
+      score: add(scoreOf(pod, { capacityBytes, totalBytes, rules }), mappedBytes(pod)),
+    }))
     .filter((one): one is { pod: Pod; score: number } => one.score !== undefined)
     .sort((a, b) => b.score - a.score);
   let rank = 0;
@@ -49,6 +63,12 @@ export function firstKilled(ranked: RankedNode): Pod | undefined {
   const order = kernelOrder(ranked);
   const running = ranked.pods.filter(({ pod }) => pod.usageBytes !== undefined);
   return order.length === running.length ? order[0]?.pod : undefined;
+}
+
+/** The pod that is killed instead of `first` if more or less shared memory is mapped than assumed. */
+export function otherVictim(ranked: RankedNode, first: Pod): Pod | undefined {
+  const [other] = kernelOrder(ranked, (pod) => (pod === first ? 0 : mostMappedBytes(pod)));
+  return other?.pod === first ? undefined : other?.pod;
 }
 
 export type KernelRankOf = (node: RankedNode, pod: Pod) => number | undefined;

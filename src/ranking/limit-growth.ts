@@ -14,7 +14,7 @@ export const paces = [
 /** A younger container is still starting. */
 const startMinutes = 10;
 
-/** Anonymous memory since the container's last start; undefined = no sample. */
+/** Held memory since the container's last start; undefined = no sample. */
 export type MemoryBefore = (minutesAgo: number) => number | undefined;
 
 /** Undefined unless the container is growing into its limit. */

@@ -6,6 +6,7 @@ import { isCriticalPod } from '../kubelet/critical.ts';
 import { measuredParts } from '../kubelet/disk-usage.ts';
 import { evictionDistances } from '../kubelet/evictions.ts';
 import { leastFreed, type MemoryCandidate } from '../kubelet/headroom.ts';
+import { heldMemory } from '../kubelet/memory-kinds.ts';
 import { inodesPolicy, memoryPolicy, pidPolicy, rankCandidates } from '../kubelet/rank.ts';
 import { type DiskOrPidSignal, SIGNALS } from '../kubelet/threshold.ts';
 import type { Place, SignalRow } from './signal-row.ts';
@@ -24,7 +25,7 @@ export function memoryOrder(pods: readonly RankedPod[]): readonly Place[] {
     now,
     usage: pod.usageBytes,
     request: pod.requestBytes,
-    freed: leastFreed({ usage: pod.usageBytes, rss: pod.rssBytes }),
+    freed: leastFreed({ usage: pod.usageBytes, rss: heldMemory(pod)?.leastBytes }),
     distance: distanceBytes,
   }));
 }

@@ -1,6 +1,6 @@
 /** What a review says about OOM kills. */
 import { formatMebibytes, readableBytes } from '../foundation/byte-text.ts';
-import { type KillProof, killProof } from '../kubelet/kill-cause.ts';
+import { causeByProof, type KillProof, killProof } from '../kubelet/kill-cause.ts';
 import { killedNeedBytes } from '../sizing/gate.ts';
 import type { SizedWorkload } from './workload-sizing.ts';
 
@@ -14,6 +14,7 @@ export interface KillExplanation {
 const nodeCauses: Partial<Record<KillProof, string>> = {
   no_limit: ' without a limit, because its node ran out of memory',
   limit_above_node: ', because its node ran out of memory before its limit was reached',
+  limit_not_reached: ', because its node ran out of memory before its limit was reached',
   node_report: ', because its node ran out of memory',
 };
 
@@ -36,7 +37,7 @@ export function explainKills(workload: SizedWorkload): KillExplanation {
   if (killedAtLimitBytes === undefined || proof in nodeCauses)
     return { cause: nodeCauses[proof] ?? '', remedy: '' };
   const limit = readableBytes(killedAtLimitBytes);
-  const orNode = proof === 'near_limit' ? '' : ' or on a full node';
+  const orNode = causeByProof[proof] === 'limit' ? '' : ' or on a full node';
   if (isLimitRaised)
     return {
       cause: ` at an earlier limit of ${limit}${orNode}, and not since the limit was raised`,
@@ -45,7 +46,7 @@ export function explainKills(workload: SizedWorkload): KillExplanation {
   return {
     cause: ` at its limit of ${limit}${orNode}`,
     remedy:
-      proof === 'near_limit'
+      causeByProof[proof] === 'limit'
         ? 'raise the limit, because it cut off the peak; '
         : 'raise the limit, unless evictrank evictions --kills shows that the node ran out of memory; ',
   };

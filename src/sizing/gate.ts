@@ -28,6 +28,9 @@ export interface GateFacts {
   readonly missingEvidence?: MissingEvidence | undefined;
 }
 
+/** Scrapes miss the last growth before a kill, so a peak above this share of the limit may have reached it. */
+export const NEAR_LIMIT_RATIO = 0.5;
+
 export function wasKilled({ oomKills = 0 }: GateFacts): boolean {
   return oomKills > 0;
 }

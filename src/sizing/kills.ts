@@ -1,8 +1,10 @@
 /** What the OOM kills of a workload say about its need. */
+
 import type { KillStep } from '../inputs/history/kill-series.ts';
 import { type KillEvidence, type KillProof, killCause, killProof } from '../kubelet/kill-cause.ts';
 import { lastKills } from '../ledger/kills.ts';
 import type { Template } from '../ledger/ledger.ts';
+import { NEAR_LIMIT_RATIO } from './gate.ts';
 import type { KilledContainer, PastFacts } from './history.ts';
 import type { CountedTemplate } from './todays-containers.ts';
 
@@ -27,10 +29,12 @@ interface JudgedKill {
 /** The proof of a workload is the first of these that one of its containers has. Those of the node come last. */
 const proofOrder: readonly KillProof[] = [
   'near_limit',
+  'limit_reached',
   'both',
   'steady',
   'nothing',
   'node_report',
+  'limit_not_reached',
   'limit_above_node',
   'no_limit',
 ];
@@ -78,6 +82,12 @@ function judgeKill(
   const isOnlyKill = kills.every((one) => one.container !== last.container || one.atMs === last.atMs);
   const known = { ...evidence, isNodeOomReported: isOnlyKill && evidence.isNodeOomReported };
   // The evidence has the limit of that minute, and the template the highest of that hour.
-  const limitBytes = killCause(known) === 'node' ? undefined : (known.limitBytes ?? spec?.limitBytes);
-  return { name, limitBytes, proof: killProof(known) };
+  const limitBytes = known.limitBytes ?? spec?.limitBytes;
+  const cause = killCause(known);
+  const { usedBytes = Infinity } = known;
+  // A full node hits containers over their request first. Repeated kills point to spikes of its own.
+  const isLikelyNode =
+    isOnlyKill && usedBytes > (spec?.requestBytes ?? 0) && usedBytes < NEAR_LIMIT_RATIO * (limitBytes ?? 0);
+  const isNeed = cause === 'limit' || (cause === 'unknown' && !isLikelyNode);
+  return { name, limitBytes: isNeed ? limitBytes : undefined, proof: killProof(known) };
 }

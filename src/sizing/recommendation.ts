@@ -5,18 +5,17 @@ import {
   isPossiblePeak,
   killedNeedBytes,
   lowestRequestBytes,
+  NEAR_LIMIT_RATIO,
   wasKilled,
 } from './gate.ts';
 import { coversDay, type HourlyPeaks } from './hourly-peaks.ts';
 import { type Margin, marginShare, roundAmount, withMargin } from './margin.ts';
 import { MINIMUM_REQUEST_BYTES, roundDown, roundUp } from './memory-amount.ts';
 
-/** With less history, only workloads over their request get a recommendation. */
+/** With less history, only workloads over their request or killed at their limit get a recommendation. */
 const MINIMUM_OBSERVED_HOURS = 6;
 /** After an OOM kill the need is unknown, because the limit cut off the peak: the margin is this many times larger. */
 const OOM_MARGIN_FACTOR = 2;
-/** Scrapes miss the last growth before a kill, so a peak above this share of the limit may have reached it. */
-const NEAR_LIMIT_RATIO = 0.5;
 /** A JVM or a cache stays this close to its limit and is never killed. */
 const PLATEAU_RATIO = 0.9;
 /** Peaks are stable if the highest exceeds that of a typical day by at most this share of the margin. */
@@ -225,14 +224,15 @@ function requestFor(peakBytes: number, share: number, facts: SizingFacts): numbe
 function abstentionOf(facts: SizingFacts): Abstention | undefined {
   const { hourly, requestBytes = 0, limitBytes } = facts;
   const isTooShort = (hourly?.observedHours ?? 0) < MINIMUM_OBSERVED_HOURS;
+  const needsHigherLimit = killedNeedBytes(facts) !== undefined && facts.isLimitRaised !== true;
   const reasons: readonly (readonly [Abstention, boolean])[] = [
     ['static_pods', facts.isStatic],
     ['doubtful_inputs', facts.isDoubted === true],
     ['history_unread', facts.isHistoryRead === false],
     // The sandbox of a pod that never started uses less than this.
-    ['no_data', (hourly?.peakBytes ?? 0) < mebibyte],
+    ['no_data', (hourly?.peakBytes ?? 0) < mebibyte && !needsHigherLimit],
     ['impossible_peak', !isPossiblePeak(facts, hourly?.peakBytes ?? 0)],
-    ['short_history', isTooShort && (hourly?.peakBytes ?? 0) <= requestBytes],
+    ['short_history', isTooShort && (hourly?.peakBytes ?? 0) <= requestBytes && !needsHigherLimit],
     ['leak', facts.isLeaking === true && limitBytes === undefined],
     ['memory_autoscaler', facts.hasMemoryAutoscaler === true],
   ];

@@ -1,10 +1,19 @@
-import type { ContainerMemory, MemoryByContainer } from '../cluster/container-memory.ts';
+import type { MemoryByContainer } from '../cluster/container-memory.ts';
 import type { Pod } from '../cluster/pod.ts';
+import { groupBy } from '../foundation/maps.ts';
 import { askSamples, type Question } from '../inputs/ask-in-parts.ts';
 import { scopeOfName } from '../inputs/lifetimes.ts';
+import {
+  anonymousMetric,
+  fieldsIn,
+  fieldsQuery,
+  kindQueries,
+  withoutCacheQuery,
+  workingSetMetric,
+} from '../inputs/memory-kinds.ts';
 import { containerSeries, sampledSince } from '../inputs/usage-sources.ts';
 import { PrometheusError } from '../prometheus/failures.ts';
-import { maxBy, minBy, overRange } from '../prometheus/promql.ts';
+import { maxBy, minBy, overRange, withLabel } from '../prometheus/promql.ts';
 
 /** The memory of one pod's containers, in one query. Undefined if it fails. */
 export async function readContainerMemory(
@@ -14,26 +23,29 @@ export async function readContainerMemory(
 ): Promise<MemoryByContainer | undefined> {
   const { container } = question.scope.labels.cadvisor;
   const scope = scopeOfName(question.scope, pod);
-  const [usage, anonymous] = [containerSeries(scope), containerSeries(scope, 'container_memory_rss')];
+  const select = (metric: string): string => containerSeries(scope, metric);
   const seconds = Math.floor(Math.min(windowMs ?? 0, question.timeMs - (pod.createdAtMs ?? 0)) / 1000);
   // After a restart, the series of the killed container may still be fresh.
-  const now = (selector: string): string => minBy([container], sampledSince(selector, pod.createdAtMs));
-  const peak = (selector: string): string => maxBy([container], overRange(selector, `${seconds}s`));
-  const parts: Partial<Record<keyof ContainerMemory, string>> = {
-    usageBytes: now(usage),
-    anonymousBytes: now(anonymous),
-    ...(seconds > 0 && { peakBytes: peak(usage), peakAnonymousBytes: peak(anonymous) }),
-  };
-  const query = Object.entries(parts)
-    .map(([field, part]) => `label_replace(${part}, "field", "${field}", "", "")`)
-    .join(' or ');
+  const now = (metric: string): string => minBy([container], sampledSince(select(metric), pod.createdAtMs));
+  const peak = (metric: string): string => overRange(select(metric), `${seconds}s`);
+  const withoutCache = withLabel(
+    'kind',
+    'held',
+    `max_over_time(${withoutCacheQuery(select)}[${seconds}s:5m])`,
+  );
+  const query = fieldsQuery({
+    ...kindQueries(now),
+    ...(seconds > 0 && {
+      peakBytes: maxBy([container], peak(workingSetMetric)),
+      peakHeldBytes: maxBy([container], `${peak(anonymousMetric)} or ${withoutCache}`),
+    }),
+  });
   try {
-    const memory = new Map<string, ContainerMemory>();
-    for (const { labels, value } of await askSamples('container_memory', query, question)) {
-      const { [container]: name = '', field = '' } = labels;
-      if (Object.hasOwn(parts, field)) memory.set(name, { ...memory.get(name), [field]: value });
-    }
-    return memory;
+    const rows = groupBy(
+      await askSamples('container_memory', query, question),
+      ({ labels }) => labels[container] ?? '',
+    );
+    return new Map([...rows].map(([name, own]) => [name, fieldsIn(own)]));
   } catch (error) {
     if (error instanceof PrometheusError) return undefined;
     throw error;

@@ -7,8 +7,10 @@ import { rangeUntil } from '../prometheus/range-until.ts';
 import { paces, secondsUntilLimit } from '../ranking/limit-growth.ts';
 import { containerKey } from './node-growth.ts';
 
-/** The anonymous memory of a container from one start to its end, oldest first. */
-type Run = readonly (readonly [atMs: number, bytes: number])[];
+/** The held memory of a container from one start to its end, oldest first. */
+type Run = (readonly [atMs: number, bytes: number])[];
+/** By the cgroup of each start. */
+export type Runs = ReadonlyMap<string | undefined, Run>;
 
 const minuteMs = 60_000;
 const [fast, , slow] = paces;
@@ -22,7 +24,7 @@ export async function readRuns(
   pods: readonly string[],
   { client, scope, timeMs }: Question,
   sinceMs = timeMs,
-): Promise<ReadonlyMap<string, readonly Run[]>> {
+): Promise<ReadonlyMap<string, Runs>> {
   const read = ({ lookBackMinutes, sampleMinutes }: (typeof paces)[number]): Promise<readonly Series[]> =>
     askByName(pods, (some) =>
       rangeUntil(client, {
@@ -40,17 +42,20 @@ export async function readRuns(
     for (const [i, atMs] of row.timesMs.entries()) run.set(atMs, row.values[i] as number);
   }
   const inOrder = (run: ReadonlyMap<number, number>): Run => [...run].sort(([a], [b]) => a - b);
-  return new Map([...runs].map(([key, ofContainer]) => [key, [...ofContainer.values()].map(inOrder)]));
+  return new Map(
+    [...runs].map(([key, ofContainer]) => [
+      key,
+      new Map([...ofContainer].map(([id, run]) => [id, inOrder(run)])),
+    ]),
+  );
 }
 
 /** Of the latest run at that time, because the series of a killed container stays current for some minutes. */
-export function secondsLeftAt(
-  runs: readonly Run[] | undefined,
-  atMs: number,
-  limitBytes: number,
-): number | undefined {
+export function secondsLeftAt(runs: Runs | undefined, atMs: number, limitBytes: number): number | undefined {
   const startOf = (run: Run): number => run[0]?.[0] ?? 0;
-  const [run] = (runs ?? []).filter((one) => startOf(one) <= atMs).sort((a, b) => startOf(b) - startOf(a));
+  const [run] = [...(runs?.values() ?? [])]
+    .filter((one) => startOf(one) <= atMs)
+    .sort((a, b) => startOf(b) - startOf(a));
   return run && secondsUntilLimit((minutesAgo) => bytesAt(run, atMs - minutesAgo * minuteMs), limitBytes);
 }
 

@@ -1,6 +1,6 @@
 /** Finds containers that may be growing into their limit. That is costly for all containers, so a cheaper query names suspects. */
-import { askByName, askSamples, fewNamesBytes, type Question } from '../inputs/ask-in-parts.ts';
-import { limitRatioQuery, mayReachLimitQuery, reachingLimitQuery } from '../inputs/limit-queries.ts';
+import { askSamples, chunksOf, type Question } from '../inputs/ask-in-parts.ts';
+import { limitRatioQuery, mayReachLimitQuery, projectedRatioQuery } from '../inputs/limit-queries.ts';
 import { valuesOf } from '../inputs/owner-inputs.ts';
 import type { QueryScope } from '../inputs/scope.ts';
 import type { Sample } from '../prometheus/client.ts';
@@ -9,27 +9,49 @@ import { paces, watchedRatio } from '../ranking/limit-growth.ts';
 /** The history of this many containers is read, the fullest first. */
 const mostGrowing = 200;
 
+/** A container below this share of its limit is not expected to need a warning before the next survey. */
+export const surveyedRatio = 0.5;
+
 const projections = paces.map(({ stepMinutes, horizonMinutes }) => ({
   spanMinutes: 3 * stepMinutes,
   horizonMinutes,
 }));
 
+/** The queries repeat the names up to 19 times. */
+const namesBytes = 600;
+
+/** Undefined if they are too many for one query, which is then about all containers. */
+function namesOf(suspects: readonly Sample[], scope: QueryScope): readonly string[] | undefined {
+  const chunks = chunksOf(valuesOf(suspects, scope.labels.ksm.pod), namesBytes);
+  return chunks.length === 1 ? chunks[0] : undefined;
+}
+
 /**
  * The candidates with their share of the limit. `secondsUntilLimit` decides.
  * @param suspects containers that include all candidates.
  */
-export function askCandidates<Row>(
+export async function askCandidates<Row>(
   suspects: readonly Sample[],
   scope: QueryScope,
   ask: (query: string) => Promise<readonly Row[]>,
 ): Promise<readonly Row[]> {
-  const askAbout = (pods?: readonly string[]): Promise<readonly Row[]> =>
-    ask(
-      `topk(${mostGrowing}, ${limitRatioQuery(scope, pods)} >= ${watchedRatio} and ${reachingLimitQuery(scope, projections, pods)})`,
-    );
-  // Only a single query can choose the fullest of more.
-  if (suspects.length > mostGrowing) return askAbout();
-  return askByName(valuesOf(suspects, scope.labels.ksm.pod), askAbout, fewNamesBytes);
+  if (suspects.length === 0) return [];
+  const pods = namesOf(suspects, scope);
+  return ask(
+    `topk(${mostGrowing}, ${limitRatioQuery(scope, pods)} >= ${watchedRatio} and ${projectedRatioQuery(scope, projections, pods)} >= 1)`,
+  );
+}
+
+/** Those that are candidates or may soon be, including those that are too young to tell. @throws PrometheusError */
+export async function askComingCandidates(
+  suspects: readonly Sample[],
+  question: Question,
+): Promise<readonly Sample[]> {
+  if (suspects.length === 0) return [];
+  const { scope } = question;
+  const pods = namesOf(suspects, scope);
+  const query = `topk(${mostGrowing}, ${limitRatioQuery(scope, pods)} >= ${surveyedRatio} unless ${projectedRatioQuery(scope, projections, pods)} < 1)`;
+  return askSamples('near_limits', query, question);
 }
 
 /** More than a backend looks back for the current sample. */

@@ -1,62 +1,75 @@
-/** Reads which containers are near their memory limit. Prometheus filters, so a refresh gets few rows. */
+/** Reads which containers are near their memory limit. */
 import { joinKey, podKey } from '../cluster/keys.ts';
 import { type NearMemoryLimit, nearLimitRatio } from '../cluster/memory-limits.ts';
 import { groupBy, valueAt } from '../foundation/maps.ts';
-import { askByName, askSamples, mostByName, type Question } from '../inputs/ask-in-parts.ts';
-import { limitRatioQuery, limitsQuery } from '../inputs/limit-queries.ts';
+import { sortBy } from '../foundation/sort.ts';
+import { askByName, askSamples } from '../inputs/ask-in-parts.ts';
+import { kindsAndLimitsQuery } from '../inputs/limit-queries.ts';
+import { fieldsIn } from '../inputs/memory-kinds.ts';
 import type { QueryScope } from '../inputs/scope.ts';
+import { heldMemory } from '../kubelet/memory-kinds.ts';
 import type { Sample } from '../prometheus/client.ts';
 import { watchedRatio } from '../ranking/limit-growth.ts';
 import type { RankedNode } from '../ranking/snapshot.ts';
-import { readRuns, secondsLeftAt } from './container-runs.ts';
-import { askCandidates } from './limit-candidates.ts';
+import { type Runs, secondsLeftAt } from './container-runs.ts';
+import { type LimitQuestion, type SurveyLimits, surveyLimits } from './limit-survey.ts';
 import { containerKey } from './node-growth.ts';
 
-const id = 'near_limits';
+/** The query repeats the names eight times. */
+const namesBytes = 1_700;
 
-/** The pods of a single node are queried by name. @throws PrometheusError */
+/** @throws PrometheusError */
 export async function readNearLimits(
-  question: Question & { readonly nodes: readonly RankedNode[] },
+  question: LimitQuestion,
+  survey: SurveyLimits = surveyLimits,
 ): Promise<ReadonlyMap<RankedNode, readonly NearMemoryLimit[]>> {
-  const { scope, nodes } = question;
+  const { scope, nodes, timeMs } = question;
   const keys = scope.labels.ksm;
-  const isWholeCluster = nodes.length > 1;
-  const ask = (query: string): Promise<readonly Sample[]> => askSamples(id, query, question);
-  const fullest = (pods?: readonly string[]): Promise<readonly Sample[]> =>
-    ask(`topk(${mostByName}, ${limitRatioQuery(scope, pods)} >= ${watchedRatio})`);
-  const watched = isWholeCluster
-    ? await fullest()
-    : await askByName(
-        nodes.flatMap(({ pods }) => pods.map(({ pod }) => pod.name)),
-        fullest,
-      );
-  if (watched.length === 0) return new Map();
-  const candidates = isWholeCluster ? await askCandidates(watched, scope, ask) : watched;
-  const all = [...watched.filter(({ value }) => value >= nearLimitRatio), ...candidates];
-  const [limits, runs] = await Promise.all([
-    askByName(podNames(all, scope), (pods) => ask(limitsQuery(scope, pods))),
-    readRuns(podNames(candidates, scope), question),
-  ]);
-  const limitOf = new Map(limits.map((row) => [containerKey(row, keys), row.value]));
-  const near = [...new Map(all.map((row) => [containerKey(row, keys), row]))].flatMap(([key, row]) => {
-    const limitBytes = limitOf.get(key);
-    if (limitBytes === undefined || !Number.isFinite(row.value * limitBytes)) return [];
-    const secondsLeft = secondsLeftAt(runs.get(key), question.timeMs, limitBytes);
-    if (secondsLeft === undefined && row.value < nearLimitRatio) return [];
+  const { pods, runs } = await survey(question);
+  const rows = await askByName(
+    pods,
+    (some) => askSamples('near_limits', kindsAndLimitsQuery(scope, some), question),
+    namesBytes,
+  );
+  const near = [...groupBy(rows, (row) => containerKey(row, keys))].flatMap(([key, own]) => {
+    const [row] = own;
+    const amounts = amountsIfNear(own, runs.get(key), timeMs);
+    if (row === undefined || amounts === undefined) return [];
     const {
       [keys.namespace]: namespace = '',
       [keys.pod]: pod = '',
       [keys.container]: container = '',
     } = row.labels;
-    const anonymousBytes = Math.round(row.value * limitBytes);
-    return [
-      {
-        key: podKey(row, keys),
-        limit: { namespace, pod, container, anonymousBytes, limitBytes, secondsLeft },
-      },
-    ];
+    return [{ key: podKey(row, keys), limit: { namespace, pod, container, ...amounts } }];
   });
   return byNode(nodes, near);
+}
+
+type Amounts = Omit<NearMemoryLimit, 'namespace' | 'pod' | 'container'>;
+
+/** Adds the sample to its run. @param rows of one container. */
+function amountsIfNear(rows: readonly Sample[], runs: Runs | undefined, timeMs: number): Amounts | undefined {
+  const { limitBytes } = fieldsIn(rows);
+  const starts = [...groupBy(rows, ({ labels }) => labels.id ?? '')].flatMap(([id, own]) => {
+    const kinds = fieldsIn(own);
+    const held = heldMemory(kinds);
+    return held === undefined ? [] : [{ ...held, kinds, run: runs?.get(id || undefined) }];
+  });
+  // The series of a killed container may still be fresh.
+  const [current] = sortBy(starts, ({ leastBytes }) => leastBytes);
+  if (limitBytes === undefined || current === undefined) return undefined;
+  const { leastBytes, mostBytes, run } = current;
+  const { rssBytes = 0, activeCacheBytes } = current.kinds;
+  run?.push([timeMs, activeCacheBytes === undefined ? rssBytes : mostBytes]);
+  const secondsLeft = secondsLeftAt(runs, timeMs, limitBytes);
+  if (leastBytes < (secondsLeft === undefined ? nearLimitRatio : watchedRatio) * limitBytes) return undefined;
+  return {
+    anonymousBytes: rssBytes,
+    heldBytes: leastBytes,
+    mostHeldBytes: mostBytes,
+    limitBytes,
+    secondsLeft,
+  };
 }
 
 function byNode(

@@ -1,4 +1,5 @@
 /** Adds to the nodes of a snapshot what one moment doesn't show: growth, containers near their limits, and the last days. */
+
 import type { Pod } from '../cluster/pod.ts';
 import { type InputProblem, problem } from '../cluster/problem.ts';
 import { describeError } from '../foundation/errors.ts';
@@ -8,6 +9,7 @@ import { withSignalRows } from '../ranking/signal-rows.ts';
 import type { RankedNode, Snapshot } from '../ranking/snapshot.ts';
 import { readDiskGrowth } from './disk-growth.ts';
 import { readFastestPods } from './disk-pod-growth.ts';
+import type { SurveyLimits } from './limit-survey.ts';
 import { readNearLimits } from './near-limits.ts';
 import type { NodeDaysCache } from './node-days-cache.ts';
 import { readGrowth } from './node-growth.ts';
@@ -16,12 +18,13 @@ import type { NodesQuestion } from './node-usage.ts';
 interface OutlookQuestion extends Pick<NodesQuestion, 'client' | 'scope' | 'findNode'> {
   /** Only the nodes of these pods; undefined = all. */
   readonly isAbout?: ((pod: Pod) => boolean) | undefined;
+  readonly limitSurveys?: SurveyLimits | undefined;
 }
 
 /** A query that fails is reported as a problem. The refresh doesn't fail. */
 export async function withOutlook(
   snapshot: Snapshot,
-  { isAbout, ...backend }: OutlookQuestion,
+  { isAbout, limitSurveys, ...backend }: OutlookQuestion,
   days: NodeDaysCache | undefined,
 ): Promise<Snapshot> {
   const isWanted = ({ pods }: RankedNode): boolean =>
@@ -39,7 +42,9 @@ export async function withOutlook(
   const [growths, diskGrowths, nearLimits] = await Promise.all([
     readGrowth(joined).catch(report('the growth of nodes', 'Only their current headroom counts.')),
     readDiskGrowth(joined).catch(report('the growth of disks', 'Only their current headroom counts.')),
-    readNearLimits(question).catch(report('the limits of containers', 'OOM kills are not announced.')),
+    readNearLimits(question, limitSurveys).catch(
+      report('the limits of containers', 'OOM kills are not announced.'),
+    ),
     days?.update(question).catch(report('the daily peaks of nodes', 'Some days are unknown.')),
   ]);
   const grown = snapshot.nodes.map((ranked) => {

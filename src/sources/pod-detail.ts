@@ -117,7 +117,7 @@ export function detailFromObjects({ namespace, name, node }: Pod, { kubernetes }
   if (own === undefined) return { unavailable: 'Containers are missing: a snapshot does not have them.' };
   return {
     spec: measuredSpec(own),
-    memory: memoryInStats(own.stats),
+    memory: memoryInStats(own.stats, own.object.volumes),
     isQosClassReported: own.object.qosClass !== undefined,
     lastTerminations: own.object.terminations,
     restartPolicy: own.object.restartPolicy,

@@ -24,6 +24,7 @@ import { inputStates, rankCluster, type SnapshotSettings } from '../ranking/buil
 import type { InputState, Snapshot } from '../ranking/snapshot.ts';
 import { type History, noHistory } from '../sizing/history.ts';
 import type { LedgerReader } from './ledger/reader.ts';
+import type { SurveyLimits } from './limit-survey.ts';
 import type { NodeDaysCache } from './node-days-cache.ts';
 import { withOutlook } from './node-outlook.ts';
 
@@ -78,6 +79,8 @@ export interface RefreshParts extends Backend {
   readonly kubeletThresholds?: KubeletThresholdReader | undefined;
   /** Undefined if the last days of nodes are not needed. */
   readonly nodeDays?: NodeDaysCache | undefined;
+  /** Undefined = each refresh compares all containers with their limits. */
+  readonly limitSurveys?: SurveyLimits | undefined;
   readonly settings: SnapshotSettings;
   /** Records how long each stage takes. */
   readonly stages?: StageTimes;
@@ -105,8 +108,10 @@ export async function refreshOnce(parts: RefreshParts, evaluatedAtMs: number): P
     return ranked;
   }
   const snapshot = await stages.measure('rank', () => ledger?.read(evaluatedAtMs, rank) ?? rank(noHistory));
-  const { client, nodeDays, isAbout } = parts;
-  return stages.measure('rank', () => withOutlook(snapshot, { client, scope, findNode, isAbout }, nodeDays));
+  const { client, nodeDays, isAbout, limitSurveys } = parts;
+  return stages.measure('rank', () =>
+    withOutlook(snapshot, { client, scope, findNode, isAbout, limitSurveys }, nodeDays),
+  );
 }
 
 interface Joined {

@@ -13,6 +13,7 @@ import type { Snapshot } from '../ranking/snapshot.ts';
 import { createCpuCache } from './cpu-cache.ts';
 import { createLedgerReader, type LedgerReader } from './ledger/reader.ts';
 import { ledgerFileOf } from './ledger/saved-ledger.ts';
+import { createLimitSurveys } from './limit-survey.ts';
 import { createNodeDaysCache } from './node-days-cache.ts';
 import { createPipeline, type Pipeline } from './pipeline.ts';
 import { type RefreshParts, refreshOnce, type StageTimes } from './refresh.ts';
@@ -89,6 +90,7 @@ export function createRefresher(
     knownPods: createKnownPods(),
     ledger: { advance, read: ledger.read },
     nodeDays: createNodeDaysCache(windowMs, nodeDaysMs),
+    limitSurveys: createLimitSurveys(),
   };
   /** By the nodes, which a copy of a snapshot shares. */
   const histories = new WeakMap<Snapshot['nodes'], SnapshotHistory>();

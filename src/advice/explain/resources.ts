@@ -95,6 +95,7 @@ function explainMemoryQos(
     );
   return {
     settings,
+    areSettingsAssumed: settings === assumedMemoryQos,
     ...podMemoryQos(spec, qosClass, {
       ...settings,
       // The kubelet uses capacity − reservations, which exceeds allocatable by the eviction threshold.

@@ -1,6 +1,7 @@
 import type { LimitDanger } from '../../advice/limit-danger.ts';
 import { count } from '../../advice/wording.ts';
 import type { ContainerUse } from '../../answers/containers.ts';
+import { isDistanceUnsure, limitNote } from '../../answers/limit-range.ts';
 import type { Unwritten } from '../../answers/schema.ts';
 import { formatMebibytes } from '../../foundation/byte-text.ts';
 import { percentText } from '../../foundation/percent-text.ts';
@@ -19,6 +20,12 @@ const number = (
   text: ({ [field]: value }) => (typeof value === 'number' ? format(value) : '-'),
 });
 
+function distanceText(row: Row): string {
+  if (typeof row.limitDistanceBytes !== 'number') return '-';
+  const most = formatMebibytes(row.limitDistanceBytes);
+  return isDistanceUnsure(row) ? `${formatMebibytes(row.leastLimitDistanceBytes ?? 0)}–${most}` : most;
+}
+
 const columns: readonly Column<Row>[] = [
   { title: 'CONTAINER', text: ({ name }) => name },
   number('REQUEST', 'requestBytes', formatMebibytes),
@@ -27,15 +34,13 @@ const columns: readonly Column<Row>[] = [
   number('LIMIT', 'limitBytes', formatMebibytes),
   number('NOW', 'limitRatio', percentText),
   number('PEAK', 'peakLimitRatio', percentText),
-  number('TO LIMIT', 'limitDistanceBytes', formatMebibytes),
+  { title: 'TO LIMIT', align: 'right', text: distanceText },
 ];
 
 /** Nothing if no distance to a limit is known. */
 export function containerLines(containers: readonly Row[], layout: Layout): string[] {
   if (!containers.some(({ limitRatio }) => typeof limitRatio === 'number')) return [];
-  return [...table(columns, containers, layout), "Page cache doesn't count toward the limit."].map(
-    (line) => `  ${line}`,
-  );
+  return [...table(columns, containers, layout), limitNote(containers)].map((line) => `  ${line}`);
 }
 
 export function limitDangerLines(

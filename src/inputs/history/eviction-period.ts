@@ -23,6 +23,9 @@ export interface PodTimes {
   /** This and the following cover pods that ended or disappeared. */
   readonly lastSeen: readonly Sample[];
   readonly lastAlive: readonly Sample[];
+  readonly lastPending: readonly Sample[];
+  /** First sample with the status of a container, which a rejected pod never has. */
+  readonly admitted: readonly Sample[];
   /** First sample with the reason Evicted, with TerminationByKubelet, and with a final phase. */
   readonly evicted: readonly Sample[];
   readonly terminated: readonly Sample[];
@@ -97,7 +100,7 @@ export async function collectPeriod(period: Period, question: Question): Promise
 }
 
 /** One point per scrape instead of one per step. */
-function atScrapes(counts: readonly Series[], scrapes: readonly Series[]): readonly Series[] {
+export function atScrapes(counts: readonly Series[], scrapes: readonly Series[]): readonly Series[] {
   const scrapesOf = new Map(scrapes.map((one) => [JSON.stringify(one.labels), one]));
   return counts.map(({ labels, timesMs, values }) => {
     const own = scrapesOf.get(JSON.stringify(labels));
@@ -177,22 +180,37 @@ async function collectPodTimes({ startMs, endMs, nodes }: Period, question: Ques
     edge('min', ended, (select) => `and ${on} ${select(metric, ...matchers)} > 0`);
   const timeIn = (pods: readonly Sample[], time: (select: Select) => string): Promise<readonly Sample[]> =>
     edge('max', pods, (select) => `* 0 + ${on} group_left () ${maxBy(identity, time(select))}`);
-  const [firstSeen, lastAlive, evicted, terminated, finished, creations, completed, disrupted, deleted] =
-    await Promise.all([
-      edge('min', [...all, ...siblings]),
-      edge('max', ended, isAlive),
-      firstWith(reasonMetric, oneOf('reason', [evictedReason])),
-      firstWith(reasonMetric, oneOf('reason', [terminatedByKubelet])),
-      firstWith(...finalPhase),
-      timeIn([...ended, ...siblings], creationTime),
-      timeIn(ended, (select) => select('kube_pod_completion_time')),
-      firstWith(reasonMetric, `reason!~"${evictedReason}|${terminatedByKubelet}|SchedulingGated"`),
-      firstWith('kube_pod_deletion_timestamp'),
-    ]);
+  const [
+    firstSeen,
+    lastAlive,
+    lastPending,
+    admitted,
+    evicted,
+    terminated,
+    finished,
+    creations,
+    completed,
+    disrupted,
+    deleted,
+  ] = await Promise.all([
+    edge('min', [...all, ...siblings]),
+    edge('max', ended, isAlive),
+    edge('max', ended, (select) => `and ${on} ${select('kube_pod_status_phase', 'phase="Pending"')} == 1`),
+    firstWith('kube_pod_container_info'),
+    firstWith(reasonMetric, oneOf('reason', [evictedReason])),
+    firstWith(reasonMetric, oneOf('reason', [terminatedByKubelet])),
+    firstWith(...finalPhase),
+    timeIn([...ended, ...siblings], creationTime),
+    timeIn(ended, (select) => select('kube_pod_completion_time')),
+    firstWith(reasonMetric, `reason!~"${evictedReason}|${terminatedByKubelet}|SchedulingGated"`),
+    firstWith('kube_pod_deletion_timestamp'),
+  ]);
   return {
     firstSeen,
     lastSeen: ended,
     lastAlive,
+    lastPending,
+    admitted,
     evicted,
     terminated,
     finished,

@@ -1,7 +1,7 @@
-import { type KillEvidence, killProof } from '../../kubelet/kill-cause.ts';
+import { type KillEvidence, killCause } from '../../kubelet/kill-cause.ts';
 import type { Question } from '../ask-in-parts.ts';
 import { collectKillEvidence, type KilledAt } from './kill-evidence.ts';
-import { collectSteadyUsage } from './steady-usage.ts';
+import { collectLimitEvidence } from './limit-evidence.ts';
 
 /** So many kills are examined at the same time. */
 export const examinedAtOnce = 4;
@@ -10,6 +10,7 @@ export const examinedAtOnce = 4;
 export async function examineKill(kill: KilledAt, question: Question): Promise<KillEvidence> {
   const evidence = await collectKillEvidence(kill, question);
   const { limitBytes } = evidence;
-  if (limitBytes === undefined || killProof(evidence) !== 'near_limit') return evidence;
-  return { ...evidence, steadyOverRequestBytes: await collectSteadyUsage(kill, limitBytes, question) };
+  if (limitBytes === undefined || killCause({ ...evidence, isNodeOomReported: false }) === 'node')
+    return evidence;
+  return { ...evidence, ...(await collectLimitEvidence(kill, limitBytes, question)) };
 }

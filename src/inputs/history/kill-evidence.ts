@@ -4,6 +4,7 @@ import { type KillEvidence, nearRatio } from '../../kubelet/kill-cause.ts';
 import { maxBy, minBy, oneOf, overRange, withLabel } from '../../prometheus/promql.ts';
 import { askSamples, type Question } from '../ask-in-parts.ts';
 import { onKubelets } from '../host-name.ts';
+import { fieldsIn, fieldsQuery, withoutCacheQuery, workingSetMetric } from '../memory-kinds.ts';
 import { inCluster, type LabelKeys, series } from '../scope.ts';
 import { oomEventsMetric } from '../sizing-inputs.ts';
 
@@ -48,8 +49,6 @@ export async function collectKillEvidence(kill: KilledAt, question: Question): P
   const ofContainer = (metric: string): string =>
     `last_over_time(${series(scope, metric, ...own(cadvisor))}[5m])`;
   const peakOf = (usage: string): string => maxBy([], `max_over_time((${usage})[${around}:5s])`);
-  const workingSet = 'container_memory_working_set_bytes';
-  const withoutCache = `${ofContainer(workingSet)} - ${ofContainer('container_memory_total_active_file_bytes')}`;
   const hasClass = (matcher: string): string =>
     `${highest('kube_pod_status_qos_class', matcher, ...ofPod(ksm))} == 1`;
   const facts = {
@@ -58,20 +57,16 @@ export async function collectKillEvidence(kill: KilledAt, question: Question): P
     // Pod-level resources have no series. They show in a class that the containers don't explain.
     mayHavePodLimit: `${hasClass('qos_class="Guaranteed"')} or ${hasClass('qos_class="Burstable"')} unless ${highest('kube_pod_container_resource_requests', ...ofPod(ksm))}`,
     limit: `${limit('kube_pod_container')} or ${limit('kube_pod_init_container')}`,
-    used: `${peakOf(withoutCache)} or ${peakOf(ofContainer(workingSet))}`,
+    used: `${peakOf(withoutCacheQuery(ofContainer))} or ${peakOf(ofContainer(workingSetMetric))}`,
     capacity: highest('kube_node_status_capacity', 'resource="memory"', onNode(ksm)),
     allocatable: highest('kube_node_status_allocatable', 'resource="memory"', onNode(ksm)),
-    nodeUsed: `${highest('node_memory_working_set_bytes', onNode(cadvisor))} or ${maxBy([], overRange(root(workingSet), around))}`,
+    nodeUsed: `${highest('node_memory_working_set_bytes', onNode(cadvisor))} or ${maxBy([], overRange(root(workingSetMetric), around))}`,
     // cAdvisor counts a kill for the root cgroup only if the whole machine ran out of memory.
     nodeKills: maxBy([], `increase(${root(oomEventsMetric)}[2m])`),
   };
-  const query = Object.entries(facts)
-    .map(([fact, one]) => withLabel(factLabel, fact, one))
-    .join(' or ');
   const timeMs = Math.min(question.timeMs, kill.beforeMs + laterMs);
-  const samples = await askSamples('oom_kill_evidence', query, { ...question, timeMs });
-  const factOf = (fact: keyof typeof facts): number | undefined =>
-    samples.find(({ labels }) => labels[factLabel] === fact)?.value;
+  const found = fieldsIn(await askSamples('oom_kill_evidence', fieldsQuery(facts), { ...question, timeMs }));
+  const factOf = (fact: keyof typeof facts): number | undefined => found[fact];
   const hasAnyLimit = async (): Promise<boolean> => {
     const any = `group(${series(scope, 'kube_pod_container_resource_limits')})`;
     return (await askSamples('oom_kill_evidence', any, { ...question, timeMs })).length > 0;
@@ -86,6 +81,7 @@ export async function collectKillEvidence(kill: KilledAt, question: Question): P
     usedBytes: factOf('used'),
     nodeCapacityBytes: factOf('capacity'),
     isNodeOomReported: (factOf('nodeKills') ?? 0) > 0,
+    isNodeUnseen: factOf('nodeUsed') === undefined,
     wasNodeFull: (factOf('nodeUsed') ?? 0) >= nearRatio * (factOf('allocatable') ?? Infinity),
   };
 }

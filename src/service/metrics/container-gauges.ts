@@ -1,4 +1,4 @@
-import type { NearMemoryLimit } from '../../cluster/memory-limits.ts';
+import { heldOf, type NearMemoryLimit } from '../../cluster/memory-limits.ts';
 import { gaugesOf, shortened } from './gauge.ts';
 
 const container = gaugesOf<NearMemoryLimit>('namespace', 'pod', 'node', 'container');
@@ -6,13 +6,13 @@ const container = gaugesOf<NearMemoryLimit>('namespace', 'pod', 'node', 'contain
 export const containerGauges = {
   containerLimitDistance: container({
     name: 'evictrank_container_limit_distance_bytes',
-    help: 'Memory limit minus anonymous memory. Only for containers above 90% of their limit, or growing into it.',
-    samples: ({ anonymousBytes, limitBytes }, add) => add(Math.max(0, limitBytes - anonymousBytes)),
+    help: 'Memory limit minus anonymous and known shared memory. Only for containers above 90% of their limit, or growing into it.',
+    samples: (near, add) => add(Math.max(0, near.limitBytes - heldOf(near))),
   }),
   containerLimitRatio: container({
     name: 'evictrank_container_limit_usage_ratio',
-    help: 'Anonymous memory divided by the memory limit, for the same containers.',
-    samples: ({ anonymousBytes, limitBytes }, add) => add(shortened(anonymousBytes / limitBytes)),
+    help: 'Anonymous and known shared memory divided by the memory limit, for the same containers.',
+    samples: (near, add) => add(shortened(heldOf(near) / near.limitBytes)),
   }),
   containerLimitTimeLeft: container({
     name: 'evictrank_container_limit_time_left_seconds',

@@ -13,6 +13,7 @@ import {
 } from '../../history/past-shortage.ts';
 import type { ScrapedEviction } from '../../history/pod-end.ts';
 import type { Backend } from '../../inputs/ask-in-parts.ts';
+import { collectCloseSamples } from '../../inputs/history/close-samples.ts';
 import { collectDiskHour, collectNodeHour, type NodeHour } from '../../inputs/node-hour.ts';
 import { inCluster } from '../../inputs/scope.ts';
 import { forHistory } from '../../prometheus/history-client.ts';
@@ -60,10 +61,15 @@ export async function explainPastEviction(
     hourUntil(eviction.afterMs),
     Promise.all(isForMemory(eviction) ? hoursOf(period).map(hourUntil) : []),
   ]);
+  const pods = [...new Set([eviction.name, ...node.pods.map(({ pod }) => pod.name)])];
+  const samples = isForMemory(eviction)
+    ? await collectCloseSamples({ ...eviction, pods }, { client, scope, timeMs: nowMs })
+    : undefined;
   const explained = explainEviction(eviction, evictions, {
     snapshot,
     node,
     hour,
+    samples,
     incident: { ...period, hours },
   });
   const caveats = [

@@ -80,6 +80,8 @@ export const sameFields = {
     'isStatic',
     'usageBytes',
     'rssBytes',
+    'sharedBytes',
+    'memoryVolumeBytes',
     'oomScoreBytes',
     'requestBytes',
     'isDoubted',

@@ -44,6 +44,8 @@ type StoredKillProof =
   | 'limit_above_node'
   | 'node_report'
   | 'near_limit'
+  | 'limit_reached'
+  | 'limit_not_reached'
   | 'both'
   | 'steady'
   | 'nothing';
@@ -138,6 +140,8 @@ export interface StoredNearMemoryLimit {
   readonly uid?: string | undefined;
   readonly container: string;
   readonly anonymousBytes: number;
+  readonly heldBytes?: Amount;
+  readonly mostHeldBytes?: Amount;
   readonly limitBytes: number;
   readonly secondsLeft?: Amount;
 }
@@ -226,6 +230,8 @@ export interface StoredPod {
   readonly workload: { readonly kind: string; readonly name: string };
   readonly usageBytes: Amount;
   readonly rssBytes: Amount;
+  readonly sharedBytes?: Amount;
+  readonly memoryVolumeBytes?: Amount;
   readonly oomScoreBytes?: Amount;
   readonly requestBytes: Amount;
   readonly isDoubted?: boolean;

@@ -108,6 +108,8 @@ function readPod(pod: StoredPod): Pod {
     rssBytes: pod.rssBytes,
     requestBytes: pod.requestBytes,
     diskAndPids: pod.pressure && pick(pod.pressure, sameFields.podDiskAndPids),
+    ...('sharedBytes' in pod && { sharedBytes: pod.sharedBytes }),
+    ...('memoryVolumeBytes' in pod && { memoryVolumeBytes: pod.memoryVolumeBytes }),
     ...('oomScoreBytes' in pod && { oomScoreBytes: pod.oomScoreBytes }),
     ...(pod.isDoubted !== undefined && { isDoubted: pod.isDoubted }),
   };

@@ -1,4 +1,5 @@
 import type { ContainerUse } from '../../answers/containers.ts';
+import { isDistanceUnsure, limitNote } from '../../answers/limit-range.ts';
 import { percentText } from '../../foundation/percent-text.ts';
 import { Bytes, Unknown } from './amount.tsx';
 import { Card } from './layout.tsx';
@@ -27,7 +28,23 @@ const columns: readonly Column<ContainerUse>[] = [
   amount('Limit', 'limitBytes'),
   share('Now / limit', 'limitRatio'),
   share('Peak / limit', 'peakLimitRatio'),
-  amount('Left until the limit', 'limitDistanceBytes'),
+  {
+    label: 'Left until the limit',
+    kind: 'number',
+    cell: (use) =>
+      use.limitDistanceBytes === null ? (
+        <Unknown text="not set, or unknown" />
+      ) : (
+        <>
+          {isDistanceUnsure(use) && (
+            <>
+              <Bytes value={use.leastLimitDistanceBytes ?? 0} /> to{' '}
+            </>
+          )}
+          <Bytes value={use.limitDistanceBytes} />
+        </>
+      ),
+  },
 ];
 
 /** Nothing if the usage of no container is known. */
@@ -36,9 +53,7 @@ export function ContainerUses({ containers }: { readonly containers: readonly Co
   return (
     <Card title="Memory against requests and limits">
       <Table label="Memory against requests and limits" columns={columns} rows={containers} />
-      <p class="minor">
-        Page cache doesn't count toward the limit, because the kernel frees it before it kills.
-      </p>
+      <p class="minor">{limitNote(containers)}</p>
     </Card>
   );
 }

@@ -52,8 +52,14 @@ export function judgeHistory(truth: Truth, { list, explained, counters }: Answer
     ),
     {
       ...check('A named cause is the real one', withCause, culpritFault),
-      remark: `no cause is named for ${cases.length - withCause.length}`,
+      remark: `${withCause.filter(({ answer }) => answer.memory.cause?.includes('probably')).length} called probable; no cause is named for ${cases.length - withCause.length}`,
     },
+    check(
+      'A cause is named for at least 80%',
+      [withCause.length / cases.length],
+      (share) => share < 0.8 && `only for ${withCause.length} of ${cases.length}`,
+    ),
+    check('The reason for the rank agrees with the kubelet’s message', cases, reasonFault),
     check('The amounts of an explanation are possible', cases, amountFault),
     check(
       'A proposed request covers what the kubelet measured',
@@ -91,6 +97,15 @@ function culpritFault(one: Case): string | false {
   // The kubelet may still evict a pod while the culprit frees its memory.
   const culprit = node.episodes.findLast(({ fromMs }) => fromMs <= logged.timeMs)?.culprit;
   return named !== culprit && `${titleOf(one)}: "${cause}", but it was ${culprit}`;
+}
+
+/** The message names a container only if it was over its request, and each pod has one container. */
+function reasonFault(one: Case): string | false {
+  const why = one.answer.why ?? '';
+  const wrong = one.logged.message.includes('was using')
+    ? /it was under its request|no more than its request|no memory stats for it/
+    : /more than the \S+ \S* ?it requested|^It used at least/;
+  return wrong.test(why) && `${titleOf(one)}: "${why}", but: ${one.logged.message}`;
 }
 
 function amountFault(one: Case): string | false {

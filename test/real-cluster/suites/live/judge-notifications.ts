@@ -43,6 +43,11 @@ export function judgeNotifications({ truth, notifications }: Recording): readonl
     },
     check('A notification names only evicted pods as evicted', counts, (one) => namesFault(one, truth)),
     check(
+      'A notification names an evicted pod',
+      counts,
+      ({ sent }) => !/Evicted: [\w-]+\/\w/.test(textOf(sent)) && quote(sent),
+    ),
+    check(
       'The amounts of a notification are possible',
       onNodes,
       ({ sent, node }) =>
@@ -77,6 +82,7 @@ function judgeOutcome(node: NodeTruth, firing: readonly Notification[]): readonl
         leak.killedAtMs,
         0,
       ),
+    leak && judgeTimeLeft(firing, [leak]),
     cache && {
       ...silence(
         'Page cache that fills a limit raises no alert',
@@ -88,19 +94,50 @@ function judgeOutcome(node: NodeTruth, firing: readonly Notification[]): readonl
   return checks.filter((one) => one !== undefined);
 }
 
-function warning(title: string, first: Notification | undefined, eventMs: number, leastMs: number): Check {
+/** The age of a text: a scrape of the kubelet, a refresh, a scrape of the service, a step of the rule, and its sending. */
+const textAgeMs = 3.5 * minuteMs;
+
+/** A time left may be off by a third, and by the age of the text. */
+export function judgeTimeLeft(
+  firing: readonly Notification[],
+  leaks: readonly NonNullable<NodeTruth['leakIntoLimit']>[],
+): Check {
+  const cases = leaks.flatMap((leak) =>
+    firing
+      .filter((sent) => concerns(sent, leak))
+      .flatMap((sent) => {
+        const [stated, hours = 0, minutes = 0] = /in about (?:(\d+)h ?)?(?:(\d+)m)?/.exec(textOf(sent)) ?? [];
+        const statedMs = (60 * Number(hours) + Number(minutes)) * minuteMs;
+        return stated === undefined ? [] : [{ sent, statedMs, leftMs: leak.killedAtMs - sent.atMs }];
+      }),
+  );
+  return check(
+    'The time left until a kill is about right',
+    cases,
+    ({ sent, statedMs, leftMs }) =>
+      (leftMs < (2 / 3) * statedMs - textAgeMs || leftMs > (4 / 3) * statedMs + minuteMs) &&
+      `${quote(sent)}, but ${(leftMs / minuteMs).toFixed(1)} minutes were left`,
+  );
+}
+
+export function warning(
+  title: string,
+  first: Notification | undefined,
+  eventMs: number,
+  leastMs: number,
+): Check {
   if (first === undefined) return { title, judged: 1, faults: ['no notification'] };
   const aheadMs = eventMs - first.atMs;
   const remark = `${(Math.abs(aheadMs) / minuteMs).toFixed(1)} minutes ${aheadMs < 0 ? 'late' : 'ahead'}`;
   return { title, judged: 1, faults: aheadMs < leastMs ? [quote(first)] : [], remark };
 }
 
-function silence(title: string, [first]: readonly Notification[]): Check {
+export function silence(title: string, [first]: readonly Notification[]): Check {
   return { title, judged: 1, faults: first ? [quote(first)] : [] };
 }
 
 function countFault({ sent, node }: OnNode): string | false {
-  const count = Number(/\((\S+) in 15 minutes\)/.exec(textOf(sent))?.[1]);
+  const count = Number(/\((?:at least )?(\S+) in 15 minutes\)/.exec(textOf(sent))?.[1]);
   const evictedBetween = (fromMs: number, untilMs: number): number =>
     evictionsOn(node).filter(({ timeMs }) => timeMs > fromMs && timeMs <= untilMs).length;
   const least = evictedBetween(sent.atMs - windowMs, sent.atMs - delayMs);
@@ -132,7 +169,7 @@ function isAbout({ labels }: Notification, { node, namespace, leakIntoLimit }: N
   );
 }
 
-function concerns({ labels }: Notification, { namespace, workload }: ContainerAtLimit): boolean {
+export function concerns({ labels }: Notification, { namespace, workload }: ContainerAtLimit): boolean {
   return labels.namespace === namespace && workloadOf(labels.pod ?? labels.workload ?? '') === workload;
 }
 

@@ -1,0 +1,56 @@
+/** The kinds of memory (kubelet/memory-kinds.ts) in the series of cAdvisor. */
+import type { MemoryKinds } from '../kubelet/memory-kinds.ts';
+import type { Sample } from '../prometheus/client.ts';
+import { withLabel } from '../prometheus/promql.ts';
+
+/** The series of a metric for the cgroups in question. */
+export type SelectMetric = (metric: string) => string;
+
+export const workingSetMetric = 'container_memory_working_set_bytes';
+export const anonymousMetric = 'container_memory_rss';
+export const activeCacheMetric = 'container_memory_total_active_file_bytes';
+export const inactiveCacheMetric = 'container_memory_total_inactive_file_bytes';
+/** Includes shared memory, unlike the active and the inactive cache. */
+export const cacheMetric = 'container_memory_cache';
+
+/** The working set without page cache. Empty for kubelets that don't export that. */
+export function withoutCacheQuery(select: SelectMetric): string {
+  return `(${select(workingSetMetric)} - ${select(activeCacheMetric)})`;
+}
+
+/** Held memory, or else its anonymous part. */
+export function heldQuery(select: SelectMetric): string {
+  return `(${withoutCacheQuery(select)} or ${select(anonymousMetric)})`;
+}
+
+export function sharedQuery(select: SelectMetric): string {
+  return `(${select(cacheMetric)} - ${select(activeCacheMetric)} - ${select(inactiveCacheMetric)})`;
+}
+
+/** @param select must have one series per cgroup. */
+export function kindQueries(select: SelectMetric): Partial<Record<keyof MemoryKinds, string>> {
+  return {
+    usageBytes: select(workingSetMetric),
+    rssBytes: select(anonymousMetric),
+    activeCacheBytes: select(activeCacheMetric),
+    sharedBytes: `clamp_min(${sharedQuery(select)}, 0)`,
+  };
+}
+
+const fieldLabel = 'evictrank_field';
+
+/** Several queries as one. */
+export function fieldsQuery(fields: Readonly<Record<string, string>>): string {
+  return Object.entries(fields)
+    .map(([field, query]) => withLabel(fieldLabel, field, query))
+    .join(' or ');
+}
+
+/** The answer to `fieldsQuery` about one subject. */
+export function fieldsIn(rows: readonly Sample[]): Readonly<Record<string, number | undefined>> {
+  return Object.fromEntries(
+    rows
+      .filter(({ value }) => Number.isFinite(value))
+      .map(({ labels, value }) => [labels[fieldLabel], value]),
+  );
+}

@@ -1,0 +1,48 @@
+/**
+ * The kinds of memory in a working set, which are the same for cgroup v1 and v2. Anonymous and shared memory (tmpfs and shared
+ * segments) are held: the kernel can't reclaim them, and they end with the pod. Page cache is reclaimed before a kill.
+ */
+
+/** What a source says about a pod or container. Undefined is unknown. */
+export interface MemoryKinds {
+  /** Working set. */
+  readonly usageBytes?: number | undefined;
+  /** Anonymous memory. */
+  readonly rssBytes?: number | undefined;
+  readonly sharedBytes?: number | undefined;
+  /** Files in memory-backed volumes: the only part of shared memory that the kubelet's summary shows. */
+  readonly memoryVolumeBytes?: number | undefined;
+  /** The page cache in the working set. */
+  readonly activeCacheBytes?: number | undefined;
+}
+
+export interface ByteRange {
+  readonly leastBytes: number;
+  readonly mostBytes: number;
+}
+
+/** Up to this share, the kernel's own memory counts as held, like page tables. More of it may be a cache of directories. */
+const usualKernelShare = 0.05;
+
+/** Undefined without the anonymous memory. */
+export function heldMemory(kinds: MemoryKinds): ByteRange | undefined {
+  const { rssBytes, sharedBytes, memoryVolumeBytes = 0, activeCacheBytes } = kinds;
+  if (rssBytes === undefined) return undefined;
+  const knownBytes = rssBytes + (sharedBytes ?? memoryVolumeBytes);
+  const mostBytes = Math.max(rssBytes, (kinds.usageBytes ?? knownBytes) - (activeCacheBytes ?? 0));
+  const isAllHeld =
+    activeCacheBytes !== undefined &&
+    (sharedBytes === undefined || knownBytes >= (1 - usualKernelShare) * mostBytes);
+  return { leastBytes: isAllHeld ? mostBytes : Math.min(knownBytes, mostBytes), mostBytes };
+}
+
+/** Nearly every program has some page cache. Above this share of the working set, it may well be shared memory. */
+const usualCacheShare = 0.25;
+
+/** The shared memory that may count for an OOM score. It does only if it is mapped, which no usual source shows. */
+export function mostMappedBytes(kinds: MemoryKinds): number {
+  const { usageBytes = 0, rssBytes, sharedBytes, memoryVolumeBytes = 0 } = kinds;
+  if (!rssBytes) return 0;
+  const restBytes = usageBytes - rssBytes - memoryVolumeBytes;
+  return sharedBytes ?? (restBytes > usualCacheShare * usageBytes ? restBytes : 0);
+}

@@ -33,6 +33,8 @@ interface Growth {
 
 /** Growth counts from this long before the last scrape. */
 const recentMs = 90_000;
+/** A pod may still be listed as running this long after it began to free its memory. */
+const dyingMs = 15_000;
 /** A sample shows only the beginning of a fast rise. It must explain this share of the headroom. */
 const leastShare = 1 / 3;
 
@@ -58,7 +60,7 @@ function growthIn(
   if (amounts.length === 0) return undefined;
   const last = Math.max(
     0,
-    samples.findLastIndex(({ atMs }) => atMs <= afterMs),
+    samples.findLastIndex(({ atMs }) => atMs <= afterMs - dyingMs),
   );
   const usedBytes = Math.max(...amounts.slice(last));
   return {

@@ -122,10 +122,13 @@ function whyByLastMoments(
   const usedBytes = lastGrowth(eviction, moments)?.usedBytes ?? 0;
   if (requestBytes === undefined) return undefined;
   const wasOver = (usageBytes ?? 0) > requestBytes;
-  if (usedBytes > (wasOver ? (usageBytes ?? 0) + notableBytes : requestBytes))
+  const isOwnFault = cause?.pod === nameOf(eviction);
+  const hasGrownSince =
+    usedBytes > (usageBytes ?? 0) + notableBytes || (isOwnFault && headroomBytesOf(node) >= notableBytes);
+  if (usedBytes > requestBytes && (!wasOver || hasGrownSince))
     return `It used at least ${readableBytes(usedBytes)} with a request of ${readableBytes(requestBytes)}, and the kubelet evicts pods over their request first.`;
   if (usageBytes === undefined || wasOver) return undefined;
-  const isOthersFault = cause !== undefined && cause.pod !== nameOf(eviction);
+  const isOthersFault = cause !== undefined && !isOwnFault;
   if (isOthersFault || usageBytes + headroomBytesOf(node) + unexplainedBytes(incident) <= requestBytes)
     return undefined;
   return 'Its rank is unknown: it may have grown over its request after its last sample.';

@@ -18,7 +18,9 @@ export function splitBySamples(eviction: ScrapedEviction, node: RankedNode): Sam
   const createdAtMs = (pod: Pod): number | undefined =>
     pod.createdAtMs ?? (mayBeSamePod(pod, eviction) ? eviction.createdAtMs : undefined);
   const mayHaveRun = (pod: Pod): boolean =>
-    pod.isRunning || (pod.phase === 'Pending' && eviction.afterMs - (createdAtMs(pod) ?? 0) < startingMs);
+    pod.isRunning ||
+    ((pod.phase === 'Pending' || mayBeSamePod(pod, eviction)) &&
+      eviction.afterMs - (createdAtMs(pod) ?? 0) < startingMs);
   const unsampled = node.pods.filter(({ pod, now }) => now.group === 'no_stats' && mayHaveRun(pod));
   if (unsampled.length === 0) return { node, unsampled };
   const pods = node.pods

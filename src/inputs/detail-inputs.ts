@@ -89,6 +89,10 @@ export const stagedInputs = {
       'kube_pod_container_status_last_terminated_reason, kube_pod_container_status_restarts_total, kube_pod_container_status_terminated_reason, kube_pod_init_container_status_last_terminated_reason, kube_pod_init_container_status_restarts_total, kube_pod_init_container_status_terminated_reason, container_oom_events_total',
     cost: 'OOM kills are unknown: they raise no request, and no limit is lowered.',
   },
+  kill_causes: {
+    metric: 'container_memory_max_usage_bytes, container_memory_failcnt',
+    cost: 'After a spike, it is unknown whether a container was killed at its limit or on a full node.',
+  },
   earlier_specs: {
     metric:
       'kube_pod_info, kube_pod_created, kube_replicaset_owner, kube_job_owner, kube_pod_container_info, kube_pod_container_resource_requests, kube_pod_init_container_info, kube_pod_init_container_resource_requests, kube_pod_overhead_memory_bytes',

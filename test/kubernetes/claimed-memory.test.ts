@@ -38,3 +38,13 @@ test.each([
   });
   expect(formatQuantity(podRequest(spec, 'memory', rulesOfKubelet(version)))).toBe(expected);
 });
+
+test('the request of a pod counts the extra resources of the whole pod once', () => {
+  const requests = { memory: '2Gi' };
+  const { spec } = kinds.pods.schema.parse({
+    metadata: { name: 'trainer' },
+    spec: { containers: [container('a', '1Gi')] },
+    status: { extraNodeAllocatableResources: [{ requests }, { containerName: 'a', requests }] },
+  });
+  expect(formatQuantity(podRequest(spec, 'memory', rulesOfKubelet('v1.38.0')))).toBe('3Gi');
+});

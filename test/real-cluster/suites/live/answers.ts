@@ -27,16 +27,25 @@ export interface Answers {
   readonly counters: readonly { readonly labels: Readonly<Record<string, string>> }[];
 }
 
+interface Build {
+  /** A folder with `dist`. */
+  readonly product: string;
+  readonly url: string;
+  readonly atMs: number;
+}
+
+/** Returns the output of a command. */
+export async function askBuild({ product, url, atMs }: Build, ...words: string[]): Promise<string> {
+  const flags = [`--prometheus.url=${url}`, priorityFlag, `--at=${new Date(atMs).toISOString()}`];
+  return (await promisify(execFile)(process.execPath, [join(product, 'dist/main.js'), ...words, ...flags]))
+    .stdout;
+}
+
 /** @param product a folder with `dist`. */
 export async function askAboutRun(folder: string, product: string, endMs: number): Promise<Answers> {
   const { url, stop } = await serveSeries(folder);
-  const evictions = async <Answer>(atMs: number, ...words: string[]): Promise<Answer> => {
-    const { stdout } = await promisify(execFile)(process.execPath, [
-      ...[join(product, 'dist/main.js'), 'evictions', ...words, '--output=json'],
-      ...[`--prometheus.url=${url}`, priorityFlag, `--at=${new Date(atMs).toISOString()}`],
-    ]);
-    return JSON.parse(stdout) as Answer;
-  };
+  const evictions = async <Answer>(atMs: number, ...words: string[]): Promise<Answer> =>
+    JSON.parse(await askBuild({ product, url, atMs }, 'evictions', ...words, '--output=json')) as Answer;
   try {
     const list = await evictions<EvictionList>(endMs);
     const explained = await pLimit(availableParallelism()).map(
@@ -62,7 +71,9 @@ export async function askAboutRun(folder: string, product: string, endMs: number
 }
 
 /** Starts a Prometheus on a copy of the series, so that the recording never changes. */
-async function serveSeries(folder: string): Promise<Pick<ChildServer, 'stop'> & { readonly url: string }> {
+export async function serveSeries(
+  folder: string,
+): Promise<Pick<ChildServer, 'stop'> & { readonly url: string }> {
   const copy = mkdtempSync(join(tmpdir(), 'evictrank-live-'));
   cpSync(seriesIn(folder), seriesIn(copy), { recursive: true });
   writeFileSync(join(copy, 'config'), '');

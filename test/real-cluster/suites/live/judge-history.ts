@@ -17,13 +17,32 @@ interface Case {
 /** What a pod uses in addition to what it was told to: its program, its sandbox and page tables. */
 const overheadMib = 12;
 
-export function judgeHistory(truth: Truth, { list, explained, counters }: Answers): readonly Check[] {
-  const nodes = truth.nodes.map((one) => ({ scenario: one.node, evictions: evictionsOn(one), log: one.log }));
-  const score = scoreHistory(list, { nodes, series: counters });
-  const cases = explained.flatMap(({ answer }): Case[] => {
+function casesIn(truth: Truth, explained: Answers['explained']): readonly Case[] {
+  return explained.flatMap(({ answer }): Case[] => {
     const found = answer && findLogged(answer, truth);
     return found ? [{ answer, ...found }] : [];
   });
+}
+
+/** For pods that use exactly what they are told to. */
+export function judgeHistory(truth: Truth, answers: Answers): readonly Check[] {
+  const cases = casesIn(truth, answers.explained);
+  const withCause = cases.filter(({ answer }) => answer.memory.cause !== null);
+  return [
+    ...judgeCauses(truth, answers),
+    check(
+      'A cause is named for at least 80%',
+      [withCause.length / cases.length],
+      (share) => share < 0.8 && `only for ${withCause.length} of ${cases.length}`,
+    ),
+    check('The amounts of an explanation are possible', cases, amountFault),
+  ];
+}
+
+export function judgeCauses(truth: Truth, { list, explained, counters }: Answers): readonly Check[] {
+  const nodes = truth.nodes.map((one) => ({ scenario: one.node, evictions: evictionsOn(one), log: one.log }));
+  const score = scoreHistory(list, { nodes, series: counters });
+  const cases = casesIn(truth, explained);
   const withCause = cases.filter(({ answer }) => answer.memory.cause !== null);
   return [
     {
@@ -54,13 +73,7 @@ export function judgeHistory(truth: Truth, { list, explained, counters }: Answer
       ...check('A named cause is the real one', withCause, culpritFault),
       remark: `${withCause.filter(({ answer }) => answer.memory.cause?.includes('probably')).length} called probable; no cause is named for ${cases.length - withCause.length}`,
     },
-    check(
-      'A cause is named for at least 80%',
-      [withCause.length / cases.length],
-      (share) => share < 0.8 && `only for ${withCause.length} of ${cases.length}`,
-    ),
     check('The reason for the rank agrees with the kubelet’s message', cases, reasonFault),
-    check('The amounts of an explanation are possible', cases, amountFault),
     check(
       'A proposed request covers what the kubelet measured',
       cases.filter((one) => proposedMib(one) !== undefined),

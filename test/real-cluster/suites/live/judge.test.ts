@@ -82,6 +82,8 @@ describe('the judge of explanations', () => {
     ],
     ['more memory than the node has', { replay: ['With up to 1.2 GiB more memory in use.'] }, /amounts/],
     ['more memory than a pod ever used', { order: [{ pod: 'db-0', usageBytes: 800 * mib }] }, /amounts/],
+    ['no cause', { memory: { ...memory, cause: null } }, /80%/],
+    ['an old sample as the reason', { why: 'First of 2: it was under its request.' }, /reason/],
     ['a request below the usage', { remedies: ['A memory request of 116Mi.'] }, /request/],
   ])('rejects %s', (_name, changed, title) => expect(judge(changed)).toEqual([expect.stringMatching(title)]));
 });
@@ -117,7 +119,13 @@ describe('the judge of notifications', () => {
   it.each([
     ['a warning 2 minutes ahead', { near: near(-2) }, [/3 minutes/]],
     ['silence about an eviction', { evicted: undefined }, [/is reported/]],
-    ['a wrong count', { evicted: evicted('(2 in 15 minutes).') }, [/number/]],
+    ['a wrong count', { evicted: evicted('(2 in 15 minutes). Evicted: shop/api-b.') }, [/number/]],
+    ['no names', { evicted: evicted('(1 in 15 minutes). Evicted: unknown.') }, [/names an evicted/]],
+    [
+      'too much time left',
+      { limit: { ...right.limit, annotations: { description: 'OOM-killed in about 14m' } } },
+      [/time left/],
+    ],
     [
       'a pod that was not evicted',
       { evicted: evicted('(1 in 15 minutes). Evicted: shop/db-0.') },

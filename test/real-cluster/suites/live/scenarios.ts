@@ -7,7 +7,7 @@ import { type Outcome, systemService } from './truth.ts';
 import { podsOfJob, type Workload } from './workloads.ts';
 
 /** @param seconds how long the leaks take. The other scenarios repeat their steps for about that long. */
-type Scenario = (stage: Stage, seconds: number) => Promise<Outcome>;
+export type Scenario = (stage: Stage, seconds: number) => Promise<Outcome>;
 type Step = () => Promise<void>;
 
 /** Long enough for two scrapes, so that each incident has one culprit. */

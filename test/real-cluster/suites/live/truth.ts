@@ -17,12 +17,27 @@ export interface ContainerAtLimit {
   readonly workload: string;
 }
 
+export interface KilledProgram extends ContainerAtLimit {
+  readonly title: string;
+  readonly killedAtMs: number;
+  readonly limitMib: number;
+  /** From the kernel's log. */
+  readonly cause: 'limit' | 'node';
+  readonly isLeak: boolean;
+}
+
 /** What only some scenarios cause. */
 export interface Outcome {
   /** True if the node's first eviction ends a slow leak. */
   readonly isLeak?: true;
   /** True if nothing is wrong with the node or its namespace. */
   readonly isQuiet?: true;
+  readonly killed?: readonly KilledProgram[];
+  /** Programs that stay near their limits without harm. */
+  readonly healthy?: readonly (ContainerAtLimit & {
+    readonly title: string;
+    readonly workingSetRatio: number;
+  })[];
   readonly leakIntoLimit?: ContainerAtLimit & { readonly killedAtMs: number };
   readonly cacheAtLimit?: ContainerAtLimit & { readonly workingSetRatio: number };
 }

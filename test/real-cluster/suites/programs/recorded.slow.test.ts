@@ -1,0 +1,172 @@
+/** Real programs and a run of the suite `live`, recorded on 2026-12-26. The truth is from the logs of the kernel and the kubelets. */
+import { execFileSync } from 'node:child_process';
+import { mkdirSync, mkdtempSync, rmSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { fileURLToPath } from 'node:url';
+import { afterAll, beforeAll, describe, expect, it, vi } from 'vitest';
+import { replayLimitAlert } from '../../../../src/alerts/replay-limits.ts';
+import type { KillList } from '../../../../src/answers/kills.ts';
+import { createLimitSurveys } from '../../../../src/sources/limit-survey.ts';
+import { readNearLimits } from '../../../../src/sources/near-limits.ts';
+import { startSession } from '../../../cli/session.ts';
+import { clientFor } from '../../../prometheus/settings.ts';
+import { nodeOf, podOf, snapshotOf } from '../../../ranking/sample-snapshot.ts';
+import { plainScope } from '../../../support/plain-scope.ts';
+import { priorityFlag } from '../../observers.ts';
+import { serveSeries } from '../live/answers.ts';
+import { seriesIn } from '../live/recording.ts';
+
+const folder = mkdtempSync(join(tmpdir(), 'evictrank-programs-'));
+const at = (time: string) => `2026-12-26T23:${time}Z`;
+const session = startSession({ nowMs: Date.parse('2026-12-27T01:00:00Z'), columns: 500 });
+
+function unpack(name: string, into: string): void {
+  mkdirSync(into, { recursive: true });
+  execFileSync('tar', [
+    '-C',
+    into,
+    '-xzf',
+    fileURLToPath(new URL(`recorded/${name}.tar.gz`, import.meta.url)),
+  ]);
+}
+
+type Server = Awaited<ReturnType<typeof serveSeries>>;
+let programs: Server;
+let live: Server;
+beforeAll(async () => {
+  unpack('objects', folder);
+  for (const name of ['programs', 'live']) unpack(`${name}-series`, seriesIn(join(folder, name)));
+  programs = await serveSeries(join(folder, 'programs'));
+  live = await serveSeries(join(folder, 'live'));
+});
+afterAll(async () => {
+  session.end();
+  await Promise.all([programs?.stop(), live?.stop()]);
+  rmSync(folder, { recursive: true });
+});
+
+const text = async (time: string, words: string, { url } = programs) =>
+  (await session.run(...words.split(' '), `--at=${at(time)}`, `--prometheus.url=${url}`, priorityFlag))
+    .stdout;
+const json = async (time: string, words: string, server = programs) =>
+  JSON.parse(await text(time, `${words} -ojson`, server));
+async function fromFiles(node: string, words: string): Promise<string> {
+  const files = ['pods', 'nodes', 'summary'].map((kind) => `--${kind}=${join(folder, node, `${kind}.json`)}`);
+  return (await session.run(...words.split(' '), ...files)).stdout;
+}
+
+describe('shared memory', () => {
+  it.each([
+    ['53:20', 'deploy/spool'],
+    ['54:45', 'postgres-0'],
+  ])('leaves a few MiB at %s, seconds before the kill of %s', async (time, pod) => {
+    expect(await text(time, `pod -n shop ${pod}`)).toMatch(/ 9\d% +9\d% +[1-5]\.\dMi\n/);
+  });
+
+  it('is announced when it leaks, unlike page cache and a steady JVM', async () => {
+    const range = { sinceMs: Date.parse(at('30:00')), nowMs: Date.parse(at('53:00')) };
+    const alerts = await replayLimitAlert({ client: clientFor(programs.url), scope: plainScope }, range);
+    expect(alerts.map(({ pod }) => pod.replace(/-\d.*/, '')).sort()).toEqual([
+      'jvm-leak',
+      'nodejs',
+      'postgres',
+      'spool',
+    ]);
+  });
+
+  it('is followed with one query between two surveys, with the same result', async () => {
+    const pods = [podOf({ namespace: 'shop', name: 'postgres-0' })];
+    const { nodes } = snapshotOf([nodeOf({ pods }), nodeOf({ name: 'other', pods: [] })]);
+    const client = clientFor(programs.url);
+    const question = (minute: number) => ({
+      client,
+      scope: plainScope,
+      nodes,
+      timeMs: Date.parse(at(`${minute}:00`)),
+    });
+    const surveys = createLimitSurveys();
+    for (const minute of [48, 49, 50, 51]) await readNearLimits(question(minute), surveys);
+    const queries = [vi.spyOn(client, 'instant'), vi.spyOn(client, 'range')];
+    const followed = [...(await readNearLimits(question(52), surveys)).values()];
+    expect(queries.map(({ mock }) => mock.calls.length)).toEqual([1, 0]);
+    expect(followed).toEqual([...(await readNearLimits(question(52))).values()]);
+    // It was killed at 23:55:01.
+    expect((followed[0]?.[0]?.secondsLeft ?? 0) / 60).toBeCloseTo(3.3, 0);
+  });
+
+  it('is known in a volume, and otherwise a range, in the summary of a kubelet', async () => {
+    expect(await fromFiles('limits', 'pod -n shop deploy/spool')).toMatch(/ 9\d% +- +[\d.]+Mi\n/);
+    expect(await fromFiles('limits', 'pod shop/postgres-0')).toMatch(/ 1?\d(\.\d)?Mi–\d\d(\.\d)?Mi\n/);
+  });
+
+  it('makes PostgreSQL a victim of the kernel', async () => {
+    expect(await text('38:50', 'node kernel')).toContain('killed data/orders-0 or data/search-');
+    expect(await fromFiles('kernel', 'node kernel')).toContain('or data/orders-0 first');
+  });
+
+  it('is freed by an eviction', async () => {
+    expect(await fromFiles('evict', 'node evict')).toContain('kubectl delete pod -n web queue-');
+  });
+});
+
+describe('kills', () => {
+  it('have the cause in the log of the kernel, or both causes', async () => {
+    const { kills } = (await json('58:00', 'evictions --kills')) as KillList;
+    expect(
+      [...new Set(kills.map(({ pod, cause }) => `${pod.replace(/-\d.*/, '')} ${cause}`))].sort(),
+    ).toEqual([
+      'billing unknown',
+      'jvm-leak limit',
+      'nodejs limit',
+      'orders node',
+      'postgres limit',
+      'redis limit',
+      'search node',
+      'small limit',
+      'spool limit',
+    ]);
+  });
+
+  it.each([
+    ['56:50', 'small', '128Mi'],
+    ['38:30', 'redis', '416Mi'],
+  ])('lead to a higher limit in their first minute: %s, %s', async (time, name, limit) => {
+    expect(await text(time, `review -n shop deployment/${name} --patch --raise-limits`)).toMatch(
+      new RegExp(`limits:\\s+memory: ${limit}`),
+    );
+    expect(await text(time, `pod -n shop deploy/${name}`)).toContain(`--limits=memory=${limit}`);
+  });
+
+  it('do not make a need of a limit that was never reached', async () => {
+    expect(await text('45:05', 'review -n data')).toMatch(/search-7d8cf5cbf .* 352Mi /);
+  });
+});
+
+describe('evictions', () => {
+  it('do not include a rejected pod that was pending for one scrape', async () => {
+    const list = await text('49:00', 'evictions --node node1-5352', live);
+    expect(list).not.toContain('index17166');
+    expect(list).toContain('billing3381/api11408-6f986d4678-m6ppq');
+  });
+
+  it.each([
+    [
+      'store3779/web10668-tjwvt',
+      'used at least 585 MiB',
+      /^It used at least 585 MiB with a request of 32 MiB/,
+    ],
+    ['billing3381/api11408-6f986d4678-hpjbr', 'probably grew', /^Its rank is unknown/],
+    ['billing3381/api11408-6f986d4678-m6ppq', 'probably grew', /^Its rank is unknown/],
+  ])('are not explained by an old sample: %s', async (pod, cause, why) => {
+    const answer = await json('49:00', `evictions ${pod}`, live);
+    expect(answer.memory.cause).toContain(`Pod ${pod} ${cause}`);
+    expect(answer.why).toMatch(why);
+  });
+
+  it('are not blamed on a warm-up that had ended', async () => {
+    const { memory, remedies } = await json('58:00', 'evictions data/orders');
+    expect(memory.cause).toMatch(/^System services used at least/);
+    expect(remedies.join()).not.toContain('No growth');
+  });
+});

@@ -1,6 +1,10 @@
+import { quantityToNumber } from '../foundation/quantity.ts';
 import type { VolumeSpec } from '../kubelet/disk-usage.ts';
-import type { MemoryKinds } from '../kubelet/memory-kinds.ts';
+import { heldMemory, type MemoryKinds } from '../kubelet/memory-kinds.ts';
+import { listContainers } from '../kubelet/pod-spec.ts';
+import type { KubernetesPod } from '../kubernetes/objects.ts';
 import type { PodStats } from '../kubernetes/stats-summary.ts';
+import { type NearMemoryLimit, nearLimitRatio } from './memory-limits.ts';
 
 /** Peaks are those of the window, and unknown without a Prometheus. */
 export interface ContainerMemory extends MemoryKinds {
@@ -32,4 +36,22 @@ export function memoryInStats(
       { usageBytes: memory?.workingSetBytes, rssBytes: memory?.rssBytes, memoryVolumeBytes },
     ]),
   );
+}
+
+export function nearLimitsInStats(object: KubernetesPod, stats: PodStats | undefined): NearMemoryLimit[] {
+  const { namespace, name: pod, uid, spec, volumes } = object;
+  const memory = memoryInStats(stats, volumes);
+  return listContainers(spec).flatMap(({ container: { name, limits } }): NearMemoryLimit[] => {
+    const limitBytes = limits?.memory && quantityToNumber(limits.memory);
+    const kinds = memory.get(name) ?? {};
+    const held = heldMemory(kinds);
+    if (!limitBytes || held === undefined || held.leastBytes < nearLimitRatio * limitBytes) return [];
+    const amounts = {
+      anonymousBytes: kinds.rssBytes ?? 0,
+      heldBytes: held.leastBytes,
+      mostHeldBytes: held.mostBytes,
+      limitBytes,
+    };
+    return [{ namespace, pod, uid, container: name, ...amounts, isGrowthUnknown: true }];
+  });
 }

@@ -11,7 +11,7 @@ import type { ClusterObjects } from '../kubernetes/cluster-objects.ts';
 import type { KubernetesNode, KubernetesPod } from '../kubernetes/objects.ts';
 import type { NodeStats, PodStats, StatsSummary } from '../kubernetes/stats-summary.ts';
 import type { Cluster, Node } from './cluster.ts';
-import { memoryVolumeBytesOf } from './container-memory.ts';
+import { memoryVolumeBytesOf, nearLimitsInStats } from './container-memory.ts';
 import { highestOomScore } from './container-scores.ts';
 import { nodeDiskAndPids, notReadyStatus, podDiskAndPids, pressureConditions } from './disk-and-pids.ts';
 import { objectWorkloadLookup } from './owner.ts';
@@ -192,6 +192,7 @@ function nodeOf(
 ): Node {
   const memory = nodeMemory(summary?.node);
   const ofPods = podsMemory(summary?.node);
+  const nearMemoryLimits = resources.flatMap((one) => nearLimitsInStats(one.object, one.stats));
   const isWindows = summary?.node.systemContainers.some((one) => one.name === commitContainer);
   return {
     cluster: undefined,
@@ -214,6 +215,7 @@ function nodeOf(
     diskAndPids: summary && nodeDiskAndPids(summary.node, object),
     conditions: object && pressureConditions(object),
     notReady: notReadyStatus(object?.conditions?.find(({ type }) => type === 'Ready')?.status),
+    ...(nearMemoryLimits.length > 0 && { nearMemoryLimits }),
     pods: resources.map(({ pod }) => pod),
   };
 }

@@ -16,6 +16,8 @@ export interface NearMemoryLimit {
   readonly limitBytes: number;
   /** At the current rate. Set only if the container is growing into its limit. */
   readonly secondsLeft?: number | undefined;
+  /** The source shows only one moment. */
+  readonly isGrowthUnknown?: true | undefined;
 }
 
 /** What certainly counts toward the limit. */

@@ -46,13 +46,14 @@ function memoryLimitDanger(found: FoundPod): Danger | undefined {
   const near = nearestLimitDanger(found);
   if (near === undefined) return undefined;
   const { container, limitBytes, distanceBytes, secondsLeft } = near;
+  const withoutGrowth = near.isGrowthUnknown ? 'any_time' : 'steady';
   const growth = secondsLeft
     ? `, and grows by ${readableBytes((3600 * distanceBytes) / secondsLeft)} an hour`
     : '';
   return {
     kind: 'memory_limit',
     ...subjectOf(found),
-    when: secondsLeft === undefined ? 'steady' : 'soon',
+    when: secondsLeft === undefined ? withoutGrowth : 'soon',
     secondsLeft,
     left: distanceBytes,
     leftRatio: distanceBytes / limitBytes,

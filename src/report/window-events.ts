@@ -143,7 +143,7 @@ export function windowSection(report: Report): Section {
         notForMemory > 0 && `${notForMemory} ${notForMemory === 1 ? 'was' : 'were'} not for memory.`,
         unattributed > 0 && `Kubelets also counted ${unattributed} that no pod matches.`,
       ).join(' '),
-      `OOM kills: ${amount(oomKills, 'unknown')}${named('in', oomKills.workloads)}.`,
+      `OOM kills: ${amount(oomKills, 'unknown')}${oomKills.count === 0 ? ' in these workloads' : named('in', oomKills.workloads)}.`,
       `${whose} at their memory threshold: ${amount(nodesAtThreshold, isAnyNodeKnown ? 'none found, but some lack data' : 'unknown')}${nodesAtThreshold.count ? ` of ${nodesAtThreshold.nodes}` : ''}${named('namely', nodesAtThreshold.days, (days) => count(days, 'day'))}.`,
     ),
   };

@@ -68,7 +68,10 @@ describe('evictrank explain', () => {
         resources: {
           qos: { qosClass: 'Guaranteed', reported: 'Guaranteed', difference: null, findings: [] },
           containers: [{ name: 'api', oomScoreAdj: -997, lastTerminatedReason: null }],
-          memoryQos: { settings: { throttlingFactor: 0.9, reservationPolicy: 'TieredReservation' } },
+          memoryQos: {
+            areSettingsAssumed: true,
+            settings: { throttlingFactor: 0.9, reservationPolicy: 'TieredReservation' },
+          },
         },
       },
     });
@@ -88,6 +91,7 @@ describe('evictrank explain', () => {
       explanation: {
         resources: {
           memoryQos: {
+            areSettingsAssumed: false,
             settings: { throttlingFactor: 0.5, reservationPolicy: 'None' },
             // 256Mi + half of the way to the 6Gi that pods may use on the node.
             containers: [{ highBytes: 256 * 2 ** 20 + (6 * 2 ** 30 - 256 * 2 ** 20) / 2 }],

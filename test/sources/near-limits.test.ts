@@ -41,7 +41,7 @@ it('gives only the leaking container a time left, in the list and for the pod', 
   expect(growing).toMatchObject([{ namespace: 'search', limitBytes: 4608 * 2 ** 20 }]);
   const shown = await text('pod', `search/${growing[0].pod}`);
   expect(shown).toMatch(/below its memory limit of 4.5 GiB.* OOM-killed in about 1h/s);
-  expect(shown).toMatch(/ 4608Mi +8\d% +8\d% +\d+Mi/);
+  expect(shown).toMatch(/ 4608Mi +8\d% +8\d% +\d+Mi–\d+Mi/);
 });
 
 it('simulates an OOM kill, and no eviction, for usage above the limit', async () => {
@@ -56,7 +56,7 @@ it('finds the same candidates among the suspects as among all containers', async
   const period = { startMs: nowMs - 2 * hourMs, endMs: nowMs, stepMs: 5 * minuteMs };
   const ask = async (query: string) => (await client.range({ id: 'test', query, ...period })).rows;
   const suspects = await askSuspectsSince(period.startMs, { client, scope, timeMs: nowMs });
-  const tooMany = Array.from({ length: 201 }, () => ({ labels: {}, value: 1 }));
+  const tooMany = Array.from({ length: 201 }, (_, i) => ({ labels: { pod: `pod-${i}` }, value: 1 }));
   const ofAll = await askCandidates(tooMany, scope, ask);
   expect(ofAll).not.toEqual([]);
   expect(new Set(await askCandidates(suspects, scope, ask))).toEqual(new Set(ofAll));

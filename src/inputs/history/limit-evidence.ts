@@ -22,6 +22,7 @@ const before = '9m';
 const laterMs = 75_000;
 /** Covers that, and the samples before the kill. */
 const around = '4m';
+const littleCacheRatio = 0.05;
 
 /** @throws PrometheusError */
 export async function collectLimitEvidence(
@@ -61,10 +62,12 @@ export async function collectLimitEvidence(
   } = fieldsIn(await askSamples('oom_kill_evidence', query, { ...question, timeMs }));
   const slackBytes = (1 - reachedRatio) * limitBytes;
   const isAtLimit = (bytes: number): boolean => Math.abs(bytes - limitBytes) <= slackBytes;
+  // Page cache also runs into the limit, without harm.
+  const isFirstHit = !isAtLimit(earlierMarkBytes) && cacheBytes <= littleCacheRatio * limitBytes;
+  const isAnotherHit = hits > 0 && cacheBytes <= slackBytes;
   return {
     steadyBytes,
-    wasLimitHit:
-      isAtLimit(markBytes) && (hits > 0 || !isAtLimit(earlierMarkBytes)) && cacheBytes <= slackBytes,
+    wasLimitHit: isAtLimit(markBytes) && (isFirstHit || isAnotherHit),
     // Kernels without the mark give 0.
     highWaterBytes: markBytes > 0 && markSeconds * 1000 >= kill.beforeMs ? markBytes : undefined,
   };

@@ -142,6 +142,7 @@ export interface StoredNearMemoryLimit {
   readonly anonymousBytes: number;
   readonly heldBytes?: Amount;
   readonly mostHeldBytes?: Amount;
+  readonly isGrowthUnknown?: true | undefined;
   readonly limitBytes: number;
   readonly secondsLeft?: Amount;
 }

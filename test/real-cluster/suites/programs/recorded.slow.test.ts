@@ -96,7 +96,9 @@ describe('shared memory', () => {
   });
 
   it('is known in a volume, and otherwise a range, in the summary of a kubelet', async () => {
-    expect(await fromFiles('limits', 'pod -n shop deploy/spool')).toMatch(/ 9\d% +- +[\d.]+Mi\n/);
+    expect(await fromFiles('limits', 'pod -n shop deploy/spool')).toMatch(
+      /AT RISK: it has 5.4 MiB to 10.1 MiB left/,
+    );
     expect(await fromFiles('limits', 'pod shop/postgres-0')).toMatch(/ 1?\d(\.\d)?Mi–\d\d(\.\d)?Mi\n/);
   });
 
@@ -118,7 +120,6 @@ describe('kills', () => {
     ).toEqual([
       'billing unknown',
       'jvm-leak limit',
-      'nodejs limit',
       'orders node',
       'postgres limit',
       'redis limit',
@@ -135,7 +136,16 @@ describe('kills', () => {
     expect(await text(time, `review -n shop deployment/${name} --patch --raise-limits`)).toMatch(
       new RegExp(`limits:\\s+memory: ${limit}`),
     );
-    expect(await text(time, `pod -n shop deploy/${name}`)).toContain(`--limits=memory=${limit}`);
+    const then = startSession({ nowMs: Date.parse(at(time)), columns: 500 });
+    const { stdout } = await then.run(
+      'pod',
+      '-n',
+      'shop',
+      `deploy/${name}`,
+      `--prometheus.url=${programs.url}`,
+    );
+    then.end();
+    expect(stdout).toContain(`--limits=memory=${limit}`);
   });
 
   it('do not make a need of a limit that was never reached', async () => {

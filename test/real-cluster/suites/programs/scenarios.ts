@@ -72,7 +72,7 @@ const limits: Scenario = async (stage, seconds) => {
 };
 
 /** What a JVM uses in addition to its heap, and a little more. */
-const jvmExtraMib = 26;
+const jvmExtraMib = 32;
 
 /** A JVM lives near its limit, and the files of nginx fill its limit with page cache. A spike outside pods then kills the JVM. */
 const kernel: Scenario = async (stage, seconds) => {

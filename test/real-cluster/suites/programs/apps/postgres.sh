@@ -9,7 +9,8 @@ initdb --username=postgres --auth=trust --no-sync --locale=C >/dev/null
 printf '%s\n' "unix_socket_directories='/data'" "listen_addresses=''" fsync=off jit=off max_connections=20 restart_after_crash=off \
   enable_seqscan=off enable_bitmapscan=off max_parallel_workers_per_gather=0 >>$PGDATA/postgresql.conf
 text=$(printf '%05000d' 0)
-prepare() { for i in $(seq 32); do echo "prepare p$1_$i as select '$text';"; done; }
+# These take about 1 MiB.
+prepare() { for i in $(seq 25); do echo "prepare p$1_$i as select '$text';"; done; }
 {
   until pg_isready -q; do sleep 1; done
   pgbench -i -q -s "$2" --unlogged-tables postgres

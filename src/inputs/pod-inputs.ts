@@ -175,12 +175,14 @@ export const podInputs = inputTable(aboutPods, {
     sources: podRssSources,
   },
   pod_shared: {
+    pace: 'slow',
     whenEmpty: 'good',
     cost: "Shared memory can't be told from page cache: distances are ranges, and its growth into a limit is not announced.",
     remedy: cadvisorRemedy,
     sources: [sharedMemorySource],
   },
   container_oom_score: {
+    pace: 'slow',
     whenEmpty: 'good',
     cost: "In the kernel's order, a pod with several containers counts as one container.",
     remedy: cadvisorRemedy,

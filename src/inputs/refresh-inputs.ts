@@ -19,6 +19,8 @@ import { createSurveySchedule } from './survey.ts';
 
 type Rows = CollectedInputs['rows'];
 
+const slowRefreshes = 5;
+
 function idsWith(...paces: readonly Pace[]): InputId[] {
   const others = inputIds.filter((id) => !podListIds.some((one) => one === id));
   return others.filter((id) => paces.includes(inputCatalogue[id].pace));
@@ -31,6 +33,7 @@ export function createInputCollector(): (question: Question) => Promise<Collecte
   const isSurveyDue = createSurveySchedule();
   const changes = createRecentChanges();
   let kept: Partial<Rows> = {};
+  let refreshes = 0;
 
   return async (question) => {
     const { timeMs } = question;
@@ -49,13 +52,17 @@ export function createInputCollector(): (question: Question) => Promise<Collecte
     if (overlap !== undefined) changes.notePods(overlap.samples, overlap.keys, timeMs);
 
     const pods = changes.podsAt(timeMs);
+    const isDue: Partial<Record<Pace, boolean>> = {
+      slow: refreshes % slowRefreshes === 0,
+      pod: pods.length > mostByName,
+      node: changes.hasNodesAt(timeMs),
+    };
+    refreshes += 1;
     const isOutdated = (id: InputId): boolean =>
-      isWhole ||
-      !isTrusted(earlier[id]) ||
-      (inputCatalogue[id].pace === 'pod' ? pods.length > mostByName : changes.hasNodesAt(timeMs));
+      isWhole || !isTrusted(earlier[id]) || isDue[inputCatalogue[id].pace] === true;
     const updatable = idsWith('pod').flatMap((id) => (isOutdated(id) ? [] : (earlier[id] ?? [])));
     const [whole, updated] = await Promise.all([
-      collectInputs(idsWith('pod', 'node').filter(isOutdated), collection),
+      collectInputs(idsWith('slow', 'pod', 'node').filter(isOutdated), collection),
       updatePods(updatable, pods, collection),
     ]);
     kept = { ...earlier, ...whole.rows, ...updated };

@@ -21,10 +21,11 @@ export interface InputSource {
  * When the service reads an input between two surveys.
  * - `refresh`: at every refresh.
  * - `stored`: the same, but without the sources that never had series. For inputs that have some whenever they are exported.
+ * - `slow`: at every fifth refresh. For costly estimates.
  * - `pod`: for pods that are new or were resized.
  * - `node`: when the list of nodes has changed.
  */
-export type Pace = 'refresh' | 'stored' | 'pod' | 'node';
+export type Pace = 'refresh' | 'stored' | 'slow' | 'pod' | 'node';
 
 /** An input: its sources in order of preference, and the effect if it is missing. */
 export interface InputSpec {

@@ -73,7 +73,7 @@ describe('earlier releases', () => {
 
   test.each([
     ['one that was rolled back raises nothing, nor do its kills', 'undone', 400, 464, [], ['undone-b2']],
-    ['a kill of the current one still counts', 'twice', 400, 2944, [], ['twice-b2']],
+    ['a kill of the current one still doubles the margin', 'twice', 400, 832, [], ['twice-b2']],
     ['pods next to an aborted canary count', 'canary', 700, 1024, [], ['canary-b2']],
     ['one that was replaced counts, and is named', 'daily', 900, 1280, ['daily-b2'], []],
     ['those of a StatefulSet are told apart by their images', 'db', 400, 464, [], ['db:2']],

@@ -7,6 +7,7 @@ import { fileURLToPath } from 'node:url';
 import { afterAll, beforeAll, describe, expect, it, vi } from 'vitest';
 import { replayLimitAlert } from '../../../../src/alerts/replay-limits.ts';
 import type { KillList } from '../../../../src/answers/kills.ts';
+import { compareText } from '../../../../src/foundation/text.ts';
 import { createLimitSurveys } from '../../../../src/sources/limit-survey.ts';
 import { readNearLimits } from '../../../../src/sources/near-limits.ts';
 import { startSession } from '../../../cli/session.ts';
@@ -67,7 +68,7 @@ describe('shared memory', () => {
   it('is announced when it leaks, unlike page cache and a steady JVM', async () => {
     const range = { sinceMs: Date.parse(at('30:00')), nowMs: Date.parse(at('53:00')) };
     const alerts = await replayLimitAlert({ client: clientFor(programs.url), scope: plainScope }, range);
-    expect(alerts.map(({ pod }) => pod.replace(/-\d.*/, '')).sort()).toEqual([
+    expect(alerts.map(({ pod }) => pod.replace(/-\d.*/, '')).sort(compareText)).toEqual([
       'jvm-leak',
       'nodejs',
       'postgres',
@@ -116,7 +117,7 @@ describe('kills', () => {
   it('have the cause in the log of the kernel, or both causes', async () => {
     const { kills } = (await json('58:00', 'evictions --kills')) as KillList;
     expect(
-      [...new Set(kills.map(({ pod, cause }) => `${pod.replace(/-\d.*/, '')} ${cause}`))].sort(),
+      [...new Set(kills.map(({ pod, cause }) => `${pod.replace(/-\d.*/, '')} ${cause}`))].sort(compareText),
     ).toEqual([
       'billing unknown',
       'jvm-leak limit',

@@ -149,7 +149,7 @@ services:
       timeout: 5s
 
   grafana:
-    image: grafana/grafana:12.2.1
+    image: grafana/grafana:13.2.3
     restart: unless-stopped
     cap_drop: [ALL]
     security_opt: ["no-new-privileges:true"]

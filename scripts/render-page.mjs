@@ -15,8 +15,9 @@ const timeoutMs = 600_000;
 const pictures = {
   overview: ['overview', 760],
   node: ['nodes/ip-10-0-1-61', 530],
+  history: ['evictions', 720],
   eviction: ['evictions/search/reindex-whc4zsrtw8-jfss2', 829],
-  simulate: ['nodes/ip-10-0-1-8/simulate?extra-node-usage=2088Mi', 828],
+  simulate: ['nodes/ip-10-0-1-8/simulate?extra-pod-usage=1200Mi', 700],
   pod: ['pods/ingress/ingress-nginx', 800],
   pods: ['pods', 750],
 };

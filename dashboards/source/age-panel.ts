@@ -1,8 +1,8 @@
 import type { PanelBuilder } from '@grafana/grafana-foundation-sdk/stat';
 import { maxBy, select } from '../../src/prometheus/promql.ts';
 import { metrics } from '../../src/service/metrics/catalogue.ts';
-import { stat } from './panels.ts';
 import { inClusters } from './queries.ts';
+import { stat } from './stats.ts';
 
 const instanceKey = 'cluster, job, instance';
 /** The age keeps growing after the last scrape. */
@@ -15,7 +15,7 @@ const byInstance = `${served} + ${refreshed(inClusters)} or ${served} + on (job,
 
 export function dataAge(width: number): PanelBuilder {
   return stat({
-    title: 'Age of the data',
+    title: 'Data age',
     description:
       'Time since the last successful refresh, for the oldest of the chosen clusters. If it is red, see the dashboard "evictrank itself".',
     noValue: 'evictrank is not scraped',

@@ -18,13 +18,12 @@ import {
   VariableSort,
 } from '@grafana/grafana-foundation-sdk/dashboard';
 import { importantPriority } from '../../src/advice/node-state.ts';
-import { evictionsIn, nodeKey } from '../../src/alerts/promql.ts';
 import { select } from '../../src/prometheus/promql.ts';
 import { metrics } from '../../src/service/metrics/catalogue.ts';
 import { type Board, boards, titleOf } from './links.ts';
 import { colors } from './look.ts';
 import { datasource } from './panels.ts';
-import { inClusters, inNamespaces, nodeValue } from './queries.ts';
+import { countedEvictions, inClusters, inNamespaces, onNode } from './queries.ts';
 
 const tag = 'evictrank';
 
@@ -74,10 +73,8 @@ export const evictionMarks = new AnnotationQueryBuilder()
   .datasource(datasource)
   .enable(true)
   .iconColor(colors.bad)
-  .expr(
-    `${evictionsIn('$__interval')} > 0 and on (${nodeKey}) ${nodeValue(metrics.nodeComplete, `${inClusters},node="$node"`)}`,
-  )
-  .step('5m')
+  .expr(`(${countedEvictions(onNode)}) > 0`)
+  .step('1m')
   .titleFormat('Evictions')
   .textFormat('{{eviction_signal}}');
 
@@ -118,7 +115,10 @@ export function layOut(spec: BoardSpec): Dashboard {
     .time({ from: spec.from, to: 'now' })
     .refresh(spec.refresh ?? '1m')
     .variables([
-      new DatasourceVariableBuilder('datasource').label('Data source').type('prometheus'),
+      new DatasourceVariableBuilder('datasource')
+        .label('Data source')
+        .type('prometheus')
+        .current({ text: 'default', value: 'default' }),
       { build: () => page },
       ...spec.variables,
     ])
@@ -140,5 +140,9 @@ export function layOut(spec: BoardSpec): Dashboard {
     dashboard.withRow(withId(new RowBuilder(row).build()));
     for (const panel of panels) dashboard.withPanel(withId(panel.build()));
   }
-  return { ...dashboard.build(), schemaVersion };
+  const built = dashboard.build();
+  // The SDK's default would hide them in a menu.
+  for (const control of [...(built.links ?? []), ...(built.annotations?.list ?? [])])
+    delete control.placement;
+  return { ...built, schemaVersion };
 }

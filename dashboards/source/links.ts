@@ -23,9 +23,9 @@ export interface DataLink {
 const cell = (column: string): string => `\${__data.fields["${column}"]}`;
 
 /** To another dashboard with the same time range. @param set variable → title of the column it is set from */
-function toBoard(board: Board, set: Readonly<Record<string, string>>): DataLink {
+function toBoard(board: Board, set: Readonly<Record<string, string>>, read = cell): DataLink {
   const values = Object.entries({ cluster: 'Cluster', ...set }).map(
-    ([name, column]) => `var-${name}=${cell(column)}`,
+    ([name, column]) => `var-${name}=${read(column)}`,
   );
   const kept = ['datasource', 'page'].map((name) => `\${${name}:queryparam}`);
   const { uid, title } = boards[board];
@@ -45,9 +45,10 @@ const toEviction: DataLink = {
   url: `\${${'page'}}/#/evictions/${cell('Namespace')}/${cell('Pod')}?cluster=${cell('Cluster')}`,
 };
 
-/** Links of names in tables. */
+/** Links of names in tables and tiles. */
 export const links = {
   node: [toBoard('node', { node: 'Node' }), toPage('nodes', 'Node')],
+  nodeTile: [toBoard('node', { node: 'Node' }, (name) => `\${__field.labels.${name.toLowerCase()}}`)],
   pod: [toPage('pods', 'Namespace', 'Pod')],
   nextPod: [toPage('pods', 'Namespace', 'Next pod')],
   eviction: [toEviction],

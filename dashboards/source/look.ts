@@ -6,8 +6,14 @@ import {
   type ValueMapping,
 } from '@grafana/grafana-foundation-sdk/dashboard';
 import { groupNames } from '../../src/advice/wording.ts';
-import type { NodeState } from '../../src/ranking/signal-row.ts';
+import { dangerTimes } from '../../src/dangers/danger.ts';
 import { tightRatio } from '../../src/ranking/signal-state.ts';
+import {
+  type HeadlineLevel,
+  headlineValue,
+  mostHeadlines,
+  stateNumbers,
+} from '../../src/service/metrics/overview-gauges.ts';
 
 /** The colors of the page (src/web/styles/colors.css), with the same meanings. A number or word always says the same. */
 export const colors = {
@@ -19,6 +25,15 @@ export const colors = {
   other: '#a874f5',
   neutral: '#7b8799',
 } as const;
+
+const fills: Readonly<Record<string, string>> = {
+  [colors.bad]: '#c01c3c',
+  [colors.warning]: '#f2c566',
+  [colors.good]: '#0a6a50',
+};
+
+/** The same color as a background, on which Grafana's black or white text has enough contrast. */
+export const fillOf = (color: string): string => fills[color] ?? '#465368';
 
 export type Shown = Readonly<Record<string, { readonly text: string; readonly color: string }>>;
 
@@ -32,23 +47,12 @@ export const groups: Shown = {
   protected: { text: capitalized(groupNames.protected), color: colors.good },
 };
 
-/** Replaces the ratio to a request of 0, which would look unknown. It sorts above real ratios. */
-export const noRequestValue = 1e15;
-
-export const noRequest: Shown = { [noRequestValue]: { text: 'No request', color: colors.over } };
+export const noRequest: Shown = { 0: { text: 'None', color: colors.over } };
 
 /** "No" has no color: it answers one question, and doesn't mean that the node is fine. */
 export const yesIsBad: Shown = {
   0: { text: 'no', color: 'text' },
   1: { text: 'yes', color: colors.bad },
-};
-
-/** Numbers for states, so that tables can sort the worst first. */
-export const stateNumbers: Readonly<Record<NodeState, number>> = {
-  evicting: 1,
-  tight: 2,
-  unknown: 3,
-  fine: 4,
 };
 
 export const states: Shown = {
@@ -58,9 +62,30 @@ export const states: Shown = {
   [stateNumbers.fine]: { text: 'Fine', color: colors.good },
 };
 
+const times: Readonly<Record<HeadlineLevel, Shown[string]>> = {
+  now: { text: 'Now', color: colors.bad },
+  soon: { text: 'Soon', color: colors.warning },
+  any_time: { text: 'Any time', color: colors.warning },
+  past: { text: 'Last hour', color: colors.neutral },
+  steady: { text: 'Steady', color: colors.neutral },
+  unknown: { text: 'Unknown', color: colors.neutral },
+  fine: { text: 'Fine', color: colors.good },
+};
+
+export const urgencies: Shown = Object.fromEntries(
+  dangerTimes.toReversed().map((when, urgency) => [urgency, times[when]]),
+);
+
+export const headlines: Shown = Object.fromEntries(
+  Object.entries(times).flatMap(([level, look]) =>
+    Array.from({ length: mostHeadlines }, (_, i) => [headlineValue(level as HeadlineLevel, i + 1), look]),
+  ),
+);
+
 /** Signals keep the kubelet's names. */
 export const causes: Shown = {
   memory_limit: { text: 'memory limit', color: 'text' },
+  oom_killed: { text: 'OOM kill', color: 'text' },
   storage_limit: { text: 'storage limit', color: 'text' },
 };
 
@@ -150,6 +175,7 @@ export function steps(level: Level): Threshold[] {
   return levels[level].map(([value, color]) => ({ value, color }));
 }
 
-export function thresholds(level: Level): ThresholdsConfigBuilder {
-  return new ThresholdsConfigBuilder().mode(ThresholdsMode.Absolute).steps(steps(level));
+export function thresholds(level: Level, recolor = (color: string) => color): ThresholdsConfigBuilder {
+  const own = steps(level).map((step) => ({ ...step, color: recolor(step.color) }));
+  return new ThresholdsConfigBuilder().mode(ThresholdsMode.Absolute).steps(own);
 }

@@ -1,9 +1,7 @@
 import { PanelBuilder as BarGaugeBuilder } from '@grafana/grafana-foundation-sdk/bargauge';
 import {
   BarGaugeDisplayMode,
-  BigValueColorMode,
-  BigValueGraphMode,
-  BigValueTextMode,
+  BarGaugeNamePlacement,
   GraphDrawStyle,
   GraphThresholdsStyleConfigBuilder,
   GraphThresholdsStyleMode,
@@ -17,6 +15,7 @@ import {
   VisibilityMode,
   VizLegendOptionsBuilder,
   VizOrientation,
+  VizTextDisplayOptionsBuilder,
   VizTooltipOptionsBuilder,
 } from '@grafana/grafana-foundation-sdk/common';
 import {
@@ -25,9 +24,8 @@ import {
   FieldColorModeId,
 } from '@grafana/grafana-foundation-sdk/dashboard';
 import { DataqueryBuilder, PromQueryFormat } from '@grafana/grafana-foundation-sdk/prometheus';
-import { PanelBuilder as StatBuilder } from '@grafana/grafana-foundation-sdk/stat';
 import { PanelBuilder as TimeSeriesBuilder } from '@grafana/grafana-foundation-sdk/timeseries';
-import { colors, type Level, lineColors, mapping, type Shown, thresholds } from './look.ts';
+import { colors, type Level, lineColors, type Shown, thresholds } from './look.ts';
 
 export const datasource = { type: 'prometheus', uid: `\${${'datasource'}}` } as const;
 
@@ -36,7 +34,7 @@ export interface PanelSpec {
   /** Unique in its dashboard, because the panel's id and the links to it depend on it. */
   readonly title: string;
   readonly description: string;
-  /** Shown instead of "No data": why the panel may be empty. */
+  /** Shown instead of "No data": why the panel may be empty. Stats and bars shrink it to one line, so keep it short there. */
   readonly noValue?: string;
   /** Columns of the 24 of the grid. */
   readonly width: number;
@@ -63,7 +61,7 @@ interface CommonBuilder {
 export function common<Builder extends CommonBuilder>(panel: Builder, spec: PanelSpec): Builder {
   panel.title(spec.title);
   panel.description(spec.description);
-  panel.noValue(spec.noValue ?? 'No data: evictrank is not scraped, or has not finished its first refresh');
+  panel.noValue(spec.noValue ?? 'No data from evictrank');
   panel.datasource(datasource);
   panel.span(spec.width);
   panel.height(spec.height);
@@ -92,33 +90,6 @@ function namedSeries(shown: Shown = {}): (readonly [name: string, look: DynamicC
     name,
     [{ id: 'displayName', value: text }, { id: 'noValue', value: '–' }, fixedColor(color)],
   ]);
-}
-
-interface Stat extends Omit<PanelSpec, 'height'> {
-  readonly expr: string;
-  /** Name of each series, if there is more than one. */
-  readonly legend?: string;
-  /** Shows the name instead of the value. */
-  readonly isName?: boolean;
-  readonly shown?: Shown;
-}
-
-/** One number, or one per series, at the end of the time range. */
-export function stat({ expr, legend, isName = false, shown, ...spec }: Stat): StatBuilder {
-  const panel = common(new StatBuilder(), { ...spec, height: 4 })
-    .graphMode(BigValueGraphMode.None)
-    .colorMode(BigValueColorMode.Value)
-    // Names above the values, because next to them they become too small to read.
-    .wideLayout(false)
-    .reduceOptions(new ReduceDataOptionsBuilder().calcs(['lastNotNull']).values(false).fields(''))
-    .withTarget(
-      query('A', expr)
-        .instant()
-        // Grafana shows this name only if there are several values.
-        .legendFormat(legend ?? '{{cluster}}'),
-    );
-  if (legend !== undefined) panel.textMode(isName ? BigValueTextMode.Name : BigValueTextMode.ValueAndName);
-  return shown === undefined ? panel : panel.mappings([mapping(shown)]);
 }
 
 interface TimeSeries extends PanelSpec {
@@ -165,7 +136,7 @@ export function timeSeries({
 }: TimeSeries): TimeSeriesBuilder {
   const panel = common(new TimeSeriesBuilder(), isHeadroom ? { ...spec, level: 'belowThreshold' } : spec)
     .colorScheme(new FieldColorBuilder().mode(FieldColorModeId.Shades).fixedColor(colors.within))
-    .lineWidth(style === 'line' ? 2 : 0)
+    .lineWidth(style === 'area' ? 0 : 2)
     .fillOpacity(style === 'line' ? 0 : 70)
     .showPoints(VisibilityMode.Never)
     .legend(
@@ -193,7 +164,7 @@ export function timeSeries({
     const target = query(refId, expr).range().legendFormat(legend);
     if (color !== undefined) panel.overrideByQuery(refId, [fixedColor(color)]);
     // Bars count rare events: each bar has those since the previous one.
-    panel.withTarget(style === 'bars' ? target.interval('5m') : target);
+    panel.withTarget(style === 'bars' ? target.interval('1m') : target);
   }
   for (const [name, look] of namedSeries(shown)) panel.overrideByName(name, look);
   for (const [ending, color] of Object.entries(colorsByEnding))
@@ -202,24 +173,23 @@ export function timeSeries({
 }
 
 interface BarGauge extends PanelSpec {
-  /** By name, from the top. */
+  /** By name, from the top. A name may hold labels: `{{pod}}`. */
   readonly bars: Readonly<Record<string, { readonly expr: string; readonly color: string }>>;
 }
 
-/** One bar per query, at the end of the time range. */
+/** One bar per series, at the end of the time range. */
 export function barGauge({ bars, ...spec }: BarGauge): BarGaugeBuilder {
   const panel = common(new BarGaugeBuilder(), spec)
     .orientation(VizOrientation.Horizontal)
     .displayMode(BarGaugeDisplayMode.Basic)
+    .namePlacement(BarGaugeNamePlacement.Left)
+    .text(new VizTextDisplayOptionsBuilder().titleSize(14).valueSize(18))
     .min(0)
     .reduceOptions(new ReduceDataOptionsBuilder().calcs(['lastNotNull']).values(false).fields(''));
   for (const [i, [name, { expr, color }]] of Object.entries(bars).entries()) {
-    panel.withTarget(
-      query(String.fromCharCode(65 + i), expr)
-        .instant()
-        .legendFormat(name),
-    );
-    panel.overrideByName(name, [fixedColor(color)]);
+    const refId = String.fromCharCode(65 + i);
+    panel.withTarget(query(refId, expr).instant().legendFormat(name));
+    panel.overrideByQuery(refId, [fixedColor(color)]);
   }
   return panel;
 }

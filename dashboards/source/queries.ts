@@ -1,7 +1,7 @@
-import { everyPod, nodeKey, podKey, workloadKey } from '../../src/alerts/promql.ts';
-import { SYSTEM_CRITICAL_PRIORITY } from '../../src/kubelet/critical.ts';
-import { maxBy, select, sumBy } from '../../src/prometheus/promql.ts';
+import { nodeKey, podKey, workloadKey } from '../../src/alerts/promql.ts';
+import { maxBy, select } from '../../src/prometheus/promql.ts';
 import { metrics } from '../../src/service/metrics/catalogue.ts';
+import { stateNumbers } from '../../src/service/metrics/overview-gauges.ts';
 
 // "All" is `.*` in every variable: unlike `.+` it matches an absent label too, so one expression serves stores with and
 // without a `cluster` label.
@@ -33,40 +33,37 @@ export const headroomOf = (matchers: string): string =>
 export const groupOf = (matchers: string): string =>
   select(metrics.podComparatorGroup.name, 'basis="now"', matchers);
 
-/** `vector`, one value per pod, with labels that `source` has for the pod. */
-export function withLabels(vector: string, labels: string, source: string): string {
-  // topk keeps one whole series per pod. While two replicas disagree for a moment, a join with both would fail.
-  return `${vector} * on (${podKey}) group_left (${labels}) topk by (${podKey}) (1, ${source})`;
+/** If replicas disagree for a moment, the worse state counts. */
+export const stateOf = (matchers: string): string =>
+  `min by (${nodeKey}) (${select(metrics.nodeState.name, matchers)})`;
+
+/** Only a node without a memory threshold has ranks of the kernel. */
+export const memoryRankOf = (matchers: string): string =>
+  `(${select(metrics.podKernelRank.name, matchers)} or on (${nodeKey}) ${select(metrics.podEvictionRiskRank.name, 'basis="now"', matchers)})`;
+
+/** The first in line for the worst signal of each node. */
+export function nextPodOf(matchers: string): string {
+  const state = metrics.nodeState.name;
+  const inDanger = `${select(metrics.nodeDangerPod.name, matchers)} and on (${nodeKey}) ${state} <= ${stateNumbers.tight}`;
+  const calm = `${memoryRankOf(matchers)} == 1 and on (${nodeKey}) ${state} > ${stateNumbers.tight}`;
+  return `topk by (${nodeKey}) (1, ${maxBy(podKey, `${inDanger} or ${calm}`)})`;
 }
 
-export const chosenPods = everyPod(ofChosenWorkloads);
-
-/** Of each pod of the chosen workloads, with the labels of its workload. */
-const podOfWorkload = (vector: string): string =>
-  withLabels(`(${vector})`, 'workload_kind, workload', chosenPods);
-
-/** A sum over the pods of each chosen workload. With `--metrics.compact`, only `total` covers all of them. */
-export const sumOfWorkload = (total: Named, ofPods: string): string =>
-  `(${workloadValue(total)} or ${sumBy(workloadKey, podOfWorkload(ofPods))})`;
-
-/** The sum of those over all chosen workloads. It costs half as much without the labels of each pod's workload. */
-export const sumOfChosen = (total: Named, ofPods: string): string =>
-  `sum(${workloadValue(total)} or on (cluster) (${ofPods} and on (${podKey}) ${chosenPods}))`;
-
-/** Has a series for each cluster whose evictrank runs with `--metrics.compact`. */
-export const compactClusters = select(metrics.compact.name, inClusters);
-
-/** Pods on a node without data have no group, so their priority decides. */
-const neverEvicted = `(${select(metrics.podComparatorGroup.name, 'basis="now"', 'group="protected"', inNamespaces)} or ${select(metrics.podPriority.name, inNamespaces)} >= ${SYSTEM_CRITICAL_PRIORITY})`;
-
-/** 1 for each pod of the chosen workloads that the kubelet can evict. */
-export const evictablePods = `(${maxBy(podKey, chosenPods)} unless on (${podKey}) ${neverEvicted})`;
-
-/** Has series for each chosen workload that only has pods that are never evicted. */
-export const neverEvictedWorkloads = `(${chosenPods} unless on (${workloadKey}) (${chosenPods} unless on (${podKey}) ${neverEvicted}))`;
-
-export const ofEvictableWorkloads = (vector: string): string =>
-  `(${vector}) unless on (${workloadKey}) ${neverEvictedWorkloads}`;
+/**
+ * What the kubelets counted since the last step, also while evictrank was not running. A kubelet exports a signal only after
+ * its first eviction, which `increase` would miss. The node is in the label `node` or, without relabeling, in `instance`.
+ */
+export function countedEvictions(matchers: string): string {
+  const [counter, before] = ['kubelet_evictions', 'offset $__interval'];
+  const counted = [
+    `${counter} - ${counter} ${before} >= 0`,
+    `1 * ${counter} and on (cluster, job, instance) up ${before} == 1`,
+    `${counter} - last_over_time(${counter}[15m] ${before}) >= 0`,
+  ].join(' or ');
+  const named = `label_replace(label_join(${counted}, "node", "/", "node", "instance"), "node", "$1$2", "node", "([^/]+)/.*|/(.+?)(:[0-9]+)?")`;
+  const nodes = `last_over_time(${select(metrics.nodeComplete.name, matchers)}[$__range] @ end())`;
+  return `${maxBy(`${nodeKey}, eviction_signal`, named)} and on (${nodeKey}) ${nodes}`;
+}
 
 /** `vector` with one more label. */
 export const labeled = (vector: string, label: string, value: string): string =>

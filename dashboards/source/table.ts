@@ -25,13 +25,13 @@ interface ValueColumn extends ColumnLook {
   readonly barColor?: string;
 }
 
-/** By title, from left to right. All queries share the labels that name a row; only the first may add others. */
+/** By title, from left to right. All queries share the labels that name a row; each may add others of its own. */
 export type Columns = Readonly<Record<string, LabelColumn | ValueColumn>>;
 
 interface Table extends PanelSpec {
   readonly columns: Columns;
-  /** A query that adds labels to the rows. Its value is not shown. */
-  readonly labels?: string;
+  /** Queries that add labels to the rows. Their values are not shown. */
+  readonly labels?: readonly string[];
   readonly sortBy: string;
   readonly descending?: boolean;
 }
@@ -62,7 +62,7 @@ const labelPixels: Readonly<Record<string, number>> = {
   cause: 160,
 };
 
-const labelsRefId = 'Labels';
+const labelsRefId = (index: number): string => `Labels${index + 1}`;
 
 /** Undefined = a share of what is left. */
 function pixelsOf(title: string, column: LabelColumn | ValueColumn): number | undefined {
@@ -104,7 +104,7 @@ function lookOf(title: string, column: LabelColumn | ValueColumn): DynamicConfig
 }
 
 /** One row per set of labels, one column per label or query, at the end of the time range. */
-export function table({ columns, labels, sortBy, descending = false, ...spec }: Table): PanelBuilder {
+export function table({ columns, labels = [], sortBy, descending = false, ...spec }: Table): PanelBuilder {
   // Absent if the store has no such label.
   const all = Object.entries<LabelColumn | ValueColumn>({ Cluster: { label: 'cluster' }, ...columns });
   const queries = all.filter(([, column]) => isValue(column)).map(([title]) => title);
@@ -121,7 +121,11 @@ export function table({ columns, labels, sortBy, descending = false, ...spec }: 
       : [[field, title]];
   });
   const shownFields = new Set(names.map(([field]) => field));
-  const panel = common(new PanelBuilder(), spec)
+  // Before Grafana 13, an empty table is a bare header.
+  const description = spec.noValue
+    ? `${spec.description}\n\nIf it is empty: ${spec.noValue}.`
+    : spec.description;
+  const panel = common(new PanelBuilder(), { ...spec, description })
     .filterable(true)
     .sortBy([new TableSortByFieldStateBuilder().displayName(sortBy).desc(descending)])
     .withTransformation({ id: 'merge', options: {} })
@@ -129,7 +133,7 @@ export function table({ columns, labels, sortBy, descending = false, ...spec }: 
       id: 'organize',
       options: {
         excludeByName: Object.fromEntries(
-          ['Time', `Value #${labelsRefId}`, ...knownLabels]
+          ['Time', ...labels.map((_, i) => `Value #${labelsRefId(i)}`), ...knownLabels]
             .filter((name) => !shownFields.has(name))
             .map((name) => [name, true]),
         ),
@@ -141,5 +145,6 @@ export function table({ columns, labels, sortBy, descending = false, ...spec }: 
     if (isValue(column)) panel.withTarget(tableQuery(refIdOf(title), column.expr));
     panel.overrideByName(title, lookOf(title, column));
   }
-  return labels === undefined ? panel : panel.withTarget(tableQuery(labelsRefId, labels));
+  for (const [i, expr] of labels.entries()) panel.withTarget(tableQuery(labelsRefId(i), expr));
+  return panel;
 }

@@ -33,6 +33,9 @@ const resources: Readonly<Record<StarvedResource, ResourceWords>> = {
   pids: { kind: 'pids', usedUp: being('out of process IDs'), left: 'left' },
 };
 
+export const kindOfSignal = (signal: SignalRow['signal']): DangerKind =>
+  resources[SIGNALS[signal].resource].kind;
+
 /** At most one each for memory, disk and process IDs. */
 export function nodeDangers(ranked: RankedNode, systemUseOf: SystemUseOf): readonly Danger[] {
   return verdictsByCondition(ranked)

@@ -37,7 +37,7 @@ describe('the dashboards', () => {
   });
 
   it('find a history for what they draw over time', () => {
-    const text = 'evictrank_pod_memory_usage_bytes{pod="a"} 5\nother_metric 1\n';
+    const text = 'evictrank_workload_memory_total_usage_bytes{workload="a"} 5\nother_metric 1\n';
     const hours = [...repeatedSeries(text)].map(({ timesMs }) => (endMs - (timesMs[0] ?? 0)) / 3_600_000);
     expect(hours).toEqual([72, 1]);
   });

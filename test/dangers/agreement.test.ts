@@ -1,15 +1,21 @@
 import * as fc from 'fast-check';
 import type { Page } from 'playwright-core';
 import { afterAll, expect, onTestFinished, test } from 'vitest';
+import { headlines, states } from '../../dashboards/source/look.ts';
 import type { DangerList } from '../../src/answers/dangers.ts';
+import type { NodeList } from '../../src/answers/nodes.ts';
 import { dangerKinds } from '../../src/dangers/danger.ts';
 import type { Snapshot } from '../../src/ranking/snapshot.ts';
 import { createPodChooser } from '../../src/service/metrics/pods-at-risk.ts';
 import { renderSnapshot } from '../../src/service/metrics/render.ts';
 import { serializeSnapshot } from '../../src/sources/snapshot-file/file.ts';
 import { startSession } from '../cli/session.ts';
+import { scrapedSeries } from '../dashboards/exported-history.ts';
 import { startApi } from '../service/api/api-server.ts';
+import { fixedMoment } from '../support/moment.ts';
+import { startPrometheusWith } from '../support/prometheus.ts';
 import { openPage, startBrowser } from '../web/browser.ts';
+import { seriesInPanel } from '../web/danger-views.ts';
 import { servePage } from '../web/page-server.ts';
 import { arbitraryCluster } from './sample-clusters.ts';
 
@@ -68,6 +74,70 @@ test('command, API and metrics have the same dangers in the same order', async (
   // The generated clusters count no inodes, and a snapshot file has no ends.
   expect(dangerKinds.filter((kind) => !seen.has(kind))).toEqual(['inodes', 'evicted', 'oom_killed']);
 });
+
+test.each([false, true])(
+  'the dashboards have the dangers and states of the API; compact: %s',
+  async (isCompact) => {
+    const timeMs = fixedMoment();
+    const prometheus = await startPrometheusWith(
+      clusters.flatMap((snapshot, i) => {
+        const texts = [...renderSnapshot(snapshot, 0, [], isCompact ? createPodChooser() : undefined)];
+        return scrapedSeries([{ timeMs, texts }]).map((one) => ({
+          ...one,
+          labels: { ...one.labels, cluster: `c${i}` },
+        }));
+      }),
+    );
+    onTestFinished(() => prometheus.stop());
+    for (const [i, snapshot] of clusters.entries()) {
+      const shown = async (title: string) => {
+        const series = await seriesInPanel({ prometheus, endSeconds: Math.ceil(timeMs / 1000) }, title, {
+          cluster: `c${i}`,
+        });
+        return series.map(({ metric, samples }) => ({ metric, value: Number(samples[0]?.[1]) }));
+      };
+      const api = await startApi(snapshot);
+      const { dangers, dangerCounts, unknownNodes } = (await api.get('/api/v1/dangers')).body as DangerList;
+      const { nodes } = (await api.get('/api/v1/nodes')).body as NodeList;
+      const first = dangers
+        .slice(0, 5)
+        .map(({ when, subject, cause }) => [
+          when.replace('_', ' '),
+          expect.stringMatching(`^${subject} .*Cause: ${cause.name}`),
+        ]);
+      expect(
+        (await shown('Dangers')).map(({ metric, value }) => [
+          headlines[value]?.text.toLowerCase(),
+          metric.text,
+        ]),
+      ).toEqual(
+        first.length > 0 ? first : [[unknownNodes.length > 0 ? 'unknown' : 'fine', expect.any(String)]],
+      );
+      const all = (await shown('All dangers')).sort((a, b) => a.value - b.value);
+      expect(
+        all.map(({ metric }) => [metric.subject?.trim().replace(' ', '/'), metric.cause, metric.step]),
+      ).toEqual(dangers.map(({ subject, cause, step }) => [subject, cause.name, step?.command]));
+      for (const [title, count] of [
+        ['Critical now', dangerCounts.now],
+        ['At risk', dangerCounts.soon + dangerCounts.any_time],
+      ] as const) {
+        const isUnknown = count === 0 && unknownNodes.length === nodes.length;
+        expect((await shown(title))[0]?.value, title).toBe(isUnknown ? undefined : count);
+      }
+      const tiles = await shown('Nodes, worst first (up to 24)');
+      expect(
+        new Map(tiles.map(({ metric, value }) => [metric.node, states[value]?.text.toLowerCase()])),
+      ).toEqual(
+        new Map(
+          nodes.map(({ node, state }) => [
+            node,
+            unknownNodes.some((one) => one.node === node) ? 'unknown' : state,
+          ]),
+        ),
+      );
+    }
+  },
+);
 
 /** Opens every row of the overview. */
 async function shownOn(page: Page): Promise<string[][]> {

@@ -11,13 +11,12 @@ const lists: Readonly<
   Record<string, { readonly rows: number; readonly first: 'lowest' | 'highest'; readonly by: string }>
 > = {
   'Important pods by nearest danger': { rows: 10, first: 'lowest', by: 'A' },
-  'Pods by nearest danger': { rows: 1, first: 'lowest', by: 'A' },
-  'Eviction order': { rows: 1, first: 'lowest', by: 'A' },
-  'Next disk evictions': { rows: 1, first: 'lowest', by: 'A' },
+  'Next in line': { rows: 1, first: 'lowest', by: 'A' },
+  'Order for memory': { rows: 1, first: 'lowest', by: 'A' },
   Pods: { rows: 10, first: 'highest', by: 'C' },
 };
 /** They show the pods that have a usage series, from the time that they got it. */
-const histories = ['Memory by pod', 'What grew'];
+const histories = ['Memory by pod'];
 
 const idOf = ({ metric: { __name__, ...labels } }: Series): string => JSON.stringify(labels);
 const podOf = ({ metric }: Series): string => `${metric.namespace}/${metric.pod}`;
@@ -90,19 +89,13 @@ export function compactAnswers(storeOf: () => Store): void {
   const targetsOf = (file: string, title: string) =>
     boards.get(file)?.panels.find((panel) => panel.title === title)?.targets ?? [];
 
-  test('a node shows its largest pods, and the pod that grew most if it is short of memory', async () => {
+  test('a node shows its largest pods', async () => {
     for (const target of targetsOf('node.json', 'Memory by pod').slice(0, 3)) {
       const answers = await both(target, { ...choices, node: caseNodes.seed });
       const [all, compact] = answers.map((series) => series.map((one) => [podOf(one), lastValue(one)]));
       expect(all).toHaveLength(1);
       expect(compact).toEqual(all);
     }
-    const grown = await both(targetsOf('node.json', 'What grew')[0] as Target);
-    const [all, compact] = grown.map((series) =>
-      series.toSorted((a, b) => lastValue(b) - lastValue(a)).slice(0, 1),
-    );
-    expect(all).toHaveLength(1);
-    expect(compact?.map(podOf)).toEqual(all?.map(podOf));
   });
 
   test('every panel about evictrank itself has data', async () => {
@@ -114,14 +107,11 @@ export function compactAnswers(storeOf: () => Store): void {
     }
   });
 
-  test('the totals of one namespace are whole, or missing', async () => {
+  test('the totals of one namespace are whole', async () => {
     const chosen = { ...choices, namespace: 'shop' };
     for (const { expr } of targetsOf('workloads.json', 'Requests and usage')) {
       const [all, compact] = await both({ expr, instant: true }, chosen);
       expect(linesOf(compact)).toEqual(linesOf(all));
-    }
-    for (const target of targetsOf('workloads.json', 'Pods by peak / request')) {
-      expect((await both(target, chosen)).map(({ length }) => length)).toEqual([1, 0]);
     }
   });
 }

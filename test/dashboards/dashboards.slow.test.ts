@@ -1,13 +1,12 @@
 import { readFileSync } from 'node:fs';
 import { createRequire } from 'node:module';
-import { afterAll, beforeAll, describe, expect, test } from 'vitest';
+import { afterAll, beforeAll, describe, expect, onTestFinished, test } from 'vitest';
 import { generateFiles } from '../../dashboards/source/generation.ts';
-import { colors } from '../../dashboards/source/look.ts';
+import { colors, fillOf } from '../../dashboards/source/look.ts';
 import { caseNodes } from '../../demo/cluster/demo-nodes.ts';
 import { diskNode } from '../../demo/cluster/disk-incident.ts';
 import { nodeDanger } from '../../src/advice/nearest-danger.ts';
 import { compareText } from '../../src/foundation/text.ts';
-import { isCriticalPod } from '../../src/kubelet/critical.ts';
 import { countQosInversions } from '../../src/ranking/qos-classes.ts';
 import { isDanger } from '../../src/ranking/worst-signal.ts';
 import { metrics } from '../../src/service/metrics/catalogue.ts';
@@ -48,7 +47,7 @@ describe('the committed dashboards', () => {
     const charts = [...boards.keys()]
       .flatMap(panelsOf)
       .filter(({ type, title }) => type === 'timeseries' && /headroom/i.test(title));
-    expect(charts).toHaveLength(4);
+    expect(charts).toHaveLength(2);
     for (const chart of charts) {
       expect(chart).toMatchObject({
         options: { legend: { calcs: ['lastNotNull', 'min'], sortDesc: false } },
@@ -58,9 +57,9 @@ describe('the committed dashboards', () => {
   });
 
   test.each([
-    ['cluster.json', ['Nodes in danger', 'Evicted pods', 'OOM kills', 'Age of the data']],
-    ['node.json', ['State', 'Nearest danger', 'Next pod', 'Disk by pod', 'Memory by pod', 'Age of the data']],
-    ['workloads.json', ['Requested', 'Requests to raise', 'Requests to lower', 'Age of the data']],
+    ['cluster.json', ['Critical now', 'Dangers', 'Nodes, worst first (up to 24)', 'Data age']],
+    ['node.json', ['State', 'Cause', 'Next pod', 'Disk by pod', 'Memory by pod', 'Data age']],
+    ['workloads.json', ['Requested', 'Requests and usage', 'Requests to raise', 'Data age']],
   ])('%s has its answer within the first 20 grid rows', (file, titles) => {
     const first = panelsOf(file).filter(({ gridPos: { y, h } }) => y + h <= 20);
     expect(first.map(({ title }) => title)).toEqual(expect.arrayContaining(titles));
@@ -70,12 +69,15 @@ describe('the committed dashboards', () => {
     for (const { type, title, fieldConfig } of [...boards.keys()].flatMap(panelsOf)) {
       if (type === 'timeseries') expect(fieldConfig.defaults.color, title).toMatchObject({ mode: 'shades' });
       if (type === 'stat')
-        expect(fieldConfig.defaults, title).toHaveProperty('thresholds.steps.0.color', 'text');
+        expect(fieldConfig.defaults, title).toHaveProperty(
+          'thresholds.steps.0.color',
+          expect.toBeOneOf(['text', fillOf('text')]),
+        );
     }
   });
 
   test('show a negative headroom in red', () => {
-    const { thresholds } = panelOf('node.json', 'Headroom').fieldConfig.defaults;
+    const { thresholds } = panelOf('node.json', 'Left until evictions').fieldConfig.defaults;
     const { steps } = thresholds as import('@grafana/data').ThresholdsConfig;
     const colorOf = (value: number) => grafana.getActiveThreshold(value, steps).color;
     expect([-6e8, 0, 6e8, Number.NEGATIVE_INFINITY].map(colorOf)).toEqual([
@@ -100,17 +102,52 @@ describe('the committed dashboards', () => {
     expect(page).toMatchObject({ query: url, current: { text: url, value: url } });
   });
 
-  test('use the colors of the page', () => {
-    const css = readFileSync('src/web/styles/colors.css', 'utf8');
-    expect(Object.values(colors).filter((color) => !css.includes(color))).toEqual([]);
+  test('have no query longer than a few lines', () => {
+    const panels = [...boards.keys()].flatMap(panelsOf);
+    const long = panels.filter(({ targets }) => targets.some(({ expr }) => expr.length > 650));
+    expect(long.map(({ title }) => title)).toEqual([]);
   });
 
-  test('show every exported metric that no alert reads', () => {
+  test.each([...boards, ...readBoards('classic')])(
+    '%s opens on the default data source, with its links in sight',
+    (_, board) => {
+      expect(board.templating.list.find(({ name }) => name === 'datasource')).toHaveProperty(
+        'current.value',
+        'default',
+      );
+      expect(JSON.stringify(board)).not.toContain('inControlsMenu');
+    },
+  );
+
+  test('have texts for empty stats that fit on one line', () => {
+    for (const { type, title, fieldConfig } of [...boards.keys()].flatMap(panelsOf)) {
+      if (type === 'stat' || type === 'bargauge')
+        expect(`${fieldConfig.defaults.noValue}`.length, title).toBeLessThanOrEqual(25);
+    }
+  });
+
+  test('use the colors of the page', () => {
+    const css = readFileSync('src/web/styles/colors.css', 'utf8');
+    expect(
+      Object.values(colors)
+        .flatMap((color) => [color, fillOf(color)])
+        .filter((color) => !css.includes(color)),
+    ).toEqual([]);
+  });
+
+  test('show every exported metric that no alert reads, except released ones whose panels were replaced', () => {
+    const replaced = [
+      metrics.podDanger,
+      metrics.nodeDanger,
+      metrics.nodeDangerDistance,
+      metrics.nodeTotalUsage,
+      metrics.compact,
+    ];
     const text = JSON.stringify([...boards.values(), ...readBoards('classic').values()]);
     const rules = readFileSync('alerts/evictrank.rules.yaml', 'utf8');
     expect(
       Object.values(metrics).filter(({ name }) => !text.includes(name) && !rules.includes(name)),
-    ).toEqual([]);
+    ).toEqual(replaced);
   });
 
   test.each([...boards.keys()])(
@@ -136,13 +173,9 @@ describe('the committed dashboards', () => {
 /** Queries without data on the demo cluster, with the reason. */
 const emptyByDesign: Readonly<Record<string, string>> = {
   'cluster.json, variable cluster': 'the store holds one cluster and no label says which',
-  ...Object.fromEntries([
-    ...[...'DE'].map((id) => [`cluster.json, Memory headroom over time, ${id}`, 'three nodes come close']),
-    ...[...'BCDE'].map((id) => [`cluster.json, Disk headroom over time, ${id}`, 'one node comes close']),
-  ]),
+  'cluster.json, Headroom over time, E': 'four nodes come close',
   'node.json, OOM kills, A': 'this node evicts in time; the test of kills chooses another',
-  'node.json, Eviction order, G': 'every node has a memory threshold',
-  'workloads.json, Never evicted, G': 'none of them needs a higher limit',
+  'node.json, Order for memory, G': 'every node has a memory threshold',
 };
 
 describe('on a real Prometheus with the demo cluster', () => {
@@ -212,17 +245,18 @@ describe('on a real Prometheus with the demo cluster', () => {
     );
   }
 
-  test('the table of pods has every pod that can be evicted, with both ranks', async () => {
+  test('the table of pods has every ranked pod with a peak, with both ranks', async () => {
     const rows = await rowsOf('workloads.json', 'Pods');
-    const pods = store.snapshot.nodes.flatMap((node) => node.pods).filter(({ pod }) => !isCriticalPod(pod));
+    const pods = store.snapshot.nodes
+      .flatMap((node) => node.pods)
+      .filter(({ peak }) => peak.rank !== undefined && peak.usageBytes !== undefined);
     expect(rows.map((row) => `${row.Pod} ${row.Rank} ${row['Rank at peak']}`).sort(compareText)).toEqual(
       pods
         .map(({ pod, now, peak }) => `${pod.name} ${now.rank ?? '–'} ${peak.rank ?? '–'}`)
         .sort(compareText),
     );
     expect(rows.find(({ Pod }) => Pod === 'log-shipper')).toMatchObject({
-      Request: '0.0 B',
-      'Peak / request': 'No request',
+      Request: 'None',
       'Time over request': '100.0%',
       'QoS class': 'BestEffort',
       Group: 'Over request',
@@ -232,31 +266,74 @@ describe('on a real Prometheus with the demo cluster', () => {
   test('workloads that are never evicted have their own list', async () => {
     const names = async (title: string) => (await rowsOf('workloads.json', title)).map((row) => row.Workload);
     expect(await names('Never evicted')).toContain('kube-proxy');
-    for (const title of ['Requests to raise', 'Requests to lower', 'Peak against request'])
+    for (const title of ['Requests to raise', 'Requests to lower'])
       expect(await names(title)).not.toContain('kube-proxy');
   });
 
-  test('counts the pods whose QoS class misleads, and shows empty groups as 0', async () => {
+  /** The name and the values of a stat. */
+  async function statOf(file: string, title: string, node = diskNode) {
+    return Object.entries((await shown(panelOf(file, title), { ...choices, node })).columns).at(-1);
+  }
+
+  test('counts the pods by QoS class and group, and those whose class misleads', async () => {
+    const { nodes } = store.snapshot;
+    const grouped = nodes.flatMap(({ pods }) => pods).filter(({ now }) => now.group !== undefined);
     const rows = await rowsOf('workloads.json', 'QoS class against group');
-    const misled = rows.reduce((sum, row) => sum + Number(row['Evicted before a lower class']), 0);
+    expect(rows.reduce((sum, row) => sum + Number(row.Pods), 0)).toBe(grouped.length);
+    const over = grouped.filter(
+      ({ pod, now }) => pod.qosClass === 'Burstable' && now.group === 'exceeds_request',
+    );
+    expect(rows).toContainEqual({ Group: 'Over request', 'QoS class': 'Burstable', Pods: `${over.length}` });
+    const misled = nodes.reduce((sum, node) => sum + (countQosInversions(node) ?? 0), 0);
     expect(misled).toBeGreaterThan(0);
-    expect(misled).toBe(store.snapshot.nodes.reduce((sum, node) => sum + (countQosInversions(node) ?? 0), 0));
-    expect(rows.find((row) => row['QoS class'] === 'Guaranteed')?.['Over request']).toBe('0');
+    expect((await statOf('workloads.json', 'Ahead of a lower class, all namespaces'))?.[1]).toEqual([
+      `${misled} pods`,
+    ]);
   });
 
-  test('Cluster lists every node in danger with its signal and next pod', async () => {
-    const rows = await rowsOf('cluster.json', 'Nodes in danger');
-    const wanted = store.snapshot.nodes.flatMap((ranked) => {
-      const { name } = ranked.node;
-      const { state, cause, pod } = nodeDanger(ranked);
-      return isDanger(state) ? [`${name} ${state} ${cause.replace('_', ' ')} ${pod?.name}`] : [];
-    });
-    const lines = rows.map(
-      (row) => `${row.Node} ${row.State?.toLowerCase()} ${row.Signal} ${row['Next pod']}`,
+  test('the requests to add and to free are those of the recommendations', async () => {
+    const changes = store.snapshot.workloads.map(
+      (one) => (Number(one.recommendedRequestBytes) - Number(one.requestBytes)) * one.replicas,
     );
-    expect(lines.sort(compareText)).toEqual(wanted.sort(compareText));
-    expect(lines).toContain(`${diskNode} evicting imagefs.available report-scratch`);
-    expect(rows.find(({ Node }) => Node === diskNode)?.Headroom).toBe('-572.0 MiB');
+    for (const [title, sign] of [
+      ['To add', 1],
+      ['To free', -1],
+    ] as const) {
+      const [answer] = await answersOf(store, panelOf('workloads.json', title));
+      expect(answer?.series[0]?.samples[0]?.[1]).toBe(
+        changes.reduce((sum, bytes) => sum + Math.max(0, sign * bytes || 0), 0),
+      );
+    }
+  });
+
+  test.each(['Cause', 'Next pod'])('the name in "%s" is not blank without data', async (title) => {
+    expect((await statOf('node.json', title, 'gone'))?.[0]).toBe('None known');
+  });
+
+  test("has bars for evictions before evictrank's first scrape, the first of a counter and those after a gap", async () => {
+    const { endSeconds } = store;
+    const every = (labels: Record<string, string>, valueAt: (minutesAgo: number) => number | undefined) => {
+      const minutes = Array.from({ length: 130 }, (_, i) => 129 - i).filter(
+        (ago) => valueAt(ago) !== undefined,
+      );
+      return {
+        labels,
+        timesMs: minutes.map((ago) => 1000 * (endSeconds - 60 * ago)),
+        values: minutes.map(valueAt).map(Number),
+      };
+    };
+    const kubelet = { job: 'kubelet', instance: 'a:10250' };
+    const isGap = (ago: number): boolean => ago > 30 && ago < 44;
+    const prometheus = await startPrometheusWith([
+      every({ __name__: 'up', ...kubelet }, (ago) => Number(!isGap(ago))),
+      every({ __name__: 'kubelet_evictions', ...kubelet }, (ago) =>
+        ago > 80 || isGap(ago) ? undefined : ago > 60 ? 1 : ago > 30 ? 3 : 7,
+      ),
+      every({ __name__: metrics.nodeComplete.name, node: 'a' }, (ago) => (ago < 2 ? 1 : undefined)),
+    ]);
+    onTestFinished(() => prometheus.stop());
+    const [answer] = await answersOf({ ...store, prometheus }, panelOf('cluster.json', 'Evictions'));
+    expect(answer?.series[0]?.samples.map(([, value]) => value).filter(Boolean)).toEqual([1, 2, 4]);
   });
 
   test('Cluster counts disk among the dangers of important pods', async () => {
@@ -274,30 +351,30 @@ describe('on a real Prometheus with the demo cluster', () => {
     const evicted = answer?.series.find(({ metric }) => metric.pod === 'preview-cache');
     expect(evicted?.metric.node).toBe(diskNode);
     const minutesAgo = (store.endSeconds - (evicted?.samples[0]?.[1] ?? 0) / 1000) / 60;
-    // 12 minutes ago, seen up to a scrape and a step later.
+    // 12 minutes ago, seen up to a scrape later.
     expect(minutesAgo).toBeLessThanOrEqual(12);
-    expect(minutesAgo).toBeGreaterThanOrEqual(3);
+    expect(minutesAgo).toBeGreaterThanOrEqual(8);
     const kills = await rowsOf('cluster.json', 'OOM kills');
-    const indexer = kills.find(({ Pod }) => Pod?.startsWith('indexer'));
-    const [placed] = await ask(store, { expr: `kube_pod_info{pod="${indexer?.Pod}"}`, instant: true });
-    expect(await rowsOf('node.json', 'OOM kills', store, placed?.metric.node ?? '')).toContainEqual(indexer);
+    const killed = kills.find(({ Pod }) => Pod?.startsWith('transcoder'));
+    const [placed] = await ask(store, { expr: `kube_pod_info{pod="${killed?.Pod}"}`, instant: true });
+    expect(await rowsOf('node.json', 'OOM kills', store, placed?.metric.node ?? '')).toContainEqual(killed);
   });
 
   test('Node leads with the disk during a disk incident', async () => {
-    const stat = async (title: string) => {
-      const panel = panelOf('node.json', title);
-      return Object.entries((await shown(panel, { ...choices, node: diskNode })).columns).at(-1);
-    };
+    const stat = (title: string) => statOf('node.json', title);
     expect(await stat('State')).toEqual([diskNode, ['Evicting']]);
-    expect((await stat('Nearest danger'))?.[0]).toBe('imagefs.available');
-    expect((await stat('Headroom'))?.[1]).toEqual(['-572.0 MiB']);
+    expect(await stat('Left until evictions')).toEqual(['Disk', ['-572.0 MiB']]);
+    expect((await stat('Cause'))?.[0]).toBe('accounts/audit-spool');
     expect((await stat('Next pod'))?.[0]).toBe('batch/report-scratch');
-    const pods = await rowsOf('node.json', 'Pods by nearest danger', store, diskNode);
-    expect(pods.find(({ Rank }) => Rank === '1')).toMatchObject({ Pod: 'report-scratch', Distance: '0.0 B' });
+    const pods = await rowsOf('node.json', 'Next in line', store, diskNode);
+    expect(pods.find((row) => row['#'] === '1')).toMatchObject({
+      Pod: 'report-scratch',
+      'Evicted after another': 'now',
+    });
   });
 
   test('the age of the data keeps growing after the last scrape', async () => {
-    const panel = panelOf('cluster.json', 'Age of the data');
+    const panel = panelOf('cluster.json', 'Data age');
     const [answer] = await answersOf({ ...store, endSeconds: store.endSeconds + 1200 }, panel);
     expect(answer?.series.map(({ samples }) => samples[0]?.[1])).toEqual([1200]);
   });
@@ -310,7 +387,7 @@ describe('on a real Prometheus with the demo cluster', () => {
       const row = rows.find(({ Node }) => Node === node.name);
       const first = pods.filter(({ now }) => now.rank === 1).map(({ pod }) => pod.name);
       expect(first.length > 0 ? first : ['–']).toContain(row?.['Next pod']);
-      expect(row?.['Pods over request']).toBe(complete ? String(podCounts.groups.exceeds_request ?? 0) : '–');
+      expect(row?.['Pods over']).toBe(complete ? String(podCounts.groups.exceeds_request ?? 0) : '–');
     }
   });
 
@@ -330,9 +407,9 @@ describe('on a real Prometheus with the demo cluster', () => {
       ['workloads.json', 'Requests to raise'],
       ['workloads.json', 'Never evicted'],
       ['cluster.json', 'Nodes'],
-      ['cluster.json', 'Nodes in danger'],
-      ['node.json', 'Pods by nearest danger'],
-      ['node.json', 'Eviction order'],
+      ['cluster.json', 'All dangers'],
+      ['node.json', 'Next in line'],
+      ['node.json', 'Order for memory'],
     ])('%s: "%s" has each row once per cluster', async (file, title) => {
       const lines = (rows: readonly object[]) => rows.map((row) => JSON.stringify(row)).sort(compareText);
       const single = await rowsOf(file, title);
@@ -361,7 +438,7 @@ describe('on a real Prometheus with the demo cluster', () => {
   describe('with --metrics.compact', () => compactAnswers(() => store));
 
   test('the eviction order of a node matches the kubelet', async () => {
-    const order = panelOf('node.json', 'Eviction order');
+    const order = panelOf('node.json', 'Order for memory');
     const { columns } = await shown(order, { cluster: '.*', node: caseNodes.seed });
     const lines = (columns.Rank ?? []).map((_, row) =>
       ['Rank', 'Pod', 'Group', 'Priority', 'Over request', 'Distance']

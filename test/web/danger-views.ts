@@ -1,13 +1,22 @@
 /** Reads the nearest dangers from each output, in one form: the name of the cause, and the distance in bytes. */
 
 import type { Page } from 'playwright-core';
-import { answersOf, choices, type Panel, readBoards, type Store } from '../dashboards/store.ts';
+import {
+  ask,
+  choices,
+  type Panel,
+  readBoards,
+  type Series,
+  type Store,
+  type Target,
+} from '../dashboards/store.ts';
 
 export interface ShownDanger {
   readonly cause: string;
   readonly bytes: number;
 }
 
+const panels = [...readBoards().values()].flatMap((board) => board.panels);
 const powers = 'KMG';
 
 /** `≥ 672Mi`, `−1.1 GiB`, `now`. NaN if the text has no amount. */
@@ -46,23 +55,25 @@ export async function dangersOnPage(
   return new Map(rows.map(({ name, cause, amount }) => [name, { cause, bytes: bytesIn(amount) }]));
 }
 
-/** The rows of a dashboard's table, by node, or by pod if a node is chosen. */
-export async function dangersInPanel(
+/** The answer to the first query of a panel. */
+export function seriesInPanel(
   store: Omit<Store, 'snapshot'>,
   title: string,
-  node?: string,
+  chosen = {},
+): Promise<readonly Series[]> {
+  const panel = panels.find((one) => one.title === title) as Panel;
+  return ask(store as Store, panel.targets[0] as Target, { ...choices, ...chosen });
+}
+
+/** The pods of the dashboard Cluster, of any priority. */
+export async function dangersInPanel(
+  store: Omit<Store, 'snapshot'>,
 ): Promise<ReadonlyMap<string, ShownDanger>> {
-  const panel = [...readBoards().values()].flatMap(({ panels }) => panels).find((one) => one.title === title);
-  const answers = await answersOf(store as Store, panel as Panel, { ...choices, node: node ?? '' });
-  const nameOf = (labels: Readonly<Record<string, string>>): string =>
-    node === undefined ? `${labels.node}` : `${labels.namespace}/${labels.pod}`;
-  const named = answers.flatMap(({ series }) => series).filter(({ metric }) => metric.cause !== undefined);
-  const causes = new Map(named.map(({ metric }) => [nameOf(metric), metric.cause ?? '']));
-  const amounts = answers.find(({ target }) => target.expr.includes('danger_distance_bytes'))?.series ?? [];
+  const series = await seriesInPanel(store, 'Important pods by nearest danger', { priority: '-Inf' });
   return new Map(
-    amounts.map(({ metric, samples }) => [
-      nameOf(metric),
-      { cause: causes.get(nameOf(metric)) ?? '', bytes: samples[0]?.[1] ?? Number.NaN },
+    series.map(({ metric: { namespace, pod, cause = '' }, samples }) => [
+      `${namespace}/${pod}`,
+      { cause, bytes: samples[0]?.[1] ?? Number.NaN },
     ]),
   );
 }

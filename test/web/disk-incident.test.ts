@@ -10,7 +10,14 @@ import { startSession } from '../cli/session.ts';
 import { scrapedSeries } from '../dashboards/exported-history.ts';
 import { fixedMoment } from '../support/moment.ts';
 import { startPrometheusWith } from '../support/prometheus.ts';
-import { agrees, dangersInPanel, dangersInTable, dangersOnPage, type ShownDanger } from './danger-views.ts';
+import {
+  agrees,
+  dangersInPanel,
+  dangersInTable,
+  dangersOnPage,
+  type ShownDanger,
+  seriesInPanel,
+} from './danger-views.ts';
 import { startDemoPage } from './demo-page.ts';
 import { blockOf, expectQueue } from './queue-views.ts';
 
@@ -222,9 +229,9 @@ describe('the nearest danger', () => {
       .filter(({ danger, shown }) => !agrees(shown, danger?.cause ?? '', danger?.distance ?? Number.NaN));
 
   /** A table of nodes is about their signals, and limits are listed next to it. */
-  const nodesThatDiffer = (shown: ReadonlyMap<string, ShownDanger>, withLimits = false) =>
+  const nodesThatDiffer = (shown: ReadonlyMap<string, ShownDanger>) =>
     nodes
-      .filter(({ danger }) => withLimits || !danger.cause.endsWith('_limit'))
+      .filter(({ danger }) => !danger.cause.endsWith('_limit'))
       .map(({ node, danger }) => ({ node, danger, shown: shown.get(node) }))
       .filter(({ danger, shown }) => !agrees(shown, danger.cause, danger.distance ?? Number.NaN));
 
@@ -259,12 +266,11 @@ describe('the nearest danger', () => {
     const prometheus = await startPrometheusWith(scrapedSeries([{ timeMs: nowMs, texts }]));
     onTestFinished(() => prometheus.stop());
     const store = { prometheus, endSeconds: Math.ceil(nowMs / 1000) };
-    const ofNodes = await dangersInPanel(store, 'Nodes in danger');
-    expect(nodesThatDiffer(ofNodes, true)).toEqual([]);
-    const ofPods = await Promise.all(
-      nodes.map(({ node }) => dangersInPanel(store, 'Pods by nearest danger', node)),
-    );
-    expect(podsThatDiffer(new Map(ofPods.flatMap((one) => [...one])))).toEqual([]);
+    for (const { node, danger } of nodes.filter((one) => !one.danger.cause.endsWith('_limit'))) {
+      const [left] = await seriesInPanel(store, 'Left until evictions', { node });
+      expect(left?.samples[0]?.[1], node).toBe(danger.distance);
+    }
+    expect(podsThatDiffer(await dangersInPanel(store))).toEqual([]);
   });
 
   it('leads the page of a pod, which folds memory', async () => {

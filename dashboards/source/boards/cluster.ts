@@ -1,30 +1,22 @@
 import { nodeKey } from '../../../src/alerts/promql.ts';
-import { maxBy, select, sumBy } from '../../../src/prometheus/promql.ts';
+import { maxBy, minBy, select, sumBy } from '../../../src/prometheus/promql.ts';
 import { tightRatio } from '../../../src/ranking/signal-state.ts';
 import { metrics } from '../../../src/service/metrics/catalogue.ts';
 import { dataAge } from '../age-panel.ts';
-import { dangerListPanel } from '../danger-list-panel.ts';
-import {
-  clusterDangerStats,
-  importantPodsByDanger,
-  nextPodOfNodes,
-  nodesInDanger,
-  stateOfNodes,
-} from '../danger-panels.ts';
-import { diskShareOf } from '../disk-panels.ts';
-import { clusterEndings } from '../ending-panels.ts';
+import { allDangers, dangerTiles, firstDangers, importantPods, nodeGrid } from '../danger-panels.ts';
+import { endTables, evictionBars } from '../ending-panels.ts';
 import { layOut, variables } from '../layout.ts';
 import { limitPanel } from '../limit-panel.ts';
 import { links } from '../links.ts';
 import { states, yesIsBad } from '../look.ts';
-import { stat, timeSeries } from '../panels.ts';
-import { headroomOf, inClusters, nodeValue } from '../queries.ts';
+import { timeSeries } from '../panels.ts';
+import { headroomOf, inClusters, inNamespaces, nextPodOf, nodeValue, stateOf } from '../queries.ts';
+import { stat } from '../stats.ts';
 import { table } from '../table.ts';
 
 const headroom = headroomOf(inClusters);
 const allocatable = nodeValue(metrics.nodeMemoryAllocatable, inClusters);
-const memoryShare = `${headroom} / (${nodeValue(metrics.nodeMemoryCapacity, inClusters)} or ${allocatable})`;
-const diskShare = diskShareOf(inClusters);
+const diskShare = minBy(nodeKey, select(metrics.nodeDiskHeadroomRatio.name, inClusters));
 const overRequest = maxBy(
   `${nodeKey}, qos_class`,
   select(metrics.nodePods.name, inClusters, 'group="exceeds_request"'),
@@ -33,9 +25,9 @@ const overRequest = maxBy(
 const spareNodes = stat({
   title: 'Spare nodes',
   description:
-    'Nodes that the cluster can lose at once before a pod with a priority above 0 is evicted or fits on no node. At most 10. Not counted if nodes are added on demand.',
-  noValue: 'Needs fixed nodes and priorities',
-  width: 5,
+    'Nodes that the cluster can lose at once before a pod with a priority above 0 is evicted or fits on no node. At most 10. Not counted if nodes are added on demand, or priorities are unknown.',
+  noValue: 'Not counted',
+  width: 4,
   expr: `min(${select(metrics.spareNodes.name, inClusters)})`,
 });
 
@@ -43,34 +35,37 @@ const spareNodes = stat({
 const drawnShare = 2 * tightRatio;
 const drawn = `less than ${100 * drawnShare}%`;
 
-const trends = [
-  { resource: 'Memory', share: memoryShare, needs: '' },
-  { resource: 'Disk', share: diskShare, needs: '. Disk headroom needs node-exporter' },
-].map(({ resource, share, needs }) =>
-  timeSeries({
-    title: `${resource} headroom over time`,
-    isHeadroom: true,
-    description: `The five nodes that came closest to their threshold, while they had ${drawn} of their capacity left. Below 0 the kubelet evicts pods.`,
-    noValue: `No node is known to have had ${drawn} left${needs}`,
-    width: 12,
-    height: 7,
-    unit: 'percentunit',
-    leading: { legend: '{{cluster}} {{node}}', expr: `${share} < ${drawnShare}` },
-  }),
-);
+const trend = timeSeries({
+  title: 'Headroom over time',
+  isHeadroom: true,
+  description: `The five nodes that came closest to a threshold for memory or disk, while they had ${drawn} of their capacity left. Below 0 the kubelet evicts pods.`,
+  noValue: `No node is known to have had ${drawn} left`,
+  width: 12,
+  height: 7,
+  unit: 'percentunit',
+  leading: {
+    legend: '{{cluster}} {{node}}',
+    expr: `${nodeValue(metrics.nodeDangerDistanceRatio, inClusters)} < ${drawnShare}`,
+  },
+});
 
 const allNodes = table({
   title: 'Nodes',
   description:
-    'Headroom is what is left until the first eviction. Next pod is the first that the nearest danger ends, or one of them if several are tied. Requests are a share of allocatable memory. A node reports pressure for some minutes after a shortage has ended.',
+    'Headroom is what is left until the first eviction. Lowest and Days at 0 are about memory in the window, 7 days by default. Next pod is the first in line for the worst signal, or one of them if several are tied. Pods over counts those over their request. Requests are a share of allocatable memory. A node reports pressure for some minutes after a shortage has ended.',
   width: 24,
   height: 10,
   sortBy: 'State',
-  labels: nextPodOfNodes(inClusters),
+  labels: [nextPodOf(inClusters)],
   columns: {
-    State: { expr: maxBy(nodeKey, stateOfNodes(inClusters)), shown: states },
+    State: { expr: stateOf(inClusters), shown: states },
     Node: { label: 'node', links: links.node },
     'Memory headroom': { expr: headroom, unit: 'bytes', level: 'headroom' },
+    Lowest: { expr: nodeValue(metrics.nodeLowestHeadroom, inClusters), unit: 'bytes', level: 'headroom' },
+    'Days at 0': {
+      expr: nodeValue(metrics.nodeDays, 'threshold="reached"', inClusters),
+      level: 'anyIsWarning',
+    },
     'Disk headroom': { expr: diskShare, unit: 'percentunit', level: 'headroomShare' },
     Namespace: { label: 'namespace' },
     'Next pod': { label: 'pod', links: links.nextPod },
@@ -79,10 +74,11 @@ const allNodes = table({
       unit: 'percentunit',
       level: 'fullness',
     },
-    'Pods over request': {
+    'Pods over': {
       expr: `${sumBy(nodeKey, overRequest)} or 0 * (${nodeValue(metrics.nodeComplete, inClusters)} == 1)`,
     },
-    'Reports pressure': { expr: nodeValue(metrics.nodePressure, inClusters), shown: yesIsBad },
+    'Order uncertain': { expr: nodeValue(metrics.nodeOrderUncertain, inClusters), shown: yesIsBad },
+    Pressure: { expr: nodeValue(metrics.nodePressure, inClusters), shown: yesIsBad },
   },
 });
 
@@ -91,10 +87,9 @@ export const cluster = layOut({
   description: 'Which nodes are in danger, which pods are next, and what was evicted or killed?',
   from: 'now-6h',
   variables: [variables.cluster, variables.namespace, variables.priority],
-  answer: [...clusterDangerStats, spareNodes, dataAge(4), nodesInDanger, ...clusterEndings],
+  answer: [...dangerTiles, spareNodes, dataAge(4), firstDangers, nodeGrid],
   rows: {
-    'How did it develop?': trends,
-    'Which pods are in danger?': [importantPodsByDanger, limitPanel, dangerListPanel],
-    'All nodes': [allNodes],
+    'What happened?': [trend, evictionBars, ...endTables(inNamespaces)],
+    Details: [allDangers, allNodes, importantPods, limitPanel],
   },
 });

@@ -1,16 +1,24 @@
 import { everyPod, nodeKey, podKey } from '../../../src/alerts/promql.ts';
-import { maxBy, select, sumBy } from '../../../src/prometheus/promql.ts';
+import { maxBy, minBy, select } from '../../../src/prometheus/promql.ts';
 import { metrics } from '../../../src/service/metrics/catalogue.ts';
 import { dataAge } from '../age-panel.ts';
-import { nodeDangerStats, podsOfNodeByDanger } from '../danger-panels.ts';
-import { diskByPod, diskHeadroomOfNode, nodeDiskTables } from '../disk-panels.ts';
-import { nodeEndings } from '../ending-panels.ts';
+import { endTables } from '../ending-panels.ts';
 import { evictionMarks, layOut, variables } from '../layout.ts';
 import { links } from '../links.ts';
-import { colors, groups, yesIsBad } from '../look.ts';
-import { nodeOutlookPanels } from '../outlook-panels.ts';
-import { stat, timeSeries } from '../panels.ts';
-import { groupOf, headroomOf, labeled, nodeValue, onNode, podValue, withLabels } from '../queries.ts';
+import { colors, groups, states } from '../look.ts';
+import { barGauge, timeSeries } from '../panels.ts';
+import {
+  groupOf,
+  headroomOf,
+  labeled,
+  memoryRankOf,
+  nextPodOf,
+  nodeValue,
+  onNode,
+  podValue,
+  stateOf,
+} from '../queries.ts';
+import { nameStat, stat, textSizes, tile } from '../stats.ts';
 import { table } from '../table.ts';
 
 const rank = podValue(metrics.podEvictionRiskRank, 'basis="now"', onNode);
@@ -21,61 +29,159 @@ const request = podValue(metrics.podMemoryRequest, onNode);
 const ranked = (vector: string): string => `${vector} and on (${podKey}) ${rank}`;
 const bytes = { unit: 'bytes' } as const;
 
-const amounts = [
-  stat({
-    title: 'Memory headroom',
+const diskHeadroom = minBy(nodeKey, select(metrics.nodeDiskHeadroom.name, onNode));
+const diskUsage = podValue(metrics.nodeDiskPodUsage, onNode);
+
+/** The vector of the resource that the node has least of. */
+function ofWorstSignal(byKind: Readonly<Partial<Record<'memory' | 'disk', string>>>): string {
+  return Object.entries(byKind)
+    .map(
+      ([kind, vector]) =>
+        `${vector} and on (${nodeKey}) ${select(metrics.nodeState.name, 'node="$node"', `kind="${kind}"`)}`,
+    )
+    .join(' or ');
+}
+
+const verdict = [
+  tile({
+    title: 'State',
     description:
-      'How much more memory the pods can use before the kubelet evicts the first one. Negative while it evicts.',
+      'The state of the worst signal of this node. The panels next to it and the two below are about that signal.',
     width: 5,
-    expr: headroomOf(onNode),
+    expr: stateOf(onNode),
+    legend: '{{cluster}} {{node}}',
+    shown: states,
+  }),
+  stat({
+    title: 'Left until evictions',
+    description: 'Negative while the kubelet evicts. For inodes, see "Headroom over time".',
+    noValue: 'Not known in bytes',
+    width: 4,
+    expr: ofWorstSignal({
+      memory: labeled(headroomOf(onNode), 'of', 'Memory'),
+      disk: labeled(diskHeadroom, 'of', 'Disk'),
+    }),
+    legend: '{{cluster}} {{of}}',
     ...bytes,
     level: 'headroom',
+  }).text(textSizes(22, 36)),
+  nameStat({
+    title: 'Cause',
+    description: 'Of the first danger of this node.',
+    noValue: 'None known',
+    width: 6,
+    expr: `bottomk by (${nodeKey}) (1, ${select(metrics.dangerPosition.name, onNode, 'kind!="evicted"')})`,
+    label: 'cause',
   }),
-  stat({
-    title: 'Memory available',
+  nameStat({
+    title: 'Next pod',
     description:
-      'The eviction signal memory.available: memory of the machine minus the working set of the node. It differs from what `free` shows.',
-    width: 5,
-    expr: nodeValue(metrics.nodeMemoryAvailable, onNode),
-    ...bytes,
+      'The first in line, or one of them if several are tied. For disk, it needs ephemeral_storage_pod_usage.',
+    noValue: 'None known',
+    width: 6,
+    expr: `label_join(${nextPodOf(onNode)}, "name", "/", "namespace", "pod")`,
+    label: 'name',
   }),
-  stat({
-    title: 'Used outside pods',
-    description: 'Memory of system services and their page cache.',
-    width: 5,
-    expr: outsidePods,
-    ...bytes,
-  }),
-  stat({
-    title: 'Memory requested',
-    description: 'Memory requests of all pods, as a share of allocatable memory.',
-    width: 5,
-    expr: `${nodeValue(metrics.nodeMemoryRequests, onNode)} / ${nodeValue(metrics.nodeMemoryAllocatable, onNode)}`,
+  dataAge(3),
+];
+
+const forDisk = 'cause=~".*fs.available"';
+const needsExporter =
+  'For disk, this needs ephemeral_storage_pod_usage from k8s-ephemeral-storage-metrics, and a node with one filesystem.';
+const half = { width: 12, height: 7 } as const;
+const podName = '{{cluster}} {{namespace}}/{{pod}}';
+
+const diskRank = `(${select(metrics.nodeDiskEvictionRank.name, onNode)} or ${select(metrics.podDangerRank.name, forDisk, onNode)})`;
+
+const queue = table({
+  ...half,
+  title: 'Next in line',
+  description: `How much more can be used on the node, at least, before each pod is evicted. With --metrics.compact, only the first pods have an amount. ${needsExporter}`,
+  noValue: 'The order is unknown. Run kubectl evictrank NODE',
+  sortBy: '#',
+  columns: {
+    '#': {
+      expr: minBy(podKey, ofWorstSignal({ memory: memoryRankOf(onNode), disk: diskRank })),
+      pixels: 70,
+    },
+    Namespace: { label: 'namespace' },
+    Pod: { label: 'pod', links: links.pod },
+    'Evicted after another': {
+      expr: ofWorstSignal({
+        memory: podValue(metrics.podEvictionDistance, onNode),
+        disk: podValue(metrics.podDangerDistance, forDisk, onNode),
+      }),
+      ...bytes,
+      shown: { 0: { text: 'now', color: colors.bad } },
+    },
+  },
+});
+
+const largest = barGauge({
+  ...half,
+  title: 'Largest users',
+  description: `The largest pod is often not evicted first. ${needsExporter}`,
+  noValue: 'Usage by pod is unknown',
+  ...bytes,
+  bars: {
+    '{{cluster}} Outside pods': { expr: ofWorstSignal({ memory: outsidePods }), color: colors.neutral },
+    [podName]: {
+      expr: `sort_desc(topk(3, ${ofWorstSignal({ memory: usage, disk: diskUsage })}))`,
+      color: colors.within,
+    },
+  },
+});
+
+const third = { width: 8, height: 9 } as const;
+
+const trends = [
+  timeSeries({
+    ...third,
+    title: 'Headroom over time',
+    isHeadroom: true,
+    description:
+      "What is left until the nearest threshold, as a share of the capacity. Marks show evictions. Disk space and inodes need node-exporter; unless thresholds and paths are set, the kubelet's defaults are assumed.",
+    noValue: 'Unknown. Run evictrank check',
     unit: 'percentunit',
-    level: 'fullness',
+    lines: {
+      '{{cluster}} Memory': `${headroomOf(onNode)} / (${nodeValue(metrics.nodeMemoryCapacity, onNode)} or ${nodeValue(metrics.nodeMemoryAllocatable, onNode)})`,
+      '{{cluster}} Disk': minBy(nodeKey, select(metrics.nodeDiskHeadroomRatio.name, onNode)),
+    },
+    colorsByEnding: { Memory: colors.within, Disk: colors.other },
   }),
-  stat({
-    title: 'Order uncertain',
+  timeSeries({
+    ...third,
+    title: 'Memory by pod',
     description:
-      'Whether the kubelet may rank the pods differently, because series are missing or contradict each other. `evictrank check` says why.',
-    noValue: 'The pods are not ranked',
-    width: 4,
-    expr: nodeValue(metrics.nodeOrderUncertain, onNode),
-    shown: yesIsBad,
+      'Working sets of the five largest pods of the time range, and the memory of system services. With --metrics.compact, a pod has a line while it is one of the three largest or at risk.',
+    noValue: 'Unknown. Run evictrank check',
+    ...bytes,
+    leading: { legend: podName, expr: usage },
+    lines: { '{{cluster}} Outside pods': outsidePods },
+    colorsByEnding: { 'Outside pods': colors.neutral },
+  }),
+  timeSeries({
+    ...third,
+    title: 'Disk by pod',
+    description: `Ephemeral storage of the largest pods. ${needsExporter}`,
+    noValue: 'Needs ephemeral_storage_pod_usage',
+    ...bytes,
+    leading: { legend: podName, expr: diskUsage },
   }),
 ];
 
 const order = table({
-  title: 'Eviction order',
+  title: 'Order for memory',
   description:
     'The kubelet compares the group (no stats, over request, within request), then the priority (lower first), then usage minus request (more first). Distance is how much more memory the pods of the node can use before this one is evicted. Tied pods share a rank. On a node without a memory threshold, the kernel kills in the order of Kernel rank instead. With --metrics.compact, only pods at risk have amounts.',
   noValue: 'No pod is ranked: the memory usage of this node is missing, or all its pods are protected',
   width: 24,
   height: 11,
   sortBy: 'Rank',
+  labels: [ranked(maxBy(`${podKey}, qos_class`, everyPod(onNode)))],
   columns: {
     Rank: {
-      expr: withLabels(withLabels(rank, 'group', groupOf(onNode)), 'qos_class', everyPod(onNode)),
+      expr: `${rank} * on (${podKey}) group_right () ${maxBy(`${podKey}, group`, groupOf(onNode))}`,
     },
     Namespace: { label: 'namespace' },
     Pod: { label: 'pod', links: links.pod },
@@ -90,93 +196,12 @@ const order = table({
   },
 });
 
-const memoryHeadroom = timeSeries({
-  title: 'Memory headroom over time',
-  isHeadroom: true,
-  description:
-    'Memory left until the nearer of the two memory signals meets its threshold. Marks show evictions.',
-  noValue: 'Unknown without the memory usage of this node. Run evictrank check',
-  width: 6,
-  height: 8,
-  ...bytes,
-  lines: { '{{cluster}} Memory': headroomOf(onNode) },
-});
-
-const outside = { '{{cluster}} Outside pods': outsidePods };
-const outsideColor = { 'Outside pods': colors.neutral };
-
-const memoryByPod = timeSeries({
-  title: 'Memory by pod',
-  description:
-    'Working sets of the five largest pods of the time range, and the memory of system services. With --metrics.compact, a pod has a line while it is one of the three largest or at risk.',
-  noValue: 'Unknown without the memory usage of the pods. Run evictrank check',
-  width: 12,
-  height: 8,
-  ...bytes,
-  leading: { legend: '{{cluster}} {{namespace}}/{{pod}}', expr: usage },
-  lines: outside,
-  colorsByEnding: outsideColor,
-});
-
-const usageSeries = select(metrics.podMemoryUsage.name, onNode);
-const atStart = ' offset $__range';
-/** What a pod needs to start is no growth, so a new pod counts from its lowest usage. */
-const podGrowth = `${usage} - (${maxBy(podKey, `${usageSeries}${atStart}`)} or min by (${podKey}) (min_over_time(${usageSeries}[$__range])))`;
-const outsideGrowth = labeled(
-  `${outsidePods} - ${maxBy(nodeKey, `${select(metrics.nodeMemoryOutsidePods.name, onNode)}${atStart}`)}`,
-  'pod',
-  'Outside pods',
-);
-
-const growth = [
-  timeSeries({
-    title: 'Memory of the node',
-    description: 'What uses the memory of the machine. Marks show evictions.',
-    width: 12,
-    height: 8,
-    ...bytes,
-    style: 'area',
-    lines: {
-      ...outside,
-      '{{cluster}} Pods': `${nodeValue(metrics.nodeTotalUsage, onNode)} or ${sumBy(nodeKey, usage)}`,
-    },
-    colorsByEnding: { ...outsideColor, Pods: colors.within },
-  }),
-  table({
-    title: 'What grew',
-    description:
-      'How much more memory is used at the end of the time range than at its start. A pod that started since counts from its lowest usage. With --metrics.compact, this covers the largest pods and those at risk, each since it became one.',
-    noValue: 'Nothing is known to have grown',
-    width: 12,
-    height: 8,
-    sortBy: 'Growth',
-    descending: true,
-    columns: {
-      Growth: { expr: `topk(20, (${podGrowth} or ${outsideGrowth}) > 0)`, ...bytes },
-      Namespace: { label: 'namespace' },
-      Pod: { label: 'pod' },
-    },
-  }),
-];
-
 export const node = layOut({
   board: 'node',
   description: 'What is this node short of, what uses it, and which pods does the kubelet evict first?',
   from: 'now-6h',
   variables: [variables.cluster, variables.node],
   annotations: [evictionMarks],
-  answer: [
-    ...nodeDangerStats,
-    dataAge(3),
-    podsOfNodeByDanger,
-    memoryHeadroom,
-    diskHeadroomOfNode,
-    memoryByPod,
-    diskByPod,
-  ],
-  rows: {
-    'What was evicted or killed?': nodeEndings,
-    Memory: [...amounts, ...growth, order, ...nodeOutlookPanels],
-    Disk: nodeDiskTables,
-  },
+  answer: [...verdict, largest, queue, ...trends],
+  rows: { Details: [...endTables(onNode), order] },
 });

@@ -3,7 +3,8 @@ import { metrics } from '../../../src/service/metrics/catalogue.ts';
 import { evictedRanks } from '../../../src/service/metrics/service-families.ts';
 import { layOut } from '../layout.ts';
 import { colors, upDown } from '../look.ts';
-import { barGauge, stat, timeSeries } from '../panels.ts';
+import { barGauge, timeSeries } from '../panels.ts';
+import { nameStat, stat } from '../stats.ts';
 import { table } from '../table.ts';
 
 const half = { width: 12, height: 8 } as const;
@@ -30,7 +31,7 @@ const now = [
     shown: upDown,
   }),
   stat({
-    title: 'Age of the data',
+    title: 'Data age',
     description: 'The service is not ready once the data is older than three refresh intervals.',
     width: 6,
     expr: `time() - ${metrics.lastRefreshTimestamp.name}`,
@@ -48,13 +49,13 @@ const now = [
     ...byInstance,
     level: 'coverage',
   }),
-  stat({
+  nameStat({
     title: 'Version',
     description: 'Version of evictrank.',
     width: 6,
     expr: metrics.buildInfo.name,
-    legend: '{{version}}',
-    isName: true,
+    label: 'version',
+    noValue: 'Not scraped',
   }),
 ];
 

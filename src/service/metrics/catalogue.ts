@@ -7,8 +7,10 @@ import { excessGauges } from './excess-gauges.ts';
 import { kernelGauges } from './kernel-gauges.ts';
 import { evictionGauges, killGauges, waitGauges } from './news-gauges.ts';
 import { nodeGauges } from './node-gauges.ts';
+import { overviewGauges } from './overview-gauges.ts';
 import { podGauges } from './pod-gauges.ts';
 import { servedClusterGauges, serviceEvents, serviceGauges } from './service-families.ts';
+import { clusterSumGauges, workloadSumGauges } from './sum-gauges.ts';
 import { workloadGauges } from './workload-gauges.ts';
 
 export type { MetricFamily } from './gauge.ts';
@@ -28,6 +30,9 @@ export const metrics = {
   ...excessGauges,
   ...killGauges,
   ...clusterGauges,
+  ...workloadSumGauges,
+  ...clusterSumGauges,
+  ...overviewGauges,
   ...totalGauges,
   ...compactGauges,
   ...servedClusterGauges,

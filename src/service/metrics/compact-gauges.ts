@@ -1,10 +1,9 @@
-/** The gauges of `--metrics.compact`. */
-import { isCriticalPod } from '../../kubelet/critical.ts';
 import type { RankedNode, RankedPod } from '../../ranking/snapshot.ts';
-import { type Gauge, gaugesOf, shortened } from './gauge.ts';
+import { type Gauge, gaugesOf } from './gauge.ts';
 import { nodeGauges } from './node-gauges.ts';
 import { podGauges } from './pod-gauges.ts';
-import type { Detail, PodsAtRisk, Replicas } from './pods-at-risk.ts';
+import type { Detail, PodsAtRisk } from './pods-at-risk.ts';
+import { sumOf } from './sum-gauges.ts';
 
 type PodGauges = Readonly<Record<string, Gauge<RankedPod>>>;
 
@@ -60,21 +59,7 @@ function lean({ withoutClassic, ...gauge }: Gauge<RankedPod>): Gauge<RankedPod> 
   return { ...gauge, ...withoutClassic };
 }
 
-/** Of the values that are known, as `sum` in PromQL. */
-function sumOf(
-  pods: readonly RankedPod[],
-  amountOf: (ranked: RankedPod) => number | undefined,
-): number | undefined {
-  let sum: number | undefined;
-  for (const ranked of pods) {
-    const value = amountOf(ranked);
-    if (value !== undefined) sum = (sum ?? 0) + value;
-  }
-  return sum;
-}
-
 const node = gaugesOf<RankedNode>('node');
-const workload = gaugesOf<Replicas>('namespace', 'workload_kind', 'workload');
 const cluster = gaugesOf<readonly RankedNode[]>();
 const onlyCompact = 'Only with --metrics.compact.';
 
@@ -114,60 +99,7 @@ export function compactNodeGauges({ has }: PodsAtRisk): Readonly<Record<string, 
   };
 }
 
-export const compactWorkloadGauges = {
-  workloadTotalUsage: workload({
-    name: 'evictrank_workload_memory_total_usage_bytes',
-    help: `Sum of the working sets of the pods of the workload. ${onlyCompact}`,
-    samples: (pods, add) => add(sumOf(pods, ({ now }) => now.usageBytes)),
-  }),
-  workloadTotalRequest: workload({
-    name: 'evictrank_workload_memory_total_request_bytes',
-    help: `Sum of the effective memory requests of the pods of the workload. ${onlyCompact}`,
-    samples: (pods, add) => add(sumOf(pods, ({ pod }) => pod.requestBytes)),
-  }),
-  workloadTotalExcess: workload({
-    name: 'evictrank_workload_memory_total_excess_bytes',
-    help: `Sum of peak minus request over the pods of a workload that is never evicted. ${onlyCompact}`,
-    samples(pods, add) {
-      if (!pods.every(({ pod }) => isCriticalPod(pod))) return;
-      add(
-        sumOf(pods, ({ pod: { requestBytes }, peak: { usageBytes } }) =>
-          usageBytes === undefined || requestBytes === undefined ? undefined : usageBytes - requestBytes,
-        ),
-      );
-    },
-  }),
-} as const;
-
-/** Each range of peak / request includes its upper end. */
-export const peakRangeEnds = [0.25, 0.5, 0.75, 1, 1.5, Number.POSITIVE_INFINITY] as const;
-
-export const peakRangeLabel = (end: number): string => (Number.isFinite(end) ? String(end) : '+Inf');
-
 export const compactClusterGauges = {
-  podsByPeak: cluster({
-    name: 'evictrank_pods_by_peak_request_ratio',
-    labels: ['up_to'],
-    help: `Pods that can be evicted, by peak / request: above the previous value of up_to, and at most this one. Pods without a request have up_to="no_request". ${onlyCompact}`,
-    samples(nodes, add) {
-      const counts = peakRangeEnds.map(() => 0);
-      let withoutRequest = 0;
-      let hasPeaks = false;
-      for (const { pods } of nodes) {
-        for (const { pod, peak } of pods) {
-          if (isCriticalPod(pod)) continue;
-          hasPeaks ||= peak.usageBytes !== undefined;
-          if (pod.requestBytes === 0) withoutRequest++;
-          const ratio = shortened(peak.usageRequestRatio);
-          if (ratio === undefined) continue;
-          const range = peakRangeEnds.findIndex((end) => ratio <= end);
-          counts[range] = (counts[range] ?? 0) + 1;
-        }
-      }
-      if (hasPeaks || withoutRequest > 0) add(withoutRequest, 'no_request');
-      if (hasPeaks) for (const [i, end] of peakRangeEnds.entries()) add(counts[i], peakRangeLabel(end));
-    },
-  }),
   compact: cluster({
     name: 'evictrank_metrics_compact',
     help: `Always 1. Only pods at risk have more than a rank and a group, so don't add up other pod metrics. ${onlyCompact}`,
@@ -178,6 +110,5 @@ export const compactClusterGauges = {
 /** The metrics that exist only with the setting. */
 export const compactGauges = {
   ...nodeTotals,
-  ...compactWorkloadGauges,
   ...compactClusterGauges,
 } as const;

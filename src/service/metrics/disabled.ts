@@ -8,7 +8,9 @@ import type { Gauge } from './gauge.ts';
 import { kernelGauges } from './kernel-gauges.ts';
 import { evictionGauges, killGauges, waitGauges } from './news-gauges.ts';
 import { nodeGauges } from './node-gauges.ts';
+import { overviewGauges } from './overview-gauges.ts';
 import { podGauges } from './pod-gauges.ts';
+import { clusterSumGauges, workloadSumGauges } from './sum-gauges.ts';
 import { workloadGauges } from './workload-gauges.ts';
 
 /** In `--metrics.disable`: all series and labels that the default alerts and dashboards don't read. */
@@ -40,6 +42,9 @@ export function disabledMetricWarnings(disabled: readonly string[] = []): readon
     ...excessGauges,
     ...killGauges,
     ...clusterGauges,
+    ...workloadSumGauges,
+    ...clusterSumGauges,
+    ...overviewGauges,
     ...totalGauges,
     ...compactGauges,
   };

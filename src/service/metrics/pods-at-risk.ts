@@ -32,13 +32,11 @@ export const chosenPods = { largest: 3, first: 1, firstInDanger: 3, ofCluster: 1
 export const mostHeld = { node: 6, workload: 3, cluster: 30 } as const;
 
 /** The pods of one workload. */
-export type Replicas = readonly [RankedPod, ...RankedPod[]];
+type Replicas = readonly [RankedPod, ...RankedPod[]];
 
 export interface PodsAtRisk {
   /** Without `detail`: any. */
   has(ranked: RankedPod, detail?: Detail): boolean;
-  /** All pods, by workload. */
-  readonly workloads: readonly Replicas[];
 }
 
 /** Call it once for each snapshot. It remembers the pods that it chose. */
@@ -82,7 +80,7 @@ export function createPodChooser(): ChoosePods {
     for (const replicas of workloads) chooseInWorkload(replicas, holder);
     for (const cluster of clusters.values()) chooseInCluster(cluster, holder);
     remembered = holder.remembered;
-    return { has: holder.has, workloads };
+    return { has: holder.has };
   };
 }
 

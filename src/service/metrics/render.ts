@@ -9,13 +9,7 @@ import { kernelOrder } from '../../ranking/kernel-order.ts';
 import { isEvictionOff } from '../../ranking/memory-eviction.ts';
 import type { RankedNode, RankedPod } from '../../ranking/snapshot.ts';
 import { clusterGauges, totalGauges } from './cluster-gauges.ts';
-import {
-  compactClusterGauges,
-  compactNodeGauges,
-  compactPodParts,
-  compactWorkloadGauges,
-  type PodPart,
-} from './compact-gauges.ts';
+import { compactClusterGauges, compactNodeGauges, compactPodParts, type PodPart } from './compact-gauges.ts';
 import { containerGauges } from './container-gauges.ts';
 import { exportedPodsInDanger, nodeDangerGauges, podDangerGauges, withDangers } from './danger-gauges.ts';
 import { dangerListGauges, listedDangers, subjectLabels } from './danger-list-gauges.ts';
@@ -25,9 +19,11 @@ import type { Gauge } from './gauge.ts';
 import { kernelGauges } from './kernel-gauges.ts';
 import { evictionGauges, killGauges, waitGauges } from './news-gauges.ts';
 import { nodeGauges } from './node-gauges.ts';
+import { clusterOverviews, overviewGauges } from './overview-gauges.ts';
 import { type PackedText, packText } from './packed-text.ts';
 import { podGauges } from './pod-gauges.ts';
 import type { ChoosePods } from './pods-at-risk.ts';
+import { clusterSumGauges, workloadSumGauges, workloadsWithPods } from './sum-gauges.ts';
 import { TextWriter } from './text-writer.ts';
 import { workloadGaugesFor } from './workload-gauges.ts';
 
@@ -64,6 +60,7 @@ export function* renderSnapshot(
   const labelsOfWorkload = ({ cluster, namespace, kind, name }: WorkloadKey): Labels =>
     within(cluster, { namespace, workload_kind: kind, workload: name });
   const dangers = withDangers(nodes);
+  const listed = listedDangers(snapshot);
   const atRisk = choosePods?.(snapshot, dangers);
   const disabled = atRisk ? [...disabledNames, classic] : disabledNames;
   const pods = nodes.flatMap((node) => node.pods).filter((pod) => isExported(pod, maxRank));
@@ -93,7 +90,7 @@ export function* renderSnapshot(
   );
   yield* renderGauges(
     enabledGauges(dangerListGauges, disabled),
-    listedDangers(snapshot),
+    listed,
     ({ danger }) => within(danger.cluster, subjectLabels(danger)),
     text,
   );
@@ -142,16 +139,23 @@ export function* renderSnapshot(
     ({ danger }) => labelsOfWorkload(danger.workload as WorkloadKey),
     text,
   );
-  if (atRisk) {
-    yield* renderGauges(
-      enabledGauges(compactWorkloadGauges, disabled),
-      atRisk.workloads,
-      ([{ pod }]) => labelsOfWorkload({ cluster: pod.cluster, namespace: pod.namespace, ...pod.workload }),
-      text,
-    );
-  }
   yield* renderGauges(
-    enabledGauges({ ...clusterGauges, ...(atRisk && compactClusterGauges) }, disabled),
+    enabledGauges(workloadSumGauges, disabled),
+    workloadsWithPods(snapshot),
+    ({ summary }) => labelsOfWorkload(summary.workload),
+    text,
+  );
+  yield* renderGauges(
+    enabledGauges(overviewGauges, disabled),
+    clusterOverviews(
+      snapshot,
+      listed.map(({ danger }) => danger),
+    ),
+    ({ cluster }) => within(cluster),
+    text,
+  );
+  yield* renderGauges(
+    enabledGauges({ ...clusterGauges, ...clusterSumGauges, ...(atRisk && compactClusterGauges) }, disabled),
     [...groupBy(nodes, ({ node }) => node.cluster ?? '').values()],
     ([first]) => within(first?.node.cluster),
     text,

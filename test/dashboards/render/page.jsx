@@ -31,7 +31,12 @@ function PanelBox({ panel, answers, range }) {
   if (panel.type === 'row') return <h2 style={{ ...box, margin: 0, fontSize: 15 }}>{panel.title}</h2>;
   return (
     <div style={box} data-panel={panel.title} data-done={frames !== undefined}>
-      <PanelChrome title={panel.title} width={box.width} height={box.height} padding="none">
+      <PanelChrome
+        title={panel.title}
+        width={box.width}
+        height={box.height}
+        padding={['stat', 'table'].includes(panel.type) ? 'none' : 'md'}
+      >
         {(width, height) =>
           frames && (
             <PanelBody

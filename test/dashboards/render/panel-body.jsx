@@ -1,11 +1,6 @@
 import { dateTime, getDisplayValueAlignmentFactors, getFieldDisplayValues } from '@grafana/data';
-import { BarGauge, BigValue, TimeSeries } from '@grafana/ui';
+import { BarGauge, BigValue, TimeSeries, VizRepeater } from '@grafana/ui';
 import { TableNG } from '@grafana/ui/unstable';
-
-function Empty({ panel }) {
-  const text = panel.fieldConfig?.defaults?.noValue ?? 'No data';
-  return <div style={{ padding: 16, textAlign: 'center' }}>{text}</div>;
-}
 
 function valuesOf(panel, frames, theme) {
   return getFieldDisplayValues({
@@ -18,55 +13,53 @@ function valuesOf(panel, frames, theme) {
   });
 }
 
-function Bars({ panel, frames, width, height, theme }) {
-  const values = valuesOf(panel, frames, theme);
-  const gap = 8;
+/** Grafana's own layout of several values: rows, columns or a grid. */
+function Repeated({ panel, frames, width, height, theme, ...layout }) {
   return (
-    <div style={{ display: 'grid', gap, paddingInline: gap }}>
-      {values.map(({ display, field, view, colIndex }) => (
-        <BarGauge
-          key={display.title}
-          {...panel.options}
-          value={display}
-          field={field}
-          display={view.getFieldDisplayProcessor(colIndex)}
-          width={width - 2 * gap}
-          height={height / values.length - gap}
-          theme={theme}
-          alignmentFactors={getDisplayValueAlignmentFactors(values)}
-        />
-      ))}
-    </div>
+    <VizRepeater
+      getValues={() => valuesOf(panel, frames, theme)}
+      getAlignmentFactors={getDisplayValueAlignmentFactors}
+      source={frames}
+      renderCounter={0}
+      orientation={panel.options.orientation}
+      width={width}
+      height={height}
+      {...layout}
+    />
   );
 }
 
-function Stat({ panel, frames, width, height, theme }) {
-  const values = valuesOf(panel, frames, theme);
-  const each = Math.floor(width / values.length);
-  return (
-    <div style={{ display: 'flex' }}>
-      {values.map(({ display }) => (
-        <BigValue
-          key={display.title}
-          value={display}
-          width={each}
-          height={height}
-          theme={theme}
-          colorMode={panel.options.colorMode}
-          graphMode={panel.options.graphMode}
-          textMode={panel.options.textMode}
-          text={panel.options.text}
-          disableWideLayout={!panel.options.wideLayout}
-          justifyMode={panel.options.justifyMode}
-          count={values.length}
-          alignmentFactors={getDisplayValueAlignmentFactors(values)}
-        />
-      ))}
-    </div>
+function Bars(props) {
+  const bar = ({ value: { display, field, view, colIndex }, ...place }) => (
+    <BarGauge
+      {...props.panel.options}
+      {...place}
+      value={display}
+      field={field}
+      display={view?.getFieldDisplayProcessor(colIndex)}
+      theme={props.theme}
+    />
   );
+  return <Repeated {...props} itemSpacing={10} renderValue={bar} />;
+}
+
+function Stat(props) {
+  const { options } = props.panel;
+  const tile = ({ value, ...place }) => (
+    <BigValue
+      {...options}
+      {...place}
+      value={value.display}
+      theme={props.theme}
+      disableWideLayout={!options.wideLayout}
+    />
+  );
+  return <Repeated {...props} itemSpacing={3} autoGrid renderValue={tile} />;
 }
 
 function Lines({ panel, frames, width, height, range }) {
+  // The notice of an empty graph is part of Grafana's server, not of its components.
+  if (frames.length === 0) return null;
   const timeRange = {
     from: dateTime(range.startSeconds * 1000),
     to: dateTime(range.endSeconds * 1000),
@@ -104,6 +97,5 @@ const bodies = { stat: Stat, timeseries: Lines, table: Table, bargauge: Bars };
 
 export function PanelBody(props) {
   const Body = bodies[props.panel.type];
-  const isEmpty = props.frames.every((frame) => frame.length === 0);
-  return isEmpty ? <Empty panel={props.panel} /> : <Body {...props} />;
+  return <Body {...props} />;
 }

@@ -1,0 +1,69 @@
+import {
+  BigValueColorMode,
+  BigValueGraphMode,
+  BigValueTextMode,
+  ReduceDataOptionsBuilder,
+  VizOrientation,
+  VizTextDisplayOptionsBuilder,
+} from '@grafana/grafana-foundation-sdk/common';
+import { PanelBuilder as StatBuilder } from '@grafana/grafana-foundation-sdk/stat';
+import { fillOf, mapping, type Shown, thresholds } from './look.ts';
+import { common, type PanelSpec, query } from './panels.ts';
+import { labeled } from './queries.ts';
+
+interface Stat extends Omit<PanelSpec, 'height'> {
+  readonly expr: string;
+  /** Name of each series, if there is more than one. */
+  readonly legend?: string;
+  readonly shown?: Shown;
+}
+
+/** One number, or one per series, at the end of the time range. */
+export function stat({ expr, legend, shown, ...spec }: Stat): StatBuilder {
+  const panel = common(new StatBuilder(), { ...spec, height: 4 })
+    .graphMode(BigValueGraphMode.None)
+    .colorMode(BigValueColorMode.Value)
+    // Names above the values, because next to them they become too small to read.
+    .wideLayout(false)
+    .reduceOptions(new ReduceDataOptionsBuilder().calcs(['lastNotNull']).values(false).fields(''))
+    .withTarget(
+      query('A', expr)
+        .instant()
+        // Grafana shows this name only if there are several values.
+        .legendFormat(legend ?? '{{cluster}}'),
+    );
+  if (legend !== undefined) panel.textMode(BigValueTextMode.ValueAndName);
+  return shown === undefined ? panel : panel.mappings([mapping(shown)]);
+}
+
+/** Its color fills the panel. */
+export function tile({ shown, ...spec }: Stat): StatBuilder {
+  const filled = Object.entries(shown ?? {}).map(([value, { text, color }]) => [
+    value,
+    { text, color: fillOf(color) },
+  ]);
+  return stat({ ...spec, ...(shown && { shown: Object.fromEntries(filled) }) })
+    .colorMode(BigValueColorMode.BackgroundSolid)
+    .thresholds(thresholds(spec.level ?? 'plain', fillOf));
+}
+
+export const textSizes = (namePixels: number, valuePixels: number): VizTextDisplayOptionsBuilder =>
+  new VizTextDisplayOptionsBuilder().titleSize(namePixels).valueSize(valuePixels);
+
+/** A tile for each series, one below the other, in the order of the query. */
+export function tileList(spec: Stat & Pick<PanelSpec, 'height'>): StatBuilder {
+  return tile(spec)
+    .height(spec.height)
+    .orientation(VizOrientation.Horizontal)
+    .wideLayout(true)
+    .text(textSizes(20, 24));
+}
+
+/** The value of a label. Grafana does not show `noValue` in this mode, so a series has that text. */
+export function nameStat({
+  label,
+  ...spec
+}: Stat & { readonly label: string; readonly noValue: string }): StatBuilder {
+  const expr = `${spec.expr} or on () ${labeled('vector(1)', label, spec.noValue)}`;
+  return stat({ ...spec, expr, legend: `{{cluster}} {{${label}}}` }).textMode(BigValueTextMode.Name);
+}

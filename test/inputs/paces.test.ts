@@ -125,11 +125,26 @@ function createReader(store: string, client = clientFor(prometheus.url)) {
   };
 }
 
+/** The scores of containers are read at every fifth refresh. */
+function withoutSlowInputs({ nodes, problems }: Pick<ReturnType<typeof buildCluster>, 'nodes' | 'problems'>) {
+  return {
+    problems,
+    nodes: nodes.map((node) => ({
+      ...node,
+      pods: node.pods.map((one) => ({ ...one, oomScoreBytes: undefined })),
+    })),
+  };
+}
+
 test.each(Object.keys(atOnce))('notices %s in the same minute', async (store) => {
   const read = createReader(store);
   const first = await read(0);
-  for (let minute = 1; minute < 9; minute++)
-    expect(await read(minute), `minute ${minute}`).toEqual(await createReader(store)(minute));
+  for (let minute = 1; minute < 9; minute++) {
+    const [paced, fresh] = [await read(minute), await createReader(store)(minute)].map((cluster) =>
+      minute % 5 === 0 ? cluster : withoutSlowInputs(cluster),
+    );
+    expect(paced, `minute ${minute}`).toEqual(fresh);
+  }
   expect(await read(9)).not.toEqual(first);
 });
 
@@ -153,7 +168,6 @@ test('a steady cluster is asked only for what changes', async () => {
   expect(instant.mock.calls.map(([{ id }]) => id).sort()).toMatchInlineSnapshot(`
     [
       "audit_gone",
-      "container_oom_score",
       "init_request",
       "node_conditions",
       "node_info",

@@ -23,7 +23,7 @@ function killed(
   {
     limit = 200,
     request = 200,
-    used = 195,
+    used = 199,
     growth = 0,
     cache = 0,
     nodeUsed = 300,
@@ -31,6 +31,7 @@ function killed(
     restartAt = 10,
     eventAt = -1,
     reason = 'OOMKilled',
+    mark = (_ago: number): number | undefined => undefined,
   },
 ) {
   const [own, node] = [{ namespace: 'a', pod, container: 'main' }, { node: pod }];
@@ -53,18 +54,43 @@ function killed(
       (ago) => (ago > 10 ? used - growth * (ago - 11) : 20) * mi,
     ),
     series('container_memory_total_active_file_bytes', own, (ago) => (ago > 10 ? cache : 0) * mi),
+    series(
+      'container_memory_max_usage_bytes',
+      { namespace: 'a', pod },
+      (ago) => mark(ago) && (mark(ago) ?? 0) * mi,
+    ),
+    series('container_memory_cache', { namespace: 'a', pod }, () => cache * mi),
     series('container_oom_events_total', { ...own, id: pod }, stepAt(eventAt)),
     series('container_oom_events_total', { ...node, id: '/' }, stepAt(nodeKillAt)),
     series('kube_node_status_capacity', { ...node, ...memory }, () => 1000 * mi),
     series('kube_node_status_allocatable', { ...node, ...memory }, () => 900 * mi),
-    series('node_memory_working_set_bytes', node, () => nodeUsed * mi),
-  ];
+    series('node_memory_working_set_bytes', node, () => nodeUsed * mi || undefined),
+  ].filter(({ values }) => values.length > 0);
 }
+
+const spike = (ago: number) => (ago > 10 ? 100 : 200);
 
 const cases = [
   ['near a limit that was raised afterwards', {}, ['limit']],
   ['far from its limit on a node with memory', { used: 100 }, ['unknown']],
   ['steady near its limit and over its request', { request: 50, used: 190 }, ['unknown']],
+  ['steady near its limit and within its request', { used: 195 }, ['unknown']],
+  ['at its limit on a node without samples', { nodeUsed: 0 }, ['unknown']],
+  ['after a spike to its limit', { used: 100, mark: spike }, ['limit']],
+  ['after page cache filled its limit', { used: 100, cache: 80, mark: spike }, ['unknown']],
+  ['long after a spike to its limit', { used: 100, mark: () => 200 }, ['unknown']],
+  ['of a pod that never reached its limit', { used: 190, mark: () => 192 }, ['node']],
+  ['with a kernel that keeps no peak', { used: 100, mark: () => 0 }, ['unknown']],
+  [
+    'with a peak only from before',
+    { used: 100, mark: (ago: number) => (ago > 10 ? 100 : undefined) },
+    ['unknown'],
+  ],
+  [
+    'with a peak only from after',
+    { used: 100, mark: (ago: number) => (ago > 10 ? undefined : 20) },
+    ['unknown'],
+  ],
   ['steady at its limit and over its request', { request: 50, used: 199 }, ['limit']],
   ['growing near its limit and over its request', { request: 50, used: 190, growth: 5 }, ['limit']],
   ['near its limit only with page cache', { cache: 120 }, ['unknown']],

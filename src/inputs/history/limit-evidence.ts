@@ -46,8 +46,8 @@ export async function collectLimitEvidence(
     steadyBytes: `min(${steadyPeak} >= 0.99 * max_over_time(${usage}[${before}]) >= ${nearRatio * limitBytes})`,
     markBytes: highest(markMetric),
     earlierMarkBytes: `max(min_over_time(${mark}[${around}]))`,
-    // The oldest, because a new pod may have the same name.
-    markSeconds: `min(timestamp(${mark}))`,
+    // The oldest, because a new pod may have the same name. A cgroup that is younger than the kill, as after a reboot, shows nothing.
+    markSeconds: `min(timestamp(${mark})) and count(${mark} offset 2m)`,
     hits: `max(increase(${podCgroupSeries(scope, 'container_memory_failcnt')}[${around}]))`,
     cacheBytes: `${highest(activeCacheMetric)} + ${highest(inactiveCacheMetric)} or ${highest(cacheMetric)}`,
   });

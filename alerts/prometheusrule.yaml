@@ -93,9 +93,10 @@ spec:
         - alert: EvictrankWorkloadOverRequest
           expr: |-
             max by (cluster, namespace, workload_kind, workload) (
-              evictrank_workload_memory_excess_bytes{namespace!="kube-system"}
+              evictrank_workload_memory_peak_bytes{namespace!="kube-system"} - evictrank_workload_memory_request_bytes > 0
               and (
-                evictrank_workload_memory_excess_ratio > 1.1 and evictrank_workload_time_over_request_ratio > 0.25
+                (evictrank_workload_adjusted_peak_ratio or evictrank_workload_memory_peak_request_ratio) > 1.1
+                and evictrank_workload_time_over_request_ratio > 0.25
                 or evictrank_workload_excess_priority >= 1000
               )
             )

@@ -22,9 +22,10 @@ export function workloadAlerts(
       expr: maxBy(
         workloadKey,
         `
-  ${select(metrics.workloadExcess.name, watched)}
+  ${select(metrics.workloadMemoryPeak.name, watched)} - ${request} > 0
   and (
-    ${metrics.workloadExcessRatio.name} > @ratio@ and ${metrics.workloadTimeOverRequest.name} > @timeOver@
+    (${metrics.workloadAdjustedPeakRatio.name} or ${metrics.workloadMemoryPeakRequestRatio.name}) > @ratio@
+    and ${metrics.workloadTimeOverRequest.name} > @timeOver@
     or ${metrics.workloadExcessPriority.name} >= @priority@
   )
 `,

@@ -141,8 +141,9 @@ evictrank_workload_window_coverage_ratio{${owner}} 0.98`,
   },
   {
     alert: 'EvictrankWorkloadOverRequest',
-    series: `evictrank_workload_memory_excess_bytes{${owner}} ${500 * MiB}
-evictrank_workload_memory_excess_ratio{${owner}} 1.5
+    series: `evictrank_workload_memory_peak_bytes{${owner}} ${1500 * MiB}
+evictrank_workload_memory_request_bytes{${owner}} ${1000 * MiB}
+evictrank_workload_memory_peak_request_ratio{${owner}} 1.5
 evictrank_workload_time_over_request_ratio{${owner}} 0.5`,
     firesAt: 30,
     labels: workload,

@@ -26,8 +26,9 @@ const ofShop = (name: string) =>
 function podOver(namespace: string, ratio: number): Series {
   const labels = `namespace="${namespace}",workload_kind="Deployment",workload="api"`;
   return {
-    [`evictrank_workload_memory_excess_bytes{${labels}}`]: 100 * (ratio - 1) * MiB,
-    [`evictrank_workload_memory_excess_ratio{${labels}}`]: ratio,
+    [`evictrank_workload_memory_peak_bytes{${labels}}`]: 100 * ratio * MiB,
+    [`evictrank_workload_memory_request_bytes{${labels}}`]: 100 * MiB,
+    [`evictrank_workload_memory_peak_request_ratio{${labels}}`]: ratio,
     [`evictrank_workload_time_over_request_ratio{${labels}}`]: 0.5,
   };
 }

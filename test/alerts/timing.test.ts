@@ -195,6 +195,26 @@ describe.each([false, true])('the service and the rules together (compact: %s)',
     ).toEqual(fires ? [[30, 120]] : []);
   });
 
+  it.each([
+    ['to nearly its peak', 290, 3, []],
+    ['too little', 200, 3, [[30, 120]]],
+    ['too little, from none', 200, undefined, [[30, 120]]],
+  ])('judge a workload whose request was raised %s', async (_, requestBytes, peakRequestRatio, periods) => {
+    const snapshot = snapshotOf([nodeOf({ pods: [podOf({ name: 'api', requestBytes })] })], {
+      peaks: { api: 300 },
+    });
+    const workloads = snapshot.workloads.map((one) => ({
+      ...one,
+      hourly: one.hourly && { ...one.hourly, uncoveredRatio: 1, peakRequestRatio },
+    }));
+    expect(
+      await firing(
+        over,
+        run(() => ({ ...snapshot, workloads })),
+      ),
+    ).toEqual(periods);
+  });
+
   it('leave out a workload that the settings ignore', async () => {
     const snapshot = snapshotOf([nodeOf({ pods: [podOf({ name: 'api' })] })], { peaks: { api: 300 } });
     const workloads = snapshot.workloads.map((one) => ({

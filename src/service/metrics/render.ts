@@ -14,7 +14,7 @@ import { containerGauges } from './container-gauges.ts';
 import { exportedPodsInDanger, nodeDangerGauges, podDangerGauges, withDangers } from './danger-gauges.ts';
 import { dangerListGauges, listedDangers, subjectLabels } from './danger-list-gauges.ts';
 import { classic, enabledGauges } from './disabled.ts';
-import { exceedingWorkloads, excessGauges } from './excess-gauges.ts';
+import { excessGauges } from './excess-gauges.ts';
 import type { Gauge } from './gauge.ts';
 import { kernelGauges } from './kernel-gauges.ts';
 import { evictionGauges, killGauges, waitGauges } from './news-gauges.ts';
@@ -125,12 +125,6 @@ export function* renderSnapshot(
     text,
   );
   yield* renderGauges(
-    enabledGauges(excessGauges, disabled),
-    exceedingWorkloads(snapshot),
-    ({ summary }) => labelsOfWorkload(summary.workload),
-    text,
-  );
-  yield* renderGauges(
     enabledGauges(killGauges, disabled),
     endDangers({ ...snapshot, recentEnds: news.kills }).map((danger) => ({
       danger,
@@ -140,7 +134,7 @@ export function* renderSnapshot(
     text,
   );
   yield* renderGauges(
-    enabledGauges(workloadSumGauges, disabled),
+    enabledGauges({ ...workloadSumGauges, ...excessGauges }, disabled),
     workloadsWithPods(snapshot),
     ({ summary }) => labelsOfWorkload(summary.workload),
     text,

@@ -91,7 +91,7 @@ describe('the queue', () => {
     const node = await demo.service.json<NodeDetail>('/api/v1/nodes/ip-10-0-1-8');
     const page = await demo.open('#/nodes/ip-10-0-1-8/simulate', 'evictions start');
     expect(await page.locator('[data-evicted]').count()).toBe(0);
-    const answered = page.waitForResponse('**/simulations');
+    const answered = page.waitForResponse((one) => /extraPodUsage/.test(one.request().postData() ?? ''));
     await page.getByRole('slider').hover();
     await page.mouse.down();
     const { evictions } = (await (await answered).json()) as Simulation;

@@ -86,8 +86,9 @@ export const clusterSumGauges = {
           counts[range] = (counts[range] ?? 0) + 1;
         }
       }
-      if (hasPeaks || withoutRequest > 0) add(withoutRequest, 'no_request');
-      if (hasPeaks) for (const [i, end] of peakRangeEnds.entries()) add(counts[i], peakRangeLabel(end));
+      if (!hasPeaks) return;
+      add(withoutRequest, 'no_request');
+      for (const [i, end] of peakRangeEnds.entries()) add(counts[i], peakRangeLabel(end));
     },
   }),
   qosInversions: cluster({

@@ -27,7 +27,7 @@ function StatusView({ status: { version, data, lastRefresh } }: { readonly statu
         }}
       />
       {data !== null && (
-        <Card title={data.problems.length === 0 ? 'No problems' : `Problems (${data.problems.length})`}>
+        <Card title={data.problems.length === 0 ? 'No problems' : `Data gaps (${data.problems.length})`}>
           <ul class="rows">
             {data.problems.map(({ kind, subject, message, remedy }) => (
               <li key={`${kind} ${subject}`}>

@@ -30,7 +30,7 @@ export function NodesPage({ address }: { readonly address: Address }) {
             <>
               <div class="toolbar">
                 <SearchField
-                  label="Search nodes and next pods"
+                  label="Filter by node or next pod"
                   value={search}
                   onChange={(text) => replaceParameters(address, { search: text })}
                 />

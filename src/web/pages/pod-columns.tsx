@@ -121,7 +121,7 @@ function NearestDanger(row: ListedPod) {
 /** How much more memory the node's pods can use before this one is evicted. */
 function EvictedAfter({ group, distanceBytes, distanceAtMostBytes, at }: PodRow) {
   if (group === 'protected') return <>never</>;
-  if (distanceBytes === 0) return <>{at ? 'at once' : 'now'}</>;
+  if (distanceBytes === 0) return <span class="chip tone-evicting">{at ? 'at once' : 'now'}</span>;
   if (distanceBytes === null && distanceAtMostBytes === null) return <Unknown />;
   return (
     <>

@@ -10,7 +10,7 @@ import { CommandStep } from '../parts/actions.tsx';
 import { priorityText } from '../parts/amount.tsx';
 import { ContainerUses } from '../parts/container-use.tsx';
 import { EvictedPod } from '../parts/evicted-pods.tsx';
-import { Kills } from '../parts/kills.tsx';
+import { Kills, LastKill } from '../parts/kills.tsx';
 import { Answer, Card, capitalized, Facts, Fold, Notice, PageHead } from '../parts/layout.tsx';
 import { NodeLink } from '../parts/names.tsx';
 import { PastNotice } from '../parts/past-notice.tsx';
@@ -53,7 +53,8 @@ const tones: Readonly<Record<PodLead['level'], string>> = { bad: 'evicting', wat
 
 function Explained({ pod, scope }: PodProps) {
   const { explanation, verdict, namespace } = pod;
-  const isAboutLimit = verdict?.kind === 'memory_limit' || verdict?.word === 'OOM-KILLED';
+  const isKilled = verdict?.word === 'OOM-KILLED';
+  const isAboutLimit = verdict?.kind === 'memory_limit' || isKilled;
   // Only the current window is kept, so a past time has no peaks.
   const peaks = useHistoryKnown() && scope.at === null && <Peaks pod={pod} scope={scope} />;
   const wasKilled = explanation.resources?.containers.some(
@@ -63,6 +64,7 @@ function Explained({ pod, scope }: PodProps) {
   return (
     <>
       <Lead pod={pod}>
+        {isKilled && <LastKill cluster={scope.cluster} namespace={namespace} name={pod.workload.name} />}
         {isAboutLimit ? peaks : <OwnQueue pod={pod} scope={scope} kind={verdict?.kind ?? 'memory'} />}
       </Lead>
       {explanation.cautions.map((text) => (
@@ -71,7 +73,7 @@ function Explained({ pod, scope }: PodProps) {
         </Notice>
       ))}
       <Whereabouts pod={pod} scope={scope} />
-      {!isAboutLimit && peaks && <Card title="Highest use in each hour">{peaks}</Card>}
+      {!isAboutLimit && peaks && <Card title="Highest memory use in each hour">{peaks}</Card>}
       <ContainerUses containers={pod.containers} />
       <div>
         {otherSteps.length > 0 && (
@@ -81,7 +83,7 @@ function Explained({ pod, scope }: PodProps) {
             ))}
           </Fold>
         )}
-        {scope.at === null && wasKilled && (
+        {scope.at === null && wasKilled && !isKilled && (
           <Kills cluster={scope.cluster} namespace={namespace} name={pod.pod} />
         )}
         <Fold title="Why it has its rank for memory" isFolded>

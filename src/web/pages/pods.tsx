@@ -44,7 +44,7 @@ export function PodsPage({ address }: { readonly address: Address }) {
       </PageHead>
       <div class="toolbar">
         <SearchField
-          label="Search name or deploy/name"
+          label="Filter by name or deploy/name"
           value={given('search')}
           onChange={(text) => set('search', text)}
         />

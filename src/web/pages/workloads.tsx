@@ -64,7 +64,7 @@ function Workloads({ list, address }: { readonly list: WorkloadList; readonly ad
       <Exceptions rows={rows} unused={list.unusedExceptions} />
       <div class="toolbar">
         <SearchField
-          label="Search name or deploy/name"
+          label="Filter by name or deploy/name"
           value={search}
           onChange={(text) => replaceParameters(address, { search: text })}
         />

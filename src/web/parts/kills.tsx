@@ -1,7 +1,7 @@
 import { killCauseNames } from '../../advice/kill-wording.ts';
 import { count } from '../../advice/wording.ts';
 import type { KillList, KillRow } from '../../answers/kills.ts';
-import { apiPath } from '../address.ts';
+import { apiPath, formatAddress } from '../address.ts';
 import { useResource } from '../service.tsx';
 import { Absent, Fold, Sentences } from './layout.tsx';
 import { NodeLink } from './names.tsx';
@@ -27,6 +27,18 @@ export function Kills(choice: KillChoice) {
       <KillTable kills={kills} />
       <Sentences sentences={caveats} />
     </Fold>
+  );
+}
+
+/** Why the last container of a pod or workload was killed, with a link to all its kills. */
+export function LastKill({ cluster, namespace, name }: KillChoice) {
+  const [last] = useResource<KillList>(apiPath(['kills'], { cluster, namespace, name })).data?.kills ?? [];
+  if (last === undefined) return null;
+  return (
+    <p>
+      Last killed: container {last.container} of {last.pod}. {last.reason}{' '}
+      <a href={formatAddress(['evictions'], { cluster, namespace, search: name })}>History</a>
+    </p>
   );
 }
 

@@ -27,7 +27,7 @@ it('keeps the cluster from an alert to Protect, and reports one that it does not
     const named = async () => (await page.locator('main a').allTextContents()).join().match(/north|south/g);
     await expect.poll(async () => new Set(await named())).toEqual(new Set(clusters));
   };
-  await expectClusters(' for memory', ['south']);
+  await expectClusters('Details', ['south']);
   await page.goto(linkOf(pages.workload, 'south'));
   await expectClusters('Total change', ['south']);
   await page.getByRole('link', { name: 'Protect' }).click();

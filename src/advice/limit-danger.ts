@@ -7,7 +7,9 @@ import { formatDuration } from '../foundation/time.ts';
 import type { FoundPod } from '../ranking/snapshot.ts';
 import { verbsFor } from './tense.ts';
 
-export interface LimitDanger extends Omit<NearMemoryLimit, 'uid'> {
+export interface LimitDanger extends Omit<NearMemoryLimit, 'uid' | 'mostHeldBytes'> {
+  readonly heldBytes: number;
+  readonly isGrowthUnknown: boolean;
   readonly secondsLeft: number | undefined;
   readonly distanceBytes: number;
   /** Less than `distanceBytes` if shared memory can't be told from page cache. */
@@ -23,9 +25,11 @@ export function nearestLimitDanger({ ranked, node }: FoundPod, isPast = false): 
   if (nearest === undefined) return undefined;
   const distanceBytes = Math.max(0, nearest.limitBytes - heldOf(nearest));
   const leastDistanceBytes = Math.max(0, nearest.limitBytes - (nearest.mostHeldBytes ?? heldOf(nearest)));
-  const { uid: _uid, ...limit } = nearest;
+  const { uid: _uid, mostHeldBytes: _most, ...limit } = nearest;
   return {
     ...limit,
+    heldBytes: heldOf(nearest),
+    isGrowthUnknown: nearest.isGrowthUnknown === true,
     secondsLeft: nearest.secondsLeft,
     distanceBytes,
     leastDistanceBytes,

@@ -34,6 +34,8 @@ export const limitDanger = z
     pod: z.string(),
     container: z.string(),
     anonymousBytes: bytes,
+    heldBytes: bytes.describe('Anonymous and known shared memory.'),
+    isGrowthUnknown: z.boolean().describe('True if the source has no history.'),
     limitBytes: bytes,
     distanceBytes: bytes,
     leastDistanceBytes: bytes.describe(ifShared),

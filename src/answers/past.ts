@@ -57,6 +57,7 @@ export const nodeMemory = z
       .string()
       .nullable()
       .describe('One sentence; null if nothing grew by much, or if samples are missing.'),
+    causingPod: z.string().nullable().describe('The pod that the cause names, as namespace/name.'),
   })
   .register(answerSchemas, { id: 'NodeMemory' });
 export type NodeMemory = z.infer<typeof nodeMemory>;

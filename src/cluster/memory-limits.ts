@@ -17,7 +17,7 @@ export interface NearMemoryLimit {
   /** At the current rate. Set only if the container is growing into its limit. */
   readonly secondsLeft?: number | undefined;
   /** The source shows only one moment. */
-  readonly isGrowthUnknown?: true | undefined;
+  readonly isGrowthUnknown?: boolean | undefined;
 }
 
 /** What certainly counts toward the limit. */

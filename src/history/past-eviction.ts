@@ -101,7 +101,7 @@ export function explainEviction(
         : ranked &&
           summarize(ranked, node, isRanked(node) ? rankNodeAgain(node, 'now') : undefined, { isGone: true })),
     repeats: describeRepeats(eviction, evictions),
-    memory: isForMemory(eviction) ? { ...memory, cause: cause?.text } : memory,
+    memory: isForMemory(eviction) ? { ...memory, cause: cause?.text, causingPod: cause?.pod } : memory,
     ...(ranked === undefined
       ? { remedies: [], replay: [] }
       : planPastRemedies(

@@ -142,7 +142,7 @@ export interface StoredNearMemoryLimit {
   readonly anonymousBytes: number;
   readonly heldBytes?: Amount;
   readonly mostHeldBytes?: Amount;
-  readonly isGrowthUnknown?: true | undefined;
+  readonly isGrowthUnknown?: boolean | undefined;
   readonly limitBytes: number;
   readonly secondsLeft?: Amount;
 }

@@ -87,6 +87,8 @@ describe('the service on the demo cluster', () => {
     expect(silent).toEqual([
       metrics.podKernelRank.name,
       metrics.nodeMemoryException.name,
+      // So short a history lowers no request.
+      metrics.workloadMemoryUnused.name,
       metrics.workloadMemoryLeak.name,
       metrics.workloadException.name,
       ...Object.values(compactGauges).map(({ name }) => name),

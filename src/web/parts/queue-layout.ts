@@ -23,7 +23,7 @@ export interface QueueLayout {
   readonly signal: Signal;
   /** In use, but by none of `pods`. */
   readonly rest: number;
-  /** What a simulation adds, beside `rest` and `pods`. */
+  /** What a simulation adds to `rest` and `pods`. */
   readonly added?: number;
   /** False if pods may be part of `rest`. */
   readonly isComplete: boolean;

@@ -15,6 +15,10 @@ const pod = '{{ $labels.namespace }}/{{ $labels.pod }}';
 /** The danger is one of the pod's workload, which is on one of two series, depending on `--metrics.compact`. */
 const danger = `${metrics.dangerPosition.name}{kind="memory_limit"} and on (cluster, namespace, workload) (${metrics.podInfo.name}{%s} or ${metrics.podComparatorGroup.name}{%[1]s})`;
 
+/** An alert repeats its last text while it continues, which may be after the kill. */
+const asOf =
+  '{{ range query "time()" }} (as of {{ humanizeTimestamp .Value | printf "%.16s" }} UTC){{ end }}';
+
 /** @param namespaces a label matcher. */
 export function containerAlerts(namespaces: string): readonly Alert[] {
   return [
@@ -27,8 +31,7 @@ export function containerAlerts(namespaces: string): readonly Alert[] {
       summary: `Pod ${pod}${inCluster} is growing into its memory limit.`,
       description: [
         subjectBy(podNameKey),
-        `At the current rate, container {{ $labels.container }} of pod ${pod} is OOM-killed in about {{ $value | humanizeDuration | reReplaceAll " 0s$" "" }}.`,
-        ' Raise the limit, or restart it if it leaks.',
+        `Container {{ $labels.container }} of ${pod} grows, and is OOM-killed in about {{ $value | humanizeDuration | reReplaceAll " 0s$" "" }}${asOf}.`,
         lookUp(danger, runStep, run(`kubectl evictrank ${pod}`)),
       ].join(''),
       page: 'pod',

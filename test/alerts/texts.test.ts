@@ -25,7 +25,9 @@ const expr = Object.entries(subject).reduce(
 
 /** The annotations of every alert, from a Prometheus that has only these series. */
 async function expand(series: string, ...flags: string[]): Promise<Texts> {
-  const { groups } = parse((await session.run('alerts', ...flags)).stdout);
+  const { stdout } = await session.run('alerts', ...flags);
+  // This query has a result even without series.
+  const { groups } = parse(series === '' ? stdout.replace('query "time()"', 'query "none"') : stdout);
   const rules = groups.flatMap((group: { rules: object[] }) =>
     group.rules.map((rule) => ({ ...rule, expr, for: '0s' })),
   );
@@ -74,6 +76,9 @@ it('has the cause, who is hit and the step once, whatever the number of replicas
       description: expect.stringMatching(
         / left\. Cause: bank\/db \(5\.2Gi\)\. Next: bank\/web\. Run `look`\.$/,
       ),
+    },
+    EvictrankContainerNearingLimit: {
+      description: expect.stringMatching(/in about 34m 8s \(as of [\d-]{10} \d\d:\d\d UTC\)\. Run/),
     },
     EvictrankPodsEvicted: {
       description: expect.stringContaining('(2048 in 15 minutes) for memory. Evicted: shop/a, shop/b. Run'),

@@ -108,7 +108,10 @@ export function judgeTimeLeft(
       .flatMap((sent) => {
         const [stated, hours = 0, minutes = 0] = /in about (?:(\d+)h ?)?(?:(\d+)m)?/.exec(textOf(sent)) ?? [];
         const statedMs = (60 * Number(hours) + Number(minutes)) * minuteMs;
-        return stated === undefined ? [] : [{ sent, statedMs, leftMs: leak.killedAtMs - sent.atMs }];
+        const [, asOf] = /\(as of (.+) UTC\)/.exec(textOf(sent)) ?? [];
+        // The text has only the minute.
+        const fromMs = asOf === undefined ? sent.atMs : Date.parse(`${asOf}:30Z`);
+        return stated === undefined ? [] : [{ sent, statedMs, leftMs: leak.killedAtMs - fromMs }];
       }),
   );
   return check(

@@ -2,7 +2,7 @@ import { describe, expect, it } from 'vitest';
 import type { Answers } from './answers.ts';
 import type { Check } from './check.ts';
 import { judgeHistory } from './judge-history.ts';
-import { judgeNotifications } from './judge-notifications.ts';
+import { judgeNotifications, judgeTimeLeft } from './judge-notifications.ts';
 import type { Notification } from './recording.ts';
 import type { NodeTruth, Truth } from './truth.ts';
 
@@ -137,4 +137,19 @@ describe('the judge of notifications', () => {
   ])('rejects %s', (_name, changed, titles) =>
     expect(judge(changed)).toEqual(titles.map((title) => expect.stringMatching(title))),
   );
+});
+
+it.each([
+  [' (as of 1970-01-01 00:18 UTC)', 0],
+  [' (as of 1970-01-01 00:27 UTC)', 1],
+  ['', 1],
+])('judges a time left that is repeated after the kill by its date: %s', (asOf, faults) => {
+  const leak = { namespace: 'shop', workload: 'api', killedAtMs: 20 * 60_000 };
+  const sent: Notification = {
+    atMs: 28 * 60_000,
+    status: 'firing',
+    labels: { namespace: 'shop', workload: 'api' },
+    annotations: { description: `OOM-killed in about 2m${asOf}.` },
+  };
+  expect(judgeTimeLeft([sent], [leak]).faults).toHaveLength(faults);
 });

@@ -7,10 +7,10 @@ import type { RankedNode } from '../ranking/snapshot.ts';
 import { type Incident, justAfter, mayBeCausedOutsidePods, sampledShortages } from './incident.ts';
 import {
   closeRise,
+  hadSettled,
   headroomBytesOf,
   inferredRise,
   type LastMoments,
-  lastGrowth,
   type Rise,
 } from './last-moments.ts';
 import type { Culprit } from './past-remedies.ts';
@@ -22,9 +22,6 @@ export interface EvictionCause extends Rise {
   /** Set if its growth can be replayed. */
   readonly culprit?: Culprit | undefined;
 }
-
-/** A pod that added less than this share of its growth in the last moments had stopped growing. */
-const stoppedShare = 0.01;
 
 export function findCause(
   hour: HourOfNode,
@@ -40,16 +37,15 @@ export function findCause(
   return isBetter ? close : (slow ?? inferredRise(moments));
 }
 
-/** Growth that had ended while the node still had memory caused nothing. */
 function causeInHour(hour: HourOfNode, moments: LastMoments): EvictionCause | undefined {
   const { node } = moments;
   const [most] = hour.grew;
   if (hour.cause === undefined) return undefined;
   const bytes = most?.grownBytes ?? 0;
   const ranked = node.pods.find(({ pod }) => nameOf(pod) === hour.causingPod);
-  const growth = ranked && lastGrowth(ranked.pod, moments);
-  const hadStopped = growth !== undefined && growth.grownBytes < stoppedShare * bytes;
-  if (hadStopped && headroomBytesOf(node) >= Math.max(notableBytes, bytes / 4)) return undefined;
+  // A new pod has no growth in the hour.
+  const grownBytes = bytes >= notableBytes ? bytes : (ranked?.pod.usageBytes ?? 0);
+  if (ranked !== undefined && hadSettled(ranked.pod, grownBytes, moments)) return undefined;
   return { pod: hour.causingPod, bytes, text: hour.cause, culprit: culpritOf(hour, node) };
 }
 

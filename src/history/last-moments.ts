@@ -1,7 +1,9 @@
 /** What the samples closest to an eviction and the kubelet's message show. A pod can fill its node between two scrapes. */
+
 import { notableBytes } from '../advice/node-memory.ts';
 import { nameOf } from '../advice/node-order.ts';
 import type { PodIdentity } from '../cluster/pod-identity.ts';
+import { ownerText } from '../cluster/workload.ts';
 import { readableBytes } from '../foundation/byte-text.ts';
 import type { CloseSamples, UsageSample } from '../inputs/history/close-samples.ts';
 import { nearestThreshold } from '../kubelet/headroom.ts';
@@ -12,6 +14,8 @@ import { mayBeSamePod, type ScrapedEviction } from './pod-end.ts';
 
 export interface LastMoments {
   readonly eviction: ScrapedEviction;
+  /** All of that incident. */
+  readonly evictions: readonly ScrapedEviction[];
   /** At the last scrape before it. */
   readonly node: RankedNode;
   readonly samples: CloseSamples;
@@ -42,8 +46,12 @@ export function headroomBytesOf({ headroom }: RankedNode): number {
   return nearestThreshold(headroom)?.bytes ?? 0;
 }
 
-function samplesOf(pod: PodIdentity, { eviction, samples }: LastMoments): readonly UsageSample[] {
-  const sinceMs = Math.max(eviction.afterMs - recentMs, pod.createdAtMs ?? 0);
+function samplesOf(
+  pod: PodIdentity,
+  { eviction, samples }: LastMoments,
+  spanMs = recentMs,
+): readonly UsageSample[] {
+  const sinceMs = Math.max(eviction.afterMs - spanMs, pod.createdAtMs ?? 0);
   return (samples.pods.get(nameOf(pod)) ?? []).filter(({ atMs }) => atMs >= sinceMs);
 }
 
@@ -81,6 +89,21 @@ export function lastGrowth(pod: PodIdentity, moments: LastMoments): Growth | und
   return growthIn(known, eviction);
 }
 
+/** Long enough for two samples. */
+const settledMs = 45_000;
+/** A pod that changed by less than this share of its growth had stopped growing. */
+const stoppedShare = 0.01;
+
+/** Growth that had ended while the node still had memory caused nothing. */
+export function hadSettled(pod: PodIdentity, grownBytes: number, moments: LastMoments): boolean {
+  const { eviction, node } = moments;
+  if (headroomBytesOf(node) < Math.max(notableBytes, grownBytes / 4)) return false;
+  const own = samplesOf(pod, moments, recentMs + settledMs).filter(({ atMs }) => atMs <= eviction.beforeMs);
+  const earlier = own.findLast(({ atMs }) => atMs <= (own.at(-1)?.atMs ?? 0) - settledMs);
+  const usedBytes = lastGrowth(pod, moments)?.usedBytes ?? Infinity;
+  return earlier !== undefined && usedBytes - earlier.bytes < stoppedShare * grownBytes;
+}
+
 /** The least that was used outside pods, for each sample of the node that lies between two samples of every pod. */
 function outsideSamples(moments: LastMoments): readonly UsageSample[] {
   const { eviction, samples, podsCreatedMs } = moments;
@@ -108,21 +131,39 @@ export function closeRise(moments: LastMoments): Rise | undefined {
     return [{ pod, bytes: growth.grownBytes, text }];
   };
   return [
-    ...[eviction, ...neighborsOf(moments)].flatMap((pod) => riseOf(nameOf(pod), lastGrowth(pod, moments))),
+    ...[eviction, ...neighborsOf(moments)].flatMap((pod) =>
+      riseOf(nameOf(pod), lastGrowth(pod, moments)).filter(({ bytes }) => !hadSettled(pod, bytes, moments)),
+    ),
     ...(mayBeCausedOutsidePods(eviction)
       ? riseOf(undefined, growthIn(outsideSamples(moments), eviction))
       : []),
   ].toSorted((a, b) => b.bytes - a.bytes)[0];
 }
 
+/** An evicted pod of the same workload that was last seen before this one was created. */
+function isPredecessor(pod: PodIdentity, { eviction, evictions }: LastMoments): boolean {
+  const earlier = evictions.find((one) => mayBeSamePod(one, pod));
+  return (
+    earlier !== undefined &&
+    ownerText(earlier) === ownerText(eviction) &&
+    earlier.afterMs <= (eviction.createdAtMs ?? 0)
+  );
+}
+
 /** The signal shows that pods used up their memory. If all others were steady before and after, that leaves the evicted one. */
 export function inferredRise(moments: LastMoments): Rise | undefined {
   const { eviction, node } = moments;
   const bytes = node.headroom.podsBytes ?? 0;
-  if (mayBeCausedOutsidePods(eviction) || bytes < notableBytes || reportedUsage(eviction) !== undefined)
+  // Each possible signal was met at about that time.
+  const signals = eviction.possibleSignals ?? [eviction.signal];
+  if (
+    !signals.includes('allocatableMemory.available') ||
+    bytes < notableBytes ||
+    reportedUsage(eviction) !== undefined
+  )
     return undefined;
   let swingBytes = 0;
-  for (const pod of neighborsOf(moments)) {
+  for (const pod of neighborsOf(moments).filter((one) => !isPredecessor(one, moments))) {
     const own = samplesOf(pod, moments);
     const next = own.findIndex(({ atMs }) => atMs >= eviction.beforeMs);
     if (next < 1) return undefined;

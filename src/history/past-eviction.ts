@@ -82,7 +82,7 @@ export function explainEviction(
   const memory = explainNodeHour(hour, node, { isPast: true, endsWithEviction: true });
   const incident = { ...after, hours: [hour, ...after.hours] };
   const podsCreatedMs = incident.hours.flatMap((one) => one.podsCreatedMs);
-  const moments = { eviction, node, samples, podsCreatedMs };
+  const moments = { eviction, evictions: incident.evictions, node, samples, podsCreatedMs };
   const cause = isForMemory(eviction) ? findCause(memory, incident, moments) : undefined;
   const laterWhy = isForMemory(eviction)
     ? whyByLastMoments({ ...moments, node: whole }, incident, cause)

@@ -1,4 +1,4 @@
-/** Real programs and a run of the suite `live`, recorded on 2026-12-26. The truth is from the logs of the kernel and the kubelets. */
+/** Real programs and two runs of the suite `live`. The truth is from the logs of the kernel and the kubelets. */
 import { execFileSync } from 'node:child_process';
 import { mkdirSync, mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -20,7 +20,7 @@ import { seriesIn } from '../live/recording.ts';
 
 const folder = mkdtempSync(join(tmpdir(), 'evictrank-programs-'));
 const at = (time: string) => `2026-12-26T23:${time}Z`;
-const session = startSession({ nowMs: Date.parse('2026-12-27T01:00:00Z'), columns: 500 });
+const session = startSession({ nowMs: Date.parse('2026-12-27T08:44:00Z'), columns: 500 });
 
 function unpack(name: string, into: string): void {
   mkdirSync(into, { recursive: true });
@@ -35,15 +35,17 @@ function unpack(name: string, into: string): void {
 type Server = Awaited<ReturnType<typeof serveSeries>>;
 let programs: Server;
 let live: Server;
+let storms: Server;
 beforeAll(async () => {
   unpack('objects', folder);
-  for (const name of ['programs', 'live']) unpack(`${name}-series`, seriesIn(join(folder, name)));
+  for (const name of ['programs', 'live', 'storms']) unpack(`${name}-series`, seriesIn(join(folder, name)));
   programs = await serveSeries(join(folder, 'programs'));
+  storms = await serveSeries(join(folder, 'storms'));
   live = await serveSeries(join(folder, 'live'));
 });
 afterAll(async () => {
   session.end();
-  await Promise.all([programs?.stop(), live?.stop()]);
+  await Promise.all([programs?.stop(), live?.stop(), storms?.stop()]);
   rmSync(folder, { recursive: true });
 });
 
@@ -173,6 +175,15 @@ describe('evictions', () => {
     const answer = await json('49:00', `evictions ${pod}`, live);
     expect(answer.memory.cause).toContain(`Pod ${pod} ${cause}`);
     expect(answer.why).toMatch(why);
+  });
+
+  it.each([
+    ['a large neighbor had just started', 'billing10435-nlffd'],
+    ['it lived between two scrapes', 'feed34183-bcc8bcbdb-rksdm'],
+    ['two signals are possible', 'mail11102-66c7df9c9c-k2b8f'],
+  ])('are blamed on the pod that grew, although %s', async (_name, pod) => {
+    const { stdout } = await session.run('evictions', pod, '-ojson', `--prometheus.url=${storms.url}`);
+    expect(JSON.parse(stdout).memory.causingPod).toContain(pod);
   });
 
   it('are not blamed on a warm-up that had ended', async () => {

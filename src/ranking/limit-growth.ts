@@ -1,7 +1,9 @@
 /** Whether a container is growing into its memory limit. The alert and its replay share this rule. */
 
 /** Below this share of the limit, growth is not judged. */
-export const watchedRatio = 0.75;
+export const watchedRatio = 0.6;
+/** Slow growth is judged later, because that still leaves time for the alert to arrive. */
+const slowRatio = 0.75;
 
 /** Memory has to rise in each of three steps, and reach the limit within the horizon. Samples are `sampleMinutes` apart. */
 export const paces = [
@@ -22,7 +24,7 @@ export function secondsUntilLimit(before: MemoryBefore, limitBytes: number): num
   const usedBytes = before(0) ?? 0;
   if (usedBytes < watchedRatio * limitBytes || before(startMinutes) === undefined) return undefined;
   const leftBytes = Math.max(0, limitBytes - usedBytes);
-  for (const pace of paces) {
+  for (const pace of usedBytes < slowRatio * limitBytes ? paces.slice(0, 1) : paces) {
     const stepBytes = growthPerStep(before, leftBytes, pace);
     if (stepBytes !== undefined && isNewHigh(before, usedBytes - noiseRatio * limitBytes, pace)) {
       return Math.round((60 * pace.stepMinutes * leftBytes) / stepBytes);

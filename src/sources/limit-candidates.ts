@@ -10,7 +10,7 @@ import { paces, watchedRatio } from '../ranking/limit-growth.ts';
 const mostGrowing = 200;
 
 /** A container below this share of its limit is not expected to need a warning before the next survey. */
-export const surveyedRatio = 0.5;
+export const surveyedRatio = 0.4;
 
 const projections = paces.map(({ stepMinutes, horizonMinutes }) => ({
   spanMinutes: 3 * stepMinutes,

@@ -15,6 +15,7 @@ const warnings = (curve: Curve, minutes: number) =>
 const noise = (minute: number) => 0.002 * Math.sin(minute * 12.9898) ** 3;
 
 it.each<[string, Curve, number, number]>([
+  ['16 minutes from nothing', (minute) => 0.02 + minute / 16.3, 16, 4],
   ['20 minutes from half its limit', (minute) => 0.5 + minute / 40, 20, 8],
   ['the same after a quiet day', (minute) => 0.5 + Math.max(0, minute - day) / 40, day + 20, 8],
   ['five hours', (minute) => 0.1 + (0.9 * minute) / 300 + noise(minute), 300, 60],

@@ -29,7 +29,7 @@ export const holdMs = 3_600_000;
 export const chosenPods = { largest: 3, first: 1, firstInDanger: 3, ofCluster: 10 } as const;
 
 /** Pods that take turns would all be held, so no more are admitted while this many of a node, workload or cluster have a detail. */
-export const mostHeld = { node: 6, workload: 3, cluster: 30 } as const;
+export const mostHeld = { node: 6, workload: 1, cluster: 30 } as const;
 
 /** The pods of one workload. */
 type Replicas = readonly [RankedPod, ...RankedPod[]];

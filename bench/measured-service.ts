@@ -44,6 +44,13 @@ export interface ServiceChoice {
   readonly flags?: readonly string[];
 }
 
+/** Starts Node.js in the cgroup that `BENCH_CGROUP` names, if it is set. */
+function nodeCommand(): readonly [string, ...string[]] {
+  if (!process.env.BENCH_CGROUP) return [process.execPath];
+  const script = 'echo $$ > "$0/cgroup.procs" && exec "$@"';
+  return ['sh', '-c', script, process.env.BENCH_CGROUP, process.execPath];
+}
+
 /** With everything that it can read from Kubernetes. */
 export async function startMeasuredService(
   { url: prometheusUrl, kubernetes }: WireServer,
@@ -51,10 +58,12 @@ export async function startMeasuredService(
 ): Promise<MeasuredService> {
   const [port, probePort] = [await findFreePort(), await findFreePort()];
   const url = `http://127.0.0.1:${port}`;
+  const [command, ...before] = nodeCommand();
   const server = await startChildServer({
     name: 'evictrank',
-    command: process.execPath,
+    command,
     args: [
+      ...before,
       `--import=${fileOf('service-probe.mjs')}`,
       options.program ?? fileOf('../dist/main.js'),
       'serve',

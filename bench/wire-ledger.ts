@@ -42,7 +42,7 @@ export function ledgerRows(
 ): ((timeMs: number) => Generator<Row>) | undefined {
   const rowsOf = rules.find(([pattern]) => pattern.test(query))?.[1];
   if (rowsOf === undefined) return undefined;
-  const selector = /\{[^}]*(\{\d\}[^}]*)*\}\[/.exec(query)?.[0] ?? '';
+  const selector = /\{(?:[^{}]|\{\d\})*\}/.exec(query)?.[0] ?? '';
   const tests = [...selector.matchAll(/\bpod(=~|!~|=)("[^"]+")/g)].map(([, operator, text = '']) => {
     const pattern = new RegExp(`^(${JSON.parse(text)})$`);
     return (name: string): boolean => pattern.test(name) === (operator !== '!~');

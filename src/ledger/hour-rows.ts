@@ -2,13 +2,20 @@ import type { HourRange } from '../inputs/hours.ts';
 
 /** The peaks of the last hours. An hour is at its number modulo the length, so nothing moves when a new one begins. */
 export interface HourRow {
-  /** NaN = no data. Whole pages fit exactly up to 64 GiB. */
-  readonly slots: Float32Array;
+  readonly block: RowBlock;
+  /** The place of its first slot. A view of its own would take more memory than the rest of the row. */
+  readonly start: number;
   /** The newest hour with data; 0 = none. */
   lastHour: number;
 }
 
 /** Rows share larger arrays: with 150,000 separate ones, garbage collection takes half a second. */
+interface RowBlock {
+  /** NaN = no data. Whole pages fit exactly up to 64 GiB. */
+  readonly slots: Float32Array;
+  readonly hoursKept: number;
+}
+
 export interface RowPool {
   readonly hoursKept: number;
   take(): HourRow;
@@ -18,47 +25,48 @@ export interface RowPool {
 const rowsPerBlock = 1024;
 
 export function createRowPool(hoursKept: number): RowPool {
-  const free: Float32Array[] = [];
+  const free: HourRow[] = [];
   return {
     hoursKept,
     take() {
       if (free.length === 0) {
-        const block = new Float32Array(rowsPerBlock * hoursKept).fill(Number.NaN);
-        for (let at = 0; at < block.length; at += hoursKept) free.push(block.subarray(at, at + hoursKept));
+        const block = { slots: new Float32Array(rowsPerBlock * hoursKept).fill(Number.NaN), hoursKept };
+        for (let i = 0; i < rowsPerBlock; i++) free.push({ block, start: i * hoursKept, lastHour: 0 });
       }
-      return { slots: free.pop() as Float32Array, lastHour: 0 };
+      return free.pop() as HourRow;
     },
-    release({ slots }) {
-      free.push(slots.fill(Number.NaN));
+    release({ block, start }) {
+      block.slots.fill(Number.NaN, start, start + hoursKept);
+      free.push({ block, start, lastHour: 0 });
     },
   };
 }
 
 /** NaN = no data. */
-export function peakAt({ slots, lastHour }: HourRow, hour: number): number {
-  return hour > lastHour || hour <= lastHour - slots.length
+export function peakAt({ block: { slots, hoursKept }, start, lastHour }: HourRow, hour: number): number {
+  return hour > lastHour || hour <= lastHour - hoursKept
     ? Number.NaN
-    : (slots[hour % slots.length] as number);
+    : (slots[start + (hour % hoursKept)] as number);
 }
 
 /** Sets the peak of an hour, unless a higher one is known. */
 export function raise(row: HourRow, hour: number, bytes: number): void {
-  const { slots } = row;
-  if (!(bytes >= 0) || hour <= row.lastHour - slots.length) return;
-  for (let later = Math.max(row.lastHour, hour - slots.length) + 1; later <= hour; later++)
-    slots[later % slots.length] = Number.NaN;
+  const { slots, hoursKept } = row.block;
+  if (!(bytes >= 0) || hour <= row.lastHour - hoursKept) return;
+  for (let later = Math.max(row.lastHour, hour - hoursKept) + 1; later <= hour; later++)
+    slots[row.start + (later % hoursKept)] = Number.NaN;
   row.lastHour = Math.max(row.lastHour, hour);
   // Rounded down where 32 bits are not enough, so that a full pod doesn't seem to exceed its request.
   const kept = bytes > 2 ** 36 && Math.fround(bytes) !== bytes ? bytes * (1 - 2 ** -24) : bytes;
   // `!(a >= b)` also replaces NaN.
-  if (!(peakAt(row, hour) >= kept)) slots[hour % slots.length] = kept;
+  if (!(peakAt(row, hour) >= kept)) slots[row.start + (hour % hoursKept)] = kept;
 }
 
 /** Forgets this hour and all later ones. */
 export function discardFrom(row: HourRow, hour: number): void {
-  const { slots } = row;
-  for (let later = Math.max(hour, row.lastHour - slots.length + 1); later <= row.lastHour; later++)
-    slots[later % slots.length] = Number.NaN;
+  const { slots, hoursKept } = row.block;
+  for (let later = Math.max(hour, row.lastHour - hoursKept + 1); later <= row.lastHour; later++)
+    slots[row.start + (later % hoursKept)] = Number.NaN;
   row.lastHour = Math.min(row.lastHour, hour - 1);
 }
 
@@ -66,12 +74,13 @@ export function discardFrom(row: HourRow, hour: number): void {
 export function listHours(row: HourRow | undefined, { first, last }: HourRange): number[] {
   const hours = new Array<number>(last - first + 1).fill(Number.NaN);
   if (row === undefined) return hours;
-  const { slots, lastHour } = row;
-  const from = Math.max(first, lastHour - slots.length + 1);
+  const { start, lastHour } = row;
+  const { slots, hoursKept } = row.block;
+  const from = Math.max(first, lastHour - hoursKept + 1);
   // Without a division for each hour, because the largest clusters have 25 million.
-  for (let hour = from, at = from % slots.length; hour <= Math.min(last, lastHour); hour++) {
-    hours[hour - first] = slots[at] as number;
-    at = at + 1 === slots.length ? 0 : at + 1;
+  for (let hour = from, at = from % hoursKept; hour <= Math.min(last, lastHour); hour++) {
+    hours[hour - first] = slots[start + at] as number;
+    at = at + 1 === hoursKept ? 0 : at + 1;
   }
   return hours;
 }

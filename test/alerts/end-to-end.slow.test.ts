@@ -57,7 +57,7 @@ const endings: Readonly<Record<string, RegExp>> = {
   '#/workloads': /Recommended.*\d+Mi/s,
   '#/evictions': /thumbnailer/,
   '#/nodes': /Next eviction/,
-  '#/data': /Problems \(\d+\)./,
+  '#/data': /Data gaps \(\d+\)./,
 };
 
 const causes: Readonly<Record<string, RegExp>> = {
@@ -91,8 +91,8 @@ describe('an Alertmanager behind the demo cluster', () => {
   beforeAll(async () => {
     alertmanager = await startAlertmanager(findTool('alertmanager') ?? 'prometheus-alertmanager');
     store = await startStore({
-      // Includes the samples of the next minutes. With more, the test would wait for the demo's last OOM kill.
-      nowMs: Date.now() + 6 * minuteMs,
+      // Includes the samples of the next minutes. With more, the test would wait for the refresh that has the demo's last OOM kill.
+      nowMs: Date.now() + 4 * minuteMs,
       ruleFiles: [join(folder, '*.yaml')],
       alertmanagers: [alertmanager.address],
       intervalSeconds: 2,

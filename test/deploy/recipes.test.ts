@@ -49,8 +49,10 @@ describe.skipIf(missing !== '')(`the chart values in docs/reference/backends.md$
     expect(Object.keys(securityContext)).toEqual(['runAsNonRoot', 'seccompProfile']);
   });
 
-  const managedBy = (cloud: string) =>
-    render(recipes.find(({ values }) => values.managedPrometheus === cloud)?.values);
+  const managedBy = (cloud: string, config = {}) => {
+    const values = recipes.find((one) => one.values.managedPrometheus === cloud)?.values;
+    return render({ ...values, config: { ...values.config, ...config } });
+  };
 
   it('let Azure scrape the service with its labels, and create no rules', () => {
     const objects = managedBy('azure');
@@ -62,7 +64,8 @@ describe.skipIf(missing !== '')(`the chart values in docs/reference/backends.md$
   });
 
   it('give Google a monitor without target labels, and only rules that it accepts', () => {
-    const objects = managedBy('google');
+    // The compact setting would leave the recording rules unchecked.
+    const objects = managedBy('google', { 'metrics.compact': false });
     expect(objects.filter(({ apiVersion }) => apiVersion.includes('coreos'))).toEqual([]);
     expect(only(objects, 'ClusterPodMonitoring').spec).toMatchObject({
       selector: only(objects, 'Deployment').spec.selector,

@@ -34,7 +34,7 @@ export function reviewInputRows(): string[][] {
     ...rowsOf({ oom_kills }, 'service, at each refresh; review'),
     ...rowsOf(
       { earlier_specs, pod_limits, container_hours, pod_restarts },
-      'service, every 5 minutes; review',
+      'service, every 15 minutes; review',
     ),
     ...rowsOf({ memory_autoscalers, node_lives, workload_past }, 'service, hourly; review'),
     ...rowsOf({ ...described(reviewInputIds), ...others }, 'review'),

@@ -48,12 +48,14 @@ export function readSuiteOptions(args: readonly string[]): SuiteOptions {
     .addOption(
       new Option(
         '--against <COMMIT>',
-        `only compare the steady refresh with that of this commit, on ${comparedPods} pods or --pods`,
-      ).conflicts('only'),
+        `only compare the steady refresh with that of this commit, on ${comparedPods} pods or --pods; with --only system, what an hour of it costs Prometheus`,
+      ),
     )
     .parse(args, { from: 'user' });
   const options = command.opts<SuiteOptions>();
   if (options.nodes !== undefined && options.pods === undefined) command.error('error: --nodes needs --pods');
+  if (options.against !== undefined && (options.only ?? 'system') !== 'system')
+    command.error(`error: --against cannot be used with --only ${options.only}`);
   if (options.only === 'commands' && options.pods !== undefined)
     command.error('error: --pods applies only to the service and the system');
   if (options.against !== undefined && findCommit(options.against) === undefined)

@@ -35,7 +35,9 @@ async function saveFigures(file: string | undefined, figures: object): Promise<v
 /** See `readSuiteOptions`. */
 export async function run(args: string[]): Promise<void> {
   const options = readSuiteOptions(args);
-  await (options.against === undefined ? measureAndJudge(options) : compare(options.against, options));
+  await (options.against === undefined || options.only === 'system'
+    ? measureAndJudge(options)
+    : compare(options.against, options));
 }
 
 async function compare(commit: string, { pods = comparedPods, nodes, json }: SuiteOptions): Promise<void> {
@@ -61,7 +63,7 @@ async function measureAndJudge(options: SuiteOptions): Promise<void> {
     runs.push(await measureRefreshes(size, { refreshes, say }));
   }
   const commands = hasCommands ? await measureCommands(say) : undefined;
-  const system = hasSystem ? await measureSystem(pods ?? systemPods.usual, say) : undefined;
+  const system = hasSystem ? await measureSystem(pods ?? systemPods.usual, say, options.against) : undefined;
   const verdicts = [
     ...judge({ window, largest: runs.at(-1) }),
     ...(commands ? judgeCommands(commands) : []),

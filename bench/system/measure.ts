@@ -11,8 +11,9 @@ import { plainScope } from '../../test/support/plain-scope.ts';
 import { clusterText, endMs, historyParts, makeSystemCluster, runningPods } from './cluster.ts';
 import { type CommandCosts, measureCommands } from './commands.ts';
 import { type DashboardCost, measureDashboards, repeatedSeries } from './dashboards.ts';
+import { loadRefresh } from './earlier-release.ts';
 import { ask, cpuSecondsFor } from './prometheus-cpu.ts';
-import { measureRefreshes, type RefreshCost, type Refreshed } from './refreshes.ts';
+import { measureRefreshes, type RefreshCost, type Refreshed, type Traffic } from './refreshes.ts';
 import { measureRules } from './rules.ts';
 import { measureScrape, type ScrapeCost } from './scrapes.ts';
 
@@ -24,6 +25,7 @@ export interface SystemFigures {
   /** The yardstick: one query for the peak of each pod in the whole history. */
   readonly plainQuery: number;
   readonly refreshes: RefreshCost;
+  readonly traffic: Traffic;
   /** For an hour. */
   readonly rules: { readonly alerts: number; readonly recording: number };
   /** Slowest first. */
@@ -43,7 +45,11 @@ const plainQueries = 8;
 /** Of a query, so that a busy machine doesn't fail the run. */
 const timeout = '5m';
 
-export async function measureSystem(pods: number, say: (line: string) => void): Promise<SystemFigures> {
+export async function measureSystem(
+  pods: number,
+  say: (line: string) => void,
+  against?: string,
+): Promise<SystemFigures> {
   const startedMs = performance.now();
   const begin = (step: string): void =>
     say(`${pods} pods, after ${((performance.now() - startedMs) / 1000).toFixed(0)} s: ${step}`);
@@ -64,7 +70,8 @@ export async function measureSystem(pods: number, say: (line: string) => void): 
       priorityClassesFlag(cluster),
     ];
     const settings = Object.fromEntries(flags.map((flag) => flag.slice(2).split(/=(.*)/)));
-    const refreshed = await measureRefreshes(loadConfig({ flags: settings, environment: {} }));
+    const earlier = against === undefined ? undefined : await loadRefresh(against, settings, say);
+    const refreshed = await measureRefreshes(loadConfig({ flags: settings, environment: {} }), earlier);
 
     begin('commands');
     const commands = await measureCommands(url, flags);
@@ -93,6 +100,7 @@ export async function measureSystem(pods: number, say: (line: string) => void): 
       samplesWritten,
       plainQuery,
       refreshes: refreshed.cost,
+      traffic: refreshed.traffic,
       rules,
       dashboards,
       commands,

@@ -1,33 +1,53 @@
 import { hourMs } from '../../demo/cluster/units.ts';
 import packageFile from '../../package.json' with { type: 'json' };
 import type { Config } from '../../src/config/options.ts';
+import { recentMs } from '../../src/dangers/danger.ts';
+import { type News, withNews } from '../../src/dangers/news.ts';
 import { silentLogger } from '../../src/foundation/logger.ts';
+import type { Backend } from '../../src/inputs/ask-in-parts.ts';
+import { inputCatalogue } from '../../src/inputs/catalogue.ts';
+import { containerRequests } from '../../src/inputs/pod-inputs.ts';
 import { queryScope } from '../../src/inputs/scope.ts';
-import type { QueryObserver } from '../../src/prometheus/client.ts';
+import { podUsageSources } from '../../src/inputs/usage-sources.ts';
+import type { Answer, PrometheusClient, QueryObserver } from '../../src/prometheus/client.ts';
 import { createPrometheusClient } from '../../src/prometheus/http-client.ts';
 import { isHistoryKnown, type Snapshot } from '../../src/ranking/snapshot.ts';
+import { createEvictionSigns } from '../../src/service/eviction-signs.ts';
 import { createEvictionWatch } from '../../src/service/eviction-watch.ts';
 import { createServiceMetrics } from '../../src/service/metrics/service-metrics.ts';
+import { createEvictionSearch } from '../../src/service/recent-ends.ts';
 import { createStageTimes } from '../../src/sources/refresh.ts';
 import { createRefresher } from '../../src/sources/refresher.ts';
 import { spread } from '../percentile.ts';
 import { endMs } from './cluster.ts';
-import { cpuSecondsFor } from './prometheus-cpu.ts';
+import type { RefreshAt } from './earlier-release.ts';
+import { ask, cpuSecondsFor } from './prometheus-cpu.ts';
 
 /** In CPU seconds of Prometheus. */
 export interface RefreshCost {
-  /** Until the window is full, and what the next refreshes cost in addition to steady ones. */
+  /** Until the window is full. */
   readonly firstStart: number;
-  /** The median of those next refreshes. */
+  /** The median of an hour's refreshes. */
   readonly steadyRefresh: number;
-  /** What the refreshes an hour later cost in addition to steady ones. */
+  /** What that hour cost in addition to steady refreshes. */
   readonly hourlyWork: number;
-  /** Computed from those two. */
   readonly wholeHour: number;
+  /** The plain queries for usage, requests and phase, at each of those refreshes. */
+  readonly floorHour: number;
+  /** The same hour of the commit of `--against`. */
+  readonly earlierHour?: number | undefined;
+}
+
+/** What managed stores bill, in an hour. */
+export interface Traffic {
+  queries: number;
+  seriesReturned: number;
+  samplesRead: number;
 }
 
 export interface Refreshed {
   readonly cost: RefreshCost;
+  readonly traffic: Traffic;
   /** Of the last refresh. */
   readonly snapshot: Snapshot;
   /** The service's metrics about itself. */
@@ -35,11 +55,50 @@ export interface Refreshed {
 }
 
 const mostFirstRefreshes = 20;
-/** The service spreads its hourly work over eight refreshes. */
-const inRow = { afterStart: 5, afterHour: 9 } as const;
+/** Version 0.3.0 finishes its start in so many refreshes after its window is full. */
+const settlingRefreshes = 5;
 
-/** Sends the queries of the service at its start, in the minutes after it, and an hour later. */
-export async function measureRefreshes(config: Config): Promise<Refreshed> {
+function createRefresh(config: Config, backend: Backend): RefreshAt {
+  const { refresh, ledger } = createRefresher(config, backend, silentLogger);
+  const readSigns = createEvictionSigns(backend);
+  const watchEvictions = createEvictionWatch(backend, readSigns);
+  const findEvictions = createEvictionSearch(backend, readSigns);
+  let last: (Snapshot & { readonly news?: News | undefined }) | undefined;
+  return async (timeMs) => {
+    const refreshed = await refresh(timeMs, createStageTimes());
+    const { evictions, unattributed } = await findEvictions(timeMs);
+    await watchEvictions(last, timeMs);
+    last = withNews(
+      refreshed,
+      { evictions, unattributed, kills: ledger.killsSince(timeMs - recentMs) },
+      last?.news,
+    );
+    return last;
+  };
+}
+
+function counting(client: PrometheusClient, traffic: Traffic): PrometheusClient {
+  function count<Row>(answer: Answer<Row>): Answer<Row> {
+    traffic.queries++;
+    traffic.seriesReturned += answer.rows.length;
+    traffic.samplesRead += answer.samplesRead ?? 0;
+    return answer;
+  }
+  return {
+    instant: (query) => client.instant(query).then(count),
+    range: (query) => client.range(query).then(count),
+  };
+}
+
+async function fillWindow(refreshAt: RefreshAt, timeMs: number): Promise<void> {
+  for (let i = 0; i < mostFirstRefreshes; i++) {
+    if (isHistoryKnown((await refreshAt(timeMs)).windowCoverageRatio)) return;
+  }
+  throw new Error('the window is not full');
+}
+
+/** Sends the queries of the service at its start, and for a whole hour. It takes turns with the floor and an earlier commit. */
+export async function measureRefreshes(config: Config, earlier?: RefreshAt): Promise<Refreshed> {
   const { prometheusUrl: url, refreshIntervalMs } = config;
   const metrics = createServiceMetrics({ version: packageFile.version });
   const compactMetrics = createServiceMetrics({ version: packageFile.version, isCompact: true });
@@ -48,41 +107,46 @@ export async function measureRefreshes(config: Config): Promise<Refreshed> {
     for (const one of both) one.queryDone(event);
   };
   const client = createPrometheusClient(config, { observer: { queryDone } });
-  const backend = { client, scope: queryScope(config) };
-  const refresher = createRefresher(config, backend, silentLogger);
-  const watchEvictions = createEvictionWatch(backend);
-  let snapshot: Snapshot | undefined;
-  const refreshAt = async (timeMs: number): Promise<Snapshot> => {
-    const before = snapshot;
-    snapshot = await refresher.refresh(timeMs, createStageTimes());
-    await watchEvictions(before, timeMs);
-    return snapshot;
-  };
-  const startMs = endMs - hourMs - inRow.afterHour * refreshIntervalMs;
-  async function costsAfter(timeMs: number, refreshes: number): Promise<number[]> {
-    const costs: number[] = [];
-    for (let i = 1; i <= refreshes; i++)
-      costs.push(await cpuSecondsFor(url, () => refreshAt(timeMs + i * refreshIntervalMs)));
-    return costs;
-  }
+  const scope = queryScope(config);
+  const noTraffic = { queries: 0, seriesReturned: 0, samplesRead: 0 };
+  const traffic = { ...noTraffic };
+  const refreshAt = createRefresh(config, { client: counting(client, traffic), scope });
+  const floor = [podUsageSources[1].query, containerRequests, inputCatalogue.pod_phase.sources[0].query];
+  const askFloor = (timeMs: number): Promise<unknown> =>
+    Promise.all(floor.map((queryOf) => ask(url, { query: queryOf(scope), times: { time: timeMs / 1000 } })));
+  const startMs = endMs - hourMs - settlingRefreshes * refreshIntervalMs;
   try {
-    const untilFull = await cpuSecondsFor(url, async () => {
-      for (let i = 0; i < mostFirstRefreshes; i++) {
-        if (isHistoryKnown((await refreshAt(startMs)).windowCoverageRatio)) return;
-      }
-      throw new Error('the window is not full');
-    });
-    const afterStart = await costsAfter(startMs, inRow.afterStart);
-    const steadyRefresh = spread(afterStart).p50;
-    const excessOf = (costs: readonly number[]): number =>
-      costs.reduce((sum, cost) => sum + cost - steadyRefresh, 0);
-    const firstStart = untilFull + excessOf(afterStart);
-    const hourlyWork = excessOf(await costsAfter(startMs + hourMs, inRow.afterHour));
-    const wholeHour = (hourMs / refreshIntervalMs) * steadyRefresh + hourlyWork;
+    const firstStart = await cpuSecondsFor(url, () => fillWindow(refreshAt, startMs));
+    if (earlier !== undefined) await fillWindow(earlier, startMs);
+    for (let i = 1; i <= settlingRefreshes; i++)
+      for (const one of [refreshAt, earlier]) await one?.(startMs + i * refreshIntervalMs);
+    Object.assign(traffic, noTraffic);
+    const costs: number[] = [];
+    let [floorHour, earlierHour] = [0, 0];
+    let snapshot: Snapshot | undefined;
+    for (let timeMs = endMs - hourMs + refreshIntervalMs; timeMs <= endMs; timeMs += refreshIntervalMs) {
+      const refresh = async (): Promise<void> => {
+        snapshot = await refreshAt(timeMs);
+      };
+      costs.push(await cpuSecondsFor(url, refresh));
+      floorHour += await cpuSecondsFor(url, () => askFloor(timeMs));
+      if (earlier !== undefined) earlierHour += await cpuSecondsFor(url, () => earlier(timeMs));
+    }
+    const steadyRefresh = spread(costs).p50;
+    const wholeHour = costs.reduce((sum, cost) => sum + cost);
+    const hourlyWork = wholeHour - costs.length * steadyRefresh;
     const last = snapshot as Snapshot;
     for (const one of both) one.refreshDone({ snapshot: last, lastOutcome: 'ok', lastDurationSeconds: 1 });
     return {
-      cost: { firstStart, steadyRefresh, hourlyWork, wholeHour },
+      cost: {
+        firstStart,
+        steadyRefresh,
+        hourlyWork,
+        wholeHour,
+        floorHour,
+        earlierHour: earlier && earlierHour,
+      },
+      traffic,
       snapshot: last,
       ownTexts: { default: await metrics.text(), compact: await compactMetrics.text() },
     };

@@ -50,14 +50,28 @@ export function judgeSystem(figures: SystemFigures): Verdict[] {
 }
 
 export function systemTables(figures: SystemFigures): string {
-  const { pods, nodes, samplesWritten, plainQuery, refreshes, rules, dashboards, commands, scrapes } =
-    figures;
+  const {
+    pods,
+    nodes,
+    samplesWritten,
+    plainQuery,
+    refreshes,
+    traffic,
+    rules,
+    dashboards,
+    commands,
+    scrapes,
+  } = figures;
   const costs: readonly (readonly [name: string, cpuSeconds: number])[] = [
     ['plain query, max_over_time(…[7d])', plainQuery],
     ['service: first start', refreshes.firstStart],
     ['service: steady refresh', refreshes.steadyRefresh],
     ['service: hourly work', refreshes.hourlyWork],
     ['service: a whole hour', refreshes.wholeHour],
+    ['its floor: usage, requests and phase at each refresh', refreshes.floorHour],
+    ...(refreshes.earlierHour === undefined
+      ? []
+      : [['the same hour of the other commit', refreshes.earlierHour] as const]),
     ['alert rules: an hour', rules.alerts],
     ['recording rules: an hour', rules.recording],
     ...dashboards.map(
@@ -77,6 +91,7 @@ export function systemTables(figures: SystemFigures): string {
       ['', 'CPU time of Prometheus', 'plain queries'],
       costs.map(([name, cost]) => [name, seconds(cost), (cost / plainQuery).toFixed(1)]),
     ),
+    `In that hour, the service sent ${count(traffic.queries)} queries, which read ${count(traffic.samplesRead)} samples and returned ${count(traffic.seriesReturned)} series.`,
     table(
       ['one scrape of', 'series', 'per pod', 'CPU time of Prometheus'],
       scraped.map(([name, { series, cpuSeconds }]) => [

@@ -31,7 +31,10 @@ export interface Refresher extends Pick<Pipeline, 'pastParts'> {
 }
 
 /** A short peak is seen this much later at most. Current usage counts at once. */
-const followMs = 5 * 60_000;
+const followMs = 15 * 60_000;
+
+/** How far reading may be behind before no request is lowered. */
+const leastSlackMs = 5 * 60_000;
 
 /** How long one refresh may read past days of nodes. */
 const nodeDaysMs = 2_000;
@@ -61,7 +64,7 @@ export function createRefresher(
     windowMs,
     followMs,
     // A refresh that doesn't wait has the kills of the one before, which may have taken longer than the interval.
-    slackMs: pace === undefined ? 0 : Math.max(followMs, 2 * refreshIntervalMs),
+    slackMs: pace === undefined ? 0 : Math.max(leastSlackMs, 2 * refreshIntervalMs),
     file: ledgerFileOf(config, logger),
     logger,
   });

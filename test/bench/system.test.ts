@@ -47,7 +47,8 @@ describe('the verdict', () => {
   const scrape = { series: 1_000, cpuSeconds: 1 };
   const figures: SystemFigures = {
     ...{ pods: 1_000, nodes: 50, samplesWritten: 1, plainQuery: 2 },
-    refreshes: { firstStart: 2, steadyRefresh: 2, hourlyWork: 2, wholeHour: 122 },
+    refreshes: { firstStart: 2, steadyRefresh: 2, hourlyWork: 2, wholeHour: 122, floorHour: 40 },
+    traffic: { queries: 1, seriesReturned: 1, samplesRead: 1 },
     rules: { alerts: 1, recording: 1 },
     dashboards: [{ title: 'Node', range: '6h', cpuSeconds: 2 }],
     commands: { evictions: 2, review: 2, backtest: 2 },

@@ -53,6 +53,8 @@ interface Search {
   readonly sign: KillSign;
   /** The series of the few pods that may have such kills. */
   suspects(scope: QueryScope, matchers: readonly string[]): string[];
+  /** Those of some suspects in which anything happened during the range. */
+  active?(scope: QueryScope, pods: readonly string[], range: string): string;
   /** The number of kills in a step. After a gap it is a counter, with the label `after_gap`. */
   steps(scope: QueryScope, pods: readonly string[], step: string): string;
   /** That counter before the gap. */
@@ -72,6 +74,7 @@ const searches: readonly Search[] = [
       sign: 'restarted',
       suspects: (scope, matchers) =>
         ['terminated', 'last_terminated'].map((state) => reasonOf(scope, family, state, ...matchers)),
+      active: (scope, pods, range) => mayHaveRestartedQuery(scope, family, pods, range),
       steps: (scope, pods, step) => restartedQuery(scope, family, pods, step),
       beforeGap: (scope, pods, step) => restartsBefore(scope, family, pods, { step, ...longGap }),
     },
@@ -117,11 +120,35 @@ export async function collectKillSteps(question: KillQuestion): Promise<KillStep
       }),
     ),
   );
-  const steps = searches.map((search, i) => {
+  const steps = searches.map(async (search, i) => {
     const own = found.flat().filter(({ labels }) => labels.search === String(i));
-    return searchPods(search, valuesOf(own, keysOf(scope, search).pod), question);
+    return searchPods(
+      search,
+      await activePods(search, valuesOf(own, keysOf(scope, search).pod), question),
+      question,
+    );
   });
   return (await Promise.all(steps)).flat();
+}
+
+/** The service asks about the last few minutes at each refresh. */
+const shortPeriodMs = 10 * 60_000;
+
+/** A pod stays a suspect for as long as its last end was a kill. In a short period, most have had no other. */
+async function activePods(search: Search, names: string[], question: KillQuestion): Promise<string[]> {
+  const { scope, timeMs, sinceMs } = question;
+  const { active } = search;
+  if (active === undefined || timeMs - sinceMs > shortPeriodMs) return names;
+  const keys = keysOf(scope, search);
+  const range = `${Math.ceil((timeMs - minuteOf(sinceMs)) / 1000)}s`;
+  const found = await askByName(names, (some) =>
+    askSamples(
+      'oom_kill_history',
+      active(scope, [inNamespace(question, keys), oneOf(keys.pod, some)], range),
+      question,
+    ),
+  );
+  return valuesOf(found, keys.pod);
 }
 
 async function searchPods(
@@ -231,6 +258,19 @@ function restartsBefore(scope: QueryScope, family: Family, pods: readonly string
   const isNew = `time() - ${creationTime((metric) => highest(scope, metric, ofPod, ...pods))} <= ${back.newSeconds}`;
   const none = `0 * ${maxBy(by, restarts)} and on (${labelList(labelNames(scope.labels.ksm, ofPod))}) ${isNew}`;
   return `${maxBy(by, `last_over_time(${restarts}[${back.range}] offset ${back.step})`)} or ${none}`;
+}
+
+/** Includes containers without a counter at the start of the range. */
+function mayHaveRestartedQuery(
+  scope: QueryScope,
+  family: Family,
+  pods: readonly string[],
+  range: string,
+): string {
+  const by = labelNames(scope.labels.ksm, ofContainer);
+  const restarts = series(scope, `${family}_status_restarts_total`, ...pods);
+  const most = maxBy(by, overRange(restarts, range));
+  return `${most} unless ${most} == ${maxBy(by, `${restarts} offset ${range}`)}`;
 }
 
 /** The increase of a counter, or the counter itself if it has no sample shortly before. */

@@ -10,7 +10,7 @@ import { type WatchedNode, watchNodes } from './lasting.ts';
 /** An eviction or a kill is reported for this long. */
 export const newsMinutes = 15;
 
-/** The ledger reads the owners of new pods every five minutes. */
+/** The ledger reads the owner of a killed pod at once, but that query may fail, or its series be late. */
 const ownerWaitMs = 7 * 60_000;
 
 /** Of the last hour. Undefined = unknown. */

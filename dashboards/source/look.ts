@@ -65,7 +65,7 @@ export const states: Shown = {
 const times: Readonly<Record<HeadlineLevel, Shown[string]>> = {
   now: { text: 'Now', color: colors.bad },
   soon: { text: 'Soon', color: colors.warning },
-  any_time: { text: 'Any time', color: colors.warning },
+  any_time: { text: 'Tight', color: colors.warning },
   past: { text: 'Last hour', color: colors.neutral },
   steady: { text: 'Steady', color: colors.neutral },
   unknown: { text: 'Unknown', color: colors.neutral },

@@ -183,7 +183,7 @@ export function barGauge({ bars, ...spec }: BarGauge): BarGaugeBuilder {
     .orientation(VizOrientation.Horizontal)
     .displayMode(BarGaugeDisplayMode.Basic)
     .namePlacement(BarGaugeNamePlacement.Left)
-    .text(new VizTextDisplayOptionsBuilder().titleSize(14).valueSize(18))
+    .text(new VizTextDisplayOptionsBuilder().titleSize(12).valueSize(18))
     .min(0)
     .reduceOptions(new ReduceDataOptionsBuilder().calcs(['lastNotNull']).values(false).fields(''));
   for (const [i, [name, { expr, color }]] of Object.entries(bars).entries()) {

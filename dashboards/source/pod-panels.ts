@@ -69,7 +69,7 @@ const distribution = barGauge({
   height,
   bars: {
     'No request': { expr: ofClusters(metrics.podsByPeak, 'up_to="no_request"'), color: colors.over },
-    'Above 150%': { expr: upTo(Number.POSITIVE_INFINITY), color: colors.over },
+    '> 150%': { expr: upTo(Number.POSITIVE_INFINITY), color: colors.over },
     '100–150%': { expr: upTo(1.5), color: colors.over },
     '75–100%': { expr: upTo(1), color: colors.within },
     '50–75%': { expr: upTo(0.75), color: colors.within },
@@ -83,7 +83,7 @@ const classAgainstGroup = table({
   title: 'QoS class against group',
   description:
     'The kubelet evicts by group (no stats, over request, within request), then by priority. It ignores the QoS class.',
-  width: 10,
+  width: 9,
   height,
   sortBy: 'Group',
   columns: {
@@ -100,7 +100,7 @@ const misled = stat({
   title: 'Ahead of a lower class, all namespaces',
   description:
     'Where the QoS class misleads: pods that are evicted before a pod of a lower class on the same node.',
-  width: 6,
+  width: 7,
   expr: ofClusters(metrics.qosInversions),
   unit: 'suffix:pods',
   decimals: 0,

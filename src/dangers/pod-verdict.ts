@@ -59,7 +59,7 @@ function inDanger(danger: Danger, { ranked: { pod } }: FoundPod): PodVerdict {
   if (kind === 'memory_limit' && secondsLeft !== undefined)
     return {
       word: `OOM KILL IN ~${spanText(1000 * secondsLeft).toUpperCase()}`,
-      level: 'bad',
+      level: 'watch',
       reason: 'it is growing into its memory limit.',
     };
   return { word: 'AT RISK', level: 'watch', reason };

@@ -31,12 +31,12 @@ export function hitText({ hit }: Danger): string | undefined {
 const timeNames: Readonly<Record<DangerTime, string>> = {
   now: 'now',
   soon: 'soon',
-  any_time: 'any time',
+  any_time: 'tight',
   past: 'recently',
   steady: 'steady',
 };
 
-/** `now`, `in ~50 min`, `any time`, `5 min ago`. */
+/** `now`, `in ~50 min`, `tight`, `5 min ago`. */
 export function whenText(danger: Danger, nowMs: number): string {
   const { when, secondsLeft } = danger;
   if (secondsLeft !== undefined) return `in ~${spanText(1000 * secondsLeft)}`;

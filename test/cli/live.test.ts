@@ -184,7 +184,7 @@ describe('a running cluster', () => {
     const { stdout } = await session.run('-A', '--kubeconfig', kubeconfig);
     expect(stdout).toMatch(/^mixed +tight +11\.\dMi/m);
     expect(stdout).toMatch(
-      /^any time +mixed +11\.\d MiB of memory left\n[^:]*Next to go:\s+mixed\/log-shipper/m,
+      /^tight +mixed +11\.\d MiB of memory left\n[^:]*Next to go:\s+mixed\/log-shipper/m,
     );
     const { stdout: ofNode } = await session.run('mixed', '--kubeconfig', kubeconfig);
     expect(ofNode).toContain(` kubectl cordon mixed --kubeconfig=${kubeconfig}\n`);

@@ -174,9 +174,7 @@ test('every screen of a generated cluster is short, and has the dangers in their
   for (const snapshot of fc.sample(arbitraryCluster, { seed: 7, numRuns: 15 })) {
     const overview = await screen(snapshot);
     const listed = findDangers(snapshot).filter(({ when }) => when !== 'steady');
-    const shown = [...overview.matchAll(/^(?:now|in ~\d+ min|any time) +(\S+)/gm)].map(
-      ([, subject]) => subject,
-    );
+    const shown = [...overview.matchAll(/^(?:now|in ~\d+ min|tight) +(\S+)/gm)].map(([, subject]) => subject);
     const hidden = Number(/^(\d+) more: /m.exec(overview)?.[1] ?? 0);
     expect(shown).toEqual(listed.slice(0, listed.length - hidden).map(subjectName));
     expect(overview.trimEnd().split('\n').length, overview).toBeLessThanOrEqual(18);

@@ -102,7 +102,7 @@ test.each([false, true])(
       const first = dangers
         .slice(0, 5)
         .map(({ when, subject, cause }) => [
-          when.replace('_', ' '),
+          when.replace('any_time', 'tight'),
           expect.stringMatching(`^${subject} .*Cause: ${cause.name}`),
         ]);
       expect(
@@ -157,6 +157,8 @@ async function shownOn(page: Page): Promise<string[][]> {
     );
 }
 
+const limitTitle = (when: string): string => (when === 'soon' ? 'OOM kill' : 'Near memory limit');
+
 test('the page has the dangers of the API in the same order', async () => {
   // The week needs a Prometheus, which these services don't have.
   const { page } = await openPage(browser, 'about:blank', { mayComplain: true });
@@ -167,8 +169,8 @@ test('the page has the dangers of the API in the same order', async () => {
     const { dangers } = (await (await fetch(`${server.url}/api/v1/dangers`)).json()) as DangerList;
     await page.goto(server.url);
     expect(await shownOn(page)).toEqual(
-      dangers.map(({ problem, subject, whenText, cause, step }) => [
-        problem.replace(/^./, (first) => first.toUpperCase()),
+      dangers.map(({ kind, when, problem, subject, whenText, cause, step }) => [
+        kind === 'memory_limit' ? limitTitle(when) : problem.replace(/^./, (first) => first.toUpperCase()),
         ...[subject, whenText, cause.sentence, step?.command ?? ''],
       ]),
     );

@@ -79,8 +79,8 @@ describe('the list', () => {
       'now: n2 disk full',
       'in ~5 min: default/fast 200 MiB left until an OOM kill',
       'in ~50 min: default/slow 90 MiB left until an OOM kill',
-      'any time: b 50 MiB of memory left',
-      'any time: default/logs 10 MiB of its storage left',
+      'tight: b 50 MiB of memory left',
+      'tight: default/logs 10 MiB of its storage left',
       '5 min ago: a evicted 1 pod',
       'steady: default/cache 20 MiB left until an OOM kill',
     ]);

@@ -369,7 +369,7 @@ describe('on a real Prometheus with the demo cluster', () => {
     const pods = await rowsOf('node.json', 'Next in line', store, diskNode);
     expect(pods.find((row) => row['#'] === '1')).toMatchObject({
       Pod: 'report-scratch',
-      'Evicted after another': 'now',
+      'Left until evicted': 'now',
     });
   });
 

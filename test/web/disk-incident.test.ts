@@ -194,7 +194,7 @@ it.each([
 
 it('labels the memory values in the row of a node that is short of disk', async () => {
   const page = await demo.open('#/nodes', diskNode);
-  for (const label of ['Lowest', 'At threshold', 'Outside pods', 'Over request']) {
+  for (const label of ['Lowest', 'At threshold', 'System services', 'Over request']) {
     const cells = await page.locator(`td[data-label="${label}"]`).allTextContents();
     expect(
       cells.map((text) => text.endsWith('memory')),

@@ -100,7 +100,7 @@ describe('an address of an earlier release', () => {
   it('opens its scenario', async () => {
     const [hash, text] = views['a scenario'];
     const page = await open(hash.replace('/simulate', ''), text);
-    expect(await page.getByLabel('More memory used outside pods').inputValue()).toBe('2088Mi');
+    expect(await page.getByLabel('More used by system services').inputValue()).toBe('2088Mi');
   });
 
   it.each([
@@ -277,7 +277,7 @@ describe('the links of alerts', () => {
 });
 
 const evicted = (page: Page) => page.locator('del').allTextContents();
-const daemonsField = 'More memory used outside pods';
+const daemonsField = 'More used by system services';
 
 describe('the simulator', () => {
   it('shows the answer of the API', async () => {

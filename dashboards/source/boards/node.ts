@@ -106,7 +106,7 @@ const queue = table({
     },
     Namespace: { label: 'namespace' },
     Pod: { label: 'pod', links: links.pod },
-    'Evicted after another': {
+    'Left until evicted': {
       expr: ofWorstSignal({
         memory: podValue(metrics.podEvictionDistance, onNode),
         disk: podValue(metrics.podDangerDistance, forDisk, onNode),
@@ -124,7 +124,7 @@ const largest = barGauge({
   noValue: 'Usage by pod is unknown',
   ...bytes,
   bars: {
-    '{{cluster}} Outside pods': { expr: ofWorstSignal({ memory: outsidePods }), color: colors.neutral },
+    '{{cluster}} System services': { expr: ofWorstSignal({ memory: outsidePods }), color: colors.neutral },
     [podName]: {
       expr: `sort_desc(topk(3, ${ofWorstSignal({ memory: usage, disk: diskUsage })}))`,
       color: colors.within,
@@ -157,8 +157,8 @@ const trends = [
     noValue: 'Unknown. Run evictrank check',
     ...bytes,
     leading: { legend: podName, expr: usage },
-    lines: { '{{cluster}} Outside pods': outsidePods },
-    colorsByEnding: { 'Outside pods': colors.neutral },
+    lines: { '{{cluster}} System services': outsidePods },
+    colorsByEnding: { 'System services': colors.neutral },
   }),
   timeSeries({
     ...third,

@@ -103,7 +103,7 @@ const memoryColumns: readonly Column<NodeRow>[] = [
         </span>
       ),
   },
-  bytesColumn('Outside pods', outsidePodsBytes, { width: '115px' }),
+  bytesColumn('System services', outsidePodsBytes, { width: '135px' }),
   {
     label: 'Over request',
     kind: 'number',

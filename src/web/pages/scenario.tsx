@@ -5,7 +5,7 @@ import { CopyButton } from '../parts/fields.tsx';
 
 const amounts = [
   ['extra-pod-usage', 'More memory used by pods', '888Mi'],
-  ['extra-node-usage', 'More memory used outside pods', '2Gi'],
+  ['extra-node-usage', 'More used by system services', '2Gi'],
   ['threshold', 'Eviction threshold', '100Mi, 5% or off'],
   ['minimum-reclaim', 'Minimum reclaim', '500Mi'],
 ] as const;

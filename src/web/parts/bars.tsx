@@ -30,7 +30,7 @@ export function memoryParts(nodes: readonly NodeMemory[]): readonly MemoryPart[]
     {
       tone: 'system',
       // If pods are missing from the data, their usage is included here.
-      label: known.every(({ complete }) => complete) ? 'outside pods' : 'in use',
+      label: known.every(({ complete }) => complete) ? 'system services' : 'in use',
       // The values are measured at slightly different times, so the difference may be negative.
       bytes: Math.max(0, sum((node) => node.capacityBytes) - availableBytes - podBytes),
     },

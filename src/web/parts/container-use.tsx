@@ -14,20 +14,38 @@ const amount = (label: string, field: Field): Column<ContainerUse> => ({
     bytes === null ? <Unknown text="not set, or unknown" /> : <Bytes value={bytes} />,
 });
 
-const share = (label: string, field: Field): Column<ContainerUse> => ({
-  label,
-  kind: 'number',
-  cell: ({ [field]: ratio }) => (ratio === null ? <Unknown /> : percentText(ratio)),
-});
+/** `4 GiB (200%)`: a usage, and its share of the request or limit. */
+function Used({ bytes, ratio }: Readonly<Record<'bytes' | 'ratio', number | null>>) {
+  if (bytes === null) return <Unknown />;
+  return (
+    <span>
+      <Bytes value={bytes} />
+      {ratio !== null && ` (${percentText(ratio)})`}
+    </span>
+  );
+}
 
 const columns: readonly Column<ContainerUse>[] = [
   { label: 'Container', kind: 'name', value: ({ name }) => name },
   amount('Request', 'requestBytes'),
-  share('Now / request', 'requestRatio'),
-  share('Peak / request', 'peakRequestRatio'),
+  {
+    label: 'Now with cache',
+    kind: 'number',
+    cell: (use) => <Used bytes={use.usageBytes} ratio={use.requestRatio} />,
+  },
+  {
+    label: 'Peak with cache',
+    kind: 'number',
+    cell: (use) => <Used bytes={use.peakBytes} ratio={use.peakRequestRatio} />,
+  },
   amount('Limit', 'limitBytes'),
-  share('Now / limit', 'limitRatio'),
-  share('Peak / limit', 'peakLimitRatio'),
+  {
+    label: 'Now without cache',
+    kind: 'number',
+    cell: ({ limitBytes, limitRatio }) => (
+      <Used bytes={limitBytes && limitRatio && limitBytes * limitRatio} ratio={limitRatio} />
+    ),
+  },
   {
     label: 'Left until the limit',
     kind: 'number',

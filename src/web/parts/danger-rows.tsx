@@ -71,12 +71,12 @@ function Calm({ list: { unknownNodes }, nodes }: RowsProps) {
 
 function Row({ danger }: { readonly danger: DangerRow }) {
   const [isOpen, setOpen] = useState(false);
-  const { problem, subject, cause, step } = danger;
+  const { subject, cause, step } = danger;
   return (
     <li class="danger">
       <WhenChip danger={danger} />
       <p class="danger__name">
-        <strong>{capitalized(problem)}</strong> <a href={addressOf(danger)}>{subject}</a>
+        <strong>{titleOf(danger)}</strong> <a href={addressOf(danger)}>{subject}</a>
       </p>
       <div class="danger__picture">
         <Picture danger={danger} />
@@ -92,6 +92,12 @@ function Row({ danger }: { readonly danger: DangerRow }) {
       )}
     </li>
   );
+}
+
+/** The bar shows what is left of a memory limit. */
+function titleOf({ kind, when, problem }: DangerRow): string {
+  if (kind !== 'memory_limit') return capitalized(problem);
+  return when === 'soon' ? 'OOM kill' : 'Near memory limit';
 }
 
 /** A pod that has ended may have no page, so its workload or node stands for it. */
@@ -110,7 +116,7 @@ function Picture({ danger }: { readonly danger: DangerRow }) {
   const caption = <Caption danger={danger} />;
   if (queue !== undefined)
     return (
-      <SmallQueue queue={queue} scope={{ cluster }}>
+      <SmallQueue queue={queue} scope={{ cluster }} cause={cause}>
         {caption}
       </SmallQueue>
     );
@@ -124,13 +130,24 @@ function Picture({ danger }: { readonly danger: DangerRow }) {
   );
 }
 
-function Caption({ danger: { cause, unit, when, workload, hitText } }: { readonly danger: DangerRow }) {
+function Caption({
+  danger: { kind, cause, left, unit, when, workload, hitText },
+}: {
+  readonly danger: DangerRow;
+}) {
+  if (kind === 'memory_limit' && cause.amount !== null && left !== null)
+    return (
+      <span>
+        {when === 'soon' ? 'growing:' : 'uses'} <strong>{bytesText(cause.amount)}</strong> of{' '}
+        {bytesText(cause.amount + left)} limit
+      </span>
+    );
   const isPast = when === 'past';
   return (
     <>
       <span>
-        {(isPast || cause.amount === null) && 'Cause: '}
-        <strong>{cause.name}</strong>
+        {!isPast && (cause.type === 'pod' || cause.type === 'outside_pods') && <span class="queue__cause" />}{' '}
+        cause: <strong>{cause.name}</strong>
         {!isPast && cause.amount !== null && ` ${(unit === 'bytes' ? bytesText : wholeText)(cause.amount)}`}
       </span>{' '}
       {workload === null && hitText !== null && (

@@ -51,7 +51,7 @@ export function LastHour({
               { tone: 'within_request', label: 'pods', bytes: last.podsBytes },
               ...(isLimitOfPods
                 ? []
-                : [{ tone: 'system', label: 'outside pods', bytes: last.outsideBytes } as const]),
+                : [{ tone: 'system', label: 'system services', bytes: last.outsideBytes } as const]),
             ]}
           />
         </BarChart>
@@ -61,7 +61,7 @@ export function LastHour({
           {grew.slice(0, mostGrown).map(({ namespace, pod, usedBytes, grownBytes, since }) => (
             <li key={`${namespace}/${pod}`}>
               {namespace === null || pod === null ? (
-                <strong>Outside pods</strong>
+                <strong>System services</strong>
               ) : (
                 <PodLink namespace={namespace} pod={pod} {...scope} />
               )}

@@ -19,7 +19,7 @@ export function PeakChart({ hours, requestBytes, limitBytes }: PeakChartProps) {
   const startOf = (endsAt: string) => new Date(Date.parse(endsAt) - hourMs).toUTCString();
   const start = startOf(highest.endsAt);
   const words = [
-    `Highest: ${bytesText(highest.peakBytes)} in the hour from ${start.slice(0, 3)} ${start.slice(17, 22)} UTC.`,
+    `Peak with cache: ${bytesText(highest.peakBytes)} in the hour from ${start.slice(0, 3)} ${start.slice(17, 22)} UTC.`,
     `${known.length} of ${hours.length} hours have data${requestBytes === null ? '' : `, ${above} of them above the request of ${bytesText(requestBytes)}`}.`,
   ].join(' ');
 

@@ -2,6 +2,7 @@
 import type { ComponentChildren } from 'preact';
 import { useState } from 'preact/hooks';
 import { count } from '../../advice/wording.ts';
+import type { DangerRow } from '../../answers/dangers.ts';
 import type { Signal } from '../../kubelet/threshold.ts';
 import type { Scope } from '../address.ts';
 import { signalAmountText } from './amount.tsx';
@@ -13,9 +14,12 @@ interface QueueProps {
   readonly scope: Scope;
 }
 
-const nameOf = ({ namespace, pod }: QueuedPod): string => `${namespace}/${pod}`;
-const restName = ({ isComplete, pods }: QueueLayout): string =>
-  isComplete ? 'outside pods' : pods.length === 0 ? 'in use' : 'other use';
+const nameOf = ({ namespace, pod }: Pick<QueuedPod, 'namespace' | 'pod'>): string => `${namespace}/${pod}`;
+
+function restName({ isComplete, pods, signal }: QueueLayout): string {
+  if (!isComplete) return pods.length === 0 ? 'in use' : 'other use';
+  return signal === 'memory.available' ? 'system services' : 'outside pods';
+}
 
 /** With names, amounts and a legend. It names `subject` at first, or else the next pod. */
 export function Queue({
@@ -58,14 +62,20 @@ export function Queue({
 export function SmallQueue({
   queue,
   scope,
+  cause,
   children,
-}: QueueProps & { readonly children: ComponentChildren }) {
+}: QueueProps & Pick<BlocksProps, 'cause'> & { readonly children: ComponentChildren }) {
   const [pointed, point] = useState<string>();
   const named = queue.pods.find((pod) => nameOf(pod) === pointed);
   return (
     <figure class="queue" onMouseLeave={() => point(undefined)}>
       <figcaption>{named ? <PodLine pod={named} queue={queue} scope={scope} /> : children}</figcaption>
-      <Blocks queue={queue} named={named ?? queue.pods.findLast(({ rank }) => rank === 1)} onPoint={point} />
+      <Blocks
+        queue={queue}
+        named={named ?? queue.pods.findLast(({ rank }) => rank === 1)}
+        onPoint={point}
+        cause={cause}
+      />
     </figure>
   );
 }
@@ -81,10 +91,12 @@ interface BlocksProps {
   readonly named: QueuedPod | undefined;
   readonly onPoint: (name: string) => void;
   readonly hasLabels?: true;
+  /** Its block has the same mark as its name in the caption. */
+  readonly cause?: DangerRow['cause'] | undefined;
 }
 
 /** One image for keyboards and screen readers: the table of the order has the same pods. */
-function Blocks({ queue, named, onPoint, hasLabels }: BlocksProps) {
+function Blocks({ queue, named, onPoint, hasLabels, cause }: BlocksProps) {
   const { signal, rest, added = 0, pods, used, left } = queue;
   const whole = Math.max(1, used + Math.max(0, left ?? 0));
   const percent = (amount: number): string => `${(100 * amount) / whole}%`;
@@ -103,6 +115,7 @@ function Blocks({ queue, named, onPoint, hasLabels }: BlocksProps) {
     <div class="queue__bar" role="img" aria-label={words}>
       <span class="queue__block fill-rest" style={{ width: percent(rest) }}>
         {label(restName(queue), rest)}
+        {cause?.type === 'outside_pods' && <span class="queue__cause" />}
       </span>
       {added > 0 && (
         <span class="queue__block queue__block--added" style={{ width: percent(added) }}>
@@ -122,6 +135,9 @@ function Blocks({ queue, named, onPoint, hasLabels }: BlocksProps) {
             <span class="queue__over fill-over" style={{ width: `${(100 * pod.over) / pod.usage}%` }} />
           )}
           {label(pod.pod, pod.usage, pod.rank)}
+          {cause?.type === 'pod' && cause.pod && nameOf(cause.pod) === nameOf(pod) && (
+            <span class="queue__cause" />
+          )}
         </span>
       ))}
       {left !== null && <span class="queue__line" style={{ left: percent(Math.max(0, used + left)) }} />}

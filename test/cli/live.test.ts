@@ -27,9 +27,13 @@ describe('a running cluster', () => {
     [
       'all pods, the next one first',
       ['pods'],
-      /^POD .*\nmixed\/log-shipper +0 +mixed +1 .*\nseveral-containers\/.*\nmixed\/ingress /,
+      /^POD .*\nguaranteed-first\/guaranteed-high .* 15\.3Mi +memory-limit\nmixed\/log-shipper +0 +mixed +1 .*\nseveral-containers\/.*\nmixed\/ingress /,
     ],
-    ['important pods', ['pods', '--min-priority', '500', '-o', 'name'], /^pod\/ingress\n/],
+    [
+      'important pods',
+      ['pods', '--min-priority', '500', '-o', 'name'],
+      /^pod\/guaranteed-high\npod\/ingress\n/,
+    ],
     ['pods of one namespace', ['-n', 'protected'], /^POD .*\nprotected\/small/],
     ['a node named as kubectl prints it', ['nodes', 'node/mixed', '-o', 'name'], /^pod\/log-shipper\n/],
     [

@@ -28,6 +28,7 @@ export interface ObserverOptions {
 export const scrapeMs = 5_000;
 export const evictrankUrl = 'http://127.0.0.1:9896';
 export const prometheusUrl = 'http://127.0.0.1:9090';
+export const stateMetricsUrl = 'http://127.0.0.1:8080';
 
 const evictrank = fileURLToPath(new URL('../../dist/main.js', import.meta.url));
 
@@ -46,8 +47,11 @@ export async function startObservers(folder: string, options: ObserverOptions): 
 
 /** Starts kube-state-metrics and Prometheus from PATH. */
 export async function startMonitoring(folder: string, options: ObserverOptions): Promise<void> {
-  const file = (name: string): string => join(folder, name);
-  const log = (name: string): string => file(`${name}.log`);
+  startStateMetrics(folder, options.kubeconfig);
+  await startPrometheus(folder, options);
+}
+
+export function startStateMetrics(folder: string, kubeconfig: string): void {
   const stateMetrics = [
     '--host=127.0.0.1',
     '--port=8080',
@@ -55,19 +59,23 @@ export async function startMonitoring(folder: string, options: ObserverOptions):
     '--telemetry-port=8081',
   ];
   start(
-    log('kube-state-metrics'),
+    join(folder, 'kube-state-metrics.log'),
     'kube-state-metrics',
     [
-      `--kubeconfig=${options.kubeconfig}`,
+      `--kubeconfig=${kubeconfig}`,
       '--resources=pods,nodes,namespaces,deployments,replicasets,statefulsets,daemonsets,jobs,poddisruptionbudgets,horizontalpodautoscalers',
       ...stateMetrics,
     ],
     // WatchList needs a newer etcd.
     { KUBE_FEATURE_WatchListClient: 'false' },
   );
+}
+
+export async function startPrometheus(folder: string, options: ObserverOptions): Promise<void> {
+  const file = (name: string): string => join(folder, name);
   mkdirSync(file('prometheus'), { recursive: true });
   writeFileSync(file('prometheus.json'), JSON.stringify(prometheusConfig(options)));
-  start(log('prometheus'), 'prometheus', [
+  start(file('prometheus.log'), 'prometheus', [
     `--config.file=${file('prometheus.json')}`,
     `--storage.tsdb.path=${file('prometheus')}`,
     '--web.listen-address=127.0.0.1:9090',

@@ -1,7 +1,8 @@
 /** Disk evictions: the default command must announce each, and name the pod that the kubelet then evicts. */
 import assert from 'node:assert/strict';
 import { setTimeout as delay } from 'node:timers/promises';
-import type { NodeList } from '../../../src/answers/nodes.ts';
+import type { DangerList, DangerRow } from '../../../src/answers/dangers.ts';
+import type { NodeList, NodeRow } from '../../../src/answers/nodes.ts';
 import { installedVersions } from '../parts/parts.ts';
 import { until } from '../processes.ts';
 import { writeProofSection } from '../proof-sections.ts';
@@ -22,19 +23,25 @@ export const suite: Suite = {
   },
 };
 
-async function nodeRow(node: DiskNode) {
+type Overview = NodeRow & Pick<DangerList, 'dangers'>;
+
+/** What the default command says about the only node. */
+async function overview(node: DiskNode): Promise<Overview> {
   const answer = await node.evictrank('-o', 'json');
-  const [row] = (JSON.parse(/^\{[\s\S]*?^\}/m.exec(answer)?.[0] ?? answer) as NodeList).nodes;
-  assert.ok(row);
-  return row;
+  const { nodes, dangers }: NodeList & DangerList = JSON.parse(/^\{[\s\S]*?^\}/m.exec(answer)?.[0] ?? answer);
+  assert.ok(nodes[0]);
+  return { ...nodes[0], dangers };
 }
 
-/** Waits until the default command prints every pattern. */
-async function announcement(node: DiskNode, ...patterns: RegExp[]) {
-  const text = await until(`the announcement ${patterns.join()}`, 120, async () => {
+/** Waits until the overview passes a check. Its text must then name each pod that is hit first. */
+async function announcement(node: DiskNode, what: string, check: (answer: Overview) => void): Promise<void> {
+  const text = await until(`the announcement of ${what}`, 120, async () => {
     await delay(8000);
+    const answer = await overview(node);
+    check(answer);
     const printed = await node.evictrank();
-    for (const pattern of patterns) assert.match(printed, pattern);
+    for (const { hit } of answer.dangers.filter(({ when }) => when !== 'past'))
+      assert.ok(printed.includes(`disk/${hit[0]?.pod}`), printed);
     return printed;
   });
   console.log(text);
@@ -54,13 +61,14 @@ async function tryLimits(node: DiskNode) {
   ]);
   const layer = await node.layerFile('layer');
   for (const folder of [volume, total]) addBytes(folder, 18 * mib);
-  await announcement(
-    node,
-    /disk\/volume: The emptyDir/,
-    /disk\/total: The pod/,
-    /disk\/layer: Container main/,
+  await announcement(node, 'three storage limits', ({ dangers }) =>
+    assert.deepEqual(dangers.map(({ kind, subject, cause }) => [subject, kind, cause.name]).sort(), [
+      ['disk/layer', 'storage_limit', 'container main'],
+      ['disk/total', 'storage_limit', 'its files'],
+      ['disk/volume', 'storage_limit', 'emptyDir data'],
+    ]),
   );
-  const { state, nearLimits } = await nodeRow(node);
+  const { state, nearLimits } = await overview(node);
   assert.deepEqual([state, node.evicted()], ['fine', []]);
   for (const folder of [volume, total]) addBytes(folder, 3 * mib);
   growFile(layer, 3 * mib);
@@ -87,14 +95,15 @@ async function trySpace(node: DiskNode) {
   const row = await trySignal(node, {
     signal: 'nodefs.available',
     add: (bytes) => addBytes(folder, bytes),
-    largest: /Largest: disk\/filler/,
+    kind: 'disk',
+    culprit: 'filler',
     tight: 16 * mib,
     tolerance: 2 * mib,
     format: inMib,
     message: /low on resource: ephemeral-storage/,
   });
   await node.evictionMessage('filler');
-  await announcement(node, /^disk +fine/m);
+  await announcement(node, 'a fine node', ({ state }) => assert.equal(state, 'fine'));
   return row;
 }
 
@@ -105,7 +114,8 @@ async function tryInodes(node: DiskNode) {
   return trySignal(node, {
     signal: 'nodefs.inodesFree',
     add: (inodes) => addInodes(folder, inodes),
-    largest: /disk\/many-files \(uses \d{4} inodes/,
+    kind: 'inodes',
+    culprit: 'many-files',
     tight: 250,
     tolerance: 20,
     format: (inodes) => `${inodes} inodes`,
@@ -116,8 +126,9 @@ async function tryInodes(node: DiskNode) {
 interface SignalTrial {
   signal: string;
   add: (amount: number) => void;
-  /** Shows that the kubelet has measured the pod that grows. */
-  largest: RegExp;
+  kind: DangerRow['kind'];
+  /** The pod that grows. It is named once the kubelet has measured it. */
+  culprit: string;
   /** The headroom at which the prediction is taken. */
   tight: number;
   tolerance: number;
@@ -128,17 +139,23 @@ interface SignalTrial {
 /** Uses a little less than the announced headroom, which must evict nothing, and then a little more. */
 async function trySignal(
   node: DiskNode,
-  { signal, add, largest, tight, tolerance, format, message }: SignalTrial,
+  { signal, add, kind, culprit, tight, tolerance, format, message }: SignalTrial,
 ) {
   const predict = async () => {
-    const { signals, nextPod } = await nodeRow(node);
+    const { signals, nextPod } = await overview(node);
     return { headroom: Number(signals.find((one) => one.signal === signal)?.headroom), named: nextPod?.pod };
   };
   // The stats must include the new pods, and no longer the evicted ones.
   await delay(quietMs / 2);
   const earlier = node.evicted().length;
   add((await predict()).headroom - tight);
-  await announcement(node, new RegExp(`^disk +tight .*${signal}`, 'm'), largest);
+  await announcement(node, signal, (answer) => {
+    const danger = answer.dangers.find((one) => one.kind === kind);
+    assert.deepEqual(
+      [answer.state, answer.signal, danger?.cause.pod?.pod, danger?.hit[0]?.pod],
+      ['tight', signal, culprit, answer.nextPod?.pod],
+    );
+  });
   const { headroom, named } = await predict();
   add(headroom - tolerance);
   await delay(quietMs);

@@ -12,13 +12,13 @@ import { mebibyte } from '../../../src/foundation/byte-units.ts';
 import { createNamespace, startControlPlane } from '../control-plane.ts';
 import type { KubernetesApi } from '../kubernetes-api.ts';
 import { type ClusterNode, nodeAddress, startNode } from '../node.ts';
-import { type NodeAddress, prometheusUrl, startMonitoring } from '../observers.ts';
+import { type NodeAddress, prometheusUrl } from '../observers.ts';
 import { installedVersions } from '../parts/parts.ts';
 import { until } from '../processes.ts';
 import { writeProofSection } from '../proof-sections.ts';
 import { priorityClasses } from '../scenarios.ts';
 import type { Suite } from '../suite.ts';
-import { writeHistory } from './patches/history.ts';
+import { startMonitoringWithHistory } from './patches/history.ts';
 import { filler, namespaceOf, rows, shop, sized, usedMib, workloadManifest } from './patches/workloads.ts';
 
 interface Cluster {
@@ -69,8 +69,11 @@ export const suite: Suite = {
   async run({ root, image }) {
     const cluster = await startCluster(root, image);
     const before = await untilMeasured(cluster, 'exceeds_request');
-    writeHistory(root, before.pods);
-    await startMonitoring(root, { kubeconfig: join(root, 'kubeconfig'), nodes: [cluster.address] });
+    await startMonitoringWithHistory(
+      root,
+      { kubeconfig: join(root, 'kubeconfig'), nodes: [cluster.address] },
+      before.pods,
+    );
     const lossMib = Math.round(before.headroomBytes / mebibyte) + shortageMib;
     const protection = await shell(
       cluster,
@@ -103,11 +106,11 @@ The cluster is reachable only with \`--kubeconfig\` and \`--context\`. The test 
 |---|---|---|
 | \`pod\`, in place | ${resizes} commands | The pods are within their requests. A container restarts only if that was announced. |
 | \`pod\`, for the workload | ${rollouts} commands | The new pods are within their requests. |
-| \`node\` | ${nodeCommands} commands | The node is cordoned and a pod deleted. After the uncordon, all workloads run. |
+| \`node\` | ${nodeCommands} commands | When a pod fills the node, the node is cordoned and a pod deleted. After the uncordon, all workloads run. When a system service fills it, no deletion is offered. |
 | \`protect -o patch\` | ${countPatches(protection)} patches | The pods have higher requests and a higher priority class. A process outside pods takes the stated ${lossMib} MiB. The kubelet evicts other pods and no protected one. |
 | \`review --patch --limits\` | ${countPatches(review)} patches | The new pods have the stated requests and limits, are within them, and don't restart. The Guaranteed pod keeps its class. |
 
-The review's week of history is generated from the measured usage. Not tested here: the \`ssh\` command, and patches of DaemonSets and CronJobs.`,
+The review's week of history is generated from the pods' specs and measured usage. Not tested here: the commands \`ssh\` and \`kubectl debug\`, and patches of DaemonSets and CronJobs.`,
     );
   },
 };
@@ -276,24 +279,40 @@ async function followPodAdvice(cluster: Cluster): Promise<Record<'resizes' | 'ro
   return { resizes: resizes.length, rollouts: rollouts.length };
 }
 
-/** Makes the node tight, because it gets no commands otherwise. Returns their number. */
-async function followNodeAdvice(cluster: Cluster): Promise<number> {
-  let takenMib = 0;
+/** Lets a process grow until the node is tight, because it gets no commands otherwise, and then shrink again. */
+async function actionsAfterGrowth(
+  cluster: Cluster,
+  name: string,
+  usualMib: number,
+): Promise<readonly Action[]> {
+  let takenMib = usualMib;
   const actions = await until('commands for the node', 120, async () => {
     const { actions, headroomBytes } = await readNode(cluster);
     if (actions.length > 0) return actions;
     // In steps, because the stats may still include pods that were just replaced.
     takenMib += headroomBytes / mebibyte - 80;
-    cluster.node.setMemory('daemon', takenMib);
+    cluster.node.setMemory(name, takenMib);
     await delay(15_000);
     throw new Error(`none at ${headroomBytes} bytes of headroom`);
   });
-  cluster.node.setMemory('daemon', 1);
+  cluster.node.setMemory(name, usualMib);
+  await until('the end of the shortage', 120, async () => {
+    await delay(5000);
+    assert.deepEqual((await readNode(cluster)).actions, []);
+    return true;
+  });
+  return actions;
+}
+
+const verbOf = ({ command }: Action): string | undefined => command.split(' ')[1];
+
+/** Returns the number of commands that ran. */
+async function followNodeAdvice(cluster: Cluster): Promise<number> {
+  const againstService = await actionsAfterGrowth(cluster, 'daemon', 1);
+  assert.deepEqual(againstService.map(verbOf), ['debug', 'cordon']);
+  const actions = await actionsAfterGrowth(cluster, filler.name, filler.use);
   const undoes = actions.flatMap(({ undo }) => undo ?? []);
-  assert.deepEqual(
-    actions.map(({ command }) => command.split(' ')[1]),
-    ['cordon', 'delete'],
-  );
+  assert.deepEqual(actions.map(verbOf), ['cordon', 'delete']);
   for (const { command } of actions) await paste(cluster, command);
   assert.equal(await isCordoned(cluster), true);
   for (const command of undoes) await paste(cluster, command);

@@ -10,14 +10,14 @@ import { mebibyte } from '../../../src/foundation/byte-units.ts';
 import { obtainProgram } from '../../support/test-programs.ts';
 import { createNamespace, startControlPlane } from '../control-plane.ts';
 import { type ClusterNode, nodeAddress, startNode } from '../node.ts';
-import { prometheusUrl, startMonitoring } from '../observers.ts';
+import { prometheusUrl } from '../observers.ts';
 import { installedVersions } from '../parts/parts.ts';
 import { controllerManifest, manifest } from '../pods.ts';
 import { until } from '../processes.ts';
 import { writeProofSection } from '../proof-sections.ts';
 import type { PodRow } from '../scenarios.ts';
 import type { Suite } from '../suite.ts';
-import { writeHistory } from './patches/history.ts';
+import { startMonitoringWithHistory } from './patches/history.ts';
 
 /** One needs more, one needs less, and one has no request. */
 const rows: readonly PodRow[] = [
@@ -70,8 +70,7 @@ export const suite: Suite = {
         );
       return all;
     });
-    writeHistory(root, pods);
-    await startMonitoring(root, { kubeconfig, nodes: [address] });
+    await startMonitoringWithHistory(root, { kubeconfig, nodes: [address] }, pods);
     const statuses = async (flags: string): Promise<string[]> =>
       JSON.parse(
         await shell(`${evictrank} review --write chart ${release} ${flags} ${source} -o json`),
@@ -104,7 +103,7 @@ export const suite: Suite = {
 
 \`npm run test:cluster -- write\` installs a local chart on one node of Kubernetes ${installedVersions().Kubernetes}. Of its ${rows.length} Deployments, one requests too little,
 one too much and one nothing. \`review --write\` proves an edit of \`values.yaml\` for each. After \`helm upgrade\`, every request covers its peak, and
-a second review has nothing to change. The week of history is generated from the measured usage.`,
+a second review has nothing to change. The week of history is generated from the pods' specs and measured usage.`,
     );
   },
 };

@@ -56,6 +56,14 @@ const creatorOf = ({ createdBy }: BenchPod): Labels => ({
 /** The first match wins. Other queries get no series, as if nothing exported the metric. */
 export const wireRules: readonly WireRule[] = [
   {
+    matches: /^topk\(\d+, count by/,
+    rows: perPodWhere(
+      ({ hasSidecar }) => hasSidecar,
+      nameOf,
+      () => 2,
+    ),
+  },
+  {
     matches: /container_memory_rss.*"lent"/,
     stored: {
       metric: 'container_memory_rss',

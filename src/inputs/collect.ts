@@ -101,14 +101,14 @@ async function collectInput<Id extends AnyInputId>(id: Id, given: Collection): P
       if (stored?.get(source) === false) continue;
       if (source.replaces && (await isStored(source.replaces, given, stored))) continue;
       if (source.needs && !(await isStored(source.needs, given, stored))) continue;
-      const ask = async (matchers: readonly string[]): Promise<readonly Sample[]> => {
-        const query = source.query(narrow(scope, matchers));
+      const send: Send = async (query) => {
         const answer = await client.instant({ id, query, timeMs, signal, names });
         notices.push(...answer.notices);
         clockAheadMs = answer.clockAheadMs;
         return answer.rows;
       };
-      const samples = await askAbout(given, spec.identity, source, ask);
+      const samples =
+        (await askIfFew(given, source, send)) ?? (await askAbout(given, spec.identity, source, send));
       if (spec.pace === 'stored' && !stored?.has(source)) stored?.set(source, samples.length > 0);
       if (samples.length === 0) continue;
       answers.push({ source, samples });
@@ -133,13 +133,37 @@ async function collectInput<Id extends AnyInputId>(id: Id, given: Collection): P
   }
 }
 
+type Send = (query: string) => Promise<readonly Sample[]>;
+
+/** For more, one query about all pods is faster. */
+const mostSuspects = 100;
+
+/** Undefined unless few pods can have rows. */
+async function askIfFew(
+  { scope, onlyPods }: Collection,
+  { query, rare, exporter }: InputSource,
+  send: Send,
+): Promise<readonly Sample[] | undefined> {
+  if (rare === undefined) return undefined;
+  const { pod } = scope.labels[exporter];
+  const askSuspects = (matchers: readonly string[]): Promise<readonly Sample[]> =>
+    send(`topk(${mostSuspects + 1}, ${rare.suspects(narrow(scope, matchers))})`);
+  const suspects = onlyPods === undefined ? await askInParts(pod, askSuspects) : [];
+  if (suspects.length > mostSuspects) return undefined;
+  const names = onlyPods?.map(({ name }) => name) ?? valuesOf(suspects, pod);
+  const bytes = namesBytesFor((matcher) => query(narrow(scope, [matcher])));
+  return askByName(names, (some) => send(rare.query(scope, some)), bytes);
+}
+
 /** Queries everything, or only some pods. */
 function askAbout(
   { scope, onlyPods, onlyUids }: Collection,
   identity: InputSpec['identity'],
   source: InputSource,
-  ask: (matchers: readonly string[]) => Promise<readonly Sample[]>,
+  send: Send,
 ): Promise<readonly Sample[]> {
+  const ask = (matchers: readonly string[]): Promise<readonly Sample[]> =>
+    send(source.query(narrow(scope, matchers)));
   const keys = scope.labels[source.exporter];
   const bytes = namesBytesFor((matcher) => source.query(narrow(scope, [matcher])));
   if (onlyUids !== undefined) return askByName(onlyUids, (some) => ask([oneOf(keys.uid, some)]), bytes);

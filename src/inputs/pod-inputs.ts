@@ -1,5 +1,6 @@
 import { countBy, labelList, maxBy, sumBy } from '../prometheus/promql.ts';
-import { oomScoreQuery, sharedMemorySource } from './container-memory.ts';
+import { oomScoreSource, sharedMemorySource } from './container-memory.ts';
+import { derivedQosClass } from './derived-qos.ts';
 import { creationQuery } from './lifetimes.ts';
 import { ownerQuery, revisionOwnerQuery } from './owner-inputs.ts';
 import { renamedLabelsQuery } from './renamed-labels.ts';
@@ -63,7 +64,18 @@ function waitingOrTerminated(scope: QueryScope): string {
 }
 
 const phaseMetric = 'kube_pod_status_phase';
-const isLiving = 'phase=~"Running|Pending"';
+
+function livingPhases(scope: QueryScope): string {
+  const keys = scope.labels.ksm;
+  // Not `== 1`, because a pod with NaN would look finished.
+  const by = (labels: readonly string[], matcher: string): string =>
+    maxBy(
+      labelNames(keys, [...labels, 'phase']),
+      `${series(scope, phaseMetric, 'phase=~"Running|Pending"', matcher)} != 0`,
+    );
+  // The names would make the largest answer of a refresh twice as long. Version 1 of kube-state-metrics has no uid here.
+  return `${by(['cluster', 'uid'], `${keys.uid}!=""`)} or ${by(ofPod, `${keys.uid}=""`)}`;
+}
 
 /** Inputs about pods, by id. */
 export const podInputs = inputTable(aboutPods, {
@@ -106,22 +118,7 @@ export const podInputs = inputTable(aboutPods, {
     onFailure: 'abort',
     whenEmpty: 'problem',
     cost: 'Finished and running pods look the same, so nothing is ranked.',
-    // Not `== 1`, because a pod with NaN would look finished.
-    sources: [
-      only('!= 0', {
-        metric: phaseMetric,
-        exporter: 'ksm',
-        isByUid: true,
-        query(scope) {
-          const { uid } = scope.labels.ksm;
-          // The names would make the largest answer of a refresh twice as long.
-          const byUid = highest(scope, phaseMetric, ['cluster', 'uid', 'phase'], isLiving, `${uid}!=""`);
-          // Version 1 of kube-state-metrics has no uid here.
-          const byName = highest(scope, phaseMetric, [...ofPod, 'phase'], isLiving, `${uid}=""`);
-          return `(${byUid} or ${byName})`;
-        },
-      }),
-    ],
+    sources: [{ metric: phaseMetric, exporter: 'ksm', isByUid: true, query: livingPhases }],
   },
   // Only for pods whose name may return, as in a StatefulSet.
   pod_created: {
@@ -186,7 +183,7 @@ export const podInputs = inputTable(aboutPods, {
     whenEmpty: 'good',
     cost: "In the kernel's order, a pod with several containers counts as one container.",
     remedy: cadvisorRemedy,
-    sources: [{ metric: `container_memory_rss, ${requestMetric}`, exporter: 'ksm', query: oomScoreQuery }],
+    sources: [oomScoreSource],
   },
   // Only for pods without a running container: in a crash loop, waiting for an image, or still starting.
   pods_not_running: {
@@ -325,47 +322,3 @@ export const podInputs = inputTable(aboutPods, {
     sources: [{ metric: 'kube_job_owner', exporter: 'ksm', query: (scope) => ownerQuery(scope, 'job_name') }],
   },
 });
-
-/**
- * The QoS class computed from requests and limits, for stores without kube_pod_status_qos_class. ComputePodQOS in
- * pkg/apis/core/v1/helper/qos compares sums over the pod, includes init containers, and treats 0 as unset. Needs the series
- * of limits and containers: without them, every pod would look Burstable or BestEffort.
- */
-function derivedQosClass(scope: QueryScope): string {
-  const { cluster, namespace, pod, uid, container } = scope.labels.ksm;
-  const podLabels = [cluster, namespace, pod, uid];
-  const onPod = `on (${labelList(podLabels)})`;
-
-  const ofContainers = (suffix: string, ...matchers: string[]): string =>
-    ['container', 'init_container']
-      .map((kind) =>
-        maxBy([...podLabels, container], series(scope, `kube_pod_${kind}_${suffix}`, ...matchers)),
-      )
-      .join(' or ');
-  const setTo = (suffix: 'requests' | 'limits', resource: string): string =>
-    `((${ofContainers(`resource_${suffix}`, `resource="${resource}"`)}) > 0)`;
-  const containers = countBy(podLabels, ofContainers('info'));
-  const classed = (name: string, expression: string): string =>
-    `label_replace(${expression}, "qos_class", "${name}", "", "")`;
-
-  const isGuaranteedFor = (resource: string): string => {
-    const limits = setTo('limits', resource);
-    const requests = setTo('requests', resource);
-    return `(${countBy(podLabels, limits)} == ${onPod} ${containers} and ${onPod} (${sumBy(podLabels, limits)} == ${onPod} ${sumBy(podLabels, requests)}))`;
-  };
-  const guaranteed = `(${isGuaranteedFor('memory')} and ${onPod} ${isGuaranteedFor('cpu')})`;
-  const isAnythingSet = countBy(
-    podLabels,
-    (['requests', 'limits'] as const)
-      .flatMap((suffix) => ['cpu', 'memory'].map((resource) => setTo(suffix, resource)))
-      .join(' or '),
-  );
-  const isKnown = ['kube_pod_container_resource_limits', 'kube_pod_container_info']
-    .map((metric) => `and on () (count(${series(scope, metric)}) > 0)`)
-    .join(' ');
-  return `(${[
-    classed('Guaranteed', guaranteed),
-    classed('Burstable', isAnythingSet),
-    classed('BestEffort', containers),
-  ].join(` or ${onPod} `)}) ${isKnown}`;
-}

@@ -15,6 +15,14 @@ export interface InputSource {
   readonly replaces?: ReplaceableMetric;
   /** Queried only if this metric has series. Prometheus would evaluate the rest of the query for nothing. */
   readonly needs?: string;
+  /** For a costly query that has rows of few pods. */
+  readonly rare?: RareRows;
+}
+
+export interface RareRows {
+  /** A cheaper query for the pods that can have rows. */
+  suspects(scope: QueryScope): string;
+  query(scope: QueryScope, pods: readonly string[]): string;
 }
 
 /**

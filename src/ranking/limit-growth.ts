@@ -33,6 +33,14 @@ export function secondsUntilLimit(before: MemoryBefore, limitBytes: number): num
   return undefined;
 }
 
+/** Whether growth from one share of the limit to another could be announced by the next such look, if it goes on. */
+export function mayReachLimit(before: number, now: number, minutes: number): boolean {
+  const [fast, medium] = paces;
+  const { horizonMinutes } = now + (now - before) < slowRatio ? fast : medium;
+  // Twice as fast, because growth is uneven.
+  return now + (2 * (now - before) * (minutes + horizonMinutes)) / minutes >= 1;
+}
+
 type Pace = (typeof paces)[number];
 
 /** Less of the limit per step is noise, however little is left. */

@@ -7,7 +7,7 @@ import type { Sample } from '../prometheus/client.ts';
 import { paces, watchedRatio } from '../ranking/limit-growth.ts';
 
 /** The history of this many containers is read, the fullest first. */
-const mostGrowing = 200;
+export const mostGrowing = 200;
 
 /** A container below this share of its limit is not expected to need a warning before the next survey. */
 export const surveyedRatio = 0.4;

@@ -1,11 +1,16 @@
 /** Chooses the containers whose limits are watched. Only this compares all containers, so the service does it rarely. */
+
+import { sortBy } from '../foundation/sort.ts';
 import { askByName, askSamples, mostByName, type Question } from '../inputs/ask-in-parts.ts';
 import { limitRatioQuery } from '../inputs/limit-queries.ts';
 import { valuesOf } from '../inputs/owner-inputs.ts';
+import { createSurveySchedule } from '../inputs/survey.ts';
 import type { Sample } from '../prometheus/client.ts';
+import { mayReachLimit } from '../ranking/limit-growth.ts';
 import type { RankedNode } from '../ranking/snapshot.ts';
 import { type Runs, readRuns } from './container-runs.ts';
-import { askComingCandidates, surveyedRatio } from './limit-candidates.ts';
+import { askComingCandidates, mostGrowing, surveyedRatio } from './limit-candidates.ts';
+import { containerKey } from './node-growth.ts';
 
 export interface LimitQuestion extends Question {
   readonly nodes: readonly RankedNode[];
@@ -23,51 +28,98 @@ export type SurveyLimits = (question: LimitQuestion) => Promise<LimitSurvey>;
 
 /** A little below `nearLimitRatio`, for containers that swing around that. */
 const followedRatio = 0.85;
+/** With more containers above `surveyedRatio`, Prometheus has to find those that grow. */
+const mostCompared = 10_000;
 /** The query repeats the names five times. */
 const namesBytes = 2_800;
 
-/** The pods of a single node are queried by name. @throws PrometheusError */
-export async function surveyLimits(question: LimitQuestion): Promise<LimitSurvey> {
+/** The containers above `surveyedRatio`, with their share of the limit. The pods of a single node are queried by name. */
+function askRatios(question: LimitQuestion): Promise<readonly Sample[]> {
   const { scope, nodes } = question;
-  const { pod } = scope.labels.ksm;
-  const isWholeCluster = nodes.length > 1;
-  const fullest = (pods?: readonly string[]): Promise<readonly Sample[]> =>
+  const ask = (pods?: readonly string[]): Promise<readonly Sample[]> =>
     askSamples(
       'near_limits',
-      `topk(${mostByName}, ${limitRatioQuery(scope, pods)} >= ${surveyedRatio})`,
+      `topk(${mostCompared}, ${limitRatioQuery(scope, pods)} >= ${surveyedRatio})`,
       question,
     );
-  const full = isWholeCluster
-    ? await fullest()
-    : await askByName(
-        nodes.flatMap(({ pods }) => pods.map((one) => one.pod.name)),
-        fullest,
-        namesBytes,
-      );
-  const candidates = isWholeCluster ? await askComingCandidates(full, question) : full;
+  if (nodes.length > 1) return ask();
+  return askByName(
+    nodes.flatMap(({ pods }) => pods.map((one) => one.pod.name)),
+    ask,
+    namesBytes,
+  );
+}
+
+async function askGrowing(ratios: readonly Sample[], question: LimitQuestion): Promise<readonly Sample[]> {
+  return question.nodes.length > 1 ? askComingCandidates(ratios, question) : ratios;
+}
+
+function fullest(ratios: readonly Sample[], count: number): readonly Sample[] {
+  return sortBy(ratios, ({ value }) => -value).slice(0, count);
+}
+
+interface Compared {
+  readonly ratios: readonly Sample[];
+  readonly growing: readonly Sample[];
+}
+
+async function surveyOf({ ratios, growing }: Compared, question: Question): Promise<LimitSurvey> {
+  const { pod } = question.scope.labels.ksm;
+  const full = fullest(ratios, mostByName).filter(({ value }) => value >= followedRatio);
   return {
-    pods: valuesOf([...candidates, ...full.filter(({ value }) => value >= followedRatio)], pod),
-    runs: await readRuns(valuesOf(candidates, pod), question),
+    pods: valuesOf([...growing, ...full], pod),
+    runs: await readRuns(valuesOf(growing, pod), question),
   };
+}
+
+/** @throws PrometheusError */
+export async function surveyLimits(question: LimitQuestion): Promise<LimitSurvey> {
+  const ratios = await askRatios(question);
+  return surveyOf({ ratios, growing: await askGrowing(ratios, question) }, question);
+}
+
+interface KeptSurvey extends Compared {
+  readonly survey: LimitSurvey;
+  readonly atMs: number;
+  usedAtMs: number;
+  uses: number;
+}
+
+/** The containers that were growing, are new, or have grown fast enough since the last comparison. */
+function growingSince(
+  last: KeptSurvey,
+  ratios: readonly Sample[],
+  { scope, timeMs }: Question,
+): readonly Sample[] {
+  const keyOf = (row: Sample): string => containerKey(row, scope.labels.ksm);
+  const steady = new Map(last.ratios.map((row) => [keyOf(row), row.value]));
+  for (const row of last.growing) steady.delete(keyOf(row));
+  const growing = ratios.filter((row) => {
+    const before = steady.get(keyOf(row));
+    return before === undefined || mayReachLimit(before, row.value, (timeMs - last.atMs) / 60_000);
+  });
+  return fullest(growing, mostGrowing);
 }
 
 const mostRefreshes = 5;
 const longestMs = 5 * 60_000;
 
-/** Keeps a survey for five refreshes, but at most five minutes. */
+/** Chooses at every fifth refresh, or after five minutes. Between two surveys, the last answer shows what has grown. */
 export function createLimitSurveys(): SurveyLimits {
-  let last:
-    | { readonly survey: LimitSurvey; readonly atMs: number; usedAtMs: number; uses: number }
-    | undefined;
+  const isSurveyDue = createSurveySchedule();
+  let last: KeptSurvey | undefined;
   return async (question) => {
     const { timeMs } = question;
-    if (
-      last === undefined ||
-      last.uses >= mostRefreshes ||
-      timeMs < last.usedAtMs ||
-      timeMs - last.atMs >= longestMs
-    )
-      last = { survey: await surveyLimits(question), atMs: timeMs, usedAtMs: timeMs, uses: 0 };
+    if (isSurveyDue(timeMs) || timeMs < (last?.usedAtMs ?? 0)) last = undefined;
+    if (last === undefined || last.uses >= mostRefreshes || timeMs - last.atMs >= longestMs) {
+      const ratios = await askRatios(question);
+      const growing =
+        last !== undefined && ratios.length < mostCompared
+          ? growingSince(last, ratios, question)
+          : await askGrowing(ratios, question);
+      const survey = await surveyOf({ ratios, growing }, question);
+      last = { survey, ratios, growing, atMs: timeMs, usedAtMs: timeMs, uses: 0 };
+    }
     last.uses += 1;
     last.usedAtMs = timeMs;
     return last.survey;

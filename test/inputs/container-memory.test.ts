@@ -1,5 +1,6 @@
 import { afterAll, beforeAll, expect, it } from 'vitest';
 import { collectInputs } from '../../src/inputs/collect.ts';
+import { narrow } from '../../src/inputs/scope.ts';
 import { clientFor } from '../prometheus/settings.ts';
 import { startPrometheusWithParts } from '../real-cluster/scrapes.ts';
 import { fixedMoment } from '../support/moment.ts';
@@ -19,9 +20,14 @@ const rss = (name: string, value: number, id = '1') => row('container_memory_rss
 const request = (name: string, value: number, kind = 'container') =>
   row(`kube_pod_${kind}_resource_requests`, name, value, { resource: 'memory' });
 
+const meshed = Array.from({ length: 120 }, (_, i) => `mesh-${i}`);
+
 let prometheus: TestPrometheus;
 beforeAll(async () => {
   prometheus = await startPrometheusWithParts([
+    ...meshed.flatMap((pod) =>
+      ['app', 'proxy'].map((name) => row('container_memory_rss', `${pod}/${name}`, 9, { namespace: 'b' })),
+    ),
     ...[rss('plain/app', 300), request('plain/app', 100), request('plain/init', 50, 'init_container')],
     ...[rss('two/app', 300), request('two/app', 1000), rss('two/proxy', 70), rss('two/proxy', 900, 'killed')],
     ...[rss('regrown/app', 300), rss('regrown/proxy', 20)],
@@ -38,10 +44,20 @@ beforeAll(async () => {
 });
 afterAll(() => prometheus?.stop());
 
-it('scores the containers of those pods whose sums mislead', async () => {
-  const question = { client: clientFor(prometheus.url), scope: plainScope, timeMs };
+const named = ['plain', 'two', 'reserved', 'regrown', 'init', 'native'].map((name) => ({
+  namespace: 'a',
+  name,
+}));
+
+it.each([
+  ['few', { scope: narrow(plainScope, ['namespace="a"']) }],
+  ['many', {}],
+  ['named', { onlyPods: named }],
+])('scores the containers of %s pods whose sums mislead', async (kind, more) => {
+  const question = { client: clientFor(prometheus.url), scope: plainScope, timeMs, ...more };
   const { samples } = (await collectInputs(['container_oom_score'], question)).rows.container_oom_score;
   expect(Object.fromEntries(samples.map(({ labels, value }) => [labels.pod, value]))).toEqual({
+    ...(kind === 'many' && Object.fromEntries(meshed.map((name) => [name, 9]))),
     two: 70,
     reserved: 150,
     regrown: 300,

@@ -4,7 +4,7 @@ import { groupBy, labelList, maxBy, oneOf, overRange } from '../../prometheus/pr
 import { rangeUntil } from '../../prometheus/range-until.ts';
 import { askByName, askSamples, type Question } from '../ask-in-parts.ts';
 import { valuesOf } from '../owner-inputs.ts';
-import { series } from '../scope.ts';
+import { type LabelKeys, series } from '../scope.ts';
 import { creationTime } from '../substitutes.ts';
 import { counterQuery, endedByKubelet, reasonMetric } from './eviction-series.ts';
 import { collectStarts } from './kubelet-restarts.ts';
@@ -78,7 +78,7 @@ export async function collectPeriod(period: Period, question: Question): Promise
     );
   };
   const [pods, counts, scrapes, cordoned, underPressure, notReady, ...rollouts] = await Promise.all([
-    collectPodTimes(period, { ...question, timeMs: endMs }),
+    collectPodTimes(period, question),
     look(counterQuery(scope, (counter) => counter)),
     look(counterQuery(scope, (counter) => `timestamp(${counter})`)),
     ofNodes('kube_node_spec_unschedulable'),
@@ -110,6 +110,13 @@ export function atScrapes(counts: readonly Series[], scrapes: readonly Series[])
   });
 }
 
+/** The pods that are not known to be on a node in an answer. Only those need a look at each scrape, which is costly. */
+function without(answer: readonly Sample[], pods: readonly Sample[], keys: LabelKeys): readonly Sample[] {
+  const idOf = ({ labels }: Sample): string => `${labels[keys.pod]}/${labels[keys.uid]}`;
+  const placed = new Set(answer.filter(({ labels }) => labels[keys.uid] && labels[keys.node]).map(idOf));
+  return pods.filter((pod) => !placed.has(idOf(pod)));
+}
+
 /** A selector for the pods in question. */
 type Select = (metric: string, ...matchers: readonly string[]) => string;
 
@@ -117,7 +124,8 @@ async function collectPodTimes({ startMs, endMs, nodes }: Period, question: Ques
   const { scope } = question;
   const keys = scope.labels.ksm;
   const range = `${Math.ceil((endMs - startMs) / 1000)}s`;
-  const ask = (query: string): Promise<readonly Sample[]> => askSamples('evictions', query, question);
+  const ask = (query: string, timeMs = endMs): Promise<readonly Sample[]> =>
+    askSamples('evictions', query, { ...question, timeMs });
   const name = [keys.cluster, keys.namespace, keys.pod];
   const details = [keys.node, 'created_by_kind', 'created_by_name'];
   const podsWith = (label: string, values: readonly string[]): Promise<readonly Sample[]> =>
@@ -126,9 +134,16 @@ async function collectPodTimes({ startMs, endMs, nodes }: Period, question: Ques
         groupBy([keys.pod, keys.uid], overRange(series(scope, 'kube_pod_info', oneOf(label, some)), range)),
       ),
     );
-  const askAbout = (pods: readonly Sample[], query: (select: Select) => string): Promise<readonly Sample[]> =>
+  const askAbout = (
+    pods: readonly Sample[],
+    query: (select: Select) => string,
+    timeMs?: number,
+  ): Promise<readonly Sample[]> =>
     askByName(valuesOf(pods, keys.pod), (some) =>
-      ask(query((metric, ...matchers) => series(scope, metric, oneOf(keys.pod, some), ...matchers))),
+      ask(
+        query((metric, ...matchers) => series(scope, metric, oneOf(keys.pod, some), ...matchers)),
+        timeMs,
+      ),
     );
 
   const all = await podsWith(keys.node, nodes);
@@ -162,10 +177,11 @@ async function collectPodTimes({ startMs, endMs, nodes }: Period, question: Ques
   const finalPhase = ['kube_pod_status_phase', 'phase=~"Failed|Succeeded"'] as const;
   const isAlive = (select: Select): string =>
     `unless ${on} ${select(reasonMetric, endedByKubelet)} == 1 unless ${on} ${select(...finalPhase)} == 1`;
-  const [lastSeen, alive] = await Promise.all([
-    edge('max', all),
+  const [present, alive] = await Promise.all([
+    askAbout(all, scraped, startMs),
     askAbout(all, (select) => `${scraped(select)} ${isAlive(select)}`),
   ]);
+  const lastSeen = await edge('max', without(alive, all, keys));
   const survivors = new Set(alive.map(({ labels }) => JSON.stringify(labels)));
   const ownNodes = new Set(nodes);
   const ended = lastSeen.filter(
@@ -193,7 +209,7 @@ async function collectPodTimes({ startMs, endMs, nodes }: Period, question: Ques
     disrupted,
     deleted,
   ] = await Promise.all([
-    edge('min', [...all, ...siblings]),
+    edge('min', without(present, [...all, ...siblings], keys)),
     edge('max', ended, isAlive),
     edge('max', ended, (select) => `and ${on} ${select('kube_pod_status_phase', 'phase="Pending"')} == 1`),
     firstWith('kube_pod_container_info'),
@@ -206,7 +222,7 @@ async function collectPodTimes({ startMs, endMs, nodes }: Period, question: Ques
     firstWith('kube_pod_deletion_timestamp'),
   ]);
   return {
-    firstSeen,
+    firstSeen: [...present, ...firstSeen],
     lastSeen: ended,
     lastAlive,
     lastPending,

@@ -1,5 +1,5 @@
 /** Finds containers that may be growing into their limit. That is costly for all containers, so a cheaper query names suspects. */
-import { askSamples, chunksOf, type Question } from '../inputs/ask-in-parts.ts';
+import { askByName, askSamples, chunksOf, type Question } from '../inputs/ask-in-parts.ts';
 import { limitRatioQuery, mayReachLimitQuery, projectedRatioQuery } from '../inputs/limit-queries.ts';
 import { valuesOf } from '../inputs/owner-inputs.ts';
 import type { QueryScope } from '../inputs/scope.ts';
@@ -7,7 +7,7 @@ import type { Sample } from '../prometheus/client.ts';
 import { paces, watchedRatio } from '../ranking/limit-growth.ts';
 
 /** The history of this many containers is read, the fullest first. */
-export const mostGrowing = 200;
+const mostGrowing = 200;
 
 /** A container below this share of its limit is not expected to need a warning before the next survey. */
 export const surveyedRatio = 0.4;
@@ -19,6 +19,8 @@ const projections = paces.map(({ stepMinutes, horizonMinutes }) => ({
 
 /** The queries repeat the names up to 19 times. */
 const namesBytes = 600;
+/** More suspects would take too many such queries. */
+const mostNamed = 150;
 
 /** Undefined if they are too many for one query, which is then about all containers. */
 function namesOf(suspects: readonly Sample[], scope: QueryScope): readonly string[] | undefined {
@@ -47,11 +49,14 @@ export async function askComingCandidates(
   suspects: readonly Sample[],
   question: Question,
 ): Promise<readonly Sample[]> {
-  if (suspects.length === 0) return [];
   const { scope } = question;
-  const pods = namesOf(suspects, scope);
-  const query = `topk(${mostGrowing}, ${limitRatioQuery(scope, pods)} >= ${surveyedRatio} unless ${projectedRatioQuery(scope, projections, pods)} < 1)`;
-  return askSamples('near_limits', query, question);
+  const ask = (pods?: readonly string[]): Promise<readonly Sample[]> => {
+    const query = `topk(${mostGrowing}, ${limitRatioQuery(scope, pods)} >= ${surveyedRatio} unless ${projectedRatioQuery(scope, projections, pods)} < 1)`;
+    return askSamples('near_limits', query, question);
+  };
+  return suspects.length > mostNamed
+    ? ask()
+    : askByName(valuesOf(suspects, scope.labels.ksm.pod), ask, namesBytes);
 }
 
 /** More than a backend looks back for the current sample. */

@@ -2,14 +2,14 @@
 
 import { sortBy } from '../foundation/sort.ts';
 import { askByName, askSamples, mostByName, type Question } from '../inputs/ask-in-parts.ts';
+import { hourAt } from '../inputs/hours.ts';
 import { limitRatioQuery } from '../inputs/limit-queries.ts';
 import { valuesOf } from '../inputs/owner-inputs.ts';
-import { createSurveySchedule } from '../inputs/survey.ts';
 import type { Sample } from '../prometheus/client.ts';
 import { mayReachLimit } from '../ranking/limit-growth.ts';
 import type { RankedNode } from '../ranking/snapshot.ts';
 import { type Runs, readRuns } from './container-runs.ts';
-import { askComingCandidates, mostGrowing, surveyedRatio } from './limit-candidates.ts';
+import { askComingCandidates, surveyedRatio } from './limit-candidates.ts';
 import { containerKey } from './node-growth.ts';
 
 export interface LimitQuestion extends Question {
@@ -54,10 +54,6 @@ async function askGrowing(ratios: readonly Sample[], question: LimitQuestion): P
   return question.nodes.length > 1 ? askComingCandidates(ratios, question) : ratios;
 }
 
-function fullest(ratios: readonly Sample[], count: number): readonly Sample[] {
-  return sortBy(ratios, ({ value }) => -value).slice(0, count);
-}
-
 interface Compared {
   readonly ratios: readonly Sample[];
   readonly growing: readonly Sample[];
@@ -65,7 +61,9 @@ interface Compared {
 
 async function surveyOf({ ratios, growing }: Compared, question: Question): Promise<LimitSurvey> {
   const { pod } = question.scope.labels.ksm;
-  const full = fullest(ratios, mostByName).filter(({ value }) => value >= followedRatio);
+  const full = sortBy(ratios, ({ value }) => -value)
+    .slice(0, mostByName)
+    .filter(({ value }) => value >= followedRatio);
   return {
     pods: valuesOf([...growing, ...full], pod),
     runs: await readRuns(valuesOf(growing, pod), question),
@@ -86,7 +84,7 @@ interface KeptSurvey extends Compared {
 }
 
 /** The containers that were growing, are new, or have grown fast enough since the last comparison. */
-function growingSince(
+function suspectsSince(
   last: KeptSurvey,
   ratios: readonly Sample[],
   { scope, timeMs }: Question,
@@ -94,29 +92,28 @@ function growingSince(
   const keyOf = (row: Sample): string => containerKey(row, scope.labels.ksm);
   const steady = new Map(last.ratios.map((row) => [keyOf(row), row.value]));
   for (const row of last.growing) steady.delete(keyOf(row));
-  const growing = ratios.filter((row) => {
+  return ratios.filter((row) => {
     const before = steady.get(keyOf(row));
     return before === undefined || mayReachLimit(before, row.value, (timeMs - last.atMs) / 60_000);
   });
-  return fullest(growing, mostGrowing);
 }
 
 const mostRefreshes = 5;
 const longestMs = 5 * 60_000;
 
-/** Chooses at every fifth refresh, or after five minutes. Between two surveys, the last answer shows what has grown. */
+/** Keeps a survey for five refreshes, but at most five minutes. The first of each hour also finds growth that takes half a day. */
 export function createLimitSurveys(): SurveyLimits {
-  const isSurveyDue = createSurveySchedule();
   let last: KeptSurvey | undefined;
   return async (question) => {
     const { timeMs } = question;
-    if (isSurveyDue(timeMs) || timeMs < (last?.usedAtMs ?? 0)) last = undefined;
+    if (timeMs < (last?.usedAtMs ?? 0)) last = undefined;
     if (last === undefined || last.uses >= mostRefreshes || timeMs - last.atMs >= longestMs) {
       const ratios = await askRatios(question);
-      const growing =
-        last !== undefined && ratios.length < mostCompared
-          ? growingSince(last, ratios, question)
-          : await askGrowing(ratios, question);
+      const suspects =
+        last !== undefined && hourAt(last.atMs) === hourAt(timeMs) && ratios.length < mostCompared
+          ? suspectsSince(last, ratios, question)
+          : ratios;
+      const growing = await askGrowing(suspects, question);
       const survey = await surveyOf({ ratios, growing }, question);
       last = { survey, ratios, growing, atMs: timeMs, usedAtMs: timeMs, uses: 0 };
     }

@@ -28,10 +28,11 @@ export async function findHistoryGaps(question: Question): Promise<readonly Hist
   const { scope } = question;
   const any = (metric: string, ...matchers: readonly string[]): string =>
     `group(${series(scope, metric, ...matchers)})`;
+  const withoutUid = `${scope.labels.ksm.uid}=""`;
   const tests: readonly (readonly [HistoryGap, string])[] = [
     ['reason', `vector(1) unless ${any(reasonMetric)} unless ${any('kube_pod_service_account')}`],
     ['counter', `vector(1) unless ${any(counterMetric)} unless ${any('kubelet_http_inflight_requests')}`],
-    ['uid', `${any('kube_pod_info', `${scope.labels.ksm.uid}=""`)} unless ${any('kube_pod_created')}`],
+    ['uid', `${any('kube_pod_info', withoutUid)} unless ${any('kube_pod_created', withoutUid)}`],
   ];
   const found = await Promise.all(
     tests.map(async ([gap, query]) =>

@@ -13,7 +13,7 @@ const fewestPeers = 3;
 
 export interface SystemUse {
   readonly bytes: number;
-  /** What a typical node uses, or what this one reserves if there are none to compare with. */
+  /** What a typical node uses, or what this one reserves. */
   readonly expectedBytes: number;
   readonly basis: 'typical' | 'reserved';
 }
@@ -26,21 +26,26 @@ const sortedUse = new WeakMap<readonly RankedNode[], readonly number[]>();
 
 /** @param nodes all nodes, for comparison. */
 export function findSystemUse(nodes: readonly RankedNode[]): SystemUseOf {
-  return (ranked) => {
-    const bytes = outsideBytes(ranked);
-    if (bytes === undefined || !isDanger(ranked.signals['memory.available'].state)) return undefined;
-    const known = valueAt(sortedUse, nodes, () =>
-      nodes.flatMap((node) => outsideBytes(node) ?? []).sort((a, b) => a - b),
-    );
-    if (known.length < fewestPeers) return beyondReservation(ranked, bytes);
-    const expectedBytes = known[Math.floor(known.length / 2)] ?? 0;
-    return bytes > 0 && bytes >= unusualFactor * expectedBytes
-      ? { bytes, expectedBytes, basis: 'typical' }
-      : undefined;
-  };
+  return (ranked) =>
+    isDanger(ranked.signals['memory.available'].state) ? excessiveSystemUse(ranked, nodes) : undefined;
 }
 
-/** A running cluster is read for one node only. Its system is the cause if it overdraws more than all pods together. */
+/** The same for a node that is full, but need not be in danger yet. */
+export function excessiveSystemUse(ranked: RankedNode, nodes: readonly RankedNode[]): SystemUse | undefined {
+  const bytes = outsideBytes(ranked);
+  return bytes ? (beyondPeers(nodes, bytes) ?? beyondReservation(ranked, bytes)) : undefined;
+}
+
+function beyondPeers(nodes: readonly RankedNode[], bytes: number): SystemUse | undefined {
+  const known = valueAt(sortedUse, nodes, () =>
+    nodes.flatMap((node) => outsideBytes(node) ?? []).sort((a, b) => a - b),
+  );
+  const expectedBytes = known[Math.floor(known.length / 2)] ?? 0;
+  const isUnusual = known.length >= fewestPeers && bytes >= unusualFactor * expectedBytes;
+  return isUnusual ? { bytes, expectedBytes, basis: 'typical' } : undefined;
+}
+
+/** Whatever other nodes use, the system is the cause if it overdraws more than all pods together. */
 function beyondReservation(ranked: RankedNode, bytes: number): SystemUse | undefined {
   const { node, pods, headroom, thresholdBytes = 0 } = ranked;
   const { capacityBytes, allocatableBytes } = node;

@@ -1,6 +1,5 @@
 import type { WaitingPod } from '../cluster/workload-facts.ts';
 import { readableBytes } from '../foundation/byte-text.ts';
-import { subtract } from '../kubelet/headroom.ts';
 import type { RankedNode, Snapshot } from '../ranking/snapshot.ts';
 
 export interface Finding<Id extends string = string> {
@@ -72,6 +71,11 @@ export function isWhole(memory: NodeMemory): boolean {
   return Object.values(memory).every((bytes) => bytes !== undefined);
 }
 
+interface NodeSubject extends NodeMemory {
+  /** What system services use, if they are what fills the memory. */
+  readonly outsideBytes: number | undefined;
+}
+
 const FULL_RATIO = 0.9;
 const IDLE_BY_USE = 0.5;
 const EMPTY_BY_REQUESTS = 0.7;
@@ -92,12 +96,10 @@ export const nodeFindings = {
   },
   eviction_problem: {
     title: 'memory is used up, but new pods still fit',
-    find: (memory) => {
-      const { allocatableBytes, capacityBytes, requestsBytes, workingSetBytes } = memory;
+    find: ({ allocatableBytes, capacityBytes, requestsBytes, workingSetBytes, outsideBytes }) => {
       const requests = ratio(requestsBytes, allocatableBytes);
       const use = ratio(workingSetBytes, capacityBytes);
       if (!(use >= FULL_RATIO) || !(requests <= EMPTY_BY_REQUESTS)) return undefined;
-      const outsideBytes = decisiveOutsideUse(memory);
       const outside = outsideBytes === undefined ? '' : `, ${readableBytes(outsideBytes)} outside pods`;
       const step =
         outsideBytes === undefined
@@ -109,15 +111,7 @@ export const nodeFindings = {
       };
     },
   },
-} as const satisfies Record<string, FindingRule<NodeMemory>>;
-
-/** The memory used outside pods, if it exceeds its reservation by more than the pods exceed their requests. */
-function decisiveOutsideUse(memory: NodeMemory): number | undefined {
-  const outsideBytes = subtract(memory.workingSetBytes, memory.podsBytes);
-  const unreservedBytes = subtract(outsideBytes, subtract(memory.capacityBytes, memory.allocatableBytes));
-  const excessBytes = subtract(memory.podsBytes, memory.requestsBytes);
-  return (subtract(unreservedBytes, excessBytes) ?? 0) > 0 ? outsideBytes : undefined;
-}
+} as const satisfies Record<string, FindingRule<NodeSubject>>;
 
 export interface ClusterSubject {
   /** Of evictable pods with a known priority. */

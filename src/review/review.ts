@@ -1,3 +1,4 @@
+import { excessiveSystemUse } from '../advice/system-use.ts';
 import { sentences } from '../advice/wording.ts';
 import { joinKey } from '../cluster/keys.ts';
 import { fullName } from '../cluster/names.ts';
@@ -116,6 +117,10 @@ export function reviewCapacity(
   const changes = reviewed.map(({ effect }) => effect?.changeBytes ?? 0);
   const memories = nodes.map(memoryOfNode);
   const memory = sumMemory(memories);
+  const outside = nodes.map((node) => excessiveSystemUse(node, nodes)?.bytes);
+  const blamed = outside.filter((bytes) => bytes !== undefined);
+  const outsideBytes =
+    blamed.length > nodes.length / 2 ? blamed.reduce((sum, bytes) => sum + bytes) : undefined;
   // Pods can't move between clusters.
   const isEstimated = facts.source !== 'snapshot' && clustersIn(nodes).length === 1;
   const estimate = isEstimated ? estimateNodes(nodes, reviewed, facts) : undefined;
@@ -126,7 +131,8 @@ export function reviewCapacity(
     nodes: nodes.map((node, i) => {
       const own = memories[i] ?? memoryOfNode(node);
       const { cluster, name } = node.node;
-      return { ...own, cluster, name, pods: node.pods.length, findings: findAll(nodeFindings, own) };
+      const findings = findAll(nodeFindings, { ...own, outsideBytes: outside[i] });
+      return { ...own, cluster, name, pods: node.pods.length, findings };
     }),
     cluster: {
       memory,
@@ -139,7 +145,7 @@ export function reviewCapacity(
           waitingPods: facts.waitingPods,
           largestAllocatableBytes: allocatable.length === 0 ? Infinity : Math.max(...allocatable),
         }),
-        ...findAll(nodeFindings, memory),
+        ...findAll(nodeFindings, { ...memory, outsideBytes }),
       ],
       nodesNeeded: estimate === undefined || 'unknown' in estimate ? undefined : estimate,
       freedBytes: changes.reduce((sum, bytes) => sum + Math.max(0, -bytes), 0),

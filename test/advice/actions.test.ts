@@ -124,12 +124,12 @@ describe('the state of a node', () => {
     expect(nodeFacts(node).headroomIsUpperBound).toBe(state === 'unknown');
   });
 
-  test('names memory outside pods only if other nodes use far less', () => {
+  test('compares memory outside pods with other nodes only if they use far less', () => {
     const used = nodeIn(worldOf(90, [thumbnailer]));
     const calm = nodeIn(worldOf(3000, [checkout]));
     const use = findSystemUse([used, calm, calm])(used);
     expect(use && describeSystemUse(use)).toBe('System services use 3.5 GiB (typical: 580 MiB).');
-    expect(findSystemUse([used, used, calm])(used)).toBeUndefined();
+    expect(findSystemUse([used, used, calm])(used)?.basis).toBe('reserved');
     expect(findSystemUse([used, calm, calm])(calm)).toBeUndefined();
   });
 });

@@ -83,6 +83,13 @@ describe('with 5,000 nodes and 150,000 pods', () => {
     await page.getByRole('heading', { level: 1, name: lastNode }).waitFor();
   });
 
+  it.each(['overview', 'evictions'])('the view %s says once that the past cannot be read', async (view) => {
+    const { page } = await openPage(browser, `${server.url}/#/${view}`, { mayComplain: true });
+    await page.locator('main .notice').first().waitFor();
+    await expect.poll(() => page.getByText(/^Loading/).count()).toBe(0);
+    expect(await page.locator('main .notice').count()).toBe(1);
+  });
+
   it('a pod is found by part of its name', async () => {
     const { page } = await openPage(browser, `${server.url}/#/pods?search=pod-4321-7`);
     await page.getByText('1 pod', { exact: true }).waitFor();

@@ -7,11 +7,12 @@ import { spanText } from '../../dangers/wording.ts';
 import { compareText } from '../../foundation/text.ts';
 import { parseDurationMs } from '../../foundation/time.ts';
 import { type Address, apiPath, replaceParameters, viewAddress } from '../address.ts';
+import { AbsentEnds } from '../parts/absent-ends.tsx';
 import { ClusterField, useCluster } from '../parts/cluster-choice.tsx';
 import { SearchField, SelectField } from '../parts/fields.tsx';
 import { IncidentRow } from '../parts/incident-row.tsx';
 import { type Ends, type Incident, incidentsOf } from '../parts/incidents.ts';
-import { Absent, PageHead, Sentences } from '../parts/layout.tsx';
+import { PageHead, Sentences } from '../parts/layout.tsx';
 import { useResource, useService } from '../service.tsx';
 
 const rowsAtOnce = 30;
@@ -77,8 +78,7 @@ export function HistoryPage({ address }: { readonly address: Address }) {
         <p role="status">{totals.length > 0 && `${totals.join(' and ')} found`}</p>
       </div>
       <Incidents incidents={incidentsOf(ends)} since={since} />
-      {evicted.data === undefined && <Absent error={evicted.error} what="evictions" />}
-      {killed.data === undefined && <Absent error={killed.error} what="OOM kills" />}
+      <AbsentEnds evictions={evicted} kills={killed} />
       <Sentences sentences={[...caveats]} />
     </>
   );

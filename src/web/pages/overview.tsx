@@ -32,7 +32,7 @@ function Overview({ list, cluster }: { readonly list: DangerList; readonly clust
   const { now, soon, any_time: anyTime } = list.dangerCounts;
   const atRisk = soon + anyTime;
   const history = viewAddress('evictions', { cluster });
-  const ended = (label: string, { ends, error }: WeekOfEnds, tone: string) => (
+  const ended = (label: string, { data: ends, error }: WeekOfEnds, tone: string) => (
     <Figure
       value={ends ? wholeText(ends.reduce((sum, { count }) => sum + count, 0)) : error ? null : '…'}
       label={`${label} this week`}

@@ -1,6 +1,6 @@
 /** The list of dangers, each with its picture. */
 import { useState } from 'preact/hooks';
-import { count } from '../../advice/wording.ts';
+import { count, sentences } from '../../advice/wording.ts';
 import type { DangerList, DangerRow } from '../../answers/dangers.ts';
 import type { NodeDetail, NodeRow } from '../../answers/nodes.ts';
 import { apiPath, formatAddress } from '../address.ts';
@@ -8,7 +8,7 @@ import { useResource } from '../service.tsx';
 import { bytesText, wholeText } from './amount.tsx';
 import { Step, WhenChip } from './danger-lead.tsx';
 import { capitalized } from './layout.tsx';
-import { SmallQueue } from './queue.tsx';
+import { SmallQueue, SmallQueueLegend } from './queue.tsx';
 import { dangerQueue } from './queue-layout.ts';
 
 /** They fit on the first screen. */
@@ -25,30 +25,49 @@ interface RowsProps {
 export function DangerRows({ list, nodes }: RowsProps) {
   const [most, setMost] = useState(firstRows);
   const { dangers, dangerCounts, areEndsKnown } = list;
-  const hidden =
-    Object.values(dangerCounts).reduce((sum, one) => sum + one, 0) - Math.min(most, dangers.length);
+  const shown = dangers.slice(0, most);
+  const hidden = hiddenText(dangerCounts, shown);
   return (
     <section class="card dangers" aria-label="Dangers">
       {dangers.length === 0 ? (
         <Calm list={list} nodes={nodes} />
       ) : (
         <ol>
-          {dangers.slice(0, most).map((danger) => (
+          {shown.map((danger) => (
             <Row key={`${danger.kind} ${danger.subject} ${danger.workload?.kind}`} danger={danger} />
           ))}
         </ol>
       )}
-      {most < dangers.length ? (
-        <button type="button" class="dangers__more" onClick={() => setMost(most + moreRows)}>
-          {wholeText(hidden)} more
-        </button>
-      ) : (
-        hidden > 0 && <p class="minor">{wholeText(hidden)} more are not listed.</p>
-      )}
+      <div class="dangers__foot">
+        {shown.some(hasQueue) && <SmallQueueLegend />}
+        {most < dangers.length ? (
+          <button type="button" class="dangers__more" onClick={() => setMost(most + moreRows)}>
+            {hidden}
+          </button>
+        ) : (
+          hidden !== '' && <p class="minor">Not listed: {hidden}.</p>
+        )}
+      </div>
       {!areEndsKnown && <p class="minor">Recent evictions and kills are unknown.</p>}
     </section>
   );
 }
+
+/** Only those that the figures above the list count are "more". */
+function hiddenText(counts: DangerList['dangerCounts'], shown: readonly DangerRow[]): string {
+  const left = (time: DangerRow['when']): number =>
+    counts[time] - shown.filter(({ when }) => when === time).length;
+  const parts = {
+    more: left('now') + left('soon') + left('any_time'),
+    past: left('past'),
+    steady: left('steady'),
+  };
+  return sentences(...Object.entries(parts).map(([word, n]) => n > 0 && `${wholeText(n)} ${word}`)).join(
+    ', ',
+  );
+}
+
+const hasQueue = ({ workload, when }: DangerRow): boolean => workload === null && when !== 'past';
 
 /** An empty list is good news only for the nodes and signals that have data. */
 function Calm({ list: { unknownNodes }, nodes }: RowsProps) {
@@ -109,9 +128,10 @@ function addressOf({ cluster, node, namespace, workload, when, hit: [first] }: D
 }
 
 function Picture({ danger }: { readonly danger: DangerRow }) {
-  const { kind, cluster, node, workload, when, cause, left } = danger;
-  const hasQueue = workload === null && when !== 'past' && node !== null;
-  const { data } = useResource<NodeDetail>(hasQueue ? apiPath(['nodes', node], { cluster }) : undefined);
+  const { kind, cluster, node, cause, left } = danger;
+  const { data } = useResource<NodeDetail>(
+    hasQueue(danger) && node !== null ? apiPath(['nodes', node], { cluster }) : undefined,
+  );
   const queue = data && dangerQueue(data, kind);
   const caption = <Caption danger={danger} />;
   if (queue !== undefined)
@@ -164,7 +184,7 @@ function LimitBar({ usedBytes, limitBytes }: Readonly<Record<'usedBytes' | 'limi
   const words = `${bytesText(usedBytes)} of a limit of ${bytesText(limitBytes)}`;
   return (
     <div class="queue__bar" role="img" aria-label={words} title={words}>
-      <span class="fill-within" style={{ width: percent(usedBytes) }} />
+      <span class="dangers__used" style={{ width: percent(usedBytes) }} />
       <span class="queue__line" style={{ left: percent(limitBytes) }} />
     </div>
   );

@@ -80,6 +80,21 @@ export function SmallQueue({
   );
 }
 
+/** One for all small queues of a list. */
+export function SmallQueueLegend() {
+  return (
+    <ul class="legend">
+      <Key kind="rest">system</Key>
+      <Key kind="within">within request</Key>
+      <Key kind="over">over</Key>
+      <li>
+        <i />
+        threshold
+      </li>
+    </ul>
+  );
+}
+
 function leftText({ left, signal, isUpperBound }: QueueLayout): string {
   if (left === null) return 'The headroom is unknown';
   const amount = signalAmountText(Math.abs(left), signal);

@@ -3,7 +3,8 @@ import { count } from '../../advice/wording.ts';
 import { groupBy } from '../../foundation/maps.ts';
 import { sortBy } from '../../foundation/sort.ts';
 import { viewAddress } from '../address.ts';
-import { Absent, Fold, Sentences } from './layout.tsx';
+import { AbsentEnds } from './absent-ends.tsx';
+import { Fold, Sentences } from './layout.tsx';
 import { type End, type Week, weekDays } from './week.ts';
 
 const dayMs = 86_400_000;
@@ -26,8 +27,8 @@ function partOf({ atMs }: End, nowMs: number, parts: number): number {
 export function Timeline({ week, cluster }: { readonly week: Week; readonly cluster: string | null }) {
   const { nowMs, evictions, kills, caveats } = week;
   const lanes = lanesOf([
-    ...(evictions.ends ?? []).map((end): Mark => ({ ...end, kind: 'evicted' })),
-    ...(kills.ends ?? []).map((end): Mark => ({ ...end, kind: 'killed' })),
+    ...(evictions.data ?? []).map((end): Mark => ({ ...end, kind: 'evicted' })),
+    ...(kills.data ?? []).map((end): Mark => ({ ...end, kind: 'killed' })),
   ]);
   return (
     <section class="card" aria-label="Evictions and OOM kills">
@@ -46,9 +47,8 @@ export function Timeline({ week, cluster }: { readonly week: Week; readonly clus
           </p>
         </div>
       )}
-      {evictions.ends?.length === 0 && kills.ends?.length === 0 && <p>None found this week.</p>}
-      {evictions.ends === undefined && <Absent error={evictions.error} what="evictions" />}
-      {kills.ends === undefined && <Absent error={kills.error} what="OOM kills" />}
+      {evictions.data?.length === 0 && kills.data?.length === 0 && <p>None found this week.</p>}
+      <AbsentEnds evictions={evictions} kills={kills} />
       {caveats.length > 0 && (
         <Fold title="Caveats" isFolded>
           <Sentences sentences={caveats} />

@@ -18,7 +18,7 @@ export interface End {
 }
 
 export interface WeekOfEnds {
-  readonly ends: readonly End[] | undefined;
+  readonly data: readonly End[] | undefined;
   readonly error: Error | undefined;
 }
 
@@ -44,8 +44,8 @@ export function useWeek({ dangers, evaluatedAt }: DangerList, cluster: string | 
   const killed = useResource<KillList>(apiPath(['kills'], query), undefined, version);
   return {
     nowMs,
-    evictions: { ends: evicted.data && evictionEnds(evicted.data), error: evicted.error },
-    kills: { ends: killed.data?.kills.map((kill) => endOf(kill, kill.time)), error: killed.error },
+    evictions: { data: evicted.data && evictionEnds(evicted.data), error: evicted.error },
+    kills: { data: killed.data?.kills.map((kill) => endOf(kill, kill.time)), error: killed.error },
     caveats: [...new Set([...(evicted.data?.caveats ?? []), ...(killed.data?.caveats ?? [])])],
   };
 }

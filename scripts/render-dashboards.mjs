@@ -1,15 +1,21 @@
 // Draws every dashboard with Grafana's published components in headless Chromium, one picture each, from the demo cluster.
-// Usage: npm run render:dashboards -- [output folder] [node...]
+// Usage: npm run render:dashboards -- [--width=390] [--theme=light] [output folder] [node...]
 // The components are large and therefore installed separately: npm ci --prefix test/dashboards/render
+// Install Grafana's font, Inter, or texts are narrower than in Grafana.
 import { existsSync, mkdirSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { fileURLToPath } from 'node:url';
+import { parseArgs } from 'node:util';
 import { build, preview, runnerImport } from 'vite';
 import { launchChromium, writeWebp } from './chromium.mjs';
 
 const root = fileURLToPath(new URL('..', import.meta.url));
 const harness = join(root, 'test/dashboards/render');
-const output = resolve(process.argv[2] ?? join(root, 'docs/images/dashboards'));
+const { values: screen, positionals } = parseArgs({
+  allowPositionals: true,
+  options: { width: { type: 'string', default: '1366' }, theme: { type: 'string', default: 'dark' } },
+});
+const output = resolve(positionals[0] ?? join(root, 'docs/images/dashboards'));
 if (!existsSync(join(harness, 'node_modules'))) {
   console.error('Grafana’s components are not installed: npm ci --prefix test/dashboards/render');
   process.exit(1);
@@ -20,7 +26,7 @@ const { module } = await load('test/dashboards/store.ts');
 const { diskNode } = (await load('demo/cluster/disk-incident.ts')).module;
 const store = await module.startStore();
 const boards = module.readBoards();
-const [firstNode = diskNode, ...otherNodes] = process.argv.slice(3);
+const [firstNode = diskNode, ...otherNodes] = positionals.slice(1);
 const pictures = [
   ...[...boards].map(([file, board]) => ({ name: file.replace('.json', ''), board, node: firstNode })),
   ...otherNodes.map((node) => ({ name: `node-${node}`, board: boards.get('node.json'), node })),
@@ -53,7 +59,10 @@ const server = await preview(config);
 const browser = await launchChromium();
 try {
   mkdirSync(output, { recursive: true });
-  const page = await browser.newPage({ viewport: { width: 1632, height: 3400 }, deviceScaleFactor: 0.7 });
+  const page = await browser.newPage({
+    viewport: { width: Number(screen.width), height: 5000 },
+    deviceScaleFactor: 0.8,
+  });
   // Grafana's components take a while to load on a busy machine.
   page.setDefaultTimeout(300_000);
   page.on('console', (message) => message.type() === 'error' && console.error(`console: ${message.text()}`));
@@ -68,7 +77,7 @@ try {
       endSeconds: store.endSeconds,
     };
     current = { board, answers, range };
-    await page.goto(server.resolvedUrls.local[0]);
+    await page.goto(`${server.resolvedUrls.local[0]}?theme=${screen.theme}`);
     await page.waitForSelector('[data-panel]');
     await page.waitForFunction(() => document.querySelector('[data-done="false"]') === null);
     // Tables render only visible rows, after a short delay.

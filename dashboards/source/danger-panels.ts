@@ -6,7 +6,7 @@ import { metrics } from '../../src/service/metrics/catalogue.ts';
 import { mostHeadlines, stateNumbers } from '../../src/service/metrics/overview-gauges.ts';
 import { links } from './links.ts';
 import { causes, headlines, states, urgencies } from './look.ts';
-import { inClusters, inNamespaces, labeled, stateOf } from './queries.ts';
+import { inClusters, inNamespaces, labeled, sortableStateOf, stateOf } from './queries.ts';
 import { stat, textSizes, tile, tileList } from './stats.ts';
 import { table } from './table.ts';
 
@@ -19,7 +19,9 @@ const countOf = (entries: string): string =>
   `count(${entries}) or 0 * count(${state} != ${stateNumbers.unknown})`;
 const ended = (end: string): string =>
   `sum(${maxBy('cluster', select(metrics.lastHourEnds.name, inClusters, `end="${end}"`))})`;
-const small = { width: 4, noValue: 'Unknown' } as const;
+/** Grafana keeps heights on a phone, where each danger needs up to five lines. */
+const large = { width: 12, height: 14 } as const;
+const small = { width: 4, height: 3, noValue: 'Unknown' } as const;
 
 export const dangerTiles = [
   tile({
@@ -54,27 +56,26 @@ export const dangerTiles = [
 
 export const firstDangers = tileList({
   title: 'Dangers',
-  description: `The first ${mostHeadlines} by time to impact. "All dangers" below has the others, and a step for each. Steady means that there is nothing to do.`,
-  width: 24,
-  height: 7,
+  description: `The first ${mostHeadlines} by time to impact. "All dangers" below has the others, and a step for each. Soon: usage is growing toward it, or a soft threshold is met. Any spike: so little is left that one is enough. Steady: there is nothing to do.`,
+  ...large,
   expr: `sort(bottomk(${mostHeadlines}, ${minBy('cluster, text, workload_kind', select(metrics.dangerHeadline.name, inClusters))}))`,
   legend: '{{cluster}} {{text}}',
   shown: headlines,
 });
 
-const mostTiles = 24;
+const mostTiles = 20;
 
 export const nodeGrid = tile({
   title: `Nodes, worst first (up to ${mostTiles})`,
   description:
     'Tight: close to a threshold, growing toward one, or reporting pressure. Unknown nodes may be in danger: run `evictrank check`.',
-  width: 24,
-  expr: `sort(label_replace(bottomk(${mostTiles}, ${state}), "host", "$1", "node", "([0-9.]+|[^.]+)([.].*)?"))`,
+  ...large,
+  expr: `sort(label_replace(bottomk(${mostTiles}, ${sortableStateOf(inClusters)}), "host", "$1", "node", "([0-9.]+|[^.]+)([.].*)?"))`,
   legend: '{{cluster}} {{host}}',
   shown: states,
+  hasFractions: true,
 })
-  .height(7)
-  .text(textSizes(15, 20))
+  .text(textSizes(14, 16))
   .orientation(VizOrientation.Auto)
   .overrideByQuery('A', [{ id: 'links', value: links.nodeTile }]);
 
@@ -89,18 +90,18 @@ export const allDangers = table({
   description: 'The list that the page and the command show, with the safest command that helps.',
   noValue: 'No danger is known',
   width: 24,
-  height: 8,
+  height: 10,
   sortBy: '#',
   columns: {
-    '#': { expr: bySubject(metrics.dangerPosition, ', cause, step'), pixels: 70 },
+    '#': { expr: bySubject(metrics.dangerPosition, ', cause, step'), pixels: 55 },
+    Where: { label: 'subject' },
     When: { expr: bySubject(metrics.dangerUrgency), shown: urgencies },
     'Time left': { expr: bySubject(metrics.dangerTimeLeft), unit: 's' },
-    Where: { label: 'subject', pixels: 190 },
     Problem: { label: 'kind', shown: causes, pixels: 120 },
     Cause: { label: 'cause' },
     'It uses': { expr: bySubject(metrics.dangerCauseBytes), unit: 'bytes' },
     'Last hit': { expr: `1000 * ${bySubject(metrics.dangerLastEnd)}`, unit: 'time:HH:mm' },
-    Step: { label: 'step' },
+    Step: { label: 'step', pixels: 440 },
   },
 });
 
@@ -128,9 +129,9 @@ export const importantPods = table({
       unit: 'bytes',
       level: 'headroom',
     },
-    Signal: { label: 'cause', shown: causes },
-    Namespace: { label: 'namespace' },
     Pod: { label: 'pod', links: links.pod },
+    Namespace: { label: 'namespace' },
     Node: { label: 'node', links: links.node },
+    Signal: { label: 'cause', shown: causes },
   },
 });

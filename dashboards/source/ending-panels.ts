@@ -1,5 +1,6 @@
 /** The panels about evictions and OOM kills in the time range. */
 import type { PanelBuilder } from '@grafana/grafana-foundation-sdk/table';
+import { killCauseNames } from '../../src/advice/kill-wording.ts';
 import { podKey } from '../../src/alerts/promql.ts';
 import { maxBy, select, sumBy } from '../../src/prometheus/promql.ts';
 import { metrics } from '../../src/service/metrics/catalogue.ts';
@@ -22,7 +23,7 @@ function lastTime({ name }: { readonly name: string }, matchers: string): Column
 }
 
 export function endTables(matchers: string): readonly PanelBuilder[] {
-  const shared = { width: 12, height: 7, sortBy: 'When', descending: true, noValue: 'None recorded' };
+  const shared = { width: 24, height: 6, sortBy: 'When', descending: true, noValue: 'None recorded' };
   const limits = `evictrank records the last ${mostEnds} of the last hour at each refresh. The history on its page has all.`;
   return [
     table({
@@ -31,10 +32,10 @@ export function endTables(matchers: string): readonly PanelBuilder[] {
       description: `Pods that were evicted in the time range. ${limits}`,
       columns: {
         When: lastTime(metrics.evictionTime, matchers),
-        Namespace: { label: 'namespace' },
         Pod: { label: 'pod', links: links.eviction },
+        Namespace: { label: 'namespace' },
         For: { label: 'cause', pixels: 140 },
-        Node: { label: 'node', links: links.node, pixels: 130 },
+        Node: { label: 'node', links: links.node },
       },
     }),
     table({
@@ -43,10 +44,10 @@ export function endTables(matchers: string): readonly PanelBuilder[] {
       description: `The last kill of each container in the time range. ${limits}`,
       columns: {
         When: lastTime(metrics.killTime, matchers),
-        Namespace: { label: 'namespace' },
         Pod: { label: 'pod', links: links.pod },
-        Container: { label: 'container', pixels: 110 },
-        Cause: { label: 'cause' },
+        Namespace: { label: 'namespace' },
+        Container: { label: 'container' },
+        Cause: { label: 'cause', shown: { [killCauseNames.unknown]: { text: 'unknown', color: 'text' } } },
       },
     }),
   ];
@@ -58,7 +59,7 @@ export const evictionBars = timeSeries({
     'Evictions that the kubelets counted, by signal. The last step of the graph may be missing, and so may evictions in a step in which a kubelet started.',
   noValue: 'None counted in kubelet_evictions',
   width: 12,
-  height: 7,
+  height: 9,
   style: 'bars',
   lines: {
     '{{cluster}} {{eviction_signal}}': sumBy('cluster, eviction_signal', countedEvictions(inClusters)),

@@ -19,8 +19,8 @@ export const limitPanel = table({
   descending: true,
   columns: {
     'Of limit': { expr: containerValue(metrics.containerLimitRatio), unit: 'percentunit' },
-    Namespace: { label: 'namespace' },
     Pod: { label: 'pod', links: links.pod },
+    Namespace: { label: 'namespace' },
     Container: { label: 'container' },
     Node: { label: 'node', links: links.node },
     Distance: { expr: containerValue(metrics.containerLimitDistance), unit: 'bytes' },

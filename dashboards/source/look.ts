@@ -18,7 +18,7 @@ import {
 /** The colors of the page (src/web/styles/colors.css), with the same meanings. A number or word always says the same. */
 export const colors = {
   good: '#17a37d',
-  warning: '#e0a000',
+  warning: '#c28500',
   bad: '#ee4d6b',
   over: '#ee6c1f',
   within: '#4a86ee',
@@ -65,7 +65,7 @@ export const states: Shown = {
 const times: Readonly<Record<HeadlineLevel, Shown[string]>> = {
   now: { text: 'Now', color: colors.bad },
   soon: { text: 'Soon', color: colors.warning },
-  any_time: { text: 'Tight', color: colors.warning },
+  any_time: { text: 'Any spike', color: colors.warning },
   past: { text: 'Last hour', color: colors.neutral },
   steady: { text: 'Steady', color: colors.neutral },
   unknown: { text: 'Unknown', color: colors.neutral },
@@ -97,10 +97,14 @@ export const upDown: Shown = {
   1: { text: 'up', color: colors.good },
 };
 
-/** Shows values by name, in the order of the table. */
-export function mapping(table: Shown): ValueMapping {
+/** Shows values by name, in the order of the table. With `hasFractions`, a number is named by its whole part. */
+export function mappings(table: Shown, hasFractions = false): ValueMapping[] {
   const entries = Object.entries(table).map(([value, shown], index) => [value, { ...shown, index }] as const);
-  return { type: MappingType.ValueToText, options: Object.fromEntries(entries) };
+  if (!hasFractions) return [{ type: MappingType.ValueToText, options: Object.fromEntries(entries) }];
+  return entries.map(([value, result]) => ({
+    type: MappingType.RangeToText,
+    options: { from: Number(value), to: Number(value) + 0.99, result },
+  }));
 }
 
 /** The start of a scale with negative values. Grafana compares `null` as 0, and skips the steps after it for those. */

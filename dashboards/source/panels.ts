@@ -112,14 +112,18 @@ interface Line {
   readonly color?: string;
 }
 
-/** One query for each place, because Grafana can give a color to a query, but has no palette without red and green. */
+/**
+ * One query for each place, because Grafana can give a color to a query, but has no palette without red and green.
+ * A place is a value, which tied series share: `topk` may break a tie differently in each query.
+ */
 function leadingLines({ legend, expr }: Line, isLowest: boolean): Line[] {
-  const [pick, extreme] = isLowest ? ['bottomk', 'min'] : ['topk', 'max'];
+  const [pick, extreme, last] = isLowest ? ['bottomk', 'min', 'max'] : ['topk', 'max', 'min'];
   const first = (count: number): string =>
     `${pick}(${count}, ${extreme}_over_time((${expr})[$__range:$__interval] @ end()))`;
+  const valueAt = (place: number): string => `scalar(${last}(${first(place)}))`;
   return lineColors.map((color, before) => ({
     legend,
-    expr: `(${expr}) and ${first(before + 1)}${before === 0 ? '' : ` unless ${first(before)}`}`,
+    expr: `(${expr}) and ${first(lineColors.length)} == ${valueAt(before + 1)}${before === 0 ? '' : ` != ${valueAt(before)}`}`,
     color,
   }));
 }
@@ -142,7 +146,7 @@ export function timeSeries({
     .legend(
       new VizLegendOptionsBuilder()
         .displayMode(LegendDisplayMode.Table)
-        .placement(spec.width >= 12 ? LegendPlacement.Right : LegendPlacement.Bottom)
+        .placement(spec.width > 12 ? LegendPlacement.Right : LegendPlacement.Bottom)
         .showLegend(true)
         .calcs(style === 'bars' ? ['sum'] : ['lastNotNull', isHeadroom ? 'min' : 'max'])
         .sortBy(style === 'bars' ? 'Total' : 'Last *')

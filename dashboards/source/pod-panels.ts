@@ -8,7 +8,7 @@ import { links } from './links.ts';
 import { colors, groups, noRequest } from './look.ts';
 import { barGauge } from './panels.ts';
 import { groupOf, inClusters, inNamespaces, ofChosenWorkloads, podValue } from './queries.ts';
-import { stat } from './stats.ts';
+import { stat, textSizes } from './stats.ts';
 import { table } from './table.ts';
 
 const mostPods = 1000;
@@ -32,17 +32,17 @@ const podTable = table({
     listed(maxBy(`${podKey}, group`, groupOf(inNamespaces))),
   ],
   columns: {
-    Namespace: { label: 'namespace' },
     Pod: { label: 'pod', links: links.pod },
+    Excess: { expr: excess, unit: 'bytes' },
+    Namespace: { label: 'namespace', pixels: 130 },
     Request: { expr: column(metrics.podMemoryRequest), unit: 'bytes', shown: noRequest },
     Peak: { expr: column(metrics.podMemoryPeak), unit: 'bytes' },
-    Excess: { expr: excess, unit: 'bytes' },
     'Peak / request': {
       expr: column(metrics.podMemoryUsageRequestRatio, 'basis="peak"'),
       unit: 'percentunit',
       level: 'ofRequest',
     },
-    'Time over request': {
+    'Time over': {
       expr: column(metrics.podTimeOverRequest),
       unit: 'percentunit',
       level: 'timeOverRequest',
@@ -51,7 +51,7 @@ const podTable = table({
     Group: { label: 'group', shown: groups },
     Rank: { expr: column(metrics.podEvictionRiskRank, 'basis="now"') },
     'Rank at peak': { expr: column(metrics.podEvictionRiskRank, 'basis="peak"') },
-    Node: { label: 'node', links: links.node, pixels: 130 },
+    Node: { label: 'node', links: links.node, pixels: 115 },
   },
 });
 
@@ -65,7 +65,7 @@ const distribution = barGauge({
   description:
     'Above 100%, a pod is among the first to be evicted at its peak. Far below, it reserves memory that it never uses. Without pods that are never evicted.',
   noValue: 'Too little history',
-  width: 8,
+  width: 10,
   height,
   bars: {
     'No request': { expr: ofClusters(metrics.podsByPeak, 'up_to="no_request"'), color: colors.over },
@@ -83,7 +83,7 @@ const classAgainstGroup = table({
   title: 'QoS class against group',
   description:
     'The kubelet evicts by group (no stats, over request, within request), then by priority. It ignores the QoS class.',
-  width: 9,
+  width: 7,
   height,
   sortBy: 'Group',
   columns: {
@@ -91,19 +91,18 @@ const classAgainstGroup = table({
     'QoS class': { label: 'qos_class' },
     Pods: {
       expr: `count by (group, qos_class) (${maxBy(`${podKey}, group`, groupOf(inNamespaces))} * on (${podKey}) group_left (qos_class) topk by (${podKey}) (1, ${everyPod(ofChosenWorkloads)}))`,
-      barColor: colors.neutral,
+      pixels: 90,
     },
   },
 });
 
 const misled = stat({
-  title: 'Ahead of a lower class, all namespaces',
+  title: 'Pods ahead of a lower class, cluster-wide',
   description:
     'Where the QoS class misleads: pods that are evicted before a pod of a lower class on the same node.',
   width: 7,
   expr: ofClusters(metrics.qosInversions),
-  unit: 'suffix:pods',
-  decimals: 0,
-}).height(height);
+  height,
+}).text(textSizes(14, 64));
 
 export const podPanels = [distribution, classAgainstGroup, misled, podTable];

@@ -1,4 +1,5 @@
 import { nodeKey, podKey, workloadKey } from '../../src/alerts/promql.ts';
+import { mostDetailed } from '../../src/dangers/list.ts';
 import { maxBy, select } from '../../src/prometheus/promql.ts';
 import { metrics } from '../../src/service/metrics/catalogue.ts';
 import { stateNumbers } from '../../src/service/metrics/overview-gauges.ts';
@@ -36,6 +37,12 @@ export const groupOf = (matchers: string): string =>
 /** If replicas disagree for a moment, the worse state counts. */
 export const stateOf = (matchers: string): string =>
   `min by (${nodeKey}) (${select(metrics.nodeState.name, matchers)})`;
+
+/** With a fraction that sorts nodes of one state as the list of dangers does, and those without an entry last. */
+export function sortableStateOf(matchers: string): string {
+  const position = `min by (${nodeKey}) (${select(metrics.dangerPosition.name, matchers)})`;
+  return `${stateOf(matchers)} + ${position} / ${2 * mostDetailed} or ${stateOf(matchers)} + 0.9`;
+}
 
 /** Only a node without a memory threshold has ranks of the kernel. */
 export const memoryRankOf = (matchers: string): string =>

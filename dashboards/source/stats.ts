@@ -7,20 +7,22 @@ import {
   VizTextDisplayOptionsBuilder,
 } from '@grafana/grafana-foundation-sdk/common';
 import { PanelBuilder as StatBuilder } from '@grafana/grafana-foundation-sdk/stat';
-import { fillOf, mapping, type Shown, thresholds } from './look.ts';
+import { fillOf, mappings, type Shown, thresholds } from './look.ts';
 import { common, type PanelSpec, query } from './panels.ts';
 import { labeled } from './queries.ts';
 
 interface Stat extends Omit<PanelSpec, 'height'> {
+  readonly height?: number;
   readonly expr: string;
   /** Name of each series, if there is more than one. */
   readonly legend?: string;
   readonly shown?: Shown;
+  readonly hasFractions?: true;
 }
 
 /** One number, or one per series, at the end of the time range. */
 export function stat({ expr, legend, shown, ...spec }: Stat): StatBuilder {
-  const panel = common(new StatBuilder(), { ...spec, height: 4 })
+  const panel = common(new StatBuilder(), { height: 4, ...spec })
     .graphMode(BigValueGraphMode.None)
     .colorMode(BigValueColorMode.Value)
     // Names above the values, because next to them they become too small to read.
@@ -33,7 +35,7 @@ export function stat({ expr, legend, shown, ...spec }: Stat): StatBuilder {
         .legendFormat(legend ?? '{{cluster}}'),
     );
   if (legend !== undefined) panel.textMode(BigValueTextMode.ValueAndName);
-  return shown === undefined ? panel : panel.mappings([mapping(shown)]);
+  return shown === undefined ? panel : panel.mappings(mappings(shown, spec.hasFractions));
 }
 
 /** Its color fills the panel. */
@@ -51,12 +53,8 @@ export const textSizes = (namePixels: number, valuePixels: number): VizTextDispl
   new VizTextDisplayOptionsBuilder().titleSize(namePixels).valueSize(valuePixels);
 
 /** A tile for each series, one below the other, in the order of the query. */
-export function tileList(spec: Stat & Pick<PanelSpec, 'height'>): StatBuilder {
-  return tile(spec)
-    .height(spec.height)
-    .orientation(VizOrientation.Horizontal)
-    .wideLayout(true)
-    .text(textSizes(20, 24));
+export function tileList(spec: Stat): StatBuilder {
+  return tile(spec).orientation(VizOrientation.Horizontal).text(textSizes(18, 22));
 }
 
 /** The value of a label. Grafana does not show `noValue` in this mode, so a series has that text. */
@@ -65,5 +63,7 @@ export function nameStat({
   ...spec
 }: Stat & { readonly label: string; readonly noValue: string }): StatBuilder {
   const expr = `${spec.expr} or on () ${labeled('vector(1)', label, spec.noValue)}`;
-  return stat({ ...spec, expr, legend: `{{cluster}} {{${label}}}` }).textMode(BigValueTextMode.Name);
+  return stat({ ...spec, expr, legend: `{{cluster}} {{${label}}}` })
+    .textMode(BigValueTextMode.Name)
+    .text(textSizes(20, 20));
 }

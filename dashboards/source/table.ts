@@ -2,12 +2,13 @@ import { TableSortByFieldStateBuilder } from '@grafana/grafana-foundation-sdk/co
 import type { DynamicConfigValue } from '@grafana/grafana-foundation-sdk/dashboard';
 import { PanelBuilder } from '@grafana/grafana-foundation-sdk/table';
 import type { DataLink } from './links.ts';
-import { type Level, mapping, type Shown, steps } from './look.ts';
+import { type Level, mappings, type Shown, steps } from './look.ts';
 import { common, fixedColor, type PanelSpec, tableQuery } from './panels.ts';
 
 interface ColumnLook {
   readonly links?: readonly DataLink[];
   readonly shown?: Shown;
+  readonly hasFractions?: true;
   readonly pixels?: number;
 }
 
@@ -21,7 +22,7 @@ interface ValueColumn extends ColumnLook {
   readonly expr: string;
   readonly unit?: string;
   readonly level?: Level;
-  /** Draws the value as a bar. All bars of a table have the same scale. */
+  /** Draws the value as a bar. */
   readonly barColor?: string;
 }
 
@@ -55,12 +56,17 @@ const knownLabels = [
 /** Widths of columns whose content is short. Names share what is left of the row. */
 const labelPixels: Readonly<Record<string, number>> = {
   cluster: 110,
-  namespace: 130,
+  namespace: 160,
   group: 125,
   qos_class: 110,
   workload_kind: 120,
   cause: 160,
 };
+
+/** Two such columns fit on a phone. */
+const leastPixels = 175;
+/** In a narrower column, a long name would make its row too high. */
+const leastWrappedPixels = 130;
 
 const labelsRefId = (index: number): string => `Labels${index + 1}`;
 
@@ -68,13 +74,16 @@ const labelsRefId = (index: number): string => `Labels${index + 1}`;
 function pixelsOf(title: string, column: LabelColumn | ValueColumn): number | undefined {
   if (column.pixels !== undefined) return column.pixels;
   if (!isValue(column)) return labelPixels[column.label];
-  return column.barColor === undefined ? Math.max(90, 34 + 8 * title.length) : undefined;
+  return column.barColor === undefined
+    ? Math.max(column.unit === undefined && !column.shown ? 70 : 90, 22 + 7 * title.length)
+    : undefined;
 }
 
 function barLook(color: string): DynamicConfigValue[] {
   return [
     { id: 'custom.cellOptions', value: { type: 'gauge', mode: 'basic', valueDisplayMode: 'text' } },
     { id: 'min', value: 0 },
+    { id: 'fieldMinMax', value: true },
     fixedColor(color),
   ];
 }
@@ -91,15 +100,20 @@ function lookOf(title: string, column: LabelColumn | ValueColumn): DynamicConfig
           { id: 'unit', value: column.unit ?? 'none' },
           { id: 'decimals', value: column.unit === undefined ? 0 : 1 },
         ]
-      : []),
+      : [
+          { id: 'custom.filterable', value: true },
+          { id: 'custom.wrapText', value: (pixels ?? leastPixels) >= leastWrappedPixels },
+        ]),
     ...(level === undefined ? [] : [{ id: 'thresholds', value: { mode: 'absolute', steps: steps(level) } }]),
     ...(shown === undefined && level === undefined
       ? []
       : [{ id: 'custom.cellOptions', value: { type: 'color-text' } }]),
-    ...(shown === undefined ? [] : [{ id: 'mappings', value: [mapping(shown)] }]),
+    ...(shown === undefined ? [] : [{ id: 'mappings', value: mappings(shown, column.hasFractions) }]),
     ...(isValue(column) && column.barColor !== undefined ? barLook(column.barColor) : []),
     ...(links === undefined ? [] : [{ id: 'links', value: links }]),
-    ...(pixels === undefined ? [] : [{ id: 'custom.width', value: pixels }]),
+    pixels === undefined
+      ? { id: 'custom.minWidth', value: leastPixels }
+      : { id: 'custom.width', value: pixels },
   ];
 }
 
@@ -126,7 +140,6 @@ export function table({ columns, labels = [], sortBy, descending = false, ...spe
     ? `${spec.description}\n\nIf it is empty: ${spec.noValue}.`
     : spec.description;
   const panel = common(new PanelBuilder(), { ...spec, description })
-    .filterable(true)
     .sortBy([new TableSortByFieldStateBuilder().displayName(sortBy).desc(descending)])
     .withTransformation({ id: 'merge', options: {} })
     .withTransformation({

@@ -35,6 +35,8 @@ export interface Cause {
   readonly amount?: number | undefined;
   /** The pod that contributes most. */
   readonly pod?: HitPod | undefined;
+  /** If one pod is the cause: its place in the order for this danger. */
+  readonly rank?: number | undefined;
   readonly sentence: string;
 }
 

@@ -62,11 +62,12 @@ function killedDanger(ends: readonly PodEnd[]): Danger {
   const last = ends[0] as PodEnd;
   const { kill = {} } = last;
   const type = killCause(kill);
+  const name = type === 'unknown' ? 'unknown (its limit or a full node)' : killCauseNames[type];
   return {
     kind: 'oom_killed',
     ...afterTheFact(ends),
     workload: workloadOf(last),
     ...being(ends.length === 1 ? 'OOM-killed' : `OOM-killed ${ends.length} times`, 'was'),
-    cause: { type, name: killCauseNames[type], amount: kill.usedBytes, sentence: killSentence(kill) },
+    cause: { type, name, amount: kill.usedBytes, sentence: killSentence(kill) },
   };
 }

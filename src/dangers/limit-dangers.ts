@@ -60,7 +60,7 @@ function memoryLimitDanger(found: FoundPod): Danger | undefined {
     ...having(`${distanceText(near)} left until an OOM kill`),
     cause: {
       type: 'limit',
-      name: `container ${container}`,
+      name: `${secondsLeft === undefined ? 'high' : 'growing'} usage in container ${container}`,
       amount: heldOf(near),
       pod: found.ranked.pod,
       sentence: `Container ${container} uses ${readableBytes(heldOf(near))} of its ${readableBytes(limitBytes)} limit${growth}.`,

@@ -32,7 +32,7 @@ export function memoryCause({ pods, complete }: RankedNode, system: SystemUse | 
   }
   const request = pod.requestBytes ? `only ${readableBytes(pod.requestBytes)}` : 'nothing';
   const sentence = `${name} uses ${readableBytes(pod.usageBytes ?? 0)}, but requests ${request}.`;
-  return { type: 'pod', name, amount: pod.usageBytes, pod, sentence };
+  return { type: 'pod', name, amount: pod.usageBytes, pod, rank: most.now.rank, sentence };
 }
 
 /** A pod that doesn't grow is the cause if it has this share of all that is used. */
@@ -51,7 +51,8 @@ export function diskCause(ranked: RankedNode, row: SignalRow): Cause {
   if (place !== undefined && (hourlyBytes !== undefined || amount >= notableShare * used)) {
     const name = workloadName(place.pod);
     const growth = hourlyBytes === undefined ? '' : ` and grows by ${text(hourlyBytes)} an hour`;
-    return { type: 'pod', name, amount, pod: place.pod, sentence: `${name} holds ${text(amount)}${growth}.` };
+    const sentence = `${name} holds ${text(amount)}${growth}.`;
+    return { type: 'pod', name, amount, pod: place.pod, rank: place.now.rank, sentence };
   }
   if (place !== undefined && ofPods >= used / 2) {
     const sentence = `Pods hold ${text(ofPods)}, most of all ${workloadName(place.pod)} (${text(amount)}).`;

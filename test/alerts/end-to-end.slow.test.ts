@@ -66,7 +66,8 @@ const causes: Readonly<Record<string, RegExp>> = {
   EvictrankNodeUnderDiskPressure: /Cause: accounts\/audit-spool \(3\d(\.\d)?Gi\)/,
   'EvictrankWorkloadOverRequest indexer': /It grows like a leak/,
   EvictrankWorkloadFarBelowRequest: /Recommended: \d+Mi per pod\. Confidence: low/,
-  EvictrankWorkloadOomKilled: /container \S+ of pod transcoder-\S+ Cause: (its limit|limit or node)\./,
+  EvictrankWorkloadOomKilled:
+    /container \S+ of pod transcoder-\S+ Cause: (its limit|unknown \(its limit or a full node\))\./,
   EvictrankContainerNearingLimit: /`kubectl rollout restart -n \w+ \w+\/\S+`/,
   EvictrankPodsEvicted: /for memory\. Evicted: media\/thumbnailer/,
   EvictrankNodesNotRanked: /unknown on 1 node: ip-/,

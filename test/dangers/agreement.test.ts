@@ -100,9 +100,9 @@ test.each([false, true])(
       const { dangers, dangerCounts, unknownNodes } = (await api.get('/api/v1/dangers')).body as DangerList;
       const { nodes } = (await api.get('/api/v1/nodes')).body as NodeList;
       const first = dangers
-        .slice(0, 5)
+        .slice(0, 4)
         .map(({ when, subject, cause }) => [
-          when.replace('any_time', 'tight'),
+          when.replace('any_time', 'any spike'),
           expect.stringMatching(`^${subject} .*Cause: ${cause.name}`),
         ]);
       expect(
@@ -124,9 +124,19 @@ test.each([false, true])(
         const isUnknown = count === 0 && unknownNodes.length === nodes.length;
         expect((await shown(title))[0]?.value, title).toBe(isUnknown ? undefined : count);
       }
-      const tiles = await shown('Nodes, worst first (up to 24)');
+      const tiles = await shown('Nodes, worst first (up to 20)');
+      const listed = [...new Set(dangers.flatMap(({ node, workload }) => (workload ? [] : [node])))];
+      for (const state of Object.keys(states).map(Number)) {
+        const names = tiles
+          .filter(({ value }) => Math.floor(value) === state)
+          .map(({ metric }) => metric.node);
+        const ordered = listed.filter((node) => names.includes(node ?? ''));
+        expect(names.slice(0, ordered.length)).toEqual(ordered);
+      }
       expect(
-        new Map(tiles.map(({ metric, value }) => [metric.node, states[value]?.text.toLowerCase()])),
+        new Map(
+          tiles.map(({ metric, value }) => [metric.node, states[Math.floor(value)]?.text.toLowerCase()]),
+        ),
       ).toEqual(
         new Map(
           nodes.map(({ node, state }) => [
@@ -142,7 +152,7 @@ test.each([false, true])(
 /** Opens every row of the overview. */
 async function shownOn(page: Page): Promise<string[][]> {
   await page.getByRole('region', { name: 'Dangers' }).waitFor();
-  const more = page.getByRole('button', { name: /^\d+ more$/ });
+  const more = page.getByRole('button', { name: /^\d+ (more|past|steady)/ });
   while ((await more.count()) > 0) await more.dispatchEvent('click');
   await page.locator('.danger > button').evaluateAll((all: HTMLElement[]) => {
     for (const button of all) button.click();

@@ -13,7 +13,7 @@ const lists: Readonly<
   'Important pods by nearest danger': { rows: 10, first: 'lowest', by: 'A' },
   'Next in line': { rows: 1, first: 'lowest', by: 'A' },
   'Order for memory': { rows: 1, first: 'lowest', by: 'A' },
-  Pods: { rows: 10, first: 'highest', by: 'C' },
+  Pods: { rows: 10, first: 'highest', by: 'A' },
 };
 /** They show the pods that have a usage series, from the time that they got it. */
 const histories = ['Memory by pod'];

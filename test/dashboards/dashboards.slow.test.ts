@@ -57,7 +57,7 @@ describe('the committed dashboards', () => {
   });
 
   test.each([
-    ['cluster.json', ['Critical now', 'Dangers', 'Nodes, worst first (up to 24)', 'Data age']],
+    ['cluster.json', ['Critical now', 'Dangers', 'Nodes, worst first (up to 20)', 'Data age']],
     ['node.json', ['State', 'Cause', 'Next pod', 'Disk by pod', 'Memory by pod', 'Data age']],
     ['workloads.json', ['Requested', 'Requests and usage', 'Requests to raise', 'Data age']],
   ])('%s has its answer within the first 20 grid rows', (file, titles) => {
@@ -126,6 +126,20 @@ describe('the committed dashboards', () => {
     }
   });
 
+  test('have tables that fit on a screen of 1366 pixels, for one cluster', () => {
+    for (const { type, title, gridPos, fieldConfig } of [...boards.keys()].flatMap(panelsOf)) {
+      if (type !== 'table') continue;
+      const [_cluster, ...columns] = fieldConfig.overrides;
+      const widths = columns.map(({ properties }) =>
+        Number(properties.find(({ id }) => /width$/i.test(id))?.value),
+      );
+      expect(
+        widths.reduce((sum, one) => sum + one),
+        title,
+      ).toBeLessThanOrEqual((1330 * gridPos.w) / 24);
+    }
+  });
+
   test('use the colors of the page', () => {
     const css = readFileSync('src/web/styles/colors.css', 'utf8');
     expect(
@@ -174,6 +188,9 @@ describe('the committed dashboards', () => {
 const emptyByDesign: Readonly<Record<string, string>> = {
   'cluster.json, variable cluster': 'the store holds one cluster and no label says which',
   'cluster.json, Headroom over time, E': 'four nodes come close',
+  'node.json, Disk by pod, B': 'tied with A',
+  'node.json, Disk by pod, C': 'tied with A',
+  'node.json, Disk by pod, E': 'tied with D',
   'node.json, OOM kills, A': 'this node evicts in time; the test of kills chooses another',
   'node.json, Order for memory, G': 'every node has a memory threshold',
 };
@@ -257,7 +274,7 @@ describe('on a real Prometheus with the demo cluster', () => {
     );
     expect(rows.find(({ Pod }) => Pod === 'log-shipper')).toMatchObject({
       Request: 'None',
-      'Time over request': '100.0%',
+      'Time over': '100.0%',
       'QoS class': 'BestEffort',
       Group: 'Over request',
     });
@@ -286,8 +303,8 @@ describe('on a real Prometheus with the demo cluster', () => {
     expect(rows).toContainEqual({ Group: 'Over request', 'QoS class': 'Burstable', Pods: `${over.length}` });
     const misled = nodes.reduce((sum, node) => sum + (countQosInversions(node) ?? 0), 0);
     expect(misled).toBeGreaterThan(0);
-    expect((await statOf('workloads.json', 'Ahead of a lower class, all namespaces'))?.[1]).toEqual([
-      `${misled} pods`,
+    expect((await statOf('workloads.json', 'Pods ahead of a lower class, cluster-wide'))?.[1]).toEqual([
+      `${misled}`,
     ]);
   });
 
@@ -336,6 +353,25 @@ describe('on a real Prometheus with the demo cluster', () => {
     expect(answer?.series[0]?.samples.map(([, value]) => value).filter(Boolean)).toEqual([1, 2, 4]);
   });
 
+  test('draws tied pods once each, in the place that they share', async () => {
+    const prometheus = await startPrometheusWith(
+      [9, 5, 5, 5, 1].map((bytes, i) => ({
+        labels: { __name__: metrics.nodeDiskPodUsage.name, node: choices.node, pod: `p${i}` },
+        timesMs: [1000 * (store.endSeconds - 630)],
+        values: [bytes],
+      })),
+    );
+    onTestFinished(() => prometheus.stop());
+    const answers = await answersOf({ ...store, prometheus }, panelOf('node.json', 'Disk by pod'));
+    expect(answers.map(({ series }) => series.map(({ metric }) => metric.pod).join())).toEqual([
+      'p0',
+      'p1,p2,p3',
+      '',
+      '',
+      'p4',
+    ]);
+  });
+
   test('Cluster counts disk among the dangers of important pods', async () => {
     const rows = await rowsOf('cluster.json', 'Important pods by nearest danger');
     expect(rows.find(({ Pod }) => Pod === 'audit-spool')?.Signal).toBe('imagefs.available');
@@ -362,11 +398,13 @@ describe('on a real Prometheus with the demo cluster', () => {
 
   test('Node leads with the disk during a disk incident', async () => {
     const stat = (title: string) => statOf('node.json', title);
+    const pods = await rowsOf('node.json', 'Next in line', store, diskNode);
     expect(await stat('State')).toEqual([diskNode, ['Evicting']]);
     expect(await stat('Left until evictions')).toEqual(['Disk', ['-572.0 MiB']]);
-    expect((await stat('Cause'))?.[0]).toBe('accounts/audit-spool');
+    expect((await stat('Cause'))?.[0]).toBe(
+      `accounts/audit-spool, #${pods.find(({ Pod }) => Pod === 'audit-spool')?.['#']}\u00a0in\u00a0line`,
+    );
     expect((await stat('Next pod'))?.[0]).toBe('batch/report-scratch');
-    const pods = await rowsOf('node.json', 'Next in line', store, diskNode);
     expect(pods.find((row) => row['#'] === '1')).toMatchObject({
       Pod: 'report-scratch',
       'Left until evicted': 'now',

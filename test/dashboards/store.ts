@@ -20,7 +20,9 @@ export interface Panel {
   readonly gridPos: { readonly x: number; readonly y: number; readonly w: number; readonly h: number };
   readonly fieldConfig: {
     readonly defaults: Readonly<Record<string, unknown>>;
-    readonly overrides: readonly { readonly properties: readonly { readonly id: string }[] }[];
+    readonly overrides: readonly {
+      readonly properties: readonly { readonly id: string; readonly value: unknown }[];
+    }[];
   };
   readonly targets: readonly Target[];
   readonly maxDataPoints?: number;

@@ -10,7 +10,7 @@ import { limitPanel } from '../limit-panel.ts';
 import { links } from '../links.ts';
 import { states, yesIsBad } from '../look.ts';
 import { timeSeries } from '../panels.ts';
-import { headroomOf, inClusters, inNamespaces, nextPodOf, nodeValue, stateOf } from '../queries.ts';
+import { headroomOf, inClusters, inNamespaces, nextPodOf, nodeValue, sortableStateOf } from '../queries.ts';
 import { stat } from '../stats.ts';
 import { table } from '../table.ts';
 
@@ -28,6 +28,7 @@ const spareNodes = stat({
     'Nodes that the cluster can lose at once before a pod with a priority above 0 is evicted or fits on no node. At most 10. Not counted if nodes are added on demand, or priorities are unknown.',
   noValue: 'Not counted',
   width: 4,
+  height: 3,
   expr: `min(${select(metrics.spareNodes.name, inClusters)})`,
 });
 
@@ -41,7 +42,7 @@ const trend = timeSeries({
   description: `The five nodes that came closest to a threshold for memory or disk, while they had ${drawn} of their capacity left. Below 0 the kubelet evicts pods.`,
   noValue: `No node is known to have had ${drawn} left`,
   width: 12,
-  height: 7,
+  height: 9,
   unit: 'percentunit',
   leading: {
     legend: '{{cluster}} {{node}}',
@@ -52,23 +53,23 @@ const trend = timeSeries({
 const allNodes = table({
   title: 'Nodes',
   description:
-    'Headroom is what is left until the first eviction. Lowest and Days at 0 are about memory in the window, 7 days by default. Next pod is the first in line for the worst signal, or one of them if several are tied. Pods over counts those over their request. Requests are a share of allocatable memory. A node reports pressure for some minutes after a shortage has ended.',
+    'Memory and disk are what is left until the first eviction. Lowest and Days at 0 are about memory in the window, 7 days by default. Next pod is the first in line for the worst signal, or one of them if several are tied. Uncertain is about that order. Pods over counts those over their request. Requests are a share of allocatable memory. A node reports pressure for some minutes after a shortage has ended.',
   width: 24,
   height: 10,
   sortBy: 'State',
   labels: [nextPodOf(inClusters)],
   columns: {
-    State: { expr: stateOf(inClusters), shown: states },
+    State: { expr: sortableStateOf(inClusters), shown: states, hasFractions: true, pixels: 85 },
     Node: { label: 'node', links: links.node },
-    'Memory headroom': { expr: headroom, unit: 'bytes', level: 'headroom' },
+    'Memory left': { expr: headroom, unit: 'bytes', level: 'headroom' },
     Lowest: { expr: nodeValue(metrics.nodeLowestHeadroom, inClusters), unit: 'bytes', level: 'headroom' },
     'Days at 0': {
       expr: nodeValue(metrics.nodeDays, 'threshold="reached"', inClusters),
       level: 'anyIsWarning',
     },
-    'Disk headroom': { expr: diskShare, unit: 'percentunit', level: 'headroomShare' },
-    Namespace: { label: 'namespace' },
+    'Disk left': { expr: diskShare, unit: 'percentunit', level: 'headroomShare' },
     'Next pod': { label: 'pod', links: links.nextPod },
+    Namespace: { label: 'namespace' },
     Requests: {
       expr: `${nodeValue(metrics.nodeMemoryRequests, inClusters)} / ${allocatable}`,
       unit: 'percentunit',
@@ -77,7 +78,7 @@ const allNodes = table({
     'Pods over': {
       expr: `${sumBy(nodeKey, overRequest)} or 0 * (${nodeValue(metrics.nodeComplete, inClusters)} == 1)`,
     },
-    'Order uncertain': { expr: nodeValue(metrics.nodeOrderUncertain, inClusters), shown: yesIsBad },
+    Uncertain: { expr: nodeValue(metrics.nodeOrderUncertain, inClusters), shown: yesIsBad },
     Pressure: { expr: nodeValue(metrics.nodePressure, inClusters), shown: yesIsBad },
   },
 });
@@ -87,9 +88,10 @@ export const cluster = layOut({
   description: 'Which nodes are in danger, which pods are next, and what was evicted or killed?',
   from: 'now-6h',
   variables: [variables.cluster, variables.namespace, variables.priority],
-  answer: [...dangerTiles, spareNodes, dataAge(4), firstDangers, nodeGrid],
+  answer: [firstDangers, nodeGrid, ...dangerTiles, spareNodes, dataAge(4).height(3)],
   rows: {
+    'Dangers and nodes': [allDangers, allNodes],
     'What happened?': [trend, evictionBars, ...endTables(inNamespaces)],
-    Details: [allDangers, allNodes, importantPods, limitPanel],
+    Pods: [importantPods, limitPanel],
   },
 });

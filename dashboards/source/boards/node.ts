@@ -1,3 +1,4 @@
+import { BarGaugeNamePlacement } from '@grafana/grafana-foundation-sdk/common';
 import { everyPod, nodeKey, podKey } from '../../../src/alerts/promql.ts';
 import { maxBy, minBy, select } from '../../../src/prometheus/promql.ts';
 import { metrics } from '../../../src/service/metrics/catalogue.ts';
@@ -42,6 +43,10 @@ function ofWorstSignal(byKind: Readonly<Partial<Record<'memory' | 'disk', string
     .join(' or ');
 }
 
+const firstDanger = `bottomk by (${nodeKey}) (1, ${select(metrics.dangerPosition.name, onNode, 'kind!="evicted"')})`;
+const causeRank = `count_values by (${nodeKey}, kind) ("rank", ${maxBy(`${nodeKey}, kind`, select(metrics.dangerCauseRank.name, onNode))})`;
+const rankedCause = `label_replace(label_join(${firstDanger} * on (${nodeKey}, kind) group_left (rank) ${causeRank}, "cause", ", #", "cause", "rank"), "cause", "$1\u00a0in\u00a0line", "cause", "(.*)")`;
+
 const verdict = [
   tile({
     title: 'State',
@@ -67,10 +72,11 @@ const verdict = [
   }).text(textSizes(22, 36)),
   nameStat({
     title: 'Cause',
-    description: 'Of the first danger of this node.',
+    description:
+      'Of the first danger of this node. A pod is named with its rank, because others may be evicted before it.',
     noValue: 'None known',
     width: 6,
-    expr: `bottomk by (${nodeKey}) (1, ${select(metrics.dangerPosition.name, onNode, 'kind!="evicted"')})`,
+    expr: `${rankedCause} or on (${nodeKey}) ${firstDanger}`,
     label: 'cause',
   }),
   nameStat({
@@ -102,9 +108,8 @@ const queue = table({
   columns: {
     '#': {
       expr: minBy(podKey, ofWorstSignal({ memory: memoryRankOf(onNode), disk: diskRank })),
-      pixels: 70,
+      pixels: 55,
     },
-    Namespace: { label: 'namespace' },
     Pod: { label: 'pod', links: links.pod },
     'Left until evicted': {
       expr: ofWorstSignal({
@@ -113,7 +118,9 @@ const queue = table({
       }),
       ...bytes,
       shown: { 0: { text: 'now', color: colors.bad } },
+      pixels: 125,
     },
+    Namespace: { label: 'namespace' },
   },
 });
 
@@ -130,7 +137,7 @@ const largest = barGauge({
       color: colors.within,
     },
   },
-});
+}).namePlacement(BarGaugeNamePlacement.Top);
 
 const third = { width: 8, height: 9 } as const;
 
@@ -183,8 +190,8 @@ const order = table({
     Rank: {
       expr: `${rank} * on (${podKey}) group_right () ${maxBy(`${podKey}, group`, groupOf(onNode))}`,
     },
-    Namespace: { label: 'namespace' },
     Pod: { label: 'pod', links: links.pod },
+    Namespace: { label: 'namespace' },
     Group: { label: 'group', shown: groups },
     Priority: { expr: ranked(podValue(metrics.podPriority, onNode)) },
     'Over request': { expr: ranked(`${usage} - ${request}`), ...bytes },
@@ -203,5 +210,5 @@ export const node = layOut({
   variables: [variables.cluster, variables.node],
   annotations: [evictionMarks],
   answer: [...verdict, largest, queue, ...trends],
-  rows: { Details: [...endTables(onNode), order] },
+  rows: { Details: [order, ...endTables(onNode)] },
 });

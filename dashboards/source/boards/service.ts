@@ -7,16 +7,13 @@ import { barGauge, timeSeries } from '../panels.ts';
 import { nameStat, stat } from '../stats.ts';
 import { table } from '../table.ts';
 
-const half = { width: 12, height: 8 } as const;
+const half = { width: 12, height: 10 } as const;
 const third = { width: 8, height: 8 } as const;
 const byInstance = { legend: '{{instance}}' } as const;
 
 function quantile(q: number, { name }: { readonly name: string }, by: string): string {
   return `histogram_quantile(${q}, sum by (${by}, le) (rate(${name}_bucket[$__rate_interval])))`;
 }
-
-const queryRate = (part: 'sum' | 'count'): string =>
-  sumBy('query', `rate(${metrics.queryDuration.name}_${part}[$__rate_interval])`);
 
 /** Node's own metrics, of the targets that are evictrank. */
 const ofEvictrank = (vector: string): string => `${vector} and on (job, instance) ${metrics.buildInfo.name}`;
@@ -68,7 +65,11 @@ const completeness = [
     sortBy: 'Kind',
     columns: {
       Kind: { label: 'kind' },
-      Problems: { expr: `max by (kind) (${metrics.inputProblems.name}) > 0`, level: 'anyIsWarning' },
+      Problems: {
+        expr: `max by (kind) (${metrics.inputProblems.name}) > 0`,
+        level: 'anyIsWarning',
+        pixels: 150,
+      },
     },
   }),
   table({
@@ -115,20 +116,23 @@ const work = [
     colorsByEnding: { median: colors.within, p99: colors.other },
   }),
   timeSeries({
-    title: 'Refreshes by outcome',
-    description: 'Refreshes per minute.',
+    title: 'Refreshes per minute',
+    description: 'By outcome.',
     ...half,
-    unit: 'cpm',
+    decimals: 2,
     style: 'area',
     lines: { '{{outcome}}': sumBy('outcome', `60 * rate(${metrics.refreshes.name}[$__rate_interval])`) },
     shown: { ok: { text: 'ok', color: colors.good }, failed: { text: 'failed', color: colors.bad } },
   }),
   timeSeries({
-    title: 'Query duration (mean)',
-    description: 'The five slowest queries, named as in `evictrank check`.',
+    title: 'Time in queries',
+    description: 'Seconds per minute for the five queries that take the most, named as in `evictrank check`.',
     ...half,
     unit: 's',
-    leading: { legend: '{{query}}', expr: `${queryRate('sum')} / (${queryRate('count')} > 0)` },
+    leading: {
+      legend: '{{query}}',
+      expr: sumBy('query', `60 * rate(${metrics.queryDuration.name}_sum[$__rate_interval])`),
+    },
   }),
   timeSeries({
     title: 'Samples read',
@@ -138,7 +142,10 @@ const work = [
     unit: 'cps',
     leading: {
       legend: '{{query}}',
-      expr: sumBy('query', `rate(${metrics.querySamples.name}[$__rate_interval])`),
+      expr: sumBy(
+        'query',
+        `rate(${metrics.querySamples.name}[$__rate_interval]) and ${metrics.querySamples.name} > 0`,
+      ),
     },
   }),
   timeSeries({

@@ -51,12 +51,12 @@ function sizing({ amount, barColor, first, more, ...spec }: Sizing): PanelBuilde
     sortBy: amount,
     descending: true,
     columns: {
-      Namespace: { label: 'namespace' },
       Workload: { label: 'workload', links: links.workload },
       [amount]: { expr: found, ...bytes, barColor },
-      Pods: { expr: only(replicas), pixels: 80 },
+      Namespace: { label: 'namespace' },
+      Pods: { expr: only(replicas) },
       Request: { expr: only(request), ...bytes },
-      Recommended: { expr: only(recommended), ...bytes, pixels: 140 },
+      Recommended: { expr: only(recommended), ...bytes, pixels: 125 },
       Peak: { expr: only(peak), ...bytes },
       'Peak / request': {
         expr: only(workloadValue(metrics.workloadMemoryPeakRequestRatio)),
@@ -101,18 +101,18 @@ const totals = [
     ...bytes,
   }),
   dataAge(4),
-];
+].map((panel) => panel.height(3));
 
 const changes = [
   sizing({
     title: 'Requests to raise',
     description:
-      'Raise these before you lower others: the kubelet evicts pods over their request first, whatever their priority. A workload that never exceeded its request is listed if the request leaves too little margin. Request, recommendation and peak are per pod. Peak / request uses the request of that hour.',
+      'Raise these before you lower others: the kubelet evicts pods over their request first, whatever their priority. A workload that never exceeded its request is listed if the request leaves too little margin. Request, recommendation and peak are per pod. Peak / request uses the request of that hour. Time over is the share of time over the request.',
     amount: 'To add',
     barColor: colors.over,
     first: `${changeOfEvictable} > 0`,
     more: (of) => ({
-      'Time over request': {
+      'Time over': {
         expr: of(metrics.workloadTimeOverRequest),
         unit: 'percentunit',
         level: 'timeOverRequest',
@@ -142,14 +142,14 @@ const neverEvicted = table({
   sortBy: 'Excess',
   descending: true,
   columns: {
-    Namespace: { label: 'namespace' },
     Workload: { label: 'workload', links: links.workload },
-    Kind: { label: 'workload_kind', shown: { Node: { text: 'Static pods', color: 'text' } } },
     Excess: {
       expr: `topk(200, ${workloadValue(metrics.workloadTotalExcess)} unless ${ignored})`,
       barColor: colors.over,
       ...bytes,
     },
+    Namespace: { label: 'namespace' },
+    Kind: { label: 'workload_kind', shown: { Node: { text: 'Static pods', color: 'text' } } },
   },
 });
 

@@ -61,6 +61,11 @@ export const dangerListGauges = {
     help: 'Memory or disk space that the cause of the danger uses.',
     samples: ({ danger: { kind, cause } }, add) => add(kind === 'inodes' ? undefined : cause.amount),
   }),
+  dangerCauseRank: entry({
+    name: 'evictrank_danger_cause_rank',
+    help: 'Rank of the pod that causes the danger of a node, in the eviction order for that resource.',
+    samples: ({ danger }, add) => add(danger.cause.rank),
+  }),
   dangerLastEnd: entry({
     name: 'evictrank_danger_last_end_timestamp_seconds',
     help: 'Time of the last eviction from the node, or the last OOM kill of the workload, if it was in the last hour.',

@@ -46,7 +46,7 @@ export const stateNumbers: Readonly<Record<NodeState, number>> = {
   fine: 4,
 };
 
-export const mostHeadlines = 5;
+export const mostHeadlines = 4;
 export const mostEnds = 50;
 const headlineLevels = [...dangerTimes, 'unknown', 'fine'] as const;
 export type HeadlineLevel = (typeof headlineLevels)[number];

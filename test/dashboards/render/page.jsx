@@ -6,19 +6,27 @@ import { framesFor } from '../frames.ts';
 import { PanelBody } from './panel-body.jsx';
 
 // Grafana's grid: 24 columns, rows of 30 px and gaps of 8 px.
-const pageWidth = 1600;
-const cell = { width: pageWidth / 24, height: 38, gap: 8 };
+const gap = 8;
+const padding = 16;
+const gridWidth = innerWidth - 2 * padding;
+const cell = { width: (gridWidth + gap) / 24, height: 30 + gap };
 const theme = grafana.createTheme({
   colors: { mode: new URLSearchParams(location.search).get('theme') ?? 'dark' },
 });
 
+// Narrow screens get one column, and panels keep their height: see `buildGridLayout` in grafana/scenes, and
+// GlobalStyles/dashboardGrid.ts in @grafana/ui.
+const isStacked = innerWidth < theme.breakpoints.values.md;
+
 function boxOf({ x, y, w, h }) {
+  const height = h * cell.height - gap;
+  if (isStacked) return { width: gridWidth, height, marginBottom: theme.spacing(2) };
   return {
     position: 'absolute',
     left: x * cell.width,
     top: y * cell.height,
-    width: w * cell.width - cell.gap,
-    height: h * cell.height - cell.gap,
+    width: w * cell.width - gap,
+    height,
   };
 }
 
@@ -28,7 +36,7 @@ function PanelBox({ panel, answers, range }) {
     if (panel.type !== 'row') void framesFor(grafana, panel, { answers, theme }).then(setFrames);
   }, [panel, answers]);
   const box = boxOf(panel.gridPos);
-  if (panel.type === 'row') return <h2 style={{ ...box, margin: 0, fontSize: 15 }}>{panel.title}</h2>;
+  if (panel.type === 'row') return <h2 style={{ margin: 0, ...box, fontSize: 15 }}>{panel.title}</h2>;
   return (
     <div style={box} data-panel={panel.title} data-done={frames !== undefined}>
       <PanelChrome
@@ -57,11 +65,9 @@ function PanelBox({ panel, answers, range }) {
 function Page({ board, answers, range }) {
   const rows = Math.max(...board.panels.map(({ gridPos }) => gridPos.y + gridPos.h));
   return (
-    <div
-      style={{ background: theme.colors.background.canvas, color: theme.colors.text.primary, padding: 16 }}
-    >
+    <div style={{ background: theme.colors.background.canvas, color: theme.colors.text.primary, padding }}>
       <h1 style={{ fontSize: 20, margin: '0 0 12px' }}>{board.title}</h1>
-      <div style={{ position: 'relative', width: pageWidth, height: rows * cell.height }}>
+      <div style={{ position: 'relative', height: isStacked ? 'auto' : rows * cell.height }}>
         {board.panels.map((panel) => (
           <PanelBox key={panel.id} panel={panel} answers={answers[panel.id] ?? []} range={range} />
         ))}

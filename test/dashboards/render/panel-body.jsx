@@ -88,7 +88,6 @@ function Table({ panel, frames, width, height }) {
       cellHeight={panel.options.cellHeight}
       fieldConfig={panel.fieldConfig}
       noValue={panel.fieldConfig.defaults.noValue}
-      enableVirtualization={false}
     />
   );
 }

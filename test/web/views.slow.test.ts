@@ -133,9 +133,7 @@ describe('the overview', () => {
       `${evicted} evictions this week`,
       `${kills.length} OOM kills this week`,
     ]);
-    expect(await page.locator('.dangers__more').textContent()).toBe(
-      `${dangerCounts.past} past, ${dangerCounts.steady} steady`,
-    );
+    expect(await page.locator('.dangers__more').textContent()).toBe(`${dangerCounts.steady} steady`);
     expect(await page.locator('.dangers .legend').textContent()).toContain('within request');
     const lanes = await page
       .locator('.timeline__lane')

@@ -84,13 +84,10 @@ export function SmallQueue({
 export function SmallQueueLegend() {
   return (
     <ul class="legend">
-      <Key kind="rest">system</Key>
       <Key kind="within">within request</Key>
-      <Key kind="over">over</Key>
-      <li>
-        <i />
-        threshold
-      </li>
+      <Key kind="over">over request</Key>
+      <Key kind="protected">never evicted</Key>
+      <Key kind="rest">other</Key>
     </ul>
   );
 }

@@ -43,7 +43,7 @@ export function Timeline({ week, cluster }: { readonly week: Week; readonly clus
             <Lane key={name} name={name} marks={marks} nowMs={nowMs} />
           ))}
           <p class="timeline__days" aria-hidden="true">
-            <span>{weekDays} days ago</span> <span>now</span>
+            <span>−{weekDays}d</span> <span>now</span>
           </p>
         </div>
       )}

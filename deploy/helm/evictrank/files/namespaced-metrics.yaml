@@ -21,6 +21,7 @@
 - evictrank_danger_position
 - evictrank_danger_time_left_seconds
 - evictrank_danger_cause_bytes
+- evictrank_danger_cause_rank
 - evictrank_danger_last_end_timestamp_seconds
 - evictrank_node_danger_pod_info
 - evictrank_node_disk_eviction_rank

@@ -94,11 +94,9 @@ export function simulationText(node: string, simulation: Simulation, layout: Lay
     lines.push(underPressure ? 'There is nothing to evict.' : 'Nothing is evicted.');
   } else {
     const steps = evictions.map((eviction, i) => ({ ...eviction, step: i + 1 }));
-    const end = `Then the headroom is ${readableBytes(headroomBytes)}:`;
-    lines.push(
-      ...table(columns, steps, layout),
-      underPressure ? red(`${end} still under pressure.`) : green(`${end} the pressure is over.`),
-    );
+    const outcome = underPressure ? 'still under pressure' : 'the pressure is over';
+    const end = `Then the headroom is ${readableBytes(headroomBytes)}: ${outcome}.`;
+    lines.push(...table(columns, steps, layout), ...wrap(end, layout).map(underPressure ? red : green));
   }
   const next = survivors.find(({ group }) => group !== null && group !== 'protected');
   const after =

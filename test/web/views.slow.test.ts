@@ -29,7 +29,7 @@ const seedNode = `#/nodes/${caseNodes.seed}`;
 
 /** Every view, with a text that it shows once it is rendered. */
 const views = {
-  'the overview': ['#/', '7 days ago'],
+  'the overview': ['#/', '−7d'],
   'the nodes': ['#/nodes', 'Next eviction'],
   'a node': [seedNode, 'Evicted after'],
   'a node in danger': [`#/nodes/${caseNodes.underPressure}`, 'evictions begin at'],

@@ -22,7 +22,7 @@ import {
 
 const isMemory = 'resource="memory"';
 
-/** The series that describe a pod next to `kube_pod_info`, by the value of the label `spec_part`. */
+/** The series that describe a pod next to `kube_pod_info`, by the value of the label `spec_part`. The rarest come last. */
 const specParts = {
   container: ['kube_pod_container_info', ''],
   request: ['kube_pod_container_resource_requests', isMemory],
@@ -52,10 +52,11 @@ function specQuery(scope: QueryScope, range?: string): string {
     overRange(series(scope, 'kube_pod_info', `${keys.node}!=""`), range),
   );
   const parts = Object.keys(specParts) as (keyof typeof specParts)[];
+  // Each `or` copies the series of both sides at every step, so the rare parts are joined first.
   return [
     withLabel('spec_part', 'pod', withWorkloadLabels(scope, pods, range)),
     ...parts.map((part) => withLabel('spec_part', part, partQuery(scope, part, range))),
-  ].join(' or ');
+  ].reduceRight((rarer, part) => `${part} or (${rarer})`);
 }
 
 /**

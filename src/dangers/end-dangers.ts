@@ -62,7 +62,7 @@ function killedDanger(ends: readonly PodEnd[]): Danger {
   const last = ends[0] as PodEnd;
   const { kill = {} } = last;
   const type = killCause(kill);
-  const name = type === 'unknown' ? 'unknown (its limit or a full node)' : killCauseNames[type];
+  const name = type === 'unknown' ? unknownCause.name : killCauseNames[type];
   return {
     kind: 'oom_killed',
     ...afterTheFact(ends),

@@ -67,7 +67,7 @@ const causes: Readonly<Record<string, RegExp>> = {
   'EvictrankWorkloadOverRequest indexer': /It grows like a leak/,
   EvictrankWorkloadFarBelowRequest: /Recommended: \d+Mi per pod\. Confidence: low/,
   EvictrankWorkloadOomKilled:
-    /container \S+ of pod transcoder-\S+ Cause: (its limit|unknown \(its limit or a full node\))\./,
+    /container \S+ of pod transcoder-\S+ Cause: (its limit|unknown)\./,
   EvictrankContainerNearingLimit: /`kubectl rollout restart -n \w+ \w+\/\S+`/,
   EvictrankPodsEvicted: /for memory\. Evicted: media\/thumbnailer/,
   EvictrankNodesNotRanked: /unknown on 1 node: ip-/,

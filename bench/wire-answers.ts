@@ -1,7 +1,7 @@
 import { groupBy } from '../src/foundation/maps.ts';
 import { mayNameReturn } from '../src/inputs/lifetimes.ts';
 import { type BenchCluster, type BenchPod, usageBytesAt } from './cluster.ts';
-import { ledgerRows } from './wire-ledger.ts';
+import { ledgerSeries } from './wire-ledger.ts';
 import { nodeRules } from './wire-node-rules.ts';
 import type { Labels, Row, WireRule } from './wire-rule.ts';
 
@@ -252,15 +252,11 @@ export function* matrixBody(
   cluster: BenchCluster,
   { startMs, endMs, stepMs }: { readonly startMs: number; readonly endMs: number; readonly stepMs: number },
 ): Generator<string> {
-  const rowsAt: (timeMs: number) => Iterator<Row> = ledgerRows(query, cluster) ?? (() => [].values());
   const timesMs = Array.from({ length: (endMs - startMs) / stepMs + 1 }, (_, i) => startMs + i * stepMs);
-  const steps = timesMs.map(rowsAt);
   let text = '{"status":"success","data":{"resultType":"matrix","result":[';
-  for (let separator = ''; ; separator = ',') {
-    const rows: (Row | undefined)[] = steps.map((step) => step.next().value);
-    if (rows[0] === undefined) break;
-    const points = rows.map((row, i) => `[${(timesMs[i] ?? 0) / 1000},"${row?.[1]}"]`);
-    text += `${separator}{"metric":${JSON.stringify(rows[0][0])},"values":[${points}]}`;
+  for (const [i, [labels, valueAt]] of (ledgerSeries(query, cluster) ?? []).entries()) {
+    const points = timesMs.map((timeMs) => `[${timeMs / 1000},"${valueAt(timeMs)}"]`);
+    text += `${i > 0 ? ',' : ''}{"metric":${JSON.stringify(labels)},"values":[${points}]}`;
     if (text.length > pieceLength) {
       yield text;
       text = '';

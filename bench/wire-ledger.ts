@@ -18,7 +18,10 @@ function specRows({ namespace, name: pod, uid, node, createdBy, requestBytes, ha
   ];
 }
 
-type RowsOfPod = (pod: BenchPod, usageBytes: number) => readonly Row[];
+/** A row without a value has the pod's usage. */
+type RowsOfPod = (pod: BenchPod) => readonly (Row | readonly [Labels])[];
+
+type WireSeries = readonly [Labels, valueAt: (timeMs: number) => number];
 
 /** The first match wins. */
 const rules: readonly (readonly [RegExp, RowsOfPod])[] = [
@@ -26,20 +29,17 @@ const rules: readonly (readonly [RegExp, RowsOfPod])[] = [
   [/"spec_part"|"search"|"slice"|count_over_time|restarts_total.* offset 1h/, () => []],
   [
     /^max by \(namespace, pod, container\) \(max_over_time\(container_memory_working_set/,
-    ({ namespace, name: pod, hasSidecar }, bytes) =>
-      (hasSidecar ? ['app', 'proxy'] : ['app']).map((container) => [{ container, namespace, pod }, bytes]),
+    ({ namespace, name: pod, hasSidecar }) =>
+      (hasSidecar ? ['app', 'proxy'] : ['app']).map((container) => [{ container, namespace, pod }]),
   ],
   [
     /^max by \(namespace, pod\) \(max_over_time\(pod_memory_working_set/,
-    ({ namespace, name: pod }, bytes) => [[{ namespace, pod }, bytes]],
+    ({ namespace, name: pod }) => [[{ namespace, pod }]],
   ],
 ];
 
-/** The rows at one time; undefined if the query is not one of the ledger's. */
-export function ledgerRows(
-  query: string,
-  { pods }: BenchCluster,
-): ((timeMs: number) => Generator<Row>) | undefined {
+/** Undefined if the query is not one of the ledger's. */
+export function ledgerSeries(query: string, { pods }: BenchCluster): WireSeries[] | undefined {
   const rowsOf = rules.find(([pattern]) => pattern.test(query))?.[1];
   if (rowsOf === undefined) return undefined;
   const selector = /\{(?:[^{}]|\{\d\})*\}/.exec(query)?.[0] ?? '';
@@ -47,8 +47,17 @@ export function ledgerRows(
     const pattern = new RegExp(`^(${JSON.parse(text)})$`);
     return (name: string): boolean => pattern.test(name) === (operator !== '!~');
   });
-  const chosen = [...pods.entries()].filter(([, { name }]) => tests.every((test) => test(name)));
-  return function* rows(timeMs) {
-    for (const [i, pod] of chosen) yield* rowsOf(pod, usageBytesAt(pod, i, timeMs));
-  };
+  return pods.flatMap((pod, i) =>
+    tests.every((test) => test(pod.name))
+      ? rowsOf(pod).map(
+          ([labels, value]): WireSeries => [labels, (timeMs) => value ?? usageBytesAt(pod, i, timeMs)],
+        )
+      : [],
+  );
+}
+
+/** The same at one time. */
+export function ledgerRows(query: string, cluster: BenchCluster): ((timeMs: number) => Row[]) | undefined {
+  const all = ledgerSeries(query, cluster);
+  return all && ((timeMs) => all.map(([labels, valueAt]) => [labels, valueAt(timeMs)]));
 }

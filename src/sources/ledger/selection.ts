@@ -80,8 +80,9 @@ function few(parts: readonly Part[]): Selection {
   return { hoursAtOnce: Infinity, partsFor: () => parts };
 }
 
-function splitAll(count: number): Part[] {
-  return partsOfAll(count).map((pods) => ({ pods }));
+/** A cluster that fills several answers has little memory to spare, so it gets them half as large. */
+function splitAll(answers: number): Part[] {
+  return partsOfAll(answers > 2 ? 2 * answers : answers).map((pods) => ({ pods }));
 }
 
 /** Most controllers name their pods after the workload. Otherwise, the whole namespace is read. */

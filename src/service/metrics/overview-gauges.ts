@@ -81,7 +81,7 @@ function headlineOf(danger: Danger): string {
   return sentences(
     `${subjectName({ ...danger, cluster: undefined })} ${isInferred ? 'probably ' : ''}${predicate}.`,
     `Cause: ${cause.name}.`,
-    !workload && first && `${when === 'past' ? 'Last' : 'Next'}: ${workloadName(first)}.`,
+    !workload && first && `${when === 'past' ? 'Last' : 'Next'} victim: ${workloadName(first)}.`,
   ).join(' ');
 }
 

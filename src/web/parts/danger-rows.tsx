@@ -172,7 +172,7 @@ function Caption({
       </span>{' '}
       {workload === null && hitText !== null && (
         <span>
-          {isPast ? 'evicted' : 'next'}: <strong>{hitText}</strong>
+          {isPast ? 'evicted' : 'next victim'}: <strong>{hitText}</strong>
         </span>
       )}
     </>

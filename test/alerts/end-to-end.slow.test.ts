@@ -66,8 +66,7 @@ const causes: Readonly<Record<string, RegExp>> = {
   EvictrankNodeUnderDiskPressure: /Cause: accounts\/audit-spool \(3\d(\.\d)?Gi\)/,
   'EvictrankWorkloadOverRequest indexer': /It grows like a leak/,
   EvictrankWorkloadFarBelowRequest: /Recommended: \d+Mi per pod\. Confidence: low/,
-  EvictrankWorkloadOomKilled:
-    /container \S+ of pod transcoder-\S+ Cause: (its limit|unknown)\./,
+  EvictrankWorkloadOomKilled: /container \S+ of pod transcoder-\S+ Cause: (its limit|unknown)\./,
   EvictrankContainerNearingLimit: /`kubectl rollout restart -n \w+ \w+\/\S+`/,
   EvictrankPodsEvicted: /for memory\. Evicted: media\/thumbnailer/,
   EvictrankNodesNotRanked: /unknown on 1 node: ip-/,

@@ -209,7 +209,8 @@ async function collectPodTimes({ startMs, endMs, nodes }: Period, question: Ques
     disrupted,
     deleted,
   ] = await Promise.all([
-    edge('min', without(present, [...all, ...siblings], keys)),
+    // The name of a pod that ended may return on any node.
+    edge('min', [...ended, ...without(present, [...all, ...siblings], keys)]),
     edge('max', ended, isAlive),
     edge('max', ended, (select) => `and ${on} ${select('kube_pod_status_phase', 'phase="Pending"')} == 1`),
     firstWith('kube_pod_container_info'),

@@ -45,8 +45,7 @@ export function windowTable(cost: WindowCost): string {
       line('plain query, max_over_time(…[7d])', cost.plainQuery),
       line('the whole backfill, once', cost.backfill),
       line('steady refresh: the window', cost.steadyWindow),
-      line('steady refresh: all queries', cost.steadyRefresh),
-      line('once an hour: OOM kills and autoscalers', cost.sizing),
+      line('OOM kills of the window, once', cost.sizing),
     ],
   );
 }

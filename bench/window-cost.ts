@@ -8,6 +8,7 @@ import { createPrometheusClient } from '../src/prometheus/http-client.ts';
 import type { Snapshot } from '../src/ranking/snapshot.ts';
 import { createLedgerReader } from '../src/sources/ledger/reader.ts';
 import { refreshOnce } from '../src/sources/refresh.ts';
+import { followMs } from '../src/sources/refresher.ts';
 import { plainScope as scope } from '../test/support/plain-scope.ts';
 import { type BenchCluster, makeCluster, usageBytesAt } from './cluster.ts';
 import { storedSeries } from './stored-series.ts';
@@ -31,10 +32,8 @@ export interface WindowCost {
   readonly plainQuery: Cost;
   /** Queries of the window until it is full. */
   readonly backfill: Cost;
-  /** Queries of the window at a steady refresh, one minute after the last. */
+  /** Queries of the window at a steady refresh: the mean of those from one reading of usage to the next. */
   readonly steadyWindow: Cost;
-  /** All queries of that refresh. */
-  readonly steadyRefresh: Cost;
   /** The OOM kills of the window, queried at the start. One pod in a hundred is OOM-killed every day. */
   readonly sizing: Cost;
 }
@@ -82,9 +81,8 @@ async function ask(
   };
   const isOfKills = (id: string): boolean => id.startsWith('oom_kill');
   const isOfWindow = (id: string): boolean => /_peak$|^pod_specs$|^owner_history$/.test(id);
-  const ledger = createLedgerReader({ client, scope, windowMs });
+  const ledger = createLedgerReader({ client, scope, windowMs, followMs });
   const refreshAt = async (timeMs: number): Promise<Snapshot> => {
-    asked = [];
     const snapshot = await refreshOnce(
       {
         client,
@@ -102,13 +100,17 @@ async function ask(
     const peakQuery = podUsageSources[0].peakQuery(scope, '7d');
     await client.instant({ id: 'plain', query: peakQuery, timeMs: endMs });
     const plainQuery = costOf((id) => id === 'plain');
-    await refreshAt(endMs - minuteMs);
+    await refreshAt(endMs - followMs);
     const backfill = costOf(isOfWindow);
     const sizing = costOf(isOfKills);
+    asked = [];
+    const refreshes = followMs / minuteMs;
+    for (let left = refreshes - 1; left > 0; left--) await refreshAt(endMs - left * minuteMs);
     const { workloads } = await refreshAt(endMs);
     if (!workloads.some(({ oomKills = 0 }) => oomKills > 0)) throw new Error('OOM kills were not answered');
-    const steady = { steadyWindow: costOf(isOfWindow), steadyRefresh: costOf(() => true) };
-    return { plainQuery, backfill, ...steady, sizing };
+    const { samples, seconds } = costOf(isOfWindow);
+    const steadyWindow = { samples: Math.round(samples / refreshes), seconds: seconds / refreshes };
+    return { plainQuery, backfill, steadyWindow, sizing };
   } finally {
     client.close();
   }
@@ -116,7 +118,7 @@ async function ask(
 
 const killedRatio = 0.01;
 
-/** A week of usage, OOM kills of a few pods, and a few minutes of everything else. */
+/** A week of usage, OOM kills of a few pods, and an hour of everything else. */
 function* allSeries(cluster: BenchCluster, endMs: number): Generator<WrittenSeries> {
   const weekMs = timesUntil(endMs, windowMs / minuteMs + 60);
   for (const [i, pod] of cluster.pods.entries()) {
@@ -146,7 +148,7 @@ function* allSeries(cluster: BenchCluster, endMs: number): Generator<WrittenSeri
       values: weekMs.map((timeMs) => Math.floor(timeMs / (24 * 60 * minuteMs)) - 19_000),
     };
   }
-  yield* storedSeries(cluster, timesUntil(endMs, 5), ({ metric }) => metric !== usageMetric);
+  yield* storedSeries(cluster, timesUntil(endMs, 60), ({ metric }) => metric !== usageMetric);
 }
 
 function timesUntil(endMs: number, count: number): number[] {

@@ -31,7 +31,7 @@ export interface Refresher extends Pick<Pipeline, 'pastParts'> {
 }
 
 /** A short peak is seen this much later at most. Current usage counts at once. */
-const followMs = 15 * 60_000;
+export const followMs = 15 * 60_000;
 
 /** How far reading may be behind before no request is lowered. */
 const leastSlackMs = 5 * 60_000;

@@ -34,7 +34,6 @@ const window: WindowCost = {
   plainQuery: cost(1_000_000),
   backfill: cost(1_000_000),
   steadyWindow: cost(1_000),
-  steadyRefresh: cost(1_000_000),
   sizing: cost(1_000_000),
 };
 

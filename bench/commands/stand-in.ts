@@ -27,8 +27,9 @@ export async function startStandIn(cluster: CrowdedCluster): Promise<StandIn> {
     const form = new URLSearchParams(await text(request));
     const namesIn = (matcher: RegExp): string[] | undefined =>
       matcher.exec(form.get('query') ?? '')?.[1]?.split('|');
+    // Only lists of names. The ledger's answers apply the patterns that split a large cluster.
     const pods =
-      namesIn(/\bpod=~?"([^"]+)"/)?.flatMap((name) => byName.get(name) ?? []) ??
+      namesIn(/\bpod=~?"([\w|-]+)"/)?.flatMap((name) => byName.get(name) ?? []) ??
       namesIn(/\bcreated_by_name=~?"([^"]+)"/)?.flatMap((name) => byCreator.get(name) ?? []) ??
       cluster.pods;
     const node = nodesByName.get(/\bnode="([^"]+)"/.exec(form.get('query') ?? '')?.[1] ?? '');

@@ -29,7 +29,6 @@ export const budgets: readonly Budget[] = [
   {
     name: 'CPU time of a steady refresh, compared with the floor',
     unit: '×',
-    // The ratio in docs/evidence.md, with room for noise.
     limit: 8,
     measured: ({ largest }) => largest && floorRatio(largest),
   },

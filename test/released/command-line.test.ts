@@ -1,3 +1,4 @@
+import { readFileSync } from 'node:fs';
 import { Command } from 'commander';
 import { afterAll, describe, expect, it, vi } from 'vitest';
 import { environmentName } from '../../src/config/load.ts';
@@ -8,8 +9,8 @@ import { missing, recorded, releases } from './releases.ts';
 const session = startSession();
 afterAll(() => session.end());
 
-/** `--compare` refuses a review from the future, and that of a9cf021 is from December 26. */
-const laterSession = startSession({ nowMs: Date.parse('2026-12-27T00:00:00Z') });
+/** `--compare` refuses a review from the future, and the newest recorded one is from December 28. */
+const laterSession = startSession({ nowMs: Date.parse('2026-12-29T00:00:00Z') });
 afterAll(() => laterSession.end());
 
 /** The command as the program defines it, with the options that its help hides. */
@@ -97,6 +98,22 @@ describe.each(releases)('the command line of $commit', ({ commit, surface, cases
     const header = stdout.split(/\r?\n/)[0]?.split(',') ?? [];
     expect(missing(columns, header)).toEqual([]);
     if (!withUnorderedColumns.includes(commit)) expect(header.slice(0, columns.length)).toEqual(columns);
+  });
+});
+
+it.each(['a9cf021', '98e3c84'])('compares a review with the one that %s wrote', async (commit) => {
+  const review = JSON.parse(readFileSync(`${recorded}/${commit}/review.json`, 'utf8'));
+  const args = ['review', '--snapshot', `${recorded}/${commit}/snapshot-peaks.json.gz`, '-o', 'json'];
+  const { stdout } = await laterSession.run(...args, '--compare', `${recorded}/${commit}/review.json`);
+  const requested = review.workloads.map(
+    (one: { requestBytes: number | null; replicas: number }) => (one.requestBytes ?? 0) * one.replicas,
+  );
+  expect(JSON.parse(stdout).trend).toMatchObject({
+    since: review.evaluatedAt,
+    compared: review.workloads.length,
+    requestedBeforeBytes: requested.reduce((sum: number, bytes: number) => sum + bytes),
+    new: [],
+    gone: [],
   });
 });
 

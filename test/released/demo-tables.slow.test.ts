@@ -5,7 +5,7 @@ import { hourMs, minuteMs } from '../../demo/cluster/units.ts';
 import { startSession } from '../cli/session.ts';
 import { fixedMoment } from '../support/moment.ts';
 import { startPrometheusWith, type TestPrometheus } from '../support/prometheus.ts';
-import { brokenTables, releasedTables } from './tables.ts';
+import { brokenTables, releasedTables, releasesWithTables } from './tables.ts';
 
 const nowMs = fixedMoment();
 const session = startSession({ nowMs });
@@ -21,9 +21,13 @@ afterAll(async () => {
   await prometheus?.stop();
 });
 
-it.each(releasedTables('demo').map((one) => [one.args.join(' '), one] as const))(
-  'the piped tables of a9cf021 keep their columns and units with a Prometheus: %s',
-  async (_line, { args, tables }) => {
+const cases = releasesWithTables.flatMap((commit) =>
+  releasedTables(commit, 'demo').map((one) => [commit, one.args.join(' '), one] as const),
+);
+
+it.each(cases)(
+  'the piped tables of %s keep their columns and units with a Prometheus: %s',
+  async (_commit, _line, { args, tables }) => {
     const { stdout } = await session.run(...args, `--prometheus.url=${prometheus.url}`);
     expect(tables).not.toEqual([]);
     expect(brokenTables(tables, stdout)).toEqual([]);

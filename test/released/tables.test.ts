@@ -1,18 +1,29 @@
 import { afterAll, describe, expect, it } from 'vitest';
 import { startSession } from '../cli/session.ts';
 import { recorded } from './releases.ts';
-import { brokenTables, cellsOf, parseTables, releasedTables, tablesIn } from './tables.ts';
+import {
+  brokenTables,
+  cellsOf,
+  parseTables,
+  releasedTables,
+  releasesWithTables,
+  tablesIn,
+} from './tables.ts';
 
 const session = startSession();
 afterAll(() => session.end());
 
 async function piped(args: readonly string[]): Promise<string> {
-  const paths = args.map((word) => (/^(inputs|a9cf021)\//.test(word) ? `${recorded}/${word}` : word));
+  const paths = args.map((word) =>
+    ['inputs', ...releasesWithTables].some((folder) => word.startsWith(`${folder}/`))
+      ? `${recorded}/${word}`
+      : word,
+  );
   return (await session.run(...paths)).stdout;
 }
 
-describe('the piped tables of a9cf021', () => {
-  it.each(releasedTables('files').map((one) => [one.args.join(' '), one] as const))(
+describe.each(releasesWithTables)('the piped tables of %s', (commit) => {
+  it.each(releasedTables(commit, 'files').map((one) => [one.args.join(' '), one] as const))(
     'keep their columns and units: %s',
     async (_line, { args, tables }) => {
       expect(tables).not.toEqual([]);
@@ -23,7 +34,7 @@ describe('the piped tables of a9cf021', () => {
   it.each(['nodes', 'pods', 'node ip-10-0-1-8'])(
     'have only their rows with --no-headers: %s',
     async (line) => {
-      const args = [...line.split(' '), '--snapshot', 'a9cf021/snapshot-peaks.json.gz'];
+      const args = [...line.split(' '), '--snapshot', `${commit}/snapshot-peaks.json.gz`];
       const rows = parseTables(await piped(args))[0]?.rows ?? [];
       const bare = (await piped([...args, '--no-headers'])).trimEnd().split('\n').map(cellsOf);
       expect(bare.map((cells) => cells.map(({ text }) => text))).toEqual(

@@ -12,9 +12,12 @@ export interface TableCase {
   readonly tables: readonly (readonly PipedColumn[])[];
 }
 
-/** The tables that a9cf021 wrote to a pipe: from files, and from a Prometheus with the demo's cluster. */
-export function releasedTables(source: 'files' | 'demo'): TableCase[] {
-  return JSON.parse(readFileSync(`${recorded}/a9cf021/tables.json`, 'utf8'))[source];
+/** Earlier releases didn't promise their piped tables. */
+export const releasesWithTables: readonly string[] = ['a9cf021', '98e3c84'];
+
+/** The tables that a release wrote to a pipe: from files, and from a Prometheus with the demo's cluster. */
+export function releasedTables(commit: string, source: 'files' | 'demo'): TableCase[] {
+  return JSON.parse(readFileSync(`${recorded}/${commit}/tables.json`, 'utf8'))[source];
 }
 
 interface Cell {

@@ -5,6 +5,7 @@ import type { HourRange } from '../../src/inputs/hours.ts';
 import { listHours } from '../../src/ledger/hour-rows.ts';
 import type { Ledger } from '../../src/ledger/ledger.ts';
 import { windowOrigin } from '../../src/sources/ledger/saved-ledger.ts';
+import { storeLedger } from '../../src/sources/ledger/stored-ledger.ts';
 import { readWindowFile, writeWindowFile } from '../../src/sources/ledger/window-file.ts';
 import { startSession } from '../cli/session.ts';
 import { recorded } from './releases.ts';
@@ -64,3 +65,47 @@ it.each([
     expect(rowsOf(one, hours)).toEqual(rows);
   }
 });
+
+/** The facts and rows of a file of format 2, read without the program. */
+function factsOf(file: string) {
+  const bytes = readFileSync(file);
+  const factsAt = bytes.indexOf('{"templates"');
+  const { newestHour, hoursKept, namesBytes, rows } = JSON.parse(
+    bytes.subarray(bytes.indexOf('{'), factsAt).toString(),
+  );
+  const rowsAt = factsAt + namesBytes;
+  return {
+    facts: JSON.parse(bytes.subarray(factsAt, rowsAt).toString()),
+    hours: { first: newestHour - hoursKept + 1, last: newestHour },
+    rows: Array.from({ length: rows }, (_, row) =>
+      Array.from({ length: hoursKept }, (_, i) =>
+        bytes.readFloatLE(rowsAt + (hoursKept * row + ((newestHour + 1 + i) % hoursKept)) * 4),
+      ),
+    ),
+  };
+}
+
+it('opens the window of 98e3c84 with every fact and peak, also after saving it again', async () => {
+  const [file, copy] = [`${recorded}/98e3c84/window.bin`, session.file('window', '')];
+  const flags = { 'prometheus.url': 'http://127.0.0.1:39090', 'window.duration': '1d' };
+  const config = loadConfig({ flags, environment: {} });
+  const expected = { origin: windowOrigin(config), windowMs: config.windowMs };
+  const { facts, rows, hours } = factsOf(file);
+  const ledger = (await readWindowFile(file, expected)) as Ledger;
+  await writeWindowFile(copy, ledger, expected.origin);
+  expect(rows).toHaveLength(1115);
+  for (const one of [ledger, (await readWindowFile(copy, expected)) as Ledger]) {
+    const stored = storeLedger(one);
+    // A later format may add fields, also at the end of a tuple.
+    expect(cutTo(facts, JSON.parse(JSON.stringify(stored.facts)))).toEqual(facts);
+    expect(stored.rows.map((row) => listHours(row, hours))).toEqual(rows);
+  }
+});
+
+/** `current` without the fields and last items that `released` lacks. */
+function cutTo(released: unknown, current: unknown): unknown {
+  if (typeof released !== 'object' || released === null || typeof current !== 'object' || current === null)
+    return current;
+  const entries = Object.entries(released).map(([key, one]) => [key, cutTo(one, Reflect.get(current, key))]);
+  return Array.isArray(released) ? entries.map(([, one]) => one) : Object.fromEntries(entries);
+}

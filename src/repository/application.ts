@@ -31,6 +31,7 @@ export function application(object: unknown, { tree }: Surroundings): Source[] {
     const source = overrides.flat().reduce(merged, written);
     const common = {
       namespace: textAt(object, 'spec', 'destination', 'namespace'),
+      cluster: clusterOf(object),
       declaredBy: [object],
       settingsFiles,
       doubt: overrides.includes(undefined)
@@ -76,6 +77,11 @@ export function application(object: unknown, { tree }: Surroundings): Source[] {
       },
     ];
   });
+}
+
+function clusterOf(object: unknown): string | undefined {
+  const cluster = ['name', 'server'].map((key) => textAt(object, 'spec', 'destination', key)).find(Boolean);
+  return /^in-cluster$|\/\/kubernetes\.default\b/.test(cluster ?? '') ? undefined : cluster;
 }
 
 function unreadPart(source: unknown): string | undefined {

@@ -4,11 +4,12 @@ import type { DownloadedChart } from './charts.ts';
 import { byId } from './compare.ts';
 import { renderRepository, type State } from './environments.ts';
 import { findPlaces } from './find.ts';
+import type { Reached } from './overridden.ts';
 import { isReached, type Match, objectIn, type Place, type Target, titleOf, type Unplaced } from './place.ts';
 import { type Pointer, pointerSearch } from './pointers.ts';
 import type { Programs } from './programs.ts';
 import { Renderer } from './render.ts';
-import { type Chain, chainsOf, inputsOf } from './source.ts';
+import { type Chain, chainsOf } from './source.ts';
 import { type Failure, runTrial } from './trials.ts';
 import type { OpenedTree, WorkingTree } from './working-tree.ts';
 import type { RunningWorkload } from './workload.ts';
@@ -63,14 +64,14 @@ export async function editRepository(
     [...found].flatMap(([wanted, place]) => ('chain' in place ? [[wanted, place]] : [])),
   );
   const { state, files, failed } = await reachWholly(places, first, renderer, scope);
-  const pointersTo = pointerSearch(first, scope);
+  const pointersTo = pointerSearch(first, running, scope);
   const outcomes = [...found].map(([wanted, place]): Outcome => {
     programs.requireTime();
     const failure = failed.get(wanted);
     if (failure === undefined && 'chain' in place) return success(wanted, place, files.get(wanted) ?? []);
-    const { reason, inputs }: Unplaced =
-      'chain' in place ? { reason: failure?.reason, inputs: inputsOf(place.chain) } : place;
-    const pointers = pointersTo(wanted, { inputs, literals: failure?.literals ?? [] });
+    const { reason, related }: Unplaced =
+      'chain' in place ? { reason: failure?.reason, related: [place.chain] } : place;
+    const pointers = pointersTo(wanted, { related, literals: failure?.literals ?? [] });
     const cause = reason ?? (pointers.length > 0 ? 'no rendering has a workload of this name' : undefined);
     return { wanted, status: cause === undefined ? 'absent' : 'left', files: [], reason: cause, pointers };
   });
@@ -113,6 +114,7 @@ async function reach(
 ): Promise<Progress> {
   const files = new Map<RunningWorkload, readonly string[]>();
   const failed = new Map<RunningWorkload, Failure>();
+  const reached: Reached[] = [];
   for (let state = first; ; ) {
     const chains = byId(state.roots);
     const targets = new Map<Target, RunningWorkload>();
@@ -122,9 +124,10 @@ async function reach(
       if (goal !== undefined && !failed.has(wanted)) targets.set({ place, goal }, wanted);
     }
     if (targets.size === 0) return { state, files, failed };
-    const trial = await runTrial(renderer, state, [...targets.keys()], scope);
+    const trial = await runTrial(renderer, state, [...targets.keys()], { first, reached, scope });
+    reached.push(...trial.reached.values());
     for (const [target, wanted] of targets) {
-      const [edited, failure] = [trial.reached.get(target), trial.failed.get(target)];
+      const [edited, failure] = [trial.reached.get(target)?.files, trial.failed.get(target)];
       if (edited !== undefined) files.set(wanted, [...new Set([...(files.get(wanted) ?? []), ...edited])]);
       if (failure !== undefined) failed.set(wanted, failure);
     }

@@ -2,11 +2,13 @@
 import { posix } from 'node:path';
 import { isDeepStrictEqual } from 'node:util';
 import type { StatedRelease } from '../config/release-settings.ts';
-import { declaredSources, statedSources } from './declarations.ts';
+import { groupBy } from '../foundation/maps.ts';
+import { declaredSources, isDeclaration, statedSources } from './declarations.ts';
+import { whyGenerated } from './generated-files.ts';
 import { guessedReleases } from './guesses.ts';
+import { hasLogic } from './helmfile-templates.ts';
 import { closureOf, isComponent, kustomizationIn, kustomizationNames } from './kustomization.ts';
 import { RenderError, repositoryLimits } from './limits.ts';
-import { isGenerated } from './locked-files.ts';
 import type { Renderer } from './render.ts';
 import { chainsOf, type Rendering, type Source } from './source.ts';
 import { type Edits, isUnder, type OpenedTree, pathFrom, type WorkingTree } from './working-tree.ts';
@@ -15,7 +17,7 @@ import { type Edits, isUnder, type OpenedTree, pathFrom, type WorkingTree } from
 export interface State {
   readonly tree: WorkingTree;
   readonly roots: readonly Rendering[];
-  /** Files that deploy something in a way that can't be followed, such as Terraform or a helmfile with templates. */
+  /** Files that deploy something in a way that can't be followed, such as Terraform or the logic of a helmfile. */
   readonly unread: readonly string[];
 }
 
@@ -25,6 +27,15 @@ interface Pass {
   /** Files that differ from those of the earlier renderings. */
   readonly changed: ReadonlySet<string>;
 }
+
+/** What deploys a source. */
+interface Ancestry {
+  readonly parents: readonly Source[];
+  /** The identities of all that the parents declare. */
+  readonly declared: ReadonlySet<string>;
+}
+
+const top: Ancestry = { parents: [], declared: new Set() };
 
 const deploysPods =
   /\bkind"?:\s*["']?(Deployment|StatefulSet|DaemonSet|ReplicaSet|CronJob|HelmRelease|Application(Set)?|Kustomization)\b|^releases:/m;
@@ -40,7 +51,7 @@ export async function renderRepository(
   const pass = { renderer, tree, changed: new Set<string>() };
   let count = 0;
   const renderAll = (sources: readonly Source[]): Promise<Rendering[]> =>
-    Promise.all(sources.map((source) => renderSource(source, String(count++), [], undefined, pass)));
+    Promise.all(sources.map((source) => renderSource(source, String(count++), top, undefined, pass)));
   const files = tree.under('.').filter((file) => !tree.isForeign(file));
   const charts = files
     .filter((file) => posix.basename(file) === 'Chart.yaml')
@@ -52,17 +63,42 @@ export async function renderRepository(
     tree,
   );
   const guessed = await renderAll(guessedReleases(tree, { charts, files, declared, scope }));
-  const roots = [...declared, ...withoutDeployed(guessed, tree)];
+  // A chart that holds its own Application is no guess: that Application says how it is rendered.
+  const ownApplications = guessed.map(selfDeclaration);
+  const selfManaged = new Map(ownApplications.flatMap((one) => (one ? [[identityOf(one), one]] : [])));
+  const undeclared = [
+    ...guessed.filter((_, index) => ownApplications[index] === undefined),
+    ...(await renderAll([...selfManaged.values()])),
+  ];
+  const roots = [...declared, ...withoutDeployed(undeclared, tree)];
   const isRendered = chainsOf(roots).some(([{ source }]) => source.homes.includes(scope));
   const own = isRendered || kustomizationIn(tree, scope) === undefined ? [] : [kustomizeSource(scope)];
   return { tree, roots: [...roots, ...(await renderAll(own))], unread: unreadFiles(tree, files, roots) };
+}
+
+function selfDeclaration({ source, children }: Rendering): Source | undefined {
+  const folderOf = (one: Source): string | undefined =>
+    one.type === 'release' ? one.chart.folder : undefined;
+  const own = children.filter((child) => folderOf(source) && folderOf(child.source) === folderOf(source));
+  const [only] = own;
+  // A chart can also install itself with other values, as a part of what it deploys.
+  const declaresItself = only !== undefined && own.length === 1 && only.redeclares === true;
+  return declaresItself ? only.source : undefined;
+}
+
+/** Equal for two declarations that deploy the same to the same cluster, wherever they are written. */
+function identityOf(source: Source): string {
+  return JSON.stringify({ ...source, declaredBy: undefined });
 }
 
 function unreadFiles(tree: WorkingTree, files: readonly string[], roots: readonly Rendering[]): string[] {
   const renderings = chainsOf(roots).map(([one]) => one);
   const read = new Set(renderings.flatMap(({ failure, inputs }) => (failure === undefined ? inputs : [])));
   const installs = /^releases:|^resource "(helm_release|kubernetes_(deployment|stateful_set|daemon_?set))/m;
-  const programs = files.filter((file) => /helmfile.*\.(ya?ml|gotmpl)$|\.tf$/.test(file) && !read.has(file));
+  const programs = files.filter(
+    (file) =>
+      /helmfile.*\.(ya?ml|gotmpl)$|\.tf$/.test(file) && (!read.has(file) || hasLogic(tree.glance(file))),
+  );
   const invalid = renderings.flatMap(({ source, failure, inputs }) =>
     source.type === 'manifests' && failure ? inputs : [],
   );
@@ -83,14 +119,14 @@ export async function renderAgain(
   tree = before.tree.with(edits),
 ): Promise<State> {
   const pass = { renderer, tree, changed: new Set(edits.keys()) };
-  const roots = before.roots.map((root) => renderSource(root.source, root.id, [], root, pass));
+  const roots = before.roots.map((root) => renderSource(root.source, root.id, top, root, pass));
   return { ...before, tree, roots: await Promise.all(roots) };
 }
 
 async function renderSource(
   source: Source,
   id: string,
-  parents: readonly Source[],
+  { parents, declared: above }: Ancestry,
   earlier: Rendering | undefined,
   pass: Pass,
 ): Promise<Rendering> {
@@ -106,17 +142,25 @@ async function renderSource(
     !earlier.children.some((child) =>
       child.source.settingsFiles?.some((file) => changed.has(tree.real(file))),
     );
-  const declared = hasSameChildren
+  const all = hasSameChildren
     ? earlier.children.map((child) => child.source)
     : [...declaredSources({ tree, objects: output.objects }), ...(output.sources ?? [])]
         // The folder that Flux or Argo CD starts with often has its own declaration.
         .filter((child) => child.type === 'release' || !chain.some(({ title }) => title === child.title))
-        .map((child) => ({ ...child, namespace: known(child.namespace) ?? source.namespace }));
-  const children = (chain.length > repositoryLimits.nesting ? [] : declared).map((child, index) => {
-    const childId = `${id}\0${index}`;
-    return renderSource(child, childId, chain, earlier?.children[index], pass);
-  });
-  return { ...output, id, source, children: await Promise.all(children) };
+        .map((child) => ({
+          ...child,
+          namespace: known(child.namespace) ?? source.namespace,
+          cluster: child.cluster ?? source.cluster,
+        }));
+  const identities = all.map(identityOf);
+  const own = identityOf(source);
+  const declared = all.filter((_, index) => identities[index] !== own && !above.has(identities[index] ?? ''));
+  const ancestry = { parents: chain, declared: new Set([...above, own, ...identities]) };
+  const children = (chain.length > repositoryLimits.nesting ? [] : declared).map((child, index) =>
+    renderSource(child, `${id}\0${index}`, ancestry, earlier?.children[index], pass),
+  );
+  const redeclares = hasSameChildren ? earlier.redeclares : identities.includes(own);
+  return { ...output, id, source, redeclares, children: await Promise.all(children) };
 }
 
 function known(name: string | undefined): string | undefined {
@@ -142,12 +186,16 @@ function plainSources(tree: WorkingTree, files: readonly string[]): Source[] {
   );
   const manifests = files.filter(
     (file) =>
-      /\.(ya?ml|json)$/.test(file) && !isKustomization(file) && !isUsed(file) && mayDeployPods(tree, file),
+      /\.(ya?ml|json)$|helmfile[^/]*\.gotmpl$/.test(file) &&
+      !isKustomization(file) &&
+      !isUsed(file) &&
+      mayDeployPods(tree, file),
   );
   return [
     ...outermost.map(({ folder }) => kustomizeSource(folder)),
     ...manifests.map((file): Source => {
-      const isGuess = kustomizationIn(tree, posix.dirname(file)) !== undefined || isGenerated(tree, file);
+      const isGuess =
+        kustomizationIn(tree, posix.dirname(file)) !== undefined || whyGenerated(tree, file) !== undefined;
       return { type: 'manifests', title: file, homes: [file], files: [file], isGuess };
     }),
   ];
@@ -176,5 +224,24 @@ function withoutDeployed(roots: readonly Rendering[], tree: WorkingTree): Render
     const own = isDefaults ? tree.real(pathFrom(source.homes[0] ?? '.', 'Chart.yaml')) : inputs[0];
     if ([...deployed].some(([other, files]) => other !== root && files.has(own ?? ''))) deployed.delete(root);
   }
-  return [...deployed.keys()];
+  return withoutBootstraps([...deployed.keys()]);
+}
+
+/** Drops a copy of an Application that is applied once by hand, if an Application manages the same one afterwards. */
+function withoutBootstraps(roots: readonly Rendering[]): Rendering[] {
+  const managers = groupBy(
+    chainsOf(roots).filter((chain) => chain.length > 2 && !chain.some(({ source }) => source.isGuess)),
+    ([{ source }]) => identityOf(source),
+  );
+  const kept = new Set(roots);
+  for (const root of roots) {
+    const isManaged = ({ source }: Rendering): boolean =>
+      (managers.get(identityOf(source)) ?? []).some((chain) => {
+        const other = chain.at(-1) ?? root;
+        return other !== root && kept.has(other);
+      });
+    const isCopy = root.source.type === 'manifests' && root.objects.every(isDeclaration);
+    if (isCopy && root.children.length > 0 && root.children.every(isManaged)) kept.delete(root);
+  }
+  return [...kept];
 }

@@ -6,8 +6,10 @@ import { groupBy, valueAt } from '../foundation/maps.ts';
 import { at, keyOf, textAt } from './data.ts';
 import { doubtOf, undeclaredDoubt, unexplainedAmount } from './doubts.ts';
 import type { State } from './environments.ts';
+import { heapObstacle } from './heaps.ts';
 import {
   hasAnAmountOf,
+  hasComponent,
   isOperated,
   matchValues,
   releaseNameLength,
@@ -64,8 +66,11 @@ export function findPlaces(
       (rival && `the cluster may be rendered from ${titleOf(rival.chain)}`) ??
       undeclaredDoubt(found, state, scope);
     const unexplained = unexplainedAmount(found, found.goals, wanted);
-    const obstacle = obstacleOf(found, state) ?? (doubt && unexplained && `${unexplained}, and ${doubt}`);
-    if (obstacle !== undefined) return { reason: obstacle, inputs: inputsOf(found.chain) };
+    const obstacle =
+      obstacleOf(found, state) ??
+      heapObstacle(found, found.goals) ??
+      (doubt && unexplained && `${unexplained}, and ${doubt}`);
+    if (obstacle !== undefined) return { reason: obstacle, related: [found.chain] };
     return { ...found, editable: isOuter ? scope : '.', twin, doubt: doubt ?? unexplained };
   };
   return new Map(
@@ -92,7 +97,7 @@ function findAmong(
   const candidates = certain.length > 0 ? certain : matches;
   const left = (reason: string | undefined, related = candidates.map(({ chain }) => chain)): Unplaced => ({
     reason,
-    inputs: related.flatMap(inputsOf),
+    related,
   });
   const blocked = chains.find((chain) => mayDeploy(chain, wanted, state));
   if (blocked !== undefined)
@@ -117,10 +122,12 @@ function findAmong(
   }
   const siblings = running.filter((other) => matchesOf(other).some(({ object }) => object === match.object));
   if (isIndirect(match, wanted)) {
-    const goals = matchValues(match.object, wanted, siblings);
+    const goals = matchValues(match, wanted, siblings);
     if (typeof goals !== 'string') return { ...match, goals };
     const subject = isValues(match) ? titleOf(match.chain) : keyOf(match.object);
-    return left(`${subject} ${goals}${isValues(match) ? `, and ${match.chain[0].failure}` : ''}`);
+    const [{ source, failure }] = match.chain;
+    const gaps = isValues(match) ? [source.doubt, failure].filter(Boolean) : [];
+    return left([`${subject} ${goals}`, ...gaps].join(', and '), [match.chain]);
   }
   const rival = siblings.find(
     (one) => one !== wanted && isManifestOf(match, one) && hasAmounts(match, one, true),
@@ -151,6 +158,9 @@ function areaOf(chains: readonly Chain[]): Area {
     const others = [...(byKind.get(valuesKind) ?? []), ...resources].filter(
       (one) => isInNamespace(one, wanted) && lengthOf(one) > 0,
     );
+    // Umbrella charts name workloads after their components, and operators put a word in front.
+    if (others.length + manifests.length === 0)
+      return (byKind.get(valuesKind) ?? []).filter((one) => hasComponent(one, wanted));
     const longest = Math.max(...[...others, ...manifests].map(lengthOf));
     return [...manifests, ...others.filter((one) => lengthOf(one) === longest)];
   };

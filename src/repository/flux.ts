@@ -1,6 +1,6 @@
 /** What HelmReleases and Flux Kustomizations deploy. */
 import { posix } from 'node:path';
-import { at, isMapping, listAt, type Mapping, textAt, textsAt } from './data.ts';
+import { at, isMapping, listAt, type Mapping, mapTexts, merged, textAt, textsAt } from './data.ts';
 import { overlayOf } from './kustomization.ts';
 import { isOwnAddress, revisionDoubt } from './origin.ts';
 import { chartOf, inline, release } from './releases.ts';
@@ -16,8 +16,7 @@ export function helmRelease(object: unknown, surroundings: Surroundings): Source
   const references = listAt(spec, 'valuesFrom').map((reference) => {
     const holder = referenced(reference, surroundings);
     const key = textAt(reference, 'valuesKey') ?? 'values.yaml';
-    const text = at(reference, 'kind') === 'ConfigMap' ? textAt(holder, 'data', key) : undefined;
-    return { holder, text, path: textAt(reference, 'targetPath') };
+    return { holder, text: textAt(plainData(holder), key), path: textAt(reference, 'targetPath') };
   });
   const template = at(spec, 'chart', 'spec');
   const isLocal = chart.folder !== undefined;
@@ -30,6 +29,7 @@ export function helmRelease(object: unknown, surroundings: Surroundings): Source
       title: `HelmRelease ${name}`,
       name: textAt(spec, 'releaseName') ?? (target === undefined ? name : `${target}-${name}`),
       namespace: target ?? textAt(object, 'metadata', 'namespace'),
+      cluster: textAt(spec, 'kubeConfig', 'secretRef', 'name'),
       chart,
       layers: [
         ...files.map((file) => ({ file })),
@@ -44,7 +44,7 @@ export function helmRelease(object: unknown, surroundings: Surroundings): Source
       declaredBy: [object, ...references.flatMap(({ holder }) => holder ?? [])],
       doubt: isComplete
         ? delayOf(spec, isLocal ? at(template, 'sourceRef') : undefined, surroundings)
-        : 'some of its values come from a Secret or from outside the repository',
+        : 'some of its values are encrypted or not in the repository',
     }),
   ];
 }
@@ -82,10 +82,9 @@ export function fluxKustomization(object: unknown, surroundings: Surroundings): 
   const reference = at(spec, 'sourceRef');
   if (reference === undefined || !isOwnSource(reference, surroundings)) return [];
   if (surroundings.tree.under(folder).length === 0) return [];
-  const holders = listAt(spec, 'postBuild', 'substituteFrom').map((one) =>
-    at(one, 'kind') === 'ConfigMap' ? referenced(one, surroundings) : undefined,
-  );
-  const all = [...holders.map((one) => at(one, 'data')), at(spec, 'postBuild', 'substitute')];
+  const holders = listAt(spec, 'postBuild', 'substituteFrom').map((one) => referenced(one, surroundings));
+  const data = holders.map(plainData);
+  const all = [...data, at(spec, 'postBuild', 'substitute')];
   const values: Mapping = Object.assign({}, ...all.filter(isMapping));
   const isOn = holders.length + Object.keys(values).length > 0;
   return [
@@ -93,15 +92,26 @@ export function fluxKustomization(object: unknown, surroundings: Surroundings): 
       type: 'kustomize',
       title: folder,
       homes: [folder],
+      cluster: textAt(spec, 'kubeConfig', 'secretRef', 'name'),
       folder,
       overlay: overlayOf(spec),
       patchesPath: ['spec', 'patches'],
       targetNamespace: textAt(spec, 'targetNamespace'),
-      variables: { values, isOn, isComplete: isOn && !holders.includes(undefined) },
+      variables: { values, isOn, isComplete: isOn && !data.includes(undefined) },
       declaredBy: [object, ...holders.filter((one) => one !== undefined)],
       doubt: delayOf(spec, reference, surroundings),
     },
   ];
+}
+
+/** What a ConfigMap or Secret holds. Undefined if it is missing or encrypted. */
+function plainData(holder: unknown): unknown {
+  if (holder === undefined || at(holder, 'sops') !== undefined) return undefined;
+  const data = at(holder, 'data') ?? {};
+  const decoded = (text: string): string => Buffer.from(text, 'base64').toString();
+  const plain =
+    at(holder, 'kind') === 'Secret' ? merged(mapTexts(data, decoded), at(holder, 'stringData')) : data;
+  return JSON.stringify([data, plain]).includes('ENC[AES256_GCM,') ? undefined : plain;
 }
 
 /** Why a merge may not be deployed. */

@@ -1,6 +1,7 @@
-/** The releases of a helmfile. Its templates can run commands, so only the names of the environment and the release are filled in. */
+/** The releases of a helmfile. Of its templates, only the names of the environment and the release are filled in. */
 import { posix } from 'node:path';
 import { at, listAt, mapTexts, textAt } from './data.ts';
+import { logicField } from './helmfile-templates.ts';
 import { chartOf, inline, parametersOf, release } from './releases.ts';
 import type { OutputPatch, ReleaseSource, Source, ValuesLayer } from './source.ts';
 import { pathFrom, readableText, type WorkingTree } from './working-tree.ts';
@@ -28,11 +29,12 @@ export function helmfileReleases(tree: WorkingTree, file: string, documents: rea
       if (source === undefined) return [];
       const paths = [at(entry, 'chart'), ...listAt(entry, 'values')].filter((one) => typeof one === 'string');
       const isOpen = hasBases || paths.some((path) => path.includes('{{'));
+      const logic = at(entry, logicField) ? `templates in ${file} decide how it is installed` : undefined;
       return {
         ...source,
         declaredBy: documents,
         title: environment === undefined ? source.title : `${source.title} in ${environment}`,
-        obstacle: isOpen ? `the environments of ${file} are unknown, and may share its values` : undefined,
+        obstacle: isOpen ? `the environments of ${file} are unknown, and may share its values` : logic,
       };
     }),
   );

@@ -18,11 +18,15 @@ function amountOf({ place, goal }: Target, object = place.object): number | unde
   return bytesOf(at(object, ...goal.path));
 }
 
-/** For each target, the literal that arrives in the rendering, or all with its amount if the markers don't show it. */
+/**
+ * For each target, the literal that arrives in the rendering, or all with its amount if the markers don't show it.
+ * @param needsProof only literals that are seen to arrive. That takes a rendering even if there is just one.
+ */
 export async function decidingLiterals(
   renderer: Renderer,
   state: State,
   targets: readonly Target[],
+  { needsProof } = { needsProof: false },
 ): Promise<ReadonlyMap<Target, readonly Literal[]>> {
   const { tree } = state;
   const files = new Set(targets.flatMap(({ place }) => inputsOf(place.chain)));
@@ -37,7 +41,8 @@ export async function decidingLiterals(
       all: (byAmount.get(String(amountOf(target))) ?? []).filter(({ file }) => inputs.has(file)),
     };
   });
-  const unclear = suspects.filter(({ all }) => all.length > 1);
+  const isUnclear = (all: readonly Literal[]): boolean => all.length > (needsProof ? 0 : 1);
+  const unclear = suspects.filter(({ all }) => isUnclear(all));
   const marked = [...new Set(unclear.flatMap(({ all }) => all))].sort((a, b) => b.start - a.start);
   const texts = new Map<string, string>();
   for (const [index, literal] of marked.entries())
@@ -53,8 +58,9 @@ export async function decidingLiterals(
   const byMarker = new Map(marked.map((literal, index) => [markerBytes(index), literal]));
   return new Map(
     suspects.map(({ target, all }) => {
-      const arrived = all.length > 1 ? amountOf(target, objectIn(chains, target.place) ?? {}) : undefined;
-      return [target, arrived === undefined ? all : all.filter((one) => one === byMarker.get(arrived))];
+      const arrived = isUnclear(all) ? amountOf(target, objectIn(chains, target.place) ?? {}) : undefined;
+      if (arrived === undefined) return [target, needsProof ? [] : all];
+      return [target, all.filter((one) => one === byMarker.get(arrived))];
     }),
   );
 }

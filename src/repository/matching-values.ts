@@ -1,9 +1,21 @@
-/** Without its chart or operator, only the amount shows which value of a release or custom resource is a request. */
+/** Without its chart or operator, only the amount and the keys above it show which value of a release or custom resource is a request. */
 import { enumerate } from '../advice/wording.ts';
 import { formatMebibytes } from '../foundation/byte-text.ts';
-import { at, bytesOf, descendants, type Leaf, type Path, textAt } from './data.ts';
+import {
+  belongsToAnother,
+  type Component,
+  componentFields,
+  componentOf,
+  componentsOf,
+  isSame,
+  namedWords,
+  namingScore,
+  type Trail,
+} from './components.ts';
+import { at, bytesOf, descendants, isMapping, type Leaf, type Path, textAt } from './data.ts';
 import { isDeclaration } from './declarations.ts';
-import type { ReleaseSource } from './source.ts';
+import type { Match } from './place.ts';
+import { type ReleaseSource, type Source, valuesKind } from './source.ts';
 import { hasPart } from './words.ts';
 import type { AmountChange, RunningWorkload } from './workload.ts';
 
@@ -28,6 +40,38 @@ export function releaseNameLength(source: ReleaseSource, values: unknown, worklo
 /** `shop` and `api` in `shop/api-values.yaml`. */
 function namesInPath(file: string): string[] {
   return file.split(/[/.]|[-_]?values[-_]?/);
+}
+
+/** The names that the workloads of a release share. */
+export function releaseNames(source: Source, values: unknown): string[] {
+  if (source.type !== 'release') return [];
+  const overrides = ['fullnameOverride', 'nameOverride'].map((key) => textAt(values, 'spec', key));
+  const own = source.name ?? source.chart.name;
+  return [...(own === '' ? namesInPath(source.title) : [own]), source.chart.name, ...overrides].flatMap(
+    (name) => name || [],
+  );
+}
+
+/** True if a release in the workload's namespace has a key for it, although the name starts differently. */
+export function hasComponent({ chain: [{ source }], object }: Match, wanted: RunningWorkload): boolean {
+  if (source.namespace !== wanted.workload.namespace) return false;
+  const components = componentsOf([wanted], releaseNames(source, object));
+  return descendants(at(object, 'spec'), ['spec']).some(({ path, value }) => {
+    if (path.length > 4 || !isMapping(value) || at(value, 'enabled') === false) return false;
+    if (!Object.keys(value).some((key) => componentFields.test(key))) return false;
+    const trail = trailOf(object, path);
+    return components.some(
+      (one) => namingScore(trail, one) > 0 && namedWords(trail, one).length === one.ownWords.length,
+    );
+  });
+}
+
+function trailOf(object: unknown, path: Path): Trail {
+  return path.slice(1).map((key, index) => {
+    const inner = at(object, ...path.slice(0, index + 2));
+    const names = ['name', 'nameOverride', 'fullnameOverride'].flatMap((field) => textAt(inner, field) ?? []);
+    return typeof key === 'number' && names.length > 0 ? names : [String(key), ...names];
+  });
 }
 
 /** The length of a custom resource's name if the workload is named after it, with a point more for its kind. Else 0. */
@@ -58,34 +102,80 @@ export function hasAnAmountOf(object: unknown, { containers, changes }: RunningW
  * @returns the values to change, or why they can't be told, as a predicate of the release.
  */
 export function matchValues(
-  values: unknown,
+  { object, chain: [{ source }] }: Match,
   wanted: RunningWorkload,
   siblings: readonly RunningWorkload[],
 ): MatchedValue[] | string {
-  const all = descendants(at(values, 'spec'), ['spec']);
-  const pathsOf = (bytes: number | undefined, field: AmountChange['field']): Path[] =>
-    all.flatMap(({ path, value }) =>
-      bytes && bytesOf(value) === bytes && fieldOf(path) === field ? [path] : [],
-    );
+  const isValues = at(object, 'kind') === valuesKind;
+  const names = isValues ? releaseNames(source, object) : [wanted.workload.name];
+  const isNamedAfterIt =
+    !isValues || (source.type === 'release' && releaseNameLength(source, object, wanted.workload.name) > 0);
+  const neighbors = componentsOf(siblings, names);
+  const all = descendants(at(object, 'spec'), ['spec']).flatMap(({ path, value }) => {
+    const bytes = bytesOf(value);
+    return bytes ? { path, bytes, trail: trailOf(object, path) } : [];
+  });
   const matched: MatchedValue[] = [];
   for (const change of wanted.changes) {
     const { field, fromBytes, toBytes } = change;
-    const rivals = rivalsOf(change, wanted, siblings);
-    const [path, ...others] = pathsOf(fromBytes, field);
-    const amount = `the ${field.slice(0, -1)} of ${change.container ?? 'the pod'}`;
-    if (path === undefined) {
-      const [done] = pathsOf(toBytes, field).filter((one) =>
-        isOwn(one, change, wanted, rivalsOf({ ...change, fromBytes: toBytes }, wanted, siblings)),
+    const own = componentOf(wanted, change.container ?? '', names);
+    const choose = (bytes: number | undefined): Choice => {
+      const inField = all.filter(({ path }) => fieldOf(path) === field);
+      const values = inField.filter((one) => one.bytes === bytes);
+      // A memory value with another amount counts too: `repoServer` shows that `server` is not that of the repo server.
+      const possible = inField.filter(
+        (one) =>
+          (one.bytes === bytes || /mem/i.test(String(one.path.at(-1)))) &&
+          !belongsToAnother(one.trail, own, neighbors) &&
+          (isNamedAfterIt || namingScore(one.trail, own) > 0),
       );
-      if (done !== undefined) matched.push({ change, path: done });
-      else if (!matched.some((limit) => follows(change, limit.change))) return `has no value for ${amount}`;
-    } else if (others.length > 0) {
-      const names = enumerate([path, ...others].map((one) => one.slice(1).join('.')));
-      return `has ${formatMebibytes(fromBytes ?? 0)} in ${names}`;
-    } else if (isOwn(path, change, wanted, rivals)) matched.push({ change, path });
-    else return `has ${path.slice(1).join('.')}, which may belong to another container`;
+      const best = bestFor(own, possible).filter((one) => one.bytes === bytes);
+      const rivals = neighbors.filter((one) => !isSame(one, own) && hasAmount(one, field, bytes));
+      const isOwn = best.every((value) => rivals.every((rival) => loses(rival, own, value, values)));
+      return { paths: best.map(({ path }) => path), isOwn };
+    };
+    const { paths, isOwn } = choose(fromBytes);
+    const [path] = paths;
+    const keys = enumerate(paths.map((one) => one.slice(1).join('.')));
+    if (path === undefined) {
+      const done = choose(toBytes);
+      if (done.isOwn && done.paths[0] !== undefined) matched.push({ change, path: done.paths[0] });
+      else if (!matched.some((limit) => follows(change, limit.change)))
+        return `has no value for the ${field.slice(0, -1)} of ${change.container ?? 'the pod'}`;
+    } else if (paths.length > 1) return `has ${formatMebibytes(fromBytes ?? 0)} in ${keys}`;
+    else if (isOwn) matched.push({ change, path });
+    else return `has ${keys}, which may belong to another container`;
   }
   return matched;
+}
+
+interface Value {
+  readonly bytes: number;
+  readonly path: Path;
+  readonly trail: Trail;
+}
+
+interface Choice {
+  /** The values with an amount whose keys fit a container best. */
+  readonly paths: readonly Path[];
+  /** No other container may read them. */
+  readonly isOwn: boolean;
+}
+
+/** `notifications` fits `notifications-controller` better than `controller` does. */
+function bestFor(component: Component, values: readonly Value[]): Value[] {
+  const scores = values.map(({ trail }) => {
+    const hasFirstWord = namedWords(trail, component).includes(component.ownWords[0] ?? '');
+    return 2 * namingScore(trail, component) + Number(hasFirstWord);
+  });
+  const highest = scores.reduce((a, b) => Math.max(a, b), 0);
+  return values.filter((_, index) => scores[index] === highest);
+}
+
+/** True if the keys name a rival less, or if another value with the same amount fits it better. */
+function loses(rival: Component, own: Component, value: Value, values: readonly Value[]): boolean {
+  if (namingScore(value.trail, rival) < namingScore(value.trail, own)) return true;
+  return !bestFor(rival, values).includes(value);
 }
 
 /** Undefined if the keys say that it is neither. Only the last keys count, because the first ones name components. */
@@ -104,33 +194,13 @@ function follows(request: AmountChange, limit: AmountChange): boolean {
   return (['container', 'fromBytes', 'toBytes'] as const).every((key) => request[key] === limit[key]);
 }
 
-/** The names of other containers that have this amount, or get it: a second run must not take their value. */
-function rivalsOf(
-  { container, field, fromBytes }: AmountChange,
-  wanted: RunningWorkload,
-  siblings: readonly RunningWorkload[],
-): (readonly string[])[] {
-  return siblings.flatMap((sibling) =>
-    sibling.containers.flatMap(({ name, requestBytes, limitBytes }) => {
-      const next = sibling.changes.find((one) => one.container === name && one.field === field)?.toBytes;
-      const hasAmount = [field === 'requests' ? requestBytes : limitBytes, next].includes(fromBytes);
-      return hasAmount && !(sibling === wanted && name === container) ? [namesOf(sibling, name)] : [];
-    }),
-  );
-}
-
-/** True if the keys name this container more than any rival. */
-function isOwn(
-  path: Path,
-  { container }: AmountChange,
-  wanted: RunningWorkload,
-  rivals: readonly (readonly string[])[],
+/** Also true for the amount that it gets: a second run must not take its value. */
+function hasAmount(
+  { workload, container }: Component,
+  field: AmountChange['field'],
+  bytes: number | undefined,
 ): boolean {
-  const keys = path.map((key) => String(key).toLowerCase().replaceAll('-', ''));
-  const score = (names: readonly string[]): number => names.filter((name) => keys.includes(name)).length;
-  return rivals.every((rival) => score(rival) < score(namesOf(wanted, container ?? '')));
-}
-
-function namesOf({ workload }: RunningWorkload, container: string): string[] {
-  return [container.replaceAll('-', ''), workload.name.split('-').at(-1) ?? ''];
+  const { requestBytes, limitBytes } = workload.containers.find(({ name }) => name === container) ?? {};
+  const next = workload.changes.find((one) => one.container === container && one.field === field)?.toBytes;
+  return [field === 'requests' ? requestBytes : limitBytes, next].includes(bytes);
 }

@@ -32,8 +32,8 @@ export interface Target {
 export interface Unplaced {
   /** Undefined if nothing that was rendered resembles the workload. */
   readonly reason: string | undefined;
-  /** The files of the renderings that resemble it. */
-  readonly inputs: readonly string[];
+  /** The renderings that may deploy it. */
+  readonly related: readonly Chain[];
 }
 
 /** The object of a match in another rendering of the repository. */

@@ -1,72 +1,160 @@
-/** The lines where a workload that can't be edited probably has its amount, in files of any format. */
+/** Where a workload that can't be edited probably has its amount. No line is better than one of another component. */
 import { groupBy, valueAt } from '../foundation/maps.ts';
+import {
+  belongsToAnother,
+  type Component,
+  componentFields,
+  componentOf,
+  componentsOf,
+  isContested,
+  namedWords,
+  namingScore,
+  significantWords,
+  spellingsOf,
+  type Trail,
+} from './components.ts';
+import { textAt } from './data.ts';
 import type { State } from './environments.ts';
 import { type Literal, literalsIn } from './literals.ts';
-import { hasPart, wordsOf } from './words.ts';
-import { isUnder, readableText, type WorkingTree } from './working-tree.ts';
+import { releaseNames } from './matching-values.ts';
+import {
+  ancestorsOf,
+  childOf,
+  type Identity,
+  type Line,
+  namesIn,
+  objectAround,
+  openKeys,
+  outlineOf,
+  trailTo,
+} from './outline.ts';
+import { type Chain, chainsOf, inputsOf } from './source.ts';
+import { hasPart } from './words.ts';
+import { isUnder, type WorkingTree } from './working-tree.ts';
 import type { AmountChange, RunningWorkload } from './workload.ts';
 
 export interface Pointer {
   readonly file: string;
   readonly line: number;
-  /** Otherwise the line names the workload or its release, and the amount must be added. */
+  /** Otherwise the line has the key of the workload or declares it, and the amount must be added. */
   readonly hasAmount: boolean;
 }
 
 export interface Clues {
-  /** The files of renderings that resemble the workload. */
-  readonly inputs: readonly string[];
+  /** The renderings that may deploy the workload. */
+  readonly related: readonly Chain[];
   /** Those that a rendering has shown to decide its amount. */
   readonly literals: readonly Literal[];
 }
 
-/** An amount of memory, with the words around it. */
+/** An amount of memory, with the names around it. */
 interface Mention extends Pointer {
   readonly bytes: number;
   readonly isLimit: boolean;
-  /** Of the path, and of the lines that enclose it by their indentation. */
+  readonly trail: Trail;
+  readonly object: Identity;
+  /** The spellings of its path, its object and the lines that enclose it. */
   readonly owners: ReadonlySet<string>;
-  readonly above: ReadonlySet<string>;
-  readonly inFile: ReadonlySet<string>;
-  /** The other amounts of its block. */
-  readonly neighbors: readonly number[];
+}
+
+/** A workload, and what is known about where it is from. */
+interface Subject {
+  readonly wanted: RunningWorkload;
+  readonly releaseNames: readonly string[];
+  /** Of the objects that declare its release. */
+  readonly declarationNames: readonly string[];
+  /** The running containers of its namespace. */
+  readonly neighbors: readonly Component[];
+  /** The files of the related renderings, and of those that deploy them. */
+  readonly inputs: ReadonlySet<string>;
+  /** Of these, the files that are about this release alone. */
+  readonly valuesFiles: ReadonlySet<string>;
 }
 
 const mostPointers = 3;
-const linesAbove = 30;
 const neverSettings = /\.(md|mdx|rst|txt|html|svg|csv|log|lock|sum|snap)$|(^|\/)(node_modules|\.fixtures)\//;
+const workloadKinds = /^(Deployment|StatefulSet|DaemonSet|ReplicaSet|CronJob|Job|Pod|Rollout)$/;
+const releaseKinds = /^(HelmRelease|Application)$/;
 
 /** The repository is searched once, at the first question. */
 export function pointerSearch(
-  state: State,
+  { tree, roots, unread }: State,
+  running: readonly RunningWorkload[],
   scope: string,
 ): (wanted: RunningWorkload, clues: Clues) => Pointer[] {
-  const { tree } = state;
+  const byNamespace = groupBy(running, ({ workload }) => workload.namespace);
+  const readers = groupBy(
+    chainsOf(roots).flatMap(([{ source, inputs }]) => inputs.map((file) => ({ file, source }))),
+    ({ file }) => file,
+  );
+  const isForOtherNamespace = (file: string, { workload }: RunningWorkload): boolean =>
+    readers
+      .get(file)
+      ?.every(
+        ({ source }) =>
+          source.type === 'release' && (source.namespace ?? workload.namespace) !== workload.namespace,
+      ) === true;
+  const outlines = new Map<string, readonly Line[]>();
   let byAmount: ReadonlyMap<string, readonly Mention[]> | undefined;
-  return (wanted, { inputs, literals }) => {
+  return (wanted, { related, literals }) => {
     if (literals.length > 0)
-      return literals
-        .slice(0, mostPointers)
-        .map(({ file, start }) => pointer(file, tree.text(file), start, true));
+      return literals.slice(0, mostPointers).map(({ file, start }) => ({
+        file,
+        line: tree.text(file).slice(0, start).split('\n').length,
+        hasAmount: true,
+      }));
     byAmount ??= groupBy(allMentions(tree), ({ bytes }) => String(bytes));
-    const related = new Set([...inputs, scope]);
+    const subject = subjectOf(wanted, related, byNamespace.get(wanted.workload.namespace) ?? []);
     const scored = wanted.changes.flatMap((change) =>
       (byAmount?.get(String(change.fromBytes)) ?? []).flatMap((mention) => {
-        const score = scoreOf(mention, change, wanted, related.has(mention.file));
-        return score === undefined ? [] : { mention, score: score + (isUnder(mention.file, scope) ? 6 : 0) };
+        if (related.length === 0 && isForOtherNamespace(mention.file, wanted)) return [];
+        const score = scoreOf(mention, change, subject);
+        return score === undefined
+          ? []
+          : { change, mention, score: score + (isUnder(mention.file, scope) ? 6 : 0) };
       }),
     );
-    const [best] = scored.sort((a, b) => b.score - a.score);
-    if (best === undefined) return namings(wanted, inputs.length > 0 ? inputs : state.unread, tree, scope);
-    const likely = new Set(
-      scored.filter(({ score }) => score >= best.score - 2).map(({ mention }) => mention),
+    const best = wanted.changes.flatMap((change) => highest(scored.filter((one) => one.change === change)));
+    if (best.length > 0)
+      return [...new Set(best.map(({ mention }) => mention))]
+        .slice(0, mostPointers)
+        .map(({ file, line }) => ({ file, line, hasAmount: true }));
+    const places = (related.length > 0 ? [...subject.inputs] : unread).flatMap((file) =>
+      valueAt(outlines, file, () => outlineOf(tree.glance(file))).flatMap((line) => {
+        const score = keyScore(line, file, subject) ?? declarationScore(line, subject);
+        return score === undefined ? [] : { file, line, score: 2 * score + Number(isUnder(file, scope)) };
+      }),
     );
-    return [...likely].slice(0, mostPointers).map(({ file, line }) => ({ file, line, hasAmount: true }));
+    return highest(places)
+      .slice(0, 1)
+      .map(({ file, line }) => ({ file, line: line.number, hasAmount: false }));
   };
 }
 
-function pointer(file: string, text: string, offset: number, hasAmount: boolean): Pointer {
-  return { file, line: text.slice(0, offset).split('\n').length, hasAmount };
+function highest<Scored extends { readonly score: number }>(all: readonly Scored[]): Scored[] {
+  const most = all.reduce((best, { score }) => Math.max(best, score), -Infinity);
+  return all.filter(({ score }) => score === most);
+}
+
+function subjectOf(
+  wanted: RunningWorkload,
+  related: readonly Chain[],
+  inNamespace: readonly RunningWorkload[],
+): Subject {
+  const releases = related.flatMap(([one]) => (one.source.type === 'release' ? one : []));
+  const names = releases.flatMap(({ source, objects }) => releaseNames(source, objects[0]));
+  return {
+    wanted,
+    releaseNames: names,
+    declarationNames: releases.flatMap(({ source }) =>
+      (source.declaredBy ?? []).flatMap((one) => textAt(one, 'metadata', 'name') ?? []),
+    ),
+    neighbors: componentsOf(inNamespace, names),
+    inputs: new Set(related.flatMap(inputsOf)),
+    valuesFiles: new Set(
+      releases.flatMap(({ inputs }) => inputs).filter((file) => !/(^|\/)templates\//.test(file)),
+    ),
+  };
 }
 
 function allMentions(tree: WorkingTree): Mention[] {
@@ -78,101 +166,110 @@ function allMentions(tree: WorkingTree): Mention[] {
 
 function mentionsIn(file: string, text: string): Mention[] {
   const literals = /mem|request/i.test(text) ? literalsIn(file, text) : [];
-  if (literals.length === 0) return [];
-  const lines = text.split('\n');
-  const wholeFile = new Map<string, ReadonlySet<string>>();
-  let [index, lineEnd] = [0, lines[0]?.length ?? 0];
-  const placed = literals.map(({ start, bytes }) => {
-    while (lineEnd < start) lineEnd += 1 + (lines[++index]?.length ?? 0);
-    const lineStart = lineEnd - (lines[index]?.length ?? 0);
-    return { bytes, index, before: text.slice(Math.max(lineStart, start - 200), start) };
-  });
-  return placed.flatMap(({ bytes, index: at, before }, position): Mention[] => {
-    const trail = [...enclosingLines(lines, at), before];
-    const key = trail.slice(-2).join(' ');
+  const lines = literals.length === 0 ? [] : outlineOf(text);
+  let index = 0;
+  return literals.flatMap(({ start, bytes }): Mention[] => {
+    while ((lines[index + 1]?.offset ?? Infinity) <= start) index++;
+    const line = lines[index];
+    if (line?.parent === undefined) return [];
+    const before = text.slice(Math.max(line.offset, start - 200), start);
+    const key = `${line.parent.text} ${namesIn(line.parent).join(' ')} ${before}`;
     if (!/mem/i.test(key) && (!/request|limit/i.test(before) || /storage|cpu|size/i.test(before))) return [];
-    const around = placed.slice(Math.max(0, position - 3), position + 4);
+    const object = objectAround(line);
+    const around = ancestorsOf(line.parent).flatMap((one) => [one.text, ...namesIn(one)]);
     return [
       {
         file,
-        line: at + 1,
+        line: line.number,
         hasAmount: true,
         bytes,
         isLimit: /limit(?!.*request)/is.test(key),
-        owners: wordSet(`${file} ${trail.join(' ')}`),
-        above: wordSet(
-          lines
-            .slice(Math.max(0, at - linesAbove), at)
-            .map((line) => line.slice(0, 200))
-            .join(' '),
-        ),
-        inFile: valueAt(wholeFile, file, () => wordSet(text)),
-        neighbors: around.filter((other) => Math.abs(other.index - at) <= 6).map((other) => other.bytes),
+        trail: [...trailTo(line), ...openKeys(before)],
+        object,
+        owners: spellingsOf([file, object.name ?? '', object.kind ?? '', before, ...around]),
       },
     ];
   });
 }
 
-function enclosingLines(lines: readonly string[], index: number): string[] {
-  const found: string[] = [];
-  let indent = lines[index]?.search(/\S/) ?? 0;
-  for (let at = index - 1; at >= 0 && indent > 0; at--) {
-    const line = lines[at] ?? '';
-    const own = line.search(/\S/);
-    if (own < 0 || own >= indent || /^\s*(#|\/\/|\{\{)/.test(line)) continue;
-    found.unshift(line.slice(0, 200));
-    indent = own;
-  }
-  return found;
-}
-
-/** Also has each two words as one, because `argo-cd` makes workloads named `argocd-…`. */
-function wordSet(text: string): ReadonlySet<string> {
-  const words = wordsOf(text.replaceAll('apiVersion', ''));
-  return new Set([...words, ...words.map((word, index) => word + (words[index + 1] ?? ''))]);
-}
-
-/** Undefined if too little connects the amount with the workload. */
-function scoreOf(
-  { owners, above, inFile, isLimit, neighbors }: Mention,
-  change: AmountChange,
-  { workload, containers }: RunningWorkload,
-  isRelated: boolean,
-): number | undefined {
-  const { requestBytes, limitBytes } = containers.find(({ name }) => name === change.container) ?? {};
+/** Undefined if too little connects the amount with the workload, or if something connects it with another. */
+function scoreOf(mention: Mention, change: AmountChange, subject: Subject): number | undefined {
+  const { file, trail, object, owners, isLimit } = mention;
+  const { wanted, inputs, neighbors } = subject;
+  const { requestBytes, limitBytes } = wanted.containers.find(({ name }) => name === change.container) ?? {};
   const isOtherField = isLimit !== (change.field === 'limits');
-  if (isOtherField && requestBytes !== limitBytes) return undefined;
-  const weightOf = (word: string): number =>
-    owners.has(word) ? 3 : above.has(word) ? 2 : Number(inFile.has(word));
-  const weights = wordsOf(workload.name).map(weightOf);
-  const known = weights.filter((weight) => weight > 0).length;
-  if (!isRelated && (known < weights.length / 2 || (weights[0] === 0 && known < 2))) return undefined;
-  const others = [...wordsOf(change.container ?? ''), ...wordsOf(workload.namespace)].map(weightOf);
-  const hasBoth = [requestBytes, limitBytes].every(
-    (bytes) => bytes !== undefined && neighbors.includes(bytes),
-  );
-  const sum = (all: readonly number[]): number => all.reduce((total, one) => total + one, 0);
-  return 2 * sum(weights) + sum(others) + (hasBoth ? 4 : 0) + (isRelated ? 10 : 0) - (isOtherField ? 3 : 0);
+  if ((isOtherField && requestBytes !== limitBytes) || isOtherObject(object, subject)) return undefined;
+  // YAML that its renderings don't read is of another environment.
+  if (inputs.size > 0 && !inputs.has(file) && /\.(ya?ml|json)$/.test(file)) return undefined;
+  const isOwn = isAboutRelease(file, object, subject);
+  const known = knownWords(wanted, owners);
+  if (!isOwn && (known === 0 || neighbors.some(({ workload }) => knownWords(workload, owners) > known)))
+    return undefined;
+  const component = componentOf(wanted, change.container ?? '', subject.releaseNames);
+  // Outside its release, the path or the object has the name, so the keys need not have it.
+  const named = isOwn ? component : { ...component, ownWords: [] };
+  if (belongsToAnother(trail, named, neighbors) || (isOwn && isContested(trail, named, neighbors)))
+    return undefined;
+  const inNamespace = significantWords(wanted.workload.namespace).filter((word) => owners.has(word)).length;
+  const score = 2 * namingScore(trail, component) + inNamespace - (isOtherField ? 1 : 0);
+  return score + (inputs.has(file) ? 10 : 0);
 }
 
-/** Without an amount: the line with the longest name that is a part of the workload's. */
-function namings(
-  { workload }: RunningWorkload,
-  files: readonly string[],
-  tree: WorkingTree,
-  scope: string,
-): Pointer[] {
-  const found = files.flatMap((file) => {
-    const text = readableText(tree, file);
-    return [...text.matchAll(/\b(?:name|releaseName|\w+Override)"? *[:=] *["']?([\w.-]+)/g)]
-      .filter(([, name = '']) => workload.name.startsWith(name) && hasPart(workload.name, name))
-      .map(({ 1: name = '', index }) => ({
-        file,
-        text,
-        index,
-        score: 2 * name.length + Number(isUnder(file, scope)),
-      }));
-  });
-  const [best] = found.sort((a, b) => b.score - a.score);
-  return best === undefined ? [] : [pointer(best.file, best.text, best.index, false)];
+/** How many words of its name are among the spellings. 0 without the first and last, which tell namesakes apart. */
+function knownWords({ workload }: RunningWorkload, spellings: ReadonlySet<string>): number {
+  const all = significantWords(workload.name);
+  const own = all.filter((word) => spellings.has(word) || !hasPart(workload.namespace, word));
+  const hasEnds = [own[0], own.at(-1)].every((word) => spellings.has(word ?? ''));
+  return hasEnds ? own.filter((word) => spellings.has(word)).length : 0;
+}
+
+function isAboutRelease(file: string, { kind, name = '' }: Identity, subject: Subject): boolean {
+  if (kind === undefined) return subject.valuesFiles.has(file);
+  return subject.inputs.has(file) && subject.declarationNames.includes(name);
+}
+
+function isOtherObject({ kind = '', name, namespace }: Identity, subject: Subject): boolean {
+  const { workload } = subject.wanted;
+  if (/^(LimitRange|ResourceQuota|VerticalPodAutoscaler)$/.test(kind)) return true;
+  if (!workloadKinds.test(kind)) return false;
+  // A kustomization that deploys it may replace its namespace.
+  const isElsewhere =
+    subject.inputs.size === 0 && namespace !== undefined && namespace !== workload.namespace;
+  return kind !== workload.kind || isElsewhere || (name !== undefined && !hasPart(workload.name, name));
+}
+
+/** For the key in the values of its release that is named after the workload. It ranks above any declaration. */
+function keyScore(line: Line, file: string, subject: Subject): number | undefined {
+  const { wanted, neighbors } = subject;
+  if (line.key === undefined || !line.children.some(({ key = '' }) => componentFields.test(key)))
+    return undefined;
+  if (childOf(line, 'enabled')?.value === 'false' || !isAboutRelease(file, objectAround(line), subject))
+    return undefined;
+  const component = componentOf(wanted, wanted.changes[0]?.container ?? '', subject.releaseNames);
+  const trail = trailTo(line);
+  const words = namedWords(trail, component).length;
+  const addsWords = words > namedWords(trail.slice(0, -1), component).length;
+  if (!addsWords || words < component.ownWords.length || belongsToAnother(trail, component, neighbors))
+    return undefined;
+  return 1000 - trail.length;
+}
+
+/** For the name of the workload or its release, but not that of a service account or a chart. */
+function declarationScore(line: Line, subject: Subject): number | undefined {
+  const { workload } = subject.wanted;
+  if (line.key !== 'name' && !(line.key === 'metadata' && line.text.includes('name'))) return undefined;
+  const [, block, ...inner] = ancestorsOf(line);
+  const object = objectAround(line);
+  const { kind = '', name = line.value } = object;
+  const isRelease =
+    block?.key === 'metadata'
+      ? releaseKinds.test(kind)
+      : /^releases:|^resource "(helm_release|kubernetes_(deployment|stateful_set|daemon))/.test(
+          block?.text ?? '',
+        ) && inner.length <= (block?.key === 'releases' || block?.text.includes('kubernetes_') ? 2 : 1);
+  if (!isRelease)
+    return block?.key === 'metadata' && kind === workload.kind && name === workload.name ? 500 : undefined;
+  if (block?.key === 'metadata' && subject.declarationNames.length > 0)
+    return subject.declarationNames.includes(name) ? name.length : undefined;
+  return `${workload.name}-`.startsWith(`${name}-`) ? name.length : undefined;
 }

@@ -7,6 +7,7 @@ import { type DownloadedChart, packChart } from './charts.ts';
 import { at, documentsIn, keyOf, listAt, merged, textAt, textsAt, withValue } from './data.ts';
 import { declaredSources, inflatedCharts } from './declarations.ts';
 import { helmfileReleases } from './helmfile.ts';
+import { helmfileDocuments, isHelmfile } from './helmfile-templates.ts';
 import { closureOf, hasPatches, kustomizationIn } from './kustomization.ts';
 import { RenderError } from './limits.ts';
 import { type Contents, type Programs, withCopies } from './programs.ts';
@@ -80,7 +81,11 @@ export class Renderer {
 
   async #manifests({ files }: ManifestsSource, tree: WorkingTree, inputs: string[]) {
     inputs.push(...files);
-    const parsed = files.map((file) => ({ file, objects: this.#parse(tree.text(file), file) }));
+    const parsed = files.map((file) => {
+      const text = tree.text(file);
+      const masked = isHelmfile(text) ? helmfileDocuments(text) : undefined;
+      return { file, objects: masked ?? this.#parse(text, file) };
+    });
     return {
       objects: parsed.flatMap(({ objects }) => objects),
       sources: parsed.flatMap(({ file, objects }) => helmfileReleases(tree, file, objects)),

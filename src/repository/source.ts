@@ -9,6 +9,8 @@ interface Common {
   readonly homes: readonly string[];
   /** For objects without one. */
   readonly namespace?: string | undefined;
+  /** Undefined for the cluster that has its declaration. */
+  readonly cluster?: string | undefined;
   /** The objects of the parent that describe it: the declaration first, then ConfigMaps with values. */
   readonly declaredBy?: readonly unknown[];
   /** Nothing says that it is deployed. */
@@ -98,7 +100,10 @@ export interface Rendering extends Output {
   /** The same before and after an edit. */
   readonly id: string;
   readonly source: Source;
+  /** Without those that a parent already declares. */
   readonly children: readonly Rendering[];
+  /** It has its own declaration, as a root Application that manages itself does. */
+  readonly redeclares: boolean;
 }
 
 /** A rendering, followed by those that deploy it, innermost first. */

@@ -5,6 +5,7 @@ import { repositoryLimits } from './limits.ts';
 import { collide, lineEditsOf } from './line-edits.ts';
 import type { Literal } from './literals.ts';
 import { decidingLiterals } from './markers.ts';
+import { hiddenEffect, type Reached, type Run } from './overridden.ts';
 import { type Target, titleOf } from './place.ts';
 import { describe, type Offer, tryOffers } from './proof.ts';
 import type { Renderer } from './render.ts';
@@ -19,8 +20,7 @@ export interface Failure {
 /** A target that is in neither map collided with another, and needs a new trial. */
 export interface Trial {
   readonly state: State;
-  /** With the edited files. */
-  readonly reached: ReadonlyMap<Target, readonly string[]>;
+  readonly reached: ReadonlyMap<Target, Reached>;
   readonly failed: ReadonlyMap<Target, Failure>;
 }
 
@@ -36,17 +36,29 @@ export async function runTrial(
   renderer: Renderer,
   before: State,
   targets: readonly Target[],
-  scope: string,
+  { scope, ...run }: Run & { readonly scope: string },
 ): Promise<Trial> {
   const deciding = await decidingLiterals(renderer, before, targets);
   const accepted = new Map<Offer, Contender>();
-  const failed = new Map<Target, Failure>();
+  const exhausted: Contender[] = [];
   let state = before;
+
+  const reachedBy = ([{ edits }, { target }]: readonly [Offer, Contender]): Reached => ({
+    ...target,
+    files: edits.map(({ file }) => file),
+    literals: deciding.get(target) ?? [],
+  });
 
   /** Returns the contenders that need another candidate. */
   const settle = async (offers: ReadonlyMap<Offer, Contender>): Promise<Contender[]> => {
     if (offers.size === 0) return [];
-    const verdict = await tryOffers(renderer, before, [...accepted.keys(), ...offers.keys()]);
+    const tried = await tryOffers(renderer, before, [...accepted.keys(), ...offers.keys()]);
+    const reached = [...run.reached, ...[...accepted, ...offers].map(reachedBy)];
+    const hidden =
+      'roots' in tried
+        ? await hiddenEffect(renderer, { ...run, reached }, tried, [...offers.keys()])
+        : undefined;
+    const verdict = hidden ?? tried;
     if ('roots' in verdict) {
       for (const [offer, contender] of offers) accepted.set(offer, contender);
       state = verdict;
@@ -85,9 +97,7 @@ export async function runTrial(
     const taken = [...accepted.keys()].flatMap(({ edits }) => edits);
     for (const contender of contenders) {
       const offer = await nextOffer(contender, before);
-      const { target } = contender;
-      if (offer === undefined)
-        failed.set(target, { reason: reasonOf(contender), literals: deciding.get(target) ?? [] });
+      if (offer === undefined) exhausted.push(contender);
       else if (!offer.edits.some((edit) => taken.some((other) => collide(edit, other)))) {
         offers.set(offer, contender);
         taken.push(...offer.edits);
@@ -95,10 +105,15 @@ export async function runTrial(
     }
     contenders = await settle(offers);
   }
-  const reached = [...accepted].map(
-    ([{ edits }, { target }]) => [target, edits.map(({ file }) => file)] as const,
-  );
-  return { state, reached: new Map(reached), failed };
+  const missed = exhausted.map(({ target }) => target);
+  const shown = await decidingLiterals(renderer, before, missed, { needsProof: true });
+  return {
+    state,
+    reached: new Map([...accepted].map((entry) => [entry[1].target, reachedBy(entry)])),
+    failed: new Map(
+      exhausted.map((one) => [one.target, { reason: reasonOf(one), literals: shown.get(one.target) ?? [] }]),
+    ),
+  };
 }
 
 async function nextOffer(

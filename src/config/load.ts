@@ -1,7 +1,7 @@
 import { type ZodType, z } from 'zod';
 import { EvictrankError } from '../foundation/errors.ts';
 import { FileError } from '../foundation/file-limits.ts';
-import { parseYamlDocuments } from '../foundation/yaml-documents.ts';
+import { parseCopiedYaml } from '../foundation/yaml-documents.ts';
 
 export interface Option<Schema extends ZodType = ZodType> {
   /** On the command line (`--prometheus.url`), in the file (`prometheus.url: …`) and, in capitals, in the environment. */
@@ -167,7 +167,7 @@ function withMappingsAsText(content: unknown, table: OptionTable): unknown {
  */
 export function parseSecretYaml(text: string): { readonly content?: unknown; readonly problem?: string } {
   try {
-    const [content, ...more] = parseYamlDocuments(text, { hasUniqueKeys: true });
+    const [content, ...more] = parseCopiedYaml(text, { hasUniqueKeys: true });
     return more.length === 0 ? { content } : { problem: 'has several YAML documents: join them into one' };
   } catch (error) {
     if (!(error instanceof FileError)) throw error;

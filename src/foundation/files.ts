@@ -5,6 +5,7 @@ import { pipeline } from 'node:stream';
 import { StringDecoder } from 'node:string_decoder';
 import { createGunzip } from 'node:zlib';
 import { mebibyte } from './byte-units.ts';
+import { withLineFeeds } from './copied-text.ts';
 import { FileError, fileLimits, inFile, tooLarge } from './file-limits.ts';
 
 const chunkBytes = 64 * 1024;
@@ -31,11 +32,11 @@ export function describeFileFailure(error: unknown): string {
   return causes.get(code) ?? code;
 }
 
-/** The text without BOM, with CRLF as LF. `-` is standard input. @throws FileError */
+/** The text without BOM, with CRLF and CR as LF. `-` is standard input. @throws FileError */
 export async function readText(file: string, limitBytes: number = fileLimits.textBytes): Promise<string> {
   let text = '';
   for await (const chunk of readChunks(file, limitBytes)) text += chunk;
-  return text.replaceAll('\r\n', '\n');
+  return text;
 }
 
 /** For settings, which are read before anything else: no gzip, and no standard input. @throws FileError */
@@ -57,19 +58,23 @@ export function readTextSync(file: string): string {
   }
 }
 
-/** The text without BOM, with CRLF as LF. */
 function decodeText(bytes: Buffer): string {
-  return new TextDecoder(encodingOf(bytes)).decode(bytes).replaceAll('\r\n', '\n');
+  return withLineFeeds(new TextDecoder(encodingOf(bytes)).decode(bytes));
 }
 
-/** The text without BOM, as it arrives. @throws FileError */
+/** The text of `readText`, as it arrives. @throws FileError */
 export async function* readChunks(file: string, limitBytes: number): AsyncGenerator<string> {
   try {
     if (file !== '-' && (await stat(file)).size > limitBytes) throw tooLarge(limitBytes);
     // Opening /dev/stdin fails if standard input is a socket, as with many process managers.
     const { head, all } = await peek(file === '-' ? process.stdin : createReadStream(file));
     const isPacked = head[0] === 0x1f && head[1] === 0x8b;
-    yield* decoded(limited(isPacked ? unpacked(all) : all, limitBytes));
+    let endsWithReturn = false;
+    for await (const chunk of decoded(limited(isPacked ? unpacked(all) : all, limitBytes))) {
+      // A chunk may end in the middle of a CRLF.
+      yield withLineFeeds(endsWithReturn && chunk.startsWith('\n') ? chunk.slice(1) : chunk);
+      if (chunk !== '') endsWithReturn = chunk.endsWith('\r');
+    }
   } catch (error) {
     throw unreadable(file, error);
   }

@@ -1,3 +1,4 @@
+import { describeLookalike, hasNoBreakSpace, withoutFences, withPlainJsonSpaces } from './copied-text.ts';
 import { FileError, fileLimits, tooDeep, tooLarge, tooMany } from './file-limits.ts';
 
 /** A document, or one of its `items`. A document follows its items, and no longer has them. */
@@ -110,7 +111,8 @@ export class JsonSplitter {
       if (code === newline) this.#line++;
       if (code <= space) continue;
       if (code === openBrace || code === openBracket) return at;
-      if (this.#depth === 0) throw invalid(this.#line, 'unexpected text outside of a document');
+      if (this.#depth === 0 && !hasNoBreakSpace(chunk.charAt(at)))
+        throw invalid(this.#line, strayText(chunk.slice(at, at + 3)));
       if (code === comma || code === closeBrace || code === closeBracket) return at;
       this.#isInString = code === quote;
     }
@@ -180,7 +182,7 @@ export class JsonSplitter {
 /** One or more documents, as `jq` writes them. @throws FileError */
 export function parseJsonDocuments(text: string, limits?: JsonLimits): unknown[] {
   const splitter = new JsonSplitter('documents', limits);
-  const pieces = splitter.push(text);
+  const pieces = splitter.push(withoutFences(text));
   splitter.end();
   return pieces.map(({ value }) => value);
 }
@@ -190,15 +192,25 @@ interface Place {
   readonly line: number;
 }
 
-function parsePiece({ text, line: firstLine }: OpenPiece, gap?: Place): unknown {
+function parsePiece({ text, line: firstLine }: Omit<OpenPiece, 'values'>, gap?: Place): unknown {
   try {
     return JSON.parse(text);
   } catch (error) {
+    const plain = hasNoBreakSpace(text) ? withPlainJsonSpaces(text) : text;
+    if (plain !== text) return parsePiece({ text: plain, line: firstLine }, gap);
     const end = errorOffset(text, (error as Error).message);
     let { offset, line } = gap !== undefined && gap.offset <= end ? gap : { offset: 0, line: firstLine };
     for (; offset < end; offset++) if (text.charCodeAt(offset) === newline) line++;
-    throw invalid(line, 'unexpected text, or a comma or value is missing');
+    throw invalid(
+      line,
+      describeLookalike(text.charAt(end)) ?? 'unexpected text, or a comma or value is missing',
+    );
   }
+}
+
+function strayText(start: string): string {
+  if (start === '```' || start === '~~~') return 'a Markdown fence';
+  return describeLookalike(start.charAt(0)) ?? 'unexpected text outside of a document';
 }
 
 /** JSON.parse reports either a position, or ten characters on each side of it. */

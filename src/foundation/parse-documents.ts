@@ -1,6 +1,7 @@
+import { withoutFences } from './copied-text.ts';
 import { FileError, inFile } from './file-limits.ts';
 import { parseJsonDocuments, startsLikeJson } from './json-pieces.ts';
-import { parseYamlDocuments } from './yaml-documents.ts';
+import { parseCopiedYaml } from './yaml-documents.ts';
 
 /**
  * The documents of a JSON or YAML text, without the empty ones. As in kubectl, merge keys are applied and the last of
@@ -10,7 +11,7 @@ import { parseYamlDocuments } from './yaml-documents.ts';
  */
 export function parseDocuments(text: string, file?: string): unknown[] {
   try {
-    return startsLikeJson(text) ? parseJsonOrFlowYaml(text) : parseYamlDocuments(text);
+    return startsLikeJson(withoutFences(text)) ? parseJsonOrFlowYaml(text) : parseCopiedYaml(text);
   } catch (error) {
     throw inFile(file, error);
   }
@@ -24,9 +25,9 @@ function parseJsonOrFlowYaml(text: string): unknown[] {
     const isSyntaxError = jsonError instanceof FileError && jsonError.line !== undefined;
     if (!isSyntaxError) throw jsonError;
     try {
-      return parseYamlDocuments(text);
+      return parseCopiedYaml(text);
     } catch (yamlError) {
-      throw /^[\s{[]*(?:"|$)/.test(text) ? jsonError : yamlError;
+      throw /^[\s{[]*(?:"|$)/.test(withoutFences(text)) ? jsonError : yamlError;
     }
   }
 }

@@ -12,6 +12,7 @@ import {
   Parser,
   type YAMLMap,
 } from 'yaml';
+import { describeLookalike, hasNoBreakSpace, withoutFences, withPlainYamlSpaces } from './copied-text.ts';
 import { FileError, fileLimits, tooDeep, tooLarge, tooMany } from './file-limits.ts';
 
 /** The library's own messages quote the file, or are addressed to programmers. */
@@ -31,6 +32,8 @@ const tokensPerPiece = 5000;
 export interface YamlOptions {
   /** Otherwise the last of two equal keys counts, as in kubectl. */
   readonly hasUniqueKeys?: boolean;
+  /** Refuses a key that only looks like a known one, because its value would be ignored without a word. */
+  readonly hasPlainKeys?: boolean;
 }
 
 interface Anchored {
@@ -48,7 +51,29 @@ export function yamlTooLarge(): FileError {
 /** The documents that are not empty. @throws FileError */
 export function parseYamlDocuments(text: string, options: YamlOptions = {}): unknown[] {
   if (text.length > fileLimits.yamlBytes) throw yamlTooLarge();
-  return new YamlReader(options).read(text);
+  return new YamlReader(text, options).read();
+}
+
+/** The same for a text that may have been copied from a web page or a chat. @throws FileError */
+export function parseCopiedYaml(copied: string, options: YamlOptions = {}): unknown[] {
+  if (copied.length > fileLimits.yamlBytes) throw yamlTooLarge();
+  // Files that were joined with cat keep their BOMs.
+  const text = withoutFences(copied, '---').replaceAll(/^\uFEFF/gm, '');
+  const parse = (yaml: string): unknown[] => parseYamlDocuments(yaml, { ...options, hasPlainKeys: true });
+  if (!hasNoBreakSpace(text)) return parse(text);
+  try {
+    return parse(withPlainYamlSpaces(text));
+  } catch (error) {
+    if (!(error instanceof FileError) || error.line === undefined) throw error;
+    // A value may need its no-break space to be valid, such as one after a colon in a sentence.
+    try {
+      const documents = parse(text);
+      if (documents.every((document) => typeof document === 'object')) return documents;
+    } catch {
+      // The first error is the one that remains after the spaces are replaced.
+    }
+    throw error;
+  }
 }
 
 /**
@@ -56,6 +81,7 @@ export function parseYamlDocuments(text: string, options: YamlOptions = {}): unk
  * aliases itself, because the library needs quadratic time for both.
  */
 class YamlReader {
+  readonly #text: string;
   readonly #options: YamlOptions;
   readonly #lines = new LineCounter();
   readonly #parser = new Parser(this.#lines.addNewLine);
@@ -66,15 +92,16 @@ class YamlReader {
   #values = 0;
   #deepest = 0;
 
-  constructor(options: YamlOptions) {
+  constructor(text: string, options: YamlOptions) {
+    this.#text = text;
     this.#options = options;
     this.#lines.addNewLine(0);
   }
 
-  read(text: string): unknown[] {
+  read(): unknown[] {
     const documents: unknown[] = [];
-    for (const token of this.#topLevelTokens(text)) {
-      if (token.type === 'error') throw this.#invalid(token.offset);
+    for (const token of this.#topLevelTokens()) {
+      if (token.type === 'error') throw this.#syntaxError(token.offset);
       if (token.type !== 'document') continue;
       const content = this.#compose(token);
       if (content !== null) documents.push(content);
@@ -84,10 +111,10 @@ class YamlReader {
     return documents;
   }
 
-  *#topLevelTokens(text: string): Generator<CST.Token> {
+  *#topLevelTokens(): Generator<CST.Token> {
     const parser = this.#parser;
     let lastAnchorAt = -1;
-    for (const lexeme of new Lexer().lex(text)) {
+    for (const lexeme of new Lexer().lex(this.#text)) {
       if (lexeme.startsWith('&')) lastAnchorAt = parser.offset;
       yield* parser.next(lexeme);
       // Besides the collections, the stack holds the document and a scalar.
@@ -117,7 +144,7 @@ class YamlReader {
   #compose(token: CST.Document): unknown {
     const composer = new Composer({ uniqueKeys: false, resolveKnownTags: false });
     const [{ errors, contents }] = [...composer.compose([token])] as [Document.Parsed];
-    if (errors[0] !== undefined) throw this.#invalid(errors[0].pos[0], causes[errors[0].code]);
+    if (errors[0] !== undefined) throw this.#syntaxError(errors[0].pos[0], causes[errors[0].code]);
     return this.#convert(contents, 0);
   }
 
@@ -161,6 +188,10 @@ class YamlReader {
         throw this.#invalid(offset, 'a key that is not text, such as a {{ template }} that was not rendered');
       }
       const [name, value] = [String(key), this.#convert(pair.value, depth)];
+      const isChecked = this.#options.hasPlainKeys && isScalar(pair.key) && pair.key.type === 'PLAIN';
+      const lookalike =
+        isChecked && /[^ -~]/.test(name) && describeLookalike(name.charAt(0) + name.slice(-1));
+      if (lookalike) throw this.#invalid(offset, `a key has ${lookalike}: type it again`);
       if (name === '<<') return this.#merged(value, offset);
       if (this.#options.hasUniqueKeys && names.has(name)) throw this.#invalid(offset, 'a key is repeated');
       names.add(name);
@@ -187,7 +218,14 @@ class YamlReader {
     if (depth > fileLimits.nesting) throw tooDeep(this.#lines.linePos(node.range[0]).line);
   }
 
-  #invalid(offset: number, cause = 'unexpected text'): FileError {
+  #syntaxError(offset: number, cause = 'unexpected text'): FileError {
+    const start = this.#text.lastIndexOf('\n', offset - 1) + 1;
+    const end = this.#text.indexOf('\n', offset);
+    const lookalike = describeLookalike(this.#text.slice(start, end < 0 ? undefined : end));
+    return this.#invalid(offset, lookalike === undefined ? cause : `${cause}; the line has ${lookalike}`);
+  }
+
+  #invalid(offset: number, cause: string): FileError {
     const { line, col } = this.#lines.linePos(offset);
     return new FileError(`is not valid YAML: line ${line}, column ${col}: ${cause}`, { line });
   }

@@ -1,4 +1,5 @@
 /** One search for the kubelet's eviction settings by their names, whichever installer's file holds them. */
+import { withPlainSpaces } from '../foundation/copied-text.ts';
 import { FileError } from '../foundation/file-limits.ts';
 import { objectsOf, parseDocuments } from '../foundation/parse-documents.ts';
 import { printable } from '../foundation/text.ts';
@@ -48,7 +49,7 @@ const MENTION = /eviction|KubeletConfiguration|enforce-node-allocatable/i;
 const SIGNAL = new RegExp(ANY_SIGNAL, 'i');
 /** The lines around a document in a script, a MIME message or Markdown. */
 const FENCE =
-  /^(?:--(?![a-z-]+(?:=|$))\S+|---|```.*|Content-Type:.*|.*<<-? ?["']?[A-Z]{2}.*|[A-Z_]{3,20}|\$ .*)$/m;
+  /^(?:--(?![a-z-]+(?:=|$))\S+|---|```.*|~~~.*|Content-Type:.*|.*<<-? ?["']?[A-Z]{2}.*|[A-Z_]{3,20}|\$ .*)$/m;
 
 /** @throws FileError if nothing is found in a malformed text */
 export function findKubeletSettings(template: string): Search {
@@ -116,7 +117,7 @@ function tryToParse(text: string): unknown[] | FileError {
 }
 
 function searchText(text: string, place: Place): Found[] {
-  const logged = loggedFlags(text);
+  const logged = loggedFlags(withPlainSpaces(text));
   if (logged !== undefined)
     return foundFlags(place, logged).map((one) => ({ ...one, place: "the kubelet's log" }));
   const documents = tryToParse(text);
@@ -129,7 +130,10 @@ function searchText(text: string, place: Place): Found[] {
   for (const part of parts) {
     const inner = part === text ? documents : tryToParse(part);
     // The flags alone would be a wrong answer if the fields next to them cannot be read.
-    if (inner instanceof FileError && /^[ \t]*(?:"eviction[A-Z]\w+":|eviction[A-Z]\w+:(?! *\{))/m.test(part))
+    if (
+      inner instanceof FileError &&
+      /^[^\S\n]*(?:"eviction[A-Z]\w+":|eviction[A-Z]\w+:(?![^\S\n]*\{))/m.test(part)
+    )
       throw documents instanceof FileError ? documents : inner;
     const inPart = Array.isArray(inner) && part !== text ? searchDocuments(inner, place) : [];
     if (inPart.length === 0) continue;

@@ -1,4 +1,5 @@
 /** The kubelet's eviction flags as fields of its configuration (cmd/kubelet/app/options/options.go). */
+import { withPlainSpaces } from '../foundation/copied-text.ts';
 import { KubeletConfigError, type KubeletSettings } from './kubelet-config.ts';
 import { isPlaceholder } from './placeholders.ts';
 
@@ -50,7 +51,7 @@ export function fieldOfFlag(name: string): string | undefined {
 export function plainCode(text: string): string {
   let joined = 0;
   return (
-    text
+    withPlainSpaces(text)
       .replaceAll(/(?:^|[ \t])#.*|^[ \t]{0,80}\/\/.*|\r/gm, '')
       .replaceAll(/\\u003c|&lt;/g, '<')
       .replaceAll(/\\?\n/g, (end) => {

@@ -38,6 +38,10 @@ describe.each<[string, (text: string) => Buffer]>([
   ['UTF-16 of PowerShell', (text) => Buffer.from(windows(text), 'utf16le')],
   ['big-endian UTF-16', (text) => Buffer.from(windows(text), 'utf16le').swap16()],
   ['UTF-16 without BOM', (text) => Buffer.from(text, 'utf16le')],
+  ['CR line ends', (text) => Buffer.from(text.replaceAll('\n', '\r'))],
+  ['no-break spaces', (text) => Buffer.from(text.replaceAll(/(?<=^ *|:|^ *-) /gm, '\u00a0'))],
+  ['a Markdown code block', (text) => Buffer.from(`\`\`\`yaml\n${text.trimEnd()}\n\`\`\`\n`)],
+  ['a code block with tildes and CRLF', (text) => Buffer.from(windows(`\n~~~\n${text.trimEnd()}\n~~~`))],
 ])('in %s', (_name, encode) => {
   test('pods', async () => {
     expect((await rank(encode(json(list)))).stdout).toMatch(order);
@@ -54,6 +58,12 @@ describe.each<[string, (text: string) => Buffer]>([
     expect((await session.run('rank', '--config.file', file, ...cluster)).stdout).toMatch(/450 ?Mi/);
   });
 
+  test('a wrong value in --kubelet-config', async () => {
+    const file = saved(encode('kind: KubeletConfiguration\nevictionHard:\n  memory.available: much\n'));
+    const { stderr } = await session.run('pod', 'web/front', '--kubelet-config', file, ...cluster);
+    expect(stderr).toContain('evictionHard.memory.available: ');
+  });
+
   test('a manifest', async () => {
     const file = saved(
       encode(stringify({ apiVersion: 'v1', kind: 'Pod', metadata: { name: 'cart' }, spec: { containers } })),
@@ -65,6 +75,11 @@ describe.each<[string, (text: string) => Buffer]>([
     const { stdout } = await session.run('snapshot', '-', ...cluster);
     expect((await session.run('rank', '--snapshot', saved(encode(stdout)))).stdout).toMatch(order);
   });
+});
+
+test('a CRLF between two chunks is one line end', async () => {
+  const text = `#${'x'.repeat(64 * 1024 - 2)}\r\n\tkind: List\r\n`;
+  expect((await rank(text)).stderr).toContain('line 2, column 1: a tab');
 });
 
 test.each([

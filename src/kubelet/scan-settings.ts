@@ -2,7 +2,7 @@
 import type { KubeletSettings } from './kubelet-config.ts';
 import { flagAt, plainCode } from './kubelet-flags.ts';
 import { isMapping } from './placeholders.ts';
-import { ANY_SIGNAL, settingOf, signalOf } from './setting-names.ts';
+import { ANY_SIGNAL, settingOf, signalOf, withDottedKeys } from './setting-names.ts';
 
 export type Entry = readonly [key: string, value: unknown];
 
@@ -51,7 +51,7 @@ function entryAt(text: string, key: string, index: number): Entry | undefined {
  * one command line or list, where the kubelet combines repeated flags.
  */
 export function scanSettings(code: string): Block[] {
-  const text = plainCode(code);
+  const text = withDottedKeys(plainCode(code));
   const blocks: Block[] = [];
   const open = new Map<number, { readonly block: Block; readonly lines: Map<string, number> }>();
   const brackets: number[] = [];
@@ -95,8 +95,7 @@ export function unreadLines(text: string, found: readonly KubeletSettings[]): nu
   const isUnread = ([, name = '', value]: RegExpExecArray): boolean =>
     signalOf(name) !== undefined && !read.has(`${signalOf(name)} ${value}`);
   // The annotation of kubectl apply repeats an earlier state.
-  const lines = plainCode(text.replaceAll(/last-applied-configuration"?: *(?:\|-?\r?(\n))?.*/g, '$1')).split(
-    '\n',
-  );
+  const current = text.replaceAll(/last-applied-configuration"?: *(?:\|-?\r?(\n))?.*/g, '$1');
+  const lines = withDottedKeys(plainCode(current)).split('\n');
   return lines.flatMap((line, i) => ([...line.matchAll(STATEMENT)].some(isUnread) ? [i + 1] : []));
 }

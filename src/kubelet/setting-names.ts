@@ -22,12 +22,20 @@ function folded(name: string): string {
   return name.toLowerCase().replaceAll(/[._-]/g, '');
 }
 
+/** Nix, TOML, jq and most languages can name a nested key in one piece. `a."b.c"` and `a["b.c"]` become `a.b.c`. */
+export function withDottedKeys(code: string): string {
+  return code
+    .replaceAll(/(?<=[\w\]])\[["']([\w.-]{1,60})["']\]/g, '.$1')
+    .replaceAll(/(?<=[\w"'])\.["']([\w.-]{1,60})["']/g, '.$1')
+    .replaceAll(/["']([\w-]{1,60})["'](?=\.\w)/g, '$1');
+}
+
 export function signalOf(key: string): Signal | undefined {
   return signals.get(folded(key));
 }
 
 export function settingOf(key: string): SettingName | undefined {
-  const [, prefix = '', name = '', suffix = ''] = KEY.exec(key) ?? [];
+  const [, prefix = '', name = '', suffix = ''] = KEY.exec(withDottedKeys(key)) ?? [];
   const flag = flags.get(folded(name));
   if (flag === undefined) return undefined;
   const signal = signalOf(suffix);

@@ -254,3 +254,38 @@ test.each(['evictionHard', 'evictionSoft'])(
     expect(stdout + stderr).not.toMatch(/disables the default|10%/);
   },
 );
+
+test.each([
+  ['Nix', '{\n  evictionHard."memory.available" = "260Mi";\n  evictionHard."nodefs.available" = "13%";\n}'],
+  [
+    'TOML',
+    'settings.kubernetes."eviction-hard"."memory.available" = "260Mi"\nsettings.kubernetes."eviction-hard"."nodefs.available" = "13%"',
+  ],
+  [
+    'Python',
+    "c['evictionHard']['memory.available'] = '260Mi'\nc['evictionHard']['nodefs.available'] = '13%'",
+  ],
+  [
+    'jq',
+    `jq '.evictionHard."memory.available" = "260Mi" | .evictionHard["nodefs.available"] = "13%"' config.json`,
+  ],
+  [
+    'helm',
+    'helm install --set evictionHard.memory\\.available=260Mi --set evictionHard.nodefs\\.available=13%',
+  ],
+  ['YAML', 'evictionHard.memory.available: 260Mi\nevictionHard."nodefs.available": 13%'],
+  ['a script with no-break spaces', `kubelet\u00a0--eviction-hard\u00a0'${value}'`],
+  [
+    'Terraform with no-break spaces',
+    'eviction_hard = {\n "memory.available" = "260Mi"\n "nodefs.available" = "13%"\n}'.replaceAll(
+      ' ',
+      '\u00a0',
+    ),
+  ],
+  ['prose around a code block', `We use this:\n~~~yaml\n${file}~~~\nIs it right?`],
+])('reads both thresholds of one kubelet from %s', async (_name, text) => {
+  const answerOf = async (input: string) => JSON.parse((await run(input, '-o', 'json')).stdout);
+  const { thresholds } = await answerOf(field);
+  expect(JSON.stringify(thresholds)).toMatch(/"260Mi".*"fraction":0\.1[23]/);
+  expect(await answerOf(text)).toMatchObject({ thresholds, others: [], unreadLines: [] });
+});

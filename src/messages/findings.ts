@@ -18,6 +18,7 @@ import { explainKernelKill, explainOomKills, findKernelKills } from './oom-kills
 import { explainOtherCauses, explainWeakSigns, type OtherCause } from './other-causes.ts';
 import { joinedByPod, type PodPassage, passagesOf } from './passages.ts';
 import { plainText, squeezed } from './plain-text.ts';
+import { withoutRepetitions } from './repetitions.ts';
 
 interface AboutPod {
   /** `name` or `namespace/name`, if the text shows it. */
@@ -38,15 +39,23 @@ export function explainPastedText(text: string): Finding[] {
     distinct(
       passages.flatMap(({ pod, text, facts }) => find(squeezed(text), facts).map((one) => ({ ...one, pod }))),
     );
-  const evictions = explainMessages(withoutHeadlines(inPassages(findKubeletMessages)), passages);
+  const evictions = explainMessages(
+    withoutRepetitions(inPassages(findKubeletMessages), contentOf, isCut),
+    passages,
+  );
   const resources = new Set(evictions.map((one) => ('resource' in one ? one.resource : undefined)));
   const withMessage = new Set(evictions.map((one) => ('pod' in one ? one.pod : undefined)));
   const isRepeat = (one: Logged | RankedPods): boolean =>
     one.kind === 'logged_eviction'
       ? one.pod !== undefined && withMessage.has(one.pod)
       : one.kind === 'reclaim' && resources.has(one.resource);
-  const logged = distinct(explainKubeletLog(plainText(text))).filter((one) => !isRepeat(one));
-  const kernelKills = distinct(findKernelKills(parts.map((one) => one.text).join('\n')));
+  const logged = withoutRepetitions(explainKubeletLog(plainText(text)), contentOfEntry).filter(
+    (one) => !isRepeat(one),
+  );
+  const kernelKills = withoutRepetitions(
+    findKernelKills(parts.map((one) => one.text).join('\n')),
+    (kill) => kill,
+  );
   const found = [
     ...evictions,
     ...logged,
@@ -90,20 +99,22 @@ function distinct<T>(all: readonly T[]): T[] {
   return [...new Map(all.map((one) => [JSON.stringify(one), one])).values()];
 }
 
-/** Reports often repeat the first sentence of a message as their title. */
-function withoutHeadlines(messages: readonly PodMessage[]): PodMessage[] {
-  const pressures = messages.filter((one) => one.kind === 'node_pressure');
-  const isBare = ({ threshold, named }: (typeof pressures)[number]): boolean =>
-    threshold === undefined && named.length === 0;
-  const detailed = new Set(
-    pressures
-      .filter((one) => !isBare(one))
-      .flatMap(({ resource, pod }) => [`${resource} `, `${resource} ${pod}`]),
-  );
-  return messages.filter(
-    (one) =>
-      !(one.kind === 'node_pressure' && isBare(one) && detailed.has(`${one.resource} ${one.pod ?? ''}`)),
-  );
+function contentOf(message: PodMessage): object {
+  // The owner lacks its name if the message ends before it.
+  if (message.kind === 'storage_limit') return { ...message, owner: { ...message.owner.split(' ') } };
+  return { ...message, missing: undefined };
+}
+
+function contentOfEntry(entry: Logged | RankedPods): object {
+  const { kind, resource } = entry;
+  if (entry.kind !== 'ranked_pods') return { kind, resource, pod: entry.pod };
+  // Only an order with a caveat is cut off. A whole one is not a part of a longer one.
+  const length = entry.caveats.length === 0 ? entry.pods.length : undefined;
+  return { kind, resource, places: { ...entry.pods }, length };
+}
+
+function isCut(message: PodMessage): boolean {
+  return message.kind === 'node_pressure' && message.missing !== undefined;
 }
 
 /** The same for replicas: pods whose names differ in a generated suffix, with the same container and request. */

@@ -1,4 +1,5 @@
 /** Recognizes what is often mistaken for an eviction by the kubelet. */
+// cspell:ignore klog nodeutilization Descheduled
 import type { EndingAdvice } from '../advice/ending-advice.ts';
 import { comparableSizes } from './amounts.ts';
 import { squeezedPattern } from './plain-text.ts';
@@ -21,6 +22,7 @@ export const otherCauses = [
   'image_gc_failed',
   'no_pressure',
   'heap_exhausted',
+  'descheduler',
 ] as const;
 
 export interface OtherCause extends EndingAdvice {
@@ -45,6 +47,21 @@ const morePods =
   "Add nodes, remove pods from the node, or raise the kubelet's maxPods if the network has addresses for more.";
 const checkProbe =
   'Find why the probe fails (kubectl logs --previous). If the container is only slow, give the probe more time or add a startup probe.';
+const checkPolicy = "To change which pods are moved, edit the descheduler's policy.";
+
+/** SIGKILL as shells (128 + 9), Python (-9), Go, systemd and workflow tools report it. */
+const sigkill = anyOf(
+  /(?:exit(?:ed)?(?: with)?[_-]?(?: code| status| value)?|return[_-]?code)["':=([]{0,4}(?:137|-9)/,
+  /(?:(?:with|error) (?:code|status)|rc"?[:=]|\] Error)["':=([]{0,3}137/,
+  /SIGKILL|signal["':=([]{0,4}(?:9|kill)|status=9\/KILL|Killed: 9|line \d{1,6}: \d{1,8} Killed/,
+);
+
+/** Its source files, which klog names in each line, its own messages, and its plugins. */
+const deschedulerLog = anyOf(
+  /(?:descheduler|nodeutilization)\.go:\d|sigs\.k8s\.io\/descheduler/,
+  /Evicting pods from node|Node is (?:over|under|appropriately) utilized|Number of evicted pods|Evicted pod in dry run/,
+  /(?:Low|High)NodeUtilization|RemovePodsViolating|RemovePodsHavingTooManyRestarts|PodLifeTime/,
+);
 
 /** For each cause, the first sign that matches counts. */
 const signs = compiled([
@@ -133,7 +150,14 @@ const signs = compiled([
   {
     cause: 'drained',
     pattern:
-      /EvictionByEvictionAPI|Eviction API: evicting|(?<!when)evicting pod (?:"|[a-z\d-]{1,63}\/)|pod\/[a-z\d.-]{1,253} evicted(?:$|pod\/|node\/)|node\/[a-z\d.-]{1,253} drained|Evicted pod(?![/a-z])|karpenter Evicted pod|by sigs\.k8s\.io\/descheduler(?! failed)/,
+      /by sigs\.k8s\.io\/descheduler(?! failed)|evictions\.go:\d{1,5}.{1,12}Evicted pod[":]|Normal Descheduled|[Rr]eason"?[:=]["']?Descheduled/,
+    summary: `${noEviction}: the descheduler removed the pod through the Eviction API, to have it scheduled again.`,
+    remedy: `${budget} ${checkPolicy}`,
+  },
+  {
+    cause: 'drained',
+    pattern:
+      /EvictionByEvictionAPI|Eviction API: evicting|(?<!when)evicting pod (?:"|[a-z\d-]{1,63}\/)|pod\/[a-z\d.-]{1,253} evicted(?:$|pod\/|node\/)|node\/[a-z\d.-]{1,253} drained|Evicted pod(?![/a-z])|karpenter Evicted pod/,
     summary: `${noEviction}: kubectl drain, Karpenter, autoscalers and deschedulers remove pods through the Eviction API.`,
     remedy: budget,
   },
@@ -205,10 +229,17 @@ const weakSigns = compiled([
   },
   {
     cause: 'killed',
-    pattern: /exit code"?:? 137/i,
+    pattern: sigkill,
     summary:
-      'Exit code 137 means that the container was killed. An OOM kill, a failed liveness probe and an eviction can all cause it.',
+      'Exit code 137 or signal 9 (SIGKILL) means that the process was killed. An OOM kill, a failed liveness probe and an eviction can all cause it.',
     remedy: undefined,
+  },
+  {
+    cause: 'descheduler',
+    pattern: deschedulerLog,
+    summary:
+      'This is from the descheduler, which moves pods by its own policy. It shows neither a shortage on a node nor an eviction by the kubelet.',
+    remedy: `Search its log for "Evicted pod" to see which pods it removed. ${checkPolicy}`,
   },
   {
     cause: 'probe_failed',
@@ -236,6 +267,10 @@ const weakSigns = compiled([
     remedy: 'Compare its requests and tolerations with the nodes, or add nodes.',
   },
 ]);
+
+function anyOf(...patterns: readonly RegExp[]): RegExp {
+  return new RegExp(patterns.map(({ source }) => source).join('|'), 'i');
+}
 
 function compiled(all: readonly Sign[]): readonly Sign[] {
   return all.map((sign) => ({ ...sign, pattern: squeezedPattern(sign.pattern) }));

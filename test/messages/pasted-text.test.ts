@@ -251,3 +251,62 @@ test('joins the entries of a JSON log about one eviction', () => {
     { pod: 'jobs/a', named: [{ name: 'api' }] },
   ]);
 });
+
+describe('a repetition', () => {
+  const whole = over + using('Container proxy', '90000Ki', '64Mi');
+
+  test('counts once wherever it is cut off, before or after the whole message', () => {
+    for (let length = 1; length < whole.length; length++) {
+      const cut = `job failed: "${whole.slice(0, length)}`;
+      expect(explain(`${whole}\n${cut}`), cut).toEqual(explain(whole));
+      expect(explain(`${cut}…\nevent: ${whole}`), cut).toEqual(explain(whole));
+    }
+  });
+
+  test('counts once if its start is cut off', () => {
+    expect(explain(`${whole}\nlog: …${whole.slice(over.length)}`)).toEqual(explain(whole));
+  });
+
+  test.each([
+    ['Usage of EmptyDir volume "cache" exceeds the limit "1Gi". ', 30],
+    ['Container app exceeded its local ephemeral storage limit "1Gi". ', 45],
+    [order, -6],
+  ])('of %s counts once', (text, length) => {
+    expect(explain(`${text}\nlog: ${text.slice(0, length)}`)).toEqual(explain(text));
+  });
+
+  test.each([
+    ['another amount', whole, low.replace('70124Ki', '70000Ki')],
+    ['another pod', `Warning Evicted pod/a ${whole}`, `Warning Evicted pod/b ${low}`],
+    ['a shorter order that is whole', order, order.replace(',"web/b"', '')],
+  ])('is not assumed for %s', (_name, first, second) => {
+    expect(explain(`${first}\n${second}`)).toHaveLength(2);
+  });
+});
+
+// cspell:ignore nodeutilization lownodeutilization Descheduled
+test.each([
+  ['killed', 'ended with exit code (137), reason [Error]'],
+  ['killed', 'Exited (137) 2 minutes ago'],
+  ['killed', 'returned non-zero exit status 137.'],
+  ['killed', 'Task exited with return code -9'],
+  ['killed', '{"exit_code": 137}'],
+  ['killed', 'process exited with 137'],
+  ['killed', 'make: *** [build] Error 137'],
+  ['killed', 'worker 3 was ended by signal 9'],
+  ['killed', 'Worker (pid:8) was sent SIGKILL!'],
+  ['killed', 'go build: signal: killed'],
+  ['killed', 'Main process exited, code=killed, status=9/KILL'],
+  ['killed', 'run.sh: line 4:    17 Killed    python train.py'],
+  [undefined, 'ended with exit code (1) after 137 seconds'],
+  [undefined, 'was ended by signal 15 (SIGTERM)'],
+  [undefined, 'the query returned 137 rows'],
+  ['descheduler', 'nodeutilization.go:257] "Evicting pods from node" node="a" usage=map[pods:21]'],
+  ['descheduler', '{"caller":"nodeutilization/lownodeutilization.go:215","msg":"Node has been classified"}'],
+  ['descheduler', '"Number of evicted pods" totalEvicted=0'],
+  ['descheduler', 'evictions.go:160] "Evicted pod in dry run mode" pod="web/a"'],
+  ['drained', 'evictions.go:162] "Evicted pod" pod="web/a" strategy="PodLifeTime"'],
+  ['drained', '2m Normal Descheduled pod/a'],
+])('finds the cause %s in: %s', (cause, text) => {
+  expect(explain(text)).toMatchObject(cause === undefined ? [] : [{ cause }]);
+});

@@ -126,7 +126,7 @@ test.each([
     'pod eviction from n1 node by sigs.k8s.io/descheduler failed: total eviction limit exceeded',
     /was not evicted/,
   ],
-  ['pod eviction from n1 node by sigs.k8s.io/descheduler', /deschedulers remove pods/],
+  ['pod eviction from n1 node by sigs.k8s.io/descheduler', /the descheduler removed the pod/],
   ['Deleting the pod to accommodate the terminationTime 2026-03-02 of the node.', /Karpenter deleted/],
   ['VPA Updater evicted Pod cart-1 to apply resource recommendation.', /Vertical Pod Autoscaler/],
 ])('explains %j', (text, answer) => {

@@ -1,0 +1,38 @@
+/** Reports quote a message several times: whole, as a headline, or cut off at either end. */
+import { valueAt } from '../foundation/maps.ts';
+
+/** Keeps the time linear. A fact that more findings share is too common to identify one. */
+const mostCandidates = 200;
+
+/** Each known value with its path. The items of a list share a path, because a cut shifts them. */
+function factsOf(value: unknown, path = ''): string[] {
+  if (value === undefined) return [];
+  if (Array.isArray(value)) return value.map((item) => `${path} ${JSON.stringify(item)}`);
+  if (typeof value !== 'object' || value === null) return [`${path} ${value}`];
+  return Object.entries(value).flatMap(([key, one]) => factsOf(one, `${path}.${key}`));
+}
+
+/**
+ * Drops each finding that says nothing more than another does. Of equal ones, the first that is whole stays.
+ * @param contentOf what a finding says, with undefined for what it doesn't.
+ */
+export function withoutRepetitions<Finding>(
+  findings: readonly Finding[],
+  contentOf: (finding: Finding) => object,
+  isCut: (finding: Finding) => boolean = () => false,
+): Finding[] {
+  const fullestFirst = findings
+    .map((finding) => ({ finding, facts: new Set(factsOf(contentOf(finding))) }))
+    .sort((a, b) => b.facts.size - a.facts.size || Number(isCut(a.finding)) - Number(isCut(b.finding)));
+  const keptWith = new Map<string, ReadonlySet<string>[]>();
+  const kept = new Set<Finding>();
+  for (const { finding, facts } of fullestFirst) {
+    const own = [...facts];
+    const sharing = own.map((fact) => valueAt(keptWith, fact, () => []));
+    const [fewest = []] = sharing.toSorted((a, b) => a.length - b.length);
+    if (fewest.slice(0, mostCandidates).some((other) => own.every((fact) => other.has(fact)))) continue;
+    kept.add(finding);
+    for (const list of sharing) list.push(facts);
+  }
+  return findings.filter((finding) => kept.has(finding));
+}

@@ -5,6 +5,7 @@ import { describeError, UsageError } from '../foundation/errors.ts';
 import { sortBy } from '../foundation/sort.ts';
 import { type Clock, parseMoment, systemClock } from '../foundation/time.ts';
 import type { CommandContext } from './command-context.ts';
+import { checkNameLengths } from './name-length.ts';
 import { withSwitchValues } from './switches.ts';
 import { wrap } from './terminal/table.ts';
 import { layoutOf, processTerminal, type Terminal } from './terminal/terminal.ts';
@@ -200,6 +201,7 @@ Examples:
 
 Exit codes: 0 done, 1 failed, 2 bad usage.`,
     );
+  program.hook('preAction', (_program, command) => checkNameLengths(command));
   program.hook('preAction', async (_program, command) => {
     // The service writes them to its log.
     if (command.name() !== 'serve') notes.push(...(await variableWarnings(terminal)));

@@ -24,6 +24,8 @@ export function manifestName({ namespace, kind, name }: ManifestObject): string 
 export interface ManifestWorkload extends ManifestObject {
   /** Undefined if the manifest leaves it open. */
   readonly replicas: number | undefined;
+  /** A Job or CronJob that starts no pods until it is resumed. */
+  readonly isSuspended?: boolean;
   /** Its name is generated, so it is no other version of a workload with the same name. */
   readonly isUnnamed: boolean;
   /** The pod that its template describes. */
@@ -93,11 +95,16 @@ const controller = z.object({
   replicas,
   parallelism: replicas,
   completions: optional(wholeNumber),
+  suspend: optional(z.boolean()),
   template: optional(template),
   volumeClaimTemplates: list(z.unknown()),
 });
 const workload = z.object({
-  spec: controller.extend({ jobTemplate: optional(z.object({ spec: controller })) }),
+  spec: controller.extend({ jobTemplate: optional(z.looseObject({ spec: controller })) }),
+});
+/** Kueue takes jobs that are suspended, and resumes them when it is their turn. */
+const queued = z.object({
+  metadata: z.object({ labels: z.object({ 'kueue.x-k8s.io/queue-name': z.string() }) }),
 });
 const withReference = z.object({ spec: z.object({ workloadRef: z.object({}) }) });
 const priorityClass = z.object({ value: priority, globalDefault: optional(z.boolean()) });
@@ -217,7 +224,7 @@ function readObject(object: unknown, defaultNamespace: string, file: string): Pa
 type TemplateFacts = Pick<ManifestWorkload, 'pod' | 'podResources' | 'uncheckedRules'> & {
   readonly isForWindows: boolean;
 };
-type ControllerFacts = TemplateFacts & Pick<ManifestWorkload, 'replicas'>;
+type ControllerFacts = TemplateFacts & Pick<ManifestWorkload, 'replicas' | 'isSuspended'>;
 
 /** Undefined if there is no pod template. */
 function readController(object: unknown, named: ManifestObject): ControllerFacts | undefined {
@@ -226,10 +233,16 @@ function readController(object: unknown, named: ManifestObject): ControllerFacts
   if (spec.template === undefined) return undefined;
   const { uncheckedRules, ...facts } = readTemplate(spec.template, named);
   const claims = spec.volumeClaimTemplates.length > 0 ? ['volume claims'] : [];
-  const atOnce = spec.parallelism && Math.min(spec.parallelism, spec.completions ?? spec.parallelism);
+  const { parallelism, completions } = spec;
+  const atOnce = completions === 0 ? 0 : parallelism && Math.min(parallelism, completions ?? parallelism);
+  const isQueued = [object, own.jobTemplate].some((one) => queued.safeParse(one).success);
+  const isSuspended =
+    (named.kind === 'CronJob' && own.suspend === true) ||
+    (named.kind.endsWith('Job') && spec.suspend === true && !isQueued);
   return {
     ...facts,
-    replicas: spec.replicas ?? atOnce,
+    replicas: isSuspended ? 0 : (spec.replicas ?? atOnce),
+    isSuspended,
     uncheckedRules: [...new Set([...uncheckedRules, ...claims])],
   };
 }

@@ -7,6 +7,7 @@ import { manifestName } from '../kubernetes/manifests.ts';
 import { keptScheduling } from '../ranking/kept-scheduling.ts';
 import type { RankedNode, RankedPod } from '../ranking/snapshot.ts';
 import { type HostOutcome, leastHeadroomFirst, simulateArrivals } from './host-outcome.ts';
+import { newNodeCheck } from './new-nodes.ts';
 import {
   boundTolerations,
   daemonTolerations,
@@ -32,6 +33,7 @@ export interface WantedWorkload {
   readonly workload: WorkloadKey;
   /** Undefined = as many as now. */
   readonly replicas: number | undefined;
+  readonly isSuspended?: boolean | undefined;
   readonly pod: Pick<Pod, 'requestBytes' | 'qosClass' | 'priority' | 'priorityClass'>;
   /** Undefined = a container has none. */
   readonly limitBytes: number | undefined;
@@ -60,6 +62,8 @@ export interface Admission extends ExpectedUsage, PlacementLimits, Pick<Placemen
   readonly workload: WorkloadKey;
   readonly verdict: 'passes' | 'fails';
   readonly replicas: number;
+  /** A Job or CronJob that starts no pods until it is resumed. */
+  readonly isSuspended: boolean;
   /** Set if an autoscaler changes `replicas`. */
   readonly scaledBy: string | undefined;
   /** The LimitRanges that add a request or limit. */
@@ -69,6 +73,8 @@ export interface Admission extends ExpectedUsage, PlacementLimits, Pick<Placemen
   readonly refusals: readonly string[];
   readonly moved: number;
   readonly pending: number;
+  /** The cluster would add nodes for the pending pods. Evictions on those nodes are not simulated. */
+  readonly waitsForNode: boolean;
   /** Why pods are pending. */
   readonly obstacles: readonly Obstacle[];
   /** Headroom and evictions are those after all workloads have started. */
@@ -105,9 +111,12 @@ export function admitWorkloads(
     const pods = all.slice(0, created);
     return { name, wanted, usage, pods, scaledBy, refused: all.length - created, refusals };
   });
-  // If all new pods are refused, the old ones keep running.
+  // If all new pods are refused, the old ones keep running. So do the started jobs of a suspended CronJob.
   const known = plans.filter(
-    ({ usage, pods, refused }) => usage.usageBytes !== undefined && (pods.length > 0 || refused === 0),
+    ({ wanted, usage, pods, refused }) =>
+      usage.usageBytes !== undefined &&
+      (pods.length > 0 || refused === 0) &&
+      !(wanted.isSuspended && wanted.workload.kind === 'CronJob'),
   );
   const replaced = new Set(known.map(({ name }) => name));
   const isReplaced = (pod: Pod): boolean => replaced.has(ownerOf(pod));
@@ -119,6 +128,7 @@ export function admitWorkloads(
   );
   const hostsOf = outcomesByWorkload(placement, isReplaced);
   const pendingOf = groupBy(placement.pending, ({ pod }) => ownerOf(pod));
+  const getsNewNode = newNodeCheck(nodes, facts);
   const limits = placementLimits(
     nodes,
     workloads.map(({ scheduling = {} }) => scheduling),
@@ -128,20 +138,24 @@ export function admitWorkloads(
   return plans.map(({ name, wanted, usage, pods, scaledBy, refused, refusals }): Admission => {
     const hosts = leastHeadroomFirst(hostsOf.get(name) ?? []);
     const pending = pendingOf.get(name) ?? [];
+    const waitsForNode = pending.length > 0 && pods.slice(0, 1).every(getsNewNode);
+    const isPlaced = pending.length === 0 || waitsForNode;
     const isUnknown = usage.usageBytes === undefined && pods.length > 0;
     const evicted = isUnknown ? undefined : hosts.reduce((sum, host) => sum + host.evicted.length, 0);
     const isKilled =
       (usage.isLimitBelowPeak && pods.length > 0) || hosts.some(({ isOutOfMemory }) => isOutOfMemory);
     return {
       workload: { ...wanted.workload, cluster: nodes[0]?.node.cluster },
-      verdict: evicted === 0 && pending.length + refused === 0 && !isKilled ? 'passes' : 'fails',
+      verdict: evicted === 0 && isPlaced && refused === 0 && !isKilled ? 'passes' : 'fails',
       replicas: pods.length + refused,
+      isSuspended: wanted.isSuspended ?? false,
       scaledBy,
       defaultsFrom: wanted.creation?.defaultsFrom ?? [],
       refused,
       refusals,
       moved: hosts.reduce((sum, { arrived }) => sum + arrived, 0),
       pending: pending.length,
+      waitsForNode,
       obstacles: wanted.workload.kind === 'DaemonSet' ? sumObstacles(pending) : (pending[0]?.obstacles ?? []),
       hosts,
       evicted,
@@ -264,6 +278,11 @@ function daemonNodes(scheduling: PodScheduling, { nodes, facts, current }: Surro
   return nodes.filter((node) => canHost(node) && isChosen(node)).map(({ node }) => node.name);
 }
 
-export function isPartlyChecked({ uncheckedRules, unknownFacts, unknownNodes }: Admission): boolean {
-  return uncheckedRules.length + unknownFacts.length + unknownNodes.length > 0;
+export function isPartlyChecked({
+  uncheckedRules,
+  unknownFacts,
+  unknownNodes,
+  waitsForNode,
+}: Admission): boolean {
+  return waitsForNode || uncheckedRules.length + unknownFacts.length + unknownNodes.length > 0;
 }

@@ -13,6 +13,7 @@ import {
   simulateArrivals,
   summarize,
 } from './host-outcome.ts';
+import { isOfGrowingPool } from './new-nodes.ts';
 import { inferredTolerations, withTolerations } from './node-filters.ts';
 import { isOfNode, memoryOf } from './nodes-needed.ts';
 import { type NewPod, type Obstacle, type Placement, placePods } from './place-pods.ts';
@@ -60,10 +61,6 @@ function movingPods({ pods }: RankedNode): readonly Pod[] {
   return pods.map(({ pod }) => pod).filter((pod) => !isOfNode(pod));
 }
 
-// cspell:ignore nodepool
-/** Shows that nodes are added on demand, in a source that has labels but no history. */
-const karpenterLabel = 'karpenter.sh/nodepool';
-
 /** Each pod keeps its current usage. */
 function movePods(nodes: readonly RankedNode[], lost: readonly RankedNode[], facts: SchedulingFacts): Move {
   const isShared = ({ node }: RankedNode): boolean => !isMadeForPod(node);
@@ -72,9 +69,7 @@ function movePods(nodes: readonly RankedNode[], lost: readonly RankedNode[], fac
     .filter((node) => !isShared(node))
     .flatMap(movingPods)
     .filter(isOwned);
-  const isReplaced = ({ node }: RankedNode): boolean =>
-    isAddedOnDemand(node) || facts.ofNode(node).labels?.[karpenterLabel] !== undefined;
-  const replaced = new Set(lost.filter(isReplaced).map(({ node }) => node.name));
+  const replaced = new Set(lost.filter((one) => isOfGrowingPool(one, facts)).map(({ node }) => node.name));
   const gone = new Set(lost);
   const remaining = nodes.filter((node) => !gone.has(node) && isShared(node));
   const { hosts, pending, unknownNodes } = placePods(remaining, pods, facts);

@@ -50,7 +50,6 @@ interface Host extends Arrivals {
   readonly scheduling: NodeScheduling;
   readonly topology: LabelMap;
   readonly isKnown: boolean;
-  /** Its taints are unknown, and it runs only DaemonSets and static pods, like a node of the control plane. */
   readonly seemsReserved: boolean;
   readonly allocatableBytes: number;
   freeBytes: number;
@@ -135,8 +134,13 @@ function compareStart(a: NewPod, b: NewPod): number {
 }
 
 /** The scheduler's request differs from that of the eviction order if a pod has overhead or pod-level resources. */
-function requestedBytes(pod: Pod, { requests }: PodScheduling): number {
+export function requestedBytes(pod: Pod, { requests }: PodScheduling): number {
   return requests?.get('memory') ?? memoryOf(pod) ?? 0;
+}
+
+/** Its taints are unknown, and it runs only DaemonSets and static pods, like a node of the control plane. */
+export function seemsReserved({ pods }: RankedNode, { taints }: NodeScheduling): boolean {
+  return taints === undefined && pods.every(({ pod }) => isOfNode(pod));
 }
 
 function emptyHost(node: RankedNode, scheduling: NodeScheduling): Host {
@@ -147,7 +151,7 @@ function emptyHost(node: RankedNode, scheduling: NodeScheduling): Host {
     scheduling: withPressureTaints(scheduling, node.node.conditions),
     topology: { 'kubernetes.io/hostname': name, ...scheduling.labels },
     isKnown: canHost(node),
-    seemsReserved: scheduling.taints === undefined && node.pods.every(({ pod }) => isOfNode(pod)),
+    seemsReserved: seemsReserved(node, scheduling),
     allocatableBytes,
     freeBytes: allocatableBytes,
     freePods: scheduling.allocatable?.get('pods') ?? Number.POSITIVE_INFINITY,

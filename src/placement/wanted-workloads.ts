@@ -35,13 +35,14 @@ export function wantedWorkloads(
   const rules = rulesOfApiServer(nodes.map(({ node }) => node.kubeletVersion));
   const create = podCreation(manifests, { nodes, objects, rules });
   const wanted = manifests.workloads.map((one): WantedWorkload => {
-    const { namespace, kind, name, replicas } = one;
+    const { namespace, kind, name, replicas, isSuspended } = one;
     const priorityClass = one.pod.priorityClass || defaultClass;
     const { uncheckedRules, ...creation } = create(one, priorityClass);
     const pod = { ...one.pod, spec: creation.spec };
     return {
       workload: { cluster: undefined, namespace, kind, name },
       replicas,
+      isSuspended,
       pod: {
         requestBytes: quantityToNumber(podRequest(pod.spec, 'memory')),
         qosClass: creation.qosClass,

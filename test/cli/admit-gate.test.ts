@@ -367,3 +367,101 @@ test.each(['"replicas":1', '"memory":"96Mi"'])(
     expect(stdout + stderr).toMatch(/wishes.*it has the variable size/);
   },
 );
+
+// cspell:ignore nodepool
+describe('suspended jobs', () => {
+  const template = { spec: { containers: containers(6000) } };
+  const job = (spec: object, labels = {}) => ({
+    kind: 'Job',
+    metadata: { name: 'purge', labels },
+    spec: { template, ...spec },
+  });
+  const cronJob = (spec: object, ofJob = {}) => ({
+    kind: 'CronJob',
+    metadata: { name: 'purge' },
+    spec: { ...spec, jobTemplate: { spec: { template, ...ofJob } } },
+  });
+
+  test.each([job({ suspend: true }), cronJob({ suspend: true }), cronJob({}, { suspend: true })])(
+    'start no pod: %#',
+    async (object) => {
+      expect(await rowsOf([object])).toMatchObject({ status: 0, rows: [{ replicas: 0, isSuspended: true }] });
+      expect((await admit([object])).stdout).toContain('no pod would start, because it is suspended');
+    },
+  );
+
+  test.each([job({ suspend: false }), job({ suspend: true }, { 'kueue.x-k8s.io/queue-name': 'batch' })])(
+    'are checked if they will run: %#',
+    async (object) => {
+      expect(await rowsOf([object])).toMatchObject({ status: 1, rows: [{ pending: 1, isSuspended: false }] });
+    },
+  );
+
+  test('free the room of a Job, but not that of the started jobs of a CronJob', async () => {
+    const running = (kind: string) =>
+      clusterFlags(session, [{ name: 'worker', pods: [{ ...front, metadata: ownedBy(kind, 'purge') }] }]);
+    expect((await admit([job({ suspend: true }), sized('big', 3000)], running('Job'))).status).toBe(0);
+    expect((await admit([cronJob({ suspend: true }), sized('big', 3000)], running('CronJob'))).status).toBe(
+      1,
+    );
+  });
+});
+
+describe('in a pool that adds nodes', () => {
+  const agent = { name: 'agent', request: 500, usage: 100, metadata: ownedBy('DaemonSet', 'agent') };
+  const labels = { 'karpenter.sh/nodepool': 'general', 'kubernetes.io/hostname': 'worker', zone: 'a' };
+  const node = { name: 'worker', labels, pods: [front, agent] };
+  const growing = clusterFlags(session, [node]);
+  const big = (spec: object = {}, kind = 'Deployment') =>
+    workload('big', { containers: containers(3000), ...spec }, kind);
+  const apartBy = (topologyKey: string) => ({
+    affinity: {
+      podAntiAffinity: {
+        requiredDuringSchedulingIgnoredDuringExecution: [
+          { topologyKey, labelSelector: { matchLabels: { app: 'big' } } },
+        ],
+      },
+    },
+  });
+
+  test.each([
+    ['fits an empty node', big()],
+    ['selects the pool', big({ nodeSelector: { zone: 'a' } })],
+    ['needs a node of its own', big(apartBy('kubernetes.io/hostname'))],
+  ])('a pod that %s waits, and passes', async (_name, object) => {
+    expect(await rowsOf([object], growing)).toMatchObject({
+      status: 0,
+      rows: [{ verdict: 'passes', pending: 1, waitsForNode: true }],
+    });
+    expect((await admit([object], growing)).stdout).toContain('1 pod would wait for a new node');
+  });
+
+  test.each([
+    ['does not fit next to the DaemonSets', sized('big', 3600)],
+    ['would use more than a node has', sized('big', 3000, 8000)],
+    ['needs more cores than a node has', big({ containers: containers(64, 64, '3') })],
+    ['selects another pool', big({ nodeSelector: { zone: 'b' } })],
+    ['selects a full node', big({ nodeSelector: { 'kubernetes.io/hostname': 'worker' } })],
+    ['is bound to a full node', big({ nodeName: 'worker' })],
+    ['belongs to a DaemonSet', big({}, 'DaemonSet')],
+    ['needs a zone of its own', big(apartBy('zone'))],
+  ])('a pod that %s fails', async (_name, object) => {
+    expect(await rowsOf([object], growing)).toMatchObject({
+      status: 1,
+      rows: [{ pending: 1, waitsForNode: false }],
+    });
+  });
+
+  test('a new node has the taints of its pool, but no cordon', async () => {
+    const poolWith = (spec: object) => clusterFlags(session, [{ ...node, spec }]);
+    expect((await admit([cart], poolWith({ unschedulable: true }))).status).toBe(0);
+    expect((await admit([cart], poolWith({ taints: [{ key: 'gpu', effect: 'NoSchedule' }] }))).status).toBe(
+      1,
+    );
+  });
+
+  test('--strict fails, because the new node is not simulated', async () => {
+    expect((await admit([cart], [...growing, '--strict'])).status).toBe(0);
+    expect((await admit([big()], [...growing, '--strict'])).status).toBe(1);
+  });
+});

@@ -1,6 +1,5 @@
 import type { Command } from 'commander';
 import { enumerate, sentences } from '../../advice/wording.ts';
-import { isAddedOnDemand } from '../../cluster/node-supply.ts';
 import { readManifests } from '../../kubernetes/manifest-files.ts';
 import { manifestName } from '../../kubernetes/manifests.ts';
 import { admitWorkloads, isPartlyChecked } from '../../placement/admission.ts';
@@ -40,7 +39,7 @@ export function define(command: Command, context: CommandContext): void {
   command.addHelpText(
     'after',
     `
-Exit code 1: a pod would be evicted or OOM-killed, a new one is refused or fits on no node, or its memory usage is unknown.`,
+Exit code 1: a pod would be evicted or OOM-killed, a new one is refused or fits on no node that the cluster has or adds, or its memory usage is unknown.`,
   );
   addExamples(command, [
     'evictrank admit -f deploy.yaml',
@@ -77,11 +76,6 @@ Exit code 1: a pod would be evicted or OOM-killed, a new one is refused or fits 
     const admissions = admitWorkloads(snapshot.nodes, wanted, scheduling);
     if (admissions.length === 0 || admissions.some(({ verdict }) => verdict === 'fails'))
       context.markFailed();
-    if (
-      admissions.some(({ pending }) => pending > 0) &&
-      snapshot.nodes.some(({ node }) => isAddedOnDemand(node))
-    )
-      context.note('this cluster adds nodes on demand, so pods that fit nowhere may only wait for a new one');
     if (given.strict && (manifests.unchecked.length > 0 || admissions.some(isPartlyChecked))) {
       context.note('--strict fails, because not everything was checked');
       context.markFailed();

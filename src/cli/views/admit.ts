@@ -54,6 +54,7 @@ function workloadFinding(admission: Admission, isAlone: boolean): Answer {
     hosts,
     evicted = 0,
     pending,
+    waitsForNode,
     obstacles,
     usageBytes,
     usageSource,
@@ -62,7 +63,7 @@ function workloadFinding(admission: Admission, isAlone: boolean): Answer {
   const name = manifestName(admission.workload);
   if (replicas === 0)
     return findingFormats({
-      head: `${name}: no pod would start.`,
+      head: `${name}: no pod would start${admission.isSuspended ? ', because it is suspended' : ''}.`,
       notes: isAlone ? estimateNotes(admission) : [],
     });
   const refusal = refused > 0 && `The API server would refuse ${refused} of ${count(replicas, 'pod')}.`;
@@ -82,12 +83,14 @@ function workloadFinding(admission: Admission, isAlone: boolean): Answer {
     head: sentences(
       `${name}: ${count(moved, 'pod')} would start on ${count(hosts.length, 'node')}, and ${count(evicted, 'pod')} would be evicted.`,
       refusal,
-      pending > 0 && `${count(pending, 'pod')} would fit on no node.`,
+      pending > 0 &&
+        `${count(pending, 'pod')} would ${waitsForNode ? 'wait for a new node, because this cluster adds nodes on demand' : 'fit on no node'}.`,
       limitWarning(admission),
     ).join(' '),
     notes: sentences(
       ...creation,
-      pending > 0 && `Ruled out by: ${obstaclesText(obstacles)}.`,
+      pending > 0 &&
+        `${waitsForNode ? 'The current nodes are ruled' : 'Ruled'} out by: ${obstaclesText(obstacles)}.`,
       `Each new pod is assumed to use ${readableBytes(usageBytes)}, ${usageSource}.`,
       uncheckedRules.length > 0 && `Not checked: its ${enumerate(uncheckedRules, 10)}.`,
       ...(isAlone ? estimateNotes(admission) : []),

@@ -1,0 +1,87 @@
+/** Whether a cluster that adds nodes on demand would add one for a pod that fits on none of today's. */
+import {
+  isAddedOnDemand,
+  isMadeForPod,
+  largestLike,
+  largestNodeForPodBytes,
+} from '../cluster/node-supply.ts';
+import type { NodeScheduling, SchedulingFacts } from '../cluster/scheduling.ts';
+import { statePrefix } from '../kubernetes/scheduling-rules.ts';
+import type { RankedNode } from '../ranking/snapshot.ts';
+import { isOfNode } from './nodes-needed.ts';
+import { canHost, type NewPod, placePods, requestedBytes, seemsReserved } from './place-pods.ts';
+
+// cspell:ignore nodepool
+/** Shows that nodes are added on demand, in a source that has labels but no history. */
+const karpenterLabel = 'karpenter.sh/nodepool';
+const hostnameLabel = 'kubernetes.io/hostname';
+
+/** Whether the cluster adds nodes like this one. */
+export function isOfGrowingPool({ node }: RankedNode, facts: SchedulingFacts): boolean {
+  return isAddedOnDemand(node) || facts.ofNode(node).labels?.[karpenterLabel] !== undefined;
+}
+
+/** Only nodes like those that the cluster has, or had in the window, are known to be available. */
+export function newNodeCheck(nodes: readonly RankedNode[], facts: SchedulingFacts): (one: NewPod) => boolean {
+  const growing = nodes.filter((ranked) => isOfGrowingPool(ranked, facts));
+  // Fargate chooses its pods by namespace.
+  const withOwnNodes = new Set(
+    growing.flatMap(({ node, pods }) => (isMadeForPod(node) ? pods.map(({ pod }) => pod.namespace) : [])),
+  );
+  const kinds = new Map(
+    growing
+      .filter((ranked) => !isMadeForPod(ranked.node) && !seemsReserved(ranked, facts.ofNode(ranked.node)))
+      .map((ranked) => emptyCopy(ranked, facts.ofNode(ranked.node)))
+      .map((copy) => [kindOf(copy), copy]),
+  );
+  const schedulingOf = new Map(
+    [...kinds.values()].map(({ ranked, scheduling }) => [ranked.node, scheduling]),
+  );
+  const copies = [...kinds.values()].map(({ ranked }) => ranked);
+  const copyFacts: SchedulingFacts = { ofPod: facts.ofPod, ofNode: (node) => schedulingOf.get(node) ?? {} };
+  return ({ pod, scheduling, nodeName }) => {
+    // A new node doesn't help a pod that is bound to another, or that needs a zone of its own.
+    const isBound = scheduling.rules?.antiAffinity.some(({ topologyKey }) => topologyKey !== hostnameLabel);
+    if (nodeName !== undefined || isBound) return false;
+    // A pod that uses more than the empty node has would be evicted there.
+    const bytes = Math.max(requestedBytes(pod, scheduling), pod.usageBytes ?? 0);
+    if (withOwnNodes.has(pod.namespace) && bytes <= largestNodeForPodBytes) return true;
+    const requests = new Map([...(scheduling.requests ?? []), ['memory', bytes]]);
+    return (
+      placePods(copies, [{ pod, scheduling: { ...scheduling, requests } }], copyFacts).pending.length === 0
+    );
+  };
+}
+
+interface EmptyNode {
+  readonly ranked: RankedNode;
+  readonly scheduling: NodeScheduling;
+}
+
+/** The node as it joins: healthy, with another name, and with only its DaemonSets and static pods. */
+function emptyCopy(ranked: RankedNode, scheduling: NodeScheduling): EmptyNode {
+  const { node, pods } = ranked;
+  const { labels, taints = [], allocatable } = scheduling;
+  const allocatableBytes = largestLike(node);
+  return {
+    ranked: {
+      ...ranked,
+      node: { ...node, name: '', allocatableBytes, conditions: [], notReady: undefined },
+      pods: pods.filter(({ pod }) => isOfNode(pod)),
+    },
+    scheduling: {
+      ...scheduling,
+      allocatable: allocatable && new Map([...allocatable, ['memory', allocatableBytes ?? 0]]),
+      isCordoned: false,
+      taints: taints.filter(({ key }) => !key.startsWith(statePrefix)),
+      labels: labels && { ...labels, [hostnameLabel]: '' },
+    },
+  };
+}
+
+/** Equal for nodes that accept the same pods, so that a large pool is checked once. */
+function kindOf({ ranked, scheduling }: EmptyNode): string {
+  const { allocatableBytes, platform } = ranked.node;
+  const { allocatable = [], taints, labels } = scheduling;
+  return JSON.stringify([canHost(ranked), allocatableBytes, platform, [...allocatable], taints, labels]);
+}

@@ -1,4 +1,7 @@
 import { defineConfig } from 'vitest/config';
+import { commonSettings } from './vitest.config.ts';
 
-/** `npm run test:soak`: long runs that find leaks. docs/reference/limits.md has the last results. */
-export default defineConfig({ test: { include: ['test/soak/**/*.soak.ts'], maxWorkers: 1 } });
+/** `npm run test:soak`: long runs that find leaks, and many seeds of the simulation. */
+export default defineConfig({
+  test: { ...commonSettings, include: ['test/soak/**/*.soak.ts'], maxWorkers: 1 },
+});

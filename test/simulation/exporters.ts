@@ -1,0 +1,231 @@
+/** The truth as kube-state-metrics, cAdvisor and the kubelets expose it. To add a series, add a row. */
+import { hashOf, hexOf } from '../../demo/cluster/random.ts';
+import { gi } from '../../demo/cluster/units.ts';
+import { ownerOf } from './controllers.ts';
+import type { TargetName } from './faults.ts';
+import {
+  type Cluster,
+  type Container,
+  capacityAt,
+  containerUsageAt,
+  evictionsOf,
+  isDuring,
+  isUp,
+  lastingContainers,
+  type Node,
+  namespace,
+  nodeUsageAt,
+  type Period,
+  type Pod,
+  podsOf,
+  podsUsageAt,
+  runOf,
+  sizeAt,
+  usageAt,
+} from './truth.ts';
+
+type Labels = Readonly<Record<string, string>>;
+
+export interface Exposed extends Period {
+  readonly labels: Labels;
+  valueAt(atMs: number): number;
+}
+
+export interface Target extends Period {
+  readonly name: TargetName;
+  readonly labels: Labels;
+  /** cAdvisor's samples have their own timestamps, so its series end without a staleness marker. */
+  readonly marksEnds: boolean;
+  readonly series: readonly Exposed[];
+  isUp(atMs: number): boolean;
+}
+
+const always: Period = { fromMs: -Infinity, untilMs: Infinity };
+
+/** Returns a function that makes the series of one object. */
+function seriesOf({ fromMs, untilMs }: Period, shared: Labels) {
+  return (metric: string, labels: Labels = {}, valueAt: Exposed['valueAt'] = () => 1): Exposed => ({
+    fromMs,
+    untilMs,
+    labels: { __name__: metric, ...shared, ...labels },
+    valueAt,
+  });
+}
+
+const shardOf = (key: string): TargetName => `state-${hashOf(key) % 2}`;
+export const stateTargetOf = ({ uid }: Pod): TargetName => shardOf(uid);
+export const usageTargetOf = ({ node }: Pod): TargetName => `cadvisor-${node.name}`;
+
+export function targetsOf(cluster: Cluster): Target[] {
+  const pods = podsOf(cluster);
+  const shards = ['state-0', 'state-1'].map((name, i) => ({
+    ...always,
+    name,
+    labels: { job: 'kube-state-metrics', instance: `10.8.0.${i}:8080` },
+    marksEnds: true,
+    isUp: () => true,
+    series: [
+      ...pods.filter((pod) => stateTargetOf(pod) === name).flatMap(podState),
+      ...cluster.nodes.filter((node) => shardOf(node.name) === name).flatMap(nodeState),
+      ...replicaSets(pods).filter(({ labels }) => shardOf(labels.replicaset ?? '') === name),
+    ],
+  }));
+  const kubelets = cluster.nodes.flatMap((node) => {
+    const own = pods.filter((pod) => pod.node === node);
+    const target = (exporter: string, path: string, series: readonly Exposed[]): Target => ({
+      fromMs: node.fromMs,
+      untilMs: node.untilMs,
+      name: `${exporter}-${node.name}`,
+      labels: { job: 'kubelet', instance: `${node.ip}:10250`, node: node.name, metrics_path: path },
+      marksEnds: exporter === 'kubelet',
+      isUp: (atMs) => isUp(node, atMs),
+      series,
+    });
+    return [
+      target('kubelet', '/metrics', kubeletSeries(node, own)),
+      target('cadvisor', '/metrics/cadvisor', [...nodeUsage(node, own), ...own.flatMap(podUsage)]),
+    ];
+  });
+  return [...shards, ...kubelets];
+}
+
+const memory = { resource: 'memory', unit: 'byte' };
+const cpu = { resource: 'cpu', unit: 'core' };
+
+function podState(pod: Pod): Exposed[] {
+  const identity = { namespace, pod: pod.name, uid: pod.uid };
+  const row = seriesOf(pod, identity);
+  const owner = ownerOf(pod.workload, pod.revision);
+  return [
+    row('kube_pod_info', { node: pod.node.name, created_by_kind: owner.kind, created_by_name: owner.name }),
+    row('kube_pod_owner', { owner_kind: owner.kind, owner_name: owner.name, owner_is_controller: 'true' }),
+    row('kube_pod_created', {}, () => Math.floor(pod.fromMs / 1000)),
+    row('kube_pod_status_qos_class', { qos_class: 'Burstable' }),
+    row('kube_pod_status_phase', { phase: 'Running' }, (atMs) => Number(atMs < pod.evictedMs)),
+    row('kube_pod_status_phase', { phase: 'Failed' }, (atMs) => Number(atMs >= pod.evictedMs)),
+    { ...row('kube_pod_status_reason', { reason: 'Evicted' }), fromMs: pod.evictedMs },
+    ...pod.containers.flatMap((container) => containerState(pod, container, identity)),
+  ];
+}
+
+function containerState(pod: Pod, container: Container, identity: Labels): Exposed[] {
+  const { name, role, killsMs } = container;
+  const row = seriesOf(pod, { ...identity, container: name });
+  const family = role === 'main' ? 'kube_pod_container' : 'kube_pod_init_container';
+  const node = pod.node.name;
+  const limit = row(
+    `${family}_resource_limits`,
+    { node, ...memory },
+    (atMs) => sizeAt(container, atMs).limitBytes ?? 0,
+  );
+  return [
+    ...runsOf(pod, container).map(({ id, image, ...run }) => ({
+      ...row(`${family}_info`, {
+        image,
+        image_spec: image,
+        container_id: `containerd://${id}`,
+        restart_policy: role === 'sidecar' ? 'Always' : '',
+      }),
+      ...run,
+    })),
+    row(`${family}_resource_requests`, { node, ...memory }, (atMs) => sizeAt(container, atMs).requestBytes),
+    row(`${family}_resource_requests`, { node, ...cpu }, () => 0.1),
+    ...(container.limitBytes === undefined ? [] : [limit]),
+    row(`${family}_status_running`, {}, (atMs) => Number(role !== 'init' && atMs < pod.evictedMs)),
+    row(`${family}_status_restarts_total`, {}, (atMs) => killsMs.filter((killMs) => killMs <= atMs).length),
+    {
+      ...row(`${family}_status_last_terminated_reason`, { reason: 'OOMKilled' }),
+      fromMs: killsMs[0] ?? Infinity,
+    },
+  ];
+}
+
+/** A container has another id after each restart. */
+function runsOf(pod: Pod, { name, killsMs }: Container) {
+  return [pod.fromMs, ...killsMs].map((fromMs, i) => ({
+    fromMs,
+    untilMs: killsMs[i] ?? pod.untilMs,
+    id: hexOf(`${pod.uid}/${name}/${i}`, 64),
+    image: `registry.example.com/${pod.workload.name}/${name}:${pod.revision.number}`,
+  }));
+}
+
+/** Kubernetes keeps the ReplicaSets of earlier revisions. */
+function replicaSets(pods: readonly Pod[]): Exposed[] {
+  const firsts = pods.filter((pod) => pod === pods.find(({ revision }) => revision === pod.revision));
+  return firsts
+    .filter(({ workload }) => workload.kind === 'Deployment')
+    .map(({ workload, revision, fromMs }) =>
+      seriesOf({ fromMs, untilMs: Infinity }, { namespace })('kube_replicaset_owner', {
+        replicaset: ownerOf(workload, revision).name,
+        owner_kind: workload.kind,
+        owner_name: workload.name,
+        owner_is_controller: 'true',
+      }),
+    );
+}
+
+function nodeState(node: Node): Exposed[] {
+  const row = seriesOf(node, { node: node.name });
+  const condition = (name: string, status: string, holds: (atMs: number) => boolean): Exposed =>
+    row('kube_node_status_condition', { condition: name, status }, (atMs) => Number(holds(atMs)));
+  return [
+    row('kube_node_info', { kubelet_version: 'v1.34.0', internal_ip: node.ip }),
+    row('kube_node_status_capacity', memory, (atMs) => capacityAt(node, atMs)),
+    row('kube_node_status_allocatable', memory, (atMs) => capacityAt(node, atMs) - gi(1)),
+    row('kube_node_status_allocatable', cpu, () => 8),
+    row('kube_node_status_allocatable', { resource: 'pods', unit: 'integer' }, () => 110),
+    condition('Ready', 'true', (atMs) => isUp(node, atMs)),
+    condition('Ready', 'unknown', (atMs) => !isUp(node, atMs)),
+    condition('MemoryPressure', 'true', (atMs) => node.shortages.some((one) => isDuring(one, atMs))),
+  ];
+}
+
+/** The counter of evictions appears with the first one after each start of the kubelet. */
+function kubeletSeries(node: Node, pods: readonly Pod[]): Exposed[] {
+  const counters = [node.fromMs, ...node.reboots.map(({ untilMs }) => untilMs)].map((fromMs, i) => {
+    const run = { fromMs, untilMs: node.reboots[i]?.fromMs ?? node.untilMs };
+    const timesMs = evictionsOf(pods)
+      .map(({ atMs }) => atMs)
+      .filter((atMs) => isDuring(run, atMs));
+    const row = seriesOf({ ...run, fromMs: Math.min(...timesMs) }, { eviction_signal: 'memory.available' });
+    return row('kubelet_evictions', {}, (atMs) => timesMs.filter((one) => one <= atMs).length);
+  });
+  return [seriesOf(node, {})('kubelet_node_name'), ...counters];
+}
+
+const workingSet = 'container_memory_working_set_bytes';
+
+function nodeUsage(node: Node, pods: readonly Pod[]): Exposed[] {
+  const row = seriesOf(node, {});
+  return [
+    row(workingSet, { id: '/' }, (atMs) => nodeUsageAt(pods, node, atMs)),
+    row(workingSet, { id: '/kubepods.slice' }, (atMs) => podsUsageAt(pods, node, atMs)),
+  ];
+}
+
+function podUsage(pod: Pod): Exposed[] {
+  const slice = `/kubepods.slice/kubepods-burstable.slice/kubepods-burstable-pod${pod.uid.replaceAll('-', '_')}.slice`;
+  const cgroup = (period: Period, labels: Labels, bytesAt: Exposed['valueAt']): Exposed[] => {
+    const untilMs = Math.min(period.untilMs, runOf(pod).untilMs);
+    const row = seriesOf({ ...period, untilMs }, { namespace, pod: pod.name, ...labels });
+    return [
+      row(workingSet, {}, bytesAt),
+      row('container_memory_rss', {}, (atMs) => Math.floor(0.9 * bytesAt(atMs))),
+    ];
+  };
+  return [
+    ...cgroup(pod, { id: slice }, (atMs) => usageAt(pod, atMs)),
+    ...lastingContainers(pod).flatMap((container) =>
+      runsOf(pod, container).flatMap(({ id, image, ...run }) => {
+        const labels = {
+          id: `${slice}/cri-containerd-${id}.scope`,
+          name: id,
+          image,
+          container: container.name,
+        };
+        return cgroup(run, labels, (atMs) => containerUsageAt(container, atMs));
+      }),
+    ),
+  ];
+}

@@ -1,0 +1,319 @@
+/** What must hold after every refresh. To add an invariant, add a row. */
+import { hourMs, minuteMs } from '../../demo/cluster/units.ts';
+import { inMi } from './events.ts';
+import { stateTargetOf, usageTargetOf } from './exporters.ts';
+import { catchUpMsOf, type Plan, timeText } from './plan.ts';
+import type { Answers, CommandAnswers, ReportedEnd, ServiceAnswers, WorkloadAnswer } from './product.ts';
+import type { Store } from './store.ts';
+import {
+  type Container,
+  capacityAt,
+  containerUsageAt,
+  type End,
+  evictionsOf,
+  isDuring,
+  killsOf,
+  lastingContainers,
+  limitAt,
+  nodeUsageAt,
+  type Pod,
+  podsOf,
+  requestAt,
+  runningAt,
+  runOf,
+  sum,
+  thresholdBytes,
+  usageAt,
+  type Workload,
+} from './truth.ts';
+
+export interface Observation {
+  readonly plan: Plan;
+  readonly store: Pick<Store, 'scrapesOf'>;
+  readonly nowMs: number;
+  /** Undefined if the refresh failed. The service then reports that its answers are old. */
+  readonly service: ServiceAnswers | undefined;
+  readonly error: string | undefined;
+  /** Only at the last refresh. */
+  readonly commands: CommandAnswers | undefined;
+  /** The refreshes that succeeded, including this one. */
+  readonly refreshes: readonly { readonly nowMs: number; readonly service: ServiceAnswers }[];
+}
+
+/** One statement that was checked: undefined if it is right, else what is wrong with it. */
+type Verdict = string | undefined;
+const unless = (isRight: boolean, wrong: string): Verdict => (isRight ? undefined : wrong);
+
+/** Prometheus answers with samples up to this old, so an answer may describe any moment since. */
+const lookBackMs = 5 * minuteMs;
+
+export const invariants: Readonly<Record<string, (seen: Observation) => readonly Verdict[]>> = {
+  'no lower request below a stored peak': (seen) =>
+    lowered(seen).map(({ workload, bytes, text }) => {
+      const peak = storedPeak(seen, workload, () => true);
+      return unless(
+        bytes >= peak.bytes,
+        `${text}, but it used ${inMi(peak.bytes)} at ${timeText(peak.atMs)}`,
+      );
+    }),
+
+  'no lower request below the usage in the same answer': (seen) =>
+    lowered(seen).flatMap(({ workload, bytes, text, answers }) =>
+      answers.pods
+        .filter(({ pod }) =>
+          runningAt(workload.pods, seen.nowMs - lookBackMs).some(
+            (one) => one.name === pod && isDuring(one, seen.nowMs),
+          ),
+        )
+        .map(({ pod, usageBytes }) =>
+          unless(bytes >= (usageBytes ?? 0), `${text}, but ${pod} uses ${inMi(usageBytes ?? 0)}`),
+        ),
+    ),
+
+  'no lower request after a kill': (seen) =>
+    advice(seen).flatMap(({ workload, row, text }) =>
+      killsToKnow(seen, workload).map(({ atMs }) =>
+        unless(!isLower(row), `${text}, after a kill at ${timeText(atMs)}`),
+      ),
+    ),
+
+  'no lower limit below a stored peak or after a kill': (seen) =>
+    (seen.commands?.workloads ?? []).flatMap((row) =>
+      row.containers.flatMap(({ name, limitBytes, recommendedLimitBytes: bytes }) => {
+        const workload = seen.plan.cluster.workloads.find((one) => one.name === row.workload);
+        if (!workload || !bytes || bytes >= (limitBytes ?? 0)) return [];
+        const isSafe =
+          bytes >= storedPeak(seen, workload, (one) => one.name === name).bytes &&
+          killsToKnow(seen, workload).length === 0;
+        return [unless(isSafe, `review lowers the limit of ${row.workload}/${name} to ${inMi(bytes)}`)];
+      }),
+    ),
+
+  'no request above the limit, unless that is raised too': (seen) =>
+    advice(seen).flatMap(({ workload, row, bytes, text }) => {
+      // An init container may request more than the other containers' limits.
+      const allowed = lately(seen, workload.pods, (pod, atMs) =>
+        Math.max(limitAt(pod, atMs), requestAt(pod, atMs)),
+      );
+      const limitBytes = Math.max(...allowed);
+      if (bytes <= limitBytes || hasProblem(seen)) return [];
+      return [unless(row.limitToRaiseBytes !== null, `${text}, above its limit of ${inMi(limitBytes)}`)];
+    }),
+
+  'no false critical alert without a problem': (seen) =>
+    (hasProblem(seen) ? [] : (seen.service?.criticalNodes ?? [])).map((name) => {
+      const { cluster } = seen.plan;
+      const node = cluster.nodes.find((one) => one.name === name);
+      const free = recentMoments(seen).map((atMs) =>
+        node ? capacityAt(node, atMs) - nodeUsageAt(podsOf(cluster), node, atMs) : Infinity,
+      );
+      const freeBytes = Math.min(...free);
+      return unless(
+        freeBytes < thresholdBytes,
+        `${name} is called out of memory, but has ${inMi(freeBytes)} free`,
+      );
+    }),
+
+  'no false "over its request" without a problem': (seen) =>
+    (hasProblem(seen) ? [] : (seen.service?.pods ?? []))
+      .filter(({ group }) => group === 'exceeds_request')
+      .map((said) => {
+        const pods = podsOf(seen.plan.cluster).filter(({ name }) => name === said.pod);
+        const [usage, request] = [
+          Math.max(...lately(seen, pods, usageAt)),
+          Math.min(...lately(seen, pods, requestAt)),
+        ];
+        const claim = `${said.pod} is said to use ${inMi(said.usageBytes ?? 0)} of ${inMi(said.requestBytes ?? 0)}`;
+        return unless(usage > request, `${claim}, but uses ${inMi(usage)} of ${inMi(request)}`);
+      }),
+
+  'the service equals fresh commands in the end': ({ service, commands, error }) => {
+    if (commands === undefined) return [];
+    if (service === undefined) return [`the last refresh failed: ${error}`];
+    const [own, fresh] = [statementsOf(service), statementsOf(commands)];
+    return [...new Set([...own.keys(), ...fresh.keys()])].map((key) =>
+      unless(
+        own.get(key) === fresh.get(key),
+        `${key}: the service says ${own.get(key)}, a command ${fresh.get(key)}`,
+      ),
+    );
+  },
+
+  'no kill or eviction is invented or doubled': ({ plan, service }) => {
+    const left = new Set(endsOf(plan));
+    return (service?.ends ?? []).map((said) => {
+      const end = [...left].find((one) => isReportOf(one, said));
+      const text = `${said.container ?? 'eviction'} of ${said.name} before ${timeText(said.beforeMs ?? 0)}`;
+      return unless(end !== undefined && left.delete(end), `${text} matches no true end of its own`);
+    });
+  },
+
+  'each kill and eviction is reported': (seen) => {
+    const { plan, nowMs, refreshes } = seen;
+    if (nowMs < plan.endMs) return [];
+    // An end stays in the list for an hour, so one that can be read only later is history.
+    const isDue = (end: End): boolean =>
+      end.atMs > plan.startMs &&
+      readableMs(seen, arrivalOf(seen, end)) + catchUpMsOf(plan.intervalMs) < end.atMs + hourMs;
+    return endsOf(plan)
+      .filter(isDue)
+      .map((end) =>
+        unless(
+          refreshes.some(({ service }) => service.ends.some((said) => isReportOf(end, said))),
+          `the ${end.container ? 'kill' : 'eviction'} of ${end.pod.name} at ${timeText(end.atMs)} was never reported`,
+        ),
+      );
+  },
+
+  'nothing is withheld on a healthy store': ({ plan, nowMs, service, error }) => {
+    const sinceMs = nowMs - catchUpMsOf(plan.intervalMs);
+    if (plan.faults.some(({ fromMs, untilMs }) => fromMs <= nowMs && untilMs > sinceMs)) return [];
+    if (service === undefined) return [`the refresh failed: ${error}`];
+    const settled = plan.cluster.workloads.filter(({ changesMs }) =>
+      changesMs.every((atMs) => atMs > nowMs || atMs < sinceMs),
+    );
+    return [
+      ...service.problems.filter(({ raisesAlert }) => raisesAlert).map(({ text }) => text),
+      ...settled.flatMap(({ name, pods }) => {
+        const row = service.workloads.find(({ workload }) => workload === name);
+        return [
+          unless(
+            Boolean(row?.recommendedRequestBytes),
+            `${name} gets no recommendation: ${row?.noRecommendation}`,
+          ),
+          ...runningAt(pods, nowMs).map((pod) =>
+            unless(
+              Boolean(service.pods.find((one) => one.pod === pod.name)?.rank),
+              `${pod.name} has no rank`,
+            ),
+          ),
+        ];
+      }),
+    ];
+  },
+};
+
+const hasProblem = ({ service }: Observation): boolean =>
+  service?.problems.some((one) => one.raisesAlert) ?? true;
+
+const isLower = (row: WorkloadAnswer): boolean =>
+  (row.recommendedRequestBytes ?? Infinity) < (row.requestBytes ?? 0);
+
+/** What the service and `review` say about each workload. Without a recommendation, `bytes` is 0. */
+function advice({ plan, service, commands }: Observation) {
+  return Object.entries({ 'the service': service, review: commands }).flatMap(([source, answers]) =>
+    plan.cluster.workloads.flatMap((workload) => {
+      const row = answers?.workloads.find((one) => one.workload === workload.name);
+      if (answers === undefined || row === undefined) return [];
+      const bytes = row.recommendedRequestBytes ?? 0;
+      const text = `${source} changes ${workload.name} from ${inMi(row.requestBytes ?? 0)} to ${inMi(bytes)}`;
+      return [{ workload, row, bytes, text, answers }];
+    }),
+  );
+}
+
+const lowered = (seen: Observation) => advice(seen).filter(({ row }) => isLower(row));
+
+/** One scrape more than Prometheus looks back, because a sample shows the moment of its scrape. */
+function recentMoments({ nowMs }: Observation): number[] {
+  const stepMs = 15_000;
+  return Array.from({ length: (lookBackMs + minuteMs) / stepMs + 1 }, (_, i) => nowMs - i * stepMs);
+}
+
+function lately(seen: Observation, pods: readonly Pod[], read: (pod: Pod, atMs: number) => number): number[] {
+  return recentMoments(seen).flatMap((atMs) => runningAt(pods, atMs).map((pod) => read(pod, atMs)));
+}
+
+/** Samples that have arrived can't be read while queries fail, nor while the service is down. */
+function readableMs({ plan }: Observation, arrivalMs: number): number {
+  const obstacles = [...plan.faults.filter(({ answer }) => answer !== undefined), ...plan.restarts];
+  const catchUpMs = catchUpMsOf(plan.intervalMs);
+  return obstacles
+    .toSorted((a, b) => a.fromMs - b.fromMs)
+    .reduce((atMs, one) => (one.fromMs < atMs + catchUpMs ? Math.max(atMs, one.untilMs) : atMs), arrivalMs);
+}
+
+/** True once the service has had time to read samples that arrived then. */
+const isDueToKnow = (seen: Observation, arrivalMs: number): boolean =>
+  readableMs(seen, arrivalMs) + catchUpMsOf(seen.plan.intervalMs) <= seen.nowMs;
+
+/** The window consists of whole hours, so its first hour may be left out. */
+const windowStartMs = ({ nowMs, plan }: Observation): number => nowMs - plan.windowMs + hourMs;
+
+/** Sizing leaves out removed containers on purpose. */
+function isStillThere({ nowMs }: Observation, { pods }: Workload): (container: Container) => boolean {
+  const current = runningAt(pods, nowMs)[0]?.containers ?? [];
+  return ({ id }) => current.some((one) => one.id === id);
+}
+
+/** The highest usage of the chosen containers of one pod. Sizing leaves out a release that was rolled back. */
+function storedPeak(seen: Observation, workload: Workload, isChosen: (container: Container) => boolean) {
+  const started = workload.pods.filter(({ fromMs }) => fromMs <= seen.nowMs);
+  const current = started.at(-1)?.revision;
+  const isRolledBack = ({ revision, fromMs }: Pod): boolean =>
+    revision !== current &&
+    started.some((later) => later.fromMs > fromMs && later.revision.number < revision.number);
+  let peak = { bytes: 0, atMs: 0 };
+  for (const pod of started.filter((one) => !isRolledBack(one))) {
+    const containers = lastingContainers(pod).filter(isStillThere(seen, workload)).filter(isChosen);
+    const run = { ...runOf(pod), fromMs: Math.max(pod.fromMs, windowStartMs(seen)) };
+    for (const { atMs, arrivalMs, isOk } of seen.store.scrapesOf(usageTargetOf(pod))) {
+      if (!isOk || !isDuring(run, atMs)) continue;
+      const bytes = sum(containers.map((one) => containerUsageAt(one, atMs)));
+      if (bytes > peak.bytes && isDueToKnow(seen, arrivalMs)) peak = { bytes, atMs };
+    }
+  }
+  return peak;
+}
+
+/** When the store has scrapes of the pod from before and after an end. Infinite if it never will. */
+function arrivalOf({ store }: Observation, { pod, atMs }: End): number {
+  const scrapes = store.scrapesOf(stateTargetOf(pod)).filter((one) => one.isOk && isDuring(pod, one.atMs));
+  const around = [scrapes.findLast((one) => one.atMs < atMs), scrapes.find((one) => one.atMs >= atMs)];
+  return Math.max(...around.map((one) => one?.arrivalMs ?? Infinity));
+}
+
+/** A kill that can't be read yet counts too, unless the service says that something is missing. */
+function killsToKnow(seen: Observation, workload: Workload): End[] {
+  const admitsGap = hasProblem(seen) || (seen.service?.coverageRatio ?? 0) < 1;
+  return killsOf(workload.pods).filter((kill) => {
+    const arrivalMs = arrivalOf(seen, kill);
+    if (kill.atMs < windowStartMs(seen) || arrivalMs === Infinity) return false;
+    if (!isStillThere(seen, workload)(kill.container as Container)) return false;
+    const isOld = kill.atMs < seen.nowMs - lookBackMs - minuteMs - seen.plan.intervalMs;
+    return isDueToKnow(seen, arrivalMs) || (isOld && !admitsGap);
+  });
+}
+
+const endsOf = ({ cluster }: Plan): End[] => [...killsOf(podsOf(cluster)), ...evictionsOf(podsOf(cluster))];
+
+/** Its bounds are steps of a query, which can be a little off the scrapes. */
+function isReportOf({ pod, container, atMs }: End, said: ReportedEnd): boolean {
+  const { afterMs = -Infinity, beforeMs = Infinity } = said;
+  const period = { fromMs: afterMs - lookBackMs, untilMs: beforeMs + minuteMs };
+  return said.name === pod.name && said.container === container?.name && isDuring(period, atMs);
+}
+
+/** Ranks, dangers, kills and recommendations, by their subject. */
+function statementsOf({ pods, workloads, dangers }: Answers): Map<string, string> {
+  const statement = <Row>(key: string, row: Row, ...fields: (keyof Row & string)[]): [string, string] => [
+    key,
+    JSON.stringify(row, fields),
+  ];
+  return new Map([
+    ...pods.map((one) =>
+      statement(`pod ${one.pod}`, one, 'node', 'rank', 'group', 'usageBytes', 'requestBytes'),
+    ),
+    ...dangers.map((one) => statement(`danger ${one.kind} ${one.subject}`, one, 'when', 'left', 'ends')),
+    ...workloads.map((one) =>
+      statement(
+        `workload ${one.workload}`,
+        one,
+        'peakBytes',
+        'oomKills',
+        'recommendedRequestBytes',
+        'confidence',
+      ),
+    ),
+  ]);
+}

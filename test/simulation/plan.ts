@@ -1,0 +1,147 @@
+/** Everything that a seed decides: the cluster's days, the faults of the store, and the restarts of the service. */
+import { hourMs, mi, minuteMs } from '../../demo/cluster/units.ts';
+import { addNode, type Moment, newContainer, startPod } from './controllers.ts';
+import { eventMs, events, isLeftAlone } from './events.ts';
+import { type Fault, faults } from './faults.ts';
+import { type Random, randomFor } from './random.ts';
+import { type Cluster, type Container, type Period, runningAt } from './truth.ts';
+
+/** How soon the service must know what the store has: usage is read every 15 minutes, at the next refresh. */
+export const catchUpMsOf = (intervalMs: number): number => 15 * minuteMs + 2 * intervalMs;
+
+export interface Restart extends Period {
+  /** `saved`: it stops in order. `old`: it is killed, and the file is as last written. */
+  readonly file: 'saved' | 'old' | 'lost';
+}
+
+export interface Happening {
+  readonly atMs: number;
+  readonly name: string;
+  readonly text: string;
+}
+
+export interface Plan {
+  readonly seed: number;
+  readonly windowMs: number;
+  readonly intervalMs: number;
+  /** The time of the oldest samples. */
+  readonly firstMs: number;
+  /** The first and the last refresh. Before the last, nothing happens for long enough to catch up. */
+  readonly startMs: number;
+  readonly endMs: number;
+  readonly cluster: Cluster;
+  readonly faults: readonly Fault[];
+  readonly restarts: readonly Restart[];
+  /** Oldest first. */
+  readonly history: readonly Happening[];
+}
+
+/** Fixed, so that a seed gives the same run on any day. */
+const fullHourMs = Date.parse('2026-03-10T12:00:00Z');
+const eventfulRefreshes = 16;
+
+export function planOf(seed: number): Plan {
+  const random = randomFor(seed, 'times');
+  const windowMs = random.pick([12, 12, 28]) * hourMs;
+  const intervalMs = random.pick([1, 2, 3, 3, 5, 5, 15]) * minuteMs;
+  const eventfulMs = eventfulRefreshes * intervalMs;
+  // Even the shortest run sees an hour end.
+  const startMs = fullHourMs - random.between(0, eventfulMs / 1000) * 1000;
+  const firstMs = startMs - windowMs - 2 * hourMs;
+  const eventful = { fromMs: startMs, untilMs: startMs + eventfulMs };
+  const { cluster, happenings } = planCluster(randomFor(seed, 'cluster'), firstMs, eventful);
+  const planned = planFaults(randomFor(seed, 'faults'), windowMs, eventful);
+  const restarts = planRestarts(randomFor(seed, 'restarts'), intervalMs, eventful);
+  const calmMs = Math.max(
+    ...happenings.map(({ atMs }) => atMs + eventMs),
+    ...[...planned, ...restarts].map(({ untilMs }) => untilMs).filter(Number.isFinite),
+  );
+  const refreshes = Math.ceil((calmMs + catchUpMsOf(intervalMs) - startMs) / intervalMs);
+  const history = [
+    ...happenings,
+    ...planned.map((one) => ({ atMs: one.fromMs, name: one.name, text: `${one.text}${untilText(one)}` })),
+    ...restarts.map((one) => ({
+      atMs: one.fromMs,
+      name: `service restarts, window file ${one.file}`,
+      text: `down${untilText(one)}`,
+    })),
+  ].sort((a, b) => a.atMs - b.atMs);
+  const endMs = startMs + refreshes * intervalMs;
+  return { seed, windowMs, intervalMs, firstMs, startMs, endMs, cluster, faults: planned, restarts, history };
+}
+
+/** Such as `10T11:58:20`, with the day of the month. */
+export const timeText = (atMs: number): string => new Date(atMs).toISOString().slice(8, 19);
+
+const untilText = ({ untilMs }: Period): string => (untilMs < Infinity ? `, until ${timeText(untilMs)}` : '');
+
+const timeIn = (random: Random, { fromMs, untilMs }: Period): number =>
+  fromMs + random.between(0, (untilMs - fromMs) / 1000) * 1000;
+
+function planCluster(random: Random, firstMs: number, eventful: Period) {
+  const cluster: Cluster = { nodes: [], workloads: [] };
+  populate({ cluster, random, atMs: firstMs - 100 * hourMs });
+  const past = { fromMs: firstMs + hourMs, untilMs: eventful.fromMs };
+  const times = [past, eventful].flatMap((period) =>
+    Array.from({ length: 12 }, () => timeIn(random, period)),
+  );
+  const drawn = Object.entries(events).flatMap((row) => Array.from({ length: row[1].weight }, () => row));
+  const happenings = times
+    .sort((a, b) => a - b)
+    .flatMap((atMs): Happening[] => {
+      const idle = cluster.workloads.filter((one) => isLeftAlone(one, atMs));
+      if (idle.length === 0) return [];
+      const workload = random.pick(idle);
+      const pod = random.pick(runningAt(workload.pods, atMs));
+      const [name, { happen }] = random.pick(drawn);
+      const text = happen({ cluster, random, atMs, workload, pod, app: pod.containers[0] as Container });
+      if (text === undefined) return [];
+      workload.changesMs.push(atMs);
+      return [{ atMs, name, text }];
+    });
+  return { cluster, happenings };
+}
+
+function populate(moment: Moment): void {
+  const { cluster, random } = moment;
+  addNode(moment);
+  addNode(moment);
+  for (const name of ['api', 'cart', 'db', 'mail', 'web']) {
+    const kind = random.pick([
+      'Deployment',
+      'Deployment',
+      'Deployment',
+      'StatefulSet',
+      'DaemonSet',
+      'Stack',
+    ] as const);
+    const containers = [
+      newContainer(random, { id: 'app', role: 'main', needBytes: mi(random.between(200, 900)) }),
+    ];
+    for (const role of ['sidecar', 'init'] as const) {
+      const needBytes = mi(random.between(30, 300));
+      if (random.chance(0.3)) containers.push(newContainer(random, { id: role, role, needBytes }));
+    }
+    const workload = { name, kind, revisions: [{ number: 0, containers }], pods: [], changesMs: [] };
+    cluster.workloads.push(workload);
+    startPod(moment, workload, 0);
+  }
+}
+
+function planFaults(random: Random, windowMs: number, eventful: Period) {
+  return Array.from({ length: random.pick([0, 1, 1, 2, 2, 3]) }, () => {
+    const [name, create] = random.pick(Object.entries(faults));
+    return {
+      name,
+      ...create({ random, windowMs, startMs: eventful.fromMs, atMs: timeIn(random, eventful) }),
+    };
+  });
+}
+
+function planRestarts(random: Random, intervalMs: number, eventful: Period): Restart[] {
+  return Array.from({ length: random.pick([0, 0, 1, 1, 2]) }, () => {
+    const fromMs = timeIn(random, eventful);
+    const untilMs = fromMs + random.between(0, 2) * Math.min(intervalMs, 5 * minuteMs);
+    return { fromMs, untilMs, file: random.pick(['saved', 'old', 'lost'] as const) };
+  });
+}

@@ -1,0 +1,160 @@
+/** The only file of the simulation that touches `src`: the service with a clock that is set, and the commands. */
+import { type DangerRow, dangerListOf } from '../../src/answers/dangers.ts';
+import { workloadListOf } from '../../src/answers/workloads.ts';
+import { quietKinds } from '../../src/cluster/problem.ts';
+import { loadConfig } from '../../src/config/options.ts';
+import { type ServedSnapshot, withNews } from '../../src/dangers/news.ts';
+import { describeError, EvictrankError } from '../../src/foundation/errors.ts';
+import { nullForUnknown } from '../../src/foundation/json.ts';
+import { silentLogger } from '../../src/foundation/logger.ts';
+import type { PodEnd } from '../../src/history/pod-end.ts';
+import { queryScope } from '../../src/inputs/scope.ts';
+import type { PrometheusClient } from '../../src/prometheus/client.ts';
+import { createPrometheusClient } from '../../src/prometheus/http-client.ts';
+import { createEvictionSearch, createRecentEndsReader } from '../../src/service/recent-ends.ts';
+import { createStageTimes } from '../../src/sources/refresh.ts';
+import { createRefresher } from '../../src/sources/refresher.ts';
+import { commandOutput, type ReviewJson } from '../support/review.ts';
+import type { Store } from './store.ts';
+
+export interface PodAnswer {
+  readonly pod: string;
+  readonly node: string;
+  readonly rank: number | null;
+  readonly group: string | null;
+  readonly usageBytes: number | null;
+  readonly requestBytes: number | null;
+}
+
+export type WorkloadAnswer = Pick<
+  ReviewJson['workloads'][number],
+  | 'workload'
+  | 'requestBytes'
+  | 'peakBytes'
+  | 'recommendedRequestBytes'
+  | 'limitToRaiseBytes'
+  | 'oomKills'
+  | 'confidence'
+  | 'noRecommendation'
+>;
+
+/** What the service and the commands both say. */
+export interface Answers {
+  readonly pods: readonly PodAnswer[];
+  readonly workloads: readonly WorkloadAnswer[];
+  readonly dangers: readonly DangerRow[];
+}
+
+export type ReportedEnd = Pick<PodEnd, 'name' | 'container' | 'afterMs' | 'beforeMs'>;
+
+export interface ServiceAnswers extends Answers {
+  readonly problems: readonly { readonly text: string; readonly raisesAlert: boolean }[];
+  readonly coverageRatio: number;
+  /** The nodes for which the critical alert about memory would fire. */
+  readonly criticalNodes: readonly string[];
+  /** The kills that raise an alert, and the evictions in the list of dangers. */
+  readonly ends: readonly ReportedEnd[];
+}
+
+export interface CommandAnswers extends Answers {
+  readonly workloads: ReviewJson['workloads'];
+}
+
+export interface Service {
+  /** Resolves to the message of the error if the refresh fails. */
+  refresh(nowMs: number): Promise<ServiceAnswers | string>;
+  save(): Promise<void>;
+  stop(): void;
+}
+
+type Flags = Readonly<Record<string, string>>;
+
+/** Does what `src/service/refresh-worker.ts` does at each refresh. */
+export function startService(store: Store, flags: Flags): Service {
+  const config = loadConfig({ flags: { ...store.flags, ...flags }, environment: {} });
+  const connect = () => createPrometheusClient(config, { retryDelaysMs: [] });
+  const [client, ofHistory] = [connect(), connect()];
+  const backend = { client, scope: queryScope(config) };
+  const { refresh, ledger } = createRefresher(config, backend, silentLogger, {
+    client: slowed(ofHistory, store),
+    // Real time must not decide an answer, so a refresh waits for the history unless that waits for the next refresh.
+    get patienceMs() {
+      return store.isSlow() ? 20 : 60_000;
+    },
+  });
+  const readRecentEnds = createRecentEndsReader(createEvictionSearch(backend), ledger, () => undefined);
+  let snapshot: ServedSnapshot | undefined;
+  return {
+    async refresh(nowMs) {
+      try {
+        const refreshed = await refresh(nowMs, createStageTimes());
+        snapshot = withNews(refreshed, await readRecentEnds(refreshed.evaluatedAtMs), snapshot?.news);
+      } catch (error) {
+        if (error instanceof EvictrankError) return describeError(error);
+        throw error;
+      }
+      return answersOf(snapshot);
+    },
+    save: () => ledger.save(),
+    stop() {
+      client.close();
+      ofHistory.close();
+    },
+  };
+}
+
+function slowed(client: PrometheusClient, store: Store): PrometheusClient {
+  return {
+    async instant(query) {
+      await store.turnOf({ text: query.query, isRange: false });
+      return client.instant(query);
+    },
+    async range(query) {
+      await store.turnOf({ text: query.query, isRange: true });
+      return client.range(query);
+    },
+  };
+}
+
+/** As the API sends it. */
+const asJson = (answer: unknown) => JSON.parse(JSON.stringify(answer, nullForUnknown));
+
+function answersOf(snapshot: ServedSnapshot): ServiceAnswers {
+  const { nodes, problems, news, recentEnds = [] } = snapshot;
+  const pods = nodes.flatMap(({ node, pods: ranked }) =>
+    ranked.map(({ pod, now: { rank, group, usageBytes } }) => ({
+      pod: pod.name,
+      node: node.name,
+      rank,
+      group,
+      usageBytes,
+      requestBytes: pod.requestBytes,
+    })),
+  );
+  return {
+    pods: asJson(pods),
+    workloads: asJson(workloadListOf(snapshot, {}).workloads),
+    dangers: asJson(dangerListOf(snapshot).dangers),
+    problems: problems.map(({ kind, message }) => ({
+      text: `${kind}: ${message}`,
+      raisesAlert: !quietKinds.includes(kind),
+    })),
+    coverageRatio: snapshot.windowCoverageRatio,
+    criticalNodes: nodes
+      .filter(({ signals }) => (signals['memory.available'].headroom ?? 0) < 0)
+      .map(({ node }) => node.name),
+    ends: [...(news?.kills ?? []), ...recentEnds.filter(({ cause }) => cause === 'evicted')],
+  };
+}
+
+/** Fresh commands, which know nothing from earlier. */
+export async function runCommands(store: Store, flags: Flags, nowMs: number): Promise<CommandAnswers> {
+  const options = Object.entries({ ...store.flags, ...flags, output: 'json' }).map(
+    ([name, value]) => `--${name}=${value}`,
+  );
+  const run = async (...words: string[]) => JSON.parse(await commandOutput(nowMs, [...words, ...options]));
+  const { workloads } = await run('review', '-A', '--limits');
+  const { pods } = await run('pods', '-A');
+  const { dangers } = await run();
+  return { workloads, pods, dangers };
+}

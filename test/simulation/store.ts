@@ -1,0 +1,126 @@
+/** The store of one seed: its part of a real Prometheus, behind a proxy that applies the faults of queries. */
+import { once } from 'node:events';
+import { Agent, createServer, type IncomingMessage, request } from 'node:http';
+import type { AddressInfo } from 'node:net';
+import { encodeRequest, type RequestSeries } from '../../demo/write-request.ts';
+import { targetsOf } from './exporters.ts';
+import { errors, type Query, type TargetName } from './faults.ts';
+import type { Plan } from './plan.ts';
+import { downsampled, type Scrape, samplesOf, scrapesOf } from './scrapes.ts';
+import { isDuring } from './truth.ts';
+
+export interface Store {
+  /** The settings with which evictrank reads it. */
+  readonly flags: Readonly<Record<string, string>>;
+  scrapesOf(target: TargetName): readonly Scrape[];
+  /** Writes the samples that have arrived, and ends the wait of slow queries. Later samples are really absent. */
+  advanceTo(nowMs: number): Promise<void>;
+  /** Resolves when the query may be sent. */
+  turnOf(query: Query): Promise<void> | undefined;
+  /** Whether queries may have to wait now. */
+  isSlow(): boolean;
+  close(): void;
+}
+
+/**
+ * Seeds share a Prometheus, and the label `store` keeps them apart. It also gives a seed several views of its data: the
+ * proxy changes the value in the selector, which is the only part of a query that it knows.
+ */
+export async function openStore(prometheusUrl: string, plan: Plan): Promise<Store> {
+  const [raw, allResolutions, nothing] = [`seed-${plan.seed}`, `seed-${plan.seed}-5m`, 'nothing'];
+  const rawFromMs = Math.max(...plan.faults.map((fault) => fault.rawFromMs ?? -Infinity));
+  const isThanos = rawFromMs > -Infinity;
+  const targets = targetsOf(plan.cluster).map((target) => ({ target, scrapes: scrapesOf(target, plan) }));
+  const agent = new Agent({ keepAlive: true });
+  let nowMs = -Infinity;
+  let waiting: (() => void)[] = [];
+  const answersTo = (query: Query) =>
+    plan.faults.filter((fault) => isDuring(fault, nowMs)).map((fault) => fault.answer?.(query));
+
+  async function post(path: string, type: string, body: string | Uint8Array): Promise<[number, string]> {
+    const sent = request(`${prometheusUrl}${path}`, {
+      method: 'POST',
+      agent,
+      headers: { 'content-type': type },
+    });
+    const [response] = (await once(sent.end(body), 'response')) as [IncomingMessage];
+    return [response.statusCode ?? 500, await textOf(response)];
+  }
+
+  async function write(view: string, series: readonly RequestSeries[]): Promise<void> {
+    const filled = series.filter(({ values }) => values.length > 0);
+    if (filled.length === 0) return;
+    const body = encodeRequest(filled.map((one) => ({ ...one, labels: { ...one.labels, store: view } })));
+    const [status, text] = await post('/api/v1/write', 'application/x-protobuf', body);
+    if (status >= 300) throw new Error(`Prometheus refused samples: ${text}`);
+  }
+
+  async function answer(incoming: IncomingMessage): Promise<[number, string]> {
+    const { pathname, search } = new URL(incoming.url ?? '', prometheusUrl);
+    const form = new URLSearchParams((await textOf(incoming)) || search);
+    const text = form.get('query') ?? '';
+    const answers = answersTo({ text, isRange: form.has('step') });
+    const failure = Object.entries(errors).find(([name]) => answers.some((one) => one === name));
+    if (failure !== undefined) {
+      const [status, errorType, error] = failure[1];
+      return [status, JSON.stringify({ status: 'error', errorType, error })];
+    }
+    const takesDownsampled = isThanos && !/^0s?$/.test(form.get('max_source_resolution') ?? '0');
+    const view = answers.includes('empty') ? nothing : takesDownsampled ? allResolutions : raw;
+    form.set('query', text.replaceAll(`"${raw}"`, `"${view}"`));
+    // Statistics would double the size of most answers.
+    form.delete('stats');
+    const [status, body] = await post(pathname, 'application/x-www-form-urlencoded', form.toString());
+    return [status, body.replaceAll(`"${view}"`, `"${raw}"`)];
+  }
+
+  const proxy = createServer((incoming, response) => {
+    answer(incoming).then(
+      ([status, body]) => response.writeHead(status, { 'content-type': 'application/json' }).end(body),
+      () => response.destroy(),
+    );
+  });
+  await once(proxy.listen(0, '127.0.0.1'), 'listening');
+  return {
+    flags: {
+      'prometheus.url': `http://127.0.0.1:${(proxy.address() as AddressInfo).port}`,
+      'prometheus.selector': `store="${raw}"`,
+      'prometheus.dialect': isThanos ? 'thanos' : 'prometheus',
+    },
+    scrapesOf: (name) => targets.find(({ target }) => target.name === name)?.scrapes ?? [],
+    async advanceTo(timeMs) {
+      const arrived = (isWanted: (atMs: number) => boolean): RequestSeries[] =>
+        targets.flatMap(({ target, scrapes }) => {
+          const due = scrapes.filter(
+            (one) => one.arrivalMs > nowMs && one.arrivalMs <= timeMs && isWanted(one.atMs),
+          );
+          return due.length === 0 ? [] : samplesOf(target, due);
+        });
+      const recent = arrived((atMs) => atMs >= rawFromMs);
+      await write(raw, recent);
+      if (isThanos)
+        await write(allResolutions, [...arrived((atMs) => atMs < rawFromMs).map(downsampled), ...recent]);
+      nowMs = timeMs;
+      for (const resume of waiting) resume();
+      waiting = [];
+    },
+    turnOf: (query) =>
+      answersTo(query).includes('slow') ? new Promise((resume) => void waiting.push(resume)) : undefined,
+    isSlow: () => plan.faults.some((fault) => fault.isSlow === true && isDuring(fault, nowMs)),
+    close() {
+      proxy.close();
+      proxy.closeAllConnections();
+      agent.destroy();
+    },
+  };
+}
+
+function textOf(message: IncomingMessage): Promise<string> {
+  return new Promise((resolve, reject) => {
+    let text = '';
+    message.setEncoding('utf8').on('data', (part) => {
+      text += part;
+    });
+    message.on('end', () => resolve(text)).on('error', reject);
+  });
+}

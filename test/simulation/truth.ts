@@ -1,0 +1,155 @@
+/** What really happens in a simulated cluster. It imports nothing from `src`, because `src` is judged by it. */
+import { pauseBytes } from '../../demo/cluster/pod.ts';
+import { hashOf, randomStep } from '../../demo/cluster/random.ts';
+import { hourMs, mi } from '../../demo/cluster/units.ts';
+
+/** From `fromMs`, and without `untilMs`. */
+export interface Period {
+  fromMs: number;
+  untilMs: number;
+}
+
+export const isDuring = ({ fromMs, untilMs }: Period, atMs: number): boolean =>
+  fromMs <= atMs && atMs < untilMs;
+
+export interface Size {
+  readonly requestBytes: number;
+  readonly limitBytes: number | undefined;
+}
+
+export interface ContainerTemplate extends Size {
+  /** Stays the same if the container is renamed. */
+  readonly id: string;
+  readonly name: string;
+  /** A sidecar is an init container that keeps running. */
+  readonly role: 'main' | 'sidecar' | 'init';
+  readonly needBytes: number;
+}
+
+export interface Revision {
+  readonly number: number;
+  readonly containers: readonly ContainerTemplate[];
+}
+
+export interface Container extends ContainerTemplate {
+  /** In place, oldest first. */
+  readonly resizes: (Size & { readonly atMs: number })[];
+  readonly bursts: (Period & { readonly bytes: number })[];
+  readonly killsMs: number[];
+}
+
+/** Its period is the time in which it is in the API. */
+export interface Pod extends Period {
+  readonly name: string;
+  readonly uid: string;
+  readonly workload: Workload;
+  readonly slot: number;
+  readonly revision: Revision;
+  readonly node: Node;
+  readonly containers: readonly Container[];
+  evictedMs: number;
+}
+
+export interface Workload {
+  readonly name: string;
+  /** `Stack` stands for the kind of an operator. */
+  readonly kind: 'Deployment' | 'StatefulSet' | 'DaemonSet' | 'Stack';
+  /** In the order in which they were deployed. A rollback repeats one. */
+  readonly revisions: Revision[];
+  readonly pods: Pod[];
+  readonly changesMs: number[];
+}
+
+export interface Node extends Period {
+  readonly name: string;
+  readonly ip: string;
+  /** Oldest first. */
+  readonly sizes: { readonly atMs: number; readonly bytes: number }[];
+  /** The share of its memory that is used outside pods. */
+  readonly systemShare: number;
+  readonly reboots: Period[];
+  /** A system service takes nearly all the free memory. */
+  readonly shortages: Period[];
+}
+
+export interface Cluster {
+  readonly nodes: Node[];
+  readonly workloads: Workload[];
+}
+
+export const namespace = 'shop';
+/** The kubelet's default for memory.available. */
+export const thresholdBytes = mi(100);
+
+export const podsOf = ({ workloads }: Cluster): Pod[] => workloads.flatMap(({ pods }) => pods);
+
+export const runOf = ({ fromMs, untilMs, evictedMs }: Pod): Period => ({
+  fromMs,
+  untilMs: Math.min(untilMs, evictedMs),
+});
+
+export const runningAt = (pods: readonly Pod[], atMs: number): Pod[] =>
+  pods.filter((pod) => isDuring(runOf(pod), atMs));
+
+export const lastingContainers = (pod: Pod): Container[] =>
+  pod.containers.filter(({ role }) => role !== 'init');
+
+export const isUp = (node: Node, atMs: number): boolean =>
+  isDuring(node, atMs) && !node.reboots.some((one) => isDuring(one, atMs));
+
+export const sizeAt = (container: Container, atMs: number): Size =>
+  container.resizes.findLast((one) => one.atMs <= atMs) ?? container;
+
+export const sum = (amounts: readonly number[]): number => amounts.reduce((a, b) => a + b, 0);
+
+/** Between 90% and 100% of its need, which changes every three hours, unless it has a burst. */
+export function containerUsageAt(container: Container, atMs: number): number {
+  const share = 0.9 + 0.1 * randomStep(hashOf(container.id), Math.floor(atMs / (3 * hourMs)));
+  const wanted =
+    container.bursts.findLast((one) => isDuring(one, atMs))?.bytes ?? container.needBytes * share;
+  return Math.floor(Math.min(wanted, 0.995 * (sizeAt(container, atMs).limitBytes ?? Infinity)));
+}
+
+export const usageAt = (pod: Pod, atMs: number): number =>
+  pauseBytes + sum(lastingContainers(pod).map((one) => containerUsageAt(one, atMs)));
+
+/** Plain init containers come before the sidecars, so each runs alone. */
+export function requestAt(pod: Pod, atMs: number): number {
+  const lasting = sum(lastingContainers(pod).map((one) => sizeAt(one, atMs).requestBytes));
+  return Math.max(lasting, ...pod.containers.map((one) => sizeAt(one, atMs).requestBytes));
+}
+
+/** Infinite if a container has no limit. */
+export const limitAt = (pod: Pod, atMs: number): number =>
+  sum(lastingContainers(pod).map((one) => sizeAt(one, atMs).limitBytes ?? Infinity));
+
+export const capacityAt = (node: Node, atMs: number): number =>
+  node.sizes.findLast((one) => one.atMs <= atMs)?.bytes ?? 0;
+
+export function podsUsageAt(pods: readonly Pod[], node: Node, atMs: number): number {
+  const own = pods.filter((pod) => pod.node === node);
+  return sum(runningAt(own, atMs).map((pod) => usageAt(pod, atMs)));
+}
+
+export function nodeUsageAt(pods: readonly Pod[], node: Node, atMs: number): number {
+  const capacity = capacityAt(node, atMs);
+  if (node.shortages.some((one) => isDuring(one, atMs))) return capacity - thresholdBytes / 2;
+  return Math.min(capacity, Math.floor(capacity * node.systemShare) + podsUsageAt(pods, node, atMs));
+}
+
+/** An OOM kill, or an eviction, which has no container. */
+export interface End {
+  readonly pod: Pod;
+  readonly container: Container | undefined;
+  readonly atMs: number;
+}
+
+export const killsOf = (pods: readonly Pod[]): End[] =>
+  pods.flatMap((pod) =>
+    pod.containers.flatMap((container) => container.killsMs.map((atMs) => ({ pod, container, atMs }))),
+  );
+
+export const evictionsOf = (pods: readonly Pod[]): End[] =>
+  pods
+    .filter(({ evictedMs }) => evictedMs < Infinity)
+    .map((pod) => ({ pod, container: undefined, atMs: pod.evictedMs }));

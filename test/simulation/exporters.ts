@@ -68,6 +68,7 @@ export function targetsOf(cluster: Cluster): Target[] {
       ...pods.filter((pod) => stateTargetOf(pod) === name).flatMap(podState),
       ...cluster.nodes.filter((node) => shardOf(node.name) === name).flatMap(nodeState),
       ...replicaSets(pods).filter(({ labels }) => shardOf(labels.replicaset ?? '') === name),
+      ...(i === 0 ? oldCrash : []),
     ],
   }));
   const kubelets = cluster.nodes.flatMap((node) => {
@@ -88,6 +89,13 @@ export function targetsOf(cluster: Cluster): Target[] {
   });
   return [...shards, ...kubelets];
 }
+
+const crashed = seriesOf(always, { namespace: 'other', pod: 'old', uid: 'old', container: 'app' });
+/** Every real cluster has one. Without it, evictrank can't know whether termination reasons are exported. */
+const oldCrash = [
+  crashed('kube_pod_container_status_restarts_total'),
+  crashed('kube_pod_container_status_last_terminated_reason', { reason: 'Error' }),
+];
 
 const memory = { resource: 'memory', unit: 'byte' };
 const cpu = { resource: 'cpu', unit: 'core' };

@@ -46,10 +46,12 @@ const minutesFrom = (fromMs: number, minutes: number): Period => ({
 });
 
 export const faults: Readonly<Record<string, (setting: Setting) => Fault>> = {
-  lag({ random, atMs }) {
-    const minutes = random.pick([1.5, 2.5, 3.5, 4.5, 8, 15, 30]);
+  lag({ random, atMs, startMs }) {
+    // Below five minutes, queries still find samples, so that nothing fails.
+    const minutes = random.pick([1.5, 2.5, 3, 3.5, 4, 4.5, 8, 15, 30]);
     const prefix = random.pick(['', '', 'state', 'cadvisor']);
-    const period = minutesFrom(atMs, minutes + random.between(5, 25));
+    const untilMs = atMs + Math.max(minutes, random.between(5, 25)) * minuteMs;
+    const period = { fromMs: random.pick([atMs, startMs - 10 * minuteMs]), untilMs };
     return {
       ...period,
       text: `samples of ${prefix || 'all targets'} arrive ${minutes} min late`,

@@ -127,6 +127,22 @@ export const invariants: Readonly<Record<string, (seen: Observation) => readonly
         return unless(usage > request, `${claim}, but uses ${inMi(usage)} of ${inMi(request)}`);
       }),
 
+  'no pod is ranked by a false request without a problem': (seen) =>
+    (hasProblem(seen) ? [] : (seen.service?.pods ?? []))
+      .filter(({ rank }) => rank !== null)
+      .map(({ pod, requestBytes }) => {
+        const requests = lately(
+          seen,
+          podsOf(seen.plan.cluster).filter(({ name }) => name === pod),
+          requestAt,
+        );
+        const truth = [...new Set(requests)].map(inMi).join(' or ') || 'nothing, because it has ended';
+        return unless(
+          requests.includes(requestBytes ?? 0),
+          `${pod} is said to request ${inMi(requestBytes ?? 0)}, but requests ${truth}`,
+        );
+      }),
+
   'the service equals fresh commands in the end': ({ service, commands, error }) => {
     if (commands === undefined) return [];
     if (service === undefined) return [`the last refresh failed: ${error}`];
@@ -142,7 +158,7 @@ export const invariants: Readonly<Record<string, (seen: Observation) => readonly
   'no kill or eviction is invented or doubled': ({ plan, service }) => {
     const left = new Set(endsOf(plan));
     return (service?.ends ?? []).map((said) => {
-      const end = [...left].find((one) => isReportOf(one, said));
+      const end = [...left].findLast((one) => isReportOf(one, said));
       const text = `${said.container ?? 'eviction'} of ${said.name} before ${timeText(said.beforeMs ?? 0)}`;
       return unless(end !== undefined && left.delete(end), `${text} matches no true end of its own`);
     });
@@ -174,11 +190,14 @@ export const invariants: Readonly<Record<string, (seen: Observation) => readonly
     );
     return [
       ...service.problems.filter(({ raisesAlert }) => raisesAlert).map(({ text }) => text),
-      ...settled.flatMap(({ name, pods }) => {
+      ...settled.flatMap(({ name, pods, revisions }) => {
+        // The hours of a release that was rolled back don't count, so too few may be left.
+        const hasRollback = new Set(revisions).size < revisions.length;
         const row = service.workloads.find(({ workload }) => workload === name);
         return [
           unless(
-            Boolean(row?.recommendedRequestBytes),
+            Boolean(row?.recommendedRequestBytes) ||
+              (hasRollback && /hours of data/.test(row?.noRecommendation ?? '')),
             `${name} gets no recommendation: ${row?.noRecommendation}`,
           ),
           ...runningAt(pods, nowMs).map((pod) =>

@@ -82,10 +82,15 @@ function planCluster(random: Random, firstMs: number, eventful: Period) {
   const cluster: Cluster = { nodes: [], workloads: [] };
   populate({ cluster, random, atMs: firstMs - 100 * hourMs });
   const past = { fromMs: firstMs + hourMs, untilMs: eventful.fromMs };
-  const times = [past, eventful].flatMap((period) =>
-    Array.from({ length: 12 }, () => timeIn(random, period)),
-  );
-  const drawn = Object.entries(events).flatMap((row) => Array.from({ length: row[1].weight }, () => row));
+  const times = [
+    ...Array.from({ length: 14 }, () => timeIn(random, past)),
+    ...Array.from({ length: 12 }, () => timeIn(random, eventful)),
+    // History is kept by the hour, so the end of an hour is where mistakes are likely.
+    ...Array.from({ length: 3 }, () => fullHourMs + random.between(-300, 60) * 1000),
+  ];
+  // Each seed leaves out some kinds, so that the others meet more often ("swarm testing").
+  const kinds = Object.entries(events).filter(([name]) => name === 'spike' || random.chance(0.6));
+  const drawn = kinds.flatMap((row) => Array.from({ length: row[1].weight }, () => row));
   const happenings = times
     .sort((a, b) => a - b)
     .flatMap((atMs): Happening[] => {
@@ -120,7 +125,7 @@ function populate(moment: Moment): void {
     ];
     for (const role of ['sidecar', 'init'] as const) {
       const needBytes = mi(random.between(30, 300));
-      if (random.chance(0.3)) containers.push(newContainer(random, { id: role, role, needBytes }));
+      if (random.chance(0.4)) containers.push(newContainer(random, { id: role, role, needBytes }));
     }
     const workload = { name, kind, revisions: [{ number: 0, containers }], pods: [], changesMs: [] };
     cluster.workloads.push(workload);

@@ -1,4 +1,6 @@
 /** The only file of the simulation that touches `src`: the service with a clock that is set, and the commands. */
+import { Readable } from 'node:stream';
+import { vi } from 'vitest';
 import { type DangerRow, dangerListOf } from '../../src/answers/dangers.ts';
 import { workloadListOf } from '../../src/answers/workloads.ts';
 import { quietKinds } from '../../src/cluster/problem.ts';
@@ -16,6 +18,17 @@ import { createStageTimes } from '../../src/sources/refresh.ts';
 import { createRefresher } from '../../src/sources/refresher.ts';
 import { commandOutput, type ReviewJson } from '../support/review.ts';
 import type { Store } from './store.ts';
+
+const wire = vi.hoisted((): { store?: Store } => ({}));
+
+// Queries go straight to the store. A proxy and the HTTP library would take as long as everything else together.
+vi.mock(import('../../src/prometheus/transport.ts'), async (importOriginal) => ({
+  ...(await importOriginal()),
+  async send({ url, body }) {
+    const [status, text] = await (wire.store as Store).answer(url.pathname, new URLSearchParams(body));
+    return { status, headers: {}, body: Readable.from([Buffer.from(text)]) };
+  },
+}));
 
 export interface PodAnswer {
   readonly pod: string;
@@ -71,6 +84,7 @@ type Flags = Readonly<Record<string, string>>;
 
 /** Does what `src/service/refresh-worker.ts` does at each refresh. */
 export function startService(store: Store, flags: Flags): Service {
+  wire.store = store;
   const config = loadConfig({ flags: { ...store.flags, ...flags }, environment: {} });
   const connect = () => createPrometheusClient(config, { retryDelaysMs: [] });
   const [client, ofHistory] = [connect(), connect()];
@@ -149,6 +163,7 @@ function answersOf(snapshot: ServedSnapshot): ServiceAnswers {
 
 /** Fresh commands, which know nothing from earlier. */
 export async function runCommands(store: Store, flags: Flags, nowMs: number): Promise<CommandAnswers> {
+  wire.store = store;
   const options = Object.entries({ ...store.flags, ...flags, output: 'json' }).map(
     ([name, value]) => `--${name}=${value}`,
   );

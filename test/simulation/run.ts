@@ -59,7 +59,7 @@ async function* observe(prometheusUrl: string, plan: Plan): AsyncGenerator<Obser
   const file = join(folder, 'window');
   const window = { 'window.duration': `${plan.windowMs / hourMs}h` };
   const flags = { ...window, 'window.file': file, 'refresh.interval': `${plan.intervalMs / minuteMs}m` };
-  const store = await openStore(prometheusUrl, plan);
+  const store = openStore(prometheusUrl, plan);
   const refreshes: Observation['refreshes'][number][] = [];
   let running = startService(store, flags);
   try {
@@ -79,6 +79,7 @@ async function* observe(prometheusUrl: string, plan: Plan): AsyncGenerator<Obser
       const commands = nowMs === plan.endMs ? await runCommands(store, window, nowMs) : undefined;
       yield { plan, store, nowMs, service, error, commands, refreshes };
     }
+    expect(store.queriesAnswered(), 'queries that passed the faults').toBeGreaterThan(0);
   } finally {
     running.stop();
     store.close();

@@ -1,7 +1,6 @@
-/** The store of one seed: its part of a real Prometheus, behind a proxy that applies the faults of queries. */
+/** The store of one seed: its part of a real Prometheus, with the faults of queries in front of it. */
 import { once } from 'node:events';
-import { Agent, createServer, type IncomingMessage, request } from 'node:http';
-import type { AddressInfo } from 'node:net';
+import { Agent, type IncomingMessage, request } from 'node:http';
 import { encodeRequest, type RequestSeries } from '../../demo/write-request.ts';
 import { targetsOf } from './exporters.ts';
 import { errors, type Query, type TargetName } from './faults.ts';
@@ -15,24 +14,28 @@ export interface Store {
   scrapesOf(target: TargetName): readonly Scrape[];
   /** Writes the samples that have arrived, and ends the wait of slow queries. Later samples are really absent. */
   advanceTo(nowMs: number): Promise<void>;
+  /** The HTTP status and body for a query. */
+  answer(path: string, form: URLSearchParams): Promise<[number, string]>;
   /** Resolves when the query may be sent. */
   turnOf(query: Query): Promise<void> | undefined;
   /** Whether queries may have to wait now. */
   isSlow(): boolean;
+  queriesAnswered(): number;
   close(): void;
 }
 
 /**
- * Seeds share a Prometheus, and the label `store` keeps them apart. It also gives a seed several views of its data: the
- * proxy changes the value in the selector, which is the only part of a query that it knows.
+ * Seeds share a Prometheus, and the label `store` keeps them apart. It also gives a seed several views of its data:
+ * `answer` changes the value in the selector, which is the only part of a query that it knows.
  */
-export async function openStore(prometheusUrl: string, plan: Plan): Promise<Store> {
+export function openStore(prometheusUrl: string, plan: Plan): Store {
   const [raw, allResolutions, nothing] = [`seed-${plan.seed}`, `seed-${plan.seed}-5m`, 'nothing'];
   const rawFromMs = Math.max(...plan.faults.map((fault) => fault.rawFromMs ?? -Infinity));
   const isThanos = rawFromMs > -Infinity;
   const targets = targetsOf(plan.cluster).map((target) => ({ target, scrapes: scrapesOf(target, plan) }));
   const agent = new Agent({ keepAlive: true });
   let nowMs = -Infinity;
+  let queries = 0;
   let waiting: (() => void)[] = [];
   const answersTo = (query: Query) =>
     plan.faults.filter((fault) => isDuring(fault, nowMs)).map((fault) => fault.answer?.(query));
@@ -55,9 +58,8 @@ export async function openStore(prometheusUrl: string, plan: Plan): Promise<Stor
     if (status >= 300) throw new Error(`Prometheus refused samples: ${text}`);
   }
 
-  async function answer(incoming: IncomingMessage): Promise<[number, string]> {
-    const { pathname, search } = new URL(incoming.url ?? '', prometheusUrl);
-    const form = new URLSearchParams((await textOf(incoming)) || search);
+  async function answer(path: string, form: URLSearchParams): Promise<[number, string]> {
+    queries++;
     const text = form.get('query') ?? '';
     const answers = answersTo({ text, isRange: form.has('step') });
     const failure = Object.entries(errors).find(([name]) => answers.some((one) => one === name));
@@ -70,20 +72,13 @@ export async function openStore(prometheusUrl: string, plan: Plan): Promise<Stor
     form.set('query', text.replaceAll(`"${raw}"`, `"${view}"`));
     // Statistics would double the size of most answers.
     form.delete('stats');
-    const [status, body] = await post(pathname, 'application/x-www-form-urlencoded', form.toString());
+    const [status, body] = await post(path, 'application/x-www-form-urlencoded', form.toString());
     return [status, body.replaceAll(`"${view}"`, `"${raw}"`)];
   }
 
-  const proxy = createServer((incoming, response) => {
-    answer(incoming).then(
-      ([status, body]) => response.writeHead(status, { 'content-type': 'application/json' }).end(body),
-      () => response.destroy(),
-    );
-  });
-  await once(proxy.listen(0, '127.0.0.1'), 'listening');
   return {
     flags: {
-      'prometheus.url': `http://127.0.0.1:${(proxy.address() as AddressInfo).port}`,
+      'prometheus.url': prometheusUrl,
       'prometheus.selector': `store="${raw}"`,
       'prometheus.dialect': isThanos ? 'thanos' : 'prometheus',
     },
@@ -107,11 +102,9 @@ export async function openStore(prometheusUrl: string, plan: Plan): Promise<Stor
     turnOf: (query) =>
       answersTo(query).includes('slow') ? new Promise((resume) => void waiting.push(resume)) : undefined,
     isSlow: () => plan.faults.some((fault) => fault.isSlow === true && isDuring(fault, nowMs)),
-    close() {
-      proxy.close();
-      proxy.closeAllConnections();
-      agent.destroy();
-    },
+    answer,
+    queriesAnswered: () => queries,
+    close: () => agent.destroy(),
   };
 }
 

@@ -113,10 +113,11 @@ export function containerUsageAt(container: Container, atMs: number): number {
 export const usageAt = (pod: Pod, atMs: number): number =>
   pauseBytes + sum(lastingContainers(pod).map((one) => containerUsageAt(one, atMs)));
 
-/** Plain init containers come before the sidecars, so each runs alone. */
+/** Sidecars start first. No series shows that order, so the other one can't be judged. */
 export function requestAt(pod: Pod, atMs: number): number {
-  const lasting = sum(lastingContainers(pod).map((one) => sizeAt(one, atMs).requestBytes));
-  return Math.max(lasting, ...pod.containers.map((one) => sizeAt(one, atMs).requestBytes));
+  const of = (role: Container['role']): number[] =>
+    pod.containers.filter((one) => one.role === role).map((one) => sizeAt(one, atMs).requestBytes);
+  return sum(of('sidecar')) + Math.max(sum(of('main')), ...of('init'));
 }
 
 /** Infinite if a container has no limit. */

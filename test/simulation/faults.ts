@@ -15,6 +15,8 @@ export interface Query {
 /** During its period, the store is not healthy. */
 export interface Fault extends Period {
   readonly text: string;
+  /** Set if queries about the present may find nothing, so that refreshes may fail. */
+  readonly hidesPresent?: boolean;
   /** When the samples of a scrape reach the store. */
   arrivalMs?(target: TargetName, scrapedMs: number): number;
   failsScrape?(target: TargetName, atMs: number): boolean;
@@ -46,26 +48,16 @@ const minutesFrom = (fromMs: number, minutes: number): Period => ({
 });
 
 export const faults: Readonly<Record<string, (setting: Setting) => Fault>> = {
-  lag({ random, atMs, startMs }) {
-    // Below five minutes, queries still find samples, so that nothing fails.
-    const minutes = random.pick([1.5, 2.5, 3, 3.5, 4, 4.5, 8, 15, 30]);
-    const prefix = random.pick(['', '', 'state', 'cadvisor']);
-    const untilMs = atMs + Math.max(minutes, random.between(5, 25)) * minuteMs;
-    const period = { fromMs: random.pick([atMs, startMs - 10 * minuteMs]), untilMs };
-    return {
-      ...period,
-      text: `samples of ${prefix || 'all targets'} arrive ${minutes} min late`,
-      arrivalMs: (target, scrapedMs) =>
-        target.startsWith(prefix) && isDuring(period, scrapedMs)
-          ? Math.min(scrapedMs + minutes * minuteMs, period.untilMs)
-          : scrapedMs,
-    };
-  },
+  // Below five minutes, queries still find samples, so that nothing fails.
+  'short lag': (setting) => lag(setting, setting.random.pick([1.5, 2.5, 3, 3.5])),
+  'lag near five minutes': (setting) => lag(setting, setting.random.pick([3.5, 4, 4.5])),
+  'long lag': (setting) => lag(setting, setting.random.pick([6, 8, 15, 30])),
   stall({ random, atMs }) {
     const period = minutesFrom(atMs, random.between(3, 30));
     return {
       ...period,
       text: 'no samples arrive, and then all at once',
+      hidesPresent: true,
       arrivalMs: (_target, scrapedMs) => (isDuring(period, scrapedMs) ? period.untilMs : scrapedMs),
     };
   },
@@ -86,7 +78,20 @@ export const faults: Readonly<Record<string, (setting: Setting) => Fault>> = {
     return {
       ...period,
       text: `scrapes of ${shards} fail`,
+      hidesPresent: true,
       failsScrape: (target, scrapeMs) => target.startsWith(shards) && isDuring(period, scrapeMs),
+    };
+  },
+  'unsteady shard'({ random, atMs, startMs }) {
+    const shard = random.pick(['state-0', 'state-1']);
+    const period = { fromMs: startMs - 2 * minuteMs, untilMs: atMs };
+    const cycleMs = random.between(4, 11) * minuteMs;
+    return {
+      ...period,
+      text: `scrapes of ${shard} fail for 2 min in every ${cycleMs / minuteMs}`,
+      hidesPresent: true,
+      failsScrape: (target, scrapeMs) =>
+        target === shard && isDuring(period, scrapeMs) && scrapeMs % cycleMs < 2 * minuteMs,
     };
   },
   'short raw retention'({ random, startMs, windowMs }) {
@@ -121,6 +126,22 @@ export const faults: Readonly<Record<string, (setting: Setting) => Fault>> = {
     };
   },
 };
+
+function lag({ random, atMs, startMs }: Setting, minutes: number): Fault {
+  const prefix = random.pick(['', '', '', 'state', 'cadvisor']);
+  const untilMs = atMs + Math.max(minutes, random.between(5, 25)) * minuteMs;
+  const period = { fromMs: random.pick([atMs, startMs - 10 * minuteMs]), untilMs };
+  return {
+    ...period,
+    text: `samples of ${prefix || 'all targets'} arrive ${minutes} min late`,
+    // The newest sample is up to a scrape older than the lag.
+    hidesPresent: minutes >= 4,
+    arrivalMs: (target, scrapedMs) =>
+      target.startsWith(prefix) && isDuring(period, scrapedMs)
+        ? Math.min(scrapedMs + minutes * minuteMs, untilMs)
+        : scrapedMs,
+  };
+}
 
 /** Chooses by kind or by a hash of the text, so that no fault depends on how a query is written. */
 function someQueries(random: Random): readonly [string, (query: Query) => boolean] {

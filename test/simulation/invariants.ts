@@ -164,21 +164,39 @@ export const invariants: Readonly<Record<string, (seen: Observation) => readonly
     });
   },
 
-  'each kill and eviction is reported': (seen) => {
+  'each kill and eviction is reported soon': (seen) => {
     const { plan, nowMs, refreshes } = seen;
-    if (nowMs < plan.endMs) return [];
-    // An end stays in the list for an hour, so one that can be read only later is history.
-    const isDue = (end: End): boolean =>
-      end.atMs > plan.startMs &&
-      readableMs(seen, arrivalOf(seen, end)) + catchUpMsOf(plan.intervalMs) < end.atMs + hourMs;
+    const isDueNow = (end: End): boolean => {
+      const dueMs = readableMs(seen, arrivalOf(seen, end)) + catchUpMsOf(plan.intervalMs);
+      // An end stays in the list for an hour, so one that can be read only later is history.
+      return dueMs < end.atMs + hourMs && dueMs <= nowMs && dueMs > nowMs - plan.intervalMs;
+    };
     return endsOf(plan)
-      .filter(isDue)
+      .filter((end) => end.atMs > plan.startMs && isDueNow(end))
       .map((end) =>
         unless(
-          refreshes.some(({ service }) => service.ends.some((said) => isReportOf(end, said))),
-          `the ${end.container ? 'kill' : 'eviction'} of ${end.pod.name} at ${timeText(end.atMs)} was never reported`,
+          refreshes.some(({ service }) => isReported(end, service)),
+          `the ${end.container ? 'kill' : 'eviction'} of ${end.pod.name} at ${timeText(end.atMs)} has not been reported`,
         ),
       );
+  },
+
+  'the alert for a kill does not return': ({ plan, nowMs, service, refreshes }) => {
+    // A new process can't know what the last one reported.
+    const startedMs = Math.max(
+      0,
+      ...plan.restarts.map(({ fromMs }) => fromMs).filter((atMs) => atMs <= nowMs),
+    );
+    const own = refreshes.filter((one) => one.nowMs >= startedMs).map((one) => one.service);
+    return killsOf(podsOf(plan.cluster))
+      .filter((kill) => service !== undefined && isReported(kill, service))
+      .map((kill) => {
+        const since = own.slice(own.findIndex((one) => isReported(kill, one)));
+        const isUnbroken = since.every(
+          (one) => isReported(kill, one) || one.problems.some(({ raisesAlert }) => raisesAlert),
+        );
+        return unless(isUnbroken, `the kill of ${kill.pod.name} at ${timeText(kill.atMs)} is reported again`);
+      });
   },
 
   'nothing is withheld on a healthy store': ({ plan, nowMs, service, error }) => {
@@ -245,7 +263,10 @@ function lately(seen: Observation, pods: readonly Pod[], read: (pod: Pod, atMs: 
 
 /** Samples that have arrived can't be read while queries fail, nor while the service is down. */
 function readableMs({ plan }: Observation, arrivalMs: number): number {
-  const obstacles = [...plan.faults.filter(({ answer }) => answer !== undefined), ...plan.restarts];
+  const obstacles = [
+    ...plan.faults.filter(({ answer, hidesPresent }) => answer ?? hidesPresent),
+    ...plan.restarts,
+  ];
   const catchUpMs = catchUpMsOf(plan.intervalMs);
   return obstacles
     .toSorted((a, b) => a.fromMs - b.fromMs)
@@ -312,6 +333,9 @@ function isReportOf({ pod, container, atMs }: End, said: ReportedEnd): boolean {
   const period = { fromMs: afterMs - lookBackMs, untilMs: beforeMs + minuteMs };
   return said.name === pod.name && said.container === container?.name && isDuring(period, atMs);
 }
+
+const isReported = (end: End, { ends }: ServiceAnswers): boolean =>
+  ends.some((said) => isReportOf(end, said));
 
 /** Ranks, dangers, kills and recommendations, by their subject. */
 function statementsOf({ pods, workloads, dangers }: Answers): Map<string, string> {

@@ -134,7 +134,7 @@ function populate(moment: Moment): void {
 }
 
 function planFaults(random: Random, windowMs: number, eventful: Period) {
-  return Array.from({ length: random.pick([0, 1, 1, 2, 2, 3]) }, () => {
+  return Array.from({ length: random.pick([0, 1, 2, 2, 3, 3]) }, () => {
     const [name, create] = random.pick(Object.entries(faults));
     return {
       name,

@@ -2,13 +2,13 @@ import { obtainPrometheus } from '../demo/prometheus-binary.ts';
 import { startPrometheus } from '../demo/prometheus-server.ts';
 import { remoteWrite, type WrittenSeries } from '../demo/remote-write.ts';
 import { loadConfig } from '../src/config/options.ts';
+import { schedule } from '../src/inputs/schedule.ts';
 import { podUsageSources } from '../src/inputs/usage-sources.ts';
 import type { QueryObserver } from '../src/prometheus/client.ts';
 import { createPrometheusClient } from '../src/prometheus/http-client.ts';
 import type { Snapshot } from '../src/ranking/snapshot.ts';
 import { createLedgerReader } from '../src/sources/ledger/reader.ts';
 import { refreshOnce } from '../src/sources/refresh.ts';
-import { followMs } from '../src/sources/refresher.ts';
 import { plainScope as scope } from '../test/support/plain-scope.ts';
 import { type BenchCluster, makeCluster, usageBytesAt } from './cluster.ts';
 import { storedSeries } from './stored-series.ts';
@@ -16,6 +16,7 @@ import { usageMetric } from './wire-answers.ts';
 
 const minuteMs = 60_000;
 const hourMs = 60 * minuteMs;
+const usageIntervalMs = schedule.usage.intervalMs;
 const windowMs = 7 * 24 * 60 * minuteMs;
 
 /** What some queries made Prometheus read, and how long they took. */
@@ -81,7 +82,7 @@ async function ask(
   };
   const isOfKills = (id: string): boolean => id.startsWith('oom_kill');
   const isOfWindow = (id: string): boolean => /_peak$|^pod_specs$|^owner_history$/.test(id);
-  const ledger = createLedgerReader({ client, scope, windowMs, followMs });
+  const ledger = createLedgerReader({ client, scope, windowMs, isKept: true });
   const refreshAt = async (timeMs: number): Promise<Snapshot> => {
     const snapshot = await refreshOnce(
       {
@@ -100,11 +101,11 @@ async function ask(
     const peakQuery = podUsageSources[0].peakQuery(scope, '7d');
     await client.instant({ id: 'plain', query: peakQuery, timeMs: endMs });
     const plainQuery = costOf((id) => id === 'plain');
-    await refreshAt(endMs - followMs);
+    await refreshAt(endMs - usageIntervalMs);
     const backfill = costOf(isOfWindow);
     const sizing = costOf(isOfKills);
     asked = [];
-    const refreshes = followMs / minuteMs;
+    const refreshes = usageIntervalMs / minuteMs;
     for (let left = refreshes - 1; left > 0; left--) await refreshAt(endMs - left * minuteMs);
     const { workloads } = await refreshAt(endMs);
     if (!workloads.some(({ oomKills = 0 }) => oomKills > 0)) throw new Error('OOM kills were not answered');

@@ -38,8 +38,17 @@ const rules: readonly (readonly [RegExp, RowsOfPod])[] = [
   ],
 ];
 
-/** Undefined if the query is not one of the ledger's. */
-export function ledgerSeries(query: string, { pods }: BenchCluster): WireSeries[] | undefined {
+const witnessPart = / or label_replace\(group\(max_over_time\(kube_pod_info.*"evictrank_witness".*$/;
+
+/** Undefined if the query is not one of the ledger's, nor about the store's lag. */
+export function ledgerSeries(query: string, cluster: BenchCluster): WireSeries[] | undefined {
+  if (query.startsWith('max by () (timestamp(')) return [[{}, (timeMs) => timeMs / 1000]];
+  if (!witnessPart.test(query)) return seriesOfPods(query, cluster);
+  const own = seriesOfPods(query.replace(witnessPart, ''), cluster) ?? [];
+  return [...own, [{ evictrank_witness: 'true' }, () => 1]];
+}
+
+function seriesOfPods(query: string, { pods }: BenchCluster): WireSeries[] | undefined {
   const rowsOf = rules.find(([pattern]) => pattern.test(query))?.[1];
   if (rowsOf === undefined) return undefined;
   const selector = /\{(?:[^{}]|\{\d\})*\}/.exec(query)?.[0] ?? '';

@@ -92,7 +92,7 @@ function counting(client: PrometheusClient, traffic: Traffic): PrometheusClient 
 
 async function fillWindow(refreshAt: RefreshAt, timeMs: number): Promise<void> {
   for (let i = 0; i < mostFirstRefreshes; i++) {
-    if (isHistoryKnown((await refreshAt(timeMs)).windowCoverageRatio)) return;
+    if (isHistoryKnown(await refreshAt(timeMs))) return;
   }
   throw new Error('the window is not full');
 }

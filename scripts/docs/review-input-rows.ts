@@ -31,14 +31,11 @@ export function reviewInputRows(): string[][] {
       }),
     );
   return [
-    ...rowsOf({ oom_kills }, 'service, at each refresh; review'),
-    ...rowsOf(
-      { earlier_specs, pod_limits, container_hours, pod_restarts },
-      'service, every 15 minutes; review',
-    ),
-    ...rowsOf({ memory_autoscalers, node_lives, workload_past }, 'service, hourly; review'),
+    ...rowsOf({ oom_kills }, 'service, review'),
+    ...rowsOf({ earlier_specs, pod_limits, container_hours, pod_restarts }, 'service, review'),
+    ...rowsOf({ memory_autoscalers, node_lives, workload_past }, 'service, review'),
     ...rowsOf({ ...described(reviewInputIds), ...others }, 'review'),
-    ...rowsOf({ cpu_requests }, 'service, hourly; admit, lose-node, snapshot'),
+    ...rowsOf({ cpu_requests }, 'service, admit, lose-node, snapshot'),
     ...rowsOf({ container_usage, ...described(['last_terminated', 'restart_policy']) }, 'pod'),
   ];
 }

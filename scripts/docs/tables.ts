@@ -10,6 +10,7 @@ import { operations } from '../../src/service/operations.ts';
 import { unpublishedNote } from './address.ts';
 import { readChartValues } from './chart-values.ts';
 import { reviewInputRows } from './review-input-rows.ts';
+import { scheduleRows } from './schedule-rows.ts';
 
 /** Markdown tables made from the tables in the code, by the name they have in the docs. */
 export const docTables: Readonly<Record<string, () => string>> = {
@@ -63,6 +64,7 @@ export const docTables: Readonly<Record<string, () => string>> = {
         help,
       ]),
     ),
+  schedule: () => markdownTable(['What', 'At most this old', 'Earlier if', 'Retried'], scheduleRows()),
   review_inputs: () => markdownTable(['Input', 'Read by', 'Series', 'Without it'], reviewInputRows()),
   values: () =>
     markdownTable(

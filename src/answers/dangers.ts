@@ -84,7 +84,7 @@ export function dangerListOf(snapshot: WatchedSnapshot, inCluster?: string): Unw
     unknownNodes: unknownNodes(snapshot)
       .map(({ node }) => ({ ...clusterField(node.cluster), node: node.name }))
       .filter(({ cluster: own }) => isWanted({ cluster: own })),
-    areEndsKnown: snapshot.recentEnds !== undefined,
+    areEndsKnown: snapshot.recentEnds !== undefined && !snapshot.areEndsMissing,
     evaluatedAt: new Date(snapshot.evaluatedAtMs).toISOString(),
   };
 }

@@ -19,6 +19,11 @@ export const status = z
         ageSeconds: z.number(),
         windowSeconds: z.number(),
         windowCoverageRatio: z.number(),
+        windowGapRatio: z
+          .number()
+          .optional()
+          .describe('Share of the window without samples. Absent if it has no gap.'),
+        storeLagSeconds: z.number().nullable().describe("Age of the store's newest samples at the refresh."),
         clusters: z.array(z.string()).readonly().describe('Empty without a cluster label.'),
         nodes: z.int(),
         incompleteNodes: z.int(),

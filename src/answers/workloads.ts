@@ -157,7 +157,7 @@ export function workloadsCsv(rows: readonly Unwritten<WorkloadRow>[], { hasClust
 
 function rowOf(
   summary: WorkloadSummary,
-  { windowCoverageRatio }: Snapshot,
+  snapshot: Snapshot,
 ): Omit<
   Unwritten<WorkloadRow>,
   'findings' | 'limitToRaiseBytes' | 'requestedBytes' | 'changeBytes' | 'exception'
@@ -175,11 +175,11 @@ function rowOf(
     p99Bytes: hourly?.p99Bytes,
     p95Bytes: hourly?.p95Bytes,
     timeOverRequestRatio: hourly?.timeOverRequestRatio,
-    observedHours: isHistoryKnown(windowCoverageRatio) ? (hourly?.observedHours ?? 0) : undefined,
+    observedHours: isHistoryKnown(snapshot) ? (hourly?.observedHours ?? 0) : undefined,
     oomKills: summary.oomKills,
     noRecommendation:
       abstention === 'history_unread'
-        ? historyProgress(windowCoverageRatio)
+        ? historyProgress(snapshot.windowCoverageRatio)
         : abstention && abstentions[abstention],
     confidence: summary.confidence,
   };

@@ -19,7 +19,9 @@ export type InputRow = Pick<InputReport, 'source' | 'series' | 'coverage' | 'isR
   readonly outcome: InputOutcome;
 };
 export type SourceReport = Pick<CheckReport, 'runningPods' | 'nodes' | 'findings'> &
-  Partial<Pick<CheckReport, 'collector' | 'settings'>> & { readonly inputs: readonly InputRow[] };
+  Partial<Pick<CheckReport, 'collector' | 'settings' | 'storeLagSeconds'>> & {
+    readonly inputs: readonly InputRow[];
+  };
 
 /** In a running cluster, the inputs depend on permissions, and on kubelets that answer. */
 export async function checkCluster(

@@ -6,15 +6,17 @@ import { hasNoPods } from '../cluster/nodes.ts';
 import { podSpecsRemedy } from '../cluster/order-doubts.ts';
 import type { Pod } from '../cluster/pod.ts';
 import type { InputProblem, ProblemKind } from '../cluster/problem.ts';
+import { evaluationTime, lagProblems, lagSeconds } from '../cluster/store-lag.ts';
 import { renamingProblems } from '../cluster/store-problems.ts';
 import type { MemoryThreshold } from '../config/schemas.ts';
 import { type InputId, inputCatalogue, inputIds } from '../inputs/catalogue.ts';
 import { type CollectedInput, type CollectedInputs, collectInputs } from '../inputs/collect.ts';
 import { withEvidence } from '../inputs/evidence.ts';
 import type { InputSpec } from '../inputs/source.ts';
+import { askNewestState } from '../inputs/store-time.ts';
 import { evictionProblems } from '../ranking/eviction-problems.ts';
 import { thresholdLookup, thresholdProblems } from '../ranking/node-thresholds.ts';
-import type { RefreshParts } from '../sources/refresh.ts';
+import { measureLag, type RefreshParts } from '../sources/refresh.ts';
 import { countIfRead } from './counts.ts';
 import {
   type Finding,
@@ -45,17 +47,19 @@ export async function checkInputs(
   threshold: MemoryThreshold,
   listsSources = false,
 ) {
-  const collected = await withEvidence((question) => collectInputs(inputIds, question))({
-    ...given,
-    timeMs: given.evaluatedAtMs,
-  });
-  const probing = { ...given, scope: collected.scope };
+  const nowMs = given.evaluatedAtMs;
+  const newest = await askNewestState({ ...given, timeMs: nowMs });
+  const timeMs = evaluationTime(nowMs, newest);
+  const collected = await withEvidence((question) => collectInputs(inputIds, question))({ ...given, timeMs });
+  const probing = { ...given, evaluatedAtMs: timeMs, scope: collected.scope };
   const cluster = buildCluster(collected, settings);
   const kubelets = await settings.kubeletThresholds?.read(
     cluster.nodes.map(({ name }) => name),
     probing.evaluatedAtMs,
   );
   const running = cluster.nodes.flatMap(({ pods }) => pods.filter(({ isRunning }) => isRunning));
+  const usageMetric = collected.rows.pod_usage.source?.metric;
+  const lag = await measureLag({ ...probing, timeMs }, { nowMs, newest, pods: running, usageMetric });
   const knownPods = running.length > 0 || listsPods(collected) ? running : undefined;
   const knownNodes = listsNodes(collected) ? cluster.nodes : undefined;
   const sources = listsSources
@@ -101,12 +105,15 @@ export async function checkInputs(
         findUnexportedLabels(probing).catch(notChecked('labels', 'pod labels')),
       ])
     : [];
+  // Without any samples, other findings say more.
+  const late = newest.size === 0 ? [] : lagProblems(lag);
   const independent = [
     ...clockProblems(collected),
+    ...late,
     ...cluster.problems.filter(({ kind }) => kind === 'input_failed' || kind === 'clusters_mixed'),
   ];
   const consequences = [
-    ...cluster.problems.map(problemFinding),
+    ...[...late, ...cluster.problems].map(problemFinding),
     ...evictionProblems(cluster.nodes, thresholdLookup(threshold, kubelets)).map(problemFinding),
     ...findNewerKubelets(cluster.nodes),
     ...(kubelets === undefined ? [] : thresholdProblems(kubelets, cluster.nodes).map(problemFinding)),
@@ -128,6 +135,8 @@ export async function checkInputs(
     runningPods: knownPods?.length,
     nodes: knownNodes?.length,
     collector: collector?.name,
+    /** The age of the store's newest samples; undefined = unknown. */
+    storeLagSeconds: lagSeconds(lag),
     /** What even complete inputs cannot show. */
     blindSpot: settings.podSpecs === undefined ? withoutPodSpecs : undefined,
     inputs,
@@ -196,6 +205,7 @@ const wrongRanks: readonly ProblemKind[] = [
   'label_missing',
   'sources_disagree',
   'clusters_mixed',
+  'store_lags',
   ...rootCauses,
 ];
 

@@ -100,9 +100,9 @@ function problemsOf(nodes: readonly RankedNode[], snapshot: Snapshot): Snapshot[
 }
 
 /** @throws CommandError if peaks are unknown. */
-export function requireHistory({ windowCoverageRatio: ratio }: Snapshot): void {
-  if (isHistoryKnown(ratio)) return;
-  const read = `${Math.floor(100 * ratio)}% of the history could be read`;
+export function requireHistory(snapshot: Snapshot): void {
+  if (isHistoryKnown(snapshot)) return;
+  const read = `${Math.floor(100 * snapshot.windowCoverageRatio)}% of the history could be read`;
   throw new CommandError(`peaks are unknown: ${read}`, { remedy: 'use --prometheus.url' });
 }
 

@@ -6,6 +6,7 @@ import type { CollectedInputs } from '../inputs/collect.ts';
 import { leastUnexplainedBytes } from '../inputs/pod-evidence.ts';
 import type { Sample } from '../prometheus/client.ts';
 import type { Node } from './cluster.ts';
+import { possibleOwnersOf } from './generated-name.ts';
 import { clusterOf, generationKey, joinKey } from './keys.ts';
 import { NameMap } from './name-map.ts';
 import { nodeFinder } from './nodes.ts';
@@ -64,7 +65,8 @@ export function auditNodes(nodes: readonly Node[], inputs: CollectedInputs): Mar
   const doubted = new Set([...signs.map(({ pod }) => pod), ...withMeasuredSibling(withoutStats, nodes)]);
   const ambiguous = new Set(signs.filter(({ doubt }) => doubt === 'two_values').map(({ pod }) => pod));
   const unlisted = signs.filter(({ doubt }) => doubt === 'pods_unlisted').map(({ name }) => name);
-  const owners = new Set(unlisted.flatMap(possibleOwners));
+  // The peak of an unlisted pod is missing from its workload's.
+  const owners = new Set(unlisted.flatMap(possibleOwnersOf));
   const isDoubted = (pod: Pod): boolean =>
     everywhere.length > 0 ||
     doubted.has(pod) ||
@@ -83,11 +85,6 @@ export function auditNodes(nodes: readonly Node[], inputs: CollectedInputs): Mar
   });
   const disagreements = hasMisreadPodNames(inputs) ? [] : signProblems(signs);
   return { nodes: marked, problems: [...storeProblems(inputs), ...disagreements] };
-}
-
-/** Controllers add one or two parts to their own name. The peak of the unlisted pod is missing from its workload's. */
-function possibleOwners(name: string): string[] {
-  return [name.replace(/-[^-/]+$/, ''), name.replace(/(-[^-/]+){2}$/, '')];
 }
 
 /** Warnings that are known to mean a partial answer fail the query. Any other may mean it too, unless it is about PromQL. */

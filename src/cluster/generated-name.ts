@@ -4,6 +4,11 @@
  */
 const generatedName = /^(.+)-(?:\d+|[b-df-hj-np-tv-xz24-9]{5})$/;
 
+/** The workloads that a pod of this name could belong to. Controllers add one or two parts to their own name. */
+export function possibleOwnersOf(podName: string): string[] {
+  return [podName.replace(/-[^-/]+$/, ''), podName.replace(/(-[^-/]+){2}$/, '')];
+}
+
 /** The name of the controller that would give a pod this name; undefined if no controller would. */
 export function controllerNameOf(podName: string): string | undefined {
   return generatedName.exec(podName)?.[1];

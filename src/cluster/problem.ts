@@ -27,6 +27,8 @@ export const problemKinds = [
   'sources_disagree',
   'clusters_mixed',
   'names_unsupported',
+  'store_lags',
+  'window_gap',
 ] as const;
 
 export type ProblemKind = (typeof problemKinds)[number];
@@ -40,6 +42,7 @@ export const quietKinds: readonly ProblemKind[] = [
   'pod_generations_overlap',
   'sidecar_order_unknown',
   'order_uncertain',
+  'window_gap',
   ...nodeTraitKinds,
 ];
 

@@ -81,4 +81,6 @@ export const recentMs = 3_600_000;
 export interface WatchedSnapshot extends Snapshot {
   /** At least those of the last `recentMs`. Undefined = unknown. */
   readonly recentEnds?: readonly PodEnd[] | undefined;
+  /** True if `recentEnds` has only those that could be read. */
+  readonly areEndsMissing?: boolean | undefined;
 }

@@ -1,5 +1,6 @@
 /** What alerts need beyond one snapshot: how long dangers have lasted, and which ends are still to be reported. */
 import { joinKey } from '../cluster/keys.ts';
+import { longestLookBackMs, toleratedLagMs } from '../cluster/store-lag.ts';
 import { groupBy } from '../foundation/maps.ts';
 import type { UnattributedEvictions } from '../history/evictions.ts';
 import { momentOf, newestFirst, type PodEnd } from '../history/pod-end.ts';
@@ -18,6 +19,8 @@ export interface RecentEnds {
   readonly evictions?: readonly PodEnd[] | undefined;
   readonly unattributed?: readonly UnattributedEvictions[] | undefined;
   readonly kills?: readonly PodEnd[] | undefined;
+  /** Later kills have not been searched for. Omitted = they are known as far as the store has samples. */
+  readonly killsKnownUntilMs?: number | undefined;
 }
 
 export interface NodeEvictions {
@@ -33,11 +36,26 @@ export interface News {
   readonly nodes: readonly WatchedNode[];
   readonly evictions: readonly NodeEvictions[];
   readonly kills: readonly PodEnd[];
-  /** The refreshes that knew the kills, from the last one that is `newsMinutes` old. */
-  readonly killsKnownAtMs: readonly number[];
+  /** How far each recent refresh knew the kills, and the evictions. The first is at least `newsMinutes` old. */
+  readonly known: Readonly<Record<'kills' | 'evictions', readonly Knowledge[]>>;
 }
 
-export const noNews: News = { nodes: [], evictions: [], kills: [], killsKnownAtMs: [0] };
+interface Knowledge {
+  /** The time of a refresh. */
+  readonly atMs: number;
+  /** It knew the ends until this time. */
+  readonly untilMs: number;
+}
+
+/** Drops what is no longer needed, and adds a refresh. The first entry then says which ends have had their time. */
+function remember(before: readonly Knowledge[], nowMs: number, untilMs: number | undefined): Knowledge[] {
+  const sinceMs = nowMs - newsMinutes * 60_000;
+  const reported = before.findLast(({ atMs }) => atMs <= sinceMs) ?? { atMs: 0, untilMs: 0 };
+  const later = before.filter(({ atMs }) => atMs > sinceMs && atMs < nowMs);
+  return [reported, ...later, ...(untilMs === undefined ? [] : [{ atMs: nowMs, untilMs }])];
+}
+
+export const noNews: News = { nodes: [], evictions: [], kills: [], known: { kills: [], evictions: [] } };
 
 export interface ServedSnapshot extends WatchedSnapshot {
   readonly news?: News | undefined;
@@ -48,20 +66,26 @@ export function withNews(snapshot: Snapshot, ends: RecentEnds, before: News = no
   const { evictions, kills } = ends;
   const nowMs = snapshot.evaluatedAtMs;
   const sinceMs = nowMs - newsMinutes * 60_000;
-  // A kill during a restart or an outage gets its whole time afterward.
-  const reportedUntilMs = before.killsKnownAtMs.findLast((atMs) => atMs <= sinceMs) ?? 0;
-  const laterMs = before.killsKnownAtMs.filter((atMs) => atMs > sinceMs && atMs < nowMs);
+  const sampledUntilMs = nowMs - Math.min(longestLookBackMs, 1000 * (snapshot.storeLagSeconds ?? 0));
+  const { killsKnownUntilMs = sampledUntilMs } = ends;
+  // An end during an outage or a lag of the store gets its whole time afterward. So does a kill during a restart.
+  const known = {
+    kills: remember(before.known.kills, nowMs, kills && killsKnownUntilMs),
+    evictions: remember(before.known.evictions, nowMs, evictions && sampledUntilMs),
+  };
   const news: News = {
     nodes: watchNodes(before.nodes, snapshot),
-    evictions: evictionsSince(sinceMs, ends),
+    evictions: evictionsSince(known.evictions[0]?.untilMs || sinceMs, ends),
     kills: (kills ?? [])
       // Without earlier scrapes, a kill may be of any age.
-      .filter((kill) => kill.afterMs !== undefined && isAfter(kill, reportedUntilMs))
+      .filter((kill) => kill.afterMs !== undefined && isAfter(kill, known.kills[0]?.untilMs ?? 0))
       // Without its workload, a kill would be reported twice, under two names.
       .filter((kill) => kill.workload !== undefined || !isAfter(kill, nowMs - ownerWaitMs)),
-    killsKnownAtMs: [reportedUntilMs, ...laterMs, ...(kills === undefined ? [] : [nowMs])],
+    known,
   };
-  return Object.freeze({ ...snapshot, recentEnds: evictions && kills && [...evictions, ...kills], news });
+  const recentEnds = (evictions ?? kills) && [...(evictions ?? []), ...(kills ?? [])];
+  const areEndsMissing = !evictions || !kills || sampledUntilMs - killsKnownUntilMs > toleratedLagMs;
+  return Object.freeze({ ...snapshot, recentEnds, ...(areEndsMissing && { areEndsMissing }), news });
 }
 
 function isAfter(end: PodEnd, timeMs: number): boolean {

@@ -1,4 +1,5 @@
 import type { PrometheusClient, Sample } from '../prometheus/client.ts';
+import { allowingDownsampled } from '../prometheus/downsampling.ts';
 import { isTooLarge } from '../prometheus/failures.ts';
 import { labelMatcher, quoteRegex } from '../prometheus/promql.ts';
 import type { QueryScope } from './scope.ts';
@@ -21,6 +22,11 @@ export async function askSamples(
   { client, timeMs, signal }: Question,
 ): Promise<readonly Sample[]> {
   return (await client.instant({ id, query, timeMs, signal })).rows;
+}
+
+/** For the highest values in a range, if a few minutes more make no difference. @throws PrometheusError */
+export function askDownsampled(id: string, query: string, question: Question): Promise<readonly Sample[]> {
+  return askSamples(id, query, { ...question, client: allowingDownsampled(question.client) });
 }
 
 /** Character sets that split generated name suffixes in half. Combined, they split them into quarters. */

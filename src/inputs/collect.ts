@@ -109,7 +109,7 @@ async function collectInput<Id extends AnyInputId>(id: Id, given: Collection): P
       };
       const samples =
         (await askIfFew(given, source, send)) ?? (await askAbout(given, spec.identity, source, send));
-      if (spec.pace === 'stored' && !stored?.has(source)) stored?.set(source, samples.length > 0);
+      if (spec.reread === 'stored' && !stored?.has(source)) stored?.set(source, samples.length > 0);
       if (samples.length === 0) continue;
       answers.push({ source, samples });
       if (spec.combinesSources !== true) break;

@@ -79,7 +79,7 @@ export const diskInputs = inputTable(
   { ...aboutPods, whenEmpty: 'good' },
   {
     node_conditions: {
-      pace: 'stored',
+      reread: 'stored',
       identity: ['node'],
       cost: 'The pressure that nodes report is unknown.',
       sources: [
@@ -94,7 +94,7 @@ export const diskInputs = inputTable(
       ],
     },
     node_disk_withheld: {
-      pace: 'node',
+      reread: 'stored',
       identity: ['node'],
       cost: 'The threshold of nodefs.available is not inferred.',
       sources: [
@@ -109,14 +109,14 @@ export const diskInputs = inputTable(
       ],
     },
     nodefs: {
-      pace: 'stored',
+      reread: 'stored',
       identity: [],
       cost: 'The disk headroom of nodefs is unknown.',
       remedy: 'let Prometheus scrape node-exporter, and check --kubelet.nodefs-path',
       sources: [mountsOf('nodefs')],
     },
     imagefs: {
-      pace: 'stored',
+      reread: 'stored',
       identity: [],
       cost: 'The disk headroom of imagefs is unknown.',
       remedy: 'let Prometheus scrape node-exporter, and check --kubelet.imagefs-path',
@@ -124,7 +124,7 @@ export const diskInputs = inputTable(
     },
     // The label names are those of github.com/jmcgrath207/k8s-ephemeral-storage-metrics.
     pod_disk_usage: {
-      pace: 'stored',
+      reread: 'stored',
       identity: [],
       cost: 'The order of disk evictions is unknown.',
       remedy: 'let Prometheus scrape k8s-ephemeral-storage-metrics',
@@ -137,12 +137,12 @@ export const diskInputs = inputTable(
       ],
     },
     disk_request: {
-      pace: 'pod',
+      reread: 'pod',
       cost: 'Ephemeral-storage requests count as 0.',
       sources: [ksm('kube_pod_container_resource_requests', ofContainer, ofStorage)],
     },
     init_disk_request: {
-      pace: 'pod',
+      reread: 'pod',
       cost: 'Ephemeral-storage requests of init containers and sidecars count as 0.',
       sources: [ksm('kube_pod_init_container_resource_requests', ofContainer, ofStorage)],
     },

@@ -7,8 +7,8 @@ import { clusterLabelsQuery, openTelemetryQuery, unlabeledClusterQuery } from '.
 import type { CollectedInputs } from './collect.ts';
 import { type Attempt, collectPodEvidence } from './pod-evidence.ts';
 import { renamedLabels } from './renamed-labels.ts';
+import { createTimer } from './schedule.ts';
 import type { QueryScope } from './scope.ts';
-import { createSurveySchedule } from './survey.ts';
 import { findUnusualClusters } from './unusual-clusters.ts';
 import { podUsageSources } from './usage-sources.ts';
 
@@ -29,7 +29,7 @@ export function withEvidence(
   node?: string,
 ): AuditedCollector {
   let isNodeRenamed = false;
-  const isSurveyDue = createSurveySchedule();
+  const resync = createTimer('resync');
   let last: { readonly evidence: Evidence; readonly nodes: number } | undefined;
   return async (given) => {
     const { labels } = given.scope;
@@ -43,7 +43,9 @@ export function withEvidence(
       labels.ksm.node === 'node' && renamedLabels(inputs.rows.renamed_labels.samples, 'ksm').includes('node');
     const question = isNodeRenamed ? corrected : given;
     if (isNodeRenamed !== wasRenamed) inputs = await collect(question);
-    if (isSurveyDue(question.timeMs) || isNodeRenamed !== wasRenamed) last = undefined;
+    const isResync = resync.isDue(question.timeMs);
+    if (isResync) resync.succeeded(question.timeMs);
+    if (isResync || isNodeRenamed !== wasRenamed) last = undefined;
     // Another cluster brings its nodes.
     const nodes = inputs.rows.node_info.samples.length;
     const earlier = {

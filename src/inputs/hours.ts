@@ -31,6 +31,8 @@ export interface HoursQuestion extends Question {
 export interface HourlyQuery {
   readonly id: string;
   readonly exporter: Exporter;
+  /** See prometheus/downsampling.ts. */
+  readonly allowsDownsampled?: boolean | undefined;
   /** Its value over a PromQL duration that ends at the evaluation time. */
   text(scope: QueryScope, range: string): string;
 }
@@ -70,6 +72,7 @@ async function askEndedHours(
       startMs: first * hourMs,
       endMs: last * hourMs,
       stepMs: hourMs,
+      allowsDownsampled: query.allowsDownsampled,
     });
     if (lastDroppedAtMs !== undefined) onDropped?.(lastDroppedAtMs);
     // Some backends round times to the step.

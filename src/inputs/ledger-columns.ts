@@ -18,6 +18,8 @@ export const ledgerColumns = {
   /** Only in hours with a crash loop. */
   restarts: {
     exporter: 'ksm',
+    // Averages of five minutes still show a crash loop.
+    allowsDownsampled: true,
     text(scope) {
       const keys = scope.labels.ksm;
       const restarts = (offset = ''): string =>

@@ -3,7 +3,14 @@
 import { formatDuration } from '../foundation/time.ts';
 import type { Sample } from '../prometheus/client.ts';
 import { groupBy, maxBy, oneOf, overRange, sumBy, withLabel } from '../prometheus/promql.ts';
-import { askByName, askInParts, askSamples, mostByName, type Question } from './ask-in-parts.ts';
+import {
+  askByName,
+  askDownsampled,
+  askInParts,
+  askSamples,
+  mostByName,
+  type Question,
+} from './ask-in-parts.ts';
 import { askHours, type HourlySeries, type HoursQuestion, hourMs } from './hours.ts';
 import { type PodName, scopeOfName } from './lifetimes.ts';
 import { withoutCacheQuery } from './memory-kinds.ts';
@@ -45,12 +52,17 @@ function partQuery(scope: QueryScope, part: keyof typeof specParts, range?: stri
   return aggregate(by, overRange(series(scope, metric, matcher), range));
 }
 
-function specQuery(scope: QueryScope, range?: string): string {
+/** One series for each pod on a node. */
+export function listedPodsQuery(scope: QueryScope, range?: string): string {
   const keys = scope.labels.ksm;
-  const pods = groupBy(
+  return groupBy(
     labelNames(keys, [...ofPod, 'node', 'created_by_kind', 'created_by_name']),
     overRange(series(scope, 'kube_pod_info', `${keys.node}!=""`), range),
   );
+}
+
+function specQuery(scope: QueryScope, range?: string): string {
+  const pods = listedPodsQuery(scope, range);
   const parts = Object.keys(specParts) as (keyof typeof specParts)[];
   // Each `or` copies the series of both sides at every step, so the rare parts are joined first.
   return [
@@ -65,7 +77,7 @@ function specQuery(scope: QueryScope, range?: string): string {
  * @throws PrometheusError
  */
 export function askSpecs(question: HoursQuestion): Promise<HourlySeries[]> {
-  return askHours({ id: 'pod_specs', exporter: 'ksm', text: specQuery }, question);
+  return askHours({ id: 'pod_specs', exporter: 'ksm', allowsDownsampled: true, text: specQuery }, question);
 }
 
 /** Requests and limits that are lower now than earlier in the running hour. @throws PrometheusError */
@@ -90,6 +102,7 @@ export async function askSomeSpecs({ client, scope, hours }: HoursQuestion): Pro
     startMs: atStep(hours.first),
     endMs: atStep(hours.last),
     stepMs: stepHours * hourMs,
+    allowsDownsampled: true,
   });
   return rows.map(({ labels, timesMs, values }) => ({
     labels,
@@ -118,11 +131,20 @@ export function askOwners(
   const timeMs = Math.min(question.timeMs, hours.last * hourMs);
   const range = formatDuration((hours.last - hours.first + 1) * hourMs);
   const ask = (matchers: readonly string[]): Promise<readonly Sample[]> =>
-    askSamples('owner_history', ownerQuery(narrow(scope, matchers), label, range), { ...question, timeMs });
+    askDownsampled('owner_history', ownerQuery(narrow(scope, matchers), label, range), {
+      ...question,
+      timeMs,
+    });
   return names.length > mostByName
     ? askInParts(label, ask)
     : askByName(names, (some) => ask([oneOf(label, some)]));
 }
+
+/** An upper bound, because containers peak at different times. For hours that have only downsampled data of containers. */
+const summedPeaks: Pick<UsageSource, 'peakQuery' | 'isPlain'> = {
+  isPlain: true,
+  peakQuery: (scope, range) => sumBy(usageKeys(scope), containerPeakQuery(scope, range)),
+};
 
 /** The highest usage of pods. If a source started later, the hours before come from the others. @throws PrometheusError */
 export async function askPodPeaks(question: HoursQuestion, usage: UsageSource): Promise<HourlySeries[]> {
@@ -130,8 +152,13 @@ export async function askPodPeaks(question: HoursQuestion, usage: UsageSource): 
   const recorded = question.scope.labels.cadvisor.cluster === undefined ? [recordedPeaks] : [];
   let found: HourlySeries[] = [];
   let { last } = question.hours;
-  for (const { peakQuery } of new Set([usage, ...podUsageSources, ...recorded])) {
-    const query = { id: 'pod_peak', exporter: 'cadvisor', text: peakQuery } as const;
+  for (const { peakQuery, isPlain } of new Set([usage, ...podUsageSources, ...recorded, summedPeaks])) {
+    const query = {
+      id: 'pod_peak',
+      exporter: 'cadvisor',
+      allowsDownsampled: isPlain,
+      text: peakQuery,
+    } as const;
     const rows = await askHours(query, { ...question, hours: { first, last } });
     found = found.concat(rows);
     for (const { hours } of rows) last = Math.min(last, (hours[0] ?? Infinity) - 1);
@@ -140,7 +167,7 @@ export async function askPodPeaks(question: HoursQuestion, usage: UsageSource): 
   return found;
 }
 
-function containerPeakQuery(scope: QueryScope, range: string, offset = ''): string {
+export function containerPeakQuery(scope: QueryScope, range: string, offset = ''): string {
   const { pod, container } = scope.labels.cadvisor;
   const selector = containerSeries(narrow(scope, [`${pod}!=""`]));
   return maxBy([...usageKeys(scope), container], `max_over_time(${selector}[${range}]${offset})`);
@@ -148,7 +175,10 @@ function containerPeakQuery(scope: QueryScope, range: string, offset = ''): stri
 
 /** The highest usage of containers. @throws PrometheusError */
 export function askContainerPeaks(question: HoursQuestion): Promise<HourlySeries[]> {
-  return askHours({ id: 'container_peak', exporter: 'cadvisor', text: containerPeakQuery }, question);
+  return askHours(
+    { id: 'container_peak', exporter: 'cadvisor', allowsDownsampled: true, text: containerPeakQuery },
+    question,
+  );
 }
 
 /** The part of an hour in which a name belonged to one pod. Series of usage have no uid. */

@@ -51,14 +51,12 @@ export const nodeInputs = inputTable(
       sources: [ksm('kube_node_info', [...ofNode, 'internal_ip', 'kubelet_version', 'os_image'])],
     },
     node_capacity: {
-      pace: 'node',
       identity: ['node'],
       whenEmpty: 'problem',
       cost: 'Available memory, headroom and distances are unknown.',
       sources: [ksm('kube_node_status_capacity', ofNode, 'resource="memory"')],
     },
     node_allocatable: {
-      pace: 'node',
       identity: ['node'],
       whenEmpty: 'problem',
       cost: 'The memory limit of all pods together is unknown, so evictions may start earlier than shown.',
@@ -66,7 +64,6 @@ export const nodeInputs = inputTable(
     },
     // Only for nodes with huge pages.
     node_huge_pages: {
-      pace: 'node',
       identity: ['node'],
       whenEmpty: 'good',
       cost: 'Memory reserved for huge pages counts as available.',
@@ -83,7 +80,7 @@ export const nodeInputs = inputTable(
       ],
     },
     node_working_set: {
-      pace: 'stored',
+      reread: 'stored',
       whenEmpty: 'problem',
       cost: 'Headroom and distances are upper bounds: the node may run out of memory before its pods reach their common limit.',
       remedy:
@@ -98,7 +95,7 @@ export const nodeInputs = inputTable(
       ],
     },
     node_active_cache: {
-      pace: 'stored',
+      reread: 'stored',
       whenEmpty: 'good',
       cost: 'There is no warning if most of the memory in use is page cache.',
       remedy: 'let Prometheus scrape node-exporter',
@@ -107,7 +104,7 @@ export const nodeInputs = inputTable(
     },
     // Pressure stall information of the kernel.
     node_memory_waits: {
-      pace: 'stored',
+      reread: 'stored',
       whenEmpty: 'good',
       cost: 'There is no warning if processes wait for memory.',
       remedy: 'let Prometheus scrape node-exporter',
@@ -120,7 +117,7 @@ export const nodeInputs = inputTable(
     },
     // Used to find the node of a node-exporter with a different address.
     node_names: {
-      pace: 'node',
+      reread: 'node',
       whenEmpty: 'good',
       cost: 'node-exporters are matched to nodes by address only.',
       remedy: 'let Prometheus scrape node-exporter',
@@ -138,7 +135,7 @@ export const nodeInputs = inputTable(
     },
     // Also includes the page cache of deleted pods.
     pods_working_set: {
-      pace: 'stored',
+      reread: 'stored',
       whenEmpty: 'good',
       cost: 'The memory of all pods is the sum of their usage.',
       remedy: 'keep container_memory_working_set_bytes{id=~"/kubepods(.slice)?"} of cAdvisor',

@@ -7,6 +7,8 @@ export interface NodeQueries {
   readonly keys: LabelKeys;
   /** In order of preference. */
   readonly queries: readonly string[];
+  /** How many of the first only take the maximum of plain series, which downsampled data has. */
+  readonly plainQueries: number;
 }
 
 type Field = 'workingSetBytes' | 'podsWorkingSetBytes' | 'capacityBytes' | 'pressureChanges';
@@ -17,23 +19,25 @@ export function nodeUsageQueries(scope: QueryScope, rangeMs?: number): Partial<R
   const range = rangeMs === undefined ? undefined : formatDuration(rangeMs);
   const highest = (metric: string, ...matchers: readonly string[]): string =>
     overRange(series(scope, metric, ...matchers), range);
-  const byNode = (keys: LabelKeys, ...expressions: readonly string[]): NodeQueries => ({
+  const byNode = (keys: LabelKeys, plain: readonly string[], ...others: readonly string[]): NodeQueries => ({
     keys,
-    queries: expressions.map((one) => maxBy([...new Set([keys.cluster, keys.node, 'instance'])], one)),
+    plainQueries: plain.length,
+    queries: [...plain, ...others].map((one) =>
+      maxBy([...new Set([keys.cluster, keys.node, 'instance'])], one),
+    ),
   });
   const cgroups = 'container_memory_working_set_bytes';
   const pressure = series(scope, 'kube_node_status_condition', 'condition="MemoryPressure"', 'status="true"');
   return {
     workingSetBytes: byNode(
       cadvisor,
-      highest('node_memory_working_set_bytes'),
-      highest(cgroups, 'id="/"'),
+      [highest('node_memory_working_set_bytes'), highest(cgroups, 'id="/"')],
       overRange(`(${workingSetFromMeminfo(scope)})`, range && `${range}:1m`),
     ),
-    podsWorkingSetBytes: byNode(cadvisor, highest(cgroups, `id=~"${podsCgroups}"`)),
+    podsWorkingSetBytes: byNode(cadvisor, [highest(cgroups, `id=~"${podsCgroups}"`)]),
     ...(range !== undefined && {
-      capacityBytes: byNode(ksm, highest('kube_node_status_capacity', 'resource="memory"')),
-      pressureChanges: byNode(ksm, `changes(${pressure}[${range}]) > 0`),
+      capacityBytes: byNode(ksm, [highest('kube_node_status_capacity', 'resource="memory"')]),
+      pressureChanges: byNode(ksm, [], `changes(${pressure}[${range}]) > 0`),
     }),
   };
 }

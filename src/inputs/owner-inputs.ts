@@ -1,7 +1,7 @@
 import { compareText } from '../foundation/text.ts';
 import type { Sample } from '../prometheus/client.ts';
 import { groupBy, maxBy, oneOf, overRange, withLabel } from '../prometheus/promql.ts';
-import { askByName, askInParts, askSamples, type Question } from './ask-in-parts.ts';
+import { askByName, askDownsampled, askInParts, askSamples, type Question } from './ask-in-parts.ts';
 import { askOperatorContainers, withWorkloadLabels } from './role-inputs.ts';
 import { type LabelKeys, narrow, type QueryScope, series } from './scope.ts';
 import { creationTime } from './substitutes.ts';
@@ -67,7 +67,7 @@ export async function collectOwners(
     query: (part: QueryScope) => string,
   ): Promise<readonly Sample[]> => {
     const askPart = (matchers: readonly string[]) =>
-      askSamples('owner_history', query(narrow(scope, matchers)), past);
+      askDownsampled('owner_history', query(narrow(scope, matchers)), past);
     return names === undefined
       ? askInParts(label, askPart)
       : askByName(names, (some) => askPart([oneOf(label, some)]));
@@ -127,7 +127,7 @@ export function askCreationTimes(
         [keys.cluster, keys.namespace, keys.pod, keys.uid],
         overRange(series(scope, metric, oneOf(keys.pod, some)), range),
       );
-    return askSamples('creation_times', creationTime(of), question);
+    return askDownsampled('creation_times', creationTime(of), question);
   });
 }
 

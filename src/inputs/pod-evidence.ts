@@ -1,4 +1,4 @@
-/** Asks the audit's queries about pods: about all in a survey, and otherwise about those that show a sign. */
+/** Asks the audit's queries about pods: about all in a resync, and otherwise about those that show a sign. */
 import { mebibyte } from '../foundation/byte-units.ts';
 import type { Sample } from '../prometheus/client.ts';
 import { groupBy, oneOf } from '../prometheus/promql.ts';
@@ -35,7 +35,7 @@ interface Comparison {
   readonly source: UsageSource;
   readonly node: string | undefined;
   readonly attempt: Attempt;
-  /** Of the last refresh; undefined in a survey. */
+  /** Of the last refresh; undefined in a resync. */
   readonly earlier: PodEvidence | undefined;
 }
 
@@ -85,7 +85,7 @@ export async function collectPodEvidence(comparison: Comparison): Promise<PodEvi
     });
   }
 
-  async function surveyKubelets(): Promise<Pick<PodEvidence, 'comparesNodes' | 'unexplained'>> {
+  async function compareKubelets(): Promise<Pick<PodEvidence, 'comparesNodes' | 'unexplained'>> {
     const kubelets = await unexplainedAt(timeMs);
     // If kubelets don't name their nodes as kube-state-metrics does, every pod would be a stray.
     const nodes = new Set(valuesOf(inputs.rows.node_info.samples, ksm.node));
@@ -102,7 +102,7 @@ export async function collectPodEvidence(comparison: Comparison): Promise<PodEvi
     return found === undefined || names.size > mostByName ? allParts : partsNaming(names, ksm);
   }
 
-  const { comparesNodes, unexplained } = earlier ?? (await surveyKubelets());
+  const { comparesNodes, unexplained } = earlier ?? (await compareKubelets());
   const suspects = earlier && findSuspects(inputs);
   // A pod that the kubelet has no stats of stays so until it has usage.
   const suspected = new Set(suspects?.unmeasured);

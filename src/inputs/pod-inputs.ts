@@ -80,7 +80,7 @@ function livingPhases(scope: QueryScope): string {
 /** Inputs about pods, by id. */
 export const podInputs = inputTable(aboutPods, {
   pods: {
-    pace: 'pod',
+    reread: 'pod',
     onFailure: 'abort',
     whenEmpty: 'problem',
     cost: 'Nothing can be ranked.',
@@ -100,7 +100,7 @@ export const podInputs = inputTable(aboutPods, {
   },
   // Without honor_labels, `pod` and `namespace` refer to kube-state-metrics, and the pod's own labels are renamed.
   renamed_labels: {
-    pace: 'node',
+    reread: 'node',
     identity: [],
     onFailure: 'abort',
     whenEmpty: 'good',
@@ -122,7 +122,7 @@ export const podInputs = inputTable(aboutPods, {
   },
   // Only for pods whose name may return, as in a StatefulSet.
   pod_created: {
-    pace: 'pod',
+    reread: 'pod',
     whenEmpty: 'good',
     cost: 'If a pod is recreated with the same name, it gets the peaks of the old one, which may be shown for up to five minutes.',
     sources: [
@@ -131,7 +131,7 @@ export const podInputs = inputTable(aboutPods, {
     ],
   },
   pod_qos: {
-    pace: 'pod',
+    reread: 'pod',
     whenEmpty: 'problem',
     cost: 'The QoS class is unknown. It does not affect the eviction order.',
     sources: [
@@ -140,7 +140,7 @@ export const podInputs = inputTable(aboutPods, {
     ],
   },
   pod_usage: {
-    pace: 'stored',
+    reread: 'stored',
     onFailure: 'abort',
     whenEmpty: 'problem',
     cost: 'No memory usage is known, so no node can be ranked.',
@@ -149,7 +149,7 @@ export const podInputs = inputTable(aboutPods, {
   },
   // Two cgroups with the same pod name. Their ids contain different uids.
   pod_usage_overlap: {
-    pace: 'pod',
+    reread: 'pod',
     whenEmpty: 'good',
     cost: 'If a pod is recreated with the same name, the larger usage of the two may be shown for up to five minutes.',
     remedy: cadvisorRemedy,
@@ -166,20 +166,20 @@ export const podInputs = inputTable(aboutPods, {
     ],
   },
   pod_rss: {
-    pace: 'stored',
+    reread: 'stored',
     cost: 'Evicted pods are assumed to free all their memory. If their page cache stays, the next pod is evicted earlier.',
     remedy: cadvisorRemedy,
     sources: podRssSources,
   },
   pod_shared: {
-    pace: 'slow',
+    reread: 'estimate',
     whenEmpty: 'good',
     cost: "Shared memory can't be told from page cache: distances are ranges, and its growth into a limit is not announced.",
     remedy: cadvisorRemedy,
     sources: [sharedMemorySource],
   },
   container_oom_score: {
-    pace: 'slow',
+    reread: 'estimate',
     whenEmpty: 'good',
     cost: "In the kernel's order, a pod with several containers counts as one container.",
     remedy: cadvisorRemedy,
@@ -208,7 +208,7 @@ export const podInputs = inputTable(aboutPods, {
     ],
   },
   pod_request: {
-    pace: 'stored',
+    reread: 'stored',
     onFailure: 'abort',
     whenEmpty: 'problem',
     cost: 'No memory request is known, so no node can be ranked.',
@@ -228,7 +228,7 @@ export const podInputs = inputTable(aboutPods, {
   // Only for pods whose class is not explained by the containers' requests: it comes from spec.resources, which
   // kube-state-metrics doesn't export. Limits don't matter, because the API server adds a request for each.
   pod_level_resources: {
-    pace: 'pod',
+    reread: 'pod',
     whenEmpty: 'good',
     cost: 'Pods with pod-level resources count as if they requested nothing.',
     sources: [
@@ -245,7 +245,7 @@ export const podInputs = inputTable(aboutPods, {
     ],
   },
   request_mismatch: {
-    pace: 'pod',
+    reread: 'pod',
     whenEmpty: 'good',
     cost: 'A pod-level request of CPU alone is not noticed.',
     sources: [
@@ -258,7 +258,7 @@ export const podInputs = inputTable(aboutPods, {
     ],
   },
   limit_mismatch: {
-    pace: 'pod',
+    reread: 'pod',
     whenEmpty: 'good',
     cost: 'Pod-level limits and pending resizes of limits are not noticed.',
     sources: [
@@ -271,25 +271,28 @@ export const podInputs = inputTable(aboutPods, {
     ],
   },
   init_request: {
+    lastsWithPod: true,
     onFailure: 'abort',
     cost: 'Requests of init containers and sidecars count as 0.',
     sources: [ksm('kube_pod_init_container_resource_requests', ofContainer, 'resource="memory"')],
   },
   sidecars: {
-    pace: 'pod',
+    lastsWithPod: true,
+    reread: 'pod',
     onFailure: 'abort',
     cost: 'Sidecars count as plain init containers.',
     sources: [ksm('kube_pod_init_container_info', ofContainer, 'restart_policy="Always"')],
   },
   pod_overhead: {
-    pace: 'pod',
+    lastsWithPod: true,
+    reread: 'pod',
     onFailure: 'abort',
     cost: 'RuntimeClass overhead counts as 0.',
     sources: [ksm('kube_pod_overhead_memory_bytes', ofPod)],
   },
   // Shows whether kube-scheduler reports priorities, with one series for each. That of a pod comes with pod_request.
   pod_priority: {
-    pace: 'node',
+    reread: 'node',
     identity: [],
     whenEmpty: 'good',
     cost: 'Priorities that kube-scheduler does not report come from the names of PriorityClasses.',
@@ -304,19 +307,20 @@ export const podInputs = inputTable(aboutPods, {
     ],
   },
   static_pods: {
-    pace: 'pod',
+    lastsWithPod: true,
+    reread: 'pod',
     onFailure: 'abort',
     cost: 'Static pods may be ranked, although they are never evicted.',
     sources: [ksm('kube_pod_owner', ofPod, 'owner_kind="Node"')],
   },
   replicaset_owner: {
-    pace: 'pod',
+    reread: 'pod',
     identity: ['namespace'],
     cost: 'Workloads are shown as ReplicaSets instead of Deployments.',
     sources: [{ metric: 'kube_replicaset_owner', exporter: 'ksm', query: revisionOwnerQuery }],
   },
   job_owner: {
-    pace: 'pod',
+    reread: 'pod',
     identity: ['namespace'],
     cost: 'Workloads are shown as Jobs instead of CronJobs.',
     sources: [{ metric: 'kube_job_owner', exporter: 'ksm', query: (scope) => ownerQuery(scope, 'job_name') }],

@@ -3,10 +3,12 @@ import { extend } from '../foundation/objects.ts';
 import { finishInTurns, type Steps } from '../foundation/steps.ts';
 import { compareText } from '../foundation/text.ts';
 import type { Sample, SharedNames } from '../prometheus/client.ts';
+import { groupBy } from '../prometheus/promql.ts';
 import { shareNames } from '../prometheus/shared-names.ts';
-import { mostByName, type Question } from './ask-in-parts.ts';
+import { askSamples, mostByName, type Question } from './ask-in-parts.ts';
 import { type CollectedInput, type CollectedInputs, collectInputs } from './collect.ts';
-import { hourMs } from './hours.ts';
+import { createTimer } from './schedule.ts';
+import { series } from './scope.ts';
 
 /** Inputs with a row for every pod: its node, owner, priority class and QoS class. */
 export const podListIds = ['pods', 'pod_qos'] as const;
@@ -16,7 +18,7 @@ type Lasting = Pick<CollectedInputs['rows'], (typeof podListIds)[number]>;
 export interface PodList {
   /** May still have pods that are gone. */
   readonly rows: Lasting;
-  /** Since the last call. */
+  /** Pods that were not listed at the last call: new ones, and those that return after a gap in their series. */
   readonly added: readonly Sample[];
   /** True if all were read again. */
   readonly isWhole: boolean;
@@ -28,9 +30,12 @@ export type PodListReader = (phases: CollectedInput, question: Question) => Prom
 export function createPodListReader(names: SharedNames): PodListReader {
   /** Undefined: all are queried. */
   let known: Lasting | undefined;
-  let uids = new Set<string | undefined>();
+  /** For each pod in `known`, the number of the last call in which it had a phase. */
+  let seenIn = new Map<string | undefined, number>();
+  let calls = 0;
   let clusters = '';
-  let readAtMs = 0;
+  let lacksClasses = false;
+  const timer = createTimer('podList');
 
   async function readAll(phases: CollectedInput, question: Question): Promise<PodList> {
     await finishInTurns(keepOnlyNamesOf(known?.pods.samples ?? [], names));
@@ -38,25 +43,35 @@ export function createPodListReader(names: SharedNames): PodListReader {
     const { pods } = rows;
     const joined = joinClasses(rows);
     await nextTurn();
-    const added = known && pods.samples.filter(({ labels }) => !uids.has(labels[pods.keys.uid]));
-    uids = new Set(pods.samples.map(({ labels }) => labels[pods.keys.uid]));
+    const added = known && pods.samples.filter(({ labels }) => !seenIn.has(labels[pods.keys.uid]));
+    seenIn = new Map(pods.samples.map(({ labels }) => [labels[pods.keys.uid], calls]));
     clusters = clustersIn(phases);
     const hasUids = [pods, phases].every((row) => row.samples.every(({ labels }) => labels[row.keys.uid]));
     known = pods.outcome === 'ok' && hasUids && hasClasses(joined) ? joined : undefined;
-    readAtMs = question.timeMs;
+    lacksClasses = false;
+    timer.succeeded(question.timeMs);
     return { rows: known ?? rows, added: added ?? [], isWhole: true };
   }
 
   return async (phases, question) => {
-    const newUids = phases.samples
-      .map(({ labels }) => labels[phases.keys.uid] ?? '')
-      .filter((uid) => !uids.has(uid));
+    calls++;
+    const newUids: string[] = [];
+    const returned = new Set<string | undefined>();
+    for (const { labels } of phases.samples) {
+      const uid = labels[phases.keys.uid] ?? '';
+      const lastCall = seenIn.get(uid);
+      if (lastCall === undefined) newUids.push(uid);
+      else seenIn.set(uid, calls);
+      if (lastCall !== undefined && lastCall < calls - 1) returned.add(uid);
+    }
     if (
       known?.pods.keys.node !== question.scope.labels.ksm.node ||
-      Math.abs(question.timeMs - readAtMs) >= hourMs ||
+      timer.isDue(question.timeMs, lacksClasses) ||
       newUids.length > mostByName ||
       newUids.includes('') ||
-      clustersIn(phases) !== clusters
+      clustersIn(phases) !== clusters ||
+      // A controller replaces a pod that it has lost.
+      (newUids.length > 0 && (await hasNewOrphan(known.pods, question)))
     )
       return readAll(phases, question);
     // Pods without a node are queried again until they have one.
@@ -68,10 +83,28 @@ export function createPodListReader(names: SharedNames): PodListReader {
       pods: { ...known.pods, samples: known.pods.samples.concat(added.pods.samples) },
       pod_qos: { ...known.pod_qos, samples: known.pod_qos.samples.concat(added.pod_qos.samples) },
     };
-    for (const uid of onlyUids) uids.add(uid);
-    if (!hasClasses(added)) readAtMs = Number.NEGATIVE_INFINITY;
-    return { rows: known, added: pods.samples, isWhole: false };
+    for (const uid of onlyUids) seenIn.set(uid, calls);
+    lacksClasses = !hasClasses(added);
+    const back =
+      returned.size === 0
+        ? []
+        : known.pods.samples.filter(({ labels }) => returned.has(labels[pods.keys.uid]));
+    return { rows: known, added: pods.samples.concat(back), isWhole: false };
   };
+}
+
+/** If there is no owner, kube-state-metrics exports '', or `<none>` in older versions. */
+const noOwner = ['', '<none>'];
+
+/** Whether a known pod has lost its controller, as after a change of its labels. */
+async function hasNewOrphan({ samples, keys }: CollectedInput, question: Question): Promise<boolean> {
+  const bare = series(question.scope, 'kube_pod_info', `created_by_kind=~"${noOwner.join('|')}"`);
+  const found = await askSamples('orphaned_pods', groupBy([keys.uid], bare), question);
+  if (found.length === 0) return false;
+  const uids = new Set(found.map(({ labels }) => labels[keys.uid]));
+  return samples.some(
+    ({ labels }) => uids.has(labels[keys.uid]) && !noOwner.includes(labels.created_by_kind ?? ''),
+  );
 }
 
 const podsAtOnce = 25_000;

@@ -1,4 +1,4 @@
-/** Collects the inputs of one refresh after another, each at its own pace. */
+/** Collects the inputs of one refresh after another, and reads again only what can have changed. */
 import type { PrometheusClient, Sample, SharedNames } from '../prometheus/client.ts';
 import { together } from '../prometheus/together.ts';
 import { mostByName, type Question } from './ask-in-parts.ts';
@@ -13,32 +13,33 @@ import {
 } from './collect.ts';
 import { createPodListReader, podListIds } from './pod-list.ts';
 import { createRecentChanges } from './recent-changes.ts';
-import type { Pace } from './source.ts';
+import { createTimer } from './schedule.ts';
+import type { Reread } from './source.ts';
 import { forgetMissing, type Stored } from './substitutes.ts';
-import { createSurveySchedule } from './survey.ts';
 
 type Rows = CollectedInputs['rows'];
 
-const slowRefreshes = 5;
-
-function idsWith(...paces: readonly Pace[]): InputId[] {
+function idsWith(...kinds: readonly Reread[]): InputId[] {
   const others = inputIds.filter((id) => !podListIds.some((one) => one === id));
-  return others.filter((id) => paces.includes(inputCatalogue[id].pace));
+  return others.filter((id) => kinds.includes(inputCatalogue[id].reread));
 }
 
 export function createInputCollector(): (question: Question) => Promise<CollectedInputs> {
   const names: SharedNames = new Map();
   const stored: Stored = new Map();
   const readPodList = createPodListReader(names);
-  const isSurveyDue = createSurveySchedule();
+  const resync = createTimer('resync');
+  const estimates = createTimer('estimates');
   const changes = createRecentChanges();
   let kept: Partial<Rows> = {};
-  let refreshes = 0;
+  let lasting: Partial<Rows> = {};
 
   return async (question) => {
     const { timeMs } = question;
     const collection = { ...question, stored, names };
-    const earlier = isSurveyDue(timeMs) ? {} : kept;
+    const isResync = resync.isDue(timeMs);
+    if (isResync) resync.succeeded(timeMs);
+    const earlier = isResync ? {} : kept;
     // If this refresh fails, the next one can't know what has changed.
     kept = {};
     if (Object.keys(earlier).length === 0) forgetMissing(stored);
@@ -52,24 +53,46 @@ export function createInputCollector(): (question: Question) => Promise<Collecte
     if (overlap !== undefined) changes.notePods(overlap.samples, overlap.keys, timeMs);
 
     const pods = changes.podsAt(timeMs);
-    const isDue: Partial<Record<Pace, boolean>> = {
-      slow: refreshes % slowRefreshes === 0,
+    const isDue: Partial<Record<Reread, boolean>> = {
+      estimate: estimates.isDue(timeMs),
       pod: pods.length > mostByName,
       node: changes.hasNodesAt(timeMs),
     };
-    refreshes += 1;
+    if (isDue.estimate) estimates.succeeded(timeMs);
     const isOutdated = (id: InputId): boolean =>
-      isWhole || !isTrusted(earlier[id]) || isDue[inputCatalogue[id].pace] === true;
+      isWhole || !isTrusted(earlier[id]) || isDue[inputCatalogue[id].reread] === true;
     const updatable = idsWith('pod').flatMap((id) => (isOutdated(id) ? [] : (earlier[id] ?? [])));
     const [whole, updated] = await Promise.all([
-      collectInputs(idsWith('slow', 'pod', 'node').filter(isOutdated), collection),
+      collectInputs(idsWith('estimate', 'pod', 'node').filter(isOutdated), collection),
       updatePods(updatable, pods, collection),
     ]);
     kept = { ...earlier, ...whole.rows, ...updated };
     // While the store is being set up or repaired, any source may appear.
     if (!Object.values(current).every(isTrusted)) forgetMissing(stored);
-    return { evaluatedAtMs: timeMs, rows: { ...current, ...list, ...kept } };
+    const rows = { ...current, ...list, ...kept };
+    const restored = restoreLostRows(lasting, rows);
+    for (const id of lastingIds) if (id in restored) delete kept[id];
+    lasting = Object.fromEntries(lastingIds.map((id) => [id, restored[id] ?? rows[id]]));
+    return { evaluatedAtMs: timeMs, rows: { ...rows, ...restored } };
   };
+}
+
+const lastingIds = inputIds.filter((id) => inputCatalogue[id].lastsWithPod);
+
+/** A store can answer with nothing for a moment. Pods that still run then keep their sidecars, and so their request. */
+function restoreLostRows(earlier: Partial<Rows>, rows: Rows): Partial<Rows> {
+  const emptied = lastingIds.flatMap((id) =>
+    rows[id].outcome === 'empty' && earlier[id]?.outcome === 'ok' ? [earlier[id]] : [],
+  );
+  if (emptied.length === 0) return {};
+  const { samples: phases, keys } = rows.pod_phase;
+  const living = new Set(phases.flatMap(({ labels }) => labels[keys.uid] ?? []));
+  return Object.fromEntries(
+    emptied.flatMap((row) => {
+      const samples = row.samples.filter(({ labels }) => living.has(labels[keys.uid] ?? ''));
+      return samples.length === 0 ? [] : [[row.id, { ...row, samples }]];
+    }),
+  );
 }
 
 /** An answer that is reported as a problem is asked for again, so that the problem ends with its cause. */

@@ -10,12 +10,12 @@ export const schedulingInputs = inputTable(
   { ...aboutPods, identity: ['node'], whenEmpty: 'good' },
   {
     node_max_pods: {
-      pace: 'node',
+      reread: 'node',
       cost: 'Placement ignores how many pods a node may run.',
       sources: [ksm('kube_node_status_allocatable', ofNode, 'resource="pods"')],
     },
     node_cordons: {
-      pace: 'stored',
+      reread: 'stored',
       cost: 'Placement ignores cordons.',
       sources: [ksm('kube_node_spec_unschedulable', ofNode)],
     },

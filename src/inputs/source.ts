@@ -26,18 +26,18 @@ export interface RareRows {
 }
 
 /**
- * When the service reads an input between two surveys.
+ * When the service reads an input again, in addition to each resync (see schedule.ts).
  * - `refresh`: at every refresh.
  * - `stored`: the same, but without the sources that never had series. For inputs that have some whenever they are exported.
- * - `slow`: at every fifth refresh. For costly estimates.
- * - `pod`: for pods that are new or were resized.
+ * - `estimate`: at the interval of costly estimates.
+ * - `pod`: for pods that are new, have returned or were resized.
  * - `node`: when the list of nodes has changed.
  */
-export type Pace = 'refresh' | 'stored' | 'slow' | 'pod' | 'node';
+export type Reread = 'refresh' | 'stored' | 'estimate' | 'pod' | 'node';
 
 /** An input: its sources in order of preference, and the effect if it is missing. */
 export interface InputSpec {
-  readonly pace: Pace;
+  readonly reread: Reread;
   /**
    * If the query fails: `abort` = the refresh fails, and the last data stays; `degrade` = the refresh continues and reports
    * it.
@@ -57,6 +57,8 @@ export interface InputSpec {
   readonly sources: readonly [InputSource, ...InputSource[]];
   /** All sources are queried, and each node uses the first one with data. All have the label names of one exporter. */
   readonly combinesSources?: true;
+  /** Its rows decide a rank, and last as long as their pod. An answer that has lost them all is wrong. */
+  readonly lastsWithPod?: true;
 }
 
 /** Inputs by id. Rows override the defaults in `usual`. */
@@ -70,7 +72,7 @@ export function inputTable<Id extends string>(
 
 /** Defaults of the inputs about pods. */
 export const aboutPods = {
-  pace: 'refresh',
+  reread: 'refresh',
   identity: ['namespace', 'pod'],
   onFailure: 'degrade',
   whenEmpty: 'normal',

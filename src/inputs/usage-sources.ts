@@ -11,6 +11,8 @@ export interface UsageSource extends InputSource {
   readonly selector: (scope: QueryScope) => string;
   /** The series of the whole node in the same scrape. */
   readonly nodeSelector: (scope: QueryScope) => string;
+  /** True if `peakQuery` takes the maximum of plain series, which is cheap and which downsampled data has. */
+  readonly isPlain: boolean;
   /** Highest working set of each pod over a PromQL duration that ends at the evaluation time. */
   readonly peakQuery: (scope: QueryScope, range: string, part?: PartOfRange) => string;
 }
@@ -84,6 +86,7 @@ function onePerPod(
     exporter: 'cadvisor',
     selector,
     nodeSelector,
+    isPlain: true,
     query: (scope, sinceMs) => maxBy(usageKeys(scope), sampledSince(selector(scope), sinceMs)),
     peakQuery: (scope, range, part) =>
       maxBy(usageKeys(scope), `max_over_time(${selector(scope)}[${range}]${part?.offset ?? ''})`),
@@ -108,6 +111,7 @@ export const podUsageSources: readonly [UsageSource, UsageSource, UsageSource] =
     exporter: 'cadvisor',
     selector: containerSeries,
     nodeSelector: rootCgroup,
+    isPlain: false,
     query: sumOfContainers,
     // The containers peak at different times, so they are summed at each step first.
     peakQuery: (scope, range, part) =>
@@ -123,6 +127,7 @@ const recorded = 'namespace_pod:memory_working_set_bytes:max1h';
  */
 export const recordedPeaks: UsageSource = {
   ...onePerPod(recorded, (scope) => series(scope, recorded)),
+  isPlain: false,
   peakQuery: (scope) => maxBy(usageKeys(scope), `last_over_time(${series(scope, recorded)}[65m])`),
 };
 

@@ -21,14 +21,17 @@ const leastSpare = 10_000;
 export function forget(ledger: Ledger, timeMs: number, running: ReadonlySet<string>): void {
   const { first } = windowAt(ledger, timeMs);
   const { usage, kills } = ledger.cursors;
-  for (const hours of [usage.hours, kills.hours, ledger.summaryHours])
-    for (const hour of hours) if (hour < first) hours.delete(hour);
+  for (const hours of [usage.hours, kills.hours, ledger.summaryHours, ledger.totals])
+    for (const hour of hours.keys()) if (hour < first) hours.delete(hour);
   recordKills(ledger, { afterMs: -Infinity, untilMs: (first - 1) * hourMs }, []);
   const killKeys = new Set(ledger.kills.map(killKey));
   for (const key of ledger.examinedKills.keys()) if (!killKeys.has(key)) ledger.examinedKills.delete(key);
   const mostSpare = Math.max(leastSpare, running.size / 4);
   forgetPods(ledger, { first, mostSpare, running });
   forgetTemplates(ledger, { first, mostSpare, running });
+  const largestFirst = [...ledger.unlistedPods].sort(([, a], [, b]) => b.peakBytes - a.peakBytes);
+  for (const [i, [key, { lastHour }]] of largestFirst.entries())
+    if (lastHour < first || i >= mostSpare) ledger.unlistedPods.delete(key);
 }
 
 interface Retention {

@@ -50,13 +50,22 @@ function killsOfContainer(steps: readonly KillStep[]): KillStep[] {
   return [...kills, ...new Map(counted.map((step) => [killKey(step), step])).values()];
 }
 
+export interface ReplacedSteps {
+  readonly afterMs: number;
+  readonly untilMs: number;
+  /** Omitted = all of that period. */
+  isReplaced?(step: KillStep): boolean;
+}
+
 /** Replaces the steps after one time until another. */
 export function recordKills(
   ledger: Ledger,
-  { afterMs, untilMs }: { readonly afterMs: number; readonly untilMs: number },
+  { afterMs, untilMs, isReplaced = () => true }: ReplacedSteps,
   found: readonly KillStep[],
 ): void {
-  const kept = ledger.killSteps.filter(({ atMs }) => atMs <= afterMs || atMs > untilMs);
+  const kept = ledger.killSteps.filter(
+    (step) => step.atMs <= afterMs || step.atMs > untilMs || !isReplaced(step),
+  );
   if (kept.length === ledger.killSteps.length && found.length === 0) return;
   ledger.killSteps = kept.concat(found);
   ledger.kills = killsIn(ledger.killSteps);

@@ -5,6 +5,7 @@
 import type { WorkloadRef } from '../cluster/pod.ts';
 import { valueAt } from '../foundation/maps.ts';
 import type { KillStep } from '../inputs/history/kill-series.ts';
+import type { TotalName } from '../inputs/hour-totals.ts';
 import { type HourRange, hourAt, hourMs } from '../inputs/hours.ts';
 import type { KillEvidence } from '../kubelet/kill-cause.ts';
 import { createRowPool, type HourRow, type RowPool } from './hour-rows.ts';
@@ -83,6 +84,16 @@ export interface ExaminedKill {
   readonly examinedAtMs: number;
 }
 
+/** A pod with usage that kube-state-metrics has not listed. */
+export interface UnlistedPod {
+  readonly cluster: string | undefined;
+  readonly namespace: string;
+  readonly name: string;
+  readonly firstHour: number;
+  readonly lastHour: number;
+  readonly peakBytes: number;
+}
+
 export interface Ledger {
   readonly rows: RowPool;
   /** By `templateKey`. */
@@ -97,6 +108,10 @@ export interface Ledger {
   /** By `killKey`. */
   readonly examinedKills: Map<string, ExaminedKill>;
   readonly cursors: Readonly<Record<'usage' | 'kills', Cursor>>;
+  /** By complete hour: what its answers added up to. Absent = unknown, as in the file of an older version. */
+  readonly totals: Map<number, Partial<Record<TotalName, number>>>;
+  /** By the same key as `pods`. */
+  readonly unlistedPods: Map<string, UnlistedPod>;
   /** Hours whose peaks come from a window file of format 1. They count as covered, but are read again. */
   readonly summaryHours: Set<number>;
 }
@@ -112,6 +127,8 @@ export function createLedger(windowMs: number): Ledger {
     kills: [],
     examinedKills: new Map(),
     cursors: { usage: { hours: new Set(), untilMs: 0 }, kills: { hours: new Set(), untilMs: 0 } },
+    totals: new Map(),
+    unlistedPods: new Map(),
     summaryHours: new Set(),
   };
 }
@@ -121,12 +138,12 @@ export function windowAt({ rows }: Ledger, timeMs: number): HourRange {
   return { first: hourAt(timeMs) - rows.hoursKept + 1, last: hourAt(timeMs) };
 }
 
-/** Samples may arrive this late (one scrape interval). */
+/** The samples of other targets may be this much behind the newest (one scrape interval). */
 export const lateMs = 2 * 60_000;
 
-/** Later hours may still get samples. */
-export function lastCompleteHour(timeMs: number): number {
-  return hourAt(timeMs - lateMs) - 1;
+/** Later hours may still get samples. @param sampledUntilMs the time of the store's newest samples. */
+export function lastCompleteHour(sampledUntilMs: number): number {
+  return hourAt(sampledUntilMs - lateMs) - 1;
 }
 
 /** The revision to which a release was rolled back may have last run so many hours before the window. */
@@ -163,7 +180,7 @@ export function podsNamed(ledger: Ledger, key: string): NamedPods {
   return valueAt(ledger.pods, key, () => ({ lives: [], peaks: undefined, mayReturn: false }));
 }
 
-/** A uid that only one side knows matches the last life. */
+/** The pod with this uid. If the caller or the ledger knows no uid, the newest pod of the name. */
 export function findLife(named: NamedPods | undefined, uid: string | undefined): Life | undefined {
   return named?.lives.findLast((life) => uid === undefined || (life.uid ?? uid) === uid);
 }

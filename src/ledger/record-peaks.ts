@@ -26,6 +26,8 @@ export interface PeakAnswers {
   readonly timeMs: number;
   readonly podPeaks: readonly HourlySeries[];
   readonly containerPeaks: readonly HourlySeries[];
+  /** False if the specs of these pods were not asked for. */
+  readonly hasSpecs: boolean;
 }
 
 /** The part of an hour that belongs to one life. */
@@ -117,7 +119,7 @@ const seriesAtOnce = 2_000;
 /** @param running the keys of the pods that run now. */
 export function* recordPeaks(
   ledger: Ledger,
-  { keys, podPeaks, containerPeaks, timeMs }: PeakAnswers,
+  { keys, podPeaks, containerPeaks, timeMs, hasSpecs }: PeakAnswers,
   { slices, running }: { readonly slices: readonly SlicePeaks[]; readonly running: ReadonlySet<string> },
 ): Steps<void> {
   for (const { slice, samples } of slices) {
@@ -128,7 +130,10 @@ export function* recordPeaks(
     for (const { labels, value } of isShared ? samples : [])
       raiseTemplate(ledger, life, labels[keys.container], hour, value);
   }
-  const sliced = groupBy(slices, ({ slice }) => (slice.isShared ? slice.name : ''));
+  // If no slice of an hour has samples, as in downsampled data, each of its pods gets the peak of the whole hour.
+  const sliced = groupBy(slices, ({ slice, samples }) =>
+    slice.isShared && samples.length > 0 ? slice.name : '',
+  );
   for (const [index, series] of podPeaks.concat(containerPeaks).entries()) {
     if (index % seriesAtOnce === 0) yield;
     const key = podKey(series, keys);
@@ -138,6 +143,8 @@ export function* recordPeaks(
     const named = podsNamed(ledger, key);
     const mayRun = running.has(key) || (hours.at(-1) ?? 0) >= lastCompleteHour(timeMs);
     if (container === undefined && (mayRun || named.mayReturn)) named.peaks ??= ledger.rows.take();
+    if (container === undefined && hasSpecs && named.lives.every(({ specs }) => specs.length === 0))
+      noteUnlisted(ledger, key, series, keys);
     const own = sliced.get(labels[keys.pod] ?? '');
     for (const [i, hour] of hours.entries()) {
       const bytes = values[i] ?? Number.NaN;
@@ -146,6 +153,19 @@ export function* recordPeaks(
       for (const life of livesIn(named, hour)) raiseTemplate(ledger, life, container, hour, bytes);
     }
   }
+}
+
+function noteUnlisted({ unlistedPods }: Ledger, key: string, series: HourlySeries, keys: LabelKeys): void {
+  const { labels, hours, values } = series;
+  const { firstHour = Infinity, lastHour = 0, peakBytes = 0 } = unlistedPods.get(key) ?? {};
+  unlistedPods.set(key, {
+    cluster: clusterOf(series, keys),
+    namespace: labels[keys.namespace] ?? '',
+    name: labels[keys.pod] ?? '',
+    firstHour: Math.min(firstHour, ...hours),
+    lastHour: Math.max(lastHour, ...hours),
+    peakBytes: Math.max(peakBytes, ...values),
+  });
 }
 
 /** @param container undefined = the whole pod. */

@@ -37,9 +37,11 @@ export interface InstantQuery {
   readonly names?: SharedNames | undefined;
   /** See history-client.ts. A range query always is. */
   readonly isHistory?: boolean;
+  /** See downsampling.ts. */
+  readonly allowsDownsampled?: boolean | undefined;
 }
 
-export interface RangeQuery extends Pick<InstantQuery, 'id' | 'query' | 'signal'> {
+export interface RangeQuery extends Pick<InstantQuery, 'id' | 'query' | 'signal' | 'allowsDownsampled'> {
   readonly startMs: number;
   readonly endMs: number;
   readonly stepMs: number;

@@ -1,4 +1,3 @@
-import { isExactWhenDownsampled } from './downsampling.ts';
 import type { QueryFailure } from './failures.ts';
 import type { QueryParameters } from './query-request.ts';
 import type { PrometheusSettings } from './settings.ts';
@@ -7,13 +6,13 @@ export interface Dialect {
   /** Warnings in a successful response that mean that some data is missing. */
   readonly partialWarning: RegExp;
   /** Adds the backend's own parameters to a query and its times. */
-  complete(query: QueryParameters): QueryParameters;
+  complete(query: QueryParameters, allowsDownsampled?: boolean): QueryParameters;
   /** If the backend rejected a parameter that results don't depend on, omits it from now on and returns true. */
   dropRejected(sent: QueryParameters, failure: QueryFailure): boolean;
 }
 
 interface BackendRules extends Pick<Dialect, 'partialWarning'> {
-  parameters(query: QueryParameters): QueryParameters;
+  parameters(allowsDownsampled: boolean): QueryParameters;
 }
 
 /**
@@ -28,12 +27,12 @@ export const notAboutQuery = /^(?!PromQL (warning|info): )/;
 const backends: Readonly<Record<PrometheusSettings['prometheusDialect'], BackendRules>> = {
   prometheus: { parameters: () => ({ stats: 'all' }), partialWarning: storageFailed },
   thanos: {
-    parameters: (query) => ({
+    parameters: (allowsDownsampled) => ({
       stats: 'all',
       // Otherwise, replicas of one Prometheus would count twice.
       dedup: 'true',
       partial_response: 'false',
-      max_source_resolution: isExactWhenDownsampled(query) ? '5m' : '0s',
+      max_source_resolution: allowsDownsampled ? '5m' : '0s',
     }),
     // Some components return partial data anyway, and if no store matches, only a warning says so ("No StoreAPIs matched
     // for this query", `pkg/store/proxy.go`).
@@ -42,8 +41,12 @@ const backends: Readonly<Record<PrometheusSettings['prometheusDialect'], Backend
   // Grafana Mimir and Cortex.
   mimir: { parameters: () => ({ stats: 'all' }), partialWarning: storageFailed },
   // Unlike Prometheus, VictoriaMetrics keeps `__name__` in the result of functions such as `max_over_time`. Without
-  // `nocache`, it rounds times to the step and omits the newest 30 s (`app/vmselect/prometheus/prometheus.go`).
-  victoriametrics: { parameters: () => ({ nocache: '1' }), partialWarning: storageFailed },
+  // `nocache`, it rounds times to the step. Without `latency_offset`, it replaces the points of the last 30 s with the one
+  // before them (`app/vmselect/prometheus/prometheus.go`).
+  victoriametrics: {
+    parameters: () => ({ nocache: '1', latency_offset: '1ms' }),
+    partialWarning: storageFailed,
+  },
 };
 
 /** Only parameters that results don't depend on. The backend also cancels a query if the connection closes. */
@@ -58,8 +61,12 @@ export function createDialect(settings: PrometheusSettings): Dialect {
   const omitted = new Set(isGoogle ? ['stats'] : []);
   return {
     partialWarning,
-    complete(query) {
-      const all = { ...query, timeout: `${settings.prometheusTimeoutMs}ms`, ...parameters(query) };
+    complete(query, allowsDownsampled = false) {
+      const all = {
+        ...query,
+        timeout: `${settings.prometheusTimeoutMs}ms`,
+        ...parameters(allowsDownsampled),
+      };
       return Object.fromEntries(Object.entries(all).filter(([name]) => !omitted.has(name)));
     },
     dropRejected(sent, { kind, message }) {

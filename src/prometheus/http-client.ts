@@ -24,6 +24,7 @@ interface Call<Row> {
   readonly readRow: RowReader<Row>;
   readonly signal: AbortSignal | undefined;
   readonly isHistory: boolean;
+  readonly allowsDownsampled: boolean | undefined;
 }
 
 export interface ClientOptions {
@@ -63,7 +64,7 @@ export function createPrometheusClient(
     signal: AbortSignal,
     credential?: Credential,
   ): Promise<Answer<Row>> {
-    const parameters = dialect.complete(call.parameters);
+    const parameters = dialect.complete(call.parameters, call.allowsDownsampled);
     const query = queryRequest(settings, call.path, parameters);
     const sentMs = Date.now();
     const { response, clear } = await connection.send(query, credential, signal);
@@ -120,16 +121,26 @@ export function createPrometheusClient(
   }
 
   return {
-    instant({ id, query, timeMs, signal, names, isHistory = false }) {
+    instant({ id, query, timeMs, signal, names, isHistory = false, allowsDownsampled }) {
       const readRow = names === undefined ? readSample : readSampleSharing(names);
       const parameters = { query, time: seconds(timeMs) };
-      return limit(() => ask({ id, path: 'query', parameters, readRow, signal, isHistory }));
+      return limit(() =>
+        ask({ id, path: 'query', parameters, readRow, signal, isHistory, allowsDownsampled }),
+      );
     },
-    range({ id, query, startMs, endMs, stepMs, signal }) {
+    range({ id, query, startMs, endMs, stepMs, signal, allowsDownsampled }) {
       const times = { start: seconds(startMs), end: seconds(endMs), step: seconds(stepMs) };
       const parameters = { query, ...times };
       return limit(() =>
-        ask({ id, path: 'query_range', parameters, readRow: readSeries, signal, isHistory: true }),
+        ask({
+          id,
+          path: 'query_range',
+          parameters,
+          readRow: readSeries,
+          signal,
+          isHistory: true,
+          allowsDownsampled,
+        }),
       );
     },
     close() {

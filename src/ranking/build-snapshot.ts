@@ -13,6 +13,7 @@ import { evictionProblems } from './eviction-problems.ts';
 import { type ThresholdOf, thresholdLookup, thresholdProblems } from './node-thresholds.ts';
 import { rankNode } from './rank-node.ts';
 import {
+  coverageOf,
   type InputState,
   isHistoryKnown,
   type PriorityCount,
@@ -66,7 +67,7 @@ export function* rankCluster(
   return Object.freeze({
     evaluatedAtMs: cluster.evaluatedAtMs,
     windowSeconds: windowMs / 1000,
-    windowCoverageRatio: history.coverageRatio,
+    ...coverageOf(history),
     requestMargin,
     ...(exceptions && { exceptions }),
     hasClusterLabel,
@@ -88,7 +89,7 @@ function* rankNodes(
   thresholdOf: ThresholdOf,
   diskThresholds: readonly DiskThreshold[] | undefined,
 ): Steps<RankedNode[]> {
-  const hasPeaks = isHistoryKnown(history.coverageRatio);
+  const hasPeaks = isHistoryKnown(coverageOf(history));
   const ranked: RankedNode[] = [];
   for (const node of nodes) {
     if (ranked.length % nodesAtOnce === 0) yield;

@@ -6,6 +6,7 @@ import type { WorkloadException } from '../config/exception-settings.ts';
 import type { Headroom } from '../kubelet/headroom.ts';
 import type { KillProof } from '../kubelet/kill-cause.ts';
 import type { ComparatorGroup, Standing } from '../kubelet/rank.ts';
+import type { History } from '../sizing/history.ts';
 import type { LeakTrend } from '../sizing/leaks.ts';
 import type { Margin } from '../sizing/margin.ts';
 import type { Abstention, Confidence, SizingFacts } from '../sizing/recommendation.ts';
@@ -139,7 +140,12 @@ export interface Snapshot {
   /** The options that direct printed kubectl commands to this cluster. Never stored. */
   readonly kubectlFlags?: readonly string[];
   readonly windowSeconds: number;
+  /** Share of the window's hours that have been read and are no gap. */
   readonly windowCoverageRatio: number;
+  /** Share of the hours that were read, but in which the store has a gap; undefined = none. */
+  readonly windowGapRatio?: number | undefined;
+  /** The age of the store's newest samples at the refresh; undefined = unknown, or another source. */
+  readonly storeLagSeconds?: number | undefined;
   /** Margin of the recommended requests above the peak. */
   readonly requestMargin: Margin;
   /** From the settings. Never stored: each workload has its own. */
@@ -157,6 +163,12 @@ export function clustersIn(nodes: readonly RankedNode[]): readonly (string | und
   return [...new Set(nodes.map(({ node }) => node.cluster))];
 }
 
+export type WindowCoverage = Pick<Snapshot, 'windowCoverageRatio' | 'windowGapRatio'>;
+
+export function coverageOf({ coverageRatio, gapRatio }: History): WindowCoverage {
+  return { windowCoverageRatio: coverageRatio, ...(gapRatio ? { windowGapRatio: gapRatio } : {}) };
+}
+
 /** Below 1, so that one hour missing in the backend doesn't hide every peak. */
 const enoughRatio = 0.9;
 
@@ -164,8 +176,8 @@ const enoughRatio = 0.9;
  * The window is read newest first, in the minutes after a start. Until most of it is read, peaks are unknown, because the
  * highest usage may be in the rest.
  */
-export function isHistoryKnown(coverageRatio: number): boolean {
-  return coverageRatio >= enoughRatio;
+export function isHistoryKnown({ windowCoverageRatio, windowGapRatio = 0 }: WindowCoverage): boolean {
+  return windowCoverageRatio + windowGapRatio >= enoughRatio;
 }
 
 /** `reading history, 30%` */

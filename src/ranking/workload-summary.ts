@@ -13,7 +13,13 @@ import { type Margin, marginShare } from '../sizing/margin.ts';
 import { type NodeBounds, nodeBoundsLookup } from '../sizing/node-bounds.ts';
 import type { Recommendation } from '../sizing/recommendation.ts';
 import { recommendRequest } from '../sizing/recommendation.ts';
-import { isHistoryKnown, type RankedNode, type RankedPod, type WorkloadSummary } from './snapshot.ts';
+import {
+  coverageOf,
+  isHistoryKnown,
+  type RankedNode,
+  type RankedPod,
+  type WorkloadSummary,
+} from './snapshot.ts';
 
 interface Tally {
   readonly workload: WorkloadKey;
@@ -98,7 +104,7 @@ function summarize(
   { largestNodeBytes, nodeRoomBytes }: NodeBounds,
 ): WorkloadSummary {
   const { workload, requestBytes } = tally;
-  const isHistoryRead = isHistoryKnown(history.coverageRatio);
+  const isHistoryRead = isHistoryKnown(coverageOf(history));
   const { facts, hours, requestRatios } = history.ofWorkload(workload, tally.pods);
   const arePeaksKnown = isHistoryRead && !tally.pods.some(({ hasTwoValues }) => hasTwoValues);
   const hourly =

@@ -3,19 +3,18 @@ import { recentMs } from '../dangers/danger.ts';
 import type { RecentEnds } from '../dangers/news.ts';
 import type { EvictionHistory } from '../history/evictions.ts';
 import type { Backend } from '../inputs/ask-in-parts.ts';
+import { createTimer, runTimed } from '../inputs/schedule.ts';
 import { findEndHistory } from '../sources/history/series-ends.ts';
 import type { LedgerReader } from '../sources/ledger/reader.ts';
 import { createEvictionSigns, type EvictionSigns } from './eviction-signs.ts';
 
 /** The pod, its signal and its replacement can show in later scrapes than the first sign. */
 const settleMs = 5 * 60_000;
-/** A sign may come and go between two refreshes. */
-const longestPauseMs = 10 * 60_000;
 
 /** Resolves to at least the evictions of the last `recentMs`. @throws PrometheusError */
 export type EvictionSearch = (nowMs: number) => Promise<EvictionHistory>;
 
-/** Keeps its last answer while there is no sign of a new eviction. */
+/** Searches at a sign of a new eviction, and at an interval, because a sign may come and go between two refreshes. */
 export function createEvictionSearch(
   backend: Backend,
   readSigns: EvictionSigns = createEvictionSigns(backend),
@@ -23,18 +22,16 @@ export function createEvictionSearch(
   let last: { readonly history: EvictionHistory; readonly atMs: number } | undefined;
   let known: ReadonlySet<string> | undefined;
   let changedAtMs = 0;
+  const timer = createTimer('evictions');
   return async (nowMs) => {
     const signs = (await readSigns(nowMs)).map(({ labels, value }) => JSON.stringify([labels, value]));
     if (signs.some((sign) => known?.has(sign) === false)) changedAtMs = nowMs;
     known = new Set(signs);
     const isSettled = nowMs - changedAtMs >= settleMs;
-    if (
-      last === undefined ||
-      !isSettled ||
-      last.atMs < changedAtMs ||
-      Math.abs(nowMs - last.atMs) >= longestPauseMs
-    )
-      last = { history: await findEndHistory(backend, { sinceMs: nowMs - recentMs, nowMs }), atMs: nowMs };
+    if (timer.isDue(nowMs, !isSettled || (last?.atMs ?? 0) < changedAtMs) || last === undefined) {
+      const period = { sinceMs: nowMs - recentMs, nowMs };
+      last = { history: await runTimed(timer, nowMs, () => findEndHistory(backend, period)), atMs: nowMs };
+    }
     return last.history;
   };
 }
@@ -47,7 +44,7 @@ export type RecentEndsReader = (nowMs: number) => Promise<RecentEnds>;
 
 export function createRecentEndsReader(
   findEvictions: EvictionSearch,
-  ledger: Pick<LedgerReader, 'killsSince'>,
+  ledger: Pick<LedgerReader, 'killsSince' | 'killsKnownUntilMs'>,
   onError: (error: unknown) => void,
 ): RecentEndsReader {
   let history: EvictionHistory | undefined;
@@ -60,6 +57,11 @@ export function createRecentEndsReader(
     searching ??= search(nowMs);
     await Promise.race([searching, delay(longestWaitMs, undefined, { ref: false })]);
     const kills = ledger.killsSince(nowMs - recentMs);
-    return { evictions: history?.evictions, unattributed: history?.unattributed, kills };
+    return {
+      evictions: history?.evictions,
+      unattributed: history?.unattributed,
+      kills,
+      killsKnownUntilMs: ledger.killsKnownUntilMs(),
+    };
   };
 }

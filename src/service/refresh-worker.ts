@@ -59,7 +59,7 @@ export interface RefreshMessage {
 const lastSaveMs = 4_000;
 
 /** Enough for the latest kills and peaks of most clusters. A slower query counts for the next refresh. */
-const patienceMs = 1_000;
+const historyTimeoutMs = 1_000;
 
 /** The refreshing thread: owns the snapshot and answers requests about it. */
 async function runWorker(port: MessagePort, { config, version }: WorkerData): Promise<never> {
@@ -74,7 +74,7 @@ async function runWorker(port: MessagePort, { config, version }: WorkerData): Pr
     config,
     { client: createClient(), scope },
     logger,
-    { client: createClient(), patienceMs },
+    { client: createClient(), timeoutMs: historyTimeoutMs },
   );
 
   const watching = { client: createClient(), scope };
@@ -199,10 +199,17 @@ function logWarnings(logger: Logger): void {
   });
 }
 
-function factsOf({ evaluatedAtMs, windowCoverageRatio, problems, nodes }: Snapshot): SnapshotFacts {
+function factsOf({
+  evaluatedAtMs,
+  windowCoverageRatio,
+  storeLagSeconds,
+  problems,
+  nodes,
+}: Snapshot): SnapshotFacts {
   return {
     evaluatedAtMs,
     windowCoverageRatio,
+    storeLagSeconds,
     problems,
     clusters: clusterNames(nodes.map(({ node }) => node)),
   };

@@ -6,7 +6,8 @@ export type MissingEvidence =
   | 'crashing'
   | 'few_samples'
   | 'short_lives'
-  | 'container_unseen';
+  | 'container_unseen'
+  | 'unattributed_peak';
 
 export interface GateFacts {
   /** Largest request of any current replica. */

@@ -50,8 +50,10 @@ export interface WorkloadHistory {
 
 /** Sends no queries. Valid until the ledger changes. */
 export interface History {
-  /** Share of the window's hours that have been read, 0 to 1. */
+  /** Share of the window's hours that have been read and are no gap, 0 to 1. */
   readonly coverageRatio: number;
+  /** Share of the hours that were read, but in which the store has a gap. */
+  readonly gapRatio?: number;
   readonly problems: readonly InputProblem[];
   readonly pastNodesOf?: PastNodesLookup;
   /** Within its lifetime. */

@@ -28,11 +28,13 @@ export const abstentions = {
   static_pods: 'static pods are sized in the manifests on their node',
   doubtful_inputs: 'its series are incomplete or contradict each other; evictrank check says why',
   history_unread: 'its history has not been read',
-  history_late: 'its latest kills and peaks have not been read, so its request is not lowered',
+  history_late: 'its latest kills and peaks are not known yet, so its request is not lowered',
   crashing: 'it crashes soon after each start, so what it needs is unknown and nothing is lowered',
   few_samples: 'its runs have too few samples to show their peak, so nothing is lowered',
   short_lives: 'its pods ran too briefly to show what they need, as a canary does, so nothing is lowered',
   container_unseen: 'one of its containers was never seen running, so nothing is lowered',
+  unattributed_peak:
+    'a pod of unknown owner that may be its own used more or was killed, so nothing is lowered',
   no_data: 'no memory usage is known',
   short_history: 'less than six hours of data',
   memory_autoscaler:

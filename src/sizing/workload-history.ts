@@ -7,8 +7,10 @@ import { higherHours, highest, listHours } from '../ledger/hour-rows.ts';
 import { killKey, killsByTemplate } from '../ledger/kills.ts';
 import type { Ledger, Template, TemplateContainer } from '../ledger/ledger.ts';
 import { hoursOfPod, keyOfPod, peakOfPod, requestOfSpec } from '../ledger/pod-peaks.ts';
+import { type UnattributedPeaks, unattributedPeaks } from '../ledger/unattributed.ts';
 import { indexWorkloads, type WorkloadIndex, type WorkloadTemplates } from '../ledger/workloads.ts';
 import { missingEvidence } from './evidence-of-work.ts';
+import type { MissingEvidence } from './gate.ts';
 import type { History, WorkloadHistory } from './history.ts';
 import { judgeKills } from './kills.ts';
 import type { LeakTrend } from './leaks.ts';
@@ -27,14 +29,17 @@ export interface Circumstances {
   readonly window: HourRange;
   /** False if a container without a sign of a kill may have been killed, too. */
   readonly areKillsKnown: boolean;
-  /** True if some hours or the last minutes have not been read. */
-  readonly isLate: boolean;
+  /** True if some hours or the last minutes have not been read, or the store doesn't have them yet. */
+  isLate(cluster: string | undefined): boolean;
+  /** False if usage was last read at an earlier refresh. */
+  readonly hasUsageOfNow: boolean;
   /** By the key of a pod. */
   readonly leaks: ReadonlyMap<string, LeakTrend>;
   hasMemoryAutoscaler(workload: WorkloadKey): boolean | undefined;
 }
 
-interface Reading extends Circumstances {
+interface IndexedLedger extends Circumstances {
+  readonly unattributed: UnattributedPeaks;
   readonly ledger: Ledger;
   readonly index: WorkloadIndex;
   readonly kills: ReadonlyMap<Template | undefined, readonly KillStep[]>;
@@ -47,7 +52,13 @@ export function readLedger(
   const { window } = circumstances;
   const index = indexWorkloads(ledger, window);
   const kills = killsByTemplate(ledger, (window.first - 1) * hourMs);
-  const reading = { ...circumstances, ledger, index, kills };
+  const reading = {
+    ...circumstances,
+    ledger,
+    index,
+    kills,
+    unattributed: unattributedPeaks(ledger, kills, window),
+  };
   return {
     ofPod: (pod) => peakOfPod(ledger, pod, window),
     hoursOfPod: (pod) => hoursOfPod(ledger, pod, window),
@@ -56,7 +67,7 @@ export function readLedger(
   };
 }
 
-function historyOf(workload: WorkloadKey, running: readonly Pod[], reading: Reading): WorkloadHistory {
+function historyOf(workload: WorkloadKey, running: readonly Pod[], reading: IndexedLedger): WorkloadHistory {
   const { ledger, window } = reading;
   const templates = reading.index.templatesOf(workload, running);
   const { all, current } = templates;
@@ -81,7 +92,8 @@ function historyOf(workload: WorkloadKey, running: readonly Pod[], reading: Read
     const added = addedBytes(one, containerHours);
     return (kept[i] ?? []).map((bytes) => bytes + added);
   });
-  const hours = sinceFix(needs.reduce(higherHours, measured.summary));
+  const read = sinceFix(needs.reduce(higherHours, measured.summary));
+  const hours = reading.hasUsageOfNow ? read : withUsageNow(read, running);
   const killsOf = (template: Template): readonly KillStep[] => reading.kills.get(template) ?? [];
   const oomKills = all.reduce((sum, template) => sum + killsOf(template).length, 0);
   const fixedAtMs = (window.first + fix.at - 1) * hourMs;
@@ -102,9 +114,9 @@ function historyOf(workload: WorkloadKey, running: readonly Pod[], reading: Read
       ...killed?.facts,
       limitBytes,
       isPeakAboveLimit: isPeakAboveLimit(templates, running, reading) || undefined,
-      missingEvidence: reading.isLate
-        ? 'history_late'
-        : missingEvidence(counted, current, { neededHours: hours, window }),
+      missingEvidence:
+        doubtAbout(workload, hours, reading) ??
+        missingEvidence(counted, current, { neededHours: hours, window }),
       hasMemoryAutoscaler: reading.hasMemoryAutoscaler(workload),
       leak: fix.wasLeak ? undefined : worstLeak(running, reading),
     },
@@ -116,6 +128,26 @@ function historyOf(workload: WorkloadKey, running: readonly Pod[], reading: Read
     killedContainers: killed?.containers,
     revisions: notesFor(hours.lastIndexOf(highest(hours))),
   };
+}
+
+/** A peak of unknown owner that is only this much higher is within any margin. */
+const unattributedRatio = 1.05;
+
+/** Why the ledger may lack a peak or a kill of this workload. */
+function doubtAbout(
+  workload: WorkloadKey,
+  hours: readonly number[],
+  reading: IndexedLedger,
+): MissingEvidence | undefined {
+  if (reading.isLate(workload.cluster)) return 'history_late';
+  const bytes = reading.unattributed(workload);
+  return bytes > 0 && bytes > highest(hours) * unattributedRatio ? 'unattributed_peak' : undefined;
+}
+
+/** Current usage above the peak counts for the running hour, before the ledger has read it. */
+function withUsageNow(hours: number[], running: readonly Pod[]): number[] {
+  const bytes = running.reduce((most, { usageBytes = 0 }) => Math.max(most, usageBytes), 0);
+  return bytes > highest(hours) ? hours.with(-1, bytes) : hours;
 }
 
 interface Measured {
@@ -153,7 +185,7 @@ function findFix(
   hours: readonly number[],
   running: readonly Pod[],
   limitBytes: number | undefined,
-  reading: Reading,
+  reading: IndexedLedger,
 ): Fix {
   const none = { at: 0, wasLeak: false };
   const peakBytes = highest(hours);
@@ -171,7 +203,7 @@ function findFix(
   };
 }
 
-function worstLeak(running: readonly Pod[], { leaks }: Reading): LeakTrend | undefined {
+function worstLeak(running: readonly Pod[], { leaks }: IndexedLedger): LeakTrend | undefined {
   if (leaks.size === 0) return undefined;
   const own = running.flatMap((pod) => leaks.get(keyOfPod(pod)) ?? []);
   return own.sort((a, b) => b.growthBytesPerHour - a.growthBytesPerHour)[0];
@@ -198,7 +230,7 @@ const toleratedRatio = 1.1;
 function isPeakAboveLimit(
   { current, lives }: WorkloadTemplates,
   running: readonly Pod[],
-  reading: Reading,
+  reading: IndexedLedger,
 ): boolean {
   const { ledger, window } = reading;
   const mostOf = ({ spec }: Template): number =>

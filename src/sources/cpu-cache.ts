@@ -9,7 +9,7 @@ import { describeError } from '../foundation/errors.ts';
 import { valueAt } from '../foundation/maps.ts';
 import { finishInTurns, type Steps } from '../foundation/steps.ts';
 import type { Backend } from '../inputs/ask-in-parts.ts';
-import { hourMs } from '../inputs/hours.ts';
+import { createTimer } from '../inputs/schedule.ts';
 import { collectCpu, collectNodeCpu } from '../inputs/scheduling-inputs.ts';
 import { PrometheusError } from '../prometheus/failures.ts';
 import { withScheduling } from '../ranking/kept-scheduling.ts';
@@ -27,13 +27,12 @@ interface KnownCpu {
 }
 
 const podsAtOnce = 5_000;
-const retryMs = 10 * 60_000;
 
-/** Reads the requests of pods once an hour, and the CPU of nodes also when a node is added. */
+/** Reads the requests of pods at their interval, and the CPU of nodes also when a node is added. */
 export function createCpuCache(backend: Backend): CpuCache {
   let known: KnownCpu = { workloads: new Map(), ofNode: restrictionScheduling.ofNode };
   let problems: readonly InputProblem[] = [];
-  let dueAtMs = 0;
+  const timer = createTimer('cpu');
   let askedNodes = new Set<string>();
 
   return async (snapshot) => {
@@ -50,14 +49,14 @@ export function createCpuCache(backend: Backend): CpuCache {
       ofNode: nodesWithCpu({ keys: backend.scope.labels.ksm, allocatable: await collectNodeCpu(question) }),
     });
     try {
-      if (question.timeMs >= dueAtMs) {
-        dueAtMs = question.timeMs + hourMs;
+      if (timer.isDue(question.timeMs)) {
         known = await askAll();
+        timer.succeeded(question.timeMs);
         problems = [];
       } else if (needsNodes) known = await askNodes();
     } catch (error) {
       if (!(error instanceof PrometheusError)) throw error;
-      dueAtMs = Math.min(dueAtMs, question.timeMs + retryMs);
+      timer.failed(question.timeMs);
       const message = `The query for CPU failed: ${describeError(error)}. The last result is used; if there is none, spare nodes are counted without CPU`;
       const remedy = 'see the error of the backend; the query is retried within ten minutes';
       problems = [problem('input_failed', { subject: 'cpu', message, remedy })];

@@ -5,6 +5,7 @@ import { askByName, askSamples, mostByName, type Question } from '../inputs/ask-
 import { hourAt } from '../inputs/hours.ts';
 import { limitRatioQuery } from '../inputs/limit-queries.ts';
 import { valuesOf } from '../inputs/owner-inputs.ts';
+import { createTimer } from '../inputs/schedule.ts';
 import type { Sample } from '../prometheus/client.ts';
 import { mayReachLimit } from '../ranking/limit-growth.ts';
 import type { RankedNode } from '../ranking/snapshot.ts';
@@ -79,8 +80,6 @@ export async function surveyLimits(question: LimitQuestion): Promise<LimitSurvey
 interface KeptSurvey extends Compared {
   readonly survey: LimitSurvey;
   readonly atMs: number;
-  usedAtMs: number;
-  uses: number;
 }
 
 /** The containers that were growing, are new, or have grown fast enough since the last comparison. */
@@ -98,16 +97,14 @@ function suspectsSince(
   });
 }
 
-const mostRefreshes = 5;
-const longestMs = 5 * 60_000;
-
-/** Keeps a survey for five refreshes, but at most five minutes. The first of each hour also finds growth that takes half a day. */
+/** Keeps a survey until the next is due. The first of each hour also finds growth that takes half a day. */
 export function createLimitSurveys(): SurveyLimits {
   let last: KeptSurvey | undefined;
+  const timer = createTimer('limitGrowth');
   return async (question) => {
     const { timeMs } = question;
-    if (timeMs < (last?.usedAtMs ?? 0)) last = undefined;
-    if (last === undefined || last.uses >= mostRefreshes || timeMs - last.atMs >= longestMs) {
+    if (timeMs < (last?.atMs ?? 0)) last = undefined;
+    if (timer.isDue(timeMs) || last === undefined) {
       const ratios = await askRatios(question);
       const suspects =
         last !== undefined && hourAt(last.atMs) === hourAt(timeMs) && ratios.length < mostCompared
@@ -115,10 +112,9 @@ export function createLimitSurveys(): SurveyLimits {
           : ratios;
       const growing = await askGrowing(suspects, question);
       const survey = await surveyOf({ ratios, growing }, question);
-      last = { survey, ratios, growing, atMs: timeMs, usedAtMs: timeMs, uses: 0 };
+      last = { survey, ratios, growing, atMs: timeMs };
+      timer.succeeded(timeMs);
     }
-    last.uses += 1;
-    last.usedAtMs = timeMs;
     return last.survey;
   };
 }

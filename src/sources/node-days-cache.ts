@@ -1,6 +1,7 @@
 import { valueAt } from '../foundation/maps.ts';
 import { extend } from '../foundation/objects.ts';
 import { hourMs } from '../inputs/hours.ts';
+import { createTimer, schedule } from '../inputs/schedule.ts';
 import { summarizeDays } from '../ranking/node-days.ts';
 import type { RankedNode } from '../ranking/snapshot.ts';
 import { keyOfNode, type NodesQuestion, raiseUsage, readNodeUsage, type UsageByNode } from './node-usage.ts';
@@ -19,14 +20,15 @@ interface Day {
 }
 
 const dayMs = 24 * hourMs;
-/** The time between two reads of today. They overlap by as much, because samples may arrive late. */
-const followMs = 5 * 60_000;
+/** Reads of a day overlap, because samples may arrive late. */
+const overlapMs = schedule.nodeDays.intervalMs;
 
 /** @param budgetMs after this long, the remaining days are left to the next update. */
 export function createNodeDaysCache(windowMs: number, budgetMs = Number.POSITIVE_INFINITY): NodeDaysCache {
   /** By their start. */
   const days = new Map<number, Day>();
-  let failure: { readonly error: unknown; readonly atMs: number } | undefined;
+  const timer = createTimer('nodeDays');
+  let failure: { readonly error: unknown } | undefined;
   const startsAt = (timeMs: number): readonly number[] =>
     Array.from(
       { length: Math.ceil(windowMs / dayMs) },
@@ -34,11 +36,11 @@ export function createNodeDaysCache(windowMs: number, budgetMs = Number.POSITIVE
     );
 
   async function readDay(startMs: number, question: NodesQuestion): Promise<void> {
-    const day = valueAt(days, startMs, () => ({ peaks: new Map(), readUntilMs: startMs - followMs }));
+    const day = valueAt(days, startMs, () => ({ peaks: new Map(), readUntilMs: startMs - overlapMs }));
     const endMs = startMs + dayMs;
     const timeMs = Math.min(question.timeMs, endMs);
-    if (day.readUntilMs === endMs || (timeMs < endMs && timeMs < day.readUntilMs + followMs)) return;
-    const seconds = Math.ceil((timeMs - Math.max(startMs, day.readUntilMs - followMs)) / 1000);
+    if (day.readUntilMs >= timeMs) return;
+    const seconds = Math.ceil((timeMs - Math.max(startMs, day.readUntilMs - overlapMs)) / 1000);
     const peaks = await readNodeUsage('node_days', { ...question, timeMs }, seconds * 1000);
     for (const [key, usage] of peaks) raiseUsage(day.peaks, key, usage);
     day.readUntilMs = timeMs;
@@ -47,16 +49,23 @@ export function createNodeDaysCache(windowMs: number, budgetMs = Number.POSITIVE
   return {
     async update(question) {
       const { timeMs } = question;
-      if (failure !== undefined && Math.abs(timeMs - failure.atMs) < followMs) throw failure.error;
       const starts = startsAt(timeMs);
+      const isUnread = (startMs: number): boolean => !days.has(startMs);
+      if (!timer.isDue(timeMs, starts.some(isUnread))) {
+        if (failure !== undefined) throw failure.error;
+        return;
+      }
       for (const startMs of days.keys()) if (!starts.includes(startMs)) days.delete(startMs);
       try {
         // Outside the budget, so that a slow backend still gets to the past days.
         await readDay(starts[0] as number, question);
         const deadlineMs = performance.now() + budgetMs;
         for (const startMs of starts) if (performance.now() < deadlineMs) await readDay(startMs, question);
+        failure = undefined;
+        timer.succeeded(timeMs);
       } catch (error) {
-        failure = { error, atMs: timeMs };
+        failure = { error };
+        timer.failed(timeMs);
         throw error;
       }
     },

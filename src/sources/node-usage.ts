@@ -1,7 +1,8 @@
 import { joinKey } from '../cluster/keys.ts';
 import type { FindNode } from '../cluster/nodes.ts';
-import { askInParts, askSamples, type Question } from '../inputs/ask-in-parts.ts';
+import { askDownsampled, askInParts, askSamples, type Question } from '../inputs/ask-in-parts.ts';
 import { onKubelets } from '../inputs/host-name.ts';
+import { hourMs } from '../inputs/hours.ts';
 import { nodeUsageQueries } from '../inputs/node-peaks.ts';
 import { narrow } from '../inputs/scope.ts';
 import type { NodeUsage } from '../ranking/node-days.ts';
@@ -31,26 +32,29 @@ export async function readNodeUsage(
   const { scope, nodes, findNode } = question;
   const wanted = nodes.filter(({ node }) => node.workingSetBytes !== undefined).map(keyOfNode);
   const usage: UsageByNode = new Map();
-  const fields = Object.entries(nodeUsageQueries(scope, rangeMs)).map(async ([name, { keys, queries }]) => {
-    const field = name as keyof NodeUsage;
-    const found = new Set<string>();
-    for (const source of queries.keys()) {
-      const samples = await askInParts(keys.node, (matchers) => {
-        const query = nodeUsageQueries(narrow(scope, [...onlyFew(nodes, keys.node), ...matchers]), rangeMs)[
-          field
-        ]?.queries[source];
-        return askSamples(id, query as string, question);
-      });
-      const preferred = new Set(found);
-      for (const sample of samples) {
-        const key = findNode(sample, keys);
-        if (key === undefined || preferred.has(key)) continue;
-        found.add(key);
-        raiseUsage(usage, key, { [field]: sample.value });
+  const fields = Object.entries(nodeUsageQueries(scope, rangeMs)).map(
+    async ([name, { keys, queries, plainQueries }]) => {
+      const field = name as keyof NodeUsage;
+      const found = new Set<string>();
+      for (const source of queries.keys()) {
+        const samples = await askInParts(keys.node, (matchers) => {
+          const query = nodeUsageQueries(narrow(scope, [...onlyFew(nodes, keys.node), ...matchers]), rangeMs)[
+            field
+          ]?.queries[source];
+          const ask = source < plainQueries && (rangeMs ?? 0) >= hourMs ? askDownsampled : askSamples;
+          return ask(id, query as string, question);
+        });
+        const preferred = new Set(found);
+        for (const sample of samples) {
+          const key = findNode(sample, keys);
+          if (key === undefined || preferred.has(key)) continue;
+          found.add(key);
+          raiseUsage(usage, key, { [field]: sample.value });
+        }
+        if (wanted.every((key) => found.has(key))) return;
       }
-      if (wanted.every((key) => found.has(key))) return;
-    }
-  });
+    },
+  );
   await Promise.all(fields);
   return usage;
 }

@@ -21,7 +21,7 @@ const longestRange = '60d';
 export async function pastSnapshot(parts: RefreshParts, atMs: number, nowMs: number): Promise<Snapshot> {
   const { node, scope } = parts;
   try {
-    const snapshot = await refreshOnce(parts, atMs);
+    const snapshot = await refreshOnce({ ...parts, isPast: true }, atMs);
     const factsOfToday = problem('facts_of_today', {
       subject: node ?? 'time',
       message:

@@ -6,10 +6,18 @@ import { type FindNode, hasNoPods, nodeFinder } from '../cluster/nodes.ts';
 import type { Pod } from '../cluster/pod.ts';
 import type { createKnownPods } from '../cluster/pod-series.ts';
 import { type InputProblem, problem } from '../cluster/problem.ts';
+import {
+  evaluationTime,
+  lagProblems,
+  lagSeconds,
+  type StoreLag,
+  storeLagOf,
+  witnessPods,
+} from '../cluster/store-lag.ts';
 import { openTelemetryProblems, renamingProblems } from '../cluster/store-problems.ts';
 import { EvictrankError } from '../foundation/errors.ts';
 import { finishInTurns } from '../foundation/steps.ts';
-import type { Backend } from '../inputs/ask-in-parts.ts';
+import type { Backend, Question } from '../inputs/ask-in-parts.ts';
 import { inputCatalogue, inputIds } from '../inputs/catalogue.ts';
 import { type CollectedInputs, collectInputs, collectNodeInputs } from '../inputs/collect.ts';
 import { type AuditedCollector, withEvidence } from '../inputs/evidence.ts';
@@ -17,6 +25,8 @@ import { withOwnUsage } from '../inputs/own-usage.ts';
 import { renamedLabels } from '../inputs/renamed-labels.ts';
 import { askOperatorContainers } from '../inputs/role-inputs.ts';
 import type { QueryScope } from '../inputs/scope.ts';
+import { askNewestState, askNewestUsage, type NewestSamples } from '../inputs/store-time.ts';
+import { podUsageSources } from '../inputs/usage-sources.ts';
 import type { KubeletThresholdReader } from '../kubernetes/kubelet-thresholds.ts';
 import type { PodSpecs } from '../kubernetes/pod-specs.ts';
 import { PrometheusError } from '../prometheus/failures.ts';
@@ -81,6 +91,8 @@ export interface RefreshParts extends Backend {
   readonly nodeDays?: NodeDaysCache | undefined;
   /** Undefined = each refresh compares all containers with their limits. */
   readonly limitSurveys?: SurveyLimits | undefined;
+  /** True for a time in the past, of which the store has all samples. */
+  readonly isPast?: boolean;
   readonly settings: SnapshotSettings;
   /** Records how long each stage takes. */
   readonly stages?: StageTimes;
@@ -89,11 +101,16 @@ export interface RefreshParts extends Backend {
 }
 
 /**
- * One refresh: collect at one evaluation time, join, advance the ledger, rank.
+ * One refresh: collect at one evaluation time, join, advance the ledger, rank. That time is `nowMs`, unless the store is
+ * far behind.
  * @throws PrometheusError naming the query that failed, or UnusableInputsError. The caller then keeps its last snapshot.
  */
-export async function refreshOnce(parts: RefreshParts, evaluatedAtMs: number): Promise<Snapshot> {
-  const { ledger, settings, stages = createStageTimes() } = parts;
+export async function refreshOnce(parts: RefreshParts, nowMs: number): Promise<Snapshot> {
+  const { client, ledger, settings, stages = createStageTimes() } = parts;
+  const newest = parts.isPast
+    ? undefined
+    : await askNewestState({ client, scope: parts.scope, timeMs: nowMs });
+  const evaluatedAtMs = newest === undefined ? nowMs : evaluationTime(nowMs, newest);
   const { cluster, inputs, usageMetric, findNode, scope } = await collectAndJoin(
     { ...parts, stages },
     evaluatedAtMs,
@@ -101,16 +118,47 @@ export async function refreshOnce(parts: RefreshParts, evaluatedAtMs: number): P
   const names = cluster.nodes.map(({ name }) => name);
   const kubelets = await parts.kubeletThresholds?.read(names, evaluatedAtMs);
   const pods = cluster.nodes.flatMap((node) => node.pods);
-  await stages.measure('window', () => ledger?.advance({ evaluatedAtMs, pods, usageMetric }));
+  // The kubelet of a single node says nothing about the store.
+  const measured = { pods: parts.node === undefined ? pods : [], usageMetric };
+  const lag =
+    newest && (await measureLag({ client, scope, timeMs: evaluatedAtMs }, { nowMs, newest, ...measured }));
+  await stages.measure('window', () => ledger?.advance({ evaluatedAtMs, pods, usageMetric, lag }));
   async function rank(history: History): Promise<Snapshot> {
     const ranked = await finishInTurns(rankCluster({ cluster, history, inputs, kubelets }, settings));
     parts.onHistory?.(history, ranked);
-    return ranked;
+    if (lag === undefined) return ranked;
+    return {
+      ...ranked,
+      storeLagSeconds: lagSeconds(lag),
+      problems: [...lagProblems(lag), ...ranked.problems],
+    };
   }
   const snapshot = await stages.measure('rank', () => ledger?.read(evaluatedAtMs, rank) ?? rank(noHistory));
-  const { client, nodeDays, isAbout, limitSurveys } = parts;
+  const { nodeDays, isAbout, limitSurveys } = parts;
   return stages.measure('rank', () =>
     withOutlook(snapshot, { client, scope, findNode, isAbout, limitSurveys }, nodeDays),
+  );
+}
+
+export interface LagClues {
+  readonly nowMs: number;
+  /** From `askNewestState`. */
+  readonly newest: NewestSamples;
+  readonly pods: readonly Pod[];
+  readonly usageMetric: string | undefined;
+}
+
+/** Adds the times of usage to those of kube-state-metrics, because each may take another way into the store. */
+export async function measureLag(
+  question: Question,
+  { nowMs, newest, pods, usageMetric }: LagClues,
+): Promise<StoreLag> {
+  const usage = podUsageSources.find(({ metric }) => metric === usageMetric);
+  const names = witnessPods(pods);
+  return storeLagOf(
+    nowMs,
+    newest,
+    usage && names.length > 0 ? await askNewestUsage(question, usage, names) : new Map(),
   );
 }
 

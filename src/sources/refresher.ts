@@ -21,7 +21,7 @@ import { copyHistory, mostReviewedPods, type SnapshotHistory } from './review.ts
 
 /** Follows a Prometheus: each refresh builds on what the earlier ones read. */
 export interface Refresher extends Pick<Pipeline, 'pastParts'> {
-  readonly ledger: Pick<LedgerReader, 'podHours' | 'killsSince' | 'save'>;
+  readonly ledger: Pick<LedgerReader, 'podHours' | 'killsSince' | 'killsKnownUntilMs' | 'save'>;
   /** Undefined if the last refresh came after the first reading of the history. Otherwise resolves at the end of that. */
   firstReading(): Promise<void> | undefined;
   /** Don't call it concurrently. @throws PrometheusError, UnusableInputsError */
@@ -29,9 +29,6 @@ export interface Refresher extends Pick<Pipeline, 'pastParts'> {
   /** Undefined if the snapshot has too many pods to be reviewed. */
   historyOf(snapshot: Snapshot): SnapshotHistory | undefined;
 }
-
-/** A short peak is seen this much later at most. Current usage counts at once. */
-export const followMs = 15 * 60_000;
 
 /** How far reading may be behind before no request is lowered. */
 const leastSlackMs = 5 * 60_000;
@@ -43,28 +40,28 @@ const nodeDaysMs = 2_000;
 const podPageMs = 30_000;
 
 /** How the history is read next to the refreshes. */
-export interface HistoryPace {
+export interface BackgroundReading {
   /** With connections of its own, so that no refresh waits for a free one. */
   readonly client: PrometheusClient;
   /** How long a refresh waits for the history before it ranks without the rest. */
-  readonly patienceMs: number;
+  readonly timeoutMs: number;
 }
 
-/** @param pace omitted = each refresh waits until the history is read. */
+/** @param background omitted = each refresh waits until the history is read. */
 export function createRefresher(
   config: Config,
   backend: Backend,
   logger: Logger,
-  pace?: HistoryPace,
+  background?: BackgroundReading,
 ): Refresher {
   const { windowMs, refreshIntervalMs } = config;
   const ledger = createLedgerReader({
-    client: pace?.client ?? backend.client,
+    client: background?.client ?? backend.client,
     scope: backend.scope,
     windowMs,
-    followMs,
+    isKept: true,
     // A refresh that doesn't wait has the kills of the one before, which may have taken longer than the interval.
-    slackMs: pace === undefined ? 0 : Math.max(leastSlackMs, 2 * refreshIntervalMs),
+    slackMs: background === undefined ? 0 : Math.max(leastSlackMs, 2 * refreshIntervalMs),
     file: ledgerFileOf(config, logger),
     logger,
   });
@@ -72,7 +69,7 @@ export function createRefresher(
   let hasRead = false;
   let wasRankedEarly = false;
   const advance: LedgerReader['advance'] = async (refresh) => {
-    if (pace === undefined) return ledger.advance(refresh);
+    if (background === undefined) return ledger.advance(refresh);
     const reading = ledger
       .advance(refresh)
       .catch((error: unknown) => logger.error({ error: describeError(error) }, 'reading the history failed'))
@@ -80,7 +77,7 @@ export function createRefresher(
         hasRead = true;
       });
     firstReading ??= reading;
-    await Promise.race([reading, delay(pace.patienceMs, undefined, { ref: false })]);
+    await Promise.race([reading, delay(background.timeoutMs, undefined, { ref: false })]);
     wasRankedEarly = !hasRead;
   };
   const { nextParts, pastParts } = createPipeline(config, backend);

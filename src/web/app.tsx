@@ -144,7 +144,7 @@ function ServiceNotice() {
       </Notice>
     );
   }
-  if (isHistoryKnown(data.windowCoverageRatio)) return null;
+  if (isHistoryKnown(data)) return null;
   const progress = historyProgress(data.windowCoverageRatio);
   return (
     <Notice title={`${progress.charAt(0).toUpperCase()}${progress.slice(1)}`}>

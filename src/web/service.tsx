@@ -61,7 +61,7 @@ export function useService(): ServiceState {
 
 /** False until most of the window has been read. Until then, peaks and recommendations are unknown. */
 export function useHistoryKnown(): boolean {
-  return isHistoryKnown(useService().status?.data?.windowCoverageRatio ?? 0);
+  return isHistoryKnown(useService().status?.data ?? { windowCoverageRatio: 0 });
 }
 
 const pollMs = 5_000;

@@ -1,7 +1,7 @@
 import { afterAll, beforeAll, expect, it, vi } from 'vitest';
 import type { CheckReport } from '../../src/check/report.ts';
 import { collectInputs } from '../../src/inputs/collect.ts';
-import { collectKillSteps } from '../../src/inputs/history/kill-series.ts';
+import { findKills } from '../../src/inputs/history/kill-series.ts';
 import { createInputCollector } from '../../src/inputs/refresh-inputs.ts';
 import { killsIn } from '../../src/ledger/kills.ts';
 import { startSession } from '../cli/session.ts';
@@ -82,7 +82,7 @@ it('tells recreated pods apart by their start on OpenShift', async () => {
 
 it('counts the OOM kills in the first minutes of a pod on OpenShift', async () => {
   const question = { ...questionFor('openshift', endMs), sinceMs: endMs - 3_600_000 };
-  expect(killsIn(await collectKillSteps(question)).map(({ name }) => name)).toEqual(['new', 'new']);
+  expect(killsIn((await findKills(question)).steps).map(({ name }) => name)).toEqual(['new', 'new']);
 });
 
 it('adds no query to a steady refresh of other clusters', async () => {

@@ -40,15 +40,19 @@ describe('a refresh', () => {
     expect(rangesOf(standIn.asked)).toEqual([[31 * minuteMs, 1, noonMs - 29 * minuteMs]]);
   });
 
-  it('queries nothing until the next query is due, which then includes the time between', async () => {
+  it('of the service queries only the last minutes, until the running hour is due', async () => {
     const standIn = await startStandIn([hourly('db-0', 30)], { leftOpen: false });
-    const reader = windowOver(standIn.url, { windowMs: 24 * hourMs, followMs: 5 * minuteMs });
+    const reader = windowOver(standIn.url, { windowMs: 24 * hourMs, isKept: true });
     await reader.update(refreshAt(noonMs - 30 * minuteMs, [podOf('db-0')]));
     standIn.asked.length = 0;
-    for (const minutes of [29, 26, 25]) {
+    for (const minutes of [29, 26, 15]) {
       await reader.update(refreshAt(noonMs - minutes * minuteMs, [podOf('db-0')]));
     }
-    expect(rangesOf(standIn.asked)).toEqual([[35 * minuteMs, 1, noonMs - 25 * minuteMs]]);
+    expect(rangesOf(standIn.asked)).toEqual([
+      [6 * minuteMs, 1, noonMs - 29 * minuteMs],
+      [8 * minuteMs, 1, noonMs - 26 * minuteMs],
+      [45 * minuteMs, 1, noonMs - 15 * minuteMs],
+    ]);
   });
 
   it('splits its query at the hour, and reads the full hour once it is complete', async () => {
@@ -222,7 +226,7 @@ it.each([
         nowMs += stepMs;
         standIn.newestMs = nowMs - lateMs;
         const window = await reader.update(refreshAt(nowMs, [podOf('db-0')]));
-        expect(window.coverageRatio).toBe(1);
+        expect(window.coverageRatio + (window.gapRatio ?? 0)).toBeCloseTo(1, 9);
         const fromMs = (Math.floor(nowMs / hourMs) - windowHours) * hourMs;
         const inWindow = stored.filter(
           ([timeMs]) => (leftOpen ? timeMs > fromMs : timeMs >= fromMs) && timeMs <= standIn.newestMs,

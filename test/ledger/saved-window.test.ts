@@ -72,7 +72,11 @@ it.each([
   const hours = [...kept, Number.NaN, Number.NaN];
   expect(reader.podHours(pod)?.map(({ peakBytes = Number.NaN }) => peakBytes)).toEqual(hours);
   expect(workloadHours(window, pod)).toEqual(hours);
-  expect(window).toMatchObject({ coverageRatio: 1, problems: [] });
+  // The hour since the restart has no samples.
+  expect([window.coverageRatio + (window.gapRatio ?? 0), window.problems.map(({ kind }) => kind)]).toEqual([
+    1,
+    ['window_gap'],
+  ]);
   expect(reader.asked.flatMap(({ timesMs }) => timesMs)).not.toContain(noonMs - hourMs);
 });
 
@@ -121,7 +125,7 @@ it('reports a failed save until one succeeds, and still has the peaks', async ()
   expect(window.problems.map(({ kind }) => kind)).toEqual(['window_set_aside', 'window_not_saved']);
   expect(peakOf(window, pod)).toBe(1006);
   rmSync(file, { recursive: true });
-  expect((await reader.update(at(65))).problems).toEqual([]);
+  expect((await reader.update(at(65))).problems).toMatchObject([{ kind: 'window_gap' }]);
 });
 
 it('writes through a link, and leaves the file alone if it stops before the first refresh', async () => {

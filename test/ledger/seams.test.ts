@@ -247,7 +247,7 @@ test('a query of the history that hangs delays no rank', async () => {
     instant: (query) => held.then(() => backend.client.instant(query)),
     range: (query) => held.then(() => backend.client.range(query)),
   };
-  const { refresh, firstReading } = createRefresher(config, backend, silentLogger, { client, patienceMs: 0 });
+  const { refresh, firstReading } = createRefresher(config, backend, silentLogger, { client, timeoutMs: 0 });
   const early = await refresh(nowMs, createStageTimes());
   expect([early.nodes[0]?.pods[0]?.now.rank, summaryOf(early, 'api').abstention]).toEqual([
     1,

@@ -1,7 +1,7 @@
 import type { OwnedPod, Pod } from '../../src/cluster/pod.ts';
 import type { History } from '../../src/sizing/history.ts';
 import { createLedgerReader, type ReaderSettings } from '../../src/sources/ledger/reader.ts';
-import type { LedgerRefresh } from '../../src/sources/ledger/steps.ts';
+import type { LedgerRefresh } from '../../src/sources/ledger/reading.ts';
 import { clientFor } from '../prometheus/settings.ts';
 import { podOf as samplePod } from '../ranking/sample-snapshot.ts';
 import { plainScope as scope } from '../support/plain-scope.ts';

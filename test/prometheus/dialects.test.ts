@@ -57,22 +57,6 @@ test('has only documented parameters for Google', () => {
   expect(Object.keys(parameters)).toEqual(['query', 'time', 'timeout']);
 });
 
-const peak = 'max by (pod) (max_over_time(a{pod=~".{2}\\")"}[1h]))';
-test.each([
-  ['5m', peak, { start: '3600.000', step: '3600.000' }],
-  ['5m', 'group by (pod) (max_over_time(a[1d2h]))', { time: '7200.000' }],
-  ['0s', peak, { time: '3601.000' }],
-  ['0s', peak, { start: '3600.000', step: '60.000' }],
-  ['0s', peak.replace('1h', '1m'), { time: '3600.000' }],
-  ['0s', `${peak} - b`, { time: '3600.000' }],
-  ['0s', 'max by (pod) (max_over_time(a[1h:1m]))', { time: '3600.000' }],
-  ['0s', 'max by (pod) (last_over_time(a[65m]))', { time: '3600.000' }],
-])('Thanos may use a resolution of %s for %s at %j', (resolution, query, times) => {
-  expect(parametersFor('http://thanos', 'thanos', { query, ...times }).max_source_resolution).toBe(
-    resolution,
-  );
-});
-
 test.each([
   [400, { error: { code: 'BadRequest', message: 'why' } }, '"why"'],
   [400, [{ error: { message: 'why' } }], '"why"'],

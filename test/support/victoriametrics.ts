@@ -19,15 +19,7 @@ export async function startVictoriaMetricsWith(
   const server = await startChildServer({
     name: 'VictoriaMetrics',
     command: program,
-    args: [
-      `-storageDataPath=${folder}`,
-      `-httpListenAddr=${address}`,
-      // By default, queries omit samples of the last 30 s.
-      '-search.latencyOffset=0s',
-      // Keeps all samples.
-      '-dedup.minScrapeInterval=0s',
-      ...flags,
-    ],
+    args: [`-storageDataPath=${folder}`, `-httpListenAddr=${address}`, ...flags],
     readyUrl: `${url}/health`,
     folder,
   });

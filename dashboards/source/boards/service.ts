@@ -30,8 +30,17 @@ const now = [
   stat({
     title: 'Data age',
     description: 'The service is not ready once the data is older than three refresh intervals.',
-    width: 6,
+    width: 4,
     expr: `time() - ${metrics.lastRefreshTimestamp.name}`,
+    unit: 's',
+    ...byInstance,
+    level: 'dataAge',
+  }),
+  stat({
+    title: 'Store lag',
+    description: "Age of the store's newest samples. Above three minutes, no request is lowered.",
+    width: 4,
+    expr: metrics.storeLag.name,
     unit: 's',
     ...byInstance,
     level: 'dataAge',
@@ -40,7 +49,7 @@ const now = [
     title: 'History read',
     description:
       'Share of the window that has been read. Peaks and recommendations are unknown below 90%, in the minutes after a start.',
-    width: 6,
+    width: 4,
     expr: metrics.windowCoverage.name,
     unit: 'percentunit',
     ...byInstance,

@@ -77,7 +77,7 @@ export function* planInSteps(
   isChosen: (pod: Pod) => boolean,
   lossBytes?: number,
 ): Steps<Protection> {
-  const basis: Basis = isHistoryKnown(snapshot.windowCoverageRatio) ? 'peak' : 'now';
+  const basis: Basis = isHistoryKnown(snapshot) ? 'peak' : 'now';
   const largestBytes = Math.max(...snapshot.nodes.map(({ node }) => node.capacityBytes ?? 0));
   if (lossBytes !== undefined && lossBytes > largestBytes) {
     throw new UsageError(`no node has ${readableBytes(lossBytes)} of memory to lose`);

@@ -159,7 +159,7 @@ function peakDemand(given: PodsOptions): PeakDemand {
 function showsHistory(demand: PeakDemand, snapshot: Snapshot, { note }: CommandContext): boolean {
   if (demand === 'none') return false;
   if (demand === 'required') requireHistory(snapshot);
-  const isKnown = isHistoryKnown(snapshot.windowCoverageRatio);
+  const isKnown = isHistoryKnown(snapshot);
   if (!isKnown)
     note(
       'peaks are omitted because the history is unknown (it needs --prometheus.url or --prometheus.service)',

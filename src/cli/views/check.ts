@@ -109,8 +109,9 @@ function section(title: string, findings: readonly Finding[], layout: Layout): s
   ];
 }
 
-function sizeText({ runningPods, nodes }: SourceReport): string {
+function sizeText({ runningPods, nodes, storeLagSeconds }: SourceReport): string {
   const counted = (amount: number | undefined, noun: string): string =>
     amount === undefined ? `? ${noun}s` : count(amount, noun);
-  return `${counted(runningPods, 'running pod')} on ${counted(nodes, 'node')}`;
+  const lag = storeLagSeconds === undefined ? '' : `, newest samples ${Math.round(storeLagSeconds)} s old`;
+  return `${counted(runningPods, 'running pod')} on ${counted(nodes, 'node')}${lag}`;
 }

@@ -11,13 +11,26 @@ import {
   overRange,
   withLabel,
 } from '../../prometheus/promql.ts';
-import { askByName, askInParts, askSamples, fewNamesBytes, type Question } from '../ask-in-parts.ts';
-import { hourMs } from '../hours.ts';
+import {
+  askByName,
+  askDownsampled,
+  askInParts,
+  askSamples,
+  fewNamesBytes,
+  namesBytesFor,
+  type Question,
+} from '../ask-in-parts.ts';
+import { hourAt, hourMs } from '../hours.ts';
 import { valuesOf } from '../owner-inputs.ts';
 import { type LabelKeys, labelNames, type QueryScope, series } from '../scope.ts';
 import { oomEventsMetric } from '../sizing-inputs.ts';
 import { highest, ofContainer, ofPod } from '../source.ts';
 import { creationTime } from '../substitutes.ts';
+import {
+  type ContainerFamily as Family,
+  containerFamilies as families,
+  hourlyKillsQuery,
+} from './hourly-kills.ts';
 
 export interface KillQuestion extends Question {
   readonly sinceMs: number;
@@ -57,16 +70,22 @@ interface Search {
   active?(scope: QueryScope, pods: readonly string[], range: string): string;
   /** The number of kills in a step. After a gap it is a counter, with the label `after_gap`. */
   steps(scope: QueryScope, pods: readonly string[], step: string): string;
+  /** The same for whole hours, from downsampled data too. */
+  hourly?(scope: QueryScope, pods: readonly string[]): string;
   /** That counter before the gap. */
   beforeGap?(scope: QueryScope, pods: readonly string[], step: string): string;
 }
 
-const families = ['kube_pod_container', 'kube_pod_init_container'] as const;
-type Family = (typeof families)[number];
-
 const isOom = labelMatcher('reason', '=', oomKilledReason);
 const reasonOf = (scope: QueryScope, family: Family, state: string, ...matchers: readonly string[]): string =>
   series(scope, `${family}_status_${state}_reason`, isOom, ...matchers);
+
+/** The series that say that a container's last end was an OOM kill. */
+export function killReasonSeries(scope: QueryScope): string[] {
+  return families.flatMap((family) =>
+    ['terminated', 'last_terminated'].map((state) => reasonOf(scope, family, state)),
+  );
+}
 
 const searches: readonly Search[] = [
   ...families.flatMap((family): Search[] => [
@@ -76,6 +95,7 @@ const searches: readonly Search[] = [
         ['terminated', 'last_terminated'].map((state) => reasonOf(scope, family, state, ...matchers)),
       active: (scope, pods, range) => mayHaveRestartedQuery(scope, family, pods, range),
       steps: (scope, pods, step) => restartedQuery(scope, family, pods, step),
+      hourly: (scope, pods) => hourlyKillsQuery(scope, family, pods),
       beforeGap: (scope, pods, step) => restartsBefore(scope, family, pods, { step, ...longGap }),
     },
     {
@@ -100,8 +120,14 @@ const keysOf = ({ labels }: QueryScope, { sign }: Search): LabelKeys =>
 const inNamespace = ({ namespace }: KillQuestion, keys: LabelKeys): string =>
   namespace === undefined ? '' : labelMatcher(keys.namespace, '=', namespace);
 
+export interface FoundKills {
+  readonly steps: readonly KillStep[];
+  /** The names of the pods that show a kill in the period, although it may be older. */
+  readonly suspects: ReadonlySet<string>;
+}
+
 /** First finds the few pods with kills, so that no query counts those of all containers. @throws PrometheusError */
-export async function collectKillSteps(question: KillQuestion): Promise<KillStep[]> {
+export async function findKills(question: KillQuestion): Promise<FoundKills> {
   const { scope, timeMs, sinceMs, pods = () => [] } = question;
   const range = `${Math.ceil((timeMs - sinceMs) / 1000)}s`;
   const { ksm, cadvisor } = scope.labels;
@@ -116,19 +142,67 @@ export async function collectKillSteps(question: KillQuestion): Promise<KillStep
           const any = selectors.map((selector) => `${overRange(selector, range)} > 0`).join(' or ');
           return withLabel('search', String(i), groupBy([label], any));
         });
-        return askSamples('oom_kill_history', queries.join(' or '), question);
+        return askDownsampled('oom_kill_history', queries.join(' or '), question);
       }),
     ),
   );
-  const steps = searches.map(async (search, i) => {
+  const searched = searches.map((search, i) => {
     const own = found.flat().filter(({ labels }) => labels.search === String(i));
-    return searchPods(
-      search,
-      await activePods(search, valuesOf(own, keysOf(scope, search).pod), question),
-      question,
-    );
+    return { search, names: valuesOf(own, keysOf(scope, search).pod) };
   });
-  return (await Promise.all(steps)).flat();
+  const [exact, hourly] = await Promise.all([
+    Promise.all(
+      searched.map(async ({ search, names }) =>
+        searchPods(search, await activePods(search, names, question), question),
+      ),
+    ),
+    Promise.all(searched.map(({ search, names }) => searchHours(search, names, question))),
+  ]);
+  const steps = exact.flat();
+  return {
+    steps: steps.concat(withoutSeenHours(hourly.flat(), steps)),
+    suspects: new Set(searched.flatMap(({ names }) => names)),
+  };
+}
+
+/** Kills of the whole hours in the period, each dated to the end of its hour. */
+async function searchHours(
+  search: Search,
+  names: readonly string[],
+  question: KillQuestion,
+): Promise<KillStep[]> {
+  const { client, scope, signal, sinceMs, timeMs, exactSinceMs = timeMs - hourMs } = question;
+  const { hourly, sign } = search;
+  const startMs = (Math.ceil(sinceMs / hourMs) + 1) * hourMs;
+  const endMs = Math.floor(Math.min(timeMs, exactSinceMs) / hourMs) * hourMs;
+  if (hourly === undefined || startMs > endMs) return [];
+  const keys = keysOf(scope, search);
+  const ask = async (some: readonly string[]): Promise<readonly Series[]> => {
+    const query = hourly(scope, [inNamespace(question, keys), oneOf(keys.pod, some)]);
+    const steps = { startMs, endMs, stepMs: hourMs, allowsDownsampled: true };
+    return (await client.range({ id: 'oom_kill_history', query, ...steps, signal })).rows;
+  };
+  const bytes = namesBytesFor((matcher) => hourly(scope, [matcher]));
+  return (await askByName(names, ask, bytes)).flatMap(({ labels, timesMs, values }) =>
+    timesMs.map((atMs, i) => ({
+      sign,
+      ...containerIn(labels, keys),
+      atMs,
+      count: values[i] ?? 1,
+      isAfterGap: true,
+    })),
+  );
+}
+
+/** Kills from whole hours count only if the single scrapes of that time show none. */
+function withoutSeenHours(hourly: readonly KillStep[], exact: readonly KillStep[]): KillStep[] {
+  const keyOf = ({ cluster, namespace, name, container }: KillStep, atMs: number): string =>
+    [cluster, namespace, name, container, hourAt(atMs - 1)].join('/');
+  // A restart, or a scrape on the hour, can put a kill into the neighboring hour.
+  const seen = new Set(
+    exact.flatMap((step) => [-1, 0, 1].map((side) => keyOf(step, step.atMs + side * shortPeriodMs))),
+  );
+  return hourly.filter((step) => !seen.has(keyOf(step, step.atMs)));
 }
 
 /** The service asks about the last few minutes at each refresh. */
@@ -170,6 +244,8 @@ async function searchPods(
       const isAfterGap = labels.after_gap === undefined ? undefined : true;
       for (const [i, timeMs] of timesMs.entries()) {
         const value = values[i] ?? 1;
+        // Older VictoriaMetrics repeat a point for the last 30 s. No container is killed again that fast.
+        if (stretch.stepMs === fineStepMs && timesMs[i - 1] === timeMs - fineStepMs) continue;
         const before = isAfterGap ? await askBeforeGap(search, labels, step, { ...question, timeMs }) : 0;
         const atMs = Math.min(timeMs, question.timeMs);
         if (before !== undefined && value > before)

@@ -34,7 +34,7 @@ export function clusterOverviews(
     nodes,
     unknown: new Set(unknownNodes({ ...snapshot, nodes })),
     dangers: dangers.filter((one) => (one.cluster ?? '') === cluster),
-    ends: ends?.filter((one) => (one.cluster ?? '') === cluster),
+    ends: snapshot.areEndsMissing ? undefined : ends?.filter((one) => (one.cluster ?? '') === cluster),
   }));
 }
 

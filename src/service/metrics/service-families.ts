@@ -46,8 +46,13 @@ export const serviceGauges = {
   }),
   windowCoverage: service({
     name: 'evictrank_window_coverage_ratio',
-    help: 'Share of the window that has been read, 0 to 1.',
+    help: 'Share of the window that has been read, without hours in which the store has a gap, 0 to 1.',
     samples: ({ state: { snapshot } }, add) => add(snapshot?.windowCoverageRatio),
+  }),
+  storeLag: service({
+    name: 'evictrank_store_lag_seconds',
+    help: "Age of the store's newest samples at the last refresh. Up to a scrape interval is normal.",
+    samples: ({ state: { snapshot } }, add) => add(snapshot?.storeLagSeconds),
   }),
   inputProblems: service({
     name: 'evictrank_input_problems',

@@ -29,12 +29,12 @@ interface Download {
 /** @throws HttpProblem 503 until the history is read, UsageError, NotFoundError, BusyError, PrometheusError */
 export async function reviewDownload(wanted: Download, deps: ApiDeps): Promise<File> {
   const { format, cluster, namespace, kind } = wanted;
-  const { windowCoverageRatio } = snapshotOf(deps);
-  if (!isHistoryKnown(windowCoverageRatio))
+  const snapshot = snapshotOf(deps);
+  if (!isHistoryKnown(snapshot))
     throw new HttpProblem(
       503,
       'No history yet',
-      `${historyProgress(windowCoverageRatio)}; try again in a few minutes`,
+      `${historyProgress(snapshot.windowCoverageRatio)}; try again in a few minutes`,
     );
   const text = await deps.past.ask(
     JSON.stringify(['review', format, cluster, namespace, kind]),

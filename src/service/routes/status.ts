@@ -30,6 +30,8 @@ export const getStatus = operation({
         ageSeconds: ageMs / 1000,
         windowSeconds: snapshot.windowSeconds,
         windowCoverageRatio: snapshot.windowCoverageRatio,
+        ...(snapshot.windowGapRatio !== undefined && { windowGapRatio: snapshot.windowGapRatio }),
+        storeLagSeconds: snapshot.storeLagSeconds,
         clusters: clusterNames(snapshot.nodes.map(({ node }) => node)),
         ...countsOf(snapshot),
         inputs: snapshot.inputs,

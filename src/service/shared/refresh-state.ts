@@ -24,7 +24,8 @@ export function countsOf({ nodes }: Snapshot) {
 }
 
 /** What the serving thread knows about a snapshot, for the probes and the metrics of the service. */
-export interface SnapshotFacts extends Pick<Snapshot, 'evaluatedAtMs' | 'windowCoverageRatio' | 'problems'> {
+export interface SnapshotFacts
+  extends Pick<Snapshot, 'evaluatedAtMs' | 'windowCoverageRatio' | 'storeLagSeconds' | 'problems'> {
   /** Empty without a cluster label. */
   readonly clusters?: readonly string[];
 }

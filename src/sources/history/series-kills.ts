@@ -7,7 +7,7 @@ import { groupBy as groupItems } from '../../foundation/maps.ts';
 import { killsInSteps, type ScrapedKill } from '../../history/kills.ts';
 import { askByName, askSamples, type Backend } from '../../inputs/ask-in-parts.ts';
 import { examinedAtOnce, examineKill } from '../../inputs/history/examine-kill.ts';
-import { collectKillSteps, type KillQuestion } from '../../inputs/history/kill-series.ts';
+import { findKills, type KillQuestion } from '../../inputs/history/kill-series.ts';
 import type { SearchRange } from '../../inputs/history/last-samples.ts';
 import { collectOwners } from '../../inputs/owner-inputs.ts';
 import { labelNames, series } from '../../inputs/scope.ts';
@@ -29,7 +29,7 @@ const questionOf = ({ client, scope }: Backend, { sinceMs, nowMs, namespace }: K
 /** Newest first, without evidence of their cause. @throws PrometheusError */
 export async function findScrapedKills(backend: Backend, search: KillSearch): Promise<ScrapedKill[]> {
   const question = questionOf(backend, search);
-  const kills = killsInSteps(await collectKillSteps(question));
+  const kills = killsInSteps((await findKills(question)).steps);
   if (kills.length === 0) return kills;
   const keys = backend.scope.labels.ksm;
   const range = `${Math.ceil((search.nowMs - search.sinceMs) / 1000)}s`;

@@ -2,57 +2,125 @@
 import pLimit from 'p-limit';
 import type { Question } from '../../inputs/ask-in-parts.ts';
 import { examinedAtOnce, examineKill } from '../../inputs/history/examine-kill.ts';
-import { collectKillSteps, type KillStep, minuteOf } from '../../inputs/history/kill-series.ts';
-import { hourMs } from '../../inputs/hours.ts';
+import { type FoundKills, findKills, type KillStep, minuteOf } from '../../inputs/history/kill-series.ts';
+import { type HourRange, hourMs } from '../../inputs/hours.ts';
+import { recordTotal } from '../../ledger/hour-states.ts';
 import { killKey, killsByTemplate, lastKills, nodeOfKill, recordKills } from '../../ledger/kills.ts';
 import { type Ledger, lateMs, windowAt } from '../../ledger/ledger.ts';
+import { incompleteAnswer, withWitness } from '../../prometheus/witness.ts';
+import { readTotal } from './check-hours.ts';
 import type { LedgerAccess } from './read-usage.ts';
-import type { Part } from './selection.ts';
+import { completeHours, type LedgerReading, overlapMs, type ReadTarget } from './reading.ts';
+import { type Part, partsByName } from './selection.ts';
+import { witnessOf } from './witness.ts';
 
-export interface KillPeriod {
+/** Reads the kills of whole hours, or of the running one until now. @throws PrometheusError */
+export async function readKillHours(
+  reading: LedgerReading,
+  target: ReadTarget,
+  hours: HourRange,
+): Promise<void> {
+  const { ledger, change, backlog } = reading;
+  const complete = { first: hours.first, last: Math.min(hours.last, completeHours(reading, target).last) };
+  // Before the search, so that samples that arrive in between make the next check differ.
+  const total =
+    reading.isKept && (await readTotal(reading, target, { name: 'killSamples', hours: complete }));
+  const period = {
+    sinceMs: (hours.first - 1) * hourMs,
+    untilMs: Math.min(target.evaluatedAtMs, hours.last * hourMs),
+  };
+  const { suspects } = await readKills(reading, target, period);
+  if (total && [...total.values()].some(Boolean) && suspects.size === 0)
+    throw incompleteAnswer('oom_kill_history');
+  await change(() => {
+    if (total) recordTotal(ledger, 'killSamples', complete, total);
+  });
+  if (period.untilMs < target.evaluatedAtMs) return;
+  backlog.killSuspects ??= suspects;
+  backlog.sampledUntilMs.kills = target.sampledUntilMs;
+}
+
+/** How far back the kills of a pod are read when its series return. The check of the last hours finds older ones. */
+const returnMs = 2 * hourMs;
+
+/** Reads the kills since the last search. @throws PrometheusError */
+export async function readNewKills(
+  reading: LedgerReading,
+  target: ReadTarget,
+  readUntilMs: number,
+): Promise<void> {
+  const { backlog } = reading;
+  const period = { sinceMs: readUntilMs - overlapMs, untilMs: target.evaluatedAtMs };
+  const { suspects, steps } = await readKills(reading, target, period);
+  // They show a kill that is not in this period, and didn't before: their samples came late.
+  const returned = [...suspects].filter(
+    (name) => backlog.killSuspects?.has(name) === false && !steps.some((step) => step.name === name),
+  );
+  const earlier = { ...period, sinceMs: period.untilMs - returnMs };
+  if (returned.length > 0) await readKills(reading, target, earlier, partsByName(returned));
+  backlog.killSuspects = suspects;
+  backlog.sampledUntilMs.kills = target.sampledUntilMs;
+}
+
+interface KillPeriod {
   readonly sinceMs: number;
   readonly untilMs: number;
 }
 
-/** @throws PrometheusError */
-export async function readKills(
-  question: Question & LedgerAccess,
+async function readKills(
+  reading: LedgerReading,
+  target: ReadTarget,
   { sinceMs, untilMs }: KillPeriod,
-  parts: readonly Part[],
-): Promise<void> {
-  const period = { sinceMs, timeMs: untilMs, exactSinceMs: question.timeMs - hourMs };
-  const found: KillStep[][] = [];
-  for (const { namespace, pods, isOnlyPeaks } of parts) {
-    if (!isOnlyPeaks) found.push(await collectKillSteps({ ...question, ...period, namespace, pods }));
+  parts: readonly Part[] = target.selection.partsFor((untilMs - sinceMs) / hourMs),
+): Promise<FoundKills> {
+  const { ledger, scope, change } = reading;
+  const witness = witnessOf(reading, target);
+  const client = witness ? withWitness(reading.client, witness) : reading.client;
+  const question = { client, scope, sinceMs, timeMs: untilMs, exactSinceMs: target.evaluatedAtMs - hourMs };
+  const found: FoundKills[] = [];
+  for (const { namespace, pods, isOnlyPeaks } of sinceMs < untilMs ? parts : []) {
+    if (!isOnlyPeaks) found.push(await findKills({ ...question, namespace, pods }));
   }
   // Pods with one name in several namespaces may be found by more than one part.
-  const steps = new Map(found.flat().map((step) => [JSON.stringify(step), step]));
-  await question.change(() =>
-    recordKills(question.ledger, { afterMs: minuteOf(sinceMs), untilMs }, [...steps.values()]),
-  );
+  const steps = [
+    ...new Map(found.flatMap((one) => one.steps).map((step) => [JSON.stringify(step), step])).values(),
+  ];
+  const suspects = new Set(found.flatMap((one) => [...one.suspects]));
+  // Late samples can move a kill to another time. But a store that no longer shows a pod doesn't undo its kills.
+  const isReplaced = ({ name }: KillStep): boolean => suspects.has(name);
+  const afterMs = minuteOf(sinceMs);
+  const known = new Set(ledger.killSteps.filter(({ atMs }) => atMs > afterMs).map(killKey));
+  await change(() => recordKills(ledger, { afterMs, untilMs, isReplaced }, steps));
+  const usageUntilMs = ledger.cursors.usage.untilMs;
+  for (const step of usageUntilMs > 0 ? steps : []) {
+    if (step.atMs > usageUntilMs - overlapMs && !known.has(killKey(step)))
+      reading.backlog.killedPods.add(step.name);
+  }
+  return { steps, suspects };
 }
 
 /** The last kill of each container of each template, unless it was examined after all its samples had arrived. */
-export function unexaminedKills(ledger: Ledger, timeMs: number): KillStep[] {
-  const afterMs = (windowAt(ledger, timeMs).first - 1) * hourMs;
+export function unexaminedKills(ledger: Ledger, { evaluatedAtMs, sampledUntilMs }: ReadTarget): KillStep[] {
+  const afterMs = (windowAt(ledger, evaluatedAtMs).first - 1) * hourMs;
   return [...killsByTemplate(ledger, afterMs)]
     .flatMap(([template, kills]) => (template === undefined ? [] : lastKills(kills)))
     .filter((kill) => {
       const examinedAtMs = ledger.examinedKills.get(killKey(kill))?.examinedAtMs ?? 0;
-      return examinedAtMs < Math.min(timeMs, kill.atMs + lateMs);
+      return examinedAtMs < Math.min(sampledUntilMs, kill.atMs + lateMs);
     });
 }
 
-/** @throws PrometheusError */
+/** @param examinedAtMs the time of the store's newest samples. @throws PrometheusError */
 export async function examineKills(
   question: Question & LedgerAccess,
   kills: readonly KillStep[],
+  examinedAtMs: number,
 ): Promise<void> {
-  const { ledger, timeMs } = question;
+  const { ledger } = question;
   const examined = await pLimit(examinedAtOnce).map(kills, async (kill) => {
     const node = nodeOfKill(ledger, kill);
     const evidence = await examineKill({ ...kill, node, beforeMs: kill.atMs }, question);
-    return [killKey(kill), { evidence, examinedAtMs: timeMs }] as const;
+    return [killKey(kill), { evidence, examinedAtMs }] as const;
   });
   await question.change(() => {
     for (const [key, one] of examined) ledger.examinedKills.set(key, one);

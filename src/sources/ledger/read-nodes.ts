@@ -11,6 +11,7 @@ export type NodeLives = ReadonlyMap<string, NodeLife>;
 const allocatable: HourlyQuery = {
   id: 'node_lives',
   exporter: 'ksm',
+  allowsDownsampled: true,
   text(scope, range) {
     const { cluster, node } = scope.labels.ksm;
     return maxBy(

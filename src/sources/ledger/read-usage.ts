@@ -5,6 +5,7 @@ import type { Pod } from '../../cluster/pod.ts';
 import type { Steps } from '../../foundation/steps.ts';
 import { formatDuration } from '../../foundation/time.ts';
 import { askByName } from '../../inputs/ask-in-parts.ts';
+import { addUp, type HourlyTotal } from '../../inputs/hour-totals.ts';
 import { askHours, type HourlySeries, type HoursQuestion, hourAt, hourMs } from '../../inputs/hours.ts';
 import { type LedgerColumn, ledgerColumns } from '../../inputs/ledger-columns.ts';
 import {
@@ -32,6 +33,7 @@ import {
   slicesOf,
 } from '../../ledger/record-peaks.ts';
 import { recordOwners, recordSpecs, type SpecAnswers, withoutOwner } from '../../ledger/record-specs.ts';
+import { ownerOfTemplate } from '../../ledger/workloads.ts';
 import { oneOf } from '../../prometheus/promql.ts';
 import { type Part, scopeOfPart } from './selection.ts';
 
@@ -45,6 +47,14 @@ export interface UsageQuestion extends HoursQuestion, LedgerAccess {
   readonly usage: UsageSource;
   /** The keys of the pods that run now. */
   readonly running: ReadonlySet<string>;
+  /** Each answer is added to them. */
+  readonly totals?: UsageTotals;
+}
+
+export type UsageTotals = Readonly<Record<'podPeaks' | 'containerPeaks' | 'pods', HourlyTotal>>;
+
+export function createUsageTotals(): UsageTotals {
+  return { podPeaks: new Map(), containerPeaks: new Map(), pods: new Map() };
 }
 
 /** Notes when the running pods were created whose name may have had a predecessor. */
@@ -61,14 +71,22 @@ export function noteCreations(ledger: Ledger, pods: readonly Pod[]): void {
 
 /** @throws PrometheusError */
 export async function readUsage(question: UsageQuestion, part: Part): Promise<void> {
-  const { ledger, change, scope, timeMs, usage, running } = question;
+  const { ledger, change, scope, timeMs, usage, running, totals } = question;
   const ofUsage = { ...question, scope: scopeOfPart(scope, 'cadvisor', part) };
   const [podPeaks, containerPeaks] = await allOrFirstError([
     askPodPeaks(ofUsage, usage),
     part.isOnlyPeaks ? [] : askContainerPeaks(ofUsage),
     part.isOnlyPeaks ? undefined : readSpecs(question, part),
   ]);
-  const answers = { keys: scope.labels.cadvisor, timeMs, podPeaks, containerPeaks };
+  const answers = {
+    keys: scope.labels.cadvisor,
+    timeMs,
+    podPeaks,
+    containerPeaks,
+    hasSpecs: !part.isOnlyPeaks,
+  };
+  if (totals) addUp(totals.podPeaks, podPeaks);
+  if (totals) addUp(totals.containerPeaks, containerPeaks);
   await readCreationTimes(question, answers);
   const wanted = slicesOf(ledger, answers);
   const found = await askSlicePeaks(question, usage, wanted);
@@ -104,12 +122,17 @@ async function allOrFirstError<Tasks extends readonly unknown[] | []>(
 }
 
 async function readSpecs(question: UsageQuestion, part: Part): Promise<void> {
-  const { scope, hours, timeMs } = question;
+  const { scope, hours, timeMs, totals } = question;
   const ofSpecs = { ...question, scope: scopeOfPart(scope, 'ksm', part) };
   const [specs, lowered] = await Promise.all([
     askSpecs(ofSpecs),
     hours.last === hourAt(timeMs) ? askLoweredSpecs(ofSpecs) : undefined,
   ]);
+  if (totals)
+    addUp(
+      totals.pods,
+      specs.filter(({ labels }) => labels.spec_part === 'pod'),
+    );
   await addSpecs(question, { keys: scope.labels.ksm, hours, specs, lowered });
 }
 
@@ -131,6 +154,16 @@ async function addSpecs(question: HoursQuestion & LedgerAccess, answers: SpecAns
     for (const [i, kind] of kinds.entries()) recordOwners(ledger, owners[i] ?? [], keys, kind);
     return recordSpecs(ledger, answers);
   });
+}
+
+/** Asks again for the owners of ReplicaSets that had none, because their series may have come late. @throws PrometheusError */
+export async function readMissingOwners(question: HoursQuestion & LedgerAccess): Promise<void> {
+  const { ledger, change, scope } = question;
+  const kind = 'ReplicaSet';
+  const tops = [...ledger.templates.values()].map((template) => ownerOfTemplate(ledger, template));
+  const names = new Set(tops.filter((top) => top.kind === kind).map(({ name }) => name));
+  const owners = await askOwners(question, kind, [...names]);
+  await change(() => recordOwners(ledger, owners, scope.labels.ksm, kind));
 }
 
 async function readCreationTimes(question: UsageQuestion, answers: PeakAnswers): Promise<void> {

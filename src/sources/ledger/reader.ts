@@ -1,40 +1,33 @@
 /** The only code that advances the ledger. It runs next to the refresh, which ranks with whatever has been read. */
 
 import pLimit from 'p-limit';
-import { pastNodesLookup } from '../../cluster/node-supply.ts';
-import { type InputProblem, problem } from '../../cluster/problem.ts';
-import { workloadText } from '../../cluster/workload.ts';
+import { sampledUntilMs, toleratedLagMs } from '../../cluster/store-lag.ts';
 import { describeError } from '../../foundation/errors.ts';
 import { type Logger, silentLogger } from '../../foundation/logger.ts';
+import { valueAt } from '../../foundation/maps.ts';
 import { finishInTurns } from '../../foundation/steps.ts';
 import { describeKills, type ScrapedKill } from '../../history/kills.ts';
 import type { Backend } from '../../inputs/ask-in-parts.ts';
-import { hourMs } from '../../inputs/hours.ts';
+import { hourAt, hourMs } from '../../inputs/hours.ts';
+import { createTimer, runTimed, schedule, type Timer } from '../../inputs/schedule.ts';
 import { discardAfter } from '../../ledger/forget.ts';
-import { type Cursor, createLedger, lastCompleteHour, windowAt } from '../../ledger/ledger.ts';
+import { createLedger, lastCompleteHour, windowAt } from '../../ledger/ledger.ts';
 import { hoursOfPod, type RunningPod } from '../../ledger/pod-peaks.ts';
 import { PrometheusError } from '../../prometheus/failures.ts';
 import { forHistory } from '../../prometheus/history-client.ts';
 import type { History } from '../../sizing/history.ts';
-import { readLedger } from '../../sizing/workload-history.ts';
+import { historyAt } from './history-at.ts';
+import { createBacklog, type LedgerReading, type LedgerRefresh, type ReadTarget } from './reading.ts';
 import type { LedgerFile } from './saved-ledger.ts';
-import type { Subject } from './selection.ts';
-import {
-  dueSteps,
-  type Goal,
-  goalOf,
-  type LedgerRefresh,
-  type Reading,
-  type StepKind,
-  stepKinds,
-} from './steps.ts';
+import { type Subject, select } from './selection.ts';
+import { type LedgerTaskName, ledgerTasks, taskOf } from './steps.ts';
 
 export interface ReaderSettings extends Backend {
   /** Rounded up to whole hours. */
   readonly windowMs: number;
   readonly subject?: Subject;
-  /** How often the usage of the running hour is read; omitted = at every refresh. */
-  readonly followMs?: number;
+  /** True for the service: it follows the schedule, and checks its hours. Otherwise each call reads the usage of all pods. */
+  readonly isKept?: boolean;
   /** How far reading may be behind a refresh before it counts as late. */
   readonly slackMs?: number;
   readonly file?: LedgerFile | undefined;
@@ -50,52 +43,37 @@ export interface PodHour {
 
 export interface LedgerReader {
   /**
-   * Reads what is missing at the time of a refresh, newest first. A later call changes the goal of the work that is under way.
-   * Resolves when nothing is left. A failed query becomes a problem, and is retried by a later call.
+   * Reads what is missing at the time of a refresh, newest first. A later call changes the target of the work that is under
+   * way. Resolves when nothing is left. A failed query becomes a problem, and is retried by a later call.
    */
   advance(refresh: LedgerRefresh): Promise<void>;
   /** The ledger doesn't change until the task ends. */
   read<Result>(timeMs: number, task: (history: History) => Result | Promise<Result>): Promise<Result>;
   /** The hours of one pod within its lifetime. The newest one is still incomplete. */
   podHours(pod: RunningPod): readonly PodHour[] | undefined;
-  /** Newest first. Undefined if they are not known. */
+  /** Newest first, and complete until `killsKnownUntilMs`. Undefined until those hours have been read. */
   killsSince(afterMs: number): readonly ScrapedKill[] | undefined;
+  /** The time of the store's newest samples at the last search for kills; undefined before the first. */
+  killsKnownUntilMs(): number | undefined;
   /** A failure is logged, not thrown. */
   save(): Promise<void>;
 }
 
-interface Failure {
-  readonly error: PrometheusError;
-  readonly count: number;
-  readonly atMs: number;
-}
-
-/** The first retry is at the next refresh. Each further one waits longer, up to ten minutes. */
-function retryAtMs(failure: Failure | undefined): number {
-  return failure === undefined ? 0 : failure.atMs + 1 + Math.min(10, 2 ** (failure.count - 1) - 1) * 60_000;
-}
-
-/** Of the first reading. Causes, leaks and revisions follow, and no amount is shown without them. */
-const shareOfHours = 0.8;
+const taskNames = Object.keys(ledgerTasks) as LedgerTaskName[];
 
 export function createLedgerReader(settings: ReaderSettings): LedgerReader {
-  const {
-    scope,
-    windowMs,
-    subject = 'all',
-    followMs = 0,
-    file,
-    onProgress,
-    logger = silentLogger,
-  } = settings;
+  const { scope, windowMs, subject = 'all', isKept = false, slackMs = 0 } = settings;
+  const { file, onProgress, logger = silentLogger } = settings;
   const alone = pLimit(1);
-  let reading: Reading = {
+  let reading: LedgerReading = {
     client: forHistory(settings.client),
     scope,
     windowMs,
     subject,
-    followMs,
-    facts: { readAt: {} },
+    isKept,
+    usageIntervalMs: isKept ? schedule.usage.intervalMs : 0,
+    facts: {},
+    backlog: createBacklog(),
     ledger: createLedger(windowMs),
     change: (steps) =>
       alone(() => {
@@ -103,112 +81,135 @@ export function createLedgerReader(settings: ReaderSettings): LedgerReader {
         return started && finishInTurns(started);
       }),
   };
-  const failures = new Map<StepKind, Failure>();
-  let goal: Goal | undefined;
-  let underWay: Goal | undefined;
+  const timers = new Map<LedgerTaskName, Timer>();
+  const timerOf = (name: LedgerTaskName): Timer => valueAt(timers, name, () => createTimer(name));
+  const failures = new Map<LedgerTaskName, PrometheusError>();
+  /** The task that has waited longest is first, so that a slow one starves no other. */
+  const queue = new Set(taskNames);
+  let target: ReadTarget | undefined;
+  let underWay: ReadTarget | undefined;
+  /** Of the last refresh. */
+  let latest: Pick<ReadTarget, 'evaluatedAtMs' | 'sampledUntilMs' | 'lag'> | undefined;
   let work = Promise.resolve();
   let isLoaded = false;
   let hasFinishedOnce = false;
-  let latestMs = 0;
+  let readAtMs = 0;
 
   // Before the first refresh, the file has more than the memory.
   const save = (): Promise<void> =>
-    alone(() => (isLoaded ? file?.save(reading.ledger, latestMs) : undefined));
+    alone(() => (isLoaded ? file?.save(reading.ledger, readAtMs) : undefined));
 
-  async function prepare({ evaluatedAtMs }: Goal): Promise<void> {
-    const saved = isLoaded ? undefined : await file?.load(evaluatedAtMs);
-    if (saved !== undefined) reading = { ...reading, ledger: saved };
+  async function load(timeMs: number): Promise<void> {
+    const saved = await file?.load(timeMs);
     isLoaded = true;
-    if (evaluatedAtMs < latestMs) failures.clear();
-    latestMs = evaluatedAtMs;
-    const { ledger, change } = reading;
-    if (Object.values(ledger.cursors).some(({ untilMs }) => untilMs > evaluatedAtMs))
-      await change(() => discardAfter(ledger, evaluatedAtMs));
+    if (saved === undefined) {
+      // What is about to be read from the store needs no check yet.
+      for (const name of ['checkRecent', 'checkWindow'] as const) timerOf(name).succeeded(timeMs);
+      return;
+    }
+    reading = { ...reading, ledger: saved };
+    for (const hour of saved.cursors.usage.hours) reading.backlog.doubted.set(hour, 0);
+  }
+
+  async function prepare(current: ReadTarget): Promise<void> {
+    const { evaluatedAtMs: timeMs } = current;
+    if (!isLoaded) await load(timeMs);
+    if (timeMs < readAtMs) {
+      failures.clear();
+      reading = { ...reading, backlog: { ...reading.backlog, sampledUntilMs: {} } };
+    }
+    readAtMs = timeMs;
+    const { ledger, backlog, change } = reading;
+    backlog.hasLagged ||= current.isLagging;
+    const { first } = windowAt(ledger, timeMs);
+    for (const hours of [backlog.doubted, backlog.unchecked, ...Object.values(backlog.rereads)])
+      for (const hour of hours.keys()) if (hour < first) hours.delete(hour);
+    if (Object.values(ledger.cursors).some(({ untilMs }) => untilMs > timeMs))
+      await change(() => discardAfter(ledger, timeMs));
   }
 
   /** @returns false if none is left. */
-  async function takeStep(current: Goal, done: number): Promise<boolean> {
+  async function takeStep(current: ReadTarget, done: number): Promise<boolean> {
     const atMs = current.evaluatedAtMs;
     await prepare(current);
-    const steps = dueSteps(reading, current).filter(({ kind }) => atMs >= retryAtMs(failures.get(kind)));
-    const [step] = steps;
-    onProgress?.(done, done + steps.length);
-    if (step === undefined) {
+    const due = [...queue].flatMap((name) =>
+      ledgerTasks[name].steps(reading, current, timerOf(name)).map((step) => ({ name, step })),
+    );
+    onProgress?.(done, done + due.length);
+    if (due[0] === undefined) {
       hasFinishedOnce = true;
       if (file?.isDue(reading.ledger, atMs)) await save();
       return false;
     }
+    const isReadingHours = due.some((one) => one.name === 'usage');
+    const { name, step } = due.find((one) => !(isReadingHours && taskOf(one.name).followsHours)) ?? due[0];
+    queue.delete(name);
+    queue.add(name);
     try {
-      await step.run();
-      failures.delete(step.kind);
-      logger.debug({ step: step.kind, stepsLeft: steps.length - 1 }, 'history read');
+      await runTimed(timerOf(name), atMs, step);
+      failures.delete(name);
+      logger.debug({ step: name, stepsLeft: due.length - 1 }, 'history read');
     } catch (error) {
       if (!(error instanceof PrometheusError)) throw error;
       logger.warn({ kind: error.kind }, describeError(error));
-      failures.set(step.kind, { error, atMs, count: (failures.get(step.kind)?.count ?? 0) + 1 });
+      failures.set(name, error);
     }
     return true;
   }
 
   async function workOff(): Promise<void> {
     try {
-      for (let done = 0; goal !== undefined; done++) {
-        const current = goal;
+      for (let done = 0; target !== undefined; done++) {
+        const current = target;
         underWay = current;
-        // The pods of a refresh must not outlive it.
-        if (!(await takeStep(current, done)) && goal === current) goal = undefined;
+        // Dropping the target frees the pods of its refresh.
+        if (!(await takeStep(current, done)) && target === current) target = undefined;
       }
     } finally {
       underWay = undefined;
     }
   }
 
-  function historyAt(timeMs: number): History {
-    const { ledger, facts } = reading;
-    const { usage, kills } = ledger.cursors;
-    const window = windowAt(ledger, timeMs);
-    const complete = lastCompleteHour(timeMs - (settings.slackMs ?? 0));
-    const hours = Array.from(
-      { length: Math.max(0, complete - window.first + 1) },
-      (_, i) => window.first + i,
-    );
-    const isBehind = (cursor: Cursor, allowedMs: number): boolean =>
-      timeMs - cursor.untilMs > allowedMs + (settings.slackMs ?? 0) ||
-      hours.some((hour) => !cursor.hours.has(hour));
-    const uncovered = hours.filter((hour) => !usage.hours.has(hour) && !ledger.summaryHours.has(hour));
-    const covered = hours.length === 0 ? Number(usage.untilMs > 0) : 1 - uncovered.length / hours.length;
-    const hasFailed = (['usage', 'kills', 'settings', 'leaks'] as const).some((kind) => failures.has(kind));
-    return {
-      ...readLedger(ledger, {
-        window,
-        areKillsKnown: facts.areKillsExported === true && !isBehind(kills, 0),
-        isLate:
-          hasFailed || isBehind(usage, followMs) || isBehind(kills, 0) || !facts.autoscaled || !facts.leaks,
-        leaks: facts.leaks ?? new Map(),
-        hasMemoryAutoscaler: (workload) => facts.autoscaled?.has(workloadText(workload)),
-      }),
-      pastNodesOf: pastNodesLookup(facts.nodes?.values() ?? []),
-      coverageRatio: hasFinishedOnce ? covered : covered * shareOfHours,
-      problems: [
-        ...[...failures].map(([kind, { error }]) => failureProblem(kind, error)),
-        ...droppedProblems(facts.droppedAtMs, window.first * hourMs),
-        ...(file?.problemsAt(timeMs) ?? []),
-      ],
-    };
+  function targetOf(refresh: LedgerRefresh): ReadTarget {
+    const { evaluatedAtMs, lag } = refresh;
+    // If the lag is unknown, the store has at least what it had.
+    const newestMs = lag === undefined ? evaluatedAtMs : (sampledUntilMs(lag) ?? latest?.sampledUntilMs);
+    const untilMs = Math.min(evaluatedAtMs, newestMs ?? evaluatedAtMs);
+    const isLagging = (lag?.nowMs ?? untilMs) - untilMs > toleratedLagMs;
+    return { ...refresh, sampledUntilMs: untilMs, isLagging, selection: select(subject, refresh.pods) };
+  }
+
+  function historyWithFile(timeMs: number): History {
+    const { lag, sampledUntilMs = timeMs } = latest?.evaluatedAtMs === timeMs ? latest : {};
+    const history = historyAt(reading, { timeMs, sampledUntilMs, lag, slackMs, failures, hasFinishedOnce });
+    return { ...history, problems: [...history.problems, ...(file?.problemsAt(timeMs) ?? [])] };
   }
 
   return {
     advance(refresh) {
-      goal = goalOf(refresh, subject);
+      target = targetOf(refresh);
+      latest = {
+        evaluatedAtMs: target.evaluatedAtMs,
+        sampledUntilMs: target.sampledUntilMs,
+        lag: target.lag,
+      };
       if (underWay === undefined) work = workOff();
       else underWay.pods = refresh.pods;
       return work;
     },
-    read: (timeMs, task) => alone(() => task(historyAt(timeMs))),
-    killsSince: (afterMs) =>
-      failures.has('kills') || !hasFinishedOnce ? undefined : describeKills(reading.ledger, afterMs),
+    read: (timeMs, task) => alone(() => task(historyWithFile(timeMs))),
+    killsSince(afterMs) {
+      const { ledger, backlog } = reading;
+      const untilMs = backlog.sampledUntilMs.kills;
+      if (untilMs === undefined) return undefined;
+      const { first } = windowAt(ledger, readAtMs);
+      for (let hour = Math.max(first, hourAt(afterMs)); hour <= lastCompleteHour(untilMs); hour++)
+        if (!ledger.cursors.kills.hours.has(hour)) return undefined;
+      return describeKills(ledger, afterMs);
+    },
+    killsKnownUntilMs: () => reading.backlog.sampledUntilMs.kills,
     podHours(pod) {
-      const window = windowAt(reading.ledger, latestMs);
+      const window = windowAt(reading.ledger, readAtMs);
       return hoursOfPod(reading.ledger, pod, window)?.map((bytes, i) => ({
         endsAtMs: (window.first + i) * hourMs,
         peakBytes: Number.isNaN(bytes) ? undefined : bytes,
@@ -216,26 +217,4 @@ export function createLedgerReader(settings: ReaderSettings): LedgerReader {
     },
     save,
   };
-}
-
-function failureProblem(kind: StepKind, error: PrometheusError): InputProblem {
-  const remedy = error.remedy ?? 'see the error of the backend; the query is retried within ten minutes';
-  if (kind === 'usage') {
-    const message = `${error.message}. ${stepKinds.usage.cost}`;
-    return problem('window_query_failed', { subject: 'pod_peak', message, remedy });
-  }
-  const message = `The query for ${stepKinds[kind].what} failed: ${error.message}. ${stepKinds[kind].cost}`;
-  return problem('input_failed', { subject: 'workloads', message, remedy });
-}
-
-/** History is read once, so an invalid peak is reported until its hour leaves the window. */
-function droppedProblems(droppedAtMs = -Infinity, sinceMs: number): InputProblem[] {
-  if (droppedAtMs < sinceMs) return [];
-  return [
-    problem('samples_dropped', {
-      subject: 'pod_peak',
-      message: `hourly peaks that are NaN, infinite or too large were dropped, last for the hour until ${new Date(droppedAtMs).toISOString()}. Peaks come from the other hours and may be too low`,
-      remedy: 'find the exporter or rule that writes such values',
-    }),
-  ];
 }

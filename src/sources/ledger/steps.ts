@@ -1,201 +1,257 @@
-/** What the reader has to do at one time, in order. */
+/** What the reader has to do at one time. The intervals are in inputs/schedule.ts. */
 import { clusterOf, joinKey } from '../../cluster/keys.ts';
-import type { Pod } from '../../cluster/pod.ts';
-import type { Backend } from '../../inputs/ask-in-parts.ts';
-import { type HourRange, hourAt, hourMs } from '../../inputs/hours.ts';
+import { type HourRange, hourAt } from '../../inputs/hours.ts';
+import type { TaskName, Timer } from '../../inputs/schedule.ts';
 import { askAreKillsExported, askMemoryAutoscalers } from '../../inputs/sizing-inputs.ts';
-import { podUsageSources } from '../../inputs/usage-sources.ts';
-import { forget } from '../../ledger/forget.ts';
-import { type Cursor, earlierHours, lastCompleteHour, lateMs, windowAt } from '../../ledger/ledger.ts';
-import { keyOfPod } from '../../ledger/pod-peaks.ts';
-import type { LeakTrend } from '../../sizing/leaks.ts';
-import { examineKills, readKills, unexaminedKills } from './read-kills.ts';
+import { hoursIn, rangesOf } from '../../ledger/hour-states.ts';
+import { earlierHours, windowAt } from '../../ledger/ledger.ts';
+import { checkEmptyHours, checkHours, emptyTotals } from './check-hours.ts';
+import { readChangedPods } from './read-changed-pods.ts';
+import { markRead, readUsageHours } from './read-hours.ts';
+import { examineKills, readKillHours, readNewKills, unexaminedKills } from './read-kills.ts';
 import { readLeaks } from './read-leaks.ts';
-import { type NodeLives, readNodeLives } from './read-nodes.ts';
-import {
-  type LedgerAccess,
-  noteCreations,
-  readEarlierSpecs,
-  readUsage,
-  type UsageQuestion,
-} from './read-usage.ts';
-import { leastHours, partsByName, type Selection, type Subject, select } from './selection.ts';
+import { readNodeLives } from './read-nodes.ts';
+import { readEarlierSpecs, readMissingOwners } from './read-usage.ts';
+import { completeHours, type LedgerReading, openHours, type ReadTarget } from './reading.ts';
+import { leastHours } from './selection.ts';
 
-export interface LedgerRefresh {
-  readonly evaluatedAtMs: number;
-  readonly pods: readonly Pod[];
-  /** The usage source of this refresh; undefined = none. */
-  readonly usageMetric: string | undefined;
+export interface LedgerTask {
+  /** What its queries are about, for the message if they fail. */
+  readonly what: string;
+  /** The effect of a failure. Omitted = no request or limit is lowered. */
+  readonly cost?: string;
+  /** True if it draws conclusions from all hours, and so waits for those that are being read. */
+  readonly followsHours?: true;
+  /** The steps that are due, in order. Each call asks the timer, so that it notices a step back of the clock. */
+  steps(reading: LedgerReading, target: ReadTarget, timer: Timer): Step[];
 }
 
-/** What is read once an hour next to the ledger. Undefined = not yet. */
-export interface HourlyFacts {
-  /** By `workloadText`. */
-  autoscaled?: ReadonlySet<string>;
-  areKillsExported?: boolean;
-  /** By the key of a pod. */
-  leaks?: ReadonlyMap<string, LeakTrend>;
-  nodes?: NodeLives;
-  /** The last complete hour at that time. */
-  readonly readAt: Partial<Record<StepKind, number>>;
-  /** The newest peak that was dropped because it is invalid. */
-  droppedAtMs?: number;
-}
-
-export interface Reading extends Backend, LedgerAccess {
-  readonly subject: Subject;
-  readonly windowMs: number;
-  /** How often the usage of the running hour is read. */
-  readonly followMs: number;
-  readonly facts: HourlyFacts;
-}
-
-const lowersNothing = 'Until it succeeds, no request or limit is lowered.';
-
-/** What each kind of step reads, and what its failure costs. */
-export const stepKinds = {
-  usage: { what: 'peaks', cost: 'Peaks may be missing until it succeeds.' },
-  kills: { what: 'OOM kills', cost: lowersNothing },
-  evidence: { what: 'the causes of OOM kills', cost: 'Their limits are taken for the cause.' },
-  settings: { what: 'autoscalers on memory and termination reasons', cost: lowersNothing },
-  nodes: { what: 'earlier nodes', cost: 'Only the current nodes may count.' },
-  leaks: { what: 'leaks', cost: lowersNothing },
-  revisions: {
-    what: 'earlier revisions',
-    cost: 'A release from before the window may count although it was rolled back.',
-  },
-} as const;
-
-export type StepKind = keyof typeof stepKinds;
-
-export interface Step {
-  readonly kind: StepKind;
-  /** @throws PrometheusError */
-  run(): Promise<void>;
-}
-
-/** A refresh, and what follows from its pods. */
-export interface Goal extends LedgerRefresh {
-  /** Replaced by those of a later refresh, so that a long step doesn't keep both in memory. */
-  pods: LedgerRefresh['pods'];
-  readonly selection: Selection;
-  running?: ReadonlySet<string>;
-}
-
-export function goalOf(refresh: LedgerRefresh, subject: Subject): Goal {
-  return { ...refresh, selection: select(subject, refresh.pods) };
-}
+/** @throws PrometheusError */
+export type Step = () => Promise<void>;
 
 /** Each examined kill costs up to three queries, and newer kills must not wait for them. */
 const killsAtOnce = 50;
+/** Late samples are mostly those of the last hours. */
+const recentHours = 3;
 
-/** The newest hours come first. Later steps depend on the earlier ones, so the list is made again after each. */
-export function dueSteps(reading: Reading, goal: Goal): Step[] {
-  const { ledger, facts, followMs } = reading;
-  const { evaluatedAtMs: timeMs } = goal;
-  const ofKills = dueHours(ledger.cursors.kills, reading, goal, 0);
-  const ofUsage = dueHours(ledger.cursors.usage, reading, goal, followMs);
-  const ofHours = [
-    ...ofKills.map((hours) => ({ hours, step: killStep(reading, goal, hours) })),
-    ...ofUsage.map((hours) => ({ hours, step: usageStep(reading, goal, hours) })),
-  ].sort((a, b) => b.hours.last - a.hours.last);
-  const kills = unexaminedKills(ledger, timeMs).slice(0, killsAtOnce);
-  const examine = (): Promise<void> => examineKills({ ...reading, timeMs }, kills);
-  const hour = lastCompleteHour(timeMs);
-  const hourly = (kind: StepKind, read: () => Promise<void>, isDue = facts.readAt[kind] !== hour): Step[] =>
-    isDue ? [{ kind, run: () => read().then(() => void Object.assign(facts.readAt, { [kind]: hour })) }] : [];
+/** Of two tasks that have waited equally long, the one that is listed first runs first. */
+export const ledgerTasks = {
+  kills: {
+    what: 'OOM kills',
+    steps(reading, target, timer) {
+      const [hours] = dueRanges(reading, target, 'kills', true);
+      const isDue = timer.isDue(
+        target.evaluatedAtMs,
+        reading.backlog.rereads.kills.has(openHours(reading, target).last),
+      );
+      return isDue && hours !== undefined ? [killStep(reading, target, hours)] : [];
+    },
+  },
+  usage: {
+    what: 'peaks',
+    cost: 'Peaks may be missing until it succeeds.',
+    steps(reading, target, timer) {
+      const { ledger } = reading;
+      const { evaluatedAtMs: timeMs } = target;
+      // The timer counts from the last step, which may have been about older hours.
+      const hasClosed = !ledger.cursors.usage.hours.has(completeHours(reading, target).last);
+      const isOpenDue = timeMs > ledger.cursors.usage.untilMs && (hasClosed || isUsageOld(reading, timeMs));
+      const ranges = dueRanges(reading, target, 'usage', isOpenDue);
+      return timer.isDue(timeMs, true)
+        ? ranges.map((hours) => () => readUsageHours(reading, target, hours))
+        : [];
+    },
+  },
+  changedPods: {
+    what: 'the latest peaks and limits',
+    steps(reading, target, timer) {
+      const { evaluatedAtMs: timeMs } = target;
+      const isCovered = timeMs === reading.ledger.cursors.usage.untilMs || isUsageOld(reading, timeMs);
+      const isDue = timer.isDue(timeMs, reading.backlog.killedPods.size > 0);
+      return isDue && !isCovered ? [() => readChangedPods(reading, target)] : [];
+    },
+  },
+  killCauses: {
+    what: 'the causes of OOM kills',
+    cost: 'Their limits are taken for the cause.',
+    steps(reading, target, timer) {
+      const { evaluatedAtMs: timeMs, sampledUntilMs } = target;
+      const kills = unexaminedKills(reading.ledger, target).slice(0, killsAtOnce);
+      const isDue = timer.isDue(timeMs, true) && kills.length > 0;
+      return isDue ? [() => examineKills({ ...reading, timeMs }, kills, sampledUntilMs)] : [];
+    },
+  },
+  olderKills: {
+    what: 'OOM kills',
+    steps(reading, target, timer) {
+      const running = hourAt(target.evaluatedAtMs);
+      const ranges = dueRanges(reading, target, 'kills', true).filter(({ last }) => last < running);
+      return timer.isDue(target.evaluatedAtMs, true)
+        ? ranges.map((hours) => killStep(reading, target, hours))
+        : [];
+    },
+  },
+  settings: {
+    what: 'autoscalers on memory and termination reasons',
+    steps: (reading, { evaluatedAtMs: timeMs }, timer) =>
+      timer.isDue(timeMs) ? [() => readSettings(reading, timeMs)] : [],
+  },
+  nodeLives: {
+    what: 'earlier nodes',
+    followsHours: true,
+    cost: 'Only the current nodes may count.',
+    steps: (reading, target, timer) =>
+      afterHours(reading, target, timer, 'nodeLives', async (first) => {
+        const { ledger, facts } = reading;
+        const question = {
+          ...reading,
+          timeMs: target.evaluatedAtMs,
+          hours: windowAt(ledger, target.evaluatedAtMs),
+        };
+        facts.nodes = await readNodeLives(question, facts.nodes, facts.nodes && first - 1);
+      }),
+  },
+  leaks: {
+    what: 'leaks',
+    followsHours: true,
+    steps: (reading, target, timer) =>
+      afterHours(reading, target, timer, 'leaks', async () => {
+        const { ledger, facts } = reading;
+        const { last } = completeHours(reading, target);
+        const hours = { first: last - ledger.rows.hoursKept + 2, last };
+        facts.leaks = await readLeaks(ledger, { ...reading, timeMs: target.evaluatedAtMs, hours });
+      }),
+  },
+  revisions: {
+    what: 'earlier revisions',
+    followsHours: true,
+    cost: 'A release from before the window may count although it was rolled back.',
+    steps: (reading, target, timer) =>
+      timer.isDue(target.evaluatedAtMs) ? [() => readRevisions(reading, target)] : [],
+  },
+  checkEmpty: {
+    what: 'hours without samples',
+    steps: (reading, target, timer) =>
+      timer.isDue(target.evaluatedAtMs) &&
+      canCheck(reading, target) &&
+      emptyTotals(reading, target).length > 0
+        ? [() => checkEmptyHours(reading, target)]
+        : [],
+  },
+  checkRecent: {
+    what: 'the check of the last hours',
+    steps(reading, target, timer) {
+      const { backlog } = reading;
+      const { first, last } = completeHours(reading, target);
+      const hasCaughtUp = backlog.hasLagged && !target.isLagging;
+      if (!timer.isDue(target.evaluatedAtMs, hasCaughtUp) || !canCheck(reading, target)) return [];
+      return [
+        async () => {
+          await checkHours(reading, target, { first: Math.max(first, last - recentHours + 1), last });
+          backlog.hasLagged = target.isLagging;
+        },
+      ];
+    },
+  },
+  checkWindow: {
+    what: 'the check of the history',
+    steps(reading, target, timer) {
+      const { unchecked, doubted } = reading.backlog;
+      const complete = completeHours(reading, target);
+      const left = hoursIn(complete).filter((hour) => unchecked.has(hour) || doubted.has(hour));
+      if (!timer.isDue(target.evaluatedAtMs, left.length > 0) || !canCheck(reading, target)) return [];
+      if (left.length > 0)
+        return rangesOf(left, target.selection.hoursAtOnce).map(
+          (hours) => () => checkHours(reading, target, hours),
+        );
+      return [
+        async () => {
+          await readMissingOwners({ ...reading, timeMs: target.evaluatedAtMs, hours: complete });
+          for (const hour of hoursIn(complete)) unchecked.add(hour);
+        },
+      ];
+    },
+  },
+} as const satisfies Partial<Record<TaskName, LedgerTask>>;
+
+export type LedgerTaskName = keyof typeof ledgerTasks;
+
+export const taskOf = (name: LedgerTaskName): LedgerTask => ledgerTasks[name];
+
+function isUsageOld({ ledger, usageIntervalMs }: LedgerReading, timeMs: number): boolean {
+  return timeMs - ledger.cursors.usage.untilMs >= usageIntervalMs;
+}
+
+/** A large cluster gets its latest kills, and their workloads, before a whole day is read. */
+const firstHours = 2;
+
+/** The hours to read, newest first, in ranges that one step can read. */
+function dueRanges(
+  reading: LedgerReading,
+  target: ReadTarget,
+  what: 'usage' | 'kills',
+  isOpenDue: boolean,
+): HourRange[] {
+  const { hoursAtOnce } = target.selection;
+  const open = isOpenDue ? hoursIn(openHours(reading, target)) : [];
+  const hours = [...unreadHours(reading, target, what), ...open];
+  if (!reading.isKept || hours.length <= hoursAtOnce) return rangesOf(hours, hoursAtOnce);
+  const isLatest = (hour: number): boolean => hour > hourAt(target.evaluatedAtMs) - firstHours;
   return [
-    ...ofHours.map(({ step }) => step),
-    ...(kills.length === 0 ? [] : [{ kind: 'evidence', run: examine } as const]),
-    ...hourly('settings', () => readSettings(reading, timeMs)),
-    ...hourly('nodes', () => readNodes(reading, timeMs)),
-    ...hourly('leaks', () => findLeaks(reading, goal)),
-    ...hourly('revisions', () => readRevisions(reading, goal), facts.readAt.revisions === undefined),
+    ...rangesOf(hours.filter(isLatest)),
+    ...rangesOf(
+      hours.filter((hour) => !isLatest(hour)),
+      hoursAtOnce,
+    ),
   ];
 }
 
-/** The hours that have not been read, in pieces. Those that are not complete are due again after `followMs`. */
-function dueHours(cursor: Cursor, { ledger }: Reading, goal: Goal, followMs: number): HourRange[] {
-  const { evaluatedAtMs: timeMs, selection } = goal;
-  const window = windowAt(ledger, timeMs);
-  const complete = lastCompleteHour(timeMs);
-  const isOpenDue = timeMs - cursor.untilMs >= Math.max(1, followMs) || !cursor.hours.has(complete);
-  const isDue = (hour: number): boolean =>
-    hour > complete ? isOpenDue && timeMs > cursor.untilMs : !cursor.hours.has(hour);
-  const pieces: { first: number; last: number }[] = [];
-  for (let hour = window.last; hour >= window.first; hour--) {
-    const piece = pieces.at(-1);
-    if (!isDue(hour)) continue;
-    if (piece?.first === hour + 1 && piece.last - hour < selection.hoursAtOnce) piece.first = hour;
-    else pieces.push({ first: hour, last: hour });
-  }
-  return pieces;
+function unreadHours(reading: LedgerReading, target: ReadTarget, what: 'usage' | 'kills'): number[] {
+  const [read, again] = [reading.ledger.cursors[what].hours, reading.backlog.rereads[what]];
+  return hoursIn(completeHours(reading, target)).filter((hour) => !read.has(hour) || again.has(hour));
 }
 
-function markRead(cursor: Cursor, { first, last }: HourRange, timeMs: number): void {
-  for (let hour = first; hour <= Math.min(last, lastCompleteHour(timeMs)); hour++) cursor.hours.add(hour);
-  if (last === hourAt(timeMs)) cursor.untilMs = timeMs;
+function isRead(reading: LedgerReading, target: ReadTarget, what: 'usage' | 'kills'): boolean {
+  return unreadHours(reading, target, what).length === 0;
 }
 
-function usageQuestion(reading: Reading, goal: Goal, hours: HourRange): UsageQuestion {
-  const { facts } = reading;
-  goal.running ??= new Set(goal.pods.map(keyOfPod));
-  return {
-    ...reading,
-    timeMs: goal.evaluatedAtMs,
-    hours,
-    // Without current usage, sources may still have history.
-    usage: podUsageSources.find(({ metric }) => metric === goal.usageMetric) ?? podUsageSources[0],
-    running: goal.running,
-    onDropped(atMs) {
-      facts.droppedAtMs = Math.max(atMs, facts.droppedAtMs ?? 0);
-    },
+function canCheck(reading: LedgerReading, target: ReadTarget): boolean {
+  return reading.isKept && isRead(reading, target, 'usage') && isRead(reading, target, 'kills');
+}
+
+function killStep(reading: LedgerReading, target: ReadTarget, hours: HourRange): Step {
+  const { backlog, change } = reading;
+  const readUntilMs = backlog.sampledUntilMs.kills;
+  const isOnlyNew =
+    hours.first > completeHours(reading, target).last &&
+    !hoursIn(hours).some((hour) => backlog.rereads.kills.has(hour));
+  return async () => {
+    if (isOnlyNew && readUntilMs !== undefined) await readNewKills(reading, target, readUntilMs);
+    else await readKillHours(reading, target, hours);
+    await change(() => void markRead(reading, target, { what: 'kills', hours }));
   };
 }
 
-function usageStep(reading: Reading, goal: Goal, hours: HourRange): Step {
-  const { ledger, change } = reading;
-  async function run(): Promise<void> {
-    const question = usageQuestion(reading, goal, hours);
-    await change(() => noteCreations(ledger, goal.pods));
-    for (const part of goal.selection.partsFor(Math.max(leastHours, hours.last - hours.first + 1)))
-      await readUsage(question, part);
-    await change(() => {
-      const before = ledger.cursors.usage.hours.size;
-      markRead(ledger.cursors.usage, hours, question.timeMs);
-      if (ledger.cursors.usage.hours.size === before) return;
-      forget(ledger, question.timeMs, question.running);
-      delete reading.facts.readAt.leaks;
-    });
-  }
-  return { kind: 'usage', run };
+/** A step that follows each change of complete hours. It gets the oldest hour that has changed. */
+function afterHours(
+  reading: LedgerReading,
+  target: ReadTarget,
+  timer: Timer,
+  task: keyof LedgerReading['backlog']['changedSince'],
+  read: (firstHour: number) => Promise<void>,
+): Step[] {
+  const { changedSince } = reading.backlog;
+  const first = changedSince[task];
+  if (!timer.isDue(target.evaluatedAtMs, first !== undefined)) return [];
+  return [
+    async () => {
+      await read(first ?? 0);
+      delete changedSince[task];
+    },
+  ];
 }
 
-function killStep(reading: Reading, goal: Goal, hours: HourRange): Step {
-  const { ledger, change } = reading;
-  const { evaluatedAtMs: timeMs, selection } = goal;
-  const cursor = ledger.cursors.kills;
-  const isFollowing = hours.first > lastCompleteHour(timeMs);
-  const sinceMs = Math.max((hours.first - 1) * hourMs, isFollowing ? cursor.untilMs - lateMs : 0);
-  const untilMs = Math.min(timeMs, hours.last * hourMs);
-  async function run(): Promise<void> {
-    const parts = selection.partsFor((untilMs - sinceMs) / hourMs);
-    if (sinceMs < untilMs) await readKills({ ...reading, timeMs }, { sinceMs, untilMs }, parts);
-    // A pod may be killed before the next read of usage has seen it, or its last resize.
-    const usageUntilMs = ledger.cursors.usage.untilMs;
-    const unseen = isFollowing
-      ? ledger.kills.filter(({ atMs }) => atMs > Math.max(usageUntilMs, sinceMs))
-      : [];
-    if (unseen.length > 0 && timeMs - usageUntilMs < reading.followMs) {
-      const question = usageQuestion(reading, goal, hours);
-      for (const part of partsByName(unseen.map(({ name }) => name))) await readUsage(question, part);
-    }
-    await change(() => markRead(cursor, hours, timeMs));
-  }
-  return { kind: 'kills', run };
-}
-
-async function readSettings(reading: Reading, timeMs: number): Promise<void> {
+async function readSettings(reading: LedgerReading, timeMs: number): Promise<void> {
   const { scope, windowMs, facts } = reading;
   const keys = scope.labels.ksm;
   const [targets, areKillsExported] = await Promise.all([
@@ -211,20 +267,10 @@ async function readSettings(reading: Reading, timeMs: number): Promise<void> {
   );
 }
 
-async function readNodes(reading: Reading, timeMs: number): Promise<void> {
-  const { ledger, facts } = reading;
-  const question = { ...reading, timeMs, hours: windowAt(ledger, timeMs) };
-  facts.nodes = await readNodeLives(question, facts.nodes, facts.readAt.nodes);
-}
-
-async function findLeaks(reading: Reading, { evaluatedAtMs: timeMs }: Goal): Promise<void> {
-  const { ledger, facts } = reading;
-  const last = lastCompleteHour(timeMs);
-  const hours = { first: last - ledger.rows.hoursKept + 2, last };
-  facts.leaks = await readLeaks(ledger, { ...reading, timeMs, hours });
-}
-
-async function readRevisions(reading: Reading, { evaluatedAtMs: timeMs, selection }: Goal): Promise<void> {
+async function readRevisions(
+  reading: LedgerReading,
+  { evaluatedAtMs: timeMs, selection }: ReadTarget,
+): Promise<void> {
   if (reading.subject === 'running') return;
   const { first } = windowAt(reading.ledger, timeMs);
   const hours = { first: first - earlierHours, last: first - 1 };

@@ -5,6 +5,7 @@ import { hourMs } from '../../inputs/hours.ts';
 import type { HourRow } from '../../ledger/hour-rows.ts';
 import { recordKills } from '../../ledger/kills.ts';
 import { type Ledger, type Life, noteTemplate, podsNamed, type TemplateSpec } from '../../ledger/ledger.ts';
+import { keyOfPod } from '../../ledger/pod-peaks.ts';
 
 const text = z.string();
 const hour = z.int();
@@ -65,6 +66,20 @@ export const factsSchema = z.object({
   ),
   cursors: z.object({ usage: storedCursor, kills: storedCursor }),
   summaryHours: z.array(hour),
+  /** Files of version 0.4 lack these two. */
+  totals: z.array(z.tuple([hour, z.record(text, z.number())])).default([]),
+  unlistedPods: z
+    .array(
+      z.object({
+        cluster: optionalText,
+        namespace: text,
+        name: text,
+        firstHour: hour,
+        lastHour: hour,
+        peakBytes: z.number(),
+      }),
+    )
+    .default([]),
 });
 
 export interface StoredLedger {
@@ -112,6 +127,8 @@ export function storeLedger(ledger: Ledger): StoredLedger {
     }),
     cursors: { usage: { ...usage, hours: [...usage.hours] }, kills: { ...kills, hours: [...kills.hours] } },
     summaryHours: [...ledger.summaryHours],
+    totals: [...ledger.totals],
+    unlistedPods: [...ledger.unlistedPods.values()],
   };
   const rows = [
     ...templates.flatMap(({ podPeaks, containerPeaks, columns }) => [
@@ -162,6 +179,8 @@ export function restoreLedger(ledger: Ledger, facts: z.output<typeof factsSchema
     for (const one of facts.cursors[name].hours) ledger.cursors[name].hours.add(one);
   }
   for (const one of facts.summaryHours) ledger.summaryHours.add(one);
+  for (const [at, totals] of facts.totals) ledger.totals.set(at, totals);
+  for (const pod of facts.unlistedPods) ledger.unlistedPods.set(keyOfPod(pod), pod);
   return rows;
 }
 

@@ -12,7 +12,15 @@ export function pick<From extends object, const Field extends keyof From>(
 
 /** The fields that have the same name in a snapshot and in its file. Nested objects are then converted in turn. */
 export const sameFields = {
-  snapshot: ['evaluatedAtMs', 'isPast', 'windowSeconds', 'windowCoverageRatio', 'hasClusterLabel'],
+  snapshot: [
+    'evaluatedAtMs',
+    'isPast',
+    'windowSeconds',
+    'windowCoverageRatio',
+    'windowGapRatio',
+    'storeLagSeconds',
+    'hasClusterLabel',
+  ],
   rankedNode: [
     'softThreshold',
     'days',

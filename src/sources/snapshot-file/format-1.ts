@@ -133,7 +133,7 @@ type StoredSnapshot = z.output<typeof storedSnapshot>;
 /** Checks every field, because files of this format have no digest. */
 export const snapshotOfFormat1: z.ZodType<Snapshot> = storedSnapshot.transform((stored) => ({
   ...stored,
-  nodes: stored.nodes.map((node) => migrateNode(node, isHistoryKnown(stored.windowCoverageRatio))),
+  nodes: stored.nodes.map((node) => migrateNode(node, isHistoryKnown(stored))),
   workloads: stored.workloads.map((workload) => migrateWorkload(workload, stored)),
 }));
 
@@ -180,7 +180,7 @@ function migrateWorkload(stored: StoredWorkload, snapshot: StoredSnapshot): Work
     ...workload,
     margin: snapshot.requestMargin,
     isLeaking: workload.leak !== undefined,
-    isHistoryRead: isHistoryKnown(snapshot.windowCoverageRatio),
+    isHistoryRead: isHistoryKnown(snapshot),
   });
   return {
     ...workload,

@@ -26,7 +26,13 @@ type Doubt =
   | 'memory_unexplained'
   | 'clusters_mixed'
   | 'backend_warning';
-type MissingEvidence = 'history_late' | 'crashing' | 'few_samples' | 'short_lives' | 'container_unseen';
+type MissingEvidence =
+  | 'history_late'
+  | 'crashing'
+  | 'few_samples'
+  | 'short_lives'
+  | 'container_unseen'
+  | 'unattributed_peak';
 type Abstention =
   | 'static_pods'
   | 'doubtful_inputs'
@@ -76,13 +82,17 @@ type ProblemKind =
   | 'facts_of_today'
   | 'sources_disagree'
   | 'clusters_mixed'
-  | 'names_unsupported';
+  | 'names_unsupported'
+  | 'store_lags'
+  | 'window_gap';
 
 export interface StoredSnapshot {
   readonly evaluatedAtMs: number;
   readonly isPast?: boolean;
   readonly windowSeconds: number;
   readonly windowCoverageRatio: number;
+  readonly windowGapRatio?: number | undefined;
+  readonly storeLagSeconds?: number | undefined;
   readonly requestMargin: number;
   /** If set, `requestMargin` is only for programs that have no automatic margin. */
   readonly hasAutoMargin?: true;

@@ -1,4 +1,4 @@
-// A service that reads each input at its own pace, against one that reads everything each minute.
+// A service that reads each input only when it can have changed, against one that reads everything each minute.
 import { afterAll, beforeAll, expect, test, vi } from 'vitest';
 import { seriesOf } from '../../demo/cluster/cluster-series.ts';
 import type { PodSpec } from '../../demo/cluster/pod.ts';
@@ -7,8 +7,8 @@ import type { WrittenSeries } from '../../demo/remote-write.ts';
 import { buildCluster } from '../../src/cluster/build.ts';
 import { withEvidence } from '../../src/inputs/evidence.ts';
 import { createInputCollector } from '../../src/inputs/refresh-inputs.ts';
+import { schedule } from '../../src/inputs/schedule.ts';
 import { narrow } from '../../src/inputs/scope.ts';
-import { createSurveySchedule, refreshesPerSurvey } from '../../src/inputs/survey.ts';
 import type { Labels } from '../../src/prometheus/client.ts';
 import { clientFor } from '../prometheus/settings.ts';
 import { clusterOf } from '../support/cluster.ts';
@@ -16,8 +16,9 @@ import { fixedMoment } from '../support/moment.ts';
 import { plainScope } from '../support/plain-scope.ts';
 import { startPrometheusWith, type TestPrometheus } from '../support/prometheus.ts';
 
+const refreshesPerResync = schedule.resync.mostRefreshes;
 const nowMs = fixedMoment();
-const at = (minute: number) => nowMs + (minute - refreshesPerSurvey) * minuteMs;
+const at = (minute: number) => nowMs + (minute - refreshesPerResync) * minuteMs;
 const [n1, n2] = ['ip-10-0-0-1', 'ip-10-0-0-2'] as const;
 const app = { request: mi(100), usage: mi(150) };
 const pod = (name: string, more: Partial<PodSpec> = {}): PodSpec => ({
@@ -77,6 +78,24 @@ const atOnce: Record<string, { more?: PodSpec[]; change?: Change }> = {
     ]),
   },
   'a new node': { change: where(/./, { node: n2 }, begins) },
+  'a node that gets more memory': {
+    change: where(/^kube_node_status_(capacity|allocatable)/, { node: n1, resource: 'memory' }, (one) => [
+      {
+        ...one,
+        values: one.values.map((bytes, i) => ((one.timesMs[i] ?? 0) < at(2) ? bytes : bytes + mi(4096))),
+      },
+    ]),
+  },
+  'a pod that loses its controller': {
+    more: [pod('db-1', { createdMs })],
+    change: where(/^kube_pod_info/, { pod: 'db-0' }, (one) => [
+      during(-99, 2, one),
+      during(2, 99, {
+        ...one,
+        labels: { ...one.labels, created_by_kind: '<none>', created_by_name: '<none>' },
+      }),
+    ]),
+  },
   'a lost shard': { change: where(/^kube_/, { pod: 'db-0' }, ends) },
   'a shard that returns': { change: where(/^kube_/, { pod: 'db-0' }, begins) },
   'lost usage': { change: where(/^container_/, { pod: 'db-0' }, ends) },
@@ -86,7 +105,12 @@ const atOnce: Record<string, { more?: PodSpec[]; change?: Change }> = {
     change: where(/./, { pod: 'db-0' }, (one) => [during(-99, 2, one, false)]),
   },
 };
-const atSurvey: typeof atOnce = {
+const meshed = pod('mesh-0', { containers: [app, { name: 'proxy', role: 'sidecar', request: mi(64) }] });
+const shardGap = {
+  more: [meshed, { ...meshed, name: 'mesh-1' }],
+  change: where(/^kube_/, { pod: 'mesh-0' }, (one) => [during(-99, 2, one), during(4, 99, one)]),
+};
+const atResync: typeof atOnce = {
   'an optional metric that appears': { change: where(/memory_rss/, {}, begins) },
   'a second series of usage': {
     change: where(/^container_/, { pod: 'db-0' }, (one) => [
@@ -104,7 +128,7 @@ let prometheus: TestPrometheus;
 beforeAll(async () => {
   const nodes = [n1, n2].map((name) => ({ name, capacityBytes: mi(4096), system: () => mi(400) }));
   const times = { startMs: at(-10), endMs: nowMs, usageStepMs: minuteMs, stateStepMs: minuteMs };
-  const stores: typeof atOnce = { ...atOnce, ...atSurvey, steady: {} };
+  const stores: typeof atOnce = { ...atOnce, ...atResync, shardGap, steady: {} };
   prometheus = await startPrometheusWith(
     Object.entries(stores).flatMap(([store, { more = [], change = (one: WrittenSeries) => [one] }]) => {
       const pods = [pod('db-0'), pod('log-0'), pod('log-1', { node: n2 }), ...more];
@@ -148,15 +172,35 @@ test.each(Object.keys(atOnce))('notices %s in the same minute', async (store) =>
   expect(await read(9)).not.toEqual(first);
 });
 
-test.each(Object.keys(atSurvey))('notices %s in the next survey, and keeps it', async (store) => {
+test.each(Object.keys(atResync))('notices %s in the next resync, and keeps it', async (store) => {
   const read = createReader(store);
-  for (let minute = -1; minute < refreshesPerSurvey - 2; minute++) await read(minute);
-  const before = await read(refreshesPerSurvey - 2);
-  for (const minute of [refreshesPerSurvey - 1, refreshesPerSurvey]) {
+  for (let minute = -1; minute < refreshesPerResync - 2; minute++) await read(minute);
+  const before = await read(refreshesPerResync - 2);
+  for (const minute of [refreshesPerResync - 1, refreshesPerResync]) {
     const found = await read(minute);
     expect(found).toEqual(await createReader(store)(minute));
     expect(found).not.toEqual(before);
   }
+});
+
+test('a pod that returns after a resync missed it has its sidecar again', async () => {
+  const read = createReader('shardGap');
+  for (const minute of [-10, -9]) await read(minute);
+  // With so many refreshes, the resync falls into the gap.
+  for (let i = 0; i < refreshesPerResync; i++) await read(2.5 + i / 100);
+  const request = (await read(6)).nodes[0]?.pods.find(({ name }) => name === 'mesh-0')?.requestBytes;
+  expect(request).toBe(mi(164));
+});
+
+test('running pods keep their sidecars through an empty answer', async () => {
+  const real = clientFor(prometheus.url);
+  let isEmpty = false;
+  const instant: typeof real.instant = (query) =>
+    isEmpty && query.id === 'init_request' ? Promise.resolve({ rows: [], notices: [] }) : real.instant(query);
+  const read = createReader('shardGap', { ...real, instant });
+  await read(5);
+  isEmpty = true;
+  expect(withoutSlowInputs(await read(6))).toEqual(withoutSlowInputs(await createReader('shardGap')(6)));
 });
 
 test('a steady cluster is asked only for what changes', async () => {
@@ -169,7 +213,10 @@ test('a steady cluster is asked only for what changes', async () => {
     [
       "audit_gone",
       "init_request",
+      "node_allocatable",
+      "node_capacity",
       "node_conditions",
+      "node_huge_pages",
       "node_info",
       "node_taints",
       "node_working_set",
@@ -182,9 +229,4 @@ test('a steady cluster is asked only for what changes', async () => {
       "pods_working_set",
     ]
   `);
-});
-
-test('a survey is also due after an hour, and if the clock is set back', () => {
-  const isDue = createSurveySchedule();
-  expect([0, 30, 60, 61, 59].map((minute) => isDue(at(minute)))).toEqual([true, false, true, false, true]);
 });

@@ -1,0 +1,68 @@
+/** Small aggregates of each hour in the store. The ledger is checked against them. */
+import { sumBy, withLabel } from '../prometheus/promql.ts';
+import { killReasonSeries } from './history/kill-series.ts';
+import { askHours, type HourlySeries, type HoursQuestion } from './hours.ts';
+import { containerPeakQuery, listedPodsQuery } from './ledger-inputs.ts';
+import { type Exporter, narrow, type QueryScope } from './scope.ts';
+import type { UsageSource } from './usage-sources.ts';
+
+interface Total {
+  readonly exporter: Exporter;
+  /** The series to add up. */
+  rows(scope: QueryScope, range: string, usage: UsageSource): string;
+}
+
+/** Each can only grow when the store gets more samples. The first three are sums of the answers that the ledger reads. */
+const totals = {
+  podPeaks: { exporter: 'cadvisor', rows: (scope, range, usage) => usage.peakQuery(scope, range) },
+  containerPeaks: { exporter: 'cadvisor', rows: (scope, range) => containerPeakQuery(scope, range) },
+  pods: { exporter: 'ksm', rows: listedPodsQuery },
+  /** The samples that show a kill. Few pods have any. */
+  killSamples: {
+    exporter: 'ksm',
+    rows: (scope, range) =>
+      killReasonSeries(scope)
+        .map((selector, i) =>
+          withLabel('series', String(i), sumBy([], `sum_over_time(${selector}[${range}])`)),
+        )
+        .join(' or '),
+  },
+} as const satisfies Record<string, Total>;
+
+export type TotalName = keyof typeof totals;
+
+/** By hour. An hour without samples is absent. */
+export type HourlyTotal = Map<number, number>;
+
+/** Adds the values of each hour to a total. */
+export function addUp(total: HourlyTotal, rows: readonly HourlySeries[]): HourlyTotal {
+  for (const { hours, values } of rows)
+    for (const [i, hour] of hours.entries()) total.set(hour, (total.get(hour) ?? 0) + (values[i] ?? 0));
+  return total;
+}
+
+export interface TotalQuestion extends HoursQuestion {
+  readonly usage: UsageSource;
+  /** Matchers for the label with the name of a pod, one function for each query. Together they select all pods. */
+  readonly parts: readonly ((label: string) => readonly string[])[];
+}
+
+/** @throws PrometheusError */
+export async function askTotal(name: TotalName, question: TotalQuestion): Promise<HourlyTotal> {
+  const { scope, usage, parts } = question;
+  const { exporter, rows }: Total = totals[name];
+  const query = {
+    id: 'history_check',
+    exporter,
+    // Averages of the samples that show a kill would only make that total smaller.
+    allowsDownsampled: true,
+    text: (own: QueryScope, range: string): string => sumBy([], rows(own, range, usage)),
+  };
+  const total: HourlyTotal = new Map();
+  for (const pods of parts)
+    addUp(
+      total,
+      await askHours(query, { ...question, scope: narrow(scope, pods(scope.labels[exporter].pod)) }),
+    );
+  return total;
+}

@@ -1,0 +1,178 @@
+/**
+ * When the service reads what. Every part that keeps an answer between refreshes takes its timer from this table, and the
+ * reference prints it.
+ */
+const minuteMs = 60_000;
+const hourMs = 60 * minuteMs;
+
+export interface ScheduledTask {
+  /** What it reads, for the reference. */
+  readonly reads: string;
+  /** 0 = at every refresh; Infinity = only once, and at its trigger. */
+  readonly intervalMs: number;
+  /** With a short refresh interval, it is also due after this many refreshes. */
+  readonly mostRefreshes?: number;
+  /** What makes it due earlier, for the reference. */
+  readonly trigger?: string;
+  /** Ranks and alerts can't wait. Costly reads back off, so that they don't add to the load of a struggling store. */
+  readonly retry: 'next_refresh' | 'back_off';
+}
+
+export const schedule = {
+  current: {
+    reads: "Usage, memory requests and phases of pods; usage, size and conditions of nodes; the store's lag",
+    intervalMs: 0,
+    retry: 'next_refresh',
+  },
+  kills: { reads: 'New OOM kills', intervalMs: 0, retry: 'next_refresh' },
+  changedPods: {
+    reads: 'Peaks and limits of pods that are new, were resized or killed, or have a new peak',
+    intervalMs: 0,
+    retry: 'back_off',
+  },
+  evictions: {
+    reads: 'Evictions of the last hour',
+    intervalMs: 10 * minuteMs,
+    trigger: 'a pod or a kubelet shows an eviction',
+    retry: 'next_refresh',
+  },
+  resync: {
+    reads: 'Workloads, sidecars, overhead and disk requests of pods; sources that had no series; the audit',
+    intervalMs: 15 * minuteMs,
+    mostRefreshes: 15,
+    trigger: 'a pod is new, returns or is resized; the nodes change; the sources disagree about a pod',
+    retry: 'next_refresh',
+  },
+  podList: {
+    reads: 'Node, controller, priority class and QoS class of pods',
+    intervalMs: hourMs,
+    trigger: 'a pod is new, or loses its controller',
+    retry: 'next_refresh',
+  },
+  estimates: {
+    reads: "Shared memory of pods, and scores for the kernel's order",
+    intervalMs: 5 * minuteMs,
+    mostRefreshes: 5,
+    retry: 'next_refresh',
+  },
+  limitGrowth: {
+    reads: 'Which containers are near their limit or grow toward it',
+    intervalMs: 5 * minuteMs,
+    mostRefreshes: 5,
+    retry: 'next_refresh',
+  },
+  nodeDays: { reads: 'Daily peaks of nodes', intervalMs: 5 * minuteMs, retry: 'back_off' },
+  usage: {
+    reads: 'Peaks and specs of all pods in the current hour',
+    intervalMs: 15 * minuteMs,
+    trigger: 'the store has samples after the end of an hour',
+    retry: 'back_off',
+  },
+  olderKills: {
+    reads: 'OOM kills of whole hours',
+    intervalMs: Infinity,
+    trigger: 'the store has samples after the end of an hour',
+    retry: 'back_off',
+  },
+  killCauses: {
+    reads: 'Causes of OOM kills',
+    intervalMs: Infinity,
+    trigger: 'a container is killed',
+    retry: 'back_off',
+  },
+  checkEmpty: { reads: 'The check of hours without samples', intervalMs: 0, retry: 'back_off' },
+  checkRecent: {
+    reads: 'The check of the last three hours',
+    intervalMs: 15 * minuteMs,
+    trigger: 'the store has caught up',
+    retry: 'back_off',
+  },
+  checkWindow: {
+    reads: 'The check of all hours',
+    intervalMs: hourMs,
+    trigger: 'another check finds a difference; a window file is loaded',
+    retry: 'back_off',
+  },
+  settings: {
+    reads: 'Autoscalers on memory, and whether kills are exported',
+    intervalMs: hourMs,
+    retry: 'back_off',
+  },
+  leaks: { reads: 'Leaks', intervalMs: Infinity, trigger: 'an hour was read', retry: 'back_off' },
+  nodeLives: {
+    reads: 'Earlier nodes',
+    intervalMs: Infinity,
+    trigger: 'an hour was read',
+    retry: 'back_off',
+  },
+  revisions: { reads: 'Revisions from before the window', intervalMs: Infinity, retry: 'back_off' },
+  cpu: {
+    reads: 'CPU requests, and the CPU of nodes',
+    intervalMs: hourMs,
+    trigger: 'a node is added',
+    retry: 'back_off',
+  },
+} as const satisfies Record<string, ScheduledTask>;
+
+export type TaskName = keyof typeof schedule;
+
+/** All times are those of refreshes, so that a task runs the same way for any clock. */
+export interface Timer {
+  /** A task is due at first, and after a step back of the clock. A trigger doesn't shorten the wait after a failure. */
+  isDue(timeMs: number, isTriggered?: boolean): boolean;
+  succeeded(timeMs: number): void;
+  failed(timeMs: number): void;
+}
+
+const longestBackOffMs = 10 * minuteMs;
+
+export function createTimer(name: TaskName): Timer {
+  const { intervalMs, mostRefreshes = Infinity, retry }: ScheduledTask = schedule[name];
+  let ranAtMs: number | undefined;
+  let askedAtMs: number | undefined;
+  let refreshes = 0;
+  let failures = 0;
+
+  /** The first retry is at the next refresh. */
+  const waitMs = (): number =>
+    retry === 'back_off' ? Math.min(longestBackOffMs, (2 ** (failures - 1) - 1) * minuteMs) : 0;
+
+  function ran(timeMs: number): void {
+    [ranAtMs, askedAtMs, refreshes] = [timeMs, timeMs, 0];
+  }
+
+  return {
+    isDue(timeMs, isTriggered = false) {
+      if (timeMs < (askedAtMs ?? timeMs)) [ranAtMs, failures] = [undefined, 0];
+      if (timeMs !== askedAtMs) refreshes++;
+      askedAtMs = timeMs;
+      if (ranAtMs === undefined) return true;
+      if (failures > 0) return timeMs > ranAtMs + waitMs();
+      return isTriggered || refreshes >= mostRefreshes || timeMs - ranAtMs >= Math.max(1, intervalMs);
+    },
+    succeeded(timeMs) {
+      ran(timeMs);
+      failures = 0;
+    },
+    failed(timeMs) {
+      ran(timeMs);
+      failures++;
+    },
+  };
+}
+
+/** Runs a task and tells its timer how it ended. */
+export async function runTimed<Result>(
+  timer: Timer,
+  timeMs: number,
+  task: () => Promise<Result>,
+): Promise<Result> {
+  try {
+    const result = await task();
+    timer.succeeded(timeMs);
+    return result;
+  } catch (error) {
+    timer.failed(timeMs);
+    throw error;
+  }
+}

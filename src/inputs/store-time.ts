@@ -1,0 +1,47 @@
+/** How far the store's samples reach. With remote write, they can be minutes behind the clock. */
+import { formatDuration } from '../foundation/time.ts';
+import type { Sample } from '../prometheus/client.ts';
+import { isCanceled, PrometheusError } from '../prometheus/failures.ts';
+import { maxBy, oneOf } from '../prometheus/promql.ts';
+import { askSamples, type Question } from './ask-in-parts.ts';
+import { narrow, series } from './scope.ts';
+import type { UsageSource } from './usage-sources.ts';
+
+/** The time of the newest sample of each cluster. The key is '' without a cluster label. Empty = unknown. */
+export type NewestSamples = ReadonlyMap<string, number>;
+
+/** With a longer lag, the store counts as having no data. */
+const longestLagMs = 40 * 60_000;
+
+/** Of kube-state-metrics. */
+export async function askNewestState(question: Question): Promise<NewestSamples> {
+  const { scope } = question;
+  const timesOf = (metric: string): string =>
+    maxBy([scope.labels.ksm.cluster], `timestamp(${series(scope, metric)})`);
+  const current = await askTimes(timesOf('kube_node_info'), question);
+  if (current.size > 0) return current;
+  // Steps are shorter than the five minutes for which a sample stays current.
+  const earlier = `max_over_time(${timesOf('kube_pod_info')}[${formatDuration(longestLagMs)}:4m])`;
+  return askTimes(`${timesOf('kube_pod_info')} or ${earlier}`, question);
+}
+
+/** Of the usage of some running pods. The times of all would cost as much as their usage. */
+export function askNewestUsage(
+  question: Question,
+  usage: UsageSource,
+  podNames: readonly string[],
+): Promise<NewestSamples> {
+  const { cluster, pod } = question.scope.labels.cadvisor;
+  const selector = usage.selector(narrow(question.scope, [oneOf(pod, podNames)]));
+  return askTimes(maxBy([cluster], `timestamp(${selector})`), question);
+}
+
+/** A failure leaves the times unknown. If the store is down, the other queries of the refresh say so. */
+async function askTimes(query: string, question: Question): Promise<NewestSamples> {
+  const { cluster = '' } = question.scope.labels.ksm;
+  const samples = await askSamples('store_lag', query, question).catch((error: unknown): Sample[] => {
+    if (error instanceof PrometheusError && !isCanceled(error)) return [];
+    throw error;
+  });
+  return new Map(samples.map(({ labels, value }) => [labels[cluster] ?? '', Math.round(value * 1000)]));
+}

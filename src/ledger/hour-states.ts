@@ -1,0 +1,42 @@
+/** Which hours of the ledger have data, and which differ from the store. */
+import type { HourlyTotal, TotalName } from '../inputs/hour-totals.ts';
+import type { HourRange } from '../inputs/hours.ts';
+import type { Ledger } from './ledger.ts';
+
+export function hoursIn({ first, last }: HourRange): number[] {
+  return Array.from({ length: Math.max(0, last - first + 1) }, (_, i) => first + i);
+}
+
+/** Joins neighboring hours into ranges of at most so many, newest first. */
+export function rangesOf(hours: Iterable<number>, mostHours = Infinity): HourRange[] {
+  const ranges: { first: number; last: number }[] = [];
+  for (const hour of [...hours].sort((a, b) => b - a)) {
+    const range = ranges.at(-1);
+    if (range?.first === hour + 1 && range.last - hour < mostHours) range.first = hour;
+    else ranges.push({ first: hour, last: hour });
+  }
+  return ranges;
+}
+
+/** Notes what the answers about complete hours added up to. */
+export function recordTotal({ totals }: Ledger, name: TotalName, hours: HourRange, total: HourlyTotal): void {
+  for (const hour of hoursIn(hours)) totals.set(hour, { ...totals.get(hour), [name]: total.get(hour) ?? 0 });
+}
+
+/** Sums of the same values differ in their last digits, and VictoriaMetrics keeps twelve. */
+const roundingRatio = 1e-10;
+
+/** The hours in which the store has more than was read. A store that has less has only dropped old samples. */
+export function hoursWithMore({ totals }: Ledger, name: TotalName, stored: HourlyTotal): number[] {
+  return [...stored]
+    .filter(([hour, total]) => total > (totals.get(hour)?.[name] ?? 0) * (1 + roundingRatio))
+    .map(([hour]) => hour);
+}
+
+/** Hours in which no pod had usage. Those before the store's first samples are no gap: it is just younger than the window. */
+export function gapHours({ totals, summaryHours }: Ledger, hours: HourRange): number[] {
+  const all = hoursIn(hours);
+  const firstAt = all.findIndex((hour) => (totals.get(hour)?.podPeaks ?? 0) > 0);
+  if (firstAt < 0) return [];
+  return all.slice(firstAt).filter((hour) => totals.get(hour)?.podPeaks === 0 && !summaryHours.has(hour));
+}

@@ -1,0 +1,49 @@
+/** Peaks and kills that belong to no known workload, because kube-state-metrics missed their pod or its owner. */
+import { possibleOwnersOf } from '../cluster/generated-name.ts';
+import { joinKey } from '../cluster/keys.ts';
+import type { WorkloadKey } from '../cluster/pod.ts';
+import { ownerNameOf } from '../cluster/role.ts';
+import type { KillStep } from '../inputs/history/kill-series.ts';
+import type { HourRange } from '../inputs/hours.ts';
+import { highest, listHours } from './hour-rows.ts';
+import type { Ledger, Template } from './ledger.ts';
+import { ownerOfTemplate } from './workloads.ts';
+
+/** The highest such peak that could be a workload's: 0 if there is none, and Infinity for a kill. */
+export type UnattributedPeaks = (workload: WorkloadKey) => number;
+
+/** What the owner of a controller is called, if the controller has a generated name. */
+const generatedControllers: Readonly<Record<string, { readonly owner: string; readonly name: RegExp }>> = {
+  ReplicaSet: { owner: 'Deployment', name: /^(.+)-[^-]+$/ },
+  Job: { owner: 'CronJob', name: /^(.+)-\d{8,}$/ },
+};
+
+export function unattributedPeaks(
+  ledger: Ledger,
+  kills: ReadonlyMap<Template | undefined, readonly KillStep[]>,
+  window: HourRange,
+): UnattributedPeaks {
+  const peaks = new Map<string, number>();
+  const note = (key: string, bytes: number): void =>
+    void peaks.set(key, Math.max(bytes, peaks.get(key) ?? 0));
+  const anyKind = '';
+  const ofPods = [
+    ...[...ledger.unlistedPods.values()].filter(({ lastHour }) => lastHour >= window.first),
+    ...(kills.get(undefined) ?? []).map((kill) => ({ ...kill, peakBytes: Infinity })),
+  ];
+  for (const { cluster, namespace, name, peakBytes } of ofPods)
+    for (const owner of possibleOwnersOf(name)) note(joinKey(cluster, namespace, anyKind, owner), peakBytes);
+  for (const template of ledger.templates.values()) {
+    const { cluster, namespace, kind, name } = ownerOfTemplate(ledger, template);
+    const generated = Object.hasOwn(generatedControllers, kind) ? generatedControllers[kind] : undefined;
+    const owner = generated?.name.exec(name)?.[1];
+    if (generated === undefined || owner === undefined) continue;
+    const bytes = kills.has(template) ? Infinity : highest(listHours(template.podPeaks, window));
+    note(joinKey(cluster, namespace, generated.owner, owner), bytes);
+  }
+  return ({ cluster, namespace, kind, name }) => {
+    if (peaks.size === 0) return 0;
+    const of = (own: string): number => peaks.get(joinKey(cluster, namespace, own, ownerNameOf(name))) ?? 0;
+    return Math.max(of(anyKind), of(kind));
+  };
+}

@@ -1,0 +1,38 @@
+/** For a query whose empty answer is good news, such as "no kills": tells that from a store that answered with nothing. */
+import type { Answer, InstantQuery, Labels, PrometheusClient, RangeQuery } from './client.ts';
+import { PrometheusError } from './failures.ts';
+import { withLabel } from './promql.ts';
+
+const witnessLabel = 'evictrank_witness';
+
+export interface Witness {
+  /** A cheap query that is known to have a series at `atMs`. */
+  readonly query: string;
+  readonly atMs: number;
+}
+
+/** The error for an answer that lacks what another answer of the same store has shown. */
+export function incompleteAnswer(id: string): PrometheusError {
+  const message = 'the answer lacks series that other answers have';
+  return new PrometheusError({ kind: 'partial', message }, { id, url: 'the backend' });
+}
+
+/** Adds the witness to each query that reaches its time. An answer without it fails. */
+export function withWitness(client: PrometheusClient, witness: Witness): PrometheusClient {
+  async function ask<Query extends InstantQuery | RangeQuery, Row extends { readonly labels: Labels }>(
+    send: (query: Query) => Promise<Answer<Row>>,
+    asked: Query,
+    endMs: number,
+  ): Promise<Answer<Row>> {
+    if (endMs < witness.atMs) return send(asked);
+    const query = `${asked.query} or ${withLabel(witnessLabel, 'true', witness.query)}`;
+    const answer = await send({ ...asked, query });
+    const rows = answer.rows.filter(({ labels }) => labels[witnessLabel] === undefined);
+    if (rows.length === answer.rows.length) throw incompleteAnswer(asked.id);
+    return { ...answer, rows };
+  }
+  return {
+    instant: (query) => ask((own) => client.instant(own), query, query.timeMs),
+    range: (query) => ask((own) => client.range(own), query, query.endMs),
+  };
+}

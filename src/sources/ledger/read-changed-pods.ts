@@ -1,0 +1,98 @@
+/** Between two readings of all pods, reads those whose peak, limit or kill would change an answer. */
+import { podKey } from '../../cluster/keys.ts';
+import { sortBy } from '../../foundation/sort.ts';
+import { finishInTurns, type Steps } from '../../foundation/steps.ts';
+import { askRecentPeaks, askResizedLimits } from '../../inputs/changed-pods.ts';
+import type { HourRange } from '../../inputs/hours.ts';
+import { valuesOf } from '../../inputs/owner-inputs.ts';
+import { highest, listHours, peakAt } from '../../ledger/hour-rows.ts';
+import { findLife, windowAt } from '../../ledger/ledger.ts';
+import { keyOfPod } from '../../ledger/pod-peaks.ts';
+import type { Sample } from '../../prometheus/client.ts';
+import { withWitness } from '../../prometheus/witness.ts';
+import { noteCreations, readUsage } from './read-usage.ts';
+import {
+  type LedgerReading,
+  openHours,
+  overlapMs,
+  type ReadTarget,
+  usageQuestion,
+  usageSourceOf,
+} from './reading.ts';
+import { partsByName } from './selection.ts';
+import { witnessOf } from './witness.ts';
+
+/** A rise by less than this waits for the next reading of all pods. Any margin covers it. */
+const notableRatio = 1.02;
+/** Each thirty names cost about eight queries. The others wait for a later refresh. */
+const mostPods = 100;
+/** Samples per step, about 20 ms. */
+const samplesAtOnce = 10_000;
+
+/** @throws PrometheusError */
+export async function readChangedPods(reading: LedgerReading, target: ReadTarget): Promise<void> {
+  const { ledger, backlog, scope, client } = reading;
+  const sinceMs = (backlog.sampledUntilMs.changedPods ?? ledger.cursors.usage.untilMs) - overlapMs;
+  const question = { client, scope, timeMs: target.evaluatedAtMs, sinceMs };
+  const witness = witnessOf(reading, target);
+  const witnessed = { ...question, client: witness ? withWitness(client, witness) : client };
+  const [peaks, resized] = await Promise.all([
+    askRecentPeaks(witnessed, usageSourceOf(target)),
+    askResizedLimits(witnessed),
+  ]);
+  const higher = await finishInTurns(findHigherPeaks(reading, peaks, windowAt(ledger, target.evaluatedAtMs)));
+  const recreated = target.pods.filter(
+    (pod) =>
+      pod.createdAtMs !== undefined && !findLife(ledger.pods.get(keyOfPod(pod)), pod.uid)?.specs.length,
+  );
+  const urgent = [
+    ...backlog.killedPods,
+    ...valuesOf(resized, scope.labels.ksm.pod),
+    ...recreated.map(({ name }) => name),
+  ];
+  const chosen = higher.slice(0, Math.max(0, mostPods - urgent.length));
+  await reading.change(() => noteCreations(ledger, recreated));
+  await readPods(reading, target, [...urgent.slice(0, mostPods), ...chosen.map(({ name }) => name)]);
+  backlog.killedPods.clear();
+  for (const { controller, bytes } of chosen) backlog.followedPeaks.set(controller, bytes);
+  backlog.sampledUntilMs.changedPods = target.sampledUntilMs;
+}
+
+/** Reads the open hours of some pods. @throws PrometheusError */
+async function readPods(reading: LedgerReading, target: ReadTarget, names: readonly string[]): Promise<void> {
+  for (const part of partsByName(names))
+    await readUsage(usageQuestion(reading, target, openHours(reading, target)), part);
+}
+
+interface HigherPeak {
+  readonly name: string;
+  /** The key of the pod without the last part of its name. */
+  readonly controller: string;
+  readonly bytes: number;
+  /** Of this peak to the known one; Infinity for a new pod. */
+  readonly ratio: number;
+}
+
+/** For each controller, its highest pod that has a new peak. Known pods come first, with the largest rise. */
+function* findHigherPeaks(
+  { ledger, backlog, scope }: LedgerReading,
+  peaks: readonly Sample[],
+  window: HourRange,
+): Steps<HigherPeak[]> {
+  const keys = scope.labels.cadvisor;
+  const found = new Map<string, HigherPeak>();
+  for (const [i, sample] of peaks.entries()) {
+    if (i % samplesAtOnce === 0) yield;
+    const { value: bytes, labels } = sample;
+    const key = podKey(sample, keys) ?? '';
+    const row = ledger.pods.get(key)?.peaks;
+    // Most pods are below their peak of this hour, which saves a pass over their week.
+    if (key === '' || (row !== undefined && bytes <= peakAt(row, row.lastHour) * notableRatio)) continue;
+    const ratio = bytes / highest(listHours(row, window));
+    const controller = key.replace(/-[^-]*$/, '');
+    const followed = (backlog.followedPeaks.get(controller) ?? 0) * notableRatio;
+    if (ratio > notableRatio && bytes > Math.max(followed, found.get(controller)?.bytes ?? 0))
+      found.set(controller, { name: labels[keys.pod] ?? '', controller, bytes, ratio });
+  }
+  return sortBy([...found.values()], ({ ratio }) => (ratio === Infinity ? 0 : -ratio));
+}

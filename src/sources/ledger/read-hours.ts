@@ -1,0 +1,75 @@
+/** Reads some hours of all pods in question, and notes that they were read. */
+import { type HourRange, hourAt, hourMs } from '../../inputs/hours.ts';
+import { forget } from '../../ledger/forget.ts';
+import { hoursIn, recordTotal } from '../../ledger/hour-states.ts';
+import { killKey } from '../../ledger/kills.ts';
+import { createUsageTotals, noteCreations, readUsage } from './read-usage.ts';
+import { completeHours, type LedgerReading, type ReadTarget, usageQuestion } from './reading.ts';
+import { leastHours } from './selection.ts';
+
+/** @returns the hours that are complete. */
+export function markRead(
+  reading: LedgerReading,
+  target: ReadTarget,
+  { what, hours }: { readonly what: 'usage' | 'kills'; readonly hours: HourRange },
+): HourRange {
+  const cursor = reading.ledger.cursors[what];
+  const complete = { first: hours.first, last: Math.min(hours.last, completeHours(reading, target).last) };
+  for (const hour of hoursIn(hours)) reading.backlog.rereads[what].delete(hour);
+  for (const hour of hoursIn(complete)) cursor.hours.add(hour);
+  if (hours.last === hourAt(target.evaluatedAtMs)) cursor.untilMs = target.evaluatedAtMs;
+  return complete;
+}
+
+/** @throws PrometheusError */
+export async function readUsageHours(
+  reading: LedgerReading,
+  target: ReadTarget,
+  hours: HourRange,
+): Promise<void> {
+  const { ledger, backlog, change } = reading;
+  const question = { ...usageQuestion(reading, target, hours), totals: createUsageTotals() };
+  await change(() => noteCreations(ledger, target.pods));
+  for (const part of target.selection.partsFor(Math.max(leastHours, hours.last - hours.first + 1)))
+    await readUsage(question, part);
+  await change(() => {
+    forgetCauses(
+      reading,
+      hoursIn(hours).filter((hour) => backlog.rereads.usage.has(hour)),
+    );
+    const complete = markRead(reading, target, { what: 'usage', hours });
+    if (hours.last === hourAt(target.evaluatedAtMs)) {
+      backlog.followedPeaks.clear();
+      backlog.killedPods.clear();
+      backlog.sampledUntilMs.changedPods = target.sampledUntilMs;
+    }
+    rereadListedPods(reading, target);
+    if (complete.first > complete.last) return;
+    for (const name of reading.subject === 'all' ? (['podPeaks', 'containerPeaks', 'pods'] as const) : [])
+      recordTotal(ledger, name, complete, question.totals[name]);
+    forget(ledger, question.timeMs, question.running);
+    for (const task of ['leaks', 'nodeLives'] as const)
+      backlog.changedSince[task] = Math.min(complete.first, backlog.changedSince[task] ?? Infinity);
+  });
+}
+
+/** The late samples of these hours may show the cause of a kill, which is therefore examined again. */
+function forgetCauses({ ledger }: LedgerReading, hours: readonly number[]): void {
+  for (const kill of hours.length === 0 ? [] : ledger.kills) {
+    const examined = ledger.examinedKills.get(killKey(kill));
+    if (examined !== undefined && hours.includes(Math.ceil(kill.atMs / hourMs)))
+      ledger.examinedKills.set(killKey(kill), { ...examined, examinedAtMs: 0 });
+  }
+}
+
+/** Once kube-state-metrics lists a pod that had only usage, its earlier hours can go to its template. */
+function rereadListedPods(reading: LedgerReading, target: ReadTarget): void {
+  const { ledger, backlog } = reading;
+  const { first, last } = completeHours(reading, target);
+  for (const [key, { firstHour, lastHour }] of ledger.unlistedPods) {
+    if (!ledger.pods.get(key)?.lives.some(({ specs }) => specs.length > 0)) continue;
+    ledger.unlistedPods.delete(key);
+    for (const hour of hoursIn({ first: Math.max(first, firstHour), last: Math.min(last, lastHour) }))
+      backlog.rereads.usage.add(hour);
+  }
+}

@@ -1,0 +1,16 @@
+import { sampledUntilMs, witnessPods } from '../../cluster/store-lag.ts';
+import { series } from '../../inputs/scope.ts';
+import { oneOf } from '../../prometheus/promql.ts';
+import type { Witness } from '../../prometheus/witness.ts';
+import type { LedgerReading, ReadTarget } from './reading.ts';
+
+/** Pods that the refresh has just seen. Undefined for a past time, and if nothing is known about the store's samples. */
+export function witnessOf(
+  { scope }: LedgerReading,
+  { lag, pods, evaluatedAtMs }: ReadTarget,
+): Witness | undefined {
+  const names = witnessPods(pods).slice(0, 3);
+  if (lag === undefined || sampledUntilMs(lag) === undefined || names.length === 0) return undefined;
+  const listed = series(scope, 'kube_pod_info', oneOf(scope.labels.ksm.pod, names));
+  return { query: `group(max_over_time(${listed}[15m]))`, atMs: evaluatedAtMs };
+}

@@ -92,7 +92,7 @@ export function startService(store: Store, flags: Flags): Service {
   const { refresh, ledger } = createRefresher(config, backend, silentLogger, {
     client: slowed(ofHistory, store),
     // Real time must not decide an answer, so a refresh waits for the history unless that waits for the next refresh.
-    get patienceMs() {
+    get timeoutMs() {
       return store.isSlow() ? 20 : 60_000;
     },
   });

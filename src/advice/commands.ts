@@ -13,7 +13,11 @@ import type { RequestChange } from '../sizing/request-change.ts';
 import { memoryList, workloadPatch } from '../sizing/workload-patch.ts';
 import { enumerate, sentences } from './wording.ts';
 
+export const actionKinds = ['delete_pod', 'set_memory'] as const;
+
 export interface Action {
+  /** For the commands that other advice depends on. */
+  readonly kind?: (typeof actionKinds)[number];
   readonly command: string;
   readonly effect: string;
   /** The command that reverts a temporary action. */
@@ -102,6 +106,7 @@ export function deletePod(
 ): readonly Action[] {
   const command = kubectl(['delete', 'pod', '-n', namespace, name], target);
   return ifValid([namespace, name], {
+    kind: 'delete_pod',
     command,
     effect: withWarnings(effect, sentences(afterDeletion.get(workload.kind))),
     ...(workload.kind === 'Pod' && { isFinal: true }),
@@ -138,6 +143,7 @@ export function raiseLimit(
   const object = ['-n', namespace, workload.kind.toLowerCase(), workload.name, '-c', offer.container];
   const amounts = [`--requests=memory=${memory}`, `--limits=memory=${memory}`];
   return ifValid([namespace, workload.name, offer.container], {
+    kind: 'set_memory',
     command: kubectl(['set', 'resources', ...object, ...amounts], target),
     effect: withWarnings(offer.effect, offer.exceeded),
   });
@@ -166,6 +172,7 @@ export function requestActions(found: FoundPod, offer: RequestOffer, target: Tar
   const restart = hasRoom === false ? 'restarts its pods, which no longer fit here' : 'restarts its pods';
   const names = [pod.namespace, ...change.containers.map(({ name }) => name)];
   const resize = ifValid([...names, pod.name], {
+    kind: 'set_memory',
     command: kubectl(resizeWords(pod, change), target),
     effect: withWarnings(
       `${isRolling ? 'does the same for this pod only, until it is replaced' : effect}; ${resizeRestarts(change)}`,
@@ -173,6 +180,7 @@ export function requestActions(found: FoundPod, offer: RequestOffer, target: Tar
     ),
   });
   const rollout = ifValid([...names, pod.workload.name], {
+    kind: 'set_memory',
     command: kubectl(rolloutWords(pod, change), target),
     effect: withWarnings(`${effect}; ${restart}`, exceeded?.byWorkload),
   });

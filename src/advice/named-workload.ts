@@ -5,7 +5,8 @@ import { readWorkloadName, workloadMatcher } from '../cluster/workload-name.ts';
 import { NotFoundError, UsageError } from '../foundation/errors.ts';
 import { sortBy } from '../foundation/sort.ts';
 import type { RankedPod, Snapshot } from '../ranking/snapshot.ts';
-import { nearestFirst, podsInDanger } from './nearest-danger.ts';
+import { judgePod } from './judge-pod.ts';
+import { nearestFirst } from './threat.ts';
 import { enumerate } from './wording.ts';
 
 function workloadPath({ namespace, workload }: Pod): string {
@@ -43,7 +44,7 @@ export function namesWorkload({ nodes }: Snapshot, wanted: string): boolean {
 }
 
 /**
- * `namespace/name` of the pod of a workload that is in the nearest danger, or else closest to an eviction for memory.
+ * `namespace/name` of the pod of a workload that has the nearest threat, or else closest to an eviction for memory.
  * @throws NotFoundError if there is none, UsageError if several workloads have the name.
  */
 export function closestPodOf(snapshot: Snapshot, wanted: string): string {
@@ -57,11 +58,10 @@ export function closestPodOf(snapshot: Snapshot, wanted: string): string {
   const distanceOf = (ranked: RankedPod): number | undefined =>
     ranked.distanceBytes ?? ranked.distanceAtMostBytes;
   const own = new Set(pods);
-  const [inDanger] = snapshot.nodes
-    .filter((node) => node.pods.some((ranked) => own.has(ranked)))
-    .flatMap(podsInDanger)
-    .filter(({ ranked }) => own.has(ranked))
-    .sort((a, b) => nearestFirst(a.danger, b.danger));
-  const first = inDanger?.ranked ?? (sortBy(pods, distanceOf)[0] as RankedPod);
+  const [nearest] = snapshot.nodes
+    .flatMap((node) => node.pods.filter((ranked) => own.has(ranked)).map((ranked) => ({ node, ranked })))
+    .flatMap((found) => judgePod(found).map((threat) => ({ ...found, threat })))
+    .sort((a, b) => nearestFirst(a.threat, b.threat));
+  const first = nearest?.ranked ?? (sortBy(pods, distanceOf)[0] as RankedPod);
   return `${first.pod.namespace}/${first.pod.name}`;
 }

@@ -8,15 +8,16 @@ import { type Place, type RowSignal, rowOf } from '../ranking/signal-row.ts';
 import type { FoundPod } from '../ranking/snapshot.ts';
 import { isDanger, verdictsByCondition } from '../ranking/worst-signal.ts';
 import { diskCulpritOf } from './disk-culprit.ts';
-import { nearestLimitDanger } from './limit-danger.ts';
-import { type DangerCause, nearestDanger } from './nearest-danger.ts';
+import { judgePod } from './judge-pod.ts';
+import { nearestLimitDanger } from './near-limit.ts';
 import { nearStorageLimit } from './own-limits.ts';
 import { amountText } from './signal-wording.ts';
 import { type Verbs, verbsFor } from './tense.ts';
+import type { ThreatCause } from './threat.ts';
 import { ordinal, sentences } from './wording.ts';
 
 export interface PodWarning {
-  readonly cause: DangerCause;
+  readonly cause: ThreatCause;
   readonly sentence: string;
 }
 
@@ -35,7 +36,7 @@ export function podWarnings(found: FoundPod, isPast = false): readonly PodWarnin
       sentence: sentences(sentence, reason).join(' '),
     })),
   ];
-  const nearest = nearestDanger(found)?.cause;
+  const nearest = judgePod(found)[0]?.cause;
   return all.sort((a, b) => Number(b.cause === nearest) - Number(a.cause === nearest));
 }
 

@@ -1,6 +1,7 @@
 /** The pods of a node in eviction order, as the API and `evictrank rank` show them. */
 
 import { z } from 'zod';
+import { actionKinds } from '../advice/commands.ts';
 import { pageCacheNote } from '../advice/distance.ts';
 import { describeKernelVictim } from '../advice/kernel-victim.ts';
 import { signalActions } from '../advice/planner/actions.ts';
@@ -159,6 +160,7 @@ export function byHeadroom(nodes: readonly RankedNode[]): readonly RankedNode[] 
 export const actions = z
   .array(
     z.object({
+      kind: z.enum(actionKinds).optional().describe('Absent for other commands.'),
       command: z.string(),
       effect: z.string(),
       undo: z.string().optional().describe('The command that reverts a temporary action.'),

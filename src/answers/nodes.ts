@@ -15,7 +15,6 @@ import { countQosClasses, countQosInversions } from '../ranking/qos-classes.ts';
 import { rowOf } from '../ranking/signal-row.ts';
 import type { Basis, RankedNode, Snapshot } from '../ranking/snapshot.ts';
 import { firstMet, worstSignal } from '../ranking/worst-signal.ts';
-import { nodeDangerFacts, nodeDangerField } from './danger.ts';
 import { diskAndPidFacts, diskAndPidFields, storageLimit } from './disk-and-pids.ts';
 import {
   actions,
@@ -28,6 +27,7 @@ import {
   pageCacheField,
   podsInOrder,
 } from './memory-order.ts';
+import { nodeDangerFacts, nodeDangerField } from './nearest-threat.ts';
 import { outlookFacts, outlookFields } from './node-outlook.ts';
 import {
   answerSchemas,

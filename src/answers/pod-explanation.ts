@@ -1,7 +1,6 @@
 import { z } from 'zod';
 import { type ExplanationExtras, explainPod } from '../advice/explain/pod-explanation.ts';
-import { nearestLimitDanger } from '../advice/limit-danger.ts';
-import { nearestDanger } from '../advice/nearest-danger.ts';
+import { nearestLimitDanger } from '../advice/near-limit.ts';
 import { limitsOf } from '../advice/own-limits.ts';
 import { limitActions } from '../advice/planner/limit-actions.ts';
 import { podWarnings, pressureWarnings } from '../advice/pod-warnings.ts';
@@ -9,9 +8,9 @@ import type { MemoryByContainer } from '../cluster/container-memory.ts';
 import type { FoundPod, Snapshot } from '../ranking/snapshot.ts';
 import { verdictOf } from '../ranking/worst-signal.ts';
 import { containerUse, containerUses, limitDanger } from './containers.ts';
-import { dangerCause, podDangerFacts, podDangerField } from './danger.ts';
 import { storageLimit } from './disk-and-pids.ts';
 import { actions, orderedPod, orderedPodOf } from './memory-order.ts';
+import { dangerCause, podDangerFacts, podDangerField } from './nearest-threat.ts';
 import { olderKinds, type WithOlderFields, withOlderFields } from './older-explanation.ts';
 import { podLead } from './pod-lead.ts';
 import {
@@ -226,7 +225,7 @@ export function explainedPod(
         : undefined,
     limitDanger: nearestLimitDanger(found, snapshot.isPast),
     limitActions: limitActions(found, snapshot, detail && 'spec' in detail ? detail : undefined),
-    danger: podDangerFacts(nearestDanger(found)),
+    danger: podDangerFacts(found),
     isMemoryFine: verdictOf(found.node, 'memory.available').state === 'fine',
     warnings: podWarnings(found, snapshot.isPast),
     pressureWarnings: pressureWarnings(found, snapshot.isPast),

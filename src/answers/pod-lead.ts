@@ -2,15 +2,16 @@
 import { z } from 'zod';
 import { type Action, kubectl } from '../advice/commands.ts';
 import { type Danger, dangerKinds } from '../dangers/danger.ts';
-import type { PodVerdict } from '../dangers/pod-verdict.ts';
+import { type PodVerdict, verdictLevels, verdictStates } from '../dangers/pod-verdict.ts';
 import { stepFor } from '../dangers/steps.ts';
 import type { FoundPod, Snapshot } from '../ranking/snapshot.ts';
 import { actions } from './memory-order.ts';
 import type { Unwritten } from './schema.ts';
 
 export const podLead = z.object({
+  state: z.enum(verdictStates),
   word: z.string().describe('In capitals, such as SAFE or AT RISK.'),
-  level: z.enum(['bad', 'watch', 'safe']),
+  level: z.enum(verdictLevels),
   reason: z.string().describe('Follows the word and a colon.'),
   kind: z.enum(dangerKinds).nullable().describe('Of the entry of the list of dangers that it follows from.'),
   cause: z.string().nullable(),
@@ -35,8 +36,9 @@ interface LeadFacts {
 /** Undefined for a past time. */
 export function podLeadOf(facts: LeadFacts): Unwritten<PodLead> | undefined {
   if (facts.snapshot.isPast) return undefined;
-  const { word, level, reason, danger } = facts.verdict;
+  const { state, word, level, reason, danger } = facts.verdict;
   return {
+    state,
     word,
     level,
     reason,
@@ -50,12 +52,12 @@ export function podLeadOf(facts: LeadFacts): Unwritten<PodLead> | undefined {
 /** Its place in the order that the verdict is about. A limit has none. */
 export function orderSentence({
   explained,
-  verdict: { danger, word },
+  verdict: { danger, state },
   snapshot,
 }: LeadFacts): string | undefined {
   const { explanation, warnings } = explained;
   if (snapshot.isPast || danger?.kind === 'memory') return explanation.summary;
-  if (danger === undefined) return word === 'OOM-KILLED' ? undefined : explanation.summary;
+  if (danger === undefined) return state === 'oom_killed' ? undefined : explanation.summary;
   const signal = danger.place !== undefined && 'signal' in danger.place ? danger.place.signal : undefined;
   return warnings.find(({ cause }) => cause === signal)?.sentence;
 }
@@ -65,18 +67,20 @@ export function podSteps({ explained, verdict: { danger }, snapshot, found }: Le
   const isOwnFault =
     danger?.kind === 'storage_limit' ||
     (danger?.kind !== 'memory' && danger?.kind !== 'memory_limit' && danger?.cause.pod === found.ranked.pod);
-  const own = explained.explanation.actions.flatMap((one) => (one.instead ? [one.instead, one] : [one]));
+  const own = explained.explanation.actions.flatMap((one): Action[] =>
+    one.instead ? [one.instead, one] : [one],
+  );
   const all: readonly PodStep[] = [
     ...(isOwnFault && danger ? [stepFor(danger, snapshot) ?? []].flat() : []),
     ...explained.limitActions,
-    ...(danger === undefined || danger.kind === 'memory' ? own.filter((one) => !isDeletion(one)) : []),
+    ...(danger === undefined || danger.kind === 'memory'
+      ? own.filter((one) => one.kind !== 'delete_pod')
+      : []),
     ...(isOwnFault ? [] : askAboutNode(danger, snapshot)),
     ...own,
   ];
   return all.filter(({ command }, i) => all.findIndex((one) => one.command === command) === i);
 }
-
-const isDeletion = ({ command }: PodStep): boolean => command.startsWith('kubectl delete');
 
 function askAboutNode(danger: Danger | undefined, snapshot: Snapshot): readonly Action[] {
   if (danger?.node === undefined || danger.workload !== undefined || danger.when === 'steady') return [];

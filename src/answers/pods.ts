@@ -1,4 +1,5 @@
 import { z } from 'zod';
+import { urgencyLookup } from '../advice/judge-pod.ts';
 import { podFilter } from '../cluster/pod.ts';
 import { searchMatcher } from '../cluster/workload-name.ts';
 import { sortBy } from '../foundation/sort.ts';
@@ -6,8 +7,8 @@ import { isCriticalPod } from '../kubelet/critical.ts';
 import { nearestThreshold } from '../kubelet/headroom.ts';
 import { kernelRankLookup } from '../ranking/kernel-order.ts';
 import type { Basis, FoundPod, RankedNode, RankedPod, Snapshot } from '../ranking/snapshot.ts';
-import { dangerDistances, dangerLookup, podDangerFacts, podDangerField } from './danger.ts';
 import { kernelRank, orderedPodFields, orderedPodOf } from './memory-order.ts';
+import { podDangerFacts, podDangerField } from './nearest-threat.ts';
 import { indexAfter, type PodCursor, readCursor, type SortKey, writeCursor } from './pod-cursor.ts';
 import { podHistory, podHistoryOf } from './pod-history.ts';
 import {
@@ -61,7 +62,7 @@ export const podListParameters = z.strictObject({
     .enum([...orderNames, ...orderNames.map((order) => `-${order}` as const)])
     .default('node')
     .describe(
-      'danger lists the pods that are closest to their nearest danger at the top, distance those that are evicted first for memory, headroom the pods of the node with the least headroom. A leading minus sorts in descending order.',
+      'danger lists the pods by time to impact, like the list of dangers, distance those that are evicted first for memory, headroom the pods of the node with the least headroom. A leading minus sorts in descending order.',
     ),
   search: name.optional().describe('Part of namespace/name, or a workload such as deploy/api.'),
   limit: z.coerce.number().int().min(1).max(1000).default(100),
@@ -131,7 +132,6 @@ export function podListOf({ nodes, evaluatedAtMs }: Snapshot, query: PodListQuer
   const end = start + limit;
   const last = end < pods.length ? pods[end - 1] : undefined;
   const kernelRankOf = kernelRankLookup();
-  const dangerOf = dangerLookup();
   return {
     pods: withNodes(pods.slice(start, end), nodes).map(({ ranked, node }) => {
       return {
@@ -141,7 +141,7 @@ export function podListOf({ nodes, evaluatedAtMs }: Snapshot, query: PodListQuer
         priorityClass: ranked.pod.priorityClass,
         ...podHistoryOf(ranked),
         kernelRank: kernelRankOf(node, ranked.pod),
-        danger: podDangerFacts(dangerOf({ node, ranked })),
+        danger: podDangerFacts({ node, ranked }),
       };
     }),
     nextCursor: last && writeCursor(last.pod, sort, keyOf(last)),
@@ -168,7 +168,7 @@ function sortValueOf(sort: string, nodes: readonly RankedNode[], after: PodCurso
   // Equal values keep the order of the snapshot: by cluster, then by node.
   if (sort === 'node') return () => undefined;
   const order = sort.replace('-', '');
-  if (order === 'danger') return dangerDistances(nodes);
+  if (order === 'danger') return urgencyLookup(nodes);
   if (order !== 'headroom') return podOrders[order as Order];
   const byNode = new Map<string, SortKey>(
     nodes.map(({ node, headroom }) => [`${node.cluster}/${node.name}`, nearestThreshold(headroom)?.bytes]),

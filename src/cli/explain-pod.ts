@@ -4,6 +4,7 @@ import { tieredReservationEffect } from '../advice/side-effects.ts';
 import { explainedPod } from '../answers/pod-explanation.ts';
 import { podLeadOf } from '../answers/pod-lead.ts';
 import { podOrWorkloadMatcher, readWorkloadName } from '../cluster/workload-name.ts';
+import { recentMs } from '../dangers/danger.ts';
 import { podVerdict } from '../dangers/pod-verdict.ts';
 import { NotFoundError, UsageError } from '../foundation/errors.ts';
 import { oomKilledReason } from '../kubelet/ending-cause.ts';
@@ -89,12 +90,13 @@ export async function explainPod(
   const workload = workloadOfPod(found.ranked, snapshot);
   const { summary } = workload;
   const kills = await readLastKills(pod, killed, reading, context);
+  const recentEnds = history?.killsSince?.(snapshot.evaluatedAtMs - recentMs) ?? loaded.kills;
   const facts = {
     explained,
     found,
     workload,
     snapshot,
-    verdict: podVerdict(found, summary, { ...snapshot, recentEnds: kills }),
+    verdict: podVerdict(found, summary, { ...snapshot, recentEnds }),
     hours: summary?.leak
       ? history?.hoursOfPod(pod)
       : summary && history?.ofWorkload(summary.workload, [pod]).measuredHours,

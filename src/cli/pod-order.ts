@@ -1,8 +1,10 @@
 /** `pods --sort-by`. As in `kubectl top`, amounts are sorted largest first; as in `kubectl get`, fields ascending. */
 
 import { InvalidArgumentError, Option } from 'commander';
-import { dangerDistances, dangerLookup } from '../answers/danger.ts';
+import { judgePod, urgencyLookup } from '../advice/judge-pod.ts';
+import { comparableDistance } from '../advice/threat.ts';
 import type { PlaceRow } from '../answers/disk-and-pids.ts';
+import { podDanger } from '../answers/nearest-threat.ts';
 import { podOrders } from '../answers/pods.ts';
 import { UsageError } from '../foundation/errors.ts';
 import { sortBy } from '../foundation/sort.ts';
@@ -72,19 +74,25 @@ export function sortPods(pods: readonly FoundPod[], order: PodOrder | undefined)
   return order === undefined ? nextFirst : sorted(nextFirst, order);
 }
 
-/** The same with the rank and distance of each pod's nearest danger. */
+/** By time to impact, like the list of dangers. Rank and distance are those of each pod's nearest threat. */
 export function sortByDanger(pods: readonly FoundPod[], order: PodOrder | undefined): readonly FoundPod[] {
-  const dangerOf = dangerLookup();
-  const distanceOf = dangerDistances([...new Set(pods.map(({ node }) => node))]);
+  const urgencyOf = urgencyLookup([...new Set(pods.map(({ node }) => node))]);
   const byRank = (some: readonly FoundPod[]): FoundPod[] =>
-    sortBy(some, (found) => (dangerOf(found) ?? found.ranked.now).rank);
-  const nextFirst = sortBy(byRank(pods), ({ ranked }) => distanceOf(ranked));
-  if (order === undefined || order === orders.distance) return nextFirst;
+    sortBy(some, (found) => (podDanger(found) ?? found.ranked.now).rank);
+  const nextFirst = sortBy(byRank(pods), ({ ranked }) => urgencyOf(ranked));
+  if (order === undefined) return nextFirst;
+  if (order === orders.distance) return sortBy(nextFirst, nearestDistance);
   if (order === orders.rank) return byRank(nextFirst);
   return sortBy(nextFirst, ({ ranked }) => order.ofMemory(ranked, 'now'), order);
 }
 
-/** The same for disk and process IDs. @throws UsageError if only memory has the value. */
+function nearestDistance(found: FoundPod): number | undefined {
+  const [threat] = judgePod(found);
+  const isOther = threat !== undefined && threat.cause !== 'memory.available';
+  return isOther ? comparableDistance(threat) : podOrders.distance(found.ranked);
+}
+
+/** `sortPods` for disk and process IDs. @throws UsageError if only memory has the value. */
 export function sortPlaceRows(rows: readonly PlaceRow[], order: PodOrder | undefined): readonly PlaceRow[] {
   const nextFirst = sortBy(sortBy(rows, orders.rank.ofPlace), orders.distance.ofPlace);
   if (order === undefined) return nextFirst;

@@ -2,7 +2,8 @@
 import { killCauseNames, killSentence } from '../advice/kill-wording.ts';
 import { count, enumerate } from '../advice/wording.ts';
 import { joinKey } from '../cluster/keys.ts';
-import type { WorkloadKey } from '../cluster/pod.ts';
+import type { Pod, WorkloadKey } from '../cluster/pod.ts';
+import { ownerNameOf } from '../cluster/role.ts';
 import { workloadText } from '../cluster/workload.ts';
 import { groupBy } from '../foundation/maps.ts';
 import { endedFor } from '../history/ended-for.ts';
@@ -20,6 +21,21 @@ export function endDangers({ recentEnds = [], evaluatedAtMs }: WatchedSnapshot):
     (end) => workloadText(workloadOf(end)),
   );
   return [...[...evictions.values()].map(evictedDanger), ...[...kills.values()].map(killedDanger)];
+}
+
+/** Those of the pod's workload. A kill whose workload is unknown counts for the pod of that name. */
+export function recentKillsOf(pod: Pod, { recentEnds = [], evaluatedAtMs }: WatchedSnapshot): PodEnd[] {
+  // The ledger knows the owner of a killed pod, but not always its role.
+  const isOwn = ({ name, workload }: PodEnd): boolean =>
+    name === pod.name ||
+    (workload?.kind === pod.workload.kind &&
+      [pod.workload.name, ownerNameOf(pod.workload.name)].includes(workload.name));
+  return recentEnds
+    .filter((end) => end.cause === 'oom_killed' && isRecent(end, evaluatedAtMs))
+    .filter(
+      (end) => (end.cluster ?? pod.cluster) === pod.cluster && end.namespace === pod.namespace && isOwn(end),
+    )
+    .sort(newestFirst);
 }
 
 /** An end without a time may be of any age. */

@@ -1,92 +1,82 @@
 /** A workload whose pods are near a memory or storage limit of their own. */
 
-import { distanceText, nearestLimitDanger } from '../advice/limit-danger.ts';
+import { judgePods } from '../advice/judge-pod.ts';
+import { distanceText, type LimitDanger, nearestLimitDanger } from '../advice/near-limit.ts';
 import { nearStorageLimit } from '../advice/own-limits.ts';
+import { isLimit, nearestFirst, type PodThreat } from '../advice/threat.ts';
 import { joinKey } from '../cluster/keys.ts';
 import { heldOf } from '../cluster/memory-limits.ts';
-import { workloadText } from '../cluster/workload.ts';
+import { ownerText } from '../cluster/workload.ts';
 import { readableBytes } from '../foundation/byte-text.ts';
 import { groupBy } from '../foundation/maps.ts';
-import { compareValues } from '../foundation/sort.ts';
 import type { FoundPod, RankedNode } from '../ranking/snapshot.ts';
-import type { Danger } from './danger.ts';
-import { being, having } from './problem.ts';
+import { type Cause, type Danger, unknownCause } from './danger.ts';
+import { being, having, type Problem } from './problem.ts';
+
+interface PodAtLimit {
+  readonly found: FoundPod;
+  readonly threat: PodThreat;
+}
 
 /** Replicas are one entry, with the amounts of the pod that is hit first. */
 export function limitDangers(nodes: readonly RankedNode[]): readonly Danger[] {
-  const ofPods: Danger[] = [];
+  const pods: PodAtLimit[] = [];
   for (const node of nodes) {
-    for (const ranked of node.pods) {
-      const memory = node.node.nearMemoryLimits && memoryLimitDanger({ node, ranked });
-      const storage = ranked.pod.diskAndPids?.limits && storageLimitDanger({ node, ranked });
-      if (memory) ofPods.push(memory);
-      if (storage) ofPods.push(storage);
-    }
+    for (const [ranked, threats] of judgePods(node))
+      for (const threat of threats) if (isLimit(threat.cause)) pods.push({ found: { node, ranked }, threat });
   }
-  ofPods.sort(
-    (a, b) =>
-      compareValues(a.secondsLeft, b.secondsLeft, false) || compareValues(a.leftRatio, b.leftRatio, false),
-  );
-  const replicas = groupBy(ofPods, ({ kind, workload }) => joinKey(kind, workload && workloadText(workload)));
-  return [...replicas.values()].map((same) => ({
-    ...(same[0] as Danger),
-    hit: same.flatMap(({ hit }) => hit),
-  }));
+  pods.sort((a, b) => nearestFirst(a.threat, b.threat));
+  const replicas = groupBy(pods, ({ found, threat }) => joinKey(threat.cause, ownerText(found.ranked.pod)));
+  return [...replicas.values()].map((same) => {
+    const { found, threat } = same[0] as PodAtLimit;
+    return { ...limitDanger(found, threat), hit: same.map((one) => one.found.ranked.pod) };
+  });
 }
 
-type Subject = Pick<Danger, 'cluster' | 'node' | 'workload' | 'hit' | 'ends' | 'place'>;
-
-function subjectOf(found: FoundPod): Subject {
+/** The entry as it would be if this pod were the only replica. */
+export function limitDanger(
+  found: FoundPod,
+  { cause, when, secondsLeft, left, leftRatio }: PodThreat,
+): Danger {
   const { pod } = found.ranked;
   const { cluster, namespace, node, workload } = pod;
-  return { cluster, node, workload: { cluster, namespace, ...workload }, hit: [pod], ends: [], place: found };
+  const near = cause === 'memory_limit' ? nearestLimitDanger(found) : undefined;
+  return {
+    kind: near === undefined ? 'storage_limit' : 'memory_limit',
+    ...{ cluster, node, workload: { cluster, namespace, ...workload }, hit: [pod], ends: [], place: found },
+    ...{ when, secondsLeft, left, leftRatio },
+    ...(near === undefined ? storageWords(found, left ?? 0) : memoryWords(found, near)),
+  };
 }
 
-function memoryLimitDanger(found: FoundPod): Danger | undefined {
-  const near = nearestLimitDanger(found);
-  if (near === undefined) return undefined;
+interface Words extends Problem {
+  readonly cause: Cause;
+}
+
+function memoryWords({ ranked: { pod } }: FoundPod, near: LimitDanger): Words {
   const { container, limitBytes, distanceBytes, secondsLeft } = near;
-  const withoutGrowth = near.isGrowthUnknown ? 'any_time' : 'steady';
   const growth = secondsLeft
     ? `, and grows by ${readableBytes((3600 * distanceBytes) / secondsLeft)} an hour`
     : '';
   return {
-    kind: 'memory_limit',
-    ...subjectOf(found),
-    when: secondsLeft === undefined ? withoutGrowth : 'soon',
-    secondsLeft,
-    left: distanceBytes,
-    leftRatio: distanceBytes / limitBytes,
     ...having(`${distanceText(near)} left until an OOM kill`),
     cause: {
       type: 'limit',
       name: `${secondsLeft === undefined ? 'high' : 'growing'} usage in container ${container}`,
       amount: heldOf(near),
-      pod: found.ranked.pod,
+      pod,
       sentence: `Container ${container} uses ${readableBytes(heldOf(near))} of its ${readableBytes(limitBytes)} limit${growth}.`,
     },
   };
 }
 
-/** The growth of volumes is not measured, so none is known to be steady. */
-function storageLimitDanger(found: FoundPod): Danger | undefined {
-  const near = nearStorageLimit(found.ranked.pod);
-  if (near?.usedBytes === undefined) return undefined;
-  const { kind, name, usedBytes, limitBytes, sentence } = near;
-  const left = limitBytes - usedBytes;
+function storageWords({ ranked: { pod } }: FoundPod, left: number): Words {
+  const near = nearStorageLimit(pod);
+  const name = near?.kind === 'pod' ? 'its files' : `${near?.kind} ${near?.name}`;
   return {
-    kind: 'storage_limit',
-    ...subjectOf(found),
-    when: left < 0 ? 'now' : 'any_time',
-    left,
-    leftRatio: left / Math.max(1, limitBytes),
     ...(left < 0 ? being('over its storage limit') : having(`${readableBytes(left)} of its storage left`)),
-    cause: {
-      type: 'limit',
-      name: kind === 'pod' ? 'its files' : `${kind} ${name}`,
-      amount: usedBytes,
-      pod: found.ranked.pod,
-      sentence,
-    },
+    cause: near
+      ? { type: 'limit', name, amount: near.usedBytes, pod, sentence: near.sentence }
+      : unknownCause,
   };
 }

@@ -1,4 +1,5 @@
-/** The one list of dangers. Nothing else decides what is in danger, or what comes first. */
+/** The one list of dangers: the threats of all nodes and pods, folded by subject, with the ends of the last hour. */
+import { judgeNode } from '../advice/judge-node.ts';
 import { findSystemUse } from '../advice/system-use.ts';
 import { joinKey } from '../cluster/keys.ts';
 import { workloadText } from '../cluster/workload.ts';
@@ -10,7 +11,7 @@ import { worstSignal } from '../ranking/worst-signal.ts';
 import { type Danger, dangerKinds, dangerTimes, type WatchedSnapshot } from './danger.ts';
 import { endDangers, lastEndMs } from './end-dangers.ts';
 import { limitDangers } from './limit-dangers.ts';
-import { nodeDangers } from './node-dangers.ts';
+import { nodeDanger } from './node-dangers.ts';
 
 /** Entries after these get no step, and are only counted. */
 export const mostDetailed = 500;
@@ -19,7 +20,9 @@ export const mostDetailed = 500;
 export function findDangers(snapshot: WatchedSnapshot): readonly Danger[] {
   const systemUseOf = findSystemUse(snapshot.nodes);
   const current = [
-    ...snapshot.nodes.flatMap((node) => nodeDangers(node, systemUseOf)),
+    ...snapshot.nodes.flatMap((node) =>
+      judgeNode(node).map((threat) => nodeDanger(node, threat, systemUseOf)),
+    ),
     ...limitDangers(snapshot.nodes),
   ].sort(soonestFirst);
   return withEnds(current, endDangers(snapshot)).sort(soonestFirst);
@@ -46,10 +49,14 @@ function withEnds(current: readonly Danger[], past: readonly Danger[]): Danger[]
     const ended = isCausing ? open.get(subjectKey(danger)) : undefined;
     if (ended === undefined) return danger;
     open.delete(subjectKey(danger));
-    // The kill shows that staying near the limit is not harmless.
-    return { ...danger, ends: ended.ends, when: danger.when === 'steady' ? 'any_time' : danger.when };
+    return afterKill(danger, ended.ends);
   });
   return [...joined, ...open.values()];
+}
+
+/** A kill shows that staying near the limit is not harmless. */
+export function afterKill(danger: Danger, ends: Danger['ends']): Danger {
+  return { ...danger, ends, when: danger.when === 'steady' ? 'any_time' : danger.when };
 }
 
 function subjectKey({ cluster, node, workload }: Danger): string {

@@ -1,77 +1,106 @@
-/** What the list of dangers means for one pod. */
+/** The verdict about one pod, from its threats and the kills of its workload. */
+import { judgePod } from '../advice/judge-pod.ts';
+import { findSystemUse } from '../advice/system-use.ts';
+import type { PodThreat } from '../advice/threat.ts';
 import { count } from '../advice/wording.ts';
+import type { Pod } from '../cluster/pod.ts';
 import { readableBytes } from '../foundation/byte-text.ts';
 import { isCriticalPod } from '../kubelet/critical.ts';
 import type { FoundPod, WorkloadSummary } from '../ranking/snapshot.ts';
 import type { Danger, WatchedSnapshot } from './danger.ts';
-import { findDangers, memoryLeft } from './list.ts';
+import { recentKillsOf } from './end-dangers.ts';
+import { limitDanger } from './limit-dangers.ts';
+import { afterKill, memoryLeft } from './list.ts';
+import { nodeDanger } from './node-dangers.ts';
 import { spanText } from './wording.ts';
 
+export const verdictLevels = ['bad', 'watch', 'safe'] as const;
+
+const verdicts = {
+  evicted_next: { word: 'EVICTED NEXT', level: 'bad' },
+  oom_killed: { word: 'OOM-KILLED', level: 'bad' },
+  oom_kill_soon: { word: 'OOM KILL IN', level: 'watch' },
+  at_risk: { word: 'AT RISK', level: 'watch' },
+  unknown: { word: 'UNKNOWN', level: 'watch' },
+  steady: { word: 'STEADY', level: 'safe' },
+  safe_for_now: { word: 'SAFE FOR NOW', level: 'safe' },
+  safe: { word: 'SAFE', level: 'safe' },
+} as const satisfies Record<string, Pick<PodVerdict, 'word' | 'level'>>;
+
+export type VerdictState = keyof typeof verdicts;
+export const verdictStates = Object.keys(verdicts) as VerdictState[];
+
 export interface PodVerdict {
+  /** For code. The word and the reason are for people. */
+  readonly state: VerdictState;
   /** In capitals: `SAFE`, `AT RISK`. */
   readonly word: string;
-  readonly level: 'bad' | 'watch' | 'safe';
+  readonly level: (typeof verdictLevels)[number];
   /** Follows the word and a colon. */
   readonly reason: string;
-  /** The entry of the list that it follows from. */
+  /** Its node's entry in the list, or its own part of its workload's. */
   readonly danger?: Danger;
 }
 
-/** The first entry that can end the pod, then the kills of its workload, then the memory of its node. */
+function verdict(state: VerdictState, reason: string): PodVerdict {
+  return { state, ...verdicts[state], reason };
+}
+
+/** In this order: what is about to end the pod, kills of the last hour, a risk from its node, and older kills. */
 export function podVerdict(
   found: FoundPod,
   summary: WorkloadSummary | undefined,
   snapshot: WatchedSnapshot,
 ): PodVerdict {
   const { pod } = found.ranked;
-  const dangers = findDangers(snapshot);
-  const danger = dangers.find(({ workload, place, hit }) =>
-    workload === undefined
-      ? place?.node === found.node && (!isCriticalPod(pod) || hit.includes(pod))
-      : hit.includes(pod),
+  const kills = recentKillsOf(pod, snapshot);
+  const dangers = judgePod(found).map((threat) => dangerOf(found, threat, snapshot));
+  const joined = dangers.map((one) =>
+    one.kind === 'memory_limit' && kills.length > 0 ? afterKill(one, kills) : one,
   );
-  if (danger !== undefined && danger.when !== 'steady') return { ...inDanger(danger, found), danger };
+  const danger = joined.find(({ when }) => when !== 'steady');
+  const isDirect = danger?.workload !== undefined || (danger !== undefined && isEvictedNext(danger, pod));
+  if (danger !== undefined && (isDirect || kills.length === 0)) return { ...inDanger(danger, pod), danger };
   if (summary?.oomKills && !summary.areKillsFixed) {
     const reason = `${count(summary.oomKills, 'kill')} of this workload in the last ${spanText(1000 * snapshot.windowSeconds)}${summary.leak ? ', and it leaks memory' : ''}.`;
-    return { word: 'OOM-KILLED', level: 'bad', reason };
+    return verdict('oom_killed', reason);
   }
-  if (
-    dangers.some(
-      ({ kind, hit }) =>
-        kind === 'oom_killed' && hit.some((one) => one.name === pod.name && one.namespace === pod.namespace),
-    )
-  )
-    return { word: 'OOM-KILLED', level: 'bad', reason: 'in the last hour.' };
-  if (danger === undefined) return calm(found);
-  const whose = danger.workload === undefined ? 'its node' : 'it';
+  if (kills.length > 0)
+    return verdict('oom_killed', `${count(kills.length, 'kill')} of this workload in the last hour.`);
+  const [steady] = joined;
+  if (steady === undefined) return calm(found);
   return {
-    word: 'STEADY',
-    level: 'safe',
-    reason: `${whose} ${danger.predicate}, but is not heading there.`,
-    danger,
+    ...verdict('steady', `${subjectOf(steady)} ${steady.predicate}, but is not heading there.`),
+    danger: steady,
   };
 }
 
-function inDanger(danger: Danger, { ranked: { pod } }: FoundPod): PodVerdict {
-  const { kind, when, secondsLeft, predicate, workload, hit } = danger;
-  const reason = `${workload === undefined ? 'its node' : 'it'} ${predicate}.`;
-  if (when === 'now' && hit.includes(pod)) return { word: 'EVICTED NEXT', level: 'bad', reason };
-  if (kind === 'memory_limit' && secondsLeft !== undefined)
-    return {
-      word: `OOM KILL IN ~${spanText(1000 * secondsLeft).toUpperCase()}`,
-      level: 'watch',
-      reason: 'it is growing into its memory limit.',
-    };
-  return { word: 'AT RISK', level: 'watch', reason };
+function dangerOf(found: FoundPod, threat: PodThreat, { nodes }: WatchedSnapshot): Danger {
+  return threat.ofNode === undefined
+    ? limitDanger(found, threat)
+    : nodeDanger(found.node, threat.ofNode, findSystemUse(nodes));
+}
+
+const subjectOf = ({ workload }: Danger): string => (workload === undefined ? 'its node' : 'it');
+const isEvictedNext = ({ when, hit }: Danger, pod: Pod): boolean => when === 'now' && hit.includes(pod);
+
+function inDanger(danger: Danger, pod: Pod): PodVerdict {
+  const { kind, secondsLeft, predicate } = danger;
+  if (kind !== 'memory_limit' || secondsLeft === undefined)
+    return verdict(
+      isEvictedNext(danger, pod) ? 'evicted_next' : 'at_risk',
+      `${subjectOf(danger)} ${predicate}.`,
+    );
+  const soon = verdict('oom_kill_soon', 'it is growing into its memory limit.');
+  return { ...soon, word: `${soon.word} ~${spanText(1000 * secondsLeft).toUpperCase()}` };
 }
 
 function calm({ ranked: { pod, now }, node }: FoundPod): PodVerdict {
-  if (isCriticalPod(pod)) return { word: 'SAFE', level: 'safe', reason: 'the kubelet never evicts it.' };
+  if (isCriticalPod(pod)) return verdict('safe', 'the kubelet never evicts it.');
   const { state } = node.signals['memory.available'];
   if (state !== 'fine' || node.node.notReady !== undefined)
-    return { word: 'UNKNOWN', level: 'watch', reason: 'its node has too little data. Run evictrank check.' };
+    return verdict('unknown', 'its node has too little data. Run evictrank check.');
   const left = `its node has ${readableBytes(memoryLeft(node) ?? 0)} of memory left`;
-  if (now.group === 'within_request') return { word: 'SAFE', level: 'safe', reason: `${left}.` };
-  const but = now.rank === 1 ? ', but this pod is first in line' : '';
-  return { word: 'SAFE FOR NOW', level: 'safe', reason: `${left}${but}.` };
+  if (now.group === 'within_request') return verdict('safe', `${left}.`);
+  return verdict('safe_for_now', `${left}${now.rank === 1 ? ', but this pod is first in line' : ''}.`);
 }

@@ -9,7 +9,7 @@ import type { DocumentNames } from '../kubernetes/cluster-objects.ts';
 import type { LiveScope } from '../kubernetes/live-cluster.ts';
 import type { NamespaceObjects } from '../kubernetes/namespace-policies.ts';
 import type { Snapshot } from '../ranking/snapshot.ts';
-import type { History } from '../sizing/history.ts';
+import type { LedgerHistory } from './ledger/history-at.ts';
 
 export interface PrometheusSource {
   readonly kind: 'prometheus';
@@ -91,7 +91,7 @@ export interface Loaded {
   /** The last OOM kill of each container, according to these objects. */
   readonly kills?: readonly PodEnd[];
   /** Only from a Prometheus. */
-  readonly history?: History;
+  readonly history?: LedgerHistory;
   /** Only from files. Those of a running cluster are read when they are needed. */
   readonly namespaceObjects?: NamespaceObjects;
   /** Known values by name, also of classes that no pod uses. */

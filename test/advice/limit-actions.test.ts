@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
-import { nearestLimitDanger } from '../../src/advice/limit-danger.ts';
 import { closestPodOf } from '../../src/advice/named-workload.ts';
+import { nearestLimitDanger } from '../../src/advice/near-limit.ts';
 import { limitActions } from '../../src/advice/planner/limit-actions.ts';
 import { podListOf, podListParameters } from '../../src/answers/pods.ts';
 import type { NearMemoryLimit } from '../../src/cluster/memory-limits.ts';

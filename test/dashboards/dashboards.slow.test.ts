@@ -5,7 +5,7 @@ import { generateFiles } from '../../dashboards/source/generation.ts';
 import { colors, fillOf } from '../../dashboards/source/look.ts';
 import { caseNodes } from '../../demo/cluster/demo-nodes.ts';
 import { diskNode } from '../../demo/cluster/disk-incident.ts';
-import { nodeDanger } from '../../src/advice/nearest-danger.ts';
+import { nodeDanger } from '../../src/answers/nearest-threat.ts';
 import { compareText } from '../../src/foundation/text.ts';
 import { countQosInversions } from '../../src/ranking/qos-classes.ts';
 import { isDanger } from '../../src/ranking/worst-signal.ts';

@@ -7,7 +7,9 @@ import type { PodSpec } from '../../demo/cluster/pod.ts';
 import { hourMs, mi, minuteMs } from '../../demo/cluster/units.ts';
 import type { WrittenSeries } from '../../demo/remote-write.ts';
 import { loadConfig } from '../../src/config/options.ts';
+import { withNews } from '../../src/dangers/news.ts';
 import { silentLogger } from '../../src/foundation/logger.ts';
+import { killsIn } from '../../src/ledger/kills.ts';
 import type { PrometheusClient } from '../../src/prometheus/client.ts';
 import { reviewPatches } from '../../src/report/patch.ts';
 import { chooseWorkloads } from '../../src/review/choice.ts';
@@ -16,6 +18,7 @@ import { readRecentEnds } from '../../src/sources/history/recent-ends.ts';
 import { createStageTimes } from '../../src/sources/refresh.ts';
 import { createRefresher } from '../../src/sources/refresher.ts';
 import { readReviewFacts, type SnapshotHistory } from '../../src/sources/review.ts';
+import { startApi } from '../service/api/api-server.ts';
 import { ago, deployed, inMi, nowMs, service, summaryOf, withExporterDown, world } from './world.ts';
 
 const killed = (...hoursAgo: number[]) =>
@@ -256,4 +259,48 @@ test('a query of the history that hangs delays no rank', async () => {
   answer.abort();
   await firstReading();
   expect(summaryOf(await refresh(nowMs, createStageTimes()), 'api').recommended).toBe(464);
+});
+
+test('a role that ran next to another for hours is not taken for its earlier name', async () => {
+  const { review } = await world([
+    ofOperator('db-0', { name: 'server', usage: mi(400) }, { createdMs: ago(30) }),
+    ofOperator('db-1', { name: 'arbiter', usage: mi(3500) }, { deletedMs: ago(20) }),
+  ]);
+  expect(inMi((await review('db'))?.peakBytes)).toBe(400);
+});
+
+test('a step back of the clock forgets the kills that are now in the future', async () => {
+  const { url } = await world([deployed('api-a1-x', [99], { ...roomy, restarts: killed(1) })]);
+  const { at } = await service(url, nowMs);
+  expect([summaryOf(await at(nowMs), 'api').oomKills, summaryOf(await at(ago(3)), 'api').oomKills]).toEqual([
+    1, 0,
+  ]);
+});
+
+test("a restart of the next pod of a name is not that of its predecessor's kill", () => {
+  const step = { cluster: undefined, namespace: 'shop', name: 'db-0', container: 'app', count: 1 };
+  const killsWith = (uid: string) =>
+    killsIn([
+      { ...step, sign: 'ended', uid: 'first', atMs: ago(2) },
+      { ...step, sign: 'restarted', uid, atMs: ago(1) },
+    ]).length;
+  expect([killsWith('first'), killsWith('second')]).toEqual([1, 2]);
+});
+
+test('page and command give a pod the same verdict after its sibling was killed', async () => {
+  const full = { request: mi(1000), limit: mi(1000), usage: mi(970) };
+  const { url, command } = await world([
+    { ...deployed('api-a1-x', [99], full), anonymousShare: 1 },
+    deployed('api-a1-y', [99], { ...full, usage: mi(300), restarts: killed(10 / 60) }),
+  ]);
+  const { at, refresher } = await service(url, nowMs - minuteMs);
+  const snapshot = withNews(await at(nowMs), { evictions: [], kills: refresher.ledger.killsSince(ago(1)) });
+  const api = await startApi(snapshot);
+  const states = ['api-a1-x', 'api-a1-y'].map(async (name) => {
+    const { verdict } = JSON.parse(await command('pod', `shop/${name}`, '--output=json'));
+    const { state, reason } = verdict;
+    expect((await api.get(`/api/v1/pods/shop/${name}`)).body).toMatchObject({ verdict: { state, reason } });
+    return state;
+  });
+  expect(await Promise.all(states)).toEqual(['at_risk', 'oom_killed']);
 });

@@ -158,9 +158,11 @@ test('Thanos with raw samples of one day gives the peaks and kills of replaced p
       without((atMs) => atMs < ago(24)),
     ),
   ];
-  const thanos = await startWireServer(async (response, { path, form }) => {
+  const thanos = await startWireServer((response, { path, form }) => {
     const store = form.get('max_source_resolution') === '5m' ? all : raw;
-    sendJson(response, await (await fetch(`${store.url}${path}`, { method: 'POST', body: form })).json());
+    void fetch(`${store.url}${path}`, { method: 'POST', body: form }).then(async (answer) =>
+      sendJson(response, await answer.json()),
+    );
   });
   const flags = ['-A', '--output=json', `--prometheus.url=${thanos.url}`, '--prometheus.dialect=thanos'];
   const { workloads } = JSON.parse(await commandOutput(nowMs, ['review', ...flags]));

@@ -10,7 +10,7 @@ import { memoryOf } from '../../sizing/memory-amount.ts';
 import { exceededBounds } from '../../sizing/namespace-gate.ts';
 import { type Action, ifValid, kubectl, raiseLimit, restartWorkload, rollingKinds } from '../commands.ts';
 import { summaryOfPod, workloadOfPod } from '../covering-request.ts';
-import { nearestLimitDanger } from '../limit-danger.ts';
+import { nearestLimitDanger } from '../near-limit.ts';
 import { requestText } from '../wording.ts';
 
 /** The containers of a pod, and the quotas and limit ranges of its namespace. */

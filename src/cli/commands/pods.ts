@@ -1,10 +1,10 @@
 import type { Command } from 'commander';
-import { nearestLimitDanger, soonestFirst } from '../../advice/limit-danger.ts';
 import { namesWorkload, requireWorkload } from '../../advice/named-workload.ts';
+import { nearestLimitDanger, soonestFirst } from '../../advice/near-limit.ts';
 import { type LimitUse, nearLimits } from '../../advice/own-limits.ts';
 import { enumerate } from '../../advice/wording.ts';
-import { dangerLookup, type PodDangerFacts, podDangerFacts } from '../../answers/danger.ts';
 import { evictableRows } from '../../answers/disk-and-pids.ts';
+import { type PodDangerFacts, podDangerFacts } from '../../answers/nearest-threat.ts';
 import { type PodHistory, podHistoryOf } from '../../answers/pod-history.ts';
 import { written } from '../../answers/schema.ts';
 import { signalChoice, signalGaps } from '../../answers/signal-choice.ts';
@@ -186,9 +186,8 @@ function listFormats(
   options: PodTableOptions & { readonly isPast: boolean | undefined },
 ): Answer {
   const kernelRankOf = kernelRankLookup();
-  const dangerOf = dangerLookup();
   const pods = found.map(({ node, ranked }) => {
-    const danger = podDangerFacts(dangerOf({ node, ranked }));
+    const danger = podDangerFacts({ node, ranked });
     return {
       ...podRow(node, ranked),
       ...(options.withHistory && written<PodHistory>(podHistoryOf(ranked))),

@@ -1,4 +1,4 @@
-import type { LimitDanger } from '../../advice/limit-danger.ts';
+import type { LimitDanger } from '../../advice/near-limit.ts';
 import { count } from '../../advice/wording.ts';
 import type { ContainerUse } from '../../answers/containers.ts';
 import { isDistanceUnsure, limitNote } from '../../answers/limit-range.ts';

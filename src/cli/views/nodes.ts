@@ -1,5 +1,5 @@
-import { causeName } from '../../advice/danger-names.ts';
 import { pastStateNames, stateNames } from '../../advice/node-state.ts';
+import { causeName } from '../../advice/threat-names.ts';
 import { sentences } from '../../advice/wording.ts';
 import { dangerListOf } from '../../answers/dangers.ts';
 import { listNodes, type NodeRow } from '../../answers/nodes.ts';

@@ -96,7 +96,7 @@ function weekLines({ hours, workload: { summary }, snapshot, verdict }: PodFacts
     `peak ${readableBytes(peakBytes)}`,
     leak === undefined && !!over && `over its request ${percentText(over)} of the time`,
     oomKills !== undefined &&
-      verdict.word !== 'OOM-KILLED' &&
+      verdict.state !== 'oom_killed' &&
       count(oomKills, 'OOM kill').replace(/^0/, 'no'),
   ).join(', ');
   const week = spanText(1000 * snapshot.windowSeconds);
@@ -146,7 +146,7 @@ function adviceLines(facts: PodFacts, layout: Layout): string[] {
       layout,
     );
   if (step !== undefined) {
-    const setsMemory = isSetInGit && leak === undefined && step.command.includes('memory');
+    const setsMemory = isSetInGit && leak === undefined && step.kind === 'set_memory';
     return [
       ...field('note', explained.limitActions.length === 0 && whyNoRequest, layout),
       ...stepLines('do', step, layout),
@@ -174,7 +174,7 @@ function adviceLines(facts: PodFacts, layout: Layout): string[] {
   const [kill] = facts.kills;
   if (kill !== undefined && !workload.summary?.areKillsFixed)
     return field('do', killRemedies(kill.kill ?? {}, kill)[0], layout);
-  if (verdict.word === 'OOM-KILLED') {
+  if (verdict.state === 'oom_killed') {
     const command = kubectl(['evictrank', 'evictions', '--kills', `${namespace}/${owner.name}`], snapshot);
     return stepLines('do', { command, effect: 'shows whether its limit or its node was the cause' }, layout);
   }

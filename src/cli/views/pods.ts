@@ -1,8 +1,8 @@
-import { causeName } from '../../advice/danger-names.ts';
-import { isLimit } from '../../advice/nearest-danger.ts';
+import { isLimit } from '../../advice/threat.ts';
+import { causeName } from '../../advice/threat-names.ts';
 import { groupNames } from '../../advice/wording.ts';
-import type { PodDangerFacts } from '../../answers/danger.ts';
 import { nodeFacts, type OrderedPod, orderedPodOf } from '../../answers/memory-order.ts';
+import type { PodDangerFacts } from '../../answers/nearest-threat.ts';
 import type { NodeRow } from '../../answers/nodes.ts';
 import type { PodHistory } from '../../answers/pod-history.ts';
 import { clusterField, written } from '../../answers/schema.ts';

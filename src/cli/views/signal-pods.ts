@@ -1,8 +1,8 @@
 /** `pods` and `simulate` for disk and process IDs. */
 
-import { causeName } from '../../advice/danger-names.ts';
 import type { LimitUse } from '../../advice/own-limits.ts';
 import { amountText } from '../../advice/signal-wording.ts';
+import { causeName } from '../../advice/threat-names.ts';
 import { count } from '../../advice/wording.ts';
 import type { PlaceRow } from '../../answers/disk-and-pids.ts';
 import type { SignalSimulation } from '../../answers/signal-simulation.ts';

@@ -1,7 +1,6 @@
 import { clusterGauges, totalGauges } from './cluster-gauges.ts';
 import { compactGauges } from './compact-gauges.ts';
 import { containerGauges } from './container-gauges.ts';
-import { nodeDangerGauges, podDangerGauges } from './danger-gauges.ts';
 import { dangerListGauges } from './danger-list-gauges.ts';
 import { excessGauges } from './excess-gauges.ts';
 import { kernelGauges } from './kernel-gauges.ts';
@@ -11,6 +10,7 @@ import { overviewGauges } from './overview-gauges.ts';
 import { podGauges } from './pod-gauges.ts';
 import { servedClusterGauges, serviceEvents, serviceGauges } from './service-families.ts';
 import { clusterSumGauges, workloadSumGauges } from './sum-gauges.ts';
+import { nodeDangerGauges, podDangerGauges } from './threat-gauges.ts';
 import { workloadGauges } from './workload-gauges.ts';
 
 export type { MetricFamily } from './gauge.ts';

@@ -1,11 +1,8 @@
 /** Which pods have more than a rank and a group with `--metrics.compact`: those that the default alerts and panels name. */
-import {
-  comparableDistance,
-  dangersOn,
-  nearestFirst,
-  type PodInDanger,
-} from '../../advice/nearest-danger.ts';
+
 import { importantPriority } from '../../advice/node-state.ts';
+import { comparableDistance, nearestFirst } from '../../advice/threat.ts';
+import { podDanger, podsInDanger } from '../../answers/nearest-threat.ts';
 import { NameMap } from '../../cluster/name-map.ts';
 import type { Pod } from '../../cluster/pod.ts';
 import { ownerTextLookup } from '../../cluster/workload.ts';
@@ -13,8 +10,8 @@ import { groupBy } from '../../foundation/maps.ts';
 import { isCriticalPod } from '../../kubelet/critical.ts';
 import type { RankedNode, RankedPod, Snapshot } from '../../ranking/snapshot.ts';
 import { isDanger } from '../../ranking/worst-signal.ts';
-import type { NodeWithDanger } from './danger-gauges.ts';
 import { shortened } from './gauge.ts';
+import type { NodeWithDanger } from './threat-gauges.ts';
 
 /** A set of series that answers one question about a pod: see compact-gauges.ts. */
 export type Detail = 'usage' | 'order' | 'peak' | 'sizing';
@@ -158,20 +155,12 @@ function highest<Item>(
   return best.map(({ item }) => item);
 }
 
-function dangersOfPods(node: RankedNode, pods: readonly RankedPod[]): PodInDanger[] {
-  const dangerOf = dangersOn(node);
-  return pods.flatMap((ranked) => {
-    const danger = dangerOf(ranked);
-    return danger === undefined ? [] : [{ ranked, danger }];
-  });
-}
-
 function chooseOnNode({ ranked: node, danger }: NodeWithDanger, holder: Holder): void {
   const { pods } = node;
   const onNode = { among: pods, most: mostHeld.node };
   const first = pods.slice(0, chosenPods.first).filter(({ now }) => now.rank !== undefined);
   const nearest = isDanger(danger.state)
-    ? dangersOfPods(node, pods)
+    ? podsInDanger(node)
         .sort((a, b) => nearestFirst(a.danger, b.danger))
         .slice(0, chosenPods.firstInDanger)
         .map(({ ranked }) => ranked)
@@ -223,10 +212,10 @@ function chooseInWorkload(pods: readonly RankedPod[], holder: Holder): void {
 function chooseInCluster(nodes: readonly RankedNode[], holder: Holder): void {
   const { ofCluster } = chosenPods;
   const important = nodes.flatMap((node) =>
-    dangersOfPods(
-      node,
-      node.pods.filter(({ pod }) => pod.priority >= importantPriority),
-    ),
+    node.pods.flatMap((ranked) => {
+      const danger = ranked.pod.priority >= importantPriority ? podDanger({ node, ranked }) : undefined;
+      return danger === undefined ? [] : [{ ranked, danger }];
+    }),
   );
   const closest = highest(important, ofCluster, ({ danger }) => -comparableDistance(danger));
   const inCluster = { among: nodes.flatMap((node) => node.pods), most: mostHeld.cluster };

@@ -11,7 +11,6 @@ import type { RankedNode, RankedPod } from '../../ranking/snapshot.ts';
 import { clusterGauges, totalGauges } from './cluster-gauges.ts';
 import { compactClusterGauges, compactNodeGauges, compactPodParts, type PodPart } from './compact-gauges.ts';
 import { containerGauges } from './container-gauges.ts';
-import { exportedPodsInDanger, nodeDangerGauges, podDangerGauges, withDangers } from './danger-gauges.ts';
 import { dangerListGauges, listedDangers, subjectLabels } from './danger-list-gauges.ts';
 import { classic, enabledGauges } from './disabled.ts';
 import { excessGauges } from './excess-gauges.ts';
@@ -25,6 +24,7 @@ import { podGauges } from './pod-gauges.ts';
 import type { ChoosePods } from './pods-at-risk.ts';
 import { clusterSumGauges, workloadSumGauges, workloadsWithPods } from './sum-gauges.ts';
 import { TextWriter } from './text-writer.ts';
+import { exportedPodsInDanger, nodeDangerGauges, podDangerGauges, withDangers } from './threat-gauges.ts';
 import { workloadGaugesFor } from './workload-gauges.ts';
 
 /** `renderSnapshot`, compressed. */

@@ -4,6 +4,7 @@ import { type InputProblem, problem } from '../../cluster/problem.ts';
 import { isLagging, type StoreLag } from '../../cluster/store-lag.ts';
 import { workloadText } from '../../cluster/workload.ts';
 import { formatMoment } from '../../foundation/time.ts';
+import { describeKills, type ScrapedKill } from '../../history/kills.ts';
 import { hourMs } from '../../inputs/hours.ts';
 import { gapHours, hoursIn, rangesOf } from '../../ledger/hour-states.ts';
 import { type Cursor, lastCompleteHour, windowAt } from '../../ledger/ledger.ts';
@@ -27,7 +28,12 @@ export interface ReaderState {
 /** Of the first reading. Causes, leaks and revisions follow, and no amount is shown without them. */
 const shareOfHours = 0.8;
 
-export function historyAt(reading: LedgerReading, state: ReaderState): History {
+export interface LedgerHistory extends History {
+  /** Of the pods that were read, newest first. */
+  killsSince?(afterMs: number): readonly ScrapedKill[];
+}
+
+export function historyAt(reading: LedgerReading, state: ReaderState): LedgerHistory {
   const { ledger, facts, backlog } = reading;
   const { timeMs, lag, slackMs, failures } = state;
   const { usage, kills } = ledger.cursors;
@@ -57,6 +63,7 @@ export function historyAt(reading: LedgerReading, state: ReaderState): History {
       leaks: facts.leaks ?? new Map(),
       hasMemoryAutoscaler: (workload) => facts.autoscaled?.has(workloadText(workload)),
     }),
+    killsSince: (afterMs) => describeKills(ledger, afterMs),
     pastNodesOf: pastNodesLookup(facts.nodes?.values() ?? []),
     coverageRatio: (readRatio - gapRatio) * share,
     gapRatio: gapRatio * share,

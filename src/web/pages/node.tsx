@@ -1,5 +1,5 @@
-import { causeName } from '../../advice/danger-names.ts';
 import { describeDays } from '../../advice/node-outlook.ts';
+import { causeName } from '../../advice/threat-names.ts';
 import { thresholdNames, windowName } from '../../advice/wording.ts';
 import type { DangerRow } from '../../answers/dangers.ts';
 import type { NodeDetail } from '../../answers/nodes.ts';
@@ -14,7 +14,6 @@ import {
 } from '../address.ts';
 import { Actions } from '../parts/actions.tsx';
 import { Bytes, bytesText } from '../parts/amount.tsx';
-import { isLimit } from '../parts/danger.tsx';
 import { DangerLead, useDangers } from '../parts/danger-lead.tsx';
 import { DiskHour } from '../parts/disk-hour.tsx';
 import { SelectField } from '../parts/fields.tsx';
@@ -26,6 +25,7 @@ import { Queue } from '../parts/queue.tsx';
 import { dangerQueue, queueLayout } from '../parts/queue-layout.ts';
 import { SignalOrder, Signals } from '../parts/signals.tsx';
 import { Table } from '../parts/table.tsx';
+import { isLimit } from '../parts/threat.tsx';
 import { TimePicker } from '../parts/time.tsx';
 import { useHistoryKnown, useResource } from '../service.tsx';
 import { orderColumns } from './pod-columns.tsx';

@@ -4,9 +4,9 @@ import type { PodList } from '../../answers/pods.ts';
 import { percentText } from '../../foundation/percent-text.ts';
 import type { Scope } from '../address.ts';
 import { Bytes, differenceText, Unknown } from '../parts/amount.tsx';
-import { CauseChip, Distance, otherDanger } from '../parts/danger.tsx';
 import { GroupChip, NodeLink, PodLink } from '../parts/names.tsx';
 import { bytesColumn, type Column } from '../parts/table.tsx';
+import { CauseChip, Distance, otherDanger } from '../parts/threat.tsx';
 
 type PodRow = Omit<
   PodList['pods'][number],

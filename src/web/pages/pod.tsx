@@ -53,7 +53,7 @@ const tones: Readonly<Record<PodLead['level'], string>> = { bad: 'evicting', wat
 
 function Explained({ pod, scope }: PodProps) {
   const { explanation, verdict, namespace } = pod;
-  const isKilled = verdict?.word === 'OOM-KILLED';
+  const isKilled = verdict?.state === 'oom_killed';
   const isAboutLimit = verdict?.kind === 'memory_limit' || isKilled;
   // Only the current window is kept, so a past time has no peaks.
   const peaks = useHistoryKnown() && scope.at === null && <Peaks pod={pod} scope={scope} />;

@@ -1,12 +1,5 @@
-import {
-  type DangerCause,
-  isLimit,
-  type NodeDanger,
-  nodeDanger,
-  type PodInDanger,
-  podsInDanger,
-  unitOfCause,
-} from '../../advice/nearest-danger.ts';
+import { isLimit, type ThreatCause, unitOfCause } from '../../advice/threat.ts';
+import { type NodeDanger, nodeDanger, type PodInDanger, podsInDanger } from '../../answers/nearest-threat.ts';
 import { rowOf } from '../../ranking/signal-row.ts';
 import type { RankedNode, RankedPod } from '../../ranking/snapshot.ts';
 import { isDanger, urgencyOf } from '../../ranking/worst-signal.ts';
@@ -51,7 +44,7 @@ export function exportedPodsInDanger(
   return pods.slice(0, mostPodsInDanger);
 }
 
-function bytesOf(cause: DangerCause, distance: number | undefined): number | undefined {
+function bytesOf(cause: ThreatCause, distance: number | undefined): number | undefined {
   return unitOfCause(cause) === 'bytes' ? distance : undefined;
 }
 

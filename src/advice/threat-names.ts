@@ -1,6 +1,6 @@
-/** Short names of dangers, for narrow columns. */
+/** Short names of threats, for narrow columns. */
 import { SIGNALS, type StarvedResource } from '../kubelet/threshold.ts';
-import type { DangerCause } from './nearest-danger.ts';
+import type { ThreatCause } from './threat.ts';
 
 const resourceNames: Readonly<Record<StarvedResource, string>> = {
   memory: 'memory',
@@ -10,7 +10,7 @@ const resourceNames: Readonly<Record<StarvedResource, string>> = {
 };
 
 /** `disk`, `memory limit`. */
-export function causeName(cause: DangerCause): string {
+export function causeName(cause: ThreatCause): string {
   if (cause === 'memory_limit' || cause === 'storage_limit') return cause.replace('_', ' ');
   return resourceNames[SIGNALS[cause].resource];
 }

@@ -1,6 +1,6 @@
 /** A pod's nearest danger, if that is not the eviction for memory. */
-import { causeName } from '../../advice/danger-names.ts';
-import type { PodDangerFacts } from '../../answers/danger.ts';
+import { causeName } from '../../advice/threat-names.ts';
+import type { PodDangerFacts } from '../../answers/nearest-threat.ts';
 import { Bytes, Unknown, wholeText } from './amount.tsx';
 
 export function otherDanger({

@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest';
 import type { Node } from '../../../src/cluster/cluster.ts';
-import { mostPodsInDanger } from '../../../src/service/metrics/danger-gauges.ts';
 import { renderSnapshot } from '../../../src/service/metrics/render.ts';
+import { mostPodsInDanger } from '../../../src/service/metrics/threat-gauges.ts';
 import { nodeOf, podOf, snapshotOf } from '../../ranking/sample-snapshot.ts';
 
 function dangerSeries(nodes: readonly Node[], maxRank = 0): string[] {

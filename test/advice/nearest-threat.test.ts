@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { dangersOn, nodeDanger, podsInDanger } from '../../src/advice/nearest-danger.ts';
+import { nodeDanger, podDanger, podsInDanger } from '../../src/answers/nearest-threat.ts';
 import { parseQuantity } from '../../src/foundation/quantity.ts';
 import { rankNode } from '../../src/ranking/rank-node.ts';
 import { fromStored } from '../../src/sources/snapshot-file/from-stored.ts';
@@ -25,6 +25,7 @@ function nodeWith({
   memory = 2000,
   disk = 2000,
   storageLimit = 10_000,
+  isSteady = false,
   left = {} as Record<string, number>,
 }) {
   const node = nodeOf({
@@ -43,6 +44,7 @@ function nodeWith({
       container: 'app',
       anonymousBytes: 5000 - bytes,
       limitBytes: 5000,
+      ...(!isSteady && { isGrowthUnknown: true as const }),
     })),
   });
   return rankNode(node, undefined, { threshold, diskAndPids: { 'nodefs.available': threshold } });
@@ -50,10 +52,9 @@ function nodeWith({
 
 function dangers(situation: Parameters<typeof nodeWith>[0]) {
   const node = nodeWith(situation);
-  const dangerOf = dangersOn(node);
   return Object.fromEntries(
     node.pods.map((ranked) => {
-      const danger = dangerOf(ranked);
+      const danger = podDanger({ node, ranked });
       return [ranked.pod.name, danger && `${danger.cause} ${danger.state} ${danger.rank} ${danger.distance}`];
     }),
   );
@@ -89,6 +90,7 @@ describe('the nearest danger of a pod', () => {
     [{ left: { hungry: 300 }, disk: 40 }, 'nodefs.available evicting 2 240'],
     [{ left: { hungry: 30 }, storageLimit: 110 }, 'storage_limit tight undefined 10'],
     [{ left: { hungry: 5 }, storageLimit: 110 }, 'memory_limit tight undefined 5'],
+    [{ left: { hungry: 30 }, disk: 40, isSteady: true }, 'nodefs.available evicting 2 240'],
     [{ storageLimit: 90, memory: 90 }, 'storage_limit evicting undefined 0'],
   ])('is a limit only if that is closer: %j', (situation, expected) => {
     expect(dangers(situation).hungry).toBe(expected);

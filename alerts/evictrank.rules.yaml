@@ -220,7 +220,7 @@ groups:
       - alert: EvictrankInputsIncomplete
         expr: |-
           max by (cluster) (evictrank_cluster_input_problems) > 0
-          or sum by (cluster) (max by (cluster, kind) (evictrank_input_problems{kind!~"node_without_usage|pod_generations_overlap|sidecar_order_unknown|order_uncertain|threshold_off|platform_unsupported"} unless on (job, instance) evictrank_cluster_up)) > 0
+          or sum by (cluster) (max by (cluster, kind) (evictrank_input_problems{kind!~"node_without_usage|pod_generations_overlap|sidecar_order_unknown|order_uncertain|window_gap|threshold_off|platform_unsupported"} unless on (job, instance) evictrank_cluster_up)) > 0
           or min by (cluster) (evictrank_window_coverage_ratio) < 0.9
         for: 2h
         keep_firing_for: 30m

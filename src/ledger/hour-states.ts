@@ -1,5 +1,5 @@
 /** Which hours of the ledger have data, and which differ from the store. */
-import type { HourlyTotal, TotalName } from '../inputs/hour-totals.ts';
+import type { HourlyTotal, TotalName } from '../inputs/history/hour-totals.ts';
 import type { HourRange } from '../inputs/hours.ts';
 import type { Ledger } from './ledger.ts';
 

@@ -147,6 +147,7 @@ describe('the actions for a node', () => {
         undo: 'kubectl uncordon n1',
       },
       {
+        kind: 'delete_pod',
         command: 'kubectl delete pod -n media thumbnailer-6gj',
         effect: 'frees 366 MiB; then 356 MiB of headroom',
       },
@@ -223,11 +224,13 @@ describe('the actions for a pod', () => {
   test('raise an exceeded request, permanently and in place', () => {
     expect(actionsFor('checkout-1', worldOf(2000, [thumbnailer, checkout, calm]))).toEqual([
       {
+        kind: 'set_memory',
         command: 'kubectl set resources -n shop deployment checkout -c app --requests=memory=483Mi',
         effect:
           'covers its usage: 3rd of 3 to be evicted instead of 2nd; the kubelet evicts default/calm in its place; restarts its pods',
       },
       {
+        kind: 'set_memory',
         command: `kubectl patch pod -n shop checkout-1 --subresource resize --patch '{"spec":{"containers":[{"name":"app","resources":{"requests":{"memory":"483Mi"}}}]}}'`,
         effect: 'does the same for this pod only, until it is replaced; without a restart by default',
       },

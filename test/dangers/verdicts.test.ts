@@ -31,6 +31,7 @@ function killOf({ evaluatedAtMs }: WatchedSnapshot, facts: Partial<PodEnd>): Pod
     beforeMs,
     cause: 'oom_killed',
     evidence: 'status',
+    isScraped: true,
     container: 'app',
     ...facts,
   };

@@ -2,7 +2,7 @@
  * Compares hours of the ledger with totals from the store, and has those read again that differ. This finds late samples,
  * backfilled hours and answers that were wrongly empty.
  */
-import { askTotal, type HourlyTotal, type TotalName } from '../../inputs/hour-totals.ts';
+import { askTotal, type HourlyTotal, type TotalName } from '../../inputs/history/hour-totals.ts';
 import type { HourRange } from '../../inputs/hours.ts';
 import { hoursIn, hoursWithMore, rangesOf } from '../../ledger/hour-states.ts';
 import { incompleteAnswer } from '../../prometheus/witness.ts';

@@ -5,7 +5,7 @@ import type { Pod } from '../../cluster/pod.ts';
 import type { Steps } from '../../foundation/steps.ts';
 import { formatDuration } from '../../foundation/time.ts';
 import { askByName } from '../../inputs/ask-in-parts.ts';
-import { addUp, type HourlyTotal } from '../../inputs/hour-totals.ts';
+import { addUp, type HourlyTotal } from '../../inputs/history/hour-totals.ts';
 import { askHours, type HourlySeries, type HoursQuestion, hourAt, hourMs } from '../../inputs/hours.ts';
 import { type LedgerColumn, ledgerColumns } from '../../inputs/ledger-columns.ts';
 import {

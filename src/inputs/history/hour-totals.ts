@@ -1,10 +1,10 @@
 /** Small aggregates of each hour in the store. The ledger is checked against them. */
-import { sumBy, withLabel } from '../prometheus/promql.ts';
-import { killReasonSeries } from './history/kill-series.ts';
-import { askHours, type HourlySeries, type HoursQuestion } from './hours.ts';
-import { containerPeakQuery, listedPodsQuery } from './ledger-inputs.ts';
-import { type Exporter, narrow, type QueryScope } from './scope.ts';
-import type { UsageSource } from './usage-sources.ts';
+import { sumBy, withLabel } from '../../prometheus/promql.ts';
+import { askHours, type HourlySeries, type HoursQuestion } from '../hours.ts';
+import { containerPeakQuery, listedPodsQuery } from '../ledger-inputs.ts';
+import { type Exporter, narrow, type QueryScope } from '../scope.ts';
+import type { UsageSource } from '../usage-sources.ts';
+import { killReasonSeries } from './kill-series.ts';
 
 interface Total {
   readonly exporter: Exporter;

@@ -1,7 +1,7 @@
 /** What really happens in a simulated cluster. It imports nothing from `src`, because `src` is judged by it. */
 import { pauseBytes } from '../../demo/cluster/pod.ts';
 import { hashOf, randomStep } from '../../demo/cluster/random.ts';
-import { hourMs, mi } from '../../demo/cluster/units.ts';
+import { hourMs, mi, roundToPages } from '../../demo/cluster/units.ts';
 
 /** From `fromMs`, and without `untilMs`. */
 export interface Period {
@@ -107,7 +107,7 @@ export function containerUsageAt(container: Container, atMs: number): number {
   const share = 0.9 + 0.1 * randomStep(hashOf(container.id), Math.floor(atMs / (3 * hourMs)));
   const wanted =
     container.bursts.findLast((one) => isDuring(one, atMs))?.bytes ?? container.needBytes * share;
-  return Math.floor(Math.min(wanted, 0.995 * (sizeAt(container, atMs).limitBytes ?? Infinity)));
+  return roundToPages(Math.min(wanted, 0.995 * (sizeAt(container, atMs).limitBytes ?? Infinity)));
 }
 
 export const usageAt = (pod: Pod, atMs: number): number =>

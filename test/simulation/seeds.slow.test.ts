@@ -1,0 +1,18 @@
+/**
+ * A few seeds of the simulation; `npm run test:soak` runs hundreds. The simulation calls vi.mock, and naming that here
+ * gives this file a process of its own.
+ */
+import { expect, test } from 'vitest';
+import { events } from './events.ts';
+import { faults } from './faults.ts';
+import { planOf } from './plan.ts';
+import { testSeeds } from './run.ts';
+
+// Version 0.4.0 fails each: with a backfill, downsampling, a missing shard, or changes in the cluster.
+testSeeds([3, 6, 22, 24, 43, 50, 120, 143], { mustExercise: true });
+
+test('a hundred seeds have every event and every fault', () => {
+  const histories = Array.from({ length: 100 }, (_, i) => planOf(i + 1).history);
+  const names = new Set(histories.flat().map(({ name }) => name));
+  expect([...Object.keys(events), ...Object.keys(faults)].filter((name) => !names.has(name))).toEqual([]);
+});

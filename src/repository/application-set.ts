@@ -1,7 +1,8 @@
 /** What the Applications of an ApplicationSet deploy. */
 import { application, sourcePaths } from './application.ts';
 import { at, documentsIn, listAt, merged, textAt, textsAt } from './data.ts';
-import { filledIn, type Generated, generate, type Parameters } from './generators.ts';
+import { type Generated, generate } from './generators.ts';
+import { filledIn, type Parameters } from './parameters.ts';
 import type { Source, Surroundings } from './source.ts';
 import { pathFrom, type WorkingTree } from './working-tree.ts';
 
@@ -38,9 +39,9 @@ interface FilledTemplate {
   readonly isComplete: boolean;
 }
 
-function applicationOf(set: unknown, { parameters, template }: Generated): FilledTemplate {
-  const filled = filledIn(merged(at(set, 'spec', 'template'), template), parameters);
-  const patchText = String(filledIn(textAt(set, 'spec', 'templatePatch') ?? '', parameters));
+function applicationOf(set: unknown, { parameters, template, isOpen }: Generated): FilledTemplate {
+  const filled = filledIn(merged(at(set, 'spec', 'template'), template), parameters, !isOpen);
+  const patchText = String(filledIn(textAt(set, 'spec', 'templatePatch') ?? '', parameters, !isOpen));
   const patch = patchText.includes('{{') ? undefined : documentsIn(patchText);
   const object = merged(filled, patch?.[0]);
   const deciding = sourcePaths(object).map((path) => at(object, ...path));

@@ -23,6 +23,14 @@ export interface PackedChart {
   readonly inputs: readonly string[];
   /** The paths of subcharts, by their key in the values. */
   readonly subcharts: ReadonlyMap<string, string>;
+  /** Dependencies that are not available. Empty charts take their place. */
+  readonly missing: readonly MissingChart[];
+}
+
+export interface MissingChart {
+  /** Where its values are. */
+  readonly keys: readonly string[];
+  readonly reason: string;
 }
 
 /** As `helm pull` leaves them, with or without `--untar`. @throws RepositoryError */
@@ -41,7 +49,7 @@ export function listDownloadedCharts(folder: string): DownloadedChart[] {
   }
 }
 
-/** @throws RenderError if the chart or a dependency is not available */
+/** @throws RenderError if the chart is not available */
 export function packChart(
   tree: WorkingTree,
   { chart, dropsDefaults }: ReleaseSource,
@@ -51,6 +59,8 @@ export function packChart(
   const contents = new Map<string, string | Buffer>();
   const inputs: string[] = [];
   const subcharts = new Map<string, string>();
+  const missing: MissingChart[] = [];
+  const empty = new Set<string>();
 
   const addDownloaded = (name: string, version: string | undefined, into: string): string => {
     const { path } = chooseDownloaded(downloaded, name, version);
@@ -66,8 +76,22 @@ export function packChart(
     return into;
   };
 
-  const addLocal = (folder: string, into: string, depth: number): string => {
-    if (depth > repositoryLimits.nesting) throw new RenderError(`${folder} depends on itself`);
+  const addDependency = (dependency: unknown, into: string, keys: readonly string[]): string => {
+    const [name, version] = [posix.basename(into), textAt(dependency, 'version')];
+    try {
+      return addDownloaded(name, version, into);
+    } catch (error) {
+      if (!(error instanceof RenderError)) throw error;
+      missing.push({ keys, reason: error.message });
+      empty.add(into);
+      const exact = /\d+\.\d+\.\d+[\w.+-]*/.exec(version ?? '')?.[0] ?? '0.0.0';
+      contents.set(`${into}/Chart.yaml`, JSON.stringify({ apiVersion: 'v2', name, version: exact }));
+      return into;
+    }
+  };
+
+  const addLocal = (folder: string, into: string, parents: readonly string[]): string => {
+    if (parents.length > repositoryLimits.nesting) throw new RenderError(`${folder} depends on itself`);
     for (const file of tree.under(folder)) {
       inputs.push(file);
       contents.set(`${into}/${posix.relative(folder, file)}`, tree.content(file));
@@ -75,6 +99,7 @@ export function packChart(
     const [description] = documentsIn(tree.text(pathFrom(folder, 'Chart.yaml'))) ?? [];
     for (const dependency of listAt(description, 'dependencies')) {
       const name = posix.basename(textAt(dependency, 'name') ?? '');
+      const key = textAt(dependency, 'alias') ?? name;
       const target = `${into}/charts/${name}`;
       const local = /^file:\/\/(.+)/.exec(textAt(dependency, 'repository') ?? '')?.[1];
       const archive = [...contents.keys()].find(
@@ -84,10 +109,11 @@ export function packChart(
       if (local !== undefined && path !== target) {
         // An archive of a local dependency is an old copy.
         if (archive !== undefined) contents.delete(archive);
-        path = addLocal(pathFrom(folder, local), target, depth + 1);
+        path = addLocal(pathFrom(folder, local), target, [...parents, key]);
       }
-      path ??= addDownloaded(name, textAt(dependency, 'version'), target);
-      if (depth === 0) subcharts.set(textAt(dependency, 'alias') ?? name, path);
+      // Two aliases of a missing chart share its empty replacement, but each has its own values.
+      if (path === undefined || empty.has(path)) path = addDependency(dependency, target, [...parents, key]);
+      if (parents.length === 0) subcharts.set(key, path);
     }
     return into;
   };
@@ -95,9 +121,9 @@ export function packChart(
   const path =
     chart.folder === undefined
       ? addDownloaded(chart.name, chart.version, 'chart')
-      : addLocal(chart.folder, 'chart', 0);
+      : addLocal(chart.folder, 'chart', []);
   if (dropsDefaults) contents.set('chart/values.yaml', '');
-  return { path, contents, inputs, subcharts };
+  return { path, contents, inputs, subcharts, missing };
 }
 
 /** For a range of versions, the only downloaded one is assumed to be the installed one. */

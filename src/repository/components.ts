@@ -18,7 +18,7 @@ export type Trail = readonly (readonly string[])[];
 
 /** Words that describe structure and name no component. */
 const structure =
-  /^(\d+|spec|values?|object|inline|helm|sources?|charts?|releases?|resources?|requests?|limits?|mem|memory|mi|mb|containers?|controllers|template|pods?|deployments?|statefulsets?|daemonsets?|stateful|daemon|set|cronjobs?|apps?|main|global|defaults?|common|config|parameters|patch|patches|data|yaml)$/;
+  /^(\d+|[a-z]|spec|values?|object|inline|helm|sources?|charts?|releases?|resources?|requests?|limits?|mem|memory|mi|mb|containers?|controllers|template|pods?|deployments?|statefulsets?|daemonsets?|stateful|daemon|set|cronjobs?|apps?|main|global|defaults?|common|config|parameters|patch|patches|data|yaml)$/;
 
 export function significantWords(name: string): string[] {
   return wordsOf(name).filter((word) => !structure.test(word));
@@ -127,6 +127,11 @@ function namesContainerLast(trail: Trail, component: Component): boolean {
   return last !== undefined && namingScore([last], { ...component, ownWords: [] }) > 0;
 }
 
-/** Keys that show that a mapping configures pods, and not the address of a service. */
-export const componentFields =
-  /^(enabled|image|replicas|replicaCount|resources|resourcesPreset|nodeSelector|tolerations|affinity|containers)$/;
+const podFields =
+  /^(enabled|image|replicas|replicaCount|resources|requests|limits|resourcesPreset|nodeSelector|tolerations|affinity|containers)$/;
+
+/** False for the address of a service, or a feature in the settings of the program. */
+export function configuresPods(trail: Trail, fields: readonly string[]): boolean {
+  const isSetting = trail.some(([key = '']) => /^(config|configs|configuration|settings|env)$/.test(key));
+  return !isSetting && fields.some((field) => podFields.test(field));
+}

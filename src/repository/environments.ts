@@ -37,6 +37,8 @@ interface Ancestry {
 
 const top: Ancestry = { parents: [], declared: new Set() };
 
+/** What is in such a folder counts only if a declaration names it, or nothing else has the workload. */
+const retired = /(^|\/)[._]?(archived?|deprecated|disabled|retired)\//;
 const deploysPods =
   /\bkind"?:\s*["']?(Deployment|StatefulSet|DaemonSet|ReplicaSet|CronJob|HelmRelease|Application(Set)?|Kustomization)\b|^releases:/m;
 /** In the resource of an operator. */
@@ -149,7 +151,7 @@ async function renderSource(
         .filter((child) => child.type === 'release' || !chain.some(({ title }) => title === child.title))
         .map((child) => ({
           ...child,
-          namespace: known(child.namespace) ?? source.namespace,
+          namespace: child.namespace === undefined ? source.namespace : known(child.namespace),
           cluster: child.cluster ?? source.cluster,
         }));
   const identities = all.map(identityOf);
@@ -163,8 +165,8 @@ async function renderSource(
   return { ...output, id, source, redeclares, children: await Promise.all(children) };
 }
 
-function known(name: string | undefined): string | undefined {
-  return name === undefined || /\{\{|\$\{/.test(name) ? undefined : name;
+function known(name: string): string | undefined {
+  return /\{\{|\$\{/.test(name) ? undefined : name;
 }
 
 function kustomizeSource(folder: string): Source {
@@ -192,10 +194,12 @@ function plainSources(tree: WorkingTree, files: readonly string[]): Source[] {
       mayDeployPods(tree, file),
   );
   return [
-    ...outermost.map(({ folder }) => kustomizeSource(folder)),
+    ...outermost.map(({ folder }) => ({ ...kustomizeSource(folder), isGuess: retired.test(`${folder}/`) })),
     ...manifests.map((file): Source => {
       const isGuess =
-        kustomizationIn(tree, posix.dirname(file)) !== undefined || whyGenerated(tree, file) !== undefined;
+        retired.test(file) ||
+        kustomizationIn(tree, posix.dirname(file)) !== undefined ||
+        whyGenerated(tree, file) !== undefined;
       return { type: 'manifests', title: file, homes: [file], files: [file], isGuess };
     }),
   ];

@@ -156,13 +156,19 @@ function areaOf(chains: readonly Chain[]): Area {
     const resources =
       manifests.length > 0 ? [] : operated.filter(({ object }) => hasAnAmountOf(object, wanted));
     const others = [...(byKind.get(valuesKind) ?? []), ...resources].filter(
-      (one) => isInNamespace(one, wanted) && lengthOf(one) > 0,
+      (one) =>
+        isInNamespace(one, wanted) &&
+        lengthOf(one) > 0 &&
+        !manifests.some(({ chain }) => chain === one.chain),
     );
-    // Umbrella charts name workloads after their components, and operators put a word in front.
-    if (others.length + manifests.length === 0)
-      return (byKind.get(valuesKind) ?? []).filter((one) => hasComponent(one, wanted));
     const longest = Math.max(...[...others, ...manifests].map(lengthOf));
-    return [...manifests, ...others.filter((one) => lengthOf(one) === longest)];
+    const named = [...manifests, ...others.filter((one) => lengthOf(one) === longest)];
+    if (named.some((one) => !isValues(one) || longest === name.length || hasComponent(one, wanted)))
+      return named;
+    // Umbrella charts name workloads after their components, and operators put a word in front.
+    const keyed = (byKind.get(valuesKind) ?? []).filter((one) => hasComponent(one, wanted));
+    const withAmount = keyed.filter(({ object }) => hasAnAmountOf(object, wanted));
+    return [withAmount, named, keyed].find(({ length }) => length > 0) ?? [];
   };
   return { chains, matchesOf: (wanted) => valueAt(known, wanted, () => search(wanted)) };
 }

@@ -78,10 +78,12 @@ function fluxChart(spec: unknown, surroundings: Surroundings): ReleaseSource['ch
 
 export function fluxKustomization(object: unknown, surroundings: Surroundings): Source[] {
   const spec = at(object, 'spec');
-  const folder = pathFrom('.', textAt(spec, 'path') ?? '.');
   const reference = at(spec, 'sourceRef');
   if (reference === undefined || !isOwnSource(reference, surroundings)) return [];
-  if (surroundings.tree.under(folder).length === 0) return [];
+  const path = pathFrom('.', textAt(spec, 'path') ?? '.');
+  const folder = folderOf(path, reference, surroundings);
+  if (folder === undefined) return [];
+  const namespace = textAt(spec, 'targetNamespace');
   const holders = listAt(spec, 'postBuild', 'substituteFrom').map((one) => referenced(one, surroundings));
   const data = holders.map(plainData);
   const all = [...data, at(spec, 'postBuild', 'substitute')];
@@ -94,14 +96,26 @@ export function fluxKustomization(object: unknown, surroundings: Surroundings): 
       homes: [folder],
       cluster: textAt(spec, 'kubeConfig', 'secretRef', 'name'),
       folder,
-      overlay: overlayOf(spec),
+      // Flux sets it in the build, where it decides which generated ConfigMap a name refers to.
+      overlay: { ...overlayOf(spec), ...(namespace && { namespace }) },
       patchesPath: ['spec', 'patches'],
-      targetNamespace: textAt(spec, 'targetNamespace'),
+      targetNamespace: namespace,
       variables: { values, isOn, isComplete: isOn && !data.includes(undefined) },
       declaredBy: [object, ...holders.filter((one) => one !== undefined)],
-      doubt: delayOf(spec, reference, surroundings),
+      doubt:
+        folder === path
+          ? delayOf(spec, reference, surroundings)
+          : `Flux deploys an artifact that is assumed to have ${folder}`,
     },
   ];
+}
+
+/** An artifact may be packed from a folder of the repository, and its paths then start there. */
+function folderOf(path: string, reference: unknown, { tree }: Surroundings): string | undefined {
+  if (tree.under(path).length > 0) return path;
+  if (at(reference, 'kind') === 'GitRepository' || !path.includes('/')) return undefined;
+  const [only, second] = tree.folders().filter((folder) => folder.endsWith(`/${path}`));
+  return second === undefined ? only : undefined;
 }
 
 /** What a ConfigMap or Secret holds. Undefined if it is missing or encrypted. */

@@ -1,13 +1,11 @@
-/** The parameters that the generators of an ApplicationSet produce, and their use in its template. */
+/** The parameters that the generators of an ApplicationSet produce. */
 import { posix } from 'node:path';
-import { at, descendants, documentsIn, listAt, mapTexts, merged, textAt, textsAt } from './data.ts';
+import { at, descendants, documentsIn, listAt, merged, textAt, textsAt } from './data.ts';
 import { globPattern } from './glob.ts';
 import { repositoryLimits } from './limits.ts';
 import { isOwnAddress } from './origin.ts';
+import { filledIn, normalized, type Parameters } from './parameters.ts';
 import { readableText, type WorkingTree } from './working-tree.ts';
-
-/** By dotted name, such as `path.basename`. */
-export type Parameters = ReadonlyMap<string, string>;
 
 export interface Generated {
   readonly parameters: Parameters;
@@ -129,34 +127,4 @@ function flattened(value: unknown): Parameters {
     (leaf) => typeof leaf.value !== 'object' && leaf.value !== undefined,
   );
   return new Map(leaves.map((leaf) => [leaf.path.join('.'), String(leaf.value)]));
-}
-
-function normalized(text: string): string {
-  return text.toLowerCase().replaceAll(/[^a-z\d.-]/g, '-');
-}
-
-const functions: ReadonlyMap<string, (text: string) => string> = new Map([
-  ['normalize', normalized],
-  ['lower', (text: string) => text.toLowerCase()],
-  ['quote', (text: string) => JSON.stringify(text)],
-]);
-
-/** An unknown parameter is left as `{{name}}`, and an expression with more logic as it is. */
-export function filledIn(template: unknown, parameters: Parameters): unknown {
-  return mapTexts(template, (text) =>
-    text.replaceAll(/\{\{-?([^{}]{1,300}?)-?\}\}/g, (all, expression: string) => {
-      const [first = '', ...pipes] = expression.split('|').map((part) => part.trim());
-      const name = first.startsWith('index ') ? (first.slice(6).match(/[\w./-]+/g) ?? []).join('.') : first;
-      const key = name.replace(/^\.+/, '');
-      if (/\s/.test(key)) return all;
-      const value = pipes.reduce(piped, parameters.get(key));
-      return value ?? (pipes.length === 0 ? `{{${key}}}` : all);
-    }),
-  );
-}
-
-function piped(value: string | undefined, call: string): string | undefined {
-  if (value === undefined) return undefined;
-  const fallback = /^default "(.*)"$/.exec(call)?.[1];
-  return fallback === undefined ? functions.get(call)?.(value) : value || fallback;
 }

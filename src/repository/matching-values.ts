@@ -4,9 +4,9 @@ import { formatMebibytes } from '../foundation/byte-text.ts';
 import {
   belongsToAnother,
   type Component,
-  componentFields,
   componentOf,
   componentsOf,
+  configuresPods,
   isSame,
   namedWords,
   namingScore,
@@ -58,8 +58,8 @@ export function hasComponent({ chain: [{ source }], object }: Match, wanted: Run
   const components = componentsOf([wanted], releaseNames(source, object));
   return descendants(at(object, 'spec'), ['spec']).some(({ path, value }) => {
     if (path.length > 4 || !isMapping(value) || at(value, 'enabled') === false) return false;
-    if (!Object.keys(value).some((key) => componentFields.test(key))) return false;
     const trail = trailOf(object, path);
+    if (!configuresPods(trail, Object.keys(value))) return false;
     return components.some(
       (one) => namingScore(trail, one) > 0 && namedWords(trail, one).length === one.ownWords.length,
     );
@@ -131,7 +131,16 @@ export function matchValues(
       );
       const best = bestFor(own, possible).filter((one) => one.bytes === bytes);
       const rivals = neighbors.filter((one) => !isSame(one, own) && hasAmount(one, field, bytes));
-      const isOwn = best.every((value) => rivals.every((rival) => loses(rival, own, value, values)));
+      const isOwn = best.every((value) =>
+        rivals.every((rival) =>
+          hasOwnValue(
+            rival,
+            own,
+            value,
+            values.filter(({ trail }) => !belongsToAnother(trail, rival, neighbors)),
+          ),
+        ),
+      );
       return { paths: best.map(({ path }) => path), isOwn };
     };
     const { paths, isOwn } = choose(fromBytes);
@@ -172,10 +181,11 @@ function bestFor(component: Component, values: readonly Value[]): Value[] {
   return values.filter((_, index) => scores[index] === highest);
 }
 
-/** True if the keys name a rival less, or if another value with the same amount fits it better. */
-function loses(rival: Component, own: Component, value: Value, values: readonly Value[]): boolean {
-  if (namingScore(value.trail, rival) < namingScore(value.trail, own)) return true;
-  return !bestFor(rival, values).includes(value);
+/** A rival with the same amount may read this value, whatever its keys say, unless another one explains that amount. */
+function hasOwnValue(rival: Component, own: Component, value: Value, possible: readonly Value[]): boolean {
+  const best = bestFor(rival, possible);
+  const isNamedLess = namingScore(value.trail, rival) < namingScore(value.trail, own);
+  return best.some((one) => one !== value) && (isNamedLess || !best.includes(value));
 }
 
 /** Undefined if the keys say that it is neither. Only the last keys count, because the first ones name components. */

@@ -3,9 +3,9 @@ import { groupBy, valueAt } from '../foundation/maps.ts';
 import {
   belongsToAnother,
   type Component,
-  componentFields,
   componentOf,
   componentsOf,
+  configuresPods,
   isContested,
   namedWords,
   namingScore,
@@ -60,6 +60,8 @@ interface Mention extends Pointer {
 /** A workload, and what is known about where it is from. */
 interface Subject {
   readonly wanted: RunningWorkload;
+  /** The related renderings have their charts. */
+  readonly isRendered: boolean;
   readonly releaseNames: readonly string[];
   /** Of the objects that declare its release. */
   readonly declarationNames: readonly string[];
@@ -73,6 +75,7 @@ interface Subject {
 
 const mostPointers = 3;
 const neverSettings = /\.(md|mdx|rst|txt|html|svg|csv|log|lock|sum|snap)$|(^|\/)(node_modules|\.fixtures)\//;
+const samples = /(^|\/)(testdata|fixtures|tests?\/data|examples?|docs)\//;
 const workloadKinds = /^(Deployment|StatefulSet|DaemonSet|ReplicaSet|CronJob|Job|Pod|Rollout)$/;
 const releaseKinds = /^(HelmRelease|Application)$/;
 
@@ -115,6 +118,16 @@ export function pointerSearch(
       }),
     );
     const best = wanted.changes.flatMap((change) => highest(scored.filter((one) => one.change === change)));
+    // Of equally good lines under different keys, at least one is another component's.
+    const isUnclear = best.some((one) =>
+      best.some(
+        (other) =>
+          other.change === one.change &&
+          String(other.mention.trail) !== String(one.mention.trail) &&
+          other.mention.file === one.mention.file,
+      ),
+    );
+    if (isUnclear) return [];
     if (best.length > 0)
       return [...new Set(best.map(({ mention }) => mention))]
         .slice(0, mostPointers)
@@ -145,6 +158,7 @@ function subjectOf(
   const names = releases.flatMap(({ source, objects }) => releaseNames(source, objects[0]));
   return {
     wanted,
+    isRendered: related.every(([{ failure }]) => failure === undefined),
     releaseNames: names,
     declarationNames: releases.flatMap(({ source }) =>
       (source.declaredBy ?? []).flatMap((one) => textAt(one, 'metadata', 'name') ?? []),
@@ -201,6 +215,7 @@ function scoreOf(mention: Mention, change: AmountChange, subject: Subject): numb
   if ((isOtherField && requestBytes !== limitBytes) || isOtherObject(object, subject)) return undefined;
   // YAML that its renderings don't read is of another environment.
   if (inputs.size > 0 && !inputs.has(file) && /\.(ya?ml|json)$/.test(file)) return undefined;
+  if (!inputs.has(file) && samples.test(file)) return undefined;
   const isOwn = isAboutRelease(file, object, subject);
   const known = knownWords(wanted, owners);
   if (!isOwn && (known === 0 || neighbors.some(({ workload }) => knownWords(workload, owners) > known)))
@@ -241,12 +256,18 @@ function isOtherObject({ kind = '', name, namespace }: Identity, subject: Subjec
 /** For the key in the values of its release that is named after the workload. It ranks above any declaration. */
 function keyScore(line: Line, file: string, subject: Subject): number | undefined {
   const { wanted, neighbors } = subject;
-  if (line.key === undefined || !line.children.some(({ key = '' }) => componentFields.test(key)))
-    return undefined;
+  if (line.key === undefined || line.children.length === 0) return undefined;
   if (childOf(line, 'enabled')?.value === 'false' || !isAboutRelease(file, objectAround(line), subject))
     return undefined;
   const component = componentOf(wanted, wanted.changes[0]?.container ?? '', subject.releaseNames);
   const trail = trailTo(line);
+  if (
+    !configuresPods(
+      trail,
+      line.children.flatMap(({ key }) => key ?? []),
+    )
+  )
+    return undefined;
   const words = namedWords(trail, component).length;
   const addsWords = words > namedWords(trail.slice(0, -1), component).length;
   if (!addsWords || words < component.ownWords.length || belongsToAnother(trail, component, neighbors))
@@ -269,6 +290,13 @@ function declarationScore(line: Line, subject: Subject): number | undefined {
         ) && inner.length <= (block?.key === 'releases' || block?.text.includes('kubernetes_') ? 2 : 1);
   if (!isRelease)
     return block?.key === 'metadata' && kind === workload.kind && name === workload.name ? 500 : undefined;
+  // A name that only starts like that of the release may be from another one.
+  if (
+    !subject.isRendered &&
+    subject.inputs.size > 0 &&
+    componentOf(subject.wanted, '', subject.releaseNames).ownWords.length > 0
+  )
+    return undefined;
   if (block?.key === 'metadata' && subject.declarationNames.length > 0)
     return subject.declarationNames.includes(name) ? name.length : undefined;
   return `${workload.name}-`.startsWith(`${name}-`) ? name.length : undefined;

@@ -7,7 +7,7 @@ import { renderAgain, type State } from './environments.ts';
 import { combined, type LineEdit } from './line-edits.ts';
 import { isReached, type Match, objectIn, type Target, titleOf } from './place.ts';
 import type { Renderer } from './render.ts';
-import { type Chain, inputsOf } from './source.ts';
+import { type Chain, inputsOf, valuesKind } from './source.ts';
 import { wordsOf } from './words.ts';
 import { effectiveBytes } from './workload.ts';
 
@@ -39,7 +39,7 @@ export async function tryOffers(
   );
   const isIntended = intentionOf(offers, chains);
   let others = differences(before.roots, state.roots).filter((one) => !isIntended(one));
-  if (others.some((one) => one.chain[0].source.type === 'release' && one.chain[0].failure === undefined)) {
+  if (others.some((one) => one.chain[0].source.type === 'release' && one.object !== valuesKind)) {
     // Charts can generate passwords and certificates, which differ in every rendering.
     const repeated = await renderAgain(renderer.fresh(), state, edits, before.tree);
     const random = new Set(

@@ -3,7 +3,7 @@ import { createHash } from 'node:crypto';
 import { posix } from 'node:path';
 import pLimit from 'p-limit';
 import { valueAt } from '../foundation/maps.ts';
-import { type DownloadedChart, packChart } from './charts.ts';
+import { type DownloadedChart, type PackedChart, packChart } from './charts.ts';
 import { at, documentsIn, keyOf, listAt, merged, textAt, textsAt, withValue } from './data.ts';
 import { declaredSources, inflatedCharts } from './declarations.ts';
 import { helmfileReleases } from './helmfile.ts';
@@ -139,11 +139,32 @@ export class Renderer {
   }
 
   async #helm(source: ReleaseSource, tree: WorkingTree, inputs: string[]) {
-    const { chart, layers, parameters = [], patches = [], name = unknownRelease.name, namespace } = source;
+    const { chart, layers, patches = [] } = source;
     inputs.push(...filesIn([...layers, ...patches]).reverse());
     if (chart.folder !== undefined) inputs.push(pathFrom(chart.folder, 'values.yaml'));
     const packed = packChart(tree, source, this.#downloaded);
     inputs.push(...packed.inputs);
+    const [first] = packed.missing;
+    if (first === undefined) return { objects: await this.#template(source, packed, tree) };
+    // Only the values tell of a missing dependency, but the chart's own templates can still be rendered.
+    if (!packed.inputs.some((file) => /(^|\/)templates\//.test(file))) throw new RenderError(first.reason);
+    const own = await this.#template(source, packed, tree).catch((error: unknown) => {
+      throw error instanceof RenderError ? new RenderError(first.reason) : error;
+    });
+    const all = valuesOf(source, tree);
+    const spec = [['global'], ...packed.missing.map(({ keys }) => keys)].reduce(
+      (base: unknown, keys) => withValue(base, keys, at(all, ...keys)),
+      {},
+    );
+    return { objects: [{ kind: valuesKind, spec }, ...own], failure: first.reason };
+  }
+
+  async #template(
+    source: ReleaseSource,
+    packed: PackedChart,
+    tree: WorkingTree,
+  ): Promise<readonly unknown[]> {
+    const { layers, parameters = [], patches = [], name = unknownRelease.name, namespace } = source;
     const values = layers.map((layer, index) => [`${index}.yaml`, textOf(layer, tree)] as const);
     const args = [
       'template',
@@ -155,7 +176,7 @@ export class Renderer {
       ...['--', name, `./${packed.path}`],
     ];
     const objects = await this.#run('helm', args, new Map([...packed.contents, ...values]));
-    if (patches.length === 0) return { objects };
+    if (patches.length === 0) return objects;
     const entries = patches.map((one) => ({ patch: textOf(one, tree), target: one.target }));
     const contents = new Map([
       [
@@ -167,7 +188,7 @@ export class Renderer {
       ],
       ['kustomization.yaml', JSON.stringify({ resources: ['all.yaml'], patches: entries })],
     ]);
-    return { objects: await this.#build('.', contents) };
+    return await this.#build('.', contents);
   }
 
   #run(program: string, args: readonly string[], contents: Contents): Promise<readonly unknown[]> {

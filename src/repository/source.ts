@@ -88,7 +88,7 @@ export interface Output {
   /** Real paths of the files that it depends on. */
   readonly inputs: readonly string[];
   readonly objects: readonly unknown[];
-  /** Why it can't be rendered. A release then has its values as its only object. */
+  /** Why it can't be rendered. The first object of a release then has the values of what is missing. */
   readonly failure?: string | undefined;
   /** Why single objects may be deployed differently, by their key. */
   readonly doubts?: ReadonlyMap<string, string>;

@@ -1,4 +1,13 @@
-import { api, changed, chart, describeLayouts, helmRelease, unproven } from './layout-cases.ts';
+import {
+  api,
+  application,
+  changed,
+  chart,
+  describeLayouts,
+  helmRelease,
+  template,
+  unproven,
+} from './layout-cases.ts';
 import { deployment, request, running } from './sample-repository.ts';
 
 const suite = (values: string) => ({
@@ -59,6 +68,32 @@ describeLayouts('a release without its chart', {
     workloads: [grows('suite'), stays('suite-webhook')],
     statuses: [unproven],
   },
+  'keeps a value that a workload without one of its own may read': {
+    files: suite(component('maintenance', '256Mi')),
+    workloads: [grows('suite-maintenance'), stays('suite-audit')],
+    statuses: [/may belong to another container/],
+  },
+  'prefers the release with a key and the amount to one with a similar name': {
+    files: {
+      'a.yaml': helmRelease('values: {}', 'disks'),
+      'b.yaml': helmRelease(`values: {resources: {monitor: ${request(changed)}}}`, 'disks-cluster').replace(
+        '{name:',
+        '{namespace: shop, name:',
+      ),
+    },
+    workloads: [grows('disks-monitor-a'), grows('disks-gateway')],
+    statuses: [unproven, /has no value[^@]*$/],
+  },
+  'does not point to a feature of the program': {
+    files: suite('config:\n  metrics:\n    enabled: true\n'),
+    workloads: [grows('suite-metrics')],
+    statuses: [/has no value[^@]*$/],
+  },
+  'does not point to two components': {
+    files: suite(component('frontend', '256Mi') + component('worker', '256Mi')),
+    workloads: [grows('suite')],
+    statuses: [/has 256Mi in frontend[^@]*$/],
+  },
   'keeps the value of another container': {
     files: suite(`containers:\n  logs:\n    resources: ${request('256Mi')}\n`),
     workloads: [grows('suite')],
@@ -95,11 +130,48 @@ describeLayouts('a release without its chart', {
   },
 });
 
+const withDependency = (values: string, templates: Record<string, string>) => ({
+  'app.yaml': application('path: chart'),
+  'chart/Chart.yaml':
+    'apiVersion: v2\nname: api\nversion: 1.0.0\ndependencies: [{name: store, version: 1.0.0, repository: "@elsewhere"}]\n',
+  'chart/values.yaml': values,
+  ...templates,
+});
+
+describeLayouts('a chart with a missing dependency', {
+  'has its own templates rendered, and the values of the dependency matched': {
+    files: withDependency(
+      component('front', changed) + component('unused', '256Mi') + component('store', '«256Mi→700Mi»'),
+      {
+        'chart/templates/api.yaml': template('api', 'front.resources'),
+      },
+    ),
+    workloads: [grows('api'), running('shop/api-store', { store: [256, 700] })],
+    statuses: [unproven, unproven],
+  },
+  'keeps a value that two of its templates read': {
+    files: withDependency(component('jobs', '256Mi'), {
+      'chart/templates/all.yaml': ['api-jobs', 'api-audit']
+        .map((name) => template(name, 'jobs.resources'))
+        .join('---\n'),
+    }),
+    workloads: [grows('api-jobs')],
+    statuses: [/^left: an edit of chart\/values.yaml would also change .* of Deployment\/api-audit/],
+  },
+  'has only its values matched if the templates need the dependency': {
+    files: withDependency(`resources: ${request(changed)}\n`, {
+      'chart/templates/api.yaml': '{{ include "store.all" . }}',
+    }),
+    statuses: [unproven],
+  },
+});
+
 describeLayouts('a pointer', {
   'is not given for a service with a similar name': {
     files: {
       'shop-web/values.yaml.gotmpl': `resources: ${request('256Mi')}\n`,
       'api-docs/values.yaml.gotmpl': `resources: ${request('256Mi')}\n`,
+      'tests/data/api.json': '{"requests": {"memory": "256Mi"}}',
       'all.yaml': `${deployment('web', { app: request('256Mi') })}---\nkind: Service\nmetadata:\n  name: api\n`,
     },
     workloads: [grows('shop-api'), grows('api'), stays('api-docs')],

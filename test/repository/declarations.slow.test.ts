@@ -140,6 +140,19 @@ describeLayouts('Flux', {
     },
     statuses: [/^left: an edit of base\/api.yaml would also change base \(test\)/],
   },
+  'follows a path in an artifact that is packed from a folder, to a ConfigMap with a hash': {
+    files: {
+      'all/prod.yaml': flux('shop').replace('GitRepository', 'OCIRepository').replace('./base', './apps/api'),
+      'all/apps/api/kustomization.yaml':
+        'resources: [api.yaml]\nconfigMapGenerator: [{name: own, namespace: shop, files: [values.yaml]}]\nconfigurations: [names.yaml]\n',
+      'all/apps/api/names.yaml':
+        'nameReference: [{kind: ConfigMap, fieldSpecs: [{kind: HelmRelease, path: spec/valuesFrom/name}]}]\n',
+      'all/apps/api/api.yaml': helmRelease('valuesFrom: [{kind: ConfigMap, name: own}]'),
+      'all/apps/api/values.yaml': values(changed),
+    },
+    charts: chart(undefined, 'store'),
+    statuses: ['unproven: Flux deploys an artifact that is assumed to have all/apps/api'],
+  },
   'proves nothing for a tag': {
     files: {
       ...base,
@@ -197,6 +210,28 @@ describeLayouts('Argo CD', {
     },
     folder: 'oslo',
     statuses: [unproven],
+  },
+  'uses the default of a parameter that an element lacks': {
+    files: {
+      'set.yaml': applicationSet(
+        '{list: {elements: [{name: shop}, {name: old, space: test}]}}',
+        "{path: 'apps/{{ .name }}'}",
+        '{{ default .name (dig "space" "" .) }}',
+      ),
+      'apps/shop/api.yaml': api(request(changed)),
+      'apps/old/api.yaml': api(),
+    },
+  },
+  'does not take an unknown namespace for that of its parent': {
+    files: {
+      'root.yaml': application('path: sets', 'argocd'),
+      'sets/set.yaml': applicationSet(
+        '{list: {elements: [{name: shop}]}}',
+        '{path: apps}',
+        '{{ trimAll "-" .name }}',
+      ),
+      'apps/api.yaml': api(request(changed)),
+    },
   },
   'follows a Git generator of folders, in a matrix': {
     files: {
@@ -353,6 +388,9 @@ describeLayouts('other declarations', {
 });
 
 describeLayouts('a guess', {
+  'takes a manifest in an archive for retired': {
+    files: { '.archive/api.yaml': api(), 'shop/api.yaml': api(request(changed)) },
+  },
   'leaves common values that other files may lie on': {
     files: layered,
     workloads: store,

@@ -102,9 +102,11 @@ function* objectEdits(search: Search): Generator<Edits> {
 async function* releaseEdits(search: Search, source: ReleaseSource): AsyncGenerator<Edits> {
   const { literals } = search;
   const { folder } = source.chart;
-  // The defaults of a chart may have users that the repository doesn't show.
+  // The defaults of a chart may have users that the repository doesn't show, even if a release lists them as its own.
   const defaults = folder === undefined ? [] : [pathFrom(folder, 'values.yaml')];
-  const files = filesIn(source.layers).reverse();
+  const files = filesIn(source.layers)
+    .filter((file) => !defaults.includes(file))
+    .reverse();
   const inChart = literals.filter(
     ({ file }) => folder !== undefined && isUnder(file, folder) && !files.includes(file),
   );

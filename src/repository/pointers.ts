@@ -75,7 +75,7 @@ interface Subject {
 
 const mostPointers = 3;
 const neverSettings = /\.(md|mdx|rst|txt|html|svg|csv|log|lock|sum|snap)$|(^|\/)(node_modules|\.fixtures)\//;
-const samples = /(^|\/)(testdata|fixtures|tests?\/data|examples?|docs)\//;
+const samples = /(^|\/)(test-?data|fixtures|tests?\/data|examples?|docs)\//;
 const workloadKinds = /^(Deployment|StatefulSet|DaemonSet|ReplicaSet|CronJob|Job|Pod|Rollout)$/;
 const releaseKinds = /^(HelmRelease|Application)$/;
 

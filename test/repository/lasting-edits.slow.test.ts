@@ -81,6 +81,16 @@ describeLayouts('what two changing environments share', {
   },
 });
 
+describeLayouts('the defaults of a chart', {
+  'stay if a release lists them before its own file': {
+    files: {
+      ...chart(`resources: ${request('256Mi')}\n`),
+      'chart/prod.yaml': 'tier: a\n«→resources:\n  requests:\n    memory: 600Mi\n»',
+      'app.yaml': application('path: chart\n    helm: {valueFiles: [values.yaml, prod.yaml]}'),
+    },
+  },
+});
+
 const shrinks = [running('shop/api', { app: [1536, 400, 1536, 400] })];
 const guaranteed = (amount: string) => `{requests: {memory: ${amount}}, limits: {memory: ${amount}}}`;
 const withHeap = (fields: string, amount = '1536Mi') => `${api(guaranteed(amount))}        ${fields}\n`;

@@ -121,7 +121,10 @@ export function matchValues(
     const own = componentOf(wanted, change.container ?? '', names);
     const choose = (bytes: number | undefined): Choice => {
       const inField = all.filter(({ path }) => fieldOf(path) === field);
-      const values = inField.filter((one) => one.bytes === bytes);
+      // A rival's request may only be the default of its limit.
+      const values = all.filter(
+        (one) => one.bytes === bytes && [field, 'limits'].includes(fieldOf(one.path) ?? ''),
+      );
       // A memory value with another amount counts too: `repoServer` shows that `server` is not that of the repo server.
       const possible = inField.filter(
         (one) =>

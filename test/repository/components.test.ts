@@ -73,6 +73,11 @@ describeLayouts('a release without its chart', {
     workloads: [grows('suite-maintenance'), stays('suite-audit')],
     statuses: [/may belong to another container/],
   },
+  'edits a request that equals the limit, and so the request, of another container': {
+    files: suite(`${component('app', changed)}editor:\n  resources: {limits: {memory: 256Mi}}\n`),
+    workloads: [running('shop/suite', { app: [256, 600], editor: [256, undefined, 256] })],
+    statuses: [unproven],
+  },
   'prefers the release with a key and the amount to one with a similar name': {
     files: {
       'a.yaml': helmRelease('values: {}', 'disks'),

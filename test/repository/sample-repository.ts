@@ -52,7 +52,7 @@ export function filesIn(root: string) {
 
 type Amounts = readonly [
   request?: number | undefined,
-  newRequest?: number,
+  newRequest?: number | undefined,
   limit?: number | undefined,
   newLimit?: number,
 ];

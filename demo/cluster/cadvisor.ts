@@ -1,25 +1,15 @@
+import { type CadvisorSeries, detailSeries, rssOf } from './cgroup-v2.ts';
 import { containerIdOf } from './container-state-rows.ts';
 import type { DemoContainer, DemoNode, DemoPod } from './description.ts';
 import { isCadvisorGone, nodeWorkingSetBytes } from './node.ts';
 import { pauseBytes, runsAt } from './pod.ts';
 
-/** One cAdvisor series on a grid of times: `timesMs[i]` belongs to `values[i]`. */
-export interface CadvisorSeries {
-  readonly metric: typeof workingSetMetric | typeof rssMetric;
-  readonly labels: Readonly<Record<string, string>>;
-  readonly timesMs: readonly number[];
-  readonly values: readonly number[];
-  /** `hours` = only the last hours are queried. */
-  readonly history: 'week' | 'hours';
-}
-
 export const workingSetMetric = 'container_memory_working_set_bytes';
-const rssMetric = 'container_memory_rss';
 
 const pauseImage = 'registry.k8s.io/pause:3.10';
 
 /**
- * The memory of a node as containerd's cAdvisor shows it through the kubelet, with the
+ * The memory of a node with cgroup v2, as containerd's cAdvisor shows it through the kubelet, with the
  * systemd cgroup driver (google/cadvisor `metrics/prometheus.go`; labels from kubernetes/kubernetes
  * `pkg/kubelet/server/server.go` containerPrometheusLabelsFunc): the root, the slices, for each pod its cgroup
  * (no container, no image), its pause container (no container, but an image) and its containers. Missing
@@ -75,7 +65,8 @@ export function* cadvisorSeries(
       } as const;
       const workingSets = [cgroup, pauseSeries(pod, podTimesMs), ...series];
       yield* workingSets;
-      for (const workingSet of workingSets) yield rssOf(workingSet, pod.anonymousShare);
+      for (const workingSet of workingSets) yield rssOf(workingSet, pod);
+      for (const workingSet of [cgroup, ...series]) yield* detailSeries(workingSet, pod);
     }
   }
   const root = timesMs.map((timeMs, index) => nodeWorkingSetBytes(node, podsBytes[index] ?? 0, timeMs));
@@ -92,6 +83,7 @@ export function* cadvisorSeries(
     history,
   });
   yield slice('/', root, 'week');
+  yield { ...slice('/', nodeKills(pods, timesMs), 'week'), metric: 'container_oom_events_total' };
   yield slice('/kubepods.slice', Array.from(podsBytes), 'week');
   yield slice('/kubepods.slice/kubepods-besteffort.slice', Array.from(classBytes.BestEffort), 'hours');
   yield slice('/kubepods.slice/kubepods-burstable.slice', Array.from(classBytes.Burstable), 'hours');
@@ -108,13 +100,12 @@ function podCgroup(pod: DemoPod): string {
   return `/kubepods.slice/kubepods-${qosClass}.slice/kubepods-${qosClass}-pod${uid}.slice`;
 }
 
-function rssOf(workingSet: CadvisorSeries, anonymousShare: number): CadvisorSeries {
-  return {
-    ...workingSet,
-    metric: rssMetric,
-    values: workingSet.values.map((bytes) => Math.floor(bytes * anonymousShare)),
-    history: 'hours',
-  };
+/** A container without a limit is killed only on a full node, which cAdvisor counts for the root cgroup. */
+function nodeKills(pods: readonly DemoPod[], timesMs: readonly number[]): readonly number[] {
+  const kills = pods
+    .flatMap(({ containers }) => containers.filter(({ limits }) => limits.memoryBytes === undefined))
+    .flatMap(({ restarts }) => restarts.filter(({ reason }) => reason === 'OOMKilled'));
+  return timesMs.map((timeMs) => kills.filter(({ atMs }) => atMs <= timeMs).length);
 }
 
 function podLabels(pod: DemoPod): Record<string, string> {

@@ -4,6 +4,9 @@ import { calmContainers } from './ordinary-workloads.ts';
 import { deployment, type SpecialCase } from './special-case.ts';
 import { dayMs, gi, hourMs, mi, minuteMs, weekMs } from './units.ts';
 
+/** The kernel reclaims page cache before it kills at a limit. */
+const killedAtLimit = { anonymousShare: 1 } as const;
+
 /** Cases about what workloads request and use. */
 export const capacityCases = {
   wasteful: {
@@ -63,6 +66,7 @@ export const capacityCases = {
             kind: 'Deployment',
             namespace: 'search',
             name: 'indexer',
+            pod: killedAtLimit,
             replicas: 3,
             priorityClass: 'standard',
             containers: (_key, index) => {
@@ -102,6 +106,7 @@ export const capacityCases = {
       deployment({
         namespace: 'media',
         name: 'transcoder',
+        pod: killedAtLimit,
         replicas: 2,
         containers: (key) => [
           {

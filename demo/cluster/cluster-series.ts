@@ -1,5 +1,6 @@
 import type { WrittenSeries } from '../remote-write.ts';
-import { type CadvisorSeries, cadvisorSeries, workingSetMetric } from './cadvisor.ts';
+import { cadvisorSeries, workingSetMetric } from './cadvisor.ts';
+import type { CadvisorSeries } from './cgroup-v2.ts';
 import type { DemoCluster, DemoPod } from './description.ts';
 import { diskSeries } from './disk-incident.ts';
 import type { ExposedSeries } from './exposed-series.ts';

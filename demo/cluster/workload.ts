@@ -12,7 +12,10 @@ interface WorkloadBase {
   /** Containers of one pod; key and index tell the pods apart, so that their curves can differ. */
   readonly containers: (key: string, index: number) => readonly ContainerSpec[];
   readonly pod?: Partial<
-    Pick<PodSpec, 'podLevel' | 'overheadBytes' | 'runtimeClass' | 'isHostNetwork' | 'hasStats'>
+    Pick<
+      PodSpec,
+      'podLevel' | 'overheadBytes' | 'runtimeClass' | 'isHostNetwork' | 'hasStats' | 'anonymousShare'
+    >
   >;
   readonly specialCase?: string;
 }

@@ -18,10 +18,18 @@ export const howToTell =
 export const nodeKillRemedy =
   'Request what each pod on the node uses, so that the scheduler puts fewer there. A higher limit does not help.';
 
-/** One sentence about the container, as "it". */
+/** About the container, as "it". */
 export function killSentence(evidence: KillEvidence): string {
-  const { limitBytes, usedBytes } = evidence;
-  const limit = `its memory limit${Number.isFinite(limitBytes) ? ` of ${readableBytes(limitBytes ?? 0)}` : ''}`;
+  const { wantedLimitBytes } = evidence;
+  return wantedLimitBytes === undefined
+    ? causeSentence(evidence)
+    : `${causeSentence(evidence)} The resize to ${readableBytes(wantedLimitBytes)} had not been applied.`;
+}
+
+function causeSentence(evidence: KillEvidence): string {
+  const { limitBytes, usedBytes, isPodLimit } = evidence;
+  const amount = Number.isFinite(limitBytes) ? ` of ${readableBytes(limitBytes ?? 0)}` : '';
+  const limit = `${isPodLimit ? "its pod's" : 'its'} memory limit${amount}`;
   const used = usedBytes === undefined ? '' : readableBytes(usedBytes);
   switch (killProof(evidence)) {
     case 'no_limit':
@@ -34,6 +42,10 @@ export function killSentence(evidence: KillEvidence): string {
       return `It reached ${limit}: it used ${used} just before.`;
     case 'limit_reached':
       return `It reached ${limit}, by the kernel's record of its pod's peak.`;
+    case 'like_earlier':
+      return `It reached ${limit}, as at its previous kill. The node was not full.`;
+    case 'node_had_room':
+      return `It reached ${limit}: most of the node's memory was free.`;
     case 'limit_not_reached':
       return `The node ran out of memory: its pod never used more than ${readableBytes(evidence.highWaterBytes ?? 0)}, which is below ${limit}.`;
     case 'both':
@@ -41,7 +53,9 @@ export function killSentence(evidence: KillEvidence): string {
     case 'steady':
       return `It reached ${limit}, or the node ran out of memory: it was near that limit, but had stopped growing.`;
     case 'nothing':
-      return `It reached ${limit}, or the node ran out of memory.${used && ` Its highest sample just before was ${used}.`}`;
+      return evidence.mayHavePodLimit
+        ? 'It has no memory limit of its own. It reached a pod-level limit, or the node ran out of memory.'
+        : `It reached ${limit}, or the node ran out of memory.${used && ` Its highest sample just before was ${used}.`}`;
   }
 }
 

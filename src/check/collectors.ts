@@ -10,6 +10,18 @@ export interface Collector {
   readonly settings: string;
 }
 
+/** What evictrank reads from cAdvisor beyond the working set, anonymous memory and cache, which all allow-lists have. */
+const cadvisorMetrics = [
+  'container_memory_total_active_file_bytes',
+  'container_memory_total_inactive_file_bytes',
+  'container_memory_max_usage_bytes',
+  'container_memory_failcnt',
+  'container_memory_events_max_total',
+  'container_spec_memory_limit_bytes',
+  'container_oom_events_total',
+  'container_pressure_memory_waiting_seconds_total',
+];
+
 export const collectors = {
   // charts/kube-prometheus-stack 88.5.3. To keep the root cgroup's series instead, all of cAdvisorMetricRelabelings would
   // have to be repeated; node_memory_working_set_bytes is the same number.
@@ -47,7 +59,7 @@ kubeScheduler:
     name: 'Grafana k8s-monitoring',
     sign: 'job=~"integrations/kubernetes/.+"',
     leavesOut:
-      /^(kube_pod_(status_qos_class|container_status_running|created|overhead_memory_bytes)|pod_memory_working_set_bytes|kubelet_evictions|container_oom_events_total|kube_horizontalpodautoscaler_.+)$/,
+      /^(kube_pod_(status_qos_class|container_status_(running|terminated_reason)|created|overhead_memory_bytes)|pod_memory_working_set_bytes|kubelet_evictions|container_(oom_events_total|spec_memory_limit_bytes|memory_(total_.+|max_usage_bytes|failcnt|events_max_total))|kube_horizontalpodautoscaler_.+)$/,
     place: 'Add to the values of k8s-monitoring',
     settings: `clusterMetrics:
   kube-state-metrics:
@@ -55,6 +67,7 @@ kubeScheduler:
       includeMetrics:
         - kube_pod_status_qos_class
         - kube_pod_container_status_running
+        - kube_pod_container_status_terminated_reason
         - kube_pod_created
         - kube_pod_overhead_memory_bytes
         - kube_limitrange
@@ -73,8 +86,11 @@ kubeScheduler:
         - pod_memory_working_set_bytes
   cadvisor:
     metricsTuning:
+      # Keeps the cgroups of pods, which show why a container was OOM-killed.
+      dropEmptyContainerLabels: false
+      dropEmptyImageLabels: false
       includeMetrics:
-        - container_oom_events_total
+${cadvisorMetrics.map((name) => `        - ${name}`).join('\n')}
 `,
   },
   // Azure/prometheus-collector, July 2026
@@ -82,13 +98,13 @@ kubeScheduler:
     name: 'Azure Monitor managed Prometheus',
     sign: 'instance=~"ama-metrics-ksm[.].+"',
     leavesOut:
-      /^(kube_(pod_(status_qos_class|overhead_memory_bytes)|job_owner|horizontalpodautoscaler_.+)|kubelet_evictions|container_oom_events_total)$/,
+      /^(kube_(pod_(status_qos_class|container_status_terminated_reason|overhead_memory_bytes)|job_owner|horizontalpodautoscaler_.+)|kubelet_evictions|container_(oom_events_total|memory_(total_.+|max_usage_bytes|failcnt|events_max_total)))$/,
     place:
       'Set in the ConfigMap ama-metrics-settings-configmap of the namespace kube-system, below cluster-metrics if its schema-version is v2',
     settings: `default-targets-metrics-keep-list: |-
-  kubestate = "kube_pod_status_qos_class|kube_pod_overhead_memory_bytes|kube_job_owner|kube_limitrange|kube_resourcequota|kube_horizontalpodautoscaler_info|kube_horizontalpodautoscaler_spec_target_metric"
+  kubestate = "kube_pod_status_qos_class|kube_pod_container_status_terminated_reason|kube_pod_overhead_memory_bytes|kube_job_owner|kube_node_spec_unschedulable|kube_limitrange|kube_resourcequota|kube_horizontalpodautoscaler_info|kube_horizontalpodautoscaler_spec_target_metric"
   kubelet = "kubelet_evictions|kubelet_http_inflight_requests|process_start_time_seconds"
-  cadvisor = "container_oom_events_total|container_memory_total_active_file_bytes|container_pressure_memory_waiting_seconds_total"
+  cadvisor = "${cadvisorMetrics.join('|')}"
 `,
   },
   // GoogleCloudPlatform/prometheus-engine, July 2026

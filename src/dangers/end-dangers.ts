@@ -76,14 +76,14 @@ function evictedDanger(ends: readonly PodEnd[]): Danger {
 
 function killedDanger(ends: readonly PodEnd[]): Danger {
   const last = ends[0] as PodEnd;
-  const { kill = {} } = last;
+  const { kill = {}, container } = last;
   const type = killCause(kill);
-  const name = type === 'unknown' ? unknownCause.name : killCauseNames[type];
+  const sentence = `The kernel killed container ${container}. ${killSentence(kill)}`;
   return {
     kind: 'oom_killed',
     ...afterTheFact(ends),
     workload: workloadOf(last),
     ...being(ends.length === 1 ? 'OOM-killed' : `OOM-killed ${ends.length} times`, 'was'),
-    cause: { type, name, amount: kill.usedBytes, sentence: killSentence(kill) },
+    cause: { type, name: killCauseNames[type], amount: kill.usedBytes, sentence },
   };
 }

@@ -119,7 +119,8 @@ function risesOf(
   return timesMs.flatMap((beforeMs, i) => {
     const value = values[i] ?? 0;
     // A kubelet exports a signal only after its first eviction, and starts at 0 again after a restart.
-    const previous = values[i - 1] ?? (beforeMs <= sinceMs ? value : 0);
+    // Google's collector subtracts a counter's first sample, so a series that appears at 0 has had an eviction, too.
+    const previous = values[i - 1] ?? (beforeMs <= sinceMs ? value : Math.min(0, value - 1));
     const count = value < previous ? value : value - previous;
     if (count === 0) return [];
     const intervalMs = (timesMs[i + 1] ?? beforeMs + assumedScrapeIntervalMs) - beforeMs;

@@ -32,7 +32,7 @@ export function killsInSteps(steps: readonly KillStep[]): ScrapedKill[] {
   return killsIn(steps).map(endOf).sort(newestFirst);
 }
 
-/** The kills in a ledger after a time, newest first. The last of each container has its evidence. */
+/** The kills in a ledger after a time, newest first. The last of each container, and recent ones, have their evidence. */
 export function describeKills(ledger: Ledger, afterMs: number): ScrapedKill[] {
   const kills = [...killsByTemplate(ledger, afterMs)].flatMap(([template, own]) => {
     const owner = template && ownerOfTemplate(ledger, template);
@@ -79,12 +79,13 @@ export function killsOfPod(object: KubernetesPod, systemOomEvents: readonly Kube
           Math.abs((event.atMs ?? Number.NaN) - (atMs ?? Number.NaN)) <= reportsApartMs,
       );
       const limitBytes = memoryOf(limits) || memoryOf(spec.resources?.limits) || Infinity;
+      const isPodLimit = (!memoryOf(limits) && limitBytes < Infinity) || undefined;
       return {
         ...{ namespace, name, uid, node, container, afterMs: atMs, beforeMs: atMs },
         cause: 'oom_killed',
         evidence: 'status',
         report: { atMs, evidence: 'status', object },
-        kill: { limitBytes, isNodeOomReported },
+        kill: { limitBytes, isPodLimit, isNodeOomReported },
       };
     })
     .sort(newestFirst);
@@ -117,7 +118,11 @@ function mergePair(scraped: ScrapedKill, { kill, report, node, workload }: Kill)
     report,
     kill: {
       ...scraped.kill,
-      limitBytes: Number.isFinite(limitBytes) ? limitBytes : kill.limitBytes,
+      ...(!Number.isFinite(limitBytes) && {
+        limitBytes: kill.limitBytes,
+        isPodLimit: kill.isPodLimit,
+        mayHavePodLimit: undefined,
+      }),
       isNodeOomReported: isNodeOomReported || kill.isNodeOomReported,
     },
   };

@@ -1,5 +1,5 @@
 import { containerRequests } from './pod-inputs.ts';
-import { aboutPods, inputTable, ksm, ofContainer, ofNode, ofPod } from './source.ts';
+import { aboutPods, highest, inputTable, ksm, ofContainer, ofNode, ofPod } from './source.ts';
 
 const noClasses = 'QoS classes, patches and the node estimate are missing.';
 const noInits = 'Init containers are ignored.';
@@ -39,7 +39,18 @@ export const detailInputs = inputTable(
     last_terminated: {
       onFailure: 'degrade',
       cost: 'The last termination reason of containers is missing.',
-      sources: [ksm('kube_pod_container_status_last_terminated_reason', [...ofContainer, 'reason'])],
+      sources: [
+        {
+          metric: 'kube_pod_container_status_last_terminated_reason',
+          exporter: 'ksm',
+          query: (scope) =>
+            ['container', 'init_container']
+              .map((kind) =>
+                highest(scope, `kube_pod_${kind}_status_last_terminated_reason`, [...ofContainer, 'reason']),
+              )
+              .join(' or '),
+        },
+      ],
     },
     restart_policy: {
       onFailure: 'degrade',
@@ -90,7 +101,8 @@ export const stagedInputs = {
     cost: 'OOM kills are unknown: they raise no request, and no limit is lowered.',
   },
   kill_causes: {
-    metric: 'container_memory_max_usage_bytes, container_memory_failcnt',
+    metric:
+      'container_memory_max_usage_bytes, container_memory_failcnt, container_memory_events_max_total, container_spec_memory_limit_bytes',
     cost: 'After a spike, it is unknown whether a container was killed at its limit or on a full node.',
   },
   earlier_specs: {

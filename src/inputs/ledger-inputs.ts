@@ -13,7 +13,7 @@ import {
 } from './ask-in-parts.ts';
 import { askHours, type HourlySeries, type HoursQuestion, hourMs } from './hours.ts';
 import { type PodName, scopeOfName } from './lifetimes.ts';
-import { withoutCacheQuery } from './memory-kinds.ts';
+import { leastHeldQuery } from './memory-kinds.ts';
 import { ownerQuery } from './owner-inputs.ts';
 import { withWorkloadLabels } from './role-inputs.ts';
 import { labelNames, narrow, type QueryScope, series } from './scope.ts';
@@ -224,7 +224,7 @@ export function askRssPeaks(
     const metric = 'container_memory_rss';
     const by = usageKeys(scope);
     const ofContainers = maxBy([...by, container], overRange(containerSeries(scope, metric), range));
-    const held = withoutCacheQuery((name) => podCgroupSeries(scope, name));
+    const held = leastHeldQuery((name) => podCgroupSeries(scope, name));
     return `${maxBy(by, `max_over_time(${held}[${range}:5m])`)} or ${maxBy(by, overRange(podCgroupSeries(scope, metric), range))} or ${sumBy(by, ofContainers)}`;
   };
   return askByName(names, (some) =>

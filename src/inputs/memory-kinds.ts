@@ -1,5 +1,5 @@
 /** The kinds of memory (kubelet/memory-kinds.ts) in the series of cAdvisor. */
-import type { MemoryKinds } from '../kubelet/memory-kinds.ts';
+import { type MemoryKinds, usualKernelShare } from '../kubelet/memory-kinds.ts';
 import type { Sample } from '../prometheus/client.ts';
 import { withLabel } from '../prometheus/promql.ts';
 
@@ -12,6 +12,8 @@ export const activeCacheMetric = 'container_memory_total_active_file_bytes';
 export const inactiveCacheMetric = 'container_memory_total_inactive_file_bytes';
 /** Includes shared memory, unlike the active and the inactive cache. */
 export const cacheMetric = 'container_memory_cache';
+/** The limit that the kernel enforces on a cgroup; 0 if it has none. */
+export const cgroupLimitMetric = 'container_spec_memory_limit_bytes';
 
 /** The working set without page cache. Empty for kubelets that don't export that. */
 export function withoutCacheQuery(select: SelectMetric): string {
@@ -25,6 +27,12 @@ export function heldQuery(select: SelectMetric): string {
 
 export function sharedQuery(select: SelectMetric): string {
   return `(${select(cacheMetric)} - ${select(activeCacheMetric)} - ${select(inactiveCacheMetric)})`;
+}
+
+/** The low end of `heldMemory`, which leaves out a large cache of directories. Empty without the active page cache. */
+export function leastHeldQuery(select: SelectMetric): string {
+  const most = withoutCacheQuery(select);
+  return `(${select(anonymousMetric)} + ${sharedQuery(select)} < ${1 - usualKernelShare} * ${most} or ${most})`;
 }
 
 /** @param select must have one series per cgroup. */

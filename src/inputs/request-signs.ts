@@ -1,12 +1,12 @@
 /** Queries for pods whose series contradict each other, so that the kubelet may rank with another request. */
+import { pageBytes } from '../kubelet/memory-kinds.ts';
 import { labelList, maxBy, sumBy } from '../prometheus/promql.ts';
+import { cgroupLimitMetric } from './memory-kinds.ts';
 import { type Exporter, labelNames, type QueryScope } from './scope.ts';
 import { highest } from './source.ts';
 import { podCgroupSeries } from './usage-sources.ts';
 
 const byName = ['cluster', 'namespace', 'pod'];
-/** Cgroup limits are rounded down to pages, which have at most 64 KiB. */
-const pageBytes = 65_536;
 /** Half of the smallest CPU request, because sums of fractions are not exact. */
 const rounding = 0.0005;
 
@@ -71,7 +71,7 @@ export function schedulerDisagreement(scope: QueryScope, requestsOf: (matcher: s
 
 /** Pods whose cgroup has another limit than their containers: it is a pod-level limit, or a resize is pending. */
 export function limitDisagreement(scope: QueryScope): string {
-  const limit = perPod(scope, 'cadvisor', podCgroupSeries(scope, 'container_spec_memory_limit_bytes'));
+  const limit = perPod(scope, 'cadvisor', podCgroupSeries(scope, cgroupLimitMetric));
   const { least, most } = containerBounds(scope, 'limits', 'memory');
   const differs = `${exceeds(limit, most, pageBytes)} or (${limit} > 0) < ${least} - ${pageBytes}`;
   return `(${differs}) ${ifStored(scope, 'kube_pod_container_resource_limits', 'memory')}`;

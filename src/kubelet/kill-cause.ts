@@ -1,6 +1,6 @@
 /**
- * Why the kernel killed a container. Kubernetes reports OOMKilled both at a limit and on a full node. A node that had memory
- * at its last scrape proves nothing, because a spike fills it between two scrapes.
+ * Why the kernel killed a container. Kubernetes reports OOMKilled both at a limit and on a full node. Each cause needs its own
+ * evidence, because a spike reaches a limit or fills a node between two scrapes.
  */
 
 export const killCauses = ['limit', 'node', 'unknown'] as const;
@@ -11,14 +11,22 @@ export const systemOomReason = 'SystemOOM';
 
 /** What is known of the time of a kill. Undefined is unknown. */
 export interface KillEvidence {
-  /** The limit of the container, or else of its pod. Infinity if neither has one. */
+  /** The limit that the kernel enforced on the container, or else on its pod. Infinity if neither is known to have one. */
   readonly limitBytes?: number | undefined;
+  /** True if that limit is the pod's, which its containers share. */
+  readonly isPodLimit?: boolean | undefined;
+  /** True if the container has no limit, and the source would not show one of its pod. */
+  readonly mayHavePodLimit?: boolean | undefined;
+  /** Set if the spec had a higher limit, which a resize had not applied yet. */
+  readonly wantedLimitBytes?: number | undefined;
   /** Its highest sample just before, without page cache that is known. */
   readonly usedBytes?: number | undefined;
   /** Set if its usage stopped rising near its limit. */
   readonly steadyBytes?: number | undefined;
   /** True if the kernel recorded that its pod ran into this limit at that time, without page cache to free. */
   readonly wasLimitHit?: boolean | undefined;
+  /** True if its pod's record is at this limit since an earlier kill of the container, and it had no page cache to free. */
+  readonly isLikeEarlierKill?: boolean | undefined;
   /** The most that its pod ever used, as recorded by the kernel and read after the kill. */
   readonly highWaterBytes?: number | undefined;
   /** True if series were read, and none shows the usage of the node. */
@@ -28,6 +36,8 @@ export interface KillEvidence {
   readonly isNodeOomReported?: boolean | undefined;
   /** The samples of the node show it nearly full. That alone proves no cause. */
   readonly wasNodeFull?: boolean | undefined;
+  /** Most of the node's memory was free before and after, and its counter of system OOMs did not rise. */
+  readonly hadNodeRoom?: boolean | undefined;
 }
 
 /** What decides the cause. `both`, `steady` and `nothing` leave it open. */
@@ -37,6 +47,8 @@ export type KillProof =
   | 'node_report'
   | 'near_limit'
   | 'limit_reached'
+  | 'like_earlier'
+  | 'node_had_room'
   | 'limit_not_reached'
   | 'both'
   | 'steady'
@@ -48,6 +60,8 @@ export const causeByProof: Readonly<Record<KillProof, KillCause>> = {
   node_report: 'node',
   near_limit: 'limit',
   limit_reached: 'limit',
+  like_earlier: 'limit',
+  node_had_room: 'limit',
   limit_not_reached: 'node',
   both: 'unknown',
   steady: 'unknown',
@@ -61,27 +75,24 @@ export const nearRatio = 0.9;
 export const reachedRatio = 0.98;
 
 export function killProof(evidence: KillEvidence): KillProof {
-  const {
-    limitBytes,
-    usedBytes = 0,
-    steadyBytes,
-    highWaterBytes = Infinity,
-    nodeCapacityBytes = Infinity,
-    isNodeOomReported,
-    wasNodeFull,
-  } = evidence;
-  if (limitBytes === Infinity) return 'no_limit';
-  if (limitBytes !== undefined && limitBytes >= nodeCapacityBytes) return 'limit_above_node';
-  if (limitBytes !== undefined && highWaterBytes < reachedRatio * limitBytes) return 'limit_not_reached';
+  const { limitBytes, highWaterBytes = Infinity, nodeCapacityBytes = Infinity } = evidence;
+  const { isNodeOomReported, wasNodeFull } = evidence;
+  if (limitBytes === undefined) return isNodeOomReported ? 'node_report' : 'nothing';
+  if (limitBytes === Infinity)
+    return evidence.mayHavePodLimit && !isNodeOomReported && !wasNodeFull ? 'nothing' : 'no_limit';
+  if (limitBytes >= nodeCapacityBytes) return 'limit_above_node';
+  if (highWaterBytes < reachedRatio * limitBytes) return 'limit_not_reached';
   if (evidence.wasLimitHit) return isNodeOomReported ? 'both' : 'limit_reached';
-  if (limitBytes !== undefined && usedBytes >= nearRatio * limitBytes) {
-    if (isNodeOomReported || wasNodeFull) return 'both';
-    if (evidence.isNodeUnseen) return 'nothing';
-    const isSteady =
-      steadyBytes !== undefined && Math.min(steadyBytes, usedBytes) < reachedRatio * limitBytes;
-    return isSteady ? 'steady' : 'near_limit';
-  }
-  return isNodeOomReported ? 'node_report' : 'nothing';
+  const { usedBytes = 0, steadyBytes } = evidence;
+  const isNear = usedBytes >= nearRatio * limitBytes;
+  if (isNodeOomReported) return isNear ? 'both' : 'node_report';
+  if (wasNodeFull) return isNear ? 'both' : 'nothing';
+  if (evidence.isNodeUnseen) return 'nothing';
+  const isSteady = steadyBytes !== undefined && Math.min(steadyBytes, usedBytes) < reachedRatio * limitBytes;
+  if (isNear && !isSteady) return 'near_limit';
+  if (evidence.isLikeEarlierKill) return 'like_earlier';
+  if (evidence.hadNodeRoom) return 'node_had_room';
+  return isNear ? 'steady' : 'nothing';
 }
 
 export function killCause(evidence: KillEvidence): KillCause {

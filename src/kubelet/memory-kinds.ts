@@ -22,7 +22,7 @@ export interface ByteRange {
 }
 
 /** Up to this share, the kernel's own memory counts as held, like page tables. More of it may be a cache of directories. */
-const usualKernelShare = 0.05;
+export const usualKernelShare = 0.05;
 
 /** Undefined without the anonymous memory. */
 export function heldMemory(kinds: MemoryKinds): ByteRange | undefined {
@@ -45,4 +45,11 @@ export function mostMappedBytes(kinds: MemoryKinds): number {
   if (!rssBytes) return 0;
   const restBytes = usageBytes - rssBytes - memoryVolumeBytes;
   return sharedBytes ?? (restBytes > usualCacheShare * usageBytes ? restBytes : 0);
+}
+
+/** The kernel rounds the limit of a cgroup down to pages, which have at most this size. */
+export const pageBytes = 65_536;
+
+export function isSameLimit(aBytes: number, bBytes: number): boolean {
+  return Math.abs(aBytes - bBytes) <= pageBytes;
 }

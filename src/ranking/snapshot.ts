@@ -6,7 +6,7 @@ import type { WorkloadException } from '../config/exception-settings.ts';
 import type { Headroom } from '../kubelet/headroom.ts';
 import type { KillProof } from '../kubelet/kill-cause.ts';
 import type { ComparatorGroup, Standing } from '../kubelet/rank.ts';
-import type { History } from '../sizing/history.ts';
+import type { History, KilledContainer } from '../sizing/history.ts';
 import type { LeakTrend } from '../sizing/leaks.ts';
 import type { Margin } from '../sizing/margin.ts';
 import type { Abstention, Confidence, SizingFacts } from '../sizing/recommendation.ts';
@@ -111,6 +111,8 @@ export interface WorkloadSummary extends Omit<SizingFacts, 'margin' | 'isLeaking
   readonly leak: LeakTrend | undefined;
   /** What shows the cause of its kills. */
   readonly killProof?: KillProof | undefined;
+  /** Those with open kills, the most urgent first. Snapshot files don't have them. */
+  readonly killedContainers?: readonly KilledContainer[] | undefined;
   readonly recommendedRequestBytes: number | undefined;
   readonly confidence: Confidence | undefined;
   readonly abstention: Abstention | undefined;

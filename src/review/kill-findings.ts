@@ -1,7 +1,10 @@
 /** What a review says about OOM kills. */
+import { enumerate } from '../advice/wording.ts';
 import { formatMebibytes, readableBytes } from '../foundation/byte-text.ts';
 import { causeByProof, type KillProof, killProof } from '../kubelet/kill-cause.ts';
 import { killedNeedBytes } from '../sizing/gate.ts';
+import type { Margin } from '../sizing/margin.ts';
+import { limitAfterKill } from '../sizing/recommendation.ts';
 import type { SizedWorkload } from './workload-sizing.ts';
 
 export interface KillExplanation {
@@ -31,20 +34,36 @@ function proofOf({
   return proof ?? killProof({ limitBytes, nodeCapacityBytes: largestNodeBytes });
 }
 
-export function explainKills(workload: SizedWorkload): KillExplanation {
-  const { killedAtLimitBytes, isLimitRaised } = workload;
+export function explainKills(workload: SizedWorkload, margin: Margin): KillExplanation {
+  const { killedContainers = [], containers, isLimitRaised } = workload;
+  const [first] = killedContainers;
   const proof = proofOf(workload);
-  if (killedAtLimitBytes === undefined || proof in nodeCauses)
-    return { cause: nodeCauses[proof] ?? '', remedy: '' };
-  const limit = readableBytes(killedAtLimitBytes);
+  const names = killedContainers.map(({ name }) => name);
+  const isNamed = names.length > 0 && (containers.length > 1 || first?.byHand !== undefined);
+  const which = isNamed ? ` in ${first?.byHand === 'init' ? 'init ' : ''}container ${enumerate(names)}` : '';
+  const limitBytes = first?.byHand ? first.limitBytes : workload.killedAtLimitBytes;
+  if (limitBytes === undefined || proof in nodeCauses)
+    return { cause: `${which}${nodeCauses[proof] ?? ''}`, remedy: '' };
+  const limit = readableBytes(limitBytes);
   const orNode = causeByProof[proof] === 'limit' ? '' : ' or on a full node';
-  if (isLimitRaised)
+  if (first?.wantedLimitBytes !== undefined)
     return {
-      cause: ` at an earlier limit of ${limit}${orNode}, and not since the limit was raised`,
+      cause: `${which} at its limit of ${limit}${orNode}, before the resize to ${readableBytes(first.wantedLimitBytes)} was applied`,
+      remedy: 'if the resize is still pending, make room on the node; ',
+    };
+  if (isLimitRaised && !first?.byHand)
+    return {
+      cause: `${which} at an earlier limit of ${limit}${orNode}, and not since the limit was raised`,
       remedy: '',
     };
+  const cause = `${which} at ${first?.byHand === 'pod_limit' ? "its pod's" : 'its'} limit of ${limit}${orNode}`;
+  if (first?.byHand)
+    return {
+      cause,
+      remedy: `raise that limit to ${formatMebibytes(limitAfterKill(limitBytes, margin))} by hand; `,
+    };
   return {
-    cause: ` at its limit of ${limit}${orNode}`,
+    cause,
     remedy:
       causeByProof[proof] === 'limit'
         ? 'raise the limit, because it cut off the peak; '
@@ -55,6 +74,9 @@ export function explainKills(workload: SizedWorkload): KillExplanation {
 /** For a workload whose patch would leave a limit at which it was killed. Undefined for others. */
 export function keptLimitText(workload: SizedWorkload): string | undefined {
   const { containers, podLevel, isLimitRaised, areKillsFixed, recommendation, leak } = workload;
+  const byHand = workload.killedContainers?.find((one) => one.byHand && one.limitBytes);
+  if (byHand !== undefined)
+    return `${formatMebibytes(byHand.limitBytes ?? 0)} for ${byHand.byHand === 'init' ? byHand.name : 'the pod'}; raise it by hand`;
   const limitBytes = killedNeedBytes(workload);
   if (limitBytes === undefined || isLimitRaised || areKillsFixed) return undefined;
   const parts = podLevel ? [podLevel] : containers;

@@ -63,10 +63,13 @@ export const workloadFindings = {
     find: (subject) => {
       const { oomKills = 0, hourly, recommendation, effect, requestBytes } = subject;
       if (oomKills === 0 || subject.areKillsFixed) return undefined;
-      const { cause, remedy } = explainKills(subject);
+      const { cause, remedy } = explainKills(subject, subject.margin);
       const isKept =
         recommendation.requestBytes !== undefined && recommendation.requestBytes === requestBytes;
-      const request = isKept ? 'keep the request' : requestText(recommendation, effect);
+      const request =
+        isKept || recommendation.abstention === 'pod_limit'
+          ? 'keep the request'
+          : requestText(recommendation, effect);
       return {
         numbers: `killed ${timesText(oomKills)}${cause}; peak ${sizeOf(hourly?.peakBytes)}`,
         remedy: `${remedy}${request}`,

@@ -91,7 +91,10 @@ export function sizeWorkload(
   const observedHours = summary.hourly?.observedHours ?? 0;
   const { changesLimits } = settings;
   const history = facts.historyOf(workload);
-  const killed = killedNeedBytes(summary) === undefined ? [] : (history.killedContainers ?? []);
+  const killed =
+    killedNeedBytes(summary) === undefined
+      ? []
+      : (summary.killedContainers ?? []).filter(({ byHand }) => !byHand);
   const need =
     recommendation.abstention === undefined
       ? {
@@ -101,6 +104,7 @@ export function sizeWorkload(
           changesLimits,
           onlyRaisesLimits: settings.onlyRaisesLimits || !mayLowerLimits(summary),
           killed: wasKilled(summary) || summary.missingEvidence ? killed : undefined,
+          sparedBytes: summary.sparedBytes,
           ...(recommendation.setBy === 'cap' && underCap),
         }
       : undefined;

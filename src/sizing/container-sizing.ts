@@ -42,6 +42,8 @@ interface PodNeed {
   readonly onlyRaisesLimits?: boolean | undefined;
   /** Set if nothing may be lowered, as after an OOM kill. Has the killed containers whose limit of that time is known. */
   readonly killed?: readonly KilledContainer[] | undefined;
+  /** Set if only the killed containers get more: what the others keep. */
+  readonly sparedBytes?: number | undefined;
   /** If it is `limit`, each container requests as much as its limit. If it is `current_request`, none changes. A `cap` bounds their sum. */
   readonly setBy?: string | undefined;
 }
@@ -125,11 +127,20 @@ export function sizeContainers(
       return { container, isSidecar: kind === 'sidecar', peaks, isKnown, killedAtBytes };
     });
   const totalBytes = Math.max(0, (need?.neededBytes ?? 0) - (memoryOf(spec.overhead) ?? 0));
-  const rounded = need && sharesOf(totalBytes, running);
+  const rounded = need && sharesAfterKills(totalBytes, running, need);
   const shares = rounded && need.setBy === 'cap' ? withinCap(rounded, totalBytes) : rounded;
   // The margin of the pod is already that of its only container.
   const ownNeed = need && running.length === 1 ? { ...need, containerMargin: 0 } : need;
   return running.map((one, index) => sizeContainer(one, shares?.[index], ownNeed));
+}
+
+/** The containers that were spared get no share: `leastAfterKill` keeps their requests. */
+function sharesAfterKills(totalBytes: number, running: readonly RunningContainer[], need: PodNeed): number[] {
+  const { sparedBytes, neededBytes, setBy } = need;
+  const claims = running.map(({ killedAtBytes = 0 }) => ({ weight: killedAtBytes }));
+  if (sparedBytes === undefined || setBy === 'cap' || claims.every(({ weight }) => weight === 0))
+    return sharesOf(totalBytes, running);
+  return splitAmongContainers(neededBytes - sparedBytes, claims, roundUp);
 }
 
 function sharesOf(totalBytes: number, running: readonly RunningContainer[]): number[] {

@@ -9,6 +9,9 @@ export type MissingEvidence =
   | 'container_unseen'
   | 'unattributed_peak';
 
+/** Limits that no patch changes: that of a plain init container, and that of the whole pod. */
+export type ByHand = 'init' | 'pod_limit';
+
 export interface GateFacts {
   /** Largest request of any current replica. */
   readonly requestBytes?: number | undefined;
@@ -17,8 +20,12 @@ export interface GateFacts {
   readonly killedAtLimitBytes?: number | undefined;
   /** True if none of these limits is still that low. */
   readonly isLimitRaised?: boolean | undefined;
-  /** True if all kills were due to a fixed leak or a rolled-back release, or of containers that are not sized. They still keep the request from being lowered. */
+  /** True if all kills were due to a fixed leak or a rolled-back release, or of containers that are gone. They still keep the request from being lowered. */
   readonly areKillsFixed?: boolean | undefined;
+  /** Set if all open kills were at such a limit. */
+  readonly killedByHand?: ByHand | undefined;
+  /** Set if only some of its containers were killed at their limits: what the others need, and the overhead. */
+  readonly sparedBytes?: number | undefined;
   /** Memory of the largest node that its cluster had in the window. */
   readonly largestNodeBytes?: number | undefined;
   /** The largest request with which its pods fit on the nodes that they must run on. */

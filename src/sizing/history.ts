@@ -4,18 +4,24 @@ import type { Pod, WorkloadKey } from '../cluster/pod.ts';
 import type { InputProblem } from '../cluster/problem.ts';
 import type { KillProof } from '../kubelet/kill-cause.ts';
 import type { PodPeak, RunningPod } from '../ledger/pod-peaks.ts';
-import type { GateFacts } from './gate.ts';
+import type { ByHand, GateFacts } from './gate.ts';
 import type { LeakTrend } from './leaks.ts';
 import type { RevisionNotes } from './rollbacks.ts';
 
-/** A container that was OOM-killed in the window while it had a limit. */
+/** A container with OOM kills in the window that nothing has fixed. */
 export interface KilledContainer {
   /** Today's name, if it was renamed. */
   readonly name: string;
-  /** The highest limit at which it was killed. */
-  readonly limitBytes: number;
-  /** True if its limit is higher today, or gone. */
+  /** What shows the cause of its kills. */
+  readonly proof: KillProof;
+  /** The highest limit at which it was killed. Undefined if it had none, or the node caused the kills. */
+  readonly limitBytes: number | undefined;
+  /** True if the limit in its spec is higher today, or gone. */
   readonly isLimitRaised: boolean;
+  /** Set if that higher limit had not been applied at its last kill. */
+  readonly wantedLimitBytes?: number | undefined;
+  /** Set if no patch changes that limit. */
+  readonly byHand?: ByHand | undefined;
 }
 
 /** What a recommended request depends on in addition to peaks. Undefined is unknown. */
@@ -24,6 +30,8 @@ export interface PastFacts extends Omit<GateFacts, 'requestBytes' | 'largestNode
   readonly limitBytes?: number | undefined;
   /** What shows the cause of its kills. */
   readonly killProof?: KillProof | undefined;
+  /** Those killed at a limit come first. */
+  readonly killedContainers?: readonly KilledContainer[] | undefined;
   /** Whether a HorizontalPodAutoscaler scales it by memory. */
   readonly hasMemoryAutoscaler?: boolean | undefined;
   /** The worst of its pods; undefined = none found. */
@@ -43,7 +51,6 @@ export interface WorkloadHistory {
   readonly requestRatios?: readonly number[] | undefined;
   /** Of its last pod. */
   readonly lastRequestBytes?: number | undefined;
-  readonly killedContainers?: readonly KilledContainer[] | undefined;
   /** Undefined if no earlier revision matters. */
   readonly revisions?: RevisionNotes | undefined;
 }

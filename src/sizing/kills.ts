@@ -1,11 +1,13 @@
 /** What the OOM kills of a workload say about its need. */
 
+import { groupBy } from '../foundation/maps.ts';
 import type { KillStep } from '../inputs/history/kill-series.ts';
 import { type KillEvidence, type KillProof, killCause, killProof } from '../kubelet/kill-cause.ts';
 import { lastKills } from '../ledger/kills.ts';
 import type { Template } from '../ledger/ledger.ts';
 import { NEAR_LIMIT_RATIO } from './gate.ts';
 import type { KilledContainer, PastFacts } from './history.ts';
+import { roundUp } from './memory-amount.ts';
 import type { CountedTemplate } from './todays-containers.ts';
 
 /** A template with its kills since the last fix, oldest first. */
@@ -13,23 +15,30 @@ export interface KilledTemplate extends CountedTemplate {
   readonly kills: readonly KillStep[];
 }
 
-export interface KillFacts {
-  readonly facts: Pick<PastFacts, 'killedAtLimitBytes' | 'isLimitRaised' | 'areKillsFixed' | 'killProof'>;
-  readonly containers: readonly KilledContainer[];
-}
+export type KillFacts = Pick<
+  PastFacts,
+  | 'killedAtLimitBytes'
+  | 'isLimitRaised'
+  | 'areKillsFixed'
+  | 'killProof'
+  | 'killedByHand'
+  | 'sparedBytes'
+  | 'killedContainers'
+>;
 
-interface JudgedKill {
-  /** Today's name. */
-  readonly name: string;
-  /** Undefined if it had none, or the node caused the kill. */
-  readonly limitBytes: number | undefined;
-  readonly proof: KillProof;
+/** What the kills are compared with. */
+export interface Today {
+  readonly current: readonly Template[];
+  /** The highest usage of a container, by today's name. */
+  peakOf(container: string): number;
 }
 
 /** The proof of a workload is the first of these that one of its containers has. Those of the node come last. */
 const proofOrder: readonly KillProof[] = [
   'near_limit',
   'limit_reached',
+  'like_earlier',
+  'node_had_room',
   'both',
   'steady',
   'nothing',
@@ -39,55 +48,84 @@ const proofOrder: readonly KillProof[] = [
   'no_limit',
 ];
 
+const byProof = (a: KilledContainer, b: KilledContainer): number =>
+  proofOrder.indexOf(a.proof) - proofOrder.indexOf(b.proof);
+
 /** For a workload that was killed in the window. */
 export function judgeKills(
   killed: readonly KilledTemplate[],
-  current: readonly Template[],
+  today: Today,
   evidenceOf: (kill: KillStep) => KillEvidence | undefined,
 ): KillFacts {
   const judged = killed.flatMap((one) =>
-    lastKills(one.kills).flatMap((kill) => judgeKill(kill, one, evidenceOf(kill) ?? {}) ?? []),
+    lastKills(one.kills).flatMap((kill) => judgeKill(kill, one, evidenceOf(kill) ?? {}, today) ?? []),
   );
-  const limits = new Map<string, number>();
-  for (const { name, limitBytes } of judged)
-    if (limitBytes !== undefined) limits.set(name, Math.max(limitBytes, limits.get(name) ?? 0));
-  const today = current.flatMap(({ spec }) => spec.containers);
-  const containers = [...limits].map(([name, limitBytes]): KilledContainer => {
-    const own = today.filter((one) => one.name === name);
-    const isLimitRaised = own.length > 0 && own.every((one) => (one.limitBytes ?? Infinity) > limitBytes);
-    return { name, limitBytes, isLimitRaised };
-  });
-  const hasLimits = containers.length > 0;
+  const containers = [...groupBy(judged, ({ name }) => name).values()]
+    .map(highestKill)
+    // No finding reminds of a limit that was raised by hand, because nothing is sized from it.
+    .filter(({ byHand, isLimitRaised }) => byHand === undefined || !isLimitRaised)
+    .sort((a, b) => Number(a.isLimitRaised) - Number(b.isLimitRaised) || byProof(a, b));
+  const sized = containers.filter(({ limitBytes, byHand }) => limitBytes !== undefined && !byHand);
+  const isLimitRaised = sized.length > 0 ? sized.every((one) => one.isLimitRaised) : undefined;
   return {
-    containers,
-    facts: {
-      killedAtLimitBytes: hasLimits ? containers.reduce((sum, one) => sum + one.limitBytes, 0) : undefined,
-      isLimitRaised: hasLimits ? containers.every((one) => one.isLimitRaised) : undefined,
-      areKillsFixed: judged.length === 0 || undefined,
-      killProof: proofOrder.find((proof) => judged.some((one) => one.proof === proof)),
-    },
+    killedContainers: containers,
+    killedAtLimitBytes: sized.reduce((sum, { limitBytes = 0 }) => sum + limitBytes, 0) || undefined,
+    isLimitRaised,
+    areKillsFixed: containers.length === 0 || undefined,
+    killedByHand: containers.every(({ byHand }) => byHand) ? containers[0]?.byHand : undefined,
+    sparedBytes: isLimitRaised === false ? sparedBytes(sized, today) : undefined,
+    killProof: containers.toSorted(byProof)[0]?.proof,
   };
 }
 
-/** Undefined for a container that no patch changes: a plain init container, or one that was removed. */
+/** Of one container, the kill at the highest limit, with the best proof of all. */
+function highestKill(kills: readonly KilledContainer[]): KilledContainer {
+  const highest = kills.reduce((a, b) => ((b.limitBytes ?? 0) >= (a.limitBytes ?? 0) ? b : a));
+  return { ...highest, proof: (kills.toSorted(byProof)[0] ?? highest).proof };
+}
+
+/** A limit cuts off the peak of its own container only, so the others keep their requests if these cover their peaks. */
+function sparedBytes(killed: readonly KilledContainer[], { current, peakOf }: Today): number | undefined {
+  const sums = current.map(({ spec }) => {
+    const spared = spec.containers.filter(
+      ({ name, kind }) => kind !== 'init' && !killed.some((one) => one.name === name),
+    );
+    const needs = spared.map(({ name, requestBytes = 0 }) => Math.max(requestBytes, roundUp(peakOf(name))));
+    return spared.length === 0 ? 0 : needs.reduce((a, b) => a + b, spec.overheadBytes ?? 0);
+  });
+  return Math.max(0, ...sums) || undefined;
+}
+
+/** Undefined for a container that was removed. */
 function judgeKill(
   last: KillStep,
   { template, changes, kills }: KilledTemplate,
   evidence: KillEvidence,
-): JudgedKill | undefined {
+  { current }: Today,
+): KilledContainer | undefined {
   const spec = template.spec.containers.find((one) => one.name === last.container);
   const name = changes.todaysName(last.container);
-  if (name === undefined || spec?.kind === 'init') return undefined;
+  const own = current.flatMap((one) => one.spec.containers).filter((one) => one.name === name);
+  const isInit = spec?.kind === 'init';
+  if (name === undefined || (isInit && own.length === 0)) return undefined;
   // A report of the node explains one kill, and not the ones before.
   const isOnlyKill = kills.every((one) => one.container !== last.container || one.atMs === last.atMs);
   const known = { ...evidence, isNodeOomReported: isOnlyKill && evidence.isNodeOomReported };
   // The evidence has the limit of that minute, and the template the highest of that hour.
-  const limitBytes = known.limitBytes ?? spec?.limitBytes;
+  const knownBytes = known.limitBytes ?? spec?.limitBytes;
   const cause = killCause(known);
-  const { usedBytes = Infinity } = known;
+  const { usedBytes = Infinity, isPodLimit, wantedLimitBytes } = known;
   // A full node hits containers over their request first. Repeated kills point to spikes of its own.
   const isLikelyNode =
-    isOnlyKill && usedBytes > (spec?.requestBytes ?? 0) && usedBytes < NEAR_LIMIT_RATIO * (limitBytes ?? 0);
+    isOnlyKill && usedBytes > (spec?.requestBytes ?? 0) && usedBytes < NEAR_LIMIT_RATIO * (knownBytes ?? 0);
   const isNeed = cause === 'limit' || (cause === 'unknown' && !isLikelyNode);
-  return { name, limitBytes: isNeed ? limitBytes : undefined, proof: killProof(known) };
+  const limitBytes = isNeed && knownBytes !== Infinity ? knownBytes : undefined;
+  // Templates don't have pod-level limits, so nothing shows that one was raised.
+  const isLimitRaised =
+    !isPodLimit &&
+    own.length > 0 &&
+    own.every((one) => (one.limitBytes ?? Infinity) > (limitBytes ?? Infinity));
+  const atPodLimit = isPodLimit && isNeed ? 'pod_limit' : undefined;
+  const byHand = atPodLimit ?? (isInit ? 'init' : undefined);
+  return { name, proof: killProof(known), limitBytes, isLimitRaised, wantedLimitBytes, byHand };
 }

@@ -43,6 +43,7 @@ export const abstentions = {
   impossible_peak:
     'its peak is above its limit of that time or the memory of any node, so its series are wrong',
   too_large_for_nodes: 'the request that it needs does not fit on the nodes that it must run on',
+  pod_limit: 'it was OOM-killed at its pod-level limit, which has to be raised by hand',
   ignored: 'ignored in the settings',
 } as const;
 
@@ -123,9 +124,18 @@ function withheld(abstention: Abstention): Recommendation {
   return { requestBytes: undefined, confidence: undefined, abstention };
 }
 
-/** The peak, or the limit of a kill if the samples show less. */
+/** The peak, or the limit of a kill if the samples show less. If other containers were spared, only that limit gets a margin. */
 function measuredNeedBytes(facts: SizingFacts, { peakBytes }: HourlyPeaks): number {
-  return Math.max(peakBytes, killedNeedBytes(facts) ?? 0);
+  const killedBytes = killedNeedBytes(facts);
+  if (killedBytes === undefined) return peakBytes;
+  return facts.sparedBytes === undefined ? Math.max(peakBytes, killedBytes) : killedBytes;
+}
+
+/** The request and limit for a container that was killed at this limit. */
+export function limitAfterKill(limitBytes: number, margin: Margin): number {
+  const share = marginShare(limitBytes, margin) * OOM_MARGIN_FACTOR;
+  const bytes = withMargin(limitBytes, share);
+  return margin === 'auto' ? roundAmount(bytes, limitBytes * share) : bytes;
 }
 
 function proposeRequest(facts: SizingFacts, hourly: HourlyPeaks): Recommendation {
@@ -183,7 +193,7 @@ function marginOf(facts: SizingFacts, hourly: HourlyPeaks): number {
   const { limitBytes, requestBytes = 0 } = facts;
   const margin = marginShare(peakBytes, facts.margin, hourly);
   // Under a raised limit, the peak is no longer cut off.
-  if (!wasKilled(facts) || facts.isLimitRaised === true || facts.areKillsFixed === true) return margin;
+  if (!wasKilled(facts) || facts.isLimitRaised || facts.areKillsFixed || facts.killedByHand) return margin;
   // The kills cut off the swing, too.
   const larger = marginShare(peakBytes, facts.margin) * OOM_MARGIN_FACTOR;
   const wasNearLimit =
@@ -205,6 +215,8 @@ function neededRequest(
   if (limitBytes !== undefined && (facts.isLeaking === true || isAtPlateau)) {
     return { bytes: limitBytes, setBy: 'limit' };
   }
+  if (facts.sparedBytes !== undefined && killedNeedBytes(facts) !== undefined)
+    return { bytes: limitAfterKill(peakBytes, facts.margin) + facts.sparedBytes, setBy: undefined };
   const bytes = requestFor(peakBytes, margin, facts);
   const usualMargin = marginShare(usualPeakBytes, facts.margin, hourly);
   const usualBytes = wasKilled(facts) ? bytes : requestFor(usualPeakBytes, usualMargin, facts);
@@ -236,6 +248,7 @@ function abstentionOf(facts: SizingFacts): Abstention | undefined {
     ['impossible_peak', !isPossiblePeak(facts, hourly?.peakBytes ?? 0)],
     ['short_history', isTooShort && (hourly?.peakBytes ?? 0) <= requestBytes && !needsHigherLimit],
     ['leak', facts.isLeaking === true && limitBytes === undefined],
+    ['pod_limit', facts.killedByHand === 'pod_limit'],
     ['memory_autoscaler', facts.hasMemoryAutoscaler === true],
   ];
   return reasons.find(([, holds]) => holds)?.[0];

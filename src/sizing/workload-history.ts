@@ -105,13 +105,13 @@ function historyOf(workload: WorkloadKey, running: readonly Pod[], reading: Inde
             ...one,
             kills: killsOf(one.template).filter(({ atMs }) => atMs > fixedAtMs),
           })),
-          current,
+          { current, peakOf: (name) => highest(containerHours().get(name) ?? []) },
           (kill) => ledger.examinedKills.get(killKey(kill))?.evidence,
         );
   return {
     facts: {
       oomKills: oomKills > 0 || reading.areKillsKnown ? oomKills : undefined,
-      ...killed?.facts,
+      ...killed,
       limitBytes,
       isPeakAboveLimit: isPeakAboveLimit(templates, running, reading) || undefined,
       missingEvidence:
@@ -125,7 +125,6 @@ function historyOf(workload: WorkloadKey, running: readonly Pod[], reading: Inde
     containerHours,
     requestRatios: requestRatios(counted, templates, running, window),
     lastRequestBytes: current[0] && (requestOfSpec(current[0].spec) ?? undefined),
-    killedContainers: killed?.containers,
     revisions: notesFor(hours.lastIndexOf(highest(hours))),
   };
 }

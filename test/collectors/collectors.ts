@@ -264,13 +264,20 @@ export type CollectorId = keyof typeof fullOfPageCache | keyof typeof byDefault 
 /** Adds the metrics in the settings to an allow-list. */
 function keepingAlso(settings: string, jobs: readonly ScrapeJob[]): readonly ScrapeJob[] {
   const metrics = settings.match(/\b(kube|kubelet|pod|container)_\w+/g) ?? [];
+  const isTurnedOff = (rule: object): boolean =>
+    Object.entries({ container: 'dropEmptyContainerLabels', image: 'dropEmptyImageLabels' }).some(
+      ([label, setting]) =>
+        JSON.stringify(rule).includes(`"${label}"]`) && settings.includes(`${setting}: false`),
+    );
   return jobs.map((job) => ({
     ...job,
-    rules: (job.rules ?? []).map((rule) =>
-      'regex' in rule && 'action' in rule && rule.action === 'keep'
-        ? { ...rule, regex: [rule.regex, ...metrics].join('|') }
-        : rule,
-    ),
+    rules: (job.rules ?? [])
+      .filter((rule) => !isTurnedOff(rule))
+      .map((rule) =>
+        'regex' in rule && 'action' in rule && rule.action === 'keep'
+          ? { ...rule, regex: [rule.regex, ...metrics].join('|') }
+          : rule,
+      ),
   }));
 }
 

@@ -198,7 +198,9 @@ describe('the inputs of recommended requests, in a real Prometheus', () => {
     ['gone', 200, false],
     ['renamed', 200, false],
   ])('the kills of %s have the limit of their time', (name, limitMi, isLimitRaised) => {
-    expect(historyOf(name).killedContainers).toMatchObject([{ limitBytes: mi(limitMi), isLimitRaised }]);
+    expect(historyOf(name).facts.killedContainers).toMatchObject([
+      { limitBytes: mi(limitMi), isLimitRaised },
+    ]);
   });
 
   test.each([
@@ -209,12 +211,17 @@ describe('the inputs of recommended requests, in a real Prometheus', () => {
     expect(historyOf(name).facts.isPeakAboveLimit).toBe(isAbove);
   });
 
-  test('the kills of an init container raise no other container', () => {
-    expect(historyOf('migrating')).toMatchObject({ killedContainers: [], facts: { areKillsFixed: true } });
+  test('the kills of an init container stay open, and raise no other container', () => {
+    expect(historyOf('migrating').facts).toMatchObject({
+      killedContainers: [{ byHand: 'init' }],
+      killedByHand: 'init',
+      areKillsFixed: undefined,
+      killedAtLimitBytes: undefined,
+    });
   });
 
   test('the kills of a renamed container count for its new name', () => {
-    expect(historyOf('renamed').killedContainers).toMatchObject([{ name: 'server' }]);
+    expect(historyOf('renamed').facts.killedContainers).toMatchObject([{ name: 'server' }]);
   });
 
   test('a memory autoscaler is found only at its target', () => {

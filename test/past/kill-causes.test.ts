@@ -26,11 +26,19 @@ function killed(
     used = 199,
     growth = 0,
     cache = 0,
-    nodeUsed = 300,
+    nodeUsed = 600,
     nodeKillAt = -1,
     restartAt = 10,
     eventAt = -1,
     reason = 'OOMKilled',
+    /** The spec's limit until 20 minutes ago. */
+    earlierLimit = 0,
+    /** The limits of the cgroups; undefined = not stored. */
+    enforced = undefined as number | undefined,
+    podLimit = undefined as number | undefined,
+    sidecar = 0,
+    wasKilledBefore = false,
+    limitEventAt = -1,
     mark = (_ago: number): number | undefined => undefined,
   },
 ) {
@@ -40,13 +48,20 @@ function killed(
     series('kube_pod_info', { namespace: 'a', pod, ...node }, () => 1),
     series('kube_pod_container_status_restarts_total', own, stepAt(restartAt)),
     series('kube_pod_container_status_last_terminated_reason', { ...own, reason }, (ago) =>
-      ago <= Math.max(restartAt, 0) ? 1 : undefined,
+      wasKilledBefore || ago <= Math.max(restartAt, 0) ? 1 : undefined,
     ),
+    series('kube_pod_container_resource_limits', { ...own, ...memory }, (ago) =>
+      limit ? (ago > 9 ? (ago > 20 && earlierLimit) || limit : 900) * mi : undefined,
+    ),
+    series('container_spec_memory_limit_bytes', own, () => enforced && enforced * mi),
+    series('container_spec_memory_limit_bytes', { namespace: 'a', pod }, () => podLimit && podLimit * mi),
     series(
-      'kube_pod_container_resource_limits',
-      { ...own, ...memory },
-      (ago) => (ago > 9 ? limit : 900) * mi,
+      'container_memory_working_set_bytes',
+      { ...own, container: 'proxy' },
+      () => sidecar * mi || undefined,
     ),
+    series('container_memory_failcnt', { namespace: 'a', pod }, () => 0),
+    series('container_memory_events_max_total', { namespace: 'a', pod }, stepAt(limitEventAt)),
     series('kube_pod_container_resource_requests', { ...own, ...memory }, () => request * mi),
     series(
       'container_memory_working_set_bytes',
@@ -101,13 +116,68 @@ const cases = [
   ['near its limit while the node counted a kill', { nodeKillAt: 10 }, ['unknown']],
   ['that cAdvisor counted too', { eventAt: 11 }, ['limit']],
   ['of a child process', { restartAt: -1, eventAt: 10, reason: 'Error' }, ['limit']],
+  ['far from its limit on a node that was mostly free', { used: 100, nodeUsed: 200 }, ['limit']],
+  ['below its limit on a node that was mostly free', { used: 100, nodeUsed: 200, mark: () => 110 }, ['node']],
+  ['after a second spike', { used: 100, mark: () => 200, wasKilledBefore: true }, ['limit']],
+  [
+    'after a second spike, on a full node',
+    { used: 100, mark: () => 200, wasKilledBefore: true, nodeUsed: 890 },
+    ['unknown'],
+  ],
+  [
+    'after a second spike, with page cache',
+    { used: 100, mark: () => 200, wasKilledBefore: true, cache: 80 },
+    ['unknown'],
+  ],
+  ['when its pod counted a hit of a limit', { used: 100, mark: () => 200, limitEventAt: 10 }, ['limit']],
+  [
+    'after a spike next to a sidecar',
+    { used: 100, sidecar: 50, mark: (ago: number) => spike(ago) + 50 },
+    ['limit'],
+  ],
+  ['whose pod reached its limit only with a sidecar', { used: 100, sidecar: 50, mark: spike }, ['unknown']],
+  ['without a limit, if the limit of its pod is not stored', { limit: 0 }, ['unknown']],
+  ['without a limit on a full node', { limit: 0, nodeUsed: 890 }, ['node']],
+  ['in a pod whose cgroup has no limit', { limit: 0, podLimit: 0 }, ['node']],
+  [
+    'between an earlier limit and that of the spec',
+    { used: 100, earlierLimit: 150, mark: () => 180 },
+    ['unknown'],
+  ],
+  ['below all limits that it had', { used: 100, earlierLimit: 150, mark: () => 120 }, ['node']],
   ['from before the period', { restartAt: 30 }, []],
+] as const;
+
+const resized = /its memory limit of 200 MiB.* The resize to 400 MiB had not been applied\./;
+const shared = /^It reached its pod's memory limit of 200 MiB/;
+
+/** Each was killed at 200 MiB, which its own spec does not show. */
+const otherLimits = [
+  ['a pending resize', { limit: 400, enforced: 200, used: 100, mark: spike }, resized],
+  [
+    'a pending resize that only the mark shows',
+    { limit: 400, earlierLimit: 200, used: 100, mark: spike },
+    resized,
+  ],
+  [
+    'a pod-level limit',
+    { limit: 0, enforced: 200, podLimit: 200, used: 100, sidecar: 50, mark: spike },
+    shared,
+  ],
+  [
+    'a pod-level limit below the sum',
+    { limit: 190, podLimit: 200, used: 100, sidecar: 50, mark: spike },
+    shared,
+  ],
 ] as const;
 
 let prometheus: TestPrometheus;
 let list: KillList;
 beforeAll(async () => {
-  prometheus = await startPrometheusWith(cases.flatMap(([, facts], i) => killed(`p${i}`, facts)));
+  prometheus = await startPrometheusWith([
+    ...cases.flatMap(([, facts], i) => killed(`p${i}`, facts)),
+    ...otherLimits.flatMap(([, facts], i) => killed(`q${i}`, facts)),
+  ]);
   const words = ['evictions', '--kills', '--since=25m', '-o', 'json', `--prometheus.url=${prometheus.url}`];
   list = JSON.parse((await session.run(...words)).stdout);
 });
@@ -118,5 +188,14 @@ it.each(cases.map(([name, , causes], i) => ({ name, causes, i })))(
   'a kill $name: $causes',
   ({ causes, i }) => {
     expect(list.kills.filter(({ pod }) => pod === `p${i}`).map(({ cause }) => cause)).toEqual(causes);
+  },
+);
+
+it.each(otherLimits.map(([name, , reason], i) => ({ name, reason, i })))(
+  'names the limit in force with $name',
+  ({ reason, i }) => {
+    expect(list.kills.filter(({ pod }) => pod === `q${i}`)).toMatchObject([
+      { cause: 'limit', limitBytes: 200 * mi, reason: expect.stringMatching(reason) },
+    ]);
   },
 );

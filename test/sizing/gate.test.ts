@@ -36,7 +36,7 @@ function reviewOf(containers: readonly Container[], more: Partial<WorkloadSummar
   const killed = containers.flatMap(({ killedAt, limit }, i): KilledContainer[] =>
     killedAt === undefined
       ? []
-      : [{ name: `c${i}`, limitBytes: mi(killedAt), isLimitRaised: limit > killedAt }],
+      : [{ name: `c${i}`, proof: 'nothing', limitBytes: mi(killedAt), isLimitRaised: limit > killedAt }],
   );
   const pods = [podOf({ name: 'api', requestBytes: total('request'), usageBytes: total('peak') })];
   const node = nodeOf({
@@ -52,7 +52,8 @@ function reviewOf(containers: readonly Container[], more: Partial<WorkloadSummar
     limitBytes: total('limit'),
     oomKills: killed.length,
     ...(killed.length > 0 && {
-      killedAtLimitBytes: killed.reduce((sum, { limitBytes }) => sum + limitBytes, 0),
+      killedContainers: killed,
+      killedAtLimitBytes: killed.reduce((sum, { limitBytes = 0 }) => sum + limitBytes, 0),
       isLimitRaised: killed.every(({ isLimitRaised }) => isLimitRaised),
     }),
     ...more,
@@ -63,7 +64,6 @@ function reviewOf(containers: readonly Container[], more: Partial<WorkloadSummar
     specOf: () => spec,
     historyOf: () => ({
       facts: {},
-      killedContainers: killed,
       containerHours: () => new Map(containers.map(({ peak }, i) => [`c${i}`, flat(mi(peak))])),
     }),
   };

@@ -118,7 +118,7 @@ function changesOf(counter: Series, starts: readonly Series[]): readonly number[
   const { timesMs, values } = counter;
   return [
     ...timesMs.filter(
-      (atMs, i) => values[i] !== (values[i - 1] ?? 0) || atMs - (timesMs[i - 1] ?? atMs) > counterStepMs,
+      (atMs, i) => values[i] !== values[i - 1] || atMs - (timesMs[i - 1] ?? atMs) > counterStepMs,
     ),
     ...restartsOf(counter, starts).map(({ seenMs }) => seenMs),
   ];

@@ -1,17 +1,26 @@
 /** Containers and their nodes at the time of a kill. */
 
 import { type KillEvidence, nearRatio } from '../../kubelet/kill-cause.ts';
+import { isSameLimit } from '../../kubelet/memory-kinds.ts';
 import { maxBy, minBy, oneOf, overRange, withLabel } from '../../prometheus/promql.ts';
 import { askSamples, type Question } from '../ask-in-parts.ts';
 import { onKubelets } from '../host-name.ts';
-import { fieldsIn, fieldsQuery, withoutCacheQuery, workingSetMetric } from '../memory-kinds.ts';
-import { inCluster, type LabelKeys, series } from '../scope.ts';
+import {
+  cgroupLimitMetric,
+  fieldsIn,
+  fieldsQuery,
+  withoutCacheQuery,
+  workingSetMetric,
+} from '../memory-kinds.ts';
+import { inCluster, type LabelKeys, narrow, series } from '../scope.ts';
 import { oomEventsMetric } from '../sizing-inputs.ts';
+import { podCgroupSeries } from '../usage-sources.ts';
 
 export interface KilledAt {
   readonly cluster?: string | undefined;
   readonly namespace: string;
   readonly name: string;
+  readonly uid?: string | undefined;
   readonly container: string;
   readonly node: string | undefined;
   /** When a scrape first showed the kill. */
@@ -24,8 +33,19 @@ const laterMs = 30_000;
 /** Covers that, the step and the scrape in which the kill was found, and the sample before it. */
 const around = '3m';
 
+/** The kernel would kill a pod that takes this share of a node within one scrape, rather than its small neighbor. */
+const roomRatio = 0.5;
+
+export interface FirstEvidence {
+  readonly evidence: KillEvidence;
+  /** False if only the spec shows the limit, which may not have been applied. */
+  readonly isLimitEnforced: boolean;
+  /** Of the cgroup of its pod. */
+  readonly podLimitBytes: number | undefined;
+}
+
 /** One query, or two for a container without a limit on a node without limits. @throws PrometheusError */
-export async function collectKillEvidence(kill: KilledAt, question: Question): Promise<KillEvidence> {
+export async function collectKillEvidence(kill: KilledAt, question: Question): Promise<FirstEvidence> {
   const scope = inCluster(question.scope, kill.cluster);
   const { ksm, cadvisor } = scope.labels;
   const ofPod = (keys: LabelKeys): string[] => [
@@ -36,27 +56,27 @@ export async function collectKillEvidence(kill: KilledAt, question: Question): P
   const highest = (metric: string, ...matchers: readonly string[]): string =>
     maxBy([], overRange(series(scope, metric, ...matchers), around));
   // A pod is often resized in place right after a kill.
-  const limit = (family: string): string => {
-    const limits = series(scope, `${family}_resource_limits`, 'resource="memory"', ...own(ksm));
-    return minBy(
+  const lowest = (limits: string): string =>
+    minBy(
       [],
       `min_over_time(${limits}[${around}]) or ${withLabel(factLabel, 'before', `${limits} offset ${around}`)}`,
     );
-  };
+  const wanted = (family: string): string =>
+    series(scope, `${family}_resource_limits`, 'resource="memory"', ...own(ksm));
   const onNode = (keys: LabelKeys): string => onKubelets(keys.node, [kill.node ?? '?']);
   const root = (metric: string): string => series(scope, metric, 'id="/"', onNode(cadvisor));
   // A container may wait for 5 minutes before the restart that shows its kill.
   const ofContainer = (metric: string): string =>
     `last_over_time(${series(scope, metric, ...own(cadvisor))}[5m])`;
   const peakOf = (usage: string): string => maxBy([], `max_over_time((${usage})[${around}:5s])`);
-  const hasClass = (matcher: string): string =>
-    `${highest('kube_pod_status_qos_class', matcher, ...ofPod(ksm))} == 1`;
   const facts = {
     // Limits are stored if the node has one, or if a rarely used metric shows that there is no allow-list.
     areLimitsStored: `${highest('kube_pod_container_resource_limits', onNode(ksm))} or ${highest('kube_pod_service_account', ...ofPod(ksm))}`,
-    // Pod-level resources have no series. They show in a class that the containers don't explain.
-    mayHavePodLimit: `${hasClass('qos_class="Guaranteed"')} or ${hasClass('qos_class="Burstable"')} unless ${highest('kube_pod_container_resource_requests', ...ofPod(ksm))}`,
-    limit: `${limit('kube_pod_container')} or ${limit('kube_pod_init_container')}`,
+    // Pod-level resources have no series in kube-state-metrics, but they give a pod another class.
+    isBestEffort: `${highest('kube_pod_status_qos_class', 'qos_class="BestEffort"', ...ofPod(ksm))} == 1`,
+    wanted: `${lowest(wanted('kube_pod_container'))} or ${lowest(wanted('kube_pod_init_container'))}`,
+    enforced: lowest(series(scope, cgroupLimitMetric, ...own(cadvisor))),
+    podLimit: lowest(podCgroupSeries(narrow(scope, ofPod(cadvisor)), cgroupLimitMetric)),
     used: `${peakOf(withoutCacheQuery(ofContainer))} or ${peakOf(ofContainer(workingSetMetric))}`,
     capacity: highest('kube_node_status_capacity', 'resource="memory"', onNode(ksm)),
     allocatable: highest('kube_node_status_allocatable', 'resource="memory"', onNode(ksm)),
@@ -71,17 +91,60 @@ export async function collectKillEvidence(kill: KilledAt, question: Question): P
     const any = `group(${series(scope, 'kube_pod_container_resource_limits')})`;
     return (await askSamples('oom_kill_evidence', any, { ...question, timeMs })).length > 0;
   };
-  const isMissingNone =
-    !factOf('limit') &&
-    factOf('mayHavePodLimit') === undefined &&
-    (factOf('areLimitsStored') !== undefined || (await hasAnyLimit()));
+  // Kubernetes and cAdvisor take a limit of 0 for none.
+  const [wantedBytes, enforcedBytes, podLimitBytes] = (['wanted', 'enforced', 'podLimit'] as const).map(
+    (fact) => factOf(fact) || undefined,
+  );
+  const hasNoOwnLimit =
+    wantedBytes === undefined && (factOf('areLimitsStored') !== undefined || (await hasAnyLimit()));
+  const limitBytes = enforcedBytes ?? wantedBytes ?? podLimitBytes ?? (hasNoOwnLimit ? Infinity : undefined);
+  const isPodLimit = hasNoOwnLimit && podLimitBytes !== undefined && limitBytes === podLimitBytes;
+  const [nodeUsedBytes, allocatableBytes] = [factOf('nodeUsed'), factOf('allocatable')];
+  const nodeRatio = (nodeUsedBytes ?? Number.NaN) / (allocatableBytes ?? Number.NaN);
+  const limitRatio = (limitBytes ?? Number.NaN) / (allocatableBytes ?? Number.NaN);
   return {
-    // Kubernetes takes a limit of 0 for none.
-    limitBytes: factOf('limit') || (isMissingNone ? Infinity : undefined),
-    usedBytes: factOf('used'),
-    nodeCapacityBytes: factOf('capacity'),
-    isNodeOomReported: (factOf('nodeKills') ?? 0) > 0,
-    isNodeUnseen: factOf('nodeUsed') === undefined,
-    wasNodeFull: (factOf('nodeUsed') ?? 0) >= nearRatio * (factOf('allocatable') ?? Infinity),
+    isLimitEnforced: enforcedBytes !== undefined || isPodLimit,
+    podLimitBytes,
+    evidence: {
+      ...limitInForce(limitBytes, wantedBytes),
+      isPodLimit: isPodLimit || undefined,
+      mayHavePodLimit:
+        (limitBytes === Infinity && (factOf('podLimit') ?? factOf('isBestEffort')) === undefined) ||
+        undefined,
+      usedBytes: factOf('used'),
+      nodeCapacityBytes: factOf('capacity'),
+      isNodeOomReported: (factOf('nodeKills') ?? 0) > 0,
+      isNodeUnseen: nodeUsedBytes === undefined,
+      wasNodeFull: nodeRatio >= nearRatio,
+      hadNodeRoom: factOf('nodeKills') === 0 && nodeRatio + limitRatio <= 1 - roomRatio,
+    },
   };
+}
+
+type LimitEvidence = Pick<KillEvidence, 'limitBytes' | 'wantedLimitBytes'>;
+
+/** The amount of the spec stands for a cgroup's limit that is only rounded. */
+export function limitInForce(limitBytes: number | undefined, wantedBytes: number | undefined): LimitEvidence {
+  if (limitBytes === undefined || wantedBytes === undefined) return { limitBytes };
+  if (isSameLimit(limitBytes, wantedBytes)) return { limitBytes: wantedBytes };
+  return { limitBytes, wantedLimitBytes: wantedBytes > limitBytes ? wantedBytes : undefined };
+}
+
+/** The lowest limit that the spec of this container had in the week before. @throws PrometheusError */
+export async function collectLowestLimit(kill: KilledAt, question: Question): Promise<number | undefined> {
+  const scope = inCluster(question.scope, kill.cluster);
+  const { namespace, pod, container, uid } = scope.labels.ksm;
+  const matchers = [
+    oneOf(namespace, [kill.namespace]),
+    oneOf(pod, [kill.name]),
+    oneOf(container, [kill.container]),
+    ...(kill.uid === undefined ? [] : [oneOf(uid, [kill.uid])]),
+  ];
+  const limits = ['container', 'init_container'].map(
+    (kind) =>
+      `min_over_time(${series(scope, `kube_pod_${kind}_resource_limits`, 'resource="memory"', ...matchers)}[7d])`,
+  );
+  const query = minBy([], `(${limits.join(' or ')}) > 0`);
+  const timeMs = Math.min(question.timeMs, kill.beforeMs);
+  return (await askSamples('oom_kill_evidence', query, { ...question, timeMs }))[0]?.value;
 }

@@ -1,6 +1,7 @@
-/** Whether a killed container had reached its limit. The cgroup of its pod outlives it, and records peaks between scrapes. */
+/** Whether a killed container had reached a limit. The cgroup of its pod outlives it, and records peaks between scrapes. */
+import { oomKilledReason } from '../../kubelet/ending-cause.ts';
 import { type KillEvidence, nearRatio, reachedRatio } from '../../kubelet/kill-cause.ts';
-import { oneOf } from '../../prometheus/promql.ts';
+import { labelMatcher, oneOf } from '../../prometheus/promql.ts';
 import { askSamples, type Question } from '../ask-in-parts.ts';
 import {
   activeCacheMetric,
@@ -8,13 +9,33 @@ import {
   fieldsIn,
   fieldsQuery,
   inactiveCacheMetric,
+  type SelectMetric,
   workingSetMetric,
 } from '../memory-kinds.ts';
-import { inCluster, narrow, series } from '../scope.ts';
-import { podCgroupSeries } from '../usage-sources.ts';
+import { inCluster, type LabelKeys, narrow, series } from '../scope.ts';
+import { containerSeries, podCgroupSeries } from '../usage-sources.ts';
 import type { KilledAt } from './kill-evidence.ts';
 
-type LimitEvidence = Pick<KillEvidence, 'steadyBytes' | 'wasLimitHit' | 'highWaterBytes'>;
+/** What the cgroups of a pod recorded around a kill. */
+export interface CgroupRecord {
+  /** Set if the container's usage stopped rising near its limit. */
+  readonly steadyBytes?: number | undefined;
+  /** The pod's high-water mark after the kill, and before it. */
+  readonly markBytes?: number | undefined;
+  readonly earlierMarkBytes?: number | undefined;
+  /** When the mark was last read. */
+  readonly markSeconds?: number | undefined;
+  /** How often the pod or a container of it ran into a limit. */
+  readonly hits?: number | undefined;
+  /** Page cache of the pod, and of the container. */
+  readonly cacheBytes?: number | undefined;
+  readonly ownCacheBytes?: number | undefined;
+  /** The working set of the other containers. */
+  readonly leastOthersBytes?: number | undefined;
+  readonly mostOthersBytes?: number | undefined;
+  /** Set if its run before had ended in a kill, too. */
+  readonly earlierKills?: number | undefined;
+}
 
 /** A kill may show only after the longest wait for a restart, a step and a scrape. */
 const before = '9m';
@@ -25,50 +46,79 @@ const around = '4m';
 const littleCacheRatio = 0.05;
 
 /** @throws PrometheusError */
-export async function collectLimitEvidence(
+export async function collectCgroupRecord(
   kill: KilledAt,
   limitBytes: number,
   question: Question,
-): Promise<LimitEvidence> {
-  const keys = question.scope.labels.cadvisor;
-  const scope = narrow(inCluster(question.scope, kill.cluster), [
+): Promise<CgroupRecord> {
+  const { ksm, cadvisor } = question.scope.labels;
+  const cluster = inCluster(question.scope, kill.cluster);
+  const ofPod = (keys: LabelKeys): string[] => [
     oneOf(keys.namespace, [kill.namespace]),
     oneOf(keys.pod, [kill.name]),
-  ]);
-  const usage = series(scope, workingSetMetric, oneOf(keys.container, [kill.container]));
+  ];
+  const scope = narrow(cluster, ofPod(cadvisor));
+  const pod: SelectMetric = (metric) => podCgroupSeries(scope, metric);
+  const own: SelectMetric = (metric) => series(scope, metric, oneOf(cadvisor.container, [kill.container]));
+  const usage = own(workingSetMetric);
   const steadyPeak = `max_over_time((${usage} and abs(idelta(${usage}[3m])) < 0.01 * ${usage})[${before}:5s])`;
-  const highest = (metric: string): string =>
-    `max(max_over_time(${podCgroupSeries(scope, metric)}[${around}]))`;
-  const markMetric = 'container_memory_max_usage_bytes';
-  const mark = podCgroupSeries(scope, markMetric);
-  const query = fieldsQuery({
+  const highest = (selector: string): string => `max(max_over_time(${selector}[${around}]))`;
+  const cacheOf = (select: SelectMetric): string =>
+    `${highest(select(activeCacheMetric))} + ${highest(select(inactiveCacheMetric))} or ${highest(select(cacheMetric))}`;
+  const others = containerSeries(narrow(scope, [labelMatcher(cadvisor.container, '!=', kill.container)]));
+  const ofOthers = (end: 'min' | 'max'): string =>
+    `sum(${end} by (${cadvisor.container}) (${end}_over_time(${others}[${around}])))`;
+  const rise = (metric: string): string => `max(increase(${pod(metric)}[${around}]))`;
+  const wasKilled = (kind: string): string =>
+    `${series(cluster, `kube_pod_${kind}_status_last_terminated_reason`, labelMatcher('reason', '=', oomKilledReason), ...ofPod(ksm), oneOf(ksm.container, [kill.container]))} offset 3m`;
+  const mark = pod('container_memory_max_usage_bytes');
+  const fields: Record<keyof CgroupRecord, string> = {
     // Each run of the container has its own series. Any of them may be the one that was killed.
     steadyBytes: `min(${steadyPeak} >= 0.99 * max_over_time(${usage}[${before}]) >= ${nearRatio * limitBytes})`,
-    markBytes: highest(markMetric),
+    markBytes: highest(mark),
     earlierMarkBytes: `max(min_over_time(${mark}[${around}]))`,
     // The oldest, because a new pod may have the same name. A cgroup that is younger than the kill, as after a reboot, shows nothing.
     markSeconds: `min(timestamp(${mark})) and count(${mark} offset 2m)`,
-    hits: `max(increase(${podCgroupSeries(scope, 'container_memory_failcnt')}[${around}]))`,
-    cacheBytes: `${highest(activeCacheMetric)} + ${highest(inactiveCacheMetric)} or ${highest(cacheMetric)}`,
-  });
-  const timeMs = Math.min(question.timeMs, kill.beforeMs + laterMs);
-  const {
-    steadyBytes,
-    markBytes = 0,
-    earlierMarkBytes = 0,
-    markSeconds = 0,
-    hits = 0,
-    cacheBytes = Infinity,
-  } = fieldsIn(await askSamples('oom_kill_evidence', query, { ...question, timeMs }));
-  const slackBytes = (1 - reachedRatio) * limitBytes;
-  const isAtLimit = (bytes: number): boolean => Math.abs(bytes - limitBytes) <= slackBytes;
-  // Page cache also runs into the limit, without harm.
-  const isFirstHit = !isAtLimit(earlierMarkBytes) && cacheBytes <= littleCacheRatio * limitBytes;
-  const isAnotherHit = hits > 0 && cacheBytes <= slackBytes;
-  return {
-    steadyBytes,
-    wasLimitHit: isAtLimit(markBytes) && (isFirstHit || isAnotherHit),
-    // Kernels without the mark give 0.
-    highWaterBytes: markBytes > 0 && markSeconds * 1000 >= kill.beforeMs ? markBytes : undefined,
+    // failcnt is always 0 on cgroup v2. Its counter of events is exported since Kubernetes 1.37.
+    hits: `${rise('container_memory_failcnt')} > 0 or ${rise('container_memory_events_max_total')}`,
+    cacheBytes: cacheOf(pod),
+    ownCacheBytes: cacheOf(own),
+    leastOthersBytes: ofOthers('min'),
+    mostOthersBytes: ofOthers('max'),
+    earlierKills: `count((${wasKilled('container')} or ${wasKilled('init_container')}) == 1)`,
   };
+  const timeMs = Math.min(question.timeMs, kill.beforeMs + laterMs);
+  return fieldsIn(await askSamples('oom_kill_evidence', fieldsQuery(fields), { ...question, timeMs }));
+}
+
+type Limit = Pick<KillEvidence, 'limitBytes' | 'isPodLimit'>;
+type LimitHit = Pick<KillEvidence, 'wasLimitHit' | 'isLikeEarlierKill'>;
+
+/** The mark is that of the pod. At a container's limit, it also has what the other containers used. */
+export function hitOfLimit(record: CgroupRecord, { limitBytes = Infinity, isPodLimit }: Limit): LimitHit {
+  const { markBytes = 0, earlierMarkBytes = 0, hits = 0, earlierKills = 0 } = record;
+  const { cacheBytes: podCacheBytes, leastOthersBytes = 0, mostOthersBytes } = record;
+  const slackBytes = (1 - reachedRatio) * limitBytes;
+  const [leastBytes, mostBytes] =
+    isPodLimit || mostOthersBytes === undefined
+      ? [0, 0]
+      : [leastOthersBytes, mostOthersBytes + (podCacheBytes ?? 0)];
+  const isAtLimit = (bytes: number): boolean =>
+    bytes >= limitBytes + leastBytes - slackBytes && bytes <= limitBytes + mostBytes + slackBytes;
+  // Page cache also runs into the limit, without harm. Files in a pod's volumes may outlive the container that read them.
+  const isShared = isPodLimit || mostOthersBytes === undefined;
+  const cacheBytes = (isShared ? podCacheBytes : (record.ownCacheBytes ?? podCacheBytes)) ?? Infinity;
+  const isHeld = isAtLimit(markBytes) && cacheBytes <= littleCacheRatio * limitBytes;
+  return {
+    wasLimitHit: isHeld && (!isAtLimit(earlierMarkBytes) || (hits > 0 && cacheBytes <= slackBytes)),
+    isLikeEarlierKill: isHeld && earlierKills > 0,
+  };
+}
+
+/** The mark, if it was read after the kill. Kernels without one give 0. */
+export function highWaterOf(
+  { markBytes, markSeconds = 0 }: CgroupRecord,
+  kill: KilledAt,
+): number | undefined {
+  return markBytes && markSeconds * 1000 >= kill.beforeMs ? markBytes : undefined;
 }

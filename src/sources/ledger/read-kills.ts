@@ -1,5 +1,6 @@
 /** Reads OOM kills into the ledger, with the evidence of their cause. */
 import pLimit from 'p-limit';
+import { recentMs } from '../../dangers/danger.ts';
 import type { Question } from '../../inputs/ask-in-parts.ts';
 import { examinedAtOnce, examineKill } from '../../inputs/history/examine-kill.ts';
 import { type FoundKills, findKills, type KillStep, minuteOf } from '../../inputs/history/kill-series.ts';
@@ -99,11 +100,16 @@ async function readKills(
   return { steps, suspects };
 }
 
-/** The last kill of each container of each template, unless it was examined after all its samples had arrived. */
+/** Alerts and metrics show the cause of each recent kill. A crash loop of many pods must not cost a query for each. */
+const mostRecent = 10;
+
+/** The last kill of each container of each template, and its recent ones, unless they were examined after all samples had arrived. */
 export function unexaminedKills(ledger: Ledger, { evaluatedAtMs, sampledUntilMs }: ReadTarget): KillStep[] {
   const afterMs = (windowAt(ledger, evaluatedAtMs).first - 1) * hourMs;
+  const recentOf = (kills: readonly KillStep[]): KillStep[] =>
+    kills.slice(-mostRecent).filter(({ atMs }) => atMs > evaluatedAtMs - recentMs);
   return [...killsByTemplate(ledger, afterMs)]
-    .flatMap(([template, kills]) => (template === undefined ? [] : lastKills(kills)))
+    .flatMap(([template, kills]) => (template ? [...new Set([...lastKills(kills), ...recentOf(kills)])] : []))
     .filter((kill) => {
       const examinedAtMs = ledger.examinedKills.get(killKey(kill))?.examinedAtMs ?? 0;
       return examinedAtMs < Math.min(sampledUntilMs, kill.atMs + lateMs);

@@ -107,6 +107,8 @@ export const sameFields = {
     'killedAtLimitBytes',
     'isLimitRaised',
     'areKillsFixed',
+    'killedByHand',
+    'sparedBytes',
     'largestNodeBytes',
     'nodeRoomBytes',
     'isPeakAboveLimit',

@@ -43,6 +43,7 @@ type Abstention =
   | 'memory_autoscaler'
   | 'impossible_peak'
   | 'too_large_for_nodes'
+  | 'pod_limit'
   | 'ignored'
   | 'leak';
 type StoredKillProof =
@@ -51,6 +52,8 @@ type StoredKillProof =
   | 'node_report'
   | 'near_limit'
   | 'limit_reached'
+  | 'like_earlier'
+  | 'node_had_room'
   | 'limit_not_reached'
   | 'both'
   | 'steady'
@@ -321,6 +324,8 @@ export interface StoredWorkload {
   readonly killedAtLimitBytes?: number | undefined;
   readonly isLimitRaised?: boolean | undefined;
   readonly areKillsFixed?: boolean | undefined;
+  readonly killedByHand?: 'init' | 'pod_limit' | undefined;
+  readonly sparedBytes?: number | undefined;
   readonly largestNodeBytes?: number | undefined;
   readonly nodeRoomBytes?: number | undefined;
   readonly isPeakAboveLimit?: boolean | undefined;

@@ -10,7 +10,10 @@ import { verbsFor } from './tense.ts';
 export interface LimitDanger extends Omit<NearMemoryLimit, 'uid' | 'mostHeldBytes'> {
   readonly heldBytes: number;
   readonly isGrowthUnknown: boolean;
+  readonly isPodLimit: boolean | undefined;
+  readonly wantedLimitBytes: number | undefined;
   readonly secondsLeft: number | undefined;
+  readonly mostSecondsLeft: number | undefined;
   readonly distanceBytes: number;
   /** Less than `distanceBytes` if shared memory can't be told from page cache. */
   readonly leastDistanceBytes: number;
@@ -30,7 +33,10 @@ export function nearestLimitDanger({ ranked, node }: FoundPod, isPast = false): 
     ...limit,
     heldBytes: heldOf(nearest),
     isGrowthUnknown: nearest.isGrowthUnknown === true,
+    isPodLimit: nearest.isPodLimit,
+    wantedLimitBytes: nearest.wantedLimitBytes,
     secondsLeft: nearest.secondsLeft,
+    mostSecondsLeft: nearest.mostSecondsLeft ?? nearest.secondsLeft,
     distanceBytes,
     leastDistanceBytes,
     sentence: describeDanger(nearest, distanceText({ distanceBytes, leastDistanceBytes }), isPast),
@@ -58,13 +64,25 @@ export function soonestFirst(a: NearMemoryLimit, b: NearMemoryLimit): number {
   );
 }
 
-function describeDanger(
-  { container, limitBytes, secondsLeft }: NearMemoryLimit,
-  distance: string,
-  isPast: boolean,
-): string {
-  const near = `Container ${container} ${verbsFor(isPast).is} ${distance} below its memory limit of ${readableBytes(limitBytes)}, not counting page cache.`;
-  if (secondsLeft === undefined) return near;
-  const left = formatDuration(Math.max(1, Math.round(secondsLeft / 60)) * 60_000);
-  return `${near} At ${isPast ? 'that rate, it would have been' : 'the current rate, it is'} OOM-killed in about ${left}.`;
+/** `its memory limit`, or `its pod's memory limit`. */
+export function limitName({ isPodLimit }: Pick<NearMemoryLimit, 'isPodLimit'>): string {
+  return `${isPodLimit ? "its pod's" : 'its'} memory limit`;
+}
+
+/** Empty unless a resize is pending. */
+export function resizeText({ wantedLimitBytes }: Pick<NearMemoryLimit, 'wantedLimitBytes'>): string {
+  return wantedLimitBytes === undefined
+    ? ''
+    : ` The resize to ${readableBytes(wantedLimitBytes)} is not applied yet.`;
+}
+
+function describeDanger(near: NearMemoryLimit, distance: string, isPast: boolean): string {
+  const { container, limitBytes, secondsLeft, mostSecondsLeft = secondsLeft ?? 0 } = near;
+  const place = `Container ${container} ${verbsFor(isPast).is} ${distance} below ${limitName(near)} of ${readableBytes(limitBytes)}, not counting page cache.${resizeText(near)}`;
+  if (secondsLeft === undefined) return place;
+  const times = mostSecondsLeft > 1.5 * secondsLeft ? [secondsLeft, mostSecondsLeft] : [secondsLeft];
+  const left = new Set(
+    times.map((seconds) => formatDuration(Math.max(1, Math.round(seconds / 60)) * 60_000)),
+  );
+  return `${place} At ${isPast ? 'that rate, it would have been' : 'the current rate, it is'} OOM-killed in about ${[...left].join(' to ')}.`;
 }

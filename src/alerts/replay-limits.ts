@@ -1,12 +1,18 @@
 /** Finds when the alert about a container's limit would have fired. */
 import { clusterOf } from '../cluster/keys.ts';
-import { askByName, type Backend } from '../inputs/ask-in-parts.ts';
+import { workloadLookup } from '../cluster/workload.ts';
+import { askByName, askSamples, type Backend, type Question } from '../inputs/ask-in-parts.ts';
 import { limitsQuery } from '../inputs/limit-queries.ts';
+import { collectOwners } from '../inputs/owner-inputs.ts';
+import { highest, ofPod } from '../inputs/source.ts';
 import type { Series } from '../prometheus/client.ts';
-import { readRuns, secondsLeftAt } from '../sources/container-runs.ts';
+import { oneOf } from '../prometheus/promql.ts';
+import { isWarmUp } from '../ranking/limit-growth.ts';
+import { growthAt, readRuns } from '../sources/container-runs.ts';
 import { askCandidates, askSuspectsSince } from '../sources/limit-candidates.ts';
 import { podNames } from '../sources/near-limits.ts';
 import { containerKey } from '../sources/node-growth.ts';
+import { readUsualLevel } from '../sources/usual-level.ts';
 import { nearingLimit } from './container-alerts.ts';
 import type { ReplayRange } from './replay.ts';
 
@@ -71,11 +77,42 @@ export async function replayLimitAlert(
     const runs = await readRuns(pods, question, startMs);
     for (const row of await askByName(pods, (some) => ask(limitsQuery(scope, some), minuteMs))) {
       const own = runs.get(containerKey(row, keys));
+      const levels = new Map<number, number | undefined>();
       for (const [i, atMs] of row.timesMs.entries()) {
-        const secondsLeft = secondsLeftAt(own, atMs, row.values[i] as number);
-        if (secondsLeft !== undefined) observe(row, atMs, secondsLeft);
+        const growth = growthAt(own, atMs, row.values[i] as number);
+        if (growth === undefined) continue;
+        const { sinceMs: startedMs, secondsLeft } = growth;
+        if (!levels.has(startedMs))
+          levels.set(startedMs, await usualLevelOf(row, startedMs, { ...backend, timeMs: atMs }));
+        if (!isWarmUp(growth, levels.get(startedMs))) observe(row, atMs, secondsLeft);
       }
     }
   }
   return alerts.sort((a, b) => a.fromMs - b.fromMs);
+}
+
+/** Undefined for a pod that kube-state-metrics did not list at that time. */
+async function usualLevelOf(row: Series, sinceMs: number, question: Question): Promise<number | undefined> {
+  const { scope } = question;
+  const keys = scope.labels.ksm;
+  const {
+    [keys.namespace]: namespace = '',
+    [keys.pod]: name = '',
+    [keys.container]: container = '',
+  } = row.labels;
+  const cluster = clusterOf(row, keys);
+  const by = [...ofPod, 'created_by_kind', 'created_by_name'];
+  const query = highest(
+    scope,
+    'kube_pod_info',
+    by,
+    oneOf(keys.namespace, [namespace]),
+    oneOf(keys.pod, [name]),
+  );
+  const info = (await askSamples('backtest', query, question)).find(
+    (one) => clusterOf(one, keys) === cluster,
+  );
+  if (info === undefined) return undefined;
+  const workload = workloadLookup(await collectOwners({ ...question, podNames: [name], range: '10m' }))(info);
+  return readUsualLevel({ pod: { cluster, namespace, name, workload }, container, sinceMs }, question);
 }

@@ -3,6 +3,7 @@
 import { z } from 'zod';
 import type { MemoryByContainer } from '../cluster/container-memory.ts';
 import { quantityToNumber } from '../foundation/quantity.ts';
+import { limitInForce } from '../kubelet/limit-in-force.ts';
 import { heldMemory } from '../kubelet/memory-kinds.ts';
 import { listContainers, type PodSpec } from '../kubelet/pod-spec.ts';
 import { bytes, bytesOrNull, type Unwritten } from './schema.ts';
@@ -36,10 +37,16 @@ export const limitDanger = z
     anonymousBytes: bytes,
     heldBytes: bytes.describe('Anonymous and known shared memory.'),
     isGrowthUnknown: z.boolean().describe('True if the source has no history.'),
-    limitBytes: bytes,
+    limitBytes: bytes.describe('As the kernel enforces it, if that is known.'),
+    isPodLimit: z.boolean().nullable().describe('True if limit and amounts are those of the whole pod.'),
+    wantedLimitBytes: bytesOrNull.describe('The higher limit of a resize that is not applied yet.'),
     distanceBytes: bytes,
     leastDistanceBytes: bytes.describe(ifShared),
-    secondsLeft: z.number().nullable().describe('Null unless it is growing into its limit.'),
+    secondsLeft: z
+      .number()
+      .nullable()
+      .describe('Until the earliest kill. Null unless it is growing into its limit.'),
+    mostSecondsLeft: z.number().nullable().describe('Until the latest kill, at the same rate.'),
     sentence: z.string(),
   })
   .nullable()
@@ -54,11 +61,13 @@ export function containerUses(
 ): Unwritten<ContainerUse>[] {
   const running = listContainers(spec).filter(({ kind }) => kind !== 'init');
   return running.map(({ container: { name, requests, limits } }) => {
-    const [requestBytes, limitBytes] = [requests?.memory, limits?.memory].map(
+    const [requestBytes, wantedBytes] = [requests?.memory, limits?.memory].map(
       (one) => (one && quantityToNumber(one)) || undefined,
     );
     const own = memory?.get(name) ?? {};
     const { usageBytes, peakBytes, peakHeldBytes } = own;
+    // The cgroup of a container without a limit has that of its pod, which says nothing about its own room.
+    const limitBytes = wantedBytes && limitInForce(own.enforcedBytes, wantedBytes).limitBytes;
     const held = heldMemory(own);
     return {
       name,

@@ -1,13 +1,17 @@
 import { quantityToNumber } from '../foundation/quantity.ts';
+import { sortBy } from '../foundation/sort.ts';
 import type { VolumeSpec } from '../kubelet/disk-usage.ts';
+import { isSharedLimit } from '../kubelet/limit-in-force.ts';
 import { heldMemory, type MemoryKinds } from '../kubelet/memory-kinds.ts';
-import { listContainers } from '../kubelet/pod-spec.ts';
+import { listContainers, type Resources } from '../kubelet/pod-spec.ts';
 import type { KubernetesPod } from '../kubernetes/objects.ts';
 import type { PodStats } from '../kubernetes/stats-summary.ts';
-import { type NearMemoryLimit, nearLimitRatio } from './memory-limits.ts';
+import { heldOf, type NearMemoryLimit, nearLimitRatio } from './memory-limits.ts';
 
 /** Peaks are those of the window, and unknown without a Prometheus. */
 export interface ContainerMemory extends MemoryKinds {
+  /** The limit of its cgroup. */
+  readonly enforcedBytes?: number | undefined;
   readonly peakBytes?: number | undefined;
   readonly peakHeldBytes?: number | undefined;
 }
@@ -38,20 +42,33 @@ export function memoryInStats(
   );
 }
 
+/** A pod-level limit counts for the largest container, if it leaves less room than that container's own. */
 export function nearLimitsInStats(object: KubernetesPod, stats: PodStats | undefined): NearMemoryLimit[] {
   const { namespace, name: pod, uid, spec, volumes } = object;
   const memory = memoryInStats(stats, volumes);
-  return listContainers(spec).flatMap(({ container: { name, limits } }): NearMemoryLimit[] => {
-    const limitBytes = limits?.memory && quantityToNumber(limits.memory);
-    const kinds = memory.get(name) ?? {};
+  const bytesOf = ({ limits }: Resources = {}): number | undefined =>
+    (limits?.memory && quantityToNumber(limits.memory)) || undefined;
+  const near = (container: string, kinds: MemoryKinds, limitBytes = Infinity): NearMemoryLimit[] => {
     const held = heldMemory(kinds);
-    if (!limitBytes || held === undefined || held.leastBytes < nearLimitRatio * limitBytes) return [];
+    if (held === undefined || held.leastBytes < nearLimitRatio * limitBytes) return [];
     const amounts = {
       anonymousBytes: kinds.rssBytes ?? 0,
       heldBytes: held.leastBytes,
       mostHeldBytes: held.mostBytes,
       limitBytes,
     };
-    return [{ namespace, pod, uid, container: name, ...amounts, isGrowthUnknown: true }];
-  });
+    return [{ namespace, pod, uid, container, ...amounts, isGrowthUnknown: true }];
+  };
+  const containers = listContainers(spec).flatMap(({ container }) =>
+    memory.has(container.name) ? container : [],
+  );
+  const own = containers.flatMap((one) => near(one.name, memory.get(one.name) ?? {}, bytesOf(one)));
+  const podLimitBytes = bytesOf(spec.resources);
+  if (podLimitBytes === undefined || !isSharedLimit(podLimitBytes, containers.map(bytesOf))) return own;
+  const [largest] = sortBy(containers, ({ name }) => -(memory.get(name)?.rssBytes ?? 0));
+  const memoryVolumeBytes = memoryVolumeBytesOf(stats, volumes);
+  const kinds = { usageBytes: stats?.workingSetBytes, rssBytes: stats?.rssBytes, memoryVolumeBytes };
+  const shared = near(largest?.name ?? '', kinds, podLimitBytes).map((one) => ({ ...one, isPodLimit: true }));
+  const roomiestFirst = sortBy([...own, ...shared], (one) => heldOf(one) - one.limitBytes);
+  return [...new Map(roomiestFirst.map((one) => [one.container, one])).values()];
 }

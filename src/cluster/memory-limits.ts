@@ -13,9 +13,16 @@ export interface NearMemoryLimit {
   /** The range of `heldMemory`. Snapshots of earlier releases don't have it. */
   readonly heldBytes?: number | undefined;
   readonly mostHeldBytes?: number | undefined;
+  /** As the kernel enforces it, if that is known. */
   readonly limitBytes: number;
-  /** At the current rate. Set only if the container is growing into its limit. */
+  /** True if limit and amounts are those of the pod. `container` is then its largest, which the kernel would kill. */
+  readonly isPodLimit?: boolean | undefined;
+  /** Set if the spec has a higher limit, which a resize has not applied yet. */
+  readonly wantedLimitBytes?: number | undefined;
+  /** Until the earliest kill at the current rate. Set only if the container is growing into its limit. */
   readonly secondsLeft?: number | undefined;
+  /** Until the memory that is certainly held reaches the limit. */
+  readonly mostSecondsLeft?: number | undefined;
   /** The source shows only one moment. */
   readonly isGrowthUnknown?: boolean | undefined;
 }

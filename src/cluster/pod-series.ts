@@ -27,7 +27,8 @@ export class PodSeries {
   isOverlapping = false;
   hasPodLevelResources = false;
   differsFromScheduler = false;
-  differsFromCgroup = false;
+  /** Set if the limit of its cgroup is not that of its containers. */
+  cgroupLimitBytes: number | undefined;
   priority: number | undefined;
   usageBytes: number | undefined;
   rssBytes: number | undefined;
@@ -56,6 +57,7 @@ type Numbers =
   | 'usageBytes'
   | 'rssBytes'
   | 'sharedBytes'
+  | 'cgroupLimitBytes'
   | 'requestBytes'
   | 'overheadBytes';
 
@@ -67,9 +69,7 @@ const highest =
   };
 
 const isTrue =
-  (
-    field: 'isStopped' | 'isStatic' | 'hasPodLevelResources' | 'differsFromScheduler' | 'differsFromCgroup',
-  ): Take =>
+  (field: 'isStopped' | 'isStatic' | 'hasPodLevelResources' | 'differsFromScheduler'): Take =>
   (pod) => {
     pod[field] = true;
   };
@@ -85,7 +85,7 @@ const takers: Partial<Record<InputId, Take>> = {
   static_pods: isTrue('isStatic'),
   pod_level_resources: isTrue('hasPodLevelResources'),
   request_mismatch: isTrue('differsFromScheduler'),
-  limit_mismatch: isTrue('differsFromCgroup'),
+  limit_mismatch: highest('cgroupLimitBytes'),
   pod_qos(pod, { labels }) {
     pod.qosClass = labels.qos_class;
   },

@@ -52,6 +52,11 @@ export interface Pod {
   readonly oomScoreBytes?: number | undefined;
   /** Memory request as computed by the kubelet; undefined = unknown, for example with pod-level resources. */
   readonly requestBytes: number | undefined;
+  /**
+   * The limit of its cgroup in bytes, if the series of its containers don't explain it: it has a pod-level limit, or a resize is
+   * pending. `unknown`: it has pod-level resources, and no series shows a limit.
+   */
+  readonly cgroupLimit?: number | 'unknown' | undefined;
   /** The audit of the inputs found a contradiction that concerns its workload. */
   readonly isDoubted?: boolean;
   /** Other series have its name, so its peaks may be those of something else. */

@@ -43,7 +43,7 @@ export function createPodMaker(
   ): number | undefined {
     const { labels, requestBytes, overheadBytes: overhead } = series;
     if (series.differsFromScheduler) signs.push('scheduler_differs');
-    if (series.differsFromCgroup) signs.push('limit_differs');
+    if (series.cgroupLimitBytes !== undefined) signs.push('limit_differs');
     if (!withRequests.has(clusterOf(series, keys))) {
       return isClassReported && series.qosClass === 'BestEffort' ? 0 : undefined;
     }
@@ -121,6 +121,7 @@ export function createPodMaker(
         sharedBytes: withShared.has(cluster) ? (series.sharedBytes ?? 0) : undefined,
         oomScoreBytes: isScoredAsPod ? undefined : series.oomScoreBytes,
         requestBytes: spec?.requestBytes ?? requestOf(series, inits, signs),
+        cgroupLimit: series.cgroupLimitBytes ?? (series.hasPodLevelResources ? 'unknown' : undefined),
         // Set by `withDiskFacts`. Named here, so that all pods have one shape.
         diskAndPids: undefined,
       };

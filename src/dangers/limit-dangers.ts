@@ -1,7 +1,7 @@
 /** A workload whose pods are near a memory or storage limit of their own. */
 
 import { judgePods } from '../advice/judge-pod.ts';
-import { distanceText, type LimitDanger, nearestLimitDanger } from '../advice/near-limit.ts';
+import { distanceText, type LimitDanger, nearestLimitDanger, resizeText } from '../advice/near-limit.ts';
 import { nearStorageLimit } from '../advice/own-limits.ts';
 import { isLimit, nearestFirst, type PodThreat } from '../advice/threat.ts';
 import { joinKey } from '../cluster/keys.ts';
@@ -54,10 +54,11 @@ interface Words extends Problem {
 }
 
 function memoryWords({ ranked: { pod } }: FoundPod, near: LimitDanger): Words {
-  const { container, limitBytes, distanceBytes, secondsLeft } = near;
-  const growth = secondsLeft
-    ? `, and grows by ${readableBytes((3600 * distanceBytes) / secondsLeft)} an hour`
+  const { container, limitBytes, distanceBytes, secondsLeft, mostSecondsLeft } = near;
+  const growth = mostSecondsLeft
+    ? `, and grows by ${readableBytes((3600 * distanceBytes) / mostSecondsLeft)} an hour`
     : '';
+  const user = near.isPodLimit ? `The pod, mostly container ${container},` : `Container ${container}`;
   return {
     ...having(`${distanceText(near)} left until an OOM kill`),
     cause: {
@@ -65,7 +66,7 @@ function memoryWords({ ranked: { pod } }: FoundPod, near: LimitDanger): Words {
       name: `${secondsLeft === undefined ? 'high' : 'growing'} usage in container ${container}`,
       amount: heldOf(near),
       pod,
-      sentence: `Container ${container} uses ${readableBytes(heldOf(near))} of its ${readableBytes(limitBytes)} limit${growth}.`,
+      sentence: `${user} uses ${readableBytes(heldOf(near))} of its ${readableBytes(limitBytes)} limit${growth}.${resizeText(near)}`,
     },
   };
 }

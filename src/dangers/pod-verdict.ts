@@ -96,6 +96,8 @@ function inDanger(danger: Danger, pod: Pod): PodVerdict {
 }
 
 function calm({ ranked: { pod, now }, node }: FoundPod): PodVerdict {
+  if (pod.cgroupLimit === 'unknown')
+    return verdict('unknown', 'it may have a pod-level limit, which no series shows.');
   if (isCriticalPod(pod)) return verdict('safe', 'the kubelet never evicts it.');
   const { state } = node.signals['memory.available'];
   if (state !== 'fine' || node.node.notReady !== undefined)

@@ -3,6 +3,7 @@
 import { maxBy, minBy, oneOf, withLabel } from '../prometheus/promql.ts';
 import {
   anonymousMetric,
+  cgroupLimitMetric,
   fieldsQuery,
   heldQuery,
   kindQueries,
@@ -11,7 +12,7 @@ import {
 } from './memory-kinds.ts';
 import { labelNames, narrow, type QueryScope, series } from './scope.ts';
 import { highest } from './source.ts';
-import { containerSeries } from './usage-sources.ts';
+import { containerSeries, podCgroupSeries } from './usage-sources.ts';
 
 const byContainer = ['cluster', 'namespace', 'pod', 'container'];
 
@@ -31,8 +32,21 @@ function ofContainers(scope: QueryScope, pods?: readonly string[], modifier = ''
   return (metric) => containerSeries(narrow(scope, matchers), metric) + modifier;
 }
 
-/** Memory limits of containers and sidecars, by container. */
+/** Their rows have no container. */
+function ofPodCgroups(scope: QueryScope, pods: readonly string[]): SelectMetric {
+  return (metric) => podCgroupSeries(narrow(scope, [oneOf(scope.labels.cadvisor.pod, pods)]), metric);
+}
+
+/** The limits that the kernel enforces on containers and sidecars, or else those of their specs. */
 export function limitsQuery(scope: QueryScope, pods?: readonly string[]): string {
+  return `(${enforcedQuery(scope, ofContainers(scope, pods))} or ${wantedQuery(scope, pods)})`;
+}
+
+function enforcedQuery(scope: QueryScope, select: SelectMetric): string {
+  return perContainer(scope, `${select(cgroupLimitMetric)} > 0`);
+}
+
+function wantedQuery(scope: QueryScope, pods?: readonly string[]): string {
   const matchers = pods === undefined ? [] : [oneOf(scope.labels.ksm.pod, pods)];
   const of = (kind: string): string =>
     highest(scope, `kube_pod_${kind}_resource_limits`, byContainer, 'resource="memory"', ...matchers);
@@ -54,10 +68,18 @@ function perRun(scope: QueryScope, vector: string): string {
   return maxBy(labelNames(scope.labels.ksm, [...byContainer, 'id']), withKsmLabels(scope, vector));
 }
 
-/** The fields of `MemoryKinds` for each start of a container, and `limitBytes` for each container. */
+/** The fields of `MemoryKinds` for each start of a container, and `enforcedBytes` and `wantedBytes` for each container. */
 export function kindsAndLimitsQuery(scope: QueryScope, pods: readonly string[]): string {
   const kinds = kindQueries((metric) => perRun(scope, ofContainers(scope, pods)(metric)));
-  return fieldsQuery({ ...kinds, limitBytes: limitsQuery(scope, pods) });
+  const enforcedBytes = enforcedQuery(scope, ofContainers(scope, pods));
+  return fieldsQuery({ ...kinds, enforcedBytes, wantedBytes: wantedQuery(scope, pods) });
+}
+
+/** The same for the cgroups of pods, without `wantedBytes`. */
+export function podKindsAndLimitsQuery(scope: QueryScope, pods: readonly string[]): string {
+  const select = ofPodCgroups(scope, pods);
+  const kinds = kindQueries((metric) => perRun(scope, select(metric)));
+  return fieldsQuery({ ...kinds, enforcedBytes: enforcedQuery(scope, select) });
 }
 
 export interface Projection {
@@ -100,11 +122,17 @@ export function mayReachLimitQuery(
   const low = perContainer(scope, `min_over_time(${all(anonymousMetric)}[${minutes + longestSpan}m])`);
   const limitOf = (kind: string): string =>
     `min_over_time(${series(scope, `kube_pod_${kind}_resource_limits`, 'resource="memory"')}[${minutes}m])`;
-  const limit = minBy(by, `${limitOf('container')} or ${limitOf('init_container')}`);
+  const enforced = perContainer(scope, `min_over_time(${all(cgroupLimitMetric)}[${minutes}m]) > 0`);
+  const limit = `(${enforced} or ${minBy(by, `${limitOf('container')} or ${limitOf('init_container')}`)})`;
   return `(${high} >= ${leastRatio} * ${limit}) * ${1 + factor} - ${factor} * ${low} >= ${limit}`;
 }
 
 /** Held memory for each start of a container. */
 export function containerRunsQuery(scope: QueryScope, pods: readonly string[]): string {
   return perRun(scope, heldQuery(ofContainers(scope, pods)));
+}
+
+/** Held memory of whole pods. */
+export function podRunsQuery(scope: QueryScope, pods: readonly string[]): string {
+  return perRun(scope, heldQuery(ofPodCgroups(scope, pods)));
 }

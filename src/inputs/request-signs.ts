@@ -1,5 +1,5 @@
 /** Queries for pods whose series contradict each other, so that the kubelet may rank with another request. */
-import { pageBytes } from '../kubelet/memory-kinds.ts';
+import { pageBytes } from '../kubelet/limit-in-force.ts';
 import { labelList, maxBy, sumBy } from '../prometheus/promql.ts';
 import { cgroupLimitMetric } from './memory-kinds.ts';
 import { type Exporter, labelNames, type QueryScope } from './scope.ts';

@@ -46,10 +46,3 @@ export function mostMappedBytes(kinds: MemoryKinds): number {
   const restBytes = usageBytes - rssBytes - memoryVolumeBytes;
   return sharedBytes ?? (restBytes > usualCacheShare * usageBytes ? restBytes : 0);
 }
-
-/** The kernel rounds the limit of a cgroup down to pages, which have at most this size. */
-export const pageBytes = 65_536;
-
-export function isSameLimit(aBytes: number, bBytes: number): boolean {
-  return Math.abs(aBytes - bBytes) <= pageBytes;
-}

@@ -1,4 +1,5 @@
 /** Whether a container is growing into its memory limit. The alert and its replay share this rule. */
+import { nearLimitRatio } from '../cluster/memory-limits.ts';
 
 /** Below this share of the limit, growth is not judged. */
 export const watchedRatio = 0.6;
@@ -31,6 +32,48 @@ export function secondsUntilLimit(before: MemoryBefore, limitBytes: number): num
     }
   }
   return undefined;
+}
+
+/** What makes a kill come before the held memory reaches the limit. */
+export interface EarlierEnds {
+  readonly usedBytes: number;
+  /** More that may be held, if the source can't tell. */
+  readonly unsureBytes: number;
+  /** The peaks of its earlier runs. */
+  readonly earlierPeaks: readonly number[];
+}
+
+/** A countdown errs early: it ends where the container died before, and counts all memory that may be held. */
+export function earliestSeconds(mostSeconds: number, limitBytes: number, ends: EarlierEnds): number {
+  const { usedBytes, unsureBytes, earlierPeaks } = ends;
+  const diedAtBytes = Math.max(0, ...earlierPeaks);
+  const isAhead = diedAtBytes >= Math.max(usedBytes, slowRatio * limitBytes);
+  const endBytes = Math.min(limitBytes - unsureBytes, isAhead ? diedAtBytes : limitBytes);
+  if (usedBytes >= endBytes) return 0;
+  return Math.round((mostSeconds * (endBytes - usedBytes)) / (limitBytes - usedBytes));
+}
+
+/** With less time left, a warning would come too late if this growth is not the usual one. */
+const leastNoticeSeconds = 7 * 60;
+
+/**
+ * Whether growth is a warm-up: earlier pods of the workload stopped at a higher level, and were not killed.
+ * A level near the limit proves nothing, because a leak that a rollout ended looks the same.
+ */
+export function isWarmUp(growth: Growth, usualBytes: number | undefined): boolean {
+  const { usedBytes, limitBytes, mostSecondsLeft } = growth;
+  if (usualBytes === undefined || mostSecondsLeft < leastNoticeSeconds) return false;
+  return usedBytes <= Math.min(usualBytes + 5 * noiseRatio * limitBytes, nearLimitRatio * limitBytes);
+}
+
+/** Of a container that is growing into its limit. */
+export interface Growth {
+  readonly usedBytes: number;
+  readonly limitBytes: number;
+  readonly secondsLeft: number;
+  readonly mostSecondsLeft: number;
+  /** The first sample of this run that was read. */
+  readonly sinceMs: number;
 }
 
 /** Whether growth from one share of the limit to another could be announced by the next such look, if it goes on. */

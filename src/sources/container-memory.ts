@@ -5,6 +5,7 @@ import { askSamples, type Question } from '../inputs/ask-in-parts.ts';
 import { scopeOfName } from '../inputs/lifetimes.ts';
 import {
   anonymousMetric,
+  cgroupLimitMetric,
   fieldsIn,
   fieldsQuery,
   kindQueries,
@@ -35,6 +36,7 @@ export async function readContainerMemory(
   );
   const query = fieldsQuery({
     ...kindQueries(now),
+    enforcedBytes: minBy([container], `${select(cgroupLimitMetric)} > 0`),
     ...(seconds > 0 && {
       peakBytes: maxBy([container], peak(workingSetMetric)),
       peakHeldBytes: maxBy([container], `${peak(anonymousMetric)} or ${withoutCache}`),

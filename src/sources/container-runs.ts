@@ -1,10 +1,10 @@
 /** The history of containers that may be growing into their limit. */
-import { valueAt } from '../foundation/maps.ts';
+import { groupBy, valueAt } from '../foundation/maps.ts';
 import { askByName, type Question } from '../inputs/ask-in-parts.ts';
 import { containerRunsQuery } from '../inputs/limit-queries.ts';
 import type { Series } from '../prometheus/client.ts';
 import { rangeUntil } from '../prometheus/range-until.ts';
-import { paces, secondsUntilLimit } from '../ranking/limit-growth.ts';
+import { earliestSeconds, type Growth, paces, secondsUntilLimit } from '../ranking/limit-growth.ts';
 import { containerKey } from './node-growth.ts';
 
 /** The held memory of a container from one start to its end, oldest first. */
@@ -18,18 +18,20 @@ const [fast, , slow] = paces;
 /**
  * The runs of the containers of some pods, by `containerKey`.
  * @param sinceMs the first time that is judged; the question has the last.
+ * @param queryOf `podRunsQuery` reads whole pods instead.
  * @throws PrometheusError
  */
 export async function readRuns(
   pods: readonly string[],
   { client, scope, timeMs }: Question,
   sinceMs = timeMs,
+  queryOf = containerRunsQuery,
 ): Promise<ReadonlyMap<string, Runs>> {
   const read = ({ lookBackMinutes, sampleMinutes }: (typeof paces)[number]): Promise<readonly Series[]> =>
     askByName(pods, (some) =>
       rangeUntil(client, {
         id: 'near_limits',
-        query: containerRunsQuery(scope, some),
+        query: queryOf(scope, some),
         startMs: sinceMs - lookBackMinutes * minuteMs,
         endMs: timeMs,
         stepMs: sampleMinutes * minuteMs,
@@ -50,13 +52,36 @@ export async function readRuns(
   );
 }
 
-/** Of the latest run at that time, because the series of a killed container stays current for some minutes. */
-export function secondsLeftAt(runs: Runs | undefined, atMs: number, limitBytes: number): number | undefined {
-  const startOf = (run: Run): number => run[0]?.[0] ?? 0;
-  const [run] = [...(runs?.values() ?? [])]
+const startOf = (run: Run): number => run[0]?.[0] ?? 0;
+
+/**
+ * Of the latest run at that time, because the series of a killed container stays current for some minutes.
+ * Undefined unless it is growing into the limit.
+ * @param unsureBytes more memory that may be held.
+ */
+export function growthAt(
+  runs: Runs | undefined,
+  atMs: number,
+  limitBytes: number,
+  unsureBytes = 0,
+): Growth | undefined {
+  const [run, ...earlier] = [...(runs?.values() ?? [])]
     .filter((one) => startOf(one) <= atMs)
     .sort((a, b) => startOf(b) - startOf(a));
-  return run && secondsUntilLimit((minutesAgo) => bytesAt(run, atMs - minutesAgo * minuteMs), limitBytes);
+  if (run === undefined) return undefined;
+  const mostSecondsLeft = secondsUntilLimit((ago) => bytesAt(run, atMs - ago * minuteMs), limitBytes);
+  if (mostSecondsLeft === undefined) return undefined;
+  const usedBytes = bytesAt(run, atMs) ?? 0;
+  const earlierPeaks = earlier.map((one) => one.reduce((most, [, bytes]) => Math.max(most, bytes), 0));
+  const secondsLeft = earliestSeconds(mostSecondsLeft, limitBytes, { usedBytes, unsureBytes, earlierPeaks });
+  return { usedBytes, limitBytes, secondsLeft, mostSecondsLeft, sinceMs: startOf(run) };
+}
+
+/** The cgroup of a pod outlives its containers. Each start of one of them begins a new run, as after a kill. */
+export function splitAtStarts(pod: Runs | undefined, containers: readonly (Runs | undefined)[]): Runs {
+  const starts = containers.flatMap((runs) => [...(runs?.values() ?? [])].map(startOf));
+  const points = [...(pod?.values() ?? [])].flat().sort(([a], [b]) => a - b);
+  return groupBy(points, ([atMs]) => String(starts.filter((startMs) => startMs <= atMs).length));
 }
 
 /** Interpolated between two points; undefined outside the run. */

@@ -17,8 +17,8 @@ const projections = paces.map(({ stepMinutes, horizonMinutes }) => ({
   horizonMinutes,
 }));
 
-/** The queries repeat the names up to 19 times. */
-const namesBytes = 600;
+/** The queries repeat the names up to 21 times. */
+const namesBytes = 540;
 /** More suspects would take too many such queries. */
 const mostNamed = 150;
 

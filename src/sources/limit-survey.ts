@@ -3,7 +3,7 @@
 import { sortBy } from '../foundation/sort.ts';
 import { askByName, askSamples, mostByName, type Question } from '../inputs/ask-in-parts.ts';
 import { hourAt } from '../inputs/hours.ts';
-import { limitRatioQuery } from '../inputs/limit-queries.ts';
+import { limitRatioQuery, podRunsQuery } from '../inputs/limit-queries.ts';
 import { valuesOf } from '../inputs/owner-inputs.ts';
 import { createTimer } from '../inputs/schedule.ts';
 import type { Sample } from '../prometheus/client.ts';
@@ -22,6 +22,10 @@ export interface LimitSurvey {
   readonly pods: readonly string[];
   /** Of those that may be growing, by `containerKey`. Each refresh adds its samples. */
   readonly runs: ReadonlyMap<string, Runs>;
+  /** Names of those whose own cgroup is watched, too. Its runs have the key of a container without a name. */
+  readonly wholePods: readonly string[];
+  /** Where growth ended in earlier pods, by `containerKey`. Read when a container is first seen growing. */
+  readonly usualLevels: Map<string, number | undefined>;
 }
 
 /** @throws PrometheusError */
@@ -31,8 +35,8 @@ export type SurveyLimits = (question: LimitQuestion) => Promise<LimitSurvey>;
 const followedRatio = 0.85;
 /** With more containers above `surveyedRatio`, Prometheus has to find those that grow. */
 const mostCompared = 10_000;
-/** The query repeats the names five times. */
-const namesBytes = 2_800;
+/** The query repeats the names six times. */
+const namesBytes = 2_300;
 
 /** The containers above `surveyedRatio`, with their share of the limit. The pods of a single node are queried by name. */
 function askRatios(question: LimitQuestion): Promise<readonly Sample[]> {
@@ -60,14 +64,39 @@ interface Compared {
   readonly growing: readonly Sample[];
 }
 
-async function surveyOf({ ratios, growing }: Compared, question: Question): Promise<LimitSurvey> {
+/** The history of this many pods with a limit of their own is read, the fullest first. */
+const mostWholePods = 50;
+
+/** A pod's cgroup is watched only if its containers don't explain its limit, which the refresh has already read. */
+function wholePodsOf(nodes: readonly RankedNode[]): string[] {
+  const ratios = nodes.flatMap(({ pods }) =>
+    pods.flatMap(({ pod: { name, usageBytes = 0, cgroupLimit } }) =>
+      typeof cgroupLimit === 'number' ? { name, ratio: usageBytes / cgroupLimit } : [],
+    ),
+  );
+  return sortBy(ratios, ({ ratio }) => -ratio)
+    .slice(0, mostWholePods)
+    .flatMap(({ name, ratio }) => (ratio >= surveyedRatio ? name : []));
+}
+
+async function surveyOf({ ratios, growing }: Compared, question: LimitQuestion): Promise<LimitSurvey> {
   const { pod } = question.scope.labels.ksm;
   const full = sortBy(ratios, ({ value }) => -value)
     .slice(0, mostByName)
     .filter(({ value }) => value >= followedRatio);
+  const wholePods = wholePodsOf(question.nodes);
+  const withWhole = (rows: readonly Sample[]): string[] => [
+    ...new Set([...valuesOf(rows, pod), ...wholePods]),
+  ];
+  const runs = await Promise.all([
+    readRuns(withWhole(growing), question),
+    readRuns(wholePods, question, question.timeMs, podRunsQuery),
+  ]);
   return {
-    pods: valuesOf([...growing, ...full], pod),
-    runs: await readRuns(valuesOf(growing, pod), question),
+    pods: withWhole([...growing, ...full]),
+    runs: new Map(runs.flatMap((some) => [...some])),
+    wholePods,
+    usualLevels: new Map(),
   };
 }
 

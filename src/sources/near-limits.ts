@@ -1,92 +1,154 @@
-/** Reads which containers are near their memory limit. */
+/** Reads which containers are near a memory limit: their own, or that of their pod. */
+import pLimit from 'p-limit';
 import { joinKey, podKey } from '../cluster/keys.ts';
 import { type NearMemoryLimit, nearLimitRatio } from '../cluster/memory-limits.ts';
+import type { Pod } from '../cluster/pod.ts';
 import { groupBy, valueAt } from '../foundation/maps.ts';
 import { sortBy } from '../foundation/sort.ts';
 import { askByName, askSamples } from '../inputs/ask-in-parts.ts';
-import { kindsAndLimitsQuery } from '../inputs/limit-queries.ts';
+import { kindsAndLimitsQuery, podKindsAndLimitsQuery } from '../inputs/limit-queries.ts';
 import { fieldsIn } from '../inputs/memory-kinds.ts';
 import type { QueryScope } from '../inputs/scope.ts';
-import { heldMemory } from '../kubelet/memory-kinds.ts';
+import { isSharedLimit, type LimitInForce, limitInForce } from '../kubelet/limit-in-force.ts';
+import { type ByteRange, heldMemory } from '../kubelet/memory-kinds.ts';
 import type { Sample } from '../prometheus/client.ts';
-import { watchedRatio } from '../ranking/limit-growth.ts';
+import { type Growth, isWarmUp, watchedRatio } from '../ranking/limit-growth.ts';
 import type { RankedNode } from '../ranking/snapshot.ts';
-import { type Runs, secondsLeftAt } from './container-runs.ts';
-import { type LimitQuestion, type SurveyLimits, surveyLimits } from './limit-survey.ts';
+import { growthAt, type Runs, splitAtStarts } from './container-runs.ts';
+import { type LimitQuestion, type LimitSurvey, type SurveyLimits, surveyLimits } from './limit-survey.ts';
 import { containerKey } from './node-growth.ts';
+import { readUsualLevel } from './usual-level.ts';
 
-/** The query repeats the names eight times. */
-const namesBytes = 1_700;
+/** The query repeats the names nine times. */
+const namesBytes = 1_500;
+const podsAtOnce = 4;
 
 /** @throws PrometheusError */
 export async function readNearLimits(
   question: LimitQuestion,
-  survey: SurveyLimits = surveyLimits,
+  surveyOf: SurveyLimits = surveyLimits,
 ): Promise<ReadonlyMap<RankedNode, readonly NearMemoryLimit[]>> {
-  const { scope, nodes, timeMs } = question;
-  const keys = scope.labels.ksm;
-  const { pods, runs } = await survey(question);
-  const rows = await askByName(
-    pods,
-    (some) => askSamples('near_limits', kindsAndLimitsQuery(scope, some), question),
-    namesBytes,
+  const { scope, nodes } = question;
+  const survey = await surveyOf(question);
+  const ask = (pods: readonly string[], queryOf: typeof kindsAndLimitsQuery): Promise<readonly Sample[]> =>
+    askByName(pods, (some) => askSamples('near_limits', queryOf(scope, some), question), namesBytes);
+  const rows = await Promise.all([
+    ask(survey.pods, kindsAndLimitsQuery),
+    ask(survey.wholePods, podKindsAndLimitsQuery),
+  ]);
+  const byPod = groupBy(rows.flat(), (row) => podKey(row, scope.labels.ksm) ?? '');
+  const names = new Set(survey.pods);
+  const watched = nodes.flatMap((node) =>
+    node.pods.flatMap(({ pod }) => (names.has(pod.name) && pod.isRunning ? { node, pod } : [])),
   );
-  const near = [...groupBy(rows, (row) => containerKey(row, keys))].flatMap(([key, own]) => {
-    const [row] = own;
-    const amounts = amountsIfNear(own, runs.get(key), timeMs);
-    if (row === undefined || amounts === undefined) return [];
-    const {
-      [keys.namespace]: namespace = '',
-      [keys.pod]: pod = '',
-      [keys.container]: container = '',
-    } = row.labels;
-    return [{ key: podKey(row, keys), limit: { namespace, pod, container, ...amounts } }];
+  const near = await pLimit(podsAtOnce).map(watched, ({ pod }) => {
+    const own = byPod.get(joinKey(pod.cluster, pod.namespace, pod.name)) ?? [];
+    return nearLimitsOf(pod, readCgroups(own, survey, question), survey, question);
   });
-  return byNode(nodes, near);
-}
-
-type Amounts = Omit<NearMemoryLimit, 'namespace' | 'pod' | 'container'>;
-
-/** Adds the sample to its run. @param rows of one container. */
-function amountsIfNear(rows: readonly Sample[], runs: Runs | undefined, timeMs: number): Amounts | undefined {
-  const { limitBytes } = fieldsIn(rows);
-  const starts = [...groupBy(rows, ({ labels }) => labels.id ?? '')].flatMap(([id, own]) => {
-    const kinds = fieldsIn(own);
-    const held = heldMemory(kinds);
-    return held === undefined ? [] : [{ ...held, kinds, run: runs?.get(id || undefined) }];
-  });
-  // The series of a killed container may still be fresh.
-  const [current] = sortBy(starts, ({ leastBytes }) => leastBytes);
-  if (limitBytes === undefined || current === undefined) return undefined;
-  const { leastBytes, mostBytes, run } = current;
-  const { rssBytes = 0, activeCacheBytes } = current.kinds;
-  run?.push([timeMs, activeCacheBytes === undefined ? rssBytes : mostBytes]);
-  const secondsLeft = secondsLeftAt(runs, timeMs, limitBytes);
-  if (leastBytes < (secondsLeft === undefined ? nearLimitRatio : watchedRatio) * limitBytes) return undefined;
-  return {
-    anonymousBytes: rssBytes,
-    heldBytes: leastBytes,
-    mostHeldBytes: mostBytes,
-    limitBytes,
-    secondsLeft,
-  };
-}
-
-function byNode(
-  nodes: readonly RankedNode[],
-  near: readonly { readonly key: string | undefined; readonly limit: NearMemoryLimit }[],
-): ReadonlyMap<RankedNode, readonly NearMemoryLimit[]> {
-  const byName = groupBy(near, ({ limit }) => limit.pod);
   const found = new Map<RankedNode, NearMemoryLimit[]>();
-  for (const node of nodes) {
-    for (const { pod } of node.pods) {
-      const named = byName.get(pod.name);
-      if (named === undefined || !pod.isRunning) continue;
-      const own = named.filter(({ key }) => key === joinKey(pod.cluster, pod.namespace, pod.name));
-      for (const { limit } of own) valueAt(found, node, () => []).push({ ...limit, uid: pod.uid });
-    }
-  }
+  for (const [i, { node }] of watched.entries())
+    for (const limit of near[i] ?? []) valueAt(found, node, () => []).push(limit);
   return found;
+}
+
+/** The cgroup of a container or pod, now. */
+interface Cgroup extends LimitInForce, ByteRange {
+  readonly key: string;
+  /** Empty for the pod. */
+  readonly container: string;
+  readonly anonymousBytes: number;
+  /** What its runs hold: anonymous memory, unless the page cache is known. */
+  readonly runBytes: number;
+  readonly hasOwnLimit: boolean;
+  readonly runs: Runs | undefined;
+}
+
+/** Adds each sample to its run. @param rows of one pod. */
+function readCgroups(rows: readonly Sample[], survey: LimitSurvey, question: LimitQuestion): Cgroup[] {
+  const keys = question.scope.labels.ksm;
+  return [...groupBy(rows, (row) => containerKey(row, keys))].flatMap(([key, own]) => {
+    const runs = survey.runs.get(key);
+    const starts = [...groupBy(own, ({ labels }) => labels.id ?? '')].flatMap(([id, ofRun]) => {
+      const kinds = fieldsIn(ofRun);
+      const held = heldMemory(kinds);
+      return held === undefined ? [] : [{ held, kinds, run: runs?.get(id || undefined) }];
+    });
+    // The series of a killed container may still be fresh.
+    const [current] = sortBy(starts, ({ held }) => held.leastBytes);
+    if (current === undefined) return [];
+    const { rssBytes: anonymousBytes = 0, activeCacheBytes } = current.kinds;
+    const runBytes = activeCacheBytes === undefined ? anonymousBytes : current.held.mostBytes;
+    current.run?.push([question.timeMs, runBytes]);
+    const { enforcedBytes, wantedBytes } = fieldsIn(own);
+    return {
+      ...{ key, container: own[0]?.labels[keys.container] ?? '', anonymousBytes, runBytes, runs },
+      ...current.held,
+      ...limitInForce(enforcedBytes, wantedBytes),
+      hasOwnLimit: wantedBytes !== undefined,
+    };
+  });
+}
+
+/** One for each container that is near a limit. That of the pod counts for its largest container, if it leaves less room. */
+async function nearLimitsOf(
+  pod: Pod,
+  cgroups: readonly Cgroup[],
+  survey: LimitSurvey,
+  question: LimitQuestion,
+): Promise<NearMemoryLimit[]> {
+  const containers = sortBy(
+    cgroups.filter(({ container }) => container !== ''),
+    ({ leastBytes }) => -leastBytes,
+  );
+  const whole = sharedCgroup(cgroups, containers);
+  const near: NearMemoryLimit[] = [];
+  for (const [i, own] of containers.entries()) {
+    const cgroup = i === 0 && whole !== undefined && roomOf(whole) <= roomOf(own) ? whole : own;
+    const { limitBytes, wantedLimitBytes, leastBytes, mostBytes, anonymousBytes } = cgroup;
+    if (limitBytes === undefined) continue;
+    const measured = growthAt(cgroup.runs, question.timeMs, limitBytes, mostBytes - cgroup.runBytes);
+    // What the other containers of the pod hold stays next to the level of this one.
+    const othersBytes = cgroup.runBytes - own.runBytes;
+    const usualBytes = measured && (await usualLevelOf({ pod, own, growth: measured }, survey, question));
+    const growth =
+      measured && !isWarmUp(measured, usualBytes && usualBytes + othersBytes) ? measured : undefined;
+    if (leastBytes < (growth === undefined ? nearLimitRatio : watchedRatio) * limitBytes) continue;
+    near.push({
+      ...{ namespace: pod.namespace, pod: pod.name, uid: pod.uid, container: own.container },
+      ...{ anonymousBytes, heldBytes: leastBytes, mostHeldBytes: mostBytes, limitBytes, wantedLimitBytes },
+      isPodLimit: cgroup === whole || undefined,
+      secondsLeft: growth?.secondsLeft,
+      mostSecondsLeft: growth?.mostSecondsLeft,
+    });
+  }
+  return near;
+}
+
+const roomOf = ({ limitBytes = Infinity, leastBytes }: Cgroup): number => limitBytes - leastBytes;
+
+/** The cgroup of the pod, unless its limit is just the sum of its containers' limits. */
+function sharedCgroup(cgroups: readonly Cgroup[], containers: readonly Cgroup[]): Cgroup | undefined {
+  const whole = cgroups.find(({ container }) => container === '');
+  const limits = containers.map(({ hasOwnLimit, limitBytes }) => (hasOwnLimit ? limitBytes : undefined));
+  if (whole?.limitBytes === undefined || !isSharedLimit(whole.limitBytes, limits)) return undefined;
+  const runs = containers.map((one) => one.runs);
+  return { ...whole, runs: splitAtStarts(whole.runs, runs) };
+}
+
+interface GrowingContainer {
+  readonly pod: Pod;
+  readonly own: Cgroup;
+  readonly growth: Growth;
+}
+
+async function usualLevelOf(
+  { pod, own: { key, container }, growth: { sinceMs } }: GrowingContainer,
+  { usualLevels }: LimitSurvey,
+  question: LimitQuestion,
+): Promise<number | undefined> {
+  if (!usualLevels.has(key))
+    usualLevels.set(key, await readUsualLevel({ pod, container, sinceMs }, question));
+  return usualLevels.get(key);
 }
 
 export function podNames(rows: readonly Pick<Sample, 'labels'>[], { labels }: QueryScope): string[] {

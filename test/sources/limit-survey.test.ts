@@ -1,7 +1,7 @@
 // A service that compares with its last answer, against one that asks Prometheus for all growth each minute.
 import { afterAll, beforeAll, expect, it } from 'vitest';
 import type { RankedNode } from '../../src/ranking/snapshot.ts';
-import { secondsLeftAt } from '../../src/sources/container-runs.ts';
+import { growthAt } from '../../src/sources/container-runs.ts';
 import { createLimitSurveys, surveyLimits } from '../../src/sources/limit-survey.ts';
 import { clientFor } from '../prometheus/settings.ts';
 import { startPrometheusWithParts } from '../real-cluster/scrapes.ts';
@@ -48,7 +48,7 @@ it('follows each leak by the minute in which it can be announced, and no steady 
     const [paced, fresh] = await Promise.all([survey(question), surveyLimits(question)]);
     expect(paced.pods).not.toContain('steady');
     for (const [key, runs] of fresh.runs) {
-      if (secondsLeftAt(runs, at(minute), limit) === undefined) continue;
+      if (growthAt(runs, at(minute), limit) === undefined) continue;
       announced.add(key);
       expect([...paced.runs.keys()], `minute ${minute}`).toContain(key);
     }

@@ -1,7 +1,7 @@
 /** Containers and their nodes at the time of a kill. */
 
 import { type KillEvidence, nearRatio } from '../../kubelet/kill-cause.ts';
-import { isSameLimit } from '../../kubelet/memory-kinds.ts';
+import { limitInForce } from '../../kubelet/limit-in-force.ts';
 import { maxBy, minBy, oneOf, overRange, withLabel } from '../../prometheus/promql.ts';
 import { askSamples, type Question } from '../ask-in-parts.ts';
 import { onKubelets } from '../host-name.ts';
@@ -119,15 +119,6 @@ export async function collectKillEvidence(kill: KilledAt, question: Question): P
       hadNodeRoom: factOf('nodeKills') === 0 && nodeRatio + limitRatio <= 1 - roomRatio,
     },
   };
-}
-
-type LimitEvidence = Pick<KillEvidence, 'limitBytes' | 'wantedLimitBytes'>;
-
-/** The amount of the spec stands for a cgroup's limit that is only rounded. */
-export function limitInForce(limitBytes: number | undefined, wantedBytes: number | undefined): LimitEvidence {
-  if (limitBytes === undefined || wantedBytes === undefined) return { limitBytes };
-  if (isSameLimit(limitBytes, wantedBytes)) return { limitBytes: wantedBytes };
-  return { limitBytes, wantedLimitBytes: wantedBytes > limitBytes ? wantedBytes : undefined };
 }
 
 /** The lowest limit that the spec of this container had in the week before. @throws PrometheusError */

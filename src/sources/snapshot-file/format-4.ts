@@ -148,6 +148,9 @@ export interface StoredPodCounts {
 }
 
 export interface StoredNearMemoryLimit {
+  readonly isPodLimit?: boolean | undefined;
+  readonly wantedLimitBytes?: number | undefined;
+  readonly mostSecondsLeft?: number | undefined;
   readonly namespace: string;
   readonly pod: string;
   readonly uid?: string | undefined;

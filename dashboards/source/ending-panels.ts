@@ -1,6 +1,5 @@
 /** The panels about evictions and OOM kills in the time range. */
 import type { PanelBuilder } from '@grafana/grafana-foundation-sdk/table';
-import { killCauseNames } from '../../src/advice/kill-wording.ts';
 import { podKey } from '../../src/alerts/promql.ts';
 import { maxBy, select, sumBy } from '../../src/prometheus/promql.ts';
 import { metrics } from '../../src/service/metrics/catalogue.ts';
@@ -47,7 +46,7 @@ export function endTables(matchers: string): readonly PanelBuilder[] {
         Pod: { label: 'pod', links: links.pod },
         Namespace: { label: 'namespace' },
         Container: { label: 'container' },
-        Cause: { label: 'cause', shown: { [killCauseNames.unknown]: { text: 'unknown', color: 'text' } } },
+        Cause: { label: 'cause' },
       },
     }),
   ];

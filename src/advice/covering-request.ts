@@ -1,4 +1,5 @@
 /** The request that keeps pods within their request. Every command gets it from here. */
+import type { OwnedPod } from '../cluster/pod.ts';
 import { ownerText, workloadText } from '../cluster/workload.ts';
 import type { RankedPod, Snapshot, WorkloadSummary } from '../ranking/snapshot.ts';
 import type { Margin } from '../sizing/margin.ts';
@@ -42,7 +43,10 @@ export function workloadOfPod(ranked: RankedPod, snapshot: Snapshot): KnownWorkl
   };
 }
 
-export function summaryOfPod({ pod }: RankedPod, { workloads }: Snapshot): WorkloadSummary | undefined {
+export function summaryOfPod(
+  { pod }: { readonly pod: OwnedPod },
+  { workloads }: Snapshot,
+): WorkloadSummary | undefined {
   const key = ownerText(pod);
   return workloads.find(
     ({ workload }) => workload.name === pod.workload.name && workloadText(workload) === key,

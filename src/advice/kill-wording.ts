@@ -1,10 +1,6 @@
-/** What every output says about the cause of an OOM kill, and about its remedy. */
-import type { Pod } from '../cluster/pod.ts';
-import { hasRole } from '../cluster/role.ts';
+/** What every output says about the cause of an OOM kill. */
 import { readableBytes } from '../foundation/byte-text.ts';
-import { type KillCause, type KillEvidence, killCause, killProof } from '../kubelet/kill-cause.ts';
-import { rollingKinds } from './commands.ts';
-import { sentences } from './wording.ts';
+import { type KillCause, type KillEvidence, killProof } from '../kubelet/kill-cause.ts';
 
 export const killCauseNames: Readonly<Record<KillCause, string>> = {
   limit: 'its limit',
@@ -57,25 +53,4 @@ function causeSentence(evidence: KillEvidence): string {
         ? 'It has no memory limit of its own. It reached a pod-level limit, or the node ran out of memory.'
         : `It reached ${limit}, or the node ran out of memory.${used && ` Its highest sample just before was ${used}.`}`;
   }
-}
-
-interface KillPlace {
-  readonly namespace?: string | undefined;
-  readonly node?: string | undefined;
-  readonly workload?: Pod['workload'] | undefined;
-}
-
-/** @param where undefined parts leave out the command that needs them. */
-export function killRemedies(evidence: KillEvidence, where: KillPlace): string[] {
-  const cause = killCause(evidence);
-  const { workload } = where;
-  const isNamed = workload !== undefined && rollingKinds.has(workload.kind) && !hasRole(workload.name);
-  const object = isNamed ? ` ${workload.kind.toLowerCase()}/${workload.name}` : '';
-  const review = `evictrank review --namespace ${where.namespace ?? 'NAMESPACE'}${object} --patch --raise-limits`;
-  return sentences(
-    cause !== 'node' &&
-      `${cause === 'limit' ? 'Raise' : 'If it reached its limit, raise'} the limit or make it use less. For the amount, run ${review}.`,
-    cause !== 'limit' &&
-      `${cause === 'node' ? nodeKillRemedy : 'If the node ran out of memory, request what each pod on it uses.'} To find the pods over their request, run evictrank rank --node ${where.node ?? 'NODE'}.`,
-  );
 }

@@ -43,6 +43,7 @@ export const pages = {
   pod: `/#/pods/{{ $labels.namespace }}/{{ $labels.pod }}${clusterAfter('?')}`,
   evictions: `/#/evictions${clusterAfter('?')}`,
   workload: `/#/workloads?search={{ $labels.namespace }}/{{ $labels.workload }}${clusterAfter('&')}`,
+  kills: `/#/kills/{{ $labels.namespace }}/{{ $labels.workload }}${clusterAfter('?')}`,
   nodes: '/#/nodes',
   service: '/#/data',
 } as const;

@@ -92,7 +92,7 @@ export function workloadAlerts(
       keepFiringFor: '6h',
       summary: `${theWorkload} was OOM-killed.`,
       description: killedText,
-      page: 'workload',
+      page: 'kills',
     },
   ];
 }

@@ -4,6 +4,7 @@ import { sentences as present } from '../advice/wording.ts';
 import type { Kill } from '../history/kills.ts';
 import { momentOf } from '../history/pod-end.ts';
 import { killCause, killCauses } from '../kubelet/kill-cause.ts';
+import { killLead } from './kill-lead.ts';
 import {
   answerSchemas,
   bytesOrNull,
@@ -35,6 +36,7 @@ export type KillRow = z.infer<typeof killRow>;
 export const killList = z
   .object({
     kills: z.array(killRow).describe('Newest first.'),
+    lead: killLead.optional().describe('From the API, if a name was given and it has kills.'),
     caveats: sentences.describe('What can be missed, and how to tell an unknown cause.'),
   })
   .register(answerSchemas, { id: 'KillList' });

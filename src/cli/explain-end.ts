@@ -1,3 +1,4 @@
+import type { KillSizing } from '../advice/kill-fix.ts';
 import { sentences } from '../advice/wording.ts';
 import {
   type EvictionList,
@@ -7,16 +8,20 @@ import {
   sinceOf,
 } from '../answers/past.ts';
 import { clusterField, written } from '../answers/schema.ts';
-import { readWorkloadName } from '../cluster/workload-name.ts';
+import { podOrWorkloadMatcher, readWorkloadName } from '../cluster/workload-name.ts';
 import { UsageError } from '../foundation/errors.ts';
-import { isEviction } from '../history/pod-end.ts';
+import { sizingOfKill } from '../history/kill-sizing.ts';
+import { isEviction, type PodEnd } from '../history/pod-end.ts';
+import { PrometheusError } from '../prometheus/failures.ts';
 import { type FoundEvictions, listEvictions } from '../sources/history/eviction-list.ts';
 import { findNamedEnd, type NamedEnd } from '../sources/history/named-end.ts';
 import type { ExplainedEviction } from '../sources/history/past-eviction.ts';
 import type { EndSearch } from '../sources/history/records.ts';
+import { loadSource } from '../sources/load.ts';
+import { UnusableInputsError } from '../sources/refresh.ts';
 import type { Source } from '../sources/source.ts';
 import type { CommandContext } from './command-context.ts';
-import { historyContext } from './load-source.ts';
+import { historyContext, sourceContext } from './load-source.ts';
 import { withClusterHead } from './terminal/cluster-head.ts';
 import {
   type Answer,
@@ -57,13 +62,25 @@ export async function explainEnd(
   const { end, explained, killed } = named;
   if (killed === undefined && isEviction(end) && end.report !== undefined)
     noteUnusedHistory(source, 'see the node before the eviction', context);
-  const answer = explained ? explainedAnswer(explained, context) : endingFormats(end);
-  print(
-    context.terminal,
-    given.output,
-    unfoldedIf(given.verbose, killed ? lastKillFormats(end, killed) : answer),
-  );
+  const other = (): Answer => (explained ? explainedAnswer(explained, context) : endingFormats(end));
+  const answer = killed
+    ? lastKillFormats(end, { ...killed, period: search, sizing: await readSizing(end, source, context) })
+    : other();
+  print(context.terminal, given.output, unfoldedIf(given.verbose, answer));
   return named;
+}
+
+/** Only the week of its workload shows a leak. The kill is explained without it if the cluster of now can't be read. */
+async function readSizing(end: PodEnd, source: SourceWithPast, context: CommandContext): Promise<KillSizing> {
+  if (source.kind !== 'prometheus') return {};
+  const isAbout = podOrWorkloadMatcher(`${end.namespace}/${end.workload?.name ?? end.name}`);
+  try {
+    const { snapshot } = await loadSource(source, sourceContext(context), { needsWindow: true, isAbout });
+    return sizingOfKill(end, snapshot);
+  } catch (error) {
+    if (error instanceof PrometheusError || error instanceof UnusableInputsError) return {};
+    throw error;
+  }
 }
 
 /** Prints the evictions from a node that is gone. False if it had none. */

@@ -17,7 +17,7 @@ import { replicaNeeds } from '../sources/replicas.ts';
 import type { Loaded, Source } from '../sources/source.ts';
 import { type CommandContext, choosePod } from './command-context.ts';
 import { historyContext, load, type Reading, readKubeletConfig, sourceContext } from './load-source.ts';
-import { readEvictions, readLastKills } from './pod-ends.ts';
+import { readEvictions, readLastKills, readWorkloadKill } from './pod-ends.ts';
 import { withBackend } from './prometheus-source.ts';
 import { chooseSource, noSummary, type SourceOptions } from './source-options.ts';
 import { withClusterHead } from './terminal/cluster-head.ts';
@@ -89,7 +89,11 @@ export async function explainPod(
   const reading = { source: loaded.fallback ?? source, loaded };
   const workload = workloadOfPod(found.ranked, snapshot);
   const { summary } = workload;
-  const kills = await readLastKills(pod, killed, reading, context);
+  const isOtherKilled =
+    killed.length === 0 && !!summary?.killedContainers?.length && given.output === 'table';
+  const kills = await (isOtherKilled
+    ? readWorkloadKill(pod, reading, context)
+    : readLastKills(pod, killed, reading, context));
   const recentEnds = history?.killsSince?.(snapshot.evaluatedAtMs - recentMs) ?? loaded.kills;
   const facts = {
     explained,

@@ -49,6 +49,25 @@ export async function readLastKills(
   }));
 }
 
+/** The last kill of any pod of its workload, if the history has it. */
+export async function readWorkloadKill(
+  { cluster, namespace, workload }: Pod,
+  { source }: Reading,
+  context: CommandContext,
+): Promise<readonly PodEnd[]> {
+  if (source.kind !== 'prometheus') return [];
+  const nowMs = context.clock();
+  const name = `${workload.kind}/${ownerNameOf(workload.name)}`;
+  const search = { namespace, name, sinceMs: nowMs - searchedMs, nowMs };
+  const records = { isWanted: (end: PodEnd) => end.cluster === cluster, isOnlyLast: true };
+  try {
+    return (await withBackend(source, context, (backend) => findKills(backend, search, records))).kills;
+  } catch (error) {
+    if (error instanceof PrometheusError) return [];
+    throw error;
+  }
+}
+
 /** Those of the pod's workload, newest first. Undefined if they cannot be read. */
 export async function readEvictions(
   { cluster, namespace, workload }: Pod,

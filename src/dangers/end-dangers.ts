@@ -47,7 +47,12 @@ export function lastEndMs({ ends: [last] }: Danger): number | undefined {
   return last && momentOf(last);
 }
 
-function workloadOf({ cluster, namespace, name, workload = { kind: 'Pod', name } }: PodEnd): WorkloadKey {
+export function workloadOf({
+  cluster,
+  namespace,
+  name,
+  workload = { kind: 'Pod', name },
+}: PodEnd): WorkloadKey {
   return { cluster, namespace, ...workload };
 }
 

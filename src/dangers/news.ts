@@ -6,6 +6,7 @@ import type { UnattributedEvictions } from '../history/evictions.ts';
 import { momentOf, newestFirst, type PodEnd } from '../history/pod-end.ts';
 import type { Snapshot } from '../ranking/snapshot.ts';
 import type { WatchedSnapshot } from './danger.ts';
+import { countKills, type KillCounts, noKillCounts } from './kill-counts.ts';
 import { type WatchedNode, watchNodes } from './lasting.ts';
 
 /** An eviction or a kill is reported for this long. */
@@ -38,6 +39,7 @@ export interface News {
   readonly kills: readonly PodEnd[];
   /** How far each recent refresh knew the kills, and the evictions. The first is at least `newsMinutes` old. */
   readonly known: Readonly<Record<'kills' | 'evictions', readonly Knowledge[]>>;
+  readonly killCounts: KillCounts;
 }
 
 interface Knowledge {
@@ -55,7 +57,7 @@ function remember(before: readonly Knowledge[], nowMs: number, untilMs: number |
   return [reported, ...later, ...(untilMs === undefined ? [] : [{ atMs: nowMs, untilMs }])];
 }
 
-export const noNews: News = { nodes: [], evictions: [], kills: [], known: { kills: [], evictions: [] } };
+export const noNews: News = { nodes: [], evictions: [], kills: [], known: { kills: [], evictions: [] }, killCounts: noKillCounts };
 
 export interface ServedSnapshot extends WatchedSnapshot {
   readonly news?: News | undefined;
@@ -82,6 +84,7 @@ export function withNews(snapshot: Snapshot, ends: RecentEnds, before: News = no
       // Without its workload, a kill would be reported twice, under two names.
       .filter((kill) => kill.workload !== undefined || !isAfter(kill, nowMs - ownerWaitMs)),
     known,
+    killCounts: countKills(before.killCounts, kills ?? [], sampledUntilMs),
   };
   const recentEnds = (evictions ?? kills) && [...(evictions ?? []), ...(kills ?? [])];
   const areEndsMissing = !evictions || !kills || sampledUntilMs - killsKnownUntilMs > toleratedLagMs;

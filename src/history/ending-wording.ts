@@ -1,5 +1,6 @@
 import type { EndingAdvice } from '../advice/ending-advice.ts';
-import { howToTell, killRemedies, killSentence } from '../advice/kill-wording.ts';
+import { type KillSizing, killFix } from '../advice/kill-fix.ts';
+import { howToTell, killSentence } from '../advice/kill-wording.ts';
 import { sentences } from '../advice/wording.ts';
 import type { EndingCause } from '../kubelet/ending-cause.ts';
 import { killCause } from '../kubelet/kill-cause.ts';
@@ -55,19 +56,20 @@ export function endingTitle({ namespace, name, node = 'its node', cause, evidenc
   return `${namespace}/${name} was ${evidence === 'probable' ? 'probably ' : ''}${words[cause].verb} ${node}.`;
 }
 
-export function explainEnding(end: PodEnd): EndingAdvice {
+export function explainEnding(end: PodEnd, sizing?: KillSizing): EndingAdvice {
   const { cause, evidence, container, report, kill = {} } = end;
   const { preemptor, message } = report ?? {};
   const { summary, remedy } = words[cause];
   if (cause === 'oom_killed') {
+    const fix = killFix(end, sizing);
     return {
       summary,
       reasons: sentences(
         container !== undefined && `Container ${container} was OOM-killed.`,
         killSentence(kill),
-        killCause(kill) === 'unknown' && howToTell,
+        killCause(kill) === 'unknown' && fix !== howToTell && howToTell,
       ),
-      remedies: killRemedies(kill, end),
+      remedies: [fix],
       caveats: [],
     };
   }

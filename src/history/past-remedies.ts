@@ -217,7 +217,7 @@ function lessSystemUsage(found: FoundPod, shortages: readonly Shortage[]): strin
   if (mostBytes - reservedBytes < notableBytes || mostBytes > (node.capacityBytes ?? 0)) return undefined;
   const bytes = leastRelief(found, shortages, 'extraNodeUsageBytes', mostBytes - Math.max(0, reservedBytes));
   if (bytes === undefined) return undefined;
-  return `${requestText(bytes)} less memory used by system services. They used up to ${readableBytes(mostBytes)}, with ${readableBytes(Math.max(0, reservedBytes))} reserved (systemReserved and kubeReserved of the kubelet).`;
+  return `Find and limit the system service on ${node.name} that uses the memory. System services used up to ${readableBytes(mostBytes)}, with ${readableBytes(Math.max(0, reservedBytes))} reserved.`;
 }
 
 function missingMemory(found: FoundPod, shortages: readonly Shortage[]): number | undefined {

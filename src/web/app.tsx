@@ -7,6 +7,7 @@ import { currentAddress } from './older-addresses.ts';
 import { DataPage } from './pages/data.tsx';
 import { EvictionPage } from './pages/eviction.tsx';
 import { HistoryPage } from './pages/history.tsx';
+import { KillsPage } from './pages/kills.tsx';
 import { MessagePage } from './pages/message.tsx';
 import { NodePage } from './pages/node.tsx';
 import { NodesPage } from './pages/nodes.tsx';
@@ -42,6 +43,7 @@ const pages = new Map<string, ComponentType<{ readonly address: Address }>>([
   ['protect', ProtectPage],
   ['evictions', HistoryPage],
   ['evictions/*/*', EvictionPage],
+  ['kills/*/*', KillsPage],
   ['message', MessagePage],
   ['data', DataPage],
 ]);

@@ -143,12 +143,13 @@ describe('the inputs of recommended requests, in a real Prometheus', () => {
   let historyOf: (name: string, kind?: string) => WorkloadHistory;
   beforeAll(async () => {
     prometheus = await startPrometheusWith([
-      ...seriesOf(cluster, {
+      // The cgroups of the demo's pods know nothing of the containers in `otherKills`.
+      ...[...seriesOf(cluster, {
         startMs: nowMs - 48 * hourMs,
         endMs: nowMs,
         recentMs: windowMs,
         stateStepMs: minuteMs,
-      }),
+      })].filter(({ labels }) => !/max_usage|spec_memory_limit/.test(labels.__name__ ?? '')),
       oomEvents,
       ...otherKills,
     ]);

@@ -203,7 +203,8 @@ test('review and evictions --kills agree on the number and the cause of kills', 
     [deployed('api-a1-x', [99], app)],
     // The node ran out of memory, and three processes of the container died at once.
     (all) => [
-      ...all,
+      // The demo's high-water mark would have every kill at the limit.
+      ...[...all].filter(({ labels }) => labels.__name__ !== 'container_memory_max_usage_bytes'),
       events({ id: '/' }, 1),
       events({ id: '/a', namespace: 'shop', pod: 'api-a1-x', container: 'app' }, 3),
     ],

@@ -40,13 +40,18 @@ it('leads from the command in the alert to the limit to set', async () => {
   const pod = pods.find(({ name }) => name.startsWith('transcoder'))?.name;
   const explained = await run(`evictions media/${pod}`);
   expect(explained).toContain('It reached its memory limit of 512 MiB: it used 511 MiB just before.');
-  const [, next = ''] = /For the amount, run evictrank (.+?)\.( |$)/.exec(explained) ?? [];
-  const [, limit] = /limit 512Mi → (\d+)Mi/.exec(await run(next)) ?? [];
-  expect(Number(limit)).toBeGreaterThan(600);
+  const [, limit] = /Raise the limit of app to (\d+)Mi\./.exec(explained) ?? [];
+  expect(await run('review -n media --patch --raise-limits')).toContain(`limit 512Mi → ${limit}Mi`);
 });
 
 it('says how often a workload was killed', async () => {
-  expect(await run('evictions media/transcoder')).toMatch(/Not evicted, but OOM-killed 8 times, last at \d/);
+  expect(await run('evictions media/transcoder')).toMatch(/OOM-KILLED: container app, 8 times, last at \d/);
+});
+
+it('advises no higher limit for a leak', async () => {
+  const explained = await run('evictions search/indexer');
+  expect(explained).toMatch(/Fix its leak of \d+ MiB an hour/);
+  expect(explained).not.toMatch(/raise/i);
 });
 
 it('says that a patch keeps a limit that killed', async () => {
@@ -82,7 +87,7 @@ it('answers a name with its kills, its week and the limit to set', async () => {
 it('has a step for a leak, and for a kill of an earlier pod', async () => {
   expect((await screen('indexer')).stdout).toMatch(/leaks \d+Mi an hour[\s\S]*^do [\s\S]*heap dump/m);
   expect((await screen('sessions')).stdout).toMatch(
-    /^do +kubectl evictrank evictions --kills accounts\/sessions$/m,
+    /^killed +Container app of sessions-.* the node ran out of memory[\s\S]*^do +Request/m,
   );
 });
 

@@ -122,7 +122,7 @@ describe('the evictions of the demo', () => {
         /^System services used 1\d(\.\d)? GiB \(typical: (4|5)\d\d(\.\d)? MiB\); up 2\.\d GiB since \d\d:\d\d UTC\.$/,
       );
       expect(explained.why).toMatch(/ it (used|requested) .* had a lower priority\.$/);
-      expect(explained.remedies[0]).toMatch(/^\d+Mi less memory used by system services/);
+      expect(explained.remedies[0]).toMatch(/^Find and limit the system service/);
     }
     const markdown = await run(
       'evictions',
@@ -143,7 +143,11 @@ describe('the evictions of the demo', () => {
       '--review.margin=15%',
     );
     // The leak continued for 24 minutes, at 40Mi a minute.
-    expect(remedies).toEqual([expect.stringMatching(/^(9|10)\d\dMi less memory used by system services/)]);
+    expect(remedies).toEqual([
+      expect.stringMatching(
+        /^Find and limit the system service .* used up to 11\.\d GiB, with 819 MiB reserved/,
+      ),
+    ]);
     expect(replay[0]).toMatch(/^A request that covers its usage was not enough/);
   });
 

@@ -59,9 +59,9 @@ it('dates a kill by the first scrape that shows it', async () => {
 
 it('does not advise a higher limit for a container without one', async () => {
   const { stdout, status } = await run('evictions', 'spike/api');
-  expect(stdout).toContain('Not evicted, but OOM-killed 2 times, last at 2026-12-25 21:5');
+  expect(stdout).toContain('OOM-KILLED: container main, 2 times, last at 2026-12-25 21:5');
   expect(stdout).toContain('It has no memory limit, so the node ran out of memory.');
-  expect(stdout).toContain('evictrank rank --node spike');
+  expect(stdout).toContain('A higher limit does not help.');
   expect(stdout).not.toMatch(/raise the limit/i);
   expect(status).toBe(1);
 });

@@ -83,7 +83,7 @@ it('explains an eviction by the hour before it and the minutes after it', async 
   expect(memory.points.filter(({ nodeBytes }) => nodeBytes !== null)).toHaveLength(61);
   expect(memory.points.at(-1)?.at).toBe(found?.after);
   expect(memory.cause).toMatch(/; up [\d.]+ [MG]iB since/);
-  expect(remedies).toContainEqual(expect.stringMatching(/less memory used by system services/));
+  expect(remedies).toContainEqual(expect.stringMatching(/^Find and limit the system service/));
 });
 
 it('names what grew in node --history', async () => {

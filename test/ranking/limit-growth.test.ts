@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { secondsUntilLimit } from '../../src/ranking/limit-growth.ts';
+import { earliestSeconds, isWarmUp, secondsUntilLimit } from '../../src/ranking/limit-growth.ts';
 
 const day = 1440;
 /** Share of the limit by the minute since the container started. */
@@ -41,4 +41,23 @@ it.each<[string, Curve, number]>([
   ['a daily load', (minute) => 0.7 - 0.27 * Math.cos((2 * Math.PI * minute) / day), day],
 ])('is silent for %s after the first cycle', (_, curve, period) => {
   expect(warnings(curve, 3 * day).filter((minute) => minute >= period)).toEqual([]);
+});
+
+it.each([
+  ['at the limit', 0, [], 600],
+  ['at the near end of the range', 15, [], 150],
+  ['at once, if all the room may be held', 30, [], 0],
+  ['where an earlier run ended', 0, [40, 90], 300],
+  ['at the limit, once it has passed that', 0, [78], 600],
+])('ends the countdown %s', (_, unsureBytes, earlierPeaks, seconds) => {
+  expect(earliestSeconds(600, 100, { usedBytes: 80, unsureBytes, earlierPeaks })).toBe(seconds);
+});
+
+it.each([
+  ['in its last minutes', { usedBytes: 70, mostSecondsLeft: 300 }],
+  ['near its limit', { usedBytes: 92, mostSecondsLeft: 3000 }],
+])('never takes growth for a warm-up %s', (_, growth) => {
+  const known = { limitBytes: 100, secondsLeft: 0, sinceMs: 0 };
+  expect(isWarmUp({ ...known, usedBytes: 70, mostSecondsLeft: 3000 }, 95)).toBe(true);
+  expect(isWarmUp({ ...known, ...growth }, 95)).toBe(false);
 });

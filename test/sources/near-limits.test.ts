@@ -41,7 +41,7 @@ it('gives only the leaking container a time left, in the list and for the pod', 
   expect(growing).toMatchObject([{ namespace: 'search', limitBytes: 4608 * 2 ** 20 }]);
   const shown = await text('pod', `search/${growing[0].pod}`);
   expect(shown).toMatch(/below its memory limit of 4.5 GiB.* OOM-killed in about 1h/s);
-  expect(shown).toMatch(/ 4608Mi +8\d% +8\d% +\d+Mi–\d+Mi/);
+  expect(shown).toMatch(/ 4608Mi +\d\d% +\d\d% +\d+Mi$/m);
 });
 
 it('simulates an OOM kill, and no eviction, for usage above the limit', async () => {

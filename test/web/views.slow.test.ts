@@ -47,6 +47,7 @@ const views = {
     'Protect Deployment/ingress',
   ],
   'the history': ['#/evictions', 'evictions for memory'],
+  'the kills of a workload': ['#/kills/media/transcoder', 'Raise the limit of app to'],
   'an eviction': ['#/evictions/media/thumbnailer', 'evictions start'],
   'a message': ['#/message', 'Message of an evicted pod'],
   'the data': ['#/data', 'History read'],

@@ -1,15 +1,23 @@
 /** What to do about a container that was killed at its memory limit, or is close to it. */
 import { type NamespaceBounds, noBounds } from '../../cluster/namespace-bounds.ts';
 import type { Pod } from '../../cluster/pod.ts';
-import { quantityOfBytes } from '../../foundation/quantity.ts';
-import { hasPodLevelResources, listContainers, type PodSpec } from '../../kubelet/pod-spec.ts';
-import type { FoundPod, Snapshot } from '../../ranking/snapshot.ts';
+import { quantityOfBytes, quantityToNumber } from '../../foundation/quantity.ts';
+import {
+  type ContainerSpec,
+  hasPodLevelResources,
+  listContainers,
+  type PodSpec,
+} from '../../kubelet/pod-spec.ts';
+import { podRequest } from '../../kubelet/request.ts';
+import type { FoundPod, Snapshot, WorkloadSummary } from '../../ranking/snapshot.ts';
 import { wasKilled } from '../../sizing/gate.ts';
+import { injectorOf } from '../../sizing/injected-containers.ts';
 import { limitToRaise } from '../../sizing/limit-to-raise.ts';
 import { memoryOf } from '../../sizing/memory-amount.ts';
 import { exceededBounds } from '../../sizing/namespace-gate.ts';
 import { type Action, ifValid, kubectl, raiseLimit, restartWorkload, rollingKinds } from '../commands.ts';
 import { summaryOfPod, workloadOfPod } from '../covering-request.ts';
+import { limitToSet } from '../kill-fix.ts';
 import { nearestLimitDanger } from '../near-limit.ts';
 import { requestText } from '../wording.ts';
 
@@ -29,6 +37,7 @@ export function limitActions(found: FoundPod, snapshot: Snapshot, known?: KnownS
   const restart = isLeaking
     ? 'restarts its pods before the kernel kills them. It leaks, so take a heap dump first: a higher limit only delays the kill'
     : 'if it leaks: restarts its pods before the kernel kills them. Take a heap dump first';
+  if (danger?.wantedLimitBytes !== undefined) return makeRoom(pod, danger.wantedLimitBytes, snapshot);
   const needsLimit = danger !== undefined || (summary !== undefined && wasKilled(summary));
   return [
     ...(needsLimit && !isLeaking ? higherLimit(found, snapshot, known) : []),
@@ -36,44 +45,84 @@ export function limitActions(found: FoundPod, snapshot: Snapshot, known?: KnownS
   ];
 }
 
+/** The kubelet defers a resize until the requests on the node leave room for it. */
+function makeRoom({ node }: Pod, wantedBytes: number, snapshot: Snapshot): readonly Action[] {
+  return ifValid([node], {
+    command: kubectl(['describe', 'node', node], snapshot),
+    effect: `shows the requests on its node. The resize to ${requestText(wantedBytes)} waits for room there: move another pod away, or lower its request`,
+  });
+}
+
+interface Raise {
+  readonly container: string;
+  readonly fromBytes: number;
+  readonly bytes: number;
+}
+
 function higherLimit({ ranked }: FoundPod, snapshot: Snapshot, known?: KnownSpec): readonly Action[] {
   const { summary, replicas } = workloadOfPod(ranked, snapshot);
-  const bytes = summary?.recommendedRequestBytes;
-  const limitBytes = summary && limitToRaise(summary);
-  if (bytes === undefined || limitBytes === undefined) return [];
+  if (summary === undefined) return [];
+  const raise = known && (ofOnlyContainer(summary, known.spec) ?? afterKill(summary, known.spec, snapshot));
+  if (known === undefined || raise === undefined) {
+    const { recommendedRequestBytes: bytes } = summary;
+    // Only the review has the peaks of each container, by which it splits the amount.
+    const isSplit = bytes !== undefined && limitToRaise(summary) !== undefined && !summary.sparedBytes;
+    return isSplit ? askReview(ranked.pod, bytes, snapshot) : [];
+  }
   const { cluster, namespace, workload } = ranked.pod;
-  const raised = known && withMemory(known.spec, bytes);
-  // Only the review has the peaks of each container, by which it splits the amount.
-  if (known === undefined || raised === undefined) return askReview(ranked.pod, bytes, snapshot);
+  const { container, fromBytes, bytes } = raise;
+  const after = withMemory(known.spec, raise);
+  const newRequestBytes = quantityToNumber(podRequest(after, 'memory'));
   const exceeded = exceededBounds([
     {
       cluster,
       namespace,
       subject: `${workload.kind}/${workload.name}`,
       bounds: known.bounds ?? noBounds,
-      requestsBytes: replicas.map(({ pod }) => pod.requestBytes ?? bytes),
-      newRequestBytes: bytes,
-      specs: { before: known.spec, after: raised.spec },
+      requestsBytes: replicas.map(({ pod }) => pod.requestBytes ?? newRequestBytes),
+      newRequestBytes,
+      specs: { before: known.spec, after },
     },
   ]);
-  const effect = `raises its limit from ${requestText(limitBytes)} to the recommended ${requestText(bytes)}, and its request too; restarts its pods`;
-  return raiseLimit(ranked.pod, { container: raised.container, bytes, effect, exceeded }, snapshot);
+  const effect = `raises its limit from ${requestText(fromBytes)} to the recommended ${requestText(bytes)}, and its request too; restarts its pods`;
+  return raiseLimit(ranked.pod, { container, bytes, effect, exceeded }, snapshot);
 }
 
-interface RaisedSpec {
-  readonly container: string;
-  readonly spec: PodSpec;
-}
-
-/** Undefined unless the pod is one container, so that the pod's amount is that of the container. */
-function withMemory(spec: PodSpec, bytes: number): RaisedSpec | undefined {
+/** If the pod is one container, the pod's amount is that of the container. */
+function ofOnlyContainer(summary: WorkloadSummary, spec: PodSpec): Raise | undefined {
   const [only] = spec.containers;
+  const [fromBytes, bytes] = [limitToRaise(summary), summary.recommendedRequestBytes];
   const isAlone =
     listContainers(spec).length === 1 && !hasPodLevelResources(spec) && !memoryOf(spec.overhead);
-  if (only === undefined || !isAlone) return undefined;
+  return only && isAlone && fromBytes && bytes ? { container: only.name, fromBytes, bytes } : undefined;
+}
+
+/** For the container that was killed at its limit, if the workload's template sets that limit. */
+function afterKill(summary: WorkloadSummary, spec: PodSpec, { requestMargin }: Snapshot): Raise | undefined {
+  const [killed] = summary.killedContainers ?? [];
+  if (killed?.limitBytes === undefined || killed.isLimitRaised || killed.byHand === 'pod_limit')
+    return undefined;
+  const { name: container, limitBytes: fromBytes } = killed;
+  const isSized = killed.byHand !== undefined || (summary.sparedBytes && summary.abstention === undefined);
+  if (!isSized || hasPodLevelResources(spec) || injectorOf(container) !== undefined) return undefined;
+  return {
+    container,
+    fromBytes,
+    bytes: limitToSet(container, fromBytes, { summary, margin: requestMargin }),
+  };
+}
+
+function withMemory(spec: PodSpec, { container, bytes }: Raise): PodSpec {
   const memory = quantityOfBytes(bytes);
-  const raised = { ...only, requests: { ...only.requests, memory }, limits: { ...only.limits, memory } };
-  return { container: only.name, spec: { ...spec, containers: [raised] } };
+  const raised = (one: ContainerSpec): ContainerSpec =>
+    one.name === container
+      ? { ...one, requests: { ...one.requests, memory }, limits: { ...one.limits, memory } }
+      : one;
+  return {
+    ...spec,
+    containers: spec.containers.map(raised),
+    initContainers: spec.initContainers.map(raised),
+  };
 }
 
 function askReview({ namespace, workload }: Pod, bytes: number, snapshot: Snapshot): readonly Action[] {

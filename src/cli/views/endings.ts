@@ -1,5 +1,6 @@
 import { sentences } from '../../advice/wording.ts';
 import { type EndingRow, endingRow } from '../../answers/endings.ts';
+import { killLeadOf } from '../../answers/kill-lead.ts';
 import { formatMoment } from '../../foundation/time.ts';
 import { endingTitle, explainEnding } from '../../history/ending-wording.ts';
 import { explainEvictedPod } from '../../history/evicted-pod.ts';
@@ -9,6 +10,7 @@ import { withClusterHead } from '../terminal/cluster-head.ts';
 import { type Answer, csvText, dataFormats, findingFormats, joinFindings } from '../terminal/output.ts';
 import { type Column, markdownTable, table, wrap } from '../terminal/table.ts';
 import { csvColumns } from './evictions.ts';
+import { type KillFacts, killScreen } from './kill-screen.ts';
 import { adviceSections, adviceText } from './message.ts';
 
 const csvHeader = [...new Set([...csvColumns, 'evidence', 'cause', 'resource', 'message'])];
@@ -39,16 +41,24 @@ export function endingListFormats(evictions: readonly PodEnd[], caveats: readonl
   };
 }
 
-/** How one pod ended. @param lead replaces the summary and the time. */
-export function endingFormats(ending: PodEnd, lead?: readonly string[]): Answer {
-  const advice = explainEvictedPod(ending) ?? explainEnding(ending);
+/** How one pod ended. @param killed what else is known, if that was an OOM kill. */
+export function endingFormats(
+  ending: PodEnd,
+  killed: KillFacts = { kills: [ending], isComplete: false, sizing: {} },
+): Answer {
+  const advice = explainEvictedPod(ending) ?? explainEnding(ending, killed.sizing);
   const [head, row] = [endingTitle(ending), endingRow(ending)];
   const atMs = momentOf(ending);
-  const notes = lead ?? sentences(advice.summary, atMs !== undefined && `Time: ${formatMoment(atMs)}.`);
+  const isKill = ending.cause === 'oom_killed';
+  const notes = isKill
+    ? [`OOM-killed: ${killLeadOf(ending, killed, killed.sizing).reason}`]
+    : sentences(advice.summary, atMs !== undefined && `Time: ${formatMoment(atMs)}.`);
   return withClusterHead(ending.cluster, {
     ...joinFindings([{ head, notes }, ...adviceSections(advice)].map((one) => findingFormats(one))),
     table: (layout) =>
-      [...wrap(head, layout).map(layout.colors.bold), adviceText(advice, layout, notes)].join('\n'),
+      isKill
+        ? killScreen(ending, killed, layout)
+        : [...wrap(head, layout).map(layout.colors.bold), adviceText(advice, layout, notes)].join('\n'),
     csv: () => csvText(csvHeader, [row]),
     ...dataFormats({ ...row, ...advice }),
   });

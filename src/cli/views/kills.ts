@@ -1,21 +1,20 @@
 import { killCauseNames } from '../../advice/kill-wording.ts';
-import { count, enumerate, sentences } from '../../advice/wording.ts';
+import { count, enumerate } from '../../advice/wording.ts';
 import { endingRow } from '../../answers/endings.ts';
 import { type KillList, type KillRow, killRowOf } from '../../answers/kills.ts';
 import { joinKey } from '../../cluster/keys.ts';
 import { fullName } from '../../cluster/names.ts';
 import { readableBytes } from '../../foundation/byte-text.ts';
 import { groupBy } from '../../foundation/maps.ts';
-import { formatMoment } from '../../foundation/time.ts';
 import { explainEnding } from '../../history/ending-wording.ts';
 import type { Kill } from '../../history/kills.ts';
-import { momentOf, type PodEnd } from '../../history/pod-end.ts';
-import { killCause } from '../../kubelet/kill-cause.ts';
+import type { PodEnd } from '../../history/pod-end.ts';
 import type { FoundKills } from '../../sources/history/kill-list.ts';
 import { type Answer, csvText, dataFormats } from '../terminal/output.ts';
 import { type Column, foldedLines, markdownTable, table } from '../terminal/table.ts';
 import type { Layout } from '../terminal/terminal.ts';
 import { endingFormats } from './endings.ts';
+import type { KillFacts } from './kill-screen.ts';
 import { nodeColumn } from './nodes.ts';
 
 const amount = (bytes: number | null): string => (bytes === null ? '-' : readableBytes(bytes));
@@ -69,21 +68,14 @@ export function killListFormats(list: KillList): Answer {
 }
 
 /** The last kill of a pod or workload that was not evicted, and how often it was killed. */
-export function lastKillFormats(last: PodEnd, { kills, isComplete }: FoundKills): Answer {
-  const atMs = momentOf(last);
-  const times = `${isComplete ? '' : 'at least '}${kills.length === 1 ? 'once' : `${kills.length} times`}`;
-  const when =
-    atMs === undefined ? '' : `, ${isComplete && kills.length === 1 ? '' : 'last '}at ${formatMoment(atMs)}`;
-  const causes = [...groupBy(kills, ({ kill }) => killCauseNames[killCause(kill)])].map(
-    ([cause, same]) => `${cause} (${same.length})`,
-  );
-  const lead = sentences(
-    `Not evicted, but OOM-killed ${times}${when}.`,
-    causes.length > 1 && `Causes: ${causes.join(', ')}. Add --kills to list them.`,
-  );
+export function lastKillFormats(last: PodEnd, facts: KillFacts & Pick<FoundKills, 'kills'>): Answer {
   return {
-    ...endingFormats(last, lead),
-    ...dataFormats({ ...endingRow(last), ...explainEnding(last), kills: kills.map(killRowOf) }),
+    ...endingFormats(last, facts),
+    ...dataFormats({
+      ...endingRow(last),
+      ...explainEnding(last, facts.sizing),
+      kills: facts.kills.map(killRowOf),
+    }),
   };
 }
 

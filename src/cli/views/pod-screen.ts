@@ -1,7 +1,8 @@
 /** One pod, or the pod of a workload that is in the nearest danger, on one screen. */
 import { kubectl, rollingKinds } from '../../advice/commands.ts';
 import { highestUsage, type KnownWorkload } from '../../advice/covering-request.ts';
-import { killRemedies, killSentence } from '../../advice/kill-wording.ts';
+import { killFix } from '../../advice/kill-fix.ts';
+import { killSentence } from '../../advice/kill-wording.ts';
 import { verbsFor } from '../../advice/tense.ts';
 import { count, sentences } from '../../advice/wording.ts';
 import type { ExplainedPod } from '../../answers/pod-explanation.ts';
@@ -26,7 +27,7 @@ export interface PodFacts {
   readonly snapshot: Snapshot;
   /** The hourly peaks of its workload, or of the pod itself if it leaks; undefined without history. */
   readonly hours: readonly number[] | undefined;
-  /** Of each container whose last end was an OOM kill. */
+  /** Of each container whose last end was an OOM kill, or else the last one of its workload. */
   readonly kills: readonly PodEnd[];
   /** Of its workload in the window, newest first; undefined = not read. */
   readonly evictions: readonly PodEnd[] | undefined;
@@ -48,7 +49,7 @@ export function podBlocks(facts: PodFacts, layout: Layout): readonly (readonly s
         ? []
         : verdictLines(verdict.word, `: ${verdict.reason}`, colors[verdict.level], layout)),
       ...field('cause', !snapshot.isPast && danger?.cause.sentence, layout),
-      ...kills.flatMap((end) => field('killed', killText(end, snapshot), layout)),
+      ...kills.flatMap((end) => field('killed', killText(end, facts), layout)),
       ...field('order', orderSentence(facts), layout),
     ],
     [
@@ -60,10 +61,10 @@ export function podBlocks(facts: PodFacts, layout: Layout): readonly (readonly s
   ];
 }
 
-function killText(end: PodEnd, { evaluatedAtMs }: Snapshot): string {
+function killText(end: PodEnd, { snapshot: { evaluatedAtMs }, explained }: PodFacts): string {
   const atMs = momentOf(end);
   const when = atMs === undefined ? '' : ` ${spanText(evaluatedAtMs - atMs)} ago`;
-  return `Container ${end.container} was OOM-killed${when}. ${killSentence(end.kill ?? {})}`;
+  return `Container ${end.container}${end.name === explained.pod ? '' : ` of ${end.name}`} was OOM-killed${when}. ${killSentence(end.kill ?? {})}`;
 }
 
 /** The bar ends at the limit, or else at the request or the peak. */
@@ -71,7 +72,9 @@ function usageText({ found: { ranked }, workload, explained, snapshot }: PodFact
   const { usageBytes, requestBytes } = ranked.pod;
   if (usageBytes === undefined || requestBytes === undefined) return undefined;
   const limits = explained.containers?.map(({ limitBytes }) => limitBytes ?? Number.POSITIVE_INFINITY);
-  const limitBytes = limits?.reduce((sum, bytes) => sum + bytes, 0) ?? workload.summary?.limitBytes;
+  const { cgroupLimit } = ranked.pod;
+  const ownBytes = limits?.reduce((sum, bytes) => sum + bytes, 0) ?? workload.summary?.limitBytes;
+  const limitBytes = cgroupLimit === 'unknown' ? undefined : (cgroupLimit ?? ownBytes);
   const hasLimit = limitBytes !== undefined && Number.isFinite(limitBytes);
   const parts = [
     [Math.min(usageBytes, requestBytes), fills.solid],
@@ -146,7 +149,8 @@ function adviceLines(facts: PodFacts, layout: Layout): string[] {
       layout,
     );
   if (step !== undefined) {
-    const setsMemory = isSetInGit && leak === undefined && step.kind === 'set_memory';
+    const setsMemory =
+      isSetInGit && leak === undefined && !workload.summary?.killedByHand && step.kind === 'set_memory';
     return [
       ...field('note', explained.limitActions.length === 0 && whyNoRequest, layout),
       ...stepLines('do', step, layout),
@@ -173,11 +177,7 @@ function adviceLines(facts: PodFacts, layout: Layout): string[] {
     ];
   const [kill] = facts.kills;
   if (kill !== undefined && !workload.summary?.areKillsFixed)
-    return field('do', killRemedies(kill.kill ?? {}, kill)[0], layout);
-  if (verdict.state === 'oom_killed') {
-    const command = kubectl(['evictrank', 'evictions', '--kills', `${namespace}/${owner.name}`], snapshot);
-    return stepLines('do', { command, effect: 'shows whether its limit or its node was the cause' }, layout);
-  }
+    return field('do', killFix(kill, { summary: workload.summary, margin: snapshot.requestMargin }), layout);
   if (whyNoRequest !== undefined) return field('do', whyNoRequest, layout);
   if (isSetInGit && recommended < requestBytes / 2)
     return [

@@ -1,16 +1,20 @@
 /** Waits, evictions and kills, for the alerts. A healthy cluster has none of these series. */
 import type { Action } from '../../advice/commands.ts';
+import { killCauseNames } from '../../advice/kill-wording.ts';
 import type { Danger } from '../../dangers/danger.ts';
 import { evictedFor } from '../../dangers/end-dangers.ts';
+import type { KillCount } from '../../dangers/kill-counts.ts';
 import { type WatchedNode, warnedSignals } from '../../dangers/lasting.ts';
 import { type NodeEvictions, newsMinutes } from '../../dangers/news.ts';
 import type { PodEnd } from '../../history/pod-end.ts';
+import { killCauses } from '../../kubelet/kill-cause.ts';
 import { waitMinutes } from '../../ranking/warning-wait.ts';
 import { gaugesOf } from './gauge.ts';
 
 export interface KilledWorkload {
   readonly danger: Danger;
   readonly step: Action | undefined;
+  readonly fix: string;
 }
 
 const watched = gaugesOf<WatchedNode>('node');
@@ -59,10 +63,28 @@ export const evictionGauges = {
 export const killGauges = {
   workloadRecentKills: killed({
     name: 'evictrank_workload_recent_oom_kills',
-    labels: ['pod', 'container', 'cause', 'step'],
-    help: `OOM kills of the workload in the last ${newsMinutes} minutes, if there were any; just after a restart or an outage, in up to an hour. The labels describe the last one.`,
-    samples({ danger: { ends, cause }, step }, add) {
-      add(ends.length, ends[0]?.name ?? '', ends[0]?.container ?? '', cause.name, step?.command ?? '');
+    labels: ['pod', 'container', 'cause', 'step', 'fix'],
+    help: `OOM kills of the workload in the last ${newsMinutes} minutes, if there were any; just after a restart or an outage, in up to an hour. The labels describe the last one, and what would end them.`,
+    samples({ danger: { ends, cause }, step, fix }, add) {
+      add(ends.length, ends[0]?.name ?? '', ends[0]?.container ?? '', cause.name, step?.command ?? '', fix);
     },
   }),
+} as const;
+
+export const killCounters = {
+  oomKills: {
+    ...gaugesOf<KillCount>(
+      'namespace',
+      'workload_kind',
+      'workload',
+    )({
+      name: 'evictrank_oom_kills_total',
+      labels: ['container', 'cause'],
+      help: 'OOM kills since this instance started. A series starts at 0, and a kill counts about three minutes later, once its cause is known. Every replica counts each kill, so take the maximum of their increase().',
+      samples({ container, byCause }, add) {
+        for (const cause of killCauses) add(byCause[cause], container, killCauseNames[cause]);
+      },
+    }),
+    type: 'counter',
+  },
 } as const;

@@ -1,9 +1,12 @@
+import { killFix } from '../../advice/kill-fix.ts';
 import type { NearMemoryLimit } from '../../cluster/memory-limits.ts';
 import type { WorkloadKey } from '../../cluster/pod.ts';
 import { endDangers } from '../../dangers/end-dangers.ts';
 import { noNews, type ServedSnapshot } from '../../dangers/news.ts';
 import { stepFor } from '../../dangers/steps.ts';
 import { groupBy } from '../../foundation/maps.ts';
+import { sizingOfKill } from '../../history/kill-sizing.ts';
+import type { PodEnd } from '../../history/pod-end.ts';
 import type { Labels } from '../../prometheus/client.ts';
 import { kernelOrder } from '../../ranking/kernel-order.ts';
 import { isEvictionOff } from '../../ranking/memory-eviction.ts';
@@ -16,7 +19,7 @@ import { classic, enabledGauges } from './disabled.ts';
 import { excessGauges } from './excess-gauges.ts';
 import type { Gauge } from './gauge.ts';
 import { kernelGauges } from './kernel-gauges.ts';
-import { evictionGauges, killGauges, waitGauges } from './news-gauges.ts';
+import { evictionGauges, killCounters, killGauges, waitGauges } from './news-gauges.ts';
 import { nodeGauges } from './node-gauges.ts';
 import { clusterOverviews, overviewGauges } from './overview-gauges.ts';
 import { type PackedText, packText } from './packed-text.ts';
@@ -126,11 +129,17 @@ export function* renderSnapshot(
   );
   yield* renderGauges(
     enabledGauges(killGauges, disabled),
-    endDangers({ ...snapshot, recentEnds: news.kills }).map((danger) => ({
-      danger,
-      step: stepFor(danger, snapshot),
-    })),
+    endDangers({ ...snapshot, recentEnds: news.kills }).map((danger) => {
+      const last = danger.ends[0] as PodEnd;
+      return { danger, step: stepFor(danger, snapshot), fix: killFix(last, sizingOfKill(last, snapshot)) };
+    }),
     ({ danger }) => labelsOfWorkload(danger.workload as WorkloadKey),
+    text,
+  );
+  yield* renderGauges(
+    enabledGauges(killCounters, disabled),
+    news.killCounts.counts,
+    ({ workload }) => labelsOfWorkload(workload),
     text,
   );
   yield* renderGauges(
@@ -195,8 +204,8 @@ export function* renderGauges<Subject>(
     text.addNumber(value);
     text.addAscii('\n');
   };
-  for (const [position, { name, help, samples, ownLabels }] of gauges.entries()) {
-    text.add(`# HELP ${name} ${help}\n# TYPE ${name} gauge\n`);
+  for (const [position, { name, type, help, samples, ownLabels }] of gauges.entries()) {
+    text.add(`# HELP ${name} ${help}\n# TYPE ${name} ${type}\n`);
     metricName = new TextWriter();
     metricName.add(name);
     // `join` makes a flat string, whose characters are faster to read than those of a sum.

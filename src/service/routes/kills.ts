@@ -1,7 +1,9 @@
 import { z } from 'zod';
+import { killLeadOf } from '../../answers/kill-lead.ts';
 import { killList, killListOf } from '../../answers/kills.ts';
 import { sinceOf } from '../../answers/past.ts';
 import { name } from '../../answers/schema.ts';
+import { sizingOfKill } from '../../history/kill-sizing.ts';
 import type { Kill } from '../../history/kills.ts';
 import { findKills } from '../../sources/history/kill-list.ts';
 import { operation } from './operation.ts';
@@ -19,15 +21,18 @@ export const listKills = operation({
     name: name.optional().describe('Of a pod or a workload.'),
   }),
   answer: killList,
-  async answerTo({ since, cluster, namespace, node, name }, { past, clock }) {
+  async answerTo({ since, cluster, namespace, node, name }, deps) {
+    const { past, clock } = deps;
     const nowMs = clock();
     const search = { sinceMs: sinceOf(since, nowMs), nowMs, namespace, name };
     const isWanted = (kill: Kill): boolean =>
       (cluster ?? kill.cluster) === kill.cluster && (node ?? kill.node) === kill.node;
     const question = JSON.stringify([since, cluster, namespace, node, name, Math.floor(nowMs / 60_000)]);
-    const { kills, caveats } = await past.ask(`kills ${question}`, (backend) =>
-      findKills(backend, search, { isWanted }),
-    );
-    return killListOf(kills, caveats);
+    const found = await past.ask(`kills ${question}`, (backend) => findKills(backend, search, { isWanted }));
+    const list = killListOf(found.kills, found.caveats);
+    const [last] = found.kills;
+    if (name === undefined || last === undefined) return list;
+    const { snapshot } = deps.state();
+    return { ...list, lead: killLeadOf(last, found, snapshot ? sizingOfKill(last, snapshot) : {}) };
   },
 });

@@ -55,17 +55,20 @@ interface KillRecords {
   /** What pods show. */
   readonly reported?: readonly Kill[];
   readonly isWanted?: (kill: Kill) => boolean;
+  /** Saves the queries for the causes of earlier kills. */
+  readonly isOnlyLast?: boolean;
 }
 
 /** @throws PrometheusError */
 export async function findKills(
   backend: Backend,
   search: EndSearch,
-  { reported = [], isWanted = () => true }: KillRecords = {},
+  { reported = [], isWanted = () => true, isOnlyLast }: KillRecords = {},
 ): Promise<FoundKills> {
   const wanted: readonly ScrapedKill[] = (await findScrapedKills(backend, search))
     .filter(matcherOf(search))
-    .filter(isWanted);
+    .filter(isWanted)
+    .slice(0, isOnlyLast ? 1 : undefined);
   return {
     kills: mergeKills(await examineKills(backend, wanted, search), reported.filter(matcherOf(search))),
     caveats: sentences(

@@ -1,5 +1,6 @@
 import { useState } from 'preact/hooks';
 import { count, enumerate, periodText } from '../../advice/wording.ts';
+import type { KillRow } from '../../answers/kills.ts';
 import type { EvictionRow, PastEviction } from '../../answers/past.ts';
 import { fullName } from '../../cluster/names.ts';
 import { spanText } from '../../dangers/wording.ts';
@@ -55,7 +56,7 @@ export function IncidentRow({ incident, period, isExplained }: RowProps) {
           )}
           : {names || 'the pods are unknown'}
         </p>
-        {kills[0] && <p class="minor">{kills[0].reason}</p>}
+        {kills[0] && <KillReason kill={kills[0]} />}
         {eviction && (isExplained || isOpen) && <Cause eviction={eviction} since={period.since} />}
       </div>
       <span class="timeline__lane" aria-hidden="true">
@@ -72,6 +73,14 @@ export function IncidentRow({ incident, period, isExplained }: RowProps) {
       </button>
       {isOpen && <Details incident={incident} since={period.since} />}
     </li>
+  );
+}
+
+function KillReason({ kill: { cluster, namespace, pod, workload, reason } }: { readonly kill: KillRow }) {
+  return (
+    <p class="minor">
+      {reason} <a href={formatAddress(['kills', namespace, workload?.name ?? pod], { cluster })}>Explain</a>
+    </p>
   );
 }
 

@@ -1,9 +1,10 @@
 import { killCauseNames } from '../../advice/kill-wording.ts';
 import { count } from '../../advice/wording.ts';
+import type { KillLead } from '../../answers/kill-lead.ts';
 import type { KillList, KillRow } from '../../answers/kills.ts';
 import { apiPath, formatAddress } from '../address.ts';
 import { useResource } from '../service.tsx';
-import { Absent, Fold, Sentences } from './layout.tsx';
+import { Absent, capitalized, Fold, Sentences } from './layout.tsx';
 import { NodeLink } from './names.tsx';
 import { bytesColumn, type Column, Table } from './table.tsx';
 
@@ -30,15 +31,29 @@ export function Kills(choice: KillChoice) {
   );
 }
 
+export function KillCause({ lead: { cause, fix } }: { readonly lead: KillLead }) {
+  return (
+    <>
+      <p>{cause}</p>
+      <p>
+        <strong>{fix}</strong>
+      </p>
+    </>
+  );
+}
+
 /** Why the last container of a pod or workload was killed, with a link to all its kills. */
 export function LastKill({ cluster, namespace, name }: KillChoice) {
-  const [last] = useResource<KillList>(apiPath(['kills'], { cluster, namespace, name })).data?.kills ?? [];
-  if (last === undefined) return null;
+  const lead = useResource<KillList>(apiPath(['kills'], { cluster, namespace, name })).data?.lead;
+  if (lead === undefined) return null;
   return (
-    <p>
-      Last killed: container {last.container} of {last.pod}. {last.reason}{' '}
-      <a href={formatAddress(['evictions'], { cluster, namespace, search: name })}>History</a>
-    </p>
+    <>
+      <p>
+        {capitalized(lead.reason)}{' '}
+        <a href={formatAddress(['kills', namespace, name], { cluster })}>All kills</a>
+      </p>
+      <KillCause lead={lead} />
+    </>
   );
 }
 

@@ -1,0 +1,49 @@
+/** What the command and the page say first about the OOM kills of a pod or workload. */
+import { z } from 'zod';
+import { type KillSizing, killFix } from '../advice/kill-fix.ts';
+import { killCauseNames, killSentence } from '../advice/kill-wording.ts';
+import { sentences } from '../advice/wording.ts';
+import { groupBy } from '../foundation/maps.ts';
+import { formatMoment } from '../foundation/time.ts';
+import { momentOf, type PodEnd } from '../history/pod-end.ts';
+import { killCause } from '../kubelet/kill-cause.ts';
+
+export const killLead = z.object({
+  reason: z.string().describe('Follows OOM-KILLED and a colon: the container, how often, and when last.'),
+  cause: z.string().describe('Of the last kill.'),
+  fix: z.string().describe('What ends the kills, with the amount to set.'),
+});
+export type KillLead = z.infer<typeof killLead>;
+
+export interface KillsOfSubject {
+  /** Newest first. */
+  readonly kills: readonly PodEnd[];
+  /** False if only the last kill of each container is known. */
+  readonly isComplete: boolean;
+}
+
+export function killLeadOf(
+  last: PodEnd,
+  { kills, isComplete }: KillsOfSubject,
+  sizing: KillSizing,
+): KillLead {
+  const own = kills.filter(({ container }) => container === last.container);
+  const times = `${isComplete ? '' : 'at least '}${own.length <= 1 ? 'once' : `${own.length} times`}`;
+  const atMs = momentOf(last);
+  const when = atMs === undefined ? '' : `, ${times === 'once' ? '' : 'last '}at ${formatMoment(atMs)}`;
+  const others = new Set(
+    kills.flatMap(({ container = '' }) => (container === last.container ? [] : container)),
+  );
+  const causes = [...groupBy(own, ({ kill = {} }) => killCauseNames[killCause(kill)])].map(
+    ([cause, same]) => `${cause} (${same.length})`,
+  );
+  return {
+    reason: `${last.container === undefined ? 'a container' : `container ${last.container}`}, ${times}${when}.`,
+    cause: sentences(
+      killSentence(last.kill ?? {}),
+      causes.length > 1 && `All causes: ${causes.join(', ')}.`,
+      others.size > 0 && `Also killed: ${[...others].join(', ')}.`,
+    ).join(' '),
+    fix: killFix(last, sizing),
+  };
+}

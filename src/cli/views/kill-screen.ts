@@ -1,0 +1,42 @@
+/** The OOM kills of a pod or workload, on one screen. */
+import type { KillSizing } from '../../advice/kill-fix.ts';
+import { howToTell } from '../../advice/kill-wording.ts';
+import { type KillsOfSubject, killLeadOf } from '../../answers/kill-lead.ts';
+import { spanText } from '../../dangers/wording.ts';
+import { momentOf, type PodEnd } from '../../history/pod-end.ts';
+import { killCause } from '../../kubelet/kill-cause.ts';
+import { chartWidth } from '../terminal/charts.ts';
+import { field, screenText, verdictLines } from '../terminal/screen.ts';
+import { wrap } from '../terminal/table.ts';
+import type { Layout } from '../terminal/terminal.ts';
+
+export interface KillFacts extends KillsOfSubject {
+  readonly sizing: KillSizing;
+  /** In which kills were searched. */
+  readonly period?: { readonly sinceMs: number; readonly nowMs: number } | undefined;
+}
+
+export function killScreen(last: PodEnd, facts: KillFacts, layout: Layout): string {
+  const { reason, cause, fix } = killLeadOf(last, facts, facts.sizing);
+  const isOpen = killCause(last.kill ?? {}) === 'unknown' && fix !== howToTell;
+  return screenText(
+    [
+      ...wrap(`${last.namespace}/${last.name}${last.node ? ` on ${last.node}` : ''}`, layout),
+      ...verdictLines('OOM-KILLED', `: ${reason}`, 'red', layout),
+      ...field('cause', cause, layout),
+      ...timeLines(facts, layout),
+    ],
+    [...field('do', fix, layout), ...field('check', isOpen && howToTell, layout)],
+  );
+}
+
+/** One mark for each part of the period that has a kill. */
+function timeLines({ kills, isComplete, period }: KillFacts, layout: Layout): string[] {
+  if (period === undefined || !isComplete || kills.length < 2) return [];
+  const spanMs = period.nowMs - period.sinceMs;
+  const placeOf = (end: PodEnd): number =>
+    Math.min(chartWidth - 1, Math.floor((chartWidth * ((momentOf(end) ?? 0) - period.sinceMs)) / spanMs));
+  const places = new Set(kills.map(placeOf));
+  const line = Array.from({ length: chartWidth }, (_, i) => (places.has(i) ? '✕' : '·')).join('');
+  return field(spanText(spanMs), line, layout);
+}

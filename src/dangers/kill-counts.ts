@@ -1,0 +1,71 @@
+/** Counts OOM kills so that `increase()` finds each one once, also the first of a series and across a restart. */
+import { joinKey } from '../cluster/keys.ts';
+import type { WorkloadKey } from '../cluster/pod.ts';
+import { workloadText } from '../cluster/workload.ts';
+import type { PodEnd } from '../history/pod-end.ts';
+import { type KillCause, killCause } from '../kubelet/kill-cause.ts';
+import { recentMs } from './danger.ts';
+import { workloadOf } from './end-dangers.ts';
+
+export interface KillCount {
+  readonly workload: WorkloadKey;
+  readonly container: string;
+  readonly byCause: Readonly<Record<KillCause, number>>;
+  /** When its series appeared, and when it last had a kill. */
+  readonly sinceMs: number;
+  readonly killedAtMs: number;
+}
+
+export interface KillCounts {
+  /** The first refresh of this instance. */
+  readonly startMs: number | undefined;
+  readonly counts: readonly KillCount[];
+  /** The recent kills that were counted, with their times. */
+  readonly counted: ReadonlyMap<string, number>;
+}
+
+export const noKillCounts: KillCounts = { startMs: undefined, counts: [], counted: new Map() };
+
+/** The samples after a kill, which may show its cause, have arrived by then. A kill belongs to the instance that runs at that time. */
+const settleMs = 3 * 60_000;
+/** A series stays at 0 for two scrapes, because `increase()` can't see a rise to its first sample. */
+const zeroMs = 2 * 60_000;
+/** A series without kills is then dropped. It starts at 0 again with the next one. */
+const keptMs = 25 * 3_600_000;
+
+/** @param kills those of the last hour, newest first. */
+export function countKills(before: KillCounts, kills: readonly PodEnd[], nowMs: number): KillCounts {
+  const { startMs = nowMs } = before;
+  const keyOf = ({ workload, container }: Pick<KillCount, 'workload' | 'container'>): string =>
+    joinKey(workloadText(workload), container);
+  const kept = before.counts.filter(({ killedAtMs }) => killedAtMs > nowMs - keptMs);
+  const counts = new Map(kept.map((one) => [keyOf(one), one]));
+  const counted = new Map([...before.counted].filter(([, atMs]) => atMs > nowMs - 2 * recentMs));
+  const seen = new Map<string, number>();
+  for (const end of kills.toReversed()) {
+    const { beforeMs: atMs = 0, container = '', kill = {} } = end;
+    // Without earlier scrapes, a kill may be of any age. Without its workload, it would count under another name.
+    if (end.afterMs === undefined || end.workload === undefined) continue;
+    const subject = { workload: workloadOf(end), container };
+    const own = counts.get(keyOf(subject)) ?? {
+      ...subject,
+      byCause: { limit: 0, node: 0, unknown: 0 },
+      sinceMs: nowMs,
+      killedAtMs: atMs,
+    };
+    // A kill that is read again may be dated to the minute, and one minute may have several.
+    const minute = joinKey(keyOf(subject), end.name, String(Math.ceil(atMs / 60_000)));
+    seen.set(minute, (seen.get(minute) ?? 0) + 1);
+    const key = joinKey(minute, String(seen.get(minute)));
+    const isOwn = atMs + settleMs > startMs && !counted.has(key);
+    const isDue = isOwn && nowMs >= Math.max(atMs + settleMs, own.sinceMs + zeroMs);
+    if (isDue) counted.set(key, atMs);
+    const cause = killCause(kill);
+    counts.set(keyOf(subject), {
+      ...own,
+      byCause: { ...own.byCause, [cause]: own.byCause[cause] + Number(isDue) },
+      killedAtMs: Math.max(own.killedAtMs, atMs),
+    });
+  }
+  return { startMs, counts: [...counts.values()], counted };
+}

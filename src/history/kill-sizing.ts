@@ -1,0 +1,19 @@
+import { summaryOfPod } from '../advice/covering-request.ts';
+import type { KillSizing } from '../advice/kill-fix.ts';
+import { ownerNameOf } from '../cluster/role.ts';
+import type { Snapshot } from '../ranking/snapshot.ts';
+import type { PodEnd } from './pod-end.ts';
+
+/** What a snapshot knows about the workload of a kill. A kill names the owner, whose roles are sized apart. */
+export function sizingOfKill(end: PodEnd, snapshot: Snapshot): KillSizing {
+  const { cluster, namespace, name, workload = { kind: 'Pod', name } } = end;
+  const isOwn = ({ workload: other, killedContainers = [] }: Snapshot['workloads'][number]): boolean =>
+    killedContainers.some((one) => one.name === end.container) &&
+    other.cluster === cluster &&
+    other.namespace === namespace &&
+    other.kind === workload.kind &&
+    ownerNameOf(other.name) === workload.name;
+  const summary =
+    summaryOfPod({ pod: { cluster, namespace, name, workload } }, snapshot) ?? snapshot.workloads.find(isOwn);
+  return { summary, margin: snapshot.requestMargin };
+}

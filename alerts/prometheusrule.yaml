@@ -134,9 +134,9 @@ spec:
             severity: warning
           annotations:
             summary: "{{ $labels.workload_kind }} {{ $labels.namespace }}/{{ $labels.workload }}{{ with $labels.cluster }} of cluster {{ . }}{{ end }} was OOM-killed."
-            description: '{{ $of := printf "cluster=%q,namespace=%q,workload_kind=%q,workload=%q" $labels.cluster $labels.namespace $labels.workload_kind $labels.workload }}{{ $labels.namespace }}/{{ $labels.workload }} was OOM-killed{{ range printf `topk(1, evictrank_workload_recent_oom_kills{%s})` $of | query }}: {{ with .Labels.container }}container {{ . }} of {{ end }}pod {{ .Labels.pod }}. Cause: {{ .Labels.cause }}.{{ with .Labels.step }} Run `{{ . }}`.{{ end }}{{ else }}. Run `kubectl evictrank evictions --kills -n {{ $labels.namespace }}`.{{ end }}'
+            description: '{{ $of := printf "cluster=%q,namespace=%q,workload_kind=%q,workload=%q" $labels.cluster $labels.namespace $labels.workload_kind $labels.workload }}{{ $labels.namespace }}/{{ $labels.workload }} was OOM-killed{{ range printf `topk(1, evictrank_workload_recent_oom_kills{%s})` $of | query }}: {{ with .Labels.container }}container {{ . }} of {{ end }}pod {{ .Labels.pod }}. Cause: {{ .Labels.cause }}.{{ with .Labels.fix }} {{ . }}{{ end }}{{ with .Labels.step }} Run `{{ . }}`.{{ end }}{{ else }}. Run `kubectl evictrank evictions --kills -n {{ $labels.namespace }}`.{{ end }}'
             runbook_url: http://127.0.0.1:9896/runbook/EvictrankWorkloadOomKilled
-            dashboard_url: http://127.0.0.1:9896/#/workloads?search={{ $labels.namespace }}/{{ $labels.workload }}{{ with $labels.cluster }}&cluster={{ . | urlquery }}{{ end }}
+            dashboard_url: http://127.0.0.1:9896/#/kills/{{ $labels.namespace }}/{{ $labels.workload }}{{ with $labels.cluster }}?cluster={{ . | urlquery }}{{ end }}
     - name: evictrank-containers
       rules:
         - alert: EvictrankContainerNearingLimit
@@ -147,7 +147,7 @@ spec:
             severity: warning
           annotations:
             summary: Pod {{ $labels.namespace }}/{{ $labels.pod }}{{ with $labels.cluster }} of cluster {{ . }}{{ end }} is growing into its memory limit.
-            description: '{{ $of := printf "cluster=%q,namespace=%q,pod=%q" $labels.cluster $labels.namespace $labels.pod }}Container {{ $labels.container }} of {{ $labels.namespace }}/{{ $labels.pod }} grows, and is OOM-killed in about {{ $value | humanizeDuration | reReplaceAll " 0s$" "" }}{{ range query "time()" }} (as of {{ humanizeTimestamp .Value | printf "%.16s" }} UTC){{ end }}.{{ range printf `topk(1, evictrank_danger_position{kind="memory_limit"} and on (cluster, namespace, workload) (evictrank_pod_info{%s} or evictrank_pod_comparator_group{%[1]s}))` $of | query }}{{ with .Labels.step }} Run `{{ . }}`.{{ end }}{{ else }} Run `kubectl evictrank {{ $labels.namespace }}/{{ $labels.pod }}`.{{ end }}'
+            description: '{{ $of := printf "cluster=%q,namespace=%q,pod=%q" $labels.cluster $labels.namespace $labels.pod }}Container {{ $labels.container }} of {{ $labels.namespace }}/{{ $labels.pod }} grows, and may be OOM-killed in {{ $value | humanizeDuration | reReplaceAll " 0s$" "" }}{{ range query "time()" }} (as of {{ humanizeTimestamp .Value | printf "%.16s" }} UTC){{ end }}.{{ range printf `topk(1, evictrank_danger_position{kind="memory_limit"} and on (cluster, namespace, workload) (evictrank_pod_info{%s} or evictrank_pod_comparator_group{%[1]s}))` $of | query }}{{ with .Labels.step }} Run `{{ . }}`.{{ end }}{{ else }} Run `kubectl evictrank {{ $labels.namespace }}/{{ $labels.pod }}`.{{ end }}'
             runbook_url: http://127.0.0.1:9896/runbook/EvictrankContainerNearingLimit
             dashboard_url: http://127.0.0.1:9896/#/pods/{{ $labels.namespace }}/{{ $labels.pod }}{{ with $labels.cluster }}?cluster={{ . | urlquery }}{{ end }}
     - name: evictrank-service

@@ -65,3 +65,20 @@ export const evictionBars = timeSeries({
   },
   colorsByEnding: { 'fs\\..*': colors.other, 'pid\\..*': colors.neutral },
 });
+
+const killKey = 'cluster, namespace, workload, container, cause';
+
+/** Each replica of evictrank counts every kill. */
+export function killRate(matchers: string): ReturnType<typeof timeSeries> {
+  const kills = `increase(${select(metrics.oomKills.name, matchers)}[1h])`;
+  return timeSeries({
+    title: 'OOM kills in an hour',
+    description: 'OOM kills of each container in the hour before, by cause, for the ten with the most.',
+    noValue: 'None counted',
+    width: 24,
+    height: 6,
+    lines: {
+      '{{namespace}}/{{workload}} {{container}}: {{cause}}': `topk(10, round(${maxBy(killKey, sumBy(`instance, ${killKey}`, kills))}))`,
+    },
+  });
+}

@@ -4,7 +4,7 @@ import { tightRatio } from '../../../src/ranking/signal-state.ts';
 import { metrics } from '../../../src/service/metrics/catalogue.ts';
 import { dataAge } from '../age-panel.ts';
 import { allDangers, dangerTiles, firstDangers, importantPods, nodeGrid } from '../danger-panels.ts';
-import { endTables, evictionBars } from '../ending-panels.ts';
+import { endTables, evictionBars, killRate } from '../ending-panels.ts';
 import { layOut, variables } from '../layout.ts';
 import { limitPanel } from '../limit-panel.ts';
 import { links } from '../links.ts';
@@ -91,7 +91,7 @@ export const cluster = layOut({
   answer: [firstDangers, nodeGrid, ...dangerTiles, spareNodes, dataAge(4).height(3)],
   rows: {
     'Dangers and nodes': [allDangers, allNodes],
-    'What happened?': [trend, evictionBars, ...endTables(inNamespaces)],
+    'What happened?': [trend, evictionBars, ...endTables(inNamespaces), killRate(inNamespaces)],
     Pods: [importantPods, limitPanel],
   },
 });

@@ -120,7 +120,7 @@ export function planPastRemedies(
   return {
     remedies: sentences(
       culprit && withoutGrowth(found, culprit, isMeasured ? measured : shortages),
-      lessSystem,
+      lessSystem?.remedy,
       helpful && changeText(found, helpful.change, helpful.trial),
       isMeasured && lessSystem === undefined && moreMemoryText(missingBytes),
     ),
@@ -136,6 +136,7 @@ export function planPastRemedies(
         'A request that covers its usage was not enough, even with the highest priority class on the node: too little else could be evicted first.',
       helpful?.change.requestBytes !== undefined &&
         'The request covers only the usage on this node up to this incident. evictrank review covers all replicas until today, so it may name another one.',
+      lessSystem && `System services would have had to use at least ${requestText(lessSystem.bytes)} less.`,
       wasGrowing && 'The pod itself was growing. The replay assumes that it would have grown no further.',
       !isMeasured && assumedShortageText(missingMemory(found, [first, proven])),
       `Replayed until ${until} UTC${isPossible ? `, with up to ${readableBytes(grownBytes)} more memory in use than at the last scrape` : ''}.`,
@@ -206,8 +207,14 @@ function changeText({ ranked, node }: FoundPod, change: Change, { evictedInstead
   ).join(' ');
 }
 
+interface SystemRelief {
+  readonly remedy: string;
+  /** The least that would have kept the pod. */
+  readonly bytes: number;
+}
+
 /** Only usage beyond the reservation counts. A larger reservation frees nothing on a node that is already full. */
-function lessSystemUsage(found: FoundPod, shortages: readonly Shortage[]): string | undefined {
+function lessSystemUsage(found: FoundPod, shortages: readonly Shortage[]): SystemRelief | undefined {
   const { node, thresholdBytes, headroom } = found.node;
   if (headroom.nodeBytes === undefined) return undefined;
   const reservedBytes = subtract(subtract(node.capacityBytes, node.allocatableBytes), thresholdBytes);
@@ -217,7 +224,8 @@ function lessSystemUsage(found: FoundPod, shortages: readonly Shortage[]): strin
   if (mostBytes - reservedBytes < notableBytes || mostBytes > (node.capacityBytes ?? 0)) return undefined;
   const bytes = leastRelief(found, shortages, 'extraNodeUsageBytes', mostBytes - Math.max(0, reservedBytes));
   if (bytes === undefined) return undefined;
-  return `Find and limit the system service on ${node.name} that uses the memory. System services used up to ${readableBytes(mostBytes)}, with ${readableBytes(Math.max(0, reservedBytes))} reserved.`;
+  const remedy = `Find and limit the system service on ${node.name} that uses the memory. System services used up to ${readableBytes(mostBytes)}, with ${readableBytes(Math.max(0, reservedBytes))} reserved.`;
+  return { remedy, bytes };
 }
 
 function missingMemory(found: FoundPod, shortages: readonly Shortage[]): number | undefined {

@@ -252,13 +252,15 @@ describe('a remedy, applied to a generated cluster, has the stated effect', () =
     forClusters(function* (pods, snapshot, grownBytes) {
       for (const found of everyPod(snapshot).filter(({ ranked }) => ranked.now.rank === 1)) {
         const { pod } = found.ranked;
-        for (const remedy of remediesOf(found, snapshot, grownBytes)) {
+        const { remedies, replay } = pastPlanOf(found, snapshot, grownBytes);
+        for (const remedy of remedies) {
           const requestBytes = mebibytesIn(remedy, /request of (\d+)Mi/) || pod.requestBytes;
           const priority = Number(/priority of (\d+)/.exec(remedy)?.[1] ?? pod.priority);
           const changed = pods.map((one) =>
             one.workload.name === pod.workload.name ? { ...one, requestBytes, priority } : one,
           );
-          const after = evictedFrom(changed, grownBytes - mebibytesIn(remedy, /^(\d+)Mi/), pod.node);
+          const lessBytes = remedy.includes('system service') ? mebibytesIn(replay.join(), /at least (\d+)Mi less/) : mebibytesIn(remedy, /^(\d+)Mi/);
+          const after = evictedFrom(changed, grownBytes - lessBytes, pod.node);
           expect(after).not.toContain(pod.name);
           expect(podsIn(remedy)).toEqual(without(after, evictedFrom(pods, grownBytes, pod.node)));
           if (remedy.startsWith('A ')) yield;
@@ -342,7 +344,8 @@ describe('the memory that would have prevented an eviction', () => {
 
   test('is stated if a sample shows the shortage', () => {
     const { remedies, replay } = pastPlanOf(found, snapshot, headroomBytes + mi(20));
-    expect(remedies).toContainEqual(expect.stringMatching(/^20Mi /));
+    expect(remedies).toContainEqual(expect.stringMatching(/^Find and limit the system service on n1/));
+    expect(replay.join()).toContain('at least 20Mi less');
     expect(replay.join()).not.toContain('No sample');
   });
 

@@ -143,6 +143,7 @@ describe('the evictions of the demo', () => {
       '--review.margin=15%',
     );
     // The leak continued for 24 minutes, at 40Mi a minute.
+    expect(replay.join()).toMatch(/at least (9|10)\d\dMi less/);
     expect(remedies).toEqual([
       expect.stringMatching(
         /^Find and limit the system service .* used up to 11\.\d GiB, with 819 MiB reserved/,

@@ -72,13 +72,18 @@ async function obtainKubernetes(): Promise<readonly string[]> {
   return [join(folder, 'env/bin')];
 }
 
+function isInstalled(name: keyof typeof versions): boolean {
+  return findInPath([name], process.env.PATH)?.includes(versions[name]) === true;
+}
+
 /** Versions of the programs in PATH, for the proof. */
 export function installedVersions(): Readonly<Record<string, string>> {
   const versionOf = (program: string): string =>
     /\d+\.\d+\.\d+/.exec(execFileSync(program, ['--version'], { encoding: 'utf8' }))?.[0] ?? 'unknown';
   return {
     Kubernetes: versionOf('kubelet'),
-    'kube-state-metrics': versions['kube-state-metrics'],
+    // A build with `go install` doesn't know its version.
+    'kube-state-metrics': isInstalled('kube-state-metrics') ? versions['kube-state-metrics'] : 'from PATH',
     containerd: versionOf('containerd'),
     runc: versionOf('runc'),
     etcd: versionOf('etcd'),
@@ -89,7 +94,7 @@ export function installedVersions(): Readonly<Record<string, string>> {
 /** The programs that are needed in addition to an existing cluster. */
 export async function obtainObservers(report: (line: string) => void): Promise<Parts> {
   const go = requireGo();
-  const kubeStateMetrics = await obtainGoProgram({
+  const kubeStateMetrics = findInPath(['kube-state-metrics'], process.env.PATH) ?? await obtainGoProgram({
     name: 'kube-state-metrics',
     module: 'k8s.io/kube-state-metrics/v2',
     // The main package is in the folder of the module.

@@ -1,3 +1,4 @@
+import { execFileSync } from 'node:child_process';
 import { join } from 'node:path';
 import { startControlPlane } from '../control-plane.ts';
 import { nodeAddress } from '../node.ts';
@@ -8,6 +9,8 @@ import { priorityClasses, type Scenario } from '../scenarios.ts';
 import type { Suite } from '../suite.ts';
 import { findFaults } from '../verdict.ts';
 import { prepareGuest, startGuest } from './cgroup-v2/guest.ts';
+import { writeGuestRecording } from './cgroup-v2/kill-recording.ts';
+import { recordKills } from './cgroup-v2/run-kills.ts';
 import { measureEvictions } from './cgroup-v2/measure.ts';
 import { proofText, withGrowth } from './cgroup-v2/proof.ts';
 
@@ -25,11 +28,22 @@ interface NodeObject {
   readonly status: { readonly nodeInfo: { readonly kubeletVersion: string; readonly kernelVersion: string } };
 }
 
-/** Evictions for memory in a qemu guest. Fails on a wrong order, or an error that memory outside the pods does not explain. */
+/**
+ * Evictions for memory in a qemu guest. Fails on a wrong order, or an error that memory outside the pods does not explain.
+ * With the argument `kills`, it records and judges OOM kills instead.
+ */
 export const suite: Suite = {
   isOptional: true,
   prepare: prepareGuest,
-  async run({ root, image }) {
+  async run(machine) {
+    const { root, image, args } = machine;
+    if (args[0] === 'kills') {
+      writeGuestRecording(await recordKills(machine));
+      // Judges the answers, and writes the proof.
+      const test = 'test/real-cluster/suites/cgroup-v2/recorded.slow.test.ts';
+      execFileSync('node_modules/.bin/vitest', ['run', test, '--update'], { stdio: 'inherit' });
+      return;
+    }
     const { name } = scenario;
     const say = (line: string): void => console.log(`${name}: ${line}`);
     const kubeconfig = join(root, 'kubeconfig');

@@ -28,6 +28,7 @@ echo +memory >/sys/fs/cgroup/cgroup.subtree_control
 mkdir /sys/fs/cgroup/daemon
 sh -c 'echo $$ >/sys/fs/cgroup/daemon/cgroup.procs; exec hog hold "$0"' "$folder/memory/daemon" &
 
+cat /dev/kmsg >"$folder/kernel.log" &
 containerd --config "$folder/containerd.toml" >"$folder/containerd.log" 2>&1 &
 until [ -S /run/containerd/containerd.sock ]; do sleep 1; done
 ctr --connect-timeout 2m --namespace k8s.io images import /hog.tar
@@ -38,7 +39,7 @@ kubelet --config="$folder/kubelet.json" --kubeconfig=/etc/kubeconfig --hostname-
 cd /sys/fs/cgroup
 until [ -e kubepods/memory.stat ]; do sleep 1; done
 while sleep 2; do
-  cp /run/wanted/daemon "$folder/memory" || true # fails while the test replaces the file
+  cp /run/wanted/* "$folder/memory" 2>/dev/null || true # fails while the test replaces a file
   awk '$1 ~ /^(anon|file|active_file|inactive_file|pgscan)$/ { printf "%s:%s=%s ", FILENAME, $1, $2 } END { print "" }' \
     memory.stat kubepods/memory.stat daemon/memory.stat
 done >"$folder/readings.log"

@@ -31,7 +31,7 @@ export const killedText = [
   `${opening} was OOM-killed`,
   lookUp(
     own(metrics.workloadRecentKills),
-    `: {{ with .Labels.container }}container {{ . }} of {{ end }}pod {{ .Labels.pod }}. Cause: {{ .Labels.cause }}.{{ with .Labels.fix }} {{ . }}{{ end }}${runStep}`,
+    `: {{ with .Labels.container }}container {{ . }} of {{ end }}pod {{ .Labels.pod }}. Cause: {{ .Labels.cause }}. {{ .Labels.fix }}${runStep}`,
     `.${run('kubectl evictrank evictions --kills -n {{ $labels.namespace }}')}`,
   ),
 ].join('');

@@ -57,7 +57,13 @@ function remember(before: readonly Knowledge[], nowMs: number, untilMs: number |
   return [reported, ...later, ...(untilMs === undefined ? [] : [{ atMs: nowMs, untilMs }])];
 }
 
-export const noNews: News = { nodes: [], evictions: [], kills: [], known: { kills: [], evictions: [] }, killCounts: noKillCounts };
+export const noNews: News = {
+  nodes: [],
+  evictions: [],
+  kills: [],
+  known: { kills: [], evictions: [] },
+  killCounts: noKillCounts,
+};
 
 export interface ServedSnapshot extends WatchedSnapshot {
   readonly news?: News | undefined;

@@ -259,7 +259,9 @@ describe('a remedy, applied to a generated cluster, has the stated effect', () =
           const changed = pods.map((one) =>
             one.workload.name === pod.workload.name ? { ...one, requestBytes, priority } : one,
           );
-          const lessBytes = remedy.includes('system service') ? mebibytesIn(replay.join(), /at least (\d+)Mi less/) : mebibytesIn(remedy, /^(\d+)Mi/);
+          const lessBytes = remedy.includes('system service')
+            ? mebibytesIn(replay.join(), /at least (\d+)Mi less/)
+            : mebibytesIn(remedy, /^(\d+)Mi/);
           const after = evictedFrom(changed, grownBytes - lessBytes, pod.node);
           expect(after).not.toContain(pod.name);
           expect(podsIn(remedy)).toEqual(without(after, evictedFrom(pods, grownBytes, pod.node)));

@@ -78,7 +78,9 @@ it('has the cause, who is hit and the step once, whatever the number of replicas
       ),
     },
     EvictrankContainerNearingLimit: {
-      description: expect.stringMatching(/in about 34m 8s \(as of [\d-]{10} \d\d:\d\d UTC\)\. Run/),
+      description: expect.stringMatching(
+        /may be OOM-killed in 34m 8s \(as of [\d-]{10} \d\d:\d\d UTC\)\. Run/,
+      ),
     },
     EvictrankPodsEvicted: {
       description: expect.stringContaining('(2048 in 15 minutes) for memory. Evicted: shop/a, shop/b. Run'),

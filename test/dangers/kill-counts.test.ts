@@ -35,9 +35,12 @@ it('counts each kill once, with the cause that shows later', () => {
   expect(exported.at(-1)).toMatchObject([{ container: 'app', byCause: { limit: 4, node: 0, unknown: 0 } }]);
 });
 
-it.each([98, 100, 101, 102, 103, 104, 120])('counts a kill once if the service restarts at minute %i', (at) => {
-  expect(increase(run([100], 90, at)) + increase(run([100], at, 200))).toBe(1);
-});
+it.each([98, 100, 101, 102, 103, 104, 120])(
+  'counts a kill once if the service restarts at minute %i',
+  (at) => {
+    expect(increase(run([100], 90, at)) + increase(run([100], at, 200))).toBe(1);
+  },
+);
 
 it('drops a series after a day without kills', () => {
   expect(run([100], 90, 1700).at(-1)).toEqual([]);

@@ -144,12 +144,14 @@ describe('the inputs of recommended requests, in a real Prometheus', () => {
   beforeAll(async () => {
     prometheus = await startPrometheusWith([
       // The cgroups of the demo's pods know nothing of the containers in `otherKills`.
-      ...[...seriesOf(cluster, {
-        startMs: nowMs - 48 * hourMs,
-        endMs: nowMs,
-        recentMs: windowMs,
-        stateStepMs: minuteMs,
-      })].filter(({ labels }) => !/max_usage|spec_memory_limit/.test(labels.__name__ ?? '')),
+      ...[
+        ...seriesOf(cluster, {
+          startMs: nowMs - 48 * hourMs,
+          endMs: nowMs,
+          recentMs: windowMs,
+          stateStepMs: minuteMs,
+        }),
+      ].filter(({ labels }) => !/max_usage|spec_memory_limit/.test(labels.__name__ ?? '')),
       oomEvents,
       ...otherKills,
     ]);

@@ -61,7 +61,7 @@ it('does not advise a higher limit for a container without one', async () => {
   const { stdout, status } = await run('evictions', 'spike/api');
   expect(stdout).toContain('OOM-KILLED: container main, 2 times, last at 2026-12-25 21:5');
   expect(stdout).toContain('It has no memory limit, so the node ran out of memory.');
-  expect(stdout).toContain('A higher limit does not help.');
+  expect(stdout).toMatch(/^do +Request 512Mi per pod/m);
   expect(stdout).not.toMatch(/raise the limit/i);
   expect(status).toBe(1);
 });

@@ -23,7 +23,8 @@ const podOf = (name: string, rest: Omit<PodSpec, 'namespace' | 'name' | 'node'>)
   ...rest,
 });
 
-const killedAt = (...minutes: number[]) => minutes.map((one) => ({ atMs: ago(one), reason: 'OOMKilled' as const }));
+const killedAt = (...minutes: number[]) =>
+  minutes.map((one) => ({ atMs: ago(one), reason: 'OOMKilled' as const }));
 
 /** A pod that was deployed 25 minutes ago, and the one before it. */
 const deployed = (name: string, earlier: PodSpec['containers'][number]): PodSpec[] => [
@@ -41,7 +42,10 @@ const cluster = clusterOf({
       podLevel: { requests: limitOfPod, limits: limitOfPod },
       containers: [{ usage: growing(1850, 6) }, { name: 'uploader', usage: mi(120) }],
     }),
-    podOf('unseen-0', { podLevel: { requests: limitOfPod, limits: limitOfPod }, containers: [{ usage: mi(100) }] }),
+    podOf('unseen-0', {
+      podLevel: { requests: limitOfPod, limits: limitOfPod },
+      containers: [{ usage: mi(100) }],
+    }),
     ...deployed('warming', { usage: mi(820) }),
     ...deployed('beyond', { usage: mi(700) }),
     ...deployed('relapsing', { usage: mi(820), restarts: killedAt(100) }),
@@ -83,7 +87,10 @@ it('measures against the old limit while a resize is pending, and advises making
 });
 
 it('measures all containers against a pod-level limit', () => {
-  expect(dangerOf('shared')).toMatchObject({ when: 'soon', cause: { sentence: expect.stringMatching(/^The pod/) } });
+  expect(dangerOf('shared')).toMatchObject({
+    when: 'soon',
+    cause: { sentence: expect.stringMatching(/^The pod/) },
+  });
   expect((dangerOf('shared')?.left ?? 0) / mi(1)).toBeCloseTo(78, 0);
 });
 
@@ -106,7 +113,10 @@ it('raises only the container that was killed, by the same amount in every answe
     { name: 'app', recommendedRequestBytes: mi(512) },
     { name: 'proxy', recommendedRequestBytes: mi(512), recommendedLimitBytes: mi(512) },
   ]);
-  expect(dangerOf('meshed')?.cause).toMatchObject({ type: 'limit', sentence: expect.stringContaining('proxy') });
+  expect(dangerOf('meshed')?.cause).toMatchObject({
+    type: 'limit',
+    sentence: expect.stringContaining('proxy'),
+  });
   expect(await run('evictions', 'shop/meshed')).toContain('Raise the limit of proxy to 512Mi.');
   expect(await run('shop/meshed')).toContain('-c proxy --requests=memory=512Mi --limits=memory=512Mi');
 });

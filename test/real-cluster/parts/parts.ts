@@ -94,14 +94,16 @@ export function installedVersions(): Readonly<Record<string, string>> {
 /** The programs that are needed in addition to an existing cluster. */
 export async function obtainObservers(report: (line: string) => void): Promise<Parts> {
   const go = requireGo();
-  const kubeStateMetrics = findInPath(['kube-state-metrics'], process.env.PATH) ?? await obtainGoProgram({
-    name: 'kube-state-metrics',
-    module: 'k8s.io/kube-state-metrics/v2',
-    // The main package is in the folder of the module.
-    path: '.',
-    version: `v${versions['kube-state-metrics']}`,
-    isOptimized: true,
-  });
+  const kubeStateMetrics =
+    findInPath(['kube-state-metrics'], process.env.PATH) ??
+    (await obtainGoProgram({
+      name: 'kube-state-metrics',
+      module: 'k8s.io/kube-state-metrics/v2',
+      // The main package is in the folder of the module.
+      path: '.',
+      version: `v${versions['kube-state-metrics']}`,
+      isOptimized: true,
+    }));
   const program = createHash('sha256')
     .update(readFileSync(here('hog.go')))
     .digest('hex')

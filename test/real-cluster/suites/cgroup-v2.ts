@@ -10,9 +10,9 @@ import type { Suite } from '../suite.ts';
 import { findFaults } from '../verdict.ts';
 import { prepareGuest, startGuest } from './cgroup-v2/guest.ts';
 import { writeGuestRecording } from './cgroup-v2/kill-recording.ts';
-import { recordKills } from './cgroup-v2/run-kills.ts';
 import { measureEvictions } from './cgroup-v2/measure.ts';
 import { proofText, withGrowth } from './cgroup-v2/proof.ts';
+import { recordKills } from './cgroup-v2/run-kills.ts';
 
 const scenario: Scenario = {
   name: 'cgroup-v2',

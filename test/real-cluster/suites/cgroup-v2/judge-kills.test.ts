@@ -6,12 +6,15 @@ import { situations } from './situations.ts';
 const planned = situations.flatMap(({ pod, limitMib, spikes = [], leaksUntil = [] }) =>
   [spikes, leaksUntil].flat().map((minute) => ({ pod: pod.name, timeMs: minute * 60_000, limitMib })),
 );
-const logged = planned.map(({ pod, timeMs }): LoggedKill => ({ pod, container: 'main', timeMs, cause: 'limit' }));
+const logged = planned.map(
+  ({ pod, timeMs }): LoggedKill => ({ pod, container: 'main', timeMs, cause: 'limit' }),
+);
 const right = planned.map(({ pod, timeMs, limitMib }): GuestAnswers['kills'][number] => ({
   ...{ pod, container: 'main', cause: 'limit' },
   ...{ time: new Date(timeMs).toISOString(), limitBytes: limitMib * 2 ** 20 },
 }));
-const changed = (count: number, change: object) => right.map((row, i) => (i < count ? { ...row, ...change } : row));
+const changed = (count: number, change: object) =>
+  right.map((row, i) => (i < count ? { ...row, ...change } : row));
 const faults = (answers: Partial<GuestAnswers>, kills = logged) =>
   faultsOf(scoreOf(kills, { kills: right, dangers: [], ...answers }));
 
@@ -41,7 +44,8 @@ it("reads one kill for each container from the kernel's log", () => {
   const pod = `/kubepods/burstable/pod${podUid}`;
   const line = (scope: string, id: string) =>
     `6,1,1,-;oom-kill:constraint=CONSTRAINT_MEMCG,${scope},task_memcg=${pod}/${id},task=hog,pid=1,uid=0\n`;
-  const log = line(`oom_memcg=${pod}`, 'aa') + line(`oom_memcg=${pod}`, 'aa') + line('oom_memcg=/kubepods', 'bb');
+  const log =
+    line(`oom_memcg=${pod}`, 'aa') + line(`oom_memcg=${pod}`, 'aa') + line('oom_memcg=/kubepods', 'bb');
   expect(reportsIn(log)).toEqual([
     { podUid, containerId: 'aa', cause: 'limit' },
     { podUid, containerId: 'bb', cause: 'node' },

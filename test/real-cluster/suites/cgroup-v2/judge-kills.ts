@@ -49,7 +49,8 @@ export function scoreOf(logged: readonly LoggedKill[], { kills: rows, dangers }:
   };
 }
 
-const rightOnes = ({ kills }: GuestScore): number => kills.filter(({ outcome }) => outcome === 'right').length;
+const rightOnes = ({ kills }: GuestScore): number =>
+  kills.filter(({ outcome }) => outcome === 'right').length;
 
 /** Why the score does not pass. Empty if it does. */
 export function faultsOf(score: GuestScore): readonly string[] {
@@ -60,8 +61,12 @@ export function faultsOf(score: GuestScore): readonly string[] {
   );
   return [
     ...spared.map(({ pod }) => `the run is incomplete: ${pod.name} was killed too rarely`),
-    ...kills.flatMap(({ pod, outcome }) => (['right', 'unknown'].includes(outcome) ? [] : `${pod}: ${outcome}`)),
-    ...(rightOnes(score) < 0.8 * kills.length ? [`only ${rightOnes(score)} of ${kills.length} kills have a cause`] : []),
+    ...kills.flatMap(({ pod, outcome }) =>
+      ['right', 'unknown'].includes(outcome) ? [] : `${pod}: ${outcome}`,
+    ),
+    ...(rightOnes(score) < 0.8 * kills.length
+      ? [`only ${rightOnes(score)} of ${kills.length} kills have a cause`]
+      : []),
     ...(invented > 0 ? [`${invented} listed kills did not happen`] : []),
     ...(cacheDangers > 0 ? [`page cache was a danger ${cacheDangers} times`] : []),
   ];

@@ -34,19 +34,22 @@ async function replay({ series, startMs, endMs }: GuestRecording): Promise<Guest
 
 const recording = readGuestRecording();
 
-describe.skipIf(recording === undefined)('OOM kills on cgroup v2, once `test:cluster -- cgroup-v2 kills` has recorded them', () => {
-  const recorded = recording as GuestRecording;
-  let score: GuestScore;
-  beforeAll(async () => {
-    score = scoreOf(recorded.kills, await replay(recorded));
-  }, 300_000);
+describe.skipIf(recording === undefined)(
+  'OOM kills on cgroup v2, once `test:cluster -- cgroup-v2 kills` has recorded them',
+  () => {
+    const recorded = recording as GuestRecording;
+    let score: GuestScore;
+    beforeAll(async () => {
+      score = scoreOf(recorded.kills, await replay(recorded));
+    }, 300_000);
 
-  it('states no wrong cause, has one for 80% of the kills, and takes page cache for no danger', () => {
-    expect(faultsOf(score)).toEqual([]);
-  });
+    it('states no wrong cause, has one for 80% of the kills, and takes page cache for no danger', () => {
+      expect(faultsOf(score)).toEqual([]);
+    });
 
-  it('has the figures of test/real-cluster/README.md', async () => {
-    const page = withSection(readFileSync(proofFile, 'utf8'), 'cgroup-v2-kills', proofOf(recorded, score));
-    await expect(page).toMatchFileSnapshot(proofFile);
-  });
-});
+    it('has the figures of test/real-cluster/README.md', async () => {
+      const page = withSection(readFileSync(proofFile, 'utf8'), 'cgroup-v2-kills', proofOf(recorded, score));
+      await expect(page).toMatchFileSnapshot(proofFile);
+    });
+  },
+);

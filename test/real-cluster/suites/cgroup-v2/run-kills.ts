@@ -29,20 +29,32 @@ interface Stage {
 
 interface ListedPod {
   readonly metadata: { readonly name: string; readonly uid: string };
-  readonly status: Partial<Record<'containerStatuses' | 'initContainerStatuses', readonly { name: string }[]>>;
+  readonly status: Partial<
+    Record<'containerStatuses' | 'initContainerStatuses', readonly { name: string }[]>
+  >;
 }
 
 export async function recordKills({ root, image }: Machine): Promise<GuestRecording> {
   const address = nodeAddress(name, 0);
   const api = await startControlPlane(root, { hasScheduler: false, hasControllers: false });
   await api.create('/api/v1/namespaces', { metadata: { name } });
-  const node = await startGuest({ name, pods: situations.map(({ pod }) => pod) }, address, { root, image, api });
-  await startMonitoring(root, { kubeconfig: join(root, 'kubeconfig'), nodes: [address], intervalMs: scrapeMs });
+  const node = await startGuest({ name, pods: situations.map(({ pod }) => pod) }, address, {
+    root,
+    image,
+    api,
+  });
+  await startMonitoring(root, {
+    kubeconfig: join(root, 'kubeconfig'),
+    nodes: [address],
+    intervalMs: scrapeMs,
+  });
   const kills: LoggedKill[] = [];
   const stage = { api, node, kills, startMs: Date.now() };
   await Promise.all([followKernel(stage, kills), ...situations.map((one) => play(one, stage))]);
   const endMs = Date.now();
-  const { status } = await api.get<{ status: { nodeInfo: { kernelVersion: string } } }>(`/api/v1/nodes/${name}`);
+  const { status } = await api.get<{ status: { nodeInfo: { kernelVersion: string } } }>(
+    `/api/v1/nodes/${name}`,
+  );
   node.stop();
   const versions = { ...installedVersions(), Linux: status.nodeInfo.kernelVersion };
   return { startMs: stage.startMs, endMs, versions, kills, series: await querySeries(stage.startMs, endMs) };
@@ -61,7 +73,9 @@ async function followKernel(stage: Stage, kills: LoggedKill[]): Promise<void> {
       const statuses = [...(status?.containerStatuses ?? []), ...(status?.initContainerStatuses ?? [])];
       const container = statuses.find((one) => JSON.stringify(one).includes(containerId))?.name ?? 'unknown';
       kills.push({ pod: metadata?.name ?? podUid, container, timeMs, cause });
-      console.log(`${minuteOf(stage).toFixed(1)} min: the kernel killed ${container} of ${metadata?.name} (${cause})`);
+      console.log(
+        `${minuteOf(stage).toFixed(1)} min: the kernel killed ${container} of ${metadata?.name} (${cause})`,
+      );
     }
   }
 }
@@ -72,7 +86,7 @@ async function play(situation: Situation, stage: Stage): Promise<void> {
   const at = (minute: number): Promise<void> => delay(Math.max(0, (minute - minuteOf(stage)) * 60_000));
   const countKills = (): number => stage.kills.filter((one) => one.pod === pod.name).length;
   /** Then goes back, so that the restarted container survives. */
-  async function useUntilKilled(mib: () => number, lastMinute: number): Promise<void> {
+  async function holdUntilKilled(mib: () => number, lastMinute: number): Promise<void> {
     const before = countKills();
     while (countKills() === before && minuteOf(stage) < lastMinute) {
       node.setMemory(pod.name, mib());
@@ -90,11 +104,11 @@ async function play(situation: Situation, stage: Stage): Promise<void> {
   }
   if (leaksUntil !== undefined) {
     const share = (): number => (minuteOf(stage) - from) / (leaksUntil - from);
-    await useUntilKilled(() => pod.use + (limitMib - pod.use) * share(), runMinutes);
+    await holdUntilKilled(() => pod.use + (limitMib - pod.use) * share(), runMinutes);
   }
   for (const minute of spikes) {
     await at(minute);
-    await useUntilKilled(() => limitMib + 20, minute + 1);
+    await holdUntilKilled(() => limitMib + 20, minute + 1);
   }
   if (until === undefined) return;
   await at(until);

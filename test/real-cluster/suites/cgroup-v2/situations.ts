@@ -66,7 +66,10 @@ interface Container {
   readonly resources: object;
 }
 
-export function manifestOf(situation: Situation, node: { readonly name: string; readonly folder: string }): object {
+export function manifestOf(
+  situation: Situation,
+  node: { readonly name: string; readonly folder: string },
+): object {
   const { pod, limitMib, isPodLimit, processes } = situation;
   const plain = manifest(pod, node.name, node);
   const [main, ...others] = (plain.spec as { containers: [Container, ...Container[]] }).containers;
@@ -76,5 +79,8 @@ export function manifestOf(situation: Situation, node: { readonly name: string; 
     ...(!isPodLimit && { resources: { ...main.resources, limits } }),
     ...(processes && { args: ['fork', `/memory/${pod.name}`, String(processes)] }),
   };
-  return { ...plain, spec: { ...plain.spec, containers: [limited, ...others], ...(isPodLimit && { resources: { limits } }) } };
+  return {
+    ...plain,
+    spec: { ...plain.spec, containers: [limited, ...others], ...(isPodLimit && { resources: { limits } }) },
+  };
 }

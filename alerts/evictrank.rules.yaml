@@ -127,7 +127,7 @@ groups:
           severity: warning
         annotations:
           summary: "{{ $labels.workload_kind }} {{ $labels.namespace }}/{{ $labels.workload }}{{ with $labels.cluster }} of cluster {{ . }}{{ end }} was OOM-killed."
-          description: '{{ $of := printf "cluster=%q,namespace=%q,workload_kind=%q,workload=%q" $labels.cluster $labels.namespace $labels.workload_kind $labels.workload }}{{ $labels.namespace }}/{{ $labels.workload }} was OOM-killed{{ range printf `topk(1, evictrank_workload_recent_oom_kills{%s})` $of | query }}: {{ with .Labels.container }}container {{ . }} of {{ end }}pod {{ .Labels.pod }}. Cause: {{ .Labels.cause }}.{{ with .Labels.fix }} {{ . }}{{ end }}{{ with .Labels.step }} Run `{{ . }}`.{{ end }}{{ else }}. Run `kubectl evictrank evictions --kills -n {{ $labels.namespace }}`.{{ end }}'
+          description: '{{ $of := printf "cluster=%q,namespace=%q,workload_kind=%q,workload=%q" $labels.cluster $labels.namespace $labels.workload_kind $labels.workload }}{{ $labels.namespace }}/{{ $labels.workload }} was OOM-killed{{ range printf `topk(1, evictrank_workload_recent_oom_kills{%s})` $of | query }}: {{ with .Labels.container }}container {{ . }} of {{ end }}pod {{ .Labels.pod }}. Cause: {{ .Labels.cause }}. {{ .Labels.fix }}{{ with .Labels.step }} Run `{{ . }}`.{{ end }}{{ else }}. Run `kubectl evictrank evictions --kills -n {{ $labels.namespace }}`.{{ end }}'
           runbook_url: http://127.0.0.1:9896/runbook/EvictrankWorkloadOomKilled
           dashboard_url: http://127.0.0.1:9896/#/kills/{{ $labels.namespace }}/{{ $labels.workload }}{{ with $labels.cluster }}?cluster={{ . | urlquery }}{{ end }}
   - name: evictrank-containers

@@ -68,7 +68,8 @@ evictrank_danger_position{${node},kind="memory",cause="bank/db",hit="bank/web",s
 evictrank_danger_cause_bytes{${node},kind="memory"} ${5.215 * 2 ** 30}
 evictrank_pod_eviction_risk_rank{${node},basis="now",namespace="bank",pod="web-1"} 1
 evictrank_pod_eviction_risk_rank{${node},basis="now",namespace="shop",pod="api-1"} 4
-evictrank_node_recent_evictions{${node},cause="memory",pods="shop/a, shop/b"} 2`;
+evictrank_node_recent_evictions{${node},cause="memory",pods="shop/a, shop/b"} 2
+evictrank_workload_recent_oom_kills{cluster="c1",namespace="shop",workload_kind="Deployment",workload="api",pod="api-1",container="proxy",cause="its limit",fix="Raise the limit of proxy to 512Mi.",step="look"} 1`;
 
 it('has the cause, who is hit and the step once, whatever the number of replicas', async () => {
   expect(await expand(series)).toMatchObject({
@@ -80,6 +81,11 @@ it('has the cause, who is hit and the step once, whatever the number of replicas
     EvictrankContainerNearingLimit: {
       description: expect.stringMatching(
         /may be OOM-killed in 34m 8s \(as of [\d-]{10} \d\d:\d\d UTC\)\. Run/,
+      ),
+    },
+    EvictrankWorkloadOomKilled: {
+      description: expect.stringContaining(
+        'container proxy of pod api-1. Cause: its limit. Raise the limit of proxy to 512Mi. Run',
       ),
     },
     EvictrankPodsEvicted: {

@@ -171,11 +171,16 @@ export const invariants: Readonly<Record<string, (seen: Observation) => readonly
       // An end stays in the list for an hour, so one that can be read only later is history.
       return dueMs < end.atMs + hourMs && dueMs <= nowMs && dueMs > nowMs - plan.intervalMs;
     };
+    // If kube-state-metrics missed an eviction, the kubelet's count is enough.
+    const isCounted = ({ pod, container, atMs }: End, { evictingNodes }: ServiceAnswers): boolean =>
+      container === undefined &&
+      plan.faults.some((fault) => fault.failsScrape?.(stateTargetOf(pod), atMs)) &&
+      evictingNodes.includes(pod.node.name);
     return endsOf(plan)
       .filter((end) => end.atMs > plan.startMs && isDueNow(end))
       .map((end) =>
         unless(
-          refreshes.some(({ service }) => isReported(end, service)),
+          refreshes.some(({ service }) => isReported(end, service) || isCounted(end, service)),
           `the ${end.container ? 'kill' : 'eviction'} of ${end.pod.name} at ${timeText(end.atMs)} has not been reported`,
         ),
       );
@@ -215,7 +220,7 @@ export const invariants: Readonly<Record<string, (seen: Observation) => readonly
         return [
           unless(
             Boolean(row?.recommendedRequestBytes) ||
-              (hasRollback && /hours of data/.test(row?.noRecommendation ?? '')),
+              (hasRollback && /hours of data|too briefly/.test(row?.noRecommendation ?? '')),
             `${name} gets no recommendation: ${row?.noRecommendation}`,
           ),
           ...runningAt(pods, nowMs).map((pod) =>

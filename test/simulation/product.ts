@@ -67,6 +67,8 @@ export interface ServiceAnswers extends Answers {
   readonly criticalNodes: readonly string[];
   /** The kills that raise an alert, and the evictions in the list of dangers. */
   readonly ends: readonly ReportedEnd[];
+  /** The nodes with an alert for an eviction whose pod is unknown. */
+  readonly evictingNodes: readonly string[];
 }
 
 export interface CommandAnswers extends Answers {
@@ -154,6 +156,9 @@ function answersOf(snapshot: ServedSnapshot): ServiceAnswers {
       raisesAlert: !quietKinds.includes(kind),
     })),
     coverageRatio: snapshot.windowCoverageRatio,
+    evictingNodes: (news?.evictions ?? [])
+      .filter(({ count, ends }) => count > ends.length)
+      .map(({ node }) => node),
     criticalNodes: nodes
       .filter(({ signals }) => (signals['memory.available'].headroom ?? 0) < 0)
       .map(({ node }) => node.name),

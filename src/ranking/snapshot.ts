@@ -9,6 +9,7 @@ import type { ComparatorGroup, Standing } from '../kubelet/rank.ts';
 import type { History, KilledContainer } from '../sizing/history.ts';
 import type { LeakTrend } from '../sizing/leaks.ts';
 import type { Margin } from '../sizing/margin.ts';
+import type { PlanEntry } from '../sizing/plan-entry.ts';
 import type { Abstention, Confidence, SizingFacts } from '../sizing/recommendation.ts';
 import type { ThresholdSource } from './node-thresholds.ts';
 import type { ByDiskOrPidSignal, Growth, RowSignal, SignalRows } from './signal-row.ts';
@@ -156,6 +157,8 @@ export interface Snapshot {
   readonly hasClusterLabel: boolean;
   readonly nodes: readonly RankedNode[];
   readonly workloads: readonly WorkloadSummary[];
+  /** By `workloadText`, for the workloads that need a change. Only the service has it, and it is never stored. */
+  readonly plan?: ReadonlyMap<string, PlanEntry> | undefined;
   readonly priorities: readonly PriorityCount[];
   readonly inputs: readonly InputState[];
   readonly problems: readonly InputProblem[];

@@ -7,6 +7,7 @@ import { kernelGauges } from './kernel-gauges.ts';
 import { evictionGauges, killCounters, killGauges, waitGauges } from './news-gauges.ts';
 import { nodeGauges } from './node-gauges.ts';
 import { overviewGauges } from './overview-gauges.ts';
+import { planGauges } from './plan-gauges.ts';
 import { podGauges } from './pod-gauges.ts';
 import { servedClusterGauges, serviceEvents, serviceGauges } from './service-families.ts';
 import { clusterSumGauges, workloadSumGauges } from './sum-gauges.ts';
@@ -27,6 +28,7 @@ export const metrics = {
   ...waitGauges,
   ...evictionGauges,
   ...workloadGauges,
+  ...planGauges,
   ...excessGauges,
   ...killGauges,
   ...killCounters,

@@ -23,6 +23,7 @@ import { evictionGauges, killCounters, killGauges, waitGauges } from './news-gau
 import { nodeGauges } from './node-gauges.ts';
 import { clusterOverviews, overviewGauges } from './overview-gauges.ts';
 import { type PackedText, packText } from './packed-text.ts';
+import { planGauges, plannedWorkloads } from './plan-gauges.ts';
 import { podGauges } from './pod-gauges.ts';
 import type { ChoosePods } from './pods-at-risk.ts';
 import { clusterSumGauges, workloadSumGauges, workloadsWithPods } from './sum-gauges.ts';
@@ -124,6 +125,12 @@ export function* renderSnapshot(
   yield* renderGauges(
     enabledGauges(workloadGaugesFor(snapshot.windowSeconds), disabled),
     workloads,
+    ({ workload }) => labelsOfWorkload(workload),
+    text,
+  );
+  yield* renderGauges(
+    enabledGauges(planGauges, disabled),
+    plannedWorkloads(snapshot),
     ({ workload }) => labelsOfWorkload(workload),
     text,
   );

@@ -79,6 +79,13 @@ export function runningRows(pod: DemoPod, kind: 'main' | 'init'): readonly Row[]
   }));
 }
 
+export function restartsRow({ name, restarts }: DemoContainer): Row {
+  return {
+    labels: { container: name },
+    valueAt: (timeMs) => restarts.filter(({ atMs }) => atMs <= timeMs).length,
+  };
+}
+
 /** One row for each stretch of restarts with the same reason. */
 export function lastTerminatedRows({ name, restarts }: DemoContainer): readonly Row[] {
   return restarts.flatMap(({ atMs, reason }, index) => {

@@ -3,6 +3,7 @@ import {
   lastTerminatedRows,
   type Row,
   resourceRows,
+  restartsRow,
   runningRows,
   started,
 } from './container-state-rows.ts';
@@ -151,16 +152,26 @@ const families: readonly Family[] = [
   {
     metric: 'kube_pod_container_status_restarts_total',
     history: 'week',
-    rows: (pod) =>
-      started(pod, 'main').map((container) => ({
-        labels: { container: container.name },
-        valueAt: (timeMs) => container.restarts.filter(({ atMs }) => atMs <= timeMs).length,
-      })),
+    rows: (pod) => started(pod, 'main').map(restartsRow),
   },
   {
     metric: 'kube_pod_container_status_last_terminated_reason',
     history: 'week',
     rows: (pod) => started(pod, 'main').flatMap(lastTerminatedRows),
+  },
+  {
+    metric: 'kube_pod_init_container_status_restarts_total',
+    history: 'week',
+    // Nothing reads the counters that stay at 0.
+    rows: (pod) =>
+      started(pod, 'init')
+        .filter(({ restarts }) => restarts.length > 0)
+        .map(restartsRow),
+  },
+  {
+    metric: 'kube_pod_init_container_status_last_terminated_reason',
+    history: 'week',
+    rows: (pod) => started(pod, 'init').flatMap(lastTerminatedRows),
   },
 ];
 

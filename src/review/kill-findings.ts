@@ -3,7 +3,8 @@ import { enumerate } from '../advice/wording.ts';
 import { formatMebibytes, readableBytes } from '../foundation/byte-text.ts';
 import { causeByProof, type KillProof, killProof } from '../kubelet/kill-cause.ts';
 import { killedNeedBytes } from '../sizing/gate.ts';
-import type { Margin } from '../sizing/margin.ts';
+import type { KilledContainer } from '../sizing/history.ts';
+import { injectorOf } from '../sizing/injected-containers.ts';
 import { limitAfterKill } from '../sizing/recommendation.ts';
 import type { SizedWorkload } from './workload-sizing.ts';
 
@@ -34,7 +35,7 @@ function proofOf({
   return proof ?? killProof({ limitBytes, nodeCapacityBytes: largestNodeBytes });
 }
 
-export function explainKills(workload: SizedWorkload, margin: Margin): KillExplanation {
+export function explainKills(workload: SizedWorkload): KillExplanation {
   const { killedContainers = [], containers, isLimitRaised } = workload;
   const [first] = killedContainers;
   const proof = proofOf(workload);
@@ -60,7 +61,7 @@ export function explainKills(workload: SizedWorkload, margin: Margin): KillExpla
   if (first?.byHand)
     return {
       cause,
-      remedy: `raise that limit to ${formatMebibytes(limitAfterKill(limitBytes, margin))} by hand; `,
+      remedy: `raise that limit to ${formatMebibytes(limitAfterKill(limitBytes, workload.margin))} by hand; `,
     };
   return {
     cause,
@@ -88,4 +89,22 @@ export function keptLimitText(workload: SizedWorkload): string | undefined {
         ? `it needs ${formatMebibytes(recommendation.requestBytes)} per pod: add --raise-limits`
         : 'raise it by hand';
   return `${formatMebibytes(limitBytes)}; ${remedy}`;
+}
+
+/** The container that is still killed at the limit in its spec, if any. */
+function stillKilled({ killedContainers }: SizedWorkload): KilledContainer | undefined {
+  return killedContainers?.find(
+    ({ limitBytes, isLimitRaised }) => limitBytes !== undefined && !isLimitRaised,
+  );
+}
+
+/** `proxy needs 512Mi, by hand`, for a pod in which the amount of that container is not that of the pod. */
+export function containerNeedText(workload: SizedWorkload): string | undefined {
+  const { name = '', limitBytes, byHand } = stillKilled(workload) ?? {};
+  if (limitBytes === undefined || (!byHand && workload.sparedBytes === undefined)) return undefined;
+  const sized = workload.containers.find((one) => one.name === name);
+  const isPatched = !byHand && injectorOf(name) === undefined;
+  if (isPatched && sized?.recommendedLimitBytes !== undefined) return undefined;
+  const amount = formatMebibytes(limitAfterKill(limitBytes, workload.margin));
+  return `${byHand === 'pod_limit' ? 'the pod' : name} needs ${amount}, ${isPatched ? 'with --raise-limits' : 'by hand'}`;
 }

@@ -103,7 +103,6 @@ export function reviewCapacity(
       ...sized,
       outlivedBy: new Set(pods.flatMap(({ pod }) => outliversOf(pod))).size,
       nodeSizes: needsByNodeSize(pods, ({ cluster, node }) => capacities.get(joinKey(cluster, node))),
-      margin: settings.margin,
       defaultRequestsBytes: facts.defaultRequestsBytes(summary.workload),
     };
     const findings =

@@ -6,7 +6,6 @@ import { groupBy } from '../foundation/maps.ts';
 import type { RankedPod } from '../ranking/snapshot.ts';
 import { capOf } from '../sizing/exceptions.ts';
 import { coversDay } from '../sizing/hourly-peaks.ts';
-import type { Margin } from '../sizing/margin.ts';
 import { withMargin } from '../sizing/margin.ts';
 import { abstentions } from '../sizing/recommendation.ts';
 import { type ClassSubject, classFindings } from './class-findings.ts';
@@ -25,7 +24,6 @@ interface WorkloadSubject extends SizedWorkload, Pick<ClassSubject, 'defaultRequ
   /** Pods of a lower QoS class on its nodes that are within their request and yet evicted later. */
   readonly outlivedBy: number;
   readonly nodeSizes: ReturnType<typeof needsByNodeSize>;
-  readonly margin: Margin;
 }
 
 /** A request this many times the recommended one is worth lowering… */
@@ -63,7 +61,7 @@ export const workloadFindings = {
     find: (subject) => {
       const { oomKills = 0, hourly, recommendation, effect, requestBytes } = subject;
       if (oomKills === 0 || subject.areKillsFixed) return undefined;
-      const { cause, remedy } = explainKills(subject, subject.margin);
+      const { cause, remedy } = explainKills(subject);
       const isKept =
         recommendation.requestBytes !== undefined && recommendation.requestBytes === requestBytes;
       const request =

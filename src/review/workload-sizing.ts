@@ -11,6 +11,7 @@ import { recommendForWorkload } from '../ranking/workload-summary.ts';
 import { type ContainerSizing, sizeSpec } from '../sizing/container-sizing.ts';
 import { killedNeedBytes, mayLowerLimits, wasKilled } from '../sizing/gate.ts';
 import { noWorkloadHistory, type WorkloadHistory } from '../sizing/history.ts';
+import type { Margin } from '../sizing/margin.ts';
 import type { Recommendation } from '../sizing/recommendation.ts';
 import type { RevisionNotes } from '../sizing/rollbacks.ts';
 import { currentSpec } from './current-template.ts';
@@ -69,6 +70,8 @@ export interface SizedWorkload extends SummarizedWorkload {
   /** The request of one pod with the recommended containers. Limits can make it differ from the recommendation. */
   readonly patchedRequestBytes: number | undefined;
   readonly recommendation: Recommendation;
+  /** The setting. The recommendation has the share that follows from it. */
+  readonly margin: Margin;
   readonly confidence: Recommendation['confidence'];
   /** How much more memory the pods of a node can use, at least, before the first pod of this workload is evicted. */
   readonly evictedAfterBytes: number | undefined;
@@ -120,6 +123,7 @@ export function sizeWorkload(
     podLevel,
     patchedRequestBytes: need && patched && quantityToNumber(podRequest(patched, 'memory')),
     recommendation,
+    margin: settings.margin,
     confidence: recommendation.confidence,
     evictedAfterBytes: distances.length === 0 ? undefined : distances.reduce((a, b) => Math.min(a, b)),
     effect:

@@ -11,6 +11,7 @@ import { startPrometheusWith, type TestPrometheus } from '../support/prometheus.
 
 const nowMs = fixedMoment();
 const session = startSession({ nowMs, columns: 300 });
+const terminal = startSession({ nowMs, columns: 200, isTerminal: true, environment: { NO_COLOR: '1' } });
 const ago = (minutes: number): number => nowMs - minutes * minuteMs;
 
 /** Has this usage now, in MiB, after it grew by so much a minute. */
@@ -49,6 +50,12 @@ const cluster = clusterOf({
     ...deployed('warming', { usage: mi(820) }),
     ...deployed('beyond', { usage: mi(700) }),
     ...deployed('relapsing', { usage: mi(820), restarts: killedAt(100) }),
+    podOf('starting-0', {
+      containers: [
+        { name: 'copy', role: 'init', request: mi(64), limit: mi(128), restarts: killedAt(15, 10) },
+        { request: mi(384), limit: mi(1024), usage: mi(300) },
+      ],
+    }),
     podOf('meshed-0', {
       containers: [
         { request: mi(512), limit: mi(1024), usage: mi(480) },
@@ -79,6 +86,7 @@ beforeAll(async () => {
 });
 afterAll(() => prometheus?.stop());
 afterAll(session.end);
+afterAll(terminal.end);
 
 it('measures against the old limit while a resize is pending, and advises making room', async () => {
   expect(dangerOf('resized')).toMatchObject({ when: 'soon', left: mi(39) });
@@ -119,4 +127,18 @@ it('raises only the container that was killed, by the same amount in every answe
   });
   expect(await run('evictions', 'shop/meshed')).toContain('Raise the limit of proxy to 512Mi.');
   expect(await run('shop/meshed')).toContain('-c proxy --requests=memory=512Mi --limits=memory=512Mi');
+});
+
+it.each([
+  ['meshed', 'Change 1 of 1 workload.', /2 OOM kills: proxy needs 512Mi, with --raise-limits$/m],
+  ['starting', '1 of 1 workload needs a higher limit.', /2 OOM kills: copy needs 256Mi, by hand$/m],
+])('keeps the kills of %s open in the review, with the amount to set', async (name, headline, row) => {
+  const { stdout } = await terminal.run(
+    'review',
+    name,
+    `--prometheus.url=${prometheus.url}`,
+    '--window.duration=3h',
+  );
+  expect(stdout).toContain(headline);
+  expect(stdout).toMatch(row);
 });

@@ -13,6 +13,7 @@ import { bindingText } from '../../report/savings.ts';
 import { reviewTotals } from '../../report/scope.ts';
 import { foundIn } from '../../report/text.ts';
 import { ownEvictions, workloadOf } from '../../report/window-events.ts';
+import { containerNeedText } from '../../review/kill-findings.ts';
 import type { ReviewPatch } from '../../review/patch-plan.ts';
 import { type PatchChoice, type PatchSet, planPatchSet } from '../../review/patch-set.ts';
 import { boundsExceededByReview } from '../../review/raises.ts';
@@ -28,6 +29,8 @@ interface Row {
   /** Undefined if `--write` leaves the workload as it is. */
   readonly change: ReviewPatch | undefined;
   readonly evictions: number;
+  /** What one killed container needs, if the change doesn't give it that. */
+  readonly need: string | undefined;
 }
 
 const headings = {
@@ -56,7 +59,7 @@ export function reviewScreen(report: Report, choice: PatchChoice, command: strin
   );
   const headline =
     changes.length === 0
-      ? `No change to make in ${count(workloads, 'workload')}.`
+      ? unchangedText(workloads, reasons.flatMap(([, rows]) => rows).length)
       : `Change ${changes.length} of ${count(workloads, 'workload')}${effects.length > 0 ? `. That ${enumerate(effects)}` : ''}.`;
   return screenText(
     [
@@ -81,6 +84,12 @@ export function reviewScreen(report: Report, choice: PatchChoice, command: strin
   );
 }
 
+function unchangedText(workloads: number, harmed: number): string {
+  return harmed === 0
+    ? `No change to make in ${count(workloads, 'workload')}.`
+    : `${harmed} of ${count(workloads, 'workload')} ${harmed === 1 ? 'needs' : 'need'} a higher limit.`;
+}
+
 function barLines(nowBytes: number, afterBytes: number, layout: Layout): string[] {
   const line = (label: string, bytes: number): string[] =>
     field(
@@ -102,9 +111,12 @@ function rowsByReason(report: Report, changes: readonly ReviewPatch[]): Record<k
       review,
       change: changeOf.get(review),
       evictions: evicted.get(workloadText(review.workload))?.length ?? 0,
+      need: containerNeedText(review),
     }))
     .filter(
-      (row) => row.change !== undefined || (harmOf(row) > 0 && limitToRaiseOf(row.review) !== undefined),
+      (row) =>
+        (row.change ?? row.need) !== undefined ||
+        (harmOf(row) > 0 && limitToRaiseOf(row.review) !== undefined),
     );
   const bytesOf = ({ change }: Row): number => change?.patchedChangeBytes ?? 0;
   const raised = rows.filter((row) => bytesOf(row) >= 0);
@@ -138,7 +150,7 @@ const columns: readonly Column<Row>[] = [
   { title: 'WHY', dropOrder: 2, text: reasonText },
 ];
 
-function reasonText({ review, change, evictions }: Row): string {
+function reasonText({ review, change, evictions, need }: Row): string {
   const { oomKills = 0, hourly, findings, recommendation, requestBytes, replicas } = review;
   const bytes = change?.patchedChangeBytes ?? 0;
   if (bytes < 0) return `frees ${readableBytes(-bytes)} in ${count(replicas, 'pod')}`;
@@ -155,6 +167,7 @@ function reasonText({ review, change, evictions }: Row): string {
         ? 'too close to its peak'
         : 'no request');
   if (findings.some(({ id }) => id === 'leak_trend')) return `${why}: fix its leak`;
+  if (need !== undefined) return `${why}: ${need}`;
   const isHeld =
     limitToRaiseOf(review) !== undefined &&
     (change?.newRequestBytes ?? 0) < (recommendation.requestBytes ?? 0);

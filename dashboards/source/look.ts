@@ -165,7 +165,7 @@ const levels = {
     [0.9, colors.warning],
     [0.99, colors.good],
   ],
-  /** Seconds: after three refreshes of a minute the service is not ready. */
+  /** Seconds: after three refreshes of a minute the data is stale. */
   dataAge: [
     [null, 'text'],
     [120, colors.warning],

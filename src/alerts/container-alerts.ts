@@ -1,8 +1,8 @@
 import { minBy, select } from '../prometheus/promql.ts';
 import { metrics } from '../service/metrics/catalogue.ts';
 import type { Alert } from './alert.ts';
-import { podNameKey } from './promql.ts';
-import { inCluster, lookUp, run, runStep, subjectBy } from './wording.ts';
+import { podNameKey, unlessStale } from './promql.ts';
+import { inCluster, lookUp, nameIn, run, runStep, subjectBy } from './wording.ts';
 
 export const nearingLimit = {
   name: 'EvictrankContainerNearingLimit',
@@ -25,14 +25,14 @@ export function containerAlerts(namespaces: string): readonly Alert[] {
     {
       alert: nearingLimit.name,
       severity: 'warning',
-      expr: `60 * ceil(${minBy(`${podNameKey}, container`, select(metrics.containerLimitTimeLeft.name, namespaces))} / 60)`,
+      expr: `60 * ceil(${minBy(`${podNameKey}, container`, `${select(metrics.containerLimitTimeLeft.name, namespaces)} ${unlessStale}`)} / 60)`,
       for: `${nearingLimit.waitMinutes}m`,
       keepFiringFor: `${nearingLimit.keepFiringMinutes}m`,
       summary: `Pod ${pod}${inCluster} is growing into its memory limit.`,
       description: [
         subjectBy(podNameKey),
         `Container {{ $labels.container }} of ${pod} grows, and may be OOM-killed in {{ $value | humanizeDuration | reReplaceAll " 0s$" "" }}${asOf}.`,
-        lookUp(danger, runStep, run(`kubectl evictrank ${pod}`)),
+        lookUp(danger, runStep, run(`kubectl evictrank ${nameIn('namespace')}/${nameIn('pod')}`)),
       ].join(''),
       page: 'pod',
     },

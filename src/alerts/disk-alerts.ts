@@ -4,7 +4,7 @@ import { metrics } from '../service/metrics/catalogue.ts';
 import type { Alert } from './alert.ts';
 import { defaultWait } from './default-lines.ts';
 import { diskDanger } from './node-wording.ts';
-import { lastKnown, nodeKey, onWatchedNodes, type RuleSettings, whileSilent } from './promql.ts';
+import { lastKnown, nodeKey, onWatchedNodes, type RuleSettings, unlessStale, whileSilent } from './promql.ts';
 import { theNode } from './wording.ts';
 
 /** A threshold that is passed without DiskPressure was assumed wrongly, so the next one counts. */
@@ -14,9 +14,11 @@ const nearShare = minBy(
   ${metrics.nodeDiskHeadroomRatio.name} > 0
   and ${metrics.nodeDiskNearEviction.name} == 1
   and ${metrics.nodeWarningDue.name} == 1 ${defaultWait}
+  ${unlessStale}
 `,
 );
-const pressure = maxBy(nodeKey, select(metrics.nodePressure.name, 'condition="DiskPressure"'));
+const reported = select(metrics.nodePressure.name, 'condition="DiskPressure"');
+const pressure = maxBy(nodeKey, reported);
 
 /** One alert before disk pressure, and one during it. */
 export function diskAlerts(settings: RuleSettings): readonly Alert[] {
@@ -26,13 +28,13 @@ export function diskAlerts(settings: RuleSettings): readonly Alert[] {
       severity: 'critical',
       // The node's own report, because thresholds and mount points may be assumed.
       expr: `(
-  ${pressure}
+  ${maxBy(nodeKey, `${reported} ${unlessStale}`)}
   or ${lastKnown(pressure)} ${whileSilent}
 ) == 1${onWatchedNodes(settings)}`,
       for: '2m',
       keepFiringFor: '5m',
-      summary: `${theNode} is short of disk space or inodes.`,
-      description: diskDanger('reports DiskPressure: it rejects new pods, and may evict others.', settings),
+      summary: `${theNode} ran short of disk space or inodes.`,
+      description: diskDanger('reported DiskPressure, which keeps new pods out.', settings),
       page: 'node',
     },
     {
@@ -41,9 +43,9 @@ export function diskAlerts(settings: RuleSettings): readonly Alert[] {
       expr: `${nearShare}
 unless ${pressure} == 1${onWatchedNodes(settings)}`,
       keepFiringFor: `${holdMinutes}m`,
-      summary: `${theNode} is filling its disk.`,
+      summary: `${theNode} ran low on disk.`,
       description: diskDanger(
-        'has {{ $value | humanizePercentage }} of its disk left before evictions.',
+        'had {{ $value | humanizePercentage }} of its disk left before evictions.',
         settings,
       ),
       page: 'node',

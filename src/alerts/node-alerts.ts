@@ -5,12 +5,14 @@ import type { Alert } from './alert.ts';
 import { cover, defaultWait } from './default-lines.ts';
 import { evictedText, memoryDanger } from './node-wording.ts';
 import {
+  currentHeadroom,
   headroom,
   lastKnown,
   nodeKey,
   onWatchedNodes,
   ownLabels,
   type RuleSettings,
+  unlessStale,
   whileSilent,
 } from './promql.ts';
 import { bytes, theNode } from './wording.ts';
@@ -33,40 +35,39 @@ function countedByKubelets(settings: RuleSettings): string {
 /** The wait of the critical alerts, and one more evaluation. */
 const criticalSeconds = 180;
 
-/** One alert per node and stage: about to evict, evicting, has evicted. */
+/** One alert per node and stage: about to evict, evicting, has evicted. An alert outlasts its cause, so texts use the past tense. */
 export function nodeAlerts(settings: RuleSettings): readonly Alert[] {
   return [
     {
       alert: 'EvictrankNodeUnderMemoryPressure',
       severity: 'critical',
-      expr: `-(
-  ${headroom}
+      expr: `-(${currentHeadroom}
   or ${lastKnown(headroom)} ${whileSilent}
-  or ${lastKnown(headroom)} and on (${nodeKey}) ${metrics.nodeComplete.name} == 0
-) > 0${onWatchedNodes(settings)}`,
+  or ${lastKnown(headroom)} and on (${nodeKey}) ${metrics.nodeComplete.name} == 0) > 0${onWatchedNodes(settings)}`,
       // The kubelet evicts a pod every 10 s, so pressure that lasts this long is not relieved by evictions.
       for: '2m',
       keepFiringFor: '5m',
-      summary: `${theNode} is out of memory.`,
-      description: memoryDanger('is out of memory, so pods are evicted or killed.', settings),
+      summary: `${theNode} ran out of memory.`,
+      description: memoryDanger('ran out of memory.', settings),
       page: 'node',
     },
     {
       alert: 'EvictrankNodeNearEviction',
       severity: 'warning',
-      expr: `${headroom} >= 0
-and on (${nodeKey}) ${metrics.nodeNearEviction.name} == 1
-and on (${nodeKey}) ${select(metrics.nodeWarningDue.name, 'signal="memory.available"')} == 1 ${defaultWait}${onWatchedNodes(settings)}`,
+      expr: `min by (${nodeKey}) (${metrics.nodeEvictionHeadroom.name}
+and on (${nodeKey}, instance) ${metrics.nodeNearEviction.name} == 1
+and on (${nodeKey}, instance) ${select(metrics.nodeWarningDue.name, 'signal="memory.available"')} == 1 ${defaultWait}
+${unlessStale}) >= 0${onWatchedNodes(settings)}`,
       keepFiringFor: `${holdMinutes}m`,
-      summary: `${theNode} is nearly out of memory.`,
+      summary: `${theNode} ran low on memory.`,
       // A soft threshold comes earlier.
-      description: memoryDanger(`has at most ${bytes} of memory left.`, settings),
+      description: memoryDanger(`had at most ${bytes} of memory left.`, settings),
       page: 'node',
     },
     {
       alert: 'EvictrankPodsEvicted',
       severity: 'warning',
-      expr: `${maxBy(nodeKey, `\n  ${metrics.nodeRecentEvictions.name}\n  or ${countedByKubelets(settings)}\n`)} > 0
+      expr: `${maxBy(nodeKey, `\n  ${metrics.nodeRecentEvictions.name} ${unlessStale}\n  or ${countedByKubelets(settings)}\n`)} > 0
 unless on (${nodeKey}) max_over_time(${metrics.nodePressureDuration.name}[20m]) >= ${criticalSeconds} ${cover}${onWatchedNodes(settings)}`,
       // If the pressure lasts, the critical alert fires first.
       for: '5m',

@@ -3,10 +3,10 @@ import { newsMinutes } from '../dangers/news.ts';
 import { select } from '../prometheus/promql.ts';
 import { metrics } from '../service/metrics/catalogue.ts';
 import { nodeKey, type RuleSettings, watchedNamespaces } from './promql.ts';
-import { bytesOf, lookUp, run, runStep, subjectBy } from './wording.ts';
+import { bytesOf, lookUp, nameIn, run, runStep, subjectBy } from './wording.ts';
 
 const opening = `${subjectBy(nodeKey)}Node {{ $labels.node }}`;
-const askAboutNode = run('kubectl evictrank node {{ $labels.node }}');
+const askAboutNode = run(`kubectl evictrank node ${nameIn('node')}`);
 
 /** @param predicate the rest of a sentence about the node. */
 export function memoryDanger(predicate: string, settings: RuleSettings): string {
@@ -25,7 +25,11 @@ function dangerText(kind: string, ranks: string, { namespaces }: RuleSettings): 
   const amount = lookUp(select(metrics.dangerCauseBytes.name, '%s', kind), ` (${bytesOf('.Value')})`);
   const cause = ` Cause: {{ .Labels.cause }}${amount}.`;
   if (namespaces.length === 0)
-    return lookUp(danger(), `${cause}{{ with .Labels.hit }} Next: {{ . }}.{{ end }}${runStep}`, askAboutNode);
+    return lookUp(
+      danger(),
+      `${cause}{{ if .Labels.hit }} Next: {{ .Labels.hit }}{{ with .Labels.stake }}, {{ . }}{{ end }}.{{ end }}${runStep}`,
+      askAboutNode,
+    );
   return [
     lookUp(danger(`cause=~"(${namespaces.join('|')})/.+|[^/]+"`), cause),
     lookUp(
@@ -45,5 +49,5 @@ export const evictedText = [
     `(${count}){{ with .Labels.cause }} for {{ . }}{{ end }}.{{ with .Labels.pods }} Evicted: {{ . }}.{{ end }}`,
     `(at least ${count}).`,
   ),
-  run('kubectl evictrank evictions --node {{ $labels.node }}'),
+  run(`kubectl evictrank evictions --node ${nameIn('node')}`),
 ].join('');

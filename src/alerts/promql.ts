@@ -25,8 +25,13 @@ export const workloadKey = 'cluster, namespace, workload_kind, workload';
 /** Labels of a pod in kube-state-metrics and cAdvisor. */
 export const podNameKey = 'cluster, namespace, pod';
 
+/** Leaves out the series of a replica whose refresh has failed, if that of another has not. Put it inside an aggregation. */
+export const unlessStale = `unless on (cluster, instance) (${metrics.clusterUp.name} == 0 and on (cluster) ${metrics.clusterUp.name} == 1)`;
+
 /** Headroom of each node: the smaller of its two signals. */
 export const headroom = `min by (${nodeKey}) (${metrics.nodeEvictionHeadroom.name})`;
+/** The same from the replicas with new data. */
+export const currentHeadroom = `min by (${nodeKey}) (${metrics.nodeEvictionHeadroom.name} ${unlessStale})`;
 
 /** Matcher for alerts about workloads. Without kube-system, because users can't change what runs there. */
 export function watchedNamespaces({ namespaces }: RuleSettings): string {
@@ -61,7 +66,7 @@ export function lastKnown(byNode: string): string {
 }
 
 /** Restricts `lastKnown` to clusters that evictrank has no data of. */
-export const whileSilent = `unless on (cluster) ${metrics.clusterUp.name} # silence is no recovery`;
+export const whileSilent = `unless on (cluster) ${metrics.clusterUp.name}`;
 
 /**
  * Restores labels of kube-state-metrics and cAdvisor that a scrape without `honor_labels` renames to `exported_…`.

@@ -12,10 +12,9 @@ import {
   nearShare,
   projectGrowth,
   spanMinutes,
-  type Trend,
 } from '../ranking/near-eviction.ts';
 import type { RankedNode } from '../ranking/snapshot.ts';
-import { advanceWait, holdMinutes, noWait } from '../ranking/warning-wait.ts';
+import { advanceWait, holdMinutes, noWait, type TimedTrend } from '../ranking/warning-wait.ts';
 import { readContainers, valuesByTime } from './replay-containers.ts';
 
 export interface ReplayRange {
@@ -102,10 +101,6 @@ export async function replayAlert(
     return readMinutes(node, queries, { client, scope }, { startMs, endMs });
   });
   return firingPeriods(node, (await Promise.all(days)).flat(), softBytes);
-}
-
-export interface TimedTrend extends Trend {
-  readonly atMs: number;
 }
 
 interface Minute extends TimedTrend {

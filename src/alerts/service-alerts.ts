@@ -55,6 +55,15 @@ and on () ${metrics.buildInfo.name}`,
       page: 'service',
     },
     {
+      alert: 'EvictrankRestarting',
+      severity: 'warning',
+      expr: `max by (cluster) (changes(process_start_time_seconds[1h]) and on (job, instance) last_over_time(${metrics.buildInfo.name}[1h])) > 3`,
+      keepFiringFor: '5m',
+      summary: 'evictrank keeps restarting.',
+      description: `Alerts${inCluster} may be late. Read \`kubectl logs --previous\`.`,
+      page: 'service',
+    },
+    {
       alert: 'EvictrankStale',
       severity: 'warning',
       // The refresh interval may be up to an hour. The last line keeps restarts from resetting the wait.

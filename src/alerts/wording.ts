@@ -29,6 +29,9 @@ export function lookUp(query: string, text: string, otherwise = ''): string {
   return `{{ range printf \`topk(1, ${query})\` $of | query }}${text}${otherwise && `{{ else }}${otherwise}`}{{ end }}`;
 }
 
+/** A label for a command. Labels can hold anything, and `urlquery` leaves nothing that a shell would act on. */
+export const nameIn = (label: string): string => `{{ urlquery $labels.${label} }}`;
+
 export const run = (command: string): string => ` Run \`${command}\`.`;
 
 /** The step that the service chose for the result of a lookup. */
@@ -39,11 +42,11 @@ const clusterAfter = (separator: '?' | '&'): string =>
 
 /** Addresses on the page. They have no time, because only the present view offers actions. */
 export const pages = {
-  node: `/#/nodes/{{ $labels.node }}${clusterAfter('?')}`,
-  pod: `/#/pods/{{ $labels.namespace }}/{{ $labels.pod }}${clusterAfter('?')}`,
+  node: `/#/nodes/{{ urlquery $labels.node }}${clusterAfter('?')}`,
+  pod: `/#/pods/{{ urlquery $labels.namespace }}/{{ urlquery $labels.pod }}${clusterAfter('?')}`,
   evictions: `/#/evictions${clusterAfter('?')}`,
-  workload: `/#/workloads?search={{ $labels.namespace }}/{{ $labels.workload }}${clusterAfter('&')}`,
-  kills: `/#/kills/{{ $labels.namespace }}/{{ $labels.workload }}${clusterAfter('?')}`,
+  workload: `/#/workloads?search={{ urlquery $labels.namespace }}/{{ urlquery $labels.workload }}${clusterAfter('&')}`,
+  kills: `/#/kills/{{ urlquery $labels.namespace }}/{{ urlquery $labels.workload }}${clusterAfter('?')}`,
   nodes: '/#/nodes',
   service: '/#/data',
 } as const;

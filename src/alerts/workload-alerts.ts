@@ -2,7 +2,7 @@ import { maxBy, select } from '../prometheus/promql.ts';
 import { metrics } from '../service/metrics/catalogue.ts';
 import { overRequestThresholds } from '../service/metrics/pods-at-risk.ts';
 import type { Alert } from './alert.ts';
-import { type RuleSettings, watchedNamespaces, workloadKey } from './promql.ts';
+import { type RuleSettings, unlessStale, watchedNamespaces, workloadKey } from './promql.ts';
 import { theWorkload } from './wording.ts';
 import { belowRequestText, killedText, overRequestText } from './workload-wording.ts';
 
@@ -87,7 +87,7 @@ export function workloadAlerts(
     {
       alert: 'EvictrankWorkloadOomKilled',
       severity: 'warning',
-      expr: `${maxBy(workloadKey, select(metrics.workloadRecentKills.name, watched))} > 0`,
+      expr: `${maxBy(workloadKey, `${select(metrics.workloadRecentKills.name, watched)} ${unlessStale}`)} > 0`,
       // One notification for a leak that is killed every few hours.
       keepFiringFor: '6h',
       summary: `${theWorkload} was OOM-killed.`,

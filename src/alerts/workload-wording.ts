@@ -1,11 +1,11 @@
 /** Descriptions of the alerts about workloads. */
 import { type MetricFamily, metrics } from '../service/metrics/catalogue.ts';
 import { workloadKey } from './promql.ts';
-import { bytes, lookUp, run, runStep, subjectBy } from './wording.ts';
+import { bytes, lookUp, nameIn, run, runStep, subjectBy } from './wording.ts';
 
 const opening = `${subjectBy(workloadKey)}{{ $labels.namespace }}/{{ $labels.workload }}`;
 const own = ({ name }: MetricFamily): string => `${name}{%s}`;
-const review = run('kubectl evictrank review -n {{ $labels.namespace }}');
+const review = run(`kubectl evictrank review -n ${nameIn('namespace')}`);
 
 /** In the unit of manifests. */
 const recommended = lookUp(
@@ -32,6 +32,6 @@ export const killedText = [
   lookUp(
     own(metrics.workloadRecentKills),
     `: {{ with .Labels.container }}container {{ . }} of {{ end }}pod {{ .Labels.pod }}. Cause: {{ .Labels.cause }}. {{ .Labels.fix }}${runStep}`,
-    `.${run('kubectl evictrank evictions --kills -n {{ $labels.namespace }}')}`,
+    `.${run(`kubectl evictrank evictions --kills -n ${nameIn('namespace')}`)}`,
   ),
 ].join('');

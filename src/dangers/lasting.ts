@@ -4,7 +4,7 @@ import { configurableDiskSignals } from '../config/disk-settings.ts';
 import { trendOf } from '../ranking/near-eviction.ts';
 import type { RowSignal } from '../ranking/signal-row.ts';
 import type { RankedNode, Snapshot } from '../ranking/snapshot.ts';
-import { advanceWait, noWait, type Wait } from '../ranking/warning-wait.ts';
+import { advanceWait, noWait, type Wait, waitAfter } from '../ranking/warning-wait.ts';
 
 export const warnedSignals: readonly RowSignal[] = ['memory.available', ...configurableDiskSignals];
 
@@ -29,8 +29,9 @@ export function watchNodes(
     for (const signal of warnedSignals) {
       const row = ranked.signals[signal];
       const trend = row && trendOf(row);
-      // A failed scrape of the node doesn't restart its wait.
-      const wait = earlier?.waits[signal] ?? noWait;
+      // Neither a restart of the service nor a failed scrape of the node restarts its wait.
+      const past = ranked.pastTrends?.[signal];
+      const wait = past?.length ? waitAfter(past) : (earlier?.waits[signal] ?? noWait);
       waits[signal] = trend === undefined ? wait : advanceWait(wait, trend, evaluatedAtMs);
     }
     const sinceMs = earlier?.pressure?.sinceMs ?? evaluatedAtMs;

@@ -2,6 +2,8 @@
 import { count, enumerate } from '../advice/wording.ts';
 import { fullName } from '../cluster/names.ts';
 import { ownerNameOf } from '../cluster/role.ts';
+import { workloadText } from '../cluster/workload.ts';
+import type { Snapshot } from '../ranking/snapshot.ts';
 import type { Danger, DangerTime, HitPod } from './danger.ts';
 import { lastEndMs } from './end-dangers.ts';
 
@@ -26,6 +28,20 @@ export function hitText({ hit }: Danger): string | undefined {
   if (first === undefined || hit.length === 1) return first;
   if (names.length === 1) return `${count(hit.length, 'pod')} of ${first}`;
   return hit.length === 2 ? enumerate(names) : `${first} and ${hit.length - 1} more`;
+}
+
+/** What the workload that is hit first loses: `its only replica`. Empty if it has others. */
+export function stakeLookup({ workloads }: Snapshot): (danger: Danger) => string {
+  let single: ReadonlySet<string> | undefined;
+  return ({ cluster, hit: [first] }) => {
+    if (first?.workload === undefined) return '';
+    if (first.workload.kind === 'Pod') return 'which no controller replaces';
+    single ??= new Set(
+      workloads.flatMap(({ workload, replicas }) => (replicas === 1 ? workloadText(workload) : [])),
+    );
+    const isAlone = single.has(workloadText({ cluster, namespace: first.namespace, ...first.workload }));
+    return isAlone ? 'its only replica' : '';
+  };
 }
 
 const timeNames: Readonly<Record<DangerTime, string>> = {

@@ -61,6 +61,11 @@ export const schedule = {
     mostRefreshes: 5,
     retry: 'next_refresh',
   },
+  waits: {
+    reads: 'The last hour of tight nodes, for the wait of their warnings; only after a pause of this length',
+    intervalMs: 3 * minuteMs,
+    retry: 'next_refresh',
+  },
   nodeDays: { reads: 'Daily peaks of nodes', intervalMs: 5 * minuteMs, retry: 'back_off' },
   usage: {
     reads: 'Peaks and specs of all pods in the current hour',

@@ -13,6 +13,7 @@ import type { PlanEntry } from '../sizing/plan-entry.ts';
 import type { Abstention, Confidence, SizingFacts } from '../sizing/recommendation.ts';
 import type { ThresholdSource } from './node-thresholds.ts';
 import type { ByDiskOrPidSignal, Growth, RowSignal, SignalRows } from './signal-row.ts';
+import type { PastTrends } from './warning-wait.ts';
 
 /** `now` = current working set; `peak` = highest of the window. */
 export type Basis = 'now' | 'peak';
@@ -66,6 +67,8 @@ export interface NodeDays {
 }
 
 export interface RankedNode {
+  /** Only at a refresh of the service that follows a start or an outage. Never stored. */
+  readonly pastTrends?: PastTrends | undefined;
   readonly node: Omit<Node, 'pods'>;
   /** Thresholds, headroom, order and state by signal. Read these; `withSignalRows` computes them from the other fields. */
   readonly signals: SignalRows;

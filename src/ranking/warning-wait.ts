@@ -1,5 +1,6 @@
 /** When a signal near an eviction is worth a warning. The service and the backtest both decide it here. */
 import { isNearEviction, type Trend } from './near-eviction.ts';
+import type { RowSignal } from './signal-row.ts';
 
 const minuteMs = 60_000;
 
@@ -14,7 +15,7 @@ const fallMinutes = 5;
 /** A change of less than this share of the capacity is not stored, so a steady signal takes one reading. */
 const noiseShare = 0.0005;
 
-interface Reading {
+interface Measurement {
   readonly atMs: number;
   readonly headroom: number;
 }
@@ -22,7 +23,7 @@ interface Reading {
 /** What is remembered of one signal of a node. */
 export interface Wait {
   /** Oldest first. */
-  readonly readings: readonly Reading[];
+  readonly readings: readonly Measurement[];
   /** Undefined unless the signal is near an eviction. */
   readonly nearSinceMs?: number | undefined;
   readonly lastDueMs?: number | undefined;
@@ -30,6 +31,18 @@ export interface Wait {
 }
 
 export const noWait: Wait = { readings: [], isDue: false };
+
+export interface TimedTrend extends Trend {
+  readonly atMs: number;
+}
+
+/** What the store shows of the last hour, oldest first. */
+export type PastTrends = Readonly<Partial<Record<RowSignal, readonly TimedTrend[]>>>;
+
+/** The wait of a service that had seen these measurements. */
+export function waitAfter(trends: readonly TimedTrend[]): Wait {
+  return trends.reduce((wait, trend) => advanceWait(wait, trend, trend.atMs), noWait);
+}
 
 /** The wait after one more measurement. */
 export function advanceWait(before: Wait, trend: Trend, atMs: number): Wait {
@@ -44,7 +57,11 @@ export function advanceWait(before: Wait, trend: Trend, atMs: number): Wait {
   return { readings, nearSinceMs, lastDueMs: isDue && trend.headroom >= 0 ? atMs : lastDueMs, isDue };
 }
 
-function withReading(readings: readonly Reading[], { headroom, capacity }: Trend, atMs: number): Reading[] {
+function withReading(
+  readings: readonly Measurement[],
+  { headroom, capacity }: Trend,
+  atMs: number,
+): Measurement[] {
   const oldest = readings.findLastIndex((one) => one.atMs <= atMs - 2 * fallMinutes * minuteMs);
   // The clock may have stepped back.
   const kept = readings.filter((one, i) => i >= oldest && one.atMs < atMs);
@@ -54,7 +71,7 @@ function withReading(readings: readonly Reading[], { headroom, capacity }: Trend
 }
 
 /** Whether the headroom falls so fast that it is gone before the wait is over. */
-function outrunsWait(readings: readonly Reading[], { headroom, growth }: Trend, atMs: number): boolean {
+function outrunsWait(readings: readonly Measurement[], { headroom, growth }: Trend, atMs: number): boolean {
   const [middle, first] = [1, 2].map(
     (spans) => readings.findLast((one) => one.atMs <= atMs - spans * fallMinutes * minuteMs)?.headroom,
   );

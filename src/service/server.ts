@@ -14,7 +14,7 @@ import type { ServiceMetrics } from './metrics/service-metrics.ts';
 import type { ApiDeps } from './routes/operation.ts';
 import { createHeldAnswers, type HoldAnswer } from './shared/held-answers.ts';
 import { clientLeft, HttpProblem, notFound, problemHandler } from './shared/problem-details.ts';
-import { freshnessOf, type RefreshState, type SnapshotFacts } from './shared/refresh-state.ts';
+import type { RefreshState, SnapshotFacts } from './shared/refresh-state.ts';
 
 export interface WebDeps extends Pick<ApiDeps, 'clock' | 'version' | 'intervalMs'> {
   readonly state: () => RefreshState<SnapshotFacts>;
@@ -52,20 +52,19 @@ export function createWebApp(deps: WebDeps): Express {
 }
 
 /**
+ * Old data doesn't make the service unready: all replicas would leave their Service at once, and the page couldn't say why.
  * Probes need no login, because the kubelet could only send a secret that is in the pod's specification. If a login is
  * configured, they reveal no details.
  */
 function readiness(deps: WebDeps, access: () => WebConfig): RequestHandler {
   return (_request, response) => {
-    const { lastError } = deps.state();
-    const { ageMs, isStale } = freshnessOf(deps.state(), deps);
-    const why = ageMs === undefined ? 'no data yet' : `the data is ${Math.round(ageMs / 1000)} s old`;
+    const { snapshot, lastError } = deps.state();
     const cause = lastError === undefined ? '' : `: ${lastError}`;
-    const detail = requiresLogin(access()) ? '' : `, ${why}${cause}`;
+    const detail = requiresLogin(access()) ? '' : `, no data yet${cause}`;
     response
-      .status(isStale ? 503 : 200)
+      .status(snapshot === undefined ? 503 : 200)
       .type('text')
-      .send(isStale ? `evictrank is not ready${detail}\n` : 'evictrank is ready.\n');
+      .send(snapshot === undefined ? `evictrank is not ready${detail}\n` : 'evictrank is ready.\n');
   };
 }
 

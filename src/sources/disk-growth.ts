@@ -45,8 +45,8 @@ function closeDisks(ranked: RankedNode): CloseDisk[] {
   });
 }
 
-/** By node, mount point and field. */
-async function readAvailable(
+/** By node, mount point and field. @throws PrometheusError */
+export async function readAvailable(
   mountPoints: readonly string[],
   question: NodesQuestion,
 ): Promise<ReadonlyMap<string, number>> {

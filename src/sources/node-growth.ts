@@ -75,7 +75,8 @@ function minutesAgo<Asked extends Question>(question: Asked, minutes: number): A
   return minutes === 0 ? question : { ...question, scope: { ...question.scope, offset: `${minutes}m` } };
 }
 
-function fallSince(ranked: RankedNode, usage: NodeUsage): number | undefined {
+/** By how much the headroom has fallen since the node had this usage. */
+export function fallSince(ranked: RankedNode, usage: NodeUsage): number | undefined {
   const { headroom } = ranked;
   const then = headroomWith(ranked, usage);
   // Without the cgroup of all pods, they are assumed to have grown as much as the node.

@@ -3,10 +3,12 @@
 import type { Pod } from '../cluster/pod.ts';
 import { type InputProblem, problem } from '../cluster/problem.ts';
 import { describeError } from '../foundation/errors.ts';
+import { runTimed, type Timer } from '../inputs/schedule.ts';
 import { isCanceled, PrometheusError } from '../prometheus/failures.ts';
 import { together } from '../prometheus/together.ts';
 import { withSignalRows } from '../ranking/signal-rows.ts';
 import type { RankedNode, Snapshot } from '../ranking/snapshot.ts';
+import type { PastTrends } from '../ranking/warning-wait.ts';
 import { readDiskGrowth } from './disk-growth.ts';
 import { readFastestPods } from './disk-pod-growth.ts';
 import type { SurveyLimits } from './limit-survey.ts';
@@ -14,17 +16,20 @@ import { readNearLimits } from './near-limits.ts';
 import type { NodeDaysCache } from './node-days-cache.ts';
 import { readGrowth } from './node-growth.ts';
 import type { NodesQuestion } from './node-usage.ts';
+import { readPastTrends } from './past-trends.ts';
 
 interface OutlookQuestion extends Pick<NodesQuestion, 'client' | 'scope' | 'findNode'> {
   /** Only the nodes of these pods; undefined = all. */
   readonly isAbout?: ((pod: Pod) => boolean) | undefined;
   readonly limitSurveys?: SurveyLimits | undefined;
+  /** Set for the service. It is due if the service has not watched the last minutes. */
+  readonly waitsTimer?: Timer | undefined;
 }
 
 /** A query that fails is reported as a problem. The refresh doesn't fail. */
 export async function withOutlook(
   snapshot: Snapshot,
-  { isAbout, limitSurveys, ...backend }: OutlookQuestion,
+  { isAbout, limitSurveys, waitsTimer, ...backend }: OutlookQuestion,
   days: NodeDaysCache | undefined,
 ): Promise<Snapshot> {
   const isWanted = ({ pods }: RankedNode): boolean =>
@@ -61,9 +66,20 @@ export async function withOutlook(
   const fastestPods = await readFastestPods({ ...joined, nodes: grown.filter(isWanted) }).catch(
     report('the growth of files', 'The largest pod is named instead of the fastest-growing pod.'),
   );
-  const nodes = grown.map((ranked) => {
+  const { timeMs } = question;
+  // Each refresh counts as a run, so that the interval passes only without refreshes.
+  const readPasts = async (): Promise<ReadonlyMap<RankedNode, PastTrends> | undefined> =>
+    waitsTimer?.isDue(timeMs) ? readPastTrends({ ...question, nodes: grown }) : undefined;
+  const pasts =
+    waitsTimer &&
+    (await runTimed(waitsTimer, timeMs, readPasts).catch(
+      report('the last hour of nodes', 'Warnings may come later.'),
+    ));
+  const nodes = grown.map((one) => {
+    const pastTrends = pasts?.get(one);
+    const ranked = pastTrends ? { ...one, pastTrends } : one;
     const { node } = ranked;
-    const fastestPod = fastestPods?.get(ranked);
+    const fastestPod = fastestPods?.get(one);
     return fastestPod && node.diskAndPids
       ? { ...ranked, node: { ...node, diskAndPids: { ...node.diskAndPids, fastestPod } } }
       : ranked;

@@ -24,6 +24,7 @@ import { type AuditedCollector, withEvidence } from '../inputs/evidence.ts';
 import { withOwnUsage } from '../inputs/own-usage.ts';
 import { renamedLabels } from '../inputs/renamed-labels.ts';
 import { askOperatorContainers } from '../inputs/role-inputs.ts';
+import type { Timer } from '../inputs/schedule.ts';
 import type { QueryScope } from '../inputs/scope.ts';
 import { askNewestState, askNewestUsage, type NewestSamples } from '../inputs/store-time.ts';
 import { podUsageSources } from '../inputs/usage-sources.ts';
@@ -91,6 +92,8 @@ export interface RefreshParts extends Backend {
   readonly nodeDays?: NodeDaysCache | undefined;
   /** Undefined = each refresh compares all containers with their limits. */
   readonly limitSurveys?: SurveyLimits | undefined;
+  /** Undefined unless the waits of warnings are needed. */
+  readonly waitsTimer?: Timer | undefined;
   /** True for a time in the past, of which the store has all samples. */
   readonly isPast?: boolean;
   readonly settings: SnapshotSettings;
@@ -134,9 +137,9 @@ export async function refreshOnce(parts: RefreshParts, nowMs: number): Promise<S
     };
   }
   const snapshot = await stages.measure('rank', () => ledger?.read(evaluatedAtMs, rank) ?? rank(noHistory));
-  const { nodeDays, isAbout, limitSurveys } = parts;
+  const { nodeDays, isAbout, limitSurveys, waitsTimer } = parts;
   return stages.measure('rank', () =>
-    withOutlook(snapshot, { client, scope, findNode, isAbout, limitSurveys }, nodeDays),
+    withOutlook(snapshot, { client, scope, findNode, isAbout, limitSurveys, waitsTimer }, nodeDays),
   );
 }
 

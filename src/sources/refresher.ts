@@ -6,6 +6,7 @@ import type { Logger } from '../foundation/logger.ts';
 import type { Backend } from '../inputs/ask-in-parts.ts';
 import { withEvidence } from '../inputs/evidence.ts';
 import { createInputCollector } from '../inputs/refresh-inputs.ts';
+import { createTimer } from '../inputs/schedule.ts';
 import { serviceAccountConnection } from '../kubernetes/api.ts';
 import { createPodSpecWatch } from '../kubernetes/pod-spec-watch.ts';
 import type { PrometheusClient } from '../prometheus/client.ts';
@@ -91,6 +92,7 @@ export function createRefresher(
     ledger: { advance, read: ledger.read },
     nodeDays: createNodeDaysCache(windowMs, nodeDaysMs),
     limitSurveys: createLimitSurveys(),
+    waitsTimer: createTimer('waits'),
   };
   /** By the nodes, which a copy of a snapshot shares. */
   const histories = new WeakMap<Snapshot['nodes'], SnapshotHistory>();

@@ -19,6 +19,12 @@ const headroom = (signal: string, value: string | number): string =>
 const owner = 'namespace="shop",workload_kind="Deployment",workload="api"';
 const target = 'node="n1",instance="10.0.0.1:10250",job="kubelet"';
 
+/** Replica a is out of memory. Its refreshes fail, and so do those of replica b, which has newer data. */
+const replicas = `evictrank_node_eviction_headroom_bytes{node="n1",instance="a"} -100
+evictrank_node_eviction_headroom_bytes{node="n1",instance="b"} 900
+evictrank_cluster_up{instance="a"} 0
+evictrank_cluster_up{instance="b"} 0`;
+
 export const alertCases: readonly AlertCase[] = [
   {
     alert: 'EvictrankNodeUnderMemoryPressure',
@@ -27,6 +33,13 @@ ${headroom('allocatableMemory.available', -100)}`,
     firesAt: 2,
     labels: { node: 'n1' },
     silentIf: { 'both signals are at their thresholds or above': ['-100', '0'] },
+  },
+  {
+    alert: 'EvictrankNodeUnderMemoryPressure',
+    series: replicas,
+    firesAt: 2,
+    labels: { node: 'n1' },
+    silentIf: { 'the other replica has new data': ['"b"} 0', '"b"} 1'] },
   },
   {
     alert: 'EvictrankNodeNearEviction',
@@ -166,6 +179,16 @@ evictrank_workload_time_over_request_ratio{${owner}} 0.5`,
     firesAt: 60,
     labels: {},
     silentIf: { 'one node can be lost': [' 0', ' 1'] },
+  },
+  {
+    alert: 'EvictrankRestarting',
+    series: 'evictrank_build_info{job="e"} 1\nprocess_start_time_seconds{job="e"} 1x5 2x5 3x5 4x5 5x5 stale',
+    firesAt: 24,
+    labels: {},
+    silentIf: {
+      'it is another program': ['seconds{job="e"}', 'seconds{job="db"}'],
+      'it stays up': ['4x5 5x5', '4x11'],
+    },
   },
   {
     alert: 'EvictrankStale',

@@ -24,7 +24,9 @@ const expr = Object.entries(subject).reduce(
 );
 
 /** The annotations of every alert, from a Prometheus that has only these series. */
-async function expand(series: string, ...flags: string[]): Promise<Texts> {
+const expand = (series: string, ...flags: string[]) => expandFor(expr, series, flags);
+
+async function expandFor(expr: string, series: string, flags: string[]): Promise<Texts> {
   const { stdout } = await session.run('alerts', ...flags);
   // This query has a result even without series.
   const { groups } = parse(series === '' ? stdout.replace('query "time()"', 'query "none"') : stdout);
@@ -63,8 +65,8 @@ it.each([[[]], [['--namespace=shop']]])('every text is whole with empty lookups,
 });
 
 const node = 'cluster="c1",node="n1"';
-const series = `evictrank_danger_position{${node},kind="memory",cause="bank/db",hit="bank/web",step="look"} 1
-evictrank_danger_position{${node},kind="memory",cause="bank/db",hit="bank/web",step="look",replica="b"} 1
+const series = `evictrank_danger_position{${node},kind="memory",cause="bank/db",hit="bank/web",stake="its only replica",step="look"} 1
+evictrank_danger_position{${node},kind="memory",cause="bank/db",hit="bank/web",stake="its only replica",step="look",replica="b"} 1
 evictrank_danger_cause_bytes{${node},kind="memory"} ${5.215 * 2 ** 30}
 evictrank_pod_eviction_risk_rank{${node},basis="now",namespace="bank",pod="web-1"} 1
 evictrank_pod_eviction_risk_rank{${node},basis="now",namespace="shop",pod="api-1"} 4
@@ -75,7 +77,7 @@ it('has the cause, who is hit and the step once, whatever the number of replicas
   expect(await expand(series)).toMatchObject({
     EvictrankNodeNearEviction: {
       description: expect.stringMatching(
-        / left\. Cause: bank\/db \(5\.2Gi\)\. Next: bank\/web\. Run `look`\.$/,
+        / left\. Cause: bank\/db \(5\.2Gi\)\. Next: bank\/web, its only replica\. Run `look`\.$/,
       ),
     },
     EvictrankContainerNearingLimit: {
@@ -94,6 +96,18 @@ it('has the cause, who is hit and the step once, whatever the number of replicas
   });
 });
 
+it('a forged name gets into no command and no link', async () => {
+  const forged = ['node', 'namespace', 'pod', 'workload'].reduce(
+    (inner, name) => `label_replace(${inner}, "${name}", "c;touch x&y", "", "")`,
+    expr,
+  );
+  for (const [name, { description = '', dashboard_url: link }] of Object.entries(
+    await expandFor(forged, '', []),
+  )) {
+    expect(`${description.match(/`.*?`/g)} ${link}`, name).not.toMatch(/;touch|x&y/);
+  }
+});
+
 it('warns a team only of its own pods', async () => {
   const { EvictrankNodeNearEviction: texts } = await expand(series, '--namespace=shop');
   expect(texts?.description).toMatch(/ left\. Your next pod: shop\/api-1, with rank 4\. Run/);
@@ -101,7 +115,7 @@ it('warns a team only of its own pods', async () => {
 
 it('the rules stay short enough to review, and none reads another', async () => {
   const { stdout } = await session.run('alerts');
-  expect(stdout.length).toBeLessThanOrEqual(20_000);
+  expect(stdout.length).toBeLessThanOrEqual(22_000);
   expect(stdout).not.toContain('ALERTS');
   for (const { rules } of parse(stdout).groups) {
     for (const rule of rules) {

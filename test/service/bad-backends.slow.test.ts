@@ -109,9 +109,10 @@ describe('the service with a faulty backend', () => {
     expect(body).toContain('evictrank_source_up 0');
     expect(body).toMatch(/evictrank_pod_eviction_risk_rank\{.*pod="x".*basis="now"\} 1/);
     await service.statusWhen(({ stale }) => stale);
-    expect((await service.get('/-/ready')).status).toBe(503);
+    // It stays in its Service, so that the page can say what is wrong.
+    expect((await service.get('/-/ready')).status).toBe(200);
     backend.become(smallCluster());
-    await service.statusWhen(({ ready }) => ready);
+    await service.statusWhen(({ stale }) => !stale);
     expect((await service.get('/metrics')).body).toContain('evictrank_source_up 1');
   });
 

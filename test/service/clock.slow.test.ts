@@ -39,15 +39,15 @@ describe.concurrent('a clock that is set', () => {
     const { service, setClock } = await start(prometheus.url);
     setClock(dayMs);
     const { lastRefresh, ready } = await service.statusWhen((status) => status.stale);
-    expect(ready).toBe(false);
-    expect((await service.get('/-/ready')).status).toBe(503);
+    expect(ready).toBe(true);
+    expect((await service.get('/-/ready')).status).toBe(200);
     expect(lastRefresh.outcome).not.toBeNull();
     const failed = await service.statusWhen((status) => status.lastRefresh.outcome === 'failed');
     expect(failed.lastRefresh.error).toContain('no series of kube_pod_info');
     expect((await service.get('/metrics')).body).toContain('evictrank_source_up 0');
     expect(failed.data?.problems[0]?.message).toMatch(/clock is 86\d{3} s ahead/);
     setClock(0);
-    await service.statusWhen((status) => status.ready && status.lastRefresh.outcome === 'ok');
+    await service.statusWhen((status) => !status.stale && status.lastRefresh.outcome === 'ok');
     expect((await service.get('/-/ready')).status).toBe(200);
   });
 

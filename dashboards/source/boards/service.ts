@@ -29,7 +29,7 @@ const now = [
   }),
   stat({
     title: 'Data age',
-    description: 'The service is not ready once the data is older than three refresh intervals.',
+    description: 'The data is stale once it is older than three refresh intervals.',
     width: 4,
     expr: `time() - ${metrics.lastRefreshTimestamp.name}`,
     unit: 's',

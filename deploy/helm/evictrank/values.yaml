@@ -208,7 +208,7 @@ tolerations: []
 # Affinity of the pods.
 affinity: {}
 
-# Topology spread constraints of the pods.
+# Topology spread constraints of the pods. By default, several replicas prefer different nodes.
 topologySpreadConstraints: []
 
 # Extra volumes of the pods, for certificates and passwords.

@@ -4,7 +4,7 @@ import { type Danger, dangerTimes, type WatchedSnapshot } from '../../dangers/da
 import { lastEndMs } from '../../dangers/end-dangers.ts';
 import { findDangers, mostDetailed } from '../../dangers/list.ts';
 import { stepFor } from '../../dangers/steps.ts';
-import { workloadName } from '../../dangers/wording.ts';
+import { stakeLookup, workloadName } from '../../dangers/wording.ts';
 import type { Labels } from '../../prometheus/client.ts';
 import { gaugesOf } from './gauge.ts';
 
@@ -12,10 +12,12 @@ export interface ListedDanger {
   readonly danger: Danger;
   /** Within its cluster, from 1. Undefined for an entry that is too late in the list to be detailed. */
   readonly position: number | undefined;
+  readonly stake: () => string;
   readonly step: () => Action | undefined;
 }
 
 export function listedDangers(snapshot: WatchedSnapshot): readonly ListedDanger[] {
+  const stakeOf = stakeLookup(snapshot);
   const counts = new Map<string | undefined, number>();
   return findDangers(snapshot).map((danger, i) => {
     const position = (counts.get(danger.cluster) ?? 0) + 1;
@@ -23,6 +25,7 @@ export function listedDangers(snapshot: WatchedSnapshot): readonly ListedDanger[
     return {
       danger,
       position: i < mostDetailed ? position : undefined,
+      stake: () => stakeOf(danger),
       step: () => stepFor(danger, snapshot),
     };
   });
@@ -44,11 +47,18 @@ export const dangerListGauges = {
   }),
   dangerPosition: entry({
     name: 'evictrank_danger_position',
-    labels: ['cause_type', 'cause', 'hit', 'step'],
-    help: `Place in the list of its cluster, from 1, for the first ${mostDetailed} entries. The labels have the cause, the workload that is hit first, and the safest command that helps. They can change while the danger lasts.`,
-    samples({ danger: { cause, hit }, position, step }, add) {
+    labels: ['cause_type', 'cause', 'hit', 'step', 'stake'],
+    help: `Place in the list of its cluster, from 1, for the first ${mostDetailed} entries. The labels have the cause, the workload that is hit first, the safest command that helps, and what is at stake for that workload. They can change while the danger lasts.`,
+    samples({ danger: { cause, hit }, position, stake, step }, add) {
       if (position === undefined) return;
-      add(position, cause.type, cause.name, hit[0] ? workloadName(hit[0]) : '', step()?.command ?? '');
+      add(
+        position,
+        cause.type,
+        cause.name,
+        hit[0] ? workloadName(hit[0]) : '',
+        step()?.command ?? '',
+        stake(),
+      );
     },
   }),
   dangerTimeLeft: entry({

@@ -17,7 +17,7 @@ export const getStatus = operation({
     const { ageMs = 0, isStale } = freshnessOf(state, deps);
     return {
       version: deps.version,
-      ready: !isStale,
+      ready: snapshot !== undefined,
       stale: isStale,
       lastRefresh: {
         outcome: state.lastOutcome,

@@ -92,6 +92,15 @@ volumes:
   {{- end }}
 nodeSelector:
   {{- merge dict (default dict .Values.nodeSelector) (dict "kubernetes.io/os" "linux") | toYaml | nindent 2 }}
+{{- if and (gt (int .Values.replicas) 1) (not .Values.topologySpreadConstraints) }}
+topologySpreadConstraints:
+  - maxSkew: 1
+    topologyKey: kubernetes.io/hostname
+    whenUnsatisfiable: ScheduleAnyway
+    labelSelector:
+      matchLabels:
+        {{- include "evictrank.selectorLabels" $root | nindent 8 }}
+{{- end }}
 {{- range $field := list "tolerations" "affinity" "topologySpreadConstraints" }}
 {{- with get $root.Values $field }}
 {{ $field }}:

@@ -12,7 +12,7 @@ spec:
         - alert: EvictrankNodeUnderMemoryPressure
           expr: |-
             -(
-              min by (cluster, node) (evictrank_node_eviction_headroom_bytes)
+              min by (cluster, node) (evictrank_node_eviction_headroom_bytes unless on (cluster, instance) (evictrank_cluster_up == 0 and on (cluster) evictrank_cluster_up == 1))
               or last_over_time(min by (cluster, node) (evictrank_node_eviction_headroom_bytes)[20m:1m]) unless on (cluster) evictrank_cluster_up # silence is no recovery
               or last_over_time(min by (cluster, node) (evictrank_node_eviction_headroom_bytes)[20m:1m]) and on (cluster, node) evictrank_node_complete == 0
             ) > 0
@@ -22,28 +22,29 @@ spec:
           labels:
             severity: critical
           annotations:
-            summary: Node {{ $labels.node }}{{ with $labels.cluster }} of cluster {{ . }}{{ end }} is out of memory.
-            description: '{{ $of := printf "cluster=%q,node=%q" $labels.cluster $labels.node }}Node {{ $labels.node }} is out of memory, so pods are evicted or killed.{{ range printf `topk(1, evictrank_danger_position{%s,kind="memory",cause=~"(TEAM|NAMESPACES)/.+|[^/]+"})` $of | query }} Cause: {{ .Labels.cause }}{{ range printf `topk(1, evictrank_danger_cause_bytes{%s,kind="memory"})` $of | query }} ({{ .Value | humanize1024 | reReplaceAll `(\.\d)\d+` "$1" }}){{ end }}.{{ end }}{{ range printf `topk(1, bottomk(1, evictrank_pod_eviction_risk_rank{%s,basis="now",namespace=~"TEAM|NAMESPACES"}))` $of | query }} Your next pod: {{ .Labels.namespace }}/{{ .Labels.pod }}, with rank {{ .Value }}.{{ end }} Run `kubectl evictrank node {{ $labels.node }}`.'
+            summary: Node {{ $labels.node }}{{ with $labels.cluster }} of cluster {{ . }}{{ end }} ran out of memory.
+            description: '{{ $of := printf "cluster=%q,node=%q" $labels.cluster $labels.node }}Node {{ $labels.node }} ran out of memory.{{ range printf `topk(1, evictrank_danger_position{%s,kind="memory",cause=~"(TEAM|NAMESPACES)/.+|[^/]+"})` $of | query }} Cause: {{ .Labels.cause }}{{ range printf `topk(1, evictrank_danger_cause_bytes{%s,kind="memory"})` $of | query }} ({{ .Value | humanize1024 | reReplaceAll `(\.\d)\d+` "$1" }}){{ end }}.{{ end }}{{ range printf `topk(1, bottomk(1, evictrank_pod_eviction_risk_rank{%s,basis="now",namespace=~"TEAM|NAMESPACES"}))` $of | query }} Your next pod: {{ .Labels.namespace }}/{{ .Labels.pod }}, with rank {{ .Value }}.{{ end }} Run `kubectl evictrank node {{ reReplaceAll "[^a-z0-9.-]" "_" $labels.node }}`.'
             runbook_url: http://127.0.0.1:9896/runbook/EvictrankNodeUnderMemoryPressure
-            dashboard_url: http://127.0.0.1:9896/#/nodes/{{ $labels.node }}{{ with $labels.cluster }}?cluster={{ . | urlquery }}{{ end }}
+            dashboard_url: http://127.0.0.1:9896/#/nodes/{{ urlquery $labels.node }}{{ with $labels.cluster }}?cluster={{ . | urlquery }}{{ end }}
         - alert: EvictrankNodeNearEviction
           expr: |-
-            min by (cluster, node) (evictrank_node_eviction_headroom_bytes) >= 0
-            and on (cluster, node) evictrank_node_near_eviction == 1
-            and on (cluster, node) evictrank_node_warning_due{signal="memory.available"} == 1 # the default wait
+            min by (cluster, node) (evictrank_node_eviction_headroom_bytes
+            and on (cluster, node, instance) evictrank_node_near_eviction == 1
+            and on (cluster, node, instance) evictrank_node_warning_due{signal="memory.available"} == 1 # the default wait
+            unless on (cluster, instance) (evictrank_cluster_up == 0 and on (cluster) evictrank_cluster_up == 1)) >= 0
             and on (cluster, node) (last_over_time(evictrank_pod_info{namespace=~"TEAM|NAMESPACES"}[20m]) or on (cluster, namespace, pod, node) last_over_time(evictrank_pod_comparator_group{workload!="",namespace=~"TEAM|NAMESPACES"}[20m]))
           keep_firing_for: 60m
           labels:
             severity: warning
           annotations:
-            summary: Node {{ $labels.node }}{{ with $labels.cluster }} of cluster {{ . }}{{ end }} is nearly out of memory.
-            description: '{{ $of := printf "cluster=%q,node=%q" $labels.cluster $labels.node }}Node {{ $labels.node }} has at most {{ $value | humanize1024 | reReplaceAll `(\.\d)\d+` "$1" }} of memory left.{{ range printf `topk(1, evictrank_danger_position{%s,kind="memory",cause=~"(TEAM|NAMESPACES)/.+|[^/]+"})` $of | query }} Cause: {{ .Labels.cause }}{{ range printf `topk(1, evictrank_danger_cause_bytes{%s,kind="memory"})` $of | query }} ({{ .Value | humanize1024 | reReplaceAll `(\.\d)\d+` "$1" }}){{ end }}.{{ end }}{{ range printf `topk(1, bottomk(1, evictrank_pod_eviction_risk_rank{%s,basis="now",namespace=~"TEAM|NAMESPACES"}))` $of | query }} Your next pod: {{ .Labels.namespace }}/{{ .Labels.pod }}, with rank {{ .Value }}.{{ end }} Run `kubectl evictrank node {{ $labels.node }}`.'
+            summary: Node {{ $labels.node }}{{ with $labels.cluster }} of cluster {{ . }}{{ end }} ran low on memory.
+            description: '{{ $of := printf "cluster=%q,node=%q" $labels.cluster $labels.node }}Node {{ $labels.node }} had at most {{ $value | humanize1024 | reReplaceAll `(\.\d)\d+` "$1" }} of memory left.{{ range printf `topk(1, evictrank_danger_position{%s,kind="memory",cause=~"(TEAM|NAMESPACES)/.+|[^/]+"})` $of | query }} Cause: {{ .Labels.cause }}{{ range printf `topk(1, evictrank_danger_cause_bytes{%s,kind="memory"})` $of | query }} ({{ .Value | humanize1024 | reReplaceAll `(\.\d)\d+` "$1" }}){{ end }}.{{ end }}{{ range printf `topk(1, bottomk(1, evictrank_pod_eviction_risk_rank{%s,basis="now",namespace=~"TEAM|NAMESPACES"}))` $of | query }} Your next pod: {{ .Labels.namespace }}/{{ .Labels.pod }}, with rank {{ .Value }}.{{ end }} Run `kubectl evictrank node {{ reReplaceAll "[^a-z0-9.-]" "_" $labels.node }}`.'
             runbook_url: http://127.0.0.1:9896/runbook/EvictrankNodeNearEviction
-            dashboard_url: http://127.0.0.1:9896/#/nodes/{{ $labels.node }}{{ with $labels.cluster }}?cluster={{ . | urlquery }}{{ end }}
+            dashboard_url: http://127.0.0.1:9896/#/nodes/{{ urlquery $labels.node }}{{ with $labels.cluster }}?cluster={{ . | urlquery }}{{ end }}
         - alert: EvictrankPodsEvicted
           expr: |-
             max by (cluster, node) (
-              evictrank_node_recent_evictions
+              evictrank_node_recent_evictions unless on (cluster, instance) (evictrank_cluster_up == 0 and on (cluster) evictrank_cluster_up == 1)
               or label_replace(label_join(
                 kubelet_evictions - (kubelet_evictions offset 10m or 0 * kubelet_evictions and ignoring (eviction_signal) up offset 10m == 1),
                 "node", ":", "node", "instance"), "node", "$1", "node", ":?([^:]+).*")
@@ -56,13 +57,13 @@ spec:
             severity: warning
           annotations:
             summary: Node {{ $labels.node }}{{ with $labels.cluster }} of cluster {{ . }}{{ end }} evicted pods.
-            description: '{{ $of := printf "cluster=%q,node=%q" $labels.cluster $labels.node }}Node {{ $labels.node }} evicted pods {{ range printf `topk(1, evictrank_node_recent_evictions{%s})` $of | query }}({{ $value }} in 15 minutes){{ with .Labels.cause }} for {{ . }}{{ end }}.{{ with .Labels.pods }} Evicted: {{ . }}.{{ end }}{{ else }}(at least {{ $value }} in 15 minutes).{{ end }} Run `kubectl evictrank evictions --node {{ $labels.node }}`.'
+            description: '{{ $of := printf "cluster=%q,node=%q" $labels.cluster $labels.node }}Node {{ $labels.node }} evicted pods {{ range printf `topk(1, evictrank_node_recent_evictions{%s})` $of | query }}({{ $value }} in 15 minutes){{ with .Labels.cause }} for {{ . }}{{ end }}.{{ with .Labels.pods }} Evicted: {{ . }}.{{ end }}{{ else }}(at least {{ $value }} in 15 minutes).{{ end }} Run `kubectl evictrank evictions --node {{ reReplaceAll "[^a-z0-9.-]" "_" $labels.node }}`.'
             runbook_url: http://127.0.0.1:9896/runbook/EvictrankPodsEvicted
             dashboard_url: http://127.0.0.1:9896/#/evictions{{ with $labels.cluster }}?cluster={{ . | urlquery }}{{ end }}
         - alert: EvictrankNodeUnderDiskPressure
           expr: |-
             (
-              max by (cluster, node) (evictrank_node_pressure{condition="DiskPressure"})
+              max by (cluster, node) (evictrank_node_pressure{condition="DiskPressure"} unless on (cluster, instance) (evictrank_cluster_up == 0 and on (cluster) evictrank_cluster_up == 1))
               or last_over_time(max by (cluster, node) (evictrank_node_pressure{condition="DiskPressure"})[20m:1m]) unless on (cluster) evictrank_cluster_up # silence is no recovery
             ) == 1
             and on (cluster, node) (last_over_time(evictrank_pod_info{namespace=~"TEAM|NAMESPACES"}[20m]) or on (cluster, namespace, pod, node) last_over_time(evictrank_pod_comparator_group{workload!="",namespace=~"TEAM|NAMESPACES"}[20m]))
@@ -71,16 +72,17 @@ spec:
           labels:
             severity: critical
           annotations:
-            summary: Node {{ $labels.node }}{{ with $labels.cluster }} of cluster {{ . }}{{ end }} is short of disk space or inodes.
-            description: '{{ $of := printf "cluster=%q,node=%q" $labels.cluster $labels.node }}Node {{ $labels.node }} reports DiskPressure: it rejects new pods, and may evict others.{{ range printf `topk(1, evictrank_danger_position{%s,kind=~"disk|inodes",cause=~"(TEAM|NAMESPACES)/.+|[^/]+"})` $of | query }} Cause: {{ .Labels.cause }}{{ range printf `topk(1, evictrank_danger_cause_bytes{%s,kind=~"disk|inodes"})` $of | query }} ({{ .Value | humanize1024 | reReplaceAll `(\.\d)\d+` "$1" }}){{ end }}.{{ end }}{{ range printf `topk(1, bottomk(1, evictrank_node_disk_eviction_rank{%s,namespace=~"TEAM|NAMESPACES"}))` $of | query }} Your next pod: {{ .Labels.namespace }}/{{ .Labels.pod }}, with rank {{ .Value }}.{{ end }} Run `kubectl evictrank node {{ $labels.node }}`.'
+            summary: Node {{ $labels.node }}{{ with $labels.cluster }} of cluster {{ . }}{{ end }} ran short of disk space or inodes.
+            description: '{{ $of := printf "cluster=%q,node=%q" $labels.cluster $labels.node }}Node {{ $labels.node }} reported DiskPressure, which keeps new pods out.{{ range printf `topk(1, evictrank_danger_position{%s,kind=~"disk|inodes",cause=~"(TEAM|NAMESPACES)/.+|[^/]+"})` $of | query }} Cause: {{ .Labels.cause }}{{ range printf `topk(1, evictrank_danger_cause_bytes{%s,kind=~"disk|inodes"})` $of | query }} ({{ .Value | humanize1024 | reReplaceAll `(\.\d)\d+` "$1" }}){{ end }}.{{ end }}{{ range printf `topk(1, bottomk(1, evictrank_node_disk_eviction_rank{%s,namespace=~"TEAM|NAMESPACES"}))` $of | query }} Your next pod: {{ .Labels.namespace }}/{{ .Labels.pod }}, with rank {{ .Value }}.{{ end }} Run `kubectl evictrank node {{ reReplaceAll "[^a-z0-9.-]" "_" $labels.node }}`.'
             runbook_url: http://127.0.0.1:9896/runbook/EvictrankNodeUnderDiskPressure
-            dashboard_url: http://127.0.0.1:9896/#/nodes/{{ $labels.node }}{{ with $labels.cluster }}?cluster={{ . | urlquery }}{{ end }}
+            dashboard_url: http://127.0.0.1:9896/#/nodes/{{ urlquery $labels.node }}{{ with $labels.cluster }}?cluster={{ . | urlquery }}{{ end }}
         - alert: EvictrankNodeNearDiskEviction
           expr: |-
             min by (cluster, node) (
               evictrank_node_disk_headroom_ratio > 0
               and evictrank_node_disk_near_eviction == 1
               and evictrank_node_warning_due == 1 # the default wait
+              unless on (cluster, instance) (evictrank_cluster_up == 0 and on (cluster) evictrank_cluster_up == 1)
             )
             unless max by (cluster, node) (evictrank_node_pressure{condition="DiskPressure"}) == 1
             and on (cluster, node) (last_over_time(evictrank_pod_info{namespace=~"TEAM|NAMESPACES"}[20m]) or on (cluster, namespace, pod, node) last_over_time(evictrank_pod_comparator_group{workload!="",namespace=~"TEAM|NAMESPACES"}[20m]))
@@ -88,10 +90,10 @@ spec:
           labels:
             severity: warning
           annotations:
-            summary: Node {{ $labels.node }}{{ with $labels.cluster }} of cluster {{ . }}{{ end }} is filling its disk.
-            description: '{{ $of := printf "cluster=%q,node=%q" $labels.cluster $labels.node }}Node {{ $labels.node }} has {{ $value | humanizePercentage }} of its disk left before evictions.{{ range printf `topk(1, evictrank_danger_position{%s,kind=~"disk|inodes",cause=~"(TEAM|NAMESPACES)/.+|[^/]+"})` $of | query }} Cause: {{ .Labels.cause }}{{ range printf `topk(1, evictrank_danger_cause_bytes{%s,kind=~"disk|inodes"})` $of | query }} ({{ .Value | humanize1024 | reReplaceAll `(\.\d)\d+` "$1" }}){{ end }}.{{ end }}{{ range printf `topk(1, bottomk(1, evictrank_node_disk_eviction_rank{%s,namespace=~"TEAM|NAMESPACES"}))` $of | query }} Your next pod: {{ .Labels.namespace }}/{{ .Labels.pod }}, with rank {{ .Value }}.{{ end }} Run `kubectl evictrank node {{ $labels.node }}`.'
+            summary: Node {{ $labels.node }}{{ with $labels.cluster }} of cluster {{ . }}{{ end }} ran low on disk.
+            description: '{{ $of := printf "cluster=%q,node=%q" $labels.cluster $labels.node }}Node {{ $labels.node }} had {{ $value | humanizePercentage }} of its disk left before evictions.{{ range printf `topk(1, evictrank_danger_position{%s,kind=~"disk|inodes",cause=~"(TEAM|NAMESPACES)/.+|[^/]+"})` $of | query }} Cause: {{ .Labels.cause }}{{ range printf `topk(1, evictrank_danger_cause_bytes{%s,kind=~"disk|inodes"})` $of | query }} ({{ .Value | humanize1024 | reReplaceAll `(\.\d)\d+` "$1" }}){{ end }}.{{ end }}{{ range printf `topk(1, bottomk(1, evictrank_node_disk_eviction_rank{%s,namespace=~"TEAM|NAMESPACES"}))` $of | query }} Your next pod: {{ .Labels.namespace }}/{{ .Labels.pod }}, with rank {{ .Value }}.{{ end }} Run `kubectl evictrank node {{ reReplaceAll "[^a-z0-9.-]" "_" $labels.node }}`.'
             runbook_url: http://127.0.0.1:9896/runbook/EvictrankNodeNearDiskEviction
-            dashboard_url: http://127.0.0.1:9896/#/nodes/{{ $labels.node }}{{ with $labels.cluster }}?cluster={{ . | urlquery }}{{ end }}
+            dashboard_url: http://127.0.0.1:9896/#/nodes/{{ urlquery $labels.node }}{{ with $labels.cluster }}?cluster={{ . | urlquery }}{{ end }}
     - name: evictrank-workloads
       interval: 5m
       rules:
@@ -111,9 +113,9 @@ spec:
             severity: warning
           annotations:
             summary: "{{ $labels.workload_kind }} {{ $labels.namespace }}/{{ $labels.workload }}{{ with $labels.cluster }} of cluster {{ . }}{{ end }} exceeds its memory request."
-            description: '{{ $of := printf "cluster=%q,namespace=%q,workload_kind=%q,workload=%q" $labels.cluster $labels.namespace $labels.workload_kind $labels.workload }}{{ $labels.namespace }}/{{ $labels.workload }} was up to {{ $value | humanize1024 | reReplaceAll `(\.\d)\d+` "$1" }} over its request, so a full node ends its pods early.{{ range printf `topk(1, evictrank_workload_memory_leak_bytes{%s})` $of | query }} It grows like a leak.{{ end }}{{ range printf `topk(1, evictrank_workload_memory_recommended_request_bytes{%s} / 2^20)` $of | query }} Recommended: {{ printf "%.0f" .Value }}Mi per pod.{{ end }} Run `kubectl evictrank review -n {{ $labels.namespace }}`.'
+            description: '{{ $of := printf "cluster=%q,namespace=%q,workload_kind=%q,workload=%q" $labels.cluster $labels.namespace $labels.workload_kind $labels.workload }}{{ $labels.namespace }}/{{ $labels.workload }} was up to {{ $value | humanize1024 | reReplaceAll `(\.\d)\d+` "$1" }} over its request, so a full node ends its pods early.{{ range printf `topk(1, evictrank_workload_memory_leak_bytes{%s})` $of | query }} It grows like a leak.{{ end }}{{ range printf `topk(1, evictrank_workload_memory_recommended_request_bytes{%s} / 2^20)` $of | query }} Recommended: {{ printf "%.0f" .Value }}Mi per pod.{{ end }} Run `kubectl evictrank review -n {{ reReplaceAll "[^a-z0-9.-]" "_" $labels.namespace }}`.'
             runbook_url: http://127.0.0.1:9896/runbook/EvictrankWorkloadOverRequest
-            dashboard_url: http://127.0.0.1:9896/#/workloads?search={{ $labels.namespace }}/{{ $labels.workload }}{{ with $labels.cluster }}&cluster={{ . | urlquery }}{{ end }}
+            dashboard_url: http://127.0.0.1:9896/#/workloads?search={{ urlquery $labels.namespace }}/{{ urlquery $labels.workload }}{{ with $labels.cluster }}&cluster={{ . | urlquery }}{{ end }}
         - alert: EvictrankWorkloadFarBelowRequest
           expr: |-
             max by (cluster, namespace, workload_kind, workload) (
@@ -129,29 +131,29 @@ spec:
             severity: info
           annotations:
             summary: "{{ $labels.workload_kind }} {{ $labels.namespace }}/{{ $labels.workload }}{{ with $labels.cluster }} of cluster {{ . }}{{ end }} requests too much memory."
-            description: '{{ $of := printf "cluster=%q,namespace=%q,workload_kind=%q,workload=%q" $labels.cluster $labels.namespace $labels.workload_kind $labels.workload }}{{ $labels.namespace }}/{{ $labels.workload }} could free {{ $value | humanize1024 | reReplaceAll `(\.\d)\d+` "$1" }}, unless usage spikes.{{ range printf `topk(1, evictrank_workload_memory_recommended_request_bytes{%s} / 2^20)` $of | query }} Recommended: {{ printf "%.0f" .Value }}Mi per pod.{{ end }}{{ range printf `topk(1, evictrank_workload_memory_unused_bytes{%s})` $of | query }} Confidence: {{ .Labels.confidence }}.{{ end }} Run `kubectl evictrank review -n {{ $labels.namespace }}`.'
+            description: '{{ $of := printf "cluster=%q,namespace=%q,workload_kind=%q,workload=%q" $labels.cluster $labels.namespace $labels.workload_kind $labels.workload }}{{ $labels.namespace }}/{{ $labels.workload }} could free {{ $value | humanize1024 | reReplaceAll `(\.\d)\d+` "$1" }}, unless usage spikes.{{ range printf `topk(1, evictrank_workload_memory_recommended_request_bytes{%s} / 2^20)` $of | query }} Recommended: {{ printf "%.0f" .Value }}Mi per pod.{{ end }}{{ range printf `topk(1, evictrank_workload_memory_unused_bytes{%s})` $of | query }} Confidence: {{ .Labels.confidence }}.{{ end }} Run `kubectl evictrank review -n {{ reReplaceAll "[^a-z0-9.-]" "_" $labels.namespace }}`.'
             runbook_url: http://127.0.0.1:9896/runbook/EvictrankWorkloadFarBelowRequest
-            dashboard_url: http://127.0.0.1:9896/#/workloads?search={{ $labels.namespace }}/{{ $labels.workload }}{{ with $labels.cluster }}&cluster={{ . | urlquery }}{{ end }}
+            dashboard_url: http://127.0.0.1:9896/#/workloads?search={{ urlquery $labels.namespace }}/{{ urlquery $labels.workload }}{{ with $labels.cluster }}&cluster={{ . | urlquery }}{{ end }}
         - alert: EvictrankWorkloadOomKilled
-          expr: max by (cluster, namespace, workload_kind, workload) (evictrank_workload_recent_oom_kills{namespace=~"TEAM|NAMESPACES"}) > 0
+          expr: max by (cluster, namespace, workload_kind, workload) (evictrank_workload_recent_oom_kills{namespace=~"TEAM|NAMESPACES"} unless on (cluster, instance) (evictrank_cluster_up == 0 and on (cluster) evictrank_cluster_up == 1)) > 0
           keep_firing_for: 6h
           labels:
             severity: warning
           annotations:
             summary: "{{ $labels.workload_kind }} {{ $labels.namespace }}/{{ $labels.workload }}{{ with $labels.cluster }} of cluster {{ . }}{{ end }} was OOM-killed."
-            description: '{{ $of := printf "cluster=%q,namespace=%q,workload_kind=%q,workload=%q" $labels.cluster $labels.namespace $labels.workload_kind $labels.workload }}{{ $labels.namespace }}/{{ $labels.workload }} was OOM-killed{{ range printf `topk(1, evictrank_workload_recent_oom_kills{%s})` $of | query }}: {{ with .Labels.container }}container {{ . }} of {{ end }}pod {{ .Labels.pod }}. Cause: {{ .Labels.cause }}. {{ .Labels.fix }}{{ with .Labels.step }} Run `{{ . }}`.{{ end }}{{ else }}. Run `kubectl evictrank evictions --kills -n {{ $labels.namespace }}`.{{ end }}'
+            description: '{{ $of := printf "cluster=%q,namespace=%q,workload_kind=%q,workload=%q" $labels.cluster $labels.namespace $labels.workload_kind $labels.workload }}{{ $labels.namespace }}/{{ $labels.workload }} was OOM-killed{{ range printf `topk(1, evictrank_workload_recent_oom_kills{%s})` $of | query }}: {{ with .Labels.container }}container {{ . }} of {{ end }}pod {{ .Labels.pod }}. Cause: {{ .Labels.cause }}.{{ with .Labels.step }} Run `{{ . }}`.{{ end }}{{ else }}. Run `kubectl evictrank evictions --kills -n {{ reReplaceAll "[^a-z0-9.-]" "_" $labels.namespace }}`.{{ end }}'
             runbook_url: http://127.0.0.1:9896/runbook/EvictrankWorkloadOomKilled
-            dashboard_url: http://127.0.0.1:9896/#/kills/{{ $labels.namespace }}/{{ $labels.workload }}{{ with $labels.cluster }}?cluster={{ . | urlquery }}{{ end }}
+            dashboard_url: http://127.0.0.1:9896/#/workloads?search={{ urlquery $labels.namespace }}/{{ urlquery $labels.workload }}{{ with $labels.cluster }}&cluster={{ . | urlquery }}{{ end }}
     - name: evictrank-containers
       rules:
         - alert: EvictrankContainerNearingLimit
-          expr: 60 * ceil(min by (cluster, namespace, pod, container) (evictrank_container_limit_time_left_seconds{namespace=~"TEAM|NAMESPACES"}) / 60)
+          expr: 60 * ceil(min by (cluster, namespace, pod, container) (evictrank_container_limit_time_left_seconds{namespace=~"TEAM|NAMESPACES"} unless on (cluster, instance) (evictrank_cluster_up == 0 and on (cluster) evictrank_cluster_up == 1)) / 60)
           for: 2m
           keep_firing_for: 10m
           labels:
             severity: warning
           annotations:
             summary: Pod {{ $labels.namespace }}/{{ $labels.pod }}{{ with $labels.cluster }} of cluster {{ . }}{{ end }} is growing into its memory limit.
-            description: '{{ $of := printf "cluster=%q,namespace=%q,pod=%q" $labels.cluster $labels.namespace $labels.pod }}Container {{ $labels.container }} of {{ $labels.namespace }}/{{ $labels.pod }} grows, and may be OOM-killed in {{ $value | humanizeDuration | reReplaceAll " 0s$" "" }}{{ range query "time()" }} (as of {{ humanizeTimestamp .Value | printf "%.16s" }} UTC){{ end }}.{{ range printf `topk(1, evictrank_danger_position{kind="memory_limit"} and on (cluster, namespace, workload) (evictrank_pod_info{%s} or evictrank_pod_comparator_group{%[1]s}))` $of | query }}{{ with .Labels.step }} Run `{{ . }}`.{{ end }}{{ else }} Run `kubectl evictrank {{ $labels.namespace }}/{{ $labels.pod }}`.{{ end }}'
+            description: '{{ $of := printf "cluster=%q,namespace=%q,pod=%q" $labels.cluster $labels.namespace $labels.pod }}Container {{ $labels.container }} of {{ $labels.namespace }}/{{ $labels.pod }} grows, and is OOM-killed in about {{ $value | humanizeDuration | reReplaceAll " 0s$" "" }}{{ range query "time()" }} (as of {{ humanizeTimestamp .Value | printf "%.16s" }} UTC){{ end }}.{{ range printf `topk(1, evictrank_danger_position{kind="memory_limit"} and on (cluster, namespace, workload) (evictrank_pod_info{%s} or evictrank_pod_comparator_group{%[1]s}))` $of | query }}{{ with .Labels.step }} Run `{{ . }}`.{{ end }}{{ else }} Run `kubectl evictrank {{ reReplaceAll "[^a-z0-9.-]" "_" $labels.namespace }}/{{ reReplaceAll "[^a-z0-9.-]" "_" $labels.pod }}`.{{ end }}'
             runbook_url: http://127.0.0.1:9896/runbook/EvictrankContainerNearingLimit
-            dashboard_url: http://127.0.0.1:9896/#/pods/{{ $labels.namespace }}/{{ $labels.pod }}{{ with $labels.cluster }}?cluster={{ . | urlquery }}{{ end }}
+            dashboard_url: http://127.0.0.1:9896/#/pods/{{ urlquery $labels.namespace }}/{{ urlquery $labels.pod }}{{ with $labels.cluster }}?cluster={{ . | urlquery }}{{ end }}

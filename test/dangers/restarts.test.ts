@@ -1,0 +1,40 @@
+import { expect, onTestFinished, test } from 'vitest';
+import { seriesOf } from '../../demo/cluster/cluster-series.ts';
+import { hourMs, mi, minuteMs } from '../../demo/cluster/units.ts';
+import { type News, withNews } from '../../src/dangers/news.ts';
+import { deployed, nowMs, service } from '../ledger/world.ts';
+import { clusterOf } from '../support/cluster.ts';
+import { startPrometheusWith } from '../support/prometheus.ts';
+
+const minutesAgo = (minutes: number) => nowMs - minutes * minuteMs;
+
+test('a service that has just started warns in the same minute as one that kept running', async () => {
+  // A single step, 45 minutes before the end, leaves the node with little memory.
+  const usage = (atMs: number) => mi(atMs < minutesAgo(45) ? 6700 : 7100);
+  const nodes = [{ name: 'n1', capacityBytes: mi(8192), system: () => mi(800) }];
+  const cluster = clusterOf({
+    nowMs,
+    nodes,
+    pods: [deployed('api-a1-x', [9], { request: mi(7000), usage })],
+  });
+  const period = { startMs: nowMs - 4 * hourMs, endMs: nowMs, recentMs: 4 * hourMs, stateStepMs: minuteMs };
+  const { url, stop } = await startPrometheusWith([...seriesOf(cluster, period)]);
+  onTestFinished(() => stop());
+  const flags = { 'window.duration': '1h' };
+  const isDue = (news?: News) => news?.nodes[0]?.waits['memory.available']?.isDue;
+
+  const running = await service(url, minutesAgo(58), flags);
+  const seen = new Map<number, boolean | undefined>();
+  let news: News | undefined;
+  for (let minutes = 57; minutes >= 25; minutes--) {
+    news = withNews(await running.at(minutesAgo(minutes)), {}, news).news;
+    seen.set(minutes, isDue(news));
+  }
+  expect([seen.get(38), seen.get(25)]).toEqual([false, true]);
+  for (const minutes of [38, 33, 27]) {
+    const restarted = await service(url, minutesAgo(minutes), flags);
+    expect(isDue(withNews(await restarted.until(0), {}).news), `${minutes} minutes ago`).toBe(
+      seen.get(minutes),
+    );
+  }
+});

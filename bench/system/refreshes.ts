@@ -61,8 +61,8 @@ const settlingRefreshes = 5;
 function createRefresh(config: Config, backend: Backend): RefreshAt {
   const { refresh, ledger } = createRefresher(config, backend, silentLogger);
   const readSigns = createEvictionSigns(backend);
-  const watchEvictions = createEvictionWatch(backend, readSigns);
   const findEvictions = createEvictionSearch(backend, readSigns);
+  const watchEvictions = createEvictionWatch(backend, readSigns, findEvictions);
   let last: (Snapshot & { readonly news?: News | undefined }) | undefined;
   return async (timeMs) => {
     const refreshed = await refresh(timeMs, createStageTimes());

@@ -18,13 +18,20 @@ export function judgeNode(ranked: RankedNode): readonly NodeThreat[] {
   const threats =
     judged.get(ranked) ??
     verdictsByCondition(ranked)
-      .filter(({ state }) => isDanger(state))
+      .filter((verdict) => isDanger(verdict.state) || hangs(ranked, verdict))
       .map((verdict) => threatOf(ranked, verdict));
   judged.set(ranked, threats);
   return threats;
 }
 
-function threatOf(ranked: RankedNode, { signal, state }: SignalVerdict): NodeThreat {
+/** A node that fell silent while it was short of memory is in the worst state, although nothing measures that. */
+function hangs({ node }: RankedNode, { signal }: SignalVerdict): boolean {
+  return signal === 'memory.available' && node.lastShortage !== undefined;
+}
+
+function threatOf(ranked: RankedNode, verdict: SignalVerdict): NodeThreat {
+  const { signal, state } = verdict;
+  if (hangs(ranked, verdict)) return { cause: signal, state, when: 'now', left: undefined, leftRatio: undefined, hit: [] };
   const row = rowOf(ranked, signal);
   const left = trendOf(row)?.headroom;
   return {

@@ -1,3 +1,5 @@
+import type { ShortageCause } from '../cluster/cluster.ts';
+import type { Pod } from '../cluster/pod.ts';
 import { readableBytes } from '../foundation/byte-text.ts';
 import { mebibyte } from '../foundation/byte-units.ts';
 import { minutesUntil, type NodeHour } from '../inputs/node-hour.ts';
@@ -26,25 +28,13 @@ export function explainNodeHour(
 ) {
   const times = timesUntil(minutesUntil(hour.endMs));
   const sums = sumUpNode([hour], times, { hasPods: pods.length > 0, endsWithEviction });
-  const ofPods = pods.map(({ pod }) => ({
-    namespace: pod.namespace,
-    pod: pod.name,
-    values: withoutStarts(sums.ofPods.get(`${pod.namespace}/${pod.name}`) ?? []),
-  }));
   const cache = highest(hour.cache, times);
   const points = sums.totals.map((totals, i) => ({
     at: new Date(times[i] ?? 0).toISOString(),
     ...totals,
     cacheBytes: cache[i],
   }));
-  const outside = {
-    namespace: undefined,
-    pod: undefined,
-    values: untilLastKnown(points.map(({ outsideBytes }) => outsideBytes)),
-  };
-  const grew = [outside, ...ofPods]
-    .map(({ values, ...whose }) => ({ ...whose, ...growthOf(values, times) }))
-    .toSorted((a, b) => b.grownBytes - a.grownBytes);
+  const grew = whatGrew(sums, times, pods.map(({ pod }) => pod));
   const cause = causeOf(grew, hour.usualOutsideBytes, growthOf(cache, times).grownBytes);
   const isFull = (nearestThreshold(headroom)?.bytes ?? notableBytes) < notableBytes;
   const newcomer = isFull ? findNewcomer(sums, times, isPast) : undefined;
@@ -59,6 +49,34 @@ export function explainNodeHour(
     /** `namespace/name` of the pod that the cause names. */
     causingPod: cause === undefined ? newcomer?.name : cause.pod && `${cause.namespace}/${cause.pod}`,
   };
+}
+
+/** What grew most in the hour before a kill or a silence, among all pods of that hour. Undefined if nothing stands out. */
+export function causeOfShortage(hour: NodeHour): ShortageCause | undefined {
+  const times = timesUntil(minutesUntil(hour.endMs));
+  const sums = sumUpNode([hour], times, { hasPods: true, endsWithEviction: true });
+  const pods = [...sums.ofPods.keys()].map((key) => {
+    const [namespace = '', name = ''] = key.split('/');
+    return { namespace, name };
+  });
+  const cacheGrownBytes = growthOf(highest(hour.cache, times), times).grownBytes;
+  const cause = causeOf(whatGrew(sums, times, pods), hour.usualOutsideBytes, cacheGrownBytes);
+  if (cause === undefined) return undefined;
+  const { namespace = '', pod: name, usedBytes } = cause;
+  return { pod: name === undefined ? undefined : { namespace, name }, usedBytes, sentence: causeText(cause, true) };
+}
+
+/** System services and each pod, the largest growth first. */
+function whatGrew(sums: NodeSums, times: readonly number[], pods: readonly Pick<Pod, 'namespace' | 'name'>[]): Growth[] {
+  const outside = untilLastKnown(sums.totals.map(({ outsideBytes }) => outsideBytes));
+  return [
+    { namespace: undefined, pod: undefined, ...growthOf(outside, times) },
+    ...pods.map(({ namespace, name }) => ({
+      namespace,
+      pod: name,
+      ...growthOf(withoutStarts(sums.ofPods.get(`${namespace}/${name}`) ?? []), times),
+    })),
+  ].sort((a, b) => b.grownBytes - a.grownBytes);
 }
 
 /** Leaves out the last minutes if their usage is unknown, so that earlier growth still shows. */

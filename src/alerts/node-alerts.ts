@@ -1,11 +1,10 @@
-import { maxBy, select } from '../prometheus/promql.ts';
+import { maxBy, minBy, select } from '../prometheus/promql.ts';
 import { holdMinutes } from '../ranking/warning-wait.ts';
 import { metrics } from '../service/metrics/catalogue.ts';
 import type { Alert } from './alert.ts';
 import { cover, defaultWait } from './default-lines.ts';
 import { evictedText, memoryDanger } from './node-wording.ts';
 import {
-  currentHeadroom,
   headroom,
   lastKnown,
   nodeKey,
@@ -32,6 +31,9 @@ function countedByKubelets(settings: RuleSettings): string {
   return ownLabels(settings, [], named);
 }
 
+/** A node that hangs for lack of memory has no headroom, but is a danger of now. */
+const hangs = `${select(metrics.dangerUrgency.name, 'kind="memory"')} == 4`;
+
 /** The wait of the critical alerts, and one more evaluation. */
 const criticalSeconds = 180;
 
@@ -41,9 +43,10 @@ export function nodeAlerts(settings: RuleSettings): readonly Alert[] {
     {
       alert: 'EvictrankNodeUnderMemoryPressure',
       severity: 'critical',
-      expr: `-(${currentHeadroom}
+      expr: `-(
+  ${minBy(nodeKey, `(${metrics.nodeEvictionHeadroom.name} or -(${hangs})) ${unlessStale}`)}
   or ${lastKnown(headroom)} ${whileSilent}
-  or ${lastKnown(headroom)} and on (${nodeKey}) ${metrics.nodeComplete.name} == 0) > 0${onWatchedNodes(settings)}`,
+) > 0${onWatchedNodes(settings)}`,
       // The kubelet evicts a pod every 10 s, so pressure that lasts this long is not relieved by evictions.
       for: '2m',
       keepFiringFor: '5m',

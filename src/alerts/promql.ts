@@ -30,8 +30,6 @@ export const unlessStale = `unless on (cluster, instance) (${metrics.clusterUp.n
 
 /** Headroom of each node: the smaller of its two signals. */
 export const headroom = `min by (${nodeKey}) (${metrics.nodeEvictionHeadroom.name})`;
-/** The same from the replicas with new data. */
-export const currentHeadroom = `min by (${nodeKey}) (${metrics.nodeEvictionHeadroom.name} ${unlessStale})`;
 
 /** Matcher for alerts about workloads. Without kube-system, because users can't change what runs there. */
 export function watchedNamespaces({ namespaces }: RuleSettings): string {

@@ -25,6 +25,22 @@ export interface PastNodes {
 }
 
 /** A node and its pods. Unknown values are `undefined`, never 0. */
+/** What grew most before a node ran out of memory. */
+export interface ShortageCause {
+  /** Undefined for system services. */
+  readonly pod?: { readonly namespace: string; readonly name: string } | undefined;
+  readonly usedBytes: number;
+  readonly sentence: string;
+}
+
+/** The last sample of a node that fell silent while it was short of memory. */
+export interface LastShortage {
+  readonly atMs: number;
+  readonly availableBytes: number;
+  /** Undefined if nothing stands out. */
+  readonly cause?: ShortageCause | undefined;
+}
+
 export interface Node extends NodeMemory {
   readonly cluster: string | undefined;
   readonly name: string;
@@ -53,6 +69,7 @@ export interface Node extends NodeMemory {
   readonly conditions?: readonly PressureCondition[] | undefined;
   /** The status of its condition Ready, unless that is true or missing. */
   readonly notReady?: 'False' | 'Unknown' | undefined;
+  readonly lastShortage?: LastShortage | undefined;
   readonly restrictions?: NodeRestrictions | undefined;
   /** The same for all nodes of a cluster; undefined = none, or not read. */
   readonly pastNodes?: PastNodes | undefined;

@@ -32,6 +32,7 @@ export function findDangers(snapshot: WatchedSnapshot): readonly Danger[] {
 export function unknownNodes({ nodes }: Snapshot): readonly RankedNode[] {
   return nodes.filter((ranked) => {
     const { state } = worstSignal(ranked);
+    if (ranked.node.lastShortage !== undefined) return false;
     return state === 'unknown' || (state === 'fine' && ranked.node.notReady !== undefined);
   });
 }
@@ -47,11 +48,17 @@ function withEnds(current: readonly Danger[], past: readonly Danger[]): Danger[]
   const joined = current.map((danger): Danger => {
     const isCausing = danger.workload === undefined ? danger.when === 'now' : danger.kind === 'memory_limit';
     const ended = isCausing ? open.get(subjectKey(danger)) : undefined;
-    if (ended === undefined) return danger;
+    if (ended === undefined || !mayBeDueTo(ended, danger)) return danger;
     open.delete(subjectKey(danger));
     return afterKill(danger, ended.ends);
   });
   return [...joined, ...open.values()];
+}
+
+/** An eviction for disk space is not due to a shortage of memory. One without a known signal may be. */
+function mayBeDueTo({ kind, ends }: Danger, current: Danger): boolean {
+  const isOfMemory = current.kind === 'memory';
+  return kind !== 'evicted' || ends.some(({ signal }) => signal === undefined || /memory/i.test(signal) === isOfMemory);
 }
 
 /** A kill shows that staying near the limit is not harmless. */

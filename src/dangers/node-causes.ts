@@ -2,6 +2,7 @@
 import { diskCulpritOf } from '../advice/disk-culprit.ts';
 import { amountText } from '../advice/signal-wording.ts';
 import { describeSystemUse, type SystemUse } from '../advice/system-use.ts';
+import type { LastShortage } from '../cluster/cluster.ts';
 import { readableBytes } from '../foundation/byte-text.ts';
 import { sortBy } from '../foundation/sort.ts';
 import type { SignalRow } from '../ranking/signal-row.ts';
@@ -33,6 +34,18 @@ export function memoryCause({ pods, complete }: RankedNode, system: SystemUse | 
   const request = pod.requestBytes ? `only ${readableBytes(pod.requestBytes)}` : 'nothing';
   const sentence = `${name} uses ${readableBytes(pod.usageBytes ?? 0)}, but requests ${request}.`;
   return { type: 'pod', name, amount: pod.usageBytes, pod, rank: most.now.rank, sentence };
+}
+
+/** What the last samples of a node that hangs show. */
+export function silenceCause({ atMs, availableBytes, cause }: LastShortage, { pods }: RankedNode): Cause {
+  const last = `Its last sample, at ${new Date(atMs).toISOString().slice(11, 16)} UTC, had ${readableBytes(availableBytes)} available.`;
+  if (cause === undefined) return { ...unknownCause, sentence: last };
+  const { usedBytes: amount } = cause;
+  const sentence = `${cause.sentence} ${last}`;
+  if (cause.pod === undefined) return { type: 'outside_pods', name: 'system services', amount, sentence };
+  const { namespace, name } = cause.pod;
+  const pod = pods.find((one) => one.pod.namespace === namespace && one.pod.name === name)?.pod ?? { namespace, name };
+  return { type: 'pod', name: workloadName(pod), amount, pod, sentence };
 }
 
 /** A pod that doesn't grow is the cause if it has this share of all that is used. */

@@ -8,7 +8,7 @@ import { rowOf, type SignalRow } from '../ranking/signal-row.ts';
 import type { RankedNode } from '../ranking/snapshot.ts';
 import { isDanger } from '../ranking/worst-signal.ts';
 import { type Cause, type Danger, type DangerKind, unknownCause } from './danger.ts';
-import { diskCause, memoryCause, overCause, pidCause } from './node-causes.ts';
+import { diskCause, memoryCause, overCause, pidCause, silenceCause } from './node-causes.ts';
 import { being, doing, having, type Problem } from './problem.ts';
 
 interface ResourceWords {
@@ -35,13 +35,14 @@ export const kindOfSignal = (signal: SignalRow['signal']): DangerKind =>
 export function nodeDanger(ranked: RankedNode, threat: NodeThreat, systemUseOf: SystemUseOf): Danger {
   const { cause: signal, when, secondsLeft, left, leftRatio, hit } = threat;
   const row = rowOf(ranked, signal);
+  const silence = signal === 'memory.available' ? ranked.node.lastShortage : undefined;
   return {
     kind: kindOfSignal(signal),
     cluster: ranked.node.cluster,
     node: ranked.node.name,
     ...{ when, secondsLeft, left, leftRatio, hit },
-    ...problemOf(row, threat),
-    cause: causeOf(ranked, row, systemUseOf),
+    ...(silence ? being('silent since it ran short of memory') : problemOf(row, threat)),
+    cause: silence ? silenceCause(silence, ranked) : causeOf(ranked, row, systemUseOf),
     ends: [],
     place: { node: ranked, signal },
   };

@@ -1,3 +1,4 @@
+import type { ShortageCause } from '../cluster/cluster.ts';
 import type { WorkloadRef } from '../cluster/pod.ts';
 import { isSamePod, type PodIdentity } from '../cluster/pod-identity.ts';
 import type { EndingCause } from '../kubelet/ending-cause.ts';
@@ -40,6 +41,8 @@ export interface PodEnd extends PodIdentity {
   readonly kill?: KillEvidence | undefined;
   /** Undefined if only series show this end. */
   readonly report?: EndReport | undefined;
+  /** For a kill that its node caused: what filled the node. Only read for the list of dangers. */
+  readonly shortage?: ShortageCause | undefined;
 }
 
 /** An end for which Prometheus has the node as it was just before. */

@@ -66,6 +66,12 @@ export const schedule = {
     intervalMs: 3 * minuteMs,
     retry: 'next_refresh',
   },
+  diskCycles: {
+    reads: 'The week of disks that are filling up',
+    intervalMs: hourMs,
+    trigger: 'another disk is filling up',
+    retry: 'back_off',
+  },
   nodeDays: { reads: 'Daily peaks of nodes', intervalMs: 5 * minuteMs, retry: 'back_off' },
   usage: {
     reads: 'Peaks and specs of all pods in the current hour',

@@ -9,7 +9,7 @@ import type { Backend } from '../inputs/ask-in-parts.ts';
 import { evictedReason } from '../kubelet/eviction-evidence.ts';
 import { PrometheusError } from '../prometheus/failures.ts';
 import type { RankedNode, Snapshot } from '../ranking/snapshot.ts';
-import { findEndHistory } from '../sources/history/series-ends.ts';
+import { createEvictionSearch, type EvictionSearch } from './recent-ends.ts';
 import { createEvictionSigns, type EvictionSigns } from './eviction-signs.ts';
 
 /** Higher ranks count as `later`. */
@@ -42,6 +42,7 @@ const idOf = (pod: Pod): string => joinKey(pod.cluster, pod.namespace, pod.name,
 export function createEvictionWatch(
   { client, scope }: Backend,
   readSigns: EvictionSigns = createEvictionSigns({ client, scope }),
+  findEvictions: EvictionSearch = createEvictionSearch({ client, scope }, readSigns),
 ): EvictionWatch {
   const keys = scope.labels.ksm;
   let known: { readonly ids: ReadonlySet<string>; readonly timeMs: number } | undefined;
@@ -51,15 +52,13 @@ export function createEvictionWatch(
 
   /** A pod waits until the history has its signal, which decides the order that it is judged against. */
   async function takeSettled(nowMs: number): Promise<readonly string[]> {
-    const [oldest] = waiting;
-    if (oldest === undefined) return [];
-    const sinceMs = oldest.afterMs - longestWaitMs;
-    const history = await findEndHistory({ client, scope }, { sinceMs, nowMs }).catch(ignoreBackend);
+    if (waiting.length === 0) return [];
+    const history = await findEvictions(nowMs).catch(ignoreBackend);
     const ranks: string[] = [];
     const left: NoticedEnd[] = [];
     for (const ended of waiting) {
       const eviction = history?.evictions.find(
-        (one) => one.node === ended.node.node.name && mayBeSamePod(one, ended.pod),
+        (one) => one.node === ended.node.node.name && one.beforeMs > ended.afterMs - longestWaitMs && mayBeSamePod(one, ended.pod),
       );
       if (eviction !== undefined && hasSignal(eviction)) ranks.push(rankLabel(ended, eviction));
       else if (nowMs - ended.atMs < longestWaitMs) left.push(ended);

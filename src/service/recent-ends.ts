@@ -6,6 +6,7 @@ import type { Backend } from '../inputs/ask-in-parts.ts';
 import { createTimer, runTimed } from '../inputs/schedule.ts';
 import { findEndHistory } from '../sources/history/series-ends.ts';
 import type { LedgerReader } from '../sources/ledger/reader.ts';
+import type { ShortageReader } from '../sources/shortages.ts';
 import { createEvictionSigns, type EvictionSigns } from './eviction-signs.ts';
 
 /** The pod, its signal and its replacement can show in later scrapes than the first sign. */
@@ -14,7 +15,10 @@ const settleMs = 5 * 60_000;
 /** Resolves to at least the evictions of the last `recentMs`. @throws PrometheusError */
 export type EvictionSearch = (nowMs: number) => Promise<EvictionHistory>;
 
-/** Searches at a sign of a new eviction, and at an interval, because a sign may come and go between two refreshes. */
+/**
+ * Searches at a sign of a new eviction, and at an interval, because a sign may come and go between two refreshes. Calls with the
+ * same time share one search.
+ */
 export function createEvictionSearch(
   backend: Backend,
   readSigns: EvictionSigns = createEvictionSigns(backend),
@@ -23,7 +27,7 @@ export function createEvictionSearch(
   let known: ReadonlySet<string> | undefined;
   let changedAtMs = 0;
   const timer = createTimer('evictions');
-  return async (nowMs) => {
+  async function search(nowMs: number): Promise<EvictionHistory> {
     const signs = (await readSigns(nowMs)).map(({ labels, value }) => JSON.stringify([labels, value]));
     if (signs.some((sign) => known?.has(sign) === false)) changedAtMs = nowMs;
     known = new Set(signs);
@@ -33,6 +37,11 @@ export function createEvictionSearch(
       last = { history: await runTimed(timer, nowMs, () => findEndHistory(backend, period)), atMs: nowMs };
     }
     return last.history;
+  }
+  let current: { readonly atMs: number; readonly history: Promise<EvictionHistory> } | undefined;
+  return (nowMs) => {
+    if (current?.atMs !== nowMs) current = { atMs: nowMs, history: search(nowMs) };
+    return current.history;
   };
 }
 
@@ -46,6 +55,7 @@ export function createRecentEndsReader(
   findEvictions: EvictionSearch,
   ledger: Pick<LedgerReader, 'killsSince' | 'killsKnownUntilMs'>,
   onError: (error: unknown) => void,
+  withShortages: ShortageReader = (kills) => Promise.resolve([...kills]),
 ): RecentEndsReader {
   let history: EvictionHistory | undefined;
   let searching: Promise<void> | undefined;
@@ -56,7 +66,8 @@ export function createRecentEndsReader(
   return async (nowMs) => {
     searching ??= search(nowMs);
     await Promise.race([searching, delay(longestWaitMs, undefined, { ref: false })]);
-    const kills = ledger.killsSince(nowMs - recentMs);
+    const known = ledger.killsSince(nowMs - recentMs);
+    const kills = known && (await withShortages(known));
     return {
       evictions: history?.evictions,
       unattributed: history?.unattributed,

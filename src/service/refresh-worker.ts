@@ -16,6 +16,7 @@ import { createPastReader } from '../sources/past.ts';
 import { createPodDetailReader } from '../sources/pod-detail.ts';
 import { createStageTimes, problemsBehind } from '../sources/refresh.ts';
 import { createRefresher } from '../sources/refresher.ts';
+import { createShortageReader } from '../sources/shortages.ts';
 import { type ApiAnswer, type ApiRequest, answerApi, prepareNodeList } from './api.ts';
 import { forClient } from './client-deps.ts';
 import { createEvictionSigns } from './eviction-signs.ts';
@@ -79,7 +80,8 @@ async function runWorker(port: MessagePort, { config, version }: WorkerData): Pr
 
   const watching = { client: createClient(), scope };
   const readSigns = createEvictionSigns(watching);
-  const watchEvictions = createEvictionWatch(watching, readSigns);
+  const findEvictions = createEvictionSearch({ client: createClient(), scope }, readSigns);
+  const watchEvictions = createEvictionWatch(watching, readSigns, findEvictions);
   const evictedRanks: string[] = [];
   async function countEvictions(before: Snapshot | undefined, timeMs: number): Promise<void> {
     try {
@@ -88,9 +90,9 @@ async function runWorker(port: MessagePort, { config, version }: WorkerData): Pr
       logger.error({ error: describeError(error) }, 'counting evictions failed');
     }
   }
-  const findEvictions = createEvictionSearch({ client: createClient(), scope }, readSigns);
   const readRecentEnds = createRecentEndsReader(findEvictions, ledger, (error) =>
     logger.warn({ error: describeError(error) }, 'reading recent evictions failed'),
+    createShortageReader(watching),
   );
   const choosePods = config.metricsCompact ? createPodChooser() : undefined;
   let news: News | undefined;

@@ -7,9 +7,12 @@ import { askSamples } from '../inputs/ask-in-parts.ts';
 import { availableField, availableOnMountsQuery } from '../inputs/disk-inputs.ts';
 import { subtract } from '../kubelet/headroom.ts';
 import type { DiskOrPidSignal } from '../kubelet/threshold.ts';
-import { isWithinReach, projectGrowth, trendOf } from '../ranking/near-eviction.ts';
+import { isCanceled, PrometheusError } from '../prometheus/failures.ts';
+import { isNearEviction, isWithinReach, projectGrowth, trendOf } from '../ranking/near-eviction.ts';
 import { type ByDiskOrPidSignal, type Growth, rowOf } from '../ranking/signal-row.ts';
 import type { RankedNode } from '../ranking/snapshot.ts';
+import { turningPoints, withPrecedents } from '../ranking/disk-cycles.ts';
+import type { DiskHoursReader } from './disk-cycles.ts';
 import { atSpanStarts } from './node-growth.ts';
 import { keyOfNode, type NodesQuestion } from './node-usage.ts';
 
@@ -22,17 +25,28 @@ interface CloseDisk {
 /** Omits signals with too much headroom for growth to matter. @throws PrometheusError */
 export async function readDiskGrowth(
   question: NodesQuestion,
+  readHours: DiskHoursReader,
 ): Promise<ReadonlyMap<RankedNode, ByDiskOrPidSignal<Growth>>> {
   const close = question.nodes.flatMap(closeDisks);
   const growths = new Map<RankedNode, ByDiskOrPidSignal<Growth>>();
   if (close.length === 0) return growths;
   const mountPoints = [...new Set(close.map(({ mountPoint }) => mountPoint))];
   const earlier = await atSpanStarts(question, (then) => readAvailable(mountPoints, then));
-  for (const { ranked, signal, mountPoint } of close) {
-    const key = joinKey(keyOfNode(ranked), mountPoint, availableField(signal));
-    const { available } = rowOf(ranked, signal);
-    const growth = projectGrowth(earlier.map((then) => subtract(then.get(key), available)));
-    if (growth !== undefined) growths.set(ranked, { ...growths.get(ranked), [signal]: growth });
+  const growing = close.flatMap((disk) => {
+    const key = joinKey(keyOfNode(disk.ranked), disk.mountPoint, availableField(disk.signal));
+    const row = rowOf(disk.ranked, disk.signal);
+    const growth = projectGrowth(earlier.map((then) => subtract(then.get(key), row.available)));
+    const trend = trendOf({ ...row, growth });
+    return growth && trend ? [{ ...disk, key, growth, trend, available: row.available ?? 0 }] : [];
+  });
+  // Only a disk that would raise a warning needs its week. Without the week, it raises one.
+  const hours = await readHours(growing.filter(({ trend }) => isNearEviction(trend)), question).catch((error: unknown) => {
+    if (!(error instanceof PrometheusError) || isCanceled(error)) throw error;
+    return undefined;
+  });
+  for (const { ranked, signal, key, growth, trend, available } of growing) {
+    const points = turningPoints(hours?.get(key) ?? [], trend.capacity);
+    growths.set(ranked, { ...growths.get(ranked), [signal]: withPrecedents(growth, { ...trend, available }, points) });
   }
   return growths;
 }

@@ -15,23 +15,34 @@ import type { SurveyLimits } from './limit-survey.ts';
 import { readNearLimits } from './near-limits.ts';
 import type { NodeDaysCache } from './node-days-cache.ts';
 import { readGrowth } from './node-growth.ts';
-import type { NodesQuestion } from './node-usage.ts';
+import { keyOfNode, type NodesQuestion } from './node-usage.ts';
+import { createDiskHoursReader, type DiskHoursReader } from './disk-cycles.ts';
+import { type KnownSilences, readSilences } from './shortages.ts';
 import { readPastTrends } from './past-trends.ts';
 
+/** What the service keeps from one refresh to the next. A command has none of it. */
+export interface OutlookMemory {
+  readonly limitSurveys?: SurveyLimits | undefined;
+  /** Due if the service has not watched the last minutes. */
+  readonly waitsTimer?: Timer | undefined;
+  readonly readDiskHours?: DiskHoursReader | undefined;
+  readonly silences?: KnownSilences | undefined;
+}
+
 interface OutlookQuestion extends Pick<NodesQuestion, 'client' | 'scope' | 'findNode'> {
+  readonly memory?: OutlookMemory | undefined;
   /** Only the nodes of these pods; undefined = all. */
   readonly isAbout?: ((pod: Pod) => boolean) | undefined;
-  readonly limitSurveys?: SurveyLimits | undefined;
-  /** Set for the service. It is due if the service has not watched the last minutes. */
-  readonly waitsTimer?: Timer | undefined;
 }
 
 /** A query that fails is reported as a problem. The refresh doesn't fail. */
 export async function withOutlook(
   snapshot: Snapshot,
-  { isAbout, limitSurveys, waitsTimer, ...backend }: OutlookQuestion,
+  { isAbout, memory = {}, ...backend }: OutlookQuestion,
   days: NodeDaysCache | undefined,
 ): Promise<Snapshot> {
+  const { limitSurveys, waitsTimer, readDiskHours = createDiskHoursReader() } = memory;
+  const silences: KnownSilences = memory.silences ?? new Map();
   const isWanted = ({ pods }: RankedNode): boolean =>
     isAbout === undefined || pods.some(({ pod }) => isAbout(pod));
   const question = { ...backend, nodes: snapshot.nodes.filter(isWanted), timeMs: snapshot.evaluatedAtMs };
@@ -46,17 +57,20 @@ export async function withOutlook(
   };
   const [growths, diskGrowths, nearLimits] = await Promise.all([
     readGrowth(joined).catch(report('the growth of nodes', 'Only their current headroom counts.')),
-    readDiskGrowth(joined).catch(report('the growth of disks', 'Only their current headroom counts.')),
+    readDiskGrowth(joined, readDiskHours).catch(report('the growth of disks', 'Only their current headroom counts.')),
     readNearLimits(question, limitSurveys).catch(
       report('the limits of containers', 'OOM kills are not announced.'),
     ),
     days?.update(question).catch(report('the daily peaks of nodes', 'Some days are unknown.')),
+    readSilences(question.nodes, question, silences).catch(report('the last samples of silent nodes', 'A node that hangs for lack of memory is not listed.')),
   ]);
   const grown = snapshot.nodes.map((ranked) => {
     const growth = growths?.get(ranked);
     const diskGrowth = diskGrowths?.get(ranked);
     const nearMemoryLimits = nearLimits?.get(ranked);
-    const limited = nearMemoryLimits ? { ...ranked, node: { ...ranked.node, nearMemoryLimits } } : ranked;
+    const lastShortage = silences.size === 0 ? undefined : silences.get(keyOfNode(ranked));
+    const facts = { ...(nearMemoryLimits && { nearMemoryLimits }), ...(lastShortage && { lastShortage }) };
+    const limited = nearMemoryLimits || lastShortage ? { ...ranked, node: { ...ranked.node, ...facts } } : ranked;
     const known =
       growth || diskGrowth
         ? withSignalRows({ ...limited, ...(growth && { growth }), ...(diskGrowth && { diskGrowth }) })

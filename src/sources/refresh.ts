@@ -24,7 +24,6 @@ import { type AuditedCollector, withEvidence } from '../inputs/evidence.ts';
 import { withOwnUsage } from '../inputs/own-usage.ts';
 import { renamedLabels } from '../inputs/renamed-labels.ts';
 import { askOperatorContainers } from '../inputs/role-inputs.ts';
-import type { Timer } from '../inputs/schedule.ts';
 import type { QueryScope } from '../inputs/scope.ts';
 import { askNewestState, askNewestUsage, type NewestSamples } from '../inputs/store-time.ts';
 import { podUsageSources } from '../inputs/usage-sources.ts';
@@ -35,9 +34,8 @@ import { inputStates, rankCluster, type SnapshotSettings } from '../ranking/buil
 import type { InputState, Snapshot } from '../ranking/snapshot.ts';
 import { type History, noHistory } from '../sizing/history.ts';
 import type { LedgerReader } from './ledger/reader.ts';
-import type { SurveyLimits } from './limit-survey.ts';
 import type { NodeDaysCache } from './node-days-cache.ts';
-import { withOutlook } from './node-outlook.ts';
+import { type OutlookMemory, withOutlook } from './node-outlook.ts';
 
 /** Stages of a refresh, in order. */
 export const refreshStages = ['collect', 'join', 'window', 'rank', 'render'] as const;
@@ -90,10 +88,8 @@ export interface RefreshParts extends Backend {
   readonly kubeletThresholds?: KubeletThresholdReader | undefined;
   /** Undefined if the last days of nodes are not needed. */
   readonly nodeDays?: NodeDaysCache | undefined;
-  /** Undefined = each refresh compares all containers with their limits. */
-  readonly limitSurveys?: SurveyLimits | undefined;
-  /** Undefined unless the waits of warnings are needed. */
-  readonly waitsTimer?: Timer | undefined;
+  /** Undefined = growth, limits and silent nodes are read anew. */
+  readonly outlookMemory?: OutlookMemory | undefined;
   /** True for a time in the past, of which the store has all samples. */
   readonly isPast?: boolean;
   readonly settings: SnapshotSettings;
@@ -137,9 +133,9 @@ export async function refreshOnce(parts: RefreshParts, nowMs: number): Promise<S
     };
   }
   const snapshot = await stages.measure('rank', () => ledger?.read(evaluatedAtMs, rank) ?? rank(noHistory));
-  const { nodeDays, isAbout, limitSurveys, waitsTimer } = parts;
+  const { nodeDays, isAbout, outlookMemory: memory } = parts;
   return stages.measure('rank', () =>
-    withOutlook(snapshot, { client, scope, findNode, isAbout, limitSurveys, waitsTimer }, nodeDays),
+    withOutlook(snapshot, { client, scope, findNode, isAbout, memory }, nodeDays),
   );
 }
 

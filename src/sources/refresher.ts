@@ -11,6 +11,7 @@ import { serviceAccountConnection } from '../kubernetes/api.ts';
 import { createPodSpecWatch } from '../kubernetes/pod-spec-watch.ts';
 import type { PrometheusClient } from '../prometheus/client.ts';
 import type { Snapshot } from '../ranking/snapshot.ts';
+import { createDiskHoursReader } from './disk-cycles.ts';
 import { createCpuCache } from './cpu-cache.ts';
 import { createLedgerReader, type LedgerReader } from './ledger/reader.ts';
 import { ledgerFileOf } from './ledger/saved-ledger.ts';
@@ -91,8 +92,7 @@ export function createRefresher(
     knownPods: createKnownPods(),
     ledger: { advance, read: ledger.read },
     nodeDays: createNodeDaysCache(windowMs, nodeDaysMs),
-    limitSurveys: createLimitSurveys(),
-    waitsTimer: createTimer('waits'),
+    outlookMemory: { limitSurveys: createLimitSurveys(), waitsTimer: createTimer('waits'), readDiskHours: createDiskHoursReader(), silences: new Map() },
   };
   /** By the nodes, which a copy of a snapshot shares. */
   const histories = new WeakMap<Snapshot['nodes'], SnapshotHistory>();

@@ -85,7 +85,7 @@ function calmVerdict(snapshot: Snapshot, steady: readonly Danger[]): string {
 export function describeUnknown(snapshot: WatchedSnapshot): readonly string[] {
   const unknown = unknownNodes(snapshot).flatMap(({ node }) => (node.notReady ? [] : fullName(node)));
   const notReady = snapshot.nodes.flatMap(({ node }) =>
-    node.notReady ? `${fullName(node)} (Ready=${node.notReady})` : [],
+    node.notReady && !node.lastShortage ? `${fullName(node)} (Ready=${node.notReady})` : [],
   );
   // Evicted pods stay in the cluster until they are deleted.
   const earlier = (snapshot.recentEnds ?? []).filter(

@@ -6,6 +6,7 @@ import { isEviction, type PodEnd } from '../../history/pod-end.ts';
 import type { Backend } from '../../inputs/ask-in-parts.ts';
 import { PrometheusError } from '../../prometheus/failures.ts';
 import { withPrometheus } from '../backend.ts';
+import { createShortageReader } from '../shortages.ts';
 import type { Loaded, Source, SourceContext } from '../source.ts';
 import { findEndHistory } from './series-ends.ts';
 import { examineKills, findScrapedKills } from './series-kills.ts';
@@ -25,7 +26,7 @@ export async function readRecentEnds(backend: Backend, nowMs: number): Promise<P
       joinKey(one.cluster, one.namespace, (one.workload ?? one).name),
     );
     const lasts = [...ofWorkloads.values()].flatMap((own) => own.slice(0, 1)).slice(0, mostExamined);
-    const examined = await examineKills(backend, lasts, search);
+    const examined = await createShortageReader(backend)(await examineKills(backend, lasts, search));
     return [...evictions, ...examined, ...kills.filter((one) => !lasts.includes(one))];
   } catch (error) {
     if (error instanceof PrometheusError) return undefined;

@@ -58,6 +58,7 @@ export const sameFields = {
     'orderDoubts',
     'conditions',
     'notReady',
+    'lastShortage',
     'restrictions',
     'pastNodes',
   ],

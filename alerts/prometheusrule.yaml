@@ -12,9 +12,8 @@ spec:
         - alert: EvictrankNodeUnderMemoryPressure
           expr: |-
             -(
-              min by (cluster, node) (evictrank_node_eviction_headroom_bytes unless on (cluster, instance) (evictrank_cluster_up == 0 and on (cluster) evictrank_cluster_up == 1))
-              or last_over_time(min by (cluster, node) (evictrank_node_eviction_headroom_bytes)[20m:1m]) unless on (cluster) evictrank_cluster_up # silence is no recovery
-              or last_over_time(min by (cluster, node) (evictrank_node_eviction_headroom_bytes)[20m:1m]) and on (cluster, node) evictrank_node_complete == 0
+              min by (cluster, node) ((evictrank_node_eviction_headroom_bytes or -(evictrank_danger_urgency{kind="memory"} == 4)) unless on (cluster, instance) (evictrank_cluster_up == 0 and on (cluster) evictrank_cluster_up == 1))
+              or last_over_time(min by (cluster, node) (evictrank_node_eviction_headroom_bytes)[20m:1m]) unless on (cluster) evictrank_cluster_up
             ) > 0
           for: 2m
           keep_firing_for: 5m
@@ -22,7 +21,7 @@ spec:
             severity: critical
           annotations:
             summary: Node {{ $labels.node }}{{ with $labels.cluster }} of cluster {{ . }}{{ end }} ran out of memory.
-            description: '{{ $of := printf "cluster=%q,node=%q" $labels.cluster $labels.node }}Node {{ $labels.node }} ran out of memory.{{ range printf `topk(1, evictrank_danger_position{%s,kind="memory"})` $of | query }} Cause: {{ .Labels.cause }}{{ range printf `topk(1, evictrank_danger_cause_bytes{%s,kind="memory"})` $of | query }} ({{ .Value | humanize1024 | reReplaceAll `(\.\d)\d+` "$1" }}){{ end }}.{{ if .Labels.hit }} Next: {{ .Labels.hit }}{{ with .Labels.stake }}, {{ . }}{{ end }}.{{ end }}{{ with .Labels.step }} Run `{{ . }}`.{{ end }}{{ else }} Run `kubectl evictrank node {{ reReplaceAll "[^a-z0-9.-]" "_" $labels.node }}`.{{ end }}'
+            description: '{{ $of := printf "cluster=%q,node=%q" $labels.cluster $labels.node }}Node {{ $labels.node }} ran out of memory.{{ range printf `topk(1, evictrank_danger_position{%s,kind="memory"})` $of | query }} Cause: {{ .Labels.cause }}{{ range printf `topk(1, evictrank_danger_cause_bytes{%s,kind="memory"})` $of | query }} ({{ .Value | humanize1024 | reReplaceAll `(\.\d)\d+` "$1" }}){{ end }}.{{ if .Labels.hit }} Next: {{ .Labels.hit }}{{ with .Labels.stake }}, {{ . }}{{ end }}.{{ end }}{{ with .Labels.step }} Run `{{ . }}`.{{ end }}{{ else }} Run `kubectl evictrank node {{ urlquery $labels.node }}`.{{ end }}'
             runbook_url: http://127.0.0.1:9896/runbook/EvictrankNodeUnderMemoryPressure
             dashboard_url: http://127.0.0.1:9896/#/nodes/{{ urlquery $labels.node }}{{ with $labels.cluster }}?cluster={{ . | urlquery }}{{ end }}
         - alert: EvictrankNodeNearEviction
@@ -36,7 +35,7 @@ spec:
             severity: warning
           annotations:
             summary: Node {{ $labels.node }}{{ with $labels.cluster }} of cluster {{ . }}{{ end }} ran low on memory.
-            description: '{{ $of := printf "cluster=%q,node=%q" $labels.cluster $labels.node }}Node {{ $labels.node }} had at most {{ $value | humanize1024 | reReplaceAll `(\.\d)\d+` "$1" }} of memory left.{{ range printf `topk(1, evictrank_danger_position{%s,kind="memory"})` $of | query }} Cause: {{ .Labels.cause }}{{ range printf `topk(1, evictrank_danger_cause_bytes{%s,kind="memory"})` $of | query }} ({{ .Value | humanize1024 | reReplaceAll `(\.\d)\d+` "$1" }}){{ end }}.{{ if .Labels.hit }} Next: {{ .Labels.hit }}{{ with .Labels.stake }}, {{ . }}{{ end }}.{{ end }}{{ with .Labels.step }} Run `{{ . }}`.{{ end }}{{ else }} Run `kubectl evictrank node {{ reReplaceAll "[^a-z0-9.-]" "_" $labels.node }}`.{{ end }}'
+            description: '{{ $of := printf "cluster=%q,node=%q" $labels.cluster $labels.node }}Node {{ $labels.node }} had at most {{ $value | humanize1024 | reReplaceAll `(\.\d)\d+` "$1" }} of memory left.{{ range printf `topk(1, evictrank_danger_position{%s,kind="memory"})` $of | query }} Cause: {{ .Labels.cause }}{{ range printf `topk(1, evictrank_danger_cause_bytes{%s,kind="memory"})` $of | query }} ({{ .Value | humanize1024 | reReplaceAll `(\.\d)\d+` "$1" }}){{ end }}.{{ if .Labels.hit }} Next: {{ .Labels.hit }}{{ with .Labels.stake }}, {{ . }}{{ end }}.{{ end }}{{ with .Labels.step }} Run `{{ . }}`.{{ end }}{{ else }} Run `kubectl evictrank node {{ urlquery $labels.node }}`.{{ end }}'
             runbook_url: http://127.0.0.1:9896/runbook/EvictrankNodeNearEviction
             dashboard_url: http://127.0.0.1:9896/#/nodes/{{ urlquery $labels.node }}{{ with $labels.cluster }}?cluster={{ . | urlquery }}{{ end }}
         - alert: EvictrankPodsEvicted
@@ -54,14 +53,14 @@ spec:
             severity: warning
           annotations:
             summary: Node {{ $labels.node }}{{ with $labels.cluster }} of cluster {{ . }}{{ end }} evicted pods.
-            description: '{{ $of := printf "cluster=%q,node=%q" $labels.cluster $labels.node }}Node {{ $labels.node }} evicted pods {{ range printf `topk(1, evictrank_node_recent_evictions{%s})` $of | query }}({{ $value }} in 15 minutes){{ with .Labels.cause }} for {{ . }}{{ end }}.{{ with .Labels.pods }} Evicted: {{ . }}.{{ end }}{{ else }}(at least {{ $value }} in 15 minutes).{{ end }} Run `kubectl evictrank evictions --node {{ reReplaceAll "[^a-z0-9.-]" "_" $labels.node }}`.'
+            description: '{{ $of := printf "cluster=%q,node=%q" $labels.cluster $labels.node }}Node {{ $labels.node }} evicted pods {{ range printf `topk(1, evictrank_node_recent_evictions{%s})` $of | query }}({{ $value }} in 15 minutes){{ with .Labels.cause }} for {{ . }}{{ end }}.{{ with .Labels.pods }} Evicted: {{ . }}.{{ end }}{{ else }}(at least {{ $value }} in 15 minutes).{{ end }} Run `kubectl evictrank evictions --node {{ urlquery $labels.node }}`.'
             runbook_url: http://127.0.0.1:9896/runbook/EvictrankPodsEvicted
             dashboard_url: http://127.0.0.1:9896/#/evictions{{ with $labels.cluster }}?cluster={{ . | urlquery }}{{ end }}
         - alert: EvictrankNodeUnderDiskPressure
           expr: |-
             (
               max by (cluster, node) (evictrank_node_pressure{condition="DiskPressure"} unless on (cluster, instance) (evictrank_cluster_up == 0 and on (cluster) evictrank_cluster_up == 1))
-              or last_over_time(max by (cluster, node) (evictrank_node_pressure{condition="DiskPressure"})[20m:1m]) unless on (cluster) evictrank_cluster_up # silence is no recovery
+              or last_over_time(max by (cluster, node) (evictrank_node_pressure{condition="DiskPressure"})[20m:1m]) unless on (cluster) evictrank_cluster_up
             ) == 1
           for: 2m
           keep_firing_for: 5m
@@ -69,7 +68,7 @@ spec:
             severity: critical
           annotations:
             summary: Node {{ $labels.node }}{{ with $labels.cluster }} of cluster {{ . }}{{ end }} ran short of disk space or inodes.
-            description: '{{ $of := printf "cluster=%q,node=%q" $labels.cluster $labels.node }}Node {{ $labels.node }} reported DiskPressure, which keeps new pods out.{{ range printf `topk(1, evictrank_danger_position{%s,kind=~"disk|inodes"})` $of | query }} Cause: {{ .Labels.cause }}{{ range printf `topk(1, evictrank_danger_cause_bytes{%s,kind=~"disk|inodes"})` $of | query }} ({{ .Value | humanize1024 | reReplaceAll `(\.\d)\d+` "$1" }}){{ end }}.{{ if .Labels.hit }} Next: {{ .Labels.hit }}{{ with .Labels.stake }}, {{ . }}{{ end }}.{{ end }}{{ with .Labels.step }} Run `{{ . }}`.{{ end }}{{ else }} Run `kubectl evictrank node {{ reReplaceAll "[^a-z0-9.-]" "_" $labels.node }}`.{{ end }}'
+            description: '{{ $of := printf "cluster=%q,node=%q" $labels.cluster $labels.node }}Node {{ $labels.node }} reported DiskPressure, which keeps new pods out.{{ range printf `topk(1, evictrank_danger_position{%s,kind=~"disk|inodes"})` $of | query }} Cause: {{ .Labels.cause }}{{ range printf `topk(1, evictrank_danger_cause_bytes{%s,kind=~"disk|inodes"})` $of | query }} ({{ .Value | humanize1024 | reReplaceAll `(\.\d)\d+` "$1" }}){{ end }}.{{ if .Labels.hit }} Next: {{ .Labels.hit }}{{ with .Labels.stake }}, {{ . }}{{ end }}.{{ end }}{{ with .Labels.step }} Run `{{ . }}`.{{ end }}{{ else }} Run `kubectl evictrank node {{ urlquery $labels.node }}`.{{ end }}'
             runbook_url: http://127.0.0.1:9896/runbook/EvictrankNodeUnderDiskPressure
             dashboard_url: http://127.0.0.1:9896/#/nodes/{{ urlquery $labels.node }}{{ with $labels.cluster }}?cluster={{ . | urlquery }}{{ end }}
         - alert: EvictrankNodeNearDiskEviction
@@ -86,7 +85,7 @@ spec:
             severity: warning
           annotations:
             summary: Node {{ $labels.node }}{{ with $labels.cluster }} of cluster {{ . }}{{ end }} ran low on disk.
-            description: '{{ $of := printf "cluster=%q,node=%q" $labels.cluster $labels.node }}Node {{ $labels.node }} had {{ $value | humanizePercentage }} of its disk left before evictions.{{ range printf `topk(1, evictrank_danger_position{%s,kind=~"disk|inodes"})` $of | query }} Cause: {{ .Labels.cause }}{{ range printf `topk(1, evictrank_danger_cause_bytes{%s,kind=~"disk|inodes"})` $of | query }} ({{ .Value | humanize1024 | reReplaceAll `(\.\d)\d+` "$1" }}){{ end }}.{{ if .Labels.hit }} Next: {{ .Labels.hit }}{{ with .Labels.stake }}, {{ . }}{{ end }}.{{ end }}{{ with .Labels.step }} Run `{{ . }}`.{{ end }}{{ else }} Run `kubectl evictrank node {{ reReplaceAll "[^a-z0-9.-]" "_" $labels.node }}`.{{ end }}'
+            description: '{{ $of := printf "cluster=%q,node=%q" $labels.cluster $labels.node }}Node {{ $labels.node }} had {{ $value | humanizePercentage }} of its disk left before evictions.{{ range printf `topk(1, evictrank_danger_position{%s,kind=~"disk|inodes"})` $of | query }} Cause: {{ .Labels.cause }}{{ range printf `topk(1, evictrank_danger_cause_bytes{%s,kind=~"disk|inodes"})` $of | query }} ({{ .Value | humanize1024 | reReplaceAll `(\.\d)\d+` "$1" }}){{ end }}.{{ if .Labels.hit }} Next: {{ .Labels.hit }}{{ with .Labels.stake }}, {{ . }}{{ end }}.{{ end }}{{ with .Labels.step }} Run `{{ . }}`.{{ end }}{{ else }} Run `kubectl evictrank node {{ urlquery $labels.node }}`.{{ end }}'
             runbook_url: http://127.0.0.1:9896/runbook/EvictrankNodeNearDiskEviction
             dashboard_url: http://127.0.0.1:9896/#/nodes/{{ urlquery $labels.node }}{{ with $labels.cluster }}?cluster={{ . | urlquery }}{{ end }}
     - name: evictrank-workloads
@@ -108,7 +107,7 @@ spec:
             severity: warning
           annotations:
             summary: "{{ $labels.workload_kind }} {{ $labels.namespace }}/{{ $labels.workload }}{{ with $labels.cluster }} of cluster {{ . }}{{ end }} exceeds its memory request."
-            description: '{{ $of := printf "cluster=%q,namespace=%q,workload_kind=%q,workload=%q" $labels.cluster $labels.namespace $labels.workload_kind $labels.workload }}{{ $labels.namespace }}/{{ $labels.workload }} was up to {{ $value | humanize1024 | reReplaceAll `(\.\d)\d+` "$1" }} over its request, so a full node ends its pods early.{{ range printf `topk(1, evictrank_workload_memory_leak_bytes{%s})` $of | query }} It grows like a leak.{{ end }}{{ range printf `topk(1, evictrank_workload_memory_recommended_request_bytes{%s} / 2^20)` $of | query }} Recommended: {{ printf "%.0f" .Value }}Mi per pod.{{ end }} Run `kubectl evictrank review -n {{ reReplaceAll "[^a-z0-9.-]" "_" $labels.namespace }}`.'
+            description: '{{ $of := printf "cluster=%q,namespace=%q,workload_kind=%q,workload=%q" $labels.cluster $labels.namespace $labels.workload_kind $labels.workload }}{{ $labels.namespace }}/{{ $labels.workload }} was up to {{ $value | humanize1024 | reReplaceAll `(\.\d)\d+` "$1" }} over its request, so a full node ends its pods early.{{ range printf `topk(1, evictrank_workload_memory_leak_bytes{%s})` $of | query }} It grows like a leak.{{ end }}{{ range printf `topk(1, evictrank_workload_memory_recommended_request_bytes{%s} / 2^20)` $of | query }} Recommended: {{ printf "%.0f" .Value }}Mi per pod.{{ end }} Run `kubectl evictrank review -n {{ urlquery $labels.namespace }}`.'
             runbook_url: http://127.0.0.1:9896/runbook/EvictrankWorkloadOverRequest
             dashboard_url: http://127.0.0.1:9896/#/workloads?search={{ urlquery $labels.namespace }}/{{ urlquery $labels.workload }}{{ with $labels.cluster }}&cluster={{ . | urlquery }}{{ end }}
         - alert: EvictrankWorkloadFarBelowRequest
@@ -126,7 +125,7 @@ spec:
             severity: info
           annotations:
             summary: "{{ $labels.workload_kind }} {{ $labels.namespace }}/{{ $labels.workload }}{{ with $labels.cluster }} of cluster {{ . }}{{ end }} requests too much memory."
-            description: '{{ $of := printf "cluster=%q,namespace=%q,workload_kind=%q,workload=%q" $labels.cluster $labels.namespace $labels.workload_kind $labels.workload }}{{ $labels.namespace }}/{{ $labels.workload }} could free {{ $value | humanize1024 | reReplaceAll `(\.\d)\d+` "$1" }}, unless usage spikes.{{ range printf `topk(1, evictrank_workload_memory_recommended_request_bytes{%s} / 2^20)` $of | query }} Recommended: {{ printf "%.0f" .Value }}Mi per pod.{{ end }}{{ range printf `topk(1, evictrank_workload_memory_unused_bytes{%s})` $of | query }} Confidence: {{ .Labels.confidence }}.{{ end }} Run `kubectl evictrank review -n {{ reReplaceAll "[^a-z0-9.-]" "_" $labels.namespace }}`.'
+            description: '{{ $of := printf "cluster=%q,namespace=%q,workload_kind=%q,workload=%q" $labels.cluster $labels.namespace $labels.workload_kind $labels.workload }}{{ $labels.namespace }}/{{ $labels.workload }} could free {{ $value | humanize1024 | reReplaceAll `(\.\d)\d+` "$1" }}, unless usage spikes.{{ range printf `topk(1, evictrank_workload_memory_recommended_request_bytes{%s} / 2^20)` $of | query }} Recommended: {{ printf "%.0f" .Value }}Mi per pod.{{ end }}{{ range printf `topk(1, evictrank_workload_memory_unused_bytes{%s})` $of | query }} Confidence: {{ .Labels.confidence }}.{{ end }} Run `kubectl evictrank review -n {{ urlquery $labels.namespace }}`.'
             runbook_url: http://127.0.0.1:9896/runbook/EvictrankWorkloadFarBelowRequest
             dashboard_url: http://127.0.0.1:9896/#/workloads?search={{ urlquery $labels.namespace }}/{{ urlquery $labels.workload }}{{ with $labels.cluster }}&cluster={{ . | urlquery }}{{ end }}
         - alert: EvictrankWorkloadOomKilled
@@ -136,7 +135,7 @@ spec:
             severity: warning
           annotations:
             summary: "{{ $labels.workload_kind }} {{ $labels.namespace }}/{{ $labels.workload }}{{ with $labels.cluster }} of cluster {{ . }}{{ end }} was OOM-killed."
-            description: '{{ $of := printf "cluster=%q,namespace=%q,workload_kind=%q,workload=%q" $labels.cluster $labels.namespace $labels.workload_kind $labels.workload }}{{ $labels.namespace }}/{{ $labels.workload }} was OOM-killed{{ range printf `topk(1, evictrank_workload_recent_oom_kills{%s})` $of | query }}: {{ with .Labels.container }}container {{ . }} of {{ end }}pod {{ .Labels.pod }}. Cause: {{ .Labels.cause }}.{{ with .Labels.step }} Run `{{ . }}`.{{ end }}{{ else }}. Run `kubectl evictrank evictions --kills -n {{ reReplaceAll "[^a-z0-9.-]" "_" $labels.namespace }}`.{{ end }}'
+            description: '{{ $of := printf "cluster=%q,namespace=%q,workload_kind=%q,workload=%q" $labels.cluster $labels.namespace $labels.workload_kind $labels.workload }}{{ $labels.namespace }}/{{ $labels.workload }} was OOM-killed{{ range printf `topk(1, evictrank_workload_recent_oom_kills{%s})` $of | query }}: {{ with .Labels.container }}container {{ . }} of {{ end }}pod {{ .Labels.pod }}. Cause: {{ .Labels.cause }}.{{ with .Labels.step }} Run `{{ . }}`.{{ end }}{{ else }}. Run `kubectl evictrank evictions --kills -n {{ urlquery $labels.namespace }}`.{{ end }}'
             runbook_url: http://127.0.0.1:9896/runbook/EvictrankWorkloadOomKilled
             dashboard_url: http://127.0.0.1:9896/#/workloads?search={{ urlquery $labels.namespace }}/{{ urlquery $labels.workload }}{{ with $labels.cluster }}&cluster={{ . | urlquery }}{{ end }}
     - name: evictrank-containers
@@ -149,7 +148,7 @@ spec:
             severity: warning
           annotations:
             summary: Pod {{ $labels.namespace }}/{{ $labels.pod }}{{ with $labels.cluster }} of cluster {{ . }}{{ end }} is growing into its memory limit.
-            description: '{{ $of := printf "cluster=%q,namespace=%q,pod=%q" $labels.cluster $labels.namespace $labels.pod }}Container {{ $labels.container }} of {{ $labels.namespace }}/{{ $labels.pod }} grows, and is OOM-killed in about {{ $value | humanizeDuration | reReplaceAll " 0s$" "" }}{{ range query "time()" }} (as of {{ humanizeTimestamp .Value | printf "%.16s" }} UTC){{ end }}.{{ range printf `topk(1, evictrank_danger_position{kind="memory_limit"} and on (cluster, namespace, workload) (evictrank_pod_info{%s} or evictrank_pod_comparator_group{%[1]s}))` $of | query }}{{ with .Labels.step }} Run `{{ . }}`.{{ end }}{{ else }} Run `kubectl evictrank {{ reReplaceAll "[^a-z0-9.-]" "_" $labels.namespace }}/{{ reReplaceAll "[^a-z0-9.-]" "_" $labels.pod }}`.{{ end }}'
+            description: '{{ $of := printf "cluster=%q,namespace=%q,pod=%q" $labels.cluster $labels.namespace $labels.pod }}Container {{ $labels.container }} of {{ $labels.namespace }}/{{ $labels.pod }} grows, and is OOM-killed in about {{ $value | humanizeDuration | reReplaceAll " 0s$" "" }}{{ range query "time()" }} (as of {{ humanizeTimestamp .Value | printf "%.16s" }} UTC){{ end }}.{{ range printf `topk(1, evictrank_danger_position{kind="memory_limit"} and on (cluster, namespace, workload) (evictrank_pod_info{%s} or evictrank_pod_comparator_group{%[1]s}))` $of | query }}{{ with .Labels.step }} Run `{{ . }}`.{{ end }}{{ else }} Run `kubectl evictrank {{ urlquery $labels.namespace }}/{{ urlquery $labels.pod }}`.{{ end }}'
             runbook_url: http://127.0.0.1:9896/runbook/EvictrankContainerNearingLimit
             dashboard_url: http://127.0.0.1:9896/#/pods/{{ urlquery $labels.namespace }}/{{ urlquery $labels.pod }}{{ with $labels.cluster }}?cluster={{ . | urlquery }}{{ end }}
     - name: evictrank-service

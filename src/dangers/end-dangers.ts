@@ -20,7 +20,21 @@ export function endDangers({ recentEnds = [], evaluatedAtMs }: WatchedSnapshot):
     recent.filter(({ cause }) => cause === 'oom_killed'),
     (end) => workloadText(workloadOf(end)),
   );
-  return [...[...evictions.values()].map(evictedDanger), ...[...kills.values()].map(killedDanger)];
+  return [
+    ...[...evictions.values()].map(evictedDanger),
+    ...[...kills.values()].map(killedDanger).map(withShortage),
+  ];
+}
+
+/** Names what filled the node, if the last kill was due to that. The cause's type and name stay those of the kill. */
+function withShortage(danger: Danger): Danger {
+  const shortage = danger.ends[0]?.shortage;
+  if (shortage === undefined) return danger;
+  const { cause } = danger;
+  return {
+    ...danger,
+    cause: { ...cause, pod: shortage.pod, sentence: `${cause.sentence} ${shortage.sentence}` },
+  };
 }
 
 /** Those of the pod's workload. A kill whose workload is unknown counts for the pod of that name. */

@@ -42,6 +42,14 @@ ${headroom('allocatableMemory.available', -100)}`,
     silentIf: { 'the other replica has new data': ['"b"} 0', '"b"} 1'] },
   },
   {
+    alert: 'EvictrankNodeUnderMemoryPressure',
+    // The node fell silent while it was short of memory.
+    series: 'evictrank_danger_urgency{kind="memory",node="n1"} 4',
+    firesAt: 2,
+    labels: { node: 'n1' },
+    silentIf: { 'it is only tight': ['} 4', '} 2'], 'its disk is full': ['"memory"', '"disk"'] },
+  },
+  {
     alert: 'EvictrankNodeNearEviction',
     series: `${headroom('memory.available', 900 * MiB)}
 ${headroom('allocatableMemory.available', 300 * MiB)}

@@ -1,0 +1,85 @@
+import { expect, onTestFinished, test } from 'vitest';
+import { seriesOf } from '../../demo/cluster/cluster-series.ts';
+import type { PodSpec } from '../../demo/cluster/pod.ts';
+import { hourMs, mi, minuteMs } from '../../demo/cluster/units.ts';
+import type { WrittenSeries } from '../../demo/remote-write.ts';
+import { findDangers, unknownNodes } from '../../src/dangers/list.ts';
+import type { PodEnd } from '../../src/history/pod-end.ts';
+import { renderSnapshot } from '../../src/service/metrics/render.ts';
+import { createShortageReader } from '../../src/sources/shortages.ts';
+import { deployed, nowMs, service } from '../ledger/world.ts';
+import { clusterOf } from '../support/cluster.ts';
+import { startPrometheusWith } from '../support/prometheus.ts';
+import { commandOutput } from '../support/review.ts';
+
+const lostMs = nowMs - 20 * minuteMs;
+const rising = (atMs: number) =>
+  mi(Math.min(5400, Math.max(1500, 5400 + (500 * (atMs - lostMs + minuteMs)) / minuteMs)));
+const on = (node: string, pod: PodSpec): PodSpec => ({ ...pod, node });
+
+/** From `lostMs` on, only kube-state-metrics knows the nodes `full` and `roomy`. */
+function silenced(one: WrittenSeries): WrittenSeries {
+  const { __name__: metric = '', node, condition, status } = one.labels;
+  if (node !== 'full' && node !== 'roomy') return one;
+  if (metric === 'kube_node_status_condition' && condition === 'Ready')
+    return {
+      ...one,
+      values: one.timesMs.map((atMs) => Number(status === (atMs < lostMs ? 'true' : 'unknown'))),
+    };
+  const { length } = metric.startsWith('kube_') ? one.timesMs : one.timesMs.filter((atMs) => atMs < lostMs);
+  return { ...one, timesMs: one.timesMs.slice(0, length), values: one.values.slice(0, length) };
+}
+
+async function start() {
+  const nodes = ['full', 'roomy', 'n1'].map((name) => ({
+    name,
+    capacityBytes: mi(8192),
+    system: () => mi(700),
+  }));
+  const steady = { request: mi(2200), usage: mi(1900) };
+  const pods = [
+    on('full', deployed('solver-a1-x', [9], { request: mi(1600), usage: rising })),
+    ...nodes.map(({ name }) => on(name, deployed(`api-a1-${name}`, [9], steady))),
+  ];
+  const period = { startMs: nowMs - 3 * hourMs, endMs: nowMs, recentMs: 3 * hourMs, stateStepMs: minuteMs };
+  const { url, stop } = await startPrometheusWith(
+    [...seriesOf(clusterOf({ nowMs, nodes, pods }), period)].map(silenced),
+  );
+  onTestFinished(() => stop());
+  return { url, ...(await service(url, lostMs - minuteMs, { 'window.duration': '1h' })) };
+}
+
+test('a node that hangs for lack of memory stays a danger, and one that fell silent with room is unknown', async () => {
+  const { url, until } = await start();
+  const snapshot = await until(nowMs, 4 * minuteMs);
+  const expected = [
+    { kind: 'memory', node: 'full', when: 'now', cause: { type: 'pod', name: 'shop/solver' } },
+  ];
+  expect(findDangers(snapshot)).toMatchObject(expected);
+  expect(unknownNodes(snapshot).map(({ node }) => node.name)).toEqual(['roomy']);
+  expect([...renderSnapshot(snapshot, 0, [])].join('')).toMatch(
+    /^evictrank_danger_urgency\{kind="memory",node="full"\} 4$/m,
+  );
+  const ask = (...args: string[]) => commandOutput(nowMs, [...args, `--prometheus.url=${url}`]);
+  expect(JSON.parse(await ask('nodes', '--output=json')).dangers).toMatchObject(expected);
+  expect(JSON.parse(await ask('pod', 'shop/api-a1-full', '--output=json')).verdict.state).toBe('at_risk');
+});
+
+test('a kill by a full node names the pod that filled it, and a kill at a limit does not', async () => {
+  const { backend } = await start();
+  const pod = { cluster: undefined, namespace: 'shop', uid: undefined, node: 'full' };
+  const end = {
+    ...pod,
+    afterMs: undefined,
+    beforeMs: lostMs - minuteMs,
+    isScraped: true,
+    cause: 'oom_killed',
+    evidence: 'status',
+  } as const;
+  const kills: PodEnd[] = [
+    { ...end, name: 'victim', kill: { isNodeOomReported: true, limitBytes: mi(3000), usedBytes: mi(1900) } },
+    { ...end, name: 'own-fault', kill: { limitBytes: mi(2000), usedBytes: mi(1999) } },
+  ];
+  const explained = await createShortageReader(backend)(kills);
+  expect(explained.map(({ shortage }) => shortage?.pod?.name)).toEqual(['solver-a1-x', undefined]);
+});

@@ -12,8 +12,8 @@ spec:
         - alert: EvictrankNodeUnderMemoryPressure
           expr: |-
             -(
-              min by (cluster, node) ((evictrank_node_eviction_headroom_bytes or -(evictrank_danger_urgency{kind="memory"} == 4)) unless on (cluster, instance) (evictrank_cluster_up == 0 and on (cluster) evictrank_cluster_up == 1))
-              or last_over_time(min by (cluster, node) (evictrank_node_eviction_headroom_bytes)[20m:1m]) unless on (cluster) evictrank_cluster_up
+              min by (cluster, node) ((evictrank_node_eviction_headroom_bytes or -(evictrank_danger_urgency{kind="memory"} == 4)) unless on (cluster, instance) evictrank_cluster_up == 0)
+              or last_over_time(min by (cluster, node) (evictrank_node_eviction_headroom_bytes)[20m:1m]) and on (cluster, node) (evictrank_node_complete == 0 or last_over_time(evictrank_node_complete[20m]) unless on (cluster) evictrank_cluster_up == 1)
             ) > 0
           for: 2m
           keep_firing_for: 5m
@@ -41,7 +41,7 @@ spec:
         - alert: EvictrankPodsEvicted
           expr: |-
             max by (cluster, node) (
-              evictrank_node_recent_evictions unless on (cluster, instance) (evictrank_cluster_up == 0 and on (cluster) evictrank_cluster_up == 1)
+              evictrank_node_recent_evictions
               or label_replace(label_join(
                 kubelet_evictions - (kubelet_evictions offset 10m or 0 * kubelet_evictions and ignoring (eviction_signal) up offset 10m == 1),
                 "node", ":", "node", "instance"), "node", "$1", "node", ":?([^:]+).*")
@@ -135,9 +135,9 @@ spec:
             severity: warning
           annotations:
             summary: "{{ $labels.workload_kind }} {{ $labels.namespace }}/{{ $labels.workload }}{{ with $labels.cluster }} of cluster {{ . }}{{ end }} was OOM-killed."
-            description: '{{ $of := printf "cluster=%q,namespace=%q,workload_kind=%q,workload=%q" $labels.cluster $labels.namespace $labels.workload_kind $labels.workload }}{{ $labels.namespace }}/{{ $labels.workload }} was OOM-killed{{ range printf `topk(1, evictrank_workload_recent_oom_kills{%s})` $of | query }}: {{ with .Labels.container }}container {{ . }} of {{ end }}pod {{ .Labels.pod }}. Cause: {{ .Labels.cause }}.{{ with .Labels.step }} Run `{{ . }}`.{{ end }}{{ else }}. Run `kubectl evictrank evictions --kills -n {{ urlquery $labels.namespace }}`.{{ end }}'
+            description: '{{ $of := printf "cluster=%q,namespace=%q,workload_kind=%q,workload=%q" $labels.cluster $labels.namespace $labels.workload_kind $labels.workload }}{{ $labels.namespace }}/{{ $labels.workload }} was OOM-killed{{ range printf `topk(1, evictrank_workload_recent_oom_kills{%s})` $of | query }}: {{ with .Labels.container }}container {{ . }} of {{ end }}pod {{ .Labels.pod }}. Cause: {{ .Labels.cause }}. {{ .Labels.fix }}{{ with .Labels.step }} Run `{{ . }}`.{{ end }}{{ else }}. Run `kubectl evictrank evictions --kills -n {{ urlquery $labels.namespace }}`.{{ end }}'
             runbook_url: http://127.0.0.1:9896/runbook/EvictrankWorkloadOomKilled
-            dashboard_url: http://127.0.0.1:9896/#/workloads?search={{ urlquery $labels.namespace }}/{{ urlquery $labels.workload }}{{ with $labels.cluster }}&cluster={{ . | urlquery }}{{ end }}
+            dashboard_url: http://127.0.0.1:9896/#/kills/{{ urlquery $labels.namespace }}/{{ urlquery $labels.workload }}{{ with $labels.cluster }}?cluster={{ . | urlquery }}{{ end }}
     - name: evictrank-containers
       rules:
         - alert: EvictrankContainerNearingLimit
@@ -148,7 +148,7 @@ spec:
             severity: warning
           annotations:
             summary: Pod {{ $labels.namespace }}/{{ $labels.pod }}{{ with $labels.cluster }} of cluster {{ . }}{{ end }} is growing into its memory limit.
-            description: '{{ $of := printf "cluster=%q,namespace=%q,pod=%q" $labels.cluster $labels.namespace $labels.pod }}Container {{ $labels.container }} of {{ $labels.namespace }}/{{ $labels.pod }} grows, and is OOM-killed in about {{ $value | humanizeDuration | reReplaceAll " 0s$" "" }}{{ range query "time()" }} (as of {{ humanizeTimestamp .Value | printf "%.16s" }} UTC){{ end }}.{{ range printf `topk(1, evictrank_danger_position{kind="memory_limit"} and on (cluster, namespace, workload) (evictrank_pod_info{%s} or evictrank_pod_comparator_group{%[1]s}))` $of | query }}{{ with .Labels.step }} Run `{{ . }}`.{{ end }}{{ else }} Run `kubectl evictrank {{ urlquery $labels.namespace }}/{{ urlquery $labels.pod }}`.{{ end }}'
+            description: '{{ $of := printf "cluster=%q,namespace=%q,pod=%q" $labels.cluster $labels.namespace $labels.pod }}Container {{ $labels.container }} of {{ $labels.namespace }}/{{ $labels.pod }} grows, and may be OOM-killed in {{ $value | humanizeDuration | reReplaceAll " 0s$" "" }}{{ range query "time()" }} (as of {{ humanizeTimestamp .Value | printf "%.16s" }} UTC){{ end }}.{{ range printf `topk(1, evictrank_danger_position{kind="memory_limit"} and on (cluster, namespace, workload) (evictrank_pod_info{%s} or evictrank_pod_comparator_group{%[1]s}))` $of | query }}{{ with .Labels.step }} Run `{{ . }}`.{{ end }}{{ else }} Run `kubectl evictrank {{ urlquery $labels.namespace }}/{{ urlquery $labels.pod }}`.{{ end }}'
             runbook_url: http://127.0.0.1:9896/runbook/EvictrankContainerNearingLimit
             dashboard_url: http://127.0.0.1:9896/#/pods/{{ urlquery $labels.namespace }}/{{ urlquery $labels.pod }}{{ with $labels.cluster }}?cluster={{ . | urlquery }}{{ end }}
     - name: evictrank-service

@@ -11,6 +11,7 @@ import {
   onWatchedNodes,
   ownLabels,
   type RuleSettings,
+  silence,
   unlessStale,
   whileSilent,
 } from './promql.ts';
@@ -34,6 +35,9 @@ function countedByKubelets(settings: RuleSettings): string {
 /** A node that hangs for lack of memory has no headroom, but is a danger of now. */
 const hangs = `${select(metrics.dangerUrgency.name, 'kind="memory"')} == 4`;
 
+/** Nodes without data, and all nodes while no replica has current data. Silence is no recovery. */
+const unmeasured = `${metrics.nodeComplete.name} == 0 or last_over_time(${metrics.nodeComplete.name}[${silence}]) ${whileSilent} == 1`;
+
 /** The wait of the critical alerts, and one more evaluation. */
 const criticalSeconds = 180;
 
@@ -44,8 +48,8 @@ export function nodeAlerts(settings: RuleSettings): readonly Alert[] {
       alert: 'EvictrankNodeUnderMemoryPressure',
       severity: 'critical',
       expr: `-(
-  ${minBy(nodeKey, `(${metrics.nodeEvictionHeadroom.name} or -(${hangs})) ${unlessStale}`)}
-  or ${lastKnown(headroom)} ${whileSilent}
+  ${minBy(nodeKey, `(${metrics.nodeEvictionHeadroom.name} or -(${hangs})) unless on (cluster, instance) ${metrics.clusterUp.name} == 0`)}
+  or ${lastKnown(headroom)} and on (${nodeKey}) (${unmeasured})
 ) > 0${onWatchedNodes(settings)}`,
       // The kubelet evicts a pod every 10 s, so pressure that lasts this long is not relieved by evictions.
       for: '2m',
@@ -70,7 +74,7 @@ ${unlessStale}) >= 0${onWatchedNodes(settings)}`,
     {
       alert: 'EvictrankPodsEvicted',
       severity: 'warning',
-      expr: `${maxBy(nodeKey, `\n  ${metrics.nodeRecentEvictions.name} ${unlessStale}\n  or ${countedByKubelets(settings)}\n`)} > 0
+      expr: `${maxBy(nodeKey, `\n  ${metrics.nodeRecentEvictions.name}\n  or ${countedByKubelets(settings)}\n`)} > 0
 unless on (${nodeKey}) max_over_time(${metrics.nodePressureDuration.name}[20m]) >= ${criticalSeconds} ${cover}${onWatchedNodes(settings)}`,
       // If the pressure lasts, the critical alert fires first.
       for: '5m',

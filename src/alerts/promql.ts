@@ -56,7 +56,7 @@ export function onWatchedNodes(settings: RuleSettings): string {
 }
 
 /** Longer than the alerts about evictrank wait. */
-const silence = '20m';
+export const silence = '20m';
 
 /** The last value by node, so that missing data is no recovery. Restrict it, or it outlasts a node that was removed. */
 export function lastKnown(byNode: string): string {

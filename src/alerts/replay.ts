@@ -14,7 +14,8 @@ import {
   spanMinutes,
 } from '../ranking/near-eviction.ts';
 import type { RankedNode } from '../ranking/snapshot.ts';
-import { advanceWait, holdMinutes, noWait, type TimedTrend } from '../ranking/warning-wait.ts';
+import type { TimedTrend } from '../ranking/trend.ts';
+import { advanceWait, holdMinutes, noWait } from '../ranking/warning-wait.ts';
 import { readContainers, valuesByTime } from './replay-containers.ts';
 
 export interface ReplayRange {

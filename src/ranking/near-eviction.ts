@@ -5,6 +5,7 @@ import { conditionOf } from '../kubelet/conditions.ts';
 import { subtract } from '../kubelet/headroom.ts';
 import type { Growth, SignalAmounts } from './signal-row.ts';
 import { tightAmount } from './signal-state.ts';
+import type { Trend } from './trend.ts';
 
 /** With more headroom than this share of its capacity, a node is never near an eviction. */
 export const nearShare = 0.25;
@@ -36,16 +37,6 @@ export interface GrowingContainer {
   readonly startedBytes: Grown;
   /** Left until its own memory limit. */
   readonly roomBytes: number;
-}
-
-/** How much is left of a signal, and where that is heading. */
-export interface Trend {
-  /** Until the first threshold, hard or soft. */
-  readonly headroom: number;
-  readonly capacity: number;
-  readonly growth?: Growth | undefined;
-  /** Garbage collection keeps a healthy disk just above its threshold, so little headroom alone means nothing. */
-  readonly isCollected?: boolean;
 }
 
 /** A container's usage so many minutes ago; undefined = no sample. */

@@ -13,7 +13,7 @@ import type { PlanEntry } from '../sizing/plan-entry.ts';
 import type { Abstention, Confidence, SizingFacts } from '../sizing/recommendation.ts';
 import type { ThresholdSource } from './node-thresholds.ts';
 import type { ByDiskOrPidSignal, Growth, RowSignal, SignalRows } from './signal-row.ts';
-import type { PastTrends } from './warning-wait.ts';
+import type { PastTrends } from './trend.ts';
 
 /** `now` = current working set; `peak` = highest of the window. */
 export type Basis = 'now' | 'peak';

@@ -1,6 +1,6 @@
 /** When a signal near an eviction is worth a warning. The service and the backtest both decide it here. */
-import { isNearEviction, type Trend } from './near-eviction.ts';
-import type { RowSignal } from './signal-row.ts';
+import { isNearEviction } from './near-eviction.ts';
+import type { TimedTrend, Trend } from './trend.ts';
 
 const minuteMs = 60_000;
 
@@ -31,13 +31,6 @@ export interface Wait {
 }
 
 export const noWait: Wait = { readings: [], isDue: false };
-
-export interface TimedTrend extends Trend {
-  readonly atMs: number;
-}
-
-/** What the store shows of the last hour, oldest first. */
-export type PastTrends = Readonly<Partial<Record<RowSignal, readonly TimedTrend[]>>>;
 
 /** The wait of a service that had seen these measurements. */
 export function waitAfter(trends: readonly TimedTrend[]): Wait {

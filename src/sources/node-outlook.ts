@@ -8,7 +8,7 @@ import { isCanceled, PrometheusError } from '../prometheus/failures.ts';
 import { together } from '../prometheus/together.ts';
 import { withSignalRows } from '../ranking/signal-rows.ts';
 import type { RankedNode, Snapshot } from '../ranking/snapshot.ts';
-import type { PastTrends } from '../ranking/warning-wait.ts';
+import type { PastTrends } from '../ranking/trend.ts';
 import { readDiskGrowth } from './disk-growth.ts';
 import { readFastestPods } from './disk-pod-growth.ts';
 import type { SurveyLimits } from './limit-survey.ts';

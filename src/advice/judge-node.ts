@@ -31,7 +31,8 @@ function hangs({ node }: RankedNode, { signal }: SignalVerdict): boolean {
 
 function threatOf(ranked: RankedNode, verdict: SignalVerdict): NodeThreat {
   const { signal, state } = verdict;
-  if (hangs(ranked, verdict)) return { cause: signal, state, when: 'now', left: undefined, leftRatio: undefined, hit: [] };
+  if (hangs(ranked, verdict))
+    return { cause: signal, state, when: 'now', left: undefined, leftRatio: undefined, hit: [] };
   const row = rowOf(ranked, signal);
   const left = trendOf(row)?.headroom;
   return {

@@ -34,7 +34,11 @@ export function explainNodeHour(
     ...totals,
     cacheBytes: cache[i],
   }));
-  const grew = whatGrew(sums, times, pods.map(({ pod }) => pod));
+  const grew = whatGrew(
+    sums,
+    times,
+    pods.map(({ pod }) => pod),
+  );
   const cause = causeOf(grew, hour.usualOutsideBytes, growthOf(cache, times).grownBytes);
   const isFull = (nearestThreshold(headroom)?.bytes ?? notableBytes) < notableBytes;
   const newcomer = isFull ? findNewcomer(sums, times, isPast) : undefined;
@@ -63,11 +67,19 @@ export function causeOfShortage(hour: NodeHour): ShortageCause | undefined {
   const cause = causeOf(whatGrew(sums, times, pods), hour.usualOutsideBytes, cacheGrownBytes);
   if (cause === undefined) return undefined;
   const { namespace = '', pod: name, usedBytes } = cause;
-  return { pod: name === undefined ? undefined : { namespace, name }, usedBytes, sentence: causeText(cause, true) };
+  return {
+    pod: name === undefined ? undefined : { namespace, name },
+    usedBytes,
+    sentence: causeText(cause, true),
+  };
 }
 
 /** System services and each pod, the largest growth first. */
-function whatGrew(sums: NodeSums, times: readonly number[], pods: readonly Pick<Pod, 'namespace' | 'name'>[]): Growth[] {
+function whatGrew(
+  sums: NodeSums,
+  times: readonly number[],
+  pods: readonly Pick<Pod, 'namespace' | 'name'>[],
+): Growth[] {
   const outside = untilLastKnown(sums.totals.map(({ outsideBytes }) => outsideBytes));
   return [
     { namespace: undefined, pod: undefined, ...growthOf(outside, times) },

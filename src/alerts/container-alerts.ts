@@ -31,7 +31,7 @@ export function containerAlerts(namespaces: string): readonly Alert[] {
       summary: `Pod ${pod}${inCluster} is growing into its memory limit.`,
       description: [
         subjectBy(podNameKey),
-        `Container {{ $labels.container }} of ${pod} grows, and may be OOM-killed in {{ $value | humanizeDuration | reReplaceAll " 0s$" "" }}${asOf}.`,
+        `Container {{ $labels.container }} of ${pod} may be OOM-killed in {{ $value | humanizeDuration | reReplaceAll " 0s$" "" }}${asOf}.`,
         lookUp(danger, runStep, run(`kubectl evictrank ${nameIn('namespace')}/${nameIn('pod')}`)),
       ].join(''),
       page: 'pod',

@@ -58,7 +58,10 @@ function withEnds(current: readonly Danger[], past: readonly Danger[]): Danger[]
 /** An eviction for disk space is not due to a shortage of memory. One without a known signal may be. */
 function mayBeDueTo({ kind, ends }: Danger, current: Danger): boolean {
   const isOfMemory = current.kind === 'memory';
-  return kind !== 'evicted' || ends.some(({ signal }) => signal === undefined || /memory/i.test(signal) === isOfMemory);
+  return (
+    kind !== 'evicted' ||
+    ends.some(({ signal }) => signal === undefined || /memory/i.test(signal) === isOfMemory)
+  );
 }
 
 /** A kill shows that staying near the limit is not harmless. */

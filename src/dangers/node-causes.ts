@@ -44,7 +44,10 @@ export function silenceCause({ atMs, availableBytes, cause }: LastShortage, { po
   const sentence = `${cause.sentence} ${last}`;
   if (cause.pod === undefined) return { type: 'outside_pods', name: 'system services', amount, sentence };
   const { namespace, name } = cause.pod;
-  const pod = pods.find((one) => one.pod.namespace === namespace && one.pod.name === name)?.pod ?? { namespace, name };
+  const pod = pods.find((one) => one.pod.namespace === namespace && one.pod.name === name)?.pod ?? {
+    namespace,
+    name,
+  };
   return { type: 'pod', name: workloadName(pod), amount, pod, sentence };
 }
 

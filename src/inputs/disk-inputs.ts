@@ -1,6 +1,6 @@
 import { defaultDiskPaths, type Filesystem } from '../config/disk-settings.ts';
 import { SIGNALS, type Signal } from '../kubelet/threshold.ts';
-import { maxBy, oneOf , minBy, withLabel } from '../prometheus/promql.ts';
+import { maxBy, minBy, oneOf, withLabel } from '../prometheus/promql.ts';
 import { type QueryScope, series } from './scope.ts';
 import {
   aboutPods,
@@ -51,11 +51,24 @@ export function availableOnMountsQuery(scope: QueryScope, mountPoints: readonly 
 }
 
 /** The same with the least value of a range. */
-export function leastAvailableQuery(scope: QueryScope, mountPoints: readonly string[], range: string): string {
+export function leastAvailableQuery(
+  scope: QueryScope,
+  mountPoints: readonly string[],
+  range: string,
+): string {
   const { cluster, node } = scope.labels.cadvisor;
   const parts = (['avail_bytes', 'files_free'] as const).map((field) => {
-    const selector = series(scope, `node_filesystem_${field}`, oneOf('mountpoint', mountPoints), 'fstype!="rootfs"');
-    return withLabel('field', field, minBy([...new Set([cluster, node, 'instance', 'mountpoint'])], `min_over_time(${selector}[${range}])`));
+    const selector = series(
+      scope,
+      `node_filesystem_${field}`,
+      oneOf('mountpoint', mountPoints),
+      'fstype!="rootfs"',
+    );
+    return withLabel(
+      'field',
+      field,
+      minBy([...new Set([cluster, node, 'instance', 'mountpoint'])], `min_over_time(${selector}[${range}])`),
+    );
   });
   return parts.join(' or ');
 }

@@ -28,7 +28,8 @@ export function turningPoints(hours: readonly DiskHour[], capacity: number): Tur
   for (const [i, { available }] of hours.entries()) {
     hourlyFall = Math.max(hourlyFall, (hours[i - 1]?.available ?? available) - available);
     if ((hours[i + 1]?.available ?? available) - available < leastRiseShare * capacity) continue;
-    if (!hours.slice(Math.max(0, i - 1), i + 2).some(({ hadPressure }) => hadPressure)) points.push({ available, hourlyFall });
+    if (!hours.slice(Math.max(0, i - 1), i + 2).some(({ hadPressure }) => hadPressure))
+      points.push({ available, hourlyFall });
     hourlyFall = 0;
   }
   return points;

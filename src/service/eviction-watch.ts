@@ -9,8 +9,8 @@ import type { Backend } from '../inputs/ask-in-parts.ts';
 import { evictedReason } from '../kubelet/eviction-evidence.ts';
 import { PrometheusError } from '../prometheus/failures.ts';
 import type { RankedNode, Snapshot } from '../ranking/snapshot.ts';
-import { createEvictionSearch, type EvictionSearch } from './recent-ends.ts';
 import { createEvictionSigns, type EvictionSigns } from './eviction-signs.ts';
+import { createEvictionSearch, type EvictionSearch } from './recent-ends.ts';
 
 /** Higher ranks count as `later`. */
 const lastRank = 3;
@@ -58,7 +58,10 @@ export function createEvictionWatch(
     const left: NoticedEnd[] = [];
     for (const ended of waiting) {
       const eviction = history?.evictions.find(
-        (one) => one.node === ended.node.node.name && one.beforeMs > ended.afterMs - longestWaitMs && mayBeSamePod(one, ended.pod),
+        (one) =>
+          one.node === ended.node.node.name &&
+          one.beforeMs > ended.afterMs - longestWaitMs &&
+          mayBeSamePod(one, ended.pod),
       );
       if (eviction !== undefined && hasSignal(eviction)) ranks.push(rankLabel(ended, eviction));
       else if (nowMs - ended.atMs < longestWaitMs) left.push(ended);

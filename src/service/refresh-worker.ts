@@ -90,8 +90,10 @@ async function runWorker(port: MessagePort, { config, version }: WorkerData): Pr
       logger.error({ error: describeError(error) }, 'counting evictions failed');
     }
   }
-  const readRecentEnds = createRecentEndsReader(findEvictions, ledger, (error) =>
-    logger.warn({ error: describeError(error) }, 'reading recent evictions failed'),
+  const readRecentEnds = createRecentEndsReader(
+    findEvictions,
+    ledger,
+    (error) => logger.warn({ error: describeError(error) }, 'reading recent evictions failed'),
     createShortageReader(watching),
   );
   const choosePods = config.metricsCompact ? createPodChooser() : undefined;

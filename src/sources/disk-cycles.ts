@@ -15,7 +15,10 @@ export interface WantedDisk {
 }
 
 /** The hours of each disk by its key, oldest first. @throws PrometheusError */
-export type DiskHoursReader = (disks: readonly WantedDisk[], question: NodesQuestion) => Promise<ReadonlyMap<string, readonly DiskHour[]>>;
+export type DiskHoursReader = (
+  disks: readonly WantedDisk[],
+  question: NodesQuestion,
+) => Promise<ReadonlyMap<string, readonly DiskHour[]>>;
 
 const searchedHours = 7 * 24;
 
@@ -25,7 +28,13 @@ export function createDiskHoursReader(): DiskHoursReader {
   let known = new Map<string, readonly DiskHour[]>();
   return async (disks, question) => {
     const { timeMs } = question;
-    if (disks.length > 0 && timer.isDue(timeMs, disks.some(({ key }) => !known.has(key))))
+    if (
+      disks.length > 0 &&
+      timer.isDue(
+        timeMs,
+        disks.some(({ key }) => !known.has(key)),
+      )
+    )
       known = await runTimed(timer, timeMs, () => readDiskHours(disks, question));
     return known;
   };
@@ -37,19 +46,27 @@ function pressureQuery(scope: QueryScope, range: string): string {
   return `${maxBy([cluster, node], `max_over_time(${reported}[${range}])`)} == 1`;
 }
 
-async function readDiskHours(disks: readonly WantedDisk[], question: NodesQuestion): Promise<Map<string, readonly DiskHour[]>> {
+async function readDiskHours(
+  disks: readonly WantedDisk[],
+  question: NodesQuestion,
+): Promise<Map<string, readonly DiskHour[]>> {
   const { scope, findNode, timeMs } = question;
   const { ksm, cadvisor } = scope.labels;
   const mountPoints = [...new Set(disks.map(({ mountPoint }) => mountPoint))];
   const last = hourAt(timeMs) - 1;
   const ask = (text: (own: QueryScope, range: string) => string): Promise<HourlySeries[]> =>
-    askHours({ id: 'disk_cycles', exporter: 'ksm', allowsDownsampled: true, text }, { ...question, hours: { first: last - searchedHours, last } });
+    askHours(
+      { id: 'disk_cycles', exporter: 'ksm', allowsDownsampled: true, text },
+      { ...question, hours: { first: last - searchedHours, last } },
+    );
   const [levels, pressures] = await Promise.all([
     ask((own, range) => leastAvailableQuery(own, mountPoints, range)),
     ask(pressureQuery),
   ]);
   const underPressure = new Set(
-    pressures.flatMap((row) => row.hours.map((hour) => joinKey(clusterOf(row, ksm), row.labels[ksm.node], String(hour)))),
+    pressures.flatMap((row) =>
+      row.hours.map((hour) => joinKey(clusterOf(row, ksm), row.labels[ksm.node], String(hour))),
+    ),
   );
   const found = new Map(disks.map(({ key }): [string, DiskHour[]] => [key, []]));
   for (const { labels, hours, values } of levels) {

@@ -8,10 +8,10 @@ import { availableField, availableOnMountsQuery } from '../inputs/disk-inputs.ts
 import { subtract } from '../kubelet/headroom.ts';
 import type { DiskOrPidSignal } from '../kubelet/threshold.ts';
 import { isCanceled, PrometheusError } from '../prometheus/failures.ts';
+import { turningPoints, withPrecedents } from '../ranking/disk-cycles.ts';
 import { isNearEviction, isWithinReach, projectGrowth, trendOf } from '../ranking/near-eviction.ts';
 import { type ByDiskOrPidSignal, type Growth, rowOf } from '../ranking/signal-row.ts';
 import type { RankedNode } from '../ranking/snapshot.ts';
-import { turningPoints, withPrecedents } from '../ranking/disk-cycles.ts';
 import type { DiskHoursReader } from './disk-cycles.ts';
 import { atSpanStarts } from './node-growth.ts';
 import { keyOfNode, type NodesQuestion } from './node-usage.ts';
@@ -40,13 +40,19 @@ export async function readDiskGrowth(
     return growth && trend ? [{ ...disk, key, growth, trend, available: row.available ?? 0 }] : [];
   });
   // Only a disk that would raise a warning needs its week. Without the week, it raises one.
-  const hours = await readHours(growing.filter(({ trend }) => isNearEviction(trend)), question).catch((error: unknown) => {
+  const hours = await readHours(
+    growing.filter(({ trend }) => isNearEviction(trend)),
+    question,
+  ).catch((error: unknown) => {
     if (!(error instanceof PrometheusError) || isCanceled(error)) throw error;
     return undefined;
   });
   for (const { ranked, signal, key, growth, trend, available } of growing) {
     const points = turningPoints(hours?.get(key) ?? [], trend.capacity);
-    growths.set(ranked, { ...growths.get(ranked), [signal]: withPrecedents(growth, { ...trend, available }, points) });
+    growths.set(ranked, {
+      ...growths.get(ranked),
+      [signal]: withPrecedents(growth, { ...trend, available }, points),
+    });
   }
   return growths;
 }

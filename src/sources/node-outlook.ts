@@ -9,6 +9,7 @@ import { together } from '../prometheus/together.ts';
 import { withSignalRows } from '../ranking/signal-rows.ts';
 import type { RankedNode, Snapshot } from '../ranking/snapshot.ts';
 import type { PastTrends } from '../ranking/trend.ts';
+import { createDiskHoursReader, type DiskHoursReader } from './disk-cycles.ts';
 import { readDiskGrowth } from './disk-growth.ts';
 import { readFastestPods } from './disk-pod-growth.ts';
 import type { SurveyLimits } from './limit-survey.ts';
@@ -16,9 +17,8 @@ import { readNearLimits } from './near-limits.ts';
 import type { NodeDaysCache } from './node-days-cache.ts';
 import { readGrowth } from './node-growth.ts';
 import { keyOfNode, type NodesQuestion } from './node-usage.ts';
-import { createDiskHoursReader, type DiskHoursReader } from './disk-cycles.ts';
-import { type KnownSilences, readSilences } from './shortages.ts';
 import { readPastTrends } from './past-trends.ts';
+import { type KnownSilences, readSilences } from './shortages.ts';
 
 /** What the service keeps from one refresh to the next. A command has none of it. */
 export interface OutlookMemory {
@@ -57,12 +57,16 @@ export async function withOutlook(
   };
   const [growths, diskGrowths, nearLimits] = await Promise.all([
     readGrowth(joined).catch(report('the growth of nodes', 'Only their current headroom counts.')),
-    readDiskGrowth(joined, readDiskHours).catch(report('the growth of disks', 'Only their current headroom counts.')),
+    readDiskGrowth(joined, readDiskHours).catch(
+      report('the growth of disks', 'Only their current headroom counts.'),
+    ),
     readNearLimits(question, limitSurveys).catch(
       report('the limits of containers', 'OOM kills are not announced.'),
     ),
     days?.update(question).catch(report('the daily peaks of nodes', 'Some days are unknown.')),
-    readSilences(question.nodes, question, silences).catch(report('the last samples of silent nodes', 'A node that hangs for lack of memory is not listed.')),
+    readSilences(question.nodes, question, silences).catch(
+      report('the last samples of silent nodes', 'A node that hangs for lack of memory is not listed.'),
+    ),
   ]);
   const grown = snapshot.nodes.map((ranked) => {
     const growth = growths?.get(ranked);
@@ -70,7 +74,8 @@ export async function withOutlook(
     const nearMemoryLimits = nearLimits?.get(ranked);
     const lastShortage = silences.size === 0 ? undefined : silences.get(keyOfNode(ranked));
     const facts = { ...(nearMemoryLimits && { nearMemoryLimits }), ...(lastShortage && { lastShortage }) };
-    const limited = nearMemoryLimits || lastShortage ? { ...ranked, node: { ...ranked.node, ...facts } } : ranked;
+    const limited =
+      nearMemoryLimits || lastShortage ? { ...ranked, node: { ...ranked.node, ...facts } } : ranked;
     const known =
       growth || diskGrowth
         ? withSignalRows({ ...limited, ...(growth && { growth }), ...(diskGrowth && { diskGrowth }) })

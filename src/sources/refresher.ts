@@ -11,8 +11,8 @@ import { serviceAccountConnection } from '../kubernetes/api.ts';
 import { createPodSpecWatch } from '../kubernetes/pod-spec-watch.ts';
 import type { PrometheusClient } from '../prometheus/client.ts';
 import type { Snapshot } from '../ranking/snapshot.ts';
-import { createDiskHoursReader } from './disk-cycles.ts';
 import { createCpuCache } from './cpu-cache.ts';
+import { createDiskHoursReader } from './disk-cycles.ts';
 import { createLedgerReader, type LedgerReader } from './ledger/reader.ts';
 import { ledgerFileOf } from './ledger/saved-ledger.ts';
 import { createLimitSurveys } from './limit-survey.ts';
@@ -92,7 +92,12 @@ export function createRefresher(
     knownPods: createKnownPods(),
     ledger: { advance, read: ledger.read },
     nodeDays: createNodeDaysCache(windowMs, nodeDaysMs),
-    outlookMemory: { limitSurveys: createLimitSurveys(), waitsTimer: createTimer('waits'), readDiskHours: createDiskHoursReader(), silences: new Map() },
+    outlookMemory: {
+      limitSurveys: createLimitSurveys(),
+      waitsTimer: createTimer('waits'),
+      readDiskHours: createDiskHoursReader(),
+      silences: new Map(),
+    },
   };
   /** By the nodes, which a copy of a snapshot shares. */
   const histories = new WeakMap<Snapshot['nodes'], SnapshotHistory>();

@@ -39,10 +39,14 @@ export async function readSilences(
   question: Question,
   known: KnownSilences,
 ): Promise<void> {
-  const silent = new Map(nodes.filter(({ node }) => isSilent(node)).map((ranked) => [keyOfNode(ranked), ranked]));
+  const silent = new Map(
+    nodes.filter(({ node }) => isSilent(node)).map((ranked) => [keyOfNode(ranked), ranked]),
+  );
   for (const key of known.keys()) if (!silent.has(key)) known.delete(key);
   const unread = [...silent].filter(([key]) => !known.has(key)).slice(0, mostAtOnce);
-  await Promise.all(unread.map(async ([key, ranked]) => known.set(key, await readLastShortage(ranked, question))));
+  await Promise.all(
+    unread.map(async ([key, ranked]) => known.set(key, await readLastShortage(ranked, question))),
+  );
 }
 
 async function readLastShortage(ranked: RankedNode, question: Question): Promise<LastShortage | undefined> {
@@ -63,7 +67,10 @@ async function readLastShortage(ranked: RankedNode, question: Question): Promise
 }
 
 /** From the first source that has it. */
-async function readWorkingSet(node: Pick<Node, 'cluster' | 'name'>, question: Question): Promise<Series | undefined> {
+async function readWorkingSet(
+  node: Pick<Node, 'cluster' | 'name'>,
+  question: Question,
+): Promise<Series | undefined> {
   const period = { startMs: question.timeMs - longestSilenceMs, endMs: question.timeMs, stepMs: minuteMs };
   for (const query of (await nodeQueries(node, question))('node_working_set')) {
     const [row] = await rangeUntil(question.client, { id: 'silent_node', query: `max(${query})`, ...period });
@@ -84,7 +91,10 @@ export function createShortageReader(backend: Backend): ShortageReader {
     const [key, timeMs] = [keyOf(kill), momentOf(kill)];
     if (known.has(key) || timeMs === undefined) return [[key, known.get(key)]];
     try {
-      const hour = await collectNodeHour({ cluster: kill.cluster, name: kill.node ?? '' }, { ...backend, timeMs });
+      const hour = await collectNodeHour(
+        { cluster: kill.cluster, name: kill.node ?? '' },
+        { ...backend, timeMs },
+      );
       return [[key, causeOfShortage(hour)]];
     } catch (error) {
       if (error instanceof PrometheusError) return [];
@@ -94,7 +104,9 @@ export function createShortageReader(backend: Backend): ShortageReader {
 
   return async (kills) => {
     const ofNodes = kills.filter(({ node, kill = {} }) => node !== undefined && killCause(kill) === 'node');
-    const byWorkload = groupBy(ofNodes.sort(newestFirst), (one) => joinKey(one.cluster, one.namespace, (one.workload ?? one).name));
+    const byWorkload = groupBy(ofNodes.sort(newestFirst), (one) =>
+      joinKey(one.cluster, one.namespace, (one.workload ?? one).name),
+    );
     const lasts = [...byWorkload.values()].flatMap((own) => own.slice(0, 1)).slice(0, mostAtOnce);
     known = new Map((await Promise.all(lasts.map(read))).flat());
     return kills.map((kill) => {

@@ -42,8 +42,10 @@ async function start() {
     ...nodes.map(({ name }) => on(name, deployed(`api-a1-${name}`, [9], steady))),
   ];
   const period = { startMs: nowMs - 3 * hourMs, endMs: nowMs, recentMs: 3 * hourMs, stateStepMs: minuteMs };
+  const cluster = clusterOf({ nowMs, nodes, pods });
+  const addressed = cluster.nodes.map((node, i) => ({ ...node, ip: `10.0.0.${i + 1}` }));
   const { url, stop } = await startPrometheusWith(
-    [...seriesOf(clusterOf({ nowMs, nodes, pods }), period)].map(silenced),
+    [...seriesOf({ ...cluster, nodes: addressed }, period)].map(silenced),
   );
   onTestFinished(() => stop());
   return { url, ...(await service(url, lostMs - minuteMs, { 'window.duration': '1h' })) };

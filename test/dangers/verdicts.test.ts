@@ -101,13 +101,15 @@ test.each([
 
 test("a name's verdict is never calmer than the entry that points to it", () => {
   const leastLevels = { now: ['bad'], soon: ['bad', 'watch'], any_time: ['bad', 'watch'] };
-  const check = fc.property(arbitraryCluster, (snapshot) => {
-    const verdicts = verdictsOf(snapshot);
-    for (const { workload, when } of findDangers(snapshot)) {
-      if (workload?.kind !== 'Deployment' || when === 'steady' || when === 'past') continue;
-      const name = closestPodOf(snapshot, `deploy/${workload.name}`).replace('default/', '');
-      expect(leastLevels[when]).toContain(verdicts[name]?.level);
-    }
-  });
-  fc.assert(check, { numRuns: 200 });
+  fc.assert(
+    fc.property(arbitraryCluster, (snapshot) => {
+      const verdicts = verdictsOf(snapshot);
+      for (const { workload, when } of findDangers(snapshot)) {
+        if (workload?.kind !== 'Deployment' || when === 'steady' || when === 'past') continue;
+        const name = closestPodOf(snapshot, `deploy/${workload.name}`).replace('default/', '');
+        expect(leastLevels[when]).toContain(verdicts[name]?.level);
+      }
+    }),
+    { numRuns: 200 },
+  );
 });

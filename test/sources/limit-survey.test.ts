@@ -40,7 +40,11 @@ beforeAll(async () => {
 afterAll(() => prometheus?.stop());
 
 it('follows each leak by the minute in which it can be announced, and no steady container', async () => {
-  const backend = { client: clientFor(prometheus.url), scope: plainScope, nodes: [{ pods: [] }, { pods: [] }] as unknown as RankedNode[] };
+  const backend = {
+    client: clientFor(prometheus.url),
+    scope: plainScope,
+    nodes: [{ pods: [] }, { pods: [] }] as unknown as RankedNode[],
+  };
   const survey = createLimitSurveys();
   const announced = new Set<string>();
   for (let minute = 0; minute < 45; minute++) {

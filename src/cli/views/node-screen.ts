@@ -56,7 +56,10 @@ export function nodeScreen(facts: NodeFacts, layout: Layout): string {
       ...field('note', exception && `This order does not apply: ${exceptionReasons[exception]}.`, layout),
       ...field(
         'note',
-        first && !ranked.node.lastShortage && ranked.node.notReady && 'It is not ready, so its data may be out of date.',
+        first &&
+          !ranked.node.lastShortage &&
+          ranked.node.notReady &&
+          'It is not ready, so its data may be out of date.',
         layout,
       ),
       ...field('note', orderWarning(ranked.node.orderDoubts), layout),
@@ -91,7 +94,8 @@ function verdictOf(danger: Danger, nowMs: number): readonly [word: string, conse
   const state = place !== undefined && 'signal' in place ? rowOf(place.node, place.signal).state : undefined;
   switch (when) {
     case 'now':
-      if (danger.kind === 'memory' && place?.node.node.lastShortage) return ['SILENT', ', so all its pods may be down'];
+      if (danger.kind === 'memory' && place?.node.node.lastShortage)
+        return ['SILENT', ', so all its pods may be down'];
       return state === 'evicting' ? ['EVICTING NOW', ''] : ['UNDER PRESSURE', ', so it rejects new pods'];
     case 'soon':
       return secondsLeft === undefined

@@ -184,11 +184,19 @@ export interface StoredNode {
   readonly pressure?: StoredNodePressure | undefined;
   readonly conditions?: readonly ('MemoryPressure' | 'DiskPressure' | 'PIDPressure')[] | undefined;
   readonly notReady?: 'False' | 'Unknown' | undefined;
-  readonly lastShortage?: {
-    readonly atMs: number;
-    readonly availableBytes: number;
-    readonly cause?: { readonly pod?: { readonly namespace: string; readonly name: string } | undefined; readonly usedBytes: number; readonly sentence: string } | undefined;
-  } | undefined;
+  readonly lastShortage?:
+    | {
+        readonly atMs: number;
+        readonly availableBytes: number;
+        readonly cause?:
+          | {
+              readonly pod?: { readonly namespace: string; readonly name: string } | undefined;
+              readonly usedBytes: number;
+              readonly sentence: string;
+            }
+          | undefined;
+      }
+    | undefined;
   readonly nearMemoryLimits?: readonly StoredNearMemoryLimit[] | undefined;
   readonly restrictions?: StoredRestrictions | undefined;
   readonly pastNodes?:

@@ -108,10 +108,11 @@ export const capacityCases = {
         name: 'transcoder',
         pod: killedAtLimit,
         replicas: 2,
-        containers: (key) => [
+        containers: () => [
           {
             request: mi(384),
             limit: mi(512),
+            // Without noise, which would announce some of its spikes by chance.
             usage: spiky({
               lowBytes: mi(300),
               spikeBytes: mi(511),
@@ -119,7 +120,6 @@ export const capacityCases = {
               spikeMinutes: 4,
               // Recent enough for an alert.
               lastSpikeMs: nowMs - 10 * minuteMs,
-              key,
             }),
             restarts: [-144, -96, -48, 0, 48].map((hours) => ({
               atMs: nowMs + hours * hourMs - 6 * minuteMs,

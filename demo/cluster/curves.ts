@@ -65,9 +65,11 @@ export function spiky(options: {
   everyHours: number;
   spikeMinutes: number;
   lastSpikeMs: number;
-  key: string;
+  /** Of the noise between spikes. Without it, there is none. */
+  key?: string;
 }): Curve {
-  const low = wandering(options.lowBytes * 0.9, options.lowBytes, options.key);
+  const { lowBytes, key } = options;
+  const low = key === undefined ? constant(lowBytes) : wandering(lowBytes * 0.9, lowBytes, key);
   const everyMs = options.everyHours * hourMs;
   return (timeMs) => {
     const since = (((timeMs - options.lastSpikeMs) % everyMs) + everyMs) % everyMs;

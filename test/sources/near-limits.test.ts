@@ -31,10 +31,8 @@ const json = async (...args: string[]) => JSON.parse(await text(...args, '-ojson
 it("replays an alert for the demo's leak, and none for its healthy workloads", async () => {
   const backend = { client: clientFor(prometheus.url), scope: plainScope };
   const alerts = await replayLimitAlert(backend, { sinceMs: nowMs - 2 * hourMs, nowMs });
-  // The spike of the transcoder ends in a kill, so it may be announced.
-  const others = alerts.filter(({ pod }) => !pod.startsWith('transcoder'));
-  expect(new Set(others.map(({ pod }) => pod.split('-')[0]))).toEqual(new Set(['indexer']));
-  expect(others.at(-1)?.untilMs).toBeGreaterThan(nowMs - 2 * minuteMs);
+  expect(new Set(alerts.map(({ pod }) => pod.split('-')[0]))).toEqual(new Set(['indexer']));
+  expect(alerts.at(-1)?.untilMs).toBeGreaterThan(nowMs - 2 * minuteMs);
 });
 
 it('gives only the leaking container a time left, in the list and for the pod', async () => {

@@ -236,6 +236,7 @@ describe('the links of alerts', () => {
     [`#/nodes/${caseNodes.underPressure}`]: 'Out of memory',
     '#/evictions': 'thumbnailer',
     '#/workloads?search=search/indexer': 'indexer',
+    '#/kills/search/indexer': 'Fix its leak',
     '#/nodes': 'Next eviction',
     '#/data': 'History read',
   };

@@ -37,9 +37,12 @@
 - evictrank_workload_time_over_request_ratio
 - evictrank_workload_memory_peak_request_ratio
 - evictrank_workload_replicas
+- evictrank_workload_plan_status
+- evictrank_workload_plan_change_bytes
 - evictrank_workload_adjusted_peak_ratio
 - evictrank_workload_excess_priority
 - evictrank_workload_recent_oom_kills
+- evictrank_oom_kills_total
 - evictrank_workload_memory_total_usage_bytes
 - evictrank_workload_memory_total_request_bytes
 - evictrank_workload_memory_total_excess_bytes

@@ -249,7 +249,7 @@ describe('the links of alerts', () => {
     const hashes = [...linksOf('dashboard_url')].map((link) =>
       link
         .replace(/\{\{ with .*end \}\}/, '')
-        .replace(/\{\{ \$labels\.(\w+) \}\}/g, (_, name) => values[name] ?? ''),
+        .replace(/\{\{ (?:urlquery )?\$labels\.(\w+) \}\}/g, (_, name) => values[name] ?? ''),
     );
     expect(new Set(hashes)).toEqual(new Set(Object.keys(expected)));
     const page = await open('#/message', 'Message');

@@ -24,7 +24,7 @@ const cpuOf = (name: string, limit: number, cost: SystemBudget['measured']): Sys
 /** Series are the same in every run. Limits of CPU time are at least about three times the ratio of 1,000 pods. */
 export const systemBudgets: readonly SystemBudget[] = [
   seriesOf('default', 20, 'default'),
-  seriesOf('compact', 6, 'compact'),
+  seriesOf('compact', 7, 'compact'),
   {
     name: "Prometheus' CPU time for a scrape, compared with the cluster's own series",
     unit: '×',

@@ -156,7 +156,7 @@ export const options = {
   }),
   metricsCompact: flagOption({
     flag: 'metrics.compact',
-    help: 'Export a rank and a group for every pod, and other pod metrics only for pods at risk: a third of the series. The same default alerts fire. Implies --metrics.disable=classic.',
+    help: 'Export rank, group and peak / request for every pod, and other pod metrics only for pods at risk: under 40% of the series. The same default alerts fire. Implies --metrics.disable=classic.',
   }),
   metricsDisable: option({
     flag: 'metrics.disable',

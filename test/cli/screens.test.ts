@@ -113,9 +113,9 @@ describe('evictrank NAME', () => {
 
       memory   ▒▒▒▒▒▒▒▒▒▒▒▒▒▒▒▒▒▒▒▒▒▒▒▒▒███  ▒ system 3.5Gi  █ pods 356Mi  of 3.9Gi
 
-      #  EVICTION ORDER  PRIORITY   USES  REQUESTS  EVICTED AFTER
-      1  default/small          0  200Mi   nothing            now
-      2  default/web ×3         0   53Mi     100Mi  another 144Mi
+      #  EVICTION ORDER  QOS        GROUP           PRIORITY   USES  REQUESTS  EVICTED AFTER
+      1  default/small   Burstable  over request           0  200Mi   nothing            now
+      2  default/web ×3  Burstable  within request         0   53Mi     100Mi  another 144Mi
 
       Add --verbose for every pod and 1 more step.
       "

@@ -16,6 +16,7 @@ import { startPrometheusWith } from '../support/prometheus.ts';
 import { compactAnswers } from './compact-answers.ts';
 import { scrapedSeries } from './exported-history.ts';
 import { framesFor } from './frames.ts';
+import { ownQueries } from './own-queries.ts';
 import { answersOf, ask, choices, type Panel, readBoards, type Store, startStore } from './store.ts';
 
 // Grafana reads the language of the browser; Node 20 has no `navigator`.
@@ -474,6 +475,8 @@ describe('on a real Prometheus with the demo cluster', () => {
   });
 
   describe('with --metrics.compact', () => compactAnswers(() => store));
+
+  describe('the queries of the guide', () => ownQueries(() => store));
 
   test('the eviction order of a node matches the kubelet', async () => {
     const order = panelOf('node.json', 'Order for memory');

@@ -3,7 +3,7 @@
 import { daysText } from '../../advice/node-outlook.ts';
 import { amountText } from '../../advice/signal-wording.ts';
 import { outsideBytes } from '../../advice/system-use.ts';
-import { count, sentences } from '../../advice/wording.ts';
+import { count, groupNames, sentences } from '../../advice/wording.ts';
 import { fullName } from '../../cluster/names.ts';
 import { orderWarning } from '../../cluster/order-doubts.ts';
 import type { Danger, WatchedSnapshot } from '../../dangers/danger.ts';
@@ -178,6 +178,23 @@ function queueLines(
   ];
 }
 
+/** The kubelet ignores the class, so a narrow terminal omits it first. */
+const qosColumn: Column<readonly Place[]> = {
+  title: 'QOS',
+  text: ([first]) => first?.pod.qosClass ?? '?',
+  dropOrder: 1,
+};
+
+const groupText = ([first]: readonly Place[]): string =>
+  first?.now.group ? groupNames[first.now.group] : '?';
+
+const groupColumn: Column<readonly Place[]> = {
+  title: 'GROUP',
+  text: groupText,
+  shortText: (same) => groupText(same).replace(' request', ''),
+  dropOrder: 3,
+};
+
 function queueColumns(signal: RowSignal): readonly Column<readonly Place[]>[] {
   const text = (amount: number | undefined): string =>
     amount === undefined ? '?' : amountText(amount, signal);
@@ -194,13 +211,15 @@ function queueColumns(signal: RowSignal): readonly Column<readonly Place[]>[] {
       text: ([first, ...others]) =>
         `${first && workloadName(first.pod)}${others.length > 0 ? ` ×${others.length + 1}` : ''}`,
     },
-    { ...column('PRIORITY', ({ pod }) => String(pod.priority)), dropOrder: 1 },
-    { ...column('USES', ({ usage }) => text(usage)), dropOrder: 3 },
+    ...(signal === 'memory.available' ? [qosColumn] : []),
+    ...(hasRequests ? [groupColumn] : []),
+    { ...column('PRIORITY', ({ pod }) => String(pod.priority)), dropOrder: 2 },
+    { ...column('USES', ({ usage }) => text(usage)), dropOrder: 5 },
     ...(hasRequests
       ? [
           {
             ...column('REQUESTS', ({ request }) => (request === 0 ? 'nothing' : text(request))),
-            dropOrder: 2,
+            dropOrder: 4,
           },
         ]
       : []),

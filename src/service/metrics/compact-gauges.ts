@@ -13,7 +13,6 @@ const detailsOf = {
   podMemoryUsage: ['usage', 'order'],
   podMemoryPeak: ['peak', 'sizing'],
   podMemoryRequest: ['order', 'sizing'],
-  podMemoryUsageRequestRatio: ['sizing'],
   podTimeOverRequest: ['sizing'],
   podPriority: ['order', 'sizing'],
   podInfo: ['sizing'],
@@ -27,7 +26,7 @@ export type PodPart = readonly [gauges: PodGauges, pods: readonly RankedPod[]];
 
 /** In place of `podGauges`: the gauges of all pods, then those of the few at risk. */
 export function compactPodParts(pods: readonly RankedPod[], { has }: PodsAtRisk): readonly PodPart[] {
-  const { podEvictionRiskRank, podComparatorGroup } = podGauges;
+  const { podEvictionRiskRank, podComparatorGroup, podMemoryUsageRequestRatio } = podGauges;
   const rank: Gauge<RankedPod> = {
     ...podEvictionRiskRank,
     samples(ranked, add) {
@@ -50,7 +49,7 @@ export function compactPodParts(pods: readonly RankedPod[], { has }: PodsAtRisk)
     return [key, { ...gauge, samples: (ranked, add) => isWanted(ranked) && gauge.samples(ranked, add) }];
   });
   return [
-    [{ rank, group }, pods],
+    [{ rank, group, ratio: lean(podMemoryUsageRequestRatio) }, pods],
     [Object.fromEntries(details), pods.filter((ranked) => has(ranked) || ranked.now.group === undefined)],
   ];
 }
@@ -102,7 +101,7 @@ export function compactNodeGauges({ has }: PodsAtRisk): Readonly<Record<string, 
 export const compactClusterGauges = {
   compact: cluster({
     name: 'evictrank_metrics_compact',
-    help: `Always 1. Only pods at risk have more than a rank and a group, so don't add up other pod metrics. ${onlyCompact}`,
+    help: `Always 1. Only pods at risk have more than a rank, a group and peak / request, so don't add up other pod metrics. ${onlyCompact}`,
     samples: (_, add) => add(1),
   }),
 } as const;

@@ -1,4 +1,4 @@
-/** Which pods have more than a rank and a group with `--metrics.compact`: those that the default alerts and panels name. */
+/** Which pods have more than a rank, a group and a ratio with `--metrics.compact`: those that the default alerts and panels name. */
 
 import { importantPriority } from '../../advice/node-state.ts';
 import { comparableDistance, nearestFirst } from '../../advice/threat.ts';

@@ -35,10 +35,11 @@ describe('--metrics.compact', () => {
   const calmPods = range(30).map((i) => podOf({ name: `p${i}`, usageBytes: 150 - i, workload: web }));
   const calm = snapshotOf([nodeOf({ ...roomy, pods: calmPods })]);
 
-  it('gives a pod that is not at risk a rank, and a group with its workload', () => {
+  it('gives a pod that is not at risk a rank, a group with its workload, and its ratio', () => {
     expect(startCompact()(calm).filter((one) => one.includes('"p20"'))).toEqual([
       'pod_eviction_risk_rank{namespace="default",pod="p20",node="n1",basis="now"}',
       'pod_comparator_group{namespace="default",pod="p20",node="n1",basis="now",group="within_request",qos_class="Burstable",workload_kind="Deployment",workload="web"}',
+      'pod_memory_usage_request_ratio{namespace="default",pod="p20",node="n1",basis="peak"}',
     ]);
   });
 
@@ -127,7 +128,7 @@ describe('--metrics.compact', () => {
       expect(podsWith(series, 'eviction_distance_bytes').length).toBeLessThanOrEqual(
         mostHeld.cluster + mostHeld.node,
       );
-      expect(series.length).toBeLessThan(5 * names.length);
+      expect(series.length).toBeLessThan(6 * names.length);
     }
   });
 });

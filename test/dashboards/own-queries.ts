@@ -1,0 +1,111 @@
+import { readFileSync } from 'node:fs';
+import { expect, test } from 'vitest';
+import { groupBy } from '../../src/foundation/maps.ts';
+import type { RankedPod } from '../../src/ranking/snapshot.ts';
+import { ask, inCompact, type Store } from './store.ts';
+
+const queriesIn = (page: string): string[] =>
+  [...readFileSync(page, 'utf8').matchAll(/```promql\n([^`]+)```/g)].map(([, query = '']) => query);
+
+/** Subject → value. */
+type Values = Record<string, number>;
+
+const ratioOf = ({ peak }: RankedPod): number => peak.usageRequestRatio ?? Number.NaN;
+const isExposed = (one: RankedPod): boolean => ratioOf(one) > 1 && (one.now.rank ?? 4) <= 3;
+const byPod = (pods: readonly RankedPod[], read: (one: RankedPod) => number): Values =>
+  Object.fromEntries(pods.map((one) => [`${one.pod.namespace}/${one.pod.name}`, read(one)]));
+
+function byGroup(
+  groups: ReadonlyMap<string, readonly RankedPod[]>,
+  read: (pods: readonly RankedPod[]) => number,
+  isKept: (value: number) => boolean,
+): Values {
+  const all = [...groups].map(([name, pods]) => [name, read(pods)] as const);
+  return Object.fromEntries(all.filter(([, value]) => isKept(value)));
+}
+
+/** What each query of the guide promises, in its order. */
+const promises: readonly (readonly [string, (pods: readonly RankedPod[]) => Values])[] = [
+  ['over their request and near the front', (pods) => byPod(pods.filter(isExposed), ratioOf)],
+  [
+    'the Burstable pods of one team',
+    (pods) =>
+      byPod(
+        pods
+          .filter(isExposed)
+          .filter(({ pod }) => pod.qosClass === 'Burstable' && ['media', 'search'].includes(pod.namespace)),
+        ratioOf,
+      ),
+  ],
+  [
+    'the share of each namespace',
+    (pods) =>
+      byGroup(
+        groupBy(
+          pods.filter(({ now }) => now.group !== undefined),
+          ({ pod }) => pod.namespace,
+        ),
+        (some) => some.filter(({ now }) => now.group === 'exceeds_request').length / some.length,
+        (share) => share > 0,
+      ),
+  ],
+  [
+    'first in line within their request',
+    (pods) =>
+      byPod(
+        pods.filter(({ now }) => now.rank === 1 && now.group === 'within_request'),
+        () => 1,
+      ),
+  ],
+  [
+    'workloads below half of their request',
+    (pods) =>
+      byGroup(
+        groupBy(
+          pods.filter((one) => ratioOf(one) >= 0),
+          ({ pod }) => `${pod.namespace}/${pod.workload.name}`,
+        ),
+        (some) => Math.max(...some.map(ratioOf)),
+        (ratio) => ratio < 0.5,
+      ),
+  ],
+];
+
+/** Runs the queries of docs/own-queries.md with and without `--metrics.compact`, and compares them with the snapshot. */
+export function ownQueries(storeOf: () => Store): void {
+  const queries = queriesIn('docs/own-queries.md');
+  const podsOf = (): RankedPod[] => storeOf().snapshot.nodes.flatMap(({ pods }) => pods);
+
+  async function expectAnswer(query: string, values: Values): Promise<void> {
+    expect(values).not.toEqual({});
+    const close = Object.entries(values).map(([name, value]) => [name, expect.closeTo(value, 2)]);
+    for (const expr of [query, inCompact(query)]) {
+      const series = await ask(storeOf(), { expr, instant: true });
+      const found = series.map(({ metric: { namespace, pod, workload }, samples }) => [
+        [namespace, pod ?? workload].filter(Boolean).join('/'),
+        samples[0]?.[1],
+      ]);
+      expect(Object.fromEntries(found), expr).toEqual(Object.fromEntries(close));
+      expect(found, expr).toHaveLength(close.length);
+    }
+  }
+
+  test('are all tested, and the README has the first', () => {
+    expect(queries).toHaveLength(promises.length);
+    expect(queriesIn('README.md')).toEqual(queries.slice(0, 1));
+  });
+
+  test('find a ratio for every pod with a request and a peak', () =>
+    expectAnswer(
+      'evictrank_pod_memory_usage_request_ratio{basis="peak"}',
+      byPod(
+        podsOf().filter(({ pod, peak }) => pod.requestBytes && peak.usageBytes !== undefined),
+        ratioOf,
+      ),
+    ));
+
+  test.each(promises.map(([name, promise], i) => [name, queries[i] ?? '', promise] as const))(
+    'find %s',
+    (_, query, promise) => expectAnswer(query, promise(podsOf())),
+  );
+}

@@ -23,6 +23,8 @@ export interface SourceBackend extends Backend {
 const discoveries = new WeakMap<Config, Discovered>();
 /** Listing all pods is slow, so it is not repeated. */
 const podClasses = new WeakMap<Config, ClassValues>();
+/** The progress line continues its count when the source is opened again. */
+const answerCounts = new WeakMap<Config, number>();
 
 /**
  * Runs `ask` with a client, and shows how many queries have been answered.
@@ -38,7 +40,7 @@ export function withPrometheus<T>(
   const scope = queryScope(config);
   return context.withProgress((show) => {
     if (service === undefined) {
-      const { observer, onProgress } = progressOf(config.prometheusUrl, show);
+      const { observer, onProgress } = progressOf(config.prometheusUrl, config, show);
       const client = createPrometheusClient(config, { observer });
       return ask({ client, scope, onProgress }).finally(client.close);
     }
@@ -58,7 +60,7 @@ export function withPrometheus<T>(
         !config.kubeletMemoryThreshold.isAssumed,
         source.isFallback,
       );
-      const { observer, onProgress } = progressOf(addressText(candidate), show);
+      const { observer, onProgress } = progressOf(addressText(candidate), config, show);
       const client = createProxyClient(candidate, config, { socketPath, observer });
       const classesOfPods = async (): Promise<ClassValues> => {
         const values = podClasses.get(config) ?? (await readClassesOfPods(api));
@@ -75,11 +77,15 @@ interface Progress extends Required<Pick<SourceBackend, 'onProgress'>> {
   readonly observer: QueryObserver;
 }
 
-function progressOf(name: string, show: (text: string) => void): Progress {
-  let answers = -1;
+function progressOf(name: string, config: Config, show: (text: string) => void): Progress {
+  const answers = (): number => answerCounts.get(config) ?? 0;
   let history: string | undefined;
-  const queryDone = (): void => show(`querying ${name}: ${history ?? `${++answers} answers`}`);
-  queryDone();
+  const draw = (): void => show(`querying ${name}: ${history ?? `${answers()} answers`}`);
+  const queryDone = (): void => {
+    answerCounts.set(config, answers() + 1);
+    draw();
+  };
+  draw();
   return {
     observer: { queryDone },
     onProgress(done, total) {

@@ -2,6 +2,7 @@ import { execFileSync } from 'node:child_process';
 import { readFileSync, writeFileSync } from 'node:fs';
 import { collectors } from '../../src/check/collectors.ts';
 import { addressPattern, fillAddresses } from './address.ts';
+import { chartSettings, chartSettingsFile } from './chart-settings.ts';
 import { fillTables } from './tables.ts';
 
 /** Files whose tables come from the code. */
@@ -19,6 +20,7 @@ const files = [
 for (const file of files) update(file, fillTables);
 // For `helm --values`.
 update('deploy/collectors/kube-prometheus-stack.values.yaml', () => collectors.kubePrometheusStack.settings);
+update(chartSettingsFile, chartSettings);
 for (const file of execFileSync('git', ['grep', '-lE', addressPattern], { encoding: 'utf8' })
   .trim()
   .split('\n')) {

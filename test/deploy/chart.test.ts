@@ -6,8 +6,9 @@ import { beforeAll, describe, expect, it, onTestFinished } from 'vitest';
 import { parse } from 'yaml';
 import { seriesOf } from '../../demo/cluster/cluster-series.ts';
 import { gi, mi, minuteMs } from '../../demo/cluster/units.ts';
+import { chartSettings, chartSettingsFile } from '../../scripts/docs/chart-settings.ts';
 import { readChartValues } from '../../scripts/docs/chart-values.ts';
-import { loadConfig } from '../../src/config/options.ts';
+import { loadConfig, options } from '../../src/config/options.ts';
 import { startSession } from '../cli/session.ts';
 import { missingBuild } from '../support/build.ts';
 import { clusterOf } from '../support/cluster.ts';
@@ -148,6 +149,16 @@ describe.skipIf(missing !== '')(`the Helm chart${missing}`, () => {
       /prometheus\.url/,
     ],
     [
+      'a misspelled setting',
+      { ...requiredValues, config: { 'kubelet.memory-treshold': '1Gi' } },
+      /unknown setting "kubelet\.memory-treshold".*Its group has .*kubelet\.memory-threshold/,
+    ],
+    [
+      'a setting of an unknown group',
+      { ...requiredValues, config: { 'kublet.memory-threshold': '1Gi' } },
+      /unknown setting "kublet\.memory-threshold": see docs\/reference\/settings\.md\n/,
+    ],
+    [
       'a missing service account',
       withValue(requiredValues, 'serviceAccount.create', false),
       /name is required/,
@@ -159,6 +170,15 @@ describe.skipIf(missing !== '')(`the Helm chart${missing}`, () => {
     ],
   ])('refuses %s', (_name, values, message) => {
     expect(() => helm.template(values)).toThrow(message);
+  });
+
+  it('accepts every setting of the service that has no value of its own', () => {
+    expect(readFileSync(chartSettingsFile, 'utf8'), 'run npm run build:docs').toBe(chartSettings());
+    const schema = JSON.parse(readFileSync(`${chart}/values.schema.json`, 'utf8'));
+    const own: string[] = schema.properties.config.propertyNames.not.enum;
+    const names = Object.values(options).flatMap(({ flag }) => (own.includes(flag) ? [] : [flag]));
+    const config = Object.fromEntries(names.map((name) => [name, []]));
+    expect(parse(settingsOf(helm.objects({ ...requiredValues, config })))).toMatchObject(config);
   });
 
   it('passes exceptions to the service', () => {

@@ -16,7 +16,7 @@ image:
   # Secrets to pull the image with, as in a pod: `- name: NAME`.
   pullSecrets: []
 
-# Other settings, named as on the command line: `kubelet.memory-threshold: 500Mi`. Use a list for options that can be repeated. See docs/reference/settings.md.
+# Other settings, named as on the command line: `kubelet.memory-threshold: 500Mi`. Use a list for options that can be repeated. Unknown names are refused. See docs/reference/settings.md.
 config: {}
 
 # Secrets with settings as environment variables, such as `EVICTRANK_PROMETHEUS_HEADER`.

@@ -58,8 +58,25 @@ helm.sh/chart: {{ printf "%s-%s" .Chart.Name .Chart.Version | replace "+" "_" }}
 {{- end -}}
 {{- end -}}
 
+{{/* The service would refuse to start with an unknown setting. `npm run build:docs` writes the list. */}}
+{{- define "evictrank.checkSettings" -}}
+{{- $known := include "evictrank.file" (list . "files/settings.yaml") | fromYamlArray -}}
+{{- range $name, $_ := .Values.config -}}
+{{- if not (has $name $known) -}}
+{{- $group := printf "%s." (first (splitList "." $name)) -}}
+{{- $related := list -}}
+{{- range $known -}}
+{{- if hasPrefix $group . }}{{ $related = append $related . }}{{ end -}}
+{{- end -}}
+{{- $hint := ternary "" (printf ". Its group has %s" (join ", " $related)) (empty $related) -}}
+{{- fail (printf "config has the unknown setting %q: see docs/reference/settings.md%s" $name $hint) -}}
+{{- end -}}
+{{- end -}}
+{{- end -}}
+
 {{/* The settings file. The schema does not allow the first four in `config`. */}}
 {{- define "evictrank.settings" -}}
+{{- include "evictrank.checkSettings" . -}}
 prometheus.url: {{ include "evictrank.prometheusUrl" . | quote }}
 web.listen-address: ":9896"
 kubernetes.priority-classes: {{ .Values.priorityClasses.read }}

@@ -1,5 +1,14 @@
 // Bundles the program with its packages into dist/, then builds the page into dist/web/.
-import { existsSync, mkdirSync, mkdtempSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs';
+import {
+  chmodSync,
+  existsSync,
+  mkdirSync,
+  mkdtempSync,
+  readFileSync,
+  renameSync,
+  rmSync,
+  writeFileSync,
+} from 'node:fs';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { build } from 'vite';
@@ -69,6 +78,8 @@ try {
   });
   buildRunbook(join(next, 'web'));
   listBundledPackages(next);
+  // `npm install --global .` links the commands to this file, and sets its mode only once.
+  chmodSync(join(next, 'main.js'), 0o755);
   if (existsSync(join(root, 'dist'))) renameSync(join(root, 'dist'), join(scratch, 'previous'));
   renameSync(next, join(root, 'dist'));
 } finally {

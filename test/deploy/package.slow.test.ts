@@ -119,6 +119,13 @@ it('a package packed from a fresh clone installs globally and serves ranks', { t
   await expectRanks(join(prefix, 'bin/evictrank'));
 });
 
+it('a command that is linked to a clone still runs after a rebuild', { timeout }, async () => {
+  const prefix = join(scratch, 'linked');
+  await runIn(clone, 'npm', 'install', '--global', '--prefix', prefix, '.');
+  await runIn(clone, 'npm', 'run', 'build');
+  expect(await runIn(scratch, join(prefix, 'bin/evictrank'), '--version')).toContain(version);
+});
+
 it('a git URL installs into a project and serves ranks', { timeout }, async () => {
   const project = join(scratch, 'project');
   mkdirSync(project);

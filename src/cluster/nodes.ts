@@ -18,6 +18,9 @@ import { restrictionLookup } from './scheduling-series.ts';
 /** Nodes built in one step. */
 const nodesAtOnce = 250;
 
+/** The working set of a full node, as a share of its capacity. The kernel's counters are not exact. */
+const fullestRatio = 1.05;
+
 /** Whether the cluster has no pods: there are nodes, but neither pods nor usage. */
 export function hasNoPods({ rows }: CollectedInputs): boolean {
   return (
@@ -64,11 +67,13 @@ export function* buildNodes(
     const hasUsageData =
       (isEmpty || (withPods.has(cluster) && withPhases.has(cluster))) &&
       (pods.every((pod) => !pod.isRunning) || pods.some((pod) => pod.usageBytes !== undefined));
+    // After a reboot with less memory, the last samples of the larger node stay current for minutes.
+    const isOfLargerNode = (workingSets.get(key) ?? 0) > (capacities.get(key) ?? Infinity) * fullestRatio;
     const memory = {
       capacityBytes: capacities.get(key),
       allocatableBytes: allocatables.get(key),
       hugePagesBytes: hugePages.get(key),
-      workingSetBytes: workingSets.get(key),
+      workingSetBytes: isOfLargerNode ? undefined : workingSets.get(key),
     };
     const kubeletVersion = versions.get(key);
     nodes.push({
@@ -77,7 +82,7 @@ export function* buildNodes(
       ...memory,
       availableBytes: availableMemory(memory, rulesOfKubelet(kubeletVersion)),
       podsWorkingSetBytes:
-        podsWorkingSets.get(key) ??
+        (isOfLargerNode ? undefined : podsWorkingSets.get(key)) ??
         (hasUsageData ? pods.reduce((sum, { usageBytes = 0 }) => sum + usageBytes, 0) : undefined),
       podsLimitBytes: undefined,
       activeCacheBytes: activeCaches.get(key),

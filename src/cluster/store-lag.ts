@@ -66,9 +66,10 @@ export function lagProblems(lag: StoreLag): InputProblem[] {
 /** Enough that one of them has a fresh sample, and few enough for a cheap query. */
 const mostWitnesses = 8;
 
-/** The names of some measured pods from all over the list, whose series stand for the store's. */
+/** The names of some pods from all over the list, measured ones if there are any. Their series stand for the store's. */
 export function witnessPods(pods: readonly Pod[]): string[] {
   const measured = pods.filter(({ usageBytes }) => usageBytes !== undefined);
-  const step = Math.ceil(measured.length / mostWitnesses);
-  return [...new Set(measured.filter((_, i) => i % step === 0).map(({ name }) => name))];
+  const chosen = measured.length > 0 ? measured : pods.filter(({ isRunning }) => isRunning);
+  const step = Math.ceil(chosen.length / mostWitnesses);
+  return [...new Set(chosen.filter((_, i) => i % step === 0).map(({ name }) => name))];
 }

@@ -46,7 +46,7 @@ export function describeKills(ledger: Ledger, afterMs: number): ScrapedKill[] {
   return kills.sort(newestFirst);
 }
 
-function endOf({ cluster, namespace, name, uid, container, atMs, isAfterGap }: KillStep): ScrapedKill {
+function endOf({ cluster, namespace, name, uid, container, atMs, isAfterGap, gapMs }: KillStep): ScrapedKill {
   return {
     cluster,
     namespace,
@@ -54,7 +54,7 @@ function endOf({ cluster, namespace, name, uid, container, atMs, isAfterGap }: K
     uid,
     container,
     node: undefined,
-    afterMs: isAfterGap ? undefined : atMs - restartDelayMs,
+    afterMs: isAfterGap && gapMs === undefined ? undefined : atMs - (gapMs ?? 0) - restartDelayMs,
     beforeMs: atMs,
     isScraped: true,
     cause: 'oom_killed',

@@ -1,5 +1,6 @@
 /** What the ledger reads for each hour: the specs of pods, their owners, and the peaks of pods and containers. */
 
+import { groupBy as groupRows } from '../foundation/maps.ts';
 import { formatDuration } from '../foundation/time.ts';
 import type { Sample } from '../prometheus/client.ts';
 import { groupBy, maxBy, oneOf, overRange, sumBy, withLabel } from '../prometheus/promql.ts';
@@ -80,9 +81,13 @@ export function askSpecs(question: HoursQuestion): Promise<HourlySeries[]> {
   return askHours({ id: 'pod_specs', exporter: 'ksm', allowsDownsampled: true, text: specQuery }, question);
 }
 
+const longestScrapeMs = 120_000;
+
 /** Requests and limits that are lower now than earlier in the running hour. @throws PrometheusError */
 export function askLoweredSpecs(question: Question): Promise<readonly Sample[]> {
-  const range = formatDuration(question.timeMs % hourMs || hourMs);
+  const elapsedMs = question.timeMs % hourMs;
+  // Until the running hour has a sample, the one before stands for it.
+  const range = formatDuration(elapsedMs < longestScrapeMs ? elapsedMs + hourMs : elapsedMs);
   return askInParts(question.scope.labels.ksm.pod, (matchers) => {
     const scope = narrow(question.scope, matchers);
     const parts = resizableParts.map((part) =>
@@ -92,22 +97,33 @@ export function askLoweredSpecs(question: Question): Promise<readonly Sample[]> 
   });
 }
 
-/** The same as `askSpecs` at every twelfth hour only, which reads almost no samples. @throws PrometheusError */
+/** The same as `askSpecs` at every twelfth hour and the last one only, which reads almost no samples. @throws PrometheusError */
 export async function askSomeSpecs({ client, scope, hours }: HoursQuestion): Promise<HourlySeries[]> {
   const stepHours = 12;
   const atStep = (hour: number): number => Math.floor(hour / stepHours) * stepHours * hourMs;
-  const { rows } = await client.range({
-    id: 'pod_specs',
-    query: specQuery(scope),
-    startMs: atStep(hours.first),
-    endMs: atStep(hours.last),
-    stepMs: stepHours * hourMs,
-    allowsDownsampled: true,
-  });
-  return rows.map(({ labels, timesMs, values }) => ({
-    labels,
-    hours: timesMs.map((timeMs) => Math.round(timeMs / hourMs)),
-    values,
+  const ask = (startMs: number, endMs: number, stepMs: number): ReturnType<typeof client.range> =>
+    client.range({
+      id: 'pod_specs',
+      query: specQuery(scope),
+      startMs,
+      endMs,
+      stepMs,
+      allowsDownsampled: true,
+    });
+  const lastMs = hours.last * hourMs;
+  // Query frontends align the start to the step, so the last hour needs its own query.
+  const answers = await Promise.all([
+    ask(atStep(hours.first), atStep(hours.last - 1), stepHours * hourMs),
+    ask(lastMs, lastMs, hourMs),
+  ]);
+  const bySeries = groupRows(
+    answers.flatMap(({ rows }) => rows),
+    ({ labels }) => JSON.stringify(labels),
+  );
+  return [...bySeries.values()].map((parts) => ({
+    labels: parts[0]?.labels ?? {},
+    hours: parts.flatMap(({ timesMs }) => timesMs.map((timeMs) => Math.round(timeMs / hourMs))),
+    values: parts.flatMap(({ values }) => values),
   }));
 }
 
@@ -196,6 +212,8 @@ export async function askSlicePeaks(
   usage: UsageSource,
   slices: readonly Slice[],
 ): Promise<Sample[][]> {
+  // Without current usage, it is unknown which source the store has.
+  const sources = usage === podUsageSources[0] ? podUsageSources : [usage];
   const peaks = slices.map((): Sample[] => []);
   const queries = slices.map((slice, i) => {
     const scope = scopeOfName(question.scope, slice);
@@ -203,7 +221,8 @@ export async function askSlicePeaks(
     const range = formatDuration(Math.max(1, slice.untilMs - slice.afterMs - 1));
     const agoMs = question.timeMs - slice.untilMs;
     const offset = agoMs > 0 ? ` offset ${formatDuration(agoMs)}` : '';
-    const ofPod = usage.peakQuery(scope, range, { sinceMs: slice.afterMs, offset });
+    const part = { sinceMs: slice.afterMs, offset };
+    const ofPod = sources.map((source) => source.peakQuery(scope, range, part)).join(' or ');
     return withLabel('slice', String(i), `${ofPod} or ${containerPeakQuery(scope, range, offset)}`);
   });
   for (let from = 0; from < queries.length; from += slicesPerQuery) {

@@ -106,7 +106,7 @@ export const schedule = {
   },
   settings: {
     reads: 'Autoscalers on memory, and whether kills are exported',
-    intervalMs: hourMs,
+    intervalMs: 15 * minuteMs,
     retry: 'back_off',
   },
   leaks: { reads: 'Leaks', intervalMs: Infinity, trigger: 'an hour was read', retry: 'back_off' },

@@ -5,7 +5,7 @@ import { isCanceled, PrometheusError } from '../prometheus/failures.ts';
 import { maxBy, oneOf } from '../prometheus/promql.ts';
 import { askSamples, type Question } from './ask-in-parts.ts';
 import { narrow, series } from './scope.ts';
-import type { UsageSource } from './usage-sources.ts';
+import { podUsageSources, type UsageSource } from './usage-sources.ts';
 
 /** The time of the newest sample of each cluster. The key is '' without a cluster label. Empty = unknown. */
 export type NewestSamples = ReadonlyMap<string, number>;
@@ -20,20 +20,28 @@ export async function askNewestState(question: Question): Promise<NewestSamples>
     maxBy([scope.labels.ksm.cluster], `timestamp(${series(scope, metric)})`);
   const current = await askTimes(timesOf('kube_node_info'), question);
   if (current.size > 0) return current;
-  // Steps are shorter than the five minutes for which a sample stays current.
-  const earlier = `max_over_time(${timesOf('kube_pod_info')}[${formatDuration(longestLagMs)}:4m])`;
-  return askTimes(`${timesOf('kube_pod_info')} or ${earlier}`, question);
+  return askTimes(nowOrEarlier(timesOf('kube_pod_info')), question);
 }
 
-/** Of the usage of some running pods. The times of all would cost as much as their usage. */
+/** Steps are shorter than the five minutes for which a sample stays current. */
+function nowOrEarlier(times: string): string {
+  return `${times} or max_over_time(${times}[${formatDuration(longestLagMs)}:4m])`;
+}
+
+/**
+ * Of the usage of some running pods. The times of all would cost as much as their usage.
+ * @param usage undefined if no source has current samples, which may be because they are late.
+ */
 export function askNewestUsage(
   question: Question,
-  usage: UsageSource,
+  usage: UsageSource | undefined,
   podNames: readonly string[],
 ): Promise<NewestSamples> {
   const { cluster, pod } = question.scope.labels.cadvisor;
-  const selector = usage.selector(narrow(question.scope, [oneOf(pod, podNames)]));
-  return askTimes(maxBy([cluster], `timestamp(${selector})`), question);
+  const scope = narrow(question.scope, [oneOf(pod, podNames)]);
+  const sources = usage === undefined ? podUsageSources : [usage];
+  const times = maxBy([cluster], sources.map(({ selector }) => `timestamp(${selector(scope)})`).join(' or '));
+  return askTimes(usage === undefined ? nowOrEarlier(times) : times, question);
 }
 
 /** A failure leaves the times unknown. If the store is down, the other queries of the refresh say so. */

@@ -10,7 +10,7 @@ import { keyOfPod } from './pod-peaks.ts';
 
 export interface WorkloadTemplates {
   readonly all: readonly Template[];
-  /** Those of its running pods, or else the one that ran last. */
+  /** Those of its running pods. If it has none, or none has been read yet, the one that ran last. */
   readonly current: readonly Template[];
   /** The lives of its running pods, in their order; undefined = not read yet. */
   readonly lives: readonly (Life | undefined)[];
@@ -43,7 +43,7 @@ export function indexWorkloads(ledger: Ledger, window: HourRange): WorkloadIndex
       const keys = new Set([workloadText(workload), ...current.map((one) => workloadText(ownerOf(one)))]);
       const owned = [...keys].flatMap((key) => byOwner.get(key) ?? []);
       const all = withoutOtherRoles(owned, current, window);
-      return { all, current: running.length > 0 ? current : lastOf(all), lives };
+      return { all, current: current.length > 0 ? current : lastOf(all), lives };
     },
   };
 }

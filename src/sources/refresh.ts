@@ -157,7 +157,7 @@ export async function measureLag(
   return storeLagOf(
     nowMs,
     newest,
-    usage && names.length > 0 ? await askNewestUsage(question, usage, names) : new Map(),
+    names.length > 0 ? await askNewestUsage(question, usage, names) : new Map(),
   );
 }
 

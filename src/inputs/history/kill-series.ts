@@ -59,6 +59,8 @@ export interface KillStep {
   readonly count: number;
   /** The scrapes before are missing, so it may be much older. */
   readonly isAfterGap?: true | undefined;
+  /** The gap was at most this long. Omitted = unknown. */
+  readonly gapMs?: number | undefined;
 }
 
 /** One way in which kills show. Queries get matchers for some pods, and the step. */
@@ -73,7 +75,7 @@ interface Search {
   /** The same for whole hours, from downsampled data too. */
   hourly?(scope: QueryScope, pods: readonly string[]): string;
   /** That counter before the gap. */
-  beforeGap?(scope: QueryScope, pods: readonly string[], step: string): string;
+  beforeGap?(scope: QueryScope, pods: readonly string[], back: LookBack): string;
 }
 
 const isOom = labelMatcher('reason', '=', oomKilledReason);
@@ -96,7 +98,7 @@ const searches: readonly Search[] = [
       active: (scope, pods, range) => mayHaveRestartedQuery(scope, family, pods, range),
       steps: (scope, pods, step) => restartedQuery(scope, family, pods, step),
       hourly: (scope, pods) => hourlyKillsQuery(scope, family, pods),
-      beforeGap: (scope, pods, step) => restartsBefore(scope, family, pods, { step, ...longGap }),
+      beforeGap: (scope, pods, back) => restartsBefore(scope, family, pods, back),
     },
     {
       sign: 'ended',
@@ -110,7 +112,7 @@ const searches: readonly Search[] = [
       series(scope, oomEventsMetric, `${scope.labels.cadvisor.pod}!=""`, ...matchers),
     ],
     steps: countedQuery,
-    beforeGap: (scope, pods, step) => eventsBefore(scope, pods, { step, ...longGap }),
+    beforeGap: eventsBefore,
   },
 ];
 
@@ -246,10 +248,18 @@ async function searchPods(
         const value = values[i] ?? 1;
         // Older VictoriaMetrics repeat a point for the last 30 s. No container is killed again that fast.
         if (stretch.stepMs === fineStepMs && timesMs[i - 1] === timeMs - fineStepMs) continue;
-        const before = isAfterGap ? await askBeforeGap(search, labels, step, { ...question, timeMs }) : 0;
+        const gap = isAfterGap && (await askBeforeGap(search, labels, step, { ...question, timeMs }));
+        const before = isAfterGap ? gap?.count : 0;
         const atMs = Math.min(timeMs, question.timeMs);
         if (before !== undefined && value > before)
-          steps.push({ sign: search.sign, ...container, atMs, count: value - before, isAfterGap });
+          steps.push({
+            sign: search.sign,
+            ...container,
+            atMs,
+            count: value - before,
+            isAfterGap,
+            gapMs: gap?.gapMs,
+          });
       }
     }
   }
@@ -269,20 +279,30 @@ function containerIn(
   };
 }
 
+interface BeforeGap {
+  readonly count: number;
+  readonly gapMs?: number | undefined;
+}
+
 /** Undefined if the series has no earlier samples, so that its kills can't be dated. */
 async function askBeforeGap(
   search: Search,
   { after_gap: _, ...labels }: Labels,
   step: string,
   question: Question,
-): Promise<number | undefined> {
+): Promise<BeforeGap | undefined> {
   const keys = keysOf(question.scope, search);
   const pod = [keys.namespace, keys.pod].map((label) => labelMatcher(label, '=', labels[label] ?? ''));
-  const query = search.beforeGap?.(question.scope, pod, step);
-  if (query === undefined) return 0;
-  const samples = await askSamples('oom_kill_history', query, question);
-  return samples.find((one) => Object.entries(labels).every(([label, value]) => one.labels[label] === value))
-    ?.value;
+  for (const gap of [hourGap, longGap]) {
+    const query = search.beforeGap?.(question.scope, pod, { step, ...gap });
+    if (query === undefined) return { count: 0 };
+    const samples = await askSamples('oom_kill_history', query, question);
+    const own = samples.find((one) =>
+      Object.entries(labels).every(([label, value]) => one.labels[label] === value),
+    );
+    if (own !== undefined) return { count: own.value, gapMs: gap === hourGap ? hourMs : undefined };
+  }
+  return undefined;
 }
 
 interface Stretch {
@@ -325,6 +345,8 @@ interface LookBack {
 
 /** Failed scrapes are bridged at each step. */
 const shortGap = { range: '10m', newSeconds: 300 };
+/** A kill in a gap of up to this length is recent enough for an alert. */
+const hourGap = { range: '1h', newSeconds: 3_600 };
 /** That would read too many samples for an exporter that was down, so only the step after it looks this far. */
 const longGap = { range: '1d', newSeconds: 86_400 };
 

@@ -58,6 +58,7 @@ export const factsSchema = z.object({
       atMs: z.number(),
       count: z.number(),
       isAfterGap: z.literal(true).optional(),
+      gapMs: z.number().optional(),
     }),
   ),
   /** JSON would lose a limit of Infinity. */

@@ -1,10 +1,12 @@
 import { stringify } from 'csv-stringify/sync';
 import { z } from 'zod';
 import { nearestName } from '../advice/nearest-name.ts';
+import { workloadText } from '../cluster/workload.ts';
 import { kindMatcher } from '../cluster/workload-name.ts';
 import { sortBy } from '../foundation/sort.ts';
 import { spreadsheetText } from '../foundation/text.ts';
 import { historyProgress, isHistoryKnown, type Snapshot, type WorkloadSummary } from '../ranking/snapshot.ts';
+import { planTotalsOf } from '../review/plan-totals.ts';
 import { dangerOf, reviewCapacity } from '../review/review.ts';
 import { totalsOf } from '../review/totals.ts';
 import { amountsOf } from '../review/workload-amounts.ts';
@@ -12,7 +14,9 @@ import { urgencyOf } from '../review/workload-findings.ts';
 import { noFacts } from '../review/workload-sizing.ts';
 import { exceptionText } from '../sizing/exceptions.ts';
 import { limitToRaise } from '../sizing/limit-to-raise.ts';
+import type { PlanEntry } from '../sizing/plan-entry.ts';
 import { abstentions, confidences } from '../sizing/recommendation.ts';
+import { planFields, planRow, planTotals } from './plan.ts';
 import { answerSchemas, bytesOrNull, cluster, clusterField, time, type Unwritten } from './schema.ts';
 
 const findingFields = { id: z.string(), title: z.string(), numbers: z.string(), remedy: z.string() };
@@ -42,6 +46,7 @@ const workloadRow = z.object({
   requestedBytes: bytesOrNull.describe('By all its pods.'),
   changeBytes: bytesOrNull.describe('What the recommendation adds for all its pods; negative = freed.'),
   exception: z.string().nullable().describe('Its entry in the setting review.exception, with the reason.'),
+  ...planRow.shape,
 });
 export type WorkloadRow = z.infer<typeof workloadRow>;
 
@@ -58,6 +63,9 @@ export const workloadList = z
         addedBytes: bytesOrNull,
       })
       .describe('Of the listed workloads.'),
+    plan: planTotals
+      .nullable()
+      .describe('What the patches of the listed workloads do. Null while the service has no plan.'),
     nearestNamespace: z
       .string()
       .nullable()
@@ -82,21 +90,23 @@ export function workloadListOf(
   { cluster, namespace, kind }: WorkloadChoice,
 ): Unwritten<WorkloadList> {
   const { workloads: reviewed, nodes, unusedExceptions } = reviewOf(snapshot);
-  const workloads = reviewed
-    .filter(
-      ({ summary: { workload } }) =>
-        (cluster === undefined || workload.cluster === cluster) &&
-        (namespace === undefined || workload.namespace === namespace) &&
-        (kind === undefined || kindMatcher(kind)(workload.kind)),
-    )
-    .map(({ summary, findings, amounts }) => ({
-      ...rowOf(summary, snapshot),
-      findings,
-      limitToRaiseBytes: limitToRaise(summary),
-      requestedBytes: amounts?.requestedBytes ?? undefined,
-      changeBytes: amounts?.changeBytes ?? undefined,
-      exception: exceptionText(summary),
-    }));
+  const chosen = reviewed.filter(
+    ({ summary: { workload } }) =>
+      (cluster === undefined || workload.cluster === cluster) &&
+      (namespace === undefined || workload.namespace === namespace) &&
+      (kind === undefined || kindMatcher(kind)(workload.kind)),
+  );
+  const entryOf = ({ workload }: WorkloadSummary): PlanEntry | undefined =>
+    snapshot.plan?.get(workloadText(workload));
+  const workloads = chosen.map(({ summary, findings, amounts }) => ({
+    ...rowOf(summary, snapshot),
+    findings,
+    limitToRaiseBytes: limitToRaise(summary),
+    requestedBytes: amounts?.requestedBytes ?? undefined,
+    changeBytes: amounts?.changeBytes ?? undefined,
+    exception: exceptionText(summary),
+    ...planFields(entryOf(summary)),
+  }));
   const namespaces = new Set(snapshot.workloads.map(({ workload }) => workload.namespace));
   const nodeFindings = nodes
     .filter((node) => cluster === undefined || node.cluster === cluster)
@@ -106,6 +116,7 @@ export function workloadListOf(
   return {
     workloads,
     totals: totalsOf(workloads),
+    plan: snapshot.plan && planTotalsOf(chosen.flatMap(({ summary }) => entryOf(summary) ?? [])),
     nearestNamespace:
       namespace === undefined || namespaces.has(namespace)
         ? undefined
@@ -160,7 +171,12 @@ function rowOf(
   snapshot: Snapshot,
 ): Omit<
   Unwritten<WorkloadRow>,
-  'findings' | 'limitToRaiseBytes' | 'requestedBytes' | 'changeBytes' | 'exception'
+  | 'findings'
+  | 'limitToRaiseBytes'
+  | 'requestedBytes'
+  | 'changeBytes'
+  | 'exception'
+  | keyof typeof planRow.shape
 > {
   const { workload, hourly, abstention } = summary;
   return {

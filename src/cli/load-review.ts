@@ -1,4 +1,4 @@
-import { type ReviewReading, readForReview } from '../sources/review.ts';
+import { type ReviewNeeds, type ReviewReading, readForReview } from '../sources/review.ts';
 import type { Source, SourceOfNow } from '../sources/source.ts';
 import type { CommandContext } from './command-context.ts';
 import { sourceContext } from './load-source.ts';
@@ -7,7 +7,7 @@ import { sourceContext } from './load-source.ts';
 export function loadReview(
   source: Exclude<Source, SourceOfNow>,
   context: CommandContext,
-  needs: { readonly needsNodeDays?: boolean } = {},
+  needs: ReviewNeeds = {},
 ): Promise<ReviewReading> {
   return readForReview(source, sourceContext(context), needs);
 }

@@ -1,8 +1,12 @@
 /** What ResourceQuotas and LimitRanges allow of memory in a namespace. */
+
 import { groupBy } from '../foundation/maps.ts';
+import { parseQuantity, quantityOfBytes } from '../foundation/quantity.ts';
 import type { CollectedBounds } from '../inputs/collect.ts';
+import type { ResourceList } from '../kubelet/pod-spec.ts';
 import type { Sample } from '../prometheus/client.ts';
 import { clusterOf, joinKey } from './keys.ts';
+import type { LimitRange } from './limit-ranges.ts';
 import type { Pod } from './pod.ts';
 
 export interface MemoryQuota {
@@ -14,29 +18,22 @@ export interface MemoryQuota {
   readonly usedBytes: number | undefined;
 }
 
-export interface MemoryMaximum {
-  /** Of the LimitRange. */
-  readonly name: string;
-  /** `Container` or `Pod`. */
-  readonly type: string;
-  readonly bytes: number;
-}
-
 /** Only what is known: an empty list doesn't mean that there is no bound. */
 export interface NamespaceBounds {
   readonly quotas: readonly MemoryQuota[];
-  readonly maxima: readonly MemoryMaximum[];
+  /** Only what they say about memory. */
+  readonly ranges: readonly LimitRange[];
 }
 
 export type InNamespace = Pick<Pod, 'cluster' | 'namespace'>;
 export type BoundsLookup = (place: InNamespace) => NamespaceBounds;
 
-export const noBounds: NamespaceBounds = { quotas: [], maxima: [] };
+export const noBounds: NamespaceBounds = { quotas: [], ranges: [] };
 
-export function boundsFromSeries({ quotas, limit_maxima: maxima }: CollectedBounds): BoundsLookup {
+export function boundsFromSeries({ quotas, limit_maxima: ranges }: CollectedBounds): BoundsLookup {
   const { keys } = quotas;
   const keyOf = (sample: Sample): string => joinKey(clusterOf(sample, keys), sample.labels[keys.namespace]);
-  const [quotasByKey, maximaByKey] = [groupBy(quotas.samples, keyOf), groupBy(maxima.samples, keyOf)];
+  const [quotasByKey, rangesByKey] = [groupBy(quotas.samples, keyOf), groupBy(ranges.samples, keyOf)];
   return ({ cluster, namespace }) => {
     const key = joinKey(cluster, namespace);
     const own = quotasByKey.get(key) ?? [];
@@ -52,11 +49,29 @@ export function boundsFromSeries({ quotas, limit_maxima: maxima }: CollectedBoun
               labels.type === 'used' && labels.resourcequota === name && labels.resource === resource,
           )?.value,
         })),
-      maxima: (maximaByKey.get(key) ?? []).map(({ labels: { limitrange = '', type = '' }, value }) => ({
-        name: limitrange,
-        type,
-        bytes: value,
-      })),
+      ranges: [...groupBy(rangesByKey.get(key) ?? [], ({ labels }) => labels.limitrange ?? '')].map(
+        ([name, samples]) => ({ name, limits: limitsIn(samples) }),
+      ),
     };
   };
+}
+
+/** @param samples of one LimitRange. */
+function limitsIn(samples: readonly Sample[]): LimitRange['limits'] {
+  const valid = samples.filter(({ value }) => value >= 0 && value <= Number.MAX_SAFE_INTEGER);
+  return [...groupBy(valid, ({ labels }) => labels.type ?? '')].map(([type, own]) => {
+    const amountOf = (constraint: string): ResourceList => {
+      const value = own.find(({ labels }) => labels.constraint === constraint)?.value;
+      if (value === undefined) return {};
+      return { memory: Number.isInteger(value) ? quantityOfBytes(value) : parseQuantity(value.toFixed(3)) };
+    };
+    return {
+      type,
+      min: amountOf('min'),
+      max: amountOf('max'),
+      default: amountOf('default'),
+      defaultRequest: amountOf('defaultRequest'),
+      maxLimitRequestRatio: amountOf('maxLimitRequestRatio'),
+    };
+  });
 }

@@ -11,6 +11,7 @@ import { stagedInputs } from '../inputs/detail-inputs.ts';
 import type { PodSpec } from '../kubelet/pod-spec.ts';
 import type { Sample } from '../prometheus/client.ts';
 import { PrometheusError } from '../prometheus/failures.ts';
+import { settersFromSeries } from './amount-setters.ts';
 import type { Node } from './cluster.ts';
 import { clusterOf, generationKey, joinKey } from './keys.ts';
 import { boundsFromSeries } from './namespace-bounds.ts';
@@ -44,6 +45,7 @@ export function joinWorkloadFacts(collected: CollectedReview, pods: readonly Pod
     ...(rows.quotas.samples.length + rows.limit_maxima.samples.length > 0 && {
       boundsOf: boundsFromSeries(rows),
     }),
+    setterOf: settersFromSeries(rows),
     nodeCpuCores: ({ cluster, name }: Pick<Node, 'cluster' | 'name'>) => cpu.get(joinKey(cluster, name)),
     waitingPods: rows.waiting_requests.samples.map(
       (sample): WaitingPod => ({

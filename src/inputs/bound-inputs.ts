@@ -1,6 +1,6 @@
 import { aboutPods, inputTable, ksm } from './source.ts';
 
-/** What limits the memory of a namespace. Queried when a higher request may be advised, but not at every refresh. */
+/** What limits the memory of a namespace. Queried when another request may be advised, but not at every refresh. */
 export const boundInputs = inputTable(
   { ...aboutPods, identity: ['namespace'] },
   {
@@ -15,13 +15,12 @@ export const boundInputs = inputTable(
       ],
     },
     limit_maxima: {
-      cost: 'A raise that exceeds the maximum of a LimitRange is not reported.',
+      cost: 'A request that a LimitRange refuses is not reported.',
       sources: [
         ksm(
           'kube_limitrange',
-          ['cluster', 'namespace', 'limitrange', 'type'],
+          ['cluster', 'namespace', 'limitrange', 'type', 'constraint'],
           'resource="memory"',
-          'constraint="max"',
         ),
       ],
     },

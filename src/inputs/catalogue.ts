@@ -34,6 +34,9 @@ export const podDetailInputIds = [...containerInputIds, 'last_terminated', 'rest
 /** Queried for the namespace of a pod whose request may be raised. */
 export const boundInputIds = ['quotas', 'limit_maxima'] as const;
 
+/** What decides whether a patch is admitted and stays. The service reads them, too. */
+export const planInputIds = [...boundInputIds, 'deployment_owners', 'vertical_autoscalers'] as const;
+
 /** Queried for the whole cluster by a capacity review. */
 export const reviewInputIds = [
   ...containerInputIds,
@@ -41,7 +44,7 @@ export const reviewInputIds = [
   'node_cpu',
   'pod_ages',
   'limit_ranges',
-  ...boundInputIds,
+  ...planInputIds,
 ] as const;
 
 export type ContainerInputId = (typeof containerInputIds)[number];

@@ -37,7 +37,7 @@ export interface CollectedInput<Id extends AnyInputId = InputId> {
 }
 
 /** Inputs at one evaluation time. */
-interface Collected<Id extends AnyInputId> {
+export interface Collected<Id extends AnyInputId> {
   readonly evaluatedAtMs: number;
   readonly rows: Readonly<Record<Id, CollectedInput<Id>>>;
 }

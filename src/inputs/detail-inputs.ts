@@ -1,8 +1,24 @@
 import { containerRequests } from './pod-inputs.ts';
-import { aboutPods, highest, inputTable, ksm, ofContainer, ofNode, ofPod } from './source.ts';
+import {
+  aboutPods,
+  highest,
+  type InputSource,
+  inputTable,
+  ksm,
+  ofContainer,
+  ofNode,
+  ofPod,
+  only,
+} from './source.ts';
 
 const noClasses = 'QoS classes, patches and the node estimate are missing.';
 const noInits = 'Init containers are ignored.';
+
+/** In the mode Off, an autoscaler only recommends. Each other mode has a series, which is 1 if it is chosen. */
+function activeAutoscalers(metric: string): InputSource {
+  const by = ['cluster', 'namespace', 'verticalpodautoscaler', 'target_kind', 'target_name'];
+  return only('> 0', ksm(metric, by, 'update_mode!="Off"'));
+}
 
 /** Queried for one pod when a user opens it, or for all pods by a capacity review, but not at every refresh. */
 export const detailInputs = inputTable(
@@ -85,6 +101,28 @@ export const detailInputs = inputTable(
         ),
       ],
     },
+    deployment_owners: {
+      identity: ['namespace'],
+      whenEmpty: 'good',
+      cost: "An operator's Deployment gets a patch that the operator reverts.",
+      sources: [
+        ksm(
+          'kube_deployment_owner',
+          ['cluster', 'namespace', 'deployment', 'owner_kind', 'owner_name'],
+          'owner_kind!~"|<none>"',
+        ),
+      ],
+    },
+    vertical_autoscalers: {
+      identity: ['namespace'],
+      whenEmpty: 'good',
+      cost: 'A workload gets a patch that its VerticalPodAutoscaler overwrites.',
+      sources: [
+        activeAutoscalers('kube_customresource_verticalpodautoscaler_spec_updatepolicy_updatemode'),
+        // Before kube-state-metrics 2.9.
+        activeAutoscalers('kube_verticalpodautoscaler_spec_updatepolicy_updatemode'),
+      ],
+    },
     node_cpu: {
       identity: ['node'],
       cost: 'The number of nodes needed is not estimated.',
@@ -104,6 +142,10 @@ export const stagedInputs = {
     metric:
       'container_memory_max_usage_bytes, container_memory_failcnt, container_memory_events_max_total, container_spec_memory_limit_bytes',
     cost: 'After a spike, it is unknown whether a container was killed at its limit or on a full node.',
+  },
+  high_water_marks: {
+    metric: 'container_memory_max_usage_bytes, container_memory_cache',
+    cost: 'A limit is lowered only if a pod started in the window.',
   },
   earlier_specs: {
     metric:

@@ -117,6 +117,11 @@ export const schedule = {
     retry: 'back_off',
   },
   revisions: { reads: 'Revisions from before the window', intervalMs: Infinity, retry: 'back_off' },
+  plan: {
+    reads: 'Quotas, LimitRanges, owners of Deployments and vertical autoscalers',
+    intervalMs: 30 * minuteMs,
+    retry: 'back_off',
+  },
   cpu: {
     reads: 'CPU requests, and the CPU of nodes',
     intervalMs: hourMs,

@@ -11,13 +11,20 @@ export interface WorkloadTemplate {
   readonly name: string;
   /** Including init containers. */
   readonly containers: readonly string[];
+  /** By container: its command line and literal variables, as `NAME=value`. They may declare a heap. */
+  readonly settings?: ReadonlyMap<string, string>;
   /** Its controller, such as `Prometheus/main`. */
   readonly owner: string | undefined;
 }
 
 const named = z.object({ name: z.string() });
+const container = named.extend({
+  command: list(z.string()),
+  args: list(z.string()),
+  env: list(named.extend({ value: z.string().nullish() })),
+});
 const withTemplate = z.object({
-  template: z.object({ spec: z.object({ containers: list(named), initContainers: list(named) }) }),
+  template: z.object({ spec: z.object({ containers: list(container), initContainers: list(container) }) }),
 });
 const schema = z.object({
   metadata: named.extend({
@@ -56,6 +63,12 @@ export async function listTemplates(
         namespace: metadata.namespace,
         name: metadata.name,
         containers: [...containers, ...initContainers].map(({ name }) => name),
+        settings: new Map(
+          [...containers, ...initContainers].map(({ name, command, args, env }) => [
+            name,
+            [...command, ...args, ...env.map((one) => `${one.name}=${one.value ?? ''}`)].join(' '),
+          ]),
+        ),
         owner: owner && `${owner.kind}/${owner.name}`,
       });
     }

@@ -1,5 +1,6 @@
 /** What the API server makes of the pods of manifests: defaults first, then validation, LimitRanges and quotas. */
 
+import { brokenBounds, withRangeDefaults } from '../cluster/limit-ranges.ts';
 import { objectWorkloadLookup } from '../cluster/owner.ts';
 import type { Pod } from '../cluster/pod.ts';
 import { groupBy, valueAt } from '../foundation/maps.ts';
@@ -12,7 +13,6 @@ import { invalidResources } from '../kubernetes/manifest-resources.ts';
 import { type Manifests, type ManifestWorkload, manifestName } from '../kubernetes/manifests.ts';
 import { type Autoscaler, joinPolicies, type NamespaceObjects } from '../kubernetes/namespace-policies.ts';
 import type { RankedNode } from '../ranking/snapshot.ts';
-import { brokenBounds, withRangeDefaults } from './limit-ranges.ts';
 import { type Charge, type CountedPod, quotaDemands } from './quotas.ts';
 
 export interface Creation {

@@ -1,11 +1,13 @@
 /** The few findings to act on first. */
+
 import { count, sentences } from '../advice/wording.ts';
 import { fullName } from '../cluster/names.ts';
 import { groupBy } from '../foundation/maps.ts';
 import { sortBy } from '../foundation/sort.ts';
 import { isForMemory } from '../history/evictions.ts';
 import type { Finding } from '../review/findings.ts';
-import { dangerOf, nameOf } from '../review/review.ts';
+import { entryOf } from '../review/plan.ts';
+import { dangerOf, nameOf, type WorkloadReview } from '../review/review.ts';
 import { isDanger, isWaste, urgencyOf } from '../review/workload-findings.ts';
 import type { Report, Section } from './report.ts';
 import { savingAside } from './savings.ts';
@@ -45,7 +47,10 @@ export function firstChanges(report: Report): readonly FirstChange[] {
     ...sortBy(sortBy(matching, nameOf), dangerOf, { isDescending: true }).map((one) => ({
       subject: nameOf(one),
       // Pods that are never evicted are in no danger from a low request.
-      findings: one.findings.filter((finding) => one.isInDanger || !isDanger(finding)),
+      findings: one.findings.filter(
+        (finding) =>
+          (one.isInDanger || !isDanger(finding)) && (!isWaste(finding) || isSavingPlanned(one, report)),
+      ),
       evictions: ofWorkload.get(nameOf(one))?.length ?? 0,
       oomKills: one.oomKills ?? 0,
       changeBytes: one.effect?.changeBytes,
@@ -64,6 +69,11 @@ export function firstChanges(report: Report): readonly FirstChange[] {
     ({ changeBytes }) => changeBytes,
   );
   return [...dangers.slice(0, savings.length === 0 ? most : most - 1), ...savings].slice(0, most);
+}
+
+/** A cut that the plan holds back is not the first thing to do. */
+function isSavingPlanned(workload: WorkloadReview, report: Report): boolean {
+  return (entryOf(workload, report)?.status ?? 'ready') === 'ready';
 }
 
 /** Why the subject is listed, and the remedy. */

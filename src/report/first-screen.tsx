@@ -1,11 +1,13 @@
 /** The top of the HTML report: three figures, the changes to make first, and a bar for each team. */
+
 import { formatMebibytes } from '../foundation/byte-text.ts';
+import { entryOf } from '../review/plan.ts';
 import { nameOf, type WorkloadReview } from '../review/review.ts';
 import { TotalFigures } from '../web/parts/figure.tsx';
 import { changeText, firstChanges, firstChangesTitle, noChangeText } from './first-changes.ts';
 import { type GroupTotals, groupTable } from './group-totals.ts';
 import type { Report } from './report.ts';
-import { reviewTotals } from './scope.ts';
+import { plannedTotals, shownTotals } from './scope.ts';
 import { totalText } from './text.ts';
 
 const mostBars = 12;
@@ -16,7 +18,7 @@ export function FirstScreen({ report }: { readonly report: Report }) {
   const groups = groupTable(report, mostBars);
   return (
     <>
-      <TotalFigures totals={reviewTotals(report)} />
+      <TotalFigures totals={shownTotals(report)} isPlan={plannedTotals(report) !== undefined} />
       <div class="first-screen">
         <section class="card">
           <h2>{firstChangesTitle}</h2>
@@ -25,7 +27,10 @@ export function FirstScreen({ report }: { readonly report: Report }) {
             {changes.map((change) => (
               <li key={change.subject}>
                 <strong>{change.subject}</strong>{' '}
-                <RequestChange workload={matching.find((one) => nameOf(one) === change.subject)} />
+                <RequestChange
+                  report={report}
+                  workload={matching.find((one) => nameOf(one) === change.subject)}
+                />
                 <p class="minor">{changeText(change, report)}</p>
               </li>
             ))}
@@ -37,9 +42,19 @@ export function FirstScreen({ report }: { readonly report: Report }) {
   );
 }
 
-/** Nothing unless another request is recommended. */
-function RequestChange({ workload }: { readonly workload: WorkloadReview | undefined }) {
-  const [from, to] = [workload?.requestBytes, workload?.recommendation.requestBytes];
+/** Nothing unless the plan patches the request. */
+function RequestChange({
+  workload,
+  report,
+}: {
+  readonly workload: WorkloadReview | undefined;
+  readonly report: Report;
+}) {
+  const to =
+    report.source === 'snapshot'
+      ? workload?.recommendation.requestBytes
+      : workload && entryOf(workload, report)?.requestBytes;
+  const from = workload?.requestBytes;
   if (from === undefined || to === undefined || from === to) return null;
   return (
     <span class="amount">
@@ -51,8 +66,8 @@ function RequestChange({ workload }: { readonly workload: WorkloadReview | undef
 
 const parts = [
   { name: 'stays', style: 'fill-within' },
-  { name: 'too much', style: 'fill-rest' },
-  { name: 'too little', style: 'fill-over' },
+  { name: 'freed', style: 'fill-rest' },
+  { name: 'added', style: 'fill-over' },
 ] as const;
 
 /** In the order of `parts`. An unknown amount has no length. */

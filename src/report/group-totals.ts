@@ -1,15 +1,18 @@
 /** Totals by namespace, or by the value of a team label. */
+
 import { fullName } from '../cluster/names.ts';
 import type { WorkloadKey } from '../cluster/pod.ts';
 import { groupBy } from '../foundation/maps.ts';
 import { sortBy } from '../foundation/sort.ts';
 import { compareText } from '../foundation/text.ts';
+import type { PlanTotals } from '../review/plan-totals.ts';
 import type { ClusterReview, WorkloadReview } from '../review/review.ts';
-import { type Totals, totalsOf } from '../review/totals.ts';
+import { type Totals, totalsOf, withPlan } from '../review/totals.ts';
 import { amountsOf } from '../review/workload-amounts.ts';
 import { costOf, moneyText, type Price } from './price.ts';
 import type { Report } from './report.ts';
 import { savedBytes } from './savings.ts';
+import { plannedTotals, shownTotals } from './scope.ts';
 import { type Column, totalText } from './text.ts';
 import { killTally, mayMissEvictions, ownEvictions, tallyOf, workloadOf } from './window-events.ts';
 
@@ -22,6 +25,21 @@ export interface Costs {
   readonly saved: number | null;
 }
 
+export interface PlannedAmounts extends PlanTotals {
+  readonly costs: Costs | null;
+}
+
+/** Null without a plan. */
+export function plannedAmounts(report: Report, workloads?: readonly WorkloadReview[]): PlannedAmounts | null {
+  const { price, cluster } = report;
+  const plan = plannedTotals(report, workloads);
+  if (plan === undefined) return null;
+  return {
+    ...plan,
+    costs: price === undefined ? null : costsOf(shownTotals(report, workloads), price, cluster),
+  };
+}
+
 export interface GroupTotals extends Totals {
   /** Null for the workloads without the team label. */
   readonly name: string | null;
@@ -29,6 +47,8 @@ export interface GroupTotals extends Totals {
   readonly evictions: number | null;
   readonly oomKills: number | null;
   readonly costs: Costs | null;
+  /** What its patches do. The fields above are those of all recommendations. Null without a plan. */
+  readonly plan: PlannedAmounts | null;
 }
 
 export function costsOf(
@@ -62,6 +82,7 @@ export function groupTotals(report: Report, mostRows = Infinity): readonly Group
       evictions: tallyOf(evictions, mayMissEvictions(report)).count,
       oomKills: killTally(own).count,
       costs: price === undefined ? null : costsOf(totals, price, report.cluster),
+      plan: plannedAmounts(report, own),
     };
   };
   const names = [...new Set([...members.keys(), ...evicted.keys()])].sort(compareText);
@@ -84,7 +105,13 @@ export interface GroupTable {
 /** Undefined for a single group, whose totals are those of the report. */
 export function groupTable(report: Report, mostRows?: number): GroupTable | undefined {
   const { teamLabel, price } = report;
-  const rows = groupTotals(report, mostRows);
+  const rows = groupTotals(report, mostRows).map(
+    (row): GroupTotals => ({
+      ...row,
+      ...withPlan(row, row.plan ?? undefined),
+      costs: row.plan?.costs ?? row.costs,
+    }),
+  );
   if (rows.length < 2) return undefined;
   const number = (
     title: string,

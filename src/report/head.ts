@@ -1,4 +1,5 @@
 /** The first screen of a report and its closing notes. Both include the workloads that `--top` hides. */
+
 import { count, enumerate, sentences } from '../advice/wording.ts';
 import { compareText } from '../foundation/text.ts';
 import { gapCaveat } from '../history/history-wording.ts';
@@ -9,17 +10,18 @@ import { type ClusterReview, nameOf, type WorkloadReview } from '../review/revie
 import { aboveLimitText, type Totals } from '../review/totals.ts';
 import { limitToRaiseOf } from '../review/workload-amounts.ts';
 import { firstChangesSection } from './first-changes.ts';
+import { headlineOf, notReadySection } from './plan-section.ts';
 import { costAside, moneyText, type Price } from './price.ts';
 import type { Report, Section } from './report.ts';
 import { bindingText, savingAside } from './savings.ts';
-import { reviewTotals, scopeText } from './scope.ts';
-import { exceptionNotes, sumsOf, totalText } from './text.ts';
+import { reviewTotals, scopeText, shownTotals } from './scope.ts';
+import { exceptionNotes, totalText } from './text.ts';
 import { tradeOffLines } from './trade-off.ts';
 import { trendLines } from './trend.ts';
 import { windowSection } from './window-events.ts';
 
 export interface ReviewHead {
-  /** What the recommendations free and add. */
+  /** What the plan frees and adds. */
   readonly gain: string;
   /** What is requested now, and how many nodes are spare. */
   readonly state: readonly string[];
@@ -35,12 +37,13 @@ export function reviewHead(report: Report): ReviewHead {
   const sections = [
     firstChangesSection(report),
     { title: 'Above a quota or LimitRange', lines: boundsExceededByReview(report) },
+    notReadySection(report),
     windowSection(report),
     { title: 'Who is evicted in a shortage', lines: tradeOff ? tradeOffLines(tradeOff) : [] },
     { title: `Since ${trend?.since.slice(0, 10)}`, lines: trend ? trendLines(trend, price) : [] },
   ];
   return {
-    gain: `${gainText(totals, scope, report)}.`,
+    gain: headlineOf(report) ?? `${gainText(totals, scope, report)}.`,
     state: sentences(
       requestedText(totals, price),
       (scope === undefined || price !== undefined) && bindingText(report.cluster),
@@ -66,7 +69,8 @@ function limitNotes(report: Report): readonly string[] {
 export function reviewNotes(report: Report): readonly string[] {
   const { cluster, filters, price, workloads, matching = workloads } = report;
   const resting = matching.length - reviewTotals(report).workloads;
-  const { freed, added } = sumsOf(workloads.map(({ effect }) => effect?.changeBytes ?? 0));
+  const shown = shownTotals(report, workloads);
+  const [freed, added] = [totalText(shown.freedBytes ?? 0), totalText(shown.addedBytes ?? 0)];
   const low = matching.filter(({ confidence }) => confidence === 'low').length;
   return sentences(
     ...limitNotes(report),
@@ -96,6 +100,7 @@ function isAboveContainerLimit(review: WorkloadReview): boolean {
   );
 }
 
+/** For a review without a plan. */
 function gainText(
   { workloads, freedBytes, addedBytes }: Totals,
   scope: string | undefined,

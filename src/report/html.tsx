@@ -23,12 +23,12 @@ import { reviewHead, reviewNotes } from './head.ts';
 import type { Report, Section } from './report.ts';
 import { reviewTitle } from './scope.ts';
 import {
+  columnsOf,
   foundIn,
   ratioText,
   recommendationText,
   remedyText,
   type Column as TextColumn,
-  workloadColumns,
 } from './text.ts';
 
 export function reviewHtml(review: Report, evaluatedAtMs: number): string {
@@ -112,7 +112,7 @@ function Page({ review, evaluatedAtMs }: { readonly review: Report; readonly eva
         </ul>
       )}
       <h2>{tableTitle}</h2>
-      <Table label={tableTitle} columns={htmlColumns(workloadColumns)} rows={workloads} />
+      <Table label={tableTitle} columns={htmlColumns(columnsOf(review))} rows={workloads} />
       {notes.length > 0 && <SectionCard section={{ title: 'Notes', lines: notes }} />}
     </main>
   );

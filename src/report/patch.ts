@@ -1,15 +1,15 @@
 import { lossText } from '../advice/planner/short-node.ts';
 import { insteadText, podNames } from '../advice/planner/trial.ts';
 import { count, enumerate, sentences } from '../advice/wording.ts';
-import { hasRole, isGroup } from '../cluster/role.ts';
+import { isGroup } from '../cluster/role.ts';
 import { formatMebibytes } from '../foundation/byte-text.ts';
 import type { RankedPod } from '../ranking/snapshot.ts';
 import type { ScopedReview } from '../review/choice.ts';
 import { keptLimitText } from '../review/kill-findings.ts';
 import type { RequestsPlan } from '../review/new-requests.ts';
 import { limitChangeOf, type ReviewPatch, sizedParts } from '../review/patch-plan.ts';
-import { namesOf, needsLess, type PatchChoice, type PatchSet, planPatchSet } from '../review/patch-set.ts';
-import { boundsExceededByPatches } from '../review/raises.ts';
+import { namesOf, type PatchChoice, type PatchSet, planPatchSet } from '../review/patch-set.ts';
+import { correctionNotes, needsLess, placeNote } from '../review/plan-notes.ts';
 import type { WorkloadReview } from '../review/review.ts';
 import { nameOf } from '../review/review.ts';
 import type { ContainerSizing } from '../sizing/container-sizing.ts';
@@ -34,12 +34,12 @@ export function patchSections(review: ScopedReview, choice: PatchChoice): PatchS
   const { plan, doubted, impossible, tooLarge } = set;
   const changed = plan.accepted;
   const notes = withheldNotes(review, set);
-  const isWithheld = doubted.length + impossible.length + tooLarge.length > 0;
+  const isWithheld = doubted.length + impossible.length + tooLarge.length + set.refusals.length > 0;
   if (changed.length === 0)
     return { head: isWithheld ? notes : [...notes, 'Nothing to change.'], sections: [] };
   const exposed = new Set(plan.evictedInstead);
   return {
-    head: [...totalsOf(changed), ...boundsExceededByPatches(changed, review), ...trialNotes(plan), ...notes],
+    head: [...totalsOf(changed), ...trialNotes(plan), ...notes],
     sections: changed.map((one) => ({
       notes: [...notesOf(one), ...reachNotes(one), ...confidenceNotes(one), ...riskNotes(one, exposed)],
       patch: one.patch,
@@ -49,8 +49,8 @@ export function patchSections(review: ScopedReview, choice: PatchChoice): PatchS
 
 /** What is left out, and the risks of the rest. */
 export function withheldNotes(review: ScopedReview, set: PatchSet): readonly string[] {
-  const { plan, held, small, risky, doubted, impossible, tooLarge, crowdedOut, killsUnknown } = set;
-  const { crowding, displaced } = plan;
+  const { held, small, risky, doubted, impossible, tooLarge, crowdedOut, killsUnknown } = set;
+  const { crowding, displaced, refusals } = set;
   const killing = review.workloads.flatMap((one) => {
     const text = keptLimitText(one);
     return text === undefined ? [] : `${nameOf(one)} (${text})`;
@@ -58,6 +58,13 @@ export function withheldNotes(review: ScopedReview, set: PatchSet): readonly str
   return sentences(
     killing.length > 0 &&
       `Warning: these keep the limit at which they were OOM-killed: ${killing.join(', ')}.`,
+    ...refusals.map((reason) => `Left out: ${reason}`),
+    ...review.workloads.flatMap((one) =>
+      sizedParts(one).map(
+        ({ name, limitDoubt }) =>
+          limitDoubt && `The limit of ${name} in ${nameOf(one)} stays: ${limitDoubt}.`,
+      ),
+    ),
     doubted.length > 0 &&
       `Left out: ${count(doubted.length, 'workload')} with incomplete or contradictory series (see evictrank check).`,
     impossible.length > 0 &&
@@ -97,7 +104,9 @@ function reachNotes({ review: { reach }, own, patch }: ReviewPatch): readonly st
   const doubted = reach.mayBeInjected.filter((name) => own.some((one) => one.name === name));
   if (patch === undefined) return [];
   return sentences(
-    reach.mayBeOwned && "if an operator owns it, set this in the operator's resource instead",
+    reach.mayBeOwned &&
+      reach.setter === undefined &&
+      "if an operator owns it, set this in the operator's resource instead",
     doubted.length > 0 &&
       `if a webhook injects ${enumerate(doubted)}, set that there and remove it from this patch`,
   );
@@ -192,22 +201,18 @@ export function notesOf(change: ReviewPatch): readonly string[] {
   const { review, own, injected } = change;
   const { workload } = review;
   const title = titleOfChange(change);
-  if (isGroup(workload.name))
-    return [title, 'these pods have no template in the cluster: set the request where they are created'];
-  if (hasRole(workload.name))
-    return [title, 'an operator creates these pods: change this role in its settings'];
-  if (!isPatchable(workload)) return [title, `a ${workload.kind} can't be changed: change it at its source`];
+  const place = placeNote(review);
+  if (
+    place !== undefined &&
+    (!isPatchable(workload) || isGroup(workload.name) || own.length + injected.length === 0)
+  )
+    return [title, place];
   if (own.length === 0 && injected.length === 0)
     return [
       title,
       'its containers are unknown or differ between its pods, or it has pod-level resources: set it by hand, or use --kubernetes.pod-specs=true',
     ];
-  const { owner } = review.reach;
-  return sentences(
-    title,
-    ...changeNotes(change),
-    owner !== undefined && `an operator would revert a patch: set this in ${owner}`,
-  );
+  return sentences(title, ...changeNotes(change), place);
 }
 
 export function changeNotes({ review, newRequestBytes, own, injected }: ReviewPatch): readonly string[] {
@@ -216,6 +221,7 @@ export function changeNotes({ review, newRequestBytes, own, injected }: ReviewPa
     ...own.map(containerNote),
     ...injected.map(injectedNote),
     ...shortfallNotes(review, newRequestBytes),
+    ...correctionNotes(review),
     ...(effect?.qosAfter === undefined || effect.qosAfter === effect.qosBefore
       ? []
       : [`class: ${effect?.qosBefore} → ${effect?.qosAfter}`]),

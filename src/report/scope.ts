@@ -1,6 +1,8 @@
 import { enumerate } from '../advice/wording.ts';
 import type { ScopedReview } from '../review/choice.ts';
-import { type Totals, totalsOf } from '../review/totals.ts';
+import { entryOf } from '../review/plan.ts';
+import { type PlanTotals, planTotalsOf } from '../review/plan-totals.ts';
+import { type Totals, totalsOf, withPlan } from '../review/totals.ts';
 import { amountsOf } from '../review/workload-amounts.ts';
 
 /** Such as `namespace shop, kind Job`; undefined for the whole cluster. */
@@ -21,6 +23,21 @@ export function scopeText({ filters }: ScopedReview): string | undefined {
 export function reviewTitle(review: ScopedReview): string {
   const scope = scopeText(review);
   return scope === undefined ? 'Capacity review' : `Capacity review: ${scope}`;
+}
+
+/** Undefined for a snapshot, which has no plan. Like all totals, it leaves out workloads without pods. */
+export function plannedTotals(
+  review: ScopedReview,
+  workloads = review.matching ?? review.workloads,
+): PlanTotals | undefined {
+  if (review.source === 'snapshot') return undefined;
+  return planTotalsOf(workloads.flatMap((one) => (one.replicas > 0 && entryOf(one, review)) || []));
+}
+
+/** With the freed and added memory of the plan, if there is one. Views show these. */
+export function shownTotals(review: ScopedReview, workloads = review.matching ?? review.workloads): Totals {
+  const totals = totalsOf(workloads.map(amountsOf));
+  return withPlan(totals, plannedTotals(review, workloads));
 }
 
 export function reviewTotals({ workloads, matching = workloads }: ScopedReview): Totals {

@@ -6,6 +6,7 @@ import { formatMebibyteDifference, formatMebibytes, readableBytes } from '../fou
 import { sortBy } from '../foundation/sort.ts';
 import type { ScopedReview } from '../review/choice.ts';
 import { type Finding, percent } from '../review/findings.ts';
+import { entryOf } from '../review/plan.ts';
 import type { WorkloadReview } from '../review/review.ts';
 import { nameOf } from '../review/review.ts';
 import { limitToRaiseOf } from '../review/workload-amounts.ts';
@@ -79,6 +80,13 @@ export const workloadColumns: readonly Column<WorkloadReview>[] = [
   { title: 'Class', dropOrder: 3, text: classText },
   { title: 'Confidence', dropOrder: 5, text: ({ confidence }) => confidence ?? '' },
 ];
+
+/** With the status last, so that the other columns keep their places. */
+export function columnsOf(review: ScopedReview): readonly Column<WorkloadReview>[] {
+  if (review.source === 'snapshot') return workloadColumns;
+  const text = (one: WorkloadReview): string => entryOf(one, review)?.status ?? '';
+  return [...workloadColumns, { title: 'Status', dropOrder: 10, text }];
+}
 
 /** Every finding with its subject, the most urgent first. */
 export function foundIn({

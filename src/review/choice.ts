@@ -1,6 +1,5 @@
 /** Which workloads a report shows, and in which order. */
 import { sentences } from '../advice/wording.ts';
-import type { BoundsLookup } from '../cluster/namespace-bounds.ts';
 import type { WorkloadKey } from '../cluster/pod.ts';
 import type { WaitingPod } from '../cluster/workload-facts.ts';
 import { kindMatcher, workloadMatcher } from '../cluster/workload-name.ts';
@@ -32,8 +31,6 @@ export interface ScopedReview extends Review {
   readonly filters?: ReviewFilters;
   /** All workloads that pass the filters. With `--top`, `workloads` has fewer. */
   readonly matching?: readonly WorkloadReview[];
-  /** Absent if quotas and LimitRanges are unknown. */
-  readonly boundsOf?: BoundsLookup | undefined;
   readonly teamOf?: TeamLookup | undefined;
 }
 
@@ -94,6 +91,7 @@ export function chooseWorkloads(
   const selection = {
     ...review,
     teamOf,
+    all: review.workloads,
     matching: workloads,
     workloads: parts.flatMap((part) => part.slice(0, choice.top)),
   };

@@ -19,22 +19,15 @@ export interface NewRequest {
 /** The trial is that of the accepted patches, at the default loss and with pods at their peaks. */
 export interface RequestsPlan<Request> extends Trial {
   readonly accepted: readonly Request[];
-  /** Lower requests that let the scheduler add more pods than a node has memory for. */
-  readonly crowding: readonly Request[];
-  /** The pods that those new pods would displace. */
-  readonly displaced: readonly RankedPod[];
   /** Nodes with patched pods. */
   readonly simulatedNodes: number;
   readonly uncheckedNodes: readonly string[];
 }
 
-/** A higher request is always accepted: even if it saves no pod, it keeps the scheduler from overfilling the node. */
-export function planNewRequests<Request extends NewRequest>(
-  requests: readonly Request[],
+export function tryNewRequests<Request extends NewRequest>(
+  accepted: readonly Request[],
   nodes: readonly RankedNode[],
 ): RequestsPlan<Request> {
-  const refused = findCrowding(requests, nodes);
-  const accepted = requests.filter((one) => !refused.has(one));
   const changes = new Map(
     accepted.flatMap(({ pods, patchedBytes }) =>
       patchedBytes === undefined
@@ -51,8 +44,6 @@ export function planNewRequests<Request extends NewRequest>(
   }
   return {
     accepted,
-    crowding: requests.filter((one) => refused.has(one)),
-    displaced: [...new Set([...refused.values()].flat())],
     saved: trials.flatMap(({ saved }) => saved),
     evictedInstead: trials.flatMap(({ evictedInstead }) => evictedInstead),
     simulatedNodes: trials.length,
@@ -62,9 +53,10 @@ export function planNewRequests<Request extends NewRequest>(
 
 /**
  * Lowers requests one by one, the largest gain first, and lets new pods use the memory that is freed.
+ * A higher request is always accepted: even if it saves no pod, it keeps the scheduler from overfilling the node.
  * @returns the requests that a node has no memory for, each with the pods that would be evicted.
  */
-function findCrowding(
+export function findCrowding(
   requests: readonly NewRequest[],
   nodes: readonly RankedNode[],
 ): ReadonlyMap<NewRequest, readonly RankedPod[]> {

@@ -52,7 +52,10 @@ export function planReviewPatch(review: WorkloadReview): ReviewPatch | undefined
   const own = containers.filter(({ name }) => !reach.injected.includes(name));
   const injected = containers.filter((container) => !own.includes(container));
   const change = podLevel ? podLevelPatch(changeOf(podLevel)) : containersPatch(own.map(changeOf));
-  const patch = reach.owner === undefined ? workloadPatch(workload, change) : undefined;
+  // An autoscaler overwrites requests, but it ends no kill at a limit that is too low.
+  const isOnlyForLimit =
+    reach.setter?.kind === 'autoscaler' && wasKilled(review) && own.some((one) => limitChangeOf(one) > 0);
+  const patch = reach.setter === undefined || isOnlyForLimit ? workloadPatch(workload, change) : undefined;
   const ownBytes =
     spec && injected.length > 0 ? quantityToNumber(podRequest(applySizing(spec, own), 'memory')) : after;
   return {
@@ -62,7 +65,7 @@ export function planReviewPatch(review: WorkloadReview): ReviewPatch | undefined
     newRequestBytes: after,
     patchedBytes: patch && ownBytes,
     changeBytes: changeBytesOf(review, containers),
-    patchedChangeBytes: patch === undefined ? 0 : changeBytesOf(review, own),
+    patchedChangeBytes: patch === undefined || isOnlyForLimit ? 0 : changeBytesOf(review, own),
     own,
     injected,
     patch,
@@ -89,7 +92,7 @@ export function limitChangeOf({
 }
 
 /** Any amount is worth a restart if pods are evicted early without it, or were killed at their limit. */
-function isSmall(review: WorkloadReview, beforeBytes: number, afterBytes: number): boolean {
+export function isSmall(review: WorkloadReview, beforeBytes: number, afterBytes: number): boolean {
   const { pods, hourly, oomKills = 0 } = review;
   const canBeEvicted = !pods.some(({ pod }) => isCriticalPod(pod));
   if (canBeEvicted && afterBytes > beforeBytes && (hourly?.peakBytes ?? 0) > beforeBytes) return false;

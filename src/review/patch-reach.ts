@@ -1,4 +1,5 @@
-/** What a patch of a workload can change. Webhooks add containers that its template lacks, and operators revert patches. */
+/** What a patch of a workload can change. Webhooks add containers that its template lacks, and others overwrite its amounts. */
+import type { AmountSetter, SetterLookup } from '../cluster/amount-setters.ts';
 import { joinKey } from '../cluster/keys.ts';
 import type { WorkloadKey } from '../cluster/pod.ts';
 import { groupBy } from '../foundation/maps.ts';
@@ -11,8 +12,8 @@ export type TemplateLookup = (workload: WorkloadKey) => WorkloadTemplate | undef
 export interface PatchReach {
   /** The names of the containers that the template lacks. */
   readonly injected: readonly string[];
-  /** The controller of the workload itself, such as `Prometheus/main`. */
-  readonly owner: string | undefined;
+  /** Undefined if nothing is known to overwrite the template. */
+  readonly setter: AmountSetter | undefined;
   /** What series can't rule out. With the template, there is no such doubt. */
   readonly mayBeInjected: readonly string[];
   readonly mayBeOwned: boolean;
@@ -30,6 +31,7 @@ const leastSharing = 3;
 export function patchReachLookup(
   all: readonly Subject[],
   templateOf?: TemplateLookup,
+  setterOf?: SetterLookup,
 ): (subject: Subject) => PatchReach {
   const shared = sharedSidecars(all);
   const operated = new Set(
@@ -38,9 +40,12 @@ export function patchReachLookup(
   return (subject) => {
     const { workload, containers } = subject;
     const template = templateOf?.(workload);
+    const setter =
+      setterOf?.(workload) ??
+      (template?.owner ? ({ kind: 'operator', place: template.owner } as const) : undefined);
     if (template !== undefined) {
       const injected = namesOf(containers).filter((name) => !template.containers.includes(name));
-      return { injected, owner: template.owner, mayBeInjected: [], mayBeOwned: false };
+      return { injected, setter, mayBeInjected: [], mayBeOwned: false };
     }
     const isInjected = (one: ContainerSizing): boolean =>
       injectorOf(one.name) !== undefined || (containers.length > 1 && shared.has(sidecarKey(workload, one)));
@@ -48,9 +53,9 @@ export function patchReachLookup(
     const words = [workload.name, ...namesOf(containers)].flatMap((name) => name.split('-'));
     return {
       injected: namesOf(containers.filter(isInjected)),
-      owner: undefined,
+      setter,
       mayBeInjected: namesOf(sidecarsOf({ workload, containers: others })),
-      // No series has the owner of a workload. Operators mostly make StatefulSets, or are named after what they run.
+      // Series have at most the owner of a Deployment. Operators mostly make StatefulSets, or are named after what they run.
       mayBeOwned:
         workload.kind === 'StatefulSet' ||
         (!words.includes('operator') && words.some((word) => operated.has(word))),

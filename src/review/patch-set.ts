@@ -1,14 +1,16 @@
-/** Which recommendations of a review become patches, and why the others don't. */
+/** The part of the plan that is about the chosen workloads, as patches and lists of what is left out. */
 import { enumerate } from '../advice/wording.ts';
 import { joinKey } from '../cluster/keys.ts';
 import { UsageError } from '../foundation/errors.ts';
 import { groupBy } from '../foundation/maps.ts';
-import { fitsNodes, mayLowerLimits } from '../sizing/gate.ts';
+import type { RankedPod } from '../ranking/snapshot.ts';
+import { mayLowerLimits } from '../sizing/gate.ts';
 import type { Abstention } from '../sizing/recommendation.ts';
-import { planNewRequests, type RequestsPlan } from './new-requests.ts';
-import { highestBytes, limitChangeOf, planReviewPatch, type ReviewPatch, sizedParts } from './patch-plan.ts';
+import { type RequestsPlan, tryNewRequests } from './new-requests.ts';
+import { limitChangeOf, type ReviewPatch, sizedParts } from './patch-plan.ts';
+import { type Obstacle, planOf } from './plan.ts';
+import { needsLess } from './plan-notes.ts';
 import { nameOf, type Review, type WorkloadReview } from './review.ts';
-import { findCrowdedOut } from './shared-room.ts';
 
 export interface PatchChoice {
   /** Also changes that are not worth a restart. */
@@ -31,25 +33,31 @@ export interface PatchSet {
   readonly crowdedOut: readonly ReviewPatch[];
   /** Workloads whose limits are not lowered, because their OOM kills are unknown. */
   readonly killsUnknown: readonly WorkloadReview[];
+  /** Lower requests that let the scheduler add more pods than a node has memory for. */
+  readonly crowding: readonly ReviewPatch[];
+  /** The pods that those new pods would displace. */
+  readonly displaced: readonly RankedPod[];
+  /** Why the API server would refuse the pods of other changes. */
+  readonly refusals: readonly string[];
   /** How many changes are left out because they are not worth a restart. */
   readonly small: number;
 }
 
 /** @throws UsageError if patches for several clusters would overwrite each other */
-export function planPatchSet({ workloads, rankedNodes }: Review, { includesSmall }: PatchChoice): PatchSet {
+export function planPatchSet(review: Review, { includesSmall }: PatchChoice = {}): PatchSet {
+  const { workloads, rankedNodes } = review;
+  const whole = planOf(includesSmall && !review.includesSmall ? { ...review, includesSmall } : review);
+  const decisions = workloads.flatMap((one) => whole.get(one) ?? []);
+  const obstacles = decisions.flatMap(({ obstacle }) => obstacle ?? []);
+  const stoppedBy = (kind: Obstacle['kind'] | undefined): ReviewPatch[] =>
+    decisions.flatMap(({ change, obstacle }) => (change && obstacle?.kind === kind ? change : []));
   const withheld = (reason: Abstention): WorkloadReview[] =>
     workloads.filter(({ recommendation }) => recommendation.abstention === reason);
-  const proposed = workloads.flatMap((one) => planReviewPatch(one) ?? []);
-  const fits = (one: ReviewPatch): boolean => fitsNodes(one.review, highestBytes(one));
-  const planned = proposed.filter(fits);
-  const limited = workloads.filter((one) => sizedParts(one).some(({ isLimitHeld }) => isLimitHeld));
-  const isHeldByGate = (one: WorkloadReview): boolean => !mayLowerLimits(one) && needsLess(one);
-  const worthwhile = planned.filter(({ isSmall }) => includesSmall || !isSmall);
-  const crowdedOut = findCrowdedOut(worthwhile, rankedNodes);
-  const plan = planNewRequests(
-    worthwhile.filter((one) => !crowdedOut.includes(one)),
-    rankedNodes,
+  const limited = workloads.filter((one) =>
+    sizedParts(one).some(({ isLimitHeld, limitDoubt }) => isLimitHeld && limitDoubt === undefined),
   );
+  const isHeldByGate = (one: WorkloadReview): boolean => !mayLowerLimits(one) && needsLess(one);
+  const plan = tryNewRequests(stoppedBy(undefined), rankedNodes);
   requireDistinctTargets(plan.accepted);
   return {
     plan,
@@ -60,17 +68,13 @@ export function planPatchSet({ workloads, rankedNodes }: Review, { includesSmall
     killsUnknown: limited.filter(isHeldByGate),
     doubted: withheld('doubtful_inputs'),
     impossible: withheld('impossible_peak'),
-    tooLarge: [
-      ...withheld('too_large_for_nodes'),
-      ...proposed.filter((one) => !fits(one)).map(({ review }) => review),
-    ],
-    crowdedOut,
-    small: planned.length - worthwhile.length,
+    tooLarge: [...withheld('too_large_for_nodes'), ...stoppedBy('too_large').map((one) => one.review)],
+    crowdedOut: stoppedBy('crowded_out'),
+    crowding: stoppedBy('crowding'),
+    displaced: [...new Set(obstacles.flatMap((one) => (one.kind === 'crowding' ? one.displaced : [])))],
+    refusals: obstacles.flatMap((one) => (one.kind === 'refused' ? one.reason : [])),
+    small: stoppedBy('small').length,
   };
-}
-
-export function needsLess({ recommendation, requestBytes = 0 }: WorkloadReview): boolean {
-  return (recommendation.requestBytes ?? 0) < requestBytes;
 }
 
 /** A patch names no cluster, so the last one for a workload would win in all of them. @throws UsageError */

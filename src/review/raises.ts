@@ -1,15 +1,16 @@
 /** Which ResourceQuotas and LimitRanges the recommendations of a review exceed. */
 import { noBounds } from '../cluster/namespace-bounds.ts';
-import { applySizing, type ContainerSizing } from '../sizing/container-sizing.ts';
-import { exceededBounds, type Raise } from '../sizing/namespace-gate.ts';
+import { sortBy } from '../foundation/sort.ts';
+import { applyPodLevel, applySizing, type ContainerSizing } from '../sizing/container-sizing.ts';
+import { createAdmissionGate, exceededBounds, type Raise } from '../sizing/namespace-gate.ts';
 import type { ScopedReview } from './choice.ts';
 import type { ReviewPatch } from './patch-plan.ts';
-import type { WorkloadReview } from './review.ts';
+import { nameOf, type Review, type WorkloadReview } from './review.ts';
 
 function raiseOf(
   review: WorkloadReview,
   newRequestBytes: number | undefined,
-  { boundsOf }: ScopedReview,
+  { boundsOf }: Pick<Review, 'boundsOf'>,
 ): Raise[] {
   const { workload, pods, requestBytes, spec: before, podLevel } = review;
   if (newRequestBytes === undefined || requestBytes === undefined) return [];
@@ -19,8 +20,10 @@ function raiseOf(
   // The next pod of a resting workload needs its whole request, because the quota counts none of it now.
   if (pods.length === 0) return newRequestBytes > requestBytes ? [{ ...raise, requestsBytes: [0] }] : [];
   const requestsBytes = pods.map(({ pod }) => pod.requestBytes ?? requestBytes);
-  if (before === undefined || podLevel !== undefined) return [{ ...raise, requestsBytes }];
-  const after = applySizing(before, containersFor(review, newRequestBytes));
+  if (before === undefined) return [{ ...raise, requestsBytes }];
+  const after = podLevel
+    ? applyPodLevel(before, podLevel)
+    : applySizing(before, containersFor(review, newRequestBytes));
   return [{ ...raise, requestsBytes, specs: { before, after } }];
 }
 
@@ -39,9 +42,39 @@ function containersFor(
 
 export function boundsExceededByReview(review: ScopedReview): string[] {
   const { workloads, matching = workloads } = review;
-  return exceededBounds(matching.flatMap((one) => raiseOf(one, one.recommendation.requestBytes, review)));
+  return exceededBounds(
+    matching.filter(isChanged).flatMap((one) => raiseOf(one, one.recommendation.requestBytes, review)),
+  );
 }
 
-export function boundsExceededByPatches(patches: readonly ReviewPatch[], review: ScopedReview): string[] {
-  return exceededBounds(patches.flatMap((one) => raiseOf(one.review, one.newRequestBytes, review)));
+function isChanged({ recommendation, requestBytes }: WorkloadReview): boolean {
+  return recommendation.requestBytes !== requestBytes;
+}
+
+/** The changes whose pods the API server would refuse, and why. Killed workloads get the room in a quota first, then the smallest raises. */
+export function findRefused(
+  changes: readonly ReviewPatch[],
+  review: Pick<Review, 'boundsOf'>,
+): ReadonlyMap<ReviewPatch, string> {
+  const refused = new Map<ReviewPatch, string>();
+  if (review.boundsOf === undefined) return refused;
+  const admit = createAdmissionGate();
+  const bySize = sortBy(
+    sortBy(changes, (one) => nameOf(one.review)),
+    ({ changeBytes }) => changeBytes,
+  );
+  for (const change of sortBy(bySize, (one) => (one.review.oomKills ? 0 : 1))) {
+    const [refusal] = raiseOf(change.review, change.patchedBytes ?? change.newRequestBytes, review).flatMap(
+      (raise) => admit(asPatched(raise, change), { isOnlyTried: change.patch === undefined }),
+    );
+    if (refusal !== undefined) refused.set(change, refusal);
+  }
+  return refused;
+}
+
+/** A patch leaves injected containers as they are. */
+function asPatched(raise: Raise, { review, own, patch }: ReviewPatch): Raise {
+  const { spec, podLevel, workload } = review;
+  const specs = patch && spec && !podLevel ? { before: spec, after: applySizing(spec, own) } : raise.specs;
+  return { ...raise, specs, hasSurge: workload.kind === 'Deployment' };
 }

@@ -1,7 +1,9 @@
 import { excessiveSystemUse } from '../advice/system-use.ts';
 import { sentences } from '../advice/wording.ts';
+import { providerLookup } from '../cluster/amount-setters.ts';
 import { joinKey } from '../cluster/keys.ts';
 import { fullName } from '../cluster/names.ts';
+import type { BoundsLookup } from '../cluster/namespace-bounds.ts';
 import { largestLike } from '../cluster/node-supply.ts';
 import type { Pod } from '../cluster/pod.ts';
 import { workloadText } from '../cluster/workload.ts';
@@ -61,6 +63,12 @@ export interface Review {
   readonly workloads: readonly WorkloadReview[];
   /** Where patches are simulated. */
   readonly rankedNodes: readonly RankedNode[];
+  /** Absent if quotas and LimitRanges are unknown. */
+  readonly boundsOf?: BoundsLookup | undefined;
+  /** Set if `workloads` is a choice. The plan is made for all, so that no filter changes a status. */
+  readonly all?: readonly WorkloadReview[];
+  /** The plan also has changes that are not worth a restart. */
+  readonly includesSmall?: boolean;
   readonly nodes: readonly NodeReview[];
   readonly cluster: ClusterReview;
   /** Missing data and its effect. */
@@ -110,7 +118,12 @@ export function reviewCapacity(
     const canEnd = (sized.oomKills ?? 0) > 0 || pods.some(({ pod }) => !isCriticalPod(pod));
     return { ...sized, findings, isInDanger: canEnd && findings.some(isDanger) };
   });
-  const reachOf = patchReachLookup(reviewed, facts.templateOf);
+  const providerOf = providerLookup(nodes.map(({ node }) => node));
+  const reachOf = patchReachLookup(
+    reviewed,
+    facts.templateOf,
+    (one) => facts.setterOf?.(one) ?? providerOf(one),
+  );
   const used = new Set(reviewed.map(({ exception }) => exception));
   const allocatable = nodes.flatMap(({ node }) => largestLike(node) ?? []);
   const changes = reviewed.map(({ effect }) => effect?.changeBytes ?? 0);
@@ -127,6 +140,7 @@ export function reviewCapacity(
     source: facts.source,
     workloads: reviewed.map((one) => ({ ...one, reach: reachOf(one) })),
     rankedNodes: nodes,
+    boundsOf: facts.boundsOf,
     nodes: nodes.map((node, i) => {
       const own = memories[i] ?? memoryOfNode(node);
       const { cluster, name } = node.node;
@@ -189,7 +203,7 @@ function summarizeResting(
   nodes: readonly RankedNode[],
   { restingWorkloads, historyOf }: ReviewFacts,
 ): SummarizedWorkload[] {
-  const boundsOf = nodeBoundsLookup(nodes);
+  const boundsOf = nodeBoundsLookup(nodes, { isResting: true });
   return restingWorkloads.flatMap((workload) => {
     const { facts, hours = [], requestRatios, lastRequestBytes: requestBytes } = historyOf(workload);
     if (requestBytes === undefined) return [];

@@ -1,4 +1,5 @@
 import { count } from '../advice/wording.ts';
+import type { PlanTotals } from './plan-totals.ts';
 
 /** What a workload adds to the totals, for all its pods. */
 export interface WorkloadAmounts {
@@ -35,6 +36,12 @@ export function totalsOf(workloads: readonly WorkloadAmounts[]): Totals {
     freedBytes: sum(changes.map((bytes) => Math.max(0, -bytes))),
     addedBytes: sum(changes.map((bytes) => Math.max(0, bytes))),
   };
+}
+
+/** Replaces what all recommendations would free and add with what the patches do. Unknown amounts stay unknown. */
+export function withPlan(totals: Totals, plan: PlanTotals | undefined): Totals {
+  if (plan === undefined || totals.freedBytes === null) return totals;
+  return { ...totals, freedBytes: plan.freedBytes, addedBytes: plan.addedBytes };
 }
 
 export function aboveLimitText(workloads: number): string {

@@ -1,3 +1,4 @@
+import type { SetterLookup } from '../cluster/amount-setters.ts';
 import type { WorkloadKey } from '../cluster/pod.ts';
 import type { WorkloadFacts } from '../cluster/workload-facts.ts';
 import { quantityToNumber } from '../foundation/quantity.ts';
@@ -10,20 +11,25 @@ import type { MeasuredWorkload, SizingRule } from '../ranking/workload-summary.t
 import { recommendForWorkload } from '../ranking/workload-summary.ts';
 import { type ContainerSizing, sizeSpec } from '../sizing/container-sizing.ts';
 import { killedNeedBytes, mayLowerLimits, wasKilled } from '../sizing/gate.ts';
+<<<<<<< HEAD
 import { noWorkloadHistory, type WorkloadHistory } from '../sizing/history.ts';
 import type { Margin } from '../sizing/margin.ts';
+=======
+import { noWorkloadHistory } from '../sizing/history.ts';
+>>>>>>> d7729b7a (Make one plan, with a status for each workload)
 import type { Recommendation } from '../sizing/recommendation.ts';
 import type { RevisionNotes } from '../sizing/rollbacks.ts';
+import { type CorrectionFacts, correctionsFor } from './corrections.ts';
 import { currentSpec } from './current-template.ts';
-import type { TemplateLookup } from './patch-reach.ts';
 
 /** What the review knows in addition to a snapshot. Undefined = unknown. */
-export interface ReviewFacts extends Omit<WorkloadFacts, 'stillExists'> {
+export interface ReviewFacts
+  extends Omit<WorkloadFacts, 'stillExists' | 'boundsOf' | 'setterOf'>,
+    CorrectionFacts {
   readonly source: 'prometheus' | 'snapshot';
-  readonly templateOf?: TemplateLookup | undefined;
+  readonly setterOf?: SetterLookup | undefined;
   /** CronJobs between two runs, and workloads that are scaled to zero. */
   readonly restingWorkloads: readonly WorkloadKey[];
-  historyOf(workload: WorkloadKey): WorkloadHistory;
 }
 
 export const noFacts: ReviewFacts = {
@@ -113,7 +119,17 @@ export function sizeWorkload(
       : undefined;
   const distances = pods.flatMap(({ distanceBytes }) => distanceBytes ?? []);
   const spec = specOf(pods, facts);
-  const { containers, podLevel, patched } = sizeSpec(spec, history.containerHours?.() ?? new Map(), need);
+  const { containers, podLevel, patched } = sizeSpec(
+    spec,
+    history.containerHours?.() ?? new Map(),
+    need,
+    need &&
+      correctionsFor(
+        workload,
+        pods.map(({ pod }) => pod),
+        facts,
+      ),
+  );
   const qosBefore = pods[0]?.pod.qosClass;
   return {
     ...summary,

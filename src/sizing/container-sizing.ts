@@ -29,6 +29,10 @@ export interface ContainerSizing {
   readonly recommendedLimitBytes: number | undefined;
   /** True if the request can't change because the limit can't: limits must stay, or too little is known to lower this one. */
   readonly isLimitHeld: boolean;
+  /** Set if a lower limit is held back because it may be too low: why. */
+  readonly limitDoubt?: string;
+  /** Set if a LimitRange demands more than is needed: which of its bounds. */
+  readonly floorSource?: string;
 }
 
 /** What the whole pod needs, including its overhead. */
@@ -55,14 +59,22 @@ interface SizedSpec {
   readonly patched?: PodSpec;
 }
 
+/** Corrects recommended amounts for what the peaks don't show. */
+export interface Corrections {
+  ofContainers(containers: readonly ContainerSizing[], spec: PodSpec): readonly ContainerSizing[];
+  ofPodLevel(podLevel: ContainerSizing): ContainerSizing;
+}
+
 export function sizeSpec(
   spec: PodSpec | undefined,
   hours: ReadonlyMap<string, readonly number[]>,
   need: PodNeed | undefined,
+  corrections?: Corrections,
 ): SizedSpec {
   if (spec === undefined) return { containers: [] };
   if (!hasPodLevelResources(spec)) {
-    const containers = sizeContainers(spec, hours, need);
+    const sized = sizeContainers(spec, hours, need);
+    const containers = corrections?.ofContainers(sized, spec) ?? sized;
     return { containers, patched: applySizing(spec, containers) };
   }
   const asOneContainer = {
@@ -70,9 +82,17 @@ export function sizeSpec(
     containers: [{ name: 'pod level', ...spec.resources }],
     initContainers: [],
   };
-  const [podLevel] = sizeContainers(asOneContainer, new Map(), need && podLevelNeed(spec, need));
-  const patched = { ...spec, resources: withSizing(spec.resources, podLevel) };
-  return { containers: sizeContainers(spec, hours, undefined), podLevel, patched };
+  const [sized] = sizeContainers(asOneContainer, new Map(), need && podLevelNeed(spec, need));
+  const podLevel = sized && (corrections?.ofPodLevel(sized) ?? sized);
+  return {
+    containers: sizeContainers(spec, hours, undefined),
+    podLevel,
+    patched: applyPodLevel(spec, podLevel),
+  };
+}
+
+export function applyPodLevel(spec: PodSpec, podLevel: ContainerSizing | undefined): PodSpec {
+  return { ...spec, resources: withSizing(spec.resources ?? {}, podLevel) };
 }
 
 /** The API server rejects a pod-level request or limit below that of the containers. */

@@ -1,8 +1,10 @@
 /** What the ledger says at one time, for ranks and recommended requests. */
+
 import type { PastNodesLookup } from '../cluster/node-supply.ts';
 import type { Pod, WorkloadKey } from '../cluster/pod.ts';
 import type { InputProblem } from '../cluster/problem.ts';
 import type { KillProof } from '../kubelet/kill-cause.ts';
+import type { TemplateSpec } from '../ledger/ledger.ts';
 import type { PodPeak, RunningPod } from '../ledger/pod-peaks.ts';
 import type { ByHand, GateFacts } from './gate.ts';
 import type { LeakTrend } from './leaks.ts';
@@ -38,6 +40,12 @@ export interface PastFacts extends Omit<GateFacts, 'requestBytes' | 'largestNode
   readonly leak?: LeakTrend | undefined;
 }
 
+/** What a running pod is made from, and since when it is listed. */
+export interface PodTemplate {
+  readonly spec: TemplateSpec;
+  readonly firstHour: number;
+}
+
 /** All hours are those of the window, oldest first; NaN = no data. Undefined is unknown. */
 export interface WorkloadHistory {
   readonly facts: PastFacts;
@@ -49,6 +57,10 @@ export interface WorkloadHistory {
   readonly containerHours?: (() => ReadonlyMap<string, readonly number[]>) | undefined;
   /** The highest peak / request among its pods. Undefined if they all had today's containers and request. */
   readonly requestRatios?: readonly number[] | undefined;
+  /** One of its pods started in an hour that counts. */
+  readonly isStartSeen?: boolean | undefined;
+  /** By the name of a running pod. */
+  readonly podTemplates?: (() => ReadonlyMap<string, PodTemplate>) | undefined;
   /** Of its last pod. */
   readonly lastRequestBytes?: number | undefined;
   /** Undefined if no earlier revision matters. */

@@ -1,13 +1,14 @@
-/** The checks of the gate that withhold nothing, because users can change a ResourceQuota or LimitRange. */
+/** Whether the API server admits pods with new amounts. The recommendation stays, because users can change a bound. */
 
 import { joinKey } from '../cluster/keys.ts';
+import { brokenBounds, withRangeDefaults } from '../cluster/limit-ranges.ts';
 import type { InNamespace, MemoryQuota, NamespaceBounds } from '../cluster/namespace-bounds.ts';
 import { formatMebibytes } from '../foundation/byte-text.ts';
 import { groupBy } from '../foundation/maps.ts';
-import { quantityToNumber } from '../foundation/quantity.ts';
-import { listContainers, type PodSpec, type Resources } from '../kubelet/pod-spec.ts';
+import { quantityOfBytes, quantityToNumber } from '../foundation/quantity.ts';
+import type { PodSpec } from '../kubelet/pod-spec.ts';
 import { cgroupLimit } from '../kubelet/request.ts';
-import { memoryOf } from './memory-amount.ts';
+import { invalidResources } from '../kubernetes/manifest-resources.ts';
 
 /** A new request for the pods of a workload, or for one pod. */
 export interface Raise extends InNamespace {
@@ -16,6 +17,8 @@ export interface Raise extends InNamespace {
   /** The current request of each pod that gets the new one. */
   readonly requestsBytes: readonly number[];
   readonly newRequestBytes: number;
+  /** Its rollout creates a pod before it deletes one. */
+  readonly hasSurge?: boolean;
   /** Undefined if the containers are unknown. */
   readonly specs?: { readonly before: PodSpec; readonly after: PodSpec } | undefined;
 }
@@ -25,10 +28,49 @@ export function exceededBounds(raises: readonly Raise[]): string[] {
   const entries = raises.flatMap((raise) => raise.bounds.quotas.map((quota) => chargeOf(raise, quota)));
   const byQuota = groupBy(
     entries.filter(({ addedBytes, isCounted }) => addedBytes > 0 && isCounted),
-    ({ raise, quota }) => joinKey(raise.cluster, raise.namespace, quota.name, quota.resource),
+    quotaKey,
   );
-  return [...[...byQuota.values()].flatMap(exceededQuota), ...raises.flatMap(exceededMaxima)];
+  return [...[...byQuota.values()].flatMap(exceededQuota), ...raises.flatMap(brokenRanges)];
 }
+
+/** Returns why the new pods are refused. An admitted change takes its room in the quotas, unless it is only tried. */
+export type AdmissionGate = (raise: Raise, options: { readonly isOnlyTried: boolean }) => string[];
+
+/** Gives the room in the quotas to changes, in the order of the calls. A cut frees room only after its rollout. */
+export function createAdmissionGate(): AdmissionGate {
+  const taken = new Map<string, number>();
+  return (raise, { isOnlyTried }) => {
+    const charges = raise.bounds.quotas
+      .map((quota) => chargeOf(raise, quota))
+      .filter(({ addedBytes, isCounted }) => addedBytes > 0 && isCounted);
+    const refusals = [
+      ...brokenRanges(raise),
+      ...charges.flatMap((charge) => exceededQuota([withRollout(charge, taken.get(quotaKey(charge)) ?? 0)])),
+    ];
+    if (refusals.length > 0 || isOnlyTried) return refusals;
+    for (const charge of charges) {
+      const { addedBytes } = withRollout(charge, 0);
+      taken.set(quotaKey(charge), (taken.get(quotaKey(charge)) ?? 0) + addedBytes);
+    }
+    return [];
+  };
+}
+
+/** The last new pod starts next to an old one. If the quota has no room for that today, the rollout must work without it. */
+function withRollout(charge: Charge, takenBytes: number): Charge {
+  const { raise, quota, currentBytes, addedBytes } = charge;
+  const { hardBytes, usedBytes = currentBytes } = quota;
+  const podBytes = currentBytes / raise.requestsBytes.length;
+  const surgeBytes = raise.hasSurge && usedBytes + podBytes <= hardBytes ? podBytes : 0;
+  return {
+    ...charge,
+    addedBytes: addedBytes + surgeBytes,
+    quota: takenBytes === 0 ? quota : { ...quota, usedBytes: usedBytes + takenBytes },
+  };
+}
+
+const quotaKey = ({ raise, quota }: Charge): string =>
+  joinKey(raise.cluster, raise.namespace, quota.name, quota.resource);
 
 interface Charge {
   readonly raise: Raise;
@@ -73,16 +115,7 @@ function exceededQuota(charges: readonly Charge[]): string[] {
   ];
 }
 
-/** The highest amount of a container that the change raises; 0 if there is none. */
-function raisedBytes(after: Resources, before: Resources | undefined): number {
-  const amounts = (['requests', 'limits'] as const).map((side) => {
-    const bytes = memoryOf(after[side]) ?? 0;
-    return bytes > (memoryOf(before?.[side]) ?? 0) ? bytes : 0;
-  });
-  return Math.max(...amounts);
-}
-
-function exceededMaxima({
+function brokenRanges({
   subject,
   namespace,
   bounds,
@@ -90,24 +123,24 @@ function exceededMaxima({
   newRequestBytes,
   specs,
 }: Raise): string[] {
+  if (bounds.ranges.length === 0) return [];
   const isRaised = requestsBytes.some((bytes) => bytes < newRequestBytes);
-  const containers = specs === undefined ? [] : listContainers(specs.after).map(({ container }) => container);
-  const before = new Map(
-    specs && listContainers(specs.before).map(({ container }) => [container.name, container]),
+  const spec = specs && withRangeDefaults(specs.after, bounds.ranges).spec;
+  const breaches = spec
+    ? [...invalidResources(spec), ...brokenBounds(spec, bounds.ranges)]
+    : brokenByPod(newRequestBytes, bounds).filter(() => isRaised);
+  return breaches.map(
+    (breach) => `New pods of ${namespace}/${subject} would be refused. ${capitalized(breach)}.`,
   );
-  const raised = containers
-    .map((one) => [`container ${one.name}`, raisedBytes(one, before.get(one.name))] as const)
-    .filter(([, bytes]) => bytes > 0);
-  const amounts: Readonly<Record<string, readonly (readonly [string, number])[]>> = {
-    Pod: isRaised || raised.length > 0 ? [['a pod', Math.max(newRequestBytes, limitOf(specs?.after))]] : [],
-    Container: raised,
-  };
-  return bounds.maxima.flatMap(({ name, type, bytes: maximum }) =>
-    (amounts[type] ?? [])
-      .filter(([, bytes]) => bytes > maximum)
-      .map(
-        ([part, bytes]) =>
-          `LimitRange ${namespace}/${name} would be exceeded: ${part} of ${subject} needs ${formatMebibytes(bytes)}, but the maximum is ${formatMebibytes(maximum)}. Raise the maximum first.`,
-      ),
+}
+
+const capitalized = (text: string): string => text.charAt(0).toUpperCase() + text.slice(1);
+
+/** Without containers, only the bounds of the whole pod can be checked. Its limit is at least its request. */
+function brokenByPod(requestBytes: number, { ranges }: NamespaceBounds): readonly string[] {
+  const amount = { memory: quantityOfBytes(requestBytes) };
+  return brokenBounds(
+    { containers: [{ name: '', requests: amount, limits: amount }], initContainers: [] },
+    ranges.map(({ name, limits }) => ({ name, limits: limits.filter(({ type }) => type === 'Pod') })),
   );
 }

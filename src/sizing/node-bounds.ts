@@ -41,10 +41,19 @@ export function lastingTaints({ restrictions }: NodeWithPods['node']): readonly 
   );
 }
 
-/** A DaemonSet must fit on each of its nodes, any other workload on one node of its cluster whose taints it tolerates. */
-export function nodeBoundsLookup(nodes: readonly NodeWithPods[]): (workload: WorkloadKey) => NodeBounds {
+/**
+ * A DaemonSet must fit on each of its nodes, any other workload on one node of its cluster whose taints it tolerates.
+ * @param isResting for workloads without pods. Any node of the window may have left with their last pod, and can come back.
+ */
+export function nodeBoundsLookup(
+  nodes: readonly NodeWithPods[],
+  { isResting = false } = {},
+): (workload: WorkloadKey) => NodeBounds {
   const lookups = new Map(
-    [...groupBy(nodes, ({ node }) => node.cluster ?? '')].map(([cluster, own]) => [cluster, inCluster(own)]),
+    [...groupBy(nodes, ({ node }) => node.cluster ?? '')].map(([cluster, own]) => [
+      cluster,
+      inCluster(own, isResting),
+    ]),
   );
   return (workload) =>
     lookups.get(workload.cluster ?? '')?.(workload) ?? {
@@ -57,7 +66,10 @@ interface SizedNode extends NodeSize, Pick<NodeWithPods, 'pods'> {
   readonly taints: readonly string[];
 }
 
-function inCluster(nodes: readonly NodeWithPods[]): (workload: WorkloadKey) => NodeBounds {
+function inCluster(
+  nodes: readonly NodeWithPods[],
+  isResting: boolean,
+): (workload: WorkloadKey) => NodeBounds {
   const sized = nodes.map(
     (one): SizedNode => ({
       ...sizeOfNode(one),
@@ -80,7 +92,7 @@ function inCluster(nodes: readonly NodeWithPods[]): (workload: WorkloadKey) => N
     }
   }
   const roomOf = toleratedRoomLookup(sized);
-  const passingBytes = passingRoomBytes(nodes);
+  const passingBytes = passingRoomBytes(nodes, isResting);
   return (workload) => {
     const daemonBytes = workload.kind === 'DaemonSet' ? daemonRooms.get(workloadText(workload)) : undefined;
     return {
@@ -94,10 +106,11 @@ function inCluster(nodes: readonly NodeWithPods[]): (workload: WorkloadKey) => N
  * The room on a node that came and went, if it is larger than all of today. Its taints are unknown, and it is taken to
  * run the same DaemonSets as the largest of them.
  */
-function passingRoomBytes(nodes: readonly NodeWithPods[]): number {
+function passingRoomBytes(nodes: readonly NodeWithPods[], isResting: boolean): number {
   const allocatableOf = ({ node }: NodeWithPods): number => node.allocatableBytes ?? Infinity;
   const largest = nodes.reduce((a, b) => (allocatableOf(b) > allocatableOf(a) ? b : a));
-  const moreBytes = (largest.node.pastNodes?.largestPassingBytes ?? 0) - allocatableOf(largest);
+  const { largestBytes = 0, largestPassingBytes = 0 } = largest.node.pastNodes ?? {};
+  const moreBytes = (isResting ? largestBytes : largestPassingBytes) - allocatableOf(largest);
   return moreBytes > 0 ? sizeOfNode(largest).roomBytes + moreBytes : 0;
 }
 

@@ -5,13 +5,13 @@ import type { KillStep } from '../inputs/history/kill-series.ts';
 import { type HourRange, hourMs } from '../inputs/hours.ts';
 import { higherHours, highest, listHours } from '../ledger/hour-rows.ts';
 import { killKey, killsByTemplate } from '../ledger/kills.ts';
-import type { Ledger, Template, TemplateContainer } from '../ledger/ledger.ts';
+import { firstHourOf, type Ledger, type Template, type TemplateContainer } from '../ledger/ledger.ts';
 import { hoursOfPod, keyOfPod, peakOfPod, requestOfSpec } from '../ledger/pod-peaks.ts';
 import { type UnattributedPeaks, unattributedPeaks } from '../ledger/unattributed.ts';
 import { indexWorkloads, type WorkloadIndex, type WorkloadTemplates } from '../ledger/workloads.ts';
 import { missingEvidence } from './evidence-of-work.ts';
 import type { MissingEvidence } from './gate.ts';
-import type { History, WorkloadHistory } from './history.ts';
+import type { History, PodTemplate, WorkloadHistory } from './history.ts';
 import { judgeKills } from './kills.ts';
 import type { LeakTrend } from './leaks.ts';
 import { firstHourAfterCut, firstHourAfterLeak } from './revisions.ts';
@@ -124,9 +124,30 @@ function historyOf(workload: WorkloadKey, running: readonly Pod[], reading: Inde
     hours,
     containerHours,
     requestRatios: requestRatios(counted, templates, running, window),
+    isStartSeen: isStartSeen(templates, hours, window),
+    podTemplates: () => podTemplates(templates, running),
     lastRequestBytes: current[0] && (requestOfSpec(current[0].spec) ?? undefined),
     revisions: notesFor(hours.lastIndexOf(highest(hours))),
   };
+}
+
+function podTemplates(
+  { lives }: WorkloadTemplates,
+  running: readonly Pod[],
+): ReadonlyMap<string, PodTemplate> {
+  return new Map(
+    running.flatMap(({ name }, i) => {
+      const life = lives[i];
+      const spec = life?.specs.at(-1)?.template.spec;
+      return life && spec ? [[name, { spec, firstHour: firstHourOf(life) }] as const] : [];
+    }),
+  );
+}
+
+/** A pod that is there in the first hour with data may have started long before. */
+function isStartSeen({ lives }: WorkloadTemplates, hours: readonly number[], window: HourRange): boolean {
+  const firstHour = window.first + hours.findIndex((bytes) => !Number.isNaN(bytes));
+  return lives.some((life) => life !== undefined && life.specs.length > 0 && firstHourOf(life) > firstHour);
 }
 
 /** A peak of unknown owner that is only this much higher is within any margin. */

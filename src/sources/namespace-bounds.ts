@@ -1,8 +1,10 @@
 /** The memory bounds of namespaces, from each kind of source. Those that can't be read are unknown. */
+
 import pLimit from 'p-limit';
 import type { z } from 'zod';
 import { type BoundsLookup, noBounds } from '../cluster/namespace-bounds.ts';
 import { EvictrankError } from '../foundation/errors.ts';
+import type { ResourceList } from '../kubelet/pod-spec.ts';
 import type { KubernetesApi } from '../kubernetes/api.ts';
 import { joinPolicies, type Policies, policyKinds } from '../kubernetes/namespace-policies.ts';
 import type { ObjectKind } from '../kubernetes/objects.ts';
@@ -57,13 +59,22 @@ function boundsFromObjects({ quotas, limitRanges }: Policies): BoundsLookup {
           return isUnknown ? [] : { name, resource, hardBytes, usedBytes };
         }),
       ),
-    maxima: limitRanges
+    ranges: limitRanges
       .filter((range) => range.namespace === namespace)
-      .flatMap(({ name, limits }) =>
-        limits.flatMap(({ type, max }) => {
-          const bytes = memoryOf(max);
-          return bytes === undefined ? [] : { name, type, bytes };
-        }),
-      ),
+      .map(({ name, limits }) => ({
+        name,
+        limits: limits.map((limit) => ({
+          type: limit.type,
+          min: onlyMemory(limit.min),
+          max: onlyMemory(limit.max),
+          default: onlyMemory(limit.default),
+          defaultRequest: onlyMemory(limit.defaultRequest),
+          maxLimitRequestRatio: onlyMemory(limit.maxLimitRequestRatio),
+        })),
+      })),
   });
+}
+
+function onlyMemory({ memory }: ResourceList = {}): ResourceList {
+  return memory === undefined ? {} : { memory };
 }

@@ -18,6 +18,7 @@ import { ledgerFileOf } from './ledger/saved-ledger.ts';
 import { createLimitSurveys } from './limit-survey.ts';
 import { createNodeDaysCache } from './node-days-cache.ts';
 import { createPipeline, type Pipeline } from './pipeline.ts';
+import { createPlanCache } from './plan-cache.ts';
 import { type RefreshParts, refreshOnce, type StageTimes } from './refresh.ts';
 import { copyHistory, mostReviewedPods, type SnapshotHistory } from './review.ts';
 
@@ -87,6 +88,7 @@ export function createRefresher(
     ? createPodSpecWatch(serviceAccountConnection(process.env, { timeoutMs: podPageMs }))
     : undefined;
   const withCpu = createCpuCache(backend);
+  const withPlan = createPlanCache(backend);
   const kept = {
     collect: withEvidence(createInputCollector()),
     knownPods: createKnownPods(),
@@ -114,7 +116,8 @@ export function createRefresher(
         if (pods <= mostReviewedPods) history = { ...copyHistory(read, ranked), podSpecs };
       };
       const parts = { ...(await nextParts()), ...kept, podSpecs, stages, onHistory };
-      const snapshot = await withCpu(await refreshOnce(parts, evaluatedAtMs));
+      const ranked = await refreshOnce(parts, evaluatedAtMs);
+      const snapshot = await withCpu(await withPlan(ranked, history));
       if (history !== undefined) histories.set(snapshot.nodes, history);
       return snapshot;
     },

@@ -4,12 +4,15 @@ import { workloadText } from '../cluster/workload.ts';
 import { joinWorkloadFacts } from '../cluster/workload-facts.ts';
 import type { Backend } from '../inputs/ask-in-parts.ts';
 import { collectReviewInputs } from '../inputs/collect.ts';
+import { stagedInputs } from '../inputs/detail-inputs.ts';
 import type { PodSpecs } from '../kubernetes/pod-specs.ts';
+import { PrometheusError } from '../prometheus/failures.ts';
 import { clustersIn, type Snapshot } from '../ranking/snapshot.ts';
 import { groupPods } from '../ranking/workload-pods.ts';
 import { noFacts, type ReviewFacts } from '../review/workload-sizing.ts';
 import { type History, noWorkloadHistory, type WorkloadHistory } from '../sizing/history.ts';
 import { withPrometheus } from './backend.ts';
+import { readHighWaterMarks } from './high-water-marks.ts';
 import { loadSnapshot } from './load.ts';
 import { measuredSpec } from './measured-spec.ts';
 import { readPodSpecs } from './pod-specs.ts';
@@ -21,6 +24,12 @@ export interface ReviewReading {
   readonly facts: ReviewFacts;
 }
 
+export interface ReviewNeeds {
+  readonly needsNodeDays?: boolean;
+  /** For a review that may lower limits. */
+  readonly needsMarks?: boolean;
+}
+
 /**
  * Loads a snapshot with the whole window, and the facts that only a review needs. @throws PrometheusError,
  * SnapshotFileError
@@ -28,7 +37,7 @@ export interface ReviewReading {
 export async function readForReview(
   source: Exclude<Source, SourceOfNow>,
   context: SourceContext,
-  { needsNodeDays = false } = {},
+  { needsNodeDays = false, needsMarks = false }: ReviewNeeds = {},
 ): Promise<ReviewReading> {
   if (source.kind === 'snapshot')
     return { snapshot: await loadSnapshot(source.file, context), facts: noFacts };
@@ -38,8 +47,18 @@ export async function readForReview(
     const question = { atMs: clock(), needsWindow: true, needsNodeDays, podSpecs };
     const { snapshot, history } = await readPrometheus(source, backend, question);
     const facts = await readReviewFacts({ snapshot, podSpecs, ...copyHistory(history, snapshot) }, backend);
-    return { snapshot, facts };
+    return { snapshot, facts: needsMarks ? await withMarks(facts, snapshot, backend) : facts };
   });
+}
+
+async function withMarks(facts: ReviewFacts, snapshot: Snapshot, backend: Backend): Promise<ReviewFacts> {
+  try {
+    return { ...facts, markOf: await readHighWaterMarks({ ...backend, timeMs: snapshot.evaluatedAtMs }) };
+  } catch (error) {
+    if (!(error instanceof PrometheusError)) throw error;
+    const gap = `The query for high-water marks failed. ${stagedInputs.high_water_marks.cost} ${error.message}`;
+    return { ...facts, gaps: [...facts.gaps, gap] };
+  }
 }
 
 /** What a snapshot was ranked with. It doesn't change with the ledger. */
@@ -66,7 +85,15 @@ export function copyHistory(history: History, snapshot: Snapshot): Omit<Snapshot
     const key = workloadText(workload);
     const own = history.ofWorkload(workload, running.get(key)?.map(({ pod }) => pod) ?? []);
     const containers = own.containerHours?.();
-    return [key, { ...own, containerHours: containers && (() => containers) }];
+    const templates = own.podTemplates?.();
+    return [
+      key,
+      {
+        ...own,
+        containerHours: containers && (() => containers),
+        podTemplates: templates && (() => templates),
+      },
+    ];
   });
   return { workloads: new Map(workloads), withoutPods };
 }

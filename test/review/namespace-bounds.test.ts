@@ -8,7 +8,7 @@ import { clusterOf } from '../support/cluster.ts';
 import { fixedMoment } from '../support/moment.ts';
 import { startPrometheusWith, type TestPrometheus } from '../support/prometheus.ts';
 import { commandOutput } from '../support/review.ts';
-import { app } from './sample-review.ts';
+import { app, memory } from './sample-review.ts';
 
 describe('a raise of two pods from 100Mi to 300Mi', () => {
   const raise = (bounds: Partial<Raise['bounds']>, more: Partial<Raise> = {}): Raise => ({
@@ -24,15 +24,17 @@ describe('a raise of two pods from 100Mi to 300Mi', () => {
   const quota = (resource: string, hard: number, used?: number) => ({
     quotas: [{ name: 'team', resource, hardBytes: mi(hard), usedBytes: used && mi(used) }],
   });
-  const maximum = (type: string, most: number) => ({ maxima: [{ name: 'sizes', type, bytes: mi(most) }] });
+  const maximum = (type: string, most: number) => ({
+    ranges: [{ name: 'sizes', limits: [{ type, max: memory(most) }] }],
+  });
 
   test.each([
     [quota('requests.memory', 899, 500), /adds 400Mi to requests.memory, which has 399Mi of 899Mi left/],
     [quota('memory', 500), /which has at most 300Mi of 500Mi left/],
     [quota('limits.memory', 500, 400), /adds 200Mi to limits.memory/],
-    [maximum('Container', 299), /container app of Deployment\/api needs 300Mi, but the maximum is 299Mi/],
-    [maximum('Pod', 299), /a pod of Deployment\/api needs 300Mi/],
-  ])('exceeds %j', (bounds, text) => {
+    [maximum('Container', 299), /container app has the memory limit 300Mi, but the maximum is 299Mi/],
+    [maximum('Pod', 299), /the pod has the memory limit 300Mi/],
+  ])('exceeds bound %#', (bounds, text) => {
     expect(exceededBounds([raise(bounds)])).toEqual([expect.stringMatching(text)]);
   });
 
@@ -97,8 +99,9 @@ describe('with the series of kube-state-metrics', () => {
     async (command) => {
       const flags = [`--prometheus.url=${prometheus.url}`, '--window.duration=8h'];
       const text = (await commandOutput(nowMs, [...command.split(' '), ...flags])).replaceAll(/[\s#]+/g, ' ');
-      expect(text).toMatch(exceeded);
-      expect(text).toMatch(/LimitRange shop\/sizes would be exceeded: container \S+ of \S*api/);
+      // A patch is left out at the first bound that refuses it.
+      if (command !== 'review --patch') expect(text).toMatch(exceeded);
+      expect(text).toMatch(/New pods of \S*api\S* would be refused. LimitRange sizes: container /);
     },
   );
 });

@@ -27,7 +27,15 @@ export function reviewOf(
   );
   return reviewCapacity(
     { ...snapshot, workloads: snapshot.workloads.map((one) => ({ ...one, oomKills: 0 })) },
-    { ...noFacts, source: 'prometheus', gaps: [], nodeCpuCores: () => 4, specOf: () => spec, ...facts },
+    {
+      ...noFacts,
+      source: 'prometheus',
+      gaps: [],
+      nodeCpuCores: () => 4,
+      specOf: () => spec,
+      historyOf: () => ({ facts: {}, isStartSeen: true }),
+      ...facts,
+    },
     { ...settings, changesLimits },
   );
 }

@@ -98,7 +98,10 @@ Older keys of --sort: ${Object.keys(olderSortKeys).join(', ')}.`,
     const choice = choiceOf({ ...given, workload: names });
     const wishes = await reportWishes(given, context);
     const isReport = !isWriting && given.patch !== true && given.output !== 'csv';
-    const { snapshot, facts } = await loadReview(source, context, { needsNodeDays: isReport });
+    const { snapshot, facts } = await loadReview(source, context, {
+      needsNodeDays: isReport,
+      needsMarks: given.limits === true,
+    });
     const seen = [...workloadsIn(snapshot), ...facts.restingWorkloads];
     for (const namespace of choice.namespaces) await requireNamespace(namespace, seen, source, context);
     const resting = facts.restingWorkloads.map((workload) => ({
@@ -122,7 +125,10 @@ Older keys of --sort: ${Object.keys(olderSortKeys).join(', ')}.`,
     );
     const reading = { snapshot, source, context };
     const byTeam = { ...choice, teams: wishes.teams, teamOf: await loadTeams(wishes, reading) };
-    const chosen = { ...chooseWorkloads(review, byTeam, facts.waitingPods), boundsOf: facts.boundsOf };
+    const chosen = {
+      ...chooseWorkloads(review, byTeam, facts.waitingPods),
+      includesSmall: given.includeSmall === true,
+    };
     const report = isReport ? await loadReport(chosen, wishes, reading) : chosen;
     const { evaluatedAtMs, hasClusterLabel } = snapshot;
     if (isWriting) await writeFiles(given, { source, snapshot, review, chosen, facts }, context);
@@ -130,18 +136,13 @@ Older keys of --sort: ${Object.keys(olderSortKeys).join(', ')}.`,
       print(context.terminal, given.patch === true ? 'patch' : given.output, {
         table: (layout) =>
           layout.isFolded && !given.verbose && isPlainQuestion(given, snapshot, source)
-            ? reviewScreen(
-                report,
-                { includesSmall: given.includeSmall === true },
-                writeCommand(names, given, snapshot),
-                layout,
-              )
+            ? reviewScreen(report, writeCommand(names, given, snapshot), layout)
             : reviewTable(report, layout),
         ...dataFormats(reviewDocument(report, evaluatedAtMs)),
         csv: () => reviewCsv(chosen, hasClusterLabel),
         markdown: () => reviewMarkdown(report, evaluatedAtMs),
         html: () => reviewHtml(report, evaluatedAtMs),
-        patch: () => reviewPatches(chosen, { includesSmall: given.includeSmall === true }),
+        patch: () => reviewPatches(chosen),
       });
     if (given.output === 'csv')
       for (const name of review.unusedExceptions) context.note(unusedExceptionText(name));
@@ -150,9 +151,9 @@ Older keys of --sort: ${Object.keys(olderSortKeys).join(', ')}.`,
   });
 }
 
-/** The screen shows what `--write` does. That needs the containers of one cluster, and has no order, teams, trend or money. */
+/** The screen shows what `--write` does. That needs the containers of one cluster, and has no order, teams or trend. */
 function isPlainQuestion(given: ReviewOptions, { nodes }: Snapshot, source: Source): boolean {
-  const extras = [given.top, given.finding, given.teamLabel, given.compare, given.pricePerGib];
+  const extras = [given.top, given.finding, given.teamLabel, given.compare];
   const hasPatches = source.kind === 'prometheus' && clustersIn(nodes).length < 2;
   return hasPatches && given.sort === 'danger' && extras.every((one) => one === undefined);
 }

@@ -1,12 +1,14 @@
 /** The review as JSON, YAML and CSV. */
 
+import { planFields } from '../../answers/plan.ts';
 import { clusterField } from '../../answers/schema.ts';
 import { firstChanges } from '../../report/first-changes.ts';
-import { costsOf, groupTotals } from '../../report/group-totals.ts';
+import { costsOf, groupTotals, plannedAmounts } from '../../report/group-totals.ts';
 import type { Report } from '../../report/report.ts';
 import { reviewTotals } from '../../report/scope.ts';
 import { windowEventsOf } from '../../report/window-events.ts';
 import type { ScopedReview } from '../../review/choice.ts';
+import { entryOf } from '../../review/plan.ts';
 import { boundsExceededByReview } from '../../review/raises.ts';
 import type { WorkloadReview } from '../../review/review.ts';
 import { limitToRaiseOf } from '../../review/workload-amounts.ts';
@@ -58,6 +60,7 @@ export function reviewDocument(review: Report, evaluatedAtMs: number) {
     source,
     filters: review.filters ?? null,
     totals,
+    plan: plannedAmounts(review),
     gaps: [...gaps, ...findingGaps, ...failures],
     exceededBounds: boundsExceededByReview(review),
     unusedExceptions: review.unusedExceptions,
@@ -85,6 +88,7 @@ export function reviewDocument(review: Report, evaluatedAtMs: number) {
       peakRevisions: one.revisions?.peakRevisions ?? [],
       rolledBack: one.revisions?.rolledBack ?? [],
       ...(teamOf && { team: teamOf(one.workload) ?? null }),
+      ...planFields(entryOf(one, review)),
       containers: one.containers,
       findings: one.findings,
     })),
@@ -92,7 +96,8 @@ export function reviewDocument(review: Report, evaluatedAtMs: number) {
 }
 
 /** Every line has the source, because it shows which data is missing. */
-export function reviewCsv({ source, workloads }: ScopedReview, hasClusterLabel: boolean): string {
+export function reviewCsv(review: ScopedReview, hasClusterLabel: boolean): string {
+  const { source, workloads } = review;
   return csvText(
     [
       'source',
@@ -102,6 +107,7 @@ export function reviewCsv({ source, workloads }: ScopedReview, hasClusterLabel: 
       'floor',
       'limitToRaiseBytes',
       'exception',
+      ...Object.keys(planFields(undefined)),
     ],
     workloads.map((one) => ({
       source,
@@ -110,6 +116,7 @@ export function reviewCsv({ source, workloads }: ScopedReview, hasClusterLabel: 
       limitToRaiseBytes: limitToRaiseOf(one) ?? null,
       floor: floorOf(one),
       exception: exceptionText(one) ?? null,
+      ...planFields(entryOf(one, review)),
     })),
   );
 }

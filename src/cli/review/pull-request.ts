@@ -1,4 +1,5 @@
 /** The text of the pull request that `review --write` prepares, in Markdown. It has only the workloads that are edited. */
+
 import { count, sentences, windowName } from '../../advice/wording.ts';
 import { workloadText } from '../../cluster/workload.ts';
 import { formatMebibytes } from '../../foundation/byte-text.ts';
@@ -9,9 +10,12 @@ import { sumsOf } from '../../report/text.ts';
 import type { Outcome } from '../../repository/edit.ts';
 import type { ScopedReview } from '../../review/choice.ts';
 import { percent } from '../../review/findings.ts';
-import { planNewRequests } from '../../review/new-requests.ts';
+import { keptLimitText } from '../../review/kill-findings.ts';
+import { tryNewRequests } from '../../review/new-requests.ts';
 import type { ReviewPatch } from '../../review/patch-plan.ts';
-import { boundsExceededByPatches } from '../../review/raises.ts';
+import { entryOf } from '../../review/plan.ts';
+import { nameOf } from '../../review/review.ts';
+import { planStatuses } from '../../sizing/plan-entry.ts';
 import { escapeMarkdown } from '../terminal/table.ts';
 
 export interface Proposal extends Outcome {
@@ -52,15 +56,15 @@ export function pullRequestText(request: PullRequest): string {
   if (edited.length === 0) return '';
   const changes = edited.map(({ change }) => change);
   // Only what is in the pull request decides who is evicted instead.
-  const trial = planNewRequests(
+  const trial = tryNewRequests(
     changes.filter(({ patch }) => patch !== undefined),
     review.rankedNodes,
   );
   const exposed = new Set(trial.evictedInstead);
   const time = new Date(snapshot.evaluatedAtMs).toISOString().slice(0, 16).replace('T', ' ');
   const blocks = [
-    ...benefitOf(edited),
-    list([...boundsExceededByPatches(changes, review), ...trialNotes(trial)]),
+    ...benefitOf(edited, review),
+    list([...unsolved(changes, review), ...trialNotes(trial)]),
     `Based on the ${windowName(snapshot.windowSeconds)} window until ${time} UTC.`,
     ...edited.flatMap((one) => [
       `## ${escapeMarkdown(titleOfChange(one.change))}`,
@@ -75,20 +79,32 @@ export function pullRequestText(request: PullRequest): string {
   return `${blocks.filter((block) => block !== '').join('\n\n')}\n`;
 }
 
+/** The edited workloads that need more than this pull request. */
+function unsolved(changes: readonly ReviewPatch[], scoped: ScopedReview): readonly string[] {
+  return changes.flatMap(({ review }) => {
+    const entry = entryOf(review, scoped);
+    if (entry === undefined || entry.status === 'ready' || entry.status === 'set_elsewhere') return [];
+    return `Not solved: ${nameOf(review)} ${entry.note}. Status: ${planStatuses[entry.status].toLowerCase()}.`;
+  });
+}
+
 /** The title and the first paragraph. */
-function benefitOf(edited: readonly Proposal[]): readonly string[] {
+function benefitOf(edited: readonly Proposal[], scoped: ScopedReview): readonly string[] {
   const amounts = edited.map(requestChangeOf);
   const { freed, added } = sumsOf(amounts);
   const [raised, lowered] = [amounts.filter((bytes) => bytes > 0), amounts.filter((bytes) => bytes < 0)];
   const covered = edited.filter(({ change: { review, requestBytes, newRequestBytes } }) => {
     const peakBytes = review.hourly?.peakBytes ?? 0;
-    return requestBytes < peakBytes && peakBytes <= newRequestBytes;
+    // A leak or a limit that kills has cut off the peak.
+    const isSolved =
+      entryOf(review, scoped)?.status !== 'fix_the_code' && keptLimitText(review) === undefined;
+    return isSolved && requestBytes < peakBytes && peakBytes <= newRequestBytes;
   });
   const gains = sentences(
     covered.length > 0 && `cover the memory peak of ${count(covered.length, 'workload')}`,
     lowered.length > 0 && `free ${freed} of memory requests`,
   );
-  const title = gains.join(', and ') || `give more memory to ${count(edited.length, 'workload')}`;
+  const title = gains.join(', and ') || `raise the memory requests of ${count(edited.length, 'workload')}`;
   const effects = sentences(
     covered.length > 0 && 'The kubelet evicts pods that exceed their request first.',
     raised.length > 0 && `This adds ${added} to the requests of ${count(raised.length, 'workload')}.`,
@@ -100,6 +116,7 @@ function benefitOf(edited: readonly Proposal[]): readonly string[] {
 
 /** Of all its pods. */
 function requestChangeOf({ wanted, change }: Proposal): number {
+  if (change.review.reach.setter?.kind === 'autoscaler') return 0;
   const requests = wanted.changes.filter(({ field }) => field === 'requests');
   return (
     change.review.replicas *

@@ -6,7 +6,7 @@ import { groupTable } from '../../report/group-totals.ts';
 import { reviewHead, reviewNotes } from '../../report/head.ts';
 import type { Report, Section } from '../../report/report.ts';
 import { reviewTitle } from '../../report/scope.ts';
-import { foundIn, remedyText, workloadColumns } from '../../report/text.ts';
+import { columnsOf, foundIn, remedyText } from '../../report/text.ts';
 import type { Finding } from '../../review/findings.ts';
 import type { WorkloadReview } from '../../review/review.ts';
 import { screenText } from '../terminal/screen.ts';
@@ -47,7 +47,7 @@ export function reviewTable(report: Report, layout: Layout): string {
     ],
     ...sections.map(sectionLines),
     groups === undefined ? [] : table(groups.columns, groups.rows, layout),
-    table(workloadColumns, listed, layout),
+    table(columnsOf(report), listed, layout),
     titled(
       `Findings: ${found.length}`,
       found.flatMap(([subject, finding]) => [
@@ -84,7 +84,7 @@ export function reviewMarkdown(report: Report, evaluatedAtMs: number): string {
     ...sections.map(({ title, lines, isOrdered }) => titled(title, items(lines, isOrdered))),
     groups === undefined ? [] : titled(groups.title, markdownTable(groups.columns, groups.rows)),
     titled('Findings', foundIn(report).map(findingLine)),
-    titled('Workloads', markdownTable(workloadColumns, report.workloads)),
+    titled('Workloads', markdownTable(columnsOf(report), report.workloads)),
     titled('Notes', items(reviewNotes(report))),
   );
 }

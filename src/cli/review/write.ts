@@ -180,7 +180,12 @@ async function propose(
   const opened = await openWorkingTree(given.write ?? '.', programs);
   const charts = given.charts === undefined ? [] : listDownloadedCharts(given.charts);
   const releases = source.kind === 'prometheus' ? source.config.reviewReleases : [];
-  const changes = new Map(set.plan.accepted.map((one) => [workloadText(one.review.workload), one]));
+  // An operator's resource may be in the repository. What an autoscaler or a provider sets is not.
+  const editable = set.plan.accepted.filter(
+    ({ patch, review: { reach } }) =>
+      patch !== undefined || (reach.setter?.kind ?? 'operator') === 'operator',
+  );
+  const changes = new Map(editable.map((one) => [workloadText(one.review.workload), one]));
   const running = review.workloads.map((one) =>
     runningWorkload(one, changes.get(workloadText(one.workload)), facts.defaultRequestsBytes(one.workload)),
   );

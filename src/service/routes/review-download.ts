@@ -64,7 +64,7 @@ async function writeReview(wanted: Download, deps: ApiDeps, backend: Backend): P
     sort: 'danger',
     top: undefined,
   } as const;
-  const chosen = { ...chooseWorkloads(review, choice, facts.waitingPods), boundsOf: facts.boundsOf };
+  const chosen = chooseWorkloads(review, choice, facts.waitingPods);
   if (format === 'patch') return reviewPatches(chosen);
   const report = {
     ...chosen,

@@ -5,7 +5,9 @@ import type { WorkloadList, WorkloadRow } from '../../answers/workloads.ts';
 import { kindMatcher, searchMatcher } from '../../cluster/workload-name.ts';
 import { formatMebibyteDifference, formatMebibytes } from '../../foundation/byte-text.ts';
 import { compareText } from '../../foundation/text.ts';
-import { aboveLimitText, totalsOf } from '../../review/totals.ts';
+import { planTotalsOf } from '../../review/plan-totals.ts';
+import { aboveLimitText, totalsOf, withPlan } from '../../review/totals.ts';
+import { planStatuses, planStatusIds } from '../../sizing/plan-entry.ts';
 import { type Address, apiPath, formatAddress, replaceParameters } from '../address.ts';
 import { CommandStep } from '../parts/actions.tsx';
 import { Bytes, Unknown } from '../parts/amount.tsx';
@@ -60,7 +62,7 @@ function Workloads({ list, address }: { readonly list: WorkloadList; readonly ad
     <>
       <UnknownNamespace address={address} workloads={list.workloads} />
       {only?.oomKills ? <KillActions row={only} /> : null}
-      {rows.length > 0 && <Totals rows={rows} />}
+      {rows.length > 0 && <Totals rows={rows} hasPlan={list.plan !== null} />}
       <Exceptions rows={rows} unused={list.unusedExceptions} />
       <div class="toolbar">
         <SearchField
@@ -118,11 +120,17 @@ export function valuesOf(rows: readonly WorkloadRow[], field: 'namespace' | 'wor
   return values.map((value) => [value, value] as const);
 }
 
-function Totals({ rows }: { readonly rows: readonly WorkloadRow[] }) {
+function Totals({ rows, hasPlan }: { readonly rows: readonly WorkloadRow[]; readonly hasPlan: boolean }) {
+  const entries = rows.flatMap(({ status, plannedRequestBytes, plannedChangeBytes }) =>
+    status === null
+      ? []
+      : { status, requestBytes: plannedRequestBytes ?? undefined, changeBytes: plannedChangeBytes ?? 0 },
+  );
+  const plan = hasPlan ? planTotalsOf(entries) : undefined;
   const aboveLimit = rows.filter(({ limitToRaiseBytes }) => limitToRaiseBytes !== null).length;
   return (
     <>
-      <TotalFigures totals={totalsOf(rows)} />
+      <TotalFigures totals={withPlan(totalsOf(rows), plan)} isPlan={hasPlan} />
       {aboveLimit > 0 && <p class="minor">{aboveLimitText(aboveLimit)}</p>}
     </>
   );
@@ -193,6 +201,17 @@ function Findings({ row }: { readonly row: WorkloadRow }) {
   );
 }
 
+function Status({ row: { status, statusNote } }: { readonly row: WorkloadRow }) {
+  if (status === null) return null;
+  if (statusNote === null) return <span>{planStatuses[status]}</span>;
+  return (
+    <details class="finding">
+      <summary>{planStatuses[status]}</summary>
+      <span class="small">{sentence(statusNote.replace(/\.$/, ''))}</span>
+    </details>
+  );
+}
+
 /** Amounts are in the unit of manifests, to be compared and copied. */
 const columns: readonly Column<WorkloadRow>[] = [
   {
@@ -201,6 +220,13 @@ const columns: readonly Column<WorkloadRow>[] = [
     width: '20%',
     value: (row) => `${row.namespace}/${row.workload}`,
     cell: (row) => <WorkloadLink {...row} />,
+  },
+  {
+    label: 'Status',
+    kind: 'long',
+    width: '15%',
+    value: ({ status }) => status && planStatusIds.indexOf(status),
+    cell: (row) => <Status row={row} />,
   },
   { label: 'Findings', kind: 'long', cell: (row) => <Findings row={row} /> },
   {
@@ -220,12 +246,14 @@ const columns: readonly Column<WorkloadRow>[] = [
     label: 'Recommended',
     width: '130px',
     value: (row) => row.recommendedRequestBytes,
-    cell: ({ recommendedRequestBytes: bytes, requestBytes, noRecommendation, limitToRaiseBytes }) => (
+    cell: ({ recommendedRequestBytes: bytes, requestBytes, noRecommendation, limitToRaiseBytes, status }) => (
       <>
         {bytes === null ? (
           <Unknown text={noRecommendation ?? 'unknown'} />
         ) : bytes === requestBytes ? (
           <span class="minor">keep {formatMebibytes(bytes)}</span>
+        ) : status !== null && status !== 'ready' ? (
+          <span class="minor">{formatMebibytes(bytes)}</span>
         ) : (
           <strong class="amount">→ {formatMebibytes(bytes)}</strong>
         )}
@@ -235,7 +263,7 @@ const columns: readonly Column<WorkloadRow>[] = [
       </>
     ),
   },
-  bytesColumn('Total change', (row) => row.changeBytes, {
+  bytesColumn('Total change', (row) => row.plannedChangeBytes ?? row.changeBytes, {
     width: '120px',
     format: (bytes) => formatMebibyteDifference(bytes).replace('-', '−'),
   }),

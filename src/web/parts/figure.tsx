@@ -31,8 +31,8 @@ export function Figure({ value, label, tone, href, children }: FigureProps) {
   );
 }
 
-/** What workloads request, and how far that is from the recommendations. */
-export function TotalFigures({ totals }: { readonly totals: Totals }) {
+/** What workloads request, and what the patches of the plan change. Without a plan, how far it is from the recommendations. */
+export function TotalFigures({ totals, isPlan }: { readonly totals: Totals; readonly isPlan: boolean }) {
   const { requestedBytes, unknownRequests, freedBytes, addedBytes } = totals;
   const amount = (bytes: number | null): string | null => (bytes === null ? null : bytesText(bytes));
   return (
@@ -41,8 +41,8 @@ export function TotalFigures({ totals }: { readonly totals: Totals }) {
         value={amount(requestedBytes)}
         label={unknownRequests > 0 ? 'requested, at least' : 'requested'}
       />
-      <Figure value={amount(freedBytes)} label="requested too much" />
-      <Figure value={amount(addedBytes)} label="requested too little" />
+      <Figure value={amount(freedBytes)} label={isPlan ? 'freed by the patches' : 'requested too much'} />
+      <Figure value={amount(addedBytes)} label={isPlan ? 'added by the patches' : 'requested too little'} />
     </div>
   );
 }

@@ -9,9 +9,22 @@ import {
   type Resources,
 } from '../kubelet/pod-spec.ts';
 import { podTotals } from '../kubelet/request.ts';
-import type { LimitRange } from '../kubernetes/namespace-policies.ts';
 
-type Limit = LimitRange['limits'][number];
+/** One entry of a LimitRange, from its object or from series. */
+interface Limit {
+  /** Such as `Container` or `Pod`. */
+  readonly type: string;
+  readonly min?: ResourceList | undefined;
+  readonly max?: ResourceList | undefined;
+  readonly default?: ResourceList | undefined;
+  readonly defaultRequest?: ResourceList | undefined;
+  readonly maxLimitRequestRatio?: ResourceList | undefined;
+}
+
+export interface LimitRange {
+  readonly name: string;
+  readonly limits: readonly Limit[];
+}
 
 export interface DefaultedSpec {
   readonly spec: PodSpec;

@@ -1,0 +1,77 @@
+/** Who sets the requests of a workload, if its template doesn't. A patch of the template would be overwritten. */
+import type { Collected } from '../inputs/collect.ts';
+import type { Node } from './cluster.ts';
+import { clusterOf, joinKey } from './keys.ts';
+import type { WorkloadKey } from './pod.ts';
+import { workloadText } from './workload.ts';
+
+export interface AmountSetter {
+  readonly kind: 'operator' | 'autoscaler' | 'provider';
+  /** Completes "set this in…". */
+  readonly place: string;
+}
+
+export type SetterLookup = (workload: WorkloadKey) => AmountSetter | undefined;
+
+export function settersFromSeries({
+  deployment_owners: owners,
+  vertical_autoscalers: autoscalers,
+}: Collected<'deployment_owners' | 'vertical_autoscalers'>['rows']): SetterLookup {
+  const setters = new Map<string, AmountSetter>();
+  for (const sample of owners.samples) {
+    const { [owners.keys.namespace]: namespace, deployment, owner_kind, owner_name } = sample.labels;
+    const key = joinKey(clusterOf(sample, owners.keys), namespace, 'Deployment', deployment);
+    setters.set(key, { kind: 'operator', place: `${owner_kind}/${owner_name}` });
+  }
+  // An autoscaler has the last word, because it changes pods as they are created.
+  for (const sample of autoscalers.samples) {
+    const { [autoscalers.keys.namespace]: namespace, target_kind, target_name } = sample.labels;
+    const key = joinKey(clusterOf(sample, autoscalers.keys), namespace, target_kind, target_name);
+    const place = `VerticalPodAutoscaler/${sample.labels.verticalpodautoscaler}`;
+    setters.set(key, { kind: 'autoscaler', place });
+  }
+  return (workload) => setters.get(workloadText(workload));
+}
+
+type ProviderSigns = Pick<Node, 'cluster' | 'distribution' | 'kubeletVersion'>;
+
+interface Provider {
+  readonly runs: (node: ProviderSigns) => boolean;
+  /** By name, because users install their own programs in kube-system, too. */
+  readonly addOns: RegExp;
+  readonly place: string;
+}
+
+// cspell:words konnectivity fluentbit gmp netd pdcsi filestore anetd efs
+const providers: readonly Provider[] = [
+  {
+    runs: ({ distribution }) => distribution === 'aks',
+    addOns:
+      /^(?:ama-|aks-|azure-|csi-(?:azure|blob)|cloud-node-manager|coredns|konnectivity-|kube-proxy|metrics-server|microsoft-defender-|retina-)/,
+    place: 'the add-on settings of AKS, if it has one for this',
+  },
+  {
+    runs: ({ kubeletVersion }) => kubeletVersion?.includes('-gke.') === true,
+    addOns:
+      /^(?:anetd|event-exporter-gke|filestore-node|fluentbit-gke|gke-|konnectivity-|kube-dns|kube-proxy|l7-default-backend|metrics-server|netd|node-local-dns|pdcsi-node)/,
+    place: 'the add-on settings of GKE, if it has one for this',
+  },
+  {
+    runs: ({ distribution }) => distribution === 'eks',
+    addOns: /^(?:aws-node|coredns|kube-proxy|eks-.+)$/,
+    place: 'the configuration values of the EKS add-on',
+  },
+];
+
+/** Finds the add-ons that a managed platform installs in kube-system and keeps as it wants them. */
+export function providerLookup(nodes: readonly ProviderSigns[]): SetterLookup {
+  const found = providers.map((provider) => ({
+    ...provider,
+    clusters: new Set(nodes.filter(provider.runs).map(({ cluster }) => cluster)),
+  }));
+  return ({ cluster, namespace, name }) => {
+    if (namespace !== 'kube-system') return undefined;
+    const provider = found.find(({ clusters, addOns }) => clusters.has(cluster) && addOns.test(name));
+    return provider && { kind: 'provider', place: provider.place };
+  };
+}

@@ -1,0 +1,57 @@
+/** What the plan says about a change, next to its status. Each note starts in lowercase and has no period. */
+import { sentences } from '../advice/wording.ts';
+import type { AmountSetter } from '../cluster/amount-setters.ts';
+import { hasRole, isGroup } from '../cluster/role.ts';
+import { formatMebibytes } from '../foundation/byte-text.ts';
+import { mayLowerLimits } from '../sizing/gate.ts';
+import { injectorOf } from '../sizing/injected-containers.ts';
+import { isPatchable } from '../sizing/workload-patch.ts';
+import { type ReviewPatch, sizedParts } from './patch-plan.ts';
+import type { WorkloadReview } from './review.ts';
+
+const overwrites: Readonly<Record<AmountSetter['kind'], string>> = {
+  operator: 'an operator would revert a patch',
+  autoscaler: 'an autoscaler overwrites its requests',
+  provider: 'the provider would revert a patch',
+};
+
+/** Where to set the amount. Undefined if that is the workload's own template. */
+export function placeNote({ workload, reach }: WorkloadReview, change?: ReviewPatch): string | undefined {
+  if (isGroup(workload.name))
+    return 'these pods have no template in the cluster: set the request where they are created';
+  if (hasRole(workload.name)) return 'an operator creates these pods: change this role in its settings';
+  if (!isPatchable(workload)) return `a ${workload.kind} can't be changed: change it at its source`;
+  if (reach.setter !== undefined)
+    return `${overwrites[reach.setter.kind]}: set this in ${reach.setter.place}`;
+  const [injected] = change?.own.length === 0 ? change.injected : [];
+  return (
+    injected &&
+    `${injected.name} is injected: set this in ${injectorOf(injected.name) ?? 'the webhook that adds it'}`
+  );
+}
+
+/** Why a limit keeps the request from the recommendation. Undefined if none does. */
+export function heldLimitNote(review: WorkloadReview): string | undefined {
+  const held = sizedParts(review).filter(({ isLimitHeld }) => isLimitHeld);
+  if (held.length === 0) return undefined;
+  if (!needsLess(review)) return 'its limit is lower: add --raise-limits';
+  const doubt = held.find(({ limitDoubt }) => limitDoubt)?.limitDoubt;
+  if (doubt !== undefined) return `its limit stays: ${doubt}`;
+  return mayLowerLimits(review)
+    ? 'its request equals its limit: add --limits'
+    : 'its limit stays, because its OOM kills are unknown';
+}
+
+export function needsLess({ recommendation, requestBytes = 0 }: WorkloadReview): boolean {
+  return (recommendation.requestBytes ?? 0) < requestBytes;
+}
+
+/** Why containers get more than their peaks need. */
+export function correctionNotes(review: WorkloadReview): readonly string[] {
+  return sizedParts(review).flatMap(({ name, floorSource, limitDoubt, recommendedRequestBytes = 0 }) =>
+    sentences(
+      floorSource && `${name} needs ${formatMebibytes(recommendedRequestBytes)} for ${floorSource}`,
+      limitDoubt && `${name} keeps its limit: ${limitDoubt}`,
+    ),
+  );
+}

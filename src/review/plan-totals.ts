@@ -1,0 +1,46 @@
+/** The totals of the plan, and their words. The page computes them too, for the rows that it shows. */
+import { count, enumerate, sentences } from '../advice/wording.ts';
+import { readableBytes } from '../foundation/byte-text.ts';
+import { type PlanEntry, type PlanStatus, planStatusIds } from '../sizing/plan-entry.ts';
+
+export interface PlanTotals {
+  /** Workloads with a patch. */
+  readonly patched: number;
+  /** By the patches; both positive. */
+  readonly freedBytes: number;
+  readonly addedBytes: number;
+  /** Workloads by status. */
+  readonly statuses: Readonly<Record<PlanStatus, number>>;
+}
+
+/** @param entries of the workloads that have pods. */
+export function planTotalsOf(entries: readonly Omit<PlanEntry, 'note'>[]): PlanTotals {
+  const sum = (sign: 1 | -1): number =>
+    entries.reduce((total, { changeBytes }) => total + Math.max(0, sign * changeBytes), 0);
+  const counts = planStatusIds.map((id) => [id, entries.filter(({ status }) => status === id).length]);
+  return {
+    patched: entries.filter(({ requestBytes }) => requestBytes !== undefined).length,
+    freedBytes: sum(-1),
+    addedBytes: sum(1),
+    statuses: Object.fromEntries(counts) as PlanTotals['statuses'],
+  };
+}
+
+/** What follows an amount, such as its price. */
+export interface Asides {
+  readonly freed?: string;
+  readonly added?: string;
+  readonly scope?: string;
+}
+
+/** The first sentences of every view. @param workloads how many were reviewed. */
+export function planHeadline(totals: PlanTotals, workloads: number, asides: Asides = {}): string {
+  const { patched, freedBytes, addedBytes } = totals;
+  const all = `${count(workloads, 'workload')}${asides.scope ?? ''}`;
+  if (patched === 0) return `No patch to apply to ${all}.`;
+  const effects = sentences(
+    freedBytes > 0 && `frees ${readableBytes(freedBytes)}${asides.freed ?? ''}`,
+    addedBytes > 0 && `adds ${readableBytes(addedBytes)}${asides.added ?? ''} where it is needed`,
+  );
+  return `Change ${patched} of ${all}${effects.length > 0 ? `. That ${enumerate(effects)}` : ''}.`;
+}

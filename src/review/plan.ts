@@ -1,0 +1,122 @@
+/** The one plan of changes: for each workload, whether it is patched, and what is left to do. Every view shows it. */
+import { podNames } from '../advice/planner/trial.ts';
+import { formatMebibytes, readableBytes } from '../foundation/byte-text.ts';
+import type { RankedPod } from '../ranking/snapshot.ts';
+import { fitsNodes } from '../sizing/gate.ts';
+import type { PlanEntry } from '../sizing/plan-entry.ts';
+import { keptLimitText } from './kill-findings.ts';
+import { findCrowding } from './new-requests.ts';
+import { highestBytes, isSmall, planReviewPatch, type ReviewPatch } from './patch-plan.ts';
+import { correctionNotes, heldLimitNote, placeNote } from './plan-notes.ts';
+import { findRefused } from './raises.ts';
+import type { Review, WorkloadReview } from './review.ts';
+import { findCrowdedOut } from './shared-room.ts';
+
+/** Why a change is not made. */
+export type Obstacle =
+  | { readonly kind: 'small' | 'too_large' | 'crowded_out' }
+  | { readonly kind: 'refused'; readonly reason: string }
+  | { readonly kind: 'crowding'; readonly displaced: readonly RankedPod[] };
+
+export interface Decision {
+  /** Undefined if no amount can change. */
+  readonly change: ReviewPatch | undefined;
+  readonly obstacle: Obstacle | undefined;
+  /** Undefined if the workload can stay as it is. */
+  readonly entry: PlanEntry | undefined;
+}
+
+export type Plan = ReadonlyMap<WorkloadReview, Decision>;
+
+const plans = new WeakMap<Review, Plan>();
+
+/** Computed once for each review. */
+export function planOf(review: Review): Plan {
+  const plan = plans.get(review) ?? makePlan(review);
+  plans.set(review, plan);
+  return plan;
+}
+
+/** Undefined also for the review of a snapshot, which has no containers to make a plan with. */
+export function entryOf(workload: WorkloadReview, review: Review): PlanEntry | undefined {
+  return review.source === 'snapshot' ? undefined : planOf(review).get(workload)?.entry;
+}
+
+function makePlan(review: Review): Plan {
+  const { workloads, all = workloads, rankedNodes, includesSmall } = review;
+  const changes = new Map(all.map((one) => [one, planReviewPatch(one)]));
+  const obstacles = new Map<ReviewPatch, Obstacle>();
+  // Each check sees only the changes that passed the earlier ones.
+  const open = (): ReviewPatch[] =>
+    [...changes.values()].flatMap((one) => (one === undefined || obstacles.has(one) ? [] : one));
+  for (const one of open()) {
+    if (!fitsNodes(one.review, highestBytes(one))) obstacles.set(one, { kind: 'too_large' });
+    else if (one.isSmall && !includesSmall) obstacles.set(one, { kind: 'small' });
+  }
+  for (const [one, reason] of findRefused(open(), review)) obstacles.set(one, { kind: 'refused', reason });
+  for (const one of findCrowdedOut(open(), rankedNodes)) obstacles.set(one, { kind: 'crowded_out' });
+  const rest = open();
+  const crowding = findCrowding(rest, rankedNodes);
+  for (const one of rest) {
+    const displaced = crowding.get(one);
+    if (displaced !== undefined) obstacles.set(one, { kind: 'crowding', displaced });
+  }
+  return new Map(
+    [...changes].map(([workload, change]) => {
+      const obstacle = change && obstacles.get(change);
+      const verdict = verdictOn(workload, change, obstacle);
+      const made = obstacle === undefined && change?.patch !== undefined ? change : undefined;
+      const amounts = { requestBytes: made?.patchedBytes, changeBytes: made?.patchedChangeBytes ?? 0 };
+      return [workload, { change, obstacle, entry: verdict && { ...verdict, ...amounts } }];
+    }),
+  );
+}
+
+type Verdict = Pick<PlanEntry, 'status' | 'note'>;
+
+/** The first status that applies. A workload that needs more than its patch still gets that patch. */
+function verdictOn(
+  review: WorkloadReview,
+  change: ReviewPatch | undefined,
+  obstacle: Obstacle | undefined,
+): Verdict | undefined {
+  const { leak, exception, isStatic, recommendation } = review;
+  if (isStatic || exception?.isIgnored) return undefined;
+  if (leak !== undefined) {
+    const note = `leaks ${readableBytes(leak.growthBytesPerHour)} an hour; no request or limit stops that`;
+    return { status: 'fix_the_code', note };
+  }
+  if (recommendation.abstention === 'too_large_for_nodes' || obstacle?.kind === 'too_large')
+    return { status: 'unsafe', note: 'its pods would not fit on their nodes' };
+  if (obstacle?.kind === 'crowded_out')
+    return { status: 'unsafe', note: 'its pods would not fit next to the raised DaemonSets' };
+  if (obstacle?.kind === 'crowding') return { status: 'unsafe', note: crowdingNote(obstacle.displaced) };
+  if (obstacle?.kind === 'refused') return { status: 'needs_decision', note: obstacle.reason };
+  const made = obstacle === undefined ? change : undefined;
+  const open = openLimitNote(review, made);
+  if (made === undefined && open === undefined) return undefined;
+  const place = made?.patch === undefined ? placeNote(review, made) : undefined;
+  if (place !== undefined) return { status: 'set_elsewhere', note: place };
+  if (open !== undefined) return { status: 'needs_decision', note: open };
+  if (made?.patch === undefined)
+    return { status: 'needs_decision', note: 'its containers are unknown: set the request by hand' };
+  return { status: 'ready', note: correctionNotes(review).join('; ') || undefined };
+}
+
+function crowdingNote(displaced: readonly RankedPod[]): string {
+  return `a cut would ${displaced.length > 0 ? `evict ${podNames(displaced)}` : 'overfill its nodes'}`;
+}
+
+/** Set if a limit stays although it kills the workload, or keeps its request far from the recommendation. */
+function openLimitNote(review: WorkloadReview, made: ReviewPatch | undefined): string | undefined {
+  const killing = keptLimitText(review);
+  if (killing !== undefined) return `keeps the limit that killed it, ${killing}`;
+  const { requestBytes: wantedBytes } = review.recommendation;
+  const reachedBytes = made?.newRequestBytes ?? review.requestBytes;
+  const note = heldLimitNote(review);
+  if (note === undefined || wantedBytes === undefined || reachedBytes === undefined) return undefined;
+  // A patch that frees a part, or covers the peak, is enough.
+  const isEnough = made !== undefined && (review.hourly?.peakBytes ?? 0) <= reachedBytes;
+  if (isEnough || isSmall(review, reachedBytes, wantedBytes)) return undefined;
+  return `needs ${formatMebibytes(wantedBytes)}, but ${note}`;
+}

@@ -1,4 +1,5 @@
 /** Who sets the requests of a workload, if its template doesn't. A patch of the template would be overwritten. */
+import type { AnyInputId } from '../inputs/catalogue.ts';
 import type { Collected } from '../inputs/collect.ts';
 import type { Node } from './cluster.ts';
 import { clusterOf, joinKey } from './keys.ts';
@@ -16,7 +17,7 @@ export type SetterLookup = (workload: WorkloadKey) => AmountSetter | undefined;
 export function settersFromSeries({
   deployment_owners: owners,
   vertical_autoscalers: autoscalers,
-}: Collected<'deployment_owners' | 'vertical_autoscalers'>['rows']): SetterLookup {
+}: Pick<Collected<AnyInputId>['rows'], 'deployment_owners' | 'vertical_autoscalers'>): SetterLookup {
   const setters = new Map<string, AmountSetter>();
   for (const sample of owners.samples) {
     const { [owners.keys.namespace]: namespace, deployment, owner_kind, owner_name } = sample.labels;

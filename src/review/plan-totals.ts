@@ -37,7 +37,9 @@ export interface Asides {
 export function planHeadline(totals: PlanTotals, workloads: number, asides: Asides = {}): string {
   const { patched, freedBytes, addedBytes } = totals;
   const all = `${count(workloads, 'workload')}${asides.scope ?? ''}`;
-  if (patched === 0) return `No patch to apply to ${all}.`;
+  const open = Object.values(totals.statuses).reduce((sum, one) => sum + one, 0);
+  if (open === 0) return `No change to make in ${all}.`;
+  if (patched === 0) return `${open} of ${all} ${open === 1 ? 'needs' : 'need'} more than a patch.`;
   const effects = sentences(
     freedBytes > 0 && `frees ${readableBytes(freedBytes)}${asides.freed ?? ''}`,
     addedBytes > 0 && `adds ${readableBytes(addedBytes)}${asides.added ?? ''} where it is needed`,

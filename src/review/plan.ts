@@ -1,10 +1,12 @@
 /** The one plan of changes: for each workload, whether it is patched, and what is left to do. Every view shows it. */
+
 import { podNames } from '../advice/planner/trial.ts';
+import { count } from '../advice/wording.ts';
 import { formatMebibytes, readableBytes } from '../foundation/byte-text.ts';
 import type { RankedPod } from '../ranking/snapshot.ts';
 import { fitsNodes } from '../sizing/gate.ts';
 import type { PlanEntry } from '../sizing/plan-entry.ts';
-import { keptLimitText } from './kill-findings.ts';
+import { containerNeedText, keptLimitText } from './kill-findings.ts';
 import { findCrowding } from './new-requests.ts';
 import { highestBytes, isSmall, planReviewPatch, type ReviewPatch } from './patch-plan.ts';
 import { correctionNotes, heldLimitNote, placeNote } from './plan-notes.ts';
@@ -109,8 +111,10 @@ function crowdingNote(displaced: readonly RankedPod[]): string {
 
 /** Set if a limit stays although it kills the workload, or keeps its request far from the recommendation. */
 function openLimitNote(review: WorkloadReview, made: ReviewPatch | undefined): string | undefined {
+  const need = containerNeedText(review);
+  if (need !== undefined) return `${count(review.oomKills ?? 0, 'OOM kill')}: ${need}`;
   const killing = keptLimitText(review);
-  if (killing !== undefined) return `keeps the limit that killed it, ${killing}`;
+  if (killing !== undefined) return `killed at ${killing}`;
   const { requestBytes: wantedBytes } = review.recommendation;
   const reachedBytes = made?.newRequestBytes ?? review.requestBytes;
   const note = heldLimitNote(review);

@@ -11,12 +11,8 @@ import type { MeasuredWorkload, SizingRule } from '../ranking/workload-summary.t
 import { recommendForWorkload } from '../ranking/workload-summary.ts';
 import { type ContainerSizing, sizeSpec } from '../sizing/container-sizing.ts';
 import { killedNeedBytes, mayLowerLimits, wasKilled } from '../sizing/gate.ts';
-<<<<<<< HEAD
-import { noWorkloadHistory, type WorkloadHistory } from '../sizing/history.ts';
-import type { Margin } from '../sizing/margin.ts';
-=======
 import { noWorkloadHistory } from '../sizing/history.ts';
->>>>>>> d7729b7a (Make one plan, with a status for each workload)
+import type { Margin } from '../sizing/margin.ts';
 import type { Recommendation } from '../sizing/recommendation.ts';
 import type { RevisionNotes } from '../sizing/rollbacks.ts';
 import { type CorrectionFacts, correctionsFor } from './corrections.ts';

@@ -47,7 +47,10 @@ function listIfAllowed<Schema extends z.ZodType>(
   });
 }
 
-function boundsFromObjects({ quotas, limitRanges }: Policies): BoundsLookup {
+export function boundsFromObjects({
+  quotas,
+  limitRanges,
+}: Pick<Policies, 'quotas' | 'limitRanges'>): BoundsLookup {
   return ({ namespace }) => ({
     quotas: quotas
       .filter((quota) => quota.namespace === namespace)

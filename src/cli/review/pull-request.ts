@@ -84,7 +84,7 @@ function unsolved(changes: readonly ReviewPatch[], scoped: ScopedReview): readon
   return changes.flatMap(({ review }) => {
     const entry = entryOf(review, scoped);
     if (entry === undefined || entry.status === 'ready' || entry.status === 'set_elsewhere') return [];
-    return `Not solved: ${nameOf(review)} ${entry.note}. Status: ${planStatuses[entry.status].toLowerCase()}.`;
+    return `Not solved: ${nameOf(review)} (${planStatuses[entry.status].toLowerCase()}): ${entry.note}.`;
   });
 }
 

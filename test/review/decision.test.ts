@@ -32,7 +32,8 @@ const pods = Object.entries(sizes).map(([name, [namespace, request, usage]]) =>
   podOf({ namespace, name, requestBytes: mi(request), usageBytes: mi(usage) }),
 );
 const memory = { capacityBytes: mi(8192), allocatableBytes: mi(8000), workingSetBytes: mi(6200) };
-const measured = snapshotOf([nodeOf({ ...memory, podsWorkingSetBytes: mi(6100), pods })], {
+// The node has the headroom for what `cart` frees.
+const measured = snapshotOf([nodeOf({ ...memory, podsWorkingSetBytes: mi(6050), pods })], {
   peaks: Object.fromEntries(pods.map(({ name, usageBytes = 0 }) => [name, usageBytes])),
 });
 const snapshot = { ...measured, workloads: measured.workloads.map((one) => ({ ...one, oomKills: 0 })) };
@@ -147,7 +148,7 @@ describe('totals', () => {
     expect(reviewHtml(report, 0)).not.toContain('<b>');
     const blue = chooseWorkloads(review, { ...choiceOf({ sort: 'name' }), teams: ['blue'], teamOf });
     expect(blue.workloads.map(({ workload }) => workload.name)).toEqual(['api', 'cart']);
-    expect(reviewHead(blue).gain).toContain('for team blue');
+    expect(reviewHead(blue).gain).toContain('(team blue)');
   });
 
   test('are also money', () => {
@@ -226,7 +227,7 @@ test.each([
 
 test('the terminal lists only changes, keeps their amount at 80 columns, and ends with the notes', () => {
   const text = reviewTable(reportOf(), { ...terminal, width: 80 });
-  expect(text).toMatch(/^WORKLOAD .* CHANGE$/m);
+  expect(text).toMatch(/^WORKLOAD .* CHANGE +STATUS$/m);
   expect(text).not.toContain('ledger');
   expect(text.split('\n\n').at(-1)).toMatch(/^Notes\n {2}- Not listed: 1 workload/);
   expect(reviewTable(reportOf(), { ...terminal, isWide: true })).toContain('ledger');

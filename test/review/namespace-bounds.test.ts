@@ -145,6 +145,7 @@ test('the resize command names a quota in the files of kubectl', async () => {
   );
   session.end();
   expect(JSON.parse(stdout).explanation.actions).toContainEqual({
+    kind: 'set_memory',
     command: expect.stringContaining('--subresource resize'),
     effect: expect.stringMatching(exceeded),
   });

@@ -19,7 +19,12 @@ function patchesOf(
     pods,
   });
   const snapshot = snapshotOf([node], { peaks: { api: mi(100) } });
-  const facts = { ...noFacts, gaps: [], specOf: () => app(request, limit) };
+  const facts = {
+    ...noFacts,
+    gaps: [],
+    specOf: () => app(request, limit),
+    historyOf: () => ({ facts: {}, isStartSeen: true }),
+  };
   const workloads = snapshot.workloads.map((one) => ({ ...one, oomKills }));
   return reviewPatches(reviewCapacity({ ...snapshot, workloads }, facts, { ...settings, ...limits }), {
     includesSmall,

@@ -128,7 +128,7 @@ describe('a recommendation above the limit', () => {
     }
     expect(reviewDocument(limited, 0).workloads[0]?.limitToRaiseBytes).toBe(mi(114));
     expect(reviewCsv(limited, false)).toMatch(
-      new RegExp(`,limitToRaiseBytes,exception\\s+.*,${mi(114)},\\s+$`),
+      new RegExp(`,limitToRaiseBytes,exception,status,.*\\s+.*,${mi(114)},,ready,`),
     );
   });
 

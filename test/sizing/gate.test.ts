@@ -64,6 +64,7 @@ function reviewOf(containers: readonly Container[], more: Partial<WorkloadSummar
     specOf: () => spec,
     historyOf: () => ({
       facts: {},
+      isStartSeen: true,
       containerHours: () => new Map(containers.map(({ peak }, i) => [`c${i}`, flat(mi(peak))])),
     }),
   };

@@ -106,7 +106,10 @@ function recordLife(ledger: Ledger, life: Life, { own, infos }: LifeSeries, answ
   // What is lower now counts from the next hour on.
   if (own.some((series) => series.hours[0] === hours.last + 1)) listed.add(hours.last + 1);
   const changes = changingHours(own).filter((hour) => listed.has(hour));
-  const parts = groupBy(own, ({ labels }) => `${labels.spec_part} ${labels[keys.container] ?? ''}`);
+  // The overhead is that of the pod. Its series may have the container of the exporter as a target label.
+  const parts = groupBy(own, ({ labels }) =>
+    labels.spec_part === 'overhead' ? 'overhead ' : `${labels.spec_part} ${labels[keys.container] ?? ''}`,
+  );
   const names = [...new Set(own.flatMap(({ labels }) => labels[keys.container] ?? []))];
   const read = changes.map((fromHour, i) => {
     const pointOf: PointOf = (part, container = '') => {

@@ -25,6 +25,7 @@ describe('GET /api/v1/workloads', () => {
     );
     expect((await api.get('/api/v1/workloads?namespace=default')).body).toEqual({
       nearestNamespace: null,
+      plan: null,
       unusedExceptions: [],
       totals: {
         workloads: 1,
@@ -44,6 +45,10 @@ describe('GET /api/v1/workloads', () => {
           changeBytes,
           limitToRaiseBytes: null,
           exception: null,
+          status: null,
+          statusNote: null,
+          plannedRequestBytes: null,
+          plannedChangeBytes: null,
           requestBytes: 200,
           peakBytes,
           recommendedRequestBytes: expect.any(Number),
@@ -95,9 +100,9 @@ describe('GET /api/v1/workloads', () => {
     const reply = await api.get('/api/v1/workloads?format=csv');
     expect(reply.type).toBe('text/csv');
     expect(reply.text.split('\n')).toEqual([
-      'namespace,workloadKind,workload,replicas,requestBytes,peakBytes,recommendedRequestBytes,p99Bytes,p95Bytes,timeOverRequestRatio,observedHours,oomKills,noRecommendation,confidence,findings,limitToRaiseBytes,requestedBytes,changeBytes,exception',
-      "data,StatefulSet,'=SUM(A1),1,0,,,,,,0,,no memory usage is known,,no request,,0,,",
-      'default,Deployment,a,2,200,,,,,,0,,no memory usage is known,,,,400,,',
+      'namespace,workloadKind,workload,replicas,requestBytes,peakBytes,recommendedRequestBytes,p99Bytes,p95Bytes,timeOverRequestRatio,observedHours,oomKills,noRecommendation,confidence,findings,limitToRaiseBytes,requestedBytes,changeBytes,exception,status,statusNote,plannedRequestBytes,plannedChangeBytes',
+      "data,StatefulSet,'=SUM(A1),1,0,,,,,,0,,no memory usage is known,,no request,,0,,,,,,",
+      'default,Deployment,a,2,200,,,,,,0,,no memory usage is known,,,,400,,,,,,',
       '',
     ]);
   });

@@ -61,8 +61,8 @@ const leastNoticeSeconds = 7 * 60;
  * A level near the limit proves nothing, because a leak that a rollout ended looks the same.
  */
 export function isWarmUp(growth: Growth, usualBytes: number | undefined): boolean {
-  const { usedBytes, limitBytes, mostSecondsLeft } = growth;
-  if (usualBytes === undefined || mostSecondsLeft < leastNoticeSeconds) return false;
+  const { usedBytes, limitBytes, secondsLeft } = growth;
+  if (usualBytes === undefined || secondsLeft < leastNoticeSeconds) return false;
   return usedBytes <= Math.min(usualBytes + 5 * noiseRatio * limitBytes, nearLimitRatio * limitBytes);
 }
 

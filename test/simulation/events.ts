@@ -14,6 +14,7 @@ import {
   type Container,
   type ContainerTemplate,
   capacityAt,
+  containerUsageAt,
   isUp,
   lastingContainers,
   type Pod,
@@ -39,6 +40,8 @@ interface ClusterEvent {
 
 /** An event is over after this long. No other one touches its workload before, so that scrapes can see each. */
 export const eventMs = 8 * minuteMs;
+
+const growthMs = 50 * minuteMs;
 
 export const inMi = (bytes: number): string => `${Math.round(bytes / mi(1))}Mi`;
 
@@ -146,15 +149,26 @@ export const events: Readonly<Record<string, ClusterEvent>> = {
   },
   'OOM kill': {
     weight: 4,
-    happen({ pod, atMs, random }) {
+    happen({ pod, workload, atMs, random }) {
       const container = random.pick(lastingContainers(pod));
       const { limitBytes } = sizeAt(container, atMs);
-      if (limitBytes === undefined) return undefined;
+      if (limitBytes === undefined) {
+        pod.node.shortages.push({ fromMs: atMs, untilMs: atMs + 2 * minuteMs });
+        container.killsMs.push(atMs + 2 * minuteMs);
+        return `${container.name} of ${pod.name}, because ${pod.node.name} is full`;
+      }
       // Without a burst, it reaches its limit between two scrapes.
       const seconds = random.pick([0, 150]);
       const killMs = atMs + seconds * 1000;
-      container.bursts.push({ fromMs: atMs, untilMs: killMs, bytes: limitBytes });
       container.killsMs.push(killMs);
+      const growth = { fromMs: killMs - growthMs, untilMs: killMs };
+      const isUndisturbed = Math.max(pod.fromMs, ...workload.changesMs) < growth.fromMs - eventMs;
+      if (seconds > 0 && isUndisturbed && containerUsageAt(container, atMs) < 0.6 * limitBytes) {
+        const fromBytes = containerUsageAt(container, growth.fromMs);
+        container.bursts.push({ ...growth, fromBytes, bytes: limitBytes });
+        return `${container.name} of ${pod.name}, after growing steadily to ${inMi(limitBytes)}`;
+      }
+      container.bursts.push({ fromMs: atMs, untilMs: killMs, bytes: limitBytes });
       return `${container.name} of ${pod.name}, after ${seconds} s at ${inMi(limitBytes)}`;
     },
   },

@@ -21,6 +21,7 @@ import {
   requestAt,
   runningAt,
   runOf,
+  sizeAt,
   sum,
   thresholdBytes,
   usageAt,
@@ -163,6 +164,29 @@ export const invariants: Readonly<Record<string, (seen: Observation) => readonly
       return unless(end !== undefined && left.delete(end), `${text} matches no true end of its own`);
     });
   },
+
+  'a named cause is the true one': ({ plan, service }) =>
+    (service?.ends ?? []).flatMap((said) => {
+      const kill = killsOf(podsOf(plan.cluster)).findLast((one) => isReportOf(one, said));
+      if (kill?.container === undefined || said.killCause === 'unknown') return [];
+      const cause = sizeAt(kill.container, kill.atMs).limitBytes === undefined ? 'node' : 'limit';
+      const text = `the kill of ${said.name} at ${timeText(kill.atMs)} is blamed on the ${said.killCause}`;
+      return [unless(said.killCause === cause, text)];
+    }),
+
+  'a pod that grows steadily is not safe in the five minutes before its kill': ({ plan, nowMs, service }) =>
+    runningAt(podsOf(plan.cluster), nowMs).flatMap(({ name, containers }) => {
+      const growth = containers
+        .flatMap(({ bursts }) => bursts)
+        .find((one) => one.fromBytes && isDuring(one, nowMs));
+      if (growth === undefined || growth.untilMs - nowMs > 5 * minuteMs || service === undefined) return [];
+      return [
+        unless(
+          service.verdicts[name] !== 'safe',
+          `${name} is safe, but is killed at ${timeText(growth.untilMs)}`,
+        ),
+      ];
+    }),
 
   'each kill and eviction is reported soon': (seen) => {
     const { plan, nowMs, refreshes } = seen;
@@ -352,7 +376,16 @@ function statementsOf({ pods, workloads, dangers }: Answers): Map<string, string
     ...pods.map((one) =>
       statement(`pod ${one.pod}`, one, 'node', 'rank', 'group', 'usageBytes', 'requestBytes'),
     ),
-    ...dangers.map((one) => statement(`danger ${one.kind} ${one.subject}`, one, 'when', 'left', 'ends')),
+    ...dangers.map((one) =>
+      statement(
+        `danger ${one.kind} ${one.subject}`,
+        { ...one, cause: one.cause.type },
+        'when',
+        'left',
+        'ends',
+        'cause',
+      ),
+    ),
     ...workloads.map((one) =>
       statement(
         `workload ${one.workload}`,

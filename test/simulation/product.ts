@@ -6,11 +6,13 @@ import { workloadListOf } from '../../src/answers/workloads.ts';
 import { quietKinds } from '../../src/cluster/problem.ts';
 import { loadConfig } from '../../src/config/options.ts';
 import { type ServedSnapshot, withNews } from '../../src/dangers/news.ts';
+import { podVerdict } from '../../src/dangers/pod-verdict.ts';
 import { describeError, EvictrankError } from '../../src/foundation/errors.ts';
 import { nullForUnknown } from '../../src/foundation/json.ts';
 import { silentLogger } from '../../src/foundation/logger.ts';
 import type { PodEnd } from '../../src/history/pod-end.ts';
 import { queryScope } from '../../src/inputs/scope.ts';
+import { killCause } from '../../src/kubelet/kill-cause.ts';
 import type { PrometheusClient } from '../../src/prometheus/client.ts';
 import { createPrometheusClient } from '../../src/prometheus/http-client.ts';
 import { createEvictionSearch, createRecentEndsReader } from '../../src/service/recent-ends.ts';
@@ -58,11 +60,15 @@ export interface Answers {
   readonly dangers: readonly DangerRow[];
 }
 
-export type ReportedEnd = Pick<PodEnd, 'name' | 'container' | 'afterMs' | 'beforeMs'>;
+export type ReportedEnd = Pick<PodEnd, 'name' | 'container' | 'afterMs' | 'beforeMs'> & {
+  readonly killCause?: string;
+};
 
 export interface ServiceAnswers extends Answers {
   readonly problems: readonly { readonly text: string; readonly raisesAlert: boolean }[];
   readonly coverageRatio: number;
+  /** The state in the verdict of each pod, by its name. */
+  readonly verdicts: Readonly<Record<string, string>>;
   /** The nodes for which the critical alert about memory would fire. */
   readonly criticalNodes: readonly string[];
   /** The kills that raise an alert, and the evictions in the list of dangers. */
@@ -147,10 +153,15 @@ function answersOf(snapshot: ServedSnapshot): ServiceAnswers {
       requestBytes: pod.requestBytes,
     })),
   );
+  const verdicts = nodes.flatMap((node) =>
+    node.pods.map((ranked) => [ranked.pod.name, podVerdict({ node, ranked }, undefined, snapshot).state]),
+  );
+  const kills = (news?.kills ?? []).map((end) => ({ ...end, killCause: killCause(end.kill ?? {}) }));
   return {
     pods: asJson(pods),
     workloads: asJson(workloadListOf(snapshot, {}).workloads),
     dangers: asJson(dangerListOf(snapshot).dangers),
+    verdicts: Object.fromEntries(verdicts),
     problems: problems.map(({ kind, message }) => ({
       text: `${kind}: ${message}`,
       raisesAlert: !quietKinds.includes(kind),
@@ -162,7 +173,7 @@ function answersOf(snapshot: ServedSnapshot): ServiceAnswers {
     criticalNodes: nodes
       .filter(({ signals }) => (signals['memory.available'].headroom ?? 0) < 0)
       .map(({ node }) => node.name),
-    ends: [...(news?.kills ?? []), ...recentEnds.filter(({ cause }) => cause === 'evicted')],
+    ends: [...kills, ...recentEnds.filter(({ cause }) => cause === 'evicted')],
   };
 }
 

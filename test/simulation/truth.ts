@@ -31,10 +31,22 @@ export interface Revision {
   readonly containers: readonly ContainerTemplate[];
 }
 
+export interface Burst extends Period {
+  readonly bytes: number;
+  /** Set if usage grows steadily from this amount, and has `bytes` only at the end. */
+  readonly fromBytes?: number;
+}
+
+function burstAt({ fromMs, untilMs, bytes, fromBytes }: Burst, atMs: number): number {
+  return fromBytes === undefined
+    ? bytes
+    : fromBytes + ((bytes - fromBytes) * (atMs - fromMs)) / (untilMs - fromMs);
+}
+
 export interface Container extends ContainerTemplate {
   /** In place, oldest first. */
   readonly resizes: (Size & { readonly atMs: number })[];
-  readonly bursts: (Period & { readonly bytes: number })[];
+  readonly bursts: Burst[];
   readonly killsMs: number[];
 }
 
@@ -105,8 +117,8 @@ export const sum = (amounts: readonly number[]): number => amounts.reduce((a, b)
 /** Between 90% and 100% of its need, which changes every three hours, unless it has a burst. */
 export function containerUsageAt(container: Container, atMs: number): number {
   const share = 0.9 + 0.1 * randomStep(hashOf(container.id), Math.floor(atMs / (3 * hourMs)));
-  const wanted =
-    container.bursts.findLast((one) => isDuring(one, atMs))?.bytes ?? container.needBytes * share;
+  const burst = container.bursts.findLast((one) => isDuring(one, atMs));
+  const wanted = burst === undefined ? container.needBytes * share : burstAt(burst, atMs);
   return roundToPages(Math.min(wanted, 0.995 * (sizeAt(container, atMs).limitBytes ?? Infinity)));
 }
 

@@ -54,10 +54,10 @@ it.each([
 });
 
 it.each([
-  ['in its last minutes', { usedBytes: 70, mostSecondsLeft: 300 }],
-  ['near its limit', { usedBytes: 92, mostSecondsLeft: 3000 }],
+  ['in its last minutes', { usedBytes: 70, secondsLeft: 300 }],
+  ['near its limit', { usedBytes: 92, secondsLeft: 3000 }],
 ])('never takes growth for a warm-up %s', (_, growth) => {
-  const known = { limitBytes: 100, secondsLeft: 0, sinceMs: 0 };
-  expect(isWarmUp({ ...known, usedBytes: 70, mostSecondsLeft: 3000 }, 95)).toBe(true);
+  const known = { limitBytes: 100, mostSecondsLeft: 3000, sinceMs: 0 };
+  expect(isWarmUp({ ...known, usedBytes: 70, secondsLeft: 3000 }, 95)).toBe(true);
   expect(isWarmUp({ ...known, ...growth }, 95)).toBe(false);
 });

@@ -111,7 +111,7 @@ export async function askSomeSpecs({ client, scope, hours }: HoursQuestion): Pro
       allowsDownsampled: true,
     });
   const lastMs = hours.last * hourMs;
-  // Query frontends align the start to the step, so the last hour needs its own query.
+  // A query frontend aligns the start to the step, so the last hour needs its own query.
   const answers = await Promise.all([
     ask(atStep(hours.first), atStep(hours.last - 1), stepHours * hourMs),
     ask(lastMs, lastMs, hourMs),

@@ -1,4 +1,4 @@
-import * as fc from 'fast-check';
+import fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { urgencyLookup } from '../../src/advice/judge-pod.ts';
 import { closestPodOf } from '../../src/advice/named-workload.ts';

@@ -1,6 +1,6 @@
 import { gunzipSync } from 'node:zlib';
 import fc from 'fast-check';
-import { Gauge, Registry } from 'prom-client';
+import { Counter, Gauge, Registry } from 'prom-client';
 import { describe, expect, it } from 'vitest';
 import type { Snapshot } from '../../../src/ranking/snapshot.ts';
 import { gzipWithTail, packText } from '../../../src/service/metrics/packed-text.ts';
@@ -14,14 +14,14 @@ function render(snapshot: Snapshot, maxRank?: number): string {
 /** Reads the text back and lets prom-client print the same series. */
 async function throughPromClient(text: string): Promise<string> {
   const registry = new Registry();
-  let gauge: Gauge | undefined;
+  let family: Gauge | Counter | undefined;
   for (const line of text.split('\n')) {
     const help = /^# HELP (\S+) (.*)$/.exec(line);
     if (help?.[1] !== undefined) {
       const labelNames = [...text.matchAll(new RegExp(`^${help[1]}{(.*)} `, 'gm'))].flatMap((match) =>
         Object.keys(labelsOf(match[1] ?? '')),
       );
-      gauge = new Gauge({
+      family = new (help[1].endsWith('_total') ? Counter : Gauge)({
         name: help[1],
         help: help[2] ?? '',
         labelNames: [...new Set(labelNames), 'none'],
@@ -29,7 +29,7 @@ async function throughPromClient(text: string): Promise<string> {
       });
     }
     const sample = /^[a-z_]+\{(.*)\} (\S+)$/.exec(line);
-    if (sample !== null) gauge?.set(labelsOf(sample[1] ?? ''), Number(sample[2]));
+    if (sample !== null) family?.inc(labelsOf(sample[1] ?? ''), Number(sample[2]));
   }
   return registry.metrics();
 }

@@ -48,7 +48,9 @@ export async function checkInputs(
   listsSources = false,
 ) {
   const nowMs = given.evaluatedAtMs;
-  const newest = await askNewestState({ ...given, timeMs: nowMs });
+  const lagFailures: unknown[] = [];
+  const onFailure = (error: unknown): void => void lagFailures.push(error);
+  const newest = await askNewestState({ ...given, timeMs: nowMs, onFailure });
   const timeMs = evaluationTime(nowMs, newest);
   const collected = await withEvidence((question) => collectInputs(inputIds, question))({ ...given, timeMs });
   const probing = { ...given, evaluatedAtMs: timeMs, scope: collected.scope };
@@ -59,7 +61,10 @@ export async function checkInputs(
   );
   const running = cluster.nodes.flatMap(({ pods }) => pods.filter(({ isRunning }) => isRunning));
   const usageMetric = collected.rows.pod_usage.source?.metric;
-  const lag = await measureLag({ ...probing, timeMs }, { nowMs, newest, pods: running, usageMetric });
+  const lag = await measureLag(
+    { ...probing, timeMs, onFailure },
+    { nowMs, newest, pods: running, usageMetric },
+  );
   const knownPods = running.length > 0 || listsPods(collected) ? running : undefined;
   const knownNodes = listsNodes(collected) ? cluster.nodes : undefined;
   const sources = listsSources
@@ -125,6 +130,7 @@ export async function checkInputs(
     ...(causes.length > 0 ? [...independent.map(problemFinding), ...causes] : consequences),
     ...renamingProblems(collected, 'scheduler').map(problemFinding),
     ...unchecked,
+    ...lagFailures.flatMap(notChecked('store', 'the times of the newest samples')),
   ];
   const findings = found.map((finding) =>
     canBring(finding) ? { ...finding, remedy: 'add the settings below' } : finding,

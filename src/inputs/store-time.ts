@@ -10,11 +10,15 @@ import { podUsageSources, type UsageSource } from './usage-sources.ts';
 /** The time of the newest sample of each cluster. The key is '' without a cluster label. Empty = unknown. */
 export type NewestSamples = ReadonlyMap<string, number>;
 
+export interface LagQuestion extends Question {
+  readonly onFailure?: (error: PrometheusError) => void;
+}
+
 /** With a longer lag, the store counts as having no data. */
 const longestLagMs = 40 * 60_000;
 
 /** Of kube-state-metrics. */
-export async function askNewestState(question: Question): Promise<NewestSamples> {
+export async function askNewestState(question: LagQuestion): Promise<NewestSamples> {
   const { scope } = question;
   const timesOf = (metric: string): string =>
     maxBy([scope.labels.ksm.cluster], `timestamp(${series(scope, metric)})`);
@@ -33,7 +37,7 @@ function nowOrEarlier(times: string): string {
  * @param usage undefined if no source has current samples, which may be because they are late.
  */
 export function askNewestUsage(
-  question: Question,
+  question: LagQuestion,
   usage: UsageSource | undefined,
   podNames: readonly string[],
 ): Promise<NewestSamples> {
@@ -45,11 +49,12 @@ export function askNewestUsage(
 }
 
 /** A failure leaves the times unknown. If the store is down, the other queries of the refresh say so. */
-async function askTimes(query: string, question: Question): Promise<NewestSamples> {
+async function askTimes(query: string, question: LagQuestion): Promise<NewestSamples> {
   const { cluster = '' } = question.scope.labels.ksm;
   const samples = await askSamples('store_lag', query, question).catch((error: unknown): Sample[] => {
-    if (error instanceof PrometheusError && !isCanceled(error)) return [];
-    throw error;
+    if (!(error instanceof PrometheusError) || isCanceled(error)) throw error;
+    question.onFailure?.(error);
+    return [];
   });
   return new Map(samples.map(({ labels, value }) => [labels[cluster] ?? '', Math.round(value * 1000)]));
 }

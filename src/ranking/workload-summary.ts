@@ -128,7 +128,7 @@ function summarize(
     killedByHand: facts.killedByHand,
     sparedBytes: facts.sparedBytes,
     killProof: facts.killProof,
-    killedContainers: facts.killedContainers,
+    ...(facts.killedContainers && { killedContainers: facts.killedContainers }),
     largestNodeBytes,
     nodeRoomBytes,
     isPeakAboveLimit: facts.isPeakAboveLimit,

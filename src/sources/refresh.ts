@@ -17,7 +17,7 @@ import {
 import { openTelemetryProblems, renamingProblems } from '../cluster/store-problems.ts';
 import { EvictrankError } from '../foundation/errors.ts';
 import { finishInTurns } from '../foundation/steps.ts';
-import type { Backend, Question } from '../inputs/ask-in-parts.ts';
+import type { Backend } from '../inputs/ask-in-parts.ts';
 import { inputCatalogue, inputIds } from '../inputs/catalogue.ts';
 import { type CollectedInputs, collectInputs, collectNodeInputs } from '../inputs/collect.ts';
 import { type AuditedCollector, withEvidence } from '../inputs/evidence.ts';
@@ -25,7 +25,12 @@ import { withOwnUsage } from '../inputs/own-usage.ts';
 import { renamedLabels } from '../inputs/renamed-labels.ts';
 import { askOperatorContainers } from '../inputs/role-inputs.ts';
 import type { QueryScope } from '../inputs/scope.ts';
-import { askNewestState, askNewestUsage, type NewestSamples } from '../inputs/store-time.ts';
+import {
+  askNewestState,
+  askNewestUsage,
+  type LagQuestion,
+  type NewestSamples,
+} from '../inputs/store-time.ts';
 import { podUsageSources } from '../inputs/usage-sources.ts';
 import type { KubeletThresholdReader } from '../kubernetes/kubelet-thresholds.ts';
 import type { PodSpecs } from '../kubernetes/pod-specs.ts';
@@ -149,7 +154,7 @@ export interface LagClues {
 
 /** Adds the times of usage to those of kube-state-metrics, because each may take another way into the store. */
 export async function measureLag(
-  question: Question,
+  question: LagQuestion,
   { nowMs, newest, pods, usageMetric }: LagClues,
 ): Promise<StoreLag> {
   const usage = podUsageSources.find(({ metric }) => metric === usageMetric);

@@ -22,6 +22,7 @@ const target = 'node="n1",instance="10.0.0.1:10250",job="kubelet"';
 /** Replica a is out of memory. Its refreshes fail, and so do those of replica b, which has newer data. */
 const replicas = `evictrank_node_eviction_headroom_bytes{node="n1",instance="a"} -100
 evictrank_node_eviction_headroom_bytes{node="n1",instance="b"} 900
+evictrank_node_complete{node="n1",instance="a"} 1
 evictrank_cluster_up{instance="a"} 0
 evictrank_cluster_up{instance="b"} 0`;
 

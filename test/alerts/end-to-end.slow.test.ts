@@ -54,6 +54,7 @@ const endings: Readonly<Record<string, RegExp>> = {
   '#/nodes/':
     /(top -m.*What to do.*kubectl cordon ip-|What to do.*kubectl cordon ip-.*kubectl delete pod -n \w+ \S+)/s,
   '#/pods/': /limit.{0,40}\d\s?[MG]i/s,
+  '#/kills/': /(Raise the limit of \w+ to \d+Mi|leak)/,
   '#/workloads': /Recommended.*\d+Mi/s,
   '#/evictions': /thumbnailer/,
   '#/nodes': /Next eviction/,
@@ -168,7 +169,9 @@ describe('an Alertmanager behind the demo cluster', () => {
     };
     // The first texts may be older than the last samples.
     await expect.poll(pressure).toMatchObject({
-      description: expect.stringMatching(/Next: media\/thumbnailer\. Run `kubectl debug node/),
+      description: expect.stringMatching(
+        /Next: media\/thumbnailer, its only replica\. Run `kubectl debug node/,
+      ),
       dashboard_url: expect.stringMatching(/#\/nodes\/ip-10-0-1-61$/),
     });
   });

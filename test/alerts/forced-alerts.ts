@@ -13,6 +13,7 @@ const forced: Readonly<Record<string, string>> = {
   EvictrankNoSpareNode: 'vector(0)',
   EvictrankAbsent: 'vector(1)',
   EvictrankClusterAbsent: withLabel('cluster', 'north'),
+  EvictrankRestarting: 'vector(4)',
   EvictrankStale: 'vector(0)',
   EvictrankInputsDisagree: 'vector(1)',
   EvictrankLabelsRenamed: withLabel('job', 'evictrank'),

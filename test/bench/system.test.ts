@@ -64,7 +64,7 @@ describe('the verdict', () => {
   });
 
   it.each<[RegExp, Partial<SystemFigures>]>([
-    [/series per pod, compact/, { scrapes: { ...figures.scrapes, compact: { ...scrape, series: 7_000 } } }],
+    [/series per pod, compact/, { scrapes: { ...figures.scrapes, compact: { ...scrape, series: 8_000 } } }],
     [/for backtest/, { commands: { ...figures.commands, backtest: 10_000 } }],
     [/slowest dashboard/, { dashboards: [] }],
   ])('fails %s if it is too high or unknown', (name, changes) => {

@@ -42,7 +42,7 @@ const faults: Readonly<
   twice: {
     name: 'no problem if targets are scraped twice',
     change: repeated(/^kube_|^container_/, { job: 'another' }),
-    says: [/^3 running pods on 1 node$/m],
+    says: [/^3 running pods on 1 node, newest samples \d+ s old$/m],
     status: 0,
   },
   evictions: {
@@ -55,21 +55,21 @@ const faults: Readonly<
     name: 'no problem with a pod in a crash loop',
     pods: () =>
       threePods.map((pod) => (pod.name === 'none' ? { ...pod, containers: [{ usage: 'none' }] } : pod)),
-    says: [/^2 running pods on 1 node$/m],
+    says: [/^2 running pods on 1 node, newest samples \d+ s old$/m],
     silent: [/have no usage/],
     status: 0,
   },
   empty: {
     name: 'no problem without pods',
     pods: () => [],
-    says: [/0 running pods on 1 node$/m],
+    says: [/0 running pods on 1 node, newest samples \d+ s old$/m],
     silent: [/kube-state-metrics found/, /cadvisor found/, /No pod is known/],
     status: 0,
   },
   bestEffort: {
     name: 'no problem if all pods are BestEffort',
     pods: () => threePods.filter(({ name }) => name === 'none'),
-    says: [/1 running pod on 1 node$/m],
+    says: [/1 running pod on 1 node, newest samples \d+ s old$/m],
     // Its pods have owners and requests. The cluster only lacks special ones.
     silent: [/No memory request is known/, /no series of kube_pod_owner/],
     status: 0,

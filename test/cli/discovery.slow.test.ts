@@ -351,17 +351,17 @@ describe('with nothing but a kubeconfig', () => {
       { events: [preempted(170 * 60_000, 'old')] },
       'was preempted',
     ],
-    ['the OOM kill if the period has no eviction', '1h', { ended: [oomKilled] }, 'OOM-killed'],
+    ['the OOM kill if the period has no eviction', '1h', { ended: [oomKilled] }, 'OOM-KILLED'],
     [
       'the OOM kill if the history fails',
       '4h',
       { ended: [oomKilled], denied: /kubelet_evictions/ },
-      'OOM-killed',
+      'OOM-KILLED',
     ],
   ])('evictions NAME shows %s', async (_name, since, objects, expected) => {
     const { run } = await startCluster([stores.stack], objects);
     const { stdout, stderr } = await run('evictions', 'shop/cache-0', `--since=${since}`);
-    expect(stdout.split('\n')[0], stderr).toContain(expected);
+    expect(stdout.split('\n', 3).join(), stderr).toContain(expected);
     expect(stderr.includes('only Prometheus has may be missing')).toBe('denied' in objects);
   });
 

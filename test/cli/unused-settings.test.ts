@@ -48,7 +48,7 @@ it('gives the same answer, and prints no value', async () => {
 it.each([
   ['review.exception:\n\t- workload: shop/api\n', 'line 2'],
   ['review.exceptions: []\n', 'unknown setting "review.exceptions"'],
-  ['```yaml\nreview.exception: []\n```\n', 'not valid YAML'],
+  ['review.exception: [\n', 'not valid YAML'],
 ])('refuses the settings file %j with a snapshot', async (text, problem) => {
   const { status, stderr } = await session.run(
     'review',

@@ -16,7 +16,7 @@ afterAll(async () => {
 /** The link of an alert about `shop/api`. */
 const linkOf = (template: string, cluster: string) =>
   `${service.url}${template}`
-    .replace('{{ $labels.namespace }}/{{ $labels.workload }}', 'shop/api')
+    .replace('{{ urlquery $labels.namespace }}/{{ urlquery $labels.workload }}', 'shop/api')
     .replace(/\{\{ with \$labels.cluster \}\}(.*?)\{\{.*/, `$1${cluster}`);
 
 it('keeps the cluster from an alert to Protect, and reports one that it does not serve', async () => {

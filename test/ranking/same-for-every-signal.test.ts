@@ -104,6 +104,7 @@ describe.each([
 it('offers to delete a pod from a node that evicts for disk', () => {
   const node = nodeIn({ available: 40 });
   expect(signalActions(node, ['nodefs.available'], { ...snapshotOf([]), nodes: [node] }).at(-1)).toEqual({
+    kind: 'delete_pod',
     command: 'kubectl delete pod -n default batch',
     effect: 'frees 150 B by deleting its local files; then 90 B of headroom',
   });

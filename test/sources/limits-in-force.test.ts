@@ -130,8 +130,12 @@ it('raises only the container that was killed, by the same amount in every answe
 });
 
 it.each([
-  ['meshed', 'Change 1 of 1 workload.', /2 OOM kills: proxy needs 512Mi, with --raise-limits$/m],
-  ['starting', '1 of 1 workload needs a higher limit.', /2 OOM kills: copy needs 256Mi, by hand$/m],
+  [
+    'meshed',
+    'Change 1 of 1 workload (workload meshed).',
+    /2 OOM kills: proxy needs 512Mi, with --raise-limits$/m,
+  ],
+  ['starting', '1 of 1 workload needs a change by hand.', /2 OOM kills: copy needs 256Mi, by hand$/m],
 ])('keeps the kills of %s open in the review, with the amount to set', async (name, headline, row) => {
   const { stdout } = await terminal.run(
     'review',

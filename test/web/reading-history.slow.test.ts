@@ -40,7 +40,7 @@ test('peaks and recommendations are unknown everywhere until the history has bee
   const browser = await startBrowser();
   onTestFinished(() => browser.close());
   const { page } = await openPage(browser, `${service.url}/#/workloads`);
-  const tooMuch = page.locator('.figure', { hasText: 'requested too much' });
+  const tooMuch = page.locator('.figure', { hasText: /requested too much|freed by the patches/ });
   const notice = page.getByText(/^Reading history/);
   expect(await notice.textContent()).toMatch(/^Reading history, \d+%$/);
   expect(await tooMuch.textContent()).toContain('unknown');

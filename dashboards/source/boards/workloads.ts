@@ -153,6 +153,26 @@ const neverEvicted = table({
   },
 });
 
+const status = maxBy(`${workloadKey}, status`, select(metrics.workloadPlanStatus.name, ofChosenWorkloads));
+const patch = `${workloadValue(metrics.workloadPlanChange)} or 0 * ${workloadValue(metrics.workloadPlanStatus)}`;
+
+const plan = table({
+  title: 'The plan',
+  description:
+    'The status of each workload in evictrank review, and what its patch adds to the requests of all its pods. Without a patch, that is 0.',
+  noValue: 'No workload needs a change, or the service has no plan',
+  width: 24,
+  height: 7,
+  sortBy: 'Change',
+  descending: true,
+  columns: {
+    Workload: { label: 'workload', links: links.workload },
+    Change: { expr: `topk(200, ${status} * on (${workloadKey}) group_left () (${patch}))`, ...bytes },
+    Namespace: { label: 'namespace' },
+    Status: { label: 'status' },
+  },
+});
+
 /** One for each hour of a week. Grafana would ask for one per pixel. */
 const historyPoints = 7 * 24;
 
@@ -180,5 +200,8 @@ export const workloads = layOut({
   refresh: '15m',
   variables: [variables.cluster, variables.namespace, variables.workload],
   answer: [...totals, history, ...changes],
-  rows: { 'How do peaks compare with requests?': [...podPanels, neverEvicted] },
+  rows: {
+    'What does the review patch?': [plan],
+    'How do peaks compare with requests?': [...podPanels, neverEvicted],
+  },
 });

@@ -42,7 +42,12 @@ export function reviewScreen(report: Report, command: string, layout: Layout): s
   });
   const { patched = 0, freedBytes: freed = 0, addedBytes: added = 0 } = plannedTotals(report) ?? {};
   const { workloads, requestedBytes } = reviewTotals(report);
-  const headline = headlineOf(report) ?? `No request can be recommended for ${count(workloads, 'workload')}.`;
+  const open = groupsOf(report).flatMap(({ rows }) => rows).length;
+  const headline =
+    headlineOf(report) ??
+    (open > 0
+      ? `${open} of ${count(workloads, 'workload')} ${open === 1 ? 'needs' : 'need'} a change by hand.`
+      : `No request can be recommended for ${count(workloads, 'workload')}.`);
   return screenText(
     [
       ...wrap(headline, layout).map(layout.colors.bold),

@@ -38,6 +38,8 @@ export function smallCluster(
   const rows = (query: string): [Record<string, string>, string][] => {
     // No pod has pod-level resources, and no node has huge pages.
     if (/ unless |hugepages/.test(query)) return [];
+    // The check of the history finds nothing new.
+    if (query.startsWith('sum by () (')) return [];
     // The audit finds no contradiction.
     if (/exported_node| or 0 \* group|^group\(| != min by |cluster_name/.test(query)) return [];
     const pod = (name: string, more: Record<string, string> = {}) => ({

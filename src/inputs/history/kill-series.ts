@@ -246,8 +246,9 @@ async function searchPods(
       const isAfterGap = labels.after_gap === undefined ? undefined : true;
       for (const [i, timeMs] of timesMs.entries()) {
         const value = values[i] ?? 1;
-        // Older VictoriaMetrics repeat a point for the last 30 s. No container is killed again that fast.
-        if (stretch.stepMs === fineStepMs && timesMs[i - 1] === timeMs - fineStepMs) continue;
+        // Older VictoriaMetrics repeat a point for the last 30 s. If it is a second kill, a later search finds it.
+        const isLatest = timeMs > question.timeMs - coarseStepMs;
+        if (isLatest && stretch.stepMs === fineStepMs && timesMs[i - 1] === timeMs - fineStepMs) continue;
         const gap = isAfterGap && (await askBeforeGap(search, labels, step, { ...question, timeMs }));
         const before = isAfterGap ? gap?.count : 0;
         const atMs = Math.min(timeMs, question.timeMs);

@@ -15,7 +15,9 @@ import { createServiceMetrics } from '../../src/service/metrics/service-metrics.
 import { readRecentEnds } from '../../src/sources/history/recent-ends.ts';
 import { createLedgerReader } from '../../src/sources/ledger/reader.ts';
 import { createNodeDaysCache } from '../../src/sources/node-days-cache.ts';
-import { refreshOnce } from '../../src/sources/refresh.ts';
+import { createPlanCache } from '../../src/sources/plan-cache.ts';
+import { type RefreshParts, refreshOnce } from '../../src/sources/refresh.ts';
+import { copyHistory, type SnapshotHistory } from '../../src/sources/review.ts';
 
 interface ExportedHistory {
   readonly series: readonly WrittenSeries[];
@@ -61,10 +63,15 @@ export async function exportedHistory(
   const compactScrapes: Scrape[] = [];
   const choosePods = createPodChooser();
   const watchEvictions = createEvictionWatch({ client, scope });
+  const withPlan = createPlanCache({ client, scope });
   let before: ServedSnapshot | undefined;
   for (const timeMs of timesMs) {
     const startedAt = performance.now();
-    const refreshed = await refreshOnce(parts, timeMs);
+    let history: SnapshotHistory | undefined;
+    const onHistory: RefreshParts['onHistory'] = (read, ranked) => {
+      history = copyHistory(read, ranked);
+    };
+    const refreshed = await withPlan(await refreshOnce({ ...parts, onHistory }, timeMs), history);
     // Only for the last scrapes, because the search is slow.
     const isLast = timesMs.slice(-3).includes(timeMs);
     const recentEnds = isLast ? await readRecentEnds({ client, scope }, timeMs) : undefined;

@@ -69,7 +69,7 @@ export async function exportedHistory(
     const startedAt = performance.now();
     let history: SnapshotHistory | undefined;
     const onHistory: RefreshParts['onHistory'] = (read, ranked) => {
-      history = copyHistory(read, ranked);
+      history = { ...copyHistory(read, ranked), podSpecs: undefined };
     };
     const refreshed = await withPlan(await refreshOnce({ ...parts, onHistory }, timeMs), history);
     // Only for the last scrapes, because the search is slow.

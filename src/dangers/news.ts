@@ -33,16 +33,19 @@ export interface NodeEvictions {
   readonly ends: readonly PodEnd[];
 }
 
+export const endKinds = ['kills', 'evictions'] as const;
+export type EndKind = (typeof endKinds)[number];
+
 export interface News {
   readonly nodes: readonly WatchedNode[];
   readonly evictions: readonly NodeEvictions[];
   readonly kills: readonly PodEnd[];
   /** How far each recent refresh knew the kills, and the evictions. The first is at least `newsMinutes` old. */
-  readonly known: Readonly<Record<'kills' | 'evictions', readonly Knowledge[]>>;
+  readonly known: Readonly<Record<EndKind, readonly Knowledge[]>>;
   readonly killCounts: KillCounts;
 }
 
-interface Knowledge {
+export interface Knowledge {
   /** The time of a refresh. */
   readonly atMs: number;
   /** It knew the ends until this time. */

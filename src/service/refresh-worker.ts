@@ -19,6 +19,7 @@ import { createRefresher } from '../sources/refresher.ts';
 import { createShortageReader } from '../sources/shortages.ts';
 import { type ApiAnswer, type ApiRequest, answerApi, prepareNodeList } from './api.ts';
 import { forClient } from './client-deps.ts';
+import { readEarlierNews } from './earlier-news.ts';
 import { createEvictionSigns } from './eviction-signs.ts';
 import { createEvictionWatch } from './eviction-watch.ts';
 import { limitGrowthOfLargeHeap } from './heap-growth.ts';
@@ -145,6 +146,7 @@ async function runWorker(port: MessagePort, { config, version }: WorkerData): Pr
     try {
       const refreshed = await refresh(Date.now(), stages);
       const recentEnds = await readRecentEnds(refreshed.evaluatedAtMs);
+      news ??= await readEarlierNews(watching, refreshed.evaluatedAtMs);
       const snapshot = withNews(refreshed, recentEnds, news);
       news = snapshot.news;
       packed = await stages.measure('render', () =>

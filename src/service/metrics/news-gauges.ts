@@ -5,7 +5,7 @@ import type { Danger } from '../../dangers/danger.ts';
 import { evictedFor } from '../../dangers/end-dangers.ts';
 import type { KillCount } from '../../dangers/kill-counts.ts';
 import { type WatchedNode, warnedSignals } from '../../dangers/lasting.ts';
-import { type NodeEvictions, newsMinutes } from '../../dangers/news.ts';
+import { endKinds, type News, type NodeEvictions, newsMinutes } from '../../dangers/news.ts';
 import type { PodEnd } from '../../history/pod-end.ts';
 import { killCauses } from '../../kubelet/kill-cause.ts';
 import { waitMinutes } from '../../ranking/warning-wait.ts';
@@ -64,9 +64,23 @@ export const killGauges = {
   workloadRecentKills: killed({
     name: 'evictrank_workload_recent_oom_kills',
     labels: ['pod', 'container', 'cause', 'step', 'fix'],
-    help: `OOM kills of the workload in the last ${newsMinutes} minutes, if there were any; just after a restart or an outage, in up to an hour. The labels describe the last one, and what would end them.`,
+    help: `OOM kills of the workload in the last ${newsMinutes} minutes, if there were any; just after a first start or an outage, in up to an hour. The labels describe the last one, and what would end them.`,
     samples({ danger: { ends, cause }, step, fix }, add) {
       add(ends.length, ends[0]?.name ?? '', ends[0]?.container ?? '', cause.name, step?.command ?? '', fix);
+    },
+  }),
+} as const;
+
+export const progressGauges = {
+  endsKnown: gaugesOf<News>()({
+    name: 'evictrank_ends_known_timestamp_seconds',
+    labels: ['kind'],
+    help: 'Until when this instance knows the kills, and the evictions. After a restart, evictrank reads this series from Prometheus, so that it neither repeats nor skips an alert.',
+    samples({ known }, add) {
+      for (const kind of endKinds) {
+        const untilMs = known[kind].at(-1)?.untilMs;
+        if (untilMs) add(Math.floor(untilMs / 1000), kind);
+      }
     },
   }),
 } as const;

@@ -19,7 +19,7 @@ import { classic, enabledGauges } from './disabled.ts';
 import { excessGauges } from './excess-gauges.ts';
 import type { Gauge } from './gauge.ts';
 import { kernelGauges } from './kernel-gauges.ts';
-import { evictionGauges, killCounters, killGauges, waitGauges } from './news-gauges.ts';
+import { evictionGauges, killCounters, killGauges, progressGauges, waitGauges } from './news-gauges.ts';
 import { nodeGauges } from './node-gauges.ts';
 import { clusterOverviews, overviewGauges } from './overview-gauges.ts';
 import { type PackedText, packText } from './packed-text.ts';
@@ -171,6 +171,7 @@ export function* renderSnapshot(
     text,
   );
   yield* renderGauges(enabledGauges(totalGauges, disabled), [snapshot], () => ({}), text);
+  yield* renderGauges(enabledGauges(progressGauges, disabled), [news], () => ({}), text);
 }
 
 /** In bytes, of the namespace, name and node of a pod. */

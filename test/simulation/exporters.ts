@@ -9,9 +9,11 @@ import {
   capacityAt,
   containerUsageAt,
   evictionsOf,
+  highWaterOf,
   isDuring,
   isUp,
   lastingContainers,
+  limitAt,
   type Node,
   namespace,
   nodeUsageAt,
@@ -21,6 +23,7 @@ import {
   podsUsageAt,
   runOf,
   sizeAt,
+  sum,
   usageAt,
 } from './truth.ts';
 
@@ -84,7 +87,10 @@ export function targetsOf(cluster: Cluster): Target[] {
     });
     return [
       target('kubelet', '/metrics', kubeletSeries(node, own)),
-      target('cadvisor', '/metrics/cadvisor', [...nodeUsage(node, own), ...own.flatMap(podUsage)]),
+      target('cadvisor', '/metrics/cadvisor', [
+        ...nodeUsage(node, own),
+        ...own.flatMap((pod) => podUsage(pod, cluster)),
+      ]),
     ];
   });
   return [...shards, ...kubelets];
@@ -212,18 +218,44 @@ function nodeUsage(node: Node, pods: readonly Pod[]): Exposed[] {
   ];
 }
 
-function podUsage(pod: Pod): Exposed[] {
+/** 0 unless every container has a limit. Init containers run next to the sidecars. */
+function podLimitAt(pod: Pod, atMs: number): number {
+  const of = (role: Container['role']): number[] =>
+    pod.containers.filter((one) => one.role === role).map((one) => sizeAt(one, atMs).limitBytes ?? Infinity);
+  const bytes = Math.max(limitAt(pod, atMs), sum(of('sidecar')) + Math.max(0, ...of('init')));
+  return bytes === Infinity ? 0 : bytes;
+}
+
+/** Of a cgroup v2. */
+function podUsage(pod: Pod, { exportsLimits }: Cluster): Exposed[] {
   const slice = `/kubepods.slice/kubepods-burstable.slice/kubepods-burstable-pod${pod.uid.replaceAll('-', '_')}.slice`;
-  const cgroup = (period: Period, labels: Labels, bytesAt: Exposed['valueAt']): Exposed[] => {
+  const cgroup = (
+    period: Period,
+    labels: Labels,
+    bytesAt: Exposed['valueAt'],
+    limitBytesAt: Exposed['valueAt'],
+  ): Exposed[] => {
     const untilMs = Math.min(period.untilMs, runOf(pod).untilMs);
     const row = seriesOf({ ...period, untilMs }, { namespace, pod: pod.name, ...labels });
     return [
       row(workingSet, {}, bytesAt),
-      row('container_memory_rss', {}, (atMs) => Math.floor(0.9 * bytesAt(atMs))),
+      row('container_memory_rss', {}, (atMs) => Math.floor(0.98 * bytesAt(atMs))),
+      row('container_memory_cache', {}, (atMs) => Math.floor(0.01 * bytesAt(atMs))),
+      ...(exportsLimits ? [row('container_spec_memory_limit_bytes', {}, limitBytesAt)] : []),
     ];
   };
   return [
-    ...cgroup(pod, { id: slice }, (atMs) => usageAt(pod, atMs)),
+    ...cgroup(
+      pod,
+      { id: slice },
+      (atMs) => usageAt(pod, atMs),
+      (atMs) => podLimitAt(pod, atMs),
+    ),
+    seriesOf(runOf(pod), { namespace, pod: pod.name, id: slice })(
+      'container_memory_max_usage_bytes',
+      {},
+      highWaterOf(pod),
+    ),
     ...lastingContainers(pod).flatMap((container) =>
       runsOf(pod, container).flatMap(({ id, image, ...run }) => {
         const labels = {
@@ -232,7 +264,12 @@ function podUsage(pod: Pod): Exposed[] {
           image,
           container: container.name,
         };
-        return cgroup(run, labels, (atMs) => containerUsageAt(container, atMs));
+        return cgroup(
+          run,
+          labels,
+          (atMs) => containerUsageAt(container, atMs),
+          (atMs) => sizeAt(container, atMs).limitBytes ?? 0,
+        );
       }),
     ),
   ];

@@ -2,7 +2,7 @@
 import { hourMs, minuteMs } from '../../demo/cluster/units.ts';
 import { inMi } from './events.ts';
 import { stateTargetOf, usageTargetOf } from './exporters.ts';
-import { catchUpMsOf, type Plan, timeText } from './plan.ts';
+import { catchUpMsOf, isHealthyAt, type Plan, timeText } from './plan.ts';
 import type { Answers, CommandAnswers, ReportedEnd, ServiceAnswers, WorkloadAnswer } from './product.ts';
 import type { Store } from './store.ts';
 import {
@@ -27,6 +27,12 @@ import {
   usageAt,
   type Workload,
 } from './truth.ts';
+import { alertsOf, type View } from './views.ts';
+
+export interface Refresh {
+  readonly nowMs: number;
+  readonly service: ServiceAnswers;
+}
 
 export interface Observation {
   readonly plan: Plan;
@@ -38,7 +44,11 @@ export interface Observation {
   /** Only at the last refresh. */
   readonly commands: CommandAnswers | undefined;
   /** The refreshes that succeeded, including this one. */
-  readonly refreshes: readonly { readonly nowMs: number; readonly service: ServiceAnswers }[];
+  readonly refreshes: readonly Refresh[];
+  /** The same for a replica that never restarts. */
+  readonly ofReplica: readonly Refresh[];
+  /** Only at some refreshes. */
+  readonly views: Readonly<Record<string, View>> | undefined;
 }
 
 /** One statement that was checked: undefined if it is right, else what is wrong with it. */
@@ -156,6 +166,39 @@ export const invariants: Readonly<Record<string, (seen: Observation) => readonly
     );
   },
 
+  'command, API and gauges give the same verdicts and causes': ({ views = {} }) => {
+    const subjects = new Set(Object.values(views).flatMap((view) => [...view.keys()]));
+    return [...subjects].map((subject) => {
+      const said = Object.entries(views).filter(([, view]) => view.has(subject));
+      return unless(
+        new Set(said.map(([, view]) => view.get(subject))).size === 1,
+        `${subject}: ${said.map(([name, view]) => `${name} says "${view.get(subject)}"`).join(', ')}`,
+      );
+    });
+  },
+
+  'restarts change no alert by more than the downtime': ({ plan, nowMs, refreshes, ofReplica }) => {
+    if (nowMs !== plan.endMs || plan.restarts.length === 0) return [];
+    // An alert can change only at a refresh, and a problem raises an alert of its own.
+    const allowedMs = sum(plan.restarts.map(({ fromMs, untilMs }) => untilMs - fromMs + plan.intervalMs));
+    const missing = (own: readonly Refresh[], other: readonly Refresh[], who: string): Verdict[] =>
+      own.flatMap(({ nowMs: atMs, service }) => {
+        const near = other.filter((one) => Math.abs(one.nowMs - atMs) <= allowedMs).map((one) => one.service);
+        if (near.length === 0 || near.some((one) => one.problems.some(({ raisesAlert }) => raisesAlert)))
+          return [];
+        return alertsOf(service.gauges).map((alert) =>
+          unless(
+            near.some(({ gauges }) => alertsOf(gauges).includes(alert)),
+            `around ${timeText(atMs)}, only ${who} has ${alert}`,
+          ),
+        );
+      });
+    return [
+      ...missing(refreshes, ofReplica, 'the restarted service'),
+      ...missing(ofReplica, refreshes, 'its replica'),
+    ];
+  },
+
   'no kill or eviction is invented or doubled': ({ plan, service }) => {
     const left = new Set(endsOf(plan));
     return (service?.ends ?? []).map((said) => {
@@ -230,7 +273,7 @@ export const invariants: Readonly<Record<string, (seen: Observation) => readonly
 
   'nothing is withheld on a healthy store': ({ plan, nowMs, service, error }) => {
     const sinceMs = nowMs - catchUpMsOf(plan.intervalMs);
-    if (plan.faults.some(({ fromMs, untilMs }) => fromMs <= nowMs && untilMs > sinceMs)) return [];
+    if (!isHealthyAt(plan, nowMs)) return [];
     if (service === undefined) return [`the refresh failed: ${error}`];
     const settled = plan.cluster.workloads.filter(({ changesMs }) =>
       changesMs.every((atMs) => atMs > nowMs || atMs < sinceMs),

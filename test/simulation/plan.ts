@@ -49,7 +49,12 @@ export function planOf(seed: number): Plan {
   const startMs = fullHourMs - random.between(0, eventfulMs / 1000) * 1000;
   const firstMs = startMs - windowMs - 2 * hourMs;
   const eventful = { fromMs: startMs, untilMs: startMs + eventfulMs };
-  const { cluster, happenings } = planCluster(randomFor(seed, 'cluster'), firstMs, eventful);
+  const { cluster, happenings } = planCluster(
+    randomFor(seed, 'cluster'),
+    firstMs,
+    eventful,
+    randomFor(seed, 'scrape').chance(0.7),
+  );
   const planned = planFaults(randomFor(seed, 'faults'), windowMs, eventful);
   const restarts = planRestarts(randomFor(seed, 'restarts'), intervalMs, eventful);
   const calmMs = Math.max(
@@ -70,6 +75,10 @@ export function planOf(seed: number): Plan {
   return { seed, windowMs, intervalMs, firstMs, startMs, endMs, cluster, faults: planned, restarts, history };
 }
 
+/** True if the store has no fault, and the service has had the time to catch up after the last one. */
+export const isHealthyAt = ({ faults: planned, intervalMs }: Plan, nowMs: number): boolean =>
+  !planned.some(({ fromMs, untilMs }) => fromMs <= nowMs && untilMs > nowMs - catchUpMsOf(intervalMs));
+
 /** Such as `10T11:58:20`, with the day of the month. */
 export const timeText = (atMs: number): string => new Date(atMs).toISOString().slice(8, 19);
 
@@ -78,8 +87,8 @@ const untilText = ({ untilMs }: Period): string => (untilMs < Infinity ? `, unti
 const timeIn = (random: Random, { fromMs, untilMs }: Period): number =>
   fromMs + random.between(0, (untilMs - fromMs) / 1000) * 1000;
 
-function planCluster(random: Random, firstMs: number, eventful: Period) {
-  const cluster: Cluster = { nodes: [], workloads: [] };
+function planCluster(random: Random, firstMs: number, eventful: Period, exportsLimits: boolean) {
+  const cluster: Cluster = { nodes: [], workloads: [], exportsLimits };
   populate({ cluster, random, atMs: firstMs - 100 * hourMs });
   const past = { fromMs: firstMs + hourMs, untilMs: eventful.fromMs };
   const times = [

@@ -1,7 +1,8 @@
-/** The only file of the simulation that touches `src`: the service with a clock that is set, and the commands. */
+/** The only file of the simulation that runs `src`: the service with a clock that is set, and the commands. */
 import { Readable } from 'node:stream';
 import { vi } from 'vitest';
 import { type DangerRow, dangerListOf } from '../../src/answers/dangers.ts';
+import type { NodeRow } from '../../src/answers/nodes.ts';
 import { workloadListOf } from '../../src/answers/workloads.ts';
 import { quietKinds } from '../../src/cluster/problem.ts';
 import { loadConfig } from '../../src/config/options.ts';
@@ -15,11 +16,18 @@ import { queryScope } from '../../src/inputs/scope.ts';
 import { killCause } from '../../src/kubelet/kill-cause.ts';
 import type { PrometheusClient } from '../../src/prometheus/client.ts';
 import { createPrometheusClient } from '../../src/prometheus/http-client.ts';
+import { answerApi } from '../../src/service/api.ts';
+import { readEarlierNews } from '../../src/service/earlier-news.ts';
+import { renderSnapshot } from '../../src/service/metrics/render.ts';
 import { createEvictionSearch, createRecentEndsReader } from '../../src/service/recent-ends.ts';
+import { createPastReader } from '../../src/sources/past.ts';
 import { createStageTimes } from '../../src/sources/refresh.ts';
 import { createRefresher } from '../../src/sources/refresher.ts';
+import { createShortageReader } from '../../src/sources/shortages.ts';
 import { commandOutput, type ReviewJson } from '../support/review.ts';
 import type { Store } from './store.ts';
+import { namespace } from './truth.ts';
+import { type GaugeSample, jsonView, parseGauges, type View } from './views.ts';
 
 const wire = vi.hoisted((): { store?: Store } => ({}));
 
@@ -75,6 +83,7 @@ export interface ServiceAnswers extends Answers {
   readonly ends: readonly ReportedEnd[];
   /** The nodes with an alert for an eviction whose pod is unknown. */
   readonly evictingNodes: readonly string[];
+  readonly gauges: readonly GaugeSample[];
 }
 
 export interface CommandAnswers extends Answers {
@@ -84,6 +93,8 @@ export interface CommandAnswers extends Answers {
 export interface Service {
   /** Resolves to the message of the error if the refresh fails. */
   refresh(nowMs: number): Promise<ServiceAnswers | string>;
+  /** What the API says after the last refresh. */
+  askApi(): Promise<View>;
   save(): Promise<void>;
   stop(): void;
 }
@@ -97,25 +108,58 @@ export function startService(store: Store, flags: Flags): Service {
   const connect = () => createPrometheusClient(config, { retryDelaysMs: [] });
   const [client, ofHistory] = [connect(), connect()];
   const backend = { client, scope: queryScope(config) };
-  const { refresh, ledger } = createRefresher(config, backend, silentLogger, {
+  const { refresh, ledger, pastParts } = createRefresher(config, backend, silentLogger, {
     client: slowed(ofHistory, store),
     // Real time must not decide an answer, so a refresh waits for the history unless that waits for the next refresh.
     get timeoutMs() {
       return store.isSlow() ? 20 : 60_000;
     },
   });
-  const readRecentEnds = createRecentEndsReader(createEvictionSearch(backend), ledger, () => undefined);
+  const readRecentEnds = createRecentEndsReader(
+    createEvictionSearch(backend),
+    ledger,
+    () => undefined,
+    createShortageReader(backend),
+  );
   let snapshot: ServedSnapshot | undefined;
   return {
     async refresh(nowMs) {
       try {
         const refreshed = await refresh(nowMs, createStageTimes());
-        snapshot = withNews(refreshed, await readRecentEnds(refreshed.evaluatedAtMs), snapshot?.news);
+        const ends = await readRecentEnds(refreshed.evaluatedAtMs);
+        snapshot = withNews(refreshed, ends, snapshot?.news ?? (await readEarlierNews(backend, nowMs)));
       } catch (error) {
         if (error instanceof EvictrankError) return describeError(error);
         throw error;
       }
       return answersOf(snapshot);
+    },
+    async askApi() {
+      const served = snapshot as ServedSnapshot;
+      const clock = () => served.evaluatedAtMs;
+      const deps = {
+        state: () => ({ snapshot: served }),
+        clock,
+        version: 'simulated',
+        intervalMs: config.refreshIntervalMs,
+        podHours: ledger.podHours,
+        past: createPastReader(client, pastParts, clock),
+        logger: silentLogger,
+      };
+      async function get(path: string) {
+        const request = { method: 'GET', url: `/api/v1/${path}`, ifNoneMatch: undefined, body: undefined };
+        const { status, body } = await answerApi(request, deps);
+        const text = Buffer.from(body).toString();
+        if (status !== 200) throw new Error(`${path}: ${text}`);
+        return JSON.parse(text);
+      }
+      const { pods, nodes } = subjectsOf(answersOf(served));
+      return jsonView({
+        pods: await askEach(pods, (pod) => get(`pods/${namespace}/${pod}`)),
+        nodes: await askEach(nodes, (node) => get(`nodes/${node}`)),
+        dangers: (await get('dangers')).dangers,
+        kills: (await get('kills')).kills,
+      });
     },
     save: () => ledger.save(),
     stop() {
@@ -123,6 +167,17 @@ export function startService(store: Store, flags: Flags): Service {
       ofHistory.close();
     },
   };
+}
+
+function subjectsOf({ pods, gauges }: ServiceAnswers): Record<'pods' | 'nodes', string[]> {
+  const nodes = gauges.filter(({ name }) => name === 'evictrank_node_complete');
+  return { pods: pods.map(({ pod }) => pod), nodes: nodes.map(({ labels }) => labels.node ?? '') };
+}
+
+async function askEach<Answer>(names: readonly string[], ask: (name: string) => Promise<Answer>) {
+  const answers: Record<string, Answer> = {};
+  for (const name of names) answers[name] = await ask(name);
+  return answers;
 }
 
 function slowed(client: PrometheusClient, store: Store): PrometheusClient {
@@ -167,6 +222,7 @@ function answersOf(snapshot: ServedSnapshot): ServiceAnswers {
       raisesAlert: !quietKinds.includes(kind),
     })),
     coverageRatio: snapshot.windowCoverageRatio,
+    gauges: parseGauges(Buffer.concat([...renderSnapshot(snapshot)]).toString()),
     evictingNodes: (news?.evictions ?? [])
       .filter(({ count, ends }) => count > ends.length)
       .map(({ node }) => node),
@@ -177,15 +233,37 @@ function answersOf(snapshot: ServedSnapshot): ServiceAnswers {
   };
 }
 
-/** Fresh commands, which know nothing from earlier. */
-export async function runCommands(store: Store, flags: Flags, nowMs: number): Promise<CommandAnswers> {
+/** Returns a function that runs a fresh command, which knows nothing from earlier. */
+function commandsAt(store: Store, flags: Flags, nowMs: number) {
   wire.store = store;
   const options = Object.entries({ ...store.flags, ...flags, output: 'json' }).map(
     ([name, value]) => `--${name}=${value}`,
   );
-  const run = async (...words: string[]) => JSON.parse(await commandOutput(nowMs, [...words, ...options]));
+  return async (...words: string[]) => JSON.parse(await commandOutput(nowMs, [...words, ...options]));
+}
+
+export async function runCommands(store: Store, flags: Flags, nowMs: number): Promise<CommandAnswers> {
+  const run = commandsAt(store, flags, nowMs);
   const { workloads } = await run('review', '-A', '--limits');
   const { pods } = await run('pods', '-A');
   const { dangers } = await run();
   return { workloads, pods, dangers };
+}
+
+/** What commands say about each pod and node that the service knows. */
+export async function askCommands(
+  store: Store,
+  flags: Flags,
+  nowMs: number,
+  service: ServiceAnswers,
+): Promise<View> {
+  const run = commandsAt(store, flags, nowMs);
+  const { pods } = subjectsOf(service);
+  const listed: NodeRow[] = (await run('nodes')).nodes;
+  return jsonView({
+    pods: await askEach(pods, (pod) => run('pod', `${namespace}/${pod}`)),
+    nodes: Object.fromEntries(listed.map((one) => [one.node, one])),
+    dangers: (await run()).dangers,
+    kills: (await run('evictions', '--kills', '-A', '--since=1h')).kills,
+  });
 }

@@ -1,14 +1,15 @@
 /** Runs seeds: steps the clock, lets the samples arrive, refreshes the service, and checks the invariants. */
-import { mkdtempSync, rmSync } from 'node:fs';
+import { copyFileSync, existsSync, mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, expect, test } from 'vitest';
 import { hourMs, minuteMs } from '../../demo/cluster/units.ts';
 import { startPrometheusWith, type TestPrometheus } from '../support/prometheus.ts';
-import { invariants, type Observation } from './invariants.ts';
-import { type Plan, planOf, timeText } from './plan.ts';
-import { runCommands, startService } from './product.ts';
+import { invariants, type Observation, type Refresh } from './invariants.ts';
+import { isHealthyAt, type Plan, planOf, timeText } from './plan.ts';
+import { askCommands, runCommands, type Service, startService } from './product.ts';
 import { openStore } from './store.ts';
+import { gaugeView } from './views.ts';
 
 /** Queries slow down as the series of finished seeds pile up. */
 const seedsPerPrometheus = 25;
@@ -56,32 +57,53 @@ export function testSeeds(seeds: readonly number[], { mustExercise }: { mustExer
 
 async function* observe(prometheusUrl: string, plan: Plan): AsyncGenerator<Observation> {
   const folder = mkdtempSync(join(tmpdir(), 'evictrank-simulation-'));
-  const file = join(folder, 'window');
   const window = { 'window.duration': `${plan.windowMs / hourMs}h` };
-  const flags = { ...window, 'window.file': file, 'refresh.interval': `${plan.intervalMs / minuteMs}m` };
   const store = openStore(prometheusUrl, plan);
-  const refreshes: Observation['refreshes'][number][] = [];
-  let running = startService(store, flags);
+  const fileOf = (run: number): string => join(folder, `window-${run}`);
+  const start = (run: number): Service =>
+    startService(store, {
+      ...window,
+      'window.file': fileOf(run),
+      'refresh.interval': `${plan.intervalMs / minuteMs}m`,
+    });
+  const refreshes: Refresh[] = [];
+  const ofReplica: Refresh[] = [];
+  // The first process never stops: after a restart, it is the replica with which the later ones are compared.
+  const replica = start(0);
+  let [running, runs, hasSeenDanger] = [replica, 0, false];
   try {
     for (let nowMs = plan.startMs; nowMs <= plan.endMs; nowMs += plan.intervalMs) {
       for (const restart of plan.restarts) {
         if (restart.fromMs > nowMs || restart.fromMs <= nowMs - plan.intervalMs) continue;
         if (restart.file === 'saved') await running.save();
-        running.stop();
-        if (restart.file === 'lost') rmSync(file, { force: true });
-        running = startService(store, flags);
+        if (running !== replica) running.stop();
+        if (restart.file !== 'lost' && existsSync(fileOf(runs))) copyFileSync(fileOf(runs), fileOf(runs + 1));
+        running = start(++runs);
       }
-      if (plan.restarts.some(({ fromMs, untilMs }) => fromMs <= nowMs && nowMs < untilMs)) continue;
       await store.advanceTo(nowMs);
-      const result = await running.refresh(nowMs);
+      const steady = await replica.refresh(nowMs);
+      if (typeof steady !== 'string') ofReplica.push({ nowMs, service: steady });
+      if (plan.restarts.some(({ fromMs, untilMs }) => fromMs <= nowMs && nowMs < untilMs)) continue;
+      const result = running === replica ? steady : await running.refresh(nowMs);
       const [service, error] = typeof result === 'string' ? [undefined, result] : [result, undefined];
       if (service !== undefined) refreshes.push({ nowMs, service });
       const commands = nowMs === plan.endMs ? await runCommands(store, window, nowMs) : undefined;
-      yield { plan, store, nowMs, service, error, commands, refreshes };
+      // A command for each pod takes long, so views are compared at the end, and at the first danger on a healthy store.
+      const isFirstDanger: boolean =
+        !hasSeenDanger && isHealthyAt(plan, nowMs) && !!service?.dangers.some(({ when }) => when !== 'past');
+      hasSeenDanger ||= isFirstDanger;
+      const views = service &&
+        (isFirstDanger || commands) && {
+          'the API': await running.askApi(),
+          'a command': await askCommands(store, window, nowMs, service),
+          'a gauge': gaugeView(service.gauges),
+        };
+      yield { plan, store, nowMs, service, error, commands, views, refreshes, ofReplica };
+      await store.scrape(service?.gauges.filter(({ name }) => name.startsWith('evictrank_ends_')) ?? []);
     }
     expect(store.queriesAnswered(), 'queries that passed the faults').toBeGreaterThan(0);
   } finally {
-    running.stop();
+    for (const one of new Set([running, replica])) one.stop();
     store.close();
     rmSync(folder, { recursive: true, force: true });
   }

@@ -7,6 +7,7 @@ import { errors, type Query, type TargetName } from './faults.ts';
 import type { Plan } from './plan.ts';
 import { downsampled, type Scrape, samplesOf, scrapesOf } from './scrapes.ts';
 import { isDuring } from './truth.ts';
+import type { GaugeSample } from './views.ts';
 
 export interface Store {
   /** The settings with which evictrank reads it. */
@@ -14,6 +15,8 @@ export interface Store {
   scrapesOf(target: TargetName): readonly Scrape[];
   /** Writes the samples that have arrived, and ends the wait of slow queries. Later samples are really absent. */
   advanceTo(nowMs: number): Promise<void>;
+  /** Stores series of evictrank itself, at the current time. */
+  scrape(samples: readonly GaugeSample[]): Promise<void>;
   /** The HTTP status and body for a query. */
   answer(path: string, form: URLSearchParams): Promise<[number, string]>;
   /** Resolves when the query may be sent. */
@@ -36,6 +39,8 @@ export function openStore(prometheusUrl: string, plan: Plan): Store {
   const agent = new Agent({ keepAlive: true });
   let nowMs = -Infinity;
   let queries = 0;
+  /** Replicas and commands ask much the same. */
+  const answered = new Map<string, Promise<[number, string]>>();
   let waiting: (() => void)[] = [];
   const answersTo = (query: Query) =>
     plan.faults.filter((fault) => isDuring(fault, nowMs)).map((fault) => fault.answer?.(query));
@@ -72,7 +77,10 @@ export function openStore(prometheusUrl: string, plan: Plan): Store {
     form.set('query', text.replaceAll(`"${raw}"`, `"${view}"`));
     // Statistics would double the size of most answers.
     form.delete('stats');
-    const [status, body] = await post(path, 'application/x-www-form-urlencoded', form.toString());
+    const key = `${path}?${form}`;
+    const answering = answered.get(key) ?? post(path, 'application/x-www-form-urlencoded', form.toString());
+    answered.set(key, answering);
+    const [status, body] = await answering;
     return [status, body.replaceAll(`"${view}"`, `"${raw}"`)];
   }
 
@@ -96,8 +104,17 @@ export function openStore(prometheusUrl: string, plan: Plan): Store {
       if (isThanos)
         await write(allResolutions, [...arrived((atMs) => atMs < rawFromMs).map(downsampled), ...recent]);
       nowMs = timeMs;
+      answered.clear();
       for (const resume of waiting) resume();
       waiting = [];
+    },
+    async scrape(samples) {
+      const own = samples.map(({ name, labels, value }) => ({
+        labels: { __name__: name, ...labels },
+        timesMs: [nowMs],
+        values: [value],
+      }));
+      for (const view of isThanos ? [raw, allResolutions] : [raw]) await write(view, own);
     },
     turnOf: (query) =>
       answersTo(query).includes('slow') ? new Promise((resume) => void waiting.push(resume)) : undefined,

@@ -85,6 +85,8 @@ export interface Node extends Period {
 }
 
 export interface Cluster {
+  /** False if the scrape drops cAdvisor's limits, as kube-prometheus-stack does. */
+  readonly exportsLimits: boolean;
   readonly nodes: Node[];
   readonly workloads: Workload[];
 }
@@ -124,6 +126,32 @@ export function containerUsageAt(container: Container, atMs: number): number {
 
 export const usageAt = (pod: Pod, atMs: number): number =>
   pauseBytes + sum(lastingContainers(pod).map((one) => containerUsageAt(one, atMs)));
+
+/** The most that the pod has used so far, as the kernel records it: also between scrapes. */
+export function highWaterOf(pod: Pod): (atMs: number) => number {
+  const stepMs = 3 * hourMs;
+  const steps = Array.from({ length: 64 }, (_, i) => (Math.floor(pod.fromMs / stepMs) + 1 + i) * stepMs);
+  const changesMs = pod.containers.flatMap(({ bursts, resizes }) => [
+    ...bursts.flatMap(({ fromMs, untilMs }) => [fromMs, untilMs]),
+    ...resizes.map(({ atMs }) => atMs),
+  ]);
+  const peaks = [
+    ...[pod.fromMs, ...steps, ...changesMs]
+      .flatMap((atMs) => [atMs - 1, atMs])
+      .filter((atMs) => isDuring(pod, atMs))
+      .map((atMs) => ({ atMs, bytes: usageAt(pod, atMs) })),
+    ...killsOf([pod]).flatMap(({ container, atMs }) => {
+      const limitBytes = container && sizeAt(container, atMs).limitBytes;
+      if (container === undefined || limitBytes === undefined) return [];
+      return { atMs, bytes: usageAt(pod, atMs) - containerUsageAt(container, atMs) + limitBytes };
+    }),
+  ];
+  return (nowMs) =>
+    peaks.reduce(
+      (most, { atMs, bytes }) => (atMs <= nowMs ? Math.max(most, bytes) : most),
+      usageAt(pod, nowMs),
+    );
+}
 
 /** Sidecars start first. No series shows that order, so the other one can't be judged. */
 export function requestAt(pod: Pod, atMs: number): number {

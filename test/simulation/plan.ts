@@ -24,7 +24,7 @@ export interface Plan {
   readonly seed: number;
   readonly windowMs: number;
   readonly intervalMs: number;
-  /** The time of the oldest samples. */
+  /** The time of the oldest samples of usage. */
   readonly firstMs: number;
   /** The first and the last refresh. Before the last, nothing happens for long enough to catch up. */
   readonly startMs: number;

@@ -13,13 +13,26 @@ export interface Scrape {
   readonly previous: Scrape | undefined;
 }
 
+/** A real store reaches further back than the window, and evictrank looks there for earlier revisions. */
+const earlierHours = 24;
+
 /** Every minute from an hour before the service starts. Earlier ones are sparser, because writing them takes time. */
-export function scrapesOf(target: Target, { firstMs, startMs, endMs, windowMs, faults }: Plan): Scrape[] {
+function scrapeTimes({ name }: Target, { firstMs, startMs, endMs, windowMs }: Plan): number[] {
   const sparseMs = (windowMs > 12 * hourMs ? 4 : 2) * minuteMs;
-  const offsetMs = 500 + (hashOf(target.name) % 59) * 1000;
-  const scrapes: Scrape[] = [];
+  const offsetMs = 500 + (hashOf(name) % 59) * 1000;
+  const timesMs = Array.from(
+    { length: name.startsWith('state') ? earlierHours : 0 },
+    (_, i) => (Math.floor(firstMs / hourMs) - earlierHours + 1 + i) * hourMs - minuteMs + offsetMs,
+  );
   let atMs = Math.floor(firstMs / minuteMs) * minuteMs + offsetMs;
-  for (; atMs <= endMs; atMs += atMs < startMs - hourMs ? sparseMs : minuteMs) {
+  for (; atMs <= endMs; atMs += atMs < startMs - hourMs ? sparseMs : minuteMs) timesMs.push(atMs);
+  return timesMs;
+}
+
+export function scrapesOf(target: Target, plan: Plan): Scrape[] {
+  const { faults } = plan;
+  const scrapes: Scrape[] = [];
+  for (const atMs of scrapeTimes(target, plan)) {
     scrapes.push({
       atMs,
       arrivalMs: Math.max(atMs, ...faults.map((fault) => fault.arrivalMs?.(target.name, atMs) ?? atMs)),

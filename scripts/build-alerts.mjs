@@ -15,7 +15,7 @@ const command = new Command('build:alerts')
   .description('Write the rule files and the PrometheusRule manifests.')
   .option(
     '--set <NAME=VALUE>',
-    'write only the classic rules, with this parameter (see docs/upgrading.md); may be repeated',
+    'write only the classic rules, with this parameter (see alerts/classic/README.md); may be repeated',
     (setting, settings = []) => [...settings, setting],
   )
   .option('--out <DIRECTORY>', 'directory to write to', join(root, 'alerts'))

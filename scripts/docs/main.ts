@@ -10,7 +10,7 @@ const files = [
   'README.md',
   'docs/reference/commands.md',
   'docs/reference/metrics.md',
-  'docs/upgrading.md',
+  'alerts/classic/README.md',
   'docs/reference/settings.md',
   'docs/reference/inputs.md',
   'deploy/helm/evictrank/README.md',

@@ -6,12 +6,7 @@ function ageOf({ intervalMs }: ScheduledTask): string {
   return intervalMs === 0 ? 'one refresh' : formatDuration(intervalMs);
 }
 
-/** How fresh each answer of the service is: what, interval, trigger, retry. */
+/** How fresh each answer of the service is: what, interval, trigger. */
 export function scheduleRows(): string[][] {
-  return Object.values<ScheduledTask>(schedule).map((task) => [
-    task.reads,
-    ageOf(task),
-    task.trigger ?? '',
-    task.retry === 'back_off' ? 'within 10m' : 'next refresh',
-  ]);
+  return Object.values<ScheduledTask>(schedule).map((task) => [task.reads, ageOf(task), task.trigger ?? '']);
 }

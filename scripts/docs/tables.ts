@@ -5,10 +5,10 @@ import type { Option } from '../../src/config/load.ts';
 import { options } from '../../src/config/options.ts';
 import { inputCatalogue } from '../../src/inputs/catalogue.ts';
 import type { InputSpec } from '../../src/inputs/source.ts';
-import { type MetricFamily, metrics } from '../../src/service/metrics/catalogue.ts';
 import { operations } from '../../src/service/operations.ts';
 import { unpublishedNote } from './address.ts';
 import { readChartValues } from './chart-values.ts';
+import { metricGroups } from './metric-groups.ts';
 import { reviewInputRows } from './review-input-rows.ts';
 import { scheduleRows } from './schedule-rows.ts';
 
@@ -24,15 +24,11 @@ export const docTables: Readonly<Record<string, () => string>> = {
       ]),
     ),
   metrics: () =>
-    markdownTable(
-      ['Metric', 'Type', 'Labels', 'Meaning'],
-      Object.values<MetricFamily>(metrics).map(({ name, type, labels, help }) => [
-        `\`${name}\``,
-        type,
-        labels.map((label) => `\`${label}\``).join(', '),
-        help,
-      ]),
-    ),
+    metricGroups()
+      .map(({ title, intro, rows }) =>
+        [`## ${title}`, intro, markdownTable(['Metric', 'Further labels', 'Meaning'], rows)].join('\n\n'),
+      )
+      .join('\n\n'),
   options: () =>
     markdownTable(
       ['Option', 'Default', 'Meaning'],
@@ -64,8 +60,8 @@ export const docTables: Readonly<Record<string, () => string>> = {
         help,
       ]),
     ),
-  schedule: () => markdownTable(['What', 'At most this old', 'Earlier if', 'Retried'], scheduleRows()),
-  review_inputs: () => markdownTable(['Input', 'Read by', 'Series', 'Without it'], reviewInputRows()),
+  schedule: () => markdownTable(['What', 'At most this old', 'Earlier if'], scheduleRows()),
+  review_inputs: () => markdownTable(['Input', 'Series', 'Without it'], reviewInputRows()),
   values: () =>
     markdownTable(
       ['Value', 'Default', 'Meaning'],

@@ -28,7 +28,7 @@ function labelOption(exporter: keyof typeof exporters, label: string) {
     value: 'NAME',
     default: label,
     schema: schema.labelName,
-    help: `Label with the ${label} in series of ${exporters[exporter]}. Use exported_${label} if they are scraped without honor_labels.`,
+    help: `Label with the ${label} in series of ${exporters[exporter]}.`,
   });
 }
 

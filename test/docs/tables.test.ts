@@ -14,7 +14,7 @@ const homes: Readonly<Record<string, string>> = {
   collectors: 'docs/reference/inputs.md',
   schedule: 'docs/reference/inputs.md',
   review_inputs: 'docs/reference/inputs.md',
-  classic_parameters: 'docs/upgrading.md',
+  classic_parameters: 'alerts/classic/README.md',
   values: 'deploy/helm/evictrank/README.md',
   operations: 'docs/reference/api.md',
 };

@@ -22,7 +22,7 @@ export const servedRunbook = 'http://127.0.0.1:9896/runbook/classic';
 
 /**
  * Everything a reader may set, one row each. Defaults are texts, as on the command line, so that they go
- * through the same checks. `docs/upgrading.md` has the same rows.
+ * through the same checks. `alerts/classic/README.md` has the same rows.
  */
 export const parameterTable = {
   namespaces: row('.+', regex, 'Namespaces whose pods and workloads are watched (regular expression).'),
@@ -150,7 +150,9 @@ export function readParameters(settings: readonly string[]): Parameters {
     return [name, result.data];
   });
   if (problems.length > 0) {
-    throw new ParameterError(problems.join('\n'), { remedy: 'docs/upgrading.md lists the parameters' });
+    throw new ParameterError(problems.join('\n'), {
+      remedy: 'alerts/classic/README.md lists the parameters',
+    });
   }
   return Object.freeze(Object.fromEntries(values)) as Parameters;
 }

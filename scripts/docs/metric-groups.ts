@@ -1,0 +1,36 @@
+import { type MetricFamily, metrics } from '../../src/service/metrics/catalogue.ts';
+
+export interface MetricGroup {
+  readonly title: string;
+  /** Names the labels that all its metrics have. */
+  readonly intro: string;
+  /** Metric, further labels, meaning. */
+  readonly rows: string[][];
+}
+
+/** A metric belongs to the first subject whose labels it has. */
+const subjects: readonly { readonly title: string; readonly labels: readonly string[] }[] = [
+  { title: 'Pods and containers', labels: ['namespace', 'pod', 'node'] },
+  { title: 'Dangers', labels: ['kind', 'node', 'namespace', 'workload_kind', 'workload'] },
+  { title: 'Workloads', labels: ['namespace', 'workload_kind', 'workload'] },
+  { title: 'Nodes', labels: ['node'] },
+  { title: 'The cluster and the service', labels: [] },
+];
+
+const codeList = (names: readonly string[]): string => names.map((name) => `\`${name}\``).join(', ');
+
+export function metricGroups(): MetricGroup[] {
+  const subjectOf = (metric: MetricFamily) =>
+    subjects.find(({ labels }) => labels.every((label) => metric.labels.includes(label)));
+  return subjects.map((subject) => ({
+    title: subject.title,
+    intro: subject.labels.length > 0 ? `Labels: ${codeList(subject.labels)}.` : 'No common labels.',
+    rows: Object.values<MetricFamily>(metrics)
+      .filter((metric) => subjectOf(metric) === subject)
+      .map(({ name, type, labels, help }) => [
+        type === 'gauge' ? `\`${name}\`` : `\`${name}\` (${type})`,
+        codeList(labels.filter((label) => !subject.labels.includes(label))),
+        help,
+      ]),
+  }));
+}

@@ -46,6 +46,9 @@ export const quietKinds: readonly ProblemKind[] = [
   ...nodeTraitKinds,
 ];
 
+/** The subject of `input_failed` if the limits of containers could not be read. */
+export const limitsSubject = 'limits';
+
 /** An input problem, its effect, and how to fix it. */
 export interface InputProblem {
   readonly kind: ProblemKind;

@@ -4,6 +4,7 @@ import { findSystemUse } from '../advice/system-use.ts';
 import type { PodThreat } from '../advice/threat.ts';
 import { count } from '../advice/wording.ts';
 import type { Pod } from '../cluster/pod.ts';
+import { limitsSubject } from '../cluster/problem.ts';
 import { readableBytes } from '../foundation/byte-text.ts';
 import { isCriticalPod } from '../kubelet/critical.ts';
 import type { FoundPod, WorkloadSummary } from '../ranking/snapshot.ts';
@@ -67,6 +68,8 @@ export function podVerdict(
   }
   if (kills.length > 0)
     return verdict('oom_killed', `${count(kills.length, 'kill')} of this workload in the last hour.`);
+  const doubt = doubtAbout(pod, snapshot);
+  if (doubt !== undefined) return verdict('unknown', doubt);
   const [steady] = joined;
   if (steady === undefined) return calm(found);
   return {
@@ -93,6 +96,16 @@ function inDanger(danger: Danger, pod: Pod): PodVerdict {
     );
   const soon = verdict('oom_kill_soon', 'it is growing into its memory limit.');
   return { ...soon, word: `${soon.word} ~${spanText(1000 * secondsLeft).toUpperCase()}` };
+}
+
+/** Why a growth into its limit would go unnoticed. */
+function doubtAbout(pod: Pod, { problems, storeLagSeconds }: WatchedSnapshot): string | undefined {
+  const own = problems.filter(({ cluster = pod.cluster }) => cluster === pod.cluster);
+  if (storeLagSeconds !== undefined && own.some(({ kind }) => kind === 'store_lags'))
+    return 'its newest samples are several minutes old. Run evictrank check.';
+  return own.some(({ kind, subject }) => kind === 'input_failed' && subject === limitsSubject)
+    ? 'the query for its limits failed.'
+    : undefined;
 }
 
 function calm({ ranked: { pod, now }, node }: FoundPod): PodVerdict {

@@ -10,21 +10,35 @@ import { progressGauges } from './metrics/news-gauges.ts';
 
 const minuteMs = 60_000;
 
-/** If the store has no such series or the query fails, the kills of the last hour are reported, perhaps for a second time. */
-export async function readEarlierNews({ client, scope }: Backend, nowMs: number): Promise<News> {
-  const rows = await rangeUntil(client, {
+/** Adds what earlier processes knew to the state of the previous refresh. */
+export type EarlierNewsReader = (own: News | undefined, nowMs: number) => Promise<News>;
+
+/** Asks until the store has answered once. Without these series, the kills of the last hour are reported, perhaps for a second time. */
+export function createEarlierNewsReader(backend: Backend): EarlierNewsReader {
+  let isRead = false;
+  return async (own = noNews, nowMs) => {
+    const rows = isRead ? undefined : await askProgress(backend, nowMs);
+    if (rows === undefined) return own;
+    isRead = true;
+    const knowledgeOf = (kind: EndKind): Knowledge[] => {
+      const { timesMs = [], values = [] } = rows.find(({ labels }) => labels.kind === kind) ?? {};
+      const stored = timesMs.map((atMs, i) => ({ atMs, untilMs: 1000 * (values[i] ?? 0) }));
+      return [...stored, ...own.known[kind]].sort((a, b) => a.atMs - b.atMs);
+    };
+    return { ...own, known: { kills: knowledgeOf('kills'), evictions: knowledgeOf('evictions') } };
+  };
+}
+
+/** Undefined if the query fails. */
+function askProgress({ client, scope }: Backend, nowMs: number): Promise<readonly Series[] | undefined> {
+  return rangeUntil(client, {
     id: 'earlier_instances',
     query: `max by (kind) (${series(scope, progressGauges.endsKnown.name)})`,
     startMs: nowMs - recentMs - newsMinutes * minuteMs,
     endMs: nowMs,
     stepMs: minuteMs,
-  }).catch((error: unknown): readonly Series[] => {
-    if (error instanceof PrometheusError) return [];
+  }).catch((error: unknown) => {
+    if (error instanceof PrometheusError) return undefined;
     throw error;
   });
-  const knowledgeOf = (kind: EndKind): Knowledge[] => {
-    const { timesMs = [], values = [] } = rows.find(({ labels }) => labels.kind === kind) ?? {};
-    return timesMs.map((atMs, i) => ({ atMs, untilMs: 1000 * (values[i] ?? 0) }));
-  };
-  return { ...noNews, known: { kills: knowledgeOf('kills'), evictions: knowledgeOf('evictions') } };
 }

@@ -19,7 +19,7 @@ import { createRefresher } from '../sources/refresher.ts';
 import { createShortageReader } from '../sources/shortages.ts';
 import { type ApiAnswer, type ApiRequest, answerApi, prepareNodeList } from './api.ts';
 import { forClient } from './client-deps.ts';
-import { readEarlierNews } from './earlier-news.ts';
+import { createEarlierNewsReader } from './earlier-news.ts';
 import { createEvictionSigns } from './eviction-signs.ts';
 import { createEvictionWatch } from './eviction-watch.ts';
 import { limitGrowthOfLargeHeap } from './heap-growth.ts';
@@ -80,6 +80,7 @@ async function runWorker(port: MessagePort, { config, version }: WorkerData): Pr
   );
 
   const watching = { client: createClient(), scope };
+  const withEarlierNews = createEarlierNewsReader(watching);
   const readSigns = createEvictionSigns(watching);
   const findEvictions = createEvictionSearch({ client: createClient(), scope }, readSigns);
   const watchEvictions = createEvictionWatch(watching, readSigns, findEvictions);
@@ -146,7 +147,7 @@ async function runWorker(port: MessagePort, { config, version }: WorkerData): Pr
     try {
       const refreshed = await refresh(Date.now(), stages);
       const recentEnds = await readRecentEnds(refreshed.evaluatedAtMs);
-      news ??= await readEarlierNews(watching, refreshed.evaluatedAtMs);
+      news = await withEarlierNews(news, refreshed.evaluatedAtMs);
       const snapshot = withNews(refreshed, recentEnds, news);
       news = snapshot.news;
       packed = await stages.measure('render', () =>

@@ -1,7 +1,7 @@
 /** Adds to the nodes of a snapshot what one moment doesn't show: growth, containers near their limits, and the last days. */
 
 import type { Pod } from '../cluster/pod.ts';
-import { type InputProblem, problem } from '../cluster/problem.ts';
+import { type InputProblem, limitsSubject, problem } from '../cluster/problem.ts';
 import { describeError } from '../foundation/errors.ts';
 import { runTimed, type Timer } from '../inputs/schedule.ts';
 import { isCanceled, PrometheusError } from '../prometheus/failures.ts';
@@ -48,20 +48,22 @@ export async function withOutlook(
   const question = { ...backend, nodes: snapshot.nodes.filter(isWanted), timeMs: snapshot.evaluatedAtMs };
   const joined = { ...question, client: together(question.client) };
   const problems: InputProblem[] = [...snapshot.problems];
-  const report = (what: string, cost: string) => (error: unknown) => {
-    if (!(error instanceof PrometheusError) || isCanceled(error)) throw error;
-    const message = `The query for ${what} failed: ${describeError(error)}. ${cost}`;
-    const remedy = 'see the error of the backend; the query is retried';
-    problems.push(problem('input_failed', { subject: 'nodes', message, remedy }));
-    return undefined;
-  };
+  const report =
+    (what: string, cost: string, subject = 'nodes') =>
+    (error: unknown) => {
+      if (!(error instanceof PrometheusError) || isCanceled(error)) throw error;
+      const message = `The query for ${what} failed: ${describeError(error)}. ${cost}`;
+      const remedy = 'see the error of the backend; the query is retried';
+      problems.push(problem('input_failed', { subject, message, remedy }));
+      return undefined;
+    };
   const [growths, diskGrowths, nearLimits] = await Promise.all([
     readGrowth(joined).catch(report('the growth of nodes', 'Only their current headroom counts.')),
     readDiskGrowth(joined, readDiskHours).catch(
       report('the growth of disks', 'Only their current headroom counts.'),
     ),
     readNearLimits(question, limitSurveys).catch(
-      report('the limits of containers', 'OOM kills are not announced.'),
+      report('the limits of containers', 'OOM kills are not announced.', limitsSubject),
     ),
     days?.update(question).catch(report('the daily peaks of nodes', 'Some days are unknown.')),
     readSilences(question.nodes, question, silences).catch(

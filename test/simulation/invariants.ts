@@ -47,6 +47,8 @@ export interface Observation {
   readonly refreshes: readonly Refresh[];
   /** The same for a replica that never restarts. */
   readonly ofReplica: readonly Refresh[];
+  /** When a refresh of either failed. */
+  readonly failuresMs: readonly number[];
   /** Only at some refreshes. */
   readonly views: Readonly<Record<string, View>> | undefined;
 }
@@ -177,15 +179,22 @@ export const invariants: Readonly<Record<string, (seen: Observation) => readonly
     });
   },
 
-  'restarts change no alert by more than the downtime': ({ plan, nowMs, refreshes, ofReplica }) => {
+  'restarts change no alert by more than the downtime': ({
+    plan,
+    nowMs,
+    refreshes,
+    ofReplica,
+    failuresMs,
+  }) => {
     if (nowMs !== plan.endMs || plan.restarts.length === 0) return [];
-    // An alert can change only at a refresh, and a problem raises an alert of its own.
+    // An alert can change only at a refresh, and a problem or a failed refresh raises an alert of its own.
     const allowedMs = sum(plan.restarts.map(({ fromMs, untilMs }) => untilMs - fromMs + plan.intervalMs));
     const missing = (own: readonly Refresh[], other: readonly Refresh[], who: string): Verdict[] =>
       own.flatMap(({ nowMs: atMs, service }) => {
         const near = other.filter((one) => Math.abs(one.nowMs - atMs) <= allowedMs).map((one) => one.service);
         if (near.length === 0 || near.some((one) => one.problems.some(({ raisesAlert }) => raisesAlert)))
           return [];
+        if (failuresMs.some((failedMs) => Math.abs(failedMs - atMs) <= allowedMs)) return [];
         return alertsOf(service.gauges).map((alert) =>
           unless(
             near.some(({ gauges }) => alertsOf(gauges).includes(alert)),
@@ -200,11 +209,9 @@ export const invariants: Readonly<Record<string, (seen: Observation) => readonly
   },
 
   'no kill or eviction is invented or doubled': ({ plan, service }) => {
-    const left = new Set(endsOf(plan));
-    return (service?.ends ?? []).map((said) => {
-      const end = [...left].findLast((one) => isReportOf(one, said));
+    return matchEnds(endsOf(plan), service?.ends ?? []).map(({ said, end }) => {
       const text = `${said.container ?? 'eviction'} of ${said.name} before ${timeText(said.beforeMs ?? 0)}`;
-      return unless(end !== undefined && left.delete(end), `${text} matches no true end of its own`);
+      return unless(end !== undefined, `${text} matches no true end of its own`);
     });
   },
 
@@ -254,18 +261,21 @@ export const invariants: Readonly<Record<string, (seen: Observation) => readonly
   },
 
   'the alert for a kill does not return': ({ plan, nowMs, service, refreshes }) => {
-    // A new process can't know what the last one reported.
+    // What a new process reports is checked with the restarts.
     const startedMs = Math.max(
       0,
       ...plan.restarts.map(({ fromMs }) => fromMs).filter((atMs) => atMs <= nowMs),
     );
     const own = refreshes.filter((one) => one.nowMs >= startedMs).map((one) => one.service);
-    return killsOf(podsOf(plan.cluster))
-      .filter((kill) => service !== undefined && isReported(kill, service))
+    const kills = killsOf(podsOf(plan.cluster));
+    const isMeant = (kill: End, { ends }: ServiceAnswers): boolean =>
+      matchEnds(kills, ends).some(({ end }) => end === kill);
+    return kills
+      .filter((kill) => service !== undefined && isMeant(kill, service))
       .map((kill) => {
-        const since = own.slice(own.findIndex((one) => isReported(kill, one)));
+        const since = own.slice(own.findIndex((one) => isMeant(kill, one)));
         const isUnbroken = since.every(
-          (one) => isReported(kill, one) || one.problems.some(({ raisesAlert }) => raisesAlert),
+          (one) => isMeant(kill, one) || one.problems.some(({ raisesAlert }) => raisesAlert),
         );
         return unless(isUnbroken, `the kill of ${kill.pod.name} at ${timeText(kill.atMs)} is reported again`);
       });
@@ -404,6 +414,16 @@ function isReportOf({ pod, container, atMs }: End, said: ReportedEnd): boolean {
   const { afterMs = -Infinity, beforeMs = Infinity } = said;
   const period = { fromMs: afterMs - lookBackMs, untilMs: beforeMs + minuteMs };
   return said.name === pod.name && said.container === container?.name && isDuring(period, atMs);
+}
+
+/** After a gap, the bounds of a report may hold several ends. It stands for the last one that no other report stands for. */
+function matchEnds(ends: readonly End[], reports: readonly ReportedEnd[]) {
+  const left = new Set(ends);
+  return reports.map((said) => {
+    const end = [...left].findLast((one) => isReportOf(one, said));
+    if (end !== undefined) left.delete(end);
+    return { said, end };
+  });
 }
 
 const isReported = (end: End, { ends }: ServiceAnswers): boolean =>

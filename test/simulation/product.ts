@@ -17,7 +17,7 @@ import { killCause } from '../../src/kubelet/kill-cause.ts';
 import type { PrometheusClient } from '../../src/prometheus/client.ts';
 import { createPrometheusClient } from '../../src/prometheus/http-client.ts';
 import { answerApi } from '../../src/service/api.ts';
-import { readEarlierNews } from '../../src/service/earlier-news.ts';
+import { createEarlierNewsReader } from '../../src/service/earlier-news.ts';
 import { renderSnapshot } from '../../src/service/metrics/render.ts';
 import { createEvictionSearch, createRecentEndsReader } from '../../src/service/recent-ends.ts';
 import { createPastReader } from '../../src/sources/past.ts';
@@ -75,7 +75,7 @@ export type ReportedEnd = Pick<PodEnd, 'name' | 'container' | 'afterMs' | 'befor
 export interface ServiceAnswers extends Answers {
   readonly problems: readonly { readonly text: string; readonly raisesAlert: boolean }[];
   readonly coverageRatio: number;
-  /** The state in the verdict of each pod, by its name. */
+  /** The level of the verdict of each pod, by its name. */
   readonly verdicts: Readonly<Record<string, string>>;
   /** The nodes for which the critical alert about memory would fire. */
   readonly criticalNodes: readonly string[];
@@ -121,13 +121,14 @@ export function startService(store: Store, flags: Flags): Service {
     () => undefined,
     createShortageReader(backend),
   );
+  const withEarlierNews = createEarlierNewsReader(backend);
   let snapshot: ServedSnapshot | undefined;
   return {
     async refresh(nowMs) {
       try {
         const refreshed = await refresh(nowMs, createStageTimes());
         const ends = await readRecentEnds(refreshed.evaluatedAtMs);
-        snapshot = withNews(refreshed, ends, snapshot?.news ?? (await readEarlierNews(backend, nowMs)));
+        snapshot = withNews(refreshed, ends, await withEarlierNews(snapshot?.news, refreshed.evaluatedAtMs));
       } catch (error) {
         if (error instanceof EvictrankError) return describeError(error);
         throw error;
@@ -209,7 +210,7 @@ function answersOf(snapshot: ServedSnapshot): ServiceAnswers {
     })),
   );
   const verdicts = nodes.flatMap((node) =>
-    node.pods.map((ranked) => [ranked.pod.name, podVerdict({ node, ranked }, undefined, snapshot).state]),
+    node.pods.map((ranked) => [ranked.pod.name, podVerdict({ node, ranked }, undefined, snapshot).level]),
   );
   const kills = (news?.kills ?? []).map((end) => ({ ...end, killCause: killCause(end.kill ?? {}) }));
   return {

@@ -68,6 +68,7 @@ async function* observe(prometheusUrl: string, plan: Plan): AsyncGenerator<Obser
     });
   const refreshes: Refresh[] = [];
   const ofReplica: Refresh[] = [];
+  const failuresMs: number[] = [];
   // The first process never stops: after a restart, it is the replica with which the later ones are compared.
   const replica = start(0);
   let [running, runs, hasSeenDanger] = [replica, 0, false];
@@ -82,11 +83,13 @@ async function* observe(prometheusUrl: string, plan: Plan): AsyncGenerator<Obser
       }
       await store.advanceTo(nowMs);
       const steady = await replica.refresh(nowMs);
-      if (typeof steady !== 'string') ofReplica.push({ nowMs, service: steady });
+      if (typeof steady === 'string') failuresMs.push(nowMs);
+      else ofReplica.push({ nowMs, service: steady });
       if (plan.restarts.some(({ fromMs, untilMs }) => fromMs <= nowMs && nowMs < untilMs)) continue;
       const result = running === replica ? steady : await running.refresh(nowMs);
       const [service, error] = typeof result === 'string' ? [undefined, result] : [result, undefined];
-      if (service !== undefined) refreshes.push({ nowMs, service });
+      if (service === undefined) failuresMs.push(nowMs);
+      else refreshes.push({ nowMs, service });
       const commands = nowMs === plan.endMs ? await runCommands(store, window, nowMs) : undefined;
       // A command for each pod takes long, so views are compared at the end, and at the first danger on a healthy store.
       const isFirstDanger: boolean =
@@ -98,7 +101,7 @@ async function* observe(prometheusUrl: string, plan: Plan): AsyncGenerator<Obser
           'a command': await askCommands(store, window, nowMs, service),
           'a gauge': gaugeView(service.gauges),
         };
-      yield { plan, store, nowMs, service, error, commands, views, refreshes, ofReplica };
+      yield { plan, store, nowMs, service, error, commands, views, refreshes, ofReplica, failuresMs };
       await store.scrape(service?.gauges.filter(({ name }) => name.startsWith('evictrank_ends_')) ?? []);
     }
     expect(store.queriesAnswered(), 'queries that passed the faults').toBeGreaterThan(0);

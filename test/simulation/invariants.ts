@@ -194,6 +194,7 @@ export const invariants: Readonly<Record<string, (seen: Observation) => readonly
         const near = other.filter((one) => Math.abs(one.nowMs - atMs) <= allowedMs).map((one) => one.service);
         if (near.length === 0 || near.some((one) => one.problems.some(({ raisesAlert }) => raisesAlert)))
           return [];
+        if (plan.restarts.some((down) => isDuring(down, atMs))) return [];
         if (failuresMs.some((failedMs) => Math.abs(failedMs - atMs) <= allowedMs)) return [];
         return alertsOf(service.gauges).map((alert) =>
           unless(
@@ -225,18 +226,22 @@ export const invariants: Readonly<Record<string, (seen: Observation) => readonly
     }),
 
   'a pod that grows steadily is not safe in the five minutes before its kill': ({ plan, nowMs, service }) =>
-    runningAt(podsOf(plan.cluster), nowMs).flatMap(({ name, containers }) => {
-      const growth = containers
-        .flatMap(({ bursts }) => bursts)
-        .find((one) => one.fromBytes && isDuring(one, nowMs));
-      if (growth === undefined || growth.untilMs - nowMs > 5 * minuteMs || service === undefined) return [];
-      return [
-        unless(
-          service.verdicts[name] !== 'safe',
-          `${name} is safe, but is killed at ${timeText(growth.untilMs)}`,
-        ),
-      ];
-    }),
+    runningAt(podsOf(plan.cluster), nowMs).flatMap(({ name, containers }) =>
+      containers.flatMap((container) => {
+        const growth = container.bursts.find((one) => one.fromBytes && isDuring(one, nowMs));
+        if (growth === undefined || growth.untilMs - nowMs > 5 * minuteMs || service === undefined) return [];
+        // Below a level from which it came down before, a container is called steady on purpose.
+        const hasPrecedent = container.bursts.some(
+          ({ untilMs }) =>
+            untilMs < growth.fromMs &&
+            !container.killsMs.some((killMs) => killMs >= untilMs && killMs < nowMs) &&
+            containerUsageAt(container, untilMs - 1) >= containerUsageAt(container, nowMs - minuteMs),
+        );
+        const state = service.verdicts[name] ?? 'unlisted';
+        const isCalm = state.startsWith('safe') || (state === 'steady' && !hasPrecedent);
+        return [unless(!isCalm, `${name} is ${state}, but is killed at ${timeText(growth.untilMs)}`)];
+      }),
+    ),
 
   'each kill and eviction is reported soon': (seen) => {
     const { plan, nowMs, refreshes } = seen;

@@ -75,7 +75,7 @@ export type ReportedEnd = Pick<PodEnd, 'name' | 'container' | 'afterMs' | 'befor
 export interface ServiceAnswers extends Answers {
   readonly problems: readonly { readonly text: string; readonly raisesAlert: boolean }[];
   readonly coverageRatio: number;
-  /** The level of the verdict of each pod, by its name. */
+  /** The state in the verdict of each pod, by its name. */
   readonly verdicts: Readonly<Record<string, string>>;
   /** The nodes for which the critical alert about memory would fire. */
   readonly criticalNodes: readonly string[];
@@ -210,7 +210,7 @@ function answersOf(snapshot: ServedSnapshot): ServiceAnswers {
     })),
   );
   const verdicts = nodes.flatMap((node) =>
-    node.pods.map((ranked) => [ranked.pod.name, podVerdict({ node, ranked }, undefined, snapshot).level]),
+    node.pods.map((ranked) => [ranked.pod.name, podVerdict({ node, ranked }, undefined, snapshot).state]),
   );
   const kills = (news?.kills ?? []).map((end) => ({ ...end, killCause: killCause(end.kill ?? {}) }));
   return {

@@ -24,7 +24,7 @@ export function settersFromSeries({
     const key = joinKey(clusterOf(sample, owners.keys), namespace, 'Deployment', deployment);
     setters.set(key, { kind: 'operator', place: `${owner_kind}/${owner_name}` });
   }
-  // An autoscaler has the last word, because it changes pods as they are created.
+  // A VerticalPodAutoscaler overrides an operator, because it changes pods as they are created.
   for (const sample of autoscalers.samples) {
     const { [autoscalers.keys.namespace]: namespace, target_kind, target_name } = sample.labels;
     const key = joinKey(clusterOf(sample, autoscalers.keys), namespace, target_kind, target_name);
@@ -38,7 +38,7 @@ type ProviderSigns = Pick<Node, 'cluster' | 'distribution' | 'kubeletVersion'>;
 
 interface Provider {
   readonly runs: (node: ProviderSigns) => boolean;
-  /** By name, because users install their own programs in kube-system, too. */
+  /** The names of its add-ons. The namespace is not enough, because users install their own programs in kube-system, too. */
   readonly addOns: RegExp;
   readonly place: string;
 }
@@ -64,7 +64,7 @@ const providers: readonly Provider[] = [
   },
 ];
 
-/** Finds the add-ons that a managed platform installs in kube-system and keeps as it wants them. */
+/** Finds the add-ons that a managed platform installs in kube-system, and whose changes it reverts. */
 export function providerLookup(nodes: readonly ProviderSigns[]): SetterLookup {
   const found = providers.map((provider) => ({
     ...provider,

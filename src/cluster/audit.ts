@@ -31,13 +31,13 @@ interface Sign {
   readonly doubt: keyof typeof remedies;
   /** The pod, or the node if the sign points at no single pod. */
   readonly name: string;
-  /** Null = a node that kube-state-metrics doesn't know, which has no order to mark; undefined = any node. */
+  /** Null = a node that kube-state-metrics doesn't know, so no node is marked. Undefined = the node is unknown, so all are. */
   readonly node: Node | null | undefined;
   /** A pod whose workload must not be sized. */
   readonly pod?: Pod | undefined;
 }
 
-/** Without staleness markers, the series of a deleted pod are returned for another five minutes. */
+/** Drops deleted pods. Without staleness markers, their series are returned for another five minutes. */
 export function withoutDeleted(living: PodSeries[], { rows, evidence }: CollectedInputs): PodSeries[] {
   const { keys } = rows.pods;
   const samples = evidence?.pods?.gone ?? [];
@@ -51,7 +51,7 @@ export function withoutDeleted(living: PodSeries[], { rows, evidence }: Collecte
 export function auditNodes(nodes: readonly Node[], inputs: CollectedInputs): MarkedNodes {
   const { pods: evidence } = inputs.evidence ?? {};
   const isMixed = mixedClusterProblems(inputs).length > 0;
-  // Between mixed clusters, contradictions are only consequences.
+  // If series of several clusters are mixed, they contradict each other anyway, so only the mixing is reported.
   const isCompared = evidence !== undefined && !isMixed;
   const withoutStats = isCompared ? podsWithoutStats(nodes, inputs, evidence) : [];
   const signs = isCompared ? findSigns(nodes, inputs, { ...evidence, withoutStats }) : [];
@@ -65,7 +65,7 @@ export function auditNodes(nodes: readonly Node[], inputs: CollectedInputs): Mar
   const doubted = new Set([...signs.map(({ pod }) => pod), ...withMeasuredSibling(withoutStats, nodes)]);
   const ambiguous = new Set(signs.filter(({ doubt }) => doubt === 'two_values').map(({ pod }) => pod));
   const unlisted = signs.filter(({ doubt }) => doubt === 'pods_unlisted').map(({ name }) => name);
-  // The peak of an unlisted pod is missing from its workload's.
+  // Doubt the possible owners of a pod that kube-state-metrics doesn't list, because their peaks lack that pod.
   const owners = new Set(unlisted.flatMap(possibleOwnersOf));
   const isDoubted = (pod: Pod): boolean =>
     everywhere.length > 0 ||
@@ -96,7 +96,9 @@ function hasBackendWarning({ rows }: CollectedInputs): boolean {
   );
 }
 
-/** Pods that have been running for minutes, and never had a series of usage. A node without any usage is reported for that. */
+/**
+ * Pods that have run for minutes and never had a usage series. Nodes without any usage are skipped: `nodeProblems` reports them.
+ */
 function podsWithoutStats(
   nodes: readonly Node[],
   { rows }: CollectedInputs,
@@ -112,7 +114,7 @@ function podsWithoutStats(
   });
 }
 
-/** Their workloads would be sized by the other pods alone, which may be the standbys of a leader. */
+/** The pods whose workload also has a pod with usage. It would be sized from that pod alone, which may be an idle standby. */
 function withMeasuredSibling(pods: readonly Pod[], nodes: readonly Node[]): Pod[] {
   if (pods.length === 0) return [];
   const keyOf = ({ cluster, namespace, workload }: Pod): string =>
@@ -160,9 +162,9 @@ function findSigns(nodes: readonly Node[], { rows }: CollectedInputs, evidence: 
   for (const sample of unmeasured) {
     const pod = podOf(sample);
     const node = pod && listedOn(pod);
-    // A node without any usage is not ranked, and is reported for that.
+    // Skip nodes without any usage: they are not ranked, and `nodeProblems` reports them.
     if (pod?.isRunning && pod.uid === sample.labels[keys.uid] && node?.hasUsageData && !node.platform) {
-      // While a pod's sample is only late, its peak is known.
+      // If the pod still has usage, its sample is only late, and its workload can be sized.
       const unsized = pod.usageBytes === undefined ? pod : undefined;
       signs.push({ doubt: 'usage_missing', name: nameOf(sample), node, pod: unsized });
     }
@@ -171,7 +173,7 @@ function findSigns(nodes: readonly Node[], { rows }: CollectedInputs, evidence: 
   for (const sample of unexplained) {
     const node = measuredOn(sample);
     if (node === undefined) continue;
-    // Such a pod is a likelier owner of the memory than the page cache, so it needs no allowance for that.
+    // A pod without stats explains the memory better than page cache does, so blame it without allowing for cache.
     const suspects =
       sample.value > leastUnexplainedBytes
         ? (withoutStatsOn.get(joinKey(node.cluster, node.name)) ?? [])
@@ -194,7 +196,7 @@ function podsNamed(nodes: readonly Node[], names: ReadonlySet<string | undefined
   return found;
 }
 
-/** The cgroup of all pods also holds the page cache and kernel memory of deleted pods. */
+/** How far the cgroup of all pods may exceed the sum of the pods: it also holds page cache and kernel memory of deleted pods. */
 function explainableBytes({ capacityBytes = 0, activeCacheBytes = 0.1 * capacityBytes }: Node): number {
   return Math.max(leastUnexplainedBytes, 0.05 * capacityBytes) + activeCacheBytes;
 }

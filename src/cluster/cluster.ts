@@ -18,13 +18,12 @@ export interface NodeRestrictions {
 /** The nodes that a cluster had in the window and no longer has. Amounts are allocatable memory. */
 export interface PastNodes {
   readonly largestBytes: number;
-  /** Of those that also joined in the window, and so may come again; 0 = none. */
+  /** The largest of the past nodes that also joined during the window, and so may return; 0 = none. */
   readonly largestPassingBytes: number;
-  /** Nodes are added and removed as needed. */
+  /** True if nodes are added and removed on demand. */
   readonly comeAndGo: boolean;
 }
 
-/** A node and its pods. Unknown values are `undefined`, never 0. */
 /** What grew most before a node ran out of memory. */
 export interface ShortageCause {
   /** Undefined for system services. */
@@ -33,7 +32,7 @@ export interface ShortageCause {
   readonly sentence: string;
 }
 
-/** The last sample of a node that fell silent while it was short of memory. */
+/** The last sample of a node that stopped reporting while it was short of memory. */
 export interface LastShortage {
   readonly atMs: number;
   readonly availableBytes: number;
@@ -56,10 +55,7 @@ export interface Node extends NodeMemory {
   readonly withheldBytes?: number | undefined;
   /** As reported by the node, such as `v1.30.1`. */
   readonly kubeletVersion: string | undefined;
-  /**
-   * False if no running pod has usage (a failed scrape), or if the pods of the cluster are unknown. Such a node is not
-   * ranked.
-   */
+  /** False if no running pod has usage (a failed scrape), or if the cluster's pods are unknown. Such a node is not ranked. */
   readonly hasUsageData: boolean;
   /** Why the kubelet may rank other pods, or with other values; undefined = no sign of that. */
   readonly orderDoubts?: readonly OrderDoubt[] | undefined;
@@ -67,13 +63,13 @@ export interface Node extends NodeMemory {
   readonly diskAndPids?: NodeDiskAndPids | undefined;
   /** The pressure that the node reports; undefined = unknown. */
   readonly conditions?: readonly PressureCondition[] | undefined;
-  /** The status of its condition Ready, unless that is true or missing. */
+  /** The status of the node's Ready condition, unless that is True or missing. */
   readonly notReady?: 'False' | 'Unknown' | undefined;
   readonly lastShortage?: LastShortage | undefined;
   readonly restrictions?: NodeRestrictions | undefined;
   /** The same for all nodes of a cluster; undefined = none, or not read. */
   readonly pastNodes?: PastNodes | undefined;
-  /** Undefined if none is known. */
+  /** Containers near their memory limit; undefined if none is known. */
   readonly nearMemoryLimits?: readonly NearMemoryLimit[] | undefined;
   /** Sorted by namespace, name. */
   readonly pods: readonly Pod[];

@@ -8,7 +8,7 @@ import type { KubernetesPod } from '../kubernetes/objects.ts';
 import type { PodStats } from '../kubernetes/stats-summary.ts';
 import { heldOf, type NearMemoryLimit, nearLimitRatio } from './memory-limits.ts';
 
-/** Peaks are those of the window, and unknown without a Prometheus. */
+/** The memory of one container. The peaks cover the window, and are unknown without a Prometheus. */
 export interface ContainerMemory extends MemoryKinds {
   /** The limit of its cgroup. */
   readonly enforcedBytes?: number | undefined;
@@ -32,7 +32,7 @@ export function memoryInStats(
   stats: PodStats | undefined,
   volumes: readonly VolumeSpec[],
 ): MemoryByContainer {
-  // Files count for the container that wrote them, which is known only if there is one.
+  // Files in memory-backed volumes are charged to the container that wrote them, which is known only if the pod has just one.
   const memoryVolumeBytes = stats?.containers.length === 1 ? memoryVolumeBytesOf(stats, volumes) : undefined;
   return new Map(
     stats?.containers.map(({ name, memory }) => [
@@ -42,7 +42,10 @@ export function memoryInStats(
   );
 }
 
-/** A pod-level limit counts for the largest container, if it leaves less room than that container's own. */
+/**
+ * The pod's containers that are near a memory limit, from the kubelet's stats. A pod-level limit is attributed to the largest
+ * container, if it leaves less room than that container's own limit.
+ */
 export function nearLimitsInStats(object: KubernetesPod, stats: PodStats | undefined): NearMemoryLimit[] {
   const { namespace, name: pod, uid, spec, volumes } = object;
   const memory = memoryInStats(stats, volumes);

@@ -30,7 +30,7 @@ export interface DefaultedSpec {
   readonly spec: PodSpec;
   /** The LimitRanges that added a request or limit. */
   readonly defaultsFrom: readonly string[];
-  /** Several have different defaults for it, and the API server may apply any of them. */
+  /** True if several LimitRanges have different defaults. The API server may apply any of them. */
   readonly isAmbiguous: boolean;
 }
 
@@ -41,7 +41,10 @@ function defaultsOf({ limits }: LimitRange): Resources {
   return { limits: defaults, requests: { ...limit?.min, ...defaults, ...limit?.defaultRequest } };
 }
 
-/** @param given with the requests that default to the containers' own limits. */
+/**
+ * Applies the defaults of LimitRanges to a spec.
+ * @param given a spec whose missing requests are already set to the containers' own limits.
+ */
 export function withRangeDefaults(given: PodSpec, ranges: readonly LimitRange[]): DefaultedSpec {
   const defaultsFrom = new Set<string>();
   let isAmbiguous = false;
@@ -130,7 +133,7 @@ const aboveRatio: Breach = (amounts, bound) => {
   const { request, limit } = amounts;
   if (!request?.nanos) return describe(amounts, 'request');
   if (!limit?.nanos) return describe(amounts, 'limit');
-  // The API server divides floating-point thousandths, which decides the case of an exact ratio.
+  // Divide floating-point thousandths as the API server does, because its rounding decides whether an exact ratio passes.
   const thousandths = (amount: Quantity): number => Math.round(1000 * quantityToNumber(amount));
   const isAbove = (thousandths(limit) / thousandths(request)) * 1000 > thousandths(bound);
   return isAbove ? `${describe(amounts, 'limit')} and ${describe(amounts, 'request')}` : undefined;

@@ -21,7 +21,7 @@ export interface MemoryQuota {
 /** Only what is known: an empty list doesn't mean that there is no bound. */
 export interface NamespaceBounds {
   readonly quotas: readonly MemoryQuota[];
-  /** Only what they say about memory. */
+  /** The namespace's LimitRanges, reduced to their memory bounds. */
   readonly ranges: readonly LimitRange[];
 }
 
@@ -56,7 +56,7 @@ export function boundsFromSeries({ quotas, limit_maxima: ranges }: CollectedBoun
   };
 }
 
-/** @param samples of one LimitRange. */
+/** Rebuilds the entries of one LimitRange from its samples. */
 function limitsIn(samples: readonly Sample[]): LimitRange['limits'] {
   const valid = samples.filter(({ value }) => value >= 0 && value <= Number.MAX_SAFE_INTEGER);
   return [...groupBy(valid, ({ labels }) => labels.type ?? '')].map(([type, own]) => {

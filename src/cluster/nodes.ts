@@ -15,10 +15,12 @@ import type { PodSeries } from './pod-series.ts';
 import { firstFew, type InputProblem, problem } from './problem.ts';
 import { restrictionLookup } from './scheduling-series.ts';
 
-/** Nodes built in one step. */
+/** How many nodes are built before yielding to the event loop. */
 const nodesAtOnce = 250;
 
-/** The working set of a full node, as a share of its capacity. The kernel's counters are not exact. */
+/**
+ * The highest plausible ratio of a node's working set to its capacity. It is above 1 because the kernel's counters are not exact.
+ */
 const fullestRatio = 1.05;
 
 /** Whether the cluster has no pods: there are nodes, but neither pods nor usage. */
@@ -99,7 +101,7 @@ export function* buildNodes(
   return nodes;
 }
 
-/** Builds a key for each node, not for each pod. */
+/** Groups pods by node. Grouping in two levels builds one joined key per node instead of one per pod, which is faster. */
 function seriesByNode(living: readonly PodSeries[], keys: LabelKeys): ReadonlyMap<string, PodSeries[]> {
   const byNode = new Map<string, PodSeries[]>();
   for (const [cluster, all] of groupBy(living, (series) => clusterOf(series, keys) ?? '')) {
@@ -137,7 +139,7 @@ export function nodeFinder(info: CollectedInput, hosts: CollectedInput): FindNod
   };
 }
 
-/** Without the short names that several nodes share. */
+/** Maps short host names to node names, except for short names that several nodes share. */
 function nodesByShortName({ samples, keys }: CollectedInput): Map<string, string> {
   const nodeOf = ({ labels }: Sample): string => labels[keys.node] ?? '';
   const groups = groupBy(samples, (one) => joinKey(clusterOf(one, keys), shortHostName(nodeOf(one))));
@@ -168,7 +170,9 @@ function valuesByNode(input: CollectedInput, findNode: FindNode): ReadonlyMap<st
   return values;
 }
 
-/** Undefined if a node reports no version. For a few minutes after an upgrade there may be two; the higher one is newer. */
+/**
+ * The kubelet version of each node; undefined if it reports none. Just after an upgrade there may be two; the higher one wins.
+ */
 function kubeletVersions(info: CollectedInput, findNode: FindNode): ReadonlyMap<string, string | undefined> {
   const versions = new Map<string, string | undefined>();
   for (const sample of info.samples) {

@@ -9,13 +9,13 @@ const none: readonly never[] = [];
 
 /** The series of one generation of a pod. A recreated pod has the same name, but a new uid. */
 export class PodSeries {
-  /** From the input `pods`. */
+  /** The labels of its series in the input `pods`. */
   readonly labels: Labels;
   /** '' if it is unknown. */
   readonly uid: string;
-  /** Another pod with this name. */
+  /** The previously listed pod with this name, if any. These links form a list. */
   readonly earlier: PodSeries | undefined;
-  /** Part of the labels if it is known from an earlier refresh. */
+  /** Taken from the labels if an earlier refresh has added it there. */
   qosClass: string | undefined;
   /** Running or Pending; undefined = finished. */
   phase: string | undefined;
@@ -23,7 +23,7 @@ export class PodSeries {
   /** True: no container is running. Memory series are then old, or of the sandbox only. */
   isStopped = false;
   isStatic = false;
-  /** Another generation has not finished either, according to its series. */
+  /** True if another pod with this name has not finished either, according to its series. */
   isOverlapping = false;
   hasPodLevelResources = false;
   differsFromScheduler = false;
@@ -39,7 +39,7 @@ export class PodSeries {
   overheadBytes: number | undefined;
   initRequests: readonly { readonly container: string | undefined; readonly request: number }[] = none;
   sidecars: readonly (string | undefined)[] = none;
-  /** Set only if there are several. One of them belongs to an earlier generation. */
+  /** The usage series of each cgroup, if this name has several. One of them then belongs to an earlier pod. */
   cgroups: readonly Sample[] = none;
 
   constructor(labels: Labels, uid = '', earlier?: PodSeries) {
@@ -74,7 +74,7 @@ const isTrue =
     pod[field] = true;
   };
 
-/** Adds the samples of each input to a pod. */
+/** For each input, the function that copies one of its samples into a pod. */
 const takers: Partial<Record<InputId, Take>> = {
   pod_phase(pod, { labels }) {
     // Two kube-state-metrics replicas may briefly disagree; the later phase counts.
@@ -100,7 +100,7 @@ const takers: Partial<Record<InputId, Take>> = {
   },
   pod_request(pod, sample, keys) {
     highest('requestBytes')(pod, sample, keys);
-    // Only kube-scheduler's series have it.
+    // Only kube-scheduler's series have the label `priority`.
     const priority = Number(sample.labels.priority);
     if (Number.isInteger(priority)) pod.priority = priority;
   },
@@ -126,7 +126,7 @@ export function* gatherPods({ rows }: CollectedInputs, known = createKnownPods()
   for (const [id, take] of Object.entries(takers) as [InputId, Take][]) {
     if (id === 'pod_qos' && isClassKnown) continue;
     const { samples, keys } = rows[id];
-    // Without an iterator, which would take half of the time here.
+    // An indexed loop, because an iterator would take half of the time here.
     for (let i = 0; i < samples.length; i++) {
       if (i % atOnce === 0) yield;
       known.add(samples[i] as Sample, keys, take);
@@ -135,17 +135,17 @@ export function* gatherPods({ rows }: CollectedInputs, known = createKnownPods()
   return known.current();
 }
 
-/** What is known of a pod before its series are added. */
+/** `unseen` holds the initial values of the fields that are reset at each refresh. */
 const { labels, uid, qosClass, earlier, ...unseen } = new PodSeries({});
 
 /** The pods of one cluster. Nested maps are faster than joined keys, and the largest clusters have a million series. */
 interface ClusterPods {
   readonly byUid: Map<string, PodSeries>;
-  /** The latest of each name, by namespace. */
+  /** The most recently listed pod of each name, by namespace and then name. */
   readonly byName: Map<string, Map<string, PodSeries>>;
 }
 
-/** Finds the pods that series belong to. */
+/** An index of pods by uid and name, which matches samples to pods and is kept between refreshes. */
 export function createKnownPods() {
   let samples: readonly Sample[] = [];
   let clusters = new Map<string, ClusterPods>();
@@ -171,9 +171,9 @@ export function createKnownPods() {
   }
 
   return {
-    /** Begins a refresh: no pod has series yet. */
+    /** Begins a refresh: clears the values of the known pods, and adds new pods. */
     *update(pods: CollectedInputs['rows']['pods']): Steps<void> {
-      // New pods come last, unless all pods were queried again.
+      // New pods are appended to the list. If its known part has changed, all pods were queried again, so rebuild the index.
       if (samples.at(-1) !== pods.samples[samples.length - 1]) [samples, clusters] = [[], new Map()];
       for (const last of latest()) {
         for (let pod: PodSeries | undefined = last; pod; pod = pod.earlier) Object.assign(pod, unseen);

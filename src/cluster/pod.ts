@@ -24,7 +24,7 @@ export interface Pod {
   readonly namespace: string;
   readonly name: string;
   readonly uid: string | undefined;
-  /** Samples from before are another pod's. Undefined if it is unknown, or if no earlier pod can have had this name. */
+  /** Earlier samples of this name belong to another pod. Undefined if unknown, or if no earlier pod can have had this name. */
   readonly createdAtMs?: number | undefined;
   readonly node: string;
   /**
@@ -45,7 +45,7 @@ export interface Pod {
   readonly usageBytes: number | undefined;
   /** Anonymous memory, which an eviction certainly frees; undefined = no source has it. */
   readonly rssBytes: number | undefined;
-  /** See kubelet/memory-kinds.ts. Series have the first, and the kubelet's summary has the second. */
+  /** See kubelet/memory-kinds.ts. Prometheus provides `sharedBytes`, and the kubelet's summary provides `memoryVolumeBytes`. */
   readonly sharedBytes?: number | undefined;
   readonly memoryVolumeBytes?: number | undefined;
   /** The highest OOM score of its containers (kubelet/oom-score.ts); undefined = the pod is scored as one container. */
@@ -59,7 +59,7 @@ export interface Pod {
   readonly cgroupLimit?: number | 'unknown' | undefined;
   /** The audit of the inputs found a contradiction that concerns its workload. */
   readonly isDoubted?: boolean;
-  /** Other series have its name, so its peaks may be those of something else. */
+  /** True if several usage series have this pod's name, so its peaks may belong to something else. */
   readonly hasTwoValues?: boolean;
   /** Disk and processes; undefined if the source knows only memory. */
   readonly diskAndPids?: PodDiskAndPids | undefined;
@@ -72,15 +72,15 @@ export function comparePods(a: Pod, b: Pod): number {
 
 interface PodChoice {
   readonly namespace?: string | undefined;
-  /** In any spelling of workload-name.ts. */
+  /** A workload name in any form that workload-name.ts accepts. */
   readonly workload?: string | undefined;
   readonly minPriority?: number | undefined;
 }
 
-/** A pod, or a row about one. Without a workload, it matches no choice of a workload. */
+/** A pod, or a table row about one. If it has no workload, it never matches a workload filter. */
 type FilteredPod = Pick<Pod, 'namespace' | 'priority'> & Partial<Pick<Pod, 'workload'>>;
 
-/** Chooses pods for every route and command. */
+/** The pod filter that all routes and commands share. */
 export function podFilter({ namespace, workload, minPriority }: PodChoice): (pod: FilteredPod) => boolean {
   const isInWorkload = workload === undefined ? () => true : workloadMatcher(workload);
   return (pod) =>

@@ -21,11 +21,12 @@ export function createPodMaker(
   const { keys } = rows.pods;
   const withRss = clustersOf(rows.pod_rss);
   const withShared = clustersOf(rows.pod_shared);
-  // A pod without a series has no request if other pods have one. If none has, the metric is missing, and requests are
-  // unknown.
+  // A pod without a request series requests nothing, provided that other pods of its cluster have one. If none has, the metric is
+  // missing, and requests are unknown.
   const withRequests = clustersOf(rows.pod_request);
   const isSchedulers = rows.pod_request.source?.exporter === 'scheduler';
-  // A class that is derived from requests can't replace them.
+  // Only a reported QoS class can show that a request is 0. A class derived from request series says nothing if those are
+  // missing.
   const isClassReported = rows.pod_qos.source?.metric === 'kube_pod_status_qos_class';
   const workloadOf = workloadLookup({ rows });
   const classes = classPriorities(priorityClasses);
@@ -35,7 +36,7 @@ export function createPodMaker(
   const overlapping: PodSeries['labels'][] = [];
   const doubts = new Map<Pod, readonly OrderDoubt[]>();
 
-  /** The request as computed by the kubelet; undefined = unknown. Adds reasons to doubt it to `signs`. */
+  /** The request as computed by the kubelet; undefined = unknown. Appends to `signs` any reasons why it may be wrong. */
   function requestOf(
     series: PodSeries,
     inits: readonly NamedInitRequest[],
@@ -116,19 +117,19 @@ export function createPodMaker(
         priorityClass,
         isStatic,
         usageBytes,
-        // If other pods have this metric, nothing is certain to be freed for a pod without it.
+        // If other pods have this metric, a pod without it gets 0: evicting it is not certain to free anything.
         rssBytes: withRss.has(cluster) ? (series.rssBytes ?? 0) : undefined,
         sharedBytes: withShared.has(cluster) ? (series.sharedBytes ?? 0) : undefined,
         oomScoreBytes: isScoredAsPod ? undefined : series.oomScoreBytes,
         requestBytes: spec?.requestBytes ?? requestOf(series, inits, signs),
         cgroupLimit: series.cgroupLimitBytes ?? (series.hasPodLevelResources ? 'unknown' : undefined),
-        // Set by `withDiskFacts`. Named here, so that all pods have one shape.
+        // Set later by `withDiskFacts`. Declared here so that all pod objects have the same shape, which is faster in V8.
         diskAndPids: undefined,
       };
       if (signs.length > 0) doubts.set(pod, signs);
       return pod;
     },
-    /** Of the pods whose request may be wrong. */
+    /** The pods whose request may be wrong, with the reasons. */
     doubts,
     /** The largest request due to init containers alone among a workload's pods, by `workloadText`. */
     initNeedBytes,
@@ -141,7 +142,9 @@ export function createPodMaker(
   };
 }
 
-/** A time in the future comes from a wrong clock, and would leave the pod without samples. */
+/**
+ * The pod's creation time, unless it is in the future. Such a time comes from a wrong clock, and would exclude all its samples.
+ */
 function creationOf({ createdSeconds }: PodSeries, nowMs: number): number | undefined {
   return createdSeconds > 0 && createdSeconds * 1000 <= nowMs ? createdSeconds * 1000 : undefined;
 }

@@ -36,7 +36,9 @@ export type ProblemKind = (typeof problemKinds)[number];
 /** Kinds that describe how nodes are built. No input is missing, so they raise no alert. */
 export const nodeTraitKinds: readonly ProblemKind[] = ['threshold_off', 'platform_unsupported'];
 
-/** Kinds that don't raise EvictrankInputsIncomplete: they have another alert, pass, or have no remedy in the inputs. */
+/**
+ * Kinds that don't raise EvictrankInputsIncomplete: they have their own alert, are temporary, or can't be fixed in the inputs.
+ */
 export const quietKinds: readonly ProblemKind[] = [
   'node_without_usage',
   'pod_generations_overlap',
@@ -56,7 +58,7 @@ export interface InputProblem {
   readonly subject: string;
   /** Undefined if it may concern every cluster. */
   readonly cluster?: string | undefined;
-  /** The affected nodes, if only some are and the subject is none of them. */
+  /** The affected nodes, if the problem concerns only some and `subject` is not a node. */
   readonly nodes?: readonly string[];
   readonly message: string;
   readonly remedy: string;

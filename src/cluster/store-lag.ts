@@ -1,22 +1,25 @@
-/** What follows from the time of the store's newest samples. */
+/** How far the store's newest samples lag behind the clock, and what that means for a refresh. */
 import { formatDuration } from '../foundation/time.ts';
 import type { NewestSamples } from '../inputs/store-time.ts';
 import type { Pod } from './pod.ts';
 import { type InputProblem, problem } from './problem.ts';
 
-/** A scrape interval of two minutes, and a minute to deliver the samples. */
+/** Lag up to this is normal: a scrape interval of two minutes, plus a minute to deliver the samples. */
 export const toleratedLagMs = 180_000;
-/** A sample stays current for five minutes, and those of other targets are up to a scrape interval older than the newest. */
+/**
+ * How far past the newest sample a query may be evaluated. Samples go stale after five minutes, and those of other targets are up
+ * to a scrape interval older than the newest.
+ */
 export const longestLookBackMs = 225_000;
 
 export interface StoreLag {
-  /** The clock of the refresh. */
+  /** The wall-clock time of the refresh. */
   readonly nowMs: number;
   /** For each cluster, the time until which both exporters have samples. Empty = unknown. */
   readonly newestMs: NewestSamples;
 }
 
-/** The clock, unless the store is so far behind that it would answer with no pods. */
+/** The time at which queries are evaluated: now, or earlier if the store lags so much that all pods would be stale. */
 export function evaluationTime(nowMs: number, state: NewestSamples): number {
   return state.size === 0 ? nowMs : Math.min(nowMs, Math.max(...state.values()) + longestLookBackMs);
 }
@@ -33,13 +36,13 @@ export function sampledUntilMs({ newestMs }: StoreLag): number | undefined {
   return newestMs.size === 0 ? undefined : Math.min(...newestMs.values());
 }
 
-/** Of the cluster that is furthest behind; undefined = unknown. */
+/** The lag of the cluster that is furthest behind; undefined = unknown. */
 export function lagSeconds(lag: StoreLag): number | undefined {
   const untilMs = sampledUntilMs(lag);
   return untilMs === undefined ? undefined : (lag.nowMs - untilMs) / 1000;
 }
 
-/** Whether a kill or a peak of the last minutes may be missing. An unknown lag may be any. */
+/** Whether a kill or a peak of the last minutes may be missing. An unknown lag counts as lagging. */
 export function isLagging({ nowMs, newestMs }: StoreLag, cluster = ''): boolean {
   return nowMs - (newestMs.get(cluster) ?? -Infinity) > toleratedLagMs;
 }
@@ -66,7 +69,7 @@ export function lagProblems(lag: StoreLag): InputProblem[] {
 /** Enough that one of them has a fresh sample, and few enough for a cheap query. */
 const mostWitnesses = 8;
 
-/** The names of some pods from all over the list, measured ones if there are any. Their series stand for the store's. */
+/** Picks a few pods, spread over the list and preferably with usage. The age of their samples is used as the lag of the store. */
 export function witnessPods(pods: readonly Pod[]): string[] {
   const measured = pods.filter(({ usageBytes }) => usageBytes !== undefined);
   const chosen = measured.length > 0 ? measured : pods.filter(({ isRunning }) => isRunning);

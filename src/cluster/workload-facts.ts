@@ -27,7 +27,7 @@ export interface WaitingPod extends Pick<Pod, 'cluster' | 'namespace' | 'name'> 
 /** Data that only a review needs. Unknown values are undefined. */
 export type WorkloadFacts = ReturnType<typeof joinWorkloadFacts>;
 
-/** Joins the answers; pure. */
+/** Joins the results of the review's queries into lookups. */
 export function joinWorkloadFacts(collected: CollectedReview, pods: readonly Pod[] = []) {
   const { rows } = collected;
   const keys = rows.containers.keys;
@@ -95,7 +95,7 @@ function specLookup(collected: CollectedReview): (pod: Pod) => PodSpec | undefin
   };
 }
 
-/** Whether a workload without pods may get some again: a CronJob between runs, or one that is scaled to zero. */
+/** Whether a workload without pods still exists, such as a CronJob between runs or a workload that is scaled to zero. */
 function existenceLookup({ lasting }: CollectedReview): (workload: WorkloadKey) => boolean {
   if (lasting instanceof PrometheusError) return () => false;
   const { keys, owners } = lasting;
@@ -112,7 +112,7 @@ function existenceLookup({ lasting }: CollectedReview): (workload: WorkloadKey) 
     existing.has(workloadText(workload));
 }
 
-/** What was not answered and what that costs, one sentence each. */
+/** One sentence for each query that failed or lacks needed series, with the effect on the review. */
 function gapsOf({ rows, lasting }: CollectedReview, needed: readonly ReviewInputId[]): string[] {
   const gaps = reviewInputIds.flatMap((id) => {
     const { outcome, error } = rows[id];

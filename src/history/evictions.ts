@@ -16,7 +16,7 @@ export interface UnattributedEvictions {
   readonly node: string;
   readonly signal: string;
   readonly count: number;
-  /** Undefined for the first sample of a counter, which may include older evictions. */
+  /** The scrape before the counter rose. Undefined for a counter's first sample, which may include older evictions. */
   readonly afterMs: number | undefined;
   readonly beforeMs: number;
 }
@@ -28,7 +28,7 @@ export interface EvictionHistory {
   readonly gaps: readonly HistoryGap[];
 }
 
-/** Whether a kubelet's counter names its signal, or the possible ones. */
+/** Whether a kubelet's eviction counter identifies the signal, or narrows it down to a few. */
 export function hasSignal({ signal, possibleSignals }: ScrapedEviction): boolean {
   return signal !== undefined || possibleSignals !== undefined;
 }
@@ -91,7 +91,7 @@ export function joinEvictions(inputs: EvictionInputs): EvictionHistory {
   };
 }
 
-/** Without a counter, only the node's pressure suggests why its kubelet ended a pod. */
+/** The evidence for an eviction that no counter confirms: the pod's status, or else pressure on a node that has no counter. */
 function uncountedEvidence(
   { sign, wasUnderPressure }: SuspectPod,
   hasCounter: boolean,
@@ -104,7 +104,7 @@ interface NodeRise extends Rise, Pick<ScrapedEviction, 'cluster' | 'node'> {
   readonly isFirst: boolean;
 }
 
-/** Prometheus' default. */
+/** Prometheus' default scrape interval. */
 const assumedScrapeIntervalMs = 60_000;
 
 function risesOf(

@@ -4,7 +4,10 @@ import { ownerNameOf } from '../cluster/role.ts';
 import type { Snapshot } from '../ranking/snapshot.ts';
 import type { PodEnd } from './pod-end.ts';
 
-/** What a snapshot knows about the workload of a kill. A kill names the owner, whose roles are sized apart. */
+/**
+ * The sizing of the workload that a kill belongs to. A kill names only the owner, whose roles are sized separately, so if the pod
+ * is gone, its role is found by the killed container.
+ */
 export function sizingOfKill(end: PodEnd, snapshot: Snapshot): KillSizing {
   const { cluster, namespace, name, workload = { kind: 'Pod', name } } = end;
   const isOwn = ({ workload: other, killedContainers = [] }: Snapshot['workloads'][number]): boolean =>

@@ -31,16 +31,16 @@ import {
 import type { ScrapedEviction } from './pod-end.ts';
 
 export interface PastRemedies {
-  /** Each one is enough. The one that removes the cause is first. */
+  /** Each remedy is enough by itself. The one that removes the cause comes first. */
   readonly remedies: readonly string[];
-  /** What they were tested against, and what did not help. */
+  /** Sentences on what the replay assumed, and on what did not help. */
   readonly replay: readonly string[];
 }
 
 /** The pod whose growth used up the memory. */
 export interface Culprit {
   readonly ranked: RankedPod;
-  /** Before it grew. */
+  /** Its usage before it grew. */
   readonly fromBytes: number;
 }
 
@@ -51,7 +51,7 @@ interface Circumstances {
   readonly incident: Incident;
   /** True if the evicted pod grew more than anything else on its node. */
   readonly wasGrowing: boolean;
-  /** Its highest usage in the last moments. */
+  /** The evicted pod's highest usage shortly before the eviction. */
   readonly seenBytes?: number | undefined;
   /** Undefined if the cause is not a pod. */
   readonly culprit?: Culprit | undefined;
@@ -115,7 +115,7 @@ export function planPastRemedies(
   const lessSystem =
     isMeasured && mayBeCausedOutsidePods(eviction) ? lessSystemUsage(found, measured) : undefined;
   const grownBytes = Math.max(...shortages.map(growthOf));
-  // Pods that took turns can add up to more than the node ever had.
+  // The growth of pods that peaked at different times can add up to more than the node's capacity. Don't quote it then.
   const isPossible = grownBytes <= (node.node.capacityBytes ?? grownBytes);
   return {
     remedies: sentences(
@@ -147,7 +147,7 @@ export function planPastRemedies(
 
 const batchKinds: ReadonlySet<string> = new Set(['Job', 'CronJob']);
 
-/** Why a change that keeps the pod is no remedy; undefined if it is one. */
+/** Why a change that prevents the eviction is still not advisable; undefined if it is. */
 function objectionTo(
   { priority }: Change,
   { evictedInstead }: Trial,
@@ -165,7 +165,7 @@ function objectionTo(
     : undefined;
 }
 
-/** Undefined if the pod would have been evicted anyway. */
+/** The remedy "stop the culprit's growth". Undefined if the pod would have been evicted without that growth, too. */
 function withoutGrowth(
   { ranked, node }: FoundPod,
   { ranked: grower, fromBytes }: Culprit,
@@ -209,11 +209,14 @@ function changeText({ ranked, node }: FoundPod, change: Change, { evictedInstead
 
 interface SystemRelief {
   readonly remedy: string;
-  /** The least that would have kept the pod. */
+  /** The smallest reduction of system usage that would have prevented the eviction. */
   readonly bytes: number;
 }
 
-/** Only usage beyond the reservation counts. A larger reservation frees nothing on a node that is already full. */
+/**
+ * The remedy "limit a system service", if system services used notably more than is reserved for them. A larger reservation is
+ * not suggested, because it frees nothing on a node that is already full.
+ */
 function lessSystemUsage(found: FoundPod, shortages: readonly Shortage[]): SystemRelief | undefined {
   const { node, thresholdBytes, headroom } = found.node;
   if (headroom.nodeBytes === undefined) return undefined;

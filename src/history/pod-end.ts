@@ -24,7 +24,7 @@ export interface PodEnd extends PodIdentity {
   readonly node: string | undefined;
   /** Set if only this container ended. */
   readonly container?: string | undefined;
-  /** It ended between these times. They are equal if only a report dates it; undefined is an open side. */
+  /** It ended between these times. They are equal if only a report gives the time. Undefined = no bound on that side. */
   readonly afterMs: number | undefined;
   readonly beforeMs: number | undefined;
   /** The times are those of scrapes: when the pod was last seen running, and first seen ended. */
@@ -37,7 +37,7 @@ export interface PodEnd extends PodIdentity {
   readonly possibleSignals?: readonly string[];
   /** The pod that replaced it. */
   readonly replacement?: string | undefined;
-  /** For an OOM kill, what shows its cause. */
+  /** For an OOM kill, the evidence of its cause. */
   readonly kill?: KillEvidence | undefined;
   /** Undefined if only series show this end. */
   readonly report?: EndReport | undefined;
@@ -45,7 +45,7 @@ export interface PodEnd extends PodIdentity {
   readonly shortage?: ShortageCause | undefined;
 }
 
-/** An end for which Prometheus has the node as it was just before. */
+/** An eviction that was found in series, so Prometheus also has the state of its node just before. */
 export interface ScrapedEviction extends PodEnd {
   readonly cluster: string | undefined;
   readonly cause: 'evicted';
@@ -64,7 +64,7 @@ export function isScrapedEviction(end: PodEnd): end is ScrapedEviction {
   return isEviction(end) && end.isScraped === true;
 }
 
-/** The one time to show. Undefined if only wide bounds are known. */
+/** The single time to display for an end. Undefined if only wide bounds are known. */
 export function momentOf({ report, isScraped, beforeMs }: PodEnd): number | undefined {
   return report?.atMs ?? (isScraped && beforeMs);
 }
@@ -74,7 +74,10 @@ export function newestFirst(a: PodEnd, b: PodEnd): number {
   return (b.beforeMs ?? 0) - (a.beforeMs ?? 0) || (b.afterMs ?? 0) - (a.afterMs ?? 0);
 }
 
-/** Whether nothing shows that these are two pods. The objects of a cluster don't name it. */
+/**
+ * True unless something shows that these are two pods. A missing cluster matches any, because Kubernetes objects don't name
+ * theirs.
+ */
 export function mayBeSamePod(a: PodIdentity, b: PodIdentity): boolean {
   const cluster = a.cluster ?? b.cluster;
   return isSamePod({ ...a, cluster }, { ...b, cluster: b.cluster ?? cluster }) !== false;

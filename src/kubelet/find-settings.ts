@@ -1,4 +1,4 @@
-/** One search for the kubelet's eviction settings by their names, whichever installer's file holds them. */
+/** Finds the kubelet's eviction settings by their names, in the configuration file of any installer. */
 import { withPlainSpaces } from '../foundation/copied-text.ts';
 import { FileError } from '../foundation/file-limits.ts';
 import { objectsOf, parseDocuments } from '../foundation/parse-documents.ts';
@@ -18,7 +18,7 @@ import { ANY_SIGNAL, type SettingName, settingOf, signalOf } from './setting-nam
 import { loggedFlags } from './start-log.ts';
 
 export interface FoundSettings {
-  /** Such as `ConfigMap kubelet-config, data.kubelet`. */
+  /** Where they were found, such as `ConfigMap kubelet-config, data.kubelet`. */
   readonly place: string;
   /** `active` is what a kubelet runs with. A `fragment` and `flags` are combined with settings from elsewhere. */
   readonly form: 'active' | 'file' | 'fragment' | 'flags';
@@ -30,7 +30,7 @@ export interface FoundSettings {
 
 export interface Search {
   readonly found: readonly FoundSettings[];
-  /** Lines with a value of a signal that is in none of the settings. */
+  /** Lines that give an eviction signal a value that is in none of the found settings, so the search may have missed them. */
   readonly unreadLines: readonly number[];
 }
 
@@ -40,7 +40,7 @@ interface Place {
   /** The top-level object. */
   readonly owner: { readonly kind?: unknown; readonly name?: unknown };
   readonly path: string;
-  /** How many strings this is inside of. */
+  /** The nesting depth of documents inside string values, such as YAML inside a ConfigMap. */
   readonly embedding: number;
 }
 
@@ -106,7 +106,7 @@ function orInvalid(place: Place, read: () => Found): Found {
   }
 }
 
-/** Returns a syntax error, and throws if a limit is exceeded. */
+/** Returns a syntax error instead of throwing it. Other errors, such as an exceeded parser limit, are thrown. */
 function tryToParse(text: string): unknown[] | FileError {
   try {
     return parseDocuments(text).filter((document) => typeof document === 'object');
@@ -129,7 +129,7 @@ function searchText(text: string, place: Place): Found[] {
   let end = 0;
   for (const part of parts) {
     const inner = part === text ? documents : tryToParse(part);
-    // The flags alone would be a wrong answer if the fields next to them cannot be read.
+    // Fail if a part with eviction fields can't be parsed: reporting only the flags next to it would be a wrong answer.
     if (
       inner instanceof FileError &&
       /^[^\S\n]*(?:"eviction[A-Z]\w+":|eviction[A-Z]\w+:(?![^\S\n]*\{))/m.test(part)
@@ -233,7 +233,10 @@ interface Field extends SettingName {
   readonly value: unknown;
 }
 
-/** Under another name than the kubelet's, an empty value means "not set", and the key may be about something else. */
+/**
+ * Whether an entry really sets an eviction setting. If an installer renamed the key, an empty value means "not set", and a
+ * similar name may be about something else, so the value must look right.
+ */
 function isSetting(key: string, { flag, signal, variant }: SettingName, value: unknown): boolean {
   if (key === fieldOfFlag(flag) || flagName(key) !== undefined) return true;
   if (value === null || value === '') return false;
@@ -261,7 +264,7 @@ function fragmentOf(fields: readonly Field[], others: readonly Entry[], place: P
   return { ...foundAt(place, 'fragment', settings), isTranslated };
 }
 
-/** OpenShift 3 has a list of values for each flag. */
+/** The value of a flag as text. Lists are joined, because OpenShift 3 has a list of values for each flag. */
 function flagText(value: unknown): string {
   return [value ?? '']
     .flat()
@@ -269,7 +272,10 @@ function flagText(value: unknown): string {
     .join(',');
 }
 
-/** A script can build one command line from several lists, so grace periods alone are no node pool. */
+/**
+ * Merges a block that has only grace periods into the blocks with soft thresholds. A script can build one command line from
+ * several lists, so such a block is not a node pool of its own.
+ */
 function withGracePeriods(found: readonly Found[]): readonly Found[] {
   const blocks = found.filter(({ path }) => /\bline \d+/.test(path));
   const having = (field: string, other: string): Found[] =>

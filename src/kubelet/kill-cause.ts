@@ -9,23 +9,23 @@ export type KillCause = (typeof killCauses)[number];
 /** The event in which a kubelet reports that its whole machine ran out of memory (pkg/kubelet/oom). */
 export const systemOomReason = 'SystemOOM';
 
-/** What is known of the time of a kill. Undefined is unknown. */
+/** What is known about the container and its node at the time of a kill. Undefined is unknown. */
 export interface KillEvidence {
   /** The limit that the kernel enforced on the container, or else on its pod. Infinity if neither is known to have one. */
   readonly limitBytes?: number | undefined;
   /** True if that limit is the pod's, which its containers share. */
   readonly isPodLimit?: boolean | undefined;
-  /** True if the container has no limit, and the source would not show one of its pod. */
+  /** True if the container has no limit, and the source can't show whether its pod has one. */
   readonly mayHavePodLimit?: boolean | undefined;
   /** Set if the spec had a higher limit, which a resize had not applied yet. */
   readonly wantedLimitBytes?: number | undefined;
-  /** Its highest sample just before, without page cache that is known. */
+  /** The container's highest sample just before the kill, minus its page cache if that is known. */
   readonly usedBytes?: number | undefined;
-  /** Set if its usage stopped rising near its limit. */
+  /** The level at which its usage stopped rising, if it did so near its limit. */
   readonly steadyBytes?: number | undefined;
   /** True if the kernel recorded that its pod ran into this limit at that time, without page cache to free. */
   readonly wasLimitHit?: boolean | undefined;
-  /** True if its pod's record is at this limit since an earlier kill of the container, and it had no page cache to free. */
+  /** True if the pod's high-water mark has been at this limit since an earlier kill, and there was no page cache to free. */
   readonly isLikeEarlierKill?: boolean | undefined;
   /** The most that its pod ever used, as recorded by the kernel and read after the kill. */
   readonly highWaterBytes?: number | undefined;
@@ -40,7 +40,7 @@ export interface KillEvidence {
   readonly hadNodeRoom?: boolean | undefined;
 }
 
-/** What decides the cause. `both`, `steady` and `nothing` leave it open. */
+/** The evidence that decides the cause of a kill. With `both`, `steady` and `nothing`, the cause stays unknown. */
 export type KillProof =
   | 'no_limit'
   | 'limit_above_node'

@@ -47,7 +47,7 @@ export function fieldOfFlag(name: string): string | undefined {
   return rules.get(name)?.field;
 }
 
-/** Without comments and escapes. A continued line is joined, and later lines keep their numbers. */
+/** Removes comments and escapes from a script, and joins continued lines. Later lines keep their line numbers. */
 export function plainCode(text: string): string {
   let joined = 0;
   return (
@@ -79,7 +79,7 @@ export function flagAt(plain: string, index: number): Flag | undefined {
   return match === null ? undefined : flagOf(match);
 }
 
-/** In a command line or log. */
+/** Finds the eviction flags in a command line or log. */
 export function findFlags(text: string): Flag[] {
   return [...plainCode(text).matchAll(FLAG)].map(flagOf).filter((flag) => flag !== undefined);
 }
@@ -94,7 +94,7 @@ export function settingsOfFlags(flags: readonly Flag[]): KubeletSettings {
     const isMap = typeof value === 'object' && !Array.isArray(value);
     settings[rule.field] = isMap ? Object.assign(settings[rule.field] ?? {}, value) : value;
   }
-  // The kubelet merges its defaults into the file, before the flag replaces the whole map.
+  // --eviction-hard replaces the whole map after the kubelet has merged its defaults into the file, so no default survives.
   return 'evictionHard' in settings ? { ...settings, mergeDefaultEvictionSettings: false } : settings;
 }
 

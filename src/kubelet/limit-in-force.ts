@@ -9,7 +9,7 @@ export interface LimitInForce {
   readonly wantedLimitBytes?: number | undefined;
 }
 
-/** The limit of the spec is the wish. It stands in for that of the cgroup if that is unknown, or only rounded. */
+/** The cgroup's limit, or the spec's limit if the cgroup's is unknown or differs only by rounding to pages. */
 export function limitInForce(
   enforcedBytes: number | undefined,
   wantedBytes: number | undefined,
@@ -23,7 +23,10 @@ export function limitInForce(
   };
 }
 
-/** Whether the containers of a pod can reach its limit before their own. @param limits of each; undefined = none. */
+/**
+ * Whether the containers of a pod can reach the pod's limit before their own.
+ * @param limits the limit of each container; undefined = none.
+ */
 export function isSharedLimit(podLimitBytes: number, limits: readonly (number | undefined)[]): boolean {
   return podLimitBytes < limits.reduce<number>((sum, bytes = Infinity) => sum + bytes - pageBytes, 0);
 }

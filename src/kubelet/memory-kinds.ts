@@ -21,10 +21,10 @@ export interface ByteRange {
   readonly mostBytes: number;
 }
 
-/** Up to this share, the kernel's own memory counts as held, like page tables. More of it may be a cache of directories. */
+/** Kernel memory up to this share of the total counts as held, like page tables. More may be reclaimable directory cache. */
 export const usualKernelShare = 0.05;
 
-/** Undefined without the anonymous memory. */
+/** Bounds on the memory that the kernel can't reclaim. Undefined if the anonymous memory is unknown. */
 export function heldMemory(kinds: MemoryKinds): ByteRange | undefined {
   const { rssBytes, sharedBytes, memoryVolumeBytes = 0, activeCacheBytes } = kinds;
   if (rssBytes === undefined) return undefined;
@@ -36,10 +36,10 @@ export function heldMemory(kinds: MemoryKinds): ByteRange | undefined {
   return { leastBytes: isAllHeld ? mostBytes : Math.min(knownBytes, mostBytes), mostBytes };
 }
 
-/** Nearly every program has some page cache. Above this share of the working set, it may well be shared memory. */
+/** Nearly every program has some page cache. Above this share of the working set, non-anonymous memory may be shared memory. */
 const usualCacheShare = 0.25;
 
-/** The shared memory that may count for an OOM score. It does only if it is mapped, which no usual source shows. */
+/** An upper bound on the shared memory in an OOM score. Only mapped shared memory counts, which no common source shows. */
 export function mostMappedBytes(kinds: MemoryKinds): number {
   const { usageBytes = 0, rssBytes, sharedBytes, memoryVolumeBytes = 0 } = kinds;
   if (!rssBytes) return 0;

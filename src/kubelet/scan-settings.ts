@@ -47,8 +47,8 @@ function entryAt(text: string, key: string, index: number): Entry | undefined {
 }
 
 /**
- * Settings belong together if the same brackets enclose them. A key that returns starts the next block, except within
- * one command line or list, where the kubelet combines repeated flags.
+ * Groups the settings in the text by their enclosing brackets. A repeated key starts a new block, except within one command line
+ * or list, where the kubelet combines repeated flags.
  */
 export function scanSettings(code: string): Block[] {
   const text = withDottedKeys(plainCode(code));
@@ -84,7 +84,7 @@ const STATEMENT = new RegExp(
   'gi',
 );
 
-/** A check of the search: the lines with a value of a signal that is in none of the settings. */
+/** Cross-checks the search: returns the lines that give an eviction signal a value that is in none of the found settings. */
 export function unreadLines(text: string, found: readonly KubeletSettings[]): number[] {
   const maps = found.flatMap((settings) =>
     Object.entries(settings).flatMap(([field, value]) =>

@@ -6,7 +6,7 @@ export interface SettingName {
   readonly flag: string;
   /** The rest of the key, such as `control_plane`. Settings with the same variant belong together. */
   readonly variant: string;
-  /** Of a key such as `eviction_hard_memory_available`. */
+  /** The signal that the key names, as in `eviction_hard_memory_available`. */
   readonly signal: Signal | undefined;
 }
 
@@ -15,7 +15,7 @@ const KEY = new RegExp(`^([\\w.-]{0,60}?)(${spellings.join('|')})(?:[-_]?seconds
 const flags = new Map(flagNames.map((flag) => [folded(flag), flag]));
 const signals = new Map((Object.keys(SIGNALS) as Signal[]).map((signal) => [folded(signal), signal]));
 
-/** Matches each signal, if case is ignored. */
+/** A pattern for the name of any eviction signal. Use it with the `i` flag. */
 export const ANY_SIGNAL = '[a-z]{3,20}[._-]?(?:available|inodes[_-]?free)';
 
 function folded(name: string): string {

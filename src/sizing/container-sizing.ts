@@ -1,4 +1,4 @@
-/** The requests and limits of a pod's containers, from what the whole pod needs. */
+/** Derives the requests and limits of a pod's containers from what the whole pod needs. */
 
 import { quantityOfBytes, quantityToNumber } from '../foundation/quantity.ts';
 import {
@@ -27,11 +27,11 @@ export interface ContainerSizing {
   readonly recommendedRequestBytes: number | undefined;
   /** Set if the limit has to change with the request. */
   readonly recommendedLimitBytes: number | undefined;
-  /** True if the request can't change because the limit can't: limits must stay, or too little is known to lower this one. */
+  /** True if the request is tied to a limit that stays, because limits may not change or too little is known to lower it. */
   readonly isLimitHeld: boolean;
-  /** Set if a lower limit is held back because it may be too low: why. */
+  /** Why the limit is not lowered, if the lower one might be too low. */
   readonly limitDoubt?: string;
-  /** Set if a LimitRange demands more than is needed: which of its bounds. */
+  /** The LimitRange bound that raised the request above the need, if any. */
   readonly floorSource?: string;
 }
 
@@ -39,16 +39,18 @@ export interface ContainerSizing {
 interface PodNeed {
   readonly neededBytes: number;
   readonly margin: number;
-  /** Applies to the peak of one container. The share of a large pod would be too little for its sidecar. */
+  /** The margin on the peak of one container. A large pod's percentage would be too small for its sidecar. */
   readonly containerMargin?: Margin;
   readonly observedHours: number;
   readonly changesLimits: boolean;
   readonly onlyRaisesLimits?: boolean | undefined;
-  /** Set if nothing may be lowered, as after an OOM kill. Has the killed containers whose limit of that time is known. */
+  /** Set if no request may be lowered, as after an OOM kill. Lists the killed containers whose limit at the kill is known. */
   readonly killed?: readonly KilledContainer[] | undefined;
-  /** Set if only the killed containers get more: what the others keep. */
+  /** Set if only the killed containers are raised: the total request that the other containers keep. */
   readonly sparedBytes?: number | undefined;
-  /** If it is `limit`, each container requests as much as its limit. If it is `current_request`, none changes. A `cap` bounds their sum. */
+  /**
+   * `limit`: each container requests its limit. `current_request`: no request changes. `cap`: the sum must stay within the need.
+   */
   readonly setBy?: string | undefined;
 }
 
@@ -59,7 +61,7 @@ interface SizedSpec {
   readonly patched?: PodSpec;
 }
 
-/** Corrects recommended amounts for what the peaks don't show. */
+/** Adjusts recommended amounts for constraints that peaks don't show, such as LimitRanges and declared heaps. */
 export interface Corrections {
   ofContainers(containers: readonly ContainerSizing[], spec: PodSpec): readonly ContainerSizing[];
   ofPodLevel(podLevel: ContainerSizing): ContainerSizing;
@@ -106,7 +108,7 @@ function podLevelNeed(spec: PodSpec, need: PodNeed): PodNeed {
   };
 }
 
-/** After a rollout, the peaks of containers cover less time than those of the pod, and may still be too low. */
+/** The share of the pod's hours that a container's peaks must cover. After a rollout they cover fewer, and may be too low. */
 const ENOUGH_OF_HOURS = 0.9;
 /** From this many hours on, peaks show the proportions of containers better than their requests do. */
 const HOURS_FOR_SHARES = 6;
@@ -117,7 +119,7 @@ interface RunningContainer {
   readonly peaks: HourlyPeaks | undefined;
   /** True if its peaks cover about as much time as those of the pod. */
   readonly isKnown: boolean;
-  /** The limit at which it was killed. It needs more than that, whatever its peaks are. */
+  /** The limit at which the container was OOM-killed. It needs more than that, whatever its peaks show. */
   readonly killedAtBytes: number | undefined;
 }
 
@@ -149,12 +151,12 @@ export function sizeContainers(
   const totalBytes = Math.max(0, (need?.neededBytes ?? 0) - (memoryOf(spec.overhead) ?? 0));
   const rounded = need && sharesAfterKills(totalBytes, running, need);
   const shares = rounded && need.setBy === 'cap' ? withinCap(rounded, totalBytes) : rounded;
-  // The margin of the pod is already that of its only container.
+  // With a single container, the pod's margin already applies to it, so it gets no second one.
   const ownNeed = need && running.length === 1 ? { ...need, containerMargin: 0 } : need;
   return running.map((one, index) => sizeContainer(one, shares?.[index], ownNeed));
 }
 
-/** The containers that were spared get no share: `leastAfterKill` keeps their requests. */
+/** After OOM kills, only the killed containers get a share. `leastAfterKill` keeps the requests of the others. */
 function sharesAfterKills(totalBytes: number, running: readonly RunningContainer[], need: PodNeed): number[] {
   const { sparedBytes, neededBytes, setBy } = need;
   const claims = running.map(({ killedAtBytes = 0 }) => ({ weight: killedAtBytes }));
@@ -177,14 +179,14 @@ function sharesOf(totalBytes: number, running: readonly RunningContainer[]): num
   return splitAmongContainers(totalBytes, claims, (bytes) => totalBytes && roundUp(Math.max(bytes, 1)));
 }
 
-/** The largest share gives back what rounding up has added. */
+/** Rounding up can take the sum of the shares above the cap. The excess is subtracted from the largest share. */
 function withinCap(shares: readonly number[], capBytes: number): number[] {
   const excessBytes = shares.reduce((sum, bytes) => sum + bytes, 0) - roundDown(capBytes);
   const largest = shares.indexOf(Math.max(...shares));
   return shares.map((bytes, i) => (i === largest && bytes > excessBytes ? bytes - excessBytes : bytes));
 }
 
-/** In a pod that was killed, each container keeps its request, and covers its own peak and the limit of its kills. */
+/** A container's lowest request after an OOM kill in its pod: it covers today's request, its peak and the limit of its kills. */
 function leastAfterKill({ container, peaks, killedAtBytes }: RunningContainer, need: PodNeed): number {
   if (need.killed === undefined) return 0;
   const margins = killedAtBytes === undefined ? [0] : [need.margin, need.containerMargin ?? 0];

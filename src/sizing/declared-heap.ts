@@ -1,4 +1,6 @@
-/** How much memory a process is told that it may use. It can grow to that, whatever it has used so far. */
+/**
+ * Heap sizes set by runtime flags and environment variables. A process can grow to its heap size, whatever it has used so far.
+ */
 // cspell:words GOMEMLIMIT maxmemory
 import { mebibyte } from '../foundation/byte-units.ts';
 
@@ -10,7 +12,7 @@ export interface FixedHeap {
   readonly bytes: number;
 }
 
-/** It shrinks with the limit, so it fits every limit. */
+/** A heap size given as a share of the memory limit. It shrinks with the limit, so it fits any limit. */
 export interface RelativeHeap {
   readonly setting: string;
   /** From 0 to 1. */
@@ -66,10 +68,10 @@ export function declaredHeaps(text: string): DeclaredHeap[] {
   );
 }
 
-/** A convention, not a measurement: stacks, code and buffers need room outside the heap. */
+/** The largest safe ratio of heap to limit. A rule of thumb: stacks, code and buffers need room outside the heap. */
 const largestHeapShare = 0.8;
 
-/** The largest heap that leaves too little room under a limit. Which of several settings wins depends on the runtime. */
+/** The largest heap that leaves too little room under a limit. All settings count, because runtimes differ in which one wins. */
 export function heapAbove(limitBytes: number, heaps: readonly DeclaredHeap[]): FixedHeap | undefined {
   return heaps
     .flatMap((heap) => ('bytes' in heap && heap.bytes > largestHeapShare * limitBytes ? heap : []))

@@ -1,6 +1,9 @@
-/** The checks that every recommended request and every patch passes. Unknown bounds fail no check; unknown kills do. */
+/**
+ * The safety checks for every recommended request and patch. An unknown bound passes; unknown kills keep limits from being
+ * lowered.
+ */
 
-/** Why samples may not show what a workload needs. Each is an abstention. */
+/** Why samples may understate what a workload needs. Each value is also an `Abstention`, a reason to recommend nothing. */
 export type MissingEvidence =
   | 'history_late'
   | 'crashing'
@@ -9,22 +12,24 @@ export type MissingEvidence =
   | 'container_unseen'
   | 'unattributed_peak';
 
-/** Limits that no patch changes: that of a plain init container, and that of the whole pod. */
+/**
+ * Limits that a user must raise by hand, because no patch changes them: that of a plain init container, and a pod-level limit.
+ */
 export type ByHand = 'init' | 'pod_limit';
 
 export interface GateFacts {
   /** Largest request of any current replica. */
   readonly requestBytes?: number | undefined;
   readonly oomKills?: number | undefined;
-  /** Sum of the limits that its killed containers had when they were killed. */
+  /** Sum of the limits that the workload's killed containers had when they were killed. */
   readonly killedAtLimitBytes?: number | undefined;
-  /** True if none of these limits is still that low. */
+  /** True if each of these limits has been raised or removed since. */
   readonly isLimitRaised?: boolean | undefined;
   /** True if all kills were due to a fixed leak or a rolled-back release, or of containers that are gone. They still keep the request from being lowered. */
   readonly areKillsFixed?: boolean | undefined;
-  /** Set if all open kills were at such a limit. */
+  /** Set if all kills that are not fixed yet were at a limit that no patch changes. */
   readonly killedByHand?: ByHand | undefined;
-  /** Set if only some of its containers were killed at their limits: what the others need, and the overhead. */
+  /** Set if only some containers were killed at their limits: what the other containers need, plus the pod's overhead. */
   readonly sparedBytes?: number | undefined;
   /** Memory of the largest node that its cluster had in the window. */
   readonly largestNodeBytes?: number | undefined;
@@ -43,7 +48,9 @@ export function wasKilled({ oomKills = 0 }: GateFacts): boolean {
   return oomKills > 0;
 }
 
-/** What the kills show that a pod needs at least. A limit above the memory of any node is never reached. */
+/**
+ * The least that a pod needs according to its OOM kills. A limit larger than every node can't have been reached, and is ignored.
+ */
 export function killedNeedBytes({
   killedAtLimitBytes,
   largestNodeBytes = Infinity,
@@ -62,7 +69,7 @@ export function mayLowerLimits({ oomKills, missingEvidence }: GateFacts): boolea
   return oomKills === 0 && missingEvidence === undefined;
 }
 
-/** Pods that run today also fit with a request that is not higher. */
+/** Whether the pods fit on their nodes with a request of `bytes`. Up to the current request they do, because they run today. */
 export function fitsNodes({ requestBytes = 0, nodeRoomBytes = Infinity }: GateFacts, bytes: number): boolean {
   return bytes <= Math.max(requestBytes, nodeRoomBytes);
 }

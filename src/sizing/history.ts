@@ -1,4 +1,4 @@
-/** What the ledger says at one time, for ranks and recommended requests. */
+/** The view of the ledger at one point in time, from which ranks and recommended requests are computed. */
 
 import type { PastNodesLookup } from '../cluster/node-supply.ts';
 import type { Pod, WorkloadKey } from '../cluster/pod.ts';
@@ -14,13 +14,13 @@ import type { RevisionNotes } from './rollbacks.ts';
 export interface KilledContainer {
   /** Today's name, if it was renamed. */
   readonly name: string;
-  /** What shows the cause of its kills. */
+  /** The evidence for the cause of its OOM kills. */
   readonly proof: KillProof;
   /** The highest limit at which it was killed. Undefined if it had none, or the node caused the kills. */
   readonly limitBytes: number | undefined;
   /** True if the limit in its spec is higher today, or gone. */
   readonly isLimitRaised: boolean;
-  /** Set if that higher limit had not been applied at its last kill. */
+  /** The higher limit in the spec, if a resize had not applied it yet at the last kill. */
   readonly wantedLimitBytes?: number | undefined;
   /** Set if no patch changes that limit. */
   readonly byHand?: ByHand | undefined;
@@ -30,56 +30,62 @@ export interface KilledContainer {
 export interface PastFacts extends Omit<GateFacts, 'requestBytes' | 'largestNodeBytes' | 'nodeRoomBytes'> {
   /** Memory limit of one of its pods; undefined = unknown, or a container has none. */
   readonly limitBytes?: number | undefined;
-  /** What shows the cause of its kills. */
+  /** The evidence for the cause of its OOM kills. */
   readonly killProof?: KillProof | undefined;
-  /** Those killed at a limit come first. */
+  /** Containers that were killed at a limit come first. */
   readonly killedContainers?: readonly KilledContainer[] | undefined;
   /** Whether a HorizontalPodAutoscaler scales it by memory. */
   readonly hasMemoryAutoscaler?: boolean | undefined;
-  /** The worst of its pods; undefined = none found. */
+  /** The worst leak among its pods; undefined = none found. */
   readonly leak?: LeakTrend | undefined;
 }
 
-/** What a running pod is made from, and since when it is listed. */
+/** The template of a running pod, and the first hour in which the pod was seen. */
 export interface PodTemplate {
   readonly spec: TemplateSpec;
   readonly firstHour: number;
 }
 
-/** All hours are those of the window, oldest first; NaN = no data. Undefined is unknown. */
+/** The past of a workload. Each array has one entry per hour of the window, oldest first; NaN = no data. Undefined is unknown. */
 export interface WorkloadHistory {
   readonly facts: PastFacts;
-  /** The highest peak of its pods. */
+  /** The highest peak among its pods in each hour, as measured. */
   readonly measuredHours?: readonly number[] | undefined;
-  /** The same as today's pods would have it: with added containers, and without removed ones, fixed leaks and rolled-back releases. */
+  /**
+   * `measuredHours`, adjusted to today's pods: with added containers, and without removed containers, fixed leaks and rolled-back
+   * releases.
+   */
   readonly hours?: readonly number[] | undefined;
-  /** The same for each container, by today's name. */
+  /** The adjusted hourly peaks of each container, by its current name. */
   readonly containerHours?: (() => ReadonlyMap<string, readonly number[]>) | undefined;
   /** The highest peak / request among its pods. Undefined if they all had today's containers and request. */
   readonly requestRatios?: readonly number[] | undefined;
-  /** One of its pods started in an hour that counts. */
+  /** True if one of its pods started in an hour that is used for sizing, so the peaks include a start. */
   readonly isStartSeen?: boolean | undefined;
-  /** By the name of a running pod. */
+  /** The template of each running pod, by pod name. */
   readonly podTemplates?: (() => ReadonlyMap<string, PodTemplate>) | undefined;
-  /** Of its last pod. */
+  /** The request of the workload's most recent pod. */
   readonly lastRequestBytes?: number | undefined;
   /** Undefined if no earlier revision matters. */
   readonly revisions?: RevisionNotes | undefined;
 }
 
-/** Sends no queries. Valid until the ledger changes. */
+/** Looks up the past of pods and workloads without sending queries. Valid until the ledger changes. */
 export interface History {
-  /** Share of the window's hours that have been read and are no gap, 0 to 1. */
+  /** Share of the window's hours that have been read and have no gap in the store, 0 to 1. */
   readonly coverageRatio: number;
   /** Share of the hours that were read, but in which the store has a gap. */
   readonly gapRatio?: number;
   readonly problems: readonly InputProblem[];
   readonly pastNodesOf?: PastNodesLookup;
-  /** Within its lifetime. */
+  /** The pod's peak within its own lifetime, without earlier pods of the same name. */
   ofPod(pod: RunningPod): PodPeak | undefined;
   /** The peak of each hour of its lifetime, oldest first; NaN = no data. */
   hoursOfPod(pod: RunningPod): readonly number[] | undefined;
-  /** Including deleted pods. @param running its pods of now. */
+  /**
+   * The history of all the workload's pods, including deleted ones.
+   * @param running the pods that it has now.
+   */
   ofWorkload(workload: WorkloadKey, running: readonly Pod[]): WorkloadHistory;
   /** The top controllers of all pods in the window. */
   owners(): readonly WorkloadKey[];

@@ -26,14 +26,14 @@ export type KillFacts = Pick<
   | 'killedContainers'
 >;
 
-/** What the kills are compared with. */
+/** The workload's current state, with which past kills are compared. */
 export interface Today {
   readonly current: readonly Template[];
   /** The highest usage of a container, by today's name. */
   peakOf(container: string): number;
 }
 
-/** The proof of a workload is the first of these that one of its containers has. Those of the node come last. */
+/** The order in which proofs represent a workload whose containers have different ones. Proofs that blame the node come last. */
 const proofOrder: readonly KillProof[] = [
   'near_limit',
   'limit_reached',
@@ -51,7 +51,7 @@ const proofOrder: readonly KillProof[] = [
 const byProof = (a: KilledContainer, b: KilledContainer): number =>
   proofOrder.indexOf(a.proof) - proofOrder.indexOf(b.proof);
 
-/** For a workload that was killed in the window. */
+/** Derives the facts for sizing from the kills of a workload that was OOM-killed in the window. */
 export function judgeKills(
   killed: readonly KilledTemplate[],
   today: Today,
@@ -62,7 +62,7 @@ export function judgeKills(
   );
   const containers = [...groupBy(judged, ({ name }) => name).values()]
     .map(highestKill)
-    // No finding reminds of a limit that was raised by hand, because nothing is sized from it.
+    // Drop limits that a user had to raise by hand and has raised: no amount is derived from them, so nothing is left to report.
     .filter(({ byHand, isLimitRaised }) => byHand === undefined || !isLimitRaised)
     .sort((a, b) => Number(a.isLimitRaised) - Number(b.isLimitRaised) || byProof(a, b));
   const sized = containers.filter(({ limitBytes, byHand }) => limitBytes !== undefined && !byHand);
@@ -78,13 +78,16 @@ export function judgeKills(
   };
 }
 
-/** Of one container, the kill at the highest limit, with the best proof of all. */
+/** Merges the kills of one container: the kill at the highest limit, with the proof that comes first in `proofOrder`. */
 function highestKill(kills: readonly KilledContainer[]): KilledContainer {
   const highest = kills.reduce((a, b) => ((b.limitBytes ?? 0) >= (a.limitBytes ?? 0) ? b : a));
   return { ...highest, proof: (kills.toSorted(byProof)[0] ?? highest).proof };
 }
 
-/** A limit cuts off the peak of its own container only, so the others keep their requests if these cover their peaks. */
+/**
+ * What the containers that were not killed need, plus the overhead. A limit only cuts off the peak of its own container, so the
+ * others keep their requests, or get their peaks if those are higher.
+ */
 function sparedBytes(killed: readonly KilledContainer[], { current, peakOf }: Today): number | undefined {
   const sums = current.map(({ spec }) => {
     const spared = spec.containers.filter(
@@ -96,7 +99,7 @@ function sparedBytes(killed: readonly KilledContainer[], { current, peakOf }: To
   return Math.max(0, ...sums) || undefined;
 }
 
-/** Undefined for a container that was removed. */
+/** Judges the last kill of a container. Undefined if the container has been removed since. */
 function judgeKill(
   last: KillStep,
   { template, changes, kills }: KilledTemplate,
@@ -108,14 +111,14 @@ function judgeKill(
   const own = current.flatMap((one) => one.spec.containers).filter((one) => one.name === name);
   const isInit = spec?.kind === 'init';
   if (name === undefined || (isInit && own.length === 0)) return undefined;
-  // A report of the node explains one kill, and not the ones before.
+  // A node's OOM report explains only the last kill, so it is ignored if the container was also killed earlier.
   const isOnlyKill = kills.every((one) => one.container !== last.container || one.atMs === last.atMs);
   const known = { ...evidence, isNodeOomReported: isOnlyKill && evidence.isNodeOomReported };
-  // The evidence has the limit of that minute, and the template the highest of that hour.
+  // Prefer the limit in the evidence, which is from the minute of the kill. The template only has the highest of that hour.
   const knownBytes = known.limitBytes ?? spec?.limitBytes;
   const cause = killCause(known);
   const { usedBytes = Infinity, isPodLimit, wantedLimitBytes } = known;
-  // A full node hits containers over their request first. Repeated kills point to spikes of its own.
+  // A full node kills containers over their request first. Repeated kills suggest the container's own spikes instead.
   const isLikelyNode =
     isOnlyKill && usedBytes > (spec?.requestBytes ?? 0) && usedBytes < NEAR_LIMIT_RATIO * (knownBytes ?? 0);
   const isNeed = cause === 'limit' || (cause === 'unknown' && !isLikelyNode);

@@ -1,4 +1,6 @@
-/** Whether the API server admits pods with new amounts. The recommendation stays, because users can change a bound. */
+/**
+ * Checks new amounts against ResourceQuotas and LimitRanges. The recommendation stays either way, because users can change those.
+ */
 
 import { joinKey } from '../cluster/keys.ts';
 import { brokenBounds, withRangeDefaults } from '../cluster/limit-ranges.ts';
@@ -23,7 +25,9 @@ export interface Raise extends InNamespace {
   readonly specs?: { readonly before: PodSpec; readonly after: PodSpec } | undefined;
 }
 
-/** One sentence for each bound that the raises exceed. Those of one namespace add up. */
+/**
+ * One sentence for each quota or LimitRange bound that the raises exceed. Raises in one namespace count toward a quota together.
+ */
 export function exceededBounds(raises: readonly Raise[]): string[] {
   const entries = raises.flatMap((raise) => raise.bounds.quotas.map((quota) => chargeOf(raise, quota)));
   const byQuota = groupBy(
@@ -33,10 +37,14 @@ export function exceededBounds(raises: readonly Raise[]): string[] {
   return [...[...byQuota.values()].flatMap(exceededQuota), ...raises.flatMap(brokenRanges)];
 }
 
-/** Returns why the new pods are refused. An admitted change takes its room in the quotas, unless it is only tried. */
+/**
+ * Returns why the new pods would be refused; empty if they are admitted. An admitted raise uses up quota unless `isOnlyTried`.
+ */
 export type AdmissionGate = (raise: Raise, options: { readonly isOnlyTried: boolean }) => string[];
 
-/** Gives the room in the quotas to changes, in the order of the calls. A cut frees room only after its rollout. */
+/**
+ * Allocates quota to raises in the order of the calls. Lowered requests free none, because they do so only after their rollout.
+ */
 export function createAdmissionGate(): AdmissionGate {
   const taken = new Map<string, number>();
   return (raise, { isOnlyTried }) => {
@@ -56,7 +64,10 @@ export function createAdmissionGate(): AdmissionGate {
   };
 }
 
-/** The last new pod starts next to an old one. If the quota has no room for that today, the rollout must work without it. */
+/**
+ * Adds the quota that earlier raises took, and the surge pod of a rolling update, which runs next to an old pod. If the quota has
+ * no room for a surge pod even today, the rollout evidently works without one.
+ */
 function withRollout(charge: Charge, takenBytes: number): Charge {
   const { raise, quota, currentBytes, addedBytes } = charge;
   const { hardBytes, usedBytes = currentBytes } = quota;
@@ -90,7 +101,7 @@ function chargeOf(raise: Raise, quota: MemoryQuota): Charge {
   const pods = requestsBytes.length;
   const currentBytes = isOfLimits ? pods * limitOf(specs?.before) : sumOf(requestsBytes);
   const addedBytes = pods * (isOfLimits ? limitOf(specs?.after) : newRequestBytes) - currentBytes;
-  // Series don't show the scope of a quota. One that has counted less than these pods have is for other pods.
+  // Series don't show the scope of a quota. If its usage is below what these pods alone would add, it applies to other pods.
   return { raise, quota, currentBytes, addedBytes, isCounted: (quota.usedBytes ?? Infinity) >= currentBytes };
 }
 

@@ -13,10 +13,10 @@ export interface NodeWithPods {
   readonly pods: readonly { readonly pod: Pod }[];
 }
 
-/** Infinity = unknown. */
+/** The size of a node; Infinity = unknown. */
 interface NodeSize {
   readonly capacityBytes: number;
-  /** Other pods can move away to make room, except those of DaemonSets and static ones. */
+  /** Allocatable memory minus the requests of DaemonSet and static pods. All other pods can move away to make room. */
   readonly roomBytes: number;
 }
 
@@ -24,7 +24,7 @@ const isDaemon = ({ workload }: Pod): boolean => workload.kind === 'DaemonSet';
 
 export function sizeOfNode({ node, pods }: NodeWithPods): NodeSize {
   if (isMadeForPod(node)) return { capacityBytes: largestNodeForPodBytes, roomBytes: largestNodeForPodBytes };
-  // A node that runs a pod larger than itself doesn't report its true size, which then bounds nothing.
+  // If a pod requests more than its node's capacity, the reported size is wrong, and is treated as unknown.
   const isTrue = pods.every(({ pod }) => (pod.requestBytes ?? 0) <= (node.capacityBytes ?? Infinity));
   const { capacityBytes = Infinity, allocatableBytes = Infinity } = isTrue ? node : {};
   const roomBytes = pods.reduce(
@@ -34,7 +34,7 @@ export function sizeOfNode({ node, pods }: NodeWithPods): NodeSize {
   return { capacityBytes, roomBytes: Math.max(0, roomBytes) };
 }
 
-/** The taints that keep pods away for good, unlike those for the state of a node. */
+/** The taints that keep pods away permanently, unlike those that reflect a temporary state of the node. */
 export function lastingTaints({ restrictions }: NodeWithPods['node']): readonly Taint[] {
   return (restrictions?.taints ?? []).filter(
     ({ key, effect }) => effect !== 'PreferNoSchedule' && !key.startsWith(statePrefix),
@@ -42,8 +42,10 @@ export function lastingTaints({ restrictions }: NodeWithPods['node']): readonly 
 }
 
 /**
- * A DaemonSet must fit on each of its nodes, any other workload on one node of its cluster whose taints it tolerates.
- * @param isResting for workloads without pods. Any node of the window may have left with their last pod, and can come back.
+ * Looks up how large a workload's pods can be. A DaemonSet must fit on each of its nodes, any other workload on one node of its
+ * cluster whose taints it tolerates.
+ * @param isResting true for workloads without pods. Their node may have been scaled down with their last pod, so every node of
+ * the window counts.
  */
 export function nodeBoundsLookup(
   nodes: readonly NodeWithPods[],
@@ -103,8 +105,8 @@ function inCluster(
 }
 
 /**
- * The room on a node that came and went, if it is larger than all of today. Its taints are unknown, and it is taken to
- * run the same DaemonSets as the largest of them.
+ * The room on a node that is gone but may return, or 0 if it was not larger than all current nodes. Its taints are unknown, and
+ * it is assumed to run the same DaemonSets as the largest current node.
  */
 function passingRoomBytes(nodes: readonly NodeWithPods[], isResting: boolean): number {
   const allocatableOf = ({ node }: NodeWithPods): number => node.allocatableBytes ?? Infinity;
@@ -114,7 +116,7 @@ function passingRoomBytes(nodes: readonly NodeWithPods[], isResting: boolean): n
   return moreBytes > 0 ? sizeOfNode(largest).roomBytes + moreBytes : 0;
 }
 
-/** No series has tolerations, so a workload is taken to tolerate the taints of the nodes on which it runs. */
+/** No metric exports tolerations, so a workload is assumed to tolerate the taints of the nodes on which it runs. */
 function toleratedRoomLookup(nodes: readonly SizedNode[]): (workload: WorkloadKey) => number {
   const pools = [...groupBy(nodes, ({ taints }) => taints.join()).values()]
     .map((pool) => pool.reduce((a, b) => (b.roomBytes > a.roomBytes ? b : a)))
@@ -131,7 +133,7 @@ function toleratedRoomLookup(nodes: readonly SizedNode[]): (workload: WorkloadKe
   }
   return (workload) => {
     const own = tolerated.get(workloadText(workload));
-    // Without pods, it may tolerate any taint.
+    // The tolerations of a workload without pods are unknown, so it gets the largest room of any node.
     return (
       (own && pools.find(({ taints }) => taints.every((one) => own.includes(one))))?.roomBytes ??
       largest.roomBytes

@@ -1,6 +1,6 @@
 /** What the plan says about one workload. `review/plan.ts` decides it, and every view shows it. */
 
-/** Each status with its name for people, in the order in which views list them. */
+/** The display name of each status, in the order in which views list them. */
 export const planStatuses = {
   ready: 'Ready',
   needs_decision: 'Needs a decision',

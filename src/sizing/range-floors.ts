@@ -8,7 +8,7 @@ import { memoryOf, roundUp } from './memory-amount.ts';
 
 interface Floor {
   readonly bytes: number;
-  /** Such as `the minimum of LimitRange bounds`. */
+  /** The bound that sets this floor, such as `the minimum of LimitRange bounds`. */
   readonly source: string;
 }
 
@@ -26,7 +26,7 @@ export function withRangeFloors(
   const floor = floorOf(ranges, 'Pod', memoryOf(limits));
   if (floor.bytes <= (memoryOf(requests) ?? 0)) return floored;
   let missingBytes = floored.reduce((left, one) => left - (one.recommendedRequestBytes ?? 0), floor.bytes);
-  // The containers that are lowered give up a part of their cut.
+  // To reach the pod's floor, reduce the cuts of the containers whose requests are being lowered.
   return floored.map((one) => {
     const { requestBytes = 0, recommendedRequestBytes = requestBytes } = one;
     const addedBytes = Math.max(0, Math.min(roundUp(missingBytes), requestBytes - recommendedRequestBytes));
@@ -35,7 +35,7 @@ export function withRangeFloors(
   });
 }
 
-/** For pod-level resources. */
+/** Raises a recommended pod-level request to the pod's floor. */
 export function withPodFloor(podLevel: ContainerSizing, ranges: readonly LimitRange[]): ContainerSizing {
   return raisedTo(podLevel, floorOf(ranges, 'Pod', podLevel.recommendedLimitBytes ?? podLevel.limitBytes));
 }
@@ -57,7 +57,10 @@ function floorOf(ranges: readonly LimitRange[], type: 'Container' | 'Pod', limit
   return floors.reduce((a, b) => (b.bytes > a.bytes ? b : a), { bytes: 0, source: '' });
 }
 
-/** A limit that changes with its request follows it. A floor above a limit that stays is left to the admission check. */
+/**
+ * Raises a request to the floor, together with its limit if the patch changes that too. A limit that stays caps the request, and
+ * the admission check reports the conflict.
+ */
 function raisedTo(sizing: ContainerSizing, { bytes, source }: Floor): ContainerSizing {
   const { recommendedRequestBytes, recommendedLimitBytes, limitBytes = Infinity } = sizing;
   if (recommendedRequestBytes === undefined || bytes <= recommendedRequestBytes) return sizing;

@@ -14,13 +14,13 @@ import { MINIMUM_REQUEST_BYTES, roundDown, roundUp } from './memory-amount.ts';
 
 /** With less history, only workloads over their request or killed at their limit get a recommendation. */
 const MINIMUM_OBSERVED_HOURS = 6;
-/** After an OOM kill the need is unknown, because the limit cut off the peak: the margin is this many times larger. */
+/** Multiplies the margin after an OOM kill. The true need is unknown then, because the limit cut off the peak. */
 const OOM_MARGIN_FACTOR = 2;
-/** A JVM or a cache stays this close to its limit and is never killed. */
+/** Usage above this share of the limit without a kill is a plateau: JVMs and caches fill whatever limit they get. */
 const PLATEAU_RATIO = 0.9;
 /** Peaks are stable if the highest exceeds that of a typical day by at most this share of the margin. */
 const STABLE_SHARE_OF_MARGIN = 0.2;
-/** A request this far above stable peaks is not raised to the automatic margin. */
+/** A request that is at least this share above stable peaks is kept, even if the automatic margin would be higher. */
 const LEAST_KEPT_MARGIN = 0.2;
 
 /** Why nothing is recommended. */
@@ -67,11 +67,11 @@ export type Confidence = (typeof confidences)[number];
 export type Recommendation =
   | {
       readonly requestBytes: number;
-      /** Before `init_container` and `oom_kill` raise it. */
+      /** The request before `init_container` and `oom_kill` raise it. */
       readonly neededBytes: number;
       /** As a share of the peak, 0.15 = 15%. */
       readonly margin: number;
-      /** Undefined if it is peak + margin. */
+      /** What determined the request; undefined if it is peak + margin. */
       readonly setBy: keyof typeof requestSetters | undefined;
       readonly confidence: Confidence;
       readonly abstention: undefined;
@@ -90,14 +90,13 @@ export interface SizingFacts extends GateFacts {
   readonly seenReplicas: number;
   readonly hourly: HourlyPeaks | undefined;
   readonly margin: Margin;
-  // Undefined = unknown, which changes nothing.
   /** Memory limit of one of its pods; undefined = unknown, or a container has none. */
   readonly limitBytes?: number | undefined;
   /** Peak without one short spike of a single pod; undefined if there was none. */
   readonly usualPeakBytes?: number | undefined;
   /** Largest need of init containers, with the sidecars that run next to them and the overhead of the pod. */
   readonly initNeedBytes?: number | undefined;
-  /** The audit of the inputs doubts one of its pods. */
+  /** True if the audit of the inputs found a contradiction about one of its pods. */
   readonly isDoubted?: boolean | undefined;
   readonly isLeaking?: boolean | undefined;
   readonly hasMemoryAutoscaler?: boolean | undefined;
@@ -124,7 +123,10 @@ function withheld(abstention: Abstention): Recommendation {
   return { requestBytes: undefined, confidence: undefined, abstention };
 }
 
-/** The peak, or the limit of a kill if the samples show less. If other containers were spared, only that limit gets a margin. */
+/**
+ * The amount to which the margin is added: the peak, or the limit at an OOM kill if that is higher. If only some containers were
+ * killed, it is their limits alone, because the other containers get no margin.
+ */
 function measuredNeedBytes(facts: SizingFacts, { peakBytes }: HourlyPeaks): number {
   const killedBytes = killedNeedBytes(facts);
   if (killedBytes === undefined) return peakBytes;
@@ -160,8 +162,8 @@ function proposeRequest(facts: SizingFacts, hourly: HourlyPeaks): Recommendation
 }
 
 /**
- * The automatic margin is generous to small pods and daily swings. Raising all their requests would cost nodes, so one that would itself be
- * recommended with high confidence stays.
+ * Keeps a request that is below the automatic margin but safe, with high confidence. That margin is generous for small pods and
+ * daily swings, and raising all such requests would cost nodes.
  */
 function keptRequest(
   facts: SizingFacts,
@@ -192,9 +194,9 @@ function marginOf(facts: SizingFacts, hourly: HourlyPeaks): number {
   const peakBytes = measuredNeedBytes(facts, hourly);
   const { limitBytes, requestBytes = 0 } = facts;
   const margin = marginShare(peakBytes, facts.margin, hourly);
-  // Under a raised limit, the peak is no longer cut off.
+  // The larger margin is only needed while a limit that the patch raises still cuts off the peak.
   if (!wasKilled(facts) || facts.isLimitRaised || facts.areKillsFixed || facts.killedByHand) return margin;
-  // The kills cut off the swing, too.
+  // The hourly peaks are not used for this margin, because the kills also cut off their variation.
   const larger = marginShare(peakBytes, facts.margin) * OOM_MARGIN_FACTOR;
   const wasNearLimit =
     killedNeedBytes(facts) !== undefined || peakBytes >= (limitBytes ?? Infinity) * NEAR_LIMIT_RATIO;
@@ -225,7 +227,10 @@ function neededRequest(
   return keptBytes < bytes ? { bytes: keptBytes, setBy: 'one_spike' } : { bytes, setBy: undefined };
 }
 
-/** Rounding alone doesn't raise a request, nor take it above the limit or the room on its nodes. */
+/**
+ * Peak + margin. With the automatic margin it is rounded up further, but never past the current request, the limit or the room on
+ * the nodes.
+ */
 function requestFor(peakBytes: number, share: number, facts: SizingFacts): number {
   const bytes = withMargin(peakBytes, share);
   if (facts.margin !== 'auto') return bytes;
@@ -243,7 +248,7 @@ function abstentionOf(facts: SizingFacts): Abstention | undefined {
     ['static_pods', facts.isStatic],
     ['doubtful_inputs', facts.isDoubted === true],
     ['history_unread', facts.isHistoryRead === false],
-    // The sandbox of a pod that never started uses less than this.
+    // A peak below 1 MiB is only the sandbox of a pod that never started.
     ['no_data', (hourly?.peakBytes ?? 0) < mebibyte && !needsHigherLimit],
     ['impossible_peak', !isPossiblePeak(facts, hourly?.peakBytes ?? 0)],
     ['short_history', isTooShort && (hourly?.peakBytes ?? 0) <= requestBytes && !needsHigherLimit],

@@ -3,15 +3,15 @@ import { readableBytes } from '../foundation/byte-text.ts';
 import type { ContainerSizing } from './container-sizing.ts';
 import { type DeclaredHeap, heapAbove } from './declared-heap.ts';
 
-/** The most that the cgroup of a container has held since it started, among the pods of a workload. */
+/** The most memory that a container's cgroup has held since it started, across the pods of a workload. */
 export interface HighWaterMark {
   readonly bytes: number;
-  /** Without today's page cache, which the kernel would have freed under a lower limit. */
+  /** `bytes` minus today's page cache, which the kernel would have freed under a lower limit. */
   readonly withoutCacheBytes: number;
 }
 
 export interface StartEvidence {
-  /** A pod started in the hours whose samples count. */
+  /** True if a pod started in the hours that are used for sizing, so the peaks include a start. */
   readonly isStartSeen: boolean;
   /** Undefined = unknown. */
   markOf(container: string): HighWaterMark | undefined;
@@ -21,7 +21,7 @@ export interface StartEvidence {
   usualBytesOf(container: string): number | undefined;
 }
 
-/** Restores the limits that may be too low, with the requests that equal them, and says why. */
+/** Keeps the current limit and request of each container whose lower limit may be too low. `limitDoubt` says why. */
 export function withSafeLimits(
   parts: readonly ContainerSizing[],
   evidence: StartEvidence,
@@ -36,7 +36,7 @@ export function withSafeLimits(
   });
 }
 
-/** Runtimes are mostly told to take 70 to 80% of the limit as heap, and then hold it. */
+/** Runtimes are usually configured to use 70 to 80% of the limit as heap, and don't release it. */
 const heapShare = 0.7;
 const flatRatio = 0.95;
 

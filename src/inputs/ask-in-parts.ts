@@ -24,19 +24,24 @@ export async function askSamples(
   return (await client.instant({ id, query, timeMs, signal })).rows;
 }
 
-/** For the highest values in a range, if a few minutes more make no difference. @throws PrometheusError */
+/**
+ * Like `askSamples`, but allows downsampled data. Only for maxima over a range where a few extra minutes don't matter.
+ * @throws PrometheusError
+ */
 export function askDownsampled(id: string, query: string, question: Question): Promise<readonly Sample[]> {
   return askSamples(id, query, { ...question, client: allowingDownsampled(question.client) });
 }
 
 /** Character sets that split generated name suffixes in half. Combined, they split them into quarters. */
 const halves = ['[02468b-l]', '[014589b-fm-r]'] as const;
-/** 64 parts, by the last three characters. */
+/** Six splits give 64 parts, chosen by the last three characters of a name. */
 const mostSplits = 6;
 
 const patternOf = (split: number): string => `.*${halves[split % 2]}.{${split >> 1}}`;
 
-/** The matchers of at least so many parts, and at most 64, for a label with names. Together they match all. */
+/**
+ * Splits all names into at least `count` parts, but at most 64. Each part is a function that returns its matchers for a label.
+ */
 export function partsOfAll(count: number): ((label: string) => string[])[] {
   const splits = Math.min(mostSplits, Math.ceil(Math.log2(Math.max(1, count))));
   return Array.from(
@@ -50,7 +55,7 @@ export function partsOfAll(count: number): ((label: string) => string[])[] {
 
 /**
  * Queries all objects at once. If that is too much for the backend, splits them into halves by one character of the name.
- * @param label with the name.
+ * @param label the label that holds the name.
  * @throws PrometheusError
  */
 export async function askInParts<Row>(
@@ -74,7 +79,7 @@ const mostNames = 100;
 /** For more objects than this, one query about all of them is faster than queries by name. */
 export const mostByName = 1_000;
 
-/** As many names as fit into one query. */
+/** Splits names into chunks that each fit into one query. */
 export function chunksOf(names: readonly string[], mostBytes = usualNamesBytes): string[][] {
   const chunks: string[][] = [];
   let bytes = mostBytes;
@@ -93,13 +98,16 @@ export function chunksOf(names: readonly string[], mostBytes = usualNamesBytes):
 /** For a query that repeats the names up to twelve times. */
 export const fewNamesBytes = 1_000;
 
-/** How long the names may be that each selector of this query repeats. */
+/** The byte budget for the list of names in a query, given how often the query repeats that list. */
 export function namesBytesFor(queryOf: (matcher: string) => string): number {
   const repeats = queryOf('\0').split('\0').length - 1;
   return Math.min(usualNamesBytes, (12 * fewNamesBytes) / repeats);
 }
 
-/** Queries the names in chunks, and in halves if a chunk is too much. @throws PrometheusError */
+/**
+ * Queries the names in chunks, and halves a chunk if it is too large for the backend.
+ * @throws PrometheusError
+ */
 export async function askByName<Row>(
   names: readonly string[],
   ask: (names: readonly string[]) => Promise<readonly Row[]>,

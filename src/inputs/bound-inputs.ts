@@ -1,6 +1,6 @@
 import { aboutPods, inputTable, ksm } from './source.ts';
 
-/** What limits the memory of a namespace. Queried when another request may be advised, but not at every refresh. */
+/** The ResourceQuotas and LimitRanges of namespaces. Queried only when a new request may be advised, not at every refresh. */
 export const boundInputs = inputTable(
   { ...aboutPods, identity: ['namespace'] },
   {

@@ -34,7 +34,7 @@ export const podDetailInputIds = [...containerInputIds, 'last_terminated', 'rest
 /** Queried for the namespace of a pod whose request may be raised. */
 export const boundInputIds = ['quotas', 'limit_maxima'] as const;
 
-/** What decides whether a patch is admitted and stays. The service reads them, too. */
+/** The inputs that show whether a patch would be admitted and not overwritten. The service reads them, too. */
 export const planInputIds = [...boundInputIds, 'deployment_owners', 'vertical_autoscalers'] as const;
 
 /** Queried for the whole cluster by a capacity review. */

@@ -1,4 +1,4 @@
-/** Signs that the ledger's facts about a pod are out of date. The service asks at each refresh. */
+/** Queries that show which pods have changed since the ledger last read them. The service sends them at each refresh. */
 import { formatDuration } from '../foundation/time.ts';
 import type { Sample } from '../prometheus/client.ts';
 import { groupBy } from '../prometheus/promql.ts';
@@ -12,7 +12,10 @@ export interface RecentQuestion extends Question {
 
 const rangeOf = ({ timeMs, sinceMs }: RecentQuestion): string => formatDuration(timeMs - sinceMs);
 
-/** The highest usage of each pod, also between two refreshes. @throws PrometheusError */
+/**
+ * The highest usage of each pod since `sinceMs`, including samples between two refreshes.
+ * @throws PrometheusError
+ */
 export function askRecentPeaks(question: RecentQuestion, usage: UsageSource): Promise<readonly Sample[]> {
   const { scope } = question;
   return askInParts(scope.labels.cadvisor.pod, (matchers) =>

@@ -31,7 +31,7 @@ export interface CollectedInput<Id extends AnyInputId = InputId> {
   readonly keys: LabelKeys;
   /** Warnings and infos of the backend. */
   readonly notices: readonly string[];
-  /** From the last answer. */
+  /** How far the local clock is ahead of the backend's, according to the last response. */
   readonly clockAheadMs?: number | undefined;
   readonly error: PrometheusError | undefined;
 }
@@ -56,12 +56,12 @@ export interface PodRef {
 export interface Collection extends Question {
   /** Limits inputs about pods to these pods. */
   readonly onlyPods?: readonly PodRef[];
-  /** The same by uid, for series that have it. */
+  /** Limits the inputs to the pods with these uids. Only for series that have a uid. */
   readonly onlyUids?: readonly string[];
-  /** True: one failure doesn't affect the other inputs. */
+  /** If true, a failed input doesn't fail the collection. */
   readonly isOptional?: boolean;
   readonly names?: SharedNames;
-  /** Filled with what was found and what was not, so that the next collection doesn't look again. */
+  /** Records which sources and metrics have series, so that the next collection doesn't check again. */
   readonly stored?: Stored;
 }
 
@@ -135,10 +135,13 @@ async function collectInput<Id extends AnyInputId>(id: Id, given: Collection): P
 
 type Send = (query: string) => Promise<readonly Sample[]>;
 
-/** For more, one query about all pods is faster. */
+/** With more candidate pods than this, one query for all pods is faster than queries by name. */
 const mostSuspects = 100;
 
-/** Undefined unless few pods can have rows. */
+/**
+ * For a source with `rare`: finds candidate pods with a cheap query, and runs the costly one only for those. Undefined if the
+ * source has no `rare`, or there are too many candidates.
+ */
 async function askIfFew(
   { scope, onlyPods }: Collection,
   { query, rare, exporter }: InputSource,
@@ -180,7 +183,7 @@ export interface LabelSelection {
   readonly values: ReadonlySet<string>;
 }
 
-/** What an input is limited to for some pods: their names, or else their namespaces. */
+/** The label and values that restrict an input to some pods: their names, or their namespaces if it has no pod label. */
 export function selectionOf(
   pods: readonly PodRef[],
   identity: InputSpec['identity'],
@@ -223,7 +226,7 @@ export async function collectNodeInputs(node: string, question: Question): Promi
 }
 
 export interface CollectedPodDetail extends Collected<PodDetailInputId> {
-  /** Required metrics without any series. This doesn't mean that the pod has no such settings. */
+  /** Required metrics without any series in the store. Their absence doesn't mean that the pod has no such settings. */
   readonly missingMetrics: readonly string[];
 }
 
@@ -263,7 +266,7 @@ export async function collectPodDetail(
 
 export type CollectedBounds = Readonly<Record<(typeof boundInputIds)[number], CollectedInput<AnyInputId>>>;
 
-/** The quotas and maxima of one namespace. A query that fails has no samples. */
+/** The ResourceQuotas and LimitRanges of one namespace. A failed query gives no samples. */
 export async function collectBounds(
   { cluster, namespace }: { readonly cluster: string | undefined; readonly namespace: string },
   question: Question,
@@ -280,7 +283,7 @@ export async function collectBounds(
 
 export interface CollectedReview {
   readonly rows: Collected<ReviewInputId>['rows'];
-  /** Or the error of their query. */
+  /** The workloads that still exist, even without pods, or the error of that query. */
   readonly lasting: LastingOwners | PrometheusError;
 }
 

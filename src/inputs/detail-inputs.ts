@@ -14,7 +14,7 @@ import {
 const noClasses = 'QoS classes, patches and the node estimate are missing.';
 const noInits = 'Init containers are ignored.';
 
-/** In the mode Off, an autoscaler only recommends. Each other mode has a series, which is 1 if it is chosen. */
+/** VerticalPodAutoscalers that change pods; in mode Off they only recommend. Each mode has a series, which is 1 if it is set. */
 function activeAutoscalers(metric: string): InputSource {
   const by = ['cluster', 'namespace', 'verticalpodautoscaler', 'target_kind', 'target_name'];
   return only('> 0', ksm(metric, by, 'update_mode!="Off"'));

@@ -13,7 +13,7 @@ import {
   only,
 } from './source.ts';
 
-/** Ends of the names of node-exporter's metrics, and the values of the label `field` in answers. */
+/** Suffixes of node-exporter's filesystem metrics. They are also the values of the label `field` in query results. */
 const filesystemFields = ['avail_bytes', 'size_bytes', 'files_free', 'files'] as const;
 export type FilesystemField = (typeof filesystemFields)[number];
 
@@ -50,7 +50,7 @@ export function availableOnMountsQuery(scope: QueryScope, mountPoints: readonly 
   return fieldsOfMounts(scope, mountPoints, ['avail_bytes', 'files_free']);
 }
 
-/** The same with the least value of a range. */
+/** Like `availableOnMountsQuery`, but with the minimum over a range. */
 export function leastAvailableQuery(
   scope: QueryScope,
   mountPoints: readonly string[],
@@ -81,7 +81,7 @@ function mountsOf(filesystem: Filesystem): InputSource {
     query(scope) {
       const path = scope.diskPaths?.[filesystem] ?? defaultDiskPaths[filesystem];
       const mountPoints = possibleMountPoints(path);
-      // The root of an immutable operating system is nearly full, and holds no pods.
+      // Skip read-only mounts: the root of an immutable operating system is nearly full, and holds no pods.
       return `(${fieldsOfMounts(scope, mountPoints, filesystemFields)}) unless ignoring (field) ${ofMounts(scope, mountPoints, 'readonly')} == 1`;
     },
   };

@@ -14,14 +14,15 @@ import { podUsageSources } from './usage-sources.ts';
 
 export interface AuditedInputs extends CollectedInputs {
   readonly evidence: Evidence;
-  /** With the label names that the inputs were read with. */
+  /** The scope that the inputs were read with, including corrected label names. */
   readonly scope: QueryScope;
 }
 
 export type AuditedCollector = (question: Question) => Promise<AuditedInputs>;
 
 /**
- * Adds the evidence to the results of `collect`. If the scrape renamed kube-state-metrics' label `node`, reads the original.
+ * Wraps `collect` so that it also gathers the evidence for the audit. If the scrape renamed kube-state-metrics' label `node`, the
+ * inputs are read again with `exported_node`.
  * @param node the only node that `collect` reads.
  */
 export function withEvidence(
@@ -46,7 +47,7 @@ export function withEvidence(
     const isResync = resync.isDue(question.timeMs);
     if (isResync) resync.succeeded(question.timeMs);
     if (isResync || isNodeRenamed !== wasRenamed) last = undefined;
-    // Another cluster brings its nodes.
+    // Reuse the evidence about clusters while the number of nodes is the same, because a new cluster would add nodes.
     const nodes = inputs.rows.node_info.samples.length;
     const earlier = {
       clusters: last?.nodes === nodes ? last.evidence : undefined,
@@ -62,7 +63,7 @@ interface Audit {
   readonly inputs: CollectedInputs;
   readonly question: Question;
   readonly node: string | undefined;
-  /** What still holds of the last audit. */
+  /** The parts of the last audit that are still valid. */
   readonly earlier: {
     readonly clusters: ClusterEvidence | undefined;
     readonly pods: PodEvidence | undefined;

@@ -16,12 +16,12 @@ export interface HourRange {
   readonly last: number;
 }
 
-/** The hour that is running at a time. */
+/** The number of the hour that contains a time. */
 export function hourAt(timeMs: number): number {
   return Math.floor(timeMs / hourMs) + 1;
 }
 
-/** The last hour may be the running one. */
+/** A question about a range of hours, of which the last may still be in progress. */
 export interface HoursQuestion extends Question {
   readonly hours: HourRange;
   /** Called with the time of a value that was dropped because it is invalid. */
@@ -33,7 +33,7 @@ export interface HourlyQuery {
   readonly exporter: Exporter;
   /** See prometheus/downsampling.ts. */
   readonly allowsDownsampled?: boolean | undefined;
-  /** Its value over a PromQL duration that ends at the evaluation time. */
+  /** Builds the query for a PromQL duration that ends at the evaluation time. */
   text(scope: QueryScope, range: string): string;
 }
 
@@ -45,7 +45,7 @@ export interface HourlySeries {
 }
 
 /**
- * Evaluates a query for each hour. The running one has a query of its own, because later samples must not count.
+ * Evaluates a query for each hour. The current hour gets a separate query, so that samples after `timeMs` don't count.
  * @throws PrometheusError
  */
 export async function askHours(query: HourlyQuery, question: HoursQuestion): Promise<HourlySeries[]> {
@@ -58,7 +58,7 @@ export async function askHours(query: HourlyQuery, question: HoursQuestion): Pro
   return ended.concat(latest);
 }
 
-/** If the backend can't answer, halves the hours. A single hour is split by pod name. */
+/** Queries complete hours. If the query is too large or times out, halves the range. A single hour is split by pod name. */
 async function askEndedHours(
   query: HourlyQuery,
   question: HoursQuestion,

@@ -26,13 +26,13 @@ export function withKsmLabels({ labels: { ksm, cadvisor } }: QueryScope, vector:
     );
 }
 
-/** @param pods undefined = all. */
+/** Selects the series of the containers of some pods, or of all pods if `pods` is undefined. */
 function ofContainers(scope: QueryScope, pods?: readonly string[], modifier = ''): SelectMetric {
   const matchers = pods === undefined ? [] : [oneOf(scope.labels.cadvisor.pod, pods)];
   return (metric) => containerSeries(narrow(scope, matchers), metric) + modifier;
 }
 
-/** Their rows have no container. */
+/** Selects the series of the pods' own cgroups, which have no container label. */
 function ofPodCgroups(scope: QueryScope, pods: readonly string[]): SelectMetric {
   return (metric) => podCgroupSeries(narrow(scope, [oneOf(scope.labels.cadvisor.pod, pods)]), metric);
 }
@@ -63,7 +63,7 @@ export function limitRatioQuery(scope: QueryScope, pods?: readonly string[]): st
   return `${perContainer(scope, heldQuery(ofContainers(scope, pods)))} / ${limitsQuery(scope, pods)}`;
 }
 
-/** Has one series for each start of a container. */
+/** One series per run of a container: each restart has a new cgroup `id`. */
 function perRun(scope: QueryScope, vector: string): string {
   return maxBy(labelNames(scope.labels.ksm, [...byContainer, 'id']), withKsmLabels(scope, vector));
 }
@@ -75,7 +75,7 @@ export function kindsAndLimitsQuery(scope: QueryScope, pods: readonly string[]):
   return fieldsQuery({ ...kinds, enforcedBytes, wantedBytes: wantedQuery(scope, pods) });
 }
 
-/** The same for the cgroups of pods, without `wantedBytes`. */
+/** Like `kindsAndLimitsQuery`, but for the cgroups of pods, and without `wantedBytes`. */
 export function podKindsAndLimitsQuery(scope: QueryScope, pods: readonly string[]): string {
   const select = ofPodCgroups(scope, pods);
   const kinds = kindQueries((metric) => perRun(scope, select(metric)));
@@ -91,7 +91,7 @@ function largestFactor(projections: readonly Projection[]): number {
   return Math.max(...projections.map((one) => one.horizonMinutes / one.spanMinutes));
 }
 
-/** At least the share of its limit that a container reaches within a horizon, if it keeps growing as in its span. */
+/** An upper bound on the share of its limit that a container reaches within any horizon, if it keeps growing as in that span. */
 export function projectedRatioQuery(
   scope: QueryScope,
   projections: readonly Projection[],

@@ -3,7 +3,7 @@ import { type MemoryKinds, usualKernelShare } from '../kubelet/memory-kinds.ts';
 import type { Sample } from '../prometheus/client.ts';
 import { withLabel } from '../prometheus/promql.ts';
 
-/** The series of a metric for the cgroups in question. */
+/** Returns the selector of a metric for the cgroups in question. */
 export type SelectMetric = (metric: string) => string;
 
 export const workingSetMetric = 'container_memory_working_set_bytes';
@@ -15,12 +15,12 @@ export const cacheMetric = 'container_memory_cache';
 /** The limit that the kernel enforces on a cgroup; 0 if it has none. */
 export const cgroupLimitMetric = 'container_spec_memory_limit_bytes';
 
-/** The working set without page cache. Empty for kubelets that don't export that. */
+/** The working set without page cache. Empty if the kubelet doesn't export the active cache. */
 export function withoutCacheQuery(select: SelectMetric): string {
   return `(${select(workingSetMetric)} - ${select(activeCacheMetric)})`;
 }
 
-/** Held memory, or else its anonymous part. */
+/** Held memory, or only anonymous memory if the active cache isn't exported. */
 export function heldQuery(select: SelectMetric): string {
   return `(${withoutCacheQuery(select)} or ${select(anonymousMetric)})`;
 }
@@ -29,7 +29,7 @@ export function sharedQuery(select: SelectMetric): string {
   return `(${select(cacheMetric)} - ${select(activeCacheMetric)} - ${select(inactiveCacheMetric)})`;
 }
 
-/** The low end of `heldMemory`, which leaves out a large cache of directories. Empty without the active page cache. */
+/** The lower bound of `heldMemory`, which excludes a large directory cache. Empty if the active cache isn't exported. */
 export function leastHeldQuery(select: SelectMetric): string {
   const most = withoutCacheQuery(select);
   return `(${select(anonymousMetric)} + ${sharedQuery(select)} < ${1 - usualKernelShare} * ${most} or ${most})`;
@@ -47,14 +47,14 @@ export function kindQueries(select: SelectMetric): Partial<Record<keyof MemoryKi
 
 const fieldLabel = 'evictrank_field';
 
-/** Several queries as one. */
+/** Combines several queries into one, with a label that names the field of each result. */
 export function fieldsQuery(fields: Readonly<Record<string, string>>): string {
   return Object.entries(fields)
     .map(([field, query]) => withLabel(fieldLabel, field, query))
     .join(' or ');
 }
 
-/** The answer to `fieldsQuery` about one subject. */
+/** Reads the result of `fieldsQuery` as a record. The rows must be about a single object. */
 export function fieldsIn(rows: readonly Sample[]): Readonly<Record<string, number | undefined>> {
   return Object.fromEntries(
     rows

@@ -37,7 +37,7 @@ function rootOrHost(
   ];
 }
 
-/** With the cgroupfs and the systemd driver, and the same below kind's cgroup root `/kubelet`. */
+/** The cgroup of all pods, as named by the cgroupfs and the systemd driver, also below kind's cgroup root `/kubelet`. */
 export const podsCgroups = '/kubepods([.]slice)?|/kubelet/kubepods|/kubelet[.]slice/kubelet-kubepods[.]slice';
 
 /** Inputs about nodes, by id. */

@@ -7,7 +7,7 @@ export interface NodeQueries {
   readonly keys: LabelKeys;
   /** In order of preference. */
   readonly queries: readonly string[];
-  /** How many of the first only take the maximum of plain series, which downsampled data has. */
+  /** How many of the first queries are plain maxima, which downsampled data can answer. */
   readonly plainQueries: number;
 }
 

@@ -95,14 +95,17 @@ export async function collectOwners(
   };
 }
 
-/** The kinds that are reviewed while they have no pods, if they still exist. */
+/** The owners that still exist, of the kinds that are reviewed even while they have no pods. */
 export interface LastingOwners {
   readonly keys: LabelKeys;
   /** With the labels `owner_kind` and `owner_name`. */
   readonly owners: readonly Sample[];
 }
 
-/** Kubernetes keeps some ReplicaSets until their Deployment is deleted. @throws PrometheusError */
+/**
+ * Finds Deployments through their ReplicaSets, some of which Kubernetes keeps until the Deployment is deleted.
+ * @throws PrometheusError
+ */
 export async function collectLastingOwners(question: Question): Promise<LastingOwners> {
   const { scope } = question;
   const keys = scope.labels.ksm;
@@ -113,7 +116,10 @@ export async function collectLastingOwners(question: Question): Promise<LastingO
   return { keys, owners: await askSamples('resting_workloads', query, question) };
 }
 
-/** When the pods of these names in a range were created, in seconds, by uid. @throws PrometheusError */
+/**
+ * The creation time in seconds of each pod that had one of these names in the range, with its uid.
+ * @throws PrometheusError
+ */
 export function askCreationTimes(
   question: Question,
   names: readonly string[],

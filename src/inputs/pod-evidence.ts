@@ -1,4 +1,4 @@
-/** Asks the audit's queries about pods: about all in a resync, and otherwise about those that show a sign. */
+/** Sends the audit's queries about pods: for all pods in a resync, and otherwise only for suspicious ones. */
 import { mebibyte } from '../foundation/byte-units.ts';
 import type { Sample } from '../prometheus/client.ts';
 import { groupBy, oneOf } from '../prometheus/promql.ts';
@@ -20,7 +20,7 @@ import { valuesOf } from './owner-inputs.ts';
 import { type LabelKeys, narrow, type QueryScope } from './scope.ts';
 import { containerSeries, type UsageSource, usageKeys } from './usage-sources.ts';
 
-/** Less is normal on any node: kernel memory and page cache of deleted pods. */
+/** Unexplained memory below this is normal on any node: kernel memory and page cache of deleted pods. */
 export const leastUnexplainedBytes = 256 * mebibyte;
 
 type Rows = Promise<readonly Sample[]>;
@@ -35,7 +35,7 @@ interface Comparison {
   readonly source: UsageSource;
   readonly node: string | undefined;
   readonly attempt: Attempt;
-  /** Of the last refresh; undefined in a resync. */
+  /** The evidence of the last refresh; undefined in a resync. */
   readonly earlier: PodEvidence | undefined;
 }
 
@@ -63,7 +63,7 @@ export async function collectPodEvidence(comparison: Comparison): Promise<PodEvi
     return attempt(askSamples('audit_unexplained', unexplained, { ...question, timeMs: atMs }));
   }
 
-  /** Each sign reads more series than the one before, and the proof reads most. */
+  /** Runs the checks from the cheapest to the costliest, and stops at the first that finds nothing. The proof runs last. */
   async function proven(id: string, kind: 'gone' | 'twoUsages', parts: Parts): Rows {
     const { signs } = auditQueries({ whole: scope, ksm: scope, cadvisor: scope }, source)[kind];
     for (const i of signs.keys()) {
@@ -72,7 +72,7 @@ export async function collectPodEvidence(comparison: Comparison): Promise<PodEvi
     return aboutPods(id, (queries) => queries[kind].proof, parts);
   }
 
-  /** The rows that were also there a few minutes ago, with the smaller value. */
+  /** Keeps the rows that also existed a few minutes ago, each with the smaller of its two values. */
   async function lasting(now: readonly Sample[], askAt: (atMs: number) => Rows): Rows {
     if (now.length === 0) return [];
     const keyOf = ({ labels }: Sample): string => Object.entries(labels).sort().join();
@@ -96,7 +96,9 @@ export async function collectPodEvidence(comparison: Comparison): Promise<PodEvi
     return { comparesNodes, unexplained: await lasting(large, unexplainedAt) };
   }
 
-  /** A contradiction is followed until it ends. */
+  /**
+   * Queries the suspected pods and those that had a contradiction last time, or all pods if this is a resync or they are many.
+   */
   function partsFor(found: readonly Sample[] | undefined, suspected: readonly string[] = []): Parts {
     const names = new Set([...valuesOf(found ?? [], ksm.pod), ...suspected]);
     return found === undefined || names.size > mostByName ? allParts : partsNaming(names, ksm);
@@ -104,7 +106,7 @@ export async function collectPodEvidence(comparison: Comparison): Promise<PodEvi
 
   const { comparesNodes, unexplained } = earlier ?? (await compareKubelets());
   const suspects = earlier && findSuspects(inputs);
-  // A pod that the kubelet has no stats of stays so until it has usage.
+  // A pod that is known to have no kubelet stats needs no new query until it has usage.
   const suspected = new Set(suspects?.unmeasured);
   const known = (earlier?.withoutStats ?? []).filter(({ labels }) => suspected.has(labels[ksm.pod] ?? ''));
   for (const name of valuesOf(known, ksm.pod)) suspected.delete(name);
@@ -154,8 +156,8 @@ function namesListedTwice({ samples, keys }: CollectedInputs['rows']['pod_create
 }
 
 /**
- * The kubelet itself may have no stats of a pod, and then evicts it first. The series were lost instead if the pod has or
- * had some, if its whole namespace has none, or if there are very many such pods.
+ * Returns the pods whose usage series were lost, as opposed to pods for which the kubelet has no stats and which it evicts first.
+ * Series count as lost if the pod has or had some, if its whole namespace has none, or if very many pods lack them.
  */
 async function withLostSeries(pods: readonly Sample[], { question, source }: Comparison): Rows {
   if (pods.length > mostByName) return pods;

@@ -73,7 +73,8 @@ function livingPhases(scope: QueryScope): string {
       labelNames(keys, [...labels, 'phase']),
       `${series(scope, phaseMetric, 'phase=~"Running|Pending"', matcher)} != 0`,
     );
-  // The names would make the largest answer of a refresh twice as long. Version 1 of kube-state-metrics has no uid here.
+  // Group by uid alone, because names would double the size of a refresh's largest response. Version 1 of kube-state-metrics has
+  // no uid here, so it needs the names.
   return `${by(['cluster', 'uid'], `${keys.uid}!=""`)} or ${by(ofPod, `${keys.uid}=""`)}`;
 }
 
@@ -120,7 +121,7 @@ export const podInputs = inputTable(aboutPods, {
     cost: 'Finished and running pods look the same, so nothing is ranked.',
     sources: [{ metric: phaseMetric, exporter: 'ksm', isByUid: true, query: livingPhases }],
   },
-  // Only for pods whose name may return, as in a StatefulSet.
+  // Has series only for pods whose name can be reused, as in a StatefulSet.
   pod_created: {
     reread: 'pod',
     whenEmpty: 'good',
@@ -290,7 +291,7 @@ export const podInputs = inputTable(aboutPods, {
     cost: 'RuntimeClass overhead counts as 0.',
     sources: [ksm('kube_pod_overhead_memory_bytes', ofPod)],
   },
-  // Shows whether kube-scheduler reports priorities, with one series for each. That of a pod comes with pod_request.
+  // One series per priority, which shows whether kube-scheduler reports priorities. Each pod's priority comes with pod_request.
   pod_priority: {
     reread: 'node',
     identity: [],

@@ -20,7 +20,7 @@ export interface PodList {
   readonly rows: Lasting;
   /** Pods that were not listed at the last call: new ones, and those that return after a gap in their series. */
   readonly added: readonly Sample[];
-  /** True if all were read again. */
+  /** True if all pods were queried again, not only new ones. */
   readonly isWhole: boolean;
 }
 
@@ -28,7 +28,7 @@ export type PodListReader = (phases: CollectedInput, question: Question) => Prom
 
 /** Queries only new pods, and all once an hour, which halves the responses in large clusters. */
 export function createPodListReader(names: SharedNames): PodListReader {
-  /** Undefined: all are queried. */
+  /** The cached pod list; undefined = the next call queries all pods. */
   let known: Lasting | undefined;
   /** For each pod in `known`, the number of the last call in which it had a phase. */
   let seenIn = new Map<string | undefined, number>();
@@ -70,7 +70,7 @@ export function createPodListReader(names: SharedNames): PodListReader {
       newUids.length > mostByName ||
       newUids.includes('') ||
       clustersIn(phases) !== clusters ||
-      // A controller replaces a pod that it has lost.
+      // A controller replaces a pod that it no longer owns, so only look for orphans when there are new pods.
       (newUids.length > 0 && (await hasNewOrphan(known.pods, question)))
     )
       return readAll(phases, question);
@@ -130,10 +130,10 @@ function joinClasses({ pods, pod_qos }: Lasting): Lasting {
   return { pods: { ...pods, samples }, pod_qos: { ...pod_qos, samples: classed } };
 }
 
-/** Otherwise, a scrape may have come between the two queries. */
+/** Whether every pod has a QoS class. If not, a scrape may have come between the two queries. */
 const hasClasses = ({ pods, pod_qos }: Lasting): boolean => pods.samples.length === pod_qos.samples.length;
 
-/** Changes if a cluster is added, renamed or removed, or if no pod is left. */
+/** A fingerprint that changes if a cluster is added, renamed or removed, or if no pod is left. */
 function clustersIn({ samples, keys: { cluster } }: CollectedInput): string {
   if (cluster === undefined) return samples.length === 0 ? 'none' : '';
   return [...new Set(samples.map(({ labels }) => labels[cluster] ?? ''))].sort(compareText).join();

@@ -40,7 +40,7 @@ export function createInputCollector(): (question: Question) => Promise<Collecte
     const isResync = resync.isDue(timeMs);
     if (isResync) resync.succeeded(timeMs);
     const earlier = isResync ? {} : kept;
-    // If this refresh fails, the next one can't know what has changed.
+    // Clear the cache first: if this refresh fails, the next one can't know what has changed, and must read everything.
     kept = {};
     if (Object.keys(earlier).length === 0) forgetMissing(stored);
     const { rows: current } = await collectInputs(idsWith('refresh', 'stored'), collection);
@@ -48,7 +48,7 @@ export function createInputCollector(): (question: Question) => Promise<Collecte
     changes.notePods(added, list.pods.keys, timeMs);
     changes.noteRequests(current.pod_request, timeMs);
     changes.noteNodes(current.node_info, timeMs);
-    // Its rows are usage, which changes for as long as they exist.
+    // Keep querying pods with two cgroups, because these rows hold usage, which changes at every refresh.
     const overlap = earlier.pod_usage_overlap;
     if (overlap !== undefined) changes.notePods(overlap.samples, overlap.keys, timeMs);
 
@@ -79,7 +79,10 @@ export function createInputCollector(): (question: Question) => Promise<Collecte
 
 const lastingIds = inputIds.filter((id) => inputCatalogue[id].lastsWithPod);
 
-/** A store can answer with nothing for a moment. Pods that still run then keep their sidecars, and so their request. */
+/**
+ * Restores the rows of running pods if an input is suddenly empty, as a store can be for a moment. Otherwise the pods would lose
+ * their sidecars, and with them part of their request.
+ */
 function restoreLostRows(earlier: Partial<Rows>, rows: Rows): Partial<Rows> {
   const emptied = lastingIds.flatMap((id) =>
     rows[id].outcome === 'empty' && earlier[id]?.outcome === 'ok' ? [earlier[id]] : [],
@@ -95,13 +98,13 @@ function restoreLostRows(earlier: Partial<Rows>, rows: Rows): Partial<Rows> {
   );
 }
 
-/** An answer that is reported as a problem is asked for again, so that the problem ends with its cause. */
+/** Whether a result may be cached. One that is reported as a problem is queried again, so the problem clears once it is fixed. */
 function isTrusted(row: CollectedInput | undefined): boolean {
   if (row === undefined || row.outcome === 'failed' || row.notices.length > 0) return false;
   return row.outcome === 'ok' || inputCatalogue[row.id].whenEmpty !== 'problem';
 }
 
-/** Replaces the samples of some pods. Their answers are small, and share a request. */
+/** Queries some pods again, and replaces their samples. The responses are small, so the queries share a request. */
 async function updatePods(
   earlier: readonly CollectedInput[],
   onlyPods: readonly PodRef[],

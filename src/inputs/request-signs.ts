@@ -29,7 +29,7 @@ interface Bounds {
   readonly most: string;
 }
 
-/** What the containers of each pod can account for. */
+/** The lowest and highest pod total that each pod's containers can explain. */
 function containerBounds(scope: QueryScope, side: 'requests' | 'limits', resource: 'cpu' | 'memory'): Bounds {
   const names = labelNames(scope.labels.ksm, byName);
   const of = (kind: string): string =>
@@ -45,12 +45,12 @@ function containerBounds(scope: QueryScope, side: 'requests' | 'limits', resourc
   };
 }
 
-/** Also true for pods without a series in `bound`. */
+/** Selects the pods whose value exceeds `bound`, or that have no series in `bound`. */
 function exceeds(value: string, bound: string, tolerance: number): string {
   return `(${value} > 0 unless ${value} <= ${bound} + ${tolerance})`;
 }
 
-/** Without any series of this metric, every pod would differ from its containers. */
+/** Restricts a query to clusters that store this metric. Without it, every pod would seem to differ from its containers. */
 function ifStored(scope: QueryScope, metric: string, resource: string): string {
   const clusters = highest(scope, metric, ['cluster'], `resource="${resource}"`);
   return `and on (${labelList([scope.labels.ksm.cluster])}) ${clusters}`;

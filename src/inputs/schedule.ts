@@ -6,15 +6,15 @@ const minuteMs = 60_000;
 const hourMs = 60 * minuteMs;
 
 export interface ScheduledTask {
-  /** What it reads, for the reference. */
+  /** What the task reads, as printed in the reference manual. */
   readonly reads: string;
-  /** 0 = at every refresh; Infinity = only once, and at its trigger. */
+  /** 0 = at every refresh; Infinity = once at the start, and then only when triggered. */
   readonly intervalMs: number;
   /** With a short refresh interval, it is also due after this many refreshes. */
   readonly mostRefreshes?: number;
-  /** What makes it due earlier, for the reference. */
+  /** What makes the task due before its interval is over, as printed in the reference manual. */
   readonly trigger?: string;
-  /** Ranks and alerts can't wait. Costly reads back off, so that they don't add to the load of a struggling store. */
+  /** Reads for ranks and alerts retry at the next refresh. Costly reads back off, so as not to add load to a struggling store. */
   readonly retry: 'next_refresh' | 'back_off';
 }
 
@@ -132,9 +132,9 @@ export const schedule = {
 
 export type TaskName = keyof typeof schedule;
 
-/** All times are those of refreshes, so that a task runs the same way for any clock. */
+/** Decides when a task is due. It is given the evaluation times of refreshes, and never reads a clock itself. */
 export interface Timer {
-  /** A task is due at first, and after a step back of the clock. A trigger doesn't shorten the wait after a failure. */
+  /** A task is due on the first call, and after the clock was set back. A trigger doesn't shorten the wait after a failure. */
   isDue(timeMs: number, isTriggered?: boolean): boolean;
   succeeded(timeMs: number): void;
   failed(timeMs: number): void;
@@ -177,7 +177,7 @@ export function createTimer(name: TaskName): Timer {
   };
 }
 
-/** Runs a task and tells its timer how it ended. */
+/** Runs a task, and records its success or failure in its timer. */
 export async function runTimed<Result>(
   timer: Timer,
   timeMs: number,

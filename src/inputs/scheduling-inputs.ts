@@ -1,4 +1,4 @@
-/** What kube-state-metrics exports by default of the facts that the scheduler filters by. */
+/** The facts that the scheduler filters nodes by, as far as kube-state-metrics exports them by default. */
 import type { Sample } from '../prometheus/client.ts';
 import { sumBy } from '../prometheus/promql.ts';
 import { askInParts, askSamples, type Question } from './ask-in-parts.ts';

@@ -13,9 +13,9 @@ export interface InputSource {
   readonly isByUid?: true;
   /** Queried only if this metric has no series at all. For inputs whose first source is usually empty. */
   readonly replaces?: ReplaceableMetric;
-  /** Queried only if this metric has series. Prometheus would evaluate the rest of the query for nothing. */
+  /** Queried only if this metric has series. Otherwise Prometheus would evaluate the rest of the query for nothing. */
   readonly needs?: string;
-  /** For a costly query that has rows of few pods. */
+  /** Set for a costly query that returns only a few pods, so that it can be restricted to likely ones. */
   readonly rare?: RareRows;
 }
 
@@ -28,7 +28,7 @@ export interface RareRows {
 /**
  * When the service reads an input again, in addition to each resync (see schedule.ts).
  * - `refresh`: at every refresh.
- * - `stored`: the same, but without the sources that never had series. For inputs that have some whenever they are exported.
+ * - `stored`: at every refresh, but sources that had no series are skipped. For inputs that are never empty if exported.
  * - `estimate`: at the interval of costly estimates.
  * - `pod`: for pods that are new, have returned or were resized.
  * - `node`: when the list of nodes has changed.
@@ -57,7 +57,7 @@ export interface InputSpec {
   readonly sources: readonly [InputSource, ...InputSource[]];
   /** All sources are queried, and each node uses the first one with data. All have the label names of one exporter. */
   readonly combinesSources?: true;
-  /** Its rows decide a rank, and last as long as their pod. An answer that has lost them all is wrong. */
+  /** The rows affect ranks and exist as long as their pod, so a suddenly empty result is wrong, and the last rows are kept. */
   readonly lastsWithPod?: true;
 }
 
@@ -96,7 +96,7 @@ export function highest(
   return aggregate(labelNames(scope.labels.ksm, by), series(scope, metric, ...matchers));
 }
 
-/** The same as a source. */
+/** An input source whose query is `highest`. */
 export function ksm(metric: string, by: readonly string[], ...matchers: readonly string[]): InputSource {
   return { metric, exporter: 'ksm', query: (scope) => highest(scope, metric, by, ...matchers) };
 }

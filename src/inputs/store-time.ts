@@ -17,7 +17,7 @@ export interface LagQuestion extends Question {
 /** With a longer lag, the store counts as having no data. */
 const longestLagMs = 40 * 60_000;
 
-/** Of kube-state-metrics. */
+/** The time of the newest kube-state-metrics sample of each cluster. */
 export async function askNewestState(question: LagQuestion): Promise<NewestSamples> {
   const { scope } = question;
   const timesOf = (metric: string): string =>
@@ -27,13 +27,14 @@ export async function askNewestState(question: LagQuestion): Promise<NewestSampl
   return askTimes(nowOrEarlier(timesOf('kube_pod_info')), question);
 }
 
-/** Steps are shorter than the five minutes for which a sample stays current. */
+/** Falls back to a subquery over the recent past. Its 4-minute steps miss nothing, because a sample stays current for five. */
 function nowOrEarlier(times: string): string {
   return `${times} or max_over_time(${times}[${formatDuration(longestLagMs)}:4m])`;
 }
 
 /**
- * Of the usage of some running pods. The times of all would cost as much as their usage.
+ * The time of the newest usage sample of each cluster, from a few running pods. Querying all pods would cost as much as their
+ * usage.
  * @param usage undefined if no source has current samples, which may be because they are late.
  */
 export function askNewestUsage(

@@ -44,11 +44,11 @@ export function withPrometheus<T>(
       const client = createPrometheusClient(config, { observer });
       return ask({ client, scope, onProgress }).finally(client.close);
     }
-    // kubectl may ask for a login after this text.
+    // The text ends in a colon, because kubectl may print a login prompt after it.
     show('looking for a Prometheus in the cluster: ');
     return withKubectl({ flags, environment, show: prompt }, async (api, socketPath) => {
       const known = discoveries.get(config);
-      // A login may take longer than the timeout of a query.
+      // Trigger any login with a cheap API call first, because it may take longer than the timeout of a query.
       if (known !== undefined) await api('/api/v1/nodes?limit=1');
       const found = known ?? (await discover(api, service, { config, socketPath, presentMs, atMs: clock() }));
       discoveries.set(config, found);

@@ -9,7 +9,7 @@ import { containerKey } from './node-growth.ts';
 
 /** The held memory of a container from one start to its end, oldest first. */
 type Run = (readonly [atMs: number, bytes: number])[];
-/** By the cgroup of each start. */
+/** The runs of one container, by the cgroup id of each. */
 export type Runs = ReadonlyMap<string | undefined, Run>;
 
 const minuteMs = 60_000;
@@ -17,7 +17,7 @@ const [fast, , slow] = paces;
 
 /**
  * The runs of the containers of some pods, by `containerKey`.
- * @param sinceMs the first time that is judged; the question has the last.
+ * @param sinceMs the earliest time for which growth will be computed; the question's time is the latest.
  * @param queryOf `podRunsQuery` reads whole pods instead.
  * @throws PrometheusError
  */
@@ -55,9 +55,9 @@ export async function readRuns(
 const startOf = (run: Run): number => run[0]?.[0] ?? 0;
 
 /**
- * Of the latest run at that time, because the series of a killed container stays current for some minutes.
- * Undefined unless it is growing into the limit.
- * @param unsureBytes more memory that may be held.
+ * The growth of a container at a time; undefined unless it is growing toward the limit. Only the latest run counts, because the
+ * series of a killed container stays current for some minutes.
+ * @param unsureBytes additional memory that may or may not be held.
  */
 export function growthAt(
   runs: Runs | undefined,
@@ -77,7 +77,7 @@ export function growthAt(
   return { usedBytes, limitBytes, secondsLeft, mostSecondsLeft, sinceMs: startOf(run) };
 }
 
-/** The cgroup of a pod outlives its containers. Each start of one of them begins a new run, as after a kill. */
+/** Splits a pod's samples into runs at each container start, as after a kill. The pod's cgroup itself outlives its containers. */
 export function splitAtStarts(pod: Runs | undefined, containers: readonly (Runs | undefined)[]): Runs {
   const starts = containers.flatMap((runs) => [...(runs?.values() ?? [])].map(startOf));
   const points = [...(pod?.values() ?? [])].flat().sort(([a], [b]) => a - b);

@@ -70,7 +70,9 @@ export function createCpuCache(backend: Backend): CpuCache {
   };
 }
 
-/** By workload, so that it also holds for pods that start later. Equal requests share one object. */
+/**
+ * The largest CPU request of each workload, which then also serves for pods that start later. Equal requests share one object.
+ */
 function* largestRequests({ nodes }: Snapshot, facts: SchedulingFacts): Steps<WorkloadCpu> {
   const cpuOf = (known: PodScheduling | undefined): number => known?.requests?.get('cpu') ?? -1;
   const byAmount = new Map<number, PodScheduling>();

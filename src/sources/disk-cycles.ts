@@ -9,7 +9,7 @@ import type { DiskHour } from '../ranking/disk-cycles.ts';
 import type { NodesQuestion } from './node-usage.ts';
 
 export interface WantedDisk {
-  /** Of node, mount point and field. */
+  /** The joined key of node, mount point and field. */
   readonly key: string;
   readonly mountPoint: string;
 }

@@ -39,7 +39,7 @@ export async function readDiskGrowth(
     const trend = trendOf({ ...row, growth });
     return growth && trend ? [{ ...disk, key, growth, trend, available: row.available ?? 0 }] : [];
   });
-  // Only a disk that would raise a warning needs its week. Without the week, it raises one.
+  // Read the past week only for disks that would raise a warning. If that query fails, the warning is raised.
   const hours = await readHours(
     growing.filter(({ trend }) => isNearEviction(trend)),
     question,
@@ -65,7 +65,10 @@ function closeDisks(ranked: RankedNode): CloseDisk[] {
   });
 }
 
-/** By node, mount point and field. @throws PrometheusError */
+/**
+ * The available bytes and inodes, by the joined key of node, mount point and field.
+ * @throws PrometheusError
+ */
 export async function readAvailable(
   mountPoints: readonly string[],
   question: NodesQuestion,

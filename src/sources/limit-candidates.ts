@@ -9,7 +9,7 @@ import { paces, watchedRatio } from '../ranking/limit-growth.ts';
 /** The history of this many containers is read, the fullest first. */
 const mostGrowing = 200;
 
-/** A container below this share of its limit is not expected to need a warning before the next survey. */
+/** A container below this share of its limit is not expected to need a warning before all containers are compared again. */
 export const surveyedRatio = 0.4;
 
 const projections = paces.map(({ stepMinutes, horizonMinutes }) => ({
@@ -22,15 +22,15 @@ const namesBytes = 540;
 /** More suspects would take too many such queries. */
 const mostNamed = 150;
 
-/** Undefined if they are too many for one query, which is then about all containers. */
+/** The pod names of the suspects. Undefined if they don't fit into one query, which then covers all containers. */
 function namesOf(suspects: readonly Sample[], scope: QueryScope): readonly string[] | undefined {
   const chunks = chunksOf(valuesOf(suspects, scope.labels.ksm.pod), namesBytes);
   return chunks.length === 1 ? chunks[0] : undefined;
 }
 
 /**
- * The candidates with their share of the limit. `secondsUntilLimit` decides.
- * @param suspects containers that include all candidates.
+ * The containers that may reach their limit, with their share of it. `secondsUntilLimit` makes the final decision.
+ * @param suspects a superset of the candidates.
  */
 export async function askCandidates<Row>(
   suspects: readonly Sample[],
@@ -44,7 +44,10 @@ export async function askCandidates<Row>(
   );
 }
 
-/** Those that are candidates or may soon be, including those that are too young to tell. @throws PrometheusError */
+/**
+ * The containers that are candidates or may soon be, including those that are too young to tell.
+ * @throws PrometheusError
+ */
 export async function askComingCandidates(
   suspects: readonly Sample[],
   question: Question,
@@ -59,7 +62,7 @@ export async function askComingCandidates(
     : askByName(valuesOf(suspects, scope.labels.ksm.pod), ask, namesBytes);
 }
 
-/** More than a backend looks back for the current sample. */
+/** Longer than any backend's lookback for the current sample. */
 const lookBackMinutes = 60;
 
 /** The suspects of all times from `sinceMs` to that of the question. @throws PrometheusError */

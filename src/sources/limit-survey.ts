@@ -1,4 +1,6 @@
-/** Chooses the containers whose limits are watched. Only this compares all containers, so the service does it rarely. */
+/**
+ * Chooses the containers whose limits are watched. This compares all containers, so the service doesn't do it at every refresh.
+ */
 
 import { sortBy } from '../foundation/sort.ts';
 import { askByName, askSamples, mostByName, type Question } from '../inputs/ask-in-parts.ts';
@@ -20,9 +22,9 @@ export interface LimitQuestion extends Question {
 export interface LimitSurvey {
   /** Names of the pods that are near a limit, or may be growing into one. */
   readonly pods: readonly string[];
-  /** Of those that may be growing, by `containerKey`. Each refresh adds its samples. */
+  /** The runs of the containers that may be growing, by `containerKey`. Each refresh adds its samples. */
   readonly runs: ReadonlyMap<string, Runs>;
-  /** Names of those whose own cgroup is watched, too. Its runs have the key of a container without a name. */
+  /** Names of the pods whose own cgroup is watched, too. Their runs are in `runs`, under an empty container name. */
   readonly wholePods: readonly string[];
   /** Where growth ended in earlier pods, by `containerKey`. Read when a container is first seen growing. */
   readonly usualLevels: Map<string, number | undefined>;
@@ -33,7 +35,7 @@ export type SurveyLimits = (question: LimitQuestion) => Promise<LimitSurvey>;
 
 /** A little below `nearLimitRatio`, for containers that swing around that. */
 const followedRatio = 0.85;
-/** With more containers above `surveyedRatio`, Prometheus has to find those that grow. */
+/** The most ratios that one query returns. With more containers than this, the search for growth is left to Prometheus. */
 const mostCompared = 10_000;
 /** The query repeats the names six times. */
 const namesBytes = 2_300;
@@ -126,7 +128,7 @@ function suspectsSince(
   });
 }
 
-/** Keeps a survey until the next is due. The first of each hour also finds growth that takes half a day. */
+/** Caches the choice of containers until it is due again. The first of each hour examines all, so it also finds slow growth. */
 export function createLimitSurveys(): SurveyLimits {
   let last: KeptSurvey | undefined;
   const timer = createTimer('limitGrowth');

@@ -57,7 +57,7 @@ export function boundsFromObjects({
       .flatMap(({ name, hard, used, scopes }) =>
         memoryEntries.flatMap((resource) => {
           const [hardBytes, usedBytes] = [hard, used].map((list) => memoryOf({ memory: list?.[resource] }));
-          // Without its usage, nothing shows whether a quota with a scope counts these pods.
+          // Skip a quota with a scope if its usage is unknown: nothing then shows whether it applies to these pods.
           const isUnknown = hardBytes === undefined || (scopes.length > 0 && usedBytes === undefined);
           return isUnknown ? [] : { name, resource, hardBytes, usedBytes };
         }),

@@ -57,13 +57,13 @@ interface Cgroup extends LimitInForce, ByteRange {
   /** Empty for the pod. */
   readonly container: string;
   readonly anonymousBytes: number;
-  /** What its runs hold: anonymous memory, unless the page cache is known. */
+  /** The amount that is recorded in its runs: held memory if the page cache is known, or else anonymous memory. */
   readonly runBytes: number;
   readonly hasOwnLimit: boolean;
   readonly runs: Runs | undefined;
 }
 
-/** Adds each sample to its run. @param rows of one pod. */
+/** Builds the cgroups of one pod from its rows, and appends each current sample to its run. */
 function readCgroups(rows: readonly Sample[], survey: LimitSurvey, question: LimitQuestion): Cgroup[] {
   const keys = question.scope.labels.ksm;
   return [...groupBy(rows, (row) => containerKey(row, keys))].flatMap(([key, own]) => {
@@ -73,7 +73,7 @@ function readCgroups(rows: readonly Sample[], survey: LimitSurvey, question: Lim
       const held = heldMemory(kinds);
       return held === undefined ? [] : [{ held, kinds, run: runs?.get(id || undefined) }];
     });
-    // The series of a killed container may still be fresh.
+    // Take the smallest run, because the series of a killed container may still be fresh.
     const [current] = sortBy(starts, ({ held }) => held.leastBytes);
     if (current === undefined) return [];
     const { rssBytes: anonymousBytes = 0, activeCacheBytes } = current.kinds;
@@ -89,7 +89,9 @@ function readCgroups(rows: readonly Sample[], survey: LimitSurvey, question: Lim
   });
 }
 
-/** One for each container that is near a limit. That of the pod counts for its largest container, if it leaves less room. */
+/**
+ * One entry for each container that is near a limit. The pod's limit applies to its largest container, if it leaves less room.
+ */
 async function nearLimitsOf(
   pod: Pod,
   cgroups: readonly Cgroup[],
@@ -107,7 +109,7 @@ async function nearLimitsOf(
     const { limitBytes, wantedLimitBytes, leastBytes, mostBytes, anonymousBytes } = cgroup;
     if (limitBytes === undefined) continue;
     const measured = growthAt(cgroup.runs, question.timeMs, limitBytes, mostBytes - cgroup.runBytes);
-    // What the other containers of the pod hold stays next to the level of this one.
+    // Against the pod's limit, the memory of the other containers is added to this container's usual level.
     const othersBytes = cgroup.runBytes - own.runBytes;
     const usualBytes = measured && (await usualLevelOf({ pod, own, growth: measured }, survey, question));
     const growth =

@@ -25,7 +25,7 @@ const overlapMs = schedule.nodeDays.intervalMs;
 
 /** @param budgetMs after this long, the remaining days are left to the next update. */
 export function createNodeDaysCache(windowMs: number, budgetMs = Number.POSITIVE_INFINITY): NodeDaysCache {
-  /** By their start. */
+  /** The days, by their start time. */
   const days = new Map<number, Day>();
   const timer = createTimer('nodeDays');
   let failure: { readonly error: unknown } | undefined;
@@ -57,7 +57,7 @@ export function createNodeDaysCache(windowMs: number, budgetMs = Number.POSITIVE
       }
       for (const startMs of days.keys()) if (!starts.includes(startMs)) days.delete(startMs);
       try {
-        // Outside the budget, so that a slow backend still gets to the past days.
+        // Read today outside the time budget, so that a slow backend still gets to the past days.
         await readDay(starts[0] as number, question);
         const deadlineMs = performance.now() + budgetMs;
         for (const startMs of starts) if (performance.now() < deadlineMs) await readDay(startMs, question);

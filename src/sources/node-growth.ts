@@ -70,7 +70,7 @@ export function atSpanStarts<Asked extends Question, Answer>(
   return Promise.all(spanMinutes.map((span) => ask(minutesAgo(question, span))));
 }
 
-/** The evaluation time stays, so that queries about several times can share a request. */
+/** Looks back with `offset` instead of another evaluation time, so that queries about several times can share a request. */
 function minutesAgo<Asked extends Question>(question: Asked, minutes: number): Asked {
   return minutes === 0 ? question : { ...question, scope: { ...question.scope, offset: `${minutes}m` } };
 }

@@ -1,4 +1,4 @@
-/** Adds to the nodes of a snapshot what one moment doesn't show: growth, containers near their limits, and the last days. */
+/** Adds to a snapshot's nodes what a single moment doesn't show: growth, containers near their limits, and daily peaks. */
 
 import type { Pod } from '../cluster/pod.ts';
 import { type InputProblem, limitsSubject, problem } from '../cluster/problem.ts';
@@ -23,7 +23,7 @@ import { type KnownSilences, readSilences } from './shortages.ts';
 /** What the service keeps from one refresh to the next. A command has none of it. */
 export interface OutlookMemory {
   readonly limitSurveys?: SurveyLimits | undefined;
-  /** Due if the service has not watched the last minutes. */
+  /** Due after a start or a pause, when the service has not seen the last minutes and must read them from the store. */
   readonly waitsTimer?: Timer | undefined;
   readonly readDiskHours?: DiskHoursReader | undefined;
   readonly silences?: KnownSilences | undefined;
@@ -88,7 +88,7 @@ export async function withOutlook(
     report('the growth of files', 'The largest pod is named instead of the fastest-growing pod.'),
   );
   const { timeMs } = question;
-  // Each refresh counts as a run, so that the interval passes only without refreshes.
+  // Every refresh resets the timer, so it is only due after a pause without refreshes.
   const readPasts = async (): Promise<ReadonlyMap<RankedNode, PastTrends> | undefined> =>
     waitsTimer?.isDue(timeMs) ? readPastTrends({ ...question, nodes: grown }) : undefined;
   const pasts =

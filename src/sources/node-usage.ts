@@ -61,7 +61,7 @@ export async function readNodeUsage(
 
 const mostNamed = 20;
 
-/** Series that name their node by address have no such label, and match the empty value. */
+/** A matcher for the nodes, if they are few. It includes '', because series that name their node by address lack the label. */
 function onlyFew(nodes: readonly RankedNode[], label: string): readonly string[] {
   if (nodes.length > mostNamed || label === 'instance') return [];
   return [onKubelets(label, ['', ...nodes.map(({ node }) => node.name)])];

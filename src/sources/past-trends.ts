@@ -1,6 +1,6 @@
 /**
- * Reads how the signals of tight nodes stood in the last hour. A service that has just started derives its waits from that, so
- * that it warns when one that kept running does.
+ * Reads the signals of nodes with little headroom over the last hour. A service that has just started uses them to tell how long
+ * each warning has been pending, so that it warns at the same time as one that kept running.
  */
 import { mountOf } from '../cluster/disk-and-pids.ts';
 import { joinKey } from '../cluster/keys.ts';
@@ -20,10 +20,10 @@ import { fallSince } from './node-growth.ts';
 import { keyOfNode, type NodesQuestion, readNodeUsage } from './node-usage.ts';
 
 const minuteMs = 60_000;
-/** With more nodes, the queries cover all, and so have fewer points. */
+/** With more nodes than this, the queries cover all nodes, and use a longer step to stay small. */
 const fewNodes = 20;
 
-/** By how much the headroom of a node's signal has fallen since a time; undefined = no data of then. */
+/** By how much the headroom of a node's signal has fallen since a time; undefined = no data for that time. */
 type FallSince = (ranked: RankedNode, signal: RowSignal) => number | undefined;
 
 /** @throws PrometheusError */

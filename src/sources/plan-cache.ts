@@ -70,7 +70,7 @@ function planFor(
         (template && valueAt(specs, template, () => podSpecOf(template)))
       );
     },
-    // Only the order matters.
+    // An hour number instead of milliseconds is enough, because the value is only used to order pods.
     createdAtMs: (pod) => templateOf(pod)?.firstHour,
     historyOf: (workload) => workloads.get(workloadText(workload)) ?? noWorkloadHistory,
   };
@@ -82,7 +82,7 @@ function planFor(
   );
 }
 
-/** With memory only. Undefined if containers without requests may be missing. */
+/** A pod spec with only the memory amounts. Undefined if containers without requests may be missing from the template. */
 function podSpecOf({ containers, overheadBytes }: TemplateSpec): PodSpec | undefined {
   if (containers.every(({ image }) => image === undefined)) return undefined;
   const memory = (bytes: number | undefined): ResourceList =>

@@ -93,7 +93,7 @@ export interface RefreshParts extends Backend {
   readonly kubeletThresholds?: KubeletThresholdReader | undefined;
   /** Undefined if the last days of nodes are not needed. */
   readonly nodeDays?: NodeDaysCache | undefined;
-  /** Undefined = growth, limits and silent nodes are read anew. */
+  /** State kept between refreshes; undefined = growth, limits and silent nodes are read from scratch. */
   readonly outlookMemory?: OutlookMemory | undefined;
   /** True for a time in the past, of which the store has all samples. */
   readonly isPast?: boolean;
@@ -122,7 +122,7 @@ export async function refreshOnce(parts: RefreshParts, nowMs: number): Promise<S
   const names = cluster.nodes.map(({ name }) => name);
   const kubelets = await parts.kubeletThresholds?.read(names, evaluatedAtMs);
   const pods = cluster.nodes.flatMap((node) => node.pods);
-  // The kubelet of a single node says nothing about the store.
+  // With a single node, don't measure the lag of usage: one kubelet's samples say nothing about the store.
   const measured = { pods: parts.node === undefined ? pods : [], usageMetric };
   const lag =
     newest && (await measureLag({ client, scope, timeMs: evaluatedAtMs }, { nowMs, newest, ...measured }));
@@ -152,7 +152,7 @@ export interface LagClues {
   readonly usageMetric: string | undefined;
 }
 
-/** Adds the times of usage to those of kube-state-metrics, because each may take another way into the store. */
+/** Measures the lag of both usage and kube-state-metrics, because they may reach the store by different routes. */
 export async function measureLag(
   question: LagQuestion,
   { nowMs, newest, pods, usageMetric }: LagClues,

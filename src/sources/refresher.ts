@@ -25,7 +25,7 @@ import { copyHistory, mostReviewedPods, type SnapshotHistory } from './review.ts
 /** Follows a Prometheus: each refresh builds on what the earlier ones read. */
 export interface Refresher extends Pick<Pipeline, 'pastParts'> {
   readonly ledger: Pick<LedgerReader, 'podHours' | 'killsSince' | 'killsKnownUntilMs' | 'save'>;
-  /** Undefined if the last refresh came after the first reading of the history. Otherwise resolves at the end of that. */
+  /** Resolves when the first read of the history ends. Undefined if the last refresh already had its result. */
   firstReading(): Promise<void> | undefined;
   /** Don't call it concurrently. @throws PrometheusError, UnusableInputsError */
   refresh(evaluatedAtMs: number, stages: StageTimes): Promise<Snapshot>;
@@ -63,7 +63,8 @@ export function createRefresher(
     scope: backend.scope,
     windowMs,
     isKept: true,
-    // A refresh that doesn't wait has the kills of the one before, which may have taken longer than the interval.
+    // A refresh that doesn't wait for the reader has only the kills of the previous refresh, which may have taken longer than the
+    // interval.
     slackMs: background === undefined ? 0 : Math.max(leastSlackMs, 2 * refreshIntervalMs),
     file: ledgerFileOf(config, logger),
     logger,
@@ -101,7 +102,7 @@ export function createRefresher(
       silences: new Map(),
     },
   };
-  /** By the nodes, which a copy of a snapshot shares. */
+  /** Keyed by the array of nodes, which copies of a snapshot share. */
   const histories = new WeakMap<Snapshot['nodes'], SnapshotHistory>();
   return {
     historyOf: (snapshot) => histories.get(snapshot.nodes),

@@ -26,7 +26,7 @@ export interface ReviewReading {
 
 export interface ReviewNeeds {
   readonly needsNodeDays?: boolean;
-  /** For a review that may lower limits. */
+  /** Whether to read high-water marks, which a review needs to lower limits. */
   readonly needsMarks?: boolean;
 }
 
@@ -61,7 +61,7 @@ async function withMarks(facts: ReviewFacts, snapshot: Snapshot, backend: Backen
   }
 }
 
-/** What a snapshot was ranked with. It doesn't change with the ledger. */
+/** A copy of the history that a snapshot was ranked with. It stays valid when the ledger changes. */
 export interface SnapshotHistory {
   /** By `workloadText`. */
   readonly workloads: ReadonlyMap<string, WorkloadHistory>;
@@ -69,7 +69,7 @@ export interface SnapshotHistory {
   readonly podSpecs: PodSpecs | undefined;
 }
 
-/** The service reviews no larger cluster, because it would hold the hours of every container. */
+/** The service doesn't review clusters with more pods, because it would have to hold the hourly peaks of every container. */
 export const mostReviewedPods = 10_000;
 
 /** Only these kinds get pods again from the same template. */

@@ -1,6 +1,6 @@
 /**
- * A shortage of memory ends in an eviction, a kill by the kernel, or silence. This gives the last two the analysis of what grew
- * that evictions get.
+ * A memory shortage ends in an eviction, an OOM kill, or a node that stops reporting ("silent"). This file finds what grew before
+ * the last two, with the same analysis as for evictions.
  */
 import { causeOfShortage } from '../advice/node-memory.ts';
 import type { LastShortage, Node, ShortageCause } from '../cluster/cluster.ts';
@@ -21,13 +21,13 @@ import { keyOfNode } from './node-usage.ts';
 const minuteMs = 60_000;
 /** How far back the last samples of a silent node are looked for. */
 const longestSilenceMs = 24 * hourMs;
-/** Each costs about ten queries. The service reads the others at its next refreshes. */
+/** The most nodes or kills to analyze at once, at about ten queries each. */
 const mostAtOnce = 10;
 
-/** By `keyOfNode`, for as long as the node is silent. Undefined = it had room, or no samples. */
+/** The last shortage of each silent node, by `keyOfNode`. Undefined = the node had room, or no samples. */
 export type KnownSilences = Map<string, LastShortage | undefined>;
 
-/** A node that is ready and reports no pressure is only not scraped. */
+/** Whether a node has stopped reporting. One that is ready and has no pressure doesn't count: only its scrape has failed. */
 function isSilent({ notReady, conditions, hasUsageData }: Omit<Node, 'pods'>): boolean {
   if (notReady === 'Unknown') return true;
   return !hasUsageData && (notReady !== undefined || conditions?.includes('MemoryPressure') === true);
@@ -55,10 +55,10 @@ async function readLastShortage(ranked: RankedNode, question: Question): Promise
   const { values = [], timesMs = [] } = (capacityBytes && (await readWorkingSet(node, question))) || {};
   const usedBytes = values.at(-1);
   if (capacityBytes === undefined || usedBytes === undefined) return undefined;
-  // The last sample stays current for five minutes, so it is the first of these equal values.
+  // The last sample is repeated for five minutes until it goes stale, so its real time is that of the first repetition.
   const at = Math.max(values.findLastIndex((bytes) => bytes !== usedBytes) + 1, values.length - 6);
   const leftBytes = capacityBytes - usedBytes - thresholdBytes;
-  // What grew this fast could have taken the rest before the next scrape.
+  // Also count it as a shortage if the last step's growth, repeated once, would have used up the rest before the next scrape.
   const grownBytes = usedBytes - (values[at - 1] ?? usedBytes);
   if (leftBytes >= Math.max(tightAmount(capacityBytes), grownBytes)) return undefined;
   const atMs = timesMs[at] ?? question.timeMs;
@@ -66,7 +66,7 @@ async function readLastShortage(ranked: RankedNode, question: Question): Promise
   return { atMs, availableBytes: Math.max(0, capacityBytes - usedBytes), cause };
 }
 
-/** From the first source that has it. */
+/** The node's working set over time, from the first source that has it. */
 async function readWorkingSet(
   node: Pick<Node, 'cluster' | 'name'>,
   question: Question,
@@ -82,7 +82,7 @@ async function readWorkingSet(
 /** Returns the kills, with `shortage` for the last one of each workload that its node caused. */
 export type ShortageReader = <End extends PodEnd>(kills: readonly End[]) => Promise<End[]>;
 
-/** Keeps its answers for as long as it is asked about them. After a failed query, what grew stays unknown. */
+/** Caches each result while its kill is still passed in. If a query fails, the kill is returned without a cause. */
 export function createShortageReader(backend: Backend): ShortageReader {
   let known = new Map<string, ShortageCause | undefined>();
   const keyOf = (kill: PodEnd): string => joinKey(kill.cluster, kill.node, String(momentOf(kill)));

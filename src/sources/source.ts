@@ -19,7 +19,7 @@ export interface PrometheusSource {
   readonly service?: NamedService | 'auto';
   /** The options of kubectl, for the Service and for pod specs. */
   readonly kubectlFlags?: readonly string[];
-  /** Read because the kubelets are denied, which the user has been told. */
+  /** True if this source is read because access to the kubelets is denied. The user has already been told so. */
   readonly isFallback?: boolean;
 }
 

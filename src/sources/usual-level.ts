@@ -14,7 +14,7 @@ export interface StartedContainer {
   readonly sinceMs: number;
 }
 
-/** The pod before ran until the rollout, so a day has its level and its daily peak. */
+/** How far to look back. The previous pod ran until the rollout, so a little over a day covers its level and its daily peak. */
 const beforeSeconds = 26 * 3600;
 
 /** Controllers add the same number of parts to the name of each pod. That tells `api` from `api-gateway`. */
@@ -24,7 +24,10 @@ function namesLike({ name, workload }: OwnedPod): string {
   return quoteRegex(owner) + name.slice(owner.length).replaceAll(/[^-]+/g, '[^-]+');
 }
 
-/** The highest held memory before that start. Undefined if one of those pods was OOM-killed. @throws PrometheusError */
+/**
+ * The highest held memory of the workload's pods before this container started. Undefined if one of them was OOM-killed.
+ * @throws PrometheusError
+ */
 export async function readUsualLevel(
   { pod, container, sinceMs }: StartedContainer,
   question: Question,

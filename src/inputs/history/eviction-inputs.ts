@@ -40,7 +40,7 @@ export async function collectEvictions(
   question: Question & { readonly sinceMs: number },
 ): Promise<EvictionInputs> {
   const { client, scope, timeMs, signal } = question;
-  // Always at the same times, so that a later search gives the same answer.
+  // Align the steps, so that a later search evaluates the same times and gives the same answer.
   const sinceMs = question.sinceMs - (question.sinceMs % counterStepMs);
   const keys = scope.labels.ksm;
   const range = `${Math.ceil((timeMs - sinceMs) / 1000)}s`;
@@ -59,7 +59,7 @@ export async function collectEvictions(
       signal,
     });
 
-  // A node may be deleted before the next step.
+  // Take the last sample within each step, because a node may be deleted before the step ends.
   const lastInStep = (selector: string): string => `last_over_time(${selector}[${step}])`;
 
   const [listed, counted, gapsNow] = await Promise.all([
@@ -113,7 +113,7 @@ export async function collectEvictions(
   };
 }
 
-/** The steps at which a counter may have risen. After a restart or a gap, it may have done so to the same value. */
+/** The steps at which a counter may have risen. After a restart or a gap, it may have been reset and risen to the same value. */
 function changesOf(counter: Series, starts: readonly Series[]): readonly number[] {
   const { timesMs, values } = counter;
   return [
@@ -158,7 +158,7 @@ async function counterNodes(
   };
 }
 
-/** At most one period per hour, with time before and after the changes to see pods run and disappear. */
+/** Groups changes into at most one period per hour, padded on both sides so that pods are seen running and then gone. */
 function periodsAround(
   changes: readonly { readonly node: string; readonly atMs: number }[],
   nowMs: number,
@@ -174,7 +174,7 @@ function periodsAround(
   }));
 }
 
-/** Replaces the steps within the periods by the scrapes. */
+/** Within the examined periods, replaces the coarse steps of the first search with the individual scrapes. */
 function withScrapes(
   counters: readonly Series[],
   periods: readonly PeriodInputs[],

@@ -4,10 +4,13 @@ import type { Question } from '../ask-in-parts.ts';
 import { collectKillEvidence, collectLowestLimit, type KilledAt } from './kill-evidence.ts';
 import { collectCgroupRecord, highWaterOf, hitOfLimit } from './limit-evidence.ts';
 
-/** So many kills are examined at the same time. */
+/** How many kills are examined concurrently. */
 export const examinedAtOnce = 4;
 
-/** All that shows the cause of a kill, in up to three queries. @throws PrometheusError */
+/**
+ * Collects all evidence for the cause of a kill, in up to three queries.
+ * @throws PrometheusError
+ */
 export async function examineKill(kill: KilledAt, question: Question): Promise<KillEvidence> {
   const { evidence, isLimitEnforced, podLimitBytes } = await collectKillEvidence(kill, question);
   const { limitBytes } = evidence;

@@ -10,7 +10,10 @@ import { ofContainer, ofPod } from '../source.ts';
 export const containerFamilies = ['kube_pod_container', 'kube_pod_init_container'] as const;
 export type ContainerFamily = (typeof containerFamilies)[number];
 
-/** The least number of kills in the hour before each step. @param pods matchers. */
+/**
+ * A lower bound on the number of kills in the hour before each step.
+ * @param pods matchers that select the pods.
+ */
 export function hourlyKillsQuery(
   scope: QueryScope,
   family: ContainerFamily,
@@ -27,7 +30,7 @@ export function hourlyKillsQuery(
   const [restarts, last] = [`${family}_status_restarts_total`, `${family}_status_last_terminated_reason`];
   const ended = `${family}_status_terminated_reason`;
   const isNew = `${highest('kube_pod_created', '', '', ofPod)} > time() - 3600`;
-  // Without the hour before, a reason may be of any age.
+  // Require a restart count from the hour before, or a new pod. Otherwise the termination reason could be arbitrarily old.
   const count = highest(restarts, '');
   const earlier = `(${highest(restarts, '', before)} or 0 * ${count} and on (${labelList(labelNames(keys, ofPod))}) ${isNew})`;
   const onlyKills = `(${count} - ${earlier} > 0) and ${highest(last, isOom)} == 1 unless ${highest(last, isOther)} == 1`;

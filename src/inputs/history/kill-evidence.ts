@@ -30,21 +30,28 @@ export interface KilledAt {
 const factLabel = 'evictrank_fact';
 /** The kubelet may be scraped later than kube-state-metrics. */
 const laterMs = 30_000;
-/** Covers that, the step and the scrape in which the kill was found, and the sample before it. */
+/** The range to search. It covers `laterMs`, the step and the scrape in which the kill was found, and the sample before it. */
 const around = '3m';
 
-/** The kernel would kill a pod that takes this share of a node within one scrape, rather than its small neighbor. */
+/**
+ * A node had room if this share was free even with the container at its limit. If another pod took that much between two scrapes,
+ * the kernel would kill that pod, not its small neighbor.
+ */
 const roomRatio = 0.5;
 
 export interface FirstEvidence {
   readonly evidence: KillEvidence;
   /** False if only the spec shows the limit, which may not have been applied. */
   readonly isLimitEnforced: boolean;
-  /** Of the cgroup of its pod. */
+  /** The limit of the pod's cgroup. */
   readonly podLimitBytes: number | undefined;
 }
 
-/** One query, or two for a container without a limit on a node without limits. @throws PrometheusError */
+/**
+ * Reads the limit and usage of a killed container and its node. Takes one query, or two if neither the container nor any other on
+ * its node has a limit.
+ * @throws PrometheusError
+ */
 export async function collectKillEvidence(kill: KilledAt, question: Question): Promise<FirstEvidence> {
   const scope = inCluster(question.scope, kill.cluster);
   const { ksm, cadvisor } = scope.labels;
@@ -55,7 +62,7 @@ export async function collectKillEvidence(kill: KilledAt, question: Question): P
   const own = (keys: LabelKeys): string[] => [...ofPod(keys), oneOf(keys.container, [kill.container])];
   const highest = (metric: string, ...matchers: readonly string[]): string =>
     maxBy([], overRange(series(scope, metric, ...matchers), around));
-  // A pod is often resized in place right after a kill.
+  // Take the lowest limit of the range, because a pod is often resized in place right after a kill.
   const lowest = (limits: string): string =>
     minBy(
       [],
@@ -70,9 +77,10 @@ export async function collectKillEvidence(kill: KilledAt, question: Question): P
     `last_over_time(${series(scope, metric, ...own(cadvisor))}[5m])`;
   const peakOf = (usage: string): string => maxBy([], `max_over_time((${usage})[${around}:5s])`);
   const facts = {
-    // Limits are stored if the node has one, or if a rarely used metric shows that there is no allow-list.
+    // Tells "no limit" from "limits are not stored". They are stored if another container on the node has one, or if a rarely
+    // used metric exists, which shows that no allow-list drops metrics.
     areLimitsStored: `${highest('kube_pod_container_resource_limits', onNode(ksm))} or ${highest('kube_pod_service_account', ...ofPod(ksm))}`,
-    // Pod-level resources have no series in kube-state-metrics, but they give a pod another class.
+    // kube-state-metrics doesn't export pod-level resources, but a pod that has them is never BestEffort.
     isBestEffort: `${highest('kube_pod_status_qos_class', 'qos_class="BestEffort"', ...ofPod(ksm))} == 1`,
     wanted: `${lowest(wanted('kube_pod_container'))} or ${lowest(wanted('kube_pod_init_container'))}`,
     enforced: lowest(series(scope, cgroupLimitMetric, ...own(cadvisor))),
@@ -91,7 +99,7 @@ export async function collectKillEvidence(kill: KilledAt, question: Question): P
     const any = `group(${series(scope, 'kube_pod_container_resource_limits')})`;
     return (await askSamples('oom_kill_evidence', any, { ...question, timeMs })).length > 0;
   };
-  // Kubernetes and cAdvisor take a limit of 0 for none.
+  // In Kubernetes and cAdvisor, a limit of 0 means no limit.
   const [wantedBytes, enforcedBytes, podLimitBytes] = (['wanted', 'enforced', 'podLimit'] as const).map(
     (fact) => factOf(fact) || undefined,
   );

@@ -23,7 +23,7 @@ export interface CgroupRecord {
   /** The pod's high-water mark after the kill, and before it. */
   readonly markBytes?: number | undefined;
   readonly earlierMarkBytes?: number | undefined;
-  /** When the mark was last read. */
+  /** The time of the high-water mark's last sample. */
   readonly markSeconds?: number | undefined;
   /** How often the pod or a container of it ran into a limit. */
   readonly hits?: number | undefined;
@@ -33,15 +33,15 @@ export interface CgroupRecord {
   /** The working set of the other containers. */
   readonly leastOthersBytes?: number | undefined;
   readonly mostOthersBytes?: number | undefined;
-  /** Set if its run before had ended in a kill, too. */
+  /** Set if the container's previous run had also ended in an OOM kill. */
   readonly earlierKills?: number | undefined;
 }
 
-/** A kill may show only after the longest wait for a restart, a step and a scrape. */
+/** How long before it is seen a kill can have happened: the longest restart back-off, plus a step and a scrape. */
 const before = '9m';
-/** By then, the kubelet has been scraped since the kill. */
+/** This long after a kill is seen, the kubelet has been scraped again. */
 const laterMs = 75_000;
-/** Covers that, and the samples before the kill. */
+/** The range to search. It covers `laterMs`, and the samples before the kill. */
 const around = '4m';
 const littleCacheRatio = 0.05;
 
@@ -77,7 +77,8 @@ export async function collectCgroupRecord(
     steadyBytes: `min(${steadyPeak} >= 0.99 * max_over_time(${usage}[${before}]) >= ${nearRatio * limitBytes})`,
     markBytes: highest(mark),
     earlierMarkBytes: `max(min_over_time(${mark}[${around}]))`,
-    // The oldest, because a new pod may have the same name. A cgroup that is younger than the kill, as after a reboot, shows nothing.
+    // Take the oldest timestamp, because a new pod may have the same name. Ignore a cgroup that is younger than the kill, as
+    // after a reboot.
     markSeconds: `min(timestamp(${mark})) and count(${mark} offset 2m)`,
     // failcnt is always 0 on cgroup v2. Its counter of events is exported since Kubernetes 1.37.
     hits: `${rise('container_memory_failcnt')} > 0 or ${rise('container_memory_events_max_total')}`,
@@ -94,7 +95,10 @@ export async function collectCgroupRecord(
 type Limit = Pick<KillEvidence, 'limitBytes' | 'isPodLimit'>;
 type LimitHit = Pick<KillEvidence, 'wasLimitHit' | 'isLikeEarlierKill'>;
 
-/** The mark is that of the pod. At a container's limit, it also has what the other containers used. */
+/**
+ * Whether the pod's high-water mark shows that a limit was reached. For a container's limit, the mark also includes what the
+ * other containers used, so that is allowed for.
+ */
 export function hitOfLimit(record: CgroupRecord, { limitBytes = Infinity, isPodLimit }: Limit): LimitHit {
   const { markBytes = 0, earlierMarkBytes = 0, hits = 0, earlierKills = 0 } = record;
   const { cacheBytes: podCacheBytes, leastOthersBytes = 0, mostOthersBytes } = record;
@@ -105,7 +109,8 @@ export function hitOfLimit(record: CgroupRecord, { limitBytes = Infinity, isPodL
       : [leastOthersBytes, mostOthersBytes + (podCacheBytes ?? 0)];
   const isAtLimit = (bytes: number): boolean =>
     bytes >= limitBytes + leastBytes - slackBytes && bytes <= limitBytes + mostBytes + slackBytes;
-  // Page cache also runs into the limit, without harm. Files in a pod's volumes may outlive the container that read them.
+  // Page cache also reaches the limit, harmlessly, so a hit counts only with little cache. With other containers in the pod, the
+  // container's own cache is used, because cached files of volumes may outlive the container that read them.
   const isShared = isPodLimit || mostOthersBytes === undefined;
   const cacheBytes = (isShared ? podCacheBytes : (record.ownCacheBytes ?? podCacheBytes)) ?? Infinity;
   const isHeld = isAtLimit(markBytes) && cacheBytes <= littleCacheRatio * limitBytes;
@@ -115,7 +120,7 @@ export function hitOfLimit(record: CgroupRecord, { limitBytes = Infinity, isPodL
   };
 }
 
-/** The mark, if it was read after the kill. Kernels without one give 0. */
+/** The pod's high-water mark, if it was sampled after the kill. Kernels without one report 0. */
 export function highWaterOf(
   { markBytes, markSeconds = 0 }: CgroupRecord,
   kill: KilledAt,

@@ -11,7 +11,7 @@ import type { Loaded, Source, SourceContext } from '../source.ts';
 import { findEndHistory } from './series-ends.ts';
 import { examineKills, findScrapedKills } from './series-kills.ts';
 
-/** Finding the cause of a kill costs queries, and the list shows only that of each workload's last one. */
+/** Finding the cause of a kill costs queries, so only each workload's last kill is examined, for at most this many workloads. */
 const mostExamined = 10;
 
 /** Undefined if a query fails. */
@@ -34,7 +34,10 @@ export async function readRecentEnds(backend: Backend, nowMs: number): Promise<P
   }
 }
 
-/** A snapshot file has no ends. @throws DiscoveryError, KubernetesApiError */
+/**
+ * Adds the recent evictions and OOM kills to a snapshot. A snapshot file has none.
+ * @throws DiscoveryError, KubernetesApiError
+ */
 export async function withRecentEnds(
   { snapshot, fallback, ends, kills = [] }: Loaded,
   source: Source,

@@ -1,6 +1,6 @@
 /**
- * Compares hours of the ledger with totals from the store, and has those read again that differ. This finds late samples,
- * backfilled hours and answers that were wrongly empty.
+ * Compares the ledger's hours with totals from the store, and marks hours that differ to be read again. This finds late samples,
+ * backfilled hours and responses that were wrongly empty.
  */
 import { askTotal, type HourlyTotal, type TotalName } from '../../inputs/history/hour-totals.ts';
 import type { HourRange } from '../../inputs/hours.ts';
@@ -8,7 +8,7 @@ import { hoursIn, hoursWithMore, rangesOf } from '../../ledger/hour-states.ts';
 import { incompleteAnswer } from '../../prometheus/witness.ts';
 import { completeHours, type LedgerReading, type ReadTarget, usageSourceOf } from './reading.ts';
 
-/** A total has one row, so a query can cover more pods than one that reads them. */
+/** A total is a single row, so its query can cover this many times more pods than a query that reads each pod. */
 const largerPartsFactor = 4;
 
 /** @throws PrometheusError */
@@ -28,7 +28,7 @@ export function readTotal(
   });
 }
 
-/** The sum of a pod's containers at each minute is too costly to ask for again and again. */
+/** The total by which peaks are checked. If pod usage is a sum of containers, that sum is too costly to repeat at each check. */
 function peakTotalOf(target: ReadTarget): TotalName {
   return usageSourceOf(target).isPlain ? 'podPeaks' : 'containerPeaks';
 }
@@ -58,10 +58,10 @@ export interface TotalCheck {
   readonly hours: HourRange;
 }
 
-/** A store with many gaps gets a query for each of the newest. The others wait for the check of the window. */
+/** How many of the newest gaps get a query of their own. Older ones wait for the check of the whole window. */
 const mostGaps = 3;
 
-/** The totals that were 0 when their hours were read. The store has next to nothing to read for them. */
+/** The totals that were 0 when their hours were read. Checking them is cheap, because the store has almost nothing to read. */
 export function emptyTotals(reading: LedgerReading, target: ReadTarget): TotalCheck[] {
   const { ledger, backlog } = reading;
   const read = hoursIn(completeHours(reading, target)).filter((hour) => !backlog.doubted.has(hour));
@@ -95,12 +95,15 @@ async function findDiffering(
   return new Set((await Promise.all(found)).flat());
 }
 
-/** @throws PrometheusError if reading them again has not helped, so that the next attempt waits. */
+/**
+ * Marks hours to be read again.
+ * @throws PrometheusError if an hour still differs after it was read again, so that the next attempt backs off.
+ */
 function markDiffering(reading: LedgerReading, target: ReadTarget, differing: ReadonlySet<number>): void {
   const { rereads, doubted, unchecked } = reading.backlog;
   if (differing.size === 0) return;
   const complete = completeHours(reading, target);
-  // What brought these samples has often brought others.
+  // Check the whole window too: whatever added these samples, such as a backfill, has often added others.
   if (doubted.size === 0) for (const hour of hoursIn(complete)) unchecked.add(hour);
   const isRepeated = [...differing].some((hour) => doubted.get(hour));
   for (const hour of differing) {

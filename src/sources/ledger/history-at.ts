@@ -25,11 +25,14 @@ export interface ReaderState {
   readonly hasFinishedOnce: boolean;
 }
 
-/** Of the first reading. Causes, leaks and revisions follow, and no amount is shown without them. */
+/**
+ * The coverage reported when the first read has all hours. The rest is for kill causes, leaks and revisions, without which no
+ * amount is shown.
+ */
 const shareOfHours = 0.8;
 
 export interface LedgerHistory extends History {
-  /** Of the pods that were read, newest first. */
+  /** The OOM kills of the pods that were read, newest first. */
   killsSince?(afterMs: number): readonly ScrapedKill[];
 }
 

@@ -1,4 +1,4 @@
-/** Between two readings of all pods, reads those whose peak, limit or kill would change an answer. */
+/** Between two reads of all pods, reads those whose new peak, limit or kill would change an answer. */
 import { podKey } from '../../cluster/keys.ts';
 import { sortBy } from '../../foundation/sort.ts';
 import { finishInTurns, type Steps } from '../../foundation/steps.ts';
@@ -22,9 +22,9 @@ import {
 import { partsByName } from './selection.ts';
 import { witnessOf } from './witness.ts';
 
-/** A rise by less than this waits for the next reading of all pods. Any margin covers it. */
+/** A peak that rose by a smaller factor waits for the next read of all pods. Any margin covers such a rise. */
 const notableRatio = 1.02;
-/** Each thirty names cost about eight queries. The others wait for a later refresh. */
+/** The most pods to read in one refresh, because thirty names cost about eight queries. The others wait for a later refresh. */
 const mostPods = 100;
 /** Samples per step, about 20 ms. */
 const samplesAtOnce = 10_000;
@@ -69,11 +69,11 @@ interface HigherPeak {
   /** The key of the pod without the last part of its name. */
   readonly controller: string;
   readonly bytes: number;
-  /** Of this peak to the known one; Infinity for a new pod. */
+  /** This peak divided by the pod's known peak; Infinity for a new pod. */
   readonly ratio: number;
 }
 
-/** For each controller, its highest pod that has a new peak. Known pods come first, with the largest rise. */
+/** For each controller, the pod with the highest new peak. Sorted by largest rise, with new pods last. */
 function* findHigherPeaks(
   { ledger, backlog, scope }: LedgerReading,
   peaks: readonly Sample[],
@@ -86,7 +86,7 @@ function* findHigherPeaks(
     const { value: bytes, labels } = sample;
     const key = podKey(sample, keys) ?? '';
     const row = ledger.pods.get(key)?.peaks;
-    // Most pods are below their peak of this hour, which saves a pass over their week.
+    // Most pods are below the peak of their latest hour. Checking that first saves a pass over their whole week.
     if (key === '' || (row !== undefined && bytes <= peakAt(row, row.lastHour) * notableRatio)) continue;
     const ratio = bytes / highest(listHours(row, window));
     const controller = key.replace(/-[^-]*$/, '');

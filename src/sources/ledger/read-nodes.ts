@@ -21,7 +21,11 @@ const allocatable: HourlyQuery = {
   },
 };
 
-/** @param known from an earlier call, which read until `untilHour`. Only the hours since then are read. @throws PrometheusError */
+/**
+ * Reads the first and last hour of each node.
+ * @param known the result of an earlier call, which read up to `untilHour`. Only later hours are read.
+ * @throws PrometheusError
+ */
 export async function readNodeLives(
   question: HoursQuestion,
   known: NodeLives = new Map(),
@@ -30,7 +34,7 @@ export async function readNodeLives(
   const keys = question.scope.labels.ksm;
   const { first, last } = question.hours;
   const lives = new Map([...known].filter(([, { lastHour }]) => lastHour >= first && lastHour <= last));
-  // If that hour is in the future, the clock was set back.
+  // If `untilHour` is not in the past, the clock was set back, so read all hours again.
   const since = untilHour >= last ? first : Math.max(first, untilHour + 1);
   for (const { labels, hours, values } of await askHours(allocatable, {
     ...question,

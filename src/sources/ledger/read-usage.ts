@@ -47,7 +47,7 @@ export interface UsageQuestion extends HoursQuestion, LedgerAccess {
   readonly usage: UsageSource;
   /** The keys of the pods that run now. */
   readonly running: ReadonlySet<string>;
-  /** Each answer is added to them. */
+  /** If given, each query result is added to these hourly totals, which check-hours.ts later compares with the store. */
   readonly totals?: UsageTotals;
 }
 
@@ -57,7 +57,7 @@ export function createUsageTotals(): UsageTotals {
   return { podPeaks: new Map(), containerPeaks: new Map(), pods: new Map() };
 }
 
-/** Notes when the running pods were created whose name may have had a predecessor. */
+/** Records the creation time of running pods whose name an earlier pod may have had. */
 export function noteCreations(ledger: Ledger, pods: readonly Pod[]): void {
   for (const pod of pods) {
     if (pod.createdAtMs === undefined) continue;
@@ -136,7 +136,10 @@ async function readSpecs(question: UsageQuestion, part: Part): Promise<void> {
   await addSpecs(question, { keys: scope.labels.ksm, hours, specs, lowered });
 }
 
-/** Which revisions ran before the window. @throws PrometheusError */
+/**
+ * Reads which revisions ran before the window.
+ * @throws PrometheusError
+ */
 export async function readEarlierSpecs(question: HoursQuestion & LedgerAccess, part: Part): Promise<void> {
   const { scope, hours } = question;
   const specs = await askSomeSpecs({ ...question, scope: scopeOfPart(scope, 'ksm', part) });

@@ -26,7 +26,7 @@ export interface ReaderSettings extends Backend {
   /** Rounded up to whole hours. */
   readonly windowMs: number;
   readonly subject?: Subject;
-  /** True for the service: it follows the schedule, and checks its hours. Otherwise each call reads the usage of all pods. */
+  /** True for the service, whose reader follows the schedule and checks its hours. Otherwise each call reads all pods' usage. */
   readonly isKept?: boolean;
   /** How far reading may be behind a refresh before it counts as late. */
   readonly slackMs?: number;
@@ -47,11 +47,11 @@ export interface LedgerReader {
    * way. Resolves when nothing is left. A failed query becomes a problem, and is retried by a later call.
    */
   advance(refresh: LedgerRefresh): Promise<void>;
-  /** The ledger doesn't change until the task ends. */
+  /** Runs a task on the history. The ledger doesn't change until the task ends. */
   read<Result>(timeMs: number, task: (history: History) => Result | Promise<Result>): Promise<Result>;
   /** The hours of one pod within its lifetime. The newest one is still incomplete. */
   podHours(pod: RunningPod): readonly PodHour[] | undefined;
-  /** Newest first, and complete until `killsKnownUntilMs`. Undefined until those hours have been read. */
+  /** OOM kills, newest first, complete up to `killsKnownUntilMs`. Undefined until the hours since `afterMs` have been read. */
   killsSince(afterMs: number): readonly ScrapedKill[] | undefined;
   /** The time of the store's newest samples at the last search for kills; undefined before the first. */
   killsKnownUntilMs(): number | undefined;
@@ -88,14 +88,14 @@ export function createLedgerReader(settings: ReaderSettings): LedgerReader {
   const queue = new Set(taskNames);
   let target: ReadTarget | undefined;
   let underWay: ReadTarget | undefined;
-  /** Of the last refresh. */
+  /** The times of the last refresh. */
   let latest: Pick<ReadTarget, 'evaluatedAtMs' | 'sampledUntilMs' | 'lag'> | undefined;
   let work = Promise.resolve();
   let isLoaded = false;
   let hasFinishedOnce = false;
   let readAtMs = 0;
 
-  // Before the first refresh, the file has more than the memory.
+  // Don't save before the file was loaded: that would overwrite it with an empty ledger.
   const save = (): Promise<void> =>
     alone(() => (isLoaded ? file?.save(reading.ledger, readAtMs) : undefined));
 
@@ -103,7 +103,7 @@ export function createLedgerReader(settings: ReaderSettings): LedgerReader {
     const saved = await file?.load(timeMs);
     isLoaded = true;
     if (saved === undefined) {
-      // What is about to be read from the store needs no check yet.
+      // Without a saved ledger, all hours are about to be read from the store, so postpone the first checks.
       for (const name of ['checkRecent', 'checkWindow'] as const) timerOf(name).succeeded(timeMs);
       return;
     }
@@ -128,7 +128,7 @@ export function createLedgerReader(settings: ReaderSettings): LedgerReader {
       await change(() => discardAfter(ledger, timeMs));
   }
 
-  /** @returns false if none is left. */
+  /** Runs the next step that is due. Returns false if there is none. */
   async function takeStep(current: ReadTarget, done: number): Promise<boolean> {
     const atMs = current.evaluatedAtMs;
     await prepare(current);
@@ -162,7 +162,7 @@ export function createLedgerReader(settings: ReaderSettings): LedgerReader {
       for (let done = 0; target !== undefined; done++) {
         const current = target;
         underWay = current;
-        // Dropping the target frees the pods of its refresh.
+        // When no step is left, drop the target, so that the pods of its refresh can be garbage-collected.
         if (!(await takeStep(current, done)) && target === current) target = undefined;
       }
     } finally {
@@ -172,7 +172,7 @@ export function createLedgerReader(settings: ReaderSettings): LedgerReader {
 
   function targetOf(refresh: LedgerRefresh): ReadTarget {
     const { evaluatedAtMs, lag } = refresh;
-    // If the lag is unknown, the store has at least what it had.
+    // If the lag is unknown, assume that the store's samples reach as far as they did at the last refresh.
     const newestMs = lag === undefined ? evaluatedAtMs : (sampledUntilMs(lag) ?? latest?.sampledUntilMs);
     const untilMs = Math.min(evaluatedAtMs, newestMs ?? evaluatedAtMs);
     const isLagging = (lag?.nowMs ?? untilMs) - untilMs > toleratedLagMs;

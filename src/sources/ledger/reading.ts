@@ -25,34 +25,34 @@ export interface ReadTarget extends LedgerRefresh {
   /** Replaced by those of a later refresh, so that a long step doesn't keep both in memory. */
   pods: LedgerRefresh['pods'];
   readonly selection: Selection;
-  /** The time of the store's newest samples. They complete an hour, and not the clock. */
+  /** The time of the store's newest samples. This time, not the clock, decides whether an hour is complete. */
   readonly sampledUntilMs: number;
   readonly isLagging: boolean;
   /** The keys of `pods`, once a step has needed them. */
   running?: ReadonlySet<string>;
 }
 
-/** What is read next to the ledger, and is not saved with it. Undefined = not yet. */
+/** Facts that are read along with the ledger, but not saved with it. Undefined = not read yet. */
 export interface SideFacts {
-  /** By `workloadText`. */
+  /** The workloads that are autoscaled on memory, by `workloadText`. */
   autoscaled?: ReadonlySet<string>;
   areKillsExported?: boolean;
   /** By the key of a pod. */
   leaks?: ReadonlyMap<string, LeakTrend>;
   nodes?: NodeLives;
-  /** The newest peak that was dropped because it is invalid. */
+  /** The time of the newest peak that was dropped because it is invalid. */
   droppedAtMs?: number;
 }
 
 /** What is left to do, in addition to the hours that the ledger's cursors lack. */
 export interface Backlog {
-  /** Hours in which the store has more than the ledger. */
+  /** Hours to read again, because the store has more samples for them than the ledger. */
   readonly rereads: Readonly<Record<'usage' | 'kills', Set<number>>>;
   /** Hours that the running check of the window has not reached. */
   readonly unchecked: Set<number>;
-  /** Hours that don't count until a check finds them equal, with the number of checks that found them different. */
+  /** Hours that are not trusted until a check finds that they match the store, each with its number of failed checks. */
   readonly doubted: Map<number, number>;
-  /** The oldest hour that was read since leaks, and since earlier nodes, were read. */
+  /** For each of these tasks, the oldest hour that has been read since the task last ran. */
   readonly changedSince: Partial<Record<'leaks' | 'nodeLives', number>>;
   /** The time of the store's newest samples when new kills, and when changed pods, were last read. */
   readonly sampledUntilMs: Partial<Record<'kills' | 'changedPods', number>>;
@@ -60,7 +60,7 @@ export interface Backlog {
   killSuspects?: ReadonlySet<string>;
   /** The names of pods that were killed since their specs were read. They may be new, or have been resized. */
   readonly killedPods: Set<string>;
-  /** By controller, the highest peak for which one of its pods was read since all pods were. */
+  /** For each controller, the highest peak that caused one of its pods to be read since the last read of all pods. */
   readonly followedPeaks: Map<string, number>;
   /** Whether the store has lagged since the last hours were checked. */
   hasLagged: boolean;
@@ -82,7 +82,7 @@ export function createBacklog(): Backlog {
 export interface LedgerReading extends Backend, LedgerAccess {
   readonly subject: Subject;
   readonly windowMs: number;
-  /** True for the service. A command reads each hour once, so it has nothing to follow or to check. */
+  /** True for the service. A command reads each hour once, so it needs neither updates nor checks. */
   readonly isKept: boolean;
   /** How often the open hours of all pods are read. */
   readonly usageIntervalMs: number;
@@ -90,7 +90,7 @@ export interface LedgerReading extends Backend, LedgerAccess {
   readonly backlog: Backlog;
 }
 
-/** Samples of one time can arrive this much later than the newest. Later than that, their pods drop out of the refresh. */
+/** How much later than the newest sample others of the same time can arrive. Beyond that, their pods drop out of the refresh. */
 export const overlapMs = 5 * 60_000;
 
 export function completeHours({ ledger }: LedgerReading, target: ReadTarget): HourRange {
@@ -106,7 +106,7 @@ export function openHours({ ledger }: LedgerReading, target: ReadTarget): HourRa
   return { first: Math.max(first, lastCompleteHour(target.sampledUntilMs) + 1), last };
 }
 
-/** Without current usage, sources may still have history. */
+/** The refresh's usage source, or else the preferred one, which may have history even without current samples. */
 export function usageSourceOf({ usageMetric }: Pick<LedgerRefresh, 'usageMetric'>): UsageSource {
   return podUsageSources.find(({ metric }) => metric === usageMetric) ?? podUsageSources[0];
 }

@@ -38,7 +38,7 @@ export function windowOrigin(config: Config): WindowOrigin {
   };
 }
 
-/** Changes whenever a complete hour is read, or has more samples when it is read again. */
+/** A checksum that changes whenever a complete hour is read, or has more samples when it is read again. */
 const progressOf = ({ cursors, totals }: Ledger): number =>
   [...cursors.usage.hours, ...cursors.kills.hours, ...[...totals.values()].flatMap(Object.values)].reduce(
     (sum, value) => sum + value,

@@ -20,9 +20,9 @@ export interface LedgerTask {
   readonly what: string;
   /** The effect of a failure. Omitted = no request or limit is lowered. */
   readonly cost?: string;
-  /** True if it draws conclusions from all hours, and so waits for those that are being read. */
+  /** True if the task draws conclusions from all hours, and so waits while hours are still being read. */
   readonly followsHours?: true;
-  /** The steps that are due, in order. Each call asks the timer, so that it notices a step back of the clock. */
+  /** The steps that are due, in order. Always call `timer.isDue`, so that the timer notices if the clock was set back. */
   steps(reading: LedgerReading, target: ReadTarget, timer: Timer): Step[];
 }
 
@@ -53,7 +53,7 @@ export const ledgerTasks = {
     steps(reading, target, timer) {
       const { ledger } = reading;
       const { evaluatedAtMs: timeMs } = target;
-      // The timer counts from the last step, which may have been about older hours.
+      // Decide from the ledger's cursor, not the timer: the timer counts from the last step, which may have read older hours.
       const hasClosed = !ledger.cursors.usage.hours.has(completeHours(reading, target).last);
       const isOpenDue = timeMs > ledger.cursors.usage.untilMs && (hasClosed || isUsageOld(reading, timeMs));
       const ranges = dueRanges(reading, target, 'usage', isOpenDue);
@@ -182,7 +182,7 @@ function isUsageOld({ ledger, usageIntervalMs }: LedgerReading, timeMs: number):
   return timeMs - ledger.cursors.usage.untilMs >= usageIntervalMs;
 }
 
-/** A large cluster gets its latest kills, and their workloads, before a whole day is read. */
+/** The newest hours are a step of their own, so that a large cluster shows its latest kills before a whole day is read. */
 const firstHours = 2;
 
 /** The hours to read, newest first, in ranges that one step can read. */
@@ -232,7 +232,7 @@ function killStep(reading: LedgerReading, target: ReadTarget, hours: HourRange):
   };
 }
 
-/** A step that follows each change of complete hours. It gets the oldest hour that has changed. */
+/** A step that is due whenever complete hours have changed. `read` gets the oldest changed hour. */
 function afterHours(
   reading: LedgerReading,
   target: ReadTarget,

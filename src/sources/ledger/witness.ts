@@ -4,7 +4,10 @@ import { oneOf } from '../../prometheus/promql.ts';
 import type { Witness } from '../../prometheus/witness.ts';
 import type { LedgerReading, ReadTarget } from './reading.ts';
 
-/** Pods that the refresh has just seen. Undefined for a past time, and if nothing is known about the store's samples. */
+/**
+ * A query that must return a series, because the refresh has just seen these pods. It exposes a wrongly empty response. Undefined
+ * for a past time, or if nothing is known about the store's samples.
+ */
 export function witnessOf(
   { scope }: LedgerReading,
   { lag, pods, evaluatedAtMs }: ReadTarget,

@@ -137,14 +137,17 @@ export const snapshotOfFormat1: z.ZodType<Snapshot> = storedSnapshot.transform((
   workloads: stored.workloads.map((workload) => migrateWorkload(workload, stored)),
 }));
 
-/** @param hasPeaks without history, the format repeated the current usage as the peak. */
+/**
+ * Migrates one node.
+ * @param hasPeaks false without history, for which format 1 stored the current usage as the peak.
+ */
 function migrateNode(stored: StoredNode, hasPeaks: boolean): RankedNode {
   const { complete, thresholdBytes, requestsBytes } = stored;
   const threshold = thresholdBytes === undefined ? undefined : { quantity: quantityOfBytes(thresholdBytes) };
   const ranked = rankNode(nodeOf(stored), hasPeaks ? stored.pods.map(peakOf) : undefined, { threshold });
   const pods = ranked.pods.map((one): RankedPod => ({ ...one, observedHours: undefined }));
   if (complete) return withSignalRows({ ...ranked, pods });
-  // Pods or samples were missing, which can't be seen in the rest. The stored order is kept, without distances.
+  // Pods or samples were missing, and the stored pods don't show which. So keep the stored order, without distances.
   const placed = pods.map((one, i): RankedPod => {
     const { now, peak } = stored.pods[i] as StoredPod;
     return { ...one, now, peak: hasPeaks ? peak : one.peak };

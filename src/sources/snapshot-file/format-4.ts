@@ -376,7 +376,7 @@ export interface StoredHourlyPeaks {
   readonly observedHours: number;
   readonly spanHours: number;
   readonly timeOverRequestRatio: Amount;
-  /** These two only if pods had other requests. */
+  /** This field and the next are set only if pods had other requests. */
   readonly uncoveredRatio?: Amount;
   readonly peakRequestRatio?: Amount;
 }

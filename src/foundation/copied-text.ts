@@ -40,7 +40,9 @@ export function withPlainJsonSpaces(json: string): string {
   });
 }
 
-/** The lexer's signs for the start of a document, the end of a flow and a scalar. Valid YAML has none of them. */
+/**
+ * The lexer's control characters for the start of a document, the end of a flow and a scalar. Valid YAML contains none of them.
+ */
 const lexerSigns = ['\x02', '\x18', '\x1f'];
 
 /** No-break spaces within a value are data, and stay. Those that indent or separate become spaces. */

@@ -9,7 +9,7 @@ import { withLineFeeds } from './copied-text.ts';
 import { FileError, fileLimits, inFile, tooLarge } from './file-limits.ts';
 
 const chunkBytes = 64 * 1024;
-/** Less than this does no harm, however well it was packed. */
+/** The limit on the compression ratio only applies above this unpacked size. */
 const harmlessBytes = 32 * mebibyte;
 
 const causes: ReadonlyMap<string, string> = new Map([
@@ -118,7 +118,7 @@ async function peek(source: AsyncIterable<Buffer>): Promise<Peeked> {
 }
 
 async function* unpacked(packed: AsyncIterable<Buffer>): AsyncGenerator<Buffer> {
-  // The loop below throws the errors of the pipeline.
+  // The callback can ignore errors, because the loop below throws them.
   const gunzip = pipeline(packed, createGunzip({ chunkSize: chunkBytes }), () => undefined);
   let size = 0;
   for await (const chunk of gunzip) {

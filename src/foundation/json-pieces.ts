@@ -1,7 +1,7 @@
 import { describeLookalike, hasNoBreakSpace, withoutFences, withPlainJsonSpaces } from './copied-text.ts';
 import { FileError, fileLimits, tooDeep, tooLarge, tooMany } from './file-limits.ts';
 
-/** A document, or one of its `items`. A document follows its items, and no longer has them. */
+/** A document, or one of its `items`. A document is returned after its items, and no longer contains them. */
 export interface Piece {
   readonly value: unknown;
   /** The position in `items`; undefined for a document. */
@@ -24,7 +24,7 @@ interface OpenPiece {
 
 const [quote, backslash, comma, newline, space] = [0x22, 0x5c, 0x2c, 0x0a, 0x20];
 const [openBrace, closeBrace, openBracket, closeBracket] = [0x7b, 0x7d, 0x5b, 0x5d];
-/** Inside a document and its `items`. */
+/** The nesting depth of a list item: inside a document and its `items`. */
 const itemDepth = 2;
 
 export function startsLikeJson(text: string): boolean {
@@ -168,7 +168,7 @@ export class JsonSplitter {
 
   #endDocument(): Piece {
     const value = parsePiece(this.#document, this.#gap);
-    // Whole documents are all kept, so their values add up.
+    // If items are not split off, all documents stay in memory, so their values count toward the limit together.
     this.#document = { ...this.#newPiece(), values: this.#splitsItems ? 0 : this.#document.values };
     this.#gap = undefined;
     return { value };

@@ -26,13 +26,13 @@ const causes: Partial<Record<ErrorCode, string>> = {
   TAB_AS_INDENT: 'a tab is used for indentation',
 };
 
-/** A list is converted whenever this many of its tokens have been read. */
+/** A long list is converted piece by piece, each time this many tokens have been read. */
 const tokensPerPiece = 5000;
 
 export interface YamlOptions {
   /** Otherwise the last of two equal keys counts, as in kubectl. */
   readonly hasUniqueKeys?: boolean;
-  /** Refuses a key that only looks like a known one, because its value would be ignored without a word. */
+  /** Refuses a key that starts or ends with a lookalike character, because its value would be ignored silently. */
   readonly hasPlainKeys?: boolean;
 }
 
@@ -70,7 +70,7 @@ export function parseCopiedYaml(copied: string, options: YamlOptions = {}): unkn
       const documents = parse(text);
       if (documents.every((document) => typeof document === 'object')) return documents;
     } catch {
-      // The first error is the one that remains after the spaces are replaced.
+      // Report the first error, which is the one that remains after the spaces are replaced.
     }
     throw error;
   }

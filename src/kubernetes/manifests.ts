@@ -26,7 +26,7 @@ export interface ManifestWorkload extends ManifestObject {
   readonly replicas: number | undefined;
   /** A Job or CronJob that starts no pods until it is resumed. */
   readonly isSuspended?: boolean;
-  /** Its name is generated, so it is no other version of a workload with the same name. */
+  /** True if its name is generated, so it never replaces another workload of the same name. */
   readonly isUnnamed: boolean;
   /** The pod that its template describes. */
   readonly pod: KubernetesPod;
@@ -54,7 +54,7 @@ export interface Manifests extends Policies {
   readonly helmTests: readonly ManifestObject[];
 }
 
-/** Of all workloads together; stated in docs/reference/limits.md. */
+/** The most replicas of all workloads together; stated in docs/reference/limits.md. */
 export const maxReplicas = 20_000;
 const replicaLimit = `the limit of ${maxReplicas.toLocaleString('en-US')} replicas`;
 
@@ -126,13 +126,15 @@ export function parseManifests(file: string, content: string, defaultNamespace: 
   );
 }
 
-/** The name of a variable, such as Flux fills in, in the field that an error is about. */
+/** The name of an unsubstituted variable, such as one that Flux fills in, in the field that an error is about. */
 function variableBehind({ message }: DocumentError, object: unknown): string | undefined {
   const fields = [...JSON.stringify(object).matchAll(/"([\w./-]{1,80})":"\$\{(\w+)/g)];
   return fields.find(([, field]) => message.includes(`.${field}`))?.[2];
 }
 
-/** Its default is not used, because the cluster may set another value. */
+/**
+ * Reports an object with a variable as unchecked. The variable's default is not used, because the cluster may set another value.
+ */
 function withVariable(object: unknown, variable: string, defaultNamespace: string): Partial<Manifests> {
   const { kind = 'Object', metadata } = header.safeParse(object).data ?? {};
   const named = {

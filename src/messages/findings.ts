@@ -100,7 +100,7 @@ function distinct<T>(all: readonly T[]): T[] {
 }
 
 function contentOf(message: PodMessage): object {
-  // The owner lacks its name if the message ends before it.
+  // Compare the owner word by word, because a message that is cut off lacks the owner's name.
   if (message.kind === 'storage_limit') return { ...message, owner: { ...message.owner.split(' ') } };
   return { ...message, missing: undefined };
 }
@@ -108,7 +108,7 @@ function contentOf(message: PodMessage): object {
 function contentOfEntry(entry: Logged | RankedPods): object {
   const { kind, resource } = entry;
   if (entry.kind !== 'ranked_pods') return { kind, resource, pod: entry.pod };
-  // Only an order with a caveat is cut off. A whole one is not a part of a longer one.
+  // An order without caveats is complete. Include its length, so that it isn't taken for the start of a longer one.
   const length = entry.caveats.length === 0 ? entry.pods.length : undefined;
   return { kind, resource, places: { ...entry.pods }, length };
 }
@@ -117,7 +117,7 @@ function isCut(message: PodMessage): boolean {
   return message.kind === 'node_pressure' && message.missing !== undefined;
 }
 
-/** The same for replicas: pods whose names differ in a generated suffix, with the same container and request. */
+/** A key that replicas share: pods whose names differ only in a generated suffix, with the same container and request. */
 function replicaKey({ pod = '' }: AboutPod, { name, request }: NamedUsage): string {
   return `${controllerNameOf(pod) ?? pod} ${name} ${request}`;
 }
@@ -158,7 +158,7 @@ function explainMessages(messages: readonly PodMessage[], passages: readonly Pod
   });
 }
 
-/** A cut between two sentences leaves no trace. */
+/** Whether the sentences about containers may be missing. A text that is cut between two sentences shows no sign of it. */
 function mayLackContainers(message: KubeletMessage): boolean {
   if (message.kind !== 'node_pressure') return false;
   return (

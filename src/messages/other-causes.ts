@@ -35,7 +35,7 @@ interface Sign {
   readonly pattern: RegExp;
   /** A function gets the named groups of the pattern. */
   readonly summary: string | ((groups: Groups) => string);
-  /** Undefined if only another text can help. */
+  /** Undefined if the only advice is to paste more text. */
   readonly remedy: string | undefined;
 }
 
@@ -56,7 +56,7 @@ const sigkill = anyOf(
   /SIGKILL|signal["':=([]{0,4}(?:9|kill)|status=9\/KILL|Killed: 9|line \d{1,6}: \d{1,8} Killed/,
 );
 
-/** Its source files, which klog names in each line, its own messages, and its plugins. */
+/** Recognizes the descheduler's log by its source files, which klog names in each line, its messages, and its plugins. */
 const deschedulerLog = anyOf(
   /(?:descheduler|nodeutilization)\.go:\d|sigs\.k8s\.io\/descheduler/,
   /Evicting pods from node|Node is (?:over|under|appropriately) utilized|Number of evicted pods|Evicted pod in dry run/,

@@ -1,10 +1,12 @@
 /** Reports quote a message several times: whole, as a headline, or cut off at either end. */
 import { valueAt } from '../foundation/maps.ts';
 
-/** Keeps the time linear. A fact that more findings share is too common to identify one. */
+/**
+ * The most comparisons per finding, which keeps the time linear. A fact shared by more findings is too common to identify one.
+ */
 const mostCandidates = 200;
 
-/** Each known value with its path. The items of a list share a path, because a cut shifts them. */
+/** Flattens a value into "path value" strings. List items have no index in their path, because cutting a text shifts them. */
 function factsOf(value: unknown, path = ''): string[] {
   if (value === undefined) return [];
   if (Array.isArray(value)) return value.map((item) => `${path} ${JSON.stringify(item)}`);
@@ -13,8 +15,8 @@ function factsOf(value: unknown, path = ''): string[] {
 }
 
 /**
- * Drops each finding that says nothing more than another does. Of equal ones, the first that is whole stays.
- * @param contentOf what a finding says, with undefined for what it doesn't.
+ * Drops each finding whose facts are all contained in another. Among equal ones, the first that is not cut off is kept.
+ * @param contentOf the facts of a finding, with undefined for unknown ones.
  */
 export function withoutRepetitions<Finding>(
   findings: readonly Finding[],

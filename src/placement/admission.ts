@@ -35,7 +35,7 @@ export interface WantedWorkload {
   readonly replicas: number | undefined;
   readonly isSuspended?: boolean | undefined;
   readonly pod: Pick<Pod, 'requestBytes' | 'qosClass' | 'priority' | 'priorityClass'>;
-  /** Undefined = a container has none. */
+  /** The pod's memory limit; undefined if a container has none. */
   readonly limitBytes: number | undefined;
   /** Containers that the request does not cover. */
   readonly unsizedContainers?: readonly string[];
@@ -193,7 +193,7 @@ function outcomesByWorkload(
   return outcomes;
 }
 
-/** For pods that each have a node of their own. */
+/** Adds up the obstacles of pods that are each bound to one node, as in a DaemonSet. */
 function sumObstacles(pending: readonly PendingPod[]): readonly Obstacle[] {
   return countObstacles(pending.flatMap(({ obstacles }) => obstacles.map(({ reason }) => reason)));
 }

@@ -21,7 +21,7 @@ export function isOfGrowingPool({ node }: RankedNode, facts: SchedulingFacts): b
   return isAddedOnDemand(node) || facts.ofNode(node).labels?.[karpenterLabel] !== undefined;
 }
 
-/** Only nodes like those that the cluster has, or had in the window, are known to be available. */
+/** Returns whether a pod would fit on a new node. Only node types that the cluster has, or had in the window, count. */
 export function newNodeCheck(nodes: readonly RankedNode[], facts: SchedulingFacts): (one: NewPod) => boolean {
   const growing = nodes.filter((ranked) => isOfGrowingPool(ranked, facts));
   // Fargate chooses its pods by namespace.
@@ -40,7 +40,8 @@ export function newNodeCheck(nodes: readonly RankedNode[], facts: SchedulingFact
   const copies = [...kinds.values()].map(({ ranked }) => ranked);
   const copyFacts: SchedulingFacts = { ofPod: facts.ofPod, ofNode: (node) => schedulingOf.get(node) ?? {} };
   return ({ pod, scheduling, nodeName }) => {
-    // A new node doesn't help a pod that is bound to another, or that needs a zone of its own.
+    // A new node doesn't help a pod that is bound to a specific node, or whose anti-affinity is wider than one node, such as a
+    // zone.
     const isBound = scheduling.rules?.antiAffinity.some(({ topologyKey }) => topologyKey !== hostnameLabel);
     if (nodeName !== undefined || isBound) return false;
     // A pod that uses more than the empty node has would be evicted there.

@@ -19,7 +19,7 @@ import { isOfNode, memoryOf } from './nodes-needed.ts';
 import { type NewPod, type Obstacle, type Placement, placePods } from './place-pods.ts';
 import { type PlacementLimits, placementLimits } from './unknown-facts.ts';
 
-/** It fits on no remaining node. */
+/** A pod that fits on no remaining node. */
 interface PendingPod extends PodSummary {
   readonly obstacles: readonly Obstacle[];
   /** Set if nodes like its own are added on demand. */
@@ -103,7 +103,7 @@ function isPrioritized({ priority }: Pick<Pod, 'priority'>): boolean {
   return priority > 0;
 }
 
-/** A higher count would not change what to do, and takes longer to simulate. */
+/** Counting stops here: a higher count would not change the advice, and takes longer to simulate. */
 export const mostSpareNodes = 10;
 
 /**

@@ -57,7 +57,7 @@ interface Host extends Arrivals {
   /** All other resources. */
   readonly free: Map<string, number>;
   readonly takenPorts: HostPort[];
-  /** Nodes only fill up, so the other replicas of a refused pod need no check. */
+  /** The scheduling of the last pod that didn't fit here. Nodes only fill up, so its other replicas need no check. */
   lastRefused: PodScheduling | undefined;
 }
 
@@ -90,7 +90,7 @@ export function placePods(
   const pending: PendingPod[] = [];
   const fitsNowhere = new Map<PodScheduling, readonly Obstacle[]>();
   const openHostOf = openHostSearch(hosts);
-  // By `needsOf`, until the next pod is placed.
+  // Caches obstacles by `needsOf`, until the next pod is placed.
   const sameObstacles = new Map<string, readonly Obstacle[]>();
   for (const one of pods.toSorted(compareStart)) {
     const { pod, scheduling, nodeName } = one;
@@ -138,7 +138,10 @@ export function requestedBytes(pod: Pod, { requests }: PodScheduling): number {
   return requests?.get('memory') ?? memoryOf(pod) ?? 0;
 }
 
-/** Its taints are unknown, and it runs only DaemonSets and static pods, like a node of the control plane. */
+/**
+ * Whether a node is assumed to be tainted: its taints are unknown, and it runs only DaemonSets and static pods, like a control
+ * plane node.
+ */
 export function seemsReserved({ pods }: RankedNode, { taints }: NodeScheduling): boolean {
   return taints === undefined && pods.every(({ pod }) => isOfNode(pod));
 }
@@ -238,7 +241,7 @@ function needsOf({ pod, scheduling, needsWindows }: NewPod): string {
   ]);
 }
 
-/** Pods come in the order of their size, so older searches are rarely needed again. */
+/** The most searches to cache. Pods are placed in order of size, so older searches are rarely needed again. */
 const mostSearches = 32;
 
 /**

@@ -1,4 +1,4 @@
-/** What the API server makes of the pods of manifests: defaults first, then validation, LimitRanges and quotas. */
+/** Simulates how the API server admits the pods of manifests: defaults first, then validation, LimitRanges and quotas. */
 
 import { brokenBounds, withRangeDefaults } from '../cluster/limit-ranges.ts';
 import { objectWorkloadLookup } from '../cluster/owner.ts';
@@ -31,7 +31,7 @@ export interface TargetCluster {
   readonly nodes: readonly RankedNode[];
   /** Undefined if the source has no objects of Kubernetes. */
   readonly objects: NamespaceObjects | undefined;
-  /** Of the API server's version. */
+  /** The rules for the API server's version. */
   readonly rules: KubeletRules;
 }
 

@@ -24,7 +24,7 @@ export interface Answer<Row> {
   readonly lastDroppedAtMs?: number | undefined;
 }
 
-/** One copy of each label value. Every answer about pods repeats their names, which are half of its memory. */
+/** Interns label values. Every response about pods repeats their names, which would take half of its memory. */
 export type SharedNames = Map<string, string>;
 
 export interface InstantQuery {
@@ -35,7 +35,7 @@ export interface InstantQuery {
   readonly signal?: AbortSignal | undefined;
   /** Used and filled while the answer is read. */
   readonly names?: SharedNames | undefined;
-  /** See history-client.ts. A range query always is. */
+  /** True for a query about history; see history-client.ts. Range queries always count as such. */
   readonly isHistory?: boolean;
   /** See downsampling.ts. */
   readonly allowsDownsampled?: boolean | undefined;

@@ -49,7 +49,10 @@ const backends: Readonly<Record<PrometheusSettings['prometheusDialect'], Backend
   },
 };
 
-/** Only parameters that results don't depend on. The backend also cancels a query if the connection closes. */
+/**
+ * Matches an error that rejects a parameter which results don't depend on. `timeout` is one, because the backend also cancels a
+ * query when the connection closes.
+ */
 const rejection = /\b(?:name|parameter|field|value at):? ["'`]?(stats|timeout)\b/i;
 
 export function createDialect(settings: PrometheusSettings): Dialect {

@@ -1,4 +1,7 @@
-/** For a query whose empty answer is good news, such as "no kills": tells that from a store that answered with nothing. */
+/**
+ * Guards queries whose empty result is good news, such as "no kills", against a store that wrongly returns nothing. A "witness"
+ * series that must exist is added to the query.
+ */
 import type { Answer, InstantQuery, Labels, PrometheusClient, RangeQuery } from './client.ts';
 import { PrometheusError } from './failures.ts';
 import { withLabel } from './promql.ts';
@@ -17,7 +20,7 @@ export function incompleteAnswer(id: string): PrometheusError {
   return new PrometheusError({ kind: 'partial', message }, { id, url: 'the backend' });
 }
 
-/** Adds the witness to each query that reaches its time. An answer without it fails. */
+/** Adds the witness to each query that ends at or after the witness's time. A response without the witness is an error. */
 export function withWitness(client: PrometheusClient, witness: Witness): PrometheusClient {
   async function ask<Query extends InstantQuery | RangeQuery, Row extends { readonly labels: Labels }>(
     send: (query: Query) => Promise<Answer<Row>>,

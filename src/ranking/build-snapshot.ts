@@ -48,7 +48,7 @@ export function buildSnapshot(parts: SnapshotParts, settings: SnapshotSettings):
   return finishAtOnce(rankCluster(parts, settings));
 }
 
-/** The same in steps, because it takes seconds on the largest clusters. */
+/** `buildSnapshot` in steps that yield to the event loop, because it takes seconds on the largest clusters. */
 export function* rankCluster(
   { cluster, history, inputs, kubelets }: SnapshotParts,
   { threshold, diskThresholds, windowMs, requestMargin, exceptions, hasClusterLabel }: SnapshotSettings,

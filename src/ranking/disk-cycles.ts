@@ -1,27 +1,32 @@
-/** Image collection and log rotation fill and empty a disk again and again. Such growth ends where it ended before. */
+/**
+ * Image garbage collection and log rotation fill and empty a disk in cycles. Such growth is expected to end where it did before.
+ */
 import type { Growth } from './signal-row.ts';
 
 /** A level at which a disk stopped filling by itself. */
 export interface TurningPoint {
   readonly available: number;
-  /** The most that it lost in one hour on the way there. */
+  /** The most free space that the disk lost in one hour on the way to this level. */
   readonly hourlyFall: number;
 }
 
 export interface DiskHour {
-  /** The least of that hour. */
+  /** The lowest value of that hour. */
   readonly available: number;
   readonly hadPressure: boolean;
 }
 
-/** A smaller rise is noise. */
+/** A rise in free space below this share of the capacity is noise. */
 const leastRiseShare = 0.01;
-/** A cycle ends a little earlier or later each time. */
+/** How much fuller than before a cycle may get, as a share of the capacity, because each ends at a slightly different level. */
 const toleratedShare = 0.0025;
-/** Growth is measured over minutes, and pulls of images come in bursts. */
+/** How much faster than before growth may be. It is measured over minutes, not hours, and image pulls come in bursts. */
 const burstFactor = 3;
 
-/** @param hours oldest first. Turns next to pressure don't count, because evictions may have caused them. */
+/**
+ * Finds the levels at which a disk stopped filling. Turns near DiskPressure don't count, because evictions may have caused them.
+ * @param hours oldest first.
+ */
 export function turningPoints(hours: readonly DiskHour[], capacity: number): TurningPoint[] {
   const points: TurningPoint[] = [];
   let hourlyFall = 0;
@@ -38,11 +43,14 @@ export function turningPoints(hours: readonly DiskHour[], capacity: number): Tur
 export interface DiskLevel {
   readonly available: number;
   readonly capacity: number;
-  /** Until the first threshold. */
+  /** What is left until the first threshold. */
   readonly headroom: number;
 }
 
-/** Nothing is expected of growth that has ended harmlessly at this level or a fuller one, and that is no faster than then. */
+/**
+ * Sets the expected growth to 0 if the disk has filled about as fast before, and stopped harmlessly at this level or a fuller
+ * one.
+ */
 export function withPrecedents(growth: Growth, now: DiskLevel, points: readonly TurningPoint[]): Growth {
   const isPrecedent = ({ available, hourlyFall }: TurningPoint): boolean =>
     available > now.available - now.headroom &&

@@ -3,10 +3,13 @@ import { nearLimitRatio } from '../cluster/memory-limits.ts';
 
 /** Below this share of the limit, growth is not judged. */
 export const watchedRatio = 0.6;
-/** Slow growth is judged later, because that still leaves time for the alert to arrive. */
+/** Slow growth is only judged from this share of the limit on, which still leaves time for the alert to arrive. */
 const slowRatio = 0.75;
 
-/** Memory has to rise in each of three steps, and reach the limit within the horizon. Samples are `sampleMinutes` apart. */
+/**
+ * The time scales on which growth is judged, fastest first. Memory has to rise in each of three steps, and reach the limit within
+ * the horizon. Samples are `sampleMinutes` apart.
+ */
 export const paces = [
   { stepMinutes: 3, horizonMinutes: 15, lookBackMinutes: 120, sampleMinutes: 1 },
   // Longer than a day, so that a daily rise is compared with yesterday's peak.
@@ -14,13 +17,13 @@ export const paces = [
   { stepMinutes: 240, horizonMinutes: 720, lookBackMinutes: 36 * 60, sampleMinutes: 10 },
 ] as const;
 
-/** A younger container is still starting. */
+/** A container younger than this is still starting, so its growth is not judged. */
 const startMinutes = 10;
 
-/** Held memory since the container's last start; undefined = no sample. */
+/** Returns the held memory of the container's current run at an earlier time; undefined = no sample. */
 export type MemoryBefore = (minutesAgo: number) => number | undefined;
 
-/** Undefined unless the container is growing into its limit. */
+/** Seconds until the held memory reaches the limit. Undefined unless the container is growing toward it. */
 export function secondsUntilLimit(before: MemoryBefore, limitBytes: number): number | undefined {
   const usedBytes = before(0) ?? 0;
   if (usedBytes < watchedRatio * limitBytes || before(startMinutes) === undefined) return undefined;
@@ -37,13 +40,16 @@ export function secondsUntilLimit(before: MemoryBefore, limitBytes: number): num
 /** What makes a kill come before the held memory reaches the limit. */
 export interface EarlierEnds {
   readonly usedBytes: number;
-  /** More that may be held, if the source can't tell. */
+  /** Additional memory that may or may not be held, because the source can't tell. */
   readonly unsureBytes: number;
   /** The peaks of its earlier runs. */
   readonly earlierPeaks: readonly number[];
 }
 
-/** A countdown errs early: it ends where the container died before, and counts all memory that may be held. */
+/**
+ * The lower bound of the countdown to a kill. It counts all memory that may be held, and ends at the level where an earlier run
+ * of the container died.
+ */
 export function earliestSeconds(mostSeconds: number, limitBytes: number, ends: EarlierEnds): number {
   const { usedBytes, unsureBytes, earlierPeaks } = ends;
   const diedAtBytes = Math.max(0, ...earlierPeaks);
@@ -53,7 +59,7 @@ export function earliestSeconds(mostSeconds: number, limitBytes: number, ends: E
   return Math.round((mostSeconds * (endBytes - usedBytes)) / (limitBytes - usedBytes));
 }
 
-/** With less time left, a warning would come too late if this growth is not the usual one. */
+/** With less time left, growth is never dismissed as a warm-up, because a later warning would come too late. */
 const leastNoticeSeconds = 7 * 60;
 
 /**
@@ -66,7 +72,7 @@ export function isWarmUp(growth: Growth, usualBytes: number | undefined): boolea
   return usedBytes <= Math.min(usualBytes + 5 * noiseRatio * limitBytes, nearLimitRatio * limitBytes);
 }
 
-/** Of a container that is growing into its limit. */
+/** The growth of a container toward its limit. */
 export interface Growth {
   readonly usedBytes: number;
   readonly limitBytes: number;
@@ -76,17 +82,20 @@ export interface Growth {
   readonly sinceMs: number;
 }
 
-/** Whether growth from one share of the limit to another could be announced by the next such look, if it goes on. */
+/**
+ * Whether a container may need a warning by the next comparison, if it keeps growing. `before` and `now` are shares of its limit,
+ * `minutes` apart.
+ */
 export function mayReachLimit(before: number, now: number, minutes: number): boolean {
   const [fast, medium] = paces;
   const { horizonMinutes } = now + (now - before) < slowRatio ? fast : medium;
-  // Twice as fast, because growth is uneven.
+  // Assume twice the measured rate, because growth is uneven.
   return now + (2 * (now - before) * (minutes + horizonMinutes)) / minutes >= 1;
 }
 
 type Pace = (typeof paces)[number];
 
-/** Less of the limit per step is noise, however little is left. */
+/** Growth per step below this share of the limit is noise, however little room is left. */
 const noiseRatio = 0.002;
 
 function growthPerStep(before: MemoryBefore, leftBytes: number, pace: Pace): number | undefined {
@@ -95,15 +104,20 @@ function growthPerStep(before: MemoryBefore, leftBytes: number, pace: Pace): num
   const least = Math.min(first, middle, last);
   const isRising = least > noiseRatio * (at(0) + leftBytes);
   if (!isRising || least * pace.horizonMinutes < leftBytes * pace.stepMinutes) return undefined;
-  // Long steps hide that growth has just ended, as at a daily peak. Short ones have too few samples to tell.
+  // Long steps would hide that growth has just ended, as at a daily peak, so check the last quarter step too. The shortest step
+  // has too few samples for that.
   if (pace !== paces[0] && at(0) - at(1 / 4) < least / 8) return undefined;
-  // A heap or a cache that warms up grows less with each step. The sum of all further steps is a geometric series.
+  // A heap or cache that warms up grows less with each step. Sum the further steps as a geometric series, and ignore growth that
+  // levels off below the limit.
   const slowing = Math.sqrt(last / first);
   if (slowing < 1 && (last * slowing) / (1 - slowing) < leftBytes) return undefined;
   return (first + middle + last) / 3;
 }
 
-/** A container that came down from this level before, as after a garbage collection, is expected to do so again. */
+/**
+ * Whether the usage is higher than ever in the lookback. A container that came down from this level before, as after a garbage
+ * collection, is expected to do so again.
+ */
 function isNewHigh(before: MemoryBefore, usedBytes: number, pace: Pace): boolean {
   for (let ago = 3 * pace.stepMinutes; ago <= pace.lookBackMinutes; ago += pace.sampleMinutes) {
     if ((before(ago) ?? 0) > usedBytes) return false;

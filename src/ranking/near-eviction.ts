@@ -10,17 +10,19 @@ import type { Trend } from './trend.ts';
 /** With more headroom than this share of its capacity, a node is never near an eviction. */
 export const nearShare = 0.25;
 
-/** With less, a node is near an eviction even without growth. It must not exceed `tightRatio`. */
+/** With less headroom than this share, a node is near an eviction even without growth. It must not exceed `tightRatio`. */
 const lowShare = 0.03;
 
-/** How far ahead growth counts on a tight disk. */
+/** How many hours ahead growth is projected on a disk with little headroom. */
 const collectedHours = 6;
 
-/** Growth is measured over both, and the slower one counts: it must have lasted, and must not have stopped. */
+/** Growth is measured over both spans, and the slower rate counts: it must have lasted, and must not have stopped. */
 export const spanMinutes = [10, 30] as const;
-/** For this many minutes, a pod that starts takes the memory that it needs anyway. */
+/** Memory that a pod takes in its first minutes is its normal startup, not growth. */
 export const startMinutes = 2;
-/** A new container grows only if it did so in both periods between these times and now, because one may be its start. */
+/**
+ * A new container counts as growing only if it grew in both periods between these times and now, because one may be its startup.
+ */
 export const recentMinutes = [startMinutes, 2 * startMinutes] as const;
 const horizonMinutes = 60;
 const negligibleShare = 0.1;
@@ -33,7 +35,7 @@ export type Grown = readonly (number | undefined)[];
 
 export interface GrowingContainer {
   readonly grownBytes: Grown;
-  /** What it took by starting, which is not growth. */
+  /** The memory that it took during startup, which doesn't count as growth. */
   readonly startedBytes: Grown;
   /** Left until its own memory limit. */
   readonly roomBytes: number;
@@ -73,14 +75,20 @@ function recentRate(usedAgo: UsageAgo): number | undefined {
   return Math.max(0, Math.min(now - last, last - first)) / startMinutes;
 }
 
-/** A new pod may have replaced one that left, so its start must not hide the growth of other containers. */
+/**
+ * The fall of the headroom without container startups, but no less than the containers' own growth. A new pod may have replaced
+ * one that left, so subtracting its startup alone could hide that growth.
+ */
 function withoutStarts(fallenBytes: number, containers: readonly GrowingContainer[], span: number): number {
   const sum = (field: 'grownBytes' | 'startedBytes'): number =>
     containers.reduce((total, container) => total + (container[field][span] ?? 0), 0);
   return Math.max(fallenBytes - sum('startedBytes'), Math.min(fallenBytes, sum('grownBytes')));
 }
 
-/** @param fallen by how much the headroom fell. Returns undefined if that is unknown. */
+/**
+ * Projects the growth of the next hour; undefined if it is unknown.
+ * @param fallen by how much the headroom fell in each span.
+ */
 export function projectGrowth(
   fallen: Grown,
   containers: readonly GrowingContainer[] = [],
@@ -94,7 +102,8 @@ export function projectGrowth(
     const endingBytes = ending.reduce((sum, { grownBytes }) => sum + perHour(grownBytes[span]), 0);
     const roomBytes = ending.reduce((sum, container) => sum + container.roomBytes, 0);
     const otherBytes = hourly - endingBytes;
-    // Growth that is almost all theirs ends when they are killed at their limits, which frees their memory.
+    // If almost all growth is from containers that will reach their limits, it ends when they are killed, which frees their
+    // memory.
     const isTheirs = otherBytes > 0 && otherBytes < negligibleShare * endingBytes;
     const shareOfHour = isTheirs ? roomBytes / endingBytes : 1;
     const expected = Math.round(roomBytes + shareOfHour * otherBytes);
@@ -105,7 +114,7 @@ export function projectGrowth(
   return { hourly: least('hourly'), expected: least('expected'), ending: least('ending') };
 }
 
-/** Whether growth can decide anything, and so is worth querying. */
+/** Whether the headroom is small enough for growth to matter, so that growth is worth querying. */
 export function isWithinReach({ headroom, capacity }: Trend): boolean {
   return headroom < nearShare * capacity;
 }
@@ -127,7 +136,7 @@ function isLow(trend: Trend): boolean {
   return headroom + passing < lowShare * capacity;
 }
 
-/** The limits and starts of containers can only clear a node that grows and is near an eviction without them. */
+/** Whether containers are worth querying. Their limits and startups can only clear a node that grows and is near an eviction. */
 export function dependsOnContainers(trend: Trend): boolean {
   return trend.headroom >= 0 && (trend.growth?.hourly ?? 0) > 0 && isNearEviction(trend);
 }

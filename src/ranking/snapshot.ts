@@ -37,7 +37,7 @@ export interface RankedPod {
    * if only an upper bound is known.
    */
   readonly distanceBytes: number | undefined;
-  /** The same at most: the page cache of evicted pods may be freed with them, or stay. */
+  /** The upper bound of `distanceBytes`. They differ because the page cache of evicted pods may or may not be freed with them. */
   readonly distanceAtMostBytes: number | undefined;
   readonly timeOverRequestRatio: number | undefined;
   /** Hours of the window with memory usage of the pod. */
@@ -62,12 +62,12 @@ export interface NodeDays {
   readonly daysWithData: number;
   readonly daysAtThreshold: number;
   readonly lowestHeadroomBytes: number;
-  /** A signal has no history, so the headroom may have been lower. */
+  /** True if one of the memory signals has no history, so the headroom may have been lower. */
   readonly isUpperBound: boolean;
 }
 
 export interface RankedNode {
-  /** Only at a refresh of the service that follows a start or an outage. Never stored. */
+  /** Set only at the service's first refresh after a start or an outage. Never stored. */
   readonly pastTrends?: PastTrends | undefined;
   readonly node: Omit<Node, 'pods'>;
   /** Thresholds, headroom, order and state by signal. Read these; `withSignalRows` computes them from the other fields. */
@@ -75,14 +75,16 @@ export interface RankedNode {
   /** Hard thresholds of disk and process IDs, in the unit of the signal; a missing one is unknown. */
   readonly diskAndPidThresholds?: Readonly<ByDiskOrPidSignal<number>> | undefined;
   readonly softDiskAndPidThresholds?: Readonly<ByDiskOrPidSignal<number>> | undefined;
-  /** Of all signals, in their units. Only if the kubelet was read, and has any. */
+  /** The minimum reclaim of each signal, in its unit. Set only if the kubelet's configuration was read and has any. */
   readonly minimumReclaims?: Readonly<Partial<Record<RowSignal, number | undefined>>> | undefined;
   readonly diskAndPidSource?: ThresholdSource | undefined;
   /** Read it with `keptScheduling`. */
   readonly scheduling?: KeptScheduling | undefined;
   /** Of the disk signals that are close enough to their threshold for growth to matter. */
   readonly diskGrowth?: Readonly<ByDiskOrPidSignal<Growth>> | undefined;
-  /** Only from snapshot files of earlier releases, so that a copy of one is whole. Nothing else reads it. */
+  /**
+   * Set only by snapshot files of earlier releases, and kept so that copying such a file loses nothing. Nothing else reads it.
+   */
   readonly alerts?: readonly string[] | undefined;
   // The remaining fields are about memory.
   /** Undefined without history, or with too much headroom for growth to matter. */
@@ -113,9 +115,9 @@ export interface WorkloadSummary extends Omit<SizingFacts, 'margin' | 'isLeaking
   readonly peakBytes: number | undefined;
   /** The worst of its pods; undefined = none found. */
   readonly leak: LeakTrend | undefined;
-  /** What shows the cause of its kills. */
+  /** The evidence for the cause of its OOM kills. */
   readonly killProof?: KillProof | undefined;
-  /** Those with open kills, the most urgent first. Snapshot files don't have them. */
+  /** Its containers with OOM kills that are not fixed yet, the most urgent first. Snapshot files don't have them. */
   readonly killedContainers?: readonly KilledContainer[] | undefined;
   readonly recommendedRequestBytes: number | undefined;
   readonly confidence: Confidence | undefined;
@@ -146,7 +148,7 @@ export interface Snapshot {
   /** The options that direct printed kubectl commands to this cluster. Never stored. */
   readonly kubectlFlags?: readonly string[];
   readonly windowSeconds: number;
-  /** Share of the window's hours that have been read and are no gap. */
+  /** Share of the window's hours that have been read and have no gap in the store. */
   readonly windowCoverageRatio: number;
   /** Share of the hours that were read, but in which the store has a gap; undefined = none. */
   readonly windowGapRatio?: number | undefined;

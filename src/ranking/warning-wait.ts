@@ -6,10 +6,10 @@ const minuteMs = 60_000;
 
 export const waitMinutes = 15;
 
-/** A signal that is near again within this time has the same problem, and doesn't wait again. */
+/** A signal that is near an eviction again within this time has the same problem, and warns without another wait. */
 export const holdMinutes = 60;
 
-/** Headroom must have fallen in two such spans in a row, which a single step doesn't cause. */
+/** To skip the wait, the headroom must have fallen in two spans of this length in a row, which a one-time drop doesn't cause. */
 const fallMinutes = 5;
 
 /** A change of less than this share of the capacity is not stored, so a steady signal takes one reading. */
@@ -20,7 +20,7 @@ interface Measurement {
   readonly headroom: number;
 }
 
-/** What is remembered of one signal of a node. */
+/** The warning state of one signal of a node, like the pending state of a Prometheus alert. */
 export interface Wait {
   /** Oldest first. */
   readonly readings: readonly Measurement[];
@@ -32,7 +32,7 @@ export interface Wait {
 
 export const noWait: Wait = { readings: [], isDue: false };
 
-/** The wait of a service that had seen these measurements. */
+/** Replays past measurements, to get the state that a service would have if it had seen them. */
 export function waitAfter(trends: readonly TimedTrend[]): Wait {
   return trends.reduce((wait, trend) => advanceWait(wait, trend, trend.atMs), noWait);
 }
@@ -46,7 +46,7 @@ export function advanceWait(before: Wait, trend: Trend, atMs: number): Wait {
     atMs - nearSinceMs >= waitMinutes * minuteMs ||
     (lastDueMs !== undefined && atMs - lastDueMs <= holdMinutes * minuteMs) ||
     outrunsWait(readings, trend, atMs);
-  // A spike past the threshold was no warning that a later one could continue.
+  // A spike past the threshold doesn't start the hold time, so the next warning still has to wait.
   return { readings, nearSinceMs, lastDueMs: isDue && trend.headroom >= 0 ? atMs : lastDueMs, isDue };
 }
 
@@ -56,7 +56,7 @@ function withReading(
   atMs: number,
 ): Measurement[] {
   const oldest = readings.findLastIndex((one) => one.atMs <= atMs - 2 * fallMinutes * minuteMs);
-  // The clock may have stepped back.
+  // Also drop measurements from the future, in case the clock was set back.
   const kept = readings.filter((one, i) => i >= oldest && one.atMs < atMs);
   const last = kept.at(-1);
   const isSteady = last !== undefined && Math.abs(last.headroom - headroom) < noiseShare * capacity;
@@ -68,7 +68,7 @@ function outrunsWait(readings: readonly Measurement[], { headroom, growth }: Tre
   const [middle, first] = [1, 2].map(
     (spans) => readings.findLast((one) => one.atMs <= atMs - spans * fallMinutes * minuteMs)?.headroom,
   );
-  // Just after a start, only the growth that the backend shows is known.
+  // Just after a start there are too few measurements, so use the growth that was queried from the backend.
   const perMinute =
     middle === undefined || first === undefined
       ? (growth?.expected ?? 0) / 60

@@ -29,7 +29,7 @@ interface Tally {
   readonly pods: Pod[];
   seenReplicas: number;
   requestBytes: number | undefined;
-  /** The two highest. */
+  /** The two highest peaks among its pods. */
   podPeaks: readonly [number, number];
 }
 
@@ -109,7 +109,7 @@ function summarize(
   const arePeaksKnown = isHistoryRead && !tally.pods.some(({ hasTwoValues }) => hasTwoValues);
   const hourly =
     hours && arePeaksKnown ? summarizeHourlyPeaks(hours, requestBytes, requestRatios) : undefined;
-  // Field by field: a copy of this many fields would be a hash table, and ten times as large.
+  // Built field by field: V8 would store a spread copy of this many fields as a hash table, which is ten times as large.
   const summary: WorkloadSummary = {
     workload,
     isStatic: tally.isStatic,
@@ -155,7 +155,7 @@ export type MeasuredWorkload = Omit<
   'peakBytes' | 'recommendedRequestBytes' | 'confidence' | 'abstention'
 >;
 
-/** A snapshot keeps only the result, to save memory. The review asks again, for the reasons behind it. */
+/** A snapshot keeps only the result, to save memory. The review calls this again to get the reasons behind it. */
 export function recommendForWorkload(
   measured: MeasuredWorkload,
   { margin }: SizingRule,
@@ -167,9 +167,9 @@ export function recommendForWorkload(
   );
 }
 
-/** With fewer pods than this, a single one is too important to ignore. */
+/** A single pod's spike is only ignored in workloads with at least this many pods. */
 const LEAST_PODS = 5;
-/** Three hours of a week. */
+/** The largest share of the hours that a spike may last: three hours of a week. */
 const SPIKE_HOURS_RATIO = 0.02;
 
 /**
@@ -184,7 +184,7 @@ function peakWithoutSpike(
 ): number | undefined {
   const { peakBytes, observedHours } = hourly;
   if (pods.length < LEAST_PODS) return undefined;
-  // The peak of a replaced pod says nothing about the pods next to it, which were replaced, too.
+  // If a deleted pod had the peak, the current pods can't show that it was a lone spike: its siblings were replaced, too.
   if (peakBytes > highestBytes) return undefined;
   const coveredBytes = nextBytes * (1 + marginShare(nextBytes, margin, hourly));
   const above = hours.filter((bytes) => bytes > coveredBytes).length;

@@ -25,7 +25,7 @@ export function applicationSet(set: unknown, surroundings: Surroundings): Source
       ...bindingsOf(common, surroundings.tree).flatMap((binding) =>
         sourcesOf(filledIn(common, binding), { doubt }),
       ),
-      // An edit of what this one reads would reach clusters that the repository doesn't list.
+      // Block edits of what an open-ended generator deploys: they would reach clusters that the repository doesn't list.
       ...sourcesOf(common, one.isOpen ? { doubt, obstacle } : { doubt }),
     ];
   });
@@ -48,7 +48,10 @@ function applicationOf(set: unknown, { parameters, template, isOpen }: Generated
   return { object, isComplete: patch !== undefined && !JSON.stringify(deciding).includes('{{') };
 }
 
-/** The template is shared by all Applications, so it is no place for the values or patches of one. */
+/**
+ * Marks a source as declared by the ApplicationSet. Its template is shared by all Applications, so values and patches for one of
+ * them must not be written there.
+ */
 function ownedBy(set: unknown, { files }: Generated, source: Source): Source {
   const owned = {
     declaredBy: [set],
@@ -65,7 +68,7 @@ function ownedBy(set: unknown, { files }: Generated, source: Source): Source {
   };
 }
 
-/** The folders and values files that have an unknown parameter, from the top of the repository. */
+/** The paths of folders and values files that contain an unknown parameter, relative to the root of the repository. */
 function openPaths(object: unknown): string[] {
   return sourcePaths(object)
     .flatMap((path) => {
@@ -78,7 +81,7 @@ function openPaths(object: unknown): string[] {
     .filter((path) => unknownParameter.test(path));
 }
 
-/** A path can start with the place of this repository in a larger one, which is empty here. */
+/** Sets a leading parameter to '' if the rest of the path exists. It is then the location of this repository in a larger one. */
 function emptyPrefixes(object: unknown, tree: WorkingTree): Parameters {
   return new Map(
     openPaths(object).flatMap((path) => {
@@ -89,7 +92,7 @@ function emptyPrefixes(object: unknown, tree: WorkingTree): Parameters {
   );
 }
 
-/** The values of unknown parameters that the names of files show, such as `prod` for `envs/{{env}}/values.yaml`. */
+/** Infers the values of unknown parameters from file names, such as `prod` for `envs/{{env}}/values.yaml`. */
 function bindingsOf(object: unknown, tree: WorkingTree): Parameters[] {
   const paths = [...tree.under('.'), ...tree.folders()];
   return openPaths(object).flatMap((path) => {

@@ -36,9 +36,9 @@ export interface Search extends Target {
   readonly renderer: Renderer;
   readonly state: State;
   readonly scope: string;
-  /** Those that decide the amount. */
+  /** The literals in files that determine the amount. */
   readonly literals: readonly Literal[];
-  /** Hears why a file that would do can't be edited. */
+  /** Called with the reason if a suitable file can't be edited. */
   readonly onRefused: (reason: string) => void;
 }
 
@@ -102,7 +102,7 @@ function* objectEdits(search: Search): Generator<Edits> {
 async function* releaseEdits(search: Search, source: ReleaseSource): AsyncGenerator<Edits> {
   const { literals } = search;
   const { folder } = source.chart;
-  // The defaults of a chart may have users that the repository doesn't show, even if a release lists them as its own.
+  // Edit a chart's own values.yaml late, even if a release lists it: it may have users that the repository doesn't show.
   const defaults = folder === undefined ? [] : [pathFrom(folder, 'values.yaml')];
   const files = filesIn(source.layers)
     .filter((file) => !defaults.includes(file))
@@ -132,7 +132,7 @@ async function* releaseEdits(search: Search, source: ReleaseSource): AsyncGenera
     yield* patches(search, declaration, withValue({}, path, value));
 }
 
-/** A patch of a custom resource would replace a list as a whole. */
+/** Whether a path has no list index. A patch of a custom resource would replace a list as a whole. */
 function hasOnlyKeys(path: Path): boolean {
   return path.every((key) => typeof key === 'string');
 }
@@ -141,7 +141,7 @@ function amountOf({ goal }: Pick<Search, 'goal'>): string {
   return memoryList(goal.change.toBytes).memory;
 }
 
-/** The amount alone, or else with all rendered resources: some charts drop a preset as soon as one of them is set. */
+/** Two ways to set the amount: alone, or with all rendered resources, because some charts drop a preset once any is set. */
 function settingsAt(search: Search, path: Path): Setting[] {
   const { place, goal } = search;
   const alone = { path, value: amountOf(search) };
@@ -151,7 +151,7 @@ function settingsAt(search: Search, path: Path): Setting[] {
   return [alone, { path: path.slice(0, -2), value: all }];
 }
 
-/** Those in the chosen folder first, and then patches before the bases that they change. */
+/** The files of the rendering: those in the chosen folder first, and patches before the bases that they change. */
 function filesOf({ place, scope }: Search): string[] {
   const files = inputsOf(place.chain).reverse();
   return [...files.filter((file) => isUnder(file, scope)), ...files.filter((file) => !isUnder(file, scope))];
@@ -162,7 +162,7 @@ function* replacements({ state, goal }: Search, literals: readonly Literal[]): G
     yield new Map([[literal.file, withAmount(state.tree.text(literal.file), literal, goal.change.toBytes)]]);
 }
 
-/** Sets a Flux variable that has its default, in the Kustomization of this environment. */
+/** Overrides a Flux variable that uses its default, in the Kustomization of this environment. */
 function* variableEdits(search: Search): Generator<Edits> {
   const { source } = search.place.chain.find((one) => one.source.type === 'kustomize') ?? {};
   if (source?.type !== 'kustomize' || !source.variables?.isOn) return;
@@ -173,7 +173,7 @@ function* variableEdits(search: Search): Generator<Edits> {
   }
 }
 
-/** Changes an anchored amount, after its aliases got copies of the old one. */
+/** Changes an amount that has a YAML anchor, after replacing its aliases with copies of the old value. */
 function* aliasEdits({ state, goal }: Search, literals: readonly Literal[]): Generator<Edits> {
   for (const literal of literals) {
     const text = withoutAliasesOf(state.tree.text(literal.file), literal.start);
@@ -194,7 +194,7 @@ function* documentEdits(
   }
 }
 
-/** A prefix or suffix may have been added to the name, usually with a hyphen. */
+/** The documents that a rendered object may come from. Its name may have gained a prefix or suffix, usually with a hyphen. */
 function documentsOf(search: Search, object: unknown): WrittenDocument[] {
   const [kind = '', name = ''] = [textAt(object, 'kind'), textAt(object, 'metadata', 'name')];
   const all = filesOf(search).flatMap((file) => {
@@ -223,7 +223,7 @@ function* valuesEdits(
   }
 }
 
-/** The key of the values that sets the amount, found by giving each likely key a marker. */
+/** Finds the key in a chart's values that sets the amount, by rendering with a distinct marker amount in each likely key. */
 async function valuePaths(search: Search, source: ReleaseSource): Promise<readonly Path[]> {
   const { renderer, state, place, goal } = search;
   if (at(place.object, 'kind') === valuesKind) return [goal.path.slice(1)];
@@ -264,7 +264,10 @@ async function valuePaths(search: Search, source: ReleaseSource): Promise<readon
   return [];
 }
 
-/** With all amounts of the workload. It lists every container, because kustomize moves those of a patch to the front. */
+/**
+ * The body of a patch with all amounts that the workload still needs. It lists every container, because kustomize moves patched
+ * containers to the front.
+ */
 function patchBody({ place: { object, goals } }: Search): unknown {
   const pod = podSpecPath(textAt(object, 'kind') ?? '');
   const open = goals.filter((goal) => !isReached(object, goal));
@@ -314,7 +317,10 @@ interface PatchEntry {
   readonly patch: string;
 }
 
-/** First without a target, which kustomize applies ten times faster. That needs the name and namespace of the manifest. */
+/**
+ * The ways to list a patch. The form without a target is first, because kustomize applies it ten times faster, but it needs the
+ * manifest's name and namespace.
+ */
 function patchEntries(search: Search, object: unknown, body: Mapping): PatchEntry[] {
   const [kind = '', name = ''] = [textAt(object, 'kind'), textAt(object, 'metadata', 'name')];
   const patchOf = (metadata: object): string =>

@@ -28,12 +28,15 @@ export interface PackedChart {
 }
 
 export interface MissingChart {
-  /** Where its values are. */
+  /** The path of its values within the parent's values. */
   readonly keys: readonly string[];
   readonly reason: string;
 }
 
-/** As `helm pull` leaves them, with or without `--untar`. @throws RepositoryError */
+/**
+ * Lists the charts in a folder, as `helm pull` leaves them with or without `--untar`.
+ * @throws RepositoryError
+ */
 export function listDownloadedCharts(folder: string): DownloadedChart[] {
   try {
     return readdirSync(folder).flatMap((entry) => {
@@ -107,7 +110,7 @@ export function packChart(
       );
       let path = contents.has(`${target}/Chart.yaml`) ? target : archive;
       if (local !== undefined && path !== target) {
-        // An archive of a local dependency is an old copy.
+        // Prefer the folder of a local dependency: its archive may be an old copy.
         if (archive !== undefined) contents.delete(archive);
         path = addLocal(pathFrom(folder, local), target, [...parents, key]);
       }

@@ -3,7 +3,7 @@
 import { wordsOf } from './words.ts';
 import type { RunningWorkload } from './workload.ts';
 
-/** A container, as the keys of its release can name it. */
+/** A running container, with the words by which keys in its release's values may refer to it. */
 export interface Component {
   readonly workload: RunningWorkload;
   readonly container: string;
@@ -13,7 +13,7 @@ export interface Component {
   readonly spellings: ReadonlySet<string>;
 }
 
-/** A key, followed by the names that its mapping gives itself. Outermost first. */
+/** The keys above a value, outermost first. Each entry is a key, followed by any names that its mapping declares for itself. */
 export type Trail = readonly (readonly string[])[];
 
 /** Words that describe structure and name no component. */
@@ -24,7 +24,10 @@ export function significantWords(name: string): string[] {
   return wordsOf(name).filter((word) => !structure.test(word));
 }
 
-/** `argo-cd` makes workloads named `argocd-…`, and `applicationSet` one named `…-applicationset`. */
+/**
+ * Each word of the names, and each run of up to four words joined. Joining is needed because `argo-cd` makes workloads named
+ * `argocd-…`, and `applicationSet` one named `…-applicationset`.
+ */
 export function spellingsOf(names: readonly string[]): ReadonlySet<string> {
   return new Set(
     names
@@ -69,7 +72,7 @@ function fits(key: string, { spellings }: Component): boolean {
   return spellings.has(wordsOf(key).join('')) || significantWords(key).every((word) => spellings.has(word));
 }
 
-/** The component's own words that the keys have. */
+/** The words of `ownWords` that appear in the keys. */
 export function namedWords(trail: Trail, component: Component): string[] {
   const named = spellingsOf(trail.flat().filter((key) => fits(key, component)));
   const { ownWords } = component;
@@ -86,8 +89,9 @@ export function namingScore(trail: Trail, component: Component): number {
 }
 
 /**
- * A key that the component lacks can be the chart's word for it, as `controller` is for Jenkins. It is not if it names
- * something else that runs, or if the workload has a name of its own that no key has.
+ * Whether the keys belong to another container. A key that doesn't match the component may just be the chart's word for it, as
+ * `controller` is for Jenkins. It counts as another's if it names something else that runs, or if the workload has its own name
+ * and no key mentions that.
  */
 export function belongsToAnother(
   trail: Trail,
@@ -110,7 +114,7 @@ export function belongsToAnother(
   );
 }
 
-/** True if the keys name a neighbor better, or as well while they lack a word of the component. */
+/** True if the keys match a neighbor better, or equally well while they lack one of the component's words. */
 export function isContested(trail: Trail, component: Component, neighbors: readonly Component[]): boolean {
   const isComplete = namedWords(trail, component).length === component.ownWords.length;
   const least = namingScore(trail, component) + Number(isComplete);
@@ -130,7 +134,7 @@ function namesContainerLast(trail: Trail, component: Component): boolean {
 const podFields =
   /^(enabled|image|replicas|replicaCount|resources|requests|limits|resourcesPreset|nodeSelector|tolerations|affinity|containers)$/;
 
-/** False for the address of a service, or a feature in the settings of the program. */
+/** Whether a mapping configures pods. False for the address of a service, or a feature in the program's own settings. */
 export function configuresPods(trail: Trail, fields: readonly string[]): boolean {
   const isSetting = trail.some(([key = '']) => /^(config|configs|configuration|settings|env)$/.test(key));
   return !isSetting && fields.some((field) => podFields.test(field));

@@ -19,9 +19,9 @@ export interface Outcome {
   /** `present`: the repository already has the amounts. `absent`: it doesn't have the workload. */
   readonly status: 'proven' | 'unproven' | 'present' | 'left' | 'absent';
   readonly files: readonly string[];
-  /** Why it is unproven or left. */
+  /** Why the status is `unproven` or `left`. */
   readonly reason: string | undefined;
-  /** Where a workload that is left probably has its amount. */
+  /** For a workload that is left unedited: the lines that probably hold its amount. */
   readonly pointers: readonly Pointer[];
 }
 
@@ -46,8 +46,8 @@ interface Progress {
 }
 
 /**
- * A workload gets all its changes or none.
- * @param running all workloads of the cluster, because those that stay can share a file with one that changes.
+ * Edits the repository. A workload gets all its changes or none.
+ * @param running all workloads of the cluster, because an unchanged one can share a file with one that changes.
  * @throws RepositoryError
  */
 export async function editRepository(
@@ -86,7 +86,7 @@ function success(wanted: RunningWorkload, { doubt }: Place, files: readonly stri
   return { wanted, status: doubt === undefined ? 'proven' : 'unproven', files, reason: doubt, pointers: [] };
 }
 
-/** Starts again without the workloads that got only a part of their changes. */
+/** Like `reach`, but starts over without the workloads that got only some of their changes. */
 async function reachWholly(
   places: ReadonlyMap<RunningWorkload, Place>,
   first: State,
@@ -105,7 +105,7 @@ async function reachWholly(
   return { ...rest, failed: new Map([...failed, ...rest.failed]) };
 }
 
-/** Each trial has the next amount of every workload. */
+/** Runs trials until every amount is set or has failed. Each trial tries the next amount of every workload. */
 async function reach(
   places: ReadonlyMap<RunningWorkload, Place>,
   first: State,

@@ -37,14 +37,18 @@ interface Ancestry {
 
 const top: Ancestry = { parents: [], declared: new Set() };
 
-/** What is in such a folder counts only if a declaration names it, or nothing else has the workload. */
+/** Folders of retired manifests. Their content counts only if a declaration names it, or nothing else has the workload. */
 const retired = /(^|\/)[._]?(archived?|deprecated|disabled|retired)\//;
 const deploysPods =
   /\bkind"?:\s*["']?(Deployment|StatefulSet|DaemonSet|ReplicaSet|CronJob|HelmRelease|Application(Set)?|Kustomization)\b|^releases:/m;
-/** In the resource of an operator. */
+/** Matches a custom resource that mentions memory, such as that of an operator. */
 const hasRequests = /^apiVersion: *["']?[\w-]+\.[\w.-]+\/.*\bmemory:/ms;
 
-/** The scope is rendered by itself, even if another kustomization includes it. @throws RepositoryError */
+/**
+ * Renders everything that the repository deploys. If nothing deploys the chosen folder directly, it is also rendered alone, even
+ * if another kustomization includes it.
+ * @throws RepositoryError
+ */
 export async function renderRepository(
   renderer: Renderer,
   { tree, scope }: OpenedTree,
@@ -65,7 +69,7 @@ export async function renderRepository(
     tree,
   );
   const guessed = await renderAll(guessedReleases(tree, { charts, files, declared, scope }));
-  // A chart that holds its own Application is no guess: that Application says how it is rendered.
+  // If a chart contains its own Application, use that instead of the guess: it says how the chart is rendered.
   const ownApplications = guessed.map(selfDeclaration);
   const selfManaged = new Map(ownApplications.flatMap((one) => (one ? [[identityOf(one), one]] : [])));
   const undeclared = [
@@ -112,7 +116,7 @@ function unreadFiles(tree: WorkingTree, files: readonly string[], roots: readonl
 
 /**
  * Renders again only what depends on an edited file.
- * @param tree the one to render, if the edits are to be undone.
+ * @param tree defaults to the edited tree. Pass the original one to render those parts without the edits.
  */
 export async function renderAgain(
   renderer: Renderer,
@@ -147,7 +151,7 @@ async function renderSource(
   const all = hasSameChildren
     ? earlier.children.map((child) => child.source)
     : [...declaredSources({ tree, objects: output.objects }), ...(output.sources ?? [])]
-        // The folder that Flux or Argo CD starts with often has its own declaration.
+        // Avoid a cycle: the folder that Flux or Argo CD starts with often declares itself.
         .filter((child) => child.type === 'release' || !chain.some(({ title }) => title === child.title))
         .map((child) => ({
           ...child,

@@ -21,7 +21,7 @@ import { hasPart } from './words.ts';
 import { isUnder, readableText } from './working-tree.ts';
 import { amountPath, effectiveBytes, ownerPath, type RunningWorkload } from './workload.ts';
 
-/** The renderings that a search covers. */
+/** The renderings that a search covers, with a lookup of the objects that may be a workload's source. */
 interface Area {
   readonly chains: readonly Chain[];
   readonly matchesOf: (wanted: RunningWorkload) => readonly Match[];
@@ -31,7 +31,7 @@ interface Found extends Match {
   readonly goals: readonly Goal[];
 }
 
-/** For each workload that changes. */
+/** Finds the rendered object of each workload that has changes, or the reason why there is none. */
 export function findPlaces(
   running: readonly RunningWorkload[],
   state: State,
@@ -41,7 +41,7 @@ export function findPlaces(
   const chosen = areaOf(
     all.filter((chain) => chain.some(({ source }) => source.homes.some((home) => isUnder(home, scope)))),
   );
-  // The folder may be a part of something larger, such as one application of a cluster.
+  // Fall back to renderings that include the chosen folder, which may be only one application of a cluster.
   const around = areaOf(all.filter((chain) => inputsOf(chain).some((file) => isUnder(file, scope))));
   const including = new Map<string, Area>();
   const includingArea = (file: string): Area =>
@@ -173,7 +173,7 @@ function areaOf(chains: readonly Chain[]): Area {
   return { chains, matchesOf: (wanted) => valueAt(known, wanted, () => search(wanted)) };
 }
 
-/** True if a chart or an operator that is not available makes the workload from the object. */
+/** True if the object is not the workload's manifest, but input to an operator or to a chart that is not available. */
 function isIndirect(match: Match, wanted: RunningWorkload): boolean {
   return !isManifestOf(match, wanted);
 }
@@ -198,7 +198,7 @@ function isManifestOf(match: Match, wanted: RunningWorkload): boolean {
   const { source } = chain[0];
   if (!isNamedIn(source)(written, workload.name)) return false;
   const owners = containers.map(({ name }) => ownerPath(object, name, isNamedIn(source)));
-  // A patch that no kustomization uses has no image.
+  // Require an image, because a patch file that no kustomization uses looks like a manifest without one.
   const present = owners.filter(
     (path) => path && (source.type !== 'manifests' || at(object, ...path, 'image')),
   );
@@ -211,7 +211,10 @@ function isManifestOf(match: Match, wanted: RunningWorkload): boolean {
   return workload.name.includes(source.chart.name) || (hasRequest && hasOwnWords);
 }
 
-/** Without a known release, its name is a wildcard. Charts leave out their own name if that of the release contains it. */
+/**
+ * Compares a rendered name with a running one. If the release's name is unknown, it matches anything. Charts omit their own name
+ * from an object's name if the release's name contains it.
+ */
 function isNamedIn(source: Source): (written: string, name: string) => boolean {
   return (written, name) => {
     if (source.type !== 'release' || source.name !== undefined) return written === name;
@@ -288,7 +291,10 @@ function mayDeploy(
   });
 }
 
-/** @param outer the workload in the kustomizations that include the one that was found. */
+/**
+ * The same workload as rendered by an outer kustomization, if there is exactly one and it leaves the spec unchanged.
+ * @param outer the workload in the kustomizations that include the one that was found.
+ */
 function twinAmong([twin, second]: readonly Match[], { object }: Match): Match | undefined {
   const isSame = twin !== undefined && isDeepStrictEqual(at(twin.object, 'spec'), at(object, 'spec'));
   return isSame && second === undefined && keyOf(twin.object).endsWith(keyOf(object)) ? twin : undefined;

@@ -49,7 +49,7 @@ export function helmRelease(object: unknown, surroundings: Surroundings): Source
   ];
 }
 
-/** The last two lists are those of the API versions before v2. */
+/** The patches of a post-renderer. `patchesStrategicMerge` and `patchesJson6902` exist only in API versions before v2. */
 function postPatches(kustomize: unknown): OutputPatch[] {
   return [
     ...listAt(kustomize, 'patches'),
@@ -96,7 +96,7 @@ export function fluxKustomization(object: unknown, surroundings: Surroundings): 
       homes: [folder],
       cluster: textAt(spec, 'kubeConfig', 'secretRef', 'name'),
       folder,
-      // Flux sets it in the build, where it decides which generated ConfigMap a name refers to.
+      // Flux sets the namespace inside the build, where it decides which generated ConfigMap a name refers to.
       overlay: { ...overlayOf(spec), ...(namespace && { namespace }) },
       patchesPath: ['spec', 'patches'],
       targetNamespace: namespace,
@@ -110,7 +110,7 @@ export function fluxKustomization(object: unknown, surroundings: Surroundings): 
   ];
 }
 
-/** An artifact may be packed from a folder of the repository, and its paths then start there. */
+/** The folder that a Kustomization's path refers to. An artifact may be packed from a subfolder, where its paths then start. */
 function folderOf(path: string, reference: unknown, { tree }: Surroundings): string | undefined {
   if (tree.under(path).length > 0) return path;
   if (at(reference, 'kind') === 'GitRepository' || !path.includes('/')) return undefined;
@@ -128,7 +128,7 @@ function plainData(holder: unknown): unknown {
   return JSON.stringify([data, plain]).includes('ENC[AES256_GCM,') ? undefined : plain;
 }
 
-/** Why a merge may not be deployed. */
+/** Why Flux may not deploy a merged change: the object is suspended, or its source follows another revision. */
 function delayOf(spec: unknown, reference: unknown, surroundings: Surroundings): string | undefined {
   if (at(spec, 'suspend') === true) return 'Flux has suspended it';
   const ref = at(referenced(reference, surroundings), 'spec', 'ref');

@@ -9,7 +9,7 @@ import { readableText, type WorkingTree } from './working-tree.ts';
 
 export interface Generated {
   readonly parameters: Parameters;
-  /** It stands for any number of Applications, such as one for each cluster that Argo CD knows. */
+  /** True if it stands for an unknown number of Applications, such as one for each cluster that Argo CD knows. */
   readonly isOpen: boolean;
   /** The files that the parameters are from. */
   readonly files: readonly string[];
@@ -72,7 +72,7 @@ function chosen(paths: readonly string[], entries: readonly unknown[], isFlat: b
   );
 }
 
-/** Under the names of both template languages. */
+/** The `path` parameters of the Git generator, under their names in both template languages. */
 function pathParameters(folder: string, filename: string, prefix: string | undefined): Parameters {
   const path = prefix === undefined ? 'path' : `${prefix}.path`;
   const [basename, segments] = [posix.basename(folder), folder.split('/')];
@@ -99,7 +99,7 @@ function matrix(settings: unknown, tree: WorkingTree): readonly Generated[] {
   return all;
 }
 
-/** If a key is unknown, an entry may apply or not, so both results are kept. */
+/** The merge generator. If a merge key is unknown, an entry may or may not apply, so both results are kept. */
 function merge(settings: unknown, tree: WorkingTree): readonly Generated[] {
   const keys = textsAt(settings, 'mergeKeys');
   const [base = [], ...others] = listAt(settings, 'generators').map((one) => generate(one, tree));

@@ -23,7 +23,7 @@ function ownerOf(path: Path): Path {
   return path.slice(0, index < 0 ? -1 : index);
 }
 
-/** Arguments as they are, and all else as `NAME=value`, including what comes from the ConfigMaps of a rendering. */
+/** A container's settings as text: arguments unchanged, and all else as `NAME=value`, including values from ConfigMaps. */
 function settingsOf(owner: unknown, objects: readonly unknown[]): string[] {
   const dataOf = (reference: unknown): unknown => {
     const name = textAt(reference, 'name');

@@ -20,7 +20,7 @@ export function hasLogic(text: string): boolean {
   return text.split('\n').some((line) => ownLine.test(line));
 }
 
-/** Templates within a value stay in it as text. Undefined if the rest is not valid YAML. */
+/** Parses a helmfile, keeping templates inside values as text. Undefined if the rest is not valid YAML. */
 export function helmfileDocuments(text: string): readonly unknown[] | undefined {
   const templates: string[] = [];
   const masked = withoutLogic(text).replaceAll(
@@ -43,7 +43,7 @@ function withoutLogic(text: string): string {
   let itemIndent: number | undefined;
   let depth = 0;
   let affectsAll = false;
-  /** A silent template belongs to a release only if more of that release follows. */
+  /** A template line that prints nothing belongs to a release only if more of that release follows. */
   let isPending = false;
   for (const [index, line] of lines.entries()) {
     if (ownLine.test(line)) {

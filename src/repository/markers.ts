@@ -1,4 +1,7 @@
-/** Which of several equal amounts decides a request: each gets a different marker, and one rendering shows which arrives. */
+/**
+ * Finds which of several equal literals determines an amount: each is replaced with a distinct marker amount, and one rendering
+ * shows which marker comes out.
+ */
 import { mebibyte } from '../foundation/byte-units.ts';
 import { groupBy } from '../foundation/maps.ts';
 import { byId } from './compare.ts';
@@ -19,8 +22,8 @@ function amountOf({ place, goal }: Target, object = place.object): number | unde
 }
 
 /**
- * For each target, the literal that arrives in the rendering, or all with its amount if the markers don't show it.
- * @param needsProof only literals that are seen to arrive. That takes a rendering even if there is just one.
+ * For each target, the literal whose marker appears in the rendering, or all literals with its amount if that is inconclusive.
+ * @param needsProof return only literals whose marker was seen. That takes a rendering even if there is just one.
  */
 export async function decidingLiterals(
   renderer: Renderer,

@@ -1,4 +1,7 @@
-/** Without its chart or operator, only the amount and the keys above it show which value of a release or custom resource is a request. */
+/**
+ * Finds a request in the values of a release or custom resource that can't be rendered, because its chart or operator is not
+ * available. Only the amount and the keys above it can identify the value.
+ */
 import { enumerate } from '../advice/wording.ts';
 import { formatMebibytes } from '../foundation/byte-text.ts';
 import {
@@ -74,7 +77,7 @@ function trailOf(object: unknown, path: Path): Trail {
   });
 }
 
-/** The length of a custom resource's name if the workload is named after it, with a point more for its kind. Else 0. */
+/** The length of a custom resource's name if the workload is named after it, plus 1 if also after its kind. Otherwise 0. */
 export function resourceNameLength(object: unknown, workload: string): number {
   const name = textAt(object, 'metadata', 'name') ?? '';
   if (!hasPart(workload, name)) return 0;
@@ -88,7 +91,10 @@ export function isOperated(object: unknown): boolean {
   return descendants(at(object, 'spec')).some(isAmount);
 }
 
-/** A namesake of another kind, such as the alerting of a database, usually has other amounts. */
+/**
+ * Whether the object has one of the workload's amounts. This rules out an unrelated object of the same name, such as the alerting
+ * rules of a database.
+ */
 export function hasAnAmountOf(object: unknown, { containers, changes }: RunningWorkload): boolean {
   const amounts = [
     ...containers.map(({ requestBytes }) => requestBytes),
@@ -98,8 +104,9 @@ export function hasAnAmountOf(object: unknown, { containers, changes }: RunningW
 }
 
 /**
+ * Finds the value for each change of a workload.
  * @param siblings all running workloads of the release.
- * @returns the values to change, or why they can't be told, as a predicate of the release.
+ * @returns the values to change, or why they can't be identified, as the rest of a sentence that starts with the release.
  */
 export function matchValues(
   { object, chain: [{ source }] }: Match,
@@ -121,7 +128,7 @@ export function matchValues(
     const own = componentOf(wanted, change.container ?? '', names);
     const choose = (bytes: number | undefined): Choice => {
       const inField = all.filter(({ path }) => fieldOf(path) === field);
-      // A rival's request may only be the default of its limit.
+      // Include limits, because another container's request may only be the default from its limit.
       const values = all.filter(
         (one) => one.bytes === bytes && [field, 'limits'].includes(fieldOf(one.path) ?? ''),
       );
@@ -170,11 +177,14 @@ interface Value {
 interface Choice {
   /** The values with an amount whose keys fit a container best. */
   readonly paths: readonly Path[];
-  /** No other container may read them. */
+  /** True if no other container may read these values. */
   readonly isOwn: boolean;
 }
 
-/** `notifications` fits `notifications-controller` better than `controller` does. */
+/**
+ * The values whose keys fit a component best. The first word breaks ties: `notifications` fits `notifications-controller` better
+ * than `controller` does.
+ */
 function bestFor(component: Component, values: readonly Value[]): Value[] {
   const scores = values.map(({ trail }) => {
     const hasFirstWord = namedWords(trail, component).includes(component.ownWords[0] ?? '');
@@ -184,14 +194,16 @@ function bestFor(component: Component, values: readonly Value[]): Value[] {
   return values.filter((_, index) => scores[index] === highest);
 }
 
-/** A rival with the same amount may read this value, whatever its keys say, unless another one explains that amount. */
+/**
+ * Whether another container with the same amount gets it from a different value. If not, it may read this one, whatever its keys.
+ */
 function hasOwnValue(rival: Component, own: Component, value: Value, possible: readonly Value[]): boolean {
   const best = bestFor(rival, possible);
   const isNamedLess = namingScore(value.trail, rival) < namingScore(value.trail, own);
   return best.some((one) => one !== value) && (isNamedLess || !best.includes(value));
 }
 
-/** Undefined if the keys say that it is neither. Only the last keys count, because the first ones name components. */
+/** Whether a value is a request or a limit; undefined if neither. Only the last keys count: the first ones name components. */
 function fieldOf(path: Path): AmountChange['field'] | undefined {
   const keys = path.slice(1).map(String);
   const last = keys.slice(-2).join('.');
@@ -202,12 +214,12 @@ function fieldOf(path: Path): AmountChange['field'] | undefined {
   return limitWords.test(last) ? 'limits' : 'requests';
 }
 
-/** A request that only exists as the default of its limit. */
+/** Whether a request changes exactly like a limit, and so may just be the default from that limit. */
 function follows(request: AmountChange, limit: AmountChange): boolean {
   return (['container', 'fromBytes', 'toBytes'] as const).every((key) => request[key] === limit[key]);
 }
 
-/** Also true for the amount that it gets: a second run must not take its value. */
+/** Whether a container has this amount, now or after its own change. The latter keeps a second run from taking its value. */
 function hasAmount(
   { workload, container }: Component,
   field: AmountChange['field'],

@@ -5,7 +5,7 @@ export interface Line {
   /** From 1. */
   readonly number: number;
   readonly offset: number;
-  /** Its first part. */
+  /** The start of the line, without indentation and list dash. */
   readonly text: string;
   readonly key: string | undefined;
   readonly value: string;
@@ -36,7 +36,7 @@ export function outlineOf(text: string): Line[] {
     if (whole.startsWith('---')) open = [];
     if (open.length === 0) add(-1, '');
     const [, spaces = '', dash = '', rest = ''] = /^(\s*)(- +)?(.*)/.exec(whole.slice(0, longestLine)) ?? [];
-    // A list may have the indentation of its key.
+    // Count a dash as half a level deeper, because a list may have the same indentation as its key.
     if (dash !== '') add(spaces.length + 0.5, '-');
     if (!/^(#|\/\/|---|\{\{|$)/.test(rest)) add(spaces.length + dash.length, rest);
     offset += whole.length + 1;
@@ -55,12 +55,12 @@ export function childOf(line: Line | undefined, key: string): Line | undefined {
   return line?.children.find((child) => child.key === key);
 }
 
-/** What a block calls itself. */
+/** The names that a block declares for itself, in keys such as `name`. */
 export function namesIn(line: Line): string[] {
   return line.children.filter(({ key = '' }) => nameKey.test(key)).flatMap(({ value }) => value || []);
 }
 
-/** Without the document, whose name says which object it is and not which component. */
+/** The keys above a line. The document is left out, because its name identifies the object and not the component. */
 export function trailTo(line: Line): Trail {
   return ancestorsOf(line)
     .slice(1)
@@ -83,7 +83,7 @@ export interface Identity {
   readonly namespace: string | undefined;
 }
 
-/** Of the Kubernetes object that the line is a part of. A name with a template is unknown. */
+/** The kind, name and namespace of the Kubernetes object that contains the line. A name with a template is unknown. */
 export function objectAround(line: Line): Identity {
   const [document] = ancestorsOf(line);
   const metadata = childOf(document, 'metadata');

@@ -1,6 +1,6 @@
 /**
- * What two environments read at the start of a run stays, even after one of them got its own value. Otherwise a revert
- * of that value, or a new environment, would run with the amount of the other.
+ * A value that two environments share at the start of a run must not be edited, even after one of them got an override.
+ * Otherwise, reverting that override or adding an environment would bring in the other's amount.
  */
 import { groupBy } from '../foundation/maps.ts';
 import { byId, type Difference } from './compare.ts';
@@ -14,9 +14,9 @@ import { inputsOf } from './source.ts';
 
 /** An amount that has its new value. */
 export interface Reached extends Target {
-  /** Those that were edited for it. */
+  /** The files that were edited for it. */
   readonly files: readonly string[];
-  /** Those that decided it before. */
+  /** The literals that determined the amount before the edit. */
   readonly literals: readonly Literal[];
 }
 
@@ -27,8 +27,8 @@ export interface Run {
 }
 
 /**
- * Renders each edited file without the overrides that hide it from other workloads.
- * @param edited with the offers and everything in `reached`.
+ * Finds edits that would change another workload if it didn't have its new override, by rendering each edited file alone.
+ * @param edited the state with the offers and all edits in `reached` applied.
  */
 export async function hiddenEffect(
   renderer: Renderer,
@@ -61,7 +61,10 @@ export async function hiddenEffect(
   return undefined;
 }
 
-/** Keeps the number of renderings low. An amount that was missing could have been added to any file of its rendering. */
+/**
+ * Whether a workload may have got its old amount from this file, which limits the renderings. If it had no amount, any file of
+ * its rendering could add one.
+ */
 function mayHaveRead({ place, files, literals }: Reached, file: string, editors: readonly Offer[]): boolean {
   if (files.includes(file)) return false;
   if (literals.length > 0) return literals.some((one) => one.file === file);

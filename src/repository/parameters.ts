@@ -21,8 +21,8 @@ const functions: ReadonlyMap<string, (...texts: string[]) => string> = new Map([
 ]);
 
 /**
- * An unknown parameter is left as `{{name}}`, and an expression with more logic as it is.
- * @param isComplete a parameter that is missing doesn't exist, so its default applies.
+ * Fills in a template. An unknown parameter is left as `{{name}}`, and an expression that can't be evaluated is left unchanged.
+ * @param isComplete true if all parameters are known, so that a missing one gets its default.
  */
 export function filledIn(template: unknown, parameters: Parameters, isComplete = false): unknown {
   const lookUp = (key: string): Value => parameters.get(key.replace(/^\.+/, ''));

@@ -1,4 +1,7 @@
-/** Where a workload that can't be edited probably has its amount. No line is better than one of another component. */
+/**
+ * Finds the lines that probably hold the amount of a workload that can't be edited. If in doubt it names none, because a line of
+ * another component would mislead.
+ */
 import { groupBy, valueAt } from '../foundation/maps.ts';
 import {
   belongsToAnother,
@@ -36,14 +39,14 @@ import type { AmountChange, RunningWorkload } from './workload.ts';
 export interface Pointer {
   readonly file: string;
   readonly line: number;
-  /** Otherwise the line has the key of the workload or declares it, and the amount must be added. */
+  /** If false, the line only has the workload's key or declaration, and the amount must be added there. */
   readonly hasAmount: boolean;
 }
 
 export interface Clues {
   /** The renderings that may deploy the workload. */
   readonly related: readonly Chain[];
-  /** Those that a rendering has shown to decide its amount. */
+  /** The literals that a rendering has shown to determine its amount. */
   readonly literals: readonly Literal[];
 }
 
@@ -57,13 +60,13 @@ interface Mention extends Pointer {
   readonly owners: ReadonlySet<string>;
 }
 
-/** A workload, and what is known about where it is from. */
+/** A workload, and what is known about its source in the repository. */
 interface Subject {
   readonly wanted: RunningWorkload;
-  /** The related renderings have their charts. */
+  /** True if all related renderings succeeded, so their charts were available. */
   readonly isRendered: boolean;
   readonly releaseNames: readonly string[];
-  /** Of the objects that declare its release. */
+  /** The names of the objects that declare its release. */
   readonly declarationNames: readonly string[];
   /** The running containers of its namespace. */
   readonly neighbors: readonly Component[];
@@ -79,7 +82,7 @@ const samples = /(^|\/)(test-?data|fixtures|tests?\/data|examples?|docs)\//;
 const workloadKinds = /^(Deployment|StatefulSet|DaemonSet|ReplicaSet|CronJob|Job|Pod|Rollout)$/;
 const releaseKinds = /^(HelmRelease|Application)$/;
 
-/** The repository is searched once, at the first question. */
+/** Returns a search for pointers. The repository is scanned once, on the first call that needs it. */
 export function pointerSearch(
   { tree, roots, unread }: State,
   running: readonly RunningWorkload[],
@@ -118,7 +121,7 @@ export function pointerSearch(
       }),
     );
     const best = wanted.changes.flatMap((change) => highest(scored.filter((one) => one.change === change)));
-    // Of equally good lines under different keys, at least one is another component's.
+    // If equally good lines in one file have different keys, at least one belongs to another component, so name none.
     const isUnclear = best.some((one) =>
       best.some(
         (other) =>
@@ -213,7 +216,7 @@ function scoreOf(mention: Mention, change: AmountChange, subject: Subject): numb
   const { requestBytes, limitBytes } = wanted.containers.find(({ name }) => name === change.container) ?? {};
   const isOtherField = isLimit !== (change.field === 'limits');
   if ((isOtherField && requestBytes !== limitBytes) || isOtherObject(object, subject)) return undefined;
-  // YAML that its renderings don't read is of another environment.
+  // A YAML or JSON file that the workload's renderings don't read belongs to another environment.
   if (inputs.size > 0 && !inputs.has(file) && /\.(ya?ml|json)$/.test(file)) return undefined;
   if (!inputs.has(file) && samples.test(file)) return undefined;
   const isOwn = isAboutRelease(file, object, subject);
@@ -221,7 +224,7 @@ function scoreOf(mention: Mention, change: AmountChange, subject: Subject): numb
   if (!isOwn && (known === 0 || neighbors.some(({ workload }) => knownWords(workload, owners) > known)))
     return undefined;
   const component = componentOf(wanted, change.container ?? '', subject.releaseNames);
-  // Outside its release, the path or the object has the name, so the keys need not have it.
+  // Outside the release's own files, the path or the object already names the workload, so the keys don't have to.
   const named = isOwn ? component : { ...component, ownWords: [] };
   if (belongsToAnother(trail, named, neighbors) || (isOwn && isContested(trail, named, neighbors)))
     return undefined;
@@ -230,7 +233,9 @@ function scoreOf(mention: Mention, change: AmountChange, subject: Subject): numb
   return score + (inputs.has(file) ? 10 : 0);
 }
 
-/** How many words of its name are among the spellings. 0 without the first and last, which tell namesakes apart. */
+/**
+ * How many words of the workload's name are among the spellings. 0 unless the first and last are, which tell similar names apart.
+ */
 function knownWords({ workload }: RunningWorkload, spellings: ReadonlySet<string>): number {
   const all = significantWords(workload.name);
   const own = all.filter((word) => spellings.has(word) || !hasPart(workload.namespace, word));
@@ -247,13 +252,13 @@ function isOtherObject({ kind = '', name, namespace }: Identity, subject: Subjec
   const { workload } = subject.wanted;
   if (/^(LimitRange|ResourceQuota|VerticalPodAutoscaler)$/.test(kind)) return true;
   if (!workloadKinds.test(kind)) return false;
-  // A kustomization that deploys it may replace its namespace.
+  // Compare namespaces only without a related rendering, because a kustomization may replace the namespace.
   const isElsewhere =
     subject.inputs.size === 0 && namespace !== undefined && namespace !== workload.namespace;
   return kind !== workload.kind || isElsewhere || (name !== undefined && !hasPart(workload.name, name));
 }
 
-/** For the key in the values of its release that is named after the workload. It ranks above any declaration. */
+/** Scores a line as the key in the release's values that is named after the workload. It outranks any declaration. */
 function keyScore(line: Line, file: string, subject: Subject): number | undefined {
   const { wanted, neighbors } = subject;
   if (line.key === undefined || line.children.length === 0) return undefined;
@@ -275,7 +280,7 @@ function keyScore(line: Line, file: string, subject: Subject): number | undefine
   return 1000 - trail.length;
 }
 
-/** For the name of the workload or its release, but not that of a service account or a chart. */
+/** Scores a line as the declaration of the workload or its release. The name of a service account or a chart doesn't count. */
 function declarationScore(line: Line, subject: Subject): number | undefined {
   const { workload } = subject.wanted;
   if (line.key !== 'name' && !(line.key === 'metadata' && line.text.includes('name'))) return undefined;
@@ -290,7 +295,7 @@ function declarationScore(line: Line, subject: Subject): number | undefined {
         ) && inner.length <= (block?.key === 'releases' || block?.text.includes('kubernetes_') ? 2 : 1);
   if (!isRelease)
     return block?.key === 'metadata' && kind === workload.kind && name === workload.name ? 500 : undefined;
-  // A name that only starts like that of the release may be from another one.
+  // A workload whose name only starts with the release's name may belong to another release.
   if (
     !subject.isRendered &&
     subject.inputs.size > 0 &&

@@ -18,7 +18,7 @@ export interface Offer extends Target {
 export interface Refusal {
   /** The offers that are to blame, as far as the rendering shows it. */
   readonly blamed: ReadonlyMap<Offer, Difference | undefined>;
-  /** Undefined if the only fault is that an amount is missed. */
+  /** The first unintended difference. Undefined if an intended amount was not reached. */
   readonly first: Difference | undefined;
 }
 
@@ -61,7 +61,7 @@ function matchesOf({ place }: Target): readonly Match[] {
   return place.twin === undefined ? [place] : [place, place.twin];
 }
 
-/** An offer that misses its amount in another way may be the victim of another. */
+/** Whether an offer left its amount unchanged. If the amount changed to a wrong value, another offer may be to blame. */
 function hasNoEffect(offer: Offer, chains: ReadonlyMap<string, Chain>): boolean {
   const { path } = offer.goal;
   return matchesOf(offer).some((match) => {
@@ -78,7 +78,7 @@ function intentionOf(
     matchesOf(offer).map((match) => ({ ...match, goals: offer.place.goals })),
   );
   const amounts = groupBy(own, ({ chain, object }) => `${chain[0].id}\n${keyOf(object)}`);
-  // Values pass through the objects that declare a release. Their effect shows in its rendering.
+  // Objects that declare a release may change, because its values pass through them. The effect is checked in its own rendering.
   const declarations = new Set(
     own
       .flatMap(({ chain }) => [chain, chains.get(chain[0].id) ?? chain])
@@ -94,13 +94,13 @@ function intentionOf(
     const goals = amounts.get(address)?.flatMap((one) => one.goals) ?? [];
     if (goals.some((goal) => isDeepStrictEqual(goal.path, path) && bytesOf(value) === goal.change.toBytes))
       return true;
-    // The defaults of a chart are no environment, if it is installed with other values.
+    // A chart rendered with only its defaults is not a real environment, so it may change unless it is the target.
     const isDefaults = source.type === 'release' && source.isGuess === true && source.layers.length === 0;
     return declarations.has(address) || (isDefaults && !rendered.has(id));
   };
 }
 
-/** The offers that write this amount into a file of this rendering; of several, those with the most similar name. */
+/** The offers that may have caused a difference: they write its amount into one of its files. The most similar name wins. */
 function causesOf({ chain, object, value }: Difference, offers: readonly Offer[]): readonly Offer[] {
   const [bytes, inputs, words] = [bytesOf(value), new Set(inputsOf(chain)), wordsOf(object)];
   const possible = offers.filter(

@@ -25,7 +25,7 @@ import {
 import { openVariable, substituted } from './variables.ts';
 import { pathFrom, readableText, type WorkingTree } from './working-tree.ts';
 
-/** Holds the kustomization that Flux or Argo CD would generate. It exists only in copies. */
+/** The folder for the kustomization that Flux or Argo CD would generate. It exists only in temporary copies. */
 const overlayFolder = '.evictrank';
 
 export class Renderer {
@@ -40,7 +40,7 @@ export class Renderer {
     this.#downloaded = downloaded;
   }
 
-  /** One that runs every program again. */
+  /** A renderer with an empty cache, which runs every program again. */
   fresh(): Renderer {
     return new Renderer(this.#programs, this.#downloaded);
   }
@@ -62,7 +62,10 @@ export class Renderer {
     });
   }
 
-  /** The values of a chart and its subcharts, below those of the release. @throws RenderError */
+  /**
+   * The defaults of a chart and its subcharts, overridden by the release's values.
+   * @throws RenderError
+   */
   async allValues(source: ReleaseSource, tree: WorkingTree): Promise<unknown> {
     const { path, contents, subcharts } = packChart(tree, source, this.#downloaded);
     const show = async (chart: string): Promise<unknown> =>
@@ -72,7 +75,7 @@ export class Renderer {
     return merged(merged(values, await show(path)), valuesOf(source, tree));
   }
 
-  /** Adds to `inputs` before anything can fail. */
+  /** Renders a source. Appends its files to `inputs` first, so that they are known even if rendering fails. */
   #output(source: Source, tree: WorkingTree, inputs: string[]): Promise<Omit<Output, 'inputs'>> {
     if (source.type === 'kustomize') return this.#kustomize(source, tree, inputs);
     if (source.type === 'release') return this.#helm(source, tree, inputs);
@@ -130,7 +133,7 @@ export class Renderer {
   }
 
   #build(folder: string, contents: Contents): Promise<readonly unknown[]> {
-    // As in Flux, files may be outside the folder. The closure has shown that they are in the repository.
+    // As in Flux, files may be outside the folder. `closureOf` has checked that they are in the repository.
     const args = ['--load-restrictor=LoadRestrictionsNone', `./${folder}`];
     const hasOnlyKubectl = !this.#programs.find('kustomize') && this.#programs.find('kubectl');
     return hasOnlyKubectl
@@ -146,7 +149,7 @@ export class Renderer {
     inputs.push(...packed.inputs);
     const [first] = packed.missing;
     if (first === undefined) return { objects: await this.#template(source, packed, tree) };
-    // Only the values tell of a missing dependency, but the chart's own templates can still be rendered.
+    // A missing dependency is represented by its values alone, but the chart's own templates can still be rendered.
     if (!packed.inputs.some((file) => /(^|\/)templates\//.test(file))) throw new RenderError(first.reason);
     const own = await this.#template(source, packed, tree).catch((error: unknown) => {
       throw error instanceof RenderError ? new RenderError(first.reason) : error;
@@ -200,7 +203,7 @@ export class Renderer {
     });
   }
 
-  /** Parses each document once, because most are the same after an edit. Definitions are long, and stay text. */
+  /** Parses each document once, because most are the same after an edit. CustomResourceDefinitions are long, and stay text. */
   #parse(text: string, title: string): unknown[] {
     return text.split(/^(?=---(?:\s|$))/m).flatMap((part) => {
       const documents = valueAt(this.#documents, part, () =>
@@ -235,7 +238,10 @@ function resourcesUnder(folder: string, tree: WorkingTree): string[] {
   return [...new Set(resources)];
 }
 
-/** Without the kustomization that has these files, they still show which environments share a folder. */
+/**
+ * The sources that these files declare, for a kustomization that can't be built. They still show which environments share a
+ * folder.
+ */
 function foldersDeployedBy(files: readonly string[], tree: WorkingTree): Source[] {
   const objects = files
     .map((file) => readableText(tree, file))

@@ -3,17 +3,17 @@ import type { Mapping, Path } from './data.ts';
 import type { WorkingTree } from './working-tree.ts';
 
 interface Common {
-  /** For people. */
+  /** The name shown to users. */
   readonly title: string;
   /** The paths by which a user can choose it. */
   readonly homes: readonly string[];
-  /** For objects without one. */
+  /** The default namespace of its objects. */
   readonly namespace?: string | undefined;
-  /** Undefined for the cluster that has its declaration. */
+  /** The cluster that it is deployed to; undefined = the cluster that holds its declaration. */
   readonly cluster?: string | undefined;
   /** The objects of the parent that describe it: the declaration first, then ConfigMaps with values. */
   readonly declaredBy?: readonly unknown[];
-  /** Nothing says that it is deployed. */
+  /** True if nothing in the repository says that it is deployed. */
   readonly isGuess?: boolean;
   /** Why its rendering may differ from what is deployed. */
   readonly doubt?: string | undefined;
@@ -33,7 +33,7 @@ export interface KustomizeSource extends Common {
   readonly folder: string;
   /** Fields of a kustomization that Flux or Argo CD lays over the folder. */
   readonly overlay?: Mapping;
-  /** Where its declaration has patches, or could have them. */
+  /** The path of the patches in its declaration, whether or not there are any yet. */
   readonly patchesPath?: Path | undefined;
   /** Replaces the namespace of every object. */
   readonly targetNamespace?: string | undefined;
@@ -45,7 +45,7 @@ export interface Variables {
   readonly values: Mapping;
   /** Flux substitutes only if a variable or a source of them is set. */
   readonly isOn: boolean;
-  /** The cluster can't set others. */
+  /** True if all variables are known, so that the cluster can't set others. */
   readonly isComplete: boolean;
 }
 
@@ -65,14 +65,14 @@ export interface ReleaseSource extends Common {
   readonly layers: readonly ValuesLayer[];
   /** `name=value`, as for `helm --set`. */
   readonly parameters?: readonly string[];
-  /** Where its declaration has values, or could have them. */
+  /** The path of the values in its declaration, whether or not there are any yet. */
   readonly valuesPath?: Path | undefined;
   readonly patches?: readonly OutputPatch[];
   /** The files replace the chart's `values.yaml`, as Flux's `valuesFiles` do. */
   readonly dropsDefaults?: boolean;
   /** Flux deploys a change of the chart or its values files only with a new version of the chart. */
   readonly needsNewVersion?: boolean;
-  /** It is from the user's settings, which may omit other environments. */
+  /** True if it comes from the user's settings, which may omit other environments. */
   readonly isStated?: boolean;
 }
 
@@ -88,7 +88,7 @@ export interface Output {
   /** Real paths of the files that it depends on. */
   readonly inputs: readonly string[];
   readonly objects: readonly unknown[];
-  /** Why it can't be rendered. The first object of a release then has the values of what is missing. */
+  /** Why it can't be rendered. For a release, the first object then holds the values of the missing chart. */
   readonly failure?: string | undefined;
   /** Why single objects may be deployed differently, by their key. */
   readonly doubts?: ReadonlyMap<string, string>;
@@ -100,9 +100,9 @@ export interface Rendering extends Output {
   /** The same before and after an edit. */
   readonly id: string;
   readonly source: Source;
-  /** Without those that a parent already declares. */
+  /** The sources that it deploys, except those that a parent already declares. */
   readonly children: readonly Rendering[];
-  /** It has its own declaration, as a root Application that manages itself does. */
+  /** True if its output declares the source itself, as with a root Application that manages itself. */
   readonly redeclares: boolean;
 }
 

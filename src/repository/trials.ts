@@ -1,4 +1,4 @@
-/** Tries the candidates of many targets side by side, so that the number of renderings doesn't grow with theirs. */
+/** Tries candidate edits for many targets in one rendering, so that more targets don't need more renderings. */
 import { candidatesFor } from './candidates.ts';
 import type { State } from './environments.ts';
 import { repositoryLimits } from './limits.ts';
@@ -13,7 +13,7 @@ import type { Edits } from './working-tree.ts';
 
 export interface Failure {
   readonly reason: string;
-  /** Those that decide the amount. */
+  /** The literals that determine the amount. */
   readonly literals: readonly Literal[];
 }
 
@@ -28,7 +28,7 @@ interface Contender {
   readonly target: Target;
   readonly candidates: AsyncGenerator<Edits>;
   readonly tried: Set<string>;
-  /** The first one is reported. */
+  /** Why its candidates were refused. Only the first reason is reported. */
   readonly reasons: string[];
 }
 

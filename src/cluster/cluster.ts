@@ -40,6 +40,7 @@ export interface LastShortage {
   readonly cause?: ShortageCause | undefined;
 }
 
+/** A node and its pods. Unknown values are `undefined`, never 0. */
 export interface Node extends NodeMemory {
   readonly cluster: string | undefined;
   readonly name: string;

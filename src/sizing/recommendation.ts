@@ -90,6 +90,7 @@ export interface SizingFacts extends GateFacts {
   readonly seenReplicas: number;
   readonly hourly: HourlyPeaks | undefined;
   readonly margin: Margin;
+  // The remaining fields are optional: an unknown value has no effect on the recommendation.
   /** Memory limit of one of its pods; undefined = unknown, or a container has none. */
   readonly limitBytes?: number | undefined;
   /** Peak without one short spike of a single pod; undefined if there was none. */

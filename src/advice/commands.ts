@@ -16,7 +16,7 @@ import { enumerate, sentences } from './wording.ts';
 export const actionKinds = ['delete_pod', 'set_memory'] as const;
 
 export interface Action {
-  /** For the commands that other advice depends on. */
+  /** Set for the commands that other advice has to recognize. */
   readonly kind?: (typeof actionKinds)[number];
   readonly command: string;
   readonly effect: string;
@@ -24,7 +24,7 @@ export interface Action {
   readonly undo?: string;
   /** Set if nothing brings back what it removes. */
   readonly isFinal?: true;
-  /** A way to the same result that removes less. */
+  /** An alternative with the same result that removes less. */
   readonly instead?: Pick<Action, 'command' | 'effect'>;
 }
 
@@ -64,7 +64,10 @@ interface NodeProgram {
   readonly effect: string;
 }
 
-/** Many managed nodes have no SSH. But under disk or PID pressure, the kubelet rejects the pod of `kubectl debug`. */
+/**
+ * Runs a program on a node with `kubectl debug`, because many managed nodes have no SSH. Under disk or PID pressure it uses SSH,
+ * because the kubelet would reject the debug pod.
+ */
 export function runOnNode(
   { name, conditions = [] }: NodeName,
   program: NodeProgram,
@@ -91,7 +94,7 @@ export function cordon(node: string, target: Target): readonly Action[] {
 
 const notRetried = 'Its Job counts this as a failure, and may not start it again';
 
-/** For kinds whose pods don't simply start on another node. */
+/** Warnings for the kinds whose deleted pods don't simply start on another node. */
 const afterDeletion: ReadonlyMap<string, string> = new Map([
   ['Pod', 'The pod will NOT come back: it has no controller'],
   ['Job', notRetried],
@@ -160,7 +163,7 @@ export interface RequestOffer {
   readonly exceeded?: { readonly byPod: readonly string[]; readonly byWorkload: readonly string[] };
 }
 
-/** Changes a request in the pod's workload, which lasts, and then in place if the kubelet supports that. */
+/** Commands that change a request: permanently in the pod's workload, and in place if the kubelet supports that. */
 export function requestActions(found: FoundPod, offer: RequestOffer, target: Target): readonly Action[] {
   const { pod } = found.ranked;
   const { change, hasRoom, exceeded } = offer;

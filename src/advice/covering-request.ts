@@ -10,7 +10,7 @@ export interface KnownWorkload {
   readonly replicas: readonly RankedPod[];
 }
 
-/** A limit that covers the usage may leave room for only part of the margin. */
+/** The request that covers a usage plus the margin. If the limit covers the usage, the request is capped at that limit. */
 export function coveringRequest(usageBytes: number, workload: KnownWorkload, margin: Margin): number {
   const wantedBytes = wantedRequest(usageBytes, workload, margin);
   const { limitBytes = Number.POSITIVE_INFINITY, requestBytes = 0 } = workload.summary ?? {};

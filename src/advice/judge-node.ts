@@ -24,7 +24,7 @@ export function judgeNode(ranked: RankedNode): readonly NodeThreat[] {
   return threats;
 }
 
-/** A node that fell silent while it was short of memory is in the worst state, although nothing measures that. */
+/** Whether a node stopped reporting while it was short of memory. That is the worst state, although no signal measures it. */
 function hangs({ node }: RankedNode, { signal }: SignalVerdict): boolean {
   return signal === 'memory.available' && node.lastShortage !== undefined;
 }
@@ -45,7 +45,10 @@ function threatOf(ranked: RankedNode, verdict: SignalVerdict): NodeThreat {
   };
 }
 
-/** The thresholds of disk and process IDs are often assumed, so the node's own report counts. It then rejects new pods. */
+/**
+ * For disk and process IDs, the node's own pressure condition counts too: their thresholds are often only assumed, and a node
+ * with that condition rejects new pods.
+ */
 function isUnderPressure({ node }: RankedNode, { signal, state }: SignalRow): boolean {
   const isReported = signal !== 'memory.available' && node.conditions?.includes(conditionOf(signal)) === true;
   return state === 'evicting' || isReported;
@@ -62,7 +65,7 @@ function timeOf(ranked: RankedNode, row: SignalRow): Pick<NodeThreat, 'when' | '
   return { when: isDanger(row.state) && !needsAction(ranked, row) ? 'steady' : 'any_time' };
 }
 
-/** Without a threshold, the kernel chooses. */
+/** The pods that end first. If the kubelet has no threshold for the signal, the kernel's OOM killer chooses. */
 function firstToEnd(ranked: RankedNode, row: SignalRow): readonly Pod[] {
   if (row.isOff) {
     const killed = row.signal === 'memory.available' ? firstKilled(ranked) : undefined;

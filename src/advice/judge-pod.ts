@@ -78,7 +78,7 @@ type Standing = Pick<PodThreat, 'rank' | 'tied' | 'distance'>;
 
 const unranked: Standing = { rank: undefined, tied: false, distance: undefined };
 
-/** Builds the order of the signal once. */
+/** Returns a function that turns a node's threat into a pod's. The eviction order of the signal is indexed only once. */
 function signalJudge(node: RankedNode, threat: NodeThreat): SignalJudge {
   const { cause, state, when, secondsLeft, left, leftRatio, hit } = threat;
   const row = rowOf(node, cause);

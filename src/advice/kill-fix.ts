@@ -1,4 +1,4 @@
-/** What ends the OOM kills of a container. Alert, command and page all get it from here. */
+/** The fix for a container's OOM kills. Alerts, commands and the page all get it from here. */
 import { formatMebibytes, readableBytes } from '../foundation/byte-text.ts';
 import { type KillEvidence, killCause } from '../kubelet/kill-cause.ts';
 import type { WorkloadSummary } from '../ranking/snapshot.ts';
@@ -13,13 +13,15 @@ export interface KilledOne {
   readonly kill?: KillEvidence | undefined;
 }
 
-/** What the history says about its workload. Pods and events have none. */
+/** What the history says about the killed pod's workload. Empty if only pod objects and events were read. */
 export interface KillSizing {
   readonly summary?: WorkloadSummary | undefined;
   readonly margin?: Margin | undefined;
 }
 
-/** The limit for a container that was killed at this one: the review's amount, if that is about this container alone. */
+/**
+ * The new limit for a killed container. It is the review's amount if no other container of the workload was killed at a limit.
+ */
 export function limitToSet(
   container: string | undefined,
   limitBytes: number,

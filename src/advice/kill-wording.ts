@@ -14,7 +14,7 @@ export const howToTell =
 export const nodeKillRemedy =
   'Request what each pod on the node uses, so that the scheduler puts fewer there. A higher limit does not help.';
 
-/** About the container, as "it". */
+/** A sentence on the cause of a kill, which refers to the container as "it". */
 export function killSentence(evidence: KillEvidence): string {
   const { wantedLimitBytes } = evidence;
   return wantedLimitBytes === undefined

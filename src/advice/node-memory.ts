@@ -44,7 +44,7 @@ export function explainNodeHour(
   const newcomer = isFull ? findNewcomer(sums, times, isPast) : undefined;
   return {
     points,
-    /** The kubelet evicts as soon as the node, or its pods together, use more than this. */
+    /** The kubelet evicts as soon as the node uses more than the first amount, or its pods together more than the second. */
     nodeLimitBytes: add(node.workingSetBytes, headroom.nodeBytes),
     podsLimitBytes: add(node.podsWorkingSetBytes, headroom.podsBytes),
     grew: grew.filter(({ grownBytes }) => grownBytes > 0).slice(0, 5),
@@ -55,7 +55,7 @@ export function explainNodeHour(
   };
 }
 
-/** What grew most in the hour before a kill or a silence, among all pods of that hour. Undefined if nothing stands out. */
+/** What grew most in the hour before a kill or before a node stopped reporting. Undefined if nothing stands out. */
 export function causeOfShortage(hour: NodeHour): ShortageCause | undefined {
   const times = timesUntil(minutesUntil(hour.endMs));
   const sums = sumUpNode([hour], times, { hasPods: true, endsWithEviction: true });
@@ -97,7 +97,10 @@ function untilLastKnown(values: readonly Amount[]): readonly Amount[] {
   return values.length - end <= unknownMinutes ? values.slice(0, end) : values;
 }
 
-/** Leaves out the first minutes of a pod and those after a restart, which frees nearly everything. The last value stays. */
+/**
+ * Blanks the first minutes after a pod's start or restart, so that startup doesn't count as growth. A drop to below a tenth
+ * counts as a restart. The last value is always kept.
+ */
 function withoutStarts(values: readonly Amount[]): readonly Amount[] {
   const first = values.findIndex((bytes) => bytes !== undefined);
   const starts = values.flatMap((bytes, i) =>
@@ -112,7 +115,7 @@ interface Newcomer {
   readonly text: string;
 }
 
-/** The largest pod that is still starting, on a node that was sampled before it. */
+/** The largest pod that is still starting. The node must have earlier samples, or every pod would look new. */
 function findNewcomer(
   { ofPods, totals }: NodeSums,
   times: readonly number[],
@@ -134,7 +137,7 @@ function findNewcomer(
   return { name: largest.name, text };
 }
 
-/** A point of an answer, where null means unknown. */
+/** A data point as the API returns it, where null means unknown. */
 interface TotalUsage {
   readonly nodeBytes: number | null;
   readonly podsBytes: number | null;

@@ -1,6 +1,6 @@
 /**
- * A threat is what judging one node or one pod finds: numbers without words. Verdicts, the order of pods, the replica for a
- * name and the list of dangers are all made from threats.
+ * A threat is the result of judging one node or one pod, as data without text. Verdicts, the order of pods, the replica that a
+ * workload's name selects, and the list of dangers are all derived from threats.
  */
 import type { Pod } from '../cluster/pod.ts';
 import { compareValues } from '../foundation/sort.ts';
@@ -33,14 +33,14 @@ export type ThreatTime = (typeof threatTimes)[number];
 
 export interface Threat {
   readonly cause: ThreatCause;
-  /** Of the signal on the node. A limit is `tight`, or `evicting` if the kubelet evicts the pod for it. */
+  /** The state of the node's signal. For a limit it is `tight`, or `evicting` if the kubelet evicts the pod for it. */
   readonly state: NodeState;
   readonly when: ThreatTime;
-  /** At the measured rate. Only with `soon`, and unknown during the grace period of a soft threshold. */
+  /** Time until impact at the measured rate. Only with `soon`, and unknown during the grace period of a soft threshold. */
   readonly secondsLeft?: number | undefined;
-  /** Until the threshold or limit, in the unit of the cause; negative = passed. */
+  /** What is left until the threshold or limit, in the unit of the cause; negative = passed. */
   readonly left: number | undefined;
-  /** The same as a share of the capacity or limit. */
+  /** `left` as a share of the capacity or limit. */
   readonly leftRatio: number | undefined;
 }
 
@@ -50,11 +50,11 @@ export interface NodeThreat extends Threat {
   readonly hit: readonly Pod[];
 }
 
-/** `when` is about this pod: a full node that evicts others first can reach it at any time. */
+/** A threat to one pod. `when` is the pod's own: if a full node evicts other pods first, it is `any_time`. */
 export interface PodThreat extends Threat {
-  /** Undefined for a limit of the pod itself. */
+  /** The node's threat that this one comes from; undefined for a limit of the pod itself. */
   readonly ofNode: NodeThreat | undefined;
-  /** In the order of the signal. Undefined if it is unknown, and for a limit. */
+  /** The pod's rank in the eviction order of the signal. Undefined if it is unknown, and for a limit. */
   readonly rank: number | undefined;
   readonly tied: boolean;
   /** How much more can be used, at least, in the unit of the cause; 0 = it can happen now. */
@@ -80,7 +80,7 @@ export function nearestFirst(a: PodThreat, b: PodThreat): number {
 /** More bytes than any node has. */
 export const farAway = 2 ** 50;
 
-/** In bytes. The next pod of a signal in danger counts as 0 if its distance is unknown or in another unit. */
+/** The distance in bytes, for sorting. If it is unknown or in another unit, the next pod of a signal in danger gets 0. */
 export function comparableDistance({
   cause,
   state,

@@ -35,7 +35,7 @@ export interface Cause {
   readonly amount?: number | undefined;
   /** The pod that contributes most. */
   readonly pod?: HitPod | undefined;
-  /** If one pod is the cause: its place in the order for this danger. */
+  /** If one pod is the cause: its rank in the eviction order for this danger. */
   readonly rank?: number | undefined;
   readonly sentence: string;
 }
@@ -48,26 +48,26 @@ export type HitPod = Pick<PodEnd, 'namespace' | 'name' | 'workload'>;
 export interface Danger {
   readonly kind: DangerKind;
   readonly cluster: string | undefined;
-  /** The subject, unless `workload` is set. Then it is the node of the first pod that is hit. */
+  /** The node in danger. If `workload` is set, the node of the first pod that is hit. */
   readonly node: string | undefined;
   readonly workload?: WorkloadKey | undefined;
   readonly when: DangerTime;
-  /** At the measured rate. Only with `soon`, and unknown during the grace period of a soft threshold. */
+  /** Time until impact at the measured rate. Only with `soon`, and unknown during the grace period of a soft threshold. */
   readonly secondsLeft?: number | undefined;
-  /** Until the threshold or limit, in bytes, inodes or processes; negative = passed. */
+  /** What is left until the threshold or limit, in bytes, inodes or processes; negative = passed. */
   readonly left?: number | undefined;
-  /** The same as a share of the capacity or limit. */
+  /** `left` as a share of the capacity or limit. */
   readonly leftRatio?: number | undefined;
   /** A few words: `out of memory`, `94 MiB of memory left`. */
   readonly problem: string;
-  /** The same as the rest of a sentence about the subject: `is out of memory`. */
+  /** `problem` as the rest of a sentence about the subject: `is out of memory`. */
   readonly predicate: string;
   readonly cause: Cause;
-  /** In the order in which they end; after the fact, newest first. Empty if that is unknown. */
+  /** The affected pods, in the order in which they would end; for past ends, newest first. Empty if unknown. */
   readonly hit: readonly HitPod[];
   /** Recent evictions from the node, or OOM kills of the workload. Newest first. */
   readonly ends: readonly PodEnd[];
-  /** What the steps are planned from. Undefined after the fact. */
+  /** The node and its signal or pod, from which the steps are planned. Undefined for a past eviction or kill. */
   readonly place?: DangerPlace | undefined;
 }
 
@@ -75,12 +75,12 @@ export type DangerPlace =
   | { readonly node: RankedNode; readonly signal: RowSignal }
   | { readonly node: RankedNode; readonly ranked: RankedPod };
 
-/** Evictions and kills stay in the list for this long. So do events in Kubernetes, by default. */
+/** How long evictions and kills stay in the list. It matches the default lifetime of Kubernetes events. */
 export const recentMs = 3_600_000;
 
 export interface WatchedSnapshot extends Snapshot {
-  /** At least those of the last `recentMs`. Undefined = unknown. */
+  /** At least the evictions and kills of the last `recentMs`. Undefined = unknown. */
   readonly recentEnds?: readonly PodEnd[] | undefined;
-  /** True if `recentEnds` has only those that could be read. */
+  /** True if some could not be read, so `recentEnds` is incomplete. */
   readonly areEndsMissing?: boolean | undefined;
 }

@@ -37,7 +37,7 @@ function withShortage(danger: Danger): Danger {
   };
 }
 
-/** Those of the pod's workload. A kill whose workload is unknown counts for the pod of that name. */
+/** The recent OOM kills of a pod's workload. A kill whose workload is unknown counts for the pod of that name. */
 export function recentKillsOf(pod: Pod, { recentEnds = [], evaluatedAtMs }: WatchedSnapshot): PodEnd[] {
   // The ledger knows the owner of a killed pod, but not always its role.
   const isOwn = ({ name, workload }: PodEnd): boolean =>
@@ -52,7 +52,7 @@ export function recentKillsOf(pod: Pod, { recentEnds = [], evaluatedAtMs }: Watc
     .sort(newestFirst);
 }
 
-/** An end without a time may be of any age. */
+/** An end without a time doesn't count as recent, because it may be of any age. */
 export function isRecent(end: PodEnd, nowMs: number): boolean {
   return (momentOf(end) ?? 0) > nowMs - recentMs;
 }
@@ -76,7 +76,7 @@ function afterTheFact(ends: readonly PodEnd[]): Pick<Danger, 'cluster' | 'node' 
   return { cluster, node, when: 'past', hit, ends };
 }
 
-/** `memory and disk space`. Empty if that is unknown. */
+/** The resources for which pods were evicted, such as `memory and disk space`. Empty if unknown. */
 export function evictedFor(ends: readonly PodEnd[]): string {
   return enumerate([...new Set(ends.flatMap((end) => endedFor(end) ?? []))]);
 }

@@ -17,7 +17,7 @@ export interface KillCount {
 }
 
 export interface KillCounts {
-  /** The first refresh of this instance. */
+  /** The time of this instance's first refresh. */
   readonly startMs: number | undefined;
   readonly counts: readonly KillCount[];
   /** The recent kills that were counted, with their times. */
@@ -26,11 +26,14 @@ export interface KillCounts {
 
 export const noKillCounts: KillCounts = { startMs: undefined, counts: [], counted: new Map() };
 
-/** The samples after a kill, which may show its cause, have arrived by then. A kill belongs to the instance that runs at that time. */
+/**
+ * A kill is counted this long after it happened, when the samples that may show its cause have arrived. The instance that runs at
+ * that time counts it.
+ */
 const settleMs = 3 * 60_000;
-/** A series stays at 0 for two scrapes, because `increase()` can't see a rise to its first sample. */
+/** A new series stays at 0 for two scrapes, because `increase()` can't see a rise to its first sample. */
 const zeroMs = 2 * 60_000;
-/** A series without kills is then dropped. It starts at 0 again with the next one. */
+/** A series is dropped after this long without a kill. It starts at 0 again with the next one. */
 const keptMs = 25 * 3_600_000;
 
 /** @param kills those of the last hour, newest first. */
@@ -44,7 +47,7 @@ export function countKills(before: KillCounts, kills: readonly PodEnd[], nowMs: 
   const seen = new Map<string, number>();
   for (const end of kills.toReversed()) {
     const { beforeMs: atMs = 0, container = '', kill = {} } = end;
-    // Without earlier scrapes, a kill may be of any age. Without its workload, it would count under another name.
+    // Skip a kill without an earlier scrape, which may be of any age, or without a workload, which would get the wrong series.
     if (end.afterMs === undefined || end.workload === undefined) continue;
     const subject = { workload: workloadOf(end), container };
     const own = counts.get(keyOf(subject)) ?? {
@@ -53,7 +56,7 @@ export function countKills(before: KillCounts, kills: readonly PodEnd[], nowMs: 
       sinceMs: nowMs,
       killedAtMs: atMs,
     };
-    // A kill that is read again may be dated to the minute, and one minute may have several.
+    // Identify a kill by its minute and its position in it, because a kill that is read again may only be dated to the minute.
     const minute = joinKey(keyOf(subject), end.name, String(Math.ceil(atMs / 60_000)));
     seen.set(minute, (seen.get(minute) ?? 0) + 1);
     const key = joinKey(minute, String(seen.get(minute)));

@@ -1,4 +1,6 @@
-/** The one list of dangers: the threats of all nodes and pods, folded by subject, with the ends of the last hour. */
+/**
+ * The one list of dangers: the threats of all nodes and pods, grouped by subject, plus the evictions and kills of the last hour.
+ */
 import { judgeNode } from '../advice/judge-node.ts';
 import { findSystemUse } from '../advice/system-use.ts';
 import { joinKey } from '../cluster/keys.ts';
@@ -13,10 +15,10 @@ import { endDangers, lastEndMs } from './end-dangers.ts';
 import { limitDangers } from './limit-dangers.ts';
 import { nodeDanger } from './node-dangers.ts';
 
-/** Entries after these get no step, and are only counted. */
+/** Only this many entries get a step. The rest are only counted. */
 export const mostDetailed = 500;
 
-/** Sorted by time to impact. No entry and no place in the order depends on the window, which not every command reads. */
+/** Sorted by time to impact. Neither the entries nor their order depend on the history, because not every command reads it. */
 export function findDangers(snapshot: WatchedSnapshot): readonly Danger[] {
   const systemUseOf = findSystemUse(snapshot.nodes);
   const current = [
@@ -37,12 +39,12 @@ export function unknownNodes({ nodes }: Snapshot): readonly RankedNode[] {
   });
 }
 
-/** Until the first threshold, hard or soft. */
+/** The node's memory headroom until the first threshold, hard or soft. */
 export function memoryLeft({ signals }: RankedNode): number | undefined {
   return trendOf(signals['memory.available'])?.headroom;
 }
 
-/** One problem is one entry: ends join the danger that is still causing them. */
+/** Merges recent evictions and kills into the danger that is still causing them, so that one problem is one entry. */
 function withEnds(current: readonly Danger[], past: readonly Danger[]): Danger[] {
   const open = new Map(past.map((one) => [subjectKey(one), one]));
   const joined = current.map((danger): Danger => {
@@ -55,7 +57,7 @@ function withEnds(current: readonly Danger[], past: readonly Danger[]): Danger[]
   return [...joined, ...open.values()];
 }
 
-/** An eviction for disk space is not due to a shortage of memory. One without a known signal may be. */
+/** Whether past ends may be due to a current danger. An eviction's signal, if known, must agree on whether it is about memory. */
 function mayBeDueTo({ kind, ends }: Danger, current: Danger): boolean {
   const isOfMemory = current.kind === 'memory';
   return (
@@ -64,7 +66,9 @@ function mayBeDueTo({ kind, ends }: Danger, current: Danger): boolean {
   );
 }
 
-/** A kill shows that staying near the limit is not harmless. */
+/**
+ * Adds recent ends to a danger. `steady` becomes `any_time`, because a kill shows that staying near the limit is not harmless.
+ */
 export function afterKill(danger: Danger, ends: Danger['ends']): Danger {
   return { ...danger, ends, when: danger.when === 'steady' ? 'any_time' : danger.when };
 }
@@ -79,7 +83,7 @@ function soonestFirst(a: Danger, b: Danger): number {
     (a.secondsLeft ?? 0) - (b.secondsLeft ?? 0) ||
     (a.when === 'past' ? compareValues(lastEndMs(a), lastEndMs(b), true) : 0) ||
     dangerKinds.indexOf(a.kind) - dangerKinds.indexOf(b.kind) ||
-    // How far a threshold is passed changes with each eviction, and would shuffle the top of the list.
+    // Skip this for `now`: how far a threshold is exceeded changes with each eviction, and would shuffle the top of the list.
     (a.when === 'now' ? 0 : compareValues(a.leftRatio, b.leftRatio, false)) ||
     compareText(subjectKey(a), subjectKey(b))
   );

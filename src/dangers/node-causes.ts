@@ -36,7 +36,7 @@ export function memoryCause({ pods, complete }: RankedNode, system: SystemUse | 
   return { type: 'pod', name, amount: pod.usageBytes, pod, rank: most.now.rank, sentence };
 }
 
-/** What the last samples of a node that hangs show. */
+/** The cause for a node that stopped reporting, from its last samples. */
 export function silenceCause({ atMs, availableBytes, cause }: LastShortage, { pods }: RankedNode): Cause {
   const last = `Its last sample, at ${new Date(atMs).toISOString().slice(11, 16)} UTC, had ${readableBytes(availableBytes)} available.`;
   if (cause === undefined) return { ...unknownCause, sentence: last };
@@ -79,13 +79,15 @@ export function diskCause(ranked: RankedNode, row: SignalRow): Cause {
   return { type: 'outside_pods', name: 'files outside pods', amount: used - ofPods, sentence };
 }
 
-/** Each thread takes a process ID, but the kubelet's stats count only processes. */
+/** PID pressure has no measured cause: each thread takes a process ID, but the kubelet's stats count only processes. */
 export const pidCause: Cause = {
   ...unknownCause,
   sentence: 'The cause is the pod with the most threads: see container_threads of cAdvisor.',
 };
 
-/** A node reports pressure for five more minutes, by default. */
+/**
+ * For a node that reports pressure although its usage is fine. By default, it keeps reporting for five minutes after a shortage.
+ */
 export const overCause: Cause = {
   ...unknownCause,
   sentence: 'The measured usage is fine, so the shortage may be over.',

@@ -14,7 +14,7 @@ import { being, doing, having, type Problem } from './problem.ts';
 interface ResourceWords {
   readonly kind: DangerKind;
   readonly usedUp: Problem;
-  /** Follows an amount. */
+  /** The words after an amount, as in `94 MiB of memory left`. */
   readonly left: string;
 }
 

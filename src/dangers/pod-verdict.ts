@@ -32,14 +32,14 @@ export type VerdictState = keyof typeof verdicts;
 export const verdictStates = Object.keys(verdicts) as VerdictState[];
 
 export interface PodVerdict {
-  /** For code. The word and the reason are for people. */
+  /** What code should branch on. `word` and `reason` are only for display. */
   readonly state: VerdictState;
   /** In capitals: `SAFE`, `AT RISK`. */
   readonly word: string;
   readonly level: (typeof verdictLevels)[number];
   /** Follows the word and a colon. */
   readonly reason: string;
-  /** Its node's entry in the list, or its own part of its workload's. */
+  /** The danger behind the verdict: that of the pod's node, or that of its workload narrowed to this pod. */
   readonly danger?: Danger;
 }
 
@@ -98,7 +98,7 @@ function inDanger(danger: Danger, pod: Pod): PodVerdict {
   return { ...soon, word: `${soon.word} ~${spanText(1000 * secondsLeft).toUpperCase()}` };
 }
 
-/** Why a growth into its limit would go unnoticed. */
+/** Why growth toward the pod's limit could go unnoticed; undefined if it would be seen. */
 function doubtAbout(pod: Pod, { problems, storeLagSeconds }: WatchedSnapshot): string | undefined {
   const own = problems.filter(({ cluster = pod.cluster }) => cluster === pod.cluster);
   if (storeLagSeconds !== undefined && own.some(({ kind }) => kind === 'store_lags'))

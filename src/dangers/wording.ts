@@ -12,7 +12,7 @@ export function workloadName({ namespace, name, workload }: HitPod): string {
   return `${namespace}/${workload === undefined || workload.kind === 'Node' ? name : workload.name}`;
 }
 
-/** What `evictrank NAME` takes. */
+/** The NAME with which `evictrank NAME` shows the danger's subject. */
 export function commandName({ node, workload }: Danger): string | undefined {
   return workload === undefined ? node : `${workload.namespace}/${ownerNameOf(workload.name)}`;
 }
@@ -30,7 +30,7 @@ export function hitText({ hit }: Danger): string | undefined {
   return hit.length === 2 ? enumerate(names) : `${first} and ${hit.length - 1} more`;
 }
 
-/** What the workload that is hit first loses: `its only replica`. Empty if it has others. */
+/** What is at stake for the workload that is hit first, such as `its only replica`. Empty if it has other replicas. */
 export function stakeLookup({ workloads }: Snapshot): (danger: Danger) => string {
   let single: ReadonlySet<string> | undefined;
   return ({ cluster, hit: [first] }) => {

@@ -7,7 +7,7 @@ export function hoursIn({ first, last }: HourRange): number[] {
   return Array.from({ length: Math.max(0, last - first + 1) }, (_, i) => first + i);
 }
 
-/** Joins neighboring hours into ranges of at most so many, newest first. */
+/** Joins consecutive hours into ranges of at most `mostHours`, newest first. */
 export function rangesOf(hours: Iterable<number>, mostHours = Infinity): HourRange[] {
   const ranges: { first: number; last: number }[] = [];
   for (const hour of [...hours].sort((a, b) => b - a)) {
@@ -18,12 +18,14 @@ export function rangesOf(hours: Iterable<number>, mostHours = Infinity): HourRan
   return ranges;
 }
 
-/** Notes what the answers about complete hours added up to. */
+/** Stores the totals of what was read for complete hours, so that they can be compared with the store later. */
 export function recordTotal({ totals }: Ledger, name: TotalName, hours: HourRange, total: HourlyTotal): void {
   for (const hour of hoursIn(hours)) totals.set(hour, { ...totals.get(hour), [name]: total.get(hour) ?? 0 });
 }
 
-/** Sums of the same values differ in their last digits, and VictoriaMetrics keeps twelve. */
+/**
+ * The tolerance for comparing totals. Sums of the same values differ in their last digits, and VictoriaMetrics keeps only twelve.
+ */
 const roundingRatio = 1e-10;
 
 /** The hours in which the store has more than was read. A store that has less has only dropped old samples. */
@@ -33,7 +35,7 @@ export function hoursWithMore({ totals }: Ledger, name: TotalName, stored: Hourl
     .map(([hour]) => hour);
 }
 
-/** Hours in which no pod had usage. Those before the store's first samples are no gap: it is just younger than the window. */
+/** Hours in which no pod had usage. Hours before the first sample don't count: the store is just younger than the window. */
 export function gapHours({ totals, summaryHours }: Ledger, hours: HourRange): number[] {
   const all = hoursIn(hours);
   const firstAt = all.findIndex((hour) => (totals.get(hour)?.podPeaks ?? 0) > 0);

@@ -9,10 +9,10 @@ import { highest, listHours } from './hour-rows.ts';
 import type { Ledger, Template } from './ledger.ts';
 import { ownerOfTemplate } from './workloads.ts';
 
-/** The highest such peak that could be a workload's: 0 if there is none, and Infinity for a kill. */
+/** The highest unattributed peak that could belong to a workload: 0 if there is none, and Infinity if there was a kill. */
 export type UnattributedPeaks = (workload: WorkloadKey) => number;
 
-/** What the owner of a controller is called, if the controller has a generated name. */
+/** For controllers with generated names: the kind of their owner, and a pattern that captures the owner's name. */
 const generatedControllers: Readonly<Record<string, { readonly owner: string; readonly name: RegExp }>> = {
   ReplicaSet: { owner: 'Deployment', name: /^(.+)-[^-]+$/ },
   Job: { owner: 'CronJob', name: /^(.+)-\d{8,}$/ },

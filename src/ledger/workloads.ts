@@ -10,7 +10,7 @@ import { keyOfPod } from './pod-peaks.ts';
 
 export interface WorkloadTemplates {
   readonly all: readonly Template[];
-  /** Those of its running pods. If it has none, or none has been read yet, the one that ran last. */
+  /** The templates of its running pods. If it has none, or none has been read yet, the template that ran last. */
   readonly current: readonly Template[];
   /** The lives of its running pods, in their order; undefined = not read yet. */
   readonly lives: readonly (Life | undefined)[];
@@ -39,7 +39,8 @@ export function indexWorkloads(ledger: Ledger, window: HourRange): WorkloadIndex
     templatesOf(workload, running) {
       const lives = running.map((pod) => findLife(ledger.pods.get(keyOfPod(pod)), pod.uid));
       const current = [...new Set(lives.flatMap((life) => life?.specs.at(-1)?.template ?? []))];
-      // The name of a workload depends on which of its siblings run, so its pods lead to its templates.
+      // Also look up the owners of the running pods' templates, because a workload's name depends on which sibling roles are
+      // running.
       const keys = new Set([workloadText(workload), ...current.map((one) => workloadText(ownerOf(one)))]);
       const owned = [...keys].flatMap((key) => byOwner.get(key) ?? []);
       const all = withoutOtherRoles(owned, current, window);
@@ -56,7 +57,10 @@ function lastOf(templates: readonly Template[]): Template[] {
 /** A rollout may touch two hours. */
 const mostRolloutHours = 2;
 
-/** Templates of an operator that differ and ran side by side are roles. One that followed the other was renamed. */
+/**
+ * Drops the templates of an operator's other roles. A differing template that ran at the same time as the current one is another
+ * role; one that only overlapped it during a rollout is the same role, renamed.
+ */
 function withoutOtherRoles(owned: Template[], current: readonly Template[], window: HourRange): Template[] {
   const [own] = current;
   if (own?.spec.stem === undefined) return owned;

@@ -48,7 +48,7 @@ export const mainSortKeys = {
   name: () => 0,
 } as const satisfies Record<string, (review: WorkloadReview) => number | undefined>;
 
-/** Those of earlier releases. */
+/** The sort keys of earlier releases, which are still accepted. */
 export const olderSortKeys = {
   change: ({ effect }) => effect && Math.abs(effect.changeBytes),
   request: ({ requestBytes, replicas }) => (requestBytes === undefined ? undefined : requestBytes * replicas),

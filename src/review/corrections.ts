@@ -1,4 +1,4 @@
-/** What keeps the amounts of a workload from following its peaks: its start, and the LimitRanges of its namespace. */
+/** Builds the corrections that can keep a workload's amounts above its peaks: what it needs to start, and its LimitRanges. */
 
 import type { BoundsLookup } from '../cluster/namespace-bounds.ts';
 import type { Pod, WorkloadKey } from '../cluster/pod.ts';

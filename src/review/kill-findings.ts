@@ -72,7 +72,9 @@ export function explainKills(workload: SizedWorkload): KillExplanation {
   };
 }
 
-/** For a workload whose patch would leave a limit at which it was killed. Undefined for others. */
+/**
+ * Names a limit at which the workload was killed and that its patch doesn't raise, with the remedy. Undefined if there is none.
+ */
 export function keptLimitText(workload: SizedWorkload): string | undefined {
   const { containers, podLevel, isLimitRaised, areKillsFixed, recommendation, leak } = workload;
   const byHand = workload.killedContainers?.find((one) => one.byHand && one.limitBytes);
@@ -98,7 +100,7 @@ function stillKilled({ killedContainers }: SizedWorkload): KilledContainer | und
   );
 }
 
-/** `proxy needs 512Mi, by hand`, for a pod in which the amount of that container is not that of the pod. */
+/** Text such as `proxy needs 512Mi, by hand`, if the pod's recommendation doesn't show what the killed container needs. */
 export function containerNeedText(workload: SizedWorkload): string | undefined {
   const { name = '', limitBytes, byHand } = stillKilled(workload) ?? {};
   if (limitBytes === undefined || (!byHand && workload.sparedBytes === undefined)) return undefined;

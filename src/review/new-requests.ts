@@ -12,11 +12,11 @@ export interface NewRequest {
   /** Of one pod. */
   readonly requestBytes: number;
   readonly newRequestBytes: number;
-  /** With its patch, but without changes by hand. Undefined if it has no patch. */
+  /** The request of one pod with the patch, but without manual changes. Undefined if there is no patch. */
   readonly patchedBytes: number | undefined;
 }
 
-/** The trial is that of the accepted patches, at the default loss and with pods at their peaks. */
+/** The result of simulating the accepted patches, with the default memory loss and pods at their peaks. */
 export interface RequestsPlan<Request> extends Trial {
   readonly accepted: readonly Request[];
   /** Nodes with patched pods. */
@@ -83,7 +83,7 @@ export function findCrowding(
   return refused;
 }
 
-/** New pods on a node. */
+/** The memory that new pods could request on a node after requests there are lowered. */
 interface Fill {
   readonly node: RankedNode;
   /** Its pods whose request is lowered. */
@@ -91,12 +91,12 @@ interface Fill {
   readonly bytes: number;
 }
 
-/** A patch can lower a request that a change by hand raises again, if that change is made at all. */
+/** The lower of the patched and the final request. A manual change may raise the request again, but may never be made. */
 function lowestBytes({ newRequestBytes, patchedBytes = newRequestBytes }: NewRequest): number {
   return Math.min(newRequestBytes, patchedBytes);
 }
 
-/** During a rollout, requests differ. */
+/** Summed per pod, because requests differ during a rollout. */
 function freedBytes(request: NewRequest, pods: readonly RankedPod[]): number {
   return pods.reduce(
     (sum, { pod }) => sum + Math.max(0, (pod.requestBytes ?? request.requestBytes) - lowestBytes(request)),

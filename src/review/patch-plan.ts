@@ -28,7 +28,7 @@ export interface ReviewPatch extends NewRequest {
   readonly injected: readonly ContainerSizing[];
   /** Undefined if the change must be made by hand. */
   readonly patch: WorkloadPatch | undefined;
-  /** Not worth a restart. */
+  /** True if the change is too small to be worth a restart. */
   readonly isSmall: boolean;
 }
 
@@ -52,7 +52,7 @@ export function planReviewPatch(review: WorkloadReview): ReviewPatch | undefined
   const own = containers.filter(({ name }) => !reach.injected.includes(name));
   const injected = containers.filter((container) => !own.includes(container));
   const change = podLevel ? podLevelPatch(changeOf(podLevel)) : containersPatch(own.map(changeOf));
-  // An autoscaler overwrites requests, but it ends no kill at a limit that is too low.
+  // An autoscaler overwrites requests, but doesn't fix kills at a limit that is too low, so that limit still gets a patch.
   const isOnlyForLimit =
     reach.setter?.kind === 'autoscaler' && wasKilled(review) && own.some((one) => limitChangeOf(one) > 0);
   const patch = reach.setter === undefined || isOnlyForLimit ? workloadPatch(workload, change) : undefined;
@@ -91,7 +91,9 @@ export function limitChangeOf({
   return recommendedLimitBytes - limitBytes;
 }
 
-/** Any amount is worth a restart if pods are evicted early without it, or were killed at their limit. */
+/**
+ * Whether a change is too small for a restart. It never is if pods are evicted early without it, or were killed at their limit.
+ */
 export function isSmall(review: WorkloadReview, beforeBytes: number, afterBytes: number): boolean {
   const { pods, hourly, oomKills = 0 } = review;
   const canBeEvicted = !pods.some(({ pod }) => isCriticalPod(pod));

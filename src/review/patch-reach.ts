@@ -14,7 +14,7 @@ export interface PatchReach {
   readonly injected: readonly string[];
   /** Undefined if nothing is known to overwrite the template. */
   readonly setter: AmountSetter | undefined;
-  /** What series can't rule out. With the template, there is no such doubt. */
+  /** What series alone can't rule out: injected containers, and an operator as owner. Neither is set if the template is known. */
   readonly mayBeInjected: readonly string[];
   readonly mayBeOwned: boolean;
 }
@@ -24,7 +24,7 @@ interface Subject {
   readonly containers: readonly ContainerSizing[];
 }
 
-/** A sidecar with the same name and resources in so many workloads, and in several namespaces, is taken as injected. */
+/** A sidecar with the same name and resources in this many workloads, across several namespaces, is assumed to be injected. */
 const leastSharing = 3;
 
 /** @param all the workloads of the review, because without a template, only the others show what is injected. */
@@ -55,7 +55,8 @@ export function patchReachLookup(
       injected: namesOf(containers.filter(isInjected)),
       setter,
       mayBeInjected: namesOf(sidecarsOf({ workload, containers: others })),
-      // Series have at most the owner of a Deployment. Operators mostly make StatefulSets, or are named after what they run.
+      // Series show an owner only for Deployments, so guess: operators mostly create StatefulSets, or are named after what they
+      // run.
       mayBeOwned:
         workload.kind === 'StatefulSet' ||
         (!words.includes('operator') && words.some((word) => operated.has(word))),

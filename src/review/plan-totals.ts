@@ -26,7 +26,7 @@ export function planTotalsOf(entries: readonly Omit<PlanEntry, 'note'>[]): PlanT
   };
 }
 
-/** What follows an amount, such as its price. */
+/** Optional text after each amount in the headline, such as its price. */
 export interface Asides {
   readonly freed?: string;
   readonly added?: string;

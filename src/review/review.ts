@@ -65,7 +65,7 @@ export interface Review {
   readonly rankedNodes: readonly RankedNode[];
   /** Absent if quotas and LimitRanges are unknown. */
   readonly boundsOf?: BoundsLookup | undefined;
-  /** Set if `workloads` is a choice. The plan is made for all, so that no filter changes a status. */
+  /** All workloads, if `workloads` is filtered. The plan is made for all, so that a filter never changes a status. */
   readonly all?: readonly WorkloadReview[];
   /** The plan also has changes that are not worth a restart. */
   readonly includesSmall?: boolean;
@@ -103,7 +103,7 @@ export function reviewCapacity(
   const resting = summarizeResting(nodes, facts).map((one) => (isMixed ? { ...one, isDoubted: true } : one));
   const exceptionOf = exceptionLookup(exceptions);
   const reviewed = [...workloads, ...resting].map((known) => {
-    // Workloads without pods have no exception yet, and those from a file may have other ones.
+    // Look up the exception again: workloads without pods have none yet, and those from a snapshot file may have outdated ones.
     const summary = exceptions === undefined ? known : { ...known, exception: exceptionOf(known.workload) };
     const pods = podsOf.get(workloadText(summary.workload)) ?? [];
     const sized = sizeWorkload(summary, pods, facts, settings);

@@ -26,9 +26,8 @@ interface WorkloadSubject extends SizedWorkload, Pick<ClassSubject, 'defaultRequ
   readonly nodeSizes: ReturnType<typeof needsByNodeSize>;
 }
 
-/** A request this many times the recommended one is worth lowering… */
+/** A request is worth lowering if it is this many times the recommended one, and `worthwhileBytes` are freed. */
 const overRequestedRatio = 1.5;
-/** …if it frees as much as this. */
 const worthwhileBytes = 64 * mebibyte;
 /** Exceeding the request less often than this is a spike, which the recommendation covers anyway. */
 const overRequestTimeRatio = 0.05;
@@ -94,7 +93,7 @@ export const workloadFindings = {
     title: 'under-requested',
     find: (subject) => {
       const { requestBytes = 0, hourly, recommendation, effect } = subject;
-      // Hours over an earlier request are no finding if today's covers them.
+      // Hours above an earlier, lower request don't count if today's request covers them.
       const overRatio = hourly?.uncoveredRatio ?? hourly?.timeOverRequestRatio ?? 0;
       return (
         requestBytes > 0 &&
@@ -123,7 +122,7 @@ export const workloadFindings = {
     title: 'differs by node pool',
     find: ({ nodeSizes, margin, hourly }) => {
       const needs = nodeSizes.map(({ peakBytes }) => {
-        // Each pool is taken to swing by the same share of its peak as the highest.
+        // Assume that each pool has the same ratio of median to peak as the whole workload.
         const own = hourly && { ...hourly, medianBytes: (hourly.medianBytes * peakBytes) / hourly.peakBytes };
         return withMargin(peakBytes, margin, own);
       });

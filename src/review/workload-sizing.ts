@@ -72,7 +72,7 @@ export interface SizedWorkload extends SummarizedWorkload {
   /** The request of one pod with the recommended containers. Limits can make it differ from the recommendation. */
   readonly patchedRequestBytes: number | undefined;
   readonly recommendation: Recommendation;
-  /** The setting. The recommendation has the share that follows from it. */
+  /** The margin setting. `recommendation.margin` is the share that results from it. */
   readonly margin: Margin;
   readonly confidence: Recommendation['confidence'];
   /** How much more memory the pods of a node can use, at least, before the first pod of this workload is evicted. */
@@ -159,7 +159,7 @@ export function sizeWorkload(
   };
 }
 
-/** A cap may be below the peak, so it lowers no limit. No margin takes a container above it. */
+/** Overrides for a capped request. The cap may be below the peak, so no limit is lowered, and no margin may exceed the cap. */
 const underCap = { margin: 0, containerMargin: 0, onlyRaisesLimits: true } as const;
 
 function specOf(pods: readonly RankedPod[], facts: ReviewFacts): PodSpec | undefined {

@@ -1,4 +1,4 @@
-/** Lets a new process continue the alerts of the one before, from the series that Prometheus scraped from it. */
+/** Restores the alert state after a restart, from the series that Prometheus scraped from the previous process. */
 import { recentMs } from '../dangers/danger.ts';
 import { type EndKind, type Knowledge, type News, newsMinutes, noNews } from '../dangers/news.ts';
 import type { Backend } from '../inputs/ask-in-parts.ts';
@@ -13,7 +13,10 @@ const minuteMs = 60_000;
 /** Adds what earlier processes knew to the state of the previous refresh. */
 export type EarlierNewsReader = (own: News | undefined, nowMs: number) => Promise<News>;
 
-/** Asks until the store has answered once. Without these series, the kills of the last hour are reported, perhaps for a second time. */
+/**
+ * Queries the store until it has answered once. Without these series, the kills of the last hour are reported, perhaps for a
+ * second time.
+ */
 export function createEarlierNewsReader(backend: Backend): EarlierNewsReader {
   let isRead = false;
   return async (own = noNews, nowMs) => {

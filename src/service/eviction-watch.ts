@@ -20,7 +20,7 @@ const longestWaitMs = 180_000;
 /** A pod that its kubelet ended, and when that was noticed. */
 interface NoticedEnd {
   readonly pod: Pod;
-  /** At the refresh before. */
+  /** Its node, as ranked at the refresh before. */
   readonly node: RankedNode;
   /** All pods of the node that ended since that refresh. */
   readonly gone: readonly Pod[];
@@ -46,11 +46,13 @@ export function createEvictionWatch(
 ): EvictionWatch {
   const keys = scope.labels.ksm;
   let known: { readonly ids: ReadonlySet<string>; readonly timeMs: number } | undefined;
-  /** The newest and the oldest snapshot since the last answer. A pod that ended during a failed query is only in the older one. */
+  /** The newest and the oldest snapshot since the last successful query. A pod that ended in between is only in the older one. */
   let earlier: readonly Snapshot[] = [];
   let waiting: readonly NoticedEnd[] = [];
 
-  /** A pod waits until the history has its signal, which decides the order that it is judged against. */
+  /**
+   * Returns the ranks of the waiting pods whose eviction signal is known by now. The signal decides which order the rank is from.
+   */
   async function takeSettled(nowMs: number): Promise<readonly string[]> {
     if (waiting.length === 0) return [];
     const history = await findEvictions(nowMs).catch(ignoreBackend);
@@ -77,7 +79,7 @@ export function createEvictionWatch(
     const listed = (await readSigns(timeMs).catch(ignoreBackend))?.filter(({ labels }) => labels.reason);
     if (listed === undefined) return [];
     const ids = new Set(listed.map((sample) => generationKey(sample, keys)));
-    // The first answer lists only old evictions.
+    // The first query only sets the baseline, because the evictions that it lists are old.
     const old = known ?? { ids, timeMs };
     known = { ids, timeMs };
     const fresh = new Set([...ids].filter((id) => !old.ids.has(id)));
@@ -118,7 +120,7 @@ function rankLabel({ node, gone }: NoticedEnd, eviction: ScrapedEviction): strin
   return rank > lastRank ? 'later' : String(rank);
 }
 
-/** The next refresh tries again. */
+/** Ignores a failed query. The next refresh tries again. */
 function ignoreBackend(error: unknown): undefined {
   if (error instanceof PrometheusError) return undefined;
   throw error;

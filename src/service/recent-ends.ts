@@ -9,7 +9,9 @@ import type { LedgerReader } from '../sources/ledger/reader.ts';
 import type { ShortageReader } from '../sources/shortages.ts';
 import { createEvictionSigns, type EvictionSigns } from './eviction-signs.ts';
 
-/** The pod, its signal and its replacement can show in later scrapes than the first sign. */
+/**
+ * How long to keep searching after a sign of an eviction. The pod, its signal and its replacement can show up in later scrapes.
+ */
 const settleMs = 5 * 60_000;
 
 /** Resolves to at least the evictions of the last `recentMs`. @throws PrometheusError */
@@ -45,7 +47,7 @@ export function createEvictionSearch(
   };
 }
 
-/** Searching the history can take long, and new ranks matter most while pods are being evicted. */
+/** How long a refresh waits for the search. It can be slow, and new ranks matter most while pods are being evicted. */
 const longestWaitMs = 3_000;
 
 /** Resolves to the evictions of the last search that has finished, and the kills of the ledger. */

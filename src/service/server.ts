@@ -81,12 +81,12 @@ function openApiRoute(version: string): RequestHandler {
 /** Passes a request on to the thread that owns the snapshot. */
 function apiRoute(ask: WebDeps['ask'], hold: HoldAnswer): RequestHandler {
   return async (request, response) => {
-    // It can have left while its password was checked.
+    // The client may have disconnected while its password was checked.
     if (request.socket.destroyed) return;
     const text = textOf(request);
     const client = new AbortController();
     const leave = (): void => client.abort(clientLeft());
-    // Not the response's event: a pipelined request has none until it is the first.
+    // Listen on the socket, not the response: a pipelined request's response gets no event until it is first in line.
     request.socket.setMaxListeners(0).once('close', leave);
     const asked = {
       method: request.method,
@@ -107,7 +107,7 @@ function apiRoute(ask: WebDeps['ask'], hold: HoldAnswer): RequestHandler {
 const largestBodyBytes = 256 * 1024;
 const readBody = express.raw({ type: 'application/json', limit: largestBodyBytes });
 
-/** Node.js decodes it, so the build can leave out the large character tables of express. */
+/** Decodes the body with Node's TextDecoder, so that the build can leave out the large character tables of express. */
 function textOf({ body, headers }: Request): string | undefined {
   if (!Buffer.isBuffer(body)) return undefined;
   const charset = new MIMEType(headers['content-type'] ?? '').params.get('charset') ?? 'utf-8';

@@ -122,7 +122,7 @@ function cautionsFor(ranked: RankedPod, node: RankedNode, snapshot: Snapshot): r
   );
 }
 
-/** What the review knows, and advice for one pod would otherwise contradict. */
+/** Cautions from the review of the pod's workload, which the advice for one pod would otherwise contradict. */
 function workloadCautions(summary: WorkloadSummary | undefined): readonly string[] {
   if (summary === undefined) return [];
   const { leak, recommendedRequestBytes = 0 } = summary;

@@ -65,7 +65,7 @@ function higherLimit({ ranked }: FoundPod, snapshot: Snapshot, known?: KnownSpec
   const raise = known && (ofOnlyContainer(summary, known.spec) ?? afterKill(summary, known.spec, snapshot));
   if (known === undefined || raise === undefined) {
     const { recommendedRequestBytes: bytes } = summary;
-    // Only the review has the peaks of each container, by which it splits the amount.
+    // Refer to the review, because splitting the amount needs the peaks of each container, which only the review has.
     const isSplit = bytes !== undefined && limitToRaise(summary) !== undefined && !summary.sparedBytes;
     return isSplit ? askReview(ranked.pod, bytes, snapshot) : [];
   }

@@ -202,7 +202,7 @@ function isMostlyChosen(chosen: readonly ChosenPod[]): boolean {
   );
 }
 
-/** Names the workloads of these pods whose request the gate withholds, by reason. */
+/** One sentence per reason, naming the workloads for which a check in sizing/gate.ts blocks a higher request. */
 function withheldRequests(
   evicted: readonly RankedPod[],
   summaries: ReadonlyMap<string, WorkloadSummary>,

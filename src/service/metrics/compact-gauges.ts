@@ -7,7 +7,7 @@ import { sumOf } from './sum-gauges.ts';
 
 type PodGauges = Readonly<Record<string, Gauge<RankedPod>>>;
 
-/** A pod has the gauge if it has one of these details. */
+/** In compact mode, a pod gets each of these gauges only if it was chosen for one of the listed details. */
 const detailsOf = {
   podEvictionDistance: ['order'],
   podMemoryUsage: ['usage', 'order'],
@@ -18,7 +18,9 @@ const detailsOf = {
   podInfo: ['sizing'],
 } as const satisfies Partial<Record<keyof typeof podGauges, readonly Detail[]>>;
 
-/** A pod on a node that is not ranked has no group. These say that it exists, and whether it can be evicted. */
+/**
+ * A pod on an unranked node has no group series, so it always gets these, which show that it exists and can be evicted or not.
+ */
 const withoutGroup: readonly string[] = ['podInfo', 'podPriority'];
 
 /** Gauges, and the pods for which they are written. */
@@ -62,7 +64,7 @@ const node = gaugesOf<RankedNode>('node');
 const cluster = gaugesOf<readonly RankedNode[]>();
 const onlyCompact = 'Only with --metrics.compact.';
 
-// Sums that PromQL can't take from the pods at risk.
+// Sums over all pods, which PromQL can't compute in compact mode, because only pods at risk have series.
 
 const nodeTotals = {
   nodeTotalUsage: node({
@@ -76,7 +78,7 @@ const nodeTotals = {
 export function compactNodeGauges({ has }: PodsAtRisk): Readonly<Record<string, Gauge<RankedNode>>> {
   return {
     ...nodeGauges,
-    // The group of each pod has its QoS class.
+    // Without the QoS class, because each pod's group series already has it.
     nodePods: {
       ...nodeGauges.nodePods,
       ownLabels: ['group'],

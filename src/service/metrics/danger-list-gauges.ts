@@ -10,7 +10,7 @@ import { gaugesOf } from './gauge.ts';
 
 export interface ListedDanger {
   readonly danger: Danger;
-  /** Within its cluster, from 1. Undefined for an entry that is too late in the list to be detailed. */
+  /** Its position within its cluster, from 1. Undefined for entries after the first `mostDetailed`. */
   readonly position: number | undefined;
   readonly stake: () => string;
   readonly step: () => Action | undefined;

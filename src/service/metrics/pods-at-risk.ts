@@ -1,4 +1,7 @@
-/** Which pods have more than a rank, a group and a ratio with `--metrics.compact`: those that the default alerts and panels name. */
+/**
+ * Chooses the pods that get more series than rank, group and ratio with `--metrics.compact`: those that the default alerts and
+ * panels name.
+ */
 
 import { importantPriority } from '../../advice/node-state.ts';
 import { comparableDistance, nearestFirst } from '../../advice/threat.ts';
@@ -19,27 +22,29 @@ export type Detail = 'usage' | 'order' | 'peak' | 'sizing';
 /** The default thresholds of EvictrankWorkloadOverRequest. */
 export const overRequestThresholds = { ratio: 1.1, timeOver: 0.25 } as const;
 
-/** A pod keeps a detail this long after its last reason, so that its series don't come and go. */
+/** A pod keeps a detail this long after it was last chosen, so that its series don't come and go. */
 export const holdMs = 3_600_000;
 
 /** How many pods are chosen at each refresh. */
 export const chosenPods = { largest: 3, first: 1, firstInDanger: 3, ofCluster: 10 } as const;
 
-/** Pods that take turns would all be held, so no more are admitted while this many of a node, workload or cluster have a detail. */
+/** The most pods per node, workload or cluster that may have a detail. Otherwise, pods that are chosen in turn would pile up. */
 export const mostHeld = { node: 6, workload: 1, cluster: 30 } as const;
 
 /** The pods of one workload. */
 type Replicas = readonly [RankedPod, ...RankedPod[]];
 
 export interface PodsAtRisk {
-  /** Without `detail`: any. */
+  /** Whether a pod has this detail, or any detail if none is given. */
   has(ranked: RankedPod, detail?: Detail): boolean;
 }
 
 /** Call it once for each snapshot. It remembers the pods that it chose. */
 export type ChoosePods = (snapshot: Snapshot, nodes: readonly NodeWithDanger[]) => PodsAtRisk;
 
-/** Why a pod has a detail. Each has its own bound, so the choices of a cluster are apart from those of nodes and workloads. */
+/**
+ * Why a pod has a detail. Each reason has its own cap, so choices for a cluster don't compete with those for nodes and workloads.
+ */
 type Reason = Detail | 'orderInCluster' | 'sizingInCluster';
 
 const reasonsFor: Readonly<Record<Detail, readonly Reason[]>> = {
@@ -49,10 +54,10 @@ const reasonsFor: Readonly<Record<Detail, readonly Reason[]>> = {
   sizing: ['sizing', 'sizingInCluster'],
 };
 
-/** When each reason of a pod ends. */
+/** When each reason of a pod expires. */
 type Ends = Partial<Record<Reason, number>>;
 
-/** By name, so that it holds for the next snapshot, and for a pod that returns. */
+/** A chosen pod, stored by name so that the choice carries over to the next snapshot, and to a pod that returns. */
 interface Remembered extends Pick<Pod, 'cluster' | 'namespace' | 'name'> {
   readonly ends: Ends;
 }
@@ -165,18 +170,18 @@ function chooseOnNode({ ranked: node, danger }: NodeWithDanger, holder: Holder):
         .slice(0, chosenPods.firstInDanger)
         .map(({ ranked }) => ranked)
     : [];
-  // The next pod of a node in danger matters more than the bound.
+  // The next pod of a node in danger is always exported, even above the cap.
   if (nearest[0] !== undefined) holder.hold(nearest[0], 'order');
   admit(holder, { reason: 'order', chosen: [...nearest, ...first], ...onNode });
   admit(holder, { reason: 'peak', chosen: pods.filter(({ peak }) => peak.rank === 1), ...onNode });
-  // Any pod can be the one that fills the node, and the alert names it.
+  // On a node in danger, export the usage of all pods: any of them can be the one that fills it, and the alert names that pod.
   const watched = isDanger(node.signals['memory.available'].state)
     ? pods
     : highest(pods, chosenPods.largest, ({ now }) => now.usageBytes);
   for (const ranked of watched) holder.hold(ranked, 'usage');
 }
 
-/** Undefined for a pod that is never evicted. */
+/** How far a pod's peak is above its request. Undefined if that is unknown, or the pod is never evicted. */
 function excessOf({ pod, peak }: RankedPod): number | undefined {
   if (peak.usageBytes === undefined || pod.requestBytes === undefined || isCriticalPod(pod)) return undefined;
   return peak.usageBytes - pod.requestBytes;
@@ -200,10 +205,10 @@ function chooseInWorkload(pods: readonly RankedPod[], holder: Holder): void {
   const worstOf = (some: readonly RankedPod[]): RankedPod[] =>
     highest(some, 1, ({ pod, peak }) => (peak.usageBytes ?? 0) - (pod.requestBytes ?? 0));
   const alerting = pods.filter(meetsAlert);
-  // Below the default thresholds too, because users can lower them.
+  // Also choose a pod below the default thresholds, because users can lower them.
   const chosen = worstOf(alerting.length > 0 ? alerting : pods.filter((one) => (excessOf(one) ?? 0) > 0));
   admit(holder, { reason: 'sizing', chosen, among: pods, most: mostHeld.workload });
-  // The alert matters more than the bound, and must not lose its pod while the others wait for room.
+  // Always export one alerting pod, even above the cap. Prefer one that is already exported, so that the alert keeps its pod.
   const held = alerting.filter((one) => holder.isHeld(one, 'sizing'));
   for (const ranked of worstOf(held.length > 0 ? held : alerting)) holder.hold(ranked, 'sizing');
 }

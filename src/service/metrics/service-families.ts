@@ -75,7 +75,7 @@ export const serviceGauges = {
   }),
 } as const;
 
-/** Of `evictrank_evictions_total`: see eviction-watch.ts. */
+/** The values of the label `rank` of `evictrank_evictions_total`; see eviction-watch.ts. */
 export const evictedRanks = ['1', '2', '3', 'later', 'unknown'] as const;
 
 /** Metrics updated as events happen, in service-metrics.ts. */

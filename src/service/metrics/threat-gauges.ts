@@ -13,7 +13,7 @@ export interface NodeWithDanger {
 const node = gaugesOf<NodeWithDanger>('node');
 const pod = gaugesOf<PodInDanger>('namespace', 'pod', 'node');
 
-/** If most nodes of a large cluster are tight, nearly every pod is in danger. */
+/** Caps the series, because nearly every pod is in danger if most nodes of a large cluster are tight. */
 export const mostPodsInDanger = 5000;
 
 export function withDangers(nodes: readonly RankedNode[]): readonly NodeWithDanger[] {
@@ -21,7 +21,7 @@ export function withDangers(nodes: readonly RankedNode[]): readonly NodeWithDang
 }
 
 /**
- * Those of evicting nodes first.
+ * The pods in danger that get series, those of evicting nodes first.
  * @param maxRank 0 = all.
  */
 export function exportedPodsInDanger(

@@ -72,7 +72,7 @@ async function writeReview(wanted: Download, deps: ApiDeps, backend: Backend): P
     windowSeconds: snapshot.windowSeconds,
     tradeOff: await finishInTurns(tradeOffInSteps(chosen, snapshot)),
   };
-  // Most services never need the renderer.
+  // Imported on demand, because most instances never render a report.
   const { reviewHtml } = await import('../../report/html.tsx');
   return reviewHtml(report, snapshot.evaluatedAtMs);
 }

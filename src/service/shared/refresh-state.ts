@@ -23,7 +23,7 @@ export function countsOf({ nodes }: Snapshot) {
   };
 }
 
-/** What the serving thread knows about a snapshot, for the probes and the metrics of the service. */
+/** The part of a snapshot that the serving thread gets, for the probes and the service's own metrics. */
 export interface SnapshotFacts
   extends Pick<Snapshot, 'evaluatedAtMs' | 'windowCoverageRatio' | 'storeLagSeconds' | 'problems'> {
   /** Empty without a cluster label. */

@@ -115,7 +115,7 @@ function growthPerStep(before: MemoryBefore, leftBytes: number, pace: Pace): num
 }
 
 /**
- * Whether the usage is higher than ever in the lookback. A container that came down from this level before, as after a garbage
+ * Whether the usage is higher than ever in the look-back. A container that came down from this level before, as after a garbage
  * collection, is expected to do so again.
  */
 function isNewHigh(before: MemoryBefore, usedBytes: number, pace: Pace): boolean {

@@ -62,7 +62,7 @@ export async function askComingCandidates(
     : askByName(valuesOf(suspects, scope.labels.ksm.pod), ask, namesBytes);
 }
 
-/** Longer than any backend's lookback for the current sample. */
+/** Longer than any backend's look-back for the current sample. */
 const lookBackMinutes = 60;
 
 /** The suspects of all times from `sinceMs` to that of the question. @throws PrometheusError */

@@ -1,33 +1,37 @@
+import { countdownMinutes } from '../dangers/countdowns.ts';
 import { minBy, select } from '../prometheus/promql.ts';
 import { metrics } from '../service/metrics/catalogue.ts';
 import type { Alert } from './alert.ts';
-import { podNameKey, unlessStale } from './promql.ts';
+import { defaultWait } from './default-lines.ts';
+import { podNameKey, unlessFailing, whileNoneIsCurrent } from './promql.ts';
 import { inCluster, lookUp, nameIn, run, runStep, subjectBy } from './wording.ts';
 
-export const nearingLimit = {
-  name: 'EvictrankContainerNearingLimit',
-  waitMinutes: 2,
-  keepFiringMinutes: 10,
-} as const;
+export const nearingLimitAlert = 'EvictrankContainerNearingLimit';
 
 const pod = '{{ $labels.namespace }}/{{ $labels.pod }}';
 
 /** The danger is one of the pod's workload, which is on one of two series, depending on `--metrics.compact`. */
 const danger = `${metrics.dangerPosition.name}{kind="memory_limit"} and on (cluster, namespace, workload) (${metrics.podInfo.name}{%s} or ${metrics.podComparatorGroup.name}{%[1]s})`;
 
-/** An alert repeats its last text while it continues, which may be after the kill. */
+/** A notification may be read much later. */
 const asOf =
   '{{ range query "time()" }} (as of {{ humanizeTimestamp .Value | printf "%.16s" }} UTC){{ end }}';
 
 /** @param namespaces a label matcher. */
 export function containerAlerts(namespaces: string): readonly Alert[] {
+  const growing = select(metrics.containerLimitTimeLeft.name, namespaces);
+  // The service ends a pause at the kill, which `keep_firing_for` would outlast.
+  const secondsLeft = `(${growing}
+or ${select(metrics.containerPausedTimeLeft.name, namespaces)} ${defaultWait}
+) ${unlessFailing}
+or last_over_time(${growing}[${countdownMinutes.pause}m]) ${whileNoneIsCurrent}`;
   return [
     {
-      alert: nearingLimit.name,
+      alert: nearingLimitAlert,
       severity: 'warning',
-      expr: `60 * ceil(${minBy(`${podNameKey}, container`, `${select(metrics.containerLimitTimeLeft.name, namespaces)} ${unlessStale}`)} / 60)`,
-      for: `${nearingLimit.waitMinutes}m`,
-      keepFiringFor: `${nearingLimit.keepFiringMinutes}m`,
+      expr: `60 * ceil(${minBy(`${podNameKey}, container`, secondsLeft)} / 60)`,
+      for: `${countdownMinutes.wait}m`,
+      keepFiringFor: '0s',
       summary: `Pod ${pod}${inCluster} is growing into its memory limit.`,
       description: [
         subjectBy(podNameKey),

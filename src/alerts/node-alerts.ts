@@ -5,15 +5,15 @@ import type { Alert } from './alert.ts';
 import { cover, defaultWait } from './default-lines.ts';
 import { evictedText, memoryDanger } from './node-wording.ts';
 import {
-  headroom,
   lastKnown,
   nodeKey,
   onWatchedNodes,
   ownLabels,
   type RuleSettings,
   silence,
+  unlessFailing,
   unlessStale,
-  whileSilent,
+  whileNoneIsCurrent,
 } from './promql.ts';
 import { bytes, theNode } from './wording.ts';
 
@@ -23,8 +23,8 @@ import { bytes, theNode } from './wording.ts';
  */
 function countedByKubelets(settings: RuleSettings): string {
   const counter = 'kubelet_evictions';
-  // The series of a signal begins with its first eviction.
-  const before = `${counter} offset 10m or 0 * ${counter} and ignoring (eviction_signal) up offset 10m == 1`;
+  // The series of a signal begins with its first eviction. Google's collector subtracts that, so it appears there at 0.
+  const before = `${counter} offset 10m or -(${counter} == bool 0) and ignoring (eviction_signal) up offset 10m == 1`;
   // Without relabeling, the node is only in `instance`.
   const named = `label_replace(label_join(
     ${counter} - (${before}),
@@ -32,11 +32,11 @@ function countedByKubelets(settings: RuleSettings): string {
   return ownLabels(settings, [], named);
 }
 
-/** A node that hangs for lack of memory has no headroom, but is a danger of now. */
-const hangs = `${select(metrics.dangerUrgency.name, 'kind="memory"')} == 4`;
+/** Negative for a node that is out of memory. One that hangs has no headroom. */
+const memoryLeft = `${metrics.nodeEvictionHeadroom.name} or -${metrics.nodeHung.name}`;
 
 /** Nodes without data, and all nodes while no replica has current data. Silence is no recovery. */
-const unmeasured = `${metrics.nodeComplete.name} == 0 or last_over_time(${metrics.nodeComplete.name}[${silence}]) ${whileSilent} == 1`;
+const unmeasured = `${metrics.nodeComplete.name} == 0 or last_over_time(${metrics.nodeComplete.name}[${silence}]) ${whileNoneIsCurrent}`;
 
 /** The wait of the critical alerts, and one more evaluation. */
 const criticalSeconds = 180;
@@ -48,8 +48,8 @@ export function nodeAlerts(settings: RuleSettings): readonly Alert[] {
       alert: 'EvictrankNodeUnderMemoryPressure',
       severity: 'critical',
       expr: `-(
-  ${minBy(nodeKey, `(${metrics.nodeEvictionHeadroom.name} or -(${hangs})) unless on (cluster, instance) ${metrics.clusterUp.name} == 0`)}
-  or ${lastKnown(headroom)} and on (${nodeKey}) (${unmeasured})
+  ${minBy(nodeKey, `(${memoryLeft}) ${unlessFailing}`)}
+  or ${lastKnown(minBy(nodeKey, memoryLeft))} and on (${nodeKey}) (${unmeasured})
 ) > 0${onWatchedNodes(settings)}`,
       // The kubelet evicts a pod every 10 s, so pressure that lasts this long is not relieved by evictions.
       for: '2m',

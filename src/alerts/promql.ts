@@ -25,11 +25,11 @@ export const workloadKey = 'cluster, namespace, workload_kind, workload';
 /** Labels of a pod in kube-state-metrics and cAdvisor. */
 export const podNameKey = 'cluster, namespace, pod';
 
+/** Leaves out the series of a replica whose refresh has failed. Add the last values `whileNoneIsCurrent`. */
+export const unlessFailing = `unless on (cluster, instance) ${metrics.clusterUp.name} == 0`;
+
 /** Leaves out the series of a replica whose refresh has failed, if that of another has not. Put it inside an aggregation. */
 export const unlessStale = `unless on (cluster, instance) (${metrics.clusterUp.name} == 0 and on (cluster) ${metrics.clusterUp.name} == 1)`;
-
-/** Headroom of each node: the smaller of its two signals. */
-export const headroom = `min by (${nodeKey}) (${metrics.nodeEvictionHeadroom.name})`;
 
 /** Matcher for alerts about workloads. Without kube-system, because users can't change what runs there. */
 export function watchedNamespaces({ namespaces }: RuleSettings): string {
@@ -65,6 +65,9 @@ export function lastKnown(byNode: string): string {
 
 /** Restricts `lastKnown` to clusters that evictrank has no data of. */
 export const whileSilent = `unless on (cluster) ${metrics.clusterUp.name}`;
+
+/** The same, and to those whose replicas all fail to refresh. */
+export const whileNoneIsCurrent = `${whileSilent} == 1`;
 
 /**
  * Restores labels of kube-state-metrics and cAdvisor that a scrape without `honor_labels` renames to `exported_…`.

@@ -1,6 +1,7 @@
 /** Finds when the alert about a container's limit would have fired. */
 import { clusterOf } from '../cluster/keys.ts';
 import { workloadLookup } from '../cluster/workload.ts';
+import { countdownMinutes } from '../dangers/countdowns.ts';
 import { askByName, askSamples, type Backend, type Question } from '../inputs/ask-in-parts.ts';
 import { limitsQuery } from '../inputs/limit-queries.ts';
 import { collectOwners } from '../inputs/owner-inputs.ts';
@@ -13,7 +14,6 @@ import { askCandidates, askSuspectsSince } from '../sources/limit-candidates.ts'
 import { podNames } from '../sources/near-limits.ts';
 import { containerKey } from '../sources/node-growth.ts';
 import { readUsualLevel } from '../sources/usual-level.ts';
-import { nearingLimit } from './container-alerts.ts';
 import type { ReplayRange } from './replay.ts';
 
 export interface LimitAlert {
@@ -47,9 +47,9 @@ export async function replayLimitAlert(
     states.set(key, state);
     if (atMs - state.lastMs > minuteMs) state.pendingFromMs = atMs;
     state.lastMs = atMs;
-    if (state.alert && atMs - state.alert.untilMs <= nearingLimit.keepFiringMinutes * minuteMs) {
+    if (state.alert && atMs - state.alert.untilMs <= countdownMinutes.pause * minuteMs) {
       state.alert.untilMs = atMs;
-    } else if (atMs - state.pendingFromMs >= nearingLimit.waitMinutes * minuteMs) {
+    } else if (atMs - state.pendingFromMs >= countdownMinutes.wait * minuteMs) {
       const {
         [keys.namespace]: namespace = '',
         [keys.pod]: pod = '',

@@ -7,9 +7,8 @@ export const inCluster = '{{ with $labels.cluster }} of cluster {{ . }}{{ end }}
 export const theNode = `Node {{ $labels.node }}${inCluster}`;
 export const theWorkload = `{{ $labels.workload_kind }} {{ $labels.namespace }}/{{ $labels.workload }}${inCluster}`;
 
-/** An amount such as `5.2Gi`. */
-export const bytesOf = (value: string): string =>
-  `{{ ${value} | humanize1024 | reReplaceAll \`(\\.\\d)\\d+\` "$1" }}`;
+/** An amount such as `36.17Gi`. A template can't round it further, and cutting digits off would contradict the commands. */
+export const bytesOf = (value: string): string => `{{ ${value} | humanize1024 }}`;
 
 /** The value of the alert. */
 export const bytes = bytesOf('$value');

@@ -19,6 +19,7 @@ export function workloadAlerts(
     {
       alert: 'EvictrankWorkloadOverRequest',
       severity: 'warning',
+      // The alerts about its kills report a leak that has had some.
       expr: maxBy(
         workloadKey,
         `
@@ -28,6 +29,7 @@ export function workloadAlerts(
     and ${metrics.workloadTimeOverRequest.name} > @timeOver@
     or ${metrics.workloadExcessPriority.name} >= @priority@
   )
+  unless ${metrics.workloadLeakKills.name}
 `,
       ),
       thresholds: {
@@ -57,11 +59,11 @@ export function workloadAlerts(
     {
       alert: 'EvictrankWorkloadFarBelowRequest',
       severity: 'info',
-      // Compares with the recommendation too, because that can be far above the peak, as for init containers.
+      // Compares with the advised request too, because that can be far above the peak, as for init containers.
       expr: maxBy(
         workloadKey,
         `
-  (${select(request, watched)} - ${metrics.workloadMemoryRecommendedRequest.name} > @unusedPerPod@)
+  (${select(request, watched)} - ${metrics.workloadAdvisedRequest.name} > @unusedPerPod@)
   * ${metrics.workloadReplicas.name} > @unused@
   and ${metrics.workloadMemoryPeak.name} / ${request} < @ratio@
   and ${metrics.workloadWindowCoverage.name} >= @coverage@

@@ -9,7 +9,7 @@ const review = run(`kubectl evictrank review -n ${nameIn('namespace')}`);
 
 /** In the unit of manifests. */
 const recommended = lookUp(
-  `${own(metrics.workloadMemoryRecommendedRequest)} / 2^20`,
+  `${own(metrics.workloadAdvisedRequest)} / 2^20`,
   ' Recommended: {{ printf "%.0f" .Value }}Mi per pod.',
 );
 

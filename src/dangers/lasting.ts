@@ -12,7 +12,7 @@ export interface WatchedNode {
   readonly cluster: string | undefined;
   readonly node: string;
   readonly waits: Readonly<Partial<Record<RowSignal, Wait>>>;
-  /** Undefined unless the node is out of memory or reports DiskPressure. */
+  /** Undefined unless the node is out of memory, hangs, or reports DiskPressure. */
   readonly pressure: { readonly sinceMs: number; readonly untilMs: number } | undefined;
 }
 
@@ -42,6 +42,8 @@ export function watchNodes(
 
 function isCritical({ signals, node }: RankedNode): boolean {
   return (
-    (signals['memory.available'].headroom ?? 0) < 0 || node.conditions?.includes('DiskPressure') === true
+    (signals['memory.available'].headroom ?? 0) < 0 ||
+    node.lastShortage !== undefined ||
+    node.conditions?.includes('DiskPressure') === true
   );
 }

@@ -5,6 +5,7 @@ import { groupBy } from '../foundation/maps.ts';
 import type { UnattributedEvictions } from '../history/evictions.ts';
 import { momentOf, newestFirst, type PodEnd } from '../history/pod-end.ts';
 import type { Snapshot } from '../ranking/snapshot.ts';
+import { type Countdown, followCountdowns } from './countdowns.ts';
 import type { WatchedSnapshot } from './danger.ts';
 import { countKills, type KillCounts, noKillCounts } from './kill-counts.ts';
 import { type WatchedNode, watchNodes } from './lasting.ts';
@@ -38,6 +39,7 @@ export type EndKind = (typeof endKinds)[number];
 
 export interface News {
   readonly nodes: readonly WatchedNode[];
+  readonly countdowns: readonly Countdown[];
   readonly evictions: readonly NodeEvictions[];
   readonly kills: readonly PodEnd[];
   /** How far each recent refresh knew the kills, and the evictions. The first is at least `newsMinutes` old. */
@@ -62,6 +64,7 @@ function remember(before: readonly Knowledge[], nowMs: number, untilMs: number |
 
 export const noNews: News = {
   nodes: [],
+  countdowns: [],
   evictions: [],
   kills: [],
   known: { kills: [], evictions: [] },
@@ -86,6 +89,7 @@ export function withNews(snapshot: Snapshot, ends: RecentEnds, before: News = no
   };
   const news: News = {
     nodes: watchNodes(before.nodes, snapshot),
+    countdowns: followCountdowns(before.countdowns, snapshot, kills ?? []),
     evictions: evictionsSince(known.evictions[0]?.untilMs || sinceMs, ends),
     kills: (kills ?? [])
       // Without earlier scrapes, a kill may be of any age.
@@ -98,6 +102,13 @@ export function withNews(snapshot: Snapshot, ends: RecentEnds, before: News = no
   const recentEnds = (evictions ?? kills) && [...(evictions ?? []), ...(kills ?? [])];
   const areEndsMissing = !evictions || !kills || sampledUntilMs - killsKnownUntilMs > toleratedLagMs;
   return Object.freeze({ ...snapshot, recentEnds, ...(areEndsMissing && { areEndsMissing }), news });
+}
+
+/** What an instance serves while its refreshes fail. It can no longer say what has just been evicted, or is still under pressure. */
+export function afterFailure(snapshot: ServedSnapshot): ServedSnapshot {
+  const { news = noNews } = snapshot;
+  const nodes = news.nodes.map((one) => ({ ...one, pressure: undefined }));
+  return { ...snapshot, news: { ...news, nodes, evictions: [] } };
 }
 
 function isAfter(end: PodEnd, timeMs: number): boolean {

@@ -4,14 +4,16 @@ import { setTimeout as delay } from 'node:timers/promises';
 import { type MessagePort, parentPort, workerData } from 'node:worker_threads';
 import { clusterNames } from '../cluster/names.ts';
 import type { Config } from '../config/options.ts';
-import { type News, withNews } from '../dangers/news.ts';
+import { afterFailure, type News, type ServedSnapshot, withNews } from '../dangers/news.ts';
 import { describeError } from '../foundation/errors.ts';
 import { createLogger, type Logger } from '../foundation/logger.ts';
 import { systemClock } from '../foundation/time.ts';
+import type { SearchRange } from '../inputs/history/last-samples.ts';
 import { queryScope } from '../inputs/scope.ts';
 import type { PrometheusClient, QueryObserver } from '../prometheus/client.ts';
 import { createPrometheusClient } from '../prometheus/http-client.ts';
 import type { Snapshot } from '../ranking/snapshot.ts';
+import { knownKillsOf } from '../sources/history/known-kills.ts';
 import { createPastReader } from '../sources/past.ts';
 import { createPodDetailReader } from '../sources/pod-detail.ts';
 import { createStageTimes, problemsBehind } from '../sources/refresh.ts';
@@ -53,7 +55,7 @@ export interface RefreshMessage {
   readonly queries: readonly QueryEvent[];
   /** The rank of each evicted pod found since the last message. */
   readonly evictedRanks: readonly string[];
-  /** Undefined if the refresh failed. */
+  /** Undefined if the last metrics stay. */
   readonly packed: PackedText | undefined;
 }
 
@@ -99,6 +101,8 @@ async function runWorker(port: MessagePort, { config, version }: WorkerData): Pr
     createShortageReader(watching),
   );
   const choosePods = config.metricsCompact ? createPodChooser() : undefined;
+  const pack = (snapshot: ServedSnapshot): Promise<PackedText> =>
+    packSnapshot(snapshot, config.metricsMaxRank, config.metricsDisable, choosePods);
   let news: News | undefined;
   let state: RefreshState = {};
   /** Since the last refresh, as by an open page. */
@@ -116,6 +120,7 @@ async function runWorker(port: MessagePort, { config, version }: WorkerData): Pr
       clock: systemClock,
     }),
     podHours: ledger.podHours,
+    knownKills: (search: SearchRange) => knownKillsOf(ledger, config.windowMs, search),
     historyOf,
     past: createPastReader(createClient(), pastParts, systemClock),
     logger,
@@ -150,9 +155,7 @@ async function runWorker(port: MessagePort, { config, version }: WorkerData): Pr
       news = await withEarlierNews(news, refreshed.evaluatedAtMs);
       const snapshot = withNews(refreshed, recentEnds, news);
       news = snapshot.news;
-      packed = await stages.measure('render', () =>
-        packSnapshot(snapshot, config.metricsMaxRank, config.metricsDisable, choosePods),
-      );
+      packed = await stages.measure('render', () => pack(snapshot));
       // Searching the history can take long, and new ranks matter most while pods are being evicted.
       counting = countEvictions(state.snapshot, snapshot.evaluatedAtMs);
       if (wasNodeListAsked) await prepareNodeList(snapshot, version);
@@ -163,6 +166,7 @@ async function runWorker(port: MessagePort, { config, version }: WorkerData): Pr
       const durationSeconds = elapsedSeconds();
       logger.info({ durationSeconds, ...figures, stageSeconds: stages.seconds }, 'refreshed');
     } catch (error) {
+      if (state.lastOutcome === 'ok' && state.snapshot) packed = await pack(afterFailure(state.snapshot));
       state = {
         ...state,
         lastOutcome: 'failed',
@@ -183,7 +187,7 @@ async function runWorker(port: MessagePort, { config, version }: WorkerData): Pr
     // From start to start, to keep the interval constant.
     const pause = delay(Math.max(0, config.refreshIntervalMs - elapsedSeconds() * 1000));
     // Once the history is read, the next refresh begins at once.
-    await Promise.race([pause, (packed && firstReading()) ?? pause]);
+    await Promise.race([pause, (counting && firstReading()) ?? pause]);
   }
 }
 

@@ -45,10 +45,10 @@ ${headroom('allocatableMemory.available', -100)}`,
   {
     alert: 'EvictrankNodeUnderMemoryPressure',
     // The node fell silent while it was short of memory.
-    series: 'evictrank_danger_urgency{kind="memory",node="n1"} 4',
+    series: 'evictrank_node_hung{node="n1"} 1',
     firesAt: 2,
     labels: { node: 'n1' },
-    silentIf: { 'it is only tight': ['} 4', '} 2'], 'its disk is full': ['"memory"', '"disk"'] },
+    silentIf: {},
   },
   {
     alert: 'EvictrankNodeNearEviction',
@@ -98,6 +98,15 @@ kubelet_evictions{eviction_signal="allocatableMemory.available",instance="n1:102
     labels: { node: 'n1' },
     silentIf: { 'the kubelet did not count': ['9x29 10x90', '9x120'] },
   },
+  {
+    alert: 'EvictrankPodsEvicted',
+    // Google's collector subtracts the first sample of a counter.
+    series: `up{${target}} 1
+kubelet_evictions{eviction_signal="memory.available",${target}} _x30 0x90 stale`,
+    firesAt: 35,
+    labels: { node: 'n1' },
+    silentIf: { 'the series is not new': ['_x30 0x90', '0x120'] },
+  },
   ...['nodefs.available', 'emptydirfs.limit'].map((signal) => ({
     alert: 'EvictrankPodsEvicted',
     series: `up{${target}} 1
@@ -108,7 +117,8 @@ kubelet_evictions{eviction_signal="${signal}",${target}} _x30 1x90 stale`,
   })),
   {
     alert: 'EvictrankContainerNearingLimit',
-    series: `evictrank_container_limit_time_left_seconds{${pod},container="app"} 480`,
+    series: `evictrank_container_limit_time_left_seconds{${pod},container="app"} 480
+evictrank_cluster_up 1`,
     firesAt: 2,
     labels: { namespace: 'shop', pod: 'api-1', container: 'app' },
     silentIf: {
@@ -143,7 +153,7 @@ evictrank_node_pressure{node="n1",condition="DiskPressure"} 0x120 stale`,
     alert: 'EvictrankWorkloadFarBelowRequest',
     series: `evictrank_workload_memory_request_bytes{${owner}} ${1000 * MiB}
 evictrank_workload_memory_peak_bytes{${owner}} ${300 * MiB}
-evictrank_workload_memory_recommended_request_bytes{${owner}} ${488 * MiB}
+evictrank_workload_advised_request_bytes{${owner}} ${488 * MiB}
 evictrank_workload_memory_peak_request_ratio{${owner}} 0.3
 evictrank_workload_replicas{${owner}} 99
 evictrank_workload_window_coverage_ratio{${owner}} 0.98`,
@@ -157,7 +167,7 @@ evictrank_workload_window_coverage_ratio{${owner}} 0.98`,
       'only 1 GiB would be freed': ['} 99', '} 2'],
       'only 64 MiB per pod would be freed': [`${488 * MiB}`, `${936 * MiB}`],
       'the review recommends this request': [`${488 * MiB}`, `${1000 * MiB}`],
-      'the review recommends nothing': ['recommended_request', 'other'],
+      'the plan advises nothing': ['advised_request', 'other'],
       'it belongs to the platform': ['"shop"', '"kube-system"'],
     },
   },

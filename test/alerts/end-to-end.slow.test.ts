@@ -25,6 +25,9 @@ interface ReceivedAlert {
 /** Its pod was over its request until it was evicted. The rules of 0.3.0 judge only the new one. */
 const replaced = 'EvictrankWorkloadOverRequest profiler';
 
+/** The alerts about its limit and its kills report this leak. The rules of 0.3.0 add one. */
+const leaking = 'EvictrankWorkloadOverRequest indexer';
+
 /** Everything the demo cluster was made to raise, one alert per cause. */
 const expected: readonly string[] = [
   'EvictrankContainerNearingLimit',
@@ -38,7 +41,6 @@ const expected: readonly string[] = [
   'EvictrankWorkloadOomKilled transcoder',
   'EvictrankWorkloadOverRequest checkout',
   'EvictrankWorkloadOverRequest fraud-scorer',
-  'EvictrankWorkloadOverRequest indexer',
   'EvictrankWorkloadOverRequest ingress',
   replaced,
   'EvictrankWorkloadOverRequest reindex',
@@ -62,10 +64,9 @@ const endings: Readonly<Record<string, RegExp>> = {
 };
 
 const causes: Readonly<Record<string, RegExp>> = {
-  EvictrankNodeUnderMemoryPressure: /Cause: system services \(9\.\dGi\)/,
-  'EvictrankNodeNearEviction ip-10-0-2-44': /Cause: system services \(9\.\dGi\)/,
-  EvictrankNodeUnderDiskPressure: /Cause: accounts\/audit-spool \(3\d(\.\d)?Gi\)/,
-  'EvictrankWorkloadOverRequest indexer': /It grows like a leak/,
+  EvictrankNodeUnderMemoryPressure: /Cause: system services \(9(\.\d+)?Gi\)/,
+  'EvictrankNodeNearEviction ip-10-0-2-44': /Cause: system services \(9(\.\d+)?Gi\)/,
+  EvictrankNodeUnderDiskPressure: /Cause: accounts\/audit-spool \(3\d(\.\d+)?Gi\)/,
   EvictrankWorkloadFarBelowRequest: /Recommended: \d+Mi per pod\. Confidence: low/,
   EvictrankWorkloadOomKilled: /container \S+ of pod transcoder-\S+ Cause: (its limit|unknown)\./,
   EvictrankContainerNearingLimit: /`kubectl rollout restart -n \w+ \w+\/\S+`/,
@@ -156,7 +157,7 @@ describe('an Alertmanager behind the demo cluster', () => {
           holding.push(summaryOf({ labels: { ...labels, alertname: alert } }));
       }
       expect(holding.filter((one) => one !== borderline).sort(compareText)).toEqual(
-        expected.filter((one) => one !== replaced),
+        [...expected.filter((one) => one !== replaced), leaking].sort(compareText),
       );
     }
   });

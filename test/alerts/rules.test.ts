@@ -221,6 +221,14 @@ describe('evictrank alerts', () => {
     }
   });
 
+  test('tells a person that the links have no address yet', async () => {
+    const watched = startSession({ progress: { show() {}, clear() {} } });
+    const notes = async (...args: string[]) => (await watched.run('alerts', ...args)).stderr;
+    expect(await notes()).toMatch(/lead to http:\/\/127\.0\.0\.1:9896.*--web\.external-url/s);
+    expect(await notes('--web.external-url=https://evictrank.example')).toBe('');
+    watched.end();
+  });
+
   test.each([
     ['--namespace=a{b}', 'must be the name of a namespace'],
     ['--web.external-url=wiki', 'must be an http or https URL'],

@@ -98,16 +98,12 @@ test("the user's wait for a disk replaces that of the service", () =>
 const review = 'Run `kubectl evictrank review -n shop`.';
 const sized = {
   [ofShop('memory_request_bytes')]: 100 * MiB,
-  [ofShop('memory_recommended_request_bytes')]: 200 * MiB,
+  [ofShop('advised_request_bytes')]: 200 * MiB,
 };
 
 test.each<[string, Series, string]>([
   ['the new request', sized, 'Recommended: 200Mi per pod.'],
-  [
-    'a leak',
-    { ...sized, [ofShop('memory_leak_bytes')]: MiB },
-    'It grows like a leak. Recommended: 200Mi per pod.',
-  ],
+  ['a leak', { [ofShop('memory_leak_bytes')]: MiB }, 'It grows like a leak.'],
 ])('the alert about an exceeded request names %s', (_, series, text) =>
   expectAlerts(
     over,

@@ -67,7 +67,7 @@ it.each([[[]], [['--namespace=shop']]])('every text is whole with empty lookups,
 const node = 'cluster="c1",node="n1"';
 const series = `evictrank_danger_position{${node},kind="memory",cause="bank/db",hit="bank/web",stake="its only replica",step="look"} 1
 evictrank_danger_position{${node},kind="memory",cause="bank/db",hit="bank/web",stake="its only replica",step="look",replica="b"} 1
-evictrank_danger_cause_bytes{${node},kind="memory"} ${5.215 * 2 ** 30}
+evictrank_danger_cause_bytes{${node},kind="memory"} ${36.17 * 2 ** 30}
 evictrank_pod_eviction_risk_rank{${node},basis="now",namespace="bank",pod="web-1"} 1
 evictrank_pod_eviction_risk_rank{${node},basis="now",namespace="shop",pod="api-1"} 4
 evictrank_node_recent_evictions{${node},cause="memory",pods="shop/a, shop/b"} 2
@@ -77,7 +77,7 @@ it('has the cause, who is hit and the step once, whatever the number of replicas
   expect(await expand(series)).toMatchObject({
     EvictrankNodeNearEviction: {
       description: expect.stringMatching(
-        / left\. Cause: bank\/db \(5\.2Gi\)\. Next: bank\/web, its only replica\. Run `look`\.$/,
+        / left\. Cause: bank\/db \(36\.17Gi\)\. Next: bank\/web, its only replica\. Run `look`\.$/,
       ),
     },
     EvictrankContainerNearingLimit: {

@@ -1,9 +1,12 @@
 import { readFileSync } from 'node:fs';
 import { afterAll, describe, expect, it } from 'vitest';
+import type { Node } from '../../src/cluster/cluster.ts';
 import type { Pod } from '../../src/cluster/pod.ts';
-import { type RecentEnds, type ServedSnapshot, withNews } from '../../src/dangers/news.ts';
+import { workloadText } from '../../src/cluster/workload.ts';
+import { afterFailure, type RecentEnds, type ServedSnapshot, withNews } from '../../src/dangers/news.ts';
 import type { PodEnd } from '../../src/history/pod-end.ts';
-import type { Snapshot } from '../../src/ranking/snapshot.ts';
+import type { Snapshot, WorkloadSummary } from '../../src/ranking/snapshot.ts';
+import type { PlanEntry } from '../../src/sizing/plan-entry.ts';
 import { startSession } from '../cli/session.ts';
 import { nodeOf, podOf, snapshotOf } from '../ranking/sample-snapshot.ts';
 import { firingSteps, scrapesOf } from './timeline.ts';
@@ -16,6 +19,8 @@ const critical = 'EvictrankNodeUnderMemoryPressure';
 const evicted = 'EvictrankPodsEvicted';
 const killed = 'EvictrankWorkloadOomKilled';
 const over = 'EvictrankWorkloadOverRequest';
+const below = 'EvictrankWorkloadFarBelowRequest';
+const countdown = 'EvictrankContainerNearingLimit';
 const timeOf = (minute: number) => 1_700_000_000_000 + minute * 60_000;
 
 /** Near an eviction with less than 60 bytes left. */
@@ -39,7 +44,7 @@ async function firing(alert: string, scrapes: readonly string[], ...settings: st
 
 describe.each([false, true])('the service and the rules together (compact: %s)', (isCompact) => {
   /** Two hours. Without a snapshot, the service is down, and forgets everything. */
-  function run(at: (minute: number) => Snapshot | undefined, endsAt = (_: number): RecentEnds => ({})) {
+  function serve(at: (minute: number) => Snapshot | undefined, endsAt = (_: number): RecentEnds => ({})) {
     const served: (ServedSnapshot | undefined)[] = [];
     for (let minute = 0; minute <= 120; minute++) {
       const snapshot = at(minute);
@@ -48,7 +53,16 @@ describe.each([false, true])('the service and the rules together (compact: %s)',
           withNews({ ...snapshot, evaluatedAtMs: timeOf(minute) }, endsAt(minute), served.at(-1)?.news),
       );
     }
-    return scrapesOf(served, isCompact);
+    return served;
+  }
+  const run = (...args: Parameters<typeof serve>) => scrapesOf(serve(...args), isCompact);
+  /** The same, but every refresh after a minute fails. */
+  function failAfter(last: number, ...args: Parameters<typeof serve>) {
+    const served = serve(...args);
+    const [stale = ''] = scrapesOf([afterFailure(served[last] as ServedSnapshot)], isCompact);
+    return scrapesOf(served, isCompact).map((text, minute) =>
+      minute <= last ? text : stale.replace('cluster_up 1', 'cluster_up 0'),
+    );
   }
   const step = run((minute) => withLeft(minute >= 20 && minute < 50 ? 10 : 900));
   const leak = run((minute) => withLeft(Math.max(1, 300 - 10 * minute)));
@@ -116,6 +130,20 @@ describe.each([false, true])('the service and the rules together (compact: %s)',
     expect((await firing(other, scrapes))[0]?.[0]).toBeLessThan(until);
   });
 
+  const withNode = (snapshot: Snapshot, facts: Partial<Node>): Snapshot => ({
+    ...snapshot,
+    nodes: snapshot.nodes.map((one) => ({ ...one, node: { ...one.node, ...facts } })),
+  });
+  const hung = withNode(unmeasured, { lastShortage: { atMs: timeOf(9), availableBytes: 9 } });
+  const hanging = (minute: number) => (minute < 10 ? healthy : hung);
+
+  it('keep the critical alert of a hung node while refreshes fail, and until EvictrankAbsent fires', async () => {
+    expect(await firing(critical, failAfter(20, hanging))).toEqual([[12, 120]]);
+    const scrapes = run((minute) => (minute <= 20 ? hanging(minute) : undefined));
+    const [[, until = 0] = []] = await firing(critical, scrapes, `${critical}.keepFiringFor=0s`);
+    expect((await firing('EvictrankAbsent', scrapes))[0]?.[0]).toBeLessThan(until);
+  });
+
   it('do not call an absent service stale too', async () => {
     const scrapes = stopped.map((text, minute) => (minute === 40 ? (stopped[0] as string) : text));
     expect(await firing('EvictrankStale', scrapes)).toEqual([]);
@@ -142,6 +170,59 @@ describe.each([false, true])('the service and the rules together (compact: %s)',
     expect(await firing(evicted, lasting)).toEqual([]);
     for (const setting of ['enabled=false', 'for=30m'])
       expect(await firing(evicted, lasting, `${critical}.${setting}`)).toEqual([[15, 29]]);
+  });
+
+  it('report no evictions next to the alert of a hung node', async () => {
+    expect(await firing(evicted, run(hanging, eviction))).toEqual([]);
+  });
+
+  it('let a replica whose refreshes fail neither repeat nor hide an eviction', async () => {
+    expect(
+      await firing(
+        evicted,
+        failAfter(20, () => healthy, eviction),
+      ),
+    ).toEqual([[15, 25]]);
+    const named = (instance: string, text = '') =>
+      text.replaceAll(
+        /^(\w+)(?:\{(.+)\})? /gm,
+        (_, name, rest = '') => `${name}{instance="${instance}",${rest}} `,
+      );
+    const stale = failAfter(9, () => withLeft(-1));
+    const current = run(
+      () => healthy,
+      (minute) => ({ evictions: minute < 60 ? [] : [endAt(60, 'evicted')] }),
+    );
+    const both = current.map((text, minute) => named('a', stale[minute]) + named('b', text));
+    expect(await firing(evicted, both)).toEqual([[65, 79]]);
+  });
+
+  const limit = { namespace: 'default', pod: 'api', container: 'app', anonymousBytes: 80, limitBytes: 100 };
+  const growing = withNode(healthy, { nearMemoryLimits: [{ ...limit, secondsLeft: 900 }] });
+  const growsUntil = (end: number, after: Snapshot | undefined) => (minute: number) =>
+    minute < 10 ? healthy : minute < end ? growing : after;
+  const killAt =
+    (at: number, facts: Partial<PodEnd> = {}) =>
+    (minute: number) => ({
+      kills: minute < at ? [] : [{ ...endAt(at, 'oom_killed'), ...facts }],
+    });
+
+  it.each<[string, Parameters<typeof serve>, number[][]]>([
+    ['ends at the kill', [growsUntil(30, healthy), killAt(30)], [[12, 29]]],
+    ['ends at a kill during a pause', [growsUntil(30, healthy), killAt(33)], [[12, 32]]],
+    ['ends with its pod', [growsUntil(30, snapshotOf([nodeOf({ pods: [] })]))], [[12, 29]]],
+    ['outlasts the growth by ten minutes', [growsUntil(30, healthy)], [[12, 39]]],
+    ['outlasts an earlier kill', [growsUntil(30, healthy), killAt(5)], [[12, 39]]],
+    ["outlasts another pod's kill", [growsUntil(30, healthy), killAt(30, { name: 'b' })], [[12, 39]]],
+    ['needs more than a short rise', [growsUntil(12, healthy)], []],
+    ['survives pauses', [(minute) => (minute % 12 < 4 ? growing : healthy)], [[2, 120]]],
+    ['survives restarts', [(minute) => (minute % 12 < 8 ? growing : undefined)], [[2, 120]]],
+  ])('have a countdown that %s', async (_, args, periods) => {
+    expect(await firing(countdown, run(...args))).toEqual(periods);
+  });
+
+  it("do not count a pause toward the user's wait", async () => {
+    expect(await firing(countdown, run(growsUntil(15, healthy)), `${countdown}.for=8m`)).toEqual([]);
   });
 
   it('report an eviction during a restart after it', async () => {
@@ -213,6 +294,51 @@ describe.each([false, true])('the service and the rules together (compact: %s)',
         run(() => ({ ...snapshot, workloads })),
       ),
     ).toEqual(periods);
+  });
+
+  function sized(facts: Partial<WorkloadSummary>, entry?: Partial<PlanEntry>): Snapshot {
+    const snapshot = snapshotOf([nodeOf({ pods: [podOf({ name: 'api' })] })], { peaks: { api: 300 } });
+    const workloads = snapshot.workloads.map((one) => ({ ...one, ...facts }));
+    const planned: PlanEntry = {
+      status: 'ready',
+      note: undefined,
+      requestBytes: undefined,
+      changeBytes: 0,
+      ...entry,
+    };
+    const plan = entry && new Map(workloads.map(({ workload }) => [workloadText(workload), planned]));
+    return { ...snapshot, workloads, plan };
+  }
+  const leaking = { leak: { growthBytesPerHour: 9 } as WorkloadSummary['leak'] };
+
+  it.each<[string, Partial<WorkloadSummary>, boolean]>([
+    ['a leak that was killed', { ...leaking, oomKills: 2 }, false],
+    ['a leak that no other alert has reported', { ...leaking, oomKills: 0 }, true],
+    ['kills without a leak', { oomKills: 2 }, true],
+  ])('judge the request of a workload with %s', async (_, facts, fires) => {
+    expect(
+      await firing(
+        over,
+        run(() => sized(facts)),
+      ),
+    ).toEqual(fires ? [[30, 120]] : []);
+  });
+
+  const Gi = 2 ** 30;
+  it.each<[Partial<PlanEntry> | undefined, number | undefined]>([
+    [{ status: 'ready', requestBytes: 2 * Gi }, 2 * Gi],
+    [{ status: 'needs_decision' }, Gi],
+    [{ status: 'unsafe' }, undefined],
+    [{ status: 'set_elsewhere' }, undefined],
+    [{ status: 'fix_the_code', requestBytes: 2 * Gi }, undefined],
+    [undefined, Gi],
+  ])('advise only the cut of the plan: %j', async (entry, bytes) => {
+    const scrapes = run(() => sized({ requestBytes: 8 * Gi, recommendedRequestBytes: Gi }, entry)).map(
+      (text) => text.replace(/^evictrank_workload_memory_peak_request_ratio.*\n/m, ''),
+    );
+    const advised = /^evictrank_workload_advised_request_bytes\S+ (\S+)/m.exec(scrapes[0] ?? '')?.[1];
+    expect(advised && Number(advised)).toBe(bytes);
+    expect(await firing(below, scrapes, `${below}.coverage=0`)).toEqual(bytes ? [[60, 120]] : []);
   });
 
   it('leave out a workload that the settings ignore', async () => {

@@ -15,8 +15,8 @@ import { startApi } from '../service/api/api-server.ts';
 import { fixedMoment } from '../support/moment.ts';
 import { startPrometheusWith } from '../support/prometheus.ts';
 import { openPage, startBrowser } from '../web/browser.ts';
-import { seriesInPanel } from '../web/danger-views.ts';
 import { servePage } from '../web/page-server.ts';
+import { seriesInPanel } from '../web/threat-views.ts';
 import { arbitraryCluster } from './sample-clusters.ts';
 
 const session = startSession();

@@ -101,6 +101,31 @@ describe('the list', () => {
     expect(linesOf(snapshot)).toEqual(['now: n1 reports DiskPressure']);
   });
 
+  test('does not believe a report of memory pressure, which outlasts the shortage', () => {
+    const snapshot = clusterWith({ name: 'n1', conditions: ['MemoryPressure'], pods: [{ name: 'web' }] });
+    expect(linesOf(snapshot)).toEqual(['tight: n1 reports MemoryPressure']);
+  });
+
+  test('expects an eviction soon after a soft threshold is met', () => {
+    const snapshot = clusterWith({ name: 'n1', system: 3650, pods: [{ name: 'web' }] });
+    const softThreshold = { headroomBytes: -Mi, gracePeriod: '1m' };
+    const nodes = snapshot.nodes.map((node) => withSignalRows({ ...node, softThreshold }));
+    expect(linesOf({ ...snapshot, nodes })).toEqual(['soon: n1 past its soft memory threshold']);
+  });
+
+  test('has a hung node once, for memory', () => {
+    const snapshot = clusterWith({ name: 'n1', pods: [{ name: 'web' }] });
+    const lastShortage = { atMs: snapshot.evaluatedAtMs, availableBytes: Mi };
+    const nodes = snapshot.nodes.map((one) => ({ ...one, node: { ...one.node, lastShortage } }));
+    expect(linesOf({ ...snapshot, nodes })).toEqual(['now: n1 silent since it ran short of memory']);
+  });
+
+  test('names all pods that must go to end a shortage', () => {
+    const pods = ['a', 'b', 'c', 'd'].map((name, priority) => ({ name, priority, memory: 40, request: 0 }));
+    const [danger] = findDangers(clusterWith({ name: 'n1', system: 3800, pods }));
+    expect(danger?.hit.map(({ name }) => name)).toEqual(['a', 'b']);
+  });
+
   test('folds replicas', () => {
     const workload = { kind: 'Deployment', name: 'api' };
     const pods = [3000, 300].map((secondsLeft) => ({
@@ -150,6 +175,14 @@ describe('evictions and kills', () => {
       { kind: 'memory', when: 'now', ends: 1 },
       { kind: 'memory_limit', when: 'any_time', ends: 1 },
     ]);
+  });
+
+  test('stay apart from a shortage of another resource, or one that evicts nothing now', () => {
+    const kindsOf = (snapshot: Snapshot, signal: string) =>
+      findDangers({ ...snapshot, recentEnds: [endOf(snapshot, 2, { signal })] }).map(({ kind }) => kind);
+    const tight = clusterWith({ name: 'n1', system: 3750, pods: [{ name: 'web' }] });
+    expect(kindsOf(clusterWith(byPod), 'nodefs.available')).toEqual(['memory', 'evicted']);
+    expect(kindsOf(tight, 'memory.available')).toEqual(['memory', 'evicted']);
   });
 });
 

@@ -1,6 +1,6 @@
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
-import { urgencyLookup } from '../../src/advice/judge-pod.ts';
+import { judgePod, urgencyLookup } from '../../src/advice/judge-pod.ts';
 import { closestPodOf } from '../../src/advice/named-workload.ts';
 import type { WatchedSnapshot } from '../../src/dangers/danger.ts';
 import { findDangers } from '../../src/dangers/list.ts';
@@ -8,6 +8,8 @@ import { withNews } from '../../src/dangers/news.ts';
 import { podVerdict } from '../../src/dangers/pod-verdict.ts';
 import { sortBy } from '../../src/foundation/sort.ts';
 import type { PodEnd } from '../../src/history/pod-end.ts';
+import { withSignalRows } from '../../src/ranking/signal-rows.ts';
+import type { WorkloadSummary } from '../../src/ranking/snapshot.ts';
 import { arbitraryCluster, calmNodes, clusterWith, type PodFacts } from './sample-clusters.ts';
 
 const workload = { kind: 'Deployment', name: 'api' };
@@ -83,6 +85,62 @@ test('a kill of the last hour counts for its workload, and only in its cluster',
   expect(after({ name: 'other' }).other).toBe('oom_killed');
   expect(after({ name: 'other', cluster: 'staging' }).other).toBe('safe');
   expect(after({ name: 'other', namespace: 'shop' }).other).toBe('safe');
+});
+
+const evicting = clusterWith({
+  name: 'n1',
+  pods: [
+    { name: 'first', memory: 3000 },
+    { name: 'later', memory: 750 },
+  ],
+});
+
+test("a node's time is that of its next pod only, but a steady node is steady for all", () => {
+  const timesOf = (snapshot: WatchedSnapshot) => podsOf(snapshot).map((found) => judgePod(found)[0]?.when);
+  expect(timesOf(evicting)).toEqual(['now', 'any_time']);
+  const tight = clusterWith({ name: 'n1', system: 3450, pods: [{ name: 'a', memory: 200 }, { name: 'b' }] });
+  const growth = { hourly: 0, expected: 0, ending: 0 };
+  const nodes = tight.nodes.map((node) => withSignalRows({ ...node, growth }));
+  expect(timesOf({ ...tight, nodes })).toEqual(['steady', 'steady']);
+});
+
+test('a pod that has just reached its storage limit is not yet evicted', () => {
+  const pods = [{ name: 'full', disk: 100, storageLimit: 100 }];
+  expect(statesOf(clusterWith({ name: 'n1', pods }))).toEqual({ full: 'at_risk' });
+});
+
+test('a pod on a node that is not ready is not safe', () => {
+  const snapshot = clusterWith({ name: 'n1', notReady: 'Unknown', pods: [{ name: 'web' }] });
+  expect(statesOf(snapshot)).toEqual({ web: 'unknown' });
+});
+
+test('a kill of the last hour comes before a risk from the node, but not before an eviction', () => {
+  const after = (minutes: number) => {
+    const beforeMs = evicting.evaluatedAtMs - minutes * 60_000;
+    const recentEnds = ['first', 'later'].map((name) =>
+      killOf(evicting, { name, afterMs: beforeMs, beforeMs }),
+    );
+    return statesOf({ ...evicting, recentEnds });
+  };
+  expect(after(59)).toEqual({ first: 'evicted_next', later: 'oom_killed' });
+  expect(after(61)).toEqual({ first: 'evicted_next', later: 'at_risk' });
+});
+
+test.each([
+  [false, 'oom_killed'],
+  [true, 'safe'],
+])('older kills count until they are fixed: %s', (areKillsFixed, state) => {
+  const snapshot = clusterWith({ name: 'n1', pods: [{ name: 'web' }] });
+  const summary = { ...snapshot.workloads[0], oomKills: 2, areKillsFixed } as WorkloadSummary;
+  expect(podsOf(snapshot).map((found) => podVerdict(found, summary, snapshot).state)).toEqual([state]);
+});
+
+test('the alert about a kill waits for its workload, but not for ever', () => {
+  const reported = (minutes: number) => {
+    const kill = killOf(replicas, { beforeMs: replicas.evaluatedAtMs - minutes * 60_000 });
+    return withNews(replicas, { kills: [kill] }).news?.kills.length;
+  };
+  expect([reported(5), reported(8)]).toEqual([0, 1]);
 });
 
 test('a kill of unknown age raises no alert', () => {

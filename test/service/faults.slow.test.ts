@@ -1,4 +1,5 @@
 import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vitest';
+import { mi } from '../../demo/cluster/units.ts';
 import { findFreePort } from '../../demo/loopback.ts';
 import type { MemoryOrder } from '../../src/answers/memory-order.ts';
 import { startHoldingProxy } from '../support/holding-proxy.ts';
@@ -39,6 +40,22 @@ describe('the service', () => {
       expect.stringMatching(/^The query for OOM kills failed: .*no request or limit is lowered/),
     );
     expect(await ranks(service)).toHaveLength(3);
+  });
+
+  it('stops saying that a node is still under pressure when its refreshes fail', async () => {
+    const pods = () => [
+      { namespace: 'a', name: 'hog', node: 'ip-10-0-0-1', containers: [{ usage: mi(3550) }] },
+    ];
+    const own = await startPrometheusWith(scenarioSeries('full', { name: '', pods }, Date.now()));
+    onTestFinished(() => own.stop());
+    const service = await startQuickService(own.url, flags);
+    const lasting = /^evictrank_node_pressure_duration_seconds/m;
+    expect((await service.get('/metrics')).body).toMatch(lasting);
+    await own.stop();
+    await service.statusWhen((status) => status.lastRefresh.outcome === 'failed');
+    const { body } = await service.get('/metrics');
+    expect(body).not.toMatch(lasting);
+    expect(body).toMatch(/^evictrank_node_eviction_headroom_bytes\S+ -/m);
   });
 
   it('keeps its last data while Prometheus hangs or is replaced, reports it, and recovers', async () => {

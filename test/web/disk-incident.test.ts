@@ -10,6 +10,8 @@ import { startSession } from '../cli/session.ts';
 import { scrapedSeries } from '../dashboards/exported-history.ts';
 import { fixedMoment } from '../support/moment.ts';
 import { startPrometheusWith } from '../support/prometheus.ts';
+import { startDemoPage } from './demo-page.ts';
+import { blockOf, expectQueue } from './queue-views.ts';
 import {
   agrees,
   dangersInPanel,
@@ -17,9 +19,7 @@ import {
   dangersOnPage,
   type ShownDanger,
   seriesInPanel,
-} from './danger-views.ts';
-import { startDemoPage } from './demo-page.ts';
-import { blockOf, expectQueue } from './queue-views.ts';
+} from './threat-views.ts';
 
 let demo: Awaited<ReturnType<typeof startDemoPage>>;
 beforeAll(async () => {

@@ -20,7 +20,7 @@ interface AlertsOptions extends TuningFlags {
 }
 
 /** `evictrank alerts`: alert rules for a cluster or a team. It also writes the files in alerts/. */
-export function define(command: Command, { terminal }: CommandContext): void {
+export function define(command: Command, { terminal, note }: CommandContext): void {
   command
     .addOption(
       repeatable(
@@ -78,8 +78,13 @@ export function define(command: Command, { terminal }: CommandContext): void {
     };
     for (const name of given.excludeNamespace ?? []) checked('--exclude-namespace', namespaceName, name);
     terminal.write(ruleFile(settings, output, readTuning(given, settings)));
+    const isWatched = terminal.progress !== undefined;
+    if (isWatched && output !== 'recording' && settings.externalUrl === defaultRuleSettings.externalUrl)
+      note(localLinks);
   });
 }
+
+const localLinks = `The links of these alerts lead to ${defaultRuleSettings.externalUrl}, which works only on the page's machine or through a forwarded port. Set its address with --web.external-url.`;
 
 function settingsHelp(): string {
   const line = (name: string, help: string): string => `  ${name.padEnd(19)}${help}`;

@@ -1,5 +1,5 @@
 import { count } from '../../advice/wording.ts';
-import { nearingLimit } from '../../alerts/container-alerts.ts';
+import { nearingLimitAlert } from '../../alerts/container-alerts.ts';
 import type { LimitAlert } from '../../alerts/replay-limits.ts';
 import { clusterField } from '../../answers/schema.ts';
 import { formatDuration, formatMoment } from '../../foundation/time.ts';
@@ -21,7 +21,7 @@ const columns: readonly Column<LimitAlert>[] = [
 
 export function limitAlertLines(alerts: readonly LimitAlert[], layout: Layout): string[] {
   if (alerts.length === 0) return [];
-  const head = `The alert ${nearingLimit.name} would have fired ${count(alerts.length, 'time')}${alerts.length > mostShown ? `. The last ${mostShown}` : ''}:`;
+  const head = `The alert ${nearingLimitAlert} would have fired ${count(alerts.length, 'time')}${alerts.length > mostShown ? `. The last ${mostShown}` : ''}:`;
   return [...wrap(head, layout), ...table(columns, alerts.slice(-mostShown), layout), ''];
 }
 

@@ -4,7 +4,7 @@ import { askHours, type HourlySeries, type HoursQuestion } from '../hours.ts';
 import { containerPeakQuery, listedPodsQuery } from '../ledger-inputs.ts';
 import { type Exporter, narrow, type QueryScope } from '../scope.ts';
 import type { UsageSource } from '../usage-sources.ts';
-import { killReasonSeries } from './kill-series.ts';
+import { killReasonSeries } from './kill-queries.ts';
 
 interface Total {
   readonly exporter: Exporter;

@@ -1,16 +1,7 @@
-/** When containers were OOM-killed. The queries return only the steps with a kill. */
+/** Searches for the times at which containers were OOM-killed. */
 import { formatDuration } from '../../foundation/time.ts';
-import { oomKilledReason } from '../../kubelet/ending-cause.ts';
 import type { Labels, Series } from '../../prometheus/client.ts';
-import {
-  groupBy,
-  labelList,
-  labelMatcher,
-  maxBy,
-  oneOf,
-  overRange,
-  withLabel,
-} from '../../prometheus/promql.ts';
+import { groupBy, labelMatcher, oneOf, overRange, withLabel } from '../../prometheus/promql.ts';
 import {
   askByName,
   askDownsampled,
@@ -22,15 +13,8 @@ import {
 } from '../ask-in-parts.ts';
 import { hourAt, hourMs } from '../hours.ts';
 import { valuesOf } from '../owner-inputs.ts';
-import { type LabelKeys, labelNames, type QueryScope, series } from '../scope.ts';
-import { oomEventsMetric } from '../sizing-inputs.ts';
-import { highest, ofContainer, ofPod } from '../source.ts';
-import { creationTime } from '../substitutes.ts';
-import {
-  type ContainerFamily as Family,
-  containerFamilies as families,
-  hourlyKillsQuery,
-} from './hourly-kills.ts';
+import type { LabelKeys, QueryScope } from '../scope.ts';
+import { type KillSign, type Search, searches } from './kill-queries.ts';
 
 export interface KillQuestion extends Question {
   readonly sinceMs: number;
@@ -40,12 +24,6 @@ export interface KillQuestion extends Question {
   /** Only pods that match these. Gets the label with their name. */
   readonly pods?: ((label: string) => readonly string[]) | undefined;
 }
-
-/**
- * `restarted`: it restarted after a kill. `ended`: a kill ended it, and it had not restarted yet. `counted`: cAdvisor
- * counted a kill, which may be that of a child process.
- */
-export type KillSign = 'restarted' | 'ended' | 'counted';
 
 export interface KillStep {
   readonly sign: KillSign;
@@ -62,59 +40,6 @@ export interface KillStep {
   /** The gap was at most this long. Omitted = unknown. */
   readonly gapMs?: number | undefined;
 }
-
-/** One way in which kills show. Queries get matchers for some pods, and the step. */
-interface Search {
-  readonly sign: KillSign;
-  /** The series of the few pods that may have such kills. */
-  suspects(scope: QueryScope, matchers: readonly string[]): string[];
-  /** Those of some suspects in which anything happened during the range. */
-  active?(scope: QueryScope, pods: readonly string[], range: string): string;
-  /** The number of kills in a step. After a gap it is a counter, with the label `after_gap`. */
-  steps(scope: QueryScope, pods: readonly string[], step: string): string;
-  /** The same for whole hours, from downsampled data too. */
-  hourly?(scope: QueryScope, pods: readonly string[]): string;
-  /** That counter before the gap. */
-  beforeGap?(scope: QueryScope, pods: readonly string[], back: LookBack): string;
-}
-
-const isOom = labelMatcher('reason', '=', oomKilledReason);
-const reasonOf = (scope: QueryScope, family: Family, state: string, ...matchers: readonly string[]): string =>
-  series(scope, `${family}_status_${state}_reason`, isOom, ...matchers);
-
-/** The series that say that a container's last end was an OOM kill. */
-export function killReasonSeries(scope: QueryScope): string[] {
-  return families.flatMap((family) =>
-    ['terminated', 'last_terminated'].map((state) => reasonOf(scope, family, state)),
-  );
-}
-
-const searches: readonly Search[] = [
-  ...families.flatMap((family): Search[] => [
-    {
-      sign: 'restarted',
-      suspects: (scope, matchers) =>
-        ['terminated', 'last_terminated'].map((state) => reasonOf(scope, family, state, ...matchers)),
-      active: (scope, pods, range) => mayHaveRestartedQuery(scope, family, pods, range),
-      steps: (scope, pods, step) => restartedQuery(scope, family, pods, step),
-      hourly: (scope, pods) => hourlyKillsQuery(scope, family, pods),
-      beforeGap: (scope, pods, back) => restartsBefore(scope, family, pods, back),
-    },
-    {
-      sign: 'ended',
-      suspects: (scope, matchers) => [reasonOf(scope, family, 'terminated', ...matchers)],
-      steps: (scope, pods, step) => endedQuery(scope, family, pods, step),
-    },
-  ]),
-  {
-    sign: 'counted',
-    suspects: (scope, matchers) => [
-      series(scope, oomEventsMetric, `${scope.labels.cadvisor.pod}!=""`, ...matchers),
-    ],
-    steps: countedQuery,
-    beforeGap: eventsBefore,
-  },
-];
 
 const keysOf = ({ labels }: QueryScope, { sign }: Search): LabelKeys =>
   sign === 'counted' ? labels.cadvisor : labels.ksm;
@@ -280,6 +205,11 @@ function containerIn(
   };
 }
 
+/** A kill in a gap of up to this length is recent enough for an alert. */
+const hourGap = { range: '1h', newSeconds: 3_600 };
+/** For an exporter that was down. Looking this far back at each step would read too many samples. */
+const longGap = { range: '1d', newSeconds: 86_400 };
+
 interface BeforeGap {
   readonly count: number;
   readonly gapMs?: number | undefined;
@@ -331,90 +261,4 @@ function stretchesOf({ sinceMs, timeMs, exactSinceMs = timeMs - hourMs }: KillQu
     stretches.push({ startMs: fromMs + coarseStepMs, endMs: untilMs, stepMs: coarseStepMs });
   }
   return stretches.filter((stretch) => stretch.startMs <= stretch.endMs);
-}
-
-/** Includes a series that ended within the step. */
-const inStep = (selector: string, step: string): string =>
-  `${selector} or last_over_time(${selector}[${step}])`;
-
-/** How far before a step a counter is looked for. A pod that is younger than `newSeconds` began at 0. */
-interface LookBack {
-  readonly step: string;
-  readonly range: string;
-  readonly newSeconds: number;
-}
-
-/** Failed scrapes are bridged at each step. */
-const shortGap = { range: '10m', newSeconds: 300 };
-/** A kill in a gap of up to this length is recent enough for an alert. */
-const hourGap = { range: '1h', newSeconds: 3_600 };
-/** That would read too many samples for an exporter that was down, so only the step after it looks this far. */
-const longGap = { range: '1d', newSeconds: 86_400 };
-
-function restartsBefore(scope: QueryScope, family: Family, pods: readonly string[], back: LookBack): string {
-  const by = labelNames(scope.labels.ksm, ofContainer);
-  const restarts = series(scope, `${family}_status_restarts_total`, ...pods);
-  const isNew = `time() - ${creationTime((metric) => highest(scope, metric, ofPod, ...pods))} <= ${back.newSeconds}`;
-  const none = `0 * ${maxBy(by, restarts)} and on (${labelList(labelNames(scope.labels.ksm, ofPod))}) ${isNew}`;
-  return `${maxBy(by, `last_over_time(${restarts}[${back.range}] offset ${back.step})`)} or ${none}`;
-}
-
-/** Includes containers without a counter at the start of the range. */
-function mayHaveRestartedQuery(
-  scope: QueryScope,
-  family: Family,
-  pods: readonly string[],
-  range: string,
-): string {
-  const by = labelNames(scope.labels.ksm, ofContainer);
-  const restarts = series(scope, `${family}_status_restarts_total`, ...pods);
-  const most = maxBy(by, overRange(restarts, range));
-  return `${most} unless ${most} == ${maxBy(by, `${restarts} offset ${range}`)}`;
-}
-
-/** The increase of a counter, or the counter itself if it has no sample shortly before. */
-function increaseQuery(now: string, before: string): string {
-  return `${now} - (${before}) > 0 or ${withLabel('after_gap', 'true', `${now} > 0 unless (${before})`)}`;
-}
-
-/** The reason alone is not enough: it stays until the container ends again, which may be the restart of this step. */
-function restartedQuery(scope: QueryScope, family: Family, pods: readonly string[], step: string): string {
-  const by = labelNames(scope.labels.ksm, ofContainer);
-  const on = `on (${labelList(by)})`;
-  const restarts = series(scope, `${family}_status_restarts_total`, ...pods);
-  const increase = increaseQuery(
-    maxBy(by, inStep(restarts, step)),
-    restartsBefore(scope, family, pods, { step, ...shortGap }),
-  );
-  const [last, current] = [reasonOf(scope, family, 'last_terminated'), reasonOf(scope, family, 'terminated')];
-  const isSet = (reason: string): string => `${maxBy(by, reason)} == 1`;
-  const isReplaced = `(${isSet(`${last} offset ${step}`)} unless ${isSet(last)}) and ${on} ${restarts}`;
-  return `(${increase}) and ${on} (${isSet(inStep(last, step))} unless (${isReplaced}) or ${isSet(inStep(current, step))})`;
-}
-
-/** A finished pod keeps its reason until it is deleted, so only the first step counts. */
-function endedQuery(scope: QueryScope, family: Family, pods: readonly string[], step: string): string {
-  const by = labelNames(scope.labels.ksm, ofContainer);
-  const reason = reasonOf(scope, family, 'terminated', ...pods);
-  const restarts = series(scope, `${family}_status_restarts_total`, ...pods);
-  const hasRestarted = `${maxBy(by, restarts)} unless ${maxBy(by, reason)} == 1`;
-  const wasEnded = `${maxBy(by, `last_over_time(${reason}[10m] offset ${step})`)} == 1`;
-  const isSameRun = `${wasEnded} unless ${maxBy(by, `changes(${restarts}[11m])`)} > 0`;
-  const ended = `${maxBy(by, inStep(reason, step))} == 1 unless (${hasRestarted}) unless (${isSameRun}) unless (${maxBy(by, `${reason} offset ${step}`)} == 1)`;
-  const wasSeen = restartsBefore(scope, family, pods, { step, ...shortGap });
-  return `${ended} and (${wasSeen}) or ignoring (after_gap) ${withLabel('after_gap', 'true', ended)}`;
-}
-
-/** Each start of a container has a cgroup, and so a counter, of its own. */
-const byCgroup = ({ labels }: QueryScope): (string | undefined)[] =>
-  labelNames(labels.cadvisor, ['cluster', 'namespace', 'pod', 'container', 'id']);
-
-function eventsBefore(scope: QueryScope, pods: readonly string[], { range, step }: LookBack): string {
-  const events = series(scope, oomEventsMetric, ...pods);
-  return maxBy(byCgroup(scope), `last_over_time(${events}[${range}] offset ${step})`);
-}
-
-function countedQuery(scope: QueryScope, pods: readonly string[], step: string): string {
-  const now = maxBy(byCgroup(scope), series(scope, oomEventsMetric, ...pods));
-  return increaseQuery(now, eventsBefore(scope, pods, { step, ...shortGap }));
 }

@@ -4,7 +4,14 @@ import { containerGauges } from './container-gauges.ts';
 import { dangerListGauges } from './danger-list-gauges.ts';
 import { excessGauges } from './excess-gauges.ts';
 import { kernelGauges } from './kernel-gauges.ts';
-import { evictionGauges, killCounters, killGauges, progressGauges, waitGauges } from './news-gauges.ts';
+import {
+  countdownGauges,
+  evictionGauges,
+  killCounters,
+  killGauges,
+  progressGauges,
+  waitGauges,
+} from './news-gauges.ts';
 import { nodeGauges } from './node-gauges.ts';
 import { overviewGauges } from './overview-gauges.ts';
 import { planGauges } from './plan-gauges.ts';
@@ -21,6 +28,7 @@ export const metrics = {
   ...podGauges,
   ...kernelGauges,
   ...containerGauges,
+  ...countdownGauges,
   ...podDangerGauges,
   ...dangerListGauges,
   ...nodeDangerGauges,

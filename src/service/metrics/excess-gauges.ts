@@ -18,6 +18,13 @@ export const excessGauges = {
       else if (today < (peakRequestRatio(summary) ?? Number.POSITIVE_INFINITY)) add(shortened(today));
     },
   }),
+  workloadLeakKills: workload({
+    name: 'evictrank_workload_leak_oom_kills',
+    help: 'OOM kills of the workload in the window. Present only if it grows like a leak, and the kills are not fixed.',
+    samples({ summary: { leak, oomKills, areKillsFixed } }, add) {
+      if (leak !== undefined && oomKills && !areKillsFixed) add(oomKills);
+    },
+  }),
   workloadExcessPriority: workload({
     name: 'evictrank_workload_excess_priority',
     help: 'Highest priority among the pods of the workload that are over their request now, and can be evicted. Absent if the settings ignore the workload.',

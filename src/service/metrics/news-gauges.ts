@@ -1,6 +1,7 @@
 /** Waits, evictions and kills, for the alerts. A healthy cluster has none of these series. */
 import type { Action } from '../../advice/commands.ts';
 import { killCauseNames } from '../../advice/kill-wording.ts';
+import { type Countdown, countdownMinutes } from '../../dangers/countdowns.ts';
 import type { Danger } from '../../dangers/danger.ts';
 import { evictedFor } from '../../dangers/end-dangers.ts';
 import type { KillCount } from '../../dangers/kill-counts.ts';
@@ -35,8 +36,21 @@ export const waitGauges = {
   }),
   nodePressureDuration: watched({
     name: 'evictrank_node_pressure_duration_seconds',
-    help: 'For how long this instance has seen the node out of memory or with DiskPressure. Only for such nodes.',
+    help: 'For how long this instance has seen the node out of memory or with DiskPressure. Only for such nodes, and not while refreshes fail.',
     samples: ({ pressure }, add) => add(pressure && Math.round((pressure.untilMs - pressure.sinceMs) / 1000)),
+  }),
+} as const;
+
+export const countdownGauges = {
+  containerPausedTimeLeft: gaugesOf<Countdown>(
+    'namespace',
+    'pod',
+    'node',
+    'container',
+  )({
+    name: 'evictrank_container_paused_time_left_seconds',
+    help: `Continues the time left of a container whose growth has paused, for up to ${countdownMinutes.pause} minutes. It ends with a kill.`,
+    samples: ({ pausedSecondsLeft }, add) => add(pausedSecondsLeft),
   }),
 } as const;
 
@@ -55,7 +69,7 @@ export const evictionGauges = {
   nodeRecentEvictions: evicting({
     name: 'evictrank_node_recent_evictions',
     labels: ['cause', 'pods'],
-    help: `Evictions from the node in the last ${newsMinutes} minutes, if there were any. The labels say what they were for, and name the last ${mostNamed} pods that are known.`,
+    help: `Evictions from the node in the last ${newsMinutes} minutes, if there were any and the last refresh succeeded. The labels say what they were for, and name the last ${mostNamed} pods that are known.`,
     samples: ({ count, ends }, add) => add(count, evictedFor(ends), podNames(ends)),
   }),
 } as const;

@@ -136,6 +136,11 @@ export const nodeGauges = {
     samples: ({ complete, node: { platform } }, add) =>
       add(complete || platform === undefined ? Number(complete) : undefined),
   }),
+  nodeHung: node({
+    name: 'evictrank_node_hung',
+    help: 'Present if the node fell silent while it was short of memory.',
+    samples: ({ node: { lastShortage } }, add) => add(lastShortage && 1),
+  }),
   nodePressure: node({
     name: 'evictrank_node_pressure',
     labels: ['condition'],

@@ -1,21 +1,27 @@
 /** The plan of changes. Workloads that can stay as they are have no series. */
-import type { WorkloadKey } from '../../cluster/pod.ts';
 import { workloadText } from '../../cluster/workload.ts';
-import type { Snapshot } from '../../ranking/snapshot.ts';
+import type { Snapshot, WorkloadSummary } from '../../ranking/snapshot.ts';
 import type { PlanEntry } from '../../sizing/plan-entry.ts';
 import { gaugesOf } from './gauge.ts';
 
 export interface PlannedWorkload {
-  readonly workload: WorkloadKey;
-  readonly entry: PlanEntry;
+  readonly summary: WorkloadSummary;
+  /** Undefined if the snapshot has no plan. */
+  readonly entry: PlanEntry | undefined;
 }
 
 export function plannedWorkloads({ workloads, plan }: Snapshot): readonly PlannedWorkload[] {
-  if (plan === undefined) return [];
-  return workloads.flatMap(({ workload }) => {
-    const entry = plan.get(workloadText(workload));
-    return entry === undefined ? [] : { workload, entry };
+  return workloads.flatMap((summary) => {
+    const entry = plan?.get(workloadText(summary.workload));
+    return plan !== undefined && entry === undefined ? [] : { summary, entry };
   });
+}
+
+/** Undefined if the plan holds the change back. */
+function advisedRequest({ summary, entry }: PlannedWorkload): number | undefined {
+  if (entry === undefined) return summary.leak === undefined ? summary.recommendedRequestBytes : undefined;
+  const isOpen = entry.status === 'ready' || entry.status === 'needs_decision';
+  return isOpen ? (entry.requestBytes ?? summary.recommendedRequestBytes) : undefined;
 }
 
 const workload = gaugesOf<PlannedWorkload>('namespace', 'workload_kind', 'workload');
@@ -25,11 +31,19 @@ export const planGauges = {
     name: 'evictrank_workload_plan_status',
     labels: ['status'],
     help: 'Present if the workload needs a change. The status is ready, needs_decision, set_elsewhere, fix_the_code or unsafe.',
-    samples: ({ entry }, add) => add(1, entry.status),
+    samples: ({ entry }, add) => entry && add(1, entry.status),
   }),
   workloadPlanChange: workload({
     name: 'evictrank_workload_plan_change_bytes',
     help: 'What the patch of evictrank review adds to the requests of all pods of the workload; negative if it frees memory. Absent without a patch. The sums are the totals of the review.',
-    samples: ({ entry }, add) => add(entry.requestBytes === undefined ? undefined : entry.changeBytes),
+    samples: ({ entry }, add) => add(entry?.requestBytes === undefined ? undefined : entry.changeBytes),
+  }),
+  workloadAdvisedRequest: workload({
+    name: 'evictrank_workload_advised_request_bytes',
+    help: 'The new request per pod that alerts advise: that of the plan, if its status is ready or needs_decision. While there is no plan, the recommended request, unless the workload leaks.',
+    samples(one, add) {
+      const bytes = advisedRequest(one);
+      if (bytes !== one.summary.requestBytes) add(bytes);
+    },
   }),
 } as const;

@@ -19,7 +19,14 @@ import { classic, enabledGauges } from './disabled.ts';
 import { excessGauges } from './excess-gauges.ts';
 import type { Gauge } from './gauge.ts';
 import { kernelGauges } from './kernel-gauges.ts';
-import { evictionGauges, killCounters, killGauges, progressGauges, waitGauges } from './news-gauges.ts';
+import {
+  countdownGauges,
+  evictionGauges,
+  killCounters,
+  killGauges,
+  progressGauges,
+  waitGauges,
+} from './news-gauges.ts';
 import { nodeGauges } from './node-gauges.ts';
 import { clusterOverviews, overviewGauges } from './overview-gauges.ts';
 import { type PackedText, packText } from './packed-text.ts';
@@ -87,6 +94,12 @@ export function* renderSnapshot(
     text,
   );
   yield* renderGauges(
+    enabledGauges(countdownGauges, disabled),
+    news.countdowns,
+    ({ cluster, namespace, pod, node, container }) => within(cluster, { namespace, pod, node, container }),
+    text,
+  );
+  yield* renderGauges(
     enabledGauges(podDangerGauges, disabled),
     exportedPodsInDanger(dangers, maxRank, atRisk && ((ranked) => atRisk.has(ranked, 'order'))),
     ({ ranked }) => labelsOfPod(ranked),
@@ -131,7 +144,7 @@ export function* renderSnapshot(
   yield* renderGauges(
     enabledGauges(planGauges, disabled),
     plannedWorkloads(snapshot),
-    ({ workload }) => labelsOfWorkload(workload),
+    ({ summary }) => labelsOfWorkload(summary.workload),
     text,
   );
   yield* renderGauges(

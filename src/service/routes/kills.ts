@@ -22,13 +22,15 @@ export const listKills = operation({
   }),
   answer: killList,
   async answerTo({ since, cluster, namespace, node, name }, deps) {
-    const { past, clock } = deps;
+    const { past, clock, knownKills } = deps;
     const nowMs = clock();
     const search = { sinceMs: sinceOf(since, nowMs), nowMs, namespace, name };
     const isWanted = (kill: Kill): boolean =>
       (cluster ?? kill.cluster) === kill.cluster && (node ?? kill.node) === kill.node;
     const question = JSON.stringify([since, cluster, namespace, node, name, Math.floor(nowMs / 60_000)]);
-    const found = await past.ask(`kills ${question}`, (backend) => findKills(backend, search, { isWanted }));
+    const found = await past.ask(`kills ${question}`, (backend) =>
+      findKills(backend, search, { isWanted, known: knownKills?.(search) }),
+    );
     const list = killListOf(found.kills, found.caveats);
     const [last] = found.kills;
     if (name === undefined || last === undefined) return list;

@@ -2,7 +2,9 @@ import { z } from 'zod';
 import type { Unwritten } from '../../answers/schema.ts';
 import type { WatchedSnapshot } from '../../dangers/danger.ts';
 import { type Clock, parseMoment } from '../../foundation/time.ts';
+import type { SearchRange } from '../../inputs/history/last-samples.ts';
 import type { FoundPod, RankedNode, RankedPod, Snapshot } from '../../ranking/snapshot.ts';
+import type { KnownKills } from '../../sources/history/known-kills.ts';
 import type { LedgerReader } from '../../sources/ledger/reader.ts';
 import type { PastReader, Whereabouts } from '../../sources/past.ts';
 import type { PodDetailReader } from '../../sources/pod-detail.ts';
@@ -19,6 +21,8 @@ export interface ApiDeps {
   /** Reads the containers of a pod; undefined omits them. */
   readonly readPodDetail?: PodDetailReader | undefined;
   readonly podHours: LedgerReader['podHours'];
+  /** Undefined searches Prometheus for all kills. */
+  readonly knownKills?: ((search: SearchRange) => KnownKills | undefined) | undefined;
   readonly past: PastReader;
   /** Undefined refuses the downloads of a review. */
   readonly historyOf?: Refresher['historyOf'] | undefined;

@@ -5,6 +5,7 @@ import { type Kill, mergeKills, type ScrapedKill } from '../../history/kills.ts'
 import type { Backend } from '../../inputs/ask-in-parts.ts';
 import { withPrometheus } from '../backend.ts';
 import type { PrometheusSource, SourceOfNow } from '../source.ts';
+import type { KnownKills } from './known-kills.ts';
 import { type HistoryContext, readObjectEnds } from './object-ends.ts';
 import { type EndSearch, ifPrometheusIsFound, inPeriod, readObjectsBehind } from './records.ts';
 import { examineKills, findScrapedKills, mostExamined } from './series-kills.ts';
@@ -54,6 +55,8 @@ export function reportedKills(
 interface KillRecords {
   /** What pods show. */
   readonly reported?: readonly Kill[];
+  /** Only earlier kills are searched for. */
+  readonly known?: KnownKills | undefined;
   readonly isWanted?: (kill: Kill) => boolean;
   /** Saves the queries for the causes of earlier kills. */
   readonly isOnlyLast?: boolean;
@@ -63,9 +66,9 @@ interface KillRecords {
 export async function findKills(
   backend: Backend,
   search: EndSearch,
-  { reported = [], isWanted = () => true, isOnlyLast }: KillRecords = {},
+  { reported = [], known, isWanted = () => true, isOnlyLast }: KillRecords = {},
 ): Promise<FoundKills> {
-  const wanted: readonly ScrapedKill[] = (await findScrapedKills(backend, search))
+  const wanted: readonly ScrapedKill[] = (await scrapedKills(backend, search, known))
     .filter(matcherOf(search))
     .filter(isWanted)
     .slice(0, isOnlyLast ? 1 : undefined);
@@ -77,6 +80,12 @@ export async function findKills(
     ),
     isComplete: true,
   };
+}
+
+async function scrapedKills(backend: Backend, search: EndSearch, known?: KnownKills): Promise<ScrapedKill[]> {
+  const { afterMs = search.nowMs, kills = [] } = known ?? {};
+  const isCovered = known !== undefined && afterMs <= search.sinceMs;
+  return [...kills, ...(isCovered ? [] : await findScrapedKills(backend, { ...search, nowMs: afterMs }))];
 }
 
 function matcherOf(search: EndSearch): (kill: Kill) => boolean {

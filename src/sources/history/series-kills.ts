@@ -61,7 +61,7 @@ export async function findScrapedKills(backend: Backend, search: KillSearch): Pr
 export const mostExamined = 200;
 
 /**
- * Adds the evidence. The last kill of each container comes first, so that a crash loop doesn't crowd out the others.
+ * Adds the evidence that the ledger doesn't have. The last kill of each container comes first, so that a crash loop doesn't crowd out the others.
  * @param kills newest first.
  * @throws PrometheusError
  */
@@ -77,7 +77,9 @@ export async function examineKills(
   const limit = pLimit(examinedAtOnce);
   return Promise.all(
     kills.map(async (one) =>
-      examined.has(one) ? { ...one, kill: await limit(() => examineKill(one, question)) } : one,
+      examined.has(one) && Object.keys(one.kill).length === 0
+        ? { ...one, kill: await limit(() => examineKill(one, question)) }
+        : one,
     ),
   );
 }

@@ -14,6 +14,7 @@
 - evictrank_container_limit_distance_bytes
 - evictrank_container_limit_usage_ratio
 - evictrank_container_limit_time_left_seconds
+- evictrank_container_paused_time_left_seconds
 - evictrank_pod_danger_info
 - evictrank_pod_danger_rank
 - evictrank_pod_danger_distance_bytes
@@ -39,7 +40,9 @@
 - evictrank_workload_replicas
 - evictrank_workload_plan_status
 - evictrank_workload_plan_change_bytes
+- evictrank_workload_advised_request_bytes
 - evictrank_workload_adjusted_peak_ratio
+- evictrank_workload_leak_oom_kills
 - evictrank_workload_excess_priority
 - evictrank_workload_recent_oom_kills
 - evictrank_oom_kills_total

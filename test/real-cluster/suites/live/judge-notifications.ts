@@ -106,7 +106,8 @@ export function judgeTimeLeft(
     firing
       .filter((sent) => concerns(sent, leak))
       .flatMap((sent) => {
-        const [stated, hours = 0, minutes = 0] = /in about (?:(\d+)h ?)?(?:(\d+)m)?/.exec(textOf(sent)) ?? [];
+        const [stated, hours = 0, minutes = 0] =
+          /OOM-killed in (?:(\d+)h ?)?(?:(\d+)m)?/.exec(textOf(sent)) ?? [];
         const statedMs = (60 * Number(hours) + Number(minutes)) * minuteMs;
         const [, asOf] = /\(as of (.+) UTC\)/.exec(textOf(sent)) ?? [];
         // The text has only the minute.

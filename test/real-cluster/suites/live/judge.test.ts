@@ -123,7 +123,7 @@ describe('the judge of notifications', () => {
     ['no names', { evicted: evicted('(1 in 15 minutes). Evicted: unknown.') }, [/names an evicted/]],
     [
       'too much time left',
-      { limit: { ...right.limit, annotations: { description: 'OOM-killed in about 14m' } } },
+      { limit: { ...right.limit, annotations: { description: 'OOM-killed in 14m' } } },
       [/time left/],
     ],
     [
@@ -149,7 +149,7 @@ it.each([
     atMs: 28 * 60_000,
     status: 'firing',
     labels: { namespace: 'shop', workload: 'api' },
-    annotations: { description: `OOM-killed in about 2m${asOf}.` },
+    annotations: { description: `OOM-killed in 2m${asOf}.` },
   };
   expect(judgeTimeLeft([sent], [leak]).faults).toHaveLength(faults);
 });

@@ -12,8 +12,8 @@ spec:
         - alert: EvictrankNodeUnderMemoryPressure
           expr: |-
             -(
-              min by (cluster, node) ((evictrank_node_eviction_headroom_bytes or -(evictrank_danger_urgency{kind="memory"} == 4)) unless on (cluster, instance) evictrank_cluster_up == 0)
-              or last_over_time(min by (cluster, node) (evictrank_node_eviction_headroom_bytes)[20m:1m]) and on (cluster, node) (evictrank_node_complete == 0 or last_over_time(evictrank_node_complete[20m]) unless on (cluster) evictrank_cluster_up == 1)
+              min by (cluster, node) ((evictrank_node_eviction_headroom_bytes or -evictrank_node_hung) unless on (cluster, instance) evictrank_cluster_up == 0)
+              or last_over_time(min by (cluster, node) (evictrank_node_eviction_headroom_bytes or -evictrank_node_hung)[20m:1m]) and on (cluster, node) (evictrank_node_complete == 0 or last_over_time(evictrank_node_complete[20m]) unless on (cluster) evictrank_cluster_up == 1)
             ) > 0
             and on (cluster, node) (last_over_time(evictrank_pod_info{namespace=~"TEAM|NAMESPACES"}[20m]) or on (cluster, namespace, pod, node) last_over_time(evictrank_pod_comparator_group{workload!="",namespace=~"TEAM|NAMESPACES"}[20m]))
           for: 2m
@@ -22,7 +22,7 @@ spec:
             severity: critical
           annotations:
             summary: Node {{ $labels.node }}{{ with $labels.cluster }} of cluster {{ . }}{{ end }} ran out of memory.
-            description: '{{ $of := printf "cluster=%q,node=%q" $labels.cluster $labels.node }}Node {{ $labels.node }} ran out of memory.{{ range printf `topk(1, evictrank_danger_position{%s,kind="memory",cause=~"(TEAM|NAMESPACES)/.+|[^/]+"})` $of | query }} Cause: {{ .Labels.cause }}{{ range printf `topk(1, evictrank_danger_cause_bytes{%s,kind="memory"})` $of | query }} ({{ .Value | humanize1024 | reReplaceAll `(\.\d)\d+` "$1" }}){{ end }}.{{ end }}{{ range printf `topk(1, bottomk(1, evictrank_pod_eviction_risk_rank{%s,basis="now",namespace=~"TEAM|NAMESPACES"}))` $of | query }} Your next pod: {{ .Labels.namespace }}/{{ .Labels.pod }}, with rank {{ .Value }}.{{ end }} Run `kubectl evictrank node {{ urlquery $labels.node }}`.'
+            description: '{{ $of := printf "cluster=%q,node=%q" $labels.cluster $labels.node }}Node {{ $labels.node }} ran out of memory.{{ range printf `topk(1, evictrank_danger_position{%s,kind="memory",cause=~"(TEAM|NAMESPACES)/.+|[^/]+"})` $of | query }} Cause: {{ .Labels.cause }}{{ range printf `topk(1, evictrank_danger_cause_bytes{%s,kind="memory"})` $of | query }} ({{ .Value | humanize1024 }}){{ end }}.{{ end }}{{ range printf `topk(1, bottomk(1, evictrank_pod_eviction_risk_rank{%s,basis="now",namespace=~"TEAM|NAMESPACES"}))` $of | query }} Your next pod: {{ .Labels.namespace }}/{{ .Labels.pod }}, with rank {{ .Value }}.{{ end }} Run `kubectl evictrank node {{ urlquery $labels.node }}`.'
             runbook_url: http://127.0.0.1:9896/runbook/EvictrankNodeUnderMemoryPressure
             dashboard_url: http://127.0.0.1:9896/#/nodes/{{ urlquery $labels.node }}{{ with $labels.cluster }}?cluster={{ . | urlquery }}{{ end }}
         - alert: EvictrankNodeNearEviction
@@ -37,7 +37,7 @@ spec:
             severity: warning
           annotations:
             summary: Node {{ $labels.node }}{{ with $labels.cluster }} of cluster {{ . }}{{ end }} ran low on memory.
-            description: '{{ $of := printf "cluster=%q,node=%q" $labels.cluster $labels.node }}Node {{ $labels.node }} had at most {{ $value | humanize1024 | reReplaceAll `(\.\d)\d+` "$1" }} of memory left.{{ range printf `topk(1, evictrank_danger_position{%s,kind="memory",cause=~"(TEAM|NAMESPACES)/.+|[^/]+"})` $of | query }} Cause: {{ .Labels.cause }}{{ range printf `topk(1, evictrank_danger_cause_bytes{%s,kind="memory"})` $of | query }} ({{ .Value | humanize1024 | reReplaceAll `(\.\d)\d+` "$1" }}){{ end }}.{{ end }}{{ range printf `topk(1, bottomk(1, evictrank_pod_eviction_risk_rank{%s,basis="now",namespace=~"TEAM|NAMESPACES"}))` $of | query }} Your next pod: {{ .Labels.namespace }}/{{ .Labels.pod }}, with rank {{ .Value }}.{{ end }} Run `kubectl evictrank node {{ urlquery $labels.node }}`.'
+            description: '{{ $of := printf "cluster=%q,node=%q" $labels.cluster $labels.node }}Node {{ $labels.node }} had at most {{ $value | humanize1024 }} of memory left.{{ range printf `topk(1, evictrank_danger_position{%s,kind="memory",cause=~"(TEAM|NAMESPACES)/.+|[^/]+"})` $of | query }} Cause: {{ .Labels.cause }}{{ range printf `topk(1, evictrank_danger_cause_bytes{%s,kind="memory"})` $of | query }} ({{ .Value | humanize1024 }}){{ end }}.{{ end }}{{ range printf `topk(1, bottomk(1, evictrank_pod_eviction_risk_rank{%s,basis="now",namespace=~"TEAM|NAMESPACES"}))` $of | query }} Your next pod: {{ .Labels.namespace }}/{{ .Labels.pod }}, with rank {{ .Value }}.{{ end }} Run `kubectl evictrank node {{ urlquery $labels.node }}`.'
             runbook_url: http://127.0.0.1:9896/runbook/EvictrankNodeNearEviction
             dashboard_url: http://127.0.0.1:9896/#/nodes/{{ urlquery $labels.node }}{{ with $labels.cluster }}?cluster={{ . | urlquery }}{{ end }}
         - alert: EvictrankPodsEvicted
@@ -45,7 +45,7 @@ spec:
             max by (cluster, node) (
               evictrank_node_recent_evictions
               or label_replace(label_join(
-                kubelet_evictions - (kubelet_evictions offset 10m or 0 * kubelet_evictions and ignoring (eviction_signal) up offset 10m == 1),
+                kubelet_evictions - (kubelet_evictions offset 10m or -(kubelet_evictions == bool 0) and ignoring (eviction_signal) up offset 10m == 1),
                 "node", ":", "node", "instance"), "node", "$1", "node", ":?([^:]+).*")
             ) > 0
             unless on (cluster, node) max_over_time(evictrank_node_pressure_duration_seconds[20m]) >= 180 # critical
@@ -72,7 +72,7 @@ spec:
             severity: critical
           annotations:
             summary: Node {{ $labels.node }}{{ with $labels.cluster }} of cluster {{ . }}{{ end }} ran short of disk space or inodes.
-            description: '{{ $of := printf "cluster=%q,node=%q" $labels.cluster $labels.node }}Node {{ $labels.node }} reported DiskPressure, which keeps new pods out.{{ range printf `topk(1, evictrank_danger_position{%s,kind=~"disk|inodes",cause=~"(TEAM|NAMESPACES)/.+|[^/]+"})` $of | query }} Cause: {{ .Labels.cause }}{{ range printf `topk(1, evictrank_danger_cause_bytes{%s,kind=~"disk|inodes"})` $of | query }} ({{ .Value | humanize1024 | reReplaceAll `(\.\d)\d+` "$1" }}){{ end }}.{{ end }}{{ range printf `topk(1, bottomk(1, evictrank_node_disk_eviction_rank{%s,namespace=~"TEAM|NAMESPACES"}))` $of | query }} Your next pod: {{ .Labels.namespace }}/{{ .Labels.pod }}, with rank {{ .Value }}.{{ end }} Run `kubectl evictrank node {{ urlquery $labels.node }}`.'
+            description: '{{ $of := printf "cluster=%q,node=%q" $labels.cluster $labels.node }}Node {{ $labels.node }} reported DiskPressure, which keeps new pods out.{{ range printf `topk(1, evictrank_danger_position{%s,kind=~"disk|inodes",cause=~"(TEAM|NAMESPACES)/.+|[^/]+"})` $of | query }} Cause: {{ .Labels.cause }}{{ range printf `topk(1, evictrank_danger_cause_bytes{%s,kind=~"disk|inodes"})` $of | query }} ({{ .Value | humanize1024 }}){{ end }}.{{ end }}{{ range printf `topk(1, bottomk(1, evictrank_node_disk_eviction_rank{%s,namespace=~"TEAM|NAMESPACES"}))` $of | query }} Your next pod: {{ .Labels.namespace }}/{{ .Labels.pod }}, with rank {{ .Value }}.{{ end }} Run `kubectl evictrank node {{ urlquery $labels.node }}`.'
             runbook_url: http://127.0.0.1:9896/runbook/EvictrankNodeUnderDiskPressure
             dashboard_url: http://127.0.0.1:9896/#/nodes/{{ urlquery $labels.node }}{{ with $labels.cluster }}?cluster={{ . | urlquery }}{{ end }}
         - alert: EvictrankNodeNearDiskEviction
@@ -90,7 +90,7 @@ spec:
             severity: warning
           annotations:
             summary: Node {{ $labels.node }}{{ with $labels.cluster }} of cluster {{ . }}{{ end }} ran low on disk.
-            description: '{{ $of := printf "cluster=%q,node=%q" $labels.cluster $labels.node }}Node {{ $labels.node }} had {{ $value | humanizePercentage }} of its disk left before evictions.{{ range printf `topk(1, evictrank_danger_position{%s,kind=~"disk|inodes",cause=~"(TEAM|NAMESPACES)/.+|[^/]+"})` $of | query }} Cause: {{ .Labels.cause }}{{ range printf `topk(1, evictrank_danger_cause_bytes{%s,kind=~"disk|inodes"})` $of | query }} ({{ .Value | humanize1024 | reReplaceAll `(\.\d)\d+` "$1" }}){{ end }}.{{ end }}{{ range printf `topk(1, bottomk(1, evictrank_node_disk_eviction_rank{%s,namespace=~"TEAM|NAMESPACES"}))` $of | query }} Your next pod: {{ .Labels.namespace }}/{{ .Labels.pod }}, with rank {{ .Value }}.{{ end }} Run `kubectl evictrank node {{ urlquery $labels.node }}`.'
+            description: '{{ $of := printf "cluster=%q,node=%q" $labels.cluster $labels.node }}Node {{ $labels.node }} had {{ $value | humanizePercentage }} of its disk left before evictions.{{ range printf `topk(1, evictrank_danger_position{%s,kind=~"disk|inodes",cause=~"(TEAM|NAMESPACES)/.+|[^/]+"})` $of | query }} Cause: {{ .Labels.cause }}{{ range printf `topk(1, evictrank_danger_cause_bytes{%s,kind=~"disk|inodes"})` $of | query }} ({{ .Value | humanize1024 }}){{ end }}.{{ end }}{{ range printf `topk(1, bottomk(1, evictrank_node_disk_eviction_rank{%s,namespace=~"TEAM|NAMESPACES"}))` $of | query }} Your next pod: {{ .Labels.namespace }}/{{ .Labels.pod }}, with rank {{ .Value }}.{{ end }} Run `kubectl evictrank node {{ urlquery $labels.node }}`.'
             runbook_url: http://127.0.0.1:9896/runbook/EvictrankNodeNearDiskEviction
             dashboard_url: http://127.0.0.1:9896/#/nodes/{{ urlquery $labels.node }}{{ with $labels.cluster }}?cluster={{ . | urlquery }}{{ end }}
     - name: evictrank-workloads
@@ -105,6 +105,7 @@ spec:
                 and evictrank_workload_time_over_request_ratio > 0.25
                 or evictrank_workload_excess_priority >= 1000
               )
+              unless evictrank_workload_leak_oom_kills
             )
           for: 30m
           keep_firing_for: 24h
@@ -112,13 +113,13 @@ spec:
             severity: warning
           annotations:
             summary: "{{ $labels.workload_kind }} {{ $labels.namespace }}/{{ $labels.workload }}{{ with $labels.cluster }} of cluster {{ . }}{{ end }} exceeds its memory request."
-            description: '{{ $of := printf "cluster=%q,namespace=%q,workload_kind=%q,workload=%q" $labels.cluster $labels.namespace $labels.workload_kind $labels.workload }}{{ $labels.namespace }}/{{ $labels.workload }} was up to {{ $value | humanize1024 | reReplaceAll `(\.\d)\d+` "$1" }} over its request, so a full node ends its pods early.{{ range printf `topk(1, evictrank_workload_memory_leak_bytes{%s})` $of | query }} It grows like a leak.{{ end }}{{ range printf `topk(1, evictrank_workload_memory_recommended_request_bytes{%s} / 2^20)` $of | query }} Recommended: {{ printf "%.0f" .Value }}Mi per pod.{{ end }} Run `kubectl evictrank review -n {{ urlquery $labels.namespace }}`.'
+            description: '{{ $of := printf "cluster=%q,namespace=%q,workload_kind=%q,workload=%q" $labels.cluster $labels.namespace $labels.workload_kind $labels.workload }}{{ $labels.namespace }}/{{ $labels.workload }} was up to {{ $value | humanize1024 }} over its request, so a full node ends its pods early.{{ range printf `topk(1, evictrank_workload_memory_leak_bytes{%s})` $of | query }} It grows like a leak.{{ end }}{{ range printf `topk(1, evictrank_workload_advised_request_bytes{%s} / 2^20)` $of | query }} Recommended: {{ printf "%.0f" .Value }}Mi per pod.{{ end }} Run `kubectl evictrank review -n {{ urlquery $labels.namespace }}`.'
             runbook_url: http://127.0.0.1:9896/runbook/EvictrankWorkloadOverRequest
             dashboard_url: http://127.0.0.1:9896/#/workloads?search={{ urlquery $labels.namespace }}/{{ urlquery $labels.workload }}{{ with $labels.cluster }}&cluster={{ . | urlquery }}{{ end }}
         - alert: EvictrankWorkloadFarBelowRequest
           expr: |-
             max by (cluster, namespace, workload_kind, workload) (
-              (evictrank_workload_memory_request_bytes{namespace=~"TEAM|NAMESPACES"} - evictrank_workload_memory_recommended_request_bytes > 64 * 1024^2)
+              (evictrank_workload_memory_request_bytes{namespace=~"TEAM|NAMESPACES"} - evictrank_workload_advised_request_bytes > 64 * 1024^2)
               * evictrank_workload_replicas > 1 * 1024^3
               and evictrank_workload_memory_peak_bytes / evictrank_workload_memory_request_bytes < 0.5
               and evictrank_workload_window_coverage_ratio >= 0.98
@@ -130,7 +131,7 @@ spec:
             severity: info
           annotations:
             summary: "{{ $labels.workload_kind }} {{ $labels.namespace }}/{{ $labels.workload }}{{ with $labels.cluster }} of cluster {{ . }}{{ end }} requests too much memory."
-            description: '{{ $of := printf "cluster=%q,namespace=%q,workload_kind=%q,workload=%q" $labels.cluster $labels.namespace $labels.workload_kind $labels.workload }}{{ $labels.namespace }}/{{ $labels.workload }} could free {{ $value | humanize1024 | reReplaceAll `(\.\d)\d+` "$1" }}, unless usage spikes.{{ range printf `topk(1, evictrank_workload_memory_recommended_request_bytes{%s} / 2^20)` $of | query }} Recommended: {{ printf "%.0f" .Value }}Mi per pod.{{ end }}{{ range printf `topk(1, evictrank_workload_memory_unused_bytes{%s})` $of | query }} Confidence: {{ .Labels.confidence }}.{{ end }} Run `kubectl evictrank review -n {{ urlquery $labels.namespace }}`.'
+            description: '{{ $of := printf "cluster=%q,namespace=%q,workload_kind=%q,workload=%q" $labels.cluster $labels.namespace $labels.workload_kind $labels.workload }}{{ $labels.namespace }}/{{ $labels.workload }} could free {{ $value | humanize1024 }}, unless usage spikes.{{ range printf `topk(1, evictrank_workload_advised_request_bytes{%s} / 2^20)` $of | query }} Recommended: {{ printf "%.0f" .Value }}Mi per pod.{{ end }}{{ range printf `topk(1, evictrank_workload_memory_unused_bytes{%s})` $of | query }} Confidence: {{ .Labels.confidence }}.{{ end }} Run `kubectl evictrank review -n {{ urlquery $labels.namespace }}`.'
             runbook_url: http://127.0.0.1:9896/runbook/EvictrankWorkloadFarBelowRequest
             dashboard_url: http://127.0.0.1:9896/#/workloads?search={{ urlquery $labels.namespace }}/{{ urlquery $labels.workload }}{{ with $labels.cluster }}&cluster={{ . | urlquery }}{{ end }}
         - alert: EvictrankWorkloadOomKilled
@@ -146,9 +147,13 @@ spec:
     - name: evictrank-containers
       rules:
         - alert: EvictrankContainerNearingLimit
-          expr: 60 * ceil(min by (cluster, namespace, pod, container) (evictrank_container_limit_time_left_seconds{namespace=~"TEAM|NAMESPACES"} unless on (cluster, instance) (evictrank_cluster_up == 0 and on (cluster) evictrank_cluster_up == 1)) / 60)
+          expr: |-
+            60 * ceil(min by (cluster, namespace, pod, container) ((evictrank_container_limit_time_left_seconds{namespace=~"TEAM|NAMESPACES"}
+            or evictrank_container_paused_time_left_seconds{namespace=~"TEAM|NAMESPACES"} # the default wait
+            ) unless on (cluster, instance) evictrank_cluster_up == 0
+            or last_over_time(evictrank_container_limit_time_left_seconds{namespace=~"TEAM|NAMESPACES"}[10m]) unless on (cluster) evictrank_cluster_up == 1) / 60)
           for: 2m
-          keep_firing_for: 10m
+          keep_firing_for: 0s
           labels:
             severity: warning
           annotations:

@@ -1,4 +1,4 @@
-/** Reads the nearest dangers from each output, in one form: the name of the cause, and the distance in bytes. */
+/** Reads the nearest threats from each output, in one form: the name of the cause, and the distance in bytes. */
 
 import type { Page } from 'playwright-core';
 import {

@@ -1,4 +1,4 @@
-/** For how long nodes have been in danger, which no single snapshot shows. */
+/** Tracks how long nodes have been in danger, which no single snapshot shows. */
 import { joinKey } from '../cluster/keys.ts';
 import { configurableDiskSignals } from '../config/disk-settings.ts';
 import { trendOf } from '../ranking/near-eviction.ts';
@@ -29,7 +29,7 @@ export function watchNodes(
     for (const signal of warnedSignals) {
       const row = ranked.signals[signal];
       const trend = row && trendOf(row);
-      // Neither a restart of the service nor a failed scrape of the node restarts its wait.
+      // Replay the stored past after a restart, and keep the state during a failed scrape, so that neither restarts the wait.
       const past = ranked.pastTrends?.[signal];
       const wait = past?.length ? waitAfter(past) : (earlier?.waits[signal] ?? noWait);
       waits[signal] = trend === undefined ? wait : advanceWait(wait, trend, evaluatedAtMs);

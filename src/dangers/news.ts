@@ -1,4 +1,6 @@
-/** What alerts need beyond one snapshot: how long dangers have lasted, and which ends are still to be reported. */
+/**
+ * The alert state, kept between snapshots: how long dangers have lasted, and which evictions and kills are still to be reported.
+ */
 import { joinKey } from '../cluster/keys.ts';
 import { longestLookBackMs, toleratedLagMs } from '../cluster/store-lag.ts';
 import { groupBy } from '../foundation/maps.ts';
@@ -13,10 +15,10 @@ import { type WatchedNode, watchNodes } from './lasting.ts';
 /** An eviction or a kill is reported for this long. */
 export const newsMinutes = 15;
 
-/** The ledger reads the owner of a killed pod at once, but that query may fail, or its series be late. */
+/** How long to wait for the workload of a killed pod. The ledger queries it at once, but that may fail, or its series be late. */
 const ownerWaitMs = 7 * 60_000;
 
-/** Of the last hour. Undefined = unknown. */
+/** The evictions and kills of the last hour. Undefined = unknown. */
 export interface RecentEnds {
   readonly evictions?: readonly PodEnd[] | undefined;
   readonly unattributed?: readonly UnattributedEvictions[] | undefined;
@@ -42,7 +44,9 @@ export interface News {
   readonly countdowns: readonly Countdown[];
   readonly evictions: readonly NodeEvictions[];
   readonly kills: readonly PodEnd[];
-  /** How far each recent refresh knew the kills, and the evictions. The first is at least `newsMinutes` old. */
+  /**
+   * For each recent refresh, up to which time it knew the kills and the evictions. The first entry is at least `newsMinutes` old.
+   */
   readonly known: Readonly<Record<EndKind, readonly Knowledge[]>>;
   readonly killCounts: KillCounts;
 }
@@ -50,11 +54,11 @@ export interface News {
 export interface Knowledge {
   /** The time of a refresh. */
   readonly atMs: number;
-  /** It knew the ends until this time. */
+  /** That refresh knew all ends up to this time. */
   readonly untilMs: number;
 }
 
-/** Drops what is no longer needed, and adds a refresh. The first entry then says which ends have had their time. */
+/** Adds a refresh, and drops those no longer needed. Ends that the first entry knew have been reported for `newsMinutes`. */
 function remember(before: readonly Knowledge[], nowMs: number, untilMs: number | undefined): Knowledge[] {
   const sinceMs = nowMs - newsMinutes * 60_000;
   const reported = before.findLast(({ atMs }) => atMs <= sinceMs) ?? { atMs: 0, untilMs: 0 };
@@ -82,7 +86,7 @@ export function withNews(snapshot: Snapshot, ends: RecentEnds, before: News = no
   const sinceMs = nowMs - newsMinutes * 60_000;
   const sampledUntilMs = nowMs - Math.min(longestLookBackMs, 1000 * (snapshot.storeLagSeconds ?? 0));
   const { killsKnownUntilMs = sampledUntilMs } = ends;
-  // An end during an outage or a lag of the store gets its whole time afterward. So does a kill during a restart.
+  // The reporting time starts when an end becomes known, so an outage, a lagging store or a restart doesn't shorten it.
   const known = {
     kills: remember(before.known.kills, nowMs, kills && killsKnownUntilMs),
     evictions: remember(before.known.evictions, nowMs, evictions && sampledUntilMs),
@@ -92,9 +96,9 @@ export function withNews(snapshot: Snapshot, ends: RecentEnds, before: News = no
     countdowns: followCountdowns(before.countdowns, snapshot, kills ?? []),
     evictions: evictionsSince(known.evictions[0]?.untilMs || sinceMs, ends),
     kills: (kills ?? [])
-      // Without earlier scrapes, a kill may be of any age.
+      // Skip a kill without earlier scrapes, because it may be of any age.
       .filter((kill) => kill.afterMs !== undefined && isAfter(kill, known.kills[0]?.untilMs ?? 0))
-      // Without its workload, a kill would be reported twice, under two names.
+      // Wait for the workload of a kill, or it would be reported twice: under the pod's name, and then under the workload's.
       .filter((kill) => kill.workload !== undefined || !isAfter(kill, nowMs - ownerWaitMs)),
     known,
     killCounts: countKills(before.killCounts, kills ?? [], sampledUntilMs),

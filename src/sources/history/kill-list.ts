@@ -58,7 +58,7 @@ interface KillRecords {
   /** Only earlier kills are searched for. */
   readonly known?: KnownKills | undefined;
   readonly isWanted?: (kill: Kill) => boolean;
-  /** Saves the queries for the causes of earlier kills. */
+  /** If true, only the last kill is returned, which saves the queries for the causes of earlier ones. */
   readonly isOnlyLast?: boolean;
 }
 

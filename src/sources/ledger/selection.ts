@@ -30,7 +30,7 @@ export function scopeOfPart(scope: QueryScope, exporter: Exporter, { namespace, 
 
 /** Hours of pods in one answer. With their specs and containers, that is about 50 MB. */
 const mostPodHours = 120_000;
-/** The labels of a pod's series need as much memory as so many hours of its peaks. */
+/** The fewest hours to read in one step. A pod's labels take as much memory as this many peaks, so fewer would save little. */
 export const leastHours = 24;
 /** Kubernetes cuts a longer prefix of a generated name. */
 const longestPrefix = 58;

@@ -35,6 +35,8 @@ export interface BenchCluster {
     readonly name: string;
     readonly deployment: string;
   }[];
+  /** Rollouts and crash loops began before this time. Omitted = the cluster has none. */
+  readonly pastUntilMs?: number;
 }
 
 const mebibyte = 2 ** 20;
@@ -125,6 +127,50 @@ export function briefPods({ pods }: BenchCluster, timeMs: number): BenchCluster 
     nodes: [],
     replicaSets: [],
   };
+}
+
+/** A pod that runs, or ran during the last week. */
+export interface PastPod {
+  readonly pod: BenchPod;
+  /** For its usage. */
+  readonly index: number;
+  readonly fromMs: number;
+  readonly untilMs: number;
+  /** The first kill of its crash loop. */
+  readonly crashesFromMs?: number | undefined;
+}
+
+/** The kubelet's longest wait before a restart. */
+export const killIntervalMs = 5 * 60_000;
+const hourMs = 3_600_000;
+
+/**
+ * A third of the Deployments had a rollout in the last week. One workload in 300 has been OOM-killed every five minutes for
+ * two days. In the largest cluster, these are 50,000 replaced pods and 288,000 kills.
+ */
+export function pastPods({ pods, pastUntilMs }: BenchCluster): PastPod[] {
+  return pods.flatMap((pod, index): PastPod[] => {
+    const always = { pod, index, fromMs: -Infinity, untilMs: Infinity };
+    if (pastUntilMs === undefined) return [always];
+    const workload = Math.floor(index / podsPerWorkload);
+    if (workload % 300 === 2) {
+      const firstMs = pastUntilMs - 48 * hourMs - scatter(index, 8) * killIntervalMs;
+      return [{ ...always, crashesFromMs: Math.floor(firstMs) }];
+    }
+    if (workload % 3 !== 1 || pod.createdBy.kind !== 'ReplicaSet') return [always];
+    const rolloutMs = pastUntilMs - Math.floor((1 + 167 * scatter(workload, 9)) * hourMs);
+    const replicaSet = `${pod.createdBy.name}b`;
+    const replaced = {
+      ...pod,
+      name: pod.name.replace(pod.createdBy.name, replicaSet),
+      uid: `1${pod.uid.slice(1)}`,
+      createdBy: { ...pod.createdBy, name: replicaSet },
+    };
+    return [
+      { ...always, pod: replaced, untilMs: rolloutMs },
+      { ...always, fromMs: rolloutMs },
+    ];
+  });
 }
 
 /** Working set of a pod at a time: within a quarter of its level, in whole pages. */

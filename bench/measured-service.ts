@@ -27,7 +27,8 @@ export interface ProbeFigures {
 /** The built service as its own process, with a probe loaded into it. */
 export interface MeasuredService extends ChildServer {
   readonly url: string;
-  readonly refreshIntervalMs: number;
+  /** Counts from the end of the next refresh. */
+  setRefreshInterval(intervalMs: number): Promise<void>;
   /** Reads the probe; its event-loop delays are those since the last reset. `skip-hour` moves the clock. */
   probe(action?: 'reset' | 'skip-hour'): Promise<ProbeFigures>;
   /** The next successful refresh; rejects after ten minutes without one. */
@@ -54,7 +55,7 @@ function nodeCommand(): readonly [string, ...string[]] {
 /** With everything that it can read from Kubernetes. */
 export async function startMeasuredService(
   { url: prometheusUrl, kubernetes }: WireServer,
-  options: ServiceChoice & { readonly refreshIntervalSeconds: number },
+  options: ServiceChoice & { readonly refreshIntervalSeconds?: number } = {},
 ): Promise<MeasuredService> {
   const [port, probePort] = [await findFreePort(), await findFreePort()];
   const url = `http://127.0.0.1:${port}`;
@@ -69,7 +70,7 @@ export async function startMeasuredService(
       'serve',
       `--prometheus.url=${prometheusUrl}`,
       `--web.listen-address=127.0.0.1:${port}`,
-      `--refresh.interval=${options.refreshIntervalSeconds}s`,
+      ...(options.refreshIntervalSeconds ? [`--refresh.interval=${options.refreshIntervalSeconds}s`] : []),
       ...['priority-classes', 'kubelet-thresholds', 'pod-specs'].map((name) => `--kubernetes.${name}=true`),
       ...(options.flags ?? []),
     ],
@@ -101,7 +102,9 @@ export async function startMeasuredService(
   return {
     ...server,
     url,
-    refreshIntervalMs: options.refreshIntervalSeconds * 1000,
+    async setRefreshInterval(intervalMs) {
+      await (await fetch(`http://127.0.0.1:${probePort}/interval/${intervalMs}`)).arrayBuffer();
+    },
     async probe(action) {
       const response = await fetch(`http://127.0.0.1:${probePort}/${action ?? ''}`);
       return (await response.json()) as ProbeFigures;

@@ -68,9 +68,7 @@ const questionsTo = (url: string) => ({
 export async function measureRefreshes(size: ClusterSize, options: RunOptions): Promise<RefreshFigures> {
   const backend = await startWireServer(size);
   try {
-    const service = await startMeasuredService(backend, {
-      refreshIntervalSeconds: size.pods > 50_000 ? 15 : 5,
-    });
+    const service = await startMeasuredService(backend);
     const { figures, page, medianAtMs } = await measure(service, size, options).finally(() => service.stop());
     const floor = { parsing: await backend.measureParsing(medianAtMs), gzip: measureGzip(page) };
     return { ...size, ...figures, floor };
@@ -89,16 +87,21 @@ interface ServiceRun {
 
 async function measure(
   service: MeasuredService,
-  { nodes }: ClusterSize,
+  { pods, nodes }: ClusterSize,
   { refreshes, say }: RunOptions,
 ): Promise<ServiceRun> {
   const start = await fillWindow(service, say);
+  // The window is filled at the default interval. After that, long pauses would only make the benchmark slower.
+  const intervalMs = pods > 50_000 ? 15_000 : 5_000;
+  await service.setRefreshInterval(intervalMs);
+  await service.nextRefresh();
   await waitForKubernetes(service, nodes, say);
   const quiet: QuietRefresh[] = [];
   for (let i = 0; i < refreshes; i++) quiet.push(await quietRefresh(service, say));
   const busy: BusyRefresh[] = [];
   const addBusy = async (): Promise<void> => {
-    busy.push(await busyRefresh(service, (busy.at(-1) ?? quiet.at(-1)) as RefreshLine, say));
+    const { durationSeconds } = (busy.at(-1) ?? quiet.at(-1)) as RefreshLine;
+    busy.push(await busyRefresh(service, intervalMs - durationSeconds * 1000, say));
   };
   for (let i = 0; i < refreshes; i++) await addBusy();
   await service.probe('skip-hour');
@@ -189,10 +192,10 @@ type BusyRefresh = RefreshLine & AskedMeanwhile & Pick<ProbeFigures, 'loopDelayM
 /** Sends requests only while the refresh runs, not in the pause before it. */
 async function busyRefresh(
   service: MeasuredService,
-  last: RefreshLine,
+  pauseMs: number,
   say: RunOptions['say'],
 ): Promise<BusyRefresh> {
-  await delay(Math.max(0, service.refreshIntervalMs - last.durationSeconds * 1000 - 200));
+  await delay(Math.max(0, pauseMs - 200));
   await service.probe('reset');
   const refreshed = service.nextRefresh();
   const asked = await scrapeWhile(questionsTo(service.url), refreshed);

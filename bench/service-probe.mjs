@@ -4,7 +4,7 @@ import files from 'node:fs/promises';
 import { createServer } from 'node:http';
 import { syncBuiltinESMExports } from 'node:module';
 import { monitorEventLoopDelay } from 'node:perf_hooks';
-import { BroadcastChannel, isMainThread } from 'node:worker_threads';
+import { BroadcastChannel, isMainThread, workerData } from 'node:worker_threads';
 
 // The service is not in a pod, so its service account is in another folder.
 const accountFolder = '/var/run/secrets/kubernetes.io/serviceaccount';
@@ -25,6 +25,13 @@ function skipHour() {
 hours.onmessage = skipHour;
 hours.unref();
 
+// Shortens the pauses between refreshes once the window is full. The refreshing thread reads this setting at each pause.
+const intervals = new BroadcastChannel('refresh interval');
+intervals.onmessage = ({ data }) => {
+  if (workerData?.config) workerData.config.refreshIntervalMs = data;
+};
+intervals.unref();
+
 if (isMainThread) {
   const resolutionMs = 5;
   const delay = monitorEventLoopDelay({ resolution: resolutionMs });
@@ -37,6 +44,7 @@ if (isMainThread) {
       skipHour();
       hours.postMessage(null);
     }
+    if (request.url.startsWith('/interval/')) intervals.postMessage(Number(request.url.split('/')[2]));
     const { rss } = process.memoryUsage();
     const { user, system } = process.cpuUsage();
     response.end(

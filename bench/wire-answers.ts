@@ -246,7 +246,7 @@ export function* vectorRows(rows: Iterable<Row>, timeMs: number, separator = '')
   yield text;
 }
 
-/** The body of a range query's answer. Only the ledger's queries have series, with a point at each step. */
+/** The body of a range query's answer. Only the ledger's queries have series. */
 export function* matrixBody(
   query: string,
   cluster: BenchCluster,
@@ -254,9 +254,17 @@ export function* matrixBody(
 ): Generator<string> {
   const timesMs = Array.from({ length: (endMs - startMs) / stepMs + 1 }, (_, i) => startMs + i * stepMs);
   let text = '{"status":"success","data":{"resultType":"matrix","result":[';
-  for (const [i, [labels, valueAt]] of (ledgerSeries(query, cluster) ?? []).entries()) {
-    const points = timesMs.map((timeMs) => `[${timeMs / 1000},"${valueAt(timeMs)}"]`);
-    text += `${i > 0 ? ',' : ''}{"metric":${JSON.stringify(labels)},"values":[${points}]}`;
+  const starts = timesMs.map((timeMs) => `[${timeMs / 1000},"`);
+  let separator = '';
+  for (const [labels, valueAt] of ledgerSeries(query, cluster) ?? []) {
+    const points: string[] = [];
+    for (const [i, start] of starts.entries()) {
+      const value = valueAt(timesMs[i] ?? 0);
+      if (value !== undefined) points.push(`${start}${value}"]`);
+    }
+    if (points.length === 0) continue;
+    text += `${separator}{"metric":${JSON.stringify(labels)},"values":[${points}]}`;
+    separator = ',';
     if (text.length > pieceLength) {
       yield text;
       text = '';

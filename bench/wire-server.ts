@@ -25,7 +25,8 @@ export async function run(args: string[]): Promise<void> {
   const text = { type: 'string' } as const;
   const options = { port: text, pods: text, nodes: text, 'kubernetes-port': text, folder: text };
   const { values } = parseArgs({ args, options });
-  const cluster = makeCluster({ pods: Number(values.pods), nodes: Number(values.nodes) });
+  const size = { pods: Number(values.pods), nodes: Number(values.nodes) };
+  const cluster = { ...makeCluster(size), pastUntilMs: Date.now() };
   await serveKubernetes(cluster, { port: Number(values['kubernetes-port']), folder: values.folder ?? '' });
   const lasting = lastingPods(cluster);
   const prepared = new Map<WireRule, readonly Buffer[]>();

@@ -31,6 +31,12 @@ export const systemBudgets: readonly SystemBudget[] = [
     limit: 1.5,
     measured: ({ scrapes }) => scrapes.default.cpuSeconds / scrapes.cluster.cpuSeconds,
   },
+  {
+    name: "Prometheus' CPU time for an hour of the service, compared with its floor",
+    unit: '×',
+    limit: 4.5,
+    measured: ({ refreshes }) => refreshes.wholeHour / refreshes.floorHour,
+  },
   cpuOf('the first start', 200, ({ refreshes }) => refreshes.firstStart),
   cpuOf('a steady refresh', 45, ({ refreshes }) => refreshes.steadyRefresh),
   cpuOf('the hourly work', 150, ({ refreshes }) => refreshes.hourlyWork),

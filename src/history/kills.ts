@@ -8,7 +8,14 @@ import type { KillEvidence } from '../kubelet/kill-cause.ts';
 import { listContainers } from '../kubelet/pod-spec.ts';
 import type { KubernetesEvent } from '../kubernetes/events.ts';
 import type { KubernetesPod } from '../kubernetes/objects.ts';
-import { killKey, killsByTemplate, killsIn, nodeOfKill, restartDelayMs } from '../ledger/kills.ts';
+import {
+  killKey,
+  killsByTemplate,
+  killsIn,
+  nodeOfKill,
+  restartDelayMs,
+  singleKills,
+} from '../ledger/kills.ts';
 import type { Ledger } from '../ledger/ledger.ts';
 import { ownerOfTemplate } from '../ledger/workloads.ts';
 import { memoryOf } from '../sizing/memory-amount.ts';
@@ -36,7 +43,7 @@ export function killsInSteps(steps: readonly KillStep[]): ScrapedKill[] {
 export function describeKills(ledger: Ledger, afterMs: number): ScrapedKill[] {
   const kills = [...killsByTemplate(ledger, afterMs)].flatMap(([template, own]) => {
     const owner = template && ownerOfTemplate(ledger, template);
-    return own.map((kill) => ({
+    return singleKills(own).map((kill) => ({
       ...endOf(kill),
       node: nodeOfKill(ledger, kill),
       workload: owner && { kind: owner.kind, name: owner.name },

@@ -22,12 +22,14 @@ export const ledgerColumns = {
     allowsDownsampled: true,
     text(scope) {
       const keys = scope.labels.ksm;
-      const restarts = (offset = ''): string =>
+      const counters = (filter: string): string =>
         maxBy(
           labelNames(keys, ofContainer),
-          `${series(scope, 'kube_pod_container_status_restarts_total')}${offset}`,
+          `${series(scope, 'kube_pod_container_status_restarts_total')} ${filter}`,
         );
-      const increase = `${restarts()} - (${restarts(' offset 1h')} or 0 * ${restarts()})`;
+      // Most counters are 0. The filters drop them before the costly aggregation.
+      const now = counters(`>= ${crashesPerHour}`);
+      const increase = `${now} - (${counters('offset 1h > 0')} or 0 * ${now})`;
       return maxBy([keys.cluster, keys.namespace, keys.pod], `${increase} >= ${crashesPerHour}`);
     },
   },

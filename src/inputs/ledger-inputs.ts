@@ -1,26 +1,30 @@
 /** What the ledger reads for each hour: the specs of pods, their owners, and the peaks of pods and containers. */
 
 import { groupBy as groupRows } from '../foundation/maps.ts';
+import { extend } from '../foundation/objects.ts';
 import { formatDuration } from '../foundation/time.ts';
 import type { Sample } from '../prometheus/client.ts';
-import { groupBy, maxBy, oneOf, overRange, sumBy, withLabel } from '../prometheus/promql.ts';
+import { PrometheusError } from '../prometheus/failures.ts';
+import { groupBy, maxBy, minBy, oneOf, overRange, sumBy, withLabel } from '../prometheus/promql.ts';
 import {
   askByName,
   askDownsampled,
   askInParts,
   askSamples,
+  fewNamesBytes,
   mostByName,
   type Question,
 } from './ask-in-parts.ts';
-import { askHours, type HourlySeries, type HoursQuestion, hourMs } from './hours.ts';
+import { askHours, type HourlyQuery, type HourlySeries, type HoursQuestion, hourMs } from './hours.ts';
 import { type PodName, scopeOfName } from './lifetimes.ts';
 import { leastHeldQuery } from './memory-kinds.ts';
 import { ownerQuery } from './owner-inputs.ts';
 import { withWorkloadLabels } from './role-inputs.ts';
-import { labelNames, narrow, type QueryScope, series } from './scope.ts';
+import { type LabelKeys, labelNames, narrow, type QueryScope, series } from './scope.ts';
 import { ofContainer, ofPod } from './source.ts';
 import {
   containerSeries,
+  inAnyPod,
   podCgroupSeries,
   podUsageSources,
   recordedPeaks,
@@ -45,12 +49,15 @@ export type SpecPart = keyof typeof specParts | 'pod';
 
 const resizableParts = ['request', 'limit', 'init_request', 'init_limit'] as const;
 
+function partLabels(scope: QueryScope): (string | undefined)[] {
+  return labelNames(scope.labels.ksm, [...ofContainer, 'image', 'restart_policy']);
+}
+
 function partQuery(scope: QueryScope, part: keyof typeof specParts, range?: string): string {
   const [metric, matcher] = specParts[part];
-  const by = labelNames(scope.labels.ksm, [...ofContainer, 'image', 'restart_policy']);
   // The value of an info series may be NaN.
   const aggregate = metric.endsWith('_info') ? groupBy : maxBy;
-  return aggregate(by, overRange(series(scope, metric, matcher), range));
+  return aggregate(partLabels(scope), overRange(series(scope, metric, matcher), range));
 }
 
 /** One series for each pod on a node. */
@@ -62,23 +69,127 @@ export function listedPodsQuery(scope: QueryScope, range?: string): string {
   );
 }
 
-function specQuery(scope: QueryScope, range?: string): string {
-  const pods = listedPodsQuery(scope, range);
-  const parts = Object.keys(specParts) as (keyof typeof specParts)[];
-  // Each `or` copies the series of both sides at every step, so the rare parts are joined first.
-  return [
-    withLabel('spec_part', 'pod', withWorkloadLabels(scope, pods, range)),
-    ...parts.map((part) => withLabel('spec_part', part, partQuery(scope, part, range))),
-  ].reduceRight((rarer, part) => `${part} or (${rarer})`);
+function podQuery(scope: QueryScope, range?: string): string {
+  return withWorkloadLabels(scope, listedPodsQuery(scope, range), range);
 }
+
+function partQueries(scope: QueryScope, range?: string): string[] {
+  const parts = Object.keys(specParts) as (keyof typeof specParts)[];
+  return parts.map((part) => withLabel('spec_part', part, partQuery(scope, part, range)));
+}
+
+/** Each `or` copies the series of both sides at every step, so the rare parts are joined first. */
+const anyOf = (queries: readonly string[]): string =>
+  queries.reduceRight((rarer, part) => `${part} or (${rarer})`);
+
+function specQuery(scope: QueryScope, range?: string): string {
+  return anyOf([withLabel('spec_part', 'pod', podQuery(scope, range)), ...partQueries(scope, range)]);
+}
+
+const lowestPrefix = 'lowest_';
+const lowestParts = new Map<string, string>(resizableParts.map((part) => [part, lowestPrefix + part]));
+
+/** The parts of all containers in a period, and the lowest value of those that can be resized. */
+function periodQuery(scope: QueryScope, range: string): string {
+  const lowest = resizableParts.map((part) => {
+    const selector = series(scope, specParts[part][0], isMemory);
+    return withLabel(
+      'spec_part',
+      lowestPrefix + part,
+      minBy(partLabels(scope), `min_over_time(${selector}[${range}])`),
+    );
+  });
+  return `${anyOf(partQueries(scope, range))} or (${anyOf(lowest)})`;
+}
+
+/** For fewer hours, one query is cheaper than two. */
+const leastPeriodHours = 4;
 
 /**
  * The pods of each hour with their containers. An hour has the highest of its requests and limits, because its peak may be
- * from either side of a resize.
+ * from either side of a resize. Most pods never change, so their containers are read once for all the hours.
  * @throws PrometheusError
  */
-export function askSpecs(question: HoursQuestion): Promise<HourlySeries[]> {
-  return askHours({ id: 'pod_specs', exporter: 'ksm', allowsDownsampled: true, text: specQuery }, question);
+export async function askSpecs(question: HoursQuestion): Promise<readonly HourlySeries[]> {
+  const { scope, hours } = question;
+  const keys = scope.labels.ksm;
+  const ask = (text: HourlyQuery['text'], own = scope): Promise<HourlySeries[]> =>
+    askHours(
+      { id: 'pod_specs', exporter: 'ksm', allowsDownsampled: true, text },
+      { ...question, scope: own },
+    );
+  if (hours.last - hours.first + 1 < leastPeriodHours) return ask(specQuery);
+  // Prometheus would add the label again at each step.
+  const pods = (await ask(podQuery)).map((pod) => ({
+    ...pod,
+    labels: extend(pod.labels, { spec_part: 'pod' }),
+  }));
+  if (pods.length === 0) return [];
+  // Without a uid, the containers of a name may be those of several pods.
+  const parts = pods.some(({ labels }) => labels[keys.uid]) ? await askPeriod(question) : [];
+  const { steady, changing } = spreadOverHours(pods, parts, keys);
+  if (steady.length === 0 || changing.length > mostByName) return ask(specQuery);
+  const askSome = (names: readonly string[]): Promise<HourlySeries[]> =>
+    ask(specQuery, narrow(scope, [oneOf(keys.pod, names)]));
+  return steady.concat(await askByName(changing, askSome, fewNamesBytes));
+}
+
+/** Empty if the period is too long for the backend. @throws PrometheusError */
+async function askPeriod(question: HoursQuestion): Promise<readonly Sample[]> {
+  const { scope, hours } = question;
+  const timeMs = Math.min(question.timeMs, hours.last * hourMs);
+  const range = formatDuration(timeMs - (hours.first - 1) * hourMs);
+  try {
+    return await askDownsampled('pod_specs', periodQuery(scope, range), { ...question, timeMs });
+  } catch (error) {
+    if (error instanceof PrometheusError && ['too_large', 'timeout'].includes(error.kind)) return [];
+    throw error;
+  }
+}
+
+interface SpreadSpecs {
+  /** What `specQuery` would return for the pods that didn't change. */
+  readonly steady: readonly HourlySeries[];
+  /** The names of the others. That includes pods without any part, because an answer may be wrongly empty. */
+  readonly changing: readonly string[];
+}
+
+function spreadOverHours(
+  pods: readonly HourlySeries[],
+  parts: readonly Sample[],
+  keys: LabelKeys,
+): SpreadSpecs {
+  const byUid = groupRows(parts, ({ labels }) => labels[keys.uid] ?? '');
+  const changing = new Set((byUid.get('') ?? []).map(({ labels }) => labels[keys.pod] ?? ''));
+  const steady: HourlySeries[] = [];
+  for (const pod of pods) {
+    const {
+      hours,
+      labels: { [keys.uid]: uid, [keys.pod]: name = '' },
+    } = pod;
+    const own = uid === undefined ? undefined : byUid.get(uid);
+    if (own === undefined || !isSteady(own, keys)) changing.add(name);
+    steady.push(pod);
+    for (const { labels, value } of own ?? []) {
+      if (!labels.spec_part?.startsWith(lowestPrefix))
+        steady.push({ labels, hours, values: hours.map(() => value) });
+    }
+  }
+  return {
+    steady: steady.filter(({ labels }) => !changing.has(labels[keys.pod] ?? '')),
+    changing: [...changing],
+  };
+}
+
+/** Whether each part of a pod has one series, and each amount is equal to its lowest value. */
+function isSteady(parts: readonly Sample[], { container }: LabelKeys): boolean {
+  return parts.every(({ labels, value }) => {
+    const part = labels.spec_part ?? '';
+    const rowsOf = (wanted: string | undefined): Sample[] =>
+      parts.filter((one) => one.labels.spec_part === wanted && one.labels[container] === labels[container]);
+    const lowest = lowestParts.get(part);
+    return rowsOf(part).length === 1 && (lowest === undefined || rowsOf(lowest)[0]?.value === value);
+  });
 }
 
 const longestScrapeMs = 120_000;
@@ -184,8 +295,8 @@ export async function askPodPeaks(question: HoursQuestion, usage: UsageSource): 
 }
 
 export function containerPeakQuery(scope: QueryScope, range: string, offset = ''): string {
-  const { pod, container } = scope.labels.cadvisor;
-  const selector = containerSeries(narrow(scope, [`${pod}!=""`]));
+  const { container } = scope.labels.cadvisor;
+  const selector = containerSeries(narrow(scope, inAnyPod(scope)));
   return maxBy([...usageKeys(scope), container], `max_over_time(${selector}[${range}]${offset})`);
 }
 

@@ -33,10 +33,24 @@ export function usageKeys(scope: QueryScope): (string | undefined)[] {
 const workingSet = 'container_memory_working_set_bytes';
 const rss = 'container_memory_rss';
 
+/**
+ * Leaves out the cgroups outside of pods. Prometheus goes through the names of all pods for this matcher, so a scope that
+ * lists its pods gets none.
+ */
+export function inAnyPod({ labels, matchers = '' }: QueryScope): string[] {
+  const { pod } = labels.cadvisor;
+  const isListed = matchers
+    .split(',')
+    .some((one) => one.startsWith(pod) && namesPattern.test(one.slice(pod.length)));
+  return isListed ? [] : [`${pod}!=""`];
+}
+
+const namesPattern = /^=~?"\w[\w.\\-]*(\|\w[\w.\\-]*)*"$/;
+
 /** Cgroups of pods. containerd's pause container also has container="", but it has an image. */
 export function podCgroupSeries(scope: QueryScope, metric = workingSet): string {
-  const { container, pod } = scope.labels.cadvisor;
-  return series(scope, metric, `${container}=""`, `${pod}!=""`, 'image=""');
+  const { container } = scope.labels.cadvisor;
+  return series(scope, metric, `${container}=""`, ...inAnyPod(scope), 'image=""');
 }
 
 export function containerSeries(scope: QueryScope, metric = workingSet): string {

@@ -3,7 +3,7 @@ import { workloadText } from '../cluster/workload.ts';
 import { hourAt, hourMs } from '../inputs/hours.ts';
 import { mayNameReturn } from '../inputs/lifetimes.ts';
 import { discardFrom, type HourRow } from './hour-rows.ts';
-import { keyOfKilled, killKey, recordKills } from './kills.ts';
+import { countOldKillsByHour, keyOfKilled, killKey, killsOf, recordKills } from './kills.ts';
 import {
   earlierHours,
   firstHourOf,
@@ -16,6 +16,8 @@ import {
 
 /** Names and templates that may never be needed again are kept up to this number, or a quarter of the running pods. */
 const leastSpare = 10_000;
+/** Kills of the last hours are listed one by one, and may be read again from any minute on. */
+const exactKillHours = 3;
 
 /** Drops what has left the window, and pods that are gone: their templates keep the peaks. @param running keys of pods. */
 export function forget(ledger: Ledger, timeMs: number, running: ReadonlySet<string>): void {
@@ -24,9 +26,11 @@ export function forget(ledger: Ledger, timeMs: number, running: ReadonlySet<stri
   for (const hours of [usage.hours, kills.hours, ledger.summaryHours, ledger.totals])
     for (const hour of hours.keys()) if (hour < first) hours.delete(hour);
   recordKills(ledger, { afterMs: -Infinity, untilMs: (first - 1) * hourMs }, []);
-  const killKeys = new Set(ledger.kills.map(killKey));
+  countOldKillsByHour(ledger, (hourAt(timeMs) - 1 - exactKillHours) * hourMs);
+  const killKeys = new Set(killsOf(ledger).map(killKey));
   for (const key of ledger.examinedKills.keys()) if (!killKeys.has(key)) ledger.examinedKills.delete(key);
   const mostSpare = Math.max(leastSpare, running.size / 4);
+  if (ledger.nodeNames.size > mostSpare) ledger.nodeNames.clear();
   forgetPods(ledger, { first, mostSpare, running });
   forgetTemplates(ledger, { first, mostSpare, running });
   const largestFirst = [...ledger.unlistedPods].sort(([, a], [, b]) => b.peakBytes - a.peakBytes);
@@ -47,7 +51,9 @@ const lastHourOf = ({ lives, peaks }: NamedPods): number =>
 function forgetPods(ledger: Ledger, { first, mostSpare, running }: Retention): void {
   const { usage, kills } = ledger.cursors;
   const isRead = (hour: number): boolean => hour < first || (usage.hours.has(hour) && kills.hours.has(hour));
-  const killed = new Set(ledger.kills.map(keyOfKilled));
+  const killed = new Set(
+    [...ledger.killed.values()].flatMap(({ kills }) => kills.slice(0, 1).map(keyOfKilled)),
+  );
   const gone: [string, NamedPods][] = [];
   for (const [key, named] of ledger.pods) {
     if (named.lives.length > 1)

@@ -70,9 +70,14 @@ export function discardFrom(row: HourRow, hour: number): void {
   row.lastHour = Math.min(row.lastHour, hour - 1);
 }
 
+/** Copying it is many times faster than filling a new list. */
+let emptyHours: readonly number[] = [];
+
 /** One value for each hour of the range, oldest first; NaN = no data. */
 export function listHours(row: HourRow | undefined, { first, last }: HourRange): number[] {
-  const hours = new Array<number>(last - first + 1).fill(Number.NaN);
+  const length = last - first + 1;
+  if (emptyHours.length < length) emptyHours = Array.from({ length }, () => Number.NaN);
+  const hours = emptyHours.slice(0, length);
   if (row === undefined) return hours;
   const { start, lastHour } = row;
   const { slots, hoursKept } = row.block;
@@ -87,10 +92,24 @@ export function listHours(row: HourRow | undefined, { first, last }: HourRange):
 
 /** The higher value of each hour; NaN only if neither has one. */
 export function higherHours(a: readonly number[], b: readonly number[]): number[] {
-  return a.map((bytes, i) => (bytes >= (b[i] as number) || Number.isNaN(b[i]) ? bytes : (b[i] as number)));
+  const higher = a.slice();
+  for (let i = 0; i < higher.length; i++) {
+    const other = b[i] as number;
+    if (!((higher[i] as number) >= other) && !Number.isNaN(other)) higher[i] = other;
+  }
+  return higher;
+}
+
+/** The indexes of the hours with data. */
+export function placesWithData(hours: readonly number[]): number[] {
+  const places: number[] = [];
+  for (let i = 0; i < hours.length; i++) if ((hours[i] as number) >= 0) places.push(i);
+  return places;
 }
 
 /** 0 if no hour has data. */
 export function highest(hours: readonly number[]): number {
-  return hours.reduce((most, bytes) => Math.max(most, bytes || 0), 0);
+  let most = 0;
+  for (let i = 0; i < hours.length; i++) if ((hours[i] as number) > most) most = hours[i] as number;
+  return most;
 }

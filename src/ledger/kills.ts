@@ -1,9 +1,10 @@
 /** Which OOM kills the scrapes show. Sizing and history both count them here. */
 import { joinKey } from '../cluster/keys.ts';
 import { groupBy, valueAt } from '../foundation/maps.ts';
+import { compareText } from '../foundation/text.ts';
 import type { KillStep } from '../inputs/history/kill-series.ts';
-import { hourAt } from '../inputs/hours.ts';
-import { findLife, type Ledger, type Life, type Template, templateAt } from './ledger.ts';
+import { hourAt, hourMs } from '../inputs/hours.ts';
+import { findLife, type Ledger, type Life, type NamedPods, type Template, templateAt } from './ledger.ts';
 
 /** The longest wait of the kubelet before a restart is 5 minutes. A step and a scrape follow. */
 export const restartDelayMs = 7 * 60_000;
@@ -21,34 +22,47 @@ export function killKey(kill: KillStep): string {
   return joinKey(keyOfKilled(kill), kill.container, String(Math.ceil(kill.atMs / 60_000)));
 }
 
+const keyOfContainer = (step: KillStep): string => joinKey(keyOfKilled(step), step.container);
+
+/** Within one step, a restart precedes the end that is still visible. The name makes the order the same in every run. */
+const oldestFirst = (a: KillStep, b: KillStep): number =>
+  a.atMs - b.atMs || Number(a.sign === 'ended') - Number(b.sign === 'ended') || compareText(a.name, b.name);
+
 /** One step for each kill, oldest first. */
 export function killsIn(steps: readonly KillStep[]): KillStep[] {
-  // Within one step, a restart precedes the end that is still visible.
-  const ordered = steps.toSorted(
-    (a, b) => a.atMs - b.atMs || Number(a.sign === 'ended') - Number(b.sign === 'ended'),
-  );
-  const byContainer = groupBy(ordered, (step) => joinKey(keyOfKilled(step), step.container));
-  return [...byContainer.values()].flatMap(killsOfContainer).sort((a, b) => a.atMs - b.atMs);
+  const byContainer = groupBy(steps.toSorted(oldestFirst), keyOfContainer);
+  return singleKills([...byContainer.values()].flatMap(killsOfContainer).sort(oldestFirst));
 }
 
+/** Repeats each step as often as it has kills. */
+export function singleKills(kills: readonly KillStep[]): KillStep[] {
+  return kills.flatMap((kill) => Array.from({ length: kill.count }, () => kill));
+}
+
+/** The steps with new kills, and the number of those as their `count`. Both lists are oldest first. */
 function killsOfContainer(steps: readonly KillStep[]): KillStep[] {
   const kills: KillStep[] = [];
   /** The end whose restart has not been seen yet. */
   let ended: KillStep | undefined;
   for (const step of steps.filter(({ sign }) => sign !== 'counted')) {
     const isWaiting = ended !== undefined && ended.uid === step.uid;
-    const count = (step.sign === 'ended' ? 1 : step.count) - Number(isWaiting);
-    kills.push(...Array.from({ length: Math.min(count, mostInStep) }, () => step));
+    const count = Math.min((step.sign === 'ended' ? 1 : step.count) - Number(isWaiting), mostInStep);
+    if (count >= 1) kills.push(withCount(step, Math.floor(count)));
     ended = step.sign === 'ended' ? step : undefined;
   }
   // A kill counts once, however many processes of the container died.
-  const counted = steps.filter(
-    ({ sign, atMs }) =>
-      sign === 'counted' &&
-      !kills.some((kill) => kill.atMs > atMs - scrapesApartMs && kill.atMs < atMs + restartDelayMs),
-  );
-  return [...kills, ...new Map(counted.map((step) => [killKey(step), step])).values()];
+  const counted = new Map<string, KillStep>();
+  let next = 0;
+  for (const step of steps.filter(({ sign }) => sign === 'counted')) {
+    while ((kills[next]?.atMs ?? Infinity) <= step.atMs - scrapesApartMs) next++;
+    if ((kills[next]?.atMs ?? Infinity) >= step.atMs + restartDelayMs)
+      counted.set(killKey(step), withCount(step, 1));
+  }
+  return [...kills, ...counted.values()].sort(oldestFirst);
 }
+
+const withCount = (step: KillStep, count: number): KillStep =>
+  step.count === count ? step : { ...step, count };
 
 export interface ReplacedSteps {
   readonly afterMs: number;
@@ -57,23 +71,88 @@ export interface ReplacedSteps {
   isReplaced?(step: KillStep): boolean;
 }
 
-/** Replaces the steps after one time until another. */
+/** Replaces the steps after one time until another. Only the containers whose steps change are counted again. */
 export function recordKills(
   ledger: Ledger,
   { afterMs, untilMs, isReplaced = () => true }: ReplacedSteps,
   found: readonly KillStep[],
 ): void {
-  const kept = ledger.killSteps.filter(
-    (step) => step.atMs <= afterMs || step.atMs > untilMs || !isReplaced(step),
+  const isKept = (step: KillStep): boolean =>
+    step.atMs <= afterMs || step.atMs > untilMs || !isReplaced(step);
+  const added = groupBy(found, keyOfContainer);
+  for (const key of new Set([...ledger.killed.keys(), ...added.keys()])) {
+    const { steps = [] } = ledger.killed.get(key) ?? {};
+    if (added.has(key) || !steps.every(isKept))
+      setSteps(ledger, key, [...steps.filter(isKept), ...(added.get(key) ?? [])].sort(oldestFirst));
+  }
+}
+
+function setSteps({ killed }: Ledger, key: string, steps: readonly KillStep[]): void {
+  if (steps.length === 0) killed.delete(key);
+  else killed.set(key, { steps, kills: killsOfContainer(steps) });
+}
+
+/** Of all containers, in no order. */
+export function killStepsOf({ killed }: Ledger, afterMs = -Infinity): KillStep[] {
+  return [...killed.values()].flatMap(({ steps }) => steps.filter(({ atMs }) => atMs > afterMs));
+}
+
+/** Of all containers, in no order. */
+export function killsOf({ killed }: Ledger): KillStep[] {
+  return [...killed.values()].flatMap(({ kills }) => kills);
+}
+
+/** A container with more steps is in a crash loop. */
+const mostExactSteps = 100;
+
+/** Of a crash loop, keeps only how many kills each hour had until a time. */
+export function countOldKillsByHour(ledger: Ledger, untilMs: number): void {
+  for (const [key, { steps, kills }] of ledger.killed) {
+    if (steps.length <= mostExactSteps) continue;
+    const childKills = new Set(kills.flatMap(({ sign, atMs }) => (sign === 'counted' ? atMs : [])));
+    // The hours before may not have been read, and an end in them would change what the first steps mean.
+    const afterMs = (hourAt(steps.find(({ sign }) => sign !== 'counted')?.atMs ?? untilMs) + 1) * hourMs;
+    const isOld = ({ atMs }: KillStep): boolean => atMs > afterMs && atMs <= untilMs;
+    const old = steps.filter(isOld);
+    const kept = [
+      ...mergeSteps(old.filter(({ sign }) => sign !== 'counted')),
+      ...old.filter(({ sign, atMs }) => sign === 'counted' && childKills.has(atMs)),
+      ...steps.filter((step) => !isOld(step)),
+    ];
+    if (kept.length < steps.length) setSteps(ledger, key, kept.sort(oldestFirst));
+  }
+}
+
+/** Joins the ends and restarts of a pod within each hour. The last kill keeps its time. */
+function mergeSteps(steps: readonly KillStep[]): KillStep[] {
+  const merged: KillStep[] = [];
+  for (let step of steps) {
+    for (let last = merged.at(-1); last !== undefined && canMerge(last, step); last = merged.at(-1)) {
+      merged.pop();
+      if (last.sign === 'restarted') step = withCount(step, step.count + last.count);
+      // The first restart after an end is the same kill.
+      else if (step.count === 1) step = { ...last, sign: 'restarted', count: 1 };
+    }
+    merged.push(step);
+  }
+  return merged;
+}
+
+function canMerge(earlier: KillStep, step: KillStep): boolean {
+  const hour = hourAt(step.atMs - 1);
+  // When the hour before is read, cAdvisor's last count is matched with the first kills of this one.
+  const isInside = earlier.atMs > (hour - 1) * hourMs + restartDelayMs;
+  return (
+    isInside &&
+    step.sign === 'restarted' &&
+    step.uid === earlier.uid &&
+    step.count + earlier.count <= mostInStep
   );
-  if (kept.length === ledger.killSteps.length && found.length === 0) return;
-  ledger.killSteps = kept.concat(found);
-  ledger.kills = killsIn(ledger.killSteps);
 }
 
 /** Undefined until the pod's spec has been read. */
-function lifeOfKill({ pods }: Ledger, kill: KillStep): Life | undefined {
-  const named = pods.get(keyOfKilled(kill));
+function lifeOfKill(named: NamedPods | undefined, kill: KillStep): Life | undefined {
+  if (kill.uid !== undefined) return findLife(named, kill.uid);
   const hour = hourAt(kill.atMs - 1);
   // cAdvisor's counter has no uid.
   const atThatTime = named?.lives.filter(
@@ -81,28 +160,29 @@ function lifeOfKill({ pods }: Ledger, kill: KillStep): Life | undefined {
       (specs[0]?.fromHour ?? Infinity) <= hour && hour <= lastHour && createdAtMs <= kill.atMs,
   );
   const newest = atThatTime?.sort((a, b) => (a.createdAtMs ?? 0) - (b.createdAtMs ?? 0)).at(-1);
-  return (kill.uid === undefined ? newest : undefined) ?? findLife(named, kill.uid);
+  return newest ?? findLife(named, undefined);
 }
 
-function templateOfKill(ledger: Ledger, kill: KillStep): Template | undefined {
-  const life = lifeOfKill(ledger, kill);
-  return life && templateAt(life, hourAt(kill.atMs - 1));
+export function nodeOfKill({ pods }: Ledger, kill: KillStep): string | undefined {
+  return lifeOfKill(pods.get(keyOfKilled(kill)), kill)?.node || undefined;
 }
 
-export function nodeOfKill(ledger: Ledger, kill: KillStep): string | undefined {
-  return lifeOfKill(ledger, kill)?.node || undefined;
-}
-
-/** The kills after a time, oldest first, by the template of their pod. */
+/** The kills after a time, oldest first, by the template of their pod. Each stands for `count` kills. */
 export function killsByTemplate(
-  ledger: Ledger,
+  { killed, pods }: Ledger,
   afterMs: number,
 ): ReadonlyMap<Template | undefined, KillStep[]> {
-  const kills = new Map<Template | undefined, KillStep[]>();
-  for (const kill of ledger.kills) {
-    if (kill.atMs > afterMs) valueAt(kills, templateOfKill(ledger, kill), () => []).push(kill);
+  const byTemplate = new Map<Template | undefined, KillStep[]>();
+  for (const { kills } of killed.values()) {
+    const named = kills[0] && pods.get(keyOfKilled(kills[0]));
+    for (const kill of kills) {
+      if (kill.atMs <= afterMs) continue;
+      const life = lifeOfKill(named, kill);
+      valueAt(byTemplate, life && templateAt(life, hourAt(kill.atMs - 1)), () => []).push(kill);
+    }
   }
-  return kills;
+  for (const kills of byTemplate.values()) kills.sort(oldestFirst);
+  return byTemplate;
 }
 
 /** The last kill of each container. Its evidence speaks for the others of that template. */

@@ -46,6 +46,8 @@ export interface Template {
   readonly containerPeaks: Map<string, HourRow>;
   /** By `ColumnName`. */
   readonly columns: Map<string, HourRow>;
+  /** The `specs` of its pod that was read last. Others share them if they are equal, which saves memory. */
+  newestSpecs?: Life['specs'] | undefined;
 }
 
 /** One pod. Without uids, all pods of a name are one life. */
@@ -79,6 +81,14 @@ export interface Cursor {
   untilMs: number;
 }
 
+/** Both lists are oldest first. */
+export interface KilledContainerSteps {
+  /** What scrapes showed. One kill can show in several steps. */
+  readonly steps: readonly KillStep[];
+  /** The steps with new kills. Their `count` is the number of those. */
+  readonly kills: readonly KillStep[];
+}
+
 export interface ExaminedKill {
   readonly evidence: KillEvidence;
   readonly examinedAtMs: number;
@@ -102,9 +112,10 @@ export interface Ledger {
   readonly pods: Map<string, NamedPods>;
   /** The owners of ReplicaSets, ReplicationControllers and Jobs, by the `workloadText` of those. */
   readonly owners: Map<string, WorkloadRef>;
-  /** What scrapes showed, and the kills that follow from it. Set both with `recordKills`. */
-  killSteps: readonly KillStep[];
-  kills: readonly KillStep[];
+  /** One copy of each name, for all the lives on that node. */
+  readonly nodeNames: Map<string, string>;
+  /** By pod and container. Change it with `recordKills`. */
+  readonly killed: Map<string, KilledContainerSteps>;
   /** By `killKey`. */
   readonly examinedKills: Map<string, ExaminedKill>;
   readonly cursors: Readonly<Record<'usage' | 'kills', Cursor>>;
@@ -123,8 +134,8 @@ export function createLedger(windowMs: number): Ledger {
     templates: new Map(),
     pods: new Map(),
     owners: new Map(),
-    killSteps: [],
-    kills: [],
+    nodeNames: new Map(),
+    killed: new Map(),
     examinedKills: new Map(),
     cursors: { usage: { hours: new Set(), untilMs: 0 }, kills: { hours: new Set(), untilMs: 0 } },
     totals: new Map(),
@@ -163,12 +174,14 @@ export function templateKey(spec: TemplateSpec): string {
 /** Notes that a template had pods in these hours, and adds it if it is new. */
 export function noteTemplate(ledger: Ledger, spec: TemplateSpec, { first, last }: HourRange): Template {
   const template = valueAt(ledger.templates, templateKey(spec), () => ({
-    spec,
+    // A filtered list reserves room for 16 more, and its copy doesn't.
+    spec: { ...spec, containers: spec.containers.slice() },
     firstHour: first,
     lastHour: last,
     podPeaks: undefined,
     containerPeaks: new Map(),
     columns: new Map(),
+    newestSpecs: undefined,
   }));
   template.firstHour = Math.min(template.firstHour, first);
   template.lastHour = Math.max(template.lastHour, last);
@@ -201,5 +214,6 @@ export function firstHourOf({ specs }: Life): number {
 
 /** Before its first known hour, a pod had its first known template. */
 export function templateAt({ specs }: Life, hour: number): Template | undefined {
+  if (specs.length < 2) return specs[0]?.template;
   return (specs.findLast(({ fromHour }) => fromHour <= hour) ?? specs[0])?.template;
 }

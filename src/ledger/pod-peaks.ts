@@ -3,7 +3,7 @@ import { joinKey } from '../cluster/keys.ts';
 import type { Pod } from '../cluster/pod.ts';
 import { requestFromSeries } from '../cluster/series-request.ts';
 import type { HourRange } from '../inputs/hours.ts';
-import { listHours } from './hour-rows.ts';
+import { listHours, placesWithData } from './hour-rows.ts';
 import { findLife, type Ledger, type Life, type NamedPods, type TemplateSpec, templateAt } from './ledger.ts';
 import { hoursAroundCreation } from './record-peaks.ts';
 
@@ -69,22 +69,43 @@ export function peakOfPod({ pods }: Ledger, pod: RunningPod, window: HourRange):
   const hours = ownHours(named, pod, window) ?? [];
   const { requestBytes } = pod;
   const resized = resizedLife(named, pod);
-  let [peakBytes, observedHours, over, requestRatio] = [0, 0, 0, 0];
-  // An iterator is slower, and the largest clusters have 25 million hours.
+  const mostBytes = requestBytes ?? Infinity;
+  let peakBytes = 0;
+  let observedHours = 0;
+  let over = 0;
+  // The largest clusters have 25 million hours, so this loop has no iterator and no call.
   for (let i = 0; i < hours.length; i++) {
     const bytes = hours[i] as number;
-    if (Number.isNaN(bytes)) continue;
-    const template = resized && templateAt(resized, window.first + i);
-    const ofHour = (template && requestOfSpec(template.spec)) ?? requestBytes ?? Infinity;
-    observedHours++;
+    if (bytes >= 0) observedHours++;
     if (bytes > peakBytes) peakBytes = bytes;
-    if (bytes > ofHour) over++;
-    if (resized && ofHour > 0) requestRatio = Math.max(requestRatio, bytes / ofHour);
+    over += Number(bytes > mostBytes);
   }
   if (observedHours === 0) return undefined;
   const timeOverRequestRatio = requestBytes === undefined ? undefined : over / observedHours;
   const peak = { peakBytes, timeOverRequestRatio, observedHours };
-  return resized === undefined ? peak : { ...peak, requestRatio };
+  return resized === undefined ? peak : { ...peak, ...judgeResized(resized, hours, pod, window) };
+}
+
+/** Compares each hour with the request of that hour. */
+function judgeResized(
+  life: Life,
+  hours: readonly number[],
+  { requestBytes }: RunningPod,
+  window: HourRange,
+): Pick<PodPeak, 'timeOverRequestRatio' | 'requestRatio'> {
+  const places = placesWithData(hours);
+  let [over, requestRatio] = [0, 0];
+  for (const i of places) {
+    const bytes = hours[i] as number;
+    const template = templateAt(life, window.first + i);
+    const ofHour = (template && requestOfSpec(template.spec)) ?? requestBytes ?? Infinity;
+    if (bytes > ofHour) over++;
+    if (ofHour > 0) requestRatio = Math.max(requestRatio, bytes / ofHour);
+  }
+  return {
+    timeOverRequestRatio: requestBytes === undefined ? undefined : over / places.length,
+    requestRatio,
+  };
 }
 
 /** Undefined if the pod always had one request, or its containers don't add up to it, as with pod-level resources. */

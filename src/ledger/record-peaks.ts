@@ -146,7 +146,8 @@ export function* recordPeaks(
     if (container === undefined && hasSpecs && named.lives.every(({ specs }) => specs.length === 0))
       noteUnlisted(ledger, key, series, keys);
     const own = sliced.get(labels[keys.pod] ?? '');
-    for (const [i, hour] of hours.entries()) {
+    for (let i = 0; i < hours.length; i++) {
+      const hour = hours[i] as number;
       const bytes = values[i] ?? Number.NaN;
       if (container === undefined && named.peaks !== undefined) raise(named.peaks, hour, bytes);
       if (own?.some(({ slice }) => slice.hour === hour && named.lives.includes(slice.life))) continue;

@@ -4,7 +4,7 @@ import { controllerOf, ownerIn, topController } from '../cluster/owner.ts';
 import type { WorkloadKey, WorkloadRef } from '../cluster/pod.ts';
 import { nameStem } from '../cluster/role.ts';
 import { workloadText } from '../cluster/workload.ts';
-import { groupBy } from '../foundation/maps.ts';
+import { groupBy, valueAt } from '../foundation/maps.ts';
 import type { Steps } from '../foundation/steps.ts';
 import { compareText } from '../foundation/text.ts';
 import type { HourlySeries, HourRange } from '../inputs/hours.ts';
@@ -101,16 +101,17 @@ interface LifeSeries {
 
 function recordLife(ledger: Ledger, life: Life, { own, infos }: LifeSeries, answers: SpecAnswers): void {
   const { keys, hours, lowered } = answers;
-  const listed = new Set(infos.flatMap((series) => series.hours));
-  const lastHour = Math.max(...listed);
+  const lastHour = Math.max(...infos.map((series) => series.hours.at(-1) ?? 0));
   // What is lower now counts from the next hour on.
-  if (own.some((series) => series.hours[0] === hours.last + 1)) listed.add(hours.last + 1);
-  const changes = changingHours(own).filter((hour) => listed.has(hour));
+  const isListed = (hour: number): boolean =>
+    (hour > hours.last ? own : infos).some((series) => series.hours.includes(hour));
   // The overhead is that of the pod. Its series may have the container of the exporter as a target label.
   const parts = groupBy(own, ({ labels }) =>
     labels.spec_part === 'overhead' ? 'overhead ' : `${labels.spec_part} ${labels[keys.container] ?? ''}`,
   );
-  const names = [...new Set(own.flatMap(({ labels }) => labels[keys.container] ?? []))];
+  const isSteady = life.uid !== undefined && parts.size === own.length && own.every(isConstant);
+  const changes = isSteady ? (infos[0]?.hours.slice(0, 1) ?? []) : changingHours(own).filter(isListed);
+  const names = own.map(({ labels }) => labels[keys.container]).filter((name) => name !== undefined);
   const read = changes.map((fromHour, i) => {
     const pointOf: PointOf = (part, container = '') => {
       const point = pointAt(parts.get(`${part} ${container}`) ?? [], fromHour);
@@ -130,12 +131,26 @@ function recordLife(ledger: Ledger, life: Life, { own, infos }: LifeSeries, answ
     ...(resumed ? [{ fromHour: hours.last + 1, template: resumed }] : []),
     ...(resumed ? life.specs.filter(({ fromHour }) => fromHour > hours.last + 1) : []),
   ].filter(({ template }, i, all) => template !== all[i - 1]?.template);
-  // A filtered list reserves room for 16 more, and its copy doesn't.
-  life.specs = specs.slice();
+  life.specs = sharedSpecs(specs);
   life.lastHour = Math.max(life.lastHour, lastHour);
-  for (const { labels } of infos)
-    life.node = (life.node ?? labels[keys.node]) === labels[keys.node] ? labels[keys.node] : '';
+  for (const { labels } of infos) {
+    const node = labels[keys.node];
+    life.node ??= node && valueAt(ledger.nodeNames, node, () => node);
+    if (life.node !== node) life.node = '';
+  }
 }
+
+/** Most pods have had one template since the same hour as their siblings, so they can share a list. */
+function sharedSpecs(specs: Life['specs']): Life['specs'] {
+  const [only] = specs;
+  // A filtered list reserves room for 16 more, and its copy doesn't.
+  if (only === undefined || specs.length > 1) return specs.slice();
+  const { template, fromHour } = only;
+  if (template.newestSpecs?.[0]?.fromHour !== fromHour) template.newestSpecs = [only];
+  return template.newestSpecs;
+}
+
+const isConstant = ({ values }: HourlySeries): boolean => values.every((value) => value === values[0]);
 
 /** The hours in which a series begins, changes or has ended, oldest first. */
 function changingHours(all: readonly HourlySeries[]): number[] {
@@ -157,17 +172,18 @@ type PointOf = (part: SpecPart, container?: string) => Point | undefined;
 
 /** The last point until an hour, or else the first. Of several in one hour, the series that lasts longer wins. */
 function pointAt(all: readonly HourlySeries[], hour: number): Point | undefined {
+  if (all.length < 2) return all[0] && pointOfSeries(all[0], hour);
   const points = all
     .toSorted((a, b) => (a.hours.at(-1) ?? 0) - (b.hours.at(-1) ?? 0))
-    .map(({ labels, hours, values }) => {
-      const at = Math.max(
-        0,
-        hours.findLastIndex((one) => one <= hour),
-      );
-      return { labels, hour: hours[at] ?? 0, value: values[at] ?? 0 };
-    })
+    .map((series) => pointOfSeries(series, hour))
     .sort((a, b) => a.hour - b.hour);
   return points.findLast((point) => point.hour <= hour) ?? points[0];
+}
+
+function pointOfSeries({ labels, hours, values }: HourlySeries, hour: number): Point {
+  let at = 0;
+  while ((hours[at + 1] ?? Infinity) <= hour) at++;
+  return { labels, hour: hours[at] ?? 0, value: values[at] ?? 0 };
 }
 
 interface SpecReading {
@@ -198,7 +214,10 @@ function specOf({ owners }: Ledger, reading: SpecReading): TemplateSpec {
     namespace,
     creator: { kind, name },
     stem: controller && nameStem(podName, controller.kind, controller.name),
-    containers: [...allNames].sort(compareText).flatMap((one) => containerOf(one, reading) ?? []),
+    containers: [...allNames]
+      .sort(compareText)
+      .map((one) => containerOf(one, reading))
+      .filter((one) => one !== undefined),
     overheadBytes: pointOf('overhead')?.value ?? known?.overheadBytes,
   };
 }

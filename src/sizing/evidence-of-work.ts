@@ -23,8 +23,8 @@ export function missingEvidence(
   for (const { template } of counted) {
     const column = (name: ColumnName): number[] => listHours(template.columns.get(name), window);
     const [ages, samples, restarts] = [column('age'), column('samples'), column('restarts')];
-    for (const [i, bytes] of neededHours.entries()) {
-      if (Number.isNaN(bytes)) continue;
+    for (let i = 0; i < neededHours.length && atWork.size < leastHoursAtWork; i++) {
+      if (Number.isNaN(neededHours[i])) continue;
       if ((restarts[i] ?? 0) >= crashesPerHour) crashing.add(i);
       else if ((ages[i] ?? 0) >= leastAgeHours || (samples[i] ?? 0) >= leastSamples) atWork.add(i);
     }

@@ -2,7 +2,7 @@
 import { joinKey } from '../cluster/keys.ts';
 import { valueAt } from '../foundation/maps.ts';
 import type { HourRange } from '../inputs/hours.ts';
-import { listHours } from '../ledger/hour-rows.ts';
+import { higherHours, listHours, placesWithData } from '../ledger/hour-rows.ts';
 import type { Template } from '../ledger/ledger.ts';
 import type { WorkloadTemplates } from '../ledger/workloads.ts';
 
@@ -27,8 +27,9 @@ export function findRolledBack<One extends Revision>(revisions: readonly One[]):
   return revisions.filter((revision) => {
     const { line, hours, firstHour } = revision;
     const next = revisions.filter((one) => one.line === line && one.hours.includes(lastOf(revision) + 1));
+    if (next.length === 0 || next.some((one) => one.firstHour >= firstHour)) return false;
     const tries = hours.filter((hour, i) => hours[i - 1] !== hour - 1).length;
-    return tries <= mostTries && next.length > 0 && next.every((one) => one.firstHour < firstHour);
+    return tries <= mostTries;
   });
 }
 
@@ -72,18 +73,19 @@ interface TemplatesRevision extends Revision {
 
 export function releasesOf({ all, current }: WorkloadTemplates, window: HourRange): Releases {
   if (all.length < 2) return noReleases;
-  const ran = new Map(all.map((one) => [one, listHours(one.podPeaks, window).map((bytes) => bytes >= 0)]));
+  const peaks = new Map(all.map((one) => [one, listHours(one.podPeaks, window)]));
+  const peaksOf = (templates: readonly Template[]): number[] =>
+    templates.map((one) => peaks.get(one) ?? []).reduce(higherHours);
   // Only hours with data are counted, so that a gap neither ends a revision nor makes it return.
-  const places = Array.from({ length: window.last - window.first + 1 }, (_, i) => i).filter((i) =>
-    all.some((one) => ran.get(one)?.[i]),
-  );
+  const places = placesWithData(peaksOf(all));
   const named = new Map<string, Pick<Revision, 'name' | 'line'> & { readonly templates: Template[] }>();
   for (const template of all) {
     for (const one of revisionsOf(template))
       valueAt(named, joinKey(one.line, one.name), () => ({ ...one, templates: [] })).templates.push(template);
   }
   const revisions = [...named.values()].map((one): TemplatesRevision => {
-    const hours = places.flatMap((place, i) => (one.templates.some((own) => ran.get(own)?.[place]) ? i : []));
+    const ownPeaks = peaksOf(one.templates);
+    const hours = placesWithData(places.map((place) => ownPeaks[place] as number));
     const runsNow = one.templates.some((own) => current.includes(own));
     const firstHour = Math.min(...one.templates.map((own) => own.firstHour));
     return { ...one, hours: runsNow ? [...hours, places.length] : hours, firstHour };

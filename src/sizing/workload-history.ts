@@ -79,8 +79,7 @@ function historyOf(workload: WorkloadKey, running: readonly Pod[], reading: Inde
   const measured = measure(all, window);
   const kept = counted.map((one) => hoursWithoutRemoved(one, window));
   const fix = findFix(kept.reduce(higherHours, measured.summary), running, limitBytes, reading);
-  const sinceFix = (hours: readonly number[]): number[] =>
-    hours.map((bytes, i) => (i < fix.at ? Number.NaN : bytes));
+  const sinceFix = (hours: readonly number[]): number[] => hours.slice().fill(Number.NaN, 0, fix.at);
   let containers: ReadonlyMap<string, readonly number[]> | undefined;
   const containerHours = (): ReadonlyMap<string, readonly number[]> => {
     containers ??= new Map(
@@ -90,12 +89,16 @@ function historyOf(workload: WorkloadKey, running: readonly Pod[], reading: Inde
   };
   const needs = counted.map((one, i) => {
     const added = addedBytes(one, containerHours);
-    return (kept[i] ?? []).map((bytes) => bytes + added);
+    const own = kept[i] ?? [];
+    return added === 0 ? own : own.map((bytes) => bytes + added);
   });
   const read = sinceFix(needs.reduce(higherHours, measured.summary));
   const hours = reading.hasUsageOfNow ? read : withUsageNow(read, running);
   const killsOf = (template: Template): readonly KillStep[] => reading.kills.get(template) ?? [];
-  const oomKills = all.reduce((sum, template) => sum + killsOf(template).length, 0);
+  const oomKills = all.reduce(
+    (sum, template) => killsOf(template).reduce((own, { count }) => own + count, sum),
+    0,
+  );
   const fixedAtMs = (window.first + fix.at - 1) * hourMs;
   const killed =
     oomKills === 0
@@ -185,6 +188,7 @@ function measure(templates: readonly Template[], window: HourRange): Measured {
         listHours(undefined, window),
       );
   const [read, summary] = [most(undefined), most(true)];
+  if (templates.every(({ spec }) => !spec.isSummary)) return { all: read, summary };
   return {
     all: higherHours(read, summary),
     summary: summary.map((bytes, i) => ((read[i] ?? Number.NaN) >= bytes ? Number.NaN : bytes)),

@@ -47,7 +47,7 @@ describe('the verdict', () => {
   const scrape = { series: 1_000, cpuSeconds: 1 };
   const figures: SystemFigures = {
     ...{ pods: 1_000, nodes: 50, samplesWritten: 1, plainQuery: 2 },
-    refreshes: { firstStart: 2, steadyRefresh: 2, hourlyWork: 2, wholeHour: 122, floorHour: 40 },
+    refreshes: { firstStart: 2, steadyRefresh: 2, hourlyWork: 2, wholeHour: 122, floorHour: 122 },
     traffic: { queries: 1, seriesReturned: 1, samplesRead: 1 },
     rules: { alerts: 1, recording: 1 },
     dashboards: [{ title: 'Node', range: '6h', cpuSeconds: 2 }],
@@ -66,6 +66,7 @@ describe('the verdict', () => {
   it.each<[RegExp, Partial<SystemFigures>]>([
     [/series per pod, compact/, { scrapes: { ...figures.scrapes, compact: { ...scrape, series: 8_000 } } }],
     [/for backtest/, { commands: { ...figures.commands, backtest: 10_000 } }],
+    [/an hour of the service/, { refreshes: { ...figures.refreshes, floorHour: 27 } }],
     [/slowest dashboard/, { dashboards: [] }],
   ])('fails %s if it is too high or unknown', (name, changes) => {
     expect(failed(changes)).toEqual([expect.stringMatching(name)]);

@@ -36,8 +36,17 @@ export type HourlyTotal = Map<number, number>;
 
 /** Adds the values of each hour to a total. */
 export function addUp(total: HourlyTotal, rows: readonly HourlySeries[]): HourlyTotal {
-  for (const { hours, values } of rows)
-    for (const [i, hour] of hours.entries()) total.set(hour, (total.get(hour) ?? 0) + (values[i] ?? 0));
+  const first = rows.reduce((least, { hours }) => Math.min(least, hours[0] ?? Infinity), Infinity);
+  // A list is much faster than the map, and the largest clusters have 75 million points.
+  const sums: number[] = [];
+  for (const { hours, values } of rows) {
+    for (let i = 0; i < hours.length; i++) {
+      const at = (hours[i] as number) - first;
+      sums[at] = (sums[at] ?? 0) + (values[i] ?? 0);
+    }
+  }
+  for (const [at, sum] of sums.entries())
+    if (sum !== undefined) total.set(first + at, (total.get(first + at) ?? 0) + sum);
   return total;
 }
 

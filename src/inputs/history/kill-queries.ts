@@ -1,6 +1,6 @@
 /** Which scrapes show an OOM kill. The queries return only the steps with one. */
 import { oomKilledReason } from '../../kubelet/ending-cause.ts';
-import { labelList, labelMatcher, maxBy, overRange, withLabel } from '../../prometheus/promql.ts';
+import { labelList, labelMatcher, maxBy, minBy, overRange, withLabel } from '../../prometheus/promql.ts';
 import { labelNames, type QueryScope, series } from '../scope.ts';
 import { oomEventsMetric } from '../sizing-inputs.ts';
 import { highest, ofContainer, ofPod } from '../source.ts';
@@ -24,6 +24,8 @@ export interface Search {
   suspects(scope: QueryScope, matchers: readonly string[]): string[];
   /** Those of some suspects in which anything happened during the range. */
   active?(scope: QueryScope, pods: readonly string[], range: string): string;
+  /** The same for the hour before each step. It also sees a counter that was reset. */
+  activeHours?(scope: QueryScope, pods: readonly string[]): string;
   /** The number of kills in a step. After a gap it is a counter, with the label `after_gap`. */
   steps(scope: QueryScope, pods: readonly string[], step: string): string;
   /** The same for whole hours, from downsampled data too. */
@@ -50,6 +52,7 @@ export const searches: readonly Search[] = [
       suspects: (scope, matchers) =>
         ['terminated', 'last_terminated'].map((state) => reasonOf(scope, family, state, ...matchers)),
       active: (scope, pods, range) => mayHaveRestartedQuery(scope, family, pods, range),
+      activeHours: (scope, pods) => changedRestartsQuery(scope, family, pods),
       steps: (scope, pods, step) => restartedQuery(scope, family, pods, step),
       hourly: (scope, pods) => hourlyKillsQuery(scope, family, pods),
       beforeGap: (scope, pods, back) => restartsBefore(scope, family, pods, back),
@@ -105,6 +108,15 @@ function mayHaveRestartedQuery(
   return `${most} unless ${most} == ${maxBy(by, `${restarts} offset ${range}`)}`;
 }
 
+/** Containers whose counter changed in an hour or in the `shortGap` before it, or was missing at its start. */
+function changedRestartsQuery(scope: QueryScope, family: Family, pods: readonly string[]): string {
+  const by = labelNames(scope.labels.ksm, ofContainer);
+  const restarts = series(scope, `${family}_status_restarts_total`, ...pods);
+  const most = maxBy(by, overRange(restarts, '72m'));
+  const least = minBy(by, `min_over_time(${restarts}[72m])`);
+  return `${most} > 0 unless (${most} == ${least} and ${maxBy(by, `${restarts} offset 1h`)})`;
+}
+
 /** The increase of a counter, or the counter itself if it has no sample shortly before. */
 function increaseQuery(now: string, before: string): string {
   return `${now} - (${before}) > 0 or ${withLabel('after_gap', 'true', `${now} > 0 unless (${before})`)}`;
@@ -119,7 +131,10 @@ function restartedQuery(scope: QueryScope, family: Family, pods: readonly string
     maxBy(by, inStep(restarts, step)),
     restartsBefore(scope, family, pods, { step, ...shortGap }),
   );
-  const [last, current] = [reasonOf(scope, family, 'last_terminated'), reasonOf(scope, family, 'terminated')];
+  const [last, current] = [
+    reasonOf(scope, family, 'last_terminated', ...pods),
+    reasonOf(scope, family, 'terminated', ...pods),
+  ];
   const isSet = (reason: string): string => `${maxBy(by, reason)} == 1`;
   const isReplaced = `(${isSet(`${last} offset ${step}`)} unless ${isSet(last)}) and ${on} ${restarts}`;
   return `(${increase}) and ${on} (${isSet(inStep(last, step))} unless (${isReplaced}) or ${isSet(inStep(current, step))})`;

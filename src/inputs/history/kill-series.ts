@@ -1,4 +1,7 @@
 /** Searches for the times at which containers were OOM-killed. */
+import pLimit from 'p-limit';
+import { valueAt } from '../../foundation/maps.ts';
+import { compareText } from '../../foundation/text.ts';
 import { formatDuration } from '../../foundation/time.ts';
 import type { Labels, Series } from '../../prometheus/client.ts';
 import { groupBy, labelMatcher, oneOf, overRange, withLabel } from '../../prometheus/promql.ts';
@@ -152,41 +155,105 @@ async function activePods(search: Search, names: string[], question: KillQuestio
   return valuesOf(found, keys.pod);
 }
 
+/** The steps in which some pods are searched. */
+interface SearchPart {
+  readonly stretch: Stretch;
+  readonly names: readonly string[];
+}
+
+/** Most suspects were killed once. Single steps are costly, so they are read only in the hours with a restart. */
+async function partsOfSearch(
+  search: Search,
+  names: readonly string[],
+  question: KillQuestion,
+): Promise<SearchPart[]> {
+  const { client, scope, signal, sinceMs, timeMs } = question;
+  const { activeHours } = search;
+  const stretches = stretchesOf(question);
+  const [first, last] = [hourAt(sinceMs), hourAt(timeMs - coarseStepMs) - 1];
+  if (activeHours === undefined || last * hourMs - sinceMs <= shortPeriodMs)
+    return stretches.map((stretch) => ({ stretch, names }));
+  const keys = keysOf(scope, search);
+  const ask = async (some: readonly string[]): Promise<readonly Series[]> => {
+    const query = activeHours(scope, [inNamespace(question, keys), oneOf(keys.pod, some)]);
+    const steps = { startMs: first * hourMs, endMs: last * hourMs, stepMs: hourMs };
+    return (await client.range({ id: 'oom_kill_history', query, ...steps, signal })).rows;
+  };
+  const rows = await askByName(
+    names,
+    ask,
+    namesBytesFor((matcher) => activeHours(scope, [matcher])),
+  );
+  const byHour = new Map<number, Set<string>>();
+  for (const { labels, timesMs } of rows)
+    for (const atMs of timesMs)
+      valueAt(byHour, Math.round(atMs / hourMs), () => new Set()).add(labels[keys.pod] ?? '');
+  const periods: { afterMs: number; untilMs: number; readonly names: readonly string[] }[] = [];
+  for (let hour = first; hour <= last; hour++) {
+    const own = [...(byHour.get(hour) ?? [])].sort(compareText);
+    const before = periods.at(-1);
+    if (before?.names.join() === own.join()) before.untilMs = hour * hourMs;
+    else periods.push({ afterMs: (hour - 1) * hourMs, untilMs: hour * hourMs, names: own });
+  }
+  periods.push({ afterMs: last * hourMs, untilMs: Infinity, names });
+  return stretches.flatMap(({ startMs, endMs, stepMs }) =>
+    periods
+      .map(({ afterMs, untilMs, names: own }) => ({
+        stretch: { startMs: Math.max(startMs, afterMs + stepMs), endMs: Math.min(endMs, untilMs), stepMs },
+        names: own,
+      }))
+      .filter(({ stretch }) => stretch.startMs <= stretch.endMs),
+  );
+}
+
+const partsAtOnce = 4;
+
 async function searchPods(
   search: Search,
   names: readonly string[],
   question: KillQuestion,
 ): Promise<KillStep[]> {
+  const parts = await partsOfSearch(search, names, question);
+  return (await pLimit(partsAtOnce).map(parts, (part) => searchPart(search, part, question))).flat();
+}
+
+async function searchPart(
+  search: Search,
+  { stretch, names }: SearchPart,
+  question: KillQuestion,
+): Promise<KillStep[]> {
   const { client, scope, signal } = question;
   const keys = keysOf(scope, search);
   const steps: KillStep[] = [];
-  for (const stretch of stretchesOf(question)) {
-    const step = formatDuration(stretch.stepMs);
-    const ask = async (some: readonly string[]): Promise<readonly Series[]> => {
-      const query = search.steps(scope, [inNamespace(question, keys), oneOf(keys.pod, some)], step);
-      return (await client.range({ id: 'oom_kill_history', query, ...stretch, signal })).rows;
-    };
-    for (const { labels, timesMs, values } of await askByName(names, ask, fewNamesBytes)) {
-      const container = containerIn(labels, keys);
-      const isAfterGap = labels.after_gap === undefined ? undefined : true;
-      for (const [i, timeMs] of timesMs.entries()) {
-        const value = values[i] ?? 1;
-        // Older VictoriaMetrics repeat a point for the last 30 s. If it is a second kill, a later search finds it.
-        const isLatest = timeMs > question.timeMs - coarseStepMs;
-        if (isLatest && stretch.stepMs === fineStepMs && timesMs[i - 1] === timeMs - fineStepMs) continue;
-        const gap = isAfterGap && (await askBeforeGap(search, labels, step, { ...question, timeMs }));
-        const before = isAfterGap ? gap?.count : 0;
-        const atMs = Math.min(timeMs, question.timeMs);
-        if (before !== undefined && value > before)
-          steps.push({
-            sign: search.sign,
-            ...container,
-            atMs,
-            count: value - before,
-            isAfterGap,
-            gapMs: gap?.gapMs,
-          });
-      }
+  const step = formatDuration(stretch.stepMs);
+  const ask = async (some: readonly string[]): Promise<readonly Series[]> => {
+    const query = search.steps(scope, [inNamespace(question, keys), oneOf(keys.pod, some)], step);
+    return (await client.range({ id: 'oom_kill_history', query, ...stretch, signal })).rows;
+  };
+  const bytes = Math.min(
+    fewNamesBytes,
+    namesBytesFor((matcher) => search.steps(scope, [matcher], step)),
+  );
+  for (const { labels, timesMs, values } of await askByName(names, ask, bytes)) {
+    const container = containerIn(labels, keys);
+    const isAfterGap = labels.after_gap === undefined ? undefined : true;
+    for (const [i, timeMs] of timesMs.entries()) {
+      const value = values[i] ?? 1;
+      // Older VictoriaMetrics repeat a point for the last 30 s. If it is a second kill, a later search finds it.
+      const isLatest = timeMs > question.timeMs - coarseStepMs;
+      if (isLatest && stretch.stepMs === fineStepMs && timesMs[i - 1] === timeMs - fineStepMs) continue;
+      const gap = isAfterGap && (await askBeforeGap(search, labels, step, { ...question, timeMs }));
+      const before = isAfterGap ? gap?.count : 0;
+      const atMs = Math.min(timeMs, question.timeMs);
+      if (before !== undefined && value > before)
+        steps.push({
+          sign: search.sign,
+          ...container,
+          atMs,
+          count: value - before,
+          isAfterGap,
+          gapMs: gap?.gapMs,
+        });
     }
   }
   return steps;

@@ -2,7 +2,7 @@
 import { type HourRange, hourAt, hourMs } from '../../inputs/hours.ts';
 import { forget } from '../../ledger/forget.ts';
 import { hoursIn, recordTotal } from '../../ledger/hour-states.ts';
-import { killKey } from '../../ledger/kills.ts';
+import { killKey, killsOf } from '../../ledger/kills.ts';
 import { createUsageTotals, noteCreations, readUsage } from './read-usage.ts';
 import { completeHours, type LedgerReading, type ReadTarget, usageQuestion } from './reading.ts';
 import { leastHours } from './selection.ts';
@@ -55,7 +55,7 @@ export async function readUsageHours(
 
 /** The late samples of these hours may show the cause of a kill, which is therefore examined again. */
 function forgetCauses({ ledger }: LedgerReading, hours: readonly number[]): void {
-  for (const kill of hours.length === 0 ? [] : ledger.kills) {
+  for (const kill of hours.length === 0 ? [] : killsOf(ledger)) {
     const examined = ledger.examinedKills.get(killKey(kill));
     if (examined !== undefined && hours.includes(Math.ceil(kill.atMs / hourMs)))
       ledger.examinedKills.set(killKey(kill), { ...examined, examinedAtMs: 0 });

@@ -6,7 +6,14 @@ import { examinedAtOnce, examineKill } from '../../inputs/history/examine-kill.t
 import { type FoundKills, findKills, type KillStep, minuteOf } from '../../inputs/history/kill-series.ts';
 import { type HourRange, hourMs } from '../../inputs/hours.ts';
 import { recordTotal } from '../../ledger/hour-states.ts';
-import { killKey, killsByTemplate, lastKills, nodeOfKill, recordKills } from '../../ledger/kills.ts';
+import {
+  killKey,
+  killStepsOf,
+  killsByTemplate,
+  lastKills,
+  nodeOfKill,
+  recordKills,
+} from '../../ledger/kills.ts';
 import { type Ledger, lateMs, windowAt } from '../../ledger/ledger.ts';
 import { incompleteAnswer, withWitness } from '../../prometheus/witness.ts';
 import { readTotal } from './check-hours.ts';
@@ -90,7 +97,7 @@ async function readKills(
   // Late samples can move a kill to another time. But a store that no longer shows a pod doesn't undo its kills.
   const isReplaced = ({ name }: KillStep): boolean => suspects.has(name);
   const afterMs = minuteOf(sinceMs);
-  const known = new Set(ledger.killSteps.filter(({ atMs }) => atMs > afterMs).map(killKey));
+  const known = new Set(killStepsOf(ledger, afterMs).map(killKey));
   await change(() => recordKills(ledger, { afterMs, untilMs, isReplaced }, steps));
   const usageUntilMs = ledger.cursors.usage.untilMs;
   for (const step of usageUntilMs > 0 ? steps : []) {

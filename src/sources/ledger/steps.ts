@@ -3,6 +3,7 @@ import { clusterOf, joinKey } from '../../cluster/keys.ts';
 import { type HourRange, hourAt } from '../../inputs/hours.ts';
 import type { TaskName, Timer } from '../../inputs/schedule.ts';
 import { askAreKillsExported, askMemoryAutoscalers } from '../../inputs/sizing-inputs.ts';
+import { forget } from '../../ledger/forget.ts';
 import { hoursIn, rangesOf } from '../../ledger/hour-states.ts';
 import { earlierHours, windowAt } from '../../ledger/ledger.ts';
 import { checkEmptyHours, checkHours, emptyTotals } from './check-hours.ts';
@@ -12,7 +13,7 @@ import { examineKills, readKillHours, readNewKills, unexaminedKills } from './re
 import { readLeaks } from './read-leaks.ts';
 import { readNodeLives } from './read-nodes.ts';
 import { readEarlierSpecs, readMissingOwners } from './read-usage.ts';
-import { completeHours, type LedgerReading, openHours, type ReadTarget } from './reading.ts';
+import { completeHours, type LedgerReading, openHours, type ReadTarget, usageQuestion } from './reading.ts';
 import { leastHours } from './selection.ts';
 
 export interface LedgerTask {
@@ -267,14 +268,14 @@ async function readSettings(reading: LedgerReading, timeMs: number): Promise<voi
   );
 }
 
-async function readRevisions(
-  reading: LedgerReading,
-  { evaluatedAtMs: timeMs, selection }: ReadTarget,
-): Promise<void> {
-  if (reading.subject === 'running') return;
-  const { first } = windowAt(reading.ledger, timeMs);
-  const hours = { first: first - earlierHours, last: first - 1 };
-  for (const part of selection.partsFor(leastHours)) {
-    if (!part.isOnlyPeaks) await readEarlierSpecs({ ...reading, timeMs, hours }, part);
+async function readRevisions(reading: LedgerReading, target: ReadTarget): Promise<void> {
+  const { ledger, subject, isKept, change } = reading;
+  if (subject === 'running') return;
+  const { first } = windowAt(ledger, target.evaluatedAtMs);
+  const question = usageQuestion(reading, target, { first: first - earlierHours, last: first - 1 });
+  for (const part of target.selection.partsFor(leastHours)) {
+    if (!part.isOnlyPeaks) await readEarlierSpecs(question, part);
   }
+  // Only the templates of these pods are needed.
+  if (isKept) await change(() => forget(ledger, question.timeMs, question.running));
 }

@@ -3,7 +3,7 @@ import { z } from 'zod';
 import { joinKey } from '../../cluster/keys.ts';
 import { hourMs } from '../../inputs/hours.ts';
 import type { HourRow } from '../../ledger/hour-rows.ts';
-import { recordKills } from '../../ledger/kills.ts';
+import { killStepsOf, recordKills } from '../../ledger/kills.ts';
 import { type Ledger, type Life, noteTemplate, podsNamed, type TemplateSpec } from '../../ledger/ledger.ts';
 import { keyOfPod } from '../../ledger/pod-peaks.ts';
 
@@ -118,7 +118,7 @@ export function storeLedger(ledger: Ledger): StoredLedger {
       one.lives.map(storeLife),
     ]),
     owners: [...ledger.owners],
-    killSteps: [...ledger.killSteps],
+    killSteps: killStepsOf(ledger),
     examinedKills: [...ledger.examinedKills].map(([key, { examinedAtMs, evidence }]) => {
       const known = Object.entries(evidence).map(([name, value]) => [
         name,

@@ -59,6 +59,7 @@ export const schedule = {
     reads: 'Which containers are near their limit or grow toward it',
     intervalMs: 5 * minuteMs,
     mostRefreshes: 5,
+    trigger: 'there are 0.5% more pods',
     retry: 'next_refresh',
   },
   waits: {

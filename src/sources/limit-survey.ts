@@ -111,6 +111,16 @@ export async function surveyLimits(question: LimitQuestion): Promise<LimitSurvey
 interface KeptSurvey extends Compared {
   readonly survey: LimitSurvey;
   readonly atMs: number;
+  readonly measuredPods: number;
+}
+
+/** More new pods than this share may be old ones, whose exporter was not scraped at the last scan. */
+const returnedRatio = 0.005;
+
+function countMeasured({ nodes }: LimitQuestion): number {
+  let count = 0;
+  for (const { pods } of nodes) for (const { pod } of pods) if (pod.usageBytes !== undefined) count++;
+  return count;
 }
 
 /** The containers that were growing, are new, or have grown fast enough since the last comparison. */
@@ -135,7 +145,9 @@ export function createLimitSurveys(): SurveyLimits {
   return async (question) => {
     const { timeMs } = question;
     if (timeMs < (last?.atMs ?? 0)) last = undefined;
-    if (timer.isDue(timeMs) || last === undefined) {
+    const measuredPods = countMeasured(question);
+    const havePodsReturned = measuredPods > (1 + returnedRatio) * (last?.measuredPods ?? 0);
+    if (timer.isDue(timeMs, havePodsReturned) || last === undefined) {
       const ratios = await askRatios(question);
       const suspects =
         last !== undefined && hourAt(last.atMs) === hourAt(timeMs) && ratios.length < mostCompared
@@ -143,7 +155,7 @@ export function createLimitSurveys(): SurveyLimits {
           : ratios;
       const growing = await askGrowing(suspects, question);
       const survey = await surveyOf({ ratios, growing }, question);
-      last = { survey, ratios, growing, atMs: timeMs };
+      last = { survey, ratios, growing, atMs: timeMs, measuredPods };
       timer.succeeded(timeMs);
     }
     return last.survey;

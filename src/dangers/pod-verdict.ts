@@ -113,8 +113,7 @@ function calm({ ranked: { pod, now }, node }: FoundPod): PodVerdict {
     return verdict('unknown', 'it may have a pod-level limit, which no series shows.');
   if (isCriticalPod(pod)) return verdict('safe', 'the kubelet never evicts it.');
   const { state } = node.signals['memory.available'];
-  if (state !== 'fine' || node.node.notReady !== undefined)
-    return verdict('unknown', 'its node has too little data. Run evictrank check.');
+  if (state !== 'fine') return verdict('unknown', 'its node has too little data. Run evictrank check.');
   const left = `its node has ${readableBytes(memoryLeft(node) ?? 0)} of memory left`;
   if (now.group === 'within_request') return verdict('safe', `${left}.`);
   return verdict('safe_for_now', `${left}${now.rank === 1 ? ', but this pod is first in line' : ''}.`);

@@ -98,7 +98,10 @@ export function killsOfPod(object: KubernetesPod, systemOomEvents: readonly Kube
     .sort(newestFirst);
 }
 
-/** Each kill once, newest first. The object has the exact time and pod-level limits; the series have the limit of that time. */
+/**
+ * Merges kills from series and from objects, newest first. Objects have the exact time and pod-level limits; series have the
+ * limit at the time of the kill.
+ */
 export function mergeKills(scraped: readonly ScrapedKill[], reported: readonly Kill[]): Kill[] {
   const byContainer = groupBy(scraped, containerOf);
   const merged = new Map<Kill, Kill>();

@@ -1,4 +1,4 @@
-/** What the ledger keeps about the pods of a template next to their peaks: the highest value of each hour. */
+/** Additional hourly values that the ledger keeps for each template: the highest among its pods. */
 import { maxBy } from '../prometheus/promql.ts';
 import type { HourlyQuery } from './hours.ts';
 import { labelNames, series } from './scope.ts';
@@ -6,11 +6,13 @@ import { ofContainer } from './source.ts';
 import { containerSeries, podCgroupSeries, usageKeys } from './usage-sources.ts';
 
 export interface LedgerColumn extends Omit<HourlyQuery, 'id'> {
-  /** Read only for some pods of each template that ended within two hours, or are not older. */
+  /** Read only for a few pods of each template that ran for at most two hours. */
   readonly isOfShortRuns?: true;
 }
 
-/** The kubelet waits at most five minutes before a restart, so a crash loop has many more. */
+/**
+ * The restarts per hour from which a pod counts as crashing. The back-off is at most five minutes, so a crash loop has many more.
+ */
 export const crashesPerHour = 3;
 
 /** Each query has one series per pod. */
@@ -33,7 +35,7 @@ export const ledgerColumns = {
       return maxBy([keys.cluster, keys.namespace, keys.pod], `${increase} >= ${crashesPerHour}`);
     },
   },
-  /** Of the whole run. */
+  /** The number of usage samples in the pod's whole run. */
   samples: {
     exporter: 'cadvisor',
     isOfShortRuns: true,

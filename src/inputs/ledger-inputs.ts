@@ -197,7 +197,7 @@ const longestScrapeMs = 120_000;
 /** Requests and limits that are lower now than earlier in the running hour. @throws PrometheusError */
 export function askLoweredSpecs(question: Question): Promise<readonly Sample[]> {
   const elapsedMs = question.timeMs % hourMs;
-  // Until the running hour has a sample, the one before stands for it.
+  // Early in the hour, include the previous one, because the current hour may have no sample yet.
   const range = formatDuration(elapsedMs < longestScrapeMs ? elapsedMs + hourMs : elapsedMs);
   return askInParts(question.scope.labels.ksm.pod, (matchers) => {
     const scope = narrow(question.scope, matchers);
@@ -208,7 +208,10 @@ export function askLoweredSpecs(question: Question): Promise<readonly Sample[]> 
   });
 }
 
-/** The same as `askSpecs` at every twelfth hour and the last one only, which reads almost no samples. @throws PrometheusError */
+/**
+ * Like `askSpecs`, but only at every twelfth hour and the last one, which reads almost no samples.
+ * @throws PrometheusError
+ */
 export async function askSomeSpecs({ client, scope, hours }: HoursQuestion): Promise<HourlySeries[]> {
   const stepHours = 12;
   const atStep = (hour: number): number => Math.floor(hour / stepHours) * stepHours * hourMs;
@@ -308,7 +311,7 @@ export function askContainerPeaks(question: HoursQuestion): Promise<HourlySeries
   );
 }
 
-/** The part of an hour in which a name belonged to one pod. Series of usage have no uid. */
+/** The part of an hour in which a name belonged to one pod. Usage series have no uid, so only time tells such pods apart. */
 export interface Slice extends PodName {
   readonly afterMs: number;
   readonly untilMs: number;

@@ -17,7 +17,7 @@ export interface UsageSource extends InputSource {
   readonly peakQuery: (scope: QueryScope, range: string, part?: PartOfRange) => string;
 }
 
-/** For the time in which a name belonged to one pod. */
+/** Restricts a range to the time in which a name belonged to one pod. */
 export interface PartOfRange {
   /** Older samples don't count, although they are still current. */
   readonly sinceMs: number;

@@ -14,7 +14,9 @@ import {
   windowAt,
 } from './ledger.ts';
 
-/** Names and templates that may never be needed again are kept up to this number, or a quarter of the running pods. */
+/**
+ * How many pod names and templates that may never be needed again are kept: this many, or a quarter of the running pods if more.
+ */
 const leastSpare = 10_000;
 /** Kills of the last hours are listed one by one, and may be read again from any minute on. */
 const exactKillHours = 3;
@@ -39,7 +41,7 @@ export function forget(ledger: Ledger, timeMs: number, running: ReadonlySet<stri
 }
 
 interface Retention {
-  /** Of the window. */
+  /** The first hour of the window. */
   readonly first: number;
   readonly mostSpare: number;
   readonly running: ReadonlySet<string>;
@@ -77,7 +79,7 @@ function rowsOf({ podPeaks, containerPeaks, columns }: Template): HourRow[] {
   return [...(podPeaks === undefined ? [] : [podPeaks]), ...containerPeaks.values(), ...columns.values()];
 }
 
-/** Bare pods, single Jobs and the pods of workflows each have a template, and most never run again. */
+/** Whether a template is probably used only once, as for bare pods, single Jobs and the pods of workflows. */
 function isPassing({ spec: { creator } }: Template): boolean {
   return creator.kind === 'Job' || (mayNameReturn(creator.kind) && creator.kind !== 'StatefulSet');
 }
@@ -107,7 +109,7 @@ function forgetTemplates(ledger: Ledger, { first, mostSpare }: Retention): void 
   for (const key of ledger.owners.keys()) if (!creators.has(key)) ledger.owners.delete(key);
 }
 
-/** After a step back of the clock: the hours from this time on were read before they were complete. */
+/** Discards what was read after a time, when the clock was set back. Those hours were read before they were complete. */
 export function discardAfter(ledger: Ledger, timeMs: number): void {
   const hour = hourAt(timeMs);
   for (const cursor of Object.values(ledger.cursors)) {

@@ -1,4 +1,4 @@
-/** Which OOM kills the scrapes show. Sizing and history both count them here. */
+/** Derives OOM kills from the steps that scrapes show, each kill once. Both sizing and history use this count. */
 import { joinKey } from '../cluster/keys.ts';
 import { groupBy, valueAt } from '../foundation/maps.ts';
 import { compareText } from '../foundation/text.ts';
@@ -6,11 +6,11 @@ import type { KillStep } from '../inputs/history/kill-series.ts';
 import { hourAt, hourMs } from '../inputs/hours.ts';
 import { findLife, type Ledger, type Life, type NamedPods, type Template, templateAt } from './ledger.ts';
 
-/** The longest wait of the kubelet before a restart is 5 minutes. A step and a scrape follow. */
+/** How long after a kill its restart can show: the kubelet's longest back-off of 5 minutes, plus a step and a scrape. */
 export const restartDelayMs = 7 * 60_000;
 /** cAdvisor and kube-state-metrics are scraped at different times. */
 const scrapesApartMs = 120_000;
-/** More than a container can restart within a step. A broken counter must not fill the memory. */
+/** Caps the kills per step, so that a broken counter can't fill the memory. No container restarts this often. */
 const mostInStep = 20;
 
 export function keyOfKilled({ cluster, namespace, name }: KillStep): string {
@@ -42,7 +42,7 @@ export function singleKills(kills: readonly KillStep[]): KillStep[] {
 /** The steps with new kills, and the number of those as their `count`. Both lists are oldest first. */
 function killsOfContainer(steps: readonly KillStep[]): KillStep[] {
   const kills: KillStep[] = [];
-  /** The end whose restart has not been seen yet. */
+  /** The last kill whose restart has not been seen yet. That restart must not count as another kill. */
   let ended: KillStep | undefined;
   for (const step of steps.filter(({ sign }) => sign !== 'counted')) {
     const isWaiting = ended !== undefined && ended.uid === step.uid;
@@ -67,7 +67,7 @@ const withCount = (step: KillStep, count: number): KillStep =>
 export interface ReplacedSteps {
   readonly afterMs: number;
   readonly untilMs: number;
-  /** Omitted = all of that period. */
+  /** Which steps of the period are replaced; omitted = all. */
   isReplaced?(step: KillStep): boolean;
 }
 
@@ -154,7 +154,7 @@ function canMerge(earlier: KillStep, step: KillStep): boolean {
 function lifeOfKill(named: NamedPods | undefined, kill: KillStep): Life | undefined {
   if (kill.uid !== undefined) return findLife(named, kill.uid);
   const hour = hourAt(kill.atMs - 1);
-  // cAdvisor's counter has no uid.
+  // A kill from cAdvisor's counter has no uid, so it belongs to the newest pod of that name that existed at the time.
   const atThatTime = named?.lives.filter(
     ({ specs, lastHour, createdAtMs = 0 }) =>
       (specs[0]?.fromHour ?? Infinity) <= hour && hour <= lastHour && createdAtMs <= kill.atMs,
@@ -185,7 +185,7 @@ export function killsByTemplate(
   return byTemplate;
 }
 
-/** The last kill of each container. Its evidence speaks for the others of that template. */
+/** The last kill of each container. Its evidence is used for the container's earlier kills in the same template. */
 export function lastKills(kills: readonly KillStep[]): KillStep[] {
   return [...new Map(kills.map((kill) => [kill.container, kill])).values()];
 }

@@ -20,7 +20,7 @@ export interface TemplateContainer {
   readonly limitBytes?: number | undefined;
 }
 
-/** What pods have in common. All of it is the key, so a pod that is resized changes to another template. */
+/** What the pods of a template have in common. The whole spec is the key, so a resized pod moves to another template. */
 export interface TemplateSpec {
   readonly cluster: string | undefined;
   readonly namespace: string;
@@ -40,9 +40,9 @@ export interface Template {
   /** When it had pods. The first hour may be before the window. */
   firstHour: number;
   lastHour: number;
-  /** The highest of its pods. Undefined until one is measured. */
+  /** The highest hourly peaks among its pods. Undefined until one is measured. */
   podPeaks?: HourRow | undefined;
-  /** The same by container. */
+  /** The highest hourly peaks of each container, by name. */
   readonly containerPeaks: Map<string, HourRow>;
   /** By `ColumnName`. */
   readonly columns: Map<string, HourRow>;
@@ -50,14 +50,14 @@ export interface Template {
   newestSpecs?: Life['specs'] | undefined;
 }
 
-/** One pod. Without uids, all pods of a name are one life. */
+/** The lifetime of one pod. If series have no uids, all pods of a name are one life. */
 export interface Life {
   readonly uid: string | undefined;
-  /** Empty if pods without a uid ran on several. */
+  /** Empty if pods without a uid ran on several nodes. */
   node?: string | undefined;
-  /** Only read if the name may have had another pod in that hour. */
+  /** Only read if another pod may have had the same name in the hour of its creation. */
   createdAtMs?: number | undefined;
-  /** Its own peaks in the hours around its creation, by hour; NaN = it has none. */
+  /** Its own peaks in the hours around its creation, without those of an earlier pod of the name. By hour; NaN = no samples. */
   firstPeaks?: Record<number, number> | undefined;
   /** Oldest first. */
   specs: readonly { readonly fromHour: number; readonly template: Template }[];
@@ -67,7 +67,7 @@ export interface Life {
 /** The pods of one name. Series of usage have no uid, so peaks are kept by name. */
 export interface NamedPods {
   lives: readonly Life[];
-  /** Undefined for a pod that was gone when it was read, and whose name can't return. */
+  /** Undefined for a pod that was already gone when it was read, and whose name can't be reused. */
   peaks?: HourRow | undefined;
   /** Whether a later pod can have this name. */
   mayReturn: boolean;
@@ -119,7 +119,7 @@ export interface Ledger {
   /** By `killKey`. */
   readonly examinedKills: Map<string, ExaminedKill>;
   readonly cursors: Readonly<Record<'usage' | 'kills', Cursor>>;
-  /** By complete hour: what its answers added up to. Absent = unknown, as in the file of an older version. */
+  /** For each complete hour, the totals of what was read. Absent = unknown, as in the file of an older version. */
   readonly totals: Map<number, Partial<Record<TotalName, number>>>;
   /** By the same key as `pods`. */
   readonly unlistedPods: Map<string, UnlistedPod>;
@@ -152,12 +152,15 @@ export function windowAt({ rows }: Ledger, timeMs: number): HourRange {
 /** The samples of other targets may be this much behind the newest (one scrape interval). */
 export const lateMs = 2 * 60_000;
 
-/** Later hours may still get samples. @param sampledUntilMs the time of the store's newest samples. */
+/**
+ * The last hour that will get no more samples.
+ * @param sampledUntilMs the time of the store's newest samples.
+ */
 export function lastCompleteHour(sampledUntilMs: number): number {
   return hourAt(sampledUntilMs - lateMs) - 1;
 }
 
-/** The revision to which a release was rolled back may have last run so many hours before the window. */
+/** How many hours before the window are searched for the revision that a release was rolled back to. */
 export const earlierHours = 72;
 
 const serviceKinds = ['ReplicaSet', 'ReplicationController', 'StatefulSet', 'DaemonSet'];
@@ -203,7 +206,7 @@ export function lifeOf(named: NamedPods, uid: string | undefined): Life {
   const known = findLife(named, uid);
   if (known !== undefined) return known;
   const life = { uid, node: undefined, specs: [], lastHour: 0 };
-  // Unlike a spread, this reserves no room for more.
+  // Unlike a spread, `concat` allocates no spare capacity, which saves memory.
   named.lives = named.lives.concat(life);
   return life;
 }
@@ -212,7 +215,7 @@ export function firstHourOf({ specs }: Life): number {
   return specs[0]?.fromHour ?? Infinity;
 }
 
-/** Before its first known hour, a pod had its first known template. */
+/** The template of a pod in an hour. Before its first known hour, its first known template is assumed. */
 export function templateAt({ specs }: Life, hour: number): Template | undefined {
   if (specs.length < 2) return specs[0]?.template;
   return (specs.findLast(({ fromHour }) => fromHour <= hour) ?? specs[0])?.template;

@@ -59,7 +59,7 @@ function livesIn(named: NamedPods, hour: number): readonly Life[] {
   return [oldestFirst.findLast((life) => firstHourOf(life) <= hour) ?? (oldestFirst[0] as Life)];
 }
 
-/** The names that had several pods in one hour, and whose creation times are needed to tell them apart. */
+/** The names that several pods had within one hour, and whose creation times are still needed to tell those pods apart. */
 export function namesWithoutCreation({ pods }: Ledger, { keys, podPeaks }: PeakAnswers): string[] {
   const needy = podPeaks.filter((series) => {
     const named = pods.get(podKey(series, keys) ?? '');
@@ -70,7 +70,7 @@ export function namesWithoutCreation({ pods }: Ledger, { keys, podPeaks }: PeakA
   return [...new Set(needy.map(({ labels }) => labels[keys.pod] ?? ''))];
 }
 
-/** The hours that must be read again for single lives. */
+/** The parts of hours that must be queried again, to separate the peaks of pods that had the same name. */
 export function slicesOf({ pods }: Ledger, { keys, podPeaks, timeMs }: PeakAnswers): LifeSlice[] {
   return podPeaks.flatMap((series) => {
     const named = pods.get(podKey(series, keys) ?? '');
@@ -208,10 +208,10 @@ export function recordColumn({ pods, rows }: Ledger, { name, keys, series }: Col
   }
 }
 
-/** A CronJob may have thousands, and a few of them show what its runs are like. */
+/** How many short runs of a template are examined. A CronJob may have thousands, and a few show what they are like. */
 const mostShortRuns = 20;
 
-/** The names of the newest pods of each template that are no service, and were measured in at most two hours. */
+/** The names of each template's newest pods that were measured in at most two hours. Long-running services are excluded. */
 export function shortRuns({ pods }: Ledger, { keys, podPeaks }: PeakAnswers): string[] {
   const byTemplate = new Map<Template, HourlySeries[]>();
   for (const series of podPeaks) {

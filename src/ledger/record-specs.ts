@@ -63,7 +63,7 @@ export interface SpecAnswers {
   readonly keys: LabelKeys;
   readonly hours: HourRange;
   readonly specs: readonly HourlySeries[];
-  /** Only if the last hour is the running one: what is lower now than earlier in it. */
+  /** Requests and limits that were lowered during the current hour. Set only if the last hour read is the current one. */
   readonly lowered?: readonly Sample[] | undefined;
 }
 
@@ -102,7 +102,7 @@ interface LifeSeries {
 function recordLife(ledger: Ledger, life: Life, { own, infos }: LifeSeries, answers: SpecAnswers): void {
   const { keys, hours, lowered } = answers;
   const lastHour = Math.max(...infos.map((series) => series.hours.at(-1) ?? 0));
-  // What is lower now counts from the next hour on.
+  // A lowered request or limit applies from the next hour on.
   const isListed = (hour: number): boolean =>
     (hour > hours.last ? own : infos).some((series) => series.hours.includes(hour));
   // The overhead is that of the pod. Its series may have the container of the exporter as a target label.
@@ -115,7 +115,8 @@ function recordLife(ledger: Ledger, life: Life, { own, infos }: LifeSeries, answ
   const read = changes.map((fromHour, i) => {
     const pointOf: PointOf = (part, container = '') => {
       const point = pointAt(parts.get(`${part} ${container}`) ?? [], fromHour);
-      // A pod keeps its containers, so what is missing in an hour was not scraped. Without a uid, it may be another pod.
+      // A pod keeps its containers, so a value that is missing in an hour was just not scraped, and the nearest one is used.
+      // Without a uid, that one may belong to another pod.
       const isOfHour = point?.hour === fromHour || point?.hour === Math.min(fromHour, lastHour);
       return life.uid !== undefined || isOfHour ? point : undefined;
     };
@@ -143,7 +144,7 @@ function recordLife(ledger: Ledger, life: Life, { own, infos }: LifeSeries, answ
 /** Most pods have had one template since the same hour as their siblings, so they can share a list. */
 function sharedSpecs(specs: Life['specs']): Life['specs'] {
   const [only] = specs;
-  // A filtered list reserves room for 16 more, and its copy doesn't.
+  // `filter` leaves spare capacity for 16 more entries. The copy has none, which saves memory.
   if (only === undefined || specs.length > 1) return specs.slice();
   const { template, fromHour } = only;
   if (template.newestSpecs?.[0]?.fromHour !== fromHour) template.newestSpecs = [only];
@@ -170,7 +171,7 @@ interface Point extends Sample {
 
 type PointOf = (part: SpecPart, container?: string) => Point | undefined;
 
-/** The last point until an hour, or else the first. Of several in one hour, the series that lasts longer wins. */
+/** The last point up to an hour, or else the first point. Of several in one hour, the series that lasts longer wins. */
 function pointAt(all: readonly HourlySeries[], hour: number): Point | undefined {
   if (all.length < 2) return all[0] && pointOfSeries(all[0], hour);
   const points = all
@@ -236,7 +237,7 @@ function containerOf(name: string, { pointOf, known }: SpecReading): TemplateCon
     kind: isInit ? (isSidecar ? 'sidecar' : 'init') : 'container',
     image: info === undefined ? before?.image : (info.labels.image ?? ''),
     requestBytes: request?.value ?? before?.requestBytes,
-    // Kubernetes takes a limit of 0 for none.
+    // In Kubernetes, a limit of 0 means no limit.
     limitBytes: limit?.value || before?.limitBytes,
   };
 }

@@ -76,7 +76,7 @@ function makePlan(review: Review): Plan {
 
 type Verdict = Pick<PlanEntry, 'status' | 'note'>;
 
-/** The first status that applies. A workload that needs more than its patch still gets that patch. */
+/** The workload's status: the first that applies. A workload that needs more than its patch still gets that patch. */
 function verdictOn(
   review: WorkloadReview,
   change: ReviewPatch | undefined,
@@ -109,7 +109,7 @@ function crowdingNote(displaced: readonly RankedPod[]): string {
   return `a cut would ${displaced.length > 0 ? `evict ${podNames(displaced)}` : 'overfill its nodes'}`;
 }
 
-/** Set if a limit stays although it kills the workload, or keeps its request far from the recommendation. */
+/** A note if the patch leaves a limit that kills the workload, or that keeps its request far from the recommendation. */
 function openLimitNote(review: WorkloadReview, made: ReviewPatch | undefined): string | undefined {
   const need = containerNeedText(review);
   if (need !== undefined) return `${count(review.oomKills ?? 0, 'OOM kill')}: ${need}`;

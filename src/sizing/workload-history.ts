@@ -1,4 +1,4 @@
-/** Decides what in the past of a workload is its need today. Each rule is a filter on templates or hours. */
+/** Decides which parts of a workload's past show what it needs today. Each rule is a filter on templates or hours. */
 
 import type { Pod, WorkloadKey } from '../cluster/pod.ts';
 import type { KillStep } from '../inputs/history/kill-series.ts';
@@ -24,10 +24,10 @@ import {
   hoursWithoutRemoved,
 } from './todays-containers.ts';
 
-/** What is read next to the ledger, and how far the ledger can be trusted. */
+/** The facts that are read along with the ledger, and how far the ledger can be trusted. */
 export interface Circumstances {
   readonly window: HourRange;
-  /** False if a container without a sign of a kill may have been killed, too. */
+  /** False if kills may be missing, so that a container without a known kill may have been killed, too. */
   readonly areKillsKnown: boolean;
   /** True if some hours or the last minutes have not been read, or the store doesn't have them yet. */
   isLate(cluster: string | undefined): boolean;
@@ -147,13 +147,13 @@ function podTemplates(
   );
 }
 
-/** A pod that is there in the first hour with data may have started long before. */
+/** Whether a running pod started after the first hour with data. A pod that exists in that hour may have started long before. */
 function isStartSeen({ lives }: WorkloadTemplates, hours: readonly number[], window: HourRange): boolean {
   const firstHour = window.first + hours.findIndex((bytes) => !Number.isNaN(bytes));
   return lives.some((life) => life !== undefined && life.specs.length > 0 && firstHourOf(life) > firstHour);
 }
 
-/** A peak of unknown owner that is only this much higher is within any margin. */
+/** A peak of unknown owner is ignored up to this factor above the workload's own, because any margin covers it. */
 const unattributedRatio = 1.05;
 
 /** Why the ledger may lack a peak or a kill of this workload. */
@@ -175,7 +175,7 @@ function withUsageNow(hours: number[], running: readonly Pod[]): number[] {
 
 interface Measured {
   readonly all: number[];
-  /** The peaks of an old window file, in the hours in which Prometheus no longer shows as much. */
+  /** The peaks from a format 1 window file, only for the hours in which they exceed what Prometheus still shows. */
   readonly summary: number[];
 }
 
@@ -195,11 +195,11 @@ function measure(templates: readonly Template[], window: HourRange): Measured {
   };
 }
 
-/** A peak of replaced pods this far above that of the current ones may be due to something that is fixed. */
+/** If replaced pods peaked this many times higher than the current ones, the cause may have been fixed since. */
 const apartRatio = 1.2;
 
 interface Fix {
-  /** The place of the first hour that counts. */
+  /** The index of the first hour that counts. */
   readonly at: number;
   readonly wasLeak: boolean;
 }
@@ -247,7 +247,7 @@ function lowestLimitOf(current: readonly Template[]): number | undefined {
   return limits.length === 0 || limits.includes(Infinity) ? undefined : Math.min(...limits);
 }
 
-/** The working set of a pod also has its sandbox, and the kernel lets it pass a limit for a moment. */
+/** How far a peak may exceed the limits: a pod's working set includes its sandbox, and the kernel lets it overshoot briefly. */
 const toleratedRatio = 1.1;
 
 /** Whether a running pod has a peak above every limit that it had. */
@@ -277,7 +277,8 @@ function requestRatios(
   const hasOtherRequests = new Set([...requests.values()].filter((bytes) => bytes !== undefined)).size > 1;
   if (!hasOtherRequests && counted.every(({ changes }) => !changes.hasRemoved && changes.added.length === 0))
     return undefined;
-  // Pod-level requests have no series, and so no history.
+  // Give up if a pod's request differs from its template's. That means a pod-level request, which has no series and so no
+  // history.
   const addsUp = running.every(({ requestBytes }, i) => {
     const template = lives[i]?.specs.at(-1)?.template;
     return template === undefined || (requests.get(template) ?? requestBytes) === requestBytes;

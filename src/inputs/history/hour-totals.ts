@@ -12,7 +12,7 @@ interface Total {
   rows(scope: QueryScope, range: string, usage: UsageSource): string;
 }
 
-/** Each can only grow when the store gets more samples. The first three are sums of the answers that the ledger reads. */
+/** Each total can only grow when the store gets more samples. The first three are sums of the results that the ledger reads. */
 const totals = {
   podPeaks: { exporter: 'cadvisor', rows: (scope, range, usage) => usage.peakQuery(scope, range) },
   containerPeaks: { exporter: 'cadvisor', rows: (scope, range) => containerPeakQuery(scope, range) },
@@ -63,7 +63,7 @@ export async function askTotal(name: TotalName, question: TotalQuestion): Promis
   const query = {
     id: 'history_check',
     exporter,
-    // Averages of the samples that show a kill would only make that total smaller.
+    // Safe: downsampled averages only make `killSamples` smaller, and only a larger total counts as a difference.
     allowsDownsampled: true,
     text: (own: QueryScope, range: string): string => sumBy([], rows(own, range, usage)),
   };

@@ -17,20 +17,20 @@ import {
  */
 export type KillSign = 'restarted' | 'ended' | 'counted';
 
-/** One way in which kills show. Queries get matchers for some pods, and the step. */
+/** One way in which kills show up in series. Its queries get matchers for some pods, and the step. */
 export interface Search {
   readonly sign: KillSign;
   /** The series of the few pods that may have such kills. */
   suspects(scope: QueryScope, matchers: readonly string[]): string[];
-  /** Those of some suspects in which anything happened during the range. */
+  /** Narrows the suspects to those whose restart count may have changed during the range. */
   active?(scope: QueryScope, pods: readonly string[], range: string): string;
   /** The same for the hour before each step. It also sees a counter that was reset. */
   activeHours?(scope: QueryScope, pods: readonly string[]): string;
-  /** The number of kills in a step. After a gap it is a counter, with the label `after_gap`. */
+  /** The number of kills in a step. After a gap in the scrapes it returns the raw counter instead, with the label `after_gap`. */
   steps(scope: QueryScope, pods: readonly string[], step: string): string;
-  /** The same for whole hours, from downsampled data too. */
+  /** The number of kills in whole hours, which also works on downsampled data. */
   hourly?(scope: QueryScope, pods: readonly string[]): string;
-  /** That counter before the gap. */
+  /** The value of the counter before the gap. */
   beforeGap?(scope: QueryScope, pods: readonly string[], back: LookBack): string;
 }
 
@@ -84,7 +84,7 @@ interface LookBack {
   readonly newSeconds: number;
 }
 
-/** Failed scrapes are bridged at each step. */
+/** The look-back of every step, which bridges a few failed scrapes. */
 const shortGap = { range: '10m', newSeconds: 300 };
 
 function restartsBefore(scope: QueryScope, family: Family, pods: readonly string[], back: LookBack): string {
@@ -122,7 +122,9 @@ function increaseQuery(now: string, before: string): string {
   return `${now} - (${before}) > 0 or ${withLabel('after_gap', 'true', `${now} > 0 unless (${before})`)}`;
 }
 
-/** The reason alone is not enough: it stays until the container ends again, which may be the restart of this step. */
+/**
+ * Restarts after an OOM kill. The last reason alone is not enough: it stays until the next termination, which may be this step's.
+ */
 function restartedQuery(scope: QueryScope, family: Family, pods: readonly string[], step: string): string {
   const by = labelNames(scope.labels.ksm, ofContainer);
   const on = `on (${labelList(by)})`;

@@ -138,7 +138,10 @@ function withoutSeenHours(hourly: readonly KillStep[], exact: readonly KillStep[
 /** The service asks about the last few minutes at each refresh. */
 const shortPeriodMs = 10 * 60_000;
 
-/** A pod stays a suspect for as long as its last end was a kill. In a short period, most have had no other. */
+/**
+ * In a short period, narrows the suspects to pods that restarted. A pod stays a suspect while its last termination is a kill, but
+ * most have had no new one.
+ */
 async function activePods(search: Search, names: string[], question: KillQuestion): Promise<string[]> {
   const { scope, timeMs, sinceMs } = question;
   const { active } = search;
@@ -315,7 +318,7 @@ const fineStepMs = 5_000;
 /** Prometheus returns at most 11,000 points per series. */
 const longestStretchMs = 10_800 * coarseStepMs;
 
-/** The steps of a search begin after this time. */
+/** Rounds down to the minute. The steps of a search begin after that time. */
 export const minuteOf = (timeMs: number): number => timeMs - (timeMs % coarseStepMs);
 
 /** Steps that cover the period once. They are multiples of their length, because a query frontend may round other times. */

@@ -53,7 +53,7 @@ export async function readUsageHours(
   });
 }
 
-/** The late samples of these hours may show the cause of a kill, which is therefore examined again. */
+/** Marks the kills of these hours to be examined again, because late samples may show their cause. */
 function forgetCauses({ ledger }: LedgerReading, hours: readonly number[]): void {
   for (const kill of hours.length === 0 ? [] : killsOf(ledger)) {
     const examined = ledger.examinedKills.get(killKey(kill));
@@ -62,7 +62,7 @@ function forgetCauses({ ledger }: LedgerReading, hours: readonly number[]): void
   }
 }
 
-/** Once kube-state-metrics lists a pod that had only usage, its earlier hours can go to its template. */
+/** Once kube-state-metrics lists a pod that so far had only usage, its hours are read again, to add them to its template. */
 function rereadListedPods(reading: LedgerReading, target: ReadTarget): void {
   const { ledger, backlog } = reading;
   const { first, last } = completeHours(reading, target);

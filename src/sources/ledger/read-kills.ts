@@ -30,7 +30,7 @@ export async function readKillHours(
 ): Promise<void> {
   const { ledger, change, backlog } = reading;
   const complete = { first: hours.first, last: Math.min(hours.last, completeHours(reading, target).last) };
-  // Before the search, so that samples that arrive in between make the next check differ.
+  // Read the total before the search, so that samples that arrive in between make the next check find a difference.
   const total =
     reading.isKept && (await readTotal(reading, target, { name: 'killSamples', hours: complete }));
   const period = {
@@ -60,7 +60,7 @@ export async function readNewKills(
   const { backlog } = reading;
   const period = { sinceMs: readUntilMs - overlapMs, untilMs: target.evaluatedAtMs };
   const { suspects, steps } = await readKills(reading, target, period);
-  // They show a kill that is not in this period, and didn't before: their samples came late.
+  // Pods that newly show a kill, but none in this period, had late samples. Search further back for them.
   const returned = [...suspects].filter(
     (name) => backlog.killSuspects?.has(name) === false && !steps.some((step) => step.name === name),
   );
@@ -94,7 +94,7 @@ async function readKills(
     ...new Map(found.flatMap((one) => one.steps).map((step) => [JSON.stringify(step), step])).values(),
   ];
   const suspects = new Set(found.flatMap((one) => [...one.suspects]));
-  // Late samples can move a kill to another time. But a store that no longer shows a pod doesn't undo its kills.
+  // Replace only the steps of pods that still show kills: late samples can move a kill, but missing series must not erase it.
   const isReplaced = ({ name }: KillStep): boolean => suspects.has(name);
   const afterMs = minuteOf(sinceMs);
   const known = new Set(killStepsOf(ledger, afterMs).map(killKey));
@@ -107,10 +107,16 @@ async function readKills(
   return { steps, suspects };
 }
 
-/** Alerts and metrics show the cause of each recent kill. A crash loop of many pods must not cost a query for each. */
+/**
+ * How many recent kills of a template are examined. Alerts and metrics show each cause, but a crash loop must not flood the
+ * store.
+ */
 const mostRecent = 10;
 
-/** The last kill of each container of each template, and its recent ones, unless they were examined after all samples had arrived. */
+/**
+ * The kills to examine: the last of each container of each template, and recent ones. Kills that were examined after all their
+ * samples had arrived are skipped.
+ */
 export function unexaminedKills(ledger: Ledger, { evaluatedAtMs, sampledUntilMs }: ReadTarget): KillStep[] {
   const afterMs = (windowAt(ledger, evaluatedAtMs).first - 1) * hourMs;
   const recentOf = (kills: readonly KillStep[]): KillStep[] =>

@@ -15,7 +15,7 @@ const optionalText = text.nullish().transform(nothing);
 const optionalNumber = z.number().nullish().transform(nothing);
 const reference = z.object({ kind: text, name: text });
 
-/** A spec is its own key, so it keeps all its fields, in their order. */
+/** Stored unchanged, with all fields in their order, because the JSON of a spec is also its key. */
 const storedSpec = z.custom<TemplateSpec>(
   (spec) =>
     z
@@ -61,7 +61,7 @@ export const factsSchema = z.object({
       gapMs: z.number().optional(),
     }),
   ),
-  /** JSON would lose a limit of Infinity. */
+  /** A limit of Infinity is stored as 'none', because JSON would lose it. */
   examinedKills: z.array(
     z.tuple([text, z.number(), z.record(text, z.union([z.number(), z.boolean(), z.literal('none')]))]),
   ),
@@ -202,7 +202,7 @@ export function restoreFormat1(
   { newestHour, covered }: { readonly newestHour: number; readonly covered: readonly number[] },
 ): HourRow[] {
   for (const one of covered) if (one < newestHour) ledger.summaryHours.add(one);
-  // So that a step back of the clock is noticed.
+  // Set the cursor, so that it is noticed if the clock was set back.
   ledger.cursors.usage.untilMs = (newestHour - 1) * hourMs;
   const ofPods = pods.map(
     ([key]) => Object.assign(podsNamed(ledger, key), { peaks: ledger.rows.take(), mayReturn: true }).peaks,

@@ -34,7 +34,7 @@ for (const stop of stops.reverse()) await stop().catch((error) => say(describeEr
 process.exit(exitCode);
 
 /**
- * Prints the ranking of one node and the addresses. Without `--exit`, it then runs until a server ends, and rejects.
+ * Prints the dangers and the addresses, runs until a server ends, and rejects. With `--exit`, it prints the ranking of one node.
  */
 async function runDemo(): Promise<void> {
   const options = readDemoOptions(process.argv.slice(2));
@@ -69,13 +69,13 @@ async function runDemo(): Promise<void> {
   const service = await startService(prometheus.url, cluster, port);
   stops.push(service.stop);
 
-  const rank = [
-    ...['rank', '--node', caseNodes.seed],
+  const question = [
+    ...(options.exit ? ['rank', '--node', caseNodes.seed] : []),
     ...[`--prometheus.url=${prometheus.url}`, priorityClassesFlag(cluster)],
   ];
-  say(`\n$ node dist/main.js ${rank.join(' ')}`);
-  const [status] = await once(spawn(process.execPath, [program, ...rank], { stdio: 'inherit' }), 'exit');
-  if (status !== 0) throw new ChildServerError('evictrank rank failed');
+  say(`\n$ node dist/main.js ${question.join(' ')}`);
+  const [status] = await once(spawn(process.execPath, [program, ...question], { stdio: 'inherit' }), 'exit');
+  if (status !== 0) throw new ChildServerError('evictrank failed');
   if (options.exit) return;
   process.stdout.write(`
 page        ${service.url}/

@@ -14,7 +14,7 @@ const timeoutMs = 600_000;
 /** Name → view and height in pixels. The nodes are those of demo/cluster/demo-nodes.ts. */
 const pictures = {
   overview: ['overview', 770],
-  node: ['nodes/ip-10-0-1-61', 530],
+  node: ['nodes/ip-10-0-1-61', 545],
   history: ['evictions', 720],
   eviction: ['evictions/search/reindex-whc4zsrtw8-jfss2', 829],
   simulate: ['nodes/ip-10-0-1-8/simulate?extra-pod-usage=1200Mi', 700],
@@ -42,7 +42,7 @@ async function waitForHistory(url) {
 async function reviewScreenshot(browser, url) {
   const response = await fetch(new URL('api/v1/workloads?format=html', url));
   if (!response.ok) throw new Error(`the review failed to load: ${await response.text()}`);
-  const page = await browser.newPage({ viewport: { width: 1280, height: 670 } });
+  const page = await browser.newPage({ viewport: { width: 1280, height: 705 } });
   page.setDefaultTimeout(timeoutMs);
   await page.setContent(await response.text());
   return page.screenshot();

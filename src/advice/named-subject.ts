@@ -1,11 +1,11 @@
 /** What a user means by a name alone. */
-import { closest } from 'fastest-levenshtein';
 import { fullName } from '../cluster/names.ts';
 import type { Pod } from '../cluster/pod.ts';
 import { ownerNameOf } from '../cluster/role.ts';
 import { workloadMatcher } from '../cluster/workload-name.ts';
 import { UsageError } from '../foundation/errors.ts';
 import type { Snapshot } from '../ranking/snapshot.ts';
+import { closestName } from './nearest-name.ts';
 import { enumerate } from './wording.ts';
 
 export type NamedSubject =
@@ -44,6 +44,6 @@ export function findNamed({ nodes }: Snapshot, name: string, namespace: string |
     ...nodes.map((one) => one.node.name),
     ...pods.map((pod) => `${pod.namespace}/${pod.workload.name}`),
   ]);
-  const near = [...names].find((one) => one.includes(name)) ?? closest(name, [...names]);
+  const near = [...names].find((one) => one.includes(name)) ?? closestName(name, [...names]);
   return { type: 'none', remedy: near === undefined ? 'there are no nodes' : `did you mean ${near}?` };
 }

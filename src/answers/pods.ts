@@ -3,6 +3,7 @@ import { urgencyLookup } from '../advice/judge-pod.ts';
 import { podFilter } from '../cluster/pod.ts';
 import { searchMatcher } from '../cluster/workload-name.ts';
 import { sortBy } from '../foundation/sort.ts';
+import { compareText } from '../foundation/text.ts';
 import { isCriticalPod } from '../kubelet/critical.ts';
 import { nearestThreshold } from '../kubelet/headroom.ts';
 import { kernelRankLookup } from '../ranking/kernel-order.ts';
@@ -97,6 +98,9 @@ export const podList = z
     priorities: z
       .array(z.object(priorityFields))
       .describe('Priorities of the pods that can be evicted, highest first, ignoring min_priority.'),
+    namespaces: z
+      .array(z.string())
+      .describe('All that have pods, sorted, ignoring every filter but cluster.'),
     evaluatedAt: time.describe('Pages with the same time belong to one list.'),
   })
   .register(answerSchemas, { id: 'PodList' });
@@ -147,6 +151,7 @@ export function podListOf({ nodes, evaluatedAtMs }: Snapshot, query: PodListQuer
     nextCursor: last && writeCursor(last.pod, sort, keyOf(last)),
     total: pods.length,
     priorities: prioritiesOf(evictable),
+    namespaces: namespacesOf(nodes, wanted.cluster),
     evaluatedAt: new Date(evaluatedAtMs).toISOString(),
   };
 }
@@ -176,6 +181,13 @@ function sortValueOf(sort: string, nodes: readonly RankedNode[], after: PodCurso
   // Headroom changes with every refresh. The cursor's node keeps its place, so that the rest of its pods follow.
   if (after !== undefined) byNode.set(`${after.cluster}/${after.node}`, after.key);
   return ({ pod }) => byNode.get(`${pod.cluster}/${pod.node}`);
+}
+
+function namespacesOf(nodes: readonly RankedNode[], inCluster: string | undefined): string[] {
+  const found = new Set<string>();
+  for (const { node, pods } of nodes)
+    if (node.cluster === (inCluster ?? node.cluster)) for (const { pod } of pods) found.add(pod.namespace);
+  return [...found].sort(compareText);
 }
 
 function prioritiesOf(pods: readonly RankedPod[]): Unwritten<PodList['priorities']> {

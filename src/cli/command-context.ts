@@ -1,5 +1,5 @@
 import type { Command } from 'commander';
-import { closest } from 'fastest-levenshtein';
+import { closestName } from '../advice/nearest-name.ts';
 import { enumerate } from '../advice/wording.ts';
 import { fullName } from '../cluster/names.ts';
 import { EvictrankError, UsageError } from '../foundation/errors.ts';
@@ -13,6 +13,8 @@ export interface CommandContext {
   readonly clock: Clock;
   /** The current time. Only set with --at. */
   readonly presentMs?: number;
+  /** The options of this command line that name its Prometheus. */
+  readonly sourceFlags?: readonly string[];
   /** Adds a line to standard error, printed after the answer. */
   note(text: string): void;
   /** Prints the notes so far, for commands with several answers. */
@@ -42,7 +44,7 @@ export function chooseNodes({ nodes }: Snapshot, name: string | undefined): read
   if (found.length > 0) return found;
   const names = nodes.map(({ node }) => node.name);
   throw new CommandError(`node ${name} not found`, {
-    remedy: names.length === 0 ? 'there are no nodes' : `did you mean ${closest(name, names)}?`,
+    remedy: names.length === 0 ? 'there are no nodes' : `did you mean ${closestName(name, names)}?`,
   });
 }
 
@@ -72,7 +74,7 @@ export function choosePod({ nodes }: Snapshot, wanted: string): FoundPod {
       remedy:
         names.length === 0
           ? 'there are no pods'
-          : `did you mean ${near ?? closest(wanted, names)}? To see past evictions, run evictrank evictions`,
+          : `did you mean ${near ?? closestName(wanted, names)}? To see past evictions, run evictrank evictions`,
     });
   }
   if (second === undefined) return first;

@@ -23,14 +23,7 @@ import type { Source } from '../sources/source.ts';
 import type { CommandContext } from './command-context.ts';
 import { historyContext, sourceContext } from './load-source.ts';
 import { withClusterHead } from './terminal/cluster-head.ts';
-import {
-  type Answer,
-  csvText,
-  dataFormats,
-  type OutputOptions,
-  print,
-  unfoldedIf,
-} from './terminal/output.ts';
+import { type Answer, asScreen, csvText, dataFormats, type OutputOptions, print } from './terminal/output.ts';
 import { noteUnusedHistory } from './unused-history.ts';
 import { endingFormats, endingListFormats } from './views/endings.ts';
 import { evictionListFormats } from './views/eviction-list.ts';
@@ -66,7 +59,7 @@ export async function explainEnd(
   const answer = killed
     ? lastKillFormats(end, { ...killed, period: search, sizing: await readSizing(end, source, context) })
     : other();
-  print(context.terminal, given.output, unfoldedIf(given.verbose, answer));
+  print(context.terminal, given.output, asScreen(given.verbose, answer));
   return named;
 }
 

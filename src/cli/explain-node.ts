@@ -14,10 +14,9 @@ import { isOfNow, type Source } from '../sources/source.ts';
 import { type CommandContext, chooseNodes } from './command-context.ts';
 import { noteProblems, type Reading, sourceContext } from './load-source.ts';
 import type { SignalOptions } from './signal-option.ts';
-import { dataFormats, print, type TableOptions, unfoldedIf } from './terminal/output.ts';
+import { asScreen, dataFormats, print, type TableOptions } from './terminal/output.ts';
 import type { Layout } from './terminal/terminal.ts';
 import { nodeText, rankTable } from './views/node.ts';
-import { nodeScreen } from './views/node-screen.ts';
 import { podFormats } from './views/pods.ts';
 
 export interface OrderOptions extends TableOptions, SignalOptions {
@@ -35,7 +34,7 @@ export async function explainNodes(
 ): Promise<void> {
   const { basis, imageFilesystem: layout } = given;
   const { fallback } = loaded;
-  const isForPeople = given.headers && !loaded.snapshot.isPast && ['table', 'wide'].includes(given.output);
+  const isForPeople = given.headers && ['table', 'wide'].includes(given.output);
   const snapshot = isForPeople
     ? await withRecentEnds(loaded, source, sourceContext(context))
     : loaded.snapshot;
@@ -71,32 +70,26 @@ export async function explainNodes(
     })),
   );
   const isBare = !given.headers;
-  const isPlainQuestion =
-    node !== undefined &&
-    given.signal === undefined &&
-    basis === 'now' &&
-    layout === 'auto' &&
-    !snapshot.isPast;
+  const asksForOrder =
+    node === undefined || given.signal !== undefined || basis !== 'now' || layout !== 'auto';
   const formats = {
     ...podFormats(pods),
     table(text: Layout) {
       if (isBare) return answers.map(({ chosen }) => rankTable(chosen, text, basis)).join('');
-      const byNode = groupBy(snapshot.isPast ? [] : findDangers(snapshot), ({ cluster, node: name = '' }) =>
+      const byNode = groupBy(findDangers(snapshot), ({ cluster, node: name = '' }) =>
         fullName({ cluster, name }),
       );
       return answers
         .map(({ ranked, chosen, others, history }) => {
           const facts = { ranked, history, snapshot, dangers: byNode.get(fullName(ranked.node)) ?? [] };
-          return text.isFolded && isPlainQuestion
-            ? nodeScreen(facts, text)
-            : nodeText(facts, [...others, chosen], basis, text);
+          return nodeText(facts, { orders: [...others, chosen], basis, asksForOrder }, text);
         })
         .join('\n');
     },
     ...dataFormats({ nodes: orders }),
   };
-  print(context.terminal, given.output, unfoldedIf(given.verbose, formats), isBare);
-  noteProblems(snapshot, nodes, context);
+  print(context.terminal, given.output, asScreen(given.verbose, formats), isBare);
+  noteProblems({ snapshot, source, nodes }, context);
 }
 
 /** The order is shown even if the history cannot be read. */

@@ -16,12 +16,13 @@ import { askForPodDetail, detailFromObjects, type PodDetailOutcome } from '../so
 import { replicaNeeds } from '../sources/replicas.ts';
 import type { Loaded, Source } from '../sources/source.ts';
 import { type CommandContext, choosePod } from './command-context.ts';
+import { ownTarget } from './command-target.ts';
 import { historyContext, load, type Reading, readKubeletConfig, sourceContext } from './load-source.ts';
 import { readEvictions, readLastKills, readWorkloadKill } from './pod-ends.ts';
 import { withBackend } from './prometheus-source.ts';
 import { chooseSource, noSummary, type SourceOptions } from './source-options.ts';
 import { withClusterHead } from './terminal/cluster-head.ts';
-import { dataFormats, type OutputOptions, print, unfoldedIf } from './terminal/output.ts';
+import { asScreen, dataFormats, type OutputOptions, print } from './terminal/output.ts';
 import { endingFormats } from './views/endings.ts';
 import { explanationText } from './views/pod.ts';
 
@@ -47,7 +48,7 @@ export async function explainPod(
     const { isActive, end, limit } = await findPodInObjects(named, source, historyContext(context));
     if (isActive) throw new UsageError(`pod ${named} has not ended, and ${noSummary}`);
     if (end === undefined) throw new NotFoundError(`pod ${named} not found on any node`, { remedy: limit });
-    print(context.terminal, given.output, endingFormats(end));
+    print(context.terminal, given.output, asScreen(given.verbose, endingFormats(end)));
     return;
   }
   const { namespace, kind } = readWorkloadName(named);
@@ -60,7 +61,7 @@ export async function explainPod(
   const wanted = namesWorkload(ownNode.snapshot, named) ? closestPodOf(ownNode.snapshot, named) : named;
   const ending = await findEndedPod(wanted, source, ownNode, historyContext(context));
   if (ending !== undefined) {
-    print(context.terminal, given.output, endingFormats(ending));
+    print(context.terminal, given.output, asScreen(given.verbose, endingFormats(ending)));
     return;
   }
   const { ranked } = choosePod(ownNode.snapshot, wanted);
@@ -105,13 +106,14 @@ export async function explainPod(
       ? history?.hoursOfPod(pod)
       : summary && history?.ofWorkload(summary.workload, [pod]).measuredHours,
     kills,
+    target: ownTarget(snapshot, context),
     evictions: known && given.output === 'table' ? await readEvictions(pod, reading, context) : undefined,
   };
   const formats = withClusterHead(pod.cluster, {
-    table: (layout) => explanationText(facts, { ...layout, isWide: given.verbose === true }),
+    table: (layout) => explanationText(facts, layout),
     ...dataFormats({ ...explained, verdict: podLeadOf(facts) }),
   });
-  print(context.terminal, given.output, unfoldedIf(given.verbose, formats));
+  print(context.terminal, given.output, asScreen(given.verbose, formats));
 }
 
 /** The spec comes from Kubernetes or Prometheus; a snapshot doesn't have it. */

@@ -1,7 +1,10 @@
-import { count, enumerate } from '../advice/wording.ts';
+import { kubectl } from '../advice/commands.ts';
+import { count, enumerate, sentences } from '../advice/wording.ts';
+import type { InputProblem } from '../cluster/problem.ts';
 import { UsageError } from '../foundation/errors.ts';
 import { fileTitle } from '../foundation/file-limits.ts';
 import { readText } from '../foundation/files.ts';
+import { sortBy } from '../foundation/sort.ts';
 import { formatMoment } from '../foundation/time.ts';
 import { parseKubeletConfig } from '../kubelet/kubelet-config.ts';
 import type { KubeletRules } from '../kubelet/kubelet-version.ts';
@@ -11,7 +14,7 @@ import type { HistoryContext } from '../sources/history/object-ends.ts';
 import { loadSource } from '../sources/load.ts';
 import type { Loaded, Needs, Source, SourceContext } from '../sources/source.ts';
 import { type CommandContext, CommandError } from './command-context.ts';
-import { printedFlags } from './command-target.ts';
+import { ownTarget, printedFlags } from './command-target.ts';
 import { withProgress } from './terminal/progress.ts';
 
 /** A source, and what was read from it. */
@@ -46,7 +49,9 @@ export async function load(source: Source, context: CommandContext, needs: Needs
   for (const note of notes) context.note(note);
   if (loaded.snapshot.isPast) {
     const moment = formatMoment(loaded.snapshot.evaluatedAtMs);
-    context.note(`this was the state at ${moment}; omit --at to see what to do now`);
+    context.note(
+      `this was the state at ${moment}, with today's PriorityClass values and thresholds; omit --at to see what to do now`,
+    );
   }
   if (hasUnusableFiles) context.markFailed();
   const kubectlFlags = printedFlags(source);
@@ -72,21 +77,54 @@ const fewNodes = 5;
 /** Counting so few would save nothing. */
 const fewProblems = 2;
 
-/** Notes the problems with the data that change an answer about these nodes, and counts the rest of theirs. */
+/** `check` reads neither from the Kubernetes API, so it would not list these. */
+const isDenial = ({ kind }: InputProblem): boolean =>
+  kind === 'priority_classes_unread' || kind === 'kubelet_thresholds_unread';
+
+const problemText = ({ message, remedy }: InputProblem): string => `${message} (${remedy})`;
+
+export interface AnswerScope {
+  readonly snapshot: Snapshot;
+  readonly source: Source;
+  /** Default: all. */
+  readonly nodes?: readonly RankedNode[];
+  /** The answer is about the sizes of workloads, which a problem with one node doesn't change. */
+  readonly isOfWorkloads?: boolean;
+}
+
+/**
+ * Notes the problems with the data that change an answer, and counts the rest on its nodes. For a Prometheus that is one
+ * line, because `check` lists them.
+ */
 export function noteProblems(
-  snapshot: Snapshot,
-  nodes: readonly RankedNode[],
-  context: Pick<CommandContext, 'note'>,
+  { snapshot, source, nodes = snapshot.nodes, isOfWorkloads }: AnswerScope,
+  context: CommandContext,
 ): void {
-  const problems = problemsOf(nodes, snapshot);
+  const all = problemsOf(nodes, snapshot);
+  for (const one of all.filter(isDenial)) context.note(problemText(one));
+  const problems = all.filter((one) => !isDenial(one));
   const isSurvey = nodes.length > fewNodes && problems.length > fewProblems;
   const inDanger = (node: RankedNode): boolean => isDanger(worstSignal(node).state);
-  const shown = (isSurvey ? problemsOf(nodes.filter(inDanger), snapshot) : problems).slice(0, mostProblems);
-  for (const { message, remedy } of shown) context.note(`${message} (${remedy})`);
-  const more = problems.length - shown.length;
-  if (more === 0) return;
-  const counted = count(more, shown.length === 0 ? 'data problem' : 'more problem');
-  context.note(`${counted}: evictrank check with the same source lists all`);
+  const names = new Set(snapshot.nodes.map(({ node }) => node.name));
+  const telling = (isSurvey ? problemsOf(nodes.filter(inDanger), snapshot) : problems).filter(
+    (one) => !isDenial(one) && (!isOfWorkloads || (one.nodes === undefined && !names.has(one.subject))),
+  );
+  const isListed = source.kind === 'prometheus';
+  // A problem with these pods or nodes says more than one with the whole cluster.
+  const isGeneral = ({ subject, nodes: own }: InputProblem): number =>
+    Number(own === undefined && !names.has(subject));
+  const lines = sortBy(telling, (one) =>
+    isListed && one.kind !== 'priority_class_unmapped' ? isGeneral(one) : 0,
+  )
+    .slice(0, isListed ? 1 : mostProblems)
+    .map(problemText);
+  const more = problems.length - lines.length;
+  const gaps = count(more, lines.length === 0 ? 'data gap' : 'more data gap');
+  if (more > 0 && isListed)
+    context.note(
+      [...lines, `${gaps}: ${kubectl(['evictrank', 'check'], ownTarget(snapshot, context))}`].join('; '),
+    );
+  else sentences(...lines, more > 0 && `${gaps}: evictrank NODE shows those of a node`).forEach(context.note);
 }
 
 /** Leaves out the problems of other nodes and of their priority classes. */
@@ -94,8 +132,10 @@ function problemsOf(nodes: readonly RankedNode[], snapshot: Snapshot): Snapshot[
   const subjectsOf = (some: readonly RankedNode[]) =>
     new Set(some.flatMap(({ node, pods }) => [node.name, ...pods.map(({ pod }) => pod.priorityClass)]));
   const [all, own] = [subjectsOf(snapshot.nodes), subjectsOf(nodes)];
-  return snapshot.problems.filter(({ subject, nodes = [subject] }) =>
-    nodes.some((name) => own.has(name) || !all.has(name)),
+  // The note about --at has the facts of today.
+  return snapshot.problems.filter(
+    ({ kind, subject, nodes = [subject] }) =>
+      kind !== 'facts_of_today' && nodes.some((name) => own.has(name) || !all.has(name)),
   );
 }
 

@@ -9,6 +9,7 @@ import type { Finding } from '../review/findings.ts';
 import { entryOf } from '../review/plan.ts';
 import { dangerOf, nameOf, type WorkloadReview } from '../review/review.ts';
 import { isDanger, isWaste, urgencyOf } from '../review/workload-findings.ts';
+import { planStatuses } from '../sizing/plan-entry.ts';
 import type { Report, Section } from './report.ts';
 import { savingAside } from './savings.ts';
 import { remedyText } from './text.ts';
@@ -78,7 +79,7 @@ function isSavingPlanned(workload: WorkloadReview, report: Report): boolean {
 
 /** Why the subject is listed, and the remedy. */
 export function changeText(
-  { finding, evictions, oomKills, changeBytes = 0 }: FirstChange,
+  { subject, finding, evictions, oomKills, changeBytes = 0 }: FirstChange,
   report: Report,
 ): string {
   const harm = sentences(
@@ -86,6 +87,10 @@ export function changeText(
     oomKills > 0 && count(oomKills, 'OOM kill'),
   );
   const why = finding.id === 'oom_killed' ? harm : [finding.title, ...harm];
+  const workload = (report.matching ?? report.workloads).find((one) => nameOf(one) === subject);
+  const { status = 'ready', note } = (workload && entryOf(workload, report)) ?? {};
+  // The remedy of a finding is the recommendation, which only a ready patch reaches.
+  if (status !== 'ready') return `${why.join(', ')}. ${planStatuses[status]}: ${note}.`;
   const saving = finding.id === 'over_requested' ? savingAside(-changeBytes, report) : '';
   return `${why.join(', ')}. ${remedyText({ ...finding, remedy: finding.remedy + saving })}`;
 }

@@ -13,7 +13,7 @@ import { firstChangesSection } from './first-changes.ts';
 import { headlineOf, notReadySection } from './plan-section.ts';
 import { costAside, moneyText, type Price } from './price.ts';
 import type { Report, Section } from './report.ts';
-import { bindingText, savingAside } from './savings.ts';
+import { bindingText } from './savings.ts';
 import { reviewTotals, scopeText, shownTotals } from './scope.ts';
 import { exceptionNotes, totalText } from './text.ts';
 import { tradeOffLines } from './trade-off.ts';
@@ -31,7 +31,7 @@ export interface ReviewHead {
 }
 
 export function reviewHead(report: Report): ReviewHead {
-  const { gaps, price, trend, tradeOff } = report;
+  const { gaps, price, tradeOff } = report;
   const scope = scopeText(report);
   const totals = reviewTotals(report);
   const sections = [
@@ -40,10 +40,10 @@ export function reviewHead(report: Report): ReviewHead {
     notReadySection(report),
     windowSection(report),
     { title: 'Who is evicted in a shortage', lines: tradeOff ? tradeOffLines(tradeOff) : [] },
-    { title: `Since ${trend?.since.slice(0, 10)}`, lines: trend ? trendLines(trend, price) : [] },
+    trendSection(report),
   ];
   return {
-    gain: headlineOf(report) ?? `${gainText(totals, scope, report)}.`,
+    gain: headlineOf(report),
     state: sentences(
       requestedText(totals, price),
       (scope === undefined || price !== undefined) && bindingText(report.cluster),
@@ -52,6 +52,10 @@ export function reviewHead(report: Report): ReviewHead {
     gaps,
     sections: sections.filter(({ lines }) => lines.length > 0),
   };
+}
+
+export function trendSection({ trend, price }: Report): Section {
+  return { title: `Since ${trend?.since.slice(0, 10)}`, lines: trend ? trendLines(trend, price) : [] };
 }
 
 function limitNotes(report: Report): readonly string[] {
@@ -98,24 +102,6 @@ function isAboveContainerLimit(review: WorkloadReview): boolean {
     containers.some(({ isLimitHeld }) => isLimitHeld) &&
     patchedRequestBytes < (recommendation.requestBytes ?? 0)
   );
-}
-
-/** For a review without a plan. */
-function gainText(
-  { workloads, freedBytes, addedBytes }: Totals,
-  scope: string | undefined,
-  report: Report,
-): string {
-  const subject = scope === undefined ? '' : ` for ${scope}`;
-  if (workloads === 0) return `No running workloads found${subject}`;
-  if (freedBytes === null || addedBytes === null) return `No request can be recommended${subject}`;
-  if (freedBytes === 0 && addedBytes === 0) return `No change is recommended${subject}`;
-  const following = `Following every recommendation${subject}`;
-  const freed = totalText(freedBytes) + savingAside(freedBytes, report);
-  const added = totalText(addedBytes) + costAside(addedBytes, report.price);
-  if (freedBytes === 0) return `${following} adds ${added} to memory requests that are too low`;
-  if (addedBytes === 0) return `${following} frees ${freed} of memory requests`;
-  return `${following} frees ${freed} of memory requests and adds ${added} where they are too low`;
 }
 
 function requestedText({ workloads, pods, requestedBytes, unknownRequests }: Totals, price?: Price): string {

@@ -20,10 +20,12 @@ import { firstChangesTitle } from './first-changes.ts';
 import { FirstScreen } from './first-screen.tsx';
 import { groupTable } from './group-totals.ts';
 import { reviewHead, reviewNotes } from './head.ts';
+import { notReadyGroups, notReadyTitle } from './plan-section.ts';
 import type { Report, Section } from './report.ts';
 import { reviewTitle } from './scope.ts';
 import {
   columnsOf,
+  findingsOf,
   foundIn,
   ratioText,
   recommendationText,
@@ -62,11 +64,12 @@ function Page({ review, evaluatedAtMs }: { readonly review: Report; readonly eva
     mostCharts,
   );
   const charted = mostUrgentFirst(workloads).slice(0, mostCharts);
-  const shown = new Set<Finding>(
-    [...fullNodes, ...charted].flatMap(({ findings }): readonly Finding[] => findings),
+  const chartedNames = new Set(charted.map(nameOf));
+  const shown = new Set<Finding>(fullNodes.flatMap(({ findings }): readonly Finding[] => findings));
+  const others = foundIn(review).filter(
+    ([subject, finding]) => !shown.has(finding) && !chartedNames.has(subject),
   );
-  const others = foundIn(review).filter(([, finding]) => !shown.has(finding));
-  const notes = reviewNotes(review);
+  const [notes, notReady] = [reviewNotes(review), notReadyGroups(review)];
   return (
     <main>
       <h1>{reviewTitle(review)}</h1>
@@ -76,13 +79,27 @@ function Page({ review, evaluatedAtMs }: { readonly review: Report; readonly eva
           Incomplete: {gap}
         </p>
       ))}
+      <p>
+        <strong>{gain}</strong>
+      </p>
       <FirstScreen report={review} />
+      {notReady.length > 0 && (
+        <>
+          <h2>{notReadyTitle}</h2>
+          <div class="cards">
+            {notReady.map((section) => (
+              <SectionCard key={section.title} section={section} level="h3" />
+            ))}
+          </div>
+        </>
+      )}
+      <h2>Background</h2>
       <div class="sections">
-        <SectionCard section={{ title: 'In total', lines: [gain, ...state] }} />
+        <SectionCard level="h3" section={{ title: 'In total', lines: state }} />
         {sections
-          .filter(({ title }) => title !== firstChangesTitle)
+          .filter(({ title }) => title !== firstChangesTitle && title !== notReadyTitle)
           .map((section) => (
-            <SectionCard key={section.title} section={section} />
+            <SectionCard key={section.title} section={section} level="h3" />
           ))}
       </div>
       {groups !== undefined && (
@@ -91,7 +108,7 @@ function Page({ review, evaluatedAtMs }: { readonly review: Report; readonly eva
           <Table label={groups.title} columns={htmlColumns(groups.columns)} rows={groups.rows} />
         </>
       )}
-      {shown.size + others.length > 0 && <h2>Findings</h2>}
+      {shown.size + charted.length + others.length > 0 && <h2>Findings</h2>}
       <div class="cards">
         {fullNodes.map((node) => (
           <NodeCard key={fullName(node)} node={node} />
@@ -99,7 +116,12 @@ function Page({ review, evaluatedAtMs }: { readonly review: Report; readonly eva
       </div>
       <div class="cards">
         {charted.map((one) => (
-          <WorkloadCard key={nameOf(one)} review={one} evaluatedAtMs={evaluatedAtMs} />
+          <WorkloadCard
+            key={nameOf(one)}
+            review={one}
+            findings={findingsOf(one, review)}
+            evaluatedAtMs={evaluatedAtMs}
+          />
         ))}
       </div>
       {others.length > 0 && (
@@ -118,10 +140,16 @@ function Page({ review, evaluatedAtMs }: { readonly review: Report; readonly eva
   );
 }
 
-function SectionCard({ section: { title, lines } }: { readonly section: Section }) {
+function SectionCard({
+  section: { title, lines },
+  level: Title = 'h2',
+}: {
+  readonly section: Section;
+  readonly level?: 'h2' | 'h3';
+}) {
   return (
     <section class="card">
-      <h2>{title}</h2>
+      <Title>{title}</Title>
       <ul>
         {lines.map((line) => (
           <li key={line}>{line}</li>
@@ -157,12 +185,14 @@ function NodeCard({ node }: { readonly node: NodeReview }) {
 
 function WorkloadCard({
   review,
+  findings,
   evaluatedAtMs,
 }: {
   readonly review: WorkloadReview;
+  readonly findings: readonly Finding[];
   readonly evaluatedAtMs: number;
 }) {
-  const { replicas, requestBytes, hourly, hours, findings } = review;
+  const { replicas, requestBytes, hourly, hours } = review;
   // The last hour is still running.
   const endMs = Math.ceil(evaluatedAtMs / hourMs) * hourMs;
   return (

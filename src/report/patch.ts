@@ -48,9 +48,8 @@ export function patchSections(review: ScopedReview, choice: PatchChoice): PatchS
 }
 
 /** What is left out, and the risks of the rest. */
-export function withheldNotes(review: ScopedReview, set: PatchSet): readonly string[] {
-  const { held, small, risky, doubted, impossible, tooLarge, crowdedOut, killsUnknown } = set;
-  const { crowding, displaced, refusals } = set;
+function withheldNotes(review: ScopedReview, set: PatchSet): readonly string[] {
+  const { held, tooLarge, crowdedOut, killsUnknown, crowding, displaced, refusals } = set;
   const killing = review.workloads.flatMap((one) => {
     const text = keptLimitText(one);
     return text === undefined ? [] : `${nameOf(one)} (${text})`;
@@ -65,24 +64,34 @@ export function withheldNotes(review: ScopedReview, set: PatchSet): readonly str
           limitDoubt && `The limit of ${name} in ${nameOf(one)} stays: ${limitDoubt}.`,
       ),
     ),
-    doubted.length > 0 &&
-      `Left out: ${count(doubted.length, 'workload')} with incomplete or contradictory series (see evictrank check).`,
-    impossible.length > 0 &&
-      `Left out, because the peak is above the limit of its time or the memory of any node: ${listOf(impossible)}.`,
     tooLarge.length > 0 &&
       `Left out, because the pods would not fit on the nodes that they must run on: ${listOf(tooLarge)}. Use larger nodes, or a DaemonSet for each node pool.`,
     crowdedOut.length > 0 &&
       `Left out, because the pods would not fit on their nodes next to the DaemonSets that are raised here: ${namesOf(crowdedOut)}. Use larger nodes, or a DaemonSet for each node pool.`,
     killsUnknown.length > 0 &&
       `Limits are not lowered, because OOM kills are unknown (see evictrank check): ${listOf(killsUnknown)}.`,
+    ...heldNotes(held),
+    ...cautionNotes(review, set),
+    crowding.length > 0 &&
+      `Not lowered, because the scheduler would add pods to nodes that lack the memory for them: ${namesOf(crowding)}.${displaced.length > 0 ? ` That would evict ${podNames(displaced)}.` : ''}`,
+  );
+}
+
+/** What no status of the plan says. */
+export function cautionNotes(
+  review: ScopedReview,
+  { doubted, impossible, risky, small }: PatchSet,
+): readonly string[] {
+  return sentences(
+    doubted.length > 0 &&
+      `Left out: ${count(doubted.length, 'workload')} with incomplete or contradictory series (see evictrank check).`,
+    impossible.length > 0 &&
+      `Left out, because the peak is above the limit of its time or the memory of any node: ${listOf(impossible)}.`,
     risky.length > 0 &&
       `Risk: this lowers the limits of ${namesOf(risky)}. To keep these limits and their requests, use --raise-limits instead of --limits.`,
     ...exceptionNotes(review.workloads, review),
     ...review.gaps.map((gap) => `Incomplete: ${gap}`),
-    ...heldNotes(held),
     small > 0 && `Left out: ${count(small, 'change')} too small to be worth a restart (see --include-small).`,
-    crowding.length > 0 &&
-      `Not lowered, because the scheduler would add pods to nodes that lack the memory for them: ${namesOf(crowding)}.${displaced.length > 0 ? ` That would evict ${podNames(displaced)}.` : ''}`,
   );
 }
 

@@ -1,5 +1,6 @@
 /** The plan in a report: its headline, and the workloads that need more than a patch. */
-import { sentences } from '../advice/wording.ts';
+import { count, enumerate, sentences } from '../advice/wording.ts';
+import { readableBytes } from '../foundation/byte-text.ts';
 import { sortBy } from '../foundation/sort.ts';
 import { entryOf } from '../review/plan.ts';
 import { planHeadline } from '../review/plan-totals.ts';
@@ -10,34 +11,47 @@ import type { Report, Section } from './report.ts';
 import { savingAside } from './savings.ts';
 import { plannedTotals, reviewTotals, scopeText } from './scope.ts';
 
-/** Undefined without a plan, and if no request can be recommended. */
-export function headlineOf(report: Report): string | undefined {
-  const [plan, { workloads, freedBytes }] = [plannedTotals(report), reviewTotals(report)];
-  if (plan === undefined || workloads === 0 || freedBytes === null) return undefined;
+/** The first line of every view. */
+export function headlineOf(report: Report): string {
+  const [plan, { workloads, freedBytes, addedBytes }] = [plannedTotals(report), reviewTotals(report)];
   const scope = scopeText(report);
-  return planHeadline(plan, workloads, {
-    freed: savingAside(plan.freedBytes, report),
-    added: costAside(plan.addedBytes, report.price),
-    scope: scope === undefined ? '' : ` (${scope})`,
-  });
+  const aside = scope === undefined ? '' : ` (${scope})`;
+  const all = count(workloads, 'workload') + aside;
+  if (workloads === 0) return `No running workloads found${aside}.`;
+  const hasStatus = Object.values(plan?.statuses ?? {}).some((number) => number > 0);
+  if (freedBytes === null && !hasStatus) return `No request can be recommended for ${all}.`;
+  const [freed, added] = [plan?.freedBytes ?? freedBytes ?? 0, plan?.addedBytes ?? addedBytes ?? 0];
+  const asides = { freed: savingAside(freed, report), added: costAside(added, report.price), scope: aside };
+  if (plan !== undefined) return planHeadline(plan, workloads, asides);
+  const errors = sentences(
+    freed > 0 && `${readableBytes(freed)} too much${asides.freed}`,
+    added > 0 && `${readableBytes(added)} too little${asides.added}`,
+  );
+  return errors.length === 0
+    ? `No change to make in ${all}.`
+    : `${all} ${workloads === 1 ? 'requests' : 'request'} ${enumerate(errors)}. A snapshot does not show which changes are safe.`;
 }
 
+/** The workloads that need more than a patch, under the name of each status. */
+export function notReadyGroups(report: Report, workloads = report.workloads): readonly Section[] {
+  const sorted = sortBy(workloads, nameOf);
+  return planStatusIds
+    .filter((status) => status !== 'ready')
+    .map((status) => ({
+      title: planStatuses[status],
+      lines: sorted.flatMap((one) => {
+        const entry = entryOf(one, report);
+        return entry?.status === status ? `${nameOf(one)}: ${entry.note}` : [];
+      }),
+    }))
+    .filter(({ lines }) => lines.length > 0);
+}
+
+export const notReadyTitle = 'More than a patch is needed';
+
 export function notReadySection(report: Report): Section {
-  const lines = sortBy(report.workloads, nameOf).map((one) => ({
-    name: nameOf(one),
-    entry: entryOf(one, report),
-  }));
   return {
-    title: 'More than a patch is needed',
-    lines: planStatusIds
-      .filter((status) => status !== 'ready')
-      .flatMap((status) =>
-        sentences(
-          ...lines.map(
-            ({ name, entry }) =>
-              entry?.status === status && `${planStatuses[status]}: ${name}: ${entry.note}`,
-          ),
-        ),
-      ),
+    title: notReadyTitle,
+    lines: notReadyGroups(report).flatMap(({ title, lines }) => lines.map((line) => `${title}: ${line}`)),
   };
 }

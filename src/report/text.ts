@@ -10,8 +10,9 @@ import { entryOf } from '../review/plan.ts';
 import type { WorkloadReview } from '../review/review.ts';
 import { nameOf } from '../review/review.ts';
 import { limitToRaiseOf } from '../review/workload-amounts.ts';
-import { urgencyOf } from '../review/workload-findings.ts';
+import { isWaste, urgencyOf } from '../review/workload-findings.ts';
 import { exceptionText, unusedExceptionText } from '../sizing/exceptions.ts';
+import { planStatuses } from '../sizing/plan-entry.ts';
 import { requestSetters } from '../sizing/recommendation.ts';
 
 export interface Column<Row> {
@@ -56,7 +57,7 @@ export function recommendationText(review: WorkloadReview): string {
 export const workloadColumns: readonly Column<WorkloadReview>[] = [
   { title: 'Workload', text: nameOf },
   { title: 'Pods', align: 'right', dropOrder: 8, text: ({ replicas }) => String(replicas) },
-  { title: 'Request', align: 'right', text: ({ requestBytes }) => mebibytes(requestBytes) },
+  { title: 'Request', align: 'right', dropOrder: 10, text: ({ requestBytes }) => mebibytes(requestBytes) },
   { title: 'Peak', align: 'right', dropOrder: 9, text: ({ hourly }) => mebibytes(hourly?.peakBytes) },
   {
     title: 'Time over',
@@ -84,21 +85,30 @@ export const workloadColumns: readonly Column<WorkloadReview>[] = [
 /** With the status last, so that the other columns keep their places. */
 export function columnsOf(review: ScopedReview): readonly Column<WorkloadReview>[] {
   if (review.source === 'snapshot') return workloadColumns;
-  const text = (one: WorkloadReview): string => entryOf(one, review)?.status ?? '';
-  return [...workloadColumns, { title: 'Status', dropOrder: 10, text }];
+  const text = (one: WorkloadReview): string => {
+    const status = entryOf(one, review)?.status;
+    return status === undefined ? '' : planStatuses[status];
+  };
+  return [...workloadColumns, { title: 'Status', text }];
+}
+
+/** No finding advises a cut that the plan calls unsafe. */
+export function findingsOf(workload: WorkloadReview, review: ScopedReview): readonly Finding[] {
+  const entry = entryOf(workload, review);
+  return workload.findings.map((finding) =>
+    entry?.status === 'unsafe' && isWaste(finding)
+      ? { ...finding, remedy: `keep the request: ${entry.note}` }
+      : finding,
+  );
 }
 
 /** Every finding with its subject, the most urgent first. */
-export function foundIn({
-  cluster,
-  nodes,
-  workloads,
-  filters,
-}: ScopedReview): readonly (readonly [string, Finding])[] {
+export function foundIn(review: ScopedReview): readonly (readonly [string, Finding])[] {
+  const { cluster, nodes, workloads, filters } = review;
   const subjects: readonly (readonly [string, readonly Finding[]])[] = [
     [filters === undefined ? 'cluster' : 'pending pods', cluster.findings],
     ...nodes.map((node) => [`node ${fullName(node)}`, node.findings] as const),
-    ...workloads.map((one) => [nameOf(one), one.findings] as const),
+    ...workloads.map((one) => [nameOf(one), findingsOf(one, review)] as const),
   ];
   const found = subjects.flatMap(([subject, findings]) =>
     findings.map((finding) => [subject, finding] as const),

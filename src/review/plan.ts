@@ -1,7 +1,6 @@
 /** The one plan of changes: for each workload, whether it is patched, and what is left to do. Every view shows it. */
 
-import { podNames } from '../advice/planner/trial.ts';
-import { count } from '../advice/wording.ts';
+import { count, enumerate } from '../advice/wording.ts';
 import { formatMebibytes, readableBytes } from '../foundation/byte-text.ts';
 import type { RankedPod } from '../ranking/snapshot.ts';
 import { fitsNodes } from '../sizing/gate.ts';
@@ -98,15 +97,24 @@ function verdictOn(
   const open = openLimitNote(review, made);
   if (made === undefined && open === undefined) return undefined;
   const place = made?.patch === undefined ? placeNote(review, made) : undefined;
-  if (place !== undefined) return { status: 'set_elsewhere', note: place };
+  if (place !== undefined) return { status: 'set_elsewhere', note: elsewhereNote(place, made) };
   if (open !== undefined) return { status: 'needs_decision', note: open };
   if (made?.patch === undefined)
     return { status: 'needs_decision', note: 'its containers are unknown: set the request by hand' };
   return { status: 'ready', note: correctionNotes(review).join('; ') || undefined };
 }
 
+/** No patch shows the amount, so the note does. If only an injected container changes, it is that container's. */
+function elsewhereNote(place: string, made: ReviewPatch | undefined): string {
+  const [injected] = made?.own.length === 0 ? made.injected : [];
+  const bytes = injected?.recommendedRequestBytes ?? made?.newRequestBytes;
+  return bytes === undefined
+    ? place
+    : `${injected ? 'a sidecar ' : ''}needs ${formatMebibytes(bytes)}, but ${place}`;
+}
+
 function crowdingNote(displaced: readonly RankedPod[]): string {
-  return `a cut would ${displaced.length > 0 ? `evict ${podNames(displaced)}` : 'overfill its nodes'}`;
+  return `a cut would ${displaced.length > 0 ? `evict ${count(displaced.length, 'pod')} of ${enumerate([...new Set(displaced.map(({ pod }) => `${pod.namespace}/${pod.workload.name}`))], 2)}` : 'overfill its nodes'}`;
 }
 
 /** A note if the patch leaves a limit that kills the workload, or that keeps its request far from the recommendation. */

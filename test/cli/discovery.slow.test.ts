@@ -209,7 +209,7 @@ async function startCluster(
 describe('with nothing but a kubeconfig', () => {
   it.each([
     [['review'], /db-0/],
-    [['node', 'n1', '--at=-30s'], /threshold 321 MiB[\s\S]*shop\/db-0 +1234 .* 300Mi/],
+    [['node', 'n1', '--at=-30s'], /threshold 321Mi[\s\S]*shop\/db-0 +1234 .* 300Mi/],
     [['node', '--basis=peak'], /shop\/db-0 +1234 .* 300Mi/],
     [['pods', '--peaks'], /PEAK[\s\S]*shop\/db-0/],
     [['backtest', '--since=1h'], /^0 of 0 pods[^.]+\.[^.]+them\.\n\n/],
@@ -250,7 +250,7 @@ describe('with nothing but a kubeconfig', () => {
     const { run, requests } = await startCluster([stores.stack], { denied: /nodes\/n1\/proxy/ });
     const { stdout, stderr, status } = await run('pod', 'shop/db-0');
     expect(stderr).toMatch(/403 to "get nodes\/proxy": a policy .*\nevictrank: using Prometheus/);
-    expect(stdout).toContain('300 MiB');
+    expect(stdout).toContain('300Mi');
     expect(stdout).not.toContain('snapshot');
     expect(status).toBe(0);
     expect(requests.filter(({ path }) => path?.startsWith('/api/v1/services'))).toHaveLength(1);
@@ -343,8 +343,8 @@ describe('with nothing but a kubeconfig', () => {
     lastTimestamp: new Date(nowMs - agoMs).toISOString(),
   });
   it.each([
-    ['an eviction in Prometheus before an OOM kill', '4h', { ended: [oomKilled] }, 'was evicted'],
-    ['an eviction in Prometheus before a later preemption', '4h', { events: [preempted(0)] }, 'was evicted'],
+    ['an eviction in Prometheus before an OOM kill', '4h', { ended: [oomKilled] }, 'EVICTED: '],
+    ['an eviction in Prometheus before a later preemption', '4h', { events: [preempted(0)] }, 'EVICTED: '],
     [
       'the event if both records are of one ending',
       '4h',
@@ -361,7 +361,7 @@ describe('with nothing but a kubeconfig', () => {
   ])('evictions NAME shows %s', async (_name, since, objects, expected) => {
     const { run } = await startCluster([stores.stack], objects);
     const { stdout, stderr } = await run('evictions', 'shop/cache-0', `--since=${since}`);
-    expect(stdout.split('\n', 3).join(), stderr).toContain(expected);
+    expect(stdout.split('\n')[0], stderr).toContain(expected);
     expect(stderr.includes('only Prometheus has may be missing')).toBe('denied' in objects);
   });
 
@@ -410,7 +410,7 @@ describe('with nothing but a kubeconfig', () => {
       const denied = flags.length === 0 ? /kubelet_evictions/ : /\/events/;
       const { run } = await startCluster([stores.stack], { events: [evictedEvent('cache-0', 200)], denied });
       expect(await run('evictions', 'shop/cache-0', '--since=4h', ...flags)).toMatchObject({
-        stdout: expect.stringContaining('shop/cache-0 was evicted'),
+        stdout: expect.stringContaining(flags.length === 0 ? 'shop/cache-0 was evicted' : 'EVICTED: shop/cache-0'),
         stderr: expect.stringContaining('may be missing'),
       });
     });

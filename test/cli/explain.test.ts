@@ -14,16 +14,16 @@ describe('evictrank explain', () => {
     );
     expect({ status, stderr }).toEqual({ status: 0, stderr: '' });
     expect(stdout).toMatchInlineSnapshot(`
-      "ingress/ingress-nginx on ip-10-0-1-8
-      SAFE FOR NOW: its node has 822 MiB of memory left.
-      order    Second of 6 on ip-10-0-1-8: it uses 524 MiB more than the 256 MiB it requests; evicted
-               before it: 1 pod over its request with a lower priority.
+      "SAFE FOR NOW: its node has 822Mi of memory left.
+      pod      ingress/ingress-nginx on ip-10-0-1-8
+      order    Second of 6 on ip-10-0-1-8: it uses 524Mi more than the 256Mi it requests; evicted before
+               it: 1 pod over its request with a lower priority.
 
-      memory   █████████▒▒▒▒▒▒▒▒▒▒▒▒▒▒▒▒▒▒▒  uses 780 MiB, request 256 MiB (█), no limit
+      memory   █████████▒▒▒▒▒▒▒▒▒▒▒▒▒▒▒▒▒▒▒  uses 780Mi, request 256Mi (█), no limit
 
       Eviction for memory
-        - Evicted once the node's pods use another 1.1 GiB: the node has 822 MiB of headroom (limited by
-          pods), and evicting the pod before it frees 300 MiB.
+        - Evicted once the node's pods use another 1.1Gi: the node has 822Mi of headroom (limited by
+          pods), and evicting the pod before it frees 300Mi.
         - logging/log-shipper is evicted before ingress/ingress-nginx: both use more than they request, so
           priority decides: logging/log-shipper has the lower one (0 against 1000).
         - ingress/ingress-nginx is evicted before batch/batch-import: ingress/ingress-nginx uses more

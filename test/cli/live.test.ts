@@ -22,7 +22,7 @@ describe('a running cluster', () => {
     [
       'the pods of a node, by its own threshold',
       ['node', 'mixed'],
-      /^mixed: .*threshold 200 MiB, headroom 511 MiB/,
+      /^FINE: mixed has 511Mi [\s\S]*\nmixed: .*threshold 200Mi, headroom 511Mi/,
     ],
     [
       'all pods, the next one first',
@@ -39,21 +39,29 @@ describe('a running cluster', () => {
     [
       'a soft threshold that is met first',
       ['node', 'soft-threshold'],
-      /\nThe node's soft threshold comes first: evictions start 2s after its pods use another 1\.2 GiB\.\n/,
+      /\nThe node's soft threshold comes first: evictions start 2s after its pods use another 1\.2Gi\.\n/,
     ],
     [
       'a soft threshold with a pod',
       ['pod', 'soft-threshold/besteffort'],
-      /its node has 1\.2 GiB of memory left[\s\S]*soft threshold comes first: evictions start 2s after/,
+      /its node has 1\.2Gi of memory left[\s\S]*soft threshold comes first: evictions start 2s after/,
     ],
     [
       'that a soft threshold would be met',
       ['simulate', '1300Mi', '--node', 'soft-threshold'],
       /Only the hard threshold is simulated\. The node's soft threshold is met: evictions start\s+after 2s/,
     ],
-    ['a pod after its options', ['-n', 'mixed', 'pod', 'api'], /^mixed\/api on mixed\nSAFE: /],
-    ['a pod written as its type and name', ['pod/api', '-n', 'mixed'], /^mixed\/api on mixed\nSAFE: /],
-    ['a pod after a plural and options', ['pods', '-n', 'mixed', 'api'], /^mixed\/api on mixed\nSAFE: /],
+    ['a pod after its options', ['-n', 'mixed', 'pod', 'api'], /^SAFE: .*\npod +mixed\/api on mixed\n/],
+    [
+      'a pod written as its type and name',
+      ['pod/api', '-n', 'mixed'],
+      /^SAFE: .*\npod +mixed\/api on mixed\n/,
+    ],
+    [
+      'a pod after a plural and options',
+      ['pods', '-n', 'mixed', 'api'],
+      /^SAFE: .*\npod +mixed\/api on mixed\n/,
+    ],
     [
       'its permissions',
       ['check'],
@@ -187,9 +195,7 @@ describe('a running cluster', () => {
     });
     const { stdout } = await session.run('-A', '--kubeconfig', kubeconfig);
     expect(stdout).toMatch(/^mixed +tight +11\.\dMi/m);
-    expect(stdout).toMatch(
-      /^tight +mixed +11\.\d MiB of memory left\n[^:]*Next to go:\s+mixed\/log-shipper/m,
-    );
+    expect(stdout).toMatch(/^tight +mixed +11\.\dMi of memory left\n[^:]*Next to go:\s+mixed\/log-shipper/m);
     const { stdout: ofNode } = await session.run('mixed', '--kubeconfig', kubeconfig);
     expect(ofNode).toContain(` kubectl cordon mixed --kubeconfig=${kubeconfig}\n`);
     const { stdout: json } = await session.run('-o', 'json', '--kubeconfig', kubeconfig);

@@ -63,7 +63,7 @@ test('lists the pods of a workload, and explains the closest to eviction', async
   expect(await names('pods', 'deploy/pricing', ...history)).toEqual(pods);
   expect(await names('deployment.apps/pricing', ...history)).toEqual(pods);
   const { stdout } = await session.run('pod', 'deploy/pricing', ...history);
-  expect(stdout.split('\n')[0]).toContain(pods[0]);
+  expect(stdout.split('\n')[1]).toContain(pods[0]);
 });
 
 test('review takes the same spellings', async () => {
@@ -83,7 +83,7 @@ test.each(['pod', 'pods'])('%s jobs/NAME explains a pod in a namespace called jo
   const own = clusterFiles(session, [
     { namespace: 'jobs', name: 'a', containers: [{ name: 'c' }], stats: using(1) },
   ]);
-  expect((await session.run(command, 'jobs/a', ...own)).stdout).toMatch(/^jobs\/a on node-1\n/);
+  expect((await session.run(command, 'jobs/a', ...own)).stdout).toMatch(/^.*\npod +jobs\/a on node-1\n/);
 });
 
 test.each([

@@ -4,7 +4,7 @@ import { afterAll, describe, expect, test } from 'vitest';
 import { parseAllDocuments } from 'yaml';
 import { findTool } from '../../demo/tools.ts';
 import { cordon, shellWord } from '../../src/advice/commands.ts';
-import { printedFlags } from '../../src/cli/command-target.ts';
+import { printedFlags, sourceFlagsOf } from '../../src/cli/command-target.ts';
 import { patchFile } from '../../src/report/patch-file.ts';
 import { workloadPatch } from '../../src/sizing/workload-patch.ts';
 import type { Source } from '../../src/sources/source.ts';
@@ -79,3 +79,12 @@ describe.each([
     expect(parseAllDocuments(text, { version: '1.1' }).map((one) => one.toJS())).toEqual([patch]);
   });
 });
+
+test.each(['https://me:p@ss/word@example.org/prom', 'https://example.org/prom?token=secret'])(
+  'repeats the URL %s without its secret',
+  (url) => {
+    expect(sourceFlagsOf({ 'prometheus.url': url, 'prometheus.password': 'secret' })).toEqual([
+      '--prometheus.url=https://example.org/prom',
+    ]);
+  },
+);

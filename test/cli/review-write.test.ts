@@ -19,6 +19,7 @@ beforeAll(async () => {
       .filter(({ labels }) => labels.__name__ === 'kube_pod_container_resource_requests')
       .map((one) => ({ ...one, labels: { ...one.labels, __name__: 'kube_pod_container_resource_limits' } }));
   const [guaranteed, broker] = [podOf('cache', 1024, 200), podOf('broker', 256, 470)];
+  const owned = podOf('ui', 256, 470);
   const withValue = (resource: string, name: string, value: number) =>
     limitsOf(broker).map((one) => ({
       ...one,
@@ -28,6 +29,17 @@ beforeAll(async () => {
   prometheus = await startPrometheusWith([
     ...podOf('api', 256, 470),
     ...guaranteed,
+    ...owned,
+    ...owned.slice(0, 1).map((one) => ({
+      ...one,
+      labels: {
+        __name__: 'kube_deployment_owner',
+        namespace: 'shop',
+        deployment: 'ui',
+        owner_kind: 'Grafana',
+        owner_name: 'main',
+      },
+    })),
     ...limitsOf(guaranteed),
     ...broker,
     ...withValue('cpu', 'requests', 0.25),
@@ -68,7 +80,9 @@ it('previews the edit, and says why another workload is left out', async () => {
   const { stdout, stderr, status } = await write('--dry-run');
   expect(stdout).toMatch(/^- +memory: 256Mi # a comment\n\+ +memory: 536Mi # a comment$/m);
   expect(stderr).toContain('Dry run. 1 workload edited: 1 proven by rendering, 0 unproven.');
-  expect(stderr).toMatch(/Limits are not lowered, because OOM kills are unknown .*: shop\/Deployment\/cache/);
+  expect(stderr).toMatch(
+    /^Needs a decision:\n {2}- shop\/Deployment\/cache: .*its limit stays, because its OOM kills are unknown$/m,
+  );
   expect({ status, text: text() }).toEqual({ status: 0, text: manifest });
 });
 
@@ -81,7 +95,28 @@ it('edits the file, and prints the text of a pull request', async () => {
   expect(stdout).toMatch(/Peak of 470Mi in \d+ hours of data, over its request in 100% of them/);
   expect(stdout).toContain('Proven by rendering. Edited: api.yaml');
   expect(stdout).not.toMatch(/broker|cache/);
-  expect(stderr).toContain('Not found: shop/Deployment/broker.');
+  expect(stderr).toContain('Not found, so try another folder:\n  - shop/Deployment/broker');
+});
+
+it('leaves a Deployment to the owner that kube_deployment_owner names', async () => {
+  const { session, write } = startRepository();
+  const review = async (...flags: string[]): Promise<string> =>
+    (await session.run('review', `--prometheus.url=${prometheus.url}`, '--window.duration=48h', ...flags))
+      .stdout;
+  const { workloads, plan } = JSON.parse(await review('-o', 'json'));
+  expect(workloads).toContainEqual(
+    expect.objectContaining({
+      workload: 'ui',
+      status: 'set_elsewhere',
+      recommendedRequestBytes: 536 * 2 ** 20,
+      plannedRequestBytes: null,
+    }),
+  );
+  expect(plan).toMatchObject({ patched: 2, addedBytes: 2 * 280 * 2 ** 20 });
+  expect(await review('--patch')).not.toMatch(/^ +name: ui$/m);
+  expect((await write()).stderr).toContain(
+    'Set elsewhere:\n  - shop/Deployment/ui: needs 536Mi, but an operator would revert a patch: set this in Grafana/main',
+  );
 });
 
 it('gives all resources to paste, so that a preset of the chart is not lost', async () => {
@@ -162,5 +197,5 @@ it('names a file that could not be read', async () => {
     'set.yaml': 'kind: ApplicationSet\nspec: [a',
     'broker.tf': 'memory = "256Mi"',
   });
-  expect((await write()).stderr).toContain('Not read: (set.yaml, because set.yaml is not valid YAML)');
+  expect((await write()).stderr).toContain('Not read:\n  - set.yaml, because set.yaml is not valid YAML');
 });

@@ -85,13 +85,63 @@ describe('evictrank', () => {
 
   test.each([
     [pipe, []],
-    [plain, ['--verbose']],
     [plain, ['nodes']],
-  ])('keeps the table of nodes for a pipe, --verbose and nodes', async (session, words) => {
+  ])('keeps the table of nodes for a pipe and nodes', async (session, words) => {
     expect((await run(session, troubled, ...words)).stdout).toMatch(
       /^NODE +STATE +HEADROOM .*\nfull +evicting now/,
     );
   });
+});
+
+describe('one voice', () => {
+  const withoutHint = (text: string): string => text.replace(/\nAdd --verbose .*\n$/, '');
+
+  test.each([[[]], [['nodes']], [['full']], [['disk']], [['calm-x']], [['leak']], [['eager']], [['web']]])(
+    '--verbose only appends to %j',
+    async (words) => {
+      const [short, long] = [
+        withoutHint(await screen(troubled, ...words)),
+        await screen(troubled, ...words, '--verbose'),
+      ];
+      expect(long.slice(0, short.length)).toBe(short);
+      expect(long.length).toBeGreaterThan(short.length);
+    },
+  );
+
+  test.each(['full', 'disk', 'calm-x', 'leak', 'eager'])(
+    'a pipe starts with the verdict on %s and its amounts',
+    async (name) => {
+      const wordsOf = (text: string): string[] => text.split('\n\n', 2).join(' ').split(/\s+/);
+      expect(wordsOf((await run(pipe, troubled, name)).stdout)).toEqual(
+        wordsOf(await screen(troubled, name)),
+      );
+    },
+  );
+
+  test('a pipe has each pod of a node once', async () => {
+    expect((await run(pipe, troubled, 'full')).stdout.match(/^ *1 +default\/small/gm)).toHaveLength(1);
+  });
+
+  test('a narrow terminal hides causes, not dangers', async () => {
+    const nodes = ['a', 'b', 'c', 'd', 'e'].map((name) => ({
+      name,
+      system: 3890,
+      pods: [{ name: `a-pod-with-a-long-name-on-${name}` }],
+    }));
+    const narrow = startSession({ isTerminal: true, columns: 45, environment: { NO_COLOR: '1' } });
+    const { stdout } = await run(narrow, clusterWith(...nodes, ...calmNodes));
+    narrow.end();
+    expect(stdout.match(/^now +\w /gm)).toHaveLength(5);
+    expect(stdout.trimEnd().split('\n').length).toBeLessThanOrEqual(20);
+  });
+});
+
+test('a name with two swapped digits is corrected to that node', async () => {
+  const snapshot = clusterWith(
+    ...['ip-10-0-1-106', 'ip-10-0-1-61'].map((name) => ({ name, pods: [{ name: `on-${name}` }] })),
+  );
+  for (const words of [['ip-10-0-1-16'], ['node', 'ip-10-0-1-16']])
+    expect((await run(pipe, snapshot, ...words)).stderr).toContain('did you mean ip-10-0-1-61?');
 });
 
 test('a table has plain words and Gi on a terminal, and its released cells in a pipe', async () => {
@@ -142,8 +192,8 @@ describe('evictrank NAME', () => {
     ['web-1', 'AT RISK: its node is out of memory.'],
     ['spool', 'EVICTED NEXT: its node has a full disk.'],
     ['leak', 'OOM KILL IN ~50 MIN: it is growing into its memory limit.'],
-  ])('has the verdict on %s in the second line', async (name, verdict) => {
-    expect((await screen(troubled, name)).split('\n')[1]).toBe(verdict);
+  ])('has the verdict on %s in the first line', async (name, verdict) => {
+    expect((await screen(troubled, name)).split('\n')[0]).toBe(verdict);
   });
 
   test('keeps the table of pods for KIND/NAME in a pipe', async () => {
@@ -153,12 +203,13 @@ describe('evictrank NAME', () => {
   test('lets a command win over a name, and a name over a similar command', async () => {
     const snapshot = clusterWith({ name: 'n1', pods: [{ name: 'pods' }, { name: 'server' }] });
     expect(await screen(snapshot, 'pods')).toMatch(/^POD /);
-    expect(await screen(snapshot, 'server')).toMatch(/^default\/server on n1\n/);
+    expect(await screen(snapshot, 'server')).toMatch(/^SAFE.*\npod +default\/server on n1\n/);
   });
 
   test.each([
     ['twin', 'several things are named twin: node/twin and default/Deployment/twin'],
     ['calm-z', 'no node, pod or workload is named calm-z (did you mean calm-x?)'],
+    ['clam-y', '(did you mean calm-y?)'],
     ['default', '(did you mean -n default?)'],
   ])('exits with 2 for %s', async (name, message) => {
     const snapshot = clusterWith({ name: 'twin', pods: [{ name: 'twin' }] }, ...calmNodes);

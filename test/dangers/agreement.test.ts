@@ -192,7 +192,7 @@ test('the page has the dangers of the API in the same order', async () => {
 test("a pod's page leads with the verdict and the step of the command", async () => {
   const { page } = await openPage(browser, 'about:blank');
   const words = new Set<string>();
-  const plain = (text: string): string => text.replaceAll(/[\s:\\]/g, '').toLowerCase();
+  const plain = (text: string): string => text.replaceAll(/[\s:\\]|(?<=[KMG]i)B/g, '').toLowerCase();
   for (const snapshot of clusters.slice(0, 12)) {
     const server = await servePage(() => snapshot);
     onTestFinished(() => server.close());

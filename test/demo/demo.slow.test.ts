@@ -50,10 +50,10 @@ class Demo {
 }
 
 describe.skipIf(needsBuild !== '')(`the demo${needsBuild}`, () => {
-  test('prints the ranking of the seed node and the addresses, and runs until Ctrl-C', async () => {
+  test('prints the dangers and the addresses, and runs until Ctrl-C', async () => {
     const demo = new Demo();
     await demo.prints('Ctrl-C stops everything');
-    expect(demo.output).toMatch(/1 +logging\/log-shipper .*\n2 +ingress\/ingress-nginx /);
+    expect(demo.output).toMatch(/^now +ip-10-0-1-61 +out of memory\n +System services use /m);
     const page = /^page +(\S+)$/m.exec(demo.output)?.[1];
     const metrics = await (await fetch(`${page}metrics`)).text();
     expect(metrics).toMatch(/^evictrank_pod_eviction_risk_rank\{.*log-shipper.*basis="now".*\} 1$/m);
@@ -71,7 +71,7 @@ describe.skipIf(needsBuild !== '')(`the demo${needsBuild}`, () => {
     const demo = new Demo('--exit', '--days=1');
     expect(await demo.exitCode()).toBe(0);
     expect(demo.output).toMatch(/Writing a day of .*Wrote [01]\.\d million samples/s);
-    expect(demo.output).toContain('ingress/ingress-nginx');
+    expect(demo.output).toMatch(/1 +logging\/log-shipper .*\n2 +ingress\/ingress-nginx /);
     expect(demo.output).not.toContain('Ctrl-C');
     expect(await demo.hasPrometheus()).toBe(false);
   });

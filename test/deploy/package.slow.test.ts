@@ -14,7 +14,7 @@ import { findFreePort } from '../../demo/loopback.ts';
 import { priorityClassesFlag } from '../../demo/service.ts';
 import { startPrometheusWith } from '../support/prometheus.ts';
 
-const { version, dependencies, devDependencies } = JSON.parse(readFileSync('package.json', 'utf8'));
+const { version } = JSON.parse(readFileSync('package.json', 'utf8'));
 const scratch = mkdtempSync(join(tmpdir(), 'evictrank-package-'));
 const clone = join(scratch, 'clone');
 const timeout = 900_000;
@@ -103,11 +103,8 @@ function expectContent(folder: string) {
   expect(shipped.filter((file) => !existsSync(join(folder, file)))).toEqual([]);
   const { components } = JSON.parse(readFileSync(join(folder, 'dist/packages.cdx.json'), 'utf8'));
   const bundled: string[] = components.map(({ name }: { name: string }) => name);
-  expect(
-    bundled.filter((name) => name in devDependencies),
-    'move them to dependencies',
-  ).toEqual([]);
-  expect(Object.keys(dependencies)).toEqual(expect.arrayContaining(['express', 'prom-client']));
+  expect(bundled).toEqual(expect.arrayContaining(['express', 'prom-client']));
+  expect(existsSync(join(folder, 'node_modules')), 'the package installs no other').toBe(false);
 }
 
 it('a package packed from a fresh clone installs globally and serves ranks', { timeout }, async () => {
@@ -141,7 +138,6 @@ it('a global install from a git URL, which npm cannot complete, says what to do 
   cpSync('scripts', join(bare, 'scripts'), { recursive: true });
   const manifest = {
     ...JSON.parse(readFileSync('package.json', 'utf8')),
-    dependencies: {},
     devDependencies: {},
   };
   writeFileSync(join(bare, 'package.json'), JSON.stringify(manifest));

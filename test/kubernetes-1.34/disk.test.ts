@@ -45,10 +45,8 @@ describe('35 MiB before an eviction for nodefs', () => {
     expect(node.signals[1]).toMatchObject({ threshold, thresholdSource: 'allocatable' });
     const shown = await text('nodes', ...files('near'));
     expect(shown).toMatch(/tight +35\.5Mi +disk\/innocent +nodefs\.available/);
-    expect(shown).toContain('disk/disk-emptydir holds 620 MiB. Next to go: disk/innocent.');
-    expect(await text('n4', ...files('near'))).toContain(
-      'On disk: emptyDirs 620 MiB, writable layers 100 MiB',
-    );
+    expect(shown).toContain('disk/disk-emptydir holds 620Mi. Next to go: disk/innocent.');
+    expect(await text('n4', ...files('near'))).toContain('On disk: emptyDirs 620Mi, writable layers 100Mi');
   });
 
   it('keeps the meaning of the memory fields', async () => {
@@ -70,7 +68,7 @@ describe('35 MiB before an eviction for nodefs', () => {
     expect(pods[3].distance).toBe(pods[4].distance);
     expect((await session.run('pods', ...files('near'))).stderr).toContain('add --signal nodefs.available');
     expect(await text('pod', 'disk/innocent', ...files('near'))).toMatch(
-      /1st to be evicted, after at least\s+another\s35\.5 MiB/,
+      /1st to be evicted, after at least\s+another\s35\.5Mi/,
     );
   });
 
@@ -175,8 +173,8 @@ describe("a pod's own limits", () => {
   it('are announced for the two pods that were evicted next', async () => {
     expect(await near()).toEqual(['ephlimit', 'sizelimit']);
     for (const command of [['nodes'], ['node'], ['pods'], ['pod', 'disk/sizelimit']]) {
-      expect(await text(...command, ...files('before'))).toContain(
-        'The emptyDir "d" uses 45 MiB of its sizeLimit of 50 MiB',
+      expect(await text(...command, ...files('before'))).toMatch(
+        /The emptyDir "d" uses 45(Mi| MiB) of its sizeLimit of 50\1/,
       );
     }
   });

@@ -48,7 +48,7 @@ describe('from files', () => {
   it.each([
     ['sidecars', 'podlevel-over', /was evicted from .*The pod was over its request/],
     ['sidecars', 'side-over', /The pod was over its request/],
-    ['sidecars', 'side-within', /requested 300 MiB.*may have been within/],
+    ['sidecars', 'side-within', /requested 300Mi.*may have been within/],
     ['not-running', 'crashing', /probably had no stats/],
     ['not-running', 'no-image', /probably had no stats/],
     ['not-running', 'idle-low', /does not show why/],

@@ -39,18 +39,20 @@ async function run(command: string): Promise<string> {
 it('leads from the command in the alert to the limit to set', async () => {
   const pod = pods.find(({ name }) => name.startsWith('transcoder'))?.name;
   const explained = await run(`evictions media/${pod}`);
-  expect(explained).toContain('It reached its memory limit of 512 MiB: it used 511 MiB just before.');
+  expect(explained).toContain('It reached its memory limit of 512Mi: it used 511Mi just before.');
   const [, limit] = /Raise the limit of app to (\d+)Mi\./.exec(explained) ?? [];
   expect(await run('review -n media --patch --raise-limits')).toContain(`limit 512Mi → ${limit}Mi`);
 });
 
 it('says how often a workload was killed', async () => {
-  expect(await run('evictions media/transcoder')).toMatch(/OOM-KILLED: container app, 8 times, last at \d/);
+  expect(await run('evictions media/transcoder')).toMatch(
+    /^OOM-KILLED: media\/transcoder\S*, container app, 8 times, last at \d/,
+  );
 });
 
 it('advises no higher limit for a leak', async () => {
   const explained = await run('evictions search/indexer');
-  expect(explained).toMatch(/Fix its leak of \d+ MiB an hour/);
+  expect(explained).toMatch(/Fix its leak of \d+Mi an hour/);
   expect(explained).not.toMatch(/raise/i);
 });
 
@@ -67,7 +69,7 @@ it('gives the same number and cause in the list and the review', async () => {
   const review = await run('review');
   expect(review).toContain(`OOM-killed ${causesOf('indexer').length} times in the window`);
   expect(causesOf('transcoder')).toEqual(Array(8).fill('limit'));
-  expect(review).toContain('killed 8 times at its limit of 512 MiB;');
+  expect(review).toContain('killed 8 times at its limit of 512Mi;');
   expect(causesOf('sessions')).toEqual(['node']);
   expect(review).toContain('killed once without a limit, because its node ran out of memory');
 });
@@ -79,7 +81,7 @@ const screen = (...words: string[]) => terminal.run(...words, `--prometheus.url=
 it('answers a name with its kills, its week and the limit to set', async () => {
   const { stdout, status } = await screen('transcoder');
   expect(status).toBe(0);
-  expect(stdout.split('\n')[1]).toBe('OOM-KILLED: 8 kills of this workload in the last 7 days.');
+  expect(stdout.split('\n')[0]).toBe('OOM-KILLED: 8 kills of this workload in the last 7 days.');
   expect(stdout).toMatch(/^7 days +[▁-▇]{28} {2}peak 511Mi/m);
   expect(stdout).toMatch(/^do +kubectl set resources -n media deployment transcoder .*--limits=memory=1Gi$/m);
 });
@@ -120,6 +122,8 @@ it.each([[[]], [['--raise-limits']]])(
       const mebibytes = quantityToNumber(parseQuantity(memory)) / 2 ** 20;
       expect(stdout).toMatch(new RegExp(`/${metadata.name} +\\S+ +→ ${mebibytes}Mi `));
     }
-    expect(stdout).toContain(`apply    ${['kubectl evictrank review', ...flags].join(' ')} --write .\n`);
+    expect(stdout).toContain(
+      `apply    ${['kubectl evictrank review', ...flags].join(' ')} --write FOLDER --prometheus.url=${prometheus.url}\n`,
+    );
   },
 );

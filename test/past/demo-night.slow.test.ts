@@ -129,7 +129,7 @@ describe('the evictions of the demo', () => {
       `${ofNight[1]?.namespace}/${ofNight[1]?.pod}`,
       '--output=markdown',
     );
-    expect(markdown).toMatch(/^\*\*search\/reindex-.* was evicted from ip-10-0-2-77\*\*\n/);
+    expect(markdown).toMatch(/^\*\*EVICTED: search\/reindex-.*, from ip-10-0-2-77, at .* UTC\.\*\*\n/);
     const { stderr } = await session.run(
       ...['evictions', `${ofNight[1]?.namespace}/${ofNight[1]?.pod}`, `--prometheus.url=${prometheus.url}`],
     );

@@ -71,7 +71,7 @@ afterAll(() => prometheus?.stop());
 afterAll(session.end);
 
 it.each([
-  ['evictions', 'oom', 'disk/oom on n4\nOOM-KILLED: container main'],
+  ['evictions', 'oom', 'OOM-KILLED: disk/oom, container main'],
   ['evictions', 'drained', 'disk/drained was drained from n4.'],
   ['evictions', 'moved', 'disk/moved was probably drained from cordoned.'],
   ['evictions', 'stopped', 'The reason is unknown'],

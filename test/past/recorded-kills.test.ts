@@ -59,7 +59,7 @@ it('dates a kill by the first scrape that shows it', async () => {
 
 it('does not advise a higher limit for a container without one', async () => {
   const { stdout, status } = await run('evictions', 'spike/api');
-  expect(stdout).toContain('OOM-KILLED: container main, 2 times, last at 2026-12-25 21:5');
+  expect(stdout).toMatch(/^OOM-KILLED: spike\/api-\S+, container main, 2 times, last at 2026-12-25 21:5/);
   expect(stdout).toContain('It has no memory limit, so the node ran out of memory.');
   expect(stdout).toMatch(/^do +Request 512Mi per pod/m);
   expect(stdout).not.toMatch(/raise the limit/i);
@@ -68,7 +68,7 @@ it('does not advise a higher limit for a container without one', async () => {
 
 it.each(['evictions', 'pod'])('%s names both causes for the pod of a Job', async (command) => {
   const { stdout, status } = await run(command, 'limit/import-4plnv');
-  expect(stdout).toContain('It reached its memory limit of 100 MiB, or the node ran out of memory.');
+  expect(stdout).toContain('It reached its memory limit of 100Mi, or the node ran out of memory.');
   expect(status).toBe(0);
 });
 

@@ -2,7 +2,7 @@ import { describe, expect, test } from 'vitest';
 import { planProtection } from '../../src/advice/planner/protection.ts';
 import { choiceOf } from '../../src/cli/review/choice.ts';
 import { reviewDocument } from '../../src/cli/review/document.ts';
-import { reviewMarkdown, reviewTable } from '../../src/cli/review/text.ts';
+import { reviewMarkdown, reviewText } from '../../src/cli/review/text.ts';
 import { layoutOf } from '../../src/cli/terminal/terminal.ts';
 import type { Pod } from '../../src/cluster/pod.ts';
 import { quantityOfBytes } from '../../src/foundation/quantity.ts';
@@ -226,10 +226,12 @@ test.each([
 });
 
 test('the terminal lists only changes, keeps their amount at 80 columns, and ends with the notes', () => {
-  const text = reviewTable(reportOf(), { ...terminal, width: 80 });
+  const text = reviewText(reportOf(), {}, { ...terminal, width: 80 });
   expect(text).toMatch(/^WORKLOAD .* CHANGE +STATUS$/m);
   expect(text).not.toContain('ledger');
-  expect(text.split('\n\n').at(-1)).toMatch(/^Notes\n {2}- Not listed: 1 workload/);
-  expect(reviewTable(reportOf(), { ...terminal, isWide: true })).toContain('ledger');
-  expect(reviewTable(reportOf({ workload: ['ledger'] }), terminal)).toContain('payments/Deployment/ledger');
+  expect(text.split('\n\n').at(-1)).toMatch(/^Notes\n.*\n {2}- Not listed: 1 workload/s);
+  expect(reviewText(reportOf(), {}, { ...terminal, isWide: true })).toContain('ledger');
+  expect(reviewText(reportOf({ workload: ['ledger'] }), {}, terminal)).toContain(
+    'payments/Deployment/ledger',
+  );
 });

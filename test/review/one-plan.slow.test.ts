@@ -1,14 +1,23 @@
+import type { Browser, Page } from 'playwright-core';
 import { afterAll, beforeAll, describe, expect, test, vi } from 'vitest';
+import { stringify } from 'yaml';
 import { seriesOf } from '../../demo/cluster/cluster-series.ts';
 import { buildDemoCluster } from '../../demo/cluster/demo-cluster.ts';
 import { hourMs } from '../../demo/cluster/units.ts';
+import type { DangerList } from '../../src/answers/dangers.ts';
+import type { KillList } from '../../src/answers/kills.ts';
+import type { EvictionList, PastEviction } from '../../src/answers/past.ts';
 import type { WorkloadList } from '../../src/answers/workloads.ts';
 import { readableBytes } from '../../src/foundation/byte-text.ts';
+import { planStatuses } from '../../src/sizing/plan-entry.ts';
+import { type SessionResult, startSession } from '../cli/session.ts';
+import { repositoryWith } from '../repository/sample-repository.ts';
 import { fixedMoment } from '../support/moment.ts';
 import { startPrometheusWith, type TestPrometheus } from '../support/prometheus.ts';
 import { remembering } from '../support/remembering-proxy.ts';
 import { type ReviewJson, reviewOutput, runReview } from '../support/review.ts';
 import { startServiceAt, type TestService } from '../support/service.ts';
+import { openPage, startBrowser } from '../web/browser.ts';
 
 const cluster = buildDemoCluster({ nowMs: fixedMoment(), nodes: 16, pods: 1 });
 const classes = Object.entries(cluster.priorityClasses).map(([name, value]) => `${name}=${value}`);
@@ -16,6 +25,7 @@ const classes = Object.entries(cluster.priorityClasses).map(([name, value]) => `
 let prometheus: TestPrometheus;
 let service: TestService;
 let review: ReviewJson;
+let browser: Browser;
 
 beforeAll(async () => {
   const { nowMs } = cluster;
@@ -32,8 +42,10 @@ beforeAll(async () => {
     timeout: 120_000,
     interval: 200,
   });
+  browser = await startBrowser();
 });
 afterAll(async () => {
+  await browser?.close();
   await service?.stop();
   await prometheus?.stop();
 });
@@ -48,6 +60,73 @@ function statusesOf(rows: readonly Row[]): Record<string, string> {
 const output = (...flags: string[]): Promise<string> => reviewOutput(cluster, prometheus.url, flags);
 const freed = (): string => readableBytes(review.plan?.freedBytes ?? Number.NaN);
 const added = (): string => readableBytes(review.plan?.addedBytes ?? Number.NaN);
+
+async function run(
+  words: readonly string[],
+  { isTerminal = false, nowMs = cluster.nowMs, columns = 200 } = {},
+): Promise<SessionResult> {
+  const environment = { NO_COLOR: '1', PATH: process.env.PATH ?? '' };
+  const session = startSession({ nowMs, environment, isTerminal, ...(isTerminal && { columns }) });
+  const result = await session.run(
+    ...words,
+    `--prometheus.url=${prometheus.url}`,
+    `--priority-classes=${classes.join(',')}`,
+  );
+  session.end();
+  return result;
+}
+
+const screen = async (...words: string[]): Promise<string> => (await run(words, { isTerminal: true })).stdout;
+const shortUnits = (text: string): string => text.replaceAll(/(?<=\d)\s([MG]i)B/g, '$1');
+
+async function pageWith(hash: string, text: string): Promise<Page> {
+  const { page } = await openPage(browser, `${service.url}/${hash}`, {
+    viewport: { width: 1280, height: 5000 },
+  });
+  await expect.poll(() => page.locator('main').textContent()).toContain(text);
+  return page;
+}
+
+/** The status of each workload in the rows of a table, whose first cell is its name. */
+function statusesIn(rows: readonly (readonly string[])[]): Record<string, string> {
+  return Object.fromEntries(
+    rows.flatMap(([name = '', ...cells]) => {
+      const [id] =
+        Object.entries(planStatuses).find(([, title]) =>
+          cells.some((cell) => cell.trim().startsWith(title)),
+        ) ?? [];
+      return id === undefined ? [] : [[name.trim().replace(/\/[A-Z]\w+\//, '/'), id]];
+    }),
+  );
+}
+
+const markdownRows = (text: string): string[][] =>
+  (text.match(/^\| .*/gm) ?? []).map((line) => line.split('|').slice(1));
+
+/** A repository with the manifest of every workload that the plan patches. */
+function repositoryOfPlan(): string {
+  const amounts = (bytes: number | undefined) => (bytes ? { memory: `${bytes / 2 ** 20}Mi` } : undefined);
+  const files = review.workloads
+    .filter(({ plannedRequestBytes, replicas }) => plannedRequestBytes !== null && replicas > 0)
+    .map(({ namespace, workloadKind: kind, workload: name, containers }) => {
+      const specs = (isSidecar: boolean) =>
+        containers
+          .filter((one) => one.isSidecar === isSidecar)
+          .map((one) => ({
+            name: one.name,
+            image: name,
+            ...(isSidecar && { restartPolicy: 'Always' }),
+            resources: { requests: amounts(one.requestBytes), limits: amounts(one.limitBytes) },
+          }));
+      const spec = { template: { spec: { initContainers: specs(true), containers: specs(false) } } };
+      const own =
+        kind === 'CronJob'
+          ? { apiVersion: 'batch/v1', spec: { jobTemplate: { spec } } }
+          : { apiVersion: 'apps/v1', spec };
+      return [`${namespace}-${name}.yaml`, stringify({ kind, metadata: { namespace, name }, ...own })];
+    });
+  return repositoryWith(Object.fromEntries(files));
+}
 
 describe('the plan for the demo cluster', () => {
   test('tells ready changes from the others', () => {
@@ -83,9 +162,116 @@ describe('the plan for the demo cluster', () => {
     'has the same totals with %s',
     async (flag) => {
       const text = (await output(flag)).replaceAll(/[\s#]+/g, ' ');
-      expect(text).toMatch(new RegExp(`frees ${freed()}.{0,40} and adds ${added()}`));
+      expect(shortUnits(text)).toMatch(new RegExp(shortUnits(`frees ${freed()}.{0,40} and adds ${added()}`)));
     },
   );
+
+  test('is one screen, to which a pipe and options only append', async () => {
+    const short = (await screen('review')).replace(/\nAdd --verbose .*\n$/, '');
+    expect(short).toContain(shortUnits(`That frees ${freed()} and adds ${added()}`));
+    const wordsOf = (text: string): string => text.split(/\s+/).join(' ');
+    for (const text of [
+      await output(),
+      await screen('review', '--verbose'),
+      await screen('review', '--sort=name'),
+    ])
+      expect(wordsOf(text).slice(0, wordsOf(short).length)).toBe(wordsOf(short));
+    const priced = await screen('review', '--price-per-gib=4EUR');
+    expect(wordsOf(priced.replaceAll(/ \([^(]*EUR a month\)/g, ''))).toContain(wordsOf(short));
+  });
+
+  test('has its statuses as the headings of the screen', async () => {
+    const groups =
+      (await screen('review'))
+        .split('\n\n')[1]
+        ?.split(/\n(?=\S)/)
+        .slice(1) ?? [];
+    const shown = statusesIn(
+      groups.flatMap((group) => (group.match(/(?<=^ {2})\S+/gm) ?? []).map((name) => [name, group])),
+    );
+    expect(statusesOf(review.workloads)).toMatchObject(shown);
+    expect(new Set(Object.values(shown))).toEqual(new Set(Object.values(statusesOf(review.workloads))));
+  });
+
+  test.each([60, 80, 100])('keeps its reasons on a terminal of %i columns', async (columns) => {
+    const { stdout } = await run(['review'], { isTerminal: true, columns });
+    expect(stdout.replaceAll(/\s+/g, ' ')).toMatch(
+      /search\/indexer .{0,30}leaks \d+Mi an hour.*media\/captions .{0,30}a cut would /,
+    );
+    expect(stdout.split('\n').filter((line) => line.length > columns && !line.includes('kubectl'))).toEqual(
+      [],
+    );
+  });
+
+  test('has the same statuses in a pipe, in Markdown and in the HTML report', async () => {
+    const html = (await output('--output=html')).split('<tr').map((row) =>
+      row
+        .split(/<t[dh]\b[^>]*>/)
+        .slice(1)
+        .map((cell) => cell.replaceAll(/<[^>]*>/g, '')),
+    );
+    const piped = ((await output('--output=wide')).match(/^\w+\S*\/.*/gm) ?? []).map((line) =>
+      line.split(/ {2,}/),
+    );
+    const all = statusesOf(review.workloads.map((row) => ({ ...row, replicas: 1 })));
+    for (const rows of [piped, markdownRows(await output('--output=markdown')), html])
+      expect(statusesIn(rows)).toEqual(all);
+  });
+
+  test('is the same on the page, which advises no cut that is unsafe', async () => {
+    const page = await pageWith('#/workloads', 'freed by the patches');
+    const rows = await page
+      .getByRole('row')
+      .evaluateAll((all) => all.map((row) => [...row.children].map((cell) => cell.textContent ?? '')));
+    expect(statusesIn(rows)).toEqual(statusesOf(review.workloads));
+    const figures = (await page.locator('.figures').textContent())?.replaceAll(/\s/g, ' ');
+    expect(figures).toContain(`${freed()} freed by the patches${added()} added by the patches`);
+    expect(rows.find(([name]) => name === 'media/captions')?.join()).toMatch(
+      /UnsafeA cut would .*,keep 1024Mi,0,/,
+    );
+    expect(rows.filter((cells) => cells.some((cell) => cell.startsWith('→')))).toHaveLength(
+      review.plan?.patched ?? 0,
+    );
+    const widths = await page
+      .getByRole('columnheader')
+      .evaluateAll((all) => all.map((one) => one.clientWidth));
+    expect(widths[1], 'the reasons have room').toBeGreaterThan(250);
+  });
+
+  test('is the same in the pull request, which claims no peak that a leak or a limit cuts off', async () => {
+    const { stdout, stderr } = await run(['review', '--write', repositoryOfPlan()]);
+    const patched = review.workloads.filter(
+      ({ plannedRequestBytes, replicas }) => plannedRequestBytes !== null && replicas > 0,
+    );
+    expect(statusesIn(markdownRows(stdout)), stderr).toEqual(statusesOf(patched));
+    expect(stdout).toContain(`free ${freed()} of memory requests`);
+    expect(stdout).toContain(`This adds ${added()} `);
+    const covered = patched.filter(
+      ({ workload, requestBytes, peakBytes, plannedRequestBytes }) =>
+        !['indexer', 'transcoder'].includes(workload) &&
+        Number(requestBytes) < Number(peakBytes) &&
+        Number(peakBytes) <= Number(plannedRequestBytes),
+    );
+    expect(stdout).toMatch(new RegExp(`^# Cover the memory peak of ${covered.length} workloads`));
+    expect(stdout).toMatch(/^\| search\/Deployment\/indexer .* Fix the code \| leaks \d+ MiB an hour/m);
+    expect(stdout).toMatch(/^\| media\/Deployment\/transcoder .* Needs a decision \| killed at .*512Mi/m);
+    expect(stdout).not.toContain('media/Deployment/captions');
+    expect(stderr).toMatch(/^Unsafe:\n {2}- media\/Deployment\/captions: a cut would /m);
+  });
+
+  test.each(['indexer', 'transcoder'])(
+    'gives the pull request for %s alone no title that promises a cure',
+    async (name) => {
+      const { stdout } = await run(['review', name, '--write', repositoryOfPlan()]);
+      expect(stdout.split('\n')[0]).toBe('# Raise the memory requests of 1 workload');
+      expect(stdout).not.toContain('Confidence: high');
+    },
+  );
+
+  test('has one line about data gaps, and none about other namespaces', async () => {
+    const { stderr } = await run(['review', '-n', 'search']);
+    expect(stderr).toMatch(/^(evictrank: \d+ data gaps?: kubectl evictrank check --prometheus.url=\S+\n)?$/);
+  });
 
   test('keeps its statuses in a review of one namespace', async () => {
     const media: ReviewJson = JSON.parse(await output('--namespace=media', '--output=json'));
@@ -93,4 +279,92 @@ describe('the plan for the demo cluster', () => {
       statusesOf(review.workloads.filter(({ namespace }) => namespace === 'media')),
     );
   });
+});
+
+describe('the command and the page agree', () => {
+  test('on the cause of a kill', async () => {
+    const { kills } = await service.json<KillList>('/api/v1/kills?namespace=media&name=transcoder');
+    const listed: KillList = JSON.parse(
+      (await run(['evictions', '--kills', 'media/transcoder', '-ojson'])).stdout,
+    );
+    expect(listed.kills.map(({ cause }) => cause)).toEqual(kills.map(({ cause }) => cause));
+    expect(kills[0]?.cause).toBe('limit');
+    const page = await pageWith('#/kills/media/transcoder', 'OOM-KILLED');
+    const texts = [
+      await screen('media/transcoder'),
+      await screen('evictions', 'media/transcoder'),
+      await screen(),
+      String(await page.locator('main').textContent()),
+    ];
+    for (const text of texts)
+      expect(shortUnits(text).replaceAll(/\s+/g, ' ')).toContain('It reached its memory limit of 512Mi');
+  });
+
+  test('that a leak needs a fix, not a higher limit', async () => {
+    const page = await pageWith('#/kills/search/indexer', 'OOM-KILLED');
+    const killed = await screen('evictions', 'search/indexer');
+    expect(killed).toMatch(/^OOM-KILLED: search\/indexer/);
+    for (const text of [
+      killed,
+      await screen('search/indexer'),
+      String(await page.locator('main').textContent()),
+    ]) {
+      expect(text).toMatch(/leak/);
+      expect(text).not.toMatch(/raise|--limits=/i);
+    }
+  });
+
+  test('that a pod before its OOM kill is in more danger than a steady one', async () => {
+    const { dangers } = await service.json<DangerList>('/api/v1/dangers');
+    expect(dangers.map(({ subject, when }) => `${subject} ${when}`)).toEqual(
+      expect.arrayContaining(['search/indexer soon', 'data/redis-cache steady']),
+    );
+    const page = await pageWith('#/pods', 'redis-cache');
+    for (const text of [
+      (await run(['pods'])).stdout,
+      (await page.locator('tbody tr > :first-child').allTextContents()).join('\n'),
+    ]) {
+      const names = text.match(/^\w+\/\S+/gm) ?? [];
+      const placeOf = (start: string): number => names.findIndex((name) => name.startsWith(start));
+      expect(placeOf('media/thumbnailer')).toBe(0);
+      expect(placeOf('search/indexer')).toBe(1);
+      expect(placeOf('data/redis-cache')).toBeGreaterThan(placeOf('media/captions'));
+    }
+  });
+
+  test('on what would have prevented an eviction, whenever it is asked', async () => {
+    const { evictions } = await service.json<EvictionList>('/api/v1/evictions?namespace=media');
+    const earlierMs = cluster.nowMs - 50 * 60_000;
+    const { pod } = evictions.find((one) => Date.parse(one.before) < earlierMs) ?? {};
+    const { remedies } = await service.json<PastEviction>(`/api/v1/evictions/media/${pod}`);
+    expect(remedies[0]).toMatch(/^Find and limit the system service /);
+    for (const nowMs of [earlierMs, cluster.nowMs]) {
+      const { stdout, stderr } = await run(['evictions', `media/${pod}`], { nowMs });
+      expect(stdout).toMatch(/^EVICTED: /);
+      expect(stdout).toContain(`prevent  ${shortUnits(remedies[0] ?? '')}\n`);
+      expect(stderr).not.toContain('PriorityClass values');
+    }
+  });
+
+  test('on the recent evictions from a node', async () => {
+    const [, pods] = /^evicted +(\d+ pods?)/m.exec(await screen('ip-10-0-1-61')) ?? [];
+    await pageWith('#/nodes/ip-10-0-1-61', `${pods} evicted in the last hour`);
+  });
+});
+
+test('--at has the same screen, in the past tense and without a step', async () => {
+  const node = await screen('ip-10-0-1-61', '--at=-1m');
+  expect(node).toMatch(/^EVICTING: ip-10-0-1-61 at .* UTC, out of memory\.\ncause +system services/);
+  expect(node).toMatch(/^ ?# +EVICTION ORDER /m);
+  const overview = await screen('--at=-1m');
+  expect(overview).toMatch(/^\d+ dangers at .* UTC\. \d+ of 16 nodes (was|were) evicting pods\./);
+  const pod = await screen('search/indexer', '--at=-1m');
+  expect(pod).toMatch(/^OOM KILL IN .* at .* UTC/);
+  for (const text of [node, overview, pod]) expect(text).not.toMatch(/kubectl|\bnow\b/);
+});
+
+test('pods --peaks fits a terminal of 80 columns', async () => {
+  const { stdout } = await run(['pods', '--peaks'], { isTerminal: true, columns: 80 });
+  expect(stdout).toMatch(/^POD +PEAK +PEAK\/REQUEST +TIME-OVER/);
+  expect(stdout.split('\n').filter((line) => line.length > 80)).toEqual([]);
 });

@@ -52,7 +52,9 @@ describe("a team's report", () => {
   test.each([reviewMarkdown, reviewHtml])('is only about that team: %o', (write) => {
     const text = write(reportOf(), 0);
     expect(text).toContain('Capacity review: namespace payments');
-    expect(text).toContain('for namespace payments frees 300 MiB of memory requests and adds 65 MiB');
+    expect(text).toContain(
+      '2 workloads (namespace payments) request 300 MiB too much and 65 MiB too little.',
+    );
     expect(text).toContain('Requested now: 465 MiB, by 2 workloads with 2 pods.');
     expect(text).toContain('Not counted: 1 workload without pods now.');
     expect(text).toContain('payments/huge');
@@ -88,7 +90,7 @@ describe("a team's report", () => {
 
   test('says so if nothing matches', () => {
     expect(reviewHead(reportOf({ kind: ['Job'] })).gain).toBe(
-      'No running workloads found for namespace payments, kind Job.',
+      'No running workloads found (namespace payments, kind Job).',
     );
   });
 

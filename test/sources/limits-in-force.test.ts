@@ -135,7 +135,7 @@ it.each([
     'Change 1 of 1 workload (workload meshed).',
     /2 OOM kills: proxy needs 512Mi, with --raise-limits$/m,
   ],
-  ['starting', '1 of 1 workload needs a change by hand.', /2 OOM kills: copy needs 256Mi, by hand$/m],
+  ['starting', 'needs more than a patch.', /2 OOM kills: copy needs 256Mi, by hand$/m],
 ])('keeps the kills of %s open in the review, with the amount to set', async (name, headline, row) => {
   const { stdout } = await terminal.run(
     'review',

@@ -95,6 +95,13 @@ const stores = {
   ],
   scaling: [...packed, ...nightly(48)],
   scalingShort: [...packed, ...nightly(18)],
+  // The node was there from the start, and left with the last pod of the workload.
+  resting: [
+    ...packed,
+    ...nodeOf('big', 64, [50, 10]),
+    ...podOf('train', 'big', [18, 22], [50, 10]),
+    series('kube_statefulset_replicas', { namespace: 'shop', statefulset: 'train' }, 0, always),
+  ],
   fargate: ['fargate-a', 'fargate-b'].flatMap((node) => [
     ...nodeOf(node, 2.25),
     ...podOf('api', node, [1, 1.875]),
@@ -123,6 +130,7 @@ const reviewOf = async (store: string): Promise<ReviewJson> =>
 test.each([
   ['lowers a job on a pool that scales from zero', 'scaling', 'train', 22],
   ['raises such a job above the size of the nodes of today', 'scalingShort', 'train', 22],
+  ['sizes a workload that is scaled to zero for a node that the cluster had', 'resting', 'train', 22],
   ['raises a pod above the size of a node that was made for it', 'fargate', 'api', 1.875],
 ])('%s', async (_, store, name, peak) => {
   const row = (await reviewOf(store)).workloads.find(({ workload }) => workload === name);

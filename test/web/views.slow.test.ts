@@ -367,6 +367,19 @@ describe('the pods', () => {
     expect(new URL(page.url()).hash).toBe('#/pods?group=exceeds_request&search=ingress');
   });
 
+  it('can be filtered by namespace, and shows the week in place of the present', async () => {
+    const page = await open('#/pods', 'QoS class');
+    const titles = () => page.getByRole('columnheader').allTextContents();
+    await page.getByRole('combobox', { name: 'Namespace' }).selectOption('ingress');
+    await expect
+      .poll(async () => new Set((await names(page)).map((name) => name.split('/')[0])))
+      .toEqual(new Set(['ingress']));
+    expect(await titles()).toHaveLength(10);
+    await page.getByRole('combobox', { name: 'Memory use' }).selectOption('peak');
+    await expect.poll(async () => (await titles()).join()).toContain('Rank at peak');
+    expect((await titles()).join()).not.toContain('Used');
+  });
+
   it('can be filtered by priority, and sorted by a heading', async () => {
     const page = await open('#/pods', 'QoS class');
     const { pods } = await service.json<PodList>('/api/v1/pods?sort=-usage&min_priority=100&limit=5');

@@ -85,6 +85,6 @@ Exit code 1: a pod would be evicted or OOM-killed, a new one is refused or fits 
     const formats = admissionFormats(admissions, manifests.unchecked, assumptions);
     print(context.terminal, given.output, withClusterHead(cluster, formats));
     noteAssumedThreshold(snapshot.nodes, context);
-    noteProblems(snapshot, snapshot.nodes, context);
+    noteProblems({ snapshot, source }, context);
   });
 }

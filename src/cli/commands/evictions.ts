@@ -9,7 +9,7 @@ import { type EndOptions, explainEnd, isOn, listAnswer, searchOf } from '../expl
 import { suggestNamespace } from '../known-namespace.ts';
 import { historyContext } from '../load-source.ts';
 import { addSourceOptions, chooseSource, type SourceOptions } from '../source-options.ts';
-import { outputOption, print, unfoldedIf, verboseOption } from '../terminal/output.ts';
+import { asScreen, outputOption, print, verboseOption } from '../terminal/output.ts';
 import { killListFormats } from '../views/kills.ts';
 
 interface EvictionsOptions extends SourceOptions, EndOptions {
@@ -58,7 +58,7 @@ export function define(command: Command, context: CommandContext): void {
       const list = written<KillList>(killListOf(kills.filter(isOn(node)), caveats));
       list.caveats.forEach(context.note);
       await suggestNamespace(namespace, kills, source, context);
-      print(terminal, given.output, unfoldedIf(given.verbose, killListFormats(list)));
+      print(terminal, given.output, asScreen(given.verbose, killListFormats(list)));
       return;
     }
     if (wanted === undefined) {

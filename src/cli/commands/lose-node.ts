@@ -35,6 +35,6 @@ export function define(command: Command, context: CommandContext): void {
     const [cluster] = clustersIn(snapshot.nodes);
     const formats = { ...lossFinding(result), ...dataFormats({ ...clusterField(cluster), ...result }) };
     print(context.terminal, given.output, withClusterHead(cluster, formats));
-    noteProblems(snapshot, snapshot.nodes, context);
+    noteProblems({ snapshot, source }, context);
   });
 }

@@ -7,7 +7,7 @@ import { addExamples, type CommandContext } from '../command-context.ts';
 import { noteProblems, sourceContext } from '../load-source.ts';
 import { type SignalOptions, signalOption } from '../signal-option.ts';
 import { addSourceOptions, chooseSource, noPrometheus, type SourceOptions } from '../source-options.ts';
-import { addTableOptions, print, type TableOptions, unfoldedIf, verboseOption } from '../terminal/output.ts';
+import { addTableOptions, asScreen, print, type TableOptions, verboseOption } from '../terminal/output.ts';
 import { limitHelp, nodeFormats } from '../views/nodes.ts';
 import { loadRounds, type WatchOptions, watchHelp } from '../watch.ts';
 
@@ -58,9 +58,9 @@ FIRST AT PEAKS is evicted first if every pod is at its peak.`,
         hasHistory: showsHistory,
         isOverview: given.overview === true && !showsHistory && given.signal === undefined,
       });
-      print(terminal, given.output, unfoldedIf(given.verbose, formats), !given.headers);
+      print(terminal, given.output, asScreen(given.verbose, formats), !given.headers);
       if (snapshot.nodes.length === 0) context.note('no nodes found');
-      noteProblems(snapshot, snapshot.nodes, context);
+      noteProblems({ snapshot, source }, context);
     }
   });
 }

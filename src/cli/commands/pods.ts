@@ -141,7 +141,7 @@ async function printPods(
   const ownNodes = [...new Set(selected.map(({ node }) => node))];
   if (given.signal === undefined) noteWorseSignals(ownNodes, showsDanger, context);
   noteNamespace(snapshot, given, context);
-  noteProblems(snapshot, ownNodes, context);
+  noteProblems({ snapshot, source, nodes: ownNodes }, context);
 }
 
 type PeakDemand = 'required' | 'optional' | 'none';

@@ -96,7 +96,7 @@ free by moving to other nodes. The simulator checks the result.`,
       }),
     );
     noteAssumedThreshold(snapshot.nodes, context);
-    noteProblems(snapshot, snapshot.nodes, context);
+    noteProblems({ snapshot, source }, context);
   });
 }
 

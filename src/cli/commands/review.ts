@@ -11,9 +11,10 @@ import { chooseWorkloads, mainSortKeys, olderSortKeys, sortKeys } from '../../re
 import { reviewCapacity } from '../../review/review.ts';
 import { workloadFindings } from '../../review/workload-findings.ts';
 import { unusedExceptionText } from '../../sizing/exceptions.ts';
-import { isOfNow, type Source } from '../../sources/source.ts';
+import { isOfNow } from '../../sources/source.ts';
 import { readTemplates } from '../../sources/workload-templates.ts';
 import { addExamples, type CommandContext } from '../command-context.ts';
+import { ownTarget } from '../command-target.ts';
 import { requireNamespace, workloadsIn } from '../known-namespace.ts';
 import { loadReview } from '../load-review.ts';
 import { noteProblems, requireHistory, sourceContext } from '../load-source.ts';
@@ -26,8 +27,7 @@ import {
   type ReportOptions,
   reportWishes,
 } from '../review/report-options.ts';
-import { reviewScreen } from '../review/screen.ts';
-import { reviewMarkdown, reviewTable } from '../review/text.ts';
+import { type ReviewPart, reviewMarkdown, reviewText } from '../review/text.ts';
 import { addWriteOptions, type WriteOptions, writeFiles, writesFiles } from '../review/write.ts';
 import { noteNamespace } from '../selection.ts';
 import {
@@ -38,7 +38,14 @@ import {
   repeatable,
   type SourceOptions,
 } from '../source-options.ts';
-import { dataFormats, type OutputOptions, outputOption, print, verboseOption } from '../terminal/output.ts';
+import {
+  asScreen,
+  dataFormats,
+  type OutputOptions,
+  outputOption,
+  print,
+  verboseOption,
+} from '../terminal/output.ts';
 
 interface ReviewOptions extends SourceOptions, OutputOptions, ChoiceOptions, ReportOptions, WriteOptions {
   readonly patch?: true;
@@ -133,33 +140,49 @@ Older keys of --sort: ${Object.keys(olderSortKeys).join(', ')}.`,
     const { evaluatedAtMs, hasClusterLabel } = snapshot;
     if (isWriting) await writeFiles(given, { source, snapshot, review, chosen, facts }, context);
     else
-      print(context.terminal, given.patch === true ? 'patch' : given.output, {
-        table: (layout) =>
-          layout.isFolded && !given.verbose && isPlainQuestion(given, snapshot, source)
-            ? reviewScreen(report, writeCommand(names, given, snapshot), layout)
-            : reviewTable(report, layout),
-        ...dataFormats(reviewDocument(report, evaluatedAtMs)),
-        csv: () => reviewCsv(chosen, hasClusterLabel),
-        markdown: () => reviewMarkdown(report, evaluatedAtMs),
-        html: () => reviewHtml(report, evaluatedAtMs),
-        patch: () => reviewPatches(chosen),
-      });
+      print(
+        context.terminal,
+        given.patch === true ? 'patch' : given.output,
+        asScreen(given.verbose, {
+          table: (layout) =>
+            reviewText(
+              report,
+              { command: writeCommand(names, given, snapshot, context), asked: partsAskedFor(given) },
+              layout,
+            ),
+          ...dataFormats(reviewDocument(report, evaluatedAtMs)),
+          csv: () => reviewCsv(chosen, hasClusterLabel),
+          markdown: () => reviewMarkdown(report, evaluatedAtMs),
+          html: () => reviewHtml(report, evaluatedAtMs),
+          patch: () => reviewPatches(chosen),
+        }),
+      );
     if (given.output === 'csv')
       for (const name of review.unusedExceptions) context.note(unusedExceptionText(name));
     for (const namespace of choice.namespaces) noteNamespace(snapshot, { namespace }, context);
-    noteProblems(snapshot, nodesOfNamespaces(snapshot, choice.namespaces), context);
+    const nodes = nodesOfNamespaces(snapshot, choice.namespaces);
+    noteProblems({ snapshot, source, nodes, isOfWorkloads: true }, context);
   });
 }
 
-/** The screen shows what `--write` does. That needs the containers of one cluster, and has no order, teams or trend. */
-function isPlainQuestion(given: ReviewOptions, { nodes }: Snapshot, source: Source): boolean {
-  const extras = [given.top, given.finding, given.teamLabel, given.compare];
-  const hasPatches = source.kind === 'prometheus' && clustersIn(nodes).length < 2;
-  return hasPatches && given.sort === 'danger' && extras.every((one) => one === undefined);
+function partsAskedFor({ compare, teamLabel, top, sort, finding }: ReviewOptions): readonly ReviewPart[] {
+  const asked: readonly (ReviewPart | false)[] = [
+    compare !== undefined && 'trend',
+    teamLabel !== undefined && 'groups',
+    (top !== undefined || sort !== 'danger') && 'workloads',
+    finding !== undefined && 'findings',
+  ];
+  return asked.filter((one) => one !== false);
 }
 
-/** Repeats the options that decide which changes are made. */
-function writeCommand(names: readonly string[], given: ReviewOptions, snapshot: Snapshot): string {
+/** Repeats the options that decide which changes are made. Undefined for several clusters, which `--write` refuses. */
+function writeCommand(
+  names: readonly string[],
+  given: ReviewOptions,
+  snapshot: Snapshot,
+  context: CommandContext,
+): string | undefined {
+  if (clustersIn(snapshot.nodes).length > 1) return undefined;
   const flags = sentences(
     given.limits && '--limits',
     given.raiseLimits && '--raise-limits',
@@ -169,8 +192,15 @@ function writeCommand(names: readonly string[], given: ReviewOptions, snapshot: 
   const filters = [
     ...(given.namespace ?? []).flatMap((one) => ['-n', one]),
     ...(given.kind ?? []).flatMap((one) => ['--kind', one]),
+    ...(given.finding ?? []).flatMap((one) => ['--finding', one]),
+    ...(given.team ?? []).flatMap((one) => ['--team', one]),
+    ...(given.team ? ['--team-label', given.teamLabel ?? ''] : []),
+    ...(given.top === undefined ? [] : ['--top', String(given.top), '--sort', given.sort ?? 'danger']),
   ];
-  return kubectl(['evictrank', 'review', ...filters, ...names, ...flags, '--write', '.'], snapshot);
+  return kubectl(
+    ['evictrank', 'review', ...filters, ...names, ...flags, '--write', 'FOLDER'],
+    ownTarget(snapshot, context),
+  );
 }
 
 /** With only the pods of these namespaces, because other pods don't change their recommendations. */

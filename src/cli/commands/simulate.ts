@@ -85,7 +85,7 @@ With --signal, QUANTITY is disk space, inodes or processes, and the order of the
         signalSimulationFormats(simulateSignal(nodes, signal, extra), asked, given),
       );
       noteNamespace(snapshot, given, context);
-      noteProblems(snapshot, nodes, context);
+      noteProblems({ snapshot, source, nodes }, context);
       return;
     }
     const limited = await limitScenario(scenario, nodes, (found) =>
@@ -114,7 +114,7 @@ With --signal, QUANTITY is disk space, inodes or processes, and the order of the
     });
     if (given.threshold === undefined) noteAssumedThreshold(nodes, context);
     noteNamespace(snapshot, given, context);
-    noteProblems(snapshot, nodes, context);
+    noteProblems({ snapshot, source, nodes }, context);
   });
 }
 

@@ -30,7 +30,7 @@ export function define(command: Command, context: CommandContext): void {
     const scheduling = await readScheduling(source, loaded, sourceContext(context));
     // The file is shared with others, so it has no local paths or user names.
     const { kubectlFlags: _local, ...snapshot } = withScheduling(loaded.snapshot, scheduling);
-    noteProblems(snapshot, snapshot.nodes, context);
+    noteProblems({ snapshot, source }, context);
     const written = given.redact === true ? redactSnapshot(snapshot) : snapshot;
     const text = serializeSnapshot(written, packageFile.version);
     if (file === '-') {

@@ -2,9 +2,8 @@
 import { enumerate, sentences } from '../../advice/wording.ts';
 import type { Pod } from '../../cluster/pod.ts';
 import { formatMebibytes } from '../../foundation/byte-text.ts';
-import { notesOf } from '../../report/patch.ts';
+import type { Section } from '../../report/report.ts';
 import type { AmountChange } from '../../repository/workload.ts';
-import type { ReviewPatch } from '../../review/patch-plan.ts';
 import { nameOf } from '../../review/review.ts';
 import { memoryList } from '../../sizing/workload-patch.ts';
 import type { OtherResource } from '../../sources/other-resources.ts';
@@ -12,8 +11,6 @@ import type { Proposal } from './pull-request.ts';
 
 export interface Remainder {
   readonly proposals: readonly Proposal[];
-  /** Changes that have no amount for a container. */
-  readonly manual: readonly ReviewPatch[];
   /** What can't be rendered. */
   readonly failures: readonly string[];
   /** Of the pods that `podToCopy` names. Undefined if unknown. */
@@ -25,31 +22,32 @@ export function podToCopy({ status, pointers, change }: Proposal): Pod | undefin
   return status === 'left' && !pointers.some(({ hasAmount }) => hasAmount) ? change.pods[0]?.pod : undefined;
 }
 
-export function notEditedNotes({ proposals, manual, failures, otherResources }: Remainder): string[] {
+/** By what is left to do. */
+export function notEditedGroups({ proposals, failures, otherResources }: Remainder): readonly Section[] {
   const withStatus = (status: Proposal['status']): Proposal[] =>
     proposals.filter((one) => one.status === status);
-  const namesOf = (all: readonly Proposal[]): string =>
-    all.map(({ change }) => nameOf(change.review)).join(', ');
+  const namesOf = (all: readonly Proposal[]): string[] =>
+    sentences(all.length > 0 && all.map(({ change }) => nameOf(change.review)).join(', '));
   const [present, absent, left] = [withStatus('present'), withStatus('absent'), withStatus('left')];
-  return sentences(
-    ...left.map((one) => leftNote(one, otherResources)),
-    ...manual.map(
-      (one) =>
-        `Left: ${notesOf(one)
-          .map((note) => note.trim())
-          .join('; ')}.`,
-    ),
-    present.length > 0 && `In the repository, but not yet in the cluster: ${namesOf(present)}.`,
-    absent.length > 0 &&
-      `Not found${failures.length > 0 ? ' in what could be read' : ''}: ${namesOf(absent)}.`,
-    absent.length + left.length > 0 &&
-      failures.length > 0 &&
-      `Not read: ${enumerate(
-        failures.map((one) => `(${one})`),
-        3,
-      )}.`,
-  );
+  const unread = absent.length + left.length > 0 ? failures : [];
+  return [
+    { title: 'Change by hand', lines: left.map((one) => leftNote(one, otherResources)) },
+    { title: 'Deploy what is already in the repository', lines: namesOf(present) },
+    {
+      title: `Not found${failures.length > 0 ? ' in what could be read' : ''}, so try another folder`,
+      lines: namesOf(absent),
+    },
+    {
+      title: 'Not read',
+      lines: sentences(
+        ...unread.slice(0, mostUnread),
+        unread.length > mostUnread && `and ${unread.length - mostUnread} more`,
+      ),
+    },
+  ].filter(({ lines }) => lines.length > 0);
 }
+
+const mostUnread = 3;
 
 function leftNote(proposal: Proposal, otherResources: Remainder['otherResources']): string {
   const { change, wanted, reason, pointers } = proposal;
@@ -59,7 +57,7 @@ function leftNote(proposal: Proposal, otherResources: Remainder['otherResources'
     blocks.length > 0
       ? `Set ${blocks.join('; ')}`
       : `Change ${enumerate(wanted.changes.map(changeText), Infinity)}`;
-  return `Left: ${nameOf(change.review)}: ${reason}. ${step}${lines && `, probably at ${lines}`}.`;
+  return `${nameOf(change.review)}: ${reason}. ${step}${lines && `, probably at ${lines}`}.`;
 }
 
 function changeText({ container = 'the pod', field, fromBytes, toBytes }: AmountChange): string {

@@ -4,6 +4,7 @@ import { count, sentences, windowName } from '../../advice/wording.ts';
 import { workloadText } from '../../cluster/workload.ts';
 import { formatMebibytes } from '../../foundation/byte-text.ts';
 import { type EvictionHistory, isForMemory } from '../../history/evictions.ts';
+import { sortBy } from '../../foundation/sort.ts';
 import type { Snapshot } from '../../ranking/snapshot.ts';
 import { changeNotes, riskNotes, titleOfChange, trialNotes } from '../../report/patch.ts';
 import { sumsOf } from '../../report/text.ts';
@@ -14,9 +15,9 @@ import { keptLimitText } from '../../review/kill-findings.ts';
 import { tryNewRequests } from '../../review/new-requests.ts';
 import type { ReviewPatch } from '../../review/patch-plan.ts';
 import { entryOf } from '../../review/plan.ts';
-import { nameOf } from '../../review/review.ts';
-import { planStatuses } from '../../sizing/plan-entry.ts';
-import { escapeMarkdown } from '../terminal/table.ts';
+import { nameOf, type WorkloadReview } from '../../review/review.ts';
+import { type PlanStatus, planStatuses } from '../../sizing/plan-entry.ts';
+import { type Column, escapeMarkdown, markdownTable } from '../terminal/table.ts';
 
 export interface Proposal extends Outcome {
   readonly change: ReviewPatch;
@@ -63,8 +64,9 @@ export function pullRequestText(request: PullRequest): string {
   const exposed = new Set(trial.evictedInstead);
   const time = new Date(snapshot.evaluatedAtMs).toISOString().slice(0, 16).replace('T', ' ');
   const blocks = [
-    ...benefitOf(edited, review),
-    list([...unsolved(changes, review), ...trialNotes(trial)]),
+    ...benefitOf(edited),
+    markdownTable(columnsFor(review), sortBy(changes, (one) => Number(entryOf(one.review, review)?.status === 'ready'))).join('\n'),
+    list(trialNotes(trial)),
     `Based on the ${windowName(snapshot.windowSeconds)} window until ${time} UTC.`,
     ...edited.flatMap((one) => [
       `## ${escapeMarkdown(titleOfChange(one.change))}`,
@@ -79,26 +81,34 @@ export function pullRequestText(request: PullRequest): string {
   return `${blocks.filter((block) => block !== '').join('\n\n')}\n`;
 }
 
-/** The edited workloads that need more than this pull request. */
-function unsolved(changes: readonly ReviewPatch[], scoped: ScopedReview): readonly string[] {
-  return changes.flatMap(({ review }) => {
-    const entry = entryOf(review, scoped);
-    if (entry === undefined || entry.status === 'ready' || entry.status === 'set_elsewhere') return [];
-    return `Not solved: ${nameOf(review)} (${planStatuses[entry.status].toLowerCase()}): ${entry.note}.`;
-  });
+/** The plan, for the edited workloads. */
+function columnsFor(scoped: ScopedReview): readonly Column<ReviewPatch>[] {
+  const statusOf = ({ review }: ReviewPatch): PlanStatus => entryOf(review, scoped)?.status ?? 'ready';
+  return [
+    { title: 'Workload', text: ({ review }) => nameOf(review) },
+    {
+      title: 'Request',
+      align: 'right',
+      text: (one) => `${formatMebibytes(one.requestBytes)} → ${formatMebibytes(one.newRequestBytes)}`,
+    },
+    { title: 'Status', text: (one) => planStatuses[statusOf(one)] },
+    {
+      title: 'Not solved here',
+      // What is set elsewhere has been edited there.
+      text: (one) =>
+        ['ready', 'set_elsewhere'].includes(statusOf(one)) ? '' : (entryOf(one.review, scoped)?.note ?? ''),
+    },
+  ];
 }
 
 /** The title and the first paragraph. */
-function benefitOf(edited: readonly Proposal[], scoped: ScopedReview): readonly string[] {
+function benefitOf(edited: readonly Proposal[]): readonly string[] {
   const amounts = edited.map(requestChangeOf);
   const { freed, added } = sumsOf(amounts);
   const [raised, lowered] = [amounts.filter((bytes) => bytes > 0), amounts.filter((bytes) => bytes < 0)];
   const covered = edited.filter(({ change: { review, requestBytes, newRequestBytes } }) => {
     const peakBytes = review.hourly?.peakBytes ?? 0;
-    // A leak or a limit that kills has cut off the peak.
-    const isSolved =
-      entryOf(review, scoped)?.status !== 'fix_the_code' && keptLimitText(review) === undefined;
-    return isSolved && requestBytes < peakBytes && peakBytes <= newRequestBytes;
+    return cutOffText(review) === undefined && requestBytes < peakBytes && peakBytes <= newRequestBytes;
   });
   const gains = sentences(
     covered.length > 0 && `cover the memory peak of ${count(covered.length, 'workload')}`,
@@ -112,6 +122,12 @@ function benefitOf(edited: readonly Proposal[], scoped: ScopedReview): readonly 
       `Other pods can use what ${count(lowered.length, 'workload')} requested and did not need.`,
   );
   return [`# ${title.charAt(0).toUpperCase()}${title.slice(1)}`, effects.join(' ')];
+}
+
+/** Why the peak is not what the workload needs. Undefined if it is. */
+function cutOffText(review: WorkloadReview): string | undefined {
+  if (review.leak !== undefined) return 'It leaks, so it outgrows any request.';
+  return keptLimitText(review) && 'Its limit cut off that peak, and stays.';
 }
 
 /** Of all its pods. */
@@ -145,7 +161,7 @@ function evidenceOf({ review }: ReviewPatch, { evictions }: PullRequest): readon
   );
   return sentences(
     hourly &&
-      `Peak of ${formatMebibytes(hourly.peakBytes)} in ${count(hourly.observedHours, 'hour')} of data${over ? `, over its request in ${percent(over)} of them` : ''}. It has ${count(replicas, 'pod')}. Confidence: ${confidence}.`,
+      `Peak of ${formatMebibytes(hourly.peakBytes)} in ${count(hourly.observedHours, 'hour')} of data${over ? `, over its request in ${percent(over)} of them` : ''}. It has ${count(replicas, 'pod')}. ${cutOffText(review) ?? `Confidence: ${confidence}.`}`,
     events.length > 0 && `In the window: ${events.join('; ')}.`,
   );
 }

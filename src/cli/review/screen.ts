@@ -12,14 +12,13 @@ import { headlineOf } from '../../report/plan-section.ts';
 import type { Report } from '../../report/report.ts';
 import { bindingText, savingAside } from '../../report/savings.ts';
 import { plannedTotals, reviewTotals } from '../../report/scope.ts';
-import { foundIn } from '../../report/text.ts';
 import { ownEvictions, workloadOf } from '../../report/window-events.ts';
 import { entryOf, planOf } from '../../review/plan.ts';
 import type { WorkloadReview } from '../../review/review.ts';
 import { type PlanEntry, planStatuses, planStatusIds } from '../../sizing/plan-entry.ts';
 import { bar, fills } from '../terminal/charts.ts';
-import { commandField, field, screenText } from '../terminal/screen.ts';
-import { type Column, foldedLines, table, wrap } from '../terminal/table.ts';
+import { type Block, commandField, field, screenTable } from '../terminal/screen.ts';
+import { type Column, wrap } from '../terminal/table.ts';
 import type { Layout } from '../terminal/terminal.ts';
 
 interface Row {
@@ -34,35 +33,59 @@ interface Group {
   readonly most: number;
 }
 
-/** @param command applies the changes. */
-export function reviewScreen(report: Report, command: string, layout: Layout): string {
-  const shown = groupsOf(report).flatMap(({ title, rows, most }) => {
-    const heading = rows.length > most ? `${title} (${most} of ${rows.length})` : title;
-    return rows.slice(0, most).map((row) => ({ ...row, heading }));
-  });
+/** @param command applies the changes. Undefined if none can. */
+export function reviewBlocks(report: Report, command: string | undefined, layout: Layout): readonly Block[] {
   const { patched = 0, freedBytes: freed = 0, addedBytes: added = 0 } = plannedTotals(report) ?? {};
-  const { workloads, requestedBytes } = reviewTotals(report);
-  const open = groupsOf(report).flatMap(({ rows }) => rows).length;
-  const headline =
-    headlineOf(report) ??
-    (open > 0
-      ? `${open} of ${count(workloads, 'workload')} ${open === 1 ? 'needs' : 'need'} a change by hand.`
-      : `No request can be recommended for ${count(workloads, 'workload')}.`);
-  return screenText(
+  const { requestedBytes } = reviewTotals(report);
+  // What fills the cluster's nodes matters to a team only for its price.
+  const isBindingAsked = freed > 0 && (report.filters === undefined || report.price !== undefined);
+  return [
     [
-      ...wrap(headline, layout).map(layout.colors.bold),
+      ...wrap(headlineOf(report), layout).map(layout.colors.bold),
+      ...report.gaps.flatMap((gap) => wrap(`Incomplete: ${gap}`, layout, { hang: 2 })),
       ...(requestedBytes && patched > 0
         ? barLines(requestedBytes, requestedBytes + added - freed, layout)
         : []),
-      ...sentences(freed > 0 && bindingText(report.cluster)).flatMap((text) => wrap(text, layout)),
+      ...sentences(isBindingAsked && bindingText(report.cluster)).flatMap((text) => wrap(text, layout)),
     ],
-    table(columnsFor(report), shown, layout, ({ heading }: (typeof shown)[number]) => heading),
+    planLines(report, layout),
     [
       ...remarksOn(report).flatMap((text) => field('note', text, layout)),
-      ...(patched === 0 ? [] : commandField('apply', command, layout)),
+      ...(patched === 0 || command === undefined ? [] : commandField('apply', command, layout)),
     ],
-    foldedLines(`Add --verbose for every workload and ${count(foundIn(report).length, 'finding')}.`, layout),
-  );
+  ];
+}
+
+/** A reason gets its own line if it would have fewer characters next to its row. */
+const leastReasonWidth = 28;
+
+/** The reason is what makes a status useful, so a narrow terminal wraps it instead of omitting it. */
+function planLines(report: Report, layout: Layout): Block {
+  const groups = groupsOf(report).filter(({ rows }) => rows.length > 0);
+  const { width = Number.POSITIVE_INFINITY, colors } = layout;
+  const shown = groups.flatMap(({ title, rows, most }) => {
+    const heading = rows.length > most ? `${title} (${most} of ${rows.length})` : title;
+    return rows.slice(0, most).map((row, i) => ({ ...row, heading: i === 0 ? heading : undefined }));
+  });
+  const room = Math.min(width, 100) - leastReasonWidth;
+  const [titles, ...cells] = screenTable(columns, shown, {
+    ...layout,
+    width: room - 2,
+    colors: { ...colors, dim: String },
+  });
+  if (titles === undefined) return [];
+  const indent = 2 + Math.max(titles.length, ...cells.map(({ length }) => length));
+  const isBeside = indent <= room || layout.width === undefined;
+  const lines = shown.flatMap((row, i) => {
+    const [first = '', ...more] = wrap(reasonText(row, report), layout, { indent: isBeside ? indent : 6 });
+    const cell = cells[i] ?? '';
+    return [
+      ...(row.heading === undefined ? [] : [colors.cyan(row.heading)]),
+      ...(isBeside ? [cell + first.slice(cell.length)] : [cell, first]),
+      ...more,
+    ];
+  });
+  return [colors.dim(isBeside ? `${titles.padEnd(indent)}WHY` : titles), ...lines];
 }
 
 function barLines(nowBytes: number, afterBytes: number, layout: Layout): string[] {
@@ -89,14 +112,14 @@ function groupsOf(report: Report): readonly Group[] {
   const rows = sortBy(sortBy(all, sizeOf, { isDescending: true }), harmOf, { isDescending: true });
   return planStatusIds.flatMap((status) => {
     const [title, own] = [planStatuses[status], rows.filter(({ entry }) => entry.status === status)];
-    if (status !== 'ready') return { title, rows: own, most: 3 };
+    if (status !== 'ready') return { title, rows: own, most: 2 };
     return [
       {
         title: `${title}: cover their usage`,
         rows: own.filter(({ entry }) => entry.changeBytes >= 0),
-        most: 4,
+        most: 3,
       },
-      { title: `${title}: free memory`, rows: own.filter(({ entry }) => entry.changeBytes < 0), most: 4 },
+      { title: `${title}: free memory`, rows: own.filter(({ entry }) => entry.changeBytes < 0), most: 3 },
     ];
   });
 }
@@ -104,8 +127,12 @@ function groupsOf(report: Report): readonly Group[] {
 /** Exact, because it goes into a manifest. */
 const requestText = (bytes: number | undefined): string => (bytes ? formatMebibytes(bytes) : 'none');
 
-const columnsFor = (report: Report): readonly Column<Row>[] => [
-  { title: 'WORKLOAD', text: ({ review: { workload } }) => `  ${workload.namespace}/${workload.name}` },
+const columns: readonly Column<Row>[] = [
+  {
+    title: 'WORKLOAD',
+    text: ({ review: { workload } }) =>
+      `  ${fullName({ cluster: workload.cluster, name: `${workload.namespace}/${workload.name}` })}`,
+  },
   { title: 'REQUEST', align: 'right', text: ({ review }) => requestText(review.requestBytes) },
   {
     title: '',
@@ -117,7 +144,6 @@ const columnsFor = (report: Report): readonly Column<Row>[] => [
     dropOrder: 1,
     text: ({ review: { hourly } }) => (hourly ? readableBytes(hourly.peakBytes) : '?'),
   },
-  { title: 'WHY', dropOrder: 2, text: (row) => reasonText(row, report) },
 ];
 
 function reasonText({ review, entry, evictions }: Row, report: Report): string {
@@ -136,10 +162,10 @@ function reasonText({ review, entry, evictions }: Row, report: Report): string {
   return over ? `over its request ${percentText(over)} of the time` : 'too close to its peak';
 }
 
-/** What the changes leave out, and what they are unsure of. */
+/** What the changes leave out. */
 function remarksOn(report: Report): readonly string[] {
-  const plan = planOf(report);
-  const small = report.workloads.filter((one) => plan.get(one)?.obstacle?.kind === 'small').length;
+  const plan = report.source === 'snapshot' ? undefined : planOf(report);
+  const small = report.workloads.filter((one) => plan?.get(one)?.obstacle?.kind === 'small').length;
   const systemUseOf = findSystemUse(report.rankedNodes);
   const nodes = report.filters
     ? []
@@ -150,7 +176,6 @@ function remarksOn(report: Report): readonly string[] {
     unsized.length > 0 && `${unsized.length} without a recommendation`,
   );
   return sentences(
-    ...report.gaps.map((gap) => `Incomplete: ${gap}`),
     nodes.length > 0 && `No request fixes ${enumerate(nodes, 2)}, where system services use the memory.`,
     leftOut.length > 0 && `Left out: ${enumerate(leftOut)}.`,
   );

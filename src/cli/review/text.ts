@@ -2,64 +2,89 @@
 
 import { count, sentences } from '../../advice/wording.ts';
 import { printable } from '../../foundation/text.ts';
+import { firstChangesTitle } from '../../report/first-changes.ts';
 import { groupTable } from '../../report/group-totals.ts';
-import { reviewHead, reviewNotes } from '../../report/head.ts';
+import { reviewHead, reviewNotes, trendSection } from '../../report/head.ts';
 import type { Report, Section } from '../../report/report.ts';
+import { bindingText } from '../../report/savings.ts';
 import { reviewTitle } from '../../report/scope.ts';
 import { columnsOf, foundIn, remedyText } from '../../report/text.ts';
 import type { Finding } from '../../review/findings.ts';
 import type { WorkloadReview } from '../../review/review.ts';
-import { screenText } from '../terminal/screen.ts';
+import { type Block, screenText, titled, withDetails } from '../terminal/screen.ts';
 import { bullets, escapeMarkdown, markdownTable, table, wrap } from '../terminal/table.ts';
 import type { Layout } from '../terminal/terminal.ts';
+import { reviewBlocks } from './screen.ts';
 
 /** More would push the workloads off the second screen. */
 const mostGroups = 8;
 
-export function reviewTable(report: Report, layout: Layout): string {
-  const { gain, state, gaps, sections } = reviewHead(report);
-  const { bold, cyan } = layout.colors;
+/** A part that an option asks for, and that therefore follows the screen without `--verbose`. */
+export type ReviewPart = 'trend' | 'groups' | 'workloads' | 'findings';
+
+export interface ReviewQuestion {
+  /** Applies the changes. Undefined if no command can. */
+  readonly command?: string | undefined;
+  readonly asked?: readonly ReviewPart[];
+}
+
+/** The screen of the plan, then the parts that were asked for, then the other details. */
+export function reviewText(report: Report, { command, asked = [] }: ReviewQuestion, layout: Layout): string {
+  const { state, sections } = reviewHead(report);
   const listsAll = layout.isWide === true || report.filters?.workloads !== undefined;
   const listed = report.workloads.filter((one) => listsAll || !isUnchanged(one));
   const unchanged = report.workloads.length - listed.length;
   const groups = groupTable(report, layout.isWide ? undefined : mostGroups);
-  const found = foundIn(report);
+  const [found, trend] = [foundIn(report), trendSection(report)];
   const notes = sentences(
+    ...state.filter((line) => line !== bindingText(report.cluster)),
     unchanged > 0 &&
       `Not listed: ${count(unchanged, 'workload')} whose request can stay. --output wide lists all.`,
     ...reviewNotes(report),
   );
-  const titled = (title: string, lines: readonly string[]): readonly string[] =>
-    lines.length === 0 ? [] : [bold(title), ...lines];
-  const sectionLines = ({ title, lines, isOrdered }: Section): readonly string[] =>
+  const sectionLines = ({ title, lines }: Section): Block =>
     titled(
       title,
-      lines.flatMap((line, i) =>
-        wrap(isOrdered ? `${i + 1}. ${line}` : line, layout, { indent: 2, hang: isOrdered ? 3 : 2 }),
-      ),
+      lines.flatMap((line) => wrap(line, layout, { indent: 2, hang: 2 })),
+      layout,
     );
-  const blocks = [
-    [
-      ...wrap(gain, layout).map(bold),
-      ...[...state, ...gaps.map((gap) => `Incomplete: ${gap}`)].flatMap((line) =>
-        wrap(line, layout, { hang: 2 }),
-      ),
-    ],
-    ...sections.map(sectionLines),
-    groups === undefined ? [] : table(groups.columns, groups.rows, layout),
-    table(columnsOf(report), listed, layout),
-    titled(
+  const parts: Readonly<Record<ReviewPart, Block>> = {
+    trend: sectionLines(trend),
+    groups: groups === undefined ? [] : table(groups.columns, groups.rows, layout),
+    workloads: table(columnsOf(report), listed, layout),
+    findings: titled(
       `Findings: ${found.length}`,
       found.flatMap(([subject, finding]) => [
-        `${cyan(finding.title)}: ${printable(subject)}`,
+        `${layout.colors.cyan(finding.title)}: ${printable(subject)}`,
         ...wrap(`${finding.numbers}.`, layout, { indent: 4 }),
         ...wrap(`→ ${remedyText(finding)}`, layout, { indent: 4, hang: 2 }),
       ]),
+      layout,
     ),
-    titled('Notes', bullets(notes, layout)),
+  };
+  // A snapshot has no plan to show. In a pipe, the tables keep their released order.
+  const first = layout.isFolded
+    ? partNames.filter(
+        (name) => asked.includes(name) || (name === 'workloads' && report.source === 'snapshot'),
+      )
+    : [];
+  const blocks = (): readonly Block[] => [
+    ...partNames.filter((name) => !first.includes(name)).map((name) => parts[name]),
+    // The plan has taken the place of the changes to make first.
+    ...sections.filter(({ title }) => ![firstChangesTitle, trend.title].includes(title)).map(sectionLines),
+    titled('Notes', bullets(notes, layout), layout),
   ];
-  return screenText(...blocks);
+  return withDetails(
+    [...reviewBlocks(report, command, layout), ...first.map((name) => parts[name])],
+    {
+      about: first.length === 0 ? `every workload and ${count(found.length, 'finding')}` : 'all details',
+      blocks,
+    },
+    layout,
+  );
 }
+
+const partNames: readonly ReviewPart[] = ['trend', 'groups', 'workloads', 'findings'];
 
 function isUnchanged({ recommendation, requestBytes, effect, isInDanger }: WorkloadReview): boolean {
   return !isInDanger && effect?.changeBytes === 0 && recommendation.requestBytes === requestBytes;
@@ -71,7 +96,7 @@ export function reviewMarkdown(report: Report, evaluatedAtMs: number): string {
   const groups = groupTable(report);
   const findingLine = ([subject, finding]: readonly [string, Finding]): string =>
     `- **${escapeMarkdown(finding.title)}**: ${escapeMarkdown(`${subject}: ${finding.numbers}. ${remedyText(finding)}`)}`;
-  const titled = (title: string, lines: readonly string[]): readonly string[] =>
+  const headed = (title: string, lines: readonly string[]): readonly string[] =>
     lines.length === 0 ? [] : [`## ${escapeMarkdown(title)}`, '', ...lines];
   const items = (lines: readonly string[], isOrdered = false): readonly string[] =>
     lines.map((line, i) => `${isOrdered ? `${i + 1}.` : '-'} ${escapeMarkdown(line)}`);
@@ -81,10 +106,10 @@ export function reviewMarkdown(report: Report, evaluatedAtMs: number): string {
     [`**${escapeMarkdown(gain)}**`],
     items(state),
     ...gaps.map((gap) => [`> **Incomplete.** ${escapeMarkdown(gap)}`]),
-    ...sections.map(({ title, lines, isOrdered }) => titled(title, items(lines, isOrdered))),
-    groups === undefined ? [] : titled(groups.title, markdownTable(groups.columns, groups.rows)),
-    titled('Findings', foundIn(report).map(findingLine)),
-    titled('Workloads', markdownTable(columnsOf(report), report.workloads)),
-    titled('Notes', items(reviewNotes(report))),
+    ...sections.map(({ title, lines, isOrdered }) => headed(title, items(lines, isOrdered))),
+    groups === undefined ? [] : headed(groups.title, markdownTable(groups.columns, groups.rows)),
+    headed('Findings', foundIn(report).map(findingLine)),
+    headed('Workloads', markdownTable(columnsOf(report), report.workloads)),
+    headed('Notes', items(reviewNotes(report))),
   );
 }

@@ -11,8 +11,9 @@ import { printable } from '../../foundation/text.ts';
 import type { Backend } from '../../inputs/ask-in-parts.ts';
 import { PrometheusError } from '../../prometheus/failures.ts';
 import type { Snapshot } from '../../ranking/snapshot.ts';
-import { patchSections, withheldNotes } from '../../report/patch.ts';
+import { cautionNotes, patchSections } from '../../report/patch.ts';
 import { patchFolder } from '../../report/patch-folder.ts';
+import { notReadyGroups } from '../../report/plan-section.ts';
 import { listDownloadedCharts } from '../../repository/charts.ts';
 import { type EditedRepository, editRepository } from '../../repository/edit.ts';
 import { Programs } from '../../repository/programs.ts';
@@ -21,7 +22,8 @@ import { openWorkingTree } from '../../repository/working-tree.ts';
 import { runningWorkload } from '../../repository/workload.ts';
 import type { ScopedReview } from '../../review/choice.ts';
 import { type PatchChoice, type PatchSet, planPatchSet } from '../../review/patch-set.ts';
-import { nameOf, type Review } from '../../review/review.ts';
+import { entryOf } from '../../review/plan.ts';
+import { nameOf, type Review, type WorkloadReview } from '../../review/review.ts';
 import type { ReviewFacts } from '../../review/workload-sizing.ts';
 import { withPrometheus } from '../../sources/backend.ts';
 import { findEndHistory } from '../../sources/history/series-ends.ts';
@@ -30,7 +32,9 @@ import type { Source } from '../../sources/source.ts';
 import { type CommandContext, CommandError, requireOneCluster } from '../command-context.ts';
 import { sourceContext } from '../load-source.ts';
 import { dataFormats, type OutputOptions, print } from '../terminal/output.ts';
-import { notEditedNotes, podToCopy } from './not-edited.ts';
+import { bullets } from '../terminal/table.ts';
+import { layoutOf } from '../terminal/terminal.ts';
+import { notEditedGroups, podToCopy } from './not-edited.ts';
 import { isEdited, type Proposal, pullRequestText, summaryOf } from './pull-request.ts';
 
 export interface WriteOptions extends OutputOptions {
@@ -151,20 +155,26 @@ async function writeEdits(
     const text = pullRequestText({ snapshot, review: chosen, edited, evictions });
     await finish(() => terminal.write(text));
   }
-  const proposed = new Set(proposals.map(({ change }) => change));
-  const manual = set.plan.accepted.filter((change) => !proposed.has(change));
-  const notes = [
-    `${given.dryRun ? 'Dry run. ' : ''}${summaryOf(proposals)}`,
-    ...edited.flatMap(({ change, reason }) =>
-      showsDiff && reason ? `Unproven: ${nameOf(change.review)}: ${reason}.` : [],
+  const risky = set.risky.filter((one) => edited.some(({ change }) => change === one));
+  const unproven = edited.flatMap(({ change, reason }) =>
+    showsDiff && reason ? `${nameOf(change.review)}: ${reason}` : [],
+  );
+  context.note(`${given.dryRun ? 'Dry run. ' : ''}${summaryOf(proposals)}`);
+  context.tellNotes();
+  const isSetThere = (one: WorkloadReview): boolean =>
+    entryOf(one, chosen)?.status === 'set_elsewhere' && edited.some(({ change }) => change.review === one);
+  const groups = [
+    { title: 'Unproven, so check the edit', lines: unproven },
+    ...notEditedGroups({ proposals, failures, otherResources }),
+    ...notReadyGroups(
+      chosen,
+      chosen.workloads.filter((one) => !isSetThere(one)),
     ),
-    ...notEditedNotes({ proposals, manual, failures, otherResources }),
-    ...withheldNotes(chosen, {
-      ...set,
-      risky: set.risky.filter((one) => edited.some(({ change }) => change === one)),
-    }),
   ];
-  for (const note of notes) context.note(printable(note));
+  const layout = layoutOf(terminal);
+  for (const { title, lines } of groups)
+    if (lines.length > 0) terminal.note(`${[`${title}:`, ...bullets(lines, layout)].join('\n')}\n`);
+  cautionNotes(chosen, { ...set, risky }).forEach(context.note);
 }
 
 interface Proposed extends Omit<EditedRepository, 'outcomes'> {

@@ -26,13 +26,14 @@ export function outputOption(...more: readonly string[]): Option {
 }
 
 export function verboseOption(): Option {
-  return new Option('--verbose', 'show everything, not one screen');
+  return new Option('--verbose', 'add the details below the screen');
 }
 
-/** The answer as a pipe gets it, if `--verbose` is given. */
-export function unfoldedIf(isVerbose: boolean | undefined, answer: Answer): Answer {
+/** For the answers of commands that have `--verbose`. */
+export function asScreen(isVerbose: boolean | undefined, answer: Answer): Answer {
   const { table: text } = answer;
-  return isVerbose && text ? { ...answer, table: (layout) => text({ ...layout, isFolded: false }) } : answer;
+  const own = { isScreen: true, isVerbose: isVerbose === true };
+  return text ? { ...answer, table: (layout) => text({ ...layout, ...own }) } : answer;
 }
 
 /** For answers that are one table, like those of `kubectl get`. */

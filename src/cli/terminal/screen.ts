@@ -1,8 +1,9 @@
 /** The one shape of a view for people: a verdict, and a few labeled lines below it. */
 import type { Action } from '../../advice/commands.ts';
 import { printable } from '../../foundation/text.ts';
-import { wrap } from './table.ts';
+import { type Column, foldedLines, table, wrap } from './table.ts';
 import type { Color, Layout } from './terminal.ts';
+import { withUnits } from './typography.ts';
 
 const labelWidth = 9;
 const margin = ' '.repeat(labelWidth);
@@ -56,8 +57,41 @@ export function stepLines(
   ];
 }
 
+/** A table that is part of a screen, and so no interface. */
+export function screenTable<Row>(
+  columns: readonly Column<Row>[],
+  rows: readonly Row[],
+  layout: Layout,
+  headingOf?: (row: Row) => string | undefined,
+): string[] {
+  return table(columns, rows, { typography: withUnits, ...layout }, headingOf);
+}
+
+export type Block = readonly string[];
+
+/** Empty without lines. */
+export function titled(title: string, lines: Block, layout: Layout): Block {
+  return lines.length === 0 ? [] : [...wrap(title, layout).map(layout.colors.bold), ...lines];
+}
+
+export function showsDetails({ isFolded, isVerbose }: Layout): boolean {
+  return isVerbose === true || !isFolded;
+}
+
+export interface Details {
+  /** Completes "Add --verbose for". */
+  readonly about: string;
+  readonly blocks: () => readonly Block[];
+}
+
+/** Every output starts with the screen. `--verbose`, `-o wide` and a pipe only append the details. */
+export function withDetails(screen: readonly Block[], { about, blocks }: Details, layout: Layout): string {
+  const rest = showsDetails(layout) ? blocks() : [foldedLines(`Add --verbose for ${about}.`, layout)];
+  return screenText(...screen, ...rest);
+}
+
 /** Blocks of lines with an empty line between them. */
-export function screenText(...blocks: readonly (readonly string[])[]): string {
+export function screenText(...blocks: readonly Block[]): string {
   const filled = blocks.filter((lines) => lines.length > 0);
   return `${filled.map((lines) => lines.join('\n')).join('\n\n')}\n`;
 }

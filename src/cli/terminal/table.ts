@@ -2,6 +2,7 @@ import { formatMebibytes, readableBytes } from '../../foundation/byte-text.ts';
 import { mebibyte } from '../../foundation/byte-units.ts';
 import { printable, printableLine } from '../../foundation/text.ts';
 import type { Layout } from './terminal.ts';
+import { withUnits } from './typography.ts';
 
 /** A column, the same in the terminal and in Markdown. */
 export interface Column<Row> {
@@ -121,7 +122,7 @@ const [narrowest, widest] = [40, 100];
  */
 export function wrap(
   text: string,
-  { width, typography = String }: Layout,
+  { width, isScreen, typography = isScreen ? withUnits : String }: Layout,
   { indent = 0, hang = 0 } = {},
 ): string[] {
   const limit = width === undefined ? Number.POSITIVE_INFINITY : Math.max(narrowest, Math.min(width, widest));

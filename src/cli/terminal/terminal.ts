@@ -31,6 +31,10 @@ export interface Layout {
   readonly isBare?: boolean;
   /** A person reads it on a terminal, so it fits on one screen. */
   readonly isFolded?: boolean;
+  /** Details follow the screen, on a terminal too. */
+  readonly isVerbose?: boolean;
+  /** The text is a screen, which has the same units in a pipe. Released tables keep theirs. */
+  readonly isScreen?: boolean;
   readonly colors: Readonly<Record<Color, (text: string) => string>>;
   /** Only on a terminal. It applies before text is wrapped or aligned. */
   readonly typography?: (text: string) => string;

@@ -11,6 +11,7 @@ const asciiFor: Readonly<Record<string, string>> = {
   '▁': '_',
   '▒': '+',
   '·': '.',
+  '✕': 'x',
   '×': 'x',
   '–': '-',
   '→': '->',
@@ -27,8 +28,11 @@ function isAsciiOnly({ LC_ALL, LC_CTYPE, LANG, TERM }: Environment): boolean {
 }
 
 /** Sentences are shared with JSON and the page, and say `1.4 GiB`. Next to tables and commands, that is `1.4Gi`. */
+export function withUnits(text: string): string {
+  return text.replaceAll(/(?<=\d) ([KMGTPE]i)B\b/g, '$1');
+}
+
 export function typographyFor(environment: Environment): (text: string) => string {
-  const withUnits = (text: string): string => text.replaceAll(/(?<=\d) ([KMGTPE]i)B\b/g, '$1');
   if (!isAsciiOnly(environment)) return withUnits;
   return (text) => withUnits(text).replaceAll(/[^ -~]/g, (char) => asciiFor[char] ?? char);
 }

@@ -1,5 +1,7 @@
 /** The list of dangers, as `evictrank` shows it. */
 import { kubectl } from '../../advice/commands.ts';
+import { amountText } from '../../advice/signal-wording.ts';
+import { verbsFor } from '../../advice/tense.ts';
 import { count, enumerate, sentences } from '../../advice/wording.ts';
 import { fullName } from '../../cluster/names.ts';
 import type { Danger, DangerTime, WatchedSnapshot } from '../../dangers/danger.ts';
@@ -8,18 +10,19 @@ import { findDangers, memoryLeft, unknownNodes } from '../../dangers/list.ts';
 import { commandName, hitText, spanText, subjectName, whenText } from '../../dangers/wording.ts';
 import { readableBytes } from '../../foundation/byte-text.ts';
 import { sortBy } from '../../foundation/sort.ts';
+import { formatMoment } from '../../foundation/time.ts';
 import { isEviction } from '../../history/pod-end.ts';
 import { lacksGrowth } from '../../ranking/near-eviction.ts';
 import { type RowSignal, rowOf } from '../../ranking/signal-row.ts';
 import type { Snapshot } from '../../ranking/snapshot.ts';
 import { worstSignal } from '../../ranking/worst-signal.ts';
-import { screenText } from '../terminal/screen.ts';
-import { type Column, foldedLines, table, wrap } from '../terminal/table.ts';
+import { type Block, screenTable, screenText, showsDetails } from '../terminal/screen.ts';
+import { type Column, foldedLines, wrap } from '../terminal/table.ts';
 import type { Color, Layout } from '../terminal/terminal.ts';
 
 /** More would not leave the verdict on the screen of a small terminal. */
 const mostShown = 5;
-const mostLines = 11;
+const mostLines = 13;
 
 export const timeColors: Readonly<Record<DangerTime, Color>> = {
   now: 'red',
@@ -29,8 +32,8 @@ export const timeColors: Readonly<Record<DangerTime, Color>> = {
   steady: 'green',
 };
 
-/** A healthy cluster is one line. */
-export function overviewText(snapshot: WatchedSnapshot, layout: Layout): string {
+/** A healthy cluster is one line. @param nodeTable follows with `--verbose`. */
+export function overviewText(snapshot: WatchedSnapshot, nodeTable: () => Block, layout: Layout): string {
   const all = findDangers(snapshot);
   const dangers = all.filter(({ when }) => when !== 'steady');
   const steady = all.filter(({ when }) => when === 'steady').map(subjectName);
@@ -38,34 +41,49 @@ export function overviewText(snapshot: WatchedSnapshot, layout: Layout): string 
     steady.length > 0 && `Little left, but steady: ${enumerate(steady, 2)}.`,
     ...describeUnknown(snapshot),
   );
+  const details = (rest: readonly Danger[]): readonly Block[] =>
+    showsDetails(layout) ? [dangerLines(rest, snapshot, layout), nodeTable()] : [];
   const [first] = dangers;
   if (first === undefined) {
     const line = sentences(calmVerdict(snapshot, all), ...remarks, describeUnmeasured(snapshot)).join(' ');
-    return screenText(wrap(line, layout).map(layout.colors[remarks.length === 0 ? 'green' : 'bold']));
+    const color = layout.colors[remarks.length === 0 ? 'green' : 'bold'];
+    return screenText(wrap(line, layout).map(color), ...details(all));
   }
-  let shown = dangers.slice(0, mostShown);
-  while (shown.length > 1 && dangerLines(shown, snapshot, layout).length > mostLines)
-    shown = shown.slice(0, -1);
+  const shown = dangers.slice(0, mostShown);
+  // On a narrow terminal, the last dangers lose their causes, so that none is hidden.
+  let explained = shown.length;
+  while (explained > 1 && dangerLines(shown, snapshot, layout, explained).length > mostLines) explained -= 1;
   const hidden = dangers.length - shown.length;
-  const footer = sentences(hidden > 0 && `${hidden} more: add --verbose.`, ...remarks).join(' ');
-  const name = commandName(first);
+  const footer = sentences(
+    hidden > 0 && `${hidden} more${layout.isVerbose ? ' below' : ': add --verbose'}.`,
+    ...remarks,
+  ).join(' ');
+  const name = snapshot.isPast ? undefined : commandName(first);
   return screenText(
-    [layout.colors.bold(dangerVerdict(snapshot, dangers))],
-    dangerLines(shown, snapshot, layout),
+    wrap(dangerVerdict(snapshot, dangers), layout).map(layout.colors.bold),
+    dangerLines(shown, snapshot, layout, explained),
     [
       ...(footer === '' ? [] : foldedLines(footer, layout)),
       ...(name === undefined
         ? []
         : [`To see what to do, add a name: ${layout.colors.cyan(kubectl(['evictrank', name], snapshot))}`]),
     ],
+    ...details(all.slice(explained)),
   );
 }
 
-function dangerVerdict({ nodes }: Snapshot, dangers: readonly Danger[]): string {
+/** ` at 2026-12-17 03:10 UTC`, to end a verdict about the past. Empty for the present. */
+export function pastMoment({ isPast, evaluatedAtMs }: Snapshot): string {
+  return isPast ? ` at ${formatMoment(evaluatedAtMs)}` : '';
+}
+
+function dangerVerdict(snapshot: Snapshot, dangers: readonly Danger[]): string {
+  const { nodes, isPast } = snapshot;
   const { length } = nodes.filter((node) => worstSignal(node).state === 'evicting');
-  const head = count(dangers.length, 'danger');
-  if (length === 0) return `${head} on ${count(nodes.length, 'node')}.`;
-  return `${head}. ${length} of ${count(nodes.length, 'node')} ${length === 1 ? 'is' : 'are'} evicting pods.`;
+  const [head, at] = [count(dangers.length, 'danger'), pastMoment(snapshot)];
+  if (length === 0) return `${head} on ${count(nodes.length, 'node')}${at}.`;
+  const verb = verbsFor(isPast)[length === 1 ? 'is' : 'are'];
+  return `${head}${at}. ${length} of ${count(nodes.length, 'node')} ${verb} evicting pods.`;
 }
 
 function calmVerdict(snapshot: Snapshot, steady: readonly Danger[]): string {
@@ -74,11 +92,12 @@ function calmVerdict(snapshot: Snapshot, steady: readonly Danger[]): string {
   const known = nodes.filter((node) => !unknown.has(node));
   const [closest] = sortBy(known, memoryLeft);
   if (closest === undefined) return nodes.length === 0 ? 'There are no nodes.' : 'No node can be judged.';
-  if (steady.length > 0) return `Nothing to do on ${count(known.length, 'node')}.`;
+  const [{ is, are }, at] = [verbsFor(snapshot.isPast), pastMoment(snapshot)];
+  if (steady.length > 0) return `Nothing to do on ${count(known.length, 'node')}${at}.`;
   const left = `${readableBytes(memoryLeft(closest) ?? 0)} left`;
-  if (known.length === 1) return `${fullName(closest.node)} is fine, with ${left}.`;
+  if (known.length === 1) return `${fullName(closest.node)} ${is} fine${at}, with ${left}.`;
   const all = unknown.size === 0 ? 'All ' : '';
-  return `${all}${known.length} nodes are fine. Closest: ${fullName(closest.node)}, with ${left}.`;
+  return `${all}${known.length} nodes ${are} fine${at}. Closest: ${fullName(closest.node)}, with ${left}.`;
 }
 
 /** What the list may be missing. */
@@ -119,20 +138,49 @@ export function describeUnmeasured({ nodes }: Pick<Snapshot, 'nodes'>): string |
   return gaps.length === 0 ? undefined : `Not measured: ${enumerate(gaps)}.`;
 }
 
-/** Two lines each: when, where and what, and below that the cause and who is hit. */
-export function dangerLines(dangers: readonly Danger[], snapshot: Snapshot, layout: Layout): string[] {
-  const when = (danger: Danger): string => whenText(danger, snapshot.evaluatedAtMs);
+/**
+ * Two lines each: when, where and what, and below that the cause and who is hit.
+ * @param explained how many get the second line.
+ */
+export function dangerLines(
+  dangers: readonly Danger[],
+  snapshot: Snapshot,
+  layout: Layout,
+  explained = dangers.length,
+): string[] {
+  const when = (danger: Danger): string =>
+    snapshot.isPast && danger.when === 'now' ? 'then' : whenText(danger, snapshot.evaluatedAtMs);
   const columns: readonly Column<Danger>[] = [
     { title: 'WHEN', text: when, color: (danger) => timeColors[danger.when] },
     { title: 'WHERE', text: subjectName, color: () => 'bold' },
     { title: 'PROBLEM', text: ({ problem }) => problem },
   ];
-  const heads = table(columns, dangers, { ...layout, isBare: true });
+  const heads = screenTable(columns, dangers, { ...layout, isBare: true });
   const indent = 2 + Math.max(0, ...dangers.map((one) => when(one).length));
   return dangers.flatMap((danger, i) => [
     heads[i] ?? '',
-    ...wrap(sentences(danger.cause.sentence, describeHit(danger)).join(' '), layout, { indent }),
+    ...(i < explained
+      ? wrap(
+          sentences(
+            `${isNamed(danger, snapshot) ? 'Cause: ' : ''}${causeText(danger, snapshot)}`,
+            describeHit(danger),
+          ).join(' '),
+          layout,
+          { indent },
+        )
+      : []),
   ]);
+}
+
+/** The sentence of a cause is in the present tense unless pods have ended, so the past gets its name and amount. */
+const isNamed = ({ when }: Danger, { isPast }: Snapshot): boolean => isPast === true && when !== 'past';
+
+export function causeText(danger: Danger, snapshot: Snapshot): string {
+  const { cause, place } = danger;
+  if (!isNamed(danger, snapshot)) return cause.sentence;
+  const signal = place !== undefined && 'signal' in place ? place.signal : 'memory.available';
+  const amount = cause.amount === undefined ? '' : ` (${amountText(cause.amount, signal)})`;
+  return `${cause.name}${amount}.`;
 }
 
 /** Undefined if the subject already says it. */

@@ -6,9 +6,8 @@ import { readableBytes } from '../../foundation/byte-text.ts';
 import { noRemedyText, otherCauseText, signalText } from '../../history/history-wording.ts';
 import { sparkline } from '../terminal/charts.ts';
 import { type Answer, findingFormats, joinFindings } from '../terminal/output.ts';
-import { field, screenText, verdictLines } from '../terminal/screen.ts';
-import { type Column, foldedLines, mebibytes } from '../terminal/table.ts';
-import type { Layout } from '../terminal/terminal.ts';
+import { field, verdictLines, withDetails } from '../terminal/screen.ts';
+import { type Column, mebibytes } from '../terminal/table.ts';
 import { nodeColumn } from './nodes.ts';
 import { podColumns } from './pods.ts';
 
@@ -63,99 +62,109 @@ function limitText({ signal, memory }: PastEviction): string {
   ).join(', or ');
 }
 
-/** One screen on a terminal, and otherwise all that a post-mortem needs. */
+/** The screen with its details. Markdown has all of that, for a post-mortem. */
 export function evictionFormats(eviction: PastEviction): Answer {
-  const whole = postMortem(eviction);
+  const { namespace, pod, node, evidence, why, memory, pressure, remedies, repeats } = eviction;
+  const otherCause = otherCauseText(eviction);
+  const isOfMemory = otherCause === undefined;
+  const word = evidence === 'probable' ? 'PROBABLY EVICTED' : 'EVICTED';
+  const subject = `: ${namespace}/${pod}, from ${node}, at ${periodText(eviction)} UTC.`;
+  const cause = isOfMemory
+    ? (memory.cause ?? describeWithoutCause(memory.points))
+    : sentences(otherCause, pressure?.cause).join(' ');
+  const whyIt = isOfMemory ? (why ?? unknownPlace) : pressure?.why;
+  const prevention = remedies[0] ?? (isOfMemory && noRemedyText);
+  const details = detailsOf(eviction);
+  const lead = findingFormats({
+    head: word + subject,
+    notes: sentences(
+      `Cause: ${cause}`,
+      whyIt && `Why it: ${whyIt}`,
+      repeats !== null && `Before: ${repeats}`,
+      prevention && `Prevent: ${prevention}`,
+    ),
+  });
   return {
-    ...whole,
-    table: (layout) => (layout.isFolded ? evictionScreen(eviction, layout) : (whole.table?.(layout) ?? '')),
+    ...joinFindings([lead, ...details]),
+    table: (layout) =>
+      withDetails(
+        [
+          [
+            ...verdictLines(word, subject, 'red', layout),
+            ...field('cause', cause, layout),
+            ...field('why it', whyIt, layout),
+            ...field('1 hour', isOfMemory && hourText(eviction), layout),
+            ...field('before', repeats ?? undefined, layout),
+          ],
+          field('prevent', prevention, layout),
+        ],
+        {
+          about: 'the order of the pods, and the hour before',
+          blocks: () => details.map((one) => [one.table?.(layout).trimEnd() ?? '']),
+        },
+        layout,
+      ),
   };
 }
 
-function evictionScreen(eviction: PastEviction, layout: Layout): string {
-  const { namespace, pod, node, evidence, why, memory, pressure, remedies, repeats } = eviction;
-  const otherCause = otherCauseText(eviction);
-  const cause =
-    otherCause === undefined
-      ? (memory.cause ?? describeWithoutCause(memory.points))
-      : sentences(otherCause, pressure?.cause).join(' ');
-  const word = evidence === 'probable' ? 'PROBABLY EVICTED' : 'EVICTED';
+const unknownPlace = 'Unknown: its data is missing, or it was not evicted for lack of memory.';
+
+/** The line spans at least this share of the node's usage, so that noise looks flat. */
+const leastSpanRatio = 0.1;
+
+function hourText({ memory }: PastEviction): string | undefined {
   const used = memory.points.map(({ nodeBytes }) => nodeBytes ?? Number.NaN);
   const known = used.filter(Number.isFinite);
-  const [first, last] = [known[0], known.at(-1)].map((bytes) => readableBytes(bytes ?? 0));
-  const hour = `${sparkline(used, { bottom: Math.min(...known) })}  the node's memory went from ${first} to ${last}`;
-  return screenText(
-    [
-      ...verdictLines(
-        word,
-        `: ${namespace}/${pod}, from ${node}, at ${periodText(eviction)} UTC.`,
-        'red',
-        layout,
-      ),
-      ...field('cause', cause, layout),
-      ...field('why it', otherCause === undefined ? (why ?? undefined) : pressure?.why, layout),
-      ...field('1 hour', otherCause === undefined && known.length > 1 && hour, layout),
-      ...field('before', repeats ?? undefined, layout),
-    ],
-    field('prevent', remedies[0] ?? (otherCause === undefined && noRemedyText), layout),
-    foldedLines('Add --verbose for the order of the pods, and how the remedy was tested.', layout),
+  if (known.length < 2) return undefined;
+  const [least, most] = [Math.min(...known), Math.max(...known)];
+  const [first, last, low, high] = [known[0], known.at(-1), least, most].map((bytes) =>
+    readableBytes(bytes ?? 0),
   );
+  const course =
+    first !== last
+      ? `went from ${first} to ${last}`
+      : low === high
+        ? `stayed at ${low}`
+        : `was between ${low} and ${high}`;
+  return `${sparkline(used, { bottom: Math.min(least, most * (1 - leastSpanRatio)) })}  the node's memory ${course}`;
 }
 
-function postMortem(eviction: PastEviction): Answer {
-  const { namespace, pod, node, evidence, replacement, why, order, memory, remedies, replay } = eviction;
-  const facts = sentences(
-    `${periodText(eviction)} UTC`,
-    signalText(eviction) ?? false,
-    replacement !== null && `replaced by ${replacement}`,
-  );
-  const head = `${namespace}/${pod} was ${evidence === 'probable' ? 'probably ' : ''}evicted from ${node}`;
-  const repeats = eviction.repeats ?? false;
-  const prevention = findingFormats({
-    head: 'What would have prevented it',
-    notes: remedies.length > 0 ? remedies : [noRemedyText],
-    isList: remedies.length > 0,
-  });
-  const otherCause = otherCauseText(eviction);
-  if (otherCause !== undefined) {
-    const { pressure } = eviction;
-    return joinFindings([
-      findingFormats({
-        head,
-        notes: sentences(`${facts.join(', ')}. ${otherCause}`, pressure?.cause, repeats),
-      }),
-      ...(pressure ? shortageFindings(pressure) : []),
-      ...(remedies.length > 0 ? [prevention] : []),
-    ]);
-  }
-  const cause = memory.cause ?? describeWithoutCause(memory.points);
-  return joinFindings([
-    findingFormats({
-      head,
-      notes: sentences(`${facts.join(', ')}. ${cause}`, repeats),
-    }),
-    findingFormats({
-      head: 'Why this pod',
-      notes: [why ?? 'Unknown: its data is missing, or it was not evicted for lack of memory.'],
-      columns: orderColumns,
-      rows: order.slice(0, shownPods),
-    }),
+/** What the screen leaves out. */
+function detailsOf(eviction: PastEviction): readonly Answer[] {
+  const { replacement, order, memory, pressure, remedies, replay } = eviction;
+  const ofMemory = (): Answer[] => [
+    ...(order.length === 0
+      ? []
+      : [findingFormats({ head: orderTitle, columns: orderColumns, rows: order.slice(0, shownPods) })]),
     findingFormats({
       head: `Memory in the hour before (the kubelet evicts ${limitText(eviction)})`,
       columns: memoryColumns,
       rows: memory.points.filter((_point, i) => i % minutesApart === 0),
     }),
-    prevention,
-    ...(replay.length === 0
-      ? []
-      : [findingFormats({ head: 'How this was tested', notes: [replay.join(' ')] })]),
-  ]);
+  ];
+  const signal = signalText(eviction);
+  const texts = [
+    { head: 'What else would have prevented it', notes: remedies.slice(1), isList: true },
+    { head: 'How this was tested', notes: sentences(replay.join(' ') || false) },
+    {
+      head: 'The eviction',
+      notes: sentences(
+        signal !== null && `Signal: ${signal}.`,
+        replacement !== null && `The pod was replaced by ${replacement}.`,
+      ),
+    },
+  ];
+  return [
+    ...(otherCauseText(eviction) === undefined ? ofMemory() : pressure ? shortageFindings(pressure) : []),
+    ...texts.filter(({ notes }) => notes.length > 0).map((one) => findingFormats(one)),
+  ];
 }
 
-function shortageFindings({ signal, why, order, points }: NonNullable<PastEviction['pressure']>): Answer[] {
+const orderTitle = 'The order just before';
+
+function shortageFindings({ signal, order, points }: NonNullable<PastEviction['pressure']>): Answer[] {
   const ofPod = findingFormats({
-    head: 'Why this pod',
-    notes: [why],
+    head: orderTitle,
     rows: order.slice(0, shownPods),
     columns: [
       { title: '#', align: 'right', text: ({ rank }) => String(rank ?? '-') },

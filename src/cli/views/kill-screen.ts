@@ -2,12 +2,11 @@
 import type { KillSizing } from '../../advice/kill-fix.ts';
 import { howToTell } from '../../advice/kill-wording.ts';
 import { type KillsOfSubject, killLeadOf } from '../../answers/kill-lead.ts';
-import { spanText } from '../../dangers/wording.ts';
+import { spanText, workloadName } from '../../dangers/wording.ts';
 import { momentOf, type PodEnd } from '../../history/pod-end.ts';
 import { killCause } from '../../kubelet/kill-cause.ts';
 import { chartWidth } from '../terminal/charts.ts';
 import { field, screenText, verdictLines } from '../terminal/screen.ts';
-import { wrap } from '../terminal/table.ts';
 import type { Layout } from '../terminal/terminal.ts';
 
 export interface KillFacts extends KillsOfSubject {
@@ -19,10 +18,14 @@ export interface KillFacts extends KillsOfSubject {
 export function killScreen(last: PodEnd, facts: KillFacts, layout: Layout): string {
   const { reason, cause, fix } = killLeadOf(last, facts, facts.sizing);
   const isOpen = killCause(last.kill ?? {}) === 'unknown' && fix !== howToTell;
+  const isOfOnePod = facts.kills.every(({ name }) => name === last.name);
+  const subject = isOfOnePod ? `${last.namespace}/${last.name}` : workloadName(last);
   return screenText(
     [
-      ...wrap(`${last.namespace}/${last.name}${last.node ? ` on ${last.node}` : ''}`, layout),
-      ...verdictLines('OOM-KILLED', `: ${reason}`, 'red', layout),
+      ...verdictLines('OOM-KILLED', `: ${subject}, ${reason}`, 'red', layout),
+      ...(isOfOnePod
+        ? field('node', last.node, layout)
+        : field('last pod', `${last.name}${last.node ? ` on ${last.node}` : ''}`, layout)),
       ...field('cause', cause, layout),
       ...timeLines(facts, layout),
     ],
@@ -38,5 +41,10 @@ function timeLines({ kills, isComplete, period }: KillFacts, layout: Layout): st
     Math.min(chartWidth - 1, Math.floor((chartWidth * ((momentOf(end) ?? 0) - period.sinceMs)) / spanMs));
   const places = new Set(kills.map(placeOf));
   const line = Array.from({ length: chartWidth }, (_, i) => (places.has(i) ? '✕' : '·')).join('');
-  return field(spanText(spanMs), line, layout);
+  const daily = Math.round((kills.length * 86_400_000) / spanMs);
+  return field(
+    spanText(spanMs),
+    daily > 1 && spanMs >= 86_400_000 ? `${line}  about ${daily} a day` : line,
+    layout,
+  );
 }

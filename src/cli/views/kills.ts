@@ -11,6 +11,7 @@ import type { Kill } from '../../history/kills.ts';
 import type { PodEnd } from '../../history/pod-end.ts';
 import type { FoundKills } from '../../sources/history/kill-list.ts';
 import { type Answer, csvText, dataFormats } from '../terminal/output.ts';
+import { withDetails } from '../terminal/screen.ts';
 import { type Column, foldedLines, markdownTable, table } from '../terminal/table.ts';
 import type { Layout } from '../terminal/terminal.ts';
 import { endingFormats } from './endings.ts';
@@ -34,7 +35,7 @@ const csvColumns = ['time', 'namespace', 'pod', 'container', 'node', 'cause', 'u
 const mostListed = 15;
 
 /** A crash loop is one row. @param kills newest first. */
-function foldedKills(kills: readonly KillRow[], layout: Layout): string[] {
+function foldedKills(kills: readonly KillRow[], layout: Layout): string {
   const nameOf = ({ namespace, pod, workload }: KillRow): string => `${namespace}/${workload?.name ?? pod}`;
   const groups = groupBy(kills, (one) => joinKey(one.cluster, nameOf(one), one.container, one.cause));
   const lasts = [...groups.values()].map((same) => ({ ...(same[0] as KillRow), kills: same.length }));
@@ -44,10 +45,9 @@ function foldedKills(kills: readonly KillRow[], layout: Layout): string[] {
     { title: 'LAST (UTC)', text: ({ time }) => time?.slice(0, 16).replace('T', ' ') ?? '?' },
     ...columns.filter(({ title }) => ['CONTAINER', 'CAUSE', 'LIMIT'].includes(title)),
   ];
-  return [
-    ...table(folded, lasts, layout),
-    ...foldedLines('Add --verbose for each kill. For the amount to set, run evictrank WORKLOAD.', layout),
-  ];
+  const details = { about: 'each kill', blocks: () => [table(columns, kills, layout)] };
+  const step = foldedLines('For the amount to set, run evictrank WORKLOAD.', layout);
+  return withDetails([[...table(folded, lasts, layout), ...step]], details, layout);
 }
 
 export function killListFormats(list: KillList): Answer {
@@ -56,11 +56,9 @@ export function killListFormats(list: KillList): Answer {
     `${kills.length === 0 ? 'No OOM kills found in this period.' : lines().join('\n')}\n`;
   return {
     table: (layout) =>
-      text(() =>
-        layout.isFolded && kills.length > mostListed
-          ? foldedKills(kills, layout)
-          : table(columns, kills, layout),
-      ),
+      layout.isFolded && kills.length > mostListed
+        ? foldedKills(kills, layout)
+        : text(() => table(columns, kills, layout)),
     markdown: () => text(() => markdownTable(columns, kills)),
     csv: () => csvText([...csvColumns, 'cluster'], kills),
     ...dataFormats(list),

@@ -3,24 +3,32 @@
 import { daysText } from '../../advice/node-outlook.ts';
 import { amountText } from '../../advice/signal-wording.ts';
 import { outsideBytes } from '../../advice/system-use.ts';
+import { verbsFor } from '../../advice/tense.ts';
 import { count, groupNames, sentences } from '../../advice/wording.ts';
 import { fullName } from '../../cluster/names.ts';
 import { orderWarning } from '../../cluster/order-doubts.ts';
 import type { Danger, WatchedSnapshot } from '../../dangers/danger.ts';
 import { memoryLeft } from '../../dangers/list.ts';
-import { furtherSteps, stepFor } from '../../dangers/steps.ts';
+import { stepFor } from '../../dangers/steps.ts';
 import { hitText, subjectName, whenText, workloadName } from '../../dangers/wording.ts';
 import { readableBytes } from '../../foundation/byte-text.ts';
 import { groupBy } from '../../foundation/maps.ts';
 import { exceptionReasons, memoryExceptionOf } from '../../ranking/memory-eviction.ts';
 import { type Place, type RowSignal, rowOf, type SignalRow } from '../../ranking/signal-row.ts';
-import type { RankedNode } from '../../ranking/snapshot.ts';
+import type { RankedNode, Snapshot } from '../../ranking/snapshot.ts';
 import type { NodeHistory } from '../../sources/node-history.ts';
 import { bar, fills } from '../terminal/charts.ts';
-import { field, screenText, stepLines, verdictLines } from '../terminal/screen.ts';
+import { type Block, field, stepLines, verdictLines } from '../terminal/screen.ts';
 import { type Column, foldedLines, table } from '../terminal/table.ts';
 import type { Layout } from '../terminal/terminal.ts';
-import { dangerLines, describeEnds, describeUnmeasured, timeColors } from './dangers.ts';
+import {
+  causeText,
+  dangerLines,
+  describeEnds,
+  describeUnmeasured,
+  pastMoment,
+  timeColors,
+} from './dangers.ts';
 
 export interface NodeFacts {
   readonly ranked: RankedNode;
@@ -32,22 +40,35 @@ export interface NodeFacts {
 
 const isOwn = ({ workload }: Danger): boolean => workload === undefined;
 
-export function nodeScreen(facts: NodeFacts, layout: Layout): string {
-  const { ranked, history, dangers, snapshot } = facts;
+/** The danger that the screen leads with, and the others that it lists. */
+export function dangersOnScreen({ dangers }: NodeFacts): {
+  first: Danger | undefined;
+  others: readonly Danger[];
+} {
   const first = dangers.find(isOwn);
+  return { first, others: dangers.filter((one) => one !== first && one.when !== 'steady').slice(0, 2) };
+}
+
+/** What grew, unless the cause says that, or the screen is not about memory. */
+export function growthText(facts: NodeFacts): string | undefined {
+  const { kind = 'memory', cause } = dangersOnScreen(facts).first ?? {};
+  return kind === 'memory' && cause?.type !== 'outside_pods' ? facts.history.cause : undefined;
+}
+
+export function nodeBlocks(facts: NodeFacts, layout: Layout): readonly Block[] {
+  const { ranked, history, snapshot } = facts;
+  const { first, others } = dangersOnScreen(facts);
   const signal =
     first?.place !== undefined && 'signal' in first.place ? first.place.signal : 'memory.available';
   const row = rowOf(ranked, signal);
-  const others = dangers.filter((one) => one !== first && one.when !== 'steady').slice(0, 2);
   const isOfMemory = signal === 'memory.available';
   const { days } = history.ranked;
   const exception = isOfMemory ? memoryExceptionOf(ranked) : undefined;
-  const more = first === undefined ? 0 : furtherSteps(first, snapshot).length;
-  return screenText(
-    first === undefined ? calmLines(ranked, layout) : nodeDangerLines(first, snapshot, layout),
+  return [
+    first === undefined ? calmLines(ranked, snapshot, layout) : nodeDangerLines(first, snapshot, layout),
     [
       ...field(first?.place ? first.kind : 'memory', usageText(ranked, row), layout),
-      ...field('grew', isOfMemory && first?.cause.type !== 'outside_pods' && history.cause, layout),
+      ...field('grew', growthText(facts), layout),
       ...field(
         'before',
         isOfMemory && days !== undefined && days.daysAtThreshold > 0 && `Out of memory on ${daysText(days)}.`,
@@ -64,26 +85,20 @@ export function nodeScreen(facts: NodeFacts, layout: Layout): string {
       ),
       ...field('note', orderWarning(ranked.node.orderDoubts), layout),
     ],
-    queueLines(row, first, layout),
+    // Scripts that read the whole order must not find its first pods twice.
+    layout.isFolded ? queueLines(row, first, snapshot, layout) : [],
     dangerLines(others, snapshot, layout),
-    foldedLines(`Add --verbose for every pod${more > 0 ? ` and ${count(more, 'more step')}` : ''}.`, layout),
-  );
+  ];
 }
 
-function calmLines(ranked: RankedNode, layout: Layout): string[] {
+function calmLines(ranked: RankedNode, snapshot: Snapshot, layout: Layout): string[] {
   const { state } = ranked.signals['memory.available'];
-  const name = fullName(ranked.node);
-  if (ranked.node.notReady)
-    return verdictLines(
-      'UNKNOWN',
-      `: ${name} is not ready, so its data may be out of date.`,
-      'yellow',
-      layout,
-    );
-  if (state !== 'fine')
-    return verdictLines('UNKNOWN', `: ${name} has too little data. Run evictrank check.`, 'yellow', layout);
+  const [name, { is, has }, at] = [fullName(ranked.node), verbsFor(snapshot.isPast), pastMoment(snapshot)];
+  const unknown = (text: string): string[] => verdictLines('UNKNOWN', `: ${name} ${text}`, 'yellow', layout);
+  if (ranked.node.notReady) return unknown(`${is} not ready${at}, so its data may be out of date.`);
+  if (state !== 'fine') return unknown(`${has} too little data${at}. Run evictrank check.`);
   const rest = sentences(
-    `: ${name} has ${readableBytes(memoryLeft(ranked) ?? 0)} of memory left.`,
+    `: ${name} ${has} ${readableBytes(memoryLeft(ranked) ?? 0)} of memory left${at}.`,
     describeUnmeasured({ nodes: [ranked] }),
   );
   return verdictLines('FINE', rest.join(' '), 'green', layout);
@@ -110,21 +125,24 @@ function verdictOf(danger: Danger, nowMs: number): readonly [word: string, conse
   }
 }
 
-/** Verdict, cause, who is hit, and the step. The further steps are for a view that is not folded. */
+/** Verdict, cause, who is hit, and the step. The past has no step. */
 export function nodeDangerLines(danger: Danger, snapshot: WatchedSnapshot, layout: Layout): string[] {
-  const { when, predicate, cause } = danger;
-  const nowMs = snapshot.evaluatedAtMs;
+  const { when, problem, predicate } = danger;
+  const { evaluatedAtMs: nowMs, isPast } = snapshot;
   const [word, consequence] = verdictOf(danger, nowMs);
-  const step = stepFor(danger, snapshot);
-  const further = layout.isFolded ? [] : furtherSteps(danger, snapshot);
-  const ends = describeEnds(danger, nowMs);
+  const step = isPast ? undefined : stepFor(danger, snapshot);
+  const rest = isPast ? `${pastMoment(snapshot)}, ${problem}` : ` ${predicate}${consequence}`;
   return [
-    ...verdictLines(word, `: ${subjectName(danger)} ${predicate}${consequence}.`, timeColors[when], layout),
-    ...field('cause', cause.sentence, layout),
+    ...verdictLines(
+      isPast ? word.replace(' NOW', '') : word,
+      `: ${subjectName(danger)}${rest}.`,
+      timeColors[when],
+      layout,
+    ),
+    ...field('cause', causeText(danger, snapshot), layout),
     ...field(when === 'past' ? 'evicted' : 'next', hitText(danger), layout),
-    ...field(when === 'past' ? 'when' : 'evicted', ends, layout),
+    ...field(when === 'past' ? 'when' : 'evicted', describeEnds(danger, nowMs), layout),
     ...(step === undefined ? [] : stepLines('do', step, layout)),
-    ...further.flatMap((one) => stepLines('then', one, layout)),
   ];
 }
 
@@ -160,6 +178,7 @@ const mostRows = 6;
 function queueLines(
   { signal, order = [], isOff }: SignalRow,
   danger: Danger | undefined,
+  { isPast = false }: Snapshot,
   layout: Layout,
 ): string[] {
   const ranked = order.filter(({ now }) => now.rank !== undefined);
@@ -171,7 +190,7 @@ function queueLines(
     hidden > 0 && `and ${count(hidden, 'more pod')}`,
     unranked > 0 && `${count(unranked, 'pod')} of unknown rank`,
   );
-  const columns = queueColumns(signal).slice(0, isOff ? -1 : undefined);
+  const columns = queueColumns(signal, isPast).slice(0, isOff ? -1 : undefined);
   return [
     ...table(columns, shown, layout),
     ...(rest.length === 0 ? [] : foldedLines(rest.join('; '), layout)),
@@ -195,7 +214,7 @@ const groupColumn: Column<readonly Place[]> = {
   dropOrder: 3,
 };
 
-function queueColumns(signal: RowSignal): readonly Column<readonly Place[]>[] {
+function queueColumns(signal: RowSignal, isPast: boolean): readonly Column<readonly Place[]>[] {
   const text = (amount: number | undefined): string =>
     amount === undefined ? '?' : amountText(amount, signal);
   const column = (title: string, cell: (first: Place) => string): Column<readonly Place[]> => ({
@@ -224,7 +243,13 @@ function queueColumns(signal: RowSignal): readonly Column<readonly Place[]>[] {
         ]
       : []),
     column('EVICTED AFTER', ({ distance }) =>
-      distance === 0 ? 'now' : distance === undefined ? '?' : `another ${text(distance)}`,
+      distance === 0
+        ? isPast
+          ? 'at once'
+          : 'now'
+        : distance === undefined
+          ? '?'
+          : `another ${text(distance)}`,
     ),
   ];
 }

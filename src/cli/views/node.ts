@@ -1,19 +1,22 @@
+import type { Action } from '../../advice/commands.ts';
 import { softText } from '../../advice/node-state.ts';
 import { describePastConditions } from '../../advice/past-state.ts';
 import { describeConditions } from '../../advice/signal-sentences.ts';
-import { comparatorNames, limitNames, sentences } from '../../advice/wording.ts';
+import { comparatorNames, count, limitNames, sentences } from '../../advice/wording.ts';
 import type { RankRow, SignalOrder } from '../../answers/signal-order.ts';
+import type { Danger } from '../../dangers/danger.ts';
+import { furtherSteps } from '../../dangers/steps.ts';
 import { formatBounds, readableBytes } from '../../foundation/byte-text.ts';
 import type { ComparatorGroup } from '../../kubelet/rank.ts';
 import { SIGNALS, type Signal, type StarvedResource } from '../../kubelet/threshold.ts';
 import { exceptionNames, exceptionReasons } from '../../ranking/memory-eviction.ts';
 import type { Basis } from '../../ranking/snapshot.ts';
-import { screenText } from '../terminal/screen.ts';
+import { type Block, screenText, stepLines, withDetails } from '../terminal/screen.ts';
 import { type Column, plainSize, sizeCell, table, wrap } from '../terminal/table.ts';
 import type { Layout } from '../terminal/terminal.ts';
 import { dangerLines } from './dangers.ts';
 import { outlookLines } from './node-outlook.ts';
-import { type NodeFacts, nodeDangerLines } from './node-screen.ts';
+import { dangersOnScreen, growthText, type NodeFacts, nodeBlocks, nodeDangerLines } from './node-screen.ts';
 import { nodeColumn } from './nodes.ts';
 import { podColumns } from './pods.ts';
 import { distanceCell } from './signal-cells.ts';
@@ -63,31 +66,49 @@ function signalDistance(signal: Signal): Column<RankRow> {
   };
 }
 
-/** A node with its dangers, all their steps, and the whole order for each of these signals. */
+export interface NodeQuestion {
+  /** One for each signal to show. */
+  readonly orders: readonly SignalOrder[];
+  readonly basis: Basis;
+  /** For all nodes, a signal or peaks, the whole order is the answer, and takes the place of the screen. */
+  readonly asksForOrder: boolean;
+}
+
+/** A node with its dangers, their steps, and the whole order. */
 export function nodeText(
-  { ranked, history, dangers, snapshot }: NodeFacts,
-  orders: readonly SignalOrder[],
-  basis: Basis,
+  facts: NodeFacts,
+  { orders, basis, asksForOrder }: NodeQuestion,
   layout: Layout,
 ): string {
+  const { ranked, history, dangers, snapshot } = facts;
+  const { first, others } = dangersOnScreen(facts);
+  const stepsOf = (danger: Danger | undefined): readonly Action[] =>
+    danger === undefined || snapshot.isPast ? [] : furtherSteps(danger, snapshot);
+  const further = (danger: Danger | undefined): Block =>
+    stepsOf(danger).flatMap((one) => stepLines('then', one, layout));
   const conditions = (snapshot.isPast ? describePastConditions : describeConditions)(ranked);
-  const own = dangers.filter(({ workload }) => workload === undefined);
-  const tables = orders.map((order) => {
-    // Next to another resource, the title of memory must say what it is about.
-    const titled = orders.length > 1 ? { signal: 'memory.available' as const, ...order } : order;
-    return [rankTable(titled, layout, basis).trimEnd()];
-  });
-  return screenText(
-    ...own.map((danger) => nodeDangerLines(danger, snapshot, layout)),
+  const details = (listed: readonly Danger[]): readonly Block[] => [
+    further(first),
+    ...dangers
+      .filter((one) => one !== first && one.workload === undefined)
+      .map((one) => [...nodeDangerLines(one, snapshot, layout), ...further(one)]),
     conditions === undefined ? [] : wrap(conditions, layout).map(layout.colors.yellow),
-    ...tables,
+    ...orders.map((order) => {
+      // Next to another resource, the title of memory must say what it is about.
+      const named = orders.length > 1 ? { signal: 'memory.available' as const, ...order } : order;
+      return [rankTable(named, layout, basis).trimEnd()];
+    }),
     dangerLines(
-      dangers.filter(({ workload }) => workload !== undefined),
+      dangers.filter((one) => one.workload !== undefined && !listed.includes(one)),
       snapshot,
       layout,
     ),
-    outlookLines(history, snapshot, layout),
-  );
+    outlookLines(asksForOrder || !growthText(facts) ? history : { ranked: history.ranked }, snapshot, layout),
+  ];
+  if (asksForOrder) return screenText(first ? nodeDangerLines(first, snapshot, layout) : [], ...details([]));
+  const more = stepsOf(first).length;
+  const about = `every pod${more > 0 ? ` and ${count(more, 'more step')}` : ''}`;
+  return withDetails(nodeBlocks(facts, layout), { about, blocks: () => details(others) }, layout);
 }
 
 export function rankTable(order: SignalOrder, layout: Layout, basis: Basis): string {

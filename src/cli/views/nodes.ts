@@ -10,9 +10,8 @@ import { findDangers } from '../../dangers/list.ts';
 import { formatBounds } from '../../foundation/byte-text.ts';
 import type { MemorySignal } from '../../kubelet/headroom.ts';
 import { exceptionNames } from '../../ranking/memory-eviction.ts';
-import { isDanger } from '../../ranking/worst-signal.ts';
 import { type Answer, csvText, dataFormats, nameLines } from '../terminal/output.ts';
-import { screenText } from '../terminal/screen.ts';
+import { screenText, showsDetails } from '../terminal/screen.ts';
 import { type Column, foldedLines, plainSize, sizeCell, table, wrap } from '../terminal/table.ts';
 import type { Layout } from '../terminal/terminal.ts';
 import { dangerLines, describeUnknown, describeUnmeasured, overviewText } from './dangers.ts';
@@ -38,11 +37,9 @@ export function nodeFormats(
   const columns = [nodeColumn, stateColumn(snapshot.isPast), ...amountColumns(rows), ...memoryColumns];
   return {
     table(layout: Layout) {
-      if (layout.isFolded && isOverview && !snapshot.isPast) return overviewText(snapshot, layout);
-      const lines = nodeTable(columns, rows, {
-        ...layout,
-        isFolded: layout.isFolded === true && !hasHistory,
-      });
+      if (layout.isFolded && isOverview)
+        return overviewText(snapshot, () => table(columns, rows, layout), layout);
+      const lines = nodeTable(columns, rows, hasHistory || showsDetails(layout), layout);
       if (layout.isBare) return [...lines, ''].join('\n');
       const remarks = sentences(
         describeMemoryColumns(memoryColumns, rows, layout),
@@ -51,12 +48,8 @@ export function nodeFormats(
       );
       return screenText(
         lines,
-        snapshot.isPast
-          ? pastLines(rows, layout)
-          : layout.isFolded
-            ? []
-            : dangerLines(findDangers(snapshot), snapshot, layout),
         remarks.flatMap((text) => wrap(text, layout)),
+        showsDetails(layout) ? dangerLines(findDangers(snapshot), snapshot, layout) : [],
       );
     },
     name: () =>
@@ -83,21 +76,19 @@ export function nodeFormats(
 /** As many fine nodes stay in a folded table: those with the least headroom. */
 const mostFine = 5;
 
-function nodeTable(columns: readonly Column<NodeRow>[], rows: readonly NodeRow[], layout: Layout): string[] {
+function nodeTable(
+  columns: readonly Column<NodeRow>[],
+  rows: readonly NodeRow[],
+  isWhole: boolean,
+  layout: Layout,
+): string[] {
   const fine = rows.filter(({ state }) => state === 'fine');
-  if (!layout.isFolded || fine.length <= 2 * mostFine) return table(columns, rows, layout);
+  if (isWhole || fine.length <= 2 * mostFine) return table(columns, rows, layout);
   const shown = [...rows.filter(({ state }) => state !== 'fine'), ...fine.slice(0, mostFine)];
   return [
     ...table(columns, shown, layout),
     ...foldedLines(`${fine.length - mostFine} more nodes are fine. To list them, add -o wide.`, layout),
   ];
-}
-
-/** The list of dangers speaks of the present. */
-function pastLines(rows: readonly NodeRow[], layout: Layout): string[] {
-  return rows
-    .filter(({ state }) => isDanger(state))
-    .flatMap((row) => wrap(`${nodeColumn.text(row)}: ${row.sentence}`, layout, { hang: 2 }));
 }
 
 /** Names the columns that do not follow the signal of their row. */

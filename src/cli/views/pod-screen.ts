@@ -1,5 +1,5 @@
 /** One pod, or the pod of a workload that is in the nearest danger, on one screen. */
-import { kubectl, rollingKinds } from '../../advice/commands.ts';
+import { kubectl, rollingKinds, type Target } from '../../advice/commands.ts';
 import { highestUsage, type KnownWorkload } from '../../advice/covering-request.ts';
 import { killFix } from '../../advice/kill-fix.ts';
 import { killSentence } from '../../advice/kill-wording.ts';
@@ -9,15 +9,15 @@ import type { ExplainedPod } from '../../answers/pod-explanation.ts';
 import { orderSentence, podSteps } from '../../answers/pod-lead.ts';
 import { hasRole, ownerNameOf } from '../../cluster/role.ts';
 import type { PodVerdict } from '../../dangers/pod-verdict.ts';
-import { spanText } from '../../dangers/wording.ts';
+import { spanText, subjectName } from '../../dangers/wording.ts';
 import { formatMebibytes, readableBytes } from '../../foundation/byte-text.ts';
 import { percentText } from '../../foundation/percent-text.ts';
 import { momentOf, type PodEnd } from '../../history/pod-end.ts';
 import type { FoundPod, Snapshot } from '../../ranking/snapshot.ts';
 import { bar, chartWidth, fills, sparkline } from '../terminal/charts.ts';
 import { commandField, field, stepLines, verdictLines } from '../terminal/screen.ts';
-import { wrap } from '../terminal/table.ts';
 import type { Color, Layout } from '../terminal/terminal.ts';
+import { causeText, pastMoment } from './dangers.ts';
 
 export interface PodFacts {
   readonly explained: ExplainedPod;
@@ -25,6 +25,8 @@ export interface PodFacts {
   readonly workload: KnownWorkload;
   readonly verdict: PodVerdict;
   readonly snapshot: Snapshot;
+  /** For the command that writes to Git. */
+  readonly target: Target;
   /** The hourly peaks of its workload, or of the pod itself if it leaks; undefined without history. */
   readonly hours: readonly number[] | undefined;
   /** Of each container whose last end was an OOM kill, or else the last one of its workload. */
@@ -41,14 +43,20 @@ export function podBlocks(facts: PodFacts, layout: Layout): readonly (readonly s
   const { namespace, pod, node } = explained;
   const { length } = workload.replicas;
   const title = `${namespace}/${pod} on ${node}${length > 1 ? `, one of ${length} pods` : ''}`;
-  const { danger } = verdict;
+  const { danger, word, level, reason } = verdict;
   return [
     [
-      ...wrap(title, layout),
+      // The reason is in the present tense.
       ...(snapshot.isPast
-        ? []
-        : verdictLines(verdict.word, `: ${verdict.reason}`, colors[verdict.level], layout)),
-      ...field('cause', !snapshot.isPast && danger?.cause.sentence, layout),
+        ? verdictLines(
+            word.replace(' FOR NOW', ''),
+            `${pastMoment(snapshot)}${danger ? `: ${subjectName(danger)}, ${danger.problem}` : ''}.`,
+            colors[level],
+            layout,
+          )
+        : verdictLines(word, `: ${reason}`, colors[level], layout)),
+      ...field('pod', title, layout),
+      ...field('cause', danger && causeText(danger, snapshot), layout),
       ...kills.flatMap((end) => field('killed', killText(end, facts), layout)),
       ...field('order', orderSentence(facts), layout),
     ],
@@ -143,8 +151,8 @@ function adviceLines(facts: PodFacts, layout: Layout): string[] {
     commandField(
       'in Git',
       kubectl(
-        ['evictrank', 'review', '-n', namespace, ownerNameOf(owner.name), ...flags, '--write', '.'],
-        snapshot,
+        ['evictrank', 'review', '-n', namespace, ownerNameOf(owner.name), ...flags, '--write', 'FOLDER'],
+        facts.target,
       ),
       layout,
     );

@@ -8,22 +8,23 @@ import { count, enumerate, sentences } from '../../advice/wording.ts';
 import type { ExplainedPod } from '../../answers/pod-explanation.ts';
 import { orderSentence, podSteps } from '../../answers/pod-lead.ts';
 import { readableBytes } from '../../foundation/byte-text.ts';
-import { screenText, stepLines } from '../terminal/screen.ts';
-import { bullets, type Column, foldedLines, table } from '../terminal/table.ts';
+import { type Block, stepLines, titled, withDetails } from '../terminal/screen.ts';
+import { bullets, type Column, table } from '../terminal/table.ts';
 import type { Layout } from '../terminal/terminal.ts';
 import { containerLines } from './containers.ts';
 import { type PodFacts, podBlocks } from './pod-screen.ts';
 
-/** The screen, and unless that is folded, the reasons and alternatives. `isWide` is `--verbose`. */
+/** The screen, and as its details the reasons and alternatives. */
 export function explanationText(facts: PodFacts, layout: Layout): string {
+  const { length } = facts.explained.explanation.cautions;
+  const about = `other options${length === 0 ? '' : ` and ${count(length, 'caveat')}`}`;
+  return withDetails(podBlocks(facts, layout), { about, blocks: () => detailBlocks(facts, layout) }, layout);
+}
+
+function detailBlocks(facts: PodFacts, layout: Layout): readonly Block[] {
   const { explained, snapshot } = facts;
   const { explanation, storageLimits, warnings } = explained;
   const { now, peak, distance, resources, cautions } = explanation;
-  const screen = podBlocks(facts, layout);
-  if (layout.isFolded) {
-    const caveats = cautions.length === 0 ? '' : ` and ${count(cautions.length, 'caveat')}`;
-    return screenText(...screen, foldedLines(`Add --verbose for other options${caveats}.`, layout));
-  }
   const { isPast = false } = snapshot;
   const counterfactuals = explanation.counterfactuals.filter(
     (one) => one.kind !== 'priority' || isHelpful(one, explanation),
@@ -69,14 +70,11 @@ export function explanationText(facts: PodFacts, layout: Layout): string {
       ],
     ],
     ['Containers', containerLines(explained.containers ?? [], layout)],
-    ...(layout.isWide && resources !== undefined ? resourceSections(resources, layout) : []),
+    ...(layout.isVerbose && resources !== undefined ? resourceSections(resources, layout) : []),
     ['Storage limits', listed(storageLimits ?? [])],
     ['Caveats', bullets(cautions, layout)],
   ];
-  return screenText(
-    ...screen,
-    ...sections.map(([title, lines]) => (lines.length === 0 ? [] : [layout.colors.bold(title), ...lines])),
-  );
+  return sections.map(([title, lines]) => titled(title, lines, layout));
 }
 
 type Section = readonly [title: string, lines: readonly string[]];

@@ -137,6 +137,7 @@ const historyColumns: readonly Column<PodRow>[] = [
   { title: 'TIME-OVER', align: 'right', text: ({ timeOverRequestRatio }) => percent(timeOverRequestRatio) },
   {
     title: 'PEAK-RANK',
+    dropOrder: 8,
     align: 'right',
     text: ({ peakRank = null, peakTied = false }) => rankText(peakRank, peakTied),
   },
@@ -155,12 +156,16 @@ const mostPods = 20;
 
 function podTable(pods: readonly PodRow[], options: PodTableOptions, layout: Layout): string[] {
   const hasOthers = options.showsDanger === true && pods.some(otherDanger);
-  const columns = [
-    ...[name, priority, nodeColumn],
-    ...(hasOthers ? dangerColumns : memoryColumns),
-    ...wideColumns,
-    ...(options.withHistory ? historyColumns : []),
-  ];
+  const place = hasOthers ? dangerColumns : memoryColumns;
+  // Peaks were asked for, so they stay longest. A distance means nothing without its cause.
+  const columns = options.withHistory
+    ? [
+        ...[name, priority, { ...nodeColumn, dropOrder: 6 }],
+        ...place.map((column) => ({ ...column, dropOrder: 7 })),
+        ...wideColumns,
+        ...historyColumns,
+      ]
+    : [name, priority, nodeColumn, ...place, ...wideColumns];
   const most = Math.max(mostPods, pods.filter(({ danger }) => danger?.distance === 0).length);
   if (!(layout.isFolded && options.isNearestFirst) || pods.length <= 2 * most)
     return table(columns, pods, layout);

@@ -74,10 +74,10 @@ export async function explainPastEviction(
   });
   const caveats = [
     ...unexplainedBy(node, explained.rank),
-    // Pod specs are not used for the past.
-    ...problems.map(({ message, remedy }) =>
-      remedy === podSpecsRemedy ? message : `${message} (${remedy})`,
-    ),
+    // Pod specs are not used for the past. What holds for every eviction is in the manual.
+    ...problems
+      .filter(({ kind }) => kind !== 'facts_of_today')
+      .map(({ message, remedy }) => (remedy === podSpecsRemedy ? message : `${message} (${remedy})`)),
   ];
   if (!hasSignal(eviction)) caveats.unshift(assumedSignalCaveat(1));
   if (eviction.evidence === 'probable') caveats.unshift(probableCaveat);

@@ -14,7 +14,7 @@ import {
 } from '../address.ts';
 import { Actions } from '../parts/actions.tsx';
 import { Bytes, bytesText } from '../parts/amount.tsx';
-import { DangerLead, useDangers } from '../parts/danger-lead.tsx';
+import { DangerLead, RecentEvictions, useDangers } from '../parts/danger-lead.tsx';
 import { DiskHour } from '../parts/disk-hour.tsx';
 import { SelectField } from '../parts/fields.tsx';
 import { LastHour } from '../parts/last-hour.tsx';
@@ -111,14 +111,14 @@ interface LeadProps {
 }
 
 function Lead({ node, dangers, scope, grown }: LeadProps) {
-  const own = dangers.filter(
-    (one) =>
-      one.workload === null && one.when !== 'past' && one.node === node.node && one.cluster === node.cluster,
+  const all = dangers.filter(
+    (one) => one.workload === null && one.node === node.node && one.cluster === node.cluster,
   );
+  const own = all.filter(({ when }) => when !== 'past');
   const further = node.actions.filter(({ command }) => !own.some(({ step }) => step?.command === command));
   return (
     <>
-      {own.length === 0 && <State node={node} scope={scope} grown={grown} />}
+      {own.length === 0 && <State node={node} dangers={all} scope={scope} grown={grown} />}
       {own.map((danger, i) => {
         const queue = dangerQueue(node, danger.kind);
         return (
@@ -138,7 +138,7 @@ function Lead({ node, dangers, scope, grown }: LeadProps) {
 }
 
 /** Of a node that is not in the list of dangers, or at a past time. */
-function State({ node, scope, grown }: Omit<LeadProps, 'dangers'>) {
+function State({ node, dangers, scope, grown }: LeadProps) {
   const queue = queueLayout(node, node.signal);
   const cause = isAboutMemory(node) ? (grown ?? node.outsideUse) : null;
   return (
@@ -146,6 +146,9 @@ function State({ node, scope, grown }: Omit<LeadProps, 'dangers'>) {
       <p class="lead">
         <StateChip state={node.state} at={scope.at} /> {node.headline}
       </p>
+      {dangers.map((danger) => (
+        <RecentEvictions key={danger.kind} danger={danger} />
+      ))}
       {node.culprit !== null && <p>{node.culprit}</p>}
       {cause !== null && (
         <p>

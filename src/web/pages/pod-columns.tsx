@@ -2,6 +2,7 @@ import type { ComponentChildren } from 'preact';
 import type { PodHistory } from '../../answers/pod-history.ts';
 import type { PodList } from '../../answers/pods.ts';
 import { percentText } from '../../foundation/percent-text.ts';
+import type { Basis } from '../../ranking/snapshot.ts';
 import type { Scope } from '../address.ts';
 import { Bytes, differenceText, Unknown } from '../parts/amount.tsx';
 import { GroupChip, NodeLink, PodLink } from '../parts/names.tsx';
@@ -54,8 +55,22 @@ const columns = {
 /** A pod in the eviction order of its node, with what the kubelet compares. */
 export const orderColumns: readonly Column<PodRow>[] = Object.values(columns);
 
-/** A pod in the list of all nodes, with its history. The widths are for a dense table. */
-export const listColumns: readonly Column<ListedPod>[] = [
+/** The orders of the columns that only one basis shows. */
+const ownOrders: Readonly<Record<Basis, readonly string[]>> = {
+  now: ['usage', 'rank'],
+  peak: ['peak', 'time_over_request', 'peak_rank'],
+};
+
+/** A pod in the list of all nodes. The sorted column is always shown. */
+export function listColumns(basis: Basis, sort: string): readonly Column<ListedPod>[] {
+  const hidden = ownOrders[basis === 'now' ? 'peak' : 'now'].filter(
+    (order) => order !== sort.replace('-', ''),
+  );
+  return allListColumns.filter(({ order = '' }) => !hidden.includes(order));
+}
+
+/** The widths are for a dense table. */
+const allListColumns: readonly Column<ListedPod>[] = [
   columns.pod,
   {
     ...columns.distance,

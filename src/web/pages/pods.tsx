@@ -23,8 +23,8 @@ const choices: readonly (readonly [Parameter, label: string, options: Readonly<R
 ];
 
 /** Only links set these; users can remove them. */
-const linkedFilters: readonly Parameter[] = ['namespace', 'workload', 'node'];
-const filters = ['search', 'min_priority', ...choices.map(([name]) => name), ...linkedFilters];
+const linkedFilters: readonly Parameter[] = ['workload', 'node'];
+const filters = ['search', 'namespace', 'min_priority', ...choices.map(([name]) => name), ...linkedFilters];
 
 export function PodsPage({ address }: { readonly address: Address }) {
   const given = (name: string) => address.parameters.get(name) ?? '';
@@ -36,7 +36,7 @@ export function PodsPage({ address }: { readonly address: Address }) {
     cluster: cluster ?? '',
     ...Object.fromEntries(filters.map((name) => [name, given(name)])),
   };
-  const { list, priorities, rowAt, show, error } = usePods(query);
+  const { list, priorities, namespaces, rowAt, show, error } = usePods(query);
   return (
     <>
       <PageHead title="Pods">
@@ -47,6 +47,15 @@ export function PodsPage({ address }: { readonly address: Address }) {
           label="Filter by name or deploy/name"
           value={given('search')}
           onChange={(text) => set('search', text)}
+        />
+        <SelectField
+          label="Namespace"
+          value={given('namespace')}
+          options={[...new Set(['', ...namespaces, given('namespace')])].map((name) => [
+            name,
+            name || 'All namespaces',
+          ])}
+          onChange={(value) => set('namespace', value)}
         />
         <SelectField
           label="Priority"
@@ -83,7 +92,7 @@ export function PodsPage({ address }: { readonly address: Address }) {
         <div class="dense">
           <LongTable
             label="Pods"
-            columns={listColumns}
+            columns={listColumns(given('basis') === 'peak' ? 'peak' : 'now', sort)}
             count={list.total}
             rowAt={rowAt}
             onShow={show}
@@ -123,6 +132,7 @@ function usePods(query: Readonly<Record<string, string>>) {
   return {
     list: known?.list,
     priorities: last.current?.list.priorities ?? [],
+    namespaces: last.current?.list.namespaces ?? [],
     rowAt: (index: number) => known?.list.pods[index - known.offset],
     show,
     error,

@@ -93,7 +93,12 @@ function Workloads({ list, address }: { readonly list: WorkloadList; readonly ad
         </a>
         <p role="status">{count(rows.length, 'workload')}</p>
       </div>
-      <SortedTable label="Workloads" address={address} columns={columns} rows={rows} />
+      <SortedTable
+        label="Workloads"
+        address={address}
+        columns={list.plan === null ? withoutPlan : withStatuses}
+        rows={rows}
+      />
       {only?.oomKills ? (
         <Kills cluster={only.cluster} namespace={only.namespace} name={only.workload} />
       ) : null}
@@ -201,38 +206,66 @@ function Findings({ row }: { readonly row: WorkloadRow }) {
   );
 }
 
-function Status({ row: { status, statusNote } }: { readonly row: WorkloadRow }) {
-  if (status === null) return null;
-  if (statusNote === null) return <span>{planStatuses[status]}</span>;
+/** The status in the plan with its reason, then the findings. */
+function Status({ row }: { readonly row: WorkloadRow }) {
+  const { status, statusNote } = row;
   return (
-    <details class="finding">
-      <summary>{planStatuses[status]}</summary>
-      <span class="small">{sentence(statusNote.replace(/\.$/, ''))}</span>
-    </details>
+    <>
+      {status !== null && (
+        <div>
+          <strong>{planStatuses[status]}</strong>
+          {statusNote !== null && <span class="small">{sentence(statusNote.replace(/\.$/, ''))}</span>}
+        </div>
+      )}
+      {status !== 'unsafe' && <Findings row={row} />}
+    </>
+  );
+}
+
+/** Only what a patch changes has an arrow. */
+function Recommended({ row, hasPlan }: { readonly row: WorkloadRow; readonly hasPlan: boolean }) {
+  const { recommendedRequestBytes: bytes, requestBytes, noRecommendation, limitToRaiseBytes, status } = row;
+  if (bytes === null) return <Unknown text={noRecommendation ?? 'unknown'} />;
+  if (bytes === requestBytes || status === 'unsafe')
+    return <span class="minor">keep {formatMebibytes(requestBytes ?? bytes)}</span>;
+  const patched = hasPlan ? row.plannedRequestBytes : bytes;
+  const aboveLimit = limitToRaiseBytes === null ? '' : `> limit ${formatMebibytes(limitToRaiseBytes)}`;
+  return (
+    <>
+      {patched === null ? (
+        <span class="minor">{formatMebibytes(bytes)}</span>
+      ) : (
+        <strong class="amount">→ {formatMebibytes(patched)}</strong>
+      )}
+      {aboveLimit !== '' && (
+        <div class="small">
+          {patched !== null && patched !== bytes && `${formatMebibytes(bytes)} `}
+          {aboveLimit}
+        </div>
+      )}
+    </>
   );
 }
 
 /** Amounts are in the unit of manifests, to be compared and copied. */
-const columns: readonly Column<WorkloadRow>[] = [
+const columnsFor = (hasPlan: boolean): readonly Column<WorkloadRow>[] => [
   {
     label: 'Workload',
     kind: 'name',
-    width: '20%',
+    width: '16%',
     value: (row) => `${row.namespace}/${row.workload}`,
     cell: (row) => <WorkloadLink {...row} />,
   },
   {
     label: 'Status',
     kind: 'long',
-    width: '15%',
     value: ({ status }) => status && planStatusIds.indexOf(status),
     cell: (row) => <Status row={row} />,
   },
-  { label: 'Findings', kind: 'long', cell: (row) => <Findings row={row} /> },
   {
     label: 'Peak',
     kind: 'long',
-    width: '19%',
+    width: '15%',
     value: (row) => row.peakBytes,
     cell: ({ peakBytes, requestBytes }) => (
       <div class="peak">
@@ -244,29 +277,21 @@ const columns: readonly Column<WorkloadRow>[] = [
   bytesColumn('Request', (row) => row.requestBytes, { format: formatMebibytes }),
   {
     label: 'Recommended',
+    kind: 'long',
     width: '130px',
     value: (row) => row.recommendedRequestBytes,
-    cell: ({ recommendedRequestBytes: bytes, requestBytes, noRecommendation, limitToRaiseBytes, status }) => (
-      <>
-        {bytes === null ? (
-          <Unknown text={noRecommendation ?? 'unknown'} />
-        ) : bytes === requestBytes ? (
-          <span class="minor">keep {formatMebibytes(bytes)}</span>
-        ) : status !== null && status !== 'ready' ? (
-          <span class="minor">{formatMebibytes(bytes)}</span>
-        ) : (
-          <strong class="amount">→ {formatMebibytes(bytes)}</strong>
-        )}
-        {limitToRaiseBytes !== null && (
-          <div class="small">&gt; limit {formatMebibytes(limitToRaiseBytes)}</div>
-        )}
-      </>
-    ),
+    cell: (row) => <Recommended row={row} hasPlan={hasPlan} />,
   },
-  bytesColumn('Total change', (row) => row.plannedChangeBytes ?? row.changeBytes, {
-    width: '120px',
-    format: (bytes) => formatMebibyteDifference(bytes).replace('-', '−'),
-  }),
+  bytesColumn(
+    'Total change',
+    (row) => (hasPlan && row.changeBytes !== null ? (row.plannedChangeBytes ?? 0) : row.changeBytes),
+    {
+      width: '120px',
+      format: (bytes) => formatMebibyteDifference(bytes).replace('-', '−'),
+    },
+  ),
   { label: 'Kind', width: '118px', value: (row) => row.workloadKind },
   { label: 'Pods', kind: 'number', width: '60px', value: (row) => row.replicas },
 ];
+
+const [withStatuses, withoutPlan] = [columnsFor(true), columnsFor(false)];

@@ -1,8 +1,9 @@
 /** An entry of the list of dangers, as the page of its node shows it. */
 import type { ComponentChildren } from 'preact';
+import { count } from '../../advice/wording.ts';
 import type { DangerList, DangerRow } from '../../answers/dangers.ts';
 import type { DangerTime } from '../../dangers/danger.ts';
-import { type Address, apiPath } from '../address.ts';
+import { type Address, apiPath, formatAddress } from '../address.ts';
 import { useResource } from '../service.tsx';
 import { CommandStep } from './actions.tsx';
 import { useCluster } from './cluster-choice.tsx';
@@ -51,9 +52,21 @@ export function DangerLead({ danger, children }: LeadProps) {
           </>
         )}
       </p>
+      {workload === null && <RecentEvictions danger={danger} />}
       {children}
       <Step danger={danger} />
     </section>
+  );
+}
+
+/** Those of the last hour from a node. Nothing if there were none. */
+export function RecentEvictions({ danger: { ends, lastEndAt, cluster } }: { readonly danger: DangerRow }) {
+  if (lastEndAt === null) return null;
+  return (
+    <p>
+      <a href={formatAddress(['evictions'], { cluster })}>{count(ends, 'pod')} evicted in the last hour</a>,{' '}
+      {ends > 1 && 'the last one '}at {lastEndAt.slice(11, 16)} UTC.
+    </p>
   );
 }
 

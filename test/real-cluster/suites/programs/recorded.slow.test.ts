@@ -100,7 +100,7 @@ describe('shared memory', () => {
 
   it('is known in a volume, and otherwise a range, in the summary of a kubelet', async () => {
     expect(await fromFiles('limits', 'pod -n shop deploy/spool')).toMatch(
-      /AT RISK: it has 5.4 MiB to 10.1 MiB left/,
+      /AT RISK: it has 5.4Mi to 10.1Mi left/,
     );
     expect(await fromFiles('limits', 'pod shop/postgres-0')).toMatch(/ 1?\d(\.\d)?Mi–\d\d(\.\d)?Mi\n/);
   });

@@ -410,7 +410,9 @@ describe('with nothing but a kubeconfig', () => {
       const denied = flags.length === 0 ? /kubelet_evictions/ : /\/events/;
       const { run } = await startCluster([stores.stack], { events: [evictedEvent('cache-0', 200)], denied });
       expect(await run('evictions', 'shop/cache-0', '--since=4h', ...flags)).toMatchObject({
-        stdout: expect.stringContaining(flags.length === 0 ? 'shop/cache-0 was evicted' : 'EVICTED: shop/cache-0'),
+        stdout: expect.stringContaining(
+          flags.length === 0 ? 'shop/cache-0 was evicted' : 'EVICTED: shop/cache-0',
+        ),
         stderr: expect.stringContaining('may be missing'),
       });
     });

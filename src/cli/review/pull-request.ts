@@ -3,8 +3,8 @@
 import { count, sentences, windowName } from '../../advice/wording.ts';
 import { workloadText } from '../../cluster/workload.ts';
 import { formatMebibytes } from '../../foundation/byte-text.ts';
-import { type EvictionHistory, isForMemory } from '../../history/evictions.ts';
 import { sortBy } from '../../foundation/sort.ts';
+import { type EvictionHistory, isForMemory } from '../../history/evictions.ts';
 import type { Snapshot } from '../../ranking/snapshot.ts';
 import { changeNotes, riskNotes, titleOfChange, trialNotes } from '../../report/patch.ts';
 import { sumsOf } from '../../report/text.ts';
@@ -65,7 +65,10 @@ export function pullRequestText(request: PullRequest): string {
   const time = new Date(snapshot.evaluatedAtMs).toISOString().slice(0, 16).replace('T', ' ');
   const blocks = [
     ...benefitOf(edited),
-    markdownTable(columnsFor(review), sortBy(changes, (one) => Number(entryOf(one.review, review)?.status === 'ready'))).join('\n'),
+    markdownTable(
+      columnsFor(review),
+      sortBy(changes, (one) => Number(entryOf(one.review, review)?.status === 'ready')),
+    ).join('\n'),
     list(trialNotes(trial)),
     `Based on the ${windowName(snapshot.windowSeconds)} window until ${time} UTC.`,
     ...edited.flatMap((one) => [

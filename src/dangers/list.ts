@@ -57,13 +57,12 @@ function withEnds(current: readonly Danger[], past: readonly Danger[]): Danger[]
   return [...joined, ...open.values()];
 }
 
-/** Whether past ends may be due to a current danger. An eviction's signal, if known, must agree on whether it is about memory. */
+/** Whether past ends may be due to a current danger. An eviction's signal, if known, must be of the same resource. */
 function mayBeDueTo({ kind, ends }: Danger, current: Danger): boolean {
-  const isOfMemory = current.kind === 'memory';
-  return (
-    kind !== 'evicted' ||
-    ends.some(({ signal }) => signal === undefined || /memory/i.test(signal) === isOfMemory)
-  );
+  const agrees = (signal: string): boolean =>
+    /memory/i.test(signal) === (current.kind === 'memory') &&
+    /^pid/.test(signal) === (current.kind === 'pids');
+  return kind !== 'evicted' || ends.some(({ signal }) => signal === undefined || agrees(signal));
 }
 
 /**

@@ -182,6 +182,8 @@ describe('evictions and kills', () => {
       findDangers({ ...snapshot, recentEnds: [endOf(snapshot, 2, { signal })] }).map(({ kind }) => kind);
     const tight = clusterWith({ name: 'n1', system: 3750, pods: [{ name: 'web' }] });
     expect(kindsOf(clusterWith(byPod), 'nodefs.available')).toEqual(['memory', 'evicted']);
+    expect(kindsOf(clusterWith(fullDisk), 'nodefs.available')).toEqual(['disk']);
+    expect(kindsOf(clusterWith(fullDisk), 'pid.available')).toEqual(['disk', 'evicted']);
     expect(kindsOf(tight, 'memory.available')).toEqual(['memory', 'evicted']);
   });
 });

@@ -86,7 +86,7 @@ export const killGauges = {
 } as const;
 
 export const progressGauges = {
-  endsKnown: gaugesOf<News>()({
+  endsKnown: gaugesOf<Pick<News, 'known'> & { readonly cluster: string | undefined }>()({
     name: 'evictrank_ends_known_timestamp_seconds',
     labels: ['kind'],
     help: 'Until when this instance knows the kills, and the evictions. After a restart, evictrank reads this series from Prometheus, so that it neither repeats nor skips an alert.',

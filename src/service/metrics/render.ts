@@ -184,7 +184,12 @@ export function* renderSnapshot(
     text,
   );
   yield* renderGauges(enabledGauges(totalGauges, disabled), [snapshot], () => ({}), text);
-  yield* renderGauges(enabledGauges(progressGauges, disabled), [news], () => ({}), text);
+  yield* renderGauges(
+    enabledGauges(progressGauges, disabled),
+    [...new Set(nodes.map(({ node }) => node.cluster))].map((cluster) => ({ cluster, known: news.known })),
+    ({ cluster }) => within(cluster),
+    text,
+  );
 }
 
 /** In bytes, of the namespace, name and node of a pod. */

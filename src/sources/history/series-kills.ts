@@ -57,7 +57,7 @@ export async function findScrapedKills(backend: Backend, search: KillSearch): Pr
   });
 }
 
-/** Each examined kill costs one or two queries. */
+/** Each examined kill costs up to three queries. */
 export const mostExamined = 200;
 
 /**

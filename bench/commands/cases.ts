@@ -42,7 +42,7 @@ export const commandCases: readonly CommandCase[] = [
     name: 'protect',
     source: 'snapshot',
     args: () => ['protect', '--min-priority=1000', '--loss=8Gi'],
-    proof: /Change \d+ workloads/,
+    proof: /Change \d+ workload/,
   },
   {
     name: 'lose-node, a whole zone',

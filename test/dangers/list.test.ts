@@ -182,8 +182,9 @@ describe('evictions and kills', () => {
       findDangers({ ...snapshot, recentEnds: [endOf(snapshot, 2, { signal })] }).map(({ kind }) => kind);
     const tight = clusterWith({ name: 'n1', system: 3750, pods: [{ name: 'web' }] });
     expect(kindsOf(clusterWith(byPod), 'nodefs.available')).toEqual(['memory', 'evicted']);
-    expect(kindsOf(clusterWith(fullDisk), 'nodefs.available')).toEqual(['disk']);
-    expect(kindsOf(clusterWith(fullDisk), 'pid.available')).toEqual(['disk', 'evicted']);
+    const pressed = clusterWith({ name: 'n1', conditions: ['DiskPressure'], pods: [{ name: 'web' }] });
+    expect(kindsOf(pressed, 'nodefs.available')).toEqual(['disk']);
+    expect(kindsOf(pressed, 'pid.available')).toEqual(['disk', 'evicted']);
     expect(kindsOf(tight, 'memory.available')).toEqual(['memory', 'evicted']);
   });
 });

@@ -6,6 +6,7 @@
     'cluster.json': import 'dashboards/cluster.json',
     'evictrank-itself.json': import 'dashboards/evictrank-itself.json',
     'node.json': import 'dashboards/node.json',
+    'workload.json': import 'dashboards/workload.json',
     'workloads.json': import 'dashboards/workloads.json',
   },
 }

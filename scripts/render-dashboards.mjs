@@ -1,5 +1,6 @@
 // Draws every dashboard with Grafana's published components in headless Chromium, one picture each, from the demo cluster.
-// Usage: npm run render:dashboards -- [--width=390] [--theme=light] [output folder] [node...]
+// Usage: npm run render:dashboards -- [--width=390] [--theme=light] [--open] [--new] [output folder] [node or namespace/workload...]
+// --open opens all rows. --new shows them ten minutes after the first install, instead of a week.
 // The components are large and therefore installed separately: npm ci --prefix test/dashboards/render
 // Install Grafana's font, Inter, or texts are narrower than in Grafana.
 import { existsSync, mkdirSync } from 'node:fs';
@@ -13,7 +14,12 @@ const root = fileURLToPath(new URL('..', import.meta.url));
 const harness = join(root, 'test/dashboards/render');
 const { values: screen, positionals } = parseArgs({
   allowPositionals: true,
-  options: { width: { type: 'string', default: '1366' }, theme: { type: 'string', default: 'dark' } },
+  options: {
+    width: { type: 'string', default: '1920' },
+    theme: { type: 'string', default: 'dark' },
+    open: { type: 'boolean' },
+    new: { type: 'boolean' },
+  },
 });
 const output = resolve(positionals[0] ?? join(root, 'docs/images/dashboards'));
 if (!existsSync(join(harness, 'node_modules'))) {
@@ -24,13 +30,58 @@ if (!existsSync(join(harness, 'node_modules'))) {
 const load = (file) => runnerImport(join(root, file), { configFile: false, logLevel: 'warn' });
 const { module } = await load('test/dashboards/store.ts');
 const { diskNode } = (await load('demo/cluster/disk-incident.ts')).module;
-const store = await module.startStore();
+const { durationMs } = (await load('bench/system/duration.ts')).module;
+const store = await module.startStore({ hasWeek: true, installedMs: durationMs(screen.new ? '10m' : '7d') });
 const boards = module.readBoards();
-const [firstNode = diskNode, ...otherNodes] = positionals.slice(1);
 const pictures = [
-  ...[...boards].map(([file, board]) => ({ name: file.replace('.json', ''), board, node: firstNode })),
-  ...otherNodes.map((node) => ({ name: `node-${node}`, board: boards.get('node.json'), node })),
+  ...[...boards].map(([file, board]) => ({
+    name: file.replace('.json', ''),
+    board,
+    choice: file === 'workload.json' ? { namespace: 'media', workload: 'transcoder' } : { node: diskNode },
+  })),
+  ...positionals.slice(1).map((subject) => {
+    const [namespace, workload] = subject.split('/');
+    return workload === undefined
+      ? { name: `node-${subject}`, board: boards.get('node.json'), choice: { node: subject } }
+      : { name: `workload-${workload}`, board: boards.get('workload.json'), choice: { namespace, workload } };
+  }),
 ];
+
+/** Steps to which Grafana rounds, in seconds. The demo has a sample every four minutes, so none is shorter. */
+const steps = [300, 600, 900, 1200, 1800, 3600];
+
+function rangeOf(board, { timeFrom, maxDataPoints = Number(screen.width) }) {
+  const rangeSeconds = durationMs(timeFrom ?? board.time.from.replace('now-', '')) / 1000;
+  return {
+    rangeSeconds,
+    stepSeconds: steps.findLast((step) => step <= rangeSeconds / maxDataPoints) ?? steps[0],
+  };
+}
+
+/** All that the page needs to draw a dashboard. */
+async function contentOf(board, choice) {
+  const chosen = await module.withHidden(
+    store,
+    board,
+    { ...module.choicesFor(board), ...choice },
+    rangeOf(board, {}),
+  );
+  const collapsed = new Set(screen.open ? [] : board.panels.flatMap(({ panels = [] }) => panels));
+  const panels = [];
+  for (const panel of board.panels.filter((one) => !collapsed.has(one))) {
+    const range = rangeOf(board, panel);
+    const answers = panel.type === 'row' ? [] : await module.answersOf(store, panel, chosen, range);
+    panels.push({ panel, answers, range: { ...range, endSeconds: store.endSeconds } });
+  }
+  const marks = await module.answersOf(
+    store,
+    { targets: board.annotations.list ?? [] },
+    chosen,
+    rangeOf(board, {}),
+  );
+  return { board, chosen, panels, marks };
+}
+
 let current;
 const config = {
   root: harness,
@@ -67,16 +118,8 @@ try {
   page.setDefaultTimeout(300_000);
   page.on('console', (message) => message.type() === 'error' && console.error(`console: ${message.text()}`));
   page.on('pageerror', (error) => console.error(`page: ${error.message}`));
-  for (const { name, board, node } of pictures) {
-    const chosen = { ...module.choices, node };
-    const panels = board.panels.filter(({ type }) => type !== 'row');
-    const answers = {};
-    for (const panel of panels) answers[panel.id] = await module.answersOf(store, panel, chosen);
-    const range = {
-      startSeconds: store.endSeconds - module.historyHours * 3600,
-      endSeconds: store.endSeconds,
-    };
-    current = { board, answers, range };
+  for (const { name, board, choice } of pictures) {
+    current = await contentOf(board, choice);
     await page.goto(`${server.resolvedUrls.local[0]}?theme=${screen.theme}`);
     await page.waitForSelector('[data-panel]');
     await page.waitForFunction(() => document.querySelector('[data-done="false"]') === null);

@@ -1,14 +1,16 @@
 /** The list of dangers, and the states of all nodes. */
 import { VizOrientation } from '@grafana/grafana-foundation-sdk/common';
+import type { PanelBuilder } from '@grafana/grafana-foundation-sdk/table';
 import { nodeKey, podKey } from '../../src/alerts/promql.ts';
 import { maxBy, minBy, select } from '../../src/prometheus/promql.ts';
 import { metrics } from '../../src/service/metrics/catalogue.ts';
 import { mostHeadlines, stateNumbers } from '../../src/service/metrics/overview-gauges.ts';
 import { links } from './links.ts';
-import { causes, headlines, states, urgencies } from './look.ts';
+import { causes, colors, fillOf, headlines, states, urgencies } from './look.ts';
+import { fixedColor, query } from './panels.ts';
 import { inClusters, inNamespaces, labeled, sortableStateOf, stateOf } from './queries.ts';
 import { stat, textSizes, tile, tileList } from './stats.ts';
-import { table } from './table.ts';
+import { type Columns, table } from './table.ts';
 
 const entryKey = 'cluster, kind, node, namespace, workload_kind, workload';
 const entryValue = ({ name }: { readonly name: string }): string => maxBy(entryKey, select(name, inClusters));
@@ -19,9 +21,8 @@ const countOf = (entries: string): string =>
   `count(${entries}) or 0 * count(${state} != ${stateNumbers.unknown})`;
 const ended = (end: string): string =>
   `sum(${maxBy('cluster', select(metrics.lastHourEnds.name, inClusters, `end="${end}"`))})`;
-/** Grafana keeps heights on a phone, where each danger needs up to five lines. */
-const large = { width: 12, height: 14 } as const;
-const small = { width: 4, height: 3, noValue: 'Unknown' } as const;
+const large = { width: 12, height: 8 } as const;
+const small = { width: 6, height: 3, noValue: 'Unknown' } as const;
 
 export const dangerTiles = [
   tile({
@@ -54,56 +55,70 @@ export const dangerTiles = [
   }),
 ];
 
+const replicaKey = 'cluster, job, instance';
+const refreshed = `0 * ${maxBy(replicaKey, select(metrics.clusterUp.name, inClusters))} + on (job, instance) group_left () ${maxBy('job, instance', metrics.lastRefreshTimestamp.name)}`;
+/** Replicas refresh at different times, and their words would contradict each other. */
+const newestHeadlines = `${select(metrics.dangerHeadline.name, inClusters)} unless on (${replicaKey}) (${refreshed} unless topk by (cluster) (1, ${refreshed}))`;
+
 export const firstDangers = tileList({
   title: 'Dangers',
-  description: `The first ${mostHeadlines} by time to impact. "All dangers" below has the others, and a step for each. Soon: usage is growing toward it, or a soft threshold is met. Any spike: so little is left that one is enough. Steady: there is nothing to do.`,
+  description: `The first ${mostHeadlines} by time to impact. The row "All dangers" has the others, and a step for each. Soon: usage is growing toward it, or a soft threshold is met. Any spike: so little is left that one is enough. Steady: there is nothing to do.`,
   ...large,
-  expr: `sort(bottomk(${mostHeadlines}, ${minBy('cluster, text, workload_kind', select(metrics.dangerHeadline.name, inClusters))}))`,
+  expr: `sort(bottomk(${mostHeadlines}, ${minBy('cluster, text, workload_kind', newestHeadlines)}))`,
   legend: '{{cluster}} {{text}}',
   shown: headlines,
 });
 
-const mostTiles = 20;
+const mostTiles = 11;
 
 export const nodeGrid = tile({
-  title: `Nodes, worst first (up to ${mostTiles})`,
-  description:
-    'Tight: close to a threshold, growing toward one, or reporting pressure. Unknown nodes may be in danger: run `evictrank check`.',
+  title: 'Nodes, worst first',
+  description: `Up to ${mostTiles} nodes that are not fine, and the number of those that are. Tight: close to a threshold, growing toward one, or reporting pressure. Unknown nodes may be in danger: run \`evictrank check\`.`,
   ...large,
-  expr: `sort(label_replace(bottomk(${mostTiles}, ${sortableStateOf(inClusters)}), "host", "$1", "node", "([0-9.]+|[^.]+)([.].*)?"))`,
+  expr: `sort(label_replace(bottomk(${mostTiles}, (${sortableStateOf(inClusters)}) < ${stateNumbers.fine}), "host", "$1", "node", "([0-9.]+|[^.]+)([.].*)?"))`,
   legend: '{{cluster}} {{host}}',
   shown: states,
   hasFractions: true,
 })
-  .text(textSizes(14, 16))
+  .withTarget(query('B', `count(${state} == ${stateNumbers.fine})`).instant().legendFormat('Fine nodes'))
+  .text(textSizes(14, 20))
   .orientation(VizOrientation.Auto)
-  .overrideByQuery('A', [{ id: 'links', value: links.nodeTile }]);
+  .overrideByQuery('A', [{ id: 'links', value: links.nodeTile }])
+  .overrideByQuery('B', [{ id: 'mappings', value: [] }, fixedColor(fillOf(colors.good))]);
 
-/** Entries of nodes and of workloads have different labels, and Grafana merges rows by those that all answers have. */
-const withSubject = (vector: string): string =>
-  `label_join(${vector}, "subject", " ", "node", "namespace", "workload")`;
-const bySubject = ({ name }: { readonly name: string }, more = ''): string =>
-  maxBy(`cluster, kind, workload_kind, subject${more}`, withSubject(select(name, inClusters)));
+/** A part of the list of dangers. Nodes and workloads have different labels, and Grafana merges rows by those. */
+function dangerTable(title: string, matcher: string, subject: Columns): PanelBuilder {
+  const key = `cluster, kind, ${'Node' in subject ? 'node' : 'namespace, workload_kind, workload'}`;
+  const read = ({ name }: { readonly name: string }, more = ''): string =>
+    maxBy(`${key}${more}`, select(name, inClusters, matcher));
+  return table({
+    title,
+    description: 'From the list that the page and the command show, with the safest command that helps.',
+    noValue: 'No such danger is known',
+    width: 24,
+    height: 7,
+    sortBy: '#',
+    columns: {
+      '#': { expr: read(metrics.dangerPosition, ', cause, step'), pixels: 55 },
+      ...subject,
+      When: { expr: read(metrics.dangerUrgency), shown: urgencies },
+      'Time left': { expr: read(metrics.dangerTimeLeft), unit: 's' },
+      Problem: { label: 'kind', shown: causes, pixels: 120 },
+      Cause: { label: 'cause' },
+      ...('Node' in subject && { 'It uses': { expr: read(metrics.dangerCauseBytes), unit: 'bytes' } }),
+      'Last hit': { expr: `1000 * ${read(metrics.dangerLastEnd)}`, unit: 'time:HH:mm' },
+      Step: { label: 'step', pixels: 420 },
+    },
+  });
+}
 
-export const allDangers = table({
-  title: 'All dangers',
-  description: 'The list that the page and the command show, with the safest command that helps.',
-  noValue: 'No danger is known',
-  width: 24,
-  height: 10,
-  sortBy: '#',
-  columns: {
-    '#': { expr: bySubject(metrics.dangerPosition, ', cause, step'), pixels: 55 },
-    Where: { label: 'subject' },
-    When: { expr: bySubject(metrics.dangerUrgency), shown: urgencies },
-    'Time left': { expr: bySubject(metrics.dangerTimeLeft), unit: 's' },
-    Problem: { label: 'kind', shown: causes, pixels: 120 },
-    Cause: { label: 'cause' },
-    'It uses': { expr: bySubject(metrics.dangerCauseBytes), unit: 'bytes' },
-    'Last hit': { expr: `1000 * ${bySubject(metrics.dangerLastEnd)}`, unit: 'time:HH:mm' },
-    Step: { label: 'step', pixels: 440 },
-  },
-});
+export const allDangers = [
+  dangerTable('Dangers of nodes', 'workload=""', { Node: { label: 'node', links: links.node } }),
+  dangerTable('Dangers of workloads', 'workload!=""', {
+    Workload: { label: 'workload', links: links.workload },
+    Namespace: { label: 'namespace', pixels: 120 },
+  }),
+];
 
 const forMemory = labeled(
   select(metrics.podEvictionDistance.name, inNamespaces),

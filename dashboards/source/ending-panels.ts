@@ -4,10 +4,13 @@ import { podKey } from '../../src/alerts/promql.ts';
 import { maxBy, select, sumBy } from '../../src/prometheus/promql.ts';
 import { metrics } from '../../src/service/metrics/catalogue.ts';
 import { mostEnds } from '../../src/service/metrics/overview-gauges.ts';
+import { countedEvictions, killsWithoutRestart, killsWithRestart, lastKill } from './ending-queries.ts';
+import { hiddenList } from './layout.ts';
 import { links } from './links.ts';
 import { colors } from './look.ts';
-import { timeSeries } from './panels.ts';
-import { countedEvictions, inClusters } from './queries.ts';
+import { hoursOfWeek, leastStep, legendLine, timeSeries, week } from './panels.ts';
+import { podsIn } from './pod-names.ts';
+import { inClusters } from './queries.ts';
 import { type Columns, table } from './table.ts';
 
 /** The cause of an end can become known later, which makes a second series. */
@@ -52,19 +55,33 @@ export function endTables(matchers: string): readonly PanelBuilder[] {
   ];
 }
 
-export const evictionBars = timeSeries({
-  title: 'Evictions',
+const killedWithin = (range: string): string => `max_over_time(${lastKill(inClusters)}[${range}]) == 1`;
+
+/** The time line shows a week, unless the time range is an absolute one. */
+export const killedPods = hiddenList(
+  'killed_pods',
+  `label_replace(${killedWithin(week)} or ${killedWithin('$__range')}, "pods", "$1", "pod", "(.+)")`,
+);
+
+export const timeLine = timeSeries({
+  title: 'Evictions and OOM kills',
   description:
-    'Evictions that the kubelets counted, by signal. The last step of the graph may be missing, and so may evictions in a step in which a kubelet started.',
-  noValue: 'None counted in kubelet_evictions',
-  width: 12,
-  height: 9,
+    'From the kubelets and kube-state-metrics, so it includes the time before evictrank was installed. Kills are restarts of containers whose last end was an OOM kill. Evictions can be missing in a step in which their kubelet started.',
+  noValue: 'None in kubelet_evictions or the series of kube-state-metrics',
+  width: 18,
+  height: 6,
   style: 'bars',
   lines: {
-    '{{cluster}} {{eviction_signal}}': sumBy('cluster, eviction_signal', countedEvictions(inClusters)),
+    Evictions: `sum(${countedEvictions(inClusters, 'cluster')}) > 0`,
+    'OOM kills': `sum(${killsWithRestart(inClusters, podsIn('killed_pods'))})`,
+    'OOM kills without restart': `sum(${killsWithoutRestart(inClusters)})`,
   },
-  colorsByEnding: { 'fs\\..*': colors.other, 'pid\\..*': colors.neutral },
-});
+  colorsByEnding: { Evictions: colors.warning, 'OOM kills.*': colors.bad },
+})
+  .timeFrom(week)
+  .maxDataPoints(hoursOfWeek)
+  .interval(leastStep)
+  .legend(legendLine('sum'));
 
 const killKey = 'cluster, namespace, workload, container, cause';
 

@@ -1,14 +1,14 @@
 import { cluster } from './boards/cluster.ts';
 import { node } from './boards/node.ts';
 import { service } from './boards/service.ts';
+import { oneWorkload } from './boards/workload.ts';
 import { workloads } from './boards/workloads.ts';
 
 /** Every file below `dashboards/` with its text. */
 export function generateFiles(): ReadonlyMap<string, string> {
   return new Map(
-    Object.entries({ cluster, node, workloads, 'evictrank-itself': service }).map(([name, board]) => [
-      `${name}.json`,
-      `${JSON.stringify(board, null, 2)}\n`,
-    ]),
+    Object.entries({ cluster, node, workloads, workload: oneWorkload, 'evictrank-itself': service }).map(
+      ([name, board]) => [`${name}.json`, `${JSON.stringify(board, null, 2)}\n`],
+    ),
   );
 }

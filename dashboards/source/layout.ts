@@ -1,5 +1,6 @@
 import type { Builder } from '@grafana/grafana-foundation-sdk/cog';
 import {
+  AnnotationPanelFilterBuilder,
   AnnotationQueryBuilder,
   ConstantVariableBuilder,
   type Dashboard,
@@ -13,17 +14,18 @@ import {
   RowBuilder,
   type RowPanel,
   TextBoxVariableBuilder,
+  VariableHide,
   type VariableModel,
   VariableRefresh,
   VariableSort,
 } from '@grafana/grafana-foundation-sdk/dashboard';
 import { importantPriority } from '../../src/advice/node-state.ts';
-import { select } from '../../src/prometheus/promql.ts';
+import { maxBy, select } from '../../src/prometheus/promql.ts';
 import { metrics } from '../../src/service/metrics/catalogue.ts';
 import { type Board, boards, titleOf } from './links.ts';
 import { colors } from './look.ts';
 import { datasource } from './panels.ts';
-import { countedEvictions, inClusters, inNamespaces, onNode } from './queries.ts';
+import { inClusters, inNamespaces } from './queries.ts';
 
 const tag = 'evictrank';
 
@@ -37,7 +39,12 @@ const page: VariableModel = {
 };
 
 /** A variable with the values of a label. `all` allows several values and "All", `one` a single value. */
-function choice(name: string, label: string, selector: string, kind: 'all' | 'one'): QueryVariableBuilder {
+export function choice(
+  name: string,
+  label: string,
+  selector: string,
+  kind: 'all' | 'one',
+): QueryVariableBuilder {
   const query = `label_values(${selector}, ${name})`;
   const variable = new QueryVariableBuilder(name)
     .label(label)
@@ -55,6 +62,21 @@ function choice(name: string, label: string, selector: string, kind: 'all' | 'on
     .current({ selected: true, text: ['All'], value: ['$__all'] });
 }
 
+/** A variable that only queries use, with all values of the label `pods` in the answer of `expr`. */
+export function hiddenList(name: string, expr: string): Builder<VariableModel> {
+  const query = `query_result(${maxBy('pods', expr)})`;
+  const variable = new QueryVariableBuilder(name)
+    .hide(VariableHide.HideVariable)
+    .datasource(datasource)
+    .query({ query, refId: 'StandardVariableQuery' })
+    .regex('/pods="([^"]+)"/')
+    .refresh(VariableRefresh.OnTimeRangeChanged)
+    .multi(true)
+    .includeAll(true)
+    .current({ selected: true, text: ['All'], value: ['$__all'] });
+  return { build: () => ({ ...variable.build(), skipUrlSync: true }) };
+}
+
 /** Each depends only on variables above it. */
 export const variables = {
   cluster: choice('cluster', 'Cluster', metrics.nodeComplete.name, 'all'),
@@ -67,16 +89,31 @@ export const variables = {
     .current({ selected: true, text: String(importantPriority), value: String(importantPriority) }),
 } as const;
 
-/** Marks evictions of the selected node on its graphs. */
-export const evictionMarks = new AnnotationQueryBuilder()
-  .name('Evictions')
-  .datasource(datasource)
-  .enable(true)
-  .iconColor(colors.bad)
-  .expr(`(${countedEvictions(onNode)}) > 0`)
-  .step('1m')
-  .titleFormat('Evictions')
-  .textFormat('{{eviction_signal}}');
+interface Marks {
+  readonly name: string;
+  /** Each step with a value above 0 gets a mark. */
+  readonly expr: string;
+  readonly text: string;
+  /** Default: all graphs. */
+  readonly on?: Builder<Panel>;
+}
+
+export function marks({ name, expr, text, on }: Marks): AnnotationQueryBuilder {
+  const annotation = new AnnotationQueryBuilder()
+    .name(name)
+    .datasource(datasource)
+    .enable(true)
+    .iconColor(colors.bad)
+    .expr(expr)
+    .step('1m')
+    .titleFormat(name)
+    .textFormat(text);
+  return on === undefined
+    ? annotation
+    : annotation.filter(new AnnotationPanelFilterBuilder().exclude(false).ids([idOf(on.build())]));
+}
+
+type Rows = Readonly<Record<string, readonly Builder<Panel>[]>>;
 
 interface BoardSpec {
   readonly board: Board;
@@ -89,18 +126,23 @@ interface BoardSpec {
   /** The answer to the dashboard's question, above all rows. It must fit on one screen. */
   readonly answer: readonly Builder<Panel>[];
   /** Title → panels, from the top, left to right. */
-  readonly rows: Readonly<Record<string, readonly Builder<Panel>[]>>;
+  readonly rows?: Rows;
+  /** Rows that are collapsed, so that their queries run only when they are opened. */
+  readonly details?: Rows;
 }
 
 /** Oldest schema of the supported range (Grafana 10.0). Newer versions migrate it; older ones misread newer schemas. */
 const schemaVersion = 38;
 
 /** A panel id that depends on its title alone, so that links to it survive changes around it (FNV-1a, 30 bits). */
-function withId<T extends Panel | RowPanel>(panel: T): Builder<T> {
+function idOf({ type, title = '' }: Panel | RowPanel): number {
   let hash = 0x811c9dc5;
-  for (const char of `${panel.type} ${panel.title ?? ''}`)
-    hash = Math.imul(hash ^ char.charCodeAt(0), 0x01000193);
-  const built = { ...panel, id: hash >>> 2 || 1 };
+  for (const char of `${type} ${title}`) hash = Math.imul(hash ^ char.charCodeAt(0), 0x01000193);
+  return hash >>> 2 || 1;
+}
+
+function withId<T extends Panel | RowPanel>(panel: T): Builder<T> {
+  const built = { ...panel, id: idOf(panel) };
   return { build: () => built };
 }
 
@@ -109,7 +151,8 @@ export function layOut(spec: BoardSpec): Dashboard {
   const dashboard = new DashboardBuilder(titleOf(spec.board))
     .uid(boards[spec.board].uid)
     .description(spec.description)
-    .tags([tag])
+    // The links at the top lead to this tag, and can't choose a workload.
+    .tags([spec.board === 'workload' ? `${tag}-detail` : tag])
     .editable()
     .tooltip(DashboardCursorSync.Crosshair)
     .time({ from: spec.from, to: 'now' })
@@ -136,9 +179,14 @@ export function layOut(spec: BoardSpec): Dashboard {
       new DashboardLinkBuilder('Open in evictrank').type(DashboardLinkType.Link).icon('bolt').url('$page'),
     ]);
   for (const panel of spec.answer) dashboard.withPanel(withId(panel.build()));
-  for (const [row, panels] of Object.entries(spec.rows)) {
+  for (const [row, panels] of Object.entries(spec.rows ?? {})) {
     dashboard.withRow(withId(new RowBuilder(row).build()));
     for (const panel of panels) dashboard.withPanel(withId(panel.build()));
+  }
+  for (const [title, panels] of Object.entries(spec.details ?? {})) {
+    const row = new RowBuilder(title).collapsed(true);
+    for (const panel of panels) row.withPanel(withId(panel.build()));
+    dashboard.withRow(withId(row.build()));
   }
   const built = dashboard.build();
   // The SDK's default would hide them in a menu.

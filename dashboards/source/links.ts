@@ -3,6 +3,7 @@ export const boards = {
   cluster: { uid: 'evictrank-cluster', title: 'Cluster' },
   node: { uid: 'evictrank-node', title: 'Node' },
   workloads: { uid: 'evictrank-workloads', title: 'Workloads' },
+  workload: { uid: 'evictrank-workload', title: 'One workload' },
   service: { uid: 'evictrank-itself', title: 'evictrank itself' },
 } as const;
 
@@ -22,15 +23,22 @@ export interface DataLink {
 /** A value of the same row, by the title of its column; empty if there is no such column. */
 const cell = (column: string): string => `\${__data.fields["${column}"]}`;
 
-/** To another dashboard with the same time range. @param set variable → title of the column it is set from */
+/** A label of the series, by the same title. */
+const label = (column: string): string => `\${__field.labels.${column.toLowerCase()}}`;
+
+/** To another dashboard with its own time range. @param set variable → title of the column it is set from */
 function toBoard(board: Board, set: Readonly<Record<string, string>>, read = cell): DataLink {
   const values = Object.entries({ cluster: 'Cluster', ...set }).map(
     ([name, column]) => `var-${name}=${read(column)}`,
   );
   const kept = ['datasource', 'page'].map((name) => `\${${name}:queryparam}`);
   const { uid, title } = boards[board];
-  return { title, url: `/d/${uid}?${[...kept, ...values, `\${${'__url_time_range'}}`].join('&')}` };
+  return { title, url: `/d/${uid}?${[...kept, ...values].join('&')}` };
 }
+
+const inRange = ({ title, url }: DataLink): DataLink => ({ title, url: `${url}&\${${'__url_time_range'}}` });
+
+const ofWorkload = { namespace: 'Namespace', workload: 'Workload' };
 
 /** To the page of evictrank, at the end of the time range. */
 function toPage(view: string, ...columns: readonly string[]): DataLink {
@@ -47,10 +55,13 @@ const toEviction: DataLink = {
 
 /** Links of names in tables and tiles. */
 export const links = {
-  node: [toBoard('node', { node: 'Node' }), toPage('nodes', 'Node')],
-  nodeTile: [toBoard('node', { node: 'Node' }, (name) => `\${__field.labels.${name.toLowerCase()}}`)],
+  node: [inRange(toBoard('node', { node: 'Node' })), toPage('nodes', 'Node')],
+  nodeTile: [inRange(toBoard('node', { node: 'Node' }, label))],
   pod: [toPage('pods', 'Namespace', 'Pod')],
   nextPod: [toPage('pods', 'Namespace', 'Next pod')],
   eviction: [toEviction],
-  workload: [toBoard('workloads', { namespace: 'Namespace', workload: 'Workload' })],
+  /** From a dashboard of hours, whose time range would hide the week. */
+  workload: [toBoard('workload', ofWorkload)],
+  workloadInRange: [inRange(toBoard('workload', ofWorkload))],
+  workloadSeries: [toBoard('workload', ofWorkload, label)],
 } as const;

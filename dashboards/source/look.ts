@@ -14,6 +14,7 @@ import {
   mostHeadlines,
   stateNumbers,
 } from '../../src/service/metrics/overview-gauges.ts';
+import { type PlanStatus, planStatuses } from '../../src/sizing/plan-entry.ts';
 
 /** The colors of the page (src/web/styles/colors.css), with the same meanings. A number or word always says the same. */
 export const colors = {
@@ -48,6 +49,20 @@ export const groups: Shown = {
 };
 
 export const noRequest: Shown = { 0: { text: 'None', color: colors.over } };
+
+/** Stands for the infinite ratio of a workload without a request. */
+export const withoutRequest = 1e15;
+export const ratioNames: Shown = { [withoutRequest]: { text: 'No request', color: colors.over } };
+
+export const evictedNow: Shown = { 0: { text: 'now', color: colors.bad } };
+
+export const statuses: Readonly<Record<PlanStatus, Shown[string]>> = {
+  ready: { text: planStatuses.ready, color: colors.good },
+  needs_decision: { text: planStatuses.needs_decision, color: colors.warning },
+  fix_the_code: { text: planStatuses.fix_the_code, color: colors.bad },
+  set_elsewhere: { text: planStatuses.set_elsewhere, color: colors.neutral },
+  unsafe: { text: planStatuses.unsafe, color: colors.bad },
+};
 
 /** "No" has no color: it answers one question, and doesn't mean that the node is fine. */
 export const yesIsBad: Shown = {
@@ -153,6 +168,15 @@ const levels = {
     [null, 'text'],
     [0, colors.within],
     [1.0001, colors.over],
+  ],
+  /** The same in shades, so that a row of cells shows a shape. */
+  heat: [
+    [null, '#2c4f8f'],
+    [0.75, colors.within],
+    [1.0001, '#f9c79f'],
+    [1.25, '#f59b56'],
+    [1.5, colors.over],
+    [2, '#a8400a'],
   ],
   timeOverRequest: [
     [null, 'text'],

@@ -1,5 +1,6 @@
 import { PanelBuilder as BarGaugeBuilder } from '@grafana/grafana-foundation-sdk/bargauge';
 import {
+  BarAlignment,
   BarGaugeDisplayMode,
   BarGaugeNamePlacement,
   GraphDrawStyle,
@@ -28,6 +29,12 @@ import { PanelBuilder as TimeSeriesBuilder } from '@grafana/grafana-foundation-s
 import { colors, type Level, lineColors, type Shown, thresholds } from './look.ts';
 
 export const datasource = { type: 'prometheus', uid: `\${${'datasource'}}` } as const;
+
+export const week = '7d';
+/** Points for a week. Grafana would ask for one per pixel. */
+export const hoursOfWeek = 7 * 24;
+/** A shorter step may have no scrape. */
+export const leastStep = '2m';
 
 /** Fields of every panel. */
 export interface PanelSpec {
@@ -71,6 +78,8 @@ export function common<Builder extends CommonBuilder>(panel: Builder, spec: Pane
   return panel;
 }
 
+export const refIdAt = (index: number): string => String.fromCharCode(65 + index);
+
 export function query(refId: string, expr: string): DataqueryBuilder {
   return new DataqueryBuilder().datasource(datasource).refId(refId).expr(expr);
 }
@@ -83,6 +92,14 @@ export function tableQuery(refId: string, expr: string): DataqueryBuilder {
 export function fixedColor(color: string): DynamicConfigValue {
   return { id: 'color', value: { mode: 'fixed', fixedColor: color } };
 }
+
+/** The names under a graph, in one line. */
+export const legendLine = (...calcs: readonly string[]): VizLegendOptionsBuilder =>
+  new VizLegendOptionsBuilder()
+    .displayMode(LegendDisplayMode.List)
+    .placement(LegendPlacement.Bottom)
+    .showLegend(true)
+    .calcs([...calcs]);
 
 /** Colors and display names of series with known names. */
 function namedSeries(shown: Shown = {}): (readonly [name: string, look: DynamicConfigValue[]])[] {
@@ -158,17 +175,17 @@ export function timeSeries({
   panel.axisSoftMin(0);
   if (isHeadroom)
     panel.thresholdsStyle(new GraphThresholdsStyleConfigBuilder().mode(GraphThresholdsStyleMode.Area));
-  if (style === 'bars') panel.drawStyle(GraphDrawStyle.Bars);
+  if (style === 'bars')
+    panel.drawStyle(GraphDrawStyle.Bars).barAlignment(BarAlignment.After).lineWidth(0).fillOpacity(100);
   const all: readonly Line[] = [
     ...(leading === undefined ? [] : leadingLines(leading, isHeadroom)),
     ...Object.entries(lines).map(([legend, expr]) => ({ legend, expr })),
   ];
   for (const [i, { legend, expr, color }] of all.entries()) {
-    const refId = String.fromCharCode(65 + i);
+    const refId = refIdAt(i);
     const target = query(refId, expr).range().legendFormat(legend);
     if (color !== undefined) panel.overrideByQuery(refId, [fixedColor(color)]);
-    // Bars count rare events: each bar has those since the previous one.
-    panel.withTarget(style === 'bars' ? target.interval('1m') : target);
+    panel.withTarget(target);
   }
   for (const [name, look] of namedSeries(shown)) panel.overrideByName(name, look);
   for (const [ending, color] of Object.entries(colorsByEnding))
@@ -191,7 +208,7 @@ export function barGauge({ bars, ...spec }: BarGauge): BarGaugeBuilder {
     .min(0)
     .reduceOptions(new ReduceDataOptionsBuilder().calcs(['lastNotNull']).values(false).fields(''));
   for (const [i, [name, { expr, color }]] of Object.entries(bars).entries()) {
-    const refId = String.fromCharCode(65 + i);
+    const refId = refIdAt(i);
     panel.withTarget(query(refId, expr).instant().legendFormat(name));
     panel.overrideByQuery(refId, [fixedColor(color)]);
   }

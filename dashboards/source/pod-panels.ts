@@ -1,6 +1,6 @@
 /** The panels of the Workloads dashboard that compare the peaks of pods with their requests. */
 
-import { everyPod, podKey } from '../../src/alerts/promql.ts';
+import { podKey } from '../../src/alerts/promql.ts';
 import { maxBy, select } from '../../src/prometheus/promql.ts';
 import { metrics } from '../../src/service/metrics/catalogue.ts';
 import { peakRangeLabel } from '../../src/service/metrics/sum-gauges.ts';
@@ -8,7 +8,6 @@ import { links } from './links.ts';
 import { colors, groups, noRequest } from './look.ts';
 import { barGauge } from './panels.ts';
 import { groupOf, inClusters, inNamespaces, ofChosenWorkloads, podValue } from './queries.ts';
-import { stat, textSizes } from './stats.ts';
 import { table } from './table.ts';
 
 const mostPods = 1000;
@@ -58,7 +57,6 @@ const podTable = table({
 const ofClusters = ({ name }: { readonly name: string }, ...matchers: readonly string[]): string =>
   `sum(${maxBy('cluster', select(name, inClusters, ...matchers))})`;
 const upTo = (end: number): string => ofClusters(metrics.podsByPeak, `up_to="${peakRangeLabel(end)}"`);
-const height = 8;
 
 const distribution = barGauge({
   title: 'Pods by peak / request, all namespaces',
@@ -66,7 +64,7 @@ const distribution = barGauge({
     'Above 100%, a pod is among the first to be evicted at its peak. Far below, it reserves memory that it never uses. Without pods that are never evicted.',
   noValue: 'Too little history',
   width: 10,
-  height,
+  height: 8,
   bars: {
     'No request': { expr: ofClusters(metrics.podsByPeak, 'up_to="no_request"'), color: colors.over },
     '> 150%': { expr: upTo(Number.POSITIVE_INFINITY), color: colors.over },
@@ -78,31 +76,4 @@ const distribution = barGauge({
   },
 });
 
-// A table, because Grafana hides the name of a single bar, and one workload often has only one.
-const classAgainstGroup = table({
-  title: 'QoS class against group',
-  description:
-    'The kubelet evicts by group (no stats, over request, within request), then by priority. It ignores the QoS class.',
-  width: 7,
-  height,
-  sortBy: 'Group',
-  columns: {
-    Group: { label: 'group', shown: groups },
-    'QoS class': { label: 'qos_class' },
-    Pods: {
-      expr: `count by (group, qos_class) (${maxBy(`${podKey}, group`, groupOf(inNamespaces))} * on (${podKey}) group_left (qos_class) topk by (${podKey}) (1, ${everyPod(ofChosenWorkloads)}))`,
-      pixels: 90,
-    },
-  },
-});
-
-const misled = stat({
-  title: 'Pods ahead of a lower class, cluster-wide',
-  description:
-    'Where the QoS class misleads: pods that are evicted before a pod of a lower class on the same node.',
-  width: 7,
-  expr: ofClusters(metrics.qosInversions),
-  height,
-}).text(textSizes(14, 64));
-
-export const podPanels = [distribution, classAgainstGroup, misled, podTable];
+export const podPanels = [distribution, podTable];

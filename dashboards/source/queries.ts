@@ -10,6 +10,8 @@ export const inClusters = 'cluster=~"$cluster"';
 export const onNode = `${inClusters},node="$node"`;
 export const inNamespaces = `${inClusters},namespace=~"$namespace"`;
 export const ofChosenWorkloads = `${inNamespaces},workload=~"$workload"`;
+/** Static pods have their node in place of a workload. */
+export const notStatic = 'workload_kind!="Node"';
 
 interface Named {
   readonly name: string;
@@ -24,7 +26,8 @@ export const podValue = ({ name }: Named, ...matchers: readonly string[]): strin
   maxBy(podKey, select(name, ...matchers));
 
 /** One value per chosen workload. All but the number of replicas apply to each pod. */
-export const workloadValue = ({ name }: Named): string => maxBy(workloadKey, select(name, ofChosenWorkloads));
+export const workloadValue = ({ name }: Named, matchers = ofChosenWorkloads): string =>
+  maxBy(workloadKey, select(name, matchers));
 
 /** The smaller of the two signals. */
 export const headroomOf = (matchers: string): string =>
@@ -48,29 +51,27 @@ export function sortableStateOf(matchers: string): string {
 export const memoryRankOf = (matchers: string): string =>
   `(${select(metrics.podKernelRank.name, matchers)} or on (${nodeKey}) ${select(metrics.podEvictionRiskRank.name, 'basis="now"', matchers)})`;
 
-/** The first in line for the worst signal of each node. */
-export function nextPodOf(matchers: string): string {
+/** The pods that are first in line for the worst signal of their node. */
+export function firstInLine(matchers: string): string {
   const state = metrics.nodeState.name;
   const inDanger = `${select(metrics.nodeDangerPod.name, matchers)} and on (${nodeKey}) ${state} <= ${stateNumbers.tight}`;
   const calm = `${memoryRankOf(matchers)} == 1 and on (${nodeKey}) ${state} > ${stateNumbers.tight}`;
-  return `topk by (${nodeKey}) (1, ${maxBy(podKey, `${inDanger} or ${calm}`)})`;
+  return `${inDanger} or ${calm}`;
 }
 
+/** One of them for each node. */
+export const nextPodOf = (matchers: string): string =>
+  `topk by (${nodeKey}) (1, ${maxBy(podKey, firstInLine(matchers))})`;
+
 /**
- * What the kubelets counted since the last step, also while evictrank was not running. A kubelet exports a signal only after
- * its first eviction, which `increase` would miss. The node is in the label `node` or, without relabeling, in `instance`.
+ * The value at the end of the time range, in every step. Grafana rounds `end()` down to a step, which can be before evictrank
+ * was installed.
  */
-export function countedEvictions(matchers: string): string {
-  const [counter, before] = ['kubelet_evictions', 'offset $__interval'];
-  const counted = [
-    `${counter} - ${counter} ${before} >= 0`,
-    `1 * ${counter} and on (cluster, job, instance) up ${before} == 1`,
-    `${counter} - last_over_time(${counter}[15m] ${before}) >= 0`,
-  ].join(' or ');
-  const named = `label_replace(label_join(${counted}, "node", "/", "node", "instance"), "node", "$1$2", "node", "([^/]+)/.*|/(.+?)(:[0-9]+)?")`;
-  const nodes = `last_over_time(${select(metrics.nodeComplete.name, matchers)}[$__range] @ end())`;
-  return `${maxBy(`${nodeKey}, eviction_signal`, named)} and on (${nodeKey}) ${nodes}`;
-}
+export const atEnd = (selector: string): string => `${selector} @ \${${'__to:date:seconds'}}`;
+
+/** Over the step that starts at each point. With the step before, a week would lack up to its last hour. */
+export const inStep = (kind: 'min' | 'max' | 'last', selector: string): string =>
+  `${kind}_over_time(${selector}[$__interval] offset -$__interval)`;
 
 /** `vector` with one more label. */
 export const labeled = (vector: string, label: string, value: string): string =>

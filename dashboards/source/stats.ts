@@ -8,7 +8,7 @@ import {
 } from '@grafana/grafana-foundation-sdk/common';
 import { PanelBuilder as StatBuilder } from '@grafana/grafana-foundation-sdk/stat';
 import { fillOf, mappings, type Shown, thresholds } from './look.ts';
-import { common, type PanelSpec, query } from './panels.ts';
+import { common, type PanelSpec, query, refIdAt } from './panels.ts';
 import { labeled } from './queries.ts';
 
 interface Stat extends Omit<PanelSpec, 'height'> {
@@ -20,31 +20,62 @@ interface Stat extends Omit<PanelSpec, 'height'> {
   readonly hasFractions?: true;
 }
 
+function emptyStat(spec: Omit<Stat, 'expr'>): StatBuilder {
+  return (
+    common(new StatBuilder(), { height: 4, ...spec })
+      .graphMode(BigValueGraphMode.None)
+      .colorMode(BigValueColorMode.Value)
+      // Names above the values, because next to them they become too small to read.
+      .wideLayout(false)
+      .reduceOptions(new ReduceDataOptionsBuilder().calcs(['lastNotNull']).values(false).fields(''))
+  );
+}
+
 /** One number, or one per series, at the end of the time range. */
 export function stat({ expr, legend, shown, ...spec }: Stat): StatBuilder {
-  const panel = common(new StatBuilder(), { height: 4, ...spec })
-    .graphMode(BigValueGraphMode.None)
-    .colorMode(BigValueColorMode.Value)
-    // Names above the values, because next to them they become too small to read.
-    .wideLayout(false)
-    .reduceOptions(new ReduceDataOptionsBuilder().calcs(['lastNotNull']).values(false).fields(''))
-    .withTarget(
-      query('A', expr)
-        .instant()
-        // Grafana shows this name only if there are several values.
-        .legendFormat(legend ?? '{{cluster}}'),
-    );
+  const panel = emptyStat(spec).withTarget(
+    query('A', expr)
+      .instant()
+      // Grafana shows this name only if there are several values.
+      .legendFormat(legend ?? '{{cluster}}'),
+  );
   if (legend !== undefined) panel.textMode(BigValueTextMode.ValueAndName);
   return shown === undefined ? panel : panel.mappings(mappings(shown, spec.hasFractions));
 }
 
+interface Named {
+  /** It may hold labels: `{{pod}}`. */
+  readonly name: string;
+  readonly expr: string;
+}
+
+type Several<Value> = Omit<Stat, 'expr'> & { readonly values: readonly Value[] };
+
+/** The numbers of several queries, each with its name. */
+export function statRow({ values, ...spec }: Several<Named>): StatBuilder {
+  const panel = emptyStat(spec).textMode(BigValueTextMode.ValueAndName).orientation(VizOrientation.Vertical);
+  for (const [i, { name, expr }] of values.entries())
+    panel.withTarget(query(refIdAt(i), expr).instant().legendFormat(name));
+  return panel;
+}
+
+/** A tile with a text for each query that has an answer. */
+export function tileRow({ values, ...spec }: Several<Named & Shown[string]>): StatBuilder {
+  const numbered = values.map(({ name, expr }, i) => ({ name, expr: `0 * (${expr}) + ${i}` }));
+  return statRow({ ...spec, values: numbered })
+    .mappings(mappings(filled(Object.fromEntries(values.entries()))))
+    .colorMode(BigValueColorMode.BackgroundSolid)
+    .thresholds(thresholds('plain', fillOf));
+}
+
+const filled = (shown: Shown): Shown =>
+  Object.fromEntries(
+    Object.entries(shown).map(([value, { text, color }]) => [value, { text, color: fillOf(color) }]),
+  );
+
 /** Its color fills the panel. */
 export function tile({ shown, ...spec }: Stat): StatBuilder {
-  const filled = Object.entries(shown ?? {}).map(([value, { text, color }]) => [
-    value,
-    { text, color: fillOf(color) },
-  ]);
-  return stat({ ...spec, ...(shown && { shown: Object.fromEntries(filled) }) })
+  return stat({ ...spec, ...(shown && { shown: filled(shown) }) })
     .colorMode(BigValueColorMode.BackgroundSolid)
     .thresholds(thresholds(spec.level ?? 'plain', fillOf));
 }
@@ -54,7 +85,7 @@ export const textSizes = (namePixels: number, valuePixels: number): VizTextDispl
 
 /** A tile for each series, one below the other, in the order of the query. */
 export function tileList(spec: Stat): StatBuilder {
-  return tile(spec).orientation(VizOrientation.Horizontal).text(textSizes(18, 22));
+  return tile(spec).orientation(VizOrientation.Horizontal).text(textSizes(16, 20));
 }
 
 /** The value of a label. Grafana does not show `noValue` in this mode, so a series has that text. */

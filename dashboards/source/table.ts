@@ -2,8 +2,8 @@ import { TableSortByFieldStateBuilder } from '@grafana/grafana-foundation-sdk/co
 import type { DynamicConfigValue } from '@grafana/grafana-foundation-sdk/dashboard';
 import { PanelBuilder } from '@grafana/grafana-foundation-sdk/table';
 import type { DataLink } from './links.ts';
-import { type Level, mappings, type Shown, steps } from './look.ts';
-import { common, fixedColor, type PanelSpec, tableQuery } from './panels.ts';
+import { type Level, mappings, ratioNames, type Shown, steps } from './look.ts';
+import { common, type PanelSpec, refIdAt, tableQuery } from './panels.ts';
 
 interface ColumnLook {
   readonly links?: readonly DataLink[];
@@ -22,8 +22,9 @@ interface ValueColumn extends ColumnLook {
   readonly expr: string;
   readonly unit?: string;
   readonly level?: Level;
-  /** Draws the value as a bar. */
-  readonly barColor?: string;
+  readonly decimals?: number;
+  /** Draws the value as a bar, which is full at this value. */
+  readonly fullBar?: number;
 }
 
 /** By title, from left to right. All queries share the labels that name a row; each may add others of its own. */
@@ -74,23 +75,34 @@ const labelsRefId = (index: number): string => `Labels${index + 1}`;
 function pixelsOf(title: string, column: LabelColumn | ValueColumn): number | undefined {
   if (column.pixels !== undefined) return column.pixels;
   if (!isValue(column)) return labelPixels[column.label];
-  return column.barColor === undefined
+  return column.fullBar === undefined
     ? Math.max(column.unit === undefined && !column.shown ? 70 : 90, 22 + 7 * title.length)
     : undefined;
 }
 
-function barLook(color: string): DynamicConfigValue[] {
+function barLook(full: number): DynamicConfigValue[] {
   return [
     { id: 'custom.cellOptions', value: { type: 'gauge', mode: 'basic', valueDisplayMode: 'text' } },
     { id: 'min', value: 0 },
-    { id: 'fieldMinMax', value: true },
-    fixedColor(color),
+    { id: 'max', value: full },
+    { id: 'color', value: { mode: 'thresholds' } },
   ];
 }
+
+/** Peak / request as a bar. */
+export const ratioColumn = (expr: string): Columns[string] => ({
+  expr,
+  unit: 'percentunit',
+  decimals: 0,
+  level: 'ofRequest',
+  shown: ratioNames,
+  fullBar: 3,
+});
 
 function lookOf(title: string, column: LabelColumn | ValueColumn): DynamicConfigValue[] {
   const { shown, links } = column;
   const level = isValue(column) ? column.level : undefined;
+  const isBar = isValue(column) && column.fullBar !== undefined;
   const pixels = pixelsOf(title, column);
   return [
     // Otherwise, Grafana prints the panel's `noValue` text in each empty cell.
@@ -98,18 +110,18 @@ function lookOf(title: string, column: LabelColumn | ValueColumn): DynamicConfig
     ...(isValue(column)
       ? [
           { id: 'unit', value: column.unit ?? 'none' },
-          { id: 'decimals', value: column.unit === undefined ? 0 : 1 },
+          { id: 'decimals', value: column.decimals ?? (column.unit === undefined ? 0 : 1) },
         ]
       : [
           { id: 'custom.filterable', value: true },
           { id: 'custom.wrapText', value: (pixels ?? leastPixels) >= leastWrappedPixels },
         ]),
     ...(level === undefined ? [] : [{ id: 'thresholds', value: { mode: 'absolute', steps: steps(level) } }]),
-    ...(shown === undefined && level === undefined
+    ...(isBar || (shown === undefined && level === undefined)
       ? []
       : [{ id: 'custom.cellOptions', value: { type: 'color-text' } }]),
     ...(shown === undefined ? [] : [{ id: 'mappings', value: mappings(shown, column.hasFractions) }]),
-    ...(isValue(column) && column.barColor !== undefined ? barLook(column.barColor) : []),
+    ...(isValue(column) && column.fullBar !== undefined ? barLook(column.fullBar) : []),
     ...(links === undefined ? [] : [{ id: 'links', value: links }]),
     pixels === undefined
       ? { id: 'custom.minWidth', value: leastPixels }
@@ -122,7 +134,7 @@ export function table({ columns, labels = [], sortBy, descending = false, ...spe
   // Absent if the store has no such label.
   const all = Object.entries<LabelColumn | ValueColumn>({ Cluster: { label: 'cluster' }, ...columns });
   const queries = all.filter(([, column]) => isValue(column)).map(([title]) => title);
-  const refIdOf = (title: string): string => String.fromCharCode(65 + queries.indexOf(title));
+  const refIdOf = (title: string): string => refIdAt(queries.indexOf(title));
   // Grafana calls a value `Value` if only one query has an answer; the first one always has.
   const names = all.flatMap(([title, column]): (readonly [field: string, title: string])[] => {
     if (!isValue(column)) return [[column.label, title]];

@@ -3,7 +3,7 @@ import { clusterText, endMs, makeSystemCluster, runningPods } from '../../bench/
 import { queriesOf, repeatedSeries } from '../../bench/system/dashboards.ts';
 import type { SystemFigures } from '../../bench/system/measure.ts';
 import { judgeSystem, systemTables } from '../../bench/system/verdicts.ts';
-import { type Board, readBoards } from '../dashboards/store.ts';
+import { type Board, choices, readBoards } from '../dashboards/store.ts';
 
 describe('the cluster', () => {
   const cluster = makeSystemCluster(600);
@@ -30,7 +30,13 @@ describe('the dashboards', () => {
     ['as many points as their panel allows', workloads, 3_600],
     ['otherwise a point per pixel', withoutLimits, 315],
   ])('are queried over their default range, with %s', (_what, board, step) => {
-    const queries = queriesOf(board);
+    const queries = queriesOf(board, {
+      ...choices,
+      patterns: '',
+      full_patterns: '',
+      other_pods: '',
+      leaking_pods: '',
+    });
     const end = endMs / 1000;
     expect(queries.map(({ times }) => times)).toContainEqual({ start: end - 7 * 86_400, end, step });
     expect(queries.filter(({ query }) => /\$[a-z_]/.test(query))).toEqual([]);

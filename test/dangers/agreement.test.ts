@@ -90,10 +90,9 @@ test.each([false, true])(
     );
     onTestFinished(() => prometheus.stop());
     for (const [i, snapshot] of clusters.entries()) {
-      const shown = async (title: string) => {
-        const series = await seriesInPanel({ prometheus, endSeconds: Math.ceil(timeMs / 1000) }, title, {
-          cluster: `c${i}`,
-        });
+      const shown = async (title: string, query = 0) => {
+        const store = { prometheus, endSeconds: Math.ceil(timeMs / 1000) };
+        const series = await seriesInPanel(store, title, { cluster: `c${i}` }, query);
         return series.map(({ metric, samples }) => ({ metric, value: Number(samples[0]?.[1]) }));
       };
       const api = await startApi(snapshot);
@@ -113,9 +112,15 @@ test.each([false, true])(
       ).toEqual(
         first.length > 0 ? first : [[unknownNodes.length > 0 ? 'unknown' : 'fine', expect.any(String)]],
       );
-      const all = (await shown('All dangers')).sort((a, b) => a.value - b.value);
+      const all = [...(await shown('Dangers of nodes')), ...(await shown('Dangers of workloads'))];
       expect(
-        all.map(({ metric }) => [metric.subject?.trim().replace(' ', '/'), metric.cause, metric.step]),
+        all
+          .sort((a, b) => a.value - b.value)
+          .map(({ metric: { node, namespace, workload, cause, step } }) => [
+            node ?? `${namespace}/${workload}`,
+            cause,
+            step,
+          ]),
       ).toEqual(dangers.map(({ subject, cause, step }) => [subject, cause.name, step?.command]));
       for (const [title, count] of [
         ['Critical now', dangerCounts.now],
@@ -124,7 +129,7 @@ test.each([false, true])(
         const isUnknown = count === 0 && unknownNodes.length === nodes.length;
         expect((await shown(title))[0]?.value, title).toBe(isUnknown ? undefined : count);
       }
-      const tiles = await shown('Nodes, worst first (up to 20)');
+      const tiles = await shown('Nodes, worst first');
       const listed = [...new Set(dangers.flatMap(({ node, workload }) => (workload ? [] : [node])))];
       for (const state of Object.keys(states).map(Number)) {
         const names = tiles
@@ -133,18 +138,17 @@ test.each([false, true])(
         const ordered = listed.filter((node) => names.includes(node ?? ''));
         expect(names.slice(0, ordered.length)).toEqual(ordered);
       }
+      const wanted = nodes.map(
+        ({ node, state }) =>
+          [node, unknownNodes.some((one) => one.node === node) ? 'unknown' : state] as const,
+      );
       expect(
         new Map(
           tiles.map(({ metric, value }) => [metric.node, states[Math.floor(value)]?.text.toLowerCase()]),
         ),
-      ).toEqual(
-        new Map(
-          nodes.map(({ node, state }) => [
-            node,
-            unknownNodes.some((one) => one.node === node) ? 'unknown' : state,
-          ]),
-        ),
-      );
+      ).toEqual(new Map(wanted.filter(([, state]) => state !== 'fine')));
+      const [fine] = await shown('Nodes, worst first', 1);
+      expect(fine?.value ?? 0).toBe(wanted.filter(([, state]) => state === 'fine').length);
     }
   },
 );

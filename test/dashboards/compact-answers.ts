@@ -4,7 +4,18 @@ import { diskNode } from '../../demo/cluster/disk-incident.ts';
 import { alertsOf, defaultRuleSettings } from '../../src/alerts/rules.ts';
 import { tuned } from '../../src/alerts/tuning.ts';
 import { compareText } from '../../src/foundation/text.ts';
-import { ask, choices, inCompact, readBoards, type Series, type Store, type Target } from './store.ts';
+import {
+  ask,
+  type Board,
+  choices,
+  choicesFor,
+  inCompact,
+  readBoards,
+  type Series,
+  type Store,
+  type Target,
+  withHidden,
+} from './store.ts';
 
 /** Panels that list fewer pods with the compact setting, with their order and the number of first rows that must match. */
 const lists: Readonly<
@@ -55,16 +66,17 @@ export function compactAnswers(storeOf: () => Store): void {
   test.each([
     ['cluster.json', choices.node],
     ['workloads.json', choices.node],
+    ['workload.json', choices.node],
     ...[caseNodes.underPressure, caseNodes.seed, diskNode].map((node) => ['node.json', node]),
   ])('%s gives the same answers, or the same first rows (%s)', async (file, node) => {
-    for (const { title, targets = [] } of boards.get(file)?.panels ?? []) {
+    const board = boards.get(file) as Board;
+    const chosen = await withHidden(storeOf(), board, { ...choicesFor(board), node });
+    for (const { title, targets = [] } of board.panels) {
       if (histories.includes(title)) continue;
       // The others read the same series in both settings, and `topk` would take any of those that are tied.
       if (!targets.some(({ expr }) => /evictrank_(pod_|node_disk_eviction_rank)/.test(expr))) continue;
-      const answers = await Promise.all(
-        targets.map(({ expr }) => both({ expr, instant: true }, { ...choices, node })),
-      );
-      const list = lists[title];
+      const answers = await Promise.all(targets.map(({ expr }) => both({ expr, instant: true }, chosen)));
+      const list = file === 'workload.json' ? undefined : lists[title];
       const [sorting = []] = answers[targets.findIndex(({ refId }) => refId === list?.by)] ?? [];
       const sign = list?.first === 'lowest' ? 1 : -1;
       const sorted = sorting.toSorted((a, b) => sign * (lastValue(a) - lastValue(b)));

@@ -1,5 +1,4 @@
 import { readFileSync } from 'node:fs';
-import { createRequire } from 'node:module';
 import { afterAll, beforeAll, describe, expect, onTestFinished, test } from 'vitest';
 import { generateFiles } from '../../dashboards/source/generation.ts';
 import { colors, fillOf } from '../../dashboards/source/look.ts';
@@ -7,33 +6,19 @@ import { caseNodes } from '../../demo/cluster/demo-nodes.ts';
 import { diskNode } from '../../demo/cluster/disk-incident.ts';
 import { nodeDanger } from '../../src/answers/nearest-threat.ts';
 import { compareText } from '../../src/foundation/text.ts';
-import { countQosInversions } from '../../src/ranking/qos-classes.ts';
 import { isDanger } from '../../src/ranking/worst-signal.ts';
 import { metrics } from '../../src/service/metrics/catalogue.ts';
 import { renderSnapshot } from '../../src/service/metrics/render.ts';
+import { workloadsWithPods } from '../../src/service/metrics/sum-gauges.ts';
 import { testFirstRelease } from '../alerts/first-release.ts';
 import { startPrometheusWith } from '../support/prometheus.ts';
 import { compactAnswers } from './compact-answers.ts';
 import { scrapedSeries } from './exported-history.ts';
-import { framesFor } from './frames.ts';
+import { historyAnswers } from './history-answers.ts';
 import { ownQueries } from './own-queries.ts';
+import { planAnswers } from './plan-answers.ts';
+import { boards, grafana, panelOf, panelsOf, rowsAt, textsOf, valuesAt, variablesOf } from './shown.ts';
 import { answersOf, ask, choices, type Panel, readBoards, type Store, startStore } from './store.ts';
-
-// Grafana reads the language of the browser; Node 20 has no `navigator`.
-if (!('navigator' in globalThis)) {
-  Object.defineProperty(globalThis, 'navigator', { value: { languages: ['en'], language: 'en' } });
-}
-// The CommonJS build, because the other one imports names that Node doesn't find in its dependencies.
-const grafana = createRequire(import.meta.url)('@grafana/data') as typeof import('@grafana/data');
-
-const boards = readBoards();
-const panelsOf = (file: string) => (boards.get(file)?.panels ?? []).filter(({ type }) => type !== 'row');
-
-function panelOf(file: string, title: string): Panel {
-  const panel = panelsOf(file).find((one) => one.title === title);
-  if (panel === undefined) throw new Error(`${file} has no panel "${title}"`);
-  return panel;
-}
 
 describe('the committed dashboards', () => {
   test('match dashboards/source (npm run build:dashboards)', () => {
@@ -57,13 +42,36 @@ describe('the committed dashboards', () => {
     }
   });
 
+  // At 1920 × 1080, Grafana's header and the variables leave 24 grid rows.
   test.each([
-    ['cluster.json', ['Critical now', 'Dangers', 'Nodes, worst first (up to 20)', 'Data age']],
-    ['node.json', ['State', 'Cause', 'Next pod', 'Disk by pod', 'Memory by pod', 'Data age']],
-    ['workloads.json', ['Requested', 'Requests and usage', 'Requests to raise', 'Data age']],
-  ])('%s has its answer within the first 20 grid rows', (file, titles) => {
-    const first = panelsOf(file).filter(({ gridPos: { y, h } }) => y + h <= 20);
-    expect(first.map(({ title }) => title)).toEqual(expect.arrayContaining(titles));
+    [
+      'cluster.json',
+      ['Dangers', 'Nodes, worst first', 'First in line on each node', 'Evictions and OOM kills'],
+    ],
+    ['node.json', ['State', 'Cause', 'Next pod', 'Disk by pod', 'Memory by pod']],
+    [
+      'workloads.json',
+      ['To add', 'To free', 'Peak against request', 'Peak / request by hour, for the 8 highest'],
+    ],
+    [
+      'workload.json',
+      ['Step to take', 'Usage of each pod', 'Rank of its pods on their nodes', 'Pods in each group'],
+    ],
+  ])('%s has its answer on one screen, and all else in collapsed rows', (file, titles) => {
+    const collapsed = boards.get(file)?.panels.flatMap(({ panels = [] }) => panels);
+    const open = panelsOf(file).filter((panel) => !collapsed?.includes(panel));
+    expect(open.map(({ title }) => title)).toEqual(expect.arrayContaining([...titles, 'Data age']));
+    expect(Math.max(...open.map(({ gridPos: { y, h } }) => y + h))).toBeLessThanOrEqual(22);
+  });
+
+  test('link every name of a workload to its dashboard', () => {
+    const columns = [...boards.keys()]
+      .flatMap(panelsOf)
+      .flatMap(({ fieldConfig }) => fieldConfig.overrides)
+      .map((override) => JSON.stringify(override))
+      .filter((text) => text.includes('"options":"Workload"'));
+    expect(columns).toHaveLength(4);
+    for (const column of columns) expect(column).toContain('/d/evictrank-workload?');
   });
 
   test('give neither red nor green to a line or a missing number', () => {
@@ -155,6 +163,10 @@ describe('the committed dashboards', () => {
       metrics.podDanger,
       metrics.nodeDanger,
       metrics.nodeDangerDistance,
+      metrics.workloadTotalExcess,
+      metrics.qosInversions,
+      // The service reads this one back after a restart.
+      metrics.endsKnown,
       metrics.nodeTotalUsage,
       metrics.compact,
     ];
@@ -189,6 +201,18 @@ describe('the committed dashboards', () => {
 const emptyByDesign: Readonly<Record<string, string>> = {
   'cluster.json, variable cluster': 'the store holds one cluster and no label says which',
   'cluster.json, Headroom over time, E': 'four nodes come close',
+  'cluster.json, Evictions and OOM kills, C': 'every killed container restarts; history-answers.ts has a Job',
+  'cluster.json, Dangers of nodes, C': 'no node is on its way to a threshold',
+  'workload.json, OOM kills without restart': 'its containers restart',
+  'workload.json, Evictions': 'history-answers.ts chooses a workload that was evicted',
+  ...Object.fromEntries(
+    ['B', 'C', 'E', 'F', 'G', 'H', 'I'].map((id) => [
+      `workload.json, Step to take, ${id}`,
+      'it has one status; plan-answers.ts has others',
+    ]),
+  ),
+  'workload.json, Pods in each group, A': 'its pods have stats',
+  'workload.json, Pods in each group, D': 'its pods can be evicted',
   'node.json, Disk by pod, B': 'tied with A',
   'node.json, Disk by pod, C': 'tied with A',
   'node.json, Disk by pod, E': 'tied with D',
@@ -217,24 +241,19 @@ describe('on a real Prometheus with the demo cluster', () => {
       targets.map((target) => ({ ...target, place: `${title}, ${target.refId}` })),
     );
     const empty: string[] = [];
+    const chosen = await variablesOf(store, file);
     for (const query of [...variables, ...marks, ...targets]) {
       const place = `${file}, ${query.place}`;
-      if ((await ask(store, query)).length === 0 && !(place in emptyByDesign)) empty.push(place);
+      if ((await ask(store, query, chosen)).length === 0 && !(place in emptyByDesign)) empty.push(place);
     }
     expect(empty).toEqual([]);
   });
 
-  /** The text of each cell by column, formatted by Grafana's own code. */
-  async function shown(panel: Panel, chosen?: Record<string, string>, from = store) {
-    const answers = await answersOf(from, panel, chosen);
-    const [frame, ...others] = await framesFor(grafana, panel, { answers, theme: grafana.createTheme() });
+  /** The text of each cell by column. */
+  async function shown(panel: Panel, chosen?: Record<string, string>) {
+    const answers = await answersOf(store, panel, chosen);
+    const [columns = [], ...others] = await textsOf(panel, answers);
     expect(others).toEqual([]);
-    const columns = (frame?.fields ?? []).map((field): [string, string[]] => [
-      grafana.getFieldDisplayName(field, frame),
-      field.values.map((value) =>
-        grafana.formattedValueToString(field.display?.(value) ?? { text: String(value) }),
-      ),
-    ]);
     return {
       columns: Object.fromEntries(columns),
       rows: Math.max(...answers.map(({ series }) => series.length)),
@@ -246,8 +265,8 @@ describe('on a real Prometheus with the demo cluster', () => {
   );
   test.each(tables.filter(([file, title]) => !(`${file}, ${title}, A` in emptyByDesign)))(
     '%s: the table "%s" has one row per subject, and its columns in order',
-    async (_, _title, panel) => {
-      const { columns, rows } = await shown(panel);
+    async (file, _title, panel) => {
+      const { columns, rows } = await shown(panel, await variablesOf(store, file));
       const { indexByName = {}, renameByName = {} } = panel.transformations?.at(-1)?.options ?? {};
       const wanted = Object.keys(indexByName).map((field) => (renameByName as Record<string, string>)[field]);
       expect(Object.keys(columns)).toEqual([...new Set(wanted)].filter((title) => title !== 'Cluster'));
@@ -255,13 +274,8 @@ describe('on a real Prometheus with the demo cluster', () => {
     },
   );
 
-  async function rowsOf(file: string, title: string, from = store, node: string = choices.node) {
-    const panel = panelOf(file, title);
-    const columns = Object.entries((await shown(panel, { ...choices, node }, from)).columns);
-    return (columns[0]?.[1] ?? []).map((_, row) =>
-      Object.fromEntries(columns.map(([name, cells]) => [name, cells[row]])),
-    );
-  }
+  const rowsOf = (file: string, title: string, from = store, node: string = choices.node) =>
+    rowsAt(from, { file, title, choice: { node } });
 
   test('the table of pods has every ranked pod with a peak, with both ranks', async () => {
     const rows = await rowsOf('workloads.json', 'Pods');
@@ -281,48 +295,75 @@ describe('on a real Prometheus with the demo cluster', () => {
     });
   });
 
-  test('workloads that are never evicted have their own list', async () => {
-    const names = async (title: string) => (await rowsOf('workloads.json', title)).map((row) => row.Workload);
-    expect(await names('Never evicted')).toContain('kube-proxy');
-    for (const title of ['Requests to raise', 'Requests to lower'])
-      expect(await names(title)).not.toContain('kube-proxy');
+  test('each workload has its ratio, class, worst group and best rank, and no node is listed as one', async () => {
+    const rows = await rowsOf('workloads.json', 'Peak against request');
+    const listed = workloadsWithPods(store.snapshot).filter(
+      ({ summary }) => summary.workload.kind !== 'Node',
+    );
+    expect(listed.length).toBeLessThan(store.snapshot.workloads.length);
+    expect(rows).toHaveLength(listed.length);
+    for (const { summary, pods } of listed) {
+      const { workload, peakBytes, requestBytes } = summary;
+      const row = rows.find((one) => one.Namespace === workload.namespace && one.Workload === workload.name);
+      const ranks = pods.flatMap(({ now }) => now.rank ?? []);
+      const ratio = requestBytes ? `${Math.round((100 * Number(peakBytes)) / requestBytes)}%` : 'No request';
+      expect(row, workload.name).toMatchObject({
+        'Peak / request': peakBytes === undefined || requestBytes === undefined ? '–' : ratio,
+        'QoS class': pods[0]?.pod.qosClass ?? '–',
+        'Best rank': ranks.length > 0 ? `${Math.min(...ranks)}` : '–',
+      });
+      expect(row?.Group === 'Over request').toBe(pods.some(({ now }) => now.group === 'exceeds_request'));
+    }
   });
+
+  test('Cluster has the first pod of each node, with its ratio, class, group and rank', async () => {
+    const rows = await rowsOf('cluster.json', 'First in line on each node');
+    const ranked = store.snapshot.nodes.filter(({ podCounts }) => podCounts.firstToGo !== undefined);
+    expect(new Set(rows.map(({ Node }) => Node))).toEqual(new Set(ranked.map(({ node }) => node.name)));
+    expect(rows.find(({ Node }) => Node === caseNodes.seed)).toMatchObject({
+      Pod: 'log-shipper',
+      'Evicted after': '822.0 MiB',
+      'Peak / request': '–',
+      'QoS class': 'BestEffort',
+      Group: 'Over request',
+      'Memory rank': '1',
+    });
+    expect(rows.find(({ Node }) => Node === diskNode)).toMatchObject({
+      Pod: 'report-scratch',
+      'Evicted after': 'now',
+      Signal: 'imagefs.available',
+      'Peak / request': expect.stringMatching(/^7\d%$/),
+    });
+  });
+
+  test('two replicas count an eviction once, and only the newer one names the dangers', async () => {
+    const of = (instance: string, name: string, values: number[], labels = {}) => ({
+      labels: { __name__: name, job: 'evictrank', instance, ...labels },
+      timesMs: values.map((_, i) => 1000 * (store.endSeconds - 60 * (values.length - 1 - i))),
+      values,
+    });
+    const prometheus = await startPrometheusWith(
+      ['older', 'newer'].flatMap((instance, i) => [
+        of(instance, metrics.clusterUp.name, [1]),
+        of(instance, metrics.lastRefreshTimestamp.name, [store.endSeconds - 30 + i]),
+        of(instance, metrics.dangerHeadline.name, [i === 0 ? 61 : 31], { text: instance }),
+        of(instance, metrics.evictions.name, [...Array(60).fill(0), ...Array(60).fill(3)], { rank: '1' }),
+      ]),
+    );
+    onTestFinished(() => prometheus.stop());
+    const shownBy = (file: string, title: string) => valuesAt({ ...store, prometheus }, { file, title });
+    expect(await shownBy('cluster.json', 'Dangers')).toEqual({ newer: 'Last hour' });
+    expect(await shownBy('evictrank-itself.json', 'Evictions by previous rank')).toEqual({ 'Rank 1': '3' });
+  });
+
+  describe('the plan of the review', () => planAnswers(() => store));
+
+  describe('the graphs of the week', () => historyAnswers(() => store));
 
   /** The name and the values of a stat. */
   async function statOf(file: string, title: string, node = diskNode) {
     return Object.entries((await shown(panelOf(file, title), { ...choices, node })).columns).at(-1);
   }
-
-  test('counts the pods by QoS class and group, and those whose class misleads', async () => {
-    const { nodes } = store.snapshot;
-    const grouped = nodes.flatMap(({ pods }) => pods).filter(({ now }) => now.group !== undefined);
-    const rows = await rowsOf('workloads.json', 'QoS class against group');
-    expect(rows.reduce((sum, row) => sum + Number(row.Pods), 0)).toBe(grouped.length);
-    const over = grouped.filter(
-      ({ pod, now }) => pod.qosClass === 'Burstable' && now.group === 'exceeds_request',
-    );
-    expect(rows).toContainEqual({ Group: 'Over request', 'QoS class': 'Burstable', Pods: `${over.length}` });
-    const misled = nodes.reduce((sum, node) => sum + (countQosInversions(node) ?? 0), 0);
-    expect(misled).toBeGreaterThan(0);
-    expect((await statOf('workloads.json', 'Pods ahead of a lower class, cluster-wide'))?.[1]).toEqual([
-      `${misled}`,
-    ]);
-  });
-
-  test('the requests to add and to free are those of the recommendations', async () => {
-    const changes = store.snapshot.workloads.map(
-      (one) => (Number(one.recommendedRequestBytes) - Number(one.requestBytes)) * one.replicas,
-    );
-    for (const [title, sign] of [
-      ['To add', 1],
-      ['To free', -1],
-    ] as const) {
-      const [answer] = await answersOf(store, panelOf('workloads.json', title));
-      expect(answer?.series[0]?.samples[0]?.[1]).toBe(
-        changes.reduce((sum, bytes) => sum + Math.max(0, sign * bytes || 0), 0),
-      );
-    }
-  });
 
   test.each(['Cause', 'Next pod'])('the name in "%s" is not blank without data', async (title) => {
     expect((await statOf('node.json', title, 'gone'))?.[0]).toBe('None known');
@@ -350,7 +391,11 @@ describe('on a real Prometheus with the demo cluster', () => {
       every({ __name__: metrics.nodeComplete.name, node: 'a' }, (ago) => (ago < 2 ? 1 : undefined)),
     ]);
     onTestFinished(() => prometheus.stop());
-    const [answer] = await answersOf({ ...store, prometheus }, panelOf('cluster.json', 'Evictions'));
+    const [answer] = await answersOf(
+      { ...store, prometheus },
+      panelOf('cluster.json', 'Evictions and OOM kills'),
+      { ...choices, killed_pods: '' },
+    );
     expect(answer?.series[0]?.samples.map(([, value]) => value).filter(Boolean)).toEqual([1, 2, 4]);
   });
 
@@ -443,10 +488,13 @@ describe('on a real Prometheus with the demo cluster', () => {
 
     test.each([
       ['workloads.json', 'Pods'],
-      ['workloads.json', 'Requests to raise'],
-      ['workloads.json', 'Never evicted'],
+      ['workloads.json', 'Peak against request'],
+      ['workloads.json', 'The plan'],
+      ['workload.json', 'Pods'],
+      ['cluster.json', 'First in line on each node'],
       ['cluster.json', 'Nodes'],
-      ['cluster.json', 'All dangers'],
+      ['cluster.json', 'Dangers of nodes'],
+      ['cluster.json', 'Dangers of workloads'],
       ['node.json', 'Next in line'],
       ['node.json', 'Order for memory'],
     ])('%s: "%s" has each row once per cluster', async (file, title) => {
@@ -456,12 +504,13 @@ describe('on a real Prometheus with the demo cluster', () => {
       expect(lines(await rowsOf(file, title, twins))).toEqual(lines(expected));
     });
 
-    test.each(['workloads.json', 'cluster.json', 'node.json'])(
+    test.each(['workloads.json', 'workload.json', 'cluster.json', 'node.json'])(
       '%s names every series differently',
       async (file) => {
+        const chosen = await variablesOf(twins, file);
         for (const { title, targets } of panelsOf(file)) {
           for (const { expr, legendFormat } of targets) {
-            const series = await ask(twins, { expr, instant: true });
+            const series = await ask(twins, { expr, instant: true }, chosen);
             const names = series.map(
               ({ metric }) =>
                 legendFormat?.replaceAll(/\{\{(\w+)\}\}/g, (_, label) => metric[label] ?? '') ??

@@ -37,7 +37,7 @@ function tableFrame({ FieldType }: Grafana, { target, series }: Answer, queries:
   };
 }
 
-function seriesFrames({ FieldType }: Grafana, { target, series }: Answer): DataFrame[] {
+function seriesFrames({ FieldType }: Grafana, { target, series, stepSeconds }: Answer): DataFrame[] {
   return series.map(({ metric, samples }) => {
     const name = (target.legendFormat ?? '')
       .replace(/\{\{(\w+)\}\}/g, (_, label) => metric[label] ?? '')
@@ -50,7 +50,8 @@ function seriesFrames({ FieldType }: Grafana, { target, series }: Answer): DataF
         {
           name: 'Time',
           type: FieldType.time,
-          config: {},
+          // From it, graphs know where samples are missing.
+          config: stepSeconds === undefined ? {} : { interval: 1000 * stepSeconds },
           values: samples.map(([seconds]) => seconds * 1000),
         },
         {

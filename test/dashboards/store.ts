@@ -4,8 +4,9 @@ import { fileURLToPath } from 'node:url';
 import { seriesOf } from '../../demo/cluster/cluster-series.ts';
 import { buildDemoCluster } from '../../demo/cluster/demo-cluster.ts';
 import { caseNodes } from '../../demo/cluster/demo-nodes.ts';
+import type { DemoCluster } from '../../demo/cluster/description.ts';
 import { withDiskIncident } from '../../demo/cluster/disk-incident.ts';
-import { hourMs, minuteMs } from '../../demo/cluster/units.ts';
+import { hourMs, minuteMs, weekMs } from '../../demo/cluster/units.ts';
 import type { PrometheusServerOptions } from '../../demo/prometheus-server.ts';
 import { remoteWrite } from '../../demo/remote-write.ts';
 import type { Snapshot } from '../../src/ranking/snapshot.ts';
@@ -26,6 +27,10 @@ export interface Panel {
   };
   readonly targets: readonly Target[];
   readonly maxDataPoints?: number;
+  readonly interval?: string;
+  readonly timeFrom?: string;
+  /** Those of a collapsed row. */
+  readonly panels?: readonly Panel[];
   readonly transformations?: readonly {
     readonly id: string;
     readonly options: Readonly<Record<string, object>>;
@@ -41,14 +46,19 @@ export interface Target {
   readonly legendFormat?: string;
 }
 
+interface Variable {
+  readonly name: string;
+  readonly query: string | { readonly query: string };
+  readonly regex?: string;
+}
+
 export interface Board {
   readonly uid: string;
   readonly title: string;
   readonly time: { readonly from: string };
-  readonly templating: {
-    readonly list: readonly { readonly name: string; readonly query: string | { readonly query: string } }[];
-  };
+  readonly templating: { readonly list: readonly Variable[] };
   readonly annotations: { readonly list?: readonly { readonly name: string; readonly expr: string }[] };
+  /** Each collapsed row is followed by its panels. */
   readonly panels: readonly Panel[];
 }
 
@@ -58,7 +68,10 @@ const folder = fileURLToPath(new URL('../../dashboards/', import.meta.url));
 export function readBoards(subfolder = ''): ReadonlyMap<string, Board> {
   const files = readdirSync(join(folder, subfolder)).filter((name) => name.endsWith('.json'));
   return new Map(
-    files.map((file) => [file, JSON.parse(readFileSync(join(folder, subfolder, file), 'utf8')) as Board]),
+    files.map((file) => {
+      const board = JSON.parse(readFileSync(join(folder, subfolder, file), 'utf8')) as Board;
+      return [file, { ...board, panels: board.panels.flatMap((panel) => [panel, ...(panel.panels ?? [])]) }];
+    }),
   );
 }
 
@@ -71,6 +84,7 @@ export interface Series {
 export interface Answer {
   readonly target: Target;
   readonly series: readonly Series[];
+  readonly stepSeconds?: number | undefined;
 }
 
 export interface Store {
@@ -78,39 +92,53 @@ export interface Store {
   readonly endSeconds: number;
   /** Of the last refresh. */
   readonly snapshot: Snapshot;
+  readonly cluster: DemoCluster;
 }
 
 const stepMs = 4 * minuteMs;
-export const historyHours = 2;
+const historyHours = 2;
 
 /** The store also has the metrics of `--metrics.compact`, under other names. This makes a query read them. */
 export const inCompact = (expr: string): string => expr.replaceAll(/\bevictrank_/g, 'compact_evictrank_');
 
-/** A real Prometheus with a day of the demo cluster, and two hours of evictrank's metrics about it. */
+interface StoreOptions extends PrometheusServerOptions {
+  readonly nowMs?: number;
+  /** With a week of the cluster and the default window. Otherwise, both are about a day. */
+  readonly hasWeek?: boolean;
+  /** For how long evictrank has run. Before the last six hours, it refreshed only once an hour. */
+  readonly installedMs?: number;
+}
+
+/** A real Prometheus with the demo cluster, and evictrank's metrics about it. */
 export async function startStore({
   // A whole second, so that queries at the end see the last refresh.
   nowMs = Math.floor(Date.now() / 1000) * 1000,
+  hasWeek = false,
+  installedMs = historyHours * hourMs,
   ...options
-}: PrometheusServerOptions & { readonly nowMs?: number } = {}): Promise<Store> {
+}: StoreOptions = {}): Promise<Store> {
   // All cases, with few ordinary pods.
   const cluster = withDiskIncident(buildDemoCluster({ nowMs, nodes: 16, pods: 1 }));
+  const windowMs = hasWeek ? weekMs : 25 * hourMs;
   const prometheus = await startPrometheusWith(
     seriesOf(cluster, {
-      startMs: nowMs - 30 * hourMs,
+      startMs: nowMs - windowMs - 5 * hourMs,
       endMs: nowMs,
       usageStepMs: stepMs,
-      recentMs: (historyHours + 1) * hourMs,
+      recentMs: Math.max(installedMs, historyHours * hourMs) + hourMs,
     }),
     options,
   );
-  const steps = (historyHours * hourMs) / stepMs;
-  const timesMs = Array.from({ length: steps + 1 }, (_, step) => nowMs - (steps - step) * stepMs);
-  const exported = await exportedHistory(prometheus.url, cluster, { timesMs, windowMs: 25 * hourMs });
+  const timesMs = Array.from({ length: Math.floor(installedMs / stepMs) + 1 }, (_, step) => step * stepMs)
+    .filter((agoMs) => agoMs <= 6 * hourMs || (nowMs - agoMs + stepMs) % hourMs < stepMs)
+    .map((agoMs) => nowMs - agoMs)
+    .reverse();
+  const exported = await exportedHistory(prometheus.url, cluster, { timesMs, windowMs });
   const compact = exported.compactSeries
     .filter(({ labels }) => labels.__name__?.startsWith('evictrank_'))
     .map((one) => ({ ...one, labels: { ...one.labels, __name__: inCompact(one.labels.__name__ ?? '') } }));
   await remoteWrite([...exported.series, ...compact], { url: prometheus.url });
-  return { prometheus, endSeconds: Math.floor(nowMs / 1000), snapshot: exported.last };
+  return { prometheus, endSeconds: Math.floor(nowMs / 1000), snapshot: exported.last, cluster };
 }
 
 /** Typical choices of a user. */
@@ -118,47 +146,100 @@ export const choices = {
   cluster: '.*',
   namespace: '.*',
   workload: '.*',
+  workload_kind: '.*',
   priority: '1000',
   node: caseNodes.underPressure,
 } as const;
 
-/** Replaces variables as Grafana's Prometheus data source does. */
+export type Chosen = Readonly<Record<string, string>>;
+
+/** The same for a dashboard. That of one workload has no choice "All". */
+export const choicesFor = ({ uid }: Board): Chosen =>
+  uid === 'evictrank-workload' ? { ...choices, namespace: 'search', workload: 'indexer' } : choices;
+
+export interface TimeRange {
+  readonly endSeconds: number;
+  readonly rangeSeconds: number;
+  readonly stepSeconds: number;
+}
+
+/** Replaces variables as Grafana's Prometheus data source does. Those with several values are chosen as `a|b`. */
 export function interpolate(
   expr: string,
-  { rangeSeconds, stepSeconds }: { readonly rangeSeconds: number; readonly stepSeconds: number },
-  chosen: Readonly<Record<string, string>>,
+  { endSeconds, rangeSeconds, stepSeconds }: TimeRange,
+  chosen: Chosen,
 ): string {
-  const values: Readonly<Record<string, string>> = {
+  const values: Chosen = {
     ...chosen,
+    '__to:date:seconds': String(endSeconds),
     __range: `${rangeSeconds}s`,
     __range_s: String(rangeSeconds),
     __interval_ms: String(stepSeconds * 1000),
     __interval: `${stepSeconds}s`,
     __rate_interval: `${4 * stepSeconds}s`,
   };
-  return expr.replace(/\$([a-z_]\w*)/g, (name, key: string) => {
-    const value = values[key];
-    if (value === undefined) throw new Error(`unknown variable ${name}: ${expr}`);
-    return value;
-  });
+  return expr.replace(
+    /\$([a-z_]\w*)|\$\{([\w:]+?)(?::pipe)?\}/g,
+    (name, plain?: string, inBraces?: string) => {
+      const value = values[plain ?? inBraces ?? ''];
+      if (value === undefined) throw new Error(`unknown variable ${name}: ${expr}`);
+      return value;
+    },
+  );
+}
+
+/** The queries of the hidden variables, by name. */
+export function hiddenQueries({ templating }: Board): ReadonlyMap<string, string> {
+  return new Map(
+    templating.list.flatMap(({ name, query }) => {
+      const expr = typeof query === 'string' ? undefined : /^query_result\((.+)\)$/.exec(query.query)?.[1];
+      return expr === undefined ? [] : [[name, expr] as const];
+    }),
+  );
+}
+
+type Reader = Pick<Store, 'endSeconds'> & { readonly prometheus: Pick<TestPrometheus, 'url'> };
+
+/** Adds the hidden variables. As in Grafana, their regular expression reads each series as text. */
+export async function withHidden(
+  store: Reader,
+  board: Board,
+  chosen = choicesFor(board),
+  range: Partial<TimeRange> = {},
+): Promise<Chosen> {
+  const all = { ...chosen };
+  for (const [name, expr] of hiddenQueries(board)) {
+    const pattern = new RegExp(
+      board.templating.list.find((one) => one.name === name)?.regex?.slice(1, -1) ?? '',
+    );
+    const series = await ask(store, { expr, instant: true, ...range }, all);
+    const texts = series.map(({ metric }) =>
+      Object.entries(metric).map(([key, value]) => `${key}="${value}"`),
+    );
+    all[name] = texts.flatMap((labels) => pattern.exec(`{${labels}}`)?.[1] ?? []).join('|');
+  }
+  return all;
 }
 
 /** Runs a query like Grafana does for a dashboard that was just opened. */
 export async function ask(
-  { prometheus, endSeconds }: Store,
+  { prometheus, endSeconds }: Reader,
   {
     expr,
     instant = false,
     stepSeconds = 300,
-  }: Pick<Target, 'expr' | 'instant'> & { readonly stepSeconds?: number },
-  chosen: Readonly<Record<string, string>> = choices,
+    // Within the history, so that growth can be computed.
+    rangeSeconds = historyHours * 3600 - 600,
+    isAligned = false,
+  }: Pick<Target, 'expr' | 'instant'> & Partial<TimeRange> & { readonly isAligned?: boolean },
+  chosen: Chosen = choices,
 ): Promise<readonly Series[]> {
-  // Within the history, so that growth can be computed.
-  const startSeconds = endSeconds - historyHours * 3600 + 600;
-  const query = interpolate(expr, { rangeSeconds: endSeconds - startSeconds, stepSeconds }, chosen);
+  const query = interpolate(expr, { endSeconds, rangeSeconds, stepSeconds }, chosen);
+  const aligned = (seconds: number): string =>
+    String(isAligned ? seconds - (seconds % stepSeconds) : seconds);
   const time = instant
     ? { time: String(endSeconds) }
-    : { start: String(startSeconds), end: String(endSeconds), step: String(stepSeconds) };
+    : { start: aligned(endSeconds - rangeSeconds), end: aligned(endSeconds), step: String(stepSeconds) };
   const response = await fetch(`${prometheus.url}/api/v1/${instant ? 'query' : 'query_range'}`, {
     method: 'POST',
     body: new URLSearchParams({ query, ...time }),
@@ -175,12 +256,19 @@ export async function ask(
   }));
 }
 
+/** @param range with it, points are at multiples of the step, as in Grafana. */
 export function answersOf(
-  store: Store,
-  panel: Panel,
-  chosen?: Readonly<Record<string, string>>,
+  store: Reader,
+  { targets }: Pick<Panel, 'targets'>,
+  chosen?: Chosen,
+  range?: Omit<TimeRange, 'endSeconds'>,
 ): Promise<Answer[]> {
+  const options = range && { ...range, isAligned: true };
   return Promise.all(
-    panel.targets.map(async (target) => ({ target, series: await ask(store, target, chosen) })),
+    targets.map(async (target) => ({
+      target,
+      stepSeconds: range?.stepSeconds,
+      series: await ask(store, { ...target, ...options }, chosen),
+    })),
   );
 }

@@ -57,17 +57,18 @@ export async function dangersOnPage(
 
 /** The answer to the first query of a panel. */
 export function seriesInPanel(
-  store: Omit<Store, 'snapshot'>,
+  store: Pick<Store, 'prometheus' | 'endSeconds'>,
   title: string,
   chosen = {},
+  query = 0,
 ): Promise<readonly Series[]> {
   const panel = panels.find((one) => one.title === title) as Panel;
-  return ask(store as Store, panel.targets[0] as Target, { ...choices, ...chosen });
+  return ask(store, panel.targets[query] as Target, { ...choices, ...chosen });
 }
 
 /** The pods of the dashboard Cluster, of any priority. */
 export async function dangersInPanel(
-  store: Omit<Store, 'snapshot'>,
+  store: Pick<Store, 'prometheus' | 'endSeconds'>,
 ): Promise<ReadonlyMap<string, ShownDanger>> {
   const series = await seriesInPanel(store, 'Important pods by nearest danger', { priority: '-Inf' });
   return new Map(

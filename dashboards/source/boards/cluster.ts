@@ -4,14 +4,15 @@ import { tightRatio } from '../../../src/ranking/signal-state.ts';
 import { metrics } from '../../../src/service/metrics/catalogue.ts';
 import { dataAge } from '../age-panel.ts';
 import { allDangers, dangerTiles, firstDangers, importantPods, nodeGrid } from '../danger-panels.ts';
-import { endTables, evictionBars, killRate } from '../ending-panels.ts';
+import { endTables, killedPods, killRate, timeLine } from '../ending-panels.ts';
 import { layOut, variables } from '../layout.ts';
 import { limitPanel } from '../limit-panel.ts';
 import { links } from '../links.ts';
 import { states, yesIsBad } from '../look.ts';
-import { timeSeries } from '../panels.ts';
+import { nextPods } from '../next-pods.ts';
+import { timeSeries, week } from '../panels.ts';
 import { headroomOf, inClusters, inNamespaces, nextPodOf, nodeValue, sortableStateOf } from '../queries.ts';
-import { stat } from '../stats.ts';
+import { stat, textSizes } from '../stats.ts';
 import { table } from '../table.ts';
 
 const headroom = headroomOf(inClusters);
@@ -27,8 +28,7 @@ const spareNodes = stat({
   description:
     'Nodes that the cluster can lose at once before a pod with a priority above 0 is evicted or fits on no node. At most 10. Not counted if nodes are added on demand, or priorities are unknown.',
   noValue: 'Not counted',
-  width: 4,
-  height: 3,
+  width: 3,
   expr: `min(${select(metrics.spareNodes.name, inClusters)})`,
 });
 
@@ -41,8 +41,8 @@ const trend = timeSeries({
   isHeadroom: true,
   description: `The five nodes that came closest to a threshold for memory or disk, while they had ${drawn} of their capacity left. Below 0 the kubelet evicts pods.`,
   noValue: `No node is known to have had ${drawn} left`,
-  width: 12,
-  height: 9,
+  width: 24,
+  height: 8,
   unit: 'percentunit',
   leading: {
     legend: '{{cluster}} {{node}}',
@@ -85,13 +85,23 @@ const allNodes = table({
 
 export const cluster = layOut({
   board: 'cluster',
-  description: 'Which nodes are in danger, which pods are next, and what was evicted or killed?',
+  description: 'Is anything in danger, and who is next?',
   from: 'now-6h',
-  variables: [variables.cluster, variables.namespace, variables.priority],
-  answer: [firstDangers, nodeGrid, ...dangerTiles, spareNodes, dataAge(4).height(3)],
-  rows: {
-    'Dangers and nodes': [allDangers, allNodes],
-    'What happened?': [trend, evictionBars, ...endTables(inNamespaces), killRate(inNamespaces)],
-    Pods: [importantPods, limitPanel],
+  variables: [variables.cluster, variables.namespace, variables.priority, killedPods],
+  answer: [
+    firstDangers,
+    nodeGrid,
+    nextPods,
+    timeLine,
+    ...[spareNodes, dataAge(3)].map((panel) => panel.height(6).text(textSizes(14, 32))),
+  ],
+  details: {
+    'All dangers': [...dangerTiles, ...allDangers],
+    'All nodes': [allNodes, trend],
+    'Evicted and killed pods': [
+      ...endTables(inNamespaces).map((panel) => panel.timeFrom(week)),
+      killRate(inNamespaces),
+    ],
+    'Important pods and limits': [importantPods, limitPanel],
   },
 });

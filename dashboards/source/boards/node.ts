@@ -4,9 +4,10 @@ import { maxBy, minBy, select } from '../../../src/prometheus/promql.ts';
 import { metrics } from '../../../src/service/metrics/catalogue.ts';
 import { dataAge } from '../age-panel.ts';
 import { endTables } from '../ending-panels.ts';
-import { evictionMarks, layOut, variables } from '../layout.ts';
+import { countedEvictions } from '../ending-queries.ts';
+import { layOut, marks, variables } from '../layout.ts';
 import { links } from '../links.ts';
-import { colors, groups, states } from '../look.ts';
+import { colors, evictedNow, groups, states } from '../look.ts';
 import { barGauge, timeSeries } from '../panels.ts';
 import {
   groupOf,
@@ -117,7 +118,7 @@ const queue = table({
         disk: podValue(metrics.podDangerDistance, forDisk, onNode),
       }),
       ...bytes,
-      shown: { 0: { text: 'now', color: colors.bad } },
+      shown: evictedNow,
       pixels: 125,
     },
     Namespace: { label: 'namespace' },
@@ -208,7 +209,7 @@ export const node = layOut({
   description: 'What is this node short of, what uses it, and which pods does the kubelet evict first?',
   from: 'now-6h',
   variables: [variables.cluster, variables.node],
-  annotations: [evictionMarks],
+  annotations: [marks({ name: 'Evictions', expr: countedEvictions(onNode), text: '{{eviction_signal}}' })],
   answer: [...verdict, largest, queue, ...trends],
-  rows: { Details: [order, ...endTables(onNode)] },
+  details: { Details: [order, ...endTables(onNode)] },
 });

@@ -98,13 +98,13 @@ const completeness = [
   barGauge({
     title: 'Evictions by previous rank',
     description:
-      'Pods evicted in the time range, by their rank just before for the resource that ran short. It should be 1. Unknown if the signal or its order is unknown.',
+      'Pods evicted in the time range, by their rank just before for the resource that ran short. It should be 1. Unknown if the signal or its order is unknown. Each replica counts every eviction, so this is the highest count of one.',
     ...third,
     bars: Object.fromEntries(
       evictedRanks.map((rank) => [
         `Rank ${rank}`,
         {
-          expr: `round(sum(increase(${select(metrics.evictions.name, `rank="${rank}"`)}[$__range])))`,
+          expr: `round(max(${sumBy('job, instance', `increase(${select(metrics.evictions.name, `rank="${rank}"`)}[$__range])`)}))`,
           color: colors.within,
         },
       ]),

@@ -1,186 +1,202 @@
-import type { PanelBuilder } from '@grafana/grafana-foundation-sdk/table';
-import { workloadKey } from '../../../src/alerts/promql.ts';
-import { maxBy, select } from '../../../src/prometheus/promql.ts';
+import { everyPod, podNameKey, workloadKey } from '../../../src/alerts/promql.ts';
+import { mebibyte } from '../../../src/foundation/byte-units.ts';
+import { maxBy, minBy, select } from '../../../src/prometheus/promql.ts';
 import { metrics } from '../../../src/service/metrics/catalogue.ts';
+import { planStatuses, planStatusIds } from '../../../src/sizing/plan-entry.ts';
 import { dataAge } from '../age-panel.ts';
-import { layOut, variables } from '../layout.ts';
+import { orZero, peakOverRequest, plannedRequest, planStatus, shownRatio } from '../fit-queries.ts';
+import { hiddenList, layOut, variables } from '../layout.ts';
 import { links } from '../links.ts';
-import { colors } from '../look.ts';
-import { timeSeries } from '../panels.ts';
+import { colors, groups, noRequest, statuses } from '../look.ts';
+import { hoursOfWeek, timeSeries, week } from '../panels.ts';
+import { cgroupPeaks, namePatterns, otherNames, podNames, podPeaks, podsIn } from '../pod-names.ts';
 import { podPanels } from '../pod-panels.ts';
-import { inClusters, ofChosenWorkloads, workloadValue } from '../queries.ts';
-import { stat } from '../stats.ts';
-import { type Columns, table } from '../table.ts';
+import { atEnd, inClusters, inNamespaces, notStatic, ofChosenWorkloads, workloadValue } from '../queries.ts';
+import { stat, statRow, textSizes } from '../stats.ts';
+import { statusHistory } from '../status-history.ts';
+import { ratioColumn, table } from '../table.ts';
 
-const request = workloadValue(metrics.workloadMemoryRequest);
-const peak = workloadValue(metrics.workloadMemoryPeak);
-const recommended = workloadValue(metrics.workloadMemoryRecommendedRequest);
-const replicas = workloadValue(metrics.workloadReplicas);
-const ignored = maxBy(
-  workloadKey,
-  select(metrics.workloadException.name, 'exception="ignore"', ofChosenWorkloads),
-);
-const noRecommendation = 'Too little history';
-const ofAll = ({ name }: { readonly name: string }): string => select(name, inClusters);
-const difference = `(${select(metrics.workloadMemoryRecommendedRequest.name, ofChosenWorkloads)} - ${ofAll(metrics.workloadMemoryRequest)}) * ${ofAll(metrics.workloadReplicas)}`;
-const change = maxBy(workloadKey, difference);
-/** Only workloads that are never evicted have that total. */
-const changeOfEvictable = maxBy(workloadKey, `${difference} unless ${ofAll(metrics.workloadTotalExcess)}`);
+const listed = `${ofChosenWorkloads},${notStatic}`;
+const ofListed = (metric: { readonly name: string }): string => workloadValue(metric, listed);
+const change = workloadValue(metrics.workloadPlanChange);
+const noPlan = 'No plan: run the review';
 const bytes = { unit: 'bytes' } as const;
-
-interface Sizing {
-  readonly title: string;
-  readonly description: string;
-  /** Title of the column of `first`, by which workloads are chosen and sorted. */
-  readonly amount: string;
-  readonly barColor: string;
-  readonly first: string;
-  /** The last columns, given a function that selects a metric of the listed workloads. */
-  readonly more: (of: (metric: { readonly name: string }) => string) => Columns;
-}
-
-/** A table of the workloads that `first` finds. */
-function sizing({ amount, barColor, first, more, ...spec }: Sizing): PanelBuilder {
-  const found = `topk(200, ${first})`;
-  const only = (vector: string): string => `${vector} and ${found}`;
-  return table({
-    ...spec,
-    noValue: 'No such workload, or the history is too short for a recommendation',
-    width: 24,
-    height: 7,
-    sortBy: amount,
-    descending: true,
-    columns: {
-      Workload: { label: 'workload', links: links.workload },
-      [amount]: { expr: found, ...bytes, barColor },
-      Namespace: { label: 'namespace' },
-      Pods: { expr: only(replicas) },
-      Request: { expr: only(request), ...bytes },
-      Recommended: { expr: only(recommended), ...bytes, pixels: 125 },
-      Peak: { expr: only(peak), ...bytes },
-      'Peak / request': {
-        expr: only(workloadValue(metrics.workloadMemoryPeakRequestRatio)),
-        unit: 'percentunit',
-        level: 'ofRequest',
-      },
-      ...more((metric) => only(workloadValue(metric))),
-    },
-  });
-}
+/** Exact, because it goes into a manifest. */
+const inMebibytes = (vector: string) => ({
+  expr: `(${vector}) / ${mebibyte}`,
+  unit: 'suffix:Mi',
+  decimals: 0,
+});
 
 const totals = [
   stat({
     title: 'Requested',
     description: 'Memory requests of the pods of the chosen workloads.',
-    width: 5,
+    width: 3,
     expr: `sum(${workloadValue(metrics.workloadTotalRequest)})`,
     ...bytes,
   }),
   stat({
-    title: 'Used',
-    description: 'Working sets of the same pods, where they are known.',
-    width: 5,
-    expr: `sum(${workloadValue(metrics.workloadTotalUsage)})`,
-    ...bytes,
-  }),
-  stat({
     title: 'To add',
-    description: 'By how much requests are too low, including those of pods that are never evicted.',
-    noValue: noRecommendation,
-    width: 5,
-    expr: `sum(${change} > 0) or 0 * sum(${recommended})`,
+    description: 'What the patches of `evictrank review` add to requests that are too low.',
+    noValue: noPlan,
+    width: 3,
+    expr: orZero(`sum(${change} > 0)`),
     ...bytes,
     level: 'noneIsGood',
   }),
   stat({
     title: 'To free',
-    description: 'By how much requests are too high: memory that no other pod can request.',
-    noValue: noRecommendation,
-    width: 5,
-    expr: `sum(-${change} > 0) or 0 * sum(${recommended})`,
+    description: 'What the patches of `evictrank review` free. Cuts that would evict pods are left out.',
+    noValue: noPlan,
+    width: 3,
+    expr: orZero(`sum(-${change} > 0)`),
     ...bytes,
   }),
-  dataAge(4),
+  statRow({
+    title: 'Workloads to change',
+    description:
+      'By their status in `evictrank review`. evictrank has no plan in the minutes after it starts, or above 10,000 pods.',
+    noValue: noPlan,
+    width: 12,
+    values: planStatusIds.map((id) => ({
+      name: planStatuses[id],
+      expr: orZero(`count(${planStatus(`${ofChosenWorkloads},status="${id}"`)})`),
+    })),
+  }).text(textSizes(13, 26)),
+  dataAge(3),
 ].map((panel) => panel.height(3));
 
-const changes = [
-  sizing({
-    title: 'Requests to raise',
-    description:
-      'Raise these before you lower others: the kubelet evicts pods over their request first, whatever their priority. A workload that never exceeded its request is listed if the request leaves too little margin. Request, recommendation and peak are per pod. Peak / request uses the request of that hour. Time over is the share of time over the request.',
-    amount: 'To add',
-    barColor: colors.over,
-    first: `${changeOfEvictable} > 0`,
-    more: (of) => ({
-      'Time over': {
-        expr: of(metrics.workloadTimeOverRequest),
-        unit: 'percentunit',
-        level: 'timeOverRequest',
-      },
-      'Limit to raise': { expr: of(metrics.workloadMemoryLimitToRaise), ...bytes },
-      'Leak per hour': { expr: of(metrics.workloadMemoryLeak), ...bytes },
-    }),
-  }),
-  sizing({
-    title: 'Requests to lower',
-    description:
-      'Workloads with the most memory requested beyond the recommendation. Request, recommendation and peak are per pod.',
-    amount: 'To free',
-    barColor: colors.within,
-    first: `-${changeOfEvictable} > 0`,
-    more: (of) => ({ 'Hours with data': { expr: of(metrics.workloadWindowCoverage), unit: 'percentunit' } }),
-  }),
-];
+const pods = everyPod(`workload=~"$workload",${notStatic}`);
+const ofPods = (vector: string): string => `${vector} * on (${podNameKey}) group_right () ${pods}`;
+const group = (...matchers: readonly string[]): string =>
+  select(metrics.podComparatorGroup.name, 'basis="now"', ...matchers);
 
-const neverEvicted = table({
-  title: 'Never evicted',
+const fit = table({
+  title: 'Peak against request',
   description:
-    'Static and system-critical pods are never evicted. If they request too little, the scheduler overfills their node and other pods are evicted. Excess is peak minus request, summed over the current pods. Static pods are listed under the name of their node.',
-  noValue: 'No such workload, or the history is not read yet',
+    "Per pod. The peak is the highest of the window, 7 days by default, and includes replaced pods. The bar is full at three times today's request. Excess is peak minus request. Recommended and Status are those of `evictrank review`; a dash means no change. Best rank is that of the pod that is nearest the front on its node. The group is Over request if any pod is over it now. Static pods are left out.",
+  noValue: 'No workload matches the choices at the top',
   width: 24,
-  height: 6,
+  height: 11,
   sortBy: 'Excess',
   descending: true,
+  labels: [
+    maxBy(`${workloadKey}, status`, planStatus(listed)),
+    `topk by (${workloadKey}) (1, count by (${workloadKey}, qos_class) (${everyPod(listed)}))`,
+    `topk by (${workloadKey}) (1, ${maxBy(`${workloadKey}, group`, `(2 * ${group('group="exceeds_request"')} or ${group()}) * on (${podNameKey}) group_left (workload_kind, workload) topk by (${podNameKey}) (1, ${everyPod(listed)})`)})`,
+  ],
   columns: {
-    Workload: { label: 'workload', links: links.workload },
+    Workload: { label: 'workload', links: links.workloadInRange },
+    'Peak / request': ratioColumn(shownRatio(listed)),
+    Namespace: { label: 'namespace', pixels: 115 },
+    Peak: { expr: ofListed(metrics.workloadMemoryPeak), ...bytes },
+    Request: { ...inMebibytes(ofListed(metrics.workloadMemoryRequest)), shown: noRequest },
     Excess: {
-      expr: `topk(200, ${workloadValue(metrics.workloadTotalExcess)} unless ${ignored})`,
-      barColor: colors.over,
+      expr: `${ofListed(metrics.workloadMemoryPeak)} - ${ofListed(metrics.workloadMemoryRequest)}`,
       ...bytes,
     },
-    Namespace: { label: 'namespace' },
-    Kind: { label: 'workload_kind', shown: { Node: { text: 'Static pods', color: 'text' } } },
+    Recommended: { ...inMebibytes(plannedRequest(listed)), pixels: 125 },
+    Status: { label: 'status', shown: statuses, pixels: 145 },
+    'QoS class': { label: 'qos_class' },
+    Group: { label: 'group', shown: groups },
+    'Best rank': {
+      expr: minBy(
+        workloadKey,
+        ofPods(minBy(podNameKey, select(metrics.podEvictionRiskRank.name, 'basis="now"', inNamespaces))),
+      ),
+    },
   },
 });
 
-const status = maxBy(`${workloadKey}, status`, select(metrics.workloadPlanStatus.name, ofChosenWorkloads));
-const patch = `${workloadValue(metrics.workloadPlanChange)} or 0 * ${workloadValue(metrics.workloadPlanStatus)}`;
+const mostRows = 8;
+const worst = `topk(${mostRows}, ${peakOverRequest(listed)} < Inf)`;
+const worstPatterns = namePatterns(worst);
+
+/** They keep the history below from reading the week of any other pod. */
+const worstVariables = [
+  hiddenList('patterns', worstPatterns),
+  hiddenList('full_patterns', `label_join(${worstPatterns}, "pods", "/", "namespace", "pods")`),
+  hiddenList(
+    'leaking_pods',
+    `topk by (${workloadKey}) (1, ${podNames(listed)} and on (${workloadKey}) ${metrics.workloadMemoryLeak.name} and on (${workloadKey}) ${worst})`,
+  ),
+  hiddenList('other_pods', `${otherNames(listed)} and on (${workloadKey}) ${worst}`),
+];
+
+const rowKey = 'cluster, namespace, workload';
+const perRequest = (peaks: string): string =>
+  `${maxBy(rowKey, peaks)} / ${maxBy(rowKey, atEnd(select(metrics.workloadMemoryRequest.name, inClusters)))}`;
+/** Only the group of the matching pattern has a text. */
+const matchedGroup = Array.from({ length: mostRows }, (_, i) => `$${i + 1}`).join('');
+const owners = [metrics.podInfo, metrics.podComparatorGroup]
+  .map(({ name }) => maxBy(`${podNameKey}, workload`, atEnd(select(name, 'workload!=""'))))
+  .join(' or ');
+const ofCurrentPods = (variable: string): string =>
+  perRequest(
+    `${cgroupPeaks(`namespace=~"$namespace",${podsIn(variable)}`)} * on (${podNameKey}) group_right () (${owners})`,
+  );
+const rowName = '{{cluster}} {{namespace}}/{{workload}}';
+
+const history = statusHistory({
+  title: `Peak / request by hour, for the ${mostRows} highest`,
+  description:
+    "The largest pod of each hour, divided by today's request. It is read from cAdvisor, so it includes replaced pods and the time before evictrank was installed. Workloads of operators have only their current pods. A leak gets a second row for one pod, because among several pods one is always nearly full. Workloads without a request have no row.",
+  noValue: 'No peak is known yet, or the data source has no series of cAdvisor',
+  width: 24,
+  height: 8,
+  unit: 'percentunit',
+  decimals: 0,
+  level: 'heat',
+  links: links.workloadSeries,
+  queries: [
+    {
+      legend: rowName,
+      expr: perRequest(
+        `label_replace(label_join(${podPeaks(podsIn('patterns'))}, "id", "/", "namespace", "pod"), "workload", "${matchedGroup}", "id", "\${full_patterns:pipe}")`,
+      ),
+    },
+    { legend: rowName, expr: ofCurrentPods('other_pods') },
+    { legend: `${rowName}, one leaking pod`, expr: ofCurrentPods('leaking_pods') },
+  ],
+}).timeFrom(week);
+
+const planned = planStatus(ofChosenWorkloads);
+const ofPlanned = (metric: { readonly name: string }): string =>
+  `${workloadValue(metric)} and on (${workloadKey}) ${select(metrics.workloadPlanStatus.name, inNamespaces)}`;
 
 const plan = table({
   title: 'The plan',
   description:
-    'The status of each workload in evictrank review, and what its patch adds to the requests of all its pods. Without a patch, that is 0.',
-  noValue: 'No workload needs a change, or the service has no plan',
+    'Change is what the patch of `evictrank review` adds to the requests of all pods. Time over is the share of hours in which a pod was over its request.',
+  noValue: 'No workload needs a change, or evictrank has no plan yet',
   width: 24,
-  height: 7,
+  height: 10,
   sortBy: 'Change',
   descending: true,
+  labels: [planned],
   columns: {
-    Workload: { label: 'workload', links: links.workload },
-    Change: { expr: `topk(200, ${status} * on (${workloadKey}) group_left () (${patch}))`, ...bytes },
-    Namespace: { label: 'namespace' },
-    Status: { label: 'status' },
+    Workload: { label: 'workload', links: links.workloadInRange },
+    Pods: { expr: ofPlanned(metrics.workloadReplicas) },
+    Change: { expr: change, ...bytes },
+    Namespace: { label: 'namespace', pixels: 130 },
+    Status: { label: 'status', shown: statuses, pixels: 145 },
+    'Time over': {
+      expr: ofPlanned(metrics.workloadTimeOverRequest),
+      unit: 'percentunit',
+      level: 'timeOverRequest',
+    },
+    'Hours with data': { expr: ofPlanned(metrics.workloadWindowCoverage), unit: 'percentunit' },
+    'Limit to raise': { expr: ofPlanned(metrics.workloadMemoryLimitToRaise), ...bytes },
+    Note: { label: 'note', pixels: 360 },
   },
 });
 
-/** One for each hour of a week. Grafana would ask for one per pixel. */
-const historyPoints = 7 * 24;
-
-const history = timeSeries({
+const sums = timeSeries({
   title: 'Requests and usage',
-  description: 'Sums over the pods of the chosen workloads.',
-  width: 24,
-  height: 7,
+  description: 'Sums over the pods of the chosen workloads, since evictrank was installed.',
+  width: 14,
+  height: 8,
   ...bytes,
   lines: {
     Requests: `sum(${workloadValue(metrics.workloadTotalRequest)})`,
@@ -190,18 +206,14 @@ const history = timeSeries({
     Requests: { text: 'Requests', color: colors.neutral },
     Usage: { text: 'Usage', color: colors.within },
   },
-}).maxDataPoints(historyPoints);
+}).maxDataPoints(hoursOfWeek);
 
 export const workloads = layOut({
   board: 'workloads',
-  description: 'Do requests fit what workloads use, and what should they be?',
-  from: 'now-7d',
-  // Its graph reads a week of every chosen workload.
+  description: 'Do requests fit the week?',
+  from: `now-${week}`,
   refresh: '15m',
-  variables: [variables.cluster, variables.namespace, variables.workload],
-  answer: [...totals, history, ...changes],
-  rows: {
-    'What does the review patch?': [plan],
-    'How do peaks compare with requests?': [...podPanels, neverEvicted],
-  },
+  variables: [variables.cluster, variables.namespace, variables.workload, ...worstVariables],
+  answer: [...totals, fit, history],
+  details: { 'What each change adds or frees': [plan], 'All pods': [sums, ...podPanels] },
 });

@@ -20,6 +20,7 @@ export interface ClusterOverview {
   readonly nodes: readonly RankedNode[];
   readonly unknown: ReadonlySet<RankedNode>;
   readonly dangers: readonly Danger[];
+  readonly hasPlan: boolean;
   /** Of the last hour, newest first; undefined = unknown. */
   readonly ends: readonly PodEnd[] | undefined;
 }
@@ -34,6 +35,7 @@ export function clusterOverviews(
     nodes,
     unknown: new Set(unknownNodes({ ...snapshot, nodes })),
     dangers: dangers.filter((one) => (one.cluster ?? '') === cluster),
+    hasPlan: snapshot.plan !== undefined,
     ends: snapshot.areEndsMissing ? undefined : ends?.filter((one) => (one.cluster ?? '') === cluster),
   }));
 }
@@ -120,6 +122,11 @@ export const overviewGauges = {
       if (unknown.size > 0) add(headlineValue('unknown', 1), 'Some nodes lack data. Run evictrank check.');
       else add(headlineValue('fine', 1), 'Nothing that is measured is in danger.');
     },
+  }),
+  planAvailable: overview({
+    name: 'evictrank_plan_available',
+    help: 'Present if there is a plan of changes, in which a workload without a status gets no change. Absent in the minutes after a start.',
+    samples: ({ hasPlan }, add) => add(hasPlan ? 1 : undefined),
   }),
   lastHourEnds: overview({
     name: 'evictrank_last_hour_ends',

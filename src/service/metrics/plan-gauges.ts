@@ -29,9 +29,16 @@ const workload = gaugesOf<PlannedWorkload>('namespace', 'workload_kind', 'worklo
 export const planGauges = {
   workloadPlanStatus: workload({
     name: 'evictrank_workload_plan_status',
-    labels: ['status'],
-    help: 'Present if the workload needs a change. The status is ready, needs_decision, set_elsewhere, fix_the_code or unsafe.',
-    samples: ({ entry }, add) => entry && add(1, entry.status),
+    labels: ['status', 'note'],
+    help: 'Present if the workload needs a change. The status is ready, needs_decision, set_elsewhere, fix_the_code or unsafe. Unless it is ready, the note says why in words, which can change while the status stays.',
+    samples: ({ entry }, add) =>
+      entry && add(1, entry.status, entry.status === 'ready' ? '' : (entry.note ?? '')),
+  }),
+  workloadPlanRequest: workload({
+    name: 'evictrank_workload_plan_request_bytes',
+    help: 'Memory request of one pod with the patch of evictrank review. Present only if the patch sets another amount than the recommended request.',
+    samples: ({ entry, summary }, add) =>
+      add(entry?.requestBytes === summary.recommendedRequestBytes ? undefined : entry?.requestBytes),
   }),
   workloadPlanChange: workload({
     name: 'evictrank_workload_plan_change_bytes',

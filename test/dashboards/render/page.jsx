@@ -30,13 +30,13 @@ function boxOf({ x, y, w, h }) {
   };
 }
 
-function PanelBox({ panel, answers, range }) {
+function PanelBox({ panel, answers, range, marks }) {
   const [frames, setFrames] = useState();
   useEffect(() => {
     if (panel.type !== 'row') void framesFor(grafana, panel, { answers, theme }).then(setFrames);
   }, [panel, answers]);
   const box = boxOf(panel.gridPos);
-  if (panel.type === 'row') return <h2 style={{ margin: 0, ...box, fontSize: 15 }}>{panel.title}</h2>;
+  if (panel.type === 'row') return <h2 style={{ margin: 0, ...box, fontSize: 15 }}>› {panel.title}</h2>;
   return (
     <div style={box} data-panel={panel.title} data-done={frames !== undefined}>
       <PanelChrome
@@ -51,6 +51,7 @@ function PanelBox({ panel, answers, range }) {
               panel={panel}
               frames={frames}
               range={range}
+              marks={marks.filter(({ target }) => target.filter?.ids.includes(panel.id) ?? true)}
               width={width}
               height={height}
               theme={theme}
@@ -62,24 +63,40 @@ function PanelBox({ panel, answers, range }) {
   );
 }
 
-function Page({ board, answers, range }) {
-  const rows = Math.max(...board.panels.map(({ gridPos }) => gridPos.y + gridPos.h));
+/** Grafana moves each panel up as far as it can, so a collapsed row takes one line. */
+function compacted(panels) {
+  const bottoms = Array(24).fill(0);
+  const placed = panels.map(({ panel, ...rest }) => {
+    const { x, w, h } = panel.gridPos;
+    const y = Math.max(...bottoms.slice(x, x + w));
+    bottoms.fill(y + h, x, x + w);
+    return { ...rest, panel: { ...panel, gridPos: { x, y, w, h } } };
+  });
+  return { placed, rows: Math.max(...bottoms) };
+}
+
+function Page({ board, chosen, placed, rows, marks }) {
+  const choices = board.templating.list.filter(({ name, label }) => label && chosen[name]);
   return (
     <div style={{ background: theme.colors.background.canvas, color: theme.colors.text.primary, padding }}>
-      <h1 style={{ fontSize: 20, margin: '0 0 12px' }}>{board.title}</h1>
+      <h1 style={{ fontSize: 20, margin: 0 }}>{board.title}</h1>
+      <p style={{ margin: '4px 0 12px', color: theme.colors.text.secondary }}>
+        {choices.map(({ name, label }) => `${label}: ${chosen[name].replace('.*', 'All')}`).join(' · ')}
+      </p>
       <div style={{ position: 'relative', height: isStacked ? 'auto' : rows * cell.height }}>
-        {board.panels.map((panel) => (
-          <PanelBox key={panel.id} panel={panel} answers={answers[panel.id] ?? []} range={range} />
+        {placed.map((one) => (
+          <PanelBox key={one.panel.id} {...one} marks={marks} />
         ))}
       </div>
     </div>
   );
 }
 
-const { board, answers, range } = await (await fetch('/board.json')).json();
+document.body.style.background = theme.colors.background.canvas;
+const { panels, ...content } = await (await fetch('/board.json')).json();
 createRoot(document.getElementById('root')).render(
   <ThemeContext.Provider value={theme}>
-    <Page board={board} answers={answers} range={range} />
+    <Page {...content} {...compacted(panels)} />
     <PortalContainer />
   </ThemeContext.Provider>,
 );

@@ -1,6 +1,7 @@
 import { dateTime, getDisplayValueAlignmentFactors, getFieldDisplayValues } from '@grafana/data';
 import { BarGauge, BigValue, TimeSeries, VizRepeater } from '@grafana/ui';
 import { TableNG } from '@grafana/ui/unstable';
+import { StatusHistory } from './status-history.jsx';
 
 function valuesOf(panel, frames, theme) {
   return getFieldDisplayValues({
@@ -57,11 +58,29 @@ function Stat(props) {
   return <Repeated {...props} itemSpacing={3} autoGrid renderValue={tile} />;
 }
 
-function Lines({ panel, frames, width, height, range }) {
+/** Dashed lines, as Grafana's `AnnotationsPlugin` draws them. It is part of the server. */
+function drawMarks(plot, marks) {
+  const { ctx, bbox } = plot;
+  ctx.save();
+  ctx.setLineDash([5, 5]);
+  for (const { target, series } of marks) {
+    ctx.strokeStyle = target.iconColor;
+    for (const [seconds] of series.flatMap(({ samples }) => samples).filter(([, value]) => value > 0)) {
+      const x = plot.valToPos(seconds * 1000, 'x', true);
+      ctx.beginPath();
+      ctx.moveTo(x, bbox.top);
+      ctx.lineTo(x, bbox.top + bbox.height);
+      ctx.stroke();
+    }
+  }
+  ctx.restore();
+}
+
+function Lines({ panel, frames, width, height, range, marks }) {
   // The notice of an empty graph is part of Grafana's server, not of its components.
   if (frames.length === 0) return null;
   const timeRange = {
-    from: dateTime(range.startSeconds * 1000),
+    from: dateTime((range.endSeconds - range.rangeSeconds) * 1000),
     to: dateTime(range.endSeconds * 1000),
     raw: { from: 'now', to: 'now' },
   };
@@ -74,7 +93,9 @@ function Lines({ panel, frames, width, height, range }) {
       timeZone="utc"
       legend={panel.options.legend}
       options={panel.options}
-    />
+    >
+      {(config) => void config.addHook('draw', (plot) => drawMarks(plot, marks))}
+    </TimeSeries>
   );
 }
 
@@ -92,7 +113,13 @@ function Table({ panel, frames, width, height }) {
   );
 }
 
-const bodies = { stat: Stat, timeseries: Lines, table: Table, bargauge: Bars };
+const bodies = {
+  stat: Stat,
+  timeseries: Lines,
+  table: Table,
+  bargauge: Bars,
+  'status-history': StatusHistory,
+};
 
 export function PanelBody(props) {
   const Body = bodies[props.panel.type];

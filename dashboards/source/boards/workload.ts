@@ -1,0 +1,245 @@
+import { LineInterpolation, VisibilityMode } from '@grafana/grafana-foundation-sdk/common';
+import { everyPod, podKey, podNameKey, workloadKey } from '../../../src/alerts/promql.ts';
+import { maxBy, select, sumBy } from '../../../src/prometheus/promql.ts';
+import { metrics } from '../../../src/service/metrics/catalogue.ts';
+import { planStatusIds } from '../../../src/sizing/plan-entry.ts';
+import { dataAge } from '../age-panel.ts';
+import { evictedPods, killsWithoutRestart, killsWithRestart } from '../ending-queries.ts';
+import { hasPlan, plannedRequest, planStatus, shownRatio } from '../fit-queries.ts';
+import { choice, hiddenList, layOut, marks, variables } from '../layout.ts';
+import { links } from '../links.ts';
+import { colors, groups, ratioNames, statuses } from '../look.ts';
+import { fixedColor, hoursOfWeek, leastStep, legendLine, timeSeries, week } from '../panels.ts';
+import { namePatterns, otherNames, podPeaks, podsIn } from '../pod-names.ts';
+import { atEnd, groupOf, inClusters, inStep, notStatic, podValue, workloadValue } from '../queries.ts';
+import { nameStat, stat, textSizes, tileRow } from '../stats.ts';
+import { ratioColumn, table } from '../table.ts';
+
+const inNamespace = `${inClusters},namespace="$namespace"`;
+const named = `${inNamespace},workload="$workload"`;
+const chosen = `${named},workload_kind=~"$workload_kind"`;
+/** Without a workload the variable is empty, which would match the cgroups of nodes. */
+const itsPods = `${inNamespace},${podsIn('pods')},pod!=""`;
+const workload = workloadValue(metrics.workloadReplicas, chosen);
+const patterns = namePatterns(
+  maxBy(workloadKey, `last_over_time(${select(metrics.workloadReplicas.name, chosen)}[$__range])`),
+);
+
+const ownVariables = [
+  choice('namespace', 'Namespace', select(metrics.workloadReplicas.name, inClusters, notStatic), 'one'),
+  choice('workload', 'Workload', select(metrics.workloadReplicas.name, inNamespace, notStatic), 'one'),
+  choice('workload_kind', 'Kind', select(metrics.workloadReplicas.name, named), 'all'),
+  hiddenList('patterns', patterns),
+  hiddenList('pods', `${patterns} or ${otherNames(chosen, '$__range')}`),
+];
+
+const ignored = maxBy(workloadKey, select(metrics.workloadException.name, chosen, 'exception="ignore"'));
+const unplanned = `${workload} unless on (${workloadKey}) (${metrics.workloadPlanStatus.name} or ${select(metrics.workloadException.name, 'exception="ignore"')})`;
+const recommended = workloadValue(metrics.workloadMemoryRecommendedRequest, chosen);
+
+const step = tileRow({
+  title: 'Step to take',
+  description:
+    'Its status in `evictrank review`. Run the command in the Git repository that deploys it. If it is in danger, the command that helps now comes first.',
+  noValue: 'No plan: run the review',
+  width: 12,
+  values: [
+    {
+      expr: `topk by (${workloadKey}) (1, ${maxBy(`${workloadKey}, step`, select(metrics.dangerPosition.name, chosen, 'step!="",kind!="oom_killed"'))})`,
+      name: '{{cluster}} {{step}}',
+      text: 'Now',
+      color: colors.warning,
+    },
+    ...planStatusIds.map((id) => ({
+      expr: planStatus(`${chosen},status="${id}"`),
+      name:
+        id === 'ready'
+          ? '{{cluster}} kubectl evictrank review -n {{namespace}} {{workload}} --write .'
+          : '{{cluster}} {{note}}',
+      text: statuses[id].text,
+      // In green, it would say that the workload is fine.
+      color: id === 'ready' ? colors.neutral : statuses[id].color,
+    })),
+    {
+      expr: ignored,
+      name: "{{cluster}} evictrank's settings have an exception for it",
+      text: 'Ignored',
+      color: colors.neutral,
+    },
+    {
+      expr: `(${unplanned}) and ${recommended} and on () ${hasPlan}`,
+      name: '{{cluster}} The review leaves its request as it is',
+      text: 'No change',
+      color: colors.neutral,
+    },
+    {
+      expr: `(${unplanned} unless ${recommended}) and on () ${hasPlan}`,
+      name: '{{cluster}} For the reason: kubectl evictrank review -n {{namespace}} {{workload}} --verbose',
+      text: 'No recommendation',
+      color: colors.neutral,
+    },
+  ],
+}).text(textSizes(15, 24));
+
+const rank = select(metrics.podEvictionRiskRank.name, 'basis="now"', itsPods);
+
+const facts = [
+  stat({
+    title: 'Peak / request',
+    description:
+      "The highest working set of a pod in the window, 7 days by default, divided by today's request.",
+    noValue: 'Unknown',
+    width: 3,
+    expr: shownRatio(chosen),
+    unit: 'percentunit',
+    decimals: 0,
+    level: 'ofRequest',
+    shown: ratioNames,
+  }),
+  nameStat({
+    title: 'QoS class',
+    description: 'The kubelet ignores it: it evicts by group, then by priority.',
+    noValue: 'Unknown',
+    width: 2,
+    expr: maxBy('cluster, qos_class', everyPod(chosen)),
+    label: 'qos_class',
+  }),
+  stat({
+    title: 'Pods over request',
+    description: 'Now. The kubelet evicts them before any pod that is within its request.',
+    noValue: 'Unknown',
+    width: 3,
+    expr: `count(${maxBy(podKey, groupOf(`${itsPods},group="exceeds_request"`))}) or 0 * count(${groupOf(itsPods)})`,
+    level: 'anyIsWarning',
+  }),
+  stat({
+    title: 'Best rank',
+    description: 'Of the pod that is nearest the front on its node now. 1 is evicted first.',
+    noValue: 'None',
+    width: 2,
+    expr: `min(${rank})`,
+  }),
+  dataAge(2),
+];
+
+const today = ({ name }: { readonly name: string }): string =>
+  maxBy(workloadKey, atEnd(select(name, chosen)));
+const containerKey = `${podNameKey}, container`;
+const limits = select('kube_pod_container_resource_limits', 'resource="memory"', itsPods);
+const unlimited = `${select('kube_pod_container_info', itsPods)} unless on (${containerKey}) ${limits}`;
+/** A pod has a limit only if all its containers have one. */
+const limit = maxBy(
+  'cluster',
+  `${sumBy(podNameKey, maxBy(containerKey, limits))} unless on (${podNameKey}) (${unlimited})`,
+);
+const dashed = { id: 'custom.lineStyle', value: { fill: 'dash', dash: [10, 6] } };
+const thick = { id: 'custom.lineWidth', value: 2 };
+
+const usage = timeSeries({
+  title: 'Usage of each pod',
+  description:
+    "The highest working set in each step, with today's request and the one that the plan advises. The limit is that of the time, without native sidecars. Red marks are OOM kills, and yellow ones evictions. It is read from cAdvisor, so it includes replaced pods and the time before evictrank was installed.",
+  noValue: 'Choose a workload at the top. This needs the series of cAdvisor',
+  width: 24,
+  height: 11,
+  unit: 'bytes',
+  lines: {
+    '{{cluster}} {{pod}}': podPeaks(itsPods),
+    '{{cluster}} Limit': limit,
+    '{{cluster}} Request': today(metrics.workloadMemoryRequest),
+    '{{cluster}} Recommended': plannedRequest(chosen, atEnd),
+  },
+})
+  // Ten minutes, so that a leak of a few hours keeps its shape.
+  .maxDataPoints(6 * hoursOfWeek)
+  .interval(leastStep)
+  .lineWidth(1)
+  .legend(legendLine('lastNotNull'))
+  .overrideByQuery('A', [{ id: 'custom.hideFrom', value: { legend: true, tooltip: false, viz: false } }])
+  .overrideByQuery('B', [fixedColor(colors.bad), thick])
+  .overrideByQuery('C', [fixedColor(colors.over), thick])
+  .overrideByQuery('D', [fixedColor(colors.good), thick, dashed]);
+
+const half = { width: 12, height: 7 } as const;
+
+const ranks = timeSeries({
+  ...half,
+  title: 'Rank of its pods on their nodes',
+  description:
+    'The lowest and the highest rank in each step, since evictrank was installed. 1 is evicted first.',
+  noValue: 'Not ranked: its pods are never evicted, or their nodes lack data',
+  // A line for each pod is unreadable with more than a few.
+  lines: { first: `min(${inStep('min', rank)})`, last: `max(${inStep('max', rank)})` },
+  shown: {
+    first: { text: 'Nearest the front', color: colors.within },
+    last: { text: 'Furthest back', color: colors.neutral },
+  },
+})
+  .maxDataPoints(hoursOfWeek)
+  .interval(leastStep)
+  .lineInterpolation(LineInterpolation.StepAfter)
+  .showPoints(VisibilityMode.Auto)
+  .legend(legendLine());
+
+const seenIn = (group: string): string =>
+  maxBy(podNameKey, inStep('max', groupOf(`${itsPods},group="${group}"`)));
+
+const podsByGroup = timeSeries({
+  ...half,
+  title: 'Pods in each group',
+  description:
+    'Since evictrank was installed. A pod that was over its request at any time of a step counts as over. The kubelet evicts such pods before any within their request.',
+  noValue: 'Not ranked: its nodes lack data',
+  style: 'bars',
+  lines: Object.fromEntries(
+    Object.keys(groups).map((id) => [
+      id,
+      `count(${seenIn(id)}${id === 'exceeds_request' ? '' : ` unless ${seenIn('exceeds_request')}`})`,
+    ]),
+  ),
+  shown: groups,
+})
+  .maxDataPoints(hoursOfWeek)
+  .interval(leastStep)
+  .legend(legendLine());
+
+const pods = table({
+  title: 'Pods',
+  description: "Its current pods. Peak / request covers each pod's own life within the window.",
+  noValue: 'It has no pods now',
+  width: 24,
+  height: 8,
+  sortBy: 'Rank',
+  labels: [maxBy(`${podKey}, qos_class`, everyPod(chosen)), maxBy(`${podKey}, group`, groupOf(itsPods))],
+  columns: {
+    Pod: { label: 'pod', links: links.pod },
+    Rank: { expr: maxBy(podKey, rank) },
+    'Peak / request': ratioColumn(podValue(metrics.podMemoryUsageRequestRatio, 'basis="peak"', itsPods)),
+    Namespace: { label: 'namespace' },
+    'QoS class': { label: 'qos_class' },
+    Group: { label: 'group', shown: groups },
+    Node: { label: 'node', links: links.node },
+  },
+});
+
+export const oneWorkload = layOut({
+  board: 'workload',
+  description: 'How much memory did this workload use this week, and what should change?',
+  from: `now-${week}`,
+  refresh: '5m',
+  variables: [variables.cluster, ...ownVariables],
+  annotations: [
+    marks({ name: 'OOM kills', expr: killsWithRestart(itsPods, podsIn('pods')), text: '{{pod}}', on: usage }),
+    marks({
+      name: 'OOM kills without restart',
+      expr: killsWithoutRestart(itsPods),
+      text: '{{pod}}',
+      on: usage,
+    }),
+    marks({ name: 'Evictions', expr: evictedPods(itsPods), text: '{{pod}}', on: usage }).iconColor(
+      colors.warning,
+    ),
+  ],
+  answer: [step, ...facts, usage, ranks, podsByGroup],
+  details: { 'Its pods': [pods] },
+});

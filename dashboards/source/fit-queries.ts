@@ -1,0 +1,34 @@
+/** How the requests of workloads fit their peaks, and what the plan changes. */
+import { workloadKey } from '../../src/alerts/promql.ts';
+import { maxBy, select } from '../../src/prometheus/promql.ts';
+import { metrics } from '../../src/service/metrics/catalogue.ts';
+import { withoutRequest } from './look.ts';
+import { inClusters, workloadValue } from './queries.ts';
+
+/** With today's request, as the review compares them. Infinite without a request. */
+export const peakOverRequest = (matchers: string): string =>
+  `${workloadValue(metrics.workloadMemoryPeak, matchers)} / ${workloadValue(metrics.workloadMemoryRequest, matchers)}`;
+
+/** A finite number, which Grafana can sort and name. */
+export const shownRatio = (matchers: string): string =>
+  `clamp_max(${peakOverRequest(matchers)}, ${withoutRequest})`;
+
+/**
+ * The request that the plan advises: that of the patch, or the one to set elsewhere. A refused change has none.
+ * @param at moves each selector in time.
+ */
+export function plannedRequest(matchers: string, at = (selector: string): string => selector): string {
+  const read = ({ name }: { readonly name: string }, matcher = matchers): string => at(select(name, matcher));
+  const advised = `${read(metrics.workloadPlanChange, '')} or ${read(metrics.workloadPlanStatus, 'status="set_elsewhere"')}`;
+  const recommended = `${read(metrics.workloadMemoryRecommendedRequest)} and on (${workloadKey}) (${advised})`;
+  return maxBy(workloadKey, `${read(metrics.workloadPlanRequest)} or on (${workloadKey}) ${recommended}`);
+}
+
+/** One status for each workload, also while replicas disagree. */
+export const planStatus = (matchers: string): string =>
+  `topk by (${workloadKey}) (1, ${maxBy(`${workloadKey}, status, note`, select(metrics.workloadPlanStatus.name, matchers))})`;
+
+export const hasPlan = `max(${select(metrics.planAvailable.name, inClusters)})`;
+
+/** Nothing counts as 0 only if there is a plan. */
+export const orZero = (total: string): string => `${total} or 0 * ${hasPlan}`;

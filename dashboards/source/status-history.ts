@@ -1,0 +1,34 @@
+import {
+  TooltipDisplayMode,
+  VisibilityMode,
+  VizTooltipOptionsBuilder,
+} from '@grafana/grafana-foundation-sdk/common';
+import { FieldColorBuilder, FieldColorModeId } from '@grafana/grafana-foundation-sdk/dashboard';
+import { PanelBuilder } from '@grafana/grafana-foundation-sdk/statushistory';
+import type { DataLink } from './links.ts';
+import { common, hoursOfWeek, leastStep, legendLine, type PanelSpec, query, refIdAt } from './panels.ts';
+
+interface StatusHistory extends PanelSpec {
+  readonly queries: readonly { readonly legend: string; readonly expr: string }[];
+  readonly links: readonly DataLink[];
+}
+
+/** A row for each series and a cell for each step, in the color of its level. */
+export function statusHistory({ queries, links, ...spec }: StatusHistory): PanelBuilder {
+  const panel = common(new PanelBuilder(), spec)
+    // Grafana draws nothing if a cell would be narrower than two pixels.
+    .maxDataPoints(hoursOfWeek)
+    .interval(leastStep)
+    .colorScheme(new FieldColorBuilder().mode(FieldColorModeId.Thresholds))
+    .showValue(VisibilityMode.Never)
+    .rowHeight(0.8)
+    .colWidth(1)
+    .lineWidth(0)
+    .fillOpacity(100)
+    .legend(legendLine())
+    .tooltip(new VizTooltipOptionsBuilder().mode(TooltipDisplayMode.Single))
+    .overrideByFieldType('number', [{ id: 'links', value: links }]);
+  for (const [i, { legend, expr }] of queries.entries())
+    panel.withTarget(query(refIdAt(i), expr).range().legendFormat(legend));
+  return panel;
+}

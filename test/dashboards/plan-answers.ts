@@ -1,0 +1,123 @@
+import { beforeAll, expect, onTestFinished, test } from 'vitest';
+import { mebibyte } from '../../src/foundation/byte-units.ts';
+import { renderSnapshot } from '../../src/service/metrics/render.ts';
+import { planStatuses, planStatusIds } from '../../src/sizing/plan-entry.ts';
+import { startPrometheusWith } from '../support/prometheus.ts';
+import { type ReviewJson, reviewOutput } from '../support/review.ts';
+import { scrapedSeries } from './exported-history.ts';
+import { panelOf, rowsAt, valuesAt } from './shown.ts';
+import { answersOf, choices, type Store } from './store.ts';
+
+const file = 'workloads.json';
+
+/** Compares Grafana with `evictrank review` on the same Prometheus. */
+export function planAnswers(storeOf: () => Store): void {
+  async function reviewOf(...flags: string[]): Promise<ReviewJson> {
+    const { cluster, prometheus, snapshot } = storeOf();
+    const window = `--window.duration=${snapshot.windowSeconds}s`;
+    return JSON.parse(await reviewOutput(cluster, prometheus.url, ['--output=json', window, ...flags]));
+  }
+  let review: ReviewJson;
+  beforeAll(async () => {
+    review = await reviewOf();
+  });
+
+  async function totalsOf(store: Store, namespace = '.*') {
+    const total = async (title: string) => {
+      const [answer] = await answersOf(store, panelOf(file, title), { ...choices, namespace });
+      return answer?.series[0]?.samples[0]?.[1];
+    };
+    return {
+      addedBytes: await total('To add'),
+      freedBytes: await total('To free'),
+      counts: await valuesAt(store, { file, title: 'Workloads to change', choice: { namespace } }),
+    };
+  }
+
+  test.each(['.*', 'media'])('has its totals, for the namespaces %s', async (namespace) => {
+    const { plan } = namespace === '.*' ? review : await reviewOf(`--namespace=${namespace}`);
+    expect(plan?.addedBytes).toBeGreaterThan(0);
+    expect(await totalsOf(storeOf(), namespace)).toEqual({
+      addedBytes: plan?.addedBytes,
+      freedBytes: plan?.freedBytes,
+      counts: Object.fromEntries(planStatusIds.map((id) => [planStatuses[id], `${plan?.statuses[id]}`])),
+    });
+  });
+
+  test('has the status and the new request of each workload', async () => {
+    const rows = await rowsAt(storeOf(), { file, title: 'Peak against request' });
+    const planned = review.workloads.filter(({ replicas, status }) => replicas > 0 && status !== null);
+    expect(
+      Object.fromEntries(
+        rows
+          .filter((row) => row.Status !== '–' || row.Recommended !== '–')
+          .map((row) => [`${row.Namespace}/${row.Workload}`, [row.Status, row.Recommended]]),
+      ),
+    ).toEqual(
+      Object.fromEntries(
+        planned.map(({ namespace, workload, status, plannedRequestBytes, recommendedRequestBytes }) => {
+          const bytes = status === 'set_elsewhere' ? recommendedRequestBytes : plannedRequestBytes;
+          return [
+            `${namespace}/${workload}`,
+            [status && planStatuses[status], bytes ? `${bytes / mebibyte} Mi` : '–'],
+          ];
+        }),
+      ),
+    );
+  });
+
+  const ofWorkload = (title: string, namespace: string, workload: string) =>
+    valuesAt(storeOf(), { file: 'workload.json', title, choice: { namespace, workload } });
+
+  test('does not advise a cut that would evict pods', async () => {
+    const captions = review.workloads.find(({ workload }) => workload === 'captions');
+    expect(captions?.recommendedRequestBytes).toBeLessThan(captions?.requestBytes ?? 0);
+    expect(await ofWorkload('Step to take', 'media', 'captions')).toEqual({
+      [`${captions?.statusNote}`]: 'Unsafe',
+    });
+    const lines = await ofWorkload('Usage of each pod', 'media', 'captions');
+    expect(lines).toHaveProperty('Request', '1.0 GiB');
+    expect(lines).not.toHaveProperty('Recommended');
+  });
+
+  test('has the command for a change that is ready, and the line of its request', async () => {
+    expect(await ofWorkload('Step to take', 'analytics', 'report-builder')).toEqual({
+      'kubectl evictrank review -n analytics report-builder --write .': 'Ready',
+    });
+    const planned = review.workloads.find(({ workload }) => workload === 'report-builder');
+    expect(await ofWorkload('Usage of each pod', 'analytics', 'report-builder')).toHaveProperty(
+      'Recommended',
+      `${((planned?.plannedRequestBytes ?? 0) / mebibyte).toFixed(1)} MiB`,
+    );
+  });
+
+  test('has one step for each workload', async () => {
+    for (const {
+      namespace,
+      workload,
+      workloadKind,
+      replicas,
+      status,
+      recommendedRequestBytes,
+    } of review.workloads) {
+      if (replicas === 0 || workloadKind === 'Node') continue;
+      const steps = Object.values(await ofWorkload('Step to take', namespace, workload));
+      const unplanned = recommendedRequestBytes === null ? 'No recommendation' : 'No change';
+      expect(
+        steps.filter((step) => step !== 'Now'),
+        workload,
+      ).toEqual([status ? planStatuses[status] : unplanned]);
+    }
+  });
+
+  test('shows neither 0 nor a step without a plan', async () => {
+    const { snapshot, endSeconds } = storeOf();
+    const texts = [...renderSnapshot({ ...snapshot, plan: undefined })];
+    const prometheus = await startPrometheusWith(scrapedSeries([{ timeMs: endSeconds * 1000, texts }]));
+    onTestFinished(() => prometheus.stop());
+    const store = { ...storeOf(), prometheus };
+    expect(await totalsOf(store)).toEqual({ addedBytes: undefined, freedBytes: undefined, counts: {} });
+    const choice = { namespace: 'analytics', workload: 'report-builder' };
+    expect(await valuesAt(store, { file: 'workload.json', title: 'Step to take', choice })).toEqual({});
+  });
+}

@@ -1,0 +1,77 @@
+/** What a panel shows, formatted by Grafana's own code. */
+import { createRequire } from 'node:module';
+import { expect } from 'vitest';
+import { framesFor } from './frames.ts';
+import {
+  type Answer,
+  answersOf,
+  type Board,
+  type Chosen,
+  choicesFor,
+  type Panel,
+  readBoards,
+  type Store,
+  withHidden,
+} from './store.ts';
+
+// Grafana reads the language of the browser; Node 20 has no `navigator`.
+if (!('navigator' in globalThis)) {
+  Object.defineProperty(globalThis, 'navigator', { value: { languages: ['en'], language: 'en' } });
+}
+// The CommonJS build, because the other one imports names that Node doesn't find in its dependencies.
+export const grafana = createRequire(import.meta.url)('@grafana/data') as typeof import('@grafana/data');
+
+export const boards = readBoards();
+export const panelsOf = (file: string) =>
+  (boards.get(file)?.panels ?? []).filter(({ type }) => type !== 'row');
+
+export function panelOf(file: string, title: string): Panel {
+  const panel = panelsOf(file).find((one) => one.title === title);
+  if (panel === undefined) throw new Error(`${file} has no panel "${title}"`);
+  return panel;
+}
+
+/** All variables of a dashboard after these choices. */
+export function variablesOf(store: Store, file: string, choice: Chosen = {}): Promise<Chosen> {
+  const board = boards.get(file) as Board;
+  return withHidden(store, board, { ...choicesFor(board), ...choice });
+}
+
+/** The name and the texts of each field, by frame. */
+export async function textsOf(panel: Panel, answers: readonly Answer[]): Promise<[string, string[]][][]> {
+  const frames = await framesFor(grafana, panel, { answers, theme: grafana.createTheme() });
+  return frames.map((frame) =>
+    frame.fields.map((field) => [
+      grafana.getFieldDisplayName(field, frame),
+      field.values.map((value) =>
+        grafana.formattedValueToString(field.display?.(value) ?? { text: String(value) }),
+      ),
+    ]),
+  );
+}
+
+export interface Place {
+  readonly file: string;
+  readonly title: string;
+  readonly choice?: Chosen;
+}
+
+async function textsAt(store: Store, { file, title, choice }: Place): ReturnType<typeof textsOf> {
+  const panel = panelOf(file, title);
+  return textsOf(panel, await answersOf(store, panel, await variablesOf(store, file, choice)));
+}
+
+/** The cells of each row of a table, by column. */
+export async function rowsAt(store: Store, place: Place): Promise<Record<string, string | undefined>[]> {
+  const [columns = [], ...others] = await textsAt(store, place);
+  expect(others).toEqual([]);
+  return (columns[0]?.[1] ?? []).map((_, row) =>
+    Object.fromEntries(columns.map(([name, cells]) => [name, cells[row]])),
+  );
+}
+
+/** The name and the last value of each series. */
+export async function valuesAt(store: Store, place: Place): Promise<Record<string, string | undefined>> {
+  const fields = (await textsAt(store, place)).flatMap((frame) => frame.slice(1));
+  return Object.fromEntries(fields.map(([name, texts]) => [name, texts.at(-1)]));
+}

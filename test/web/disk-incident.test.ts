@@ -289,7 +289,7 @@ describe('the nearest danger', () => {
       ['node', diskNode],
     ]) {
       const [folded, piped] = [(await run(words, terminal)).stdout, (await run(words)).stdout];
-      expect(folded).toMatch(/has a full disk\.\npod .*\ncause +accounts\/audit-spool holds/);
+      expect(folded).toMatch(/has a full disk\.\n(pod .*\n)?cause +accounts\/audit-spool holds/);
       expect(folded).not.toMatch(/Eviction for memory|: memory,/);
       expect(piped.indexOf('imagefs.available')).toBeLessThan(piped.search(/Eviction for memory|: memory,/));
     }

@@ -189,7 +189,11 @@ function adviceLines(facts: PodFacts, layout: Layout): string[] {
   if (whyNoRequest !== undefined) return field('do', whyNoRequest, layout);
   if (isSetInGit && recommended < requestBytes / 2)
     return [
-      ...field('do', `Nothing urgent. A request of ${formatMebibytes(recommended)} is enough.`, layout),
+      ...field(
+        'do',
+        `Nothing urgent. It needs only ${formatMebibytes(recommended)}; the review checks whether a cut is safe.`,
+        layout,
+      ),
       ...inGit(),
     ];
   return field(
